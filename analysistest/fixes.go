@@ -30,7 +30,7 @@ func (c *Cases) Fixes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pkgs := c.offer(before)
+	pkgs := c.offer(t, before)
 	plan := fix.NewPlan(pkgs, before)
 	for _, d := range plan.Dropped {
 		t.Errorf("%s:%d: the fix is left out: %s", c.rel(d.Finding.Pos.Filename), d.Finding.Pos.Line, d.Why)
@@ -50,7 +50,7 @@ func (c *Cases) Fixes(t *testing.T) {
 			t.Errorf("%s:%d: there is a finding after the fix", c.rel(f.Pos.Filename), f.Pos.Line)
 		}
 	}
-	fixed.offer(after)
+	fixed.offer(t, after)
 	for _, f := range after {
 		if len(f.Fixes) > 0 {
 			t.Errorf("%s:%d: after all fixes there is one more", c.rel(f.Pos.Filename), f.Pos.Line)
@@ -60,7 +60,7 @@ func (c *Cases) Fixes(t *testing.T) {
 }
 
 // offer gives findings the fixes of the rule, and returns what they are made on.
-func (c *Cases) offer(list []finding.Finding) []*fix.Package {
+func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
 	facts := c.program.FixFacts()
 	var main []*types.Package
 	for _, p := range c.res.Packages {
@@ -83,7 +83,9 @@ func (c *Cases) offer(list []finding.Finding) []*fix.Package {
 	}
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
-			list[i].Fixes = c.rule.Fix(p, &list[i])
+			if err := p.Suggest(c.rule.Fix, &list[i]); err != nil {
+				t.Errorf("%s:%d: %v", c.rel(list[i].Pos.Filename), list[i].Pos.Line, err)
+			}
 		}
 	}
 	return pkgs

@@ -80,7 +80,7 @@ func offer(pkgs []*fix.Package, list []finding.Finding) {
 	for i := range list {
 		p, r := byFile(list[i].Pos.Filename), rules[list[i].Rule]
 		if p != nil && r.Fix != nil {
-			list[i].Fixes = p.Offers(r.Fix, &list[i])
+			_ = p.Suggest(r.Fix, &list[i]) // the finding carries the error
 		}
 	}
 }

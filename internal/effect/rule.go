@@ -35,7 +35,10 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			if fixes != nil && len(found) > 0 {
 				sources := fix.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Facts: p.FixFacts(), Inbox: fix.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
 				for i := range found {
-					found[i].Fixes = sources.Offers(fixes, &found[i])
+					if err := sources.Suggest(fixes, &found[i]); err != nil {
+						// Returning the error would discard the package's findings.
+						found[i].Message += "; " + err.Error()
+					}
 				}
 				fix.Apart(found)
 			}

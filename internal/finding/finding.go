@@ -35,20 +35,6 @@ type Step struct {
 	Crash bool
 }
 
-// Edit replaces the bytes Start to End (0-based offsets in the file as it is on
-// disk) by NewText.
-type Edit struct {
-	File       string
-	Start, End int
-	NewText    string
-}
-
-// Fix is a change that mends a finding.
-type Fix struct {
-	Message string
-	Edits   []Edit
-}
-
 // Overwrite is a write of a state that replaces whatever the row holds.
 type Overwrite struct {
 	// Calls lead from the one that is given the statement down to the library's.
@@ -82,6 +68,8 @@ type Finding struct {
 	Message                   string
 	Flow                      []Step
 	Fixes                     []Fix
+	// NoFix explains why Fixes is empty.
+	NoFix *NoFix
 	// Overwrite is what a fix has to know of a write and no place of the code tells; nil
 	// where there is nothing.
 	Overwrite *Overwrite

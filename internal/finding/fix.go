@@ -1,0 +1,60 @@
+package finding
+
+// Edit replaces the bytes Start to End (0-based offsets in the file as it is on
+// disk) by NewText.
+type Edit struct {
+	File       string
+	Start, End int
+	NewText    string
+}
+
+// Applicability says whether a fix may be applied without review.
+type Applicability uint8
+
+const (
+	// Unsafe marks a fix that is correct only if its assumptions hold. It is the
+	// zero value, so that a fix is safe only if its generator says so.
+	Unsafe Applicability = iota
+	// Safe marks a fix whose preconditions were proved or declared in the settings.
+	Safe
+)
+
+// String returns "safe" or "unsafe".
+func (a Applicability) String() string {
+	if a == Safe {
+		return "safe"
+	}
+	return "unsafe"
+}
+
+// Fix is a change that resolves a finding.
+type Fix struct {
+	Message       string
+	Edits         []Edit
+	Applicability Applicability
+	// Assumptions are what the user must check before applying an unsafe fix.
+	// Each is a lower-case clause that completes "assumes that".
+	Assumptions []string
+	// Declined is set, and nothing else, in the result of a generator that offers
+	// no fix. It is nil in the fixes of a Finding.
+	Declined *NoFix
+}
+
+// NoFix explains why a finding has no fix. Both fields are lower-case clauses
+// without a final period.
+type NoFix struct {
+	Reason string
+	// Next is what the user should do, in the imperative.
+	Next string
+}
+
+// FixesOf returns the fixes of f that have the given applicability.
+func (f *Finding) FixesOf(a Applicability) []Fix {
+	var out []Fix
+	for _, fix := range f.Fixes {
+		if fix.Applicability == a {
+			out = append(out, fix)
+		}
+	}
+	return out
+}

@@ -1,0 +1,88 @@
+package fix
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+)
+
+// A Fixer generates the fixes for a finding in a package. It returns the result of
+// [Edits.Safe], [Edits.Unsafe] or [Decline], or nil if it does not recognize the code.
+type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
+
+// Safe returns the edits as a fix whose preconditions the caller has proved. It
+// returns nil if the edited file is misformatted or does not type-check.
+func (e *Edits) Safe(message string) []finding.Fix {
+	fixes := e.Offer(message)
+	for i := range fixes {
+		fixes[i].Applicability = finding.Safe
+	}
+	return fixes
+}
+
+// Unsafe is like [Edits.Safe] for a fix that is correct only under an assumption.
+func (e *Edits) Unsafe(message, assumption string, more ...string) []finding.Fix {
+	return Assuming(e.Safe(message), append([]string{assumption}, more...)...)
+}
+
+// Assuming adds assumptions to fixes, which makes them unsafe. Without assumptions
+// the fixes are unchanged.
+func Assuming(fixes []finding.Fix, assumptions ...string) []finding.Fix {
+	for i := range fixes {
+		fix := &fixes[i]
+		for _, a := range assumptions {
+			if fix.Declined == nil && !slices.Contains(fix.Assumptions, a) {
+				fix.Applicability = finding.Unsafe
+				fix.Assumptions = append(fix.Assumptions, a)
+			}
+		}
+	}
+	return fixes
+}
+
+// Decline returns the result of a Fixer that has no fix, with the reason and the
+// step that the user should take next. The result is not empty; see [Offered].
+func Decline(reason, next string) []finding.Fix {
+	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason, Next: next}}}
+}
+
+// Offered returns the results of a Fixer without those made by [Decline].
+func Offered(results []finding.Fix) []finding.Fix {
+	var out []finding.Fix
+	for _, fix := range results {
+		if fix.Declined == nil {
+			out = append(out, fix)
+		}
+	}
+	return out
+}
+
+// ByHand returns the next step for a finding that must be fixed manually.
+func ByHand(f *finding.Finding) string {
+	return fmt.Sprintf("fix it by hand; see `deliverylint explain %s`", f.Name())
+}
+
+// Suggest runs a fixer and sets either f.Fixes or f.NoFix. If the fixer declines
+// more than once, the first reason is kept. If it panics, the finding stays valid,
+// and the panic is both recorded in f.NoFix and returned.
+func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
+	f.Fixes, f.NoFix = nil, nil
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("internal error in the fix for %s: %v", f.Name(), r)
+			f.NoFix = &finding.NoFix{Reason: err.Error(), Next: "report this bug and " + ByHand(f)}
+		}
+	}()
+	results := by(p, f)
+	if f.Fixes = Offered(results); len(f.Fixes) > 0 {
+		return nil
+	}
+	f.NoFix = &finding.NoFix{Reason: "the code has no form that can be rewritten automatically"}
+	if len(results) > 0 {
+		*f.NoFix = *results[0].Declined
+	}
+	f.NoFix.Next = cmp.Or(f.NoFix.Next, ByHand(f))
+	return nil
+}
