@@ -22,6 +22,8 @@ func layers() map[string][]string {
 	return map[string][]string{
 		"internal/catalog":   {},
 		"internal/sqltext":   {},
+		"internal/limit":     {},
+		"internal/verdict":   {"internal/limit"},
 		"internal/finding":   {"internal/directive"},
 		"internal/load":      {},
 		"internal/changes":   {},

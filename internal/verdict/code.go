@@ -1,0 +1,210 @@
+package verdict
+
+import "strings"
+
+// A Code is the cause of a verdict. Its name is stable across releases; its
+// numeric value is not.
+type Code uint8
+
+// The codes. The table below describes them.
+const (
+	_ Code = iota
+
+	// All rules.
+	Finding
+	FindingByName
+	LimitReached
+	CategoryOff
+	Unreachable
+	SeedName
+	NotVisited
+	EffectByName
+	UnreadPublish
+	UnreadWrite
+	UnreadSubscribe
+	CalleeUnresolved
+	SQLUnresolved
+	NoHandler
+	AckModeUnresolved
+	AuxiliaryName
+	TelemetryName
+	ErrorPath
+	TriggerOnly
+
+	// Publishes.
+	NoPriorWrite
+	OutboxInTx
+	OutboxWakeUp
+	Relay
+	Polled
+	DeclaredPolled
+	Redelivered
+	CallerTransaction
+	OutboxName
+	UnrelatedWrite
+	QueryName
+	EventLogName
+	NotificationName
+	BestEffort
+
+	// Acknowledgements.
+	AckAfterEffects
+	NoEffects
+	StoredBeforeAck
+	ExpectedError
+	RecordFailure
+	AtMostOnce
+	ErrorIgnored
+	OptionalStep
+	AckOption
+	Rejected
+
+	// Duplicates.
+	Idempotent
+	UniqueKey
+	ConditionalWrite
+	StoredStateCheck
+	Claimed
+	DeclaredGuard
+	NotRedelivered
+	AtomicCheck
+	AutoAckReplay
+	SchemaUnresolved
+	ValueUnresolved
+	NoCallChain
+	DuplicateEvent
+	DedupeName
+	GuardName
+	PossibleGuard
+	CheckPurpose
+	RateLimitName
+
+	// Ordering.
+	NoOverwrite
+	OrderedDelivery
+	OwnRow
+	OwnProgress
+	StableValueName
+
+	numCodes
+)
+
+// Advice that several codes share.
+const (
+	review   = "review the site and accept it with `//deliverylint:ignore RULE reason`"
+	rename   = "change the name if it is misleading, or " + review
+	notify   = "if the message may be lost, add `//deliverylint:notify reason` to the function that publishes it; otherwise use an outbox"
+	describe = "use constant SQL, or describe the function that runs it, as in `//deliverylint:write table=accounts add=balance where=id=0`"
+)
+
+var codes = [numCodes]struct {
+	name        string
+	verdict     Verdict
+	basis       Basis
+	description string
+	advice      string
+}{
+	Finding:           {"finding", Unsafe, Source, "a path violates the rule", ""},
+	FindingByName:     {"finding-by-name", Unsafe, Name, "a path violates the rule if a call does what its name suggests", ""},
+	LimitReached:      {"limit", Unknown, Limit, "the analysis stopped at a limit", "simplify the function, or summarize the call with `//deliverylint:publish` or `//deliverylint:write` on its callee"},
+	CategoryOff:       {"category-off", Unknown, Annotation, "an optional category that is turned off would report the site", "add `rules: {SYMBOL: warning}` to the settings"},
+	Unreachable:       {"unreachable", Unknown, Source, "the site would be reported, but no main package reaches the function", "call the function from a program of the module, or delete it"},
+	SeedName:          {"seed-name", Unknown, Name, "the package name suggests seed data or fixtures", "add the package to `paths.exclude` in the settings"},
+	NotVisited:        {"not-visited", Unknown, Source, "no analyzed path reaches the call", review},
+	EffectByName:      {"effect-by-name", Unknown, Name, "an interface method has no implementation, so its effect is inferred from its name", "add `//deliverylint:publish`, `//deliverylint:outbox` or `//deliverylint:write` to the method"},
+	UnreadPublish:     {"unread-publish", Unknown, Name, "a call into a library that was not read looks like a publish", "add `functions: {\"SYMBOL\": {kind: publish}}` to the settings, or `kind: ignore` if it does not publish"},
+	UnreadWrite:       {"unread-write", Unknown, Name, "a call into a library that was not read looks like a write", "add `functions: {\"SYMBOL\": {kind: write, op: save}}` to the settings, or `kind: ignore` if it does not write"},
+	UnreadSubscribe:   {"unread-subscribe", Unknown, Name, "a call into a library that was not read looks like a subscription", "add `functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}` to the settings, where N is the index of the handler argument, or `kind: ignore`"},
+	CalleeUnresolved:  {"callee-unresolved", Unknown, Source, "the target of a call was not found", "add `//deliverylint:publish`, `//deliverylint:write` or `//deliverylint:notify` to the interface method or function field"},
+	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", describe},
+	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
+	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "set `ack` and `on-error` in the `functions` entry of the subscribing call, or in the `//deliverylint:handler` comment"},
+	AuxiliaryName:     {"auxiliary-name", Unknown, Name, "a name suggests that the write is to a log, cache, counter or other auxiliary data", rename},
+	TelemetryName:     {"telemetry-name", Unknown, Name, "a name suggests logging, telemetry, cache invalidation or a dead letter", notify},
+	ErrorPath:         {"error-path", Unknown, Source, "the call runs only after another call has failed, and such paths are not checked", review},
+	TriggerOnly:       {"trigger-only", Unknown, Source, "no use of the message was found, so the handler is assumed to be a trigger", review},
+
+	NoPriorWrite:      {"no-prior-write", Safe, Source, "no database write precedes the publish", ""},
+	OutboxInTx:        {"outbox-in-tx", Safe, Source, "the event or job is stored in the transaction of the change", ""},
+	OutboxWakeUp:      {"outbox-wake-up", Safe, Source, "the event is already in an outbox, so the publish only wakes the relay", ""},
+	Relay:             {"relay", Safe, Source, "the code relays rows that it has read or claimed", ""},
+	Polled:            {"polled", Safe, Source, "a poller finds the written row and recovers a lost message", ""},
+	DeclaredPolled:    {"declared-polled", Safe, Annotation, "a comment declares that a poller finds the written row", ""},
+	Redelivered:       {"redelivered", Safe, Source, "a failure causes a redelivery, which repeats the publish", ""},
+	CallerTransaction: {"caller-transaction", Unknown, Source, "the transaction comes from a caller that was not analyzed", "analyze the function together with a caller, or give its parameter a concrete transaction or pool type"},
+	OutboxName:        {"outbox-name", Unknown, Name, "a table is named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},
+	UnrelatedWrite:    {"unrelated-write", Unknown, Source, "a write and a publish are not atomic, but the message may not describe that write", notify},
+	QueryName:         {"query-name", Unknown, Name, "a preceding call writes, but its name suggests a query or an in-process dispatcher", "add `//deliverylint:write` to the called function"},
+	EventLogName:      {"event-log-name", Unknown, Name, "a name suggests an event store, whose log is the state", rename},
+	NotificationName:  {"notification-name", Unknown, Name, "a name suggests a notification that is optional or can be requested again", notify},
+	BestEffort:        {"best-effort", Unknown, Catalog, "the broker does not persist the message, so its loss may be acceptable", notify},
+
+	AckAfterEffects: {"ack-after-effects", Safe, Source, "no path acknowledges the message before an effect or after an unhandled failure", ""},
+	NoEffects:       {"no-effects", Safe, Source, "the handler has no durable effect", ""},
+	StoredBeforeAck: {"stored-before-ack", Safe, Source, "the message is stored before it is acknowledged", ""},
+	ExpectedError:   {"expected-error", Safe, Source, "the code tests for a specific error before it acknowledges", ""},
+	RecordFailure:   {"record-failure", Safe, Source, "the effect is durable, and only the record of the message can fail", ""},
+	AtMostOnce:      {"at-most-once", Unknown, Catalog, "the consumer does not redeliver a message whose handler fails", review},
+	ErrorIgnored:    {"error-ignored", Unknown, Source, "the error of an effect is discarded, so the effect is assumed to be optional", "handle the error, or " + review},
+	OptionalStep:    {"optional-step", Unknown, Source, "a step can fail without a redelivery, but it appears to be optional or compensated", review},
+	AckOption:       {"ack-option", Unknown, Name, "a consumer option appears to select early acknowledgement", review},
+	Rejected:        {"rejected", Unknown, Source, "the message is rejected, and the broker's configuration decides whether it is kept", review},
+
+	Idempotent:       {"idempotent", Safe, Source, "repeating the write does not change the result", ""},
+	UniqueKey:        {"unique-key", Safe, Source, "a repeated insert conflicts with a unique key", ""},
+	ConditionalWrite: {"conditional-write", Safe, Source, "the write is conditional on the stored version or state", ""},
+	StoredStateCheck: {"stored-state-check", Safe, Source, "a branch on stored state can skip the write", ""},
+	Claimed:          {"claimed", Safe, Source, "the handler records or claims the message", ""},
+	DeclaredGuard:    {"declared-guard", Safe, Annotation, "a comment declares that callers guard or order the messages", ""},
+	NotRedelivered:   {"not-redelivered", Safe, Catalog, "the consumer never receives a message twice", ""},
+	AtomicCheck:      {"atomic-check", Safe, Source, "no path separates the duplicate check from a non-idempotent effect", ""},
+	AutoAckReplay:    {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and automatically committed offsets can be replayed", review},
+	SchemaUnresolved: {"schema-unresolved", Unknown, Source, "the unique keys of the table are not known", "add the table's `CREATE TABLE` migration to the repository"},
+	ValueUnresolved:  {"value-unresolved", Unknown, Source, "a key or value could not be traced to the message", review},
+	NoCallChain:      {"no-call-chain", Unknown, Source, "a handler may reach the write, but no call chain was found", "add `//deliverylint:handler` to the function that is called with the message"},
+	DuplicateEvent:   {"duplicate-event", Unknown, Source, "a redelivery may add a second event to the outbox", review},
+	DedupeName:       {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that claims the message with `kind: dedupe` under `functions` in the settings"},
+	GuardName:        {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
+	PossibleGuard:    {"possible-guard", Unknown, Source, "another call may reject a duplicate or late message", review},
+	CheckPurpose:     {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
+	RateLimitName:    {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
+
+	NoOverwrite:     {"no-overwrite", Safe, Source, "the write does not replace a stored value with one that the message determines", ""},
+	OrderedDelivery: {"ordered-delivery", Safe, Catalog, "the broker delivers the messages in order, and no other code sets the column", ""},
+	OwnRow:          {"own-row", Safe, Source, "the handler has just created the row", ""},
+	OwnProgress:     {"own-progress", Unknown, Source, "the write appears to record the handler's own progress or another service's answer", review},
+	StableValueName: {"stable-value-name", Unknown, Name, "names suggest that no later message changes the value", rename},
+}
+
+// Codes returns every code, in the order of declaration.
+func Codes() []Code {
+	all := make([]Code, 0, numCodes-1)
+	for c := Code(1); c < numCodes; c++ {
+		all = append(all, c)
+	}
+	return all
+}
+
+// String returns the stable name of c, such as "outbox-in-tx".
+func (c Code) String() string { return codes[c].name }
+
+// Verdict returns the verdict that c implies.
+func (c Code) Verdict() Verdict { return codes[c].verdict }
+
+// Basis returns the kind of evidence behind c.
+func (c Code) Basis() Basis { return codes[c].basis }
+
+// Description returns the meaning of c as a lower-case clause.
+func (c Code) Description() string { return codes[c].description }
+
+// Reason returns a reason with code c and no detail.
+func (c Code) Reason() Reason { return Reason{Code: c} }
+
+// With returns a reason with code c and the given detail.
+func (c Code) With(detail string) Reason { return Reason{Code: c, Detail: detail} }
+
+// Advice returns the setting, annotation or change that settles a site of the
+// given rule that is unknown because of r. It is empty for other verdicts.
+func (r Reason) Advice(rule string) string {
+	return strings.NewReplacer("RULE", rule, "SYMBOL", r.Symbol).Replace(codes[r.Code].advice)
+}
