@@ -29,7 +29,7 @@ func layers() map[string][]string {
 		"internal/changes":   {},
 		"internal/directive": {},
 		"internal/baseline":  {"internal/finding"},
-		"internal/fix":       {"internal/finding"},
+		"internal/fix":       {"internal/catalog", "internal/sqltext", "internal/finding"},
 		"internal/docgen":    {},
 		"internal/scaffold":  {},
 		"internal/report":    {"internal/finding"},

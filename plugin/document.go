@@ -21,7 +21,7 @@ func document(conf any) ([]byte, error) {
 		return nil, errors.New(part + ": a mapping is wanted")
 	}
 	doc := maps.Clone(given)
-	for _, key := range []string{"functions", "types"} {
+	for _, key := range []string{"functions", "types", "messages", "tables"} {
 		if doc[key] == nil {
 			continue
 		}

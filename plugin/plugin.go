@@ -28,8 +28,8 @@
 //	  max-issues-per-linter: 0
 //
 // The settings are those of .deliverylint.yml, but for one thing: golangci-lint
-// lowers the case of keys and cuts them at dots, so the entries of functions and
-// types are lists, in which name has the place of the key. The .deliverylint.yml
+// lowers the case of keys and cuts them at dots, so the entries of functions, types,
+// messages and tables are lists, in which name has the place of the key. The .deliverylint.yml
 // that is found from the root of the module that golangci-lint runs in upward to
 // the repository's holds too. golangci-lint keeps results; a change of either is a
 // reason for it to analyse anew.

@@ -11,6 +11,8 @@ type book struct {
 	functions map[Symbol]Entry
 	types     map[typeName]TypeEntry
 	handlers  []HandlerType
+	messages  []MessageType
+	tables    []Table
 	// names are the function and method names of each package, sorted.
 	names map[string][]string
 }
@@ -41,6 +43,8 @@ func (b *book) add(lib *library) error {
 		b.types[name] = t
 	}
 	b.handlers = append(b.handlers, lib.handlers...)
+	b.messages = append(b.messages, lib.messages...)
+	b.tables = append(b.tables, lib.tables...)
 	return errors.Join(errs...)
 }
 
@@ -50,6 +54,8 @@ func (b *book) over(below *book) *book {
 		functions: maps.Clone(below.functions),
 		types:     maps.Clone(below.types),
 		handlers:  slices.Concat(b.handlers, below.handlers),
+		messages:  slices.Concat(b.messages, below.messages),
+		tables:    slices.Concat(b.tables, below.tables),
 	}
 	maps.Copy(n.functions, b.functions)
 	maps.Copy(n.types, b.types)

@@ -71,6 +71,11 @@ func sections() []section {
 		{"inbox", "What holds the IDs of deliveries that were handled.",
 			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, &cfg.Inbox, nameFields()) },
 			func([]string) schema { return objectOf(nameFields()) }},
+		{"messages", "How messages are identified, by the full name of their Go type.",
+			func(p *problems, lib *library, _ *Config, v pair) { p.readMessages(lib, v, parseQualifiedType) }, messagesSchema},
+		{"tables", "How rows may change, by the name of the table, collection or entity; * stands for all others.",
+			func(p *problems, lib *library, _ *Config, v pair) { p.readTables(lib, v) },
+			func([]string) schema { return mapOf(objectOf(tableFields())) }},
 	}
 }
 

@@ -28,6 +28,9 @@ const (
 	formWord
 	formTexts
 	formSymbols
+	formTextOrTexts
+	formScalars
+	formColumns
 )
 
 // find is the field of a key.

@@ -13,6 +13,8 @@ type library struct {
 	functions []Entry
 	types     []TypeEntry
 	handlers  []HandlerType
+	messages  []MessageType
+	tables    []Table
 }
 
 // readLibrary reads a file of libraries/.
@@ -35,6 +37,8 @@ func readLibrary(file string, data []byte) (*library, error) {
 			p.readTypes(lib, v, parseLocalType)
 		case "functions":
 			p.readFunctions(lib, v, parseLocal)
+		case "messages":
+			p.readMessages(lib, v, parseLocalType)
 		case "handlers":
 			p.readHandlers(lib, v)
 		default:

@@ -57,6 +57,12 @@ func (s shape) schema() schema {
 		return schema{"enum": s.words}
 	case formTexts:
 		return listOf(schema{"type": "string", "minLength": 1})
+	case formTextOrTexts:
+		return schema{"anyOf": []schema{shape{form: formText}.schema(), shape{form: formTexts}.schema()}}
+	case formScalars:
+		return listOf(schema{"type": []string{"string", "number", "boolean"}})
+	case formColumns:
+		return mapOf(objectOf(columnFields()))
 	case formSymbols:
 		return listOf(schema{"type": "string", "pattern": symbolPattern})
 	}

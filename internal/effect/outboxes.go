@@ -50,7 +50,7 @@ func (b *builder) handleAmong(n *Node, sig *types.Signature) *Value {
 
 // FixFacts are what the program tells of itself to who makes fixes for it.
 func (p *Program) FixFacts() fix.Facts {
-	return fix.Facts{Outbox: p.Outbox(), Quiet: p.Quiet, Locks: p.Locks}
+	return fix.Facts{Program: newFixQueries(p), Outbox: p.Outbox(), Quiet: p.Quiet, Locks: p.Locks}
 }
 
 // Outbox is what the program stores events with, nil if nothing is seen to read and

@@ -78,6 +78,7 @@ type ifaceMethod struct {
 
 func newPackageBuilder(fset *token.FileSet, cat *catalog.Catalog) *packageBuilder {
 	out := newProgram()
+	out.Catalog = cat
 	out.stores = storesOf(cat)
 	out.named = len(cat.Outbox().Tables)+len(cat.Outbox().Functions) > 0
 	return &packageBuilder{

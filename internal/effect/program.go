@@ -14,6 +14,8 @@ import (
 
 // Program is all graphs of a run and what linking knows of them.
 type Program struct {
+	// Catalog is the catalog that the program was built with.
+	Catalog *catalog.Catalog
 	// Funcs are the graphs by symbol; Order lists the symbols, sorted by
 	// package and position.
 	Funcs map[string]*Func

@@ -38,6 +38,7 @@ type Package struct {
 // Facts are what the analysis of a program tells of it; none of them is known where the
 // program is not.
 type Facts struct {
+	Program Program
 	// Outbox is the outbox of the program, nil if there is none; Quiet reports whether a
 	// function of the program does nothing that anybody else could see.
 	Outbox *Outbox

@@ -26,6 +26,17 @@ const Template = `## Settings of deliverylint. "deliverylint config check" tells
 # inbox:
 #   tables: [inbox]
 
+## The field that identifies a message. The inbox fix uses it as the key.
+# messages:
+#   example.com/shop/events.OrderPaid: {id: EventID}
+
+## What orders the changes of a row. The assignstate fixes build their guards from it.
+# tables:
+#   products: {version: revision}
+#   orders:
+#     columns:
+#       status: {final: [cancelled, refunded]}
+
 ## Rules and categories: off, error or warning.
 # rules:
 #   earlyack/on-failure: "off"

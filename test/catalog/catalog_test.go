@@ -46,7 +46,35 @@ func TestLibraries(t *testing.T) {
 	for _, h := range c.Handlers() {
 		s.checkHandler(h)
 	}
+	s.checkMessages(c)
 	s.checkLists(c)
+}
+
+// checkMessages checks that each message type, with its ID fields, exists in at
+// least one package of its library.
+func (s *suite) checkMessages(c *catalog.Catalog) {
+	found := map[string]bool{}
+	for _, m := range c.MessageTypes() {
+		pkg := s.pkgs[m.Package]
+		if pkg == nil {
+			continue
+		}
+		obj := pkg.Scope().Lookup(m.Name)
+		found[m.Source] = found[m.Source] || obj != nil
+		if obj == nil {
+			continue
+		}
+		for _, name := range m.ID {
+			if field, _, _ := types.LookupFieldOrMethod(obj.Type(), true, pkg, name); field == nil {
+				s.Errorf("%s: %s.%s has no field %s", m.Source, m.Package, m.Name, name)
+			}
+		}
+	}
+	for source, ok := range found {
+		if !ok {
+			s.Errorf("%s: no package of the library has this type", source)
+		}
+	}
 }
 
 // check runs one check on a package, and tells once of one that is missing.

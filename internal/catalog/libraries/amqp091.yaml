@@ -5,6 +5,8 @@ broker: amqp
 types:
   Channel: {class: producer}
   Delivery: {class: message}
+messages:
+  Delivery: {id: MessageId}
 functions:
   # The error of Publish is the socket's: what the broker did comes only
   # through Confirm and NotifyPublish.

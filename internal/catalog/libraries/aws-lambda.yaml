@@ -17,6 +17,8 @@ types:
   ActiveMQEvent: {class: message, only: [github.com/aws/aws-lambda-go/events]}
   RabbitMQEvent: {class: message, only: [github.com/aws/aws-lambda-go/events]}
   CloudWatchEvent: {class: message, only: [github.com/aws/aws-lambda-go/events]}
+messages:
+  SQSMessage: {id: MessageId}
 functions:
   # Whoever invoked the function gets the error; queues and streams deliver
   # again.

@@ -5,6 +5,8 @@ broker: servicebus
 types:
   Sender: {class: producer}
   ReceivedMessage: {class: message}
+messages:
+  ReceivedMessage: {id: MessageID}
 functions:
   Sender.SendMessage: {kind: publish, confirm: sync, payload: 1}
   Sender.SendMessageBatch: {kind: publish, confirm: sync, payload: 1}

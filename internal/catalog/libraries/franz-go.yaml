@@ -6,6 +6,8 @@ types:
   Client: {class: producer}
   GroupTransactSession: {class: producer}
   Record: {class: message}
+messages:
+  Record: {id: [Topic, Partition, Offset]}
 functions:
   NewClient: {kind: consumer}
   Client.ProduceSync: {kind: publish, confirm: sync, payload: 1}

@@ -11,6 +11,8 @@ types:
   # pubsub.Message, PublishResult and AckResult are names for types of the internal
   # package since v1.10; before, Message and PublishResult were declared in pubsub.
   Message: {class: message, except: [cloud.google.com/go/pubsub/v2]}
+messages:
+  Message: {id: ID}
 functions:
   # Publish puts the message into a batch; PublishResult.Get tells of the
   # broker.

@@ -5,6 +5,8 @@ broker: amqp
 types:
   Publisher: {class: producer}
   Delivery: {class: message}
+messages:
+  Delivery: {id: MessageId}
 functions:
   Publisher.Publish: {kind: publish, confirm: none, payload: 0, key: 1}
   Publisher.PublishWithContext: {kind: publish, confirm: none, payload: 1, key: 2}

@@ -5,6 +5,8 @@ broker: kafka
 types:
   Writer: {class: producer}
   Message: {class: message}
+messages:
+  Message: {id: [Topic, Partition, Offset]}
 functions:
   # Its configuration has a GroupID or not.
   NewReader: {kind: consumer}

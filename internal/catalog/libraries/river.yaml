@@ -5,6 +5,8 @@ broker: river
 types:
   Client: {class: producer}
   Job: {class: message}
+messages:
+  Job: {id: ID}
 functions:
   # Insert writes the job through the client's own pool: it commits alone.
   Client.Insert: {kind: publish, confirm: sync, payload: 1}

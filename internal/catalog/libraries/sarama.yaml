@@ -6,6 +6,8 @@ types:
   SyncProducer: {class: producer}
   AsyncProducer: {class: producer}
   ConsumerMessage: {class: message}
+messages:
+  ConsumerMessage: {id: [Topic, Partition, Offset]}
 functions:
   NewConsumerGroup: {kind: consumer}
   NewConsumerGroupFromClient: {kind: consumer}

@@ -5,6 +5,8 @@ broker: watermill
 types:
   Publisher: {class: producer}
   Message: {class: message}
+messages:
+  Message: {id: UUID}
 functions:
   # What a Publisher reaches (a broker, a transaction's outbox) is told by where
   # it was made.

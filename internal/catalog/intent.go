@@ -1,0 +1,198 @@
+package catalog
+
+import (
+	"go/token"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml/ast"
+)
+
+// This file reads the messages and tables sections, which state what the code
+// cannot show: how a message is identified and how a row may change.
+
+// A MessageType says which fields of a Go type identify a message.
+type MessageType struct {
+	Package, Name string
+	// ID lists the field paths, such as "Meta.EventID", that together form the ID.
+	ID []string
+	// Library is the name of the library that defines the entry, or "" for the user's.
+	Library string
+	Source  string
+}
+
+// A Table holds the user's settings for a table, collection or entity type.
+type Table struct {
+	Name string
+	// Version is the column that stores the version or event time of the last
+	// message applied to the row, or "".
+	Version string
+	Columns []Column
+}
+
+// A Column holds the user's settings for a column or field.
+type Column struct {
+	Name string
+	// Final lists the values that no message may replace.
+	Final []string
+	// Increasing reports whether the value must never decrease.
+	Increasing bool
+}
+
+// AnyTable is the name of the entry for tables that have no entry of their own.
+const AnyTable = "*"
+
+// SameName reports whether two names denote the same table or column. It ignores
+// qualifiers, quotes, case and underscores, so a column matches its Go field.
+func SameName(a, b string) bool { return a != "" && bare(a) == bare(b) }
+
+// Table returns the settings for a table, or the zero Table if there are none.
+func (c *Catalog) Table(name string) Table {
+	for _, want := range []string{name, AnyTable} {
+		if i := slices.IndexFunc(c.own.tables, func(t Table) bool { return SameName(t.Name, want) }); i >= 0 {
+			return c.own.tables[i]
+		}
+	}
+	return Table{}
+}
+
+// Column returns the settings for a column, or the zero Column if there are none.
+func (t Table) Column(name string) Column {
+	for _, c := range t.Columns {
+		if SameName(c.Name, name) {
+			return c
+		}
+	}
+	return Column{}
+}
+
+// MessageType returns the entry for a type. The user's entry overrides a library's.
+func (c *Catalog) MessageType(pkg, name string) (MessageType, bool) {
+	all := slices.Clone(c.own.messages)
+	for _, v := range c.shelf.of(pkg) {
+		all = append(all, v.book().messages...)
+	}
+	for _, m := range all {
+		if m.Package == pkg && m.Name == name {
+			return m, true
+		}
+	}
+	return MessageType{}, false
+}
+
+// MessageTypes returns the entries of the user and of all libraries.
+func (c *Catalog) MessageTypes() []MessageType { return c.all().messages }
+
+func messageFields() []field[MessageType] {
+	return []field[MessageType]{
+		{"id", "The field, or list of fields, that is unique to a message and the same in each of its deliveries.",
+			shape{form: formTextOrTexts}, (*problems).readMessageID},
+	}
+}
+
+func tableFields() []field[Table] {
+	return []field[Table]{
+		{"version", "The column that stores the version or event time of the last message applied to the row.",
+			shape{form: formText}, func(p *problems, t *Table, v pair) { t.Version = p.columnName(v.line, p.text(v)) }},
+		{"columns", "Settings for single columns, by name.", shape{form: formColumns}, (*problems).readColumns},
+	}
+}
+
+func columnFields() []field[Column] {
+	return []field[Column]{
+		{"final", "The stored values that no message may replace.", shape{form: formScalars}, (*problems).readFinal},
+		truthField("increasing", "The value never decreases, like the time of the latest payment.", func(c *Column) *bool { return &c.Increasing }),
+	}
+}
+
+func (p *problems) readMessages(lib *library, section pair, name names) {
+	for _, key := range p.mapping(section.value, section.key) {
+		sym, err := name(key.key)
+		if err != nil {
+			p.add(key.line, "%v", err)
+			continue
+		}
+		m := MessageType{Name: sym.Name, Library: lib.library, Source: p.source(key.line)}
+		before := len(p.errs)
+		readFields(p, key, &m, messageFields())
+		if len(m.ID) == 0 && len(p.errs) == before {
+			p.add(key.line, "%s: id is missing", key.key)
+		}
+		for _, m.Package = range lib.at(sym).packages {
+			lib.messages = append(lib.messages, m)
+		}
+	}
+}
+
+func (p *problems) readMessageID(m *MessageType, v pair) {
+	if _, list := v.value.(*ast.SequenceNode); list {
+		m.ID = p.texts(v)
+	} else {
+		m.ID = []string{p.text(v)}
+	}
+	for _, path := range m.ID {
+		if path != "" && slices.ContainsFunc(strings.Split(path, "."), func(name string) bool { return !token.IsIdentifier(name) }) {
+			p.add(v.line, "id: %q is not a Go field such as EventID or Meta.ID", path)
+		}
+	}
+}
+
+func (p *problems) readTables(lib *library, section pair) {
+	for _, key := range p.mapping(section.value, section.key) {
+		if slices.ContainsFunc(lib.tables, func(t Table) bool { return SameName(t.Name, key.key) }) {
+			p.add(key.line, "tables: %q names the same table as an earlier entry", key.key)
+		}
+		t := Table{Name: key.key}
+		readFields(p, key, &t, tableFields())
+		lib.tables = append(lib.tables, t)
+	}
+}
+
+func (p *problems) readColumns(t *Table, section pair) {
+	for _, key := range p.mapping(section.value, section.key) {
+		if t.Column(key.key).Name != "" {
+			p.add(key.line, "columns: %q names the same column as an earlier entry", key.key)
+		}
+		c := Column{Name: p.columnName(key.line, key.key)}
+		readFields(p, key, &c, columnFields())
+		t.Columns = append(t.Columns, c)
+	}
+}
+
+func (p *problems) readFinal(c *Column, v pair) {
+	for _, item := range p.items(v) {
+		value := p.scalar(pair{value: item})
+		if _, null := item.(*ast.NullNode); null || value == "" || isPlaceholder(value) {
+			p.add(lineOf(item), "final: expected a stored value: a string, number or boolean")
+		} else if !slices.Contains(c.Final, value) {
+			c.Final = append(c.Final, value)
+		}
+	}
+}
+
+// isPlaceholder reports whether a value was copied from a hint without being filled in.
+func isPlaceholder(value string) bool {
+	return strings.HasPrefix(value, "<") && strings.HasSuffix(value, ">")
+}
+
+var columnPattern = regexp.MustCompile(`^[\pL_][\pL\pN_]*$`)
+
+func (p *problems) columnName(line int, name string) string {
+	if name != "" && !columnPattern.MatchString(name) {
+		p.add(line, "%q is not a column name", name)
+	}
+	return name
+}
+
+func messagesSchema([]string) schema {
+	one := objectOf(messageFields())
+	one["type"], one["required"] = "object", []string{"id"}
+	out := mapOf(one)
+	out["propertyNames"] = schema{"pattern": typePattern}
+	return out
+}
+
+func mapOf(values schema) schema {
+	return schema{"type": []string{"object", "null"}, "additionalProperties": values}
+}

@@ -1,0 +1,101 @@
+package fix
+
+import (
+	"go/ast"
+	"go/token"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+)
+
+// Program gives fixers access to the results of the analysis, by source position.
+type Program interface {
+	// Catalog returns the library metadata and the user's declarations.
+	Catalog() *catalog.Catalog
+	// IsWhole reports whether packages that import the current one were analyzed too.
+	IsWhole() bool
+	// Effects returns what the calls in a source range may do, directly or through callees.
+	Effects(from, to token.Position) Effects
+	// Callers returns how handlers reach the first call in a source range.
+	Callers(from, to token.Position) Callers
+	// Writes returns the SQL statements that change a table.
+	Writes(table string) []Write
+}
+
+// Effects is a set of operations that code may perform.
+type Effects uint16
+
+// The members of Effects.
+const (
+	ReadsStore Effects = 1 << iota
+	WritesStore
+	Transacts
+	Publishes
+	// CallsOut is a request to another service, such as an HTTP call or an email.
+	CallsOut
+	// Settles is an ack or a nack.
+	Settles
+	// Requeues is a nack after which the broker redelivers without delay.
+	Requeues
+	// PartialDelta is a relative update outside a transaction together with another
+	// operation that can fail. Repeating such code may apply the update again.
+	PartialDelta
+)
+
+// Any reports whether e and other intersect.
+func (e Effects) Any(other Effects) bool { return e&other != 0 }
+
+// Callers describes the call chains that lead from handlers to a call.
+type Callers struct {
+	// Handlers has one element for each call chain.
+	Handlers []Handler
+	// InLoops lists the calls on those chains that are in a loop other than the
+	// handler's receive loop.
+	InLoops []token.Position
+	// Others reports whether code that handles no message reaches the call too.
+	Others bool
+}
+
+// A Handler is a function that receives messages.
+type Handler struct {
+	Name       string
+	Redelivery Redelivery
+}
+
+// Redelivery is what happens to a message whose handler returns an error.
+type Redelivery int
+
+// The kinds of redelivery.
+const (
+	UnknownRedelivery Redelivery = iota
+	// Immediate redelivery has no delay, so a poison message causes a hot loop.
+	Immediate
+	// Backoff redelivery is delayed, and other messages are handled meanwhile.
+	Backoff
+)
+
+// BackOff reports whether there are handlers and all of them redeliver with backoff.
+func (c Callers) BackOff() bool {
+	for _, h := range c.Handlers {
+		if h.Redelivery != Backoff {
+			return false
+		}
+	}
+	return len(c.Handlers) > 0
+}
+
+// A Write is a SQL statement and the position of the call that runs it.
+type Write struct {
+	Pos token.Position
+	*sqltext.Statement
+}
+
+// EffectsOf returns what the calls in a node may do.
+func (p *Package) EffectsOf(n ast.Node) Effects {
+	return p.Program.Effects(p.Fset.Position(n.Pos()), p.Fset.Position(n.End()))
+}
+
+// Callers returns how handlers reach the call of the site.
+func (s *Site) Callers() Callers {
+	return s.Program.Callers(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+}
