@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/baseline"
 )
 
@@ -75,7 +76,7 @@ func (b *baselineRun) read() (*baseline.File, error) {
 	case err != nil:
 		return nil, err
 	}
-	if err := tryWhole(b.within(b.file)); err != nil {
+	if err := atomicfile.Check(b.within(b.file)); err != nil {
 		return nil, fmt.Errorf("-o %s: %w", b.file, err)
 	}
 	return old, nil
@@ -92,7 +93,7 @@ func (b *baselineRun) write(env Env, old *baseline.File, out *outcome) error {
 	if err != nil {
 		return err
 	}
-	if err := writeWhole(b.within(b.file), text); err != nil {
+	if err := atomicfile.WriteFile(b.within(b.file), text); err != nil {
 		return fmt.Errorf("-o %s: %w", b.file, err)
 	}
 	added := len(next.Entries) - (len(old.Entries) - len(gone))

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/load"
@@ -74,7 +75,7 @@ func (o *options) initConfig(env Env) (int, error) {
 	if _, err := os.Lstat(file); err == nil {
 		return exitFailed, fmt.Errorf("%s is there already", shown)
 	}
-	if err := writeWhole(file, []byte(settings.Template)); err != nil {
+	if err := atomicfile.WriteFile(file, []byte(settings.Template)); err != nil {
 		return exitFailed, fmt.Errorf("%s: %w", shown, err)
 	}
 	fmt.Fprintln(env.Stdout, shown)

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/effect"
 )
@@ -147,9 +148,6 @@ func writeDeclarations(env Env, list []declaration) error {
 			if err != nil {
 				return err
 			}
-			if err := tryWhole(name); err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
 			texts[name] = data
 			text, err := format.Source(data)
 			clean[name] = err == nil && bytes.Equal(text, data)
@@ -161,13 +159,15 @@ func writeDeclarations(env Env, list []declaration) error {
 		}
 		texts[name] = text
 	}
+	var changed []atomicfile.File
 	for _, name := range files {
 		if text, err := format.Source(texts[name]); err == nil && clean[name] {
 			texts[name] = text // what is aligned may be so no more
 		}
-		if err := writeWhole(name, texts[name]); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
+		changed = append(changed, atomicfile.File{Name: name, Data: texts[name]})
+	}
+	if err := atomicfile.WriteAll(changed); err != nil {
+		return err
 	}
 	fmt.Fprintf(env.Stderr, "%s changed in %s\n", count(len(list), "declaration"), count(len(files), "file"))
 	return nil

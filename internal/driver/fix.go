@@ -109,7 +109,7 @@ func (out *outcome) fix(ctx context.Context, env Env, opts options) (int, error)
 		return shown.code(), printDiff(env, paths, plan)
 	}
 	if err := plan.Write(); err != nil {
-		return exitFailed, fmt.Errorf("writing the fixes: %w", err)
+		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)
 	}
 	if n := len(plan.Fixed); n > 0 {
 		fmt.Fprintf(env.Stderr, "%s fixed in %s\n", count(n, "finding"), count(len(plan.New), "file"))

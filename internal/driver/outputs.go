@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/report"
 )
 
@@ -67,7 +68,7 @@ func (o outputs) writable(dir string) error {
 		if out.file == standard {
 			continue
 		}
-		if err := tryWhole(out.path(dir)); err != nil {
+		if err := atomicfile.Check(out.path(dir)); err != nil {
 			return fmt.Errorf("-o %s=%s: %w", out.format, out.file, err)
 		}
 	}
@@ -103,7 +104,7 @@ func (out *outcome) write(env Env, opts options) error {
 			}
 			continue
 		}
-		if err := writeWhole(o.path(opts.dir), texts[i].Bytes()); err != nil {
+		if err := atomicfile.WriteFile(o.path(opts.dir), texts[i].Bytes()); err != nil {
 			return fmt.Errorf("-o %s=%s: %w", o.format, o.file, err)
 		}
 	}

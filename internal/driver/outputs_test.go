@@ -122,30 +122,3 @@ func TestBadOutputs(t *testing.T) {
 		t.Errorf("a read-only file holds %q now", got)
 	}
 }
-
-// TestWholeFiles: a link is followed, a pipe or device is written to.
-func TestWholeFiles(t *testing.T) {
-	dir := t.TempDir()
-	real, link := filepath.Join(dir, "real"), filepath.Join(dir, "link")
-	if err := os.WriteFile(real, []byte("old"), 0o640); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(real, link); err != nil {
-		t.Skip(err)
-	}
-	if err := writeWhole(link, []byte("new")); err != nil {
-		t.Fatal(err)
-	}
-	if got := readAll(t, dir, "real"); got != "new" {
-		t.Errorf("behind the link stands %q", got)
-	}
-	if info, err := os.Lstat(link); err != nil || info.Mode()&os.ModeSymlink == 0 {
-		t.Errorf("the link is gone: %v", err)
-	}
-	if err := writeWhole(os.DevNull, []byte("x")); err != nil {
-		t.Error(err)
-	}
-	if info, err := os.Stat(os.DevNull); err != nil || info.Mode().IsRegular() {
-		t.Errorf("%s is a file now", os.DevNull)
-	}
-}

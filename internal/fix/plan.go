@@ -3,8 +3,10 @@ package fix
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
@@ -103,4 +105,13 @@ func meet(a, b finding.Edit) bool { return b.Start < a.End || b.Start == a.Start
 // sameFix reports whether both edits are of one fix, which knows what it does.
 func sameFix(fix finding.Fix, a, b finding.Edit) bool {
 	return slices.Contains(fix.Edits, a) && slices.Contains(fix.Edits, b)
+}
+
+// Write writes all files of the plan or, if it fails, none.
+func (p *Plan) Write() error {
+	var files []atomicfile.File
+	for _, name := range slices.Sorted(maps.Keys(p.New)) {
+		files = append(files, atomicfile.File{Name: name, Data: p.New[name], Old: p.Old[name]})
+	}
+	return atomicfile.WriteAll(files)
 }
