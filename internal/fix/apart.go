@@ -2,13 +2,13 @@ package fix
 
 import "github.com/deliverylint/deliverylint/internal/finding"
 
-// Apart takes the fixes away that touch what an earlier finding's fix touches: some
-// drivers apply none in a file where two meet.
+// Apart keeps only the safe fixes that overlap no earlier one, because some drivers
+// apply no fix at all in a file where two overlap.
 func Apart(list []finding.Finding) {
 	var taken []finding.Edit
 	for i := range list {
 		kept := list[i].Fixes[:0:0]
-		for _, fix := range list[i].Fixes {
+		for _, fix := range list[i].FixesOf(finding.Safe) {
 			if !meetsAny(taken, fix.Edits) {
 				kept = append(kept, fix)
 				taken = append(taken, fix.Edits...)

@@ -13,17 +13,13 @@ func (p *Package) Check(changed map[string][]byte) error {
 	files := make([]*ast.File, len(p.Files))
 	for i, f := range p.Files {
 		files[i] = f
-		for _, spec := range f.Imports {
-			if spec.Path.Value == `"C"` {
-				return fmt.Errorf("%s uses C", p.Types.Path())
-			}
-		}
 		name := p.Fset.File(f.FileStart).Name()
 		if text, ok := changed[name]; ok {
 			var err error
 			if files[i], err = parser.ParseFile(p.Fset, name, text, parser.ParseComments|parser.SkipObjectResolution); err != nil {
 				return err
 			}
+			defer p.Fset.RemoveFile(p.Fset.File(files[i].FileStart))
 		}
 	}
 	conf := types.Config{GoVersion: p.Types.GoVersion(), Importer: importer{p}}

@@ -35,14 +35,14 @@ func (e *Edits) Offer(message string) []finding.Fix {
 		}
 		list = append(list, edit)
 	}
-	return e.file.Offer(message, list)
+	return e.file.validated(message, list)
 }
 
 // closed takes out with lines the empty one that would be left beside another, or above the
 // end of a block.
 func (f *File) closed(edits []finding.Edit) []finding.Edit {
 	list := slices.Clone(edits)
-	slices.SortStableFunc(list, func(a, b finding.Edit) int { return a.Start - b.Start })
+	sortEdits(list)
 	var out []finding.Edit
 	for _, e := range list {
 		if n := len(out); n > 0 && out[n-1].End == e.Start && out[n-1].NewText == "" && e.NewText == "" {
@@ -71,7 +71,7 @@ func (e *Edits) add(start, end int, text string) {
 
 // Replace puts text in the place of a node.
 func (e *Edits) Replace(n ast.Node, text string) {
-	e.add(e.file.tokens.Offset(n.Pos()), e.file.tokens.Offset(n.End()), text)
+	e.add(e.file.offset(n.Pos()), e.file.offset(n.End()), text)
 }
 
 // Span is a piece of a file, as a node is.
@@ -85,13 +85,13 @@ func (s Span) End() token.Pos { return s.To }
 
 // Before puts text before a node.
 func (e *Edits) Before(n ast.Node, text string) {
-	at := e.file.tokens.Offset(n.Pos())
+	at := e.file.offset(n.Pos())
 	e.add(at, at, text)
 }
 
 // Behind puts text behind a node.
 func (e *Edits) Behind(n ast.Node, text string) {
-	at := e.file.tokens.Offset(n.End())
+	at := e.file.offset(n.End())
 	e.add(at, at, text)
 }
 
@@ -99,13 +99,13 @@ func (e *Edits) Behind(n ast.Node, text string) {
 func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {
 	e := f.Edits()
 	edit(e)
-	start, end := f.tokens.Offset(n.Pos()), f.tokens.Offset(n.End())
+	start, end := f.offset(n.Pos()), f.offset(n.End())
 	for i := range e.list {
 		e.list[i].Start -= start
 		e.list[i].End -= start
 	}
 	text, ok := apply(f.Text[start:end], e.list)
-	if !ok {
+	if !ok || e.wrong {
 		return ""
 	}
 	return string(text)
@@ -131,9 +131,9 @@ func (e *Edits) Remove(s ast.Stmt) (above, beside string) {
 		return "", ""
 	}
 	e.add(start, end, "")
-	at := e.file.tokens.Offset(s.Pos())
+	at := e.file.offset(s.Pos())
 	above = strings.TrimPrefix(string(e.file.Text[start:at]), e.file.Line(s.Pos()))
-	return above, strings.TrimRight(string(e.file.Text[e.file.tokens.Offset(s.End()):end]), "\r\n")
+	return above, strings.TrimRight(string(e.file.Text[e.file.offset(s.End()):end]), "\r\n")
 }
 
 // Move puts a statement with its lines and comments below another of the same block.
@@ -161,7 +161,7 @@ func (e *Edits) InsertAfter(s ast.Stmt, text string) {
 }
 
 func (e *Edits) insertBelow(s ast.Stmt, lines string) {
-	end := e.file.tokens.Offset(s.End())
+	end := e.file.offset(s.End())
 	rest, ok := e.beside(end)
 	if !ok || strings.TrimSpace(e.file.Line(s.Pos())) != "" {
 		e.wrong = true
@@ -182,8 +182,8 @@ func (e *Edits) beside(at int) (int, bool) {
 // newline; false where other code is on them.
 func (e *Edits) lines(s ast.Stmt) (start, end int, ok bool) {
 	space := e.file.Line(s.Pos())
-	start = e.file.tokens.Offset(s.Pos()) - len(space)
-	end = e.file.tokens.Offset(s.End())
+	start = e.file.offset(s.Pos()) - len(space)
+	end = e.file.offset(s.End())
 	rest, ok := e.beside(end)
 	if !ok || strings.TrimSpace(space) != "" {
 		return 0, 0, false
@@ -214,7 +214,7 @@ func indent(text, space string) string {
 
 // Apart is an empty line if there is one between two statements, else nothing.
 func (f *File) Apart(a, b ast.Stmt) string {
-	if strings.Count(string(f.Text[f.tokens.Offset(a.End()):f.tokens.Offset(b.Pos())]), "\n") > 1 {
+	if strings.Count(string(f.Text[f.offset(a.End()):f.offset(b.Pos())]), "\n") > 1 {
 		return "\n"
 	}
 	return ""

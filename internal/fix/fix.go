@@ -1,10 +1,13 @@
-// Package fix builds the changes that rules offer. A change is made from syntax,
-// edit by edit, and offered only if it leaves the file as formatted as it was and the
-// package type-checks with it. Where a shape is not certain there is no fix.
+// Package fix builds, validates and applies the changes that rules suggest.
+//
+// A [Fixer] collects [Edits] and returns them as a safe or an unsafe fix, or declines
+// with a reason. A fix is offered only if the package type-checks with it and the file
+// stays as well formatted as it was. A [Plan] combines the fixes of a run.
 package fix
 
 import (
 	"bytes"
+	"errors"
 	"go/ast"
 	"go/format"
 	"go/token"
@@ -33,6 +36,8 @@ type Package struct {
 	// Inbox are the functions that record that a message was handled.
 	Inbox []*types.Func
 	Facts
+
+	editable map[string]*File // results of File
 }
 
 // Facts are what the analysis of a program tells of it; none of them is known where the
@@ -52,42 +57,73 @@ type File struct {
 	*Package
 	Name   string
 	Syntax *ast.File
-	Text   []byte
-	tokens *token.File
+	// Text has LF line endings and no byte order mark, whatever is on disk.
+	Text []byte
+
+	disk       []byte
+	encoding   encoding
+	tokens     *token.File
+	importUses map[string]int // by import name; computed on demand
 }
 
-// File returns a file that may be changed: one that no tool wrote and that is no
-// copy of somebody else's; nil if the package has none of that name.
+// File returns the named file of the package, or nil if it may not be edited.
 func (p *Package) File(name string) *File {
-	if strings.Contains(filepath.ToSlash(name), "/vendor/") {
-		return nil
+	f, _ := p.open(name)
+	return f
+}
+
+// open is like File but also says why a file may not be edited.
+func (p *Package) open(name string) (*File, error) {
+	if f := p.editable[name]; f != nil {
+		return f, nil
 	}
-	for _, syntax := range p.Files {
-		tokens := p.Fset.File(syntax.FileStart)
-		if tokens.Name() != name || ast.IsGenerated(syntax) {
-			continue
-		}
-		text, err := p.Read(name)
-		if err != nil || len(text) != tokens.Size() {
+	i := slices.IndexFunc(p.Files, func(f *ast.File) bool { return p.Fset.File(f.FileStart).Name() == name })
+	switch {
+	case i < 0:
+		return nil, errors.New("the file is preprocessed by cgo or has a //line directive")
+	case strings.Contains(filepath.ToSlash(name), "/vendor/"):
+		return nil, errors.New("the file is vendored")
+	case ast.IsGenerated(p.Files[i]):
+		return nil, errors.New("the file is generated")
+	case slices.ContainsFunc(p.Files, importsC):
+		return nil, errors.New("the package uses cgo")
+	}
+	f := &File{Package: p, Name: name, Syntax: p.Files[i], tokens: p.Fset.File(p.Files[i].FileStart)}
+	var err error
+	if f.disk, err = p.Read(name); err != nil || len(f.disk) != f.tokens.Size() {
+		return nil, errors.New("the file has changed since it was read")
+	}
+	f.Text, f.encoding = normalize(f.disk)
+	if p.editable == nil {
+		p.editable = map[string]*File{}
+	}
+	p.editable[name] = f
+	return f, nil
+}
+
+func importsC(f *ast.File) bool {
+	return slices.ContainsFunc(f.Imports, func(spec *ast.ImportSpec) bool { return spec.Path.Value == `"C"` })
+}
+
+// validated returns edits of f.Text as a fix, or nil if they change nothing, overlap,
+// are misformatted or do not type-check.
+func (f *File) validated(message string, edits []finding.Edit) []finding.Fix {
+	edits = slices.Clone(edits)
+	sortEdits(edits)
+	if !f.validInExcerpt(edits) {
+		changed, ok := apply(f.Text, edits)
+		if !ok || bytes.Equal(changed, f.Text) || !asTidy(f.Text, changed) || f.Check(map[string][]byte{f.Name: changed}) != nil {
 			return nil
 		}
-		return &File{p, name, syntax, text, tokens}
 	}
-	return nil
-}
-
-// Offer is the fix with these edits, if it holds; else there is none.
-func (f *File) Offer(message string, edits []finding.Edit) []finding.Fix {
-	edits = slices.Clone(edits)
-	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return a.Start - b.Start })
-	changed, ok := apply(f.Text, edits)
-	if !ok || bytes.Equal(changed, f.Text) || !asTidy(f.Text, changed) {
-		return nil
-	}
-	if f.Check(map[string][]byte{f.Name: changed}) != nil {
-		return nil
+	for i, e := range edits {
+		edits[i] = f.encoding.diskEdit(e)
 	}
 	return []finding.Fix{{Message: message, Edits: edits}}
+}
+
+func sortEdits(edits []finding.Edit) {
+	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return a.Start - b.Start })
 }
 
 // Holding is the package that a file is in, this one or one beside it; nil if there is none.

@@ -21,13 +21,13 @@ func two() int { return 2 }
 `
 
 // load reads files as one package in a folder of their own.
-func load(t *testing.T, files map[string]string) (*Package, string) {
+func load(t testing.TB, files map[string]string) (*Package, string) {
 	t.Helper()
 	return loadWith(t, files, nil)
 }
 
 // loadWith reads files that may import known packages.
-func loadWith(t *testing.T, files map[string]string, known func(string) *types.Package) (*Package, string) {
+func loadWith(t testing.TB, files map[string]string, known func(string) *types.Package) (*Package, string) {
 	t.Helper()
 	dir := t.TempDir()
 	p := &Package{Fset: token.NewFileSet(), Read: os.ReadFile, Known: known}
@@ -57,7 +57,7 @@ func replace(file, text, old, now string) finding.Finding {
 	at := strings.Index(text, old)
 	return finding.Finding{
 		Pos:   token.Position{Filename: file},
-		Fixes: []finding.Fix{{Message: "m", Edits: []finding.Edit{{File: file, Start: at, End: at + len(old), NewText: now}}}},
+		Fixes: []finding.Fix{{Message: "m", Applicability: finding.Safe, Edits: []finding.Edit{{File: file, Start: at, End: at + len(old), NewText: now}}}},
 	}
 }
 
@@ -77,7 +77,7 @@ func TestOffer(t *testing.T) {
 		p, dir := load(t, map[string]string{test.file: test.text})
 		name := filepath.Join(dir, test.file)
 		f := p.File(name)
-		got := f != nil && len(f.Offer("m", replace(name, test.text, test.old, test.now).Fixes[0].Edits)) == 1
+		got := f != nil && len(f.validated("m", replace(name, test.text, test.old, test.now).Fixes[0].Edits)) == 1
 		if got != test.want {
 			t.Errorf("%s: offered %v", test.name, got)
 		}

@@ -2,7 +2,6 @@ package fix
 
 import (
 	"bytes"
-	"go/ast"
 	"go/format"
 	"go/parser"
 	"go/token"
@@ -122,7 +121,7 @@ var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
 // with the imports, as far as it differs from its form without them. A file that is not
 // formatted has to be so down to there.
 func (f *File) withImports(paths []string) (finding.Edit, bool) {
-	clean, err := format.Source(f.Text)
+	clean, err := format.Source(f.header())
 	if err != nil {
 		return finding.Edit{}, false
 	}
@@ -184,8 +183,8 @@ func (f *File) addsImports(e finding.Edit) bool {
 			return false
 		}
 	}
-	for _, d := range f.Syntax.Decls {
-		if gen, ok := d.(*ast.GenDecl); ok && gen.Tok == token.IMPORT && f.tokens.Offset(gen.Pos()) <= e.Start && e.End <= f.tokens.Offset(gen.End()) {
+	for _, d := range f.importDecls() {
+		if f.tokens.Offset(d.Pos()) <= e.Start && e.End <= f.tokens.Offset(d.End()) {
 			return true
 		}
 	}
@@ -196,6 +195,9 @@ func (f *File) addsImports(e finding.Edit) bool {
 // import the same are added once, and two at one place in the order of their text.
 func (f *File) mergeImports(edits, more []finding.Edit) []finding.Edit {
 	for _, e := range more {
+		if f.encoding.textOffset(e.End) <= len(f.header()) && slices.Contains(edits, e) {
+			continue
+		}
 		if !f.addsImports(e) {
 			edits = append(edits, e)
 			continue

@@ -31,7 +31,7 @@ func using(t *testing.T, p *Package, file, number, path string) finding.Finding 
 	e := f.Edits()
 	name := e.Import(path)
 	e.add(at, at+1, name+".V")
-	return finding.Finding{Pos: token.Position{Filename: file}, Fixes: e.Offer("m")}
+	return finding.Finding{Pos: token.Position{Filename: file}, Fixes: e.Safe("m")}
 }
 
 func TestImport(t *testing.T) {

@@ -80,7 +80,9 @@ func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 		return nil
 	}
 	f.NoFix = &finding.NoFix{Reason: "the code has no form that can be rewritten automatically"}
-	if len(results) > 0 {
+	if _, err := p.open(f.Pos.Filename); err != nil {
+		f.NoFix.Reason = err.Error()
+	} else if len(results) > 0 {
 		*f.NoFix = *results[0].Declined
 	}
 	f.NoFix.Next = cmp.Or(f.NoFix.Next, ByHand(f))

@@ -57,7 +57,7 @@ func (p *Package) Func(w Writer) *types.Func {
 
 // Between puts text in the place of what is from one position to another.
 func (e *Edits) Between(from, to token.Pos, text string) {
-	e.add(e.file.tokens.Offset(from), e.file.tokens.Offset(to), text)
+	e.add(e.file.offset(from), e.file.offset(to), text)
 }
 
 // Spoil says that the fix can't be made.

@@ -1,8 +1,8 @@
 package fix
 
 import (
-	"bytes"
-	"cmp"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -18,8 +18,9 @@ type Plan struct {
 	// Old and New are the bytes of the files that change.
 	Old, New map[string][]byte
 
-	pkgs  map[string]*Package // by file
-	edits map[string][]finding.Edit
+	packageOf func(file string) *Package
+	included  map[string]bool // the fixes in the plan, by editsKey
+	edits     map[string][]finding.Edit
 }
 
 // Dropped is a finding whose fix can't be applied with the others.
@@ -28,84 +29,105 @@ type Dropped struct {
 	Why     string
 }
 
-// NewPlan takes the first fix of each finding, in their order. One that meets an
-// earlier one, or with which the file is not sound, is dropped.
+// NewPlan takes the first fix of each finding, in order. It drops a fix that overlaps an
+// earlier one or does not build with the earlier ones. A fix may edit several files.
 func NewPlan(pkgs []*Package, list []finding.Finding) *Plan {
 	p := &Plan{
 		Old: map[string][]byte{}, New: map[string][]byte{},
-		pkgs: map[string]*Package{}, edits: map[string][]finding.Edit{},
+		packageOf: ByFile(pkgs), included: map[string]bool{}, edits: map[string][]finding.Edit{},
 	}
-	for _, pkg := range pkgs {
-		for _, f := range pkg.Files {
-			p.pkgs[pkg.Fset.File(f.FileStart).Name()] = pkg
-		}
-	}
-	for _, f := range list {
-		if len(f.Fixes) == 0 || len(f.Fixes[0].Edits) == 0 {
-			continue
-		}
-		if why := p.add(f.Fixes[0]); why != "" {
-			p.Dropped = append(p.Dropped, Dropped{f, why})
-		} else {
-			p.Fixed = append(p.Fixed, f)
-		}
-	}
+	p.add(slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool {
+		return len(f.Fixes) == 0 || len(f.Fixes[0].Edits) == 0
+	}))
 	return p
 }
 
-// add takes a fix in, or says why not. The edits of a fix are all in one file.
-func (p *Plan) add(fix finding.Fix) (why string) {
-	name := fix.Edits[0].File
-	pkg := p.pkgs[name]
-	if pkg == nil {
-		return "its file is not one that may be changed"
+// add adds the fixes of list. They nearly always fit together, so it validates them
+// at once and bisects only if that fails.
+func (p *Plan) add(list []finding.Finding) {
+	switch err := p.addAll(list); {
+	case err == nil:
+		p.Fixed = append(p.Fixed, list...)
+	case len(list) == 1:
+		p.Dropped = append(p.Dropped, Dropped{list[0], err.Error()})
+	default:
+		p.add(list[:len(list)/2])
+		p.add(list[len(list)/2:])
 	}
-	file := pkg.File(name)
-	if file == nil {
-		return "its file is generated, or has changed since it was read"
-	}
-	if p.made(fix) {
-		return "" // two findings of one statement
-	}
-	edits := file.mergeImports(slices.Clone(p.edits[name]), fix.Edits)
-	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return cmp.Compare(a.Start, b.Start) })
-	for i := 1; i < len(edits); i++ {
-		if meet(edits[i-1], edits[i]) && !sameFix(fix, edits[i-1], edits[i]) {
-			return "it changes what an earlier fix changes"
-		}
-	}
-	changed, ok := apply(file.Text, edits)
-	if !ok || bytes.Equal(changed, file.Text) {
-		return "it changes what an earlier fix changes"
-	}
-	all := map[string][]byte{name: changed}
-	for other, text := range p.New {
-		if other != name && p.pkgs[other] == pkg {
-			all[other] = text
-		}
-	}
-	if !asTidy(file.Text, changed) || pkg.Check(all) != nil {
-		return "with the earlier fixes the package would not build"
-	}
-	p.edits[name], p.Old[name], p.New[name] = edits, file.Text, changed
-	return ""
 }
 
-// made reports whether a fix that is in does the same.
-func (p *Plan) made(fix finding.Fix) bool {
-	return slices.ContainsFunc(p.Fixed, func(f finding.Finding) bool {
-		return slices.Equal(f.Fixes[0].Edits, fix.Edits)
-	})
+var (
+	errOverlap = errors.New("it changes what an earlier fix changes")
+	errBuild   = errors.New("with the earlier fixes the package would not build")
+)
+
+// addAll adds all fixes of list, or returns an error and leaves the plan unchanged.
+func (p *Plan) addAll(list []finding.Finding) error {
+	edits, included := map[*File][]finding.Edit{}, map[string]bool{}
+	for _, f := range list {
+		key := editsKey(f.Fixes[0])
+		if p.included[key] || included[key] {
+			continue // two findings share one fix
+		}
+		included[key] = true
+		if err := p.merge(edits, f.Fixes[0]); err != nil {
+			return err
+		}
+	}
+	texts, pkgs := maps.Clone(p.New), map[*Package]bool{}
+	for file, list := range edits {
+		sortEdits(list)
+		changed, ok := apply(file.disk, list)
+		if text, _ := normalize(changed); !ok || !asTidy(file.Text, text) {
+			return errBuild
+		}
+		texts[file.Name], pkgs[file.Package] = changed, true
+	}
+	for pkg := range pkgs {
+		if pkg.Check(texts) != nil {
+			return errBuild
+		}
+	}
+	for file, list := range edits {
+		p.edits[file.Name], p.Old[file.Name] = list, file.disk
+	}
+	p.New = texts
+	maps.Copy(p.included, included)
+	return nil
 }
+
+// merge adds the edits of a fix to edits, where each file starts with those of the plan.
+func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
+	byFile := map[string][]finding.Edit{}
+	for _, e := range fix.Edits {
+		byFile[e.File] = append(byFile[e.File], e)
+	}
+	for _, name := range slices.Sorted(maps.Keys(byFile)) {
+		pkg := p.packageOf(name)
+		if pkg == nil {
+			return errors.New("its file is not one that may be changed")
+		}
+		file, err := pkg.open(name)
+		if err != nil {
+			return err
+		}
+		if edits[file] == nil {
+			edits[file] = slices.Clone(p.edits[name])
+		}
+		n := len(edits[file])
+		edits[file] = file.mergeImports(edits[file], byFile[name])
+		if meetsAny(edits[file][:n], edits[file][n:]) {
+			return errOverlap
+		}
+	}
+	return nil
+}
+
+func editsKey(fix finding.Fix) string { return fmt.Sprintf("%#v", fix.Edits) }
 
 // meet reports whether two edits touch each other, the first of which doesn't
 // begin later.
 func meet(a, b finding.Edit) bool { return b.Start < a.End || b.Start == a.Start }
-
-// sameFix reports whether both edits are of one fix, which knows what it does.
-func sameFix(fix finding.Fix, a, b finding.Edit) bool {
-	return slices.Contains(fix.Edits, a) && slices.Contains(fix.Edits, b)
-}
 
 // Write writes all files of the plan or, if it fails, none.
 func (p *Plan) Write() error {

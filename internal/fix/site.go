@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"sort"
 
 	"golang.org/x/tools/go/ast/astutil"
 	"golang.org/x/tools/go/types/typeutil"
@@ -39,7 +40,7 @@ func (p *Package) At(pos token.Position) *Site {
 		return nil
 	}
 	at := f.tokens.Pos(offset)
-	around, _ := astutil.PathEnclosingInterval(f.Syntax, at, at)
+	around := f.pathTo(at)
 	var other *Site
 	for i := len(around) - 1; i >= 0; i-- {
 		if around[i].Pos() != at {
@@ -53,6 +54,17 @@ func (p *Package) At(pos token.Position) *Site {
 		}
 	}
 	return other
+}
+
+// pathTo returns the nodes that enclose a position, innermost first.
+func (f *File) pathTo(pos token.Pos) []ast.Node {
+	// PathEnclosingInterval sorts all declarations of the file, so pass it only one.
+	one, decls := *f.Syntax, f.Syntax.Decls
+	i := sort.Search(len(decls), func(i int) bool { return decls[i].End() > pos })
+	one.Decls = decls[i:min(i+1, len(decls))]
+	path, _ := astutil.PathEnclosingInterval(&one, pos, pos)
+	path[len(path)-1] = f.Syntax
+	return path
 }
 
 // Block is the innermost list of statements around the call, with the place in it.
@@ -210,11 +222,11 @@ func (f *File) Is(call *ast.CallExpr, pkg, typ string, names ...string) bool {
 
 // Source is the text of a node.
 func (f *File) Source(n ast.Node) string {
-	return string(f.Text[f.tokens.Offset(n.Pos()):f.tokens.Offset(n.End())])
+	return string(f.Text[f.offset(n.Pos()):f.offset(n.End())])
 }
 
 // Line is the text of the line that a position is on, up to it.
 func (f *File) Line(pos token.Pos) string {
-	at := f.tokens.Offset(pos)
+	at := f.offset(pos)
 	return string(f.Text[bytes.LastIndexByte(f.Text[:at], '\n')+1 : at])
 }
