@@ -9,7 +9,7 @@
 
 - id: deliverylint-fix
   name: deliverylint -fix
-  description: The same, and applies the fixes that are offered.
+  description: The same, and applies the safe fixes.
   entry: deliverylint -changed -fix
   language: golang
   files: '(\.go|go\.mod|go\.sum|go\.work|\.deliverylint\.yml)$'

@@ -1,8 +1,10 @@
 package analysistest
 
 import (
+	"bytes"
 	"context"
 	"flag"
+	"fmt"
 	"go/types"
 	"io/fs"
 	"maps"
@@ -15,6 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/report"
 )
 
 var updateGolden = flag.Bool("update-golden", false, "write the files beside those in testdata that say what fixes make of them")
@@ -36,6 +39,8 @@ func (c *Cases) Fixes(t *testing.T) {
 		t.Errorf("%s:%d: the fix is left out: %s", c.rel(d.Finding.Pos.Filename), d.Finding.Pos.Line, d.Why)
 	}
 	c.compareGolden(t, plan)
+	c.compareApplicability(t, before)
+	c.compareCRLF(t, plan)
 	if len(plan.Fixed) == 0 {
 		t.Fatal("no fix is offered")
 	}
@@ -144,5 +149,59 @@ func (c *Cases) compareGolden(t *testing.T, plan *fix.Plan) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// compareApplicability compares the kind of fix of each finding, with its assumptions or
+// the reason for having none, against fixes.txt in the rule's directory. It covers the
+// packages in which some fix is offered.
+func (c *Cases) compareApplicability(t *testing.T, list []finding.Finding) {
+	t.Helper()
+	covered := map[string]bool{}
+	for _, f := range list {
+		covered[f.Package] = covered[f.Package] || len(f.Fixes) > 0
+	}
+	var got bytes.Buffer
+	for _, f := range list {
+		if covered[f.Package] {
+			fmt.Fprintf(&got, "%s %s\n\t%s\n", filepath.ToSlash(c.rel(f.Pos.Filename)), f.Function, strings.Join(report.FixNotes(&f), "\n\t"))
+		}
+	}
+	file := filepath.Join(c.dir, c.rule.Name, "fixes.txt")
+	if *updateGolden {
+		if err := os.WriteFile(file, got.Bytes(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Errorf("%v: -update-golden writes it", err)
+	} else if a, b := firstDifference(want, got.Bytes()); !bytes.Equal(want, got.Bytes()) {
+		t.Errorf("%s: got\n%s\nwant\n%s", c.rel(file), b, a)
+	}
+}
+
+// compareCRLF checks that files with CRLF line endings and a byte order mark get the
+// same fixes as in plan, and keep both.
+func (c *Cases) compareCRLF(t *testing.T, plan *fix.Plan) {
+	t.Helper()
+	encode := func(text []byte) []byte {
+		return append([]byte("\uFEFF"), bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))...)
+	}
+	overlay := map[string][]byte{}
+	for name, text := range plan.Old {
+		overlay[name] = encode(text)
+	}
+	encoded := c.with(t, overlay)
+	list, err := encoded.Findings()
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := fix.NewPlan(encoded.offer(t, list), list).New
+	for name, text := range plan.New {
+		if want := encode(text); !bytes.Equal(got[name], want) {
+			a, b := firstDifference(want, got[name])
+			t.Errorf("%s with CRLF: the fixes give\n%q\nwant\n%q", c.rel(name), b, a)
+		}
 	}
 }

@@ -35,7 +35,8 @@
 //	-config file  settings (default .deliverylint.yml, see Settings)
 //	-new-from rev leave out what touches no line changed since rev
 //	-baseline f   leave out what file f lists
-//	-fix          apply the fixes that are offered, report what is left
+//	-fix          apply the safe fixes, report what is left
+//	-unsafe-fixes with -fix: also apply fixes that rest on assumptions, and print those
 //	-diff         with -fix: print the changes as a diff, change nothing
 //	-f format     print the report as text, json, github, gitlab, rdjson, sarif,
 //	              checkstyle or junit (default text)
@@ -129,9 +130,9 @@
 //	            annotations of a level, as GitHub keeps no more of one step, and how
 //	            many have none
 //	gitlab      Code Quality; errors are major, warnings minor
-//	rdjson      for reviewdog; a fix within 60 lines of one file is a suggestion
+//	rdjson      for reviewdog; a safe fix within 60 lines of one file is a suggestion
 //	sarif       2.1.0: the page of each category as help, the story as code flow,
-//	            fixes, fingerprints, levels; columns count UTF-16 code units
+//	            safe fixes, fingerprints, levels; columns count UTF-16 code units
 //	checkstyle  for most CI servers
 //	junit       findings as failed tests, their stories as text
 //
@@ -178,10 +179,11 @@
 //
 // # Fixes
 //
-// A fix is offered where the code has a plain shape: everything that can fail is
-// looked at and leaves, and nothing else does. Where that is not certain there is
-// none; the rule's page tells then what to do. A file that gofmt would change, that
-// is generated or vendored, and a package with errors have no fixes.
+// A fix is safe if its preconditions were proved or are declared in the settings.
+// -fix applies only safe fixes. An unsafe fix rests on assumptions; -fix -unsafe-fixes
+// applies it and prints them on standard error. A finding without a fix says why and
+// what to do next. In JSON these are the fields fixes, unsafeFixes and noFix.
+// Generated and vendored files, and packages with errors or cgo, have no fixes.
 //
 // -fix analyses the changed code before anything is written: it has to build,
 // what is fixed has to be gone, and nothing may be new. Of two fixes that meet the
@@ -189,8 +191,9 @@
 // files are written or none: a read-only one is an error, with exit code 2. The
 // report, and the exit code, are of what is left.
 //
-// go vet -vettool=... -fix and golangci-lint --fix apply the same fixes; they only
-// make sure that each builds by itself.
+// go vet -vettool=... -fix and golangci-lint --fix apply only safe fixes, and fewer of
+// them: they see one package and its imports, and do not analyse the result again.
+// See docs/fixes.md.
 //
 // -fix -diff prints a diff for patch -p1 or git apply in the place of the report;
 // the exit code is that of the code as it is.

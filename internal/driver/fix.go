@@ -5,9 +5,12 @@ import (
 	"context"
 	"fmt"
 	"go/types"
+	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
 
@@ -22,7 +25,13 @@ import (
 
 // fixable are the packages of the user's own that are sound, as what fixes are
 // made on. Of a package and its test variant the first has the files.
-func fixable(res *load.Result, program *effect.Program, set *settings.Settings) []*fix.Package {
+func fixable(res *load.Result, program *effect.Program, set *settings.Settings, overlay map[string][]byte) []*fix.Package {
+	read := func(name string) ([]byte, error) {
+		if text, ok := overlay[name]; ok {
+			return text, nil
+		}
+		return os.ReadFile(name)
+	}
 	known := func(path string) *types.Package {
 		if res.Partial[path] {
 			return nil
@@ -33,7 +42,7 @@ func fixable(res *load.Result, program *effect.Program, set *settings.Settings) 
 	var out []*fix.Package
 	for _, p := range res.Packages {
 		if p.Target && p.Main && p.ForTest == "" && p.Types != nil && p.Info != nil && len(p.Broken) == 0 {
-			out = append(out, &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: os.ReadFile, Known: known, Facts: facts, Inbox: inbox})
+			out = append(out, &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: read, Known: known, Facts: facts, Inbox: inbox})
 		}
 	}
 	beside := fix.ByFile(out)
@@ -70,17 +79,76 @@ func inboxes(res *load.Result, set *settings.Settings) []*types.Func {
 	return fix.Inboxes(main)
 }
 
-// offer gives each finding the fixes that its rule has for it.
-func offer(pkgs []*fix.Package, list []finding.Finding) {
+// offer gives each finding its fixes, or the reason why it has none. The crash of a fix
+// generator is printed, but does not fail the run: the findings are still complete.
+func offer(stderr io.Writer, pkgs []*fix.Package, list []finding.Finding) {
 	byFile := fix.ByFile(pkgs)
 	rules := map[string]rule{}
 	for _, r := range analyzers.All() {
 		rules[r.Name] = r
 	}
 	for i := range list {
-		p, r := byFile(list[i].Pos.Filename), rules[list[i].Rule]
-		if p != nil && r.Fix != nil {
-			_ = p.Suggest(r.Fix, &list[i]) // the finding carries the error
+		f := &list[i]
+		switch p, fixer := byFile(f.Pos.Filename), rules[f.Rule].Fix; {
+		case f.Rule == finding.DirectiveRule:
+			f.NoFix = &finding.NoFix{Reason: "-fix does not edit comments", Next: "correct or remove the comment"}
+		case fixer == nil:
+			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.ByHand(f)}
+		case p == nil:
+			f.NoFix = &finding.NoFix{Reason: "only non-test code of the main module is edited, in packages without errors", Next: fix.ByHand(f)}
+		default:
+			if err := p.Suggest(fixer, f); err != nil {
+				fmt.Fprintf(stderr, "%s: %v\n", f.Pos, err)
+			}
+		}
+	}
+}
+
+// selectFixes returns a copy of list in which each finding has at most the one fix that
+// the run may apply. A safe fix is preferred.
+func selectFixes(list []finding.Finding, unsafe bool) []finding.Finding {
+	list = slices.Clone(list)
+	for i := range list {
+		fixes := list[i].FixesOf(finding.Safe)
+		if unsafe {
+			fixes = append(fixes, list[i].FixesOf(finding.Unsafe)...)
+		}
+		list[i].Fixes = fixes[:min(len(fixes), 1)]
+	}
+	return list
+}
+
+// printFixSummary prints how many findings can be fixed, and with which command.
+func printFixSummary(w io.Writer, list []finding.Finding) {
+	var safe, unsafe, none int
+	for _, f := range list {
+		switch {
+		case len(f.FixesOf(finding.Safe)) > 0:
+			safe++
+		case len(f.Fixes) > 0:
+			unsafe++
+		case f.Rule != finding.DirectiveRule:
+			none++
+		}
+	}
+	if safe > 0 {
+		fmt.Fprintf(w, "%d with a safe fix: apply with -fix\n", safe)
+	}
+	if unsafe > 0 {
+		fmt.Fprintf(w, "%d with an unsafe fix: review with -fix -unsafe-fixes -diff\n", unsafe)
+	}
+	if none > 0 {
+		fmt.Fprintf(w, "%d without a fix: see `deliverylint explain RULE`; `deliverylint scaffold` writes an outbox or inbox\n", none)
+	}
+}
+
+// printFixNotes prints the assumptions of the findings that have only unsafe fixes, and
+// the reasons of those that have none.
+func printFixNotes(w io.Writer, paths report.Paths, list []finding.Finding) {
+	for _, f := range list {
+		if len(f.FixesOf(finding.Safe)) == 0 {
+			fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column,
+				f.Name(), strings.Join(report.FixNotes(&f), "\n    "))
 		}
 	}
 }
@@ -92,7 +160,7 @@ func (out *outcome) fix(ctx context.Context, env Env, opts options) (int, error)
 	if err != nil {
 		return exitFailed, err
 	}
-	plan, left, err := out.plan(ctx, env, opts, shown.findings)
+	plan, left, err := out.plan(ctx, env, opts, selectFixes(shown.findings, opts.unsafeFixes))
 	if err != nil {
 		return exitFailed, err
 	}
@@ -106,11 +174,16 @@ func (out *outcome) fix(ctx context.Context, env Env, opts options) (int, error)
 		for _, p := range out.problems {
 			fmt.Fprintf(env.Stderr, "%s:%d: %s (not analysed)\n", paths.Show(p.File), p.Line, p.Message)
 		}
+		printFixNotes(env.Stderr, paths, shown.findings)
+		if !opts.unsafeFixes {
+			printFixSummary(env.Stderr, shown.findings)
+		}
 		return shown.code(), printDiff(env, paths, plan)
 	}
 	if err := plan.Write(); err != nil {
 		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)
 	}
+	printFixNotes(env.Stderr, paths, plan.Fixed)
 	if n := len(plan.Fixed); n > 0 {
 		fmt.Fprintf(env.Stderr, "%s fixed in %s\n", count(n, "finding"), count(len(plan.New), "file"))
 	}
@@ -123,8 +196,8 @@ func (out *outcome) fix(ctx context.Context, env Env, opts options) (int, error)
 // printDiff prints what would change, as patch reads it.
 func printDiff(env Env, paths report.Paths, plan *fix.Plan) error {
 	for _, name := range slices.Sorted(maps.Keys(plan.New)) {
-		shown := paths.Show(name)
-		text := diff.Diff("a/"+shown, plan.Old[name], "b/"+shown, plan.New[name])
+		shown := filepath.ToSlash(paths.Show(name))
+		text := diff.Diff(diffName("a/"+shown), plan.Old[name], diffName("b/"+shown), plan.New[name])
 		if _, line, ok := bytes.Cut(text, []byte("\n")); ok && bytes.HasPrefix(text, []byte("diff ")) {
 			text = line
 		}
@@ -133,6 +206,26 @@ func printDiff(env Env, paths report.Paths, plan *fix.Plan) error {
 		}
 	}
 	return nil
+}
+
+// diffName formats a file name for a diff header as git does: C-quoted if it contains
+// special characters, and followed by a tab if it contains a space.
+func diffName(name string) string {
+	var quoted strings.Builder
+	for _, c := range []byte(name) {
+		if c < ' ' || c == 0x7f || c == '"' || c == '\\' {
+			fmt.Fprintf(&quoted, `\%03o`, c)
+		} else {
+			quoted.WriteByte(c)
+		}
+	}
+	switch {
+	case quoted.Len() > len(name):
+		return `"` + quoted.String() + `"`
+	case strings.Contains(name, " "):
+		return name + "\t"
+	}
+	return name
 }
 
 // rounds bounds how often a plan is made anew without the fixes that did not

@@ -86,7 +86,8 @@ New findings only:
   -baseline file    leave out what the file lists (deliverylint baseline writes it)
 
 Fixes:
-  -fix              apply the fixes that are offered, report what is left
+  -fix              apply the safe fixes, report what is left
+  -unsafe-fixes     with -fix: also apply fixes that rest on assumptions, and print those
   -diff             with -fix: print the changes as a diff, change nothing
 
 Output:

@@ -127,8 +127,8 @@ func (out *outcome) module(ctx context.Context, env Env, opts options, j job, se
 	concerned := j.concerned(res)
 	kept := onlyIn(concerned, keep(set, j, res, found, failed))
 	if len(kept) > 0 {
-		sources := fixable(res, program, set)
-		offer(sources, kept)
+		sources := fixable(res, program, set, opts.overlay)
+		offer(env.Stderr, sources, kept)
 		if opts.fix {
 			out.sources = append(out.sources, sources...)
 		}
@@ -181,6 +181,7 @@ func (out *outcome) report(env Env, opts options) (int, error) {
 	}
 	if format := opts.outputs.standard(); format == "text" || format == "" {
 		fmt.Fprintln(env.Stderr, out.summary())
+		printFixSummary(env.Stderr, out.findings)
 	}
 	if opts.stats {
 		out.stats.print(env.Stderr)
@@ -216,24 +217,10 @@ func (out *outcome) summary() string {
 	if out.old > 0 {
 		text += fmt.Sprintf("; %d where nothing changed", out.old)
 	}
-	if n := out.mendable(); n > 0 {
-		text += fmt.Sprintf("; -fix mends %d", n)
-	}
 	if n := len(out.problems); n > 0 {
 		text += fmt.Sprintf("; %s that kept code from being analysed", count(n, "problem"))
 	}
 	return text
-}
-
-// mendable counts the findings that a fix is offered for.
-func (out *outcome) mendable() int {
-	n := 0
-	for _, f := range out.findings {
-		if len(f.Fixes) > 0 {
-			n++
-		}
-	}
-	return n
 }
 
 func count(n int, noun string) string {

@@ -127,6 +127,7 @@ func (out *outcome) stale(opts options, met map[string]bool) []finding.Finding {
 		f := finding.Finding{
 			Rule: finding.DirectiveRule, Category: finding.BaselineCategory, Tier: finding.Warning, Evidence: finding.Proven,
 			Pos:     token.Position{Filename: opts.within(opts.baseline), Line: e.Line, Column: 1},
+			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: "run `deliverylint baseline -prune`"},
 			Package: e.Package, Function: e.Function, Callee: e.Fingerprint,
 			Message: fmt.Sprintf("%s has no %s any more: deliverylint baseline -prune takes this entry out", where, e.Rule),
 		}

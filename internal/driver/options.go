@@ -31,6 +31,7 @@ type options struct {
 	all             bool
 	stats           bool
 	fix, diff       bool
+	unsafeFixes     bool
 	changed         bool
 	version         bool
 	patterns        []string
@@ -104,6 +105,7 @@ func (o *options) register(set *flag.FlagSet) {
 	set.IntVar(&o.context, "c", 0, "")
 	set.BoolVar(&o.stats, "stats", false, "")
 	set.BoolVar(&o.fix, "fix", false, "")
+	set.BoolVar(&o.unsafeFixes, "unsafe-fixes", false, "")
 	set.BoolVar(&o.diff, "diff", false, "")
 	set.BoolVar(&o.version, "version", false, "")
 }
@@ -123,6 +125,9 @@ func (o *options) registerReading(set *flag.FlagSet) {
 func (o *options) check() error {
 	if o.tier != string(finding.Error) && o.tier != string(finding.Warning) {
 		return fmt.Errorf("unknown tier %q (known: error, warning)", o.tier)
+	}
+	if o.unsafeFixes && !o.fix {
+		return errors.New("-unsafe-fixes needs -fix")
 	}
 	if o.diff && !o.fix {
 		return errors.New("-diff shows what -fix would change: give both")

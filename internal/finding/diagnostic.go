@@ -21,12 +21,12 @@ func (f *Finding) Diagnostic(pos, end token.Pos, fixes []analysis.SuggestedFix) 
 	}
 }
 
-// SuggestedFixes turns the finding's edits into ones of a file set, and leaves
+// SuggestedFixes turns the finding's safe fixes into ones of a file set, and leaves
 // out each fix that touches a file the set doesn't hold, or more than one file:
 // drivers apply such fixes in part.
 func (f *Finding) SuggestedFixes(fset *token.FileSet) []analysis.SuggestedFix {
 	var out []analysis.SuggestedFix
-	for _, fix := range f.Fixes {
+	for _, fix := range f.FixesOf(Safe) {
 		if edits := textEdits(fset, fix.Edits); edits != nil {
 			out = append(out, analysis.SuggestedFix{Message: fix.Message, TextEdits: edits})
 		}

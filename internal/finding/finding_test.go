@@ -133,10 +133,10 @@ func TestDiagnostic(t *testing.T) {
 	file := fset.AddFile("p.go", -1, 100)
 	fset.AddFile("q.go", -1, 50)
 	f := Finding{Rule: "a", Category: "x", Message: "m", Flow: []Step{{Message: "s"}}, Fixes: []Fix{
-		{Message: "good", Edits: []Edit{{File: "p.go", Start: 2, End: 5, NewText: "new"}}},
-		{Message: "two files", Edits: []Edit{{File: "p.go"}, {File: "q.go"}}},
-		{Message: "elsewhere", Edits: []Edit{{File: "r.go"}}},
-		{Message: "outside", Edits: []Edit{{File: "p.go", End: 101}}},
+		{Message: "good", Applicability: Safe, Edits: []Edit{{File: "p.go", Start: 2, End: 5, NewText: "new"}}},
+		{Message: "two files", Applicability: Safe, Edits: []Edit{{File: "p.go"}, {File: "q.go"}}},
+		{Message: "elsewhere", Applicability: Safe, Edits: []Edit{{File: "r.go"}}},
+		{Message: "outside", Applicability: Safe, Edits: []Edit{{File: "p.go", End: 101}}},
 	}}
 	d := f.Diagnostic(file.Pos(10), file.Pos(20), f.SuggestedFixes(fset))
 	want := analysis.Diagnostic{

@@ -30,7 +30,9 @@ type jsonFinding struct {
 	Function    string     `json:"function"`
 	Message     string     `json:"message"`
 	Flow        []jsonStep `json:"flow"`
-	Fixes       []jsonFix  `json:"fixes"`
+	Fixes       []jsonFix  `json:"fixes"` // safe fixes only: readers apply these without review
+	UnsafeFixes []jsonFix  `json:"unsafeFixes"`
+	NoFix       *jsonNoFix `json:"noFix,omitempty"`
 	Fingerprint string     `json:"fingerprint"`
 }
 
@@ -41,8 +43,14 @@ type jsonStep struct {
 }
 
 type jsonFix struct {
-	Message string     `json:"message"`
-	Edits   []jsonEdit `json:"edits"`
+	Message     string     `json:"message"`
+	Assumptions []string   `json:"assumptions,omitempty"`
+	Edits       []jsonEdit `json:"edits"`
+}
+
+type jsonNoFix struct {
+	Reason string `json:"reason"`
+	Next   string `json:"next"`
 }
 
 type jsonEdit struct {
@@ -77,7 +85,7 @@ func (j jsonWriter) finding(f *finding.Finding) jsonFinding {
 		File: j.opts.Paths.Show(f.Pos.Filename), Line: f.Pos.Line, Column: f.Pos.Column,
 		EndLine: f.End.Line, EndColumn: f.End.Column,
 		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint,
-		Flow: []jsonStep{}, Fixes: []jsonFix{},
+		Flow: []jsonStep{}, Fixes: []jsonFix{}, UnsafeFixes: []jsonFix{},
 	}
 	if !f.End.IsValid() {
 		out.EndLine, out.EndColumn = f.Pos.Line, f.Pos.Column
@@ -85,14 +93,20 @@ func (j jsonWriter) finding(f *finding.Finding) jsonFinding {
 	for _, s := range f.Flow {
 		out.Flow = append(out.Flow, jsonStep{File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Message: s.Message})
 	}
-	for _, fix := range f.Fixes {
+	for _, fix := range f.FixesOf(finding.Safe) {
 		out.Fixes = append(out.Fixes, j.fix(fix))
+	}
+	for _, fix := range f.FixesOf(finding.Unsafe) {
+		out.UnsafeFixes = append(out.UnsafeFixes, j.fix(fix))
+	}
+	if f.NoFix != nil {
+		out.NoFix = &jsonNoFix{Reason: f.NoFix.Reason, Next: f.NoFix.Next}
 	}
 	return out
 }
 
 func (j jsonWriter) fix(fix finding.Fix) jsonFix {
-	out := jsonFix{Message: fix.Message, Edits: []jsonEdit{}}
+	out := jsonFix{Message: fix.Message, Assumptions: fix.Assumptions, Edits: []jsonEdit{}}
 	for _, e := range fix.Edits {
 		out.Edits = append(out.Edits, jsonEdit{File: j.opts.Paths.Show(e.File), Start: e.Start, End: e.End, NewText: e.NewText})
 	}

@@ -85,7 +85,7 @@ func (d rdjsonWriter) finding(src *source, f *finding.Finding) rdDiagnostic {
 	for _, s := range f.Flow {
 		out.Related = append(out.Related, rdRelated{s.Message, d.location(s.Pos, token.Position{})})
 	}
-	for _, fix := range f.Fixes {
+	for _, fix := range f.FixesOf(finding.Safe) {
 		if s, ok := suggestion(src, f.Pos.Filename, fix); ok {
 			out.Suggestions = append(out.Suggestions, s)
 		}

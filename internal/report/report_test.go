@@ -65,7 +65,7 @@ func sample() *Report {
 					{Pos: at("/repo/svc/order/pay.go", 12, 12), Message: "tx.Commit commits"},
 					{Pos: at("/repo/svc/order/pay.go", 15, 9), Message: "a crash before this loses the event", Crash: true},
 				},
-				Fixes: []finding.Fix{{Message: "write an outbox row", Edits: []finding.Edit{
+				Fixes: []finding.Fix{{Message: "write an outbox row", Applicability: finding.Safe, Edits: []finding.Edit{
 					{File: "/repo/svc/order/pay.go", Start: 1, End: 2, NewText: "<&>"},
 				}}},
 				Fingerprint: "0123",

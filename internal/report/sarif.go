@@ -118,7 +118,7 @@ func (s sarifWriter) result(f *finding.Finding) sarifResult {
 	if len(f.Flow) > 0 {
 		out.CodeFlows = []sarifCodeFlow{{[]sarifThread{{s.flow(f.Flow)}}}}
 	}
-	for _, fix := range f.Fixes {
+	for _, fix := range f.FixesOf(finding.Safe) {
 		if changes, ok := s.changes(fix); ok {
 			out.Fixes = append(out.Fixes, sarifFix{sarifMessage{Text: fix.Message}, changes})
 		}

@@ -23,6 +23,9 @@ func (t textWriter) Write(w io.Writer, r *Report) error {
 			s := story{opts: t.opts, src: src}
 			s.layOut(f.Pos.Filename, steps(f))
 			s.print(buf, paint)
+			for _, line := range FixNotes(f) {
+				fmt.Fprintf(buf, "    %s\n", line)
+			}
 			fmt.Fprintln(buf)
 		}
 	}
