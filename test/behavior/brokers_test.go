@@ -1,0 +1,148 @@
+package behavior
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"sync/atomic"
+	"testing"
+
+	"cloud.google.com/go/pubsub/v2/apiv1/pubsubpb"
+	"cloud.google.com/go/pubsub/v2/pstest"
+	"github.com/nats-io/nats.go/jetstream"
+	amqp "github.com/rabbitmq/amqp091-go"
+	"github.com/riverqueue/river/riverdriver/riverdatabasesql"
+	"github.com/riverqueue/river/rivermigrate"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// A broker creates a queue or topic for one run of a service.
+type broker func(t *testing.T, name string, db *sql.DB) queue
+
+// A queue delivers messages to a service.
+type queue struct {
+	address string
+	send    func(bodies []string)
+	// settled reports whether every delivery is settled. It is nil if the service
+	// takes one message at a time, so that its progress shows the same.
+	settled func() bool
+}
+
+func rabbitMQBroker(t *testing.T) broker {
+	url := servers.RabbitMQ(t)
+	return func(t *testing.T, name string, _ *sql.DB) queue {
+		if url == "" {
+			t.Skip("RabbitMQ is not installed")
+		}
+		conn, err := amqp.Dial(url)
+		check(t, err)
+		t.Cleanup(func() { _ = conn.Close() })
+		ch, err := conn.Channel()
+		check(t, err)
+		_, err = ch.QueueDeclare(name, true, false, false, false, amqp.Table{"x-expires": 5 * patience.Milliseconds()})
+		check(t, err)
+		return queue{address: url, send: func(bodies []string) {
+			for _, body := range bodies {
+				var e struct{ EventID string }
+				_ = json.Unmarshal([]byte(body), &e) // A malformed message has no ID.
+				check(t, ch.Publish("", name, false, false, amqp.Publishing{MessageId: e.EventID, Body: []byte(body)}))
+			}
+		}}
+	}
+}
+
+func jetStreamBroker(t *testing.T) broker {
+	js, url := startJetStream(t)
+	return func(t *testing.T, name string, _ *sql.DB) queue {
+		stream, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: name, Storage: jetstream.MemoryStorage})
+		check(t, err)
+		return queue{
+			address: url,
+			send: func(bodies []string) {
+				for _, body := range bodies {
+					_, err := js.Publish(t.Context(), name, []byte(body))
+					check(t, err)
+				}
+			},
+			settled: func() bool {
+				consumers, pending := 0, 0
+				for c := range stream.ListConsumers(t.Context()).Info() {
+					consumers++
+					pending += int(c.NumPending) + c.NumAckPending
+				}
+				return consumers > 0 && pending == 0
+			},
+		}
+	}
+}
+
+func kafkaBroker(t *testing.T, name string, _ *sql.DB) queue {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
+	check(t, err)
+	t.Cleanup(cluster.Close)
+	var fetching atomic.Bool
+	cluster.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		fetching.Store(true)
+		return nil, nil, false
+	})
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(name))
+	check(t, err)
+	t.Cleanup(client.Close)
+	return queue{address: cluster.ListenAddrs()[0], send: func(bodies []string) {
+		// A consumer may start at the newest offset, so wait for it.
+		eventually(t, "consumer is fetching", true, fetching.Load)
+		var records []*kgo.Record
+		for _, body := range bodies {
+			records = append(records, kgo.StringRecord(body))
+		}
+		check(t, client.ProduceSync(t.Context(), records...).FirstErr())
+	}}
+}
+
+func pubSubBroker(t *testing.T, name string, _ *sql.DB) queue {
+	server := pstest.NewServer()
+	t.Cleanup(func() { _ = server.Close() })
+	topic := "projects/test/topics/" + name
+	_, err := server.GServer.CreateTopic(context.Background(), &pubsubpb.Topic{Name: topic})
+	check(t, err)
+	_, err = server.GServer.CreateSubscription(context.Background(), &pubsubpb.Subscription{Name: "projects/test/subscriptions/" + name, Topic: topic, AckDeadlineSeconds: 10})
+	check(t, err)
+	return queue{
+		address: server.Addr,
+		send: func(bodies []string) {
+			for _, body := range bodies {
+				server.Publish(topic, []byte(body), nil)
+			}
+		},
+		settled: func() bool {
+			for _, m := range server.Messages() {
+				if m.Acks == 0 {
+					return false
+				}
+			}
+			return true
+		},
+	}
+}
+
+func riverBroker(t *testing.T, _ string, db *sql.DB) queue {
+	migrator, err := rivermigrate.New(riverdatabasesql.New(db), nil)
+	check(t, err)
+	_, err = migrator.Migrate(t.Context(), rivermigrate.DirectionUp, nil)
+	check(t, err)
+	return queue{
+		send: func(bodies []string) {
+			for _, body := range bodies {
+				_, err := db.Exec("INSERT INTO river_job (kind, args, max_attempts) VALUES ('event', $1, 2)", body)
+				check(t, err)
+			}
+		},
+		settled: func() bool {
+			return queryValue(t, db, "SELECT count(*) FROM river_job WHERE finalized_at IS NULL") == "0"
+		},
+	}
+}
