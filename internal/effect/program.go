@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/migration"
 )
 
 // Program is all graphs of a run and what linking knows of them.
@@ -108,7 +109,7 @@ type Program struct {
 	named  bool
 	stores map[catalog.Symbol]*catalog.Entry
 	// schema and queues read the working trees once.
-	schema func() *Schema
+	schema func() *migration.Schema
 	queues func() queues
 	// indexesDocuments: some index of a document store is a unique one. makesTables:
 	// tables are made from the tags of structs. Both look through the program once.

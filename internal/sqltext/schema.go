@@ -5,265 +5,269 @@ import (
 	"strings"
 )
 
-// Table is what a schema's text says of a table: by which columns its rows are
-// one of a kind. Of several texts all keys count, also one that another text
-// drops: who asks wants to know what can't be inserted twice.
+// A Table describes the columns and unique keys of a database table.
 type Table struct {
 	// Name is lower-case, unquoted and without its schema.
 	Name string
-	// Created says that the text creates the table, so that it lists its columns.
+	// Created reports whether a CREATE TABLE statement was seen.
 	Created bool
 	// Keys are the primary key and the unique ones. The columns of an expression
 	// stand for it: lower(email) is email.
 	Keys [][]string
-	// Open: there may be keys that aren't read (LIKE, AS SELECT, EXCLUDE).
+	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE).
 	Open bool
-	// Columns are those that the text lists.
+	// Columns are the known columns.
 	Columns []string
-	// Fixed are columns that are the same in every row that doesn't set them.
+	// Fixed are the columns with a constant default.
 	Fixed []string
 }
 
-// Schema reads the tables, unique keys and indexes that a text creates or adds.
-// What it drops stays.
-func Schema(s string) []Table {
-	var out []Table
-	for _, toks := range cut(lex(join([]Part{Text(s)}))) {
-		r := schemaReader{toks: toks}
-		if t, ok := r.statement(); ok {
-			out = append(out, t)
+// Schema applies each history, a sequence of SQL scripts, to an empty database
+// and returns the resulting tables by name. Tables of the same name are merged.
+func Schema(histories ...[]string) map[string]*Table {
+	merged := map[string]*Table{}
+	renames := map[*Table][]rename{}
+	for _, scripts := range histories {
+		db := database{tables: map[string][]*tableDef{}, routines: map[string][]token{}}
+		for _, script := range scripts {
+			db.schema = ""
+			db.runScript(clean(script), 0)
 		}
-	}
-	return out
-}
-
-// schemaReader reads one statement of a schema.
-type schemaReader struct {
-	toks []token
-	i    int
-	out  Table
-}
-
-func (r *schemaReader) up() string {
-	if r.i < len(r.toks) {
-		return r.toks[r.i].up
-	}
-	return ""
-}
-
-// skip moves past words that may stand here.
-func (r *schemaReader) skip(words ...string) {
-	for slices.Contains(words, r.up()) && r.i < len(r.toks) {
-		r.i++
-	}
-}
-
-// name reads a name and drops what qualifies it.
-func (r *schemaReader) name() string {
-	name := ""
-	for r.i < len(r.toks) && r.toks[r.i].name() {
-		name = strings.ToLower(r.toks[r.i].text)
-		if r.i++; r.up() != "." {
-			break
-		}
-		r.i++
-	}
-	return name
-}
-
-func (r *schemaReader) statement() (Table, bool) {
-	switch r.up() {
-	case "CREATE":
-		r.i++
-		unique := false
-		for slices.Contains([]string{"GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN", "UNIQUE", "CLUSTERED", "NONCLUSTERED"}, r.up()) {
-			unique = unique || r.up() == "UNIQUE"
-			r.i++
-		}
-		switch {
-		case r.up() == "TABLE":
-			r.i++
-			return r.table()
-		case r.up() == "INDEX" && unique:
-			r.i++
-			return r.index()
-		}
-	case "ALTER":
-		r.i++
-		if r.up() == "TABLE" {
-			r.i++
-			return r.alter()
-		}
-	}
-	return Table{}, false
-}
-
-func (r *schemaReader) table() (Table, bool) {
-	r.skip("IF", "NOT", "EXISTS")
-	r.out.Name, r.out.Created = r.name(), true
-	if r.out.Name == "" {
-		return Table{}, false
-	}
-	if r.up() != "(" {
-		r.out.Open = true // AS SELECT, PARTITION OF, LIKE
-		return r.out, true
-	}
-	end := r.closing(r.i)
-	for _, item := range r.items(r.i+1, end) {
-		r.item(item)
-	}
-	for _, t := range r.toks[min(end+1, len(r.toks)):] {
-		r.out.Open = r.out.Open || t.up == "INHERITS" || t.up == "SELECT"
-	}
-	return r.out, true
-}
-
-func (r *schemaReader) index() (Table, bool) {
-	r.skip("CONCURRENTLY", "IF", "NOT", "EXISTS")
-	if r.up() != "ON" {
-		r.name()
-	}
-	if r.up() != "ON" {
-		return Table{}, false
-	}
-	r.i++
-	r.skip("ONLY")
-	r.out.Name = r.name()
-	if r.up() == "USING" {
-		r.i += 2
-	}
-	r.key(r.toks[r.i:])
-	return r.out, r.out.Name != ""
-}
-
-func (r *schemaReader) alter() (Table, bool) {
-	r.skip("IF", "EXISTS", "ONLY")
-	r.out.Name = r.name()
-	for _, item := range r.items(r.i, len(r.toks)) {
-		if len(item) < 2 || item[0].up != "ADD" {
-			continue
-		}
-		item = item[1:]
-		for len(item) > 1 && slices.Contains([]string{"COLUMN", "IF", "NOT", "EXISTS"}, item[0].up) {
-			item = item[1:]
-		}
-		if item[0].up == "(" { // ADD (a int, b int)
-			item = item[1:]
-		}
-		r.item(item)
-	}
-	return r.out, r.out.Name != ""
-}
-
-// closing is the place of the parenthesis that closes the one at i.
-func (r *schemaReader) closing(i int) int {
-	depth := 0
-	for ; i < len(r.toks); i++ {
-		switch r.toks[i].up {
-		case "(":
-			depth++
-		case ")":
-			if depth--; depth == 0 {
-				return i
+		for name, defs := range db.tables {
+			for _, def := range defs {
+				if merged[name] == nil {
+					merged[name] = &Table{Name: name}
+				}
+				t := merged[name]
+				t.merge(def)
+				renames[t] = append(renames[t], def.renames...)
 			}
 		}
 	}
-	return len(r.toks)
+	for t, list := range renames {
+		t.addRenamed(list)
+	}
+	return merged
 }
 
-// items are what commas part.
-func (r *schemaReader) items(lo, hi int) [][]token {
-	var out [][]token
-	depth, from := 0, lo
-	for i := lo; i < hi; i++ {
-		switch r.toks[i].up {
-		case "(":
-			depth++
-		case ")":
-			depth--
-		case ",":
-			if depth == 0 {
-				out = append(out, r.toks[from:i])
-				from = i + 1
-			}
-		}
+func (t *Table) merge(def *tableDef) {
+	t.Created, t.Open = t.Created || def.created, t.Open || def.open
+	t.Columns, t.Fixed = addNames(t.Columns, def.columns...), addNames(t.Fixed, def.fixed...)
+	for _, k := range def.keys {
+		t.addKey(k.columns)
 	}
-	if from < hi {
-		out = append(out, r.toks[from:hi])
-	}
-	return out
 }
 
-// item reads a column or a constraint.
-func (r *schemaReader) item(item []token) {
-	if len(item) > 2 && item[0].up == "CONSTRAINT" {
-		item = item[2:]
-	}
-	if len(item) == 0 {
-		return
-	}
-	switch item[0].up {
-	case "PRIMARY", "UNIQUE":
-		r.key(item)
-	case "CHECK", "FOREIGN", "KEY", "INDEX", "FULLTEXT", "SPATIAL", "PERIOD":
-	case "LIKE", "EXCLUDE":
-		r.out.Open = true
+func (t *Table) addKey(columns []string) {
+	switch {
+	case slices.ContainsFunc(t.Keys, func(k []string) bool { return slices.Equal(k, columns) }):
+	case len(t.Keys) >= maxKeys:
+		t.Open = true
 	default:
-		r.column(item)
+		t.Keys = append(t.Keys, columns)
 	}
 }
 
-// key reads the columns in the first parentheses.
-func (r *schemaReader) key(item []token) {
-	open := slices.IndexFunc(item, func(t token) bool { return t.up == "(" })
-	if open < 0 { // USING INDEX
-		r.out.Open = true
-		return
-	}
-	var cols []string
-	depth := 0
-	for i := open; i < len(item); i++ {
-		switch t := item[i]; {
-		case t.up == "(":
-			depth++
-		case t.up == ")":
-			depth--
-		case t.name() && (i+1 == len(item) || item[i+1].up != "(" || i+2 < len(item) && item[i+2].kind == isNumber) && !slices.Contains(orderWords(), t.up):
-			cols = append(cols, strings.ToLower(t.text))
+// addRenamed accounts for columns that one history defines and another renames:
+// their keys count under both names.
+func (t *Table) addRenamed(renames []rename) {
+	for _, r := range renames {
+		for _, k := range t.Keys {
+			if slices.Contains(k, r.from) {
+				t.addKey(r.apply(k))
+			}
 		}
-		if depth == 0 {
-			break
+		if slices.Contains(t.Fixed, r.from) {
+			t.Fixed = addNames(t.Fixed, r.to)
 		}
 	}
-	r.out.Keys = append(r.out.Keys, cols)
 }
 
-func orderWords() []string { return []string{"ASC", "DESC", "NULLS", "FIRST", "LAST"} }
+// A table with more keys or columns than these is treated as open.
+const (
+	maxKeys    = 256
+	maxColumns = 4096
+)
 
-// column reads a column with the constraints behind it.
-func (r *schemaReader) column(item []token) {
-	if !item[0].name() || len(item) < 2 {
+// A database is the state that one history builds.
+type database struct {
+	tables   map[string][]*tableDef // by unqualified name
+	routines map[string][]token     // bodies of the routines that were not yet called
+	schema   string                 // set by USE or SET search_path
+}
+
+// An objectName is a lower-case name. An empty schema is the default or an unknown one.
+type objectName struct{ schema, name string }
+
+// A tableDef is the current definition of a table.
+type tableDef struct {
+	objectName
+	created, open  bool
+	mysql          bool
+	columns, fixed []string
+	keys           []uniqueKey
+	renames        []rename // of columns that this history did not define
+}
+
+type uniqueKey struct {
+	// names holds the declared name, or else those that PostgreSQL and MySQL generate.
+	names   []string
+	columns []string
+}
+
+// primaryName is the name that MySQL gives to every primary key.
+const primaryName = "primary"
+
+type rename struct{ from, to string }
+
+// apply returns a renamed copy of names.
+func (r rename) apply(names []string) []string {
+	names = slices.Clone(names)
+	for i, name := range names {
+		if name == r.from {
+			names[i] = r.to
+		}
+	}
+	return names
+}
+
+func addNames(list []string, names ...string) []string {
+	for _, name := range names {
+		if !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	return list
+}
+
+func removeName(list []string, name string) []string {
+	return slices.DeleteFunc(list, func(s string) bool { return s == name })
+}
+
+// lookup returns the table that n refers to, or nil. An unqualified name also
+// matches the only table of that name, since the search path is unknown.
+func (db *database) lookup(n objectName) *tableDef {
+	defs := db.tables[n.name]
+	for _, t := range defs {
+		if t.schema == n.schema || n.schema == "" && len(defs) == 1 {
+			return t
+		}
+	}
+	return nil
+}
+
+// table is like lookup, but adds the table if it is missing.
+func (db *database) table(n objectName) *tableDef {
+	t := db.lookup(n)
+	if t == nil {
+		t = new(tableDef)
+		db.move(t, n)
+	}
+	return t
+}
+
+func (db *database) remove(t *tableDef) {
+	db.tables[t.name] = slices.DeleteFunc(db.tables[t.name], func(other *tableDef) bool { return other == t })
+}
+
+// move registers t under a new name.
+func (db *database) move(t *tableDef, to objectName) {
+	db.remove(t)
+	if to.schema == "" {
+		to.schema = t.schema
+	}
+	t.objectName = to
+	if to.name != "" {
+		db.tables[to.name] = append(db.tables[to.name], t)
+	}
+}
+
+// indexOwner returns the table that has the named index, or nil unless there is exactly one.
+func (db *database) indexOwner(index objectName) *tableDef {
+	var owner *tableDef
+	for _, defs := range db.tables {
+		for _, t := range defs {
+			if (index.schema == "" || index.schema == t.schema) && t.keyIndex(index.name) >= 0 {
+				if owner != nil {
+					return nil
+				}
+				owner = t
+			}
+		}
+	}
+	return owner
+}
+
+// A keyKind is the way a key was declared. Its value is the suffix of the name
+// that PostgreSQL generates.
+type keyKind string
+
+const (
+	primaryKey       keyKind = "pkey"
+	uniqueConstraint keyKind = "key"
+	uniqueIndex      keyKind = "idx"
+)
+
+func (t *tableDef) addKey(kind keyKind, name string, columns []string) {
+	if len(columns) == 0 || slices.ContainsFunc(columns, hasGap) || len(t.keys) >= maxKeys {
+		t.open = true
 		return
 	}
-	name := strings.ToLower(item[0].text)
-	r.out.Columns = append(r.out.Columns, name)
-	depth := 0
-	for i, t := range item[1:] {
-		switch t.up {
-		case "(":
-			depth++
-		case ")":
-			depth--
-		case "PRIMARY", "UNIQUE":
-			if depth == 0 {
-				r.out.Keys = append(r.out.Keys, []string{name})
-			}
-		case "DEFAULT":
-			if next := i + 2; depth == 0 && next < len(item) && (item[next].kind == isString || item[next].kind == isNumber || item[next].up == "TRUE" || item[next].up == "FALSE") {
-				r.out.Fixed = append(r.out.Fixed, name)
-			}
-		case "AS": // a generated column is made from others
-			r.out.Open = r.out.Open || depth == 0 && item[len(item)-1].up != "IDENTITY" && !slices.ContainsFunc(item, func(t token) bool { return t.up == "IDENTITY" })
+	k := uniqueKey{columns: columns}
+	switch {
+	case name != "":
+		k.names = []string{name}
+	case kind == primaryKey:
+		k.names = []string{t.name + "_" + string(kind)}
+	default:
+		k.names = []string{t.name + "_" + strings.Join(columns, "_") + "_" + string(kind), columns[0]}
+	}
+	if kind == primaryKey {
+		k.names = append(k.names, primaryName)
+	}
+	if i := t.keyIndex(k.names[0]); i < 0 || !slices.Equal(t.keys[i].columns, columns) {
+		t.keys = append(t.keys, k)
+	}
+}
+
+func (t *tableDef) keyIndex(name string) int {
+	return slices.IndexFunc(t.keys, func(k uniqueKey) bool { return slices.Contains(k.names, name) })
+}
+
+func (t *tableDef) dropKey(name string) {
+	if i := t.keyIndex(name); i >= 0 {
+		t.keys = slices.Delete(t.keys, i, i+1)
+	}
+}
+
+func (t *tableDef) renameKey(r rename) {
+	if i := t.keyIndex(r.from); i >= 0 {
+		t.keys[i].names = r.apply(t.keys[i].names)
+	}
+}
+
+// dropColumn removes a column. MySQL shortens the keys that contain it; other
+// databases drop them.
+func (t *tableDef) dropColumn(name string) {
+	t.columns, t.fixed = removeName(t.columns, name), removeName(t.fixed, name)
+	if t.mysql {
+		for i, k := range t.keys {
+			t.keys[i].columns = removeName(k.columns, name)
 		}
+	}
+	t.keys = slices.DeleteFunc(t.keys, func(k uniqueKey) bool { return len(k.columns) == 0 || slices.Contains(k.columns, name) })
+}
+
+func (t *tableDef) renameColumn(r rename) {
+	if r.to == "" || hasGap(r.from+r.to) {
+		t.open = true
+		return
+	}
+	if !slices.Contains(t.columns, r.from) {
+		t.renames = append(t.renames, r)
+	}
+	t.columns, t.fixed = r.apply(t.columns), r.apply(t.fixed)
+	for i, k := range t.keys {
+		t.keys[i].columns = r.apply(k.columns)
 	}
 }

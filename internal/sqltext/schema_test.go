@@ -1,7 +1,10 @@
 package sqltext
 
 import (
+	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"testing"
 )
 
@@ -21,7 +24,7 @@ func TestSchema(t *testing.T) {
 		{"index", `CREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS u ON s.orders USING btree (lower(email), org_id DESC) WHERE deleted_at IS NULL; CREATE INDEX v ON orders (x)`,
 			[]Table{{Name: "orders", Keys: [][]string{{"email", "org_id"}}}}},
 		{"alter", `ALTER TABLE ONLY orders ADD CONSTRAINT pk PRIMARY KEY (id), ADD COLUMN ref text UNIQUE; ALTER TABLE orders ADD UNIQUE (a, b);`,
-			[]Table{{Name: "orders", Keys: [][]string{{"id"}, {"ref"}}, Columns: []string{"ref"}}, {Name: "orders", Keys: [][]string{{"a", "b"}}}}},
+			[]Table{{Name: "orders", Keys: [][]string{{"id"}, {"ref"}, {"a", "b"}}, Columns: []string{"ref"}}}},
 		{"open", `CREATE TABLE b (LIKE a INCLUDING ALL); CREATE TABLE c AS SELECT 1; CREATE TABLE d PARTITION OF a FOR VALUES IN (1)`,
 			[]Table{{Name: "b", Created: true, Open: true}, {Name: "c", Created: true, Open: true}, {Name: "d", Created: true, Open: true}}},
 		{"generated", `CREATE TABLE g (id bigint GENERATED ALWAYS AS IDENTITY, h text GENERATED ALWAYS AS (md5(a)) STORED, a text, UNIQUE (h))`,
@@ -31,9 +34,74 @@ func TestSchema(t *testing.T) {
 		{"broken", `CREATE TABLE (; CREATE UNIQUE INDEX; ALTER TABLE; CREATE TABLE z (a`, []Table{{Name: "z", Created: true}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := Schema(c.text); !reflect.DeepEqual(got, c.want) {
+			tables := Schema([]string{c.text})
+			var got []Table
+			for _, name := range slices.Sorted(maps.Keys(tables)) {
+				got = append(got, *tables[name])
+			}
+			if !reflect.DeepEqual(got, c.want) {
 				t.Errorf("Schema(%s)\n got %+v\nwant %+v", c.text, got, c.want)
 			}
 		})
+	}
+}
+
+func TestSchemaAppliesChangesInOrder(t *testing.T) {
+	const (
+		plain  = "CREATE TABLE t (a int, b int);\n"
+		unique = "CREATE TABLE t (a int UNIQUE, b int);\n"
+		index  = plain + "CREATE UNIQUE INDEX u ON t (a);\n"
+		add    = "ALTER TABLE t ADD UNIQUE (a)"
+	)
+	for _, c := range []struct{ script, keys string }{
+		{index + "DROP INDEX CONCURRENTLY IF EXISTS x, public.u", "[]"},
+		{index + "DROP INDEX u ON t", "[]"},
+		{index + "DROP INDEX u ON other; DROP INDEX x", "[[a]]"},
+		{index + "CREATE UNIQUE INDEX IF NOT EXISTS u ON t (a); DROP INDEX u", "[]"},
+		{index + "ALTER INDEX u RENAME TO v; DROP INDEX IF EXISTS u", "[[a]]"},
+		{index + "ALTER TABLE t RENAME KEY u TO v, DROP KEY v", "[]"},
+		{index + "ALTER TABLE t ADD CONSTRAINT c UNIQUE USING INDEX u", "[[a]]"},
+		{index + "ALTER TABLE t ADD CONSTRAINT c UNIQUE USING INDEX u; ALTER TABLE t DROP CONSTRAINT c", "[]"},
+		{unique + "ALTER TABLE t DROP CONSTRAINT IF EXISTS t_a_key", "[]"},
+		{unique + "ALTER TABLE t DROP INDEX a", "[]"},
+		{unique + "ALTER TABLE t DROP COLUMN a, ADD a int", "[]"},
+		{unique + "ALTER TABLE t ALTER a DROP NOT NULL, DROP FOREIGN KEY a", "[[a]]"},
+		{unique + "ALTER TABLE t RENAME COLUMN a TO c", "[[c]]"},
+		{unique + "ALTER TABLE t RENAME a TO c; ALTER TABLE t DROP CONSTRAINT t_a_key", "[]"},
+		{unique + "ALTER TABLE t CHANGE a c bigint, MODIFY b int UNIQUE", "[[c] [b]]"},
+		{unique + "EXEC sp_rename N'dbo.t.a', N'c', 'COLUMN'", "[[c]]"},
+		{unique + "DROP TABLE x, t CASCADE", "unknown"},
+		{unique + "DROP TABLE IF EXISTS archive.t", "[[a]]"},
+		{unique + "ALTER PUBLICATION p DROP TABLE t", "[[a]]"},
+		{unique + "CREATE TABLE n (b int UNIQUE); DROP TABLE t; ALTER TABLE n RENAME TO t", "[[b]]"},
+		{unique + "CREATE TABLE n (b int UNIQUE); RENAME TABLE t TO old, n TO t", "[[b]]"},
+		{"USE x;" + unique + "USE y; DROP TABLE IF EXISTS t;" + plain, "[[a]]"},
+		{"CREATE TABLE t (a int PRIMARY KEY); ALTER TABLE t DROP PRIMARY KEY", "[]"},
+		{"CREATE TABLE t (a int PRIMARY KEY); ALTER TABLE t DROP CONSTRAINT t_pkey", "[]"},
+		{"CREATE TABLE t (a int, b int, UNIQUE (a, b)); ALTER TABLE t DROP b", "[]"},
+		{"CREATE TABLE t (a int, b int, UNIQUE (a, b)) ENGINE=InnoDB; ALTER TABLE t DROP b", "[[a]]"},
+		{"CREATE TABLE t (key varchar(64) PRIMARY KEY, period text UNIQUE)", "[[key] [period]]"},
+		{"-- the `t` table\nCREATE TABLE \"t\" (\"a\" int UNIQUE)", "[[a]]"},
+		{"CREATE TABLE ${schema}.t (a int UNIQUE)", "[[a]]"},
+		{"CREATE TABLE [t] ([a] int)\nGO\nALTER TABLE [t] ADD b int\n" + add, "[[a]]"},
+		{plain + "CREATE UNIQUE INDEX ON t (a text_pattern_ops, (b::text) COLLATE nocase)", "[[a b]]"},
+		{plain + "DO $$ BEGIN IF NOT EXISTS (SELECT 1 FROM pg_constraint) THEN " + add + "; END IF; END $$", "[[a]]"},
+		{plain + "DO LANGUAGE plpgsql $x$BEGIN EXECUTE '" + add + "'; EXCEPTION WHEN others THEN NULL; END$x$", "[[a]]"},
+		{plain + "DO $$ BEGIN EXECUTE format('ALTER TABLE t ADD UNIQUE (%I)', c); END $$", "unknown"},
+		{plain + "DO $$ BEGIN RAISE NOTICE '" + add + "'; END $$", "[]"},
+		{plain + "SET @s = IF(@n = 0, '" + add + "', 'SELECT 1'); PREPARE p FROM @s", "[[a]]"},
+		{plain + "DELIMITER $$\nCREATE PROCEDURE p() BEGIN " + add + "; END$$\nDELIMITER ;\nCALL p();", "[[a]]"},
+		{plain + "CREATE PROCEDURE p() BEGIN SELECT 1; " + add + "; END;", "[]"},
+		{plain + "CREATE FUNCTION f() RETURNS void AS $$ BEGIN " + add + "; PERFORM f(); END $$; SELECT f()", "[[a]]"},
+		{plain + "COPY t (a) FROM stdin;\nO'Brien\n\\.\n" + add, "[[a]]"},
+		{plain + "INSERT INTO t VALUES ('{{', 'DROP TABLE t;');" + add, "[[a]]"},
+	} {
+		got := "unknown"
+		if table := Schema([]string{c.script})["t"]; table != nil && table.Created && !table.Open {
+			got = fmt.Sprint(table.Keys)
+		}
+		if got != c.keys {
+			t.Errorf("%s\nkeys = %s, want %s", c.script, got, c.keys)
+		}
 	}
 }

@@ -1,0 +1,118 @@
+package migration
+
+import (
+	"cmp"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// The naming conventions and section markers of migration tools.
+var (
+	versionPrefix = regexp.MustCompile(`^[vV]?\d+(?:[._-]\d+)*`)
+	digits        = regexp.MustCompile(`\d+`)
+	flywayName    = regexp.MustCompile(`^(?:V[\d._]+|R)__`)
+	// 1_a.down.sql (golang-migrate, bun, pop), down.sql (Diesel, Hasura), U1__a.sql (Flyway).
+	downName   = regexp.MustCompile(`(?i:(?:^|\.)(?:down|undo|rollback)\.)|^U[\d._]+__`)
+	downSuffix = regexp.MustCompile(`(?i)^(.*)([_-])(?:down|undo|rollback)(\.\w+)$`)
+	// goose, sql-migrate and dbmate; tern and MyBatis mark only the down section.
+	upMarker   = regexp.MustCompile(`(?i)^--\s*(?:\+goose\s+|\+migrate\s+|migrate:)up\b`)
+	downMarker = regexp.MustCompile(`(?i)^--\s*(?:(?:\+goose\s+|\+migrate\s+|migrate:)down\b|-- create above / drop below|//\s*@undo)`)
+)
+
+// A step is an up migration and its place in a history.
+type step struct {
+	history    string   // directory of the history, or the path of an unversioned file
+	version    []string // decimal numbers without leading zeros
+	repeatable bool     // runs after all versioned steps
+	script     string
+}
+
+// histories groups files, given as text by path, into ordered lists of up scripts.
+func histories(files map[string]string) [][]string {
+	groups := map[string][]step{}
+	for _, path := range slices.Sorted(maps.Keys(files)) {
+		if !isDown(path, files) {
+			s := newStep(path, files[path])
+			groups[s.history] = append(groups[s.history], s)
+		}
+	}
+	var all [][]string
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		steps := groups[name]
+		// dbmate sorts by file name, so that 10 precedes 9.
+		if slices.ContainsFunc(steps, func(s step) bool { return !strings.Contains(s.script, "migrate:up") }) {
+			slices.SortStableFunc(steps, compareSteps)
+		}
+		var scripts []string
+		for _, s := range steps {
+			scripts = append(scripts, s.script)
+		}
+		all = append(all, scripts)
+	}
+	return all
+}
+
+func newStep(path, text string) step {
+	dir, name := filepath.Dir(path), filepath.Base(path)
+	switch {
+	case name == "up.sql" || name == "migration.sql": // one directory per migration
+		dir, name = filepath.Dir(dir), filepath.Base(dir)
+	case flywayName.MatchString(name): // Flyway also scans subdirectories, often one per release
+		for versionPrefix.FindString(filepath.Base(dir)) == filepath.Base(dir) {
+			dir = filepath.Dir(dir)
+		}
+	}
+	s := step{history: dir, repeatable: strings.HasPrefix(name, "R__"), script: upSections(text)}
+	for _, number := range digits.FindAllString(versionPrefix.FindString(name), -1) {
+		s.version = append(s.version, strings.TrimLeft(number, "0"))
+	}
+	if s.version == nil && !s.repeatable {
+		s.history = path
+	}
+	return s
+}
+
+func compareSteps(a, b step) int {
+	switch {
+	case a.repeatable && !b.repeatable:
+		return 1
+	case b.repeatable && !a.repeatable:
+		return -1
+	}
+	return slices.CompareFunc(a.version, b.version, func(x, y string) int {
+		return cmp.Or(cmp.Compare(len(x), len(y)), cmp.Compare(x, y))
+	})
+}
+
+// isDown reports whether the whole file at path reverts a migration.
+func isDown(path string, files map[string]string) bool {
+	dir := strings.ToLower(filepath.Base(filepath.Dir(path)))
+	if downName.MatchString(filepath.Base(path)) || slices.Contains([]string{"down", "undo", "revert", "rollback"}, dir) {
+		return true
+	}
+	// 3_add_cool_down.sql is an up migration unless it has a counterpart.
+	m := downSuffix.FindStringSubmatch(path)
+	if m == nil {
+		return false
+	}
+	base, separator, ext := m[1], m[2], m[3]
+	return files[base+separator+"up"+ext] != "" || files[base+ext] != ""
+}
+
+// upSections returns a script without its down sections.
+func upSections(script string) string {
+	var b strings.Builder
+	up := true
+	for line := range strings.Lines(script) {
+		if comment := strings.TrimSpace(line); strings.HasPrefix(comment, "--") {
+			up = upMarker.MatchString(comment) || up && !downMarker.MatchString(comment)
+		}
+		if up {
+			b.WriteString(line)
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,385 @@
+package sqltext
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// A ddlReader consumes the tokens of DDL statements and applies them to a database.
+type ddlReader struct {
+	db   *database
+	toks []token
+}
+
+// peek returns the token i places ahead, or the zero token.
+func (r *ddlReader) peek(i int) token {
+	if i < len(r.toks) {
+		return r.toks[i]
+	}
+	return token{}
+}
+
+func (r *ddlReader) next() token {
+	t := r.peek(0)
+	r.toks = r.toks[min(1, len(r.toks)):]
+	return t
+}
+
+func (r *ddlReader) at(words ...string) bool { return slices.Contains(words, r.peek(0).up) }
+
+func (r *ddlReader) contains(words ...string) bool {
+	return slices.ContainsFunc(r.toks, func(t token) bool { return slices.Contains(words, t.up) })
+}
+
+// accept consumes the next token if it is one of words.
+func (r *ddlReader) accept(words ...string) bool {
+	ok := r.at(words...)
+	if ok {
+		r.next()
+	}
+	return ok
+}
+
+func (r *ddlReader) skip(words ...string) {
+	for r.at(words...) {
+		r.next()
+	}
+}
+
+func (r *ddlReader) skipModifiers() { r.skip("CONCURRENTLY", "IF", "NOT", "EXISTS", "ONLY") }
+
+// word consumes a name and returns it in lower case. It returns "" at any other token.
+func (r *ddlReader) word() string {
+	if t := r.peek(0); !t.name() && t.kind != isString {
+		return ""
+	}
+	return strings.ToLower(r.next().text)
+}
+
+func (r *ddlReader) objectName() objectName {
+	r.skipModifiers()
+	n := objectName{r.db.schema, r.word()}
+	for r.accept(".") {
+		n = objectName{cmp.Or(schemaName(n.name), r.db.schema), r.word()}
+	}
+	return n
+}
+
+// list consumes comma-separated items up to an unmatched parenthesis or the end
+// of the statement, which in T-SQL needs no semicolon.
+func (r *ddlReader) list() []*ddlReader {
+	var items []*ddlReader
+	depth, start, i := 0, 0, 0
+	for ; i < len(r.toks); i++ {
+		up := r.toks[i].up
+		if up == ";" || depth == 0 && (up == ")" || up == "CREATE" || up == "EXEC" || r.peek(i+1).up == "TABLE") {
+			break
+		}
+		switch {
+		case up == "(":
+			depth++
+		case up == ")":
+			depth--
+		case up == "," && depth == 0:
+			items = append(items, &ddlReader{r.db, r.toks[start:i]})
+			start = i + 1
+		}
+	}
+	items = append(items, &ddlReader{r.db, r.toks[start:i]})
+	r.toks = r.toks[i:]
+	return items
+}
+
+func (r *ddlReader) create() {
+	r.skip("OR", "REPLACE", "ALTER", "GLOBAL", "LOCAL", "TEMP", "TEMPORARY", "UNLOGGED", "FOREIGN")
+	if r.accept("DEFINER") {
+		for len(r.toks) > 0 && !r.at("FUNCTION", "PROCEDURE", "TRIGGER", "EVENT") {
+			r.next()
+		}
+	}
+	switch {
+	case r.accept("TABLE"):
+		r.createTable()
+	case r.accept("UNIQUE"):
+		r.skip("CLUSTERED", "NONCLUSTERED", "NULL_FILTERED", "INDEX")
+		r.createIndex()
+	case r.accept("FUNCTION", "PROCEDURE", "PROC", "TRIGGER", "EVENT"):
+		name := r.objectName().name
+		r.db.routines[name], r.toks = r.toks, nil
+	}
+}
+
+func (r *ddlReader) createTable() {
+	t := r.db.table(r.objectName())
+	t.created = true
+	if !r.accept("(") {
+		t.open = true // AS SELECT, PARTITION OF, LIKE
+		return
+	}
+	for _, item := range r.list() {
+		item.definition(t)
+	}
+	r.accept(")")
+	for _, option := range r.list() {
+		t.open = t.open || option.contains("INHERITS", "SELECT")
+		t.mysql = t.mysql || option.contains("ENGINE")
+		if option.at("PRIMARY") { // Spanner
+			option.definition(t)
+		}
+	}
+}
+
+func (r *ddlReader) createIndex() {
+	name := ""
+	if r.skipModifiers(); !r.at("ON") {
+		name = r.objectName().name
+	}
+	if r.accept("USING") {
+		r.next()
+	}
+	if r.accept("ON") {
+		t := r.db.table(r.objectName())
+		t.addKey(uniqueIndex, name, r.keyColumns())
+	}
+}
+
+func (r *ddlReader) drop() {
+	switch {
+	case r.accept("TABLE"):
+		for more := true; more; more = r.accept(",") {
+			if t := r.db.lookup(r.objectName()); t != nil {
+				r.db.remove(t)
+			}
+		}
+	case r.accept("INDEX"):
+		for more := true; more; more = r.accept(",") {
+			if t, name := r.index(); t != nil {
+				t.dropKey(name)
+			}
+		}
+	}
+}
+
+// index consumes "name" or "name ON table". The table is nil if it is unknown.
+func (r *ddlReader) index() (*tableDef, string) {
+	n := r.objectName()
+	if r.accept("ON") {
+		return r.db.lookup(r.objectName()), n.name
+	}
+	return r.db.indexOwner(n), n.name
+}
+
+func (r *ddlReader) alter() {
+	r.skip("ONLINE", "IGNORE")
+	switch {
+	case r.accept("TABLE"):
+		t := r.db.table(r.objectName())
+		r.skip("WITH", "CHECK", "NOCHECK")
+		for _, item := range r.list() {
+			item.alterTable(t)
+		}
+	case r.accept("INDEX"):
+		if t, name := r.index(); t != nil && r.accept("RENAME") && r.accept("TO") {
+			t.renameKey(rename{name, r.word()})
+		}
+	case r.accept("PUBLICATION", "EXTENSION", "FUNCTION", "ROLE", "USER", "DATABASE"):
+		r.toks = nil // their DROP TABLE and SET search_path clauses are not statements
+	}
+}
+
+// alterTable applies one action of ALTER TABLE.
+func (r *ddlReader) alterTable(t *tableDef) {
+	if r.at("CONSTRAINT") { // T-SQL: ADD a int, CONSTRAINT ...
+		r.definition(t)
+		return
+	}
+	action := r.next().up
+	isColumn := r.accept("COLUMN")
+	r.skipModifiers()
+	switch action {
+	case "ADD", "MODIFY":
+		r.accept("(")
+		for _, item := range r.list() {
+			item.definition(t)
+		}
+	case "CHANGE":
+		from := r.word()
+		t.renameColumn(rename{from, strings.ToLower(r.peek(0).text)})
+		r.column(t)
+	case "DROP":
+		switch {
+		case isColumn:
+			t.dropColumn(r.word())
+		case r.accept("PRIMARY"):
+			t.dropKey(primaryName)
+		case r.accept("CONSTRAINT", "INDEX", "KEY"):
+			t.dropKey(r.objectName().name)
+		case !r.at("FOREIGN", "CHECK", "PARTITION"):
+			t.dropColumn(r.word())
+		}
+	case "RENAME":
+		r.renameInTable(t)
+	case "ALTER":
+		if r.at("PRIMARY") { // CockroachDB keeps the old key as a unique index
+			t.addKey(primaryKey, "", r.keyColumns())
+		} else if name := r.word(); r.accept("SET", "DROP") && r.accept("DEFAULT") {
+			r.setDefault(t, name)
+		}
+	case "SET":
+		if r.accept("SCHEMA") {
+			t.schema = schemaName(r.word())
+		}
+	}
+}
+
+func (r *ddlReader) renameInTable(t *tableDef) {
+	isKey := r.peek(2).up == "TO" && r.accept("CONSTRAINT", "INDEX", "KEY")
+	if r.accept("TO", "AS") || r.peek(1).up != "TO" {
+		r.db.move(t, r.objectName())
+		return
+	}
+	from := r.word()
+	r.accept("TO")
+	if isKey {
+		t.renameKey(rename{from, r.word()})
+	} else {
+		t.renameColumn(rename{from, r.word()})
+	}
+}
+
+// renameTables applies MySQL's RENAME TABLE a TO b, c TO d.
+func (r *ddlReader) renameTables() {
+	for more := r.accept("TABLE"); more; more = r.accept(",") {
+		if t := r.db.table(r.objectName()); r.accept("TO") {
+			r.db.move(t, r.objectName())
+		}
+	}
+}
+
+// spRename applies SQL Server's sp_rename 'old', 'new' [, 'COLUMN' | 'INDEX'].
+func (r *ddlReader) spRename() {
+	var args [3]string
+	for i, item := range r.list() {
+		if at := slices.IndexFunc(item.toks, func(t token) bool { return t.kind == isString }); at >= 0 && i < len(args) {
+			args[i] = strings.ToLower(item.toks[at].text)
+		}
+	}
+	path := strings.FieldsFunc(args[0], func(c rune) bool { return strings.ContainsRune(".[]", c) })
+	path = append([]string{"", "", ""}, path...)
+	slices.Reverse(path)
+	change := rename{path[0], args[1]}
+	switch table := r.db.lookup(objectName{schemaName(path[1]), path[0]}); {
+	case args[2] == "column":
+		r.db.table(objectName{schemaName(path[2]), path[1]}).renameColumn(change)
+	case table != nil:
+		r.db.move(table, objectName{name: change.to})
+	default:
+		if t := r.db.indexOwner(objectName{name: change.from}); t != nil {
+			t.renameKey(change)
+		}
+	}
+}
+
+// definition applies the definition of a column or a constraint.
+func (r *ddlReader) definition(t *tableDef) {
+	name := ""
+	if r.accept("CONSTRAINT") {
+		if r.skipModifiers(); !r.at("PRIMARY", "UNIQUE", "CHECK", "FOREIGN") {
+			name = r.word()
+		}
+	}
+	switch {
+	case r.accept("PRIMARY"):
+		r.constraint(t, primaryKey, name)
+	case r.accept("UNIQUE"):
+		r.constraint(t, uniqueConstraint, name)
+	case r.at("LIKE", "EXCLUDE"):
+		t.open = true
+	case r.at("CHECK", "FOREIGN", "FULLTEXT", "SPATIAL", "DEFAULT"), r.at("PERIOD") && r.peek(1).up == "FOR":
+	case r.at("KEY", "INDEX") && (r.peek(1).up == "(" || r.peek(2).up == "(" && r.peek(3).kind != isNumber):
+		// An index of MySQL, unlike the column "key varchar(64)".
+	default:
+		r.column(t)
+	}
+}
+
+func (r *ddlReader) constraint(t *tableDef, kind keyKind, name string) {
+	r.skip("KEY", "INDEX", "CLUSTERED", "NONCLUSTERED", "NULLS", "NOT", "DISTINCT", "IF", "EXISTS")
+	if !r.accept("USING") {
+		name = cmp.Or(r.word(), name)
+	} else if r.accept("INDEX") {
+		index := r.word()
+		t.open = t.open || t.keyIndex(index) < 0
+		t.renameKey(rename{index, cmp.Or(name, index)})
+		return
+	}
+	t.addKey(kind, name, r.keyColumns())
+}
+
+// keyColumns consumes the next parenthesized list and returns the columns in it,
+// or nil if the list is incomplete.
+func (r *ddlReader) keyColumns() []string {
+	for len(r.toks) > 0 && !r.at("(", ";") {
+		r.next()
+	}
+	r.accept("(")
+	var columns []string
+	for _, item := range r.list() {
+		for previous := (token{}); len(item.toks) > 0; {
+			t := item.next()
+			isCall := item.at("(") && item.peek(1).kind != isNumber // name(10) is a prefix of a column
+			isModifier := previous.name() || previous.up == ")" || previous.up == "::"
+			if t.name() && !isCall && !isModifier && t.up != "CASE" {
+				columns = append(columns, strings.ToLower(t.text))
+			}
+			previous = t
+		}
+	}
+	if !r.accept(")") {
+		return nil
+	}
+	return columns
+}
+
+// column applies a column definition with its constraints.
+func (r *ddlReader) column(t *tableDef) {
+	name := r.word()
+	if name == "" || len(r.toks) == 0 {
+		return
+	}
+	if len(t.columns) >= maxColumns {
+		t.open = true
+		return
+	}
+	t.columns = addNames(t.columns, name)
+	constraint := ""
+	for len(r.toks) > 0 {
+		switch r.next().up {
+		case "(":
+			r.list()
+		case "CONSTRAINT":
+			constraint = r.word()
+			continue
+		case "PRIMARY":
+			t.addKey(primaryKey, constraint, []string{name})
+		case "UNIQUE":
+			t.addKey(uniqueConstraint, constraint, []string{name})
+		case "DEFAULT":
+			r.setDefault(t, name)
+		case "AUTO_INCREMENT":
+			t.mysql = true
+		case "AS": // a key on a generated column constrains the columns it is computed from
+			t.open = t.open || !r.at("IDENTITY")
+		}
+		constraint = ""
+	}
+}
+
+// setDefault records whether the default at the reader's position is a constant.
+func (r *ddlReader) setDefault(t *tableDef, column string) {
+	t.fixed = removeName(t.fixed, column)
+	if k := r.peek(0).kind; k == isString || k == isQuoted || k == isNumber || r.at("TRUE", "FALSE") {
+		t.fixed = append(t.fixed, column)
+	}
+}

@@ -1,0 +1,164 @@
+package sqltext
+
+// This file finds the DDL statements that an SQL script executes.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// maxScriptDepth bounds the nesting of blocks, routine calls and dynamic SQL.
+const maxScriptDepth = 8
+
+var (
+	// substitution matches template actions, Flyway placeholders and the verbs of format().
+	substitution = regexp.MustCompile(`\{\{[^{}\n]*\}\}|\$\{[\w:.-]+\}|%(?:\d\$)?[IL]`)
+	copyStdin    = regexp.MustCompile(`(?i)^COPY\s.*\sFROM\s+stdin\b`)
+	startsDDL    = regexp.MustCompile(`(?i)^\s*(?:CREATE|ALTER|DROP|RENAME)\s`)
+)
+
+func (db *database) runScript(script string, depth int) {
+	for _, batch := range batches(script) {
+		for _, statement := range cut(lexScript(batch)) {
+			db.run(statement, depth)
+		}
+	}
+}
+
+// batches interprets the lines that are meant for a command-line client. It splits
+// at GO and at custom delimiters, and removes psql commands and COPY data.
+func batches(script string) []string {
+	var (
+		all       []string
+		batch     strings.Builder
+		delimiter = ";"
+		inCopy    bool
+	)
+	flush := func() {
+		all = append(all, batch.String())
+		batch.Reset()
+	}
+	for line := range strings.Lines(script) {
+		text := strings.TrimSpace(line)
+		first, rest, _ := strings.Cut(text, " ")
+		rest = strings.TrimSpace(rest)
+		switch {
+		case inCopy:
+			inCopy = text != `\.`
+		case copyStdin.MatchString(text):
+			inCopy = true
+		case first == `\c` || first == `\connect`:
+			batch.WriteString(";USE " + rest + ";\n")
+		case len(first) > 1 && first[0] == '\\' && nameLen(first[1:]) == len(first)-1:
+		case strings.EqualFold(text, "GO"):
+			flush()
+		case strings.EqualFold(first, "DELIMITER") && rest != "" && !nameByte(rest[0]) && rest[0] != '\'':
+			delimiter = rest
+		case delimiter != ";" && strings.HasSuffix(text, delimiter):
+			batch.WriteString(strings.TrimSuffix(text, delimiter))
+			flush()
+		default:
+			batch.WriteString(line)
+		}
+	}
+	flush()
+	return all
+}
+
+// lexScript is like lex, but discards the rows of INSERT statements, which make
+// up most of a large script.
+func lexScript(src string) []token {
+	if strings.ContainsAny(src, "{%") {
+		src = openVerbs(substitution.ReplaceAllString(src, string(openGap)))
+	}
+	l := &lexer{src: src, dialect: sniff(src)}
+	var toks []token
+	inRows := false
+	for l.pos < len(src) {
+		l.out = l.out[:0]
+		l.step()
+		for _, t := range l.out {
+			// One backtick in a comment selects MySQL's quoting, in which this is a string.
+			if t.kind == isString && src[t.off] == '"' {
+				t.kind = isQuoted
+			}
+			switch t.up {
+			case "INTO":
+				inRows = len(toks) > 0 && toks[len(toks)-1].up == "INSERT"
+			case ";", "CREATE", "ALTER", "DROP":
+				inRows = false
+			}
+			if !inRows {
+				toks = append(toks, t)
+			}
+		}
+	}
+	return toks
+}
+
+// run applies the DDL in a statement or block. Conditions are assumed to hold,
+// since in migrations they test whether the change was already made.
+func (db *database) run(toks []token, depth int) {
+	if depth > maxScriptDepth {
+		return
+	}
+	r := &ddlReader{db: db, toks: toks}
+	dynamic := false // strings in the current statement may be executed
+	for len(r.toks) > 0 {
+		switch t := r.next(); t.up {
+		case ";":
+			dynamic = false
+		case "CREATE":
+			r.create()
+		case "ALTER":
+			r.alter()
+		case "DROP":
+			r.drop()
+		case "RENAME":
+			r.renameTables()
+		case "SP_RENAME":
+			r.spRename()
+		case "USE", "SEARCH_PATH":
+			if r.skip("TO", "="); !r.at("INDEX", "KEY") {
+				db.schema = schemaName(r.word())
+			}
+		case "DO":
+			if r.accept("LANGUAGE") {
+				r.next()
+			}
+			if r.peek(0).kind == isString {
+				db.runScript(r.next().text, depth+1)
+			}
+		case "EXECUTE", "EXEC", "PREPARE", ":=":
+			dynamic = true
+		case "SET":
+			dynamic = dynamic || r.peek(0).kind == isParam
+		case "CALL", "PERFORM", "SELECT":
+			db.call(r.objectName().name, depth+1)
+		case "":
+			if dynamic && startsDDL.MatchString(t.text) {
+				db.runScript(t.text, depth+1)
+			}
+		}
+	}
+}
+
+// call applies the body of a routine the first time it is called.
+func (db *database) call(name string, depth int) {
+	body := db.routines[name]
+	delete(db.routines, name)
+	if as := slices.IndexFunc(body, func(t token) bool { return t.up == "AS" }); as >= 0 && as+1 < len(body) && body[as+1].kind == isString {
+		db.runScript(body[as+1].text, depth)
+	} else {
+		db.run(body, depth)
+	}
+}
+
+// schemaName maps default and unknown schemas to "".
+func schemaName(name string) string {
+	if name == "public" || name == "dbo" || name == "main" || hasGap(name) {
+		return ""
+	}
+	return name
+}
