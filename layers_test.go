@@ -19,7 +19,7 @@ const module = "github.com/deliverylint/deliverylint"
 // for one folder. Imports go downward only, and a package that is not listed
 // belongs nowhere.
 func layers() map[string][]string {
-	return map[string][]string{
+	table := map[string][]string{
 		"internal/catalog":   {},
 		"internal/sqltext":   {},
 		"internal/limit":     {},
@@ -35,19 +35,40 @@ func layers() map[string][]string {
 		"internal/docgen":    {},
 		"internal/scaffold":  {},
 		"internal/report":    {"internal/finding"},
-		"internal/effect":    {"internal/migration", "internal/textfile", "internal/directive", "internal/fix", "internal/catalog", "internal/sqltext", "internal/finding"},
-		"internal/flow":      {"internal/directive", "internal/effect", "internal/catalog", "internal/sqltext", "internal/finding"},
-		"analyzers/*":        {"internal/fix", "internal/flow", "internal/effect", "internal/catalog", "internal/sqltext", "internal/finding"},
-		"analyzers":          {"analyzers/*", "internal/fix", "internal/flow", "internal/effect", "internal/catalog", "internal/finding"},
-		"analysistest":       {"analyzers", "internal/fix", "internal/load", "internal/effect", "internal/catalog", "internal/finding"},
-		"internal/settings":  {"analyzers", "internal/effect", "internal/catalog", "internal/finding"},
+		"analyzers/*":        {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
+		"analyzers":          {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
+		"analysistest":       {"analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
+		"internal/settings":  {"analyzers", "internal/engine", "internal/catalog", "internal/finding"},
 		"test/servers":       {},
 		"plugin":             {"analyzers", "internal/settings", "internal/catalog"},
 		"internal/driver": {
-			"analyzers", "internal/fix", "internal/load", "internal/report", "internal/flow", "internal/effect", "internal/catalog",
+			"analyzers", "internal/fix", "internal/load", "internal/report", "internal/engine", "internal/catalog",
 			"internal/directive", "internal/finding", "internal/docgen", "internal/settings", "internal/scaffold", "internal/baseline", "internal/changes",
 		},
 		"cmd/deliverylint": {"internal/driver"},
+	}
+	below := []string{
+		"internal/catalog", "internal/directive", "internal/finding", "internal/fix", "internal/limit",
+		"internal/migration", "internal/sqltext", "internal/textfile", "internal/verdict",
+	}
+	for _, stage := range stages() {
+		table[stage] = slices.Clone(below)
+		below = append(below, stage)
+	}
+	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver"} {
+		table[client] = append(table[client], stages()...)
+	}
+	return table
+}
+
+// stages returns the packages of the engine in pipeline order. A stage may
+// import only the stages before it.
+func stages() []string {
+	return []string{
+		"internal/heuristic", "internal/ir", "internal/cfg", "internal/ssax", "internal/lower",
+		"internal/callgraph", "internal/summary", "internal/valueflow", "internal/handlers", "internal/store",
+		"internal/model", "internal/paths", "internal/guard", "internal/recovery", "internal/facts",
+		"internal/explain", "internal/engine",
 	}
 }
 
@@ -71,8 +92,12 @@ func TestImportsGoDownward(t *testing.T) {
 // TestLayersHaveNoCycle keeps the table itself honest.
 func TestLayersHaveNoCycle(t *testing.T) {
 	table := layers()
+	acyclic := map[string]bool{}
 	var visit func(layer string, above []string)
 	visit = func(layer string, above []string) {
+		if acyclic[layer] {
+			return
+		}
 		if slices.Contains(above, layer) {
 			t.Fatalf("layers go round: %s", strings.Join(append(above, layer), " -> "))
 		}
@@ -82,6 +107,7 @@ func TestLayersHaveNoCycle(t *testing.T) {
 			}
 			visit(below, append(slices.Clone(above), layer))
 		}
+		acyclic[layer] = true
 	}
 	for layer := range table {
 		visit(layer, nil)

@@ -33,9 +33,10 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
 // Cases are the packages in a rule's folder of testdata. They are loaded once
@@ -49,7 +50,7 @@ type Cases struct {
 	overlay map[string][]byte
 	wants   []want
 	// program is what was made of them, once findings were asked for.
-	program *effect.Program
+	program *engine.Result
 }
 
 // Once returns what loads the cases of a rule for its tests, when the first asks.
@@ -89,7 +90,7 @@ func Load(rule string) (*Cases, error) {
 func (c *Cases) config() load.Config {
 	return load.Config{
 		Dir: c.dir, Patterns: []string{"./" + c.rule.Name + "/..."}, Env: []string{"GOFLAGS=", "GOWORK=off"},
-		Bodies: effect.Bodies(c.cat), Overlay: c.overlay,
+		Bodies: lower.Bodies(c.cat), Overlay: c.overlay,
 	}
 }
 
@@ -157,7 +158,7 @@ func testdata() (string, error) {
 
 // Findings analyses the cases once, from the types on.
 func (c *Cases) Findings() ([]finding.Finding, error) {
-	program, failures := effect.Build(c.res.Fset, units(c.res), c.res.Types, c.cat)
+	program, failures := engine.Build(c.res.Fset, units(c.res), c.res.Types, c.cat)
 	var errs []error
 	for _, f := range failures {
 		errs = append(errs, fmt.Errorf("%s: %s", f.Package, f.Message))
@@ -168,13 +169,13 @@ func (c *Cases) Findings() ([]finding.Finding, error) {
 	return found, errors.Join(errs...)
 }
 
-func units(res *load.Result) []*effect.Unit {
-	var out []*effect.Unit
+func units(res *load.Result) []*lower.Unit {
+	var out []*lower.Unit
 	for _, p := range res.Packages {
 		if p.Types == nil || p.Info == nil {
 			continue
 		}
-		out = append(out, &effect.Unit{
+		out = append(out, &lower.Unit{
 			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Generated: p.Generated,
 		})
 	}

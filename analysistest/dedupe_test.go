@@ -5,17 +5,17 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/guard"
 )
 
 // TestGates: which calls tell a delivery that was handled from a new one, what of
 // them is asked, whether the message is the key, and in which store it is.
 func TestGates(t *testing.T) {
 	l := cases(t)
-	d := effect.NewDedupe(l.program)
+	d := guard.NewDedupe(l.program.Program)
 	got := map[string]string{}
-	for _, s := range l.program.Order {
-		f := l.program.Funcs[s]
+	for _, s := range l.program.IR.Order {
+		f := l.program.IR.Funcs[s]
 		if !strings.HasPrefix(f.Package, "example.org/testdata/handlers/dedupes") {
 			continue
 		}

@@ -10,8 +10,11 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
 // The folder handlers of testdata has no rule's cases: its comments say which
@@ -26,7 +29,7 @@ import (
 type linked struct {
 	dir     string
 	res     *load.Result
-	program *effect.Program
+	program *engine.Result
 }
 
 func link(dir string, patterns ...string) (*linked, error) {
@@ -35,7 +38,7 @@ func link(dir string, patterns ...string) (*linked, error) {
 		return nil, err
 	}
 	res, err := load.Load(context.Background(), load.Config{
-		Dir: dir, Patterns: patterns, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: effect.Bodies(cat),
+		Dir: dir, Patterns: patterns, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: lower.Bodies(cat),
 	})
 	if err != nil {
 		return nil, err
@@ -43,7 +46,7 @@ func link(dir string, patterns ...string) (*linked, error) {
 	for _, e := range res.Errors {
 		return nil, fmt.Errorf("%s: %s", e.Pos, e.Message)
 	}
-	program, failures := effect.Build(res.Fset, units(res), res.Types, cat)
+	program, failures := engine.Build(res.Fset, units(res), res.Types, cat)
 	for _, f := range failures {
 		return nil, fmt.Errorf("%s: %s", f.Package, f.Message)
 	}
@@ -64,9 +67,9 @@ func Handlers(t *testing.T, dir string, patterns ...string) {
 func (l *linked) compareHandlers(t *testing.T) {
 	t.Helper()
 	got := map[string]string{}
-	add := func(symbol string, h effect.Handler) {
-		f := l.program.Funcs[symbol]
-		if f == nil || f.Synthetic || !l.program.Targets[f.Package] {
+	add := func(symbol string, h handlers.Handler) {
+		f := l.program.IR.Funcs[symbol]
+		if f == nil || f.Synthetic || !l.program.IR.Targets[f.Package] {
 			return
 		}
 		words := []string{h.Broker, h.Ack, h.OnError}
@@ -83,13 +86,13 @@ func (l *linked) compareHandlers(t *testing.T) {
 		}
 		got[l.position(f.Pos)] = strings.Join(words, " ")
 	}
-	for s, h := range l.program.Passed {
+	for s, h := range l.program.Handlers.AllDelegates() {
 		add(s, h)
 	}
-	for s, h := range l.program.Dispatched {
+	for s, h := range l.program.Handlers.AllDispatched() {
 		add(s, h)
 	}
-	for s, h := range l.program.Handlers {
+	for s, h := range l.program.Handlers.AllRoots() {
 		add(s, h)
 	}
 	compareLines(t, got, l.comments("handler"))
@@ -125,7 +128,7 @@ func (l *linked) place(pos token.Position) string {
 	return fmt.Sprintf("%s:%d", filepath.ToSlash(rel), pos.Line)
 }
 
-func (l *linked) position(p effect.Position) string {
+func (l *linked) position(p ir.Position) string {
 	return l.place(token.Position{Filename: filepath.FromSlash(p.File), Line: p.Line})
 }
 

@@ -6,7 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 var handlerCases = sync.OnceValues(func() (*linked, error) {
@@ -18,9 +19,9 @@ var handlerCases = sync.OnceValues(func() (*linked, error) {
 })
 
 // nodes visits the calls of the packages below a path.
-func (l *linked) nodes(below string, visit func(f *effect.Func, n *effect.Node)) {
-	for _, s := range l.program.Order {
-		f := l.program.Funcs[s]
+func (l *linked) nodes(below string, visit func(f *ir.Func, n *ir.Node)) {
+	for _, s := range l.program.IR.Order {
+		f := l.program.IR.Funcs[s]
 		if !strings.HasPrefix(f.Package, below) {
 			continue
 		}
@@ -48,9 +49,9 @@ func TestHandlers(t *testing.T) { cases(t).compareHandlers(t) }
 // placeholders of clauses are made from.
 func TestColumns(t *testing.T) {
 	l := cases(t)
-	from := effect.NewProvenance(l.program)
+	from := valueflow.NewProvenance(l.program.Values)
 	got := map[string]string{}
-	l.nodes("example.org/testdata/handlers/made", func(f *effect.Func, n *effect.Node) {
+	l.nodes("example.org/testdata/handlers/made", func(f *ir.Func, n *ir.Node) {
 		for i := range n.Effects {
 			if text := columns(from, f, &n.Effects[i]); text != "" {
 				got[l.position(n.Pos)] = text
@@ -60,9 +61,9 @@ func TestColumns(t *testing.T) {
 	compareLines(t, got, l.comments("columns"))
 }
 
-func columns(from *effect.Provenance, f *effect.Func, e *effect.Effect) string {
+func columns(from *valueflow.Provenance, f *ir.Func, e *ir.Effect) string {
 	var out []string
-	add := func(name string, o *effect.Lineage) {
+	add := func(name string, o *ir.Lineage) {
 		out = append(out, name+"="+strings.Join(sources(from.Of(f, o)), "+"))
 	}
 	if st := e.Statement; st != nil {
@@ -85,13 +86,13 @@ func columns(from *effect.Provenance, f *effect.Func, e *effect.Effect) string {
 // TestProvenance: what values are made from, across functions.
 func TestProvenance(t *testing.T) {
 	l := cases(t)
-	from := effect.NewProvenance(l.program)
+	from := valueflow.NewProvenance(l.program.Values)
 	got := map[string]string{}
-	l.nodes("example.org/testdata/handlers", func(f *effect.Func, n *effect.Node) {
+	l.nodes("example.org/testdata/handlers", func(f *ir.Func, n *ir.Node) {
 		if n.Text != "sink" {
 			return
 		}
-		var o *effect.Lineage
+		var o *ir.Lineage
 		if len(n.From) > 0 {
 			o = n.From[0]
 		}
@@ -100,11 +101,11 @@ func TestProvenance(t *testing.T) {
 	compareLines(t, got, l.comments("from"))
 }
 
-func sources(s effect.Sources) []string {
+func sources(s ir.Sources) []string {
 	var out []string
-	for bit, word := range map[effect.Sources]string{
-		effect.FromMessage: "message", effect.FromFresh: "fresh", effect.FromStored: "stored",
-		effect.FromConst: "const", effect.FromElsewhere: "elsewhere",
+	for bit, word := range map[ir.Sources]string{
+		ir.FromMessage: "message", ir.FromFresh: "fresh", ir.FromStored: "stored",
+		ir.FromConst: "const", ir.FromElsewhere: "elsewhere",
 	} {
 		if s.Has(bit) {
 			out = append(out, word)

@@ -9,10 +9,10 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/earlyack"
 	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // Rule is one rule as the drivers see it.
@@ -29,12 +29,12 @@ type Rule struct {
 	New      func(effects *analysis.Analyzer) *analysis.Analyzer
 	// Check finds the rule's stories in a linked program. Unless it is nil, it
 	// tells capped the symbols of the functions that were given up on.
-	Check func(p *effect.Program, capped func(symbol string)) []finding.Finding
+	Check func(p *engine.Result, capped func(symbol string)) []finding.Finding
 	// Fix returns the changes that mend a finding of the rule, none where that is not
 	// certain; nil for a rule that has none.
 	Fix fix.Fixer
 	// Trace walks as Check does and records what it meets at some places.
-	Trace func(p *effect.Program, t *flow.Trace)
+	Trace func(p *engine.Result, t *paths.Trace)
 }
 
 // All returns the rules in display order.
@@ -85,4 +85,4 @@ func All() []Rule {
 }
 
 // Judged is what publishoutsidetx makes of a whole program, for the comments of declare.
-func Judged(p *effect.Program) publishoutsidetx.Apart { return publishoutsidetx.Judged(p) }
+func Judged(p *engine.Result) publishoutsidetx.Apart { return publishoutsidetx.Judged(p) }

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 )
 
 // Doc is the source of the rule's page.
@@ -14,9 +14,9 @@ import (
 var Doc string
 
 // Analyzer is the rule for drivers that go package by package.
-var Analyzer = New(effect.Analyzer)
+var Analyzer = New(engine.Analyzer)
 
 // New is the same on another summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return effect.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nWhat is stored is taken from the message, and nothing compares the two versions, times or states.", effects, Check, Fix)
+	return engine.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nWhat is stored is taken from the message, and nothing compares the two versions, times or states.", effects, Check, Fix)
 }

@@ -4,8 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // arrivals finds the times of arrival that the ways to a write store where an event's own
@@ -13,24 +16,24 @@ import (
 // orders by the column.
 func (r *rule) arrivals(seen []sighting) []*judged {
 	var out []*judged
-	told := map[*effect.Node]bool{}
+	told := map[*ir.Node]bool{}
 	for _, x := range seen {
-		name := flow.PlainName(x.set.Name)
-		if !namesTime(name) || x.set.From&^effect.FromConst != effect.FromFresh || x.ends {
+		name := heuristic.PlainName(x.set.Name)
+		if !namesTime(name) || x.set.From&^ir.FromConst != ir.FromFresh || x.ends {
 			continue
 		}
 		ordered := r.ordered().Has(x.story.table, name)
 		if !ordered && !slices.ContainsFunc(seen, func(y sighting) bool {
-			return y.set.Name == x.set.Name && y.set.From.Has(effect.FromMessage) && !y.set.From.Has(effect.FromFresh)
+			return y.set.Name == x.set.Name && y.set.From.Has(ir.FromMessage) && !y.set.From.Has(ir.FromFresh)
 		}) {
 			continue
 		}
 		s := *x.story
 		s.set, s.arrival, s.own = x.set, true, !ordered
 		s.clock = clockLevel(&s)
-		if n := s.site(); !told[n.(*effect.Node)] {
-			told[n.(*effect.Node)] = true
-			out = append(out, &judged{ways: []flow.Way{s.way}, story: &s})
+		if n := s.site(); !told[n.(*ir.Node)] {
+			told[n.(*ir.Node)] = true
+			out = append(out, &judged{ways: []paths.Way{s.way}, story: &s})
 		}
 	}
 	return out
@@ -39,13 +42,13 @@ func (r *rule) arrivals(seen []sighting) []*judged {
 // sighting is a column that a way sets.
 type sighting struct {
 	story *story
-	set   effect.Assignment
+	set   valueflow.Assignment
 	// ends: the same statement sets a last state, so that nothing newer comes after the time.
 	ends bool
 }
 
-func ends(o *effect.Overwrite) bool {
-	return slices.ContainsFunc(o.Sets, func(set effect.Assignment) bool {
+func ends(o *store.Overwrite) bool {
+	return slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
 		return isState(&set) && len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, func(c string) bool { return !isLast(c) })
 	})
 }
@@ -63,7 +66,7 @@ func clockLevel(s *story) int {
 // namesTime tells by its name a time of the domain's, and none that tells when the row was
 // written or deleted, or when something was last seen.
 func namesTime(name string) bool {
-	if strings.HasPrefix(name, "delet") || flow.NamesWritten(name) {
+	if strings.HasPrefix(name, "delet") || heuristic.NamesWritten(name) {
 		return false
 	}
 	for _, word := range []string{"seen", "checked", "synced", "received", "heartbeat", "ingested", "processed", "evaluat", "indexed", "retr", "attempt", "lock", "lease", "expir", "sent", "published", "poll", "refresh", "active", "activity", "cleanup", "run", "scan", "reset", "report", "stored", "recorded", "logged", "import", "used", "login", "access", "due", "next", "schedul", "escalat", "push", "remind", "notif"} {

@@ -6,9 +6,14 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // Name is the rule's name.
@@ -22,8 +27,8 @@ const (
 
 // story is a write that stores in a row what a message says, whatever the row holds.
 type story struct {
-	way   flow.Way
-	set   effect.Assignment
+	way   paths.Way
+	set   valueflow.Assignment
 	table string
 	// level is that of the function that makes the statement.
 	level int
@@ -45,7 +50,7 @@ type story struct {
 // judged is what the rule makes of the ways to a write that share a site: a call, or
 // the assignment of a field.
 type judged struct {
-	ways  []flow.Way
+	ways  []paths.Way
 	story *story
 	why   string
 	// guarded: on one way.
@@ -54,20 +59,20 @@ type judged struct {
 
 // rule judges the writes of a program.
 type rule struct {
-	p      *effect.Program
-	w      *flow.Ways
-	values func() *effect.StoredValues
+	p      *engine.Result
+	w      *guard.Finder
+	values func() *store.StoredValues
 	// ordered are the columns that some code orders by. Like values, they are asked of
 	// the whole program, when the first write wants to know.
-	ordered func() flow.Orders
+	ordered func() guard.Orders
 }
 
 // judge asks of a write which values it takes from the message and whether anything on
 // a way compares them with what is stored; for each place that it would be told of at.
-func (r *rule) judge(f *effect.Func, n *effect.Node, e *effect.Effect) []*judged {
+func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 	var out []*judged
 	bySite := map[any]*judged{}
-	at := func(site any, way flow.Way) *judged {
+	at := func(site any, way paths.Way) *judged {
 		j := bySite[site]
 		if j == nil {
 			j = &judged{why: "it stores nothing that a newer message changes, or that is not known"}
@@ -93,7 +98,7 @@ func (r *rule) judge(f *effect.Func, n *effect.Node, e *effect.Effect) []*judged
 		es, level, data := way.Statements(e)
 		for i := range es {
 			s := &story{way: way, level: level, write: write, table: es[i].Table}
-			o := es[i].Overwrites(data)
+			o := store.Overwrites(&es[i], data)
 			if o == nil {
 				at(s.site(), way)
 				continue
@@ -108,7 +113,7 @@ func (r *rule) judge(f *effect.Func, n *effect.Node, e *effect.Effect) []*judged
 }
 
 // add judges one way.
-func (r *rule) add(at func(site any, way flow.Way) *judged, s *story, o *effect.Overwrite) {
+func (r *rule) add(at func(site any, way paths.Way) *judged, s *story, o *store.Overwrite) {
 	set, why := r.pick(s, o)
 	if set == nil {
 		if j := at(s.site(), s.way); j.story == nil && !j.guarded {
@@ -117,7 +122,7 @@ func (r *rule) add(at func(site any, way flow.Way) *judged, s *story, o *effect.
 		return
 	}
 	s.set, s.field = *set, set.At != nil && !set.At.Made
-	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && flow.NamesOrder(c.Name) })
+	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.NamesOrder(c.Name) })
 	j := at(s.site(), s.way)
 	if j.guarded {
 		return
@@ -143,7 +148,7 @@ func (s *story) site() any {
 func (s *story) atField() bool { return s.field && !s.arrival }
 
 // call is the call that the story is told of at, unless it is told of at a field.
-func (s *story) call() flow.Level {
+func (s *story) call() paths.Level {
 	if s.arrival && s.clock >= 0 {
 		return s.way.Path[s.clock]
 	}
@@ -152,11 +157,11 @@ func (s *story) call() flow.Level {
 
 // pick is the assignment that matters most: a state first, then a time that tells of one. Where
 // there is none but for one that is settled, it says why that is.
-func (r *rule) pick(s *story, o *effect.Overwrite) (best *effect.Assignment, why string) {
+func (r *rule) pick(s *story, o *store.Overwrite) (best *valueflow.Assignment, why string) {
 	if why = r.ownWork(s, o); why != "" {
 		return nil, why
 	}
-	var found, since, flag *effect.Assignment
+	var found, since, flag *valueflow.Assignment
 	again := r.happens(s)
 	for i := range o.Sets {
 		set := &o.Sets[i]
@@ -173,7 +178,7 @@ func (r *rule) pick(s *story, o *effect.Overwrite) (best *effect.Assignment, why
 		switch {
 		case state && slices.Equal(set.Consts, []string{"true"}):
 			flag = cmp.Or(flag, set)
-		case state && !strings.HasSuffix(flow.PlainName(set.Name), "at"):
+		case state && !strings.HasSuffix(heuristic.PlainName(set.Name), "at"):
 			return set, ""
 		case state:
 			since = cmp.Or(since, set)
@@ -185,14 +190,14 @@ func (r *rule) pick(s *story, o *effect.Overwrite) (best *effect.Assignment, why
 }
 
 // isState tells by the name of a column or field, or of the field's type.
-func isState(set *effect.Assignment) bool {
-	return flow.NamesState(set.Name) || set.At != nil && flow.NamesState(set.At.Type)
+func isState(set *valueflow.Assignment) bool {
+	return heuristic.NamesState(set.Name) || set.At != nil && heuristic.NamesState(set.At.Type)
 }
 
 // changes: a state is set to one of several constants, which the message chooses, or to one
 // beside others that some code sets.
-func (r *rule) changes(s *story, set *effect.Assignment) bool {
-	if set.From != effect.FromConst || len(set.Consts) == 0 || slices.ContainsFunc(set.Consts, isNote) {
+func (r *rule) changes(s *story, set *valueflow.Assignment) bool {
+	if set.From != ir.FromConst || len(set.Consts) == 0 || slices.ContainsFunc(set.Consts, isNote) {
 		return false
 	}
 	if len(set.Consts) > 1 {
@@ -202,12 +207,12 @@ func (r *rule) changes(s *story, set *effect.Assignment) bool {
 	if set.At != nil && set.At.Owner != "" {
 		owner = set.At.Owner
 	}
-	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, flow.NamesState) {
+	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.NamesState) {
 		return true
 	}
 	value := set.Consts[0]
 	if value == "true" { // an aggregate's flag may be taken back where that of its copy isn't
-		return slices.ContainsFunc(r.w.Rivals(s.home(), s.table, set), func(x flow.Stored) bool { return x.Differs(set) || len(x.Set.Consts) == 0 })
+		return slices.ContainsFunc(r.w.Rivals(s.home(), s.table, set), func(x guard.Stored) bool { return x.Differs(set) || len(x.Set.Consts) == 0 })
 	}
 	others := r.values().Others(owner, set.Name[strings.LastIndexByte(set.Name, '.')+1:], set.Consts)
 	for _, x := range r.w.Rivals(s.home(), s.table, set) {
@@ -238,14 +243,14 @@ func isFalse(value string) bool { return value == "false" || value == "f" }
 
 // told: the value is what the message says, and not computed from what is stored or asked
 // of another service.
-func told(set *effect.Assignment) bool {
-	return set.From.Has(effect.FromMessage) && set.From&(effect.FromStored|effect.FromOutside) == 0
+func told(set *valueflow.Assignment) bool {
+	return set.From.Has(ir.FromMessage) && set.From&(ir.FromStored|ir.FromOutside) == 0
 }
 
 // isKey: what a row is found by, when it was written, and how often something was tried.
-func isKey(set *effect.Assignment, o *effect.Overwrite) bool {
+func isKey(set *valueflow.Assignment, o *store.Overwrite) bool {
 	l := strings.ToLower(strings.ReplaceAll(set.Name, "_", ""))
-	if l == "id" || strings.HasSuffix(l, "id") && !isState(set) || strings.HasSuffix(l, "ids") || strings.HasSuffix(l, "key") || strings.HasSuffix(l, "uuid") || flow.NamesOrder(set.Name) || flow.NamesWritten(set.Name) {
+	if l == "id" || strings.HasSuffix(l, "id") && !isState(set) || strings.HasSuffix(l, "ids") || strings.HasSuffix(l, "key") || strings.HasSuffix(l, "uuid") || heuristic.NamesOrder(set.Name) || heuristic.NamesWritten(set.Name) {
 		return true
 	}
 	for _, word := range []string{"retr", "attempt", "error", "message", "hash", "checksum", "seen", "lastused", "lastlogin", "lastaccess", "heartbeat", "callback", "notif", "reason", "remark", "feedback"} {
@@ -273,17 +278,17 @@ func isNote(value string) bool {
 
 // chosen: the function that assigns one of several constants, or hands it on, doesn't ask what is
 // stored which, or asks the message too; how much has come so far is no such question.
-func (r *rule) chosen(s *story, set *effect.Assignment) bool {
+func (r *rule) chosen(s *story, set *valueflow.Assignment) bool {
 	f := set.Func
-	if f == nil || !slices.ContainsFunc(f.Blocks, func(b effect.Block) bool { return b.Fork != nil }) {
+	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Fork != nil }) {
 		f = s.call().Func
 	}
-	return !r.w.Totals(&s.way, f) && (r.w.Asks(&s.way, f, effect.FromMessage) || !r.w.Asks(&s.way, f, effect.FromStored))
+	return !r.w.Totals(&s.way, f) && (r.w.Asks(&s.way, f, ir.FromMessage) || !r.w.Asks(&s.way, f, ir.FromStored))
 }
 
 // each calls do with the writes that handlers reach, but for events of one's own.
-func (r *rule) each(do func(f *effect.Func, n *effect.Node, e *effect.Effect)) {
-	r.w.EachWrite(func(f *effect.Func, n *effect.Node, e *effect.Effect) {
+func (r *rule) each(do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
+	r.w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.Text != nil {
 			do(f, n, e)
 		}

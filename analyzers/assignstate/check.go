@@ -4,22 +4,24 @@ import (
 	"go/token"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
-func newRule(p *effect.Program) *rule {
-	w := flow.NewWays(p)
+func newRule(p *engine.Result) *rule {
+	w := guard.NewFinder(p.Program)
 	return &rule{p: p, w: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.OrderedBy)}
 }
 
 // Check finds the rule's stories in a linked program. It gives up on no function.
-func Check(p *effect.Program, _ func(symbol string)) []finding.Finding {
+func Check(p *engine.Result, _ func(symbol string)) []finding.Finding {
 	var out []finding.Finding
 	r := newRule(p)
 	told := map[token.Position]bool{}
-	r.each(func(f *effect.Func, n *effect.Node, e *effect.Effect) {
+	r.each(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, j := range r.judge(f, n, e) {
 			if j.story == nil || unwanted(p, j.story) != "" {
 				continue
@@ -36,9 +38,9 @@ func Check(p *effect.Program, _ func(symbol string)) []finding.Finding {
 }
 
 // Trace judges the same writes and records what it makes of them.
-func Trace(p *effect.Program, t *flow.Trace) {
+func Trace(p *engine.Result, t *paths.Trace) {
 	r := newRule(p)
-	r.each(func(f *effect.Func, n *effect.Node, e *effect.Effect) {
+	r.each(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		all := r.judge(f, n, e)
 		for _, j := range all {
 			if j.story != nil {
@@ -47,13 +49,13 @@ func Trace(p *effect.Program, t *flow.Trace) {
 			t.NoteWays(e, j.ways, j.why)
 		}
 		if len(all) == 0 {
-			t.Note(e, [][]flow.Level{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
+			t.Note(e, [][]paths.Level{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
 		}
 	})
 }
 
 // unwanted: nobody wants to hear of the place.
-func unwanted(p *effect.Program, s *story) string {
+func unwanted(p *engine.Result, s *story) string {
 	f := s.call().Func
 	if s.atField() {
 		f = s.set.Func

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // frequency is how often what a handler handles happens in the life of an entity.
@@ -82,7 +82,7 @@ func once() []string {
 
 // namesAny: a name has one of the words, itself or in another form: added, updating.
 func namesAny(name string, words []string) bool {
-	for _, x := range effect.Words(name) {
+	for _, x := range heuristic.Words(name) {
 		for _, w := range words {
 			rest, ok := strings.CutPrefix(x, strings.TrimSuffix(w, "e"))
 			if ok && (len(w) > 4 || slices.Contains([]string{"", "e", "s", "es", "d", "ed", "ing", "w", "t"}, rest)) {

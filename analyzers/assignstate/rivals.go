@@ -3,21 +3,23 @@ package assignstate
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // ownWork says that a statement notes how the work of the handler itself goes, whatever else
 // its row gets: it sets a state that tells of a failure, or one of several that the same
 // delivery sets. No other message is about that row. "" for others.
-func (r *rule) ownWork(s *story, o *effect.Overwrite) string {
+func (r *rule) ownWork(s *story, o *store.Overwrite) string {
 	if slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && namesMessage(c.Name) }) {
 		return "the row is about this message alone"
 	}
 	for i := range o.Sets {
 		set := &o.Sets[i]
-		if set.From != effect.FromConst || len(set.Consts) == 0 || !isState(set) {
+		if set.From != ir.FromConst || len(set.Consts) == 0 || !isState(set) {
 			continue
 		}
 		if r.w.AnswersFailure(&s.way) {
@@ -26,8 +28,8 @@ func (r *rule) ownWork(s *story, o *effect.Overwrite) string {
 		if r.w.AskedOwner(&s.way) {
 			return "another service was asked how things are now"
 		}
-		if slices.ContainsFunc(r.w.Rivals(s.home(), s.table, set), func(x flow.Stored) bool {
-			return x.Way != nil && x.Differs(set) && flow.OnePass(x.Way, &s.way)
+		if slices.ContainsFunc(r.w.Rivals(s.home(), s.table, set), func(x guard.Stored) bool {
+			return x.Way != nil && x.Differs(set) && guard.OnePass(x.Way, &s.way)
 		}) {
 			return "the handler notes how far its own work is"
 		}
@@ -38,7 +40,7 @@ func (r *rule) ownWork(s *story, o *effect.Overwrite) string {
 // namesMessage tells by its name a column that holds the id of a message, or of a request and
 // its answer.
 func namesMessage(column string) bool {
-	return slices.Contains([]string{"eventid", "messageid", "msgid", "correlationid", "deliveryid"}, flow.PlainName(column))
+	return slices.Contains([]string{"eventid", "messageid", "msgid", "correlationid", "deliveryid"}, heuristic.PlainName(column))
 }
 
 // home is the package of the statement.

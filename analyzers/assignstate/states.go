@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // stage is how far a state is in the life of an entity, by its name.
@@ -34,7 +34,7 @@ const (
 // stageOf tells by the words of a state's name: one that says that something is still to
 // come, or under way, makes an open one of any.
 func stageOf(value string) stage {
-	words := effect.Words(value)
+	words := heuristic.Words(value)
 	has := func(list ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(list, w) })
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // message tells the story in one sentence.
@@ -72,7 +72,7 @@ func isNumber(s string) bool {
 }
 
 // setsOf says what a write sets and from what.
-func setsOf(o *effect.Overwrite) string {
+func setsOf(o *store.Overwrite) string {
 	var out []string
 	for i := range o.Sets {
 		set := &o.Sets[i]

@@ -4,9 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // TestMessages looks at every sentence that the rule can say.
@@ -49,23 +50,23 @@ func stories() []story {
 	return out
 }
 
-func assignments() []effect.Assignment {
-	var out []effect.Assignment
-	f := &effect.Func{Symbol: "f", Name: "(*Order).Apply"}
+func assignments() []valueflow.Assignment {
+	var out []valueflow.Assignment
+	f := &ir.Func{Symbol: "f", Name: "(*Order).Apply"}
 	for _, name := range []string{"", "status"} {
 		out = append(out,
-			effect.Assignment{Name: name, From: effect.FromMessage},
-			effect.Assignment{Name: name, From: effect.FromFresh},
-			effect.Assignment{Name: name, From: effect.FromConst, Consts: []string{"paid"}},
-			effect.Assignment{Name: name, From: effect.FromConst, Consts: []string{"7"}},
-			effect.Assignment{Name: name, From: effect.FromConst, Consts: []string{"paid", "open"}},
+			valueflow.Assignment{Name: name, From: ir.FromMessage},
+			valueflow.Assignment{Name: name, From: ir.FromFresh},
+			valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"paid"}},
+			valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"7"}},
+			valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"paid", "open"}},
 		)
 		for _, value := range []string{"", "evt.Status"} {
 			for _, made := range []bool{false, true} {
-				at := &effect.Assign{Owner: "Order", Field: "Status", Value: value, Made: made}
+				at := &ir.Assign{Owner: "Order", Field: "Status", Value: value, Made: made}
 				out = append(out,
-					effect.Assignment{Name: name, From: effect.FromMessage, Func: f, At: at},
-					effect.Assignment{Name: name, From: effect.FromConst, Consts: []string{"paid"}, Func: f, At: at},
+					valueflow.Assignment{Name: name, From: ir.FromMessage, Func: f, At: at},
+					valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"paid"}, Func: f, At: at},
 				)
 			}
 		}
@@ -74,20 +75,20 @@ func assignments() []effect.Assignment {
 }
 
 // way leads through types of different names.
-func way(depth int) flow.Way {
-	var w flow.Way
+func way(depth int) paths.Way {
+	var w paths.Way
 	for i := range depth {
-		f := &effect.Func{Symbol: string(rune('a' + i)), Name: "(*T" + string(rune('a'+i)) + ").Do"}
-		w.Path = append(w.Path, flow.Level{Func: f, Node: &effect.Node{Text: "t.Do", Pos: effect.Position{Line: 10 + i}}})
+		f := &ir.Func{Symbol: string(rune('a' + i)), Name: "(*T" + string(rune('a'+i)) + ").Do"}
+		w.Path = append(w.Path, paths.Level{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
 	}
 	return w
 }
 
 // TestSaid holds some sentences to the word.
 func TestSaid(t *testing.T) {
-	told := effect.Assignment{Name: "Status", From: effect.FromMessage, At: &effect.Assign{Owner: "Order", Field: "Status", Value: "evt.Status"}}
-	made := effect.Assignment{Name: "status", From: effect.FromConst, Consts: []string{"paid"}}
-	now := effect.Assignment{Name: "paid_at", From: effect.FromFresh}
+	told := valueflow.Assignment{Name: "Status", From: ir.FromMessage, At: &ir.Assign{Owner: "Order", Field: "Status", Value: "evt.Status"}}
+	made := valueflow.Assignment{Name: "status", From: ir.FromConst, Consts: []string{"paid"}}
+	now := valueflow.Assignment{Name: "paid_at", From: ir.FromFresh}
 	for _, c := range []struct {
 		s    story
 		want string

@@ -4,15 +4,18 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // written is an effect with the ways on which deliveries come to it.
 type written struct {
-	e    *effect.Effect
-	ways []flow.Way
+	e    *ir.Effect
+	ways []paths.Way
 }
 
 // overwrite is what a fix has to know of a state that a statement sets, whoever runs it. Nil
@@ -31,7 +34,7 @@ func (r *rule) overwrite(s *story) *finding.Overwrite {
 		return nil
 	}
 	home := s.way.Path[at].Func.Package
-	out.Known = slices.Concat(out.Values, r.values().In(s.table, column, func(pkg string) bool { return flow.OneService(home, pkg) }))
+	out.Known = slices.Concat(out.Values, r.values().In(s.table, column, func(pkg string) bool { return paths.OneService(home, pkg) }))
 	slices.Sort(out.Known)
 	out.Known = slices.Compact(out.Known)
 	for _, l := range s.way.Path[at:] {
@@ -42,18 +45,18 @@ func (r *rule) overwrite(s *story) *finding.Overwrite {
 
 // namesLatest: a time that by its name is the latest of several, whoever sets it.
 func namesLatest(column string) bool {
-	name := flow.PlainName(column)
+	name := heuristic.PlainName(column)
 	return strings.HasPrefix(name, "last") && (strings.HasSuffix(name, "at") || strings.HasSuffix(name, "time") || strings.HasSuffix(name, "date"))
 }
 
 // assigned is the same of a field that is set where the finding is.
 func (r *rule) assigned(s *story) *finding.Overwrite {
 	out := &finding.Overwrite{Column: s.set.At.Field, Values: s.set.Consts, Open: told(&s.set), Optimistic: s.optimistic}
-	if !isState(&s.set) || !out.Open && (s.set.From != effect.FromConst || len(out.Values) == 0) {
+	if !isState(&s.set) || !out.Open && (s.set.From != ir.FromConst || len(out.Values) == 0) {
 		return nil
 	}
 	home := s.set.Func.Package
-	out.Known = slices.Concat(out.Values, r.values().In(s.set.At.Owner, s.set.At.Field, func(pkg string) bool { return flow.OneService(home, pkg) }))
+	out.Known = slices.Concat(out.Values, r.values().In(s.set.At.Owner, s.set.At.Field, func(pkg string) bool { return paths.OneService(home, pkg) }))
 	slices.Sort(out.Known)
 	out.Known = slices.Compact(out.Known)
 	return out
@@ -72,8 +75,8 @@ func (r *rule) orderOf(s *story, at int) string {
 		}
 		found := ""
 		for _, set := range s.assignments(way) {
-			l := flow.PlainName(set.Name)
-			if flow.NamesOrder(set.Name) && !strings.Contains(l, "updat") && !strings.Contains(l, "modif") && told(&set) && !set.From.Has(effect.FromFresh) {
+			l := heuristic.PlainName(set.Name)
+			if heuristic.NamesOrder(set.Name) && !strings.Contains(l, "updat") && !strings.Contains(l, "modif") && told(&set) && !set.From.Has(ir.FromFresh) {
 				found = set.Name
 			}
 		}
@@ -89,7 +92,7 @@ func (r *rule) orderOf(s *story, at int) string {
 // if that is not known, or if code that handles no delivery stores what no handler does:
 // it may not be refused what it could do before.
 func (r *rule) fill(out *finding.Overwrite, s *story, at int) bool {
-	var others []flow.Way
+	var others []paths.Way
 	for i := range s.write.ways {
 		way := &s.write.ways[i]
 		level := way.Text(s.write.e)
@@ -99,7 +102,7 @@ func (r *rule) fill(out *finding.Overwrite, s *story, at int) bool {
 		others = append(others, r.w.Aside(way, level)...)
 		for _, set := range s.setsOn(way) {
 			switch {
-			case len(set.Consts) > 0 && set.From == effect.FromConst:
+			case len(set.Consts) > 0 && set.From == ir.FromConst:
 				out.Values = append(out.Values, set.Consts...)
 			case told(&set):
 				out.Open = true
@@ -115,7 +118,7 @@ func (r *rule) fill(out *finding.Overwrite, s *story, at int) bool {
 	}
 	for i := range others {
 		for _, set := range s.setsOn(&others[i]) {
-			if set.From != effect.FromConst || slices.ContainsFunc(set.Consts, func(c string) bool { return !slices.Contains(out.Values, c) }) {
+			if set.From != ir.FromConst || slices.ContainsFunc(set.Consts, func(c string) bool { return !slices.Contains(out.Values, c) }) {
 				return false
 			}
 		}
@@ -124,16 +127,16 @@ func (r *rule) fill(out *finding.Overwrite, s *story, at int) bool {
 }
 
 // setsOn are the assignments of the story's column on a way.
-func (s *story) setsOn(way *flow.Way) []effect.Assignment {
-	return slices.DeleteFunc(s.assignments(way), func(set effect.Assignment) bool { return set.Name != s.set.Name })
+func (s *story) setsOn(way *paths.Way) []valueflow.Assignment {
+	return slices.DeleteFunc(s.assignments(way), func(set valueflow.Assignment) bool { return set.Name != s.set.Name })
 }
 
 // assignments are those of the statement on a way.
-func (s *story) assignments(way *flow.Way) []effect.Assignment {
-	var out []effect.Assignment
+func (s *story) assignments(way *paths.Way) []valueflow.Assignment {
+	var out []valueflow.Assignment
 	es, _, data := way.Statements(s.write.e)
 	for i := range es {
-		if o := es[i].Overwrites(data); o != nil && es[i].Table == s.table {
+		if o := store.Overwrites(&es[i], data); o != nil && es[i].Table == s.table {
 			out = append(out, o.Sets...)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 )
 
 // Name is the rule's name.
@@ -17,9 +17,9 @@ const Name = "checkthenact"
 var Doc string
 
 // Analyzer is the rule for drivers that go package by package.
-var Analyzer = New(effect.Analyzer)
+var Analyzer = New(engine.Analyzer)
 
 // New is the same on another summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return effect.NewRule(Name, "find dedupe checks and records that a crash or a second delivery gets past\n\nA check, an effect and a record that are not one transaction apply a message twice, or lose it.", effects, Check, Fix)
+	return engine.NewRule(Name, "find dedupe checks and records that a crash or a second delivery gets past\n\nA check, an effect and a record that are not one transaction apply a message twice, or lose it.", effects, Check, Fix)
 }

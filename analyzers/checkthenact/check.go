@@ -7,19 +7,22 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // Check walks a whole program and returns what it finds in the target packages.
 // Unless it is nil, capped is called with the functions that were given up on.
-func Check(p *effect.Program, capped func(symbol string)) []finding.Finding {
+func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 	c := newChecker(p)
-	for _, symbol := range p.Order {
-		f := p.Funcs[symbol]
-		if f.Test || f.Synthetic || !p.Own[f.Package] {
+	for _, symbol := range p.IR.Order {
+		f := p.IR.Funcs[symbol]
+		if f.Test || f.Synthetic || !p.IR.Own[f.Package] {
 			continue
 		}
 		for _, g := range c.d.Gates(f) {
@@ -37,22 +40,22 @@ func Check(p *effect.Program, capped func(symbol string)) []finding.Finding {
 	return c.out
 }
 
-func newChecker(p *effect.Program) *checker {
-	return &checker{p: p, d: effect.NewDedupe(p), prov: effect.NewProvenance(p), ways: flow.NewWays(p), given: map[string]bool{}, told: map[token.Position]bool{}}
+func newChecker(p *engine.Result) *checker {
+	return &checker{p: p, d: guard.NewDedupe(p.Program), prov: valueflow.NewProvenance(p.Values), ways: guard.NewFinder(p.Program), given: map[string]bool{}, told: map[token.Position]bool{}}
 }
 
 type checker struct {
-	p     *effect.Program
-	d     *effect.Dedupe
-	prov  *effect.Provenance
-	ways  *flow.Ways
+	p     *engine.Result
+	d     *guard.Dedupe
+	prov  *valueflow.Provenance
+	ways  *guard.Finder
 	given map[string]bool
 	told  map[token.Position]bool
 	out   []finding.Finding
 }
 
 // gate walks what handlers do behind one gate.
-func (c *checker) gate(g *effect.Gate) {
+func (c *checker) gate(g *guard.Gate) {
 	if !g.Keyed || !single(c.rule(g).stores) || !c.records(g) || wards(g) {
 		return
 	}
@@ -64,15 +67,15 @@ func (c *checker) gate(g *effect.Gate) {
 }
 
 // from are the stories of a gate and one root.
-func (c *checker) from(g *effect.Gate, root string) []told {
+func (c *checker) from(g *guard.Gate, root string) []told {
 	r := c.rule(g)
 	for {
-		w := flow.NewWalker(c.p, r)
+		w := paths.NewWalker(c.p.Program, r)
 		out := c.best(g, w.From(root), r.loose)
 		for _, symbol := range w.Capped() {
 			c.given[symbol] = true
 		}
-		if r.loose || len(out) > 0 || g.Form != effect.AsksState && len(g.Claims) == 0 {
+		if r.loose || len(out) > 0 || g.Form != ir.AsksState && len(g.Claims) == 0 {
 			return out
 		}
 		r.loose = true
@@ -81,31 +84,31 @@ func (c *checker) from(g *effect.Gate, root string) []told {
 
 // records reports whether the function of a gate, or what it calls, tells the store
 // of the delivery.
-func (c *checker) records(g *effect.Gate) bool {
+func (c *checker) records(g *guard.Gate) bool {
 	if len(g.Claims) > 0 {
 		return true
 	}
-	return c.touches(g, func(t *effect.Touch) bool {
-		return t.Op == effect.Remembers || t.Op == effect.Claims || t.Op == effect.Scripts
+	return c.touches(g, func(t *guard.Touch) bool {
+		return t.Op == ir.Remembers || t.Op == ir.Claims || t.Op == ir.Scripts
 	})
 }
 
 // single reports whether all touches are of one store: what asks about many things is
 // no dedupe.
-func single(ts []effect.Touch) bool {
-	return !slices.ContainsFunc(ts, func(t effect.Touch) bool { return !t.Same(&ts[0]) })
+func single(ts []guard.Touch) bool {
+	return !slices.ContainsFunc(ts, func(t guard.Touch) bool { return !t.Same(&ts[0]) })
 }
 
 // record reports whether a call in the function of a gate does nothing but tell its
 // store of what the gate has asked about.
-func (c *checker) record(g *effect.Gate, at flow.Level) bool {
+func (c *checker) record(g *guard.Gate, at paths.Level) bool {
 	f, n := at.Func, at.Node
 	if n == nil || n == g.Node {
 		return n != nil
 	}
 	stores, tells := c.rule(g), false
 	for _, t := range c.d.Touches(f, n) {
-		if t.Op == effect.Recalls || t.Op == effect.Forgets {
+		if t.Op == ir.Recalls || t.Op == ir.Forgets {
 			continue
 		}
 		if !stores.same(&t) {
@@ -113,34 +116,34 @@ func (c *checker) record(g *effect.Gate, at flow.Level) bool {
 		}
 		tells = true
 	}
-	return tells && (f == g.Func && n.Shares(g.Node) || c.p.Handling[f.Symbol] && c.d.KeyedBy(f, n))
+	return tells && (f == g.Func && n.Shares(g.Node) || c.p.Handlers.Reaches(f.Symbol) && c.d.KeyedBy(f, n))
 }
 
 // within is the call of a witness in the function of a gate, or in one that it is a
 // literal of; its node is nil if it is beside them.
-func within(g *effect.Gate, w flow.Witness) flow.Level {
+func within(g *guard.Gate, w paths.Witness) paths.Level {
 	for _, l := range slices.Backward(w.Path) {
 		if l.Func == g.Func || strings.HasPrefix(g.Func.Symbol, l.Func.Symbol+"$") {
 			return l
 		}
 	}
-	return flow.Level{}
+	return paths.Level{}
 }
 
 // dedicated: the store is for nothing else than to tell what was handled: it is no
 // database, its name says so, or its rows say nothing else.
-func (c *checker) dedicated(g *effect.Gate) bool {
+func (c *checker) dedicated(g *guard.Gate) bool {
 	if g.Claims != nil && g.Claims[0].Outside || g.Lookups != nil && g.Lookups[0].Outside || named(g) {
 		return true
 	}
-	return c.touches(g, bare) || slices.ContainsFunc(g.Claims, func(t effect.Touch) bool { return bare(&t) })
+	return c.touches(g, bare) || slices.ContainsFunc(g.Claims, func(t guard.Touch) bool { return bare(&t) })
 }
 
 // ofEntity: the record is in a row that is more than a record. It is one all the same
 // where it is inserted, and not to keep what the effect has made, where it sets a flag
 // beside another change of the database, or where it keeps what the effect has made and
 // the gate asks whether that is there.
-func ofEntity(g *effect.Gate, s *flow.Story) bool {
+func ofEntity(g *guard.Gate, s *paths.Story) bool {
 	act, rec := within(g, s.First).Node, within(g, s.Second).Node
 	if act == nil || rec == nil {
 		return false
@@ -148,15 +151,15 @@ func ofEntity(g *effect.Gate, s *flow.Story) bool {
 	if e := s.Second.Effect; e != nil && e.Flag && s.First.Effect != nil && stored(s.First.Effect) {
 		return true
 	}
-	keeps := slices.Contains(rec.Origins, effect.Origin{Kind: 'c', A: act.ID})
+	keeps := slices.Contains(rec.Origins, ir.Origin{Kind: 'c', A: act.ID})
 	if e := s.Second.Effect; e != nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert {
-		return g.Form != effect.AsksState && !keeps
+		return g.Form != ir.AsksState && !keeps
 	}
-	return g.Form == effect.AsksThere && keeps
+	return g.Form == ir.AsksThere && keeps
 }
 
 // bare: the row that is inserted has ids and times alone.
-func bare(t *effect.Touch) bool {
+func bare(t *guard.Touch) bool {
 	if t.Effect == nil || t.Effect.Statement == nil || t.Effect.Statement.Verb != sqltext.VerbInsert {
 		return false
 	}
@@ -166,15 +169,15 @@ func bare(t *effect.Touch) bool {
 
 // answers: the function returns more than an error, so that what it looked up may be
 // what it is for.
-func answers(f *effect.Func) bool {
+func answers(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Results, func(t string) bool { return t != "error" })
 }
 
 // touches reports whether the function of a gate does something to its store, beside
 // what the gate itself does.
-func (c *checker) touches(g *effect.Gate, is func(t *effect.Touch) bool) bool {
+func (c *checker) touches(g *guard.Gate, is func(t *guard.Touch) bool) bool {
 	stores := c.rule(g)
-	for f := g.Func; f != nil; f = c.p.Funcs[f.Parent] { // a literal's record may follow it
+	for f := g.Func; f != nil; f = c.p.IR.Funcs[f.Parent] { // a literal's record may follow it
 		for _, n := range f.Nodes {
 			if n == nil || n == g.Node {
 				continue
@@ -190,12 +193,12 @@ func (c *checker) touches(g *effect.Gate, is func(t *effect.Touch) bool) bool {
 }
 
 // claimsOutside: SETNX is for nothing else.
-func claimsOutside(g *effect.Gate) bool {
-	return slices.ContainsFunc(g.Claims, func(t effect.Touch) bool { return t.Op == effect.Claims && t.Outside && !t.Memory })
+func claimsOutside(g *guard.Gate) bool {
+	return slices.ContainsFunc(g.Claims, func(t guard.Touch) bool { return t.Op == ir.Claims && t.Outside && !t.Memory })
 }
 
 // named: the store or the function that asks it says what it is for.
-func named(g *effect.Gate) bool {
+func named(g *guard.Gate) bool {
 	names := []string{g.Func.Package, g.Func.Name, g.Node.Text}
 	for _, t := range slices.Concat(g.Lookups, g.Claims) {
 		names = append(names, t.Names...)
@@ -213,7 +216,7 @@ func named(g *effect.Gate) bool {
 
 // wards: by its names the gate keeps off who asks too often, or shows again what somebody
 // else has signed. What it turns away is refused, and not taken for done.
-func wards(g *effect.Gate) bool {
+func wards(g *guard.Gate) bool {
 	names := []string{g.Func.Name, g.Node.Text}
 	for _, t := range slices.Concat(g.Lookups, g.Claims) {
 		names = append(names, t.Names...)
@@ -226,7 +229,7 @@ func wards(g *effect.Gate) bool {
 
 // best are the stories to tell: of one gate and root the first of a kind, and of
 // records that come too late the last, which is the one that counts.
-func (c *checker) best(g *effect.Gate, stories []flow.Story, loose bool) []told {
+func (c *checker) best(g *guard.Gate, stories []paths.Story, loose bool) []told {
 	var out []told
 	for i := range stories {
 		t := told{&stories[i], c.category(g, &stories[i])}
@@ -245,7 +248,7 @@ func (c *checker) best(g *effect.Gate, stories []flow.Story, loose bool) []told 
 }
 
 type told struct {
-	*flow.Story
+	*paths.Story
 	category string
 }
 
@@ -257,10 +260,10 @@ func (c *checker) report(f *finding.Finding) {
 }
 
 // category is what a story is told as, "" for nothing.
-func (c *checker) category(g *effect.Gate, s *flow.Story) string {
+func (c *checker) category(g *guard.Gate, s *paths.Story) string {
 	store := slices.Concat(g.Lookups, g.Claims)[0]
-	gone := c.touches(g, func(t *effect.Touch) bool { return t.Op == effect.Forgets || t.Op == effect.Scripts })
-	later := c.touches(g, func(t *effect.Touch) bool { return !t.Outside && t.Op == effect.Remembers })
+	gone := c.touches(g, func(t *guard.Touch) bool { return t.Op == ir.Forgets || t.Op == ir.Scripts })
+	later := c.touches(g, func(t *guard.Touch) bool { return !t.Outside && t.Op == ir.Remembers })
 	rec := s.Second
 	if s.Category == markBefore || s.Category == stateBefore {
 		rec = s.First
@@ -277,7 +280,7 @@ func (c *checker) category(g *effect.Gate, s *flow.Story) string {
 		s.Category == markBefore && !c.dedicated(g), s.Category == recordOutside && !c.dedicated(g) && !ofEntity(g, s), s.Category == checkOutside && !c.flag(g),
 		answers(g.Func) && !named(g):
 		return ""
-	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && s.First.Mails():
+	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && guard.Mails(s.First):
 		return ""
 	case store.Memory && gone:
 		return "" // it keeps what is being handled
@@ -293,7 +296,7 @@ func (c *checker) category(g *effect.Gate, s *flow.Story) string {
 
 // onlyAsks: what looks like an effect is an HTTP request that changes nothing, or that
 // changes it to the same a second time.
-func onlyAsks(w flow.Witness) bool {
+func onlyAsks(w paths.Witness) bool {
 	if w.Effect == nil || w.Effect.Kind != catalog.SideEffect {
 		return false
 	}

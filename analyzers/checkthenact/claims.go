@@ -5,15 +5,16 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
 // What is remembered of claims whose answer is lost.
 const (
 	// unread: a claim succeeded, and nobody looks whether a row went in.
-	unread flow.Bits = 1 << iota
+	unread paths.Bits = 1 << iota
 	// violated: an insert met a row in this transaction.
 	violated
 )
@@ -21,21 +22,21 @@ const (
 // lost follows the inserts of one function: those of which nobody reads what they
 // tell, and those that break their transaction.
 type lost struct {
-	f       *effect.Func
-	d       *effect.Dedupe
-	claims  map[*effect.Node]bool
-	inserts map[*effect.Node]bool
+	f       *ir.Func
+	d       *guard.Dedupe
+	claims  map[*ir.Node]bool
+	inserts map[*ir.Node]bool
 }
 
 // claims tells of claims whose answer is lost.
-func (c *checker) claims(f *effect.Func) {
-	r := lost{f: f, d: c.d, claims: map[*effect.Node]bool{}, inserts: map[*effect.Node]bool{}}
+func (c *checker) claims(f *ir.Func) {
+	r := lost{f: f, d: c.d, claims: map[*ir.Node]bool{}, inserts: map[*ir.Node]bool{}}
 	for _, n := range f.Nodes {
-		if n == nil || n.Kind != effect.NodeCall || len(n.Effects) != 1 {
+		if n == nil || n.Kind != ir.NodeCall || len(n.Effects) != 1 {
 			continue
 		}
 		switch e := &n.Effects[0]; {
-		case e.Kind == catalog.Write && e.Claims() && n.Unread && c.dedupes(f, e) && !asksAfter(f, n, e.Table):
+		case e.Kind == catalog.Write && guard.Claims(e) && n.Unread && c.dedupes(f, e) && !asksAfter(f, n, e.Table):
 			r.claims[n] = true
 		case postgres(n) && e.Op == catalog.Insert && c.d.AsksKind(f, n):
 			r.inserts[n] = true
@@ -44,7 +45,7 @@ func (c *checker) claims(f *effect.Func) {
 	if len(r.claims)+len(r.inserts) == 0 {
 		return
 	}
-	w := flow.NewWalker(c.p, r)
+	w := paths.NewWalker(c.p.Program, r)
 	stories := w.From(f.Symbol)
 	for i := range stories {
 		c.report(tellClaim(c.p, &stories[i]))
@@ -52,15 +53,15 @@ func (c *checker) claims(f *effect.Func) {
 }
 
 // asksAfter: the row is read again behind the claim, and tells what became of it.
-func asksAfter(f *effect.Func, claim *effect.Node, table string) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *effect.Node) bool {
-		return n != nil && n.ID > claim.ID && slices.ContainsFunc(n.Effects, func(e effect.Effect) bool { return e.Kind == catalog.Read && e.Table == table })
+func asksAfter(f *ir.Func, claim *ir.Node, table string) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.ID > claim.ID && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table })
 	})
 }
 
 // dedupes reports whether the row of an insert does nothing but say that a message
 // was handled: by its columns, and where no handler reaches it by its name too.
-func (c *checker) dedupes(f *effect.Func, e *effect.Effect) bool {
+func (c *checker) dedupes(f *ir.Func, e *ir.Effect) bool {
 	s := e.Statement
 	if len(s.Set) == 0 || len(s.Set) > 5 || s.Partial {
 		return false
@@ -70,7 +71,7 @@ func (c *checker) dedupes(f *effect.Func, e *effect.Effect) bool {
 			return false
 		}
 	}
-	return recordName(s.Table) || len(s.Set) <= 3 && c.p.Handling[f.Symbol] && c.d.Keyed(f, e.LineageOf(s.Set[0]))
+	return recordName(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.d.Keyed(f, e.LineageOf(s.Set[0]))
 }
 
 func recordName(table string) bool {
@@ -91,12 +92,12 @@ func marks(column string) bool {
 }
 
 // postgres: a failed statement aborts the transaction there.
-func postgres(n *effect.Node) bool {
+func postgres(n *ir.Node) bool {
 	return n.Entry != nil && (strings.HasPrefix(n.Entry.Library, "pgx") || n.Entry.Library == "pgconn" || n.Entry.Library == "go-pg")
 }
 
 // Apply runs one effect that succeeded.
-func (r lost) Apply(p *flow.Path, ev flow.Event) {
+func (r lost) Apply(p *paths.Path, ev paths.Event) {
 	if ev.Tx >= 0 && p.Txs[ev.Tx].Has(violated) {
 		p.Pair(claimIgnored+"/aborted", ev.Tx, violated, true)
 	}
@@ -110,27 +111,27 @@ func (r lost) Apply(p *flow.Path, ev flow.Event) {
 }
 
 // Failed remembers that an insert met a row.
-func (r lost) Failed(p *flow.Path, ev flow.Event) {
+func (r lost) Failed(p *paths.Path, ev paths.Event) {
 	if ev.Tx >= 0 && r.inserts[ev.Node] && ev.Effect.Statement != nil && ev.Effect.Statement.Verb == sqltext.VerbInsert {
 		p.SetTx(ev.Tx, violated)
 	}
 }
 
 // Commit and Rollback change nothing here.
-func (lost) Commit(*flow.Path, int) {}
+func (lost) Commit(*paths.Path, int) {}
 
 // Rollback gives the transaction up.
-func (lost) Rollback(*flow.Path, int) {}
+func (lost) Rollback(*paths.Path, int) {}
 
 // Visits says that the function of the inserts is looked at call by call.
-func (r lost) Visits(f *effect.Func) bool { return f == r.f }
+func (r lost) Visits(f *ir.Func) bool { return f == r.f }
 
 // Before needs nothing.
-func (lost) Before(*flow.Path, *effect.Node) {}
+func (lost) Before(*paths.Path, *ir.Node) {}
 
 // After: a function that the caller gives is what it wants to have done once.
-func (r lost) After(p *flow.Path, n *effect.Node) {
-	if n.HandsOn() && !r.d.Known(r.f, n) && !r.d.Idle(r.f, n) {
+func (r lost) After(p *paths.Path, n *ir.Node) {
+	if guard.HandsOn(n) && !r.d.Known(r.f, n) && !r.d.Idle(r.f, n) {
 		p.Pair(claimIgnored, -1, unread, true)
 	}
 }

@@ -3,7 +3,8 @@ package checkthenact
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // maxRoots bounds the handlers from which one gate is walked.
@@ -12,20 +13,20 @@ const maxRoots = 12
 // roots are the functions from which a gate is walked: the handlers that reach it;
 // without one, its own function where what it does is a dedupe all the same. Who hands
 // the effect to it as a function is one too.
-func (c *checker) roots(g *effect.Gate) []string {
+func (c *checker) roots(g *guard.Gate) []string {
 	own := g.Func.Symbol
 	var out []string
 	switch {
-	case c.p.Handling[own]:
+	case c.p.Handlers.Reaches(own):
 		out = c.handlers(own)
 	case c.alone(g):
 		out = []string{own}
 	default:
 		return nil
 	}
-	if c.alone(g) && slices.ContainsFunc(g.Func.Nodes, func(n *effect.Node) bool { return n != nil && n.CallsGiven() }) {
-		for _, up := range c.p.Callers[own] {
-			if !c.p.Handling[up] && !c.p.Funcs[up].Test && len(out) < maxRoots {
+	if c.alone(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsGiven() }) {
+		for _, up := range c.p.Calls.Callers(own) {
+			if !c.p.Handlers.Reaches(up) && !c.p.IR.Funcs[up].Test && len(out) < maxRoots {
 				out = append(out, up)
 			}
 		}
@@ -45,13 +46,13 @@ func (c *checker) handlers(symbol string) []string {
 			continue
 		}
 		seen[s] = true
-		if h, ok := c.p.Handlers[s]; ok && c.p.Funcs[s] != nil && !c.p.Funcs[s].Test {
-			if h.OnError != effect.Drop { // nothing is delivered again
+		if h, ok := c.p.Handlers.Root(s); ok && c.p.IR.Funcs[s] != nil && !c.p.IR.Funcs[s].Test {
+			if h.OnError != ir.Drop { // nothing is delivered again
 				out = append(out, s)
 			}
 			continue
 		}
-		up := slices.DeleteFunc(slices.Clone(c.p.Callers[s]), func(u string) bool { return !c.p.Handling[u] || u == s })
+		up := slices.DeleteFunc(slices.Clone(c.p.Calls.Callers(s)), func(u string) bool { return !c.p.Handlers.Reaches(u) || u == s })
 		if len(up) == 0 {
 			out = append(out, s)
 		}
@@ -61,13 +62,13 @@ func (c *checker) handlers(symbol string) []string {
 }
 
 // alone: what a gate is for can be told without a handler.
-func (c *checker) alone(g *effect.Gate) bool {
-	return c.p.Handling[g.Func.Symbol] || g.Func.Message >= 0 || claimsOutside(g) || named(g)
+func (c *checker) alone(g *guard.Gate) bool {
+	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || claimsOutside(g) || named(g)
 }
 
 // flag: what the function sets where it is done is the very thing that it asks.
-func (c *checker) flag(g *effect.Gate) bool {
-	return c.touches(g, func(t *effect.Touch) bool {
-		return t.Op == effect.Remembers && t.Effect != nil && t.Effect.Flag && !t.Effect.Conditional
+func (c *checker) flag(g *guard.Gate) bool {
+	return c.touches(g, func(t *guard.Touch) bool {
+		return t.Op == ir.Remembers && t.Effect != nil && t.Effect.Flag && !t.Effect.Conditional
 	})
 }

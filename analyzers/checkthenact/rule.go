@@ -4,9 +4,14 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // The stories.
@@ -23,7 +28,7 @@ const (
 // What is remembered of a path, and of its transactions.
 const (
 	// asked: the store was looked into; outside any transaction, or in this one.
-	asked flow.Bits = 1 << iota
+	asked paths.Bits = 1 << iota
 	// claimed: it was written to before the gate was passed.
 	claimed
 	// passed: the delivery is new, by what was read outside any transaction.
@@ -42,72 +47,72 @@ const (
 // rule follows one gate: the deliveries that pass it, their effects and the record
 // of them.
 type rule struct {
-	p      *effect.Program
-	d      *effect.Dedupe
-	from   *effect.Provenance
-	gate   *effect.Gate
-	stores []effect.Touch
+	p      *engine.Result
+	d      *guard.Dedupe
+	from   *valueflow.Provenance
+	gate   *guard.Gate
+	stores []guard.Touch
 	// loose: a handle that somebody put there is no transaction.
 	loose bool
 }
 
-func (c *checker) rule(g *effect.Gate) rule {
+func (c *checker) rule(g *guard.Gate) rule {
 	return rule{p: c.p, d: c.d, from: c.prov, gate: g, stores: slices.Concat(g.Lookups, g.Claims)}
 }
 
 // claimsOutside: SETNX and its like are for nothing but a claim.
 func (r rule) claimsOutside() bool { return claimsOutside(r.gate) }
 
-func (r rule) same(t *effect.Touch) bool {
-	return slices.ContainsFunc(r.stores, func(s effect.Touch) bool { return s.Same(t) })
+func (r rule) same(t *guard.Touch) bool {
+	return slices.ContainsFunc(r.stores, func(s guard.Touch) bool { return s.Same(t) })
 }
 
 // Apply runs one effect that succeeded.
-func (r rule) Apply(p *flow.Path, ev flow.Event) {
+func (r rule) Apply(p *paths.Path, ev paths.Event) {
 	e := ev.Effect
-	t, ok := effect.TouchOf(ev.Func, ev.Node, e)
+	t, ok := guard.TouchOf(ev.Func, ev.Node, e)
 	mine := ok && r.same(&t)
-	if mine && !r.loose && ev.Tx == flow.InPool && !ev.Sure && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.wraps()) {
-		ev.Tx = flow.InParam // a handle that somebody put there: it may be a transaction
+	if mine && !r.loose && ev.Tx == paths.InPool && !ev.Sure && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.wraps()) {
+		ev.Tx = paths.InParam // a handle that somebody put there: it may be a transaction
 	}
 	switch {
 	case e.Kind == catalog.Read && mine:
 		set(p, ev.Tx, asked)
 	case mine:
-		r.record(p, ev.Tx, t.Op != effect.Remembers || e.Conditional)
-	case e.Kind == catalog.Write && (e.Cache || e.Op == effect.OutboxMark || r.marks(ev)):
+		r.record(p, ev.Tx, t.Op != ir.Remembers || e.Conditional)
+	case e.Kind == catalog.Write && (e.Cache || e.Op == lower.OutboxMark || r.marks(ev)):
 	case e.Kind == catalog.Write, e.Kind == catalog.OutboxWrite:
 		act(p, ev.Tx, r.again(ev))
 	case e.Kind == catalog.SideEffect:
-		act(p, flow.InPool, true)
+		act(p, paths.InPool, true)
 	case e.Kind == catalog.Publish:
-		act(p, flow.InPool, r.claimsOutside())
+		act(p, paths.InPool, r.claimsOutside())
 	}
 }
 
 // Keyed runs what is done to a store that is not the database.
-func (r rule) Keyed(p *flow.Path, ev flow.Event) {
-	t := effect.KeyedTouch(ev.Func, ev.Node)
+func (r rule) Keyed(p *paths.Path, ev paths.Event) {
+	t := guard.KeyedTouch(ev.Func, ev.Node)
 	if !r.same(&t) {
 		return
 	}
 	switch t.Op {
-	case effect.Recalls:
-		set(p, flow.InPool, asked)
-	case effect.Remembers, effect.Claims, effect.Scripts:
-		r.record(p, flow.InPool, true)
+	case ir.Recalls:
+		set(p, paths.InPool, asked)
+	case ir.Remembers, ir.Claims, ir.Scripts:
+		r.record(p, paths.InPool, true)
 	}
 }
 
 // Missed: that nothing is found may be an error.
-func (r rule) Missed(p *flow.Path, ev flow.Event) {
-	if ev.Node.Keyed.Op == effect.Recalls {
+func (r rule) Missed(p *paths.Path, ev paths.Event) {
+	if ev.Node.Keyed.Op == ir.Recalls {
 		r.Keyed(p, ev)
 	}
 }
 
 // Failed is the same of a table.
-func (r rule) Failed(p *flow.Path, ev flow.Event) {
+func (r rule) Failed(p *paths.Path, ev paths.Event) {
 	if ev.Effect.Kind == catalog.Read {
 		r.Apply(p, ev)
 	}
@@ -116,27 +121,27 @@ func (r rule) Failed(p *flow.Path, ev flow.Event) {
 // wraps: the function of the gate stands around others, and is given its store: both may be
 // made for one delivery, with its transaction.
 func (r rule) wraps() bool {
-	return r.gate.Node.Iface != "" && slices.ContainsFunc(r.gate.Func.Nodes, func(n *effect.Node) bool { return n != nil && n != r.gate.Node && n.Wraps() })
+	return r.gate.Node.Iface != "" && slices.ContainsFunc(r.gate.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != r.gate.Node && guard.Wraps(n) })
 }
 
 // marks: the statement tells the store too, at one go.
-func (r rule) marks(ev flow.Event) bool {
-	return slices.ContainsFunc(ev.Node.Effects, func(e effect.Effect) bool {
-		t, ok := effect.TouchOf(ev.Func, ev.Node, &e)
-		return ok && t.Op != effect.Recalls && r.same(&t)
+func (r rule) marks(ev paths.Event) bool {
+	return slices.ContainsFunc(ev.Node.Effects, func(e ir.Effect) bool {
+		t, ok := guard.TouchOf(ev.Func, ev.Node, &e)
+		return ok && t.Op != ir.Recalls && r.same(&t)
 	})
 }
 
-func set(p *flow.Path, tx int, b flow.Bits) {
+func set(p *paths.Path, tx int, b paths.Bits) {
 	if tx >= 0 {
 		p.SetTx(tx, b)
-	} else if tx == flow.InPool {
+	} else if tx == paths.InPool {
 		p.Set(b)
 	}
 }
 
 // record: the store learns of the delivery. sure says that a second time would tell.
-func (r rule) record(p *flow.Path, tx int, sure bool) {
+func (r rule) record(p *paths.Path, tx int, sure bool) {
 	b := noted
 	if sure {
 		b |= recorded
@@ -144,7 +149,7 @@ func (r rule) record(p *flow.Path, tx int, sure bool) {
 	switch {
 	case tx >= 0:
 		p.SetTx(tx, b)
-	case tx == flow.InParam:
+	case tx == paths.InParam:
 	case !p.Has(passed):
 		p.Set(claimed)
 	default:
@@ -159,13 +164,13 @@ func (r rule) record(p *flow.Path, tx int, sure bool) {
 }
 
 // act: the delivery has an effect.
-func act(p *flow.Path, tx int, again bool) {
+func act(p *paths.Path, tx int, again bool) {
 	switch {
 	case tx >= 0 && again:
 		p.SetTx(tx, applied|changed)
 	case tx >= 0:
 		p.SetTx(tx, changed)
-	case tx == flow.InPool && p.Has(passed):
+	case tx == paths.InPool && p.Has(passed):
 		marked(p)
 		if again {
 			p.Set(applied)
@@ -174,7 +179,7 @@ func act(p *flow.Path, tx int, again bool) {
 }
 
 // marked: what comes now is durable after the mark of the delivery.
-func marked(p *flow.Path) {
+func marked(p *paths.Path) {
 	if p.Has(recorded) {
 		p.Pair(markBefore, -1, recorded, true)
 	}
@@ -185,29 +190,29 @@ func marked(p *flow.Path) {
 
 // again: a second delivery would do it once more, or store a sum of what the first one
 // has stored.
-func (r rule) again(ev flow.Event) bool {
+func (r rule) again(ev paths.Event) bool {
 	if again(ev.Effect) {
 		return true
 	}
-	found := r.p.Repeats(ev.Effect, asker{r.from, []effect.Call{{Func: ev.Func, Node: ev.Node}}})
-	return found != nil && found.Kind == effect.RepeatAdd
+	found := r.p.Store.Repeats(ev.Effect, asker{r.from, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
+	return found != nil && found.Kind == store.RepeatAdd
 }
 
 // asker answers what the values at a call are made from.
 type asker struct {
-	from *effect.Provenance
-	at   []effect.Call
+	from *valueflow.Provenance
+	at   []ir.Call
 }
 
 // Sources is what a value is made from.
-func (a asker) Sources(o *effect.Lineage) effect.Sources { return a.from.At(a.at, o) }
+func (a asker) Sources(o *ir.Lineage) ir.Sources { return a.from.At(a.at, o) }
 
 // Sums are the sums that a value contains.
-func (a asker) Sums(o *effect.Lineage) []effect.Sum { return a.from.SumsAt(a.at, o) }
+func (a asker) Sums(o *ir.Lineage) []ir.Sum { return a.from.SumsAt(a.at, o) }
 
 // again reports whether an effect does something again a second time: what is
 // inserted without a word on conflicts, and what is counted up.
-func again(e *effect.Effect) bool {
+func again(e *ir.Effect) bool {
 	s := e.Statement
 	if s == nil {
 		return e.Op == catalog.Insert || e.Kind == catalog.OutboxWrite
@@ -223,7 +228,7 @@ func again(e *effect.Effect) bool {
 }
 
 // Commit makes what a transaction did durable.
-func (r rule) Commit(p *flow.Path, tx int) {
+func (r rule) Commit(p *paths.Path, tx int) {
 	t := &p.Txs[tx]
 	does, knows := t.Has(changed), t.Has(recorded|noted)
 	if !p.Has(passed) {
@@ -259,23 +264,23 @@ func (r rule) Commit(p *flow.Path, tx int) {
 }
 
 // Rollback undoes it.
-func (rule) Rollback(*flow.Path, int) {}
+func (rule) Rollback(*paths.Path, int) {}
 
 // Visits says that the function of the gate is looked at call by call.
-func (r rule) Visits(f *effect.Func) bool { return f == r.gate.Func }
+func (r rule) Visits(f *ir.Func) bool { return f == r.gate.Func }
 
 // Before forgets what was asked before the gate.
-func (r rule) Before(p *flow.Path, n *effect.Node) {
+func (r rule) Before(p *paths.Path, n *ir.Node) {
 	if n == r.gate.Node {
 		p.Clear(asked | claimed | passed | applied | recorded | noted)
-	} else if p.Has(passed) && (r.gate.Form == effect.AsksError || r.gate.Form == effect.AsksKind) {
+	} else if p.Has(passed) && (r.gate.Form == ir.AsksError || r.gate.Form == ir.AsksKind) {
 		p.Recovered() // that nothing was found is no failure
 	}
 }
 
 // After passes the gate; a function that the caller gives is what it wants to have
 // done.
-func (r rule) After(p *flow.Path, n *effect.Node) {
+func (r rule) After(p *paths.Path, n *ir.Node) {
 	switch {
 	case n == r.gate.Node && p.Local&asked != 0:
 		p.Clear(asked)
@@ -283,14 +288,14 @@ func (r rule) After(p *flow.Path, n *effect.Node) {
 	case n == r.gate.Node && p.Local&claimed != 0:
 		p.Clear(claimed)
 		p.Set(passed | recorded | noted)
-	case n != r.gate.Node && n.HandsOn() && !r.d.Known(r.gate.Func, n) && !r.d.Idle(r.gate.Func, n):
-		act(p, flow.InPool, true)
+	case n != r.gate.Node && guard.HandsOn(n) && !r.d.Known(r.gate.Func, n) && !r.d.Idle(r.gate.Func, n):
+		act(p, paths.InPool, true)
 	}
 }
 
 // Names are the words for what is remembered.
-func (rule) Names() map[flow.Bits]string {
-	return map[flow.Bits]string{
+func (rule) Names() map[paths.Bits]string {
+	return map[paths.Bits]string{
 		asked: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect",
 		changed: "a change", recorded: "a record of the delivery", noted: "a note of the delivery",
 	}

@@ -4,34 +4,38 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // shuts: the mark stores a state of a row in which a second delivery does not come past the
 // gate, and nothing else looks for rows that were left in it. That a publish is lost is
 // another rule's story.
-func (c *checker) shuts(g *effect.Gate, s *flow.Story) bool {
+func (c *checker) shuts(g *guard.Gate, s *paths.Story) bool {
 	mark := within(g, s.First)
 	if s.First.Effect == nil && mark.Node == g.Node && len(g.Claims) > 0 {
 		return c.takes(g) && !lostPublish(s)
 	}
-	if mark.Node == nil || mark.Func != g.Func || !c.p.Handling[g.Func.Symbol] || lostPublish(s) {
+	if mark.Node == nil || mark.Func != g.Func || !c.p.Handlers.Reaches(g.Func.Symbol) || lostPublish(s) {
 		return false
 	}
-	return slices.ContainsFunc(c.states(s.First), func(set effect.Assignment) bool {
+	return slices.ContainsFunc(c.states(s.First), func(set valueflow.Assignment) bool {
 		return !c.ways.Comes(g.Func, set.Name, set.Consts[0], mark.Node) && !c.ways.TakenUp(s.First.Effect.Table, set.Name, set.Consts[0])
 	})
 }
 
-func lostPublish(s *flow.Story) bool {
+func lostPublish(s *paths.Story) bool {
 	return s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish
 }
 
 // takes: the gate changes a row from one state to another, which no other code looks for.
-func (c *checker) takes(g *effect.Gate) bool {
-	return c.p.Handling[g.Func.Symbol] && !slices.ContainsFunc(g.Claims, func(t effect.Touch) bool {
-		return t.Effect == nil || !t.Effect.Takes() || slices.ContainsFunc(c.states(flow.Witness{Path: []flow.Level{{Func: t.Func, Node: t.Node}}, Effect: t.Effect}), func(set effect.Assignment) bool {
+func (c *checker) takes(g *guard.Gate) bool {
+	return c.p.Handlers.Reaches(g.Func.Symbol) && !slices.ContainsFunc(g.Claims, func(t guard.Touch) bool {
+		return t.Effect == nil || !guard.Takes(t.Effect) || slices.ContainsFunc(c.states(paths.Witness{Path: []paths.Level{{Func: t.Func, Node: t.Node}}, Effect: t.Effect}), func(set valueflow.Assignment) bool {
 			return c.ways.TakenUp(t.Effect.Table, set.Name, set.Consts[0])
 		})
 	})
@@ -39,36 +43,36 @@ func (c *checker) takes(g *effect.Gate) bool {
 
 // meant: one who marks first and then mails or charges may want to do so once at most, and one
 // whose claim is the mark too.
-func meant(s *flow.Story) bool {
+func meant(s *paths.Story) bool {
 	return s.First.Effect == nil || s.Second.Effect == nil || !stored(s.Second.Effect)
 }
 
 // replaced: the state is followed by another one. That would tell nobody anything if both
 // were in one transaction.
-func (c *checker) replaced(s *flow.Story, stories []flow.Story) bool {
+func (c *checker) replaced(s *paths.Story, stories []paths.Story) bool {
 	marks := c.states(s.First)
-	return slices.ContainsFunc(stories, func(x flow.Story) bool {
-		return x.Category == stateAfter && x.First.Place() == s.First.Place() && slices.ContainsFunc(c.states(x.Second), func(next effect.Assignment) bool {
-			return s.First.Effect == nil || slices.ContainsFunc(marks, func(set effect.Assignment) bool { return set.Name == next.Name && set.Consts[0] != next.Consts[0] })
+	return slices.ContainsFunc(stories, func(x paths.Story) bool {
+		return x.Category == stateAfter && x.First.Place() == s.First.Place() && slices.ContainsFunc(c.states(x.Second), func(next valueflow.Assignment) bool {
+			return s.First.Effect == nil || slices.ContainsFunc(marks, func(set valueflow.Assignment) bool { return set.Name == next.Name && set.Consts[0] != next.Consts[0] })
 		})
 	})
 }
 
 // states are the constants that a write stores in columns which say how far a row is.
-func (c *checker) states(w flow.Witness) []effect.Assignment {
+func (c *checker) states(w paths.Witness) []valueflow.Assignment {
 	if w.Effect == nil {
 		return nil
 	}
-	o := w.Effect.Stores(c.ways.Along(w.Path))
+	o := store.Stores(w.Effect, c.ways.Along(w.Path))
 	if o == nil {
 		return nil
 	}
-	var out []effect.Assignment
+	var out []valueflow.Assignment
 	for _, set := range o.Sets {
-		if !flow.NamesState(set.Name) || !set.From.Has(effect.FromConst) {
+		if !heuristic.NamesState(set.Name) || !set.From.Has(ir.FromConst) {
 			continue
 		}
-		if len(set.Consts) != 1 || set.From != effect.FromConst {
+		if len(set.Consts) != 1 || set.From != ir.FromConst {
 			set.Consts = lastAssigned(w, set.Name)
 		}
 		if len(set.Consts) == 1 {
@@ -80,12 +84,12 @@ func (c *checker) states(w flow.Witness) []effect.Assignment {
 
 // lastAssigned is the constant that a field of an entity got last on the way to a write that
 // stores it; nil where it got none.
-func lastAssigned(w flow.Witness, column string) []string {
+func lastAssigned(w paths.Witness, column string) []string {
 	for _, l := range slices.Backward(w.Path) {
-		var last *effect.Assign
+		var last *ir.Assign
 		for i := range l.Func.Assigns {
 			a := &l.Func.Assigns[i]
-			if flow.PlainName(a.Field) == flow.PlainName(column) && !a.Made && a.Pos.Line < l.Node.Pos.Line && (last == nil || a.Pos.Line > last.Pos.Line) {
+			if heuristic.PlainName(a.Field) == heuristic.PlainName(column) && !a.Made && a.Pos.Line < l.Node.Pos.Line && (last == nil || a.Pos.Line > last.Pos.Line) {
 				last = a
 			}
 		}

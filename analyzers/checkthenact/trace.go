@@ -1,20 +1,21 @@
 package checkthenact
 
 import (
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // Trace says of each gate at the places that t picks why it is reported or not.
-func Trace(p *effect.Program, t *flow.Trace) {
+func Trace(p *engine.Result, t *paths.Trace) {
 	c := newChecker(p)
-	for _, symbol := range p.Order {
-		f := p.Funcs[symbol]
+	for _, symbol := range p.IR.Order {
+		f := p.IR.Funcs[symbol]
 		for _, g := range c.d.Gates(f) {
 			if !t.At(g.Node.Pos) {
 				continue
 			}
-			step := flow.Step{Witness: flow.Witness{Path: []flow.Level{{Func: f, Node: g.Node}}}, Kind: "check for a duplicate", Where: flow.InPool}
+			step := paths.Step{Witness: paths.Witness{Path: []paths.Level{{Func: f, Node: g.Node}}}, Kind: "check for a duplicate", Where: paths.InPool}
 			if why := c.silent(&g); why != "" {
 				step.Why = []string{why}
 			}
@@ -24,9 +25,9 @@ func Trace(p *effect.Program, t *flow.Trace) {
 }
 
 // silent says why a gate makes no finding, "" if it makes one.
-func (c *checker) silent(g *effect.Gate) string {
+func (c *checker) silent(g *guard.Gate) string {
 	switch {
-	case g.Func.Test || g.Func.Synthetic || !c.p.Own[g.Func.Package]:
+	case g.Func.Test || g.Func.Synthetic || !c.p.IR.Own[g.Func.Package]:
 		return "test code and other modules are not linted"
 	case !g.Keyed:
 		return "what it asks for is not known to come from the message"

@@ -4,15 +4,17 @@ import (
 	"fmt"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // twins tells of rows that are looked for and then inserted, though nothing makes the second
 // of two inserts fail.
 func (c *checker) twins() {
-	c.ways.EachWrite(func(f *effect.Func, n *effect.Node, e *effect.Effect) {
+	c.ways.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.Write || e.Op != catalog.Insert && e.Text == nil {
 			return
 		}
@@ -23,14 +25,14 @@ func (c *checker) twins() {
 }
 
 // twin is the finding of one way, nil for none.
-func (c *checker) twin(way *flow.Way, e *effect.Effect) *finding.Finding {
-	if !flow.Redelivered(&way.Handler) || way.Journal() {
+func (c *checker) twin(way *paths.Way, e *ir.Effect) *finding.Finding {
+	if !paths.Redelivered(&way.Handler) || guard.IsLogChain(way) {
 		return nil
 	}
 	es, _ := way.Effects(e)
 	for i := range es {
-		r := c.p.Repeats(&es[i], way)
-		if r == nil || r.Kind != effect.RepeatInsert && r.Kind != effect.RepeatKey {
+		r := c.p.Store.Repeats(&es[i], way)
+		if r == nil || r.Kind != store.RepeatInsert && r.Kind != store.RepeatKey {
 			continue
 		}
 		if look, at, ok := c.ways.LookedUp(way, &es[i]); ok && c.p.Unwanted(at.Func) == "" {
@@ -40,7 +42,7 @@ func (c *checker) twin(way *flow.Way, e *effect.Effect) *finding.Finding {
 	return nil
 }
 
-func tellTwin(look, at flow.Level) *finding.Finding {
+func tellTwin(look, at paths.Level) *finding.Finding {
 	f := at.Finding(Name, claimIgnored)
 	f.Tier = finding.Warning
 	f.Message = fmt.Sprintf("%s follows %s with no unique key: two deliveries that look at the same time both insert", at.Node.Text, called(look, at))

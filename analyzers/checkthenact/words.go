@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
-func stored(e *effect.Effect) bool {
+func stored(e *ir.Effect) bool {
 	return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
 }
 
@@ -20,13 +22,13 @@ func stored(e *effect.Effect) bool {
 const shortLease = 15 * time.Minute
 
 // lease: the claim ends by itself soon.
-func lease(g *effect.Gate, s *flow.Story) bool {
+func lease(g *guard.Gate, s *paths.Story) bool {
 	deep := s.First.Path[len(s.First.Path)-1].Node
-	if deep.Keyed == nil || deep.Keyed.Op != effect.Claims || len(deep.Args) == 0 {
+	if deep.Keyed == nil || deep.Keyed.Op != ir.Claims || len(deep.Args) == 0 {
 		return false
 	}
 	last := givenAt(s.First.Path, deep.Args[len(deep.Args)-1])
-	if last == nil || last.Kind != effect.ValueConst {
+	if last == nil || last.Kind != ir.ValueConst {
 		return last != nil && len(deep.Args) > 4 // what it is, only the configuration tells
 	}
 	ttl, err := strconv.ParseInt(last.Name, 10, 64)
@@ -34,15 +36,15 @@ func lease(g *effect.Gate, s *flow.Story) bool {
 }
 
 // givenAt is what the calls of a path give for a parameter of the last function.
-func givenAt(path []flow.Level, v *effect.Value) *effect.Value {
-	for i := len(path) - 1; i > 0 && v != nil && v.Kind == effect.ValueParam && v.Index < len(path[i-1].Node.Args); i-- {
+func givenAt(path []paths.Level, v *ir.Value) *ir.Value {
+	for i := len(path) - 1; i > 0 && v != nil && v.Kind == ir.ValueParam && v.Index < len(path[i-1].Node.Args); i-- {
 		v = path[i-1].Node.Args[v.Index]
 	}
 	return v
 }
 
 // tell is the finding of a story, nil where nobody wants to hear of the place.
-func tell(p *effect.Program, g *effect.Gate, s *flow.Story, category string) *finding.Finding {
+func tell(p *engine.Result, g *guard.Gate, s *paths.Story, category string) *finding.Finding {
 	at := site(p, g, s, category)
 	if at.Node == nil || p.Unwanted(at.Func) != "" {
 		return nil
@@ -54,8 +56,8 @@ func tell(p *effect.Program, g *effect.Gate, s *flow.Story, category string) *fi
 
 // site is where a finding points: the check or the mark, and for a record that comes
 // too late the record. Where a caller gives the effect as a function, its call.
-func site(p *effect.Program, g *effect.Gate, s *flow.Story, category string) flow.Level {
-	at := flow.Level{Func: g.Func, Node: g.Node}
+func site(p *engine.Result, g *guard.Gate, s *paths.Story, category string) paths.Level {
+	at := paths.Level{Func: g.Func, Node: g.Node}
 	switch category {
 	case recordOutside:
 		at = s.Second.Place()
@@ -66,17 +68,17 @@ func site(p *effect.Program, g *effect.Gate, s *flow.Story, category string) flo
 	if len(act.Path) < 2 || !act.Path[0].Node.CallsGiven() {
 		return at
 	}
-	owner := p.Funcs[act.Path[1].Func.Parent]
+	owner := p.IR.Funcs[act.Path[1].Func.Parent]
 	if owner == nil {
 		return at
 	}
 	for _, n := range owner.Nodes {
-		if n == nil || n.Kind > effect.NodeDefer {
+		if n == nil || n.Kind > ir.NodeDefer {
 			continue
 		}
 		for _, a := range n.Args {
-			if a != nil && a.Kind == effect.ValueClosure && a.Name == act.Path[1].Func.Symbol {
-				return flow.Level{Func: owner, Node: n}
+			if a != nil && a.Kind == ir.ValueClosure && a.Name == act.Path[1].Func.Symbol {
+				return paths.Level{Func: owner, Node: n}
 			}
 		}
 	}
@@ -84,14 +86,14 @@ func site(p *effect.Program, g *effect.Gate, s *flow.Story, category string) flo
 }
 
 // acts is the effect of a story.
-func acts(s *flow.Story) flow.Witness {
+func acts(s *paths.Story) paths.Witness {
 	if s.Category == recordOutside {
 		return s.First
 	}
 	return s.Second
 }
 
-func message(g *effect.Gate, s *flow.Story, category string, at flow.Level) string {
+func message(g *guard.Gate, s *paths.Story, category string, at paths.Level) string {
 	name := at.Node.Text
 	act := called(acts(s).Place(), at)
 	switch category {
@@ -109,14 +111,14 @@ func message(g *effect.Gate, s *flow.Story, category string, at flow.Level) stri
 }
 
 // called names a call and its line.
-func called(l, from flow.Level) string {
+func called(l, from paths.Level) string {
 	if l.Node.Pos.File != from.Node.Pos.File {
 		return fmt.Sprintf("%s (%s:%d)", l.Node.Text, path.Base(l.Node.Pos.File), l.Node.Pos.Line)
 	}
 	return fmt.Sprintf("%s (line %d)", l.Node.Text, l.Node.Pos.Line)
 }
 
-func steps(g *effect.Gate, s *flow.Story, category string) []finding.Step {
+func steps(g *guard.Gate, s *paths.Story, category string) []finding.Step {
 	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " asks whether the message is new"}
 	act := acts(s).Place().Node
 	step := finding.Step{Pos: act.Pos.Start(), Message: act.Text + " applies it"}
@@ -139,7 +141,7 @@ func steps(g *effect.Gate, s *flow.Story, category string) []finding.Step {
 }
 
 // tellClaim is the finding of a claim whose answer is lost.
-func tellClaim(p *effect.Program, s *flow.Story) *finding.Finding {
+func tellClaim(p *engine.Result, s *paths.Story) *finding.Finding {
 	at, then := s.First.Place(), s.Second.Place()
 	n := at.Node
 	if p.Unwanted(at.Func) != "" {

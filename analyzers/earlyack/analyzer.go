@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 )
 
 // Name is the rule's name.
@@ -17,9 +17,9 @@ const Name = "earlyack"
 var Doc string
 
 // Analyzer is the rule for drivers that go package by package.
-var Analyzer = New(effect.Analyzer)
+var Analyzer = New(engine.Analyzer)
 
 // New is the same on another summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return effect.NewRule(Name, "find deliveries that are acked before their effect is durable\n\nA crash after the ack, or a failure that is acked all the same, loses the message.", effects, Check, Fix)
+	return engine.NewRule(Name, "find deliveries that are acked before their effect is durable\n\nA crash after the ack, or a failure that is acked all the same, loses the message.", effects, Check, Fix)
 }

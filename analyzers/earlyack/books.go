@@ -5,26 +5,26 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // notes reports whether what fails does nothing but note that the delivery was handled,
 // at the end of who takes it: what it is about has come about. Further down a row that is
 // made where there is none is part of the work.
-func (r rule) notes(failed flow.Witness) bool {
-	return slices.ContainsFunc(failed.Path, func(l flow.Level) bool { return takes(r.p, l.Func) && r.d.Notes(l.Func, l.Node) })
+func (r rule) notes(failed paths.Witness) bool {
+	return slices.ContainsFunc(failed.Path, func(l paths.Level) bool { return takes(r.p, l.Func) && r.d.Notes(l.Func, l.Node) })
 }
 
 // keepsBooks reports whether what follows an ack tells how far the work has come, or that
 // it was done: by the name of its table, or of what makes it. So does what is stored once after
 // many messages.
-func (r rule) keepsBooks(s *flow.Story) bool {
+func (r rule) keepsBooks(s *paths.Story) bool {
 	w := s.Second
 	if s.Category != beforeEffect || !s.AtFirst || w.Effect == nil {
 		return false
 	}
-	if r.notes(w) || slices.ContainsFunc(w.Path, func(l flow.Level) bool { return l.Node.Paced }) {
+	if r.notes(w) || slices.ContainsFunc(w.Path, func(l paths.Level) bool { return l.Node.Paced }) {
 		return true
 	}
 	names := w.Effect.Names()
@@ -42,8 +42,8 @@ func (r rule) keepsBooks(s *flow.Story) bool {
 }
 
 // notesAck: by the name of the call, what is stored is that a message was acked.
-func notesAck(w flow.Witness) bool {
-	return slices.ContainsFunc(w.Path, func(l flow.Level) bool {
+func notesAck(w paths.Witness) bool {
+	return slices.ContainsFunc(w.Path, func(l paths.Level) bool {
 		name := strings.ToLower(l.Node.Text)
 		return strings.Contains(name, "acked") || strings.Contains(name, "acknowledged")
 	})
@@ -54,4 +54,4 @@ func endsIn(name string, with ...string) bool {
 }
 
 // last is the library's call at the end of a way.
-func last(w flow.Witness) *effect.Node { return w.Path[len(w.Path)-1].Node }
+func last(w paths.Witness) *ir.Node { return w.Path[len(w.Path)-1].Node }

@@ -7,22 +7,27 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // Check walks a whole program and returns what it finds in the target packages.
 // Unless it is nil, capped is called with the functions that were given up on.
-func Check(p *effect.Program, capped func(symbol string)) []finding.Finding {
+func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 	var out []finding.Finding
 	r := newRule(p)
-	w := flow.NewWalker(p, r)
+	w := paths.NewWalker(p.Program, r)
 	all := w.Stories()
 	excused := excuses(all)
-	var stories []flow.Story
+	var stories []paths.Story
 	for _, s := range all {
-		if right(r, &s, excused) == "" && p.Own[s.Place().Func.Package] {
+		if right(r, &s, excused) == "" && p.IR.Own[s.Place().Func.Package] {
 			stories = append(stories, s)
 		}
 	}
@@ -32,7 +37,7 @@ func Check(p *effect.Program, capped func(symbol string)) []finding.Finding {
 		}
 	}
 	told := map[token.Position]bool{}
-	for _, s := range flow.Once(stories, stories) {
+	for _, s := range paths.Once(stories, stories) {
 		f := tell(&s)
 		if p.Unwanted(s.Place().Func) == "" && !told[f.Pos] {
 			told[f.Pos] = true
@@ -47,13 +52,13 @@ type others struct {
 	// excused are the places whose failure the code makes up for: on some path another
 	// effect of the same delivery comes about after it. What failed is then a step
 	// that the rest does not depend on, or the answer to the failure is stored.
-	excused map[*effect.Node]bool
+	excused map[*ir.Node]bool
 	// worked are the acks before which there is an effect on some path.
-	worked map[*effect.Node]bool
+	worked map[*ir.Node]bool
 }
 
-func excuses(stories []flow.Story) others {
-	out := others{map[*effect.Node]bool{}, map[*effect.Node]bool{}}
+func excuses(stories []paths.Story) others {
+	out := others{map[*ir.Node]bool{}, map[*ir.Node]bool{}}
 	for i := range stories {
 		s := &stories[i]
 		switch {
@@ -66,27 +71,27 @@ func excuses(stories []flow.Story) others {
 	return out
 }
 
-func isWorked(s *flow.Story) bool { return strings.HasPrefix(s.Category, worked) }
+func isWorked(s *paths.Story) bool { return strings.HasPrefix(s.Category, worked) }
 
-func newRule(p *effect.Program) rule {
-	early := map[*effect.Node]bool{}
-	for _, h := range p.Handlers {
-		if h.Early && h.Ack == effect.AckAuto && h.Receive != nil {
+func newRule(p *engine.Result) rule {
+	early := map[*ir.Node]bool{}
+	for _, h := range p.Handlers.AllRoots() {
+		if h.Early && h.Ack == ir.AckAuto && h.Receive != nil {
 			early[h.Receive] = true
 		}
 	}
-	return rule{p: p, from: effect.NewProvenance(p), d: effect.NewDedupe(p), ways: flow.NewWays(p), early: early}
+	return rule{p: p, from: valueflow.NewProvenance(p.Values), d: guard.NewDedupe(p.Program), ways: guard.NewFinder(p.Program), early: early}
 }
 
 // Trace walks a program as Check does and records what it meets in what handlers
 // reach.
-func Trace(p *effect.Program, t *flow.Trace) {
+func Trace(p *engine.Result, t *paths.Trace) {
 	r := newRule(p)
-	w := flow.NewWalker(p, r)
+	w := paths.NewWalker(p.Program, r)
 	w.Record(t)
 	excused := excuses(w.Stories())
-	t.Steps = slices.DeleteFunc(t.Steps, func(s flow.Step) bool { return !p.Handling[s.Path[0].Func.Symbol] })
-	t.Judge(func(s *flow.Story) string {
+	t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !p.Handlers.Reaches(s.Path[0].Func.Symbol) })
+	t.Judge(func(s *paths.Story) string {
 		if why := p.Unwanted(s.Place().Func); why != "" {
 			return why
 		}
@@ -94,7 +99,7 @@ func Trace(p *effect.Program, t *flow.Trace) {
 	})
 }
 
-func tell(s *flow.Story) finding.Finding {
+func tell(s *paths.Story) finding.Finding {
 	f := s.Place().Finding(Name, s.Category)
 	f.Message, f.Flow = message(s), steps(s)
 	if loses(s) { // some failures are meant to be passed over
@@ -107,18 +112,18 @@ func tell(s *flow.Story) finding.Finding {
 }
 
 // message tells the story in one sentence.
-func message(s *flow.Story) string {
+func message(s *paths.Story) string {
 	name := s.Place().Node.Text
 	then := s.Second
 	switch s.Category {
 	case beforeEffect:
 		if s.AtFirst {
-			switch kept := s.Place().Node.Kind == effect.NodeKeep; {
-			case kept && then.Node().Kind == effect.NodeReturn:
+			switch kept := s.Place().Node.Kind == ir.NodeKeep; {
+			case kept && then.Node().Kind == ir.NodeReturn:
 				return fmt.Sprintf("%s holds the message in memory when the handler returns, which acks it: a crash loses it", name)
 			case kept:
 				return fmt.Sprintf("%s holds the message in memory when %s acks it: a crash loses it", name, at(s, then))
-			case then.Node().Kind == effect.NodeReturn:
+			case then.Node().Kind == ir.NodeReturn:
 				return fmt.Sprintf("%s may still handle the message when the handler returns, which acks it: a crash loses it", name)
 			}
 			return fmt.Sprintf("%s runs before %s: a crash in between loses the message", name, at(s, then))
@@ -133,9 +138,9 @@ func message(s *flow.Story) string {
 		return fmt.Sprintf("%s runs in a goroutine of its own for each message: it commits earlier ones too that are not done", name)
 	}
 	switch {
-	case then.Node().Reply == effect.Promises:
+	case then.Node().Reply == ir.Promises:
 		return fmt.Sprintf("%s may fail, and the request is accepted all the same: the message is lost", name)
-	case then.Node().Reply == effect.Accepts || then.Node().Kind == effect.NodeReturn && then.Path[0].Func.Replies():
+	case then.Node().Reply == ir.Accepts || then.Node().Kind == ir.NodeReturn && lower.Replies(then.Path[0].Func):
 		return fmt.Sprintf("%s may fail, and the webhook is answered with a 2xx all the same: the message is lost", name)
 	case s.Category == givenUp:
 		return fmt.Sprintf("%s may fail, and %s gives the message up: no queue here has a dead letter exchange", name, at(s, then))
@@ -143,14 +148,14 @@ func message(s *flow.Story) string {
 		return fmt.Sprintf("%s may fail, and %s gives the message up all the same: it is lost", name, at(s, then))
 	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
 		return fmt.Sprintf("%s may fail, and %s acks all the same: the message is lost", name, at(s, then))
-	case then.Node().Kind == effect.NodeReturn:
+	case then.Node().Kind == ir.NodeReturn:
 		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)
 	}
 	return fmt.Sprintf("%s may fail, and the next message is read: a later commit passes this one, and it is lost", name)
 }
 
 // at names a call and, in the same file, its line.
-func at(s *flow.Story, w flow.Witness) string {
+func at(s *paths.Story, w paths.Witness) string {
 	n := w.Node()
 	if n.Pos.File != s.Place().Node.Pos.File {
 		return n.Text
@@ -159,7 +164,7 @@ func at(s *flow.Story, w flow.Witness) string {
 }
 
 // steps are the two places in execution order.
-func steps(s *flow.Story) []finding.Step {
+func steps(s *paths.Story) []finding.Step {
 	first := finding.Step{Pos: s.Place().Node.Pos.Start(), Message: s.Place().Node.Text + " fails"}
 	last := finding.Step{Pos: s.Second.Node().Pos.Start(), Message: "the message is acked and lost", Crash: true}
 	switch s.Category {
@@ -176,21 +181,21 @@ func steps(s *flow.Story) []finding.Step {
 }
 
 // early are the two halves of an ack that came too early, in execution order.
-func early(s *flow.Story) (first, last string) {
+func early(s *paths.Story) (first, last string) {
 	name, kind := s.Place().Node.Text, s.Place().Node.Kind
 	switch {
 	case s.Category == autoAck && !s.AtFirst:
 		return s.First.Node().Text + " acks", "a crash loses what waits here"
 	case !s.AtFirst:
 		return s.First.Node().Text + " hands the message on", name + " acks: a crash loses the message"
-	case kind == effect.NodeKeep || kind == effect.NodeGo:
+	case kind == ir.NodeKeep || kind == ir.NodeGo:
 		return name + " has the message", "the message is acked: a crash loses it"
 	}
 	return name + " acks", "a crash before " + s.Second.Node().Text + " loses the message"
 }
 
 // right says what makes the code of a story right, "" for nothing.
-func right(r rule, s *flow.Story, o others) string {
+func right(r rule, s *paths.Story, o others) string {
 	switch {
 	case s.Category == madeUp:
 		return "it says that a failure is made up for"
@@ -206,56 +211,56 @@ func right(r rule, s *flow.Story, o others) string {
 
 // Rank: what nobody would be told of comes last, and an ack is plainer than a message that
 // the next one passes.
-func (r rule) Rank(s *flow.Story) int {
+func (r rule) Rank(s *paths.Story) int {
 	switch {
 	case r.keepsBooks(s) || r.silence(s) != "":
 		return 0
-	case s.Category == onFailure && (s.Second.Effect == nil || s.Second.Effect.Kind != catalog.Ack) && s.Second.Node().Kind != effect.NodeReturn:
+	case s.Category == onFailure && (s.Second.Effect == nil || s.Second.Effect.Kind != catalog.Ack) && s.Second.Node().Kind != ir.NodeReturn:
 		return 1
 	}
 	return 2
 }
 
 // loses: the story is that of a failure after which the delivery doesn't come again.
-func loses(s *flow.Story) bool { return s.Category == onFailure || s.Category == givenUp }
+func loses(s *paths.Story) bool { return s.Category == onFailure || s.Category == givenUp }
 
 // opted: an option decides about a call on the way.
-func opted(w flow.Witness) bool {
-	return slices.ContainsFunc(w.Path, func(l flow.Level) bool { return l.Node.Opted })
+func opted(w paths.Witness) bool {
+	return slices.ContainsFunc(w.Path, func(l paths.Level) bool { return l.Node.Opted })
 }
 
 // isLeft: the delivery was left to others in the process, in a channel or a list.
-func isLeft(w flow.Witness) bool {
+func isLeft(w paths.Witness) bool {
 	k := last(w).Kind
-	return k == effect.NodeSend || k == effect.NodeKeep
+	return k == ir.NodeSend || k == ir.NodeKeep
 }
 
 // refuses: the delivery is not acked, but given up.
-func refuses(w flow.Witness) bool { return w.Effect != nil && w.Effect.Kind == catalog.Nack }
+func refuses(w paths.Witness) bool { return w.Effect != nil && w.Effect.Kind == catalog.Nack }
 
-func (r rule) silence(s *flow.Story) string {
+func (r rule) silence(s *paths.Story) string {
 	if s.Category == beforeEffect && s.Second.Node() == s.First.Node() {
 		return "the two belong to different deliveries"
 	}
-	if last(s.First).Kind != effect.NodeGo && (opted(s.First) || opted(s.Second)) {
+	if last(s.First).Kind != ir.NodeGo && (opted(s.First) || opted(s.Second)) {
 		return "an option of the consumer asks for acks before the work"
 	}
-	if end := s.Second; end.Node().Kind == effect.NodeReturn && r.ways.AsksNothing(end.Path[0].Func) {
+	if end := s.Second; end.Node().Kind == ir.NodeReturn && r.ways.AsksNothing(end.Path[0].Func) {
 		return "the handler asks its message nothing: the next one has it do the same"
 	}
 	switch failed := s.First; {
-	case s.Category == beforeEffect && isLeft(s.First) && s.Place().Func.StandsIn():
+	case s.Category == beforeEffect && isLeft(s.First) && summary.StandsIn(s.Place().Func):
 		return "what it holds is meant to be gone with the process"
-	case (s.Category == beforeEffect || s.Category == autoAck) && (s.Second.Journal() || s.Second.Telemetry()):
+	case (s.Category == beforeEffect || s.Category == autoAck) && (guard.IsLogWrite(s.Second) || guard.Telemetry(s.Second)):
 		return "what follows the ack is a log or telemetry"
 	case s.Category == beforeEffect && s.AtFirst && notesAck(s.Second):
 		return "what follows notes that the message was acked"
-	case s.Category == beforeEffect && last(s.First).Kind == effect.NodeGo && !answers(r.p, s.First, len(s.First.Path)-1):
+	case s.Category == beforeEffect && last(s.First).Kind == ir.NodeGo && !answers(r.p, s.First, len(s.First.Path)-1):
 		return "a step that the handler is not told of goes on in the background"
 	case !loses(s):
-	case failed.Dropped && !failed.DeadLetter():
+	case failed.Dropped && !guard.DeadLetter(failed):
 		return "nobody looks at its error"
-	case s.Second.Node().Reply == effect.Promises && !r.p.AnswersHook(s.Second.Path[0].Func) && (failed.Effect == nil || failed.Effect.Kind != catalog.Publish || failed.Effect.ByName):
+	case s.Second.Node().Reply == ir.Promises && !r.p.Handlers.AnswersHook(s.Second.Path[0].Func) && (failed.Effect == nil || failed.Effect.Kind != catalog.Publish || failed.Effect.ByName):
 		return "no message is lost"
 	case !counts(failed):
 		return "what fails is a log or telemetry"
@@ -269,9 +274,9 @@ func (r rule) silence(s *flow.Story) string {
 		return "the work has ended with an error that the code knows: the row only says so"
 	case decides(r.p, s):
 		return "the code decides by the kind of the error whether to ack"
-	case refuses(s.Second) && s.Second.Effect.Broker == "amqp" && !r.p.LosesRejected():
+	case refuses(s.Second) && s.Second.Effect.Broker == "amqp" && !r.p.Store.LosesRejected():
 		return "a dead letter exchange may keep what is rejected"
-	case refuses(s.Second) && (s.Second.Effect.Broker != "amqp" || s.Category == onFailure) && !s.First.DeadLetter():
+	case refuses(s.Second) && (s.Second.Effect.Broker != "amqp" || s.Category == onFailure) && !guard.DeadLetter(s.First):
 		return "the delivery is given up, and doesn't pass for done"
 	}
 	return ""

@@ -4,8 +4,13 @@ import (
 	"fmt"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // The stories.
@@ -24,7 +29,7 @@ const (
 // What is remembered of a path, which is that of one delivery.
 const (
 	// received: the delivery was read in this function.
-	received flow.Bits = 1 << iota
+	received paths.Bits = 1 << iota
 	// acked: it was acked.
 	acked
 	// applied: something durable came of it.
@@ -54,28 +59,28 @@ const left = handed | spawned | kept
 // What is remembered of a transaction that is open.
 const (
 	// written: it has a write in it.
-	written flow.Bits = 1 << (16 + iota)
+	written paths.Bits = 1 << (16 + iota)
 	// settled: the delivery is acked if it commits.
 	settled
 )
 
 type rule struct {
-	p    *effect.Program
-	from *effect.Provenance
-	d    *effect.Dedupe
-	ways *flow.Ways
+	p    *engine.Result
+	from *valueflow.Provenance
+	d    *guard.Dedupe
+	ways *guard.Finder
 	// early are the receives whose deliveries are acked by then.
-	early map[*effect.Node]bool
+	early map[*ir.Node]bool
 }
 
 // Apply runs one effect that succeeded.
-func (r rule) Apply(p *flow.Path, ev flow.Event) {
+func (r rule) Apply(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Receive:
 		p.Reset()
 		p.Recovered()
 		p.Set(received)
-		if h := r.p.Handlers[ev.Func.Symbol]; r.early[ev.Node] || h.Early && h.Ack == effect.AckAuto {
+		if h, _ := r.p.Handlers.Root(ev.Func.Symbol); r.early[ev.Node] || h.Early && h.Ack == ir.AckAuto {
 			p.Set(auto)
 		}
 	case catalog.Ack:
@@ -94,7 +99,7 @@ func (r rule) Apply(p *flow.Path, ev flow.Event) {
 
 // ack settles the delivery. After a failure for which nothing has made up, it
 // loses the message.
-func ack(p *flow.Path, ev flow.Event) {
+func ack(p *paths.Path, ev paths.Event) {
 	p.Mark(fmt.Sprintf("%s at %s:%d", worked, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
 	if ev.Async && ev.Effect.Broker == "kafka" {
 		p.Pair(outOfOrder, -1, spawned, false)
@@ -118,20 +123,20 @@ func ack(p *flow.Path, ev flow.Event) {
 	switch {
 	case ev.Tx >= 0:
 		p.SetTx(ev.Tx, settled)
-	case ev.Tx == flow.InPool:
+	case ev.Tx == paths.InPool:
 		p.Set(acked)
 	}
 }
 
-func (r rule) effect(p *flow.Path, ev flow.Event) {
+func (r rule) effect(p *paths.Path, ev paths.Event) {
 	insert := ev.Effect.Kind == catalog.OutboxWrite || ev.Effect.Kind == catalog.Write && (ev.Effect.Op == catalog.Insert || ev.Effect.Op == catalog.Upsert)
 	if insert && ev.Tx < 0 && !p.Has(acked|auto) {
 		p.Set(stored)
 	}
-	if ev.Effect.Refilled() {
+	if lower.Refilled(ev.Effect) {
 		return
 	}
-	if ev.Node.Dropped && ev.Node.ErrResult && ev.Node.Kind == effect.NodeCall {
+	if ev.Node.Dropped && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {
 		p.Silent("nobody looks at its error")
 		return
 	}
@@ -146,7 +151,7 @@ func (r rule) effect(p *flow.Path, ev flow.Event) {
 }
 
 // lasts: what happens now is lost if the process ends after an ack before it.
-func (r rule) lasts(p *flow.Path) {
+func (r rule) lasts(p *paths.Path) {
 	switch {
 	case p.Has(stored) && p.Has(acked):
 		p.Silent("the message was stored before it was acked")
@@ -156,7 +161,7 @@ func (r rule) lasts(p *flow.Path) {
 	}
 }
 
-func applies(p *flow.Path) {
+func applies(p *paths.Path) {
 	p.Blame(madeUp, failed, true)
 	p.BlameWell(madeUp, swallowed) // what answers another failure makes up for none that was hidden
 	p.Clear(failed | swallowed)
@@ -164,10 +169,10 @@ func applies(p *flow.Path) {
 }
 
 // Failed remembers an effect that did not come about.
-func (r rule) Failed(p *flow.Path, ev flow.Event) {
+func (r rule) Failed(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect, catalog.Read:
-		if !ev.Effect.Refilled() {
+		if !lower.Refilled(ev.Effect) {
 			fail(p)
 		}
 	case catalog.Commit:
@@ -178,7 +183,7 @@ func (r rule) Failed(p *flow.Path, ev flow.Event) {
 }
 
 // fail: nothing has come of the delivery, and now an effect of it fails.
-func fail(p *flow.Path) {
+func fail(p *paths.Path) {
 	if !p.Has(applied | acked) {
 		p.Set(failed)
 	}
@@ -186,15 +191,15 @@ func fail(p *flow.Path) {
 
 // Sent: what was acked, or is acked by itself, is lost with the process while it
 // waits in a channel or a list.
-func (r rule) Sent(p *flow.Path, f *effect.Func, n *effect.Node) {
-	reads := r.p.Reads(n)
-	if n.Kind == effect.NodeKeep && (!reads || r.from.Of(f, n.Holder).Has(effect.FromMessage)) || !r.delivers(f, n) {
+func (r rule) Sent(p *paths.Path, f *ir.Func, n *ir.Node) {
+	reads := r.p.Summary.Reads(n)
+	if n.Kind == ir.NodeKeep && (!reads || r.from.Of(f, n.Holder).Has(ir.FromMessage)) || !r.delivers(f, n) {
 		return
 	}
 	p.Pair(beforeEffect, -1, acked, true)
 	p.Pair(autoAck, -1, auto, false)
 	switch {
-	case reads && n.Kind == effect.NodeKeep:
+	case reads && n.Kind == ir.NodeKeep:
 		p.Set(kept)
 	case reads:
 		p.Set(handed)
@@ -203,38 +208,38 @@ func (r rule) Sent(p *flow.Path, f *effect.Func, n *effect.Node) {
 
 // Took: what happened before was another delivery's, or none's. The library may have
 // acked what a channel holds.
-func (r rule) Took(p *flow.Path, f *effect.Func) {
+func (r rule) Took(p *paths.Path, f *ir.Func) {
 	p.Recovered()
 	p.Clear(failed | swallowed | acked | applied | stored | left)
-	if h := r.p.Handlers[f.Symbol]; h.Early && h.Ack == effect.AckAuto && h.Mode.Node != nil && !p.Has(auto) {
-		p.SetAt(auto, flow.Level(h.Mode))
+	if h, _ := r.p.Handlers.Root(f.Symbol); h.Early && h.Ack == ir.AckAuto && h.Mode.Node != nil && !p.Has(auto) {
+		p.SetAt(auto, paths.Level(h.Mode))
 	}
 }
 
 // Spawned: a goroutine has effects that nobody waits for.
-func (r rule) Spawned(p *flow.Path, f *effect.Func, n *effect.Node, kinds effect.Kinds) {
-	if !r.delivers(f, n) || kinds&(effect.Writes|effect.Publishes|effect.Outboxes|effect.Outside) == 0 && r.p.Caches(f, n) {
+func (r rule) Spawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
+	if !r.delivers(f, n) || kinds&(ir.Writes|ir.Publishes|ir.Outboxes|ir.Outside) == 0 && guard.Caches(r.p.Program, f, n) {
 		return
 	}
-	if kinds&(effect.Writes|effect.Publishes|effect.Outboxes) != 0 {
+	if kinds&(ir.Writes|ir.Publishes|ir.Outboxes) != 0 {
 		p.Pair(beforeEffect, -1, acked, true)
 	}
 	p.Set(spawned)
 }
 
 // Entered: a library that calls a handler may have acked what it gives it.
-func (r rule) Entered(p *flow.Path, f *effect.Func) {
-	if h, ok := r.p.Handlers[f.Symbol]; ok && h.Early && h.Ack == effect.AckAuto && h.Receive == nil && h.Way != effect.ByLoop {
+func (r rule) Entered(p *paths.Path, f *ir.Func) {
+	if h, ok := r.p.Handlers.Root(f.Symbol); ok && h.Early && h.Ack == ir.AckAuto && h.Receive == nil && h.Way != handlers.ByLoop {
 		p.Set(auto)
 	}
 }
 
 // Waited: what was handed on may be done.
-func (rule) Waited(p *flow.Path) { p.Clear(left) }
+func (rule) Waited(p *paths.Path) { p.Clear(left) }
 
 // Called: a function that is given by others and can fail has an effect, whatever
 // it is.
-func (r rule) Called(p *flow.Path, f *effect.Func, n *effect.Node, failed bool) {
+func (r rule) Called(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
 	switch {
 	case !n.ErrResult || !r.delivers(f, n):
 	case failed:
@@ -246,12 +251,12 @@ func (r rule) Called(p *flow.Path, f *effect.Func, n *effect.Node, failed bool) 
 }
 
 // delivers: the delivery is among what a node is given.
-func (r rule) delivers(f *effect.Func, n *effect.Node) bool {
-	return r.from.Given(f, n).Has(effect.FromMessage)
+func (r rule) delivers(f *ir.Func, n *ir.Node) bool {
+	return r.from.Given(f, n).Has(ir.FromMessage)
 }
 
 // Commit makes writes durable.
-func (r rule) Commit(p *flow.Path, tx int) {
+func (r rule) Commit(p *paths.Path, tx int) {
 	if p.Txs[tx].Has(written) {
 		r.lasts(p)
 		applies(p)
@@ -262,46 +267,46 @@ func (r rule) Commit(p *flow.Path, tx int) {
 }
 
 // Rollback undoes what the delivery has done.
-func (rule) Rollback(p *flow.Path, _ int) { p.Clear(applied) }
+func (rule) Rollback(p *paths.Path, _ int) { p.Clear(applied) }
 
 // Passes are the bits that change what a callee's effects mean.
-func (rule) Passes() flow.Bits {
+func (rule) Passes() paths.Bits {
 	return acked | applied | failed | swallowed | refused | received | auto | left | stored
 }
 
 // OneRound are the bits that hold for one delivery of a batch.
-func (rule) OneRound() flow.Bits { return acked | refused | left | stored }
+func (rule) OneRound() paths.Bits { return acked | refused | left | stored }
 
 // KnowsKinds: what the code does about an error it knows is meant.
 func (rule) KnowsKinds() {}
 
 // Keeps nothing: what a callee does counts.
-func (rule) Keeps(*effect.Func, flow.Bits, bool) flow.Bits { return 0 }
+func (rule) Keeps(*ir.Func, paths.Bits, bool) paths.Bits { return 0 }
 
 // Ignores: telemetry is nothing that happens to a delivery.
-func (rule) Ignores(f *effect.Func) bool { return flow.Measures(f) }
+func (rule) Ignores(f *ir.Func) bool { return guard.Measures(f) }
 
 // Answers are none.
-func (rule) Answers() flow.Bits { return 0 }
+func (rule) Answers() paths.Bits { return 0 }
 
 // Answered are none.
-func (rule) Answered(flow.Bits) flow.Bits { return 0 }
+func (rule) Answered(paths.Bits) paths.Bits { return 0 }
 
 // Nearest: of two failures the last is the one that nothing makes up for.
-func (rule) Nearest() flow.Bits { return failed }
+func (rule) Nearest() paths.Bits { return failed }
 
 // OnError: a call that succeeds has met no failure that it tells of.
-func (rule) OnError() flow.Bits { return failed }
+func (rule) OnError() paths.Bits { return failed }
 
 // Each are the bits of which each place counts.
-func (rule) Each() flow.Bits { return failed | swallowed }
+func (rule) Each() paths.Bits { return failed | swallowed }
 
 // Durable are the bits of what lasts.
-func (rule) Durable() flow.Bits { return applied | refused }
+func (rule) Durable() paths.Bits { return applied | refused }
 
 // Names are the words for what is remembered.
-func (rule) Names() map[flow.Bits]string {
-	return map[flow.Bits]string{
+func (rule) Names() map[paths.Bits]string {
+	return map[paths.Bits]string{
 		received:  "a delivery",
 		acked:     "an ack",
 		applied:   "an effect",

@@ -3,15 +3,18 @@ package missinginbox
 import (
 	"go/token"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // Check finds the rule's stories in a linked program. It gives up on no function.
-func Check(p *effect.Program, _ func(symbol string)) []finding.Finding {
+func Check(p *engine.Result, _ func(symbol string)) []finding.Finding {
 	var out []finding.Finding
-	w := flow.NewWays(p)
+	w := guard.NewFinder(p.Program)
 	told := map[token.Position]bool{}
 	report := func(s *story) {
 		if s == nil || unwanted(p, s) != "" {
@@ -22,20 +25,20 @@ func Check(p *effect.Program, _ func(symbol string)) []finding.Finding {
 			out = append(out, x)
 		}
 	}
-	w.EachWrite(func(f *effect.Func, n *effect.Node, e *effect.Effect) {
+	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, j := range judge(p, w, f, n, e) {
 			report(j.story)
 		}
 	})
-	eachRetry(p, w, func(_ flow.Retry, s *story, _ string) { report(s) })
+	eachRetry(p, w, func(_ guard.Retry, s *story, _ string) { report(s) })
 	finding.Sort(out)
 	return out
 }
 
 // Trace judges the same writes and records what it makes of them.
-func Trace(p *effect.Program, t *flow.Trace) {
-	w := flow.NewWays(p)
-	w.EachWrite(func(f *effect.Func, n *effect.Node, e *effect.Effect) {
+func Trace(p *engine.Result, t *paths.Trace) {
+	w := guard.NewFinder(p.Program)
+	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		all := judge(p, w, f, n, e)
 		for _, j := range all {
 			if j.story != nil {
@@ -44,21 +47,21 @@ func Trace(p *effect.Program, t *flow.Trace) {
 			t.NoteWays(e, j.ways, j.why)
 		}
 		if len(all) == 0 {
-			t.Note(e, [][]flow.Level{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
+			t.Note(e, [][]paths.Level{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
 		}
 	})
-	eachRetry(p, w, func(r flow.Retry, s *story, why string) {
+	eachRetry(p, w, func(r guard.Retry, s *story, why string) {
 		if s != nil {
 			why = unwanted(p, s)
 		}
-		t.Note(r.Effect, [][]flow.Level{r.Path}, why)
+		t.Note(r.Effect, [][]paths.Level{r.Path}, why)
 	})
 }
 
 // eachRetry judges the inserts in what the code tries again by itself.
-func eachRetry(p *effect.Program, w *flow.Ways, do func(r flow.Retry, s *story, why string)) {
-	for _, symbol := range p.Order {
-		f := p.Funcs[symbol]
+func eachRetry(p *engine.Result, w *guard.Finder, do func(r guard.Retry, s *story, why string)) {
+	for _, symbol := range p.IR.Order {
+		f := p.IR.Funcs[symbol]
 		if f.Test {
 			continue
 		}
@@ -72,18 +75,18 @@ func eachRetry(p *effect.Program, w *flow.Ways, do func(r flow.Retry, s *story, 
 				do(r, nil, why)
 				continue
 			}
-			repeat := effect.Repeat{Kind: effect.RepeatKey, Table: r.Effect.Table, Column: column}
-			do(r, &story{way: flow.Way{Path: r.Path}, repeat: repeat, level: len(r.Path) - 1, tried: true}, "")
+			repeat := store.Repeat{Kind: store.RepeatKey, Table: r.Effect.Table, Column: column}
+			do(r, &story{way: paths.Way{Path: r.Path}, repeat: repeat, level: len(r.Path) - 1, tried: true}, "")
 		}
 	}
 }
 
 // unwanted: nobody wants to hear of the place.
-func unwanted(p *effect.Program, s *story) string {
+func unwanted(p *engine.Result, s *story) string {
 	if why := p.Unwanted(s.site().Func); why != "" {
 		return why
 	}
-	if s.repeat.Kind != effect.RepeatKey && s.way.Journal() {
+	if s.repeat.Kind != store.RepeatKey && guard.IsLogChain(&s.way) {
 		return "by its name it keeps a log"
 	}
 	return ""
@@ -98,7 +101,7 @@ func tell(s *story) finding.Finding {
 // steps are the handler's call, the site and the library's call, in this order.
 func steps(s *story) []finding.Step {
 	var out []finding.Step
-	add := func(n *effect.Node, text string) {
+	add := func(n *ir.Node, text string) {
 		pos := n.Pos.Start()
 		if len(out) == 0 || out[len(out)-1].Pos != pos {
 			out = append(out, finding.Step{Pos: pos, Message: text})

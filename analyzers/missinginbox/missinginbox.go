@@ -2,8 +2,12 @@ package missinginbox
 
 import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // Name is the rule's name.
@@ -17,8 +21,8 @@ const (
 
 // story is a write that a second delivery does once more.
 type story struct {
-	way    flow.Way
-	repeat effect.Repeat
+	way    paths.Way
+	repeat store.Repeat
 	// level is that of the function that makes the statement.
 	level int
 	// tried: it is the code itself that does it a second time, in a loop.
@@ -27,25 +31,25 @@ type story struct {
 
 // category is the story's.
 func (s *story) category() string {
-	if s.repeat.Kind == effect.RepeatKey {
+	if s.repeat.Kind == store.RepeatKey {
 		return unstableKey
 	}
 	return noDedupe
 }
 
 // site is the call that the finding points at.
-func (s *story) site() flow.Level {
+func (s *story) site() paths.Level {
 	if s.tried {
 		return s.effect()
 	}
 	return s.way.Site(s.level)
 }
 
-func (s *story) effect() flow.Level { return s.way.Path[len(s.way.Path)-1] }
+func (s *story) effect() paths.Level { return s.way.Path[len(s.way.Path)-1] }
 
 // judged is what the rule makes of the ways to a write that share a site.
 type judged struct {
-	ways  []flow.Way
+	ways  []paths.Way
 	story *story
 	why   string
 	// guarded: of one way.
@@ -54,9 +58,9 @@ type judged struct {
 
 // judge asks of a write whether a way to it is guarded, and what a second delivery
 // would do: for each place that it would be told of at.
-func judge(p *effect.Program, w *flow.Ways, f *effect.Func, n *effect.Node, e *effect.Effect) []*judged {
+func judge(p *engine.Result, w *guard.Finder, f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 	var out []*judged
-	bySite := map[*effect.Node]*judged{}
+	bySite := map[*ir.Node]*judged{}
 	for _, way := range w.To(f, n) {
 		es, level := way.Effects(e)
 		s := &story{way: way, level: level}
@@ -75,8 +79,8 @@ func judge(p *effect.Program, w *flow.Ways, f *effect.Func, n *effect.Node, e *e
 
 // add judges one more way. Where one is guarded, it may be the only one that is ever
 // taken, unless each call of the other runs one function for sure.
-func (j *judged) add(p *effect.Program, w *flow.Ways, s *story, es []effect.Effect) {
-	if !flow.Redelivered(&s.way.Handler) || j.story != nil && j.guarded {
+func (j *judged) add(p *engine.Result, w *guard.Finder, s *story, es []ir.Effect) {
+	if !paths.Redelivered(&s.way.Handler) || j.story != nil && j.guarded {
 		return
 	}
 	r := repeats(p, es, &s.way)
@@ -97,12 +101,12 @@ func (j *judged) add(p *effect.Program, w *flow.Ways, s *story, es []effect.Effe
 }
 
 // repeats is the first that a second delivery does once more.
-func repeats(p *effect.Program, es []effect.Effect, way *flow.Way) *effect.Repeat {
+func repeats(p *engine.Result, es []ir.Effect, way *paths.Way) *store.Repeat {
 	for i := range es {
-		if es[i].Kind == catalog.OutboxWrite && way.Handler.Way != effect.ByWebhook {
+		if es[i].Kind == catalog.OutboxWrite && way.Handler.Way != handlers.ByWebhook {
 			continue // an event more, of a change that was not made twice
 		}
-		if r := p.Repeats(&es[i], way); r != nil {
+		if r := p.Store.Repeats(&es[i], way); r != nil {
 			return r
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 )
 
 // Doc is the source of the rule's page.
@@ -14,9 +14,9 @@ import (
 var Doc string
 
 // Analyzer is the rule for drivers that go package by package.
-var Analyzer = New(effect.Analyzer)
+var Analyzer = New(engine.Analyzer)
 
 // New is the same on another summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return effect.NewRule(Name, "find messages published after, inside or beside a database transaction\n\nA crash or a rollback in between loses the event, or sends one for a change that never happened.", effects, Check, Fix)
+	return engine.NewRule(Name, "find messages published after, inside or beside a database transaction\n\nA crash or a rollback in between loses the event, or sends one for a change that never happened.", effects, Check, Fix)
 }

@@ -5,15 +5,18 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 )
 
 // unannounced says why a write that follows a publish is not what the message
 // tells of, "" if it may be. Publish first, write second is the usual order of
 // much that is right (a job is queued, then its run is noted), so that
 // before-write asks for more than the other stories.
-func unannounced(w *flow.Walker, s *flow.Story) string {
+func unannounced(w *paths.Walker, s *paths.Story) string {
 	if s.Category != beforeWrite {
 		return ""
 	}
@@ -25,7 +28,7 @@ func unannounced(w *flow.Walker, s *flow.Story) string {
 		return "what is written is what the publish has returned"
 	case publish.Node() == write.Node():
 		return "the two belong to different rounds"
-	case w.WritesFirst(publish):
+	case recovery.WritesFirst(w, publish):
 		return "what publishes has written before, and tells of that"
 	case write.Effect.Op == catalog.Delete || names(write, false, endWords()):
 		if !names(publish, false, endWords()) {
@@ -45,10 +48,10 @@ func unannounced(w *flow.Walker, s *flow.Story) string {
 
 // aftermath says why a write belongs to what comes after the publish: it notes
 // that it was done, answers for itself, or has its own failure told.
-func aftermath(w *flow.Walker, s *flow.Story) string {
+func aftermath(w *paths.Walker, s *paths.Story) string {
 	publish, write := s.First, s.Second
 	switch {
-	case write.Effect.IgnoresDuplicates():
+	case lower.IgnoresDuplicates(write.Effect):
 		return "a row that is only inserted where there is none remembers the publish"
 	case len(write.Path) > 1 && !write.Node().ErrResult && !write.Node().BoolResult:
 		return "the caller doesn't learn whether the write failed: it is a matter of its own"
@@ -65,15 +68,15 @@ func aftermath(w *flow.Walker, s *flow.Story) string {
 }
 
 // publishes reports whether by its name the call that writes is a publish.
-func publishes(write flow.Witness) bool {
+func publishes(write paths.Witness) bool {
 	name := write.Node().Text
-	in := effect.Words(name[strings.LastIndexByte(name, '.')+1:])
+	in := heuristic.Words(name[strings.LastIndexByte(name, '.')+1:])
 	return len(in) > 0 && in[0] == "publish"
 }
 
 // names reports whether the calls of a witness, or with tables what it writes,
 // have a word in their names.
-func names(w flow.Witness, tables bool, words []string) bool {
+func names(w paths.Witness, tables bool, words []string) bool {
 	var in []string
 	for _, l := range w.Path {
 		in = append(in, l.Node.Text, l.Func.Name)
@@ -85,7 +88,7 @@ func names(w flow.Witness, tables bool, words []string) bool {
 }
 
 // isEventRow: the row that is inserted is itself an event that people read.
-func isEventRow(w flow.Witness) bool {
+func isEventRow(w paths.Witness) bool {
 	return w.Effect.Op == catalog.Insert && slices.ContainsFunc(w.Effect.Names(), func(n string) bool {
 		return strings.EqualFold(n, "event") || strings.EqualFold(n, "events")
 	})
@@ -107,9 +110,9 @@ func endWords() []string {
 
 // marked: between the two, a method of what is written notes the publish
 // (build.SetEnqueued).
-func marked(s *flow.Story) bool {
+func marked(s *paths.Story) bool {
 	first, second := s.First.Node(), s.Second.Node()
-	return slices.ContainsFunc(s.Func.Nodes, func(n *effect.Node) bool {
+	return slices.ContainsFunc(s.Func.Nodes, func(n *ir.Node) bool {
 		return n != nil && n.Text != "" && n.Pos.Line >= first.Pos.Line && n.Pos.Line <= second.Pos.Line &&
 			n != first && n != second && isMark(n.Text) && n.Shares(second)
 	})

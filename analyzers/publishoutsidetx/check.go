@@ -4,26 +4,26 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // Check walks a whole program and returns what it finds in the target packages.
 // Unless it is nil, capped is called with the functions that were given up on.
-func Check(p *effect.Program, capped func(symbol string)) []finding.Finding {
+func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 	var out []finding.Finding
-	w := flow.NewWalker(p, rule{})
+	w := paths.NewWalker(p.Program, rule{})
 	all := w.Stories()
-	stories := slices.DeleteFunc(slices.Clone(all), func(s flow.Story) bool {
-		return right(p, w, &s) != "" || !p.Own[s.Place().Func.Package]
+	stories := slices.DeleteFunc(slices.Clone(all), func(s paths.Story) bool {
+		return right(p, w, &s) != "" || !p.IR.Own[s.Place().Func.Package]
 	})
 	if capped != nil {
 		for _, symbol := range w.Capped() {
 			capped(symbol)
 		}
 	}
-	for _, s := range flow.Once(stories, all) {
+	for _, s := range paths.Once(stories, all) {
 		if p.Unwanted(s.Place().Func) == "" {
 			out = append(out, tell(&s))
 		}
@@ -43,7 +43,7 @@ func single(fs []finding.Finding) []finding.Finding {
 	return slices.DeleteFunc(fs, func(f finding.Finding) bool { return best[f.Pos] != f.Category })
 }
 
-func tell(s *flow.Story) finding.Finding {
+func tell(s *paths.Story) finding.Finding {
 	f := s.Place().Finding(Name, s.Category)
 	f.Message, f.Flow = message(s), steps(s)
 	if s.Category == beforeWrite {
@@ -56,9 +56,9 @@ func tell(s *flow.Story) finding.Finding {
 }
 
 // steps are the calls of both halves, in execution order, down to the library.
-func steps(s *flow.Story) []finding.Step {
+func steps(s *paths.Story) []finding.Step {
 	var out []finding.Step
-	for i, w := range []flow.Witness{s.First, s.Second} {
+	for i, w := range []paths.Witness{s.First, s.Second} {
 		out = append(out, finding.Step{Pos: w.Place().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
 	}
 	last := len(out) - 1
@@ -66,7 +66,7 @@ func steps(s *flow.Story) []finding.Step {
 	return out
 }
 
-func describe(s *flow.Story, w flow.Witness, depth int, first bool) string {
+func describe(s *paths.Story, w paths.Witness, depth int, first bool) string {
 	text := w.Path[depth].Node.Text + via(w, depth)
 	switch {
 	case first && s.Category == afterCommit:
@@ -83,8 +83,8 @@ func describe(s *flow.Story, w flow.Witness, depth int, first bool) string {
 	return text
 }
 
-func byName(s *flow.Story) bool {
-	for _, w := range []flow.Witness{s.First, s.Second} {
+func byName(s *paths.Story) bool {
+	for _, w := range []paths.Witness{s.First, s.Second} {
 		if w.Effect != nil && w.Effect.ByName {
 			return true
 		}

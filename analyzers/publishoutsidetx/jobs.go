@@ -3,22 +3,22 @@ package publishoutsidetx
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
 // enqueue: a row in a table of jobs. In the transaction of the change it is as safe as an
 // event in an outbox; in another it is a message like others.
-func enqueue(p *flow.Path, ev flow.Event) {
+func enqueue(p *paths.Path, ev paths.Event) {
 	switch {
-	case ev.Tx != flow.InPool && ev.Tx < 0:
+	case ev.Tx != paths.InPool && ev.Tx < 0:
 		p.Silent("callers decide which transaction it is in")
 		return
 	case ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote|txTried):
 		p.Silent("the job is stored with the change")
 		return
 	}
-	if i := slices.IndexFunc(p.Txs, func(t flow.Tx) bool { return t.Has(txWrote) }); i >= 0 {
+	if i := slices.IndexFunc(p.Txs, func(t paths.Tx) bool { return t.Has(txWrote) }); i >= 0 {
 		p.Pair(insideTx, i, txWrote, false)
 		return
 	}
@@ -31,7 +31,7 @@ func enqueue(p *flow.Path, ev flow.Event) {
 }
 
 // isJob: what the story ends with is a row in a table of jobs.
-func isJob(s *flow.Story) bool {
+func isJob(s *paths.Story) bool {
 	e := s.Site().Effect
-	return e != nil && e.Broker == effect.OwnJobs
+	return e != nil && e.Broker == summary.OwnJobs
 }

@@ -3,8 +3,10 @@ package publishoutsidetx
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 )
 
 // Apart is what drivers that go package by package can't see of the rule's judgement.
@@ -14,17 +16,17 @@ type Apart struct {
 	// none where it finds them by what it does with a row.
 	Mended map[string][]string
 	// Told are the places of both halves of what it tells.
-	Told map[effect.Position]bool
+	Told map[ir.Position]bool
 }
 
 // Judged finds it in a whole program.
-func Judged(p *effect.Program) Apart {
-	w := flow.NewWalker(p, rule{})
-	out, told, places := map[string][]string{}, map[string]bool{}, map[effect.Position]bool{}
+func Judged(p *engine.Result) Apart {
+	w := paths.NewWalker(p.Program, rule{})
+	out, told, places := map[string][]string{}, map[string]bool{}, map[ir.Position]bool{}
 	for _, s := range w.Stories() {
 		owner := s.Func
-		for p.Funcs[owner.Parent] != nil {
-			owner = p.Funcs[owner.Parent]
+		for p.IR.Funcs[owner.Parent] != nil {
+			owner = p.IR.Funcs[owner.Parent]
 		}
 		switch {
 		case harmless(p, w, &s) != "":
@@ -49,10 +51,10 @@ func Judged(p *effect.Program) Apart {
 }
 
 // pollers are the tables that packages other than one poll.
-func pollers(p *effect.Program, s *flow.Story, besides string) []string {
+func pollers(p *engine.Result, s *paths.Story, besides string) []string {
 	var out []string
 	for _, t := range s.Other().Effect.Names() {
-		if in := p.Polled[t]; len(in) > 0 && !slices.ContainsFunc(in, func(x effect.Poller) bool { return x.Func.Package == besides }) {
+		if in := p.Recovery.Pollers(t); len(in) > 0 && !slices.ContainsFunc(in, func(x recovery.Poller) bool { return x.Func.Package == besides }) {
 			out = append(out, t)
 		}
 	}

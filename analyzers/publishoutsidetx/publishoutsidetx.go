@@ -5,9 +5,11 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
 // Name is the rule's name.
@@ -25,7 +27,7 @@ const (
 // What is remembered of a path.
 const (
 	// wrote: a write outside any transaction has succeeded.
-	wrote flow.Bits = 1 << iota
+	wrote paths.Bits = 1 << iota
 	// committed: a transaction with a write in it has committed.
 	committed
 	// published: a message is on the broker and nothing was written before it.
@@ -59,7 +61,7 @@ const (
 
 // What is remembered of an open transaction.
 const (
-	txWrote flow.Bits = 1 << (20 + iota)
+	txWrote paths.Bits = 1 << (20 + iota)
 	txPublished
 	txOutboxed
 	// txLocked: rows were locked before anything else was done.
@@ -74,7 +76,7 @@ const (
 type rule struct{}
 
 // Apply runs one effect.
-func (rule) Apply(p *flow.Path, ev flow.Event) {
+func (rule) Apply(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Write:
 		write(p, ev)
@@ -98,7 +100,7 @@ func (rule) Apply(p *flow.Path, ev flow.Event) {
 
 // receive begins a new delivery. Where an ack passes all that was read before,
 // reading on after a failure drops it.
-func receive(p *flow.Path, ev flow.Event) {
+func receive(p *paths.Path, ev paths.Event) {
 	dropped := ev.Effect.Broker == "kafka" && (p.Local|p.Earlier())&(unsent|unsaved) != 0
 	p.Reset()
 	if dropped {
@@ -106,9 +108,9 @@ func receive(p *flow.Path, ev flow.Event) {
 	}
 }
 
-func load(p *flow.Path, ev flow.Event) {
+func load(p *paths.Path, ev paths.Event) {
 	p.Set(read)
-	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && ev.Effect.NamesOutbox() {
+	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && lower.NamesOutbox(ev.Effect) {
 		p.Set(relaying)
 	}
 	if ev.Tx >= 0 && ev.Effect.Lock && !p.Txs[ev.Tx].Has(txWrote) {
@@ -116,18 +118,18 @@ func load(p *flow.Path, ev flow.Event) {
 	}
 }
 
-func write(p *flow.Path, ev flow.Event) {
+func write(p *paths.Path, ev paths.Event) {
 	if ev.Effect.Cache {
 		p.Silent("a cache holds no state that an event could tell of")
 		return
 	}
-	if ev.Effect.Op == effect.OutboxMark {
+	if ev.Effect.Op == lower.OutboxMark {
 		p.Silent("it marks outbox rows: this is the relay")
 		p.Set(relaying)
 		p.Clear(published)
 		return
 	}
-	if ev.Effect.SkipLocked && ev.Effect.Op == catalog.Update && ev.Tx == flow.InPool {
+	if ev.Effect.SkipLocked && ev.Effect.Op == catalog.Update && ev.Tx == paths.InPool {
 		p.Silent("it claims a row that is due: what was not marked is claimed again")
 		p.Set(claimed)
 		return
@@ -144,7 +146,7 @@ func write(p *flow.Path, ev flow.Event) {
 		}
 		p.SetTx(ev.Tx, txWrote)
 		p.Recovered()
-	case ev.Tx == flow.InPool:
+	case ev.Tx == paths.InPool:
 		p.Recovered()
 		if ev.Effect.Atomic {
 			p.Set(committed)
@@ -174,9 +176,9 @@ func write(p *flow.Path, ev flow.Event) {
 }
 
 // replaces: the rows that an insert could meet are deleted before it.
-func replaces(ev flow.Event) bool {
-	return ev.Effect.Table != "" && slices.ContainsFunc(ev.Func.Nodes[:ev.Node.ID], func(n *effect.Node) bool {
-		return n != nil && n.Does(func(e *effect.Effect) bool {
+func replaces(ev paths.Event) bool {
+	return ev.Effect.Table != "" && slices.ContainsFunc(ev.Func.Nodes[:ev.Node.ID], func(n *ir.Node) bool {
+		return n != nil && n.Does(func(e *ir.Effect) bool {
 			return e.Kind == catalog.Write && e.Op == catalog.Delete && e.Table == ev.Effect.Table
 		})
 	})
@@ -184,13 +186,13 @@ func replaces(ev flow.Event) bool {
 
 // marks reports whether a write records that a message was published: by its
 // name, or by setting a constant after a check of what was read.
-func marks(p *flow.Path, ev flow.Event) bool {
+func marks(p *paths.Path, ev paths.Event) bool {
 	return ev.Effect.Flag && p.Has(read) || isMark(ev.Func.Name) && !carries(ev.Effect)
 }
 
 // carries reports whether an update sets a column that is no mark to a value it
 // was given: then it changes state.
-func carries(e *effect.Effect) bool {
+func carries(e *ir.Effect) bool {
 	if e.Statement == nil {
 		return false
 	}
@@ -224,8 +226,8 @@ func containsAny(s string, words []string) bool {
 
 // outboxWrite: a row that a relay reads. A job's row is one for its worker, and says nothing
 // of a message that goes to a broker beside it.
-func outboxWrite(p *flow.Path, ev flow.Event) {
-	if ev.Effect.Broker == effect.OwnJobs {
+func outboxWrite(p *paths.Path, ev paths.Event) {
+	if ev.Effect.Broker == summary.OwnJobs {
 		enqueue(p, ev)
 		return
 	}
@@ -241,7 +243,7 @@ func outboxWrite(p *flow.Path, ev flow.Event) {
 				p.Pair(outsideTx, -1, surely, false)
 			}
 		}
-	} else if ev.Tx == flow.InPool && ev.Sure {
+	} else if ev.Tx == paths.InPool && ev.Sure {
 		for i := range p.Txs {
 			if p.Txs[i].Has(txWrote) {
 				p.Pair(outsideTx, i, txWrote, false)
@@ -257,7 +259,7 @@ func outboxWrite(p *flow.Path, ev flow.Event) {
 	}
 }
 
-func publish(p *flow.Path) {
+func publish(p *paths.Path) {
 	if why := aside(p); why != "" {
 		p.Silent(why)
 		return
@@ -298,9 +300,9 @@ func publish(p *flow.Path) {
 }
 
 // Failed remembers what went wrong, for handlers that hide it.
-func (rule) Failed(p *flow.Path, ev flow.Event) {
+func (rule) Failed(p *paths.Path, ev paths.Event) {
 	switch {
-	case (ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == effect.OwnJobs) && p.Has(wrote|committed):
+	case (ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.OwnJobs) && p.Has(wrote|committed):
 		p.Set(unsent)
 	case ev.Effect.Kind == catalog.Write && p.Has(published):
 		p.Set(unsaved)
@@ -310,27 +312,27 @@ func (rule) Failed(p *flow.Path, ev flow.Event) {
 }
 
 // OnRetry are the bits of what was tried again until it worked.
-func (rule) OnRetry() flow.Bits { return unsent | unsaved }
+func (rule) OnRetry() paths.Bits { return unsent | unsaved }
 
 // Explained: what follows an outside call tells of that call, not of a write
 // that a caller did before.
-func (rule) Explained(category string, local flow.Bits) bool {
+func (rule) Explained(category string, local paths.Bits) bool {
 	return (category == dualWrite || category == afterCommit) && local&outside != 0 && local&(wrote|committed) == 0
 }
 
 // Passes are the bits that change what a callee's effects mean.
-func (rule) Passes() flow.Bits {
+func (rule) Passes() paths.Bits {
 	return wrote | committed | published | outboxed | relaying | read | surely | claimed
 }
 
 // Durable are the bits of what lasts.
-func (rule) Durable() flow.Bits { return wrote | committed | outboxed }
+func (rule) Durable() paths.Bits { return wrote | committed | outboxed }
 
 // InHook is the bit of a transaction that an ORM's hook method runs in.
-func (rule) InHook() flow.Bits { return txWrote }
+func (rule) InHook() paths.Bits { return txWrote }
 
 // Commit makes the writes of a transaction durable.
-func (rule) Commit(p *flow.Path, tx int) {
+func (rule) Commit(p *paths.Path, tx int) {
 	t := &p.Txs[tx]
 	if t.Has(txOutboxed) {
 		p.Set(outboxed)
@@ -341,4 +343,4 @@ func (rule) Commit(p *flow.Path, tx int) {
 }
 
 // Rollback undoes them.
-func (rule) Rollback(*flow.Path, int) {}
+func (rule) Rollback(*paths.Path, int) {}

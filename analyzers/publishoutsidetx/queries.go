@@ -4,8 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // changes are the bits that say that state was changed.
@@ -16,7 +17,7 @@ const changes = wrote | committed | inserted | surely | txWrote
 // is no change that its caller's event tells of; nor is what it counts to say
 // yes or no. Nor is what a function has written and told of itself, or what those have
 // stored whom it has handed events to.
-func (rule) Keeps(f *effect.Func, local flow.Bits, always bool) flow.Bits {
+func (rule) Keeps(f *ir.Func, local paths.Bits, always bool) paths.Bits {
 	if local&announced != 0 && local&(wrote|committed) != 0 || asks(f, decisions()) || !always && asks(f, questions()) || spreads(f) {
 		return changes
 	}
@@ -24,10 +25,10 @@ func (rule) Keeps(f *effect.Func, local flow.Bits, always bool) flow.Bits {
 }
 
 // Answers: a message that says that something failed announces no write.
-func (rule) Answers() flow.Bits { return published | txPublished | announced }
+func (rule) Answers() paths.Bits { return published | txPublished | announced }
 
 // Answered: a write failed, and that is told of.
-func (rule) Answered(local flow.Bits) flow.Bits {
+func (rule) Answered(local paths.Bits) paths.Bits {
 	if local&unsaved != 0 {
 		return retorted
 	}
@@ -35,15 +36,15 @@ func (rule) Answered(local flow.Bits) flow.Bits {
 }
 
 // Nearest: of several writes the event tells of the one before it.
-func (rule) Nearest() flow.Bits { return changes }
+func (rule) Nearest() paths.Bits { return changes }
 
 // asks tells by its name whether a function asks one of some questions and does
 // nothing else.
-func asks(f *effect.Func, openings []string) bool {
+func asks(f *ir.Func, openings []string) bool {
 	if f.Parent != "" {
 		return false
 	}
-	w := effect.Words(f.Name[strings.LastIndexByte(f.Name, '.')+1:])
+	w := heuristic.Words(f.Name[strings.LastIndexByte(f.Name, '.')+1:])
 	for i, x := range w {
 		again := i+1 < len(w) && (x == "or" || x == "and") && slices.Contains([]string{"refresh", "renew", "load", "fetch", "find", "get", "default"}, w[i+1])
 		if slices.Contains(verbs(), x) && !again {

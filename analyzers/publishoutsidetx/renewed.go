@@ -4,14 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // renewed: by the names on the way, the message is a mail or a text with a link or a code,
 // and who waits for it can ask for another at once. Of a link that is sent when something
 // is made, the module has a function that sends it again.
-func renewed(p *effect.Program, s *flow.Story) bool {
+func renewed(p *engine.Result, s *paths.Story) bool {
 	if s.Category != dualWrite && s.Category != afterCommit {
 		return false
 	}
@@ -36,16 +37,16 @@ func renewed(p *effect.Program, s *flow.Story) bool {
 
 // resent: some function sends such a link again, by its name or because it calls what
 // sends this one.
-func resent(p *effect.Program, s *flow.Story, link []string) bool {
+func resent(p *engine.Result, s *paths.Story, link []string) bool {
 	again := func(symbol string) bool {
-		f := p.Funcs[symbol]
-		return f != nil && !f.Test && p.Reach[symbol].Has(effect.Publishes) && strings.Contains(plain(f.Name), "resend")
+		f := p.IR.Funcs[symbol]
+		return f != nil && !f.Test && p.Summary.Reach(symbol).Has(ir.Publishes) && strings.Contains(plain(f.Name), "resend")
 	}
-	if slices.ContainsFunc(s.Site().Path[1:], func(l flow.Level) bool { return slices.ContainsFunc(p.Callers[l.Func.Symbol], again) }) {
+	if slices.ContainsFunc(s.Site().Path[1:], func(l paths.Level) bool { return slices.ContainsFunc(p.Calls.Callers(l.Func.Symbol), again) }) {
 		return true
 	}
-	return slices.ContainsFunc(p.Order, func(symbol string) bool {
-		return again(symbol) && containsAny(plain(p.Funcs[symbol].Name), link)
+	return slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
+		return again(symbol) && containsAny(plain(p.IR.Funcs[symbol].Name), link)
 	})
 }
 

@@ -4,72 +4,79 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 )
 
 // noEvent: what goes to a dead letter, or is telemetry by the names on the way
 // to the broker, tells of no change.
-func noEvent(s *flow.Story) bool {
+func noEvent(s *paths.Story) bool {
 	if s.Category == outsideTx {
 		return false
 	}
-	return s.Other().Journal() || s.Site().Journal() || s.Site().Telemetry() || s.Site().DeadLetter()
+	return guard.IsLogWrite(s.Other()) || guard.IsLogWrite(s.Site()) || guard.Telemetry(s.Site()) || guard.DeadLetter(s.Site())
 }
 
 // appends: the message is an event in a log, and what the log answers is stored elsewhere.
-func appends(w *flow.Walker, site flow.Witness) bool {
-	return slices.ContainsFunc(site.Path, func(l flow.Level) bool { return flow.IsEventLog(l.Func, "append") && w.StoresAnswer(l.Func) })
+func appends(w *paths.Walker, site paths.Witness) bool {
+	return slices.ContainsFunc(site.Path, func(l paths.Level) bool {
+		return guard.IsEventLog(l.Func, "append") && recovery.StoresAnswer(w, l.Func)
+	})
 }
 
 // shown: the broker keeps the message for nobody, and all who take its messages in the module
 // change nothing: they hand them on to people who look.
-func shown(p *effect.Program, s *flow.Story) bool {
+func shown(p *engine.Result, s *paths.Story) bool {
 	if s.Category == outsideTx {
-		return p.OnlyShows()
+		return p.Recovery.OnlyShows()
 	}
 	e := s.Site().Effect
-	return e != nil && e.Passing() && p.OnlyShown(e.Broker)
+	return e != nil && recovery.Passing(e) && p.Recovery.OnlyShown(e.Broker)
 }
 
 // hinted: the broker keeps the message for nobody, and a function on the way to it tells
 // nobody that it could not be sent: who wrote it counts on no one to get it.
-func hinted(p *effect.Program, s *flow.Story) bool {
+func hinted(p *engine.Result, s *paths.Story) bool {
 	e := s.Site().Effect
-	return s.Category != outsideTx && e != nil && s.Site().Unanswered() && p.Forgets(e)
+	return s.Category != outsideTx && e != nil && guard.Unanswered(s.Site()) && p.Recovery.Forgets(e)
 }
 
 // shrugged: the message tells people of a change that is stored, and the code goes on
 // where it can't be sent. A mail has a code or a link in it that somebody waits for.
-func shrugged(w *flow.Walker, s *flow.Story) bool {
-	if s.Category != dualWrite && s.Category != afterCommit || !s.Site().Notice() {
+func shrugged(w *paths.Walker, s *paths.Story) bool {
+	if s.Category != dualWrite && s.Category != afterCommit || !guard.Notice(s.Site()) {
 		return false
 	}
-	return s.Site().Dropped || s.Site().Unanswered() || w.Exits(s.Func.Symbol, unsent, 0, false)
+	return s.Site().Dropped || guard.Unanswered(s.Site()) || w.Exits(s.Func.Symbol, unsent, 0, false)
 }
 
 // polled: a poller publishes the rows of the written table that were missed. It finds no
 // row that was deleted, or that is in another state than it looks for.
-func polled(p *effect.Program, w *flow.Walker, s *flow.Story) bool {
+func polled(p *engine.Result, w *paths.Walker, s *paths.Story) bool {
 	e := s.Other().Effect
 	switch {
 	case e == nil || s.Category != dualWrite && s.Category != afterCommit:
 		return false
-	case w.WorksOff(s.Other()):
+	case p.Recovery.WorksOff(w, s.Other()):
 		return true
 	case e.Op == catalog.Delete:
 		return false
 	}
-	if declared := p.DeclaredPolled(s.Func, e.Names()); declared {
+	if declared := p.Summary.DeclaredPolled(s.Func, e.Names()); declared {
 		return true
 	}
-	return w.Polled(s.Other())
+	return p.Recovery.Polled(w, s.Other())
 }
 
 // swept: a sweeper finds the row that was written and does what the message asks
 // for. The message has to be the row: its function is given one.
-func swept(p *effect.Program, s *flow.Story) bool {
-	if len(p.Swept) == 0 || s.Category != dualWrite && s.Category != afterCommit {
+func swept(p *engine.Result, s *paths.Story) bool {
+	if !p.Recovery.HasSweepers() || s.Category != dualWrite && s.Category != afterCommit {
 		return false
 	}
 	path := s.Site().Path
@@ -80,18 +87,18 @@ func swept(p *effect.Program, s *flow.Story) bool {
 		}
 	}
 	other := s.Other()
-	nodes := []*effect.Node{other.Node()}
+	nodes := []*ir.Node{other.Node()}
 	if s.Category == afterCommit { // the writes stand beside the commit, or below the call
 		nodes = append(nodes, other.Path[len(other.Path)-1].Func.Nodes...)
 	}
-	return p.Sweeps(nodes, types)
+	return p.Recovery.Sweeps(nodes, types)
 }
 
 // repaired reports whether a redelivery repeats the publish: the function runs
 // only in handlers whose failure brings the message again, nobody drops the
 // error, and no path of it returns early on what the first try has changed.
-func repaired(p *effect.Program, w *flow.Walker, s *flow.Story) bool {
-	if p.Contexts[s.Func.Symbol] != effect.Redriven || s.Category == insideTx || s.Category == outsideTx {
+func repaired(p *engine.Result, w *paths.Walker, s *paths.Story) bool {
+	if p.Handlers.Context(s.Func.Symbol) != handlers.Redriven || s.Category == insideTx || s.Category == outsideTx {
 		return false
 	}
 	if s.Category == beforeWrite {
@@ -103,9 +110,9 @@ func repaired(p *effect.Program, w *flow.Walker, s *flow.Story) bool {
 	if site := s.Site(); site.Dropped || site.Async() {
 		return false
 	}
-	for f := s.Func; f != nil; f = p.Funcs[f.Parent] {
+	for f := s.Func; f != nil; f = p.IR.Funcs[f.Parent] {
 		mine := f == s.Func
-		if w.Exits(f.Symbol, read, wrote|committed|published|announced|outboxed, true) && !(mine && (flow.Passes(f, s.Other().Node()) || comesBy(p, s))) && !p.ReadsApart(f) {
+		if w.Exits(f.Symbol, read, wrote|committed|published|announced|outboxed, true) && !(mine && (cfg.Passes(f, s.Other().Node()) || comesBy(p, s))) && !guard.ReadsApart(p.Program, f) {
 			return false
 		}
 		if hides(p, w, f, unsent) && !(mine && s.Site().Tells() && !w.Leaves(f.Symbol, hidden)) {
@@ -117,18 +124,18 @@ func repaired(p *effect.Program, w *flow.Walker, s *flow.Story) bool {
 
 // comesBy: no way out of the function leaves the publish out, but for failures, and nothing is
 // read below it that could. A list of events may be empty: then there is nothing to tell.
-func comesBy(p *effect.Program, s *flow.Story) bool {
+func comesBy(p *engine.Result, s *paths.Story) bool {
 	site := s.Site()
-	return flow.ComesBy(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l flow.Level) bool { return p.Reach[l.Func.Symbol].Has(effect.Reads) })
+	return cfg.ComesBy(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l paths.Level) bool { return p.Summary.Reach(l.Func.Symbol).Has(ir.Reads) })
 }
 
 // hides reports whether a function goes on as if nothing had happened after a
 // failure: it returns no error, or acks the delivery.
-func hides(p *effect.Program, w *flow.Walker, f *effect.Func, failure flow.Bits) bool {
+func hides(p *engine.Result, w *paths.Walker, f *ir.Func, failure paths.Bits) bool {
 	if w.Leaves(f.Symbol, hidden) {
 		return true
 	}
-	h, handler := p.Handlers[f.Symbol]
+	h, handler := p.Handlers.Root(f.Symbol)
 	if handler && h.Ack == "explicit" || f.ErrResult < 0 {
 		return false // what is not acked comes again
 	}

@@ -1,20 +1,21 @@
 package publishoutsidetx
 
 import (
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 )
 
 // Trace walks a program as Check does and records what it meets.
-func Trace(p *effect.Program, t *flow.Trace) {
-	w := flow.NewWalker(p, rule{})
+func Trace(p *engine.Result, t *paths.Trace) {
+	w := paths.NewWalker(p.Program, rule{})
 	w.Record(t)
 	w.Stories()
-	t.Judge(func(s *flow.Story) string { return silent(p, w, s) })
+	t.Judge(func(s *paths.Story) string { return silent(p, w, s) })
 }
 
 // silent says why a story is not reported, "" if it is.
-func silent(p *effect.Program, w *flow.Walker, s *flow.Story) string {
+func silent(p *engine.Result, w *paths.Walker, s *paths.Story) string {
 	if why := p.Unwanted(s.Place().Func); why != "" {
 		return why
 	}
@@ -22,14 +23,14 @@ func silent(p *effect.Program, w *flow.Walker, s *flow.Story) string {
 }
 
 // right says what makes the code of a story right, "" for nothing.
-func right(p *effect.Program, w *flow.Walker, s *flow.Story) string {
+func right(p *engine.Result, w *paths.Walker, s *paths.Story) string {
 	if why := harmless(p, w, s); why != "" {
 		return why
 	}
 	switch {
 	case polled(p, w, s):
 		return "a loop publishes the rows of this table that were missed"
-	case (s.Category == dualWrite || s.Category == afterCommit) && w.Refilled(s.Other(), s.Site()):
+	case (s.Category == dualWrite || s.Category == afterCommit) && p.Recovery.Refilled(w, s.Other(), s.Site()):
 		return "what was stored is read again and sent on the same channel"
 	case swept(p, s):
 		return "a loop on a timer finds the row that was written and does what the message asks for"
@@ -40,7 +41,7 @@ func right(p *effect.Program, w *flow.Walker, s *flow.Story) string {
 }
 
 // harmless says why nothing is lost although nobody makes up for it, "" for no reason.
-func harmless(p *effect.Program, w *flow.Walker, s *flow.Story) string {
+func harmless(p *engine.Result, w *paths.Walker, s *paths.Story) string {
 	if why := unannounced(w, s); why != "" {
 		return why
 	}
@@ -49,13 +50,13 @@ func harmless(p *effect.Program, w *flow.Walker, s *flow.Story) string {
 		return "by its name it is telemetry, a dead letter or a hint to caches: no event of a change"
 	case s.Category != outsideTx && appends(w, s.Site()):
 		return "what it appends to is the state"
-	case (s.Category == dualWrite || s.Category == afterCommit) && w.OutboxesInLoop(s.Other()):
+	case (s.Category == dualWrite || s.Category == afterCommit) && recovery.OutboxesInLoop(w, s.Other()):
 		return "an outbox row is stored for each event there is"
-	case (s.Category == outsideTx || isJob(s)) && w.WritesBeside(s):
+	case (s.Category == outsideTx || isJob(s)) && recovery.WritesBeside(w, s):
 		return "the row is stored with a change of its own, which it tells of"
-	case isJob(s) && s.Other().Effect != nil && p.KeepsJobs(s.Other().Effect.Table):
+	case isJob(s) && s.Other().Effect != nil && p.Summary.KeepsJobs(s.Other().Effect.Table):
 		return "what was changed before is the queue itself"
-	case s.Category == beforeWrite && s.Bits&read != 0 && p.Timed(s.Func.Symbol):
+	case s.Category == beforeWrite && s.Bits&read != 0 && p.Recovery.Timed(s.Func.Symbol):
 		return "a loop on a timer reads the row again, and does both once more"
 	case shown(p, s):
 		return "the broker keeps the message for nobody, and those who take it here only show it"
@@ -70,7 +71,7 @@ func harmless(p *effect.Program, w *flow.Walker, s *flow.Story) string {
 }
 
 // aside says why a publish completes no story whatever was written, "" if it may.
-func aside(p *flow.Path) string {
+func aside(p *paths.Path) string {
 	switch {
 	case p.Has(outboxed):
 		return "an outbox row was stored before it: this is a wake-up, the relay publishes"
@@ -81,8 +82,8 @@ func aside(p *flow.Path) string {
 }
 
 // Names are the words for what is remembered.
-func (rule) Names() map[flow.Bits]string {
-	return map[flow.Bits]string{
+func (rule) Names() map[paths.Bits]string {
+	return map[paths.Bits]string{
 		wrote:       "a write outside any transaction",
 		committed:   "a committed transaction with a write in it",
 		published:   "a publish with no write before it",

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // maxWords is how long a message may be, maxVia how many helpers it names.
@@ -16,7 +16,7 @@ const (
 
 // message tells the story in one sentence, and leaves helpers out that make it
 // too long.
-func message(s *flow.Story) string {
+func message(s *paths.Story) string {
 	text := ""
 	for n := maxVia; n >= 0; n-- {
 		if text = sentence(s, n); len(strings.Fields(text)) <= maxWords {
@@ -26,7 +26,7 @@ func message(s *flow.Story) string {
 	return text
 }
 
-func sentence(s *flow.Story, helpers int) string {
+func sentence(s *paths.Story, helpers int) string {
 	site, other := s.Place(), s.Other()
 	at := other.Place().Node
 	line := fmt.Sprintf("%s (line %d)", at.Text, at.Pos.Line)
@@ -57,9 +57,9 @@ func sentence(s *flow.Story, helpers int) string {
 }
 
 // via names the functions between the site and the library's call.
-func via(w flow.Witness, depth int) string { return viaAtMost(maxVia, w, depth) }
+func via(w paths.Witness, depth int) string { return viaAtMost(maxVia, w, depth) }
 
-func viaAtMost(most int, w flow.Witness, depth int) string {
+func viaAtMost(most int, w paths.Witness, depth int) string {
 	var names []string
 	last := w.Path[depth].Node.Text
 	for _, l := range w.Path[depth+1:] {

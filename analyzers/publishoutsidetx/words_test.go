@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // TestMessages looks at every sentence that the rule can say.
@@ -15,8 +15,8 @@ func TestMessages(t *testing.T) {
 		for depth := 1; depth <= 6; depth++ {
 			for _, byName := range []bool{false, true} {
 				for _, file := range []string{"a.go", "b.go"} {
-					e := &effect.Effect{ByName: byName}
-					s := &flow.Story{
+					e := &ir.Effect{ByName: byName}
+					s := &paths.Story{
 						Category: category, AtFirst: category == beforeWrite,
 						First: witness(e, depth, "a.go"), Second: witness(e, depth, file),
 					}
@@ -35,12 +35,12 @@ func TestMessages(t *testing.T) {
 }
 
 // witness is a call through helpers of different names.
-func witness(e *effect.Effect, depth int, file string) flow.Witness {
-	w := flow.Witness{Effect: e}
+func witness(e *ir.Effect, depth int, file string) paths.Witness {
+	w := paths.Witness{Effect: e}
 	for i := range depth {
-		f := &effect.Func{Symbol: fmt.Sprintf("p.(*T).Helper%d", i), Name: fmt.Sprintf("(*T).Helper%d", i)}
-		n := &effect.Node{Text: fmt.Sprintf("t.Helper%d", i+1), Pos: effect.Position{File: file, Line: 100 + i}}
-		w.Path = append(w.Path, flow.Level{Func: f, Node: n})
+		f := &ir.Func{Symbol: fmt.Sprintf("p.(*T).Helper%d", i), Name: fmt.Sprintf("(*T).Helper%d", i)}
+		n := &ir.Node{Text: fmt.Sprintf("t.Helper%d", i+1), Pos: ir.Position{File: file, Line: 100 + i}}
+		w.Path = append(w.Path, paths.Level{Func: f, Node: n})
 	}
 	return w
 }

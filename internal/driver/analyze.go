@@ -6,20 +6,20 @@ import (
 	"runtime/debug"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
 // analyze makes the effect graphs of what was loaded, links them and runs the
 // rules. A rule that panics is an error of the run; the others go on. all walks
 // the functions too in which no known library is reached.
-func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []rule, all bool) ([]finding.Finding, *effect.Program, []load.Error, Stats) {
+func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []rule, all bool) ([]finding.Finding, *engine.Result, []load.Error, Stats) {
 	program, errs := buildProgram(res, cat)
 	if all {
-		for symbol := range program.Funcs {
-			program.Relevant[symbol] = true
-		}
+		program.Summary = program.Summary.WithAllRelevant()
 	}
 	var found []finding.Finding
 	capped := map[string]bool{}
@@ -32,17 +32,17 @@ func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []r
 	}
 	stats := size(res, program)
 	for symbol := range capped {
-		stats.Capped = append(stats.Capped, program.Title(program.Funcs[symbol]))
+		stats.Capped = append(stats.Capped, explain.Title(program.Program, program.IR.Funcs[symbol]))
 	}
 	return found, program, errs, stats
 }
 
 // size counts what was analysed and what was left out.
-func size(res *load.Result, p *effect.Program) Stats {
-	stats := Stats{Read: len(p.Funcs)}
+func size(res *load.Result, p *engine.Result) Stats {
+	stats := Stats{Read: len(p.IR.Funcs)}
 	packages := map[string]bool{}
-	for symbol, f := range p.Funcs {
-		if p.Relevant[symbol] && !f.Test {
+	for symbol, f := range p.IR.Funcs {
+		if p.Summary.IsRelevant(symbol) && !f.Test {
 			stats.Functions++
 			packages[f.Package] = true
 		}
@@ -61,8 +61,8 @@ func size(res *load.Result, p *effect.Program) Stats {
 	return stats
 }
 
-func buildProgram(res *load.Result, cat *catalog.Catalog) (*effect.Program, []load.Error) {
-	program, failures := effect.Build(res.Fset, units(res), res.Types, cat)
+func buildProgram(res *load.Result, cat *catalog.Catalog) (*engine.Result, []load.Error) {
+	program, failures := engine.Build(res.Fset, units(res), res.Types, cat)
 	var errs []load.Error
 	for _, f := range failures {
 		errs = append(errs, load.Error{Package: f.Package, Message: "analysis failed: " + f.Message})
@@ -70,20 +70,20 @@ func buildProgram(res *load.Result, cat *catalog.Catalog) (*effect.Program, []lo
 	return program, errs
 }
 
-func units(res *load.Result) []*effect.Unit {
-	var out []*effect.Unit
+func units(res *load.Result) []*lower.Unit {
+	var out []*lower.Unit
 	for _, p := range res.Packages {
 		if p.Types == nil || p.Info == nil {
 			continue
 		}
-		out = append(out, &effect.Unit{
+		out = append(out, &lower.Unit{
 			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Generated: p.Generated, Dropped: p.Dropped,
 		})
 	}
 	return out
 }
 
-func check(r rule, p *effect.Program, capped func(symbol string)) (found []finding.Finding, err string) {
+func check(r rule, p *engine.Result, capped func(symbol string)) (found []finding.Finding, err string) {
 	defer func() {
 		if x := recover(); x != nil {
 			err = fmt.Sprintf("%s failed: %v\n%s", r.Name, x, debug.Stack())

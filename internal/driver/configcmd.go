@@ -13,8 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
 	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
@@ -162,7 +162,7 @@ func (o *options) checkJob(ctx context.Context, env Env, cat *catalog.Catalog, j
 	}
 	res, err := load.Load(ctx, load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: o.tags, Tests: o.tests, Env: env.Environ,
-		Candidate: effect.Candidate(s.Catalog), Bodies: bodies(s.Catalog),
+		Candidate: lower.Candidate(s.Catalog), Bodies: bodies(s.Catalog),
 	})
 	if err != nil {
 		return "", err

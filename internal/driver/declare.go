@@ -15,7 +15,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/directive"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 const declareHelp = `Usage: deliverylint declare [flags] [packages]
@@ -92,7 +92,7 @@ func runDeclare(ctx context.Context, env Env, args []string) (int, error) {
 
 // declaration is what comments at one place have to become.
 type declaration struct {
-	pos         effect.Position
+	pos         ir.Position
 	name        string
 	says, wants []string
 }

@@ -6,21 +6,22 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/directive"
-	"github.com/deliverylint/deliverylint/internal/effect"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/explain"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // declaring finds the comments of a module's sites.
 type declaring struct {
 	*view
-	ways *flow.Ways
+	ways *guard.Finder
 	// mended are the functions whose lost publish others make up for, with the tables that
 	// these read; told the places of what publishoutsidetx tells.
 	mended map[string][]string
-	told   map[effect.Position]bool
+	told   map[ir.Position]bool
 	// known are the places of which something is known, named the methods whose name tells
 	// what is told.
-	known map[effect.Position]bool
+	known map[ir.Position]bool
 	named map[string]bool
 }
 
@@ -28,8 +29,8 @@ type declaring struct {
 func (v *view) declarations() []declaration {
 	judged := analyzers.Judged(v.program)
 	d := &declaring{
-		view: v, ways: flow.NewWays(v.program), mended: judged.Mended, told: judged.Told,
-		known: map[effect.Position]bool{}, named: map[string]bool{},
+		view: v, ways: guard.NewFinder(v.program.Program), mended: judged.Mended, told: judged.Told,
+		known: map[ir.Position]bool{}, named: map[string]bool{},
 	}
 	all := v.sites(d.mended)
 	for i := range all {
@@ -43,7 +44,7 @@ func (v *view) declarations() []declaration {
 		if !s.Known && d.known[s.Pos] {
 			continue // a generic function; an instance of it is known
 		}
-		if wants, ok := d.wants(s); ok && v.targets[s.Package] && !v.program.Generated[s.Pos.File] && !overrides(s.Says) {
+		if wants, ok := d.wants(s); ok && v.targets[s.Package] && !v.program.IR.Generated[s.Pos.File] && !overrides(s.Says) {
 			list = append(list, declaration{pos: s.Pos, name: s.Name, says: comments(s.Says), wants: comments(wants)})
 		}
 	}
@@ -52,7 +53,7 @@ func (v *view) declarations() []declaration {
 
 // wants are the comments of a site; false where nothing is known of it and nothing stale
 // stands there.
-func (d *declaring) wants(s *effect.Site) ([]directive.Directive, bool) {
+func (d *declaring) wants(s *explain.Site) ([]directive.Directive, bool) {
 	wants, known := described(d.ways, s), s.Known
 	if d.tells(s) || s.Through != nil && !slices.ContainsFunc(s.Through, func(key string) bool { return d.named[key] }) {
 		wants = slices.DeleteFunc(wants, isMixed)
@@ -62,7 +63,7 @@ func (d *declaring) wants(s *effect.Site) ([]directive.Directive, bool) {
 	}
 	for i := range wants {
 		if wants[i].Verb == directive.Handling {
-			f := d.program.Funcs[s.Key]
+			f := d.program.IR.Funcs[s.Key]
 			wants[i].Guarded, wants[i].Ordered = d.ways.GuardedAbove(f), d.ways.SettledBelow(f)
 		}
 	}
@@ -70,19 +71,19 @@ func (d *declaring) wants(s *effect.Site) ([]directive.Directive, bool) {
 }
 
 // tells: a finding has one of its halves at a call of the site's.
-func (d *declaring) tells(s *effect.Site) bool {
-	return slices.ContainsFunc(s.Calls, func(pos effect.Position) bool { return d.told[pos] })
+func (d *declaring) tells(s *explain.Site) bool {
+	return slices.ContainsFunc(s.Calls, func(pos ir.Position) bool { return d.told[pos] })
 }
 
 func isMixed(d directive.Directive) bool { return d.Verb == directive.Mixed }
 
 // described are the comments of a site with what is written and read in them.
-func described(w *flow.Ways, s *effect.Site) []directive.Directive {
+func described(w *guard.Finder, s *explain.Site) []directive.Directive {
 	plain := s.Wants
 	if len(plain) != 1 || plain[0].Verb != directive.Write && plain[0].Verb != directive.Read {
 		return plain
 	}
-	list := w.Describe(s.From)
+	list := explain.Describe(w, s.From)
 	if !s.Delivered {
 		list = brief(list)
 	}
@@ -118,13 +119,13 @@ func generated(d directive.Directive) bool {
 }
 
 // sites are those of the program with the functions of which a rule tells something.
-func (v *view) sites(functions map[string][]string) []effect.Site {
+func (v *view) sites(functions map[string][]string) []explain.Site {
 	out := slices.Clone(v.program.Sites)
 	for _, symbol := range slices.Sorted(maps.Keys(functions)) {
-		f := v.program.Funcs[symbol]
-		known := slices.ContainsFunc(out, func(s effect.Site) bool { return s.Key == symbol })
-		if !known && f.Pos.Line > 0 && !f.Synthetic && v.program.Own[f.Package] {
-			out = append(out, effect.Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Says: f.Declared})
+		f := v.program.IR.Funcs[symbol]
+		known := slices.ContainsFunc(out, func(s explain.Site) bool { return s.Key == symbol })
+		if !known && f.Pos.Line > 0 && !f.Synthetic && v.program.IR.Own[f.Package] {
+			out = append(out, explain.Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Says: f.Declared})
 		}
 	}
 	return out

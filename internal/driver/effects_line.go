@@ -11,7 +11,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // question is a line that a user asks about.
@@ -24,7 +25,7 @@ type question struct {
 // answer prints what was seen at the line, how each call on it was resolved, and
 // what the rules made of it.
 func (q *question) answer(w io.Writer, v *view) {
-	fmt.Fprintf(w, "%s\n    %s\n", v.place(effect.Position{File: q.file, Line: q.line}), q.source)
+	fmt.Fprintf(w, "%s\n    %s\n", v.place(ir.Position{File: q.file, Line: q.line}), q.source)
 	owners := v.functions(q.covers)
 	if len(owners) == 0 {
 		fmt.Fprintf(w, "\n%s\n", q.unread(v))
@@ -37,7 +38,7 @@ func (q *question) answer(w io.Writer, v *view) {
 			continue
 		}
 		seen = true
-		fmt.Fprintf(w, "\nin %s%s\n", v.program.Title(f), v.role(f))
+		fmt.Fprintf(w, "\nin %s%s\n", explain.Title(v.program.Program, f), v.role(f))
 		for _, n := range calls {
 			v.printCall(w, f, n)
 		}
@@ -56,11 +57,11 @@ func (q *question) answer(w io.Writer, v *view) {
 }
 
 // covers picks the functions that have the line, literals in them too.
-func (q *question) covers(f *effect.Func) bool {
-	return f.Pos.File == q.file && slices.ContainsFunc(f.Nodes, func(n *effect.Node) bool { return n != nil && q.at(n.Pos) })
+func (q *question) covers(f *ir.Func) bool {
+	return f.Pos.File == q.file && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && q.at(n.Pos) })
 }
 
-func (q *question) at(pos effect.Position) bool { return pos.File == q.file && pos.Line == q.line }
+func (q *question) at(pos ir.Position) bool { return pos.File == q.file && pos.Line == q.line }
 
 // unread says why nothing was seen at the line.
 func (q *question) unread(v *view) string {
@@ -94,35 +95,35 @@ func (q *question) decl(fset *token.FileSet, file *ast.File) ast.Decl {
 func slashed(name string) string { return filepath.ToSlash(name) }
 
 // calls are the calls, sends and the like that begin on the line.
-func (q *question) calls(f *effect.Func) []*effect.Node {
-	return slices.DeleteFunc(nodes(f), func(n *effect.Node) bool {
-		return !q.at(n.Pos) || n.IsBuiltin() || n.Kind > effect.NodeDefer && n.Kind != effect.NodeSend
+func (q *question) calls(f *ir.Func) []*ir.Node {
+	return slices.DeleteFunc(nodes(f), func(n *ir.Node) bool {
+		return !q.at(n.Pos) || n.IsBuiltin() || n.Kind > ir.NodeDefer && n.Kind != ir.NodeSend
 	})
 }
 
 // printCall prints how a call was resolved.
-func (v *view) printCall(w io.Writer, f *effect.Func, n *effect.Node) {
+func (v *view) printCall(w io.Writer, f *ir.Func, n *ir.Node) {
 	fmt.Fprintf(w, "  %s\n", callText(n))
 	for _, line := range v.resolution(f, n) {
 		fmt.Fprintf(w, "    %s\n", line)
 	}
-	if n.ErrResult && n.Dropped && n.Kind == effect.NodeCall && len(n.Effects) > 0 {
+	if n.ErrResult && n.Dropped && n.Kind == ir.NodeCall && len(n.Effects) > 0 {
 		fmt.Fprintln(w, "    nobody looks at its error")
 	}
 }
 
-func (v *view) resolution(f *effect.Func, n *effect.Node) []string {
+func (v *view) resolution(f *ir.Func, n *ir.Node) []string {
 	var lines []string
 	for i := range n.Effects {
 		e := &n.Effects[i]
-		line := e.Words()
-		if handle := f.HandleWords(e); handle != "" {
+		line := explain.FormatEffect(e)
+		if handle := explain.HandleWords(f, e); handle != "" {
 			line += ", through " + handle
 		}
 		lines = append(lines, line)
 	}
 	switch {
-	case n.Kind == effect.NodeSend:
+	case n.Kind == ir.NodeSend:
 		return append(lines, v.sendText(f, n))
 	case n.Entry != nil && n.Entry.Kind == catalog.Ignore:
 		return []string{"known to mean nothing here: " + n.Entry.Source}
@@ -141,25 +142,25 @@ func symbolText(s catalog.Symbol) string {
 	return path.Base(s.Package) + "." + s.Type + "." + s.Name
 }
 
-func (v *view) sendText(f *effect.Func, n *effect.Node) string {
+func (v *view) sendText(f *ir.Func, n *ir.Node) string {
 	for _, c := range n.Args {
-		if v.program.Published(f, c) {
-			return "publish: what is sent on " + f.Words(c) + " is published"
+		if v.program.Summary.Published(f, c) {
+			return "publish: what is sent on " + explain.FormatValue(f, c) + " is published"
 		}
 	}
 	return "a send on a channel that no publisher is known to read"
 }
 
 // callees says which functions a call may run.
-func (v *view) callees(f *effect.Func, n *effect.Node) []string {
+func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 	var list []string
-	for _, c := range v.program.Callees(f, n) {
+	for _, c := range explain.Callees(v.program.Program, f, n) {
 		if c.Func == nil {
 			list = append(list, library(c.Entry))
 			continue
 		}
-		kinds := v.program.Does(c.Func.Symbol)
-		list = append(list, fmt.Sprintf("%s (%s): %s", v.program.TitleFrom(f, c.Func), v.place(c.Func.Pos), cmp.Or(kinds.Words(), "nothing that matters")))
+		kinds := explain.Does(v.program.Program, c.Func.Symbol)
+		list = append(list, fmt.Sprintf("%s (%s): %s", explain.TitleFrom(v.program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "nothing that matters")))
 	}
 	var head string
 	switch {
@@ -168,16 +169,16 @@ func (v *view) callees(f *effect.Func, n *effect.Node) []string {
 	case n.Static != "":
 		return []string{"calls " + list[0]}
 	case n.Iface != "" && len(list) == 0:
-		if v.program.Foreign[n.Iface+"."+n.Method] {
+		if v.program.Calls.IsOpen(n.Iface + "." + n.Method) {
 			return []string{"unknown: " + ifaceName(n) + " is a library's interface, or more types implement it than are followed"}
 		}
 		return []string{"unknown: no type of the module implements " + ifaceName(n) + " (test doubles don't count)"}
 	case n.Iface != "":
 		head = "a method of the interface " + ifaceName(n) + ", implemented by"
 	case len(list) == 0:
-		return []string{"unknown: nobody is seen to set the function value (" + f.Words(n.Dynamic) + ")"}
+		return []string{"unknown: nobody is seen to set the function value (" + explain.FormatValue(f, n.Dynamic) + ")"}
 	default:
-		head = "a function value (" + f.Words(n.Dynamic) + "), set to"
+		head = "a function value (" + explain.FormatValue(f, n.Dynamic) + "), set to"
 	}
 	for i := range list {
 		list[i] = "  " + list[i]

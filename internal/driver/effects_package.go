@@ -9,7 +9,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
 // row is what one call does, on one line.
@@ -26,7 +27,7 @@ type row struct {
 // and what does it in them.
 func (v *view) printEffects(w io.Writer) {
 	printed := false
-	for _, f := range v.functions(func(f *effect.Func) bool { return v.targets[f.Package] }) {
+	for _, f := range v.functions(func(f *ir.Func) bool { return v.targets[f.Package] }) {
 		rows := v.rows(f)
 		if len(rows) == 0 {
 			continue
@@ -35,7 +36,7 @@ func (v *view) printEffects(w io.Writer) {
 			fmt.Fprintln(w)
 		}
 		printed = true
-		fmt.Fprintf(w, "%s  %s%s\n", v.place(f.Pos), v.program.Title(f), v.role(f))
+		fmt.Fprintf(w, "%s  %s%s\n", v.place(f.Pos), explain.Title(v.program.Program, f), v.role(f))
 		printRows(w, rows)
 	}
 	if !printed {
@@ -44,8 +45,8 @@ func (v *view) printEffects(w io.Writer) {
 }
 
 // role says how a function takes deliveries, "" if it takes none.
-func (v *view) role(f *effect.Func) string {
-	h, ok := v.program.Handlers[f.Symbol]
+func (v *view) role(f *ir.Func) string {
+	h, ok := v.program.Handlers.Root(f.Symbol)
 	if !ok {
 		return ""
 	}
@@ -80,37 +81,37 @@ func printRows(w io.Writer, rows []row) {
 }
 
 // nodes are the nodes of a function in source order.
-func nodes(f *effect.Func) []*effect.Node {
-	var list []*effect.Node
+func nodes(f *ir.Func) []*ir.Node {
+	var list []*ir.Node
 	for _, n := range f.Nodes {
 		if n != nil && n.Pos.Line > 0 {
 			list = append(list, n)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *effect.Node) int {
+	slices.SortStableFunc(list, func(a, b *ir.Node) int {
 		return cmp.Or(cmp.Compare(a.Pos.Line, b.Pos.Line), cmp.Compare(a.Pos.Col, b.Pos.Col), cmp.Compare(a.ID, b.ID))
 	})
 	return list
 }
 
 // rows are the calls of a function that do something, in source order.
-func (v *view) rows(f *effect.Func) []row {
+func (v *view) rows(f *ir.Func) []row {
 	var rows []row
 	for _, n := range nodes(f) {
 		switch {
 		case len(n.Effects) > 0:
 			for i := range n.Effects {
 				e := &n.Effects[i]
-				rows = append(rows, row{line: n.Pos.Line, text: callText(n), what: e.Words(), handle: f.HandleWords(e), known: known(n, e)})
+				rows = append(rows, row{line: n.Pos.Line, text: callText(n), what: explain.FormatEffect(e), handle: explain.HandleWords(f, e), known: known(n, e)})
 			}
-		case n.Kind == effect.NodeSend:
+		case n.Kind == ir.NodeSend:
 			for _, c := range n.Args {
-				if v.program.Published(f, c) {
-					rows = append(rows, row{line: n.Pos.Line, text: "<-", what: "publish: what is sent on " + f.Words(c) + " is published"})
+				if v.program.Summary.Published(f, c) {
+					rows = append(rows, row{line: n.Pos.Line, text: "<-", what: "publish: what is sent on " + explain.FormatValue(f, c) + " is published"})
 					break
 				}
 			}
-		case n.Kind <= effect.NodeDefer && n.Entry == nil && !n.IsBuiltin():
+		case n.Kind <= ir.NodeDefer && n.Entry == nil && !n.IsBuiltin():
 			if r, ok := v.callRow(f, n); ok {
 				rows = append(rows, r)
 			}
@@ -120,22 +121,22 @@ func (v *view) rows(f *effect.Func) []row {
 }
 
 // callRow is a call of functions that were read; false if they do nothing.
-func (v *view) callRow(f *effect.Func, n *effect.Node) (row, bool) {
+func (v *view) callRow(f *ir.Func, n *ir.Node) (row, bool) {
 	r := row{line: n.Pos.Line, text: callText(n)}
-	var all effect.Kinds
-	callees := v.program.Callees(f, n)
+	var all ir.Kinds
+	callees := explain.Callees(v.program.Program, f, n)
 	for _, c := range callees {
 		if c.Func == nil {
 			r.below = append(r.below, library(c.Entry))
-			all |= effect.KindOf(&effect.Effect{Kind: c.Entry.Kind})
+			all |= ir.KindOf(&ir.Effect{Kind: c.Entry.Kind})
 			if c.Entry.Kind == catalog.SQL {
-				all |= effect.Writes
+				all |= ir.Writes
 			}
 			continue
 		}
-		kinds := v.program.Does(c.Func.Symbol)
+		kinds := explain.Does(v.program.Program, c.Func.Symbol)
 		all |= kinds
-		r.below = append(r.below, v.program.TitleFrom(f, c.Func)+": "+cmp.Or(kinds.Words(), "nothing"))
+		r.below = append(r.below, explain.TitleFrom(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "nothing"))
 	}
 	if all == 0 {
 		return row{}, false
@@ -149,15 +150,15 @@ func (v *view) callRow(f *effect.Func, n *effect.Node) (row, bool) {
 }
 
 // calleeText is what is called where that is no one function.
-func calleeText(f *effect.Func, n *effect.Node) string {
+func calleeText(f *ir.Func, n *ir.Node) string {
 	if n.Iface != "" {
 		return ifaceName(n) + "." + n.Method
 	}
-	return f.Words(n.Dynamic)
+	return explain.FormatValue(f, n.Dynamic)
 }
 
 // ifaceName is the interface's name with its package's.
-func ifaceName(n *effect.Node) string {
+func ifaceName(n *ir.Node) string {
 	if strings.Contains(n.Iface, "{") {
 		return "interface{...}"
 	}
@@ -165,15 +166,15 @@ func ifaceName(n *effect.Node) string {
 }
 
 // callText is the call as the source has it.
-func callText(n *effect.Node) string {
+func callText(n *ir.Node) string {
 	text := n.Text
 	if strings.Contains(text, "$") { // a literal
 		text = "func"
 	}
 	switch n.Kind {
-	case effect.NodeGo:
+	case ir.NodeGo:
 		return "go " + text
-	case effect.NodeDefer:
+	case ir.NodeDefer:
 		return "defer " + text
 	}
 	return text
@@ -189,7 +190,7 @@ func library(e *catalog.Entry) string {
 }
 
 // known says whence an effect is known.
-func known(n *effect.Node, e *effect.Effect) string {
+func known(n *ir.Node, e *ir.Effect) string {
 	switch {
 	case e.ByName:
 		return "by its name only"

@@ -8,9 +8,10 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/flow"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // verdicts are the steps at a line and what a rule made of them.
@@ -26,10 +27,12 @@ type verdicts struct {
 // judge prints what a rule made of the line. Of a rule that met nothing there, only
 // the first says so.
 func (q *question) judge(w io.Writer, v *view, r rule, first bool) {
-	trace := &flow.Trace{At: q.at}
+	trace := &paths.Trace{At: q.at}
 	r.Trace(v.program, trace)
 	var capped []string
-	found, err := check(r, v.program, func(symbol string) { capped = append(capped, v.program.Title(v.program.Funcs[symbol])) })
+	found, err := check(r, v.program, func(symbol string) {
+		capped = append(capped, explain.Title(v.program.Program, v.program.IR.Funcs[symbol]))
+	})
 	met := first || len(trace.Steps) > 0 || slices.ContainsFunc(found, func(f finding.Finding) bool { return q.in(&f) })
 	if !met && err == "" {
 		return
@@ -59,8 +62,8 @@ func (q *question) in(f *finding.Finding) bool {
 	})
 }
 
-func position(f finding.Finding) effect.Position {
-	return effect.Position{File: slashed(f.Pos.Filename), Line: f.Pos.Line}
+func position(f finding.Finding) ir.Position {
+	return ir.Position{File: slashed(f.Pos.Filename), Line: f.Pos.Line}
 }
 
 // most is how many paths are printed of an effect.
@@ -68,7 +71,7 @@ const most = 8
 
 // print prints each effect once, and below it the paths that reach it: those
 // first on which the rule has something to say.
-func (d *verdicts) print(w io.Writer, steps []flow.Step) {
+func (d *verdicts) print(w io.Writer, steps []paths.Step) {
 	if len(steps) == 0 && slices.ContainsFunc(d.found, func(f finding.Finding) bool { return d.q.in(&f) }) {
 		return
 	}
@@ -76,7 +79,7 @@ func (d *verdicts) print(w io.Writer, steps []flow.Step) {
 		fmt.Fprintln(w, "  silent: nothing on this line changes stored state or reaches a broker, as far as is known")
 		return
 	}
-	slices.SortStableFunc(steps, func(a, b flow.Step) int { return cmp.Compare(interest(a), interest(b)) })
+	slices.SortStableFunc(steps, func(a, b paths.Step) int { return cmp.Compare(interest(a), interest(b)) })
 	var titles []string
 	paths := map[string][]string{}
 	for i := range steps {
@@ -101,7 +104,7 @@ func (d *verdicts) print(w io.Writer, steps []flow.Step) {
 }
 
 // interest orders steps: stories that are told, other stories, silence, the rest.
-func interest(s flow.Step) int {
+func interest(s paths.Step) int {
 	rank := 3
 	for _, p := range s.Pairs {
 		if p.Story != nil && p.Why == "" {
@@ -116,7 +119,7 @@ func interest(s flow.Step) int {
 }
 
 // path is what came before a step, and what the rule made of that.
-func (d *verdicts) path(s *flow.Step) string {
+func (d *verdicts) path(s *paths.Step) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "    after %s\n", factsText(d.v, s))
 	for _, line := range d.outcomes(s) {
@@ -125,17 +128,17 @@ func (d *verdicts) path(s *flow.Step) string {
 	return b.String()
 }
 
-func stepText(v *view, s *flow.Step) string {
+func stepText(v *view, s *paths.Step) string {
 	text := string(s.Kind)
 	if s.Effect != nil && s.Effect.Kind == s.Kind {
-		text = s.Effect.Words()
+		text = explain.FormatEffect(s.Effect)
 	}
 	switch s.Kind {
 	case catalog.Write, catalog.OutboxWrite, catalog.Read:
 		switch {
 		case s.Where >= 0:
 			text += ", in an open transaction"
-		case s.Where == flow.InPool:
+		case s.Where == paths.InPool:
 			text += ", outside any transaction"
 		default:
 			text += ", in whatever transaction the caller has"
@@ -144,7 +147,7 @@ func stepText(v *view, s *flow.Step) string {
 	if below := s.Path[1:]; len(below) > 0 {
 		var names []string
 		for _, l := range below {
-			names = append(names, v.program.Title(l.Func))
+			names = append(names, explain.Title(v.program.Program, l.Func))
 		}
 		text += ", " + finding.Via(names...)
 	}
@@ -154,7 +157,7 @@ func stepText(v *view, s *flow.Step) string {
 	return text
 }
 
-func factsText(v *view, s *flow.Step) string {
+func factsText(v *view, s *paths.Step) string {
 	var parts []string
 	inTx := false
 	for _, f := range s.Before {
@@ -170,14 +173,14 @@ func factsText(v *view, s *flow.Step) string {
 	return strings.Join(parts, "; ")
 }
 
-func factName(f flow.Fact) string {
+func factName(f paths.Fact) string {
 	if f.InTx {
 		return f.Name + " in the open transaction"
 	}
 	return f.Name
 }
 
-func whereText(v *view, s *flow.Step, w flow.Witness) string {
+func whereText(v *view, s *paths.Step, w paths.Witness) string {
 	n := w.Node()
 	switch {
 	case n == nil:
@@ -188,7 +191,7 @@ func whereText(v *view, s *flow.Step, w flow.Witness) string {
 	return fmt.Sprintf("%s, %s", n.Text, v.place(n.Pos))
 }
 
-func (d *verdicts) outcomes(s *flow.Step) []string {
+func (d *verdicts) outcomes(s *paths.Step) []string {
 	var lines []string
 	for _, p := range s.Pairs {
 		lines = append(lines, d.pairText(p))
@@ -206,7 +209,7 @@ func (d *verdicts) outcomes(s *flow.Step) []string {
 	return lines
 }
 
-func (d *verdicts) pairText(p flow.Pair) string {
+func (d *verdicts) pairText(p paths.Pair) string {
 	full := d.rule + "/" + p.Category
 	switch {
 	case p.Story == nil:

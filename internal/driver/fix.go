@@ -15,7 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/load"
@@ -25,7 +25,7 @@ import (
 
 // fixable are the packages of the user's own that are sound, as what fixes are
 // made on. Of a package and its test variant the first has the files.
-func fixable(res *load.Result, program *effect.Program, set *settings.Settings, overlay map[string][]byte) []*fix.Package {
+func fixable(res *load.Result, program *engine.Result, set *settings.Settings, overlay map[string][]byte) []*fix.Package {
 	read := func(name string) ([]byte, error) {
 		if text, ok := overlay[name]; ok {
 			return text, nil

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"iter"
 	"path/filepath"
 	"slices"
 	"text/tabwriter"
 
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/explain"
+	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/report"
 )
 
@@ -62,15 +64,15 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 // handlers are the functions of the target packages that take deliveries.
 func (v *view) handlers() []handler {
 	var list []handler
-	for symbol, h := range v.program.Handlers {
+	for symbol, h := range v.program.Handlers.AllRoots() {
 		if one, ok := v.handler(symbol, h, string(h.Way)); ok {
 			list = append(list, one)
 		}
 	}
-	for _, called := range []map[string]effect.Handler{v.program.Dispatched, v.program.Passed} {
+	for _, called := range []iter.Seq2[string, handlers.Handler]{v.program.Handlers.AllDispatched(), v.program.Handlers.AllDelegates()} {
 		for symbol, h := range called {
 			found := "dispatch"
-			if h.Receive != nil || h.Way == effect.ByWebhook {
+			if h.Receive != nil || h.Way == handlers.ByWebhook {
 				found = string(h.Way)
 			}
 			if one, ok := v.handler(symbol, h, found); ok {
@@ -81,8 +83,8 @@ func (v *view) handlers() []handler {
 	return list
 }
 
-func (v *view) handler(symbol string, h effect.Handler, found string) (handler, bool) {
-	f := v.program.Funcs[symbol]
+func (v *view) handler(symbol string, h handlers.Handler, found string) (handler, bool) {
+	f := v.program.IR.Funcs[symbol]
 	if f == nil || f.Synthetic || !v.targets[f.Package] || h.Broker == "temporal" || h.Broker == "cadence" {
 		return handler{}, false // an activity takes no message, though it is run again
 	}
@@ -92,8 +94,8 @@ func (v *view) handler(symbol string, h effect.Handler, found string) (handler, 
 	}
 	return handler{
 		File: v.opts.paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
-		Function: v.program.Title(f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
-		Found: found, Cumulative: h.Cumulative, Does: v.program.Does(symbol).Words(),
+		Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
+		Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.Does(v.program.Program, symbol)),
 	}, true
 }
 

@@ -7,7 +7,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/settings"
@@ -20,7 +21,7 @@ type view struct {
 	job     job
 	set     *settings.Settings
 	res     *load.Result
-	program *effect.Program
+	program *engine.Result
 	// targets are the import paths that the patterns name.
 	targets map[string]bool
 }
@@ -92,11 +93,11 @@ func newView(ctx context.Context, env Env, opts options, j job, cat *catalog.Cat
 
 // functions are those that stand in the source, in its order, instances of one
 // generic function once.
-func (v *view) functions(want func(*effect.Func) bool) []*effect.Func {
-	var list []*effect.Func
-	seen := map[effect.Position]bool{}
-	for _, s := range v.program.Order {
-		f := v.program.Funcs[s]
+func (v *view) functions(want func(*ir.Func) bool) []*ir.Func {
+	var list []*ir.Func
+	seen := map[ir.Position]bool{}
+	for _, s := range v.program.IR.Order {
+		f := v.program.IR.Funcs[s]
 		if f.Synthetic || f.Pos.Line == 0 || seen[f.Pos] || !want(f) {
 			continue
 		}
@@ -107,7 +108,7 @@ func (v *view) functions(want func(*effect.Func) bool) []*effect.Func {
 }
 
 // place is file:line as it is printed.
-func (v *view) place(pos effect.Position) string {
+func (v *view) place(pos ir.Position) string {
 	paths := v.opts.paths()
 	return fmt.Sprintf("%s:%d", paths.Show(filepath.FromSlash(pos.File)), pos.Line)
 }

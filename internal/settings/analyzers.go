@@ -4,14 +4,14 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/effect"
+	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
 // Analyzers are the rules for a driver that goes package by package, with these
 // settings.
 func (s *Settings) Analyzers() []*analysis.Analyzer {
-	effects := effect.New(func() (*catalog.Catalog, error) { return s.Catalog, nil })
+	effects := engine.New(func() (*catalog.Catalog, error) { return s.Catalog, nil })
 	list := []*analysis.Analyzer{s.directives()}
 	for _, r := range s.Rules() {
 		if r.New != nil {

@@ -1,0 +1,113 @@
+package callgraph
+
+import (
+	"iter"
+	"maps"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A Graph resolves the calls of a program. Functions are identified by symbol.
+// Only a [Linker] modifies a Graph; callers must not modify returned slices.
+type Graph struct {
+	prog *ir.Program
+
+	// Keyed by interface method, as "interface.Method".
+	impls       map[string][]string
+	implEntries map[string]*catalog.Entry
+	open        map[string]bool
+
+	// Keyed by location: a field, variable, parameter or captured variable.
+	funcsIn       map[string][]string
+	indirectFuncs map[string][]string
+	heldMethods   map[string][]string
+
+	// Keyed by handler type of the catalog.
+	handlerMethods map[string][]string
+	handlerLike    map[string][]string
+
+	mediated      map[string][]string // by request type
+	callers       map[string][]string // by callee
+	directCallers map[string][]string // by callee
+	binaries      map[string]Binaries // by package
+
+	// live returns the functions and types reachable from an entry point.
+	live func() map[string]bool
+}
+
+func newGraph(prog *ir.Program) *Graph {
+	return &Graph{
+		prog:           prog,
+		impls:          map[string][]string{},
+		implEntries:    map[string]*catalog.Entry{},
+		open:           map[string]bool{},
+		funcsIn:        map[string][]string{},
+		indirectFuncs:  map[string][]string{},
+		heldMethods:    map[string][]string{},
+		handlerMethods: map[string][]string{},
+		handlerLike:    map[string][]string{},
+		mediated:       map[string][]string{},
+		callers:        map[string][]string{},
+		directCallers:  map[string][]string{},
+		binaries:       map[string]Binaries{},
+	}
+}
+
+// Implementations returns the methods that a call of the interface method may run.
+func (p *Graph) Implementations(method string) []string { return p.impls[method] }
+
+// AllImplementations yields each interface method with its implementations, in
+// no particular order.
+func (p *Graph) AllImplementations() iter.Seq2[string, []string] { return maps.All(p.impls) }
+
+// LibraryMethod returns the catalog entry of a library method that implements
+// the interface method, or nil.
+func (p *Graph) LibraryMethod(method string) *catalog.Entry { return p.implEntries[method] }
+
+// IsOpen reports whether the interface method may have implementations other
+// than those returned by [Graph.Implementations].
+func (p *Graph) IsOpen(method string) bool { return p.open[method] }
+
+// FuncsIn returns the functions assigned directly to a field, variable or parameter.
+func (p *Graph) FuncsIn(location string) []string { return p.funcsIn[location] }
+
+// AllFuncsIn yields each location with the result of [Graph.FuncsIn], in no
+// particular order.
+func (p *Graph) AllFuncsIn() iter.Seq2[string, []string] { return maps.All(p.funcsIn) }
+
+// IndirectFuncsIn is like [Graph.FuncsIn] but also follows captured variables,
+// maps, interface calls and call results.
+func (p *Graph) IndirectFuncsIn(location string) []string { return p.indirectFuncs[location] }
+
+// HandlerMethods returns the methods that implement a handler type of the catalog.
+func (p *Graph) HandlerMethods(handlerType string) []string { return p.handlerMethods[handlerType] }
+
+// HandlerLikeFuncs returns the functions that have the signature of the handler
+// type's method and take a delivery.
+func (p *Graph) HandlerLikeFuncs(handlerType string) []string { return p.handlerLike[handlerType] }
+
+// MediatorHandlers returns the methods to which a mediator dispatches requests
+// of the given type.
+func (p *Graph) MediatorHandlers(requestType string) []string { return p.mediated[requestType] }
+
+// Callers returns the functions that call fn or pass it as an argument, sorted,
+// with one element for each such call.
+func (p *Graph) Callers(fn string) []string { return p.callers[fn] }
+
+// AllCallers yields each function with the result of [Graph.Callers], in no
+// particular order.
+func (p *Graph) AllCallers() iter.Seq2[string, []string] { return maps.All(p.callers) }
+
+// DirectCallers returns the functions that call fn, in program order.
+func (p *Graph) DirectCallers(fn string) []string { return p.directCallers[fn] }
+
+// ResolveIn is like [Graph.Resolve] for a call in f. It also resolves calls of
+// f's parameters.
+func (p *Graph) ResolveIn(f *ir.Func, n *ir.Node) Target {
+	t := p.Resolve(n)
+	if n.Dynamic != nil && n.Static == "" {
+		t.Symbols = p.FuncsFrom(n.Dynamic, f.Symbol)
+	}
+	return t
+}

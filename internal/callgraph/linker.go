@@ -1,0 +1,113 @@
+package callgraph
+
+import (
+	"go/types"
+	"slices"
+	"sync"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+)
+
+// A Linker builds a [Graph]. It observes lowering to learn where functions and
+// concrete types flow, and has the callees that it discovers lowered in turn.
+type Linker struct {
+	lowerer *lower.Lowerer
+	out     *Graph
+
+	// convert is the set of types that are converted to an interface.
+	convert map[types.Type]bool
+	// fields and args map fields and variables, and parameters, to the function
+	// values assigned to them.
+	fields, args map[string][]ssa.Value
+	// wide maps locations to the function values that reach them indirectly.
+	wide map[string][]ssa.Value
+	// given maps interface methods to the functions passed to them.
+	given map[string][]givenFunc
+	// holds maps fields and parameters of a handler interface type to their values.
+	holds map[string][]ssa.Value
+}
+
+// NewLinker returns a linker for the program of l. Pass it to [lower.Lowerer.Run]
+// before calling [Linker.Link].
+func NewLinker(l *lower.Lowerer) *Linker {
+	return &Linker{
+		lowerer: l,
+		out:     newGraph(l.Program()),
+		convert: map[types.Type]bool{},
+		fields:  map[string][]ssa.Value{},
+		args:    map[string][]ssa.Value{},
+		wide:    map[string][]ssa.Value{},
+		given:   map[string][]givenFunc{},
+		holds:   map[string][]ssa.Value{},
+	}
+}
+
+// Graph returns the graph that p builds.
+func (p *Linker) Graph() *Graph { return p.out }
+
+// Register implements [lower.Observer].
+func (p *Linker) Register(key string, values ...ssa.Value) {
+	p.wide[key] = append(p.wide[key], values...)
+}
+
+// LinkModule is like [Linker.Link] for a whole module. It also determines which
+// executables contain each package and which functions are dead code.
+func (p *Linker) LinkModule(all map[string]*types.Package) {
+	p.Link()
+	p.out.markBinaries(p.lowerer.Units)
+	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
+}
+
+// Finish fixes the set of functions and their order. No function may be added afterwards.
+func (p *Linker) Finish() {
+	p.out.dropTemplates()
+	p.out.prog.Sort()
+}
+
+// SetImplementations replaces the implementations of an interface method.
+func (p *Linker) SetImplementations(method string, fns []string) { p.out.impls[method] = fns }
+
+// SetLibraryMethod replaces the library implementation of an interface method.
+func (p *Linker) SetLibraryMethod(method string, e *catalog.Entry) { p.out.implEntries[method] = e }
+
+// SetOpen records whether an interface method may have unknown implementations.
+func (p *Linker) SetOpen(method string, open bool) { p.out.open[method] = open }
+
+// SetFuncsIn replaces the functions that a location may hold.
+func (p *Linker) SetFuncsIn(location string, fns []string) { p.out.funcsIn[location] = fns }
+
+// IndexCallers recomputes the reverse edges of the graph. It must be called
+// after any change that affects how calls resolve.
+func (p *Linker) IndexCallers() {
+	g := p.out
+	clear(g.callers)
+	clear(g.directCallers)
+	for _, caller := range g.prog.Order {
+		f := g.prog.Funcs[caller]
+		for _, n := range f.Nodes {
+			if n == nil {
+				continue
+			}
+			// A function passed as an argument counts as called.
+			for _, a := range n.Args {
+				for _, fn := range g.FuncsFrom(a, caller) {
+					g.callers[fn] = append(g.callers[fn], caller)
+				}
+			}
+			if n.Kind > ir.NodeDefer {
+				continue
+			}
+			for _, fn := range g.ResolveIn(f, n).Symbols {
+				g.callers[fn] = append(g.callers[fn], caller)
+				g.directCallers[fn] = append(g.directCallers[fn], caller)
+			}
+		}
+	}
+	for _, callers := range g.callers {
+		slices.Sort(callers)
+	}
+}

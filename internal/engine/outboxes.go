@@ -1,0 +1,13 @@
+package engine
+
+import (
+	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/guard"
+)
+
+// FixFacts are what the program tells of itself to who makes fixes for it.
+func (p *Result) FixFacts() fix.Facts {
+	return fix.Facts{Program: newFixQueries(p), Outbox: p.Recovery.Outbox(), Quiet: p.Recovery.Quiet, Locks: func(fn *types.Func) bool { return guard.Locks(p.Program, fn) }}
+}

@@ -1,0 +1,157 @@
+package handlers
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+)
+
+// made are the calls of a library that a consumer or a channel of deliveries may
+// come from: through fields, variables, parameters and the module's constructors.
+//
+// Where nobody in the module is seen to give a parameter, it is taken to come from
+// the constructors of the package, of lib, the library's package.
+func (p *Set) made(f *ir.Func, v *ir.Value, lib string) []ir.Call {
+	m := &makers{p: p, lib: lib, seen: map[*ir.Value]bool{}}
+	m.find(f, v, 8)
+	return m.out
+}
+
+type makers struct {
+	p    *Set
+	lib  string
+	seen map[*ir.Value]bool
+	out  []ir.Call
+}
+
+func (m *makers) find(f *ir.Func, v *ir.Value, depth int) {
+	if v == nil || f == nil || depth == 0 || m.seen[v] || len(m.out) > 8 {
+		return
+	}
+	m.seen[v] = true
+	switch v.Kind {
+	case ir.ValueCall:
+		m.call(f, v, depth-1)
+	case ir.ValueField:
+		if v.Name == "[]" || v.Name == "<-" {
+			m.find(f, v.Of[0], depth-1)
+			return
+		}
+		m.kept(v.Owner+"."+v.Name, depth-1)
+	case ir.ValueGlobal:
+		m.kept(v.Name, depth-1)
+	case ir.ValueChoice, ir.ValueCell:
+		for _, x := range v.Of {
+			m.find(f, x, depth-1)
+		}
+	case ir.ValueParam:
+		m.param(f, v.Index, depth-1)
+	case ir.ValueFree:
+		m.free(f, v.Index, depth-1)
+	}
+}
+
+func (m *makers) call(f *ir.Func, v *ir.Value, depth int) {
+	if v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
+		return
+	}
+	n := f.Nodes[v.Index]
+	if n.Entry != nil {
+		if lower.Configured(n.Entry) {
+			m.out = append(m.out, ir.Call{Func: f, Node: n})
+		} else if n.Recv {
+			m.find(f, n.Args[0], depth)
+		}
+		return
+	}
+	for _, s := range m.p.calls.Resolve(n).Symbols {
+		if g := m.p.prog.Funcs[s]; g != nil && v.Result < len(g.Returns) {
+			m.find(g, g.Returns[v.Result], depth)
+		}
+	}
+}
+
+func (m *makers) kept(key string, depth int) {
+	for _, k := range m.p.prog.Kept[key] {
+		m.find(m.p.prog.Funcs[k.Func], k.Value, depth)
+	}
+}
+
+func (m *makers) param(f *ir.Func, index, depth int) {
+	for _, c := range m.p.calls.Callers(f.Symbol) {
+		g := m.p.prog.Funcs[c]
+		if g == nil || g.Test {
+			continue
+		}
+		for _, n := range g.Nodes {
+			if n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && index < len(n.Args) && m.p.calls.Runs(g, n, f.Symbol) {
+				m.find(g, n.Args[index], depth)
+			}
+		}
+	}
+	if len(m.p.calls.Callers(f.Symbol)) == 0 && m.lib != "" {
+		m.constructors(f.Package)
+	}
+}
+
+// constructors are the calls whose result a package's functions hand out.
+func (m *makers) constructors(pkg string) {
+	for _, s := range m.p.prog.Order {
+		g := m.p.prog.Funcs[s]
+		if g.Package != pkg || g.Test {
+			continue
+		}
+		for _, v := range g.Returns {
+			if v == nil || v.Kind != ir.ValueCall || v.Index >= len(g.Nodes) || g.Nodes[v.Index] == nil {
+				continue
+			}
+			if n := g.Nodes[v.Index]; n.Entry != nil && lower.Configured(n.Entry) && n.Entry.Symbol.Package == m.lib {
+				m.out = append(m.out, ir.Call{Func: g, Node: n})
+			}
+		}
+	}
+}
+
+// free finds the value that a literal captures, where it is called or passed on.
+func (m *makers) free(f *ir.Func, index, depth int) {
+	parent := m.p.prog.Funcs[f.Parent]
+	if parent == nil {
+		return
+	}
+	for _, n := range parent.Nodes {
+		if n == nil {
+			continue
+		}
+		for _, v := range slices.Concat([]*ir.Value{n.Dynamic}, n.Args, n.Results) {
+			if v != nil && v.Kind == ir.ValueClosure && v.Name == f.Symbol && index < len(v.Of) {
+				m.find(parent, v.Of[index], depth)
+				return
+			}
+		}
+	}
+}
+
+// consumer are the calls that configure what a node receives from: itself, and
+// where its receiver, or the channel that it reads, was made.
+func (p *Set) consumer(f *ir.Func, n *ir.Node) []ir.Call {
+	var out []ir.Call
+	if n.Entry != nil && lower.Configured(n.Entry) {
+		out = append(out, ir.Call{Func: f, Node: n})
+	}
+	if n.Entry != nil && n.Entry.Kind == catalog.Handler && !n.Recv {
+		return out
+	}
+	lib := ""
+	if n.Entry != nil {
+		lib = n.Entry.Symbol.Package
+	}
+	if len(n.Args) > 0 {
+		out = append(out, p.made(f, n.Args[0], lib)...)
+	}
+	for _, c := range n.Received {
+		out = append(out, p.made(f, c, lib)...)
+	}
+	return out
+}

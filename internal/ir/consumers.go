@@ -1,0 +1,7 @@
+package ir
+
+// Kept is a value that a function stores in a field or variable.
+type Kept struct {
+	Func  string
+	Value *Value
+}

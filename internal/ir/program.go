@@ -1,0 +1,88 @@
+package ir
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/limit"
+)
+
+// A Program is the set of functions lowered in one run. Lowering and linking
+// build it; it is read-only once function summaries have been computed.
+type Program struct {
+	// Funcs maps each symbol to its function.
+	Funcs map[string]*Func
+	// Order lists the keys of Funcs by package and position. See [Program.Sort].
+	Order []string
+	// Catalog holds the library models and settings used for lowering.
+	Catalog *catalog.Catalog
+	// Whole reports whether every package of the module was read. It is false
+	// under go vet and golangci-lint, which analyze one package at a time.
+	Whole bool
+	// Targets is the set of packages for which findings are reported.
+	Targets map[string]bool
+	// Own is the set of packages in the module under analysis.
+	Own map[string]bool
+	// Generated is the set of generated files.
+	Generated map[string]bool
+	// Feeders maps a user-defined type that wraps a delivery to the functions
+	// that put deliveries into it.
+	Feeders map[string][]string
+	// Kept maps a field or variable to the library values stored in it.
+	Kept map[string][]Kept
+	// DDL holds the string literals that create or alter tables.
+	DDL []string
+	// OutboxConfigured reports whether the settings declare an outbox.
+	OutboxConfigured bool
+	// OutboxFuncs holds the functions that the settings declare as outbox writers.
+	OutboxFuncs map[catalog.Symbol]*catalog.Entry
+	// Failures lists the packages that could not be analyzed.
+	Failures []Failure
+	// Limits records the analysis limits reached by any stage. Unlike the other
+	// fields, it grows while rules run.
+	Limits *limit.Log
+}
+
+// NewProgram returns an empty program.
+func NewProgram() *Program {
+	return &Program{
+		Funcs:     map[string]*Func{},
+		Targets:   map[string]bool{},
+		Own:       map[string]bool{},
+		Generated: map[string]bool{},
+		Feeders:   map[string][]string{},
+		Kept:      map[string][]Kept{},
+		Limits:    new(limit.Log),
+	}
+}
+
+// Add adds f to p, unless p has a function of the same symbol with at least as
+// many blocks.
+func (p *Program) Add(f *Func) {
+	if old := p.Funcs[f.Symbol]; old != nil && len(old.Blocks) >= len(f.Blocks) {
+		return
+	}
+	p.Funcs[f.Symbol] = f
+}
+
+// Sort computes p.Order. Later stages iterate in this order, so their results
+// do not depend on the order in which functions were lowered.
+func (p *Program) Sort() {
+	p.Order = slices.SortedFunc(maps.Keys(p.Funcs), func(x, y string) int {
+		a, b := p.Funcs[x], p.Funcs[y]
+		return cmp.Or(
+			strings.Compare(a.Package, b.Package),
+			strings.Compare(a.Pos.File, b.Pos.File),
+			cmp.Compare(a.Pos.Line, b.Pos.Line),
+			strings.Compare(a.Symbol, b.Symbol),
+		)
+	})
+}
+
+// A Failure records why a package could not be analyzed.
+type Failure struct {
+	Package, Message string
+}

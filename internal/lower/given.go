@@ -1,0 +1,180 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// A repository often has one function that runs the statements of the others:
+// func (r *Repo) exec(ctx context.Context, query string, args ...any) error. What
+// such a call does is read from the text that the caller gives, as the handle is.
+
+// TextType is the type of values that can only be texts.
+const TextType = "string"
+
+// givenText is the parameter that a text is, itself or captured by a literal;
+// nil if it is none.
+func (b *builder) givenText(v ssa.Value) *ir.Value {
+	if c, ok := v.(*ssa.Call); ok { // db.Rebind(query)
+		if fn := c.Call.StaticCallee(); fn != nil && (fn.Name() == "Rebind" || fn.Name() == "TrimSpace") && len(c.Call.Args) > 0 {
+			v = c.Call.Args[len(c.Call.Args)-1]
+		}
+	}
+	if u, ok := v.(*ssa.UnOp); ok {
+		v = u.X
+	}
+	switch x := v.(type) {
+	case *ssa.Parameter:
+		if isString(x.Type()) {
+			return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(x), Type: TextType}
+		}
+	case *ssa.FreeVar:
+		if isParam(capturedStores(x)) {
+			return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(x), Type: TextType}
+		}
+	case *ssa.Alloc:
+		if stores := ssax.StoredIn(x); isParam(stores) {
+			return b.givenText(stores[0])
+		}
+	}
+	return nil
+}
+
+// preparedText: a function that is given a text beside a statement was given the
+// statement's (sqlc's exec(ctx, stmt, query, args...)).
+func (b *builder) preparedText() *ir.Value {
+	var text *ir.Value
+	prepared := false
+	for i, p := range b.fn.Params {
+		switch {
+		case ssax.TypeName(p.Type()) == "Stmt":
+			prepared = true
+		case isString(p.Type()) && text != nil:
+			return nil
+		case isString(p.Type()):
+			text = &ir.Value{Kind: ir.ValueParam, Index: i, Type: TextType}
+		}
+	}
+	if !prepared {
+		return nil
+	}
+	return text
+}
+
+func isParam(vs []ssa.Value) bool {
+	if len(vs) != 1 {
+		return false
+	}
+	p, ok := vs[0].(*ssa.Parameter)
+	return ok && isString(p.Type())
+}
+
+func isString(t types.Type) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Kind() == types.String
+}
+
+// textArgs keeps the SQL texts among the arguments of a call of a function that
+// the catalog doesn't know.
+func (b *builder) textArgs(n *ir.Node, c *ssa.CallCommon) {
+	first := len(n.Args) - len(c.Args)
+	for i, a := range c.Args {
+		if !isString(a.Type()) {
+			continue
+		}
+		if _, ok := a.(*ssa.Parameter); ok {
+			continue
+		}
+		if parts := b.text(a, textDepth); looksLikeSQL(parts) {
+			n.Args[first+i] = &ir.Value{Kind: ir.ValueText, Name: joinParts(parts)}
+		}
+	}
+}
+
+// looksLikeSQL is a quick look at how a text begins.
+func looksLikeSQL(parts []sqltext.Part) bool {
+	if len(parts) == 0 || !parts[0].Known {
+		return false
+	}
+	text := strings.TrimLeft(parts[0].Text, " \n\t")
+	verb, rest, more := strings.Cut(text, " ")
+	if strings.HasPrefix(text, "--") { // a comment before the statement
+		return true
+	}
+	if i := strings.IndexAny(verb, "\n\t"); i > 0 {
+		verb, more = verb[:i], true
+	}
+	switch strings.ToUpper(verb) {
+	case "SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE", "UPSERT", "TRUNCATE", "WITH":
+		return more && (rest != "" || len(parts) > 1 || strings.ContainsAny(text, "\n\t"))
+	}
+	switch verb { // these are words of other texts too
+	case "SET", "LOCK", "CREATE", "ALTER", "DROP", "SAVEPOINT", "RELEASE", "ROLLBACK", "PRAGMA", "REFRESH", "VACUUM", "ANALYZE":
+		return more && (rest != "" || len(parts) > 1)
+	}
+	return false
+}
+
+const hole = "\x00"
+
+func joinParts(parts []sqltext.Part) string {
+	var b strings.Builder
+	for _, p := range parts {
+		if p.Known {
+			b.WriteString(p.Text)
+		} else {
+			b.WriteString(hole)
+		}
+	}
+	return b.String()
+}
+
+func splitParts(text string) []sqltext.Part {
+	var out []sqltext.Part
+	for i, s := range strings.Split(text, hole) {
+		if i > 0 {
+			out = append(out, sqltext.Hole())
+		}
+		if s != "" {
+			out = append(out, sqltext.Text(s))
+		}
+	}
+	return out
+}
+
+// Given are the effects of a node's statement whose text a caller gives.
+func Given(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
+	method := ""
+	if n.Entry != nil {
+		method = n.Entry.Symbol.Name
+	}
+	statements := sqltext.Parse(splitParts(text)...)
+	var out []ir.Effect
+	for i := range statements {
+		given := *e
+		given.Text = nil
+		if fromSQL(&given, &statements[i], method) {
+			out = append(out, given)
+		}
+	}
+	return out
+}
+
+// listed are the values that a call which is given a statement's text hands on in a list.
+func (b *builder) listed(n *ir.Node, c *ssa.CallCommon) []*ir.Lineage {
+	if !c.Signature().Variadic() || len(c.Args) == 0 || !slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueText }) {
+		return nil
+	}
+	elements, ok := ssax.ElementsOf(c.Args[len(c.Args)-1])
+	if !ok {
+		return nil
+	}
+	return b.lineages(elements)
+}

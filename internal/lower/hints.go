@@ -1,0 +1,111 @@
+package lower
+
+import (
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// hints are names seen at a write: the types of its arguments and, along the
+// builder chain, of theirs; constant strings such as a collection's name.
+func (b *builder) hints(c *ssa.CallCommon) []string {
+	var out []string
+	add := func(s string) {
+		if len(s) > 1 && len(s) < 60 && len(out) < 12 && !isItemRequest(s) { // bson.M and D name nothing
+			out = append(out, s)
+		}
+	}
+	b.chainHints(c, 8, add)
+	return out
+}
+
+// isItemRequest: the type of a request to DynamoDB, or of a condition, names no entity.
+func isItemRequest(name string) bool {
+	return strings.HasSuffix(name, "ItemInput") || strings.HasSuffix(name, "ItemsInput") ||
+		slices.Contains([]string{"Eq", "NotEq", "Lt", "LtOrEq", "Gt", "GtOrEq", "And", "Or", "ILike", "Expr"}, name)
+}
+
+func (b *builder) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
+	if depth == 0 {
+		return
+	}
+	recv, args := ssax.ReceiverAndArgs(c)
+	if e := b.entryOf(c); e == nil || e.Clause != "set" { // a column and its value name no table
+		for _, a := range args {
+			b.argHint(a, add)
+		}
+	}
+	if recv == nil {
+		return
+	}
+	for range 3 {
+		if x := linkBefore(recv); x != nil {
+			if b.hasEntry(x) {
+				b.chainHints(x.Common(), depth-1, add)
+			}
+			return
+		}
+		if f, ok := recv.(*ssa.UnOp); ok {
+			if a, ok := f.X.(*ssa.FieldAddr); ok {
+				if name := ssax.FieldName(a.X.Type(), a.Field); heuristic.IsOutboxName([]string{name}) {
+					add(name)
+				}
+			}
+			return
+		}
+		if e, ok := recv.(*ssa.Extract); ok {
+			recv = e.Tuple
+			continue
+		}
+		return
+	}
+}
+
+func (b *builder) argHint(a ssa.Value, add func(string)) {
+	for range 4 {
+		switch x := a.(type) {
+		case *ssa.MakeInterface:
+			a = x.X
+			continue
+		case *ssa.Const:
+			if v := ssax.ConstValue(x); v.Kind == ir.ValueConst && x.Type().String() == "string" {
+				add(v.Name)
+			}
+			return
+		case *ssa.UnOp:
+			if !IsContext(x.Type()) {
+				add(ssax.TypeName(x.Type()))
+			}
+			return
+		case *ssa.Slice: // variadic arguments
+			if al, ok := x.X.(*ssa.Alloc); ok && al.Comment == "varargs" {
+				return
+			}
+		}
+		break
+	}
+	if IsContext(a.Type()) {
+		return
+	}
+	add(ssax.TypeName(a.Type()))
+}
+
+// Entity is the best name for what is written.
+func Entity(hints []string) string {
+	for _, h := range hints {
+		if !strings.ContainsAny(h, " ?=") {
+			return h
+		}
+	}
+	return ""
+}
+
+// NamesOutbox reports whether the table or entity of the effect is an outbox's.
+func NamesOutbox(e *ir.Effect) bool {
+	return e.Outbox || heuristic.IsOutboxName(append([]string{e.Table}, e.Hints...))
+}

@@ -1,0 +1,33 @@
+// Package model groups the results of the flow-insensitive stages of the
+// analysis. They are the common input of the path walker, the guard finder and
+// the rules.
+package model
+
+import (
+	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+)
+
+// A Program holds one read-only result for each stage.
+type Program struct {
+	IR       *ir.Program
+	Calls    *callgraph.Graph
+	Summary  *summary.Table
+	Handlers *handlers.Set
+	Values   *valueflow.Graph
+	Store    *store.Model
+}
+
+// Build runs the stages that follow linking.
+func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Program {
+	p := &Program{IR: prog, Calls: linker.Graph()}
+	p.Summary = summary.Compute(prog, linker, opts)
+	p.Handlers = handlers.Find(prog, p.Calls, p.Summary, linker.HandlerTypes())
+	p.Values = valueflow.NewGraph(prog, p.Calls, p.Summary, p.Handlers)
+	p.Store = store.NewModel(prog)
+	return p
+}

@@ -1,0 +1,89 @@
+package paths
+
+import "github.com/deliverylint/deliverylint/internal/ir"
+
+// runInTx runs the function argument between a begin and a commit.
+func (w *Walker) runInTx(fr *frame, s *State, n *ir.Node, e *ir.Effect) []*State {
+	ts := w.funcTargets(w.eval(fr, s, e.Func, evalDepth))
+	if len(ts) == 0 {
+		ts = w.symbolTargets(w.Prog.Calls.FuncsFrom(e.Func, fr.f.Symbol))
+	}
+	if len(ts) == 0 {
+		return w.both(fr, s, n)
+	}
+	if h := w.eval(fr, s, e.Handle, evalDepth).handle(); h.kind == txHandle && s.txIndex(h.tx) >= 0 {
+		return w.bound(fr, s, n, e) // joins the open transaction
+	}
+	failed := s.clone()
+	failed.setOutcome(ir.Key{Kind: 'c', A: n.ID}, ir.Yes)
+	out := []*State{failed}
+	for _, t := range ts {
+		if e.Func.Kind == ir.ValueClosure {
+			t.cells = e.Func.Of
+		}
+		out = append(out, w.inTx(fr, s.clone(), n, e, t)...)
+	}
+	return w.unique(out)
+}
+
+func (w *Walker) inTx(fr *frame, s *State, n *ir.Node, e *ir.Effect, t target) []*State {
+	i := s.open(false)
+	id := s.Txs[i].id
+	h := av{kind: txHandle, tx: id}
+	args := make([]av, len(t.f.Params))
+	if e.TxParam >= 0 && e.TxParam < len(args) {
+		args[e.TxParam] = h
+	}
+	if e.CtxParam >= 0 && e.CtxParam < len(args) {
+		args[e.CtxParam] = made(ctxOf, "", nil, []av{h})
+	}
+	var exits []*State
+	if w.relevant(t.f) {
+		exits = w.invoke(fr, s, n, t, args)
+	} else {
+		exits = []*State{s}
+	}
+	var out []*State
+	for _, x := range exits {
+		out = append(out, w.endTx(fr, x, n, e, id)...)
+	}
+	return out
+}
+
+// endTx commits where the function returned nil and rolls back where not.
+func (w *Walker) endTx(fr *frame, s *State, n *ir.Node, e *ir.Effect, id int) []*State {
+	key := ir.Key{Kind: 'c', A: n.ID}
+	s.setVals(n.ID, nil)
+	i := s.txIndex(id)
+	if i < 0 { // the function ended it itself
+		return []*State{s}
+	}
+	var out []*State
+	if got := s.outcomeOf(key); got != ir.Yes {
+		done := s.clone()
+		w.rule.Commit(w.path(fr, done, n, e), i)
+		done.close(i)
+		done.setOutcome(key, ir.No)
+		out = append(out, done)
+	}
+	failed := s.clone()
+	w.rule.Rollback(w.path(fr, failed, n, e), i)
+	failed.close(i)
+	failed.setOutcome(key, ir.Yes)
+	return append(out, failed)
+}
+
+// afterCommit walks a hook as if the transaction had just committed.
+func (w *Walker) afterCommit(fr *frame, s *State, n *ir.Node, e *ir.Effect) {
+	s = s.clone()
+	i := w.where(fr, s, e)
+	if i >= 0 {
+		w.rule.Commit(w.path(fr, s, n, e), i)
+		s.close(i)
+	}
+	for _, t := range w.funcTargets(w.eval(fr, s, e.Func, evalDepth)) {
+		if w.relevant(t.f) {
+			w.invoke(fr, s, n, t, make([]av, len(t.f.Params)))
+		}
+	}
+}

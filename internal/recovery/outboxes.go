@@ -1,0 +1,89 @@
+package recovery
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// Outbox is what the program stores events with, nil if nothing is seen to read and
+// to mark or delete their rows and the user's file names none: what nobody reads is
+// lost. A program that is read package by package sees a relay only among what it
+// imports.
+func (p *Index) Outbox() *fix.Outbox {
+	if !p.prog.IR.OutboxConfigured && !p.relays() {
+		return nil
+	}
+	out := new(fix.Outbox)
+	for _, s := range p.prog.IR.Order {
+		f := p.prog.IR.Funcs[s]
+		if w, ok := p.outboxWriter(f); ok {
+			out.Writers = append(out.Writers, w)
+		} else if w, ok := writerAt(f, p.prog.IR.OutboxFuncs[catalogSymbol(f)]); ok {
+			out.Writers = append(out.Writers, w)
+		}
+	}
+	return out
+}
+
+// catalogSymbol is how a user's file names a function.
+func catalogSymbol(f *ir.Func) catalog.Symbol {
+	typ, name := typeAndName(f)
+	return catalog.Symbol{Package: f.Package, Type: strings.TrimPrefix(typ, "*"), Name: name}
+}
+
+// writerAt is a function that the user's file says stores events, and what it is given
+// them through.
+func writerAt(f *ir.Func, e *catalog.Entry) (fix.Writer, bool) {
+	if e == nil || f.Test || f.Parent != "" || f.Synthetic {
+		return fix.Writer{}, false
+	}
+	first := 0
+	if f.Method {
+		first = 1
+	}
+	typ, name := typeAndName(f)
+	w := fix.Writer{Package: f.Package, Type: typ, Name: name, Way: fix.ByReceiver, Tx: -1}
+	if e.Handle.Arg >= 0 {
+		w.Tx = e.Handle.Arg
+	} else if e.Handle.Arg == catalog.NoArg {
+		w.Tx = slices.IndexFunc(f.Params[first:], func(p ir.Param) bool { return p.Class == catalog.Tx })
+		if w.Tx < 0 {
+			w.Tx = slices.IndexFunc(f.Params[first:], func(p ir.Param) bool { return p.Class == catalog.Either })
+		}
+		if w.Tx < 0 {
+			w.Tx = slices.IndexFunc(f.Params[first:], func(p ir.Param) bool { return p.Type == "Context" })
+		}
+	}
+	switch {
+	case w.Tx >= len(f.Params)-first:
+		return fix.Writer{}, false
+	case w.Tx >= 0 && f.Params[first+w.Tx].Type == "Context":
+		w.Way = fix.ByContext
+	case w.Tx >= 0:
+		w.Way = fix.ByParam
+	}
+	return w, true
+}
+
+// typeAndName are the type of a method, with a star where it is a pointer, and the
+// name of a function.
+func typeAndName(f *ir.Func) (typ, name string) {
+	dot := strings.LastIndexByte(f.Name, '.')
+	if !f.Method || dot < 0 {
+		return "", f.Name
+	}
+	return strings.Trim(f.Name[:dot], "()"), f.Name[dot+1:]
+}
+
+// Quiet reports whether a function of the program does nothing that anybody else
+// could see, and reads nothing that others write.
+func (p *Index) Quiet(fn *types.Func) bool {
+	f := p.prog.IR.Funcs[ssax.MethodSymbol(fn)]
+	return f != nil && p.prog.Summary.Reach(f.Symbol) == 0
+}

@@ -1,0 +1,89 @@
+package store
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/migration"
+	"github.com/deliverylint/deliverylint/internal/textfile"
+)
+
+// Schema returns the tables defined by the repository's migrations and by the DDL
+// strings in its code.
+func (p *Model) Schema() *migration.Schema { return p.schema() }
+
+func (p *Model) readSchema() *migration.Schema { return migration.New(p.moduleRoots(), p.prog.DDL) }
+
+// moduleRoots are the folders of the modules that are linted, or of the working
+// trees that they are in: several modules of a repository share migrations.
+func (p *Model) moduleRoots() []string {
+	roots := map[string]bool{}
+	for _, dir := range p.moduleDirs() {
+		roots[workTree(dir)] = true
+	}
+	return slices.Sorted(maps.Keys(roots))
+}
+
+// moduleDirs are the folders of the modules that are linted.
+func (p *Model) moduleDirs() []string {
+	seen, dirs := map[string]bool{}, map[string]bool{}
+	for _, symbol := range p.prog.Order {
+		f := p.prog.Funcs[symbol]
+		if !p.prog.Own[f.Package] || f.Pos.File == "" {
+			continue
+		}
+		for dir := filepath.Dir(f.Pos.File); !seen[dir]; dir = filepath.Dir(dir) {
+			seen[dir] = true
+			if has(dir, "go.mod") {
+				dirs[dir] = true
+				break
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(dirs))
+}
+
+func has(dir, name string) bool {
+	_, err := os.Stat(filepath.Join(dir, name))
+	return err == nil
+}
+
+// workTree is the folder above a module that a version control keeps, the module's
+// own if there is none near.
+func workTree(dir string) string {
+	for up := dir; ; up = filepath.Dir(up) {
+		if has(up, ".git") {
+			return up
+		}
+		if up == filepath.Dir(up) {
+			return dir
+		}
+	}
+}
+
+// readTree calls read with the text of each matching source or configuration file
+// below root. It reports whether any was skipped.
+func readTree(root string, match func(name string) bool, read func(text string)) (incomplete bool) {
+	limits := textfile.Limits{FileSize: textfile.MiB, TotalSize: 48 * textfile.MiB, Files: 4000, Dirs: 20000}
+	return len(textfile.Walk(root, limits, match, func(_, text string) { read(text) })) > 0
+}
+
+// scriptsIndex reports whether a script of the working trees gives documents a unique index:
+// db.orders.createIndex({order: 1}, {unique: true}).
+func (p *Model) scriptsIndex() bool {
+	found := false
+	for _, root := range p.moduleRoots() {
+		readTree(root, isScript, func(text string) {
+			_, rest, ok := strings.Cut(text, "createIndex")
+			found = found || ok && strings.Contains(rest, "unique")
+		})
+	}
+	return found
+}
+
+func isScript(name string) bool {
+	return slices.Contains([]string{".js", ".ts", ".sh", ".mongodb"}, strings.ToLower(filepath.Ext(name)))
+}

@@ -1,0 +1,96 @@
+package summary
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A Table holds the transitive effects of each function of a program.
+// It is read-only.
+type Table struct {
+	prog  *ir.Program
+	calls *callgraph.Graph
+
+	reach     map[string]ir.Kinds     // by function
+	relevant  map[string]bool         // by function
+	sqlParams map[string]map[int]bool // by function
+
+	channels    map[string]bool     // channels whose receivers publish
+	receivers   map[string][]string // functions that receive from each channel
+	listReaders map[string][]string // functions that read each list
+
+	// jobs holds the words, such as "task", that name the job queue tables.
+	jobs map[string]bool
+}
+
+// Options configures [Compute].
+type Options struct {
+	// PublishingChannels lists the channels that imported packages are known to
+	// forward to a broker.
+	PublishingChannels []string
+}
+
+// Compute summarizes the functions of prog.
+//
+// It is the last stage that modifies the program and its call graph: it gives
+// effects to calls whose meaning depends on linking or on annotations, and
+// removes no-op implementations from interface calls.
+func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
+	p := &Table{
+		prog:        prog,
+		calls:       linker.Graph(),
+		reach:       map[string]ir.Kinds{},
+		relevant:    map[string]bool{},
+		sqlParams:   map[string]map[int]bool{},
+		channels:    map[string]bool{},
+		receivers:   map[string][]string{},
+		listReaders: map[string][]string{},
+		jobs:        map[string]bool{},
+	}
+	for _, c := range opts.PublishingChannels {
+		p.channels[c] = true
+	}
+	p.addStubs(linker)
+	linker.Finish()
+	p.adopt()
+	p.applyDeclared()
+	p.guess()
+	p.markJobTables()
+	linker.IndexCallers()
+	p.mark()
+	// These two refinements need the first summaries, and invalidate them.
+	if unreached := p.applyUnreached(); p.withoutStandIns(linker) || unreached {
+		linker.IndexCallers()
+		p.mark()
+	}
+	p.markTexts()
+	return p
+}
+
+// Reach returns the kinds of effect that fn may have, directly or through its callees.
+func (p *Table) Reach(fn string) ir.Kinds { return p.reach[fn] }
+
+// IsRelevant reports whether fn may have an effect that makes it worth walking.
+func (p *Table) IsRelevant(fn string) bool { return p.relevant[fn] }
+
+// WithAllRelevant returns a copy of p in which every function is relevant.
+func (p *Table) WithAllRelevant() *Table {
+	all := *p
+	all.relevant = map[string]bool{}
+	for fn := range p.prog.Funcs {
+		all.relevant[fn] = true
+	}
+	return &all
+}
+
+// SQLParams returns the indices of the parameters of fn that it executes as SQL.
+func (p *Table) SQLParams(fn string) map[int]bool { return p.sqlParams[fn] }
+
+// PublishingChannels returns the sorted keys of the channels whose receivers publish.
+func (p *Table) PublishingChannels() []string { return slices.Sorted(maps.Keys(p.channels)) }
+
+// Receivers returns the functions that use values received from the channel.
+func (p *Table) Receivers(channel string) []string { return p.receivers[channel] }

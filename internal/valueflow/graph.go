@@ -1,0 +1,34 @@
+package valueflow
+
+import (
+	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/summary"
+)
+
+// A Graph is the interprocedural view of a program on which value queries run.
+// It is read-only; each client keeps its own memoized answers.
+type Graph struct {
+	prog     *ir.Program
+	calls    *callgraph.Graph
+	summary  *summary.Table
+	handlers Handlers
+}
+
+// Handlers describes where deliveries enter the program.
+//
+// Handler discovery itself traces values, so the answers may grow while it runs.
+type Handlers interface {
+	// IsMessageParam reports whether parameter index of f holds a delivery.
+	IsMessageParam(f *ir.Func, index int) bool
+	// IsStoredParam reports whether an annotation declares that parameter index
+	// of f was read from a store.
+	IsStoredParam(f *ir.Func, index int) bool
+	// Reaches reports whether fn may run while a delivery is being handled.
+	Reaches(fn string) bool
+}
+
+// NewGraph returns the value-flow graph of prog.
+func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, handlers Handlers) *Graph {
+	return &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers}
+}
