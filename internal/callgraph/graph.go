@@ -3,6 +3,7 @@ package callgraph
 import (
 	"iter"
 	"maps"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -110,4 +111,20 @@ func (p *Graph) ResolveIn(f *ir.Func, n *ir.Node) Target {
 		t.Symbols = p.FuncsFrom(n.Dynamic, f.Symbol)
 	}
 	return t
+}
+
+// Runs reports whether a call may run a function.
+func (p *Graph) Runs(f *ir.Func, n *ir.Node, symbol string) bool {
+	return slices.Contains(p.RunsAny(f, n), symbol)
+}
+
+// RunsAny are the functions that a call may run, found on any way.
+func (p *Graph) RunsAny(f *ir.Func, n *ir.Node) []string {
+	if n.Mediated != "" {
+		return p.mediated[n.Mediated]
+	}
+	if n.Dynamic != nil && n.Static == "" {
+		return p.Wide(n.Dynamic, f.Symbol)
+	}
+	return p.Resolve(n).Symbols
 }

@@ -254,3 +254,14 @@ func (x *exporter) iface(name string) *ifaceSet {
 	}
 	return nil
 }
+
+// ownDeclares are what the package itself declares, for its table.
+func (p *Package) ownDeclares(below *tables) []summary.Declares {
+	var out []summary.Declares
+	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Declares)) {
+		if below.declares[key] == nil {
+			out = append(out, summary.Declares{Key: key, Says: p.lowerer.Declares[key]})
+		}
+	}
+	return out
+}

@@ -1,6 +1,9 @@
 package heuristic
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // NamesState tells by its name a column or field that holds where an entity is in its
 // life, or the id of that in a table of states.
@@ -58,4 +61,11 @@ func NamesWritten(name string) bool {
 		}
 	}
 	return false
+}
+
+// IsWaiting: by its name, a row in a state is still to be worked off.
+func IsWaiting(state string) bool {
+	return slices.ContainsFunc([]string{
+		"pending", "queued", "waiting", "scheduled", "unsent", "unprocessed", "todo", "requested", "new", "created",
+	}, func(word string) bool { return strings.HasSuffix(strings.ToLower(state), word) })
 }

@@ -1,10 +1,31 @@
 package ir
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
+
+// Columns are those that a write sets; all is false where there may be others. The fields of
+// an entity are told by where they are assigned.
+func (e *Effect) Columns() (names []string, all bool) {
+	if s := e.Statement; s != nil {
+		for _, c := range append(slices.Clone(s.Set), s.ConflictSet...) {
+			names = append(names, c.Name)
+		}
+		return names, s.Verb == sqltext.VerbDelete || !s.Partial && len(names) > 0 && !slices.Contains(names, "")
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "set" {
+			name, _, _ := strings.Cut(c.Text, "=")
+			names = append(names, strings.TrimSpace(name))
+		}
+	}
+	names = append(names, e.Data.Whole.FieldNames()...)
+	return names, e.Op == catalog.Delete || len(names) > 0 && !slices.Contains(names, "")
+}
 
 // Data is what a write, read or statement is given.
 type Data struct {
@@ -83,4 +104,71 @@ func (o *Lineage) Named(name string) *Lineage {
 		}
 	}
 	return o.Flat()
+}
+
+// Entity is what the type of a written struct says of its table.
+type Entity struct {
+	// Keys are the primary key and the unique ones, by the names of fields.
+	Keys [][]string
+	// Primary is the primary key among them.
+	Primary []string
+	// Columns are all fields by their columns.
+	Columns []EntityColumn
+	// Document: it is kept in a document store, which may have other keys.
+	Document bool
+	// Put: a write with another key inserts, one with the same key overwrites.
+	Put bool
+}
+
+// EntityColumn is a column and the field that holds it.
+type EntityColumn struct{ Column, Field string }
+
+// Chained is the statement of a builder's chain, with what its placeholders are given;
+// nil where there are no clauses.
+func (e *Effect) Chained() (*sqltext.Statement, func(sqltext.Column) *Lineage) {
+	set, where := "", ""
+	var sets, wheres []*Lineage
+	for _, c := range e.Data.Clauses {
+		text := c.Text
+		switch {
+		case text == "":
+		case c.Kind == "set":
+			if !strings.Contains(text, "=") {
+				if len(c.Params) != 1 || e.SetsExpression(text) {
+					continue
+				}
+				text += " = ?"
+			}
+			set, sets = Joined(set, text, ", "), append(sets, c.Params...)
+		case c.Kind == "where":
+			if !strings.ContainsAny(text, "=<>? ") && len(c.Params) == 1 {
+				text += " = ?"
+			}
+			where, wheres = Joined(where, text, " AND "), append(wheres, c.Params...)
+		}
+	}
+	if set == "" && where == "" || e.Kind != catalog.Read && e.Op != catalog.Update && e.Op != catalog.Save {
+		return nil, nil
+	}
+	if set == "" {
+		set = "id = id"
+	}
+	if where != "" {
+		where = " WHERE " + where
+	}
+	s := sqltext.ParseText("UPDATE t SET " + set + where)
+	params := append(sets, wheres...)
+	return &s[0], func(c sqltext.Column) *Lineage {
+		if c.Param > 0 && c.Param <= len(params) {
+			return params[c.Param-1]
+		}
+		return e.LineageOf(c)
+	}
+}
+
+// SetsExpression: a column is set to what SQL computes.
+func (e *Effect) SetsExpression(column string) bool {
+	return slices.ContainsFunc(e.Data.Clauses, func(c Clause) bool {
+		return c.Kind == "set" && strings.HasPrefix(c.Text, column+" = ")
+	})
 }

@@ -20,3 +20,9 @@ func (n *Node) Shares(o *Node) bool {
 // Uses reports whether the data of a call derives from what another call of the function
 // has returned.
 func (n *Node) Uses(o *Node) bool { return slices.Contains(n.Origins, Origin{'c', o.ID}) }
+
+// Knows reports whether the data of a call derives from a thing that another one
+// is given, and not only from what that thing is made of.
+func (n *Node) Knows(o *Node) bool {
+	return slices.ContainsFunc(o.Subjects, func(x Origin) bool { return slices.Contains(n.Origins, x) })
+}

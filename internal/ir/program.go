@@ -86,3 +86,11 @@ func (p *Program) Sort() {
 type Failure struct {
 	Package, Message string
 }
+
+// Outermost is the declared function that a literal stands in.
+func (p *Program) Outermost(f *Func) *Func {
+	for up := p.Funcs[f.Parent]; up != nil; up = p.Funcs[f.Parent] {
+		f = up
+	}
+	return f
+}

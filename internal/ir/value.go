@@ -1,6 +1,10 @@
 package ir
 
-import "github.com/deliverylint/deliverylint/internal/catalog"
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+)
 
 // ValueKind is the kind of a Value.
 type ValueKind byte
@@ -44,4 +48,56 @@ type Value struct {
 	Type string
 	// Params counts the parameters of a function value.
 	Params int
+}
+
+// FuncDepth bounds how far a value of func type is followed.
+const FuncDepth = 5
+
+// Content is a value with the variables and lists that hold it taken off, and what
+// is left of a depth; nil if that doesn't suffice.
+func (v *Value) Content(depth int) (*Value, int) {
+	for ; v != nil && depth > 0; depth-- {
+		if v.Kind != ValueCell && (v.Kind != ValueField || v.Name != "[]" && v.Name != "<-") {
+			return v, depth - 1
+		}
+		v = v.Of[0]
+	}
+	return nil, 0
+}
+
+// PlaceKey names the field, variable, parameter or captured variable of the owner
+// that a value is taken from, "" for none.
+func (v *Value) PlaceKey(owner string) string {
+	if v == nil {
+		return ""
+	}
+	switch v.Kind {
+	case ValueGlobal:
+		return v.Name
+	case ValueParam:
+		return ParamKey(owner, v.Index)
+	case ValueFree:
+		return FreeKey(owner, v.Index)
+	case ValueField:
+		return v.Owner + "." + v.Name
+	}
+	return ""
+}
+
+func (v *Value) HoldsCall(id, depth int) bool {
+	if v == nil || depth == 0 {
+		return false
+	}
+	if v.Kind == ValueCall && v.Index == id {
+		return true
+	}
+	return slices.ContainsFunc(v.Of, func(x *Value) bool { return x.HoldsCall(id, depth-1) })
+}
+
+// FieldKey names the field that a value is taken from, "" for any other value.
+func (v *Value) FieldKey() string {
+	if v == nil || v.Kind != ValueField {
+		return ""
+	}
+	return v.PlaceKey("")
 }

@@ -333,3 +333,14 @@ func (b *builder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 	}
 	return out
 }
+
+// joinsSentinel: errors.Join(ErrFatal, err) is no nil, and neither is that of an error
+// which is known for none where it is joined.
+func (b *builder) joinsSentinel(c *ssa.Call) bool {
+	fn := c.Call.StaticCallee()
+	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "errors" || fn.Name() != "Join" {
+		return false
+	}
+	errs, _ := ssax.ElementsOf(c.Call.Args[0])
+	return slices.ContainsFunc(errs, func(v ssa.Value) bool { return ssax.VariableOf(v) != nil || ssax.Only(c.Block(), v, token.NEQ) })
+}

@@ -361,3 +361,26 @@ func (p *Lowerer) collectInits(pkg *ssa.Package) {
 		}
 	}
 }
+
+func (p *Lowerer) Own(pkg *types.Package) bool {
+	for _, u := range p.Units {
+		if u.Types == pkg {
+			return true
+		}
+	}
+	return false
+}
+
+// isRecord reports whether a type is a struct of the program's own, or a pointer or a
+// list of it.
+func (p *Lowerer) isRecord(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil || !p.Own(n.Obj().Pkg()) {
+		return false
+	}
+	_, ok := n.Underlying().(*types.Struct)
+	return ok
+}
+
+// maxSchemaFile is the size limit of a DDL string in Go code.
+const maxSchemaFile = 1 << 20

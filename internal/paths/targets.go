@@ -5,7 +5,10 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
@@ -214,3 +217,40 @@ func (w *Walker) funcTargets(a av) []target {
 // OneService reports whether two packages may be of one service: neither lies in an
 // internal tree that the other can't see.
 func OneService(a, b string) bool { return !apart(internalTree(a), internalTree(b)) }
+
+// Entrusts reports whether a call leaves the work to a function that somebody gives: one
+// that was not found, or that can have an effect that lasts. What it returns is no more
+// than whether it has failed.
+func Entrusts(p *model.Program, f *ir.Func, n *ir.Node) bool {
+	given := n.Dynamic != nil || p.IR.Whole && n.Iface != "" && heuristic.Handles(n.Method)
+	if n.Kind != ir.NodeCall || n.Static != "" || n.Yields || n.Entry != nil || n.IsBuiltin() || !given {
+		return false
+	}
+	runs := p.Calls.RunsAny(f, n)
+	return len(runs) == 0 || p.Summary.AnyReaches(runs, ir.Writes|ir.Publishes|ir.Outboxes|ir.Transacts|ir.Outside|ir.CallsParam)
+}
+
+// takes reports whether a function that a call gives values of known types comes to a node
+// of its own: it may not where the node stands in the case of another type.
+func takes(call *ir.Node, callee Level) bool {
+	if len(call.Types) == 0 {
+		return true
+	}
+	g := cfg.NewReaching(callee.Func)
+	at := g.BlockOf(callee.Node)
+	for i := range callee.Func.Blocks {
+		b := &callee.Func.Blocks[i]
+		t := b.Type
+		if t == nil || len(b.Succs) != 2 || t.Param >= len(call.Types) || call.Types[t.Param] == "" {
+			continue
+		}
+		side := 1
+		if call.Types[t.Param] == t.Type {
+			side = 0
+		}
+		if g.LeadsTo(i, 1-side, at) && !g.LeadsTo(i, side, at) {
+			return false
+		}
+	}
+	return true
+}

@@ -162,3 +162,75 @@ func IsTime(t types.Type) bool {
 	n := NamedOf(t)
 	return n != nil && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "time" && n.Obj().Name() == "Time"
 }
+
+// Carries reports whether values of a type can be or hold a handle or a
+// function. Others (an order, an id, a time) are not followed.
+func (c *Classes) Carries(t types.Type, depth int) bool {
+	if t == nil || depth == 0 {
+		return false
+	}
+	if got, ok := c.carry[t]; ok {
+		return got
+	}
+	c.carry[t] = false // cuts recursion
+	got := c.computeCarries(t, depth)
+	if got || depth == CarryDepth {
+		c.carry[t] = got
+	} else {
+		delete(c.carry, t)
+	}
+	return got
+}
+
+const CarryDepth = 4
+
+func (c *Classes) computeCarries(t types.Type, depth int) bool {
+	if t, ok := t.(*types.Tuple); ok { // of a comma-ok form, taken apart later
+		return t.Len() > 0 && c.Carries(t.At(0).Type(), depth)
+	}
+	if cl := c.Of(t); cl != "" && cl != catalog.Message {
+		return true
+	}
+	if n, ok := types.Unalias(t).(*types.Named); ok && n.Obj().Pkg() != nil && c.Cat.HasPackage(n.Obj().Pkg().Path()) {
+		return c.Of(t) != catalog.Message
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Signature, *types.Chan:
+		return true
+	case *types.Interface:
+		return !IsError(t) && (u.NumMethods() > 0 || depth == CarryDepth)
+	case *types.Pointer:
+		return c.Carries(u.Elem(), depth)
+	case *types.Slice:
+		return c.Carries(u.Elem(), depth-1)
+	case *types.Array:
+		return c.Carries(u.Elem(), depth-1)
+	case *types.Map:
+		return c.Carries(u.Elem(), depth-1)
+	case *types.Struct:
+		for f := range u.Fields() {
+			if c.Carries(f.Type(), depth-1) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Deliveries change their type on the way: a client turns what a library gives it
+// into messages of its own and hands these on through a channel, a consumer wraps
+// each in a task for its workers. What is taken from a channel of such a type is a
+// delivery, like what the library gives. It is told by the type, so that who makes
+// the channel, and where it is kept, need not be known.
+
+// Carrier is what is known of such a type: the broker of what it is made from, and the
+// functions that send it.
+type Carrier struct {
+	Broker  string
+	Feeders []string
+}
+
+func IsBool(t types.Type) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Kind() == types.Bool
+}

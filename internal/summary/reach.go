@@ -107,3 +107,22 @@ func (p *Table) spread() {
 		}
 	}
 }
+
+// ReachesBy reports whether a call does something of a kind, itself or below.
+func ReachesBy(p *Table, n *ir.Node, k ir.Kinds) bool {
+	for i := range n.Effects {
+		if ir.KindOf(&n.Effects[i]).Has(k) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(p.calls.Resolve(n).Symbols, func(s string) bool { return p.reach[s].Has(k) })
+}
+
+// StoresEvents reports whether a function reaches an outbox, or is the method of a
+// function type (PublisherFunc) as which some function that does is handed on: that
+// may stand around all others.
+func (p *Table) StoresEvents(symbol string) bool {
+	return p.reach[symbol].Has(ir.Outboxes) || slices.ContainsFunc(p.calls.IndirectFuncsIn(ir.ParamKey(symbol, 0)), func(s string) bool {
+		return p.reach[s].Has(ir.Outboxes)
+	})
+}

@@ -1,0 +1,135 @@
+package callgraph
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// linkHandlers finds the methods that implement the catalog's handler types: by
+// interface, or by the type of a parameter.
+func (p *Linker) linkHandlers() {
+	c := p.ConcreteTypes()
+	for _, h := range p.HandlerTypes() {
+		iface, generic := p.interfaceOf(h.Package, h.Interface)
+		if h.Interface != "" && iface == nil && !generic {
+			continue
+		}
+		seen := map[string]bool{}
+		for _, t := range c.ByMethod[h.Method] {
+			sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, h.Method)
+			if sel == nil || ssax.IsDouble(t) {
+				continue
+			}
+			obj, ok := sel.Obj().(*types.Func)
+			if !ok || generic && !takesFrom(obj, h.Package) || !generic && !implementsHandler(t, obj, iface, h.Param) {
+				continue
+			}
+			if fn := p.lowerer.SSA.MethodValue(sel); fn != nil && len(fn.Blocks) > 0 && !seen[ssax.SymbolOf(fn)] {
+				p.lowerer.Enqueue(fn)
+				seen[ssax.SymbolOf(fn)] = true
+				k := HandlerKey(h)
+				p.out.handlerMethods[k] = append(p.out.handlerMethods[k], ssax.SymbolOf(fn), ssax.MethodSymbol(obj))
+			}
+		}
+		p.linkAlike(h, iface)
+	}
+	p.lowerer.Drain()
+}
+
+// linkAlike finds the functions that look like the method of a handler type and take a
+// delivery: a module may register them through helpers of its own.
+func (p *Linker) linkAlike(h catalog.HandlerType, iface *types.Interface) {
+	if iface == nil || iface.NumMethods() != 1 {
+		return
+	}
+	want := iface.Method(0).Signature()
+	if !slices.ContainsFunc(slices.Collect(want.Params().Variables()), func(v *types.Var) bool { return p.lowerer.Classes.Of(v.Type()) == catalog.Message }) {
+		return
+	}
+	k := HandlerKey(h)
+	for _, u := range p.lowerer.Units {
+		pkg := p.lowerer.SSA.Package(u.Types)
+		if pkg == nil {
+			continue
+		}
+		for _, declared := range p.lowerer.DeclaredIn(pkg) {
+			for _, fn := range lower.WithLiterals(declared) {
+				if sig := fn.Signature; types.Identical(sig.Params(), want.Params()) && types.Identical(sig.Results(), want.Results()) {
+					p.lowerer.Enqueue(fn)
+					p.out.handlerLike[k] = append(p.out.handlerLike[k], ssax.SymbolOf(fn))
+				}
+			}
+		}
+	}
+}
+
+func implementsHandler(t types.Type, m *types.Func, iface *types.Interface, param string) bool {
+	if iface != nil && !types.Implements(t, iface) {
+		return false
+	}
+	if param == "" {
+		return iface != nil
+	}
+	for v := range m.Signature().Params().Variables() {
+		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && n.Obj().Pkg().Path()+"."+n.Obj().Name() == param {
+			return true
+		}
+	}
+	return false
+}
+
+// takesFrom: a method of a generic interface (Worker[T]) is told by a parameter
+// of one of the library's types.
+func takesFrom(m *types.Func, pkg string) bool {
+	for v := range m.Signature().Params().Variables() {
+		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && strings.HasPrefix(n.Obj().Pkg().Path(), pkg) {
+			return true
+		}
+	}
+	return false
+}
+
+// interfaceOf finds an interface of a library; a generic one has no method set
+// that a type could be held against.
+func (p *Linker) interfaceOf(pkg, name string) (i *types.Interface, generic bool) {
+	for _, sp := range p.lowerer.SSA.AllPackages() {
+		if sp.Pkg.Path() != pkg {
+			continue
+		}
+		if tn, ok := sp.Pkg.Scope().Lookup(name).(*types.TypeName); ok {
+			if i, ok := tn.Type().Underlying().(*types.Interface); ok && i.NumMethods() > 0 {
+				n, ok := tn.Type().(*types.Named)
+				if generic = ok && n.TypeParams().Len() > 0; generic {
+					return nil, true
+				}
+				return i, false
+			}
+		}
+	}
+	return nil, false
+}
+
+// InTable are the functions that a call registers with a table or with options.
+func (p *Graph) InTable(f *ir.Func, n *ir.Node) []string {
+	return p.indirectFuncs[ir.RegisteredKey(f.Symbol, n.ID)]
+}
+
+// HandlerKey names a handler type of the catalog.
+func HandlerKey(t catalog.HandlerType) string {
+	return t.Package + "." + t.Interface + "#" + t.Method + "#" + t.Param
+}
+
+// HandlerTypes are the handler types of the libraries that the program knows.
+func (p *Linker) HandlerTypes() []catalog.HandlerType {
+	known := map[string]bool{}
+	for _, sp := range p.lowerer.SSA.AllPackages() {
+		known[sp.Pkg.Path()] = true
+	}
+	return p.lowerer.Catalog.HandlersOf(func(path string) bool { return known[path] })
+}

@@ -1,0 +1,49 @@
+package cfg
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// AgainBlocks are where a loop goes on when a call in it has failed, of those branches
+// on which it is left when the call has succeeded.
+func AgainBlocks(f *ir.Func, n *ir.Node) []int {
+	if !n.InLoop || !n.ErrResult {
+		return nil
+	}
+	at := f.BlockOf(n)
+	if at < 0 || len(f.Blocks[at].Loops) == 0 {
+		return nil
+	}
+	var out []int
+	head := Innermost(f, at)
+	for i := range f.Blocks {
+		b := &f.Blocks[i]
+		c := b.Cond
+		if c == nil || c.Kind || len(b.Succs) != 2 || c.Key != (ir.Key{Kind: 'c', A: n.ID}) {
+			continue
+		}
+		good, bad := b.Succs[0], b.Succs[1]
+		switch ir.No {
+		case c.OnTrue:
+		case c.OnFalse:
+			good, bad = bad, good
+		default:
+			continue // it is told what failure it is
+		}
+		if !slices.Contains(f.Blocks[good].Loops, head) && slices.Contains(f.Blocks[bad].Loops, head) {
+			out = append(out, bad)
+		}
+	}
+	return out
+}
+
+// Innermost is the head of the innermost loop that a block is in, -1 without one.
+func Innermost(f *ir.Func, block int) int {
+	loops := f.Blocks[block].Loops
+	if len(loops) == 0 {
+		return -1
+	}
+	return loops[len(loops)-1]
+}

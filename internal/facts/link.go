@@ -1,0 +1,320 @@
+package facts
+
+import (
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// Package links one package with the tables of the packages below it.
+type Package struct {
+	lowerer *lower.Lowerer
+	linker  *callgraph.Linker
+	prog    *ir.Program
+	calls   *callgraph.Graph
+	tables  *tables
+	// module is the path of the package's module, "" if it is not known.
+	module string
+	// sets are the types of this package (mine) and below, live those that are
+	// put into interfaces.
+	sets []*typeSet
+	mine []*typeSet
+	live map[string]bool
+	// built are the graphs made from this package's code, funcs and converted
+	// what was found in it.
+	built     map[string]bool
+	funcs     map[string][]string
+	scanned   map[string]bool
+	linked    map[string]bool
+	worklist  []string
+	converted []string
+}
+
+// Import makes the annotations of the imported packages visible to lowerer, and
+// returns the package to link once lowerer has run. The module is the path of
+// the package's module, or "" if it is unknown.
+func Import(lowerer *lower.Lowerer, linker *callgraph.Linker, imported *Summary, module string) *Package {
+	tables := openTables(imported)
+	maps.Copy(lowerer.Declares, tables.declares)
+	return &Package{
+		lowerer: lowerer, linker: linker, prog: lowerer.Program(), calls: linker.Graph(),
+		tables: tables, module: module,
+		live: map[string]bool{}, built: map[string]bool{},
+		scanned: map[string]bool{}, linked: map[string]bool{},
+	}
+}
+
+// ImportedChannels returns the channels that imported packages forward to a broker.
+func (l *Package) ImportedChannels() []string { return l.tables.channels }
+
+// Link links what can be: calls within the package, into the packages
+// below, and through interfaces to the types of both.
+func (l *Package) Link() {
+	l.linker.Link()
+	l.ownTypes()
+	l.lowerer.Drain()
+	l.funcs = maps.Collect(l.calls.AllFuncsIn())
+	for s := range l.prog.Funcs {
+		l.built[s] = true
+	}
+	l.sets = append(slices.Clone(l.mine), l.tables.types...)
+	maps.Copy(l.live, l.tables.live)
+	l.worklist = slices.Sorted(maps.Keys(l.prog.Funcs))
+	for len(l.worklist) > 0 {
+		s := l.worklist[0]
+		l.worklist = l.worklist[1:]
+		l.scanGraph(s)
+	}
+}
+
+// ownTypes lists the methods of the package's types, and of other types that it
+// puts into interfaces.
+func (l *Package) ownTypes() {
+	seen := map[string]bool{}
+	all := l.linker.ConcreteTypes()
+	var list []types.Type
+	for _, ts := range all.ByMethod {
+		list = append(list, ts...)
+	}
+	names := map[types.Type]string{}
+	for _, t := range list {
+		names[t] = types.TypeString(t, nil)
+	}
+	slices.SortFunc(list, func(a, b types.Type) int { return strings.Compare(names[a], names[b]) })
+	for _, t := range list {
+		if all.Live[t] && !l.live[names[t]] {
+			l.live[names[t]] = true
+			l.converted = append(l.converted, names[t])
+		}
+		if !seen[names[t]] && !ssax.IsDouble(t) && !l.declaredInTest(t) {
+			seen[names[t]] = true
+			l.mine = append(l.mine, l.typeSet(t, names[t]))
+		}
+	}
+}
+
+func (l *Package) declaredInTest(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	return n != nil && n.Obj().Pkg() == l.lowerer.Units[0].Types && l.lowerer.InTest(n.Obj().Pos())
+}
+
+func (l *Package) typeSet(t types.Type, name string) *typeSet {
+	out := &typeSet{Name: name}
+	set := l.lowerer.SSA.MethodSets.MethodSet(t)
+	for sel := range set.Methods() {
+		obj, ok := sel.Obj().(*types.Func)
+		sig, ok2 := sel.Type().(*types.Signature)
+		if !ok || !ok2 {
+			continue
+		}
+		h := methodHash(obj, sig)
+		out.Hashes = append(out.Hashes, h)
+		ref := methodRef{Hash: h, Library: l.libraryMethod(obj, t)}
+		if fn := l.methodValue(sel); fn != nil {
+			l.lowerer.Enqueue(fn)
+			ref.Symbol = ssax.SymbolOf(fn)
+		}
+		if ref.Symbol != "" || ref.Library.Name != "" {
+			out.Methods = append(out.Methods, ref)
+		}
+	}
+	slices.Sort(out.Hashes)
+	return out
+}
+
+func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
+	if l.lowerer.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
+		return nil
+	}
+	return fn
+}
+
+// libraryMethod is the catalog's name of a method, the zero symbol if it has none.
+func (l *Package) libraryMethod(obj *types.Func, t types.Type) catalog.Symbol {
+	for _, s := range ssax.CatalogSymbols(obj, t) {
+		if _, ok := l.lowerer.Catalog.Function(s); ok {
+			return s
+		}
+	}
+	return catalog.Symbol{}
+}
+
+// need makes sure that the graph of a symbol is in the program, if there is one.
+func (l *Package) need(symbol string) bool {
+	if l.prog.Funcs[symbol] != nil {
+		return true
+	}
+	f := l.tables.graph(symbol, l.lowerer.Catalog)
+	if f == nil {
+		return false
+	}
+	l.prog.Funcs[symbol] = f
+	l.worklist = append(l.worklist, symbol)
+	return true
+}
+
+// scanGraph brings in what a graph calls or holds.
+func (l *Package) scanGraph(symbol string) {
+	f := l.prog.Funcs[symbol]
+	if l.scanned[symbol] || f == nil {
+		return
+	}
+	l.scanned[symbol] = true
+	for _, n := range f.Nodes {
+		if n != nil {
+			l.scanNode(f, n)
+		}
+	}
+	for _, v := range f.Returns {
+		l.scanValue(f, v)
+	}
+}
+
+func (l *Package) scanNode(f *ir.Func, n *ir.Node) {
+	if n.Static != "" && n.Entry == nil {
+		l.need(n.Static)
+	}
+	if n.Iface != "" && n.Entry == nil {
+		l.linkCall(n)
+	}
+	l.scanValue(f, n.Dynamic)
+	for _, v := range slices.Concat(n.Args, n.Results) {
+		l.scanValue(f, v)
+	}
+}
+
+func (l *Package) scanValue(f *ir.Func, v *ir.Value) {
+	if v == nil {
+		return
+	}
+	switch v.Kind {
+	case ir.ValueFunc, ir.ValueClosure:
+		l.need(v.Name)
+	case ir.ValueGlobal:
+		l.funcsOfKey(v.Name)
+	case ir.ValueField:
+		l.funcsOfKey(v.Owner + "." + v.Name)
+	case ir.ValueParam:
+		l.funcsOfKey(ir.ParamKey(f.Symbol, v.Index))
+	}
+	for _, x := range v.Of {
+		l.scanValue(f, x)
+	}
+}
+
+// funcsOfKey brings in what the packages below put into a field, a variable or
+// a parameter.
+func (l *Package) funcsOfKey(key string) {
+	if l.linked["func "+key] {
+		return
+	}
+	l.linked["func "+key] = true
+	found := map[string]bool{}
+	for _, s := range slices.Concat(l.calls.FuncsIn(key), l.tables.funcs[key]) {
+		if l.need(s) {
+			found[s] = true
+		}
+	}
+	l.linker.SetFuncsIn(key, nil)
+	if len(found) > 0 && len(found) <= callgraph.MaxImpl {
+		l.linker.SetFuncsIn(key, slices.Sorted(maps.Keys(found)))
+	}
+}
+
+// linkCall finds what a call through an interface may reach, among the types
+// that are put into interfaces or else those that are declared.
+func (l *Package) linkCall(n *ir.Node) {
+	key := n.Iface + "." + n.Method
+	if l.linked[key] {
+		return
+	}
+	l.linked[key] = true
+	l.linker.SetImplementations(key, nil)
+	l.linker.SetLibraryMethod(key, nil)
+	hashes, method, foreign := l.interfaceMethod(n)
+	l.linker.SetOpen(key, foreign)
+	if len(hashes) == 0 {
+		return
+	}
+	live, declared := l.implementers(hashes)
+	if len(live) == 0 {
+		live = declared
+	}
+	targets := map[string]bool{}
+	for _, t := range live {
+		m := t.method(method)
+		switch {
+		case m == nil:
+		case m.Symbol != "" && l.need(m.Symbol):
+			targets[m.Symbol] = true
+		case m.Library.Name != "" && l.calls.LibraryMethod(key) == nil:
+			if e, ok := l.lowerer.Catalog.Function(m.Library); ok {
+				l.linker.SetLibraryMethod(key, &e)
+			}
+		}
+	}
+	if len(targets) > callgraph.MaxImpl {
+		l.linker.SetOpen(key, true)
+		return
+	}
+	if len(targets) > 0 {
+		l.linker.SetImplementations(key, slices.Sorted(maps.Keys(targets)))
+	}
+}
+
+// interfaceMethod is the method set of the interface that a node calls through,
+// the hash of the method, and whether others implement it too.
+func (l *Package) interfaceMethod(n *ir.Node) (hashes []uint64, method uint64, foreign bool) {
+	if m, ok := l.lowerer.Ifaces[n.Iface+"."+n.Method]; ok {
+		iface, ok := m.Typ.Underlying().(*types.Interface)
+		if !ok || ssax.SkipInterface(m.Typ) {
+			return nil, 0, true
+		}
+		return hashesOf(iface), methodHash(m.Method, m.Method.Signature()), !l.ofModule(m.Typ)
+	}
+	set := l.tables.ifaces[n.Iface]
+	if set == nil {
+		return nil, 0, true
+	}
+	for _, m := range set.Methods {
+		hashes = append(hashes, m.Hash)
+		if m.Name == n.Method {
+			method = m.Hash
+		}
+	}
+	slices.Sort(hashes)
+	return hashes, method, set.Foreign
+}
+
+// ofModule reports whether a named type is declared in the package's module.
+func (l *Package) ofModule(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil || l.lowerer.Own(n.Obj().Pkg()) {
+		return true
+	}
+	path := n.Obj().Pkg().Path()
+	return l.module != "" && (path == l.module || strings.HasPrefix(path, l.module+"/"))
+}
+
+func (l *Package) implementers(hashes []uint64) (live, declared []*typeSet) {
+	for _, t := range l.sets {
+		if !t.implements(hashes) {
+			continue
+		}
+		if l.live[t.Name] {
+			live = append(live, t)
+		} else {
+			declared = append(declared, t)
+		}
+	}
+	return live, declared
+}

@@ -1,8 +1,0 @@
-package ir
-
-func Btoi(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}

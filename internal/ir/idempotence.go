@@ -1,8 +1,0 @@
-package ir
-
-func Joined(list, s, sep string) string {
-	if list == "" {
-		return s
-	}
-	return list + sep + s
-}

@@ -1,8 +1,0 @@
-package ssax
-
-import "go/types"
-
-func IsBool(t types.Type) bool {
-	b, ok := t.Underlying().(*types.Basic)
-	return ok && b.Kind() == types.Bool
-}
