@@ -90,7 +90,7 @@ func Load(rule string) (*Cases, error) {
 func (c *Cases) config() load.Config {
 	return load.Config{
 		Dir: c.dir, Patterns: []string{"./" + c.rule.Name + "/..."}, Env: []string{"GOFLAGS=", "GOWORK=off"},
-		Bodies: lower.Bodies(c.cat), Overlay: c.overlay,
+		Bodies: lower.NeedsBodies(c.cat), Overlay: c.overlay,
 	}
 }
 

@@ -12,14 +12,14 @@ import (
 // them is asked, whether the message is the key, and in which store it is.
 func TestGates(t *testing.T) {
 	l := cases(t)
-	d := guard.NewDedupe(l.program.Program)
+	d := guard.NewChecks(l.program.Program)
 	got := map[string]string{}
 	for _, s := range l.program.IR.Order {
 		f := l.program.IR.Funcs[s]
 		if !strings.HasPrefix(f.Package, "example.org/testdata/handlers/dedupes") {
 			continue
 		}
-		for _, g := range d.Gates(f) {
+		for _, g := range d.In(f) {
 			key, does, touches := "open", "looks in", g.Lookups
 			if g.Keyed {
 				key = "keyed"

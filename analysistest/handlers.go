@@ -38,7 +38,7 @@ func link(dir string, patterns ...string) (*linked, error) {
 		return nil, err
 	}
 	res, err := load.Load(context.Background(), load.Config{
-		Dir: dir, Patterns: patterns, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: lower.Bodies(cat),
+		Dir: dir, Patterns: patterns, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: lower.NeedsBodies(cat),
 	})
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (l *linked) compareHandlers(t *testing.T) {
 				words[i] = "-"
 			}
 		}
-		if h.Partial {
+		if h.PartialBatch {
 			words = append(words, "partial")
 		}
 		if h.Cumulative {

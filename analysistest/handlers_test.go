@@ -49,7 +49,7 @@ func TestHandlers(t *testing.T) { cases(t).compareHandlers(t) }
 // placeholders of clauses are made from.
 func TestColumns(t *testing.T) {
 	l := cases(t)
-	from := valueflow.NewProvenance(l.program.Values)
+	from := valueflow.NewTracer(l.program.Values)
 	got := map[string]string{}
 	l.nodes("example.org/testdata/handlers/made", func(f *ir.Func, n *ir.Node) {
 		for i := range n.Effects {
@@ -61,7 +61,7 @@ func TestColumns(t *testing.T) {
 	compareLines(t, got, l.comments("columns"))
 }
 
-func columns(from *valueflow.Provenance, f *ir.Func, e *ir.Effect) string {
+func columns(from *valueflow.Tracer, f *ir.Func, e *ir.Effect) string {
 	var out []string
 	add := func(name string, o *ir.Lineage) {
 		out = append(out, name+"="+strings.Join(sources(from.Of(f, o)), "+"))
@@ -86,15 +86,15 @@ func columns(from *valueflow.Provenance, f *ir.Func, e *ir.Effect) string {
 // TestProvenance: what values are made from, across functions.
 func TestProvenance(t *testing.T) {
 	l := cases(t)
-	from := valueflow.NewProvenance(l.program.Values)
+	from := valueflow.NewTracer(l.program.Values)
 	got := map[string]string{}
 	l.nodes("example.org/testdata/handlers", func(f *ir.Func, n *ir.Node) {
 		if n.Text != "sink" {
 			return
 		}
 		var o *ir.Lineage
-		if len(n.From) > 0 {
-			o = n.From[0]
+		if len(n.ArgLineage) > 0 {
+			o = n.ArgLineage[0]
 		}
 		got[l.position(n.Pos)] = strings.Join(sources(from.Of(f, o)), " ")
 	})
@@ -104,8 +104,8 @@ func TestProvenance(t *testing.T) {
 func sources(s ir.Sources) []string {
 	var out []string
 	for bit, word := range map[ir.Sources]string{
-		ir.FromMessage: "message", ir.FromFresh: "fresh", ir.FromStored: "stored",
-		ir.FromConst: "const", ir.FromElsewhere: "elsewhere",
+		ir.FromMessage: "message", ir.FromNondeterministic: "fresh", ir.FromStored: "stored",
+		ir.FromConst: "const", ir.FromUnknown: "elsewhere",
 	} {
 		if s.Has(bit) {
 			out = append(out, word)

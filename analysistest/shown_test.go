@@ -14,13 +14,13 @@ func TestOnlyShown(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, broker := range []string{"nats", "redis"} {
-			if got := l.program.Recovery.OnlyShown(broker); got != (broker == shown) {
+			if got := l.program.Recovery.IsDisplayOnly(broker); got != (broker == shown) {
 				t.Errorf("%s: what is taken from %s is only shown: %v", pkg, broker, got)
 			}
 		}
 	}
 	for _, broker := range []string{"nats", "redis"} {
-		if cases(t).program.Recovery.OnlyShown(broker) {
+		if cases(t).program.Recovery.IsDisplayOnly(broker) {
 			t.Errorf("other handlers store what comes from %s", broker)
 		}
 	}

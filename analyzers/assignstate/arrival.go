@@ -18,13 +18,13 @@ func (r *rule) arrivals(seen []sighting) []*judged {
 	var out []*judged
 	told := map[*ir.Node]bool{}
 	for _, x := range seen {
-		name := heuristic.PlainName(x.set.Name)
-		if !namesTime(name) || x.set.From&^ir.FromConst != ir.FromFresh || x.ends {
+		name := heuristic.NormalizeColumn(x.set.Name)
+		if !namesTime(name) || x.set.From&^ir.FromConst != ir.FromNondeterministic || x.ends {
 			continue
 		}
 		ordered := r.ordered().Has(x.story.table, name)
 		if !ordered && !slices.ContainsFunc(seen, func(y sighting) bool {
-			return y.set.Name == x.set.Name && y.set.From.Has(ir.FromMessage) && !y.set.From.Has(ir.FromFresh)
+			return y.set.Name == x.set.Name && y.set.From.Has(ir.FromMessage) && !y.set.From.Has(ir.FromNondeterministic)
 		}) {
 			continue
 		}
@@ -33,7 +33,7 @@ func (r *rule) arrivals(seen []sighting) []*judged {
 		s.clock = clockLevel(&s)
 		if n := s.site(); !told[n.(*ir.Node)] {
 			told[n.(*ir.Node)] = true
-			out = append(out, &judged{ways: []paths.Way{s.way}, story: &s})
+			out = append(out, &judged{ways: []paths.Chain{s.way}, story: &s})
 		}
 	}
 	return out
@@ -66,7 +66,7 @@ func clockLevel(s *story) int {
 // namesTime tells by its name a time of the domain's, and none that tells when the row was
 // written or deleted, or when something was last seen.
 func namesTime(name string) bool {
-	if strings.HasPrefix(name, "delet") || heuristic.NamesWritten(name) {
+	if strings.HasPrefix(name, "delet") || heuristic.IsWriteTimeName(name) {
 		return false
 	}
 	for _, word := range []string{"seen", "checked", "synced", "received", "heartbeat", "ingested", "processed", "evaluat", "indexed", "retr", "attempt", "lock", "lease", "expir", "sent", "published", "poll", "refresh", "active", "activity", "cleanup", "run", "scan", "reset", "report", "stored", "recorded", "logged", "import", "used", "login", "access", "due", "next", "schedul", "escalat", "push", "remind", "notif"} {

@@ -27,7 +27,7 @@ const (
 
 // story is a write that stores in a row what a message says, whatever the row holds.
 type story struct {
-	way   paths.Way
+	way   paths.Chain
 	set   valueflow.Assignment
 	table string
 	// level is that of the function that makes the statement.
@@ -50,7 +50,7 @@ type story struct {
 // judged is what the rule makes of the ways to a write that share a site: a call, or
 // the assignment of a field.
 type judged struct {
-	ways  []paths.Way
+	ways  []paths.Chain
 	story *story
 	why   string
 	// guarded: on one way.
@@ -64,7 +64,7 @@ type rule struct {
 	values func() *store.StoredValues
 	// ordered are the columns that some code orders by. Like values, they are asked of
 	// the whole program, when the first write wants to know.
-	ordered func() guard.Orders
+	ordered func() guard.OrderColumns
 }
 
 // judge asks of a write which values it takes from the message and whether anything on
@@ -72,7 +72,7 @@ type rule struct {
 func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 	var out []*judged
 	bySite := map[any]*judged{}
-	at := func(site any, way paths.Way) *judged {
+	at := func(site any, way paths.Chain) *judged {
 		j := bySite[site]
 		if j == nil {
 			j = &judged{why: "it stores nothing that a newer message changes, or that is not known"}
@@ -85,12 +85,12 @@ func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 	var seen []sighting
 	write := &written{e, r.w.To(f, n)}
 	for _, way := range write.ways {
-		if r.w.Blind(&way) {
+		if r.w.IgnoresPayload(&way) {
 			j := at((&story{way: way, level: len(way.Path) - 1}).site(), way)
 			j.why = "the handler asks its message nothing: it looks for itself what is to do"
 			continue
 		}
-		if r.w.ReadsLog(&way) {
+		if r.w.ReadsEventLog(&way) {
 			j := at((&story{way: way, level: len(way.Path) - 1}).site(), way)
 			j.why, j.guarded = "it is made from a log of events, whose order is that of the changes", true
 			continue
@@ -98,7 +98,7 @@ func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 		es, level, data := way.Statements(e)
 		for i := range es {
 			s := &story{way: way, level: level, write: write, table: es[i].Table}
-			o := store.Overwrites(&es[i], data)
+			o := store.StateOverwrite(&es[i], data)
 			if o == nil {
 				at(s.site(), way)
 				continue
@@ -113,7 +113,7 @@ func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 }
 
 // add judges one way.
-func (r *rule) add(at func(site any, way paths.Way) *judged, s *story, o *store.Overwrite) {
+func (r *rule) add(at func(site any, way paths.Chain) *judged, s *story, o *store.Overwrite) {
 	set, why := r.pick(s, o)
 	if set == nil {
 		if j := at(s.site(), s.way); j.story == nil && !j.guarded {
@@ -121,13 +121,13 @@ func (r *rule) add(at func(site any, way paths.Way) *judged, s *story, o *store.
 		}
 		return
 	}
-	s.set, s.field = *set, set.At != nil && !set.At.Made
-	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.NamesOrder(c.Name) })
+	s.set, s.field = *set, set.At != nil && !set.At.Initializes
+	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.IsVersionName(c.Name) })
 	j := at(s.site(), s.way)
 	if j.guarded {
 		return
 	}
-	if why := r.w.Ordered(&s.way, o, s.table); why != "" {
+	if why := r.w.OrderingGuard(&s.way, o, s.table); why != "" {
 		j.guarded, j.why, j.story = true, why, nil
 		return
 	}
@@ -148,7 +148,7 @@ func (s *story) site() any {
 func (s *story) atField() bool { return s.field && !s.arrival }
 
 // call is the call that the story is told of at, unless it is told of at a field.
-func (s *story) call() paths.Level {
+func (s *story) call() paths.Frame {
 	if s.arrival && s.clock >= 0 {
 		return s.way.Path[s.clock]
 	}
@@ -168,17 +168,17 @@ func (r *rule) pick(s *story, o *store.Overwrite) (best *valueflow.Assignment, w
 		state := isState(set)
 		matters := state && (told(set) && again != onlyOnce && again != made || !told(set) && (!o.Upsert || o.Loaded) && again != made && r.changes(s, set)) ||
 			found == nil && !state && told(set) && (again == moreThanOnce || again == unsaid && (!o.Upsert || o.Loaded))
-		if isKey(set, o) || !matters || set.At != nil && set.At.Fills {
+		if isKey(set, o) || !matters || set.At != nil && set.At.Conditional {
 			continue
 		}
-		if kept := r.w.Settled(&s.way, s.home(), s.table, set); kept != "" {
+		if kept := r.w.OrderedByBroker(&s.way, s.home(), s.table, set); kept != "" {
 			why = kept
 			continue
 		}
 		switch {
 		case state && slices.Equal(set.Consts, []string{"true"}):
 			flag = cmp.Or(flag, set)
-		case state && !strings.HasSuffix(heuristic.PlainName(set.Name), "at"):
+		case state && !strings.HasSuffix(heuristic.NormalizeColumn(set.Name), "at"):
 			return set, ""
 		case state:
 			since = cmp.Or(since, set)
@@ -191,7 +191,7 @@ func (r *rule) pick(s *story, o *store.Overwrite) (best *valueflow.Assignment, w
 
 // isState tells by the name of a column or field, or of the field's type.
 func isState(set *valueflow.Assignment) bool {
-	return heuristic.NamesState(set.Name) || set.At != nil && heuristic.NamesState(set.At.Type)
+	return heuristic.IsStateName(set.Name) || set.At != nil && heuristic.IsStateName(set.At.Type)
 }
 
 // changes: a state is set to one of several constants, which the message chooses, or to one
@@ -207,15 +207,15 @@ func (r *rule) changes(s *story, set *valueflow.Assignment) bool {
 	if set.At != nil && set.At.Owner != "" {
 		owner = set.At.Owner
 	}
-	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.NamesState) {
+	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.IsStateName) {
 		return true
 	}
 	value := set.Consts[0]
 	if value == "true" { // an aggregate's flag may be taken back where that of its copy isn't
-		return slices.ContainsFunc(r.w.Rivals(s.home(), s.table, set), func(x guard.Stored) bool { return x.Differs(set) || len(x.Set.Consts) == 0 })
+		return slices.ContainsFunc(r.w.CompetingWrites(s.home(), s.table, set), func(x guard.ColumnWrite) bool { return x.Differs(set) || len(x.Set.Consts) == 0 })
 	}
 	others := r.values().Others(owner, set.Name[strings.LastIndexByte(set.Name, '.')+1:], set.Consts)
-	for _, x := range r.w.Rivals(s.home(), s.table, set) {
+	for _, x := range r.w.CompetingWrites(s.home(), s.table, set) {
 		others = append(others, slices.DeleteFunc(slices.Clone(x.Set.Consts), func(c string) bool { return slices.Contains(set.Consts, c) })...)
 	}
 	others = slices.DeleteFunc(others, func(x string) bool { return isFalse(x) && isFalse(value) })
@@ -244,13 +244,13 @@ func isFalse(value string) bool { return value == "false" || value == "f" }
 // told: the value is what the message says, and not computed from what is stored or asked
 // of another service.
 func told(set *valueflow.Assignment) bool {
-	return set.From.Has(ir.FromMessage) && set.From&(ir.FromStored|ir.FromOutside) == 0
+	return set.From.Has(ir.FromMessage) && set.From&(ir.FromStored|ir.FromRemote) == 0
 }
 
 // isKey: what a row is found by, when it was written, and how often something was tried.
 func isKey(set *valueflow.Assignment, o *store.Overwrite) bool {
 	l := strings.ToLower(strings.ReplaceAll(set.Name, "_", ""))
-	if l == "id" || strings.HasSuffix(l, "id") && !isState(set) || strings.HasSuffix(l, "ids") || strings.HasSuffix(l, "key") || strings.HasSuffix(l, "uuid") || heuristic.NamesOrder(set.Name) || heuristic.NamesWritten(set.Name) {
+	if l == "id" || strings.HasSuffix(l, "id") && !isState(set) || strings.HasSuffix(l, "ids") || strings.HasSuffix(l, "key") || strings.HasSuffix(l, "uuid") || heuristic.IsVersionName(set.Name) || heuristic.IsWriteTimeName(set.Name) {
 		return true
 	}
 	for _, word := range []string{"retr", "attempt", "error", "message", "hash", "checksum", "seen", "lastused", "lastlogin", "lastaccess", "heartbeat", "callback", "notif", "reason", "remark", "feedback"} {
@@ -280,16 +280,16 @@ func isNote(value string) bool {
 // stored which, or asks the message too; how much has come so far is no such question.
 func (r *rule) chosen(s *story, set *valueflow.Assignment) bool {
 	f := set.Func
-	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Fork != nil }) {
+	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil }) {
 		f = s.call().Func
 	}
-	return !r.w.Totals(&s.way, f) && (r.w.Asks(&s.way, f, ir.FromMessage) || !r.w.Asks(&s.way, f, ir.FromStored))
+	return !r.w.BranchesOnTotal(&s.way, f) && (r.w.BranchesOn(&s.way, f, ir.FromMessage) || !r.w.BranchesOn(&s.way, f, ir.FromStored))
 }
 
 // each calls do with the writes that handlers reach, but for events of one's own.
 func (r *rule) each(do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
 	r.w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		if e.Kind != catalog.OutboxWrite || e.Text != nil {
+		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
 			do(f, n, e)
 		}
 	})

@@ -13,7 +13,7 @@ import (
 
 func newRule(p *engine.Result) *rule {
 	w := guard.NewFinder(p.Program)
-	return &rule{p: p, w: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.OrderedBy)}
+	return &rule{p: p, w: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.ComparedColumns)}
 }
 
 // Check finds the rule's stories in a linked program. It gives up on no function.
@@ -49,7 +49,7 @@ func Trace(p *engine.Result, t *paths.Trace) {
 			t.NoteWays(e, j.ways, j.why)
 		}
 		if len(all) == 0 {
-			t.Note(e, [][]paths.Level{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
+			t.Note(e, [][]paths.Frame{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
 		}
 	})
 }

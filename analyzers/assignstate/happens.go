@@ -27,7 +27,7 @@ const (
 // comes first.
 func (r *rule) happens(s *story) frequency {
 	for i := len(s.way.Path) - 1; i >= 0; i-- {
-		if said := kindOf(r.w.Kinds(&s.way, i)); said != unsaid {
+		if said := kindOf(r.w.EventTypes(&s.way, i)); said != unsaid {
 			return said
 		}
 	}
@@ -35,7 +35,7 @@ func (r *rule) happens(s *story) frequency {
 	for i := len(s.way.Path) - 1; i >= 0; i-- {
 		f := s.way.Path[i].Func
 		switch said := frequencyOf(f.Name); {
-		case said == moreThanOnce && f.Stores():
+		case said == moreThanOnce && f.IsStoreMethod():
 			generic = said
 		case said != unsaid:
 			return said

@@ -22,14 +22,14 @@ func (r *rule) ownWork(s *story, o *store.Overwrite) string {
 		if set.From != ir.FromConst || len(set.Consts) == 0 || !isState(set) {
 			continue
 		}
-		if r.w.AnswersFailure(&s.way) {
+		if r.w.RecordsFailure(&s.way) {
 			return "it notes that the handler's own work has failed"
 		}
-		if r.w.AskedOwner(&s.way) {
+		if r.w.BranchesOnRemoteState(&s.way) {
 			return "another service was asked how things are now"
 		}
-		if slices.ContainsFunc(r.w.Rivals(s.home(), s.table, set), func(x guard.Stored) bool {
-			return x.Way != nil && x.Differs(set) && guard.OnePass(x.Way, &s.way)
+		if slices.ContainsFunc(r.w.CompetingWrites(s.home(), s.table, set), func(x guard.ColumnWrite) bool {
+			return x.Chain != nil && x.Differs(set) && guard.SameDelivery(x.Chain, &s.way)
 		}) {
 			return "the handler notes how far its own work is"
 		}
@@ -40,7 +40,7 @@ func (r *rule) ownWork(s *story, o *store.Overwrite) string {
 // namesMessage tells by its name a column that holds the id of a message, or of a request and
 // its answer.
 func namesMessage(column string) bool {
-	return slices.Contains([]string{"eventid", "messageid", "msgid", "correlationid", "deliveryid"}, heuristic.PlainName(column))
+	return slices.Contains([]string{"eventid", "messageid", "msgid", "correlationid", "deliveryid"}, heuristic.NormalizeColumn(column))
 }
 
 // home is the package of the statement.

@@ -40,7 +40,7 @@ func stories() []story {
 					for clock := -1; clock < depth; clock++ {
 						out = append(out, story{
 							way: way(depth), set: set, table: table, level: depth - 1,
-							field: set.At != nil && !set.At.Made, arrival: arrival, clock: clock, own: clock == 0,
+							field: set.At != nil && !set.At.Initializes, arrival: arrival, clock: clock, own: clock == 0,
 						})
 					}
 				}
@@ -56,14 +56,14 @@ func assignments() []valueflow.Assignment {
 	for _, name := range []string{"", "status"} {
 		out = append(out,
 			valueflow.Assignment{Name: name, From: ir.FromMessage},
-			valueflow.Assignment{Name: name, From: ir.FromFresh},
+			valueflow.Assignment{Name: name, From: ir.FromNondeterministic},
 			valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"paid"}},
 			valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"7"}},
 			valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"paid", "open"}},
 		)
 		for _, value := range []string{"", "evt.Status"} {
 			for _, made := range []bool{false, true} {
-				at := &ir.Assign{Owner: "Order", Field: "Status", Value: value, Made: made}
+				at := &ir.Assign{Owner: "Order", Field: "Status", Value: value, Initializes: made}
 				out = append(out,
 					valueflow.Assignment{Name: name, From: ir.FromMessage, Func: f, At: at},
 					valueflow.Assignment{Name: name, From: ir.FromConst, Consts: []string{"paid"}, Func: f, At: at},
@@ -75,11 +75,11 @@ func assignments() []valueflow.Assignment {
 }
 
 // way leads through types of different names.
-func way(depth int) paths.Way {
-	var w paths.Way
+func way(depth int) paths.Chain {
+	var w paths.Chain
 	for i := range depth {
 		f := &ir.Func{Symbol: string(rune('a' + i)), Name: "(*T" + string(rune('a'+i)) + ").Do"}
-		w.Path = append(w.Path, paths.Level{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
+		w.Path = append(w.Path, paths.Frame{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
 	}
 	return w
 }
@@ -88,7 +88,7 @@ func way(depth int) paths.Way {
 func TestSaid(t *testing.T) {
 	told := valueflow.Assignment{Name: "Status", From: ir.FromMessage, At: &ir.Assign{Owner: "Order", Field: "Status", Value: "evt.Status"}}
 	made := valueflow.Assignment{Name: "status", From: ir.FromConst, Consts: []string{"paid"}}
-	now := valueflow.Assignment{Name: "paid_at", From: ir.FromFresh}
+	now := valueflow.Assignment{Name: "paid_at", From: ir.FromNondeterministic}
 	for _, c := range []struct {
 		s    story
 		want string

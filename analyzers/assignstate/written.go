@@ -15,7 +15,7 @@ import (
 // written is an effect with the ways on which deliveries come to it.
 type written struct {
 	e    *ir.Effect
-	ways []paths.Way
+	ways []paths.Chain
 }
 
 // overwrite is what a fix has to know of a state that a statement sets, whoever runs it. Nil
@@ -27,14 +27,14 @@ func (r *rule) overwrite(s *story) *finding.Overwrite {
 	if s.atField() {
 		return r.assigned(s)
 	}
-	at := s.way.Text(s.write.e)
+	at := s.way.TextLevel(s.write.e)
 	column := s.set.Name[strings.LastIndexByte(s.set.Name, '.')+1:]
 	out := &finding.Overwrite{Column: column, Order: r.orderOf(s, at), Latest: namesLatest(column)}
 	if out.Order == "" && !out.Latest && (!isState(&s.set) || !r.fill(out, s, at)) {
 		return nil
 	}
 	home := s.way.Path[at].Func.Package
-	out.Known = slices.Concat(out.Values, r.values().In(s.table, column, func(pkg string) bool { return paths.OneService(home, pkg) }))
+	out.Known = slices.Concat(out.Values, r.values().In(s.table, column, func(pkg string) bool { return paths.SameService(home, pkg) }))
 	slices.Sort(out.Known)
 	out.Known = slices.Compact(out.Known)
 	for _, l := range s.way.Path[at:] {
@@ -45,7 +45,7 @@ func (r *rule) overwrite(s *story) *finding.Overwrite {
 
 // namesLatest: a time that by its name is the latest of several, whoever sets it.
 func namesLatest(column string) bool {
-	name := heuristic.PlainName(column)
+	name := heuristic.NormalizeColumn(column)
 	return strings.HasPrefix(name, "last") && (strings.HasSuffix(name, "at") || strings.HasSuffix(name, "time") || strings.HasSuffix(name, "date"))
 }
 
@@ -56,7 +56,7 @@ func (r *rule) assigned(s *story) *finding.Overwrite {
 		return nil
 	}
 	home := s.set.Func.Package
-	out.Known = slices.Concat(out.Values, r.values().In(s.set.At.Owner, s.set.At.Field, func(pkg string) bool { return paths.OneService(home, pkg) }))
+	out.Known = slices.Concat(out.Values, r.values().In(s.set.At.Owner, s.set.At.Field, func(pkg string) bool { return paths.SameService(home, pkg) }))
 	slices.Sort(out.Known)
 	out.Known = slices.Compact(out.Known)
 	return out
@@ -69,18 +69,18 @@ func (r *rule) orderOf(s *story, at int) string {
 	order := ""
 	for i := range s.write.ways {
 		way := &s.write.ways[i]
-		level := way.Text(s.write.e)
+		level := way.TextLevel(s.write.e)
 		if way.Path[level].Node != s.way.Path[at].Node {
 			continue
 		}
 		found := ""
 		for _, set := range s.assignments(way) {
-			l := heuristic.PlainName(set.Name)
-			if heuristic.NamesOrder(set.Name) && !strings.Contains(l, "updat") && !strings.Contains(l, "modif") && told(&set) && !set.From.Has(ir.FromFresh) {
+			l := heuristic.NormalizeColumn(set.Name)
+			if heuristic.IsVersionName(set.Name) && !strings.Contains(l, "updat") && !strings.Contains(l, "modif") && told(&set) && !set.From.Has(ir.FromNondeterministic) {
 				found = set.Name
 			}
 		}
-		if found == "" || order != "" && found != order || len(r.w.Aside(way, level)) > 0 {
+		if found == "" || order != "" && found != order || len(r.w.NonHandlerChains(way, level)) > 0 {
 			return ""
 		}
 		order = found
@@ -92,14 +92,14 @@ func (r *rule) orderOf(s *story, at int) string {
 // if that is not known, or if code that handles no delivery stores what no handler does:
 // it may not be refused what it could do before.
 func (r *rule) fill(out *finding.Overwrite, s *story, at int) bool {
-	var others []paths.Way
+	var others []paths.Chain
 	for i := range s.write.ways {
 		way := &s.write.ways[i]
-		level := way.Text(s.write.e)
+		level := way.TextLevel(s.write.e)
 		if way.Path[level].Node != s.way.Path[at].Node {
 			continue
 		}
-		others = append(others, r.w.Aside(way, level)...)
+		others = append(others, r.w.NonHandlerChains(way, level)...)
 		for _, set := range s.setsOn(way) {
 			switch {
 			case len(set.Consts) > 0 && set.From == ir.FromConst:
@@ -127,16 +127,16 @@ func (r *rule) fill(out *finding.Overwrite, s *story, at int) bool {
 }
 
 // setsOn are the assignments of the story's column on a way.
-func (s *story) setsOn(way *paths.Way) []valueflow.Assignment {
+func (s *story) setsOn(way *paths.Chain) []valueflow.Assignment {
 	return slices.DeleteFunc(s.assignments(way), func(set valueflow.Assignment) bool { return set.Name != s.set.Name })
 }
 
 // assignments are those of the statement on a way.
-func (s *story) assignments(way *paths.Way) []valueflow.Assignment {
+func (s *story) assignments(way *paths.Chain) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	es, _, data := way.Statements(s.write.e)
 	for i := range es {
-		if o := store.Overwrites(&es[i], data); o != nil && es[i].Table == s.table {
+		if o := store.StateOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
 			out = append(out, o.Sets...)
 		}
 	}

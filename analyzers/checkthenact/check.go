@@ -25,7 +25,7 @@ func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 		if f.Test || f.Synthetic || !p.IR.Own[f.Package] {
 			continue
 		}
-		for _, g := range c.d.Gates(f) {
+		for _, g := range c.d.In(f) {
 			c.gate(&g)
 		}
 		c.claims(f)
@@ -41,13 +41,13 @@ func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 }
 
 func newChecker(p *engine.Result) *checker {
-	return &checker{p: p, d: guard.NewDedupe(p.Program), prov: valueflow.NewProvenance(p.Values), ways: guard.NewFinder(p.Program), given: map[string]bool{}, told: map[token.Position]bool{}}
+	return &checker{p: p, d: guard.NewChecks(p.Program), prov: valueflow.NewTracer(p.Values), ways: guard.NewFinder(p.Program), given: map[string]bool{}, told: map[token.Position]bool{}}
 }
 
 type checker struct {
 	p     *engine.Result
-	d     *guard.Dedupe
-	prov  *valueflow.Provenance
+	d     *guard.Checks
+	prov  *valueflow.Tracer
 	ways  *guard.Finder
 	given map[string]bool
 	told  map[token.Position]bool
@@ -55,27 +55,27 @@ type checker struct {
 }
 
 // gate walks what handlers do behind one gate.
-func (c *checker) gate(g *guard.Gate) {
+func (c *checker) gate(g *guard.Check) {
 	if !g.Keyed || !single(c.rule(g).stores) || !c.records(g) || wards(g) {
 		return
 	}
 	for _, root := range c.roots(g) {
 		for _, t := range c.from(g, root) {
-			c.report(tell(c.p, g, t.Story, t.category))
+			c.report(tell(c.p, g, t.Candidate, t.category))
 		}
 	}
 }
 
 // from are the stories of a gate and one root.
-func (c *checker) from(g *guard.Gate, root string) []told {
+func (c *checker) from(g *guard.Check, root string) []told {
 	r := c.rule(g)
 	for {
 		w := paths.NewWalker(c.p.Program, r)
-		out := c.best(g, w.From(root), r.loose)
+		out := c.best(g, w.WalkFunc(root), r.loose)
 		for _, symbol := range w.Capped() {
 			c.given[symbol] = true
 		}
-		if r.loose || len(out) > 0 || g.Form != ir.AsksState && len(g.Claims) == 0 {
+		if r.loose || len(out) > 0 || g.Form != ir.TestsState && len(g.Claims) == 0 {
 			return out
 		}
 		r.loose = true
@@ -84,31 +84,31 @@ func (c *checker) from(g *guard.Gate, root string) []told {
 
 // records reports whether the function of a gate, or what it calls, tells the store
 // of the delivery.
-func (c *checker) records(g *guard.Gate) bool {
+func (c *checker) records(g *guard.Check) bool {
 	if len(g.Claims) > 0 {
 		return true
 	}
-	return c.touches(g, func(t *guard.Touch) bool {
-		return t.Op == ir.Remembers || t.Op == ir.Claims || t.Op == ir.Scripts
+	return c.touches(g, func(t *guard.Access) bool {
+		return t.Op == ir.KeySet || t.Op == ir.KeySetIfAbsent || t.Op == ir.KeyScript
 	})
 }
 
 // single reports whether all touches are of one store: what asks about many things is
 // no dedupe.
-func single(ts []guard.Touch) bool {
-	return !slices.ContainsFunc(ts, func(t guard.Touch) bool { return !t.Same(&ts[0]) })
+func single(ts []guard.Access) bool {
+	return !slices.ContainsFunc(ts, func(t guard.Access) bool { return !t.SameStore(&ts[0]) })
 }
 
 // record reports whether a call in the function of a gate does nothing but tell its
 // store of what the gate has asked about.
-func (c *checker) record(g *guard.Gate, at paths.Level) bool {
+func (c *checker) record(g *guard.Check, at paths.Frame) bool {
 	f, n := at.Func, at.Node
 	if n == nil || n == g.Node {
 		return n != nil
 	}
 	stores, tells := c.rule(g), false
-	for _, t := range c.d.Touches(f, n) {
-		if t.Op == ir.Recalls || t.Op == ir.Forgets {
+	for _, t := range c.d.Accesses(f, n) {
+		if t.Op == ir.KeyGet || t.Op == ir.KeyDelete {
 			continue
 		}
 		if !stores.same(&t) {
@@ -116,50 +116,50 @@ func (c *checker) record(g *guard.Gate, at paths.Level) bool {
 		}
 		tells = true
 	}
-	return tells && (f == g.Func && n.Shares(g.Node) || c.p.Handlers.Reaches(f.Symbol) && c.d.KeyedBy(f, n))
+	return tells && (f == g.Func && n.SharesOrigin(g.Node) || c.p.Handlers.Reaches(f.Symbol) && c.d.CallUsesMessage(f, n))
 }
 
 // within is the call of a witness in the function of a gate, or in one that it is a
 // literal of; its node is nil if it is beside them.
-func within(g *guard.Gate, w paths.Witness) paths.Level {
+func within(g *guard.Check, w paths.Witness) paths.Frame {
 	for _, l := range slices.Backward(w.Path) {
 		if l.Func == g.Func || strings.HasPrefix(g.Func.Symbol, l.Func.Symbol+"$") {
 			return l
 		}
 	}
-	return paths.Level{}
+	return paths.Frame{}
 }
 
 // dedicated: the store is for nothing else than to tell what was handled: it is no
 // database, its name says so, or its rows say nothing else.
-func (c *checker) dedicated(g *guard.Gate) bool {
-	if g.Claims != nil && g.Claims[0].Outside || g.Lookups != nil && g.Lookups[0].Outside || named(g) {
+func (c *checker) dedicated(g *guard.Check) bool {
+	if g.Claims != nil && g.Claims[0].External || g.Lookups != nil && g.Lookups[0].External || named(g) {
 		return true
 	}
-	return c.touches(g, bare) || slices.ContainsFunc(g.Claims, func(t guard.Touch) bool { return bare(&t) })
+	return c.touches(g, bare) || slices.ContainsFunc(g.Claims, func(t guard.Access) bool { return bare(&t) })
 }
 
 // ofEntity: the record is in a row that is more than a record. It is one all the same
 // where it is inserted, and not to keep what the effect has made, where it sets a flag
 // beside another change of the database, or where it keeps what the effect has made and
 // the gate asks whether that is there.
-func ofEntity(g *guard.Gate, s *paths.Story) bool {
+func ofEntity(g *guard.Check, s *paths.Candidate) bool {
 	act, rec := within(g, s.First).Node, within(g, s.Second).Node
 	if act == nil || rec == nil {
 		return false
 	}
-	if e := s.Second.Effect; e != nil && e.Flag && s.First.Effect != nil && stored(s.First.Effect) {
+	if e := s.Second.Effect; e != nil && e.SetsConstants && s.First.Effect != nil && stored(s.First.Effect) {
 		return true
 	}
-	keeps := slices.Contains(rec.Origins, ir.Origin{Kind: 'c', A: act.ID})
+	keeps := slices.Contains(rec.Origins, ir.Origin{Kind: 'c', Index: act.ID})
 	if e := s.Second.Effect; e != nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbInsert {
-		return g.Form != ir.AsksState && !keeps
+		return g.Form != ir.TestsState && !keeps
 	}
-	return g.Form == ir.AsksThere && keeps
+	return g.Form == ir.TestsPresence && keeps
 }
 
 // bare: the row that is inserted has ids and times alone.
-func bare(t *guard.Touch) bool {
+func bare(t *guard.Access) bool {
 	if t.Effect == nil || t.Effect.Statement == nil || t.Effect.Statement.Verb != sqltext.VerbInsert {
 		return false
 	}
@@ -175,14 +175,14 @@ func answers(f *ir.Func) bool {
 
 // touches reports whether the function of a gate does something to its store, beside
 // what the gate itself does.
-func (c *checker) touches(g *guard.Gate, is func(t *guard.Touch) bool) bool {
+func (c *checker) touches(g *guard.Check, is func(t *guard.Access) bool) bool {
 	stores := c.rule(g)
 	for f := g.Func; f != nil; f = c.p.IR.Funcs[f.Parent] { // a literal's record may follow it
 		for _, n := range f.Nodes {
 			if n == nil || n == g.Node {
 				continue
 			}
-			for _, t := range c.d.Touches(f, n) {
+			for _, t := range c.d.Accesses(f, n) {
 				if is(&t) && stores.same(&t) {
 					return true
 				}
@@ -193,12 +193,12 @@ func (c *checker) touches(g *guard.Gate, is func(t *guard.Touch) bool) bool {
 }
 
 // claimsOutside: SETNX is for nothing else.
-func claimsOutside(g *guard.Gate) bool {
-	return slices.ContainsFunc(g.Claims, func(t guard.Touch) bool { return t.Op == ir.Claims && t.Outside && !t.Memory })
+func claimsOutside(g *guard.Check) bool {
+	return slices.ContainsFunc(g.Claims, func(t guard.Access) bool { return t.Op == ir.KeySetIfAbsent && t.External && !t.Memory })
 }
 
 // named: the store or the function that asks it says what it is for.
-func named(g *guard.Gate) bool {
+func named(g *guard.Check) bool {
 	names := []string{g.Func.Package, g.Func.Name, g.Node.Text}
 	for _, t := range slices.Concat(g.Lookups, g.Claims) {
 		names = append(names, t.Names...)
@@ -216,7 +216,7 @@ func named(g *guard.Gate) bool {
 
 // wards: by its names the gate keeps off who asks too often, or shows again what somebody
 // else has signed. What it turns away is refused, and not taken for done.
-func wards(g *guard.Gate) bool {
+func wards(g *guard.Check) bool {
 	names := []string{g.Func.Name, g.Node.Text}
 	for _, t := range slices.Concat(g.Lookups, g.Claims) {
 		names = append(names, t.Names...)
@@ -229,11 +229,11 @@ func wards(g *guard.Gate) bool {
 
 // best are the stories to tell: of one gate and root the first of a kind, and of
 // records that come too late the last, which is the one that counts.
-func (c *checker) best(g *guard.Gate, stories []paths.Story, loose bool) []told {
+func (c *checker) best(g *guard.Check, stories []paths.Candidate, loose bool) []told {
 	var out []told
 	for i := range stories {
 		t := told{&stories[i], c.category(g, &stories[i])}
-		if t.category == "" || loose && t.Category != stateBefore || t.Category == stateBefore && (loose || meant(t.Story)) && !c.replaced(t.Story, stories) {
+		if t.category == "" || loose && t.Category != stateBefore || t.Category == stateBefore && (loose || meant(t.Candidate)) && !c.replaced(t.Candidate, stories) {
 			continue
 		}
 		at := slices.IndexFunc(out, func(o told) bool { return o.category == t.category })
@@ -248,7 +248,7 @@ func (c *checker) best(g *guard.Gate, stories []paths.Story, loose bool) []told 
 }
 
 type told struct {
-	*paths.Story
+	*paths.Candidate
 	category string
 }
 
@@ -260,10 +260,10 @@ func (c *checker) report(f *finding.Finding) {
 }
 
 // category is what a story is told as, "" for nothing.
-func (c *checker) category(g *guard.Gate, s *paths.Story) string {
+func (c *checker) category(g *guard.Check, s *paths.Candidate) string {
 	store := slices.Concat(g.Lookups, g.Claims)[0]
-	gone := c.touches(g, func(t *guard.Touch) bool { return t.Op == ir.Forgets || t.Op == ir.Scripts })
-	later := c.touches(g, func(t *guard.Touch) bool { return !t.Outside && t.Op == ir.Remembers })
+	gone := c.touches(g, func(t *guard.Access) bool { return t.Op == ir.KeyDelete || t.Op == ir.KeyScript })
+	later := c.touches(g, func(t *guard.Access) bool { return !t.External && t.Op == ir.KeySet })
 	rec := s.Second
 	if s.Category == markBefore || s.Category == stateBefore {
 		rec = s.First
@@ -280,7 +280,7 @@ func (c *checker) category(g *guard.Gate, s *paths.Story) string {
 		s.Category == markBefore && !c.dedicated(g), s.Category == recordOutside && !c.dedicated(g) && !ofEntity(g, s), s.Category == checkOutside && !c.flag(g),
 		answers(g.Func) && !named(g):
 		return ""
-	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && guard.Mails(s.First):
+	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && guard.SendsMail(s.First):
 		return ""
 	case store.Memory && gone:
 		return "" // it keeps what is being handled
@@ -288,7 +288,7 @@ func (c *checker) category(g *guard.Gate, s *paths.Story) string {
 		return volatile
 	case s.Category == markBefore && (gone || later || lease(g, s)):
 		return ""
-	case s.Category == recordOutside && store.Outside && s.First.Effect != nil && stored(s.First.Effect) && s.Second.Effect == nil:
+	case s.Category == recordOutside && store.External && s.First.Effect != nil && stored(s.First.Effect) && s.Second.Effect == nil:
 		return volatile
 	}
 	return s.Category
@@ -301,8 +301,8 @@ func onlyAsks(w paths.Witness) bool {
 		return false
 	}
 	for _, l := range slices.Backward(w.Path) {
-		if l.Node.Request != "" {
-			return l.Node.Request != "POST" && l.Node.Request != "PATCH"
+		if l.Node.HTTPMethod != "" {
+			return l.Node.HTTPMethod != "POST" && l.Node.HTTPMethod != "PATCH"
 		}
 	}
 	return false

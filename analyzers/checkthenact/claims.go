@@ -23,7 +23,7 @@ const (
 // tell, and those that break their transaction.
 type lost struct {
 	f       *ir.Func
-	d       *guard.Dedupe
+	d       *guard.Checks
 	claims  map[*ir.Node]bool
 	inserts map[*ir.Node]bool
 }
@@ -36,9 +36,9 @@ func (c *checker) claims(f *ir.Func) {
 			continue
 		}
 		switch e := &n.Effects[0]; {
-		case e.Kind == catalog.Write && guard.Claims(e) && n.Unread && c.dedupes(f, e) && !asksAfter(f, n, e.Table):
+		case e.Kind == catalog.Write && guard.IsClaimingInsert(e) && n.ResultsIgnored && c.dedupes(f, e) && !asksAfter(f, n, e.Table):
 			r.claims[n] = true
-		case postgres(n) && e.Op == catalog.Insert && c.d.AsksKind(f, n):
+		case postgres(n) && e.Op == catalog.Insert && c.d.TestsErrorKind(f, n):
 			r.inserts[n] = true
 		}
 	}
@@ -46,7 +46,7 @@ func (c *checker) claims(f *ir.Func) {
 		return
 	}
 	w := paths.NewWalker(c.p.Program, r)
-	stories := w.From(f.Symbol)
+	stories := w.WalkFunc(f.Symbol)
 	for i := range stories {
 		c.report(tellClaim(c.p, &stories[i]))
 	}
@@ -71,7 +71,7 @@ func (c *checker) dedupes(f *ir.Func, e *ir.Effect) bool {
 			return false
 		}
 	}
-	return recordName(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.d.Keyed(f, e.LineageOf(s.Set[0]))
+	return recordName(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.d.DependsOnMessage(f, e.LineageOf(s.Set[0]))
 }
 
 func recordName(table string) bool {
@@ -131,7 +131,7 @@ func (lost) Before(*paths.Path, *ir.Node) {}
 
 // After: a function that the caller gives is what it wants to have done once.
 func (r lost) After(p *paths.Path, n *ir.Node) {
-	if guard.HandsOn(n) && !r.d.Known(r.f, n) && !r.d.Idle(r.f, n) {
+	if guard.CallsNext(n) && !r.d.HasEffectfulCallee(r.f, n) && !r.d.IsEffectFreeCall(r.f, n) {
 		p.Pair(claimIgnored, -1, unread, true)
 	}
 }

@@ -13,7 +13,7 @@ const maxRoots = 12
 // roots are the functions from which a gate is walked: the handlers that reach it;
 // without one, its own function where what it does is a dedupe all the same. Who hands
 // the effect to it as a function is one too.
-func (c *checker) roots(g *guard.Gate) []string {
+func (c *checker) roots(g *guard.Check) []string {
 	own := g.Func.Symbol
 	var out []string
 	switch {
@@ -24,7 +24,7 @@ func (c *checker) roots(g *guard.Gate) []string {
 	default:
 		return nil
 	}
-	if c.alone(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsGiven() }) {
+	if c.alone(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsFuncValue() }) {
 		for _, up := range c.p.Calls.Callers(own) {
 			if !c.p.Handlers.Reaches(up) && !c.p.IR.Funcs[up].Test && len(out) < maxRoots {
 				out = append(out, up)
@@ -62,13 +62,13 @@ func (c *checker) handlers(symbol string) []string {
 }
 
 // alone: what a gate is for can be told without a handler.
-func (c *checker) alone(g *guard.Gate) bool {
+func (c *checker) alone(g *guard.Check) bool {
 	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || claimsOutside(g) || named(g)
 }
 
 // flag: what the function sets where it is done is the very thing that it asks.
-func (c *checker) flag(g *guard.Gate) bool {
-	return c.touches(g, func(t *guard.Touch) bool {
-		return t.Op == ir.Remembers && t.Effect != nil && t.Effect.Flag && !t.Effect.Conditional
+func (c *checker) flag(g *guard.Check) bool {
+	return c.touches(g, func(t *guard.Access) bool {
+		return t.Op == ir.KeySet && t.Effect != nil && t.Effect.SetsConstants && !t.Effect.Conditional
 	})
 }

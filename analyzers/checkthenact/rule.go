@@ -48,38 +48,38 @@ const (
 // of them.
 type rule struct {
 	p      *engine.Result
-	d      *guard.Dedupe
-	from   *valueflow.Provenance
-	gate   *guard.Gate
-	stores []guard.Touch
+	d      *guard.Checks
+	from   *valueflow.Tracer
+	gate   *guard.Check
+	stores []guard.Access
 	// loose: a handle that somebody put there is no transaction.
 	loose bool
 }
 
-func (c *checker) rule(g *guard.Gate) rule {
+func (c *checker) rule(g *guard.Check) rule {
 	return rule{p: c.p, d: c.d, from: c.prov, gate: g, stores: slices.Concat(g.Lookups, g.Claims)}
 }
 
 // claimsOutside: SETNX and its like are for nothing but a claim.
 func (r rule) claimsOutside() bool { return claimsOutside(r.gate) }
 
-func (r rule) same(t *guard.Touch) bool {
-	return slices.ContainsFunc(r.stores, func(s guard.Touch) bool { return s.Same(t) })
+func (r rule) same(t *guard.Access) bool {
+	return slices.ContainsFunc(r.stores, func(s guard.Access) bool { return s.SameStore(t) })
 }
 
 // Apply runs one effect that succeeded.
 func (r rule) Apply(p *paths.Path, ev paths.Event) {
 	e := ev.Effect
-	t, ok := guard.TouchOf(ev.Func, ev.Node, e)
+	t, ok := guard.TableAccess(ev.Func, ev.Node, e)
 	mine := ok && r.same(&t)
-	if mine && !r.loose && ev.Tx == paths.InPool && !ev.Sure && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.wraps()) {
+	if mine && !r.loose && ev.Tx == paths.InPool && !ev.Certain && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.wraps()) {
 		ev.Tx = paths.InParam // a handle that somebody put there: it may be a transaction
 	}
 	switch {
 	case e.Kind == catalog.Read && mine:
 		set(p, ev.Tx, asked)
 	case mine:
-		r.record(p, ev.Tx, t.Op != ir.Remembers || e.Conditional)
+		r.record(p, ev.Tx, t.Op != ir.KeySet || e.Conditional)
 	case e.Kind == catalog.Write && (e.Cache || e.Op == lower.OutboxMark || r.marks(ev)):
 	case e.Kind == catalog.Write, e.Kind == catalog.OutboxWrite:
 		act(p, ev.Tx, r.again(ev))
@@ -92,21 +92,21 @@ func (r rule) Apply(p *paths.Path, ev paths.Event) {
 
 // Keyed runs what is done to a store that is not the database.
 func (r rule) Keyed(p *paths.Path, ev paths.Event) {
-	t := guard.KeyedTouch(ev.Func, ev.Node)
+	t := guard.KeyValueAccess(ev.Func, ev.Node)
 	if !r.same(&t) {
 		return
 	}
 	switch t.Op {
-	case ir.Recalls:
+	case ir.KeyGet:
 		set(p, paths.InPool, asked)
-	case ir.Remembers, ir.Claims, ir.Scripts:
+	case ir.KeySet, ir.KeySetIfAbsent, ir.KeyScript:
 		r.record(p, paths.InPool, true)
 	}
 }
 
 // Missed: that nothing is found may be an error.
 func (r rule) Missed(p *paths.Path, ev paths.Event) {
-	if ev.Node.Keyed.Op == ir.Recalls {
+	if ev.Node.KeyAccess.Op == ir.KeyGet {
 		r.Keyed(p, ev)
 	}
 }
@@ -121,14 +121,14 @@ func (r rule) Failed(p *paths.Path, ev paths.Event) {
 // wraps: the function of the gate stands around others, and is given its store: both may be
 // made for one delivery, with its transaction.
 func (r rule) wraps() bool {
-	return r.gate.Node.Iface != "" && slices.ContainsFunc(r.gate.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != r.gate.Node && guard.Wraps(n) })
+	return r.gate.Node.Iface != "" && slices.ContainsFunc(r.gate.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != r.gate.Node && guard.CallsWrappedHandler(n) })
 }
 
 // marks: the statement tells the store too, at one go.
 func (r rule) marks(ev paths.Event) bool {
 	return slices.ContainsFunc(ev.Node.Effects, func(e ir.Effect) bool {
-		t, ok := guard.TouchOf(ev.Func, ev.Node, &e)
-		return ok && t.Op != ir.Recalls && r.same(&t)
+		t, ok := guard.TableAccess(ev.Func, ev.Node, &e)
+		return ok && t.Op != ir.KeyGet && r.same(&t)
 	})
 }
 
@@ -194,13 +194,13 @@ func (r rule) again(ev paths.Event) bool {
 	if again(ev.Effect) {
 		return true
 	}
-	found := r.p.Store.Repeats(ev.Effect, asker{r.from, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
+	found := r.p.Store.RepeatOf(ev.Effect, asker{r.from, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
 	return found != nil && found.Kind == store.RepeatAdd
 }
 
 // asker answers what the values at a call are made from.
 type asker struct {
-	from *valueflow.Provenance
+	from *valueflow.Tracer
 	at   []ir.Call
 }
 
@@ -208,7 +208,7 @@ type asker struct {
 func (a asker) Sources(o *ir.Lineage) ir.Sources { return a.from.At(a.at, o) }
 
 // Sums are the sums that a value contains.
-func (a asker) Sums(o *ir.Lineage) []ir.Sum { return a.from.SumsAt(a.at, o) }
+func (a asker) Sums(o *ir.Lineage) []ir.Delta { return a.from.DeltasAt(a.at, o) }
 
 // again reports whether an effect does something again a second time: what is
 // inserted without a word on conflicts, and what is counted up.
@@ -273,8 +273,8 @@ func (r rule) Visits(f *ir.Func) bool { return f == r.gate.Func }
 func (r rule) Before(p *paths.Path, n *ir.Node) {
 	if n == r.gate.Node {
 		p.Clear(asked | claimed | passed | applied | recorded | noted)
-	} else if p.Has(passed) && (r.gate.Form == ir.AsksError || r.gate.Form == ir.AsksKind) {
-		p.Recovered() // that nothing was found is no failure
+	} else if p.Has(passed) && (r.gate.Form == ir.TestsSuccess || r.gate.Form == ir.TestsErrorKind) {
+		p.MarkRecovered() // that nothing was found is no failure
 	}
 }
 
@@ -288,7 +288,7 @@ func (r rule) After(p *paths.Path, n *ir.Node) {
 	case n == r.gate.Node && p.Local&claimed != 0:
 		p.Clear(claimed)
 		p.Set(passed | recorded | noted)
-	case n != r.gate.Node && guard.HandsOn(n) && !r.d.Known(r.gate.Func, n) && !r.d.Idle(r.gate.Func, n):
+	case n != r.gate.Node && guard.CallsNext(n) && !r.d.HasEffectfulCallee(r.gate.Func, n) && !r.d.IsEffectFreeCall(r.gate.Func, n):
 		act(p, paths.InPool, true)
 	}
 }

@@ -15,7 +15,7 @@ import (
 // shuts: the mark stores a state of a row in which a second delivery does not come past the
 // gate, and nothing else looks for rows that were left in it. That a publish is lost is
 // another rule's story.
-func (c *checker) shuts(g *guard.Gate, s *paths.Story) bool {
+func (c *checker) shuts(g *guard.Check, s *paths.Candidate) bool {
 	mark := within(g, s.First)
 	if s.First.Effect == nil && mark.Node == g.Node && len(g.Claims) > 0 {
 		return c.takes(g) && !lostPublish(s)
@@ -24,35 +24,35 @@ func (c *checker) shuts(g *guard.Gate, s *paths.Story) bool {
 		return false
 	}
 	return slices.ContainsFunc(c.states(s.First), func(set valueflow.Assignment) bool {
-		return !c.ways.Comes(g.Func, set.Name, set.Consts[0], mark.Node) && !c.ways.TakenUp(s.First.Effect.Table, set.Name, set.Consts[0])
+		return !c.ways.ReachableInState(g.Func, set.Name, set.Consts[0], mark.Node) && !c.ways.IsStateScanned(s.First.Effect.Table, set.Name, set.Consts[0])
 	})
 }
 
-func lostPublish(s *paths.Story) bool {
+func lostPublish(s *paths.Candidate) bool {
 	return s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish
 }
 
 // takes: the gate changes a row from one state to another, which no other code looks for.
-func (c *checker) takes(g *guard.Gate) bool {
-	return c.p.Handlers.Reaches(g.Func.Symbol) && !slices.ContainsFunc(g.Claims, func(t guard.Touch) bool {
-		return t.Effect == nil || !guard.Takes(t.Effect) || slices.ContainsFunc(c.states(paths.Witness{Path: []paths.Level{{Func: t.Func, Node: t.Node}}, Effect: t.Effect}), func(set valueflow.Assignment) bool {
-			return c.ways.TakenUp(t.Effect.Table, set.Name, set.Consts[0])
+func (c *checker) takes(g *guard.Check) bool {
+	return c.p.Handlers.Reaches(g.Func.Symbol) && !slices.ContainsFunc(g.Claims, func(t guard.Access) bool {
+		return t.Effect == nil || !guard.IsStateTransition(t.Effect) || slices.ContainsFunc(c.states(paths.Witness{Path: []paths.Frame{{Func: t.Func, Node: t.Node}}, Effect: t.Effect}), func(set valueflow.Assignment) bool {
+			return c.ways.IsStateScanned(t.Effect.Table, set.Name, set.Consts[0])
 		})
 	})
 }
 
 // meant: one who marks first and then mails or charges may want to do so once at most, and one
 // whose claim is the mark too.
-func meant(s *paths.Story) bool {
+func meant(s *paths.Candidate) bool {
 	return s.First.Effect == nil || s.Second.Effect == nil || !stored(s.Second.Effect)
 }
 
 // replaced: the state is followed by another one. That would tell nobody anything if both
 // were in one transaction.
-func (c *checker) replaced(s *paths.Story, stories []paths.Story) bool {
+func (c *checker) replaced(s *paths.Candidate, stories []paths.Candidate) bool {
 	marks := c.states(s.First)
-	return slices.ContainsFunc(stories, func(x paths.Story) bool {
-		return x.Category == stateAfter && x.First.Place() == s.First.Place() && slices.ContainsFunc(c.states(x.Second), func(next valueflow.Assignment) bool {
+	return slices.ContainsFunc(stories, func(x paths.Candidate) bool {
+		return x.Category == stateAfter && x.First.ReportedFrame() == s.First.ReportedFrame() && slices.ContainsFunc(c.states(x.Second), func(next valueflow.Assignment) bool {
 			return s.First.Effect == nil || slices.ContainsFunc(marks, func(set valueflow.Assignment) bool { return set.Name == next.Name && set.Consts[0] != next.Consts[0] })
 		})
 	})
@@ -63,13 +63,13 @@ func (c *checker) states(w paths.Witness) []valueflow.Assignment {
 	if w.Effect == nil {
 		return nil
 	}
-	o := store.Stores(w.Effect, c.ways.Along(w.Path))
+	o := store.AnyOverwrite(w.Effect, c.ways.FromFrames(w.Path))
 	if o == nil {
 		return nil
 	}
 	var out []valueflow.Assignment
 	for _, set := range o.Sets {
-		if !heuristic.NamesState(set.Name) || !set.From.Has(ir.FromConst) {
+		if !heuristic.IsStateName(set.Name) || !set.From.Has(ir.FromConst) {
 			continue
 		}
 		if len(set.Consts) != 1 || set.From != ir.FromConst {
@@ -89,7 +89,7 @@ func lastAssigned(w paths.Witness, column string) []string {
 		var last *ir.Assign
 		for i := range l.Func.Assigns {
 			a := &l.Func.Assigns[i]
-			if heuristic.PlainName(a.Field) == heuristic.PlainName(column) && !a.Made && a.Pos.Line < l.Node.Pos.Line && (last == nil || a.Pos.Line > last.Pos.Line) {
+			if heuristic.NormalizeColumn(a.Field) == heuristic.NormalizeColumn(column) && !a.Initializes && a.Pos.Line < l.Node.Pos.Line && (last == nil || a.Pos.Line > last.Pos.Line) {
 				last = a
 			}
 		}

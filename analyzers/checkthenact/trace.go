@@ -11,11 +11,11 @@ func Trace(p *engine.Result, t *paths.Trace) {
 	c := newChecker(p)
 	for _, symbol := range p.IR.Order {
 		f := p.IR.Funcs[symbol]
-		for _, g := range c.d.Gates(f) {
+		for _, g := range c.d.In(f) {
 			if !t.At(g.Node.Pos) {
 				continue
 			}
-			step := paths.Step{Witness: paths.Witness{Path: []paths.Level{{Func: f, Node: g.Node}}}, Kind: "check for a duplicate", Where: paths.InPool}
+			step := paths.Step{Witness: paths.Witness{Path: []paths.Frame{{Func: f, Node: g.Node}}}, Kind: "check for a duplicate", Where: paths.InPool}
 			if why := c.silent(&g); why != "" {
 				step.Why = []string{why}
 			}
@@ -25,7 +25,7 @@ func Trace(p *engine.Result, t *paths.Trace) {
 }
 
 // silent says why a gate makes no finding, "" if it makes one.
-func (c *checker) silent(g *guard.Gate) string {
+func (c *checker) silent(g *guard.Check) string {
 	switch {
 	case g.Func.Test || g.Func.Synthetic || !c.p.IR.Own[g.Func.Package]:
 		return "test code and other modules are not linted"

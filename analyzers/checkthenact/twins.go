@@ -15,7 +15,7 @@ import (
 // of two inserts fail.
 func (c *checker) twins() {
 	c.ways.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		if e.Kind != catalog.Write || e.Op != catalog.Insert && e.Text == nil {
+		if e.Kind != catalog.Write || e.Op != catalog.Insert && e.SQLParam == nil {
 			return
 		}
 		for _, way := range c.ways.To(f, n) {
@@ -25,24 +25,24 @@ func (c *checker) twins() {
 }
 
 // twin is the finding of one way, nil for none.
-func (c *checker) twin(way *paths.Way, e *ir.Effect) *finding.Finding {
-	if !paths.Redelivered(&way.Handler) || guard.IsLogChain(way) {
+func (c *checker) twin(way *paths.Chain, e *ir.Effect) *finding.Finding {
+	if !paths.Redelivered(&way.Handler) || guard.WritesAuditLog(way) {
 		return nil
 	}
 	es, _ := way.Effects(e)
 	for i := range es {
-		r := c.p.Store.Repeats(&es[i], way)
+		r := c.p.Store.RepeatOf(&es[i], way)
 		if r == nil || r.Kind != store.RepeatInsert && r.Kind != store.RepeatKey {
 			continue
 		}
-		if look, at, ok := c.ways.LookedUp(way, &es[i]); ok && c.p.Unwanted(at.Func) == "" {
+		if look, at, ok := c.ways.UnlockedLookup(way, &es[i]); ok && c.p.Unwanted(at.Func) == "" {
 			return tellTwin(look, at)
 		}
 	}
 	return nil
 }
 
-func tellTwin(look, at paths.Level) *finding.Finding {
+func tellTwin(look, at paths.Frame) *finding.Finding {
 	f := at.Finding(Name, claimIgnored)
 	f.Tier = finding.Warning
 	f.Message = fmt.Sprintf("%s follows %s with no unique key: two deliveries that look at the same time both insert", at.Node.Text, called(look, at))

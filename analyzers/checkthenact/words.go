@@ -22,9 +22,9 @@ func stored(e *ir.Effect) bool {
 const shortLease = 15 * time.Minute
 
 // lease: the claim ends by itself soon.
-func lease(g *guard.Gate, s *paths.Story) bool {
+func lease(g *guard.Check, s *paths.Candidate) bool {
 	deep := s.First.Path[len(s.First.Path)-1].Node
-	if deep.Keyed == nil || deep.Keyed.Op != ir.Claims || len(deep.Args) == 0 {
+	if deep.KeyAccess == nil || deep.KeyAccess.Op != ir.KeySetIfAbsent || len(deep.Args) == 0 {
 		return false
 	}
 	last := givenAt(s.First.Path, deep.Args[len(deep.Args)-1])
@@ -36,7 +36,7 @@ func lease(g *guard.Gate, s *paths.Story) bool {
 }
 
 // givenAt is what the calls of a path give for a parameter of the last function.
-func givenAt(path []paths.Level, v *ir.Value) *ir.Value {
+func givenAt(path []paths.Frame, v *ir.Value) *ir.Value {
 	for i := len(path) - 1; i > 0 && v != nil && v.Kind == ir.ValueParam && v.Index < len(path[i-1].Node.Args); i-- {
 		v = path[i-1].Node.Args[v.Index]
 	}
@@ -44,7 +44,7 @@ func givenAt(path []paths.Level, v *ir.Value) *ir.Value {
 }
 
 // tell is the finding of a story, nil where nobody wants to hear of the place.
-func tell(p *engine.Result, g *guard.Gate, s *paths.Story, category string) *finding.Finding {
+func tell(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) *finding.Finding {
 	at := site(p, g, s, category)
 	if at.Node == nil || p.Unwanted(at.Func) != "" {
 		return nil
@@ -56,16 +56,16 @@ func tell(p *engine.Result, g *guard.Gate, s *paths.Story, category string) *fin
 
 // site is where a finding points: the check or the mark, and for a record that comes
 // too late the record. Where a caller gives the effect as a function, its call.
-func site(p *engine.Result, g *guard.Gate, s *paths.Story, category string) paths.Level {
-	at := paths.Level{Func: g.Func, Node: g.Node}
+func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) paths.Frame {
+	at := paths.Frame{Func: g.Func, Node: g.Node}
 	switch category {
 	case recordOutside:
-		at = s.Second.Place()
+		at = s.Second.ReportedFrame()
 	case markBefore:
-		at = s.First.Place()
+		at = s.First.ReportedFrame()
 	}
 	act := acts(s)
-	if len(act.Path) < 2 || !act.Path[0].Node.CallsGiven() {
+	if len(act.Path) < 2 || !act.Path[0].Node.CallsFuncValue() {
 		return at
 	}
 	owner := p.IR.Funcs[act.Path[1].Func.Parent]
@@ -78,7 +78,7 @@ func site(p *engine.Result, g *guard.Gate, s *paths.Story, category string) path
 		}
 		for _, a := range n.Args {
 			if a != nil && a.Kind == ir.ValueClosure && a.Name == act.Path[1].Func.Symbol {
-				return paths.Level{Func: owner, Node: n}
+				return paths.Frame{Func: owner, Node: n}
 			}
 		}
 	}
@@ -86,16 +86,16 @@ func site(p *engine.Result, g *guard.Gate, s *paths.Story, category string) path
 }
 
 // acts is the effect of a story.
-func acts(s *paths.Story) paths.Witness {
+func acts(s *paths.Candidate) paths.Witness {
 	if s.Category == recordOutside {
 		return s.First
 	}
 	return s.Second
 }
 
-func message(g *guard.Gate, s *paths.Story, category string, at paths.Level) string {
+func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame) string {
 	name := at.Node.Text
-	act := called(acts(s).Place(), at)
+	act := called(acts(s).ReportedFrame(), at)
 	switch category {
 	case checkOutside:
 		return fmt.Sprintf("%s is not in the transaction of %s: two deliveries both pass and are applied twice", name, act)
@@ -111,27 +111,27 @@ func message(g *guard.Gate, s *paths.Story, category string, at paths.Level) str
 }
 
 // called names a call and its line.
-func called(l, from paths.Level) string {
+func called(l, from paths.Frame) string {
 	if l.Node.Pos.File != from.Node.Pos.File {
 		return fmt.Sprintf("%s (%s:%d)", l.Node.Text, path.Base(l.Node.Pos.File), l.Node.Pos.Line)
 	}
 	return fmt.Sprintf("%s (line %d)", l.Node.Text, l.Node.Pos.Line)
 }
 
-func steps(g *guard.Gate, s *paths.Story, category string) []finding.Step {
+func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
 	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " asks whether the message is new"}
-	act := acts(s).Place().Node
+	act := acts(s).ReportedFrame().Node
 	step := finding.Step{Pos: act.Pos.Start(), Message: act.Text + " applies it"}
 	switch {
 	case category == checkOutside:
 		step.Crash, step.Message = true, act.Text+" applies it, as another delivery may have"
 		return []finding.Step{gate, step}
 	case s.Category == recordOutside:
-		rec := s.Second.Place().Node
+		rec := s.Second.ReportedFrame().Node
 		last := finding.Step{Pos: rec.Pos.Start(), Message: rec.Text + " records it: a crash before it applies the message twice", Crash: true}
 		return []finding.Step{gate, step, last}
 	}
-	mark := s.First.Place().Node
+	mark := s.First.ReportedFrame().Node
 	first := finding.Step{Pos: mark.Pos.Start(), Message: mark.Text + " marks it"}
 	step.Crash, step.Message = true, "a crash before "+act.Text+" loses it: the redelivery is skipped"
 	if mark == g.Node {
@@ -141,8 +141,8 @@ func steps(g *guard.Gate, s *paths.Story, category string) []finding.Step {
 }
 
 // tellClaim is the finding of a claim whose answer is lost.
-func tellClaim(p *engine.Result, s *paths.Story) *finding.Finding {
-	at, then := s.First.Place(), s.Second.Place()
+func tellClaim(p *engine.Result, s *paths.Candidate) *finding.Finding {
+	at, then := s.First.ReportedFrame(), s.Second.ReportedFrame()
 	n := at.Node
 	if p.Unwanted(at.Func) != "" {
 		return nil

@@ -13,21 +13,21 @@ import (
 // at the end of who takes it: what it is about has come about. Further down a row that is
 // made where there is none is part of the work.
 func (r rule) notes(failed paths.Witness) bool {
-	return slices.ContainsFunc(failed.Path, func(l paths.Level) bool { return takes(r.p, l.Func) && r.d.Notes(l.Func, l.Node) })
+	return slices.ContainsFunc(failed.Path, func(l paths.Frame) bool { return takes(r.p, l.Func) && r.d.OnlyMarksProcessed(l.Func, l.Node) })
 }
 
 // keepsBooks reports whether what follows an ack tells how far the work has come, or that
 // it was done: by the name of its table, or of what makes it. So does what is stored once after
 // many messages.
-func (r rule) keepsBooks(s *paths.Story) bool {
+func (r rule) keepsBooks(s *paths.Candidate) bool {
 	w := s.Second
 	if s.Category != beforeEffect || !s.AtFirst || w.Effect == nil {
 		return false
 	}
-	if r.notes(w) || slices.ContainsFunc(w.Path, func(l paths.Level) bool { return l.Node.Paced }) {
+	if r.notes(w) || slices.ContainsFunc(w.Path, func(l paths.Frame) bool { return l.Node.Periodic }) {
 		return true
 	}
-	names := w.Effect.Names()
+	names := w.Effect.TableNames()
 	for _, l := range w.Path {
 		names = append(names, l.Func.Name, l.Node.Text)
 	}
@@ -43,7 +43,7 @@ func (r rule) keepsBooks(s *paths.Story) bool {
 
 // notesAck: by the name of the call, what is stored is that a message was acked.
 func notesAck(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path, func(l paths.Level) bool {
+	return slices.ContainsFunc(w.Path, func(l paths.Frame) bool {
 		name := strings.ToLower(l.Node.Text)
 		return strings.Contains(name, "acked") || strings.Contains(name, "acknowledged")
 	})

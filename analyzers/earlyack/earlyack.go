@@ -66,8 +66,8 @@ const (
 
 type rule struct {
 	p    *engine.Result
-	from *valueflow.Provenance
-	d    *guard.Dedupe
+	from *valueflow.Tracer
+	d    *guard.Checks
 	ways *guard.Finder
 	// early are the receives whose deliveries are acked by then.
 	early map[*ir.Node]bool
@@ -78,17 +78,17 @@ func (r rule) Apply(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Receive:
 		p.Reset()
-		p.Recovered()
+		p.MarkRecovered()
 		p.Set(received)
-		if h, _ := r.p.Handlers.Root(ev.Func.Symbol); r.early[ev.Node] || h.Early && h.Ack == ir.AckAuto {
+		if h, _ := r.p.Handlers.Root(ev.Func.Symbol); r.early[ev.Node] || h.AcksEarly && h.Ack == ir.AckAuto {
 			p.Set(auto)
 		}
 	case catalog.Ack:
 		ack(p, ev)
 	case catalog.Nack, catalog.Requeue:
-		if ev.Effect.Drops && !p.Expected() {
-			p.Blame(givenUp, failed, true)
-			p.Blame(onFailure, swallowed, false)
+		if ev.Effect.Drops && !p.ErrorExpected() {
+			p.ReportEach(givenUp, failed, true)
+			p.ReportEach(onFailure, swallowed, false)
 		}
 		p.Clear(failed | swallowed)
 		p.Set(refused)
@@ -106,14 +106,14 @@ func ack(p *paths.Path, ev paths.Event) {
 	}
 	switch {
 	case p.Has(refused | applied):
-	case p.Expected():
+	case p.ErrorExpected():
 		p.Silent("the failure is one that the code knows: there is nothing to try again")
 	case p.Has(swallowed):
-		p.Blame(onFailure, swallowed, false)
+		p.ReportEach(onFailure, swallowed, false)
 	case p.Has(failed):
-		p.Blame(onFailure, failed, true)
+		p.ReportEach(onFailure, failed, true)
 	case p.Has(kept):
-		p.Blame(beforeEffect, kept, false)
+		p.ReportEach(beforeEffect, kept, false)
 	case p.Has(handed):
 		p.Pair(beforeEffect, -1, handed, false)
 	case p.Has(spawned) && !ev.Async:
@@ -133,10 +133,10 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	if insert && ev.Tx < 0 && !p.Has(acked|auto) {
 		p.Set(stored)
 	}
-	if lower.Refilled(ev.Effect) {
+	if lower.IsExpendable(ev.Effect) {
 		return
 	}
-	if ev.Node.Dropped && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {
+	if ev.Node.ErrIgnored && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {
 		p.Silent("nobody looks at its error")
 		return
 	}
@@ -162,8 +162,8 @@ func (r rule) lasts(p *paths.Path) {
 }
 
 func applies(p *paths.Path) {
-	p.Blame(madeUp, failed, true)
-	p.BlameWell(madeUp, swallowed) // what answers another failure makes up for none that was hidden
+	p.ReportEach(madeUp, failed, true)
+	p.ReportEachOnSuccess(madeUp, swallowed) // what answers another failure makes up for none that was hidden
 	p.Clear(failed | swallowed)
 	p.Set(applied)
 }
@@ -172,7 +172,7 @@ func applies(p *paths.Path) {
 func (r rule) Failed(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect, catalog.Read:
-		if !lower.Refilled(ev.Effect) {
+		if !lower.IsExpendable(ev.Effect) {
 			fail(p)
 		}
 	case catalog.Commit:
@@ -192,14 +192,14 @@ func fail(p *paths.Path) {
 // Sent: what was acked, or is acked by itself, is lost with the process while it
 // waits in a channel or a list.
 func (r rule) Sent(p *paths.Path, f *ir.Func, n *ir.Node) {
-	reads := r.p.Summary.Reads(n)
-	if n.Kind == ir.NodeKeep && (!reads || r.from.Of(f, n.Holder).Has(ir.FromMessage)) || !r.delivers(f, n) {
+	reads := r.p.Summary.HasDurableReader(n)
+	if n.Kind == ir.NodeBuffer && (!reads || r.from.Of(f, n.BufferOwner).Has(ir.FromMessage)) || !r.delivers(f, n) {
 		return
 	}
 	p.Pair(beforeEffect, -1, acked, true)
 	p.Pair(autoAck, -1, auto, false)
 	switch {
-	case reads && n.Kind == ir.NodeKeep:
+	case reads && n.Kind == ir.NodeBuffer:
 		p.Set(kept)
 	case reads:
 		p.Set(handed)
@@ -209,19 +209,19 @@ func (r rule) Sent(p *paths.Path, f *ir.Func, n *ir.Node) {
 // Took: what happened before was another delivery's, or none's. The library may have
 // acked what a channel holds.
 func (r rule) Took(p *paths.Path, f *ir.Func) {
-	p.Recovered()
+	p.MarkRecovered()
 	p.Clear(failed | swallowed | acked | applied | stored | left)
-	if h, _ := r.p.Handlers.Root(f.Symbol); h.Early && h.Ack == ir.AckAuto && h.Mode.Node != nil && !p.Has(auto) {
-		p.SetAt(auto, paths.Level(h.Mode))
+	if h, _ := r.p.Handlers.Root(f.Symbol); h.AcksEarly && h.Ack == ir.AckAuto && h.ModeCall.Node != nil && !p.Has(auto) {
+		p.SetAt(auto, paths.Frame(h.ModeCall))
 	}
 }
 
 // Spawned: a goroutine has effects that nobody waits for.
 func (r rule) Spawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
-	if !r.delivers(f, n) || kinds&(ir.Writes|ir.Publishes|ir.Outboxes|ir.Outside) == 0 && guard.Caches(r.p.Program, f, n) {
+	if !r.delivers(f, n) || kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal) == 0 && guard.UpdatesCache(r.p.Program, f, n) {
 		return
 	}
-	if kinds&(ir.Writes|ir.Publishes|ir.Outboxes) != 0 {
+	if kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 {
 		p.Pair(beforeEffect, -1, acked, true)
 	}
 	p.Set(spawned)
@@ -229,7 +229,7 @@ func (r rule) Spawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
 
 // Entered: a library that calls a handler may have acked what it gives it.
 func (r rule) Entered(p *paths.Path, f *ir.Func) {
-	if h, ok := r.p.Handlers.Root(f.Symbol); ok && h.Early && h.Ack == ir.AckAuto && h.Receive == nil && h.Way != handlers.ByLoop {
+	if h, ok := r.p.Handlers.Root(f.Symbol); ok && h.AcksEarly && h.Ack == ir.AckAuto && h.Receive == nil && h.Discovery != handlers.ByLoop {
 		p.Set(auto)
 	}
 }
@@ -252,7 +252,7 @@ func (r rule) Called(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
 
 // delivers: the delivery is among what a node is given.
 func (r rule) delivers(f *ir.Func, n *ir.Node) bool {
-	return r.from.Given(f, n).Has(ir.FromMessage)
+	return r.from.OfArgs(f, n).Has(ir.FromMessage)
 }
 
 // Commit makes writes durable.
@@ -284,7 +284,7 @@ func (rule) KnowsKinds() {}
 func (rule) Keeps(*ir.Func, paths.Bits, bool) paths.Bits { return 0 }
 
 // Ignores: telemetry is nothing that happens to a delivery.
-func (rule) Ignores(f *ir.Func) bool { return guard.Measures(f) }
+func (rule) Ignores(f *ir.Func) bool { return guard.IsTelemetryFunc(f) }
 
 // Answers are none.
 func (rule) Answers() paths.Bits { return 0 }

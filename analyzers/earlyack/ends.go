@@ -14,8 +14,8 @@ import (
 
 // Returned: a function that returns no error after a failure hides it.
 func (r rule) Returned(p *paths.Path, f *ir.Func, err ir.Outcome) {
-	if p.Expected() {
-		p.ClearOwn(failed | swallowed)
+	if p.ErrorExpected() {
+		p.ClearLocal(failed | swallowed)
 	}
 	if p.Local&received != 0 { // what it took, it has settled
 		p.Clear(received | acked | refused | auto | left | stored)
@@ -26,27 +26,27 @@ func (r rule) Returned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if f.ErrResult < 0 && r.tellsOtherwise(f) {
 		return
 	}
-	if p.Local&failed != 0 && p.Astray() {
-		p.Own(failed, swallowed, counts)
+	if p.Local&failed != 0 && p.OnErrorPath() {
+		p.Adopt(failed, swallowed, counts)
 	}
 	if err == ir.No || f.ErrResult < 0 {
-		p.ClearOwn(failed)
+		p.ClearLocal(failed)
 	}
 	h, handles := r.p.Handlers.Root(f.Symbol)
 	plain := f.ErrResult == 0 && len(f.Results) == 1
-	handles = handles && h.Ack == ir.AckReturn && plain || r.p.Handlers.AnswersHook(f) && (plain || len(f.Results) == 0)
+	handles = handles && h.Ack == ir.AckReturn && plain || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
 	if handles && !p.Has(refused|acked) {
-		p.Blame(beforeEffect, handed, false)
-		p.Blame(beforeEffect, kept, false)
-		p.Blame(beforeEffect, spawned, false)
+		p.ReportEach(beforeEffect, handed, false)
+		p.ReportEach(beforeEffect, kept, false)
+		p.ReportEach(beforeEffect, spawned, false)
 	}
 	if p.Local&swallowed == 0 || p.Has(refused|applied|acked) {
 		return
 	}
 	if handles {
-		p.Blame(onFailure, swallowed, false)
+		p.ReportEach(onFailure, swallowed, false)
 	}
-	if r.p.Handlers.Settles(f) {
+	if r.p.Handlers.AcksIndividually(f) {
 		p.Clear(swallowed) // it has not acked
 	}
 }
@@ -54,11 +54,11 @@ func (r rule) Returned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 // Replied: a provider sends again what was not accepted, and anybody believes that what was
 // accepted will be done.
 func (r rule) Replied(p *paths.Path, f *ir.Func, n *ir.Node) {
-	if !r.p.Handlers.AnswersHook(f) {
-		if n.Reply == ir.Promises && !p.Has(refused|applied|stored) && !p.Expected() {
-			p.Blame(onFailure, failed, true)
+	if !r.p.Handlers.RespondsToWebhook(f) {
+		if n.Response == ir.ResponseAccepted && !p.Has(refused|applied|stored) && !p.ErrorExpected() {
+			p.ReportEach(onFailure, failed, true)
 		}
-		if !lower.Agrees(n.Reply) { // the first answer is the one that is sent
+		if !lower.IsSuccess(n.Response) { // the first answer is the one that is sent
 			p.Clear(failed)
 		}
 		return
@@ -66,14 +66,14 @@ func (r rule) Replied(p *paths.Path, f *ir.Func, n *ir.Node) {
 	if p.Has(refused) {
 		return
 	}
-	if !lower.Agrees(n.Reply) {
+	if !lower.IsSuccess(n.Response) {
 		p.Clear(failed | swallowed)
 		p.Set(refused)
 		return
 	}
-	if !p.Expected() && !p.Has(applied) {
-		p.Blame(onFailure, failed, true)
-		p.Blame(onFailure, swallowed, false)
+	if !p.ErrorExpected() && !p.Has(applied) {
+		p.ReportEach(onFailure, failed, true)
+		p.ReportEach(onFailure, swallowed, false)
 	}
 	p.Clear(failed | swallowed)
 }
@@ -84,7 +84,7 @@ func (r rule) tellsOtherwise(f *ir.Func) bool {
 	if _, ok := r.p.Handlers.Root(f.Symbol); ok {
 		return false
 	}
-	if f.HoldsErr {
+	if f.HasErrorField {
 		return true
 	}
 	if parent := r.p.IR.Funcs[f.Parent]; parent != nil && slices.ContainsFunc(parent.Nodes, func(n *ir.Node) bool {
@@ -96,18 +96,18 @@ func (r rule) tellsOtherwise(f *ir.Func) bool {
 }
 
 // counts: the loss of what fails loses something.
-func counts(w paths.Witness) bool { return !guard.IsLogWrite(w) && !guard.Telemetry(w) }
+func counts(w paths.Witness) bool { return !guard.IsAuditLog(w) && !guard.IsTelemetry(w) }
 
 // NextRound: where an ack passes all that was read before, reading on after a
 // failure drops it, unless the delivery is in a list for another time.
 func (r rule) NextRound(p *paths.Path, f *ir.Func, broker string) {
 	root, _ := r.p.Handlers.Root(f.Symbol)
 	none := root.Ack == ir.AckNone
-	if broker == "kafka" && !none && !p.Has(refused|applied|acked|auto) && !p.Expected() && !p.Appended() {
-		if p.Local&failed != 0 && p.Astray() {
-			p.Own(failed, swallowed, counts)
+	if broker == "kafka" && !none && !p.Has(refused|applied|acked|auto) && !p.ErrorExpected() && !p.Appended() {
+		if p.Local&failed != 0 && p.OnErrorPath() {
+			p.Adopt(failed, swallowed, counts)
 		}
-		p.Blame(onFailure, swallowed, false)
+		p.ReportEach(onFailure, swallowed, false)
 	}
 	p.Clear(failed | swallowed)
 }

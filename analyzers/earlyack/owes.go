@@ -16,7 +16,7 @@ import (
 // a function that can't tell of a failure is made for steps that may fail. A dead
 // letter is owed wherever it is put aside.
 func owes(p *engine.Result, failed paths.Witness) bool {
-	return guard.DeadLetter(failed) || answers(p, failed, failed.Depth())
+	return guard.IsDeadLetter(failed) || answers(p, failed, failed.Depth())
 }
 
 // answers: the function at a level of the way does.
@@ -32,33 +32,33 @@ func answers(p *engine.Result, failed paths.Witness, at int) bool {
 // decides: after the failure the delivery may also be given back, in the function that
 // has met it, or in the one that acks and is told of it. One that is dropped may have
 // been put aside; where nothing is, only what comes again counts.
-func decides(p *engine.Result, s *paths.Story) bool {
+func decides(p *engine.Result, s *paths.Candidate) bool {
 	back := func(e *ir.Effect) bool {
 		return e.Kind == catalog.Requeue || e.Kind == catalog.Nack && !(e.Drops && refuses(s.Second))
 	}
 	path := s.Second.Path
-	if s.First.Place().Func == path[0].Func && s.First.Place().Ahead(p.Program, back) {
+	if s.First.ReportedFrame().Func == path[0].Func && s.First.ReportedFrame().MayFollowError(p.Program, back) {
 		return true
 	}
-	return slices.ContainsFunc(path, func(l paths.Level) bool { return l.Node.Dynamic != nil && mayRun(p, l, back) }) ||
-		slices.ContainsFunc(path[1:], func(l paths.Level) bool { return has(l.Func, back) })
+	return slices.ContainsFunc(path, func(l paths.Frame) bool { return l.Node.Dynamic != nil && mayRun(p, l, back) }) ||
+		slices.ContainsFunc(path[1:], func(l paths.Frame) bool { return has(l.Func, back) })
 }
 
 // mayRun reports whether the function value that is called may be one that has some effects.
-func mayRun(p *engine.Result, l paths.Level, which func(*ir.Effect) bool) bool {
+func mayRun(p *engine.Result, l paths.Frame, which func(*ir.Effect) bool) bool {
 	return slices.ContainsFunc(explain.Callees(p.Program, l.Func, l.Node), func(c explain.Callee) bool { return c.Func != nil && has(c.Func, which) })
 }
 
 func has(f *ir.Func, which func(*ir.Effect) bool) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Does(which) })
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(which) })
 }
 
 // needs: an effect hangs on what is read, and the code doesn't tell a row that isn't there
 // from a store that can't be asked.
 func (r rule) needs(read paths.Witness) bool {
 	at := read.Depth()
-	return !r.d.AsksKind(read.Path[at].Func, read.Path[at].Node) &&
-		slices.ContainsFunc(read.Path[at:], func(l paths.Level) bool { return r.d.WorksAfter(l.Func, l.Node) })
+	return !r.d.TestsErrorKind(read.Path[at].Func, read.Path[at].Node) &&
+		slices.ContainsFunc(read.Path[at:], func(l paths.Frame) bool { return r.d.HasEffectAfter(l.Func, l.Node) })
 }
 
 // takes: the function, or the one that a literal stands in, is given a delivery.
@@ -67,7 +67,7 @@ func takes(p *engine.Result, f *ir.Func) bool {
 		if f == nil {
 			return false
 		}
-		if _, ok := p.Handlers.Takes(f.Symbol); ok || f.Message >= 0 {
+		if _, ok := p.Handlers.HandlerFor(f.Symbol); ok || f.Message >= 0 {
 			return true
 		}
 		f = p.IR.Funcs[f.Parent]

@@ -47,14 +47,14 @@ func Trace(p *engine.Result, t *paths.Trace) {
 			t.NoteWays(e, j.ways, j.why)
 		}
 		if len(all) == 0 {
-			t.Note(e, [][]paths.Level{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
+			t.Note(e, [][]paths.Frame{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
 		}
 	})
 	eachRetry(p, w, func(r guard.Retry, s *story, why string) {
 		if s != nil {
 			why = unwanted(p, s)
 		}
-		t.Note(r.Effect, [][]paths.Level{r.Path}, why)
+		t.Note(r.Effect, [][]paths.Frame{r.Path}, why)
 	})
 }
 
@@ -66,17 +66,17 @@ func eachRetry(p *engine.Result, w *guard.Finder, do func(r guard.Retry, s *stor
 			continue
 		}
 		for _, r := range w.Retries(f) {
-			column := r.Remade()
+			column := r.RegeneratedKey()
 			if column == "" {
 				do(r, nil, "a second try makes no other key, or that is not known")
 				continue
 			}
-			if why := r.Guarded(); why != "" {
+			if why := r.DuplicateGuard(); why != "" {
 				do(r, nil, why)
 				continue
 			}
 			repeat := store.Repeat{Kind: store.RepeatKey, Table: r.Effect.Table, Column: column}
-			do(r, &story{way: paths.Way{Path: r.Path}, repeat: repeat, level: len(r.Path) - 1, tried: true}, "")
+			do(r, &story{way: paths.Chain{Path: r.Path}, repeat: repeat, level: len(r.Path) - 1, tried: true}, "")
 		}
 	}
 }
@@ -86,7 +86,7 @@ func unwanted(p *engine.Result, s *story) string {
 	if why := p.Unwanted(s.site().Func); why != "" {
 		return why
 	}
-	if s.repeat.Kind != store.RepeatKey && guard.IsLogChain(&s.way) {
+	if s.repeat.Kind != store.RepeatKey && guard.WritesAuditLog(&s.way) {
 		return "by its name it keeps a log"
 	}
 	return ""

@@ -21,7 +21,7 @@ const (
 
 // story is a write that a second delivery does once more.
 type story struct {
-	way    paths.Way
+	way    paths.Chain
 	repeat store.Repeat
 	// level is that of the function that makes the statement.
 	level int
@@ -38,18 +38,18 @@ func (s *story) category() string {
 }
 
 // site is the call that the finding points at.
-func (s *story) site() paths.Level {
+func (s *story) site() paths.Frame {
 	if s.tried {
 		return s.effect()
 	}
 	return s.way.Site(s.level)
 }
 
-func (s *story) effect() paths.Level { return s.way.Path[len(s.way.Path)-1] }
+func (s *story) effect() paths.Frame { return s.way.Path[len(s.way.Path)-1] }
 
 // judged is what the rule makes of the ways to a write that share a site.
 type judged struct {
-	ways  []paths.Way
+	ways  []paths.Chain
 	story *story
 	why   string
 	// guarded: of one way.
@@ -87,26 +87,26 @@ func (j *judged) add(p *engine.Result, w *guard.Finder, s *story, es []ir.Effect
 	if r == nil {
 		return
 	}
-	if why := w.Guarded(&s.way); why != "" {
+	if why := w.DuplicateGuard(&s.way); why != "" {
 		j.guarded = true
-		if j.story == nil || !w.Sure(&j.story.way) {
+		if j.story == nil || !w.IsCertain(&j.story.way) {
 			j.why, j.story = why, nil
 		}
 		return
 	}
-	if j.story == nil && (!j.guarded || w.Sure(&s.way)) {
+	if j.story == nil && (!j.guarded || w.IsCertain(&s.way)) {
 		s.repeat = *r
 		j.story, j.why = s, ""
 	}
 }
 
 // repeats is the first that a second delivery does once more.
-func repeats(p *engine.Result, es []ir.Effect, way *paths.Way) *store.Repeat {
+func repeats(p *engine.Result, es []ir.Effect, way *paths.Chain) *store.Repeat {
 	for i := range es {
-		if es[i].Kind == catalog.OutboxWrite && way.Handler.Way != handlers.ByWebhook {
+		if es[i].Kind == catalog.OutboxWrite && way.Handler.Discovery != handlers.ByWebhook {
 			continue // an event more, of a change that was not made twice
 		}
-		if r := p.Store.Repeats(&es[i], way); r != nil {
+		if r := p.Store.RepeatOf(&es[i], way); r != nil {
 			return r
 		}
 	}

@@ -31,11 +31,11 @@ func TestMessages(t *testing.T) {
 }
 
 // way leads through types of different names.
-func way(depth int) paths.Way {
-	var w paths.Way
+func way(depth int) paths.Chain {
+	var w paths.Chain
 	for i := range depth {
 		f := &ir.Func{Symbol: string(rune('a' + i)), Name: "(*T" + string(rune('a'+i)) + ").Do"}
-		w.Path = append(w.Path, paths.Level{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
+		w.Path = append(w.Path, paths.Frame{Func: f, Node: &ir.Node{Text: "t.Do", Pos: ir.Position{Line: 10 + i}}})
 	}
 	return w
 }

@@ -16,7 +16,7 @@ import (
 // tells of, "" if it may be. Publish first, write second is the usual order of
 // much that is right (a job is queued, then its run is noted), so that
 // before-write asks for more than the other stories.
-func unannounced(w *paths.Walker, s *paths.Story) string {
+func unannounced(w *paths.Walker, s *paths.Candidate) string {
 	if s.Category != beforeWrite {
 		return ""
 	}
@@ -24,17 +24,17 @@ func unannounced(w *paths.Walker, s *paths.Story) string {
 	switch {
 	case publish.Async() || write.Async():
 		return "a goroutine runs one of the two: they have no order"
-	case len(publish.Path) == 1 && publish.Node() != write.Node() && write.Node().Uses(publish.Node()): // a helper may return what it has changed
+	case len(publish.Path) == 1 && publish.Node() != write.Node() && write.Node().UsesResultOf(publish.Node()): // a helper may return what it has changed
 		return "what is written is what the publish has returned"
 	case publish.Node() == write.Node():
 		return "the two belong to different rounds"
-	case recovery.WritesFirst(w, publish):
+	case recovery.CalleeWritesFirst(w, publish):
 		return "what publishes has written before, and tells of that"
 	case write.Effect.Op == catalog.Delete || names(write, false, endWords()):
 		if !names(publish, false, endWords()) {
 			return "the rows that are deleted are those that were worked off"
 		}
-	case len(publish.Node().Origins) > 0 && len(write.Node().Origins) > 0 && !publish.Node().Shares(write.Node()):
+	case len(publish.Node().Origins) > 0 && len(write.Node().Origins) > 0 && !publish.Node().SharesOrigin(write.Node()):
 		return "what is written has nothing in common with what was published"
 	case names(write, true, progressWords()) || isEventRow(write):
 		return "by its name the write notes how far the work has come"
@@ -48,20 +48,20 @@ func unannounced(w *paths.Walker, s *paths.Story) string {
 
 // aftermath says why a write belongs to what comes after the publish: it notes
 // that it was done, answers for itself, or has its own failure told.
-func aftermath(w *paths.Walker, s *paths.Story) string {
+func aftermath(w *paths.Walker, s *paths.Candidate) string {
 	publish, write := s.First, s.Second
 	switch {
 	case lower.IgnoresDuplicates(write.Effect):
 		return "a row that is only inserted where there is none remembers the publish"
 	case len(write.Path) > 1 && !write.Node().ErrResult && !write.Node().BoolResult:
 		return "the caller doesn't learn whether the write failed: it is a matter of its own"
-	case write.Node().ErrResult && !write.Dropped && w.Shrugs(s.Func, write.Node()):
+	case write.Node().ErrResult && !write.Dropped && w.IgnoresError(s.Func, write.Node()):
 		return "the code goes on where the write fails: it is a matter of its own"
 	case publishes(write):
 		return "by its name the write is a second copy of the message"
-	case write.Effect.Op == catalog.Insert && !publish.Node().Knows(write.Node()):
+	case write.Effect.Op == catalog.Insert && !publish.Node().UsesArgOf(write.Node()):
 		return "what is inserted is made after the publish, from the same data"
-	case w.Ends(s.Func.Symbol, unsaved|retorted):
+	case w.MayFailWith(s.Func.Symbol, unsaved|retorted):
 		return "if the write fails, another message says so"
 	}
 	return ""
@@ -82,14 +82,14 @@ func names(w paths.Witness, tables bool, words []string) bool {
 		in = append(in, l.Node.Text, l.Func.Name)
 	}
 	if tables {
-		in = append(in, w.Effect.Names()...)
+		in = append(in, w.Effect.TableNames()...)
 	}
 	return slices.ContainsFunc(in, func(n string) bool { return containsAny(strings.ToLower(n), words) })
 }
 
 // isEventRow: the row that is inserted is itself an event that people read.
 func isEventRow(w paths.Witness) bool {
-	return w.Effect.Op == catalog.Insert && slices.ContainsFunc(w.Effect.Names(), func(n string) bool {
+	return w.Effect.Op == catalog.Insert && slices.ContainsFunc(w.Effect.TableNames(), func(n string) bool {
 		return strings.EqualFold(n, "event") || strings.EqualFold(n, "events")
 	})
 }
@@ -110,10 +110,10 @@ func endWords() []string {
 
 // marked: between the two, a method of what is written notes the publish
 // (build.SetEnqueued).
-func marked(s *paths.Story) bool {
+func marked(s *paths.Candidate) bool {
 	first, second := s.First.Node(), s.Second.Node()
 	return slices.ContainsFunc(s.Func.Nodes, func(n *ir.Node) bool {
 		return n != nil && n.Text != "" && n.Pos.Line >= first.Pos.Line && n.Pos.Line <= second.Pos.Line &&
-			n != first && n != second && isMark(n.Text) && n.Shares(second)
+			n != first && n != second && isMark(n.Text) && n.SharesOrigin(second)
 	})
 }

@@ -14,17 +14,17 @@ import (
 func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 	var out []finding.Finding
 	w := paths.NewWalker(p.Program, rule{})
-	all := w.Stories()
-	stories := slices.DeleteFunc(slices.Clone(all), func(s paths.Story) bool {
-		return right(p, w, &s) != "" || !p.IR.Own[s.Place().Func.Package]
+	all := w.WalkAll()
+	stories := slices.DeleteFunc(slices.Clone(all), func(s paths.Candidate) bool {
+		return right(p, w, &s) != "" || !p.IR.Own[s.ReportedFrame().Func.Package]
 	})
 	if capped != nil {
 		for _, symbol := range w.Capped() {
 			capped(symbol)
 		}
 	}
-	for _, s := range paths.Once(stories, all) {
-		if p.Unwanted(s.Place().Func) == "" {
+	for _, s := range paths.Innermost(stories, all) {
+		if p.Unwanted(s.ReportedFrame().Func) == "" {
 			out = append(out, tell(&s))
 		}
 	}
@@ -43,8 +43,8 @@ func single(fs []finding.Finding) []finding.Finding {
 	return slices.DeleteFunc(fs, func(f finding.Finding) bool { return best[f.Pos] != f.Category })
 }
 
-func tell(s *paths.Story) finding.Finding {
-	f := s.Place().Finding(Name, s.Category)
+func tell(s *paths.Candidate) finding.Finding {
+	f := s.ReportedFrame().Finding(Name, s.Category)
 	f.Message, f.Flow = message(s), steps(s)
 	if s.Category == beforeWrite {
 		f.Tier = finding.Warning // that the message tells of that write is a guess
@@ -56,17 +56,17 @@ func tell(s *paths.Story) finding.Finding {
 }
 
 // steps are the calls of both halves, in execution order, down to the library.
-func steps(s *paths.Story) []finding.Step {
+func steps(s *paths.Candidate) []finding.Step {
 	var out []finding.Step
 	for i, w := range []paths.Witness{s.First, s.Second} {
-		out = append(out, finding.Step{Pos: w.Place().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
+		out = append(out, finding.Step{Pos: w.ReportedFrame().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
 	}
 	last := len(out) - 1
 	out[last].Crash = true
 	return out
 }
 
-func describe(s *paths.Story, w paths.Witness, depth int, first bool) string {
+func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string {
 	text := w.Path[depth].Node.Text + via(w, depth)
 	switch {
 	case first && s.Category == afterCommit:
@@ -83,7 +83,7 @@ func describe(s *paths.Story, w paths.Witness, depth int, first bool) string {
 	return text
 }
 
-func byName(s *paths.Story) bool {
+func byName(s *paths.Candidate) bool {
 	for _, w := range []paths.Witness{s.First, s.Second} {
 		if w.Effect != nil && w.Effect.ByName {
 			return true

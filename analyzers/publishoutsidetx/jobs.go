@@ -31,7 +31,7 @@ func enqueue(p *paths.Path, ev paths.Event) {
 }
 
 // isJob: what the story ends with is a row in a table of jobs.
-func isJob(s *paths.Story) bool {
+func isJob(s *paths.Candidate) bool {
 	e := s.Site().Effect
-	return e != nil && e.Broker == summary.OwnJobs
+	return e != nil && e.Broker == summary.JobTableBroker
 }

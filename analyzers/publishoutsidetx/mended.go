@@ -23,7 +23,7 @@ type Apart struct {
 func Judged(p *engine.Result) Apart {
 	w := paths.NewWalker(p.Program, rule{})
 	out, told, places := map[string][]string{}, map[string]bool{}, map[ir.Position]bool{}
-	for _, s := range w.Stories() {
+	for _, s := range w.WalkAll() {
 		owner := s.Func
 		for p.IR.Funcs[owner.Parent] != nil {
 			owner = p.IR.Funcs[owner.Parent]
@@ -38,7 +38,7 @@ func Judged(p *engine.Result) Apart {
 			}
 		case !repaired(p, w, &s):
 			told[owner.Symbol] = true
-			places[s.First.Place().Node.Pos], places[s.Second.Place().Node.Pos] = true, true
+			places[s.First.ReportedFrame().Node.Pos], places[s.Second.ReportedFrame().Node.Pos] = true, true
 		}
 	}
 	for symbol, tables := range out {
@@ -51,9 +51,9 @@ func Judged(p *engine.Result) Apart {
 }
 
 // pollers are the tables that packages other than one poll.
-func pollers(p *engine.Result, s *paths.Story, besides string) []string {
+func pollers(p *engine.Result, s *paths.Candidate, besides string) []string {
 	var out []string
-	for _, t := range s.Other().Effect.Names() {
+	for _, t := range s.Other().Effect.TableNames() {
 		if in := p.Recovery.Pollers(t); len(in) > 0 && !slices.ContainsFunc(in, func(x recovery.Poller) bool { return x.Func.Package == besides }) {
 			out = append(out, t)
 		}

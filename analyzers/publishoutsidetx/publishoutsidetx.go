@@ -101,7 +101,7 @@ func (rule) Apply(p *paths.Path, ev paths.Event) {
 // receive begins a new delivery. Where an ack passes all that was read before,
 // reading on after a failure drops it.
 func receive(p *paths.Path, ev paths.Event) {
-	dropped := ev.Effect.Broker == "kafka" && (p.Local|p.Earlier())&(unsent|unsaved) != 0
+	dropped := ev.Effect.Broker == "kafka" && (p.Local|p.EarlierIterations())&(unsent|unsaved) != 0
 	p.Reset()
 	if dropped {
 		p.Set(hidden)
@@ -110,7 +110,7 @@ func receive(p *paths.Path, ev paths.Event) {
 
 func load(p *paths.Path, ev paths.Event) {
 	p.Set(read)
-	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && lower.NamesOutbox(ev.Effect) {
+	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && lower.TargetsOutbox(ev.Effect) {
 		p.Set(relaying)
 	}
 	if ev.Tx >= 0 && ev.Effect.Lock && !p.Txs[ev.Tx].Has(txWrote) {
@@ -145,15 +145,15 @@ func write(p *paths.Path, ev paths.Event) {
 			p.Pair(insideTx, ev.Tx, txPublished, true)
 		}
 		p.SetTx(ev.Tx, txWrote)
-		p.Recovered()
+		p.MarkRecovered()
 	case ev.Tx == paths.InPool:
-		p.Recovered()
+		p.MarkRecovered()
 		if ev.Effect.Atomic {
 			p.Set(committed)
 			break
 		}
 		p.Set(wrote)
-		if !ev.Sure {
+		if !ev.Certain {
 			break
 		}
 		p.Set(surely)
@@ -178,7 +178,7 @@ func write(p *paths.Path, ev paths.Event) {
 // replaces: the rows that an insert could meet are deleted before it.
 func replaces(ev paths.Event) bool {
 	return ev.Effect.Table != "" && slices.ContainsFunc(ev.Func.Nodes[:ev.Node.ID], func(n *ir.Node) bool {
-		return n != nil && n.Does(func(e *ir.Effect) bool {
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
 			return e.Kind == catalog.Write && e.Op == catalog.Delete && e.Table == ev.Effect.Table
 		})
 	})
@@ -187,7 +187,7 @@ func replaces(ev paths.Event) bool {
 // marks reports whether a write records that a message was published: by its
 // name, or by setting a constant after a check of what was read.
 func marks(p *paths.Path, ev paths.Event) bool {
-	return ev.Effect.Flag && p.Has(read) || isMark(ev.Func.Name) && !carries(ev.Effect)
+	return ev.Effect.SetsConstants && p.Has(read) || isMark(ev.Func.Name) && !carries(ev.Effect)
 }
 
 // carries reports whether an update sets a column that is no mark to a value it
@@ -227,7 +227,7 @@ func containsAny(s string, words []string) bool {
 // outboxWrite: a row that a relay reads. A job's row is one for its worker, and says nothing
 // of a message that goes to a broker beside it.
 func outboxWrite(p *paths.Path, ev paths.Event) {
-	if ev.Effect.Broker == summary.OwnJobs {
+	if ev.Effect.Broker == summary.JobTableBroker {
 		enqueue(p, ev)
 		return
 	}
@@ -243,7 +243,7 @@ func outboxWrite(p *paths.Path, ev paths.Event) {
 				p.Pair(outsideTx, -1, surely, false)
 			}
 		}
-	} else if ev.Tx == paths.InPool && ev.Sure {
+	} else if ev.Tx == paths.InPool && ev.Certain {
 		for i := range p.Txs {
 			if p.Txs[i].Has(txWrote) {
 				p.Pair(outsideTx, i, txWrote, false)
@@ -273,7 +273,7 @@ func publish(p *paths.Path) {
 		case t.Has(txWrote):
 			p.Pair(insideTx, i, txWrote, false)
 			found = true
-		case !t.Has(txLocked) && !p.Astray(): // else a relay, which marks the rows it locked
+		case !t.Has(txLocked) && !p.OnErrorPath(): // else a relay, which marks the rows it locked
 			p.SetTx(i, txPublished)
 		}
 	}
@@ -288,7 +288,7 @@ func publish(p *paths.Path) {
 		p.Silent("nothing was written before it in the open transaction")
 	}
 	switch {
-	case p.Astray(): // it answers the failure
+	case p.OnErrorPath(): // it answers the failure
 		if p.Local&unsaved != 0 {
 			p.Set(retorted)
 		}
@@ -302,7 +302,7 @@ func publish(p *paths.Path) {
 // Failed remembers what went wrong, for handlers that hide it.
 func (rule) Failed(p *paths.Path, ev paths.Event) {
 	switch {
-	case (ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.OwnJobs) && p.Has(wrote|committed):
+	case (ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.JobTableBroker) && p.Has(wrote|committed):
 		p.Set(unsent)
 	case ev.Effect.Kind == catalog.Write && p.Has(published):
 		p.Set(unsaved)

@@ -12,7 +12,7 @@ import (
 // renewed: by the names on the way, the message is a mail or a text with a link or a code,
 // and who waits for it can ask for another at once. Of a link that is sent when something
 // is made, the module has a function that sends it again.
-func renewed(p *engine.Result, s *paths.Story) bool {
+func renewed(p *engine.Result, s *paths.Candidate) bool {
 	if s.Category != dualWrite && s.Category != afterCommit {
 		return false
 	}
@@ -37,12 +37,12 @@ func renewed(p *engine.Result, s *paths.Story) bool {
 
 // resent: some function sends such a link again, by its name or because it calls what
 // sends this one.
-func resent(p *engine.Result, s *paths.Story, link []string) bool {
+func resent(p *engine.Result, s *paths.Candidate, link []string) bool {
 	again := func(symbol string) bool {
 		f := p.IR.Funcs[symbol]
 		return f != nil && !f.Test && p.Summary.Reach(symbol).Has(ir.Publishes) && strings.Contains(plain(f.Name), "resend")
 	}
-	if slices.ContainsFunc(s.Site().Path[1:], func(l paths.Level) bool { return slices.ContainsFunc(p.Calls.Callers(l.Func.Symbol), again) }) {
+	if slices.ContainsFunc(s.Site().Path[1:], func(l paths.Frame) bool { return slices.ContainsFunc(p.Calls.Callers(l.Func.Symbol), again) }) {
 		return true
 	}
 	return slices.ContainsFunc(p.IR.Order, func(symbol string) bool {

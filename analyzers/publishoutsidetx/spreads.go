@@ -22,7 +22,7 @@ func spreads(f *ir.Func) bool {
 
 // given: the call is handed what the function itself was given.
 func given(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(n.Subjects, func(o ir.Origin) bool { return o.Kind == 'a' && (!f.Method || o.A > 0) })
+	return slices.ContainsFunc(n.DirectOrigins, func(o ir.Origin) bool { return o.Kind == 'a' && (!f.Method || o.Index > 0) })
 }
 
 // listens: what is called is a function value or a handler, or is given one to call.

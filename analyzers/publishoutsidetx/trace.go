@@ -10,27 +10,27 @@ import (
 func Trace(p *engine.Result, t *paths.Trace) {
 	w := paths.NewWalker(p.Program, rule{})
 	w.Record(t)
-	w.Stories()
-	t.Judge(func(s *paths.Story) string { return silent(p, w, s) })
+	w.WalkAll()
+	t.Judge(func(s *paths.Candidate) string { return silent(p, w, s) })
 }
 
 // silent says why a story is not reported, "" if it is.
-func silent(p *engine.Result, w *paths.Walker, s *paths.Story) string {
-	if why := p.Unwanted(s.Place().Func); why != "" {
+func silent(p *engine.Result, w *paths.Walker, s *paths.Candidate) string {
+	if why := p.Unwanted(s.ReportedFrame().Func); why != "" {
 		return why
 	}
 	return right(p, w, s)
 }
 
 // right says what makes the code of a story right, "" for nothing.
-func right(p *engine.Result, w *paths.Walker, s *paths.Story) string {
+func right(p *engine.Result, w *paths.Walker, s *paths.Candidate) string {
 	if why := harmless(p, w, s); why != "" {
 		return why
 	}
 	switch {
 	case polled(p, w, s):
 		return "a loop publishes the rows of this table that were missed"
-	case (s.Category == dualWrite || s.Category == afterCommit) && p.Recovery.Refilled(w, s.Other(), s.Site()):
+	case (s.Category == dualWrite || s.Category == afterCommit) && p.Recovery.IsRequeuedFromStore(w, s.Other(), s.Site()):
 		return "what was stored is read again and sent on the same channel"
 	case swept(p, s):
 		return "a loop on a timer finds the row that was written and does what the message asks for"
@@ -41,7 +41,7 @@ func right(p *engine.Result, w *paths.Walker, s *paths.Story) string {
 }
 
 // harmless says why nothing is lost although nobody makes up for it, "" for no reason.
-func harmless(p *engine.Result, w *paths.Walker, s *paths.Story) string {
+func harmless(p *engine.Result, w *paths.Walker, s *paths.Candidate) string {
 	if why := unannounced(w, s); why != "" {
 		return why
 	}
@@ -50,13 +50,13 @@ func harmless(p *engine.Result, w *paths.Walker, s *paths.Story) string {
 		return "by its name it is telemetry, a dead letter or a hint to caches: no event of a change"
 	case s.Category != outsideTx && appends(w, s.Site()):
 		return "what it appends to is the state"
-	case (s.Category == dualWrite || s.Category == afterCommit) && recovery.OutboxesInLoop(w, s.Other()):
+	case (s.Category == dualWrite || s.Category == afterCommit) && recovery.WritesOutboxInLoop(w, s.Other()):
 		return "an outbox row is stored for each event there is"
-	case (s.Category == outsideTx || isJob(s)) && recovery.WritesBeside(w, s):
+	case (s.Category == outsideTx || isJob(s)) && recovery.CalleeAlsoWrites(w, s):
 		return "the row is stored with a change of its own, which it tells of"
-	case isJob(s) && s.Other().Effect != nil && p.Summary.KeepsJobs(s.Other().Effect.Table):
+	case isJob(s) && s.Other().Effect != nil && p.Summary.IsJobTable(s.Other().Effect.Table):
 		return "what was changed before is the queue itself"
-	case s.Category == beforeWrite && s.Bits&read != 0 && p.Recovery.Timed(s.Func.Symbol):
+	case s.Category == beforeWrite && s.Bits&read != 0 && p.Recovery.IsPeriodic(s.Func.Symbol):
 		return "a loop on a timer reads the row again, and does both once more"
 	case shown(p, s):
 		return "the broker keeps the message for nobody, and those who take it here only show it"

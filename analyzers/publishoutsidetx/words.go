@@ -16,7 +16,7 @@ const (
 
 // message tells the story in one sentence, and leaves helpers out that make it
 // too long.
-func message(s *paths.Story) string {
+func message(s *paths.Candidate) string {
 	text := ""
 	for n := maxVia; n >= 0; n-- {
 		if text = sentence(s, n); len(strings.Fields(text)) <= maxWords {
@@ -26,9 +26,9 @@ func message(s *paths.Story) string {
 	return text
 }
 
-func sentence(s *paths.Story, helpers int) string {
-	site, other := s.Place(), s.Other()
-	at := other.Place().Node
+func sentence(s *paths.Candidate, helpers int) string {
+	site, other := s.ReportedFrame(), s.Other()
+	at := other.ReportedFrame().Node
 	line := fmt.Sprintf("%s (line %d)", at.Text, at.Pos.Line)
 	if at.Pos.File != site.Node.Pos.File {
 		line = fmt.Sprintf("%s (%s:%d)", at.Text, path.Base(at.Pos.File), at.Pos.Line)

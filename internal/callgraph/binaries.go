@@ -7,15 +7,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// Binaries are the programs of a module that a package is linked into, one bit each. What
-// two packages do never meets where no program has both, whatever they share.
-type Binaries uint64
+// BinarySet is a bit set of the main packages of a module. Code in two packages
+// runs in one process only if their sets intersect.
+type BinarySet uint64
 
-const EveryBinary = ^Binaries(0)
+const AllBinaries = ^BinarySet(0)
 
-// markBinaries finds the programs of a module by what their main packages import; examples
-// are none. With too many to tell apart, or for packages that none of them imports, nothing
-// is known.
+// markBinaries records which main packages import each package, ignoring examples.
+// It records none if they do not fit in a bit set.
 func (p *Graph) markBinaries(units []*lower.Unit) {
 	var mains []*types.Package
 	for _, u := range units {
@@ -27,24 +26,25 @@ func (p *Graph) markBinaries(units []*lower.Unit) {
 		return
 	}
 	for i, m := range mains {
-		p.linkInto(m, 1<<i)
+		p.addToBinary(m, 1<<i)
 	}
 }
 
-func (p *Graph) linkInto(t *types.Package, program Binaries) {
+func (p *Graph) addToBinary(t *types.Package, program BinarySet) {
 	if p.binaries[t.Path()]&program != 0 {
 		return
 	}
 	p.binaries[t.Path()] |= program
 	for _, imp := range t.Imports() {
-		p.linkInto(imp, program)
+		p.addToBinary(imp, program)
 	}
 }
 
-// LinkedInto are the programs that a package is linked into, all where that isn't known.
-func (p *Graph) LinkedInto(pkg string) Binaries {
+// BinariesOf returns the binaries that contain pkg, or all binaries if that is
+// unknown.
+func (p *Graph) BinariesOf(pkg string) BinarySet {
 	if b := p.binaries[pkg]; b != 0 {
 		return b
 	}
-	return EveryBinary
+	return AllBinaries
 }

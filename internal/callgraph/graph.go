@@ -28,10 +28,10 @@ type Graph struct {
 	handlerMethods map[string][]string
 	handlerLike    map[string][]string
 
-	mediated      map[string][]string // by request type
-	callers       map[string][]string // by callee
-	directCallers map[string][]string // by callee
-	binaries      map[string]Binaries // by package
+	mediated      map[string][]string  // by request type
+	callers       map[string][]string  // by callee
+	directCallers map[string][]string  // by callee
+	binaries      map[string]BinarySet // by package
 
 	// live returns the functions and types reachable from an entry point.
 	live func() map[string]bool
@@ -51,7 +51,7 @@ func newGraph(prog *ir.Program) *Graph {
 		mediated:       map[string][]string{},
 		callers:        map[string][]string{},
 		directCallers:  map[string][]string{},
-		binaries:       map[string]Binaries{},
+		binaries:       map[string]BinarySet{},
 	}
 }
 
@@ -105,26 +105,27 @@ func (p *Graph) DirectCallers(fn string) []string { return p.directCallers[fn] }
 
 // ResolveIn is like [Graph.Resolve] for a call in f. It also resolves calls of
 // f's parameters.
-func (p *Graph) ResolveIn(f *ir.Func, n *ir.Node) Target {
+func (p *Graph) ResolveIn(f *ir.Func, n *ir.Node) Callees {
 	t := p.Resolve(n)
 	if n.Dynamic != nil && n.Static == "" {
-		t.Symbols = p.FuncsFrom(n.Dynamic, f.Symbol)
+		t.Symbols = p.DirectFuncs(n.Dynamic, f.Symbol)
 	}
 	return t
 }
 
-// Runs reports whether a call may run a function.
-func (p *Graph) Runs(f *ir.Func, n *ir.Node, symbol string) bool {
-	return slices.Contains(p.RunsAny(f, n), symbol)
+// MayCall reports whether n may call the function with the given symbol.
+func (p *Graph) MayCall(f *ir.Func, n *ir.Node, symbol string) bool {
+	return slices.Contains(p.PossibleCallees(f, n), symbol)
 }
 
-// RunsAny are the functions that a call may run, found on any way.
-func (p *Graph) RunsAny(f *ir.Func, n *ir.Node) []string {
-	if n.Mediated != "" {
-		return p.mediated[n.Mediated]
+// PossibleCallees returns the functions that n may call, including those reached
+// through mediators and indirect function values.
+func (p *Graph) PossibleCallees(f *ir.Func, n *ir.Node) []string {
+	if n.MediatorRequest != "" {
+		return p.mediated[n.MediatorRequest]
 	}
 	if n.Dynamic != nil && n.Static == "" {
-		return p.Wide(n.Dynamic, f.Symbol)
+		return p.PossibleFuncs(n.Dynamic, f.Symbol)
 	}
 	return p.Resolve(n).Symbols
 }

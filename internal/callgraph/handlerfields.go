@@ -15,13 +15,14 @@ import (
 // from a broker, and a dispatcher in the process that runs what is given to it in the
 // transaction of the caller. Which handlers a field may hold tells them apart.
 
-// scanHandlers notes what is stored in fields of such a type, and given for parameters.
+// scanHandlers records the values that instr assigns to fields and parameters of a
+// handler interface type.
 func (p *Linker) scanHandlers(instr ssa.Instruction) {
 	switch i := instr.(type) {
 	case *ssa.Store:
 		if f, ok := i.Addr.(*ssa.FieldAddr); ok && handlerMethod(i.Val.Type()) != nil {
-			key := ssax.PlaceKey(f)
-			p.holds[key] = append(p.holds[key], i.Val)
+			key := ssax.LocationKey(f)
+			p.handlerValues[key] = append(p.handlerValues[key], i.Val)
 		}
 	case ssa.CallInstruction:
 		fn := i.Common().StaticCallee()
@@ -30,30 +31,31 @@ func (p *Linker) scanHandlers(instr ssa.Instruction) {
 		}
 		for at, a := range i.Common().Args {
 			if handlerMethod(a.Type()) != nil {
-				key := ir.ParamKey(ssax.SymbolOf(fn), at)
-				p.holds[key] = append(p.holds[key], a)
+				key := ir.ParamKey(ssax.FuncSymbol(fn), at)
+				p.handlerValues[key] = append(p.handlerValues[key], a)
 			}
 		}
 	}
 }
 
-// handlerMethod is the only method of an interface, if it is called to handle something.
+// handlerMethod returns the only method of interface t if it is named like a
+// handler, or nil.
 func handlerMethod(t types.Type) *types.Func {
 	i, ok := t.Underlying().(*types.Interface)
-	if !ok || i.NumMethods() != 1 || !heuristic.Handles(i.Method(0).Name()) {
+	if !ok || i.NumMethods() != 1 || !heuristic.IsHandlerMethodName(i.Method(0).Name()) {
 		return nil
 	}
 	return i.Method(0)
 }
 
-// linkHeld finds the methods that a call through such a field runs. A field that something
-// unknown may be stored in is left out.
-func (p *Linker) linkHeld() {
+// linkHandlerFields resolves the methods that a call through a handler field may
+// run. It skips fields that may hold an unknown value.
+func (p *Linker) linkHandlerFields() {
 	if !p.out.prog.Whole {
 		return
 	}
-	for key, list := range p.holds {
-		h := &heldTypes{p: p, seen: map[ssa.Value]bool{}}
+	for key, list := range p.handlerValues {
+		h := &handlerResolver{p: p, seen: map[ssa.Value]bool{}}
 		if !h.all(list) || len(h.symbols) == 0 {
 			continue
 		}
@@ -62,19 +64,21 @@ func (p *Linker) linkHeld() {
 	}
 }
 
-// heldTypes are the methods of the types that values of an interface may be.
-type heldTypes struct {
+// handlerResolver collects the handler methods of the concrete types that interface
+// values may have.
+type handlerResolver struct {
 	p       *Linker
 	seen    map[ssa.Value]bool
 	symbols []string
 }
 
-func (h *heldTypes) all(list []ssa.Value) bool {
+func (h *handlerResolver) all(list []ssa.Value) bool {
 	return len(list) > 0 && !slices.ContainsFunc(list, func(v ssa.Value) bool { return !h.add(v) })
 }
 
-// add reports whether all that a value may be is known.
-func (h *heldTypes) add(v ssa.Value) bool {
+// add collects the methods for v and reports whether all its concrete types are
+// known.
+func (h *handlerResolver) add(v ssa.Value) bool {
 	if h.seen[v] {
 		return true
 	}
@@ -90,7 +94,7 @@ func (h *heldTypes) add(v ssa.Value) bool {
 			return false
 		}
 		if fn := h.p.lowerer.SSA.MethodValue(sel); fn != nil {
-			h.symbols = append(h.symbols, ssax.SymbolOf(fn))
+			h.symbols = append(h.symbols, ssax.FuncSymbol(fn))
 		}
 		return true
 	case *ssa.ChangeInterface:
@@ -99,17 +103,18 @@ func (h *heldTypes) add(v ssa.Value) bool {
 		return h.all(x.Edges)
 	case *ssa.Parameter:
 		i := slices.Index(x.Parent().Params, x)
-		return i >= 0 && h.all(h.p.holds[ir.ParamKey(ssax.SymbolOf(x.Parent()), i)])
+		return i >= 0 && h.all(h.p.handlerValues[ir.ParamKey(ssax.FuncSymbol(x.Parent()), i)])
 	}
 	return false
 }
 
-// held narrows the methods that a call may run to those of what its receiver holds.
-func (p *Graph) held(n *ir.Node, all []string) []string {
+// narrowByField restricts the callees of n to the types stored in its receiver
+// field. It returns all if those are unknown.
+func (p *Graph) narrowByField(n *ir.Node, all []string) []string {
 	if len(n.Args) == 0 || !n.Recv || n.Args[0] == nil || n.Args[0].Kind != ir.ValueField {
 		return all
 	}
-	known := p.heldMethods[n.Args[0].PlaceKey("")]
+	known := p.heldMethods[n.Args[0].LocationKey("")]
 	var out []string
 	for _, s := range all {
 		if slices.Contains(known, s) {

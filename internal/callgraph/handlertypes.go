@@ -23,28 +23,28 @@ func (p *Linker) linkHandlers() {
 		seen := map[string]bool{}
 		for _, t := range c.ByMethod[h.Method] {
 			sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, h.Method)
-			if sel == nil || ssax.IsDouble(t) {
+			if sel == nil || ssax.IsTestDouble(t) {
 				continue
 			}
 			obj, ok := sel.Obj().(*types.Func)
-			if !ok || generic && !takesFrom(obj, h.Package) || !generic && !implementsHandler(t, obj, iface, h.Param) {
+			if !ok || generic && !hasParamFrom(obj, h.Package) || !generic && !implementsHandler(t, obj, iface, h.Param) {
 				continue
 			}
-			if fn := p.lowerer.SSA.MethodValue(sel); fn != nil && len(fn.Blocks) > 0 && !seen[ssax.SymbolOf(fn)] {
+			if fn := p.lowerer.SSA.MethodValue(sel); fn != nil && len(fn.Blocks) > 0 && !seen[ssax.FuncSymbol(fn)] {
 				p.lowerer.Enqueue(fn)
-				seen[ssax.SymbolOf(fn)] = true
+				seen[ssax.FuncSymbol(fn)] = true
 				k := HandlerKey(h)
-				p.out.handlerMethods[k] = append(p.out.handlerMethods[k], ssax.SymbolOf(fn), ssax.MethodSymbol(obj))
+				p.out.handlerMethods[k] = append(p.out.handlerMethods[k], ssax.FuncSymbol(fn), ssax.ObjectSymbol(obj))
 			}
 		}
-		p.linkAlike(h, iface)
+		p.linkBySignature(h, iface)
 	}
 	p.lowerer.Drain()
 }
 
-// linkAlike finds the functions that look like the method of a handler type and take a
-// delivery: a module may register them through helpers of its own.
-func (p *Linker) linkAlike(h catalog.HandlerType, iface *types.Interface) {
+// linkBySignature finds the functions that take a message and have the signature of
+// a handler type's method. A module may register them through its own helpers.
+func (p *Linker) linkBySignature(h catalog.HandlerType, iface *types.Interface) {
 	if iface == nil || iface.NumMethods() != 1 {
 		return
 	}
@@ -59,10 +59,10 @@ func (p *Linker) linkAlike(h catalog.HandlerType, iface *types.Interface) {
 			continue
 		}
 		for _, declared := range p.lowerer.DeclaredIn(pkg) {
-			for _, fn := range lower.WithLiterals(declared) {
+			for _, fn := range lower.WithClosures(declared) {
 				if sig := fn.Signature; types.Identical(sig.Params(), want.Params()) && types.Identical(sig.Results(), want.Results()) {
 					p.lowerer.Enqueue(fn)
-					p.out.handlerLike[k] = append(p.out.handlerLike[k], ssax.SymbolOf(fn))
+					p.out.handlerLike[k] = append(p.out.handlerLike[k], ssax.FuncSymbol(fn))
 				}
 			}
 		}
@@ -84,9 +84,9 @@ func implementsHandler(t types.Type, m *types.Func, iface *types.Interface, para
 	return false
 }
 
-// takesFrom: a method of a generic interface (Worker[T]) is told by a parameter
-// of one of the library's types.
-func takesFrom(m *types.Func, pkg string) bool {
+// hasParamFrom reports whether m has a parameter whose type is declared in or below
+// pkg. This identifies implementations of a generic interface such as Worker[T].
+func hasParamFrom(m *types.Func, pkg string) bool {
 	for v := range m.Signature().Params().Variables() {
 		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && strings.HasPrefix(n.Obj().Pkg().Path(), pkg) {
 			return true
@@ -95,8 +95,8 @@ func takesFrom(m *types.Func, pkg string) bool {
 	return false
 }
 
-// interfaceOf finds an interface of a library; a generic one has no method set
-// that a type could be held against.
+// interfaceOf looks up an interface of a library. For a generic interface, which
+// types.Implements cannot check, it returns nil and true.
 func (p *Linker) interfaceOf(pkg, name string) (i *types.Interface, generic bool) {
 	for _, sp := range p.lowerer.SSA.AllPackages() {
 		if sp.Pkg.Path() != pkg {
@@ -115,8 +115,9 @@ func (p *Linker) interfaceOf(pkg, name string) (i *types.Interface, generic bool
 	return nil, false
 }
 
-// InTable are the functions that a call registers with a table or with options.
-func (p *Graph) InTable(f *ir.Func, n *ir.Node) []string {
+// RegisteredFuncs returns the functions that n registers as handlers, including
+// those in collections and options.
+func (p *Graph) RegisteredFuncs(f *ir.Func, n *ir.Node) []string {
 	return p.indirectFuncs[ir.RegisteredKey(f.Symbol, n.ID)]
 }
 
@@ -125,7 +126,8 @@ func HandlerKey(t catalog.HandlerType) string {
 	return t.Package + "." + t.Interface + "#" + t.Method + "#" + t.Param
 }
 
-// HandlerTypes are the handler types of the libraries that the program knows.
+// HandlerTypes returns the catalog's handler types for the libraries that the
+// program imports.
 func (p *Linker) HandlerTypes() []catalog.HandlerType {
 	known := map[string]bool{}
 	for _, sp := range p.lowerer.SSA.AllPackages() {

@@ -15,17 +15,17 @@ import (
 // MaxImpl caps the implementers of one interface method; more means unknown.
 const MaxImpl = 24
 
-// Link resolves interface calls and func values over the whole program. New
-// implementers are built on the way, which may show further interface calls.
+// Link resolves interface calls and function values across the program. It lowers
+// the implementations that it finds, which may reveal further calls.
 func (p *Linker) Link() {
 	done := map[string]bool{}
 	p.linkInterfaces(done)
-	p.linkMediated()
+	p.linkMediators()
 	p.linkHandlers()
 	p.linkInterfaces(done) // of generic handlers, which only a library calls
 	p.linkFuncs()
 	p.linkInterfaces(done)
-	p.linkHeld()
+	p.linkHandlerFields()
 }
 
 func (p *Linker) linkInterfaces(done map[string]bool) {
@@ -49,21 +49,22 @@ func (p *Linker) linkInterfaces(done map[string]bool) {
 	}
 }
 
-// candidates are concrete types by the names of their methods.
+// candidates indexes concrete types by method name.
 type candidates struct {
 	ByMethod map[string][]types.Type
-	Live     map[types.Type]bool
+	// Converted is the set of types that are converted to an interface.
+	Converted map[types.Type]bool
 }
 
-// ConcreteTypes are the types converted to some interface, and as a second
-// choice those declared in the units.
+// ConcreteTypes returns the types that are converted to an interface or declared in
+// the units.
 func (p *Linker) ConcreteTypes() candidates {
-	c := candidates{ByMethod: map[string][]types.Type{}, Live: map[types.Type]bool{}}
+	c := candidates{ByMethod: map[string][]types.Type{}, Converted: map[types.Type]bool{}}
 	var all []types.Type
-	for t := range p.convert {
+	for t := range p.convertedTypes {
 		if !types.IsInterface(t) {
 			all = append(all, t)
-			c.Live[t] = true
+			c.Converted[t] = true
 		}
 	}
 	for _, u := range p.lowerer.Units {
@@ -91,19 +92,19 @@ func (p *Linker) ConcreteTypes() candidates {
 
 func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
 	iface, ok := m.Typ.Underlying().(*types.Interface)
-	if !ok || ssax.SkipInterface(m.Typ) {
+	if !ok || ssax.IsStdInterface(m.Typ) {
 		p.out.open[key] = true
 		return
 	}
-	if n := ssax.NamedOf(m.Typ); n != nil && n.Obj().Pkg() != nil && !p.lowerer.Own(n.Obj().Pkg()) {
+	if n := ssax.NamedOf(m.Typ); n != nil && n.Obj().Pkg() != nil && !p.lowerer.IsAnalyzed(n.Obj().Pkg()) {
 		p.out.open[key] = true // a library's interface has implementers there
 	}
 	var live, declared []types.Type
 	for _, t := range c.ByMethod[m.Method.Name()] {
-		if ssax.IsDouble(t) || !types.Implements(t, iface) {
+		if ssax.IsTestDouble(t) || !types.Implements(t, iface) {
 			continue
 		}
-		if c.Live[t] {
+		if c.Converted[t] {
 			live = append(live, t)
 		} else {
 			declared = append(declared, t)
@@ -137,7 +138,7 @@ func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map
 	}
 	if len(fn.Blocks) > 0 {
 		p.lowerer.Enqueue(fn)
-		targets[ssax.SymbolOf(fn)] = true
+		targets[ssax.FuncSymbol(fn)] = true
 		return
 	}
 	if obj, ok := sel.Obj().(*types.Func); ok {
@@ -149,8 +150,7 @@ func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map
 	}
 }
 
-// linkFuncs resolves what the fields, variables and parameters of func type
-// may hold.
+// linkFuncs resolves the functions that fields, globals and parameters may hold.
 func (p *Linker) linkFuncs() {
 	collect := func(table map[string][]ssa.Value) {
 		keys := make([]string, 0, len(table))
@@ -174,11 +174,12 @@ func (p *Linker) linkFuncs() {
 	}
 	collect(p.fields)
 	collect(p.args)
-	p.linkWide()
+	p.linkIndirect()
 	p.lowerer.Drain()
 }
 
-// funcsOf are the functions that v may be, through parameters too.
+// funcsOf adds to out the functions that v may refer to, following parameters to
+// their arguments.
 func (p *Linker) funcsOf(v ssa.Value, out map[string]bool, depth int) {
 	if depth == 0 {
 		return
@@ -187,7 +188,7 @@ func (p *Linker) funcsOf(v ssa.Value, out map[string]bool, depth int) {
 	case *ssa.Function:
 		p.lowerer.Enqueue(x)
 		if len(x.Blocks) > 0 {
-			out[ssax.SymbolOf(x)] = true
+			out[ssax.FuncSymbol(x)] = true
 		}
 	case *ssa.MakeClosure:
 		p.funcsOf(x.Fn, out, depth)
@@ -210,19 +211,19 @@ func (p *Linker) funcsOf(v ssa.Value, out map[string]bool, depth int) {
 			}
 		}
 	case *ssa.Call:
-		if ssax.Builtin(&x.Call) == "append" {
+		if ssax.BuiltinName(&x.Call) == "append" {
 			for _, a := range x.Call.Args {
 				p.funcsOf(a, out, depth-1)
 			}
 			return
 		}
-		for _, lit := range literalsOf(x.Call.StaticCallee()) {
+		for _, lit := range returnedClosures(x.Call.StaticCallee()) {
 			p.funcsOf(lit, out, depth-1)
 		}
 	case *ssa.Parameter:
 		for i, q := range x.Parent().Params {
 			if q == x {
-				for _, a := range p.args[ir.ParamKey(ssax.SymbolOf(x.Parent()), i)] {
+				for _, a := range p.args[ir.ParamKey(ssax.FuncSymbol(x.Parent()), i)] {
 					p.funcsOf(a, out, depth-1)
 				}
 			}
@@ -230,9 +231,8 @@ func (p *Linker) funcsOf(v ssa.Value, out map[string]bool, depth int) {
 	}
 }
 
-// literalsOf are the function literals that a function makes to return one: the makers of
-// handlers and of hooks.
-func literalsOf(fn *ssa.Function) []ssa.Value {
+// returnedClosures returns the closures that fn returns, as a handler factory does.
+func returnedClosures(fn *ssa.Function) []ssa.Value {
 	if fn == nil || fn.Signature.Results().Len() != 1 {
 		return nil
 	}
@@ -253,39 +253,42 @@ func literalsOf(fn *ssa.Function) []ssa.Value {
 	return out
 }
 
-// Target is what a call may reach: graphs, or a catalogued library method.
-type Target struct {
+// Callees holds the possible callees of a call: functions with effect graphs, and
+// at most one catalog entry.
+type Callees struct {
 	Symbols []string
 	Entry   *catalog.Entry
 }
 
-// Resolve links the callee of a node as far as the program knows. What an entry tells the
-// effects of is not looked into.
-func (p *Graph) Resolve(n *ir.Node) Target {
-	if n.Entry == nil && len(n.Declared) > 0 && len(n.Effects) > 0 {
-		return Target{} // the comment tells all of it
+// Resolve returns the possible callees of n. The result is empty if they are
+// unknown, or if an annotation or the catalog entry of a static callee already
+// describes the effects.
+func (p *Graph) Resolve(n *ir.Node) Callees {
+	if n.Entry == nil && len(n.Annotations) > 0 && len(n.Effects) > 0 {
+		return Callees{} // the comment tells all of it
 	}
 	if n.Static != "" {
 		if p.prog.Funcs[n.Static] != nil && (n.Entry == nil || len(n.Effects) == 0) {
-			return Target{Symbols: []string{n.Static}}
+			return Callees{Symbols: []string{n.Static}}
 		}
-		return Target{}
+		return Callees{}
 	}
 	if n.Iface != "" {
 		key := n.Iface + "." + n.Method
-		return Target{Symbols: p.held(n, p.impls[key]), Entry: p.implEntries[key]}
+		return Callees{Symbols: p.narrowByField(n, p.impls[key]), Entry: p.implEntries[key]}
 	}
-	return Target{Symbols: p.FuncsFrom(n.Dynamic, "")}
+	return Callees{Symbols: p.DirectFuncs(n.Dynamic, "")}
 }
 
-// FuncsFrom are the functions that a value of func type may be; owner is the
-// symbol of the function that the value is in.
-func (p *Graph) FuncsFrom(v *ir.Value, owner string) []string {
-	return p.funcsFrom(v, owner, ir.FuncDepth)
+// DirectFuncs returns the functions that v may refer to by direct assignment. The
+// owner is the symbol of the function that contains v. An empty result means
+// unknown.
+func (p *Graph) DirectFuncs(v *ir.Value, owner string) []string {
+	return p.directFuncs(v, owner, ir.FuncDepth)
 }
 
-func (p *Graph) funcsFrom(v *ir.Value, owner string, depth int) []string {
-	v, depth = v.Content(depth)
+func (p *Graph) directFuncs(v *ir.Value, owner string, depth int) []string {
+	v, depth = v.Unwrap(depth)
 	if v == nil {
 		return nil
 	}
@@ -298,9 +301,9 @@ func (p *Graph) funcsFrom(v *ir.Value, owner string, depth int) []string {
 	case ir.ValueChoice:
 		var out []string
 		for _, c := range v.Of {
-			out = append(out, p.funcsFrom(c, owner, depth)...)
+			out = append(out, p.directFuncs(c, owner, depth)...)
 		}
 		return out
 	}
-	return p.funcsIn[v.PlaceKey(owner)]
+	return p.funcsIn[v.LocationKey(owner)]
 }

@@ -18,31 +18,33 @@ type Linker struct {
 	lowerer *lower.Lowerer
 	out     *Graph
 
-	// convert is the set of types that are converted to an interface.
-	convert map[types.Type]bool
+	// convertedTypes is the set of types that are converted to an interface.
+	convertedTypes map[types.Type]bool
 	// fields and args map fields and variables, and parameters, to the function
 	// values assigned to them.
 	fields, args map[string][]ssa.Value
-	// wide maps locations to the function values that reach them indirectly.
-	wide map[string][]ssa.Value
-	// given maps interface methods to the functions passed to them.
-	given map[string][]givenFunc
-	// holds maps fields and parameters of a handler interface type to their values.
-	holds map[string][]ssa.Value
+	// indirect holds the function values that reach a location by routes not covered by
+	// fields and args.
+	indirect map[string][]ssa.Value
+	// ifaceArgs holds the function arguments of interface calls, by interface method.
+	ifaceArgs map[string][]funcArgument
+	// handlerValues holds the values assigned to fields and parameters of a handler
+	// interface type.
+	handlerValues map[string][]ssa.Value
 }
 
 // NewLinker returns a linker for the program of l. Pass it to [lower.Lowerer.Run]
 // before calling [Linker.Link].
 func NewLinker(l *lower.Lowerer) *Linker {
 	return &Linker{
-		lowerer: l,
-		out:     newGraph(l.Program()),
-		convert: map[types.Type]bool{},
-		fields:  map[string][]ssa.Value{},
-		args:    map[string][]ssa.Value{},
-		wide:    map[string][]ssa.Value{},
-		given:   map[string][]givenFunc{},
-		holds:   map[string][]ssa.Value{},
+		lowerer:        l,
+		out:            newGraph(l.Program()),
+		convertedTypes: map[types.Type]bool{},
+		fields:         map[string][]ssa.Value{},
+		args:           map[string][]ssa.Value{},
+		indirect:       map[string][]ssa.Value{},
+		ifaceArgs:      map[string][]funcArgument{},
+		handlerValues:  map[string][]ssa.Value{},
 	}
 }
 
@@ -51,7 +53,7 @@ func (p *Linker) Graph() *Graph { return p.out }
 
 // Register implements [lower.Observer].
 func (p *Linker) Register(key string, values ...ssa.Value) {
-	p.wide[key] = append(p.wide[key], values...)
+	p.indirect[key] = append(p.indirect[key], values...)
 }
 
 // LinkModule is like [Linker.Link] for a whole module. It also determines which
@@ -64,7 +66,7 @@ func (p *Linker) LinkModule(all map[string]*types.Package) {
 
 // Finish fixes the set of functions and their order. No function may be added afterwards.
 func (p *Linker) Finish() {
-	p.out.dropTemplates()
+	p.out.dropUninstantiated()
 	p.out.prog.Sort()
 }
 
@@ -94,7 +96,7 @@ func (p *Linker) IndexCallers() {
 			}
 			// A function passed as an argument counts as called.
 			for _, a := range n.Args {
-				for _, fn := range g.FuncsFrom(a, caller) {
+				for _, fn := range g.DirectFuncs(a, caller) {
 					g.callers[fn] = append(g.callers[fn], caller)
 				}
 			}

@@ -8,13 +8,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// linkMediated finds the methods that take a mediator's requests.
-func (p *Linker) linkMediated() {
+// linkMediators finds the Handle method for each request type sent through a
+// mediator.
+func (p *Linker) linkMediators() {
 	asked := map[string]bool{}
 	for _, f := range p.out.prog.Funcs {
 		for _, n := range f.Nodes {
-			if n != nil && n.Mediated != "" {
-				asked[n.Mediated] = true
+			if n != nil && n.MediatorRequest != "" {
+				asked[n.MediatorRequest] = true
 			}
 		}
 	}
@@ -23,7 +24,7 @@ func (p *Linker) linkMediated() {
 	}
 	for _, t := range p.ConcreteTypes().ByMethod["Handle"] {
 		sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, "Handle")
-		if sel == nil || ssax.IsDouble(t) {
+		if sel == nil || ssax.IsTestDouble(t) {
 			continue
 		}
 		params := sel.Obj().(*types.Func).Signature().Params()
@@ -36,7 +37,7 @@ func (p *Linker) linkMediated() {
 			continue
 		}
 		p.lowerer.Enqueue(fn)
-		if s := ssax.SymbolOf(fn); !slices.Contains(p.out.mediated[request], s) {
+		if s := ssax.FuncSymbol(fn); !slices.Contains(p.out.mediated[request], s) {
 			p.out.mediated[request] = append(p.out.mediated[request], s)
 		}
 	}

@@ -2,7 +2,7 @@ package callgraph
 
 import "golang.org/x/tools/go/ssa"
 
-type givenFunc struct {
+type funcArgument struct {
 	param int
 	value ssa.Value
 }

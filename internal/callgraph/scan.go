@@ -9,15 +9,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// Scan collects what linking needs: conversions to interfaces, functions put
-// into fields and variables, arguments of function type.
+// Scan collects the inputs of call resolution from fn: conversions to interfaces,
+// and function values that are stored, captured or passed.
 func (p *Linker) Scan(fn *ssa.Function) {
 	for _, block := range fn.Blocks {
 		for _, instr := range block.Instrs {
 			p.scanHandlers(instr)
 			switch i := instr.(type) {
 			case *ssa.MakeInterface:
-				p.convert[i.X.Type()] = true
+				p.convertedTypes[i.X.Type()] = true
 				p.scanAdapter(i.X)
 			case *ssa.Store:
 				p.scanStore(i)
@@ -32,8 +32,9 @@ func (p *Linker) Scan(fn *ssa.Function) {
 	}
 }
 
-// scanAdapter: a function with methods (HandlerFunc), which call it. Those of a library
-// are not read, and make a handler of it.
+// scanAdapter records a function converted to an adapter type such as HandlerFunc
+// as the receiver of that type's methods. A library's adapter has no body, so it is
+// recorded by package and method name.
 func (p *Linker) scanAdapter(v ssa.Value) {
 	if _, ok := v.Type().Underlying().(*types.Signature); !ok {
 		return
@@ -44,20 +45,22 @@ func (p *Linker) scanAdapter(v ssa.Value) {
 		if fn == nil {
 			continue
 		}
-		key := ir.ParamKey(ssax.SymbolOf(fn), 0)
+		key := ir.ParamKey(ssax.FuncSymbol(fn), 0)
 		if pkg := set.At(i).Obj().Pkg(); len(fn.Blocks) == 0 && pkg != nil {
-			if key = AdaptedKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
+			if key = AdapterKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
 				continue
 			}
 		}
-		p.wide[key] = append(p.wide[key], v)
+		p.indirect[key] = append(p.indirect[key], v)
 	}
 }
 
-func AdaptedKey(pkg, method string) string { return "adapted " + pkg + "." + method }
+// AdapterKey returns the location key of the functions converted to a library's
+// adapter type.
+func AdapterKey(pkg, method string) string { return "adapted " + pkg + "." + method }
 
-// holdsFunc tells functions, and slices and maps of them. A type may be a slice
-// of itself.
+// holdsFunc reports whether t is a function type or a slice or map of functions.
+// The search is bounded because types can be recursive.
 func holdsFunc(t types.Type) bool {
 	for range 4 {
 		switch u := t.Underlying().(type) {
@@ -78,34 +81,34 @@ func (p *Linker) scanStore(i *ssa.Store) {
 	if !holdsFunc(i.Val.Type()) {
 		return
 	}
-	if key := ssax.PlaceKey(i.Addr); key != "" {
+	if key := ssax.LocationKey(i.Addr); key != "" {
 		p.fields[key] = append(p.fields[key], i.Val)
 	}
 }
 
-// scanUpdate: what is put into a map that a field or variable holds.
+// scanUpdate records a function stored in a map that a field or global holds.
 func (p *Linker) scanUpdate(i *ssa.MapUpdate) {
 	load, ok := i.Map.(*ssa.UnOp)
 	if !ok || !holdsFunc(i.Value.Type()) {
 		return
 	}
-	if key := ssax.PlaceKey(load.X); key != "" {
-		p.wide[key] = append(p.wide[key], i.Value)
+	if key := ssax.LocationKey(load.X); key != "" {
+		p.indirect[key] = append(p.indirect[key], i.Value)
 	}
 }
 
-// scanClosure: functions that a function literal captures.
+// scanClosure records the functions that a closure captures.
 func (p *Linker) scanClosure(i *ssa.MakeClosure) {
 	for at, v := range i.Bindings {
-		if holdsFunc(ssax.PointedTo(v.Type())) {
-			key := ir.FreeKey(ssax.SymbolOf(i.Fn.(*ssa.Function)), at)
-			p.wide[key] = append(p.wide[key], v)
+		if holdsFunc(ssax.Deref(v.Type())) {
+			key := ir.FreeKey(ssax.FuncSymbol(i.Fn.(*ssa.Function)), at)
+			p.indirect[key] = append(p.indirect[key], v)
 		}
 	}
 }
 
-// scanCall: functions that a call is given. Of a call through an interface it
-// turns out later whose parameters they are.
+// scanCall records the function arguments of c. Those of an interface call are
+// bound to parameters once the call is resolved.
 func (p *Linker) scanCall(c *ssa.CallCommon) {
 	fn := c.StaticCallee()
 	if fn == nil && !c.IsInvoke() {
@@ -114,17 +117,17 @@ func (p *Linker) scanCall(c *ssa.CallCommon) {
 	for i, a := range c.Args {
 		if _, ok := a.Type().Underlying().(*types.Signature); !ok {
 			if !c.IsInvoke() && holdsFunc(a.Type()) {
-				key := ir.ParamKey(ssax.SymbolOf(fn), i)
-				p.wide[key] = append(p.wide[key], a)
+				key := ir.ParamKey(ssax.FuncSymbol(fn), i)
+				p.indirect[key] = append(p.indirect[key], a)
 			}
 			continue
 		}
 		if c.IsInvoke() {
-			key := p.lowerer.Iface(c.Value.Type(), c.Method) + "." + c.Method.Name()
-			p.given[key] = append(p.given[key], givenFunc{i + 1, a})
+			key := p.lowerer.RecordInterfaceCall(c.Value.Type(), c.Method) + "." + c.Method.Name()
+			p.ifaceArgs[key] = append(p.ifaceArgs[key], funcArgument{i + 1, a})
 			continue
 		}
-		key := ir.ParamKey(ssax.SymbolOf(fn), i)
+		key := ir.ParamKey(ssax.FuncSymbol(fn), i)
 		p.args[key] = append(p.args[key], a)
 	}
 }

@@ -10,15 +10,15 @@ import (
 // tellsBudget bounds the blocks that are looked at after one failure.
 const tellsBudget = 200
 
-// Tells reports whether a function returns an error wherever a call in it has
+// PropagatesError reports whether a function returns an error wherever a call in it has
 // returned one.
-func Tells(f *ir.Func, n *ir.Node) bool {
+func PropagatesError(f *ir.Func, n *ir.Node) bool {
 	from := f.BlockOf(n)
 	if from < 0 || n.Kind != ir.NodeCall || !n.ErrResult || f.ErrResult < 0 {
 		return false
 	}
 	t := teller{f: f, call: n, budget: tellsBudget, seen: map[int][]failing{}}
-	return t.block(from, slices.Index(f.Blocks[from].Nodes, n.ID)+1, failing{{Kind: 'c', A: n.ID}: true})
+	return t.block(from, slices.Index(f.Blocks[from].Nodes, n.ID)+1, failing{{Kind: 'c', Index: n.ID}: true})
 }
 
 // failing are the values that are known to be the error.
@@ -88,7 +88,7 @@ func (t *teller) enter(from, to int, known failing) bool {
 }
 
 // is: a value is an error for certain.
-func (k failing) is(s ir.Source) bool { return s.Const == ir.Yes || k[s.Key] }
+func (k failing) is(s ir.OutcomeSource) bool { return s.Const == ir.Yes || k[s.Key] }
 
 func (k failing) assign(key ir.Key, is bool) {
 	if is && key.Kind != 0 {
@@ -98,9 +98,9 @@ func (k failing) assign(key ir.Key, is bool) {
 	}
 }
 
-// Passes reports whether a function can't return, but with an error, before a call in
+// MustSucceed reports whether a function can't return, but with an error, before a call in
 // it has succeeded.
-func Passes(f *ir.Func, n *ir.Node) bool { return !skips(f, n) && Tells(f, n) }
+func MustSucceed(f *ir.Func, n *ir.Node) bool { return !skips(f, n) && PropagatesError(f, n) }
 
 // skips reports whether a function can return, and not with an error that it makes
 // there, without having come by a call in it.
@@ -126,9 +126,9 @@ func skips(f *ir.Func, n *ir.Node) bool {
 	return false
 }
 
-// ComesBy reports whether a function returns without an error only after a call in it was made.
-func ComesBy(f *ir.Func, n *ir.Node) bool {
-	g := NewReaching(f)
+// MustCall reports whether a function returns without an error only after a call in it was made.
+func MustCall(f *ir.Func, n *ir.Node) bool {
+	g := NewGraph(f)
 	at := g.BlockOf(n)
 	if at < 0 {
 		return false
@@ -140,7 +140,7 @@ func ComesBy(f *ir.Func, n *ir.Node) bool {
 			return false
 		}
 		for side, s := range b.Succs {
-			if !seen[s] && !(side == g.Failed(work[0]) && givesUp(f, s, b.Cond.Key)) {
+			if !seen[s] && !(side == g.ErrorSuccessor(work[0]) && givesUp(f, s, b.Cond.Key)) {
 				seen[s] = true
 				work = append(work, s)
 			}
@@ -163,10 +163,10 @@ func givesUp(f *ir.Func, block int, failed ir.Key) bool {
 	})
 }
 
-// Shrugs reports whether a function calls others after a call in it has failed, and
+// ContinuesAfterError reports whether a function calls others after a call in it has failed, and
 // the same ones after it has succeeded. Another round of a loop is no going on.
-func Shrugs(f *ir.Func, n *ir.Node) bool {
-	key := ir.Key{Kind: 'c', A: n.ID}
+func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
+	key := ir.Key{Kind: 'c', Index: n.ID}
 	at := f.BlockOf(n)
 	if at < 0 {
 		return false
@@ -211,19 +211,19 @@ func Ahead(f *ir.Func, from int, but []int) map[int]bool {
 	return out
 }
 
-// Failing are the blocks that a function goes on in where a call has returned an error: its
-// own where nobody asks.
-func Failing(f *ir.Func, n *ir.Node) []int {
+// ErrorBlocks returns the blocks in which f continues after n fails, or the block
+// of n if the error is not tested.
+func ErrorBlocks(f *ir.Func, n *ir.Node) []int {
 	var out []int
 	for i := range f.Blocks {
-		for _, a := range f.Blocks[i].Asks {
-			if a.Node != n.ID && !f.Nodes[a.Node].CalledOn(n.ID) || len(f.Blocks[i].Succs) != 2 {
+		for _, a := range f.Blocks[i].CallTests {
+			if a.Node != n.ID && !f.Nodes[a.Node].IsCalledOnResult(n.ID) || len(f.Blocks[i].Succs) != 2 {
 				continue
 			}
-			switch a.Form {
-			case ir.AsksError:
-				out = append(out, f.Blocks[i].Succs[ir.Btoi(a.Yes)])
-			case ir.AsksKind:
+			switch a.Kind {
+			case ir.TestsSuccess:
+				out = append(out, f.Blocks[i].Succs[ir.Btoi(a.OnTrue)])
+			case ir.TestsErrorKind:
 				out = append(out, i)
 			}
 		}
@@ -234,9 +234,9 @@ func Failing(f *ir.Func, n *ir.Node) []int {
 	return out
 }
 
-// Failed is the side of a branch on which a call has failed, -1 for branches that ask
+// ErrorSuccessor is the side of a branch on which a call has failed, -1 for branches that ask
 // something else.
-func (r *Reaching) Failed(block int) int {
+func (r *Graph) ErrorSuccessor(block int) int {
 	b := &r.F.Blocks[block]
 	if b.Cond == nil || len(b.Succs) != 2 || b.Cond.Key.Kind == 0 || b.Cond.Key.Bool || b.Cond.Kind || b.Cond.Text {
 		return -1

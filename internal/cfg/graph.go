@@ -6,16 +6,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Reaching answers which blocks of a function come after which within one round
-// of its loops.
-type Reaching struct {
+// Graph answers reachability queries within one iteration of a function's loops.
+type Graph struct {
 	F     *ir.Func
 	block map[*ir.Node]int
 	memo  map[int][]bool
 }
 
-func NewReaching(f *ir.Func) *Reaching {
-	r := &Reaching{F: f, block: map[*ir.Node]int{}, memo: map[int][]bool{}}
+func NewGraph(f *ir.Func) *Graph {
+	r := &Graph{F: f, block: map[*ir.Node]int{}, memo: map[int][]bool{}}
 	for i := range f.Blocks {
 		for _, id := range f.Blocks[i].Nodes {
 			r.block[f.Nodes[id]] = i
@@ -24,10 +23,10 @@ func NewReaching(f *ir.Func) *Reaching {
 	return r
 }
 
-func (r *Reaching) BlockOf(n *ir.Node) int { return r.block[n] }
+func (r *Graph) BlockOf(n *ir.Node) int { return r.block[n] }
 
 // reaches reports whether a path leads from a block to another, itself included.
-func (r *Reaching) reaches(from, to int) bool {
+func (r *Graph) reaches(from, to int) bool {
 	seen := r.memo[from]
 	if seen == nil {
 		seen = make([]bool, len(r.F.Blocks))
@@ -51,17 +50,17 @@ func (r *Reaching) reaches(from, to int) bool {
 }
 
 // LeadsTo reports whether a side of a branch leads to a block within the round.
-func (r *Reaching) LeadsTo(branch, side, to int) bool {
+func (r *Graph) LeadsTo(branch, side, to int) bool {
 	b := &r.F.Blocks[branch]
 	return !slices.Contains(b.Loops, b.Succs[side]) && r.reaches(b.Succs[side], to)
 }
 
-// Leaves is a branch that is asked for and leaves before a block, on the side on which what
+// SkippingBranch is a branch that is asked for and leaves before a block, on the side on which what
 // it asks about is there; nil for none.
-func (r *Reaching) Leaves(at int, asks func(*ir.Fork) bool) *ir.Fork {
+func (r *Graph) SkippingBranch(at int, asks func(*ir.Branch) bool) *ir.Branch {
 	for c := range r.F.Blocks {
 		b := &r.F.Blocks[c]
-		if b.Fork == nil || len(b.Succs) != 2 || r.IsHead(c, at) {
+		if b.Branch == nil || len(b.Succs) != 2 || r.IsLoopHead(c, at) {
 			continue
 		}
 		yes, no := r.LeadsTo(c, 0, at), r.LeadsTo(c, 1, at)
@@ -72,25 +71,25 @@ func (r *Reaching) Leaves(at int, asks func(*ir.Fork) bool) *ir.Fork {
 		if yes {
 			side = ir.SideFalse
 		}
-		if (b.Fork.Found == ir.SideEither || b.Fork.Found == side) && asks(b.Fork) {
-			return b.Fork
+		if (b.Branch.Found == ir.SideEither || b.Branch.Found == side) && asks(b.Branch) {
+			return b.Branch
 		}
 	}
 	return nil
 }
 
-// IsHead: the block decides whether a loop that the other is in goes on.
-func (r *Reaching) IsHead(head, in int) bool {
+// IsLoopHead: the block decides whether a loop that the other is in goes on.
+func (r *Graph) IsLoopHead(head, in int) bool {
 	return slices.Contains(r.F.Blocks[in].Loops, head)
 }
 
-// Together reports whether a path within one round runs both nodes.
-func (r *Reaching) Together(a, b *ir.Node) bool {
+// OnSamePath reports whether a path within one round runs both nodes.
+func (r *Graph) OnSamePath(a, b *ir.Node) bool {
 	return r.reaches(r.block[a], r.block[b]) || r.reaches(r.block[b], r.block[a])
 }
 
 // Before reports whether a runs before b on some path.
-func (r *Reaching) Before(a, b *ir.Node) bool {
+func (r *Graph) Before(a, b *ir.Node) bool {
 	x, y := r.block[a], r.block[b]
 	return x == y && a.ID < b.ID || x != y && r.reaches(x, y)
 }

@@ -7,8 +7,8 @@ func Used(f *ir.Func, b *ir.Block) map[ir.Key]bool {
 	if b.Cond != nil {
 		out[b.Cond.Key] = true
 	}
-	if b.Match != nil {
-		out[b.Match.Key] = true
+	if b.ConstTest != nil {
+		out[b.ConstTest.Key] = true
 	}
 	for _, p := range b.Phis {
 		for _, s := range p.From {
@@ -43,11 +43,11 @@ func captured(v *ir.Value, out map[ir.Key]bool) {
 	for _, x := range v.Of {
 		switch x.Kind {
 		case ir.ValueCell:
-			out[ir.Key{Kind: 'm', A: x.Index}] = true
-			out[ir.Key{Kind: 'm', A: x.Index, Bool: true}] = true
+			out[ir.Key{Kind: 'm', Index: x.Index}] = true
+			out[ir.Key{Kind: 'm', Index: x.Index, Bool: true}] = true
 		case ir.ValueFree:
-			out[ir.Key{Kind: 'f', A: x.Index}] = true
-			out[ir.Key{Kind: 'f', A: x.Index, Bool: true}] = true
+			out[ir.Key{Kind: 'f', Index: x.Index}] = true
+			out[ir.Key{Kind: 'f', Index: x.Index, Bool: true}] = true
 		}
 	}
 }

@@ -6,9 +6,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// AgainBlocks are where a loop goes on when a call in it has failed, of those branches
-// on which it is left when the call has succeeded.
-func AgainBlocks(f *ir.Func, n *ir.Node) []int {
+// RetryBlocks returns the blocks in which a loop continues after n fails, for the
+// branches that leave the loop when n succeeds.
+func RetryBlocks(f *ir.Func, n *ir.Node) []int {
 	if !n.InLoop || !n.ErrResult {
 		return nil
 	}
@@ -17,11 +17,11 @@ func AgainBlocks(f *ir.Func, n *ir.Node) []int {
 		return nil
 	}
 	var out []int
-	head := Innermost(f, at)
+	head := InnermostLoop(f, at)
 	for i := range f.Blocks {
 		b := &f.Blocks[i]
 		c := b.Cond
-		if c == nil || c.Kind || len(b.Succs) != 2 || c.Key != (ir.Key{Kind: 'c', A: n.ID}) {
+		if c == nil || c.Kind || len(b.Succs) != 2 || c.Key != (ir.Key{Kind: 'c', Index: n.ID}) {
 			continue
 		}
 		good, bad := b.Succs[0], b.Succs[1]
@@ -39,8 +39,8 @@ func AgainBlocks(f *ir.Func, n *ir.Node) []int {
 	return out
 }
 
-// Innermost is the head of the innermost loop that a block is in, -1 without one.
-func Innermost(f *ir.Func, block int) int {
+// InnermostLoop is the head of the innermost loop that a block is in, -1 without one.
+func InnermostLoop(f *ir.Func, block int) int {
 	loops := f.Blocks[block].Loops
 	if len(loops) == 0 {
 		return -1

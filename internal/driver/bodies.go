@@ -9,5 +9,5 @@ import (
 
 // bodies says of which dependencies the function bodies are read.
 func bodies(cat *catalog.Catalog) func(importPath string, imports []string, files []*ast.File) bool {
-	return lower.Bodies(cat)
+	return lower.NeedsBodies(cat)
 }

@@ -162,7 +162,7 @@ func (o *options) checkJob(ctx context.Context, env Env, cat *catalog.Catalog, j
 	}
 	res, err := load.Load(ctx, load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: o.tags, Tests: o.tests, Env: env.Environ,
-		Candidate: lower.Candidate(s.Catalog), Bodies: bodies(s.Catalog),
+		Candidate: lower.MayNeedBodies(s.Catalog), Bodies: bodies(s.Catalog),
 	})
 	if err != nil {
 		return "", err

@@ -36,7 +36,7 @@ func (v *view) declarations() []declaration {
 	for i := range all {
 		s := &all[i]
 		d.known[s.Pos] = d.known[s.Pos] || s.Known
-		d.named[s.Key] = s.Through == nil && slices.ContainsFunc(s.Wants, isMixed) && d.tells(s)
+		d.named[s.Key] = s.PublishMethods == nil && slices.ContainsFunc(s.Inferred, isMixed) && d.tells(s)
 	}
 	var list []declaration
 	for i := range all {
@@ -44,8 +44,8 @@ func (v *view) declarations() []declaration {
 		if !s.Known && d.known[s.Pos] {
 			continue // a generic function; an instance of it is known
 		}
-		if wants, ok := d.wants(s); ok && v.targets[s.Package] && !v.program.IR.Generated[s.Pos.File] && !overrides(s.Says) {
-			list = append(list, declaration{pos: s.Pos, name: s.Name, says: comments(s.Says), wants: comments(wants)})
+		if wants, ok := d.wants(s); ok && v.targets[s.Package] && !v.program.IR.Generated[s.Pos.File] && !overrides(s.Declared) {
+			list = append(list, declaration{pos: s.Pos, name: s.Name, says: comments(s.Declared), wants: comments(wants)})
 		}
 	}
 	return list
@@ -55,7 +55,7 @@ func (v *view) declarations() []declaration {
 // stands there.
 func (d *declaring) wants(s *explain.Site) ([]directive.Directive, bool) {
 	wants, known := described(d.ways, s), s.Known
-	if d.tells(s) || s.Through != nil && !slices.ContainsFunc(s.Through, func(key string) bool { return d.named[key] }) {
+	if d.tells(s) || s.PublishMethods != nil && !slices.ContainsFunc(s.PublishMethods, func(key string) bool { return d.named[key] }) {
 		wants = slices.DeleteFunc(wants, isMixed)
 	}
 	if tables, ok := d.mended[s.Key]; ok {
@@ -64,10 +64,10 @@ func (d *declaring) wants(s *explain.Site) ([]directive.Directive, bool) {
 	for i := range wants {
 		if wants[i].Verb == directive.Handling {
 			f := d.program.IR.Funcs[s.Key]
-			wants[i].Guarded, wants[i].Ordered = d.ways.GuardedAbove(f), d.ways.SettledBelow(f)
+			wants[i].Guarded, wants[i].Ordered = d.ways.GuardedByCallers(f), d.ways.AllWritesOrdered(f)
 		}
 	}
-	return wants, known || slices.ContainsFunc(s.Says, generated)
+	return wants, known || slices.ContainsFunc(s.Declared, generated)
 }
 
 // tells: a finding has one of its halves at a call of the site's.
@@ -79,11 +79,11 @@ func isMixed(d directive.Directive) bool { return d.Verb == directive.Mixed }
 
 // described are the comments of a site with what is written and read in them.
 func described(w *guard.Finder, s *explain.Site) []directive.Directive {
-	plain := s.Wants
+	plain := s.Inferred
 	if len(plain) != 1 || plain[0].Verb != directive.Write && plain[0].Verb != directive.Read {
 		return plain
 	}
-	list := explain.Describe(w, s.From)
+	list := explain.DescribeStatements(w, s.From)
 	if !s.Delivered {
 		list = brief(list)
 	}
@@ -125,7 +125,7 @@ func (v *view) sites(functions map[string][]string) []explain.Site {
 		f := v.program.IR.Funcs[symbol]
 		known := slices.ContainsFunc(out, func(s explain.Site) bool { return s.Key == symbol })
 		if !known && f.Pos.Line > 0 && !f.Synthetic && v.program.IR.Own[f.Package] {
-			out = append(out, explain.Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Says: f.Declared})
+			out = append(out, explain.Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Declared: f.Annotations})
 		}
 	}
 	return out

@@ -107,7 +107,7 @@ func (v *view) printCall(w io.Writer, f *ir.Func, n *ir.Node) {
 	for _, line := range v.resolution(f, n) {
 		fmt.Fprintf(w, "    %s\n", line)
 	}
-	if n.ErrResult && n.Dropped && n.Kind == ir.NodeCall && len(n.Effects) > 0 {
+	if n.ErrResult && n.ErrIgnored && n.Kind == ir.NodeCall && len(n.Effects) > 0 {
 		fmt.Fprintln(w, "    nobody looks at its error")
 	}
 }
@@ -117,7 +117,7 @@ func (v *view) resolution(f *ir.Func, n *ir.Node) []string {
 	for i := range n.Effects {
 		e := &n.Effects[i]
 		line := explain.FormatEffect(e)
-		if handle := explain.HandleWords(f, e); handle != "" {
+		if handle := explain.FormatHandle(f, e); handle != "" {
 			line += ", through " + handle
 		}
 		lines = append(lines, line)
@@ -144,7 +144,7 @@ func symbolText(s catalog.Symbol) string {
 
 func (v *view) sendText(f *ir.Func, n *ir.Node) string {
 	for _, c := range n.Args {
-		if v.program.Summary.Published(f, c) {
+		if v.program.Summary.ChannelPublishes(f, c) {
 			return "publish: what is sent on " + explain.FormatValue(f, c) + " is published"
 		}
 	}
@@ -159,8 +159,8 @@ func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 			list = append(list, library(c.Entry))
 			continue
 		}
-		kinds := explain.Does(v.program.Program, c.Func.Symbol)
-		list = append(list, fmt.Sprintf("%s (%s): %s", explain.TitleFrom(v.program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "nothing that matters")))
+		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
+		list = append(list, fmt.Sprintf("%s (%s): %s", explain.QualifiedTitle(v.program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "nothing that matters")))
 	}
 	var head string
 	switch {

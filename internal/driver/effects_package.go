@@ -102,11 +102,11 @@ func (v *view) rows(f *ir.Func) []row {
 		case len(n.Effects) > 0:
 			for i := range n.Effects {
 				e := &n.Effects[i]
-				rows = append(rows, row{line: n.Pos.Line, text: callText(n), what: explain.FormatEffect(e), handle: explain.HandleWords(f, e), known: known(n, e)})
+				rows = append(rows, row{line: n.Pos.Line, text: callText(n), what: explain.FormatEffect(e), handle: explain.FormatHandle(f, e), known: known(n, e)})
 			}
 		case n.Kind == ir.NodeSend:
 			for _, c := range n.Args {
-				if v.program.Summary.Published(f, c) {
+				if v.program.Summary.ChannelPublishes(f, c) {
 					rows = append(rows, row{line: n.Pos.Line, text: "<-", what: "publish: what is sent on " + explain.FormatValue(f, c) + " is published"})
 					break
 				}
@@ -134,9 +134,9 @@ func (v *view) callRow(f *ir.Func, n *ir.Node) (row, bool) {
 			}
 			continue
 		}
-		kinds := explain.Does(v.program.Program, c.Func.Symbol)
+		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
 		all |= kinds
-		r.below = append(r.below, explain.TitleFrom(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "nothing"))
+		r.below = append(r.below, explain.QualifiedTitle(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "nothing"))
 	}
 	if all == 0 {
 		return row{}, false

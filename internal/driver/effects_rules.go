@@ -217,7 +217,7 @@ func (d *verdicts) pairText(p paths.Pair) string {
 	case p.Why != "":
 		return "silent, else " + full + ": " + p.Why
 	}
-	pos := p.Story.Place().Node.Pos
+	pos := p.Story.ReportedFrame().Node.Pos
 	is := func(f finding.Finding) bool {
 		return f.Name() == full && f.Pos.Line == pos.Line && slashed(f.Pos.Filename) == pos.File
 	}

@@ -65,15 +65,15 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 func (v *view) handlers() []handler {
 	var list []handler
 	for symbol, h := range v.program.Handlers.AllRoots() {
-		if one, ok := v.handler(symbol, h, string(h.Way)); ok {
+		if one, ok := v.handler(symbol, h, string(h.Discovery)); ok {
 			list = append(list, one)
 		}
 	}
 	for _, called := range []iter.Seq2[string, handlers.Handler]{v.program.Handlers.AllDispatched(), v.program.Handlers.AllDelegates()} {
 		for symbol, h := range called {
 			found := "dispatch"
-			if h.Receive != nil || h.Way == handlers.ByWebhook {
-				found = string(h.Way)
+			if h.Receive != nil || h.Discovery == handlers.ByWebhook {
+				found = string(h.Discovery)
 			}
 			if one, ok := v.handler(symbol, h, found); ok {
 				list = append(list, one)
@@ -89,13 +89,13 @@ func (v *view) handler(symbol string, h handlers.Handler, found string) (handler
 		return handler{}, false // an activity takes no message, though it is run again
 	}
 	ack := h.Ack
-	if h.Partial {
+	if h.PartialBatch {
 		ack += ", by item"
 	}
 	return handler{
 		File: v.opts.paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
 		Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
-		Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.Does(v.program.Program, symbol)),
+		Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.program.Program, symbol)),
 	}, true
 }
 

@@ -30,7 +30,7 @@ func New(cat func() (*catalog.Catalog, error)) *analysis.Analyzer {
 		Name:       "deliveryeffects",
 		Doc:        "summarise what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
 		Run:        func(pass *analysis.Pass) (any, error) { return run(pass, cat) },
-		FactTypes:  []analysis.Fact{(*facts.Summary)(nil)},
+		FactTypes:  []analysis.Fact{(*facts.Fact)(nil)},
 		ResultType: reflect.TypeFor[*Result](),
 	}
 }
@@ -43,9 +43,9 @@ func run(pass *analysis.Pass, load func() (*catalog.Catalog, error)) (*Result, e
 	if isStandard(pass) || cat.HasPackage(pass.Pkg.Path()) || onlyTests(pass) {
 		return emptyResult(cat), nil
 	}
-	below := &facts.Summary{}
+	below := &facts.Fact{}
 	for _, imp := range pass.Pkg.Imports() {
-		var s facts.Summary
+		var s facts.Fact
 		if pass.ImportPackageFact(imp, &s) {
 			below.Merge(&s)
 		}
@@ -106,7 +106,7 @@ func hasMeaning(f *types.Func, cat *catalog.Catalog) bool {
 		return true
 	}
 	for _, s := range ssax.CatalogSymbols(f, nil) {
-		if e, ok := cat.Function(s); ok && (e.Kind == catalog.SQL || ir.KindOf(&ir.Effect{Kind: e.Kind})&facts.Told != 0) {
+		if e, ok := cat.Function(s); ok && (e.Kind == catalog.SQL || ir.KindOf(&ir.Effect{Kind: e.Kind})&facts.ExportedKinds != 0) {
 			return true
 		}
 	}

@@ -202,7 +202,7 @@ func TestFactsAreLean(t *testing.T) {
 	if got, want := slices.Sorted(maps.Keys(s.facts)), []string{"example.com/m/bus", "example.com/m/store"}; !slices.Equal(got, want) {
 		t.Fatalf("facts of %q, want %q", got, want)
 	}
-	var sum facts.Summary
+	var sum facts.Fact
 	s.importFact(s.types["example.com/m/store"], &sum)
 	if sum.Len() != 2 {
 		t.Fatalf("%d tables", sum.Len())

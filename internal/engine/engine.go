@@ -45,7 +45,7 @@ func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Packa
 // buildPackage analyzes the package of pass together with the facts of its
 // imports, and adds the package's own facts to them. A panic is recorded as a
 // failure of the package.
-func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *facts.Summary) (r *Result) {
+func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *facts.Fact) (r *Result) {
 	unit := &lower.Unit{Path: pass.Pkg.Path(), Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Target: true, Generated: map[string]bool{}}
 	defer func() {
 		if x := recover(); x != nil {

@@ -9,5 +9,5 @@ import (
 
 // FixFacts are what the program tells of itself to who makes fixes for it.
 func (p *Result) FixFacts() fix.Facts {
-	return fix.Facts{Program: newFixQueries(p), Outbox: p.Recovery.Outbox(), Quiet: p.Recovery.Quiet, Locks: func(fn *types.Func) bool { return guard.Locks(p.Program, fn) }}
+	return fix.Facts{Program: newFixQueries(p), Outbox: p.Recovery.Outbox(), Quiet: p.Recovery.IsPure, Locks: func(fn *types.Func) bool { return guard.LocksRows(p.Program, fn) }}
 }

@@ -17,13 +17,13 @@ import (
 // fixQueries implements fix.Program. It is not safe for concurrent use.
 type fixQueries struct {
 	prog *Result
-	from *valueflow.Provenance
+	from *valueflow.Tracer
 	// byFile indexes the calls outside test code. It is built on first use.
 	byFile map[string][]ir.Call
 }
 
 func newFixQueries(p *Result) *fixQueries {
-	return &fixQueries{prog: p, from: valueflow.NewProvenance(p.Values)}
+	return &fixQueries{prog: p, from: valueflow.NewTracer(p.Values)}
 }
 
 func (q *fixQueries) Catalog() *catalog.Catalog { return q.prog.IR.Catalog }
@@ -92,17 +92,17 @@ func (q *fixQueries) reachable(work []ir.Call) fix.Effects {
 			delta = delta || e.Class == catalog.Pool && e.Statement != nil &&
 				slices.ContainsFunc(slices.Concat(e.Statement.Set, e.Statement.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta })
 		}
-		if n.Keyed != nil && !n.Keyed.Memory {
+		if n.KeyAccess != nil && !n.KeyAccess.Memory {
 			out |= fix.WritesStore
 		}
 		var callees []string
 		// A callback is reached from the call that passes it, not from the helper that
 		// runs it, which would add the callbacks of all other callers.
 		if n.Dynamic == nil || n.Dynamic.Kind != ir.ValueParam {
-			callees = slices.Clone(q.from.Runs(f, n))
+			callees = slices.Clone(q.from.Callees(f, n))
 		}
 		for _, arg := range n.Args {
-			callees = append(callees, q.prog.Calls.FuncsFrom(arg, f.Symbol)...)
+			callees = append(callees, q.prog.Calls.DirectFuncs(arg, f.Symbol)...)
 		}
 		for _, symbol := range callees {
 			work = append(work, q.callsOf(q.prog.IR.Funcs[symbol])...)
@@ -157,7 +157,7 @@ func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
 		callers := q.passing(c.Func)
 		if len(callers) == 0 {
 			callers = q.from.Callers(c.Func)
-			out.Others = out.Others || slices.ContainsFunc(q.from.Others(c.Func), func(o ir.Call) bool { return !o.Func.Synthetic })
+			out.Others = out.Others || slices.ContainsFunc(q.from.NonHandlerCallers(c.Func), func(o ir.Call) bool { return !o.Func.Synthetic })
 		}
 		for _, caller := range callers {
 			if q.prog.Handlers.Reaches(caller.Func.Symbol) {
@@ -178,7 +178,7 @@ func (q *fixQueries) passing(f *ir.Func) []ir.Call {
 		return nil
 	}
 	return slices.DeleteFunc(q.callsOf(q.prog.IR.Funcs[f.Parent]), func(c ir.Call) bool {
-		return !slices.ContainsFunc(c.Node.Args, func(v *ir.Value) bool { return slices.Contains(q.prog.Calls.FuncsFrom(v, f.Parent), f.Symbol) })
+		return !slices.ContainsFunc(c.Node.Args, func(v *ir.Value) bool { return slices.Contains(q.prog.Calls.DirectFuncs(v, f.Parent), f.Symbol) })
 	})
 }
 

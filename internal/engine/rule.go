@@ -73,7 +73,7 @@ func (p *Result) Unwanted(f *ir.Func) string {
 		return "the package of the call is not among those to lint"
 	case p.IR.Generated[f.Pos.File]:
 		return "the file is generated"
-	case p.Handlers.Uncalled(f):
+	case p.Handlers.IsDeadCode(f):
 		return "no program of the module runs the function"
 	}
 	return ""

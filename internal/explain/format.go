@@ -15,8 +15,8 @@ import (
 
 // This file puts graphs into words, for people who ask what was seen.
 
-// Title is the function's name as a reader knows it: (*Service).Pay, and for a
-// literal the function it stands in and its line.
+// Title returns the display name of f, such as (*Service).Pay. A closure is named
+// by its line and enclosing function.
 func Title(p *model.Program, f *ir.Func) string {
 	parent := p.IR.Funcs[f.Parent]
 	if parent == nil {
@@ -28,8 +28,9 @@ func Title(p *model.Program, f *ir.Func) string {
 	return fmt.Sprintf("func at line %d in %s", f.Pos.Line, parent.Name)
 }
 
-// TitleFrom is Title with the package's name where it is not the caller's.
-func TitleFrom(p *model.Program, from, f *ir.Func) string {
+// QualifiedTitle is like Title but adds the package name if it differs from that of
+// from.
+func QualifiedTitle(p *model.Program, from, f *ir.Func) string {
 	title := Title(p, f)
 	if f.Package == from.Package || f.Package == "" {
 		return title
@@ -44,16 +45,16 @@ func TitleFrom(p *model.Program, from, f *ir.Func) string {
 	return pkg + "." + title
 }
 
-// FormatValue says where a value of the function comes from.
+// FormatValue describes where value v of f comes from.
 func FormatValue(f *ir.Func, v *ir.Value) string {
-	text := words(f, v, 6)
+	text := valueText(f, v, 6)
 	if text == "" {
 		return "unknown"
 	}
 	return text
 }
 
-func words(f *ir.Func, v *ir.Value, depth int) string {
+func valueText(f *ir.Func, v *ir.Value, depth int) string {
 	if v == nil || depth == 0 {
 		return ""
 	}
@@ -63,41 +64,41 @@ func words(f *ir.Func, v *ir.Value, depth int) string {
 	case ir.ValueConst:
 		return "constant " + strconv.Quote(v.Name)
 	case ir.ValueParam:
-		return paramWords(f, v.Index)
+		return paramText(f, v.Index)
 	case ir.ValueFree:
 		if v.Index >= 0 && v.Index < len(f.Free) {
 			return "captured " + f.Free[v.Index].Name
 		}
 	case ir.ValueCall:
-		return resultWords(f, v.Index)
+		return resultText(f, v.Index)
 	case ir.ValueField:
-		return fieldWords(f, v, depth)
+		return fieldText(f, v, depth)
 	case ir.ValueGlobal:
 		return "variable " + path.Base(v.Name)
 	case ir.ValueFunc, ir.ValueClosure:
 		return "func " + path.Base(v.Name)
 	case ir.ValueChoice:
-		return choiceWords(f, v, depth)
+		return choiceText(f, v, depth)
 	case ir.ValueStruct:
-		return structWords(f, v, depth)
+		return structText(f, v, depth)
 	case ir.ValueCell:
-		return words(f, v.Of[0], depth-1)
+		return valueText(f, v.Of[0], depth-1)
 	case ir.ValueCtxValue:
-		return "taken from " + orWords(words(f, v.Of[0], depth-1), "a context")
+		return "taken from " + textOr(valueText(f, v.Of[0], depth-1), "a context")
 	case ir.ValueWithValue:
-		return "context with " + orWords(words(f, v.Of[1], depth-1), "a value")
+		return "context with " + textOr(valueText(f, v.Of[1], depth-1), "a value")
 	}
 	return ""
 }
 
-func orWords(text, other string) string {
+func textOr(text, other string) string {
 	if text == "" {
 		return other
 	}
 	return text
 }
 
-func paramWords(f *ir.Func, i int) string {
+func paramText(f *ir.Func, i int) string {
 	switch {
 	case i < 0 || i >= len(f.Params):
 		return ""
@@ -107,7 +108,7 @@ func paramWords(f *ir.Func, i int) string {
 	return "param " + f.Params[i].Name
 }
 
-func resultWords(f *ir.Func, i int) string {
+func resultText(f *ir.Func, i int) string {
 	if i < 0 || i >= len(f.Nodes) || f.Nodes[i] == nil {
 		return ""
 	}
@@ -115,8 +116,8 @@ func resultWords(f *ir.Func, i int) string {
 	return fmt.Sprintf("result of %s (line %d)", n.Text, n.Pos.Line)
 }
 
-func fieldWords(f *ir.Func, v *ir.Value, depth int) string {
-	base := orWords(words(f, v.Of[0], depth-1), "...")
+func fieldText(f *ir.Func, v *ir.Value, depth int) string {
+	base := textOr(valueText(f, v.Of[0], depth-1), "...")
 	switch v.Name {
 	case "[]":
 		return "element of " + base
@@ -126,20 +127,20 @@ func fieldWords(f *ir.Func, v *ir.Value, depth int) string {
 	return base + "." + v.Name
 }
 
-func choiceWords(f *ir.Func, v *ir.Value, depth int) string {
+func choiceText(f *ir.Func, v *ir.Value, depth int) string {
 	var parts []string
 	for _, x := range v.Of {
-		if text := words(f, x, depth-1); text != "" && !slices.Contains(parts, text) {
+		if text := valueText(f, x, depth-1); text != "" && !slices.Contains(parts, text) {
 			parts = append(parts, text)
 		}
 	}
 	return strings.Join(parts, " or ")
 }
 
-func structWords(f *ir.Func, v *ir.Value, depth int) string {
+func structText(f *ir.Func, v *ir.Value, depth int) string {
 	var parts []string
 	for i, name := range v.Names {
-		if text := words(f, v.Of[i], depth-1); text != "" {
+		if text := valueText(f, v.Of[i], depth-1); text != "" {
 			parts = append(parts, name+": "+text)
 		}
 	}
@@ -149,13 +150,13 @@ func structWords(f *ir.Func, v *ir.Value, depth int) string {
 	return v.Type + "{" + strings.Join(parts, ", ") + "}"
 }
 
-// HandleWords says what an effect goes through and what its type tells of it;
-// "" for effects that need no handle.
-func HandleWords(f *ir.Func, e *ir.Effect) string {
+// FormatHandle describes the handle of e and its class. It returns "" for effects
+// that need no handle.
+func FormatHandle(f *ir.Func, e *ir.Effect) string {
 	if e.Handle == nil {
 		return ""
 	}
-	text := words(f, e.Handle, 6)
+	text := valueText(f, e.Handle, 6)
 	if text == "" {
 		switch e.Kind {
 		case catalog.Publish, catalog.PublishChannel, catalog.Flush, catalog.Receive, catalog.Ack, catalog.Nack, catalog.Requeue:
@@ -174,7 +175,7 @@ func HandleWords(f *ir.Func, e *ir.Effect) string {
 	return text
 }
 
-// FormatEffect is what an effect does: publish kafka sync, write insert orders.
+// FormatEffect describes e, as in "publish kafka sync" or "write insert orders".
 func FormatEffect(e *ir.Effect) string {
 	words := []string{string(e.Kind)}
 	add := func(s string) {
@@ -209,14 +210,14 @@ func FormatEffect(e *ir.Effect) string {
 	return strings.Join(words, " ")
 }
 
-// FormatKinds is what a function can do, itself or through what it calls.
+// FormatKinds describes a set of effect kinds.
 func FormatKinds(k ir.Kinds) string {
 	var words []string
 	for _, w := range []struct {
 		kind ir.Kinds
 		text string
 	}{
-		{ir.Publishes, "publishes"}, {ir.Outboxes, "stores outbox rows"}, {ir.Writes, "writes"}, {ir.Reads, "reads"},
+		{ir.Publishes, "publishes"}, {ir.WritesOutbox, "stores outbox rows"}, {ir.Writes, "writes"}, {ir.Reads, "reads"},
 		{ir.Locks, "locks rows"}, {ir.Transacts, "uses transactions"}, {ir.Receives, "takes or acks deliveries"},
 		{ir.Notifies, "sends hints"}, {ir.CallsParam, "calls its func parameter"},
 	} {
@@ -227,18 +228,18 @@ func FormatKinds(k ir.Kinds) string {
 	return strings.Join(words, ", ")
 }
 
-// Callee is what a call may run.
+// Callee is a possible target of a call.
 type Callee struct {
 	Func *ir.Func
 	// Entry is a library's method, where Func is nil.
 	Entry *catalog.Entry
 }
 
-// Callees are what a call of f may run, as far as linking knows.
+// Callees returns the resolved targets of call n in f.
 func Callees(p *model.Program, f *ir.Func, n *ir.Node) []Callee {
 	t := p.Calls.Resolve(n)
 	if n.Static == "" && n.Iface == "" {
-		t = callgraph.Target{Symbols: p.Calls.FuncsFrom(n.Dynamic, f.Symbol)}
+		t = callgraph.Callees{Symbols: p.Calls.DirectFuncs(n.Dynamic, f.Symbol)}
 	}
 	var out []Callee
 	for _, s := range t.Symbols {
@@ -252,13 +253,13 @@ func Callees(p *model.Program, f *ir.Func, n *ir.Node) []Callee {
 	return out
 }
 
-// Does is what a function can do, itself or through what it calls; what its
-// callers hand it to call is not counted.
-func Does(p *model.Program, symbol string) ir.Kinds {
-	return does(p, symbol, map[string]bool{})
+// OwnEffects returns the effect kinds of a function and its callees, excluding
+// callbacks that its callers supply.
+func OwnEffects(p *model.Program, symbol string) ir.Kinds {
+	return funcEffects(p, symbol, map[string]bool{})
 }
 
-func does(p *model.Program, symbol string, seen map[string]bool) ir.Kinds {
+func funcEffects(p *model.Program, symbol string, seen map[string]bool) ir.Kinds {
 	f := p.IR.Funcs[symbol]
 	if f == nil || seen[symbol] {
 		return 0
@@ -274,20 +275,20 @@ func does(p *model.Program, symbol string, seen map[string]bool) ir.Kinds {
 		}
 		for _, a := range n.Args {
 			switch {
-			case n.Kind == ir.NodeSend && p.Summary.Published(f, a):
+			case n.Kind == ir.NodeSend && p.Summary.ChannelPublishes(f, a):
 				k |= ir.Publishes
 			case a != nil && (a.Kind == ir.ValueFunc || a.Kind == ir.ValueClosure):
-				k |= does(p, a.Name, seen)
+				k |= funcEffects(p, a.Name, seen)
 			}
 		}
 		if n.Kind <= ir.NodeDefer {
-			k |= callDoes(p, f, n, seen)
+			k |= callEffects(p, f, n, seen)
 		}
 	}
 	return k
 }
 
-func callDoes(p *model.Program, f *ir.Func, n *ir.Node, seen map[string]bool) ir.Kinds {
+func callEffects(p *model.Program, f *ir.Func, n *ir.Node, seen map[string]bool) ir.Kinds {
 	if d := n.Dynamic; d != nil && n.Static == "" && (d.Kind == ir.ValueParam || d.Kind == ir.ValueFree) {
 		return ir.CallsParam
 	}
@@ -295,7 +296,7 @@ func callDoes(p *model.Program, f *ir.Func, n *ir.Node, seen map[string]bool) ir
 	for _, c := range Callees(p, f, n) {
 		switch {
 		case c.Func != nil:
-			k |= does(p, c.Func.Symbol, seen) &^ ir.CallsParam
+			k |= funcEffects(p, c.Func.Symbol, seen) &^ ir.CallsParam
 		case c.Entry.Kind == catalog.SQL:
 			k |= ir.Writes
 		default:

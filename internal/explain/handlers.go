@@ -10,51 +10,51 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// lasting are the effects for which it matters that a delivery is handled.
-const lasting = ir.Writes | ir.Publishes | ir.Outboxes | ir.Transacts
+// durableKinds are the effects that make a function relevant to delivery handling.
+const durableKinds = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts
 
-// enteredElsewhere: what handles deliveries in other packages calls a function, and
-// nothing in its own package that a delivery comes to does. The comment for it says
-// what acks the delivery and which arguments carry it. A store's methods need none:
-// what is told of them is told where they are called.
-func enteredElsewhere(p *model.Program, from *valueflow.Provenance, f *ir.Func) (directive.Directive, bool) {
+// entryAnnotation returns the annotation for a function that handlers reach only
+// from other packages. It states the ack mode and the parameters that carry the
+// message. Store methods need none, because their findings are reported at their
+// callers.
+func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (directive.Directive, bool) {
 	d := directive.Directive{Verb: directive.Handling, Handle: directive.Receiver}
-	if _, takes := p.Handlers.Takes(f.Symbol); takes || p.Summary.Reach(f.Symbol)&lasting == 0 || f.Stores() || !p.Handlers.Reaches(f.Symbol) || len(p.Summary.SQLParams(f.Symbol)) > 0 {
+	if _, takes := p.Handlers.HandlerFor(f.Symbol); takes || p.Summary.Reach(f.Symbol)&durableKinds == 0 || f.IsStoreMethod() || !p.Handlers.Reaches(f.Symbol) || len(p.Summary.SQLParams(f.Symbol)) > 0 {
 		return d, false
 	}
-	calls := entering(p, from, f, 4)
+	calls := handlerCallsOf(p, from, f, 4)
 	for _, c := range calls {
-		if c.Func.Package == f.Package && !lentOut(p, c.Func) {
+		if c.Func.Package == f.Package && !isExternalCallback(p, c.Func) {
 			return d, false
 		}
 	}
-	h, ok := handlerAbove(p, from, calls)
+	h, ok := nearestHandler(p, from, calls)
 	if !ok || h.Ack == "" {
 		return d, false
 	}
 	d.Broker, d.Ack, d.OnError = h.Broker, h.Ack, h.OnError
-	any := carried(p, from, f, calls, &d)
-	alone := p.Handlers.Context(f.Symbol) == handlers.Redriven
-	if alone && len(calls) == 1 && len(d.Message) > 0 && delegates(p, calls[0]) && f.ErrResult >= 0 {
+	any := classifyParams(p, from, f, calls, &d)
+	alone := p.Handlers.Context(f.Symbol) == handlers.RedeliveredOnError
+	if alone && len(calls) == 1 && len(d.Message) > 0 && onlyDelegates(p, calls[0]) && f.ErrResult >= 0 {
 		d.Verb, d.Stored = directive.Handler, nil
 		return d, true
 	}
 	d.Alone = alone
-	if p.Summary.Reach(f.Symbol)&lasting == ir.Publishes {
+	if p.Summary.Reach(f.Symbol)&durableKinds == ir.Publishes {
 		return d, alone // of one that only publishes nothing else is asked
 	}
 	return d, any
 }
 
-// entering are the calls of a function by what handles deliveries, those of the
-// compiler's wrappers in their place.
-func entering(p *model.Program, from *valueflow.Provenance, f *ir.Func, depth int) []ir.Call {
+// handlerCallsOf returns the calls of f that run during a delivery, looking through
+// synthetic wrappers.
+func handlerCallsOf(p *model.Program, from *valueflow.Tracer, f *ir.Func, depth int) []ir.Call {
 	var out []ir.Call
 	for _, c := range from.Callers(f) {
 		switch {
 		case !p.Handlers.Reaches(c.Func.Symbol) || c.Func.Test:
 		case c.Func.Synthetic && depth > 0:
-			out = append(out, entering(p, from, c.Func, depth-1)...)
+			out = append(out, handlerCallsOf(p, from, c.Func, depth-1)...)
 		case !c.Func.Synthetic:
 			out = append(out, c)
 		}
@@ -62,8 +62,8 @@ func entering(p *model.Program, from *valueflow.Provenance, f *ir.Func, depth in
 	return out
 }
 
-// handlerAbove is the first handler that leads to one of some calls.
-func handlerAbove(p *model.Program, from *valueflow.Provenance, calls []ir.Call) (handlers.Handler, bool) {
+// nearestHandler returns the nearest handler that leads to one of calls.
+func nearestHandler(p *model.Program, from *valueflow.Tracer, calls []ir.Call) (handlers.Handler, bool) {
 	var work []string
 	for _, c := range calls {
 		work = append(work, c.Func.Symbol)
@@ -76,7 +76,7 @@ func handlerAbove(p *model.Program, from *valueflow.Provenance, calls []ir.Call)
 			continue
 		}
 		seen[s] = true
-		if h, ok := p.Handlers.Takes(s); ok {
+		if h, ok := p.Handlers.HandlerFor(s); ok {
 			return h, true
 		}
 		f := p.IR.Funcs[s]
@@ -95,16 +95,16 @@ func handlerAbove(p *model.Program, from *valueflow.Provenance, calls []ir.Call)
 	return handlers.Handler{}, false
 }
 
-// carried notes which arguments are made of the message in some call, and which were read;
-// it reports whether any has to do with it. What the methods of an interface return of a
-// message is often made of something else, so that it has to be nothing but the message.
-func carried(p *model.Program, from *valueflow.Provenance, f *ir.Func, calls []ir.Call, d *directive.Directive) (any bool) {
+// classifyParams records in d the parameters of f that carry the message or stored
+// state, and reports whether any depends on the message. An interface parameter
+// carries the message only if it has no unknown source.
+func classifyParams(p *model.Program, from *valueflow.Tracer, f *ir.Func, calls []ir.Call, d *directive.Directive) (any bool) {
 	for i := ir.Btoi(f.Method); i < len(f.Params); i++ {
 		message, stored := false, false
 		for _, c := range calls {
-			if i < len(c.Node.From) {
-				made := from.Of(c.Func, c.Node.From[i])
-				message = message || made.Has(ir.FromMessage) && !made.Has(ir.FromStored) && (!f.Params[i].Open || !made.Has(ir.FromElsewhere))
+			if i < len(c.Node.ArgLineage) {
+				made := from.Of(c.Func, c.Node.ArgLineage[i])
+				message = message || made.Has(ir.FromMessage) && !made.Has(ir.FromStored) && (!f.Params[i].Interface || !made.Has(ir.FromUnknown))
 				any = any || made.Has(ir.FromMessage) && f.Params[i].Type != "Context"
 				stored = stored || made.Has(ir.FromStored)
 			}
@@ -120,9 +120,10 @@ func carried(p *model.Program, from *valueflow.Provenance, f *ir.Func, calls []i
 	return any
 }
 
-// delegates: all that a handler does is to make the call, by whose error it is judged.
-func delegates(p *model.Program, c ir.Call) bool {
-	h, ok := p.Handlers.Takes(c.Func.Symbol)
+// onlyDelegates reports whether c is the only call with a durable effect in a
+// handler that acknowledges by returning.
+func onlyDelegates(p *model.Program, c ir.Call) bool {
+	h, ok := p.Handlers.HandlerFor(c.Func.Symbol)
 	if !ok || h.Ack != ir.AckReturn {
 		return false
 	}
@@ -130,6 +131,6 @@ func delegates(p *model.Program, c ir.Call) bool {
 		if n == nil || n == c.Node || n.Kind > ir.NodeDefer {
 			return false
 		}
-		return p.Summary.AnyReaches(p.Calls.Resolve(n).Symbols, lasting) || slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return ir.KindOf(&e)&lasting != 0 })
+		return p.Summary.AnyReaches(p.Calls.Resolve(n).Symbols, durableKinds) || slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return ir.KindOf(&e)&durableKinds != 0 })
 	})
 }

@@ -16,26 +16,25 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// Site is a method of an interface, a field of func type or a function that a comment
-// can speak of.
+// Site is an interface method, function-typed field or function that can be
+// annotated.
 type Site struct {
-	// Key is unique: the import path, the type and the name, or a function's symbol; Name
-	// is for people.
+	// Key identifies the site by import path, type and name, or by function symbol.
+	// Name is its display name.
 	Key, Name, Package string
-	// Pos is where its name stands.
+	// Pos is the position of the site's name.
 	Pos ir.Position
-	// Says is what comments say of it now, Wants what was found; Known is false where
-	// nothing was found out, From are the functions that tell.
-	Says, Wants []directive.Directive
-	Known       bool
-	From        []string
-	// Delivered: it is called while a delivery is handled. Calls are the places of the
-	// calls of a method.
+	// Declared holds the current annotations, and Inferred those that the analysis
+	// derives from the functions in From. Known reports whether inference succeeded.
+	Declared, Inferred []directive.Directive
+	Known              bool
+	From               []string
+	// Delivered reports whether the site is called during a delivery. Calls holds the
+	// positions of its calls.
 	Delivered bool
 	Calls     []ir.Position
-	// Through are the methods that are called on what a field of an interface type holds,
-	// and that by their names publish.
-	Through []string
+	// PublishMethods lists the publish-like methods called on an interface-typed field.
+	PublishMethods []string
 }
 
 // Sites returns the declarations of the module that can be annotated, each with
@@ -43,9 +42,9 @@ type Site struct {
 func Sites(lowerer *lower.Lowerer, prog *model.Program) []Site {
 	p := &siteFinder{lowerer: lowerer, prog: prog}
 	for _, m := range lowerer.Members {
-		p.sites = append(p.sites, Site{Key: m.Key, Name: m.Name, Package: m.Package, Pos: m.Pos, Says: m.Annotations})
+		p.sites = append(p.sites, Site{Key: m.Key, Name: m.Name, Package: m.Package, Pos: m.Pos, Declared: m.Annotations})
 	}
-	p.fillSites()
+	p.inferSites()
 	return p.sites
 }
 
@@ -55,37 +54,37 @@ type siteFinder struct {
 	sites   []Site
 }
 
-// fillSites finds what linking knows of each site.
-func (p *siteFinder) fillSites() {
+// inferSites infers the annotations of every site from the call graph.
+func (p *siteFinder) inferSites() {
 	targets, entries, nodes := p.siteTargets()
 	calls, delivered := p.methodCalls()
-	through := p.throughFields(calls)
-	seen := p.closures()
+	through := p.fieldPublishMethods(calls)
+	seen := p.importClosures()
 	for i := range p.sites {
 		s := &p.sites[i]
 		s.From, s.Delivered, s.Calls = targets[s.Key], delivered[s.Key], calls[s.Key]
 		if len(s.From) == 0 {
 			s.From = p.prog.Calls.FuncsIn(s.Key)
 		}
-		if s.Through = through[s.Key]; len(s.Through) > 0 {
-			s.Known, s.Wants = true, []directive.Directive{{Verb: directive.Mixed, Handle: directive.Receiver}}
+		if s.PublishMethods = through[s.Key]; len(s.PublishMethods) > 0 {
+			s.Known, s.Inferred = true, []directive.Directive{{Verb: directive.Mixed, Handle: directive.Receiver}}
 			continue
 		}
 		s.Known = len(s.From) > 0 || entries[s.Key] != nil
 		if s.Known {
-			s.Wants = wants(p.prog, s.From, entries[s.Key], nodes[s.Key])
-			if told(p.prog, targets[s.Key], s.Wants, seen(s.Package)) {
-				s.Wants = nil
+			s.Inferred = inferAnnotations(p.prog, s.From, entries[s.Key], nodes[s.Key])
+			if visibleThroughImports(p.prog, targets[s.Key], s.Inferred, seen(s.Package)) {
+				s.Inferred = nil
 			}
 		}
 	}
-	p.handlerSites()
+	p.addHandlerSites()
 }
 
-// told: what the comments would say is read in the packages that one with an interface
-// imports, which every caller sees.
-func told(p *model.Program, from []string, wants []directive.Directive, below map[string]bool) bool {
-	kinds := map[string]ir.Kinds{directive.Write: ir.Writes, directive.Publish: ir.Publishes, directive.Outbox: ir.Outboxes, directive.Tx: ir.Transacts, directive.Read: ir.Reads}
+// visibleThroughImports reports whether an implementation in one of the packages in
+// below already has the effects that wants would declare.
+func visibleThroughImports(p *model.Program, from []string, wants []directive.Directive, below map[string]bool) bool {
+	kinds := map[string]ir.Kinds{directive.Write: ir.Writes, directive.Publish: ir.Publishes, directive.Outbox: ir.WritesOutbox, directive.Tx: ir.Transacts, directive.Read: ir.Reads}
 	want := ir.Kinds(0)
 	for _, d := range wants {
 		want |= kinds[d.Verb]
@@ -96,8 +95,9 @@ func told(p *model.Program, from []string, wants []directive.Directive, below ma
 	})
 }
 
-// closures finds a package with all that it imports.
-func (p *siteFinder) closures() func(path string) map[string]bool {
+// importClosures returns a memoized function that maps a package to itself and its
+// transitive imports.
+func (p *siteFinder) importClosures() func(path string) map[string]bool {
 	units, memo := map[string]*types.Package{}, map[string]map[string]bool{}
 	for _, u := range p.lowerer.Units {
 		units[u.Path] = u.Types
@@ -121,8 +121,8 @@ func (p *siteFinder) closures() func(path string) map[string]bool {
 	}
 }
 
-// methodCalls are the places at which methods of interfaces are called, and those methods
-// that are called while a delivery is handled.
+// methodCalls returns the call positions of each interface method and the set of
+// methods called during a delivery.
 func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered map[string]bool) {
 	calls, delivered = map[string][]ir.Position{}, map[string]bool{}
 	for _, symbol := range p.prog.IR.Order {
@@ -140,9 +140,9 @@ func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered ma
 	return calls, delivered
 }
 
-// throughFields are the methods that are called on what fields hold, whose names say that
-// they publish, by field; their places are added to calls.
-func (p *siteFinder) throughFields(calls map[string][]ir.Position) map[string][]string {
+// fieldPublishMethods returns the publish-like methods called on each field and
+// adds their positions to calls.
+func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[string][]string {
 	out := map[string][]string{}
 	for _, symbol := range p.prog.IR.Order {
 		for _, n := range p.prog.IR.Funcs[symbol].Nodes {
@@ -151,7 +151,7 @@ func (p *siteFinder) throughFields(calls map[string][]ir.Position) map[string][]
 			}
 			m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]
 			field := n.Args[0].FieldKey()
-			if e := summary.Guessed(n); !ok || field == "" || e == nil || ir.KindOf(e) != ir.Publishes {
+			if e := summary.EffectByName(n); !ok || field == "" || e == nil || ir.KindOf(e) != ir.Publishes {
 				continue
 			}
 			calls[field] = append(calls[field], n.Pos)
@@ -163,7 +163,8 @@ func (p *siteFinder) throughFields(calls map[string][]ir.Position) map[string][]
 	return out
 }
 
-// siteTargets are what the methods of interfaces may be, and a call of each.
+// siteTargets returns the implementations, the catalog entry and one call of each
+// interface method.
 func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[string]*catalog.Entry, nodes map[string]*ir.Node) {
 	targets, entries, nodes = map[string][]string{}, map[string]*catalog.Entry{}, map[string]*ir.Node{}
 	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Ifaces)) {
@@ -188,10 +189,10 @@ func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[str
 	return targets, entries, nodes
 }
 
-// wants are the directives that say what functions do, as far as these can: nothing
-// for one that both stores and publishes, whose order a caller would have to know.
-func wants(p *model.Program, from []string, entry *catalog.Entry, call *ir.Node) []directive.Directive {
-	const aside = ir.Reads | ir.Locks | ir.Notifies | ir.Outside | ir.CallsParam | ir.Remembering | ir.Storing
+// inferAnnotations returns the annotations that describe the given implementations.
+// A mix of writes and publishes cannot be described, because their order matters.
+func inferAnnotations(p *model.Program, from []string, entry *catalog.Entry, call *ir.Node) []directive.Directive {
+	const aside = ir.Reads | ir.Locks | ir.Notifies | ir.CallsExternal | ir.CallsParam | ir.AccessesKeys | ir.AccessesDurableKeys
 	all := ir.Kinds(0)
 	for _, s := range from {
 		all |= p.Summary.Reach(s)
@@ -204,7 +205,7 @@ func wants(p *model.Program, from []string, entry *catalog.Entry, call *ir.Node)
 		for _, v := range verbs {
 			d := directive.Directive{Verb: v, Handle: directive.Receiver}
 			if v == directive.Write || v == directive.Outbox {
-				d.Handle = handleOf(p, from)
+				d.Handle = commonHandleArg(p, from)
 			}
 			out = append(out, d)
 		}
@@ -215,9 +216,9 @@ func wants(p *model.Program, from []string, entry *catalog.Entry, call *ir.Node)
 		return say(directive.Publish)
 	case does == ir.Writes:
 		return say(directive.Write)
-	case does == ir.Outboxes:
+	case does == ir.WritesOutbox:
 		return say(directive.Outbox)
-	case does == ir.Writes|ir.Outboxes:
+	case does == ir.Writes|ir.WritesOutbox:
 		return say(directive.Write, directive.Outbox)
 	case does == ir.Writes|ir.Transacts && !all.Has(ir.CallsParam):
 		out := say(directive.Write)
@@ -225,32 +226,32 @@ func wants(p *model.Program, from []string, entry *catalog.Entry, call *ir.Node)
 		return out
 	case does == ir.Transacts && all.Has(ir.CallsParam):
 		return say(directive.Tx)
-	case call == nil || entry != nil || summary.Guessed(call) == nil:
+	case call == nil || entry != nil || summary.EffectByName(call) == nil:
 	case does == 0:
 		return say(directive.Notify)
 	default:
 		return say(directive.Mixed)
 	}
 	switch {
-	case all&^aside == 0 && all.Has(ir.Reads) && len(from) > 0 && slices.ContainsFunc(from, func(s string) bool { return handsOutRows(p, s) }):
+	case all&^aside == 0 && all.Has(ir.Reads) && len(from) > 0 && slices.ContainsFunc(from, func(s string) bool { return returnsStoredData(p, s) }):
 		return say(directive.Read)
 	}
 	return nil
 }
 
-// handsOutRows: a function returns what it has read.
-func handsOutRows(p *model.Program, symbol string) bool {
+// returnsStoredData reports whether a function returns data read from a store.
+func returnsStoredData(p *model.Program, symbol string) bool {
 	f := p.IR.Funcs[symbol]
-	a := valueflow.NewProvenance(p.Values)
-	return f != nil && slices.ContainsFunc(f.ReturnFrom, func(o *ir.Lineage) bool { return a.At([]ir.Call{{Func: f}}, o).Has(ir.FromStored) })
+	a := valueflow.NewTracer(p.Values)
+	return f != nil && slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool { return a.At([]ir.Call{{Func: f}}, o).Has(ir.FromStored) })
 }
 
-// handleOf is the argument that the writes of functions go through, if it is the same
-// in all.
-func handleOf(p *model.Program, from []string) int {
+// commonHandleArg returns the argument through which all the given functions write,
+// or directive.Receiver.
+func commonHandleArg(p *model.Program, from []string) int {
 	handle := directive.Receiver
 	for i, s := range from {
-		f := p.IR.Funcs[p.Handlers.Unbound(s)[0]]
+		f := p.IR.Funcs[p.Handlers.UnwrapMethodValue(s)[0]]
 		at, _ := writeHandle(p, f, 5)
 		if f.Method {
 			at--
@@ -263,7 +264,7 @@ func handleOf(p *model.Program, from []string) int {
 	return max(handle, directive.Receiver)
 }
 
-// writeHandle is the parameter through which a function writes.
+// writeHandle returns the index of the parameter through which f writes.
 func writeHandle(p *model.Program, f *ir.Func, depth int) (param int, ok bool) {
 	if f == nil || depth == 0 {
 		return 0, false
@@ -273,67 +274,68 @@ func writeHandle(p *model.Program, f *ir.Func, depth int) (param int, ok bool) {
 			continue
 		}
 		for i := range n.Effects {
-			if e := &n.Effects[i]; ir.KindOf(e)&(ir.Writes|ir.Outboxes) != 0 {
-				at, ok := recovery.GivenAs(p.IR, f, e.Handle, depth)
+			if e := &n.Effects[i]; ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 {
+				at, ok := recovery.HandleParamOf(p.IR, f, e.Handle, depth)
 				return at.Param, ok
 			}
 		}
 		for _, s := range p.Calls.Resolve(n).Symbols {
-			if p.Summary.Reach(s)&(ir.Writes|ir.Outboxes) == 0 {
+			if p.Summary.Reach(s)&(ir.Writes|ir.WritesOutbox) == 0 {
 				continue
 			}
 			inner, ok := writeHandle(p, p.IR.Funcs[s], depth-1)
 			if !ok || inner >= len(n.Args) {
 				return 0, false
 			}
-			at, ok := recovery.GivenAs(p.IR, f, n.Args[inner], depth)
+			at, ok := recovery.HandleParamOf(p.IR, f, n.Args[inner], depth)
 			return at.Param, ok
 		}
 	}
 	return 0, false
 }
 
-// handlerSites are the functions that handle deliveries which code elsewhere takes.
-func (p *siteFinder) handlerSites() {
-	from := valueflow.NewProvenance(p.prog.Values)
+// addHandlerSites adds the functions that handle deliveries received in other
+// packages.
+func (p *siteFinder) addHandlerSites() {
+	from := valueflow.NewTracer(p.prog.Values)
 	for _, symbol := range slices.Sorted(maps.Keys(p.prog.IR.Funcs)) {
 		f := p.prog.IR.Funcs[symbol]
 		if f.Parent != "" || f.Synthetic || f.Test || !p.prog.IR.Own[f.Package] || f.Pos.Line == 0 {
 			continue
 		}
-		s := Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Says: f.Declared}
-		if h, ok := takenElsewhere(p.prog, f); ok {
-			s.Wants = []directive.Directive{{Verb: directive.Handler, Handle: directive.Receiver, Broker: h.Broker, Ack: h.Ack, OnError: h.OnError}}
-		} else if d, ok := enteredElsewhere(p.prog, from, f); ok {
-			s.Wants = []directive.Directive{d}
+		s := Site{Key: symbol, Name: f.Name, Package: f.Package, Pos: f.Pos, Declared: f.Annotations}
+		if h, ok := registeredElsewhere(p.prog, f); ok {
+			s.Inferred = []directive.Directive{{Verb: directive.Handler, Handle: directive.Receiver, Broker: h.Broker, Ack: h.Ack, OnError: h.OnError}}
+		} else if d, ok := entryAnnotation(p.prog, from, f); ok {
+			s.Inferred = []directive.Directive{d}
 		}
-		s.Known = len(s.Wants) > 0
-		if s.Known || len(s.Says) > 0 {
+		s.Known = len(s.Inferred) > 0
+		if s.Known || len(s.Declared) > 0 {
 			p.sites = append(p.sites, s)
 		}
 	}
 }
 
-// takenElsewhere: a function of the package handles a delivery that another one takes,
-// as nobody sees who reads this package and those below it.
-func takenElsewhere(p *model.Program, f *ir.Func) (handlers.Handler, bool) {
+// registeredElsewhere returns the handler description of f if only another package
+// registers it or dispatches to it, which per-package analysis cannot see.
+func registeredElsewhere(p *model.Program, f *ir.Func) (handlers.Handler, bool) {
 	h, ok := p.Handlers.Dispatched(f.Symbol)
 	if !ok {
-		if h, ok = p.Handlers.Root(f.Symbol); !ok || h.Way != handlers.ByRegistration || h.From == f.Package {
+		if h, ok = p.Handlers.Root(f.Symbol); !ok || h.Discovery != handlers.ByRegistration || h.From == f.Package {
 			return handlers.Handler{}, false
 		}
 	}
 	here := slices.ContainsFunc(p.Calls.Callers(f.Symbol), func(c string) bool {
 		g := p.IR.Funcs[c]
-		return g.Package == f.Package && !g.Synthetic && p.Handlers.Reaches(c) && !lentOut(p, g)
+		return g.Package == f.Package && !g.Synthetic && p.Handlers.Reaches(c) && !isExternalCallback(p, g)
 	})
 	return h, h.Ack != "" && !here
 }
 
-// lentOut: a literal runs while a delivery is handled only because code elsewhere is
-// given it.
-func lentOut(p *model.Program, g *ir.Func) bool {
-	if h, ok := p.Handlers.Root(g.Symbol); ok && (h.Way != handlers.ByRegistration || h.From == g.Package) {
+// isExternalCallback reports whether closure g runs during a delivery only because
+// it is passed to code elsewhere.
+func isExternalCallback(p *model.Program, g *ir.Func) bool {
+	if h, ok := p.Handlers.Root(g.Symbol); ok && (h.Discovery != handlers.ByRegistration || h.From == g.Package) {
 		return false
 	}
 	root := g

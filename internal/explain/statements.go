@@ -20,14 +20,15 @@ const (
 	maxStatements = 4
 )
 
-// Describe says what the functions that a method may be write and read, in the order
-// of the source, as comments tell it; nil where they differ, and where it can't be told.
-func Describe(w *guard.Finder, symbols []string) []directive.Directive {
+// DescribeStatements returns annotations for the reads and writes of the given
+// implementations, in source order. It returns nil if they differ or cannot be
+// expressed.
+func DescribeStatements(w *guard.Finder, symbols []string) []directive.Directive {
 	var out []directive.Directive
 	for i, s := range symbols {
-		d := &describing{w: w, seen: map[string]bool{}}
+		d := &describer{w: w, seen: map[string]bool{}}
 		d.visit(nil, w.Prog.IR.Funcs[s])
-		if d.given || len(d.out) > maxStatements || i > 0 && !slices.EqualFunc(out, d.out, func(a, b directive.Directive) bool { return a.String() == b.String() }) {
+		if d.incomplete || len(d.out) > maxStatements || i > 0 && !slices.EqualFunc(out, d.out, func(a, b directive.Directive) bool { return a.String() == b.String() }) {
 			return nil
 		}
 		out = d.out
@@ -35,16 +36,16 @@ func Describe(w *guard.Finder, symbols []string) []directive.Directive {
 	return out
 }
 
-// describing goes through the calls below a method.
-type describing struct {
+// describer collects the statements of a method and its callees.
+type describer struct {
 	w    *guard.Finder
 	seen map[string]bool
 	out  []directive.Directive
-	// given: something is done that a comment doesn't tell.
-	given bool
+	// incomplete reports whether some effect cannot be expressed as an annotation.
+	incomplete bool
 }
 
-func (d *describing) visit(path []paths.Level, f *ir.Func) {
+func (d *describer) visit(path []paths.Frame, f *ir.Func) {
 	if f == nil || d.seen[f.Symbol] || len(path) > maxDescribed {
 		return
 	}
@@ -53,38 +54,38 @@ func (d *describing) visit(path []paths.Level, f *ir.Func) {
 		if n == nil || n.Kind > ir.NodeDefer {
 			continue
 		}
-		way := paths.Way{Path: append(slices.Clone(path), paths.Level{Func: f, Node: n}), From: d.w.From}
+		way := paths.Chain{Path: append(slices.Clone(path), paths.Frame{Func: f, Node: n}), Tracer: d.w.From}
 		for i := range n.Effects {
 			d.effect(&way, &n.Effects[i])
 		}
-		for _, g := range d.w.Below(f, n) {
+		for _, g := range d.w.Callees(f, n) {
 			d.visit(way.Path, g)
 		}
 	}
 }
 
-func (d *describing) effect(way *paths.Way, e *ir.Effect) {
+func (d *describer) effect(way *paths.Chain, e *ir.Effect) {
 	if e.Kind == catalog.Read {
 		d.add(directive.Directive{Verb: directive.Read, Handle: directive.Receiver, Tables: tableOf(e)})
 		return
 	}
-	if !paths.IsWrite(e) && e.Text == nil {
+	if !paths.IsWrite(e) && e.SQLParam == nil {
 		return
 	}
 	es, _, data := way.Statements(e)
 	for i := range es {
-		switch x, ok := describe(data, &es[i]); {
+		switch x, ok := describeWrite(data, &es[i]); {
 		case es[i].Kind == catalog.Read:
 		case !ok:
-			d.given = true
+			d.incomplete = true
 		default:
 			d.add(x)
 		}
 	}
 }
 
-// add keeps what is new; of reads one is enough.
-func (d *describing) add(x directive.Directive) {
+// add appends x unless it is a duplicate. Only the first read is kept.
+func (d *describer) add(x directive.Directive) {
 	if !slices.ContainsFunc(d.out, func(y directive.Directive) bool {
 		return x.Verb == directive.Read && y.Verb == directive.Read || x.String() == y.String()
 	}) {
@@ -92,16 +93,16 @@ func (d *describing) add(x directive.Directive) {
 	}
 }
 
-// describe is the comment for one write.
-func describe(way *paths.Way, e *ir.Effect) (directive.Directive, bool) {
+// describeWrite returns the annotation for write e, if it can be expressed.
+func describeWrite(way *paths.Chain, e *ir.Effect) (directive.Directive, bool) {
 	out := directive.Directive{Verb: directive.Write, Handle: directive.Receiver, Tables: tableOf(e), Cache: e.Cache}
-	if e.Table != "" && !nameable(e.Table) || e.ByName || e.Kind == catalog.OutboxWrite {
+	if e.Table != "" && !isAnnotationName(e.Table) || e.ByName || e.Kind == catalog.OutboxWrite {
 		return out, false
 	}
-	s := store.Told(e)
+	s := store.StatementOf(e)
 	switch {
 	case s == nil || s.Verb == sqltext.VerbUnknown:
-		return entity(way, e, out)
+		return describeEntityWrite(way, e, out)
 	case s.Verb == sqltext.VerbDelete:
 		out.Op = directive.Delete
 	case s.Verb == sqltext.VerbUpdate:
@@ -122,57 +123,58 @@ func describe(way *paths.Way, e *ir.Effect) (directive.Directive, bool) {
 	} else if out.Op != directive.Insert {
 		out.Where = comparisons(way, e, s)
 	}
-	return out, !slices.ContainsFunc(slices.Concat(out.Set, out.Where), func(c directive.Column) bool { return !nameable(c.Name) })
+	return out, !slices.ContainsFunc(slices.Concat(out.Set, out.Where), func(c directive.Column) bool { return !isAnnotationName(c.Name) })
 }
 
 func tableOf(e *ir.Effect) []string {
-	if !nameable(e.Table) {
+	if !isAnnotationName(e.Table) {
 		return nil
 	}
 	return []string{e.Table}
 }
 
-// nameable: it can stand in a comment.
-func nameable(s string) bool { return s != "" && !strings.ContainsAny(s, " ,'<>=+~") }
+// isAnnotationName reports whether s can appear as a name in an annotation.
+func isAnnotationName(s string) bool { return s != "" && !strings.ContainsAny(s, " ,'<>=+~") }
 
-func assignments(way *paths.Way, e *ir.Effect, s *sqltext.Statement) (set []directive.Column, add []string) {
+func assignments(way *paths.Chain, e *ir.Effect, s *sqltext.Statement) (set []directive.Column, add []string) {
 	for _, c := range s.Set {
 		switch c.From {
 		case sqltext.FromDelta:
 			add = append(add, c.Name)
 		case sqltext.FromUnknown:
 		default:
-			set = append(set, directive.Column{Name: c.Name, From: madeFrom(way, e, c)})
+			set = append(set, directive.Column{Name: c.Name, From: describeOperand(way, e, c)})
 		}
 	}
 	return set, add
 }
 
-func comparisons(way *paths.Way, e *ir.Effect, s *sqltext.Statement) []directive.Column {
+func comparisons(way *paths.Chain, e *ir.Effect, s *sqltext.Statement) []directive.Column {
 	var out []directive.Column
 	for _, c := range s.Compared {
 		op := map[string]string{"in": "=", "is": "=", "not in": "<>", "is not": "<>", "like": "~", "not like": "<>"}[c.Op]
 		if op == "" {
 			op = c.Op
 		}
-		if x := (directive.Column{Name: c.Name, Op: op, From: madeFrom(way, e, c)}); !slices.ContainsFunc(out, func(y directive.Column) bool { return x.String() == y.String() }) {
+		if x := (directive.Column{Name: c.Name, Op: op, From: describeOperand(way, e, c)}); !slices.ContainsFunc(out, func(y directive.Column) bool { return x.String() == y.String() }) {
 			out = append(out, x)
 		}
 	}
 	return out
 }
 
-// madeFrom is what a column is set to or compared with.
-func madeFrom(way *paths.Way, e *ir.Effect, c sqltext.Column) []directive.Value {
+// describeOperand describes the value that column c is set to or compared with.
+func describeOperand(way *paths.Chain, e *ir.Effect, c sqltext.Column) []directive.Value {
 	if c.From == sqltext.FromLiteral && directive.Plain(c.Literal) && c.Literal != "" {
 		return []directive.Value{{Literal: c.Literal}}
 	}
-	return values(way, e.LineageOf(c))
+	return describeSources(way, e.LineageOf(c))
 }
 
-// values says what something is made from, by the arguments of the way's first function.
-func values(way *paths.Way, o *ir.Lineage) []directive.Value {
-	made := way.From.MadeAt(way.Calls(), o)
+// describeSources describes the sources of o in terms of the parameters of the
+// chain's first function.
+func describeSources(way *paths.Chain, o *ir.Lineage) []directive.Value {
+	made := way.Tracer.InputsAt(way.Calls(), o)
 	var out []directive.Value
 	first := 1
 	if way.Path[0].Func.Method {
@@ -186,7 +188,7 @@ func values(way *paths.Way, o *ir.Lineage) []directive.Value {
 	for _, p := range []struct {
 		of   ir.Sources
 		word string
-	}{{ir.FromStored, directive.Row}, {ir.FromFresh, directive.New}, {ir.FromOutside | ir.FromElsewhere, directive.Other}} {
+	}{{ir.FromStored, directive.Row}, {ir.FromNondeterministic, directive.New}, {ir.FromRemote | ir.FromUnknown, directive.Other}} {
 		if made.Rest&p.of != 0 {
 			out = append(out, directive.Value{Word: p.word})
 		}
@@ -204,8 +206,8 @@ func values(way *paths.Way, o *ir.Lineage) []directive.Value {
 	return out
 }
 
-// entity is the comment for a write of a struct or map.
-func entity(way *paths.Way, e *ir.Effect, out directive.Directive) (directive.Directive, bool) {
+// describeEntityWrite completes the annotation for a write of a struct or map.
+func describeEntityWrite(way *paths.Chain, e *ir.Effect, out directive.Directive) (directive.Directive, bool) {
 	switch e.Op {
 	case catalog.Insert:
 		out.Op = directive.Insert
@@ -218,7 +220,7 @@ func entity(way *paths.Way, e *ir.Effect, out directive.Directive) (directive.Di
 	default:
 		return out, false
 	}
-	whole := values(way, e.Data.Whole)
+	whole := describeSources(way, e.Data.Whole)
 	if len(whole) == 1 && whole[0].Arg > 0 && whole[0].Field == "" {
 		out.Entity = []int{whole[0].Arg - 1}
 		return out, true

@@ -19,7 +19,7 @@ import (
 
 var errMalformed = errors.New("malformed graph")
 
-// strings numbers strings.
+// stringTable interns strings as indices.
 type stringTable struct {
 	list []string
 	ids  map[string]int
@@ -38,7 +38,7 @@ func (t *stringTable) id(s string) uint64 {
 	return uint64(id)
 }
 
-// encoder writes one graph.
+// encoder serializes one function or header.
 type encoder struct {
 	strings *stringTable
 	values  []byte
@@ -48,7 +48,7 @@ type encoder struct {
 	err     error
 }
 
-// encode writes a graph or a part of a table.
+// encode serializes the function or header that v points to.
 func encode(v any, strings *stringTable) ([]byte, error) {
 	e := &encoder{strings: strings, byPtr: map[*ir.Value]int{}, byText: map[string]int{}}
 	body := e.put(nil, reflect.ValueOf(v).Elem())
@@ -111,7 +111,7 @@ func (e *encoder) fields(buf []byte, v reflect.Value) []byte {
 	return buf
 }
 
-// value is the number of a value, 0 for none; its parts come before it.
+// value interns v after its operands and returns its 1-based index, or 0 for nil.
 func (e *encoder) value(v *ir.Value) uint64 {
 	if v == nil {
 		return 0
@@ -142,7 +142,7 @@ func (e *encoder) symbol(buf []byte, x *catalog.Entry) []byte {
 	return buf
 }
 
-// decoder reads what an encoder wrote.
+// decoder reads the output of an encoder.
 type decoder struct {
 	data    []byte
 	strings []string
@@ -151,7 +151,7 @@ type decoder struct {
 	err     error
 }
 
-// decode reads a graph or a part of a table into out.
+// decode deserializes a function or header into out.
 func decode(data []byte, strings []string, cat *catalog.Catalog, out any) error {
 	d := &decoder{data: data, strings: strings, cat: cat}
 	for range d.length() {
@@ -186,7 +186,8 @@ func (d *decoder) int() int64 {
 	return x
 }
 
-// length is a number of things, each of which takes a byte or more.
+// length reads an element count. Each element takes at least one byte, so a count
+// beyond the remaining input is an error.
 func (d *decoder) length() int {
 	n := d.uint()
 	if n > uint64(len(d.data)) {

@@ -68,11 +68,11 @@ func TestGraphsTravel(t *testing.T) {
 	in := &ir.Func{}
 	filled(t, reflect.ValueOf(in).Elem(), 6)
 	in.Symbol = "p.F"
-	packed, err := pack("p", head{Live: []string{"*p.T"}}, []*ir.Func{in})
+	packed, err := pack("p", summaryHeader{Live: []string{"*p.T"}}, []*ir.Func{in})
 	if err != nil {
 		t.Fatal(err)
 	}
-	unpacked := &table{path: "p", packed: packed.packed}
+	unpacked := &packageSummary{path: "p", packed: packed.packed}
 	if h := unpacked.open(); len(h.Live) != 1 || len(h.Graphs) != 1 {
 		t.Fatalf("head %+v", h)
 	}
@@ -108,11 +108,11 @@ func TestEqualValuesAreOne(t *testing.T) {
 
 func FuzzSummary(f *testing.F) {
 	in := &ir.Func{Symbol: "p.F", Returns: []*ir.Value{{Kind: ir.ValueParam, Of: []*ir.Value{{Name: "x"}}}}}
-	packed, err := pack("p", head{Live: []string{"*p.T"}}, []*ir.Func{in})
+	packed, err := pack("p", summaryHeader{Live: []string{"*p.T"}}, []*ir.Func{in})
 	if err != nil {
 		f.Fatal(err)
 	}
-	var sum Summary
+	var sum Fact
 	sum.add(packed)
 	data, err := sum.GobEncode()
 	if err != nil {
@@ -129,13 +129,13 @@ func FuzzSummary(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(_ *testing.T, data []byte) {
-		var s Summary
+		var s Fact
 		if s.GobDecode(data) == nil {
-			openTables(&s)
+			newImportIndex(&s)
 		}
-		t := &table{}
+		t := &packageSummary{}
 		if t.unpack(data) == nil {
-			for _, g := range t.head.Graphs {
+			for _, g := range t.header.Graphs {
 				t.graph(g.Symbol, cat)
 			}
 		}
@@ -143,10 +143,10 @@ func FuzzSummary(f *testing.F) {
 }
 
 func TestMalformedFactIsAnError(t *testing.T) {
-	if err := new(Summary).GobDecode([]byte{9, 9}); err == nil {
+	if err := new(Fact).GobDecode([]byte{9, 9}); err == nil {
 		t.Error("no error")
 	}
-	broken := &table{packed: []byte{tableVersion, 1, 2, 3}}
+	broken := &packageSummary{packed: []byte{formatVersion, 1, 2, 3}}
 	if h := broken.open(); len(h.Graphs) > 0 {
 		t.Error("graphs out of nothing")
 	}

@@ -13,32 +13,33 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// Told are the kinds of effects for which a function is told of. No rule follows
-// outside calls into another package yet, and there are many.
-const Told = ^(ir.CallsParam | ir.Outside)
+// ExportedKinds holds the kinds of effect for which a function is exported.
+// External calls are omitted: they are numerous, and no rule follows them across
+// packages.
+const ExportedKinds = ^(ir.CallsParam | ir.CallsExternal)
 
-// exporter picks what a package tells those that import it.
+// exporter selects the parts of a package that its importers need.
 type exporter struct {
 	*Package
 	summary *summary.Table
-	// kept are the functions with a graph in the table, whole those of them
-	// that do something; of the others only the results are told.
-	kept, whole map[string]bool
-	ifaces      map[string]bool
+	// kept is the set of exported functions. Those in withBody keep their blocks; the
+	// others keep only their results.
+	kept, withBody map[string]bool
+	ifaces         map[string]bool
 }
 
 // Export adds the facts of the package to a summary, unless it has none.
-func (l *Package) Export(to *Summary, effects *summary.Table) error {
-	x := &exporter{Package: l, summary: effects, kept: map[string]bool{}, whole: map[string]bool{}, ifaces: map[string]bool{}}
-	x.pick()
+func (l *Package) Export(to *Fact, effects *summary.Table) error {
+	x := &exporter{Package: l, summary: effects, kept: map[string]bool{}, withBody: map[string]bool{}, ifaces: map[string]bool{}}
+	x.selectFuncs()
 	var funcs []*ir.Func
 	for _, s := range slices.Sorted(maps.Keys(x.kept)) {
-		if x.built[s] && l.tables.owner[s] == nil {
+		if x.built[s] && l.imports.owner[s] == nil {
 			funcs = append(funcs, x.trimmed(s))
 		}
 	}
-	h := x.head()
-	if len(funcs) == 0 && len(h.Types) == 0 && len(h.Funcs) == 0 && len(h.Live) == 0 && len(h.Channels) == 0 && len(h.Declares) == 0 {
+	h := x.header()
+	if len(funcs) == 0 && len(h.Types) == 0 && len(h.Funcs) == 0 && len(h.Live) == 0 && len(h.Channels) == 0 && len(h.Annotations) == 0 {
 		return nil
 	}
 	t, err := pack(l.lowerer.Units[0].Path, h, funcs)
@@ -49,15 +50,15 @@ func (l *Package) Export(to *Summary, effects *summary.Table) error {
 	return nil
 }
 
-// pick decides which functions matter: those that do something, and, in a package
-// that has to do with handles at all, those that hand one back or a function.
-func (x *exporter) pick() {
+// selectFuncs selects the functions that have effects and, if the package deals
+// with handles at all, those that return a handle or function.
+func (x *exporter) selectFuncs() {
 	matters := false
 	for s, f := range x.prog.Funcs {
 		switch {
 		case f.Test:
-		case x.summary.Reach(s)&Told != 0:
-			x.kept[s], x.whole[s] = true, true
+		case x.summary.Reach(s)&ExportedKinds != 0:
+			x.kept[s], x.withBody[s] = true, true
 			matters = matters || x.built[s]
 		case slices.ContainsFunc(f.Returns, carriesHandle):
 			x.kept[s] = true
@@ -74,32 +75,32 @@ func hasClass(v *ir.Value) bool {
 	return v != nil && (v.Class != "" && v.Class != catalog.Message || slices.ContainsFunc(v.Of, hasClass))
 }
 
-// carriesHandle reports whether a result says where a handle or a function
-// comes from.
+// carriesHandle reports whether the result v may identify a handle or function.
 func carriesHandle(v *ir.Value) bool {
 	if v == nil {
 		return false
 	}
 	switch v.Kind {
 	case ir.ValueFunc, ir.ValueClosure, ir.ValueParam, ir.ValueFree, ir.ValueCtxValue, ir.ValueWithValue:
-		return v.Type != lower.TextType
+		return v.Type != lower.StringType
 	case ir.ValueUnknown, ir.ValueNil, ir.ValueConst:
 		return false
 	}
 	return v.Class != "" || slices.ContainsFunc(v.Of, carriesHandle)
 }
 
-// trimmed is a graph without what only its own package needs.
+// trimmed returns a copy of a function without the parts that importers do not
+// need.
 func (x *exporter) trimmed(symbol string) *ir.Func {
 	f := *x.prog.Funcs[symbol]
-	f.Params, f.Free = unnamed(f.Params), unnamed(f.Free)
-	if !x.whole[symbol] {
+	f.Params, f.Free = withoutNames(f.Params), withoutNames(f.Free)
+	if !x.withBody[symbol] {
 		f.Blocks, f.Nodes = nil, nil
 		return &f
 	}
 	nodes := make([]*ir.Node, len(f.Nodes))
 	for i, n := range f.Nodes {
-		if n != nil && x.matters(n) {
+		if n != nil && x.isRelevant(n) {
 			nodes[i] = x.trimmedNode(n)
 		}
 	}
@@ -117,7 +118,7 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 	return &f
 }
 
-func unnamed(list []ir.Param) []ir.Param {
+func withoutNames(list []ir.Param) []ir.Param {
 	out := slices.Clone(list)
 	for i := range out {
 		out[i].Name = ""
@@ -125,10 +126,11 @@ func unnamed(list []ir.Param) []ir.Param {
 	return out
 }
 
-// trimmedNode drops what was guessed here: the packages above may know more.
+// trimmedNode returns a copy of n without inferred and annotated effects, since an
+// importer may be able to resolve the call.
 func (x *exporter) trimmedNode(n *ir.Node) *ir.Node {
 	out := *n
-	if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.ByName || e.Declared }) {
+	if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.ByName || e.Annotated }) {
 		out.Effects = nil
 	}
 	if out.Iface != "" {
@@ -137,13 +139,13 @@ func (x *exporter) trimmedNode(n *ir.Node) *ir.Node {
 	return &out
 }
 
-// matters reports whether a node can change anything for a caller. Calls that
-// nobody knows do only what the functions they are given do.
-func (x *exporter) matters(n *ir.Node) bool {
+// isRelevant reports whether n can affect a caller. An unresolved call is relevant
+// only if it takes a function.
+func (x *exporter) isRelevant(n *ir.Node) bool {
 	if n.Kind > ir.NodeDefer || n.Entry != nil || len(n.Effects) > 0 {
 		return true
 	}
-	if n.Dynamic != nil || x.kept[n.Static] || len(n.Declared) > 0 {
+	if n.Dynamic != nil || x.kept[n.Static] || len(n.Annotations) > 0 {
 		return true
 	}
 	if n.Iface != "" {
@@ -152,11 +154,11 @@ func (x *exporter) matters(n *ir.Node) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return holdsFunc(v, 4) })
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return mayBeFunc(v, 4) })
 }
 
-// holdsFunc reports whether a value may be a function.
-func holdsFunc(v *ir.Value, depth int) bool {
+// mayBeFunc reports whether v may be or contain a function.
+func mayBeFunc(v *ir.Value, depth int) bool {
 	if v == nil || depth == 0 {
 		return false
 	}
@@ -166,21 +168,21 @@ func holdsFunc(v *ir.Value, depth int) bool {
 	case ir.ValueParam, ir.ValueFree:
 		return v.Class == "" && v.Type == ""
 	}
-	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return holdsFunc(x, depth-1) })
+	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return mayBeFunc(x, depth-1) })
 }
 
-// head is the table's part for linking.
-func (x *exporter) head() head {
-	h := head{Types: x.types(), Declares: x.ownDeclares(x.tables)}
+// header returns the linking information of the package.
+func (x *exporter) header() summaryHeader {
+	h := summaryHeader{Types: x.types(), Annotations: x.ownAnnotations(x.imports)}
 	below := map[string]bool{}
-	for _, t := range x.tables.types {
+	for _, t := range x.imports.types {
 		below[t.Name] = true
 	}
 	for _, t := range h.Types {
 		below[t.Name] = true
 	}
 	for _, name := range x.converted {
-		if below[name] && !x.tables.live[name] {
+		if below[name] && !x.imports.live[name] {
 			h.Live = append(h.Live, name)
 		}
 	}
@@ -192,31 +194,32 @@ func (x *exporter) head() head {
 	for _, key := range slices.Sorted(maps.Keys(x.funcs)) {
 		symbols := slices.DeleteFunc(slices.Clone(x.funcs[key]), func(s string) bool { return !x.kept[s] })
 		if len(symbols) > 0 {
-			h.Funcs = append(h.Funcs, funcsIn{key, symbols})
+			h.Funcs = append(h.Funcs, locationFuncs{key, symbols})
 		}
 	}
 	for _, c := range x.summary.PublishingChannels() {
-		if !slices.Contains(x.tables.channels, c) {
+		if !slices.Contains(x.imports.channels, c) {
 			h.Channels = append(h.Channels, c)
 		}
 	}
 	return h
 }
 
-// types are the package's own that have a method that matters.
-func (x *exporter) types() []typeSet {
+// types returns the types of this package that have an exported graph or a catalog
+// method.
+func (x *exporter) types() []methodSet {
 	known := map[string]bool{}
-	for _, t := range x.tables.types {
+	for _, t := range x.imports.types {
 		known[t.Name] = true
 	}
-	var out []typeSet
-	for _, t := range x.mine {
+	var out []methodSet
+	for _, t := range x.ownSets {
 		if known[t.Name] {
 			continue
 		}
-		kept := typeSet{Name: t.Name, Hashes: t.Hashes}
+		kept := methodSet{Name: t.Name, Hashes: t.Hashes}
 		for _, m := range t.Methods {
-			if !x.kept[m.Symbol] && x.tables.owner[m.Symbol] == nil {
+			if !x.kept[m.Symbol] && x.imports.owner[m.Symbol] == nil {
 				m.Symbol = ""
 			}
 			if m.Symbol != "" || m.Library.Name != "" {
@@ -230,10 +233,10 @@ func (x *exporter) types() []typeSet {
 	return out
 }
 
-// iface describes an interface that this package's code calls through; nil if a
-// table below has it or nothing of the module can implement it.
+// iface describes an interface that the package calls through. It returns nil if a
+// dependency already describes it or it is a standard interface.
 func (x *exporter) iface(name string) *ifaceSet {
-	if x.tables.ifaces[name] != nil {
+	if x.imports.ifaces[name] != nil {
 		return nil
 	}
 	for _, key := range slices.Sorted(maps.Keys(x.lowerer.Ifaces)) {
@@ -242,10 +245,10 @@ func (x *exporter) iface(name string) *ifaceSet {
 			continue
 		}
 		i, ok := m.Typ.Underlying().(*types.Interface)
-		if !ok || ssax.SkipInterface(m.Typ) {
+		if !ok || ssax.IsStdInterface(m.Typ) {
 			return nil
 		}
-		set := &ifaceSet{Name: name, Foreign: !x.ofModule(m.Typ)}
+		set := &ifaceSet{Name: name, Foreign: !x.inModule(m.Typ)}
 		for f := range i.Methods() {
 			set.Methods = append(set.Methods, methodName{f.Name(), methodHash(f, f.Signature())})
 		}
@@ -255,12 +258,13 @@ func (x *exporter) iface(name string) *ifaceSet {
 	return nil
 }
 
-// ownDeclares are what the package itself declares, for its table.
-func (p *Package) ownDeclares(below *tables) []summary.Declares {
-	var out []summary.Declares
-	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Declares)) {
-		if below.declares[key] == nil {
-			out = append(out, summary.Declares{Key: key, Says: p.lowerer.Declares[key]})
+// ownAnnotations returns the annotations declared by this package rather than
+// imported, sorted by key.
+func (p *Package) ownAnnotations(below *importIndex) []summary.AnnotatedName {
+	var out []summary.AnnotatedName
+	for _, key := range slices.Sorted(maps.Keys(p.lowerer.CalleeAnnotations)) {
+		if below.annotations[key] == nil {
+			out = append(out, summary.AnnotatedName{Key: key, Annotations: p.lowerer.CalleeAnnotations[key]})
 		}
 	}
 	return out

@@ -6,27 +6,28 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// tables is what all packages below one tell it.
-type tables struct {
-	// owner is the table that a symbol's graph is in, generic the symbol of
-	// each generic function by its form without type arguments.
-	owner    map[string]*table
-	generic  map[string]string
-	types    []*typeSet
-	live     map[string]bool
-	ifaces   map[string]*ifaceSet
-	funcs    map[string][]string
-	channels []string
-	declares map[string][]directive.Directive
+// importIndex indexes the summaries of all dependencies of a package.
+type importIndex struct {
+	// owner maps a symbol to the summary that holds its graph. The generic map finds a
+	// generic function by its symbol without type arguments.
+	owner       map[string]*packageSummary
+	generic     map[string]string
+	types       []*methodSet
+	live        map[string]bool
+	ifaces      map[string]*ifaceSet
+	funcs       map[string][]string
+	channels    []string
+	annotations map[string][]directive.Directive
 }
 
-func openTables(s *Summary) *tables {
-	out := &tables{
-		owner: map[string]*table{}, generic: map[string]string{}, live: map[string]bool{},
-		ifaces: map[string]*ifaceSet{}, funcs: map[string][]string{}, declares: map[string][]directive.Directive{},
+// newImportIndex indexes the summaries in s.
+func newImportIndex(s *Fact) *importIndex {
+	out := &importIndex{
+		owner: map[string]*packageSummary{}, generic: map[string]string{}, live: map[string]bool{},
+		ifaces: map[string]*ifaceSet{}, funcs: map[string][]string{}, annotations: map[string][]directive.Directive{},
 	}
 	known := map[string]bool{}
-	for _, t := range s.tables {
+	for _, t := range s.packages {
 		h := t.open()
 		out.addGraphs(t, h)
 		for i := range h.Types {
@@ -45,14 +46,14 @@ func openTables(s *Summary) *tables {
 			out.funcs[f.Key] = append(out.funcs[f.Key], f.Symbols...)
 		}
 		out.channels = append(out.channels, h.Channels...)
-		for _, d := range h.Declares {
-			out.declares[d.Key] = d.Says
+		for _, d := range h.Annotations {
+			out.annotations[d.Key] = d.Annotations
 		}
 	}
 	return out
 }
 
-func (t *tables) addGraphs(from *table, h *head) {
+func (t *importIndex) addGraphs(from *packageSummary, h *summaryHeader) {
 	for _, g := range h.Graphs {
 		if t.owner[g.Symbol] == nil {
 			t.owner[g.Symbol] = from
@@ -63,8 +64,9 @@ func (t *tables) addGraphs(from *table, h *head) {
 	}
 }
 
-// graph reads a graph; that of a generic function stands for its instances.
-func (t *tables) graph(symbol string, cat *catalog.Catalog) *ir.Func {
+// graph decodes a function, or returns nil. A missing instance falls back to its
+// generic function.
+func (t *importIndex) graph(symbol string, cat *catalog.Catalog) *ir.Func {
 	if from := t.owner[symbol]; from != nil {
 		return from.graph(symbol, cat)
 	}

@@ -20,7 +20,7 @@ func TestLineageField(t *testing.T) {
 	if got := formatLineage(parseLineage("{ID=F}").Field("Age")); got != "C" {
 		t.Errorf("a field that nothing is stored in is %q", got)
 	}
-	if got := formatLineage(o.Flat()); got != "MFS p1 p2.Text" {
+	if got := formatLineage(o.Flatten()); got != "MFS p1 p2.Text" {
 		t.Errorf("the whole is %q", got)
 	}
 }

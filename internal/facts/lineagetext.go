@@ -12,18 +12,19 @@ import (
 // fields in braces. "M p1.ID c4:0{Status=C;ID=F}" is from the message, from the
 // field ID of parameter 1 and from the first result of node 4.
 
-// A constant is behind "k", escaped.
-const constWord = "k"
+// constPrefix introduces a URL-escaped constant.
+const constPrefix = "k"
 
 const sourceLetters = "MFSCXO"
 
+// formatLineage returns the text encoding of o.
 func formatLineage(o *ir.Lineage) string {
-	if o.Empty() {
+	if o.IsEmpty() {
 		return ""
 	}
 	var b strings.Builder
 	for i := range len(sourceLetters) {
-		if o.Bits&(1<<i) != 0 {
+		if o.Sources&(1<<i) != 0 {
 			b.WriteByte(sourceLetters[i])
 		}
 	}
@@ -39,7 +40,7 @@ func formatLineage(o *ir.Lineage) string {
 		}
 	}
 	for _, c := range o.Consts {
-		b.WriteString(" " + constWord + url.QueryEscape(c))
+		b.WriteString(" " + constPrefix + url.QueryEscape(c))
 	}
 	for i, f := range o.Fields {
 		b.WriteByte("{;"[min(i, 1)])
@@ -55,7 +56,7 @@ func formatLineage(o *ir.Lineage) string {
 	return b.String()
 }
 
-// parseLineage reads what text wrote; what it can't read is not known.
+// parseLineage decodes the output of formatLineage, skipping malformed parts.
 func parseLineage(s string) *ir.Lineage {
 	if s == "" {
 		return nil
@@ -66,10 +67,10 @@ func parseLineage(s string) *ir.Lineage {
 		if i == 0 {
 			for _, c := range word {
 				if at := strings.IndexRune(sourceLetters, c); at >= 0 {
-					out.Bits |= 1 << at
+					out.Sources |= 1 << at
 				}
 			}
-		} else if c, ok := strings.CutPrefix(word, constWord); ok {
+		} else if c, ok := strings.CutPrefix(word, constPrefix); ok {
 			if c, err := url.QueryUnescape(c); err == nil {
 				out.Consts = append(out.Consts, c)
 			}

@@ -15,22 +15,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// Package links one package with the tables of the packages below it.
+// Package links one package against the summaries of its dependencies.
 type Package struct {
 	lowerer *lower.Lowerer
 	linker  *callgraph.Linker
 	prog    *ir.Program
 	calls   *callgraph.Graph
-	tables  *tables
+	imports *importIndex
 	// module is the path of the package's module, "" if it is not known.
 	module string
-	// sets are the types of this package (mine) and below, live those that are
-	// put into interfaces.
-	sets []*typeSet
-	mine []*typeSet
-	live map[string]bool
-	// built are the graphs made from this package's code, funcs and converted
-	// what was found in it.
+	// sets holds the method sets of this package (own) and its dependencies. The live
+	// ones are converted to an interface.
+	sets    []*methodSet
+	ownSets []*methodSet
+	live    map[string]bool
+	// built is the set of functions lowered from this package. The funcs and converted
+	// fields likewise exclude dependencies.
 	built     map[string]bool
 	funcs     map[string][]string
 	scanned   map[string]bool
@@ -42,32 +42,32 @@ type Package struct {
 // Import makes the annotations of the imported packages visible to lowerer, and
 // returns the package to link once lowerer has run. The module is the path of
 // the package's module, or "" if it is unknown.
-func Import(lowerer *lower.Lowerer, linker *callgraph.Linker, imported *Summary, module string) *Package {
-	tables := openTables(imported)
-	maps.Copy(lowerer.Declares, tables.declares)
+func Import(lowerer *lower.Lowerer, linker *callgraph.Linker, imported *Fact, module string) *Package {
+	tables := newImportIndex(imported)
+	maps.Copy(lowerer.CalleeAnnotations, tables.annotations)
 	return &Package{
 		lowerer: lowerer, linker: linker, prog: lowerer.Program(), calls: linker.Graph(),
-		tables: tables, module: module,
+		imports: tables, module: module,
 		live: map[string]bool{}, built: map[string]bool{},
 		scanned: map[string]bool{}, linked: map[string]bool{},
 	}
 }
 
 // ImportedChannels returns the channels that imported packages forward to a broker.
-func (l *Package) ImportedChannels() []string { return l.tables.channels }
+func (l *Package) ImportedChannels() []string { return l.imports.channels }
 
-// Link links what can be: calls within the package, into the packages
-// below, and through interfaces to the types of both.
+// Link resolves static and interface calls within the package and into its
+// dependencies.
 func (l *Package) Link() {
 	l.linker.Link()
-	l.ownTypes()
+	l.collectMethodSets()
 	l.lowerer.Drain()
 	l.funcs = maps.Collect(l.calls.AllFuncsIn())
 	for s := range l.prog.Funcs {
 		l.built[s] = true
 	}
-	l.sets = append(slices.Clone(l.mine), l.tables.types...)
-	maps.Copy(l.live, l.tables.live)
+	l.sets = append(slices.Clone(l.ownSets), l.imports.types...)
+	maps.Copy(l.live, l.imports.live)
 	l.worklist = slices.Sorted(maps.Keys(l.prog.Funcs))
 	for len(l.worklist) > 0 {
 		s := l.worklist[0]
@@ -76,9 +76,9 @@ func (l *Package) Link() {
 	}
 }
 
-// ownTypes lists the methods of the package's types, and of other types that it
-// puts into interfaces.
-func (l *Package) ownTypes() {
+// collectMethodSets records the method sets of the types that the package declares
+// or converts to an interface.
+func (l *Package) collectMethodSets() {
 	seen := map[string]bool{}
 	all := l.linker.ConcreteTypes()
 	var list []types.Type
@@ -91,13 +91,13 @@ func (l *Package) ownTypes() {
 	}
 	slices.SortFunc(list, func(a, b types.Type) int { return strings.Compare(names[a], names[b]) })
 	for _, t := range list {
-		if all.Live[t] && !l.live[names[t]] {
+		if all.Converted[t] && !l.live[names[t]] {
 			l.live[names[t]] = true
 			l.converted = append(l.converted, names[t])
 		}
-		if !seen[names[t]] && !ssax.IsDouble(t) && !l.declaredInTest(t) {
+		if !seen[names[t]] && !ssax.IsTestDouble(t) && !l.declaredInTest(t) {
 			seen[names[t]] = true
-			l.mine = append(l.mine, l.typeSet(t, names[t]))
+			l.ownSets = append(l.ownSets, l.methodSetOf(t, names[t]))
 		}
 	}
 }
@@ -107,8 +107,8 @@ func (l *Package) declaredInTest(t types.Type) bool {
 	return n != nil && n.Obj().Pkg() == l.lowerer.Units[0].Types && l.lowerer.InTest(n.Obj().Pos())
 }
 
-func (l *Package) typeSet(t types.Type, name string) *typeSet {
-	out := &typeSet{Name: name}
+func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
+	out := &methodSet{Name: name}
 	set := l.lowerer.SSA.MethodSets.MethodSet(t)
 	for sel := range set.Methods() {
 		obj, ok := sel.Obj().(*types.Func)
@@ -121,7 +121,7 @@ func (l *Package) typeSet(t types.Type, name string) *typeSet {
 		ref := methodRef{Hash: h, Library: l.libraryMethod(obj, t)}
 		if fn := l.methodValue(sel); fn != nil {
 			l.lowerer.Enqueue(fn)
-			ref.Symbol = ssax.SymbolOf(fn)
+			ref.Symbol = ssax.FuncSymbol(fn)
 		}
 		if ref.Symbol != "" || ref.Library.Name != "" {
 			out.Methods = append(out.Methods, ref)
@@ -138,7 +138,7 @@ func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
 	return fn
 }
 
-// libraryMethod is the catalog's name of a method, the zero symbol if it has none.
+// libraryMethod returns the catalog symbol of a method, or the zero symbol.
 func (l *Package) libraryMethod(obj *types.Func, t types.Type) catalog.Symbol {
 	for _, s := range ssax.CatalogSymbols(obj, t) {
 		if _, ok := l.lowerer.Catalog.Function(s); ok {
@@ -148,12 +148,13 @@ func (l *Package) libraryMethod(obj *types.Func, t types.Type) catalog.Symbol {
 	return catalog.Symbol{}
 }
 
-// need makes sure that the graph of a symbol is in the program, if there is one.
-func (l *Package) need(symbol string) bool {
+// importFunc adds the function with the given symbol to the program if necessary,
+// and reports whether it exists.
+func (l *Package) importFunc(symbol string) bool {
 	if l.prog.Funcs[symbol] != nil {
 		return true
 	}
-	f := l.tables.graph(symbol, l.lowerer.Catalog)
+	f := l.imports.graph(symbol, l.lowerer.Catalog)
 	if f == nil {
 		return false
 	}
@@ -162,7 +163,7 @@ func (l *Package) need(symbol string) bool {
 	return true
 }
 
-// scanGraph brings in what a graph calls or holds.
+// scanGraph imports the functions that a function calls or refers to.
 func (l *Package) scanGraph(symbol string) {
 	f := l.prog.Funcs[symbol]
 	if l.scanned[symbol] || f == nil {
@@ -181,7 +182,7 @@ func (l *Package) scanGraph(symbol string) {
 
 func (l *Package) scanNode(f *ir.Func, n *ir.Node) {
 	if n.Static != "" && n.Entry == nil {
-		l.need(n.Static)
+		l.importFunc(n.Static)
 	}
 	if n.Iface != "" && n.Entry == nil {
 		l.linkCall(n)
@@ -198,29 +199,28 @@ func (l *Package) scanValue(f *ir.Func, v *ir.Value) {
 	}
 	switch v.Kind {
 	case ir.ValueFunc, ir.ValueClosure:
-		l.need(v.Name)
+		l.importFunc(v.Name)
 	case ir.ValueGlobal:
-		l.funcsOfKey(v.Name)
+		l.importFuncsAt(v.Name)
 	case ir.ValueField:
-		l.funcsOfKey(v.Owner + "." + v.Name)
+		l.importFuncsAt(v.Owner + "." + v.Name)
 	case ir.ValueParam:
-		l.funcsOfKey(ir.ParamKey(f.Symbol, v.Index))
+		l.importFuncsAt(ir.ParamKey(f.Symbol, v.Index))
 	}
 	for _, x := range v.Of {
 		l.scanValue(f, x)
 	}
 }
 
-// funcsOfKey brings in what the packages below put into a field, a variable or
-// a parameter.
-func (l *Package) funcsOfKey(key string) {
+// importFuncsAt imports the functions that dependencies store at a location.
+func (l *Package) importFuncsAt(key string) {
 	if l.linked["func "+key] {
 		return
 	}
 	l.linked["func "+key] = true
 	found := map[string]bool{}
-	for _, s := range slices.Concat(l.calls.FuncsIn(key), l.tables.funcs[key]) {
-		if l.need(s) {
+	for _, s := range slices.Concat(l.calls.FuncsIn(key), l.imports.funcs[key]) {
+		if l.importFunc(s) {
 			found[s] = true
 		}
 	}
@@ -230,8 +230,8 @@ func (l *Package) funcsOfKey(key string) {
 	}
 }
 
-// linkCall finds what a call through an interface may reach, among the types
-// that are put into interfaces or else those that are declared.
+// linkCall resolves an interface call to the implementing types that are converted
+// to an interface or, if there are none, to all implementing types.
 func (l *Package) linkCall(n *ir.Node) {
 	key := n.Iface + "." + n.Method
 	if l.linked[key] {
@@ -254,7 +254,7 @@ func (l *Package) linkCall(n *ir.Node) {
 		m := t.method(method)
 		switch {
 		case m == nil:
-		case m.Symbol != "" && l.need(m.Symbol):
+		case m.Symbol != "" && l.importFunc(m.Symbol):
 			targets[m.Symbol] = true
 		case m.Library.Name != "" && l.calls.LibraryMethod(key) == nil:
 			if e, ok := l.lowerer.Catalog.Function(m.Library); ok {
@@ -271,17 +271,18 @@ func (l *Package) linkCall(n *ir.Node) {
 	}
 }
 
-// interfaceMethod is the method set of the interface that a node calls through,
-// the hash of the method, and whether others implement it too.
+// interfaceMethod returns the method hashes of the interface that n calls through,
+// the hash of the called method, and whether the interface may be implemented
+// outside the module.
 func (l *Package) interfaceMethod(n *ir.Node) (hashes []uint64, method uint64, foreign bool) {
 	if m, ok := l.lowerer.Ifaces[n.Iface+"."+n.Method]; ok {
 		iface, ok := m.Typ.Underlying().(*types.Interface)
-		if !ok || ssax.SkipInterface(m.Typ) {
+		if !ok || ssax.IsStdInterface(m.Typ) {
 			return nil, 0, true
 		}
-		return hashesOf(iface), methodHash(m.Method, m.Method.Signature()), !l.ofModule(m.Typ)
+		return hashesOf(iface), methodHash(m.Method, m.Method.Signature()), !l.inModule(m.Typ)
 	}
-	set := l.tables.ifaces[n.Iface]
+	set := l.imports.ifaces[n.Iface]
 	if set == nil {
 		return nil, 0, true
 	}
@@ -295,17 +296,17 @@ func (l *Package) interfaceMethod(n *ir.Node) (hashes []uint64, method uint64, f
 	return hashes, method, set.Foreign
 }
 
-// ofModule reports whether a named type is declared in the package's module.
-func (l *Package) ofModule(t types.Type) bool {
+// inModule reports whether t is unnamed or declared in the package's module.
+func (l *Package) inModule(t types.Type) bool {
 	n := ssax.NamedOf(t)
-	if n == nil || n.Obj().Pkg() == nil || l.lowerer.Own(n.Obj().Pkg()) {
+	if n == nil || n.Obj().Pkg() == nil || l.lowerer.IsAnalyzed(n.Obj().Pkg()) {
 		return true
 	}
 	path := n.Obj().Pkg().Path()
 	return l.module != "" && (path == l.module || strings.HasPrefix(path, l.module+"/"))
 }
 
-func (l *Package) implementers(hashes []uint64) (live, declared []*typeSet) {
+func (l *Package) implementers(hashes []uint64) (live, declared []*methodSet) {
 	for _, t := range l.sets {
 		if !t.implements(hashes) {
 			continue

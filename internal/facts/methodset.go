@@ -14,29 +14,29 @@ import (
 // alone: what an unexported type implements can't be asked. So types and
 // interfaces are compared by the hashes of their methods' names and signatures.
 
-// typeSet is a type by its methods.
-type typeSet struct {
-	// Name is the type as a symbol's receiver has it: *pkg.T.
+// methodSet describes a type by its methods.
+type methodSet struct {
+	// Name is the type as written in a method symbol, such as *pkg.T.
 	Name string
-	// Hashes are those of all methods, sorted.
+	// Hashes holds the sorted hashes of all methods.
 	Hashes []uint64
-	// Methods are those that have a graph or an entry, by hash.
+	// Methods lists the methods that have a graph or a catalog entry.
 	Methods []methodRef
 }
 
-// methodRef is where a method leads.
+// methodRef identifies the implementation of a method.
 type methodRef struct {
 	Hash   uint64
 	Symbol string
-	// Library is the method's name in the catalog, if it is a library's.
+	// Library is the catalog symbol of a library method.
 	Library catalog.Symbol
 }
 
-// ifaceSet is an interface by its methods.
+// ifaceSet describes an interface by its methods.
 type ifaceSet struct {
 	Name    string
 	Methods []methodName
-	// Foreign: others than the module's types implement it.
+	// Foreign reports whether types outside the module may implement the interface.
 	Foreign bool
 }
 
@@ -46,7 +46,7 @@ type methodName struct {
 }
 
 // implements reports whether a type has all methods of an interface.
-func (t *typeSet) implements(iface []uint64) bool {
+func (t *methodSet) implements(iface []uint64) bool {
 	for _, h := range iface {
 		if _, ok := slices.BinarySearch(t.Hashes, h); !ok {
 			return false
@@ -55,7 +55,7 @@ func (t *typeSet) implements(iface []uint64) bool {
 	return len(iface) > 0
 }
 
-func (t *typeSet) method(hash uint64) *methodRef {
+func (t *methodSet) method(hash uint64) *methodRef {
 	for i := range t.Methods {
 		if t.Methods[i].Hash == hash {
 			return &t.Methods[i]
@@ -64,7 +64,7 @@ func (t *typeSet) method(hash uint64) *methodRef {
 	return nil
 }
 
-// hashesOf are the hashes of an interface's methods, sorted.
+// hashesOf returns the sorted hashes of the methods of i.
 func hashesOf(i *types.Interface) []uint64 {
 	var out []uint64
 	for m := range i.Methods() {
@@ -74,7 +74,7 @@ func hashesOf(i *types.Interface) []uint64 {
 	return out
 }
 
-// methodHash is the hash of a method's name and signature.
+// methodHash hashes the name and signature of a method.
 func methodHash(m *types.Func, sig *types.Signature) uint64 {
 	w := typeWriter{}
 	w.WriteString(m.Id())
@@ -84,8 +84,8 @@ func methodHash(m *types.Func, sig *types.Signature) uint64 {
 	return h.Sum64() >> 15             // seven bytes when it is written
 }
 
-// typeWriter writes a type in one way only: aliases are what they stand for,
-// names of parameters are left out.
+// typeWriter writes types in canonical form, resolving aliases and omitting
+// parameter names.
 type typeWriter struct{ strings.Builder }
 
 func (w *typeWriter) write(t types.Type, depth int) {

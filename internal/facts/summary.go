@@ -14,36 +14,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// table is what one package tells those that import it: the graphs of its
-// functions that matter to them, and what linking them needs. It is packed when
-// it is made and unpacked when it is first asked.
-type table struct {
+// packageSummary holds the effect graphs that a package exports and the information
+// needed to link them. It is compressed on creation and decompressed on first use.
+type packageSummary struct {
 	path   string
 	packed []byte
 
 	once    sync.Once
-	head    head
+	header  summaryHeader
 	strings []string
 	graphs  map[string][]byte
 }
 
-// head is the table without the graphs.
-type head struct {
-	// Graphs are the symbols and sizes of the graphs, in the order that they
-	// follow the head in.
+// summaryHeader is the part of a package summary that precedes the graphs.
+type summaryHeader struct {
+	// Graphs lists the symbol and encoded size of each graph, in order.
 	Graphs []graphRef
-	// Types are the package's types by the methods that they have.
-	Types []typeSet
-	// Live are types, of this or another package, that are put into interfaces.
+	// Types holds the method sets of the package's types.
+	Types []methodSet
+	// Live lists the types, of any package, that this package converts to an interface.
 	Live []string
 	// Ifaces are the interfaces that the graphs call through.
 	Ifaces []ifaceSet
 	// Funcs are the functions that fields and variables may hold.
-	Funcs []funcsIn
-	// Channels are those whose readers publish.
+	Funcs []locationFuncs
+	// Channels lists the channels whose receivers publish.
 	Channels []string
-	// Declares is what comments say.
-	Declares []summary.Declares
+	// Annotations lists the package's annotations.
+	Annotations []summary.AnnotatedName
 }
 
 type graphRef struct {
@@ -51,17 +49,18 @@ type graphRef struct {
 	Size   int
 }
 
-type funcsIn struct {
+type locationFuncs struct {
 	Key     string
 	Symbols []string
 }
 
-// tableVersion is the first byte of a packed table; others are not read.
-const tableVersion = 1
+// formatVersion is the first byte of a packed summary. Summaries of other versions
+// are ignored.
+const formatVersion = 1
 
-// pack makes the table of a package. Everything in it is sorted already, so that
-// equal tables are equal bytes.
-func pack(path string, h head, funcs []*ir.Func) (*table, error) {
+// pack encodes the summary of a package. The inputs must be sorted so that the
+// encoding is deterministic.
+func pack(path string, h summaryHeader, funcs []*ir.Func) (*packageSummary, error) {
 	var strs stringTable
 	var body []byte
 	for _, f := range funcs {
@@ -83,7 +82,7 @@ func pack(path string, h head, funcs []*ir.Func) (*table, error) {
 	raw = append(raw, strings.Join(strs.list, "")...)
 	raw = binary.AppendUvarint(raw, uint64(len(top)))
 	raw = append(append(raw, top...), body...)
-	return &table{path: path, packed: append([]byte{tableVersion}, deflate(raw)...)}, nil
+	return &packageSummary{path: path, packed: append([]byte{formatVersion}, deflate(raw)...)}, nil
 }
 
 func deflate(raw []byte) []byte {
@@ -97,25 +96,26 @@ func deflate(raw []byte) []byte {
 	return buf.Bytes()
 }
 
-// open unpacks the table. One that can't be read is empty.
-func (t *table) open() *head {
+// open decompresses the summary and returns its header. A malformed summary is
+// treated as empty.
+func (t *packageSummary) open() *summaryHeader {
 	t.once.Do(func() {
-		if len(t.packed) == 0 || t.packed[0] != tableVersion {
+		if len(t.packed) == 0 || t.packed[0] != formatVersion {
 			return
 		}
 		raw, err := t.raw()
 		if err != nil || t.unpack(raw) != nil {
-			t.head, t.graphs = head{}, nil
+			t.header, t.graphs = summaryHeader{}, nil
 		}
 	})
-	return &t.head
+	return &t.header
 }
 
-func (t *table) raw() ([]byte, error) {
+func (t *packageSummary) raw() ([]byte, error) {
 	return io.ReadAll(flate.NewReader(bytes.NewReader(t.packed[1:])))
 }
 
-func (t *table) unpack(raw []byte) error {
+func (t *packageSummary) unpack(raw []byte) error {
 	d := &decoder{data: raw}
 	sizes := make([]int, d.length())
 	total := 0
@@ -136,16 +136,16 @@ func (t *table) unpack(raw []byte) error {
 	if d.err != nil {
 		return d.err
 	}
-	if err := decode(d.data[:top], t.strings, nil, &t.head); err != nil {
+	if err := decode(d.data[:top], t.strings, nil, &t.header); err != nil {
 		return err
 	}
-	return t.cut(d.data[top:])
+	return t.splitGraphs(d.data[top:])
 }
 
-// cut finds the graphs in what follows the head.
-func (t *table) cut(body []byte) error {
-	t.graphs = make(map[string][]byte, len(t.head.Graphs))
-	for _, g := range t.head.Graphs {
+// splitGraphs indexes the encoded graphs that follow the header.
+func (t *packageSummary) splitGraphs(body []byte) error {
+	t.graphs = make(map[string][]byte, len(t.header.Graphs))
+	for _, g := range t.header.Graphs {
 		if g.Size < 0 || g.Size > len(body) {
 			return errMalformed
 		}
@@ -154,8 +154,9 @@ func (t *table) cut(body []byte) error {
 	return nil
 }
 
-// graph reads one graph anew: programs change the graphs that they have.
-func (t *table) graph(symbol string, cat *catalog.Catalog) *ir.Func {
+// graph decodes a function, or returns nil. Each call returns a new copy, because
+// later stages modify it.
+func (t *packageSummary) graph(symbol string, cat *catalog.Catalog) *ir.Func {
 	data, ok := t.graphs[symbol]
 	if !ok {
 		return nil
@@ -167,41 +168,41 @@ func (t *table) graph(symbol string, cat *catalog.Catalog) *ir.Func {
 	return f
 }
 
-// Summary is the fact of a package: its table and those of all packages below
-// it, since a fact is seen by the packages that import this one directly alone.
-type Summary struct {
-	tables []*table // sorted by path
+// Fact is the analysis fact of a package. It includes the summaries of all
+// transitive dependencies, because only direct importers see a fact.
+type Fact struct {
+	packages []*packageSummary // sorted by path
 }
 
-// AFact marks a fact.
-func (*Summary) AFact() {}
+// AFact implements analysis.Fact.
+func (*Fact) AFact() {}
 
-// Merge adds the tables of another summary.
-func (s *Summary) Merge(other *Summary) {
-	for _, t := range other.tables {
+// Merge adds the package summaries of other.
+func (s *Fact) Merge(other *Fact) {
+	for _, t := range other.packages {
 		s.add(t)
 	}
 }
 
 // Len returns the number of packages that s has facts about.
-func (s *Summary) Len() int { return len(s.tables) }
+func (s *Fact) Len() int { return len(s.packages) }
 
 // Func decodes the function with the given symbol. It returns nil if s omits it.
-func (s *Summary) Func(symbol string, cat *catalog.Catalog) *ir.Func {
-	return openTables(s).graph(symbol, cat)
+func (s *Fact) Func(symbol string, cat *catalog.Catalog) *ir.Func {
+	return newImportIndex(s).graph(symbol, cat)
 }
 
-func (s *Summary) add(t *table) {
-	i, found := slices.BinarySearchFunc(s.tables, t.path, func(t *table, path string) int { return strings.Compare(t.path, path) })
+func (s *Fact) add(t *packageSummary) {
+	i, found := slices.BinarySearchFunc(s.packages, t.path, func(t *packageSummary, path string) int { return strings.Compare(t.path, path) })
 	if !found {
-		s.tables = slices.Insert(s.tables, i, t)
+		s.packages = slices.Insert(s.packages, i, t)
 	}
 }
 
-// GobEncode writes the tables as they are packed.
-func (s *Summary) GobEncode() ([]byte, error) {
-	out := binary.AppendUvarint(nil, uint64(len(s.tables)))
-	for _, t := range s.tables {
+// GobEncode writes the summaries in their compressed form.
+func (s *Fact) GobEncode() ([]byte, error) {
+	out := binary.AppendUvarint(nil, uint64(len(s.packages)))
+	for _, t := range s.packages {
 		out = binary.AppendUvarint(out, uint64(len(t.path)))
 		out = append(out, t.path...)
 		out = binary.AppendUvarint(out, uint64(len(t.packed)))
@@ -210,13 +211,13 @@ func (s *Summary) GobEncode() ([]byte, error) {
 	return out, nil
 }
 
-// GobDecode reads the tables, and leaves them packed.
-func (s *Summary) GobDecode(data []byte) error {
+// GobDecode reads the summaries without decompressing them.
+func (s *Fact) GobDecode(data []byte) error {
 	d := &decoder{data: bytes.Clone(data)}
-	s.tables = nil
+	s.packages = nil
 	for range d.length() {
 		path := string(d.bytes())
-		s.tables = append(s.tables, &table{path: path, packed: d.bytes()})
+		s.packages = append(s.packages, &packageSummary{path: path, packed: d.bytes()})
 	}
 	return d.err
 }

@@ -9,22 +9,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// Touch is one thing that a call does to a store, itself or through what it calls.
-type Touch struct {
-	Op ir.KeyedOp
-	// Names are what the store goes by: tables and entities, or the map, the cache.
+// Access is one store operation that a call performs, directly or through its
+// callees.
+type Access struct {
+	Op ir.KeyOp
+	// Names identifies the store by its tables, entities, map or cache.
 	Names []string
-	// Outside: the store is not the database. Memory: it is in the process.
-	Outside, Memory bool
-	// Func and Node are the library's call, Effect what it does to the database.
+	// External reports whether the store is other than the database, and Memory whether
+	// it is in the process.
+	External, Memory bool
+	// Func and Node locate the library call. Effect is its database effect, if any.
 	Func   *ir.Func
 	Node   *ir.Node
 	Effect *ir.Effect
 }
 
-// Same reports whether two touches are of the same store.
-func (t *Touch) Same(o *Touch) bool {
-	if t.Outside != o.Outside {
+// SameStore reports whether t and o access the same store.
+func (t *Access) SameStore(o *Access) bool {
+	if t.External != o.External {
 		return false
 	}
 	return slices.ContainsFunc(t.Names, func(n string) bool { return slices.Contains(o.Names, n) })
@@ -33,41 +35,42 @@ func (t *Touch) Same(o *Touch) bool {
 // maxTouches bounds what is kept of one function.
 const maxTouches = 60
 
-// Touches are what a call does to stores.
-func (d *Dedupe) Touches(f *ir.Func, n *ir.Node) []Touch {
+// Accesses returns the store accesses of n and its callees.
+func (d *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 	if n == nil {
 		return nil
 	}
-	if n.Keyed != nil {
-		return []Touch{KeyedTouch(f, n)}
+	if n.KeyAccess != nil {
+		return []Access{KeyValueAccess(f, n)}
 	}
-	var out []Touch
+	var out []Access
 	for i := range n.Effects {
-		if t, ok := TouchOf(f, n, &n.Effects[i]); ok {
+		if t, ok := TableAccess(f, n, &n.Effects[i]); ok {
 			out = append(out, t)
 		}
 	}
-	for _, s := range d.prog.Calls.RunsAny(f, n) {
-		out = append(out, d.within(s)...)
+	for _, s := range d.prog.Calls.PossibleCallees(f, n) {
+		out = append(out, d.funcAccesses(s)...)
 	}
 	if n.Entry != nil {
 		for _, a := range n.Args { // functions that a library runs
-			for _, s := range d.prog.Calls.FuncsFrom(a, f.Symbol) {
-				out = append(out, d.within(s)...)
+			for _, s := range d.prog.Calls.DirectFuncs(a, f.Symbol) {
+				out = append(out, d.funcAccesses(s)...)
 			}
 		}
 	}
 	if len(n.Effects) == 0 && n.Iface != "" {
 		if t := d.prog.Calls.Resolve(n); t.Entry != nil {
-			out = append(out, d.behind(f, n, t.Entry)...)
+			out = append(out, d.libraryAccesses(f, n, t.Entry)...)
 		}
 	}
-	return once(out)
+	return uniqueAccesses(out)
 }
 
-// once leaves out the touches of a call that is reached on several ways.
-func once(ts []Touch) []Touch {
-	var out []Touch
+// uniqueAccesses removes accesses that were reached through more than one call
+// chain.
+func uniqueAccesses(ts []Access) []Access {
+	var out []Access
 	seen := map[*ir.Node]int{}
 	for _, t := range ts {
 		if i, ok := seen[t.Node]; ok && out[i].Effect == t.Effect || len(out) == maxTouches {
@@ -79,24 +82,24 @@ func once(ts []Touch) []Touch {
 	return out
 }
 
-// behind is what a library's method does that implements an interface of the
-// module.
-func (d *Dedupe) behind(f *ir.Func, n *ir.Node, e *catalog.Entry) []Touch {
-	if op := lower.KeyedOp(e.Kind); op != 0 {
-		return []Touch{{Op: op, Names: []string{e.Library}, Outside: true, Memory: e.Broker == "memory", Func: f, Node: n}}
+// libraryAccesses returns the accesses of library method e, called through an
+// interface of the module.
+func (d *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) []Access {
+	if op := lower.KeyOpOf(e.Kind); op != 0 {
+		return []Access{{Op: op, Names: []string{e.Library}, External: true, Memory: e.Broker == "memory", Func: f, Node: n}}
 	}
-	if x := summary.As(n, e, f); x != nil {
-		if t, ok := TouchOf(f, n, x); ok {
-			return []Touch{t}
+	if x := summary.EffectAs(n, e, f); x != nil {
+		if t, ok := TableAccess(f, n, x); ok {
+			return []Access{t}
 		}
 	}
 	return nil
 }
 
-// within are the touches of a function. One that calls itself is taken as it is known
-// so far.
-func (d *Dedupe) within(symbol string) []Touch {
-	if got, ok := d.touched[symbol]; ok {
+// funcAccesses returns the store accesses of a function. Recursive calls contribute
+// none.
+func (d *Checks) funcAccesses(symbol string) []Access {
+	if got, ok := d.accessMemo[symbol]; ok {
 		return got
 	}
 	f := d.prog.IR.Funcs[symbol]
@@ -104,62 +107,64 @@ func (d *Dedupe) within(symbol string) []Touch {
 		return nil
 	}
 	d.busy[symbol] = true
-	var out []Touch
+	var out []Access
 	for _, n := range f.Nodes {
 		if n != nil && len(out) < maxTouches && (n.Kind <= ir.NodeDefer || n.Kind == ir.NodeMap) {
-			out = append(out, d.Touches(f, n)...)
+			out = append(out, d.Accesses(f, n)...)
 		}
 	}
 	delete(d.busy, symbol)
-	out = once(out)
-	d.touched[symbol] = out
+	out = uniqueAccesses(out)
+	d.accessMemo[symbol] = out
 	return out
 }
 
-// KeyedTouch is what a call does to a store that is not the database.
-func KeyedTouch(f *ir.Func, n *ir.Node) Touch {
-	k := n.Keyed
-	return Touch{Op: k.Op, Names: []string{k.Store}, Outside: true, Memory: k.Memory, Func: f, Node: n}
+// KeyValueAccess returns the access that n makes to a map, cache or key-value
+// store.
+func KeyValueAccess(f *ir.Func, n *ir.Node) Access {
+	k := n.KeyAccess
+	return Access{Op: k.Op, Names: []string{k.Store}, External: true, Memory: k.Memory, Func: f, Node: n}
 }
 
-// TouchOf is what an effect does to a table: a read looks a row up, an insert claims
-// it. It is false for an effect that touches none.
-func TouchOf(f *ir.Func, n *ir.Node, e *ir.Effect) (Touch, bool) {
-	t := Touch{Names: e.Names(), Func: f, Node: n, Effect: e}
+// TableAccess returns the table access of e, if any. A read is a lookup, and an
+// insert is a claim.
+func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
+	t := Access{Names: e.TableNames(), Func: f, Node: n, Effect: e}
 	switch e.Kind {
 	case catalog.Read:
-		t.Op = ir.Recalls
+		t.Op = ir.KeyGet
 	case catalog.Write:
 		switch e.Op {
 		case catalog.Insert:
-			t.Op = ir.Claims
+			t.Op = ir.KeySetIfAbsent
 		case catalog.Upsert:
-			t.Op = ir.Remembers
-			if Claims(e) {
-				t.Op = ir.Claims
+			t.Op = ir.KeySet
+			if IsClaimingInsert(e) {
+				t.Op = ir.KeySetIfAbsent
 			}
 		case catalog.Delete:
-			t.Op = ir.Forgets
+			t.Op = ir.KeyDelete
 		case catalog.Index: // a search engine's copy says nothing of what was handled
 			return t, false
 		default:
-			t.Op = ir.Remembers
-			if Takes(e) {
-				t.Op = ir.Claims
+			t.Op = ir.KeySet
+			if IsStateTransition(e) {
+				t.Op = ir.KeySetIfAbsent
 			}
 		}
 	default:
 		return t, false
 	}
 	if len(t.Names) == 0 { // the type that hides it stands for the table
-		t.Names = []string{owner(f)}
+		t.Names = []string{receiverOrPackage(f)}
 	}
 	return t, true
 }
 
-// owner is the type whose method a function is, or its package.
-func owner(f *ir.Func) string {
-	if t := summary.Receiver(f.Symbol); t != "" {
+// receiverOrPackage returns the receiver type of f, or its package if it is not a
+// method.
+func receiverOrPackage(f *ir.Func) string {
+	if t := summary.ReceiverOfSymbol(f.Symbol); t != "" {
 		return t
 	}
 	return f.Package

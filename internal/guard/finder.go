@@ -17,17 +17,17 @@ type Finder struct {
 	prog *model.Program
 	// from traces data dependence; deciding also traces the branches that decide
 	// a boolean result.
-	from, deciding *valueflow.Provenance
-	stores         *Dedupe
+	from, deciding *valueflow.Tracer
+	stores         *Checks
 
 	// Memoized answers, by function.
 	refusing, deduping, locking map[string]bool
-	changing                    map[string]*tables
+	changing                    map[string]*footprint
 	asking                      map[string][][]valueflow.Read
 	ignoresPayload              map[string]bool
 
 	// stored returns the values that the program writes to existing rows, by column.
-	stored func() map[string][]Stored
+	stored func() map[string][]ColumnWrite
 }
 
 // NewFinder returns a Finder for p.
@@ -37,25 +37,29 @@ func NewFinder(p *model.Program) *Finder {
 		Chains:         chains,
 		prog:           p,
 		from:           chains.From,
-		deciding:       valueflow.NewDeciding(p.Values),
-		stores:         NewDedupe(p),
+		deciding:       valueflow.NewConditionTracer(p.Values),
+		stores:         NewChecks(p),
 		refusing:       map[string]bool{},
 		deduping:       map[string]bool{},
 		locking:        map[string]bool{},
-		changing:       map[string]*tables{},
+		changing:       map[string]*footprint{},
 		asking:         map[string][][]valueflow.Read{},
 		ignoresPayload: map[string]bool{},
 	}
-	w.stored = sync.OnceValue(w.collectStored)
+	w.stored = sync.OnceValue(w.collectColumnWrites)
 	return w
 }
 
-// Blind: the handler of a way hands nothing of the message on and asks it nothing. It is a
-// job that looks for itself what is to do, and has no message that could be late.
-func (w *Finder) Blind(way *paths.Way) bool { return w.AsksNothing(way.Path[0].Func) }
+// IgnoresPayload reports whether no argument or branch in the chain's handler
+// depends on the message. Such a handler is only a trigger, so delivery order is
+// irrelevant.
+func (w *Finder) IgnoresPayload(way *paths.Chain) bool {
+	return w.HandlerIgnoresPayload(way.Path[0].Func)
+}
 
-// AsksNothing is the same of a handler.
-func (w *Finder) AsksNothing(f *ir.Func) bool {
+// HandlerIgnoresPayload reports whether no argument or branch in handler f depends
+// on the message.
+func (w *Finder) HandlerIgnoresPayload(f *ir.Func) bool {
 	if _, ok := w.prog.Handlers.Declared(f.Symbol); ok {
 		return false // the comment tells of what is made of a message
 	}
@@ -63,9 +67,9 @@ func (w *Finder) AsksNothing(f *ir.Func) bool {
 		return got
 	}
 	w.ignoresPayload[f.Symbol] = !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && w.from.Given(f, n).Has(ir.FromMessage)
+		return n != nil && w.from.OfArgs(f, n).Has(ir.FromMessage)
 	}) && !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.Fork != nil && w.from.Of(f, b.Fork.From).Has(ir.FromMessage)
+		return b.Branch != nil && w.from.Of(f, b.Branch.From).Has(ir.FromMessage)
 	})
 	return w.ignoresPayload[f.Symbol]
 }

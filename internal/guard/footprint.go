@@ -13,40 +13,41 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// changes is what a handler changes, of all that its functions do.
-func (w *Finder) changes(f *ir.Func) *tables {
+// footprintOf returns the tables and columns that f and its callees read and write.
+func (w *Finder) footprintOf(f *ir.Func) *footprint {
 	if got, ok := w.changing[f.Symbol]; ok {
 		return got
 	}
-	t := &tables{w: w, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}, refusing: map[string]bool{}}
+	t := &footprint{w: w, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}, rejecting: map[string]bool{}}
 	t.add(f, maxTablesDepth)
-	t.both = t.unknown
+	t.readsOwnWrites = t.unknown
 	for name := range t.written {
-		t.both = t.both || t.read[name]
+		t.readsOwnWrites = t.readsOwnWrites || t.read[name]
 	}
 	w.changing[f.Symbol] = t
 	return t
 }
 
-// steady reports whether a branch asks only for columns that a handler never sets: what
-// they say is the same for a second delivery.
-func (t *tables) steady(reads []valueflow.Read) bool {
+// leavesUnchanged reports whether the handler sets none of the columns in reads, so
+// that a redelivery reads the same values.
+func (t *footprint) leavesUnchanged(reads []valueflow.Read) bool {
 	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return r.Field == "" || t.mayChange(r) })
 }
 
-// writes: what is asked of a store is kept in a table that the handler writes.
-func (t *tables) writes(x Touch) bool {
-	return t != nil && slices.ContainsFunc(x.Names, func(name string) bool { return t.written[plainTable(name)] })
+// writes reports whether the handler writes a table that x accesses.
+func (t *footprint) writes(x Access) bool {
+	return t != nil && slices.ContainsFunc(x.Names, func(name string) bool { return t.written[normalizeTable(name)] })
 }
 
-// mayChange: some write sets the column, or columns of its table that are not known.
-func (t *tables) mayChange(r valueflow.Read) bool {
+// mayChange reports whether the handler sets the column of r or unknown columns of
+// its table.
+func (t *footprint) mayChange(r valueflow.Read) bool {
 	table := cmp.Or(r.Table, r.Entity)
 	if i := strings.LastIndexByte(r.Field, '.'); i >= 0 { // a row that came with it
 		table = r.Field[:i]
 	}
-	table = plainTable(table[strings.LastIndexByte(table, '.')+1:])
-	return slices.ContainsFunc(append(t.columns[heuristic.PlainName(r.Field)], t.columns[""]...), func(name string) bool {
+	table = normalizeTable(table[strings.LastIndexByte(table, '.')+1:])
+	return slices.ContainsFunc(append(t.columns[heuristic.NormalizeColumn(r.Field)], t.columns[""]...), func(name string) bool {
 		return name == "" || table == "" || strings.Contains(name, table) || strings.Contains(table, name)
 	})
 }
@@ -57,22 +58,23 @@ const (
 	maxTablesFuncs = 400
 )
 
-// tables are what functions read and write.
-type tables struct {
+// footprint is the set of tables and columns that a handler reads and writes.
+type footprint struct {
 	w             *Finder
 	seen          map[string]bool
 	read, written map[string]bool
-	// unknown: some of it can't be told.
+	// unknown reports whether some accesses could not be attributed to a table.
 	unknown bool
-	// both: a table is read and written.
-	both bool
-	// columns are those that are set, with their tables; of those under "" any may be.
+	// readsOwnWrites reports whether some table may be both read and written.
+	readsOwnWrites bool
+	// columns maps each assigned column to its tables. The key "" stands for unknown
+	// columns.
 	columns map[string][]string
-	// refusing remembers which functions fail on what is changed.
-	refusing map[string]bool
+	// rejecting caches which functions fail depending on state in this footprint.
+	rejecting map[string]bool
 }
 
-func (t *tables) add(f *ir.Func, depth int) {
+func (t *footprint) add(f *ir.Func, depth int) {
 	if t.seen[f.Symbol] {
 		return
 	}
@@ -89,19 +91,20 @@ func (t *tables) add(f *ir.Func, depth int) {
 			continue
 		}
 		if n.Entry != nil {
-			t.unknown = t.unknown || remembers(n.Entry.Kind)
+			t.unknown = t.unknown || isKeyValueOp(n.Entry.Kind)
 		}
 		for i := range n.Effects {
 			t.effect(&n.Effects[i])
 		}
-		for _, g := range t.w.Below(f, n) {
+		for _, g := range t.w.Callees(f, n) {
 			t.add(g, depth-1)
 		}
 	}
 }
 
-// remembers: stores beside the tables keep what a handler has done as well.
-func remembers(k catalog.Kind) bool {
+// isKeyValueOp reports whether k accesses a non-SQL store, which may also record a
+// handler's progress.
+func isKeyValueOp(k catalog.Kind) bool {
 	switch k {
 	case catalog.Dedupe, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
 		return true
@@ -109,8 +112,8 @@ func remembers(k catalog.Kind) bool {
 	return false
 }
 
-func (t *tables) effect(e *ir.Effect) {
-	name := plainTable(e.Table)
+func (t *footprint) effect(e *ir.Effect) {
+	name := normalizeTable(e.Table)
 	switch e.Kind {
 	case catalog.Write:
 		t.unknown = t.unknown || name == ""
@@ -130,18 +133,18 @@ func (t *tables) effect(e *ir.Effect) {
 	}
 }
 
-func (t *tables) set(column, table string) {
-	column, table = heuristic.PlainName(column), plainTable(table)
+func (t *footprint) set(column, table string) {
+	column, table = heuristic.NormalizeColumn(column), normalizeTable(table)
 	if !slices.Contains(t.columns[column], table) {
 		t.columns[column] = append(t.columns[column], table)
 	}
 }
 
-// ReadsApart reports whether what a function reads, itself and below, is of other tables
-// than what it changes there: what it finds then tells nothing of whether it has run
-// before. Where a table isn't known the type says what is read, whose method reads.
-func ReadsApart(p *model.Program, f *ir.Func) bool {
-	t := touched{p: p, read: map[string]bool{}, written: map[string]bool{}, known: true, seen: map[string]bool{}}
+// ReadsDisjointTables reports whether f and its callees read only tables that they
+// do not write. Their reads then cannot detect an earlier run. The receiver type
+// stands for a table whose name is unknown.
+func ReadsDisjointTables(p *model.Program, f *ir.Func) bool {
+	t := tableUse{p: p, read: map[string]bool{}, written: map[string]bool{}, known: true, seen: map[string]bool{}}
 	t.visit(f, 7)
 	t.known = t.known && len(t.read) > 0
 	for name := range t.read {
@@ -150,17 +153,17 @@ func ReadsApart(p *model.Program, f *ir.Func) bool {
 	return t.known
 }
 
-// touched are the tables that are read and written, and the types that do so.
-type touched struct {
+// tableUse collects the tables, or the store types, that functions read and write.
+type tableUse struct {
 	p             *model.Program
 	read, written map[string]bool
 	known         bool
 	seen          map[string]bool
 }
 
-// visit goes down from a function, into the literals that it makes too.
-func (t *touched) visit(f *ir.Func, depth int) {
-	if f == nil || t.seen[f.Symbol] || !t.known || t.p.Summary.Reach(f.Symbol)&^(ir.Remembering|ir.Storing) == 0 {
+// visit adds f, its callees and its closures.
+func (t *tableUse) visit(f *ir.Func, depth int) {
+	if f == nil || t.seen[f.Symbol] || !t.known || t.p.Summary.Reach(f.Symbol)&^(ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
 		return
 	}
 	if depth == 0 {
@@ -186,15 +189,15 @@ func (t *touched) visit(f *ir.Func, depth int) {
 	}
 }
 
-func (t *touched) add(f *ir.Func) {
-	owner := summary.Receiver(f.Symbol)
+func (t *tableUse) add(f *ir.Func) {
+	owner := summary.ReceiverOfSymbol(f.Symbol)
 	for _, n := range f.Nodes {
 		if n == nil {
 			continue
 		}
 		for i := range n.Effects {
 			e := &n.Effects[i]
-			names := e.Names()
+			names := e.TableNames()
 			switch e.Kind {
 			case catalog.Write:
 				for _, name := range append(names, owner) {

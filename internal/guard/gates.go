@@ -13,68 +13,68 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// Dedupe answers by what a function tells a delivery that it has handled from a
-// new one. What counts is what the code does: it asks a store, and leaves without
-// an effect on one of the answers.
-type Dedupe struct {
-	prog    *model.Program
-	prov    *valueflow.Provenance
-	touched map[string][]Touch
-	busy    map[string]bool
-	gates   map[string][]Gate
+// Checks finds duplicate checks by their behavior: a function queries a store and,
+// on one outcome, returns without an effect.
+type Checks struct {
+	prog       *model.Program
+	prov       *valueflow.Tracer
+	accessMemo map[string][]Access
+	busy       map[string]bool
+	checkMemo  map[string][]Check
 }
 
-// NewDedupe returns what answers for a program.
-func NewDedupe(p *model.Program) *Dedupe {
-	return &Dedupe{prog: p, prov: valueflow.NewProvenance(p.Values), touched: map[string][]Touch{}, busy: map[string]bool{}, gates: map[string][]Gate{}}
+// NewChecks returns a duplicate check finder for p.
+func NewChecks(p *model.Program) *Checks {
+	return &Checks{prog: p, prov: valueflow.NewTracer(p.Values), accessMemo: map[string][]Access{}, busy: map[string]bool{}, checkMemo: map[string][]Check{}}
 }
 
-// Gate is a call whose outcome decides whether a function goes on: on one branch
-// it leaves with success and has done nothing.
-type Gate struct {
+// Check is a duplicate check: a call whose result selects a branch that returns
+// successfully without any effect.
+type Check struct {
 	Func *ir.Func
 	Node *ir.Node
-	Form ir.Form
-	// Block decides, and its successor with index Skip leaves.
+	Form ir.TestKind
+	// Block is the branching block, and Skip the index of the successor that skips the
+	// work.
 	Block, Skip int
-	// Lookups and Claims are what the call asks and what it claims.
-	Lookups, Claims []Touch
-	// Keyed: the call is given something that the message tells.
+	// Lookups and Claims are the reads and the atomic claims that the call performs.
+	Lookups, Claims []Access
+	// Keyed reports whether an argument of the call depends on the message.
 	Keyed bool
 }
 
-// Claims reports whether a statement tells the first of several that insert the
-// same row.
-func Claims(e *ir.Effect) bool {
+// IsClaimingInsert reports whether e is an insert whose conflict clause lets only
+// the first of several attempts take effect.
+func IsClaimingInsert(e *ir.Effect) bool {
 	s := e.Statement
 	return s != nil && s.Verb == sqltext.VerbInsert && (s.Conflict == sqltext.ConflictNothing || len(s.ConflictCompared) > 0)
 }
 
-// Takes reports whether an update changes a row only from one state to another, and so
-// tells the first of several that do.
-func Takes(e *ir.Effect) bool {
+// IsStateTransition reports whether e is an update conditional on the state that it
+// replaces, so that only the first of several attempts takes effect.
+func IsStateTransition(e *ir.Effect) bool {
 	s := e.Statement
 	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
 		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
 			other := c.From == sqltext.FromLiteral && x.From == sqltext.FromLiteral && c.Literal != x.Literal
-			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.HasAny(c.Name, "status", "state", "_at", "phase"))
+			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.ContainsAny(c.Name, "status", "state", "_at", "phase"))
 		})
 	})
 }
 
 // Guarded reports whether a function, or one that it calls, asks a store about the
 // message and leaves on one of the answers.
-func (d *Dedupe) Guarded(symbol string) bool {
+func (d *Checks) Guarded(symbol string) bool {
 	return d.guarded(symbol, map[string]bool{})
 }
 
-func (d *Dedupe) guarded(symbol string, seen map[string]bool) bool {
+func (d *Checks) guarded(symbol string, seen map[string]bool) bool {
 	f := d.prog.IR.Funcs[symbol]
 	if f == nil || seen[symbol] {
 		return false
 	}
 	seen[symbol] = true
-	if slices.ContainsFunc(d.Gates(f), func(g Gate) bool { return g.Keyed }) {
+	if slices.ContainsFunc(d.In(f), func(g Check) bool { return g.Keyed }) {
 		return true
 	}
 	for _, n := range f.Nodes {
@@ -91,138 +91,140 @@ func (d *Dedupe) guarded(symbol string, seen map[string]bool) bool {
 }
 
 // calls are the functions that a node runs, those that it hands on included.
-func (d *Dedupe) calls(f *ir.Func, n *ir.Node) []string {
-	out := d.prog.Calls.RunsAny(f, n)
+func (d *Checks) calls(f *ir.Func, n *ir.Node) []string {
+	out := d.prog.Calls.PossibleCallees(f, n)
 	for _, a := range n.Args {
-		out = append(out, d.prog.Calls.FuncsFrom(a, f.Symbol)...)
+		out = append(out, d.prog.Calls.DirectFuncs(a, f.Symbol)...)
 	}
 	return out
 }
 
-// Gates are the calls of a function that decide whether it goes on, in the order of
-// the blocks.
-func (d *Dedupe) Gates(f *ir.Func) []Gate {
-	if got, ok := d.gates[f.Symbol]; ok {
+// In returns the duplicate checks in f, in block order.
+func (d *Checks) In(f *ir.Func) []Check {
+	if got, ok := d.checkMemo[f.Symbol]; ok {
 		return got
 	}
-	var out []Gate
+	var out []Check
 	for i := range f.Blocks {
 		b := &f.Blocks[i]
-		if len(b.Succs) != 2 || len(b.Asks) == 0 || slices.Contains(b.Loops, i) {
+		if len(b.Succs) != 2 || len(b.CallTests) == 0 || slices.Contains(b.Loops, i) {
 			continue // the head of a loop asks for the next round
 		}
-		only := [2]way{d.leaves(f, i, 0), d.leaves(f, i, 1)}
-		for _, a := range b.Asks {
+		only := [2]branchOutcome{d.outcomeOf(f, i, 0), d.outcomeOf(f, i, 1)}
+		for _, a := range b.CallTests {
 			if f.Nodes[a.Node] == nil { // facts keep no calls of other packages that do nothing
 				continue
 			}
-			onTrue, ok := d.skips(f, a, only)
+			onTrue, ok := d.skippingSide(f, a, only)
 			if !ok {
 				continue
 			}
-			if g, ok := d.gate(f, i, a, onTrue); ok {
+			if g, ok := d.checkAt(f, i, a, onTrue); ok {
 				out = append(out, g)
 			}
 		}
 	}
-	d.gates[f.Symbol] = out
+	d.checkMemo[f.Symbol] = out
 	return out
 }
 
-// gate is what a branch that leaves asks.
-func (d *Dedupe) gate(f *ir.Func, block int, a ir.Ask, onTrue bool) (Gate, bool) {
-	g := Gate{Func: f, Node: f.Nodes[a.Node], Form: a.Form, Block: block, Skip: 1}
+// checkAt returns the duplicate check formed by predicate a of block, whose onTrue
+// branch skips the work.
+func (d *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Check, bool) {
+	g := Check{Func: f, Node: f.Nodes[a.Node], Form: a.Kind, Block: block, Skip: 1}
 	if onTrue {
 		g.Skip = 0
 	}
 	writes := false
-	for _, t := range whatLasts(g.Node, d.Touches(f, g.Node)) {
+	for _, t := range preferDurable(g.Node, d.Accesses(f, g.Node)) {
 		switch t.Op {
-		case ir.Recalls:
+		case ir.KeyGet:
 			g.Lookups = append(g.Lookups, t)
-		case ir.Claims, ir.Scripts:
+		case ir.KeySetIfAbsent, ir.KeyScript:
 			g.Claims = append(g.Claims, t)
-		case ir.Forgets:
-			writes = writes || !t.Outside // a cache drops what has expired
+		case ir.KeyDelete:
+			writes = writes || !t.External // a cache drops what has expired
 		default:
 			writes = true
 		}
 	}
-	skipsOnYes := a.Yes == onTrue
+	skipsOnYes := a.OnTrue == onTrue
 	switch {
-	case len(g.Claims) > 0 && claimed(&g, skipsOnYes):
-	case len(g.Claims) == 0 && !writes && len(g.Lookups) > 0 && found(&g, skipsOnYes):
+	case len(g.Claims) > 0 && skipsWhenClaimed(&g, skipsOnYes):
+	case len(g.Claims) == 0 && !writes && len(g.Lookups) > 0 && skipsWhenFound(&g, skipsOnYes):
 	default:
 		return g, false
 	}
-	g.Keyed = d.KeyedBy(f, g.Node)
+	g.Keyed = d.CallUsesMessage(f, g.Node)
 	return g, true
 }
 
-// whatLasts leaves out what is in memory where a call through an interface may as well be to a
-// store that lasts: that is what runs, and memory stands in for it.
-func whatLasts(n *ir.Node, ts []Touch) []Touch {
-	if n.Iface == "" || !slices.ContainsFunc(ts, func(t Touch) bool { return !t.Memory }) {
+// preferDurable drops in-memory accesses if the interface call n also has a durable
+// implementation, which is assumed to be the one used in production.
+func preferDurable(n *ir.Node, ts []Access) []Access {
+	if n.Iface == "" || !slices.ContainsFunc(ts, func(t Access) bool { return !t.Memory }) {
 		return ts
 	}
-	return slices.DeleteFunc(slices.Clone(ts), func(t Touch) bool { return t.Memory })
+	return slices.DeleteFunc(slices.Clone(ts), func(t Access) bool { return t.Memory })
 }
 
-// found: the branch that leaves is the one on which something was found.
-func found(g *Gate, onYes bool) bool {
+// skipsWhenFound reports whether g skips the work when its lookup finds a record.
+func skipsWhenFound(g *Check, onYes bool) bool {
 	switch g.Form {
-	case ir.AsksError, ir.AsksThere, ir.AsksTruth:
+	case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:
 		return onYes
-	case ir.AsksState:
+	case ir.TestsState:
 		return true
 	}
 	return false
 }
 
-// claimed: the branch that leaves is the one on which somebody else was first. What
-// a truth means, only the call itself knows.
-func claimed(g *Gate, onYes bool) bool {
+// skipsWhenClaimed reports whether g skips the work when another delivery holds the
+// claim. The meaning of a helper's boolean result is unknown, so either branch
+// qualifies.
+func skipsWhenClaimed(g *Check, onYes bool) bool {
 	switch g.Form {
-	case ir.AsksKind:
-		return onYes || g.Claims[0].Op == ir.Scripts
-	case ir.AsksThere: // a helper may hand back what the first delivery has made
-		return !onYes || g.Node.Entry == nil && heuristic.HasAny(strings.ToLower(g.Node.Text), "idempot", "dedup", "duplicate")
-	case ir.AsksTruth:
-		return !onYes || g.Node.Keyed == nil || g.Node.Keyed.Memory
+	case ir.TestsErrorKind:
+		return onYes || g.Claims[0].Op == ir.KeyScript
+	case ir.TestsPresence: // a helper may hand back what the first delivery has made
+		return !onYes || g.Node.Entry == nil && heuristic.ContainsAny(strings.ToLower(g.Node.Text), "idempot", "dedup", "duplicate")
+	case ir.TestsBool:
+		return !onYes || g.Node.KeyAccess == nil || g.Node.KeyAccess.Memory
 	}
 	return false
 }
 
-// KeyedBy: the call is given something that comes from the message or, where no
-// handler calls the function, from its parameters.
-func (d *Dedupe) KeyedBy(f *ir.Func, n *ir.Node) bool {
-	if n.Keyed != nil && n.Keyed.Key != nil {
-		return d.Keyed(f, n.Keyed.Key)
+// CallUsesMessage reports whether a key or argument of n satisfies
+// DependsOnMessage.
+func (d *Checks) CallUsesMessage(f *ir.Func, n *ir.Node) bool {
+	if n.KeyAccess != nil && n.KeyAccess.Key != nil {
+		return d.DependsOnMessage(f, n.KeyAccess.Key)
 	}
-	for i, o := range n.From {
-		if !(n.Recv && i == 0) && o != nil && d.Keyed(f, o) {
+	for i, o := range n.ArgLineage {
+		if !(n.Recv && i == 0) && o != nil && d.DependsOnMessage(f, o) {
 			return true
 		}
 	}
 	return len(n.Effects) > 0 && slices.ContainsFunc(n.Effects[0].Data.Clauses, func(c ir.Clause) bool {
-		return slices.ContainsFunc(c.Params, func(o *ir.Lineage) bool { return d.Keyed(f, o) })
+		return slices.ContainsFunc(c.Params, func(o *ir.Lineage) bool { return d.DependsOnMessage(f, o) })
 	})
 }
 
-// Keyed reports whether a value comes from the message or, where no handler calls
-// the function, from its parameters.
-func (d *Dedupe) Keyed(f *ir.Func, o *ir.Lineage) bool {
+// DependsOnMessage reports whether o depends on the message or, if no handler
+// reaches f, on the parameters of f.
+func (d *Checks) DependsOnMessage(f *ir.Func, o *ir.Lineage) bool {
 	if o == nil {
 		return false
 	}
 	if d.prog.Handlers.Reaches(f.Symbol) {
 		return d.prov.Of(f, o).Has(ir.FromMessage)
 	}
-	return given(f, o, 4)
+	return dependsOnParams(f, o, 4)
 }
 
-// given reports whether a value comes from what the function is given.
-func given(f *ir.Func, o *ir.Lineage, depth int) bool {
+// dependsOnParams reports whether o depends on a parameter or captured variable of
+// f.
+func dependsOnParams(f *ir.Func, o *ir.Lineage, depth int) bool {
 	if o == nil || depth == 0 {
 		return false
 	}
@@ -231,54 +233,54 @@ func given(f *ir.Func, o *ir.Lineage, depth int) bool {
 		case ir.RefParam, ir.RefFree:
 			return true
 		case ir.RefCall:
-			return f.Nodes[r.Index] != nil && slices.ContainsFunc(f.Nodes[r.Index].From, func(x *ir.Lineage) bool { return given(f, x, depth-1) })
+			return f.Nodes[r.Index] != nil && slices.ContainsFunc(f.Nodes[r.Index].ArgLineage, func(x *ir.Lineage) bool { return dependsOnParams(f, x, depth-1) })
 		}
 		return false
 	})
 }
 
-// way is what a branch leads to.
-type way struct {
-	// ends: to the function's end or to the next round of the loop that it is in, with
-	// no effect and no error.
-	ends bool
-	// acts: to an effect.
-	acts bool
+// branchOutcome summarizes the paths that start at one side of a branch.
+type branchOutcome struct {
+	// skips reports whether some path reaches a return or the next iteration with no
+	// effect and no error.
+	skips bool
+	// hasEffect reports whether some path reaches an effect.
+	hasEffect bool
 }
 
-// skips tells the branch that leaves, where one does: it has no effect on any way, and
-// the other one not only that. After a claim, it may also be the one that has none on
-// some way, while the other always has one.
-func (d *Dedupe) skips(f *ir.Func, a ir.Ask, on [2]way) (onTrue, ok bool) {
-	leaves := [2]bool{on[0].ends && !on[0].acts, on[1].ends && !on[1].acts}
+// skippingSide returns the side of a branch that skips the work: it has no effect
+// on any path, while the other side has one. After a claim, one effect-free path
+// suffices if the other side has none.
+func (d *Checks) skippingSide(f *ir.Func, a ir.CallTest, on [2]branchOutcome) (onTrue, ok bool) {
+	leaves := [2]bool{on[0].skips && !on[0].hasEffect, on[1].skips && !on[1].hasEffect}
 	if leaves[0] != leaves[1] {
 		other := on[1]
 		if leaves[1] {
 			other = on[0]
 		}
-		return leaves[0], other.acts || a.Form == ir.AsksKind && d.goesOn(f, a.Node)
+		return leaves[0], other.hasEffect || a.Kind == ir.TestsErrorKind && d.effectFollows(f, a.Node)
 	}
-	if on[0].ends != on[1].ends && on[0].acts && on[1].acts {
-		return on[0].ends, slices.ContainsFunc(d.Touches(f, f.Nodes[a.Node]), func(t Touch) bool { return t.Op == ir.Claims || t.Op == ir.Scripts })
+	if on[0].skips != on[1].skips && on[0].hasEffect && on[1].hasEffect {
+		return on[0].skips, slices.ContainsFunc(d.Accesses(f, f.Nodes[a.Node]), func(t Access) bool { return t.Op == ir.KeySetIfAbsent || t.Op == ir.KeyScript })
 	}
 	return false, false
 }
 
-// leaves tells what a branch leads to.
-func (d *Dedupe) leaves(f *ir.Func, from, succ int) way {
-	var out way
-	known := knownAt(f, from, succ)
+// outcomeOf summarizes the paths from successor succ of block from.
+func (d *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
+	var out branchOutcome
+	known := outcomesOnEdge(f, from, succ)
 	d.ahead(f, from, succ, func(b *ir.Block) bool {
 		if b == nil { // the next round
-			out.ends = true
+			out.skips = true
 			return false
 		}
 		for _, id := range b.Nodes {
 			n := f.Nodes[id]
 			if n.Kind == ir.NodeReturn {
-				out.ends = out.ends || !d.fails(f, n, known)
-			} else if !d.harmless(f, n) {
-				out.acts = true
+				out.skips = out.skips || !d.returnsError(f, n, known)
+			} else if !d.isReadOnly(f, n) {
+				out.hasEffect = true
 				return false
 			}
 		}
@@ -287,17 +289,17 @@ func (d *Dedupe) leaves(f *ir.Func, from, succ int) way {
 	return out
 }
 
-// fails reports whether a return is of an error for sure: one that is known on the
-// way, or that a function makes which does nothing else.
-func (d *Dedupe) fails(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bool {
+// returnsError reports whether ret certainly returns an error, either one in known
+// or the result of a function that always fails.
+func (d *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bool {
 	k := ret.Err.Key
 	if ret.Err.Const == ir.Yes || k.Kind != 0 && known[k] == ir.Yes {
 		return true
 	}
-	if k.Kind != 'c' || k.Bool || f.Nodes[k.A] == nil {
+	if k.Kind != 'c' || k.Bool || f.Nodes[k.Index] == nil {
 		return false
 	}
-	g := d.prog.IR.Funcs[f.Nodes[k.A].Static]
+	g := d.prog.IR.Funcs[f.Nodes[k.Index].Static]
 	if g == nil || g.ErrResult < 0 {
 		return false
 	}
@@ -309,15 +311,15 @@ func (d *Dedupe) fails(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bo
 	return true
 }
 
-// Known reports whether a call runs functions that were found, and of which one can
-// have an effect.
-func (d *Dedupe) Known(f *ir.Func, n *ir.Node) bool {
-	return d.prog.Summary.AnyReaches(d.prog.Calls.RunsAny(f, n), ir.Writes|ir.Publishes|ir.Outboxes|ir.Outside)
+// HasEffectfulCallee reports whether a resolved callee of n may have a durable
+// effect.
+func (d *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
+	return d.prog.Summary.AnyReaches(d.prog.Calls.PossibleCallees(f, n), ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal)
 }
 
-// knownAt is what is known of outcomes on a branch: what the conditions above it tell
-// that are its only way.
-func knownAt(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
+// outcomesOnEdge returns the outcomes implied by an edge and by the chain of sole
+// predecessors above it.
+func outcomesOnEdge(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
 	known := map[ir.Key]ir.Outcome{}
 	for at, i := from, succ; ; {
 		b := &f.Blocks[at]
@@ -334,15 +336,15 @@ func knownAt(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
 	}
 }
 
-// goesOn reports whether a function can come to an effect after a call has
-// succeeded.
-func (d *Dedupe) goesOn(f *ir.Func, node int) bool {
+// effectFollows reports whether an effect is reachable from a success branch of the
+// given call.
+func (d *Checks) effectFollows(f *ir.Func, node int) bool {
 	for i := range f.Blocks {
 		c := f.Blocks[i].Cond
-		if c == nil || c.Key.Kind != 'c' || c.Key.A != node || len(f.Blocks[i].Succs) != 2 {
+		if c == nil || c.Key.Kind != 'c' || c.Key.Index != node || len(f.Blocks[i].Succs) != 2 {
 			continue
 		}
-		if c.OnTrue == ir.No && d.leaves(f, i, 0).acts || c.OnFalse == ir.No && d.leaves(f, i, 1).acts {
+		if c.OnTrue == ir.No && d.outcomeOf(f, i, 0).hasEffect || c.OnFalse == ir.No && d.outcomeOf(f, i, 1).hasEffect {
 			return true
 		}
 	}
@@ -351,7 +353,7 @@ func (d *Dedupe) goesOn(f *ir.Func, node int) bool {
 
 // ahead goes through the blocks of a branch, nil for the next round of the loop that
 // it is in; visit says whether the way goes on behind a block.
-func (d *Dedupe) ahead(f *ir.Func, from, succ int, visit func(b *ir.Block) bool) {
+func (d *Checks) ahead(f *ir.Func, from, succ int, visit func(b *ir.Block) bool) {
 	work, seen := []int{f.Blocks[from].Succs[succ]}, map[int]bool{}
 	for len(work) > 0 {
 		at := work[len(work)-1]
@@ -370,13 +372,14 @@ func (d *Dedupe) ahead(f *ir.Func, from, succ int, visit func(b *ir.Block) bool)
 	}
 }
 
-// Closes reports whether a call stands on the branch of an error that is known for the end
-// of the work, since that goes on where the call that returned the error succeeds.
-func (d *Dedupe) Closes(f *ir.Func, n *ir.Node) bool {
+// HandlesTerminalError reports whether n lies on the branch for a specific error of
+// a call whose success leads to further effects. Such an error, like a duplicate
+// key, ends the work deliberately.
+func (d *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
 	for at := f.BlockOf(n); at >= 0 && len(f.Blocks[at].Preds) == 1; {
 		from := f.Blocks[at].Preds[0]
-		for _, a := range f.Blocks[from].Asks {
-			if a.Form == ir.AsksKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.Yes)] == at && d.WorksAfter(f, f.Nodes[a.Node]) {
+		for _, a := range f.Blocks[from].CallTests {
+			if a.Kind == ir.TestsErrorKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.OnTrue)] == at && d.HasEffectAfter(f, f.Nodes[a.Node]) {
 				return true
 			}
 		}
@@ -387,11 +390,12 @@ func (d *Dedupe) Closes(f *ir.Func, n *ir.Node) bool {
 	return false
 }
 
-// WorksAfter: where a call has returned no error, an effect follows.
-func (d *Dedupe) WorksAfter(f *ir.Func, n *ir.Node) bool {
+// HasEffectAfter reports whether an effect follows when n, or a method called on
+// its result, returns no error.
+func (d *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 	for i := range f.Blocks {
-		for _, a := range f.Blocks[i].Asks {
-			if (a.Node == n.ID || f.Nodes[a.Node].CalledOn(n.ID)) && a.Form == ir.AsksError && len(f.Blocks[i].Succs) == 2 && d.leaves(f, i, ir.Btoi(!a.Yes)).acts {
+		for _, a := range f.Blocks[i].CallTests {
+			if (a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)) && a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2 && d.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
 				return true
 			}
 		}
@@ -399,52 +403,51 @@ func (d *Dedupe) WorksAfter(f *ir.Func, n *ir.Node) bool {
 	return false
 }
 
-// harmless: the call changes nothing that lasts; it may settle the delivery, answer
-// the request, read, log.
-func (d *Dedupe) harmless(f *ir.Func, n *ir.Node) bool {
-	if n.Kind > ir.NodeDefer || n.Keyed != nil {
+// isReadOnly reports whether n has no durable effect. It may still read, log,
+// acknowledge or respond.
+func (d *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
+	if n.Kind > ir.NodeDefer || n.KeyAccess != nil {
 		return n.Kind != ir.NodeSend
 	}
 	for i := range n.Effects {
 		switch n.Effects[i].Kind {
 		case catalog.Write:
-			if !lower.Refilled(&n.Effects[i]) {
+			if !lower.IsExpendable(&n.Effects[i]) {
 				return false
 			}
 		case catalog.Publish, catalog.OutboxWrite, catalog.Begin, catalog.RunInTx:
 			return false
 		case catalog.SideEffect:
-			if n.Request != "GET" {
+			if n.HTTPMethod != "GET" {
 				return false
 			}
 		}
 	}
-	if d.Known(f, n) || HandsOn(n) {
+	if d.HasEffectfulCallee(f, n) || CallsNext(n) {
 		return false
 	}
-	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.Effectful(n.Method)
+	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.IsMutatorName(n.Method)
 }
 
-// HandsOn reports whether a call hands on what is to be done: to a function that was
-// given or is found in a field, and may fail, or to the next handler of a request.
-func HandsOn(n *ir.Node) bool {
+// CallsNext reports whether n calls the next HTTP handler or a supplied function
+// that returns an error.
+func CallsNext(n *ir.Node) bool {
 	switch {
 	case n.Static == "(*github.com/gin-gonic/gin.Context).Next", n.Iface == "net/http.Handler" && n.Method == "ServeHTTP":
 		return true
 	}
-	return n.CallsGiven() && n.ErrResult
+	return n.CallsFuncValue() && n.ErrResult
 }
 
-// Wraps reports whether a call hands a delivery on to a handler that its function was made
-// for, as a middleware does.
-func Wraps(n *ir.Node) bool {
-	return HandsOn(n) || n.Iface != "" && n.Recv && heuristic.Handles(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
+// CallsWrappedHandler reports whether n passes control to a wrapped handler, as
+// middleware does.
+func CallsWrappedHandler(n *ir.Node) bool {
+	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.IsHandlerMethodName(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
 }
 
-// AsksKind reports whether a branch of a function asks what kind of error a call
-// returned.
-func (d *Dedupe) AsksKind(f *ir.Func, n *ir.Node) bool {
+// TestsErrorKind reports whether f tests the error of n for a specific kind.
+func (d *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return slices.ContainsFunc(b.Asks, func(a ir.Ask) bool { return a.Node == n.ID && a.Form == ir.AsksKind })
+		return slices.ContainsFunc(b.CallTests, func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
 	})
 }

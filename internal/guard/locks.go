@@ -15,14 +15,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// Locks reports whether a read of a function, of its literals or of what they call locks
-// its rows (FOR UPDATE). It is a may: which row is not looked at, nor on which path.
-func Locks(p *model.Program, fn *types.Func) bool {
-	top := ssax.MethodSymbol(fn)
+// LocksRows reports whether fn, its closures or their callees contain a locking
+// read such as SELECT FOR UPDATE. It does not check which row is locked or on which
+// path.
+func LocksRows(p *model.Program, fn *types.Func) bool {
+	top := ssax.ObjectSymbol(fn)
 	seen := map[string]bool{}
 	for _, s := range p.IR.Order {
-		if f := p.IR.Funcs[s]; f.Symbol == top || within(p, f, top) {
-			if locks(p, f, 5, seen) {
+		if f := p.IR.Funcs[s]; f.Symbol == top || isNestedIn(p, f, top) {
+			if reachesLockingRead(p, f, 5, seen) {
 				return true
 			}
 		}
@@ -30,8 +31,8 @@ func Locks(p *model.Program, fn *types.Func) bool {
 	return false
 }
 
-// within: a function is a literal of another.
-func within(p *model.Program, f *ir.Func, top string) bool {
+// isNestedIn reports whether f is a closure nested in the function top.
+func isNestedIn(p *model.Program, f *ir.Func, top string) bool {
 	for f != nil && f.Parent != "" {
 		if f.Parent == top {
 			return true
@@ -41,7 +42,7 @@ func within(p *model.Program, f *ir.Func, top string) bool {
 	return false
 }
 
-func locks(p *model.Program, f *ir.Func, depth int, seen map[string]bool) bool {
+func reachesLockingRead(p *model.Program, f *ir.Func, depth int, seen map[string]bool) bool {
 	if f == nil || depth == 0 || seen[f.Symbol] {
 		return false
 	}
@@ -50,68 +51,70 @@ func locks(p *model.Program, f *ir.Func, depth int, seen map[string]bool) bool {
 		if n == nil || n.Kind > ir.NodeDefer {
 			return false
 		}
-		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && locked(&e) }) ||
-			slices.ContainsFunc(p.Calls.RunsAny(f, n), func(s string) bool { return locks(p, p.IR.Funcs[s], depth-1, seen) })
+		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && isLockingRead(&e) }) ||
+			slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool { return reachesLockingRead(p, p.IR.Funcs[s], depth-1, seen) })
 	})
 }
 
-// locked: the read's statement or builder says so.
-func locked(e *ir.Effect) bool {
+// isLockingRead reports whether the statement or query builder of e requests a row
+// lock.
+func isLockingRead(e *ir.Effect) bool {
 	return e.Lock || slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind == "lock" })
 }
 
-// LookedUp is the call on a way that looks for the row which an insert at its end makes, and
-// the one in the same function that leads to the insert, where nothing else would tell two
-// deliveries apart that look at the same time: no lock, no claim, no row beside it that is
-// one of a kind. false for none.
-func (w *Finder) LookedUp(way *paths.Way, e *ir.Effect) (look, insert paths.Level, ok bool) {
+// UnlockedLookup finds a lookup of the row that e inserts and the call in the same
+// function that leads to the insert. It fails if a lock, claim or unique insert on
+// the chain would separate concurrent deliveries.
+func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
 	for _, l := range way.Path {
-		if heuristic.NamesDedupe(l.Func.Name) {
-			return paths.Level{}, paths.Level{}, false
+		if heuristic.IsDedupeName(l.Func.Name) {
+			return paths.Frame{}, paths.Frame{}, false
 		}
-		g := cfg.NewReaching(l.Func)
+		g := cfg.NewGraph(l.Func)
 		for _, n := range l.Func.Nodes {
-			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.Together(n, l.Node) {
+			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if heuristic.NamesLock(n.Text) || w.locks(l.Func, n, 4) || w.dedupes(l.Func, n, plainTable(e.Table), 5) != "" {
-				return paths.Level{}, paths.Level{}, false
+			if heuristic.IsLockName(n.Text) || w.takesLock(l.Func, n, 4) || w.findClaim(l.Func, n, normalizeTable(e.Table), 5) != "" {
+				return paths.Frame{}, paths.Frame{}, false
 			}
-			if g.Before(n, l.Node) && w.looksUp(l.Func, n, e) && turns(g, n, l.Node) {
-				look, insert = paths.Level{Func: l.Func, Node: n}, l
+			if g.Before(n, l.Node) && w.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
+				look, insert = paths.Frame{Func: l.Func, Node: n}, l
 			}
 		}
 	}
 	return look, insert, look.Node != nil
 }
 
-// looksUp: a call reads the table of an insert by what the message tells, and changes nothing.
-func (w *Finder) looksUp(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+// looksUpRow reports whether n reads the table of e by a key from the message and
+// changes nothing.
+func (w *Finder) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	reads := false
-	for _, t := range w.stores.Touches(f, n) {
-		if t.Op != ir.Recalls {
+	for _, t := range w.stores.Accesses(f, n) {
+		if t.Op != ir.KeyGet {
 			return false
 		}
-		reads = reads || t.Effect != nil && (plainTable(t.Effect.Table) == plainTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
+		reads = reads || t.Effect != nil && (normalizeTable(t.Effect.Table) == normalizeTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
 	}
-	return reads && w.stores.KeyedBy(f, n)
+	return reads && w.stores.CallUsesMessage(f, n)
 }
 
-// turns: where a call finds something, another is not come to.
-func turns(r *cfg.Reaching, on, to *ir.Node) bool {
+// skipsIfFound reports whether the call to is skipped when the lookup on finds a
+// record.
+func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 	at := r.BlockOf(to)
 	for i := range r.F.Blocks {
 		b := &r.F.Blocks[i]
-		if len(b.Succs) != 2 || r.IsHead(i, at) || r.LeadsTo(i, 0, at) == r.LeadsTo(i, 1, at) {
+		if len(b.Succs) != 2 || r.IsLoopHead(i, at) || r.LeadsTo(i, 0, at) == r.LeadsTo(i, 1, at) {
 			continue
 		}
 		onTrue := r.LeadsTo(i, 0, at)
-		if slices.ContainsFunc(b.Asks, func(a ir.Ask) bool {
-			switch a.Form {
-			case ir.AsksError, ir.AsksThere, ir.AsksTruth:
-				return a.Node == on.ID && a.Yes != onTrue
-			case ir.AsksKind: // errors.Is(err, ErrNotFound)
-				return a.Node == on.ID && a.Yes == onTrue
+		if slices.ContainsFunc(b.CallTests, func(a ir.CallTest) bool {
+			switch a.Kind {
+			case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:
+				return a.Node == on.ID && a.OnTrue != onTrue
+			case ir.TestsErrorKind: // errors.Is(err, ErrNotFound)
+				return a.Node == on.ID && a.OnTrue == onTrue
 			}
 			return false
 		}) {
@@ -121,9 +124,10 @@ func turns(r *cfg.Reaching, on, to *ir.Node) bool {
 	return false
 }
 
-// locks: a call, or what it runs, keeps others out, in all processes.
-func (w *Finder) locks(f *ir.Func, n *ir.Node, depth int) bool {
-	if n.Keyed != nil && n.Keyed.Op == ir.Claims && !n.Keyed.Memory {
+// takesLock reports whether n or its callees take a lock that excludes other
+// processes.
+func (w *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
+	if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent && !n.KeyAccess.Memory {
 		return true
 	}
 	if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
@@ -139,14 +143,14 @@ func (w *Finder) locks(f *ir.Func, n *ir.Node, depth int) bool {
 	if depth == 0 || n.Entry != nil {
 		return false
 	}
-	return slices.ContainsFunc(w.Below(f, n), func(g *ir.Func) bool { return w.locksIn(g, depth-1) })
+	return slices.ContainsFunc(w.Callees(f, n), func(g *ir.Func) bool { return w.takesLockIn(g, depth-1) })
 }
 
-func (w *Finder) locksIn(g *ir.Func, depth int) bool {
+func (w *Finder) takesLockIn(g *ir.Func, depth int) bool {
 	if got, ok := w.locking[g.Symbol]; ok {
 		return got
 	}
 	w.locking[g.Symbol] = false
-	w.locking[g.Symbol] = slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && w.locks(g, n, depth) })
+	w.locking[g.Symbol] = slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && w.takesLock(g, n, depth) })
 	return w.locking[g.Symbol]
 }

@@ -9,34 +9,33 @@ import (
 // more than that is made of a whole row, and tells of none of its columns.
 const maxCompared = 3
 
-// Orders are the columns and fields that some code orders by, by plain names of table and
-// column; the table is "" where it isn't known.
-type Orders map[string]bool
+// OrderColumns is a set of columns and fields that the program compares by order.
+// Keys are normalized table and column names; the table is empty if unknown.
+type OrderColumns map[string]bool
 
-// Has reports whether a column of a table, or one of an unknown table that is called so, is
-// among them.
-func (o Orders) Has(table, column string) bool {
-	c := "." + heuristic.PlainName(column)
-	return o[c] || o[plainTable(table)+c] || table == "" && o["*"+c]
+// Has reports whether the set contains column for table or for an unknown table.
+func (o OrderColumns) Has(table, column string) bool {
+	c := "." + heuristic.NormalizeColumn(column)
+	return o[c] || o[normalizeTable(table)+c] || table == "" && o["*"+c]
 }
 
-func (o Orders) add(table, column string) {
-	if c := heuristic.PlainName(column); c != "" {
-		o[plainTable(table)+"."+c], o["*."+c] = true, true
+func (o OrderColumns) add(table, column string) {
+	if c := heuristic.NormalizeColumn(column); c != "" {
+		o[normalizeTable(table)+"."+c], o["*."+c] = true, true
 	}
 }
 
-// OrderedBy are what some code orders by: a statement compares it with < or >, or two times
-// are compared of which one is read from it.
-func (w *Finder) OrderedBy() Orders {
-	out := Orders{}
+// ComparedColumns returns the columns that a statement or branch compares by order,
+// such as with < or time.Time.Before.
+func (w *Finder) ComparedColumns() OrderColumns {
+	out := OrderColumns{}
 	for _, s := range w.prog.IR.Order {
 		f := w.prog.IR.Funcs[s]
 		if f.Test {
 			continue
 		}
 		for i := range f.Blocks {
-			if fork := f.Blocks[i].Fork; fork != nil && fork.Ordered {
+			if fork := f.Blocks[i].Branch; fork != nil && fork.ComparesTimes {
 				reads := w.from.ReadsOf(f, fork.From)
 				if len(reads) > maxCompared {
 					continue
@@ -51,14 +50,14 @@ func (w *Finder) OrderedBy() Orders {
 				continue
 			}
 			for i := range n.Effects {
-				orderedIn(&n.Effects[i], out)
+				addOrderComparisons(&n.Effects[i], out)
 			}
 		}
 	}
 	return out
 }
 
-func orderedIn(e *ir.Effect, out Orders) {
+func addOrderComparisons(e *ir.Effect, out OrderColumns) {
 	if e.Statement == nil {
 		return
 	}

@@ -10,35 +10,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
-// InOrder reports whether the messages about one entity come to the handler of a way in the
-// order in which they were published: a partition of a log keeps it, and what comes a
-// second time is followed by all that came after it. Not where several goroutines handle
-// messages of a partition, or where the module publishes without a key.
-func (w *Finder) InOrder(way *paths.Way) bool {
-	return w.fromLog(&way.Handler) && !spawns(way) && !w.sideBySide(way.Path[0].Func) && !w.keyless()
+// DeliveredInOrder reports whether messages about one entity reach the chain's
+// handler in publication order. A partitioned log guarantees that, even on replay,
+// unless goroutines share a partition or the module publishes without a key.
+func (w *Finder) DeliveredInOrder(way *paths.Chain) bool {
+	return w.usesPartitionedLog(&way.Handler) && !crossesGoroutine(way) && !w.runsConcurrently(way.Path[0].Func) && !w.publishesWithoutKey()
 }
 
-// fromLog: the broker is a log with partitions.
-func (w *Finder) fromLog(h *handlers.Handler) bool {
+// usesPartitionedLog reports whether the broker of h is a partitioned log.
+func (w *Finder) usesPartitionedLog(h *handlers.Handler) bool {
 	if h.Broker == "watermill" {
-		return w.transport() == "kafka"
+		return w.watermillTransport() == "kafka"
 	}
 	return slices.Contains([]string{"kafka", "kinesis", "eventhubs"}, h.Broker)
 }
 
-// watermill is how the packages of its transports begin.
-const watermill = "github.com/ThreeDotsLabs/watermill-"
+// watermillPrefix is the import path prefix of Watermill's transports.
+const watermillPrefix = "github.com/ThreeDotsLabs/watermill-"
 
-// transport is the broker that watermill receives from; "" where there are several, or none
-// is known.
-func (w *Finder) transport() string {
+// watermillTransport returns the broker that Watermill subscribes to, or "" unless
+// there is exactly one.
+func (w *Finder) watermillTransport() string {
 	found := ""
 	for _, s := range w.prog.IR.Order {
 		for _, n := range w.prog.IR.Funcs[s].Nodes {
-			if n == nil || w.prog.IR.Funcs[s].Test || !strings.HasPrefix(n.Static, watermill) || !strings.HasSuffix(n.Static, ".NewSubscriber") {
+			if n == nil || w.prog.IR.Funcs[s].Test || !strings.HasPrefix(n.Static, watermillPrefix) || !strings.HasSuffix(n.Static, ".NewSubscriber") {
 				continue
 			}
-			name, _, _ := strings.Cut(strings.TrimPrefix(n.Static, watermill), "/")
+			name, _, _ := strings.Cut(strings.TrimPrefix(n.Static, watermillPrefix), "/")
 			if found != "" && found != name {
 				return ""
 			}
@@ -48,18 +47,19 @@ func (w *Finder) transport() string {
 	return found
 }
 
-// spawns: on the way a goroutine is started, so that the next message doesn't wait for it.
-func spawns(way *paths.Way) bool {
-	return slices.ContainsFunc(way.Path, func(l paths.Level) bool { return isSpawn(l.Node) })
+// crossesGoroutine reports whether the chain starts a goroutine, which the next
+// message does not wait for.
+func crossesGoroutine(way *paths.Chain) bool {
+	return slices.ContainsFunc(way.Path, func(l paths.Frame) bool { return isSpawn(l.Node) })
 }
 
 func isSpawn(n *ir.Node) bool {
 	return n.Kind == ir.NodeGo || n.Kind == ir.NodeCall && n.Entry == nil && (strings.HasSuffix(n.Text, ".Go") || strings.HasSuffix(n.Text, ".Submit"))
 }
 
-// sideBySide: several goroutines that a loop starts run a function, and share what they
-// receive from.
-func (w *Finder) sideBySide(f *ir.Func) bool {
+// runsConcurrently reports whether f runs in several goroutines that are started in
+// a loop and share a consumer.
+func (w *Finder) runsConcurrently(f *ir.Func) bool {
 	seen := map[string]bool{}
 	work := []*ir.Func{f}
 	for len(work) > 0 && len(seen) < 40 {
@@ -69,8 +69,8 @@ func (w *Finder) sideBySide(f *ir.Func) bool {
 			continue
 		}
 		seen[f.Symbol] = true
-		for _, c := range w.starters(f) {
-			if c.Node.InLoop && isSpawn(c.Node) && !w.apiece(c, f) {
+		for _, c := range w.allCallers(f) {
+			if c.Node.InLoop && isSpawn(c.Node) && !w.hasOwnConsumer(c, f) {
 				return true
 			}
 			work = append(work, c.Func)
@@ -79,24 +79,26 @@ func (w *Finder) sideBySide(f *ir.Func) bool {
 	return false
 }
 
-// starters are all calls of a function, and those that are given the literal that it is.
-func (w *Finder) starters(f *ir.Func) []paths.Level {
-	var out []paths.Level
+// allCallers returns the calls of f and, for a closure, the calls that it is passed
+// to.
+func (w *Finder) allCallers(f *ir.Func) []paths.Frame {
+	var out []paths.Frame
 	if parent := w.prog.IR.Funcs[f.Parent]; parent != nil {
 		for _, n := range parent.Nodes {
-			if n != nil && n.Kind <= ir.NodeDefer && paths.Gives(n, f.Symbol) {
-				out = append(out, paths.Level{Func: parent, Node: n})
+			if n != nil && n.Kind <= ir.NodeDefer && paths.UsesClosure(n, f.Symbol) {
+				out = append(out, paths.Frame{Func: parent, Node: n})
 			}
 		}
 	}
-	for _, c := range append(w.from.Callers(f), w.from.Others(f)...) {
-		out = append(out, paths.Level(c))
+	for _, c := range append(w.from.Callers(f), w.from.NonHandlerCallers(f)...) {
+		out = append(out, paths.Frame(c))
 	}
 	return out
 }
 
-// apiece: each goroutine gets, or makes, something of its own to receive from.
-func (w *Finder) apiece(c paths.Level, f *ir.Func) bool {
+// hasOwnConsumer reports whether each goroutine started by c receives or creates
+// its own consumer.
+func (w *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 	made := func(v *ir.Value) bool {
 		return v != nil && v.Kind == ir.ValueCall && v.Class != catalog.Message && v.Type != "Context" &&
 			v.Index < len(c.Func.Nodes) && c.Func.Nodes[v.Index] != nil && c.Func.Nodes[v.Index].InLoop
@@ -106,11 +108,11 @@ func (w *Finder) apiece(c paths.Level, f *ir.Func) bool {
 			return true
 		}
 	}
-	return w.consumes(f, 4)
+	return w.createsConsumer(f, 4)
 }
 
-// consumes: a function makes a consumer, itself or through what it calls.
-func (w *Finder) consumes(f *ir.Func, depth int) bool {
+// createsConsumer reports whether f or its callees create a consumer.
+func (w *Finder) createsConsumer(f *ir.Func, depth int) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		switch {
 		case n == nil || n.Kind > ir.NodeDefer:
@@ -118,13 +120,13 @@ func (w *Finder) consumes(f *ir.Func, depth int) bool {
 		case n.Entry != nil:
 			return n.Entry.Kind == catalog.Consumer
 		}
-		return depth > 0 && slices.ContainsFunc(w.Below(f, n), func(g *ir.Func) bool { return w.consumes(g, depth-1) })
+		return depth > 0 && slices.ContainsFunc(w.Callees(f, n), func(g *ir.Func) bool { return w.createsConsumer(g, depth-1) })
 	})
 }
 
-// keyless: the module publishes to a log, and gives none of its messages a key that others
-// about the same thing have too.
-func (w *Finder) keyless() bool {
+// publishesWithoutKey reports whether the module publishes to Kafka but never with
+// a key that identifies an entity.
+func (w *Finder) publishesWithoutKey() bool {
 	published := false
 	for _, s := range w.prog.IR.Order {
 		f := w.prog.IR.Funcs[s]
@@ -133,10 +135,10 @@ func (w *Finder) keyless() bool {
 				continue
 			}
 			from := ir.Sources(0)
-			for _, o := range n.From {
+			for _, o := range n.ArgLineage {
 				from |= w.from.Of(f, o.Field("Key"))
 			}
-			if from&^(ir.FromConst|ir.FromFresh) != 0 {
+			if from&^(ir.FromConst|ir.FromNondeterministic) != 0 {
 				return false
 			}
 			published = true

@@ -9,47 +9,48 @@ import (
 	"github.com/deliverylint/deliverylint/internal/model"
 )
 
-// Idle reports whether what a call runs is known, all of it, and nothing of it lasts:
-// the functions log, decode and look at things.
-func (d *Dedupe) Idle(f *ir.Func, n *ir.Node) bool {
-	runs := d.prog.Calls.RunsAny(f, n)
-	return len(runs) > 0 && !slices.ContainsFunc(runs, func(s string) bool { return !d.idle(s, idleDepth) })
+// IsEffectFreeCall reports whether n is resolved and its callees only read, decode
+// or log.
+func (d *Checks) IsEffectFreeCall(f *ir.Func, n *ir.Node) bool {
+	runs := d.prog.Calls.PossibleCallees(f, n)
+	return len(runs) > 0 && !slices.ContainsFunc(runs, func(s string) bool { return !d.effectFree(s, idleDepth) })
 }
 
-// IdleFunc is the same of a function.
-func (d *Dedupe) IdleFunc(symbol string) bool { return d.idle(symbol, idleDepth) }
+// IsEffectFreeFunc reports whether a function and all its callees are known to have
+// no durable effect.
+func (d *Checks) IsEffectFreeFunc(symbol string) bool { return d.effectFree(symbol, idleDepth) }
 
 const idleDepth = 5
 
-func (d *Dedupe) idle(symbol string, depth int) bool {
+func (d *Checks) effectFree(symbol string, depth int) bool {
 	f := d.prog.IR.Funcs[symbol]
 	if f == nil {
-		return inert(symbol)
+		return isInertStdlib(symbol)
 	}
-	if depth == 0 || d.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.Outboxes|ir.Outside|ir.Transacts) != 0 {
+	if depth == 0 || d.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 {
 		return false
 	}
-	return !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !d.idles(f, n, depth) })
+	return !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !d.effectFreeNode(f, n, depth) })
 }
 
-// idles is the same of a node.
-func (d *Dedupe) idles(f *ir.Func, n *ir.Node, depth int) bool {
+func (d *Checks) effectFreeNode(f *ir.Func, n *ir.Node, depth int) bool {
 	switch {
-	case n.Kind == ir.NodeSend, n.Kind == ir.NodeMap, n.Kind == ir.NodeKeep, n.Keyed != nil:
+	case n.Kind == ir.NodeSend, n.Kind == ir.NodeMap, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
 		return false
 	case n.Kind > ir.NodeDefer, n.IsBuiltin():
 		return true
 	case len(n.Effects) > 0 || n.Entry != nil:
-		return d.harmless(f, n)
+		return d.isReadOnly(f, n)
 	}
-	if runs := d.prog.Calls.RunsAny(f, n); len(runs) > 0 {
-		return !slices.ContainsFunc(runs, func(s string) bool { return !d.idle(s, depth-1) })
+	if runs := d.prog.Calls.PossibleCallees(f, n); len(runs) > 0 {
+		return !slices.ContainsFunc(runs, func(s string) bool { return !d.effectFree(s, depth-1) })
 	}
-	return n.Static != "" && inert(n.Static) || n.Iface == "error" || n.Iface != "" && inert(n.Iface+".")
+	return n.Static != "" && isInertStdlib(n.Static) || n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
 }
 
-// inert: a function of the standard library that changes nothing outside the process.
-func inert(symbol string) bool {
+// isInertStdlib reports whether symbol is in a standard library package that has no
+// durable effects.
+func isInertStdlib(symbol string) bool {
 	path := strings.TrimLeft(symbol, "(*")
 	for _, prefix := range []string{"fmt.", "log.", "net/mail.", "net/url.", "path.", "html.", "text/", "unicode", "log/slog.", "errors.", "encoding/", "strings.", "strconv.", "bytes.", "time.", "context.", "slices.", "maps.", "sort.", "math", "regexp.", "sync.", "crypto/", "hash"} {
 		if strings.HasPrefix(path, prefix) {
@@ -59,38 +60,38 @@ func inert(symbol string) bool {
 	return false
 }
 
-// Notes reports whether a call does nothing but note that the delivery was handled, in
-// the store that its function has asked before, and nothing comes after it. Where the
-// function does nothing else, what it stores is what the delivery is for.
-func (d *Dedupe) Notes(f *ir.Func, n *ir.Node) bool {
-	touches := slices.DeleteFunc(d.Touches(f, n), func(t Touch) bool { return t.Op == ir.Recalls })
-	if len(touches) == 0 || d.goesOn(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && d.mayWork(f, m) }) {
+// OnlyMarksProcessed reports whether n only records the delivery in the store that
+// a duplicate check of f reads, and no effect follows. It returns false if f does
+// no other work, since the record is then the work itself.
+func (d *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
+	touches := slices.DeleteFunc(d.Accesses(f, n), func(t Access) bool { return t.Op == ir.KeyGet })
+	if len(touches) == 0 || d.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && d.mayDoWork(f, m) }) {
 		return false
 	}
-	return slices.ContainsFunc(d.Gates(f), func(g Gate) bool {
-		return g.Keyed && g.Node != n && g.Form != ir.AsksState && len(g.Lookups) > 0 && !slices.ContainsFunc(touches, func(t Touch) bool {
-			return (t.Op != ir.Remembers && t.Op != ir.Claims) || !slices.ContainsFunc(g.Lookups, func(l Touch) bool { return l.Same(&t) })
+	return slices.ContainsFunc(d.In(f), func(g Check) bool {
+		return g.Keyed && g.Node != n && g.Form != ir.TestsState && len(g.Lookups) > 0 && !slices.ContainsFunc(touches, func(t Access) bool {
+			return (t.Op != ir.KeySet && t.Op != ir.KeySetIfAbsent) || !slices.ContainsFunc(g.Lookups, func(l Access) bool { return l.SameStore(&t) })
 		})
 	})
 }
 
-// mayWork: a call changes something that lasts, or nobody knows: it is given the message
-// and may fail.
-func (d *Dedupe) mayWork(f *ir.Func, n *ir.Node) bool {
+// mayDoWork reports whether n has a durable effect, or is an unanalyzed call that
+// takes the message and may fail.
+func (d *Checks) mayDoWork(f *ir.Func, n *ir.Node) bool {
 	if n.Kind > ir.NodeDefer {
 		return false
 	}
-	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && d.prog.IR.Funcs[n.Static] == nil && !inert(n.Static)
-	return !d.harmless(f, n) || unread && n.ErrResult && handlers.HasMessage(n)
+	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && d.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
+	return !d.isReadOnly(f, n) || unread && n.ErrResult && handlers.HasMessageArg(n)
 }
 
-// Caches reports whether what a call runs brings a cache up to date: the first of its
-// own calls is one of a cache. That may be lost.
-func Caches(p *model.Program, f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(p.Calls.RunsAny(f, n), func(s string) bool {
+// UpdatesCache reports whether the first resolved call in a callee of n has a
+// cache-like name. Losing such an update is harmless.
+func UpdatesCache(p *model.Program, f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool {
 		for _, m := range p.IR.Funcs[s].Nodes {
-			if m != nil && m.Kind == ir.NodeCall && len(p.Calls.RunsAny(p.IR.Funcs[s], m)) > 0 {
-				return slices.ContainsFunc(p.Calls.RunsAny(p.IR.Funcs[s], m), func(t string) bool {
+			if m != nil && m.Kind == ir.NodeCall && len(p.Calls.PossibleCallees(p.IR.Funcs[s], m)) > 0 {
+				return slices.ContainsFunc(p.Calls.PossibleCallees(p.IR.Funcs[s], m), func(t string) bool {
 					return strings.Contains(strings.ToLower(p.IR.Funcs[t].Name), "cache")
 				})
 			}

@@ -13,70 +13,82 @@ import (
 // This file tells by names what a call is for. A name is the last resort, and
 // here it only ever silences.
 
-// IsLogWrite: the calls write or publish log or audit entries.
-func IsLogWrite(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path, func(l paths.Level) bool { return heuristic.IsLogName(l.Func.Name) || heuristic.IsLogName(l.Node.Text) })
+// IsAuditLog reports whether names on the call path suggest a log or audit entry.
+func IsAuditLog(w paths.Witness) bool {
+	return slices.ContainsFunc(w.Path, func(l paths.Frame) bool {
+		return heuristic.IsAuditFuncName(l.Func.Name) || heuristic.IsAuditFuncName(l.Node.Text)
+	})
 }
 
-// IsLogChain: the same of the way of a delivery.
-func IsLogChain(w *paths.Way) bool { return IsLogWrite(paths.Witness{Path: w.Path}) }
+// WritesAuditLog reports whether names on the chain suggest a log or audit entry.
+func WritesAuditLog(w *paths.Chain) bool { return IsAuditLog(paths.Witness{Path: w.Path}) }
 
-// Mails: by their names, the calls send mail, which nobody can do exactly once.
-func Mails(w paths.Witness) bool { return witnessNamed(w, "mail") }
+// SendsMail reports whether names on the call path suggest sending email, which
+// cannot be done exactly once.
+func SendsMail(w paths.Witness) bool { return mentionsAny(w, "mail") }
 
-// Telemetry: the calls publish measurements, or tell caches to forget.
-func Telemetry(w paths.Witness) bool { return witnessNamed(w, heuristic.Telemetry()...) }
+// IsTelemetry reports whether names on the call path suggest metrics or cache
+// invalidation.
+func IsTelemetry(w paths.Witness) bool { return mentionsAny(w, heuristic.TelemetryWords()...) }
 
-// Measures: by its name, a function publishes measurements or tells caches to forget.
-func Measures(f *ir.Func) bool { return named([]string{f.Name}, heuristic.Telemetry()) }
+// IsTelemetryFunc reports whether the name of f suggests metrics or cache
+// invalidation.
+func IsTelemetryFunc(f *ir.Func) bool {
+	return anyNameContains([]string{f.Name}, heuristic.TelemetryWords())
+}
 
-// IsEventLog tells by its name a function that appends to, or reads, a log of events
-// which is the state, and not what tells of it: a method of a type that is called a log, a
-// journal or an event store.
+// IsEventLog reports whether f is a method that starts with one of verbs, on a type
+// named like a log, journal or event store. Such a log is the primary state.
 func IsEventLog(f *ir.Func, verbs ...string) bool {
 	owner, method, ok := strings.Cut(strings.ToLower(strings.TrimLeft(f.Name, "(*")), ").")
 	return ok && slices.ContainsFunc([]string{"log", "journal", "eventstore"}, func(x string) bool { return strings.HasSuffix(owner, x) }) &&
 		slices.ContainsFunc(verbs, func(v string) bool { return strings.HasPrefix(method, v) })
 }
 
-// ReadsLog: a log of events hands its messages on, one after the other, in the order in which
-// they were appended.
-func (w *Finder) ReadsLog(way *paths.Way) bool {
-	return slices.ContainsFunc(way.Path, func(l paths.Level) bool { return readsLog(l.Func) }) || w.loggedBy(way.Path[0].Func.Symbol, 2)
+// ReadsEventLog reports whether the chain is driven by an event log reader, which
+// delivers events in append order.
+func (w *Finder) ReadsEventLog(way *paths.Chain) bool {
+	return slices.ContainsFunc(way.Path, func(l paths.Frame) bool { return isLogReader(l.Func) }) || w.calledByLogReader(way.Path[0].Func.Symbol, 2)
 }
 
-// loggedBy: what calls the function, or the value of a method, reads such a log.
-func (w *Finder) loggedBy(symbol string, depth int) bool {
+// calledByLogReader reports whether an event log reader calls symbol, directly or
+// through a method value.
+func (w *Finder) calledByLogReader(symbol string, depth int) bool {
 	return depth > 0 && slices.ContainsFunc(w.prog.Calls.Callers(symbol), func(c string) bool {
 		f := w.prog.IR.Funcs[c]
-		return readsLog(f) || f.Synthetic && w.loggedBy(c, depth-1)
+		return isLogReader(f) || f.Synthetic && w.calledByLogReader(c, depth-1)
 	})
 }
 
-func readsLog(f *ir.Func) bool {
+func isLogReader(f *ir.Func) bool {
 	return IsEventLog(f, "tail", "replay", "follow", "stream", "subscribe", "read", "rebuild", "project", "catchup")
 }
 
-// Unanswered: the function of the place, or one below it, has no way to tell that what it does has failed.
-func Unanswered(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path[w.Depth():], func(l paths.Level) bool { return !lower.Answers(l.Func) })
+// CannotReportError reports whether the reported function or one below it has no
+// result that could signal failure.
+func CannotReportError(w paths.Witness) bool {
+	return slices.ContainsFunc(w.Path[w.Depth():], func(l paths.Frame) bool { return !lower.CanReportFailure(l.Func) })
 }
 
-// DeadLetter: the calls put a message away that can't be handled.
-func DeadLetter(w paths.Witness) bool { return witnessNamed(w, "dlq", "deadletter") }
+// IsDeadLetter reports whether names on the call path suggest dead-lettering.
+func IsDeadLetter(w paths.Witness) bool { return mentionsAny(w, "dlq", "deadletter") }
 
-// witnessNamed reports whether a call, a constant argument or the type of a payload has
-// one of the words in its name.
-func witnessNamed(w paths.Witness, words ...string) bool { return named(names(w), words) }
+// mentionsAny reports whether a callee, constant argument or payload type on the
+// call path contains one of words.
+func mentionsAny(w paths.Witness, words ...string) bool {
+	return anyNameContains(witnessNames(w), words)
+}
 
-func named(names, words []string) bool {
+func anyNameContains(names, words []string) bool {
 	return slices.ContainsFunc(names, func(n string) bool {
 		l := strings.ToLower(strings.NewReplacer("_", "", "-", "").Replace(n))
 		return slices.ContainsFunc(words, func(x string) bool { return strings.Contains(l, x) })
 	})
 }
 
-func names(w paths.Witness) []string {
+// witnessNames returns the callee names, constant arguments and payload types on
+// the call path.
+func witnessNames(w paths.Witness) []string {
 	var names []string
 	for i, l := range w.Path {
 		names = append(names, l.Node.Text)
@@ -93,9 +105,9 @@ func names(w paths.Witness) []string {
 	return names
 }
 
-// Notice: by a name on the way down from the place the calls tell people something:
-// a notification, a message to a user or to a chat.
-func Notice(w paths.Witness) bool {
+// IsUserNotification reports whether names at or below the reported call suggest a
+// notification to a user or a chat.
+func IsUserNotification(w paths.Witness) bool {
 	for i, l := range w.Path[w.Depth():] {
 		if i > 0 && slices.Contains(heuristic.NoticePackages(), lastElement(l.Func.Package)) {
 			return true
@@ -104,7 +116,7 @@ func Notice(w paths.Witness) bool {
 		for _, a := range l.Node.Args {
 			names = append(names, a.Type)
 		}
-		if slices.ContainsFunc(names, heuristic.IsNotice) {
+		if slices.ContainsFunc(names, heuristic.IsNotificationName) {
 			return true
 		}
 	}

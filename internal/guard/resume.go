@@ -11,12 +11,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// Along is the way that some calls are, whoever calls the first of them.
-func (w *Finder) Along(path []paths.Level) *paths.Way { return &paths.Way{Path: path, From: w.from} }
+// FromFrames returns the chain for path without a handler, so that any caller of
+// its first function is considered.
+func (w *Finder) FromFrames(path []paths.Frame) *paths.Chain {
+	return &paths.Chain{Path: path, Tracer: w.from}
+}
 
-// Comes reports whether a function can come to a call when a column of the row that it
-// reads has some value.
-func (w *Finder) Comes(f *ir.Func, column, value string, to *ir.Node) bool {
+// ReachableInState reports whether f can reach the call to when column has the
+// given value in the row that it reads.
+func (w *Finder) ReachableInState(f *ir.Func, column, value string, to *ir.Node) bool {
 	at := f.BlockOf(to)
 	seen, work := make([]bool, len(f.Blocks)), []int{0}
 	for len(work) > 0 {
@@ -29,7 +32,7 @@ func (w *Finder) Comes(f *ir.Func, column, value string, to *ir.Node) bool {
 			return true
 		}
 		b := &f.Blocks[i]
-		if side := w.sideFor(f, b, column, value); side >= 0 {
+		if side := w.successorInState(f, b, column, value); side >= 0 {
 			work = append(work, b.Succs[side])
 		} else {
 			work = append(work, b.Succs...)
@@ -38,21 +41,21 @@ func (w *Finder) Comes(f *ir.Func, column, value string, to *ir.Node) bool {
 	return false
 }
 
-// sideFor is the branch that is taken if a column has a value, -1 where the branch doesn't
-// ask that.
-func (w *Finder) sideFor(f *ir.Func, b *ir.Block, column, value string) int {
-	if b.Fork == nil || len(b.Succs) != 2 || !slices.ContainsFunc(w.from.ReadsOf(f, b.Fork.From), func(r valueflow.Read) bool {
+// successorInState returns the index of the successor of b taken when column has
+// the given value, or -1 if b does not test it.
+func (w *Finder) successorInState(f *ir.Func, b *ir.Block, column, value string) int {
+	if b.Branch == nil || len(b.Succs) != 2 || !slices.ContainsFunc(w.from.ReadsOf(f, b.Branch.From), func(r valueflow.Read) bool {
 		return r.Field != "" && sameField(r.Field, column)
 	}) {
 		return -1
 	}
 	holds := value == "true"
 	switch {
-	case len(b.Fork.Consts) == 1 && b.Fork.Op == "==":
-		holds = b.Fork.Consts[0] == value
-	case len(b.Fork.Consts) == 1 && b.Fork.Op == "!=":
-		holds = b.Fork.Consts[0] != value
-	case b.Fork.Op != "" || value != "true" && value != "false":
+	case len(b.Branch.Consts) == 1 && b.Branch.Op == "==":
+		holds = b.Branch.Consts[0] == value
+	case len(b.Branch.Consts) == 1 && b.Branch.Op == "!=":
+		holds = b.Branch.Consts[0] != value
+	case b.Branch.Op != "" || value != "true" && value != "false":
 		return -1
 	}
 	if holds {
@@ -61,9 +64,9 @@ func (w *Finder) sideFor(f *ir.Func, b *ir.Block, column, value string) int {
 	return 1
 }
 
-// TakenUp reports whether some code looks for all rows of a table that are in a state: it
-// may go on with what was left in it.
-func (w *Finder) TakenUp(table, column, value string) bool {
+// IsStateScanned reports whether some statement selects all rows of table whose
+// column has the given value, and so may resume unfinished work.
+func (w *Finder) IsStateScanned(table, column, value string) bool {
 	for _, symbol := range w.prog.IR.Order {
 		f := w.prog.IR.Funcs[symbol]
 		if f.Test {
@@ -71,7 +74,7 @@ func (w *Finder) TakenUp(table, column, value string) bool {
 		}
 		for _, n := range f.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
-				return (table == "" || e.Table == "" || plainTable(e.Table) == plainTable(table)) && w.looksFor(f, n, &e, column, value)
+				return (table == "" || e.Table == "" || normalizeTable(e.Table) == normalizeTable(table)) && w.scansState(f, n, &e, column, value)
 			}) {
 				return true
 			}
@@ -80,15 +83,15 @@ func (w *Finder) TakenUp(table, column, value string) bool {
 	return false
 }
 
-// looksFor: a statement's condition has the state, and no key.
-func (w *Finder) looksFor(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
+// scansState reports whether the condition of e matches the state and has no ID.
+func (w *Finder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
 	compared, lineage := store.Conditions(e)
 	found := false
 	for _, c := range compared {
 		switch {
-		case heuristic.PlainName(c.Name) == "id":
+		case heuristic.NormalizeColumn(c.Name) == "id":
 			return false
-		case heuristic.PlainName(c.Name) != heuristic.PlainName(column):
+		case heuristic.NormalizeColumn(c.Name) != heuristic.NormalizeColumn(column):
 		case c.From == sqltext.FromLiteral:
 			found = found || c.Literal == value && c.Op != "<>" && c.Op != "not in"
 		default:

@@ -12,38 +12,39 @@ import (
 // maxRetryDepth bounds the calls from what is tried again down to a write.
 const maxRetryDepth = 4
 
-// Retry is a write in what is tried again until it succeeds: Path[0] is the call
-// that is, the last level the write's.
+// Retry is a write inside a retried call. Path runs from that call to the write.
 type Retry struct {
-	Path   []paths.Level
+	Path   []paths.Frame
 	Effect *ir.Effect
 	ways   *Finder
 }
 
-// Remade is the key of the inserted row that each try makes anew, "" for none.
-func (r *Retry) Remade() string {
+// RegeneratedKey returns the key column of the inserted row that each attempt
+// generates again, or "".
+func (r *Retry) RegeneratedKey() string {
 	calls := make([]ir.Call, 0, len(r.Path))
 	for _, l := range r.Path[1:] {
 		calls = append(calls, ir.Call(l))
 	}
-	return r.ways.prog.Store.Remade(r.ways.from, calls, r.Effect)
+	return r.ways.prog.Store.RegeneratedKey(r.ways.from, calls, r.Effect)
 }
 
-// Guarded says what makes a second try harmless, "" for nothing that is seen.
-func (r *Retry) Guarded() string {
-	way := paths.Way{Path: r.Path, From: r.ways.from}
-	return r.ways.Guarded(&way)
+// DuplicateGuard describes the guard that makes a second attempt safe, or returns
+// "".
+func (r *Retry) DuplicateGuard() string {
+	way := paths.Chain{Path: r.Path, Tracer: r.ways.from}
+	return r.ways.DuplicateGuard(&way)
 }
 
-// Retries are the writes that a function tries again, below the calls in it.
+// Retries returns the writes below the calls that f retries.
 func (w *Finder) Retries(f *ir.Func) []Retry {
 	var out []Retry
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
-		if triedAgain(f, n) || retriesLiteral(n) {
-			w.writesBelow([]paths.Level{{Func: f, Node: n}}, func(path []paths.Level, e *ir.Effect) {
+		if isRetriedOnAnyError(f, n) || isRetryLibraryCall(n) {
+			w.writesBelow([]paths.Frame{{Func: f, Node: n}}, func(path []paths.Frame, e *ir.Effect) {
 				out = append(out, Retry{path, e, w})
 			})
 		}
@@ -51,12 +52,12 @@ func (w *Finder) Retries(f *ir.Func) []Retry {
 	return out
 }
 
-func (w *Finder) writesBelow(path []paths.Level, do func([]paths.Level, *ir.Effect)) {
+func (w *Finder) writesBelow(path []paths.Frame, do func([]paths.Frame, *ir.Effect)) {
 	last := path[len(path)-1]
 	if len(path) > maxRetryDepth {
 		return
 	}
-	for _, g := range w.Below(last.Func, last.Node) {
+	for _, g := range w.Callees(last.Func, last.Node) {
 		if paths.OnPath(path, g) {
 			continue
 		}
@@ -64,7 +65,7 @@ func (w *Finder) writesBelow(path []paths.Level, do func([]paths.Level, *ir.Effe
 			if n == nil || n.Kind > ir.NodeDefer {
 				continue
 			}
-			next := append(slices.Clone(path), paths.Level{Func: g, Node: n})
+			next := append(slices.Clone(path), paths.Frame{Func: g, Node: n})
 			for i := range n.Effects {
 				if paths.IsWrite(&n.Effects[i]) {
 					do(next, &n.Effects[i])
@@ -77,18 +78,19 @@ func (w *Finder) writesBelow(path []paths.Level, do func([]paths.Level, *ir.Effe
 	}
 }
 
-// triedAgain: the call is made once more in a loop while it fails, whatever the
-// error is, and the loop is left when it succeeds.
-func triedAgain(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(cfg.AgainBlocks(f, n), func(bad int) bool { return !tellsErrors(f, bad, cfg.Innermost(f, f.BlockOf(n))) })
+// isRetriedOnAnyError reports whether a loop repeats n after any error and ends
+// when n succeeds.
+func isRetriedOnAnyError(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(cfg.RetryBlocks(f, n), func(bad int) bool { return !distinguishesErrors(f, bad, cfg.InnermostLoop(f, f.BlockOf(n))) })
 }
 
-// tellsErrors: on the branch of the failure one error is told from others; there
-// the tries go on for those of which it is known that nothing was stored.
-func tellsErrors(f *ir.Func, block, head int) bool {
+// distinguishesErrors reports whether the error branch starting at block inspects
+// the error. Such a loop is assumed to retry only errors after which nothing was
+// stored.
+func distinguishesErrors(f *ir.Func, block, head int) bool {
 	for block != head {
 		b := &f.Blocks[block]
-		if b.Cond != nil && b.Cond.Kind || b.Fork != nil || len(b.Asks) > 0 {
+		if b.Cond != nil && b.Cond.Kind || b.Branch != nil || len(b.CallTests) > 0 {
 			return true
 		}
 		if len(b.Succs) != 1 {
@@ -99,8 +101,9 @@ func tellsErrors(f *ir.Func, block, head int) bool {
 	return false
 }
 
-// retriesLiteral: a library calls a function literal until it succeeds.
-func retriesLiteral(n *ir.Node) bool {
+// isRetryLibraryCall reports whether n calls a library that repeats a callback
+// until it succeeds.
+func isRetryLibraryCall(n *ir.Node) bool {
 	pkg, name := n.Static, n.Static
 	if i := strings.LastIndexByte(n.Static, '.'); i >= 0 {
 		pkg, name = n.Static[:i], n.Static[i+1:]

@@ -7,23 +7,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// settled is what settles deliveries in a function and what it calls.
-type settled struct {
-	any    bool
+// ackInfo records whether a function acknowledges or rejects deliveries, and for
+// which broker.
+type ackInfo struct {
+	found  bool
 	broker string
 }
 
-// Settles reports whether a function, or what it calls, acks or gives back each
-// delivery on its own: where it returns without, the delivery comes again.
-func (p *Set) Settles(f *ir.Func) bool {
-	acks := p.acks(f, 2)
-	return acks.any && acks.broker != "kafka"
+// AcksIndividually reports whether f or its callees acknowledge or reject single
+// deliveries, so that returning without doing so causes a redelivery.
+func (p *Set) AcksIndividually(f *ir.Func) bool {
+	acks := p.findAcks(f, 2)
+	return acks.found && acks.broker != "kafka"
 }
 
-// acks looks for what settles deliveries. Handlers that are called, and what
-// they call, settle their own.
-func (p *Set) acks(f *ir.Func, depth int) settled {
-	var out settled
+// findAcks searches f and its callees up to depth for acknowledgements. Other
+// handlers are skipped because they acknowledge their own deliveries.
+func (p *Set) findAcks(f *ir.Func, depth int) ackInfo {
+	var out ackInfo
 	if f == nil {
 		return out
 	}
@@ -34,47 +35,49 @@ func (p *Set) acks(f *ir.Func, depth int) settled {
 		for i := range n.Effects {
 			switch n.Effects[i].Kind {
 			case catalog.Ack, catalog.Nack, catalog.Requeue:
-				out.any = true
+				out.found = true
 				out.broker = n.Effects[i].Broker
 			}
 		}
-		if out.any || depth == 0 || n.Kind > ir.NodeDefer {
+		if out.found || depth == 0 || n.Kind > ir.NodeDefer {
 			continue
 		}
-		out = p.acksBelow(f, n, depth)
+		out = p.findAcksInCallees(f, n, depth)
 	}
 	return out
 }
 
-func (p *Set) acksBelow(f *ir.Func, n *ir.Node, depth int) settled {
+func (p *Set) findAcksInCallees(f *ir.Func, n *ir.Node, depth int) ackInfo {
 	symbols := p.calls.Resolve(n).Symbols
 	for _, a := range append([]*ir.Value{n.Dynamic}, n.Args...) {
-		symbols = append(slices.Clone(symbols), p.calls.FuncsFrom(a, f.Symbol)...)
+		symbols = append(slices.Clone(symbols), p.calls.DirectFuncs(a, f.Symbol)...)
 	}
 	for _, s := range symbols {
 		if _, handler := p.roots[s]; handler || !p.summary.Reach(s).Has(ir.Receives) {
 			continue
 		}
-		if worksOff(p.prog.Funcs[s]) {
+		if drainsDeliveryChannel(p.prog.Funcs[s]) {
 			continue // from a channel, whoever fills it
 		}
-		if got := p.acks(p.prog.Funcs[s], depth-1); got.any {
+		if got := p.findAcks(p.prog.Funcs[s], depth-1); got.found {
 			return got
 		}
 	}
-	return settled{}
+	return ackInfo{}
 }
 
-// worksOff: the function's own loop takes deliveries out of a channel.
-func worksOff(f *ir.Func) bool {
+// drainsDeliveryChannel reports whether f receives deliveries from a channel in a
+// loop.
+func drainsDeliveryChannel(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && n.Delivery })
 }
 
-// settle decides what acks. A failed delivery comes again where each is acked on
-// its own; of one whose offset is passed only stopping before it does.
-func (h *Handler) settle(f *ir.Func, acks settled) {
+// inferAckMode sets the ack mode from the acknowledgements in f. With individual
+// acknowledgements a failed delivery comes again; with offsets it does only if the
+// consumer stops.
+func (h *Handler) inferAckMode(f *ir.Func, acks ackInfo) {
 	switch {
-	case !acks.any:
+	case !acks.found:
 		return
 	case h.Ack == ir.AckAuto && h.Broker != "kafka":
 	case h.Ack == ir.AckOffset && h.Broker != "kafka": // a checkpoint

@@ -9,29 +9,29 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// markDeclared marks the functions that a comment declares to be handlers. Where the
-// code tells that a handler calls one, it tells all.
-func (p *Set) markDeclared() {
+// addAnnotatedHandlers adds the functions annotated as handlers. An annotation with
+// an ack mode is ignored if a discovered handler already reaches the function.
+func (p *Set) addAnnotatedHandlers() {
 	var declared []string
 	for _, s := range p.prog.Order {
-		if summary.Says(p.prog.Funcs[s], directive.Handler) != nil {
+		if summary.Annotation(p.prog.Funcs[s], directive.Handler) != nil {
 			declared = append(declared, s)
 		}
 	}
 	if len(declared) == 0 {
 		return
 	}
-	read := p.placesOf(p.reachedBy(slices.Collect(maps.Keys(p.roots))))
+	read := p.funcPositions(p.transitiveCallees(slices.Collect(maps.Keys(p.roots))))
 	for _, s := range declared {
 		f := p.prog.Funcs[s]
-		d := summary.Says(f, directive.Handler)
+		d := summary.Annotation(f, directive.Handler)
 		if _, ok := p.roots[s]; !ok && read[f.Pos] && d.Ack != "" {
 			continue
 		}
-		h := Handler{Way: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError}
-		switch acks := p.acks(f, 2); {
+		h := Handler{Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError}
+		switch acks := p.findAcks(f, 2); {
 		case d.Ack != "":
-		case acks.any:
+		case acks.found:
 			h.Broker, h.Ack, h.OnError = acks.broker, ir.AckExplicit, ir.Redeliver
 			if acks.broker == "kafka" {
 				h.Ack = ir.AckOffset
@@ -39,13 +39,14 @@ func (p *Set) markDeclared() {
 		case f.ErrResult >= 0:
 			h.Ack, h.OnError = ir.AckReturn, ir.Redeliver
 		}
-		h.Messages = behindReceiver(d.Message, f.Method)
+		h.Messages = shiftForReceiver(d.Message, f.Method)
 		p.addHandler(s, h)
 	}
 }
 
-// placesOf are the places of functions, which the instances of a generic one share.
-func (p *Set) placesOf(symbols map[string]bool) map[ir.Position]bool {
+// funcPositions returns the positions of the given functions. Instances of a
+// generic function share one.
+func (p *Set) funcPositions(symbols map[string]bool) map[ir.Position]bool {
 	out := map[ir.Position]bool{}
 	for s := range symbols {
 		if f := p.prog.Funcs[s]; f != nil {
@@ -55,33 +56,33 @@ func (p *Set) placesOf(symbols map[string]bool) map[ir.Position]bool {
 	return out
 }
 
-// markEntered marks the functions of which a comment says that handlers call them, where
-// no handler that was read does. Where the whole module was read none is missing, unless
-// somebody gives a reason.
-func (p *Set) markEntered() {
+// addAnnotatedEntries adds the functions annotated as called by handlers, unless a
+// discovered handler reaches them. In whole-module mode the annotation must give a
+// reason.
+func (p *Set) addAnnotatedEntries() {
 	var found []string
-	handled := p.placesOf(p.reached)
+	handled := p.funcPositions(p.reached)
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		d := summary.Says(f, directive.Handling)
-		if _, taken := p.Takes(s); d == nil || taken || handled[f.Pos] || p.prog.Whole && !d.Reasoned {
+		d := summary.Annotation(f, directive.Handling)
+		if _, taken := p.HandlerFor(s); d == nil || taken || handled[f.Pos] || p.prog.Whole && !d.Reasoned {
 			continue
 		}
 		found = append(found, s)
 	}
 	for _, s := range found {
 		f := p.prog.Funcs[s]
-		d := summary.Says(f, directive.Handling)
-		h := Handler{Symbol: s, Way: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError, Alone: d.Alone, Guarded: d.Guarded, Ordered: d.Ordered}
-		h.Messages, h.Stored = behindReceiver(d.Message, f.Method), behindReceiver(d.Stored, f.Method)
+		d := summary.Annotation(f, directive.Handling)
+		h := Handler{Symbol: s, Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError, Alone: d.Alone, Guarded: d.Guarded, Ordered: d.Ordered}
+		h.Messages, h.Stored = shiftForReceiver(d.Message, f.Method), shiftForReceiver(d.Stored, f.Method)
 		p.declared[s] = h
 	}
-	p.handling(found)
+	p.markReachableFrom(found)
 }
 
-// reachedBy are the functions that some call.
-func (p *Set) reachedBy(work []string) map[string]bool {
-	callees := p.callees()
+// transitiveCallees returns the functions reachable by calls from those in work.
+func (p *Set) transitiveCallees(work []string) map[string]bool {
+	callees := p.calleeMap()
 	seen := map[string]bool{}
 	for len(work) > 0 {
 		s := work[len(work)-1]

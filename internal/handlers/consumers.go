@@ -8,25 +8,23 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// made are the calls of a library that a consumer or a channel of deliveries may
-// come from: through fields, variables, parameters and the module's constructors.
-//
-// Where nobody in the module is seen to give a parameter, it is taken to come from
-// the constructors of the package, of lib, the library's package.
-func (p *Set) made(f *ir.Func, v *ir.Value, lib string) []ir.Call {
-	m := &makers{p: p, lib: lib, seen: map[*ir.Value]bool{}}
+// constructorCalls returns the library calls that may have created the consumer or
+// delivery channel v. A parameter without callers is assumed to come from a
+// constructor of library lib in the same package.
+func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
+	m := &constructorSearch{p: p, lib: lib, seen: map[*ir.Value]bool{}}
 	m.find(f, v, 8)
 	return m.out
 }
 
-type makers struct {
+type constructorSearch struct {
 	p    *Set
 	lib  string
 	seen map[*ir.Value]bool
 	out  []ir.Call
 }
 
-func (m *makers) find(f *ir.Func, v *ir.Value, depth int) {
+func (m *constructorSearch) find(f *ir.Func, v *ir.Value, depth int) {
 	if v == nil || f == nil || depth == 0 || m.seen[v] || len(m.out) > 8 {
 		return
 	}
@@ -53,13 +51,13 @@ func (m *makers) find(f *ir.Func, v *ir.Value, depth int) {
 	}
 }
 
-func (m *makers) call(f *ir.Func, v *ir.Value, depth int) {
+func (m *constructorSearch) call(f *ir.Func, v *ir.Value, depth int) {
 	if v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
 		return
 	}
 	n := f.Nodes[v.Index]
 	if n.Entry != nil {
-		if lower.Configured(n.Entry) {
+		if lower.TakesConsumerSettings(n.Entry) {
 			m.out = append(m.out, ir.Call{Func: f, Node: n})
 		} else if n.Recv {
 			m.find(f, n.Args[0], depth)
@@ -73,20 +71,20 @@ func (m *makers) call(f *ir.Func, v *ir.Value, depth int) {
 	}
 }
 
-func (m *makers) kept(key string, depth int) {
+func (m *constructorSearch) kept(key string, depth int) {
 	for _, k := range m.p.prog.Kept[key] {
 		m.find(m.p.prog.Funcs[k.Func], k.Value, depth)
 	}
 }
 
-func (m *makers) param(f *ir.Func, index, depth int) {
+func (m *constructorSearch) param(f *ir.Func, index, depth int) {
 	for _, c := range m.p.calls.Callers(f.Symbol) {
 		g := m.p.prog.Funcs[c]
 		if g == nil || g.Test {
 			continue
 		}
 		for _, n := range g.Nodes {
-			if n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && index < len(n.Args) && m.p.calls.Runs(g, n, f.Symbol) {
+			if n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && index < len(n.Args) && m.p.calls.MayCall(g, n, f.Symbol) {
 				m.find(g, n.Args[index], depth)
 			}
 		}
@@ -97,7 +95,7 @@ func (m *makers) param(f *ir.Func, index, depth int) {
 }
 
 // constructors are the calls whose result a package's functions hand out.
-func (m *makers) constructors(pkg string) {
+func (m *constructorSearch) constructors(pkg string) {
 	for _, s := range m.p.prog.Order {
 		g := m.p.prog.Funcs[s]
 		if g.Package != pkg || g.Test {
@@ -107,7 +105,7 @@ func (m *makers) constructors(pkg string) {
 			if v == nil || v.Kind != ir.ValueCall || v.Index >= len(g.Nodes) || g.Nodes[v.Index] == nil {
 				continue
 			}
-			if n := g.Nodes[v.Index]; n.Entry != nil && lower.Configured(n.Entry) && n.Entry.Symbol.Package == m.lib {
+			if n := g.Nodes[v.Index]; n.Entry != nil && lower.TakesConsumerSettings(n.Entry) && n.Entry.Symbol.Package == m.lib {
 				m.out = append(m.out, ir.Call{Func: g, Node: n})
 			}
 		}
@@ -115,7 +113,7 @@ func (m *makers) constructors(pkg string) {
 }
 
 // free finds the value that a literal captures, where it is called or passed on.
-func (m *makers) free(f *ir.Func, index, depth int) {
+func (m *constructorSearch) free(f *ir.Func, index, depth int) {
 	parent := m.p.prog.Funcs[f.Parent]
 	if parent == nil {
 		return
@@ -133,11 +131,11 @@ func (m *makers) free(f *ir.Func, index, depth int) {
 	}
 }
 
-// consumer are the calls that configure what a node receives from: itself, and
-// where its receiver, or the channel that it reads, was made.
-func (p *Set) consumer(f *ir.Func, n *ir.Node) []ir.Call {
+// consumerConfigCalls returns the calls that configure the consumer used by n: n
+// itself and the constructors of its receiver or channel.
+func (p *Set) consumerConfigCalls(f *ir.Func, n *ir.Node) []ir.Call {
 	var out []ir.Call
-	if n.Entry != nil && lower.Configured(n.Entry) {
+	if n.Entry != nil && lower.TakesConsumerSettings(n.Entry) {
 		out = append(out, ir.Call{Func: f, Node: n})
 	}
 	if n.Entry != nil && n.Entry.Kind == catalog.Handler && !n.Recv {
@@ -148,10 +146,10 @@ func (p *Set) consumer(f *ir.Func, n *ir.Node) []ir.Call {
 		lib = n.Entry.Symbol.Package
 	}
 	if len(n.Args) > 0 {
-		out = append(out, p.made(f, n.Args[0], lib)...)
+		out = append(out, p.constructorCalls(f, n.Args[0], lib)...)
 	}
 	for _, c := range n.Received {
-		out = append(out, p.made(f, c, lib)...)
+		out = append(out, p.constructorCalls(f, c, lib)...)
 	}
 	return out
 }

@@ -9,28 +9,28 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Context says how a function comes to be run.
+// Context is the set of circumstances in which a function may run.
 type Context byte
 
 // The contexts.
 const (
-	// Redriven: by a handler whose failure makes the broker deliver again.
-	Redriven Context = 1 << iota
-	// Elsewhere: by anything else, or nobody knows.
-	Elsewhere
+	// RedeliveredOnError means that the function runs in a handler whose failure causes
+	// a redelivery.
+	RedeliveredOnError Context = 1 << iota
+	// OtherContext covers all other callers, including unknown ones.
+	OtherContext
 )
 
-// markContexts carries contexts from the functions that nobody calls down to
-// what they call. A handler passes on its own alone, and nothing goes from one
-// program of the module to another.
-func (p *Set) markContexts() {
-	callees := p.callees()
-	in := map[string]map[Context]callgraph.Binaries{}
+// propagateContexts propagates contexts from entry points to their callees within
+// each binary. A handler does not inherit the context of its callers.
+func (p *Set) propagateContexts() {
+	callees := p.calleeMap()
+	in := map[string]map[Context]callgraph.BinarySet{}
 	var work []string
-	set := func(s string, c Context, programs callgraph.Binaries) {
-		programs &= p.calls.LinkedInto(p.prog.Funcs[s].Package)
+	set := func(s string, c Context, programs callgraph.BinarySet) {
+		programs &= p.calls.BinariesOf(p.prog.Funcs[s].Package)
 		if in[s] == nil {
-			in[s] = map[Context]callgraph.Binaries{}
+			in[s] = map[Context]callgraph.BinarySet{}
 		}
 		if in[s][c]|programs != in[s][c] {
 			in[s][c] |= programs
@@ -39,8 +39,8 @@ func (p *Set) markContexts() {
 		}
 	}
 	for _, s := range p.prog.Order {
-		if c := p.begins(s); c != 0 {
-			set(s, c, callgraph.EveryBinary)
+		if c := p.entryContext(s); c != 0 {
+			set(s, c, callgraph.AllBinaries)
 		}
 	}
 	for len(work) > 0 {
@@ -48,46 +48,47 @@ func (p *Set) markContexts() {
 		work = work[1:]
 		for _, c := range callees[s] {
 			if _, ok := p.roots[c]; !ok {
-				set(c, Redriven, in[s][Redriven])
-				set(c, Elsewhere, in[s][Elsewhere])
+				set(c, RedeliveredOnError, in[s][RedeliveredOnError])
+				set(c, OtherContext, in[s][OtherContext])
 			}
 		}
-		for _, c := range p.dropped(s) {
-			set(c, Elsewhere, in[s][Redriven]|in[s][Elsewhere])
+		for _, c := range p.calleesWithDroppedError(s) {
+			set(c, OtherContext, in[s][RedeliveredOnError]|in[s][OtherContext])
 		}
 	}
 }
 
-// begins is the context of a function that a library calls, or nobody does; 0 for others.
-func (p *Set) begins(s string) Context {
+// entryContext returns the context of a handler or uncalled function, and 0 for
+// other functions.
+func (p *Set) entryContext(s string) Context {
 	if h, ok := p.roots[s]; ok {
 		switch {
-		case h.OnError == ir.Redeliver && h.Way != ByWebhook:
-			return Redriven
-		case p.standsIn(s):
+		case h.OnError == ir.Redeliver && h.Discovery != ByWebhook:
+			return RedeliveredOnError
+		case p.hasRedeliveringSibling(s):
 			return 0
 		}
-		return Elsewhere
+		return OtherContext
 	}
 	if h, ok := p.declared[s]; ok && h.Alone {
-		return Redriven
+		return RedeliveredOnError
 	}
-	if !p.prog.Funcs[s].Synthetic && !p.calledByCode(s) {
-		return Elsewhere
+	if !p.prog.Funcs[s].Synthetic && !p.hasNonTestCaller(s) {
+		return OtherContext
 	}
 	return 0
 }
 
-// standsIn: the function that subscribes has two ways to do it, as it is configured, and the
-// other one has what failed delivered again.
-func (p *Set) standsIn(s string) bool {
+// hasRedeliveringSibling reports whether closure s is a configurable alternative to
+// another handler of the same parent that is redelivered on error.
+func (p *Set) hasRedeliveringSibling(s string) bool {
 	parent := p.prog.Funcs[s].Parent
 	if parent == "" || len(p.prog.Funcs[s].Free) == 0 {
 		return false
 	}
 	for other, h := range p.roots {
 		f := p.prog.Funcs[other]
-		if f != nil && f.Parent == parent && h.OnError == ir.Redeliver && h.Way != ByWebhook && slices.ContainsFunc(f.Free, func(q ir.Param) bool {
+		if f != nil && f.Parent == parent && h.OnError == ir.Redeliver && h.Discovery != ByWebhook && slices.ContainsFunc(f.Free, func(q ir.Param) bool {
 			return slices.ContainsFunc(p.prog.Funcs[s].Free, func(r ir.Param) bool { return r.Name == q.Name && r.Type == q.Type })
 		}) {
 			return true
@@ -96,12 +97,12 @@ func (p *Set) standsIn(s string) bool {
 	return false
 }
 
-// dropped are the functions whose error a function doesn't look at: nothing is delivered
-// again for these.
-func (p *Set) dropped(s string) []string {
+// calleesWithDroppedError returns the callees of s whose error is discarded, so
+// that their failure causes no redelivery.
+func (p *Set) calleesWithDroppedError(s string) []string {
 	var out []string
 	for _, n := range p.prog.Funcs[s].Nodes {
-		if n == nil || n.Kind != ir.NodeCall || !n.Dropped || n.Entry != nil {
+		if n == nil || n.Kind != ir.NodeCall || !n.ErrIgnored || n.Entry != nil {
 			continue
 		}
 		for _, c := range p.calls.Resolve(n).Symbols {
@@ -113,10 +114,9 @@ func (p *Set) dropped(s string) []string {
 	return out
 }
 
-// calledByCode reports whether some function that is no test calls s. Being put
-// into a handler's wrapper counts as a call; a wrapper of the compiler's counts if it
-// is called.
-func (p *Set) calledByCode(s string) bool { return p.calledWithin(s, 3) }
+// hasNonTestCaller reports whether non-test code calls s or passes it to a wrapper.
+// A synthetic wrapper counts only if it is called itself.
+func (p *Set) hasNonTestCaller(s string) bool { return p.calledWithin(s, 3) }
 
 func (p *Set) calledWithin(s string, depth int) bool {
 	return depth > 0 && slices.ContainsFunc(p.calls.Callers(s), func(c string) bool {
@@ -125,11 +125,11 @@ func (p *Set) calledWithin(s string, depth int) bool {
 	})
 }
 
-// callees are what each function calls, sorted. Who only hands a method on that
-// others are known to call is none of its callers: it runs as they do. That
-// is left at methods: a literal is also called in ways that aren't known.
-func (p *Set) callees() map[string][]string {
-	callees, wide := map[string][]string{}, p.calledWide()
+// calleeMap returns the sorted callees of every function. Passing a method value
+// does not count as a call if its real callers are known. Passing a closure does,
+// since it may have unknown callers.
+func (p *Set) calleeMap() map[string][]string {
+	callees, wide := map[string][]string{}, p.indirectCallers()
 	for c, callers := range p.calls.AllCallers() {
 		if called := p.calls.DirectCallers(c); len(called) > 0 && strings.HasSuffix(c, "$bound") {
 			callers = called
@@ -146,15 +146,15 @@ func (p *Set) callees() map[string][]string {
 	return callees
 }
 
-// calledWide are the functions that call one which they were given on a longer way, through
-// an interface, a table or a wrapper.
-func (p *Set) calledWide() map[string][]string {
+// indirectCallers maps each function to those that may call it through a function
+// value.
+func (p *Set) indirectCallers() map[string][]string {
 	out := map[string][]string{}
 	for _, s := range p.prog.Order {
 		if p.prog.Funcs[s].Test {
 			continue
 		}
-		for _, c := range p.Dynamic(p.prog.Funcs[s]) {
+		for _, c := range p.DynamicCallees(p.prog.Funcs[s]) {
 			if c != s && !slices.Contains(out[c], s) {
 				out[c] = append(out[c], s)
 			}

@@ -10,53 +10,55 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// markLoops: a function that takes deliveries in a loop and does something with
-// them is its own handler, and so is one that is given a delivery and settles it.
-// A loop that only passes deliveries on to handlers, or into a channel, is none.
-func (p *Set) markLoops() {
+// findReceiveLoops adds the functions that process deliveries in a loop and those
+// that take a delivery and acknowledge it. A loop that only forwards deliveries is
+// not a handler.
+func (p *Set) findReceiveLoops() {
 	var loops []*ir.Func
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		if f.Test || f.Synthetic {
 			continue
 		}
-		from, _, _ := p.receives(f)
+		from, _, _ := p.findReceive(f)
 		_, known := p.roots[s]
 		switch {
 		case from != nil:
 			loops = append(loops, f)
 		case known || !takesDeliveries(f) || f.Parent != "":
 		default:
-			p.markGiven(f)
+			p.addAckingHandler(f)
 		}
 	}
 	for _, f := range loops {
-		p.markLoop(f)
+		p.addLoopHandler(f)
 	}
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		if f.Test || f.Synthetic || !takesDeliveries(f) || f.Parent == "" {
 			continue
 		}
-		if _, up := p.roots[f.Parent]; !up && p.acks(f, 0).any {
-			p.markGiven(f)
+		if _, up := p.roots[f.Parent]; !up && p.findAcks(f, 0).found {
+			p.addAckingHandler(f)
 		}
 	}
 }
 
-// takesDeliveries: a parameter is a delivery, a list of them, or holds one.
+// takesDeliveries reports whether a parameter of f is or contains a delivery.
 func takesDeliveries(f *ir.Func) bool {
-	return f.Message >= 0 || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Holds })
+	return f.Message >= 0 || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.HoldsMessages })
 }
 
-// Serves: the function, or the one that it stands in, answers a request; what it
-// passes on to a browser is handled nowhere.
-func (p *Set) Serves(f *ir.Func) bool {
+// ServesRequest reports whether f or an enclosing function responds to an HTTP or
+// gRPC request.
+func (p *Set) ServesRequest(f *ir.Func) bool {
 	for range 4 {
 		if f == nil {
 			return false
 		}
-		if slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request || q.Type == "ResponseWriter" || heuristic.Streams(q.Type) }) {
+		if slices.ContainsFunc(f.Params, func(q ir.Param) bool {
+			return q.Request || q.Type == "ResponseWriter" || heuristic.IsGRPCStream(q.Type)
+		}) {
 			return true
 		}
 		f = p.prog.Funcs[f.Parent]
@@ -64,65 +66,65 @@ func (p *Set) Serves(f *ir.Func) bool {
 	return false
 }
 
-// markGiven marks a function that is given a delivery, if it settles it or has
-// effects and something that settles it.
-func (p *Set) markGiven(f *ir.Func) {
-	acks := p.acks(f, 0)
-	if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts|ir.Outboxes) == 0 && !p.callsUnknown(f) && (f.Parent != "" || p.calledByCode(f.Symbol)) {
+// addAckingHandler adds f, which takes a delivery, if it acknowledges it or has
+// effects and a callee that does.
+func (p *Set) addAckingHandler(f *ir.Func) {
+	acks := p.findAcks(f, 0)
+	if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts|ir.WritesOutbox) == 0 && !p.callsFuncValueWithData(f) && (f.Parent != "" || p.hasNonTestCaller(f.Symbol)) {
 		return // a helper that settles, or sends to a dead letter, for its callers
 	}
-	if !acks.any {
-		acks = p.acks(f, 2)
-		if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.Transacts) == 0 || !acks.any && !p.summary.Reach(f.Symbol).Has(ir.Receives) {
+	if !acks.found {
+		acks = p.findAcks(f, 2)
+		if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.Transacts) == 0 || !acks.found && !p.summary.Reach(f.Symbol).Has(ir.Receives) {
 			return
 		}
 	}
-	h := Handler{Way: ByLoop, Broker: f.MessageBroker}
+	h := Handler{Discovery: ByLoop, Broker: f.MessageBroker}
 	if acks.broker != "" {
 		h.Broker = acks.broker
 	}
-	acks.any = true
-	h.settle(f, acks)
+	acks.found = true
+	h.inferAckMode(f, acks)
 	p.addHandler(f.Symbol, h)
 }
 
-func (p *Set) markLoop(f *ir.Func) {
-	from, in, at := p.receives(f)
+func (p *Set) addLoopHandler(f *ir.Func) {
+	from, in, at := p.findReceive(f)
 	if h, ok := p.roots[f.Symbol]; ok {
 		h.Receive, h.Loop = from, at
 		p.roots[f.Symbol] = h
 		return
 	}
-	acks := p.acks(f, 2)
-	h := Handler{Way: ByLoop, Receive: from, Loop: at, Broker: f.MessageBroker}
-	p.fromReceive(&h, from, in, acks.any)
-	if to := p.handsOn(f, h); !acks.any && to != nil {
+	acks := p.findAcks(f, 2)
+	h := Handler{Discovery: ByLoop, Receive: from, Loop: at, Broker: f.MessageBroker}
+	p.configureFromReceive(&h, from, in, acks.found)
+	if to := p.propagateToLoopCallees(f, h); !acks.found && to != nil {
 		if h.Ack == "" {
 			h.Broker, h.Ack, h.OnError = to.Broker, to.Ack, to.OnError
 		}
 		h.Symbol, p.delegates[f.Symbol] = f.Symbol, h
 		return
 	}
-	if !acks.any && p.Serves(f) || !p.handles(f, acks) {
+	if !acks.found && p.ServesRequest(f) || !p.processesDeliveries(f, acks) {
 		p.viewers[f.Symbol] = h
 		return
 	}
 	if acks.broker != "" {
 		h.Broker = acks.broker
 	}
-	h.settle(f, acks)
+	h.inferAckMode(f, acks)
 	p.addHandler(f.Symbol, h)
 }
 
-// HasMessage: something that a delivery was made into is among the arguments, as far as
-// the function itself tells.
-func HasMessage(n *ir.Node) bool {
-	return slices.ContainsFunc(n.From, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) })
+// HasMessageArg reports whether an argument of n depends on a message received in
+// the same function.
+func HasMessageArg(n *ir.Node) bool {
+	return slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) })
 }
 
-// handsOn is the last of the handlers that a loop gives its deliveries to, which then
-// have the loop's broker and ack mode; nil without one.
-func (p *Set) handsOn(f *ir.Func, from Handler) *Handler {
+// propagateToLoopCallees copies the loop's broker and ack mode to the handlers that
+// f calls in a loop. It returns the last of them, or nil.
+func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 	var found *Handler
 	for _, n := range f.Nodes {
 		if n == nil || !n.InLoop || n.Kind > ir.NodeDefer || n.Entry != nil {
@@ -130,7 +132,7 @@ func (p *Set) handsOn(f *ir.Func, from Handler) *Handler {
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
 			h, ok := p.roots[s]
-			if !ok || h.Way != ByLoop {
+			if !ok || h.Discovery != ByLoop {
 				continue
 			}
 			if h.Broker == "" {
@@ -146,35 +148,34 @@ func (p *Set) handsOn(f *ir.Func, from Handler) *Handler {
 	return found
 }
 
-// fromReceive takes broker and ack mode from what receives; acks says that the loop
-// acks itself.
-func (p *Set) fromReceive(h *Handler, from *ir.Node, owner *ir.Func, acks bool) {
+// configureFromReceive sets the broker and ack mode of h from a receive. acks
+// reports whether the loop itself acknowledges.
+func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, acks bool) {
 	if from.Broker != "" {
 		h.Broker = from.Broker
 	}
-	makers := p.consumer(owner, from)
+	makers := p.consumerConfigCalls(owner, from)
 	for _, c := range makers {
 		if e := c.Node.Entry; e.Kind == catalog.Receive {
 			h.Broker, h.Ack, h.OnError = e.Broker, e.Ack, e.OnError
 			break
 		}
 	}
-	p.configure(h, makers)
-	if h.Ack == "" && from.Carrier != "" {
-		p.fromFeeder(h, from.Carrier, acks)
+	p.configureAckMode(h, makers)
+	if h.Ack == "" && from.Envelope != "" {
+		p.inheritFromFeeder(h, from.Envelope, acks)
 	}
 }
 
-// receives finds the node that takes a delivery in a loop of f: a receive from a
-// channel of deliveries, a library's call, or a call of a function that makes one
-// and hands back what it got. in is the function that the node itself is in, at the
-// node of the loop of f, nil where the loop goes over a batch.
-func (p *Set) receives(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) {
+// findReceive returns the node from that receives the deliveries of f, the function
+// in that contains it, and the node at in the loop of f that leads to it. from is
+// nil if f receives nothing, and at is nil if the receive is outside the loop.
+func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) {
 	for _, n := range f.Nodes {
 		if n == nil || !n.InLoop {
 			continue
 		}
-		if n.Delivery || receiveEntry(n) && !n.Streams {
+		if n.Delivery || isLibraryReceive(n) && !n.ReturnsChan {
 			return n, f, n
 		}
 	}
@@ -183,24 +184,24 @@ func (p *Set) receives(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.fetches(p.prog.Funcs[s]); m != nil {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil {
 				return m, p.prog.Funcs[s], n
 			}
 		}
 	}
-	if n, in := p.ranges(f); n != nil {
+	if n, in := p.streamReceive(f); n != nil {
 		return n, in, nil
 	}
-	if n := batch(f); n != nil {
+	if n := singlePoll(f); n != nil {
 		return n, f, nil
 	}
-	from, in = p.polls(f)
+	from, in = p.polledReceive(f)
 	return from, in, nil
 }
 
-// Batch reports whether the loop at a block goes over the deliveries that one poll
-// before it has returned.
-func (p *Set) Batch(f *ir.Func, head int) bool {
+// IsBatchLoop reports whether the loop with the given head iterates over the
+// deliveries of one preceding poll.
+func (p *Set) IsBatchLoop(f *ir.Func, head int) bool {
 	h, ok := p.roots[f.Symbol]
 	if !ok || h.Receive == nil || h.Receive.Entry == nil || !strings.HasPrefix(h.Receive.Entry.Symbol.Name, "Poll") {
 		return false
@@ -213,24 +214,25 @@ func (p *Set) Batch(f *ir.Func, head int) bool {
 	return len(inner) == len(outer)+1 && !slices.Contains(outer, head)
 }
 
-// batch is a receive outside of any loop whose deliveries the function itself
-// hands to other calls: one poll a call.
-func batch(f *ir.Func) *ir.Node {
+// singlePoll returns a library receive in f if f also passes a delivery to another
+// call, or nil.
+func singlePoll(f *ir.Func) *ir.Node {
 	uses := slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind <= ir.NodeDefer && HasMessage(n)
+		return n != nil && n.Kind <= ir.NodeDefer && HasMessageArg(n)
 	})
 	for _, n := range f.Nodes {
-		if uses && n != nil && receiveEntry(n) && !n.Streams {
+		if uses && n != nil && isLibraryReceive(n) && !n.ReturnsChan {
 			return n
 		}
 	}
 	return nil
 }
 
-// ranges: a receive outside of a loop whose result is looped over, as of a batch.
-func (p *Set) ranges(f *ir.Func) (*ir.Node, *ir.Func) {
+// streamReceive returns a library call in f whose result channel f drains in a
+// loop, or nil.
+func (p *Set) streamReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 	for _, n := range f.Nodes {
-		if n != nil && receiveEntry(n) && n.Streams && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+		if n != nil && isLibraryReceive(n) && n.ReturnsChan && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
 			return m != nil && m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && drains(m, n.ID)
 		}) {
 			return n, f
@@ -248,7 +250,7 @@ func drains(m *ir.Node, id int) bool {
 	return slices.ContainsFunc(from, func(v *ir.Value) bool { return v.HoldsCall(id, 4) })
 }
 
-func receiveEntry(n *ir.Node) bool {
+func isLibraryReceive(n *ir.Node) bool {
 	return n.Kind == ir.NodeCall && n.Entry != nil && n.Entry.Kind == catalog.Receive
 }
 
@@ -256,59 +258,59 @@ func flatBits(o *ir.Lineage) ir.Sources {
 	if o == nil {
 		return 0
 	}
-	return o.Flat().Bits
+	return o.Flatten().Sources
 }
 
-// handles reports whether a loop does anything with its deliveries: acks them, has
-// an effect, or gives them to code of the module, whatever that does.
-func (p *Set) handles(f *ir.Func, acks settled) bool {
-	const effects = ir.Writes | ir.Publishes | ir.Outboxes | ir.Transacts | ir.Outside | ir.CallsParam
-	return acks.any || p.summary.Reach(f.Symbol)&effects != 0 || p.callsUnknown(f) || p.givesAway(f)
+// processesDeliveries reports whether f acknowledges deliveries, has an effect, or
+// passes them to other code of the module.
+func (p *Set) processesDeliveries(f *ir.Func, acks ackInfo) bool {
+	const effects = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
+	return acks.found || p.summary.Reach(f.Symbol)&effects != 0 || p.callsFuncValueWithData(f) || p.passesDeliveries(f)
 }
 
-func (p *Set) givesAway(f *ir.Func) bool {
-	once := batch(f) != nil && p.fetches(f) == nil
+func (p *Set) passesDeliveries(f *ir.Func) bool {
+	once := singlePoll(f) != nil && p.wrappedReceive(f) == nil
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && (n.InLoop || once) && n.Kind <= ir.NodeDefer && n.Entry == nil && len(p.calls.RunsAny(f, n)) > 0 &&
-			HasMessage(n)
+		return n != nil && (n.InLoop || once) && n.Kind <= ir.NodeDefer && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0 &&
+			HasMessageArg(n)
 	})
 }
 
-// callsUnknown: the function calls a function value with something: whoever uses
-// it handles deliveries there.
-func (p *Set) callsUnknown(f *ir.Func) bool {
+// callsFuncValueWithData reports whether f passes data to a function value, which
+// may be a caller's handler.
+func (p *Set) callsFuncValueWithData(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && n.Dynamic != nil && n.Static == "" && !n.IsBuiltin() &&
-			slices.ContainsFunc(n.From, func(o *ir.Lineage) bool { return !o.Empty() })
+			slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return !o.IsEmpty() })
 	})
 }
 
-// fetches is the receive of a function that makes one, outside of any loop, and
-// returns the delivery.
-func (p *Set) fetches(f *ir.Func) *ir.Node {
-	if f == nil || len(f.ReturnFrom) == 0 {
+// wrappedReceive returns the receive of a function that receives once and returns
+// the delivery, or nil.
+func (p *Set) wrappedReceive(f *ir.Func) *ir.Node {
+	if f == nil || len(f.ResultLineage) == 0 {
 		return nil
 	}
-	if !slices.ContainsFunc(f.ReturnFrom, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) }) {
+	if !slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) }) {
 		return nil
 	}
 	for _, n := range f.Nodes {
-		if n != nil && !n.InLoop && (receiveEntry(n) && !n.Streams || n.Delivery) {
+		if n != nil && !n.InLoop && (isLibraryReceive(n) && !n.ReturnsChan || n.Delivery) {
 			return n
 		}
 	}
 	return nil
 }
 
-// polls is a call of what fetches a delivery, in a function that is called again and
-// again and handles what it gets.
-func (p *Set) polls(f *ir.Func) (*ir.Node, *ir.Func) {
+// polledReceive returns the receive and the wrapper through which f fetches a
+// delivery, if f is called in a loop and does not return the delivery.
+func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.fetches(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.looped(f.Symbol, 2) {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol, 2) {
 				return m, p.prog.Funcs[s]
 			}
 		}
@@ -317,46 +319,48 @@ func (p *Set) polls(f *ir.Func) (*ir.Node, *ir.Func) {
 }
 
 func (p *Set) returnsDelivery(f *ir.Func) bool {
-	a := valueflow.NewProvenance(p.values)
-	return slices.ContainsFunc(f.ReturnFrom, func(o *ir.Lineage) bool {
+	a := valueflow.NewTracer(p.values)
+	return slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool {
 		return a.Local(f, o).Has(ir.FromMessage)
 	})
 }
 
-// looped: somebody calls a function in a loop.
-func (p *Set) looped(symbol string, depth int) bool {
+// isCalledInLoop reports whether a function or one of its callers up to depth is
+// called in a loop.
+func (p *Set) isCalledInLoop(symbol string, depth int) bool {
 	return slices.ContainsFunc(p.calls.Callers(symbol), func(c string) bool {
 		f := p.prog.Funcs[c]
 		if f == nil || f.Test || c == symbol {
 			return false
 		}
-		return depth > 0 && p.looped(c, depth-1) || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && n.InLoop && n.Kind <= ir.NodeDefer && p.calls.Runs(f, n, symbol)
+		return depth > 0 && p.isCalledInLoop(c, depth-1) || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+			return n != nil && n.InLoop && n.Kind <= ir.NodeDefer && p.calls.MayCall(f, n, symbol)
 		})
 	})
 }
 
-// fromFeeder takes broker and ack mode from who hands on the deliveries. What he acks
-// himself is acked whatever becomes of it.
-func (p *Set) fromFeeder(h *Handler, carrier string, own bool) {
+// inheritFromFeeder copies the broker and ack mode from the function that forwards
+// deliveries in the carrier type. If only the feeder acknowledges, the mode is
+// automatic.
+func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
 	for _, s := range p.prog.Feeders[carrier] {
 		f := p.prog.Funcs[s]
 		x, known := p.roots[s]
 		if f == nil {
 			continue
 		}
-		if from, in, _ := p.receives(f); !known && from != nil && from.Carrier != carrier {
-			p.fromReceive(&x, from, in, false)
+		if from, in, _ := p.findReceive(f); !known && from != nil && from.Envelope != carrier {
+			p.configureFromReceive(&x, from, in, false)
 		}
 		if x.Ack == "" {
 			continue
 		}
 		h.Broker, h.Ack, h.OnError = x.Broker, x.Ack, x.OnError
-		if acks := p.acks(f, 0); own {
+		if acks := p.findAcks(f, 0); own {
 			return // what the feeder acks, it has not passed on
-		} else if acks.any && acks.broker == "kafka" {
+		} else if acks.found && acks.broker == "kafka" {
 			h.Ack, h.OnError = ir.AckAuto, ir.Skip
-		} else if acks.any {
+		} else if acks.found {
 			h.Ack, h.OnError = ir.AckAuto, ir.Drop
 		}
 		return

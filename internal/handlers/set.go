@@ -47,7 +47,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, type
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
 	p.markHandlers(types)
-	p.markContexts()
+	p.propagateContexts()
 	return p
 }
 

@@ -9,12 +9,15 @@ import (
 	"unicode"
 )
 
+// IsTxHelper reports whether a method name suggests that it runs a callback in a
+// transaction.
 func IsTxHelper(verb string) bool {
 	l := strings.ToLower(verb)
-	return HasAny(l, "intx", "withtx", "intransaction", "withtransaction", "withintransaction", "runtx", "atomic") || l == "transaction" || l == "transact"
+	return ContainsAny(l, "intx", "withtx", "intransaction", "withtransaction", "withintransaction", "runtx", "atomic") || l == "transaction" || l == "transact"
 }
 
-func HasAny(s string, words ...string) bool {
+// ContainsAny reports whether s contains one of the words.
+func ContainsAny(s string, words ...string) bool {
 	for _, w := range words {
 		if strings.Contains(s, w) {
 			return true
@@ -23,8 +26,9 @@ func HasAny(s string, words ...string) bool {
 	return false
 }
 
-// StartsWith reports whether a name is one of the verbs or goes on with a word.
-func StartsWith(name string, verbs ...string) bool {
+// StartsWithWord reports whether the camel-case name starts with one of the verbs
+// as a whole word.
+func StartsWithWord(name string, verbs ...string) bool {
 	for _, v := range verbs {
 		if rest, ok := strings.CutPrefix(name, v); ok && (rest == "" || rest[0] >= 'A' && rest[0] <= 'Z') {
 			return true
@@ -33,8 +37,8 @@ func StartsWith(name string, verbs ...string) bool {
 	return false
 }
 
-// Asks: by its name, a function answers a question.
-func Asks(name string) bool {
+// IsPredicateName reports whether name starts with a word such as Is or Has.
+func IsPredicateName(name string) bool {
 	for _, verb := range []string{"Is", "is", "Has", "has", "Should", "should", "Can", "can"} {
 		if rest, ok := strings.CutPrefix(name, verb); ok && rest != "" && unicode.IsUpper(rune(rest[0])) {
 			return true
@@ -43,8 +47,8 @@ func Asks(name string) bool {
 	return false
 }
 
-// Handles reports whether a method is called to handle something.
-func Handles(method string) bool {
+// IsHandlerMethodName reports whether a method is named like a message handler.
+func IsHandlerMethodName(method string) bool {
 	l := strings.ToLower(method)
 	for _, w := range []string{"process", "processmessage", "processevent", "execute", "onmessage", "onevent"} {
 		if l == w {
@@ -54,8 +58,9 @@ func Handles(method string) bool {
 	return strings.HasPrefix(l, "handle") || strings.HasPrefix(l, "consume")
 }
 
-// Settles: by its name, a method is done with a delivery, looks at it or sends it on.
-func Settles(method string) bool {
+// IsPlumbingName reports whether a method's name suggests that it acknowledges,
+// inspects or forwards a delivery instead of handling it.
+func IsPlumbingName(method string) bool {
 	l := strings.ToLower(method)
 	return slices.ContainsFunc([]string{
 		"ack", "nack", "nak", "reject", "requeue", "commit", "complete", "abandon", "delete", "finish", "mark",
@@ -64,34 +69,37 @@ func Settles(method string) bool {
 	}, func(verb string) bool { return strings.HasPrefix(l, verb) })
 }
 
-// Effectful: by its name, a method that nobody has read changes something.
-func Effectful(name string) bool {
+// IsMutatorName reports whether the name of an unresolved method suggests a side
+// effect.
+func IsMutatorName(name string) bool {
 	return slices.ContainsFunc([]string{"Save", "Create", "Insert", "Update", "Delete", "Publish", "Send", "Process", "Handle", "Execute"}, func(p string) bool {
 		return strings.HasPrefix(name, p)
 	})
 }
 
-// NamesLock tells by its name what keeps others out: Lock, TryLock, WithLock.
-func NamesLock(name string) bool {
+// IsLockName reports whether name suggests locking, as Lock, TryLock and WithLock
+// do.
+func IsLockName(name string) bool {
 	name = name[strings.LastIndexByte(name, '.')+1:]
 	return strings.Contains(name, "Lock") || strings.HasPrefix(name, "lock") || strings.Contains(name, "Mutex")
 }
 
-// Streams: what gRPC gives a function that answers with many messages.
-func Streams(typ string) bool {
+// IsGRPCStream reports whether typ is named like a gRPC server stream.
+func IsGRPCStream(typ string) bool {
 	return typ == "ServerStreamingServer" || typ == "BidiStreamingServer" || strings.Contains(typ, "_") && strings.HasSuffix(typ, "Server")
 }
 
-// PutsAside: by its name, a function takes care of a delivery that could not be handled.
-func PutsAside(name string) bool {
+// IsFailureHandlerName reports whether name suggests retrying or dead-lettering a
+// failed delivery.
+func IsFailureHandlerName(name string) bool {
 	l := strings.ToLower(name)
-	return HasAny(l, "dlq", "deadletter", "poison", "retry", "requeue", "aside") || strings.HasSuffix(l, "error") ||
+	return ContainsAny(l, "dlq", "deadletter", "poison", "retry", "requeue", "aside") || strings.HasSuffix(l, "error") ||
 		l == "handlefailure" || strings.HasSuffix(l, "parsefailure")
 }
 
-// HandlesByName: a function's name says that it handles something.
-func HandlesByName(name string) bool {
-	if Handles(name) {
+// IsHandlerFuncName reports whether a function is named like a message handler.
+func IsHandlerFuncName(name string) bool {
+	if IsHandlerMethodName(name) {
 		return true
 	}
 	l := strings.ToLower(name)
@@ -99,30 +107,32 @@ func HandlesByName(name string) bool {
 		func(what string) bool { return strings.HasSuffix(l, what) })
 }
 
-// MayKeep: a library beside the standard one, that is not known to log, to encode or to serve.
-func MayKeep(symbol string) bool {
+// MayPersist reports whether symbol is in a third-party library that is not known
+// to only log, encode or serve.
+func MayPersist(symbol string) bool {
 	l := strings.ToLower(strings.TrimLeft(symbol, "(*"))
 	host, _, path := strings.Cut(l, "/")
-	return path && strings.Contains(host, ".") && !HasAny(l, "log", "zap", "otel", "opentelemetry", "opentracing", "prometheus", "sentry", "json", "proto", "msgpack", "uuid", "errors",
+	return path && strings.Contains(host, ".") && !ContainsAny(l, "log", "zap", "otel", "opentelemetry", "opentracing", "prometheus", "sentry", "json", "proto", "msgpack", "uuid", "errors",
 		"websocket", "melody", "socket", "gin-gonic", "fiber", "echo", "graphql", "golang.org/x/", "nats", "redis", "cloudevents")
 }
 
-// VerifiesByName: a function that is handed in checks the signature.
-func VerifiesByName(text string) bool {
+// IsSignatureCheckName reports whether a callee's name suggests signature
+// verification.
+func IsSignatureCheckName(text string) bool {
 	l := strings.ToLower(text[strings.LastIndexByte(text, '.')+1:])
-	return l == "verify" || HasAny(l, "parsenotify", "parsewebhook") || HasAny(l, "signature") && HasAny(l, "verify", "check", "valid")
+	return l == "verify" || ContainsAny(l, "parsenotify", "parsewebhook") || ContainsAny(l, "signature") && ContainsAny(l, "verify", "check", "valid")
 }
 
-// TellsOfPayment: a provider of payments notifies of one, and does so again until it is
-// answered.
-func TellsOfPayment(name, owner string) bool {
-	return HasAny(name, "notif", "notify", "callback", "ipn") &&
-		HasAny(name+owner, "pay", "midtrans", "xendit", "momo", "doku", "mollie", "stripe", "transaction", "deposit", "topup", "billing", "invoice")
+// IsPaymentCallbackName reports whether the names suggest a payment provider's
+// notification, which is retried until it succeeds.
+func IsPaymentCallbackName(name, owner string) bool {
+	return ContainsAny(name, "notif", "notify", "callback", "ipn") &&
+		ContainsAny(name+owner, "pay", "midtrans", "xendit", "momo", "doku", "mollie", "stripe", "transaction", "deposit", "topup", "billing", "invoice")
 }
 
-// IsNotice: SendImageNotification, NotificationMessage, NotifyUser, SlackEvent. Several
-// notifications are what a loop or a queue is about.
-func IsNotice(name string) bool {
+// IsNotificationName matches names such as SendImageNotification and NotifyUser.
+// The plural is excluded because it usually names a batch or queue.
+func IsNotificationName(name string) bool {
 	l := strings.ToLower(name)
 	if strings.HasSuffix(l, "notification") || strings.Contains(l, "notificationmessage") || strings.Contains(l, "notificationevent") {
 		return true
@@ -134,13 +144,13 @@ func noticeWords() []string {
 	return []string{"notifytouser", "notifyuser", "notifyadmin", "chatrobot", "wechatrobot", "slack", "telegram", "discord", "webpush"}
 }
 
-// NoticePackages are packages that do nothing but tell people.
+// NoticePackages returns the names of packages that only send user notifications.
 func NoticePackages() []string {
 	return []string{"notification", "notifications"}
 }
 
-// NoReturn: the function ends the program, by its package or by its name, which nobody
-// gives to what goes on.
+// NoReturn reports whether f terminates the program or goroutine, judging by its
+// package and name.
 func NoReturn(f *types.Func) bool {
 	if f.Pkg() == nil {
 		return false
@@ -165,13 +175,14 @@ func NoReturn(f *types.Func) bool {
 	return false
 }
 
-func NamesError(n *types.Named) bool {
+// HasErrorName reports whether the name of n suggests an error type.
+func HasErrorName(n *types.Named) bool {
 	name := n.Obj().Name()
 	return strings.HasSuffix(name, "Error") || strings.HasSuffix(name, "Err")
 }
 
-// CallsAny reports whether a method or function of one of the names is called.
-// Names that any type may have say nothing.
+// CallsAny reports whether the files call a function or method with one of the
+// names. Very common method names are ignored.
 func CallsAny(files []*ast.File, names map[string]bool) bool {
 	for _, common := range []string{"Close", "Get", "Set", "Value", "Error", "Err", "String", "Do", "Scan", "Next", "Delete", "With"} {
 		delete(names, common)
@@ -204,9 +215,9 @@ func IsTestSupport(file string) bool {
 	return false
 }
 
-// IsStandIn tells by a type's name, or that of its package, whether it stands in for
-// what would reach a database or a broker.
-func IsStandIn(t string) bool {
+// IsNoOpType reports whether the name or package of a type suggests an in-memory or
+// no-op implementation.
+func IsNoOpType(t string) bool {
 	dir, name, _ := strings.Cut(t[strings.LastIndexByte(t, '/')+1:], ".")
 	words := append(Words(name), dir)
 	return slices.ContainsFunc(words, func(w string) bool {

@@ -5,10 +5,9 @@ import (
 	"strings"
 )
 
-// MakesFresh reports whether a function returns something that is new in every
-// call, whatever it is given: a random id, the clock. Of packages that aren't known it tells by
-// the name.
-func MakesFresh(f *types.Func) bool {
+// IsNondeterministic reports whether f returns a different value on every call,
+// such as a random ID or the current time.
+func IsNondeterministic(f *types.Func) bool {
 	if f == nil || f.Pkg() == nil {
 		return false
 	}

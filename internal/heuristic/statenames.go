@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// NamesState tells by its name a column or field that holds where an entity is in its
-// life, or the id of that in a table of states.
-func NamesState(name string) bool {
+// IsStateName reports whether a column or field name suggests a lifecycle state or
+// a reference to one.
+func IsStateName(name string) bool {
 	l := strings.ToLower(strings.ReplaceAll(name, "_", ""))
 	if strings.HasSuffix(l, "statusid") || strings.HasSuffix(l, "stateid") {
 		return true
@@ -20,14 +20,15 @@ func NamesState(name string) bool {
 	return false
 }
 
-// NamesEnd tells by its name a flag that says of an entity that its life is over.
-func NamesEnd(name string) bool {
-	l := PlainName(name)
+// IsFinalFlagName reports whether a name suggests a flag that marks a final state.
+func IsFinalFlagName(name string) bool {
+	l := NormalizeColumn(name)
 	return strings.HasSuffix(l, "finalized") || strings.HasSuffix(l, "completed")
 }
 
-// NamesOrder tells by its name what older and newer are told apart by.
-func NamesOrder(name string) bool {
+// IsVersionName reports whether a name suggests a version, sequence number or time
+// that orders updates.
+func IsVersionName(name string) bool {
 	l := strings.ToLower(strings.ReplaceAll(name, "_", ""))
 	for _, word := range []string{"version", "revision", "seq", "sequence", "sequencenumber", "seqno", "seqnum", "generation", "epoch", "offset", "timestamp", "updatedat", "modifiedat", "occurredat", "eventtime", "eventat", "lastevent", "updatetime", "lastmodified", "lastupdated", "etag", "nonce", "blocknumber", "height", "slot"} {
 		if l == word || strings.HasSuffix(l, word) {
@@ -37,20 +38,21 @@ func NamesOrder(name string) bool {
 	return false
 }
 
-func NamesDeleted(name string) bool {
+// IsDeletedName reports whether a name suggests a soft-delete marker.
+func IsDeletedName(name string) bool {
 	return strings.HasPrefix(strings.ToLower(strings.ReplaceAll(name, "_", "")), "delet")
 }
 
-// PlainName is the last part of a column's or field's name, for comparing one with the
-// other.
-func PlainName(name string) string {
+// NormalizeColumn removes the qualifier and underscores from a name and lowers its
+// case, so that columns and fields can be compared.
+func NormalizeColumn(name string) string {
 	return strings.ToLower(strings.ReplaceAll(name[strings.LastIndexByte(name, '.')+1:], "_", ""))
 }
 
-// NamesWritten tells by its name a time that says when the row was written: updated_at, utime,
-// gmt_modified.
-func NamesWritten(name string) bool {
-	l := PlainName(name)
+// IsWriteTimeName reports whether a name suggests the time at which a row was
+// written, such as updated_at.
+func IsWriteTimeName(name string) bool {
+	l := NormalizeColumn(name)
 	switch l {
 	case "ctime", "utime", "mtime":
 		return true
@@ -63,8 +65,8 @@ func NamesWritten(name string) bool {
 	return false
 }
 
-// IsWaiting: by its name, a row in a state is still to be worked off.
-func IsWaiting(state string) bool {
+// IsPendingState reports whether the name of a state suggests unprocessed work.
+func IsPendingState(state string) bool {
 	return slices.ContainsFunc([]string{
 		"pending", "queued", "waiting", "scheduled", "unsent", "unprocessed", "todo", "requested", "new", "created",
 	}, func(word string) bool { return strings.HasSuffix(strings.ToLower(state), word) })

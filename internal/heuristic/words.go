@@ -5,7 +5,8 @@ import (
 	"unicode"
 )
 
-// Words are the words of a name, in camel case or with other signs between them, in lower case.
+// Words splits an identifier into lower-case words at non-letters and before each
+// run of capitals.
 func Words(name string) []string {
 	var out []string
 	start, last := 0, rune(0)

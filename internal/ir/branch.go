@@ -1,27 +1,27 @@
 package ir
 
-// Form is what a branch asks of the outcome of a call.
-type Form byte
+// TestKind is the property of a call's result that a branch tests.
+type TestKind byte
 
 // The forms, with what holds where the answer is yes.
 const (
-	AsksError Form = 'e' // it returned no error
-	AsksKind  Form = 'k' // it returned an error of a kind
-	AsksThere Form = 'n' // it found something: a value, a row, a count
-	AsksTruth Form = 'b' // it said yes
-	AsksState Form = 's' // what it found is in some state
+	TestsSuccess   TestKind = 'e' // it returned no error
+	TestsErrorKind TestKind = 'k' // it returned an error of a kind
+	TestsPresence  TestKind = 'n' // it found something: a value, a row, a count
+	TestsBool      TestKind = 'b' // it said yes
+	TestsState     TestKind = 's' // what it found is in some state
 )
 
-// Ask is a question that a branch asks of a call, or of the lookup in a map. It is
-// a may: a condition asks whatever its value is computed from.
-type Ask struct {
+// CallTest records that a branch tests the result of a call or map lookup. A
+// condition is taken to test every call that its value is computed from.
+type CallTest struct {
 	Node int
-	Form Form
-	// Yes: the true branch is the one on which the answer is yes.
-	Yes bool
+	Kind TestKind
+	// OnTrue reports whether the tested property holds on the true branch.
+	OnTrue bool
 }
 
-// Side names the branch that is taken when what was asked for is there.
+// Side identifies a successor of a conditional branch.
 type Side byte
 
 // The sides: Succs[0] or Succs[1] of the block, or either, since a comparison may
@@ -32,19 +32,19 @@ const (
 	SideEither
 )
 
-// Fork is what a branch depends on.
-type Fork struct {
+// Branch describes the data that a branch condition depends on.
+type Branch struct {
 	From *Lineage
-	// Found is the branch that is taken when something was there.
+	// Found is the side taken when the value that was looked up exists.
 	Found Side
-	// Looked: the answer is one of a look into a map, or of a call whose body was not
-	// read. Of a call through an interface Call is one more than its node: what it runs
-	// may be known.
-	Looked bool
+	// Opaque reports whether the condition comes from a map lookup or a call with no
+	// visible body. For an interface call, which may be resolved later, Call is the
+	// node ID plus one.
+	Opaque bool
 	Call   int
-	// Ordered: it asks which of two times is later.
-	Ordered bool
-	// Topic: it asks for the topic of a delivery.
+	// ComparesTimes reports whether the condition calls Time.Before or Time.After.
+	ComparesTimes bool
+	// Topic reports whether the condition compares the topic of a message.
 	Topic bool
 	// Op is the operator of a comparison, Consts the constant compared with.
 	Op     string
@@ -52,18 +52,18 @@ type Fork struct {
 	Pos    Position
 }
 
-// Match is a comparison of a value with a constant: where one holds, those of the
-// same value with other constants don't.
-type Match struct {
-	// Key names the comparison, Others those that it rules out.
+// ConstTest is a comparison of a value with a constant. When it holds, comparisons
+// of the same value with other constants do not.
+type ConstTest struct {
+	// Key identifies the comparison, and Others the comparisons that it excludes.
 	Key    Key
 	Others []Key
-	// Side is the branch on which it holds.
+	// Side is the index of the successor on which the operands are equal.
 	Side int
 }
 
-// TypeTest is a branch on the type of a parameter: its first side is taken by values of
-// the type.
+// TypeTest is a branch on the dynamic type of a parameter. Values of that type take
+// the first successor.
 type TypeTest struct {
 	Param int
 	Type  string

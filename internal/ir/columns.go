@@ -8,8 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// Columns are those that a write sets; all is false where there may be others. The fields of
-// an entity are told by where they are assigned.
+// Columns returns the columns that a write sets, and whether the list is complete.
+// For an entity, these are the individually assigned fields.
 func (e *Effect) Columns() (names []string, all bool) {
 	if s := e.Statement; s != nil {
 		for _, c := range append(slices.Clone(s.Set), s.ConflictSet...) {
@@ -27,73 +27,74 @@ func (e *Effect) Columns() (names []string, all bool) {
 	return names, e.Op == catalog.Delete || len(names) > 0 && !slices.Contains(names, "")
 }
 
-// Data is what a write, read or statement is given.
-type Data struct {
-	// Params are the values of a statement's placeholders, in their order; nil
-	// where the call hands on a list.
+// Operands describes the values passed to a read, write or SQL statement.
+type Operands struct {
+	// Params holds the values of the placeholders in order. It is nil if the call
+	// forwards a slice.
 	Params []*Lineage
-	// Whole is all that is given at once: an entity, a map, a struct with named
-	// placeholders, a list that is handed on.
+	// Whole is the data passed as a unit: an entity, a map, a struct of named
+	// parameters or a forwarded slice.
 	Whole *Lineage
-	// Clauses are those of a query builder's chain, the last call first.
+	// Clauses lists the clauses of a query-builder chain, last call first.
 	Clauses []Clause
-	// Operators are those of a document that tells what to change ($set, $inc), and
-	// the fields that they are applied to.
+	// Operators lists the operators of a MongoDB update document, such as $set, and the
+	// fields that they apply to.
 	Operators []string
-	// Settled: the chain says what to do about a row that is already there.
-	Settled bool
-	// Listed: Whole are the call's arguments, and no entity.
-	Listed bool
-	// Item: Whole is a request, whose item is what is stored.
-	Item bool
-	// Many: Whole are several entities.
+	// OnConflict reports whether the query specifies how to handle an existing row.
+	OnConflict bool
+	// FromArgs reports whether Whole is the union of the call's arguments rather than
+	// an entity.
+	FromArgs bool
+	// InRequest reports whether Whole is a request that wraps the stored item.
+	InRequest bool
+	// Many reports whether Whole is a slice of entities.
 	Many bool
-	// Only are the columns that are written, of all that Whole has; nil for all.
+	// Only restricts the write to these columns of Whole. Nil means all columns.
 	Only []string
-	// Overwrites: the chain says that the row that is already there gets the new values,
-	// whatever they were.
+	// Overwrites reports whether an existing row is overwritten unconditionally.
 	Overwrites bool
 }
 
 // Clause is a fragment of a statement with the values of its placeholders.
 type Clause struct {
-	// Kind is a catalog entry's: where, set, conflict, lock, suffix.
+	// Kind is the clause kind from the catalog: where, set, conflict, lock or suffix.
 	Kind, Text string
 	Params     []*Lineage
-	// Keys are the names in a condition that is no text: the keys of a map, the fields
-	// of a struct, and the constant texts of a document.
+	// Keys lists the names in a structured condition: map keys, struct fields and the
+	// string constants of a document.
 	Keys []string
 }
 
-// LineageOf says what a column of the effect's statement, or of one of its clauses,
-// is set to or compared with; nil where that is not known.
+// LineageOf returns the lineage of the value that column c is set to or compared
+// with, or nil if unknown.
 func (e *Effect) LineageOf(c sqltext.Column) *Lineage {
 	switch c.From {
 	case sqltext.FromLiteral, sqltext.FromNull:
-		return &Lineage{Bits: FromConst}
+		return &Lineage{Sources: FromConst}
 	case sqltext.FromNow:
-		return &Lineage{Bits: FromFresh}
+		return &Lineage{Sources: FromNondeterministic}
 	case sqltext.FromExpr:
 		if strings.Contains(c.Ref, "uuid") || c.Ref == "random" {
-			return &Lineage{Bits: FromFresh}
+			return &Lineage{Sources: FromNondeterministic}
 		}
 	case sqltext.FromColumnRef:
-		return &Lineage{Bits: FromStored}
+		return &Lineage{Sources: FromStored}
 	}
 	switch {
 	case c.Param > 0 && c.Param <= len(e.Data.Params):
 		return e.Data.Params[c.Param-1]
 	case c.ParamName != "" && len(e.Data.Params) == 1: // pgx.NamedArgs
-		return e.Data.Params[0].Named(c.ParamName)
+		return e.Data.Params[0].Column(c.ParamName)
 	case c.ParamName != "":
-		return e.Data.Whole.Named(c.ParamName)
+		return e.Data.Whole.Column(c.ParamName)
 	}
-	return e.Data.Whole.Flat()
+	return e.Data.Whole.Flatten()
 }
 
-// Named is the field that a placeholder, or a column, names: order_id is OrderID.
-// Names that tags give are not known; then all fields are meant.
-func (o *Lineage) Named(name string) *Lineage {
+// Column returns the lineage of the field that corresponds to a column or named
+// placeholder, so that order_id selects OrderID. If no field matches, it returns
+// the lineage of the whole value.
+func (o *Lineage) Column(name string) *Lineage {
 	if o == nil {
 		return nil
 	}
@@ -103,29 +104,31 @@ func (o *Lineage) Named(name string) *Lineage {
 			return o.Field(f.Name)
 		}
 	}
-	return o.Flat()
+	return o.Flatten()
 }
 
-// Entity is what the type of a written struct says of its table.
+// Entity describes the table of a written struct, as derived from its type.
 type Entity struct {
-	// Keys are the primary key and the unique ones, by the names of fields.
+	// Keys lists the primary and unique keys by field name.
 	Keys [][]string
 	// Primary is the primary key among them.
 	Primary []string
-	// Columns are all fields by their columns.
+	// Columns maps column names to fields.
 	Columns []EntityColumn
-	// Document: it is kept in a document store, which may have other keys.
+	// Document reports whether the entity lives in a document store, which may have
+	// further unique indexes.
 	Document bool
-	// Put: a write with another key inserts, one with the same key overwrites.
+	// Put reports whether a write inserts under a new key and overwrites under an
+	// existing one.
 	Put bool
 }
 
 // EntityColumn is a column and the field that holds it.
 type EntityColumn struct{ Column, Field string }
 
-// Chained is the statement of a builder's chain, with what its placeholders are given;
-// nil where there are no clauses.
-func (e *Effect) Chained() (*sqltext.Statement, func(sqltext.Column) *Lineage) {
+// BuilderStatement converts the query builder clauses of e to a statement and a
+// function that resolves its placeholders. Both are nil if no clause applies.
+func (e *Effect) BuilderStatement() (*sqltext.Statement, func(sqltext.Column) *Lineage) {
 	set, where := "", ""
 	var sets, wheres []*Lineage
 	for _, c := range e.Data.Clauses {
@@ -139,12 +142,12 @@ func (e *Effect) Chained() (*sqltext.Statement, func(sqltext.Column) *Lineage) {
 				}
 				text += " = ?"
 			}
-			set, sets = Joined(set, text, ", "), append(sets, c.Params...)
+			set, sets = JoinNonEmpty(set, text, ", "), append(sets, c.Params...)
 		case c.Kind == "where":
 			if !strings.ContainsAny(text, "=<>? ") && len(c.Params) == 1 {
 				text += " = ?"
 			}
-			where, wheres = Joined(where, text, " AND "), append(wheres, c.Params...)
+			where, wheres = JoinNonEmpty(where, text, " AND "), append(wheres, c.Params...)
 		}
 	}
 	if set == "" && where == "" || e.Kind != catalog.Read && e.Op != catalog.Update && e.Op != catalog.Save {
@@ -166,7 +169,7 @@ func (e *Effect) Chained() (*sqltext.Statement, func(sqltext.Column) *Lineage) {
 	}
 }
 
-// SetsExpression: a column is set to what SQL computes.
+// SetsExpression reports whether e sets column to a SQL expression.
 func (e *Effect) SetsExpression(column string) bool {
 	return slices.ContainsFunc(e.Data.Clauses, func(c Clause) bool {
 		return c.Kind == "set" && strings.HasPrefix(c.Text, column+" = ")

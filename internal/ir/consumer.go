@@ -17,39 +17,40 @@ const (
 	Skip      = "skip"
 )
 
-// Setting is a piece of a consumer's configuration as the code gives it: a field
-// of a struct (Offsets.AutoCommit.Enable), a key of a map, an option (ManualAck),
-// an argument by its index.
+// Setting is a consumer option as written in the source: a struct field
+// (Offsets.AutoCommit.Enable), a map key, a functional option (ManualAck) or a
+// positional argument (#2).
 type Setting struct {
-	// Value is the constant, "?" if it is none.
+	// Name identifies the option. Value is its constant value, or "?" if it is not
+	// constant.
 	Name, Value string
 }
 
-// Unset is the name of the setting that says that not all of the configuration
-// is known: what is absent may be set elsewhere.
-const Unset = "?"
+// UnknownSettings is the name of a pseudo-setting that marks the configuration as
+// incomplete: an absent option may be set elsewhere.
+const UnknownSettings = "?"
 
-// SettingOf is the value of a setting; known says that it is given, or that it
-// is certain that it isn't.
+// SettingOf returns the value of the named option. The result is known if the
+// option is set to a constant or is certainly absent.
 func (n *Node) SettingOf(name string) (value string, known bool) {
 	for _, s := range n.Settings {
 		if s.Name == name {
 			return s.Value, s.Value != "?"
 		}
 	}
-	return "", n.Complete()
+	return "", n.SettingsComplete()
 }
 
-// Has reports whether a setting is given.
-func (n *Node) Has(name string) bool {
+// HasSetting reports whether the call sets the named option.
+func (n *Node) HasSetting(name string) bool {
 	return slices.ContainsFunc(n.Settings, func(s Setting) bool { return s.Name == name })
 }
 
-// Complete: nothing of the configuration is hidden.
-func (n *Node) Complete() bool { return !n.Has(Unset) }
+// SettingsComplete reports whether all options of the call are visible.
+func (n *Node) SettingsComplete() bool { return !n.HasSetting(UnknownSettings) }
 
-// Kept is a value that a function stores in a field or variable.
-type Kept struct {
+// StoredRef is a value that a function stores in a field or variable.
+type StoredRef struct {
 	Func  string
 	Value *Value
 }

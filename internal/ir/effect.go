@@ -7,36 +7,40 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 )
 
+// ParamKey returns the location key of parameter i of a function.
 func ParamKey(symbol string, i int) string { return symbol + "#" + strconv.Itoa(i) }
 
+// FreeKey returns the location key of captured variable i of a closure.
 func FreeKey(symbol string, i int) string { return symbol + "@" + strconv.Itoa(i) }
 
-// Kinds is a set of what a function can do, itself or through its callees.
+// Kinds is a set of the kinds of effect that a function may have, directly or
+// through its callees.
 type Kinds uint16
 
 // The members of Kinds.
 const (
 	Writes Kinds = 1 << iota
 	Publishes
-	Outboxes
+	WritesOutbox
 	Transacts
 	Reads
 	CallsParam
 	Receives
 	Locks
 	Notifies
-	Outside
-	// Remembering: it reaches a store that is not the database. It makes a function no relevant
-	// one: only rules that ask for it walk there.
-	Remembering
-	// Storing: such a store outlives the process.
-	Storing
+	CallsExternal
+	// AccessesKeys marks an access to a key-value store. It does not by itself make a
+	// function relevant; rules opt in to visiting such functions.
+	AccessesKeys
+	// AccessesDurableKeys marks an access to a key-value store that outlives the
+	// process.
+	AccessesDurableKeys
 )
 
 // Has reports whether all of want are in k.
 func (k Kinds) Has(want Kinds) bool { return k&want == want }
 
-// KindOf is the set that one effect belongs to.
+// KindOf returns the kinds that e belongs to.
 func KindOf(e *Effect) Kinds {
 	switch e.Kind {
 	case catalog.Write:
@@ -44,9 +48,9 @@ func KindOf(e *Effect) Kinds {
 	case catalog.Publish, catalog.PublishChannel:
 		return Publishes
 	case catalog.OutboxWrite:
-		return Outboxes
+		return WritesOutbox
 	case catalog.OutboxPublisher:
-		return Outboxes | Transacts
+		return WritesOutbox | Transacts
 	case catalog.Begin, catalog.Commit, catalog.Rollback, catalog.RunInTx, catalog.Bind, catalog.AfterCommit:
 		return Transacts
 	case catalog.Read:
@@ -59,14 +63,14 @@ func KindOf(e *Effect) Kinds {
 	case catalog.Notify:
 		return Notifies
 	case catalog.SideEffect:
-		return Outside
+		return CallsExternal
 	}
 	return 0
 }
 
-// Names are the names that an effect's table or entity goes by. What a query is built
-// with (bson.M, an option) names nothing.
-func (e *Effect) Names() []string {
+// TableNames returns the lowercase names of the table or entity of e. Query helper
+// types such as bson.M are excluded.
+func (e *Effect) TableNames() []string {
 	var out []string
 	for _, h := range append([]string{e.Table}, e.Hints...) {
 		h = strings.ToLower(h)
@@ -77,46 +81,46 @@ func (e *Effect) Names() []string {
 	return out
 }
 
-// KeyedOp is what is done to a key.
-type KeyedOp byte
+// KeyOp is an operation on a key-value store.
+type KeyOp byte
 
 // The operations.
 const (
-	Recalls   KeyedOp = 'r' // looks it up
-	Remembers KeyedOp = 'w' // sets it
-	Claims    KeyedOp = 'c' // sets it unless it is set, and tells
-	Forgets   KeyedOp = 'd' // deletes it
-	Scripts   KeyedOp = 's' // may do any of these
+	KeyGet         KeyOp = 'r' // looks it up
+	KeySet         KeyOp = 'w' // sets it
+	KeySetIfAbsent KeyOp = 'c' // sets it unless it is set, and tells
+	KeyDelete      KeyOp = 'd' // deletes it
+	KeyScript      KeyOp = 's' // may do any of these
 )
 
-// Keyed is what a call does to a key of a store that is not the database: a map, a
-// cache, Redis.
-type Keyed struct {
-	Op KeyedOp
-	// Store names it: the field or variable of a map, or else the library.
+// KeyAccess is an access to a key-value store such as a map, a cache or Redis.
+type KeyAccess struct {
+	Op KeyOp
+	// Store is the location key of a map, or the name of the client library.
 	Store string
-	// Memory: it is gone when the process ends.
+	// Memory reports whether the store is lost when the process exits.
 	Memory bool
-	// Key is what the key is made from.
+	// Key is the lineage of the key.
 	Key *Lineage
 }
 
-// Reply is what a call answers a request with.
-type Reply byte
+// Response classifies the HTTP status that a call sends.
+type Response byte
 
 // The replies. A 2xx has a provider forget its message; anything else has it send that
 // again.
 const (
-	NoReply Reply = iota
-	Accepts
-	// Promises: with a 201 or 202, which say that something will come of it.
-	Promises
-	Refuses
-	// SomeReply: the status is not known.
-	SomeReply
+	NoResponse Response = iota
+	ResponseOK
+	// ResponseAccepted is status 201 or 202, which implies that the request will take
+	// effect.
+	ResponseAccepted
+	ResponseError
+	// ResponseUnknown is a response whose status is not constant.
+	ResponseUnknown
 )
 
-func Joined(list, s, sep string) string {
+func JoinNonEmpty(list, s, sep string) string {
 	if list == "" {
 		return s
 	}

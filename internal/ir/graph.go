@@ -9,73 +9,80 @@ import (
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// Position is a place in a source file; lines and columns are 1-based, columns
+// Position is a range in a source file. Lines and columns are 1-based, and columns
 // count bytes.
 type Position struct {
 	File                       string
 	Line, Col, EndLine, EndCol int
 }
 
-// Start is the place as drivers and reports want it.
+// Start returns the start of the range.
 func (p Position) Start() token.Position {
 	return token.Position{Filename: p.File, Line: p.Line, Column: p.Col}
 }
 
-// End is the place behind it.
+// End returns the position just after the range.
 func (p Position) End() token.Position {
 	return token.Position{Filename: p.File, Line: p.EndLine, Column: p.EndCol}
 }
 
 // Func is the effect graph of one function, method or closure.
 type Func struct {
-	// Symbol is unique in the program: pkg.(*T).M, closures pkg.F$1.
+	// Symbol identifies the function within the program, as in (*pkg.T).M, or pkg.F$1
+	// for a closure.
 	Symbol string
-	// Package is the import path; Name is for people: (*T).M.
+	// Package is the import path. Name is the display name, such as (*T).M.
 	Package, Name string
 	// Parent is the symbol of the enclosing function of a closure.
 	Parent string
 	Pos    Position
-	// Params are the parameters, the receiver first; Free the captured
-	// variables of a closure.
+	// Params lists the parameters, receiver first. Free lists the variables that a
+	// closure captures.
 	Params, Free []Param
 	Method       bool
 	// Results are the short names of the results' types.
 	Results []string
-	// Declared is what comments say of how the function is run.
-	Declared []directive.Directive
-	// ErrResult and BoolResult are indices of the results whose value tells
-	// the outcome, -1 where there is none.
+	// Annotations holds the //deliverylint: comments that describe how the function is
+	// invoked.
+	Annotations []directive.Directive
+	// ErrResult and BoolResult are the indices of the last error and bool results, or
+	// -1.
 	ErrResult, BoolResult int
-	// HoldsErr: a result is a struct that has an error in a field.
-	HoldsErr bool
-	// Loads are the lists (fields, variables) that the function looks at.
-	Loads  []string
-	Blocks []Block
-	// Nodes are the calls and stores of all blocks by their id.
+	// HasErrorField reports whether a result is a struct with an error field.
+	HasErrorField bool
+	// BuffersRead lists the location keys of the slices in fields and globals that the
+	// function reads.
+	BuffersRead []string
+	Blocks      []Block
+	// Nodes holds the nodes of all blocks, indexed by ID. In a function imported from a
+	// fact, irrelevant nodes are nil.
 	Nodes []*Node
-	// Returns holds for each result what it may be, on any path.
+	// Returns holds the possible values of each result, joined over all paths.
 	Returns []*Value
-	// ReturnFrom are the origins of the results; Outs, of what is stored through
-	// each parameter, FreeOuts through each captured variable; Bound, of what the
-	// function's literals capture. The lists end at the last that is known.
-	ReturnFrom, Outs, FreeOuts []*Lineage
-	Bound                      []Bound
-	// Sums are the values that are made from the old one of a field.
-	Sums []Sum
+	// ResultLineage holds the lineage of each result. ParamWrites and FreeWrites hold
+	// the lineage of the data stored through each parameter and captured variable.
+	// Trailing nil elements are omitted.
+	ResultLineage, ParamWrites, FreeWrites []*Lineage
+	// Closures lists the closures that the function creates.
+	Closures []Closure
+	// Deltas lists the values computed from the previous value of a field.
+	Deltas []Delta
 	// Assigns are the assignments to fields that lineages refer to.
 	Assigns []Assign
-	// Test marks code of _test.go files and test doubles.
+	// Test reports whether the function is declared in a _test.go file.
 	Test bool
-	// Synthetic marks wrappers that the compiler makes.
+	// Synthetic reports whether the function has no source, as with a method wrapper.
 	Synthetic bool
-	// Template marks what instances of a generic function are made from.
-	Template bool
-	// KeepsTx says that the function stores a transaction where it outlives it.
-	KeepsTx bool
-	// Hook: an ORM calls the method within the transaction of a write.
-	Hook bool
-	// Message is the index of the parameter that is a delivery, -1 if none;
-	// MessageBroker is its broker, where the type tells.
+	// Uninstantiated reports whether the function is generic and has no type arguments.
+	Uninstantiated bool
+	// StoresTx reports whether the function stores a transaction outside its local
+	// variables.
+	StoresTx bool
+	// ORMHook reports whether an ORM calls the method inside the transaction of a
+	// write.
+	ORMHook bool
+	// Message is the index of the first parameter that is a delivered message, or -1.
+	// MessageBroker names the broker if the type identifies one.
 	Message       int
 	MessageBroker string
 }
@@ -85,18 +92,20 @@ type Param struct {
 	Name  string
 	Type  string
 	Class catalog.Class
-	// Request: a request to a server.
+	// Request reports whether the parameter is an incoming server request.
 	Request bool
-	// Open: an interface.
-	Open bool
-	// Record: a struct of the program's own, or a pointer to one.
+	// Interface reports whether the parameter has an interface type.
+	Interface bool
+	// Record reports whether the parameter is a struct declared in the analyzed code,
+	// or a pointer to or slice of one.
 	Record bool
-	// Holds: a list of deliveries, or a struct with one in a field.
-	Holds bool
+	// HoldsMessages reports whether the parameter is a slice of messages or a struct
+	// with a message field.
+	HoldsMessages bool
 }
 
-// BlockOf is the index of the block that a node is in, -1 for a node of another
-// function.
+// BlockOf returns the index of the block that contains n, or -1 if n does not
+// belong to f.
 func (f *Func) BlockOf(n *Node) int {
 	if n == nil || n.ID >= len(f.Nodes) || f.Nodes[n.ID] != n {
 		return -1
@@ -104,46 +113,52 @@ func (f *Func) BlockOf(n *Node) int {
 	return slices.IndexFunc(f.Blocks, func(b Block) bool { return slices.Contains(b.Nodes, n.ID) })
 }
 
-// Block is a run of nodes without a branch.
+// Block is a basic block. Cond, CallTests, Branch, ConstTest and Type describe
+// different aspects of its final condition.
 type Block struct {
-	// Noted: what stands on the branch on which Cond says that a call failed keeps
-	// that in a variable that outlives it.
-	Noted bool
-	// Stops: on the branch to Succs[0] a context has ended.
-	Stops bool
-	// Appends: something is added to a list or a map.
+	// RecordsFailure reports whether the branch on which Cond indicates an error
+	// records the failure for later, for example by appending it to a slice.
+	RecordsFailure bool
+	// ContextDone reports whether Succs[0] is the select case that receives from
+	// ctx.Done().
+	ContextDone bool
+	// Appends reports whether the block adds to a map, or to a slice that outlives the
+	// loop iteration.
 	Appends bool
 	Nodes   []int
-	// Cond decides between Succs[0] (true) and Succs[1]; nil without a branch
-	// or where nothing is known of the condition.
+	// Cond selects Succs[0] if true and Succs[1] if false. It is nil if the block does
+	// not branch or the condition is not modeled.
 	Cond *Cond
-	// Asks are the calls that the condition asks about.
-	Asks  []Ask
-	Succs []int
-	// Fork is what the branch depends on, nil where that is no data; Match is what it compares.
-	Fork  *Fork
-	Match *Match
-	// Type is the type of a parameter that the branch asks for, nil where it asks for none.
+	// CallTests lists the calls whose results the condition depends on.
+	CallTests []CallTest
+	Succs     []int
+	// Branch describes the data that the condition depends on, or is nil.
+	Branch *Branch
+	// ConstTest is set if the condition excludes other comparisons in the function.
+	ConstTest *ConstTest
+	// Type is set if the condition tests the dynamic type of a parameter.
 	Type *TypeTest
-	// Phis are the assignments made on entry, one for each predecessor that
-	// is listed in Preds.
+	// Phis lists the assignments made on entry. Each has one source per element of
+	// Preds.
 	Phis  []Phi
 	Preds []int
-	// Loops are the heads of the loops that the block is in, outermost first.
+	// Loops lists the headers of the enclosing loops, outermost first.
 	Loops []int
 }
 
-// Key names a value whose outcome a path knows: nil or not, true or false.
+// Key identifies an error or bool value whose Outcome is tracked along a path.
 type Key struct {
-	// Kind is 'c' (result of node A), 'p' (phi), 'm' (local variable), 'f'
-	// (captured variable), 'a' (parameter); 0 is no key.
+	// Kind is 'c' (call result), 'p' (phi), 'm' (local variable), 'f' (captured
+	// variable), 'a' (parameter) or 'e' (comparison with a constant). It is 0 for an
+	// untracked value.
 	Kind byte
-	A    int
-	// Bool tells the truth of a bool result from the nilness of an error.
+	// Index numbers the value among those of its kind.
+	Index int
+	// Bool distinguishes the bool result of a call from its error.
 	Bool bool
 }
 
-// Outcome is what is known of a keyed value.
+// Outcome is the known state of an error or bool value.
 type Outcome byte
 
 // The outcomes. No is a nil error or false, Yes a non-nil error or true.
@@ -153,29 +168,30 @@ const (
 	Yes
 )
 
-// Cond says what the two branches tell of a value.
+// Cond describes the Outcome that each side of a branch implies for a value.
 type Cond struct {
 	Key             Key
 	OnTrue, OnFalse Outcome
-	// Kind: an error is told from others by its code, or with Text by its text.
+	// Kind reports whether the condition classifies an error by its code or message.
+	// Text is also set in the latter case.
 	Kind, Text bool
-	// Each: it asks for the next of several errors.
+	// Each reports whether the condition is that of a loop over a collection of errors.
 	Each bool
-	// Value is a handle that is compared with nil, or asserted to be there:
-	// Yes says that it is.
+	// Value is set instead of Key if the condition tests a handle by nil comparison or
+	// type assertion. Yes means that the handle is present.
 	Value *Value
 }
 
-// Source is where an outcome comes from: a constant or another key.
-type Source struct {
+// OutcomeSource is either a constant Outcome or the Key to copy one from.
+type OutcomeSource struct {
 	Const Outcome
 	Key   Key
 }
 
-// Phi assigns to Key the source that stands for the predecessor taken.
+// Phi assigns to Key the element of From that corresponds to the predecessor taken.
 type Phi struct {
 	Key  Key
-	From []Source
+	From []OutcomeSource
 }
 
 // NodeKind is the kind of a node.
@@ -191,102 +207,109 @@ const (
 	NodeSend
 	NodeReceive
 	NodeReturn
-	// NodeMap is a lookup in, or a change of, a map that outlives the call.
+	// NodeMap is a lookup in or update of a map held in a field or global.
 	NodeMap
-	// NodeKeep adds something to a list that outlives the call.
-	NodeKeep
+	// NodeBuffer appends to a slice held in a field or global.
+	NodeBuffer
 )
 
-// Node is one thing that a block does.
+// Node is an instruction of the effect graph. Kind determines which fields are set.
 type Node struct {
 	ID   int
 	Kind NodeKind
 	Pos  Position
-	// Text is the callee as the source writes it, shortened: tx.Commit.
+	// Text is the abbreviated source text of the callee, such as tx.Commit.
 	Text string
-	// Entry is the catalog's word on the callee, nil without one.
+	// Entry is the catalog entry of the callee, or nil.
 	Entry *catalog.Entry
-	// Static is the symbol of the called function, "" if it is not known.
+	// Static is the symbol of the static callee, or "".
 	Static string
 	// Iface and Method name the interface method called.
 	Iface, Method string
-	// Mediated is the type of the request that the call hands to a mediator.
-	Mediated string
-	// Dynamic is the called value where it is a func value.
+	// MediatorRequest is the type of the request that the call passes to a mediator
+	// library, or "".
+	MediatorRequest string
+	// Dynamic is the callee if the call is through a function value.
 	Dynamic *Value
-	// Args are receiver and arguments (or the sent value).
+	// Args holds the receiver and arguments of a call, or the operands of a channel
+	// operation.
 	Args []*Value
-	// Origins are what the data in Args derives from.
+	// Origins lists the values that the data in Args derives from.
 	Origins []Origin
-	// Subjects are the things that Args are, or are fields of.
-	Subjects []Origin
-	// From are the origins of Args, nil where none has any.
-	From []*Lineage
-	// Holder is where a struct comes from that is given, and whose list is added to.
-	Holder *Lineage
-	// List are the origins of the values of a statement that the call is given beside its
-	// text, in a list; nil where they can't be told apart.
-	List []*Lineage
-	// Recv says that Args[0] is the receiver.
+	// DirectOrigins lists the values that Args are copies or fields of.
+	DirectOrigins []Origin
+	// ArgLineage holds the lineage of each element of Args, or is nil if none has one.
+	ArgLineage []*Lineage
+	// BufferOwner is the lineage of the struct parameter to whose field a NodeBuffer
+	// appends, or nil.
+	BufferOwner *Lineage
+	// SQLArgs holds the lineage of the variadic arguments that accompany a SQL text. It
+	// is nil unless the call lists them individually.
+	SQLArgs []*Lineage
+	// Recv reports whether Args[0] is the receiver.
 	Recv bool
-	// ErrResult and BoolResult say that the call returns an error or a bool, Yields that
-	// it returns anything else.
-	ErrResult, BoolResult, Yields bool
-	// Declared is what comments on the callee say.
-	Declared []directive.Directive
-	// Effects are what the catalog and the SQL text make of the call.
+	// ErrResult, BoolResult and DataResult report whether the call returns an error, a
+	// bool or any other type.
+	ErrResult, BoolResult, DataResult bool
+	// Annotations holds the //deliverylint: comments on the callee.
+	Annotations []directive.Directive
+	// Effects lists the effects of the call itself, excluding those in the body of the
+	// callee.
 	Effects []Effect
-	// Keyed is what the call does to a store that is not the database.
-	Keyed *Keyed
-	// Types are the concrete types of the arguments that are given as interfaces, "" for
-	// others; nil where there are none, or the callee was not read.
-	Types []string
-	// Settings are what the call tells of a consumer's configuration, sorted.
+	// KeyAccess describes an access to a key-value store, or is nil.
+	KeyAccess *KeyAccess
+	// ArgTypes holds the concrete type of each argument that is converted to an
+	// interface, and "" for the others. It is nil if there is none or the callee has no
+	// body.
+	ArgTypes []string
+	// Settings lists the consumer options passed to the call, sorted by name.
 	Settings []Setting
-	// Delivery says that a channel receive takes a delivery; Broker is its broker,
-	// where the type tells.
+	// Delivery reports whether a channel receive yields a delivered message. Broker
+	// names the broker if the type identifies one.
 	Delivery bool
 	Broker   string
-	// Carrier is the type that the delivery is handed on in.
-	Carrier string
-	// Pushed says that an argument takes what Pub/Sub pushes to an endpoint.
-	Pushed bool
-	// Streams says that the call returns a channel.
-	Streams bool
-	// Ticks says that the node waits for a time to pass.
-	Ticks bool
-	// Paced says that the call is made once after so many others, or after some time.
-	Paced bool
-	// Dropped says that the error of the call is not looked at.
-	Dropped bool
-	// Unread says that the call has results beside an error, and that nobody looks at
-	// them.
-	Unread bool
-	// Opted says that an option for acks by themselves decides whether the call is made.
-	Opted bool
-	// Reply is what the call answers a request with.
-	Reply Reply
-	// Request is the method of the HTTP request that is an argument, where the function
-	// makes it, or a method's name among the arguments.
-	Request string
-	// InLoop says that the node can run more than once in a call.
+	// Envelope names the user-defined type that wraps the received message, if any.
+	Envelope string
+	// PubSubPush reports whether an argument has the shape of a Pub/Sub push request.
+	PubSubPush bool
+	// ReturnsChan reports whether the call returns a channel.
+	ReturnsChan bool
+	// WaitsOnTimer reports whether the node sleeps or receives from a timer.
+	WaitsOnTimer bool
+	// Periodic reports whether the call runs only every so many iterations or after an
+	// interval.
+	Periodic bool
+	// ErrIgnored reports whether the error result is unused.
+	ErrIgnored bool
+	// ResultsIgnored reports whether the call has several results and uses at most the
+	// error. It is always set for go and defer.
+	ResultsIgnored bool
+	// UnderAutoAck reports whether the call runs only if a user-defined auto-ack option
+	// is set.
+	UnderAutoAck bool
+	// Response classifies the HTTP status that the call sends.
+	Response Response
+	// HTTPMethod is the method of the outgoing HTTP request, or "" if unknown.
+	HTTPMethod string
+	// InLoop reports whether the node is inside a loop.
 	InLoop bool
 	// Received are the channels that a select receives from.
 	Received []*Value
-	// Sent are the values that are sent on the channels in Args, of a select too.
+	// Sent holds the values sent on the corresponding channels in Args.
 	Sent []*Value
-	// Taken are the channels whose received values are looked at.
-	Taken []*Value
-	// Stored is what a store writes to Key, Err the outcome it carries.
+	// Consumed lists the channels whose received values are used.
+	Consumed []*Value
+	// Key is the variable that a NodeStore assigns, and Err is the assigned outcome.
 	Key Key
-	Err Source
-	// Results are what a return returns; Err and Bool its outcomes.
+	Err OutcomeSource
+	// Results holds the operands of a NodeReturn. Err and Bool are the returned
+	// outcomes.
 	Results []*Value
-	Bool    Source
+	Bool    OutcomeSource
 }
 
-// Does reports whether a call has one of some effects.
-func (n *Node) Does(which func(*Effect) bool) bool {
+// HasEffect reports whether an effect of n satisfies the predicate.
+func (n *Node) HasEffect(which func(*Effect) bool) bool {
 	for i := range n.Effects {
 		if which(&n.Effects[i]) {
 			return true
@@ -295,51 +318,59 @@ func (n *Node) Does(which func(*Effect) bool) bool {
 	return false
 }
 
-// Effect is one delivery-relevant thing that a call does.
+// Effect is an operation on a transaction, store or broker.
 type Effect struct {
 	Kind catalog.Kind
 	Op   catalog.Op
 	// Table is the table, collection or entity, "" if it is not known.
 	Table string
-	// Hints are names seen near the effect: entity types, collection names.
+	// Hints lists names that may identify the table, such as argument types and string
+	// constants.
 	Hints []string
-	// Handle is the value that the effect goes through, Class what its type
-	// says of it.
+	// Handle is the connection, transaction or client that performs the effect. Class
+	// is the class of its type.
 	Handle *Value
 	Class  catalog.Class
-	// Atomic: several writes that commit together (TransactWriteItems).
+	// Atomic reports whether the call commits several writes together, as
+	// TransactWriteItems does.
 	Atomic bool
-	// Autocommit: durable on return whatever is open.
+	// Autocommit reports whether the write is durable on return, regardless of any open
+	// transaction.
 	Autocommit bool
-	// Lock and SkipLocked: the read locks its rows.
+	// Lock reports whether a read locks its rows, and SkipLocked whether it skips rows
+	// that are already locked.
 	Lock, SkipLocked bool
-	// Outbox: the user's file names the table as one of events to be sent.
+	// Outbox reports whether the configuration names the table as an outbox.
 	Outbox bool
-	// Cache: the write is to a cache. Flag: it sets columns to constants only.
-	Cache, Flag bool
-	// Conditional: a WHERE beyond the key, ON CONFLICT or the like.
+	// Cache reports whether the write is to auxiliary data such as a cache or log.
+	// SetsConstants reports whether an update assigns only constants.
+	Cache, SetsConstants bool
+	// Conditional reports whether the write has a condition beyond its key, such as a
+	// second comparison or ON CONFLICT DO NOTHING.
 	Conditional bool
-	// Func is the function that the call runs (run-in-tx, after-commit).
+	// Func is the callback of a run-in-tx or after-commit effect.
 	Func *Value
-	// TxParam and CtxParam are parameters of Func.
+	// TxParam and CtxParam are the indices of the parameters of Func that receive the
+	// transaction and its context.
 	TxParam, CtxParam int
 	// Result is the index of the result that carries a handle.
 	Result  int
 	Broker  string
 	Confirm string
-	// Transient: the broker keeps the message for nobody.
+	// Transient reports whether the broker discards the message when no subscriber is
+	// connected.
 	Transient bool
-	// Drops: a nack that tells the broker not to deliver again.
-	Drops  bool
+	// Drops reports whether a nack discards the message instead of requeuing it.
+	Drops bool
+	// ByName reports whether the effect was inferred from names alone.
 	ByName bool
-	// Declared: a comment says so, and no more.
-	Declared  bool
+	// Annotated reports whether the effect comes from a //deliverylint: comment.
+	Annotated bool
 	Statement *sqltext.Statement
-	// Data is what the call is given.
-	Data Data
-	// Entity is what the type of the written struct tells of its table.
+	// Data describes the values passed to the operation.
+	Data Operands
+	// Entity describes the keys and columns of the written struct, or is nil.
 	Entity *Entity
-	// Text is the parameter that the text of the statement is, where only the
-	// caller knows it.
-	Text *Value
+	// SQLParam is the parameter that holds the SQL text if the caller supplies it.
+	SQLParam *Value
 }

@@ -5,23 +5,24 @@ import (
 	"strings"
 )
 
-// Sources is a set of what a value may be made from.
+// Sources is a set of the kinds of input that a value may derive from.
 type Sources uint8
 
 // The members of Sources.
 const (
-	// FromMessage: from the delivery that is being handled.
+	// FromMessage is the message being handled.
 	FromMessage Sources = 1 << iota
-	// FromFresh: made anew in every attempt: a random id, the clock.
-	FromFresh
-	// FromStored: read from a database or another store.
+	// FromNondeterministic is a value that differs between attempts, such as a random
+	// ID or the current time.
+	FromNondeterministic
+	// FromStored is data read from a database or another store.
 	FromStored
-	// FromConst: a constant.
+	// FromConst is a constant.
 	FromConst
-	// FromElsewhere: configuration, variables of the package, or not known.
-	FromElsewhere
-	// FromOutside: what another service answers.
-	FromOutside
+	// FromUnknown is configuration, a global or a value that could not be traced.
+	FromUnknown
+	// FromRemote is the response of another service.
+	FromRemote
 )
 
 // Has reports whether all of want are in o.
@@ -29,7 +30,7 @@ func (o Sources) Has(want Sources) bool { return o&want == want }
 
 var sourceNames = [...]string{"message", "made anew", "stored", "constant", "elsewhere", "another service"}
 
-// String lists the members for people.
+// String returns the members of the set, separated by commas.
 func (o Sources) String() string {
 	var out []string
 	for i, name := range sourceNames {
@@ -43,71 +44,74 @@ func (o Sources) String() string {
 	return strings.Join(out, ", ")
 }
 
-// Lineage says what a value may be made from, within its function: a set that is
-// known there, and the parameters, captured variables and results of calls that
-// only other functions tell of. It is a may: a variable has the origins of all
-// that is stored in it, the result of an unknown call those of its arguments.
+// Lineage describes the data dependences of a value within its function: the
+// sources known locally, and references to the parameters, captured variables and
+// call results that only an interprocedural query can resolve.
+//
+// It is an over-approximation. A variable depends on every value stored in it, and
+// the result of an unknown call depends on all arguments.
 type Lineage struct {
-	Bits Sources
-	Refs []LineageRef
-	// Fields are the fields of a struct into which something is stored one by
-	// one; Bits and Refs hold for the other fields, and for these too.
+	Sources Sources
+	Refs    []LineageRef
+	// Fields lists the struct fields that are assigned individually. Sources and Refs
+	// apply to all fields, including these.
 	Fields []FieldLineage
-	// Consts are the constants that it may be, as far as they are kept.
+	// Consts holds a bounded sample of the constants that the value may be.
 	Consts []string
 }
 
-// RefKind is the kind of an LineageRef.
+// RefKind is the kind of a LineageRef.
 type RefKind byte
 
 // The kinds of references.
 const (
-	RefParam   RefKind = 'p' // parameter Index
-	RefFree    RefKind = 'f' // captured variable Index
-	RefCall    RefKind = 'c' // result Result of the call node Index
-	RefChange  RefKind = 'm' // what the call node Index stores through its argument Result
-	RefCapture RefKind = 'o' // what the literal Bound[Index] stores in its captured variable Result
-	RefSum     RefKind = 's' // the sum Sums[Index] of the function
-	RefRead    RefKind = 'r' // what the call node Index reads from a store; FromStored is set too
+	RefParam    RefKind = 'p' // parameter Index
+	RefFree     RefKind = 'f' // captured variable Index
+	RefCall     RefKind = 'c' // result Result of the call node Index
+	RefMutation RefKind = 'm' // what the call node Index stores through its argument Result
+	RefCapture  RefKind = 'o' // what the literal Bound[Index] stores in its captured variable Result
+	RefDelta    RefKind = 's' // the sum Sums[Index] of the function
+	RefRead     RefKind = 'r' // what the call node Index reads from a store; FromStored is set too
 )
 
-// LineageRef is a value, or one field of it, that others tell of.
+// LineageRef refers to a value, or to one of its fields, whose lineage is recorded
+// elsewhere.
 type LineageRef struct {
 	Kind          RefKind
 	Index, Result int
 	Field         string
 }
 
-// FieldLineage is the origin of one field.
+// FieldLineage is the lineage of one struct field.
 type FieldLineage struct {
 	Name string
 	Of   *Lineage
-	// At is one more than the index of the assignment in the function's Assigns, 0 if
-	// it is not known.
+	// At is the 1-based index of the assignment in Func.Assigns, or 0 if unknown.
 	At int
 }
 
 // Assign is an assignment to a field.
 type Assign struct {
-	// Owner is the type of the struct, Value the assigned expression, where it is a
-	// field or a variable: evt.Status.
+	// Owner is the name of the struct type. Value is the source text of the assigned
+	// expression if that is a variable or field, such as evt.Status.
 	Owner, Field, Value string
 	// Type is the name of the field's type.
 	Type string
-	// Made: the struct is made with the field.
-	Made bool
-	// Fills: the field is assigned only where it was empty, or had another value that the code
-	// knows.
-	Fills bool
+	// Initializes reports whether the struct was created by the function rather than
+	// loaded or passed in.
+	Initializes bool
+	// Conditional reports whether the assignment runs only if the field, or its length,
+	// equals a constant.
+	Conditional bool
 	// Const is the constant that is assigned, "" for any other value.
 	Const string
 	Pos   Position
 }
 
-// Bound are the origins of what a function literal captures.
-type Bound struct {
-	Closure string
-	From    []*Lineage
+// Closure holds the lineage of the variables that a closure captures.
+type Closure struct {
+	Symbol   string
+	Captures []*Lineage
 }
 
 // maxRefs bounds the references of an origin; what is beyond is unknown. Of what is
@@ -120,16 +124,17 @@ const (
 	maxConsts     = 4
 )
 
-func (o *Lineage) Empty() bool {
-	return o == nil || o.Bits == 0 && len(o.Refs) == 0 && len(o.Fields) == 0
+// IsEmpty reports whether o records no dependence. A nil lineage is empty.
+func (o *Lineage) IsEmpty() bool {
+	return o == nil || o.Sources == 0 && len(o.Refs) == 0 && len(o.Fields) == 0
 }
 
-// Add joins x to o.
+// Add merges x into o.
 func (o *Lineage) Add(x *Lineage) {
 	if x == nil {
 		return
 	}
-	o.Bits |= x.Bits
+	o.Sources |= x.Sources
 	for _, r := range x.Refs {
 		o.AddRef(r)
 	}
@@ -141,14 +146,15 @@ func (o *Lineage) Add(x *Lineage) {
 	}
 }
 
+// AddConst records c as a possible constant, unless the sample is full.
 func (o *Lineage) AddConst(c string) {
 	if len(o.Consts) < maxConsts && !slices.Contains(o.Consts, c) {
 		o.Consts = append(o.Consts, c)
 	}
 }
 
-// reads counts the references to what is read.
-func (o *Lineage) reads() int {
+// numReads returns the number of RefRead references.
+func (o *Lineage) numReads() int {
 	n := 0
 	for _, r := range o.Refs {
 		if r.Kind == RefRead {
@@ -158,22 +164,26 @@ func (o *Lineage) reads() int {
 	return n
 }
 
+// AddRef adds a reference. Beyond the limit, reads are dropped and other references
+// become FromUnknown.
 func (o *Lineage) AddRef(r LineageRef) {
 	switch {
 	case slices.Contains(o.Refs, r):
-	case r.Kind == RefRead && o.reads() >= maxReads:
-	case len(o.Refs)-o.reads() >= maxRefs && r.Kind != RefRead:
-		o.Bits |= FromElsewhere
+	case r.Kind == RefRead && o.numReads() >= maxReads:
+	case len(o.Refs)-o.numReads() >= maxRefs && r.Kind != RefRead:
+		o.Sources |= FromUnknown
 	default:
 		o.Refs = append(o.Refs, r)
 	}
 }
 
+// AddField merges x into the named field. See FieldLineage.At for the meaning of
+// at.
 func (o *Lineage) AddField(name string, x *Lineage, at int) {
 	if x == nil {
 		return
 	}
-	x = x.Flat()
+	x = x.Flatten()
 	for i := range o.Fields {
 		if o.Fields[i].Name == name && (o.Fields[i].At == 0) == (at == 0) { // what is assigned is kept apart
 			both := o.Fields[i].Of.Clone()
@@ -186,6 +196,7 @@ func (o *Lineage) AddField(name string, x *Lineage, at int) {
 	o.Fields = append(o.Fields, FieldLineage{name, x, at})
 }
 
+// Constants returns o.Consts, or nil if o is nil.
 func (o *Lineage) Constants() []string {
 	if o == nil {
 		return nil
@@ -193,6 +204,7 @@ func (o *Lineage) Constants() []string {
 	return o.Consts
 }
 
+// FieldNames returns the names of the individually assigned fields.
 func (o *Lineage) FieldNames() []string {
 	var out []string
 	if o != nil {
@@ -203,34 +215,35 @@ func (o *Lineage) FieldNames() []string {
 	return out
 }
 
-// Chooses: a function that only has constants for results chooses one by its arguments.
-func (o *Lineage) Chooses() bool {
-	return o != nil && o.Bits == FromConst && len(o.Refs) == 0 && len(o.Fields) == 0
+// IsConstant reports whether the value derives from constants only.
+func (o *Lineage) IsConstant() bool {
+	return o != nil && o.Sources == FromConst && len(o.Refs) == 0 && len(o.Fields) == 0
 }
 
+// Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
-	return &Lineage{o.Bits, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clone(o.Consts)}
+	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clone(o.Consts)}
 }
 
-// Flat is the origin of a value as a whole.
-func (o *Lineage) Flat() *Lineage {
+// Flatten returns the lineage of the value as a whole, with its fields merged in.
+func (o *Lineage) Flatten() *Lineage {
 	if o == nil || len(o.Fields) == 0 {
 		return o
 	}
-	out := &Lineage{Bits: o.Bits, Refs: slices.Clone(o.Refs), Consts: slices.Clone(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Refs: slices.Clone(o.Refs), Consts: slices.Clone(o.Consts)}
 	for _, f := range o.Fields {
 		out.Add(f.Of)
 	}
 	return out
 }
 
-// Field is the origin of a field. A struct that is only built field by field has
-// its zero value in the others.
+// Field returns the lineage of the named field. If a struct is built only field by
+// field, its unassigned fields are constant.
 func (o *Lineage) Field(name string) *Lineage {
 	if o == nil {
 		return nil
 	}
-	out := &Lineage{Bits: o.Bits, Consts: slices.Clone(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Consts: slices.Clone(o.Consts)}
 	for _, r := range o.Refs {
 		switch {
 		case r.Field == "":
@@ -249,18 +262,19 @@ func (o *Lineage) Field(name string) *Lineage {
 			out.Add(f.Of)
 		}
 	}
-	if out.Empty() && len(o.Fields) > 0 {
-		out.Bits = FromConst
+	if out.IsEmpty() && len(o.Fields) > 0 {
+		out.Sources = FromConst
 	}
 	return out
 }
 
-// Sum is a value that is made from the old one of a field: something is added to
-// it, taken off or appended. Stored again, it is not the same the second time.
-type Sum struct {
+// Delta is a value computed from the previous value of a field by adding,
+// subtracting or appending. Storing it is not idempotent.
+type Delta struct {
 	// Field is the field that the old value is read from.
 	Field string
-	// Base is what the struct with the field is made from, All the whole of it.
+	// Base is the lineage of the struct that holds the field, and All that of all
+	// operands.
 	Base, All *Lineage
 	Pos       Position
 }

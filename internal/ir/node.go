@@ -8,14 +8,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 )
 
-// Call is one call on the way down to a value: Node of Func. The last one is
-// the call that the value belongs to.
+// Call is one frame of a call chain: the call Node in Func.
 type Call struct {
 	Func *Func
 	Node *Node
 }
 
-// Arg is the argument at a catalog index, the receiver not counted.
+// Arg returns the argument at a catalog index, which does not count the receiver,
+// or nil.
 func (n *Node) Arg(i int) *Value {
 	if i == catalog.ReceiverArg {
 		if n.Recv && len(n.Args) > 0 {
@@ -35,7 +35,7 @@ func (n *Node) Arg(i int) *Value {
 	return nil
 }
 
-// IsBuiltin reports whether a call is of a function of the language.
+// IsBuiltin reports whether n calls a built-in function.
 func (n *Node) IsBuiltin() bool {
 	if n.Static != "" || n.Iface != "" {
 		return false
@@ -44,25 +44,27 @@ func (n *Node) IsBuiltin() bool {
 	return ok && (n.Dynamic == nil || n.Dynamic.Kind == ValueUnknown)
 }
 
-// CalledOn: a method of what another call returns, as Scan is of QueryRow.
-func (n *Node) CalledOn(id int) bool {
+// IsCalledOnResult reports whether n is a method call on the result of node id, as
+// Scan is on QueryRow.
+func (n *Node) IsCalledOnResult(id int) bool {
 	return n != nil && n.Recv && len(n.Args) > 0 && n.Args[0].HoldsCall(id, 2)
 }
 
-// CallsGiven reports whether a node calls a function that it was given, or finds in a
-// field.
-func (n *Node) CallsGiven() bool {
-	v, _ := n.Dynamic.Content(FuncDepth)
+// CallsFuncValue reports whether n calls a function held in a parameter, captured
+// variable or field.
+func (n *Node) CallsFuncValue() bool {
+	v, _ := n.Dynamic.Unwrap(FuncDepth)
 	return n.Static == "" && v != nil && (v.Kind == ValueParam || v.Kind == ValueFree || v.Kind == ValueField)
 }
 
-// Stores tells by the name of its type what keeps things.
-func (f *Func) Stores() bool {
+// IsStoreMethod reports whether the receiver of f is named like a repository or
+// store.
+func (f *Func) IsStoreMethod() bool {
 	l := strings.ToLower(f.Receiver())
 	return slices.ContainsFunc([]string{"repository", "repo", "store", "storage", "dao", "queries"}, func(w string) bool { return strings.HasSuffix(l, w) })
 }
 
-// Receiver is the name of the type that a function is a method of, "" for none.
+// Receiver returns the name of the receiver type of f, or "" if f is not a method.
 func (f *Func) Receiver() string {
 	t, _, _ := strings.Cut(strings.TrimLeft(f.Name, "(*"), ".")
 	if !strings.Contains(f.Name, ".") {

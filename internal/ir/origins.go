@@ -2,27 +2,24 @@ package ir
 
 import "slices"
 
-// Origin is a value of a function that the data of a call derives from: a
-// parameter ('a'), a captured variable ('f'), the result of a node ('c') or a
-// variable made here ('m').
+// Origin identifies a value that the arguments of a call derive from: a parameter
+// ('a'), captured variable ('f'), call result ('c') or local variable ('m').
 type Origin struct {
-	Kind byte
-	A    int
+	Kind  byte
+	Index int
 }
 
-// Shares reports whether the data of two calls of one function has an origin in
-// common. It is a may: memory is read flow-insensitively, and what comes out of
-// an unknown call derives from all that went in.
-func (n *Node) Shares(o *Node) bool {
+// SharesOrigin reports whether the arguments of n and o, two nodes of one function,
+// may derive from a common value.
+func (n *Node) SharesOrigin(o *Node) bool {
 	return slices.ContainsFunc(n.Origins, func(x Origin) bool { return slices.Contains(o.Origins, x) })
 }
 
-// Uses reports whether the data of a call derives from what another call of the function
-// has returned.
-func (n *Node) Uses(o *Node) bool { return slices.Contains(n.Origins, Origin{'c', o.ID}) }
+// UsesResultOf reports whether the arguments of n may derive from the result of o.
+func (n *Node) UsesResultOf(o *Node) bool { return slices.Contains(n.Origins, Origin{'c', o.ID}) }
 
-// Knows reports whether the data of a call derives from a thing that another one
-// is given, and not only from what that thing is made of.
-func (n *Node) Knows(o *Node) bool {
-	return slices.ContainsFunc(o.Subjects, func(x Origin) bool { return slices.Contains(n.Origins, x) })
+// UsesArgOf reports whether the arguments of n may derive from a value passed to o.
+// Unlike in SharesOrigin, a common ancestor is not enough.
+func (n *Node) UsesArgOf(o *Node) bool {
+	return slices.ContainsFunc(o.DirectOrigins, func(x Origin) bool { return slices.Contains(n.Origins, x) })
 }

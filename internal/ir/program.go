@@ -32,7 +32,7 @@ type Program struct {
 	// that put deliveries into it.
 	Feeders map[string][]string
 	// Kept maps a field or variable to the library values stored in it.
-	Kept map[string][]Kept
+	Kept map[string][]StoredRef
 	// DDL holds the string literals that create or alter tables.
 	DDL []string
 	// OutboxConfigured reports whether the settings declare an outbox.
@@ -54,7 +54,7 @@ func NewProgram() *Program {
 		Own:       map[string]bool{},
 		Generated: map[string]bool{},
 		Feeders:   map[string][]string{},
-		Kept:      map[string][]Kept{},
+		Kept:      map[string][]StoredRef{},
 		Limits:    new(limit.Log),
 	}
 }
@@ -87,7 +87,7 @@ type Failure struct {
 	Package, Message string
 }
 
-// Outermost is the declared function that a literal stands in.
+// Outermost returns the declared function that encloses f, or f itself.
 func (p *Program) Outermost(f *Func) *Func {
 	for up := p.Funcs[f.Parent]; up != nil; up = p.Funcs[f.Parent] {
 		f = up

@@ -2,7 +2,7 @@ package ir
 
 import "strings"
 
-// WithoutTypeArgs drops what stands in brackets.
+// WithoutTypeArgs removes all bracketed type arguments from a symbol.
 func WithoutTypeArgs(symbol string) string {
 	if !strings.Contains(symbol, "[") {
 		return symbol

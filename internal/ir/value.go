@@ -26,19 +26,21 @@ const (
 	ValueCell
 	ValueCtxValue
 	ValueWithValue
-	// ValueText is a SQL text that is handed to a function; a zero byte in it
-	// is a piece that isn't known.
-	ValueText
+	// ValueSQL is a SQL text passed as an argument. A NUL byte in Name stands for an
+	// unknown part.
+	ValueSQL
 )
 
-// Value says where a value comes from, as far as handles and functions need.
+// Value is a symbolic expression for a handle, function or channel. Ordinary data
+// is described by a Lineage instead.
 type Value struct {
 	Kind ValueKind
-	// Index is a parameter, captured variable, node or cell; Result a result.
+	// Index identifies the parameter, captured variable, call node or cell. Result
+	// selects a result of the call.
 	Index, Result int
 	// Name is a field, global, function or constant.
 	Name string
-	// Owner is the type that a field belongs to, or that a struct is of: pkg.Type.
+	// Owner is the qualified name of the struct type of a ValueField or ValueStruct.
 	Owner string
 	// Names are the fields of a struct, in the order of Of.
 	Names []string
@@ -53,9 +55,9 @@ type Value struct {
 // FuncDepth bounds how far a value of func type is followed.
 const FuncDepth = 5
 
-// Content is a value with the variables and lists that hold it taken off, and what
-// is left of a depth; nil if that doesn't suffice.
-func (v *Value) Content(depth int) (*Value, int) {
+// Unwrap strips variable cells, element selections and channel receives from v. It
+// returns the remaining depth, or a nil value if depth is exhausted.
+func (v *Value) Unwrap(depth int) (*Value, int) {
 	for ; v != nil && depth > 0; depth-- {
 		if v.Kind != ValueCell && (v.Kind != ValueField || v.Name != "[]" && v.Name != "<-") {
 			return v, depth - 1
@@ -65,9 +67,10 @@ func (v *Value) Content(depth int) (*Value, int) {
 	return nil, 0
 }
 
-// PlaceKey names the field, variable, parameter or captured variable of the owner
-// that a value is taken from, "" for none.
-func (v *Value) PlaceKey(owner string) string {
+// LocationKey returns the key of the field, global, parameter or captured variable
+// that v is read from, or "". The owner is the symbol of the function that contains
+// v.
+func (v *Value) LocationKey(owner string) string {
 	if v == nil {
 		return ""
 	}
@@ -94,10 +97,10 @@ func (v *Value) HoldsCall(id, depth int) bool {
 	return slices.ContainsFunc(v.Of, func(x *Value) bool { return x.HoldsCall(id, depth-1) })
 }
 
-// FieldKey names the field that a value is taken from, "" for any other value.
+// FieldKey returns the location key of the field that v is read from, or "".
 func (v *Value) FieldKey() string {
 	if v == nil || v.Kind != ValueField {
 		return ""
 	}
-	return v.PlaceKey("")
+	return v.LocationKey("")
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// readDirectives finds what comments declare in a package, and where comments could.
-func (p *Lowerer) readDirectives(u *Unit) {
+// readAnnotations records the annotations in u and the declarations that could
+// carry one.
+func (p *Lowerer) readAnnotations(u *Unit) {
 	for _, f := range u.Files {
 		if p.InTest(f.FileStart) {
 			continue
@@ -22,11 +23,11 @@ func (p *Lowerer) readDirectives(u *Unit) {
 		for _, decl := range f.Decls {
 			switch d := decl.(type) {
 			case *ast.FuncDecl:
-				p.declareFunc(u, d)
+				p.readFuncAnnotations(u, d)
 			case *ast.GenDecl:
 				for _, spec := range d.Specs {
 					if t, ok := spec.(*ast.TypeSpec); ok {
-						p.declareMembers(u, t)
+						p.readMemberAnnotations(u, t)
 					}
 				}
 			}
@@ -34,26 +35,28 @@ func (p *Lowerer) readDirectives(u *Unit) {
 	}
 }
 
-func (p *Lowerer) declareFunc(u *Unit, d *ast.FuncDecl) {
-	says := Parsed(d.Doc)
+func (p *Lowerer) readFuncAnnotations(u *Unit, d *ast.FuncDecl) {
+	says := ParseAnnotations(d.Doc)
 	for _, s := range says {
-		if ofFunction(s) {
-			p.declared[d.Name.Pos()] = append(p.declared[d.Name.Pos()], s)
+		if describesInvocation(s) {
+			p.funcAnnotations[d.Name.Pos()] = append(p.funcAnnotations[d.Name.Pos()], s)
 		}
 	}
-	says = slices.DeleteFunc(says, ofFunction)
+	says = slices.DeleteFunc(says, describesInvocation)
 	if obj, ok := u.Info.Defs[d.Name].(*types.Func); ok {
-		p.declare(FuncKey(obj), says)
+		p.annotate(FuncKey(obj), says)
 	}
 }
 
-// ofFunction: the comment speaks of how the function is run, and not of what its calls do.
-func ofFunction(s directive.Directive) bool {
+// describesInvocation reports whether s describes how a function is invoked rather
+// than the effect of calling it.
+func describesInvocation(s directive.Directive) bool {
 	return s.Verb == directive.Handler || s.Verb == directive.Handling || s.Verb == directive.Polled
 }
 
-// declareMembers takes up the methods of an interface or the fields of a struct.
-func (p *Lowerer) declareMembers(u *Unit, t *ast.TypeSpec) {
+// readMemberAnnotations records the annotations on the methods of an interface or
+// the callable fields of a struct.
+func (p *Lowerer) readMemberAnnotations(u *Unit, t *ast.TypeSpec) {
 	var list *ast.FieldList
 	switch x := t.Type.(type) {
 	case *ast.InterfaceType:
@@ -71,8 +74,8 @@ func (p *Lowerer) declareMembers(u *Unit, t *ast.TypeSpec) {
 		}
 		for _, name := range f.Names {
 			key := u.Path + "." + t.Name.Name + "." + name.Name
-			says := append(Parsed(f.Doc), Parsed(f.Comment)...)
-			p.declare(key, says)
+			says := append(ParseAnnotations(f.Doc), ParseAnnotations(f.Comment)...)
+			p.annotate(key, says)
 			if u.Own && len(f.Names) == 1 {
 				p.Members = append(p.Members, Member{Key: key, Name: t.Name.Name + "." + name.Name, Package: u.Path, Pos: p.position(name.Pos()), Annotations: says})
 			}
@@ -80,15 +83,15 @@ func (p *Lowerer) declareMembers(u *Unit, t *ast.TypeSpec) {
 	}
 }
 
-func (p *Lowerer) declare(key string, says []directive.Directive) {
+func (p *Lowerer) annotate(key string, says []directive.Directive) {
 	if len(says) > 0 {
-		p.Declares[key] = says
+		p.CalleeAnnotations[key] = says
 	}
 }
 
-// Parsed are the directives of a comment that are well-formed; package finding tells
-// of the others.
-func Parsed(doc *ast.CommentGroup) []directive.Directive {
+// ParseAnnotations returns the well-formed directives in doc. Package finding
+// reports the malformed ones.
+func ParseAnnotations(doc *ast.CommentGroup) []directive.Directive {
 	if doc == nil {
 		return nil
 	}
@@ -101,33 +104,33 @@ func Parsed(doc *ast.CommentGroup) []directive.Directive {
 	return out
 }
 
-// declaredOf is what comments declare of the callee.
-func (p *Lowerer) declaredOf(n *ir.Node, c *ssa.CallCommon) []directive.Directive {
-	if len(p.Declares) == 0 {
+// annotationsOf returns the annotations on the callee of c.
+func (p *Lowerer) annotationsOf(n *ir.Node, c *ssa.CallCommon) []directive.Directive {
+	if len(p.CalleeAnnotations) == 0 {
 		return nil
 	}
 	switch fn := c.StaticCallee(); {
 	case c.IsInvoke():
-		if says := p.Declares[n.Args[0].FieldKey()]; says != nil {
+		if says := p.CalleeAnnotations[n.Args[0].FieldKey()]; says != nil {
 			return says
 		}
-		if says := p.Declares[FuncKey(c.Method)]; says != nil {
+		if says := p.CalleeAnnotations[FuncKey(c.Method)]; says != nil {
 			return says
 		}
 		if t := ssax.NamedOf(c.Value.Type()); t != nil && t.Obj().Pkg() != nil { // it embeds the one that has the method
-			return p.Declares[t.Obj().Pkg().Path()+"."+t.Obj().Name()+"."+c.Method.Name()]
+			return p.CalleeAnnotations[t.Obj().Pkg().Path()+"."+t.Obj().Name()+"."+c.Method.Name()]
 		}
 	case fn != nil:
 		if obj, ok := fn.Object().(*types.Func); ok {
-			return p.Declares[FuncKey(obj)]
+			return p.CalleeAnnotations[FuncKey(obj)]
 		}
 	case n.Dynamic != nil && n.Dynamic.Kind == ir.ValueField:
-		return p.Declares[n.Dynamic.PlaceKey("")]
+		return p.CalleeAnnotations[n.Dynamic.LocationKey("")]
 	}
 	return nil
 }
 
-// FuncKey names a function or method: pkg.Func, pkg.Type.Method.
+// FuncKey returns the annotation key of f: pkg.Func or pkg.Type.Method.
 func FuncKey(f *types.Func) string {
 	symbols := ssax.CatalogSymbols(f, nil)
 	if len(symbols) == 0 {
@@ -140,5 +143,8 @@ func FuncKey(f *types.Func) string {
 	return s.Package + "." + s.Type + "." + s.Name
 }
 
-// declaredHandler is what comments on a function say of how it is run.
-func (b *builder) declaredHandler(pos token.Pos) []directive.Directive { return b.p.declared[pos] }
+// invocationAnnotations returns the annotations on how the function at pos is
+// invoked.
+func (b *funcBuilder) invocationAnnotations(pos token.Pos) []directive.Directive {
+	return b.p.funcAnnotations[pos]
+}

@@ -15,9 +15,10 @@ import (
 // maxConst bounds the length of the constants that are kept.
 const maxConst = 80
 
-// constLineage is a constant; zero values and long texts are not kept by value.
+// constLineage returns the lineage of c. It retains the value of integers, booleans
+// and short non-empty strings.
 func constLineage(c *ssa.Const) *ir.Lineage {
-	out := &ir.Lineage{Bits: ir.FromConst}
+	out := &ir.Lineage{Sources: ir.FromConst}
 	if c.Value == nil {
 		return out
 	}
@@ -32,8 +33,9 @@ func constLineage(c *ssa.Const) *ir.Lineage {
 	return out
 }
 
-// assign notes where a field is assigned; it returns one more than the index.
-func (b *builder) assign(i ssa.Instruction, owner, field string, value ssa.Value) int {
+// recordAssign records a field assignment and returns its 1-based index in
+// Func.Assigns.
+func (b *funcBuilder) recordAssign(i ssa.Instruction, owner, field string, value ssa.Value) int {
 	if at, ok := b.assigns[i]; ok {
 		return at
 	}
@@ -41,7 +43,7 @@ func (b *builder) assign(i ssa.Instruction, owner, field string, value ssa.Value
 	if !pos.IsValid() {
 		pos = value.Pos()
 	}
-	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: spelled(value), Type: ssax.TypeName(value.Type()), Made: b.makes(i), Fills: fills(i), Pos: b.p.position(pos)}
+	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: b.initializesField(i), Conditional: isConditionalAssign(i), Pos: b.p.position(pos)}
 	if c, ok := value.(*ssa.Const); ok {
 		if o := constLineage(c); len(o.Consts) > 0 {
 			x.Const = o.Consts[0]
@@ -52,8 +54,9 @@ func (b *builder) assign(i ssa.Instruction, owner, field string, value ssa.Value
 	return len(b.out.Assigns)
 }
 
-// fills: if x.Name == "" { x.Name = name }, or if it has another value that the code knows.
-func fills(i ssa.Instruction) bool {
+// isConditionalAssign reports whether i assigns a field only if it has a known
+// value, as in if x.Name == "" { x.Name = name }.
+func isConditionalAssign(i ssa.Instruction) bool {
 	s, ok := i.(*ssa.Store)
 	if !ok {
 		return false
@@ -61,21 +64,22 @@ func fills(i ssa.Instruction) bool {
 	f, ok := s.Addr.(*ssa.FieldAddr)
 	for from := i.Block().Idom(); ok && from != nil; from = from.Idom() {
 		branch, asks := from.Instrs[len(from.Instrs)-1].(*ssa.If)
-		if asks && hasKnown(branch.Cond, f) && len(from.Succs[0].Preds) == 1 && from.Succs[0].Dominates(i.Block()) {
+		if asks && comparesFieldToConst(branch.Cond, f) && len(from.Succs[0].Preds) == 1 && from.Succs[0].Dominates(i.Block()) {
 			return true
 		}
 	}
 	return false
 }
 
-// hasKnown: a condition asks whether a field has a certain value, or a certain length.
-func hasKnown(cond ssa.Value, f *ssa.FieldAddr) bool {
+// comparesFieldToConst reports whether cond tests field f, or its length, for
+// equality with a constant.
+func comparesFieldToConst(cond ssa.Value, f *ssa.FieldAddr) bool {
 	x, ok := cond.(*ssa.BinOp)
 	if !ok || x.Op != token.EQL {
 		return false
 	}
 	v := x.X
-	if c, ok := v.(*ssa.Call); ok && ssax.Builtin(&c.Call) == "len" {
+	if c, ok := v.(*ssa.Call); ok && ssax.BuiltinName(&c.Call) == "len" {
 		v = c.Call.Args[0]
 	}
 	load, ok := v.(*ssa.UnOp)
@@ -86,8 +90,9 @@ func hasKnown(cond ssa.Value, f *ssa.FieldAddr) bool {
 	return ok && of.Field == f.Field && of.X == f.X
 }
 
-// makes: the field is one of a struct or map that the function itself has made.
-func (b *builder) makes(i ssa.Instruction) bool {
+// initializesField reports whether i assigns to a struct or map that the function
+// created itself.
+func (b *funcBuilder) initializesField(i ssa.Instruction) bool {
 	s, ok := i.(*ssa.Store)
 	if !ok {
 		return true
@@ -97,26 +102,26 @@ func (b *builder) makes(i ssa.Instruction) bool {
 		return false
 	}
 	a, ok := f.X.(*ssa.Alloc)
-	return ok && len(b.stores[a]) == 0 && !b.readInto(a)
+	return ok && len(b.stores[a]) == 0 && !b.isReadTarget(a)
 }
 
-// readInto: a call stores in a variable what it reads.
-func (b *builder) readInto(v ssa.Value) bool {
+// isReadTarget reports whether a call reads or decodes data into v.
+func (b *funcBuilder) isReadTarget(v ssa.Value) bool {
 	return slices.ContainsFunc(*v.Referrers(), func(r ssa.Instruction) bool {
 		switch r := r.(type) {
 		case *ssa.MakeInterface:
-			return b.readInto(r)
+			return b.isReadTarget(r)
 		case ssa.CallInstruction:
 			e := b.entryOf(r.Common())
-			return e != nil && (FilledBy(e).Has(ir.FromStored) || b.readsModel(r, e) != nil) || decodes(r.Common())
+			return e != nil && (OutputSources(e).Has(ir.FromStored) || b.readsModel(r, e) != nil) || isDecodeCall(r.Common())
 		}
 		return false
 	})
 }
 
-// spelled is a value as the source spells it, where that is short: a field of a
-// variable, or a variable.
-func spelled(v ssa.Value) string {
+// sourceText returns the source form of v if it is a variable or a field selection,
+// or "".
+func sourceText(v ssa.Value) string {
 	name := ""
 	for range 8 {
 		switch x := v.(type) {
@@ -153,13 +158,13 @@ func spelled(v ssa.Value) string {
 	return ""
 }
 
-// globalLineage is a variable of a package: one that only its declaration gives a
-// constant stands for it.
-func (b *builder) globalLineage(g *ssa.Global) *ir.Lineage {
+// globalLineage returns the lineage of g. A global that is initialized to a
+// constant is treated as that constant.
+func (b *funcBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
 	if vs := b.p.inits[g]; len(vs) == 1 {
 		if c, ok := vs[0].(*ssa.Const); ok && len(constLineage(c).Consts) > 0 {
 			return constLineage(c)
 		}
 	}
-	return &ir.Lineage{Bits: ir.FromElsewhere}
+	return &ir.Lineage{Sources: ir.FromUnknown}
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// fork says what a condition asks; nil where it says nothing of data: how a call
-// went, the length of a list against another.
-func (b *builder) fork(v ssa.Value, depth int) *ir.Fork {
+// branch describes the data that condition v depends on. It returns nil if there is
+// none, as in a loop bound.
+func (b *funcBuilder) branch(v ssa.Value, depth int) *ir.Branch {
 	if depth == 0 {
 		return nil
 	}
@@ -25,83 +25,84 @@ func (b *builder) fork(v ssa.Value, depth int) *ir.Fork {
 		return nil
 	case *ssa.UnOp:
 		if x.Op == token.NOT {
-			return flipped(b.fork(x.X, depth-1))
+			return negate(b.branch(x.X, depth-1))
 		}
 	case *ssa.BinOp:
-		return b.forkAtCompare(x)
+		return b.comparisonBranch(x)
 	case *ssa.Call:
-		if of, found := errorKind(x); of != nil {
-			return b.forkAtError(of, found)
+		if of, found := errorPredicate(x); of != nil {
+			return b.errorBranch(of, found)
 		} else if found != 0 {
 			return nil
 		}
-		out := b.forking(ir.SideEither, b.unread(x), x)
+		out := b.newBranch(ir.SideEither, b.isOpaque(x), x)
 		if out != nil {
-			out.Ordered = ordersTimes(x)
+			out.ComparesTimes = comparesTimes(x)
 		}
-		return b.asksCall(out, x)
+		return b.withInterfaceCall(out, x)
 	case *ssa.Extract:
 		switch t := x.Tuple.(type) {
 		case *ssa.Lookup:
-			return b.forking(ir.SideTrue, true, t.X, t.Index)
+			return b.newBranch(ir.SideTrue, true, t.X, t.Index)
 		case *ssa.Call:
-			return b.asksCall(b.forking(ir.SideEither, b.unread(t), x), t)
+			return b.withInterfaceCall(b.newBranch(ir.SideEither, b.isOpaque(t), x), t)
 		}
 		return nil
 	}
-	return b.forking(ir.SideEither, false, v)
+	return b.newBranch(ir.SideEither, false, v)
 }
 
-func (b *builder) asksCall(f *ir.Fork, c *ssa.Call) *ir.Fork {
-	if id, ok := b.ids[c]; ok && f != nil && f.Looked && c.Call.IsInvoke() {
+func (b *funcBuilder) withInterfaceCall(f *ir.Branch, c *ssa.Call) *ir.Branch {
+	if id, ok := b.ids[c]; ok && f != nil && f.Opaque && c.Call.IsInvoke() {
 		f.Call = id + 1
 	}
 	return f
 }
 
-func ordersTimes(c *ssa.Call) bool {
+func comparesTimes(c *ssa.Call) bool {
 	fn := c.Call.StaticCallee()
 	return fn != nil && fn.Pkg != nil && fn.Pkg.Pkg.Path() == "time" && (fn.Name() == "After" || fn.Name() == "Before") && len(c.Call.Args) == 2
 }
 
-// unread: a function of the module tells itself where its answer comes from.
-func (b *builder) unread(c *ssa.Call) bool {
+// isOpaque reports whether c has no static callee with a body.
+func (b *funcBuilder) isOpaque(c *ssa.Call) bool {
 	fn := c.Call.StaticCallee()
 	return fn == nil || len(fn.Blocks) == 0
 }
 
-func flipped(f *ir.Fork) *ir.Fork {
+// negate swaps the sides of f, which may be nil, and returns it.
+func negate(f *ir.Branch) *ir.Branch {
 	if f != nil && f.Found != ir.SideEither {
 		f.Found = ir.SideTrue + ir.SideFalse - f.Found
 	}
 	return f
 }
 
-func (b *builder) forking(found ir.Side, looked bool, vs ...ssa.Value) *ir.Fork {
+func (b *funcBuilder) newBranch(found ir.Side, looked bool, vs ...ssa.Value) *ir.Branch {
 	out := &ir.Lineage{}
 	for _, v := range vs {
-		out.Add(b.lineage(v).Flat())
+		out.Add(b.lineage(v).Flatten())
 		if l, ok := v.(*ssa.Lookup); ok { // a table of what may follow what
-			out.Add(b.lineage(l.Index).Flat())
+			out.Add(b.lineage(l.Index).Flatten())
 		}
 	}
-	out.Bits &^= ir.FromConst
-	if out.Empty() {
+	out.Sources &^= ir.FromConst
+	if out.IsEmpty() {
 		return nil
 	}
-	return &ir.Fork{From: out, Found: found, Looked: looked}
+	return &ir.Branch{From: out, Found: found, Opaque: looked}
 }
 
-func (b *builder) forkAtCompare(x *ssa.BinOp) *ir.Fork {
+func (b *funcBuilder) comparisonBranch(x *ssa.BinOp) *ir.Branch {
 	v, c := x.X, x.Y
 	op := x.Op
 	if _, ok := v.(*ssa.Const); ok {
-		v, c, op = c, v, mirrored(op)
+		v, c, op = c, v, swapComparison(op)
 	}
 	k, ok := c.(*ssa.Const)
 	switch {
 	case ssax.IsError(v.Type()) && ok && k.Value == nil:
-		return b.forkAtError(v, side(op == token.EQL))
+		return b.errorBranch(v, side(op == token.EQL))
 	case ssax.IsError(v.Type()):
 		found := sentinelSide(c)
 		if found == 0 {
@@ -110,25 +111,25 @@ func (b *builder) forkAtCompare(x *ssa.BinOp) *ir.Fork {
 		if op == token.NEQ {
 			found = ir.SideTrue + ir.SideFalse - found
 		}
-		return b.forkAtError(v, found)
+		return b.errorBranch(v, found)
 	case ok && k.Value == nil:
-		return b.forking(side(op == token.NEQ), false, v)
+		return b.newBranch(side(op == token.NEQ), false, v)
 	}
-	if list := lengthOf(v); list != nil {
+	if list := lenOperand(v); list != nil {
 		if !ok {
 			return nil
 		}
-		return b.forking(side(!emptiness(op, k)), false, list)
+		return b.newBranch(side(!testsEmpty(op, k)), false, list)
 	}
-	if lengthOf(c) != nil {
+	if lenOperand(c) != nil {
 		return nil
 	}
 	if ok && isZero(k) && (op == token.EQL || op == token.NEQ) {
 		if _, named := types.Unalias(v.Type()).(*types.Named); !named {
-			return b.forking(side(op == token.NEQ), false, v)
+			return b.newBranch(side(op == token.NEQ), false, v)
 		}
 	}
-	out := b.forking(ir.SideEither, false, v, c)
+	out := b.newBranch(ir.SideEither, false, v, c)
 	if out != nil {
 		name, _ := ssax.LoadedField(v)
 		out.Op, out.Topic = op.String(), name == "Topic"
@@ -146,16 +147,17 @@ func side(onTrue bool) ir.Side {
 	return ir.SideFalse
 }
 
-// lengthOf is the list whose length a value is.
-func lengthOf(v ssa.Value) ssa.Value {
-	if c, ok := v.(*ssa.Call); ok && ssax.Builtin(&c.Call) == "len" {
+// lenOperand returns x if v is len(x), or nil.
+func lenOperand(v ssa.Value) ssa.Value {
+	if c, ok := v.(*ssa.Call); ok && ssax.BuiltinName(&c.Call) == "len" {
 		return c.Call.Args[0]
 	}
 	return nil
 }
 
-// emptiness reports whether a length compared so is one of nothing: == 0, < 1.
-func emptiness(op token.Token, k *ssa.Const) bool {
+// testsEmpty reports whether comparing a length with k by op is true for an empty
+// collection, as in == 0 or < 1.
+func testsEmpty(op token.Token, k *ssa.Const) bool {
 	n, _ := constant.Int64Val(constant.ToInt(k.Value))
 	switch op {
 	case token.EQL:
@@ -176,32 +178,34 @@ func isZero(k *ssa.Const) bool {
 	return false
 }
 
-// forkAtError: whether a call failed tells whether what it looked for was there.
-func (b *builder) forkAtError(err ssa.Value, found ir.Side) *ir.Fork {
+// errorBranch describes a branch on the error of a lookup, which reveals whether
+// the item exists.
+func (b *funcBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Branch {
 	if e, ok := err.(*ssa.Extract); ok {
 		if c, ok := e.Tuple.(*ssa.Call); ok && e.Index > 0 {
-			out := b.from.call(c, 0).Flat()
-			if out.Empty() {
+			out := b.from.call(c, 0).Flatten()
+			if out.IsEmpty() {
 				return nil
 			}
-			return &ir.Fork{From: out, Found: found, Looked: b.unread(c)}
+			return &ir.Branch{From: out, Found: found, Opaque: b.isOpaque(c)}
 		}
 	}
 	if u, ok := err.(*ssa.UnOp); ok { // tx.First(&x).Error
 		if f, ok := u.X.(*ssa.FieldAddr); ok {
-			return b.forking(found, true, f.X)
+			return b.newBranch(found, true, f.X)
 		}
 	}
 	if c, ok := err.(*ssa.Call); ok { // row.Scan(&x)
-		return b.forking(found, true, ssax.OperandsOf(&c.Call)...)
+		return b.newBranch(found, true, ssax.OperandsOf(&c.Call)...)
 	}
 	return nil
 }
 
-// errorKind reads errors.Is(err, ErrX) and predicates on errors: what is asked
-// about, and on which side the thing was there. found without a value says that it
-// is a question about an error that tells nothing of that.
-func errorKind(c *ssa.Call) (of ssa.Value, found ir.Side) {
+// errorPredicate recognizes errors.Is(err, ErrX) and similar predicates. It returns
+// the tested error and the side on which the item exists. It returns (nil,
+// SideEither) if the predicate is not about existence, and (nil, 0) if c is not an
+// error predicate.
+func errorPredicate(c *ssa.Call) (of ssa.Value, found ir.Side) {
 	args := c.Call.Args
 	if len(args) == 0 || !ssax.IsError(args[0].Type()) {
 		return nil, 0
@@ -209,7 +213,7 @@ func errorKind(c *ssa.Call) (of ssa.Value, found ir.Side) {
 	if len(args) > 1 {
 		found = sentinelSide(args[1])
 	} else if fn := c.Call.StaticCallee(); fn != nil {
-		found = nameSide(fn.Name())
+		found = existenceSide(fn.Name())
 	}
 	if found == 0 {
 		return nil, ir.SideEither
@@ -218,19 +222,20 @@ func errorKind(c *ssa.Call) (of ssa.Value, found ir.Side) {
 }
 
 func sentinelSide(v ssa.Value) ir.Side {
-	if g := ssax.VariableOf(v); g != nil {
-		return nameSide(g.Name())
+	if g := ssax.LoadedGlobal(v); g != nil {
+		return existenceSide(g.Name())
 	}
 	return 0
 }
 
-// nameSide tells by the name of an error or a predicate on one.
-func nameSide(name string) ir.Side {
+// existenceSide returns the side on which an item exists, judging by the name of an
+// error or predicate, or 0.
+func existenceSide(name string) ir.Side {
 	l := strings.ToLower(name)
 	switch {
-	case heuristic.HasAny(l, "notfound", "norows", "nodocument", "notexist", "noitem", "nil", "missing"):
+	case heuristic.ContainsAny(l, "notfound", "norows", "nodocument", "notexist", "noitem", "nil", "missing"):
 		return ir.SideFalse
-	case heuristic.HasAny(l, "dup", "already", "exist", "conflict", "unique", "processed", "idempot"):
+	case heuristic.ContainsAny(l, "dup", "already", "exist", "conflict", "unique", "processed", "idempot"):
 		return ir.SideTrue
 	}
 	return 0
@@ -239,15 +244,14 @@ func nameSide(name string) ir.Side {
 // sameDepth is how many fields a compared value is followed through.
 const sameDepth = 4
 
-// compared is a value and a constant, by name.
-type compared struct{ value, constant string }
+// constComparison identifies a comparison by the names of its operands.
+type constComparison struct{ value, constant string }
 
-// matches finds the comparisons of one value with different constants. A chain of
-// else branches says the same by itself; a value that is assigned between two of
-// them is not known here.
-func (b *builder) matches() {
-	found := map[*ssa.BasicBlock]compared{}
-	var all []compared
+// markConstTests links the branches that compare one value with different
+// constants, so that infeasible paths can be pruned.
+func (b *funcBuilder) markConstTests() {
+	found := map[*ssa.BasicBlock]constComparison{}
+	var all []constComparison
 	for _, block := range b.fn.Blocks {
 		branch, ok := block.Instrs[len(block.Instrs)-1].(*ssa.If)
 		if !ok {
@@ -265,26 +269,26 @@ func (b *builder) matches() {
 		if !ok {
 			continue
 		}
-		m := &ir.Match{Key: ir.Key{Kind: 'e', A: slices.Index(all, c)}}
+		m := &ir.ConstTest{Key: ir.Key{Kind: 'e', Index: slices.Index(all, c)}}
 		for i, o := range all {
 			if o.value == c.value && o != c {
-				m.Others = append(m.Others, ir.Key{Kind: 'e', A: i})
+				m.Others = append(m.Others, ir.Key{Kind: 'e', Index: i})
 			}
 		}
 		if x, ok := block.Instrs[len(block.Instrs)-1].(*ssa.If).Cond.(*ssa.BinOp); ok && x.Op == token.NEQ {
 			m.Side = 1
 		}
 		if len(m.Others) > 0 {
-			b.out.Blocks[block.Index].Match = m
+			b.out.Blocks[block.Index].ConstTest = m
 		}
 	}
 }
 
-// comparedIn: message.Topic == "orders".
-func (b *builder) comparedIn(cond ssa.Value) (compared, bool) {
+// comparedIn recognizes a condition such as msg.Topic == "orders".
+func (b *funcBuilder) comparedIn(cond ssa.Value) (constComparison, bool) {
 	x, ok := cond.(*ssa.BinOp)
 	if !ok || x.Op != token.EQL && x.Op != token.NEQ {
-		return compared{}, false
+		return constComparison{}, false
 	}
 	v, c := x.X, x.Y
 	if _, ok := v.(*ssa.Const); ok {
@@ -292,29 +296,29 @@ func (b *builder) comparedIn(cond ssa.Value) (compared, bool) {
 	}
 	k, ok := c.(*ssa.Const)
 	if !ok || k.Value == nil || ssax.IsBool(k.Type()) {
-		return compared{}, false
+		return constComparison{}, false
 	}
-	name := b.sameName(v, sameDepth)
-	return compared{name, k.Value.ExactString()}, name != ""
+	name := b.stableName(v, sameDepth)
+	return constComparison{name, k.Value.ExactString()}, name != ""
 }
 
-// sameName names a value so that two reads of it have one name, "" if that isn't
-// known.
-func (b *builder) sameName(v ssa.Value, depth int) string {
+// stableName returns a name that is equal for all reads of the same value, or "" if
+// the value may change.
+func (b *funcBuilder) stableName(v ssa.Value, depth int) string {
 	if depth == 0 {
 		return ""
 	}
 	switch x := v.(type) {
 	case *ssa.UnOp:
 		if f, ok := x.X.(*ssa.FieldAddr); ok && x.Op == token.MUL && !b.storesTo(f) {
-			if base := b.sameName(f.X, depth-1); base != "" {
+			if base := b.stableName(f.X, depth-1); base != "" {
 				return base + "." + ssax.FieldName(f.X.Type(), f.Field)
 			}
 		}
 		return ""
 	case *ssa.Call:
-		if asksKind(&x.Call) {
-			if base := b.sameName(x.Call.Value, depth-1); base != "" {
+		if isKindGetter(&x.Call) {
+			if base := b.stableName(x.Call.Value, depth-1); base != "" {
 				return base + "." + x.Call.Method.Name()
 			}
 		}
@@ -324,8 +328,9 @@ func (b *builder) sameName(v ssa.Value, depth int) string {
 	return v.Name()
 }
 
-// asksKind: event.Type() is the same each time.
-func asksKind(c *ssa.CallCommon) bool {
+// isKindGetter reports whether c is a getter such as event.Type(), which is assumed
+// to return the same string each time.
+func isKindGetter(c *ssa.CallCommon) bool {
 	if !c.IsInvoke() || len(c.Args) > 0 || c.Signature().Results().Len() != 1 {
 		return false
 	}
@@ -334,8 +339,9 @@ func asksKind(c *ssa.CallCommon) bool {
 	return ok && t.Info()&types.IsString != 0 && (strings.HasSuffix(name, "Type") || name == "Kind" || name == "Topic")
 }
 
-// storesTo: the function stores something in a field of that name and type.
-func (b *builder) storesTo(f *ssa.FieldAddr) bool {
+// storesTo reports whether the function assigns field f of any value of the same
+// type.
+func (b *funcBuilder) storesTo(f *ssa.FieldAddr) bool {
 	for _, block := range b.fn.Blocks {
 		for _, i := range block.Instrs {
 			if s, ok := i.(*ssa.Store); ok {
@@ -348,9 +354,9 @@ func (b *builder) storesTo(f *ssa.FieldAddr) bool {
 	return false
 }
 
-// typeTest reads the condition of a branch: a case of a type switch, or v, ok := x.(T), of
-// a parameter and a concrete type; nil for any other.
-func (b *builder) typeTest(cond ssa.Value) *ir.TypeTest {
+// typeTest recognizes a type switch case or comma-ok assertion of a parameter to a
+// concrete type. It returns nil for other conditions.
+func (b *funcBuilder) typeTest(cond ssa.Value) *ir.TypeTest {
 	e, ok := cond.(*ssa.Extract)
 	if !ok || e.Index != 1 {
 		return nil
@@ -371,9 +377,8 @@ func (b *builder) typeTest(cond ssa.Value) *ir.TypeTest {
 	return nil
 }
 
-// givenTypes are the concrete types of the arguments that a call of a function that was
-// read takes as interfaces, "" for all others; nil without any.
-func (b *builder) givenTypes(c *ssa.CallCommon) []string {
+// argTypes computes Node.ArgTypes.
+func (b *funcBuilder) argTypes(c *ssa.CallCommon) []string {
 	fn := c.StaticCallee()
 	if fn == nil || len(fn.Blocks) == 0 {
 		return nil

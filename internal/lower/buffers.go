@@ -12,41 +12,42 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// keptIn are the values that a store adds to a list which a field or a variable of the
-// package holds: b.items = append(b.items, x).
-func keptIn(i *ssa.Store) ([]ssa.Value, bool) {
+// bufferedValues returns the values that i appends to a slice in a field or global,
+// as in b.items = append(b.items, x).
+func bufferedValues(i *ssa.Store) ([]ssa.Value, bool) {
 	c, ok := i.Val.(*ssa.Call)
-	if !ok || ssax.PlaceKey(i.Addr) == "" || ssax.Builtin(&c.Call) != "append" || len(c.Call.Args) != 2 {
+	if !ok || ssax.LocationKey(i.Addr) == "" || ssax.BuiltinName(&c.Call) != "append" || len(c.Call.Args) != 2 {
 		return nil, false
 	}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && allocOf(f.X) != nil {
 		return nil, false // a struct that is made here
 	}
-	vs, known := ssax.ElementsOf(c.Call.Args[1])
+	vs, known := ssax.VariadicArgs(c.Call.Args[1])
 	return vs, known && len(vs) > 0
 }
 
-func (b *builder) keepNode(i *ssa.Store) *ir.Node {
-	vs, _ := keptIn(i)
-	key := ssax.PlaceKey(i.Addr)
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, From: b.lineages(vs)}
-	if f, ok := i.Addr.(*ssa.FieldAddr); ok && b.given(f.X) {
-		n.Holder = b.lineage(f.X).Flat()
+func (b *funcBuilder) bufferNode(i *ssa.Store) *ir.Node {
+	vs, _ := bufferedValues(i)
+	key := ssax.LocationKey(i.Addr)
+	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, ArgLineage: b.lineages(vs)}
+	if f, ok := i.Addr.(*ssa.FieldAddr); ok && b.isNonReceiverParam(f.X) {
+		n.BufferOwner = b.lineage(f.X).Flatten()
 	}
 	return n
 }
 
-// given: a parameter that is not the receiver.
-func (b *builder) given(v ssa.Value) bool {
+// isNonReceiverParam reports whether v is a parameter other than the receiver.
+func (b *funcBuilder) isNonReceiverParam(v ssa.Value) bool {
 	p, ok := v.(*ssa.Parameter)
 	return ok && (b.fn.Signature.Recv() == nil || p != b.fn.Params[0])
 }
 
-// shortKey is a field or variable as people name it.
+// shortKey returns the unqualified field or variable name of a location key.
 func shortKey(key string) string { return key[strings.LastIndexAny(key, "./")+1:] }
 
-// loads notes the lists that the function looks at other than to add to them.
-func (b *builder) loads(instr ssa.Instruction) {
+// recordBufferRead records a load of a slice in a field or global whose elements
+// are used.
+func (b *funcBuilder) recordBufferRead(instr ssa.Instruction) {
 	u, ok := instr.(*ssa.UnOp)
 	if !ok || u.Op != token.MUL {
 		return
@@ -54,18 +55,19 @@ func (b *builder) loads(instr ssa.Instruction) {
 	if _, list := u.Type().Underlying().(*types.Slice); !list {
 		return
 	}
-	key := ssax.PlaceKey(u.X)
-	if key == "" || slices.Contains(b.out.Loads, key) || !slices.ContainsFunc(*u.Referrers(), looksAt) {
+	key := ssax.LocationKey(u.X)
+	if key == "" || slices.Contains(b.out.BuffersRead, key) || !slices.ContainsFunc(*u.Referrers(), usesElements) {
 		return
 	}
-	b.out.Loads = append(b.out.Loads, key)
+	b.out.BuffersRead = append(b.out.BuffersRead, key)
 }
 
-// looksAt: more is done with a list than to add to it, to count it and to empty it.
-func looksAt(i ssa.Instruction) bool {
+// usesElements reports whether i does more with a slice than append to it, measure
+// it or reslice it.
+func usesElements(i ssa.Instruction) bool {
 	switch i := i.(type) {
 	case *ssa.Call:
-		return !slices.Contains([]string{"append", "len", "cap"}, ssax.Builtin(&i.Call))
+		return !slices.Contains([]string{"append", "len", "cap"}, ssax.BuiltinName(&i.Call))
 	case *ssa.Slice, *ssa.DebugRef:
 		return false
 	}

@@ -11,14 +11,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// entryOf is the catalog's word on the callee. An interface of the module whose
-// methods are the driver's (DBTX) stands for the driver.
-func (b *builder) entryOf(c *ssa.CallCommon) *catalog.Entry {
+// entryOf returns the catalog entry of the callee, or nil. A user-defined interface
+// that mirrors a driver, such as DBTX, resolves to that driver.
+func (b *funcBuilder) entryOf(c *ssa.CallCommon) *catalog.Entry {
 	if c.IsInvoke() {
 		if e := b.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
 			return e
 		}
-		if as := ssax.HandleByResult(c.Signature()); as != "" {
+		if as := ssax.DriverByResult(c.Signature()); as != "" {
 			if e := b.p.driverMethod(as, c.Method.Name()); e != nil || as != "database/sql.DB" {
 				return e
 			}
@@ -33,9 +33,9 @@ func (b *builder) entryOf(c *ssa.CallCommon) *catalog.Entry {
 	return b.entryOfFunc(fn, c)
 }
 
-// funcTypeEntry is what the catalog says of calling values of a function type: client.Index(...),
-// where Index is a field.
-func (b *builder) funcTypeEntry(t types.Type) *catalog.Entry {
+// funcTypeEntry returns the catalog entry for calling a value of the named function
+// type t, or nil.
+func (b *funcBuilder) funcTypeEntry(t types.Type) *catalog.Entry {
 	n, ok := types.Unalias(t).(*types.Named)
 	if !ok || n.Obj().Pkg() == nil {
 		return nil
@@ -43,7 +43,7 @@ func (b *builder) funcTypeEntry(t types.Type) *catalog.Entry {
 	return b.lookup([]catalog.Symbol{{Package: n.Obj().Pkg().Path(), Type: n.Obj().Name(), Name: "call"}})
 }
 
-func (b *builder) entryOfFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Entry {
+func (b *funcBuilder) entryOfFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Entry {
 	obj, _ := fn.Object().(*types.Func)
 	if obj == nil && fn.Origin() != nil {
 		obj, _ = fn.Origin().Object().(*types.Func)
@@ -68,7 +68,7 @@ func (b *builder) entryOfFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Entr
 	return b.p.modelMethod(obj)
 }
 
-func (b *builder) lookup(syms []catalog.Symbol) *catalog.Entry {
+func (b *funcBuilder) lookup(syms []catalog.Symbol) *catalog.Entry {
 	for _, s := range syms {
 		if e, ok := b.cat.Function(s); ok {
 			return &e
@@ -77,11 +77,11 @@ func (b *builder) lookup(syms []catalog.Symbol) *catalog.Entry {
 	return nil
 }
 
-// call makes the node of a call, go or defer.
-func (b *builder) call(i ssa.CallInstruction) *ir.Node {
+// call lowers a call, go or defer instruction.
+func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	c := i.Common()
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: b.p.text(i.Pos(), c)}
-	b.callee(n, c)
+	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: b.p.calleeText(i.Pos(), c)}
+	b.setCallee(n, c)
 	if c.IsInvoke() {
 		n.Recv = true
 		n.Args = append(n.Args, b.value(c.Value, valueDepth))
@@ -90,51 +90,51 @@ func (b *builder) call(i ssa.CallInstruction) *ir.Node {
 		n.Args = append(n.Args, b.value(a, valueDepth))
 	}
 	n.Origins = b.originsOf(ssax.OperandsOf(c)...)
-	n.Subjects = b.subjectsOf(ssax.OperandsOf(c))
-	n.From = b.lineages(ssax.OperandsOf(c))
-	if n.Mediated != "" {
-		mediate(n)
+	n.DirectOrigins = b.directOriginsOf(ssax.OperandsOf(c))
+	n.ArgLineage = b.lineages(ssax.OperandsOf(c))
+	if n.MediatorRequest != "" {
+		alignMediatorArgs(n)
 	}
 	results := c.Signature().Results()
 	for v := range results.Variables() {
 		n.ErrResult = n.ErrResult || ssax.IsError(v.Type())
 		n.BoolResult = n.BoolResult || ssax.IsBool(v.Type())
-		n.Yields = n.Yields || !isOutcomeType(v.Type())
+		n.DataResult = n.DataResult || !isOutcomeType(v.Type())
 		_, channel := v.Type().Underlying().(*types.Chan)
-		n.Streams = n.Streams || channel
+		n.ReturnsChan = n.ReturnsChan || channel
 	}
-	n.Dropped, n.Unread = n.ErrResult && dropsError(i), unread(i)
-	n.Reply = b.reply(c)
-	n.Request, n.Pushed = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, takesPush)
-	n.Declared, n.Opted = b.p.declaredOf(n, c), b.p.opted[i.Pos()]
-	n.Paced = ssax.Paced(i.Block())
+	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i), ignoresResults(i)
+	n.Response = b.response(c)
+	n.HTTPMethod, n.PubSubPush = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
+	n.Annotations, n.UnderAutoAck = b.p.annotationsOf(n, c), b.p.autoAckCalls[i.Pos()]
+	n.Periodic = ssax.IsPeriodic(i.Block())
 	n.Entry = b.entryOf(c)
-	n.Keyed = b.keyed(n, c)
+	n.KeyAccess = b.keyAccess(n, c)
 	if n.Entry != nil {
-		n.Effects = b.named(n, c, b.effects(n, c))
-		b.registers(n.Entry, b.ids[i], ssaArg(c, n.Entry.Func))
-		if Configured(n.Entry) {
+		n.Effects = b.applyOutboxSettings(n, c, b.effects(n, c))
+		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
+		if TakesConsumerSettings(n.Entry) {
 			n.Settings = b.settings(c)
 		}
 	} else {
-		b.textArgs(n, c)
-		n.List, n.Types = b.listed(n, c), b.givenTypes(c)
+		b.recordSQLArgs(n, c)
+		n.SQLArgs, n.ArgTypes = b.sqlArgLineage(n, c), b.argTypes(c)
 	}
 	return n
 }
 
-// callee says whom the node calls, as far as it is known without linking.
-func (b *builder) callee(n *ir.Node, c *ssa.CallCommon) {
+// setCallee records the callee in n, as far as it is known without a call graph.
+func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 	if c.IsInvoke() {
-		n.Iface, n.Method = b.p.Iface(c.Value.Type(), c.Method), c.Method.Name()
+		n.Iface, n.Method = b.p.RecordInterfaceCall(c.Value.Type(), c.Method), c.Method.Name()
 		return
 	}
 	if fn := c.StaticCallee(); fn != nil {
-		b.reach(fn)
-		n.Static = ssax.SymbolOf(fn)
-		n.Ticks = n.Static == "time.Sleep"
+		b.enqueue(fn)
+		n.Static = ssax.FuncSymbol(fn)
+		n.WaitsOnTimer = n.Static == "time.Sleep"
 		n.Recv = fn.Signature.Recv() != nil
-		n.Mediated = mediated(fn)
+		n.MediatorRequest = mediatorRequestType(fn)
 		if m, ok := c.Value.(*ssa.MakeClosure); ok {
 			n.Dynamic = b.value(m, valueDepth)
 		}
@@ -143,8 +143,8 @@ func (b *builder) callee(n *ir.Node, c *ssa.CallCommon) {
 	n.Dynamic = b.value(c.Value, valueDepth)
 }
 
-// dropsError says that nobody looks at the error of a call.
-func dropsError(i ssa.CallInstruction) bool {
+// ignoresError reports whether the error result of i is unused.
+func ignoresError(i ssa.CallInstruction) bool {
 	v, ok := i.(*ssa.Call)
 	if !ok {
 		return true // go and defer
@@ -160,8 +160,9 @@ func dropsError(i ssa.CallInstruction) bool {
 	return true
 }
 
-// unread: the call has a result that is no error, and nobody looks at one.
-func unread(i ssa.CallInstruction) bool {
+// ignoresResults reports whether i is a go or defer, or has several results and
+// uses at most the error.
+func ignoresResults(i ssa.CallInstruction) bool {
 	v, ok := i.(*ssa.Call)
 	if !ok {
 		return true
@@ -178,18 +179,19 @@ func unread(i ssa.CallInstruction) bool {
 	return true
 }
 
-// ssaArg is the same for SSA.
-func ssaArg(c *ssa.CallCommon, i int) ssa.Value {
+// argAt returns the argument at a catalog index, which does not count the receiver,
+// or nil.
+func argAt(c *ssa.CallCommon, i int) ssa.Value {
 	if _, args := ssax.ReceiverAndArgs(c); i >= 0 && i < len(args) {
 		return args[i]
 	}
 	return nil
 }
 
-// clientMethod is the catalog's word on a method of the module's own interface that
-// stands for a client's: it takes the request that is named after the method, and its
-// package has a type with the same method. Without it, what the call is given would not
-// be read, since a method of an interface is linked to the client only later.
+// clientMethod returns the catalog entry of the SDK client method that the
+// interface method m mirrors, or nil. Such a method M takes an MInput from the
+// client's package. It must be recognized before the call graph exists so that its
+// arguments are lowered.
 func (p *Lowerer) clientMethod(m *types.Func) *catalog.Entry {
 	if e, ok := p.clientMethods[m]; ok {
 		return e
@@ -204,7 +206,8 @@ func (p *Lowerer) clientMethod(m *types.Func) *catalog.Entry {
 	return out
 }
 
-// clientIn looks for the client in the package of a request.
+// clientIn returns the entry of a method in pkg with the same name and parameters
+// as m, or nil.
 func (p *Lowerer) clientIn(pkg *types.Package, m *types.Func) *catalog.Entry {
 	for _, name := range pkg.Scope().Names() {
 		e, ok := p.Catalog.Function(catalog.Symbol{Package: pkg.Path(), Type: name, Name: m.Name()})

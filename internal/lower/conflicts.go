@@ -13,9 +13,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// operators are the constant texts of a document that tells what to change, sorted:
-// its operators ($set, $inc) and the fields that they are applied to.
-func (b *builder) operators(v ssa.Value) []string {
+// operators returns the sorted string constants of a MongoDB document: its
+// operators, such as $set, and field names.
+func (b *funcBuilder) operators(v ssa.Value) []string {
 	w := operatorWalk{seen: map[ssa.Value]bool{}, budget: originBudget}
 	w.visit(v, 8)
 	slices.Sort(w.out)
@@ -50,7 +50,7 @@ func (w *operatorWalk) visit(v ssa.Value, depth int) {
 	case *ssa.Alloc:
 		w.stored(x, depth)
 	case *ssa.MakeInterface, *ssa.ChangeType, *ssa.Convert, *ssa.UnOp, *ssa.Slice, *ssa.ChangeInterface:
-		w.visit(operand(x.(ssa.Instruction)), depth-1)
+		w.visit(firstOperand(x.(ssa.Instruction)), depth-1)
 	}
 }
 
@@ -73,18 +73,17 @@ func (w *operatorWalk) stored(addr ssa.Value, depth int) {
 	}
 }
 
-// conflict says whether a builder's chain tells what to do about a row that is already
-// there, and whether that is to set columns of it, whatever it holds: gorm's OnConflict
-// without DoNothing and Where.
-func (b *builder) conflict(c *ssa.CallCommon, depth int) (settled, overwrites bool) {
+// conflictHandling reports whether a query chain handles conflicts with an existing
+// row, and whether it overwrites that row unconditionally.
+func (b *funcBuilder) conflictHandling(c *ssa.CallCommon, depth int) (settled, overwrites bool) {
 	recv, args := ssax.ReceiverAndArgs(c)
 	for _, a := range args {
-		elements, ok := ssax.ElementsOf(a)
+		elements, ok := ssax.VariadicArgs(a)
 		if !ok {
 			elements = []ssa.Value{a}
 		}
 		if i := slices.IndexFunc(elements, isConflictClause); i >= 0 {
-			return true, conflictSets(elements[i])
+			return true, conflictOverwrites(elements[i])
 		}
 	}
 	call, ok := recv.(*ssa.Call)
@@ -92,23 +91,23 @@ func (b *builder) conflict(c *ssa.CallCommon, depth int) (settled, overwrites bo
 		return false, false
 	}
 	fn := call.Call.StaticCallee()
-	if fn != nil && settlesConflicts(fn, 2) {
-		return true, settlesBySetting(fn, 2)
+	if fn != nil && addsConflictClause(fn, 2) {
+		return true, helperOverwrites(fn, 2)
 	}
-	settled, overwrites = b.conflict(call.Common(), depth-1)
-	return settled || fn != nil && heuristic.HasAny(strings.ToLower(fn.Name()), "conflict", "upsert"), overwrites
+	settled, overwrites = b.conflictHandling(call.Common(), depth-1)
+	return settled || fn != nil && heuristic.ContainsAny(strings.ToLower(fn.Name()), "conflict", "upsert"), overwrites
 }
 
-// settlesConflicts: a helper of the module, or one that it calls, returns a chain with a conflict
-// clause.
-func settlesConflicts(fn *ssa.Function, depth int) bool {
+// addsConflictClause reports whether fn, or a helper that it calls, adds clauses to
+// a GORM query.
+func addsConflictClause(fn *ssa.Function, depth int) bool {
 	for _, block := range fn.Blocks {
 		for _, i := range block.Instrs {
 			c, ok := i.(*ssa.Call)
 			if !ok || c.Call.StaticCallee() == nil {
 				continue
 			}
-			if g := c.Call.StaticCallee(); g.Name() == "Clauses" || depth > 0 && returnsChain(g) && settlesConflicts(g, depth-1) {
+			if g := c.Call.StaticCallee(); g.Name() == "Clauses" || depth > 0 && returnsChain(g) && addsConflictClause(g, depth-1) {
 				return true
 			}
 		}
@@ -116,7 +115,7 @@ func settlesConflicts(fn *ssa.Function, depth int) bool {
 	return false
 }
 
-// returnsChain: the function returns what a query is built with.
+// returnsChain reports whether fn returns a GORM query.
 func returnsChain(fn *ssa.Function) bool {
 	r := fn.Signature.Results()
 	return r.Len() == 1 && ssax.TypeName(r.At(0).Type()) == "DB"
@@ -134,22 +133,22 @@ func isConflictClause(v ssa.Value) bool {
 	return name == "OnConflict" || name == "Insert"
 }
 
-// expressions are the assignments of an update that are SQL: gorm's
-// Update("n", gorm.Expr("n + ?", 1)), Updates(map[string]any{"n": gorm.Expr(...)}).
-func (b *builder) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clause {
+// expressions returns the assignments of a GORM update whose values are SQL
+// expressions, as in Update("n", gorm.Expr("n + ?", 1)).
+func (b *funcBuilder) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clause {
 	var out []ir.Clause
 	if _, args := ssax.ReceiverAndArgs(c); e.Clause == "set" && len(args) > e.Text+1 {
 		out = b.expression("set", args[e.Text], args[e.Text+1])
 	}
-	if v := ssaArg(c, e.Entity); v != nil && e.Entity >= 0 {
+	if v := argAt(c, e.Entity); v != nil && e.Entity >= 0 {
 		out = append(out, b.expressionsIn("set", v)...)
 	}
 	return out
 }
 
-// expressionsIn are the same of a map that is made here.
-func (b *builder) expressionsIn(kind string, v ssa.Value) []ir.Clause {
-	m := madeMap(v)
+// expressionsIn returns the SQL expression assignments in the map literal v.
+func (b *funcBuilder) expressionsIn(kind string, v ssa.Value) []ir.Clause {
+	m := mapLiteral(v)
 	if m == nil {
 		return nil
 	}
@@ -162,29 +161,29 @@ func (b *builder) expressionsIn(kind string, v ssa.Value) []ir.Clause {
 	return out
 }
 
-// namedValues are the assignments of a map that is made here.
-func (b *builder) namedValues(kind string, v ssa.Value) []ir.Clause {
-	m := madeMap(v)
+// mapAssignments returns one set clause for each entry of the map literal v.
+func (b *funcBuilder) mapAssignments(kind string, v ssa.Value) []ir.Clause {
+	m := mapLiteral(v)
 	if m == nil || kind != "set" {
 		return nil
 	}
 	var out []ir.Clause
 	for _, r := range *m.Referrers() {
 		u, ok := r.(*ssa.MapUpdate)
-		if !ok || u.Map != m || columnNamed(u.Key) == "" {
+		if !ok || u.Map != m || columnName(u.Key) == "" {
 			continue
 		}
 		if x := b.expression(kind, u.Key, u.Value); x != nil {
 			out = append(out, x...)
 		} else {
-			out = append(out, ir.Clause{Kind: kind, Text: columnNamed(u.Key), Params: []*ir.Lineage{b.lineage(u.Value)}})
+			out = append(out, ir.Clause{Kind: kind, Text: columnName(u.Key), Params: []*ir.Lineage{b.lineage(u.Value)}})
 		}
 	}
 	return out
 }
 
-// madeMap is a map that the function makes, nil for any other value.
-func madeMap(v ssa.Value) *ssa.MakeMap {
+// mapLiteral returns the instruction that creates the map v, or nil.
+func mapLiteral(v ssa.Value) *ssa.MakeMap {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
 	}
@@ -195,8 +194,8 @@ func madeMap(v ssa.Value) *ssa.MakeMap {
 	return m
 }
 
-// expression is one assignment, if it is SQL.
-func (b *builder) expression(kind string, name, value ssa.Value) []ir.Clause {
+// expression returns the clause name = value if value is a call of Expr, or nil.
+func (b *funcBuilder) expression(kind string, name, value ssa.Value) []ir.Clause {
 	column := b.knownText(name)
 	if column == "" {
 		return nil
@@ -213,8 +212,8 @@ func (b *builder) expression(kind string, name, value ssa.Value) []ir.Clause {
 	return []ir.Clause{cl}
 }
 
-// knownText is what is known of a text: of kind+"_count" the second half.
-func (b *builder) knownText(v ssa.Value) string {
+// knownText concatenates the constant parts of the string v.
+func (b *funcBuilder) knownText(v ssa.Value) string {
 	out := ""
 	for _, part := range b.text(v, textDepth) {
 		out += part.Text
@@ -222,8 +221,8 @@ func (b *builder) knownText(v ssa.Value) string {
 	return out
 }
 
-// keysOf are the names in a condition that is no text: {"_id": id, "version": v}.
-func (b *builder) keysOf(v ssa.Value) []string {
+// keysOf returns the names in a structured condition such as bson.M{"_id": id}.
+func (b *funcBuilder) keysOf(v ssa.Value) []string {
 	out := b.operators(v)
 	if o := b.lineage(v); o != nil {
 		for _, f := range o.Fields {
@@ -234,9 +233,9 @@ func (b *builder) keysOf(v ssa.Value) []string {
 	return slices.Compact(out)
 }
 
-// settlesBySetting: the conflict clauses that a helper, or one that it calls, makes set
-// columns.
-func settlesBySetting(fn *ssa.Function, depth int) bool {
+// helperOverwrites reports whether the conflict clauses built by fn, or by its
+// callees, overwrite the row unconditionally.
+func helperOverwrites(fn *ssa.Function, depth int) bool {
 	found := false
 	for _, block := range fn.Blocks {
 		for _, i := range block.Instrs {
@@ -245,13 +244,13 @@ func settlesBySetting(fn *ssa.Function, depth int) bool {
 				if !isConflictClause(x) {
 					continue
 				}
-				if !conflictSets(x) {
+				if !conflictOverwrites(x) {
 					return false
 				}
 				found = true
 			case *ssa.Call:
 				if g := x.Call.StaticCallee(); g != nil && depth > 0 {
-					found = found || settlesBySetting(g, depth-1)
+					found = found || helperOverwrites(g, depth-1)
 				}
 			}
 		}
@@ -259,8 +258,9 @@ func settlesBySetting(fn *ssa.Function, depth int) bool {
 	return found
 }
 
-// conflictSets: the literal has a field that sets columns and none that says when.
-func conflictSets(v ssa.Value) bool {
+// conflictOverwrites reports whether the OnConflict literal v updates columns and
+// has no Where.
+func conflictOverwrites(v ssa.Value) bool {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
 	}
@@ -288,32 +288,34 @@ func conflictSets(v ssa.Value) bool {
 	return sets
 }
 
-// Raised is the kind of a clause that changes the row which an insert has met.
-const Raised = "raise"
+// ConflictUpdate is the kind of a clause that updates the row with which an insert
+// conflicts.
+const ConflictUpdate = "raise"
 
-// raises are the assignments to a row that is already there which are SQL: gorm's
-// OnConflict{DoUpdates: clause.Assignments(map[string]any{"n": gorm.Expr("n + 1")})}.
-func (b *builder) raises(c *ssa.CallCommon, depth int) []ir.Clause {
+// conflictExpressions returns the SQL expression assignments in the DoUpdates of a
+// GORM OnConflict clause in the chain of c.
+func (b *funcBuilder) conflictExpressions(c *ssa.CallCommon, depth int) []ir.Clause {
 	recv, args := ssax.ReceiverAndArgs(c)
 	for _, a := range args {
-		elements, ok := ssax.ElementsOf(a)
+		elements, ok := ssax.VariadicArgs(a)
 		if !ok {
 			elements = []ssa.Value{a}
 		}
 		for _, x := range elements {
 			if isConflictClause(x) {
-				return b.raisedBy(x)
+				return b.conflictExpressionsIn(x)
 			}
 		}
 	}
 	if call, ok := recv.(*ssa.Call); ok && depth > 0 {
-		return b.raises(call.Common(), depth-1)
+		return b.conflictExpressions(call.Common(), depth-1)
 	}
 	return nil
 }
 
-// raisedBy are those of one clause.
-func (b *builder) raisedBy(v ssa.Value) []ir.Clause {
+// conflictExpressionsIn returns the SQL expression assignments of the conflict
+// clause v.
+func (b *funcBuilder) conflictExpressionsIn(v ssa.Value) []ir.Clause {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
 	}
@@ -331,9 +333,9 @@ func (b *builder) raisedBy(v ssa.Value) []ir.Clause {
 		if !ok || ssax.FieldName(a.Type(), f.Field) != "DoUpdates" {
 			continue
 		}
-		for _, set := range ssax.StoredIn(f) {
+		for _, set := range ssax.StoredValues(f) {
 			if call, ok := set.(*ssa.Call); ok && len(call.Call.Args) == 1 {
-				out = append(out, b.expressionsIn(Raised, call.Call.Args[0])...)
+				out = append(out, b.expressionsIn(ConflictUpdate, call.Call.Args[0])...)
 			}
 		}
 	}

@@ -11,49 +11,51 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// pendingSum is a sum whose parts are looked at when the function has been read.
-type pendingSum struct {
+// pendingDelta is a delta whose operands are traced after the function has been
+// lowered.
+type pendingDelta struct {
 	base  ssa.Value
 	parts []ssa.Value
 }
 
-// sum is the lineage of a sum, nil if none of the parts is the value of a field.
-func (d *deriving) sum(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
+// delta records v as a delta and returns a reference to it. It returns nil if no
+// operand is the previous value of a field.
+func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
 	b := d.b
-	at, ok := b.sums[v]
+	at, ok := b.deltas[v]
 	if ok {
-		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefSum, Index: at}}}
+		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: at}}}
 	}
 	for _, p := range parts {
 		name, base := ssax.LoadedField(p)
-		if base == nil || setBefore(p) {
+		if base == nil || isResetBefore(p) {
 			continue
 		}
-		at = len(b.out.Sums)
-		b.sums[v] = at
-		b.out.Sums = append(b.out.Sums, ir.Sum{Field: name, Pos: b.p.position(pos)})
-		b.pendingSums = append(b.pendingSums, pendingSum{base, parts})
-		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefSum, Index: at}}}
+		at = len(b.out.Deltas)
+		b.deltas[v] = at
+		b.out.Deltas = append(b.out.Deltas, ir.Delta{Field: name, Pos: b.p.position(pos)})
+		b.pendingDeltas = append(b.pendingDeltas, pendingDelta{base, parts})
+		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: at}}}
 	}
 	return nil
 }
 
-// sumsOf fills in the parts of all sums.
-func (b *builder) sumsOf() {
-	for i := 0; i < len(b.pendingSums); i++ { // looking at one may show more
-		p := b.pendingSums[i]
-		b.out.Sums[i].Base = b.lineage(p.base)
+// resolveDeltas computes the lineage of the operands of all deltas.
+func (b *funcBuilder) resolveDeltas() {
+	for i := 0; i < len(b.pendingDeltas); i++ { // looking at one may show more
+		p := b.pendingDeltas[i]
+		b.out.Deltas[i].Base = b.lineage(p.base)
 		all := &ir.Lineage{}
 		for _, x := range p.parts {
-			all.Add(b.lineage(x).Flat())
+			all.Add(b.lineage(x).Flatten())
 		}
-		b.out.Sums[i].All = all
+		b.out.Deltas[i].All = all
 	}
 }
 
-// setBefore: the field whose value is read was given a new one on every path to there (x.Fee = a;
-// x.Fee += b), which nothing was added to.
-func setBefore(v ssa.Value) bool {
+// isResetBefore reports whether the field that v loads is overwritten on every path
+// to the load, as in x.Fee = a; x.Fee += b.
+func isResetBefore(v ssa.Value) bool {
 	load, ok := v.(*ssa.UnOp)
 	if !ok {
 		return false
@@ -82,21 +84,22 @@ func setBefore(v ssa.Value) bool {
 	return false
 }
 
-// sumOfOperands: x.Count + n, x.Count - n.
-func (d *deriving) sumOfOperands(v *ssa.BinOp) *ir.Lineage {
+// arithmeticDelta recognizes x.Count + n and x.Count - n.
+func (d *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 	basic, ok := v.Type().Underlying().(*types.Basic)
 	if !ok || basic.Info()&types.IsNumeric == 0 || v.Op != token.ADD && v.Op != token.SUB {
 		return nil
 	}
-	return d.sum(v, v.Pos(), v.X, v.Y)
+	return d.delta(v, v.Pos(), v.X, v.Y)
 }
 
-// sumOfCall: append(x.Items, item), x.Balance.Add(amount) of a library's number.
-func (d *deriving) sumOfCall(v *ssa.Call) *ir.Lineage {
+// callDelta recognizes append(x.Items, item) and x.Balance.Add(amount) on a
+// library's number type.
+func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	c := v.Common()
 	if f, ok := c.Value.(*ssa.Builtin); ok {
-		if f.Name() == "append" && len(c.Args) == 2 && !onlyNew(v) {
-			return d.sum(v, v.Pos(), c.Args[0], c.Args[1])
+		if f.Name() == "append" && len(c.Args) == 2 && !appendsIfAbsent(v) {
+			return d.delta(v, v.Pos(), c.Args[0], c.Args[1])
 		}
 		return nil
 	}
@@ -111,12 +114,12 @@ func (d *deriving) sumOfCall(v *ssa.Call) *ir.Lineage {
 	if base == nil || name == "" {
 		return nil
 	}
-	return d.sum(v, v.Pos(), c.Args[0], c.Args[1])
+	return d.delta(v, v.Pos(), c.Args[0], c.Args[1])
 }
 
-// onlyNew: what is appended to the list of a field stands behind a question whether it is in
-// there (slices.Contains). Done again it changes nothing.
-func onlyNew(v *ssa.Call) bool {
+// appendsIfAbsent reports whether the append v is guarded by a membership test such
+// as slices.Contains, which makes it idempotent.
+func appendsIfAbsent(v *ssa.Call) bool {
 	list, base := ssax.LoadedField(v.Common().Args[0])
 	if base == nil {
 		return false

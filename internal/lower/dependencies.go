@@ -8,10 +8,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
-// Bodies says of which dependencies the function bodies are needed: those that
-// call catalogued functions themselves, such as a company's shared library. A
-// package that only implements Scan or Value is not one of them.
-func Bodies(cat *catalog.Catalog) func(importPath string, imports []string, files []*ast.File) bool {
+// NeedsBodies returns a predicate that reports whether the function bodies of a
+// dependency must be loaded. That is so if it calls functions in the catalog, as a
+// shared in-house library does.
+func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string, files []*ast.File) bool {
 	return func(importPath string, imports []string, files []*ast.File) bool {
 		if cat.HasPackage(importPath) {
 			return false
@@ -29,8 +29,9 @@ func Bodies(cat *catalog.Catalog) func(importPath string, imports []string, file
 	}
 }
 
-// Candidate tells from imports alone which dependencies may be such.
-func Candidate(cat *catalog.Catalog) func(importPath string, imports []string) bool {
+// MayNeedBodies returns a predicate that over-approximates NeedsBodies from imports
+// alone.
+func MayNeedBodies(cat *catalog.Catalog) func(importPath string, imports []string) bool {
 	return func(importPath string, imports []string) bool {
 		return !cat.HasPackage(importPath) && slices.ContainsFunc(imports, cat.HasPackage)
 	}

@@ -14,34 +14,35 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// deriving finds the lineages of a function's values. Memory is read
-// flow-insensitively, so a result is a may; a budget bounds each question.
-type deriving struct {
-	b       *builder
+// lineageBuilder computes the lineage of the values of one function. It treats
+// memory flow-insensitively and gives each query a budget.
+type lineageBuilder struct {
+	b       *funcBuilder
 	memo    map[ssa.Value]*ir.Lineage
 	pending map[ssa.Value]bool
-	// cut counts the values that were met again while they were being derived.
-	cut, budget int
+	// cycles counts the cyclic dependences encountered. A result that involves one is
+	// not cached.
+	cycles, budget int
 }
 
 const deriveBudget = 400
 
-func newDeriving(b *builder) *deriving {
-	return &deriving{b: b, memo: map[ssa.Value]*ir.Lineage{}, pending: map[ssa.Value]bool{}}
+func newLineageBuilder(b *funcBuilder) *lineageBuilder {
+	return &lineageBuilder{b: b, memo: map[ssa.Value]*ir.Lineage{}, pending: map[ssa.Value]bool{}}
 }
 
-// lineage is what a value may be made from, nil for one that carries nothing.
-func (b *builder) lineage(v ssa.Value) *ir.Lineage {
+// lineage returns the lineage of v, or nil if v carries no data.
+func (b *funcBuilder) lineage(v ssa.Value) *ir.Lineage {
 	d := b.from
 	d.budget = deriveBudget
-	if o := d.of(v); !o.Empty() {
+	if o := d.of(v); !o.IsEmpty() {
 		d.memo[v] = o
 		return o
 	}
 	return nil
 }
 
-func (b *builder) lineages(vs []ssa.Value) []*ir.Lineage {
+func (b *funcBuilder) lineages(vs []ssa.Value) []*ir.Lineage {
 	out := make([]*ir.Lineage, len(vs))
 	known := false
 	for i, v := range vs {
@@ -54,35 +55,35 @@ func (b *builder) lineages(vs []ssa.Value) []*ir.Lineage {
 	return out
 }
 
-func (d *deriving) of(v ssa.Value) *ir.Lineage {
-	if v == nil || d.b.ignored(v.Type()) {
+func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
+	if v == nil || d.b.hasNoLineage(v.Type()) {
 		return nil
 	}
 	if got, ok := d.memo[v]; ok {
 		return got
 	}
 	if d.budget--; d.budget < 0 {
-		return &ir.Lineage{Bits: ir.FromElsewhere}
+		return &ir.Lineage{Sources: ir.FromUnknown}
 	}
 	if d.pending[v] {
-		d.cut++
+		d.cycles++
 		return nil
 	}
 	d.pending[v] = true
-	before := d.cut
+	before := d.cycles
 	out := &ir.Lineage{}
 	out.Add(d.compute(v))
-	d.changes(v, out)
+	d.addMutations(v, out)
 	delete(d.pending, v)
-	if d.cut == before {
+	if d.cycles == before {
 		d.memo[v] = out
 	}
 	return out
 }
 
-// ignored: contexts and functions carry nothing that is stored, an error tells
-// only how a call went, and of a handle nobody asks.
-func (b *builder) ignored(t types.Type) bool {
+// hasNoLineage reports whether t is a context, error, handle or function type, none
+// of which carries data.
+func (b *funcBuilder) hasNoLineage(t types.Type) bool {
 	if IsContext(t) || ssax.IsError(t) {
 		return true
 	}
@@ -94,7 +95,7 @@ func (b *builder) ignored(t types.Type) bool {
 	return ok
 }
 
-func (d *deriving) compute(v ssa.Value) *ir.Lineage {
+func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
 	switch v := v.(type) {
 	case *ssa.Const:
 		return constLineage(v)
@@ -119,24 +120,25 @@ func (d *deriving) compute(v ssa.Value) *ir.Lineage {
 	case *ssa.Phi:
 		return d.union(v.Edges)
 	}
-	return d.seen(v)
+	return d.derived(v)
 }
 
-// seen are values that are others seen differently, or computed from them.
-func (d *deriving) seen(v ssa.Value) *ir.Lineage {
+// derived returns the lineage of a value that is selected, converted or computed
+// from others.
+func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 	switch v := v.(type) {
 	case *ssa.FieldAddr:
 		return d.field(v.X, ssax.FieldName(v.X.Type(), v.Field))
 	case *ssa.Field:
 		return d.field(v.X, ssax.FieldName(v.X.Type(), v.Field))
 	case *ssa.BinOp:
-		if o := d.sumOfOperands(v); o != nil {
+		if o := d.arithmeticDelta(v); o != nil {
 			return o
 		}
-		return d.compared(v, d.union([]ssa.Value{v.X, v.Y}).Flat())
+		return d.withComparedConsts(v, d.union([]ssa.Value{v.X, v.Y}).Flatten())
 	case *ssa.UnOp:
-		if v.Op == token.ARROW && d.b.delivers(v.X.Type()) {
-			return &ir.Lineage{Bits: ir.FromMessage}
+		if v.Op == token.ARROW && d.b.isMessageChan(v.X.Type()) {
+			return &ir.Lineage{Sources: ir.FromMessage}
 		}
 		return d.of(v.X)
 	case *ssa.Next:
@@ -144,43 +146,44 @@ func (d *deriving) seen(v ssa.Value) *ir.Lineage {
 			return d.of(r.X)
 		}
 	case *ssa.MakeMap:
-		return d.mapped(v)
+		return d.mapLiteral(v)
 	case *ssa.Lookup:
-		if isTable(v.X) {
-			return d.union([]ssa.Value{v.X, v.Index}).Flat()
+		if isGlobalMap(v.X) {
+			return d.union([]ssa.Value{v.X, v.Index}).Flatten()
 		}
-		return d.of(v.X).Flat() // the key chooses, and is no part of it
+		return d.of(v.X).Flatten() // the key chooses, and is no part of it
 	case *ssa.Select:
-		return d.selected(v)
+		return d.selectResult(v)
 	case *ssa.MakeClosure, *ssa.MakeChan, *ssa.MakeSlice, *ssa.Builtin, *ssa.Function:
 		return nil
 	}
 	if i, ok := v.(ssa.Instruction); ok {
-		if x := operand(i); x != nil {
+		if x := firstOperand(i); x != nil {
 			return d.of(x)
 		}
 	}
 	return nil
 }
 
-func (d *deriving) field(x ssa.Value, name string) *ir.Lineage {
+func (d *lineageBuilder) field(x ssa.Value, name string) *ir.Lineage {
 	return d.of(x).Field(name)
 }
 
-func (d *deriving) union(vs []ssa.Value) *ir.Lineage {
+func (d *lineageBuilder) union(vs []ssa.Value) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, v := range vs {
 		out.Add(d.of(v))
 	}
-	if len(out.Refs) > 0 || out.Bits&^ir.FromConst != 0 {
-		out.Bits &^= ir.FromConst
+	if len(out.Refs) > 0 || out.Sources&^ir.FromConst != 0 {
+		out.Sources &^= ir.FromConst
 		out.Consts = nil
 	}
 	return out
 }
 
-// isTable: a map of the package's says what belongs to what, as a function would.
-func isTable(v ssa.Value) bool {
+// isGlobalMap reports whether the map v is loaded from a global. Such a lookup
+// table acts as a function of its key.
+func isGlobalMap(v ssa.Value) bool {
 	u, ok := v.(*ssa.UnOp)
 	if !ok {
 		return false
@@ -189,8 +192,9 @@ func isTable(v ssa.Value) bool {
 	return ok
 }
 
-// compared keeps the constant that a value is compared with.
-func (d *deriving) compared(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
+// withComparedConsts returns o extended by the constant operands of an equality
+// test.
+func (d *lineageBuilder) withComparedConsts(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
 	if v.Op != token.EQL && v.Op != token.NEQ {
 		return o
 	}
@@ -205,28 +209,28 @@ func (d *deriving) compared(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
 	return o
 }
 
-func (d *deriving) mapped(v *ssa.MakeMap) *ir.Lineage {
+func (d *lineageBuilder) mapLiteral(v *ssa.MakeMap) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, r := range *v.Referrers() {
 		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == v {
 			if c, ok := u.Key.(*ssa.Const); ok && !strings.ContainsAny(ssax.ConstValue(c).Name, " {};=.:") {
-				out.AddField(ssax.ConstValue(c).Name, d.of(u.Value), d.b.assign(u, "", ssax.ConstValue(c).Name, u.Value))
+				out.AddField(ssax.ConstValue(c).Name, d.of(u.Value), d.b.recordAssign(u, "", ssax.ConstValue(c).Name, u.Value))
 			} else {
-				out.Add(d.of(u.Value).Flat())
+				out.Add(d.of(u.Value).Flatten())
 			}
 		}
 	}
 	return out
 }
 
-func (d *deriving) selected(v *ssa.Select) *ir.Lineage {
+func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, s := range v.States {
 		if s.Dir == types.SendOnly {
 			continue
 		}
-		if d.b.delivers(s.Chan.Type()) {
-			out.Bits |= ir.FromMessage
+		if d.b.isMessageChan(s.Chan.Type()) {
+			out.Sources |= ir.FromMessage
 		} else {
 			out.Add(d.of(s.Chan))
 		}
@@ -234,8 +238,8 @@ func (d *deriving) selected(v *ssa.Select) *ir.Lineage {
 	return out
 }
 
-// delivers reports whether a channel carries deliveries.
-func (b *builder) delivers(t types.Type) bool {
+// isMessageChan reports whether t is a channel of messages or envelopes.
+func (b *funcBuilder) isMessageChan(t types.Type) bool {
 	c, ok := t.Underlying().(*types.Chan)
 	if ok {
 		_, ok = deliveryOf(b.classes, c.Elem())
@@ -243,8 +247,8 @@ func (b *builder) delivers(t types.Type) bool {
 	return ok
 }
 
-// alloc is the content of a local variable.
-func (d *deriving) alloc(a *ssa.Alloc) *ir.Lineage {
+// alloc returns the lineage of the contents of a local variable.
+func (d *lineageBuilder) alloc(a *ssa.Alloc) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, v := range d.b.stores[a] {
 		if c, ok := v.(*ssa.Const); ok && c.Value == nil && len(d.b.stores[a]) > 1 {
@@ -255,24 +259,26 @@ func (d *deriving) alloc(a *ssa.Alloc) *ir.Lineage {
 	return out
 }
 
-func delivers(n *ir.Node, b *builder, t types.Type) {
-	if b.delivers(t) {
+// markReceive records in n whether the channel type t yields messages or timer
+// ticks.
+func markReceive(n *ir.Node, b *funcBuilder, t types.Type) {
+	if b.isMessageChan(t) {
 		n.Delivery = true
 		elem := t.Underlying().(*types.Chan).Elem()
 		n.Broker, _ = deliveryOf(b.classes, elem)
-		if carrierOf(b.classes, elem) != nil {
-			n.Carrier = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
+		if envelopeOf(b.classes, elem) != nil {
+			n.Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
 		}
 	}
 	if c, ok := t.Underlying().(*types.Chan); ok && ssax.IsTime(c.Elem()) {
-		n.Ticks = true
+		n.WaitsOnTimer = true
 	}
 }
 
-// call is the result of a call.
-func (d *deriving) call(v *ssa.Call, result int) *ir.Lineage {
+// call returns the lineage of one result of a call.
+func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	c := v.Common()
-	if o := d.sumOfCall(v); o != nil {
+	if o := d.callDelta(v); o != nil {
 		return o
 	}
 	if _, ok := c.Value.(*ssa.Builtin); ok {
@@ -281,108 +287,109 @@ func (d *deriving) call(v *ssa.Call, result int) *ir.Lineage {
 	if e := d.b.entryOf(c); e != nil {
 		switch e.Kind {
 		case catalog.Read, catalog.SQL, catalog.Dedupe, catalog.Recall, catalog.Script:
-			out := &ir.Lineage{Bits: ir.FromStored}
-			d.reading(v, ir.FromStored, out)
+			out := &ir.Lineage{Sources: ir.FromStored}
+			d.addRead(v, ir.FromStored, out)
 			return out
 		case catalog.Receive, catalog.Verify:
-			return &ir.Lineage{Bits: ir.FromMessage}
+			return &ir.Lineage{Sources: ir.FromMessage}
 		}
-		return d.answered(e.Kind == catalog.SideEffect, d.union(c.Args).Flat())
+		return d.withRemote(e.Kind == catalog.SideEffect, d.union(c.Args).Flatten())
 	}
 	fn := c.StaticCallee()
 	if fn != nil {
-		if obj, ok := fn.Object().(*types.Func); ok && heuristic.MakesFresh(obj) {
-			return &ir.Lineage{Bits: ir.FromFresh}
+		if obj, ok := fn.Object().(*types.Func); ok && heuristic.IsNondeterministic(obj) {
+			return &ir.Lineage{Sources: ir.FromNondeterministic}
 		}
 	}
 	if fn != nil && len(fn.Blocks) == 0 {
 		if strings.HasPrefix(fn.Name(), "Marshal") && len(c.Args) > 0 {
 			return d.union(c.Args) // written down, its fields are the same
 		}
-		return d.answered(asksOutside(c), d.union(c.Args).Flat())
+		return d.withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
 	}
-	return d.answered(asksOutside(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.b.nodeID(v), Result: result}}})
+	return d.withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.b.nodeID(v), Result: result}}})
 }
 
-// paramLineage: a delivery is one wherever it is passed.
-func (b *builder) paramLineage(v *ssa.Parameter) *ir.Lineage {
+// paramLineage returns the lineage of v. A parameter of a message type always
+// derives from the message.
+func (b *funcBuilder) paramLineage(v *ssa.Parameter) *ir.Lineage {
 	i := b.paramIndex(v)
 	out := &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefParam, Index: i}}}
 	if b.classes.Of(v.Type()) == catalog.Message {
-		out.Bits = ir.FromMessage
+		out.Sources = ir.FromMessage
 	}
 	return out
 }
 
-// bound is the index of a function literal among those that are bound here.
-func (b *builder) bound(m *ssa.MakeClosure) int {
-	i, ok := b.bounds[m]
+// closureIndex returns the index of m in Func.Closures, adding it if necessary.
+func (b *funcBuilder) closureIndex(m *ssa.MakeClosure) int {
+	i, ok := b.closures[m]
 	if !ok {
-		i = len(b.out.Bound)
-		b.bounds[m] = i
-		b.out.Bound = append(b.out.Bound, ir.Bound{Closure: ssax.SymbolOf(m.Fn.(*ssa.Function))})
+		i = len(b.out.Closures)
+		b.closures[m] = i
+		b.out.Closures = append(b.out.Closures, ir.Closure{Symbol: ssax.FuncSymbol(m.Fn.(*ssa.Function))})
 	}
 	return i
 }
 
-// flows writes down what leaves the function: results, what it stores through
-// parameters and captured variables, what its literals capture.
-func (b *builder) flows() {
+// recordOutflows records the data that leaves the function through results,
+// parameters, captured variables and closures.
+func (b *funcBuilder) recordOutflows() {
 	for _, block := range b.fn.Blocks {
 		for _, instr := range block.Instrs {
 			switch i := instr.(type) {
 			case *ssa.MakeClosure:
-				at := b.bound(i)
+				at := b.closureIndex(i)
 				from := b.lineages(i.Bindings)
 				for k, v := range i.Bindings {
-					if t := ssax.PointedTo(v.Type()); k < len(from) && (ssax.IsError(t) || strings.HasSuffix(ssax.TypeName(t), "Logger")) {
+					if t := ssax.Deref(v.Type()); k < len(from) && (ssax.IsError(t) || strings.HasSuffix(ssax.TypeName(t), "Logger")) {
 						from[k] = nil // how something went is no data, nor what was told of it
 					}
 				}
-				b.out.Bound[at].From = from
+				b.out.Closures[at].Captures = from
 			case *ssa.Store:
-				b.keep(i)
+				b.recordStore(i)
 			case *ssa.Return:
 				b.returnFlow(i.Results)
 			}
 		}
 	}
-	b.out.Outs = b.outs(b.fn.Params)
+	b.out.ParamWrites = b.paramWrites(b.fn.Params)
 	for i, v := range b.fn.FreeVars {
 		out := &ir.Lineage{}
-		for _, x := range ssax.StoredIn(v) {
+		for _, x := range ssax.StoredValues(v) {
 			out.Add(b.lineage(x))
 		}
-		b.from.changes(v, out)
-		b.out.FreeOuts = setLineage(b.out.FreeOuts, i, out)
+		b.from.addMutations(v, out)
+		b.out.FreeWrites = setLineage(b.out.FreeWrites, i, out)
 	}
 }
 
-func (b *builder) returnFlow(results []ssa.Value) {
+func (b *funcBuilder) returnFlow(results []ssa.Value) {
 	for i, o := range b.lineages(results) {
-		if o != nil && i < len(b.out.ReturnFrom) && b.out.ReturnFrom[i] != nil {
-			both := b.out.ReturnFrom[i].Clone()
+		if o != nil && i < len(b.out.ResultLineage) && b.out.ResultLineage[i] != nil {
+			both := b.out.ResultLineage[i].Clone()
 			both.Add(o)
 			o = both
 		}
-		b.out.ReturnFrom = setLineage(b.out.ReturnFrom, i, o)
+		b.out.ResultLineage = setLineage(b.out.ResultLineage, i, o)
 	}
 }
 
-func (b *builder) outs(params []*ssa.Parameter) []*ir.Lineage {
+func (b *funcBuilder) paramWrites(params []*ssa.Parameter) []*ir.Lineage {
 	var list []*ir.Lineage
 	for i, v := range params {
 		out := &ir.Lineage{}
 		b.lineage(v)
-		b.from.changes(v, out)
+		b.from.addMutations(v, out)
 		list = setLineage(list, i, out)
 	}
 	return list
 }
 
-// setLineage sets an element of a list that is as long as it needs to be.
+// setLineage sets list[i] to o, growing the list as needed, unless o is empty.
 func setLineage(list []*ir.Lineage, i int, o *ir.Lineage) []*ir.Lineage {
-	if o.Empty() {
+	if o.IsEmpty() {
 		return list
 	}
 	for len(list) <= i {
@@ -392,20 +399,20 @@ func setLineage(list []*ir.Lineage, i int, o *ir.Lineage) []*ir.Lineage {
 	return list
 }
 
-// answered adds that a value is what another service answers.
-func (d *deriving) answered(outside bool, o *ir.Lineage) *ir.Lineage {
+// withRemote returns o, extended by FromRemote if the flag is set.
+func (d *lineageBuilder) withRemote(outside bool, o *ir.Lineage) *ir.Lineage {
 	if !outside {
 		return o
 	}
-	out := &ir.Lineage{Bits: ir.FromOutside}
+	out := &ir.Lineage{Sources: ir.FromRemote}
 	out.Add(o)
 	return out
 }
 
-// asksOutside reports whether a call is one of a client of another service: its last
-// arguments are options of gRPC's calls, or a library's method that nobody has read takes a
-// context and returns something beside an error. One without a context is known by its name.
-func asksOutside(c *ssa.CallCommon) bool {
+// isRemoteCall reports whether c appears to call another service: it takes gRPC
+// call options, or is a third-party function that returns a value and an error and
+// is either a method that takes a context or named like a lookup.
+func isRemoteCall(c *ssa.CallCommon) bool {
 	params, results := c.Signature().Params(), c.Signature().Results()
 	if c.Signature().Variadic() && strings.HasSuffix(params.At(params.Len()-1).Type().String(), "google.golang.org/grpc.CallOption") {
 		return true
@@ -414,12 +421,12 @@ func asksOutside(c *ssa.CallCommon) bool {
 	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.IsError(results.At(results.Len()-1).Type()) {
 		return false
 	}
-	return fn.Signature.Recv() != nil && IsContext(params.At(0).Type()) || looksUp(fn.Name(), params.At(0).Type(), results.At(0).Type())
+	return fn.Signature.Recv() != nil && IsContext(params.At(0).Type()) || isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
 }
 
-// looksUp: by its name, a function gets an object by its id: CheckTransaction(id), subscription.Get(id,
-// nil).
-func looksUp(name string, by, found types.Type) bool {
+// isLookupByID reports whether a function's name and types suggest that it fetches
+// an object by ID, as in subscription.Get(id, nil).
+func isLookupByID(name string, by, found types.Type) bool {
 	b, ok := by.Underlying().(*types.Basic)
 	if !ok || b.Kind() != types.String {
 		return false
@@ -432,8 +439,8 @@ func looksUp(name string, by, found types.Type) bool {
 	return len(w) > 0 && slices.Contains([]string{"get", "check", "retrieve", "fetch", "query", "describe", "inquire", "inquiry", "find", "lookup"}, w[0])
 }
 
-// reading notes which call reads what is stored.
-func (d *deriving) reading(i ssa.CallInstruction, bits ir.Sources, out *ir.Lineage) {
+// addRead adds a reference to call i if it reads from a store.
+func (d *lineageBuilder) addRead(i ssa.CallInstruction, bits ir.Sources, out *ir.Lineage) {
 	if id, ok := d.b.ids[i]; ok && bits.Has(ir.FromStored) {
 		out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: id})
 	}

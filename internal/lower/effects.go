@@ -18,8 +18,8 @@ import (
 // OutboxMark is the operation of a relay that marks or deletes an outbox row.
 const OutboxMark catalog.Op = "outbox-mark"
 
-// effects are what a catalogued call does.
-func (b *builder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
+// effects returns the effects of a call that has a catalog entry.
+func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	e := n.Entry
 	if e.Kind == catalog.Write && c.IsInvoke() && ssax.TypeName(c.Value.Type()) == "Pipeliner" {
 		return nil // it runs with the others of the pipeline, or not at all
@@ -34,14 +34,14 @@ func (b *builder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if again := n.Arg(e.Requeue); e.Kind == catalog.Nack {
 		base.Drops = again != nil && again.Kind == ir.ValueConst && again.Name == "false" || e.OnError == ir.Skip
 	}
-	base.Data = b.data(e, c)
+	base.Data = b.operands(e, c)
 	base.Hints = b.hints(c)
-	base.Cache = b.inCache() || heuristic.IsJournal(append(base.Hints, strings.TrimSuffix(strings.TrimSuffix(b.recvName(), "Store"), "Repository")))
+	base.Cache = b.inCache() || heuristic.IsAuxiliaryTable(append(base.Hints, strings.TrimSuffix(strings.TrimSuffix(b.recvName(), "Store"), "Repository")))
 	base.Cache = base.Cache || e.Op == catalog.Index // a copy, of which nobody is told
 	base.Atomic = strings.Contains(e.Symbol.Name, "TransactWrite")
-	base.Flag = n.Entry.Op == catalog.Update && constantUpdate(c)
+	base.SetsConstants = n.Entry.Op == catalog.Update && constantUpdate(c)
 	if text := b.preparedText(); text != nil && e.Symbol.Type == "Stmt" && (e.Kind == catalog.Read || e.Kind == catalog.Write) {
-		base.Text, base.Statement = text, &sqltext.Statement{Verb: sqltext.VerbUnknown}
+		base.SQLParam, base.Statement = text, &sqltext.Statement{Verb: sqltext.VerbUnknown}
 		return []ir.Effect{base}
 	}
 	if e.Kind == catalog.Read || e.Kind == catalog.Write {
@@ -49,15 +49,15 @@ func (b *builder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			return raw
 		}
 	}
-	if made := b.builtInsert(e, c); made != nil {
-		return b.builtEffects(base, made, e.Symbol.Name)
+	if made := b.squirrelInsert(e, c); made != nil {
+		return b.squirrelEffects(base, made, e.Symbol.Name)
 	}
 	switch e.Kind {
 	case catalog.SQL:
 		return b.sqlEffects(base, n, c)
 	case catalog.Write:
 		base.Entity = b.entityOf(e, c)
-		base.Table = Entity(base.Hints)
+		base.Table = EntityName(base.Hints)
 		switch {
 		case e.Library == modelLibrary:
 			base.Table = strings.TrimSuffix(e.Symbol.Type, "Query")
@@ -67,9 +67,9 @@ func (b *builder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		if heuristic.IsOutboxName(base.Hints) {
 			base.Kind = catalog.OutboxWrite
 		}
-		base.Cache = base.Cache || notesLife(&base)
+		base.Cache = base.Cache || updatesHeartbeat(&base)
 	case catalog.Publish:
-		if base.Kind = Purpose(n, e, b.out); b.expires(ssaArg(c, e.Topic)) || ssax.Answers(ssaArg(c, e.Topic), ssaArg(c, e.Key)) {
+		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify
 		}
 	case catalog.Ignore, catalog.Consumer, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
@@ -78,15 +78,15 @@ func (b *builder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	return []ir.Effect{base}
 }
 
-// sqlEffects reads the text of a statement.
-func (b *builder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir.Effect {
+// sqlEffects returns the effects of the SQL text passed to c.
+func (b *funcBuilder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	var statements []sqltext.Statement
-	if v := textArg(c, n.Entry.SQL); v != nil {
-		if made := b.builtBy(v); made != nil {
-			return b.builtEffects(base, made, n.Entry.Symbol.Name)
+	if v := sqlArg(c, n.Entry.SQL); v != nil {
+		if made := b.squirrelToSQL(v); made != nil {
+			return b.squirrelEffects(base, made, n.Entry.Symbol.Name)
 		}
 		statements = sqltext.Parse(b.text(v, textDepth)...)
-		base.Text = b.givenText(v)
+		base.SQLParam = b.stringParam(v)
 	}
 	if len(statements) == 0 {
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
@@ -94,9 +94,9 @@ func (b *builder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir
 	var out []ir.Effect
 	for i := range statements {
 		e := base
-		if fromSQL(&e, &statements[i], n.Entry.Symbol.Name) {
+		if applyStatement(&e, &statements[i], n.Entry.Symbol.Name) {
 			if e.Kind == catalog.Write && e.Table == "" && heuristic.IsOutboxName([]string{b.recvName(), PathBase(b.out.Package)}) {
-				outbox(&e, b.ownName())
+				classifyOutboxWrite(&e, b.declaredName())
 			}
 			out = append(out, e)
 		}
@@ -104,10 +104,10 @@ func (b *builder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir
 	return out
 }
 
-// textArg is the text of a statement. A method of the module's that stands for a
-// driver's may leave the context out, so that the text is another argument.
-func textArg(c *ssa.CallCommon, i int) ssa.Value {
-	v := ssaArg(c, i)
+// sqlArg returns the argument that holds the SQL text. An interface that mirrors a
+// driver may omit the context, so it falls back to the first string.
+func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
+	v := argAt(c, i)
 	if !c.IsInvoke() || i < 0 || v != nil && isString(v.Type()) {
 		return v
 	}
@@ -119,19 +119,19 @@ func textArg(c *ssa.CallCommon, i int) ssa.Value {
 	return v
 }
 
-// fromSQL turns a statement into an effect; false for one of no interest.
-func fromSQL(e *ir.Effect, s *sqltext.Statement, method string) bool {
+// applyStatement fills in e from s and reports whether the statement is relevant.
+func applyStatement(e *ir.Effect, s *sqltext.Statement, method string) bool {
 	e.Statement, e.Table = s, s.Table
-	e.Cache = e.Cache || heuristic.IsJournal([]string{s.Table})
+	e.Cache = e.Cache || heuristic.IsAuxiliaryTable([]string{s.Table})
 	e.Hints = append([]string{s.Table}, e.Hints...)
 	e.Lock, e.SkipLocked = s.Lock != "" && s.Lock != sqltext.LockAdvisory, s.SkipLocked
 	switch s.Verb {
 	case sqltext.VerbInsert, sqltext.VerbUpdate, sqltext.VerbDelete, sqltext.VerbMerge, sqltext.VerbTruncate:
-		write(e, s)
+		applyWrite(e, s)
 	case sqltext.VerbSelect:
 		e.Kind = catalog.Read
 		if s.Writes {
-			write(e, s)
+			applyWrite(e, s)
 		}
 	case sqltext.VerbBegin:
 		e.Kind = catalog.Begin
@@ -143,7 +143,7 @@ func fromSQL(e *ir.Effect, s *sqltext.Statement, method string) bool {
 	case sqltext.VerbNotify:
 		e.Kind = catalog.Notify
 	case sqltext.VerbUnknown, sqltext.VerbOther:
-		return ByMethod(e, method, s.Verb)
+		return ClassifyByMethod(e, method, s.Verb)
 	default:
 		return false
 	}
@@ -156,7 +156,7 @@ func fromSQL(e *ir.Effect, s *sqltext.Statement, method string) bool {
 	return true
 }
 
-func write(e *ir.Effect, s *sqltext.Statement) {
+func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 	e.Kind = catalog.Write
 	switch s.Verb {
 	case sqltext.VerbInsert:
@@ -172,20 +172,20 @@ func write(e *ir.Effect, s *sqltext.Statement) {
 		e.Op = catalog.Upsert
 	}
 	e.Conditional = s.Conflict == sqltext.ConflictNothing || len(s.Compared) > 1 || len(s.ConflictCompared) > 0
-	e.Flag = s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && len(s.Set) <= 4
+	e.SetsConstants = s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && len(s.Set) <= 4
 	for _, c := range s.Set {
 		if c.From == sqltext.FromParam || c.From == sqltext.FromUnknown {
-			e.Flag = false
+			e.SetsConstants = false
 		}
 	}
-	e.Cache = e.Cache || s.Verb == sqltext.VerbUpdate && heuristic.SignsOfLife(s.Set)
+	e.Cache = e.Cache || s.Verb == sqltext.VerbUpdate && heuristic.IsHeartbeatUpdate(s.Set)
 	if heuristic.IsOutboxName([]string{s.Table}) {
-		outbox(e, "")
+		classifyOutboxWrite(e, "")
 	}
 }
 
-// IgnoresDuplicates: a row that is there already stays as it is (ON CONFLICT DO
-// NOTHING).
+// IgnoresDuplicates reports whether an insert leaves an existing row unchanged, as
+// with ON CONFLICT DO NOTHING.
 func IgnoresDuplicates(e *ir.Effect) bool {
 	return e.Statement != nil && e.Statement.Conflict == sqltext.ConflictNothing ||
 		slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool {
@@ -193,10 +193,11 @@ func IgnoresDuplicates(e *ir.Effect) bool {
 		})
 }
 
-// outbox: an insert stores an event row, any other write is a relay's mark. Where
-// the statement is not known the name of the method that runs it tells.
-func outbox(e *ir.Effect, method string) {
-	if e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == "" && !heuristic.StartsWith(method, "Mark", "Update", "Set", "Delete", "Remove", "Clean", "Prune", "Claim", "Lock") {
+// classifyOutboxWrite classifies a write to an outbox table: an insert stores an
+// event, and any other write is a relay's mark. If the operation is unknown, the
+// name of the enclosing method decides.
+func classifyOutboxWrite(e *ir.Effect, method string) {
+	if e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == "" && !heuristic.StartsWithWord(method, "Mark", "Update", "Set", "Delete", "Remove", "Clean", "Prune", "Claim", "Lock") {
 		e.Kind = catalog.OutboxWrite
 	} else {
 		e.Op = OutboxMark
@@ -205,8 +206,8 @@ func outbox(e *ir.Effect, method string) {
 
 func PathBase(pkg string) string { return pkg[strings.LastIndexByte(pkg, '/')+1:] }
 
-// ownName is the name of the declared function that is being read.
-func (b *builder) ownName() string {
+// declaredName returns the name of the enclosing declared function.
+func (b *funcBuilder) declaredName() string {
 	fn := b.fn
 	for fn.Parent() != nil {
 		fn = fn.Parent()
@@ -214,9 +215,8 @@ func (b *builder) ownName() string {
 	return fn.Name()
 }
 
-// recvName is the name of the type whose method, or whose method's literal, is
-// being read.
-func (b *builder) recvName() string {
+// recvName returns the receiver type name of the enclosing declared method, or "".
+func (b *funcBuilder) recvName() string {
 	fn := b.fn
 	for fn.Parent() != nil {
 		fn = fn.Parent()
@@ -227,13 +227,14 @@ func (b *builder) recvName() string {
 	return ""
 }
 
-// inCache: what a cache writes is no change of state, and neither is what brings a schema
-// up to date: nobody is told of that.
-func (b *builder) inCache() bool {
-	return strings.Contains(strings.ToLower(b.recvName()), "cache") || strings.Contains(strings.ToLower(b.ownName()), "migrat")
+// inCache reports whether the enclosing function is named like a cache method or
+// schema migration.
+func (b *funcBuilder) inCache() bool {
+	return strings.Contains(strings.ToLower(b.recvName()), "cache") || strings.Contains(strings.ToLower(b.declaredName()), "migrat")
 }
 
-// constantUpdate: gorm's Update("state", "sent") sets a constant.
+// constantUpdate reports whether c sets a column to a constant, as in
+// Update("state", "sent").
 func constantUpdate(c *ssa.CallCommon) bool {
 	_, args := ssax.ReceiverAndArgs(c)
 	if len(args) != 2 {
@@ -250,8 +251,9 @@ func constantUpdate(c *ssa.CallCommon) bool {
 	return true
 }
 
-// ByMethod: the text is not known; an Exec that is not a read writes.
-func ByMethod(e *ir.Effect, method string, verb sqltext.Verb) bool {
+// ClassifyByMethod classifies a statement with unknown text by the driver method
+// that runs it, and reports whether it is relevant.
+func ClassifyByMethod(e *ir.Effect, method string, verb sqltext.Verb) bool {
 	if verb == sqltext.VerbOther {
 		return false
 	}
@@ -267,42 +269,37 @@ func ByMethod(e *ir.Effect, method string, verb sqltext.Verb) bool {
 	return true
 }
 
-// Purpose is the kind of a catalogued publish by what it is given and where it
-// stands.
-//
-// A message to a person is a side effect. A hint is what goes to a broker that
-// keeps it for nobody, from a function that tells nobody of the failure: who
-// wrote it counts on no one to get it.
-func Purpose(n *ir.Node, e *catalog.Entry, f *ir.Func) catalog.Kind {
+// PublishKind refines the kind of a publish. A message addressed to a person is a
+// side effect. A non-persistent message from a function that cannot report failure
+// is a best-effort notification.
+func PublishKind(n *ir.Node, e *catalog.Entry, f *ir.Func) catalog.Kind {
 	switch {
 	case e.Kind != catalog.Publish:
-	case e.Recipient != "" && sets(n.Arg(e.Payload), e.Recipient):
+	case e.Recipient != "" && setsField(n.Arg(e.Payload), e.Recipient):
 		return catalog.SideEffect
-	case e.Transient && !Answers(f):
+	case e.Transient && !CanReportFailure(f):
 		return catalog.Notify
 	}
 	return e.Kind
 }
 
-// sets reports whether a struct that is made in the function is given a field.
-func sets(v *ir.Value, field string) bool {
+// setsField reports whether v contains a struct literal that sets the field.
+func setsField(v *ir.Value, field string) bool {
 	if v == nil {
 		return false
 	}
 	return v.Kind == ir.ValueStruct && slices.Contains(v.Names, field) ||
-		v.Kind != ir.ValueStruct && slices.ContainsFunc(v.Of, func(o *ir.Value) bool { return sets(o, field) })
+		v.Kind != ir.ValueStruct && slices.ContainsFunc(v.Of, func(o *ir.Value) bool { return setsField(o, field) })
 }
 
-// Answers reports whether a function can tell somebody of a failure: it returns
-// an error, or serves a request.
-func Answers(f *ir.Func) bool {
+// CanReportFailure reports whether f returns an error or serves a request.
+func CanReportFailure(f *ir.Func) bool {
 	return f.ErrResult >= 0 || slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Request })
 }
 
-// expires reports whether the function lets the messages of a topic expire: what
-// is put into a list that is kept for a while is a buffer, whose readers look it
-// up, and no queue.
-func (b *builder) expires(topic ssa.Value) bool {
+// setsExpiry reports whether the function sets an expiry on the key topic. An
+// expiring list is a buffer for readers, not a queue.
+func (b *funcBuilder) setsExpiry(topic ssa.Value) bool {
 	if topic == nil {
 		return false
 	}
@@ -316,7 +313,7 @@ func (b *builder) expires(topic ssa.Value) bool {
 			if e == nil || e.Kind != catalog.Ignore || e.Expires == catalog.NoArg {
 				continue
 			}
-			if same(ssaArg(c.Common(), e.Expires), topic) {
+			if sameValue(argAt(c.Common(), e.Expires), topic) {
 				return true
 			}
 		}
@@ -324,8 +321,8 @@ func (b *builder) expires(topic ssa.Value) bool {
 	return false
 }
 
-// same: one value, or equal constants.
-func same(a, b ssa.Value) bool {
+// sameValue reports whether a and b are the same value or equal constants.
+func sameValue(a, b ssa.Value) bool {
 	if a == b {
 		return true
 	}
@@ -334,11 +331,12 @@ func same(a, b ssa.Value) bool {
 	return ok && ok2 && x.Value != nil && y.Value != nil && constant.Compare(x.Value, token.EQL, y.Value)
 }
 
-// notesLife: the same of a builder's chain: Update("last_seen", now).
-func notesLife(e *ir.Effect) bool {
+// updatesHeartbeat reports whether a query-builder update sets only heartbeat times
+// or attempt counters.
+func updatesHeartbeat(e *ir.Effect) bool {
 	if e.Op != catalog.Update || len(e.Data.Clauses) == 0 {
 		return false
 	}
-	s, _ := e.Chained()
-	return s != nil && heuristic.SignsOfLife(s.Set)
+	s, _ := e.BuilderStatement()
+	return s != nil && heuristic.IsHeartbeatUpdate(s.Set)
 }

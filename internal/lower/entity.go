@@ -13,16 +13,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// entityOf reads the struct that an ORM is given; nil where it is given no struct
-// of a named type, or the library has no keys in tags.
-func (b *builder) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
-	x := ssaArg(c, e.Entity)
-	tag := tagOf(e.Library)
+// entityOf describes the struct passed to an ORM. It returns nil if no key can be
+// derived from the type.
+func (b *funcBuilder) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
+	x := argAt(c, e.Entity)
+	tag := structTagKey(e.Library)
 	if e.Entity < 0 || x == nil {
 		return nil
 	}
 	if tag == "" {
-		return b.keyedItem(e.Library, x)
+		return b.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
 	if t == nil {
@@ -46,8 +46,8 @@ func (b *builder) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	return r.out
 }
 
-// tagOf is the key of the struct tags that a library reads.
-func tagOf(library string) string {
+// structTagKey returns the struct tag key that a library reads, or "".
+func structTagKey(library string) string {
 	switch library {
 	case "gorm", "gorm-gen":
 		return "gorm"
@@ -61,7 +61,8 @@ func tagOf(library string) string {
 	return ""
 }
 
-// entityType is the struct behind pointers, lists and interfaces.
+// entityType returns the struct type behind any pointers, slices and interface
+// conversion, or nil.
 func entityType(v ssa.Value) *types.Struct {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
@@ -104,19 +105,20 @@ func (r *entityReader) read(t *types.Struct, depth int) {
 		r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: f.Name(), Field: f.Name()})
 		switch r.tag {
 		case "gorm":
-			r.gorm(f.Name(), tag)
+			r.parseGormTag(f.Name(), tag)
 		case "bson":
 			if name, _, _ := strings.Cut(tag, ","); name == "_id" {
 				r.primary = []string{f.Name()}
 			}
 		default:
-			r.words(f.Name(), tag)
+			r.parseWordTag(f.Name(), tag)
 		}
 	}
 }
 
-// gorm: primaryKey, unique, uniqueIndex, uniqueIndex:name, index:name,unique.
-func (r *entityReader) gorm(field, tag string) {
+// parseGormTag handles primaryKey, unique, uniqueIndex[:name], index:name,unique
+// and column:name.
+func (r *entityReader) parseGormTag(field, tag string) {
 	for _, part := range strings.Split(tag, ";") {
 		key, value, _ := strings.Cut(strings.TrimSpace(part), ":")
 		name, options, _ := strings.Cut(value, ",")
@@ -126,15 +128,16 @@ func (r *entityReader) gorm(field, tag string) {
 		case k == "unique":
 			r.out.Keys = append(r.out.Keys, []string{field})
 		case k == "uniqueindex" || k == "unique_index" || k == "index" && strings.Contains(strings.ToLower(options), "unique"):
-			r.unique(name, field)
+			r.addUnique(name, field)
 		case k == "column":
 			r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: value, Field: field})
 		}
 	}
 }
 
-// words: bun's "id,pk,unique" and xorm's "pk autoincr unique(name)".
-func (r *entityReader) words(field, tag string) {
+// parseWordTag handles tags such as bun's "id,pk,unique" and xorm's "pk autoincr
+// unique(name)".
+func (r *entityReader) parseWordTag(field, tag string) {
 	for _, w := range strings.FieldsFunc(tag, func(c rune) bool { return c == ',' || c == ' ' }) {
 		switch w := strings.ToLower(w); {
 		case w == "pk":
@@ -142,13 +145,14 @@ func (r *entityReader) words(field, tag string) {
 		case w == "unique":
 			r.out.Keys = append(r.out.Keys, []string{field})
 		case strings.HasPrefix(w, "unique:") || strings.HasPrefix(w, "unique("):
-			r.unique(strings.Trim(w[len("unique"):], ":()"), field)
+			r.addUnique(strings.Trim(w[len("unique"):], ":()"), field)
 		}
 	}
 }
 
-// unique adds a field to an index; one without a name is its own.
-func (r *entityReader) unique(name, field string) {
+// addUnique adds field to the named unique index, or to an index of its own if name
+// is empty.
+func (r *entityReader) addUnique(name, field string) {
 	if name == "" {
 		r.out.Keys = append(r.out.Keys, []string{field})
 		return
@@ -163,7 +167,8 @@ func (r *entityReader) unique(name, field string) {
 // fields: a put with a key that was never there inserts, with one that was
 // overwrites.
 
-// keyMethod is that method, and the fields of its result that are the key.
+// keyMethod returns the method by which items of a library compute their key, and
+// the key fields of its result.
 func keyMethod(library string) (method string, key []string) {
 	if library == "ddb" {
 		return "DDBKeys", []string{"PK", "SK"}
@@ -171,9 +176,9 @@ func keyMethod(library string) (method string, key []string) {
 	return "", nil
 }
 
-// keyedItem is what the method of an item says of its key; nil for an item whose
-// type is not known there.
-func (b *builder) keyedItem(library string, x ssa.Value) *ir.Entity {
+// entityFromKeyMethod derives the key of x from its key method. It returns nil if
+// the concrete type is unknown.
+func (b *funcBuilder) entityFromKeyMethod(library string, x ssa.Value) *ir.Entity {
 	method, key := keyMethod(library)
 	m, ok := x.(*ssa.MakeInterface)
 	if !ok || method == "" {
@@ -194,12 +199,12 @@ func (b *builder) keyedItem(library string, x ssa.Value) *ir.Entity {
 	return &ir.Entity{Keys: [][]string{fields}, Primary: fields, Document: true, Put: true}
 }
 
-// keyFields are the fields of the receiver that a method makes the key from.
+// keyFields returns the receiver fields from which fn computes the key.
 func keyFields(fn *ssa.Function, key []string) []string {
 	if fn == nil || len(fn.Params) == 0 {
 		return nil
 	}
-	r := fieldsRead{of: fn.Params[0], seen: map[ssa.Value]bool{}}
+	r := fieldCollector{of: fn.Params[0], seen: map[ssa.Value]bool{}}
 	for _, block := range fn.Blocks {
 		for _, i := range block.Instrs {
 			s, ok := i.(*ssa.Store)
@@ -215,14 +220,14 @@ func keyFields(fn *ssa.Function, key []string) []string {
 	return slices.Compact(r.fields)
 }
 
-// fieldsRead are the fields of a parameter that values are made from.
-type fieldsRead struct {
+// fieldCollector collects the receiver fields that values are computed from.
+type fieldCollector struct {
 	of     *ssa.Parameter
 	seen   map[ssa.Value]bool
 	fields []string
 }
 
-func (r *fieldsRead) read(v ssa.Value) {
+func (r *fieldCollector) read(v ssa.Value) {
 	if v == nil || r.seen[v] {
 		return
 	}
@@ -239,7 +244,7 @@ func (r *fieldsRead) read(v ssa.Value) {
 			return
 		}
 	case *ssa.Alloc: // the list of a variadic call
-		for _, s := range storedInto(x) {
+		for _, s := range storesAndElements(x) {
 			r.read(s)
 		}
 		return
@@ -251,14 +256,14 @@ func (r *fieldsRead) read(v ssa.Value) {
 	}
 }
 
-// isReceiver: the receiver, or the variable that it is copied to.
-func (r *fieldsRead) isReceiver(v ssa.Value) bool {
+// isReceiver reports whether v is the receiver or a local copy of it.
+func (r *fieldCollector) isReceiver(v ssa.Value) bool {
 	a, ok := v.(*ssa.Alloc)
-	return v == r.of || ok && slices.Contains(storedInto(a), ssa.Value(r.of))
+	return v == r.of || ok && slices.Contains(storesAndElements(a), ssa.Value(r.of))
 }
 
-// storedInto are the values stored into a variable or an element of it.
-func storedInto(a *ssa.Alloc) []ssa.Value {
+// storesAndElements returns the values stored in a or in its elements.
+func storesAndElements(a *ssa.Alloc) []ssa.Value {
 	var out []ssa.Value
 	for _, u := range *a.Referrers() {
 		switch x := u.(type) {

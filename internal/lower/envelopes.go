@@ -10,46 +10,47 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// findCarriers finds the structs that are made from deliveries and sent through
-// channels. One may be made from another.
-func (p *Lowerer) findCarriers() {
+// findEnvelopes finds the structs that are built from messages and sent on
+// channels. It iterates because one envelope may wrap another.
+func (p *Lowerer) findEnvelopes() {
 	var fns []*ssa.Function
 	for _, u := range p.Units {
 		if pkg := p.SSA.Package(u.Types); pkg != nil {
 			for _, fn := range p.DeclaredIn(pkg) {
-				fns = append(fns, WithLiterals(fn)...)
+				fns = append(fns, WithClosures(fn)...)
 			}
 		}
 	}
 	for range 3 {
-		known := len(p.Classes.Carriers)
+		known := len(p.Classes.Envelopes)
 		for _, fn := range fns {
-			p.carriersIn(fn)
+			p.findEnvelopesIn(fn)
 		}
-		if len(p.Classes.Carriers) == known {
+		if len(p.Classes.Envelopes) == known {
 			return
 		}
 	}
 }
 
-func WithLiterals(fn *ssa.Function) []*ssa.Function {
+// WithClosures returns fn and all function literals nested in it.
+func WithClosures(fn *ssa.Function) []*ssa.Function {
 	out := []*ssa.Function{fn}
 	for _, a := range fn.AnonFuncs {
-		out = append(out, WithLiterals(a)...)
+		out = append(out, WithClosures(a)...)
 	}
 	return out
 }
 
-func (p *Lowerer) carriersIn(fn *ssa.Function) {
+func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
 	for _, block := range fn.Blocks {
 		for _, instr := range block.Instrs {
 			switch i := instr.(type) {
 			case *ssa.Send:
-				p.carrier(fn, i.X)
+				p.recordEnvelope(fn, i.X)
 			case *ssa.Select:
 				for _, s := range i.States {
 					if s.Dir == types.SendOnly {
-						p.carrier(fn, s.Send)
+						p.recordEnvelope(fn, s.Send)
 					}
 				}
 			}
@@ -57,70 +58,72 @@ func (p *Lowerer) carriersIn(fn *ssa.Function) {
 	}
 }
 
-// carrier notes the type of a value that is sent, if it is a struct that no library of
-// the catalog has, and made from a delivery.
-func (p *Lowerer) carrier(fn *ssa.Function, v ssa.Value) {
-	n, ok := types.Unalias(ssax.PointedTo(v.Type())).(*types.Named)
+// recordEnvelope records the type of the sent value v if it is a user-defined
+// struct built from a message.
+func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
+	n, ok := types.Unalias(ssax.Deref(v.Type())).(*types.Named)
 	if !ok || n.Obj().Pkg() == nil || p.Catalog.HasPackage(n.Obj().Pkg().Path()) || p.Classes.Of(n) != "" {
 		return
 	}
 	if _, ok := n.Underlying().(*types.Struct); !ok {
 		return
 	}
-	known := p.Classes.Carriers[n.Origin()]
-	if known != nil && slices.Contains(known.Feeders, ssax.SymbolOf(fn)) {
+	known := p.Classes.Envelopes[n.Origin()]
+	if known != nil && slices.Contains(known.Senders, ssax.FuncSymbol(fn)) {
 		return
 	}
-	m := &material{p: p, seen: map[ssa.Value]bool{}}
-	if !m.delivered(v, 14) {
+	m := &messageSearch{p: p, seen: map[ssa.Value]bool{}}
+	if !m.visit(v, 14) {
 		return
 	}
 	if known == nil {
-		known = &ssax.Carrier{Broker: m.broker}
-		p.Classes.Carriers[n.Origin()] = known
+		known = &ssax.Envelope{Broker: m.broker}
+		p.Classes.Envelopes[n.Origin()] = known
 	}
-	known.Feeders = append(known.Feeders, ssax.SymbolOf(fn))
+	known.Senders = append(known.Senders, ssax.FuncSymbol(fn))
 	key := types.TypeString(n.Origin(), nil)
-	p.out.Feeders[key] = append(p.out.Feeders[key], ssax.SymbolOf(fn))
+	p.out.Feeders[key] = append(p.out.Feeders[key], ssax.FuncSymbol(fn))
 }
 
-// material looks for a delivery among what a value is made from, within a function.
-type material struct {
+// messageSearch searches the values that a value is computed from for a message,
+// within one function.
+type messageSearch struct {
 	p      *Lowerer
 	seen   map[ssa.Value]bool
 	broker string
 }
 
-func (m *material) delivered(v ssa.Value, depth int) bool {
+func (m *messageSearch) visit(v ssa.Value, depth int) bool {
 	if v == nil || depth == 0 || m.seen[v] {
 		return false
 	}
 	m.seen[v] = true
-	if m.of(v.Type()) {
+	if m.isMessage(v.Type()) {
 		return true
 	}
 	switch x := v.(type) {
 	case *ssa.Const, *ssa.Function, *ssa.Global, *ssa.Parameter, *ssa.FreeVar, *ssa.Builtin:
 		return false
 	case *ssa.Call:
-		return m.called(x, depth)
+		return m.visitCall(x, depth)
 	case *ssa.Alloc:
-		return m.stored(x, depth)
+		return m.visitStores(x, depth)
 	}
 	i, ok := v.(ssa.Instruction)
 	if !ok {
 		return false
 	}
 	for _, op := range i.Operands(nil) {
-		if m.delivered(*op, depth-1) {
+		if m.visit(*op, depth-1) {
 			return true
 		}
 	}
 	return false
 }
 
-// of: a value of a delivery's type.
-func (m *material) of(t types.Type) bool {
+// isMessage reports whether t is a message or envelope type, and records its
+// broker.
+func (m *messageSearch) isMessage(t types.Type) bool {
 	broker, ok := deliveryOf(m.p.Classes, t)
 	if ok {
 		m.broker = broker
@@ -128,46 +131,47 @@ func (m *material) of(t types.Type) bool {
 	return ok
 }
 
-// called: what a library is asked for, or what is made from an argument.
-func (m *material) called(c *ssa.Call, depth int) bool {
-	b := &builder{p: m.p, cat: m.p.Catalog, classes: m.p.Classes, fn: c.Parent()}
+// visitCall reports whether c receives a message, or is not in the catalog and
+// takes one.
+func (m *messageSearch) visitCall(c *ssa.Call, depth int) bool {
+	b := &funcBuilder{p: m.p, cat: m.p.Catalog, classes: m.p.Classes, fn: c.Parent()}
 	if e := b.entryOf(&c.Call); e != nil {
 		if e.Kind == catalog.Receive {
 			m.broker = e.Broker
 		}
 		return e.Kind == catalog.Receive
 	}
-	return m.any(ssax.OperandsOf(&c.Call), depth-1)
+	return m.visitAll(ssax.OperandsOf(&c.Call), depth-1)
 }
 
-func (m *material) any(vs []ssa.Value, depth int) bool {
+func (m *messageSearch) visitAll(vs []ssa.Value, depth int) bool {
 	for _, v := range vs {
-		if m.delivered(v, depth) {
+		if m.visit(v, depth) {
 			return true
 		}
 	}
 	return false
 }
 
-// stored: what is stored in a variable, in its fields, or through its address by
-// what is given a delivery too, as json.Unmarshal is.
-func (m *material) stored(a ssa.Value, depth int) bool {
+// visitStores reports whether message data is stored in variable a or its fields,
+// directly or by a call such as json.Unmarshal.
+func (m *messageSearch) visitStores(a ssa.Value, depth int) bool {
 	for _, r := range *a.Referrers() {
 		switch x := r.(type) {
 		case *ssa.Store:
-			if x.Addr == a && m.delivered(x.Val, depth-1) {
+			if x.Addr == a && m.visit(x.Val, depth-1) {
 				return true
 			}
 		case *ssa.FieldAddr:
-			if depth > 1 && m.stored(x, depth-1) {
+			if depth > 1 && m.visitStores(x, depth-1) {
 				return true
 			}
 		case *ssa.MakeInterface:
-			if depth > 1 && m.stored(x, depth-1) {
+			if depth > 1 && m.visitStores(x, depth-1) {
 				return true
 			}
 		case *ssa.Call:
-			if m.any(ssax.OperandsOf(&x.Call), depth-1) {
+			if m.visitAll(ssax.OperandsOf(&x.Call), depth-1) {
 				return true
 			}
 		}
@@ -175,26 +179,28 @@ func (m *material) stored(a ssa.Value, depth int) bool {
 	return false
 }
 
-// deliveryOf tells the types of deliveries, and of what carries them, with their
-// broker where the type tells.
-func deliveryOf(c *ssax.Classes, t types.Type) (broker string, ok bool) {
+// deliveryOf reports whether t is a message or envelope type, and returns its
+// broker if known.
+func deliveryOf(c *ssax.Classifier, t types.Type) (broker string, ok bool) {
 	if c.Of(t) == catalog.Message {
 		return brokerOf(c, t), true
 	}
-	if k := carrierOf(c, t); k != nil {
+	if k := envelopeOf(c, t); k != nil {
 		return k.Broker, true
 	}
 	return "", false
 }
 
-func carrierOf(c *ssax.Classes, t types.Type) *ssax.Carrier {
-	if n, ok := types.Unalias(ssax.PointedTo(t)).(*types.Named); ok {
-		return c.Carriers[n.Origin()]
+// envelopeOf returns the envelope that t is or points to, or nil.
+func envelopeOf(c *ssax.Classifier, t types.Type) *ssax.Envelope {
+	if n, ok := types.Unalias(ssax.Deref(t)).(*types.Named); ok {
+		return c.Envelopes[n.Origin()]
 	}
 	return nil
 }
 
-func brokerOf(c *ssax.Classes, t types.Type) string {
+// brokerOf returns the broker that the catalog lists for t, or "".
+func brokerOf(c *ssax.Classifier, t types.Type) string {
 	n := ssax.NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil {
 		return ""
@@ -203,14 +209,14 @@ func brokerOf(c *ssax.Classes, t types.Type) string {
 	return e.Broker
 }
 
-// holdsDeliveries: a list of deliveries, or a struct of the program's own with one
-// in a field, and their broker.
-func (p *Lowerer) holdsDeliveries(t types.Type) (broker string, ok bool) {
+// holdsMessages reports whether t is a slice of messages or a user-defined struct
+// with a message field, and returns their broker.
+func (p *Lowerer) holdsMessages(t types.Type) (broker string, ok bool) {
 	if s, ok := t.Underlying().(*types.Slice); ok {
 		return brokerOf(p.Classes, s.Elem()), p.Classes.Of(s.Elem()) == catalog.Message
 	}
-	n, ok := types.Unalias(ssax.PointedTo(t)).(*types.Named)
-	if !ok || n.Obj().Pkg() == nil || !p.Own(n.Obj().Pkg()) {
+	n, ok := types.Unalias(ssax.Deref(t)).(*types.Named)
+	if !ok || n.Obj().Pkg() == nil || !p.IsAnalyzed(n.Obj().Pkg()) {
 		return "", false
 	}
 	if s, ok := n.Underlying().(*types.Struct); ok {

@@ -14,27 +14,30 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// appends: something is added to a list, or to a map that isn't a literal.
-func appends(i ssa.Instruction) bool {
+// addsElement reports whether i appends to a slice or updates a map outside its
+// literal.
+func addsElement(i ssa.Instruction) bool {
 	switch i := i.(type) {
 	case *ssa.MapUpdate:
 		made, ok := i.Map.(*ssa.MakeMap)
 		return !ok || made.Block() != i.Block()
 	case *ssa.Call:
-		return ssax.Builtin(&i.Call) == "append"
+		return ssax.BuiltinName(&i.Call) == "append"
 	}
 	return false
 }
 
-// collects: what is added to outlives the round of the loop that adds.
-func (b *builder) collects(i ssa.Instruction) bool {
+// accumulates reports whether the collection that i adds to outlives the loop
+// iteration.
+func (b *funcBuilder) accumulates(i ssa.Instruction) bool {
 	loops := b.loops[i.Block()]
 	c, ok := i.(*ssa.Call)
 	return !ok || len(loops) == 0 || b.outlives(c.Call.Args[0], loops[len(loops)-1], map[ssa.Value]bool{})
 }
 
-// outlives: a list, or what it is a field of, was there before the round of a loop.
-func (b *builder) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bool {
+// outlives reports whether the slice v, or the struct that holds it, predates the
+// current iteration of the loop at head.
+func (b *funcBuilder) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bool {
 	if seen[v] {
 		return false
 	}
@@ -45,19 +48,19 @@ func (b *builder) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bool 
 	case *ssa.Alloc:
 		return !slices.Contains(b.loops[x.Block()], head)
 	case *ssa.Call:
-		return ssax.Builtin(&x.Call) == "append" && b.outlives(x.Call.Args[0], head, seen)
+		return ssax.BuiltinName(&x.Call) == "append" && b.outlives(x.Call.Args[0], head, seen)
 	case *ssa.Const, *ssa.MakeSlice, *ssa.Extract:
 		return false
 	case *ssa.Slice, *ssa.ChangeType, *ssa.Convert, *ssa.UnOp, *ssa.Field, *ssa.FieldAddr, *ssa.IndexAddr:
-		return b.outlives(operand(x.(ssa.Instruction)), head, seen)
+		return b.outlives(firstOperand(x.(ssa.Instruction)), head, seen)
 	}
 	return true
 }
 
-// notes reports whether the blocks that only the failure leads to write it down:
-// fails[id] = true, errs = append(errs, err), s.broken = true. Whoever looks at
-// that decides what becomes of it. A count is a note where the code decides by it.
-func (b *builder) notes(block *ssa.BasicBlock, c *ir.Cond) bool {
+// recordsFailure reports whether the error branch of block records the failure for
+// later code to act on, as in errs = append(errs, err) or s.broken = true. A
+// counter qualifies only if it decides the result.
+func (b *funcBuilder) recordsFailure(block *ssa.BasicBlock, c *ir.Cond) bool {
 	failed := -1
 	switch {
 	case c.Key.Bool || c.Value != nil:
@@ -75,7 +78,7 @@ func (b *builder) notes(block *ssa.BasicBlock, c *ir.Cond) bool {
 			continue
 		}
 		for _, i := range x.Instrs {
-			if appends(i) || keeps(i) || b.counted(i) {
+			if addsElement(i) || storesNonLocal(i) || b.countsFailure(i) {
 				return true
 			}
 		}
@@ -83,8 +86,9 @@ func (b *builder) notes(block *ssa.BasicBlock, c *ir.Cond) bool {
 	return false
 }
 
-// keeps: something other than a count is stored in what outlives the call.
-func keeps(i ssa.Instruction) bool {
+// storesNonLocal reports whether i stores a value other than a sum in memory that
+// outlives the call.
+func storesNonLocal(i ssa.Instruction) bool {
 	s, ok := i.(*ssa.Store)
 	if !ok {
 		return false
@@ -108,16 +112,15 @@ func keeps(i ssa.Instruction) bool {
 	}
 }
 
-// counted: one is added to a count that is zero if nothing failed, and whatever way the code
-// goes from there, it asks the count before it says that all went well: if failed > 0 {
-// return err }. One that is compared with another number, or that matters only if nothing
-// has succeeded, lets some failures pass.
-func (b *builder) counted(i ssa.Instruction) bool {
+// countsFailure reports whether i increments a counter that every path tests
+// against zero before it acknowledges or returns success, as in if failed > 0 {
+// return err }. Any other threshold lets some failures through.
+func (b *funcBuilder) countsFailure(i ssa.Instruction) bool {
 	sum, ok := i.(*ssa.BinOp)
-	if !ok || !ssax.AddsOne(sum) {
+	if !ok || !ssax.IsIncrement(sum) {
 		return false
 	}
-	counts := countsOf(sum)
+	counts := counterValues(sum)
 	acks := slices.ContainsFunc(b.fn.Blocks, b.acksIn)
 	work, seen := slices.Clone(sum.Block().Succs), map[*ssa.BasicBlock]bool{}
 	for len(work) > 0 {
@@ -127,10 +130,10 @@ func (b *builder) counted(i ssa.Instruction) bool {
 			continue
 		}
 		seen[at] = true
-		if acks && b.acksIn(at) || !acks && saysWell(at, counts) {
+		if acks && b.acksIn(at) || !acks && returnsSuccess(at, counts) {
 			return false
 		}
-		if some := ifAny(at, counts); some != nil {
+		if some := nonZeroSucc(at, counts); some != nil {
 			work = append(work, some)
 		} else {
 			work = append(work, at.Succs...)
@@ -139,8 +142,8 @@ func (b *builder) counted(i ssa.Instruction) bool {
 	return true
 }
 
-// countsOf are the values that a variable has after one was added to it.
-func countsOf(sum *ssa.BinOp) []ssa.Value {
+// counterValues returns the values that hold a counter after the given increment.
+func counterValues(sum *ssa.BinOp) []ssa.Value {
 	out := []ssa.Value{sum}
 	for i := 0; i < len(out); i++ {
 		for _, r := range *out[i].Referrers() {
@@ -151,7 +154,7 @@ func countsOf(sum *ssa.BinOp) []ssa.Value {
 				}
 			case *ssa.Store:
 				if cell, ok := r.Addr.(*ssa.Alloc); ok && r.Val == out[i] {
-					out = append(out, readsOf(cell, out)...)
+					out = append(out, loadsOf(cell, out)...)
 				}
 			}
 		}
@@ -159,8 +162,8 @@ func countsOf(sum *ssa.BinOp) []ssa.Value {
 	return out
 }
 
-// readsOf are the values that are read from a variable, but for those that are known.
-func readsOf(cell *ssa.Alloc, known []ssa.Value) []ssa.Value {
+// loadsOf returns the loads of cell that are not in known.
+func loadsOf(cell *ssa.Alloc, known []ssa.Value) []ssa.Value {
 	var out []ssa.Value
 	for _, r := range *cell.Referrers() {
 		if load, ok := r.(*ssa.UnOp); ok && load.Op == token.MUL && !slices.Contains(known, ssa.Value(load)) {
@@ -170,13 +173,14 @@ func readsOf(cell *ssa.Alloc, known []ssa.Value) []ssa.Value {
 	return out
 }
 
-// ifAny is where a block leads to if a count is not zero, nil where it doesn't ask for that.
-func ifAny(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
+// nonZeroSucc returns the successor taken if the counter is non-zero, or nil if the
+// block does not test that.
+func nonZeroSucc(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
 	branch, ok := at.Instrs[len(at.Instrs)-1].(*ssa.If)
 	if !ok {
 		return nil
 	}
-	switch any, none := asksForAny(branch.Cond, counts); {
+	switch any, none := comparesWithZero(branch.Cond, counts); {
 	case any:
 		return at.Succs[0]
 	case none:
@@ -185,9 +189,9 @@ func ifAny(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
 	return nil
 }
 
-// asksForAny: a comparison tells a count of none from any other: n > 0, n != 0, n >= 1, or
-// the other way round.
-func asksForAny(v ssa.Value, counts []ssa.Value) (any, none bool) {
+// comparesWithZero reports whether v is true exactly if the counter is non-zero, or
+// exactly if it is zero.
+func comparesWithZero(v ssa.Value, counts []ssa.Value) (any, none bool) {
 	x, ok := v.(*ssa.BinOp)
 	if !ok || !slices.Contains(counts, x.X) {
 		return false, false
@@ -205,15 +209,16 @@ func asksForAny(v ssa.Value, counts []ssa.Value) (any, none bool) {
 	return false, false
 }
 
-// saysWell: a block returns no error, and no answer that hangs on the count.
-func saysWell(at *ssa.BasicBlock, counts []ssa.Value) bool {
+// returnsSuccess reports whether the block returns success regardless of the
+// counter.
+func returnsSuccess(at *ssa.BasicBlock, counts []ssa.Value) bool {
 	r, ok := at.Instrs[len(at.Instrs)-1].(*ssa.Return)
 	if !ok {
 		return false
 	}
 	for _, v := range r.Results {
-		v = returned(at, v)
-		if any, none := asksForAny(v, counts); any || none {
+		v = returnedValue(at, v)
+		if any, none := comparesWithZero(v, counts); any || none {
 			return false
 		}
 		if c, ok := v.(*ssa.Const); ssax.IsError(v.Type()) && !ssax.IsNil(v) || ok && ssax.IsBool(v.Type()) && c.Value.ExactString() == "false" {
@@ -223,7 +228,7 @@ func saysWell(at *ssa.BasicBlock, counts []ssa.Value) bool {
 	return true
 }
 
-func (b *builder) acksIn(at *ssa.BasicBlock) bool {
+func (b *funcBuilder) acksIn(at *ssa.BasicBlock) bool {
 	return slices.ContainsFunc(at.Instrs, func(i ssa.Instruction) bool {
 		c, ok := i.(*ssa.Call)
 		if !ok {
@@ -234,9 +239,9 @@ func (b *builder) acksIn(at *ssa.BasicBlock) bool {
 	})
 }
 
-// returned is what a result was set to in the block that returns it: where a function defers
-// calls, its results are variables.
-func returned(at *ssa.BasicBlock, v ssa.Value) ssa.Value {
+// returnedValue returns the value that the block last stored in the result v.
+// Results are spilled to variables in functions that defer calls.
+func returnedValue(at *ssa.BasicBlock, v ssa.Value) ssa.Value {
 	load, ok := v.(*ssa.UnOp)
 	if !ok || load.Op != token.MUL {
 		return v
@@ -249,8 +254,8 @@ func returned(at *ssa.BasicBlock, v ssa.Value) ssa.Value {
 	return v
 }
 
-// areErrors: a list of what has failed ([]error, []AppError, map[string]error).
-func areErrors(t types.Type) bool {
+// isErrorCollection reports whether t is a slice or map of errors.
+func isErrorCollection(t types.Type) bool {
 	var of types.Type
 	switch u := t.Underlying().(type) {
 	case *types.Slice:
@@ -261,57 +266,60 @@ func areErrors(t types.Type) bool {
 		return false
 	}
 	n, ok := types.Unalias(of).(*types.Named)
-	return ssax.IsError(of) || ok && (heuristic.NamesError(n) || ssax.SaysError(n))
+	return ssax.IsError(of) || ok && (heuristic.HasErrorName(n) || ssax.HasErrorMethod(n))
 }
 
-// failures: the branch asks whether there are errors in a list, or takes the next one out
-// of it.
-func (b *builder) failures(v ssa.Value, depth int) *ir.Cond {
+// errorCollectionCond lowers a condition that tests the length of a collection of
+// errors or iterates over it. It returns nil for other conditions.
+func (b *funcBuilder) errorCollectionCond(v ssa.Value, depth int) *ir.Cond {
 	switch x := v.(type) {
 	case *ssa.Extract:
 		if next, ok := x.Tuple.(*ssa.Next); ok && x.Index == 0 {
-			if r, ok := next.Iter.(*ssa.Range); ok && areErrors(r.X.Type()) {
-				return each(b.key(r.X, depth-1))
+			if r, ok := next.Iter.(*ssa.Range); ok && isErrorCollection(r.X.Type()) {
+				return errorLoopCond(b.key(r.X, depth-1))
 			}
 		}
 	case *ssa.BinOp:
-		if list := errorsCounted(x.Y); list != nil && x.Op == token.LSS { // i < len(errs)
-			return each(b.key(list, depth-1))
+		if list := errorCollectionOfLen(x.Y); list != nil && x.Op == token.LSS { // i < len(errs)
+			return errorLoopCond(b.key(list, depth-1))
 		}
-		list := errorsCounted(x.X)
+		list := errorCollectionOfLen(x.X)
 		c, ok := x.Y.(*ssa.Const)
 		if list == nil || !ok || c.Value == nil {
 			return nil
 		}
 		if least, ok := constant.Int64Val(c.Value); ok {
-			return someOf(b.key(list, depth-1), x.Op, least)
+			return errorCountCond(b.key(list, depth-1), x.Op, least)
 		}
 	}
 	return nil
 }
 
-// errorsCounted is the list of errors that a value is the length of.
-func errorsCounted(v ssa.Value) ssa.Value {
+// errorCollectionOfLen returns errs if v is len(errs) for a collection of errors,
+// or nil.
+func errorCollectionOfLen(v ssa.Value) ssa.Value {
 	c, ok := v.(*ssa.Call)
 	if !ok {
 		return nil
 	}
-	if f, ok := c.Call.Value.(*ssa.Builtin); ok && f.Name() == "len" && areErrors(c.Call.Args[0].Type()) {
+	if f, ok := c.Call.Value.(*ssa.Builtin); ok && f.Name() == "len" && isErrorCollection(c.Call.Args[0].Type()) {
 		return c.Call.Args[0]
 	}
 	return nil
 }
 
-// each: after the last error of a list the path goes on, whether there was one or not.
-func each(k ir.Key) *ir.Cond {
+// errorLoopCond returns the condition of a loop over errors. Leaving the loop
+// implies no outcome.
+func errorLoopCond(k ir.Key) *ir.Cond {
 	if k.Kind == 0 {
 		return nil
 	}
 	return &ir.Cond{Key: k, OnTrue: ir.Yes, Each: true}
 }
 
-// someOf: a list of errors is compared with a length.
-func someOf(k ir.Key, op token.Token, n int64) *ir.Cond {
+// errorCountCond returns the condition for comparing the number of errors with n,
+// or nil unless that tests for emptiness.
+func errorCountCond(k ir.Key, op token.Token, n int64) *ir.Cond {
 	switch {
 	case k.Kind == 0:
 		return nil

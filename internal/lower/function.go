@@ -12,11 +12,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// builder makes the graph of one SSA function.
-type builder struct {
+// funcBuilder builds the effect graph of one SSA function.
+type funcBuilder struct {
 	p       *Lowerer
 	cat     *catalog.Catalog
-	classes *ssax.Classes
+	classes *ssax.Classifier
 	fn      *ssa.Function
 	out     *ir.Func
 
@@ -24,20 +24,21 @@ type builder struct {
 	pending    map[ssa.Value]bool
 	budget     int
 	textBudget int
-	// textGiven are the arguments of the calls whose text is being read.
-	textGiven   map[*ssa.Parameter]ssa.Value
-	stores      map[*ssa.Alloc][]ssa.Value
-	fieldStores map[*ssa.Alloc][]fieldStore
-	cells       map[*ssa.Alloc]int
-	ids         map[ssa.Instruction]int
-	phis        map[*ssa.Phi]int
-	loops       map[*ssa.BasicBlock][]int
-	from        *deriving
-	bounds      map[*ssa.MakeClosure]int
-	sums        map[ssa.Value]int
-	pendingSums []pendingSum
-	assigns     map[ssa.Instruction]int
-	queries     map[*ssa.Call][]string
+	// textBindings binds parameters to arguments while a string-returning callee is
+	// evaluated.
+	textBindings  map[*ssa.Parameter]ssa.Value
+	stores        map[*ssa.Alloc][]ssa.Value
+	fieldStores   map[*ssa.Alloc][]fieldStore
+	cells         map[*ssa.Alloc]int
+	ids           map[ssa.Instruction]int
+	phis          map[*ssa.Phi]int
+	loops         map[*ssa.BasicBlock][]int
+	from          *lineageBuilder
+	closures      map[*ssa.MakeClosure]int
+	deltas        map[ssa.Value]int
+	pendingDeltas []pendingDelta
+	assigns       map[ssa.Instruction]int
+	queries       map[*ssa.Call][]string
 }
 
 type fieldStore struct {
@@ -46,48 +47,48 @@ type fieldStore struct {
 }
 
 func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
-	ssax.EndAtFatal(fn)
-	b := &builder{
+	ssax.TruncateAtFatal(fn)
+	b := &funcBuilder{
 		p: p, cat: p.Catalog, classes: p.Classes, fn: fn,
 		values: map[ssa.Value]*ir.Value{}, pending: map[ssa.Value]bool{},
 		stores: map[*ssa.Alloc][]ssa.Value{}, fieldStores: map[*ssa.Alloc][]fieldStore{},
 		cells: map[*ssa.Alloc]int{}, ids: map[ssa.Instruction]int{}, phis: map[*ssa.Phi]int{},
-		textGiven: map[*ssa.Parameter]ssa.Value{}, bounds: map[*ssa.MakeClosure]int{}, sums: map[ssa.Value]int{},
+		textBindings: map[*ssa.Parameter]ssa.Value{}, closures: map[*ssa.MakeClosure]int{}, deltas: map[ssa.Value]int{},
 		assigns: map[ssa.Instruction]int{}, queries: map[*ssa.Call][]string{},
 	}
-	b.from = newDeriving(b)
+	b.from = newLineageBuilder(b)
 	b.header()
 	b.index()
-	b.loops = ssax.LoopBlocks(fn)
+	b.loops = ssax.LoopHeaders(fn)
 	for _, block := range fn.Blocks {
 		b.block(block)
 	}
-	b.returns()
-	b.matches()
-	b.flows()
-	b.sumsOf()
+	b.joinReturns()
+	b.markConstTests()
+	b.recordOutflows()
+	b.resolveDeltas()
 	return b.out
 }
 
 // header fills in the signature.
-func (b *builder) header() {
+func (b *funcBuilder) header() {
 	fn := b.fn
 	out := &ir.Func{
-		Symbol: ssax.SymbolOf(fn), Name: ssax.DisplayName(fn), Package: ssax.PackageOf(fn),
+		Symbol: ssax.FuncSymbol(fn), Name: ssax.DisplayName(fn), Package: ssax.PackageOf(fn),
 		Pos: b.p.position(fn.Pos()), ErrResult: -1, BoolResult: -1, Message: -1,
 		Method: fn.Signature.Recv() != nil, Synthetic: fn.Synthetic != "" && fn.Origin() == nil,
 	}
-	out.Template = ssax.IsTemplate(fn)
+	out.Uninstantiated = ssax.IsUninstantiated(fn)
 	if fn.Parent() != nil {
-		out.Parent = ssax.SymbolOf(fn.Parent())
+		out.Parent = ssax.FuncSymbol(fn.Parent())
 	}
-	out.Hook = isHook(fn)
-	out.Declared = b.declaredHandler(fn.Pos())
+	out.ORMHook = isGormHook(fn)
+	out.Annotations = b.invocationAnnotations(fn.Pos())
 	out.Test = strings.HasSuffix(out.Pos.File, "_test.go")
 	for i, v := range fn.Params {
 		out.Params = append(out.Params, b.param(v.Name(), v.Type()))
-		if broker, ok := b.p.holdsDeliveries(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
-			out.Params[i].Holds, out.MessageBroker = true, broker
+		if broker, ok := b.p.holdsMessages(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
+			out.Params[i].HoldsMessages, out.MessageBroker = true, broker
 		}
 		if b.classes.Of(v.Type()) == catalog.Message && out.Message < 0 {
 			out.Message = i
@@ -105,18 +106,19 @@ func (b *builder) header() {
 		case ssax.IsBool(t):
 			out.BoolResult = i
 		default:
-			out.HoldsErr = out.HoldsErr || ssax.HoldsErr(t)
+			out.HasErrorField = out.HasErrorField || ssax.HasErrorField(t)
 		}
 	}
 	b.out = out
 }
 
-func (b *builder) param(name string, t types.Type) ir.Param {
-	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.classes.Of(t), Request: ssax.IsRequest(t), Open: types.IsInterface(t), Record: b.p.isRecord(t)}
+func (b *funcBuilder) param(name string, t types.Type) ir.Param {
+	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.classes.Of(t), Request: ssax.IsRequest(t), Interface: types.IsInterface(t), Record: b.p.isRecord(t)}
 }
 
-// index numbers nodes, phis and cells and collects what is stored where.
-func (b *builder) index() {
+// index numbers the nodes, phis and local variables, and records the values stored
+// in each variable.
+func (b *funcBuilder) index() {
 	for _, block := range b.fn.Blocks {
 		for _, instr := range block.Instrs {
 			switch i := instr.(type) {
@@ -135,17 +137,17 @@ func (b *builder) index() {
 	}
 }
 
-func (b *builder) indexStore(i *ssa.Store) {
+func (b *funcBuilder) indexStore(i *ssa.Store) {
 	if c := b.classes.Of(i.Val.Type()); c == catalog.Tx || c == catalog.Either {
 		if _, local := i.Addr.(*ssa.Alloc); !local {
-			b.out.KeepsTx = true
+			b.out.StoresTx = true
 		}
 	}
 	switch a := i.Addr.(type) {
 	case *ssa.Alloc:
 		b.stores[a] = append(b.stores[a], i.Val)
 	case *ssa.FieldAddr:
-		if base := structOf(a.X); base != nil {
+		if base := baseAlloc(a.X); base != nil {
 			b.fieldStores[base] = append(b.fieldStores[base], fieldStore{ssax.FieldName(a.X.Type(), a.Field), i.Val})
 		}
 	case *ssa.IndexAddr: // the elements of an array stand for the array
@@ -155,7 +157,7 @@ func (b *builder) indexStore(i *ssa.Store) {
 	}
 }
 
-func (b *builder) nodeKindOf(instr ssa.Instruction) int {
+func (b *funcBuilder) nodeKindOf(instr ssa.Instruction) int {
 	switch i := instr.(type) {
 	case *ssa.Call:
 		return int(ir.NodeCall)
@@ -179,8 +181,8 @@ func (b *builder) nodeKindOf(instr ssa.Instruction) int {
 		if isOutcomeType(i.Val.Type()) {
 			return int(ir.NodeStore)
 		}
-		if _, ok := keptIn(i); ok {
-			return int(ir.NodeKeep)
+		if _, ok := bufferedValues(i); ok {
+			return int(ir.NodeBuffer)
 		}
 	case *ssa.Lookup:
 		if b.sharedMap(i.X) != "" {
@@ -196,9 +198,9 @@ func (b *builder) nodeKindOf(instr ssa.Instruction) int {
 
 func isOutcomeType(t types.Type) bool { return ssax.IsError(t) || ssax.IsBool(t) }
 
-func (b *builder) nodeID(i ssa.Instruction) int { return b.ids[i] }
+func (b *funcBuilder) nodeID(i ssa.Instruction) int { return b.ids[i] }
 
-func (b *builder) cellIndex(a *ssa.Alloc) int {
+func (b *funcBuilder) cellIndex(a *ssa.Alloc) int {
 	if n, ok := b.cells[a]; ok {
 		return n
 	}
@@ -207,7 +209,7 @@ func (b *builder) cellIndex(a *ssa.Alloc) int {
 	return n
 }
 
-func (b *builder) paramIndex(v *ssa.Parameter) int {
+func (b *funcBuilder) paramIndex(v *ssa.Parameter) int {
 	for i, p := range b.fn.Params {
 		if p == v {
 			return i
@@ -216,7 +218,7 @@ func (b *builder) paramIndex(v *ssa.Parameter) int {
 	return -1
 }
 
-func (b *builder) freeIndex(v *ssa.FreeVar) int {
+func (b *funcBuilder) freeIndex(v *ssa.FreeVar) int {
 	for i, p := range b.fn.FreeVars {
 		if p == v {
 			return i
@@ -225,11 +227,11 @@ func (b *builder) freeIndex(v *ssa.FreeVar) int {
 	return -1
 }
 
-func (b *builder) reach(fn *ssa.Function) { b.p.Enqueue(fn) }
+func (b *funcBuilder) enqueue(fn *ssa.Function) { b.p.Enqueue(fn) }
 
-func (b *builder) block(block *ssa.BasicBlock) {
+func (b *funcBuilder) block(block *ssa.BasicBlock) {
 	out := ir.Block{Loops: b.loops[block]}
-	for _, s := range ssax.WithoutPanic(block) {
+	for _, s := range ssax.NormalSuccs(block) {
 		out.Succs = append(out.Succs, s.Index)
 	}
 	for _, p := range block.Preds {
@@ -246,14 +248,14 @@ func (b *builder) block(block *ssa.BasicBlock) {
 				break
 			}
 			out.Cond = b.cond(i.Cond, 6)
-			out.Noted = out.Cond != nil && b.notes(block, out.Cond)
-			out.Stops, out.Asks, out.Type = ssax.Stops(i.Cond), b.asks(i.Cond), b.typeTest(i.Cond)
-			if out.Fork = b.fork(i.Cond, 4); out.Fork != nil {
-				out.Fork.Pos = b.p.position(i.Cond.Pos())
+			out.RecordsFailure = out.Cond != nil && b.recordsFailure(block, out.Cond)
+			out.ContextDone, out.CallTests, out.Type = ssax.IsContextDoneCase(i.Cond), b.callTests(i.Cond), b.typeTest(i.Cond)
+			if out.Branch = b.branch(i.Cond, 4); out.Branch != nil {
+				out.Branch.Pos = b.p.position(i.Cond.Pos())
 			}
 		}
-		out.Appends = out.Appends || appends(instr) && b.collects(instr)
-		b.loads(instr)
+		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
+		b.recordBufferRead(instr)
 		if kind := b.nodeKindOf(instr); kind >= 0 {
 			id := b.ids[instr]
 			n := b.node(instr, ir.NodeKind(kind))
@@ -265,21 +267,21 @@ func (b *builder) block(block *ssa.BasicBlock) {
 	b.out.Blocks = append(b.out.Blocks, out)
 }
 
-func (b *builder) phi(i *ssa.Phi) ir.Phi {
-	out := ir.Phi{Key: ir.Key{Kind: 'p', A: b.phis[i], Bool: ssax.IsBool(i.Type())}}
+func (b *funcBuilder) phi(i *ssa.Phi) ir.Phi {
+	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
 	for _, e := range i.Edges {
 		out.From = append(out.From, b.source(e, 6))
 	}
 	return out
 }
 
-func (b *builder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
+func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 	switch i := instr.(type) {
 	case ssa.CallInstruction:
 		return b.call(i)
 	case *ssa.Store:
-		if kind == ir.NodeKeep {
-			return b.keepNode(i)
+		if kind == ir.NodeBuffer {
+			return b.bufferNode(i)
 		}
 		return &ir.Node{Key: b.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.source(i.Val, 6)}
 	case *ssa.Send:
@@ -291,14 +293,14 @@ func (b *builder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 	case *ssa.Return:
 		return b.returnNode(i)
 	case *ssa.Lookup:
-		return b.mapNode(i.Pos(), ir.Recalls, i.X, i.Index)
+		return b.mapNode(i.Pos(), ir.KeyGet, i.X, i.Index)
 	case *ssa.MapUpdate:
-		return b.mapNode(i.Pos(), ir.Remembers, i.Map, i.Key)
+		return b.mapNode(i.Pos(), ir.KeySet, i.Map, i.Key)
 	}
 	return &ir.Node{}
 }
 
-func (b *builder) returnNode(i *ssa.Return) *ir.Node {
+func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 	pos := i.Pos()
 	if syntax := b.fn.Syntax(); !pos.IsValid() && syntax != nil {
 		pos = syntax.End() - 1 // the function ends without a return
@@ -316,8 +318,9 @@ func (b *builder) returnNode(i *ssa.Return) *ir.Node {
 	return n
 }
 
-// returns joins what the returns return, for callers that need only values.
-func (b *builder) returns() {
+// joinReturns sets Func.Returns to the union of the operands of all return
+// statements.
+func (b *funcBuilder) joinReturns() {
 	var all [][]*ir.Value
 	for _, n := range b.out.Nodes {
 		if n != nil && n.Kind == ir.NodeReturn {

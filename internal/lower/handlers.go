@@ -11,9 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// registers keeps what a library is given to call: functions as values of any type,
-// tables of them, and options in whose fields they stand.
-func (b *builder) registers(e *catalog.Entry, id int, v ssa.Value) {
+// recordRegistration records the handlers that a call registers with a library: a
+// function, a collection of functions or an options struct.
+func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) {
 	if e.Kind != catalog.Handler || v == nil {
 		return
 	}
@@ -34,30 +34,32 @@ func (b *builder) registers(e *catalog.Entry, id int, v ssa.Value) {
 		break
 	}
 	if a, ok := v.(*ssa.Alloc); ok && isStruct(a) {
-		b.p.observer.Register(key, handlersIn(a)...)
+		b.p.observer.Register(key, handlerOptions(a)...)
 		return
 	}
 	b.p.observer.Register(key, v)
 }
 
-// handlersIn are the functions in the fields of options that speak of a handler.
-func handlersIn(a *ssa.Alloc) []ssa.Value {
+// handlerOptions returns the values stored in those fields of an options struct
+// that are named like handlers.
+func handlerOptions(a *ssa.Alloc) []ssa.Value {
 	var out []ssa.Value
 	for _, r := range *a.Referrers() {
 		f, ok := r.(*ssa.FieldAddr)
 		if !ok || !strings.Contains(strings.ToLower(ssax.FieldName(a.Type(), f.Field)), "handle") {
 			continue
 		}
-		switch ssax.PointedTo(f.Type()).Underlying().(type) {
+		switch ssax.Deref(f.Type()).Underlying().(type) {
 		case *types.Signature, *types.Interface:
-			out = append(out, ssax.StoredIn(f)...)
+			out = append(out, ssax.StoredValues(f)...)
 		}
 	}
 	return out
 }
 
-// takesPush: a pointer to an envelope with a message and the subscription it comes from.
-func takesPush(v ssa.Value) bool {
+// isPushEnvelope reports whether v points to a struct with the Message and
+// Subscription fields of a Pub/Sub push request.
+func isPushEnvelope(v ssa.Value) bool {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
 	}
@@ -81,9 +83,9 @@ func takesPush(v ssa.Value) bool {
 // mediatr.Send[*CreateProduct, *Created](ctx, command) runs the Handle method that
 // takes a *CreateProduct. Like other long ways it counts for handlers alone.
 
-// mediated is the type of the request that a call hands to a mediator, "" for
-// another call.
-func mediated(fn *ssa.Function) string {
+// mediatorRequestType returns the request type if fn is the Send or Publish
+// function of a mediator library, or "".
+func mediatorRequestType(fn *ssa.Function) string {
 	origin := fn.Origin()
 	if origin == nil || origin.Pkg == nil || len(fn.TypeArgs()) == 0 || fn.Signature.Params().Len() != 2 {
 		return ""
@@ -97,10 +99,11 @@ func mediated(fn *ssa.Function) string {
 	return types.TypeString(fn.TypeArgs()[0], nil)
 }
 
-// mediate shifts the arguments to where the handler's method has its parameters.
-func mediate(n *ir.Node) {
+// alignMediatorArgs inserts a placeholder receiver so that the arguments line up
+// with the parameters of the handler method.
+func alignMediatorArgs(n *ir.Node) {
 	n.Args = append([]*ir.Value{{}}, n.Args...)
-	if n.From != nil {
-		n.From = append([]*ir.Lineage{nil}, n.From...)
+	if n.ArgLineage != nil {
+		n.ArgLineage = append([]*ir.Lineage{nil}, n.ArgLineage...)
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// hints are names seen at a write: the types of its arguments and, along the
-// builder chain, of theirs; constant strings such as a collection's name.
-func (b *builder) hints(c *ssa.CallCommon) []string {
+// hints returns the names that may identify the table of c: the argument types and
+// string constants along its query chain.
+func (b *funcBuilder) hints(c *ssa.CallCommon) []string {
 	var out []string
 	add := func(s string) {
-		if len(s) > 1 && len(s) < 60 && len(out) < 12 && !isItemRequest(s) { // bson.M and D name nothing
+		if len(s) > 1 && len(s) < 60 && len(out) < 12 && !isQueryTypeName(s) { // bson.M and D name nothing
 			out = append(out, s)
 		}
 	}
@@ -24,13 +24,14 @@ func (b *builder) hints(c *ssa.CallCommon) []string {
 	return out
 }
 
-// isItemRequest: the type of a request to DynamoDB, or of a condition, names no entity.
-func isItemRequest(name string) bool {
+// isQueryTypeName reports whether name is a DynamoDB request or query condition
+// type rather than an entity.
+func isQueryTypeName(name string) bool {
 	return strings.HasSuffix(name, "ItemInput") || strings.HasSuffix(name, "ItemsInput") ||
 		slices.Contains([]string{"Eq", "NotEq", "Lt", "LtOrEq", "Gt", "GtOrEq", "And", "Or", "ILike", "Expr"}, name)
 }
 
-func (b *builder) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
+func (b *funcBuilder) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
 	if depth == 0 {
 		return
 	}
@@ -44,7 +45,7 @@ func (b *builder) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
 		return
 	}
 	for range 3 {
-		if x := linkBefore(recv); x != nil {
+		if x := prevInChain(recv); x != nil {
 			if b.hasEntry(x) {
 				b.chainHints(x.Common(), depth-1, add)
 			}
@@ -66,7 +67,7 @@ func (b *builder) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
 	}
 }
 
-func (b *builder) argHint(a ssa.Value, add func(string)) {
+func (b *funcBuilder) argHint(a ssa.Value, add func(string)) {
 	for range 4 {
 		switch x := a.(type) {
 		case *ssa.MakeInterface:
@@ -95,8 +96,8 @@ func (b *builder) argHint(a ssa.Value, add func(string)) {
 	add(ssax.TypeName(a.Type()))
 }
 
-// Entity is the best name for what is written.
-func Entity(hints []string) string {
+// EntityName returns the first hint that is not a SQL fragment, or "".
+func EntityName(hints []string) string {
 	for _, h := range hints {
 		if !strings.ContainsAny(h, " ?=") {
 			return h
@@ -105,7 +106,8 @@ func Entity(hints []string) string {
 	return ""
 }
 
-// NamesOutbox reports whether the table or entity of the effect is an outbox's.
-func NamesOutbox(e *ir.Effect) bool {
+// TargetsOutbox reports whether the table of e is configured as an outbox or named
+// like one.
+func TargetsOutbox(e *ir.Effect) bool {
 	return e.Outbox || heuristic.IsOutboxName(append([]string{e.Table}, e.Hints...))
 }

@@ -11,54 +11,56 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// keyed is what the catalog or the standard library says of a call.
-func (b *builder) keyed(n *ir.Node, c *ssa.CallCommon) *ir.Keyed {
+// keyAccess returns the key-value access that c performs, or nil.
+func (b *funcBuilder) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 	if n.Entry != nil {
-		op := KeyedOp(n.Entry.Kind)
+		op := KeyOpOf(n.Entry.Kind)
 		if op == 0 {
 			return nil
 		}
-		k := &ir.Keyed{Op: op, Store: n.Entry.Library, Memory: n.Entry.Broker == "memory"}
-		if x := ssaArg(c, n.Entry.Key); x != nil {
+		k := &ir.KeyAccess{Op: op, Store: n.Entry.Library, Memory: n.Entry.Broker == "memory"}
+		if x := argAt(c, n.Entry.Key); x != nil {
 			k.Key = b.lineage(x)
 		}
 		return k
 	}
 	if fn, ok := c.Value.(*ssa.Builtin); ok {
-		if store := b.deletes(fn, c); store != "" {
-			return &ir.Keyed{Op: ir.Forgets, Store: store, Memory: true, Key: b.lineage(c.Args[1])}
+		if store := b.deletedMap(fn, c); store != "" {
+			return &ir.KeyAccess{Op: ir.KeyDelete, Store: store, Memory: true, Key: b.lineage(c.Args[1])}
 		}
 		return nil
 	}
 	return b.syncMap(c)
 }
 
-func KeyedOp(k catalog.Kind) ir.KeyedOp {
+// KeyOpOf returns the key-value operation for a catalog kind, or 0.
+func KeyOpOf(k catalog.Kind) ir.KeyOp {
 	switch k {
 	case catalog.Dedupe:
-		return ir.Claims
+		return ir.KeySetIfAbsent
 	case catalog.Recall:
-		return ir.Recalls
+		return ir.KeyGet
 	case catalog.Remember:
-		return ir.Remembers
+		return ir.KeySet
 	case catalog.Forget:
-		return ir.Forgets
+		return ir.KeyDelete
 	case catalog.Script:
-		return ir.Scripts
+		return ir.KeyScript
 	}
 	return 0
 }
 
-func (b *builder) deletes(fn *ssa.Builtin, c *ssa.CallCommon) string {
+func (b *funcBuilder) deletedMap(fn *ssa.Builtin, c *ssa.CallCommon) string {
 	if fn.Name() != "delete" || len(c.Args) != 2 {
 		return ""
 	}
 	return b.sharedMap(c.Args[0])
 }
 
-// syncMap: the standard library's map is in no catalog file, since a package that
-// uses a catalogued one is read in full.
-func (b *builder) syncMap(c *ssa.CallCommon) *ir.Keyed {
+// syncMap returns the access that a sync.Map method performs, or nil. The type is
+// not in the catalog, because every dependency that uses sync would then be loaded
+// from source.
+func (b *funcBuilder) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
 	fn := c.StaticCallee()
 	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) < 2 {
 		return nil
@@ -67,29 +69,29 @@ func (b *builder) syncMap(c *ssa.CallCommon) *ir.Keyed {
 	if n == nil || n.Obj().Pkg() == nil || n.Obj().Pkg().Path() != "sync" || n.Obj().Name() != "Map" {
 		return nil
 	}
-	store := ssax.PlaceKey(c.Args[0])
+	store := ssax.LocationKey(c.Args[0])
 	if store == "" {
 		return nil
 	}
-	k := &ir.Keyed{Store: store, Memory: true, Key: b.lineage(c.Args[1])}
+	k := &ir.KeyAccess{Store: store, Memory: true, Key: b.lineage(c.Args[1])}
 	switch fn.Name() {
 	case "Load":
-		k.Op = ir.Recalls
+		k.Op = ir.KeyGet
 	case "Store", "Swap":
-		k.Op = ir.Remembers
+		k.Op = ir.KeySet
 	case "LoadOrStore", "CompareAndSwap":
-		k.Op = ir.Claims
+		k.Op = ir.KeySetIfAbsent
 	case "Delete", "LoadAndDelete":
-		k.Op = ir.Forgets
+		k.Op = ir.KeyDelete
 	default:
 		return nil
 	}
 	return k
 }
 
-// sharedMap names a map that is kept in a field or a variable of the package, ""
-// for any other.
-func (b *builder) sharedMap(v ssa.Value) string {
+// sharedMap returns the location key of a map held in a global or in a field of an
+// analyzed type, or "".
+func (b *funcBuilder) sharedMap(v ssa.Value) string {
 	if _, ok := v.Type().Underlying().(*types.Map); !ok {
 		return ""
 	}
@@ -97,23 +99,23 @@ func (b *builder) sharedMap(v ssa.Value) string {
 	if !ok || u.Op != token.MUL {
 		return ""
 	}
-	if a, ok := u.X.(*ssa.FieldAddr); ok && !b.ofModule(a.X.Type()) {
+	if a, ok := u.X.(*ssa.FieldAddr); ok && !b.isAnalyzedType(a.X.Type()) {
 		return ""
 	}
-	return ssax.PlaceKey(u.X)
+	return ssax.LocationKey(u.X)
 }
 
-// mapNode is a lookup in a shared map, or a change of it.
-func (b *builder) mapNode(pos token.Pos, op ir.KeyedOp, m, key ssa.Value) *ir.Node {
+// mapNode lowers a lookup in or update of a shared map.
+func (b *funcBuilder) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.Node {
 	store := b.sharedMap(m)
 	return &ir.Node{
 		Pos: b.p.position(pos), Text: shortKey(store),
-		Keyed: &ir.Keyed{Op: op, Store: store, Memory: true, Key: b.lineage(key)},
+		KeyAccess: &ir.KeyAccess{Op: op, Store: store, Memory: true, Key: b.lineage(key)},
 	}
 }
 
-// ofModule: a type of the code that is read, and not of a library.
-func (b *builder) ofModule(t types.Type) bool {
+// isAnalyzedType reports whether t is declared in the analyzed code.
+func (b *funcBuilder) isAnalyzedType(t types.Type) bool {
 	n := ssax.NamedOf(t)
-	return n != nil && n.Obj().Pkg() != nil && b.p.Own(n.Obj().Pkg())
+	return n != nil && n.Obj().Pkg() != nil && b.p.IsAnalyzed(n.Obj().Pkg())
 }

@@ -16,67 +16,68 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// changes adds what is stored through a pointer after it was made: fields, what
-// calls and function literals that are given it put there.
-func (d *deriving) changes(v ssa.Value, out *ir.Lineage) {
+// addMutations adds to out the data stored through the pointer v by assignments,
+// calls and closures.
+func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	refs := v.Referrers()
-	if refs != nil && isAny(v.Type()) && !canChange(v) {
-		d.filled(*refs, v, out)
+	if refs != nil && isAny(v.Type()) && !isMutable(v) {
+		d.addDecoded(*refs, v, out)
 	}
-	if refs == nil || !canChange(v) || d.b.ignored(v.Type()) || ssax.IsRequest(v.Type()) { // what is answered is not asked
+	if refs == nil || !isMutable(v) || d.b.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // what is answered is not asked
 		return
 	}
 	for _, r := range *refs {
 		switch r := r.(type) {
 		case *ssa.FieldAddr:
 			if r.X == v {
-				d.fieldChanges(r, ssax.FieldName(v.Type(), r.Field), out)
+				d.addFieldMutations(r, ssax.FieldName(v.Type(), r.Field), out)
 			}
 		case *ssa.IndexAddr:
-			for _, x := range ssax.StoredIn(r) {
-				out.Add(d.of(x).Flat())
+			for _, x := range ssax.StoredValues(r) {
+				out.Add(d.of(x).Flatten())
 			}
 		case ssa.CallInstruction:
 			if _, list := v.Type().Underlying().(*types.Slice); !list || hasBody(r) {
-				d.changedBy(r, v, out)
+				d.addCallMutations(r, v, out)
 			}
 		case *ssa.MakeInterface:
-			d.changes(r, out)
+			d.addMutations(r, out)
 		case *ssa.UnOp:
 			if r.Op == token.MUL { // a pointer that is kept in the variable
-				d.changes(r, out)
+				d.addMutations(r, out)
 			}
 		case *ssa.Store:
 			if r.Val == v {
-				d.inList(r, out)
+				d.addVariadicMutations(r, out)
 			}
 		case *ssa.MakeClosure:
-			d.captured(r, v, out)
+			d.addClosureMutations(r, v, out)
 		}
 	}
 }
 
-// filled: a call that decodes, or is given bytes as well, may store what these say in what
-// an any points to.
-func (d *deriving) filled(refs []ssa.Instruction, v ssa.Value, out *ir.Lineage) {
+// addDecoded adds the data that a decoding call, or one that takes bytes, may store
+// through the interface value v.
+func (d *lineageBuilder) addDecoded(refs []ssa.Instruction, v ssa.Value, out *ir.Lineage) {
 	for _, r := range refs {
 		if s, ok := r.(*ssa.Store); ok && s.Val == v {
-			d.spilled(s, out)
+			d.addSpilledMutations(s, out)
 		}
 		c, ok := r.(ssa.CallInstruction)
 		if !ok {
 			continue
 		}
-		if decodes(c.Common()) || slices.ContainsFunc(c.Common().Args, func(a ssa.Value) bool { return isBytes(a.Type()) }) {
-			d.changedBy(c, v, out)
+		if isDecodeCall(c.Common()) || slices.ContainsFunc(c.Common().Args, func(a ssa.Value) bool { return isBytes(a.Type()) }) {
+			d.addCallMutations(c, v, out)
 		}
 	}
 }
 
-// decodes: by its name a function stores what it is given in what another argument points to.
-func decodes(c *ssa.CallCommon) bool {
+// isDecodeCall reports whether the name of the callee suggests that it decodes into
+// an argument.
+func isDecodeCall(c *ssa.CallCommon) bool {
 	fn := c.StaticCallee()
-	return fn != nil && heuristic.HasAny(strings.ToLower(fn.Name()), "unmarshal", "decode", "deserial", "scan", "bind")
+	return fn != nil && heuristic.ContainsAny(strings.ToLower(fn.Name()), "unmarshal", "decode", "deserial", "scan", "bind")
 }
 
 func isAny(t types.Type) bool {
@@ -93,10 +94,11 @@ func isBytes(t types.Type) bool {
 	return ok && b.Kind() == types.Byte
 }
 
-// canChange: pointers, and what holds one.
-func canChange(v ssa.Value) bool {
+// isMutable reports whether v is a pointer or slice, possibly converted to an
+// interface.
+func isMutable(v ssa.Value) bool {
 	if m, ok := v.(*ssa.MakeInterface); ok {
-		return canChange(m.X)
+		return isMutable(m.X)
 	}
 	switch v.Type().Underlying().(type) {
 	case *types.Pointer, *types.Slice:
@@ -105,48 +107,48 @@ func canChange(v ssa.Value) bool {
 	return false
 }
 
-func (d *deriving) fieldChanges(f *ssa.FieldAddr, name string, out *ir.Lineage) {
+func (d *lineageBuilder) addFieldMutations(f *ssa.FieldAddr, name string, out *ir.Lineage) {
 	for _, r := range *f.Referrers() {
 		switch r := r.(type) {
 		case *ssa.Store:
 			if r.Addr == f {
-				out.AddField(name, d.of(r.Val), d.b.assign(r, ssax.TypeName(f.X.Type()), name, r.Val))
+				out.AddField(name, d.of(r.Val), d.b.recordAssign(r, ssax.TypeName(f.X.Type()), name, r.Val))
 			}
 		case *ssa.FieldAddr:
-			d.fieldChanges(r, within(f, name, ssax.FieldName(f.Type(), r.Field)), out)
+			d.addFieldMutations(r, fieldPath(f, name, ssax.FieldName(f.Type(), r.Field)), out)
 		case *ssa.UnOp:
-			d.pointedChanges(r, f, name, out)
+			d.addPointeeMutations(r, f, name, out)
 		case ssa.CallInstruction:
 			inner := &ir.Lineage{}
-			d.changedBy(r, f, inner)
-			if !inner.Empty() {
+			d.addCallMutations(r, f, inner)
+			if !inner.IsEmpty() {
 				out.AddField(name, inner, 0)
 			}
 		case *ssa.MakeInterface:
 			inner := &ir.Lineage{}
-			d.changes(r, inner)
-			if !inner.Empty() {
+			d.addMutations(r, inner)
+			if !inner.IsEmpty() {
 				out.AddField(name, inner, 0)
 			}
 		}
 	}
 }
 
-// pointedChanges adds what is stored in the fields of what a field points to.
-func (d *deriving) pointedChanges(v *ssa.UnOp, f *ssa.FieldAddr, name string, out *ir.Lineage) {
+// addPointeeMutations adds the data stored in the struct that field f points to.
+func (d *lineageBuilder) addPointeeMutations(v *ssa.UnOp, f *ssa.FieldAddr, name string, out *ir.Lineage) {
 	if _, ok := v.Type().Underlying().(*types.Pointer); !ok || v.Op != token.MUL || strings.Count(name, ".") >= ir.MaxFieldDepth {
 		return
 	}
 	for _, r := range *v.Referrers() {
 		if inner, ok := r.(*ssa.FieldAddr); ok {
-			d.fieldChanges(inner, within(f, name, ssax.FieldName(inner.X.Type(), inner.Field)), out)
+			d.addFieldMutations(inner, fieldPath(f, name, ssax.FieldName(inner.X.Type(), inner.Field)), out)
 		}
 	}
 }
 
-// within is the name of a field of a struct that is a field itself; one that is embedded
-// lends its fields' names to the outer.
-func within(outer *ssa.FieldAddr, name, inner string) string {
+// fieldPath returns the dotted path of a nested field. Embedded structs do not
+// appear in the path.
+func fieldPath(outer *ssa.FieldAddr, name, inner string) string {
 	if p, ok := outer.X.Type().Underlying().(*types.Pointer); ok {
 		if s, ok := p.Elem().Underlying().(*types.Struct); ok && s.Field(outer.Field).Embedded() {
 			return inner
@@ -155,34 +157,38 @@ func within(outer *ssa.FieldAddr, name, inner string) string {
 	return name + "." + inner
 }
 
-// captured: what a literal stores in a variable of ours.
-func (d *deriving) captured(m *ssa.MakeClosure, v ssa.Value, out *ir.Lineage) {
+// addClosureMutations adds the data that closure m stores in the captured variable
+// v.
+func (d *lineageBuilder) addClosureMutations(m *ssa.MakeClosure, v ssa.Value, out *ir.Lineage) {
 	fn := m.Fn.(*ssa.Function)
 	for i, x := range m.Bindings {
-		if x == v && i < len(fn.FreeVars) && storedTo(fn.FreeVars[i]) {
-			out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.b.bound(m), Result: i})
+		if x == v && i < len(fn.FreeVars) && mayBeMutated(fn.FreeVars[i]) {
+			out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.b.closureIndex(m), Result: i})
 		}
 	}
 }
 
-// storedTo reports whether anything but reading is done to a captured variable.
-func storedTo(v *ssa.FreeVar) bool {
+// mayBeMutated reports whether a closure may modify the captured variable v or its
+// referent.
+func mayBeMutated(v *ssa.FreeVar) bool {
 	return slices.ContainsFunc(*v.Referrers(), func(r ssa.Instruction) bool {
 		u, ok := r.(*ssa.UnOp)
-		return !ok || u.Op != token.MUL || canChange(u)
+		return !ok || u.Op != token.MUL || isMutable(u)
 	})
 }
 
-// spilled: an any whose address is taken, as in json.Unmarshal(data, &out), lives in a variable.
-func (d *deriving) spilled(s *ssa.Store, out *ir.Lineage) {
+// addSpilledMutations follows an interface parameter into the variable that holds
+// it when its address is taken.
+func (d *lineageBuilder) addSpilledMutations(s *ssa.Store, out *ir.Lineage) {
 	a, variable := s.Addr.(*ssa.Alloc)
 	if _, param := s.Val.(*ssa.Parameter); param && variable {
-		d.changes(a, out)
+		d.addMutations(a, out)
 	}
 }
 
-// inList: v is an element of a call's variadic arguments.
-func (d *deriving) inList(s *ssa.Store, out *ir.Lineage) {
+// addVariadicMutations follows a pointer that s stores in the variadic arguments of
+// a call.
+func (d *lineageBuilder) addVariadicMutations(s *ssa.Store, out *ir.Lineage) {
 	x, ok := s.Addr.(*ssa.IndexAddr)
 	if !ok {
 		return
@@ -197,32 +203,32 @@ func (d *deriving) inList(s *ssa.Store, out *ir.Lineage) {
 			continue
 		}
 		for _, r := range *slice.Referrers() {
-			if c, ok := r.(ssa.CallInstruction); ok && !d.scanned(c, x, out) && !d.scannedBehind(c, s.Val, out) {
-				d.changedBy(c, slice, out)
+			if c, ok := r.(ssa.CallInstruction); ok && !d.addScannedColumn(c, x, out) && !d.addInterfaceScan(c, s.Val, out) {
+				d.addCallMutations(c, slice, out)
 			}
 		}
 	}
 }
 
-// changedBy adds what a call stores through one of its arguments. A function that
-// nobody has read may store any of the others there.
-func (d *deriving) changedBy(i ssa.CallInstruction, v ssa.Value, out *ir.Lineage) {
+// addCallMutations adds the data that call i stores through its argument v. A
+// function without a body may store any other argument there.
+func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, out *ir.Lineage) {
 	c := i.Common()
 	if _, ok := c.Value.(*ssa.Builtin); ok {
 		return
 	}
 	if e := d.b.entryOf(c); e != nil {
-		if placeholder(e, c, v) {
+		if isPlaceholderArg(e, c, v) {
 			return
 		}
 		if read := d.b.readsModel(i, e); read != nil {
-			out.Bits |= ir.FromStored
-			d.reading(read, ir.FromStored, out)
+			out.Sources |= ir.FromStored
+			d.addRead(read, ir.FromStored, out)
 			return
 		}
-		if bits := FilledBy(e); bits != 0 {
-			out.Bits |= bits
-			d.reading(i, bits, out)
+		if bits := OutputSources(e); bits != 0 {
+			out.Sources |= bits
+			d.addRead(i, bits, out)
 		}
 		return
 	}
@@ -231,36 +237,36 @@ func (d *deriving) changedBy(i ssa.CallInstruction, v ssa.Value, out *ir.Lineage
 		return
 	}
 	if fn := c.StaticCallee(); fn == nil || len(fn.Blocks) > 0 {
-		out.AddRef(ir.LineageRef{Kind: ir.RefChange, Index: d.b.ids[i], Result: at})
+		out.AddRef(ir.LineageRef{Kind: ir.RefMutation, Index: d.b.ids[i], Result: at})
 		return
 	}
-	if looksOnly(c.StaticCallee()) {
+	if isValidator(c.StaticCallee()) {
 		return
 	}
 	for _, a := range c.Args {
 		if a != v {
-			out.Add(d.of(a).Flat())
+			out.Add(d.of(a).Flatten())
 		}
 	}
-	d.encoded(i, out)
+	d.addEncoded(i, out)
 }
 
-// encoded: what writes into the variable is made first, and then given what to write:
-// json.NewEncoder(&buf).Encode(order).
-func (d *deriving) encoded(i ssa.CallInstruction, out *ir.Lineage) {
+// addEncoded adds the value written to a buffer by
+// json.NewEncoder(&buf).Encode(order) and the like.
+func (d *lineageBuilder) addEncoded(i ssa.CallInstruction, out *ir.Lineage) {
 	maker, ok := i.(*ssa.Call)
 	if !ok || maker.Call.StaticCallee() == nil || maker.Call.StaticCallee().Name() != "NewEncoder" {
 		return
 	}
-	if next := linkBehind(maker); next != nil {
+	if next := nextInChain(maker); next != nil {
 		_, args := ssax.ReceiverAndArgs(next.Common())
-		out.Add(d.union(args).Flat())
+		out.Add(d.union(args).Flatten())
 	}
 }
 
-// placeholder: the value is given for a placeholder of a statement, which stores nothing
-// in it.
-func placeholder(e *catalog.Entry, c *ssa.CallCommon, v ssa.Value) bool {
+// isPlaceholderArg reports whether v is bound to a SQL placeholder and is therefore
+// only read.
+func isPlaceholderArg(e *catalog.Entry, c *ssa.CallCommon, v ssa.Value) bool {
 	at := argumentIndex(c, v)
 	if c.IsInvoke() || c.Signature().Recv() != nil {
 		at--
@@ -268,19 +274,21 @@ func placeholder(e *catalog.Entry, c *ssa.CallCommon, v ssa.Value) bool {
 	return e.Kind == catalog.SQL && at > e.SQL
 }
 
-// looksOnly: a validator is given pointers to fields and stores nothing there.
-func looksOnly(fn *ssa.Function) bool {
-	return fn.Pkg != nil && heuristic.HasAny(fn.Pkg.Pkg.Path(), "validation", "validator")
+// isValidator reports whether fn belongs to a validation package, which takes
+// pointers without writing through them.
+func isValidator(fn *ssa.Function) bool {
+	return fn.Pkg != nil && heuristic.ContainsAny(fn.Pkg.Pkg.Path(), "validation", "validator")
 }
 
-// hasBody: a library's function rarely stores into a slice that it is given.
+// hasBody reports whether i has a static callee whose body is loaded.
 func hasBody(i ssa.CallInstruction) bool {
 	fn := i.Common().StaticCallee()
 	return fn != nil && len(fn.Blocks) > 0
 }
 
-// FilledBy is what a catalogued call stores in the variables that it is given.
-func FilledBy(e *catalog.Entry) ir.Sources {
+// OutputSources returns the source of the data that a catalog function stores
+// through its arguments.
+func OutputSources(e *catalog.Entry) ir.Sources {
 	switch e.Kind {
 	case catalog.Read, catalog.SQL:
 		return ir.FromStored
@@ -290,7 +298,7 @@ func FilledBy(e *catalog.Entry) ir.Sources {
 	return 0
 }
 
-// argumentIndex is the place of v among the arguments of a node.
+// argumentIndex returns the index of v in Node.Args, or -1.
 func argumentIndex(c *ssa.CallCommon, v ssa.Value) int {
 	at := slices.Index(c.Args, v)
 	if at >= 0 && c.IsInvoke() {
@@ -302,9 +310,9 @@ func argumentIndex(c *ssa.CallCommon, v ssa.Value) int {
 	return at
 }
 
-// scanned adds the column that a call of Scan stores through one of its arguments; false
-// where the statement is not known.
-func (d *deriving) scanned(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lineage) bool {
+// addScannedColumn adds the column that a Scan call stores through one argument. It
+// reports whether the column is known.
+func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lineage) bool {
 	c := i.Common()
 	name := ""
 	if c.IsInvoke() {
@@ -325,23 +333,23 @@ func (d *deriving) scanned(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lin
 		return false
 	}
 	n, _ := constant.Int64Val(constant.ToInt(k.Value))
-	columns := d.b.selected(query)
+	columns := d.b.selectedColumns(query)
 	if int(n) >= len(columns) {
 		return false
 	}
-	out.Bits |= ir.FromStored
+	out.Sources |= ir.FromStored
 	out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: d.b.ids[query], Field: columns[n]})
 	return true
 }
 
-// selected are the columns that a query hands back.
-func (b *builder) selected(query *ssa.Call) []string {
+// selectedColumns returns the result columns of a query.
+func (b *funcBuilder) selectedColumns(query *ssa.Call) []string {
 	if got, ok := b.queries[query]; ok {
 		return got
 	}
 	var out []string
 	if e := b.entryOf(query.Common()); e != nil && e.Kind == catalog.SQL {
-		if v := textArg(query.Common(), e.SQL); v != nil {
+		if v := sqlArg(query.Common(), e.SQL); v != nil {
 			out = sqltext.Parse(b.text(v, textDepth)...)[0].Selected
 		}
 	}
@@ -349,10 +357,10 @@ func (b *builder) selected(query *ssa.Call) []string {
 	return out
 }
 
-// scannedBehind adds what a row that is behind an interface of the module's own stores in a
-// variable: Scan(...any) error of what a function takes that scans a row and one of many
-// alike. The field or variable says what the column is called.
-func (d *deriving) scannedBehind(i ssa.CallInstruction, into ssa.Value, out *ir.Lineage) bool {
+// addInterfaceScan handles Scan(...any) error called through an interface, and
+// reports whether i is such a call. The column is assumed to be named like its
+// destination.
+func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value, out *ir.Lineage) bool {
 	c := i.Common()
 	if !c.IsInvoke() || c.Method.Name() != "Scan" {
 		return false
@@ -371,8 +379,8 @@ func (d *deriving) scannedBehind(i ssa.CallInstruction, into ssa.Value, out *ir.
 	case *ssa.Alloc:
 		name = x.Comment
 	}
-	out.Bits |= ir.FromStored
-	for _, r := range d.of(c.Value).Flat().Refs {
+	out.Sources |= ir.FromStored
+	for _, r := range d.of(c.Value).Flatten().Refs {
 		if r.Field == "" {
 			r.Field = name
 		}

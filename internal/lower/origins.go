@@ -18,33 +18,33 @@ const (
 	originBudget = 300
 )
 
-// originsOf are what values derive from; services, handles, contexts and constants
-// are no data.
-func (b *builder) originsOf(vs ...ssa.Value) []ir.Origin {
+// originsOf returns the values that vs derive from, ignoring services, handles,
+// contexts and constants.
+func (b *funcBuilder) originsOf(vs ...ssa.Value) []ir.Origin {
 	w := originWalk{b: b, seen: map[ssa.Value]bool{}, budget: originBudget}
 	w.all(vs, originDepth+1)
 	return w.sorted()
 }
 
-// sorted are the origins that were found, each once.
+// sorted returns the origins found, sorted and without duplicates.
 func (w *originWalk) sorted() []ir.Origin {
 	slices.SortFunc(w.out, func(x, y ir.Origin) int {
 		if x.Kind != y.Kind {
 			return int(x.Kind) - int(y.Kind)
 		}
-		return x.A - y.A
+		return x.Index - y.Index
 	})
 	return slices.Compact(w.out)
 }
 
 type originWalk struct {
-	b      *builder
+	b      *funcBuilder
 	seen   map[ssa.Value]bool
 	budget int
 	out    []ir.Origin
 }
 
-func (w *originWalk) add(kind byte, a int) { w.out = append(w.out, ir.Origin{Kind: kind, A: a}) }
+func (w *originWalk) add(kind byte, a int) { w.out = append(w.out, ir.Origin{Kind: kind, Index: a}) }
 
 func (w *originWalk) visit(v ssa.Value, depth int) {
 	if v == nil || depth <= 0 || w.seen[v] || w.budget <= 0 {
@@ -104,15 +104,15 @@ func (w *originWalk) alloc(a *ssa.Alloc, depth int) {
 	}
 	for _, r := range *a.Referrers() {
 		if m, ok := r.(*ssa.MakeInterface); ok && m.Referrers() != nil {
-			w.filled(*m.Referrers(), depth)
+			w.outParam(*m.Referrers(), depth)
 		}
 	}
-	w.filled(*a.Referrers(), depth)
+	w.outParam(*a.Referrers(), depth)
 }
 
-// filled: a variable whose address a call was given may hold what that call was
-// given beside it (json.Unmarshal).
-func (w *originWalk) filled(refs []ssa.Instruction, depth int) {
+// outParam visits the calls that receive the address of a variable. Like
+// json.Unmarshal, they may store their other arguments in it.
+func (w *originWalk) outParam(refs []ssa.Instruction, depth int) {
 	for _, r := range refs {
 		if c, ok := r.(*ssa.Call); ok {
 			w.visit(c, depth-1)
@@ -121,9 +121,9 @@ func (w *originWalk) filled(refs []ssa.Instruction, depth int) {
 	}
 }
 
-// isData reports whether a type is one of values that messages and rows are made
-// of: no handle, no context, no error, no function, no service.
-func (b *builder) isData(t types.Type) bool {
+// isData reports whether t can be part of a message or row. Handles, contexts,
+// errors, bools, functions and services cannot.
+func (b *funcBuilder) isData(t types.Type) bool {
 	if got, ok := b.classes.Data[t]; ok {
 		return got
 	}
@@ -132,7 +132,7 @@ func (b *builder) isData(t types.Type) bool {
 	return got
 }
 
-func (b *builder) computeData(t types.Type) bool {
+func (b *funcBuilder) computeData(t types.Type) bool {
 	if IsContext(t) || ssax.IsError(t) || ssax.IsBool(t) {
 		return false
 	}
@@ -158,8 +158,9 @@ func (b *builder) computeData(t types.Type) bool {
 	return true
 }
 
-// isService: a field of such a type makes its struct a service.
-func (b *builder) isService(t types.Type) bool {
+// isService reports whether a field of type t makes its struct a service rather
+// than data.
+func (b *funcBuilder) isService(t types.Type) bool {
 	if c := b.classes.Of(t); c != "" && c != catalog.Message {
 		return true
 	}
@@ -175,20 +176,20 @@ func (b *builder) isService(t types.Type) bool {
 	return false
 }
 
-// subjectsOf are the things that values are, or are fields of: parameters,
-// captured variables, results and variables of the function. Of a struct that is
-// made for the call, they are those that are its fields as they are.
-func (b *builder) subjectsOf(vs []ssa.Value) []ir.Origin {
+// directOriginsOf returns the parameters, variables and call results that vs are
+// copies or fields of. For a struct literal, it includes the values copied whole
+// into its fields.
+func (b *funcBuilder) directOriginsOf(vs []ssa.Value) []ir.Origin {
 	w := originWalk{b: b, seen: map[ssa.Value]bool{}, budget: originBudget}
 	for _, v := range vs {
 		if b.isData(v.Type()) {
-			w.subject(v, true)
+			w.direct(v, true)
 		}
 	}
 	return w.sorted()
 }
 
-func (w *originWalk) subject(v ssa.Value, fields bool) {
+func (w *originWalk) direct(v ssa.Value, fields bool) {
 	if w.seen[v] || w.budget <= 0 {
 		return
 	}
@@ -205,29 +206,28 @@ func (w *originWalk) subject(v ssa.Value, fields bool) {
 		w.variable(v, fields)
 	case *ssa.FieldAddr:
 		if fields {
-			w.subject(v.X, fields)
+			w.direct(v.X, fields)
 		}
 	case *ssa.Field:
 		if fields {
-			w.subject(v.X, fields)
+			w.direct(v.X, fields)
 		}
 	case *ssa.UnOp, *ssa.MakeInterface, *ssa.ChangeType, *ssa.Convert, *ssa.Extract, *ssa.Slice, *ssa.IndexAddr, *ssa.Phi, *ssa.Next, *ssa.Range:
 		for _, o := range v.(ssa.Instruction).Operands(nil) {
 			if *o != nil {
-				w.subject(*o, fields)
+				w.direct(*o, fields)
 			}
 		}
 	}
 }
 
-// variable is a variable with what it was assigned as it is: a copy of another
-// thing, the elements of a list, the fields of a literal.
+// variable records a and the values copied into it, its elements or its fields.
 func (w *originWalk) variable(a *ssa.Alloc, fields bool) {
 	w.add('m', w.b.cellIndex(a))
 	for _, s := range w.b.stores[a] {
-		w.subject(s, fields)
+		w.direct(s, fields)
 	}
 	for _, f := range w.b.fieldStores[a] {
-		w.subject(f.value, false)
+		w.direct(f.value, false)
 	}
 }

@@ -10,19 +10,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// named are the effects of a call with what the user's file says of an outbox: its
-// tables, and the functions whose handle their arguments tell.
-func (b *builder) named(n *ir.Node, c *ssa.CallCommon, list []ir.Effect) []ir.Effect {
+// applyOutboxSettings marks the effects in list that use a configured outbox table,
+// and infers the handle of configured outbox functions.
+func (b *funcBuilder) applyOutboxSettings(n *ir.Node, c *ssa.CallCommon, list []ir.Effect) []ir.Effect {
 	for i := range list {
 		e := &list[i]
 		if b.cat.OutboxTable(e.Table) || slices.ContainsFunc(e.Hints, b.cat.OutboxTable) {
 			e.Outbox = true
 			if e.Kind == catalog.Write {
-				outbox(e, b.ownName())
+				classifyOutboxWrite(e, b.declaredName())
 			}
 		}
 		if e.Kind == catalog.OutboxWrite && n.Entry.Handle.Arg == catalog.NoArg {
-			e.Handle = b.handleAmong(n, c.Signature())
+			e.Handle = b.inferHandle(n, c.Signature())
 			if e.Handle != nil {
 				e.Class = e.Handle.Class
 			}
@@ -31,9 +31,10 @@ func (b *builder) named(n *ir.Node, c *ssa.CallCommon, list []ir.Effect) []ir.Ef
 	return list
 }
 
-// handleAmong is the transaction that a call is given, or what may be one, or the
-// context, by the types of the parameters; or else the receiver.
-func (b *builder) handleAmong(n *ir.Node, sig *types.Signature) *ir.Value {
+// inferHandle returns the argument of n most likely to carry the transaction. It
+// prefers a transaction, then a handle that may be one, then a context, then the
+// receiver.
+func (b *funcBuilder) inferHandle(n *ir.Node, sig *types.Signature) *ir.Value {
 	params := slices.Collect(sig.Params().Variables())
 	for _, is := range []func(t types.Type) bool{
 		func(t types.Type) bool { return b.classes.Of(t) == catalog.Tx },
@@ -47,8 +48,9 @@ func (b *builder) handleAmong(n *ir.Node, sig *types.Signature) *ir.Value {
 	return n.Arg(catalog.ReceiverArg)
 }
 
-// storesOf are the functions of the user's file that store events.
-func storesOf(cat *catalog.Catalog) map[catalog.Symbol]*catalog.Entry {
+// configuredOutboxWriters returns the outbox functions declared in the settings
+// file.
+func configuredOutboxWriters(cat *catalog.Catalog) map[catalog.Symbol]*catalog.Entry {
 	out := map[catalog.Symbol]*catalog.Entry{}
 	for _, e := range cat.OwnEntries() {
 		if e.Kind == catalog.OutboxWrite {

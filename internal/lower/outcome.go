@@ -12,9 +12,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// key names the value whose outcome v is. Errors taken out of a call's result
-// (res.Error, cmd.Err(), row.Scan(&x)) are the outcome of that call.
-func (b *builder) key(v ssa.Value, depth int) ir.Key {
+// key returns the key under which the outcome of v is tracked. An error extracted
+// from a call's result, as in res.Error or row.Scan(&x), is the outcome of that
+// call.
+func (b *funcBuilder) key(v ssa.Value, depth int) ir.Key {
 	if depth <= 0 {
 		return ir.Key{}
 	}
@@ -27,11 +28,11 @@ func (b *builder) key(v ssa.Value, depth int) ir.Key {
 	case *ssa.Call:
 		return b.callKey(v, isB, depth)
 	case *ssa.Phi:
-		return ir.Key{Kind: 'p', A: b.phis[v], Bool: isB}
+		return ir.Key{Kind: 'p', Index: b.phis[v], Bool: isB}
 	case *ssa.Parameter:
-		return ir.Key{Kind: 'a', A: b.paramIndex(v), Bool: isB}
+		return ir.Key{Kind: 'a', Index: b.paramIndex(v), Bool: isB}
 	case *ssa.MakeInterface, *ssa.ChangeInterface:
-		return b.key(operand(v.(ssa.Instruction)), depth-1)
+		return b.key(firstOperand(v.(ssa.Instruction)), depth-1)
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
 			return b.loadKey(v.X, isB, depth)
@@ -42,43 +43,44 @@ func (b *builder) key(v ssa.Value, depth int) ir.Key {
 	return ir.Key{}
 }
 
-func operand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
+func firstOperand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
 
-func (b *builder) loadKey(x ssa.Value, isB bool, depth int) ir.Key {
+func (b *funcBuilder) loadKey(x ssa.Value, isB bool, depth int) ir.Key {
 	if f, ok := x.(*ssa.FieldAddr); ok {
 		return b.resultKey(f.X, depth)
 	}
 	return b.addressKey(x, isB)
 }
 
-// addressKey names the variable at an address.
-func (b *builder) addressKey(x ssa.Value, isB bool) ir.Key {
+// addressKey returns the key of the variable at address x.
+func (b *funcBuilder) addressKey(x ssa.Value, isB bool) ir.Key {
 	switch a := x.(type) {
 	case *ssa.Alloc:
-		if isB && len(b.stores[a]) > 0 && lent(a) {
+		if isB && len(b.stores[a]) > 0 && addressPassed(a) {
 			return ir.Key{} // what it was set to holds no longer (an error is lent to be looked at)
 		}
-		return ir.Key{Kind: 'm', A: b.cellIndex(a), Bool: isB}
+		return ir.Key{Kind: 'm', Index: b.cellIndex(a), Bool: isB}
 	case *ssa.FreeVar:
-		return ir.Key{Kind: 'f', A: b.freeIndex(a), Bool: isB}
+		return ir.Key{Kind: 'f', Index: b.freeIndex(a), Bool: isB}
 	}
 	return ir.Key{}
 }
 
-// lent: a call is given the address of a variable, and may change it.
-func lent(a *ssa.Alloc) bool {
+// addressPassed reports whether a call receives the address of a and may thus
+// modify it.
+func addressPassed(a *ssa.Alloc) bool {
 	return slices.ContainsFunc(*a.Referrers(), func(r ssa.Instruction) bool {
 		c, ok := r.(ssa.CallInstruction)
 		return ok && slices.Contains(c.Common().Args, ssa.Value(a))
 	})
 }
 
-// callKey is the outcome of a call. A call of no meaning on the result of a
-// catalogued call, or with an error among its arguments, has theirs; one that
-// answers yes or no (rows.Next) has its own.
-func (b *builder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
+// callKey returns the key for the outcome of c. A method on the result of a catalog
+// call, or an error wrapper, shares the key of its operand. A bool result such as
+// that of rows.Next has its own.
+func (b *funcBuilder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
 	if isB {
-		return ir.Key{Kind: 'c', A: b.nodeID(c), Bool: true}
+		return ir.Key{Kind: 'c', Index: b.nodeID(c), Bool: true}
 	}
 	if k := b.resultMethodKey(c, depth); k.Kind != 0 {
 		k.Bool = isB // cmd.Result() of a claim tells both
@@ -89,16 +91,17 @@ func (b *builder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
 			return k
 		}
 	}
-	return ir.Key{Kind: 'c', A: b.nodeID(c)}
+	return ir.Key{Kind: 'c', Index: b.nodeID(c)}
 }
 
-// wrappedKey: errors.Wrap(err, "...") is nil where err is.
-func (b *builder) wrappedKey(c *ssa.Call, depth int) ir.Key {
+// wrappedKey returns the key of err for a call such as errors.Wrap(err, "..."),
+// which is nil if err is.
+func (b *funcBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 	fn := c.Call.StaticCallee()
 	if fn == nil || b.hasEntry(c) {
 		return ir.Key{}
 	}
-	if m, i := ssax.MakerOf(fn, ssax.MakerDepth); m == ssax.NilForNil {
+	if m, i := ssax.ResultNilness(fn, ssax.MakerDepth); m == ssax.NilIfArgNil {
 		return b.key(c.Call.Args[i], depth-1)
 	}
 	if fn.Blocks != nil && !strings.Contains(strings.ToLower(fn.Name()), "wrap") {
@@ -117,8 +120,9 @@ func (b *builder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 	return ir.Key{}
 }
 
-// resultMethodKey: cmd.Err(), row.Scan(&id), future.Get(ctx).
-func (b *builder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
+// resultMethodKey returns the key of the catalog call whose result c inspects, as
+// cmd.Err() and future.Get(ctx) do.
+func (b *funcBuilder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
 	recv, _ := ssax.ReceiverAndArgs(&c.Call)
 	if recv == nil || b.hasEntry(c) {
 		return ir.Key{}
@@ -126,8 +130,8 @@ func (b *builder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
 	return b.resultKey(recv, depth)
 }
 
-// resultKey is the outcome of the catalogued call that v is the result of.
-func (b *builder) resultKey(v ssa.Value, depth int) ir.Key {
+// resultKey returns the key of the catalog call that produced v.
+func (b *funcBuilder) resultKey(v ssa.Value, depth int) ir.Key {
 	if depth <= 0 { // a variable may be set to a result of its own
 		return ir.Key{}
 	}
@@ -135,17 +139,17 @@ func (b *builder) resultKey(v ssa.Value, depth int) ir.Key {
 		switch x := v.(type) {
 		case *ssa.Call:
 			if b.hasEntry(x) {
-				return ir.Key{Kind: 'c', A: b.nodeID(x)}
+				return ir.Key{Kind: 'c', Index: b.nodeID(x)}
 			}
 			return b.resultMethodKey(x, depth-1)
 		case *ssa.Extract:
 			v = x.Tuple
 			continue
 		case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
-			v = operand(x.(ssa.Instruction))
+			v = firstOperand(x.(ssa.Instruction))
 			continue
 		case *ssa.FieldAddr: // a method of an embedded type: cmd.baseCmd.Err()
-			if embedded(x) {
+			if isEmbeddedField(x) {
 				v = x.X
 				continue
 			}
@@ -165,8 +169,8 @@ func (b *builder) resultKey(v ssa.Value, depth int) ir.Key {
 	return ir.Key{}
 }
 
-// embedded reports whether a field is there for its methods.
-func embedded(x *ssa.FieldAddr) bool {
+// isEmbeddedField reports whether x selects an embedded field.
+func isEmbeddedField(x *ssa.FieldAddr) bool {
 	p, ok := x.X.Type().Underlying().(*types.Pointer)
 	if !ok {
 		return false
@@ -175,50 +179,50 @@ func embedded(x *ssa.FieldAddr) bool {
 	return ok && st.Field(x.Field).Embedded()
 }
 
-func (b *builder) hasEntry(c *ssa.Call) bool {
+func (b *funcBuilder) hasEntry(c *ssa.Call) bool {
 	e := b.entryOf(c.Common())
 	return e != nil
 }
 
-// source is the outcome that v carries.
-func (b *builder) source(v ssa.Value, depth int) ir.Source {
+// source returns the outcome of v as a constant or key.
+func (b *funcBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 	if depth <= 0 {
-		return ir.Source{}
+		return ir.OutcomeSource{}
 	}
 	switch x := v.(type) {
 	case *ssa.Const:
 		if x.Value == nil || x.Value.ExactString() == "false" {
-			return ir.Source{Const: ir.No}
+			return ir.OutcomeSource{Const: ir.No}
 		}
-		return ir.Source{Const: ir.Yes}
+		return ir.OutcomeSource{Const: ir.Yes}
 	case *ssa.MakeInterface, *ssa.Alloc:
-		return ir.Source{Const: ir.Yes} // a concrete error value, or &AppError{...}, is no nil error
+		return ir.OutcomeSource{Const: ir.Yes} // a concrete error value, or &AppError{...}, is no nil error
 	case *ssa.ChangeInterface:
 		return b.source(x.X, depth-1)
 	case *ssa.UnOp:
-		if ssax.VariableOf(x) != nil && ssax.IsError(x.Type()) {
-			return ir.Source{Const: ir.Yes} // a sentinel
+		if ssax.LoadedGlobal(x) != nil && ssax.IsError(x.Type()) {
+			return ir.OutcomeSource{Const: ir.Yes} // a sentinel
 		}
 	case *ssa.Call:
-		if ssax.MadeError(x, ssax.MakerDepth) || b.joinsSentinel(x) || ssax.TellsFailure(x, 6) {
-			return ir.Source{Const: ir.Yes}
+		if ssax.IsNonNilError(x, ssax.MakerDepth) || b.joinsNonNilError(x) || ssax.PropagatesError(x, 6) {
+			return ir.OutcomeSource{Const: ir.Yes}
 		}
 	case *ssa.BinOp:
 		if c := b.cond(x, depth-1); c != nil && c.Value == nil && c.OnTrue == ir.Yes && c.OnFalse == ir.No {
-			return ir.Source{Key: c.Key}
+			return ir.OutcomeSource{Key: c.Key}
 		}
 	}
-	return ir.Source{Key: b.key(v, depth)}
+	return ir.OutcomeSource{Key: b.key(v, depth)}
 }
 
-// cond says what the branches of a condition tell; nil for nothing.
-func (b *builder) cond(v ssa.Value, depth int) *ir.Cond {
+// cond returns the outcomes that each side of condition v implies, or nil.
+func (b *funcBuilder) cond(v ssa.Value, depth int) *ir.Cond {
 	if depth <= 0 {
 		return nil
 	}
 	switch x := v.(type) {
 	case *ssa.BinOp:
-		if c := b.failures(x, depth); c != nil {
+		if c := b.errorCollectionCond(x, depth); c != nil {
 			return c
 		}
 		return b.compare(x, depth)
@@ -235,10 +239,10 @@ func (b *builder) cond(v ssa.Value, depth int) *ir.Cond {
 			return &ir.Cond{Key: k, OnTrue: ir.Yes, Kind: kind, Text: kind}
 		}
 	}
-	if c := b.asserted(v); c != nil {
+	if c := b.assertionCond(v); c != nil {
 		return c
 	}
-	if c := b.failures(v, depth); c != nil {
+	if c := b.errorCollectionCond(v, depth); c != nil {
 		return c
 	}
 	if k := b.key(v, depth); k.Kind != 0 {
@@ -247,14 +251,14 @@ func (b *builder) cond(v ssa.Value, depth int) *ir.Cond {
 	return nil
 }
 
-// asserted: the ok of tx, ok := ctx.Value(key).(*Tx).
-func (b *builder) asserted(v ssa.Value) *ir.Cond {
+// assertionCond lowers a test of ok in tx, ok := ctx.Value(key).(*Tx).
+func (b *funcBuilder) assertionCond(v ssa.Value) *ir.Cond {
 	e, ok := v.(*ssa.Extract)
 	if !ok || e.Index != 1 {
 		return nil
 	}
 	a, ok := e.Tuple.(*ssa.TypeAssert)
-	if !ok || !b.classes.Carries(a.AssertedType, ssax.CarryDepth) {
+	if !ok || !b.classes.MayHoldHandle(a.AssertedType, ssax.CarryDepth) {
 		return nil
 	}
 	x := b.value(a.X, valueDepth)
@@ -264,8 +268,9 @@ func (b *builder) asserted(v ssa.Value) *ir.Cond {
 	return &ir.Cond{Value: x, OnTrue: ir.Yes, OnFalse: ir.No}
 }
 
-// predicateKey: errors.Is(err, X), isDuplicate(err): true says that err is one.
-func (b *builder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool) {
+// predicateKey returns the key of the error that a predicate such as errors.Is(err,
+// X) tests, and whether it tests the error's text.
+func (b *funcBuilder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool) {
 	if !ssax.IsBool(c.Type()) || c.Call.IsInvoke() || b.hasEntry(c) {
 		return ir.Key{}, false
 	}
@@ -281,9 +286,9 @@ func (b *builder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool) {
 	return ir.Key{}, false
 }
 
-// kindKey: what tells errors apart by their text or code is about the error:
-// err.Error(), status.Code(err).
-func (b *builder) kindKey(v ssa.Value, depth int) ir.Key {
+// kindKey returns the key of err in an expression such as err.Error() or
+// status.Code(err).
+func (b *funcBuilder) kindKey(v ssa.Value, depth int) ir.Key {
 	c, ok := v.(*ssa.Call)
 	if !ok {
 		return ir.Key{}
@@ -300,7 +305,7 @@ func (b *builder) kindKey(v ssa.Value, depth int) ir.Key {
 	return ir.Key{}
 }
 
-func (b *builder) compare(x *ssa.BinOp, depth int) *ir.Cond {
+func (b *funcBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 	if x.Op != token.EQL && x.Op != token.NEQ {
 		return nil
 	}
@@ -317,7 +322,7 @@ func (b *builder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 		out.Key, out.OnTrue, out.OnFalse = b.key(v, depth-1), ir.Yes, ir.Unknown
 	case ok && k.Value != nil && !ssax.IsBool(v.Type()): // status.Code(err) == codes.NotFound
 		out.Key, out.OnTrue, out.OnFalse, out.Kind = b.kindKey(v, depth-1), ir.Yes, ir.Unknown, true
-	case ok && k.Value == nil && b.classes.Carries(v.Type(), ssax.CarryDepth):
+	case ok && k.Value == nil && b.classes.MayHoldHandle(v.Type(), ssax.CarryDepth):
 		out.Value = b.value(v, valueDepth)
 	case ok && k.Value != nil && ssax.IsBool(v.Type()):
 		out.Key = b.key(v, depth-1)
@@ -334,13 +339,15 @@ func (b *builder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 	return out
 }
 
-// joinsSentinel: errors.Join(ErrFatal, err) is no nil, and neither is that of an error
-// which is known for none where it is joined.
-func (b *builder) joinsSentinel(c *ssa.Call) bool {
+// joinsNonNilError reports whether c calls errors.Join with a sentinel or an error
+// known to be non-nil.
+func (b *funcBuilder) joinsNonNilError(c *ssa.Call) bool {
 	fn := c.Call.StaticCallee()
 	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "errors" || fn.Name() != "Join" {
 		return false
 	}
-	errs, _ := ssax.ElementsOf(c.Call.Args[0])
-	return slices.ContainsFunc(errs, func(v ssa.Value) bool { return ssax.VariableOf(v) != nil || ssax.Only(c.Block(), v, token.NEQ) })
+	errs, _ := ssax.VariadicArgs(c.Call.Args[0])
+	return slices.ContainsFunc(errs, func(v ssa.Value) bool {
+		return ssax.LoadedGlobal(v) != nil || ssax.DominatedByNilTest(c.Block(), v, token.NEQ)
+	})
 }

@@ -24,37 +24,41 @@ type Unit struct {
 	Files []*ast.File
 	Types *types.Package
 	Info  *types.Info
-	// Target: findings are wanted here. Own: it is of the module that is linted.
+	// Target reports whether findings are reported for the package. Own reports whether
+	// it belongs to the module being analyzed.
 	Target, Own bool
-	// Generated are the files that a tool wrote.
+	// Generated is the set of generated files.
 	Generated map[string]bool
-	// Dropped are the names that code says which could not be read.
+	// Dropped is the set of identifiers used by code that the loader had to discard.
 	Dropped map[string]bool
 }
 
-// packageBuilder makes the graphs of all functions that the units reach.
+// A Lowerer translates SSA functions to the IR on demand: linking enqueues further
+// functions as it discovers them.
 type Lowerer struct {
 	Catalog *catalog.Catalog
-	Classes *ssax.Classes
+	Classes *ssax.Classifier
 	fset    *token.FileSet
 	SSA     *ssa.Program
 	Units   []*Unit
 
-	calls  map[token.Pos]*ast.CallExpr // by left parenthesis, or by defer or go
-	sends  map[token.Pos]*ast.SendStmt // by arrow
-	opted  map[token.Pos]bool          // calls that an option for acks decides, by left parenthesis
-	queue  []*ssa.Function
-	seen   map[*ssa.Function]bool
-	Ifaces map[string]IfaceMethod
-	inits  map[*ssa.Global][]ssa.Value
-	// declared is what comments say of how functions are run, by the position of their
-	// name.
-	declared map[token.Pos][]directive.Directive
-	// Declares is what comments say of methods, fields and functions, by their keys.
-	Declares map[string][]directive.Directive
-	// clientMethods remembers which methods of interfaces stand for a client's.
+	calls        map[token.Pos]*ast.CallExpr // by left parenthesis, or by defer or go
+	sends        map[token.Pos]*ast.SendStmt // by arrow
+	autoAckCalls map[token.Pos]bool          // calls that an option for acks decides, by left parenthesis
+	queue        []*ssa.Function
+	seen         map[*ssa.Function]bool
+	Ifaces       map[string]IfaceMethod
+	inits        map[*ssa.Global][]ssa.Value
+	// funcAnnotations holds the annotations on how a function is invoked, by the
+	// position of its name.
+	funcAnnotations map[token.Pos][]directive.Directive
+	// CalleeAnnotations holds the effect annotations of functions, methods and fields,
+	// by key.
+	CalleeAnnotations map[string][]directive.Directive
+	// clientMethods caches the catalog entries of interface methods that mirror a
+	// client method.
 	clientMethods map[*types.Func]*catalog.Entry
-	// modelMethods remembers which methods are generated ones that write a model.
+	// modelMethods caches the entries synthesized for sqlboiler methods.
 	modelMethods map[*types.Func]*catalog.Entry
 	// Members lists the module's interface methods and fields that can be annotated.
 	Members  []Member
@@ -89,25 +93,25 @@ type Member struct {
 // SSA program unusable.
 func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat *catalog.Catalog) *Lowerer {
 	p := &Lowerer{
-		Catalog:       cat,
-		Classes:       ssax.NewClasses(cat),
-		fset:          fset,
-		Units:         units,
-		calls:         map[token.Pos]*ast.CallExpr{},
-		sends:         map[token.Pos]*ast.SendStmt{},
-		opted:         map[token.Pos]bool{},
-		seen:          map[*ssa.Function]bool{},
-		Ifaces:        map[string]IfaceMethod{},
-		inits:         map[*ssa.Global][]ssa.Value{},
-		declared:      map[token.Pos][]directive.Directive{},
-		Declares:      map[string][]directive.Directive{},
-		clientMethods: map[*types.Func]*catalog.Entry{},
-		modelMethods:  map[*types.Func]*catalog.Entry{},
-		out:           ir.NewProgram(),
+		Catalog:           cat,
+		Classes:           ssax.NewClassifier(cat),
+		fset:              fset,
+		Units:             units,
+		calls:             map[token.Pos]*ast.CallExpr{},
+		sends:             map[token.Pos]*ast.SendStmt{},
+		autoAckCalls:      map[token.Pos]bool{},
+		seen:              map[*ssa.Function]bool{},
+		Ifaces:            map[string]IfaceMethod{},
+		inits:             map[*ssa.Global][]ssa.Value{},
+		funcAnnotations:   map[token.Pos][]directive.Directive{},
+		CalleeAnnotations: map[string][]directive.Directive{},
+		clientMethods:     map[*types.Func]*catalog.Entry{},
+		modelMethods:      map[*types.Func]*catalog.Entry{},
+		out:               ir.NewProgram(),
 	}
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
-	p.out.OutboxFuncs = storesOf(cat)
+	p.out.OutboxFuncs = configuredOutboxWriters(cat)
 	p.out.OutboxConfigured = len(cat.Outbox().Tables)+len(cat.Outbox().Functions) > 0
 	skip := map[*Unit]bool{}
 	for bad, msg := p.create(all, skip); bad != nil; bad, msg = p.create(all, skip) {
@@ -115,7 +119,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		p.out.Failures = append(p.out.Failures, ir.Failure{Package: bad.Path, Message: msg})
 	}
 	for _, u := range units {
-		p.indexCalls(u)
+		p.indexSyntax(u)
 		if u.Target {
 			p.out.Targets[u.Path] = true
 		}
@@ -137,8 +141,8 @@ func (p *Lowerer) Run(o Observer) {
 	if !p.out.Whole {
 		p.passOverTests()
 	}
-	p.findCarriers()
-	p.roots()
+	p.findEnvelopes()
+	p.enqueueAll()
 	p.Drain()
 }
 
@@ -147,6 +151,7 @@ type IfaceMethod struct {
 	Method *types.Func
 }
 
+// Enqueue schedules fn for lowering, unless it has no body or is already scheduled.
 func (p *Lowerer) Enqueue(fn *ssa.Function) {
 	if fn == nil || p.seen[fn] || len(fn.Blocks) == 0 {
 		return
@@ -155,7 +160,7 @@ func (p *Lowerer) Enqueue(fn *ssa.Function) {
 	p.queue = append(p.queue, fn)
 }
 
-// Drain builds graphs until nothing new is reached.
+// Drain lowers the scheduled functions and those that they refer to.
 func (p *Lowerer) Drain() {
 	for len(p.queue) > 0 {
 		fn := p.queue[0]
@@ -166,16 +171,17 @@ func (p *Lowerer) Drain() {
 	}
 }
 
-// indexCalls finds the call expression of a left parenthesis.
-func (p *Lowerer) indexCalls(u *Unit) {
-	p.readDirectives(u)
+// indexSyntax records the information about u that SSA does not retain: call
+// syntax, annotations and DDL literals.
+func (p *Lowerer) indexSyntax(u *Unit) {
+	p.readAnnotations(u)
 	for _, f := range u.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BasicLit:
-				p.keepDDL(n)
+				p.recordDDL(n)
 			case *ast.IfStmt:
-				p.keepOpted(n)
+				p.recordAutoAckCalls(n)
 			case *ast.CallExpr:
 				p.calls[n.Lparen] = n
 			case *ast.DeferStmt:
@@ -190,8 +196,8 @@ func (p *Lowerer) indexCalls(u *Unit) {
 	}
 }
 
-// keepDDL keeps a text that creates tables or indexes.
-func (p *Lowerer) keepDDL(l *ast.BasicLit) {
+// recordDDL records l if it creates or alters a table or unique index.
+func (p *Lowerer) recordDDL(l *ast.BasicLit) {
 	if l.Kind != token.STRING || len(l.Value) < len("create table a") || len(l.Value) > maxSchemaFile {
 		return
 	}
@@ -204,8 +210,8 @@ func (p *Lowerer) keepDDL(l *ast.BasicLit) {
 	}
 }
 
-// position is where a call, statement or function stands. A call that is
-// chained over several lines stands where its own method name does.
+// position returns the source range of the call, statement or function at pos. A
+// call in a multi-line chain starts at its own method name.
 func (p *Lowerer) position(pos token.Pos) ir.Position {
 	if !pos.IsValid() {
 		return ir.Position{}
@@ -221,8 +227,9 @@ func (p *Lowerer) position(pos token.Pos) ir.Position {
 	return ir.Position{File: filepath.ToSlash(a.Filename), Line: a.Line, Col: a.Column, EndLine: z.Line, EndCol: z.Column}
 }
 
-// text is the callee as written, at most two names long.
-func (p *Lowerer) text(pos token.Pos, c *ssa.CallCommon) string {
+// calleeText returns the source text of the callee, shortened to its last two
+// names.
+func (p *Lowerer) calleeText(pos token.Pos, c *ssa.CallCommon) string {
 	if e := p.calls[pos]; e != nil {
 		if s := exprText(e.Fun); s != "" {
 			return s
@@ -237,8 +244,8 @@ func (p *Lowerer) text(pos token.Pos, c *ssa.CallCommon) string {
 	return "func"
 }
 
-// sent is what a send does, as written.
-func (p *Lowerer) sent(pos token.Pos) string {
+// sendText describes the send statement at pos.
+func (p *Lowerer) sendText(pos token.Pos) string {
 	if s := p.sends[pos]; s != nil {
 		if text := exprText(s.Chan); text != "" {
 			return "send on " + text
@@ -269,8 +276,9 @@ func exprText(e ast.Expr) string {
 	return ""
 }
 
-// Iface names an interface method for linking and remembers it.
-func (p *Lowerer) Iface(t types.Type, m *types.Func) string {
+// RecordInterfaceCall records that method m is called through interface t and
+// returns the name of t.
+func (p *Lowerer) RecordInterfaceCall(t types.Type, m *types.Func) string {
 	key := types.TypeString(types.Unalias(t), nil)
 	if _, ok := p.Ifaces[key+"."+m.Name()]; !ok {
 		p.Ifaces[key+"."+m.Name()] = IfaceMethod{t, m}
@@ -278,16 +286,17 @@ func (p *Lowerer) Iface(t types.Type, m *types.Func) string {
 	return key
 }
 
-// initial is the value that a variable of the package is set to, if only once.
-func (p *Lowerer) initial(g *ssa.Global) ssa.Value {
+// initializer returns the value that package initialization assigns to g, or nil
+// unless there is exactly one.
+func (p *Lowerer) initializer(g *ssa.Global) ssa.Value {
 	if vs := p.inits[g]; len(vs) == 1 {
 		return vs[0]
 	}
 	return nil
 }
 
-// driverMethod is the catalog entry of a driver's method under another name of
-// the receiver.
+// driverMethod returns the catalog entry for a method of the driver type with the
+// given qualified name, or nil.
 func (p *Lowerer) driverMethod(as, method string) *catalog.Entry {
 	i := strings.LastIndexByte(as, '.')
 	if e, ok := p.Catalog.Function(catalog.Symbol{Package: as[:i], Type: as[i+1:], Name: method}); ok {
@@ -296,8 +305,8 @@ func (p *Lowerer) driverMethod(as, method string) *catalog.Entry {
 	return nil
 }
 
-// roots queues every function of the units, in source order.
-func (p *Lowerer) roots() {
+// enqueueAll schedules every function of the units, in source order.
+func (p *Lowerer) enqueueAll() {
 	for _, u := range p.Units {
 		pkg := p.SSA.Package(u.Types)
 		if pkg == nil {
@@ -305,14 +314,14 @@ func (p *Lowerer) roots() {
 		}
 		p.collectInits(pkg)
 		for _, fn := range p.DeclaredIn(pkg) {
-			for _, f := range WithLiterals(fn) {
+			for _, f := range WithClosures(fn) {
 				p.Enqueue(f)
 			}
 		}
 	}
 }
 
-// DeclaredIn are the functions and methods that a package declares, in source order.
+// DeclaredIn returns the functions and methods that pkg declares, in source order.
 func (p *Lowerer) DeclaredIn(pkg *ssa.Package) []*ssa.Function {
 	var fns []*ssa.Function
 	for _, m := range pkg.Members {
@@ -327,7 +336,7 @@ func (p *Lowerer) DeclaredIn(pkg *ssa.Package) []*ssa.Function {
 		if fns[i].Pos() != fns[j].Pos() {
 			return fns[i].Pos() < fns[j].Pos()
 		}
-		return ssax.SymbolOf(fns[i]) < ssax.SymbolOf(fns[j])
+		return ssax.FuncSymbol(fns[i]) < ssax.FuncSymbol(fns[j])
 	})
 	return fns
 }
@@ -362,7 +371,8 @@ func (p *Lowerer) collectInits(pkg *ssa.Package) {
 	}
 }
 
-func (p *Lowerer) Own(pkg *types.Package) bool {
+// IsAnalyzed reports whether pkg is one of the units.
+func (p *Lowerer) IsAnalyzed(pkg *types.Package) bool {
 	for _, u := range p.Units {
 		if u.Types == pkg {
 			return true
@@ -371,11 +381,11 @@ func (p *Lowerer) Own(pkg *types.Package) bool {
 	return false
 }
 
-// isRecord reports whether a type is a struct of the program's own, or a pointer or a
-// list of it.
+// isRecord reports whether t is a struct declared in the analyzed code, or a
+// pointer to or slice of one.
 func (p *Lowerer) isRecord(t types.Type) bool {
 	n := ssax.NamedOf(t)
-	if n == nil || n.Obj().Pkg() == nil || !p.Own(n.Obj().Pkg()) {
+	if n == nil || n.Obj().Pkg() == nil || !p.IsAnalyzed(n.Obj().Pkg()) {
 		return false
 	}
 	_, ok := n.Underlying().(*types.Struct)

@@ -13,53 +13,54 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// Column is the field of an entity or map that a column is set from.
-func Column(v *ir.Data, name string) *ir.Lineage { return v.Whole.Named(name) }
+// Column returns the lineage of the entity field or map entry that sets the named
+// column.
+func Column(v *ir.Operands, name string) *ir.Lineage { return v.Whole.Column(name) }
 
-// data reads what a call is given.
-func (b *builder) data(e *catalog.Entry, c *ssa.CallCommon) ir.Data {
-	var v ir.Data
+// operands describes the values that c passes to a read, write or statement.
+func (b *funcBuilder) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands {
+	var v ir.Operands
 	switch e.Kind {
 	case catalog.SQL:
 		v.Params, v.Whole = b.params(c, e.SQL+1)
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
 		if e.Library == modelLibrary {
-			b.modelData(c, &v)
+			b.modelOperands(c, &v)
 			return v
 		}
 		if e.Op == catalog.Index {
-			b.indexed(e, c, &v)
+			b.indexOperands(e, c, &v)
 			return v
 		}
-		if x := ssaArg(c, e.Entity); x != nil && e.Entity >= 0 {
+		if x := argAt(c, e.Entity); x != nil && e.Entity >= 0 {
 			v.Whole = b.lineage(x)
 			_, v.Many = x.Type().Underlying().(*types.Slice)
-			v.Item = strings.HasPrefix(e.Library, "dynamodb") && (e.Op == catalog.Save || e.Op == catalog.Update)
+			v.InRequest = strings.HasPrefix(e.Library, "dynamodb") && (e.Op == catalog.Save || e.Op == catalog.Update)
 		} else if e.Clause == "" {
 			_, v.Whole = b.params(c, 0)
-			v.Listed = true
+			v.FromArgs = true
 		}
 	default:
 		return v
 	}
 	b.clauses(e, c, 8, &v)
-	if x := b.model(c, 8); v.Listed && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
-		v.Whole, v.Listed = b.lineage(x), false
+	if x := b.model(c, 8); v.FromArgs && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
+		v.Whole, v.FromArgs = b.lineage(x), false
 	}
 	if e.Kind == catalog.Write {
 		v.Clauses = append(b.expressions(e, c), v.Clauses...)
-		v.Settled, v.Overwrites = b.conflict(c, 8)
-		v.Clauses = append(v.Clauses, b.raises(c, 8)...)
-		if x := ssaArg(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
+		v.OnConflict, v.Overwrites = b.conflictHandling(c, 8)
+		v.Clauses = append(v.Clauses, b.conflictExpressions(c, 8)...)
+		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
 			v.Operators = b.operators(x)
 		}
 	}
 	return v
 }
 
-// params are the arguments from an index on: one by one, and where they can't be
-// told apart, together.
-func (b *builder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole *ir.Lineage) {
+// params returns the lineage of the arguments starting at index from, individually
+// and as a union. The list is nil if the call forwards a slice.
+func (b *funcBuilder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole *ir.Lineage) {
 	_, args := ssax.ReceiverAndArgs(c)
 	if from > len(args) {
 		return nil, nil
@@ -68,12 +69,12 @@ func (b *builder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole
 	apart := true
 	for i, a := range args[from:] {
 		if c.Signature().Variadic() && from+i == len(args)-1 {
-			elements, ok := ssax.ElementsOf(a)
+			elements, ok := ssax.VariadicArgs(a)
 			apart = apart && ok
 			for _, x := range elements {
 				list = append(list, b.lineage(x))
 			}
-			all.Add(b.lineage(a).Flat())
+			all.Add(b.lineage(a).Flatten())
 			continue
 		}
 		o := b.lineage(a)
@@ -83,18 +84,19 @@ func (b *builder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole
 	if !apart {
 		list = nil
 	}
-	if all.Empty() {
+	if all.IsEmpty() {
 		all = nil
 	}
 	return list, all
 }
 
-// clauses reads the fragments of a builder's chain, this call's first.
-func (b *builder) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.Data) {
+// clauses adds the clauses of a query chain to v, starting with c and going
+// backwards.
+func (b *funcBuilder) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.Operands) {
 	if depth == 0 {
 		return
 	}
-	if text := ssaArg(c, e.Text); e.Clause != "" && e.Text >= 0 && text != nil {
+	if text := argAt(c, e.Text); e.Clause != "" && e.Text >= 0 && text != nil {
 		if only := columnNames(e, text); len(only) > 0 {
 			v.Only = append(v.Only, only...)
 		} else {
@@ -102,21 +104,21 @@ func (b *builder) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.
 		}
 	}
 	recv, _ := ssax.ReceiverAndArgs(c)
-	if call := linkBefore(recv); call != nil {
+	if call := prevInChain(recv); call != nil {
 		if above := b.entryOf(call.Common()); above != nil && !slices.Contains([]catalog.Kind{catalog.SQL, catalog.Begin}, above.Kind) {
 			b.clauses(above, call.Common(), depth-1, v)
 		}
 	}
 }
 
-// clause is the fragment that a call is given; of a map of values (SetMap, goqu.Record) one for
-// each.
-func (b *builder) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value) []ir.Clause {
+// clause returns the clause that c adds, or one clause per entry if it takes a map
+// of values.
+func (b *funcBuilder) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value) []ir.Clause {
 	params, _ := b.params(c, e.Text+1)
-	if list, ok := ssax.ElementsOf(text); ok && len(list) > 0 { // First(&x, "id = ?", id)
+	if list, ok := ssax.VariadicArgs(text); ok && len(list) > 0 { // First(&x, "id = ?", id)
 		text, params = list[0], b.lineages(list[1:])
 	}
-	if list := b.namedValues(e.Clause, text); len(list) > 0 {
+	if list := b.mapAssignments(e.Clause, text); len(list) > 0 {
 		return list
 	}
 	cl := ir.Clause{Kind: e.Clause, Params: params}
@@ -129,11 +131,12 @@ func (b *builder) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value) []
 	return []ir.Clause{cl}
 }
 
-// model is the entity that an earlier call of a chain was given: Model(p).WherePK().
-func (b *builder) model(c *ssa.CallCommon, depth int) ssa.Value {
+// model returns the entity passed to an earlier call of the chain, as in
+// Model(p).WherePK(), or nil.
+func (b *funcBuilder) model(c *ssa.CallCommon, depth int) ssa.Value {
 	for ; depth > 0; depth-- {
 		recv, _ := ssax.ReceiverAndArgs(c)
-		call := linkBefore(recv)
+		call := prevInChain(recv)
 		if call == nil {
 			return nil
 		}
@@ -142,7 +145,7 @@ func (b *builder) model(c *ssa.CallCommon, depth int) ssa.Value {
 		if e == nil {
 			return nil
 		}
-		if m, ok := ssaArg(c, e.Entity).(*ssa.MakeInterface); ok && e.Entity >= 0 {
+		if m, ok := argAt(c, e.Entity).(*ssa.MakeInterface); ok && e.Entity >= 0 {
 			if _, none := m.X.(*ssa.Const); !none { // (*Order)(nil) names the table alone
 				return m
 			}
@@ -151,15 +154,16 @@ func (b *builder) model(c *ssa.CallCommon, depth int) ssa.Value {
 	return nil
 }
 
-// columnNames are those of a list of columns that are to be written: Column("status", "seq").
+// columnNames returns the columns that a call such as Column("status", "seq")
+// selects for writing.
 func columnNames(e *catalog.Entry, text ssa.Value) []string {
-	list, ok := ssax.ElementsOf(text)
+	list, ok := ssax.VariadicArgs(text)
 	if !ok || e.Clause != "set" {
 		return nil
 	}
 	var out []string
 	for _, x := range list {
-		if name := columnNamed(x); name != "" && !strings.Contains(name, "=") {
+		if name := columnName(x); name != "" && !strings.Contains(name, "=") {
 			out = append(out, name)
 		}
 	}
@@ -168,9 +172,9 @@ func columnNames(e *catalog.Entry, text ssa.Value) []string {
 
 // This file follows the chains of calls by which libraries build statements.
 
-// linkBefore is the call of a chain that a value is the result of; of a chain that is only
-// sometimes longer, the longer one.
-func linkBefore(v ssa.Value) *ssa.Call {
+// prevInChain returns the call that produced v, or nil. If a chain is extended
+// conditionally, it returns the end of the longer chain.
+func prevInChain(v ssa.Value) *ssa.Call {
 	if p, ok := v.(*ssa.Phi); ok {
 		for _, e := range p.Edges {
 			if c, ok := e.(*ssa.Call); ok {
@@ -185,15 +189,16 @@ func linkBefore(v ssa.Value) *ssa.Call {
 	return c
 }
 
-// readsModel is the call that ends a chain by reading into the model that an earlier one of it
-// was given: NewSelect().Model(p).Where(...).Scan(ctx). Nil where it has a destination itself.
-func (b *builder) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.CallInstruction {
+// readsModel returns the call that reads into the model passed to i, as Scan does
+// in NewSelect().Model(p).Scan(ctx). It returns nil if there is none or that call
+// has its own destination.
+func (b *funcBuilder) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.CallInstruction {
 	link, ok := i.(*ssa.Call)
 	if !ok || e.Kind != catalog.Bind || e.Entity < 0 {
 		return nil
 	}
 	for range 8 {
-		next := linkBehind(link)
+		next := nextInChain(link)
 		if next == nil {
 			return nil
 		}
@@ -202,7 +207,7 @@ func (b *builder) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.CallIn
 			return nil
 		case x.Kind == catalog.Read:
 			if _, args := ssax.ReceiverAndArgs(next.Common()); len(args) > 1 {
-				if list, ok := ssax.ElementsOf(args[1]); !ok || len(list) > 0 {
+				if list, ok := ssax.VariadicArgs(args[1]); !ok || len(list) > 0 {
 					return nil
 				}
 			}
@@ -215,8 +220,8 @@ func (b *builder) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.CallIn
 	return nil
 }
 
-// linkBehind is the call of a chain that is made on the result of another.
-func linkBehind(c *ssa.Call) *ssa.Call {
+// nextInChain returns the method call whose receiver is the result of c, or nil.
+func nextInChain(c *ssa.Call) *ssa.Call {
 	for _, r := range *c.Referrers() {
 		if next, ok := r.(*ssa.Call); ok {
 			if recv, _ := ssax.ReceiverAndArgs(next.Common()); recv == c {
@@ -227,22 +232,22 @@ func linkBehind(c *ssa.Call) *ssa.Call {
 	return nil
 }
 
-// rawEffects are what a query does whose text an earlier call of the chain was given:
-// session.Query(text, args...).Exec(), db.NewRaw(text, args...).Scan(ctx). nil where there is
-// no such call, or its text is not known.
-func (b *builder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
+// rawEffects returns the effects of a query whose text was passed to an earlier
+// call of the chain, as in session.Query(text).Exec(). It returns nil if there is
+// no such call or the text is unknown.
+func (b *funcBuilder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
 	call, given := b.rawQuery(c, 8)
 	if call == nil {
 		return nil
 	}
-	text := textArg(call, given.SQL)
+	text := sqlArg(call, given.SQL)
 	if text == nil {
 		return nil
 	}
 	statements := sqltext.Parse(b.text(text, textDepth)...)
-	base.Text = b.givenText(text)
+	base.SQLParam = b.stringParam(text)
 	if len(statements) == 0 {
-		if base.Text == nil {
+		if base.SQLParam == nil {
 			return nil
 		}
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
@@ -250,12 +255,12 @@ func (b *builder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon
 	if from := given.SQL + 1; e.Symbol.Type != "Stmt" {
 		base.Data.Params, base.Data.Whole = b.params(call, from)
 	} else { // a prepared statement is given its values when it runs
-		if from = 0; len(c.Args) > 0 && IsContext(ssaArg(c, 0).Type()) {
+		if from = 0; len(c.Args) > 0 && IsContext(argAt(c, 0).Type()) {
 			from = 1
 		}
 		base.Data.Params, base.Data.Whole = b.params(c, from)
 	}
-	base.Data.Listed = false
+	base.Data.FromArgs = false
 	var out []ir.Effect
 	for i := range statements {
 		x, s := base, &statements[i]
@@ -265,7 +270,7 @@ func (b *builder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon
 		if s.Verb == sqltext.VerbUnknown {
 			x.Statement = s
 			out = append(out, x)
-		} else if fromSQL(&x, s, e.Symbol.Name) {
+		} else if applyStatement(&x, s, e.Symbol.Name) {
 			x.Conditional = x.Conditional || e.Op == catalog.Conditional
 			out = append(out, x)
 		}
@@ -273,8 +278,9 @@ func (b *builder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon
 	return out
 }
 
-// rawQuery is the call of a chain that was given a statement's text.
-func (b *builder) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *catalog.Entry) {
+// rawQuery returns the call in the chain of c that takes the SQL text, and its
+// entry.
+func (b *funcBuilder) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *catalog.Entry) {
 	recv, _ := ssax.ReceiverAndArgs(c)
 	for range 3 {
 		x, ok := recv.(*ssa.Extract)

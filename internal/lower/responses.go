@@ -13,49 +13,50 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// reply tells the status that a call sets, by the number that it is given beside, or
-// through, what answers the request.
-func (b *builder) reply(c *ssa.CallCommon) ir.Reply {
+// response classifies the HTTP status that c sends, using a constant passed to or
+// along with a response writer.
+func (b *funcBuilder) response(c *ssa.CallCommon) ir.Response {
 	recv, args := ssax.ReceiverAndArgs(c)
-	through := recv != nil && responds(recv.Type())
-	if !through && !slices.ContainsFunc(args, givenToRespond) {
-		return ir.NoReply
+	through := recv != nil && isResponder(recv.Type())
+	if !through && !slices.ContainsFunc(args, isResponderArg) {
+		return ir.NoResponse
 	}
 	for _, a := range args {
 		if status, ok := statusOf(a); ok && (status == 201 || status == 202) {
-			return ir.Promises
+			return ir.ResponseAccepted
 		} else if ok && status < 300 {
-			return ir.Accepts
+			return ir.ResponseOK
 		} else if ok && status < 600 {
-			return ir.Refuses
+			return ir.ResponseError
 		}
 	}
 	name := strings.ToLower(calledName(c))
 	if through {
 		if strings.Contains(name, "status") || strings.HasPrefix(name, "writeheader") || strings.HasPrefix(name, "abort") {
-			return ir.SomeReply
+			return ir.ResponseUnknown
 		}
-		return ir.NoReply
+		return ir.NoResponse
 	}
-	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || heuristic.HasAny(name, "err", "fail", "bad", "internal", "problem") {
-		return ir.SomeReply // a helper of the module's own
+	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || heuristic.ContainsAny(name, "err", "fail", "bad", "internal", "problem") {
+		return ir.ResponseUnknown // a helper of the module's own
 	}
-	return ir.NoReply
+	return ir.NoResponse
 }
 
-// givenToRespond: an argument, whatever interface it is handed on as, answers a request.
-func givenToRespond(v ssa.Value) bool {
+// isResponderArg reports whether v is a response writer, possibly converted to
+// another interface.
+func isResponderArg(v ssa.Value) bool {
 	switch x := v.(type) {
 	case *ssa.MakeInterface:
 		v = x.X
 	case *ssa.ChangeInterface:
 		v = x.X
 	}
-	return responds(v.Type())
+	return isResponder(v.Type())
 }
 
-// responds: a value of the type answers a request.
-func responds(t types.Type) bool {
+// isResponder reports whether a value of type t can send an HTTP response.
+func isResponder(t types.Type) bool {
 	n := ssax.NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil || n.Obj().Name() == "Request" || strings.HasSuffix(n.Obj().Name(), "ProxyRequest") {
 		return false
@@ -63,7 +64,7 @@ func responds(t types.Type) bool {
 	return n.Obj().Name() == "ResponseWriter" || ssax.IsRequest(t)
 }
 
-// statusOf is a constant that may be the status of a response, or that one is made with.
+// statusOf returns the HTTP status that v is, or is constructed from.
 func statusOf(v ssa.Value) (int64, bool) {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
@@ -85,7 +86,7 @@ func statusOf(v ssa.Value) (int64, bool) {
 	return status, exact && status >= 100
 }
 
-// calledName is the name of what is called.
+// calledName returns the name of the called function or method, or "".
 func calledName(c *ssa.CallCommon) string {
 	if c.IsInvoke() {
 		return c.Method.Name()
@@ -96,10 +97,10 @@ func calledName(c *ssa.CallCommon) string {
 	return ""
 }
 
-// Agrees: a 2xx.
-func Agrees(r ir.Reply) bool { return r == ir.Accepts || r == ir.Promises }
+// IsSuccess reports whether r is a 2xx status.
+func IsSuccess(r ir.Response) bool { return r == ir.ResponseOK || r == ir.ResponseAccepted }
 
-// Replies: the function is given what answers a request.
-func Replies(f *ir.Func) bool {
+// CanRespond reports whether f takes a response writer or server request.
+func CanRespond(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Type == "ResponseWriter" || q.Request })
 }

@@ -12,17 +12,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// indexed reads a call that puts a document into a search engine: of a request that is made
-// first, its body; of a builder's chain, the document that it was given; of both and of options,
-// whether one tells the document's version.
-func (b *builder) indexed(e *catalog.Entry, c *ssa.CallCommon, v *ir.Data) {
+// indexOperands describes a write to a search index: the document, and whether an
+// option makes the write conditional on its version.
+func (b *funcBuilder) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.Operands) {
 	recv, args := ssax.ReceiverAndArgs(c)
-	doc := ssaArg(c, e.Entity)
+	doc := argAt(c, e.Entity)
 	switch {
 	case e.Entity >= 0 && doc != nil:
-		v.Whole, v.Item = b.lineage(doc), strings.HasSuffix(ssax.TypeName(doc.Type()), "Req")
+		v.Whole, v.InRequest = b.lineage(doc), strings.HasSuffix(ssax.TypeName(doc.Type()), "Req")
 	case recv != nil && strings.HasSuffix(ssax.TypeName(recv.Type()), "Request"):
-		v.Whole, v.Item = b.lineage(recv), true
+		v.Whole, v.InRequest = b.lineage(recv), true
 	default:
 		if x := b.model(c, 12); x != nil {
 			v.Whole = b.lineage(x)
@@ -30,11 +29,11 @@ func (b *builder) indexed(e *catalog.Entry, c *ssa.CallCommon, v *ir.Data) {
 	}
 	told := false
 	for _, a := range args {
-		options, _ := ssax.ElementsOf(a)
-		told = told || slices.ContainsFunc(options, tellsVersion)
+		options, _ := ssax.VariadicArgs(a)
+		told = told || slices.ContainsFunc(options, isVersionOption)
 	}
-	for call := linkBefore(recv); call != nil && !told; call = linkBefore(recv) {
-		told = tellsVersion(call)
+	for call := prevInChain(recv); call != nil && !told; call = prevInChain(recv) {
+		told = isVersionOption(call)
 		recv, _ = ssax.ReceiverAndArgs(call.Common())
 	}
 	if told {
@@ -42,11 +41,11 @@ func (b *builder) indexed(e *catalog.Entry, c *ssa.CallCommon, v *ir.Data) {
 	}
 }
 
-func tellsVersion(option ssa.Value) bool {
+func isVersionOption(option ssa.Value) bool {
 	c, ok := option.(*ssa.Call)
-	return ok && c.Call.StaticCallee() != nil && heuristic.HasAny(c.Call.StaticCallee().Name(), "Version", "IfSeqNo")
+	return ok && c.Call.StaticCallee() != nil && heuristic.ContainsAny(c.Call.StaticCallee().Name(), "Version", "IfSeqNo")
 }
 
-// Refilled reports whether nothing is lost with what a write stores: a cache is filled again.
-// A search engine's document is a copy too, but one that nobody makes again.
-func Refilled(e *ir.Effect) bool { return e.Cache && e.Op != catalog.Index }
+// IsExpendable reports whether losing the write is harmless, as with a cache. A
+// search document is also a copy, but it is not rebuilt on demand.
+func IsExpendable(e *ir.Effect) bool { return e.Cache && e.Op != catalog.Index }

@@ -16,14 +16,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// Configured reports whether the arguments of a call configure how deliveries
-// are acked.
-func Configured(e *catalog.Entry) bool {
+// TakesConsumerSettings reports whether the arguments of e may configure how
+// messages are acknowledged.
+func TakesConsumerSettings(e *catalog.Entry) bool {
 	return e.Kind == catalog.Consumer || e.Kind == catalog.Receive || e.Kind == catalog.Handler
 }
 
-// settings reads the configuration that a call is given.
-func (b *builder) settings(c *ssa.CallCommon) []ir.Setting {
+// settings returns the consumer options passed to c, sorted by name.
+func (b *funcBuilder) settings(c *ssa.CallCommon) []ir.Setting {
 	r := &settingReader{b: b}
 	_, args := ssax.ReceiverAndArgs(c)
 	for i, a := range args {
@@ -32,8 +32,8 @@ func (b *builder) settings(c *ssa.CallCommon) []ir.Setting {
 			continue
 		}
 		if ssax.IsBool(a.Type()) {
-			if key := b.switchKey(a); key != "" {
-				r.add("#"+strconv.Itoa(i), Placed+key)
+			if key := b.flagLocation(a); key != "" {
+				r.add("#"+strconv.Itoa(i), SettingRefPrefix+key)
 			}
 			continue
 		}
@@ -43,25 +43,25 @@ func (b *builder) settings(c *ssa.CallCommon) []ir.Setting {
 	return slices.Compact(r.out)
 }
 
-// Placed begins the value of a setting that stands elsewhere: in a field, a variable
-// or a parameter, whose key follows.
-const Placed = "@"
+// SettingRefPrefix marks a setting value that is the location key of a field,
+// global or parameter.
+const SettingRefPrefix = "@"
 
-// switchKey names where a switch is kept.
-func (b *builder) switchKey(v ssa.Value) string {
+// flagLocation returns the location key of the bool v, or "".
+func (b *funcBuilder) flagLocation(v ssa.Value) string {
 	switch x := v.(type) {
 	case *ssa.Parameter:
 		return ir.ParamKey(b.out.Symbol, b.paramIndex(x))
 	case *ssa.UnOp:
-		return ssax.PlaceKey(x.X)
+		return ssax.LocationKey(x.X)
 	case *ssa.Field:
-		return ssax.OwnerOf(x.X.Type()) + "." + ssax.FieldName(x.X.Type(), x.Field)
+		return ssax.QualifiedName(x.X.Type()) + "." + ssax.FieldName(x.X.Type(), x.Field)
 	}
 	return ""
 }
 
 type settingReader struct {
-	b   *builder
+	b   *funcBuilder
 	out []ir.Setting
 }
 
@@ -71,7 +71,7 @@ func (r *settingReader) add(name, value string) {
 	}
 }
 
-// read takes apart a value that may be configuration; prefix is the path to it.
+// read collects the options in v. The prefix is the field path that leads to v.
 func (r *settingReader) read(prefix string, v ssa.Value, depth int) {
 	if depth == 0 || IsContext(v.Type()) {
 		return
@@ -92,24 +92,24 @@ func (r *settingReader) read(prefix string, v ssa.Value, depth int) {
 	case *ssa.MakeMap:
 		r.updates(x)
 	case *ssa.Call:
-		r.made(prefix, x)
+		r.call(prefix, x)
 	default:
-		r.other(v)
+		r.opaque(v)
 	}
 }
 
-// other: a configuration that comes from elsewhere hides what it sets.
-func (r *settingReader) other(v ssa.Value) {
+// opaque marks the settings as incomplete if v could contain options.
+func (r *settingReader) opaque(v ssa.Value) {
 	switch v.Type().Underlying().(type) {
 	case *types.Struct, *types.Map, *types.Pointer, *types.Slice:
-		r.add(ir.Unset, "?")
+		r.add(ir.UnknownSettings, "?")
 	}
 }
 
 func (r *settingReader) loaded(prefix string, x *ssa.UnOp, depth int) {
 	a, ok := x.X.(*ssa.Alloc)
 	if !ok {
-		r.other(x)
+		r.opaque(x)
 		return
 	}
 	r.alloc(prefix, a, depth)
@@ -135,7 +135,7 @@ func (r *settingReader) fields(prefix string, x ssa.Value, depth int) {
 			continue
 		}
 		name := prefix + ssax.FieldName(x.Type(), f.Field)
-		for _, v := range ssax.StoredIn(f) {
+		for _, v := range ssax.StoredValues(f) {
 			r.add(name, settingValue(v))
 		}
 		r.fields(name+".", f, depth) // a struct within the struct
@@ -150,7 +150,7 @@ func (r *settingReader) updates(m ssa.Value) {
 			if k, ok := u.Key.(*ssa.Const); ok {
 				r.add(ssax.ConstValue(k).Name, settingValue(u.Value))
 			} else {
-				r.add(ir.Unset, "?")
+				r.add(ir.UnknownSettings, "?")
 			}
 		case *ssa.ChangeType:
 			r.updates(u)
@@ -158,15 +158,16 @@ func (r *settingReader) updates(m ssa.Value) {
 	}
 }
 
-// made: an option is known by its name; other results may be given fields later.
-func (r *settingReader) made(prefix string, c *ssa.Call) {
+// call records a functional option under its name, and any fields assigned to the
+// result of c.
+func (r *settingReader) call(prefix string, c *ssa.Call) {
 	fn := c.Call.StaticCallee()
 	if fn == nil {
-		r.other(c)
+		r.opaque(c)
 		return
 	}
 	if len(fn.Blocks) > 0 {
-		r.add(ir.Unset, "?")
+		r.add(ir.UnknownSettings, "?")
 		r.fields(prefix, c, 5)
 		return
 	}
@@ -191,37 +192,38 @@ func settingValue(v ssa.Value) string {
 	return "?"
 }
 
-// keepOpted notes the calls on a branch that an option for acks without work before them
-// decides: who sets it wants each message at most once.
-func (p *Lowerer) keepOpted(s *ast.IfStmt) {
-	if !asksAutoAck(s.Cond) {
+// recordAutoAckCalls records the calls in the body of s if it tests an auto-ack
+// option. Setting such an option requests at-most-once delivery.
+func (p *Lowerer) recordAutoAckCalls(s *ast.IfStmt) {
+	if !requiresAutoAck(s.Cond) {
 		return
 	}
 	ast.Inspect(s.Body, func(n ast.Node) bool {
 		if c, ok := n.(*ast.CallExpr); ok {
-			p.opted[c.Lparen] = true
+			p.autoAckCalls[c.Lparen] = true
 		}
 		return true
 	})
 }
 
-// asksAutoAck: a condition holds where such an option is set, by its name.
-func asksAutoAck(cond ast.Expr) bool {
+// requiresAutoAck reports whether cond holds only if an option named like auto-ack
+// is set.
+func requiresAutoAck(cond ast.Expr) bool {
 	x, ok := ast.Unparen(cond).(*ast.BinaryExpr)
 	if !ok {
-		return namesAutoAck(cond)
+		return isAutoAckOption(cond)
 	}
 	switch x.Op {
 	case token.LAND:
-		return asksAutoAck(x.X) || asksAutoAck(x.Y)
+		return requiresAutoAck(x.X) || requiresAutoAck(x.Y)
 	case token.EQL:
 		no, ok := ast.Unparen(x.Y).(*ast.Ident)
-		return (namesAutoAck(x.X) || namesAutoAck(x.Y)) && !(ok && no.Name == "false")
+		return (isAutoAckOption(x.X) || isAutoAckOption(x.Y)) && !(ok && no.Name == "false")
 	}
 	return false
 }
 
-func namesAutoAck(e ast.Expr) bool {
+func isAutoAckOption(e ast.Expr) bool {
 	if c, ok := ast.Unparen(e).(*ast.CallExpr); ok {
 		e = c.Fun
 	}
@@ -230,20 +232,21 @@ func namesAutoAck(e ast.Expr) bool {
 	return strings.Contains(name, "ack") && strings.Contains(name, "auto") || name == "noack"
 }
 
-// keep notes what is stored in fields and variables of a library's types, and
-// switches: that is how a consumer's configuration gets to the loop that reads from it.
-func (b *builder) keep(s *ssa.Store) {
-	key := ssax.PlaceKey(s.Addr)
-	if _, ok := s.Val.(*ssa.Const); key == "" || !b.ofLibrary(s.Val.Type()) && !(ok && ssax.IsBool(s.Val.Type())) {
+// recordStore records library values and boolean constants stored in fields and
+// variables. They connect a consumer's configuration to its receive loop.
+func (b *funcBuilder) recordStore(s *ssa.Store) {
+	key := ssax.LocationKey(s.Addr)
+	if _, ok := s.Val.(*ssa.Const); key == "" || !b.isLibraryType(s.Val.Type()) && !(ok && ssax.IsBool(s.Val.Type())) {
 		return
 	}
 	if v := b.value(s.Val, valueDepth); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
-		b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.Kept{Func: b.out.Symbol, Value: v})
+		b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.StoredRef{Func: b.out.Symbol, Value: v})
 	}
 }
 
-// ofLibrary: types of catalogued packages, and channels of them.
-func (b *builder) ofLibrary(t types.Type) bool {
+// isLibraryType reports whether t is a type from a catalogued package or a channel
+// of one.
+func (b *funcBuilder) isLibraryType(t types.Type) bool {
 	if c, ok := t.Underlying().(*types.Chan); ok {
 		t = c.Elem()
 	}

@@ -16,12 +16,12 @@ import (
 // func (r *Repo) exec(ctx context.Context, query string, args ...any) error. What
 // such a call does is read from the text that the caller gives, as the handle is.
 
-// TextType is the type of values that can only be texts.
-const TextType = "string"
+// StringType is the Value.Type of a string that may hold SQL.
+const StringType = "string"
 
-// givenText is the parameter that a text is, itself or captured by a literal;
-// nil if it is none.
-func (b *builder) givenText(v ssa.Value) *ir.Value {
+// stringParam returns the string parameter that v refers to, directly or through a
+// capture, or nil.
+func (b *funcBuilder) stringParam(v ssa.Value) *ir.Value {
 	if c, ok := v.(*ssa.Call); ok { // db.Rebind(query)
 		if fn := c.Call.StaticCallee(); fn != nil && (fn.Name() == "Rebind" || fn.Name() == "TrimSpace") && len(c.Call.Args) > 0 {
 			v = c.Call.Args[len(c.Call.Args)-1]
@@ -33,23 +33,23 @@ func (b *builder) givenText(v ssa.Value) *ir.Value {
 	switch x := v.(type) {
 	case *ssa.Parameter:
 		if isString(x.Type()) {
-			return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(x), Type: TextType}
+			return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(x), Type: StringType}
 		}
 	case *ssa.FreeVar:
-		if isParam(capturedStores(x)) {
-			return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(x), Type: TextType}
+		if isSoleStringParam(capturedStores(x)) {
+			return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(x), Type: StringType}
 		}
 	case *ssa.Alloc:
-		if stores := ssax.StoredIn(x); isParam(stores) {
-			return b.givenText(stores[0])
+		if stores := ssax.StoredValues(x); isSoleStringParam(stores) {
+			return b.stringParam(stores[0])
 		}
 	}
 	return nil
 }
 
-// preparedText: a function that is given a text beside a statement was given the
-// statement's (sqlc's exec(ctx, stmt, query, args...)).
-func (b *builder) preparedText() *ir.Value {
+// preparedText returns the only string parameter of a function that also takes a
+// prepared statement, as sqlc's exec(ctx, stmt, query, args...) does, or nil.
+func (b *funcBuilder) preparedText() *ir.Value {
 	var text *ir.Value
 	prepared := false
 	for i, p := range b.fn.Params {
@@ -59,7 +59,7 @@ func (b *builder) preparedText() *ir.Value {
 		case isString(p.Type()) && text != nil:
 			return nil
 		case isString(p.Type()):
-			text = &ir.Value{Kind: ir.ValueParam, Index: i, Type: TextType}
+			text = &ir.Value{Kind: ir.ValueParam, Index: i, Type: StringType}
 		}
 	}
 	if !prepared {
@@ -68,7 +68,7 @@ func (b *builder) preparedText() *ir.Value {
 	return text
 }
 
-func isParam(vs []ssa.Value) bool {
+func isSoleStringParam(vs []ssa.Value) bool {
 	if len(vs) != 1 {
 		return false
 	}
@@ -81,9 +81,8 @@ func isString(t types.Type) bool {
 	return ok && b.Kind() == types.String
 }
 
-// textArgs keeps the SQL texts among the arguments of a call of a function that
-// the catalog doesn't know.
-func (b *builder) textArgs(n *ir.Node, c *ssa.CallCommon) {
+// recordSQLArgs replaces the arguments of n that look like SQL with their text.
+func (b *funcBuilder) recordSQLArgs(n *ir.Node, c *ssa.CallCommon) {
 	first := len(n.Args) - len(c.Args)
 	for i, a := range c.Args {
 		if !isString(a.Type()) {
@@ -93,12 +92,12 @@ func (b *builder) textArgs(n *ir.Node, c *ssa.CallCommon) {
 			continue
 		}
 		if parts := b.text(a, textDepth); looksLikeSQL(parts) {
-			n.Args[first+i] = &ir.Value{Kind: ir.ValueText, Name: joinParts(parts)}
+			n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: joinParts(parts)}
 		}
 	}
 }
 
-// looksLikeSQL is a quick look at how a text begins.
+// looksLikeSQL reports whether the text starts with a SQL keyword or comment.
 func looksLikeSQL(parts []sqltext.Part) bool {
 	if len(parts) == 0 || !parts[0].Known {
 		return false
@@ -149,8 +148,9 @@ func splitParts(text string) []sqltext.Part {
 	return out
 }
 
-// Given are the effects of a node's statement whose text a caller gives.
-func Given(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
+// EffectsOfSQL returns the effects of e, an effect of n, when the caller supplies
+// the given SQL text.
+func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 	method := ""
 	if n.Entry != nil {
 		method = n.Entry.Symbol.Name
@@ -159,20 +159,21 @@ func Given(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 	var out []ir.Effect
 	for i := range statements {
 		given := *e
-		given.Text = nil
-		if fromSQL(&given, &statements[i], method) {
+		given.SQLParam = nil
+		if applyStatement(&given, &statements[i], method) {
 			out = append(out, given)
 		}
 	}
 	return out
 }
 
-// listed are the values that a call which is given a statement's text hands on in a list.
-func (b *builder) listed(n *ir.Node, c *ssa.CallCommon) []*ir.Lineage {
-	if !c.Signature().Variadic() || len(c.Args) == 0 || !slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueText }) {
+// sqlArgLineage returns the lineage of the variadic arguments of a call that takes
+// a SQL text.
+func (b *funcBuilder) sqlArgLineage(n *ir.Node, c *ssa.CallCommon) []*ir.Lineage {
+	if !c.Signature().Variadic() || len(c.Args) == 0 || !slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueSQL }) {
 		return nil
 	}
-	elements, ok := ssax.ElementsOf(c.Args[len(c.Args)-1])
+	elements, ok := ssax.VariadicArgs(c.Args[len(c.Args)-1])
 	if !ok {
 		return nil
 	}

@@ -15,18 +15,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// built is a statement that squirrel makes: sq.Update("t").Set("a", x).ToSql(). Its text is
-// put together as the builder would, with the values of its placeholders.
-type built struct {
-	b      *builder
+// squirrelQuery is a statement built with squirrel, such as sq.Update("t").Set("a",
+// x).
+type squirrelQuery struct {
+	b      *funcBuilder
 	verb   string
 	table  []sqltext.Part
 	cols   []string
 	values [][]ssa.Value
-	// clauses are the conditions and what stands at the end.
-	where, end []clausePart
-	// open: a clause may be missing here.
-	open bool
+	// where holds the conditions, and suffixes the trailing clauses.
+	where, suffixes []clausePart
+	// partial reports whether a clause may be missing.
+	partial bool
 }
 
 // clausePart is a piece of text with the values of its placeholders.
@@ -37,9 +37,9 @@ type clausePart struct {
 
 const squirrel = "github.com/Masterminds/squirrel"
 
-// builtBy is the statement whose text a call of ToSql hands back, nil for any other value.
-func (b *builder) builtBy(v ssa.Value) *built {
-	v = stored(v)
+// squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
+func (b *funcBuilder) squirrelToSQL(v ssa.Value) *squirrelQuery {
+	v = soleValue(v)
 	if x, ok := v.(*ssa.Extract); ok && x.Index == 0 {
 		v = x.Tuple
 	}
@@ -47,16 +47,16 @@ func (b *builder) builtBy(v ssa.Value) *built {
 	if !ok {
 		return nil
 	}
-	name := chained(c)
+	name := squirrelFunc(c)
 	if name != "ToSql" && name != "MustSql" {
 		return nil
 	}
-	return b.builtFrom(c.Call.Args[0])
+	return b.squirrelChain(c.Call.Args[0])
 }
 
-// builtFrom is the statement that a builder has come to.
-func (b *builder) builtFrom(v ssa.Value) *built {
-	out := &built{b: b}
+// squirrelChain returns the query that the builder v represents, or nil.
+func (b *funcBuilder) squirrelChain(v ssa.Value) *squirrelQuery {
+	out := &squirrelQuery{b: b}
 	out.follow(v, 40)
 	if out.verb == "" {
 		return nil
@@ -64,11 +64,11 @@ func (b *builder) builtFrom(v ssa.Value) *built {
 	return out
 }
 
-// stored is the one value of a variable.
-func stored(v ssa.Value) ssa.Value {
+// soleValue returns the only value stored in the variable that v loads, or else v.
+func soleValue(v ssa.Value) ssa.Value {
 	if u, ok := v.(*ssa.UnOp); ok && u.Op == token.MUL {
 		if a, ok := u.X.(*ssa.Alloc); ok {
-			if vs := ssax.StoredIn(a); len(vs) == 1 {
+			if vs := ssax.StoredValues(a); len(vs) == 1 {
 				return vs[0]
 			}
 		}
@@ -76,8 +76,8 @@ func stored(v ssa.Value) ssa.Value {
 	return v
 }
 
-// chained is the name of a function of squirrel's that is called, "" for any other.
-func chained(c *ssa.Call) string {
+// squirrelFunc returns the name of the squirrel function that c calls, or "".
+func squirrelFunc(c *ssa.Call) string {
 	fn := c.Call.StaticCallee()
 	if fn == nil || fn.Object() == nil || fn.Object().Pkg() == nil || fn.Object().Pkg().Path() != squirrel {
 		return ""
@@ -85,18 +85,18 @@ func chained(c *ssa.Call) string {
 	return fn.Name()
 }
 
-// follow reads a chain from its beginning. A builder that is changed on some branch alone
-// is read without that.
-func (s *built) follow(v ssa.Value, depth int) {
-	v = stored(v)
+// follow applies the calls of the chain that ends in v, first to last. At a merge
+// it follows one edge and marks the query as partial.
+func (s *squirrelQuery) follow(v ssa.Value, depth int) {
+	v = soleValue(v)
 	if p, ok := v.(*ssa.Phi); ok {
-		s.open, v = true, p.Edges[0]
+		s.partial, v = true, p.Edges[0]
 	}
 	c, ok := v.(*ssa.Call)
 	if !ok || depth == 0 {
 		return
 	}
-	name := chained(c)
+	name := squirrelFunc(c)
 	recv, args := ssax.ReceiverAndArgs(&c.Call)
 	if recv != nil {
 		s.follow(recv, depth-1)
@@ -106,7 +106,7 @@ func (s *built) follow(v ssa.Value, depth int) {
 	}
 }
 
-func (s *built) add(name string, args []ssa.Value) {
+func (s *squirrelQuery) add(name string, args []ssa.Value) {
 	switch name {
 	case "Insert", "Replace", "Update", "Delete":
 		s.verb = strings.ToUpper(name)
@@ -121,8 +121,8 @@ func (s *built) add(name string, args []ssa.Value) {
 	case "Column":
 		s.cols = append(s.cols, constText(args[0]))
 	case "Values":
-		list, ok := listed(args[0])
-		s.values, s.open = append(s.values, list), s.open || !ok
+		list, ok := sliceLiteral(args[0])
+		s.values, s.partial = append(s.values, list), s.partial || !ok
 	case "Set":
 		s.set(args[0], args[1])
 	case "SetMap":
@@ -130,13 +130,13 @@ func (s *built) add(name string, args []ssa.Value) {
 	case "Where":
 		s.where = append(s.where, s.condition(args[0], args[1:], 4))
 	case "Suffix":
-		s.end = append(s.end, s.clause(args[0], args[1:]))
+		s.suffixes = append(s.suffixes, s.clause(args[0], args[1:]))
 	case "Prefix", "PrefixExpr", "SuffixExpr", "Options":
-		s.open = true
+		s.partial = true
 	}
 }
 
-func (s *built) set(column, value ssa.Value) {
+func (s *squirrelQuery) set(column, value ssa.Value) {
 	s.cols = append(s.cols, constText(column))
 	if len(s.values) == 0 {
 		s.values = [][]ssa.Value{nil}
@@ -144,22 +144,23 @@ func (s *built) set(column, value ssa.Value) {
 	s.values[0] = append(s.values[0], value)
 }
 
-func (s *built) setMap(v ssa.Value) {
-	pairs := pairsOf(v)
-	s.open = s.open || pairs == nil
+func (s *squirrelQuery) setMap(v ssa.Value) {
+	pairs := mapEntries(v)
+	s.partial = s.partial || pairs == nil
 	for _, p := range pairs {
 		s.set(p.Key, p.Value)
 	}
 }
 
-// names are those in a list of constants, one "" for a list that is not known.
-func (s *built) names(v ssa.Value) []string {
+// names returns the string constants in the slice v, or a single "" if the slice is
+// unknown.
+func (s *squirrelQuery) names(v ssa.Value) []string {
 	if u, ok := v.(*ssa.UnOp); ok {
-		if g, ok := u.X.(*ssa.Global); ok && s.b.p.initial(g) != nil {
-			v = s.b.p.initial(g)
+		if g, ok := u.X.(*ssa.Global); ok && s.b.p.initializer(g) != nil {
+			v = s.b.p.initializer(g)
 		}
 	}
-	list, ok := listed(v)
+	list, ok := sliceLiteral(v)
 	if !ok {
 		return []string{""}
 	}
@@ -170,8 +171,8 @@ func (s *built) names(v ssa.Value) []string {
 	return out
 }
 
-// listed are the elements of a list that is written out, in their order.
-func listed(v ssa.Value) ([]ssa.Value, bool) {
+// sliceLiteral returns the elements of v and whether v is a slice literal or nil.
+func sliceLiteral(v ssa.Value) ([]ssa.Value, bool) {
 	s, ok := v.(*ssa.Slice)
 	if !ok {
 		c, none := v.(*ssa.Const)
@@ -181,12 +182,12 @@ func listed(v ssa.Value) ([]ssa.Value, bool) {
 	if !ok {
 		return nil, false
 	}
-	return ssax.ElementsIn(a), true
+	return ssax.ArrayElements(a), true
 }
 
-// pairsOf are the keys and values of a map that is written out.
-func pairsOf(v ssa.Value) []*ssa.MapUpdate {
-	m, ok := stripped(v).(*ssa.MakeMap)
+// mapEntries returns the entries of the map literal v.
+func mapEntries(v ssa.Value) []*ssa.MapUpdate {
+	m, ok := stripConversions(v).(*ssa.MakeMap)
 	if !ok {
 		return nil
 	}
@@ -209,35 +210,36 @@ func constText(v ssa.Value) string {
 	return ""
 }
 
-// clause is a text with the values of its placeholders.
-func (s *built) clause(text ssa.Value, args []ssa.Value) clausePart {
+// clause returns a SQL fragment with the values of its placeholders.
+func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
 	out := clausePart{text: s.b.text(text, textDepth)}
 	if len(args) > 0 {
-		list, ok := listed(args[0])
+		list, ok := sliceLiteral(args[0])
 		for _, x := range list {
 			out.params = append(out.params, s.b.lineage(x))
 		}
-		s.open = s.open || !ok
+		s.partial = s.partial || !ok
 	}
 	return out
 }
 
-// condition is a text, a map that compares columns (sq.Eq{"id": id}), or a list of conditions.
-func (s *built) condition(v ssa.Value, args []ssa.Value, depth int) clausePart {
-	inner := stripped(v)
+// condition translates the argument of Where: a string, a map such as sq.Eq{"id":
+// id}, or a list of conditions.
+func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, depth int) clausePart {
+	inner := stripConversions(v)
 	if isString(inner.Type()) {
 		return s.clause(v, args)
 	}
 	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}
-	op := comparing(inner.Type())
-	if list, ok := listed(inner); ok && depth > 0 && op == "" {
+	op := squirrelOperator(inner.Type())
+	if list, ok := sliceLiteral(inner); ok && depth > 0 && op == "" {
 		out := clausePart{}
 		for _, x := range list {
 			out = out.and(s.condition(x, nil, depth-1))
 		}
 		return out
 	}
-	pairs := pairsOf(v)
+	pairs := mapEntries(v)
 	if pairs == nil || op == "" {
 		return hole
 	}
@@ -255,7 +257,7 @@ func (c clausePart) and(x clausePart) clausePart {
 	return clausePart{append(c.text, x.text...), append(c.params, x.params...)}
 }
 
-func stripped(v ssa.Value) ssa.Value {
+func stripConversions(v ssa.Value) ssa.Value {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
 	}
@@ -268,8 +270,8 @@ func stripped(v ssa.Value) ssa.Value {
 	}
 }
 
-// comparing is the operator of one of squirrel's maps.
-func comparing(t types.Type) string {
+// squirrelOperator returns the SQL operator of a squirrel condition type, or "".
+func squirrelOperator(t types.Type) string {
 	switch ssax.TypeName(t) {
 	case "Eq":
 		return "="
@@ -289,16 +291,16 @@ func comparing(t types.Type) string {
 	return ""
 }
 
-// builtText is the text of a built statement, with what its placeholders are given.
-type builtText struct {
-	s      *built
+// squirrelWriter renders a squirrelQuery as SQL.
+type squirrelWriter struct {
+	s      *squirrelQuery
 	parts  []sqltext.Part
 	params []*ir.Lineage
 }
 
-// statement puts the text together.
-func (s *built) statement() ([]sqltext.Part, []*ir.Lineage) {
-	t := &builtText{s: s}
+// statement returns the SQL text and the values of its placeholders.
+func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
+	t := &squirrelWriter{s: s}
 	switch s.verb {
 	case "INSERT", "REPLACE":
 		t.insert()
@@ -319,18 +321,18 @@ func (s *built) statement() ([]sqltext.Part, []*ir.Lineage) {
 		t.text([]string{" WHERE ", " AND "}[min(i, 1)])
 		t.clause(c)
 	}
-	for _, c := range s.end {
+	for _, c := range s.suffixes {
 		t.text(" ")
 		t.clause(c)
 	}
-	if s.open {
+	if s.partial {
 		t.text(" ")
 		t.parts = append(t.parts, sqltext.Hole())
 	}
 	return t.parts, t.params
 }
 
-func (t *builtText) insert() {
+func (t *squirrelWriter) insert() {
 	s := t.s
 	t.text(s.verb + " INTO ")
 	t.parts = append(t.parts, s.table...)
@@ -350,9 +352,9 @@ func (t *builtText) insert() {
 	}
 }
 
-func (t *builtText) text(x string) { t.parts = append(t.parts, sqltext.Text(x)) }
+func (t *squirrelWriter) text(x string) { t.parts = append(t.parts, sqltext.Text(x)) }
 
-func (t *builtText) name(x string) {
+func (t *squirrelWriter) name(x string) {
 	if x == "" {
 		t.parts = append(t.parts, sqltext.Hole())
 		return
@@ -360,13 +362,13 @@ func (t *builtText) name(x string) {
 	t.text(x)
 }
 
-func (t *builtText) clause(c clausePart) {
+func (t *squirrelWriter) clause(c clausePart) {
 	t.parts, t.params = append(t.parts, c.text...), append(t.params, c.params...)
 }
 
-// value is a placeholder, or what sq.Expr says.
-func (t *builtText) value(v ssa.Value) {
-	if x, ok := stripped(v).(*ssa.Call); ok && chained(x) == "Expr" {
+// value writes the text of an sq.Expr, or else a placeholder.
+func (t *squirrelWriter) value(v ssa.Value) {
+	if x, ok := stripConversions(v).(*ssa.Call); ok && squirrelFunc(x) == "Expr" {
 		t.clause(t.s.clause(x.Call.Args[0], x.Call.Args[1:]))
 		return
 	}
@@ -374,22 +376,22 @@ func (t *builtText) value(v ssa.Value) {
 	t.params = append(t.params, t.s.b.lineage(v))
 }
 
-// builtInsert is the statement that a builder of an insert runs itself; nil for any other
-// call.
-func (b *builder) builtInsert(e *catalog.Entry, c *ssa.CallCommon) *built {
+// squirrelInsert returns the query if c executes a squirrel insert builder
+// directly, or nil.
+func (b *funcBuilder) squirrelInsert(e *catalog.Entry, c *ssa.CallCommon) *squirrelQuery {
 	if e.Symbol.Package != squirrel || e.Kind != catalog.Write || e.Op != catalog.Insert || len(c.Args) == 0 {
 		return nil
 	}
-	return b.builtFrom(c.Args[0])
+	return b.squirrelChain(c.Args[0])
 }
 
-// builtEffects are what a built statement does.
-func (b *builder) builtEffects(base ir.Effect, s *built, method string) []ir.Effect {
+// squirrelEffects returns the effects of executing s.
+func (b *funcBuilder) squirrelEffects(base ir.Effect, s *squirrelQuery, method string) []ir.Effect {
 	text, params := s.statement()
-	base.Data = ir.Data{Params: params}
+	base.Data = ir.Operands{Params: params}
 	var out []ir.Effect
 	for _, st := range sqltext.Parse(text...) {
-		if e := base; fromSQL(&e, &st, method) {
+		if e := base; applyStatement(&e, &st, method) {
 			out = append(out, e)
 		}
 	}

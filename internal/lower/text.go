@@ -22,9 +22,9 @@ const textDepth = 8
 // added to again and again each addition leads to all others.
 const textBudget = 2000
 
-// text is what is known of a string: constants, concatenation, the format of a
-// Sprintf, a variable of the package that is set once. The rest are holes.
-func (b *builder) text(v ssa.Value, depth int) []sqltext.Part {
+// text evaluates the string v through constants, concatenation, Sprintf and
+// initialized globals. Unknown parts become holes.
+func (b *funcBuilder) text(v ssa.Value, depth int) []sqltext.Part {
 	hole := []sqltext.Part{sqltext.Hole()}
 	if depth == textDepth {
 		b.textBudget = textBudget
@@ -58,28 +58,28 @@ func (b *builder) text(v ssa.Value, depth int) []sqltext.Part {
 	case *ssa.Call:
 		return b.callText(x, depth-1)
 	case *ssa.Parameter: // of a function that makes the text from what it is given
-		if a := b.textGiven[x]; a != nil {
+		if a := b.textBindings[x]; a != nil {
 			return b.text(a, depth-1)
 		}
 	}
 	return hole
 }
 
-func (b *builder) firstKnown(vs []ssa.Value, depth int) []sqltext.Part {
+func (b *funcBuilder) firstKnown(vs []ssa.Value, depth int) []sqltext.Part {
 	for _, v := range vs {
 		if _, ok := v.(*ssa.Phi); ok {
 			continue
 		}
-		if t := b.text(extended(v, vs), depth); len(t) > 0 && t[0].Known && strings.ContainsFunc(t[0].Text, unicode.IsLetter) {
+		if t := b.text(longestVariant(v, vs), depth); len(t) > 0 && t[0].Known && strings.ContainsFunc(t[0].Text, unicode.IsLetter) {
 			return t
 		}
 	}
 	return []sqltext.Part{sqltext.Hole()}
 }
 
-// extended is the one of several values to which a text is added that is another of them: with a
-// condition that stands in some statements only, say.
-func extended(v ssa.Value, vs []ssa.Value) ssa.Value {
+// longestVariant returns an element of vs that is v with a suffix, such as an
+// optional condition, or else v.
+func longestVariant(v ssa.Value, vs []ssa.Value) ssa.Value {
 	for _, x := range vs {
 		for left, depth := x, 0; depth < 4; depth++ {
 			sum, ok := left.(*ssa.BinOp)
@@ -94,10 +94,10 @@ func extended(v ssa.Value, vs []ssa.Value) ssa.Value {
 	return v
 }
 
-func (b *builder) loadText(x ssa.Value, depth int) []sqltext.Part {
+func (b *funcBuilder) loadText(x ssa.Value, depth int) []sqltext.Part {
 	switch a := x.(type) {
 	case *ssa.Global:
-		if v := b.p.initial(a); v != nil {
+		if v := b.p.initializer(a); v != nil {
 			return b.text(v, depth)
 		}
 	case *ssa.Alloc:
@@ -108,7 +108,8 @@ func (b *builder) loadText(x ssa.Value, depth int) []sqltext.Part {
 	return []sqltext.Part{sqltext.Hole()}
 }
 
-// capturedStores are what the enclosing function stores in a captured variable.
+// capturedStores returns the values that enclosing functions store in the captured
+// variable v.
 func capturedStores(v *ssa.FreeVar) []ssa.Value {
 	fn := v.Parent()
 	index := slices.Index(fn.FreeVars, v)
@@ -124,7 +125,7 @@ func capturedStores(v *ssa.FreeVar) []ssa.Value {
 			}
 			switch x := m.Bindings[index].(type) {
 			case *ssa.Alloc:
-				out = append(out, ssax.StoredIn(x)...)
+				out = append(out, ssax.StoredValues(x)...)
 			case *ssa.FreeVar:
 				out = append(out, capturedStores(x)...)
 			}
@@ -133,9 +134,9 @@ func capturedStores(v *ssa.FreeVar) []ssa.Value {
 	return out
 }
 
-// callText: what fmt.Sprintf makes, strings.TrimSpace's argument, and functions
-// that return one constant.
-func (b *builder) callText(c *ssa.Call, depth int) []sqltext.Part {
+// callText evaluates a call of fmt.Sprintf, of a text-preserving function such as
+// strings.TrimSpace, or of a function with a body.
+func (b *funcBuilder) callText(c *ssa.Call, depth int) []sqltext.Part {
 	fn := c.Call.StaticCallee()
 	if fn == nil || depth <= 0 {
 		return []sqltext.Part{sqltext.Hole()}
@@ -143,7 +144,7 @@ func (b *builder) callText(c *ssa.Call, depth int) []sqltext.Part {
 	if fn.Pkg != nil && fn.Signature.Recv() == nil {
 		switch fn.Pkg.Pkg.Path() + "." + fn.Name() {
 		case "fmt.Sprintf":
-			return b.formatted(c, depth)
+			return b.sprintfText(c, depth)
 		case "strings.TrimSpace", "strings.ReplaceAll", "strings.Replace", "github.com/jmoiron/sqlx.Rebind":
 			return b.text(c.Call.Args[0], depth)
 		}
@@ -153,16 +154,16 @@ func (b *builder) callText(c *ssa.Call, depth int) []sqltext.Part {
 	}
 	if fn.Parent() == nil && len(fn.Params) == len(c.Call.Args) {
 		for i, q := range fn.Params {
-			if isString(q.Type()) && b.textGiven[q] == nil {
-				b.textGiven[q] = c.Call.Args[i]
-				defer delete(b.textGiven, q)
+			if isString(q.Type()) && b.textBindings[q] == nil {
+				b.textBindings[q] = c.Call.Args[i]
+				defer delete(b.textBindings, q)
 			}
 		}
 	}
 	return b.returnedText(fn, depth)
 }
 
-func (b *builder) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
+func (b *funcBuilder) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
 	for _, block := range fn.Blocks {
 		if len(block.Instrs) == 0 {
 			continue
@@ -174,16 +175,16 @@ func (b *builder) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
 	return []sqltext.Part{sqltext.Hole()}
 }
 
-// formatted is the format of a Sprintf with those of its arguments in it that are known, such
-// as a constant that names the table. The verbs of others stay.
-func (b *builder) formatted(c *ssa.Call, depth int) []sqltext.Part {
+// sprintfText returns the format of a Sprintf call with its constant string
+// arguments substituted. Other verbs remain.
+func (b *funcBuilder) sprintfText(c *ssa.Call, depth int) []sqltext.Part {
 	format := b.text(c.Call.Args[0], depth)
-	args, _ := ssax.ElementsOf(c.Call.Args[1])
+	args, _ := ssax.VariadicArgs(c.Call.Args[1])
 	if len(format) != 1 || !format[0].Known || len(args) == 0 {
 		return format
 	}
 	next := 0
-	return []sqltext.Part{sqltext.Text(verbs.ReplaceAllStringFunc(format[0].Text, func(verb string) string {
+	return []sqltext.Part{sqltext.Text(formatVerb.ReplaceAllStringFunc(format[0].Text, func(verb string) string {
 		if verb == "%%" {
 			return verb
 		}
@@ -208,5 +209,5 @@ func (b *builder) formatted(c *ssa.Call, depth int) []sqltext.Part {
 	}))}
 }
 
-// verbs are those of fmt, with flags, widths and indexes.
-var verbs = regexp.MustCompile(`%[-+# 0]*(?:\[\d+\])?\d*(?:\.\d+)?(?:\[\d+\])?[a-zA-Z%]`)
+// formatVerb matches a fmt verb with its flags, width and argument index.
+var formatVerb = regexp.MustCompile(`%[-+# 0]*(?:\[\d+\])?\d*(?:\.\d+)?(?:\[\d+\])?[a-zA-Z%]`)

@@ -18,9 +18,9 @@ const valueDepth = 9
 // make the tree grow with the power of its depth.
 const valueBudget = 500
 
-// value says where an SSA value comes from. Memory is read flow-insensitively:
-// a variable is the choice of all that is stored in it. The result is a may.
-func (b *builder) value(v ssa.Value, depth int) *ir.Value {
+// value returns the symbolic value of v. Memory is treated flow-insensitively: a
+// variable is a choice among all values stored in it.
+func (b *funcBuilder) value(v ssa.Value, depth int) *ir.Value {
 	if got, ok := b.values[v]; ok {
 		return got
 	}
@@ -30,7 +30,7 @@ func (b *builder) value(v ssa.Value, depth int) *ir.Value {
 	if b.pending[v] {
 		return &ir.Value{}
 	}
-	if !b.classes.Carries(v.Type(), ssax.CarryDepth) {
+	if !b.classes.MayHoldHandle(v.Type(), ssax.CarryDepth) {
 		return b.plain(v)
 	}
 	if depth == valueDepth {
@@ -54,20 +54,20 @@ func (b *builder) value(v ssa.Value, depth int) *ir.Value {
 	return out
 }
 
-// plain is a value that carries no handle; only what names it is kept.
-func (b *builder) plain(v ssa.Value) *ir.Value {
+// plain returns the symbolic value of v when its type cannot hold a handle.
+func (b *funcBuilder) plain(v ssa.Value) *ir.Value {
 	out := &ir.Value{Type: ssax.TypeName(v.Type())}
 	if c, ok := v.(*ssa.Const); ok {
 		out = ssax.ConstValue(c)
 	}
 	if a, ok := v.(*ssa.Alloc); ok && !isStruct(a) { // captured outcome
 		out.Kind, out.Index, out.Of = ir.ValueCell, b.cellIndex(a), []*ir.Value{{}}
-		if p := b.givenText(a); p != nil {
+		if p := b.stringParam(a); p != nil {
 			out.Of[0] = p
 		}
 	}
 	if isString(v.Type()) {
-		if p := b.givenText(v); p != nil {
+		if p := b.stringParam(v); p != nil {
 			out = p
 		}
 	}
@@ -78,7 +78,7 @@ func (b *builder) plain(v ssa.Value) *ir.Value {
 	return out
 }
 
-func (b *builder) compute(v ssa.Value, depth int) *ir.Value {
+func (b *funcBuilder) compute(v ssa.Value, depth int) *ir.Value {
 	switch v := v.(type) {
 	case *ssa.Parameter:
 		return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(v)}
@@ -89,8 +89,8 @@ func (b *builder) compute(v ssa.Value, depth int) *ir.Value {
 	case *ssa.Global:
 		return &ir.Value{Kind: ir.ValueGlobal, Name: v.String()}
 	case *ssa.Function:
-		b.reach(v)
-		return &ir.Value{Kind: ir.ValueFunc, Name: ssax.SymbolOf(v), Params: len(v.Params)}
+		b.enqueue(v)
+		return &ir.Value{Kind: ir.ValueFunc, Name: ssax.FuncSymbol(v), Params: len(v.Params)}
 	case *ssa.MakeClosure:
 		return b.closure(v, depth)
 	case *ssa.Call:
@@ -105,8 +105,8 @@ func (b *builder) compute(v ssa.Value, depth int) *ir.Value {
 	return b.derived(v, depth)
 }
 
-// derived are the values that are another value seen differently.
-func (b *builder) derived(v ssa.Value, depth int) *ir.Value {
+// derived returns the symbolic value of a conversion, load or selection.
+func (b *funcBuilder) derived(v ssa.Value, depth int) *ir.Value {
 	switch v := v.(type) {
 	case *ssa.ChangeType:
 		return b.copyOf(v.X, depth)
@@ -146,24 +146,25 @@ func (b *builder) derived(v ssa.Value, depth int) *ir.Value {
 	return &ir.Value{}
 }
 
-// copyOf keeps the class of the more telling of the two types.
-func (b *builder) copyOf(x ssa.Value, depth int) *ir.Value {
+// copyOf returns a shallow copy of the value of x, which keeps the class of x if it
+// has one.
+func (b *funcBuilder) copyOf(x ssa.Value, depth int) *ir.Value {
 	out := *b.value(x, depth)
 	return &out
 }
 
-func (b *builder) closure(v *ssa.MakeClosure, depth int) *ir.Value {
+func (b *funcBuilder) closure(v *ssa.MakeClosure, depth int) *ir.Value {
 	fn := v.Fn.(*ssa.Function)
-	b.reach(fn)
-	out := &ir.Value{Kind: ir.ValueClosure, Name: ssax.SymbolOf(fn), Params: len(fn.Params)}
+	b.enqueue(fn)
+	out := &ir.Value{Kind: ir.ValueClosure, Name: ssax.FuncSymbol(fn), Params: len(fn.Params)}
 	for _, x := range v.Bindings {
 		out.Of = append(out.Of, b.value(x, depth))
 	}
 	return out
 }
 
-// field is a field of a value; what is known to be stored in it wins.
-func (b *builder) field(x ssa.Value, index, depth int) *ir.Value {
+// field returns a field of x, or the value stored in it if x is a struct literal.
+func (b *funcBuilder) field(x ssa.Value, index, depth int) *ir.Value {
 	name := ssax.FieldName(x.Type(), index)
 	base := b.value(x, depth)
 	if base.Kind == ir.ValueStruct {
@@ -174,11 +175,11 @@ func (b *builder) field(x ssa.Value, index, depth int) *ir.Value {
 			}
 		}
 	}
-	return &ir.Value{Kind: ir.ValueField, Name: name, Owner: ssax.OwnerOf(x.Type()), Of: []*ir.Value{base}}
+	return &ir.Value{Kind: ir.ValueField, Name: name, Owner: ssax.QualifiedName(x.Type()), Of: []*ir.Value{base}}
 }
 
 // load reads through a pointer.
-func (b *builder) load(x ssa.Value, depth int) *ir.Value {
+func (b *funcBuilder) load(x ssa.Value, depth int) *ir.Value {
 	switch a := x.(type) {
 	case *ssa.Alloc:
 		if isStruct(a) {
@@ -191,11 +192,11 @@ func (b *builder) load(x ssa.Value, depth int) *ir.Value {
 	return b.copyOf(x, depth)
 }
 
-// alloc is a struct under construction or the cell of a variable.
-func (b *builder) alloc(a *ssa.Alloc, depth int) *ir.Value {
+// alloc returns the value of a struct literal or the cell of a variable.
+func (b *funcBuilder) alloc(a *ssa.Alloc, depth int) *ir.Value {
 	if !isStruct(a) {
 		if len(b.fieldStores[a]) > 0 && len(b.stores[a]) == 0 {
-			return b.literal(a, depth)
+			return b.structValue(a, depth)
 		}
 		content := b.choice(b.stores[a], depth)
 		return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(a), Of: []*ir.Value{content}}
@@ -205,7 +206,7 @@ func (b *builder) alloc(a *ssa.Alloc, depth int) *ir.Value {
 			return b.copyOf(whole[0], depth)
 		}
 	}
-	return b.literal(a, depth)
+	return b.structValue(a, depth)
 }
 
 func isStruct(a *ssa.Alloc) bool {
@@ -217,8 +218,8 @@ func isStruct(a *ssa.Alloc) bool {
 	return ok
 }
 
-// choice is what one of several values is; equal ones are one.
-func (b *builder) choice(vs []ssa.Value, depth int) *ir.Value {
+// choice returns a value that may be any of vs.
+func (b *funcBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
 	out := &ir.Value{Kind: ir.ValueChoice}
 	seen := map[ssa.Value]bool{}
 	for _, v := range vs {
@@ -250,7 +251,7 @@ func (b *builder) choice(vs []ssa.Value, depth int) *ir.Value {
 	return out
 }
 
-func (b *builder) extract(v *ssa.Extract, depth int) *ir.Value {
+func (b *funcBuilder) extract(v *ssa.Extract, depth int) *ir.Value {
 	switch t := v.Tuple.(type) {
 	case *ssa.Call:
 		if out := b.contextCall(t, depth); out != nil {
@@ -273,19 +274,19 @@ func (b *builder) extract(v *ssa.Extract, depth int) *ir.Value {
 	return &ir.Value{}
 }
 
-func (b *builder) callValue(v *ssa.Call, depth int) *ir.Value {
+func (b *funcBuilder) callValue(v *ssa.Call, depth int) *ir.Value {
 	if out := b.contextCall(v, depth); out != nil {
 		return out
 	}
-	if ssax.Builtin(&v.Call) == "append" {
+	if ssax.BuiltinName(&v.Call) == "append" {
 		return b.choice(v.Call.Args, depth)
 	}
 	return &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(v)}
 }
 
-// contextCall sees through package context: WithValue and Value carry a handle,
-// the others return the context they are given.
-func (b *builder) contextCall(v *ssa.Call, depth int) *ir.Value {
+// contextCall models package context: WithValue and Value carry a handle, and the
+// other With functions return their argument.
+func (b *funcBuilder) contextCall(v *ssa.Call, depth int) *ir.Value {
 	c := v.Call
 	if c.IsInvoke() {
 		if c.Method.Name() == "Value" && IsContext(c.Value.Type()) {
@@ -306,6 +307,7 @@ func (b *builder) contextCall(v *ssa.Call, depth int) *ir.Value {
 	return nil
 }
 
+// IsContext reports whether t is context.Context.
 func IsContext(t types.Type) bool {
 	n, ok := types.Unalias(t).(*types.Named)
 	return ok && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "context" && n.Obj().Name() == "Context"
@@ -319,9 +321,9 @@ func Children(v *ir.Value) []*ir.Value {
 	return v.Of
 }
 
-// literal is a struct by what is stored in its fields.
-func (b *builder) literal(a *ssa.Alloc, depth int) *ir.Value {
-	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.OwnerOf(a.Type())}
+// structValue describes the struct a by the values stored in its fields.
+func (b *funcBuilder) structValue(a *ssa.Alloc, depth int) *ir.Value {
+	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.QualifiedName(a.Type())}
 	for _, f := range b.fieldStores[a] {
 		out.Names = append(out.Names, f.name)
 		out.Of = append(out.Of, b.value(f.value, depth))
@@ -329,16 +331,15 @@ func (b *builder) literal(a *ssa.Alloc, depth int) *ir.Value {
 	return out
 }
 
-// structOf is the local struct that an address is into, or the array whose element
-// is one: a literal among variadic arguments.
-func structOf(v ssa.Value) *ssa.Alloc {
+// baseAlloc returns the local variable that v is, or is an element of, or nil.
+func baseAlloc(v ssa.Value) *ssa.Alloc {
 	if i, ok := v.(*ssa.IndexAddr); ok {
 		v = i.X
 	}
 	return allocOf(v)
 }
 
-// allocOf is the local struct that an address is into.
+// allocOf returns v if it is a local variable, or nil.
 func allocOf(v ssa.Value) *ssa.Alloc {
 	a, _ := v.(*ssa.Alloc)
 	return a

@@ -8,7 +8,7 @@ import (
 )
 
 // node runs one node on a state.
-func (w *Walker) node(fr *frame, s *State, n *ir.Node) []*State {
+func (w *Walker) node(fr *activation, s *State, n *ir.Node) []*State {
 	switch n.Kind {
 	case ir.NodeCall:
 		w.before(fr, s, n)
@@ -26,7 +26,7 @@ func (w *Walker) node(fr *frame, s *State, n *ir.Node) []*State {
 		return w.runDefers(fr, s, n)
 	case ir.NodeStore:
 		s.setOutcome(n.Key, s.source(n.Err))
-	case ir.NodeKeep:
+	case ir.NodeBuffer:
 		w.sent(fr, s, n)
 	case ir.NodeReceive:
 		w.waited(fr, s, n)
@@ -46,8 +46,8 @@ func deferIndex(f *ir.Func, n *ir.Node) int {
 	return i
 }
 
-// runDefers runs the deferred calls that the path has met, last first.
-func (w *Walker) runDefers(fr *frame, s *State, run *ir.Node) []*State {
+// runDefers runs the calls deferred on this path in reverse order.
+func (w *Walker) runDefers(fr *activation, s *State, run *ir.Node) []*State {
 	if ret := returnAfter(fr.f, run); w.kinds && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
 		s.failed, s.expected = true, false // it is left with the error of a call
 	}
@@ -70,12 +70,12 @@ func (w *Walker) runDefers(fr *frame, s *State, run *ir.Node) []*State {
 			s.defers &^= 1 << i
 			next = append(next, w.call(fr, s, n)...)
 		}
-		states = w.unique(next)
+		states = w.mergeStates(next)
 	}
 	return states
 }
 
-// returnAfter is the return that ends the block in which deferred calls are run.
+// returnAfter returns the return node that ends the block of run, or nil.
 func returnAfter(f *ir.Func, run *ir.Node) *ir.Node {
 	at := f.BlockOf(run)
 	if at < 0 {
@@ -88,15 +88,15 @@ func returnAfter(f *ir.Func, run *ir.Node) *ir.Node {
 	return nil
 }
 
-// send: a channel whose readers publish makes a send a publish, unless what is
-// sent is code that they run.
-func (w *Walker) send(fr *frame, s *State, n *ir.Node) []*State {
+// send interprets a channel send. It counts as a publish if the channel's readers
+// publish, unless the value is a function that they run.
+func (w *Walker) send(fr *activation, s *State, n *ir.Node) []*State {
 	w.sent(fr, s, n)
 	if done := w.delegate(fr, s, n); done != nil {
 		return done
 	}
 	for _, c := range n.Args {
-		if !w.Prog.Summary.Published(fr.f, c) {
+		if !w.Prog.Summary.ChannelPublishes(fr.f, c) {
 			continue
 		}
 		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
@@ -106,10 +106,11 @@ func (w *Walker) send(fr *frame, s *State, n *ir.Node) []*State {
 	return []*State{s}
 }
 
-// call runs a call: what the catalog says of it, else what its callees do.
-func (w *Walker) call(fr *frame, s *State, n *ir.Node) []*State {
+// call interprets a call using its catalog effects, or else the summaries of its
+// callees.
+func (w *Walker) call(fr *activation, s *State, n *ir.Node) []*State {
 	switch {
-	case n.Keyed != nil && w.stores != nil:
+	case n.KeyAccess != nil && w.stores != nil:
 		return w.keyed(fr, s, n)
 	case len(n.Effects) > 0:
 		return w.effects(fr, s, n, n.Effects)
@@ -128,47 +129,48 @@ func (w *Walker) call(fr *frame, s *State, n *ir.Node) []*State {
 	for _, t := range targets {
 		out = append(out, w.enter(fr, s, n, t)...)
 	}
-	return w.unique(out)
+	return w.mergeStates(out)
 }
 
-// enter walks a callee and brings its exits back to the caller.
-func (w *Walker) enter(fr *frame, s *State, n *ir.Node, t target) []*State {
+// enter evaluates the arguments of n, walks t and returns the caller's state for
+// each exit.
+func (w *Walker) enter(fr *activation, s *State, n *ir.Node, t target) []*State {
 	if t.effect != nil {
 		return w.effect(fr, s.clone(), n, t.effect)
 	}
-	args := make([]av, len(n.Args))
+	args := make([]value, len(n.Args))
 	for i, a := range n.Args {
 		args[i] = w.eval(fr, s, a, evalDepth)
 	}
 	if n.Iface != "" && len(args) > 0 && args[0].kind != record && args[0].kind != outboxPub && args[0].kind != txHandle {
-		args[0] = av{} // the receiver behind an interface is not known
+		args[0] = value{} // the receiver behind an interface is not known
 	}
 	return w.invoke(fr, s, n, t, args)
 }
 
 // invoke walks a callee with given arguments.
-func (w *Walker) invoke(fr *frame, s *State, n *ir.Node, t target, args []av) []*State {
+func (w *Walker) invoke(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	if !w.relevant(t.f) {
-		if w.picks(t.f) {
-			return w.picked(fr, s, n, t, args)
+		if w.isGetter(t.f) {
+			return w.walkGetter(fr, s, n, t, args)
 		}
-		return w.valuesOnly(fr, s, n, t, args)
+		return w.evalReturns(fr, s, n, t, args)
 	}
 	ids := map[int]int{}
 	entry := &State{Inherited: (s.Local | s.Inherited) & w.passes}
 	for i, tx := range s.Txs {
 		ids[tx.id] = i
-		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, bare: tx.bare, Inherited: tx.Local | tx.Inherited})
+		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, implicit: tx.implicit, Inherited: tx.Local | tx.Inherited})
 	}
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrow(fr.tree, t.f.Package))
-	w.takePendings(fr, s, n, t, r)
+	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrowTree(fr.tree, t.f.Package))
+	w.resolvePending(fr, s, n, t, r)
 	w.trace.lift(fr, s, n, r)
 	var out []*State
 	for i := range r.exits {
-		out = append(out, w.leave(fr, s, n, t, r, &r.exits[i]))
+		out = append(out, w.applyExit(fr, s, n, t, r, &r.exits[i]))
 	}
 	if len(out) == 0 { // the callee never returns, or a cap was met
 		return nil
@@ -178,52 +180,52 @@ func (w *Walker) invoke(fr *frame, s *State, n *ir.Node, t target, args []av) []
 
 func bindCell(s, entry *State, c *ir.Value, i int) {
 	for _, isBool := range []bool{false, true} {
-		k := ir.Key{Kind: 'm', A: c.Index, Bool: isBool}
+		k := ir.Key{Kind: 'm', Index: c.Index, Bool: isBool}
 		if c.Kind == ir.ValueFree {
 			k.Kind = 'f'
 		} else if c.Kind != ir.ValueCell {
 			return
 		}
-		entry.setOutcome(ir.Key{Kind: 'f', A: i, Bool: isBool}, s.outcomeOf(k))
+		entry.setOutcome(ir.Key{Kind: 'f', Index: i, Bool: isBool}, s.outcomeOf(k))
 	}
 }
 
-func renameAll(in []av, ids map[int]int) []av {
-	out := make([]av, len(in))
+func renameAll(in []value, ids map[int]int) []value {
+	out := make([]value, len(in))
 	for i, a := range in {
 		out[i] = a.rename(ids)
 	}
 	return out
 }
 
-// params gives the callee's parameters the caller's values, in the callee's
-// names. A parameter of a plain type carries nothing.
-func (w *Walker) params(f *ir.Func, args []av, ids map[int]int) []av {
-	out := make([]av, len(f.Params))
+// params binds args to the parameters of f, renumbering transactions according to
+// ids.
+func (w *Walker) params(f *ir.Func, args []value, ids map[int]int) []value {
+	out := make([]value, len(f.Params))
 	for i := range out {
 		if i < len(args) {
 			out[i] = args[i].rename(ids)
 		}
 		if out[i].kind == sqlText && !w.Prog.Summary.SQLParams(f.Symbol)[i] {
-			out[i] = av{}
+			out[i] = value{}
 		}
 		if !out[i].known() && f.Params[i].Class == catalog.Pool {
-			out[i] = av{kind: pool}
+			out[i] = value{kind: pool}
 		}
 	}
 	return out
 }
 
-// unknownCall: a function that nobody has read may call the functions it is
-// given (retry.Do, errgroup's Go, sync.Once); their error is taken for its own.
-// One that registers them (a router's Post) calls them at another time, which
-// their own walk covers.
-func (w *Walker) unknownCall(fr *frame, s *State, n *ir.Node) []*State {
-	if _, ok := w.base.(HandsOver); ok && !fr.async && n.Kind == ir.NodeCall && starts(n) && !w.givesWaiting(fr, s, n) {
+// unknownCall interprets a call to a function whose body is unavailable. Functions
+// such as retry.Do and sync.Once.Do are assumed to call their function argument and
+// return its error. Other callbacks, such as HTTP routes, run later and are walked
+// as roots.
+func (w *Walker) unknownCall(fr *activation, s *State, n *ir.Node) []*State {
+	if _, ok := w.base.(HandsOver); ok && !fr.async && n.Kind == ir.NodeCall && startsGoroutine(n) && !w.passesWorker(fr, s, n) {
 		w.goCall(fr, s, n) // errgroup's Go
 		return []*State{s}
 	}
-	if !callsNow(n) && !(fr.async && starts(n)) {
+	if !runsCallbackNow(n) && !(fr.async && startsGoroutine(n)) {
 		return []*State{s}
 	}
 	for _, a := range n.Args {
@@ -239,32 +241,33 @@ func (w *Walker) unknownCall(fr *frame, s *State, n *ir.Node) []*State {
 			if a.Kind == ir.ValueClosure {
 				t.cells = a.Of
 			}
-			if w.waits(t.f, 2) {
-				w.spawn(fr, s, n, t)
+			if w.isWorker(t.f, 2) {
+				w.spawnWorker(fr, s, n, t)
 				continue
 			}
-			for _, x := range w.invoke(fr, s, n, t, make([]av, len(t.f.Params))) {
+			for _, x := range w.invoke(fr, s, n, t, make([]value, len(t.f.Params))) {
 				// errgroup's Go: another call returns the error
-				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(ir.Key{Kind: 'c', A: n.ID}) != ir.Yes {
+				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(ir.Key{Kind: 'c', Index: n.ID}) != ir.Yes {
 					out = append(out, x)
 				}
 			}
 		}
 		if len(out) > 0 {
-			return w.unique(out)
+			return w.mergeStates(out)
 		}
 	}
 	return []*State{s}
 }
 
-// starts tells by its name whether a function runs what it is given in a goroutine.
-func starts(n *ir.Node) bool {
+// startsGoroutine reports whether the callee's name suggests that it runs its
+// argument in a goroutine.
+func startsGoroutine(n *ir.Node) bool {
 	return strings.HasSuffix(n.Text, ".Go") || strings.HasSuffix(n.Text, ".TryGo") || n.Text == "time.AfterFunc"
 }
 
-// callsNow tells by its name and results whether a function runs the functions
-// it is given before it returns, or at once in a goroutine.
-func callsNow(n *ir.Node) bool {
+// runsCallbackNow reports whether the callee's name suggests that it runs its
+// function arguments immediately instead of storing them.
+func runsCallbackNow(n *ir.Node) bool {
 	name := n.Text
 	if i := strings.LastIndexByte(name, '.'); i >= 0 {
 		name = name[i+1:]

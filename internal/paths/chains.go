@@ -20,92 +20,93 @@ const (
 	maxWayDepth = 18
 )
 
-// Way is how a delivery comes to an effect: the calls from a handler down to the
-// library's function. It is a may: a call through an interface has a way through
-// each that implements it.
-type Way struct {
+// Chain is a call chain from a handler to a library call. Chains over-approximate:
+// an interface call yields one for each implementation.
+type Chain struct {
 	Handler handlers.Handler
-	Path    []Level
-	From    *valueflow.Provenance
+	Path    []Frame
+	Tracer  *valueflow.Tracer
 }
 
-// Sources is what a value at the effect is made from, with the functions called as
-// the way says.
-func (w *Way) Sources(o *ir.Lineage) ir.Sources { return w.From.At(w.Calls(), o) }
+// Sources returns the sources of o, a value in the last frame, in the context of
+// the chain.
+func (w *Chain) Sources(o *ir.Lineage) ir.Sources { return w.Tracer.At(w.Calls(), o) }
 
-// Sums are the sums that a value at the effect is or contains.
-func (w *Way) Sums(o *ir.Lineage) []ir.Sum { return w.From.SumsAt(w.Calls(), o) }
+// Sums returns the read-modify-write sums that o is or contains.
+func (w *Chain) Sums(o *ir.Lineage) []ir.Delta { return w.Tracer.DeltasAt(w.Calls(), o) }
 
-// UpTo is the way as far as a function that it goes through; of any other, that alone.
-func (w *Way) UpTo(f *ir.Func) *Way {
-	if i := slices.IndexFunc(w.Path, func(l Level) bool { return l.Func == f }); i >= 0 {
-		return &Way{w.Handler, w.Path[:i+1], w.From}
+// UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
+// is not on it.
+func (w *Chain) UpTo(f *ir.Func) *Chain {
+	if i := slices.IndexFunc(w.Path, func(l Frame) bool { return l.Func == f }); i >= 0 {
+		return &Chain{w.Handler, w.Path[:i+1], w.Tracer}
 	}
-	return &Way{w.Handler, []Level{{Func: f}}, w.From}
+	return &Chain{w.Handler, []Frame{{Func: f}}, w.Tracer}
 }
 
-// Parts are the fields of a struct at the effect that are assigned one by one, and
-// what it is made from otherwise.
-func (w *Way) Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources) {
-	return w.From.PartsAt(w.Calls(), o)
+// Parts returns the individually assigned fields of struct o and the sources of the
+// remainder.
+func (w *Chain) Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources) {
+	return w.Tracer.FieldsAt(w.Calls(), o)
 }
 
-// Consts are the constants that a value at the effect may be.
-func (w *Way) Consts(o *ir.Lineage) []string { return w.From.ConstsAt(w.Calls(), o) }
+// Consts returns the constants that o may equal.
+func (w *Chain) Consts(o *ir.Lineage) []string { return w.Tracer.ConstsAt(w.Calls(), o) }
 
-// Fresh are the functions in which what a value at the effect is made from is made anew.
-func (w *Way) Fresh(o *ir.Lineage) []string { return w.From.FreshAt(w.Calls(), o) }
+// Fresh returns the functions that generate a nondeterministic input of o.
+func (w *Chain) Fresh(o *ir.Lineage) []string { return w.Tracer.NondeterminismAt(w.Calls(), o) }
 
-// Reads are what a value at the effect was read from.
-func (w *Way) Reads(o *ir.Lineage) []valueflow.Read { return w.From.ReadsAt(w.Calls(), o) }
+// Reads returns the store reads that o depends on.
+func (w *Chain) Reads(o *ir.Lineage) []valueflow.Read { return w.Tracer.ReadsAt(w.Calls(), o) }
 
-// Statements are the same with the values that a caller hands on beside the text, and the
-// way down to the call that tells of these.
-func (w *Way) Statements(e *ir.Effect) (es []ir.Effect, level int, data *Way) {
+// Statements is like Effects but also binds the SQL parameters that a caller passes
+// along with the text. Those must be traced on the returned chain.
+func (w *Chain) Statements(e *ir.Effect) (es []ir.Effect, level int, data *Chain) {
 	es, level = w.Effects(e)
-	_, at := w.text(e)
-	if at < 0 || at == len(w.Path)-1 || len(w.Path[at].Node.List) == 0 {
+	_, at := w.sqlText(e)
+	if at < 0 || at == len(w.Path)-1 || len(w.Path[at].Node.SQLArgs) == 0 {
 		return es, level, w
 	}
 	for i := range es {
-		es[i].Data.Params, es[i].Data.Whole = w.Path[at].Node.List, nil
+		es[i].Data.Params, es[i].Data.Whole = w.Path[at].Node.SQLArgs, nil
 	}
-	return es, level, &Way{w.Handler, w.Path[:at+1], w.From}
+	return es, level, &Chain{w.Handler, w.Path[:at+1], w.Tracer}
 }
 
-// Text is the level whose call gives the text of a statement; the last where that is not
-// known.
-func (w *Way) Text(e *ir.Effect) int {
-	if _, at := w.text(e); at >= 0 {
+// TextLevel returns the index of the frame that supplies the SQL text of e, or the
+// last index if unknown.
+func (w *Chain) TextLevel(e *ir.Effect) int {
+	if _, at := w.sqlText(e); at >= 0 {
 		return at
 	}
 	return len(w.Path) - 1
 }
 
-// Aside are ways to the same by code that handles no delivery: the calls of what a delivery
-// passes on its way down to a level.
-func (w *Chains) Aside(way *Way, level int) []Way {
-	var out []Way
+// NonHandlerChains returns chains to the same effect that start in non-handler code
+// and join the given chain at or above level.
+func (w *Chains) NonHandlerChains(way *Chain, level int) []Chain {
+	var out []Chain
 	for i := level; i > 0; i-- {
 		f := way.Path[i].Func
 		if f.Parent == way.Path[i-1].Func.Symbol {
 			continue
 		}
-		for _, c := range w.From.Others(f) {
+		for _, c := range w.From.NonHandlerCallers(f) {
 			if !OnPath(way.Path[i:], c.Func) {
-				out = append(out, Way{way.Handler, append([]Level{Level(c)}, way.Path[i:]...), w.From})
+				out = append(out, Chain{way.Handler, append([]Frame{Frame(c)}, way.Path[i:]...), w.From})
 			}
 		}
 	}
 	return out
 }
 
-// text is that of a statement, and the level whose call gives it; -1 where that is not known.
-func (w *Way) text(e *ir.Effect) (string, int) {
-	v, i := e.Text, len(w.Path)-1
+// sqlText returns the SQL text of e and the index of the frame that supplies it, or
+// -1 if unknown.
+func (w *Chain) sqlText(e *ir.Effect) (string, int) {
+	v, i := e.SQLParam, len(w.Path)-1
 	for v != nil && i >= 0 {
 		switch v.Kind {
-		case ir.ValueText:
+		case ir.ValueSQL:
 			return v.Name, i
 		case ir.ValueParam:
 			v, i = w.argument(i, v.Index)
@@ -118,30 +119,32 @@ func (w *Way) text(e *ir.Effect) (string, int) {
 	return "", -1
 }
 
-// Effects are what an effect is on the way, and the level at which it is written:
-// a statement may be one that a caller hands to the function that runs it.
-func (w *Way) Effects(e *ir.Effect) ([]ir.Effect, int) {
+// Effects resolves e in the context of the chain, since its SQL text may come from
+// a caller. It also returns the index of the function that contains the text.
+func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
 	last := len(w.Path) - 1
-	if e.Text == nil || e.Statement == nil || e.Statement.Verb != sqltext.VerbUnknown {
-		return []ir.Effect{*e}, w.owner(last)
+	if e.SQLParam == nil || e.Statement == nil || e.Statement.Verb != sqltext.VerbUnknown {
+		return []ir.Effect{*e}, w.enclosingFunc(last)
 	}
-	text, at := w.text(e)
+	text, at := w.sqlText(e)
 	if at < 0 {
 		return nil, last
 	}
-	return lower.Given(w.Path[last].Node, e, text), w.owner(at)
+	return lower.EffectsOfSQL(w.Path[last].Node, e, text), w.enclosingFunc(at)
 }
 
-// argument is what the call above a level gives its function.
-func (w *Way) argument(i, index int) (*ir.Value, int) {
+// argument returns the argument for a parameter of frame i and the caller's frame
+// index. The value is nil if unknown.
+func (w *Chain) argument(i, index int) (*ir.Value, int) {
 	if i == 0 || w.Path[i].Func.Parent == w.Path[i-1].Func.Symbol || index >= len(w.Path[i-1].Node.Args) {
 		return nil, i
 	}
 	return w.Path[i-1].Node.Args[index], i - 1
 }
 
-// captured is what the literal of a level captures.
-func (w *Way) captured(i, index int) (*ir.Value, int) {
+// captured returns the binding of a captured variable of frame i and the parent's
+// frame index. The value is nil if unknown.
+func (w *Chain) captured(i, index int) (*ir.Value, int) {
 	if i == 0 || w.Path[i].Func.Parent != w.Path[i-1].Func.Symbol {
 		return nil, i
 	}
@@ -157,23 +160,25 @@ func (w *Way) captured(i, index int) (*ir.Value, int) {
 	return nil, i
 }
 
-// Literal is the innermost level of literals within the function of a level.
-func (w *Way) Literal(i int) int {
+// InnermostClosure returns the index of the innermost closure nested in the
+// function of frame i, or i.
+func (w *Chain) InnermostClosure(i int) int {
 	for i+1 < len(w.Path) && w.Path[i+1].Func.Parent == w.Path[i].Func.Symbol {
 		i++
 	}
 	return i
 }
 
-// owner is the level of the function that the literals of a level stand in.
-func (w *Way) owner(i int) int {
+// enclosingFunc returns the index of the outermost function that lexically encloses
+// frame i.
+func (w *Chain) enclosingFunc(i int) int {
 	for i > 0 && w.Path[i].Func.Parent == w.Path[i-1].Func.Symbol {
 		i--
 	}
 	return i
 }
 
-func (w *Way) Calls() []ir.Call {
+func (w *Chain) Calls() []ir.Call {
 	out := make([]ir.Call, len(w.Path))
 	for i, l := range w.Path {
 		out[i] = ir.Call{Func: l.Func, Node: l.Node}
@@ -184,27 +189,30 @@ func (w *Way) Calls() []ir.Call {
 // Ways finds how deliveries come to effects, and what makes a second one harmless.
 type Chains struct {
 	Prog *model.Program
-	From *valueflow.Provenance
+	From *valueflow.Tracer
 }
 
 // NewChains returns the call chains of p.
 func NewChains(p *model.Program) *Chains {
-	return &Chains{Prog: p, From: valueflow.NewProvenance(p.Values)}
+	return &Chains{Prog: p, From: valueflow.NewTracer(p.Values)}
 }
 
-// Sure: each call of a way runs the next function of it, and no other.
-func (w *Chains) Sure(way *Way) bool {
-	return !slices.ContainsFunc(way.Path[:len(way.Path)-1], func(l Level) bool {
+// IsCertain reports whether every call of the chain has exactly one possible
+// callee.
+func (w *Chains) IsCertain(way *Chain) bool {
+	return !slices.ContainsFunc(way.Path[:len(way.Path)-1], func(l Frame) bool {
 		return l.Node.Kind > ir.NodeDefer || l.Node.Static == "" && len(w.Prog.Calls.Resolve(l.Node).Symbols) != 1
 	})
 }
 
-// EachWrite calls do with the writes, and the statements whose text a caller gives, of what
-// handlers reach.
+// EachWrite calls do for every write reachable from a handler, including statements
+// whose text is a parameter.
 func (w *Chains) EachWrite(do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
 	w.VisitWrites(true, do)
 }
 
+// VisitWrites calls do for the writes in functions that handlers reach, or in all
+// other functions if handling is false.
 func (w *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
 	for _, s := range w.Prog.IR.Order {
 		f := w.Prog.IR.Funcs[s]
@@ -216,7 +224,7 @@ func (w *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *i
 				continue
 			}
 			for i := range n.Effects {
-				if e := &n.Effects[i]; IsWrite(e) || e.Text != nil {
+				if e := &n.Effects[i]; IsWrite(e) || e.SQLParam != nil {
 					do(f, n, e)
 				}
 			}
@@ -224,34 +232,35 @@ func (w *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *i
 	}
 }
 
-// StoredValues are the constants that the program stores in what is there already.
+// StoredValues returns the constants that the program assigns to existing rows and
+// entities.
 func (w *Chains) StoredValues() *store.StoredValues {
 	return store.CollectStoredValues(w.Prog.IR, w.From)
 }
 
-// To are the ways to a node, the shortest first; none where there are too many.
-// Those above a handler (what wraps it) are not listed, but guard as well.
-func (w *Chains) To(f *ir.Func, n *ir.Node) []Way {
-	var out []Way
-	work := [][]Level{{{f, n}}}
+// To returns the chains from handlers to n, shortest first. Middleware above a
+// handler is not included. The result is nil if a limit is exceeded.
+func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
+	var out []Chain
+	work := [][]Frame{{{f, n}}}
 	seen := map[string]bool{}
 	for len(work) > 0 {
 		path := work[0]
 		work = work[1:]
 		top := path[0].Func
-		if h, ok := w.Prog.Handlers.Takes(top.Symbol); ok {
+		if h, ok := w.Prog.Handlers.HandlerFor(top.Symbol); ok {
 			if len(out) == maxWays {
 				return nil
 			}
-			out = append(out, Way{h, path, w.From})
+			out = append(out, Chain{h, path, w.From})
 			continue
 		}
 		if len(path) == maxWayDepth || len(work) > 8*maxWays {
 			return nil
 		}
-		for _, c := range w.Callers(top) {
-			next := append([]Level{c}, path...)
-			if key := near(next); !OnPath(path, c.Func) && sameTree(path, c.Func) && !seen[key] && takes(c.Node, path[0]) {
+		for _, c := range w.HandlerCallers(top) {
+			next := append([]Frame{c}, path...)
+			if key := chainKey(next); !OnPath(path, c.Func) && sameTree(path, c.Func) && !seen[key] && passesTypeTests(c.Node, path[0]) {
 				seen[key] = true
 				work = append(work, next)
 			}
@@ -264,7 +273,9 @@ func (w *Chains) To(f *ir.Func, n *ir.Node) []Way {
 // that share them, one from each function is enough.
 const nearLevels = 4
 
-func near(path []Level) string {
+// chainKey identifies a chain by its first function and the calls nearest the
+// effect. One chain is kept for each key.
+func chainKey(path []Frame) string {
 	key := path[0].Func.Symbol
 	for _, l := range path[max(len(path)-nearLevels, 0):] {
 		key += "|" + l.Func.Symbol + "#" + strconv.Itoa(l.Node.ID)
@@ -272,31 +283,32 @@ func near(path []Level) string {
 	return key
 }
 
-// sameTree: one service of a repository is not called by another's code.
-func sameTree(path []Level, f *ir.Func) bool {
+// sameTree reports whether f may belong to the same service as every function on
+// path.
+func sameTree(path []Frame, f *ir.Func) bool {
 	tree := internalTree(f.Package)
-	return !slices.ContainsFunc(path, func(l Level) bool { return apart(tree, internalTree(l.Func.Package)) })
+	return !slices.ContainsFunc(path, func(l Frame) bool { return disjointTrees(tree, internalTree(l.Func.Package)) })
 }
 
-func OnPath(path []Level, f *ir.Func) bool {
-	return slices.ContainsFunc(path, func(l Level) bool { return l.Func == f })
+// OnPath reports whether path has a frame in f.
+func OnPath(path []Frame, f *ir.Func) bool {
+	return slices.ContainsFunc(path, func(l Frame) bool { return l.Func == f })
 }
 
-// Callers are the calls by which a handler reaches a function. A literal that is
-// made while a delivery is handled is called where it is made, whatever it is handed
-// to.
-func (w *Chains) Callers(f *ir.Func) []Level {
-	var out []Level
+// HandlerCallers returns the calls through which handlers reach f. A closure
+// created while handling a delivery is attributed to the call that receives it.
+func (w *Chains) HandlerCallers(f *ir.Func) []Frame {
+	var out []Frame
 	helpers := map[string]bool{}
 	if parent := w.Prog.IR.Funcs[f.Parent]; parent != nil {
 		for _, n := range parent.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || !Gives(n, f.Symbol) {
+			if n == nil || n.Kind > ir.NodeDefer || !UsesClosure(n, f.Symbol) {
 				continue
 			}
 			if w.Prog.Handlers.Reaches(f.Parent) {
-				out = append(out, Level{parent, n})
+				out = append(out, Frame{parent, n})
 			}
-			for _, g := range w.From.Runs(parent, n) {
+			for _, g := range w.From.Callees(parent, n) {
 				helpers[g] = true
 			}
 		}
@@ -305,39 +317,41 @@ func (w *Chains) Callers(f *ir.Func) []Level {
 		}
 	}
 	for _, c := range w.From.Callers(f) {
-		if w.Prog.Handlers.Reaches(c.Func.Symbol) && !w.lent(c.Func, helpers) {
-			out = append(out, Level(c))
+		if w.Prog.Handlers.Reaches(c.Func.Symbol) && !w.isCallbackRunner(c.Func, helpers) {
+			out = append(out, Frame(c))
 		}
 	}
 	return out
 }
 
-// lent: a helper runs the literal that it is given for whom it is given by, who
-// handles no delivery. One that takes the deliveries itself runs it for these.
-func (w *Chains) lent(f *ir.Func, helpers map[string]bool) bool {
-	if _, ok := w.Prog.Handlers.Takes(f.Symbol); ok {
+// isCallbackRunner reports whether f is, or is a closure of, one of helpers, which
+// run a callback on behalf of their caller. Handlers are excluded because they run
+// it for their own deliveries.
+func (w *Chains) isCallbackRunner(f *ir.Func, helpers map[string]bool) bool {
+	if _, ok := w.Prog.Handlers.HandlerFor(f.Symbol); ok {
 		return false
 	}
 	return helpers[f.Symbol] || f.Parent != "" && helpers[f.Parent]
 }
 
-// Gives reports whether a call runs or is given a function literal.
-func Gives(n *ir.Node, symbol string) bool {
-	is := func(v *ir.Value) bool { return holds(v, symbol, 3) }
+// UsesClosure reports whether n calls the function with the given symbol or passes
+// it as an argument.
+func UsesClosure(n *ir.Node, symbol string) bool {
+	is := func(v *ir.Value) bool { return refersToFunc(v, symbol, 3) }
 	return is(n.Dynamic) || n.Static == symbol || slices.ContainsFunc(n.Args, is) ||
 		slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return is(e.Func) })
 }
 
-func holds(v *ir.Value, symbol string, depth int) bool {
+func refersToFunc(v *ir.Value, symbol string, depth int) bool {
 	if v == nil || depth == 0 {
 		return false
 	}
 	return (v.Kind == ir.ValueClosure || v.Kind == ir.ValueFunc) && v.Name == symbol ||
-		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return holds(x, symbol, depth-1) })
+		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol, depth-1) })
 }
 
-// Redelivered reports whether a delivery of a handler may come a second time: what
-// acks it does so after the handler is done.
+// Redelivered reports whether h may receive a message twice because it is
+// acknowledged only after h has run.
 func Redelivered(h *handlers.Handler) bool {
 	switch h.Ack {
 	case ir.AckReturn, ir.AckExplicit, ir.AckOffset, ir.AckResponse:
@@ -346,8 +360,9 @@ func Redelivered(h *handlers.Handler) bool {
 	return false
 }
 
-// Below are the functions that a call may run.
-func (w *Chains) Below(f *ir.Func, n *ir.Node) []*ir.Func {
+// Callees returns the non-test functions that n may run, including closures passed
+// to it.
+func (w *Chains) Callees(f *ir.Func, n *ir.Node) []*ir.Func {
 	var out []*ir.Func
 	add := func(symbols []string) {
 		for _, s := range symbols {
@@ -356,10 +371,10 @@ func (w *Chains) Below(f *ir.Func, n *ir.Node) []*ir.Func {
 			}
 		}
 	}
-	add(w.From.Runs(f, n))
+	add(w.From.Callees(f, n))
 	for i := range n.Effects {
 		if fn := n.Effects[i].Func; fn != nil {
-			add(w.Prog.Calls.Wide(fn, f.Symbol))
+			add(w.Prog.Calls.PossibleFuncs(fn, f.Symbol))
 		}
 	}
 	for _, a := range n.Args {
@@ -370,35 +385,36 @@ func (w *Chains) Below(f *ir.Func, n *ir.Node) []*ir.Func {
 	return out
 }
 
-// IsWrite: a write that is known for what it does to a table.
+// IsWrite reports whether e writes to a table, including an outbox table.
 func IsWrite(e *ir.Effect) bool {
 	return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite
 }
 
-// Site is the call on a way that a finding on a statement points at, which the
-// function at a level makes: that of a store's method, or where the handler's own code
-// makes the statement, the statement.
-func (w *Way) Site(level int) Level {
+// Site returns the call to report for a statement issued at the given level. That
+// is the call of the store method, or the statement itself if it is in the
+// handler's own code.
+func (w *Chain) Site(level int) Frame {
 	at := level - 1
-	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wraps(at, level)) { // a wrapper that the compiler makes
+	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wrapsStore(at, level)) { // a wrapper that the compiler makes
 		at--
 	}
-	for at > 0 && kin(w.Path[at].Func, w.Path[level].Func) && w.Path[level].Func.Stores() { // a store's own helper
+	for at > 0 && sameOwner(w.Path[at].Func, w.Path[level].Func) && w.Path[level].Func.IsStoreMethod() { // a store's own helper
 		at--
 	}
-	if at < 0 || kin(w.Path[at].Func, w.Path[level].Func) {
-		return w.Path[w.Literal(level)]
+	if at < 0 || sameOwner(w.Path[at].Func, w.Path[level].Func) {
+		return w.Path[w.InnermostClosure(level)]
 	}
 	return w.Path[at]
 }
 
-// wraps: a store on top of a general one makes the call.
-func (w *Way) wraps(at, level int) bool {
+// wrapsStore reports whether frame at belongs to a store that wraps the store of
+// another package at level.
+func (w *Chain) wrapsStore(at, level int) bool {
 	f := w.Path[at].Func
-	return f.Package != w.Path[level].Func.Package && f.Stores() && w.Path[level].Func.Stores()
+	return f.Package != w.Path[level].Func.Package && f.IsStoreMethod() && w.Path[level].Func.IsStoreMethod()
 }
 
-// kin: two functions, or methods of one type, of a package.
-func kin(f, g *ir.Func) bool {
+// sameOwner reports whether f and g have the same package and receiver type.
+func sameOwner(f, g *ir.Func) bool {
 	return f.Package == g.Package && f.Receiver() == g.Receiver()
 }

@@ -5,11 +5,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// frame is a function being walked.
-type frame struct {
+// activation is the walk of one function from one entry state.
+type activation struct {
 	f      *ir.Func
-	params []av
-	free   []av
+	params []value
+	free   []value
 	root   bool
 	depth  int
 	async  bool
@@ -17,43 +17,43 @@ type frame struct {
 	entryTxs int
 	// tree is the internal tree that the root of the path is in.
 	tree string
-	// live are the keys that the rest of the function may look at.
+	// live holds the keys that the rest of the function may read.
 	live     map[ir.Key]bool
 	pendings []pending
 	done     map[*ir.Node]bool
-	pendSeen map[pendKey]bool
+	pendSeen map[pendingKey]bool
 }
 
-type pendKey struct {
+type pendingKey struct {
 	category string
 	tx       int
 	bit      Bits
 	node     *ir.Node
 }
 
-func (fr *frame) pend(p pending) {
-	k := pendKey{p.category, p.tx, p.bit, p.second.Node()}
+func (fr *activation) addPending(p pending) {
+	k := pendingKey{p.category, p.tx, p.bit, p.second.Node()}
 	if fr.pendSeen[k] {
 		return
 	}
 	if fr.pendSeen == nil {
-		fr.pendSeen = map[pendKey]bool{}
+		fr.pendSeen = map[pendingKey]bool{}
 	}
 	fr.pendSeen[k] = true
 	fr.pendings = append(fr.pendings, p)
 }
 
-// told remembers that a story of this frame or one below has this effect as its
-// site: it is told there, once, and not again in the callers.
-func (fr *frame) told(site Witness) {
+// markReported records that the effect of site has a candidate in this function, so
+// that callers do not report it again.
+func (fr *activation) markReported(site Witness) {
 	if fr.done == nil {
 		fr.done = map[*ir.Node]bool{}
 	}
 	fr.done[site.Path[len(site.Path)-1].Node] = true
 }
 
-// open are the stories that a caller may complete.
-func (fr *frame) open() []pending {
+// unresolved returns the pending pairs that a caller may complete.
+func (fr *activation) unresolved() []pending {
 	var out []pending
 	for _, p := range fr.pendings {
 		if path := p.second.Path; p.atFirst || len(path) == 0 || !fr.done[path[len(path)-1].Node] {
@@ -65,10 +65,10 @@ func (fr *frame) open() []pending {
 
 const evalDepth = 7
 
-// eval is what is known of a value on a path.
-func (w *Walker) eval(fr *frame, s *State, v *ir.Value, depth int) av {
+// eval returns the abstract value of v in state s.
+func (w *Walker) eval(fr *activation, s *State, v *ir.Value, depth int) value {
 	if v == nil || depth == 0 {
-		return av{}
+		return value{}
 	}
 	switch v.Kind {
 	case ir.ValueParam:
@@ -84,16 +84,16 @@ func (w *Walker) eval(fr *frame, s *State, v *ir.Value, depth int) av {
 	case ir.ValueField:
 		return w.evalField(fr, s, v, depth-1)
 	case ir.ValueGlobal:
-		return orClass(av{}, v.Class, true)
+		return orClass(value{}, v.Class, true)
 	case ir.ValueNil:
 		switch v.Class {
 		case catalog.Tx, catalog.Either, catalog.Pool:
-			return av{kind: none}
+			return value{kind: nilHandle}
 		}
-	case ir.ValueText:
-		return av{kind: sqlText, name: v.Name}
+	case ir.ValueSQL:
+		return value{kind: sqlText, name: v.Name}
 	case ir.ValueFunc:
-		return made(closure, v.Name, nil, nil)
+		return newValue(closure, v.Name, nil, nil)
 	case ir.ValueClosure:
 		return w.evalClosure(fr, s, v, depth-1)
 	case ir.ValueChoice:
@@ -104,38 +104,39 @@ func (w *Walker) eval(fr *frame, s *State, v *ir.Value, depth int) av {
 		return w.eval(fr, s, v.Of[0], depth-1)
 	case ir.ValueCtxValue:
 		if c := w.eval(fr, s, v.Of[0], depth-1); c.kind == ctxOf {
-			return c.of[0]
+			return c.elems[0]
 		}
 	case ir.ValueWithValue:
 		x := w.eval(fr, s, v.Of[1], depth-1)
 		if h := x.handle(); h.kind == txHandle || h.kind == outboxPub {
-			return made(ctxOf, "", nil, []av{x})
+			return newValue(ctxOf, "", nil, []value{x})
 		}
 		return w.eval(fr, s, v.Of[0], depth-1)
 	}
-	return av{}
+	return value{}
 }
 
-// guessed marks a pool that only the place it is kept in makes one.
-const guessed = "?"
+// assumedPool is the name of a pool value inferred only from being stored in a
+// field or variable.
+const assumedPool = "?"
 
-// orClass falls back on what the type of a value tells. A field or variable
-// that may be either is taken for the pool: a handle that is a transaction is
-// rarely kept where nobody can see it begin.
-func orClass(a av, c catalog.Class, kept bool) av {
+// orClass returns a if it is known, and otherwise the value implied by the type
+// class c. A stored handle that may be either a pool or a transaction is assumed to
+// be a pool, because transactions are rarely stored.
+func orClass(a value, c catalog.Class, kept bool) value {
 	if a.known() {
 		return a
 	}
 	if c == catalog.Pool {
-		return av{kind: pool}
+		return value{kind: pool}
 	}
 	if c == catalog.Either && kept {
-		return av{kind: pool, name: guessed}
+		return value{kind: pool, name: assumedPool}
 	}
-	return av{}
+	return value{}
 }
 
-func (w *Walker) evalField(fr *frame, s *State, v *ir.Value, depth int) av {
+func (w *Walker) evalField(fr *activation, s *State, v *ir.Value, depth int) value {
 	if v.Name == "<-" {
 		if got := fr.received(v.Of[0]); got.known() {
 			return got
@@ -149,7 +150,7 @@ func (w *Walker) evalField(fr *frame, s *State, v *ir.Value, depth int) av {
 		}
 		for i, n := range base.names {
 			if n == v.Name {
-				return base.of[i]
+				return base.elems[i]
 			}
 		}
 	case txHandle: // type Txn struct{ *sql.Tx }
@@ -168,19 +169,19 @@ func (w *Walker) evalField(fr *frame, s *State, v *ir.Value, depth int) av {
 		}
 	case ctxOf:
 		if v.Class != "" || v.Name == "Context" {
-			return base.of[0]
+			return base.elems[0]
 		}
 	}
-	return orClass(av{}, v.Class, true)
+	return orClass(value{}, v.Class, true)
 }
 
-func (w *Walker) evalClosure(fr *frame, s *State, v *ir.Value, depth int) av {
-	var of []av
+func (w *Walker) evalClosure(fr *activation, s *State, v *ir.Value, depth int) value {
+	var of []value
 	known := false
 	for _, x := range v.Of {
 		a := w.eval(fr, s, x, depth)
 		if a.kind == pool {
-			a = av{} // its type tells as much
+			a = value{} // its type tells as much
 		}
 		known = known || a.known()
 		of = append(of, a)
@@ -188,12 +189,12 @@ func (w *Walker) evalClosure(fr *frame, s *State, v *ir.Value, depth int) av {
 	if !known {
 		of = nil
 	}
-	return made(closure, v.Name, nil, of).trim(avDepth)
+	return newValue(closure, v.Name, nil, of).trim(avDepth)
 }
 
-func (w *Walker) evalChoice(fr *frame, s *State, v *ir.Value, depth int) av {
-	best := av{}
-	var fns []av
+func (w *Walker) evalChoice(fr *activation, s *State, v *ir.Value, depth int) value {
+	best := value{}
+	var fns []value
 	open := false
 	for _, x := range v.Of {
 		a := w.eval(fr, s, x, depth)
@@ -201,22 +202,22 @@ func (w *Walker) evalChoice(fr *frame, s *State, v *ir.Value, depth int) av {
 		if a.kind == closure {
 			fns = append(fns, a)
 		}
-		if better(a, best) {
+		if moreSpecific(a, best) {
 			best = a
 		}
 	}
 	if best.kind == pool && open {
-		return av{} // the pool unless a transaction is at hand: the path tells
+		return value{} // the pool unless a transaction is at hand: the path tells
 	}
 	if best.kind == closure && len(fns) > 1 {
-		return made(oneOf, "", nil, fns)
+		return newValue(oneOf, "", nil, fns)
 	}
 	return best
 }
 
-func (w *Walker) evalStruct(fr *frame, s *State, v *ir.Value, depth int) av {
+func (w *Walker) evalStruct(fr *activation, s *State, v *ir.Value, depth int) value {
 	var names []string
-	var of []av
+	var of []value
 	for i, n := range v.Names {
 		if a := w.eval(fr, s, v.Of[i], depth); a.known() && a.kind != pool {
 			names = append(names, n)
@@ -224,23 +225,22 @@ func (w *Walker) evalStruct(fr *frame, s *State, v *ir.Value, depth int) av {
 		}
 	}
 	if len(of) == 0 {
-		return orClass(av{}, v.Class, true)
+		return orClass(value{}, v.Class, true)
 	}
 	if len(of) == 1 && of[0].kind == outboxPub {
 		return of[0] // a decorator of a publisher is one
 	}
-	return made(record, v.Owner, names, of).trim(avDepth)
+	return newValue(record, v.Owner, names, of).trim(avDepth)
 }
 
-// where resolves the handle of an effect: the index of an open transaction,
-// InPool or InParam. A handle of transaction type that nobody saw begin is one
-// that a caller opened.
-func (w *Walker) where(fr *frame, s *State, e *ir.Effect) int {
+// txOf returns the index of the transaction in which e runs, or InPool or InParam.
+// A handle of transaction type whose Begin was not seen opens an outer transaction.
+func (w *Walker) txOf(fr *activation, s *State, e *ir.Effect) int {
 	if e.Autocommit {
 		return InPool
 	}
 	a := w.eval(fr, s, e.Handle, evalDepth)
-	if a.kind == none {
+	if a.kind == nilHandle {
 		return InPool
 	}
 	a = a.handle()

@@ -30,8 +30,8 @@ type Replying interface {
 	Replied(p *Path, f *ir.Func, n *ir.Node)
 }
 
-func (w *Walker) replied(fr *frame, states []*State, n *ir.Node) []*State {
-	if r, ok := w.base.(Replying); ok && n.Reply != ir.NoReply {
+func (w *Walker) replied(fr *activation, states []*State, n *ir.Node) []*State {
+	if r, ok := w.base.(Replying); ok && n.Response != ir.NoResponse {
 		for _, s := range states {
 			r.Replied(w.path(fr, s, n, nil), fr.f, n)
 		}
@@ -48,32 +48,32 @@ type Entering interface {
 func (w *Walker) entered(f *ir.Func, s *State) {
 	if r, ok := w.base.(Entering); ok {
 		n := &ir.Node{Pos: f.Pos, Text: f.Name}
-		r.Entered(w.path(&frame{f: f, root: true}, s, n, nil), f)
+		r.Entered(w.path(&activation{f: f, root: true}, s, n, nil), f)
 	}
 }
 
-func (w *Walker) sent(fr *frame, s *State, n *ir.Node) {
+func (w *Walker) sent(fr *activation, s *State, n *ir.Node) {
 	r, ok := w.base.(HandsOver)
 	if !ok {
 		return
 	}
 	if n.Delivery {
 		r.Took(w.path(fr, s, n, nil), fr.f)
-	} else if len(n.Taken) > 0 {
+	} else if len(n.Consumed) > 0 {
 		r.Waited(w.path(fr, s, n, nil))
 	}
-	if len(n.From) > 0 && slices.ContainsFunc(n.Args, kept) && !slices.ContainsFunc(n.Args, w.Prog.Summary.Shown) {
+	if len(n.ArgLineage) > 0 && slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect) {
 		p := w.path(fr, s, n, nil)
 		p.now.owner = 1 // what waits in the channel waits here
 		r.Sent(p, fr.f, n)
 	}
 }
 
-// kept: the channel is a field or variable. One that is made for a caller is gone with
-// the caller.
-func kept(v *ir.Value) bool { return summary.ChannelKey(v) != "" }
+// isSharedChannel reports whether v is a channel stored in a field or variable,
+// which outlives the call.
+func isSharedChannel(v *ir.Value) bool { return summary.ChannelKey(v) != "" }
 
-func (w *Walker) spawned(fr *frame, s *State, n *ir.Node) {
+func (w *Walker) spawned(fr *activation, s *State, n *ir.Node) {
 	r, ok := w.base.(HandsOver)
 	if !ok {
 		return
@@ -87,7 +87,7 @@ func (w *Walker) spawned(fr *frame, s *State, n *ir.Node) {
 	r.Spawned(w.path(fr, s, n, nil), fr.f, n, kinds)
 }
 
-func (w *Walker) waited(fr *frame, s *State, n *ir.Node) {
+func (w *Walker) waited(fr *activation, s *State, n *ir.Node) {
 	r, ok := w.base.(HandsOver)
 	switch {
 	case !ok:
@@ -99,7 +99,7 @@ func (w *Walker) waited(fr *frame, s *State, n *ir.Node) {
 }
 
 // handed tells the rule of a call that may wait.
-func (w *Walker) handed(fr *frame, s *State, n *ir.Node) {
+func (w *Walker) handed(fr *activation, s *State, n *ir.Node) {
 	if r, ok := w.base.(HandsOver); ok && strings.HasSuffix(n.Text, ".Wait") {
 		r.Waited(w.path(fr, s, n, nil))
 	}
@@ -107,17 +107,17 @@ func (w *Walker) handed(fr *frame, s *State, n *ir.Node) {
 
 // entrusts reports whether a call leaves work to a function that somebody gives, for a
 // rule that wants to know.
-func (w *Walker) entrusts(fr *frame, n *ir.Node) bool {
+func (w *Walker) entrusts(fr *activation, n *ir.Node) bool {
 	_, ok := w.base.(HandsOver)
-	return ok && len(n.From) > 0 && Entrusts(w.Prog, fr.f, n)
+	return ok && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, fr.f, n)
 }
 
 // entrusted tells the rule of such a call, as it succeeds and as it fails.
-func (w *Walker) entrusted(fr *frame, s *State, n *ir.Node) []*State {
+func (w *Walker) entrusted(fr *activation, s *State, n *ir.Node) []*State {
 	r, _ := w.base.(HandsOver)
 	states := []*State{s}
 	if n.ErrResult {
-		states = w.both(fr, s, n)
+		states = w.splitOnError(fr, s, n)
 	}
 	for i, s := range states {
 		r.Called(w.path(fr, s, n, nil), fr.f, n, i > 0)
@@ -145,7 +145,7 @@ type Visitor interface {
 // Ignorer is a rule to which what some functions do is nothing.
 type Ignorer interface{ Ignores(f *ir.Func) bool }
 
-// relevant reports whether a function can do something that the rule wants to know.
+// relevant reports whether f may have an effect that the rule observes.
 func (w *Walker) relevant(f *ir.Func) bool {
 	if r, ok := w.base.(Ignorer); ok && r.Ignores(f) {
 		return false
@@ -153,15 +153,15 @@ func (w *Walker) relevant(f *ir.Func) bool {
 	if w.Prog.Summary.IsRelevant(f.Symbol) {
 		return true
 	}
-	return w.stores != nil && w.Prog.Summary.Reach(f.Symbol).Has(ir.Remembering) || w.visitor != nil && w.visitor.Visits(f)
+	return w.stores != nil && w.Prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys) || w.visitor != nil && w.visitor.Visits(f)
 }
 
-func (w *Walker) keyed(fr *frame, s *State, n *ir.Node) []*State {
-	if w.stores == nil || n.Keyed == nil {
+func (w *Walker) keyed(fr *activation, s *State, n *ir.Node) []*State {
+	if w.stores == nil || n.KeyAccess == nil {
 		return []*State{s}
 	}
-	states := w.both(fr, s, n)
-	ev := Event{Node: n, Func: fr.f, Tx: InPool, Async: fr.async, Sure: true}
+	states := w.splitOnError(fr, s, n)
+	ev := Event{Node: n, Func: fr.f, Tx: InPool, Async: fr.async, Certain: true}
 	w.stores.Keyed(w.path(fr, states[0], n, nil), ev)
 	if len(states) > 1 {
 		w.stores.Missed(w.path(fr, states[1], n, nil), ev)
@@ -169,13 +169,13 @@ func (w *Walker) keyed(fr *frame, s *State, n *ir.Node) []*State {
 	return states
 }
 
-func (w *Walker) before(fr *frame, s *State, n *ir.Node) {
+func (w *Walker) before(fr *activation, s *State, n *ir.Node) {
 	if w.visitor != nil && w.visitor.Visits(fr.f) {
 		w.visitor.Before(w.path(fr, s, n, nil), n)
 	}
 }
 
-func (w *Walker) after(fr *frame, states []*State, n *ir.Node) []*State {
+func (w *Walker) after(fr *activation, states []*State, n *ir.Node) []*State {
 	if w.visitor != nil && w.visitor.Visits(fr.f) {
 		for _, s := range states {
 			w.visitor.After(w.path(fr, s, n, nil), n)
@@ -184,19 +184,19 @@ func (w *Walker) after(fr *frame, states []*State, n *ir.Node) []*State {
 	return states
 }
 
-// From walks one function alone and returns its stories. What a literal has captured
-// is told by its types.
-func (w *Walker) From(symbol string) []Story {
+// WalkFunc walks one function as a root and returns the candidates found so far.
+// Captured variables are inferred from their types.
+func (w *Walker) WalkFunc(symbol string) []Candidate {
 	f := w.Prog.IR.Funcs[symbol]
 	if f == nil {
 		return nil
 	}
-	free := make([]av, len(f.Free))
+	free := make([]value, len(f.Free))
 	for i := range f.Free {
 		if f.Free[i].Class == catalog.Pool {
-			free[i] = av{kind: pool}
+			free[i] = value{kind: pool}
 		}
 	}
 	w.rootWith(f, free)
-	return w.told()
+	return w.sortedCandidates()
 }

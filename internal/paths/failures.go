@@ -38,18 +38,20 @@ type Retrying interface{ OnRetry() Bits }
 // is as well known as a sentinel.
 type Kinds interface{ KnowsKinds() }
 
-// Appended: this round of the innermost loop has added something to a list.
+// Appended reports whether the current iteration of the innermost loop has appended
+// to a slice or map.
 func (p *Path) Appended() bool { return p.appends }
 
-// Own sets a bit with the witnesses of another that count, and makes this function
-// the owner of it: what is told of it is told here.
-func (p *Path) Own(from, to Bits, counts func(Witness) bool) {
+// Adopt copies the witnesses of bit from that satisfy counts to bit to. Findings
+// for them are reported in the current function, unless a callee has already
+// adopted them.
+func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 	var owned witnesses
 	for _, x := range p.witness {
 		if x.scoped == (scoped{-1, from}) && counts(x.Witness) {
 			x.bit = to
 			if x.owner == 0 {
-				x.owner = len(x.Path) - x.made()
+				x.owner = len(x.Path) - x.syntheticPrefix()
 				if own := x.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
 					x.owner-- // it is said in the literal
 				}
@@ -63,68 +65,68 @@ func (p *Path) Own(from, to Bits, counts func(Witness) bool) {
 	}
 }
 
-// made counts the levels at the top of a path that no source has: the wrapper of a
-// method's value.
-func (w Witness) made() int {
-	n := slices.IndexFunc(w.Path, func(l Level) bool { return l.Node.Pos.Line > 0 })
+// syntheticPrefix returns the number of leading frames without a source position,
+// such as method value wrappers.
+func (w Witness) syntheticPrefix() int {
+	n := slices.IndexFunc(w.Path, func(l Frame) bool { return l.Node.Pos.Line > 0 })
 	return max(n, 0)
 }
 
-// Blame tells a story of each of this function's or its callees' failures that what
-// happens now settles: unlike others it is told on the branch of a failed call,
-// and with onBranch only there. It is not told of the call now itself, which is the
-// same effect in another round of a loop.
-func (p *Path) Blame(category string, bit Bits, onBranch bool) {
-	p.blame(pending{category: category, bit: bit, onBranch: onBranch})
+// ReportEach records a candidate for every witness of bit, paired with the current
+// event. Unlike Pair it applies on error paths, and only there if onBranch is set.
+// The current call is never paired with an earlier execution of itself.
+func (p *Path) ReportEach(category string, bit Bits, onBranch bool) {
+	p.reportEach(pending{category: category, bit: bit, onlyOnError: onBranch})
 }
 
-// BlameWell does so but on the branch of a failed call.
-func (p *Path) BlameWell(category string, bit Bits) {
-	p.blame(pending{category: category, bit: bit, offBranch: true})
+// ReportEachOnSuccess is like ReportEach but records nothing on an error path.
+func (p *Path) ReportEachOnSuccess(category string, bit Bits) {
+	p.reportEach(pending{category: category, bit: bit, notOnError: true})
 }
 
-func (p *Path) blame(x pending) {
+func (p *Path) reportEach(x pending) {
 	x.second, x.bits = p.now, p.Local
 	switch {
 	case p.Local&x.bit != 0:
-		p.w.blame(p.fr, p.State, x)
+		p.w.reportEach(p.fr, p.State, x)
 		p.traced(x.category, -1, x.bit, true)
 	case p.Inherited&x.bit != 0:
-		x.tx, x.atFirst, x.answer = -1, true, true
-		p.fr.pend(x)
+		x.tx, x.atFirst, x.each = -1, true, true
+		p.fr.addPending(x)
 	}
 }
 
-func (w *Walker) blame(fr *frame, s *State, p pending) {
-	if p.onBranch && !s.astray() || p.offBranch && s.astray() {
+func (w *Walker) reportEach(fr *activation, s *State, p pending) {
+	if p.onlyOnError && !s.onErrorPath() || p.notOnError && s.onErrorPath() {
 		return
 	}
 	for _, x := range s.witness {
-		if x.scoped == (scoped{-1, p.bit}) && x.Deep() != p.second.Deep() {
+		if x.scoped == (scoped{-1, p.bit}) && x.Leaf() != p.second.Leaf() {
 			w.report(fr, p.category, x.Witness, p.second, true, p.bits)
 		}
 	}
 }
 
-func (w *Walker) returned(fr *frame, s *State, n *ir.Node, err ir.Outcome) {
+func (w *Walker) returned(fr *activation, s *State, n *ir.Node, err ir.Outcome) {
 	if r, ok := w.base.(Returning); ok {
 		r.Returned(w.path(fr, s, n, nil), fr.f, err)
 	}
 }
 
-// nextRound tells the rule of the way back to the head of a loop over deliveries.
-func (w *Walker) nextRound(fr *frame, s *State, from, to int) {
+// nextDelivery notifies the rule if the edge is the back edge of a receive loop.
+func (w *Walker) nextDelivery(fr *activation, s *State, from, to int) {
 	r, ok := w.base.(Rounded)
 	if !ok || !slices.Contains(fr.f.Blocks[from].Loops, to) || handlers.EndsLoop(fr.f, to, from) {
 		return
 	}
-	if n, broker := w.receives(fr.f, to); n != nil {
+	if n, broker := w.loopReceive(fr.f, to); n != nil {
 		r.NextRound(w.path(fr, s, n, nil), fr.f, broker)
 	}
 }
 
-// receives is the node at which a loop takes its next delivery.
-func (w *Walker) receives(f *ir.Func, head int) (node *ir.Node, broker string) {
+// loopReceive returns the node at which the loop with the given head receives a
+// delivery, and the broker if known. The node is nil for other loops.
+func (w *Walker) loopReceive(f *ir.Func, head int) (node *ir.Node, broker string) {
 	for i := range f.Blocks {
 		if !slices.Contains(f.Blocks[i].Loops, head) {
 			continue
@@ -147,7 +149,7 @@ func (w *Walker) receives(f *ir.Func, head int) (node *ir.Node, broker string) {
 	}) {
 		node = h.Loop // a wrapper of the library's call
 	}
-	if node == nil && w.Prog.Handlers.Batch(f, head) {
+	if node == nil && w.Prog.Handlers.IsBatchLoop(f, head) {
 		node = h.Receive
 	}
 	if node != nil {
@@ -156,11 +158,12 @@ func (w *Walker) receives(f *ir.Func, head int) (node *ir.Node, broker string) {
 	return node, broker
 }
 
-// Ahead reports whether one of some effects may come after the call has failed, in its
-// function, itself or deferred, in the same round of its loops.
-func (l Level) Ahead(p *model.Program, which func(*ir.Effect) bool) bool {
+// MayFollowError reports whether an effect matching which may run after the call
+// fails, either directly in the same function or in a deferred call. Later loop
+// iterations do not count.
+func (l Frame) MayFollowError(p *model.Program, which func(*ir.Effect) bool) bool {
 	f := l.Func
-	work := cfg.Failing(f, l.Node)
+	work := cfg.ErrorBlocks(f, l.Node)
 	seen := map[int]bool{-1: true}
 	for len(work) > 0 {
 		at := work[len(work)-1]
@@ -170,7 +173,7 @@ func (l Level) Ahead(p *model.Program, which func(*ir.Effect) bool) bool {
 		}
 		seen[at] = true
 		b := &f.Blocks[at]
-		if slices.ContainsFunc(b.Nodes, func(id int) bool { return does(p, f, f.Nodes[id], which) }) {
+		if slices.ContainsFunc(b.Nodes, func(id int) bool { return nodeHasEffect(p, f, f.Nodes[id], which) }) {
 			return true
 		}
 		for _, to := range b.Succs {
@@ -189,11 +192,11 @@ func onward(f *ir.Func, from *ir.Block, to int) []int {
 	return slices.DeleteFunc(slices.Clone(f.Blocks[to].Succs), func(out int) bool { return slices.Contains(f.Blocks[out].Loops, to) })
 }
 
-// does reports whether a node has one of some effects; where a function ends, its
-// deferred calls do.
-func does(p *model.Program, f *ir.Func, n *ir.Node, which func(*ir.Effect) bool) bool {
+// nodeHasEffect reports whether n has an effect matching which. At a function exit
+// it inspects the deferred callees.
+func nodeHasEffect(p *model.Program, f *ir.Func, n *ir.Node, which func(*ir.Effect) bool) bool {
 	if n.Kind != ir.NodeRunDefers {
-		return n.Does(which)
+		return n.HasEffect(which)
 	}
 	return slices.ContainsFunc(f.Nodes, func(d *ir.Node) bool {
 		if d == nil || d.Kind != ir.NodeDefer {
@@ -202,38 +205,37 @@ func does(p *model.Program, f *ir.Func, n *ir.Node, which func(*ir.Effect) bool)
 		return slices.ContainsFunc(p.Calls.Resolve(d).Symbols, func(s string) bool {
 			g := p.IR.Funcs[s]
 			return g != nil && slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
-				return m != nil && m.Kind != ir.NodeRunDefers && does(p, g, m, which)
+				return m != nil && m.Kind != ir.NodeRunDefers && nodeHasEffect(p, g, m, which)
 			})
 		})
 	})
 }
 
-// nearestAt are the bits of which a call is the nearest place that sets them: none
-// where the function goes on after the call has failed. What it can do without is not
-// what the rest is about, if something else was done before.
-func (w *Walker) nearestAt(f *ir.Func, n *ir.Node) Bits {
+// latestAt returns the bits for which n replaces an earlier witness. A call whose
+// error f ignores is optional work and replaces none.
+func (w *Walker) latestAt(f *ir.Func, n *ir.Node) Bits {
 	if w.nearest == 0 || n == nil || n.Kind != ir.NodeCall || !n.ErrResult {
 		return w.nearest
 	}
-	if w.Shrugs(f, n) {
+	if w.IgnoresError(f, n) {
 		return 0
 	}
 	return w.nearest
 }
 
-// Shrugs reports whether a function goes on as before after a call in it has failed.
-func (w *Walker) Shrugs(f *ir.Func, n *ir.Node) bool {
+// IgnoresError reports whether f discards the error of n or continues its work
+// after n fails.
+func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
 	shrugged, known := w.shrugged[n]
 	if !known {
-		shrugged = n.Dropped || cfg.Shrugs(f, n)
+		shrugged = n.ErrIgnored || cfg.ContinuesAfterError(f, n)
 		w.shrugged[n] = shrugged
 	}
 	return shrugged
 }
 
-// Tells reports whether a failure of the effect is returned as an error by every
-// function on the way up, the one that the path starts in included. Where that isn't
-// known it is false.
-func (w Witness) Tells() bool {
-	return len(w.Path) > 0 && !w.Dropped && !slices.ContainsFunc(w.Path, func(l Level) bool { return !cfg.Tells(l.Func, l.Node) })
+// PropagatesError reports whether every function on w's call path returns an error
+// when the effect fails. It returns false if that is unknown.
+func (w Witness) PropagatesError() bool {
+	return len(w.Path) > 0 && !w.Dropped && !slices.ContainsFunc(w.Path, func(l Frame) bool { return !cfg.PropagatesError(l.Func, l.Node) })
 }

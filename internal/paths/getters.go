@@ -7,10 +7,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// accessor settles what a function returns that picks a handle: the transaction
-// in the context, else the pool. Where a transaction is at hand it is the one;
-// where nobody knows, the caller's path tells.
-func accessor(f *ir.Func, r *result) {
+// resolveHandleGetter simplifies the summary of a function that returns the
+// context's transaction or else the pool. If some exit returns a transaction, the
+// pool exits are dropped. If some exit returns an unknown handle, the pool results
+// become unknown too, so that the caller's state decides.
+func resolveHandleGetter(f *ir.Func, r *funcSummary) {
 	for i, v := range f.Returns {
 		if v.Class != catalog.Either && v.Class != catalog.Tx && v.Class != catalog.Pool && v.Kind != ir.ValueChoice {
 			continue
@@ -32,20 +33,21 @@ func accessor(f *ir.Func, r *result) {
 		if !pooled || !tx && !open {
 			continue
 		}
-		settle(r, i, tx)
+		discardPoolResults(r, i, tx)
 	}
 }
 
-// settle drops the exits with the pool, or their claim to know.
-func settle(r *result, i int, tx bool) {
+// discardPoolResults removes the exits whose result i is the pool if tx is set, and
+// otherwise makes that result unknown.
+func discardPoolResults(r *funcSummary, i int, tx bool) {
 	kept := r.exits[:0:0]
 	for _, e := range r.exits {
 		if i < len(e.vals) && e.vals[i].kind == pool {
 			if tx {
 				continue
 			}
-			vals := append([]av(nil), e.vals...)
-			vals[i] = av{}
+			vals := append([]value(nil), e.vals...)
+			vals[i] = value{}
 			e.vals = vals
 		}
 		kept = append(kept, e)
@@ -53,11 +55,12 @@ func settle(r *result, i int, tx bool) {
 	r.exits = kept
 }
 
-// valuesOnly: a callee without effects may still return a handle.
-func (w *Walker) valuesOnly(fr *frame, s *State, n *ir.Node, t target, args []av) []*State {
-	inner := &frame{f: t.f, params: args, free: t.free}
+// evalReturns evaluates the results of a callee without effects, which may still
+// return a handle.
+func (w *Walker) evalReturns(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
+	inner := &activation{f: t.f, params: args, free: t.free}
 	empty := &State{Txs: s.Txs}
-	vals := make([]av, len(t.f.Returns))
+	vals := make([]value, len(t.f.Returns))
 	for i, v := range t.f.Returns {
 		vals[i] = w.eval(inner, empty, v, evalDepth)
 	}
@@ -68,14 +71,14 @@ func (w *Walker) valuesOnly(fr *frame, s *State, n *ir.Node, t target, args []av
 // maxPicker bounds the blocks of a function that is walked for its values alone.
 const maxPicker = 16
 
-// picks reports whether a function without effects has to be walked for what it
-// returns: it returns what a call gives it, or compares a handle with nil
-// (if tx := txFrom(ctx); tx != nil { return q.WithTx(tx) }; return q).
-func (w *Walker) picks(f *ir.Func) bool {
-	got, ok := w.pickers[f.Symbol]
+// isGetter reports whether f is small and returns the result of another call, such
+// as q.WithTx(tx). It must then be walked for its results even if it has no
+// effects.
+func (w *Walker) isGetter(f *ir.Func) bool {
+	got, ok := w.getters[f.Symbol]
 	if !ok {
 		got = len(f.Blocks) <= maxPicker && slices.ContainsFunc(f.Returns, returnsCall)
-		w.pickers[f.Symbol] = got
+		w.getters[f.Symbol] = got
 	}
 	return got
 }
@@ -87,25 +90,25 @@ func returnsCall(v *ir.Value) bool {
 	return v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice && slices.ContainsFunc(v.Of, returnsCall)
 }
 
-// picked walks a function without effects for the values that it returns.
-func (w *Walker) picked(fr *frame, s *State, n *ir.Node, t target, args []av) []*State {
+// walkGetter walks a function without effects for the values that it returns.
+func (w *Walker) walkGetter(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	ids, back := map[int]int{}, map[int]int{}
 	entry := &State{}
 	for i, tx := range s.Txs {
 		ids[tx.id], back[i] = i, tx.id
 		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer})
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrow(fr.tree, t.f.Package))
+	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrowTree(fr.tree, t.f.Package))
 	var out []*State
 	for _, e := range r.exits {
 		o := s.clone()
 		o.setVals(n.ID, renameAll(e.vals, back))
-		o.setOutcome(ir.Key{Kind: 'c', A: n.ID}, e.err)
-		o.setOutcome(ir.Key{Kind: 'c', A: n.ID, Bool: true}, e.bool)
+		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
+		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
 		out = append(out, o)
 	}
 	if len(out) == 0 { // it never returns, or calls itself
-		return w.valuesOnly(fr, s, n, t, args)
+		return w.evalReturns(fr, s, n, t, args)
 	}
-	return w.unique(out)
+	return w.mergeStates(out)
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// goCall walks a goroutine from here; what it does is no part of the path that
-// goes on, since nobody waits for it.
-func (w *Walker) goCall(fr *frame, s *State, n *ir.Node) {
-	serves := w.serves(n, 2)
+// goCall walks a goroutine from a copy of s. Its effects do not change the spawning
+// path.
+func (w *Walker) goCall(fr *activation, s *State, n *ir.Node) {
+	serves := w.callsWorker(n, 2)
 	if !serves {
 		w.spawned(fr, s, n)
 	}
@@ -19,63 +19,63 @@ func (w *Walker) goCall(fr *frame, s *State, n *ir.Node) {
 	fr.async = true
 	s = s.clone()
 	if serves {
-		s.begin()
+		s.resetAll()
 	}
 	w.call(fr, s, n)
 	fr.async = was
 }
 
-// spawn walks a function that waits for work and is given to one that runs it in
-// a goroutine (sync.WaitGroup's Go), or till the end of the program.
-func (w *Walker) spawn(fr *frame, s *State, n *ir.Node, t target) {
+// spawnWorker walks a worker loop that is passed to a function such as
+// sync.WaitGroup.Go, starting with no bits set.
+func (w *Walker) spawnWorker(fr *activation, s *State, n *ir.Node, t target) {
 	was := fr.async
 	fr.async = true
 	s = s.clone()
-	s.begin()
-	w.invoke(fr, s, n, t, make([]av, len(t.f.Params)))
+	s.resetAll()
+	w.invoke(fr, s, n, t, make([]value, len(t.f.Params)))
 	fr.async = was
 }
 
-// begin forgets all that was done: it is no part of what comes.
-func (s *State) begin() {
-	s.forget()
+// resetAll clears the bits and witnesses of the path and of all its transactions.
+func (s *State) resetAll() {
+	s.resetPath()
 	for i := range s.Txs {
 		s.Txs[i].Local, s.Txs[i].Inherited = 0, 0
 	}
 	s.witness.drop(func(scoped) bool { return true })
 	for i := range s.loops {
 		for k := range s.loops[i].txs {
-			s.loops[i].txs[k].before, s.loops[i].txs[k].aged = 0, 0
+			s.loops[i].txs[k].before, s.loops[i].txs[k].earlier = 0, 0
 		}
 	}
 }
 
-// serves reports whether a goroutine waits for work in a loop: what was done
-// before it was started is no part of what it does.
-func (w *Walker) serves(n *ir.Node, depth int) bool {
-	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(c string) bool { return w.waits(w.Prog.IR.Funcs[c], depth) })
+// callsWorker reports whether n calls a worker loop, whose effects are unrelated to
+// what preceded its start.
+func (w *Walker) callsWorker(n *ir.Node, depth int) bool {
+	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(c string) bool { return w.isWorker(w.Prog.IR.Funcs[c], depth) })
 }
 
-// givesWaiting reports whether a function that waits for work is among the arguments.
-func (w *Walker) givesWaiting(fr *frame, s *State, n *ir.Node) bool {
+// passesWorker reports whether an argument of n is a worker loop.
+func (w *Walker) passesWorker(fr *activation, s *State, n *ir.Node) bool {
 	return slices.ContainsFunc(n.Args, func(a *ir.Value) bool {
-		return slices.ContainsFunc(w.funcTargets(w.eval(fr, s, a, evalDepth)), func(t target) bool { return w.waits(t.f, 2) })
+		return slices.ContainsFunc(w.funcTargets(w.eval(fr, s, a, evalDepth)), func(t target) bool { return w.isWorker(t.f, 2) })
 	})
 }
 
-// waits reports whether a function waits in a loop for work to come, or from time
-// to time looks for some and never stops.
-func (w *Walker) waits(f *ir.Func, depth int) bool {
+// isWorker reports whether f receives from a channel in a loop or sleeps in an
+// infinite loop.
+func (w *Walker) isWorker(f *ir.Func, depth int) bool {
 	for b := range f.Blocks {
 		for _, id := range f.Blocks[b].Nodes {
 			m := f.Nodes[id]
 			switch {
 			case m == nil:
-			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && !(m.Ticks && pauses(f, b)):
+			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
 				return true
-			case m.Static == "time.Sleep" && endless(f, b):
+			case m.Static == "time.Sleep" && inInfiniteLoop(f, b):
 				return true
-			case depth > 0 && (m.Kind == ir.NodeCall || m.Kind == ir.NodeGo) && w.serves(m, depth-1):
+			case depth > 0 && (m.Kind == ir.NodeCall || m.Kind == ir.NodeGo) && w.callsWorker(m, depth-1):
 				return true
 			}
 		}
@@ -83,15 +83,16 @@ func (w *Walker) waits(f *ir.Func, depth int) bool {
 	return false
 }
 
-// pauses: the time that passes in a block is that between two tries of a call.
-func pauses(f *ir.Func, block int) bool {
+// isRetryDelay reports whether block belongs to a retry loop, in which a timer is
+// only a backoff.
+func isRetryDelay(f *ir.Func, block int) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && len(cfg.AgainBlocks(f, n)) > 0 && cfg.Innermost(f, f.BlockOf(n)) == cfg.Innermost(f, block)
+		return n != nil && n.Kind == ir.NodeCall && len(cfg.RetryBlocks(f, n)) > 0 && cfg.InnermostLoop(f, f.BlockOf(n)) == cfg.InnermostLoop(f, block)
 	})
 }
 
-// endless reports whether a block is in a loop that nothing leaves.
-func endless(f *ir.Func, block int) bool {
+// inInfiniteLoop reports whether a block is in a loop that nothing leaves.
+func inInfiniteLoop(f *ir.Func, block int) bool {
 	return slices.ContainsFunc(f.Blocks[block].Loops, func(head int) bool {
 		return !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 			return slices.Contains(b.Loops, head) &&
@@ -100,11 +101,11 @@ func endless(f *ir.Func, block int) bool {
 	})
 }
 
-// delegate: a function that sends another one on a channel and waits for an answer
-// has it run: a writer that does all writes in one goroutine. What takes it from
-// the channel is walked as if it were called here; nil where nothing is.
-func (w *Walker) delegate(fr *frame, s *State, n *ir.Node) []*State {
-	if fr.depth == 0 || !waits(fr.f, n) {
+// delegate interprets sending a function to a worker goroutine and waiting for the
+// reply, as single-writer stores do. The worker is walked as if it were called at
+// n. The result is nil if n is not such a send.
+func (w *Walker) delegate(fr *activation, s *State, n *ir.Node) []*State {
+	if fr.depth == 0 || !receivesAfter(fr.f, n) {
 		return nil
 	}
 	for i, v := range n.Sent {
@@ -114,33 +115,33 @@ func (w *Walker) delegate(fr *frame, s *State, n *ir.Node) []*State {
 			continue
 		}
 		sent := w.eval(fr, s, v, evalDepth)
-		if !sent.runs() {
+		if !sent.holdsFunc() {
 			continue
 		}
 		var out []*State
 		for _, t := range w.symbolTargets(takers) {
 			if w.Prog.Summary.IsRelevant(t.f.Symbol) && t.f != fr.f {
-				t.free = append(make([]av, len(t.f.Free)), made(record, key, nil, []av{sent}))
-				out = append(out, w.invoke(fr, s, n, t, make([]av, len(t.f.Params)))...)
+				t.free = append(make([]value, len(t.f.Free)), newValue(record, key, nil, []value{sent}))
+				out = append(out, w.invoke(fr, s, n, t, make([]value, len(t.f.Params)))...)
 			}
 		}
-		if out = worked(s, out); len(out) > 0 {
-			return w.unique(out)
+		if out = changedStates(s, out); len(out) > 0 {
+			return w.mergeStates(out)
 		}
 	}
 	return nil
 }
 
-// waits reports whether a function receives something after a send.
-func waits(f *ir.Func, n *ir.Node) bool {
+// receivesAfter reports whether f receives from a channel after n.
+func receivesAfter(f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
 		return m != nil && m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received) > 0)
 	})
 }
 
-// worked leaves out the paths on which the loop of what takes from the channel ran
-// no round.
-func worked(before *State, after []*State) []*State {
+// changedStates drops the states whose bits equal those of before, in which the
+// worker loop did no work.
+func changedStates(before *State, after []*State) []*State {
 	return slices.DeleteFunc(after, func(s *State) bool {
 		same := s.Local == before.Local && len(s.Txs) == len(before.Txs)
 		for i := range s.Txs {
@@ -150,19 +151,19 @@ func worked(before *State, after []*State) []*State {
 	})
 }
 
-// runs reports whether a value is a function, or holds one.
-func (a av) runs() bool {
-	return a.kind == closure || a.kind == oneOf || a.kind == record && slices.ContainsFunc(a.of, av.runs)
+// holdsFunc reports whether a is or contains a function.
+func (a value) holdsFunc() bool {
+	return a.kind == closure || a.kind == oneOf || a.kind == record && slices.ContainsFunc(a.elems, value.holdsFunc)
 }
 
-// received is what is known to come out of a channel: it stands behind the
+// received returns the value that delegate sent on channel. It is stored after the
 // captured variables.
-func (fr *frame) received(channel *ir.Value) av {
+func (fr *activation) received(channel *ir.Value) value {
 	if len(fr.free) <= len(fr.f.Free) {
-		return av{}
+		return value{}
 	}
 	if got := fr.free[len(fr.f.Free)]; got.name == summary.ChannelKey(channel) {
-		return got.of[0]
+		return got.elems[0]
 	}
-	return av{}
+	return value{}
 }

@@ -8,9 +8,10 @@ import (
 
 // Where an effect happens.
 const (
-	// InPool: outside any transaction.
+	// InPool means that an effect runs outside any transaction.
 	InPool = -1
-	// InParam: through a parameter of the root; only a caller can tell.
+	// InParam means that an effect uses a parameter of the root function, so only
+	// callers know whether it is in a transaction.
 	InParam = -2
 )
 
@@ -23,9 +24,9 @@ type Event struct {
 	Tx int
 	// Async: in a goroutine that the path started.
 	Async bool
-	// Sure: InPool is known of the handle, and not only that no transaction is
+	// Certain: InPool is known of the handle, and not only that no transaction is
 	// open that it could belong to.
-	Sure bool
+	Certain bool
 }
 
 // Rule is a state machine over effects.
@@ -37,42 +38,45 @@ type Rule interface {
 	Rollback(p *Path, tx int)
 }
 
-// Path is a state with what a rule may do to it.
+// Path is a rule's view of the current path during an event.
 type Path struct {
 	*State
 	w   *Walker
-	fr  *frame
+	fr  *activation
 	now Witness
 }
 
 // Set sets a bit of the path, witnessed by the current effect.
 func (p *Path) Set(b Bits) {
-	p.stale(^Bits(0))
-	p.set(-1, b, p.now, p.w.nearestAt(p.fr.f, p.now.Node()))
+	p.dropStaleWitnesses(^Bits(0))
+	p.set(-1, b, p.now, p.w.latestAt(p.fr.f, p.now.Node()))
 }
 
-// SetAt sets a bit of the path that is due to a call elsewhere.
-func (p *Path) SetAt(b Bits, at Level) { p.set(-1, b, Witness{Path: []Level{at}}, p.w.nearest) }
+// SetAt sets b on the path with the call at as its witness.
+func (p *Path) SetAt(b Bits, at Frame) { p.set(-1, b, Witness{Path: []Frame{at}}, p.w.nearest) }
 
 // SetTx sets a bit of a transaction.
-func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.nearestAt(p.fr.f, p.now.Node())) }
+func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.latestAt(p.fr.f, p.now.Node())) }
 
-// Astray reports whether the path is on the branch of a call that failed.
-func (p *Path) Astray() bool { return p.astray() }
+// OnErrorPath reports whether the path follows an unexpected error with no durable
+// effect since.
+func (p *Path) OnErrorPath() bool { return p.onErrorPath() }
 
-// Expected: the path is on the branch of an error that the code knows.
-func (p *Path) Expected() bool { return p.expected }
+// ErrorExpected reports whether the path follows an error that the code tests for,
+// such as sql.ErrNoRows.
+func (p *Path) ErrorExpected() bool { return p.expected }
 
-// Recovered says that the path has done something durable since a call failed.
-func (p *Path) Recovered() { p.failed = false }
+// MarkRecovered records a durable effect after a failed call, which ends the error
+// path.
+func (p *Path) MarkRecovered() { p.failed = false }
 
-// Reset forgets the bits of the path: a new delivery begins.
-func (p *Path) Reset() { p.forget() }
+// Reset clears the path's bits at the start of a new delivery.
+func (p *Path) Reset() { p.resetPath() }
 
 // Move sets a bit of the path with the witness of a transaction's bit.
 func (p *Path) Move(tx int, from, to Bits) {
 	t := &p.Txs[tx]
-	w, ok := p.find(tx, from)
+	w, ok := p.witnessOf(tx, from)
 	if !ok {
 		w = p.now
 	}
@@ -83,13 +87,14 @@ func (p *Path) Move(tx int, from, to Bits) {
 	}
 }
 
-// Pair says that the effect now completes a story whose first half is a bit.
-// The site is the effect now, or with atFirst the place that set the bit.
+// Pair records a candidate that pairs the witness of bit with the current event.
+// The bit belongs to the transaction at index tx, or to the path if tx is negative.
+// The finding points at the current event, or at the witness if atFirst is set.
 //
-// Nothing is told of a path that is on the branch of a failed call: what it does
-// there answers the failure.
+// Pair records nothing on an error path, where effects are taken to be error
+// handling.
 func (p *Path) Pair(category string, tx int, bit Bits, atFirst bool) {
-	if p.astray() {
+	if p.onErrorPath() {
 		p.Silent("it is on the branch of a call that failed")
 		return
 	}
@@ -97,9 +102,10 @@ func (p *Path) Pair(category string, tx int, bit Bits, atFirst bool) {
 	p.traced(category, tx, bit, atFirst)
 }
 
-// Mark is a story for the rule alone, which says that a bit was set before.
+// Mark records an untraced candidate if bit is set. Rules use it to collect facts
+// that are not findings themselves.
 func (p *Path) Mark(category string, bit Bits) {
-	if !p.astray() {
+	if !p.onErrorPath() {
 		p.pair(category, -1, bit, true)
 	}
 }
@@ -111,14 +117,14 @@ func (p *Path) pair(category string, tx int, bit Bits, atFirst bool) {
 	}
 	switch {
 	case local&bit != 0:
-		first, _ := p.find(tx, bit)
+		first, _ := p.witnessOf(tx, bit)
 		p.w.report(p.fr, category, first, p.now, atFirst, p.Local)
 	case inherited&bit != 0:
-		p.fr.pend(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
+		p.fr.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
 	}
 }
 
-// pending is a story whose first half lies in a caller.
+// pending is the second half of a candidate whose first half lies in a caller.
 type pending struct {
 	category string
 	tx       int // index at entry, -1 for the path
@@ -126,46 +132,46 @@ type pending struct {
 	atFirst  bool
 	second   Witness
 	bits     Bits
-	// answer: it is told of each place that set the bit, on the branch of a
-	// failed call too.
-	answer bool
-	// onBranch: only on that branch; offBranch: never on it.
-	onBranch, offBranch bool
+	// each requests a candidate for every witness of the bit, even on an error path.
+	each bool
+	// onlyOnError and notOnError restrict the candidate to error paths or to other
+	// paths.
+	onlyOnError, notOnError bool
 }
 
-// Story is a completed pair.
-type Story struct {
+// Candidate is a pair of events on one path that a rule may report as a finding.
+type Candidate struct {
 	Func          *ir.Func
 	Category      string
 	First, Second Witness
-	// AtFirst: the site is the first half.
+	// AtFirst reports whether the finding points at First instead of Second.
 	AtFirst bool
-	// Bits are what the function and its callees had set when the story was
-	// complete.
+	// Bits holds the bits that the function and its callees had set when the pair was
+	// completed.
 	Bits Bits
 }
 
-// Site is the half that the finding points at, Other the half it pairs with.
-func (s *Story) Site() Witness {
+// Site returns the witness that the finding points at.
+func (s *Candidate) Site() Witness {
 	if s.AtFirst {
 		return s.First
 	}
 	return s.Second
 }
 
-// Other is the half of the story that the finding does not point at.
-func (s *Story) Other() Witness {
+// Other returns the witness that the finding does not point at.
+func (s *Candidate) Other() Witness {
 	if s.AtFirst {
 		return s.Second
 	}
 	return s.First
 }
 
-// Depth is the level of the site's path that the finding points at.
-func (s *Story) Depth() int { return s.Site().Depth() }
+// Depth returns the index of the reported call in the site's call path.
+func (s *Candidate) Depth() int { return s.Site().Depth() }
 
-// Place is the call that the finding points at and the function it is in.
-func (s *Story) Place() Level { return s.Site().Path[s.Depth()] }
+// ReportedFrame returns the call that the finding points at.
+func (s *Candidate) ReportedFrame() Frame { return s.Site().Path[s.Depth()] }
 
 // Keeper is a rule that knows that some of what a function does is its own
 // matter.
@@ -184,17 +190,17 @@ type Keeper interface {
 	Nearest() Bits
 }
 
-// keeps are the bits that stay within a function, of those that it has set on a
-// path.
-func (w *Walker) keeps(f *ir.Func, local Bits, r *result) Bits {
+// privateBits returns the bits that the rule hides from the callers of f.
+func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
 	if k, ok := w.base.(Keeper); ok {
-		return k.Keeps(f, local, w.always(r))
+		return k.Keeps(f, local, w.alwaysSetsLatest(r))
 	}
 	return 0
 }
 
-// always: no successful exit is without a change.
-func (w *Walker) always(r *result) bool {
+// alwaysSetsLatest reports whether every successful exit of r has one of the bits
+// whose latest witness is kept.
+func (w *Walker) alwaysSetsLatest(r *funcSummary) bool {
 	return !slices.ContainsFunc(r.exits, func(e exit) bool {
 		bits := e.state.Local
 		for _, t := range e.state.Txs {

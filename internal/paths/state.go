@@ -9,21 +9,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Bits are what a rule remembers of a path.
+// Bits is a set of typestate flags whose meaning a rule defines.
 type Bits uint32
 
 // Tx is a transaction that is open on a path. Local bits were set in this
 // function or its callees, Inherited ones before it was entered.
 type Tx struct {
 	id int
-	// Outer: begun by a caller that is not on the path.
+	// Outer reports whether the transaction was begun by a caller of the root function.
 	Outer            bool
 	Local, Inherited Bits
 	// nested is the id of the transaction that this one is a savepoint of, plus
 	// one; 0 for none.
 	nested int
-	// bare: there is no handle of its own.
-	bare bool
+	// implicit reports whether the transaction has no handle of its own, as with a
+	// BEGIN statement.
+	implicit bool
 }
 
 // Has reports whether any of the bits is set.
@@ -39,41 +40,42 @@ type outcome struct {
 	out ir.Outcome
 }
 
-// State is a path through a function.
+// State is the abstract state of one path through a function. Local bits were set
+// in the function or its callees, and Inherited bits before it was entered.
 type State struct {
 	Local, Inherited Bits
 	Txs              []Tx
-	out              []outcome
+	outcomes         []outcome
 	defers           uint64
 	vals             []nodeVals
 	loops            []loop
-	// failed: the path is on the branch of a call that returned an error.
+	// failed reports whether the path follows the error branch of a call.
 	failed bool
-	// expected: of one that returned an error which the function knows.
+	// expected reports whether the code tested for that specific error.
 	expected bool
-	// appends: the round of the innermost loop has added something to a list.
+	// appends reports whether the current loop iteration has appended to a slice or
+	// map.
 	appends bool
 	witness witnesses
 }
 
-// loop is a loop that the path is in: what was known before it and what its
-// earlier rounds have added. What one round did and what another does tell no
-// story together, since they handle different things.
+// loop holds the bits set before an enclosing loop and those set by its earlier
+// iterations. Iterations handle different items, so their effects are not paired.
 type loop struct {
-	head         int
-	before, aged Bits
-	txs          []txRound
+	head            int
+	before, earlier Bits
+	txs             []txLoop
 }
 
-// txRound is the same for a transaction that was open before the loop.
-type txRound struct {
-	id           int
-	before, aged Bits
+// txLoop is the loop state of one transaction.
+type txLoop struct {
+	id              int
+	before, earlier Bits
 }
 
 type nodeVals struct {
 	node int
-	of   []av
+	of   []value
 }
 
 // Has reports whether any of the bits is set on the path.
@@ -82,11 +84,11 @@ func (s *State) Has(b Bits) bool { return (s.Local|s.Inherited)&b != 0 }
 func (s *State) clone() *State {
 	c := *s
 	c.Txs = append([]Tx(nil), s.Txs...)
-	c.out = append([]outcome(nil), s.out...)
+	c.outcomes = append([]outcome(nil), s.outcomes...)
 	c.vals = append([]nodeVals(nil), s.vals...)
 	c.loops = append([]loop(nil), s.loops...)
 	for i := range c.loops {
-		c.loops[i].txs = append([]txRound(nil), c.loops[i].txs...)
+		c.loops[i].txs = append([]txLoop(nil), c.loops[i].txs...)
 	}
 	c.witness = slices.Clone(s.witness)
 	return &c
@@ -110,34 +112,34 @@ func (s *State) set(tx int, b Bits, w Witness, nearest Bits) {
 	*have |= b
 }
 
-// Clear forgets bits of the path.
+// Clear clears b on the path, whether local or inherited.
 func (s *State) Clear(b Bits) {
 	s.Local &^= b
 	s.Inherited &^= b
 	s.witness.drop(func(k scoped) bool { return k.tx < 0 && k.bit&b != 0 })
 }
 
-// ClearOwn forgets bits that were set in this function or below.
-func (s *State) ClearOwn(b Bits) {
+// ClearLocal clears b where it was set by this function or its callees.
+func (s *State) ClearLocal(b Bits) {
 	s.Local &^= b
 	s.witness.drop(func(k scoped) bool { return k.tx < 0 && k.bit&b&^s.Inherited != 0 })
 }
 
-// stale drops the witnesses of those bits that the path has no more.
-func (s *State) stale(bits Bits) {
-	if gone := bits &^ (s.Local | s.Inherited | s.Earlier()); gone != 0 {
+// dropStaleWitnesses drops the witnesses of those of bits that are no longer set.
+func (s *State) dropStaleWitnesses(bits Bits) {
+	if gone := bits &^ (s.Local | s.Inherited | s.EarlierIterations()); gone != 0 {
 		s.witness.drop(func(k scoped) bool { return k.tx < 0 && k.bit&gone != 0 })
 	}
 }
 
-// absolve drops those bits where only the call of a node has set them: it has
-// turned out to have succeeded.
-func (s *State) absolve(node int, bits Bits) {
+// clearOnSuccess removes the call at node as a witness of bits because it
+// succeeded, and clears the bits that have no other witness.
+func (s *State) clearOnSuccess(node int, bits Bits) {
 	for bit := Bits(1); bit != 0 && bit <= bits; bit <<= 1 {
 		if s.Local&bits&bit == 0 {
 			continue
 		}
-		s.witness = slices.DeleteFunc(s.witness, func(x witnessed) bool {
+		s.witness = slices.DeleteFunc(s.witness, func(x bitWitness) bool {
 			return x.scoped == scoped{-1, bit} && x.Node() != nil && x.Node().ID == node
 		})
 		if _, ok := s.witness.get(scoped{-1, bit}); !ok {
@@ -146,20 +148,20 @@ func (s *State) absolve(node int, bits Bits) {
 	}
 }
 
-// astray: a call has failed, with an error that is no expected one, and nothing
-// durable was done since.
-func (s *State) astray() bool { return s.failed && !s.expected }
+// onErrorPath reports whether the path follows a failed call with no durable effect
+// since. Errors that the code tests for, such as sql.ErrNoRows, do not count.
+func (s *State) onErrorPath() bool { return s.failed && !s.expected }
 
-// forget drops the bits of the path.
-func (s *State) forget() {
+// resetPath clears the path's bits but not those of its transactions.
+func (s *State) resetPath() {
 	s.Local, s.Inherited = 0, 0
 	s.witness.drop(func(k scoped) bool { return k.tx < 0 })
 	for i := range s.loops {
-		s.loops[i].before, s.loops[i].aged = 0, 0
+		s.loops[i].before, s.loops[i].earlier = 0, 0
 	}
 }
 
-func (s *State) find(tx int, b Bits) (Witness, bool) {
+func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
 	id := -1
 	if tx >= 0 {
 		id = s.Txs[tx].id
@@ -194,7 +196,7 @@ func (s *State) open(outer bool) int {
 // dropVals forgets values that name an old transaction of the same id.
 func (s *State) dropVals(id int) {
 	for i, v := range s.vals {
-		of := make([]av, len(v.of))
+		of := make([]value, len(v.of))
 		ids := map[int]int{}
 		for _, t := range s.Txs {
 			ids[t.id] = t.id
@@ -214,7 +216,7 @@ func (s *State) close(tx int) {
 }
 
 func (s *State) outcomeOf(k ir.Key) ir.Outcome {
-	for _, o := range s.out {
+	for _, o := range s.outcomes {
 		if o.key == k {
 			return o.out
 		}
@@ -226,12 +228,12 @@ func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
 	if k.Kind == 0 {
 		return
 	}
-	for i := range s.out {
-		if s.out[i].key == k {
+	for i := range s.outcomes {
+		if s.outcomes[i].key == k {
 			if o == ir.Unknown {
-				s.out = append(s.out[:i:i], s.out[i+1:]...)
+				s.outcomes = append(s.outcomes[:i:i], s.outcomes[i+1:]...)
 			} else {
-				s.out[i].out = o
+				s.outcomes[i].out = o
 			}
 			return
 		}
@@ -239,31 +241,31 @@ func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
 	if o == ir.Unknown {
 		return
 	}
-	s.out = append(s.out, outcome{k, o})
-	sort.Slice(s.out, func(i, j int) bool { return lessKey(s.out[i].key, s.out[j].key) })
+	s.outcomes = append(s.outcomes, outcome{k, o})
+	sort.Slice(s.outcomes, func(i, j int) bool { return lessKey(s.outcomes[i].key, s.outcomes[j].key) })
 }
 
-// keep drops the outcomes that nothing ahead looks at.
-func (s *State) keep(live map[ir.Key]bool) {
-	out := s.out[:0:0]
-	for _, o := range s.out {
+// dropDead drops the outcomes of keys that are not live.
+func (s *State) dropDead(live map[ir.Key]bool) {
+	out := s.outcomes[:0:0]
+	for _, o := range s.outcomes {
 		if live[o.key] {
 			out = append(out, o)
 		}
 	}
-	s.out = out
+	s.outcomes = out
 }
 
-func (s *State) val(node, result int) av {
+func (s *State) val(node, result int) value {
 	for _, v := range s.vals {
 		if v.node == node && result < len(v.of) {
 			return v.of[result]
 		}
 	}
-	return av{}
+	return value{}
 }
 
-func (s *State) setVals(node int, of []av) {
+func (s *State) setVals(node int, of []value) {
 	any := false
 	for _, a := range of {
 		any = any || a.known()
@@ -285,13 +287,13 @@ func lessKey(a, b ir.Key) bool {
 	if a.Kind != b.Kind {
 		return a.Kind < b.Kind
 	}
-	if a.A != b.A {
-		return a.A < b.A
+	if a.Index != b.Index {
+		return a.Index < b.Index
 	}
 	return !a.Bool && b.Bool
 }
 
-// key is the canonical form of the state; witnesses are no part of it.
+// key returns the canonical form of s, which excludes witnesses.
 func (s *State) key() string {
 	var b strings.Builder
 	s.writeBits(&b)
@@ -312,18 +314,18 @@ func (s *State) key() string {
 			b.WriteByte(':')
 			b.WriteString(strconv.FormatUint(uint64(t.before), 36))
 			b.WriteByte(':')
-			b.WriteString(strconv.FormatUint(uint64(t.aged), 36))
+			b.WriteString(strconv.FormatUint(uint64(t.earlier), 36))
 		}
 		b.WriteByte('l')
 		b.WriteString(strconv.Itoa(l.head))
 		b.WriteByte(':')
 		b.WriteString(strconv.FormatUint(uint64(l.before), 36))
 		b.WriteByte(':')
-		b.WriteString(strconv.FormatUint(uint64(l.aged), 36))
+		b.WriteString(strconv.FormatUint(uint64(l.earlier), 36))
 	}
-	for _, o := range s.out {
+	for _, o := range s.outcomes {
 		b.WriteByte(o.key.Kind)
-		b.WriteString(strconv.Itoa(o.key.A))
+		b.WriteString(strconv.Itoa(o.key.Index))
 		if o.key.Bool {
 			b.WriteByte('b')
 		}
@@ -350,7 +352,7 @@ func (s *State) writeBits(b *strings.Builder) {
 		if t.Outer {
 			b.WriteByte('o')
 		}
-		if t.bare {
+		if t.implicit {
 			b.WriteByte('b')
 		}
 		if t.nested > 0 {
@@ -364,20 +366,20 @@ func (s *State) writeBits(b *strings.Builder) {
 	b.WriteByte(';')
 }
 
-// matches takes a branch as far as it compares a value with a constant; it is false
-// where an earlier comparison of that value rules the branch out. Another round of a
-// loop has other values.
-func (s *State) matches(b *ir.Block, succ int) bool {
+// assumeMatch records the comparison with a constant implied by successor succ of
+// b. It returns false if an earlier comparison of the same value contradicts it.
+// Comparisons are forgotten on back edges.
+func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
-		s.out = slices.DeleteFunc(slices.Clone(s.out), func(o outcome) bool { return o.key.Kind == 'e' })
+		s.outcomes = slices.DeleteFunc(slices.Clone(s.outcomes), func(o outcome) bool { return o.key.Kind == 'e' })
 	}
-	if b.Match == nil || len(b.Succs) != 2 || succ != b.Match.Side {
+	if b.ConstTest == nil || len(b.Succs) != 2 || succ != b.ConstTest.Side {
 		return true
 	}
-	if s.outcomeOf(b.Match.Key) == ir.No {
+	if s.outcomeOf(b.ConstTest.Key) == ir.No {
 		return false
 	}
-	for _, k := range b.Match.Others {
+	for _, k := range b.ConstTest.Others {
 		s.setOutcome(k, ir.No)
 	}
 	return true

@@ -6,39 +6,38 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// runs names the functions and the statements among the values that a function is
-// given or has captured. What a helper does that is given one is mostly what that
-// one does, so each makes it another function: the transaction helper of a program
-// is entered from everywhere, often with a literal around the function that counts.
-func runs(args, free []av) string {
+// specialization returns a key for the functions and SQL texts among args and free.
+// The limit on entry states applies to each specialization separately, because a
+// transaction helper is called with a different closure from every site.
+func specialization(args, free []value) string {
 	var b strings.Builder
 	for _, a := range args {
-		nameRuns(&b, a)
+		writeSpecialization(&b, a)
 	}
 	for _, a := range free {
-		nameRuns(&b, a)
+		writeSpecialization(&b, a)
 	}
 	return b.String()
 }
 
-func nameRuns(b *strings.Builder, a av) {
+func writeSpecialization(b *strings.Builder, a value) {
 	switch a.kind {
 	case closure:
 		b.WriteByte('|')
 		b.WriteString(a.name)
-		for _, x := range a.of {
-			nameRuns(b, x)
+		for _, x := range a.elems {
+			writeSpecialization(b, x)
 		}
 	case sqlText:
 		b.WriteByte('|')
 		b.WriteString(a.name)
 	case oneOf:
 		b.WriteByte('|')
-		b.WriteString(a.sum)
+		b.WriteString(a.digest)
 	}
 }
 
-func entryKey(f *ir.Func, s *State, params, free []av, async bool, tree string) string {
+func entryKey(f *ir.Func, s *State, params, free []value, async bool, tree string) string {
 	var b strings.Builder
 	b.WriteString(f.Symbol)
 	b.WriteByte('|')
@@ -59,25 +58,26 @@ func entryKey(f *ir.Func, s *State, params, free []av, async bool, tree string) 
 	return b.String()
 }
 
-// result is what a function does for one entry state.
-type result struct {
+// funcSummary describes the behavior of a function for one entry state.
+type funcSummary struct {
 	exits    []exit
 	pendings []pending
 }
 
-// exit is one way to leave a function.
+// exit is one abstract state in which a function returns.
 type exit struct {
 	state     *State
 	err, bool ir.Outcome
-	vals      []av
-	// failed: the path took the branch of a call that returned an error.
+	vals      []value
+	// failed reports whether the path followed the error branch of a call.
 	failed bool
-	// expected: the error is one that the function knows (sql.ErrNoRows).
+	// expected reports whether the code tested for that specific error, such as
+	// sql.ErrNoRows.
 	expected bool
 }
 
-// exit leaves the function with a state and the outcome it returns.
-func (w *Walker) exit(fr *frame, s *State, n *ir.Node, r *result, seen map[string]int) {
+// exit adds the state at return node n to r, merging it with an equal exit.
+func (w *Walker) exit(fr *activation, s *State, n *ir.Node, r *funcSummary, seen map[string]int) {
 	s = s.clone()
 	w.returned(fr, s, n, s.source(n.Err))
 	e := exit{state: s, err: s.source(n.Err), bool: s.source(n.Bool), failed: s.failed, expected: s.expected}
@@ -88,7 +88,7 @@ func (w *Walker) exit(fr *frame, s *State, n *ir.Node, r *result, seen map[strin
 	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
 	w.closeLeaks(fr, &e)
 	var b strings.Builder
-	e.state.out = keepFree(e.state.out)
+	e.state.outcomes = keepFree(e.state.outcomes)
 	b.WriteString(e.state.key())
 	b.WriteByte('0' + byte(e.err))
 	b.WriteByte('0' + byte(e.bool))
@@ -109,15 +109,15 @@ func (w *Walker) exit(fr *frame, s *State, n *ir.Node, r *result, seen map[strin
 	r.exits = append(r.exits, e)
 }
 
-// closeLeaks forgets transactions that the function began and neither ended nor
-// handed out: some path was not understood.
-func (w *Walker) closeLeaks(fr *frame, e *exit) {
-	if fr.f.KeepsTx {
+// closeLeaks drops transactions that the function began but neither ended nor
+// returned. They indicate a path that was modeled imprecisely.
+func (w *Walker) closeLeaks(fr *activation, e *exit) {
+	if fr.f.StoresTx {
 		return
 	}
 	kept := map[int]bool{}
 	for _, v := range e.vals {
-		v.txs(kept)
+		v.collectTxs(kept)
 	}
 	for i := len(e.state.Txs) - 1; i >= 0; i-- {
 		t := e.state.Txs[i]
@@ -139,20 +139,21 @@ func keepFree(out []outcome) []outcome {
 	return kept
 }
 
-// takePendings completes the stories of which the callee has the second half.
-func (w *Walker) takePendings(fr *frame, s *State, n *ir.Node, t target, r *result) {
+// resolvePending pairs the callee's pending events with the caller's witnesses, or
+// passes them further up.
+func (w *Walker) resolvePending(fr *activation, s *State, n *ir.Node, t target, r *funcSummary) {
 	for _, p := range r.pendings {
-		if p.answer {
-			w.takeAnswer(fr, s, n, p)
+		if p.each {
+			w.resolveEach(fr, s, n, p)
 			continue
 		}
-		if s.astray() {
+		if s.onErrorPath() {
 			continue
 		}
 		if _, hands := w.base.(HandsOver); n.Kind == ir.NodeGo && p.atFirst && !hands {
 			continue // what a goroutine does later is no failure of this path
 		}
-		if p.atFirst && w.keeps(t.f, 0, r)&w.durable != 0 {
+		if p.atFirst && w.privateBits(t.f, 0, r)&w.durable != 0 {
 			continue // the write is the callee's own matter
 		}
 		tx := p.tx
@@ -163,29 +164,29 @@ func (w *Walker) takePendings(fr *frame, s *State, n *ir.Node, t target, r *resu
 			}
 			local, inherited = s.Txs[tx].Local, s.Txs[tx].Inherited
 		}
-		second := through(fr, n, p.second)
+		second := viaCall(fr, n, p.second)
 		switch {
 		case local&p.bit != 0:
-			first, _ := s.find(tx, p.bit)
+			first, _ := s.witnessOf(tx, p.bit)
 			w.report(fr, p.category, first, second, p.atFirst, p.bits|s.Local)
 		case inherited&p.bit != 0 && !w.explained(p.category, s.Local):
-			fr.pend(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
+			fr.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
 		}
 	}
 }
 
-// takeAnswer completes the stories of failures that the callee settles.
-func (w *Walker) takeAnswer(fr *frame, s *State, n *ir.Node, p pending) {
-	p.second = through(fr, n, p.second)
+// resolveEach resolves a pending pair that was created by ReportEach.
+func (w *Walker) resolveEach(fr *activation, s *State, n *ir.Node, p pending) {
+	p.second = viaCall(fr, n, p.second)
 	p.bits |= s.Local
-	if p.offBranch && s.astray() {
+	if p.notOnError && s.onErrorPath() {
 		return
 	}
 	if s.Local&p.bit != 0 {
-		w.blame(fr, s, p)
+		w.reportEach(fr, s, p)
 	}
 	if s.Inherited&p.bit != 0 {
-		fr.pend(p)
+		fr.addPending(p)
 	}
 }
 
@@ -200,32 +201,32 @@ func (w *Walker) explained(category string, local Bits) bool {
 	return ok && r.Explained(category, local)
 }
 
-// through is a witness of the callee as the caller sees it.
-func through(fr *frame, n *ir.Node, inner Witness) Witness {
-	return inner.below(Level{fr.f, n})
+// viaCall prefixes a callee's witness with the call n.
+func viaCall(fr *activation, n *ir.Node, inner Witness) Witness {
+	return inner.calledFrom(Frame{fr.f, n})
 }
 
-// leave is the caller's state after one exit of the callee.
-func (w *Walker) leave(fr *frame, s *State, n *ir.Node, t target, r *result, e *exit) *State {
+// applyExit returns the caller's state after exit e of the callee.
+func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *funcSummary, e *exit) *State {
 	out := s.clone()
-	kept := w.keeps(t.f, e.state.Local, r)
-	if s.astray() {
+	kept := w.privateBits(t.f, e.state.Local, r)
+	if s.onErrorPath() {
 		kept |= w.answers
 	}
 	out.Local = s.Local & (e.state.Inherited | ^w.passes)
 	out.Inherited = s.Inherited & (e.state.Inherited | ^w.passes)
-	if w.kinds && n.Dropped && e.err == ir.Yes { // nobody answers this failure
+	if w.kinds && n.ErrIgnored && e.err == ir.Yes { // nobody answers this failure
 		out.failed, out.expected = true, false
 	}
-	out.stale(w.plural)
+	out.dropStaleWitnesses(w.plural)
 	out.Local |= e.state.Local &^ kept
-	if k, ok := w.base.(Keeper); ok && s.astray() && e.state.Local&w.answers != 0 {
+	if k, ok := w.base.(Keeper); ok && s.onErrorPath() && e.state.Local&w.answers != 0 {
 		out.Local |= k.Answered(s.Local)
 	}
 	if e.state.Local&^kept&w.durable != 0 {
 		out.failed = false
 	}
-	w.takeWitnesses(out, fr, n, -1, -1, e.state, s.Local, kept)
+	w.importWitnesses(out, fr, n, -1, -1, e.state, s.Local, kept)
 	back := map[int]int{}
 	for i, tx := range s.Txs {
 		j := e.state.txIndex(i)
@@ -238,32 +239,33 @@ func (w *Walker) leave(fr *frame, s *State, n *ir.Node, t target, r *result, e *
 		out.Txs[k].Local = tx.Local&in.Inherited | in.Local&^kept
 		out.Txs[k].Inherited = tx.Inherited & in.Inherited
 		back[i] = tx.id
-		w.takeWitnesses(out, fr, n, tx.id, i, e.state, tx.Local, kept)
+		w.importWitnesses(out, fr, n, tx.id, i, e.state, tx.Local, kept)
 	}
 	for _, in := range e.state.Txs {
 		if in.id < len(s.Txs) {
 			continue
 		}
 		k := out.open(in.Outer)
-		out.Txs[k].Local, out.Txs[k].bare = in.Local, in.bare
+		out.Txs[k].Local, out.Txs[k].implicit = in.Local, in.implicit
 		back[in.id] = out.Txs[k].id
-		w.takeWitnesses(out, fr, n, out.Txs[k].id, in.id, e.state, 0, 0)
+		w.importWitnesses(out, fr, n, out.Txs[k].id, in.id, e.state, 0, 0)
 	}
-	vals := make([]av, len(e.vals))
+	vals := make([]value, len(e.vals))
 	for i, a := range e.vals {
 		vals[i] = a.rename(back)
 	}
 	out.setVals(n.ID, vals)
-	out.setOutcome(ir.Key{Kind: 'c', A: n.ID}, e.err)
-	out.setOutcome(ir.Key{Kind: 'c', A: n.ID, Bool: true}, e.bool)
+	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
+	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
 	returnCells(out, t.cells, e.state)
 	return out
 }
 
-// takeWitnesses takes over where the callee has set its bits, but those it keeps.
-// Of bits that the caller had itself, the first place stays.
-func (w *Walker) takeWitnesses(out *State, fr *frame, n *ir.Node, id, innerID int, in *State, had, kept Bits) {
-	nearest := w.nearestAt(fr.f, n)
+// importWitnesses copies the callee's witnesses to out, except those of the bits in
+// kept. Bits that the caller already had keep their witness unless the rule asks
+// for the latest.
+func (w *Walker) importWitnesses(out *State, fr *activation, n *ir.Node, id, innerID int, in *State, had, kept Bits) {
+	nearest := w.latestAt(fr.f, n)
 	for _, x := range in.witness {
 		k, inner := x.scoped, x.Witness
 		if k.tx != innerID || k.bit&kept != 0 {
@@ -271,13 +273,13 @@ func (w *Walker) takeWitnesses(out *State, fr *frame, n *ir.Node, id, innerID in
 		}
 		k.tx = id
 		if k.tx < 0 && k.bit&w.plural != 0 {
-			out.witness.merge(witnesses{{k, through(fr, n, inner)}}, w.plural)
+			out.witness.merge(witnesses{{k, viaCall(fr, n, inner)}}, w.plural)
 			continue
 		}
 		if k.bit&had&^nearest == 0 {
 			out.witness.drop(func(old scoped) bool { return old == k })
 		}
-		out.witness.put(k, through(fr, n, inner), nearest)
+		out.witness.put(k, viaCall(fr, n, inner), nearest)
 	}
 }
 
@@ -291,8 +293,8 @@ func returnCells(out *State, cells []*ir.Value, in *State) {
 			continue
 		}
 		for _, isBool := range []bool{false, true} {
-			o := in.outcomeOf(ir.Key{Kind: 'f', A: i, Bool: isBool})
-			out.setOutcome(ir.Key{Kind: kind, A: c.Index, Bool: isBool}, o)
+			o := in.outcomeOf(ir.Key{Kind: 'f', Index: i, Bool: isBool})
+			out.setOutcome(ir.Key{Kind: kind, Index: c.Index, Bool: isBool}, o)
 		}
 	}
 }

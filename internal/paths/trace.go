@@ -19,8 +19,8 @@ type Trace struct {
 	now   *Step
 	// open and done are the steps of the functions that are being walked and
 	// of those that were, for their callers.
-	open map[*frame][]Step
-	done map[*result][]Step
+	open map[*activation][]Step
+	done map[*funcSummary][]Step
 }
 
 // Named is a Rule that has words for what it remembers, such as "a write outside
@@ -71,7 +71,7 @@ const gone = -2
 type Pair struct {
 	Category string
 	// Story is nil while the first half lies in a caller.
-	Story *Story
+	Story *Candidate
 	// Why says why the story is not reported, "" if it is.
 	Why string
 
@@ -82,7 +82,7 @@ type Pair struct {
 
 // Record makes the walker trace.
 func (w *Walker) Record(t *Trace) {
-	t.seen, t.open, t.done = map[string]bool{}, map[*frame][]Step{}, map[*result][]Step{}
+	t.seen, t.open, t.done = map[string]bool{}, map[*activation][]Step{}, map[*funcSummary][]Step{}
 	if n, ok := w.rule.(Named); ok {
 		t.names = n.Names()
 	}
@@ -97,7 +97,7 @@ func (p *Path) Silent(why string) {
 }
 
 // Judge asks for each story whether the rule reports it.
-func (t *Trace) Judge(why func(*Story) string) {
+func (t *Trace) Judge(why func(*Candidate) string) {
 	for _, s := range t.Steps {
 		for i := range s.Pairs {
 			if story := s.Pairs[i].Story; story != nil {
@@ -156,7 +156,7 @@ func (t *Trace) facts(s *State) []Fact {
 			if bits&bit == 0 || t.names[bit] == "" {
 				continue
 			}
-			w, _ := s.find(tx, bit)
+			w, _ := s.witnessOf(tx, bit)
 			out = append(out, Fact{Name: t.names[bit], InTx: tx >= 0, Where: w, tx: id, bit: bit})
 		}
 	}
@@ -180,11 +180,11 @@ func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 	pair := Pair{Category: category, tx: tx, bit: bit, atFirst: atFirst}
 	switch {
 	case local&bit != 0:
-		first, ok := p.find(tx, bit)
+		first, ok := p.witnessOf(tx, bit)
 		if !ok {
 			return
 		}
-		pair.Story = &Story{Func: p.fr.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
+		pair.Story = &Candidate{Func: p.fr.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
 	case inherited&bit == 0:
 		return
 	}
@@ -192,7 +192,7 @@ func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 }
 
 // keep records a step and hands it on to the function's callers.
-func (t *Trace) keep(fr *frame, s Step) {
+func (t *Trace) keep(fr *activation, s Step) {
 	if node := s.Node(); node != nil && t.At(node.Pos) && len(t.Steps) < maxTraced {
 		if key := s.key(); !t.seen[key] {
 			t.seen[key] = true
@@ -226,7 +226,7 @@ func (s *Step) key() string {
 }
 
 // leave keeps the steps of a function that was walked, for its callers.
-func (t *Trace) leave(fr *frame, r *result) {
+func (t *Trace) leave(fr *activation, r *funcSummary) {
 	if t == nil {
 		return
 	}
@@ -238,13 +238,13 @@ func (t *Trace) leave(fr *frame, r *result) {
 
 // lift takes over the steps of a callee as the caller sees them: what the callee
 // met at its entry is what the caller knew before the call.
-func (t *Trace) lift(fr *frame, s *State, n *ir.Node, r *result) {
+func (t *Trace) lift(fr *activation, s *State, n *ir.Node, r *funcSummary) {
 	if t == nil {
 		return
 	}
 	for _, inner := range t.done[r] {
 		out := inner
-		out.Witness = inner.below(Level{fr.f, n})
+		out.Witness = inner.calledFrom(Frame{fr.f, n})
 		out.Before = nil
 		for _, f := range inner.Before {
 			out.Before = append(out.Before, f.lift(fr, s, n))
@@ -252,8 +252,8 @@ func (t *Trace) lift(fr *frame, s *State, n *ir.Node, r *result) {
 		out.Pairs = nil
 		for _, p := range inner.Pairs {
 			if p.Story == nil && p.tx < len(s.Txs) {
-				if first, ok := s.find(p.tx, p.bit); ok {
-					p.Story = &Story{Func: fr.f, Category: p.Category, First: first, Second: out.Witness, AtFirst: p.atFirst}
+				if first, ok := s.witnessOf(p.tx, p.bit); ok {
+					p.Story = &Candidate{Func: fr.f, Category: p.Category, First: first, Second: out.Witness, AtFirst: p.atFirst}
 				}
 			}
 			out.Pairs = append(out.Pairs, p)
@@ -264,7 +264,7 @@ func (t *Trace) lift(fr *frame, s *State, n *ir.Node, r *result) {
 
 // lift is a fact as the caller sees it. A callee's transactions that were open
 // at its entry have the caller's indices as ids.
-func (f Fact) lift(fr *frame, s *State, n *ir.Node) Fact {
+func (f Fact) lift(fr *activation, s *State, n *ir.Node) Fact {
 	index := f.tx
 	switch {
 	case f.tx >= len(s.Txs):
@@ -273,16 +273,16 @@ func (f Fact) lift(fr *frame, s *State, n *ir.Node) Fact {
 		f.tx = s.Txs[f.tx].id
 	}
 	if len(f.Where.Path) > 0 {
-		f.Where = f.Where.below(Level{fr.f, n})
+		f.Where = f.Where.calledFrom(Frame{fr.f, n})
 	} else if f.tx != gone {
-		f.Where, _ = s.find(index, f.bit)
+		f.Where, _ = s.witnessOf(index, f.bit)
 	}
 	return f
 }
 
 // NoteWays is Note for the ways to an effect.
-func (t *Trace) NoteWays(e *ir.Effect, ways []Way, why string) {
-	var paths [][]Level
+func (t *Trace) NoteWays(e *ir.Effect, ways []Chain, why string) {
+	var paths [][]Frame
 	for _, way := range ways {
 		paths = append(paths, way.Path)
 	}
@@ -291,7 +291,7 @@ func (t *Trace) NoteWays(e *ir.Effect, ways []Way, why string) {
 
 // Note records what a rule that walks no paths makes of an effect, at the places
 // that the calls on the ways to it stand at.
-func (t *Trace) Note(e *ir.Effect, paths [][]Level, why string) {
+func (t *Trace) Note(e *ir.Effect, paths [][]Frame, why string) {
 	if t.seen == nil {
 		t.seen = map[string]bool{}
 	}

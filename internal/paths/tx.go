@@ -3,19 +3,19 @@ package paths
 import "github.com/deliverylint/deliverylint/internal/ir"
 
 // runInTx runs the function argument between a begin and a commit.
-func (w *Walker) runInTx(fr *frame, s *State, n *ir.Node, e *ir.Effect) []*State {
+func (w *Walker) runInTx(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	ts := w.funcTargets(w.eval(fr, s, e.Func, evalDepth))
 	if len(ts) == 0 {
-		ts = w.symbolTargets(w.Prog.Calls.FuncsFrom(e.Func, fr.f.Symbol))
+		ts = w.symbolTargets(w.Prog.Calls.DirectFuncs(e.Func, fr.f.Symbol))
 	}
 	if len(ts) == 0 {
-		return w.both(fr, s, n)
+		return w.splitOnError(fr, s, n)
 	}
 	if h := w.eval(fr, s, e.Handle, evalDepth).handle(); h.kind == txHandle && s.txIndex(h.tx) >= 0 {
-		return w.bound(fr, s, n, e) // joins the open transaction
+		return w.callWithHandle(fr, s, n, e) // joins the open transaction
 	}
 	failed := s.clone()
-	failed.setOutcome(ir.Key{Kind: 'c', A: n.ID}, ir.Yes)
+	failed.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, ir.Yes)
 	out := []*State{failed}
 	for _, t := range ts {
 		if e.Func.Kind == ir.ValueClosure {
@@ -23,19 +23,19 @@ func (w *Walker) runInTx(fr *frame, s *State, n *ir.Node, e *ir.Effect) []*State
 		}
 		out = append(out, w.inTx(fr, s.clone(), n, e, t)...)
 	}
-	return w.unique(out)
+	return w.mergeStates(out)
 }
 
-func (w *Walker) inTx(fr *frame, s *State, n *ir.Node, e *ir.Effect, t target) []*State {
+func (w *Walker) inTx(fr *activation, s *State, n *ir.Node, e *ir.Effect, t target) []*State {
 	i := s.open(false)
 	id := s.Txs[i].id
-	h := av{kind: txHandle, tx: id}
-	args := make([]av, len(t.f.Params))
+	h := value{kind: txHandle, tx: id}
+	args := make([]value, len(t.f.Params))
 	if e.TxParam >= 0 && e.TxParam < len(args) {
 		args[e.TxParam] = h
 	}
 	if e.CtxParam >= 0 && e.CtxParam < len(args) {
-		args[e.CtxParam] = made(ctxOf, "", nil, []av{h})
+		args[e.CtxParam] = newValue(ctxOf, "", nil, []value{h})
 	}
 	var exits []*State
 	if w.relevant(t.f) {
@@ -50,9 +50,10 @@ func (w *Walker) inTx(fr *frame, s *State, n *ir.Node, e *ir.Effect, t target) [
 	return out
 }
 
-// endTx commits where the function returned nil and rolls back where not.
-func (w *Walker) endTx(fr *frame, s *State, n *ir.Node, e *ir.Effect, id int) []*State {
-	key := ir.Key{Kind: 'c', A: n.ID}
+// endTx commits the transaction if the callback may have returned nil. It always
+// adds a rolled-back state, since the commit itself may fail.
+func (w *Walker) endTx(fr *activation, s *State, n *ir.Node, e *ir.Effect, id int) []*State {
+	key := ir.Key{Kind: 'c', Index: n.ID}
 	s.setVals(n.ID, nil)
 	i := s.txIndex(id)
 	if i < 0 { // the function ended it itself
@@ -74,16 +75,16 @@ func (w *Walker) endTx(fr *frame, s *State, n *ir.Node, e *ir.Effect, id int) []
 }
 
 // afterCommit walks a hook as if the transaction had just committed.
-func (w *Walker) afterCommit(fr *frame, s *State, n *ir.Node, e *ir.Effect) {
+func (w *Walker) afterCommit(fr *activation, s *State, n *ir.Node, e *ir.Effect) {
 	s = s.clone()
-	i := w.where(fr, s, e)
+	i := w.txOf(fr, s, e)
 	if i >= 0 {
 		w.rule.Commit(w.path(fr, s, n, e), i)
 		s.close(i)
 	}
 	for _, t := range w.funcTargets(w.eval(fr, s, e.Func, evalDepth)) {
 		if w.relevant(t.f) {
-			w.invoke(fr, s, n, t, make([]av, len(t.f.Params)))
+			w.invoke(fr, s, n, t, make([]value, len(t.f.Params)))
 		}
 	}
 }

@@ -6,42 +6,42 @@ import (
 	"strings"
 )
 
-// kind is the kind of an abstract value.
-type kind byte
+// valueKind classifies an abstract value.
+type valueKind byte
 
 const (
-	unknown   kind = iota
-	pool           // writes outside any transaction
-	param          // a parameter of the root that may be either
-	txHandle       // an open transaction
-	closure        // a function with captured values
-	record         // a struct with known fields
-	ctxOf          // a context that carries a handle
-	outboxPub      // a publisher that writes through a handle
-	oneOf          // one of several functions
-	sqlText        // a SQL text that a function is given
-	none           // no handle: nil was given where one could be
+	unknown   valueKind = iota
+	pool                // writes outside any transaction
+	param               // a parameter of the root that may be either
+	txHandle            // an open transaction
+	closure             // a function with captured values
+	record              // a struct with known fields
+	ctxOf               // a context that carries a handle
+	outboxPub           // a publisher that writes through a handle
+	oneOf               // one of several functions
+	sqlText             // a SQL text that a function is given
+	nilHandle           // no handle: nil was given where one could be
 )
 
-// av is what is known of a value on a path: only handles, functions, what
-// carries them and SQL texts; everything else is unknown.
-type av struct {
-	kind  kind
+// value is the abstract value of an expression on one path. Only database handles,
+// functions, SQL text and the structs and contexts that hold them are tracked.
+type value struct {
+	kind  valueKind
 	tx    int
 	name  string
 	names []string
-	of    []av
-	// sum stands for name, names and of in keys: services that hold functions
-	// that hold services are long to write out, and are written for each state.
-	sum string
-	// tied says that a transaction is named somewhere in it, depth how deep it is.
-	tied  bool
-	depth int
+	elems []value
+	// digest is a hash of name, names and elems. It keeps state keys short when values
+	// are deeply nested.
+	digest string
+	// holdsTx reports whether a transaction occurs among the nested values.
+	holdsTx bool
+	depth   int
 }
 
-// made returns a value that has a name or holds others.
-func made(k kind, name string, names []string, of []av) av {
-	a := av{kind: k, name: name, names: names, of: of}
+// newValue returns a named or composite value and computes its digest.
+func newValue(k valueKind, name string, names []string, of []value) value {
+	a := value{kind: k, name: name, names: names, elems: of}
 	h := fnv.New128a()
 	var b strings.Builder
 	b.WriteString(name)
@@ -52,18 +52,18 @@ func made(k kind, name string, names []string, of []av) av {
 			b.WriteByte(':')
 		}
 		x.write(&b)
-		a.tied = a.tied || x.tied || x.kind == txHandle
+		a.holdsTx = a.holdsTx || x.holdsTx || x.kind == txHandle
 		a.depth = max(a.depth, x.depth+1)
 	}
 	h.Write([]byte(b.String()))
-	a.sum = string(h.Sum(nil))
+	a.digest = string(h.Sum(nil))
 	return a
 }
 
-func (a av) known() bool { return a.kind != unknown }
+func (a value) known() bool { return a.kind != unknown }
 
-// write appends the canonical form of a, by which memo keys compare.
-func (a av) write(b *strings.Builder) {
+// write appends the canonical form of a, which is used in memoization keys.
+func (a value) write(b *strings.Builder) {
 	b.WriteByte('0' + byte(a.kind))
 	switch a.kind {
 	case txHandle:
@@ -71,51 +71,52 @@ func (a av) write(b *strings.Builder) {
 	case pool, sqlText:
 		b.WriteString(a.name)
 	default:
-		b.WriteString(a.sum)
+		b.WriteString(a.digest)
 	}
 }
 
 // rename maps transaction ids; one without a mapping becomes unknown.
-func (a av) rename(ids map[int]int) av {
+func (a value) rename(ids map[int]int) value {
 	if a.kind == txHandle {
 		id, ok := ids[a.tx]
 		if !ok {
-			return av{}
+			return value{}
 		}
 		a.tx = id
 		return a
 	}
-	if !a.tied {
+	if !a.holdsTx {
 		return a
 	}
-	of := make([]av, len(a.of))
-	for i, x := range a.of {
+	of := make([]value, len(a.elems))
+	for i, x := range a.elems {
 		of[i] = x.rename(ids)
 	}
-	return made(a.kind, a.name, a.names, of)
+	return newValue(a.kind, a.name, a.names, of)
 }
 
-// handle is the handle that a value is or holds.
-func (a av) handle() av {
+// handle returns the most specific database handle that a is or contains.
+func (a value) handle() value {
 	switch a.kind {
 	case txHandle, pool, param:
 		return a
 	case record, ctxOf, outboxPub, oneOf:
-		best := av{}
-		for _, x := range a.of {
-			if h := x.handle(); better(h, best) {
+		best := value{}
+		for _, x := range a.elems {
+			if h := x.handle(); moreSpecific(h, best) {
 				best = h
 			}
 		}
 		return best
 	}
-	return av{}
+	return value{}
 }
 
-// better prefers the more telling value: a transaction over a pool.
-func better(a, b av) bool { return rank(a) > rank(b) }
+// moreSpecific reports whether a is more informative than b. For example, a
+// transaction outranks a pool.
+func moreSpecific(a, b value) bool { return rank(a) > rank(b) }
 
-func rank(a av) int {
+func rank(a value) int {
 	switch a.kind {
 	case txHandle:
 		return 6
@@ -133,56 +134,55 @@ func rank(a av) int {
 	return 0
 }
 
-// txs marks the transactions that a value names.
-func (a av) txs(out map[int]bool) {
+// collectTxs adds the IDs of the transactions in a to out.
+func (a value) collectTxs(out map[int]bool) {
 	if a.kind == txHandle {
 		out[a.tx] = true
 	}
-	if !a.tied {
+	if !a.holdsTx {
 		return
 	}
-	for _, x := range a.of {
-		x.txs(out)
+	for _, x := range a.elems {
+		x.collectTxs(out)
 	}
 }
 
-// outbox is the publisher in a value, through decorators, that writes to an
-// outbox; ok is false if there is none.
-func (a av) outbox() (av, bool) {
+// outbox returns the outbox publisher that a is or decorates, if any.
+func (a value) outbox() (value, bool) {
 	switch a.kind {
 	case outboxPub:
 		return a, true
 	case record:
-		for _, x := range a.of {
+		for _, x := range a.elems {
 			if o, ok := x.outbox(); ok {
 				return o, true
 			}
 		}
 	}
-	return av{}, false
+	return value{}, false
 }
 
 // avDepth bounds what is kept of values within values: services that hold
 // functions that hold services.
 const avDepth = 3
 
-// trim forgets what lies deeper than depth.
-func (a av) trim(depth int) av {
+// trim returns a without the values nested more than depth levels deep.
+func (a value) trim(depth int) value {
 	if a.depth <= depth {
 		return a
 	}
 	if depth == 0 {
 		switch a.kind {
 		case closure:
-			return made(closure, a.name, nil, nil)
+			return newValue(closure, a.name, nil, nil)
 		case ctxOf, outboxPub:
 			return a
 		}
-		return av{}
+		return value{}
 	}
-	of := make([]av, len(a.of))
-	for i, x := range a.of {
+	of := make([]value, len(a.elems))
+	for i, x := range a.elems {
 		of[i] = x.trim(depth - 1)
 	}
-	return made(a.kind, a.name, a.names, of)
+	return newValue(a.kind, a.name, a.names, of)
 }

@@ -31,24 +31,24 @@ type Walker struct {
 	visitor Visitor
 	// base is the rule itself, under what records its steps.
 	base    Rule
-	memo    map[string]*result
+	memo    map[string]*funcSummary
 	active  map[string]int
 	entries map[string]int
 	visited map[string]bool
 	// shrugged: the function of a call goes on after it has failed.
-	shrugged map[*ir.Node]bool
-	cost     map[string]int
-	lives    map[string][]map[ir.Key]bool
-	stories  map[storyKey]Story
-	order    []storyKey
-	roots    map[string][]exit
-	texts    map[givenKey][]ir.Effect
-	trace    *Trace
-	capped   map[string]bool
+	shrugged   map[*ir.Node]bool
+	cost       map[string]int
+	lives      map[string][]map[ir.Key]bool
+	candidates map[candidateKey]Candidate
+	order      []candidateKey
+	roots      map[string][]exit
+	texts      map[statementKey][]ir.Effect
+	trace      *Trace
+	capped     map[string]bool
 	// Provenance answers what is made from what, once somebody asks.
-	Provenance *valueflow.Provenance
-	// pickers remembers which functions are walked for their values alone.
-	pickers map[string]bool
+	Provenance *valueflow.Tracer
+	// getters caches isGetter.
+	getters map[string]bool
 }
 
 // Capped are the symbols of the functions at which a cap was met, sorted: on
@@ -60,35 +60,35 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 	stores, _ := r.(Stores)
 	visitor, _ := r.(Visitor)
 	return &Walker{
-		masks: masksOf(r), stores: stores, visitor: visitor, base: r, Prog: p, rule: r, memo: map[string]*result{}, active: map[string]int{}, entries: map[string]int{},
-		visited: map[string]bool{}, cost: map[string]int{}, lives: map[string][]map[ir.Key]bool{}, stories: map[storyKey]Story{}, roots: map[string][]exit{},
-		shrugged: map[*ir.Node]bool{}, texts: map[givenKey][]ir.Effect{}, capped: map[string]bool{}, pickers: map[string]bool{},
+		masks: masksOf(r), stores: stores, visitor: visitor, base: r, Prog: p, rule: r, memo: map[string]*funcSummary{}, active: map[string]int{}, entries: map[string]int{},
+		visited: map[string]bool{}, cost: map[string]int{}, lives: map[string][]map[ir.Key]bool{}, candidates: map[candidateKey]Candidate{}, roots: map[string][]exit{},
+		shrugged: map[*ir.Node]bool{}, texts: map[statementKey][]ir.Effect{}, capped: map[string]bool{}, getters: map[string]bool{},
 	}
 }
 
 func (w *Walker) root(f *ir.Func) { w.rootWith(f, nil) }
 
-func (w *Walker) rootWith(f *ir.Func, free []av) {
+func (w *Walker) rootWith(f *ir.Func, free []value) {
 	w.spent = 0
 	s := &State{}
-	w.hook(f, s)
+	w.openHookTx(f, s)
 	w.entered(f, s)
-	params := make([]av, len(f.Params))
+	params := make([]value, len(f.Params))
 	outer := -1
 	for i, p := range f.Params {
 		switch p.Class {
 		case catalog.Pool:
-			params[i] = av{kind: pool}
+			params[i] = value{kind: pool}
 		case catalog.Either:
-			params[i] = av{kind: param}
+			params[i] = value{kind: param}
 			if f.Method && i == 0 {
-				params[i] = av{}
+				params[i] = value{}
 			}
 		case catalog.Tx:
 			if outer < 0 {
 				outer = s.Txs[s.open(true)].id
 			}
-			params[i] = av{kind: txHandle, tx: outer}
+			params[i] = value{kind: txHandle, tx: outer}
 		}
 	}
 	w.roots[f.Symbol] = w.walk(f, s, params, free, 0, true, false, internalTree(f.Package)).exits
@@ -98,57 +98,58 @@ func (w *Walker) rootWith(f *ir.Func, free []av) {
 // of a write: InHook is the bit that such a transaction has.
 type Hooked interface{ InHook() Bits }
 
-// hook opens the transaction that an ORM's hook method runs in.
-func (w *Walker) hook(f *ir.Func, s *State) {
+// openHookTx opens the transaction that an ORM's hook method runs in.
+func (w *Walker) openHookTx(f *ir.Func, s *State) {
 	r, ok := w.base.(Hooked)
-	if !ok || !f.Hook {
+	if !ok || !f.ORMHook {
 		return
 	}
 	n := &ir.Node{Pos: f.Pos, Text: f.Name}
-	s.set(s.open(true), r.InHook(), Witness{Path: []Level{{f, n}}}, w.nearest)
+	s.set(s.open(true), r.InHook(), Witness{Path: []Frame{{f, n}}}, w.nearest)
 }
 
-// spend counts a block; true says that the root has had its share.
+// spend counts one block and reports whether the current root has exceeded its
+// budget.
 func (w *Walker) spend() bool {
 	w.spent++
 	return w.spent > maxRootSteps
 }
 
 // walk runs a function for one entry state; bits in the state are inherited.
-func (w *Walker) walk(f *ir.Func, s *State, params, free []av, depth int, root, async bool, tree string) *result {
+func (w *Walker) walk(f *ir.Func, s *State, params, free []value, depth int, root, async bool, tree string) *funcSummary {
 	w.visited[f.Symbol] = true
 	key := entryKey(f, s, params, free, async, tree)
 	if r, ok := w.memo[key]; ok {
 		return r
 	}
 	if w.active[f.Symbol] > 1 { // recursion ends at some depth; that one is walked
-		return &result{}
+		return &funcSummary{}
 	}
-	kin := f.Symbol + runs(params, free)
+	kin := f.Symbol + specialization(params, free)
 	if depth > maxDepth || w.entries[kin] > maxEntries || len(f.Blocks) > maxRootBlocks {
 		w.capped[f.Symbol] = true
-		return &result{exits: []exit{{state: s}}}
+		return &funcSummary{exits: []exit{{state: s}}}
 	}
 	w.active[f.Symbol]++
 	w.entries[kin]++
-	fr := &frame{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
+	fr := &activation{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
 	r := w.blocks(fr, s)
-	accessor(f, r)
-	r.pendings = fr.open()
+	resolveHandleGetter(f, r)
+	r.pendings = fr.unresolved()
 	w.trace.leave(fr, r)
 	w.active[f.Symbol]--
 	w.memo[key] = r
 	return r
 }
 
-type item struct {
+type workItem struct {
 	block int
 	state *State
 }
 
-// blocks runs the states through the blocks until nothing new turns up.
-func (w *Walker) blocks(fr *frame, s *State) *result {
-	r := &result{}
+// blocks propagates s through the function's blocks until no new state appears.
+func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
+	r := &funcSummary{}
 	if len(fr.f.Blocks) == 0 {
 		r.exits = []exit{{state: s}}
 		return r
@@ -156,12 +157,12 @@ func (w *Walker) blocks(fr *frame, s *State) *result {
 	live := w.live(fr.f)
 	seen := make([]map[string]bool, len(fr.f.Blocks))
 	exits := map[string]int{}
-	work := []item{{0, s.clone()}}
+	work := []workItem{{0, s.clone()}}
 	steps := 0
 	for len(work) > 0 {
 		it := work[len(work)-1]
 		work = work[:len(work)-1]
-		it.state.keep(live[it.block])
+		it.state.dropDead(live[it.block])
 		key := it.state.key()
 		if seen[it.block] == nil {
 			seen[it.block] = map[string]bool{}
@@ -182,7 +183,7 @@ func (w *Walker) blocks(fr *frame, s *State) *result {
 }
 
 // block runs one state through one block.
-func (w *Walker) block(fr *frame, it item, r *result, exits map[string]int) []item {
+func (w *Walker) block(fr *activation, it workItem, r *funcSummary, exits map[string]int) []workItem {
 	b := &fr.f.Blocks[it.block]
 	it.state.appends = w.plural != 0 && (it.state.appends || b.Appends)
 	states := []*State{it.state}
@@ -199,27 +200,28 @@ func (w *Walker) block(fr *frame, it item, r *result, exits map[string]int) []it
 			next = append(next, w.node(fr, s, n)...)
 		}
 		for _, s := range next {
-			s.keep(fr.live)
+			s.dropDead(fr.live)
 		}
-		states = w.unique(next)
+		states = w.mergeStates(next)
 		if len(states) > maxStates {
 			w.capped[fr.f.Symbol] = true
 			states = states[:maxStates]
 		}
 	}
-	var out []item
+	var out []workItem
 	for i := len(b.Succs) - 1; i >= 0; i-- {
 		for j := len(states) - 1; j >= 0; j-- {
 			if s := w.edge(fr, states[j], it.block, i); s != nil {
-				out = append(out, item{b.Succs[i], s})
+				out = append(out, workItem{b.Succs[i], s})
 			}
 		}
 	}
 	return out
 }
 
-// unique merges equal states; of their witnesses the nearest stay, or all.
-func (w *Walker) unique(states []*State) []*State {
+// mergeStates merges equal states and combines their witnesses as the rule
+// requests.
+func (w *Walker) mergeStates(states []*State) []*State {
 	if len(states) < 2 {
 		return states
 	}
@@ -228,7 +230,7 @@ func (w *Walker) unique(states []*State) []*State {
 	for _, s := range states {
 		k := s.key()
 		if first := seen[k]; first != nil {
-			first.witness.near(s.witness, w.nearest)
+			first.witness.mergeLatest(s.witness, w.nearest)
 			first.witness.merge(s.witness, w.plural)
 			continue
 		}
@@ -238,8 +240,9 @@ func (w *Walker) unique(states []*State) []*State {
 	return out
 }
 
-// edge takes a branch: nil if what is known of the condition excludes it.
-func (w *Walker) edge(fr *frame, s *State, from, i int) *State {
+// edge returns the state after following successor i of block from, or nil if the
+// edge is infeasible.
+func (w *Walker) edge(fr *activation, s *State, from, i int) *State {
 	b := &fr.f.Blocks[from]
 	s = s.clone()
 	if c := b.Cond; c != nil && len(b.Succs) == 2 {
@@ -260,29 +263,29 @@ func (w *Walker) edge(fr *frame, s *State, from, i int) *State {
 			}
 			if want == ir.No && c.Key.Kind == 'c' && !c.Key.Bool {
 				if have == ir.Unknown {
-					s.absolve(c.Key.A, w.onError)
+					s.clearOnSuccess(c.Key.Index, w.onError)
 				}
-				s.retried(fr.f, b.Succs[i], c.Key.A, w.onError|w.onRetry)
+				s.clearRetried(fr.f, b.Succs[i], c.Key.Index, w.onError|w.onRetry)
 			}
 			s.setOutcome(c.Key, want)
 			if want == ir.Yes && !c.Key.Bool { // the last failure decides
 				known := !c.Each && (c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
 				s.failed = !(known && c.Text) || w.kinds // the code's own word is an answer, no failure
-				s.expected = known && (w.kinds || !c.Kind) || w.kinds && b.Noted
+				s.expected = known && (w.kinds || !c.Kind) || w.kinds && b.RecordsFailure
 			}
 		}
 	}
-	if b.Stops && i == 0 && w.kinds {
+	if b.ContextDone && i == 0 && w.kinds {
 		s.expected = true // nothing is read after it that would pass what has failed
 	}
-	if !s.matches(b, i) {
+	if !s.assumeMatch(b, i) {
 		return nil
 	}
 	to := &fr.f.Blocks[b.Succs[i]]
-	s.left(fr.f, b.Succs[i])
-	w.nextRound(fr, s, from, b.Succs[i])
-	w.leftOut(fr, s, from, b.Succs[i])
-	s.round(fr.f, from, b.Succs[i], w.oneRound)
+	s.exitLoops(fr.f, b.Succs[i])
+	w.nextDelivery(fr, s, from, b.Succs[i])
+	w.dropSkippedItem(fr, s, from, b.Succs[i])
+	s.advanceLoops(fr.f, from, b.Succs[i], w.oneRound)
 	if len(to.Phis) == 0 {
 		return s
 	}
@@ -302,21 +305,21 @@ func (w *Walker) edge(fr *frame, s *State, from, i int) *State {
 	return s
 }
 
-// excludes reports whether what is known of a handle rules a branch out: a
-// transaction that is at hand, or a pool that was given, is not nil. Where none is
-// open, a function that has a pool for that case finds none in its context.
-func (w *Walker) excludes(fr *frame, s *State, v *ir.Value, want ir.Outcome) bool {
+// excludes reports whether the abstract value of handle v contradicts a nil test.
+// An open transaction or a pool passed by the caller is not nil. With no
+// transaction open, a function that falls back to a pool finds none in its context.
+func (w *Walker) excludes(fr *activation, s *State, v *ir.Value, want ir.Outcome) bool {
 	h := w.eval(fr, s, v, evalDepth)
 	switch want {
 	case ir.Yes:
-		return h.kind == none || !h.known() && v.Kind == ir.ValueCtxValue && len(s.Txs) == 0 && pooled(fr.f)
+		return h.kind == nilHandle || !h.known() && v.Kind == ir.ValueCtxValue && len(s.Txs) == 0 && usesPool(fr.f)
 	case ir.No:
-		return h.handle().kind == txHandle || h.kind == pool && h.name != guessed && v.Kind == ir.ValueParam && !fr.root
+		return h.handle().kind == txHandle || h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !fr.root
 	}
 	return false
 }
 
-func (s *State) source(src ir.Source) ir.Outcome {
+func (s *State) source(src ir.OutcomeSource) ir.Outcome {
 	if src.Const != ir.Unknown {
 		return src.Const
 	}

@@ -7,14 +7,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Level is one call on the way down to an effect.
-type Level struct {
+// Frame is one call on a call path, with the function that contains it.
+type Frame struct {
 	Func *ir.Func
 	Node *ir.Node
 }
 
-// Finding is one at the call: an error that is proven, until the rule says otherwise.
-func (l Level) Finding(rule, category string) finding.Finding {
+// Finding returns a proven, error-tier finding at the call. The rule may lower
+// either attribute.
+func (l Frame) Finding(rule, category string) finding.Finding {
 	return finding.Finding{
 		Rule: rule, Category: category, Tier: finding.Error, Evidence: finding.Proven,
 		Pos: l.Node.Pos.Start(), End: l.Node.Pos.End(),
@@ -22,19 +23,19 @@ func (l Level) Finding(rule, category string) finding.Finding {
 	}
 }
 
-// Witness is the place at which a bit was set: the calls on the way down from
-// the function that the path is in to the library's function.
+// Witness records where a bit was set, as the call path from the current function
+// to the library call.
 type Witness struct {
-	Path   []Level
+	Path   []Frame
 	Effect *ir.Effect
-	// Dropped says that an error on the way is not looked at.
+	// Dropped reports whether a call on the path discards its error.
 	Dropped bool
-	// owner counts the levels from the function that owns what is told, down;
-	// 0 for the function of the story.
+	// owner is the number of frames from the function that adopted the witness to the
+	// end of the path, or 0 if none did.
 	owner int
 }
 
-// Node is the call in the function that the path is in.
+// Node returns the outermost call, or nil for an empty witness.
 func (w Witness) Node() *ir.Node {
 	if len(w.Path) == 0 {
 		return nil
@@ -42,17 +43,16 @@ func (w Witness) Node() *ir.Node {
 	return w.Path[0].Node
 }
 
-// Depth is the level of the path that people are told of: the call in the owner,
-// or within a function literal that the owner calls, defers, spawns or hands on,
-// the call inside it. A goroutine's literal is the place also where a function
-// of the same package between spawns it.
+// Depth returns the index of the frame to report. That is the call in the owning
+// function, or the call inside a closure that the owner runs or passes on. A
+// goroutine closure started further down in the same package takes precedence.
 func (w Witness) Depth() int {
 	if w.owner > 0 {
 		return max(len(w.Path)-w.owner, 0)
 	}
 	depth := 0
 	for i := 1; i < len(w.Path); i++ {
-		if w.Path[i].Func.Parent == w.Path[depth].Func.Symbol && lends(w.Path[depth].Node, w.Path[i].Func.Symbol) {
+		if w.Path[i].Func.Parent == w.Path[depth].Func.Symbol && mayRunClosure(w.Path[depth].Node, w.Path[i].Func.Symbol) {
 			depth = i
 		}
 	}
@@ -65,17 +65,17 @@ func (w Witness) Depth() int {
 	return depth
 }
 
-// lends: a literal is called, or is among the arguments. What the receiver keeps
-// runs where the receiver says.
-func lends(n *ir.Node, literal string) bool {
+// mayRunClosure reports whether n may call the closure or pass it as an argument.
+// Closures stored in the receiver do not count.
+func mayRunClosure(n *ir.Node, literal string) bool {
 	args := n.Args
 	if n.Recv && len(args) > 0 {
 		args = args[1:]
 	}
-	return n.Dynamic != nil || slices.ContainsFunc(args, func(v *ir.Value) bool { return names(v, literal, 4) })
+	return n.Dynamic != nil || slices.ContainsFunc(args, func(v *ir.Value) bool { return mayBeClosure(v, literal, 4) })
 }
 
-func names(v *ir.Value, literal string, depth int) bool {
+func mayBeClosure(v *ir.Value, literal string, depth int) bool {
 	if v == nil || depth == 0 {
 		return false
 	}
@@ -85,21 +85,21 @@ func names(v *ir.Value, literal string, depth int) bool {
 	case v.Kind == ir.ValueCell || v.Kind == ir.ValueUnknown || v.Kind == ir.ValueCall:
 		return true // it may be
 	}
-	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return names(x, literal, depth-1) })
+	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return mayBeClosure(x, literal, depth-1) })
 }
 
-// Place is the call that people are told of, and the function it is in.
-func (w Witness) Place() Level { return w.Path[w.Depth()] }
+// ReportedFrame returns the call that a finding about w points at.
+func (w Witness) ReportedFrame() Frame { return w.Path[w.Depth()] }
 
-// Deep is the library's call at the end of the path.
-func (w Witness) Deep() *ir.Node {
+// Leaf returns the library call at the end of the path, or nil.
+func (w Witness) Leaf() *ir.Node {
 	if len(w.Path) == 0 {
 		return nil
 	}
 	return w.Path[len(w.Path)-1].Node
 }
 
-// Async says that a goroutine does it.
+// Async reports whether the call path includes a go statement.
 func (w Witness) Async() bool {
 	for _, l := range w.Path {
 		if l.Node.Kind == ir.NodeGo {
@@ -112,23 +112,22 @@ func (w Witness) Async() bool {
 // maxPath bounds the levels kept; the innermost ones are kept.
 const maxPath = 12
 
-// below is the witness as a caller sees it that calls through l.
-func (w Witness) below(l Level) Witness {
-	path := append(make([]Level, 0, len(w.Path)+1), l)
+// calledFrom returns w prefixed with the caller's frame l.
+func (w Witness) calledFrom(l Frame) Witness {
+	path := append(make([]Frame, 0, len(w.Path)+1), l)
 	path = append(path, w.Path...)
 	if len(path) > maxPath {
 		path = append(path[:maxPath-1:maxPath-1], path[len(path)-1])
 	}
 	w.Path = path
-	w.Dropped = w.Dropped || l.Node.Dropped
+	w.Dropped = w.Dropped || l.Node.ErrIgnored
 	return w
 }
 
-// witnesses are the places at which the bits of a path were set, few enough for
-// a list.
-type witnesses []witnessed
+// witnesses maps bits to their witnesses. It is small enough for linear search.
+type witnesses []bitWitness
 
-type witnessed struct {
+type bitWitness struct {
 	scoped
 	Witness
 }
@@ -142,7 +141,8 @@ func (ws witnesses) get(k scoped) (Witness, bool) {
 	return Witness{}, false
 }
 
-// put keeps the first witness of a bit, or the last of those that are nearest.
+// put records w for k. An existing witness is replaced only if the bit is in
+// nearest.
 func (ws *witnesses) put(k scoped, w Witness, nearest Bits) {
 	for i := range *ws {
 		if (*ws)[i].scoped == k {
@@ -152,11 +152,12 @@ func (ws *witnesses) put(k scoped, w Witness, nearest Bits) {
 			return
 		}
 	}
-	*ws = append(*ws, witnessed{k, w})
+	*ws = append(*ws, bitWitness{k, w})
 }
 
-// near takes over those of the nearest bits that other has from a later call.
-func (ws witnesses) near(other witnesses, nearest Bits) {
+// mergeLatest takes from other the witnesses of the bits in nearest that come from
+// a later call.
+func (ws witnesses) mergeLatest(other witnesses, nearest Bits) {
 	for i := range ws {
 		if ws[i].bit&nearest == 0 {
 			continue
@@ -168,8 +169,7 @@ func (ws witnesses) near(other witnesses, nearest Bits) {
 	}
 }
 
-// merge takes over the witnesses that another path to the same state has of
-// some bits: there each failure is a story of its own.
+// merge adds the distinct witnesses of bits from another path to the same state.
 func (ws *witnesses) merge(from witnesses, bits Bits) {
 	for _, x := range from {
 		if x.tx < 0 && x.bit&bits != 0 && !ws.has(x) && len(*ws) < maxWitnesses {
@@ -181,12 +181,12 @@ func (ws *witnesses) merge(from witnesses, bits Bits) {
 // maxWitnesses bounds the witnesses kept of a path.
 const maxWitnesses = 64
 
-func (ws witnesses) has(x witnessed) bool {
-	return slices.ContainsFunc(ws, func(y witnessed) bool {
-		return y.scoped == x.scoped && len(x.Path) > 0 && len(y.Path) > 0 && y.Place().Node == x.Place().Node
+func (ws witnesses) has(x bitWitness) bool {
+	return slices.ContainsFunc(ws, func(y bitWitness) bool {
+		return y.scoped == x.scoped && len(x.Path) > 0 && len(y.Path) > 0 && y.ReportedFrame().Node == x.ReportedFrame().Node
 	})
 }
 
 func (ws *witnesses) drop(gone func(scoped) bool) {
-	*ws = slices.DeleteFunc(*ws, func(x witnessed) bool { return gone(x.scoped) })
+	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scoped) })
 }

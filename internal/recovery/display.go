@@ -11,11 +11,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// OnlyShown reports whether the module takes messages of a broker that keeps them for
-// nobody, and nothing that takes them does what is known to last: it hands them on to people
-// who look, on a channel, through a websocket or to who has asked, or forgets what it
-// remembers.
-func (p *Index) OnlyShown(broker string) bool {
+// IsDisplayOnly reports whether the module's auto-acknowledged subscribers to
+// broker only forward messages to clients or update in-memory state. At least one
+// such subscriber must exist.
+func (p *Index) IsDisplayOnly(broker string) bool {
 	found := false
 	for _, known := range []iter.Seq2[string, handlers.Handler]{p.prog.Handlers.AllRoots(), p.prog.Handlers.AllDispatched(), p.prog.Handlers.AllDelegates(), p.prog.Handlers.AllViewers()} {
 		for s, h := range known {
@@ -23,7 +22,7 @@ func (p *Index) OnlyShown(broker string) bool {
 			if h.Broker != broker || h.Ack != "" && h.Ack != ir.AckAuto || f == nil || f.Test {
 				continue
 			}
-			shows, keeps := p.shows(f)
+			shows, keeps := p.classifySubscriber(f)
 			if keeps {
 				return false
 			}
@@ -33,27 +32,32 @@ func (p *Index) OnlyShown(broker string) bool {
 	return found
 }
 
-// OnlyShows reports whether all that the module publishes is only shown, so that the rows of
-// its outbox tell of nothing else.
-func (p *Index) OnlyShows() bool {
+// PublishesOnlyForDisplay reports whether the module publishes, and every publish
+// is non-persistent and display-only.
+func (p *Index) PublishesOnlyForDisplay() bool {
 	found, other := false, false
 	p.prog.Summary.EachEffect(func(e *ir.Effect) {
 		if e.Kind == catalog.Publish {
 			found = true
-			other = other || !Passing(e) || !p.OnlyShown(e.Broker)
+			other = other || !IsNonPersistent(e) || !p.IsDisplayOnly(e.Broker)
 		}
 	})
 	return found && !other
 }
 
-// Passing: the broker keeps the message for nobody.
-func Passing(e *ir.Effect) bool { return e.Transient || e.Broker == "nats" && e.Confirm == "none" }
+// IsNonPersistent reports whether the broker discards the message when no
+// subscriber is connected, as core NATS does.
+func IsNonPersistent(e *ir.Effect) bool {
+	return e.Transient || e.Broker == "nats" && e.Confirm == "none"
+}
 
-// Forgets: the broker keeps the message for nobody, and no stream of NATS does, as far as the
-// module tells.
-func (p *Index) Forgets(e *ir.Effect) bool { return e.Transient || Passing(e) && !p.streams() }
+// BrokerDiscards reports whether the message published by e is non-persistent and
+// no JetStream stream in the module may capture it.
+func (p *Index) BrokerDiscards(e *ir.Effect) bool {
+	return e.Transient || IsNonPersistent(e) && !p.streams()
+}
 
-func (p *Index) usesStreams() bool {
+func (p *Index) usesJetStream() bool {
 	for _, f := range p.prog.IR.Funcs {
 		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 			return n != nil && strings.Contains(n.Static, "nats-io/nats.go") && strings.Contains(strings.ToLower(n.Static), "jetstream")
@@ -64,21 +68,21 @@ func (p *Index) usesStreams() bool {
 	return false
 }
 
-// shows reports whether a function, or what it calls, hands on what it is given or changes
-// what the process remembers, and whether something may keep it.
-func (p *Index) shows(f *ir.Func) (shows, keeps bool) {
-	const lasts = ir.Writes | ir.Publishes | ir.Outboxes | ir.Transacts | ir.Outside | ir.Storing
-	if p.prog.Summary.Reach(f.Symbol)&lasts != 0 || p.prog.Summary.AnyReaches(p.prog.Handlers.Dynamic(f), lasts) {
+// classifySubscriber reports whether f forwards messages or updates in-memory
+// state, and whether it may persist them.
+func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
+	const lasts = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.AccessesDurableKeys
+	if p.prog.Summary.Reach(f.Symbol)&lasts != 0 || p.prog.Summary.AnyReaches(p.prog.Handlers.DynamicCallees(f), lasts) {
 		return false, true
 	}
-	sends := p.prog.Handlers.Serves(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.Remembering)
-	keeps = !p.visitShown(f, 4, map[string]bool{}, &sends)
+	sends := p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
+	keeps = !p.neverPersists(f, 4, map[string]bool{}, &sends)
 	return sends, keeps
 }
 
-// visitShown reports whether a function, and what it calls, hands what it is given to nobody
-// who may keep it.
-func (p *Index) visitShown(f *ir.Func, depth int, seen map[string]bool, sends *bool) bool {
+// neverPersists reports whether f and its callees avoid all code that may persist
+// the message. It sets *sends if they write to a channel or websocket.
+func (p *Index) neverPersists(f *ir.Func, depth int, seen map[string]bool, sends *bool) bool {
 	if f == nil || depth == 0 || seen[f.Symbol] {
 		return true
 	}
@@ -87,19 +91,19 @@ func (p *Index) visitShown(f *ir.Func, depth int, seen map[string]bool, sends *b
 		if n == nil {
 			continue
 		}
-		if (n.Kind == ir.NodeSend || len(n.Sent) > 0) && p.prog.Summary.Reads(n) {
+		if (n.Kind == ir.NodeSend || len(n.Sent) > 0) && p.prog.Summary.HasDurableReader(n) {
 			return false
 		}
-		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0 || heuristic.HasAny(strings.ToLower(n.Static), "websocket", "melody", "socketio", "socket.io")
+		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0 || heuristic.ContainsAny(strings.ToLower(n.Static), "websocket", "melody", "socketio", "socket.io")
 		if n.Kind > ir.NodeDefer || n.Entry != nil {
 			continue
 		}
-		below := p.prog.Calls.RunsAny(f, n)
-		if len(below) == 0 && heuristic.MayKeep(n.Static) {
+		below := p.prog.Calls.PossibleCallees(f, n)
+		if len(below) == 0 && heuristic.MayPersist(n.Static) {
 			return false
 		}
 		for _, s := range below {
-			if !p.visitShown(p.prog.IR.Funcs[s], depth-1, seen, sends) {
+			if !p.neverPersists(p.prog.IR.Funcs[s], depth-1, seen, sends) {
 				return false
 			}
 		}

@@ -30,9 +30,9 @@ func Find(prog *model.Program) *Index {
 		resent: map[string][]Poller{},
 		swept:  map[string]map[string]bool{},
 	}
-	p.streams = sync.OnceValue(p.usesStreams)
-	p.markPolled()
-	p.markSwept()
+	p.streams = sync.OnceValue(p.usesJetStream)
+	p.findPollers()
+	p.findSweepers()
 	return p
 }
 

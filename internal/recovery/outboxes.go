@@ -16,7 +16,7 @@ import (
 // lost. A program that is read package by package sees a relay only among what it
 // imports.
 func (p *Index) Outbox() *fix.Outbox {
-	if !p.prog.IR.OutboxConfigured && !p.relays() {
+	if !p.prog.IR.OutboxConfigured && !p.hasRelay() {
 		return nil
 	}
 	out := new(fix.Outbox)
@@ -81,9 +81,9 @@ func typeAndName(f *ir.Func) (typ, name string) {
 	return strings.Trim(f.Name[:dot], "()"), f.Name[dot+1:]
 }
 
-// Quiet reports whether a function of the program does nothing that anybody else
-// could see, and reads nothing that others write.
-func (p *Index) Quiet(fn *types.Func) bool {
-	f := p.prog.IR.Funcs[ssax.MethodSymbol(fn)]
+// IsPure reports whether fn is part of the program and has no known effect,
+// including reads.
+func (p *Index) IsPure(fn *types.Func) bool {
+	f := p.prog.IR.Funcs[ssax.ObjectSymbol(fn)]
 	return f != nil && p.prog.Summary.Reach(f.Symbol) == 0
 }

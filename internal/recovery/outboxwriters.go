@@ -9,8 +9,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// relays reports whether rows of an outbox are read, and marked or deleted.
-func (p *Index) relays() bool {
+// hasRelay reports whether the program reads outbox rows and also marks or deletes
+// them.
+func (p *Index) hasRelay() bool {
 	reads, marks := false, false
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
@@ -23,9 +24,9 @@ func (p *Index) relays() bool {
 			}
 			for i := range n.Effects {
 				e := &n.Effects[i]
-				reads = reads || e.Kind == catalog.Read && lower.NamesOutbox(e)
-				marks = marks || e.Op == lower.OutboxMark || lower.NamesOutbox(e) && (e.Op == catalog.Update || e.Op == catalog.Delete)
-				reads = reads || lower.NamesOutbox(e) && e.Statement != nil && e.Statement.Returning && e.Op != catalog.Insert
+				reads = reads || e.Kind == catalog.Read && lower.TargetsOutbox(e)
+				marks = marks || e.Op == lower.OutboxMark || lower.TargetsOutbox(e) && (e.Op == catalog.Update || e.Op == catalog.Delete)
+				reads = reads || lower.TargetsOutbox(e) && e.Statement != nil && e.Statement.Returning && e.Op != catalog.Insert
 			}
 		}
 	}
@@ -35,14 +36,14 @@ func (p *Index) relays() bool {
 // outboxWriter reads a function that stores rows of an outbox through one handle
 // that it is given, and does nothing else that lasts.
 func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
-	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.Outboxes == 0 || p.doesMore(f, 4) {
+	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f, 4) {
 		return fix.Writer{}, false
 	}
 	typ, name := typeAndName(f)
 	if strings.ContainsAny(f.Name, "[$") {
 		return fix.Writer{}, false
 	}
-	at, ok := p.rowHandle(f, 4)
+	at, ok := p.outboxHandle(f, 4)
 	if !ok {
 		return fix.Writer{}, false
 	}
@@ -56,10 +57,9 @@ func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
 	return w, true
 }
 
-// doesMore reports whether a function does more that lasts than to store rows. What a
-// library's interface does is known, whatever else implements it.
-func (p *Index) doesMore(f *ir.Func, depth int) bool {
-	const more = ir.Writes | ir.Publishes | ir.Receives | ir.Outside
+// hasOtherEffects reports whether f has a durable effect other than outbox writes.
+func (p *Index) hasOtherEffects(f *ir.Func, depth int) bool {
+	const more = ir.Writes | ir.Publishes | ir.Receives | ir.CallsExternal
 	if depth == 0 {
 		return p.prog.Summary.Reach(f.Symbol)&more != 0
 	}
@@ -75,7 +75,7 @@ func (p *Index) doesMore(f *ir.Func, depth int) bool {
 		if len(n.Effects) > 0 {
 			continue
 		}
-		if callee := p.prog.IR.Funcs[n.Static]; callee != nil && p.doesMore(callee, depth-1) {
+		if callee := p.prog.IR.Funcs[n.Static]; callee != nil && p.hasOtherEffects(callee, depth-1) {
 			return true
 		}
 		if n.Iface != "" && p.prog.Summary.AnyReaches(p.prog.Calls.Implementations(n.Iface+"."+n.Method), more) {
@@ -85,27 +85,27 @@ func (p *Index) doesMore(f *ir.Func, depth int) bool {
 	return false
 }
 
-// handed is a handle that a function is given: a parameter, or the context that is
-// one holds it.
-type handed struct {
+// handleParam identifies the parameter that is or carries a database handle.
+type handleParam struct {
 	way   fix.Way
 	Param int
 }
 
-// rowHandle is the one handle through which a function stores rows.
-func (p *Index) rowHandle(f *ir.Func, depth int) (at handed, ok bool) {
+// outboxHandle returns the parameter through which f makes all of its outbox
+// writes.
+func (p *Index) outboxHandle(f *ir.Func, depth int) (at handleParam, ok bool) {
 	if depth == 0 {
-		return handed{}, false
+		return handleParam{}, false
 	}
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer {
 			continue
 		}
-		one, stores, known := p.storedThrough(f, n, depth)
+		one, stores, known := p.outboxHandleOfCall(f, n, depth)
 		switch {
 		case !stores:
 		case !known || ok && one != at:
-			return handed{}, false
+			return handleParam{}, false
 		default:
 			at, ok = one, true
 		}
@@ -113,82 +113,83 @@ func (p *Index) rowHandle(f *ir.Func, depth int) (at handed, ok bool) {
 	return at, ok
 }
 
-// storedThrough is the handle through which a call stores a row, if it does.
-func (p *Index) storedThrough(f *ir.Func, n *ir.Node, depth int) (at handed, stores, known bool) {
+// outboxHandleOfCall reports whether n writes to an outbox and, if known, through
+// which parameter of f.
+func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, depth int) (at handleParam, stores, known bool) {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; e.Kind == catalog.OutboxWrite {
-			at, known = GivenAs(p.prog.IR, f, e.Handle, depth)
+			at, known = HandleParamOf(p.prog.IR, f, e.Handle, depth)
 			return at, true, known && !e.ByName && !e.Autocommit
 		}
 	}
 	callee := p.prog.IR.Funcs[n.Static]
-	if callee == nil || p.prog.Summary.Reach(n.Static)&ir.Outboxes == 0 {
-		return handed{}, false, false
+	if callee == nil || p.prog.Summary.Reach(n.Static)&ir.WritesOutbox == 0 {
+		return handleParam{}, false, false
 	}
-	inner, ok := p.rowHandle(callee, depth-1)
+	inner, ok := p.outboxHandle(callee, depth-1)
 	if !ok || inner.Param >= len(n.Args) {
-		return handed{}, true, false
+		return handleParam{}, true, false
 	}
-	at, known = GivenAs(p.prog.IR, f, n.Args[inner.Param], depth)
+	at, known = HandleParamOf(p.prog.IR, f, n.Args[inner.Param], depth)
 	if inner.way == fix.ByContext {
 		at.way = fix.ByContext
 	}
 	return at, true, known
 }
 
-// GivenAs follows a handle to the parameter that it is, is made on or is taken from.
-func GivenAs(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handed, bool) {
+// HandleParamOf traces handle v to the parameter of f that supplies it.
+func HandleParamOf(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handleParam, bool) {
 	if v == nil || depth == 0 {
-		return handed{}, false
+		return handleParam{}, false
 	}
 	switch v.Kind {
 	case ir.ValueParam:
-		return handed{fix.ByParam, v.Index}, true
+		return handleParam{fix.ByParam, v.Index}, true
 	case ir.ValueField:
 		if len(v.Of) == 1 && v.Of[0] != nil && v.Of[0].Kind == ir.ValueParam && v.Of[0].Index == 0 && f.Method {
-			return handed{fix.ByReceiver, 0}, true
+			return handleParam{fix.ByReceiver, 0}, true
 		}
 	case ir.ValueCtxValue:
 		if len(v.Of) == 1 && v.Of[0] != nil && v.Of[0].Kind == ir.ValueParam {
-			return handed{fix.ByContext, v.Of[0].Index}, true
+			return handleParam{fix.ByContext, v.Of[0].Index}, true
 		}
 	case ir.ValueChoice:
-		return choiceAs(prog, f, v, depth)
+		return handleParamOfChoice(prog, f, v, depth)
 	case ir.ValueCall:
-		return callAs(prog, f, v, depth)
+		return handleParamOfCall(prog, f, v, depth)
 	}
-	return handed{}, false
+	return handleParam{}, false
 }
 
-// choiceAs: a handle that is taken from the context, or else is another.
-func choiceAs(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handed, bool) {
+// handleParamOfChoice traces a handle that comes from the context with a fallback.
+func handleParamOfChoice(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handleParam, bool) {
 	for _, o := range v.Of {
-		if at, ok := GivenAs(prog, f, o, depth-1); ok && at.way == fix.ByContext {
+		if at, ok := HandleParamOf(prog, f, o, depth-1); ok && at.way == fix.ByContext {
 			return at, true
 		}
 	}
-	return handed{}, false
+	return handleParam{}, false
 }
 
-// callAs: a handle that a call makes of another, or that a function takes out of the
-// context.
-func callAs(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handed, bool) {
+// handleParamOfCall traces a handle that a call derives from another handle or from
+// the context.
+func handleParamOfCall(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handleParam, bool) {
 	if v.Index < 0 || v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
-		return handed{}, false
+		return handleParam{}, false
 	}
 	n := f.Nodes[v.Index]
 	if n.Entry != nil && n.Entry.Kind == catalog.Bind {
-		return GivenAs(prog, f, n.Arg(n.Entry.Handle.Arg), depth-1)
+		return HandleParamOf(prog, f, n.Arg(n.Entry.Handle.Arg), depth-1)
 	}
 	callee := prog.Funcs[n.Static]
 	if callee == nil || v.Result >= len(callee.Returns) {
-		return handed{}, false
+		return handleParam{}, false
 	}
-	inner, ok := GivenAs(prog, callee, callee.Returns[v.Result], depth-1)
+	inner, ok := HandleParamOf(prog, callee, callee.Returns[v.Result], depth-1)
 	if !ok || inner.way == fix.ByReceiver || inner.Param >= len(n.Args) {
-		return handed{}, false
+		return handleParam{}, false
 	}
-	at, ok := GivenAs(prog, f, n.Args[inner.Param], depth-1)
+	at, ok := HandleParamOf(prog, f, n.Args[inner.Param], depth-1)
 	if inner.way == fix.ByContext {
 		at.way = fix.ByContext
 	}

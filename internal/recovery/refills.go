@@ -10,9 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// Refills are the functions that read many rows and send them, one after the other, on a
-// channel, with what they read: at start-up, or from time to time.
-func (p *Index) Refills(channel string) []Poller {
+// ChannelRefillers returns the functions that read many rows and send on channel in
+// a loop.
+func (p *Index) ChannelRefillers(channel string) []Poller {
 	var out []Poller
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
@@ -20,7 +20,7 @@ func (p *Index) Refills(channel string) []Poller {
 			continue
 		}
 		found := Poller{Func: f}
-		p.each(f, f.Nodes, manyRows, 4, func(path []ir.Call, e *ir.Effect) { found.Reads = append(found.Reads, Reading{path, e}) })
+		p.visitEffects(f, f.Nodes, readsManyRows, 4, func(path []ir.Call, e *ir.Effect) { found.Reads = append(found.Reads, Query{path, e}) })
 		if len(found.Reads) > 0 {
 			out = append(out, found)
 		}
@@ -29,11 +29,12 @@ func (p *Index) Refills(channel string) []Poller {
 }
 
 func sendsOn(n *ir.Node, channel string) bool {
-	return n.Kind == ir.NodeSend && slices.ContainsFunc(Channels(n), func(k string) bool { return k == channel })
+	return n.Kind == ir.NodeSend && slices.ContainsFunc(SendChannels(n), func(k string) bool { return k == channel })
 }
 
-// Channels name the fields and variables in which the channels are kept that a node sends on.
-func Channels(n *ir.Node) []string {
+// SendChannels returns the keys of the fields and variables holding the channels
+// that n sends on.
+func SendChannels(n *ir.Node) []string {
 	var out []string
 	for i := range n.Sent {
 		if k := summary.ChannelKey(n.Args[i]); k != "" {
@@ -43,25 +44,24 @@ func Channels(n *ir.Node) []string {
 	return out
 }
 
-// SameStore: the two calls go through one field or variable.
-func SameStore(n *ir.Node, o *ir.Node) bool {
+// SameReceiver reports whether n and o are called on the same field or variable.
+func SameReceiver(n *ir.Node, o *ir.Node) bool {
 	return len(n.Args) > 0 && len(o.Args) > 0 && summary.ChannelKey(n.Args[0]) != "" && summary.ChannelKey(n.Args[0]) == summary.ChannelKey(o.Args[0])
 }
 
-// Refilled reports whether what goes into a channel of this process is stored before, and some
-// code reads the stored rows and sends them on the same channel: a row that was never sent
-// is found again.
-func (p *Index) Refilled(w *paths.Walker, write, send paths.Witness) bool {
-	if write.Effect == nil || send.Deep().Kind != ir.NodeSend {
+// IsRequeuedFromStore reports whether some function reads the rows of write and
+// sends on the same in-process channel as send, which recovers a lost send.
+func (p *Index) IsRequeuedFromStore(w *paths.Walker, write, send paths.Witness) bool {
+	if write.Effect == nil || send.Leaf().Kind != ir.NodeSend {
 		return false
 	}
 	var sets []valueflow.Assignment
-	for _, channel := range Channels(send.Deep()) {
-		for _, p := range p.Refills(channel) {
+	for _, channel := range SendChannels(send.Leaf()) {
+		for _, p := range p.ChannelRefillers(channel) {
 			if sets == nil {
-				sets = store.Stored(write.Effect, way(w, write.Path))
+				sets = store.AssignedColumns(write.Effect, chainFor(w, write.Path))
 			}
-			if slices.ContainsFunc(p.Reads, func(r Reading) bool { return readsBack(r, write) && found(w, r, sets) }) {
+			if slices.ContainsFunc(p.Reads, func(r Query) bool { return readsBack(r, write) && mayReturnRow(w, r, sets) }) {
 				return true
 			}
 		}
@@ -69,19 +69,19 @@ func (p *Index) Refilled(w *paths.Walker, write, send paths.Witness) bool {
 	return false
 }
 
-func found(w *paths.Walker, r Reading, sets []valueflow.Assignment) bool {
-	found, _ := finds(w, r, sets)
+func mayReturnRow(w *paths.Walker, r Query, sets []valueflow.Assignment) bool {
+	found, _ := matchRow(w, r, sets)
 	return found
 }
 
-// readsBack: a read asks for rows of the table that was written, or goes through the
-// same store where the table is not known.
-func readsBack(r Reading, write paths.Witness) bool {
-	tables := write.Effect.Names()
-	if len(tables) > 0 && len(r.Effect.Names()) > 0 {
-		return slices.ContainsFunc(r.Effect.Names(), func(t string) bool { return slices.Contains(tables, t) })
+// readsBack reports whether r reads the table of write, or uses the same store
+// value if a table is unknown.
+func readsBack(r Query, write paths.Witness) bool {
+	tables := write.Effect.TableNames()
+	if len(tables) > 0 && len(r.Effect.TableNames()) > 0 {
+		return slices.ContainsFunc(r.Effect.TableNames(), func(t string) bool { return slices.Contains(tables, t) })
 	}
 	return slices.ContainsFunc(r.Path, func(c ir.Call) bool {
-		return slices.ContainsFunc(write.Path, func(l paths.Level) bool { return SameStore(l.Node, c.Node) })
+		return slices.ContainsFunc(write.Path, func(l paths.Frame) bool { return SameReceiver(l.Node, c.Node) })
 	})
 }

@@ -7,38 +7,37 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// markSwept finds the tables that a sweeper works off: a loop on a timer that
-// reads many rows and hands each to code that a handler runs too. It does itself
-// what the message would have brought about, so that one which is lost is made
-// good. Which rows it looks for is not compared with what was written.
-func (p *Index) markSwept() {
+// findSweepers finds timer-driven loops that read many rows and pass each to code
+// that handlers also run. Such a loop does the work of a lost message. Its row
+// filter is not compared with the write.
+func (p *Index) findSweepers() {
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
 		if f.Test || p.prog.Handlers.Reaches(s) || !p.prog.Summary.Reach(s).Has(ir.Reads) || p.prog.Summary.Reach(s)&(ir.Writes|ir.Transacts) == 0 {
 			continue
 		}
 		for _, head := range loopHeads(f) {
-			p.markSweptIn(f, head)
+			p.findSweeperAt(f, head)
 		}
 	}
 }
 
-func (p *Index) markSweptIn(f *ir.Func, head int) {
-	inside, before := around(f, head)
+func (p *Index) findSweeperAt(f *ir.Func, head int) {
+	inside, before := splitCallsByLoop(f, head)
 	for _, n := range before {
-		reads := p.tables([]*ir.Node{n}, manyRows, 2)
-		if len(reads) == 0 || !p.timed(f.Symbol, 6, map[string]bool{}) {
+		reads := p.matchingTables([]*ir.Node{n}, readsManyRows, 2)
+		if len(reads) == 0 || !p.hasTimerLoop(f.Symbol, 6, map[string]bool{}) {
 			continue
 		}
-		for _, t := range p.handsOut(n) {
-			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return isGiven(m, t) && p.reworks(m, t, 5) }) {
-				p.noteSwept(reads, t)
+		for _, t := range p.calleeResultTypes(n) {
+			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) && p.reachesHandlerCode(m, t, 5) }) {
+				p.recordSwept(reads, t)
 			}
 		}
 	}
 }
 
-func (p *Index) noteSwept(tables map[string]bool, rowType string) {
+func (p *Index) recordSwept(tables map[string]bool, rowType string) {
 	for t := range tables {
 		if p.swept[t] == nil {
 			p.swept[t] = map[string]bool{}
@@ -47,8 +46,8 @@ func (p *Index) noteSwept(tables map[string]bool, rowType string) {
 	}
 }
 
-// handsOut are the types of what a call returns.
-func (p *Index) handsOut(n *ir.Node) []string {
+// calleeResultTypes returns the distinct result types of the callees of n.
+func (p *Index) calleeResultTypes(n *ir.Node) []string {
 	var out []string
 	for _, s := range p.prog.Calls.Resolve(n).Symbols {
 		for _, t := range p.prog.IR.Funcs[s].Results {
@@ -60,8 +59,8 @@ func (p *Index) handsOut(n *ir.Node) []string {
 	return out
 }
 
-// isGiven reports whether a call is given a value of a type.
-func isGiven(n *ir.Node, rowType string) bool {
+// hasArgOfType reports whether n has a non-receiver argument of type rowType.
+func hasArgOfType(n *ir.Node, rowType string) bool {
 	for i, a := range n.Args {
 		if (i > 0 || !n.Recv) && a != nil && a.Class == "" && a.Type == rowType {
 			return true
@@ -70,16 +69,16 @@ func isGiven(n *ir.Node, rowType string) bool {
 	return false
 }
 
-// reworks reports whether a call comes to a function that takes a value of the
-// type, changes state, and is one that handlers run.
-func (p *Index) reworks(n *ir.Node, rowType string, depth int) bool {
+// reachesHandlerCode reports whether n reaches a function that takes a rowType,
+// changes state and is also run by handlers.
+func (p *Index) reachesHandlerCode(n *ir.Node, rowType string, depth int) bool {
 	found := false
-	p.below([]*ir.Node{n}, depth, func(f *ir.Func) bool {
+	p.visitCallees([]*ir.Node{n}, depth, func(f *ir.Func) bool {
 		if found || p.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts) == 0 {
 			return false
 		}
 		if p.prog.Handlers.Reaches(f.Symbol) {
-			found = takes(f, rowType)
+			found = hasRecordParam(f, rowType)
 			return false
 		}
 		return true
@@ -87,9 +86,9 @@ func (p *Index) reworks(n *ir.Node, rowType string, depth int) bool {
 	return found
 }
 
-// below visits once each function that calls may lead to, nearest first, down to a
-// depth; visit says whether to go on below it.
-func (p *Index) below(nodes []*ir.Node, depth int, visit func(*ir.Func) bool) {
+// visitCallees visits the transitive callees of nodes breadth-first, up to depth.
+// It descends into a function only if visit returns true.
+func (p *Index) visitCallees(nodes []*ir.Node, depth int, visit func(*ir.Func) bool) {
 	seen := map[string]bool{}
 	for ; depth > 0 && len(nodes) > 0; depth-- {
 		var next []*ir.Node
@@ -110,8 +109,9 @@ func (p *Index) below(nodes []*ir.Node, depth int, visit func(*ir.Func) bool) {
 	}
 }
 
-// takes: ids are of no use here, since much is named by one; a row is a struct.
-func takes(f *ir.Func, rowType string) bool {
+// hasRecordParam reports whether f has a struct parameter of type rowType. Scalar
+// IDs are too common to identify a row.
+func hasRecordParam(f *ir.Func, rowType string) bool {
 	for i, q := range f.Params {
 		if q.Type == rowType && q.Record && q.Class == "" && (i > 0 || !f.Method) {
 			return true
@@ -120,27 +120,25 @@ func takes(f *ir.Func, rowType string) bool {
 	return false
 }
 
-// Timed reports whether a function is run again and again as time passes.
-func (p *Index) Timed(symbol string) bool { return p.timed(symbol, 6, map[string]bool{}) }
+// IsPeriodic reports whether a loop in the function or in its callers waits on a
+// timer.
+func (p *Index) IsPeriodic(symbol string) bool { return p.hasTimerLoop(symbol, 6, map[string]bool{}) }
 
-// timed reports whether a function is run again and again as time passes: a loop
-// in it, or in what calls it, waits for a timer.
-func (p *Index) timed(symbol string, depth int, seen map[string]bool) bool {
+func (p *Index) hasTimerLoop(symbol string, depth int, seen map[string]bool) bool {
 	f := p.prog.IR.Funcs[symbol]
 	if f == nil || depth == 0 || seen[symbol] {
 		return false
 	}
 	seen[symbol] = true
-	if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Ticks && n.InLoop }) {
+	if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop }) {
 		return true
 	}
-	return slices.ContainsFunc(p.prog.Calls.Callers(symbol), func(c string) bool { return p.timed(c, depth-1, seen) })
+	return slices.ContainsFunc(p.prog.Calls.Callers(symbol), func(c string) bool { return p.hasTimerLoop(c, depth-1, seen) })
 }
 
-// Sweeps reports whether a sweeper finds the rows that some calls write, themselves
-// or further down, and does with them what a message that is such a row would have
-// brought about.
-func (p *Index) Sweeps(calls []*ir.Node, types []string) bool {
+// IsSwept reports whether calls or their callees write a table whose rows a sweeper
+// processes as one of the given types.
+func (p *Index) IsSwept(calls []*ir.Node, types []string) bool {
 	tables := map[string]bool{}
 	for table, rows := range p.swept {
 		if slices.ContainsFunc(types, func(t string) bool { return rows[t] }) {
@@ -150,23 +148,23 @@ func (p *Index) Sweeps(calls []*ir.Node, types []string) bool {
 	if len(tables) == 0 {
 		return false
 	}
-	found := stores(calls, tables)
-	p.below(calls, 5, func(f *ir.Func) bool {
-		found = found || p.prog.Summary.Reach(f.Symbol).Has(ir.Writes) && stores(f.Nodes, tables)
+	found := writesAnyTable(calls, tables)
+	p.visitCallees(calls, 5, func(f *ir.Func) bool {
+		found = found || p.prog.Summary.Reach(f.Symbol).Has(ir.Writes) && writesAnyTable(f.Nodes, tables)
 		return !found && p.prog.Summary.Reach(f.Symbol).Has(ir.Writes)
 	})
 	return found
 }
 
-// stores reports whether one of the calls inserts into or updates one of the tables.
-func stores(nodes []*ir.Node, tables map[string]bool) bool {
+// writesAnyTable reports whether one of the calls inserts into or updates one of the tables.
+func writesAnyTable(nodes []*ir.Node, tables map[string]bool) bool {
 	for _, n := range nodes {
 		if n == nil {
 			continue
 		}
 		for i := range n.Effects {
 			e := &n.Effects[i]
-			if e.Kind == catalog.Write && e.Op != catalog.Delete && slices.ContainsFunc(e.Names(), func(t string) bool { return tables[t] }) {
+			if e.Kind == catalog.Write && e.Op != catalog.Delete && slices.ContainsFunc(e.TableNames(), func(t string) bool { return tables[t] }) {
 				return true
 			}
 		}

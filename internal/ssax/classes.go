@@ -6,24 +6,26 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 )
 
-// Classes tells what the values of a type are to a transaction.
-type Classes struct {
+// Classifier assigns catalog classes, such as transaction, pool or message, to
+// types. It caches its results and is not safe for concurrent use.
+type Classifier struct {
 	Cat  *catalog.Catalog
 	memo map[types.Type]catalog.Class
-	// carry tells whether a type can hold a handle or a function.
-	carry map[types.Type]bool
-	// Data tells whether messages and rows are made of values of a type.
+	// holdsHandle caches whether a type can hold a handle or a function.
+	holdsHandle map[types.Type]bool
+	// Data caches whether a type is plain data.
 	Data map[types.Type]bool
-	// Carriers are the structs that deliveries are handed on in through channels, with
-	// the broker's name.
-	Carriers map[*types.Named]*Carrier
+	// Envelopes holds the user-defined structs that carry messages through channels.
+	Envelopes map[*types.Named]*Envelope
 }
 
-func NewClasses(cat *catalog.Catalog) *Classes {
-	return &Classes{Cat: cat, memo: map[types.Type]catalog.Class{}, carry: map[types.Type]bool{}, Data: map[types.Type]bool{}, Carriers: map[*types.Named]*Carrier{}}
+// NewClassifier returns a classifier for the types in cat.
+func NewClassifier(cat *catalog.Catalog) *Classifier {
+	return &Classifier{Cat: cat, memo: map[types.Type]catalog.Class{}, holdsHandle: map[types.Type]bool{}, Data: map[types.Type]bool{}, Envelopes: map[*types.Named]*Envelope{}}
 }
 
-func (c *Classes) Of(t types.Type) catalog.Class {
+// Of returns the class of t, or "" if it has none.
+func (c *Classifier) Of(t types.Type) catalog.Class {
 	if t == nil {
 		return ""
 	}
@@ -36,13 +38,13 @@ func (c *Classes) Of(t types.Type) catalog.Class {
 	return got
 }
 
-func (c *Classes) compute(t types.Type) catalog.Class {
+func (c *Classifier) compute(t types.Type) catalog.Class {
 	t = types.Unalias(t)
 	if p, ok := t.(*types.Pointer); ok {
 		return c.Of(p.Elem())
 	}
 	n, ok := t.(*types.Named)
-	if ok && acks(n) {
+	if ok && hasAckMethods(n) {
 		return catalog.Message
 	}
 	if ok && n.Obj().Pkg() != nil {
@@ -61,9 +63,9 @@ func (c *Classes) compute(t types.Type) catalog.Class {
 	return ""
 }
 
-// acks: a type that has Ack and a way to refuse is a delivery, unless it is where
-// deliveries come from.
-func acks(n *types.Named) bool {
+// hasAckMethods reports whether n looks like a delivered message: it has methods to
+// acknowledge and to reject, but none to publish or subscribe.
+func hasAckMethods(n *types.Named) bool {
 	ack, refuse, source := false, false, false
 	see := func(name string) {
 		switch name {
@@ -80,7 +82,7 @@ func acks(n *types.Named) bool {
 	}
 	if s, ok := n.Underlying().(*types.Struct); ok { // promoted from what it embeds
 		for f := range s.Fields() {
-			if e := NamedOf(f.Type()); f.Embedded() && e != nil && e != n && acks(e) {
+			if e := NamedOf(f.Type()); f.Embedded() && e != nil && e != n && hasAckMethods(e) {
 				return true
 			}
 		}
@@ -93,8 +95,9 @@ func acks(n *types.Named) bool {
 	return ack && refuse && !source
 }
 
-// ofEmbedded: a struct that embeds a handle is one (type Txn struct{*sql.Tx}).
-func (c *Classes) ofEmbedded(s *types.Struct) catalog.Class {
+// ofEmbedded returns the class of the database handle that s embeds, as in struct{
+// *sql.Tx }.
+func (c *Classifier) ofEmbedded(s *types.Struct) catalog.Class {
 	for f := range s.Fields() {
 		if !f.Embedded() {
 			continue
@@ -106,9 +109,9 @@ func (c *Classes) ofEmbedded(s *types.Struct) catalog.Class {
 	return ""
 }
 
-// ofInterface recognises the interfaces that users put before a handle (DBTX,
-// Querier, Tx) by the signatures of the drivers they stand for.
-func (c *Classes) ofInterface(i *types.Interface) catalog.Class {
+// ofInterface classifies a user-defined interface such as DBTX by the driver
+// methods that it declares.
+func (c *Classifier) ofInterface(i *types.Interface) catalog.Class {
 	if i.NumMethods() == 0 || i.NumMethods() > 80 {
 		return ""
 	}
@@ -116,7 +119,7 @@ func (c *Classes) ofInterface(i *types.Interface) catalog.Class {
 	for m := range i.Methods() {
 		switch m.Name() {
 		case "Exec", "ExecContext", "Query", "QueryContext", "QueryRow", "QueryRowContext":
-			sql = sql || HandleByResult(m.Signature()) != ""
+			sql = sql || DriverByResult(m.Signature()) != ""
 		case "Commit":
 			commit = true
 		case "Rollback":
@@ -136,9 +139,9 @@ func (c *Classes) ofInterface(i *types.Interface) catalog.Class {
 	return ""
 }
 
-// HandleByResult is the catalog type that a method with this signature stands
-// for, told by the driver's type among its results: "" if there is none.
-func HandleByResult(sig *types.Signature) string {
+// DriverByResult returns the qualified name of the driver handle whose result types
+// appear in sig, or "".
+func DriverByResult(sig *types.Signature) string {
 	for v := range sig.Results().Variables() {
 		n := NamedOf(v.Type())
 		if n == nil || n.Obj().Pkg() == nil {
@@ -158,35 +161,36 @@ func HandleByResult(sig *types.Signature) string {
 	return ""
 }
 
+// IsTime reports whether the named type behind t is time.Time.
 func IsTime(t types.Type) bool {
 	n := NamedOf(t)
 	return n != nil && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "time" && n.Obj().Name() == "Time"
 }
 
-// Carries reports whether values of a type can be or hold a handle or a
-// function. Others (an order, an id, a time) are not followed.
-func (c *Classes) Carries(t types.Type, depth int) bool {
+// MayHoldHandle reports whether a value of type t can be or contain a handle,
+// channel or function.
+func (c *Classifier) MayHoldHandle(t types.Type, depth int) bool {
 	if t == nil || depth == 0 {
 		return false
 	}
-	if got, ok := c.carry[t]; ok {
+	if got, ok := c.holdsHandle[t]; ok {
 		return got
 	}
-	c.carry[t] = false // cuts recursion
-	got := c.computeCarries(t, depth)
+	c.holdsHandle[t] = false // cuts recursion
+	got := c.computeMayHoldHandle(t, depth)
 	if got || depth == CarryDepth {
-		c.carry[t] = got
+		c.holdsHandle[t] = got
 	} else {
-		delete(c.carry, t)
+		delete(c.holdsHandle, t)
 	}
 	return got
 }
 
 const CarryDepth = 4
 
-func (c *Classes) computeCarries(t types.Type, depth int) bool {
+func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
 	if t, ok := t.(*types.Tuple); ok { // of a comma-ok form, taken apart later
-		return t.Len() > 0 && c.Carries(t.At(0).Type(), depth)
+		return t.Len() > 0 && c.MayHoldHandle(t.At(0).Type(), depth)
 	}
 	if cl := c.Of(t); cl != "" && cl != catalog.Message {
 		return true
@@ -200,16 +204,16 @@ func (c *Classes) computeCarries(t types.Type, depth int) bool {
 	case *types.Interface:
 		return !IsError(t) && (u.NumMethods() > 0 || depth == CarryDepth)
 	case *types.Pointer:
-		return c.Carries(u.Elem(), depth)
+		return c.MayHoldHandle(u.Elem(), depth)
 	case *types.Slice:
-		return c.Carries(u.Elem(), depth-1)
+		return c.MayHoldHandle(u.Elem(), depth-1)
 	case *types.Array:
-		return c.Carries(u.Elem(), depth-1)
+		return c.MayHoldHandle(u.Elem(), depth-1)
 	case *types.Map:
-		return c.Carries(u.Elem(), depth-1)
+		return c.MayHoldHandle(u.Elem(), depth-1)
 	case *types.Struct:
 		for f := range u.Fields() {
-			if c.Carries(f.Type(), depth-1) {
+			if c.MayHoldHandle(f.Type(), depth-1) {
 				return true
 			}
 		}
@@ -223,13 +227,13 @@ func (c *Classes) computeCarries(t types.Type, depth int) bool {
 // delivery, like what the library gives. It is told by the type, so that who makes
 // the channel, and where it is kept, need not be known.
 
-// Carrier is what is known of such a type: the broker of what it is made from, and the
-// functions that send it.
-type Carrier struct {
+// Envelope describes a user-defined struct that carries messages through a channel.
+type Envelope struct {
 	Broker  string
-	Feeders []string
+	Senders []string
 }
 
+// IsBool reports whether the underlying type of t is bool.
 func IsBool(t types.Type) bool {
 	b, ok := t.Underlying().(*types.Basic)
 	return ok && b.Kind() == types.Bool

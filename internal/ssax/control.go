@@ -9,8 +9,9 @@ import (
 	"golang.org/x/tools/go/ssa"
 )
 
-// LoopBlocks are for each block the heads of the natural loops it is in.
-func LoopBlocks(fn *ssa.Function) map[*ssa.BasicBlock][]int {
+// LoopHeaders maps each block to the headers of the natural loops that contain it,
+// outermost first.
+func LoopHeaders(fn *ssa.Function) map[*ssa.BasicBlock][]int {
 	out := map[*ssa.BasicBlock][]int{}
 	for _, head := range fn.Blocks { // outer heads have smaller indices
 		in := map[*ssa.BasicBlock]bool{}
@@ -43,9 +44,9 @@ func markLoop(head, tail *ssa.BasicBlock, in map[*ssa.BasicBlock]bool) {
 	}
 }
 
-// Stops: a condition says which case of a select was taken, and that is the end of a
-// context: what runs is about to stop.
-func Stops(cond ssa.Value) bool {
+// IsContextDoneCase reports whether cond chooses the case of a select statement
+// that receives from ctx.Done().
+func IsContextDoneCase(cond ssa.Value) bool {
 	eq, ok := cond.(*ssa.BinOp)
 	if !ok || eq.Op != token.EQL {
 		return false
@@ -68,13 +69,13 @@ func Stops(cond ssa.Value) bool {
 	return ok && state.Dir == types.RecvOnly && call.Call.IsInvoke() && call.Call.Method.FullName() == "(context.Context).Done"
 }
 
-// Paced: a block is reached only after so many rounds, or some time after the last one: what
-// is done there is no answer to the one message at hand. A list that is full is none of
-// these, for it holds messages.
-func Paced(block *ssa.BasicBlock) bool {
+// IsPeriodic reports whether block runs only every so many iterations or after an
+// interval, and thus not in response to one message. A test for a full batch does
+// not count, because the batch holds messages.
+func IsPeriodic(block *ssa.BasicBlock) bool {
 	for from := block.Idom(); from != nil; from = from.Idom() {
 		branch, ok := from.Instrs[len(from.Instrs)-1].(*ssa.If)
-		if ok && asksPace(branch.Cond) && slices.ContainsFunc(from.Succs, func(s *ssa.BasicBlock) bool {
+		if ok && isPeriodicCond(branch.Cond) && slices.ContainsFunc(from.Succs, func(s *ssa.BasicBlock) bool {
 			return len(s.Preds) == 1 && s.Dominates(block)
 		}) {
 			return true
@@ -83,72 +84,74 @@ func Paced(block *ssa.BasicBlock) bool {
 	return false
 }
 
-func asksPace(cond ssa.Value) bool {
+func isPeriodicCond(cond ssa.Value) bool {
 	x, ok := cond.(*ssa.BinOp)
-	return ok && (counter(x.X) || counter(x.Y) || sinceLast(x.X) || sinceLast(x.Y))
+	return ok && (isCounter(x.X) || isCounter(x.Y) || isElapsedTime(x.X) || isElapsedTime(x.Y))
 }
 
-// counter: a value is that of a counter which the function itself moves on.
-func counter(v ssa.Value) bool {
+// isCounter reports whether v is the value of a counter that its function
+// increments.
+func isCounter(v ssa.Value) bool {
 	if c, ok := v.(*ssa.Convert); ok {
 		v = c.X
 	}
 	switch x := v.(type) {
 	case *ssa.BinOp:
 		if x.Op == token.REM {
-			return counter(x.X) || ofRounds(x.X)
+			return isCounter(x.X) || isLoopCounter(x.X)
 		}
-		return AddsOne(x) && own(x.X) != ""
+		return IsIncrement(x) && stateKey(x.X) != ""
 	case *ssa.UnOp:
-		key := own(x)
+		key := stateKey(x)
 		return key != "" && slices.ContainsFunc(x.Parent().Blocks, func(b *ssa.BasicBlock) bool {
-			return slices.ContainsFunc(b.Instrs, func(i ssa.Instruction) bool { return movesOn(i, key) })
+			return slices.ContainsFunc(b.Instrs, func(i ssa.Instruction) bool { return incrementsLocation(i, key) })
 		})
 	}
 	return false
 }
 
-// ofRounds: a value is one more than in the round before.
-func ofRounds(v ssa.Value) bool {
+// isLoopCounter reports whether v is incremented on each loop iteration.
+func isLoopCounter(v ssa.Value) bool {
 	if p, ok := v.(*ssa.Phi); ok {
-		return slices.ContainsFunc(p.Edges, AddsOne)
+		return slices.ContainsFunc(p.Edges, IsIncrement)
 	}
-	return AddsOne(v)
+	return IsIncrement(v)
 }
 
-func AddsOne(v ssa.Value) bool {
+// IsIncrement reports whether v has the form x + 1.
+func IsIncrement(v ssa.Value) bool {
 	sum, ok := v.(*ssa.BinOp)
 	return ok && sum.Op == token.ADD && isOne(sum.Y)
 }
 
-// movesOn: one is added to what is at a place.
-func movesOn(i ssa.Instruction, key string) bool {
+// incrementsLocation reports whether i adds one to the location with the given key.
+func incrementsLocation(i ssa.Instruction, key string) bool {
 	s, ok := i.(*ssa.Store)
-	if !ok || PlaceKey(s.Addr) != key {
+	if !ok || LocationKey(s.Addr) != key {
 		return false
 	}
-	return AddsOne(s.Val) && own(s.Val.(*ssa.BinOp).X) == key
+	return IsIncrement(s.Val) && stateKey(s.Val.(*ssa.BinOp).X) == key
 }
 
-// sinceLast: time.Since(p.last) and time.Now().Sub(p.last), of a time that the code keeps for
-// itself.
-func sinceLast(v ssa.Value) bool {
+// isElapsedTime reports whether v is the time elapsed since a time held in a global
+// or receiver field.
+func isElapsedTime(v ssa.Value) bool {
 	c, ok := v.(*ssa.Call)
 	if !ok || c.Call.StaticCallee() == nil {
 		return false
 	}
 	switch c.Call.StaticCallee().String() {
 	case "time.Since":
-		return own(c.Call.Args[0]) != ""
+		return stateKey(c.Call.Args[0]) != ""
 	case "(time.Time).Sub":
-		return own(c.Call.Args[1]) != ""
+		return stateKey(c.Call.Args[1]) != ""
 	}
 	return false
 }
 
-// own is the place in a variable of the package or a field of the receiver that a value is
-// read from, "" for any other value.
-func own(v ssa.Value) string {
+// stateKey returns the location key of the global or receiver field that v is
+// loaded from, or "".
+func stateKey(v ssa.Value) string {
 	load, ok := v.(*ssa.UnOp)
 	if !ok || load.Op != token.MUL {
 		return ""
@@ -159,5 +162,5 @@ func own(v ssa.Value) string {
 			return ""
 		}
 	}
-	return PlaceKey(load.X)
+	return LocationKey(load.X)
 }

@@ -10,14 +10,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
-// IsError: nil says that a call has succeeded. Many modules hand back an error type of their
-// own (*AppError, RestErr), with an Error method or told by its name.
+// IsError reports whether a nil value of type t indicates success. Besides error,
+// this covers interfaces and struct pointers that have an Error method or an
+// error-like name.
 func IsError(t types.Type) bool {
 	t = types.Unalias(t)
 	if p, ok := t.(*types.Pointer); ok {
 		n, ok := types.Unalias(p.Elem()).(*types.Named)
 		_, record := p.Elem().Underlying().(*types.Struct)
-		return ok && record && (heuristic.NamesError(n) || SaysError(n))
+		return ok && record && (heuristic.HasErrorName(n) || HasErrorMethod(n))
 	}
 	n, ok := t.(*types.Named)
 	if !ok {
@@ -27,11 +28,11 @@ func IsError(t types.Type) bool {
 		return n.Obj().Name() == "error"
 	}
 	i, ok := n.Underlying().(*types.Interface)
-	return ok && (heuristic.NamesError(n) || SaysError(i))
+	return ok && (heuristic.HasErrorName(n) || HasErrorMethod(i))
 }
 
-// SaysError: there is a method Error() string.
-func SaysError(t interface {
+// HasErrorMethod reports whether t has the method Error() string.
+func HasErrorMethod(t interface {
 	NumMethods() int
 	Method(int) *types.Func
 }) bool {
@@ -47,22 +48,22 @@ func SaysError(t interface {
 // MakerDepth is how far the makers of errors are followed through each other.
 const MakerDepth = 3
 
-// maker says what a function makes of an error that it is given.
-type maker byte
+// errorNilness describes when a function returns a nil error.
+type errorNilness byte
 
 // The makers: of any result, of errors that are never nil, and of errors that are
 // nil where the argument is.
 const (
-	anyError maker = iota
+	maybeNil errorNilness = iota
 	neverNil
-	NilForNil
+	NilIfArgNil
 )
 
-// MakerOf tells from the body of a function which errors it returns, with the index
-// of the argument for nilForNil. Bodies that aren't there tell nothing.
-func MakerOf(fn *ssa.Function, depth int) (maker, int) {
+// ResultNilness determines from the body of fn when its error result is nil. For a
+// wrapper it also returns the index of the wrapped argument.
+func ResultNilness(fn *ssa.Function, depth int) (errorNilness, int) {
 	if fn == nil || depth == 0 || len(fn.Blocks) == 0 || fn.Signature.Results().Len() != 1 || !IsError(fn.Signature.Results().At(0).Type()) {
-		return anyError, 0
+		return maybeNil, 0
 	}
 	param := slices.IndexFunc(fn.Params, func(p *ssa.Parameter) bool { return IsError(p.Type()) })
 	passes, returns := false, false
@@ -73,61 +74,65 @@ func MakerOf(fn *ssa.Function, depth int) (maker, int) {
 		}
 		returns = true
 		switch v := r.Results[0]; {
-		case MadeError(v, depth):
-		case param >= 0 && (v == fn.Params[param] || IsNil(v) && onlyNil(block, fn.Params[param])):
+		case IsNonNilError(v, depth):
+		case param >= 0 && (v == fn.Params[param] || IsNil(v) && isNilIn(block, fn.Params[param])):
 			passes = true
 		default:
-			return anyError, 0
+			return maybeNil, 0
 		}
 	}
 	switch {
 	case !returns:
-		return anyError, 0
+		return maybeNil, 0
 	case passes:
-		return NilForNil, param
+		return NilIfArgNil, param
 	}
 	return neverNil, 0
 }
 
-// MadeError: the value is an error that somebody has made, and no nil.
-func MadeError(v ssa.Value, depth int) bool {
+// IsNonNilError reports whether v is a newly constructed error or a sentinel.
+func IsNonNilError(v ssa.Value, depth int) bool {
 	switch x := v.(type) {
 	case *ssa.MakeInterface, *ssa.Alloc:
 		return true
 	case *ssa.ChangeInterface:
-		return MadeError(x.X, depth)
+		return IsNonNilError(x.X, depth)
 	case *ssa.UnOp:
-		return VariableOf(x) != nil
+		return LoadedGlobal(x) != nil
 	case *ssa.Call:
-		if makesError(x.Common()) {
+		if isErrorConstructor(x.Common()) {
 			return true
 		}
-		m, i := MakerOf(x.Call.StaticCallee(), depth-1)
-		return m == neverNil || m == NilForNil && MadeError(x.Call.Args[i], depth-1)
+		m, i := ResultNilness(x.Call.StaticCallee(), depth-1)
+		return m == neverNil || m == NilIfArgNil && IsNonNilError(x.Call.Args[i], depth-1)
 	case *ssa.Phi:
-		return depth > 0 && !slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return !MadeError(e, depth-1) })
+		return depth > 0 && !slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return !IsNonNilError(e, depth-1) })
 	}
 	return false
 }
 
-// TellsFailure: a call whose body isn't known, and that is given an error which is none
-// of nil there, returns one too: logger.Errorf("pay: %v", err).Err(). What answers a request
-// returns whether it could be answered.
-func TellsFailure(c *ssa.Call, depth int) bool {
+// PropagatesError reports whether c calls a method without a body on a non-nil
+// error, and so presumably returns one, as in logger.Errorf("pay: %v", err).Err().
+// Methods of a request context are excluded: their result reports whether the
+// response was written.
+func PropagatesError(c *ssa.Call, depth int) bool {
 	if fn := c.Call.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || !IsError(c.Type()) {
 		return false
 	}
 	recv, _ := ReceiverAndArgs(&c.Call)
-	return recv != nil && !answersRequest(recv.Type()) && givenFailure(c.Block(), c, depth)
+	return recv != nil && !isRequestContext(recv.Type()) && derivesFromNonNilError(c.Block(), c, depth)
 }
 
-func answersRequest(t types.Type) bool {
+// isRequestContext reports whether t is named like the request context of a web
+// framework.
+func isRequestContext(t types.Type) bool {
 	return slices.Contains([]string{"Context", "Ctx"}, TypeName(t))
 }
 
-// givenFailure: an error that is none of nil in a block is among what a value is made of.
-func givenFailure(block *ssa.BasicBlock, v ssa.Value, depth int) bool {
-	if IsError(v.Type()) && Only(block, v, token.NEQ) {
+// derivesFromNonNilError reports whether v is computed from an error that is
+// non-nil in block.
+func derivesFromNonNilError(block *ssa.BasicBlock, v ssa.Value, depth int) bool {
+	if IsError(v.Type()) && DominatedByNilTest(block, v, token.NEQ) {
 		return true
 	}
 	if depth == 0 {
@@ -135,18 +140,19 @@ func givenFailure(block *ssa.BasicBlock, v ssa.Value, depth int) bool {
 	}
 	switch x := v.(type) {
 	case *ssa.Call:
-		return slices.ContainsFunc(OperandsOf(x.Common()), func(a ssa.Value) bool { return givenFailure(block, a, depth-1) })
+		return slices.ContainsFunc(OperandsOf(x.Common()), func(a ssa.Value) bool { return derivesFromNonNilError(block, a, depth-1) })
 	case *ssa.Slice:
-		elements, _ := ElementsOf(x)
-		return slices.ContainsFunc(elements, func(e ssa.Value) bool { return givenFailure(block, e, depth) })
+		elements, _ := VariadicArgs(x)
+		return slices.ContainsFunc(elements, func(e ssa.Value) bool { return derivesFromNonNilError(block, e, depth) })
 	case *ssa.ChangeInterface:
-		return givenFailure(block, x.X, depth)
+		return derivesFromNonNilError(block, x.X, depth)
 	}
 	return false
 }
 
-// makesError: the constructors of errors, which return no nil.
-func makesError(c *ssa.CallCommon) bool {
+// isErrorConstructor reports whether c calls a well-known function that creates an
+// error.
+func isErrorConstructor(c *ssa.CallCommon) bool {
 	fn := c.StaticCallee()
 	if fn == nil || fn.Pkg == nil || fn.Signature.Recv() != nil {
 		return false
@@ -164,16 +170,21 @@ func makesError(c *ssa.CallCommon) bool {
 	return false
 }
 
+// IsNil reports whether v is the constant nil or the zero value of an aggregate
+// type.
 func IsNil(v ssa.Value) bool {
 	c, ok := v.(*ssa.Const)
 	return ok && c.Value == nil
 }
 
-// onlyNil: a block is reached only where an error is nil.
-func onlyNil(block *ssa.BasicBlock, err ssa.Value) bool { return Only(block, err, token.EQL) }
+// isNilIn reports whether block is reachable only if err is nil.
+func isNilIn(block *ssa.BasicBlock, err ssa.Value) bool {
+	return DominatedByNilTest(block, err, token.EQL)
+}
 
-// Only: a block is reached only where an error compares with nil in a way.
-func Only(block *ssa.BasicBlock, err ssa.Value, way token.Token) bool {
+// DominatedByNilTest reports whether block is reachable only if the given
+// comparison of err with nil holds.
+func DominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, way token.Token) bool {
 	for _, from := range block.Parent().Blocks {
 		branch, ok := from.Instrs[len(from.Instrs)-1].(*ssa.If)
 		if !ok {

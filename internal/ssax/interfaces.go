@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// SkipInterface: interfaces of the standard library say nothing of delivery.
-func SkipInterface(t types.Type) bool {
+// IsStdInterface reports whether t is error or a type from a common standard
+// package. Calls through such interfaces are not resolved.
+func IsStdInterface(t types.Type) bool {
 	n, ok := types.Unalias(t).(*types.Named)
 	if !ok {
 		return false
@@ -16,10 +17,10 @@ func SkipInterface(t types.Type) bool {
 	}
 	path := n.Obj().Pkg().Path()
 	first, _, _ := strings.Cut(path, "/")
-	return !strings.Contains(first, ".") && isStd(first)
+	return !strings.Contains(first, ".") && isCommonStdRoot(first)
 }
 
-func isStd(first string) bool {
+func isCommonStdRoot(first string) bool {
 	switch first {
 	case "io", "fmt", "context", "net", "sort", "hash", "crypto", "encoding", "reflect", "log", "os", "sync", "time", "errors", "database", "flag", "bufio", "image", "text", "html", "expvar", "testing":
 		return true
@@ -27,8 +28,9 @@ func isStd(first string) bool {
 	return false
 }
 
-// IsDouble: mocks, fakes and stubs are no implementers.
-func IsDouble(t types.Type) bool {
+// IsTestDouble reports whether the name or package of t suggests a mock, fake, stub
+// or spy.
+func IsTestDouble(t types.Type) bool {
 	n := NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil {
 		return false

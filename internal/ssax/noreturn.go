@@ -8,49 +8,51 @@ import (
 	"golang.org/x/tools/go/ssa"
 )
 
-// EndAtFatal cuts a function where the entry of a log that ends the program is written:
-// log.Fatal().Err(err).Msg("...") returns as little as log.Fatal does, but that is told
-// by the chain, not by the function that is called last.
-func EndAtFatal(fn *ssa.Function) {
+// TruncateAtFatal removes the control flow after chained fatal log calls such as
+// log.Fatal().Err(err).Msg("..."). The SSA builder cannot do so, because the last
+// method of the chain returns at other log levels. It modifies fn.
+func TruncateAtFatal(fn *ssa.Function) {
 	for _, block := range fn.Blocks {
 		for i, instr := range block.Instrs {
-			if call, ok := instr.(*ssa.Call); ok && writesFatal(call) {
+			if call, ok := instr.(*ssa.Call); ok && isFatalLog(call) {
 				block.Instrs = block.Instrs[:i+1]
-				leaveOff(fn, block)
+				removeSuccs(fn, block)
 				break
 			}
 		}
 	}
 }
 
-// writesFatal: the call writes an entry that was begun as a fatal one.
-func writesFatal(call *ssa.Call) bool {
+// isFatalLog reports whether call emits a log entry that was started at the fatal
+// or panic level.
+func isFatalLog(call *ssa.Call) bool {
 	callee := call.Call.StaticCallee()
-	if callee == nil || !isEntryOf(callee) || callee.Signature.Results().Len() > 0 {
+	if callee == nil || !isLogEntryMethod(callee) || callee.Signature.Results().Len() > 0 {
 		return false
 	}
 	for range 32 {
-		next, ok := calledOn(call).(*ssa.Call)
+		next, ok := firstArg(call).(*ssa.Call)
 		if !ok {
 			return false
 		}
-		if callee := next.Call.StaticCallee(); callee == nil || !isEntryOf(callee) {
-			return slices.Contains([]string{"Fatal", "Panic"}, calleeName(next)) && isEntry(next.Type())
+		if callee := next.Call.StaticCallee(); callee == nil || !isLogEntryMethod(callee) {
+			return slices.Contains([]string{"Fatal", "Panic"}, calleeName(next)) && isLogEntry(next.Type())
 		}
 		call = next
 	}
 	return false
 }
 
-// calledOn is what a method is called on.
-func calledOn(call *ssa.Call) ssa.Value {
+// firstArg returns the receiver of a static method call, or nil if the call has no
+// arguments.
+func firstArg(call *ssa.Call) ssa.Value {
 	if len(call.Call.Args) == 0 {
 		return nil
 	}
 	return call.Call.Args[0]
 }
 
-// calleeName is the name of the function or method that is called.
+// calleeName returns the name of the called function or method, or "".
 func calleeName(call *ssa.Call) string {
 	if call.Call.IsInvoke() {
 		return call.Call.Method.Name()
@@ -61,14 +63,14 @@ func calleeName(call *ssa.Call) string {
 	return ""
 }
 
-// isEntryOf: the function is a method of an entry.
-func isEntryOf(fn *ssa.Function) bool {
+// isLogEntryMethod reports whether fn is a method of a chained log entry.
+func isLogEntryMethod(fn *ssa.Function) bool {
 	recv := fn.Signature.Recv()
-	return recv != nil && isEntry(recv.Type())
+	return recv != nil && isLogEntry(recv.Type())
 }
 
-// isEntry: an entry of a log that is put together call by call.
-func isEntry(t types.Type) bool {
+// isLogEntry reports whether t is the entry type of a chaining logger.
+func isLogEntry(t types.Type) bool {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()
 	}
@@ -83,9 +85,9 @@ func isEntry(t types.Type) bool {
 	return false
 }
 
-// leaveOff takes the ways out of a block away, and those of blocks that nothing else
-// leads to.
-func leaveOff(fn *ssa.Function, block *ssa.BasicBlock) {
+// removeSuccs removes the outgoing edges of block and of the blocks that lose their
+// last predecessor as a result.
+func removeSuccs(fn *ssa.Function, block *ssa.BasicBlock) {
 	succs := block.Succs
 	block.Succs = nil
 	for _, s := range succs {
@@ -100,14 +102,15 @@ func leaveOff(fn *ssa.Function, block *ssa.BasicBlock) {
 			}
 		}
 		if len(s.Preds) == 0 && s != fn.Blocks[0] && s != fn.Recover {
-			leaveOff(fn, s)
+			removeSuccs(fn, s)
 		}
 	}
 }
 
-// HoldsErr: a struct, or what a pointer points to, has an error in a field.
-func HoldsErr(t types.Type) bool {
-	s, ok := PointedTo(t).Underlying().(*types.Struct)
+// HasErrorField reports whether t is a struct, or a pointer to one, with an error
+// field.
+func HasErrorField(t types.Type) bool {
+	s, ok := Deref(t).Underlying().(*types.Struct)
 	if !ok {
 		return false
 	}
@@ -119,9 +122,9 @@ func HoldsErr(t types.Type) bool {
 	return false
 }
 
-// WithoutPanic are the blocks that follow one as long as nothing panics: what stands behind
-// if r := recover(); r != nil is no part of how a function usually ends.
-func WithoutPanic(block *ssa.BasicBlock) []*ssa.BasicBlock {
+// NormalSuccs returns the successors of block, omitting a branch that is taken only
+// after recovering from a panic.
+func NormalSuccs(block *ssa.BasicBlock) []*ssa.BasicBlock {
 	if len(block.Succs) != 2 {
 		return block.Succs
 	}
@@ -133,7 +136,7 @@ func WithoutPanic(block *ssa.BasicBlock) []*ssa.BasicBlock {
 	if !ok || !IsNil(x.Y) {
 		return block.Succs
 	}
-	if c, ok := x.X.(*ssa.Call); !ok || Builtin(&c.Call) != "recover" {
+	if c, ok := x.X.(*ssa.Call); !ok || BuiltinName(&c.Call) != "recover" {
 		return block.Succs
 	}
 	if x.Op == token.NEQ {

@@ -8,13 +8,14 @@ import (
 	"golang.org/x/tools/go/ssa"
 )
 
-// RequestMethod is the method of the HTTP request that a call is given: one that the
-// function has made, or a method by its name that a helper makes a request of.
+// RequestMethod returns the HTTP method of the request that c sends, or "". It is
+// taken from a constant argument, a request built in the same function, or the name
+// of a net/http helper.
 func RequestMethod(c *ssa.CallCommon) string {
 	for _, a := range c.Args {
 		switch x := a.(type) {
 		case *ssa.Const:
-			if isMethod(ConstValue(x).Name) {
+			if isHTTPMethod(ConstValue(x).Name) {
 				return ConstValue(x).Name
 			}
 		case *ssa.Extract:
@@ -36,7 +37,7 @@ func RequestMethod(c *ssa.CallCommon) string {
 	return ""
 }
 
-func isMethod(s string) bool {
+func isHTTPMethod(s string) bool {
 	switch s {
 	case "GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE":
 		return true
@@ -44,10 +45,10 @@ func isMethod(s string) bool {
 	return false
 }
 
-// Answers: what is published goes back to who asked, to the queue or subject that the
-// message names (d.ReplyTo, m.Reply). It is the end of a call that the other side waits
-// for, and asks again; no event.
-func Answers(to ...ssa.Value) bool {
+// IsReplyAddress reports whether one of the values is the reply address of a
+// message, such as d.ReplyTo. Publishing to it completes a request that the other
+// side retries, so it is not an event.
+func IsReplyAddress(to ...ssa.Value) bool {
 	for _, v := range to {
 		if v == nil {
 			continue
@@ -64,16 +65,16 @@ func Answers(to ...ssa.Value) bool {
 // provider's signature or parses a provider's event.
 
 // IsRequest reports whether values of a type are a request to a server, or embed one.
-func IsRequest(t types.Type) bool { return requests(t, 3) }
+func IsRequest(t types.Type) bool { return embedsRequest(t, 3) }
 
-func requests(t types.Type, depth int) bool {
+func embedsRequest(t types.Type, depth int) bool {
 	n := NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
 	}
 	if s, ok := n.Underlying().(*types.Struct); ok && depth > 0 {
 		for f := range s.Fields() {
-			if f.Embedded() && requests(f.Type(), depth-1) {
+			if f.Embedded() && embedsRequest(f.Type(), depth-1) {
 				return true
 			}
 		}

@@ -9,17 +9,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 )
 
-// SymbolOf is the unique name of an SSA function in the program. Instances of
-// one generic function have the type arguments in theirs.
-func SymbolOf(fn *ssa.Function) string {
+// FuncSymbol returns the name that identifies fn within the program. The symbol of
+// a generic instance includes its type arguments.
+func FuncSymbol(fn *ssa.Function) string {
 	if fn.Parent() != nil {
-		return SymbolOf(fn.Parent()) + "$" + strings.TrimPrefix(fn.Name(), fn.Parent().Name()+"$")
+		return FuncSymbol(fn.Parent()) + "$" + strings.TrimPrefix(fn.Name(), fn.Parent().Name()+"$")
 	}
 	return fn.String()
 }
 
-// MethodSymbol is the symbol that symbolOf gives to a declared method.
-func MethodSymbol(f *types.Func) string {
+// ObjectSymbol returns the symbol of the SSA function that f declares.
+func ObjectSymbol(f *types.Func) string {
 	recv := f.Signature().Recv()
 	if recv == nil {
 		if f.Pkg() == nil {
@@ -30,7 +30,7 @@ func MethodSymbol(f *types.Func) string {
 	return "(" + types.TypeString(recv.Type(), nil) + ")." + f.Name()
 }
 
-// DisplayName is a function's name without its package: (*Service).Pay.
+// DisplayName returns the name of fn without its package, such as (*Service).Pay.
 func DisplayName(fn *ssa.Function) string {
 	if fn.Parent() != nil {
 		return DisplayName(fn.Parent()) + "$" + strings.TrimPrefix(fn.Name(), fn.Parent().Name()+"$")
@@ -49,7 +49,7 @@ func DisplayName(fn *ssa.Function) string {
 	return TypeName(recv.Type()) + "." + name
 }
 
-// TypeName is the bare name of a type's named type, "" if it has none.
+// TypeName returns the unqualified name of the named type behind t, or "".
 func TypeName(t types.Type) string {
 	if n := NamedOf(t); n != nil {
 		return n.Obj().Name()
@@ -57,7 +57,8 @@ func TypeName(t types.Type) string {
 	return ""
 }
 
-// NamedOf strips pointers, slices and aliases down to a named type.
+// NamedOf returns the named type behind any pointers, slices, arrays and aliases,
+// or nil.
 func NamedOf(t types.Type) *types.Named {
 	for range 4 {
 		switch u := types.Unalias(t).(type) {
@@ -76,8 +77,8 @@ func NamedOf(t types.Type) *types.Named {
 	return nil
 }
 
-// CatalogSymbols are the names under which the catalog may hold a callee: its
-// declaring receiver type first, then the static type of the call's receiver.
+// CatalogSymbols returns the symbols under which the catalog may list f: first with
+// its declared receiver type, then with the static receiver type at the call.
 func CatalogSymbols(f *types.Func, static types.Type) []catalog.Symbol {
 	f = f.Origin()
 	if f.Pkg() == nil {
@@ -102,6 +103,7 @@ func CatalogSymbols(f *types.Func, static types.Type) []catalog.Symbol {
 	return out
 }
 
+// PackageOf returns the import path of the package that declares fn, or "".
 func PackageOf(fn *ssa.Function) string {
 	for f := fn; f != nil; f = f.Parent() {
 		if f.Pkg != nil {
@@ -117,9 +119,9 @@ func PackageOf(fn *ssa.Function) string {
 	return ""
 }
 
-// IsTemplate reports whether a function, or the one that a literal stands in, has type
-// parameters that nothing is put in for, or passes such on.
-func IsTemplate(fn *ssa.Function) bool {
+// IsUninstantiated reports whether fn, or the function that encloses it, is generic
+// and has no concrete type arguments.
+func IsUninstantiated(fn *ssa.Function) bool {
 	for fn.Parent() != nil {
 		fn = fn.Parent()
 	}

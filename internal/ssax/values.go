@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
+// ConstValue converts c to a ValueConst or ValueNil.
 func ConstValue(c *ssa.Const) *ir.Value {
 	if c.Value == nil {
 		return &ir.Value{Kind: ir.ValueNil}
@@ -20,14 +21,17 @@ func ConstValue(c *ssa.Const) *ir.Value {
 	return &ir.Value{Kind: ir.ValueConst, Name: c.Value.ExactString()}
 }
 
-// OwnerOf is the qualified name of the struct type that a field is selected in.
-func OwnerOf(t types.Type) string {
+// QualifiedName returns the package-qualified name of the named type behind t, or
+// "".
+func QualifiedName(t types.Type) string {
 	if n := NamedOf(t); n != nil && n.Obj().Pkg() != nil {
 		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
 	}
 	return ""
 }
 
+// FieldName returns the name of a field of the struct that t is or points to, or
+// "".
 func FieldName(t types.Type, index int) string {
 	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = p.Elem()
@@ -38,15 +42,15 @@ func FieldName(t types.Type, index int) string {
 	return ""
 }
 
-// Builtin is the name of the predeclared function that is called, "" for any other.
-func Builtin(c *ssa.CallCommon) string {
+// BuiltinName returns the name of the built-in function that c calls, or "".
+func BuiltinName(c *ssa.CallCommon) string {
 	if b, ok := c.Value.(*ssa.Builtin); ok {
 		return b.Name()
 	}
 	return ""
 }
 
-// ReceiverAndArgs are the receiver of a call, nil without one, and its arguments.
+// ReceiverAndArgs returns the receiver of c, or nil, and the remaining arguments.
 func ReceiverAndArgs(c *ssa.CallCommon) (recv ssa.Value, args []ssa.Value) {
 	switch {
 	case c.IsInvoke():
@@ -57,7 +61,7 @@ func ReceiverAndArgs(c *ssa.CallCommon) (recv ssa.Value, args []ssa.Value) {
 	return nil, c.Args
 }
 
-// OperandsOf are the receiver and the arguments of a call.
+// OperandsOf returns the receiver of c, if any, followed by its arguments.
 func OperandsOf(c *ssa.CallCommon) []ssa.Value {
 	if c.IsInvoke() {
 		return append([]ssa.Value{c.Value}, c.Args...)
@@ -65,8 +69,9 @@ func OperandsOf(c *ssa.CallCommon) []ssa.Value {
 	return c.Args
 }
 
-// ElementsOf are the elements of a variadic argument that a call lists.
-func ElementsOf(v ssa.Value) ([]ssa.Value, bool) {
+// VariadicArgs returns the elements of the variadic argument v and whether the call
+// lists them individually.
+func VariadicArgs(v ssa.Value) ([]ssa.Value, bool) {
 	if c, ok := v.(*ssa.Const); ok {
 		return nil, c.Value == nil // none
 	}
@@ -78,28 +83,28 @@ func ElementsOf(v ssa.Value) ([]ssa.Value, bool) {
 	if !ok || a.Comment != "varargs" {
 		return nil, false
 	}
-	return ElementsIn(a), true
+	return ArrayElements(a), true
 }
 
-// ElementsIn are the values that an array is made with.
-func ElementsIn(a *ssa.Alloc) []ssa.Value {
+// ArrayElements returns the values stored in the elements of array a.
+func ArrayElements(a *ssa.Alloc) []ssa.Value {
 	var out []ssa.Value
 	for _, r := range *a.Referrers() {
 		if x, ok := r.(*ssa.IndexAddr); ok {
-			out = append(out, StoredIn(x)...)
+			out = append(out, StoredValues(x)...)
 		}
 	}
 	return out
 }
 
+// isOne reports whether v is the constant 1.
 func isOne(v ssa.Value) bool {
 	c, ok := v.(*ssa.Const)
 	return ok && c.Value != nil && c.Value.ExactString() == "1"
 }
 
-// VariableOf is the variable of a package that a value is read from, nil for any
-// other value.
-func VariableOf(v ssa.Value) *ssa.Global {
+// LoadedGlobal returns the global that v is loaded from, or nil.
+func LoadedGlobal(v ssa.Value) *ssa.Global {
 	if load, ok := v.(*ssa.UnOp); ok && load.Op == token.MUL {
 		g, _ := load.X.(*ssa.Global)
 		return g
@@ -107,7 +112,8 @@ func VariableOf(v ssa.Value) *ssa.Global {
 	return nil
 }
 
-// LoadedField is the field that a value is read from, and of what.
+// LoadedField returns the name of the field that v is loaded from and the struct
+// that holds it, or "" and nil.
 func LoadedField(v ssa.Value) (string, ssa.Value) {
 	for range 3 {
 		switch x := v.(type) {
@@ -129,8 +135,8 @@ func LoadedField(v ssa.Value) (string, ssa.Value) {
 	return "", nil
 }
 
-// StoredIn are the values that a function stores at an address.
-func StoredIn(addr ssa.Value) []ssa.Value {
+// StoredValues returns the values that the function stores at addr.
+func StoredValues(addr ssa.Value) []ssa.Value {
 	var out []ssa.Value
 	for _, r := range *addr.Referrers() {
 		if s, ok := r.(*ssa.Store); ok && s.Addr == addr {
@@ -140,18 +146,20 @@ func StoredIn(addr ssa.Value) []ssa.Value {
 	return out
 }
 
-// PlaceKey names the field or variable of a package at an address, "" for none.
-func PlaceKey(addr ssa.Value) string {
+// LocationKey returns the key of the field or global at addr, or "". A field has
+// one key for all values of its struct type.
+func LocationKey(addr ssa.Value) string {
 	switch a := addr.(type) {
 	case *ssa.FieldAddr:
-		return OwnerOf(a.X.Type()) + "." + FieldName(a.X.Type(), a.Field)
+		return QualifiedName(a.X.Type()) + "." + FieldName(a.X.Type(), a.Field)
 	case *ssa.Global:
 		return a.String()
 	}
 	return ""
 }
 
-func PointedTo(t types.Type) types.Type {
+// Deref returns the element type if t is a pointer, or else t.
+func Deref(t types.Type) types.Type {
 	if q, ok := t.Underlying().(*types.Pointer); ok {
 		return q.Elem()
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// StoredValues are the constants that the code of a program stores in columns and fields of
-// what is there already.
+// StoredValues indexes the constants that a program assigns to the columns and
+// fields of existing entities.
 type StoredValues struct {
 	of map[string][]storedValue
 	// flags are the fields of a type that each function sets to true.
@@ -22,8 +22,9 @@ type StoredValues struct {
 
 type storedValue struct{ table, value, pkg string }
 
-// CollectStoredValues collects them.
-func CollectStoredValues(prog *ir.Program, a *valueflow.Provenance) *StoredValues {
+// CollectStoredValues returns the constants that the program assigns to existing
+// rows and entities.
+func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 	out := &StoredValues{of: map[string][]storedValue{}, flags: map[string]map[string][]string{}}
 	for _, s := range prog.Order {
 		f := prog.Funcs[s]
@@ -31,7 +32,7 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Provenance) *StoredValue
 			continue
 		}
 		for _, x := range f.Assigns {
-			if !x.Made && x.Const != "" {
+			if !x.Initializes && x.Const != "" {
 				out.add(f, x.Owner, x.Field, x.Const)
 				if x.Const == "true" {
 					out.flag(x.Owner, f.Symbol, x.Field)
@@ -48,10 +49,10 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Provenance) *StoredValue
 				}
 			}
 			for _, v := range n.Args {
-				if v == nil || v.Kind != ir.ValueText || n.List == nil {
+				if v == nil || v.Kind != ir.ValueSQL || n.SQLArgs == nil {
 					continue
 				}
-				es := lower.Given(n, &ir.Effect{Data: ir.Data{Params: n.List}}, v.Name)
+				es := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs}}, v.Name)
 				for i := range es {
 					out.update(a, f, &es[i])
 				}
@@ -61,7 +62,7 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Provenance) *StoredValue
 	return out
 }
 
-func (v *StoredValues) update(a *valueflow.Provenance, f *ir.Func, e *ir.Effect) {
+func (v *StoredValues) update(a *valueflow.Tracer, f *ir.Func, e *ir.Effect) {
 	if e.Statement == nil || e.Statement.Verb != sqltext.VerbUpdate {
 		return
 	}
@@ -84,8 +85,8 @@ func (v *StoredValues) add(f *ir.Func, table, column, value string) {
 	}
 }
 
-// Others are the constants that some code stores in a column beside the given ones. Tables
-// and types are of one entity if one's name has the other's in it.
+// Others returns the constants other than consts that are stored in column. A table
+// and a type are the same entity if one name contains the other.
 func (v *StoredValues) Others(table, column string, consts []string) []string {
 	name := strings.TrimSuffix(heuristic.NormalizeName(table), "s")
 	var out []string
@@ -101,8 +102,8 @@ func (v *StoredValues) Others(table, column string, consts []string) []string {
 	return out
 }
 
-// In are the constants that the code of some packages stores in a column of a table, or in
-// a field of the type that is called like a row of it.
+// In returns the constants that the packages selected by of store in column of
+// table, or in the matching field of its row type.
 func (v *StoredValues) In(table, column string, of func(pkg string) bool) []string {
 	name := strings.TrimSuffix(heuristic.NormalizeName(table), "s")
 	var out []string
@@ -123,10 +124,10 @@ func (v *StoredValues) flag(owner, symbol, field string) {
 	v.flags[owner][symbol] = slices.Compact(list)
 }
 
-// Contradicted reports whether another function sets some of the flags of a type that one
-// does, and not the others: both say finished, one of them failed. Flags that each function has
-// for itself are there in whatever order they are set. isState tells which flags say where an
-// entity is in its life.
+// Contradicted reports whether another function sets an overlapping but different
+// set of the state flags that f sets on type owner. For example, both set Finished
+// but only one sets Failed. Disjoint flags commute. isState selects the state
+// flags.
 func (v *StoredValues) Contradicted(owner string, f *ir.Func, isState func(field string) bool) bool {
 	only := func(list []string) []string {
 		return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return !isState(s) })

@@ -10,8 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// overwritesDocument reads a document that tells what to change.
-func overwritesDocument(e *ir.Effect, a PartAsker) *Overwrite {
+// documentOverwrite returns the overwrite performed by a $set update document, or
+// nil.
+func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	if !slices.Contains(e.Data.Operators, "$set") || slices.Contains(e.Data.Operators, "$inc") || slices.Contains(e.Data.Operators, "$push") {
 		return nil
 	}
@@ -41,35 +42,35 @@ func overwritesDocument(e *ir.Effect, a PartAsker) *Overwrite {
 	return out
 }
 
-// overwritesEntity reads a struct or map that is stored as a whole, or whose fields
-// are.
-func overwritesEntity(e *ir.Effect, a PartAsker) *Overwrite {
+// entityOverwrite returns the overwrite performed by saving a struct or map, or
+// nil.
+func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	keys := conditionKeys(e)
 	value := e.Data.Whole
-	if e.Data.Item && e.Op == catalog.Update {
-		return expressed(a, value)
+	if e.Data.InRequest && e.Op == catalog.Update {
+		return updateExpressionOverwrite(a, value)
 	}
-	if e.Data.Item {
-		keys = conditionOf(a, value)
+	if e.Data.InRequest {
+		keys = requestConditions(a, value)
 		value = value.Field("Item")
 	}
 	parts, whole := a.Parts(value)
 	if slices.ContainsFunc(parts, func(x valueflow.Assignment) bool { return strings.HasPrefix(x.Name, "$") }) {
 		return nil // a document of operators that are not known one by one
 	}
-	if newRow(e, parts, whole) {
+	if savesNewRow(e, parts, whole) {
 		return nil
 	}
 	out := &Overwrite{Keys: keys, lineage: e.LineageOf, Loaded: whole.Has(ir.FromStored), Upsert: e.Op != catalog.Update}
 	sums := a.Sums(value)
 	for _, x := range parts {
-		if slices.ContainsFunc(sums, func(s ir.Sum) bool { return s.Field == x.Name }) || e.Data.Many && (x.At == nil || x.At.Made) {
+		if slices.ContainsFunc(sums, func(s ir.Delta) bool { return s.Field == x.Name }) || e.Data.Many && (x.At == nil || x.At.Initializes) {
 			continue // of several, only those that were there are told apart
 		}
 		if e.SetsExpression(x.Name) || strings.HasPrefix(x.Name, "R.") {
 			continue // R holds related rows of sqlboiler's, which have updates of their own
 		}
-		if len(e.Data.Only) > 0 && !slices.ContainsFunc(e.Data.Only, func(c string) bool { return heuristic.NamesColumn(x.Name, c) }) {
+		if len(e.Data.Only) > 0 && !slices.ContainsFunc(e.Data.Only, func(c string) bool { return heuristic.FieldMatchesColumn(x.Name, c) }) {
 			continue
 		}
 		out.Sets = append(out.Sets, x)
@@ -82,16 +83,16 @@ func overwritesEntity(e *ir.Effect, a PartAsker) *Overwrite {
 			out.Sets = append(out.Sets, valueflow.Assignment{Name: cl.Text, From: a.Sources(cl.Params[0]), Consts: a.Consts(cl.Params[0])})
 		}
 	}
-	if s, lineage := e.Chained(); s != nil {
+	if s, lineage := e.BuilderStatement(); s != nil {
 		out.Compared, out.lineage = s.Compared, lineage
 	}
 	return out
 }
 
-// newRow: a struct is saved without a primary key, which the database gives, or with one that
-// neither the message nor a row has, or of which a part is made anew.
-func newRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) bool {
-	if e.Entity == nil || e.Data.Settled || e.Entity.Put || e.Entity.Document || len(e.Entity.Primary) == 0 || whole&(ir.FromStored|ir.FromMessage|ir.FromElsewhere) != 0 || e.Op != catalog.Save {
+// savesNewRow reports whether e saves a struct whose primary key is unset,
+// generated, or unrelated to the message and stored rows.
+func savesNewRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) bool {
+	if e.Entity == nil || e.Data.OnConflict || e.Entity.Put || e.Entity.Document || len(e.Entity.Primary) == 0 || whole&(ir.FromStored|ir.FromMessage|ir.FromUnknown) != 0 || e.Op != catalog.Save {
 		return false
 	}
 	known := false
@@ -99,7 +100,7 @@ func newRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) bool {
 		if !slices.ContainsFunc(e.Entity.Primary, func(k string) bool { return k == x.Name || strings.HasSuffix(x.Name, "."+k) }) {
 			continue
 		}
-		if x.From&^ir.FromConst == ir.FromFresh {
+		if x.From&^ir.FromConst == ir.FromNondeterministic {
 			return true
 		}
 		known = known || x.From&(ir.FromStored|ir.FromMessage) != 0
@@ -107,13 +108,14 @@ func newRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) bool {
 	return !known
 }
 
-// expressed reads the request of an update whose expression is known: "SET a = :a".
-func expressed(a PartAsker, request *ir.Lineage) *Overwrite {
+// updateExpressionOverwrite returns the overwrite performed by a constant DynamoDB
+// update expression such as "SET a = :a", or nil.
+func updateExpressionOverwrite(a FieldResolver, request *ir.Lineage) *Overwrite {
 	texts := a.Consts(request.Field("UpdateExpression"))
 	if len(texts) != 1 || !strings.HasPrefix(strings.ToUpper(texts[0]), "SET ") {
 		return nil
 	}
-	out := &Overwrite{Keys: conditionOf(a, request)}
+	out := &Overwrite{Keys: requestConditions(a, request)}
 	from := a.Sources(request.Field("ExpressionAttributeValues"))
 	for _, part := range strings.Split(texts[0][len("SET "):], ",") {
 		name, value, ok := strings.Cut(part, "=")
@@ -125,9 +127,9 @@ func expressed(a PartAsker, request *ir.Lineage) *Overwrite {
 	return out
 }
 
-// conditionOf are the names in the condition of a request, "condition" where it is not
-// known. That the version is still the one that was loaded is none.
-func conditionOf(a PartAsker, request *ir.Lineage) []string {
+// requestConditions returns the key "condition" for each constant condition
+// expression of a DynamoDB request. An optimistic version check is skipped.
+func requestConditions(a FieldResolver, request *ir.Lineage) []string {
 	o := request.Field("ConditionExpression")
 	if a.Sources(o)&^ir.FromConst == 0 && len(a.Consts(o)) == 0 {
 		return nil

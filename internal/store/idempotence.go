@@ -11,13 +11,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// Asker answers what values at an effect are made from.
-type Asker interface {
+// Resolver traces the values that an effect uses to their sources.
+type Resolver interface {
 	Sources(o *ir.Lineage) ir.Sources
-	Sums(o *ir.Lineage) []ir.Sum
+	Sums(o *ir.Lineage) []ir.Delta
 }
 
-// RepeatKind says what a second delivery does once more.
+// RepeatKind classifies the result of applying a write twice.
 type RepeatKind string
 
 // The kinds of repeats.
@@ -25,67 +25,70 @@ const (
 	RepeatAdd    RepeatKind = "adds"
 	RepeatAppend RepeatKind = "appends"
 	RepeatInsert RepeatKind = "inserts"
-	// RepeatKey: there is a key that a second insert would meet, but it is made
-	// anew in every attempt.
+	// RepeatKey means that a unique key would reject the second insert, but each
+	// attempt generates a new key.
 	RepeatKey RepeatKind = "key"
 )
 
-// Repeat is what an effect does to state when it is applied a second time.
+// Repeat describes how a non-idempotent write changes state when it is applied
+// again.
 type Repeat struct {
 	Kind RepeatKind
-	// Table is the table or entity, Column what is added to, or the key.
+	// Table is the table or entity. Column is the incremented column or the key.
 	Table, Column string
 }
 
-// Repeats says what a write does to state that it has changed before, nil for
-// nothing, and where that is not known: absolute values by a key, deletes,
-// conditional updates and inserts that meet a unique key are the same twice.
-func (p *Model) Repeats(e *ir.Effect, a Asker) *Repeat {
-	if e.Kind != catalog.Write && e.Kind != catalog.OutboxWrite || e.ByName || e.Declared && !summary.Described(e) {
+// RepeatOf returns the result of applying e twice, or nil if e is idempotent or
+// unknown. Absolute updates, deletes, conditional updates and inserts with a stable
+// unique key are idempotent.
+func (p *Model) RepeatOf(e *ir.Effect, a Resolver) *Repeat {
+	if e.Kind != catalog.Write && e.Kind != catalog.OutboxWrite || e.ByName || e.Annotated && !summary.HasOperands(e) {
 		return nil
 	}
-	out := p.repeats(e, a)
-	if out == nil || out.Kind != RepeatKey && bookkeeping(e) {
+	out := p.classifyRepeat(e, a)
+	if out == nil || out.Kind != RepeatKey && isBookkeepingWrite(e) {
 		return nil
 	}
 	out.Table = e.Table
 	return out
 }
 
-func (p *Model) repeats(e *ir.Effect, a Asker) *Repeat {
-	if s := statement(e); s != nil {
+func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) *Repeat {
+	if s := parsedStatement(e); s != nil {
 		if s.Partial && e.Statement != nil && s.Verb != sqltext.VerbUpdate {
 			return nil
 		}
 		switch s.Verb {
 		case sqltext.VerbUpdate:
-			return update(e, s, a)
+			return updateRepeat(e, s, a)
 		case sqltext.VerbInsert:
-			return p.insert(e, s, a)
+			return p.insertRepeat(e, s, a)
 		}
 		return nil
 	}
-	if r := raise(e); r != nil {
+	if r := conflictIncrement(e); r != nil {
 		return r
 	}
 	switch {
 	case len(e.Data.Operators) > 0:
-		return document(e)
-	case inserts(e) && !e.Data.Settled:
-		return p.entityInsert(e, a)
+		return documentRepeat(e)
+	case insertsEntity(e) && !e.Data.OnConflict:
+		return p.entityInsertRepeat(e, a)
 	case e.Op == catalog.Save || e.Op == catalog.Update:
-		return saved(e, a)
+		return saveRepeat(e, a)
 	}
 	return nil
 }
 
-// inserts: a new row for a struct, or an item by a key of its own.
-func inserts(e *ir.Effect) bool {
+// insertsEntity reports whether e inserts a struct or puts an item under its own
+// key.
+func insertsEntity(e *ir.Effect) bool {
 	return e.Entity != nil && (e.Op == catalog.Insert || e.Op == catalog.Save && e.Entity.Put)
 }
 
-// statement is what a builder's chain or a text does, as far as it is known.
-func statement(e *ir.Effect) *sqltext.Statement {
+// parsedStatement returns the SQL statement of e or the update formed by its
+// builder expressions, or nil.
+func parsedStatement(e *ir.Effect) *sqltext.Statement {
 	if e.Statement != nil {
 		return e.Statement
 	}
@@ -94,10 +97,10 @@ func statement(e *ir.Effect) *sqltext.Statement {
 		switch c.Kind {
 		case "set":
 			if strings.Contains(c.Text, "=") {
-				set = ir.Joined(set, c.Text, ", ")
+				set = ir.JoinNonEmpty(set, c.Text, ", ")
 			}
 		case "where":
-			where = ir.Joined(where, c.Text, " AND ")
+			where = ir.JoinNonEmpty(where, c.Text, " AND ")
 		}
 	}
 	if e.Op != catalog.Update || set == "" {
@@ -110,40 +113,43 @@ func statement(e *ir.Effect) *sqltext.Statement {
 	return &s[0]
 }
 
-// Told is the statement of a text or of a builder's chain, nil where there is none.
-func Told(e *ir.Effect) *sqltext.Statement {
-	if s := statement(e); s != nil {
+// StatementOf returns the statement that e runs, from SQL text or builder clauses,
+// or nil if it has none.
+func StatementOf(e *ir.Effect) *sqltext.Statement {
+	if s := parsedStatement(e); s != nil {
 		return s
 	}
 	if e.Data.Whole != nil {
 		return nil
 	}
-	s, _ := e.Chained()
+	s, _ := e.BuilderStatement()
 	return s
 }
 
-// bookkeeping: logs, histories, errors and measures are kept of every attempt.
-func bookkeeping(e *ir.Effect) bool {
+// isBookkeepingWrite reports whether e writes a log, history, error or metrics
+// table, which is meant to record every attempt.
+func isBookkeepingWrite(e *ir.Effect) bool {
 	for _, n := range append([]string{e.Table}, e.Hints...) {
-		if heuristic.IsJournal([]string{n}) || strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), "s"), "error") || heuristic.HasAny(strings.ToLower(n), "history", "histories", "activit", "metric", "telemetry", "statistic", "archive", "dead_letter", "deadletter", "dlq", "failed_", "attempt", "trace", "heartbeat", "analytic") {
+		if heuristic.IsAuxiliaryTable([]string{n}) || strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), "s"), "error") || heuristic.ContainsAny(strings.ToLower(n), "history", "histories", "activit", "metric", "telemetry", "statistic", "archive", "dead_letter", "deadletter", "dlq", "failed_", "attempt", "trace", "heartbeat", "analytic") {
 			return true
 		}
 	}
 	return false
 }
 
-// update: an update that adds to a column, or stores a sum of its old value.
-func update(e *ir.Effect, s *sqltext.Statement, a Asker) *Repeat {
-	if heuristic.Guarded(s.Set, s.Compared) {
+// updateRepeat classifies an update, which is not idempotent if it adds to a
+// column's old value without a guard.
+func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
+	if heuristic.ConditionPreventsRepeat(s.Set, s.Compared) {
 		return nil
 	}
 	for _, c := range s.Set {
 		switch {
-		case heuristic.Counts(c.Name):
+		case heuristic.IsCounterColumn(c.Name):
 		case c.From == sqltext.FromDelta:
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		case c.From == sqltext.FromParam:
-			if sum := summed(e, c, a); sum != nil {
+			if sum := sumRepeat(e, c, a); sum != nil {
 				return sum
 			}
 		}
@@ -151,22 +157,26 @@ func update(e *ir.Effect, s *sqltext.Statement, a Asker) *Repeat {
 	return nil
 }
 
-// summed: the column's value is made from its old one.
-func summed(e *ir.Effect, c sqltext.Column, a Asker) *Repeat {
+// sumRepeat returns a Repeat if Go code computes the value of c from its old value.
+func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	for _, s := range a.Sums(e.LineageOf(c)) {
-		if heuristic.NormalizeName(s.Field) == heuristic.NormalizeName(c.Name) || heuristic.IsDocument(c.Name) && !heuristic.Counts(s.Field) {
+		if heuristic.NormalizeName(s.Field) == heuristic.NormalizeName(c.Name) || heuristic.IsDocumentColumn(c.Name) && !heuristic.IsCounterColumn(s.Field) {
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		}
 	}
 	return nil
 }
 
-// Guarded reports whether a statement changes only what it has not changed before.
-func Guarded(e *ir.Effect) bool { return heuristic.Guarded(e.Statement.Set, e.Statement.Compared) }
+// IsSelfGuarding reports whether the condition of the statement of e excludes rows
+// that it has already changed.
+func IsSelfGuarding(e *ir.Effect) bool {
+	return heuristic.ConditionPreventsRepeat(e.Statement.Set, e.Statement.Compared)
+}
 
-// document: $inc and $push are not the same twice.
-func document(e *ir.Effect) *Repeat {
-	if slices.ContainsFunc(e.Data.Operators, heuristic.Counts) || slices.Contains(e.Data.Operators, "$setOnInsert") {
+// documentRepeat classifies a document update. The $inc and $push operators are not
+// idempotent.
+func documentRepeat(e *ir.Effect) *Repeat {
+	if slices.ContainsFunc(e.Data.Operators, heuristic.IsCounterColumn) || slices.Contains(e.Data.Operators, "$setOnInsert") {
 		return nil
 	}
 	switch {
@@ -178,10 +188,11 @@ func document(e *ir.Effect) *Repeat {
 	return nil
 }
 
-// saved: an entity is stored with a field that was made from its old value.
-func saved(e *ir.Effect, a Asker) *Repeat {
+// saveRepeat returns a Repeat if a saved entity has a field computed from its old
+// value.
+func saveRepeat(e *ir.Effect, a Resolver) *Repeat {
 	for _, s := range a.Sums(e.Data.Whole) {
-		if !heuristic.Counts(s.Field) {
+		if !heuristic.IsCounterColumn(s.Field) {
 			return &Repeat{Kind: RepeatAdd, Column: s.Field}
 		}
 	}

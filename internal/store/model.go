@@ -13,7 +13,7 @@ type Model struct {
 	prog *ir.Program
 
 	schema func() *migration.Schema
-	queues func() queues
+	queues func() queueConfig
 	// indexesDocuments reports whether a document store has a unique index.
 	indexesDocuments func() bool
 	// makesTables reports whether an ORM creates tables from struct tags.
@@ -25,7 +25,7 @@ func NewModel(prog *ir.Program) *Model {
 	p := &Model{prog: prog}
 	p.schema = sync.OnceValue(p.readSchema)
 	p.queues = sync.OnceValue(p.readQueues)
-	p.indexesDocuments = sync.OnceValue(func() bool { return p.calls("SetUnique") || p.scriptsIndex() })
-	p.makesTables = sync.OnceValue(func() bool { return p.calls("AutoMigrate") })
+	p.indexesDocuments = sync.OnceValue(func() bool { return p.hasCallNamed("SetUnique") || p.scriptsIndex() })
+	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed("AutoMigrate") })
 	return p
 }

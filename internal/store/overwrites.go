@@ -13,49 +13,50 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// PartAsker also answers what the fields of a struct are made from.
-type PartAsker interface {
-	Asker
+// FieldResolver is a Resolver that also traces struct fields and constants.
+type FieldResolver interface {
+	Resolver
 	Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources)
 	Consts(o *ir.Lineage) []string
 	Fresh(o *ir.Lineage) []string
 }
 
-// Overwrite is what a write makes of a row that may be there.
+// Overwrite describes how a write changes a row that may already exist.
 type Overwrite struct {
 	Sets []valueflow.Assignment
-	// Compared are the columns that the statement asks for before it writes, Set those
-	// that it sets, as it says so; Keys the names in a condition that is no text.
+	// Compared and Set are the columns in the statement's condition and assignments.
+	// Keys are the names in a non-SQL condition.
 	Compared, Set []sqltext.Column
 	Keys          []string
-	// Loaded: an entity that was read is written back with other values in some fields.
+	// Loaded reports whether an entity is read, modified and written back.
 	Loaded bool
-	// Upsert: a row that is not there is made.
+	// Upsert reports whether a missing row is inserted.
 	Upsert bool
-	// lineage finds what a compared column is compared with.
+	// lineage returns the operand that a column is compared with.
 	lineage func(c sqltext.Column) *ir.Lineage
 }
 
-// ComparedWith is what a compared column is compared with.
+// ComparedWith returns the operand that column c is compared with.
 func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineage(c) }
 
-// Overwrites says which columns of a row that may be there a write sets, nil for
-// writes that only insert, add or delete, and where that is not known.
-func Overwrites(e *ir.Effect, a PartAsker) *Overwrite {
-	if passing(e) {
+// StateOverwrite is like AnyOverwrite but returns nil for writes to caches, logs
+// and delivery records.
+func StateOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
+	if writesAuxiliaryData(e) {
 		return nil
 	}
-	return Stores(e, a)
+	return AnyOverwrite(e, a)
 }
 
-// Stores is the same of any row, one that tells how a delivery or a job went too.
-func Stores(e *ir.Effect, a PartAsker) *Overwrite {
-	if e.Kind != catalog.Write || e.ByName || e.Declared && !summary.Described(e) {
+// AnyOverwrite returns the columns that e sets in an existing row. It returns nil
+// if e only inserts, increments or deletes, or if the columns are unknown.
+func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
+	if e.Kind != catalog.Write || e.ByName || e.Annotated && !summary.HasOperands(e) {
 		return nil
 	}
-	out := overwrites(e, a)
+	out := overwriteOf(e, a)
 	if out != nil && out.Loaded { // got or created: what is made is new
-		out.Sets = slices.DeleteFunc(out.Sets, func(x valueflow.Assignment) bool { return x.At != nil && x.At.Made })
+		out.Sets = slices.DeleteFunc(out.Sets, func(x valueflow.Assignment) bool { return x.At != nil && x.At.Initializes })
 	}
 	if out == nil || len(out.Sets) == 0 {
 		return nil
@@ -63,64 +64,65 @@ func Stores(e *ir.Effect, a PartAsker) *Overwrite {
 	return out
 }
 
-// passing: what is written is a cache's, a log's or a sign of life. Rows of another
-// service's that are kept in a table are none of these, whatever table and type are called.
-func passing(e *ir.Effect) bool {
+// writesAuxiliaryData reports whether e writes a cache, log, heartbeat or delivery
+// record. A SQL table that replicates another service's rows is state even if it is
+// named like a cache.
+func writesAuxiliaryData(e *ir.Effect) bool {
 	if e.Op == catalog.Index {
 		return false
 	}
 	s := e.Statement
 	if s == nil {
-		s, _ = e.Chained()
+		s, _ = e.BuilderStatement()
 	}
 	if s == nil || s.Verb == sqltext.VerbUnknown {
-		return e.Cache || heuristic.KeepsDeliveries(e.Table)
+		return e.Cache || heuristic.IsDeliveryTable(e.Table)
 	}
 	table := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(e.Table), "s"), "cache")
-	return heuristic.IsJournal([]string{table}) || heuristic.KeepsDeliveries(e.Table) || s.Verb == sqltext.VerbUpdate && heuristic.SignsOfLife(s.Set)
+	return heuristic.IsAuxiliaryTable([]string{table}) || heuristic.IsDeliveryTable(e.Table) || s.Verb == sqltext.VerbUpdate && heuristic.IsHeartbeatUpdate(s.Set)
 }
 
-func overwrites(e *ir.Effect, a PartAsker) *Overwrite {
+func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
 	s, lineage := e.Statement, e.LineageOf
-	if s == nil && (e.Data.Whole == nil || e.Data.Listed) {
-		s, lineage = e.Chained()
+	if s == nil && (e.Data.Whole == nil || e.Data.FromArgs) {
+		s, lineage = e.BuilderStatement()
 	}
 	if s != nil && s.Verb != sqltext.VerbUnknown {
-		return overwritesRow(e, s, lineage, a)
+		return statementOverwrite(e, s, lineage, a)
 	}
 	switch {
 	case e.Statement != nil:
 		return nil
 	case e.Op == catalog.Index:
-		return overwritesIndexed(e, a)
+		return indexOverwrite(e, a)
 	case e.Op == catalog.Update && len(e.Data.Operators) > 0:
-		return overwritesDocument(e, a)
-	case e.Op == catalog.Upsert && e.Data.Settled && !e.Data.Overwrites:
+		return documentOverwrite(e, a)
+	case e.Op == catalog.Upsert && e.Data.OnConflict && !e.Data.Overwrites:
 		return nil // a row that is there stays as it is
-	case e.Op == catalog.Save, e.Op == catalog.Update, e.Op == catalog.Upsert && !e.Data.Listed, (e.Op == catalog.Insert || e.Op == catalog.Conditional) && e.Data.Overwrites:
-		return overwritesEntity(e, a)
+	case e.Op == catalog.Save, e.Op == catalog.Update, e.Op == catalog.Upsert && !e.Data.FromArgs, (e.Op == catalog.Insert || e.Op == catalog.Conditional) && e.Data.Overwrites:
+		return entityOverwrite(e, a)
 	}
 	return nil
 }
 
-// overwritesRow reads a statement.
-func overwritesRow(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a PartAsker) *Overwrite {
+// statementOverwrite returns the overwrite performed by SQL statement s, or nil.
+func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *Overwrite {
 	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), lineage: lineage}
 	switch {
 	case s.Verb == sqltext.VerbUpdate:
 	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictUpdate:
-		out.Set, out.Compared, out.Upsert = proposed(s), s.ConflictCompared, true
+		out.Set, out.Compared, out.Upsert = upsertColumns(s), s.ConflictCompared, true
 	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictReplace:
 		out.Compared, out.Upsert = nil, true
 	default:
 		return nil
 	}
 	for _, c := range out.Set {
-		set := assigned(c, lineage, a)
+		set := columnAssignment(c, lineage, a)
 		if set == nil {
 			continue
 		}
-		if parts := parted(c, lineage, a); len(parts) > 0 {
+		if parts := assignedFields(c, lineage, a); len(parts) > 0 {
 			out.Sets, out.Loaded = append(out.Sets, parts...), out.Loaded || set.From.Has(ir.FromStored)
 			continue
 		}
@@ -129,9 +131,9 @@ func overwritesRow(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Colu
 	return out
 }
 
-// proposed are the columns that an upsert sets, EXCLUDED.x told as what x is inserted
-// with.
-func proposed(s *sqltext.Statement) []sqltext.Column {
+// upsertColumns returns the columns that an upsert sets on conflict, with
+// EXCLUDED.x replaced by the inserted value of x.
+func upsertColumns(s *sqltext.Statement) []sqltext.Column {
 	out := slices.Clone(s.ConflictSet)
 	for i, c := range out {
 		if c.From != sqltext.FromExcluded {
@@ -147,9 +149,9 @@ func proposed(s *sqltext.Statement) []sqltext.Column {
 	return out
 }
 
-// parted are the fields that are assigned in an entity which was read, or in the message
-// itself, and is stored again, in columns or as a document in one.
-func parted(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a PartAsker) []valueflow.Assignment {
+// assignedFields returns the fields assigned in a loaded entity or message that are
+// written to column c, individually or as a document.
+func assignedFields(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) []valueflow.Assignment {
 	if c.From != sqltext.FromParam {
 		return nil
 	}
@@ -159,8 +161,8 @@ func parted(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a PartAs
 	}
 	var out []valueflow.Assignment
 	for _, x := range parts {
-		if !heuristic.IsDocument(c.Name) {
-			if !heuristic.NamesColumn(x.Name, c.Name) {
+		if !heuristic.IsDocumentColumn(c.Name) {
+			if !heuristic.FieldMatchesColumn(x.Name, c.Name) {
 				continue
 			}
 			x.Name = c.Name
@@ -170,7 +172,9 @@ func parted(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a PartAs
 	return out
 }
 
-func assigned(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a PartAsker) *valueflow.Assignment {
+// columnAssignment describes the value assigned to c. It returns nil if the value
+// is unknown or depends on the column's old value.
+func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *valueflow.Assignment {
 	set := &valueflow.Assignment{Name: c.Name}
 	switch c.From {
 	case sqltext.FromDelta, sqltext.FromColumnRef, sqltext.FromUnknown:
@@ -180,7 +184,7 @@ func assigned(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a Part
 	case sqltext.FromNull:
 		set.From, set.Consts = ir.FromConst, []string{"null"}
 	case sqltext.FromNow:
-		set.From = ir.FromFresh
+		set.From = ir.FromNondeterministic
 	case sqltext.FromExpr:
 		if c.Param == 0 || slices.Contains([]string{"greatest", "least", "max", "min", "case"}, c.Ref) {
 			return nil // the order makes no difference, or the row decides
@@ -191,7 +195,7 @@ func assigned(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a Part
 		switch set.From = a.Sources(o); {
 		case set.From == ir.FromConst:
 			set.Consts = a.Consts(o)
-		case set.From.Has(ir.FromFresh):
+		case set.From.Has(ir.FromNondeterministic):
 			set.Fresh = a.Fresh(o)
 		}
 		if len(a.Sums(o)) > 0 {
@@ -201,12 +205,12 @@ func assigned(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a Part
 	return set
 }
 
-// Stored says which columns of a row a write sets, of a new one or of one that is there.
-func Stored(e *ir.Effect, a PartAsker) []valueflow.Assignment {
+// AssignedColumns returns the columns that e sets in a new or existing row.
+func AssignedColumns(e *ir.Effect, a FieldResolver) []valueflow.Assignment {
 	if s := e.Statement; s != nil && s.Verb == sqltext.VerbInsert {
 		var out []valueflow.Assignment
 		for _, c := range s.Set {
-			if x := assigned(c, e.LineageOf, a); x != nil {
+			if x := columnAssignment(c, e.LineageOf, a); x != nil {
 				out = append(out, *x)
 			}
 		}
@@ -216,20 +220,20 @@ func Stored(e *ir.Effect, a PartAsker) []valueflow.Assignment {
 		parts, _ := a.Parts(e.Data.Whole)
 		return parts
 	}
-	if o := Overwrites(e, a); o != nil {
+	if o := StateOverwrite(e, a); o != nil {
 		return o.Sets
 	}
 	return nil
 }
 
-// Conditions are the columns that a statement, or a builder's chain, compares, and what says
-// with what.
+// Conditions returns the columns in the condition of e and a function that resolves
+// their operands.
 func Conditions(e *ir.Effect) ([]sqltext.Column, func(sqltext.Column) *ir.Lineage) {
 	s, lineage := e.Statement, e.LineageOf
 	if s == nil {
 		update := *e // whose conditions are written like a query's
 		update.Op = catalog.Update
-		s, lineage = update.Chained()
+		s, lineage = update.BuilderStatement()
 	}
 	if s == nil {
 		return nil, nil
@@ -237,25 +241,26 @@ func Conditions(e *ir.Effect) ([]sqltext.Column, func(sqltext.Column) *ir.Lineag
 	return s.Compared, lineage
 }
 
-// SameColumn: a field, or a column, is stored in a column, by their names.
+// SameColumn reports whether both names are non-empty and field appears to be
+// stored in column.
 func SameColumn(field, column string) bool {
-	return column != "" && field != "" && heuristic.NamesColumn(field, column)
+	return column != "" && field != "" && heuristic.FieldMatchesColumn(field, column)
 }
 
-// OnlyCounts: an update adds to numbers, and says nothing of how far a row is.
-func OnlyCounts(e *ir.Effect) bool {
+// OnlyIncrements reports whether e is an update that only adds to columns.
+func OnlyIncrements(e *ir.Effect) bool {
 	s := e.Statement
 	if s == nil {
-		s, _ = e.Chained()
+		s, _ = e.BuilderStatement()
 	}
 	return s != nil && s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && !slices.ContainsFunc(s.Set, func(c sqltext.Column) bool { return c.From != sqltext.FromDelta })
 }
 
-// overwritesIndexed: the document takes the place of the one that has its id, whatever that
-// says, unless the request tells a version.
-func overwritesIndexed(e *ir.Effect, a PartAsker) *Overwrite {
+// indexOverwrite describes a write to a search index, which replaces the document
+// with the same ID unless the request carries a version.
+func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	doc, keys := e.Data.Whole, conditionKeys(e)
-	if e.Data.Item {
+	if e.Data.InRequest {
 		for _, name := range []string{"Version", "IfSeqNo"} {
 			if a.Sources(doc.Field(name))&^ir.FromConst != 0 {
 				keys = append(keys, "version")
@@ -266,14 +271,15 @@ func overwritesIndexed(e *ir.Effect, a PartAsker) *Overwrite {
 	return &Overwrite{Sets: []valueflow.Assignment{{From: a.Sources(doc)}}, Keys: keys, lineage: e.LineageOf}
 }
 
-// raise is a column of a row that is already there to which the insert adds.
-func raise(e *ir.Effect) *Repeat {
+// conflictIncrement returns the column that an upsert increments in an existing
+// row, or nil.
+func conflictIncrement(e *ir.Effect) *Repeat {
 	for _, c := range e.Data.Clauses {
-		if c.Kind != lower.Raised {
+		if c.Kind != lower.ConflictUpdate {
 			continue
 		}
 		for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {
-			if set.From == sqltext.FromDelta && !heuristic.Counts(set.Name) {
+			if set.From == sqltext.FromDelta && !heuristic.IsCounterColumn(set.Name) {
 				return &Repeat{Kind: RepeatAdd, Column: set.Name}
 			}
 		}

@@ -16,18 +16,18 @@ import (
 // event: the comment tells what the code at hand can't, since it lies in another module
 // or in a package that a driver reads later.
 
-// Declares is a name with what comments declare it to be.
-type Declares struct {
+// AnnotatedName pairs a function, method or field with its annotations.
+type AnnotatedName struct {
 	// Key is the import path, the type and the method or field, joined by dots.
-	Key  string
-	Says []directive.Directive
+	Key         string
+	Annotations []directive.Directive
 }
 
-// HasDirective reports whether a package declares something that others may call.
+// HasDirective reports whether the files contain an annotation.
 func HasDirective(files []*ast.File) bool {
 	for _, f := range files {
 		for _, g := range f.Comments {
-			if len(lower.Parsed(g)) > 0 {
+			if len(lower.ParseAnnotations(g)) > 0 {
 				return true
 			}
 		}
@@ -35,22 +35,22 @@ func HasDirective(files []*ast.File) bool {
 	return false
 }
 
-// applyDeclared gives the calls of what is declared their meaning, where nothing that
-// was read has one.
-func (p *Table) applyDeclared() {
-	p.eachDeclared(func(n *ir.Node) {
+// applyAnnotations gives annotated calls their declared effects if the callee is
+// unresolved or the annotation overrides it.
+func (p *Table) applyAnnotations() {
+	p.eachAnnotatedCall(func(n *ir.Node) {
 		t := p.calls.Resolve(n)
-		if overridden(n) || n.Dynamic != nil && n.Static == "" && len(p.calls.FuncsFrom(n.Dynamic, "")) == 0 ||
+		if annotationOverrides(n) || n.Dynamic != nil && n.Static == "" && len(p.calls.DirectFuncs(n.Dynamic, "")) == 0 ||
 			n.Iface != "" && len(t.Symbols) == 0 && t.Entry == nil {
-			n.Effects = declaredEffects(n)
+			n.Effects = annotatedEffects(n)
 		}
 	})
 }
 
-// applyUnreached does so where what was read does not do what is declared; it reports
-// whether there was any.
-func (p *Table) applyUnreached() (any bool) {
-	p.eachDeclared(func(n *ir.Node) {
+// applyUnconfirmedAnnotations gives annotated calls their declared effects if the
+// resolved callees have none of them. It reports whether there was such a call.
+func (p *Table) applyUnconfirmedAnnotations() (any bool) {
+	p.eachAnnotatedCall(func(n *ir.Node) {
 		t := p.calls.Resolve(n)
 		reach := ir.Kinds(0)
 		for _, s := range t.Symbols {
@@ -59,7 +59,7 @@ func (p *Table) applyUnreached() (any bool) {
 		if t.Entry != nil {
 			reach |= ir.KindOf(&ir.Effect{Kind: t.Entry.Kind})
 		}
-		effects := declaredEffects(n)
+		effects := annotatedEffects(n)
 		for i := range effects {
 			if ir.KindOf(&effects[i])&reach != 0 {
 				return
@@ -70,35 +70,36 @@ func (p *Table) applyUnreached() (any bool) {
 	return any
 }
 
-// eachDeclared visits the calls of what is declared that have no meaning yet.
-func (p *Table) eachDeclared(visit func(*ir.Node)) {
+// eachAnnotatedCall visits the annotated calls that have no effects yet.
+func (p *Table) eachAnnotatedCall(visit func(*ir.Node)) {
 	for _, s := range p.prog.Order {
 		for _, n := range p.prog.Funcs[s].Nodes {
-			if n != nil && len(n.Declared) > 0 && n.Entry == nil && len(n.Effects) == 0 {
+			if n != nil && len(n.Annotations) > 0 && n.Entry == nil && len(n.Effects) == 0 {
 				visit(n)
 			}
 		}
 	}
 }
 
-// overridden: the comment wins over what was read. It stands on the function itself,
-// or somebody says why nothing is lost.
-func overridden(n *ir.Node) bool {
-	return n.Static != "" || slices.ContainsFunc(n.Declared, func(d directive.Directive) bool {
+// annotationOverrides reports whether an annotation takes precedence over the code:
+// it is on the static callee, or is a notify annotation with a reason.
+func annotationOverrides(n *ir.Node) bool {
+	return n.Static != "" || slices.ContainsFunc(n.Annotations, func(d directive.Directive) bool {
 		return d.Verb == directive.Notify && d.Reasoned
 	})
 }
 
-// saidMixed: a comment says that the method does more than its name tells.
-func saidMixed(n *ir.Node) bool {
-	return slices.ContainsFunc(n.Declared, func(d directive.Directive) bool { return d.Verb == directive.Mixed })
+// isAnnotatedMixed reports whether an annotation states that the method does more
+// than its name suggests.
+func isAnnotatedMixed(n *ir.Node) bool {
+	return slices.ContainsFunc(n.Annotations, func(d directive.Directive) bool { return d.Verb == directive.Mixed })
 }
 
-// declaredEffects are what comments declare that a call does.
-func declaredEffects(n *ir.Node) []ir.Effect {
+// annotatedEffects returns the effects that annotations declare for n.
+func annotatedEffects(n *ir.Node) []ir.Effect {
 	var out []ir.Effect
-	for _, d := range n.Declared {
-		e := ir.Effect{Declared: true, Handle: declaredHandle(n, d), Autocommit: d.Autocommit, TxParam: catalog.NoArg, CtxParam: catalog.NoArg}
+	for _, d := range n.Annotations {
+		e := ir.Effect{Annotated: true, Handle: annotatedHandle(n, d), Autocommit: d.Autocommit, TxParam: catalog.NoArg, CtxParam: catalog.NoArg}
 		if e.Handle != nil {
 			e.Class = e.Handle.Class
 		}
@@ -117,7 +118,7 @@ func declaredEffects(n *ir.Node) []ir.Effect {
 				continue
 			}
 			e.Kind = catalog.RunInTx
-			takesTx(&e)
+			setCallbackParams(&e)
 		default:
 			continue
 		}
@@ -126,9 +127,9 @@ func declaredEffects(n *ir.Node) []ir.Effect {
 	return out
 }
 
-// declaredHandle is what a call goes through: the argument that the comment names, or
-// what holds the callee.
-func declaredHandle(n *ir.Node, d directive.Directive) *ir.Value {
+// annotatedHandle returns the argument that d names as the handle, or else the
+// receiver or called value.
+func annotatedHandle(n *ir.Node, d directive.Directive) *ir.Value {
 	switch {
 	case d.Handle != directive.Receiver:
 		return n.Arg(d.Handle)
@@ -138,22 +139,22 @@ func declaredHandle(n *ir.Node, d directive.Directive) *ir.Value {
 	return n.Dynamic
 }
 
-// Says is what comments on a function say by a verb, nil for nothing.
-func Says(f *ir.Func, verb string) *directive.Directive {
-	for i := range f.Declared {
-		if f.Declared[i].Verb == verb {
-			return &f.Declared[i]
+// Annotation returns the annotation of f with the given verb, or nil.
+func Annotation(f *ir.Func, verb string) *directive.Directive {
+	for i := range f.Annotations {
+		if f.Annotations[i].Verb == verb {
+			return &f.Annotations[i]
 		}
 	}
 	return nil
 }
 
-// DeclaredPolled reports whether a comment on a function, or on the one that a literal
-// stands in, says that a poller finds what it stores in one of some tables. Where the
-// whole module was read that tells, but for what somebody gives a reason for.
-func (p *Table) DeclaredPolled(f *ir.Func, tables []string) bool {
+// IsAnnotatedPolled reports whether an annotation on f or an enclosing function
+// states that a poller picks up its writes to one of the tables. In whole-module
+// analysis, where pollers are visible, the annotation needs a reason.
+func (p *Table) IsAnnotatedPolled(f *ir.Func, tables []string) bool {
 	for ; f != nil; f = p.prog.Funcs[f.Parent] {
-		if d := Says(f, directive.Polled); d != nil && (!p.prog.Whole || d.Reasoned) {
+		if d := Annotation(f, directive.Polled); d != nil && (!p.prog.Whole || d.Reasoned) {
 			return len(d.Tables) == 0 || slices.ContainsFunc(d.Tables, func(t string) bool { return slices.Contains(tables, t) })
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// ChannelKey names the field or variable that a channel is kept in, "" where
-// it is kept in neither.
+// ChannelKey returns the location key of the field or global that holds the channel
+// v, or "".
 func ChannelKey(v *ir.Value) string {
 	for v != nil {
 		switch v.Kind {
@@ -28,36 +28,37 @@ func ChannelKey(v *ir.Value) string {
 	return ""
 }
 
-// Published reports whether what is sent on a channel reaches a broker: the
-// channel is a client's, or a reader of the field it is kept in publishes.
-func (p *Table) Published(f *ir.Func, v *ir.Value) bool {
+// ChannelPublishes reports whether values sent on channel v reach a broker, because
+// it belongs to a client or one of its receivers publishes.
+func (p *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
 	if v != nil && v.Kind == ir.ValueCall && v.Index < len(f.Nodes) {
 		if n := f.Nodes[v.Index]; n != nil {
-			return p.returnsPublished(n, 4)
+			return p.returnsPublishChannel(n, 4)
 		}
 	}
 	return p.channels[ChannelKey(v)]
 }
 
-// Shown reports whether all who are known to read a channel have no effect.
-func (p *Table) Shown(v *ir.Value) bool {
+// ChannelHasNoEffect reports whether channel v has known receivers and none of them
+// has a durable or external effect.
+func (p *Table) ChannelHasNoEffect(v *ir.Value) bool {
 	takers := p.receivers[ChannelKey(v)]
-	return len(takers) > 0 && !p.AnyReaches(takers, ir.Writes|ir.Publishes|ir.Outboxes|ir.Transacts|ir.Outside)
+	return len(takers) > 0 && !p.AnyReaches(takers, ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts|ir.CallsExternal)
 }
 
-// Reads reports whether somebody is known to read what a node sends or keeps, and to
-// have an effect.
-func (p *Table) Reads(n *ir.Node) bool {
+// HasDurableReader reports whether a function with a durable effect reads the
+// channel or buffer that n adds to.
+func (p *Table) HasDurableReader(n *ir.Node) bool {
 	readers := p.receivers
-	if n.Kind == ir.NodeKeep {
+	if n.Kind == ir.NodeBuffer {
 		readers = p.listReaders
 	}
 	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-		return p.AnyReaches(readers[ChannelKey(v)], ir.Writes|ir.Publishes|ir.Outboxes|ir.Transacts)
+		return p.AnyReaches(readers[ChannelKey(v)], ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts)
 	})
 }
 
-func (p *Table) returnsPublished(n *ir.Node, depth int) bool {
+func (p *Table) returnsPublishChannel(n *ir.Node, depth int) bool {
 	if n.Entry != nil {
 		return n.Entry.Kind == catalog.PublishChannel
 	}
@@ -67,7 +68,7 @@ func (p *Table) returnsPublished(n *ir.Node, depth int) bool {
 	for _, s := range p.calls.Resolve(n).Symbols {
 		f := p.prog.Funcs[s]
 		for _, r := range f.Returns {
-			if r.Kind == ir.ValueCall && r.Index < len(f.Nodes) && p.returnsPublished(f.Nodes[r.Index], depth-1) {
+			if r.Kind == ir.ValueCall && r.Index < len(f.Nodes) && p.returnsPublishChannel(f.Nodes[r.Index], depth-1) {
 				return true
 			}
 			if k := ChannelKey(r); k != "" && p.channels[k] {
@@ -78,8 +79,8 @@ func (p *Table) returnsPublished(n *ir.Node, depth int) bool {
 	return false
 }
 
-// markChannels finds the channels whose readers publish. One that doesn't look at
-// what it receives is only woken up by it. It also notes who takes from each.
+// markChannels records the receivers of each channel and finds the channels whose
+// receivers publish. A receiver that ignores the value does not count.
 func (p *Table) markChannels() {
 	clear(p.receivers)
 	for _, s := range p.prog.Order {
@@ -87,7 +88,7 @@ func (p *Table) markChannels() {
 		if f.Test {
 			continue
 		}
-		p.markTakers(f)
+		p.recordReaders(f)
 		if !p.reach[s].Has(ir.Publishes) {
 			continue
 		}
@@ -95,19 +96,19 @@ func (p *Table) markChannels() {
 			if n == nil {
 				continue
 			}
-			for _, c := range n.Taken {
+			for _, c := range n.Consumed {
 				if k := ChannelKey(c); k != "" {
 					p.channels[k] = true
 				}
 			}
 		}
 	}
-	p.passAround()
+	p.dropTokenChannels()
 }
 
-// passAround forgets the channels that hold a state and no work: whoever puts a value in
-// has taken it out before, but for what makes the channel.
-func (p *Table) passAround() {
+// dropTokenChannels unmarks the channels that act as a pool or lock rather than a
+// queue: apart from constructors, every sender also receives.
+func (p *Table) dropTokenChannels() {
 	takes, gives := map[string]map[string]bool{}, map[string]map[string]bool{}
 	note := func(to map[string]map[string]bool, c *ir.Value, f *ir.Func) {
 		if k := ChannelKey(c); k != "" && p.channels[k] {
@@ -123,7 +124,7 @@ func (p *Table) passAround() {
 			if n == nil || f.Test {
 				continue
 			}
-			for _, c := range n.Taken {
+			for _, c := range n.Consumed {
 				note(takes, c, f)
 			}
 			for i := range n.Sent {
@@ -136,7 +137,7 @@ func (p *Table) passAround() {
 		for s := range gives[k] {
 			if takes[k][s] {
 				back++
-			} else if !heuristic.StartsWith(p.prog.Funcs[s].Name, "New", "new") {
+			} else if !heuristic.StartsWithWord(p.prog.Funcs[s].Name, "New", "new") {
 				back = -len(gives[k])
 			}
 		}
@@ -146,17 +147,16 @@ func (p *Table) passAround() {
 	}
 }
 
-// markTakers notes the channels that a function takes values from, and the lists that
-// it looks at.
-func (p *Table) markTakers(f *ir.Func) {
-	for _, k := range f.Loads {
+// recordReaders records the channels and buffers that f reads.
+func (p *Table) recordReaders(f *ir.Func) {
+	for _, k := range f.BuffersRead {
 		p.listReaders[k] = append(p.listReaders[k], f.Symbol)
 	}
 	for _, n := range f.Nodes {
 		if n == nil {
 			continue
 		}
-		for _, c := range n.Taken {
+		for _, c := range n.Consumed {
 			if k := ChannelKey(c); k != "" && !slices.Contains(p.receivers[k], f.Symbol) {
 				p.receivers[k] = append(p.receivers[k], f.Symbol)
 			}
@@ -164,9 +164,9 @@ func (p *Table) markTakers(f *ir.Func) {
 	}
 }
 
-// As is the effect of a call through an interface in a function if the callee is
-// the library method of an entry; nil for one without meaning.
-func As(n *ir.Node, e *catalog.Entry, f *ir.Func) *ir.Effect {
+// EffectAs returns the effect that the interface call n in f has if it dispatches
+// to the library method e, or nil.
+func EffectAs(n *ir.Node, e *catalog.Entry, f *ir.Func) *ir.Effect {
 	out := &ir.Effect{
 		Kind: e.Kind, Op: e.Op, Autocommit: e.Autocommit, Broker: e.Broker, Confirm: e.Confirm, Transient: e.Transient,
 		Handle: n.Arg(e.Handle.Arg), Func: n.Arg(e.Func), TxParam: e.TxParam, CtxParam: e.CtxParam, Result: e.Result,
@@ -178,11 +178,11 @@ func As(n *ir.Node, e *catalog.Entry, f *ir.Func) *ir.Effect {
 	case catalog.Ignore, catalog.Consumer, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
 		return nil
 	case catalog.SQL:
-		if !lower.ByMethod(out, e.Symbol.Name, "") {
+		if !lower.ClassifyByMethod(out, e.Symbol.Name, "") {
 			return nil
 		}
 	case catalog.Publish:
-		out.Kind = lower.Purpose(n, e, f)
+		out.Kind = lower.PublishKind(n, e, f)
 	}
 	return out
 }

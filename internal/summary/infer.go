@@ -8,27 +8,27 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// guess gives the calls through interfaces that nothing implements the meaning
-// that their names suggest. It is the last resort; findings that rest on it are
-// warnings and say "looks like".
-func (p *Table) guess() {
+// inferUnresolved infers the effects of calls through interfaces with no
+// implementation, from the method set or, as a last resort, from names. Findings
+// that depend on a name are warnings.
+func (p *Table) inferUnresolved() {
 	for _, s := range p.prog.Order {
 		for _, n := range p.prog.Funcs[s].Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil || len(n.Effects) > 0 || saidMixed(n) {
+			if n == nil || n.Iface == "" || n.Entry != nil || len(n.Effects) > 0 || isAnnotatedMixed(n) {
 				continue
 			}
 			key := n.Iface + "." + n.Method
 			if len(p.calls.Implementations(key)) > 0 || p.calls.LibraryMethod(key) != nil {
 				continue
 			}
-			if e := p.shaped(n); e != nil {
+			if e := p.effectByShape(n); e != nil {
 				n.Effects = []ir.Effect{*e}
 				continue
 			}
 			if p.calls.IsOpen(key) {
 				continue
 			}
-			if e := Guessed(n); e != nil {
+			if e := EffectByName(n); e != nil {
 				e.ByName = true
 				n.Effects = []ir.Effect{*e}
 			}
@@ -36,9 +36,9 @@ func (p *Table) guess() {
 	}
 }
 
-// shaped: Commit and Rollback on an interface that has a driver's Exec or Query
-// beside them end a transaction, Begin on one begins it, whatever its name.
-func (p *Table) shaped(n *ir.Node) *ir.Effect {
+// effectByShape returns the effect of Begin, Commit or Rollback on an interface
+// that has the methods of a database handle, or nil.
+func (p *Table) effectByShape(n *ir.Node) *ir.Effect {
 	recv := n.Args[0]
 	e := &ir.Effect{Handle: recv, Class: recv.Class}
 	switch {
@@ -46,7 +46,7 @@ func (p *Table) shaped(n *ir.Node) *ir.Effect {
 		e.Kind = catalog.Commit
 	case recv.Class == catalog.Tx && n.Method == "Rollback":
 		e.Kind = catalog.Rollback
-	case recv.Class != "" && recv.Class != catalog.Message && recv.Class != catalog.Producer && heuristic.StartsWith(n.Method, "Begin"):
+	case recv.Class != "" && recv.Class != catalog.Message && recv.Class != catalog.Producer && heuristic.StartsWithWord(n.Method, "Begin"):
 		e.Kind = catalog.Begin
 	default:
 		return nil
@@ -54,38 +54,40 @@ func (p *Table) shaped(n *ir.Node) *ir.Effect {
 	return e
 }
 
-func Guessed(n *ir.Node) *ir.Effect {
+// EffectByName returns the effect that the interface, field and method names of n
+// suggest, or nil.
+func EffectByName(n *ir.Node) *ir.Effect {
 	iface := n.Iface[strings.LastIndexByte(n.Iface, '.')+1:]
-	owner := strings.ToLower(iface + " " + fieldOf(n.Args[0]))
+	owner := strings.ToLower(iface + " " + fieldOrGlobalName(n.Args[0]))
 	verb := n.Method
 	recv := n.Args[0]
 	switch {
 	case heuristic.IsTxHelper(verb) && funcArg(n) != nil:
 		e := &ir.Effect{Kind: catalog.RunInTx, Handle: recv, Func: funcArg(n), TxParam: catalog.NoArg, CtxParam: catalog.NoArg}
-		takesTx(e)
+		setCallbackParams(e)
 		return e
-	case heuristic.HasAny(owner, "store", "repo", "storage", "dao", "persist", "datastore", "database") && heuristic.StartsWith(verb, "Enqueue", "Outbox"):
+	case heuristic.ContainsAny(owner, "store", "repo", "storage", "dao", "persist", "datastore", "database") && heuristic.StartsWithWord(verb, "Enqueue", "Outbox"):
 		return &ir.Effect{Kind: catalog.OutboxWrite, Handle: recv, Class: recv.Class}
-	case heuristic.HasAny(owner, "publisher", "producer", "bus", "broker", "pubsub", "emitter", "queue", "events", "channel", "pub", "messag", "dispatcher") &&
-		heuristic.StartsWith(verb, "Publish", "Produce", "Emit", "Enqueue", "Broadcast", "SendMessage", "SendEvent", "Dispatch"):
+	case heuristic.ContainsAny(owner, "publisher", "producer", "bus", "broker", "pubsub", "emitter", "queue", "events", "channel", "pub", "messag", "dispatcher") &&
+		heuristic.StartsWithWord(verb, "Publish", "Produce", "Emit", "Enqueue", "Broadcast", "SendMessage", "SendEvent", "Dispatch"):
 		return &ir.Effect{Kind: catalog.Publish, Handle: recv}
-	case heuristic.HasAny(owner, "store", "repo", "storage", "dao", "persist", "datastore", "database") && !heuristic.HasAny(owner, "cache") &&
-		heuristic.StartsWith(verb, "Save", "Create", "Insert", "Update", "Delete", "Set", "Store", "Upsert", "Put", "Add", "Remove", "Persist", "Increment", "Decrement"):
+	case heuristic.ContainsAny(owner, "store", "repo", "storage", "dao", "persist", "datastore", "database") && !heuristic.ContainsAny(owner, "cache") &&
+		heuristic.StartsWithWord(verb, "Save", "Create", "Insert", "Update", "Delete", "Set", "Store", "Upsert", "Put", "Add", "Remove", "Persist", "Increment", "Decrement"):
 		return &ir.Effect{Kind: catalog.Write, Op: catalog.Save, Handle: recv, Class: recv.Class, Table: iface}
 	}
 	return nil
 }
 
-// takesTx: the function that a helper runs is given the transaction, or a context that
-// holds it, as its first argument; behind a context, as its second.
-func takesTx(e *ir.Effect) {
+// setCallbackParams assumes that the callback of e takes the transaction or its
+// context first, or a context followed by the transaction.
+func setCallbackParams(e *ir.Effect) {
 	e.TxParam, e.CtxParam = 0, 0
 	if e.Func.Params > 1 {
 		e.TxParam = 1
 	}
 }
 
-func fieldOf(v *ir.Value) string {
+func fieldOrGlobalName(v *ir.Value) string {
 	if v != nil && (v.Kind == ir.ValueField || v.Kind == ir.ValueGlobal) {
 		return v.Name
 	}
@@ -104,9 +106,10 @@ func funcArg(n *ir.Node) *ir.Value {
 	return nil
 }
 
-// adopt gives the calls through an interface of the module that only a client has the
-// methods of the client's meaning, where that is to receive, to settle or to verify.
-func (p *Table) adopt() {
+// inheritClientEffects gives an interface call the effect of a library client if
+// that is the only implementation and the method receives, acknowledges, rejects or
+// verifies a message.
+func (p *Table) inheritClientEffects() {
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		for _, n := range f.Nodes {
@@ -120,7 +123,7 @@ func (p *Table) adopt() {
 			switch t.Entry.Kind {
 			case catalog.Receive, catalog.Ack, catalog.Nack, catalog.Requeue, catalog.Verify:
 				n.Entry = t.Entry
-				n.Effects = []ir.Effect{*As(n, t.Entry, f)}
+				n.Effects = []ir.Effect{*EffectAs(n, t.Entry, f)}
 			}
 		}
 	}

@@ -9,12 +9,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// OwnJobs stands for the broker of a queue that the program keeps in a table of its own.
-const OwnJobs = "jobs"
+// JobTableBroker is the broker name of a job queue that the program keeps in its
+// own table.
+const JobTableBroker = "jobs"
 
-// markJobTables finds the tables that are queues of jobs: by their names, and because some
-// statement takes a row of them that nobody else holds. A row that is inserted there, or in
-// what belongs to such a table (task_dependencies), asks for work, as a message does.
+// markJobTables finds the tables that are named like job queues and read with SKIP
+// LOCKED. An insert into such a table, or into a related one such as
+// task_dependencies, requests work as a message does.
 func (p *Table) markJobTables() {
 	note := func(e *ir.Effect) {
 		if word := heuristic.JobWord(e.Table); word != "" && e.SkipLocked {
@@ -28,8 +29,8 @@ func (p *Table) markJobTables() {
 				continue
 			}
 			for _, a := range n.Args {
-				if a != nil && a.Kind == ir.ValueText && strings.Contains(strings.ToUpper(a.Name), "SKIP LOCKED") {
-					es := lower.Given(n, &ir.Effect{}, a.Name)
+				if a != nil && a.Kind == ir.ValueSQL && strings.Contains(strings.ToUpper(a.Name), "SKIP LOCKED") {
+					es := lower.EffectsOfSQL(n, &ir.Effect{}, a.Name)
 					for i := range es {
 						note(&es[i])
 					}
@@ -38,19 +39,19 @@ func (p *Table) markJobTables() {
 		}
 	}
 	if len(p.jobs) > 0 {
-		p.EachEffect(p.Enqueues)
+		p.EachEffect(p.ClassifyJobInsert)
 	}
 }
 
-// Enqueues turns a row that is inserted in a table of jobs into one that asks for work.
-func (p *Table) Enqueues(e *ir.Effect) {
-	if e.Kind == catalog.Write && e.Op == catalog.Insert && p.KeepsJobs(e.Table) {
-		e.Kind, e.Broker = catalog.OutboxWrite, OwnJobs
+// ClassifyJobInsert turns e into an outbox write if it inserts into a job table.
+func (p *Table) ClassifyJobInsert(e *ir.Effect) {
+	if e.Kind == catalog.Write && e.Op == catalog.Insert && p.IsJobTable(e.Table) {
+		e.Kind, e.Broker = catalog.OutboxWrite, JobTableBroker
 	}
 }
 
-// KeepsJobs reports whether a table is a queue of jobs, or belongs to one.
-func (p *Table) KeepsJobs(table string) bool { return p.jobs[heuristic.JobWord(table)] }
+// IsJobTable reports whether table is a job queue or is related to one by name.
+func (p *Table) IsJobTable(table string) bool { return p.jobs[heuristic.JobWord(table)] }
 
 func (p *Table) EachEffect(visit func(*ir.Effect)) {
 	for _, f := range p.prog.Funcs {

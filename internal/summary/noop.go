@@ -9,19 +9,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// withoutStandIns takes implementations that only stand in for others out of what calls
-// through an interface may reach, and reports whether there were any: a store in
-// memory, a publisher that prints. They are told by their name, and by reaching nothing
-// where another implementation of the interface reaches something. With them a
-// path would store its row in one implementation and find it missing in the other.
-func (p *Table) withoutStandIns(linker *callgraph.Linker) bool {
-	does := p.doers()
+// dropNoOpImpls removes implementations such as in-memory stores from the callees
+// of interface calls, and reports whether it removed any. A type is removed if its
+// name suggests a no-op and it has no effect while another implementation does.
+// Otherwise one path could write to one implementation and read from the other.
+func (p *Table) dropNoOpImpls(linker *callgraph.Linker) bool {
+	does := p.effectfulImpls()
 	found := false
 	for key, symbols := range p.calls.AllImplementations() {
 		iface := key[:strings.LastIndexByte(key, '.')]
 		kept := slices.DeleteFunc(slices.Clone(symbols), func(s string) bool {
-			t := Receiver(s)
-			return heuristic.IsStandIn(t) && !does[iface][t] && len(does[iface]) > 0
+			t := ReceiverOfSymbol(s)
+			return heuristic.IsNoOpType(t) && !does[iface][t] && len(does[iface]) > 0
 		})
 		if len(kept) > 0 && len(kept) < len(symbols) {
 			linker.SetImplementations(key, kept)
@@ -31,26 +30,28 @@ func (p *Table) withoutStandIns(linker *callgraph.Linker) bool {
 	return found
 }
 
-// doers are, by interface, the implementers of which some method reaches a library.
-func (p *Table) doers() map[string]map[string]bool {
+// effectfulImpls returns for each interface the implementing types that have a
+// method with an effect.
+func (p *Table) effectfulImpls() map[string]map[string]bool {
 	does := map[string]map[string]bool{}
 	for key, symbols := range p.calls.AllImplementations() {
 		iface := key[:strings.LastIndexByte(key, '.')]
 		for _, s := range symbols {
-			if p.reach[s]&^(ir.CallsParam|ir.Remembering|ir.Storing) == 0 {
+			if p.reach[s]&^(ir.CallsParam|ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
 				continue
 			}
 			if does[iface] == nil {
 				does[iface] = map[string]bool{}
 			}
-			does[iface][Receiver(s)] = true
+			does[iface][ReceiverOfSymbol(s)] = true
 		}
 	}
 	return does
 }
 
-// Receiver is the type of a method's symbol, with its package; "" for a function.
-func Receiver(symbol string) string {
+// ReceiverOfSymbol returns the qualified receiver type in a method symbol, or ""
+// for a function.
+func ReceiverOfSymbol(symbol string) string {
 	t, _, ok := strings.Cut(strings.TrimPrefix(symbol, "("), ").")
 	if !ok {
 		return ""
@@ -58,8 +59,9 @@ func Receiver(symbol string) string {
 	return strings.TrimPrefix(t, "*")
 }
 
-// StandsIn: by its name, a method's type keeps or does nothing that outlives the process.
-func StandsIn(f *ir.Func) bool {
-	t := Receiver(f.Symbol)
-	return t != "" && heuristic.IsStandIn(t)
+// IsNoOpMethod reports whether the receiver of f is named like an in-memory or
+// no-op implementation.
+func IsNoOpMethod(f *ir.Func) bool {
+	t := ReceiverOfSymbol(f.Symbol)
+	return t != "" && heuristic.IsNoOpType(t)
 }

@@ -8,13 +8,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// AnyReaches reports whether one of the functions can do one of some kinds.
+// AnyReaches reports whether one of the functions may have an effect of one of the
+// kinds.
 func (p *Table) AnyReaches(symbols []string, kinds ir.Kinds) bool {
 	return slices.ContainsFunc(symbols, func(s string) bool { return p.reach[s]&kinds != 0 })
 }
 
-// mark computes Reach, Relevant and Callers by a fixpoint over the call graph.
-func (p *Table) mark() {
+// computeReach computes the callers and the transitive effect kinds of every
+// function.
+func (p *Table) computeReach() {
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		k := ir.Kinds(0)
@@ -23,7 +25,7 @@ func (p *Table) mark() {
 		}
 		p.reach[s] = k
 	}
-	p.spread()
+	p.propagate()
 	p.markChannels()
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
@@ -32,15 +34,15 @@ func (p *Table) mark() {
 				continue
 			}
 			for _, c := range n.Args {
-				if p.Published(f, c) {
+				if p.ChannelPublishes(f, c) {
 					p.reach[s] |= ir.Publishes
 				}
 			}
 		}
 	}
-	p.spread()
+	p.propagate()
 	for _, s := range p.prog.Order {
-		if p.reach[s]&^(ir.Remembering|ir.Storing) != 0 {
+		if p.reach[s]&^(ir.AccessesKeys|ir.AccessesDurableKeys) != 0 {
 			p.relevant[s] = true
 		}
 	}
@@ -54,10 +56,10 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 	for i := range n.Effects {
 		k |= ir.KindOf(&n.Effects[i])
 	}
-	if n.Keyed != nil {
-		k |= ir.Remembering
-		if !n.Keyed.Memory {
-			k |= ir.Storing
+	if n.KeyAccess != nil {
+		k |= ir.AccessesKeys
+		if !n.KeyAccess.Memory {
+			k |= ir.AccessesDurableKeys
 		}
 	}
 	if n.Kind > ir.NodeDefer {
@@ -70,12 +72,12 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 		}
 	}
 	if len(t.Symbols) > 0 {
-		k |= textKinds(n)
+		k |= sqlArgKinds(n)
 	}
 	if t.Entry != nil && n.Entry == nil {
 		k |= ir.KindOf(&ir.Effect{Kind: t.Entry.Kind})
-		if lower.KeyedOp(t.Entry.Kind) != 0 {
-			k |= ir.Remembering | ir.Storing
+		if lower.KeyOpOf(t.Entry.Kind) != 0 {
+			k |= ir.AccessesKeys | ir.AccessesDurableKeys
 		}
 		if t.Entry.Kind == catalog.SQL {
 			k |= ir.Writes
@@ -84,8 +86,8 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 	return k
 }
 
-// spread carries kinds from callees to callers until nothing changes.
-func (p *Table) spread() {
+// propagate adds the kinds of callees to their callers until it reaches a fixpoint.
+func (p *Table) propagate() {
 	work := append([]string(nil), p.prog.Order...)
 	queued := map[string]bool{}
 	for _, s := range work {
@@ -108,8 +110,8 @@ func (p *Table) spread() {
 	}
 }
 
-// ReachesBy reports whether a call does something of a kind, itself or below.
-func ReachesBy(p *Table, n *ir.Node, k ir.Kinds) bool {
+// CallReaches reports whether n or its callees have an effect of kind k.
+func CallReaches(p *Table, n *ir.Node, k ir.Kinds) bool {
 	for i := range n.Effects {
 		if ir.KindOf(&n.Effects[i]).Has(k) {
 			return true
@@ -118,11 +120,10 @@ func ReachesBy(p *Table, n *ir.Node, k ir.Kinds) bool {
 	return slices.ContainsFunc(p.calls.Resolve(n).Symbols, func(s string) bool { return p.reach[s].Has(k) })
 }
 
-// StoresEvents reports whether a function reaches an outbox, or is the method of a
-// function type (PublisherFunc) as which some function that does is handed on: that
-// may stand around all others.
-func (p *Table) StoresEvents(symbol string) bool {
-	return p.reach[symbol].Has(ir.Outboxes) || slices.ContainsFunc(p.calls.IndirectFuncsIn(ir.ParamKey(symbol, 0)), func(s string) bool {
-		return p.reach[s].Has(ir.Outboxes)
+// WritesOutbox reports whether a function reaches an outbox write, or is the method
+// of an adapter type such as PublisherFunc that may wrap a function that does.
+func (p *Table) WritesOutbox(symbol string) bool {
+	return p.reach[symbol].Has(ir.WritesOutbox) || slices.ContainsFunc(p.calls.IndirectFuncsIn(ir.ParamKey(symbol, 0)), func(s string) bool {
+		return p.reach[s].Has(ir.WritesOutbox)
 	})
 }

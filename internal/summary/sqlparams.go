@@ -5,28 +5,30 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// textKinds are what the texts among a call's arguments do, if they are run.
-func textKinds(n *ir.Node) ir.Kinds {
+// sqlArgKinds returns the kinds of effect that the SQL arguments of n have if they
+// are executed.
+func sqlArgKinds(n *ir.Node) ir.Kinds {
 	k := ir.Kinds(0)
 	for _, a := range n.Args {
-		if a == nil || a.Kind != ir.ValueText {
+		if a == nil || a.Kind != ir.ValueSQL {
 			continue
 		}
-		for _, e := range lower.Given(n, &ir.Effect{}, a.Name) {
+		for _, e := range lower.EffectsOfSQL(n, &ir.Effect{}, a.Name) {
 			k |= ir.KindOf(&e)
 		}
 	}
 	return k
 }
 
-// markTexts finds the parameters whose text is run, here or in a callee.
-func (p *Table) markTexts() {
+// findSQLParams finds the parameters that are executed as SQL, directly or by a
+// callee.
+func (p *Table) findSQLParams() {
 	for changed := true; changed; {
 		changed = false
 		for _, s := range p.prog.Order {
 			f := p.prog.Funcs[s]
 			for _, n := range f.Nodes {
-				if n != nil && n.Kind <= ir.NodeDefer && p.passesText(f, n) {
+				if n != nil && n.Kind <= ir.NodeDefer && p.propagateSQLParams(f, n) {
 					changed = true
 				}
 			}
@@ -34,30 +36,30 @@ func (p *Table) markTexts() {
 	}
 }
 
-func (p *Table) passesText(f *ir.Func, n *ir.Node) (changed bool) {
+func (p *Table) propagateSQLParams(f *ir.Func, n *ir.Node) (changed bool) {
 	for i := range n.Effects {
-		if t := n.Effects[i].Text; t != nil {
-			changed = p.takesText(f, t) || changed
+		if t := n.Effects[i].SQLParam; t != nil {
+			changed = p.markSQLValue(f, t) || changed
 		}
 	}
 	for i, a := range n.Args {
-		if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != lower.TextType {
+		if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != lower.StringType {
 			continue
 		}
 		for _, c := range p.calls.Resolve(n).Symbols {
 			if p.sqlParams[c][i] {
-				changed = p.takesText(f, a) || changed
+				changed = p.markSQLValue(f, a) || changed
 			}
 		}
 	}
 	return changed
 }
 
-// takesText notes a parameter. What a literal captures may be any parameter of
-// the function that it is in.
-func (p *Table) takesText(f *ir.Func, v *ir.Value) bool {
+// markSQLValue marks v as executed SQL and reports whether that is new. A captured
+// variable marks every parameter of the enclosing function.
+func (p *Table) markSQLValue(f *ir.Func, v *ir.Value) bool {
 	if v.Kind == ir.ValueParam {
-		return p.noteText(f.Symbol, v.Index)
+		return p.markSQLParam(f.Symbol, v.Index)
 	}
 	outer := p.prog.Funcs[f.Parent]
 	if outer == nil {
@@ -65,12 +67,12 @@ func (p *Table) takesText(f *ir.Func, v *ir.Value) bool {
 	}
 	changed := false
 	for i := range outer.Params {
-		changed = p.noteText(outer.Symbol, i) || changed
+		changed = p.markSQLParam(outer.Symbol, i) || changed
 	}
 	return changed
 }
 
-func (p *Table) noteText(symbol string, i int) bool {
+func (p *Table) markSQLParam(symbol string, i int) bool {
 	if p.sqlParams[symbol][i] {
 		return false
 	}

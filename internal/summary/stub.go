@@ -15,17 +15,18 @@ import (
 // has read an implementation, a graph made from them stands for one: rules and walks
 // take it for any other.
 
-// addStubs makes the graphs of the methods that comments describe.
+// addStubs synthesizes an implementation for each interface method that has
+// detailed annotations and no known implementation.
 func (p *Table) addStubs(linker *callgraph.Linker) {
 	stubs := map[string]*ir.Func{}
 	for _, f := range p.prog.Funcs {
 		for _, n := range f.Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil || !slices.ContainsFunc(n.Declared, directive.Directive.Detailed) {
+			if n == nil || n.Iface == "" || n.Entry != nil || !slices.ContainsFunc(n.Annotations, directive.Directive.Detailed) {
 				continue
 			}
 			key := n.Iface + "." + n.Method
 			if stubs[key] == nil && len(p.calls.Implementations(key)) == 0 && p.calls.LibraryMethod(key) == nil {
-				stubs[key] = stub(n)
+				stubs[key] = newStub(n)
 			}
 		}
 	}
@@ -35,10 +36,10 @@ func (p *Table) addStubs(linker *callgraph.Linker) {
 	}
 }
 
-// stub is the graph of the method that a node calls, as comments describe it. Of its
-// parameters no more is known than what the call gives. It stands in a package of its own,
-// as implementations do, beside that of the interface.
-func stub(n *ir.Node) *ir.Func {
+// newStub builds an effect graph from the annotations on the callee of n. Its
+// parameters are inferred from the call. Like a real implementation, it is placed
+// in a different package from the interface.
+func newStub(n *ir.Node) *ir.Func {
 	bare := ir.WithoutTypeArgs(n.Iface)
 	slash := strings.LastIndexByte(bare, '/') + 1
 	dot := slash + strings.IndexByte(bare[slash:]+".", '.')
@@ -64,15 +65,15 @@ func stub(n *ir.Node) *ir.Func {
 		return m
 	}
 	ret := &ir.Node{Kind: ir.NodeReturn}
-	for _, d := range n.Declared {
+	for _, d := range n.Annotations {
 		if !d.Detailed() {
 			continue
 		}
-		m := add(&ir.Node{Text: n.Method, ErrResult: n.ErrResult, Effects: []ir.Effect{described(d)}})
-		ret.Err = ir.Source{Key: ir.Key{Kind: 'c', A: m.ID}}
+		m := add(&ir.Node{Text: n.Method, ErrResult: n.ErrResult, Effects: []ir.Effect{stubEffect(d)}})
+		ret.Err = ir.OutcomeSource{Key: ir.Key{Kind: 'c', Index: m.ID}}
 		if d.Verb == directive.Read {
-			row := &ir.Lineage{Bits: ir.FromStored, Refs: []ir.LineageRef{{Kind: ir.RefRead, Index: m.ID}}}
-			f.ReturnFrom = []*ir.Lineage{row, row}
+			row := &ir.Lineage{Sources: ir.FromStored, Refs: []ir.LineageRef{{Kind: ir.RefRead, Index: m.ID}}}
+			f.ResultLineage = []*ir.Lineage{row, row}
 		}
 	}
 	add(ret)
@@ -80,12 +81,12 @@ func stub(n *ir.Node) *ir.Func {
 	return f
 }
 
-// described is the effect that a comment tells, in a function with the method's
+// stubEffect returns the effect that d describes, in terms of the method's
 // parameters.
-func described(d directive.Directive) ir.Effect {
+func stubEffect(d directive.Directive) ir.Effect {
 	e := ir.Effect{
 		Kind: catalog.Write, Table: d.Table(), Handle: &ir.Value{Kind: ir.ValueParam, Index: d.Handle + 1}, Autocommit: d.Autocommit,
-		Declared: true, Cache: d.Cache, TxParam: catalog.NoArg, CtxParam: catalog.NoArg,
+		Annotated: true, Cache: d.Cache, TxParam: catalog.NoArg, CtxParam: catalog.NoArg,
 	}
 	if d.Verb == directive.Read {
 		e.Kind = catalog.Read
@@ -102,21 +103,21 @@ func described(d directive.Directive) ir.Effect {
 	if d.Verb == directive.Write {
 		s.Verb, s.Writes = sqltext.VerbUpdate, true
 	}
-	s.Set = columns(&e, d.Set)
+	s.Set = bindColumns(&e, d.Set)
 	for _, name := range d.Add {
 		s.Set = append(s.Set, sqltext.Column{Name: name, From: sqltext.FromDelta})
 	}
-	s.Compared = columns(&e, d.Where)
+	s.Compared = bindColumns(&e, d.Where)
 	e.Statement = s
-	does(&e, d)
+	applyAnnotatedOp(&e, d)
 	return e
 }
 
-// Described: the comment tells what is stored, and in what.
-func Described(e *ir.Effect) bool { return e.Statement != nil || e.Data.Whole != nil }
+// HasOperands reports whether e has a statement or an entity.
+func HasOperands(e *ir.Effect) bool { return e.Statement != nil || e.Data.Whole != nil }
 
-// does fills in what the write makes of a row that is there, and of one that is not.
-func does(e *ir.Effect, d directive.Directive) {
+// applyAnnotatedOp sets the operation and conflict handling of e from d.
+func applyAnnotatedOp(e *ir.Effect, d directive.Directive) {
 	s := e.Statement
 	switch {
 	case d.Verb == directive.Read:
@@ -143,8 +144,9 @@ func does(e *ir.Effect, d directive.Directive) {
 	}
 }
 
-// columns are those of a statement; what they are made from are its parameters.
-func columns(e *ir.Effect, list []directive.Column) []sqltext.Column {
+// bindColumns converts annotated columns to statement columns and appends their
+// values to the parameters of e.
+func bindColumns(e *ir.Effect, list []directive.Column) []sqltext.Column {
 	var out []sqltext.Column
 	for _, c := range list {
 		x := sqltext.Column{Name: c.Name, Op: c.Op, From: sqltext.FromParam}
@@ -153,7 +155,7 @@ func columns(e *ir.Effect, list []directive.Column) []sqltext.Column {
 			x.Op = "like"
 			fallthrough
 		default:
-			e.Data.Params = append(e.Data.Params, lineageOf(c.From))
+			e.Data.Params = append(e.Data.Params, annotatedLineage(c.From))
 			x.Param = len(e.Data.Params)
 		case len(c.From) == 0:
 			x.From = sqltext.FromUnknown
@@ -165,21 +167,22 @@ func columns(e *ir.Effect, list []directive.Column) []sqltext.Column {
 	return out
 }
 
-// lineageOf is what a value is made from, in a function with the method's parameters.
-func lineageOf(from []directive.Value) *ir.Lineage {
+// annotatedLineage returns the lineage of annotated values, in terms of the
+// method's parameters.
+func annotatedLineage(from []directive.Value) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, v := range from {
 		switch {
 		case v.Arg > 0:
 			out.AddRef(ir.LineageRef{Kind: ir.RefParam, Index: v.Arg, Field: v.Field})
 		case v.Word == directive.Row:
-			out.Bits |= ir.FromStored
+			out.Sources |= ir.FromStored
 		case v.Word == directive.New:
-			out.Bits |= ir.FromFresh
+			out.Sources |= ir.FromNondeterministic
 		case v.Word == directive.Other:
-			out.Bits |= ir.FromElsewhere
+			out.Sources |= ir.FromUnknown
 		default:
-			out.Bits |= ir.FromConst
+			out.Sources |= ir.FromConst
 			if v.Literal != "" {
 				out.AddConst(v.Literal)
 			}

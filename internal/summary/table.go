@@ -55,18 +55,18 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	}
 	p.addStubs(linker)
 	linker.Finish()
-	p.adopt()
-	p.applyDeclared()
-	p.guess()
+	p.inheritClientEffects()
+	p.applyAnnotations()
+	p.inferUnresolved()
 	p.markJobTables()
 	linker.IndexCallers()
-	p.mark()
+	p.computeReach()
 	// These two refinements need the first summaries, and invalidate them.
-	if unreached := p.applyUnreached(); p.withoutStandIns(linker) || unreached {
+	if unreached := p.applyUnconfirmedAnnotations(); p.dropNoOpImpls(linker) || unreached {
 		linker.IndexCallers()
-		p.mark()
+		p.computeReach()
 	}
-	p.markTexts()
+	p.findSQLParams()
 	return p
 }
 

@@ -9,10 +9,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// Constant is the value of a setting, looked up where it is kept: "" where nobody, or
-// not everybody, sets it to the same constant.
-func (p *Graph) Constant(value string) string {
-	key, ok := strings.CutPrefix(value, lower.Placed)
+// ResolveSetting returns the constant value of a setting, following a reference to
+// its location. It returns "" unless exactly one constant is assigned there.
+func (p *Graph) ResolveSetting(value string) string {
+	key, ok := strings.CutPrefix(value, lower.SettingRefPrefix)
 	if !ok {
 		return value
 	}
@@ -24,7 +24,7 @@ func (p *Graph) Constant(value string) string {
 	}
 	if symbol, at, ok := strings.Cut(key, "#"); ok {
 		index, _ := strconv.Atoi(at)
-		all = p.constantsGiven(symbol, index)
+		all = p.constantArgs(symbol, index)
 	}
 	slices.Sort(all)
 	if all = slices.Compact(all); len(all) != 1 {
@@ -33,8 +33,9 @@ func (p *Graph) Constant(value string) string {
 	return all[0]
 }
 
-// constantsGiven are the constants that callers give a parameter; "" for what is none.
-func (p *Graph) constantsGiven(symbol string, index int) []string {
+// constantArgs returns the constant that each caller passes for a parameter, with
+// "" for a non-constant argument.
+func (p *Graph) constantArgs(symbol string, index int) []string {
 	var out []string
 	for _, c := range p.calls.Callers(symbol) {
 		f := p.prog.Funcs[c]
@@ -42,7 +43,7 @@ func (p *Graph) constantsGiven(symbol string, index int) []string {
 			continue
 		}
 		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil || index >= len(n.Args) || !p.calls.Runs(f, n, symbol) {
+			if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil || index >= len(n.Args) || !p.calls.MayCall(f, n, symbol) {
 				continue
 			}
 			name := ""

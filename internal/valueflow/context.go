@@ -6,99 +6,101 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// At is the same for the origin of a value at the last of the calls of a path,
-// with the functions called as the path says. Of what lies above the path, all
-// callers are meant.
-func (a *Provenance) At(path []ir.Call, o *ir.Lineage) ir.Sources {
+// At returns the sources of o, a lineage in the last function of path. Parameters
+// are resolved along path, and over all callers above its first function.
+func (a *Tracer) At(path []ir.Call, o *ir.Lineage) ir.Sources {
 	a.steps = 0
-	return a.eval(chain(path), o, 0)
+	return a.eval(framesOf(path), o, 0)
 }
 
-// SumsAt are the sums that the value is or contains, of fields of what was stored.
-func (a *Provenance) SumsAt(path []ir.Call, o *ir.Lineage) []ir.Sum {
-	return a.asking(&met{wantsSums: true}, chain(path), o).sums
+// DeltasAt returns the deltas of stored fields that o depends on at the end of
+// path.
+func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []ir.Delta {
+	return a.collect(&leafSet{wantDeltas: true}, framesOf(path), o).deltas
 }
 
-// meets is what a question for an origin comes by.
-func (a *Provenance) meets(c *calling, o *ir.Lineage) *met { return a.asking(&met{}, c, o) }
+// leavesOf returns the constants, reads and nondeterministic sources that o depends
+// on.
+func (a *Tracer) leavesOf(c *frame, o *ir.Lineage) *leafSet { return a.collect(&leafSet{}, c, o) }
 
-func (a *Provenance) asking(out *met, c *calling, o *ir.Lineage) *met {
-	a.steps, a.met = 0, out
+func (a *Tracer) collect(out *leafSet, c *frame, o *ir.Lineage) *leafSet {
+	a.steps, a.leaves = 0, out
 	a.eval(c, o, 0)
-	a.met = nil
+	a.leaves = nil
 	return out
 }
 
-// Made says what a value at the last of the calls of a path is made from: the parameters
-// of the path's first function, constants, and what else there is.
-type Made struct {
+// Inputs describes a value in terms of the parameters of the first function of a
+// call chain, constants and other sources.
+type Inputs struct {
 	Params []ir.LineageRef
 	Consts []string
 	Rest   ir.Sources
 }
 
-// MadeAt asks for one path, whoever calls its first function.
-func (a *Provenance) MadeAt(path []ir.Call, o *ir.Lineage) Made {
-	c := chain(path)
+// InputsAt resolves o along path without considering the callers of its first
+// function.
+func (a *Tracer) InputsAt(path []ir.Call, o *ir.Lineage) Inputs {
+	c := framesOf(path)
 	top := c
-	for top.up != nil && top.up.f != nil {
-		top = top.up
+	for top.caller != nil && top.caller.f != nil {
+		top = top.caller
 	}
-	top.alone = true
+	top.isolated = true
 	a.steps = 0
-	out := &met{wantsParams: true}
-	a.met = out
+	out := &leafSet{wantParams: true}
+	a.leaves = out
 	rest := a.eval(c, o, 0)
-	a.met = nil
+	a.leaves = nil
 	slices.Sort(out.consts)
-	return Made{out.params, slices.Compact(out.consts), rest}
+	return Inputs{out.params, slices.Compact(out.consts), rest}
 }
 
-func chain(path []ir.Call) *calling {
-	c := &calling{}
+func framesOf(path []ir.Call) *frame {
+	c := &frame{}
 	for i, l := range path {
-		next := &calling{f: l.Func}
+		next := &frame{f: l.Func}
 		if i > 0 {
-			next.up, next.node = c, path[i-1].Node
+			next.caller, next.node = c, path[i-1].Node
 		}
 		c = next
 	}
 	return c
 }
 
-// sum is what a sum is made from, and where somebody asks for sums notes it.
-func (a *Provenance) sum(c *calling, r ir.LineageRef, depth int) ir.Sources {
-	if r.Index >= len(c.f.Sums) {
-		return ir.FromElsewhere
+// delta returns the sources of a delta, and collects it if the query wants deltas.
+func (a *Tracer) delta(c *frame, r ir.LineageRef, depth int) ir.Sources {
+	if r.Index >= len(c.f.Deltas) {
+		return ir.FromUnknown
 	}
-	s := c.f.Sums[r.Index]
-	if met := a.met; met != nil && met.wantsSums {
+	s := c.f.Deltas[r.Index]
+	if met := a.leaves; met != nil && met.wantDeltas {
 		active := a.active
-		a.met, a.active = nil, map[activeRef]bool{}
+		a.leaves, a.active = nil, map[activeRef]bool{}
 		if a.eval(c, s.Base, depth).Has(ir.FromStored) {
-			met.sums = append(met.sums, s)
+			met.deltas = append(met.deltas, s)
 		}
-		a.met, a.active = met, active
+		a.leaves, a.active = met, active
 	}
 	return a.eval(c, s.All, depth)
 }
 
-// targetsIn are the functions that a call runs in a function that was entered by a
-// known call: a function that is handed in is the one that this call hands in.
-func (a *Provenance) targetsIn(c *calling, n *ir.Node) []string {
+// calleesIn returns the callees of n in frame c. A function parameter resolves to
+// the argument of that frame's call.
+func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
 	if n.Dynamic == nil || n.Static != "" {
 		return a.Targets(c.f, n)
 	}
 	v, at := n.Dynamic, c
 	for range 2 * ir.FuncDepth {
-		if v, _ = v.Content(ir.FuncDepth); v == nil || at == nil {
+		if v, _ = v.Unwrap(ir.FuncDepth); v == nil || at == nil {
 			break
 		}
 		switch v.Kind {
 		case ir.ValueFunc, ir.ValueClosure:
 			return []string{v.Name}
 		case ir.ValueParam, ir.ValueFree:
-			v, at = at.given(v)
+			v, at = at.binding(v)
 			continue
 		}
 		break
@@ -106,17 +108,18 @@ func (a *Provenance) targetsIn(c *calling, n *ir.Node) []string {
 	return a.Targets(c.f, n)
 }
 
-// given is what a parameter or captured variable was given, nil if that is not known.
-func (c *calling) given(v *ir.Value) (*ir.Value, *calling) {
+// binding returns the value bound to a parameter or captured variable and its
+// frame, or nil if unknown.
+func (c *frame) binding(v *ir.Value) (*ir.Value, *frame) {
 	if v.Kind == ir.ValueParam {
-		if c.up == nil || c.node == nil || v.Index >= len(c.node.Args) || c.node.Entry != nil {
+		if c.caller == nil || c.node == nil || v.Index >= len(c.node.Args) || c.node.Entry != nil {
 			return nil, nil
 		}
-		return c.node.Args[v.Index], c.up
+		return c.node.Args[v.Index], c.caller
 	}
-	up := c.up
+	up := c.caller
 	for up != nil && up.f.Symbol != c.f.Parent {
-		up = up.up
+		up = up.caller
 	}
 	if up == nil {
 		return nil, nil
@@ -134,143 +137,143 @@ func (c *calling) given(v *ir.Value) (*ir.Value, *calling) {
 	return nil, nil
 }
 
-// located is a lineage in the function that it belongs to.
-type located struct {
-	c *calling
+// framedLineage is a lineage together with the frame that it belongs to.
+type framedLineage struct {
+	c *frame
 	o *ir.Lineage
 }
 
-// leads are the lineages of other functions that a reference stands for; none where
-// these are not known.
-func (a *Provenance) leads(c *calling, r ir.LineageRef) []located {
+// resolveRef returns the lineages in other functions that r refers to. An empty
+// result means unknown.
+func (a *Tracer) resolveRef(c *frame, r ir.LineageRef) []framedLineage {
 	switch r.Kind {
 	case ir.RefParam:
-		return a.leadsUp(c, r)
+		return a.resolveParam(c, r)
 	case ir.RefFree:
 		if x, ok := a.captured(c, r); ok {
-			return []located{x}
+			return []framedLineage{x}
 		}
-	case ir.RefCall, ir.RefChange:
-		return a.leadsInto(c, r)
+	case ir.RefCall, ir.RefMutation:
+		return a.resolveCall(c, r)
 	case ir.RefCapture:
-		if x, ok := a.stored(c, r); ok {
-			return []located{x}
+		if x, ok := a.closureWrite(c, r); ok {
+			return []framedLineage{x}
 		}
 	}
 	return nil
 }
 
-func (a *Provenance) leadsUp(c *calling, r ir.LineageRef) []located {
+func (a *Tracer) resolveParam(c *frame, r ir.LineageRef) []framedLineage {
 	if x, ok := a.argument(c, r); ok {
-		return []located{x}
+		return []framedLineage{x}
 	}
-	if c.alone || a.graph.handlers.IsMessageParam(c.f, r.Index) {
+	if c.isolated || a.graph.handlers.IsMessageParam(c.f, r.Index) {
 		return nil
 	}
-	var out []located
+	var out []framedLineage
 	for _, s := range a.callers(c.f) {
-		out = append(out, located{&calling{f: s.f}, selected(s.n.From, ir.LineageRef{Result: r.Index, Field: r.Field})})
+		out = append(out, framedLineage{&frame{f: s.f}, selectRef(s.n.ArgLineage, ir.LineageRef{Result: r.Index, Field: r.Field})})
 	}
 	return out
 }
 
-// argument is what the call that the function was entered by gives for a parameter; false
-// where that call is not known.
-func (a *Provenance) argument(c *calling, r ir.LineageRef) (located, bool) {
-	if c.node == nil || c.up == nil || !slices.Contains(a.Targets(c.up.f, c.node), c.f.Symbol) {
-		return located{}, false
+// argument returns the argument that the call of frame c passes for parameter r,
+// and whether that call is known.
+func (a *Tracer) argument(c *frame, r ir.LineageRef) (framedLineage, bool) {
+	if c.node == nil || c.caller == nil || !slices.Contains(a.Targets(c.caller.f, c.node), c.f.Symbol) {
+		return framedLineage{}, false
 	}
-	return located{c.up, selected(c.node.From, ir.LineageRef{Result: r.Index, Field: r.Field})}, true
+	return framedLineage{c.caller, selectRef(c.node.ArgLineage, ir.LineageRef{Result: r.Index, Field: r.Field})}, true
 }
 
-// captured is what the function that a literal stands in gives it; false where that
-// function is not known.
-func (a *Provenance) captured(c *calling, r ir.LineageRef) (located, bool) {
-	up := c.up
+// captured returns the value that the enclosing function binds to the captured
+// variable r, and whether that function is known.
+func (a *Tracer) captured(c *frame, r ir.LineageRef) (framedLineage, bool) {
+	up := c.caller
 	for up != nil && up.f.Symbol != c.f.Parent {
-		up = up.up
+		up = up.caller
 	}
-	if up == nil && !c.alone {
-		up = &calling{f: a.graph.prog.Funcs[c.f.Parent]}
+	if up == nil && !c.isolated {
+		up = &frame{f: a.graph.prog.Funcs[c.f.Parent]}
 	}
 	if up == nil || up.f == nil {
-		return located{}, false
+		return framedLineage{}, false
 	}
-	for _, b := range up.f.Bound {
-		if b.Closure == c.f.Symbol && r.Index < len(b.From) {
-			return located{up, selected(b.From, ir.LineageRef{Result: r.Index, Field: r.Field})}, true
+	for _, b := range up.f.Closures {
+		if b.Symbol == c.f.Symbol && r.Index < len(b.Captures) {
+			return framedLineage{up, selectRef(b.Captures, ir.LineageRef{Result: r.Index, Field: r.Field})}, true
 		}
 	}
-	return located{up, nil}, true
+	return framedLineage{up, nil}, true
 }
 
-// stored is what a literal stores in a variable that it captures; false where the literal
-// is not known.
-func (a *Provenance) stored(c *calling, r ir.LineageRef) (located, bool) {
-	if r.Index >= len(c.f.Bound) {
-		return located{}, false
+// closureWrite returns the data that a closure stores in a captured variable, and
+// whether the closure is known.
+func (a *Tracer) closureWrite(c *frame, r ir.LineageRef) (framedLineage, bool) {
+	if r.Index >= len(c.f.Closures) {
+		return framedLineage{}, false
 	}
-	g := a.graph.prog.Funcs[c.f.Bound[r.Index].Closure]
+	g := a.graph.prog.Funcs[c.f.Closures[r.Index].Symbol]
 	if g == nil {
-		return located{}, false
+		return framedLineage{}, false
 	}
-	return located{&calling{f: g, up: c, alone: c.alone}, selected(g.FreeOuts, r)}, true
+	return framedLineage{&frame{f: g, caller: c, isolated: c.isolated}, selectRef(g.FreeWrites, r)}, true
 }
 
-// leadsInto are what a call may run, and where such a function only chooses by what it is
-// given, that too; none where nobody has read any.
-func (a *Provenance) leadsInto(c *calling, r ir.LineageRef) []located {
+// resolveCall returns the lineage of a call's result or mutated argument in each
+// callee. If a callee selects among constants, the arguments are included. The
+// result is empty if no callee is known.
+func (a *Tracer) resolveCall(c *frame, r ir.LineageRef) []framedLineage {
 	if r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
 		return nil
 	}
 	n := c.f.Nodes[r.Index]
-	var out []located
-	for _, t := range a.targetsIn(c, n) {
+	var out []framedLineage
+	for _, t := range a.calleesIn(c, n) {
 		g := a.graph.prog.Funcs[t]
 		if g == nil {
 			continue
 		}
-		list := g.ReturnFrom
-		if r.Kind == ir.RefChange {
-			list = g.Outs
+		list := g.ResultLineage
+		if r.Kind == ir.RefMutation {
+			list = g.ParamWrites
 		}
-		o := selected(list, r)
-		out = append(out, located{&calling{f: g, node: n, up: c, alone: c.alone}, o})
-		if r.Kind == ir.RefCall && len(o.Constants()) > 1 && o.Chooses() {
-			for _, arg := range n.From {
-				out = append(out, located{c, arg})
+		o := selectRef(list, r)
+		out = append(out, framedLineage{&frame{f: g, node: n, caller: c, isolated: c.isolated}, o})
+		if r.Kind == ir.RefCall && len(o.Constants()) > 1 && o.IsConstant() {
+			for _, arg := range n.ArgLineage {
+				out = append(out, framedLineage{c, arg})
 			}
 		}
-		if a.decides && r.Kind == ir.RefCall && r.Result == g.BoolResult {
-			out = append(out, a.decided(&calling{f: g, node: n, up: c, alone: c.alone})...)
+		if a.controlDeps && r.Kind == ir.RefCall && r.Result == g.BoolResult {
+			out = append(out, a.branchInputs(&frame{f: g, node: n, caller: c, isolated: c.isolated})...)
 		}
 	}
 	return out
 }
 
-// decided are what a function that only answers yes or no branches on, but for whether
-// something is there.
-func (a *Provenance) decided(c *calling) []located {
-	if a.graph.summary.Reach(c.f.Symbol)&(ir.Writes|ir.Publishes|ir.Outboxes|ir.Transacts|ir.Outside) != 0 {
+// branchInputs returns the data that a function without durable effects branches
+// on, excluding existence tests.
+func (a *Tracer) branchInputs(c *frame) []framedLineage {
+	if a.graph.summary.Reach(c.f.Symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts|ir.CallsExternal) != 0 {
 		return nil
 	}
-	var out []located
+	var out []framedLineage
 	for i := range c.f.Blocks {
-		if fork := c.f.Blocks[i].Fork; fork != nil && fork.Found == ir.SideEither {
-			out = append(out, located{c, fork.From})
+		if fork := c.f.Blocks[i].Branch; fork != nil && fork.Found == ir.SideEither {
+			out = append(out, framedLineage{c, fork.From})
 		}
 	}
 	return out
 }
 
-// Within is what a value at the last of the calls of a path is made from by the
-// functions that the first of them enters; what is handed to these is from
-// elsewhere.
-func (a *Provenance) Within(path []ir.Call, o *ir.Lineage) ir.Sources {
+// SourcesWithin returns the sources of o at the end of path, without following the
+// parameters of the path's first function to their callers.
+func (a *Tracer) SourcesWithin(path []ir.Call, o *ir.Lineage) ir.Sources {
 	a.steps = 0
-	c := chain(path)
-	for up := c; up != nil; up = up.up {
-		up.alone = true
+	c := framesOf(path)
+	for up := c; up != nil; up = up.caller {
+		up.isolated = true
 	}
 	return a.eval(c, o, 0)
 }

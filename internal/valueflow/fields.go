@@ -9,83 +9,84 @@ import (
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// Read is what a value was read from: a table and the field of its row, "" where
-// that is not known.
+// Read identifies the table and field that a value was read from. Unknown parts are
+// empty.
 type Read struct {
 	Table, Field string
-	// Entity is the type of the row, where no table is named.
+	// Entity is the row type, which identifies the table if Table is empty.
 	Entity string
-	// Statement is the one that reads, nil where it is not known.
+	// Statement is the query, or nil if unknown.
 	Statement *sqltext.Statement
 }
 
 // maxParts bounds the fields of a struct that are told apart.
 const maxParts = 80
 
-// PartsAt are the fields that are assigned one by one in a value at the last of the
-// calls of a path, and what the struct is made from otherwise.
-func (a *Provenance) PartsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
-	p := &parting{a: a, seen: map[activeRef]bool{}}
-	p.visit(chain(path), o, "", 0)
-	return p.parts, p.whole
+// FieldsAt returns the individually assigned fields of the struct o at the end of
+// path, and the sources of the rest of it.
+func (a *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
+	p := &fieldWalk{a: a, seen: map[activeRef]bool{}}
+	p.visit(framesOf(path), o, "", 0)
+	return p.fields, p.whole
 }
 
-// ConstsAt are the constants that a value may be.
-func (a *Provenance) ConstsAt(path []ir.Call, o *ir.Lineage) []string {
-	return a.constsOf(chain(path), o)
+// ConstsAt returns the constants that o may be at the end of path.
+func (a *Tracer) ConstsAt(path []ir.Call, o *ir.Lineage) []string {
+	return a.constsOf(framesOf(path), o)
 }
 
-func (a *Provenance) constsOf(c *calling, o *ir.Lineage) []string {
-	out := a.meets(c, o).consts
+func (a *Tracer) constsOf(c *frame, o *ir.Lineage) []string {
+	out := a.leavesOf(c, o).consts
 	slices.Sort(out)
 	return slices.Compact(out)
 }
 
-// ReadsAt are what a value was read from.
-func (a *Provenance) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
-	return a.meets(chain(path), o).reads
+// ReadsAt returns the reads that o depends on at the end of path.
+func (a *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
+	return a.leavesOf(framesOf(path), o).reads
 }
 
-// ReadsOf are what a value was read from, over all callers.
-func (a *Provenance) ReadsOf(f *ir.Func, o *ir.Lineage) []Read {
+// ReadsOf returns the reads that o depends on in f, over all callers.
+func (a *Tracer) ReadsOf(f *ir.Func, o *ir.Lineage) []Read {
 	return a.ReadsAt([]ir.Call{{Func: f}}, o)
 }
 
-// FreshAt are the symbols of the functions in which what a value is made from is made
-// anew.
-func (a *Provenance) FreshAt(path []ir.Call, o *ir.Lineage) []string {
-	return a.meets(chain(path), o).clocks
+// NondeterminismAt returns the symbols of the functions that generate the
+// nondeterministic inputs of o.
+func (a *Tracer) NondeterminismAt(path []ir.Call, o *ir.Lineage) []string {
+	return a.leavesOf(framesOf(path), o).generators
 }
 
-func (a *Provenance) noteRead(c *calling, r ir.LineageRef) {
-	if a.met == nil || r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
+func (a *Tracer) recordRead(c *frame, r ir.LineageRef) {
+	if a.leaves == nil || r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
 		return
 	}
 	x := Read{Field: r.Field}
 	for _, e := range c.f.Nodes[r.Index].Effects {
 		if x.Table == "" {
-			x.Table, x.Statement, x.Entity = e.Table, e.Statement, lower.Entity(e.Hints)
+			x.Table, x.Statement, x.Entity = e.Table, e.Statement, lower.EntityName(e.Hints)
 		}
 	}
-	if !slices.Contains(a.met.reads, x) {
-		a.met.reads = append(a.met.reads, x)
+	if !slices.Contains(a.leaves.reads, x) {
+		a.leaves.reads = append(a.leaves.reads, x)
 	}
 }
 
-// parting follows a struct to where its fields are assigned.
-type parting struct {
-	a     *Provenance
-	parts []Assignment
-	whole ir.Sources
-	seen  map[activeRef]bool
+// fieldWalk follows a struct to the assignments of its fields.
+type fieldWalk struct {
+	a      *Tracer
+	fields []Assignment
+	whole  ir.Sources
+	seen   map[activeRef]bool
 }
 
-// visit looks for the fields of a struct, or for the one that is wanted.
-func (p *parting) visit(c *calling, o *ir.Lineage, want string, depth int) {
+// visit collects the assignments to the field want, or to all fields if want is
+// empty.
+func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string, depth int) {
 	if o == nil || c == nil || c.f == nil || depth > maxDepth {
 		return
 	}
-	p.whole |= o.Bits
+	p.whole |= o.Sources
 	for _, f := range o.Fields {
 		if want == "" || f.Name == want || strings.HasPrefix(f.Name, want+".") {
 			p.add(c, f)
@@ -99,10 +100,10 @@ func (p *parting) visit(c *calling, o *ir.Lineage, want string, depth int) {
 		p.seen[key] = true
 		field := r.Field
 		r.Field = ""
-		next := p.a.leads(c, r)
+		next := p.a.resolveRef(c, r)
 		if field != "" && want != "" || len(next) == 0 {
 			r.Field = field
-			p.whole |= p.a.evalAlone(c, r)
+			p.whole |= p.a.queryRef(c, r)
 			continue
 		}
 		for _, x := range next {
@@ -111,8 +112,8 @@ func (p *parting) visit(c *calling, o *ir.Lineage, want string, depth int) {
 	}
 }
 
-func (p *parting) add(c *calling, f ir.FieldLineage) {
-	part := Assignment{Name: f.Name, From: p.a.evalFresh(c, f.Of)}
+func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
+	part := Assignment{Name: f.Name, From: p.a.query(c, f.Of)}
 	if f.At == 0 && part.From.Has(ir.FromStored) {
 		p.whole |= ir.FromStored // it was read into field by field
 		return
@@ -120,49 +121,49 @@ func (p *parting) add(c *calling, f ir.FieldLineage) {
 	if part.From == ir.FromConst {
 		part.Consts = p.a.constsOf(c, f.Of)
 	}
-	if part.From.Has(ir.FromFresh) {
-		part.Fresh = p.a.meets(c, f.Of).clocks
+	if part.From.Has(ir.FromNondeterministic) {
+		part.Fresh = p.a.leavesOf(c, f.Of).generators
 	}
 	if f.At > 0 && f.At <= len(c.f.Assigns) {
 		part.Func, part.At = c.f, &c.f.Assigns[f.At-1]
 	}
-	i := slices.IndexFunc(p.parts, func(x Assignment) bool { return x.Name == f.Name })
+	i := slices.IndexFunc(p.fields, func(x Assignment) bool { return x.Name == f.Name })
 	if i < 0 {
-		if len(p.parts) < maxParts {
-			p.parts = append(p.parts, part)
+		if len(p.fields) < maxParts {
+			p.fields = append(p.fields, part)
 		}
 		return
 	}
-	old := &p.parts[i]
+	old := &p.fields[i]
 	old.From |= part.From
 	old.Consts = append(old.Consts, part.Consts...)
-	if old.At == nil || old.At.Made {
+	if old.At == nil || old.At.Initializes {
 		old.Func, old.At = part.Func, part.At
 	}
 }
 
-func (a *Provenance) evalFresh(c *calling, o *ir.Lineage) ir.Sources {
+// query evaluates o with a new step budget.
+func (a *Tracer) query(c *frame, o *ir.Lineage) ir.Sources {
 	a.steps = 0
 	return a.eval(c, o, 0)
 }
 
-func (a *Provenance) evalAlone(c *calling, r ir.LineageRef) ir.Sources {
-	return a.evalFresh(c, &ir.Lineage{Refs: []ir.LineageRef{r}})
+func (a *Tracer) queryRef(c *frame, r ir.LineageRef) ir.Sources {
+	return a.query(c, &ir.Lineage{Refs: []ir.LineageRef{r}})
 }
 
-// Assignment is a column or field that gets a value.
+// Assignment describes the value assigned to a column or field.
 type Assignment struct {
 	Name string
-	// From is what the value is made from; what the rest of a struct is made from is no
-	// part of it.
+	// From holds the sources of this value, excluding the rest of its struct.
 	From ir.Sources
-	// Consts are the constants that it may be, where it is nothing else.
+	// Consts holds the possible values if all of them are constants.
 	Consts []string
-	// Func is the function and At the place of it that assigns a field of an entity,
-	// nil where the write itself names the value.
+	// Func and At locate the assignment to an entity field. They are nil if the write
+	// itself supplies the value.
 	Func *ir.Func
 	At   *ir.Assign
-	// Fresh are the functions in which the value is made anew, in the first place the one
-	// next to the write.
+	// Fresh lists the functions that generate the value nondeterministically, nearest
+	// to the write first.
 	Fresh []string
 }

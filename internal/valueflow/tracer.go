@@ -7,43 +7,44 @@ import (
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
-// Provenance answers what a value may be made from, across functions. It
-// remembers its answers and belongs to one rule.
-type Provenance struct {
+// Tracer resolves lineages across function boundaries. It caches results and is not
+// safe for concurrent use.
+type Tracer struct {
 	graph *Graph
-	// sites are the calls of each function.
-	sites map[string][]site
-	memo  map[paramField]ir.Sources
-	asked map[paramField]bool
-	// active are the references that are being answered.
+	// sites holds the call sites of each function.
+	sites        map[string][]callSite
+	memo         map[paramField]ir.Sources
+	activeParams map[paramField]bool
+	// active is the set of references being resolved.
 	active map[activeRef]bool
 	steps  int
-	// cuts counts the references that were met again while being answered.
-	cuts int
-	// met is what is noted on the way to an answer, nil where a question doesn't want to
-	// know.
-	met *met
-	// decides: what a question branches on is part of its answer.
-	decides bool
+	// cycles counts the cyclic references encountered.
+	cycles int
+	// leaves collects details for the current query, or is nil if it needs only the
+	// sources.
+	leaves *leafSet
+	// controlDeps reports whether a bool result also depends on the branch conditions
+	// of its function.
+	controlDeps bool
 }
 
-// met is what a question came by.
-type met struct {
-	// wantsSums: to find these what they are made from is asked too.
-	wantsSums bool
+// leafSet collects the inputs that a query encounters.
+type leafSet struct {
+	// wantDeltas enables the collection of deltas, which costs an extra query for each.
+	wantDeltas bool
 
-	sums   []ir.Sum
+	deltas []ir.Delta
 	consts []string
 	reads  []Read
-	// clocks are the functions in which something is made anew.
-	clocks []string
-	// wantsParams: parameters of the outermost function are kept apart, in params.
-	wantsParams bool
-	params      []ir.LineageRef
+	// generators lists the functions that generate a nondeterministic value.
+	generators []string
+	// wantParams enables the collection of the outermost function's parameters.
+	wantParams bool
+	params     []ir.LineageRef
 }
 
-// site is a call of a function.
-type site struct {
+// callSite is a call and the function that contains it.
+type callSite struct {
 	f *ir.Func
 	n *ir.Node
 }
@@ -66,46 +67,47 @@ const (
 	maxDepth = 24
 )
 
-// NewProvenance returns what answers for a program.
-func NewProvenance(p *Graph) *Provenance {
-	return &Provenance{graph: p, memo: map[paramField]ir.Sources{}, asked: map[paramField]bool{}, active: map[activeRef]bool{}}
+// NewTracer returns a Tracer that follows data dependences.
+func NewTracer(p *Graph) *Tracer {
+	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}}
 }
 
-// NewDeciding returns the same for conditions: a yes or no is made from what decides it.
-func NewDeciding(p *Graph) *Provenance {
-	a := NewProvenance(p)
-	a.decides = true
+// NewConditionTracer returns a Tracer in which a bool result also depends on the
+// conditions that select it.
+func NewConditionTracer(p *Graph) *Tracer {
+	a := NewTracer(p)
+	a.controlDeps = true
 	return a
 }
 
-// Of is what an origin in f comes down to, over all callers: those that a handler
-// reaches where there are such.
-func (a *Provenance) Of(f *ir.Func, o *ir.Lineage) ir.Sources {
+// Of returns the sources of o, a lineage in f, over the call sites that Callers
+// returns.
+func (a *Tracer) Of(f *ir.Func, o *ir.Lineage) ir.Sources {
 	a.steps = 0
-	return a.eval(&calling{f: f}, o, 0)
+	return a.eval(&frame{f: f}, o, 0)
 }
 
 // Local returns the sources of o in f without consulting the callers of f.
-func (a *Provenance) Local(f *ir.Func, o *ir.Lineage) ir.Sources {
-	return a.eval(&calling{f: f, alone: true}, o, 0)
+func (a *Tracer) Local(f *ir.Func, o *ir.Lineage) ir.Sources {
+	return a.eval(&frame{f: f, isolated: true}, o, 0)
 }
 
-// Given is what a node is given may be made from: its arguments, and what the
-// function literals among them capture.
-func (a *Provenance) Given(f *ir.Func, n *ir.Node) ir.Sources {
+// OfArgs returns the sources of the arguments of n, including the variables that
+// closures among them capture.
+func (a *Tracer) OfArgs(f *ir.Func, n *ir.Node) ir.Sources {
 	out := ir.Sources(0)
-	for _, o := range n.From {
+	for _, o := range n.ArgLineage {
 		out |= a.Of(f, o)
 	}
 	for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
 		if v == nil || v.Kind != ir.ValueClosure {
 			continue
 		}
-		for _, b := range f.Bound {
-			if b.Closure != v.Name {
+		for _, b := range f.Closures {
+			if b.Symbol != v.Name {
 				continue
 			}
-			for _, o := range b.From {
+			for _, o := range b.Captures {
 				out |= a.Of(f, o)
 			}
 		}
@@ -113,33 +115,34 @@ func (a *Provenance) Given(f *ir.Func, n *ir.Node) ir.Sources {
 	return out
 }
 
-// calling is a function and the call that it was entered by, if that is known.
-type calling struct {
-	f    *ir.Func
-	node *ir.Node
-	up   *calling
-	// alone: nobody asks who calls the outermost.
-	alone bool
+// frame is a function together with the call that entered it, if known.
+type frame struct {
+	f      *ir.Func
+	node   *ir.Node
+	caller *frame
+	// isolated reports whether the query stops at the outermost frame instead of
+	// considering its callers.
+	isolated bool
 }
 
-func (a *Provenance) eval(c *calling, o *ir.Lineage, depth int) ir.Sources {
+func (a *Tracer) eval(c *frame, o *ir.Lineage, depth int) ir.Sources {
 	if o == nil || c.f == nil {
 		return 0
 	}
-	out := o.Bits
-	if a.met != nil {
-		a.met.consts = append(a.met.consts, o.Consts...)
-		if o.Bits.Has(ir.FromFresh) {
-			a.met.clocks = append(a.met.clocks, c.f.Symbol)
+	out := o.Sources
+	if a.leaves != nil {
+		a.leaves.consts = append(a.leaves.consts, o.Consts...)
+		if o.Sources.Has(ir.FromNondeterministic) {
+			a.leaves.generators = append(a.leaves.generators, c.f.Symbol)
 		}
 	}
 	for _, r := range o.Refs {
 		if a.steps++; a.steps > maxAsked || depth > maxDepth {
-			return out | ir.FromElsewhere
+			return out | ir.FromUnknown
 		}
 		key := activeRef{c.f, c.node, r}
 		if a.active[key] {
-			a.cuts++
+			a.cycles++
 			continue
 		}
 		a.active[key] = true
@@ -147,7 +150,7 @@ func (a *Provenance) eval(c *calling, o *ir.Lineage, depth int) ir.Sources {
 		delete(a.active, key)
 	}
 	for _, f := range o.Fields {
-		if f.Name == "Valid" && f.Of != nil && f.Of.Bits == ir.FromConst { // sql.NullString and its like
+		if f.Name == "Valid" && f.Of != nil && f.Of.Sources == ir.FromConst { // sql.NullString and its like
 			out |= ir.FromConst
 			continue
 		}
@@ -156,29 +159,29 @@ func (a *Provenance) eval(c *calling, o *ir.Lineage, depth int) ir.Sources {
 	return out
 }
 
-func (a *Provenance) ref(c *calling, r ir.LineageRef, depth int) ir.Sources {
+func (a *Tracer) ref(c *frame, r ir.LineageRef, depth int) ir.Sources {
 	switch r.Kind {
-	case ir.RefSum:
-		return a.sum(c, r, depth)
+	case ir.RefDelta:
+		return a.delta(c, r, depth)
 	case ir.RefRead:
-		a.noteRead(c, r)
+		a.recordRead(c, r)
 		return ir.FromStored
 	case ir.RefParam:
 		return a.param(c, r, depth)
 	case ir.RefFree:
 		return a.free(c, r, depth)
-	case ir.RefCall, ir.RefChange:
+	case ir.RefCall, ir.RefMutation:
 		return a.result(c, r, depth)
 	case ir.RefCapture:
-		if x, ok := a.stored(c, r); ok {
+		if x, ok := a.closureWrite(c, r); ok {
 			return a.eval(x.c, x.o, depth)
 		}
 	}
-	return ir.FromElsewhere
+	return ir.FromUnknown
 }
 
-// selected is the origin that a reference picks from a list.
-func selected(list []*ir.Lineage, r ir.LineageRef) *ir.Lineage {
+// selectRef returns the element of list, or the field of it, that r refers to.
+func selectRef(list []*ir.Lineage, r ir.LineageRef) *ir.Lineage {
 	if r.Result >= len(list) {
 		return nil
 	}
@@ -189,25 +192,26 @@ func selected(list []*ir.Lineage, r ir.LineageRef) *ir.Lineage {
 	return o
 }
 
-// param asks the call that the function was entered by, or all of its callers.
-func (a *Provenance) param(c *calling, r ir.LineageRef, depth int) ir.Sources {
+// param returns the sources of a parameter from the call of frame c or, if that is
+// unknown, from all callers.
+func (a *Tracer) param(c *frame, r ir.LineageRef, depth int) ir.Sources {
 	if x, ok := a.argument(c, r); ok {
 		return a.eval(x.c, x.o, depth)
 	}
-	if c.alone {
-		if a.met == nil || !a.met.wantsParams {
-			return ir.FromElsewhere
+	if c.isolated {
+		if a.leaves == nil || !a.leaves.wantParams {
+			return ir.FromUnknown
 		}
-		if !slices.Contains(a.met.params, r) {
-			a.met.params = append(a.met.params, r)
+		if !slices.Contains(a.leaves.params, r) {
+			a.leaves.params = append(a.leaves.params, r)
 		}
 		return 0
 	}
-	return a.anyParam(c.f, r, depth)
+	return a.paramOverCallers(c.f, r, depth)
 }
 
-// anyParam is what a parameter may be whoever calls.
-func (a *Provenance) anyParam(f *ir.Func, r ir.LineageRef, depth int) ir.Sources {
+// paramOverCallers returns the sources of a parameter over all callers.
+func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef, depth int) ir.Sources {
 	if a.graph.handlers.IsMessageParam(f, r.Index) {
 		return ir.FromMessage
 	}
@@ -215,36 +219,37 @@ func (a *Provenance) anyParam(f *ir.Func, r ir.LineageRef, depth int) ir.Sources
 		return ir.FromStored
 	}
 	key := paramField{f.Symbol, r.Index, r.Field}
-	if got, ok := a.memo[key]; ok && a.met == nil {
+	if got, ok := a.memo[key]; ok && a.leaves == nil {
 		return got
 	}
-	if a.asked[key] {
-		a.cuts++
+	if a.activeParams[key] {
+		a.cycles++
 		return 0
 	}
-	a.asked[key] = true
-	cuts, out := a.cuts, ir.Sources(0)
+	a.activeParams[key] = true
+	cuts, out := a.cycles, ir.Sources(0)
 	callers := a.callers(f)
 	for _, s := range callers {
-		out |= a.eval(&calling{f: s.f}, selected(s.n.From, ir.LineageRef{Result: r.Index, Field: r.Field}), depth)
+		out |= a.eval(&frame{f: s.f}, selectRef(s.n.ArgLineage, ir.LineageRef{Result: r.Index, Field: r.Field}), depth)
 	}
 	if len(callers) == 0 {
-		out = ir.FromElsewhere
+		out = ir.FromUnknown
 	}
-	delete(a.asked, key)
+	delete(a.activeParams, key)
 	// What was cut below the outermost question was met in it, so that its answer is whole.
-	if a.cuts == cuts && a.steps <= maxAsked || len(a.asked) == 0 && a.met == nil {
+	if a.cycles == cuts && a.steps <= maxAsked || len(a.activeParams) == 0 && a.leaves == nil {
 		a.memo[key] = out
 	}
 	return out
 }
 
-// callers are the calls of a function: those that handlers reach, if any does.
-func (a *Provenance) callers(f *ir.Func) []site {
+// callers returns the non-test call sites of f, restricted to those reachable from
+// a handler if there are any.
+func (a *Tracer) callers(f *ir.Func) []callSite {
 	if a.sites == nil {
 		a.index()
 	}
-	var handled, other []site
+	var handled, other []callSite
 	for _, s := range a.sites[f.Symbol] {
 		switch {
 		case s.f.Test:
@@ -260,8 +265,9 @@ func (a *Provenance) callers(f *ir.Func) []site {
 	return other
 }
 
-// Callers are the calls of a function: those that handlers reach, if any does.
-func (a *Provenance) Callers(f *ir.Func) []ir.Call {
+// Callers returns the non-test calls of f, restricted to those reachable from a
+// handler if there are any.
+func (a *Tracer) Callers(f *ir.Func) []ir.Call {
 	var out []ir.Call
 	for _, s := range a.callers(f) {
 		out = append(out, ir.Call{Func: s.f, Node: s.n})
@@ -269,8 +275,8 @@ func (a *Provenance) Callers(f *ir.Func) []ir.Call {
 	return out
 }
 
-// Others are the calls of a function by code that no handler reaches.
-func (a *Provenance) Others(f *ir.Func) []ir.Call {
+// NonHandlerCallers returns the non-test calls of f that no handler reaches.
+func (a *Tracer) NonHandlerCallers(f *ir.Func) []ir.Call {
 	if a.sites == nil {
 		a.index()
 	}
@@ -283,11 +289,11 @@ func (a *Provenance) Others(f *ir.Func) []ir.Call {
 	return out
 }
 
-// Runs are the functions that a call may run.
-func (a *Provenance) Runs(f *ir.Func, n *ir.Node) []string { return a.Targets(f, n) }
+// Callees returns the functions that n may call.
+func (a *Tracer) Callees(f *ir.Func, n *ir.Node) []string { return a.Targets(f, n) }
 
-func (a *Provenance) index() {
-	a.sites = map[string][]site{}
+func (a *Tracer) index() {
+	a.sites = map[string][]callSite{}
 	for _, s := range a.graph.prog.Order {
 		f := a.graph.prog.Funcs[s]
 		for _, n := range f.Nodes {
@@ -295,30 +301,30 @@ func (a *Provenance) index() {
 				continue
 			}
 			for _, t := range a.Targets(f, n) {
-				a.sites[t] = append(a.sites[t], site{f, n})
+				a.sites[t] = append(a.sites[t], callSite{f, n})
 			}
 		}
 	}
 }
 
-func (a *Provenance) Targets(f *ir.Func, n *ir.Node) []string { return a.graph.calls.RunsAny(f, n) }
+func (a *Tracer) Targets(f *ir.Func, n *ir.Node) []string { return a.graph.calls.PossibleCallees(f, n) }
 
-// free asks the function that a literal stands in.
-func (a *Provenance) free(c *calling, r ir.LineageRef, depth int) ir.Sources {
+// free returns the sources of a captured variable.
+func (a *Tracer) free(c *frame, r ir.LineageRef, depth int) ir.Sources {
 	if x, ok := a.captured(c, r); ok {
 		return a.eval(x.c, x.o, depth)
 	}
-	return ir.FromElsewhere
+	return ir.FromUnknown
 }
 
-// result asks what a call may run for its result, or for what it stores through
-// an argument. One that nobody has read may pass on any other argument.
-func (a *Provenance) result(c *calling, r ir.LineageRef, depth int) ir.Sources {
+// result returns the sources of a call's result or mutated argument. An unknown
+// callee may pass on any other argument.
+func (a *Tracer) result(c *frame, r ir.LineageRef, depth int) ir.Sources {
 	if r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
-		return ir.FromElsewhere
+		return ir.FromUnknown
 	}
 	out := ir.Sources(0)
-	into := a.leadsInto(c, r)
+	into := a.resolveCall(c, r)
 	for _, x := range into {
 		out |= a.eval(x.c, x.o, depth)
 	}
@@ -327,12 +333,12 @@ func (a *Provenance) result(c *calling, r ir.LineageRef, depth int) ir.Sources {
 	}
 	n := c.f.Nodes[r.Index]
 	if t := a.graph.calls.Resolve(n); t.Entry != nil {
-		if bits := lower.FilledBy(t.Entry); bits != 0 {
+		if bits := lower.OutputSources(t.Entry); bits != 0 {
 			return bits
 		}
 	}
-	for i, o := range n.From {
-		if r.Kind != ir.RefChange || i != r.Result {
+	for i, o := range n.ArgLineage {
+		if r.Kind != ir.RefMutation || i != r.Result {
 			out |= a.eval(c, o, depth)
 		}
 	}
@@ -340,7 +346,7 @@ func (a *Provenance) result(c *calling, r ir.LineageRef, depth int) ir.Sources {
 		return out &^ ir.FromConst
 	}
 	if r.Kind == ir.RefCall && out == 0 {
-		return ir.FromElsewhere
+		return ir.FromUnknown
 	}
 	return out
 }
