@@ -66,7 +66,7 @@ func clockLevel(s *story) int {
 // namesTime tells by its name a time of the domain's, and none that tells when the row was
 // written or deleted, or when something was last seen.
 func namesTime(name string) bool {
-	if strings.HasPrefix(name, "delet") || heuristic.IsWriteTimeName(name) {
+	if strings.HasPrefix(name, "delet") || heuristic.WriteTimeColumn.Matches(name) {
 		return false
 	}
 	for _, word := range []string{"seen", "checked", "synced", "received", "heartbeat", "ingested", "processed", "evaluat", "indexed", "retr", "attempt", "lock", "lease", "expir", "sent", "published", "poll", "refresh", "active", "activity", "cleanup", "run", "scan", "reset", "report", "stored", "recorded", "logged", "import", "used", "login", "access", "due", "next", "schedul", "escalat", "push", "remind", "notif"} {

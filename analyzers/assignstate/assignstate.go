@@ -122,7 +122,7 @@ func (r *rule) add(at func(site any, way paths.Chain) *judged, s *story, o *stor
 		return
 	}
 	s.set, s.field = *set, set.At != nil && !set.At.Initializes
-	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.IsVersionName(c.Name) })
+	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.VersionColumn.Matches(c.Name) })
 	j := at(s.site(), s.way)
 	if j.guarded {
 		return
@@ -191,7 +191,7 @@ func (r *rule) pick(s *story, o *store.Overwrite) (best *valueflow.Assignment, w
 
 // isState tells by the name of a column or field, or of the field's type.
 func isState(set *valueflow.Assignment) bool {
-	return heuristic.IsStateName(set.Name) || set.At != nil && heuristic.IsStateName(set.At.Type)
+	return heuristic.StateColumn.Matches(set.Name) || set.At != nil && heuristic.StateColumn.Matches(set.At.Type)
 }
 
 // changes: a state is set to one of several constants, which the message chooses, or to one
@@ -207,7 +207,7 @@ func (r *rule) changes(s *story, set *valueflow.Assignment) bool {
 	if set.At != nil && set.At.Owner != "" {
 		owner = set.At.Owner
 	}
-	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.IsStateName) {
+	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches) {
 		return true
 	}
 	value := set.Consts[0]
@@ -250,7 +250,7 @@ func told(set *valueflow.Assignment) bool {
 // isKey: what a row is found by, when it was written, and how often something was tried.
 func isKey(set *valueflow.Assignment, o *store.Overwrite) bool {
 	l := strings.ToLower(strings.ReplaceAll(set.Name, "_", ""))
-	if l == "id" || strings.HasSuffix(l, "id") && !isState(set) || strings.HasSuffix(l, "ids") || strings.HasSuffix(l, "key") || strings.HasSuffix(l, "uuid") || heuristic.IsVersionName(set.Name) || heuristic.IsWriteTimeName(set.Name) {
+	if l == "id" || strings.HasSuffix(l, "id") && !isState(set) || strings.HasSuffix(l, "ids") || strings.HasSuffix(l, "key") || strings.HasSuffix(l, "uuid") || heuristic.VersionColumn.Matches(set.Name) || heuristic.WriteTimeColumn.Matches(set.Name) {
 		return true
 	}
 	for _, word := range []string{"retr", "attempt", "error", "message", "hash", "checksum", "seen", "lastused", "lastlogin", "lastaccess", "heartbeat", "callback", "notif", "reason", "remark", "feedback"} {

@@ -76,7 +76,7 @@ func (r *rule) orderOf(s *story, at int) string {
 		found := ""
 		for _, set := range s.assignments(way) {
 			l := heuristic.NormalizeColumn(set.Name)
-			if heuristic.IsVersionName(set.Name) && !strings.Contains(l, "updat") && !strings.Contains(l, "modif") && told(&set) && !set.From.Has(ir.FromNondeterministic) {
+			if heuristic.VersionColumn.Matches(set.Name) && !strings.Contains(l, "updat") && !strings.Contains(l, "modif") && told(&set) && !set.From.Has(ir.FromNondeterministic) {
 				found = set.Name
 			}
 		}

@@ -105,7 +105,7 @@ func (r lost) Apply(p *paths.Path, ev paths.Event) {
 	switch {
 	case r.claims[ev.Node]:
 		p.Set(unread)
-	case e.Kind == catalog.Write && !e.Cache && again(e), e.Kind == catalog.SideEffect:
+	case e.Kind == catalog.Write && !e.IsAuxiliary() && again(e), e.Kind == catalog.SideEffect:
 		p.Pair(claimIgnored, -1, unread, true)
 	}
 }

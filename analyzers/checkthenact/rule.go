@@ -80,7 +80,7 @@ func (r rule) Apply(p *paths.Path, ev paths.Event) {
 		set(p, ev.Tx, asked)
 	case mine:
 		r.record(p, ev.Tx, t.Op != ir.KeySet || e.Conditional)
-	case e.Kind == catalog.Write && (e.Cache || e.Op == lower.OutboxMark || r.marks(ev)):
+	case e.Kind == catalog.Write && (e.IsAuxiliary() || e.Op == lower.OutboxMark || r.marks(ev)):
 	case e.Kind == catalog.Write, e.Kind == catalog.OutboxWrite:
 		act(p, ev.Tx, r.again(ev))
 	case e.Kind == catalog.SideEffect:

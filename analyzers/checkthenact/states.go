@@ -69,7 +69,7 @@ func (c *checker) states(w paths.Witness) []valueflow.Assignment {
 	}
 	var out []valueflow.Assignment
 	for _, set := range o.Sets {
-		if !heuristic.IsStateName(set.Name) || !set.From.Has(ir.FromConst) {
+		if !heuristic.StateColumn.Matches(set.Name) || !set.From.Has(ir.FromConst) {
 			continue
 		}
 		if len(set.Consts) != 1 || set.From != ir.FromConst {

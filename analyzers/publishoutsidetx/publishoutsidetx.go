@@ -119,7 +119,7 @@ func load(p *paths.Path, ev paths.Event) {
 }
 
 func write(p *paths.Path, ev paths.Event) {
-	if ev.Effect.Cache {
+	if ev.Effect.IsAuxiliary() {
 		p.Silent("a cache holds no state that an event could tell of")
 		return
 	}

@@ -2,8 +2,8 @@ package callgraph
 
 import (
 	"go/types"
-	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -18,7 +18,7 @@ const AllBinaries = ^BinarySet(0)
 func (p *Graph) markBinaries(units []*lower.Unit) {
 	var mains []*types.Package
 	for _, u := range units {
-		if (u.Own || u.Target) && u.Types.Name() == "main" && !strings.Contains(u.Path, "/example") && !strings.Contains(u.Path, "/_example") {
+		if (u.Own || u.Target) && u.Types.Name() == "main" && !heuristic.ExamplePackage.Matches(u.Path) {
 			mains = append(mains, u.Types)
 		}
 	}

@@ -42,7 +42,7 @@ func (p *Linker) scanHandlers(instr ssa.Instruction) {
 // handler, or nil.
 func handlerMethod(t types.Type) *types.Func {
 	i, ok := t.Underlying().(*types.Interface)
-	if !ok || i.NumMethods() != 1 || !heuristic.IsHandlerMethodName(i.Method(0).Name()) {
+	if !ok || i.NumMethods() != 1 || !heuristic.HandlerMethod.Matches(i.Method(0).Name()) {
 		return nil
 	}
 	return i.Method(0)

@@ -65,7 +65,7 @@ func (p *Result) Unwanted(f *ir.Func) string {
 	switch {
 	case f.Test:
 		return "test code is not linted"
-	case heuristic.IsTestSupport(f.Pos.File):
+	case heuristic.TestSupportFile.Matches(f.Pos.File):
 		return "the file has helpers for tests"
 	case slices.Contains([]string{"seed", "seeds", "seeder", "fixture", "fixtures"}, lower.PathBase(f.Package)):
 		return "it fills a database by hand, and is run again where it failed"

@@ -95,7 +95,7 @@ func (d *describer) add(x directive.Directive) {
 
 // describeWrite returns the annotation for write e, if it can be expressed.
 func describeWrite(way *paths.Chain, e *ir.Effect) (directive.Directive, bool) {
-	out := directive.Directive{Verb: directive.Write, Handle: directive.Receiver, Tables: tableOf(e), Cache: e.Cache}
+	out := directive.Directive{Verb: directive.Write, Handle: directive.Receiver, Tables: tableOf(e), Cache: e.IsAuxiliary()}
 	if e.Table != "" && !isAnnotationName(e.Table) || e.ByName || e.Kind == catalog.OutboxWrite {
 		return out, false
 	}

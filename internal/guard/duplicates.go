@@ -60,7 +60,7 @@ func normalizeTable(s string) string {
 // duplicateGuardAt searches frame i of the chain.
 func (w *Finder) duplicateGuardAt(way *paths.Chain, i int, q duplicateQuery) string {
 	l := way.Path[i]
-	if heuristic.IsDedupeName(l.Func.Name) {
+	if heuristic.DedupeName.Matches(l.Func.Name) {
 		return "by its name " + l.Func.Name + " dedupes"
 	}
 	g := cfg.NewGraph(l.Func)
@@ -252,7 +252,7 @@ func createsError(f *ir.Func, block int) bool {
 // findClaim describes how n or its callees record or claim the delivery, or returns
 // "".
 func (w *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) string {
-	if heuristic.IsDedupeName(n.Text) || heuristic.IsDedupeName(n.Static) {
+	if heuristic.DedupeName.Matches(n.Text) || heuristic.DedupeName.Matches(n.Static) {
 		return "by its name " + n.Text + " dedupes"
 	}
 	for i := range n.Effects {
@@ -293,7 +293,7 @@ func (w *Finder) isClaim(f *ir.Func, e *ir.Effect, table string) bool {
 		return true
 	case e.Kind != catalog.Write:
 		return false
-	case heuristic.IsDedupeName(e.Table) && e.Op != catalog.Delete:
+	case heuristic.DedupeName.Matches(e.Table) && e.Op != catalog.Delete:
 		return true
 	case e.Op == catalog.Delete:
 		return same
@@ -333,7 +333,7 @@ func (w *Finder) GuardedByCallers(f *ir.Func) bool {
 	q := duplicateQuery{}
 	top := &paths.Chain{Path: []paths.Frame{{Func: f}}, Tracer: w.from}
 	return w.searchCallers(top, func(upper *paths.Chain) string {
-		if heuristic.IsDedupeName(upper.Path[0].Node.Text) {
+		if heuristic.DedupeName.Matches(upper.Path[0].Node.Text) {
 			return ""
 		}
 		return w.duplicateGuardAt(upper, 0, q)

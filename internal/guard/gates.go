@@ -426,7 +426,7 @@ func (d *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
 	if d.HasEffectfulCallee(f, n) || CallsNext(n) {
 		return false
 	}
-	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.IsMutatorName(n.Method)
+	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.EffectfulMethod.Matches(n.Method)
 }
 
 // CallsNext reports whether n calls the next HTTP handler or a supplied function
@@ -442,7 +442,7 @@ func CallsNext(n *ir.Node) bool {
 // CallsWrappedHandler reports whether n passes control to a wrapped handler, as
 // middleware does.
 func CallsWrappedHandler(n *ir.Node) bool {
-	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.IsHandlerMethodName(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
+	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.HandlerMethod.Matches(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
 }
 
 // TestsErrorKind reports whether f tests the error of n for a specific kind.

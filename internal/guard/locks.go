@@ -67,7 +67,7 @@ func isLockingRead(e *ir.Effect) bool {
 // the chain would separate concurrent deliveries.
 func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
 	for _, l := range way.Path {
-		if heuristic.IsDedupeName(l.Func.Name) {
+		if heuristic.DedupeName.Matches(l.Func.Name) {
 			return paths.Frame{}, paths.Frame{}, false
 		}
 		g := cfg.NewGraph(l.Func)
@@ -75,7 +75,7 @@ func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert pa
 			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if heuristic.IsLockName(n.Text) || w.takesLock(l.Func, n, 4) || w.findClaim(l.Func, n, normalizeTable(e.Table), 5) != "" {
+			if heuristic.LockFunc.Matches(n.Text) || w.takesLock(l.Func, n, 4) || w.findClaim(l.Func, n, normalizeTable(e.Table), 5) != "" {
 				return paths.Frame{}, paths.Frame{}, false
 			}
 			if g.Before(n, l.Node) && w.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {

@@ -85,7 +85,7 @@ func writeCondition(way *paths.Chain, o *store.Overwrite) string {
 		}) {
 			return "it writes only where " + k + " is what it was"
 		}
-		if k == "condition" || heuristic.IsStateName(k) || heuristic.IsVersionName(k) || strings.HasPrefix(k, "$lt") || strings.HasPrefix(k, "$gt") || k == "$nin" || k == "$ne" {
+		if k == "condition" || heuristic.StateColumn.Matches(k) || heuristic.VersionColumn.Matches(k) || strings.HasPrefix(k, "$lt") || strings.HasPrefix(k, "$gt") || k == "$nin" || k == "$ne" {
 			return "it writes only where " + k + " allows it"
 		}
 	}
@@ -99,15 +99,15 @@ func rejectsStale(way *paths.Chain, o *store.Overwrite, c sqltext.Column) bool {
 	from := way.Sources(o.ComparedWith(c))
 	at := slices.IndexFunc(o.Set, func(s sqltext.Column) bool { return s.Name == c.Name })
 	switch {
-	case c.Name == "" || heuristic.IsDeletedName(c.Name):
+	case c.Name == "" || heuristic.SoftDeleteColumn.Matches(c.Name):
 		return false
 	case c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && c.Param == 0:
-		return heuristic.IsStateName(c.Name) || heuristic.IsVersionName(c.Name) || at >= 0
-	case heuristic.IsVersionName(c.Name):
+		return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || at >= 0
+	case heuristic.VersionColumn.Matches(c.Name):
 		return c.From != sqltext.FromParam || from&ir.FromMessage != 0 || from&ir.FromStored == 0
 	case at >= 0:
 		return !sameValue(way, o, c, o.Set[at])
-	case heuristic.IsStateName(c.Name):
+	case heuristic.StateColumn.Matches(c.Name):
 		return true
 	}
 	return c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">="
@@ -170,7 +170,7 @@ func (q *orderingQuery) testsState(way *paths.Chain, f *ir.Branch) bool {
 		set := q.assignmentTo(r.Field)
 		switch {
 		case set != nil && q.testsNewValue(way, f, set):
-		case heuristic.IsStateName(r.Field), heuristic.IsVersionName(r.Field), f.ComparesTimes:
+		case heuristic.StateColumn.Matches(r.Field), heuristic.VersionColumn.Matches(r.Field), f.ComparesTimes:
 			return true
 		case set != nil, r.Field == "" && same && !testsExistence(f, &r):
 			return true
@@ -188,7 +188,7 @@ func testsExistence(f *ir.Branch, r *valueflow.Read) bool {
 	s := r.Statement
 	return s != nil && s.Verb == sqltext.VerbSelect && !slices.ContainsFunc(s.Selected, func(c string) bool { return c != "" }) &&
 		!slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
-			return heuristic.IsStateName(c.Name) || heuristic.IsVersionName(c.Name) || c.Op == "<" || c.Op == ">"
+			return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || c.Op == "<" || c.Op == ">"
 		})
 }
 
@@ -211,7 +211,7 @@ func sameField(x, y string) bool {
 // testsNewValue reports whether branch f compares a field with the value that set
 // stores in it.
 func (q *orderingQuery) testsNewValue(way *paths.Chain, f *ir.Branch, set *valueflow.Assignment) bool {
-	if len(set.Consts) == 1 && set.Consts[0] == "true" && heuristic.IsFinalFlagName(set.Name) {
+	if len(set.Consts) == 1 && set.Consts[0] == "true" && heuristic.FinalFlagColumn.Matches(set.Name) {
 		return false // once it is set nothing else comes, another outcome neither
 	}
 	consts := f.Consts
@@ -224,7 +224,7 @@ func (q *orderingQuery) testsNewValue(way *paths.Chain, f *ir.Branch, set *value
 	if f.Op != "==" && f.Op != "!=" {
 		return false
 	}
-	return set.From.Has(ir.FromMessage) && way.Sources(f.From).Has(ir.FromMessage) && !heuristic.IsVersionName(set.Name)
+	return set.From.Has(ir.FromMessage) && way.Sources(f.From).Has(ir.FromMessage) && !heuristic.VersionColumn.Matches(set.Name)
 }
 
 // readsByState reports whether n or its callees read rows filtered by their state.
@@ -248,10 +248,12 @@ func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node, depth int) bool {
 // filtersByState reports whether the condition of e names a state column.
 func filtersByState(e *ir.Effect) bool {
 	if e.Statement != nil {
-		return slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool { return heuristic.IsStateName(c.Name) && !heuristic.IsDeletedName(c.Name) })
+		return slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool {
+			return heuristic.StateColumn.Matches(c.Name) && !heuristic.SoftDeleteColumn.Matches(c.Name)
+		})
 	}
 	for _, c := range e.Data.Clauses {
-		if c.Kind == "where" && (slices.ContainsFunc(strings.FieldsFunc(c.Text, isSeparator), heuristic.IsStateName) || slices.ContainsFunc(c.Keys, heuristic.IsStateName)) {
+		if c.Kind == "where" && (slices.ContainsFunc(strings.FieldsFunc(c.Text, isSeparator), heuristic.StateColumn.Matches) || slices.ContainsFunc(c.Keys, heuristic.StateColumn.Matches)) {
 			return true
 		}
 	}
@@ -300,7 +302,7 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Branch) bool {
 		return f.ComparesTimes && from.Has(ir.FromMessage)
 	}
 	for _, r := range q.w.deciding.ReadsOf(g, f.From) {
-		if heuristic.IsStateName(r.Field) || heuristic.IsVersionName(r.Field) || q.assignmentTo(r.Field) != nil {
+		if heuristic.StateColumn.Matches(r.Field) || heuristic.VersionColumn.Matches(r.Field) || q.assignmentTo(r.Field) != nil {
 			return true
 		}
 	}

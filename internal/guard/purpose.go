@@ -16,7 +16,7 @@ import (
 // IsAuditLog reports whether names on the call path suggest a log or audit entry.
 func IsAuditLog(w paths.Witness) bool {
 	return slices.ContainsFunc(w.Path, func(l paths.Frame) bool {
-		return heuristic.IsAuditFuncName(l.Func.Name) || heuristic.IsAuditFuncName(l.Node.Text)
+		return heuristic.LogName.Matches(l.Func.Name) || heuristic.LogName.Matches(l.Node.Text)
 	})
 }
 
@@ -29,12 +29,12 @@ func SendsMail(w paths.Witness) bool { return mentionsAny(w, "mail") }
 
 // IsTelemetry reports whether names on the call path suggest metrics or cache
 // invalidation.
-func IsTelemetry(w paths.Witness) bool { return mentionsAny(w, heuristic.TelemetryWords()...) }
+func IsTelemetry(w paths.Witness) bool { return heuristic.TelemetryName.Find(witnessNames(w)...).OK() }
 
 // IsTelemetryFunc reports whether the name of f suggests metrics or cache
 // invalidation.
 func IsTelemetryFunc(f *ir.Func) bool {
-	return anyNameContains([]string{f.Name}, heuristic.TelemetryWords())
+	return heuristic.TelemetryName.Matches(f.Name)
 }
 
 // IsEventLog reports whether f is a method that starts with one of verbs, on a type
@@ -109,14 +109,14 @@ func witnessNames(w paths.Witness) []string {
 // notification to a user or a chat.
 func IsUserNotification(w paths.Witness) bool {
 	for i, l := range w.Path[w.Depth():] {
-		if i > 0 && slices.Contains(heuristic.NoticePackages(), lastElement(l.Func.Package)) {
+		if i > 0 && heuristic.NotificationPackage.Matches(lastElement(l.Func.Package)) {
 			return true
 		}
 		names := []string{lastElement(l.Node.Text)}
 		for _, a := range l.Node.Args {
 			names = append(names, a.Type)
 		}
-		if slices.ContainsFunc(names, heuristic.IsNotificationName) {
+		if slices.ContainsFunc(names, heuristic.NotificationName.Matches) {
 			return true
 		}
 	}

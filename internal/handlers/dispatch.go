@@ -89,7 +89,7 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, depth int) {
 				}
 			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol:
 				d.follow(t, to, depth)
-			case n.Iface == "" || heuristic.IsHandlerMethodName(n.Method):
+			case n.Iface == "" || heuristic.HandlerMethod.Matches(n.Method):
 				d.follow(t, to, depth-1)
 			}
 		}
@@ -118,13 +118,13 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 	const lasting = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
 	named := heuristic.IsHandlerFuncName(baseName(g))
 	switch {
-	case n.Static != "" || heuristic.IsPredicateName(baseName(g)):
+	case n.Static != "" || heuristic.PredicateFunc.Matches(baseName(g)):
 		return false
 	case d.root.Discovery == ByWebhook && (!named || d.p.summary.Reach(target)&lasting == 0):
 		return false
 	case n.Iface == "" && !named && !returnsOnlyStatus(g) && !takesDeliveries(g):
 		return false // what it returns is looked at: it decodes, or finds something
-	case n.Iface != "" && !heuristic.IsHandlerMethodName(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.IsPlumbingName(n.Method)):
+	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(n.Method)):
 		return false
 	case g.Parent != "" && !takesDeliveries(g):
 		return false
@@ -261,11 +261,11 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 		return false
 	}
 	name := baseName(g)
-	if heuristic.IsFailureHandlerName(name) {
+	if heuristic.FailureHandlerFunc.Matches(name) {
 		return false
 	}
 	const lasting = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
-	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.IsPlumbingName(name) && d.p.summary.Reach(target)&lasting != 0
+	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&lasting != 0
 	return (whole || heuristic.IsHandlerFuncName(name)) && (d.named || d.passesMessage(f, n))
 }
 

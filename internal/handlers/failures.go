@@ -177,7 +177,7 @@ func (p *Set) doesWork(f *ir.Func, n *ir.Node) bool {
 	if n.Entry != nil || heuristic.ContainsAny(strings.ToLower(n.Text), "unmarshal", "decode", "parse") {
 		return false
 	}
-	return n.CallsFuncValue() || n.Iface != "" && heuristic.IsHandlerMethodName(n.Method) || slices.ContainsFunc(p.calls.PossibleCallees(f, n), func(s string) bool { return p.summary.Reach(s)&(work|ir.CallsParam) != 0 })
+	return n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method) || slices.ContainsFunc(p.calls.PossibleCallees(f, n), func(s string) bool { return p.summary.Reach(s)&(work|ir.CallsParam) != 0 })
 }
 
 // callFailureBehavior reports whether f may continue the loop, and whether it may

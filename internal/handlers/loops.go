@@ -57,7 +57,7 @@ func (p *Set) ServesRequest(f *ir.Func) bool {
 			return false
 		}
 		if slices.ContainsFunc(f.Params, func(q ir.Param) bool {
-			return q.Request || q.Type == "ResponseWriter" || heuristic.IsGRPCStream(q.Type)
+			return q.Request || q.Type == "ResponseWriter" || heuristic.StreamServerType.Matches(q.Type)
 		}) {
 			return true
 		}

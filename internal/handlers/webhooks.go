@@ -50,7 +50,7 @@ func signatureCheck(f *ir.Func) (n *ir.Node, broker string) {
 			return n, n.Entry.Broker
 		case n.Static == "crypto/hmac.Equal", n.Static == "crypto/subtle.ConstantTimeCompare":
 			return n, "http"
-		case n.Kind == ir.NodeCall && heuristic.IsSignatureCheckName(n.Text) && (n.Static == "" || heuristic.ContainsAny(strings.ToLower(n.Text), "signature")):
+		case n.Kind == ir.NodeCall && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || heuristic.ContainsAny(strings.ToLower(n.Text), "signature")):
 			return n, "http"
 		case readsSecretHeader(n):
 			return n, "http"

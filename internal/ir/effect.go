@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // ParamKey returns the location key of parameter i of a function.
@@ -126,3 +127,31 @@ func JoinNonEmpty(list, s, sep string) string {
 	}
 	return list + sep + s
 }
+
+// A LabelKind is the kind of evidence behind a Label.
+type LabelKind uint8
+
+// The kinds of label.
+const (
+	LabelByName      LabelKind = iota + 1 // a name matches a heuristic
+	LabelSearchIndex                      // the catalog lists the call as a write to a search index
+	LabelAnnotated                        // an annotation declares a cache
+)
+
+// A Label records why an effect has a property. The zero value is no label.
+type Label struct {
+	Kind LabelKind
+	// Match is set if Kind is LabelByName.
+	Match heuristic.Match
+}
+
+// NameLabel returns the label for m, or the zero Label if m is no match.
+func NameLabel(m heuristic.Match) Label {
+	if !m.OK() {
+		return Label{}
+	}
+	return Label{Kind: LabelByName, Match: m}
+}
+
+// IsAuxiliary reports whether e has an Auxiliary label.
+func (e *Effect) IsAuxiliary() bool { return e.Auxiliary.Kind != 0 }

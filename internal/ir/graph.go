@@ -342,9 +342,11 @@ type Effect struct {
 	Lock, SkipLocked bool
 	// Outbox reports whether the configuration names the table as an outbox.
 	Outbox bool
-	// Cache reports whether the write is to auxiliary data such as a cache or log.
+	// Auxiliary is the reason to regard the data as a cache, log or other
+	// by-product rather than business state. Each rule decides what that implies.
+	Auxiliary Label
 	// SetsConstants reports whether an update assigns only constants.
-	Cache, SetsConstants bool
+	SetsConstants bool
 	// Conditional reports whether the write has a condition beyond its key, such as a
 	// second comparison or ON CONFLICT DO NOTHING.
 	Conditional bool

@@ -233,9 +233,9 @@ func sentinelSide(v ssa.Value) ir.Side {
 func existenceSide(name string) ir.Side {
 	l := strings.ToLower(name)
 	switch {
-	case heuristic.ContainsAny(l, "notfound", "norows", "nodocument", "notexist", "noitem", "nil", "missing"):
+	case heuristic.NotFoundError.Matches(l):
 		return ir.SideFalse
-	case heuristic.ContainsAny(l, "dup", "already", "exist", "conflict", "unique", "processed", "idempot"):
+	case heuristic.DuplicateError.Matches(l):
 		return ir.SideTrue
 	}
 	return 0

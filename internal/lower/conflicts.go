@@ -95,7 +95,7 @@ func (b *funcBuilder) conflictHandling(c *ssa.CallCommon, depth int) (settled, o
 		return true, helperOverwrites(fn, 2)
 	}
 	settled, overwrites = b.conflictHandling(call.Common(), depth-1)
-	return settled || fn != nil && heuristic.ContainsAny(strings.ToLower(fn.Name()), "conflict", "upsert"), overwrites
+	return settled || fn != nil && heuristic.UpsertFunc.Matches(fn.Name()), overwrites
 }
 
 // addsConflictClause reports whether fn, or a helper that it calls, adds clauses to

@@ -25,7 +25,7 @@ func NeedsBodies(cat *catalog.Catalog) func(importPath string, imports []string,
 				names[n] = true
 			}
 		}
-		return len(names) > 0 && heuristic.CallsAny(files, names)
+		return len(names) > 0 && callsAny(files, names)
 	}
 }
 
@@ -35,4 +35,21 @@ func MayNeedBodies(cat *catalog.Catalog) func(importPath string, imports []strin
 	return func(importPath string, imports []string) bool {
 		return !cat.HasPackage(importPath) && slices.ContainsFunc(imports, cat.HasPackage)
 	}
+}
+
+// callsAny reports whether the files call a function or method with one of the
+// names. Very common method names are ignored.
+func callsAny(files []*ast.File, names map[string]bool) bool {
+	found := false
+	for _, f := range files {
+		ast.Inspect(f, func(n ast.Node) bool {
+			if c, ok := n.(*ast.CallExpr); ok && !found {
+				if s, ok := c.Fun.(*ast.SelectorExpr); ok && names[s.Sel.Name] && !heuristic.CommonMethod.Matches(s.Sel.Name) {
+					found = true
+				}
+			}
+			return !found
+		})
+	}
+	return found
 }

@@ -297,7 +297,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	}
 	fn := c.StaticCallee()
 	if fn != nil {
-		if obj, ok := fn.Object().(*types.Func); ok && heuristic.IsNondeterministic(obj) {
+		if obj, ok := fn.Object().(*types.Func); ok && ssax.IsNondeterministic(obj) {
 			return &ir.Lineage{Sources: ir.FromNondeterministic}
 		}
 	}

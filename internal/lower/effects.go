@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/constant"
 	"go/token"
 	"slices"
@@ -36,8 +37,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	}
 	base.Data = b.operands(e, c)
 	base.Hints = b.hints(c)
-	base.Cache = b.inCache() || heuristic.IsAuxiliaryTable(append(base.Hints, strings.TrimSuffix(strings.TrimSuffix(b.recvName(), "Store"), "Repository")))
-	base.Cache = base.Cache || e.Op == catalog.Index // a copy, of which nobody is told
+	base.Auxiliary = b.auxiliaryLabel(e, base.Hints)
 	base.Atomic = strings.Contains(e.Symbol.Name, "TransactWrite")
 	base.SetsConstants = n.Entry.Op == catalog.Update && constantUpdate(c)
 	if text := b.preparedText(); text != nil && e.Symbol.Type == "Stmt" && (e.Kind == catalog.Read || e.Kind == catalog.Write) {
@@ -64,10 +64,10 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		case e.Op == catalog.Index:
 			base.Table = ""
 		}
-		if heuristic.IsOutboxName(base.Hints) {
+		if heuristic.OutboxTable.Find(base.Hints...).OK() {
 			base.Kind = catalog.OutboxWrite
 		}
-		base.Cache = base.Cache || updatesHeartbeat(&base)
+		labelHeartbeat(&base)
 	case catalog.Publish:
 		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify
@@ -95,7 +95,7 @@ func (b *funcBuilder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 	for i := range statements {
 		e := base
 		if applyStatement(&e, &statements[i], n.Entry.Symbol.Name) {
-			if e.Kind == catalog.Write && e.Table == "" && heuristic.IsOutboxName([]string{b.recvName(), PathBase(b.out.Package)}) {
+			if e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(b.recvName(), PathBase(b.out.Package)).OK() {
 				classifyOutboxWrite(&e, b.declaredName())
 			}
 			out = append(out, e)
@@ -122,7 +122,7 @@ func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 // applyStatement fills in e from s and reports whether the statement is relevant.
 func applyStatement(e *ir.Effect, s *sqltext.Statement, method string) bool {
 	e.Statement, e.Table = s, s.Table
-	e.Cache = e.Cache || heuristic.IsAuxiliaryTable([]string{s.Table})
+	labelByName(e, heuristic.AuxiliaryTable.Find(s.Table))
 	e.Hints = append([]string{s.Table}, e.Hints...)
 	e.Lock, e.SkipLocked = s.Lock != "" && s.Lock != sqltext.LockAdvisory, s.SkipLocked
 	switch s.Verb {
@@ -178,8 +178,10 @@ func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 			e.SetsConstants = false
 		}
 	}
-	e.Cache = e.Cache || s.Verb == sqltext.VerbUpdate && heuristic.IsHeartbeatUpdate(s.Set)
-	if heuristic.IsOutboxName([]string{s.Table}) {
+	if s.Verb == sqltext.VerbUpdate {
+		labelByName(e, heuristic.HeartbeatUpdate(s.Set))
+	}
+	if heuristic.OutboxTable.Matches(s.Table) {
 		classifyOutboxWrite(e, "")
 	}
 }
@@ -197,7 +199,7 @@ func IgnoresDuplicates(e *ir.Effect) bool {
 // event, and any other write is a relay's mark. If the operation is unknown, the
 // name of the enclosing method decides.
 func classifyOutboxWrite(e *ir.Effect, method string) {
-	if e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == "" && !heuristic.StartsWithWord(method, "Mark", "Update", "Set", "Delete", "Remove", "Clean", "Prune", "Claim", "Lock") {
+	if e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == "" && !heuristic.OutboxMarkMethod.Matches(method) {
 		e.Kind = catalog.OutboxWrite
 	} else {
 		e.Op = OutboxMark
@@ -227,10 +229,24 @@ func (b *funcBuilder) recvName() string {
 	return ""
 }
 
-// inCache reports whether the enclosing function is named like a cache method or
-// schema migration.
-func (b *funcBuilder) inCache() bool {
-	return strings.Contains(strings.ToLower(b.recvName()), "cache") || strings.Contains(strings.ToLower(b.declaredName()), "migrat")
+// auxiliaryLabel returns the label that a call gets from the names around it or
+// from its catalog entry. The statement, if known, may add one later.
+func (b *funcBuilder) auxiliaryLabel(e *catalog.Entry, hints []string) ir.Label {
+	if e.Op == catalog.Index {
+		return ir.Label{Kind: ir.LabelSearchIndex}
+	}
+	recv := b.recvName()
+	return ir.NameLabel(cmp.Or(
+		heuristic.CacheType.Find(recv),
+		heuristic.MigrationFunc.Find(b.declaredName()),
+		heuristic.AuxiliaryTable.Find(hints...),
+		heuristic.AuxiliaryTable.Find(strings.TrimSuffix(strings.TrimSuffix(recv, "Store"), "Repository")),
+	))
+}
+
+// labelByName labels e as auxiliary if m is a match and e has no label yet.
+func labelByName(e *ir.Effect, m heuristic.Match) {
+	e.Auxiliary = cmp.Or(e.Auxiliary, ir.NameLabel(m))
 }
 
 // constantUpdate reports whether c sets a column to a constant, as in
@@ -331,12 +347,13 @@ func sameValue(a, b ssa.Value) bool {
 	return ok && ok2 && x.Value != nil && y.Value != nil && constant.Compare(x.Value, token.EQL, y.Value)
 }
 
-// updatesHeartbeat reports whether a query-builder update sets only heartbeat times
-// or attempt counters.
-func updatesHeartbeat(e *ir.Effect) bool {
+// labelHeartbeat labels a query-builder update that sets only heartbeat times or
+// attempt counters.
+func labelHeartbeat(e *ir.Effect) {
 	if e.Op != catalog.Update || len(e.Data.Clauses) == 0 {
-		return false
+		return
 	}
-	s, _ := e.BuilderStatement()
-	return s != nil && heuristic.IsHeartbeatUpdate(s.Set)
+	if s, _ := e.BuilderStatement(); s != nil {
+		labelByName(e, heuristic.HeartbeatUpdate(s.Set))
+	}
 }

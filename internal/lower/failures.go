@@ -266,7 +266,7 @@ func isErrorCollection(t types.Type) bool {
 		return false
 	}
 	n, ok := types.Unalias(of).(*types.Named)
-	return ssax.IsError(of) || ok && (heuristic.HasErrorName(n) || ssax.HasErrorMethod(n))
+	return ssax.IsError(of) || ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || ssax.HasErrorMethod(n))
 }
 
 // errorCollectionCond lowers a condition that tests the length of a collection of

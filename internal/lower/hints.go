@@ -53,7 +53,7 @@ func (b *funcBuilder) chainHints(c *ssa.CallCommon, depth int, add func(string))
 		}
 		if f, ok := recv.(*ssa.UnOp); ok {
 			if a, ok := f.X.(*ssa.FieldAddr); ok {
-				if name := ssax.FieldName(a.X.Type(), a.Field); heuristic.IsOutboxName([]string{name}) {
+				if name := ssax.FieldName(a.X.Type(), a.Field); heuristic.OutboxTable.Matches(name) {
 					add(name)
 				}
 			}
@@ -109,5 +109,5 @@ func EntityName(hints []string) string {
 // TargetsOutbox reports whether the table of e is configured as an outbox or named
 // like one.
 func TargetsOutbox(e *ir.Effect) bool {
-	return e.Outbox || heuristic.IsOutboxName(append([]string{e.Table}, e.Hints...))
+	return e.Outbox || heuristic.OutboxTable.Matches(e.Table) || heuristic.OutboxTable.Find(e.Hints...).OK()
 }

@@ -77,7 +77,7 @@ func (d *lineageBuilder) addDecoded(refs []ssa.Instruction, v ssa.Value, out *ir
 // an argument.
 func isDecodeCall(c *ssa.CallCommon) bool {
 	fn := c.StaticCallee()
-	return fn != nil && heuristic.ContainsAny(strings.ToLower(fn.Name()), "unmarshal", "decode", "deserial", "scan", "bind")
+	return fn != nil && heuristic.DecodeFunc.Matches(fn.Name())
 }
 
 func isAny(t types.Type) bool {
@@ -277,7 +277,7 @@ func isPlaceholderArg(e *catalog.Entry, c *ssa.CallCommon, v ssa.Value) bool {
 // isValidator reports whether fn belongs to a validation package, which takes
 // pointers without writing through them.
 func isValidator(fn *ssa.Function) bool {
-	return fn.Pkg != nil && heuristic.ContainsAny(fn.Pkg.Pkg.Path(), "validation", "validator")
+	return fn.Pkg != nil && heuristic.ValidatorPackage.Matches(fn.Pkg.Pkg.Path())
 }
 
 // hasBody reports whether i has a static callee whose body is loaded.

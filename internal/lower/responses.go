@@ -37,7 +37,7 @@ func (b *funcBuilder) response(c *ssa.CallCommon) ir.Response {
 		}
 		return ir.NoResponse
 	}
-	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || heuristic.ContainsAny(name, "err", "fail", "bad", "internal", "problem") {
+	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || heuristic.ErrorResponseFunc.Matches(name) {
 		return ir.ResponseUnknown // a helper of the module's own
 	}
 	return ir.NoResponse

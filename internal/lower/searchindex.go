@@ -43,9 +43,9 @@ func (b *funcBuilder) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.O
 
 func isVersionOption(option ssa.Value) bool {
 	c, ok := option.(*ssa.Call)
-	return ok && c.Call.StaticCallee() != nil && heuristic.ContainsAny(c.Call.StaticCallee().Name(), "Version", "IfSeqNo")
+	return ok && c.Call.StaticCallee() != nil && heuristic.VersionOption.Matches(c.Call.StaticCallee().Name())
 }
 
 // IsExpendable reports whether losing the write is harmless, as with a cache. A
 // search document is also a copy, but it is not rebuilt on demand.
-func IsExpendable(e *ir.Effect) bool { return e.Cache && e.Op != catalog.Index }
+func IsExpendable(e *ir.Effect) bool { return e.IsAuxiliary() && e.Op != catalog.Index }

@@ -9,14 +9,14 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
-	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // create makes the SSA of all units. A unit at which the builder panics is
 // returned; the caller starts over without it, in a fresh program.
 func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (bad *Unit, msg string) {
 	p.SSA = ssa.NewProgram(p.fset, ssa.InstantiateGenerics)
-	p.SSA.SetNoReturn(heuristic.NoReturn)
+	p.SSA.SetNoReturn(ssax.NoReturn)
 	own := map[*types.Package]bool{}
 	for _, u := range p.Units {
 		if !skip[u] {

@@ -221,7 +221,7 @@ func SameService(a, b string) bool { return !disjointTrees(internalTree(a), inte
 // that returns only an error or bool, if anything, and is unresolved or may have a
 // durable effect.
 func IsHandlerCallback(p *model.Program, f *ir.Func, n *ir.Node) bool {
-	given := n.Dynamic != nil || p.IR.Whole && n.Iface != "" && heuristic.IsHandlerMethodName(n.Method)
+	given := n.Dynamic != nil || p.IR.Whole && n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method)
 	if n.Kind != ir.NodeCall || n.Static != "" || n.DataResult || n.Entry != nil || n.IsBuiltin() || !given {
 		return false
 	}

@@ -231,7 +231,7 @@ func (p *Index) IsPolled(w *paths.Walker, write paths.Witness) bool {
 			sets, asked = store.AssignedColumns(write.Effect, chainFor(w, write.Path)), true
 		}
 		found, in := matchRow(w, r, sets)
-		return found && (!waiting || slices.ContainsFunc(in, heuristic.IsPendingState))
+		return found && (!waiting || slices.ContainsFunc(in, heuristic.WaitingState.Matches))
 	}
 	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
 		return anyQuery(p.polled[t], func(r Query) bool { return finds(r, false) }) ||

@@ -18,7 +18,7 @@ func IsError(t types.Type) bool {
 	if p, ok := t.(*types.Pointer); ok {
 		n, ok := types.Unalias(p.Elem()).(*types.Named)
 		_, record := p.Elem().Underlying().(*types.Struct)
-		return ok && record && (heuristic.HasErrorName(n) || HasErrorMethod(n))
+		return ok && record && (heuristic.ErrorType.Matches(n.Obj().Name()) || HasErrorMethod(n))
 	}
 	n, ok := t.(*types.Named)
 	if !ok {
@@ -28,7 +28,7 @@ func IsError(t types.Type) bool {
 		return n.Obj().Name() == "error"
 	}
 	i, ok := n.Underlying().(*types.Interface)
-	return ok && (heuristic.HasErrorName(n) || HasErrorMethod(i))
+	return ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || HasErrorMethod(i))
 }
 
 // HasErrorMethod reports whether t has the method Error() string.

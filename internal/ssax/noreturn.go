@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // TruncateAtFatal removes the control flow after chained fatal log calls such as
@@ -143,4 +145,28 @@ func NormalSuccs(block *ssa.BasicBlock) []*ssa.BasicBlock {
 		return block.Succs[1:]
 	}
 	return block.Succs[:1]
+}
+
+// NoReturn reports whether f terminates the program or goroutine, judging by its
+// package and name.
+func NoReturn(f *types.Func) bool {
+	if f.Pkg() == nil {
+		return false
+	}
+	switch f.Pkg().Path() + "." + f.Name() {
+	case "os.Exit", "log.Panic", "log.Panicf", "log.Panicln", "runtime.Goexit", "syscall.Exit":
+		return true
+	}
+	sig, ok := f.Type().(*types.Signature)
+	if !ok || sig.Results().Len() > 0 {
+		return false
+	}
+	switch f.Name() {
+	case "Panic", "Panicf", "Panicln", "Panicw":
+		switch f.Pkg().Path() {
+		case "log", "go.uber.org/zap", "github.com/sirupsen/logrus", "github.com/golang/glog", "k8s.io/klog", "k8s.io/klog/v2":
+			return true
+		}
+	}
+	return heuristic.FatalFunc.Matches(f.Name())
 }

@@ -79,7 +79,7 @@ func (v *StoredValues) update(a *valueflow.Tracer, f *ir.Func, e *ir.Effect) {
 }
 
 func (v *StoredValues) add(f *ir.Func, table, column, value string) {
-	key, x := heuristic.NormalizeName(column), storedValue{heuristic.NormalizeName(table), value, f.Package}
+	key, x := heuristic.Normalize(column), storedValue{heuristic.Normalize(table), value, f.Package}
 	if !slices.Contains(v.of[key], x) {
 		v.of[key] = append(v.of[key], x)
 	}
@@ -88,9 +88,9 @@ func (v *StoredValues) add(f *ir.Func, table, column, value string) {
 // Others returns the constants other than consts that are stored in column. A table
 // and a type are the same entity if one name contains the other.
 func (v *StoredValues) Others(table, column string, consts []string) []string {
-	name := strings.TrimSuffix(heuristic.NormalizeName(table), "s")
+	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
 	var out []string
-	for _, x := range v.of[heuristic.NormalizeName(column)] {
+	for _, x := range v.of[heuristic.Normalize(column)] {
 		of := strings.TrimSuffix(x.table, "s")
 		if name != "" && of != "" && !strings.Contains(of, name) && !strings.Contains(name, of) {
 			continue
@@ -105,9 +105,9 @@ func (v *StoredValues) Others(table, column string, consts []string) []string {
 // In returns the constants that the packages selected by of store in column of
 // table, or in the matching field of its row type.
 func (v *StoredValues) In(table, column string, of func(pkg string) bool) []string {
-	name := strings.TrimSuffix(heuristic.NormalizeName(table), "s")
+	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
 	var out []string
-	for _, x := range v.of[heuristic.NormalizeName(column)] {
+	for _, x := range v.of[heuristic.Normalize(column)] {
 		if name != "" && strings.TrimSuffix(x.table, "s") == name && of(x.pkg) && !slices.Contains(out, x.value) {
 			out = append(out, x.value)
 		}

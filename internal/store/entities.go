@@ -137,7 +137,7 @@ func requestConditions(a FieldResolver, request *ir.Lineage) []string {
 	var out []string
 	for _, c := range a.Consts(o) {
 		left, right, ok := strings.Cut(c, "=")
-		if ok && !strings.ContainsAny(left+right, "<>=") && strings.HasSuffix(heuristic.NormalizeName(strings.TrimSpace(left)), "version") {
+		if ok && !strings.ContainsAny(left+right, "<>=") && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version") {
 			continue
 		}
 		out = append(out, "condition")

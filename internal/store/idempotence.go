@@ -130,7 +130,7 @@ func StatementOf(e *ir.Effect) *sqltext.Statement {
 // table, which is meant to record every attempt.
 func isBookkeepingWrite(e *ir.Effect) bool {
 	for _, n := range append([]string{e.Table}, e.Hints...) {
-		if heuristic.IsAuxiliaryTable([]string{n}) || strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), "s"), "error") || heuristic.ContainsAny(strings.ToLower(n), "history", "histories", "activit", "metric", "telemetry", "statistic", "archive", "dead_letter", "deadletter", "dlq", "failed_", "attempt", "trace", "heartbeat", "analytic") {
+		if heuristic.AuxiliaryTable.Matches(n) || strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), "s"), "error") || heuristic.ContainsAny(strings.ToLower(n), "history", "histories", "activit", "metric", "telemetry", "statistic", "archive", "dead_letter", "deadletter", "dlq", "failed_", "attempt", "trace", "heartbeat", "analytic") {
 			return true
 		}
 	}
@@ -145,7 +145,7 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
 	}
 	for _, c := range s.Set {
 		switch {
-		case heuristic.IsCounterColumn(c.Name):
+		case heuristic.CounterColumn.Matches(c.Name):
 		case c.From == sqltext.FromDelta:
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		case c.From == sqltext.FromParam:
@@ -160,7 +160,7 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
 // sumRepeat returns a Repeat if Go code computes the value of c from its old value.
 func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	for _, s := range a.Sums(e.LineageOf(c)) {
-		if heuristic.NormalizeName(s.Field) == heuristic.NormalizeName(c.Name) || heuristic.IsDocumentColumn(c.Name) && !heuristic.IsCounterColumn(s.Field) {
+		if heuristic.Normalize(s.Field) == heuristic.Normalize(c.Name) || heuristic.DocumentColumn.Matches(c.Name) && !heuristic.CounterColumn.Matches(s.Field) {
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		}
 	}
@@ -176,7 +176,7 @@ func IsSelfGuarding(e *ir.Effect) bool {
 // documentRepeat classifies a document update. The $inc and $push operators are not
 // idempotent.
 func documentRepeat(e *ir.Effect) *Repeat {
-	if slices.ContainsFunc(e.Data.Operators, heuristic.IsCounterColumn) || slices.Contains(e.Data.Operators, "$setOnInsert") {
+	if slices.ContainsFunc(e.Data.Operators, heuristic.CounterColumn.Matches) || slices.Contains(e.Data.Operators, "$setOnInsert") {
 		return nil
 	}
 	switch {
@@ -192,7 +192,7 @@ func documentRepeat(e *ir.Effect) *Repeat {
 // value.
 func saveRepeat(e *ir.Effect, a Resolver) *Repeat {
 	for _, s := range a.Sums(e.Data.Whole) {
-		if !heuristic.IsCounterColumn(s.Field) {
+		if !heuristic.CounterColumn.Matches(s.Field) {
 			return &Repeat{Kind: RepeatAdd, Column: s.Field}
 		}
 	}

@@ -43,7 +43,7 @@ func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Re
 		return p.upsertRepeat(e, s, a)
 	}
 	t := p.Schema().Table(s.Table)
-	if t == nil || len(s.Compared) > 0 || len(s.Tables) > 1 || heuristic.IsAttemptLog(t.Columns) || !carriesMessage(e, s, a) {
+	if t == nil || len(s.Compared) > 0 || len(s.Tables) > 1 || heuristic.AttemptLog(t.Columns).OK() || !carriesMessage(e, s, a) {
 		return nil
 	}
 	for _, key := range t.Keys {
@@ -75,7 +75,7 @@ func unstableKeyColumn(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, a R
 // column or its key never conflicts.
 func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
 	for _, c := range s.ConflictSet {
-		if c.From == sqltext.FromDelta && !heuristic.IsCounterColumn(c.Name) && !heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared) {
+		if c.From == sqltext.FromDelta && !heuristic.CounterColumn.Matches(c.Name) && !heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared) {
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		}
 	}
@@ -190,7 +190,7 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) *Repeat {
 			keys = append(keys, entityFields(e.Entity, k))
 		}
 	}
-	if t != nil && heuristic.IsAttemptLog(t.Columns) || heuristic.IsAttemptLog(entityColumnNames(e.Entity)) {
+	if t != nil && heuristic.AttemptLog(t.Columns).OK() || heuristic.AttemptLog(entityColumnNames(e.Entity)).OK() {
 		return nil
 	}
 	for _, key := range keys {
@@ -228,7 +228,7 @@ func entityFields(t *ir.Entity, columns []string) []string {
 	out := slices.Clone(columns)
 	for i, c := range out {
 		for _, x := range t.Columns {
-			if heuristic.NormalizeName(x.Column) == heuristic.NormalizeName(c) {
+			if heuristic.Normalize(x.Column) == heuristic.Normalize(c) {
 				out[i] = x.Field
 			}
 		}
@@ -256,7 +256,7 @@ func (p *Model) ViolatesUniqueKey(e *ir.Effect, a Resolver) bool {
 		t := p.Schema().Table(s.Table)
 		if t == nil {
 			return slices.ContainsFunc(s.Set, func(c sqltext.Column) bool {
-				if c.From != sqltext.FromParam || c.Name != "" && !heuristic.IsIDColumn(c.Name) {
+				if c.From != sqltext.FromParam || c.Name != "" && !heuristic.IdentifierColumn.Matches(c.Name) {
 					return false
 				}
 				from := a.Sources(e.LineageOf(c)) &^ ir.FromConst
@@ -284,7 +284,7 @@ func (p *Model) RegeneratedKey(a *valueflow.Tracer, path []ir.Call, e *ir.Effect
 	}
 	column := ""
 	for _, c := range s.Set {
-		if heuristic.IsIdempotencyKeyColumn(c.Name) && isGeneratedWithin(a, path, e.LineageOf(c)) {
+		if heuristic.DedupeKeyColumn.Matches(c.Name) && isGeneratedWithin(a, path, e.LineageOf(c)) {
 			column = c.Name
 		}
 	}

@@ -76,10 +76,10 @@ func writesAuxiliaryData(e *ir.Effect) bool {
 		s, _ = e.BuilderStatement()
 	}
 	if s == nil || s.Verb == sqltext.VerbUnknown {
-		return e.Cache || heuristic.IsDeliveryTable(e.Table)
+		return e.IsAuxiliary() || heuristic.DeliveryTable.Matches(e.Table)
 	}
 	table := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(e.Table), "s"), "cache")
-	return heuristic.IsAuxiliaryTable([]string{table}) || heuristic.IsDeliveryTable(e.Table) || s.Verb == sqltext.VerbUpdate && heuristic.IsHeartbeatUpdate(s.Set)
+	return heuristic.AuxiliaryTable.Matches(table) || heuristic.DeliveryTable.Matches(e.Table) || s.Verb == sqltext.VerbUpdate && heuristic.HeartbeatUpdate(s.Set).OK()
 }
 
 func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
@@ -161,7 +161,7 @@ func assignedFields(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, 
 	}
 	var out []valueflow.Assignment
 	for _, x := range parts {
-		if !heuristic.IsDocumentColumn(c.Name) {
+		if !heuristic.DocumentColumn.Matches(c.Name) {
 			if !heuristic.FieldMatchesColumn(x.Name, c.Name) {
 				continue
 			}
@@ -279,7 +279,7 @@ func conflictIncrement(e *ir.Effect) *Repeat {
 			continue
 		}
 		for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {
-			if set.From == sqltext.FromDelta && !heuristic.IsCounterColumn(set.Name) {
+			if set.From == sqltext.FromDelta && !heuristic.CounterColumn.Matches(set.Name) {
 				return &Repeat{Kind: RepeatAdd, Column: set.Name}
 			}
 		}

@@ -137,7 +137,7 @@ func (p *Table) dropTokenChannels() {
 		for s := range gives[k] {
 			if takes[k][s] {
 				back++
-			} else if !heuristic.StartsWithWord(p.prog.Funcs[s].Name, "New", "new") {
+			} else if !heuristic.ConstructorFunc.Matches(p.prog.Funcs[s].Name) {
 				back = -len(gives[k])
 			}
 		}

@@ -62,17 +62,17 @@ func EffectByName(n *ir.Node) *ir.Effect {
 	verb := n.Method
 	recv := n.Args[0]
 	switch {
-	case heuristic.IsTxHelper(verb) && funcArg(n) != nil:
+	case heuristic.TxHelperFunc.Matches(verb) && funcArg(n) != nil:
 		e := &ir.Effect{Kind: catalog.RunInTx, Handle: recv, Func: funcArg(n), TxParam: catalog.NoArg, CtxParam: catalog.NoArg}
 		setCallbackParams(e)
 		return e
-	case heuristic.ContainsAny(owner, "store", "repo", "storage", "dao", "persist", "datastore", "database") && heuristic.StartsWithWord(verb, "Enqueue", "Outbox"):
+	case heuristic.StoreInterface.Matches(owner) && heuristic.EnqueueMethod.Matches(verb):
 		return &ir.Effect{Kind: catalog.OutboxWrite, Handle: recv, Class: recv.Class}
-	case heuristic.ContainsAny(owner, "publisher", "producer", "bus", "broker", "pubsub", "emitter", "queue", "events", "channel", "pub", "messag", "dispatcher") &&
-		heuristic.StartsWithWord(verb, "Publish", "Produce", "Emit", "Enqueue", "Broadcast", "SendMessage", "SendEvent", "Dispatch"):
+	case heuristic.PublisherInterface.Matches(owner) &&
+		heuristic.PublishMethod.Matches(verb):
 		return &ir.Effect{Kind: catalog.Publish, Handle: recv}
-	case heuristic.ContainsAny(owner, "store", "repo", "storage", "dao", "persist", "datastore", "database") && !heuristic.ContainsAny(owner, "cache") &&
-		heuristic.StartsWithWord(verb, "Save", "Create", "Insert", "Update", "Delete", "Set", "Store", "Upsert", "Put", "Add", "Remove", "Persist", "Increment", "Decrement"):
+	case heuristic.StoreInterface.Matches(owner) && !heuristic.CacheType.Matches(owner) &&
+		heuristic.WriteMethod.Matches(verb):
 		return &ir.Effect{Kind: catalog.Write, Op: catalog.Save, Handle: recv, Class: recv.Class, Table: iface}
 	}
 	return nil

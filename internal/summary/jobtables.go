@@ -18,7 +18,7 @@ const JobTableBroker = "jobs"
 // task_dependencies, requests work as a message does.
 func (p *Table) markJobTables() {
 	note := func(e *ir.Effect) {
-		if word := heuristic.JobWord(e.Table); word != "" && e.SkipLocked {
+		if word := heuristic.JobTable.Find(e.Table).Word; word != "" && e.SkipLocked {
 			p.jobs[word] = true
 		}
 	}
@@ -51,7 +51,7 @@ func (p *Table) ClassifyJobInsert(e *ir.Effect) {
 }
 
 // IsJobTable reports whether table is a job queue or is related to one by name.
-func (p *Table) IsJobTable(table string) bool { return p.jobs[heuristic.JobWord(table)] }
+func (p *Table) IsJobTable(table string) bool { return p.jobs[heuristic.JobTable.Find(table).Word] }
 
 func (p *Table) EachEffect(visit func(*ir.Effect)) {
 	for _, f := range p.prog.Funcs {

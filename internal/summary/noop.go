@@ -20,7 +20,7 @@ func (p *Table) dropNoOpImpls(linker *callgraph.Linker) bool {
 		iface := key[:strings.LastIndexByte(key, '.')]
 		kept := slices.DeleteFunc(slices.Clone(symbols), func(s string) bool {
 			t := ReceiverOfSymbol(s)
-			return heuristic.IsNoOpType(t) && !does[iface][t] && len(does[iface]) > 0
+			return heuristic.NoOpType.Matches(t) && !does[iface][t] && len(does[iface]) > 0
 		})
 		if len(kept) > 0 && len(kept) < len(symbols) {
 			linker.SetImplementations(key, kept)
@@ -63,5 +63,5 @@ func ReceiverOfSymbol(symbol string) string {
 // no-op implementation.
 func IsNoOpMethod(f *ir.Func) bool {
 	t := ReceiverOfSymbol(f.Symbol)
-	return t != "" && heuristic.IsNoOpType(t)
+	return t != "" && heuristic.NoOpType.Matches(t)
 }

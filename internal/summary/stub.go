@@ -86,7 +86,10 @@ func newStub(n *ir.Node) *ir.Func {
 func stubEffect(d directive.Directive) ir.Effect {
 	e := ir.Effect{
 		Kind: catalog.Write, Table: d.Table(), Handle: &ir.Value{Kind: ir.ValueParam, Index: d.Handle + 1}, Autocommit: d.Autocommit,
-		Annotated: true, Cache: d.Cache, TxParam: catalog.NoArg, CtxParam: catalog.NoArg,
+		Annotated: true, TxParam: catalog.NoArg, CtxParam: catalog.NoArg,
+	}
+	if d.Cache {
+		e.Auxiliary = ir.Label{Kind: ir.LabelAnnotated}
 	}
 	if d.Verb == directive.Read {
 		e.Kind = catalog.Read

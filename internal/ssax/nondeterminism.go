@@ -1,8 +1,10 @@
-package heuristic
+package ssax
 
 import (
 	"go/types"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // IsNondeterministic reports whether f returns a different value on every call,
@@ -39,5 +41,5 @@ func IsNondeterministic(f *types.Func) bool {
 	case "watermill":
 		return name == "NewUUID" || name == "NewShortUUID" || name == "NewULID"
 	}
-	return strings.Contains(name, "Random")
+	return heuristic.RandomFunc.Matches(name)
 }

@@ -1,0 +1,73 @@
+package heuristic
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+)
+
+// This file holds the heuristics that combine several rules or several names.
+
+// HeartbeatUpdate matches an update that sets a heartbeat time or attempt counter
+// and, apart from the time of the update, no other column.
+func HeartbeatUpdate(set []sqltext.Column) Match {
+	var first Match
+	for _, c := range set {
+		m := HeartbeatColumn.Find(c.Name)
+		if !m.OK() && !UpdateTimeColumn.Matches(c.Name) {
+			return Match{}
+		}
+		first = cmp.Or(first, m)
+	}
+	return first
+}
+
+// AttemptLog matches the columns of a table that has one row per attempt.
+func AttemptLog(columns []string) Match {
+	if m := ErrorColumn.Find(columns...); m.OK() && SentColumn.Find(columns...).OK() {
+		return m
+	}
+	return AttemptColumn.Find(columns...)
+}
+
+// ConditionPreventsRepeat reports whether the compared columns restrict an update
+// to a state that it leaves, or to rows without a newer change. Bounds such as
+// stock >= n and ownership tests do not count.
+func ConditionPreventsRepeat(set, compared []sqltext.Column) bool {
+	for _, c := range compared {
+		changed := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From != sqltext.FromDelta })
+		added := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From == sqltext.FromDelta })
+		switch {
+		case changed || ProgressColumn.Matches(c.Name):
+			return true
+		case added:
+		case c.From == sqltext.FromLiteral || c.From == sqltext.FromNull:
+			if GuardStateColumn.Matches(c.Name) {
+				return true
+			}
+		case c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">=" || c.Op == "<>" || strings.HasPrefix(c.Op, "not") || strings.HasPrefix(c.Op, "is"):
+			return true
+		}
+	}
+	return false
+}
+
+// IsHandlerFuncName reports whether a function is named like a message handler.
+func IsHandlerFuncName(name string) bool {
+	return HandlerMethod.Matches(name) || ProcessorFunc.Matches(name)
+}
+
+// IsPaymentCallbackName reports whether the names suggest a payment provider's
+// notification, which is retried until it succeeds.
+func IsPaymentCallbackName(name, owner string) bool {
+	return CallbackFunc.Matches(name) && PaymentName.Matches(name+owner)
+}
+
+// MayPersist reports whether symbol is in a third-party library that is not known
+// to only log, encode or serve.
+func MayPersist(symbol string) bool {
+	host, _, hasPath := strings.Cut(symbol, "/")
+	return hasPath && strings.Contains(host, ".") && !StatelessLibrary.Matches(symbol)
+}

@@ -1,0 +1,121 @@
+package heuristic
+
+import (
+	"path"
+	"path/filepath"
+	"strings"
+	"unicode"
+)
+
+// Normalize lowers the case of name and removes its underscores, so that
+// order_id and OrderID are equal.
+func Normalize(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+
+// normalizeTopic is like Normalize but also removes hyphens.
+func normalizeTopic(name string) string { return Normalize(strings.ReplaceAll(name, "-", "")) }
+
+func withoutUnderscores(name string) string { return strings.ReplaceAll(name, "_", "") }
+
+// withoutAt turns a normalized timestamp name such as paidat into its state.
+func withoutAt(name string) string { return strings.TrimSuffix(name, "at") }
+
+// unqualified returns the part of name after the last dot.
+func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
+
+// lastElement returns the part of name after the last slash.
+func lastElement(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
+
+// singularParts splits a snake-case name into lower-case words without a plural s.
+func singularParts(name string) []string {
+	parts := strings.Split(strings.ToLower(name), "_")
+	for i, part := range parts {
+		parts[i] = strings.TrimSuffix(part, "s")
+	}
+	return parts
+}
+
+// typeParts returns the words of a qualified type name and its package name.
+func typeParts(qualified string) []string {
+	pkg, name, _ := strings.Cut(lastElement(qualified), ".")
+	return append(Words(name), pkg)
+}
+
+// fileParts returns the last snake-case word of a Go file's name and of its directory.
+func fileParts(file string) []string {
+	dir, name := path.Split(filepath.ToSlash(file))
+	last := func(s string) string { return s[strings.LastIndexByte(s, '_')+1:] }
+	return []string{last(strings.TrimSuffix(name, ".go")), last(path.Base(dir))}
+}
+
+// NormalizeColumn removes the qualifier and underscores from a name and lowers its
+// case, so that columns and fields can be compared.
+func NormalizeColumn(name string) string {
+	return Normalize(unqualified(name))
+}
+
+// Words splits an identifier into lower-case words at non-letters and before each
+// run of capitals.
+func Words(name string) []string {
+	var out []string
+	start, last := 0, rune(0)
+	end := func(i int) {
+		if i > start {
+			out = append(out, strings.ToLower(name[start:i]))
+		}
+		start = i
+	}
+	for i, c := range name {
+		switch {
+		case !unicode.IsLetter(c):
+			end(i)
+			start = i + len(string(c))
+		case unicode.IsUpper(c) && !unicode.IsUpper(last):
+			end(i)
+		}
+		last = c
+	}
+	end(len(name))
+	return out
+}
+
+// EntityName reduces a table or type name to a singular entity name.
+func EntityName(name string) string {
+	s := NormalizeColumn(name)
+	for _, suffix := range []string{"model", "entity", "record", "row", "schema", "document"} {
+		if rest := strings.TrimSuffix(s, suffix); rest != "" {
+			s = rest
+		}
+	}
+	if rest, ok := strings.CutSuffix(s, "ies"); ok {
+		return rest + "y"
+	}
+	return strings.TrimSuffix(s, "s")
+}
+
+// FieldMatchesColumn reports whether field appears to be stored in column, judging
+// by their names.
+func FieldMatchesColumn(field, column string) bool {
+	f, c := NormalizeColumn(field), Normalize(column)
+	return strings.HasSuffix(f, c) || strings.HasSuffix(c, f)
+}
+
+// ContainsAny reports whether s contains one of the words.
+func ContainsAny(s string, words ...string) bool {
+	for _, w := range words {
+		if strings.Contains(s, w) {
+			return true
+		}
+	}
+	return false
+}
+
+// StartsWithWord reports whether the camel-case name starts with one of the verbs
+// as a whole word.
+func StartsWithWord(name string, verbs ...string) bool {
+	for _, v := range verbs {
+		if rest, ok := strings.CutPrefix(name, v); ok && (rest == "" || rest[0] >= 'A' && rest[0] <= 'Z') {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,53 @@
+package heuristic
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestTable(t *testing.T) {
+	seen := map[string]bool{}
+	for _, r := range All() {
+		t.Run(r.ID, func(t *testing.T) {
+			if seen[r.ID] {
+				t.Error("duplicate ID")
+			}
+			seen[r.ID] = true
+			if r.ID == "" || r.Subject == 0 || r.Label == "" || r.examples == "" || r.counterexamples == "" {
+				t.Error("a rule needs an ID, a subject, a label, examples and counterexamples")
+			}
+			for name := range strings.FieldsSeq(r.examples) {
+				if m := r.Find(name); m.Rule != r.ID || m.Name != name || m.Word == "" {
+					t.Errorf("Find(%q) = %#v, want a match", name, m)
+				}
+			}
+			for _, name := range append(strings.Fields(r.counterexamples), "") {
+				if m := r.Find(name); m.OK() {
+					t.Errorf("%v, want no match", m)
+				}
+			}
+		})
+	}
+}
+
+func TestFindReportsFirstMatchingName(t *testing.T) {
+	if got, want := AuxiliaryTable.Find("orders", "DeliveryLogs", "audit").String(), `"DeliveryLogs" matches "logs"`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got := AuxiliaryTable.Find("orders").String(); got != "" {
+		t.Errorf("no match is printed as %q", got)
+	}
+}
+
+func TestWords(t *testing.T) {
+	for name, want := range map[string][]string{
+		"":            nil,
+		"markOrderID": {"mark", "order", "id"},
+		"order_v2.é":  {"order", "v", "é"},
+	} {
+		if got := Words(name); !slices.Equal(got, want) {
+			t.Errorf("Words(%q) = %q, want %q", name, got, want)
+		}
+	}
+}

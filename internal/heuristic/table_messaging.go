@@ -1,0 +1,225 @@
+package heuristic
+
+import "strings"
+
+// This file holds the rules about handlers, publishers and HTTP endpoints.
+
+// HandlerMethod recognizes a message handler.
+var HandlerMethod = define(Rule{
+	ID: "handler-method", Subject: Function, Label: "a message handler",
+	fold:     strings.ToLower,
+	match:    patterns{exact("process processmessage processevent execute onmessage onevent"), prefix("handle consume")},
+	examples: "HandleOrder Process", counterexamples: "ProcessPayment",
+})
+
+// ProcessorFunc recognizes a function that processes a message.
+var ProcessorFunc = define(Rule{
+	ID: "processor-func", Subject: Function, Label: "a function that processes a message",
+	fold:     strings.ToLower,
+	match:    patterns{prefix("process")},
+	require:  patterns{suffix("message msg event job task update delivery record command request")},
+	examples: "processOrderEvent", counterexamples: "ProcessPayment SendEvent",
+})
+
+// HandlerOption recognizes an option that holds a handler.
+var HandlerOption = define(Rule{
+	ID: "handler-option", Subject: Column, Label: "an option that holds a handler",
+	fold:     strings.ToLower,
+	match:    patterns{substring("handle")},
+	examples: "MessageHandler", counterexamples: "Logger",
+})
+
+// MessageUtilityMethod recognizes a method that settles, inspects or forwards a
+// message.
+var MessageUtilityMethod = define(Rule{
+	ID: "message-utility-method", Subject: Function, Label: "a method that settles, inspects or forwards a message",
+	fold: strings.ToLower,
+	match: patterns{prefix(`ack nack nak reject requeue commit complete abandon delete finish mark publish send produce
+			write forward log debug info warn error trace record observe extract inject valid check retry
+			deadletter todeadletter dlq filter match`)},
+	examples: "Ack Validate", counterexamples: "Handle",
+})
+
+// FailureHandlerFunc recognizes a function that disposes of a failed message.
+var FailureHandlerFunc = define(Rule{
+	ID: "failure-handler-func", Subject: Function, Label: "a function that disposes of a failed message",
+	fold: strings.ToLower,
+	match: patterns{
+		substring("dlq deadletter poison retry requeue aside"),
+		suffix("error parsefailure"),
+		exact("handlefailure"),
+	},
+	examples: "sendToDLQ handleError", counterexamples: "handlePaymentFailure",
+})
+
+// AckMethod recognizes an acknowledgement.
+var AckMethod = define(Rule{
+	ID: "ack-method", Subject: Function, Label: "an acknowledgement",
+	match:    patterns{exact("Ack")},
+	examples: "Ack", counterexamples: "Acked",
+})
+
+// RejectMethod recognizes a negative acknowledgement.
+var RejectMethod = define(Rule{
+	ID: "reject-method", Subject: Function, Label: "a negative acknowledgement",
+	match:    patterns{exact("Nack Nak Reject Requeue")},
+	examples: "Nak", counterexamples: "Ack",
+})
+
+// BrokerClientMethod recognizes a broker client rather than a message.
+var BrokerClientMethod = define(Rule{
+	ID: "broker-client-method", Subject: Function, Label: "a broker client rather than a message",
+	match:    patterns{exact("Publish Consume Subscribe Receive Fetch")},
+	examples: "Consume", counterexamples: "Body",
+})
+
+// AutoAckOption recognizes an option that acknowledges messages on receipt.
+var AutoAckOption = define(Rule{
+	ID: "auto-ack-option", Subject: Variable, Label: "an option that acknowledges messages on receipt",
+	fold:     NormalizeColumn,
+	match:    patterns{substring("auto").and(substring("ack")), exact("noack")},
+	examples: "cfg.AutoAck no_ack", counterexamples: "auto.Ack AutoCommit",
+})
+
+// ReplyAddressField recognizes the reply address of a request.
+var ReplyAddressField = define(Rule{
+	ID: "reply-address-field", Subject: Column, Label: "the reply address of a request",
+	match:    patterns{exact("ReplyTo Reply")},
+	examples: "ReplyTo", counterexamples: "Subject",
+})
+
+// TopicField recognizes the topic of a message.
+var TopicField = define(Rule{
+	ID: "topic-field", Subject: Column, Label: "the topic of a message",
+	match:    patterns{exact("Topic")},
+	examples: "Topic", counterexamples: "Key",
+})
+
+// KindGetter recognizes a getter for the kind of a message.
+var KindGetter = define(Rule{
+	ID: "kind-getter", Subject: Function, Label: "a getter for the kind of a message",
+	match:    patterns{suffix("Type"), exact("Kind Topic")},
+	examples: "EventType", counterexamples: "Next",
+})
+
+// PublisherInterface recognizes an interface or field that holds a publisher.
+var PublisherInterface = define(Rule{
+	ID: "publisher-interface", Subject: Type, Label: "an interface or field that holds a publisher",
+	fold:     strings.ToLower,
+	match:    patterns{substring("publisher producer bus broker pubsub emitter queue events channel pub messag dispatcher")},
+	examples: "EventBus", counterexamples: "Repository",
+})
+
+// PublishMethod recognizes a publish.
+var PublishMethod = define(Rule{
+	ID: "publish-method", Subject: Function, Label: "a publish",
+	match:    patterns{camelPrefix("Publish Produce Emit Enqueue Broadcast SendMessage SendEvent Dispatch")},
+	examples: "PublishOrder", counterexamples: "Published Send",
+})
+
+// MediatorPackage recognizes a mediator library.
+var MediatorPackage = define(Rule{
+	ID: "mediator-package", Subject: Package, Label: "a mediator library",
+	fold:     lastElement,
+	match:    patterns{substring("mediatr mediator")},
+	examples: "github.com/mehdihadeli/go-mediatr", counterexamples: "app/mediator/log",
+})
+
+// MediatorFunc recognizes the dispatch function of a mediator.
+var MediatorFunc = define(Rule{
+	ID: "mediator-func", Subject: Function, Label: "the dispatch function of a mediator",
+	match:    patterns{prefix("Send Publish")},
+	examples: "Send", counterexamples: "RegisterRequestHandler",
+})
+
+// NotificationName recognizes a notification to a person. The plural usually names a
+// loop or queue instead.
+var NotificationName = define(Rule{
+	ID: "notification-name", Subject: Function, Label: "a notification to a person",
+	fold: strings.ToLower,
+	match: patterns{
+		suffix("notification"),
+		substring(`notificationmessage notificationevent notifytouser notifyuser notifyadmin chatrobot slack
+			telegram discord webpush`),
+	},
+	examples: "SendImageNotification SlackEvent", counterexamples: "ProcessNotifications",
+})
+
+// NotificationPackage recognizes a package that only notifies people.
+var NotificationPackage = define(Rule{
+	ID: "notification-package", Subject: Package, Label: "a package that only notifies people",
+	match:    patterns{exact("notification notifications")},
+	examples: "notifications", counterexamples: "orders",
+})
+
+// TelemetryName recognizes telemetry or cache invalidation.
+var TelemetryName = define(Rule{
+	ID: "telemetry-name", Subject: Function, Label: "telemetry or cache invalidation",
+	fold: normalizeTopic,
+	match: patterns{substring(`telemetry metric payloadtracker trackpayload heartbeat invalidat refreshcache clearcache
+			purgecache evict`)},
+	examples: "PublishMetrics InvalidateUser clear-cache", counterexamples: "PublishOrder",
+})
+
+// LogName recognizes a log or audit trail.
+var LogName = define(Rule{
+	ID: "log-name", Subject: Function, Label: "a log or audit trail",
+	match:    patterns{logWord},
+	examples: "s.LogEvent SendLogs auditTrail", counterexamples: "Login Catalog",
+})
+
+// StreamServerType recognizes the server side of a gRPC stream.
+var StreamServerType = define(Rule{
+	ID: "stream-server-type", Subject: Type, Label: "the server side of a gRPC stream",
+	match:    patterns{exact("ServerStreamingServer BidiStreamingServer"), suffix("Server").and(substring("_"))},
+	examples: "Orders_WatchServer", counterexamples: "OrdersServer",
+})
+
+// CallbackFunc recognizes an endpoint that a provider calls back.
+var CallbackFunc = define(Rule{
+	ID: "callback-func", Subject: Function, Label: "an endpoint that a provider calls back",
+	match:    patterns{substring("notif callback ipn")},
+	examples: "paymentcallback", counterexamples: "checkout",
+})
+
+// PaymentName recognizes a payment or payment provider.
+var PaymentName = define(Rule{
+	ID: "payment-name", Subject: Function, Label: "a payment or payment provider",
+	match:    patterns{substring("pay midtrans xendit momo doku mollie stripe transaction deposit topup billing invoice")},
+	examples: "stripecallback", counterexamples: "oauthcallback",
+})
+
+// SignatureCheckFunc recognizes the verification of a webhook signature.
+var SignatureCheckFunc = define(Rule{
+	ID: "signature-check-func", Subject: Function, Label: "the verification of a webhook signature",
+	fold: strings.ToLower,
+	match: patterns{
+		exact("verify").on(unqualified),
+		substring("parsenotify parsewebhook").on(unqualified),
+		substring("signature").and(substring("verify check valid")).on(unqualified),
+	},
+	examples: "h.Verify checkSignature", counterexamples: "VerifyEmail signature.Check",
+})
+
+// RequestContextType recognizes the request context of a web framework.
+var RequestContextType = define(Rule{
+	ID: "request-context-type", Subject: Type, Label: "the request context of a web framework",
+	match:    patterns{exact("Context Ctx")},
+	examples: "Ctx", counterexamples: "Logger",
+})
+
+// StatusMethod recognizes a method that sets the HTTP status.
+var StatusMethod = define(Rule{
+	ID: "status-method", Subject: Function, Label: "a method that sets the HTTP status",
+	fold:     strings.ToLower,
+	match:    patterns{substring("status"), prefix("writeheader abort")},
+	examples: "SendStatus WriteHeader", counterexamples: "Write",
+})
+
+// ErrorResponseFunc recognizes a helper that sends an error response.
+var ErrorResponseFunc = define(Rule{
+	ID: "error-response-func", Subject: Function, Label: "a helper that sends an error response",
+	fold:     strings.ToLower,
+	match:    patterns{substring("err fail bad internal problem")},
+	examples: "BadRequest", counterexamples: "Fprintf",
+})

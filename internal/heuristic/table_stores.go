@@ -1,0 +1,295 @@
+package heuristic
+
+import "strings"
+
+// This file holds the rules about tables, columns and the code that accesses them.
+
+// AuxiliaryTable recognizes a log, inbox, counter or cache rather than business state.
+var AuxiliaryTable = define(Rule{
+	ID: "auxiliary-table", Subject: Table, Label: "a log, inbox, counter or cache rather than business state",
+	fold: strings.ToLower,
+	match: patterns{
+		suffix(`log logs audit audits inbox counter counters ratelimit ratelimits rate_limit rate_limits
+			resourcelimit resourcelimits resource_limit resource_limits quota quotas metrics stats
+			statistics cache caches access_token access_tokens accesstoken accesstokens refresh_tokens
+			refreshtoken`).unless(suffix("catalog blog")),
+		substring("audit processed_message processedmessage idempotenc"),
+		substring("otel").unless(substring("hotel")),
+	},
+	examples: "delivery_logs AuditEntry otel_spans audit_catalog", counterexamples: "orders product_catalog hotels",
+})
+
+// OutboxTable recognizes an outbox.
+var OutboxTable = define(Rule{
+	ID: "outbox-table", Subject: Table, Label: "an outbox",
+	fold:     Normalize,
+	match:    patterns{substring("outbox outgoingmessage pendingevent eventstopublish messagestopublish")},
+	examples: "outbox_events PendingEvent events_to_publish", counterexamples: "events inbox",
+})
+
+// DeliveryTable recognizes a record of how messages or jobs were handled. A table of
+// parcel deliveries is ordinary state.
+var DeliveryTable = define(Rule{
+	ID: "delivery-table", Subject: Table, Label: "a record of how messages or jobs were handled",
+	fold: strings.ToLower,
+	match: patterns{
+		substring(`inbox outbox processed dedup idempot attempt job task_queue webhook_event hook dead_letter
+			retry retries`),
+		exact("notification notifications").on(unqualified),
+		substring("deliver").and(substring("message event notif mail sms push")).on(unqualified),
+	},
+	examples: "public.notifications email_deliveries jobs", counterexamples: "deliveries notification_settings",
+})
+
+// JobTable recognizes a job queue. Tables with the same Match.Word belong to one queue.
+var JobTable = define(Rule{
+	ID: "job-table", Subject: Table, Label: "a job queue",
+	match:    patterns{byParts("job task queue", singularParts)},
+	examples: "jobs job_queue background_tasks", counterexamples: "jobsites orders",
+})
+
+// HeartbeatColumn recognizes a heartbeat time or attempt counter.
+var HeartbeatColumn = define(Rule{
+	ID: "heartbeat-column", Subject: Column, Label: "a heartbeat time or attempt counter",
+	fold:     withoutUnderscores,
+	match:    patterns{substring("heartbeat lastseen lastping keepalive retrycount retries attempts attemptcount lastattempt")},
+	examples: "last_seen_at retry_count", counterexamples: "updated_at status",
+})
+
+// UpdateTimeColumn recognizes the time of the last update.
+var UpdateTimeColumn = define(Rule{
+	ID: "update-time-column", Subject: Column, Label: "the time of the last update",
+	fold:     withoutUnderscores,
+	match:    patterns{exact("updatedat modifiedat")},
+	examples: "updated_at", counterexamples: "created_at",
+})
+
+// AttemptColumn recognizes the number or response of one attempt.
+var AttemptColumn = define(Rule{
+	ID: "attempt-column", Subject: Column, Label: "the number or response of one attempt",
+	fold: Normalize,
+	match: patterns{
+		exact(`attempt attemptnumber attemptno attemptnum attemptid trynumber tryno durationms httpstatus
+			httpstatuscode`),
+		substring("responsestatus responsecode responsebody responseheader"),
+	},
+	examples: "attempt_no ResponseBody", counterexamples: "attempts status",
+})
+
+// ErrorColumn recognizes an error message.
+var ErrorColumn = define(Rule{
+	ID: "error-column", Subject: Column, Label: "an error message",
+	fold:     Normalize,
+	match:    patterns{exact("error errormessage errormsg errortext")},
+	examples: "error_message", counterexamples: "error_count",
+})
+
+// SentColumn recognizes whether or when a message was sent.
+var SentColumn = define(Rule{
+	ID: "sent-column", Subject: Column, Label: "whether or when a message was sent",
+	fold:     Normalize,
+	match:    patterns{exact("sent senton sentat success succeeded delivered")},
+	examples: "sent_at Success", counterexamples: "sender",
+})
+
+// CounterColumn recognizes a counter that is meant to grow with every attempt.
+var CounterColumn = define(Rule{
+	ID: "counter-column", Subject: Column, Label: "a counter that is meant to grow with every attempt",
+	fold: strings.ToLower,
+	match: patterns{substring(`attempt retr tries version revision lock generation hits views trigger total_sent total_failed
+			total_delivered error_count`)},
+	examples: "retry_count Version", counterexamples: "balance quantity",
+})
+
+// DocumentColumn recognizes a whole serialized entity.
+var DocumentColumn = define(Rule{
+	ID: "document-column", Subject: Column, Label: "a whole serialized entity",
+	match:    patterns{exact("payload data state document doc body json")},
+	examples: "payload", counterexamples: "payload_size",
+})
+
+// ProgressColumn recognizes a record of the last message applied.
+var ProgressColumn = define(Rule{
+	ID: "progress-column", Subject: Column, Label: "a record of the last message applied",
+	match:    patterns{substring("event message msg seq processed applied last_")},
+	examples: "last_event_id seq", counterexamples: "owner_id",
+})
+
+// GuardStateColumn recognizes a state that a write leaves.
+var GuardStateColumn = define(Rule{
+	ID: "guard-state-column", Subject: Column, Label: "a state that a write leaves",
+	match:    patterns{substring("status state _at done paid settled is_")},
+	except:   patterns{substring("delete active")},
+	examples: "status paid_at", counterexamples: "deleted_at is_active stock",
+})
+
+// IdentifierColumn recognizes an identifier.
+var IdentifierColumn = define(Rule{
+	ID: "identifier-column", Subject: Column, Label: "an identifier",
+	match:    patterns{suffix("id"), substring("key uuid ref hash number code token nonce")},
+	examples: "order_id invoice_number", counterexamples: "amount",
+})
+
+// DedupeKeyColumn recognizes a key on which a duplicate insert conflicts.
+var DedupeKeyColumn = define(Rule{
+	ID: "dedupe-key-column", Subject: Column, Label: "a key on which a duplicate insert conflicts",
+	fold:     strings.ToLower,
+	match:    patterns{exact("id uuid message_id event_id delivery_id msg_id request_id"), substring("idempot dedup")},
+	examples: "ID idempotency_key", counterexamples: "user_id",
+})
+
+// StateColumn recognizes a lifecycle state, or the time at which one was reached.
+var StateColumn = define(Rule{
+	ID: "state-column", Subject: Column, Label: "a lifecycle state, or the time at which one was reached",
+	fold: Normalize,
+	match: patterns{
+		suffix("statusid stateid"),
+		suffix(`status state phase stage currentstep laststep nextstep active enabled disabled finalized
+			completed cancelled canceled failed closed done paid settled approved rejected archived locked
+			processed`).on(withoutAt),
+	},
+	examples: "order_status StatusID paid_at", counterexamples: "statement created_at",
+})
+
+// FinalFlagColumn recognizes a flag that marks a final state.
+var FinalFlagColumn = define(Rule{
+	ID: "final-flag-column", Subject: Column, Label: "a flag that marks a final state",
+	fold:     Normalize,
+	match:    patterns{suffix("finalized completed")},
+	examples: "o.is_completed", counterexamples: "completed_at",
+})
+
+// VersionColumn recognizes a version, sequence number or time that orders updates.
+var VersionColumn = define(Rule{
+	ID: "version-column", Subject: Column, Label: "a version, sequence number or time that orders updates",
+	fold: Normalize,
+	match: patterns{suffix(`version revision seq sequence sequencenumber seqno seqnum generation epoch offset timestamp
+			updatedat modifiedat occurredat eventtime eventat lastevent updatetime lastmodified lastupdated
+			etag nonce blocknumber height slot`)},
+	examples: "row_version OccurredAt", counterexamples: "created_at status",
+})
+
+// SoftDeleteColumn recognizes a soft-delete marker.
+var SoftDeleteColumn = define(Rule{
+	ID: "soft-delete-column", Subject: Column, Label: "a soft-delete marker",
+	fold:     Normalize,
+	match:    patterns{prefix("delet")},
+	examples: "deleted_at", counterexamples: "can_delete",
+})
+
+// WriteTimeColumn recognizes the time at which a row was written.
+var WriteTimeColumn = define(Rule{
+	ID: "write-time-column", Subject: Column, Label: "the time at which a row was written",
+	fold:     NormalizeColumn,
+	match:    patterns{exact("ctime utime mtime"), substring("creat updat modif insert")},
+	examples: "o.utime gmt_modified", counterexamples: "occurred_at updates.total",
+})
+
+// WaitingState recognizes a row that still awaits processing.
+var WaitingState = define(Rule{
+	ID: "waiting-state", Subject: Text, Label: "a row that still awaits processing",
+	fold:     strings.ToLower,
+	match:    patterns{suffix("pending queued waiting scheduled unsent unprocessed todo requested new created")},
+	examples: "PENDING StatusQueued", counterexamples: "sent",
+})
+
+// CacheType recognizes a cache.
+var CacheType = define(Rule{
+	ID: "cache-type", Subject: Type, Label: "a cache",
+	fold:     strings.ToLower,
+	match:    patterns{substring("cache")},
+	examples: "OrderCache", counterexamples: "OrderStore",
+})
+
+// RepositoryType recognizes a repository.
+var RepositoryType = define(Rule{
+	ID: "repository-type", Subject: Type, Label: "a repository",
+	fold:     strings.ToLower,
+	match:    patterns{suffix("repository repo store storage dao queries")},
+	examples: "OrderRepo Queries", counterexamples: "StoreService",
+})
+
+// StoreInterface recognizes an interface or field that holds a store.
+var StoreInterface = define(Rule{
+	ID: "store-interface", Subject: Type, Label: "an interface or field that holds a store",
+	fold:     strings.ToLower,
+	match:    patterns{substring("store repo storage dao persist database")},
+	examples: "OrderStorer", counterexamples: "Mailer",
+})
+
+// WriteMethod recognizes a write to a store.
+var WriteMethod = define(Rule{
+	ID: "write-method", Subject: Function, Label: "a write to a store",
+	match:    patterns{camelPrefix("Save Create Insert Update Delete Set Store Upsert Put Add Remove Persist Increment Decrement")},
+	examples: "Save AddItem", counterexamples: "Address Settle",
+})
+
+// EnqueueMethod recognizes a write to an outbox.
+var EnqueueMethod = define(Rule{
+	ID: "enqueue-method", Subject: Function, Label: "a write to an outbox",
+	match:    patterns{camelPrefix("Enqueue Outbox")},
+	examples: "EnqueueEvent", counterexamples: "Enqueued",
+})
+
+// OutboxMarkMethod recognizes a relay's update of an outbox row.
+var OutboxMarkMethod = define(Rule{
+	ID: "outbox-mark-method", Subject: Function, Label: "a relay's update of an outbox row",
+	match:    patterns{camelPrefix("Mark Update Set Delete Remove Clean Prune Claim Lock")},
+	examples: "MarkSent", counterexamples: "Save MarketEvent",
+})
+
+// MigrationFunc recognizes a schema migration.
+var MigrationFunc = define(Rule{
+	ID: "migration-func", Subject: Function, Label: "a schema migration",
+	fold:     strings.ToLower,
+	match:    patterns{substring("migrat")},
+	examples: "RunMigrations", counterexamples: "CreateOrder",
+})
+
+// TxHelperFunc recognizes a helper that runs a callback in a transaction.
+var TxHelperFunc = define(Rule{
+	ID: "tx-helper-func", Subject: Function, Label: "a helper that runs a callback in a transaction",
+	fold:     strings.ToLower,
+	match:    patterns{substring("intx withtx intransaction withtransaction runtx atomic"), exact("transaction transact")},
+	examples: "WithinTransaction Transact", counterexamples: "GetTransaction",
+})
+
+// ExecMethod recognizes a driver call that writes.
+var ExecMethod = define(Rule{
+	ID: "exec-method", Subject: Function, Label: "a driver call that writes",
+	fold:     strings.ToLower,
+	match:    patterns{substring("exec batch")},
+	examples: "ExecContext SendBatch", counterexamples: "QueryRow",
+})
+
+// UpsertFunc recognizes a query that handles conflicts.
+var UpsertFunc = define(Rule{
+	ID: "upsert-func", Subject: Function, Label: "a query that handles conflicts",
+	fold:     strings.ToLower,
+	match:    patterns{substring("conflict upsert")},
+	examples: "OnConflict", counterexamples: "Where",
+})
+
+// VersionOption recognizes an option that makes a write conditional on a version.
+var VersionOption = define(Rule{
+	ID: "version-option", Subject: Function, Label: "an option that makes a write conditional on a version",
+	match:    patterns{substring("Version IfSeqNo")},
+	examples: "WithIfSeqNo", counterexamples: "WithRefresh",
+})
+
+// DedupeName recognizes deduplication.
+var DedupeName = define(Rule{
+	ID: "dedupe-name", Subject: Function, Label: "deduplication",
+	fold: strings.ToLower,
+	match: patterns{substring(`dedup idempot inbox alreadyproc isprocessed markprocessed isduplicate processedevent
+			processedmessage processonce runonce executeonce`).on(lastElement)},
+	examples: "app/store.MarkProcessed", counterexamples: "app/inbox/store.Save",
+})
+
+// LockFunc recognizes mutual exclusion.
+var LockFunc = define(Rule{
+	ID: "lock-func", Subject: Function, Label: "mutual exclusion",
+	fold:     unqualified,
+	match:    patterns{substring("Lock Mutex"), prefix("lock")},
+	examples: "mu.TryLock lockOrder", counterexamples: "Unlock Locker.Close",
+})
