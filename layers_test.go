@@ -20,27 +20,28 @@ const module = "github.com/deliverylint/deliverylint"
 // belongs nowhere.
 func layers() map[string][]string {
 	table := map[string][]string{
-		"internal/catalog":   {},
-		"internal/sqltext":   {},
-		"internal/limit":     {},
-		"internal/verdict":   {"internal/limit"},
-		"internal/finding":   {"internal/directive"},
-		"internal/load":      {},
-		"internal/textfile":  {},
-		"internal/migration": {"internal/sqltext", "internal/textfile"},
-		"internal/changes":   {},
-		"internal/directive": {},
-		"internal/baseline":  {"internal/finding"},
-		"internal/fix":       {"internal/catalog", "internal/sqltext", "internal/finding"},
-		"internal/docgen":    {},
-		"internal/scaffold":  {},
-		"internal/report":    {"internal/finding"},
-		"analyzers/*":        {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
-		"analyzers":          {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
-		"analysistest":       {"analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
-		"internal/settings":  {"analyzers", "internal/engine", "internal/catalog", "internal/finding"},
-		"test/servers":       {},
-		"plugin":             {"analyzers", "internal/settings", "internal/catalog"},
+		"internal/catalog":    {},
+		"internal/sqltext":    {},
+		"internal/limit":      {},
+		"internal/verdict":    {"internal/limit"},
+		"internal/finding":    {"internal/directive"},
+		"internal/load":       {},
+		"internal/textfile":   {},
+		"internal/migration":  {"internal/sqltext", "internal/textfile"},
+		"internal/changes":    {},
+		"internal/directive":  {},
+		"internal/baseline":   {"internal/finding"},
+		"internal/fix":        {"internal/catalog", "internal/sqltext", "internal/finding"},
+		"internal/docgen":     {},
+		"internal/scaffold":   {},
+		"internal/report":     {"internal/finding"},
+		"analyzers/*":         {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
+		"analyzers":           {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
+		"analysistest":        {"analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
+		"internal/settings":   {"analyzers", "internal/engine", "internal/catalog", "internal/finding"},
+		"test/servers":        {},
+		"internal/enginetest": {"internal/catalog"},
+		"plugin":              {"analyzers", "internal/settings", "internal/catalog"},
 		"internal/driver": {
 			"analyzers", "internal/fix", "internal/load", "internal/report", "internal/engine", "internal/catalog",
 			"internal/directive", "internal/finding", "internal/docgen", "internal/settings", "internal/scaffold", "internal/baseline", "internal/changes",
@@ -55,7 +56,7 @@ func layers() map[string][]string {
 		table[stage] = slices.Clone(below)
 		below = append(below, stage)
 	}
-	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver"} {
+	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/enginetest"} {
 		table[client] = append(table[client], stages()...)
 	}
 	return table

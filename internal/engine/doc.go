@@ -1,0 +1,14 @@
+// Package engine runs the stages of the analysis in order and gives their
+// results to the rules.
+//
+// The stages are lower, callgraph, summary, handlers, valueflow, store and
+// recovery. Rules query the [Result] through the packages paths and guard.
+// See docs/architecture.md for an overview.
+//
+// [Build] analyzes a whole module. [Analyzer] runs the same stages on a single
+// package and the facts of its imports, for go vet and golangci-lint; it sees
+// fewer callers and implementations, and so decides fewer sites.
+//
+// A package that cannot be translated to SSA is recorded as a failure. Its
+// functions are treated like those of a library without source.
+package engine

@@ -1,0 +1,57 @@
+package enginetest
+
+// libraries maps import paths to the declarations that test programs may use.
+var libraries = map[string]string{
+	"context": `package context
+type Context interface {
+	Done() <-chan struct{}
+	Err() error
+	Value(key any) any
+}
+func Background() Context
+func WithValue(parent Context, key, value any) Context`,
+
+	"time": `package time
+type Time struct{ wall uint64 }
+type Duration int64
+func Now() Time
+func Sleep(d Duration)
+func Tick(d Duration) <-chan Time`,
+
+	"database/sql": `package sql
+type (
+	DB     struct{}
+	Tx     struct{}
+	Row    struct{}
+	Rows   struct{}
+	Result interface{ RowsAffected() (int64, error) }
+)
+var ErrNoRows error
+func (*DB) Begin() (*Tx, error)
+func (*DB) Exec(query string, args ...any) (Result, error)
+func (*DB) Query(query string, args ...any) (*Rows, error)
+func (*DB) QueryRow(query string, args ...any) *Row
+func (*Tx) Exec(query string, args ...any) (Result, error)
+func (*Tx) Query(query string, args ...any) (*Rows, error)
+func (*Tx) QueryRow(query string, args ...any) *Row
+func (*Tx) Commit() error
+func (*Tx) Rollback() error
+func (*Row) Scan(dest ...any) error
+func (*Rows) Next() bool
+func (*Rows) Scan(dest ...any) error`,
+
+	"github.com/streadway/amqp": `package amqp
+type (
+	Channel    struct{}
+	Table      map[string]any
+	Publishing struct{ Body []byte }
+	Delivery   struct {
+		MessageId string
+		Body      []byte
+	}
+)
+func (*Channel) Publish(exchange, key string, mandatory, immediate bool, msg Publishing) error
+func (*Channel) Consume(queue, consumer string, autoAck, exclusive, noLocal, noWait bool, args Table) (<-chan Delivery, error)
+func (Delivery) Ack(multiple bool) error
+func (Delivery) Nack(multiple, requeue bool) error`,
+}

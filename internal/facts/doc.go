@@ -1,0 +1,23 @@
+// Package facts carries the IR from one package to its importers under drivers
+// that analyze one package at a time, such as go vet and golangci-lint.
+//
+// # Algorithm
+//
+// Each package exports a table with the IR of the functions that have an effect
+// or return a handle, and with what linking needs: method sets as hashes, the
+// types converted to interfaces, stored function values and annotations. A
+// [Summary] holds the tables of a package and of all its transitive imports.
+//
+// [Import] reads the tables. [Package.Link] decodes the functions that the
+// package can reach, and resolves interface calls by comparing method hashes,
+// because the imported functions have no SSA form. [Package.Export] then adds
+// the package's own table. The encoding is deterministic, so that unchanged
+// code does not invalidate the driver's cache.
+//
+// # Soundness
+//
+// Facts flow only from a package to its importers. An implementation or handler
+// registration in any other package is invisible, and the call stays unresolved
+// unless it is annotated. Effects inferred from names are not exported, since an
+// importer may know the real callee.
+package facts

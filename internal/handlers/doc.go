@@ -1,0 +1,25 @@
+// Package handlers finds the functions that handle deliveries and determines how
+// each delivery is acknowledged.
+//
+// # Algorithm
+//
+// Discovery runs in a fixed order, and the first method to find a function wins:
+// registration with a catalogued library, implementation of a library's handler
+// interface, a receive loop, a webhook endpoint, and an annotation.
+//
+// The ack mode starts as the catalog's default. The consumer is then traced to
+// its constructor, whose options may change the mode (ackmodes.go; add a new
+// library's options there). Finally the handler's error paths decide whether a
+// failed delivery is redelivered, skipped or dropped (failures.go).
+//
+// From the handlers, the package follows the message through dispatch tables and
+// interfaces, marks every function reachable during a delivery, and propagates
+// each function's [Context] through the call graph to a fixpoint.
+//
+// # Soundness
+//
+// An empty broker, ack mode or failure behavior means unknown. Consumers of
+// libraries outside the catalog are missed unless they are annotated. Webhooks
+// and dispatch targets are partly recognized by name. A function has one ack
+// mode even if it is registered with several consumers.
+package handlers

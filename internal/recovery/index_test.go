@@ -1,0 +1,42 @@
+package recovery_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+)
+
+func TestPollerMarksAfterPublishing(t *testing.T) {
+	const (
+		publish   = `ch.Publish("", "q", false, false, amqp.Publishing{Body: body});`
+		mark      = `db.Exec("UPDATE orders SET announced = true WHERE id = $1", id);`
+		markOther = `db.Exec("UPDATE invoices SET announced = true WHERE id = $1", id);`
+	)
+	for body, want := range map[string]int{publish + mark: 1, mark + publish: 0, publish + markOther: 0, publish: 0, mark: 0} {
+		p := enginetest.Build(t, `
+func poll() {
+	rows, _ := db.Query("SELECT id, body FROM orders WHERE NOT announced")
+	for rows.Next() {
+		var id int
+		var body []byte
+		rows.Scan(&id, &body)
+		`+body+`
+	}
+}`)
+		if got := len(p.Recovery.Pollers("orders")); got != want {
+			t.Errorf("%s\ngot %d pollers, want %d", body, got, want)
+		}
+	}
+}
+
+func TestIsPeriodic(t *testing.T) {
+	p := enginetest.Build(t, `
+func sweep() {}
+func once() {}
+func loop() { for range time.Tick(1) { sweep() } }
+func start() { time.Sleep(1); once() }
+`)
+	if !p.Recovery.IsPeriodic("p.sweep") || p.Recovery.IsPeriodic("p.once") {
+		t.Error("only the function called from the timer loop is periodic")
+	}
+}
