@@ -42,7 +42,12 @@ func layers() map[string][]string {
 		"test/servers":        {},
 		"internal/enginetest": {"internal/catalog"},
 		"plugin":              {"analyzers", "internal/settings", "internal/catalog"},
+		"internal/runner": {
+			"analyzers", "internal/baseline", "internal/catalog", "internal/changes", "internal/finding", "internal/fix",
+			"internal/load", "internal/report", "internal/settings", "internal/textfile", "internal/verdict", "internal/yamlfile",
+		},
 		"internal/driver": {
+			"internal/runner",
 			"analyzers", "internal/fix", "internal/load", "internal/report", "internal/engine", "internal/catalog",
 			"internal/directive", "internal/finding", "internal/docgen", "internal/settings", "internal/scaffold", "internal/baseline", "internal/changes",
 		},
@@ -56,7 +61,7 @@ func layers() map[string][]string {
 		table[stage] = slices.Clone(below)
 		below = append(below, stage)
 	}
-	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/enginetest"} {
+	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/runner", "internal/enginetest"} {
 		table[client] = append(table[client], stages()...)
 	}
 	return table

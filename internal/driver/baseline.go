@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/baseline"
+	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // baselineUsage prints the help text of baseline.
@@ -51,23 +52,23 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
-	out, err := lint(ctx, env, b.options)
+	out, err := runner.Analyze(ctx, b.Config)
 	if err != nil {
 		return exitFailed, err
 	}
 	if err := b.write(env, old, out); err != nil {
 		return exitFailed, err
 	}
-	return complain(env, b.options, out.problems), nil
+	return complain(env, b.options, out.Problems), nil
 }
 
 // read reads the file as it is, an empty one where there is none, and tries
 // whether it can be written.
 func (b *baselineRun) read() (*baseline.File, error) {
-	if err := checkDir(b.dir); err != nil {
+	if err := runner.CheckDir(b.Dir); err != nil {
 		return nil, err
 	}
-	old, err := b.readBaseline(b.file)
+	old, err := b.ReadBaseline(b.file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && b.prune:
 		return nil, fmt.Errorf("-prune: no file %s", b.file)
@@ -76,24 +77,24 @@ func (b *baselineRun) read() (*baseline.File, error) {
 	case err != nil:
 		return nil, err
 	}
-	if err := atomicfile.Check(b.within(b.file)); err != nil {
+	if err := atomicfile.Check(b.Abs(b.file)); err != nil {
 		return nil, fmt.Errorf("-o %s: %w", b.file, err)
 	}
 	return old, nil
 }
 
-func (b *baselineRun) write(env Env, old *baseline.File, out *outcome) error {
-	_, met := old.Split(out.findings)
-	gone := old.Stale(met, out.sure)
+func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) error {
+	_, met := old.Split(out.Findings)
+	gone := old.Stale(met, out.Covers)
 	next := old.Without(gone)
 	if !b.prune {
-		next = next.With(out.findings)
+		next = next.With(out.Findings)
 	}
 	text, err := next.Bytes()
 	if err != nil {
 		return err
 	}
-	if err := atomicfile.WriteFile(b.within(b.file), text); err != nil {
+	if err := atomicfile.WriteFile(b.Abs(b.file), text); err != nil {
 		return fmt.Errorf("-o %s: %w", b.file, err)
 	}
 	added := len(next.Entries) - (len(old.Entries) - len(gone))

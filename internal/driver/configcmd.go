@@ -8,13 +8,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/load"
-	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
@@ -43,13 +40,13 @@ func runConfig(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, err
 	}
 	verb := ""
-	if len(o.patterns) > 0 {
-		verb, o.patterns = o.patterns[0], o.patterns[1:]
+	if len(o.Patterns) > 0 {
+		verb, o.Patterns = o.Patterns[0], o.Patterns[1:]
 	}
-	if len(o.patterns) > 0 && verb != "check" {
+	if len(o.Patterns) > 0 && verb != "check" {
 		return exitFailed, fmt.Errorf("config %s takes no packages", verb)
 	}
-	if err := checkDir(o.dir); err != nil {
+	if err := runner.CheckDir(o.Dir); err != nil {
 		return exitFailed, err
 	}
 	switch verb {
@@ -67,11 +64,11 @@ func runConfig(ctx context.Context, env Env, args []string) (int, error) {
 
 // initConfig writes a settings file where there is none.
 func (o *options) initConfig(env Env) (int, error) {
-	file := o.within(o.config)
-	if o.config == "" {
-		file = filepath.Join(moduleRoot(o.dir), settings.FileName)
+	file := o.Abs(o.SettingsFile)
+	if o.SettingsFile == "" {
+		file = filepath.Join(runner.ModuleRoot(o.Dir), settings.FileName)
 	}
-	shown := o.paths().Show(file)
+	shown := o.Paths().Show(file)
 	if _, err := os.Lstat(file); err == nil {
 		return exitFailed, fmt.Errorf("%s is there already", shown)
 	}
@@ -84,12 +81,12 @@ func (o *options) initConfig(env Env) (int, error) {
 
 // printConfig prints what holds in the working directory.
 func (o *options) printConfig(env Env) (int, error) {
-	s, err := o.configured()
+	s, err := o.Settings()
 	if err != nil {
 		return exitFailed, err
 	}
 	var data []byte
-	if file := o.configFile(o.dir); file != "" {
+	if file := o.SettingsPath(o.Dir); file != "" {
 		if data, err = os.ReadFile(file); err != nil {
 			return exitFailed, err
 		}
@@ -102,15 +99,6 @@ func (o *options) printConfig(env Env) (int, error) {
 	return exitClean, err
 }
 
-// configured are the settings of the working directory.
-func (o *options) configured() (*settings.Settings, error) {
-	cat, err := catalog.Builtin()
-	if err != nil {
-		return nil, fmt.Errorf("reading what libraries mean: %w", err)
-	}
-	return configure(cat, *o, o.dir)
-}
-
 func printSchema(env Env) (int, error) {
 	text, err := settings.Schema(analyzers.All())
 	if err != nil {
@@ -120,58 +108,21 @@ func printSchema(env Env) (int, error) {
 	return exitClean, err
 }
 
-// checkConfig reads the settings of all modules that the patterns reach, and looks
-// up the functions and types that they name.
+// checkConfig validates the settings of all modules that the patterns reach.
 func (o *options) checkConfig(ctx context.Context, env Env) (int, error) {
-	list, _, err := jobs(*o, env.Environ)
+	files, notes, err := runner.CheckSettings(ctx, o.Config)
+	for _, note := range notes {
+		fmt.Fprintln(env.Stderr, note)
+	}
 	if err != nil {
 		return exitFailed, err
 	}
-	cat, err := catalog.Builtin()
-	if err != nil {
-		return exitFailed, fmt.Errorf("reading what libraries mean: %w", err)
-	}
-	var errs []error
-	var fine []string
-	for _, j := range list {
-		file, err := o.checkJob(ctx, env, cat, j)
-		switch {
-		case err != nil:
-			errs = append(errs, err)
-		case !slices.Contains(fine, file):
-			fine = append(fine, file)
+	for _, file := range files {
+		if file == "" {
+			fmt.Fprintln(env.Stdout, "no "+settings.FileName+": the defaults hold")
+		} else {
+			fmt.Fprintln(env.Stdout, file+" is fine")
 		}
 	}
-	if len(errs) > 0 {
-		return exitFailed, errors.Join(errs...)
-	}
-	for _, line := range fine {
-		fmt.Fprintln(env.Stdout, line)
-	}
 	return exitClean, nil
-}
-
-// checkJob checks the settings of one module and says which file is fine.
-func (o *options) checkJob(ctx context.Context, env Env, cat *catalog.Catalog, j job) (string, error) {
-	s, err := configure(cat, *o, j.dir)
-	if err != nil {
-		return "", err
-	}
-	if s.Config == nil {
-		return "no " + settings.FileName + ": the defaults hold", nil
-	}
-	res, err := load.Load(ctx, load.Config{
-		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: o.tags, Tests: o.tests, Env: env.Environ,
-		Candidate: lower.MayNeedBodies(s.Catalog), Bodies: bodies(s.Catalog),
-	})
-	if err != nil {
-		return "", err
-	}
-	if err := s.Resolve(res.Types); err != nil {
-		return "", err
-	}
-	for _, n := range s.Unread(res.Types) {
-		fmt.Fprintf(env.Stderr, "%s: no code here imports %s: whether it has %s is not known\n", n.Source, n.Symbol.Package, n.Symbol.Name)
-	}
-	return s.Config.File + " is fine", nil
 }

@@ -68,7 +68,7 @@ func runDeclare(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, errors.New("declare: -check changes nothing, -w does: give one")
 	}
 	var list []declaration
-	problems, err := views(ctx, env, o.options, o.dir, func(v *view) { list = append(list, v.declarations()...) })
+	problems, err := views(ctx, o.options, o.Dir, func(v *view) { list = append(list, v.declarations()...) })
 	if err != nil {
 		return exitFailed, err
 	}
@@ -124,7 +124,7 @@ func differing(list []declaration) []declaration {
 
 // print tells what is missing and what is stale.
 func (d declaration) print(w io.Writer, opts options) {
-	at := fmt.Sprintf("%s:%d", opts.paths().Show(filepath.FromSlash(d.pos.File)), d.pos.Line)
+	at := fmt.Sprintf("%s:%d", opts.Paths().Show(filepath.FromSlash(d.pos.File)), d.pos.Line)
 	for _, want := range d.wants {
 		if !slices.Contains(d.says, want) {
 			fmt.Fprintf(w, "%s: %s  %s\n", at, want, d.name)

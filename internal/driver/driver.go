@@ -1,5 +1,5 @@
-// Package driver is the command line of deliverylint: it reads the arguments,
-// loads the packages, runs the rules and writes what they find.
+// Package driver is the command line of deliverylint: it parses the arguments,
+// starts the analysis and prints the results.
 package driver
 
 import (
@@ -10,6 +10,8 @@ import (
 	"io"
 	"os"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // The exit codes. A run that could not analyse everything still reports what it
@@ -56,7 +58,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	case errors.Is(err, flag.ErrHelp):
 		return exitClean
 	case err != nil:
-		fmt.Fprintf(env.Stderr, "deliverylint: %s\n", oneLine(err))
+		fmt.Fprintf(env.Stderr, "deliverylint: %s\n", runner.OneLine(err))
 		return exitFailed
 	}
 	return code

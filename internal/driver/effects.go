@@ -20,20 +20,20 @@ func runEffects(ctx context.Context, env Env, args []string) (int, error) {
 	switch {
 	case err != nil:
 		return exitFailed, err
-	case len(opts.patterns) != 1:
+	case len(opts.Patterns) != 1:
 		return exitFailed, errors.New("effects takes one package or FILE:LINE")
 	}
-	if m := fileLine.FindStringSubmatch(opts.patterns[0]); m != nil {
+	if m := fileLine.FindStringSubmatch(opts.Patterns[0]); m != nil {
 		line, err := strconv.Atoi(m[2])
 		if err != nil {
 			return exitFailed, err
 		}
 		return effectsAt(ctx, env, opts, m[1], line)
 	}
-	if strings.HasSuffix(opts.patterns[0], ".go") {
-		return exitFailed, fmt.Errorf("%s: effects takes a package or FILE:LINE", opts.patterns[0])
+	if strings.HasSuffix(opts.Patterns[0], ".go") {
+		return exitFailed, fmt.Errorf("%s: effects takes a package or FILE:LINE", opts.Patterns[0])
 	}
-	problems, err := views(ctx, env, opts, opts.dir, func(v *view) { v.printEffects(env.Stdout) })
+	problems, err := views(ctx, opts, opts.Dir, func(v *view) { v.printEffects(env.Stdout) })
 	if err != nil {
 		return exitFailed, err
 	}
@@ -44,7 +44,7 @@ func runEffects(ctx context.Context, env Env, args []string) (int, error) {
 func effectsAt(ctx context.Context, env Env, opts options, file string, line int) (int, error) {
 	abs := file
 	if !filepath.IsAbs(abs) {
-		abs = filepath.Join(opts.dir, file)
+		abs = filepath.Join(opts.Dir, file)
 	}
 	source, err := os.ReadFile(abs)
 	if err != nil {
@@ -54,10 +54,10 @@ func effectsAt(ctx context.Context, env Env, opts options, file string, line int
 	if line < 1 || line > len(lines) {
 		return exitFailed, fmt.Errorf("%s has %d lines", file, len(lines))
 	}
-	opts.tests = opts.tests || strings.HasSuffix(file, "_test.go")
-	opts.patterns = []string{"."}
+	opts.Tests = opts.Tests || strings.HasSuffix(file, "_test.go")
+	opts.Patterns = []string{"."}
 	q := &question{file: filepath.ToSlash(abs), line: line, source: strings.TrimSpace(lines[line-1])}
-	problems, err := views(ctx, env, opts, filepath.Dir(abs), func(v *view) { q.answer(env.Stdout, v) })
+	problems, err := views(ctx, opts, filepath.Dir(abs), func(v *view) { q.answer(env.Stdout, v) })
 	if err != nil {
 		return exitFailed, err
 	}

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // verdicts are the steps at a line and what a rule made of them.
@@ -26,11 +28,11 @@ type verdicts struct {
 
 // judge prints what a rule made of the line. Of a rule that met nothing there, only
 // the first says so.
-func (q *question) judge(w io.Writer, v *view, r rule, first bool) {
+func (q *question) judge(w io.Writer, v *view, r analyzers.Rule, first bool) {
 	trace := &paths.Trace{At: q.at}
 	r.Trace(v.program, trace)
 	var capped []string
-	found, err := check(r, v.program, func(symbol string) {
+	found, err := runner.Check(r, v.program, func(symbol string) {
 		capped = append(capped, explain.Title(v.program.Program, v.program.IR.Funcs[symbol]))
 	})
 	met := first || len(trace.Steps) > 0 || slices.ContainsFunc(found, func(f finding.Finding) bool { return q.in(&f) })
@@ -43,7 +45,7 @@ func (q *question) judge(w io.Writer, v *view, r rule, first bool) {
 		return
 	}
 	d := &verdicts{q: q, v: v, rule: r.Name, found: found}
-	d.kept = keep(v.set, v.job, v.res, slices.Clone(found), nil)
+	d.kept = v.module.Suppress(slices.Clone(found))
 	d.print(w, trace.Steps)
 	if len(capped) > 0 {
 		fmt.Fprintf(w, "  given up on: %s\n", given(capped))

@@ -40,7 +40,7 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 		return exitFailed, err
 	}
 	list := []handler{}
-	problems, err := views(ctx, env, opts, opts.dir, func(v *view) { list = append(list, v.handlers()...) })
+	problems, err := views(ctx, opts, opts.Dir, func(v *view) { list = append(list, v.handlers()...) })
 	if err != nil {
 		return exitFailed, err
 	}
@@ -93,7 +93,7 @@ func (v *view) handler(symbol string, h handlers.Handler, found string) (handler
 		ack += ", by item"
 	}
 	return handler{
-		File: v.opts.paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
+		File: v.opts.Paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
 		Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
 		Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.program.Program, symbol)),
 	}, true
@@ -127,7 +127,7 @@ func writeHandlers(w io.Writer, list []handler) error {
 
 // complain prints what kept code from being read, and returns the exit code.
 func complain(env Env, opts options, problems []report.Problem) int {
-	paths := opts.paths()
+	paths := opts.Paths()
 	for _, p := range problems {
 		text := p.Message
 		if p.File != "" {

@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -10,37 +9,22 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/baseline"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/report"
-	"github.com/deliverylint/deliverylint/internal/settings"
+	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // options are the flags of a run.
 type options struct {
-	dir             string
-	tags            string
-	tests           bool
-	enable, disable string
-	format          string
-	formatGiven     bool
-	outputs         outputs
-	tier            string
-	context         int
-	config          string
-	all             bool
-	stats           bool
-	fix, diff       bool
-	unsafeFixes     bool
-	changed         bool
-	version         bool
-	patterns        []string
-	// newFrom and baseline say which findings are left out; known is what stands
-	// in the baseline.
-	newFrom, baseline string
-	known             *baseline.File
-	// overlay are files that are read in the place of those on disk.
-	overlay map[string][]byte
+	runner.Config
+	format      string
+	formatGiven bool
+	outputs     outputs
+	tier        string
+	context     int
+	stats       bool
+	fix, diff   bool
+	unsafeFixes bool
+	version     bool
 }
 
 // parseOptions reads flags and patterns.
@@ -52,6 +36,7 @@ func parseOptions(env Env, name string, args []string, usage func(io.Writer)) (o
 		return o, err
 	}
 	set.Visit(func(f *flag.Flag) { o.formatGiven = o.formatGiven || f.Name == "f" })
+	o.ErrorsOnly, o.KeepSources = o.tier == string(finding.Error), o.fix
 	return o, o.check()
 }
 
@@ -74,6 +59,7 @@ func parseView(env Env, name string, args []string, formats ...string) (options,
 // parse reads the flags of a set and patterns. Flags may stand behind patterns
 // too.
 func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io.Writer)) error {
+	o.Env, o.Progress = env.Environ, newProgress(env).show
 	set.SetOutput(io.Discard)
 	for len(args) > 0 {
 		err := set.Parse(args)
@@ -85,11 +71,11 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 		}
 		args = set.Args()
 		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
-			o.patterns, args = append(o.patterns, args[0]), args[1:]
+			o.Patterns, args = append(o.Patterns, args[0]), args[1:]
 		}
 	}
-	if !filepath.IsAbs(o.dir) {
-		o.dir = filepath.Join(env.Dir, o.dir)
+	if !filepath.IsAbs(o.Dir) {
+		o.Dir = filepath.Join(env.Dir, o.Dir)
 	}
 	return nil
 }
@@ -100,8 +86,8 @@ func (o *options) register(set *flag.FlagSet) {
 	set.StringVar(&o.format, "f", "text", "")
 	set.Var(&o.outputs, "o", "")
 	set.StringVar(&o.tier, "tier", string(finding.Warning), "")
-	set.StringVar(&o.newFrom, "new-from", "", "")
-	set.StringVar(&o.baseline, "baseline", "", "")
+	set.StringVar(&o.NewFrom, "new-from", "", "")
+	set.StringVar(&o.Baseline, "baseline", "", "")
 	set.IntVar(&o.context, "c", 0, "")
 	set.BoolVar(&o.stats, "stats", false, "")
 	set.BoolVar(&o.fix, "fix", false, "")
@@ -112,14 +98,14 @@ func (o *options) register(set *flag.FlagSet) {
 
 // registerReading adds the flags that say what is read and which rules run.
 func (o *options) registerReading(set *flag.FlagSet) {
-	set.StringVar(&o.dir, "C", ".", "")
-	set.StringVar(&o.tags, "tags", "", "")
-	set.BoolVar(&o.tests, "test", false, "")
-	set.StringVar(&o.enable, "enable", "", "")
-	set.StringVar(&o.disable, "disable", "", "")
-	set.StringVar(&o.config, "config", "", "")
-	set.BoolVar(&o.all, "all", false, "")
-	set.BoolVar(&o.changed, "changed", false, "")
+	set.StringVar(&o.Dir, "C", ".", "")
+	set.StringVar(&o.Tags, "tags", "", "")
+	set.BoolVar(&o.Tests, "test", false, "")
+	set.Func("enable", "", func(list string) error { o.Enable = split(list); return nil })
+	set.Func("disable", "", func(list string) error { o.Disable = split(list); return nil })
+	set.StringVar(&o.SettingsFile, "config", "", "")
+	set.BoolVar(&o.All, "all", false, "")
+	set.BoolVar(&o.Changed, "changed", false, "")
 }
 
 func (o *options) check() error {
@@ -138,19 +124,7 @@ func (o *options) check() error {
 	if o.formatGiven || len(o.outputs) == 0 {
 		o.outputs = append(outputs{{o.format, standard}}, o.outputs...)
 	}
-	return o.outputs.check(o.dir)
-}
-
-// paths says how file names are printed.
-func (o *options) paths() report.Paths {
-	return report.Paths{Dir: o.dir, Root: workspaceRoot(o.dir)}
-}
-
-// repo prints file names relative to the root of the repository, or to the
-// working directory where there is none.
-func (o *options) repo() report.Paths {
-	root := settings.Nearest(o.dir, ".git")
-	return report.Paths{Dir: cmp.Or(root, o.dir), Root: cmp.Or(root, workspaceRoot(o.dir))}
+	return o.outputs.check(o.Dir)
 }
 
 // flagError adds where to look to what the flag package says.

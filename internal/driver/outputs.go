@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // standard is the file name that stands for standard output.
@@ -84,16 +85,16 @@ func (o outputs) standard() string {
 	return o[i].format
 }
 
-// write writes the report to all its places. It is rendered in every format
+// writeOutputs writes the report to all its places. It is rendered in every format
 // first, so that what can't be leaves no file behind.
-func (out *outcome) write(env Env, opts options) error {
+func writeOutputs(env Env, opts options, out *runner.Result) error {
 	texts := make([]bytes.Buffer, len(opts.outputs))
 	for i, o := range opts.outputs {
-		writer, err := report.New(o.format, out.reportOptions(env, opts, o))
+		writer, err := report.New(o.format, reportOptions(env, opts, o))
 		if err != nil {
 			return err
 		}
-		if err := writer.Write(&texts[i], &report.Report{Findings: out.findings, Problems: out.problems}); err != nil {
+		if err := writer.Write(&texts[i], &report.Report{Findings: out.Findings, Problems: out.Problems}); err != nil {
 			return fmt.Errorf("writing the report as %s: %w", o.format, err)
 		}
 	}
@@ -104,17 +105,17 @@ func (out *outcome) write(env Env, opts options) error {
 			}
 			continue
 		}
-		if err := atomicfile.WriteFile(o.path(opts.dir), texts[i].Bytes()); err != nil {
+		if err := atomicfile.WriteFile(o.path(opts.Dir), texts[i].Bytes()); err != nil {
 			return fmt.Errorf("-o %s=%s: %w", o.format, o.file, err)
 		}
 	}
 	return nil
 }
 
-func (out *outcome) reportOptions(env Env, opts options, o output) report.Options {
+func reportOptions(env Env, opts options, o output) report.Options {
 	info, _ := debug.ReadBuildInfo()
 	options := report.Options{
-		Paths: opts.paths(), Repo: opts.repo(), Version: release(info),
+		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(info),
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile,
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
@@ -14,7 +16,7 @@ func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 // color reports whether the report is coloured: on a terminal, unless NO_COLOR
 // is set or the terminal is a dumb one.
 func (e Env) color() bool {
-	return e.StdoutTerminal && lookup(e.Environ, "NO_COLOR") == "" && lookup(e.Environ, "TERM") != "dumb"
+	return e.StdoutTerminal && runner.Getenv(e.Environ, "NO_COLOR") == "" && runner.Getenv(e.Environ, "TERM") != "dumb"
 }
 
 // patience is how long a run stays silent before it says what it is doing.
@@ -32,7 +34,11 @@ type progress struct {
 func newProgress(env Env) *progress { return &progress{env: env, start: env.Now()} }
 
 func (p *progress) show(text string) {
-	if !p.env.StderrTerminal || lookup(p.env.Environ, "TERM") == "dumb" {
+	if text == "" {
+		p.stop()
+		return
+	}
+	if !p.env.StderrTerminal || runner.Getenv(p.env.Environ, "TERM") == "dumb" {
 		return
 	}
 	p.mu.Lock()

@@ -4,13 +4,12 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
@@ -18,7 +17,7 @@ import (
 // known of it.
 type view struct {
 	opts    options
-	job     job
+	module  *runner.Module
 	set     *settings.Settings
 	res     *load.Result
 	program *engine.Result
@@ -26,69 +25,17 @@ type view struct {
 	targets map[string]bool
 }
 
-// views shows the modules that the patterns reach one after the other. at is
-// the directory that the patterns are relative to.
-func views(ctx context.Context, env Env, opts options, at string, show func(*view)) ([]report.Problem, error) {
-	if err := checkDir(at); err != nil {
-		return nil, err
-	}
-	there := opts
-	there.dir = at
-	list, unread, err := jobs(there, env.Environ)
-	if err != nil {
-		return nil, err
-	}
-	cat, err := catalog.Builtin()
-	if err != nil {
-		return nil, fmt.Errorf("reading what libraries mean: %w", err)
-	}
-	out := new(outcome)
-	for _, e := range unread {
-		out.problems = append(out.problems, problem(e))
-	}
-	var failures []error
-	for _, j := range list {
-		v, errs, err := newView(ctx, env, opts, j, cat)
-		if err != nil {
-			failures = append(failures, err)
-			out.problems = append(out.problems, report.Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: oneLine(err)})
-			continue
-		}
-		for _, e := range errs {
-			out.problems = append(out.problems, problem(e))
+// views calls show for each module that the patterns, relative to at, reach.
+func views(ctx context.Context, opts options, at string, show func(*view)) ([]report.Problem, error) {
+	return runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
+		v := &view{opts: opts, module: m, set: m.Settings, res: m.Loaded, program: m.Program, targets: map[string]bool{}}
+		for _, p := range m.Loaded.Packages {
+			if p.Target {
+				v.targets[p.Path] = true
+			}
 		}
 		show(v)
-	}
-	if len(failures) == len(list) {
-		return nil, failures[0]
-	}
-	out.finish()
-	return out.problems, ctx.Err()
-}
-
-func newView(ctx context.Context, env Env, opts options, j job, cat *catalog.Catalog) (*view, []load.Error, error) {
-	set, err := configure(cat, opts, j.dir)
-	if err != nil {
-		return nil, nil, err
-	}
-	bar := newProgress(env)
-	defer bar.stop()
-	res, err := loadPackages(ctx, env, opts, j, set, bar)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := set.Resolve(res.Types); err != nil {
-		return nil, nil, err
-	}
-	v := &view{opts: opts, job: j, set: set, res: res, targets: map[string]bool{}}
-	for _, p := range res.Packages {
-		if p.Target {
-			v.targets[p.Path] = true
-		}
-	}
-	program, errs := buildProgram(res, set.Catalog)
-	v.program = program
-	return v, slices.Concat(res.Errors, errs), nil
+	})
 }
 
 // functions are those that stand in the source, in its order, instances of one
@@ -109,6 +56,6 @@ func (v *view) functions(want func(*ir.Func) bool) []*ir.Func {
 
 // place is file:line as it is printed.
 func (v *view) place(pos ir.Position) string {
-	paths := v.opts.paths()
+	paths := v.opts.Paths()
 	return fmt.Sprintf("%s:%d", paths.Show(filepath.FromSlash(pos.File)), pos.Line)
 }

@@ -1,4 +1,4 @@
-package driver
+package runner
 
 import (
 	"errors"
@@ -10,14 +10,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/load"
 )
 
-// changedJobs are the loads for files that have changed: all of each module that has one,
-// since what an interface stands for may be anywhere in it.
-func changedJobs(opts options) ([]job, error) {
+// changedJobs returns a job for each module with a changed file. The whole module is
+// loaded, since an interface may be implemented anywhere in it.
+func changedJobs(cfg Config) ([]job, error) {
 	files := map[string][]string{}
 	var roots []string
-	for _, name := range opts.patterns {
+	for _, name := range cfg.Patterns {
 		if !filepath.IsAbs(name) {
-			name = filepath.Join(opts.dir, name)
+			name = filepath.Join(cfg.Dir, name)
 		}
 		r := root(filepath.Dir(name), "go.mod")
 		if r == "" {
@@ -33,16 +33,16 @@ func changedJobs(opts options) ([]job, error) {
 	for _, r := range roots {
 		list = append(list, job{dir: r, patterns: []string{everything}, whole: true, changed: files[r]})
 	}
-	if len(opts.patterns) == 0 {
+	if len(cfg.Patterns) == 0 {
 		return nil, errors.New("-changed wants the names of files")
 	}
 	return list, nil
 }
 
-// concerned are the packages that a change of files is about: those that hold them, and
-// all that import these, directly or not. A change of what is no Go file (go.mod, the
-// settings) is about every package. It is nil where no files are named.
-func (j job) concerned(res *load.Result) map[string]bool {
+// affected returns the packages that contain a changed file and their transitive
+// importers. A non-Go file at the module root affects every package. The result is nil
+// if j has no changed files.
+func (j job) affected(res *load.Result) map[string]bool {
 	if j.changed == nil {
 		return nil
 	}
@@ -67,9 +67,9 @@ func (j job) concerned(res *load.Result) map[string]bool {
 }
 
 // onlyIn leaves out the findings of other packages.
-func onlyIn(concerned map[string]bool, found []finding.Finding) []finding.Finding {
-	if concerned == nil {
+func onlyIn(affected map[string]bool, found []finding.Finding) []finding.Finding {
+	if affected == nil {
 		return found
 	}
-	return slices.DeleteFunc(found, func(f finding.Finding) bool { return !concerned[f.Package] })
+	return slices.DeleteFunc(found, func(f finding.Finding) bool { return !affected[f.Package] })
 }

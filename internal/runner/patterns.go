@@ -1,4 +1,4 @@
-package driver
+package runner
 
 import (
 	"fmt"
@@ -30,34 +30,34 @@ const everything = "./..."
 // jobs are the loads that the patterns ask for: one where dir lies in a module
 // or workspace, else one for each module below dir. The errors are folders that
 // could not be searched for modules.
-func jobs(opts options, environ []string) ([]job, []load.Error, error) {
-	if opts.changed {
-		list, err := changedJobs(opts)
+func jobs(cfg Config) ([]job, []load.Error, error) {
+	if cfg.Changed {
+		list, err := changedJobs(cfg)
 		return list, nil, err
 	}
-	patterns := opts.patterns
+	patterns := cfg.Patterns
 	if len(patterns) == 0 {
 		patterns = []string{everything}
 	}
-	if work := workFile(opts.dir, environ); work != "" {
-		wide, err := widen(opts.dir, work, patterns)
-		return []job{{dir: opts.dir, patterns: wide, whole: isWhole(opts.dir, filepath.Dir(work), patterns)}}, nil, err
+	if work := workFile(cfg.Dir, cfg.Env); work != "" {
+		wide, err := widen(cfg.Dir, work, patterns)
+		return []job{{dir: cfg.Dir, patterns: wide, whole: isWhole(cfg.Dir, filepath.Dir(work), patterns)}}, nil, err
 	}
-	roots, errs, err := modules(opts.dir, environ)
+	roots, errs, err := modules(cfg.Dir, cfg.Env)
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(roots) == 1 && roots[0] == opts.dir {
-		return []job{{dir: opts.dir, patterns: patterns, whole: isWhole(opts.dir, moduleRoot(opts.dir), patterns)}}, errs, nil
+	if len(roots) == 1 && roots[0] == cfg.Dir {
+		return []job{{dir: cfg.Dir, patterns: patterns, whole: isWhole(cfg.Dir, ModuleRoot(cfg.Dir), patterns)}}, errs, nil
 	}
 	var list []job
 	for _, root := range roots {
-		if inside := patternsIn(opts.dir, root, patterns); len(inside) > 0 {
+		if inside := patternsIn(cfg.Dir, root, patterns); len(inside) > 0 {
 			list = append(list, job{dir: root, patterns: inside, whole: isWhole(root, root, inside)})
 		}
 	}
 	if len(list) == 0 {
-		return nil, nil, fmt.Errorf("no module below %s holds %s", opts.dir, strings.Join(patterns, " "))
+		return nil, nil, fmt.Errorf("no module below %s holds %s", cfg.Dir, strings.Join(patterns, " "))
 	}
 	return list, errs, nil
 }
@@ -69,7 +69,7 @@ func isWhole(dir, root string, patterns []string) bool {
 
 // workFile is the go.work file in force, "" if there is none.
 func workFile(dir string, environ []string) string {
-	switch set := lookup(environ, "GOWORK"); set {
+	switch set := Getenv(environ, "GOWORK"); set {
 	case "off":
 		return ""
 	case "":

@@ -1,4 +1,4 @@
-package driver
+package runner
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
-// coverage is what a run has read of one module.
+// coverage records which packages one job reported on.
 type coverage struct {
 	settings *settings.Settings
 	// packages are those that the patterns name.
@@ -20,26 +20,26 @@ type coverage struct {
 	modules map[string]bool
 }
 
-// covers says what a run has read and reported of a module: the packages that the patterns
-// name, of these only the concerned ones where a change is asked about.
-func covers(s *settings.Settings, j job, res *load.Result, concerned map[string]bool) coverage {
+// newCoverage returns the coverage of j. If affected is not nil, only those packages
+// count.
+func newCoverage(s *settings.Settings, j job, res *load.Result, affected map[string]bool) coverage {
 	c := coverage{s, map[string]bool{}, map[string]bool{}}
 	for _, p := range res.Packages {
-		if !p.Target || concerned != nil && !concerned[p.Path] {
+		if !p.Target || affected != nil && !affected[p.Path] {
 			continue
 		}
 		c.packages[p.Path] = true
-		if j.whole && concerned == nil && p.Module != "" {
+		if j.whole && affected == nil && p.Module != "" {
 			c.modules[p.Module] = true
 		}
 	}
 	return c
 }
 
-// sure reports whether a run would have found what an entry of a baseline tells
-// of. Where something could not be analysed, nobody knows.
-func (out *outcome) sure(e baseline.Entry) bool {
-	if len(out.problems) > 0 {
+// Covers reports whether the run would have produced the finding of e if it still
+// existed. After any problem, that is unknown.
+func (out *Result) Covers(e baseline.Entry) bool {
+	if len(out.Problems) > 0 {
 		return false
 	}
 	for _, c := range out.covered {
@@ -50,8 +50,8 @@ func (out *outcome) sure(e baseline.Entry) bool {
 	return false
 }
 
-// tells reports whether findings about a baseline are wanted.
-func (out *outcome) tells() bool {
+// reportsStale reports whether findings about stale baseline entries are enabled.
+func (out *Result) reportsStale() bool {
 	return slices.ContainsFunc(out.covered, func(c coverage) bool { return c.settings.Runs(finding.BaselineName) })
 }
 

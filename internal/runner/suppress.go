@@ -1,4 +1,4 @@
-package driver
+package runner
 
 import (
 	"slices"
@@ -9,11 +9,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
-// keep applies the ignore comments and the settings to the findings of a
-// module, and adds what is wrong with the comments. failed is what analysis
-// could not do. A comment that silences nothing is reported only where all of
-// the module was read: what a call reaches may lie elsewhere.
-func keep(s *settings.Settings, j job, res *load.Result, found []finding.Finding, failed []load.Error) []finding.Finding {
+// suppress applies ignore comments and settings to the findings of a job, and adds
+// findings for invalid comments. An unused comment is reported only if the whole
+// module was analyzed and its package has no errors.
+func suppress(s *settings.Settings, j job, res *load.Result, found []finding.Finding, failed []load.Error) []finding.Finding {
 	ignores := finding.NewIgnores(settings.Names(analyzers.All()))
 	files := map[string]*load.Package{}
 	for _, p := range res.Packages {

@@ -1,4 +1,4 @@
-package driver
+package runner
 
 import (
 	"errors"
@@ -11,11 +11,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/load"
 )
 
-// modules are the directories to load packages from: dir itself where it lies
-// in a module, else the modules below it, with what could not be read on the
-// way.
+// modules returns dir if it is inside a module, and otherwise the modules below it,
+// with errors for unreadable directories.
 func modules(dir string, environ []string) ([]string, []load.Error, error) {
-	if root(dir, "go.mod") != "" || lookup(environ, "GO111MODULE") == "off" {
+	if root(dir, "go.mod") != "" || Getenv(environ, "GO111MODULE") == "off" {
 		return []string{dir}, nil, nil
 	}
 	found, errs := load.Modules(dir)
@@ -28,8 +27,8 @@ func modules(dir string, environ []string) ([]string, []load.Error, error) {
 	return nil, nil, fmt.Errorf("no go.mod in %s, above it or below it", dir)
 }
 
-// checkDir says what is wrong with the directory to run in.
-func checkDir(dir string) error {
+// CheckDir returns an error unless dir is a directory.
+func CheckDir(dir string) error {
 	info, err := os.Stat(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -67,8 +66,8 @@ func workspaceRoot(dir string) string {
 	return dir
 }
 
-// lookup reads a variable of an environment; the last setting counts.
-func lookup(environ []string, name string) string {
+// Getenv returns the last value of a variable in environ.
+func Getenv(environ []string, name string) string {
 	for i := len(environ) - 1; i >= 0; i-- {
 		if value, ok := strings.CutPrefix(environ[i], name+"="); ok {
 			return value

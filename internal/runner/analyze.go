@@ -1,10 +1,11 @@
-package driver
+package runner
 
 import (
 	"context"
 	"fmt"
 	"runtime/debug"
 
+	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/explain"
@@ -16,7 +17,7 @@ import (
 // analyze makes the effect graphs of what was loaded, links them and runs the
 // rules. A rule that panics is an error of the run; the others go on. all walks
 // the functions too in which no known library is reached.
-func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []rule, all bool) ([]finding.Finding, *engine.Result, []load.Error, Stats) {
+func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []analyzers.Rule, all bool) ([]finding.Finding, *engine.Result, []load.Error, Stats) {
 	program, errs := buildProgram(res, cat)
 	if all {
 		program.Summary = program.Summary.WithAllRelevant()
@@ -24,7 +25,7 @@ func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []r
 	var found []finding.Finding
 	capped := map[string]bool{}
 	for _, r := range list {
-		fs, err := check(r, program, func(symbol string) { capped[symbol] = true })
+		fs, err := Check(r, program, func(symbol string) { capped[symbol] = true })
 		if err != "" {
 			errs = append(errs, load.Error{Message: err})
 		}
@@ -83,7 +84,8 @@ func units(res *load.Result) []*lower.Unit {
 	return out
 }
 
-func check(r rule, p *engine.Result, capped func(symbol string)) (found []finding.Finding, err string) {
+// Check runs one rule and converts a panic into an error message.
+func Check(r analyzers.Rule, p *engine.Result, capped func(symbol string)) (found []finding.Finding, err string) {
 	defer func() {
 		if x := recover(); x != nil {
 			err = fmt.Sprintf("%s failed: %v\n%s", r.Name, x, debug.Stack())

@@ -1,0 +1,152 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/settings"
+)
+
+// loadPackages loads the packages of one module.
+func loadPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (*load.Result, error) {
+	return load.Load(ctx, load.Config{
+		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, Overlay: cfg.Overlay,
+		Candidate: lower.MayNeedBodies(s.Catalog),
+		Bodies:    lower.NeedsBodies(s.Catalog),
+		Progress:  func(done, total int) { cfg.progress(fmt.Sprintf("reading packages, %d of %d", done, total)) },
+	})
+}
+
+// targets counts the target packages. Test variants are not counted separately.
+func targets(res *load.Result) int {
+	paths := map[string]bool{}
+	for _, p := range res.Packages {
+		if p.Target {
+			paths[strings.TrimSuffix(p.Path, "_test")] = true
+		}
+	}
+	return len(paths)
+}
+
+// Inspect calls visit for each module that the patterns reach, without running the
+// rules. The patterns are relative to the directory at.
+func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]report.Problem, error) {
+	if err := CheckDir(at); err != nil {
+		return nil, err
+	}
+	there := cfg
+	there.Dir = at
+	list, unread, err := jobs(there)
+	if err != nil {
+		return nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, err
+	}
+	out := new(Result)
+	for _, e := range unread {
+		out.Problems = append(out.Problems, problem(e))
+	}
+	var failures []error
+	for _, j := range list {
+		m, errs, err := buildModule(ctx, cfg, j, cat)
+		if err != nil {
+			failures = append(failures, err)
+			out.Problems = append(out.Problems, report.Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+			continue
+		}
+		for _, e := range errs {
+			out.Problems = append(out.Problems, problem(e))
+		}
+		visit(m)
+	}
+	if len(failures) == len(list) {
+		return nil, failures[0]
+	}
+	out.finish()
+	return out.Problems, ctx.Err()
+}
+
+// A Module is a loaded and linked module or workspace.
+type Module struct {
+	Settings *settings.Settings
+	Loaded   *load.Result
+	Program  *engine.Result
+
+	job job
+}
+
+// Suppress returns the findings that remain after ignore comments and settings are applied.
+func (m *Module) Suppress(found []finding.Finding) []finding.Finding {
+	return suppress(m.Settings, m.job, m.Loaded, found, nil)
+}
+
+func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (*Module, []load.Error, error) {
+	set, err := configure(cat, cfg, j.dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer cfg.progress("")
+	res, err := loadPackages(ctx, cfg, j, set)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := set.Resolve(res.Types); err != nil {
+		return nil, nil, err
+	}
+	program, errs := buildProgram(res, set.Catalog)
+	return &Module{set, res, program, j}, slices.Concat(res.Errors, errs), nil
+}
+
+// CheckSettings validates the settings of each module that the patterns reach
+// against its code. It returns the valid files, with "" for a module that has
+// none, and notes about the entries that it could not verify.
+func CheckSettings(ctx context.Context, cfg Config) (files, notes []string, err error) {
+	list, _, err := jobs(cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, nil, err
+	}
+	var errs []error
+	for _, j := range list {
+		file, more, err := checkSettings(ctx, cfg, cat, j)
+		notes, errs = append(notes, more...), append(errs, err)
+		if err == nil && !slices.Contains(files, file) {
+			files = append(files, file)
+		}
+	}
+	return files, notes, errors.Join(errs...)
+}
+
+func checkSettings(ctx context.Context, cfg Config, cat *catalog.Catalog, j job) (file string, notes []string, err error) {
+	s, err := configure(cat, cfg, j.dir)
+	if err != nil || s.Config == nil {
+		return "", nil, err
+	}
+	defer cfg.progress("")
+	res, err := loadPackages(ctx, cfg, j, s)
+	if err != nil {
+		return "", nil, err
+	}
+	if err := s.Resolve(res.Types); err != nil {
+		return "", nil, err
+	}
+	for _, n := range s.Unread(res.Types) {
+		notes = append(notes, fmt.Sprintf("%s: no code here imports %s: whether it has %s is not known", n.Source, n.Symbol.Package, n.Symbol.Name))
+	}
+	return s.Config.File, notes, nil
+}

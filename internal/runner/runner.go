@@ -1,0 +1,176 @@
+// Package runner analyzes whole modules. It knows nothing of flags, terminals or
+// output formats, and writes no files.
+//
+// [Analyze] turns the patterns into jobs, one for each module or workspace. For
+// each job it reads the settings, loads the packages, runs the rules, applies
+// ignore comments and suggests fixes. A job that fails becomes a problem in the
+// result and does not stop the others. [Result.Filter] then removes the findings
+// that the caller did not ask for, and [Result.PlanFixes] verifies a set of fixes
+// by analyzing the edited code.
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/baseline"
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/load"
+	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/settings"
+)
+
+// Result is the combined outcome of all jobs.
+type Result struct {
+	Findings []finding.Finding
+	Problems []report.Problem
+	// FixErrors are the crashes of fix generators.
+	FixErrors []error
+	// Packages is the number of packages reported on.
+	Packages int
+	Stats    Stats
+	// Baselined and Unchanged count the findings that Filter removed because of
+	// Config.Baseline and Config.NewFrom.
+	Baselined, Unchanged int
+
+	baseline *baseline.File
+	sources  []*fix.Package // packages that fixes may edit
+	covered  []coverage     // one for each job
+}
+
+// Analyze analyzes every module that the patterns reach. The result is not yet
+// filtered.
+func Analyze(ctx context.Context, cfg Config) (*Result, error) {
+	out := new(Result)
+	if err := out.prepare(ctx, cfg); err != nil {
+		return nil, err
+	}
+	list, unread, err := jobs(cfg)
+	if err != nil {
+		return nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range unread {
+		out.Problems = append(out.Problems, problem(e))
+	}
+	if err := out.run(ctx, cfg, list, cat); err != nil {
+		return nil, err
+	}
+	out.finish()
+	return out, nil
+}
+
+// run runs the jobs in turn. It fails only if the settings are invalid or no job
+// succeeds. One of several modules may have no packages, such as a module of tools.
+func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) error {
+	var failures, empty []error
+	for _, j := range list {
+		set, err := configure(cat, cfg, j.dir)
+		if err != nil {
+			return err
+		}
+		err = out.runJob(ctx, cfg, j, set)
+		switch {
+		case err == nil:
+		case errors.Is(err, load.ErrNoPackages):
+			empty = append(empty, err)
+		default:
+			failures = append(failures, err)
+			out.Problems = append(out.Problems, report.Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+		}
+	}
+	if len(failures)+len(empty) == len(list) && len(list) > 0 {
+		return append(failures, empty...)[0]
+	}
+	return ctx.Err()
+}
+
+// runJob loads and analyzes the packages of j and adds the results to out.
+func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.Settings) error {
+	defer cfg.progress("")
+	start := time.Now()
+	res, err := loadPackages(ctx, cfg, j, set)
+	if err != nil {
+		return err
+	}
+	if err := set.Resolve(res.Types); err != nil {
+		return err
+	}
+	loaded := time.Now()
+	cfg.progress("analysing")
+	found, program, failed, stats := analyze(ctx, res, set.Catalog, set.Rules(), cfg.All)
+	stats.Phases = append([]Phase{{"load", loaded.Sub(start)}}, stats.Phases...)
+	if len(stats.Phases) == 1 {
+		stats.addPhase(Phase{"analyse", time.Now().Sub(loaded)})
+	}
+	affected := j.affected(res)
+	kept := onlyIn(affected, suppress(set, j, res, found, failed))
+	if len(kept) > 0 {
+		sources := fixable(res, program, set, cfg.Overlay)
+		out.FixErrors = append(out.FixErrors, suggestFixes(sources, kept)...)
+		if cfg.KeepSources {
+			out.sources = append(out.sources, sources...)
+		}
+	}
+	out.Findings = append(out.Findings, kept...)
+	for _, e := range slices.Concat(res.Errors, failed) {
+		if !set.Excludes(e.Pos.Filename, ModuleRoot(j.dir)) && (affected == nil || e.Package == "" || affected[e.Package]) {
+			out.Problems = append(out.Problems, problem(e))
+		}
+	}
+	out.covered = append(out.covered, newCoverage(set, j, res, affected))
+	if affected != nil {
+		out.Packages += len(affected)
+	} else {
+		out.Packages += targets(res)
+	}
+	out.Stats.add(stats)
+	return nil
+}
+
+// place matches the position prefix of a go command error, which is "-" if unknown.
+var place = regexp.MustCompile(`^(-|[^\s:]+:\d+(:\d+)?): `)
+
+func problem(e load.Error) report.Problem {
+	p := report.Problem{
+		File: e.Pos.Filename, Line: e.Pos.Line, Column: e.Pos.Column,
+		Message: place.ReplaceAllString(e.Message, ""),
+	}
+	if p.File == "" && e.Package != "" {
+		p.Message = e.Package + ": " + p.Message
+	}
+	return p
+}
+
+// finish sorts and deduplicates the results and assigns fingerprints.
+func (out *Result) finish() {
+	out.Findings = finding.Dedup(out.Findings)
+	finding.Fingerprint(out.Findings)
+	slices.SortFunc(out.Problems, func(a, b report.Problem) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
+			cmp.Compare(a.Column, b.Column), cmp.Compare(a.Message, b.Message))
+	})
+	out.Problems = slices.Compact(out.Problems)
+}
+
+// OneLine joins the lines of an error message.
+func OneLine(err error) string {
+	var lines []string
+	for _, line := range strings.Split(err.Error(), "\n") {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "; ")
+}
