@@ -163,23 +163,26 @@ func (p *Package) drop(decl *ast.FuncDecl) {
 // expression has no type, and returns the first such place. Not all of those
 // are reported as errors.
 func dropIllTyped(p *Package, errs []token.Pos) (first token.Pos) {
+	finder := invalidFinder{p.Info, map[types.Type]bool{}}
 	note := func(pos token.Pos) {
 		if !first.IsValid() || pos < first {
 			first = pos
 		}
 	}
 	eachFunc(p, func(decl *ast.FuncDecl) {
-		if pos := illTyped(p.Info, decl); pos.IsValid() {
+		if pos := finder.find(decl); pos.IsValid() {
 			note(pos)
 			p.drop(decl)
 		}
 	})
 	kept := p.Info.InitOrder[:0]
 	for _, init := range p.Info.InitOrder {
-		pos := illTyped(p.Info, init.Rhs)
+		pos := finder.find(init.Rhs)
 		switch {
 		case pos.IsValid():
 			note(pos)
+		case slices.ContainsFunc(init.Lhs, func(v *types.Var) bool { return finder.object(v) }):
+			note(init.Rhs.Pos())
 		case !holds(init.Rhs, errs):
 			kept = append(kept, init)
 		}
@@ -207,42 +210,5 @@ func holds(n ast.Node, positions []token.Pos) bool {
 	return false
 }
 
-// illTyped returns the position of the first expression below n without a type.
-func illTyped(info *types.Info, n ast.Node) (pos token.Pos) {
-	ast.Inspect(n, func(n ast.Node) bool {
-		ok := true
-		switch n := n.(type) {
-		case *ast.Ident:
-			ok = !invalidObject(info.Uses[n]) && !invalidObject(info.Defs[n])
-		case *ast.BadExpr, *ast.BadStmt, *ast.BadDecl:
-			ok = false
-		case *ast.RangeStmt:
-			ok = typed(info, n.X)
-		case *ast.CallExpr, *ast.SelectorExpr, *ast.IndexExpr, *ast.CompositeLit, *ast.UnaryExpr,
-			*ast.BinaryExpr, *ast.StarExpr, *ast.SliceExpr, *ast.FuncLit:
-			ok = typed(info, n.(ast.Expr))
-		}
-		if !ok && !pos.IsValid() {
-			pos = n.Pos()
-		}
-		return !pos.IsValid()
-	})
-	return pos
-}
 
-func typed(info *types.Info, e ast.Expr) bool {
-	tv, found := info.Types[e]
-	if sel, isSel := e.(*ast.SelectorExpr); isSel && !found {
-		return info.Uses[sel.Sel] != nil
-	}
-	return found && (tv.IsBuiltin() || tv.Type != nil && tv.Type.Underlying() != types.Typ[types.Invalid])
-}
 
-// invalidObject tells an object whose type is invalid because of an error.
-func invalidObject(obj types.Object) bool {
-	switch obj.(type) {
-	case nil, *types.PkgName, *types.Label, *types.Builtin:
-		return false
-	}
-	return obj.Type() == types.Typ[types.Invalid]
-}

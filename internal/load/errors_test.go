@@ -101,7 +101,7 @@ func lit() any { return a.V{} }
 
 func good() {}
 `, Config{})
-	wantStrings(t, "broken", brokenNames(find(t, res, "example.com/m/a")), "each", "list", "lit")
+	wantStrings(t, "broken", brokenNames(find(t, res, "example.com/m/a")), "each", "hand", "list", "lit")
 	wantStrings(t, "broken", brokenNames(find(t, res, "example.com/m/b")), "lit")
 }
 
