@@ -8,7 +8,7 @@ inputs:
     description: The folder to run in; without a module there, each module below it is read
     default: .
   packages:
-    description: The packages to lint, separated by spaces
+    description: The packages to lint, separated by spaces or newlines
     default: ./...
   new-from:
     description: Report only what touches lines changed since this revision, or since merge-base; needs a checkout with fetch-depth 0
@@ -17,13 +17,13 @@ inputs:
     description: A baseline file, relative to working-directory
     default: ""
   args:
-    description: More flags, one a line
+    description: More flags, one per line, as -flag, -flag=value or -flag value
     default: ""
   sarif:
     description: Write SARIF to this file too, relative to working-directory
     default: ""
   fail:
-    description: Whether findings fail the step; what can't be analysed always does
+    description: Whether findings fail the step, true or false; what can't be analysed always does
     default: "true"
 runs:
   using: composite
@@ -34,6 +34,8 @@ runs:
         ACTION_PATH: ${{ github.action_path }}
         GOFLAGS: ""
         GOWORK: "off"
+        # setup-go sets this to local, but the job's Go may be too old for the build.
+        GOTOOLCHAIN: auto
       run: go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/deliverylint" ./cmd/deliverylint
     - name: Lint
       shell: bash
@@ -46,15 +48,25 @@ runs:
         SARIF: ${{ inputs.sarif }}
         FAIL: ${{ inputs.fail }}
       run: |
+        case "$(tr -d '[:space:]' <<< "$FAIL" | tr '[:upper:]' '[:lower:]')" in
+          true | yes | on | 1 | "") fail=true ;;
+          false | no | off | 0) fail=false ;;
+          *) echo "::error::the input fail must be true or false"; exit 2 ;;
+        esac
         flags=(-C "$DIR" -o github=-)
         if [ -n "$NEW_FROM" ]; then flags+=(-new-from "$NEW_FROM"); fi
         if [ -n "$BASELINE" ]; then flags+=(-baseline "$BASELINE"); fi
         if [ -n "$SARIF" ]; then flags+=(-o "sarif=$SARIF"); fi
-        while IFS= read -r arg; do
+        flag_and_rest='^(-[-a-zA-Z]+)[[:space:]]+(.*)$'
+        while read -r arg; do
+          while [[ $arg =~ $flag_and_rest ]]; do
+            flags+=("${BASH_REMATCH[1]}")
+            arg=${BASH_REMATCH[2]}
+          done
           if [ -n "$arg" ]; then flags+=("$arg"); fi
-        done <<< "$ARGS"
-        read -r -a packages <<< "$PACKAGES"
+        done <<< "${ARGS//$'\r'/}"
+        read -r -a packages <<< "${PACKAGES//[[:space:]]/ }"
         code=0
         "$RUNNER_TEMP/deliverylint" "${flags[@]}" "${packages[@]}" || code=$?
-        if [ "$code" -eq 1 ] && [ "$FAIL" != "true" ]; then code=0; fi
+        if [ "$code" -eq 1 ] && [ "$fail" = false ]; then code=0; fi
         exit "$code"

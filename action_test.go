@@ -128,6 +128,8 @@ func TestActionFlags(t *testing.T) {
 		with map[string]string
 		want []string
 	}{
+		{map[string]string{"packages": "./a/...\r\n\t./b *\n", "args": " -tier error \r\n-test -config a b.yml\n-tags=a b"},
+			[]string{"-C", ".", "-o", "github=-", "-tier", "error", "-test", "-config", "a b.yml", "-tags=a b", "./a/...", "./b", "*"}},
 		{nil, []string{"-C", ".", "-o", "github=-", "./..."}},
 		{map[string]string{"packages": "./a ./b/...", "new-from": "merge-base", "baseline": "b c.yml", "fail": "false"},
 			[]string{"-C", ".", "-o", "github=-", "-new-from", "merge-base", "-baseline", "b c.yml", "./a", "./b/..."}},
@@ -137,6 +139,52 @@ func TestActionFlags(t *testing.T) {
 		out, code := a.step(t, 1, temp, test.with)
 		if got := strings.Split(strings.TrimSuffix(out, "|"), "|"); !slices.Equal(got, test.want) || code != 2 {
 			t.Errorf("%v: code %d, %q, want %q", test.with, code, got, test.want)
+		}
+	}
+}
+
+func TestActionFailInput(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte("#!/bin/sh\nexit 1\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for value, want := range map[string]int{"true": 1, "True": 1, "yes": 1, "": 1, "false": 0, "FALSE\n": 0, "no": 0, "ture": 2} {
+		if out, code := a.step(t, 1, temp, map[string]string{"fail": value}); code != want {
+			t.Errorf("fail: %q: exit code %d, want %d\n%s", value, code, want, out)
+		}
+	}
+}
+
+func TestActionBuildMaySwitchToolchain(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	if err := os.WriteFile(filepath.Join(temp, "go"), []byte("#!/bin/sh\necho $GOTOOLCHAIN\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", temp+string(os.PathListSeparator)+os.Getenv("PATH"))
+	t.Setenv("GOTOOLCHAIN", "local")
+	if out, _ := a.step(t, 0, temp, nil); out != "auto\n" {
+		t.Errorf("the build runs with GOTOOLCHAIN=%s", out)
+	}
+}
+
+// TestCIRecipes checks the documented recipes for settings that hide findings or cause warnings.
+func TestCIRecipes(t *testing.T) {
+	pages, err := filepath.Glob("docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	discouraged := regexp.MustCompile(`upload-sarif@v[1-3]\b|//nolint:publishoutsidetx //`)
+	for _, name := range append(pages, "README.md", "plugin/plugin.go", "cmd/deliverylint/doc.go") {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := string(data)
+		if found := discouraged.FindString(text); found != "" {
+			t.Errorf("%s recommends %s", name, found)
+		}
+		if strings.Contains(text, "max-same-issues") && !strings.Contains(text, "uniq-by-line: false") {
+			t.Errorf("%s configures golangci-lint without uniq-by-line: false", name)
 		}
 	}
 }

@@ -26,6 +26,7 @@
 //	issues:
 //	  max-same-issues: 0
 //	  max-issues-per-linter: 0
+//	  uniq-by-line: false
 //
 // The settings are those of .deliverylint.yml, but for one thing: golangci-lint
 // lowers the case of keys and cuts them at dots, so the entries of functions, types,

@@ -290,10 +290,11 @@
 // A comment on a line, above it, or on a declaration silences a rule there:
 //
 //	//deliverylint:ignore publishoutsidetx the event is a hint, readers poll
-//	//nolint:publishoutsidetx // the event is a hint, readers poll
 //	//nolint:deliverylint // this package only demonstrates
 //
-// On the package clause it silences the file. A comment that gives no reason, that
+// //nolint also accepts rule names, but golangci-lint warns that they are unknown linters.
+//
+// On the package clause a comment silences the file. A comment that gives no reason, that
 // is malformed, or that silences nothing is itself reported, as
 // deliverylint/directive; so is a declaration with a property that doesn't exist.
 package main

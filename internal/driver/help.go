@@ -26,7 +26,6 @@ Reports comments that are meant to silence a rule and are wrong: they name no
 rule or one that doesn't exist, give no reason, or silence nothing any more.
 
     //deliverylint:ignore publishoutsidetx the event is a hint, readers poll
-    //nolint:publishoutsidetx // the event is a hint, readers poll
     //nolint:deliverylint // this package only demonstrates
 
 A comment holds for the code that begins on its line, or on the line below it if
