@@ -20,7 +20,8 @@ const module = "github.com/deliverylint/deliverylint"
 // belongs nowhere.
 func layers() map[string][]string {
 	table := map[string][]string{
-		"internal/catalog":    {},
+		"internal/yamlfile":   {"internal/textfile"},
+		"internal/catalog":    {"internal/yamlfile"},
 		"internal/sqltext":    {},
 		"internal/limit":      {},
 		"internal/verdict":    {"internal/limit"},
@@ -30,7 +31,7 @@ func layers() map[string][]string {
 		"internal/migration":  {"internal/sqltext", "internal/textfile"},
 		"internal/changes":    {},
 		"internal/directive":  {},
-		"internal/baseline":   {"internal/finding"},
+		"internal/baseline":   {"internal/yamlfile", "internal/finding"},
 		"internal/fix":        {"internal/catalog", "internal/sqltext", "internal/finding"},
 		"internal/docgen":     {},
 		"internal/scaffold":   {},
@@ -38,7 +39,7 @@ func layers() map[string][]string {
 		"analyzers/*":         {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"analyzers":           {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
 		"analysistest":        {"analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
-		"internal/settings":   {"analyzers", "internal/engine", "internal/catalog", "internal/finding"},
+		"internal/settings":   {"internal/textfile", "internal/yamlfile", "analyzers", "internal/engine", "internal/catalog", "internal/finding"},
 		"test/servers":        {},
 		"internal/enginetest": {"internal/catalog"},
 		"plugin":              {"analyzers", "internal/settings", "internal/catalog"},

@@ -6,7 +6,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/goccy/go-yaml"
 
@@ -112,11 +114,23 @@ func (f *File) Bytes() ([]byte, error) {
 		b.WriteString(" []\n")
 		return []byte(b.String()), nil
 	}
-	text, err := yaml.MarshalWithOptions(entries, yaml.IndentSequence(false))
+	text, err := yaml.MarshalWithOptions(entries, yaml.IndentSequence(false), yaml.CustomMarshaler(marshalString))
 	if err != nil {
 		return nil, fmt.Errorf("encoding the baseline: %w", err)
 	}
 	b.WriteString("\n")
 	b.Write(text)
 	return []byte(b.String()), nil
+}
+
+// marshalString encodes s as the library does, but quotes the strings that would
+// not be read back unchanged, such as those with control characters.
+func marshalString(s string) ([]byte, error) {
+	text, err := yaml.Marshal(s)
+	var decoded struct{ Value string }
+	if err != nil || strings.ContainsFunc(s, unicode.IsControl) ||
+		yaml.Unmarshal(append([]byte("value: "), text...), &decoded) != nil || decoded.Value != s {
+		return []byte(strconv.Quote(s)), nil
+	}
+	return text, nil
 }

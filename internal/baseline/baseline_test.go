@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"maps"
 	"reflect"
 	"strings"
 	"testing"
@@ -44,6 +45,7 @@ func TestReadRejects(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                "b.yml:1: version: 1 is missing",
 		"findings: []\n":                  "b.yml:1: version: 1 is missing",
+		strings.Repeat("[", 100):          "b.yml:1: exceeds the limit of 32 levels of nesting",
 		"version: 2\n":                    "b.yml:1: version 2 is not known, only 1 is",
 		"version: 1\nrules: []\n":         "b.yml:2: unknown key rules (known: version, findings)",
 		"version: 1\nfindings: x\n":       "b.yml:2: findings: a list is wanted",
@@ -52,7 +54,7 @@ func TestReadRejects(t *testing.T) {
 		"version: [\n":                    "b.yml:1: ",
 		"version: 1\nfindings:\n- x\n":    "b.yml:3: ",
 		entry:                             "b.yml:3: state \"\" is neither todo nor accepted",
-		entry + "  state: done\n":         "b.yml:3: state \"done\" is neither todo nor accepted",
+		entry + "  state: done\n":         "b.yml:6: state \"done\" is neither todo nor accepted",
 		entry + "  state: accepted\n":     "b.yml:3: accepted without a reason: add reason, or make the state todo",
 		entry + "  state: todo\n  l: 1\n": "b.yml:7: unknown field \"l\" (known: rule, package, function, fingerprint, state, reason)",
 		entry + "  state: todo\n" + "- {rule: r/b, package: p, fingerprint: aa, state: todo}\n": "b.yml:7: aa stands twice, first in line 3",
@@ -124,6 +126,8 @@ func TestUpdate(t *testing.T) {
 
 func FuzzRead(f *testing.F) {
 	f.Add(two)
+	f.Add("\ufeff" + two)
+	f.Add(`{"version": 1, "findings": [{"rule": "r", "package": "p", "fingerprint": "1e3", "state": "todo", "function": "a\nb\e\0", "reason": "x\r\ty"}]}`)
 	f.Add("version: 1\nfindings: &x [*x]\n? {b}\n: c\n--- !t\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		file, err := Read("b.yml", []byte(text))
@@ -134,8 +138,18 @@ func FuzzRead(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Read("b.yml", again); err != nil {
+		reread, err := Read("b.yml", again)
+		if err != nil || !maps.Equal(entrySet(file), entrySet(reread)) {
 			t.Errorf("%q was written as\n%s%v", text, again, err)
 		}
 	})
+}
+
+func entrySet(f *File) map[Entry]bool {
+	set := map[Entry]bool{}
+	for _, e := range f.Entries {
+		e.Line = 0
+		set[e] = true
+	}
+	return set
 }

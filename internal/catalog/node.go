@@ -1,14 +1,13 @@
 package catalog
 
 import (
-	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
-	"github.com/goccy/go-yaml/token"
+
+	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
 // pair is one key of a mapping with its value.
@@ -20,52 +19,21 @@ type pair struct {
 
 // parseDocument parses one YAML document; nil stands for an empty one.
 func (p *problems) parseDocument(data []byte) ast.Node {
-	file, err := parseYAML(data)
+	bodies, err := yamlfile.Parse(data, parser.AllowDuplicateMapKey())
 	if err != nil {
-		p.addSyntax(err)
+		line, message := yamlfile.Locate(err, 1)
+		p.add(line, "%s", message)
+	}
+	if len(bodies) == 0 {
 		return nil
 	}
-	var body ast.Node
-	for _, doc := range file.Docs {
-		switch {
-		case doc.Body == nil:
-		case body != nil:
-			p.add(lineOf(doc.Body), "a second document in one file")
-		default:
-			body = doc.Body
-		}
+	if len(bodies) > 1 {
+		p.add(lineOf(bodies[1]), "a second document in one file")
 	}
-	return body
+	return bodies[0]
 }
 
-// parseYAML turns a panic of the parser on odd input into an error.
-func parseYAML(data []byte) (file *ast.File, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			file, err = nil, fmt.Errorf("not YAML: %v", r)
-		}
-	}()
-	return parser.ParseBytes(data, 0, parser.AllowDuplicateMapKey())
-}
-
-func (p *problems) addSyntax(err error) {
-	var at interface {
-		GetMessage() string
-		GetToken() *token.Token
-	}
-	if errors.As(err, &at) && at.GetToken() != nil && at.GetToken().Position != nil {
-		p.add(at.GetToken().Position.Line, "%s", at.GetMessage())
-		return
-	}
-	p.add(1, "%v", err)
-}
-
-func lineOf(n ast.Node) int {
-	if n == nil || n.GetToken() == nil || n.GetToken().Position == nil {
-		return 1
-	}
-	return n.GetToken().Position.Line
-}
+func lineOf(n ast.Node) int { return yamlfile.Line(n) }
 
 // mapping returns the pairs of a mapping, each key once; an empty value is an
 // empty mapping.

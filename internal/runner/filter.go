@@ -6,12 +6,13 @@ import (
 	"fmt"
 	"go/token"
 	"io/fs"
-	"os"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/baseline"
 	"github.com/deliverylint/deliverylint/internal/changes"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/textfile"
+	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
 // prepare reads the baseline and resolves the revision, so that mistakes in them are
@@ -39,7 +40,7 @@ func (out *Result) prepare(ctx context.Context, cfg Config) error {
 
 // ReadBaseline reads the named baseline file.
 func (cfg Config) ReadBaseline(name string) (*baseline.File, error) {
-	data, err := os.ReadFile(cfg.Abs(name))
+	data, err := textfile.Read(cfg.Abs(name), yamlfile.MaxSize)
 	if err != nil {
 		return nil, err
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
 // Print is what holds, as a file that means the same: each category with its tier,
@@ -32,13 +32,13 @@ func (s *Settings) Print(data []byte) (string, error) {
 		}
 		fmt.Fprintf(&b, "  %s: %s\n", name, value)
 	}
-	file, err := parser.ParseBytes(data, 0)
+	bodies, err := yamlfile.Parse(data)
 	if err != nil {
 		return "", err
 	}
-	for _, doc := range file.Docs {
-		for _, pair := range pairsOf(doc.Body) {
-			if pair.Key.String() != "rules" {
+	for _, body := range bodies {
+		for _, pair := range pairsOf(body) {
+			if pair.Key.GetToken().Value != "rules" {
 				b.WriteString(strings.TrimRight(pair.String(), "\n") + "\n")
 			}
 		}

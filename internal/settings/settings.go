@@ -13,6 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/textfile"
+	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
 // FileName is the user's file; Find tells where it is looked for.
@@ -53,7 +55,7 @@ func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 
 // ReadFile takes over a user's file; shown is how errors name it.
 func (s *Settings) ReadFile(file, shown string) error {
-	data, err := os.ReadFile(file)
+	data, err := textfile.Read(file, yamlfile.MaxSize)
 	if err != nil {
 		return err
 	}
