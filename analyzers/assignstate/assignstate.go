@@ -90,7 +90,7 @@ func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 			j.why = "the handler asks its message nothing: it looks for itself what is to do"
 			continue
 		}
-		if r.w.ReadsEventLog(&way) {
+		if r.w.EventLogReader(&way).OK() {
 			j := at((&story{way: way, level: len(way.Path) - 1}).site(), way)
 			j.why, j.guarded = "it is made from a log of events, whose order is that of the changes", true
 			continue
@@ -98,7 +98,7 @@ func (r *rule) judge(f *ir.Func, n *ir.Node, e *ir.Effect) []*judged {
 		es, level, data := way.Statements(e)
 		for i := range es {
 			s := &story{way: way, level: level, write: write, table: es[i].Table}
-			o := store.StateOverwrite(&es[i], data)
+			o, _ := store.StateOverwrite(&es[i], data)
 			if o == nil {
 				at(s.site(), way)
 				continue
@@ -127,7 +127,7 @@ func (r *rule) add(at func(site any, way paths.Chain) *judged, s *story, o *stor
 	if j.guarded {
 		return
 	}
-	if why := r.w.OrderingGuard(&s.way, o, s.table); why != "" {
+	if why := r.w.OrderingGuard(&s.way, o, s.table).String(); why != "" {
 		j.guarded, j.why, j.story = true, why, nil
 		return
 	}
@@ -171,7 +171,7 @@ func (r *rule) pick(s *story, o *store.Overwrite) (best *valueflow.Assignment, w
 		if isKey(set, o) || !matters || set.At != nil && set.At.Conditional {
 			continue
 		}
-		if kept := r.w.OrderedByBroker(&s.way, s.home(), s.table, set); kept != "" {
+		if kept := r.w.OrderedByBroker(&s.way, s.home(), s.table, set).String(); kept != "" {
 			why = kept
 			continue
 		}

@@ -136,7 +136,7 @@ func (s *story) assignments(way *paths.Chain) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	es, _, data := way.Statements(s.write.e)
 	for i := range es {
-		if o := store.StateOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
+		if o, _ := store.StateOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
 			out = append(out, o.Sets...)
 		}
 	}

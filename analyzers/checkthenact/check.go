@@ -280,7 +280,7 @@ func (c *checker) category(g *guard.Check, s *paths.Candidate) string {
 		s.Category == markBefore && !c.dedicated(g), s.Category == recordOutside && !c.dedicated(g) && !ofEntity(g, s), s.Category == checkOutside && !c.flag(g),
 		answers(g.Func) && !named(g):
 		return ""
-	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && guard.SendsMail(s.First):
+	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && guard.MailName(s.First).OK():
 		return ""
 	case store.Memory && gone:
 		return "" // it keeps what is being handled

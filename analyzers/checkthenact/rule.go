@@ -194,7 +194,7 @@ func (r rule) again(ev paths.Event) bool {
 	if again(ev.Effect) {
 		return true
 	}
-	found := r.p.Store.RepeatOf(ev.Effect, asker{r.from, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
+	found, _ := r.p.Store.RepeatOf(ev.Effect, asker{r.from, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
 	return found != nil && found.Kind == store.RepeatAdd
 }
 

@@ -26,12 +26,12 @@ func (c *checker) twins() {
 
 // twin is the finding of one way, nil for none.
 func (c *checker) twin(way *paths.Chain, e *ir.Effect) *finding.Finding {
-	if !paths.Redelivered(&way.Handler) || guard.WritesAuditLog(way) {
+	if !paths.Redelivered(&way.Handler) || guard.AuditLogName(way.Path).OK() {
 		return nil
 	}
 	es, _ := way.Effects(e)
 	for i := range es {
-		r := c.p.Store.RepeatOf(&es[i], way)
+		r, _ := c.p.Store.RepeatOf(&es[i], way)
 		if r == nil || r.Kind != store.RepeatInsert && r.Kind != store.RepeatKey {
 			continue
 		}

@@ -251,14 +251,14 @@ func (r rule) silence(s *paths.Candidate) string {
 	switch failed := s.First; {
 	case s.Category == beforeEffect && isLeft(s.First) && summary.IsNoOpMethod(s.ReportedFrame().Func):
 		return "what it holds is meant to be gone with the process"
-	case (s.Category == beforeEffect || s.Category == autoAck) && (guard.IsAuditLog(s.Second) || guard.IsTelemetry(s.Second)):
+	case (s.Category == beforeEffect || s.Category == autoAck) && (guard.AuditLogName(s.Second.Path).OK() || guard.TelemetryName(s.Second).OK()):
 		return "what follows the ack is a log or telemetry"
 	case s.Category == beforeEffect && s.AtFirst && notesAck(s.Second):
 		return "what follows notes that the message was acked"
 	case s.Category == beforeEffect && last(s.First).Kind == ir.NodeGo && !answers(r.p, s.First, len(s.First.Path)-1):
 		return "a step that the handler is not told of goes on in the background"
 	case !loses(s):
-	case failed.Dropped && !guard.IsDeadLetter(failed):
+	case failed.Dropped && !guard.DeadLetterName(failed).OK():
 		return "nobody looks at its error"
 	case s.Second.Node().Response == ir.ResponseAccepted && !r.p.Handlers.RespondsToWebhook(s.Second.Path[0].Func) && (failed.Effect == nil || failed.Effect.Kind != catalog.Publish || failed.Effect.ByName):
 		return "no message is lost"
@@ -276,7 +276,7 @@ func (r rule) silence(s *paths.Candidate) string {
 		return "the code decides by the kind of the error whether to ack"
 	case refuses(s.Second) && s.Second.Effect.Broker == "amqp" && !r.p.Store.LosesRejected():
 		return "a dead letter exchange may keep what is rejected"
-	case refuses(s.Second) && (s.Second.Effect.Broker != "amqp" || s.Category == onFailure) && !guard.IsDeadLetter(s.First):
+	case refuses(s.Second) && (s.Second.Effect.Broker != "amqp" || s.Category == onFailure) && !guard.DeadLetterName(s.First).OK():
 		return "the delivery is given up, and doesn't pass for done"
 	}
 	return ""

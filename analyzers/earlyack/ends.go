@@ -96,7 +96,9 @@ func (r rule) tellsOtherwise(f *ir.Func) bool {
 }
 
 // counts: the loss of what fails loses something.
-func counts(w paths.Witness) bool { return !guard.IsAuditLog(w) && !guard.IsTelemetry(w) }
+func counts(w paths.Witness) bool {
+	return !guard.AuditLogName(w.Path).OK() && !guard.TelemetryName(w).OK()
+}
 
 // NextRound: where an ack passes all that was read before, reading on after a
 // failure drops it, unless the delivery is in a list for another time.

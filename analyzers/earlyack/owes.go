@@ -16,7 +16,7 @@ import (
 // a function that can't tell of a failure is made for steps that may fail. A dead
 // letter is owed wherever it is put aside.
 func owes(p *engine.Result, failed paths.Witness) bool {
-	return guard.IsDeadLetter(failed) || answers(p, failed, failed.Depth())
+	return guard.DeadLetterName(failed).OK() || answers(p, failed, failed.Depth())
 }
 
 // answers: the function at a level of the way does.

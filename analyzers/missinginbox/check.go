@@ -71,7 +71,7 @@ func eachRetry(p *engine.Result, w *guard.Finder, do func(r guard.Retry, s *stor
 				do(r, nil, "a second try makes no other key, or that is not known")
 				continue
 			}
-			if why := r.DuplicateGuard(); why != "" {
+			if why := r.DuplicateGuard().String(); why != "" {
 				do(r, nil, why)
 				continue
 			}
@@ -86,7 +86,7 @@ func unwanted(p *engine.Result, s *story) string {
 	if why := p.Unwanted(s.site().Func); why != "" {
 		return why
 	}
-	if s.repeat.Kind != store.RepeatKey && guard.WritesAuditLog(&s.way) {
+	if s.repeat.Kind != store.RepeatKey && guard.AuditLogName(s.way.Path).OK() {
 		return "by its name it keeps a log"
 	}
 	return ""

@@ -87,7 +87,7 @@ func (j *judged) add(p *engine.Result, w *guard.Finder, s *story, es []ir.Effect
 	if r == nil {
 		return
 	}
-	if why := w.DuplicateGuard(&s.way); why != "" {
+	if why := w.DuplicateGuard(&s.way).String(); why != "" {
 		j.guarded = true
 		if j.story == nil || !w.IsCertain(&j.story.way) {
 			j.why, j.story = why, nil
@@ -106,7 +106,7 @@ func repeats(p *engine.Result, es []ir.Effect, way *paths.Chain) *store.Repeat {
 		if es[i].Kind == catalog.OutboxWrite && way.Handler.Discovery != handlers.ByWebhook {
 			continue // an event more, of a change that was not made twice
 		}
-		if r := p.Store.RepeatOf(&es[i], way); r != nil {
+		if r, _ := p.Store.RepeatOf(&es[i], way); r != nil {
 			return r
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/recovery"
@@ -19,13 +20,13 @@ func noEvent(s *paths.Candidate) bool {
 	if s.Category == outsideTx {
 		return false
 	}
-	return guard.IsAuditLog(s.Other()) || guard.IsAuditLog(s.Site()) || guard.IsTelemetry(s.Site()) || guard.IsDeadLetter(s.Site())
+	return guard.AuditLogName(s.Other().Path).OK() || guard.AuditLogName(s.Site().Path).OK() || guard.TelemetryName(s.Site()).OK() || guard.DeadLetterName(s.Site()).OK()
 }
 
 // appends: the message is an event in a log, and what the log answers is stored elsewhere.
 func appends(w *paths.Walker, site paths.Witness) bool {
 	return slices.ContainsFunc(site.Path, func(l paths.Frame) bool {
-		return guard.IsEventLog(l.Func, "append") && recovery.CallerStoresResult(w, l.Func)
+		return heuristic.EventLogAppend.Matches(l.Func.Name) && recovery.CallerStoresResult(w, l.Func)
 	})
 }
 
@@ -49,7 +50,7 @@ func hinted(p *engine.Result, s *paths.Candidate) bool {
 // shrugged: the message tells people of a change that is stored, and the code goes on
 // where it can't be sent. A mail has a code or a link in it that somebody waits for.
 func shrugged(w *paths.Walker, s *paths.Candidate) bool {
-	if s.Category != dualWrite && s.Category != afterCommit || !guard.IsUserNotification(s.Site()) {
+	if s.Category != dualWrite && s.Category != afterCommit || !guard.NotificationName(s.Site()).OK() {
 		return false
 	}
 	return s.Site().Dropped || guard.CannotReportError(s.Site()) || w.MaySucceedWith(s.Func.Symbol, unsent, 0, false)

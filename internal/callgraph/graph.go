@@ -24,6 +24,10 @@ type Graph struct {
 	indirectFuncs map[string][]string
 	heldMethods   map[string][]string
 
+	// omitted holds the callees of the interface methods and locations that
+	// exceed limit.Implementations.
+	omitted map[string][]string
+
 	// Keyed by handler type of the catalog.
 	handlerMethods map[string][]string
 	handlerLike    map[string][]string
@@ -42,6 +46,7 @@ func newGraph(prog *ir.Program) *Graph {
 		prog:           prog,
 		impls:          map[string][]string{},
 		implEntries:    map[string]*catalog.Entry{},
+		omitted:        map[string][]string{},
 		open:           map[string]bool{},
 		funcsIn:        map[string][]string{},
 		indirectFuncs:  map[string][]string{},
@@ -128,4 +133,14 @@ func (p *Graph) PossibleCallees(f *ir.Func, n *ir.Node) []string {
 		return p.PossibleFuncs(n.Dynamic, f.Symbol)
 	}
 	return p.Resolve(n).Symbols
+}
+
+// Omitted returns the possible callees of the call n in f that are not in the
+// graph because there are more than [limit.Implementations].
+func (p *Graph) Omitted(f *ir.Func, n *ir.Node) []string {
+	if n.Iface != "" {
+		return p.omitted[n.Iface+"."+n.Method]
+	}
+	v, _ := n.Dynamic.Unwrap(ir.FuncDepth)
+	return p.omitted[v.LocationKey(f.Symbol)]
 }

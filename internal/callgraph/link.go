@@ -2,18 +2,18 @@ package callgraph
 
 import (
 	"go/types"
+	"maps"
+	"slices"
 	"sort"
 
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
-
-// MaxImpl caps the implementers of one interface method; more means unknown.
-const MaxImpl = 24
 
 // Link resolves interface calls and function values across the program. It lowers
 // the implementations that it finds, which may reveal further calls.
@@ -117,7 +117,8 @@ func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
 	for _, t := range live {
 		p.linkTarget(key, m.Method, t, targets)
 	}
-	if len(targets) > MaxImpl {
+	if len(targets) > limit.Implementations.Max() {
+		p.out.omitted[key] = slices.Sorted(maps.Keys(targets))
 		p.out.open[key] = true
 		return
 	}
@@ -163,7 +164,11 @@ func (p *Linker) linkFuncs() {
 			for _, v := range table[k] {
 				p.funcsOf(v, out, 6)
 			}
-			if len(out) == 0 || len(out) > MaxImpl {
+			if len(out) > limit.Implementations.Max() {
+				p.out.omitted[k] = slices.Sorted(maps.Keys(out))
+				continue
+			}
+			if len(out) == 0 {
 				continue
 			}
 			for s := range out {

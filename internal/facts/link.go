@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -225,7 +226,7 @@ func (l *Package) importFuncsAt(key string) {
 		}
 	}
 	l.linker.SetFuncsIn(key, nil)
-	if len(found) > 0 && len(found) <= callgraph.MaxImpl {
+	if len(found) > 0 && len(found) <= limit.Implementations.Max() {
 		l.linker.SetFuncsIn(key, slices.Sorted(maps.Keys(found)))
 	}
 }
@@ -262,7 +263,7 @@ func (l *Package) linkCall(n *ir.Node) {
 			}
 		}
 	}
-	if len(targets) > callgraph.MaxImpl {
+	if len(targets) > limit.Implementations.Max() {
 		l.linker.SetOpen(key, true)
 		return
 	}

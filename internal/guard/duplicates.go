@@ -1,7 +1,7 @@
 package guard
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,26 +13,46 @@ import (
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // DuplicateGuard describes the guard that makes a redelivery along the chain safe,
-// or returns "" if none is found. A guard is a branch on stored state that skips
+// or returns no reason if none is found. A guard is a branch on stored state that skips
 // the effect, a claim of the delivery, or a call that rejects it. Callers of the
 // handler are searched too. One guarding implementation of an interface suffices.
-func (w *Finder) DuplicateGuard(way *paths.Chain) string {
+func (w *Finder) DuplicateGuard(way *paths.Chain) verdict.Reason {
 	if way.Handler.Guarded {
-		return guardedByAnnotation
+		return verdict.DeclaredGuard.Reason()
 	}
 	q := duplicateQuery{normalizeTable(effectTable(way)), w.footprintOf(way.Path[0].Func)}
 	for i := range way.Path {
-		if why := w.duplicateGuardAt(way, i, q); why != "" {
+		if why := w.duplicateGuardAt(way, i, q); why.IsValid() {
 			return why
 		}
 	}
 	return w.middlewareGuard(way, q)
 }
 
-const guardedByAnnotation = "a comment says that what calls it guards"
+// ConfirmDuplicateGuard returns a guard on the chain that is evident from the
+// behavior of the code, or else suspected, which is the result of DuplicateGuard.
+func (w *Finder) ConfirmDuplicateGuard(chain paths.Chain, suspected verdict.Reason) verdict.Reason {
+	if suspected.IsSafe() {
+		return suspected
+	}
+	// Memoized answers depend on the mode, so the search has its own Finder.
+	if w.confirming == nil {
+		w.confirming = NewFinder(w.prog)
+		w.confirming.safeOnly = true
+	}
+	chain.Tracer = w.confirming.from
+	return cmp.Or(w.confirming.DuplicateGuard(&chain), suspected)
+}
+
+// accepts reports whether the search for a duplicate guard ends at r.
+func (w *Finder) accepts(r verdict.Reason) bool { return r.IsSafe() || r.IsValid() && !w.safeOnly }
+
+// atCall returns a reason whose evidence is the call n.
+func atCall(code verdict.Code, n *ir.Node) verdict.Reason { return code.With(n.Text).At(n.Pos.Start()) }
 
 // duplicateQuery holds the parameters of a search for a duplicate guard.
 type duplicateQuery struct {
@@ -58,35 +78,41 @@ func normalizeTable(s string) string {
 }
 
 // duplicateGuardAt searches frame i of the chain.
-func (w *Finder) duplicateGuardAt(way *paths.Chain, i int, q duplicateQuery) string {
+func (w *Finder) duplicateGuardAt(way *paths.Chain, i int, q duplicateQuery) verdict.Reason {
 	l := way.Path[i]
-	if heuristic.DedupeName.Matches(l.Func.Name) {
-		return "by its name " + l.Func.Name + " dedupes"
+	if why := heuristic.DedupeName.Find(l.Func.Name).Reason(verdict.DedupeName); w.accepts(why) {
+		return why.At(l.Func.Pos.Start())
 	}
 	g := cfg.NewGraph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: way.Handler, Path: way.Path[:i+1], Tracer: way.Tracer}
 	if fork := w.storedStateBranch(&upper, g, at, q.changes); fork != nil {
-		return fmt.Sprintf("the branch at line %d of %s asks what is stored and leaves before it", fork.Pos.Line, l.Func.Name)
+		code := verdict.StoredStateCheck
+		if !upper.Sources(fork.From).Has(ir.FromStored) {
+			code = verdict.PossibleGuard
+		}
+		if why := code.With("in " + l.Func.Name); w.accepts(why) {
+			return why.At(fork.Pos.Start())
+		}
 	}
 	if gate := w.checkBefore(l, g, q.changes); gate != nil {
-		return gate.Node.Text + " finds what the first delivery has stored"
+		return atCall(verdict.StoredStateCheck, gate.Node)
 	}
 	if n := guardingDelete(g, at); n != nil {
-		return n.Text + " finds nothing to delete the second time"
+		return atCall(verdict.Claimed, n)
 	}
 	for _, n := range l.Func.Nodes {
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 			continue
 		}
-		if why := w.findClaim(l.Func, n, q.table, 5); why != "" {
+		if why := w.findClaim(l.Func, n, q.table, 5); why.IsValid() {
 			return why
 		}
-		if (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && w.mayReject(l.Func, n, q.changes, 4) {
-			return n.Text + " may refuse it"
+		if !w.safeOnly && (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && w.mayReject(l.Func, n, q.changes, 4) {
+			return atCall(verdict.PossibleGuard, n)
 		}
 	}
-	return ""
+	return verdict.Reason{}
 }
 
 // storedStateBranch returns a branch on stored state that skips block at when a
@@ -250,66 +276,66 @@ func createsError(f *ir.Func, block int) bool {
 }
 
 // findClaim describes how n or its callees record or claim the delivery, or returns
-// "".
-func (w *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) string {
-	if heuristic.DedupeName.Matches(n.Text) || heuristic.DedupeName.Matches(n.Static) {
-		return "by its name " + n.Text + " dedupes"
+// no reason.
+func (w *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) verdict.Reason {
+	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); w.accepts(why) {
+		return why.At(n.Pos.Start())
 	}
 	for i := range n.Effects {
-		if w.isClaim(f, &n.Effects[i], table) {
-			return n.Text + " records or claims the delivery"
+		if why := w.claim(f, &n.Effects[i], table); w.accepts(why) {
+			return why.At(n.Pos.Start())
 		}
 	}
 	if depth == 0 || n.Entry != nil && len(n.Effects) == 0 {
-		return ""
+		return verdict.Reason{}
 	}
 	for _, g := range w.Callees(f, n) {
-		if w.containsClaim(g, table, depth-1) {
-			return n.Text + " dedupes"
+		if why := w.findClaimIn(g, table, depth-1); why.IsValid() {
+			return why
 		}
 	}
-	return ""
+	return verdict.Reason{}
 }
 
-func (w *Finder) containsClaim(g *ir.Func, table string, depth int) bool {
+func (w *Finder) findClaimIn(g *ir.Func, table string, depth int) verdict.Reason {
 	key := g.Symbol + "#" + table
-	if got, ok := w.deduping[key]; ok {
+	if got, ok := w.claims[key]; ok {
 		return got
 	}
-	w.deduping[key] = false
-	out := slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind <= ir.NodeDefer && w.findClaim(g, n, table, depth) != ""
-	})
-	w.deduping[key] = out
-	return out
-}
-
-// isClaim reports whether e fails or has no effect on a redelivery, or deletes the
-// rows of table that the handler inserts again.
-func (w *Finder) isClaim(f *ir.Func, e *ir.Effect, table string) bool {
-	same := normalizeTable(e.Table) == table && table != ""
-	switch {
-	case e.Kind == catalog.Dedupe:
-		return true
-	case e.Kind != catalog.Write:
-		return false
-	case heuristic.DedupeName.Matches(e.Table) && e.Op != catalog.Delete:
-		return true
-	case e.Op == catalog.Delete:
-		return same
-	case e.Op == catalog.Conditional:
-		return !same && (e.Statement == nil || store.IsSelfGuarding(e))
-	case e.Op == catalog.Upsert && e.Statement != nil:
-		return !same && e.Statement.Conflict == sqltext.ConflictNothing
-	case e.Op == catalog.Insert:
-		return w.isUniqueInsert(f, e)
+	w.claims[key] = verdict.Reason{}
+	for _, n := range g.Nodes {
+		if n == nil || n.Kind > ir.NodeDefer {
+			continue
+		}
+		if why := w.findClaim(g, n, table, depth); why.IsValid() {
+			w.claims[key] = why
+			break
+		}
 	}
-	return false
+	return w.claims[key]
 }
 
-// isUniqueInsert reports whether repeating the insert e violates a unique key.
-func (w *Finder) isUniqueInsert(f *ir.Func, e *ir.Effect) bool {
-	return w.prog.Store.ViolatesUniqueKey(e, anyCaller{w.from, f})
+// claim returns a reason if e fails or has no effect on a redelivery, or deletes
+// the rows of table that the handler inserts again.
+func (w *Finder) claim(f *ir.Func, e *ir.Effect, table string) verdict.Reason {
+	if e.Kind == catalog.Dedupe {
+		return verdict.Claimed.Reason()
+	}
+	if e.Kind != catalog.Write {
+		return verdict.Reason{}
+	}
+	if why := heuristic.DedupeName.Find(e.Table).Reason(verdict.DedupeName); w.accepts(why) && e.Op != catalog.Delete {
+		return why
+	}
+	switch same := normalizeTable(e.Table) == table && table != ""; {
+	case e.Op == catalog.Delete && same,
+		e.Op == catalog.Conditional && !same && (e.Statement == nil || store.IsSelfGuarding(e)),
+		e.Op == catalog.Upsert && !same && e.Statement != nil && e.Statement.Conflict == sqltext.ConflictNothing:
+		return verdict.Claimed.With(e.Table)
+	case e.Op == catalog.Insert:
+		return w.prog.Store.UniqueViolation(e, anyCaller{w.from, f})
+	}
+	return verdict.Reason{}
 }
 
 // anyCaller traces values of a function across all of its callers.
@@ -323,8 +349,8 @@ func (a anyCaller) Sources(o *ir.Lineage) ir.Sources { return a.from.Of(a.f, o) 
 func (a anyCaller) Sums(*ir.Lineage) []ir.Delta { return nil }
 
 // middlewareGuard searches the callers of the chain's handler.
-func (w *Finder) middlewareGuard(way *paths.Chain, q duplicateQuery) string {
-	return w.searchCallers(way, func(upper *paths.Chain) string { return w.duplicateGuardAt(upper, 0, q) })
+func (w *Finder) middlewareGuard(way *paths.Chain, q duplicateQuery) verdict.Reason {
+	return w.searchCallers(way, func(upper *paths.Chain) verdict.Reason { return w.duplicateGuardAt(upper, 0, q) })
 }
 
 // GuardedByCallers reports whether any function between a handler and f may contain
@@ -332,17 +358,17 @@ func (w *Finder) middlewareGuard(way *paths.Chain, q duplicateQuery) string {
 func (w *Finder) GuardedByCallers(f *ir.Func) bool {
 	q := duplicateQuery{}
 	top := &paths.Chain{Path: []paths.Frame{{Func: f}}, Tracer: w.from}
-	return w.searchCallers(top, func(upper *paths.Chain) string {
+	return w.searchCallers(top, func(upper *paths.Chain) verdict.Reason {
 		if heuristic.DedupeName.Matches(upper.Path[0].Node.Text) {
-			return ""
+			return verdict.Reason{}
 		}
 		return w.duplicateGuardAt(upper, 0, q)
-	}) != ""
+	}).IsValid()
 }
 
 // searchCallers applies ask to the transitive callers of the chain's first
 // function, nearest first, and returns the first non-empty result.
-func (w *Finder) searchCallers(way *paths.Chain, ask func(upper *paths.Chain) string) string {
+func (w *Finder) searchCallers(way *paths.Chain, ask func(upper *paths.Chain) verdict.Reason) verdict.Reason {
 	seen := map[string]bool{}
 	work := []*ir.Func{way.Path[0].Func}
 	for len(work) > 0 && len(seen) < 40 {
@@ -353,11 +379,11 @@ func (w *Finder) searchCallers(way *paths.Chain, ask func(upper *paths.Chain) st
 		}
 		seen[f.Symbol] = true
 		for _, c := range w.HandlerCallers(f) {
-			if why := ask(&paths.Chain{Handler: way.Handler, Path: []paths.Frame{c}, Tracer: way.Tracer}); why != "" {
+			if why := ask(&paths.Chain{Handler: way.Handler, Path: []paths.Frame{c}, Tracer: way.Tracer}); why.IsValid() {
 				return why
 			}
 			work = append(work, c.Func)
 		}
 	}
-	return ""
+	return verdict.Reason{}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // A Finder finds the checks on a call chain that make a duplicate or late
@@ -21,13 +22,19 @@ type Finder struct {
 	stores         *Checks
 
 	// Memoized answers, by function.
-	refusing, deduping, locking map[string]bool
-	changing                    map[string]*footprint
-	asking                      map[string][][]valueflow.Read
-	ignoresPayload              map[string]bool
+	refusing, locking map[string]bool
+	claims            map[string]verdict.Reason
+	changing          map[string]*footprint
+	asking            map[string][][]valueflow.Read
+	ignoresPayload    map[string]bool
 
 	// stored returns the values that the program writes to existing rows, by column.
 	stored func() map[string][]ColumnWrite
+
+	// safeOnly makes DuplicateGuard skip guards that are only suspected.
+	// confirming is such a Finder, created on demand.
+	safeOnly   bool
+	confirming *Finder
 }
 
 // NewFinder returns a Finder for p.
@@ -40,7 +47,7 @@ func NewFinder(p *model.Program) *Finder {
 		deciding:       valueflow.NewConditionTracer(p.Values),
 		stores:         NewChecks(p),
 		refusing:       map[string]bool{},
-		deduping:       map[string]bool{},
+		claims:         map[string]verdict.Reason{},
 		locking:        map[string]bool{},
 		changing:       map[string]*footprint{},
 		asking:         map[string][][]valueflow.Read{},

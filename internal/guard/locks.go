@@ -75,7 +75,7 @@ func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert pa
 			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if heuristic.LockFunc.Matches(n.Text) || w.takesLock(l.Func, n, 4) || w.findClaim(l.Func, n, normalizeTable(e.Table), 5) != "" {
+			if heuristic.LockFunc.Matches(n.Text) || w.takesLock(l.Func, n, 4) || w.findClaim(l.Func, n, normalizeTable(e.Table), 5).IsValid() {
 				return paths.Frame{}, paths.Frame{}, false
 			}
 			if g.Before(n, l.Node) && w.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {

@@ -1,7 +1,7 @@
 package guard
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,38 +14,39 @@ import (
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // OrderingGuard describes the guard that keeps a late message from overwriting
-// newer state, or returns "" if none is found. A guard is a condition on the write,
+// newer state, or returns no reason if none is found. A guard is a condition on the write,
 // a branch on stored state, a call that rejects the transition, or a read filtered
 // by state. Callers of the handler are searched too. One guarding implementation of
 // an interface suffices.
-func (w *Finder) OrderingGuard(way *paths.Chain, o *store.Overwrite, table string) string {
+func (w *Finder) OrderingGuard(way *paths.Chain, o *store.Overwrite, table string) verdict.Reason {
 	if w.updatesOwnInsert(way, o) {
-		return "the row is one that was made just before"
+		return verdict.OwnRow.Reason()
 	}
-	if why := writeCondition(way, o); why != "" {
+	if why := writeCondition(way, o); why.IsValid() {
 		return why
 	}
 	if way.Handler.Guarded {
-		return guardedByAnnotation
+		return verdict.DeclaredGuard.Reason()
 	}
 	q := &orderingQuery{w, way, o, normalizeTable(table)}
 	for i := range way.Path {
-		if why := q.at(way, i); why != "" {
+		if why := q.at(way, i); why.IsValid() {
 			return why
 		}
 	}
-	if why := q.inSetters(); why != "" {
+	if why := q.inSetters(); why.IsValid() {
 		return why
 	}
-	return w.searchCallers(way, func(upper *paths.Chain) string { return q.at(upper, 0) })
+	return w.searchCallers(way, func(upper *paths.Chain) verdict.Reason { return q.at(upper, 0) })
 }
 
 // inSetters searches the functions off the chain that assign a written field, such
 // as entity methods and update callbacks.
-func (q *orderingQuery) inSetters() string {
+func (q *orderingQuery) inSetters() verdict.Reason {
 	for i := range q.o.Sets {
 		f := q.o.Sets[i].Func
 		if f == nil || slices.ContainsFunc(q.chain.Path, func(l paths.Frame) bool { return l.Func == f }) {
@@ -54,11 +55,11 @@ func (q *orderingQuery) inSetters() string {
 		for c := range f.Blocks {
 			b := &f.Blocks[c]
 			if b.Branch != nil && len(b.Succs) == 2 && q.testsStateIn(f, b.Branch) && !q.testsNewValueIn(f, b.Branch) {
-				return fmt.Sprintf("the branch at line %d of %s compares what is stored", b.Branch.Pos.Line, f.Name)
+				return verdict.PossibleGuard.With("in " + f.Name).At(b.Branch.Pos.Start())
 			}
 		}
 	}
-	return ""
+	return verdict.Reason{}
 }
 
 // testsNewValueIn reports whether a branch of f compares a field with the value
@@ -72,24 +73,27 @@ func (q *orderingQuery) testsNewValueIn(f *ir.Func, fork *ir.Branch) bool {
 }
 
 // writeCondition describes the write's own condition on the row's version or state,
-// or returns "".
-func writeCondition(way *paths.Chain, o *store.Overwrite) string {
+// or returns no reason.
+func writeCondition(way *paths.Chain, o *store.Overwrite) verdict.Reason {
 	for _, c := range o.Compared {
 		if rejectsStale(way, o, c) {
-			return "it writes only where " + c.Name + " allows it"
+			return store.ConditionReason(o.Set, o.Compared)
 		}
 	}
 	for _, k := range o.Keys {
 		if !strings.HasSuffix(heuristic.NormalizeColumn(k), "id") && slices.ContainsFunc(o.Sets, func(s valueflow.Assignment) bool {
 			return s.Name != "" && heuristic.NormalizeColumn(s.Name) == heuristic.NormalizeColumn(k)
 		}) {
-			return "it writes only where " + k + " is what it was"
+			return verdict.ConditionalWrite.With(k)
 		}
-		if k == "condition" || heuristic.StateColumn.Matches(k) || heuristic.VersionColumn.Matches(k) || strings.HasPrefix(k, "$lt") || strings.HasPrefix(k, "$gt") || k == "$nin" || k == "$ne" {
-			return "it writes only where " + k + " allows it"
+		if m := cmp.Or(heuristic.StateColumn.Find(k), heuristic.VersionColumn.Find(k)); m.OK() {
+			return m.Reason(verdict.GuardName)
+		}
+		if k == "condition" || strings.HasPrefix(k, "$lt") || strings.HasPrefix(k, "$gt") || k == "$nin" || k == "$ne" {
+			return verdict.ConditionalWrite.With(k)
 		}
 	}
-	return ""
+	return verdict.Reason{}
 }
 
 // rejectsStale reports whether comparing column c distinguishes an older message
@@ -135,26 +139,26 @@ type orderingQuery struct {
 }
 
 // at searches frame i of the chain.
-func (q *orderingQuery) at(way *paths.Chain, i int) string {
+func (q *orderingQuery) at(way *paths.Chain, i int) verdict.Reason {
 	l := way.Path[i]
 	g := cfg.NewGraph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: way.Handler, Path: way.Path[:i+1], Tracer: way.Tracer}
 	if fork := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) }); fork != nil {
-		return fmt.Sprintf("the branch at line %d of %s compares what is stored", fork.Pos.Line, l.Func.Name)
+		return verdict.StoredStateCheck.With("in " + l.Func.Name).At(fork.Pos.Start())
 	}
 	for _, n := range l.Func.Nodes {
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.Before(n, l.Node) {
 			continue
 		}
 		if q.readsByState(l.Func, n, 4) {
-			return n.Text + " finds only rows in a state that may be left"
+			return atCall(verdict.PossibleGuard, n)
 		}
 		if q.rejectsTransition(l.Func, n, 4) {
-			return n.Text + " may refuse it"
+			return atCall(verdict.PossibleGuard, n)
 		}
 	}
-	return ""
+	return verdict.Reason{}
 }
 
 // testsState reports whether branch f tests the stored state or version. A

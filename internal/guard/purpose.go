@@ -10,26 +10,28 @@ import (
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
-// This file tells by names what a call is for. A name is the last resort, and
-// here it only ever silences.
+// This file infers the purpose of a call from the names on its call path. A
+// match can suppress a finding but never makes a site safe.
 
-// IsAuditLog reports whether names on the call path suggest a log or audit entry.
-func IsAuditLog(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path, func(l paths.Frame) bool {
-		return heuristic.LogName.Matches(l.Func.Name) || heuristic.LogName.Matches(l.Node.Text)
-	})
+// AuditLogName finds a name on the call path that suggests a log or audit entry.
+func AuditLogName(path []paths.Frame) heuristic.Match {
+	for _, l := range path {
+		if m := heuristic.LogName.Find(l.Func.Name, l.Node.Text); m.OK() {
+			return m
+		}
+	}
+	return heuristic.Match{}
 }
 
-// WritesAuditLog reports whether names on the chain suggest a log or audit entry.
-func WritesAuditLog(w *paths.Chain) bool { return IsAuditLog(paths.Witness{Path: w.Path}) }
+// MailName finds a name on the call path that suggests sending email.
+func MailName(w paths.Witness) heuristic.Match {
+	return heuristic.MailName.Find(witnessNames(w)...)
+}
 
-// SendsMail reports whether names on the call path suggest sending email, which
-// cannot be done exactly once.
-func SendsMail(w paths.Witness) bool { return mentionsAny(w, "mail") }
-
-// IsTelemetry reports whether names on the call path suggest metrics or cache
-// invalidation.
-func IsTelemetry(w paths.Witness) bool { return heuristic.TelemetryName.Find(witnessNames(w)...).OK() }
+// TelemetryName finds a name on the call path that suggests metrics or cache invalidation.
+func TelemetryName(w paths.Witness) heuristic.Match {
+	return heuristic.TelemetryName.Find(witnessNames(w)...)
+}
 
 // IsTelemetryFunc reports whether the name of f suggests metrics or cache
 // invalidation.
@@ -37,31 +39,23 @@ func IsTelemetryFunc(f *ir.Func) bool {
 	return heuristic.TelemetryName.Matches(f.Name)
 }
 
-// IsEventLog reports whether f is a method that starts with one of verbs, on a type
-// named like a log, journal or event store. Such a log is the primary state.
-func IsEventLog(f *ir.Func, verbs ...string) bool {
-	owner, method, ok := strings.Cut(strings.ToLower(strings.TrimLeft(f.Name, "(*")), ").")
-	return ok && slices.ContainsFunc([]string{"log", "journal", "eventstore"}, func(x string) bool { return strings.HasSuffix(owner, x) }) &&
-		slices.ContainsFunc(verbs, func(v string) bool { return strings.HasPrefix(method, v) })
-}
-
-// ReadsEventLog reports whether the chain is driven by an event log reader, which
-// delivers events in append order.
-func (w *Finder) ReadsEventLog(way *paths.Chain) bool {
-	return slices.ContainsFunc(way.Path, func(l paths.Frame) bool { return isLogReader(l.Func) }) || w.calledByLogReader(way.Path[0].Func.Symbol, 2)
-}
-
-// calledByLogReader reports whether an event log reader calls symbol, directly or
-// through a method value.
-func (w *Finder) calledByLogReader(symbol string, depth int) bool {
-	return depth > 0 && slices.ContainsFunc(w.prog.Calls.Callers(symbol), func(c string) bool {
-		f := w.prog.IR.Funcs[c]
-		return isLogReader(f) || f.Synthetic && w.calledByLogReader(c, depth-1)
-	})
-}
-
-func isLogReader(f *ir.Func) bool {
-	return IsEventLog(f, "tail", "replay", "follow", "stream", "subscribe", "read", "rebuild", "project", "catchup")
+// EventLogReader finds a name that suggests that the chain is driven by the reader
+// of an event log, which delivers events in append order.
+func (w *Finder) EventLogReader(chain *paths.Chain) heuristic.Match {
+	var names []string
+	for _, l := range chain.Path {
+		names = append(names, l.Func.Name)
+	}
+	for _, symbol := range w.prog.Calls.Callers(chain.Path[0].Func.Symbol) {
+		caller := w.prog.IR.Funcs[symbol]
+		names = append(names, caller.Name)
+		if caller.Synthetic { // a method value
+			for _, up := range w.prog.Calls.Callers(symbol) {
+				names = append(names, w.prog.IR.Funcs[up].Name)
+			}
+		}
+	}
+	return heuristic.EventLogRead.Find(names...)
 }
 
 // CannotReportError reports whether the reported function or one below it has no
@@ -70,20 +64,9 @@ func CannotReportError(w paths.Witness) bool {
 	return slices.ContainsFunc(w.Path[w.Depth():], func(l paths.Frame) bool { return !lower.CanReportFailure(l.Func) })
 }
 
-// IsDeadLetter reports whether names on the call path suggest dead-lettering.
-func IsDeadLetter(w paths.Witness) bool { return mentionsAny(w, "dlq", "deadletter") }
-
-// mentionsAny reports whether a callee, constant argument or payload type on the
-// call path contains one of words.
-func mentionsAny(w paths.Witness, words ...string) bool {
-	return anyNameContains(witnessNames(w), words)
-}
-
-func anyNameContains(names, words []string) bool {
-	return slices.ContainsFunc(names, func(n string) bool {
-		l := strings.ToLower(strings.NewReplacer("_", "", "-", "").Replace(n))
-		return slices.ContainsFunc(words, func(x string) bool { return strings.Contains(l, x) })
-	})
+// DeadLetterName finds a name on the call path that suggests a dead letter.
+func DeadLetterName(w paths.Witness) heuristic.Match {
+	return heuristic.DeadLetterName.Find(witnessNames(w)...)
 }
 
 // witnessNames returns the callee names, constant arguments and payload types on
@@ -105,22 +88,22 @@ func witnessNames(w paths.Witness) []string {
 	return names
 }
 
-// IsUserNotification reports whether names at or below the reported call suggest a
+// NotificationName finds a name at or below the reported call that suggests a
 // notification to a user or a chat.
-func IsUserNotification(w paths.Witness) bool {
+func NotificationName(w paths.Witness) heuristic.Match {
 	for i, l := range w.Path[w.Depth():] {
-		if i > 0 && heuristic.NotificationPackage.Matches(lastElement(l.Func.Package)) {
-			return true
+		if m := heuristic.NotificationPackage.Find(lastElement(l.Func.Package)); i > 0 && m.OK() {
+			return m
 		}
 		names := []string{lastElement(l.Node.Text)}
 		for _, a := range l.Node.Args {
 			names = append(names, a.Type)
 		}
-		if slices.ContainsFunc(names, heuristic.NotificationName.Matches) {
-			return true
+		if m := heuristic.NotificationName.Find(names...); m.OK() {
+			return m
 		}
 	}
-	return false
+	return heuristic.Match{}
 }
 
 func lastElement(name string) string {

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // maxRetryDepth bounds the calls from what is tried again down to a write.
@@ -30,8 +31,8 @@ func (r *Retry) RegeneratedKey() string {
 }
 
 // DuplicateGuard describes the guard that makes a second attempt safe, or returns
-// "".
-func (r *Retry) DuplicateGuard() string {
+// no reason.
+func (r *Retry) DuplicateGuard() verdict.Reason {
 	way := paths.Chain{Path: r.Path, Tracer: r.ways.from}
 	return r.ways.DuplicateGuard(&way)
 }

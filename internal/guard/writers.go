@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // ColumnWrite is an assignment to a column of an existing row.
@@ -46,7 +47,7 @@ func (w *Finder) collectColumnWrites() map[string][]ColumnWrite {
 func addColumnWrites(way paths.Chain, e *ir.Effect, delivery *paths.Chain, out map[string][]ColumnWrite) {
 	es, level, data := way.Statements(e)
 	for i := range es {
-		o := store.StateOverwrite(&es[i], data)
+		o, _ := store.StateOverwrite(&es[i], data)
 		if o == nil {
 			continue
 		}
@@ -76,21 +77,21 @@ func (w *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) 
 }
 
 // OrderedByBroker explains why no older message can overwrite set: messages arrive
-// in order and no other code writes the column. It returns "" otherwise.
-func (w *Finder) OrderedByBroker(way *paths.Chain, home, table string, set *valueflow.Assignment) string {
+// in order and no other code writes the column. It returns no reason otherwise.
+func (w *Finder) OrderedByBroker(way *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
 	if _, ok := w.prog.Handlers.Declared(way.Handler.Symbol); ok { // who else stores what is not known here
 		if way.Handler.Ordered {
-			return "a comment says that messages come in their order"
+			return verdict.DeclaredGuard.Reason()
 		}
-		return ""
+		return verdict.Reason{}
 	}
 	constant := set.From == ir.FromConst && len(set.Consts) > 0
 	if !w.DeliveredInOrder(way) || slices.ContainsFunc(w.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
 		return (x.Chain == nil || !SameTopic(x.Chain, way)) && (!constant || x.Differs(set))
 	}) {
-		return ""
+		return verdict.Reason{}
 	}
-	return "messages come in their order, and no other code sets " + set.Name
+	return verdict.OrderedDelivery.With(set.Name)
 }
 
 // AllWritesOrdered reports whether f overwrites state for a delivery and every such
@@ -104,10 +105,10 @@ func (w *Finder) AllWritesOrdered(f *ir.Func) bool {
 			}
 			es, level, data := way.Statements(e)
 			for i := range es {
-				if o := store.StateOverwrite(&es[i], data); o != nil {
+				if o, _ := store.StateOverwrite(&es[i], data); o != nil {
 					some = true
 					all = all && !slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
-						return w.OrderedByBroker(&way, way.Path[level].Func.Package, es[i].Table, &set) == ""
+						return !w.OrderedByBroker(&way, way.Path[level].Func.Package, es[i].Table, &set).IsValid()
 					})
 				}
 			}

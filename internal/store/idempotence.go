@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // Resolver traces the values that an effect uses to their sources.
@@ -38,36 +40,56 @@ type Repeat struct {
 	Table, Column string
 }
 
-// RepeatOf returns the result of applying e twice, or nil if e is idempotent or
-// unknown. Absolute updates, deletes, conditional updates and inserts with a stable
-// unique key are idempotent.
-func (p *Model) RepeatOf(e *ir.Effect, a Resolver) *Repeat {
-	if e.Kind != catalog.Write && e.Kind != catalog.OutboxWrite || e.ByName || e.Annotated && !summary.HasOperands(e) {
-		return nil
+// RepeatOf returns the result of applying e twice. If that is nil, the reason says
+// whether e is idempotent or could not be classified. Absolute updates, deletes,
+// conditional updates and inserts with a stable unique key are idempotent.
+func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+	if e.Kind != catalog.Write && e.Kind != catalog.OutboxWrite {
+		return nil, verdict.Idempotent.Reason()
 	}
-	out := p.classifyRepeat(e, a)
-	if out == nil || out.Kind != RepeatKey && isBookkeepingWrite(e) {
-		return nil
+	if why := opaqueWrite(e); why.IsValid() {
+		return nil, why
+	}
+	out, why := p.classifyRepeat(e, a)
+	if out == nil {
+		return nil, why
+	}
+	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey {
+		return nil, m.Reason(verdict.AuxiliaryName)
 	}
 	out.Table = e.Table
-	return out
+	return out, verdict.Reason{}
 }
 
-func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) *Repeat {
+// opaqueWrite returns a reason if e is known only from a name or from an
+// annotation without columns.
+func opaqueWrite(e *ir.Effect) verdict.Reason {
+	switch {
+	case e.ByName:
+		return verdict.EffectByName.With(e.Table)
+	case e.Annotated && !summary.HasOperands(e):
+		return verdict.SQLUnresolved.Reason()
+	}
+	return verdict.Reason{}
+}
+
+func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if s := parsedStatement(e); s != nil {
 		if s.Partial && e.Statement != nil && s.Verb != sqltext.VerbUpdate {
-			return nil
+			return nil, verdict.SQLUnresolved.Reason()
 		}
 		switch s.Verb {
 		case sqltext.VerbUpdate:
 			return updateRepeat(e, s, a)
 		case sqltext.VerbInsert:
 			return p.insertRepeat(e, s, a)
+		case sqltext.VerbDelete, sqltext.VerbTruncate:
+			return nil, verdict.Idempotent.Reason()
 		}
-		return nil
+		return nil, verdict.SQLUnresolved.Reason()
 	}
 	if r := conflictIncrement(e); r != nil {
-		return r
+		return r, verdict.Reason{}
 	}
 	switch {
 	case len(e.Data.Operators) > 0:
@@ -76,8 +98,12 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) *Repeat {
 		return p.entityInsertRepeat(e, a)
 	case e.Op == catalog.Save || e.Op == catalog.Update:
 		return saveRepeat(e, a)
+	case e.Op == catalog.Delete || e.Op == catalog.Upsert || e.Op == catalog.Index || e.Data.OnConflict:
+		return nil, verdict.Idempotent.Reason()
+	case e.Op == catalog.Conditional:
+		return nil, verdict.ConditionalWrite.Reason()
 	}
-	return nil
+	return nil, verdict.SQLUnresolved.Reason()
 }
 
 // insertsEntity reports whether e inserts a struct or puts an item under its own
@@ -126,35 +152,64 @@ func StatementOf(e *ir.Effect) *sqltext.Statement {
 	return s
 }
 
-// isBookkeepingWrite reports whether e writes a log, history, error or metrics
-// table, which is meant to record every attempt.
-func isBookkeepingWrite(e *ir.Effect) bool {
-	for _, n := range append([]string{e.Table}, e.Hints...) {
-		if heuristic.AuxiliaryTable.Matches(n) || strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), "s"), "error") || heuristic.ContainsAny(strings.ToLower(n), "history", "histories", "activit", "metric", "telemetry", "statistic", "archive", "dead_letter", "deadletter", "dlq", "failed_", "attempt", "trace", "heartbeat", "analytic") {
-			return true
+// bookkeepingName finds a name that suggests that e writes a log, history, error
+// or metrics table, which is meant to record every attempt.
+func bookkeepingName(e *ir.Effect) heuristic.Match {
+	names := append([]string{e.Table}, e.Hints...)
+	return cmp.Or(heuristic.AuxiliaryTable.Find(names...), heuristic.HistoryTable.Find(names...))
+}
+
+// ConditionReason grades a condition that is taken to guard a write. It is safe if
+// it tests a column that the write assigns. Otherwise it rests
+// on the names of the columns.
+func ConditionReason(set, compared []sqltext.Column) verdict.Reason {
+	var names []string
+	for _, c := range compared {
+		if slices.ContainsFunc(set, func(s sqltext.Column) bool { return s.Name == c.Name && s.From != sqltext.FromDelta }) {
+			return verdict.ConditionalWrite.With(c.Name)
 		}
+		names = append(names, c.Name)
 	}
-	return false
+	m := cmp.Or(heuristic.VersionColumn.Find(names...), heuristic.StateColumn.Find(names...),
+		heuristic.ProgressColumn.Find(names...), heuristic.GuardStateColumn.Find(names...))
+	return cmp.Or(m.Reason(verdict.GuardName), verdict.PossibleGuard.With("the condition on "+strings.Join(names, ", ")))
 }
 
 // updateRepeat classifies an update, which is not idempotent if it adds to a
 // column's old value without a guard.
-func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
+func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
 	if heuristic.ConditionPreventsRepeat(s.Set, s.Compared) {
-		return nil
+		if why := ConditionReason(s.Set, s.Compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
+			return nil, why
+		}
+		return nil, verdict.Idempotent.Reason()
+	}
+	why := verdict.Idempotent.Reason()
+	if s.Partial || len(s.Set) == 0 {
+		why = verdict.SQLUnresolved.Reason()
 	}
 	for _, c := range s.Set {
-		switch {
-		case heuristic.CounterColumn.Matches(c.Name):
+		switch counter := heuristic.CounterColumn.Find(c.Name); {
+		case counter.OK():
+			if isComputed(c) {
+				why = counter.Reason(verdict.AuxiliaryName)
+			}
 		case c.From == sqltext.FromDelta:
-			return &Repeat{Kind: RepeatAdd, Column: c.Name}
+			return &Repeat{Kind: RepeatAdd, Column: c.Name}, verdict.Reason{}
 		case c.From == sqltext.FromParam:
 			if sum := sumRepeat(e, c, a); sum != nil {
-				return sum
+				return sum, verdict.Reason{}
 			}
+		case isComputed(c):
+			why = verdict.ValueUnresolved.With(c.Name)
 		}
 	}
-	return nil
+	return nil, why
+}
+
+// isComputed reports whether the database may compute c from its old value.
+func isComputed(c sqltext.Column) bool {
+	return c.From == sqltext.FromDelta || c.From == sqltext.FromExpr || c.From == sqltext.FromUnknown
 }
 
 // sumRepeat returns a Repeat if Go code computes the value of c from its old value.
@@ -175,26 +230,39 @@ func IsSelfGuarding(e *ir.Effect) bool {
 
 // documentRepeat classifies a document update. The $inc and $push operators are not
 // idempotent.
-func documentRepeat(e *ir.Effect) *Repeat {
-	if slices.ContainsFunc(e.Data.Operators, heuristic.CounterColumn.Matches) || slices.Contains(e.Data.Operators, "$setOnInsert") {
-		return nil
-	}
+func documentRepeat(e *ir.Effect) (*Repeat, verdict.Reason) {
+	ops := e.Data.Operators
+	var kind RepeatKind
 	switch {
-	case slices.Contains(e.Data.Operators, "$inc"):
-		return &Repeat{Kind: RepeatAdd}
-	case slices.Contains(e.Data.Operators, "$push"):
-		return &Repeat{Kind: RepeatAppend}
+	case slices.Contains(ops, "$inc"):
+		kind = RepeatAdd
+	case slices.Contains(ops, "$push"):
+		kind = RepeatAppend
+	default:
+		return nil, verdict.Idempotent.Reason()
 	}
-	return nil
+	if m := heuristic.CounterColumn.Find(ops...); m.OK() {
+		return nil, m.Reason(verdict.AuxiliaryName)
+	}
+	if slices.Contains(ops, "$setOnInsert") {
+		return nil, verdict.PossibleGuard.With("$setOnInsert")
+	}
+	return &Repeat{Kind: kind}, verdict.Reason{}
 }
 
 // saveRepeat returns a Repeat if a saved entity has a field computed from its old
 // value.
-func saveRepeat(e *ir.Effect, a Resolver) *Repeat {
-	for _, s := range a.Sums(e.Data.Whole) {
-		if !heuristic.CounterColumn.Matches(s.Field) {
-			return &Repeat{Kind: RepeatAdd, Column: s.Field}
-		}
+func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+	why := verdict.Idempotent.Reason()
+	if e.Data.Whole == nil && StatementOf(e) == nil {
+		why = verdict.SQLUnresolved.Reason()
 	}
-	return nil
+	for _, s := range a.Sums(e.Data.Whole) {
+		m := heuristic.CounterColumn.Find(s.Field)
+		if !m.OK() {
+			return &Repeat{Kind: RepeatAdd, Column: s.Field}, verdict.Reason{}
+		}
+		why = m.Reason(verdict.AuxiliaryName)
+	}
+	return nil, why
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // keyStability describes whether two attempts for one delivery insert the same
@@ -25,6 +27,29 @@ const (
 	keyFresh
 )
 
+// conflict returns the reason why a repeated insert does or may conflict on key,
+// or no reason if it cannot.
+func (k keyStability) conflict(key []string) verdict.Reason {
+	switch k {
+	case keySame:
+		return verdict.UniqueKey.With(strings.Join(key, ", "))
+	case keyUnknown:
+		return verdict.ValueUnresolved.With(strings.Join(key, ", "))
+	}
+	return verdict.Reason{}
+}
+
+// keyConflict returns the conflict on the first key of t that has one, other than except.
+func keyConflict(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, except []string, a Resolver) verdict.Reason {
+	for _, key := range t.Keys {
+		k, _ := stabilityOfKey(e, s, t, key, a)
+		if why := k.conflict(key); why.IsValid() && (except == nil || !slices.Equal(key, except)) {
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
 // stabilityOfSources returns the stability of a value with sources s.
 func stabilityOfSources(s ir.Sources) keyStability {
 	switch s &^= ir.FromConst; {
@@ -38,23 +63,29 @@ func stabilityOfSources(s ir.Sources) keyStability {
 
 // insertRepeat classifies an insert, which duplicates its row unless a unique key
 // prevents it.
-func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
+func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
 	if s.Conflict != "" {
 		return p.upsertRepeat(e, s, a)
 	}
 	t := p.Schema().Table(s.Table)
-	if t == nil || len(s.Compared) > 0 || len(s.Tables) > 1 || heuristic.AttemptLog(t.Columns).OK() || !carriesMessage(e, s, a) {
-		return nil
+	if t == nil {
+		return nil, verdict.SchemaUnresolved.With(s.Table)
 	}
-	for _, key := range t.Keys {
-		if k, _ := stabilityOfKey(e, s, t, key, a); k == keySame || k == keyUnknown {
-			return nil
-		}
+	switch attempts := heuristic.AttemptLog(t.Columns); {
+	case len(s.Compared) > 0 || len(s.Tables) > 1:
+		return nil, verdict.PossibleGuard.With("the query of the insert")
+	case attempts.OK():
+		return nil, attempts.Reason(verdict.AuxiliaryName)
+	case !carriesMessage(e, s, a):
+		return nil, verdict.ValueUnresolved.With(s.Table)
 	}
-	if column := unstableKeyColumn(e, s, t, a); column != "" && !isBookkeepingWrite(e) {
-		return &Repeat{Kind: RepeatKey, Column: column}
+	if why := keyConflict(e, s, t, nil, a); why.IsValid() {
+		return nil, why
 	}
-	return &Repeat{Kind: RepeatInsert}
+	if column := unstableKeyColumn(e, s, t, a); column != "" && !bookkeepingName(e).OK() {
+		return &Repeat{Kind: RepeatKey, Column: column}, verdict.Reason{}
+	}
+	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 }
 
 // unstableKeyColumn returns a column that is generated per attempt and defeats an
@@ -73,46 +104,45 @@ func unstableKeyColumn(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, a R
 
 // upsertRepeat classifies an upsert, which is not idempotent if it increments a
 // column or its key never conflicts.
-func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) *Repeat {
+func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
+	var increment verdict.Reason // why an increment on conflict is tolerated
 	for _, c := range s.ConflictSet {
-		if c.From == sqltext.FromDelta && !heuristic.CounterColumn.Matches(c.Name) && !heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared) {
-			return &Repeat{Kind: RepeatAdd, Column: c.Name}
+		switch counter := heuristic.CounterColumn.Find(c.Name); {
+		case c.From != sqltext.FromDelta:
+		case heuristic.ConditionPreventsRepeat(s.ConflictSet, s.ConflictCompared):
+			increment = ConditionReason(s.ConflictSet, s.ConflictCompared)
+		case counter.OK():
+			increment = counter.Reason(verdict.AuxiliaryName)
+		default:
+			return &Repeat{Kind: RepeatAdd, Column: c.Name}, verdict.Reason{}
 		}
 	}
 	t := p.Schema().Table(s.Table)
 	keys := [][]string{s.ConflictColumns}
 	if len(s.ConflictColumns) == 0 {
 		if t == nil || len(t.Keys) == 0 {
-			return nil
+			return nil, verdict.SchemaUnresolved.With(s.Table)
 		}
 		keys = t.Keys
-	} else if t != nil && conflictsOnOtherKey(e, s, t, a) {
-		return nil
+	} else if t != nil {
+		if why := keyConflict(e, s, t, s.ConflictColumns, a); why.IsValid() {
+			return nil, cmp.Or(increment, why)
+		}
 	}
 	column := ""
 	for _, key := range keys {
 		k, name := stabilityOfKey(e, s, t, key, a)
-		switch k {
-		case keyFresh:
+		if why := k.conflict(key); why.IsValid() {
+			return nil, cmp.Or(increment, why)
+		}
+		if k == keyFresh {
 			column = name
-		case keyMissing:
-		default:
-			return nil
 		}
 	}
 	if column == "" || !carriesMessage(e, s, a) {
-		return nil
+		return nil, verdict.ValueUnresolved.With(s.Table)
 	}
-	return &Repeat{Kind: RepeatKey, Column: column}
-}
-
-// conflictsOnOtherKey reports whether a repeated upsert may fail on a unique key
-// other than its conflict target.
-func conflictsOnOtherKey(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, a Resolver) bool {
-	return slices.ContainsFunc(t.Keys, func(key []string) bool {
-		k, _ := stabilityOfKey(e, s, t, key, a)
-		return (k == keySame || k == keyUnknown) && !slices.Equal(key, s.ConflictColumns)
-	})
+	return &Repeat{Kind: RepeatKey, Column: column}, verdict.Reason{}
 }
 
 // stabilityOfKey returns the stability of a unique key across attempts and the
@@ -170,47 +200,61 @@ func carriesMessage(e *ir.Effect, s *sqltext.Statement, a Resolver) bool {
 }
 
 // entityInsertRepeat classifies an ORM insert of a struct.
-func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) *Repeat {
+func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if e.Data.Whole == nil || a.Sources(e.Data.Whole)&(ir.FromMessage|ir.FromStored) == 0 {
-		return nil
+		return nil, verdict.ValueUnresolved.With(e.Table)
 	}
 	t, found := p.Schema().Of(e.Table)
 	switch {
 	case e.Entity.Document:
 		if !e.Entity.Put && p.indexesDocuments() {
-			return nil
+			return nil, verdict.SchemaUnresolved.With(e.Table)
 		}
 		t = nil // a table of another store that has the same name
 	case found && t == nil, !found && !p.makesTables():
-		return nil
+		return nil, verdict.SchemaUnresolved.With(e.Table)
 	}
 	keys := slices.Clone(e.Entity.Keys)
+	attempts := heuristic.AttemptLog(entityColumnNames(e.Entity))
 	if t != nil {
+		attempts = cmp.Or(attempts, heuristic.AttemptLog(t.Columns))
 		for _, k := range t.Keys {
 			keys = append(keys, entityFields(e.Entity, k))
 		}
 	}
-	if t != nil && heuristic.AttemptLog(t.Columns).OK() || heuristic.AttemptLog(entityColumnNames(e.Entity)).OK() {
-		return nil
+	if attempts.OK() {
+		return nil, attempts.Reason(verdict.AuxiliaryName)
 	}
-	for _, key := range keys {
-		if !isGeneratedKey(e, key, a) {
-			return nil
-		}
+	if why := entityKeyConflict(e, keys, a); why.IsValid() {
+		return nil, why
 	}
-	return &Repeat{Kind: RepeatInsert}
+	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 }
 
-// isGeneratedKey reports whether a unique key of an entity is generated by the
-// database or per attempt.
-func isGeneratedKey(e *ir.Effect, key []string, a Resolver) bool {
-	for _, field := range key {
-		s := a.Sources(e.Data.Whole.Field(field)) &^ ir.FromConst
-		if s == ir.FromNondeterministic || s == 0 && !e.Entity.Put && len(key) == 1 && slices.Equal(key, e.Entity.Primary) {
-			return true
+// entityKeyConflict returns the conflict on the first of an entity's keys that is
+// not generated by the database or per attempt.
+func entityKeyConflict(e *ir.Effect, keys [][]string, a Resolver) verdict.Reason {
+	for _, key := range keys {
+		if why := stabilityOfEntityKey(e, key, a).conflict(key); why.IsValid() {
+			return why
 		}
 	}
-	return false
+	return verdict.Reason{}
+}
+
+func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
+	out := keySame
+	for _, field := range key {
+		switch s := a.Sources(e.Data.Whole.Field(field)) &^ ir.FromConst; {
+		case s == ir.FromNondeterministic:
+			return keyFresh
+		case s == 0 && !e.Entity.Put && len(key) == 1 && slices.Equal(key, e.Entity.Primary):
+			return keyMissing
+		case s == 0 || stabilityOfSources(s) == keyUnknown:
+			out = keyUnknown
+		}
+	}
+	return out
 }
 
 // entityColumnNames returns the names of all columns of t.
@@ -248,30 +292,32 @@ func (p *Model) hasCallNamed(name string) bool {
 	return false
 }
 
-// ViolatesUniqueKey reports whether repeating insert e for one delivery may violate
-// a unique key. If the table's keys are unknown, an ID from the message is assumed
-// to be one.
-func (p *Model) ViolatesUniqueKey(e *ir.Effect, a Resolver) bool {
-	if s := e.Statement; s != nil {
-		t := p.Schema().Table(s.Table)
-		if t == nil {
-			return slices.ContainsFunc(s.Set, func(c sqltext.Column) bool {
-				if c.From != sqltext.FromParam || c.Name != "" && !heuristic.IdentifierColumn.Matches(c.Name) {
-					return false
-				}
-				from := a.Sources(e.LineageOf(c)) &^ ir.FromConst
-				return from == 0 || stabilityOfSources(from) == keySame && from.Has(ir.FromMessage)
-			})
+// UniqueViolation returns a reason if repeating insert e for one delivery may
+// violate a unique key. If the table's keys are unknown, an ID from the message is
+// suspected to be one.
+func (p *Model) UniqueViolation(e *ir.Effect, a Resolver) verdict.Reason {
+	suspected := false
+	switch s := e.Statement; {
+	case s != nil:
+		if t := p.Schema().Table(s.Table); t != nil {
+			return keyConflict(e, s, t, nil, a)
 		}
-		return slices.ContainsFunc(t.Keys, func(key []string) bool {
-			k, _ := stabilityOfKey(e, s, t, key, a)
-			return k == keySame || k == keyUnknown
+		suspected = slices.ContainsFunc(s.Set, func(c sqltext.Column) bool {
+			if c.From != sqltext.FromParam || c.Name != "" && !heuristic.IdentifierColumn.Matches(c.Name) {
+				return false
+			}
+			from := a.Sources(e.LineageOf(c)) &^ ir.FromConst
+			return from == 0 || stabilityOfSources(from) == keySame && from.Has(ir.FromMessage)
 		})
+	case e.Entity == nil:
+		suspected = e.Data.Whole != nil && a.Sources(e.Data.Whole).Has(ir.FromMessage)
+	case !e.Entity.Put:
+		return entityKeyConflict(e, e.Entity.Keys, a)
 	}
-	if e.Entity == nil || e.Entity.Put {
-		return e.Entity == nil && e.Data.Whole != nil && a.Sources(e.Data.Whole).Has(ir.FromMessage)
+	if suspected {
+		return verdict.SchemaUnresolved.With(e.Table)
 	}
-	return slices.ContainsFunc(e.Entity.Keys, func(key []string) bool { return !isGeneratedKey(e, key, a) })
+	return verdict.Reason{}
 }
 
 // RegeneratedKey returns the key column of insert e that is generated within path,
@@ -279,7 +325,7 @@ func (p *Model) ViolatesUniqueKey(e *ir.Effect, a Resolver) bool {
 // so.
 func (p *Model) RegeneratedKey(a *valueflow.Tracer, path []ir.Call, e *ir.Effect) string {
 	s := e.Statement
-	if e.Kind != catalog.Write || s == nil || s.Verb != sqltext.VerbInsert || s.Partial || len(s.Tables) > 1 || isBookkeepingWrite(e) {
+	if e.Kind != catalog.Write || s == nil || s.Verb != sqltext.VerbInsert || s.Partial || len(s.Tables) > 1 || bookkeepingName(e).OK() {
 		return ""
 	}
 	column := ""

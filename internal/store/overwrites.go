@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // FieldResolver is a Resolver that also traces struct fields and constants.
@@ -39,13 +41,53 @@ type Overwrite struct {
 // ComparedWith returns the operand that column c is compared with.
 func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineage(c) }
 
-// StateOverwrite is like AnyOverwrite but returns nil for writes to caches, logs
-// and delivery records.
-func StateOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
-	if writesAuxiliaryData(e) {
-		return nil
+// StateOverwrite is like AnyOverwrite but ignores auxiliary data. If the result
+// is nil, the reason says whether e overwrites nothing or was not understood.
+func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) {
+	auxiliary := auxiliaryData(e)
+	if !auxiliary.IsValid() {
+		if o := AnyOverwrite(e, a); o != nil {
+			return o, verdict.Reason{}
+		}
 	}
-	return AnyOverwrite(e, a)
+	if cannotOverwrite(e) {
+		return nil, verdict.NoOverwrite.Reason()
+	}
+	if s := e.Statement; s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown) {
+		return nil, verdict.SQLUnresolved.Reason()
+	}
+	return nil, cmp.Or(opaqueWrite(e), auxiliary, verdict.ValueUnresolved.With(e.Table))
+}
+
+// cannotOverwrite reports whether e is known to only insert, delete or increment.
+func cannotOverwrite(e *ir.Effect) bool {
+	s := StatementOf(e)
+	if e.Kind != catalog.Write || e.Op == catalog.Delete {
+		return true
+	}
+	if s == nil {
+		return !e.Data.Overwrites && (e.Op == catalog.Insert || e.Data.OnConflict)
+	}
+	assigns := func(c sqltext.Column) bool { return c.From != sqltext.FromDelta && c.From != sqltext.FromNow }
+	switch {
+	case s.Partial:
+	case s.Verb == sqltext.VerbInsert:
+		return s.Conflict != sqltext.ConflictReplace && !slices.ContainsFunc(s.ConflictSet, assigns)
+	case s.Verb == sqltext.VerbUpdate:
+		return len(s.Set) > 0 && !slices.ContainsFunc(s.Set, assigns)
+	}
+	return false
+}
+
+// AuxiliaryReason returns the reason for the auxiliary label of e, if it has one.
+func AuxiliaryReason(e *ir.Effect) verdict.Reason {
+	switch e.Auxiliary.Kind {
+	case ir.LabelAnnotated:
+		return verdict.DeclaredCache.Reason()
+	case ir.LabelSearchIndex:
+		return verdict.SearchIndex.Reason()
+	}
+	return e.Auxiliary.Match.Reason(verdict.AuxiliaryName)
 }
 
 // AnyOverwrite returns the columns that e sets in an existing row. It returns nil
@@ -64,22 +106,26 @@ func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	return out
 }
 
-// writesAuxiliaryData reports whether e writes a cache, log, heartbeat or delivery
+// auxiliaryData returns a reason if e writes a cache, log, heartbeat or delivery
 // record. A SQL table that replicates another service's rows is state even if it is
 // named like a cache.
-func writesAuxiliaryData(e *ir.Effect) bool {
+func auxiliaryData(e *ir.Effect) verdict.Reason {
 	if e.Op == catalog.Index {
-		return false
+		return verdict.Reason{}
 	}
 	s := e.Statement
 	if s == nil {
 		s, _ = e.BuilderStatement()
 	}
 	if s == nil || s.Verb == sqltext.VerbUnknown {
-		return e.IsAuxiliary() || heuristic.DeliveryTable.Matches(e.Table)
+		return cmp.Or(AuxiliaryReason(e), heuristic.DeliveryTable.Find(e.Table).Reason(verdict.AuxiliaryName))
 	}
 	table := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(e.Table), "s"), "cache")
-	return heuristic.AuxiliaryTable.Matches(table) || heuristic.DeliveryTable.Matches(e.Table) || s.Verb == sqltext.VerbUpdate && heuristic.HeartbeatUpdate(s.Set).OK()
+	m := cmp.Or(heuristic.AuxiliaryTable.Find(table), heuristic.DeliveryTable.Find(e.Table))
+	if s.Verb == sqltext.VerbUpdate {
+		m = cmp.Or(m, heuristic.HeartbeatUpdate(s.Set))
+	}
+	return m.Reason(verdict.AuxiliaryName)
 }
 
 func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
@@ -220,7 +266,7 @@ func AssignedColumns(e *ir.Effect, a FieldResolver) []valueflow.Assignment {
 		parts, _ := a.Parts(e.Data.Whole)
 		return parts
 	}
-	if o := StateOverwrite(e, a); o != nil {
+	if o, _ := StateOverwrite(e, a); o != nil {
 		return o.Sets
 	}
 	return nil

@@ -27,6 +27,8 @@ const (
 	NoHandler
 	AckModeUnresolved
 	AuxiliaryName
+	DeclaredCache
+	SearchIndex
 	TelemetryName
 	ErrorPath
 	TriggerOnly
@@ -71,6 +73,7 @@ const (
 	AutoAckReplay
 	SchemaUnresolved
 	ValueUnresolved
+	ReadModifyWrite
 	NoCallChain
 	DuplicateEvent
 	DedupeName
@@ -120,6 +123,8 @@ var codes = [numCodes]struct {
 	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
 	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "set `ack` and `on-error` in the `functions` entry of the subscribing call, or in the `//deliverylint:handler` comment"},
 	AuxiliaryName:     {"auxiliary-name", Unknown, Name, "a name suggests that the write is to a log, cache, counter or other auxiliary data", rename},
+	DeclaredCache:     {"declared-cache", Safe, Annotation, "a comment declares that the write is to a cache", ""},
+	SearchIndex:       {"search-index", Safe, Catalog, "the write is to a search index, which holds derived data", ""},
 	TelemetryName:     {"telemetry-name", Unknown, Name, "a name suggests logging, telemetry, cache invalidation or a dead letter", notify},
 	ErrorPath:         {"error-path", Unknown, Source, "the call runs only after another call has failed, and such paths are not checked", review},
 	TriggerOnly:       {"trigger-only", Unknown, Source, "no use of the message was found, so the handler is assumed to be a trigger", review},
@@ -161,11 +166,12 @@ var codes = [numCodes]struct {
 	AutoAckReplay:    {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and automatically committed offsets can be replayed", review},
 	SchemaUnresolved: {"schema-unresolved", Unknown, Source, "the unique keys of the table are not known", "add the table's `CREATE TABLE` migration to the repository"},
 	ValueUnresolved:  {"value-unresolved", Unknown, Source, "a key or value could not be traced to the message", review},
+	ReadModifyWrite:  {"read-modify-write", Unknown, Source, "the new value derives from stored data, which the first delivery may have changed", "compute the value in SQL, or " + review},
 	NoCallChain:      {"no-call-chain", Unknown, Source, "a handler may reach the write, but no call chain was found", "add `//deliverylint:handler` to the function that is called with the message"},
 	DuplicateEvent:   {"duplicate-event", Unknown, Source, "a redelivery may add a second event to the outbox", review},
 	DedupeName:       {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that claims the message with `kind: dedupe` under `functions` in the settings"},
 	GuardName:        {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
-	PossibleGuard:    {"possible-guard", Unknown, Source, "another call may reject a duplicate or late message", review},
+	PossibleGuard:    {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
 	CheckPurpose:     {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
 	RateLimitName:    {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
 
