@@ -13,8 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/model"
 )
 
-// This file puts graphs into words, for people who ask what was seen.
-
 // Title returns the display name of f, such as (*Service).Pay. A closure is named
 // by its line and enclosing function.
 func Title(p *model.Program, f *ir.Func) string {

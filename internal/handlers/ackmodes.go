@@ -40,7 +40,7 @@ func (p *Set) configureFromCall(h *Handler, n *ir.Node) {
 			h.Ack, h.OnError, h.AcksEarly = ir.AckAuto, ir.Drop, true
 		}
 	case strings.HasSuffix(strings.ToLower(name), "pop") && e.Broker == "redis":
-		h.AcksEarly = h.Ack == ir.AckAuto // what is popped is gone
+		h.AcksEarly = h.Ack == ir.AckAuto // a pop removes the message
 	case strings.HasSuffix(path, "stan.go"):
 		configureManualAck(n, h, "SetManualAckMode")
 	}
@@ -55,7 +55,7 @@ func (p *Set) configureAMQP(n *ir.Node, h *Handler, name string) {
 	given, _ := n.SettingOf(arg)
 	switch v := p.values.ResolveSetting(given); {
 	case !n.HasSetting(arg) || v == "" && given != "":
-		h.Ack, h.OnError = "", "" // a variable tells
+		h.Ack, h.OnError = "", "" // not a constant
 	case v == "true":
 		h.Ack, h.OnError, h.AcksEarly = ir.AckAuto, ir.Drop, true
 	default:
@@ -67,7 +67,7 @@ func (p *Set) configureAMQP(n *ir.Node, h *Handler, name string) {
 // the reader has a group.
 func configureKafkaGo(n *ir.Node, h *Handler, name string) {
 	if name == "ReadMessage" && n.Entry.Symbol.Type == "Reader" {
-		h.Ack, h.OnError = "", "" // the constructor tells
+		h.Ack, h.OnError = "", "" // decided by the constructor
 		return
 	}
 	if name != "NewReader" {

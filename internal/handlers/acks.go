@@ -57,7 +57,7 @@ func (p *Set) findAcksInCallees(f *ir.Func, n *ir.Node, depth int) ackInfo {
 			continue
 		}
 		if drainsDeliveryChannel(p.prog.Funcs[s]) {
-			continue // from a channel, whoever fills it
+			continue // it acknowledges deliveries of its own
 		}
 		if got := p.findAcks(p.prog.Funcs[s], depth-1); got.found {
 			return got
@@ -85,7 +85,7 @@ func (h *Handler) inferAckMode(f *ir.Func, acks ackInfo) {
 		h.Ack, h.OnError = ir.AckExplicit, ir.Redeliver
 	case h.Ack == ir.AckAuto:
 	case f.ErrResult >= 0:
-		h.Ack, h.OnError = ir.AckOffset, ir.Redeliver // if it stops at the failure; rules look
+		h.Ack, h.OnError = ir.AckOffset, ir.Redeliver // refined by refineOnError
 	default:
 		h.Ack, h.OnError = ir.AckOffset, ir.Skip
 	}

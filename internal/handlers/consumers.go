@@ -94,7 +94,7 @@ func (m *constructorSearch) param(f *ir.Func, index, depth int) {
 	}
 }
 
-// constructors are the calls whose result a package's functions hand out.
+// constructors adds the library calls whose results the functions of pkg return.
 func (m *constructorSearch) constructors(pkg string) {
 	for _, s := range m.p.prog.Order {
 		g := m.p.prog.Funcs[s]
@@ -112,7 +112,7 @@ func (m *constructorSearch) constructors(pkg string) {
 	}
 }
 
-// free finds the value that a literal captures, where it is called or passed on.
+// free finds the value that a closure captures, where it is called or passed on.
 func (m *constructorSearch) free(f *ir.Func, index, depth int) {
 	parent := m.p.prog.Funcs[f.Parent]
 	if parent == nil {

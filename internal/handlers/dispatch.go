@@ -17,7 +17,7 @@ import (
 func (p *Set) findDispatchTargets() {
 	a := valueflow.NewTracer(p.values)
 	roots := slices.Sorted(maps.Keys(p.roots))
-	slices.SortStableFunc(roots, func(s, t string) int { // one that has the loop knows better than its wrapper
+	slices.SortStableFunc(roots, func(s, t string) int { // prefer a receive loop to its wrapper
 		return cmp.Or(ir.Btoi(p.roots[s].Discovery == ByDirective)-ir.Btoi(p.roots[t].Discovery == ByDirective),
 			ir.Btoi(p.roots[t].Receive != nil)-ir.Btoi(p.roots[s].Receive != nil))
 	})
@@ -115,15 +115,15 @@ func (d *dispatchSearch) libraryCallbacks(f *ir.Func, n *ir.Node) []string {
 // for handling.
 func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) bool {
 	g := d.p.prog.Funcs[target]
-	const lasting = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
 	named := heuristic.IsHandlerFuncName(baseName(g))
 	switch {
 	case n.Static != "" || heuristic.PredicateFunc.Matches(baseName(g)):
 		return false
-	case d.root.Discovery == ByWebhook && (!named || d.p.summary.Reach(target)&lasting == 0):
+	case d.root.Discovery == ByWebhook && (!named || d.p.summary.Reach(target)&durable == 0):
 		return false
 	case n.Iface == "" && !named && !returnsOnlyStatus(g) && !takesDeliveries(g):
-		return false // what it returns is looked at: it decodes, or finds something
+		return false // a decoder or lookup
 	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(n.Method)):
 		return false
 	case g.Parent != "" && !takesDeliveries(g):
@@ -136,7 +136,7 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 // decoder or lookup.
 func returnsOnlyStatus(f *ir.Func) bool {
 	for i, t := range f.Results {
-		if i != f.ErrResult && i != f.BoolResult && !strings.HasSuffix(t, "Error") {
+		if i != f.ErrResult && i != f.BoolResult && !heuristic.FailureResult.Matches(t) {
 			return false
 		}
 	}
@@ -217,7 +217,7 @@ func (d *dispatchSearch) mark(symbol string) {
 		if h.Discovery != ByDirective || d.root.Discovery == ByDirective {
 			return
 		}
-		delete(d.p.roots, symbol) // what was read tells more than the comment
+		delete(d.p.roots, symbol) // the source takes precedence over the annotation
 	}
 	_, dispatched := d.p.dispatched[symbol]
 	if _, ok := d.into[symbol]; !ok && !dispatched {
@@ -264,8 +264,8 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 	if heuristic.FailureHandlerFunc.Matches(name) {
 		return false
 	}
-	const lasting = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
-	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&lasting != 0
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
+	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&durable != 0
 	return (whole || heuristic.IsHandlerFuncName(name)) && (d.named || d.passesMessage(f, n))
 }
 

@@ -22,7 +22,7 @@ func (p *Set) acksOnFailure(f *ir.Func) bool {
 	if !hasNodeWithEffect(f, ir.NodeCall, catalog.Ack) {
 		return false
 	}
-	anyway := false
+	always := false
 	for i := range f.Blocks {
 		for _, id := range f.Blocks[i].Nodes {
 			n := f.Nodes[id]
@@ -33,10 +33,10 @@ func (p *Set) acksOnFailure(f *ir.Func) bool {
 			if known && !acks {
 				return false
 			}
-			anyway = anyway || known
+			always = always || known
 		}
 	}
-	return anyway
+	return always
 }
 
 // acksInDeferredClosure reports whether f defers a closure that acknowledges
@@ -174,7 +174,7 @@ func (p *Set) doesWork(f *ir.Func, n *ir.Node) bool {
 			return true
 		}
 	}
-	if n.Entry != nil || heuristic.ContainsAny(strings.ToLower(n.Text), "unmarshal", "decode", "parse") {
+	if n.Entry != nil || heuristic.ParseCall.Matches(n.Text) {
 		return false
 	}
 	return n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method) || slices.ContainsFunc(p.calls.PossibleCallees(f, n), func(s string) bool { return p.summary.Reach(s)&(work|ir.CallsParam) != 0 })
@@ -220,7 +220,7 @@ func continuesOrStops(f *ir.Func, from, head int) (goes, stops bool) {
 		seen[at] = true
 		b := &f.Blocks[at]
 		if slices.ContainsFunc(b.Nodes, func(id int) bool { return f.Nodes[id] != nil && hasEffectKind(f.Nodes[id], catalog.Ack) }) {
-			goes = true // it commits what has failed
+			goes = true // the failed offset is committed
 			continue
 		}
 		for _, id := range b.Nodes {

@@ -12,13 +12,13 @@ import (
 // Discovery is the method by which a handler was found.
 type Discovery string
 
-// The ways.
+// The discovery methods.
 const (
-	ByRegistration Discovery = "registration" // a library is given it
+	ByRegistration Discovery = "registration" // it is registered with a library
 	ByInterface    Discovery = "interface"    // it is a method that a library calls
 	ByLoop         Discovery = "loop"         // it reads deliveries in a loop
 	ByWebhook      Discovery = "webhook"      // it serves a provider's request
-	ByDirective    Discovery = "directive"    // the code says so
+	ByDirective    Discovery = "directive"    // it is annotated
 )
 
 // Handler describes a function that handles deliveries, and how they are
@@ -113,7 +113,7 @@ func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
 	p.configureAckMode(&h, p.consumerConfigCalls(f, n))
 	for _, t := range append(p.registeredFuncs(f, n.Arg(n.Entry.Func), 3), p.calls.RegisteredFuncs(f, n)...) {
-		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // whoever waits for the answer delivers nothing
+		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
 			p.addHandler(t, h)
 		}
 	}

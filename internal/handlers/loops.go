@@ -357,7 +357,7 @@ func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
 		}
 		h.Broker, h.Ack, h.OnError = x.Broker, x.Ack, x.OnError
 		if acks := p.findAcks(f, 0); own {
-			return // what the feeder acks, it has not passed on
+			return // the feeder acknowledges only the deliveries that it drops
 		} else if acks.found && acks.broker == "kafka" {
 			h.Ack, h.OnError = ir.AckAuto, ir.Skip
 		} else if acks.found {

@@ -1,13 +1,13 @@
 package handlers
 
 import (
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
 // takesRequest reports whether f has a server request parameter.
@@ -50,7 +50,7 @@ func signatureCheck(f *ir.Func) (n *ir.Node, broker string) {
 			return n, n.Entry.Broker
 		case n.Static == "crypto/hmac.Equal", n.Static == "crypto/subtle.ConstantTimeCompare":
 			return n, "http"
-		case n.Kind == ir.NodeCall && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || heuristic.ContainsAny(strings.ToLower(n.Text), "signature")):
+		case n.Kind == ir.NodeCall && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || heuristic.SignatureName.Matches(n.Text)):
 			return n, "http"
 		case readsSecretHeader(n):
 			return n, "http"
@@ -66,26 +66,19 @@ func readsSecretHeader(n *ir.Node) bool {
 		return false
 	}
 	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-		if v == nil || v.Kind != ir.ValueConst {
-			return false
-		}
-		l := strings.ToLower(strings.Trim(v.Name, `"`))
-		return strings.HasPrefix(l, "x-") && (strings.HasSuffix(l, "-token") || strings.HasSuffix(l, "-secret")) && !heuristic.ContainsAny(l, "csrf", "xsrf", "auth")
+		return v != nil && v.Kind == ir.ValueConst && heuristic.SecretHeader.Matches(strings.Trim(v.Name, `"`))
 	})
 }
 
 // mentionsWebhook reports whether f refers to a webhook or signature header. A
 // constant-time comparison alone is not enough evidence.
 func mentionsWebhook(f *ir.Func) bool {
-	name := strings.ToLower(f.Name)
-	for _, w := range []string{"webhook", "callback", "ipn"} {
-		if strings.Contains(name, w) || strings.Contains(strings.ToLower(lower.PathBase(f.Package)), w) {
-			return true
-		}
+	if heuristic.WebhookContext.Find(f.Name, path.Base(f.Package)).OK() {
+		return true
 	}
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-			return v != nil && v.Kind == ir.ValueConst && len(v.Name) < 60 && strings.Contains(strings.ToLower(v.Name), "signature") && !strings.Contains(v.Name, " ")
+			return v != nil && v.Kind == ir.ValueConst && len(v.Name) < 60 && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
 		})
 	})
 }
@@ -97,18 +90,15 @@ func isBrowserEndpoint(f *ir.Func) bool {
 		if n == nil || n.Kind > ir.NodeDefer {
 			return false
 		}
-		name := n.Text[strings.LastIndexByte(n.Text, '.')+1:]
-		if l := strings.ToLower(name); strings.HasPrefix(l, "redirect") || heuristic.ContainsAny(l, "setupsession", "setsession", "newsession", "login", "signin") {
-			return true
-		}
-		return name == "Redirect" || name == "SetCookie" || strings.HasPrefix(n.Static, "golang.org/x/oauth2.")
+		name := calleeName(n)
+		return heuristic.SessionCall.Matches(name) || name == "SetCookie" || strings.HasPrefix(n.Static, "golang.org/x/oauth2.")
 	})
 }
 
 // isMiddleware reports whether f passes the request to a next handler.
 func isMiddleware(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && slices.Contains([]string{"Next", "next", "ServeHTTP"}, n.Text[strings.LastIndexByte(n.Text, '.')+1:])
+		return n != nil && n.Kind == ir.NodeCall && heuristic.NextHandler.Matches(calleeName(n))
 	})
 }
 
@@ -136,13 +126,7 @@ func (p *Set) enclosingEndpoints(f *ir.Func, depth int) []string {
 // isRequestValidator reports whether the name and results of f suggest that it only
 // authenticates a request.
 func isRequestValidator(f *ir.Func) bool {
-	l := strings.ToLower(f.Name)
-	for _, w := range []string{"valid", "verify", "check", "genuine", "authentic", "signature"} {
-		if strings.Contains(l, w) {
-			return f.ErrResult >= 0 || f.BoolResult >= 0
-		}
-	}
-	return false
+	return heuristic.RequestValidator.Matches(f.Name) && (f.ErrResult >= 0 || f.BoolResult >= 0)
 }
 
 // isNamedWebhook reports whether f reads a request body and its name, receiver or
@@ -153,28 +137,23 @@ func isNamedWebhook(f *ir.Func) bool {
 	}
 	name := strings.ToLower(baseName(f))
 	typ := strings.Trim(strings.TrimSuffix(strings.ToLower(f.Name), name), "(*).")
-	if !strings.Contains(name, "webhook") && !strings.HasSuffix(typ, "webhook") && !strings.HasSuffix(typ, "webhooks") && !strings.HasSuffix(typ, "hooks") && !strings.HasSuffix(lower.PathBase(f.Package), "webhook") && !heuristic.IsPaymentCallbackName(name, typ+lower.PathBase(f.Package)) {
-		return false
-	}
-	for _, w := range []string{"create", "list", "get", "update", "delete", "register", "add", "remove", "edit", "test", "patch", "new", "set", "post", "put", "manage", "enable", "disable", "send", "replay", "resend"} {
-		if strings.HasPrefix(strings.TrimPrefix(name, "handle"), w) {
-			return false
-		}
-	}
-	return true
+	pkg := path.Base(f.Package)
+	named := heuristic.WebhookFunc.Matches(name) || heuristic.WebhookType.Matches(typ) || heuristic.WebhookPackage.Matches(pkg) ||
+		heuristic.IsPaymentCallbackName(name, typ+pkg)
+	return named && !heuristic.ManagementEndpoint.Matches(name)
 }
 
 // listLikelyWebhooks lists endpoints that are named like webhooks but verify no
 // known signature. They appear in the handler list, but rules ignore them because
 // nothing shows that requests are retried.
 func (p *Set) listLikelyWebhooks() {
-	const lasting = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		if _, known := p.roots[s]; known || f.Test || f.Synthetic || f.Parent != "" || p.summary.Reach(s)&lasting == 0 {
+		if _, known := p.roots[s]; known || f.Test || f.Synthetic || f.Parent != "" || p.summary.Reach(s)&durable == 0 {
 			continue
 		}
-		if takesRequest(f) && hasWebhookLikeName(f) && readsBody(f) && !isBrowserEndpoint(f) {
+		if takesRequest(f) && heuristic.LikelyWebhook.Matches(baseName(f)) && readsBody(f) && !isBrowserEndpoint(f) {
 			p.delegates[s] = Handler{Symbol: s, Discovery: ByWebhook, Broker: "http", Ack: ir.AckResponse, OnError: ir.Redeliver, Messages: messageParams(f, ByWebhook)}
 		}
 	}
@@ -196,43 +175,10 @@ func (p *Set) listPushEndpoints() {
 	}
 }
 
-// hasWebhookLikeName reports whether f is named like a provider's callback, as
-// opposed to a webhook management or login endpoint.
-func hasWebhookLikeName(f *ir.Func) bool {
-	l := strings.ToLower(baseName(f))
-	handling := slices.ContainsFunc([]string{"handle", "process", "receive", "on"}, func(verb string) bool { return strings.HasPrefix(l, verb) })
-	for _, other := range []string{"oauth", "login", "sso", "signin", "mock", "test", "verify", "valid"} {
-		if strings.Contains(l, other) {
-			return false
-		}
-	}
-	for _, verb := range []string{
-		"create", "list", "get", "delete", "update", "register", "add", "remove", "send", "new", "enable", "disable",
-		"find", "save", "edit", "show", "resend", "retry", "set", "subscribe", "unsubscribe", "trigger",
-	} {
-		if strings.HasPrefix(strings.TrimPrefix(l, "handle"), verb) {
-			return false
-		}
-	}
-	switch {
-	case strings.Contains(l, "webhook"):
-		return handling || strings.HasSuffix(l, "webhook") || strings.HasSuffix(l, "webhookhandler") || strings.HasSuffix(l, "webhookevent")
-	case strings.Contains(l, "notification"):
-		return strings.HasSuffix(l, "notificationhandler") || handling && strings.HasSuffix(l, "notification")
-	case strings.Contains(l, "callback"):
-		return heuristic.ContainsAny(l, "pay", "order", "transaction", "checkout", "invoice", "refund")
-	}
-	return false
-}
-
 // readsBody reports whether f appears to read or decode a request body.
 func readsBody(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil || n.Kind != ir.NodeCall {
-			return false
-		}
-		name := strings.ToLower(n.Text[strings.LastIndexByte(n.Text, '.')+1:])
-		return strings.Contains(name, "bind") || slices.Contains([]string{"bodyparser", "decode", "readall", "unmarshal", "getrawdata", "body", "parseform", "postform"}, name)
+		return n != nil && n.Kind == ir.NodeCall && heuristic.BodyReader.Matches(calleeName(n))
 	})
 }
 
@@ -242,5 +188,8 @@ func readsBody(f *ir.Func) bool {
 // requests too.
 func (p *Set) RespondsToWebhook(f *ir.Func) bool {
 	h, ok := p.roots[f.Symbol]
-	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || heuristic.ContainsAny(strings.ToLower(f.Symbol), "webhook", "callback", "notif"))
+	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || heuristic.RetriedEndpoint.Matches(f.Symbol))
 }
+
+// calleeName returns the callee of n as written, without its qualifier.
+func calleeName(n *ir.Node) string { return n.Text[strings.LastIndexByte(n.Text, '.')+1:] }

@@ -94,7 +94,7 @@ func (p *Index) neverPersists(f *ir.Func, depth int, seen map[string]bool, sends
 		if (n.Kind == ir.NodeSend || len(n.Sent) > 0) && p.prog.Summary.HasDurableReader(n) {
 			return false
 		}
-		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0 || heuristic.ContainsAny(strings.ToLower(n.Static), "websocket", "melody", "socketio", "socket.io")
+		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0 || heuristic.SocketLibrary.Matches(n.Static)
 		if n.Kind > ir.NodeDefer || n.Entry != nil {
 			continue
 		}

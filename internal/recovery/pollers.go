@@ -146,16 +146,7 @@ func readsManyRows(n *ir.Node, e *ir.Effect) bool {
 	if e.Kind != catalog.Read || n.Entry == nil {
 		return false
 	}
-	return !heuristic.StartsWithWord(n.Entry.Symbol.Name, singleRowMethods()...) || heuristic.StartsWithWord(n.Entry.Symbol.Name, "GetAll", "GetMulti")
-}
-
-// singleRowMethods returns the name prefixes of library methods that read one row
-// or a scalar.
-func singleRowMethods() []string {
-	return []string{
-		"QueryRow", "QueryRowx", "QueryOne", "ReadRow", "Get", "First", "Take", "Last", "FindOne", "FindAndCount", "One", "Row",
-		"Count", "Sum", "Sums", "Exist", "Exists", "ScanVal", "ScanStruct",
-	}
+	return !heuristic.SingleRowRead.Matches(n.Entry.Symbol.Name)
 }
 
 // marksRows reports whether e updates or deletes existing rows.

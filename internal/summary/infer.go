@@ -46,7 +46,7 @@ func (p *Table) effectByShape(n *ir.Node) *ir.Effect {
 		e.Kind = catalog.Commit
 	case recv.Class == catalog.Tx && n.Method == "Rollback":
 		e.Kind = catalog.Rollback
-	case recv.Class != "" && recv.Class != catalog.Message && recv.Class != catalog.Producer && heuristic.StartsWithWord(n.Method, "Begin"):
+	case recv.Class != "" && recv.Class != catalog.Message && recv.Class != catalog.Producer && heuristic.BeginMethod.Matches(n.Method):
 		e.Kind = catalog.Begin
 	default:
 		return nil

@@ -1,0 +1,163 @@
+package heuristic
+
+import "strings"
+
+// This file holds the rules that discover handlers and recovery loops.
+
+// BeginMethod recognizes the start of a transaction.
+var BeginMethod = define(Rule{
+	ID: "begin-method", Subject: Function, Label: "the start of a transaction",
+	match:    patterns{camelPrefix("Begin")},
+	examples: "BeginTx", counterexamples: "Beginner",
+})
+
+// FailureResult recognizes a result that only reports failure.
+var FailureResult = define(Rule{
+	ID: "failure-result", Subject: Type, Label: "a result that only reports failure",
+	match:    patterns{suffix("Error")},
+	examples: "AppError", counterexamples: "Order",
+})
+
+// ParseCall recognizes a call that only decodes a message.
+var ParseCall = define(Rule{
+	ID: "parse-call", Subject: Function, Label: "a call that only decodes a message",
+	fold:     strings.ToLower,
+	match:    patterns{substring("unmarshal decode parse")},
+	examples: "codec.Decode", counterexamples: "store.Save",
+})
+
+// SignatureName recognizes a request signature.
+var SignatureName = define(Rule{
+	ID: "signature-name", Subject: Text, Label: "a request signature",
+	fold:     strings.ToLower,
+	match:    patterns{substring("signature")},
+	examples: "X-Hub-Signature", counterexamples: "Authorization",
+})
+
+// SecretHeader recognizes a header with a shared secret.
+var SecretHeader = define(Rule{
+	ID: "secret-header", Subject: Text, Label: "a header with a shared secret",
+	fold:     strings.ToLower,
+	match:    patterns{suffix("-token -secret").and(prefix("x-"))},
+	except:   patterns{substring("csrf xsrf auth")},
+	examples: "X-Gitlab-Token", counterexamples: "X-CSRF-Token",
+})
+
+// WebhookContext recognizes code that deals with webhooks.
+var WebhookContext = define(Rule{
+	ID: "webhook-context", Subject: Function, Label: "code that deals with webhooks",
+	fold:     strings.ToLower,
+	match:    patterns{substring("webhook callback ipn")},
+	examples: "verifyIPN", counterexamples: "checkPassword",
+})
+
+// SessionCall recognizes a redirect or the start of a browser session.
+var SessionCall = define(Rule{
+	ID: "session-call", Subject: Function, Label: "a redirect or the start of a browser session",
+	fold:     strings.ToLower,
+	match:    patterns{prefix("redirect"), substring("setupsession setsession newsession login signin")},
+	examples: "Redirect NewSession", counterexamples: "WriteHeader",
+})
+
+// NextHandler recognizes the next handler of a middleware.
+var NextHandler = define(Rule{
+	ID: "next-handler", Subject: Function, Label: "the next handler of a middleware",
+	match:    patterns{exact("Next next ServeHTTP")},
+	examples: "next", counterexamples: "NextPage",
+})
+
+// RequestValidator recognizes a function that authenticates a request.
+var RequestValidator = define(Rule{
+	ID: "request-validator", Subject: Function, Label: "a function that authenticates a request",
+	fold:     strings.ToLower,
+	match:    patterns{substring("valid verify check genuine authentic signature")},
+	examples: "verifyRequest", counterexamples: "serve",
+})
+
+// WebhookFunc recognizes a webhook.
+var WebhookFunc = define(Rule{
+	ID: "webhook-func", Subject: Function, Label: "a webhook",
+	fold:     strings.ToLower,
+	match:    patterns{substring("webhook")},
+	examples: "HandleWebhook", counterexamples: "HandleOrder",
+})
+
+// WebhookType recognizes a type whose methods are webhooks.
+var WebhookType = define(Rule{
+	ID: "webhook-type", Subject: Type, Label: "a type whose methods are webhooks",
+	fold:     strings.ToLower,
+	match:    patterns{suffix("webhook hooks")},
+	examples: "StripeHooks", counterexamples: "WebhookStore",
+})
+
+// WebhookPackage recognizes a package of webhooks.
+var WebhookPackage = define(Rule{
+	ID: "webhook-package", Subject: Package, Label: "a package of webhooks",
+	match:    patterns{suffix("webhook")},
+	examples: "paywebhook", counterexamples: "webhookadmin",
+})
+
+// ManagementEndpoint recognizes an endpoint that manages webhooks.
+var ManagementEndpoint = define(Rule{
+	ID: "management-endpoint", Subject: Function, Label: "an endpoint that manages webhooks",
+	fold: strings.ToLower,
+	match: patterns{prefix(`create list get update delete register add remove edit test patch new set post put
+			manage enable disable send replay resend`).on(withoutHandle)},
+	examples: "HandleCreateWebhook", counterexamples: "HandleWebhook",
+})
+
+// LikelyWebhook recognizes a provider's callback.
+var LikelyWebhook = define(Rule{
+	ID: "likely-webhook", Subject: Function, Label: "a provider's callback",
+	fold: strings.ToLower,
+	match: patterns{
+		substring("webhook").and(handlingVerb),
+		suffix("webhook webhookhandler webhookevent"),
+		suffix("notificationhandler").unless(substring("webhook")),
+		suffix("notification").and(handlingVerb),
+		substring("callback").and(substring("pay order transaction checkout invoice refund")).unless(substring("webhook notification")),
+	},
+	except: patterns{
+		substring("oauth login sso signin mock test verify valid"),
+		prefix(`create list get delete update register add remove send new enable disable find save edit show
+			resend retry set subscribe unsubscribe trigger`).on(withoutHandle),
+	},
+	examples: "ProcessWebhookRequest PaymentCallback", counterexamples: "OAuthWebhook ListWebhook Callback",
+})
+
+// BodyReader recognizes a call that reads a request body.
+var BodyReader = define(Rule{
+	ID: "body-reader", Subject: Function, Label: "a call that reads a request body",
+	fold:     strings.ToLower,
+	match:    patterns{substring("bind"), exact("bodyparser decode readall unmarshal getrawdata body parseform postform")},
+	examples: "ShouldBindJSON ReadAll", counterexamples: "Query",
+})
+
+// RetriedEndpoint recognizes an endpoint whose sender retries.
+var RetriedEndpoint = define(Rule{
+	ID: "retried-endpoint", Subject: Function, Label: "an endpoint whose sender retries",
+	fold:     strings.ToLower,
+	match:    patterns{substring("webhook callback notif")},
+	examples: "api.PaymentNotify", counterexamples: "api.CreateOrder",
+})
+
+// SocketLibrary recognizes a library that pushes messages to browsers.
+var SocketLibrary = define(Rule{
+	ID: "socket-library", Subject: Package, Label: "a library that pushes messages to browsers",
+	fold:     strings.ToLower,
+	match:    patterns{substring("websocket melody socketio socket.io")},
+	examples: "github.com/gorilla/websocket", counterexamples: "net/http",
+})
+
+// SingleRowRead recognizes a read of one row or a scalar.
+var SingleRowRead = define(Rule{
+	ID: "single-row-read", Subject: Function, Label: "a read of one row or a scalar",
+	match: patterns{camelPrefix(`QueryRow QueryRowx QueryOne ReadRow Get First Take Last FindOne FindAndCount One Row
+			Count Sum Sums Exist Exists ScanVal ScanStruct`)},
+	except:   patterns{camelPrefix("GetAll GetMulti")},
+	examples: "QueryRowContext", counterexamples: "Query GetAll",
+})
+
+var handlingVerb = prefix("handle process receive on")
+
+func withoutHandle(name string) string { return strings.TrimPrefix(name, "handle") }
