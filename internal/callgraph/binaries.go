@@ -4,6 +4,7 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -22,7 +23,7 @@ func (p *Graph) markBinaries(units []*lower.Unit) {
 			mains = append(mains, u.Types)
 		}
 	}
-	if len(mains) > 64 {
+	if p.prog.Limits.Exceeds(limit.Executables, len(mains), "") {
 		return
 	}
 	for i, m := range mains {

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -30,15 +31,12 @@ func (p *Linker) linkIndirect() {
 	}
 	for _, k := range slices.Sorted(maps.Keys(p.indirect)) {
 		find := &funcFinder{p: p, out: map[string]bool{}, seen: map[ssa.Value]int{}}
-		find.visitAll(p.indirect[k], 6)
-		if len(find.out) > 0 && len(find.out) <= maxWide {
+		find.visitAll(p.indirect[k], limit.FuncValueSteps.Max())
+		if len(find.out) > 0 && !p.out.prog.Limits.Exceeds(limit.IndirectCallees, len(find.out), "") {
 			p.out.indirectFuncs[k] = slices.Sorted(maps.Keys(find.out))
 		}
 	}
 }
-
-// maxWide caps the functions that a delivery may be passed on to.
-const maxWide = 80
 
 // PossibleFuncs returns the functions that v may refer to. If direct resolution
 // finds none, it follows captures, maps and call results. An empty result means
@@ -80,7 +78,10 @@ type funcFinder struct {
 // visit collects the functions for v, following parameters, captures and call
 // results.
 func (f *funcFinder) visit(v ssa.Value, depth int) {
-	if depth <= f.seen[v] || len(f.out) > maxWide {
+	if depth <= 0 && f.seen[v] == 0 {
+		f.p.out.prog.Limits.Record(limit.FuncValueSteps, "")
+	}
+	if depth <= f.seen[v] || len(f.out) > limit.IndirectCallees.Max() {
 		return
 	}
 	f.seen[v] = depth

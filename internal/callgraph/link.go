@@ -162,7 +162,7 @@ func (p *Linker) linkFuncs() {
 		for _, k := range keys {
 			out := map[string]bool{}
 			for _, v := range table[k] {
-				p.funcsOf(v, out, 6)
+				p.funcsOf(v, out, limit.FuncValueSteps.Max())
 			}
 			if len(out) > limit.Implementations.Max() {
 				p.out.omitted[k] = slices.Sorted(maps.Keys(out))
@@ -186,7 +186,7 @@ func (p *Linker) linkFuncs() {
 // funcsOf adds to out the functions that v may refer to, following parameters to
 // their arguments.
 func (p *Linker) funcsOf(v ssa.Value, out map[string]bool, depth int) {
-	if depth == 0 {
+	if p.out.prog.Limits.Exhausted(limit.FuncValueSteps, depth, "") {
 		return
 	}
 	switch x := v.(type) {

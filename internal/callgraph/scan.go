@@ -6,6 +6,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -62,7 +63,7 @@ func AdapterKey(pkg, method string) string { return "adapted " + pkg + "." + met
 // holdsFunc reports whether t is a function type or a slice or map of functions.
 // The search is bounded because types can be recursive.
 func holdsFunc(t types.Type) bool {
-	for range 4 {
+	for range limit.FuncContainerDepth.Max() {
 		switch u := t.Underlying().(type) {
 		case *types.Signature:
 			return true

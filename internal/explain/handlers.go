@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -22,7 +23,7 @@ func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (dire
 	if _, takes := p.Handlers.HandlerFor(f.Symbol); takes || p.Summary.Reach(f.Symbol)&durableKinds == 0 || f.IsStoreMethod() || !p.Handlers.Reaches(f.Symbol) || len(p.Summary.SQLParams(f.Symbol)) > 0 {
 		return d, false
 	}
-	calls := handlerCallsOf(p, from, f, 4)
+	calls := handlerCallsOf(p, from, f, limit.WrapperDepth.Max()+1)
 	for _, c := range calls {
 		if c.Func.Package == f.Package && !isExternalCallback(p, c.Func) {
 			return d, false
@@ -41,7 +42,7 @@ func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (dire
 	}
 	d.Alone = alone
 	if p.Summary.Reach(f.Symbol)&durableKinds == ir.Publishes {
-		return d, alone // of one that only publishes nothing else is asked
+		return d, alone // no rule needs the parameters of a pure publisher
 	}
 	return d, any
 }
@@ -53,7 +54,7 @@ func handlerCallsOf(p *model.Program, from *valueflow.Tracer, f *ir.Func, depth 
 	for _, c := range from.Callers(f) {
 		switch {
 		case !p.Handlers.Reaches(c.Func.Symbol) || c.Func.Test:
-		case c.Func.Synthetic && depth > 0:
+		case c.Func.Synthetic && !p.IR.Limits.Exhausted(limit.WrapperDepth, depth, f.Symbol):
 			out = append(out, handlerCallsOf(p, from, c.Func, depth-1)...)
 		case !c.Func.Synthetic:
 			out = append(out, c)

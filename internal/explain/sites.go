@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/recovery"
@@ -252,7 +253,7 @@ func commonHandleArg(p *model.Program, from []string) int {
 	handle := directive.Receiver
 	for i, s := range from {
 		f := p.IR.Funcs[p.Handlers.UnwrapMethodValue(s)[0]]
-		at, _ := writeHandle(p, f, 5)
+		at, _ := writeHandle(p, f, limit.AnnotationDepth.Max())
 		if f.Method {
 			at--
 		}
@@ -266,7 +267,7 @@ func commonHandleArg(p *model.Program, from []string) int {
 
 // writeHandle returns the index of the parameter through which f writes.
 func writeHandle(p *model.Program, f *ir.Func, depth int) (param int, ok bool) {
-	if f == nil || depth == 0 {
+	if f == nil || p.IR.Limits.Exhausted(limit.AnnotationDepth, depth, f.Symbol) {
 		return 0, false
 	}
 	for _, n := range f.Nodes {

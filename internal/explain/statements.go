@@ -8,16 +8,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
-)
-
-// The caps of what a comment tells: how deep the functions below a method are looked
-// at, and how many statements are told of.
-const (
-	maxDescribed  = 5
-	maxStatements = 4
 )
 
 // DescribeStatements returns annotations for the reads and writes of the given
@@ -28,7 +22,7 @@ func DescribeStatements(w *guard.Finder, symbols []string) []directive.Directive
 	for i, s := range symbols {
 		d := &describer{w: w, seen: map[string]bool{}}
 		d.visit(nil, w.Prog.IR.Funcs[s])
-		if d.incomplete || len(d.out) > maxStatements || i > 0 && !slices.EqualFunc(out, d.out, func(a, b directive.Directive) bool { return a.String() == b.String() }) {
+		if d.incomplete || w.Prog.IR.Limits.Exceeds(limit.AnnotatedStatements, len(d.out), s) || i > 0 && !slices.EqualFunc(out, d.out, func(a, b directive.Directive) bool { return a.String() == b.String() }) {
 			return nil
 		}
 		out = d.out
@@ -46,7 +40,7 @@ type describer struct {
 }
 
 func (d *describer) visit(path []paths.Frame, f *ir.Func) {
-	if f == nil || d.seen[f.Symbol] || len(path) > maxDescribed {
+	if f == nil || d.seen[f.Symbol] || d.w.Prog.IR.Limits.Exceeds(limit.AnnotationDepth, len(path), f.Symbol) {
 		return
 	}
 	d.seen[f.Symbol] = true

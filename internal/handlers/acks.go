@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // ackInfo records whether a function acknowledges or rejects deliveries, and for
@@ -17,32 +18,35 @@ type ackInfo struct {
 // AcksIndividually reports whether f or its callees acknowledge or reject single
 // deliveries, so that returning without doing so causes a redelivery.
 func (p *Set) AcksIndividually(f *ir.Func) bool {
-	acks := p.findAcks(f, 2)
+	acks := p.findAcks(f, limit.AckDepth.Max())
 	return acks.found && acks.broker != "kafka"
 }
 
 // findAcks searches f and its callees up to depth for acknowledgements. Other
 // handlers are skipped because they acknowledge their own deliveries.
 func (p *Set) findAcks(f *ir.Func, depth int) ackInfo {
-	var out ackInfo
-	if f == nil {
-		return out
+	out := ownAcks(f)
+	for _, n := range f.Nodes {
+		if !out.found && n != nil && n.Kind <= ir.NodeDefer {
+			out = p.findAcksInCallees(f, n, depth)
+		}
 	}
+	return out
+}
+
+// ownAcks is like findAcks but does not search callees.
+func ownAcks(f *ir.Func) ackInfo {
+	var out ackInfo
 	for _, n := range f.Nodes {
 		if n == nil {
 			continue
 		}
 		for i := range n.Effects {
-			switch n.Effects[i].Kind {
+			switch e := &n.Effects[i]; e.Kind {
 			case catalog.Ack, catalog.Nack, catalog.Requeue:
-				out.found = true
-				out.broker = n.Effects[i].Broker
+				out = ackInfo{found: true, broker: e.Broker}
 			}
 		}
-		if out.found || depth == 0 || n.Kind > ir.NodeDefer {
-			continue
-		}
-		out = p.findAcksInCallees(f, n, depth)
 	}
 	return out
 }
@@ -58,6 +62,9 @@ func (p *Set) findAcksInCallees(f *ir.Func, n *ir.Node, depth int) ackInfo {
 		}
 		if drainsDeliveryChannel(p.prog.Funcs[s]) {
 			continue // it acknowledges deliveries of its own
+		}
+		if p.prog.Limits.Exhausted(limit.AckDepth, depth, f.Symbol) {
+			break
 		}
 		if got := p.findAcks(p.prog.Funcs[s], depth-1); got.found {
 			return got

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -13,7 +14,7 @@ import (
 // constructor of library lib in the same package.
 func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
 	m := &constructorSearch{p: p, lib: lib, seen: map[*ir.Value]bool{}}
-	m.find(f, v, 8)
+	m.find(f, v, limit.ConsumerSteps.Max())
 	return m.out
 }
 
@@ -25,7 +26,10 @@ type constructorSearch struct {
 }
 
 func (m *constructorSearch) find(f *ir.Func, v *ir.Value, depth int) {
-	if v == nil || f == nil || depth == 0 || m.seen[v] || len(m.out) > 8 {
+	if v == nil || f == nil || m.seen[v] {
+		return
+	}
+	if log := m.p.prog.Limits; log.Exhausted(limit.ConsumerSteps, depth, f.Symbol) || log.Exceeds(limit.ConsumerConstructors, len(m.out), f.Symbol) {
 		return
 	}
 	m.seen[v] = true

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Context is the set of circumstances in which a function may run.
@@ -116,10 +117,10 @@ func (p *Set) calleesWithDroppedError(s string) []string {
 
 // hasNonTestCaller reports whether non-test code calls s or passes it to a wrapper.
 // A synthetic wrapper counts only if it is called itself.
-func (p *Set) hasNonTestCaller(s string) bool { return p.calledWithin(s, 3) }
+func (p *Set) hasNonTestCaller(s string) bool { return p.calledWithin(s, limit.WrapperDepth.Max()) }
 
 func (p *Set) calledWithin(s string, depth int) bool {
-	return depth > 0 && slices.ContainsFunc(p.calls.Callers(s), func(c string) bool {
+	return !p.prog.Limits.Exhausted(limit.WrapperDepth, depth, s) && slices.ContainsFunc(p.calls.Callers(s), func(c string) bool {
 		f := p.prog.Funcs[c]
 		return c != s && !f.Test && (!f.Synthetic || p.calledWithin(c, depth-1))
 	})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -24,27 +25,27 @@ func (p *Set) findDispatchTargets() {
 	for _, s := range roots {
 		if h := p.roots[s]; h.Discovery != ByWebhook && h.Symbol != "" {
 			d := dispatchSearch{p: p, a: a, root: h, into: p.dispatched, seen: map[string]bool{}}
-			d.follow(s, nil, 5)
+			d.follow(s, nil, limit.DispatchDepth.Max())
 		}
 	}
 	roots = slices.DeleteFunc(roots, func(s string) bool { return p.roots[s].Symbol == "" })
 	for _, s := range roots {
 		d := dispatchSearch{p: p, a: a, root: p.roots[s], into: p.delegates, seen: map[string]bool{}}
-		d.followDelegates(s, 2)
+		d.followDelegates(s, limit.DelegateDepth.Max())
 		if d.root.Discovery == ByWebhook {
 			clear(d.seen)
-			d.follow(s, nil, 5)
+			d.follow(s, nil, limit.DispatchDepth.Max())
 		}
 	}
 	for _, s := range slices.Sorted(maps.Keys(p.delegates)) {
 		if h := p.delegates[s]; h.Discovery == ByWebhook && len(h.Messages) > 0 && h.Symbol == s {
 			d := dispatchSearch{p: p, a: a, root: h, into: p.delegates, named: true, seen: map[string]bool{}}
-			d.followDelegates(s, 1)
+			d.followDelegates(s, limit.DelegateDepth.Max()-1)
 		}
 	}
 	for _, s := range slices.Sorted(maps.Keys(p.dispatched)) {
 		d := dispatchSearch{p: p, a: a, root: p.dispatched[s], into: p.delegates, seen: map[string]bool{}}
-		d.followDelegates(s, 1)
+		d.followDelegates(s, limit.DelegateDepth.Max()-1)
 	}
 }
 
@@ -63,7 +64,7 @@ type dispatchSearch struct {
 // follow searches the function that path leads to.
 func (d *dispatchSearch) follow(symbol string, path []ir.Call, depth int) {
 	f := d.p.prog.Funcs[symbol]
-	if f == nil || depth == 0 || d.seen[symbol] {
+	if f == nil || d.seen[symbol] || d.p.prog.Limits.Exhausted(limit.DispatchDepth, depth, symbol) {
 		return
 	}
 	d.seen[symbol] = true
@@ -231,7 +232,7 @@ func (d *dispatchSearch) mark(symbol string) {
 // handle the delivery, up to depth.
 func (d *dispatchSearch) followDelegates(symbol string, depth int) {
 	f := d.p.prog.Funcs[symbol]
-	if f == nil || depth == 0 || d.seen[symbol] {
+	if f == nil || d.seen[symbol] || d.p.prog.Limits.Exhausted(limit.DelegateDepth, depth, symbol) {
 		return
 	}
 	d.seen[symbol] = true

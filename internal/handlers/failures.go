@@ -7,13 +7,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // acksOnFailure reports whether f acknowledges a delivery even when handling it
 // fails, either on every error path or in a deferred call.
 func (p *Set) acksOnFailure(f *ir.Func) bool {
-	if p.mayNack(f, 2) {
+	if p.mayNack(f, limit.AckDepth.Max()) {
 		return false
 	}
 	if hasNodeWithEffect(f, ir.NodeDefer, catalog.Ack) || p.acksInDeferredClosure(f) {
@@ -58,7 +59,9 @@ func (p *Set) mayNack(f *ir.Func, depth int) bool {
 			return false
 		}
 		return hasEffectKind(n, catalog.Nack) || hasEffectKind(n, catalog.Requeue) ||
-			depth > 0 && slices.ContainsFunc(p.calls.Resolve(n).Symbols, func(s string) bool { return p.summary.Reach(s).Has(ir.Receives) && p.mayNack(p.prog.Funcs[s], depth-1) })
+			slices.ContainsFunc(p.calls.Resolve(n).Symbols, func(s string) bool {
+				return p.summary.Reach(s).Has(ir.Receives) && !p.prog.Limits.Exhausted(limit.AckDepth, depth, f.Symbol) && p.mayNack(p.prog.Funcs[s], depth-1)
+			})
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Discovery is the method by which a handler was found.
@@ -112,7 +113,7 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
 	p.configureAckMode(&h, p.consumerConfigCalls(f, n))
-	for _, t := range append(p.registeredFuncs(f, n.Arg(n.Entry.Func), 3), p.calls.RegisteredFuncs(f, n)...) {
+	for _, t := range append(p.registeredFuncs(f, n.Arg(n.Entry.Func), limit.MiddlewareDepth.Max()), p.calls.RegisteredFuncs(f, n)...) {
 		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
 			p.addHandler(t, h)
 		}
@@ -122,7 +123,7 @@ func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node) {
 // registeredFuncs returns the functions that the registered value v may run. For a
 // middleware call, these are its arguments and results.
 func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value, depth int) []string {
-	if out := p.calls.PossibleFuncs(v, f.Symbol); len(out) > 0 || v == nil || depth == 0 {
+	if out := p.calls.PossibleFuncs(v, f.Symbol); len(out) > 0 || v == nil || p.prog.Limits.Exhausted(limit.MiddlewareDepth, depth, f.Symbol) {
 		return out
 	}
 	var out []string
@@ -181,7 +182,7 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 		h.Broker = f.MessageBroker
 	}
 	if h.Ack == "" && h.Discovery == ByRegistration {
-		if acks := p.findAcks(f, 2); acks.found && acks.broker != "kafka" {
+		if acks := p.findAcks(f, limit.AckDepth.Max()); acks.found && acks.broker != "kafka" {
 			h.Ack, h.OnError = ir.AckExplicit, ir.Redeliver
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -38,7 +39,7 @@ func (p *Set) findReceiveLoops() {
 		if f.Test || f.Synthetic || !takesDeliveries(f) || f.Parent == "" {
 			continue
 		}
-		if _, up := p.roots[f.Parent]; !up && p.findAcks(f, 0).found {
+		if _, up := p.roots[f.Parent]; !up && ownAcks(f).found {
 			p.addAckingHandler(f)
 		}
 	}
@@ -52,10 +53,7 @@ func takesDeliveries(f *ir.Func) bool {
 // ServesRequest reports whether f or an enclosing function responds to an HTTP or
 // gRPC request.
 func (p *Set) ServesRequest(f *ir.Func) bool {
-	for range 4 {
-		if f == nil {
-			return false
-		}
+	for depth := limit.ClosureNesting.Max(); f != nil && !p.prog.Limits.Exhausted(limit.ClosureNesting, depth, f.Symbol); depth-- {
 		if slices.ContainsFunc(f.Params, func(q ir.Param) bool {
 			return q.Request || q.Type == "ResponseWriter" || heuristic.StreamServerType.Matches(q.Type)
 		}) {
@@ -69,12 +67,12 @@ func (p *Set) ServesRequest(f *ir.Func) bool {
 // addAckingHandler adds f, which takes a delivery, if it acknowledges it or has
 // effects and a callee that does.
 func (p *Set) addAckingHandler(f *ir.Func) {
-	acks := p.findAcks(f, 0)
+	acks := ownAcks(f)
 	if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts|ir.WritesOutbox) == 0 && !p.callsFuncValueWithData(f) && (f.Parent != "" || p.hasNonTestCaller(f.Symbol)) {
 		return // a helper that settles, or sends to a dead letter, for its callers
 	}
 	if !acks.found {
-		acks = p.findAcks(f, 2)
+		acks = p.findAcks(f, limit.AckDepth.Max())
 		if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.Transacts) == 0 || !acks.found && !p.summary.Reach(f.Symbol).Has(ir.Receives) {
 			return
 		}
@@ -95,7 +93,7 @@ func (p *Set) addLoopHandler(f *ir.Func) {
 		p.roots[f.Symbol] = h
 		return
 	}
-	acks := p.findAcks(f, 2)
+	acks := p.findAcks(f, limit.AckDepth.Max())
 	h := Handler{Discovery: ByLoop, Receive: from, Loop: at, Broker: f.MessageBroker}
 	p.configureFromReceive(&h, from, in, acks.found)
 	if to := p.propagateToLoopCallees(f, h); !acks.found && to != nil {
@@ -310,7 +308,7 @@ func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol, 2) {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol, limit.PollDepth.Max()) {
 				return m, p.prog.Funcs[s]
 			}
 		}
@@ -333,7 +331,7 @@ func (p *Set) isCalledInLoop(symbol string, depth int) bool {
 		if f == nil || f.Test || c == symbol {
 			return false
 		}
-		return depth > 0 && p.isCalledInLoop(c, depth-1) || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return !p.prog.Limits.Exhausted(limit.PollDepth, depth, c) && p.isCalledInLoop(c, depth-1) || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 			return n != nil && n.InLoop && n.Kind <= ir.NodeDefer && p.calls.MayCall(f, n, symbol)
 		})
 	})
@@ -356,7 +354,7 @@ func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
 			continue
 		}
 		h.Broker, h.Ack, h.OnError = x.Broker, x.Ack, x.OnError
-		if acks := p.findAcks(f, 0); own {
+		if acks := ownAcks(f); own {
 			return // the feeder acknowledges only the deliveries that it drops
 		} else if acks.found && acks.broker == "kafka" {
 			h.Ack, h.OnError = ir.AckAuto, ir.Skip

@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // takesRequest reports whether f has a server request parameter.
@@ -30,7 +31,7 @@ func (p *Set) findWebhooks() {
 			}
 			continue
 		}
-		for _, server := range p.enclosingEndpoints(f, 3) {
+		for _, server := range p.enclosingEndpoints(f, limit.EndpointDepth.Max()) {
 			g := p.prog.Funcs[server]
 			if n.Entry == nil && (!mentionsWebhook(f) && !mentionsWebhook(g) || isBrowserEndpoint(g)) || isMiddleware(g) {
 				continue
@@ -112,11 +113,11 @@ func (p *Set) enclosingEndpoints(f *ir.Func, depth int) []string {
 	if takesRequest(f) && !isRequestValidator(f) {
 		return []string{f.Symbol}
 	}
-	if depth == 0 {
+	if p.prog.Limits.Exhausted(limit.EndpointDepth, depth, f.Symbol) {
 		return nil
 	}
 	for _, c := range p.calls.Callers(f.Symbol) {
-		if c != f.Symbol && len(out) < 8 {
+		if c != f.Symbol && !p.prog.Limits.Exceeds(limit.Endpoints, len(out)+1, f.Symbol) {
 			out = append(out, p.enclosingEndpoints(p.prog.Funcs[c], depth-1)...)
 		}
 	}
@@ -166,7 +167,7 @@ func (p *Set) listPushEndpoints() {
 		if f.Test || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.PubSubPush }) {
 			continue
 		}
-		for _, server := range p.enclosingEndpoints(f, 3) {
+		for _, server := range p.enclosingEndpoints(f, limit.EndpointDepth.Max()) {
 			if _, known := p.roots[server]; !known {
 				g := p.prog.Funcs[server]
 				p.delegates[server] = Handler{Symbol: server, Discovery: ByWebhook, Broker: "pubsub", Ack: ir.AckResponse, OnError: ir.Redeliver, Messages: messageParams(g, ByWebhook)}

@@ -29,6 +29,40 @@ const (
 
 	// Call graph.
 	Implementations
+	IndirectCallees
+	FuncValueSteps
+	FuncContainerDepth
+	Executables
+	ChannelGetterDepth
+
+	// Value flow.
+	TraceSteps
+	TraceDepth
+	AssignedFields
+
+	// Handler discovery.
+	AckDepth
+	ConsumerSteps
+	ConsumerConstructors
+	WrapperDepth
+	DispatchDepth
+	DelegateDepth
+	MiddlewareDepth
+	PollDepth
+	EndpointDepth
+	Endpoints
+
+	// Recovery.
+	RelayPublishDepth
+	RelayQueryDepth
+	RefillQueryDepth
+	TimerDepth
+	SweeperDepth
+	SubscriberDepth
+
+	// Annotations.
+	AnnotationDepth
+	AnnotatedStatements
 
 	// Path walk.
 	CallDepth
@@ -58,7 +92,37 @@ var table = [count]struct {
 	impact Impact
 	unit   string
 }{
-	Implementations: {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
+	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
+	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
+	FuncValueSteps:     {"func-value-steps", 6, NarrowsSearch, "assignments between a function and the location that holds it"},
+	FuncContainerDepth: {"func-container-depth", 4, NarrowsSearch, "nested slices and maps around a function value"},
+	Executables:        {"executables", 64, NarrowsSearch, "main packages in a module"},
+	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
+
+	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},
+	TraceDepth:     {"trace-depth", 24, LosesValues, "nested references resolved to trace a value across functions"},
+	AssignedFields: {"assigned-fields", 80, LosesValues, "assigned fields of a struct"},
+
+	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},
+	ConsumerSteps:        {"consumer-steps", 8, NarrowsSearch, "assignments between a consumer and its constructor"},
+	ConsumerConstructors: {"consumer-constructors", 8, NarrowsSearch, "constructors of a consumer"},
+	WrapperDepth:         {"wrapper-depth", 3, NarrowsSearch, "compiler-generated wrappers around a function"},
+	DispatchDepth:        {"dispatch-depth", 5, NarrowsSearch, "calls between a handler and a dispatch target"},
+	DelegateDepth:        {"delegate-depth", 2, NarrowsSearch, "calls between a handler and a function listed with it"},
+	MiddlewareDepth:      {"middleware-depth", 3, NarrowsSearch, "middleware calls around a registered handler"},
+	PollDepth:            {"poll-depth", 2, NarrowsSearch, "calls between a loop and the function that polls a broker"},
+	EndpointDepth:        {"endpoint-depth", 3, NarrowsSearch, "calls between an endpoint and its signature check"},
+	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
+
+	RelayPublishDepth: {"relay-publish-depth", 3, NarrowsSearch, "calls between a relay loop and its publish"},
+	RelayQueryDepth:   {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
+	RefillQueryDepth:  {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
+	TimerDepth:        {"timer-depth", 6, NarrowsSearch, "calls between a timer loop and a periodic function"},
+	SweeperDepth:      {"sweeper-depth", 5, NarrowsSearch, "calls between a sweeper and the code that processes a row"},
+	SubscriberDepth:   {"subscriber-depth", 4, NarrowsSearch, "calls below a display-only subscriber"},
+
+	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
+	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
 
 	CallDepth:        {"call-depth", 24, SkipsCode, "nested calls on a path"},
 	PathStates:       {"path-states", 48, SkipsCode, "distinct path states at a basic block"},

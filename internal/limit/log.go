@@ -45,6 +45,16 @@ func (log *Log) Exceeds(l Limit, n int, fn string) bool {
 	return true
 }
 
+// Exhausted reports whether a budget that counts down from l.Max() is used up,
+// and records a hit in fn if so.
+func (log *Log) Exhausted(l Limit, remaining int, fn string) bool {
+	if remaining > 0 {
+		return false
+	}
+	log.Record(l, fn)
+	return true
+}
+
 // Find returns the first limit with the given impact that was reached in fn.
 func (log *Log) Find(fn string, impact Impact) (Limit, bool) {
 	if log == nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // IsDisplayOnly reports whether the module's auto-acknowledged subscribers to
@@ -71,19 +72,19 @@ func (p *Index) usesJetStream() bool {
 // classifySubscriber reports whether f forwards messages or updates in-memory
 // state, and whether it may persist them.
 func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
-	const lasts = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.AccessesDurableKeys
-	if p.prog.Summary.Reach(f.Symbol)&lasts != 0 || p.prog.Summary.AnyReaches(p.prog.Handlers.DynamicCallees(f), lasts) {
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.AccessesDurableKeys
+	if p.prog.Summary.Reach(f.Symbol)&durable != 0 || p.prog.Summary.AnyReaches(p.prog.Handlers.DynamicCallees(f), durable) {
 		return false, true
 	}
 	sends := p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
-	keeps = !p.neverPersists(f, 4, map[string]bool{}, &sends)
+	keeps = !p.neverPersists(f, limit.SubscriberDepth.Max(), map[string]bool{}, &sends)
 	return sends, keeps
 }
 
 // neverPersists reports whether f and its callees avoid all code that may persist
 // the message. It sets *sends if they write to a channel or websocket.
 func (p *Index) neverPersists(f *ir.Func, depth int, seen map[string]bool, sends *bool) bool {
-	if f == nil || depth == 0 || seen[f.Symbol] {
+	if f == nil || seen[f.Symbol] || p.prog.IR.Limits.Exhausted(limit.SubscriberDepth, depth, f.Symbol) {
 		return true
 	}
 	seen[f.Symbol] = true

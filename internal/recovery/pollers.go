@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -50,8 +51,10 @@ func (p *Index) findPollers() {
 
 func (p *Index) findPollerAt(f *ir.Func, head int) {
 	inside, before := splitCallsByLoop(f, head)
-	first := slices.IndexFunc(inside, func(n *ir.Node) bool { return p.anyCallReaches([]*ir.Node{n}, ir.Publishes, 3) })
-	if first < 0 || p.anyCallReaches(inside, ir.Receives, 3) {
+	first := slices.IndexFunc(inside, func(n *ir.Node) bool {
+		return p.anyCallReaches([]*ir.Node{n}, ir.Publishes, limit.RelayPublishDepth.Max())
+	})
+	if first < 0 || p.anyCallReaches(inside, ir.Receives, limit.RelayPublishDepth.Max()) {
 		return
 	}
 	reads := map[string][]Query{}
@@ -60,11 +63,11 @@ func (p *Index) findPollerAt(f *ir.Func, head int) {
 			reads[t] = append(reads[t], Query{path, e})
 		}
 	}
-	p.visitEffects(f, before, readsManyRows, 2, note)
-	p.visitEffects(f, inside, skipsLockedRows, 2, note)
-	marks := p.matchingTables(inside[first:], marksRows, 2)
+	p.visitEffects(f, before, readsManyRows, limit.RelayQueryDepth, note)
+	p.visitEffects(f, inside, skipsLockedRows, limit.RelayQueryDepth, note)
+	marks := p.matchingTables(inside[first:], marksRows)
 	if after := nodesAfter(before, inside); len(after) > 0 && p.IsPeriodic(f.Symbol) { // all at once
-		maps.Copy(marks, p.matchingTables(after, func(n *ir.Node, e *ir.Effect) bool { return marksRows(n, e) && !store.OnlyIncrements(e) }, 2))
+		maps.Copy(marks, p.matchingTables(after, func(n *ir.Node, e *ir.Effect) bool { return marksRows(n, e) && !store.OnlyIncrements(e) }))
 	}
 	for t, found := range reads {
 		if marks[t] {
@@ -126,7 +129,7 @@ func (p *Index) anyCallReaches(nodes []*ir.Node, want ir.Kinds, depth int) bool 
 			}
 		}
 		for _, c := range p.prog.Calls.Resolve(n).Symbols {
-			if p.prog.Summary.Reach(c).Has(want) && (depth == 0 || p.anyCallReaches(p.prog.IR.Funcs[c].Nodes, want, depth-1)) {
+			if p.prog.Summary.Reach(c).Has(want) && (p.prog.IR.Limits.Exhausted(limit.RelayPublishDepth, depth, c) || p.anyCallReaches(p.prog.IR.Funcs[c].Nodes, want, depth-1)) {
 				return true
 			}
 		}
@@ -155,10 +158,10 @@ func marksRows(_ *ir.Node, e *ir.Effect) bool {
 }
 
 // matchingTables returns the tables of the effects matching which, in nodes and
-// their callees up to depth.
-func (p *Index) matchingTables(nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool, depth int) map[string]bool {
+// their callees.
+func (p *Index) matchingTables(nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool) map[string]bool {
 	out := map[string]bool{}
-	p.visitEffects(nil, nodes, which, depth, func(_ []ir.Call, e *ir.Effect) {
+	p.visitEffects(nil, nodes, which, limit.RelayQueryDepth, func(_ []ir.Call, e *ir.Effect) {
 		for _, t := range e.TableNames() {
 			out[t] = true
 		}
@@ -168,7 +171,7 @@ func (p *Index) matchingTables(nodes []*ir.Node, which func(*ir.Node, *ir.Effect
 
 // visitEffects calls visit for the effects matching which, in nodes and their
 // callees up to depth.
-func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool, depth int, visit func([]ir.Call, *ir.Effect), above ...ir.Call) {
+func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool, depth limit.Limit, visit func([]ir.Call, *ir.Effect), above ...ir.Call) {
 	for _, n := range nodes {
 		if n == nil || n.Kind > ir.NodeDefer {
 			continue
@@ -185,11 +188,11 @@ func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, 
 				}
 			}
 		}
-		if depth == 0 {
-			continue
-		}
 		for _, c := range p.prog.Calls.Resolve(n).Symbols {
-			p.visitEffects(p.prog.IR.Funcs[c], p.prog.IR.Funcs[c].Nodes, which, depth-1, visit, path...)
+			if p.prog.IR.Limits.Exceeds(depth, len(path), c) {
+				break
+			}
+			p.visitEffects(p.prog.IR.Funcs[c], p.prog.IR.Funcs[c].Nodes, which, depth, visit, path...)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -20,7 +21,7 @@ func (p *Index) ChannelRefillers(channel string) []Poller {
 			continue
 		}
 		found := Poller{Func: f}
-		p.visitEffects(f, f.Nodes, readsManyRows, 4, func(path []ir.Call, e *ir.Effect) { found.Reads = append(found.Reads, Query{path, e}) })
+		p.visitEffects(f, f.Nodes, readsManyRows, limit.RefillQueryDepth, func(path []ir.Call, e *ir.Effect) { found.Reads = append(found.Reads, Query{path, e}) })
 		if len(found.Reads) > 0 {
 			out = append(out, found)
 		}

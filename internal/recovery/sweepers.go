@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // findSweepers finds timer-driven loops that read many rows and pass each to code
@@ -25,12 +26,12 @@ func (p *Index) findSweepers() {
 func (p *Index) findSweeperAt(f *ir.Func, head int) {
 	inside, before := splitCallsByLoop(f, head)
 	for _, n := range before {
-		reads := p.matchingTables([]*ir.Node{n}, readsManyRows, 2)
-		if len(reads) == 0 || !p.hasTimerLoop(f.Symbol, 6, map[string]bool{}) {
+		reads := p.matchingTables([]*ir.Node{n}, readsManyRows)
+		if len(reads) == 0 || !p.IsPeriodic(f.Symbol) {
 			continue
 		}
 		for _, t := range p.calleeResultTypes(n) {
-			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) && p.reachesHandlerCode(m, t, 5) }) {
+			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) && p.reachesHandlerCode(m, t) }) {
 				p.recordSwept(reads, t)
 			}
 		}
@@ -71,9 +72,9 @@ func hasArgOfType(n *ir.Node, rowType string) bool {
 
 // reachesHandlerCode reports whether n reaches a function that takes a rowType,
 // changes state and is also run by handlers.
-func (p *Index) reachesHandlerCode(n *ir.Node, rowType string, depth int) bool {
+func (p *Index) reachesHandlerCode(n *ir.Node, rowType string) bool {
 	found := false
-	p.visitCallees([]*ir.Node{n}, depth, func(f *ir.Func) bool {
+	p.visitCallees([]*ir.Node{n}, func(f *ir.Func) bool {
 		if found || p.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts) == 0 {
 			return false
 		}
@@ -86,18 +87,18 @@ func (p *Index) reachesHandlerCode(n *ir.Node, rowType string, depth int) bool {
 	return found
 }
 
-// visitCallees visits the transitive callees of nodes breadth-first, up to depth.
+// visitCallees visits the transitive callees of nodes breadth-first.
 // It descends into a function only if visit returns true.
-func (p *Index) visitCallees(nodes []*ir.Node, depth int, visit func(*ir.Func) bool) {
+func (p *Index) visitCallees(nodes []*ir.Node, visit func(*ir.Func) bool) {
 	seen := map[string]bool{}
-	for ; depth > 0 && len(nodes) > 0; depth-- {
+	for depth := limit.SweeperDepth.Max(); len(nodes) > 0; depth-- {
 		var next []*ir.Node
 		for _, n := range nodes {
 			if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
 				continue
 			}
 			for _, s := range p.prog.Calls.Resolve(n).Symbols {
-				if !seen[s] {
+				if !seen[s] && !p.prog.IR.Limits.Exhausted(limit.SweeperDepth, depth, s) {
 					seen[s] = true
 					if visit(p.prog.IR.Funcs[s]) {
 						next = append(next, p.prog.IR.Funcs[s].Nodes...)
@@ -122,11 +123,13 @@ func hasRecordParam(f *ir.Func, rowType string) bool {
 
 // IsPeriodic reports whether a loop in the function or in its callers waits on a
 // timer.
-func (p *Index) IsPeriodic(symbol string) bool { return p.hasTimerLoop(symbol, 6, map[string]bool{}) }
+func (p *Index) IsPeriodic(symbol string) bool {
+	return p.hasTimerLoop(symbol, limit.TimerDepth.Max(), map[string]bool{})
+}
 
 func (p *Index) hasTimerLoop(symbol string, depth int, seen map[string]bool) bool {
 	f := p.prog.IR.Funcs[symbol]
-	if f == nil || depth == 0 || seen[symbol] {
+	if f == nil || seen[symbol] || p.prog.IR.Limits.Exhausted(limit.TimerDepth, depth, symbol) {
 		return false
 	}
 	seen[symbol] = true
@@ -149,7 +152,7 @@ func (p *Index) IsSwept(calls []*ir.Node, types []string) bool {
 		return false
 	}
 	found := writesAnyTable(calls, tables)
-	p.visitCallees(calls, 5, func(f *ir.Func) bool {
+	p.visitCallees(calls, func(f *ir.Func) bool {
 		found = found || p.prog.Summary.Reach(f.Symbol).Has(ir.Writes) && writesAnyTable(f.Nodes, tables)
 		return !found && p.prog.Summary.Reach(f.Symbol).Has(ir.Writes)
 	})

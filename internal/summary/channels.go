@@ -6,6 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -33,7 +34,7 @@ func ChannelKey(v *ir.Value) string {
 func (p *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
 	if v != nil && v.Kind == ir.ValueCall && v.Index < len(f.Nodes) {
 		if n := f.Nodes[v.Index]; n != nil {
-			return p.returnsPublishChannel(n, 4)
+			return p.returnsPublishChannel(n, limit.ChannelGetterDepth.Max())
 		}
 	}
 	return p.channels[ChannelKey(v)]
@@ -62,7 +63,7 @@ func (p *Table) returnsPublishChannel(n *ir.Node, depth int) bool {
 	if n.Entry != nil {
 		return n.Entry.Kind == catalog.PublishChannel
 	}
-	if depth == 0 {
+	if p.prog.Limits.Exhausted(limit.ChannelGetterDepth, depth, n.Static) {
 		return false
 	}
 	for _, s := range p.calls.Resolve(n).Symbols {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
@@ -18,9 +19,6 @@ type Read struct {
 	// Statement is the query, or nil if unknown.
 	Statement *sqltext.Statement
 }
-
-// maxParts bounds the fields of a struct that are told apart.
-const maxParts = 80
 
 // FieldsAt returns the individually assigned fields of the struct o at the end of
 // path, and the sources of the rest of it.
@@ -83,7 +81,7 @@ type fieldWalk struct {
 // visit collects the assignments to the field want, or to all fields if want is
 // empty.
 func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string, depth int) {
-	if o == nil || c == nil || c.f == nil || depth > maxDepth {
+	if o == nil || c == nil || c.f == nil || p.a.graph.prog.Limits.Exceeds(limit.TraceDepth, depth, c.f.Symbol) {
 		return
 	}
 	p.whole |= o.Sources
@@ -129,7 +127,7 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 	}
 	i := slices.IndexFunc(p.fields, func(x Assignment) bool { return x.Name == f.Name })
 	if i < 0 {
-		if len(p.fields) < maxParts {
+		if !p.a.graph.prog.Limits.Exceeds(limit.AssignedFields, len(p.fields)+1, c.f.Symbol) {
 			p.fields = append(p.fields, part)
 		}
 		return

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -60,12 +61,6 @@ type paramField struct {
 	index  int
 	field  string
 }
-
-// The caps of one question.
-const (
-	maxAsked = 5000
-	maxDepth = 24
-)
 
 // NewTracer returns a Tracer that follows data dependences.
 func NewTracer(p *Graph) *Tracer {
@@ -137,7 +132,8 @@ func (a *Tracer) eval(c *frame, o *ir.Lineage, depth int) ir.Sources {
 		}
 	}
 	for _, r := range o.Refs {
-		if a.steps++; a.steps > maxAsked || depth > maxDepth {
+		a.steps++
+		if log := a.graph.prog.Limits; log.Exceeds(limit.TraceSteps, a.steps, c.f.Symbol) || log.Exceeds(limit.TraceDepth, depth, c.f.Symbol) {
 			return out | ir.FromUnknown
 		}
 		key := activeRef{c.f, c.node, r}
@@ -237,7 +233,7 @@ func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef, depth int) ir.Sou
 	}
 	delete(a.activeParams, key)
 	// What was cut below the outermost question was met in it, so that its answer is whole.
-	if a.cycles == cuts && a.steps <= maxAsked || len(a.activeParams) == 0 && a.leaves == nil {
+	if a.cycles == cuts && a.steps <= limit.TraceSteps.Max() || len(a.activeParams) == 0 && a.leaves == nil {
 		a.memo[key] = out
 	}
 	return out
