@@ -117,18 +117,6 @@ func (r lost) Failed(p *paths.Path, ev paths.Event) {
 	}
 }
 
-// Commit and Rollback change nothing here.
-func (lost) Commit(*paths.Path, int) {}
-
-// Rollback gives the transaction up.
-func (lost) Rollback(*paths.Path, int) {}
-
-// Visits says that the function of the inserts is looked at call by call.
-func (r lost) Visits(f *ir.Func) bool { return f == r.f }
-
-// Before needs nothing.
-func (lost) Before(*paths.Path, *ir.Node) {}
-
 // After: a function that the caller gives is what it wants to have done once.
 func (r lost) After(p *paths.Path, n *ir.Node) {
 	if guard.CallsNext(n) && !r.d.HasEffectfulCallee(r.f, n) && !r.d.IsEffectFreeCall(r.f, n) {

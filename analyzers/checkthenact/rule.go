@@ -263,12 +263,6 @@ func (r rule) Commit(p *paths.Path, tx int) {
 	}
 }
 
-// Rollback undoes it.
-func (rule) Rollback(*paths.Path, int) {}
-
-// Visits says that the function of the gate is looked at call by call.
-func (r rule) Visits(f *ir.Func) bool { return f == r.gate.Func }
-
 // Before forgets what was asked before the gate.
 func (r rule) Before(p *paths.Path, n *ir.Node) {
 	if n == r.gate.Node {

@@ -269,41 +269,6 @@ func (r rule) Commit(p *paths.Path, tx int) {
 // Rollback undoes what the delivery has done.
 func (rule) Rollback(p *paths.Path, _ int) { p.Clear(applied) }
 
-// Passes are the bits that change what a callee's effects mean.
-func (rule) Passes() paths.Bits {
-	return acked | applied | failed | swallowed | refused | received | auto | left | stored
-}
-
-// OneRound are the bits that hold for one delivery of a batch.
-func (rule) OneRound() paths.Bits { return acked | refused | left | stored }
-
-// KnowsKinds: what the code does about an error it knows is meant.
-func (rule) KnowsKinds() {}
-
-// Keeps nothing: what a callee does counts.
-func (rule) Keeps(*ir.Func, paths.Bits, bool) paths.Bits { return 0 }
-
-// Ignores: telemetry is nothing that happens to a delivery.
-func (rule) Ignores(f *ir.Func) bool { return guard.IsTelemetryFunc(f) }
-
-// Answers are none.
-func (rule) Answers() paths.Bits { return 0 }
-
-// Answered are none.
-func (rule) Answered(paths.Bits) paths.Bits { return 0 }
-
-// Nearest: of two failures the last is the one that nothing makes up for.
-func (rule) Nearest() paths.Bits { return failed }
-
-// OnError: a call that succeeds has met no failure that it tells of.
-func (rule) OnError() paths.Bits { return failed }
-
-// Each are the bits of which each place counts.
-func (rule) Each() paths.Bits { return failed | swallowed }
-
-// Durable are the bits of what lasts.
-func (rule) Durable() paths.Bits { return applied | refused }
-
 // Names are the words for what is remembered.
 func (rule) Names() map[paths.Bits]string {
 	return map[paths.Bits]string{

@@ -311,25 +311,11 @@ func (rule) Failed(p *paths.Path, ev paths.Event) {
 	}
 }
 
-// OnRetry are the bits of what was tried again until it worked.
-func (rule) OnRetry() paths.Bits { return unsent | unsaved }
-
 // Explained: what follows an outside call tells of that call, not of a write
 // that a caller did before.
 func (rule) Explained(category string, local paths.Bits) bool {
 	return (category == dualWrite || category == afterCommit) && local&outside != 0 && local&(wrote|committed) == 0
 }
-
-// Passes are the bits that change what a callee's effects mean.
-func (rule) Passes() paths.Bits {
-	return wrote | committed | published | outboxed | relaying | read | surely | claimed
-}
-
-// Durable are the bits of what lasts.
-func (rule) Durable() paths.Bits { return wrote | committed | outboxed }
-
-// InHook is the bit of a transaction that an ORM's hook method runs in.
-func (rule) InHook() paths.Bits { return txWrote }
 
 // Commit makes the writes of a transaction durable.
 func (rule) Commit(p *paths.Path, tx int) {
@@ -341,6 +327,3 @@ func (rule) Commit(p *paths.Path, tx int) {
 		p.Set(committed)
 	}
 }
-
-// Rollback undoes them.
-func (rule) Rollback(*paths.Path, int) {}

@@ -24,9 +24,6 @@ func (rule) Keeps(f *ir.Func, local paths.Bits, always bool) paths.Bits {
 	return 0
 }
 
-// Answers: a message that says that something failed announces no write.
-func (rule) Answers() paths.Bits { return published | txPublished | announced }
-
 // Answered: a write failed, and that is told of.
 func (rule) Answered(local paths.Bits) paths.Bits {
 	if local&unsaved != 0 {
@@ -34,9 +31,6 @@ func (rule) Answered(local paths.Bits) paths.Bits {
 	}
 	return 0
 }
-
-// Nearest: of several writes the event tells of the one before it.
-func (rule) Nearest() paths.Bits { return changes }
 
 // asks tells by its name whether a function asks one of some questions and does
 // nothing else.

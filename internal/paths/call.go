@@ -10,12 +10,8 @@ import (
 // node runs one node on a state.
 func (w *Walker) node(fr *activation, s *State, n *ir.Node) []*State {
 	switch n.Kind {
-	case ir.NodeCall:
-		w.before(fr, s, n)
-		return w.after(fr, w.replied(fr, w.call(fr, s, n), n), n)
-	case ir.NodeMap:
-		w.before(fr, s, n)
-		return w.after(fr, w.keyed(fr, s, n), n)
+	case ir.NodeCall, ir.NodeMap:
+		return w.callWithEvents(fr, s, n)
 	case ir.NodeGo:
 		w.goCall(fr, s, n)
 	case ir.NodeDefer:
@@ -27,9 +23,9 @@ func (w *Walker) node(fr *activation, s *State, n *ir.Node) []*State {
 	case ir.NodeStore:
 		s.setOutcome(n.Key, s.source(n.Err))
 	case ir.NodeBuffer:
-		w.sent(fr, s, n)
+		w.emitSend(fr, s, n)
 	case ir.NodeReceive:
-		w.waited(fr, s, n)
+		w.emitReceive(fr, s, n)
 	case ir.NodeSend:
 		return w.send(fr, s, n)
 	}
@@ -48,7 +44,7 @@ func deferIndex(f *ir.Func, n *ir.Node) int {
 
 // runDefers runs the calls deferred on this path in reverse order.
 func (w *Walker) runDefers(fr *activation, s *State, run *ir.Node) []*State {
-	if ret := returnAfter(fr.f, run); w.kinds && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
+	if ret := returnAfter(fr.f, run); w.opts.ClassifyErrors && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
 		s.failed, s.expected = true, false // it is left with the error of a call
 	}
 	states := []*State{s}
@@ -91,7 +87,7 @@ func returnAfter(f *ir.Func, run *ir.Node) *ir.Node {
 // send interprets a channel send. It counts as a publish if the channel's readers
 // publish, unless the value is a function that they run.
 func (w *Walker) send(fr *activation, s *State, n *ir.Node) []*State {
-	w.sent(fr, s, n)
+	w.emitSend(fr, s, n)
 	if done := w.delegate(fr, s, n); done != nil {
 		return done
 	}
@@ -100,7 +96,7 @@ func (w *Walker) send(fr *activation, s *State, n *ir.Node) []*State {
 			continue
 		}
 		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
-		w.apply(fr, s, n, e, InPool, true)
+		w.emit(fr, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Certain: true})
 		break
 	}
 	return []*State{s}
@@ -110,8 +106,8 @@ func (w *Walker) send(fr *activation, s *State, n *ir.Node) []*State {
 // callees.
 func (w *Walker) call(fr *activation, s *State, n *ir.Node) []*State {
 	switch {
-	case n.KeyAccess != nil && w.stores != nil:
-		return w.keyed(fr, s, n)
+	case n.KeyAccess != nil && w.opts.KeyAccesses:
+		return w.keyAccess(fr, s, n)
 	case len(n.Effects) > 0:
 		return w.effects(fr, s, n, n.Effects)
 	case n.Entry != nil:
@@ -119,10 +115,12 @@ func (w *Walker) call(fr *activation, s *State, n *ir.Node) []*State {
 	}
 	targets := w.targets(fr, s, n)
 	if len(targets) == 0 {
-		if w.entrusts(fr, n) {
-			return w.entrusted(fr, s, n)
+		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, fr.f, n) {
+			return w.callback(fr, s, n)
 		}
-		w.handed(fr, s, n)
+		if w.opts.Handoffs && strings.HasSuffix(n.Text, ".Wait") {
+			w.emit(fr, s, n, Event{Kind: Waited})
+		}
 		return w.unknownCall(fr, s, n)
 	}
 	var out []*State
@@ -151,13 +149,13 @@ func (w *Walker) enter(fr *activation, s *State, n *ir.Node, t target) []*State 
 // invoke walks a callee with given arguments.
 func (w *Walker) invoke(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	if !w.relevant(t.f) {
-		if w.isGetter(t.f) {
+		if isGetter(t.f) {
 			return w.walkGetter(fr, s, n, t, args)
 		}
 		return w.evalReturns(fr, s, n, t, args)
 	}
 	ids := map[int]int{}
-	entry := &State{Inherited: (s.Local | s.Inherited) & w.passes}
+	entry := &State{Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
 	for i, tx := range s.Txs {
 		ids[tx.id] = i
 		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, implicit: tx.implicit, Inherited: tx.Local | tx.Inherited})
@@ -221,7 +219,7 @@ func (w *Walker) params(f *ir.Func, args []value, ids map[int]int) []value {
 // return its error. Other callbacks, such as HTTP routes, run later and are walked
 // as roots.
 func (w *Walker) unknownCall(fr *activation, s *State, n *ir.Node) []*State {
-	if _, ok := w.base.(HandsOver); ok && !fr.async && n.Kind == ir.NodeCall && startsGoroutine(n) && !w.passesWorker(fr, s, n) {
+	if w.opts.Handoffs && !fr.async && n.Kind == ir.NodeCall && startsGoroutine(n) && !w.passesWorker(fr, s, n) {
 		w.goCall(fr, s, n) // errgroup's Go
 		return []*State{s}
 	}

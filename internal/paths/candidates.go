@@ -1,46 +1,85 @@
 package paths
 
 import (
+	"cmp"
 	"slices"
-	"sort"
-	"time"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
+
+// Candidate is a pair of events on one path that a rule may report as a finding.
+type Candidate struct {
+	Func          *ir.Func
+	Category      string
+	First, Second Witness
+	// AtFirst reports whether the finding points at First instead of Second.
+	AtFirst bool
+	// Bits holds the bits that the function and its callees had set when the pair was
+	// completed.
+	Bits Bits
+}
+
+// Site returns the witness that the finding points at.
+func (s *Candidate) Site() Witness {
+	if s.AtFirst {
+		return s.First
+	}
+	return s.Second
+}
+
+// Other returns the witness that the finding does not point at.
+func (s *Candidate) Other() Witness {
+	if s.AtFirst {
+		return s.Second
+	}
+	return s.First
+}
+
+// Depth returns the index of the reported call in the site's call path.
+func (s *Candidate) Depth() int { return s.Site().Depth() }
+
+// ReportedFrame returns the call that the finding points at.
+func (s *Candidate) ReportedFrame() Frame { return s.Site().Path[s.Depth()] }
+
+// A candidateSet keeps the preferred candidate for each category and site.
+type candidateSet struct {
+	rank  func(*Candidate) int // may be nil
+	list  []Candidate          // in order of discovery
+	index map[candidateKey]int
+}
 
 type candidateKey struct {
 	category string
 	site     *ir.Node
 }
 
-// WalkAll walks every function that may have an effect and returns the candidates
-// in source order.
-func (w *Walker) WalkAll() []Candidate {
-	for _, closures := range []bool{false, true} {
-		for _, s := range w.Prog.IR.Order {
-			f := w.Prog.IR.Funcs[s]
-			if !w.Prog.Summary.IsRelevant(s) || f.Test || (f.Parent != "") != closures || w.visited[s] && closures {
-				continue
-			}
-			t0 := time.Now()
-			w.root(f)
-			if Debug && time.Since(t0) > 3*time.Second {
-				println(f.Symbol, time.Since(t0).String())
-				w.DebugTop()
-			}
-		}
+func (cs *candidateSet) add(c Candidate) {
+	k := candidateKey{c.Category, c.ReportedFrame().Node}
+	if i, ok := cs.index[k]; !ok {
+		cs.index[k] = len(cs.list)
+		cs.list = append(cs.list, c)
+	} else if cs.prefer(&c, &cs.list[i]) {
+		cs.list[i] = c
 	}
-	return w.sortedCandidates()
 }
 
-// sortedCandidates returns the candidates in source order.
-func (w *Walker) sortedCandidates() []Candidate {
-	out := make([]Candidate, 0, len(w.order))
-	for _, k := range w.order {
-		out = append(out, w.candidates[k])
+// prefer reports whether s should replace old at the same site: it ranks higher, or
+// ranks equally and has shorter call paths.
+func (cs *candidateSet) prefer(s, old *Candidate) bool {
+	if cs.rank != nil {
+		if now, was := cs.rank(s), cs.rank(old); now != was {
+			return now > was
+		}
 	}
-	sort.SliceStable(out, func(i, j int) bool { return lessCandidate(&out[i], &out[j]) })
-	return out
+	return len(s.First.Path)+len(s.Second.Path) < len(old.First.Path)+len(old.Second.Path)
+}
+
+// sorted returns the candidates in source order.
+func (cs *candidateSet) sorted() []Candidate {
+	return slices.SortedStableFunc(slices.Values(cs.list), func(a, b Candidate) int {
+		x, y := a.ReportedFrame().Node.Pos, b.ReportedFrame().Node.Pos
+		return cmp.Or(cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line), cmp.Compare(x.Col, y.Col), cmp.Compare(a.Category, b.Category))
+	})
 }
 
 // Innermost drops candidates whose call path contains another candidate for the
@@ -93,20 +132,6 @@ func (c sitesByLeaf) add(s *Candidate) {
 	c[deep][s.ReportedFrame().Node] = true
 }
 
-func lessCandidate(a, b *Candidate) bool {
-	x, y := a.ReportedFrame().Node.Pos, b.ReportedFrame().Node.Pos
-	if x.File != y.File {
-		return x.File < y.File
-	}
-	if x.Line != y.Line {
-		return x.Line < y.Line
-	}
-	if x.Col != y.Col {
-		return x.Col < y.Col
-	}
-	return a.Category < b.Category
-}
-
 // report records a candidate, keeping the preferred one for each category and site.
 func (w *Walker) report(fr *activation, category string, first, second Witness, atFirst bool, bits Bits) {
 	s := Candidate{Func: fr.f, Category: category, First: first, Second: second, AtFirst: atFirst, Bits: bits}
@@ -116,28 +141,7 @@ func (w *Walker) report(fr *activation, category string, first, second Witness, 
 	if !atFirst {
 		fr.markReported(s.Site())
 	}
-	k := candidateKey{category: category, site: s.ReportedFrame().Node}
-	old, ok := w.candidates[k]
-	if !ok {
-		w.order = append(w.order, k)
-	} else if !w.prefer(&s, &old) {
-		return
-	}
-	w.candidates[k] = s
-}
-
-// Ranking is a rule that would rather tell one story of a place than another.
-type Ranking interface{ Rank(s *Candidate) int }
-
-// prefer reports whether s should replace old at the same site: it ranks higher, or
-// ranks equally and has shorter call paths.
-func (w *Walker) prefer(s, old *Candidate) bool {
-	if r, ok := w.base.(Ranking); ok {
-		if now, was := r.Rank(s), r.Rank(old); now != was {
-			return now > was
-		}
-	}
-	return len(s.First.Path)+len(s.Second.Path) < len(old.First.Path)+len(old.Second.Path)
+	w.candidates.add(s)
 }
 
 // MaySucceedWith reports whether the root function symbol may return without an

@@ -35,10 +35,10 @@ func (w *Walker) effect(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 		return w.commit(fr, s, n, e)
 	case catalog.Rollback:
 		if i := w.endedTx(fr, s, e); i >= 0 {
-			w.rule.Rollback(w.path(fr, s, n, e), i)
+			w.emit(fr, s, n, Event{Kind: RolledBack, Effect: e, Tx: i})
 			s.close(i)
 		}
-		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.kinds && fr.live[key] {
+		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.opts.ClassifyErrors && fr.live[key] {
 			s.setOutcome(key, ir.No) // who returns it in the place of the error returns nil
 		}
 		return []*State{s}
@@ -67,13 +67,13 @@ func (w *Walker) parameterSQL(fr *activation, s *State, n *ir.Node, e *ir.Effect
 	switch {
 	case text.kind == sqlText:
 		k := statementKey{e, text.name}
-		es, ok := w.texts[k]
+		es, ok := w.cache.statements[k]
 		if !ok {
 			es = lower.EffectsOfSQL(n, e, text.name)
 			for i := range es {
 				w.Prog.Summary.ClassifyJobInsert(&es[i])
 			}
-			w.texts[k] = es
+			w.cache.statements[k] = es
 		}
 		if len(es) > 0 {
 			return w.effects(fr, s, n, es)
@@ -146,29 +146,15 @@ func (w *Walker) locate(s *State, a value) int {
 	return InParam
 }
 
-// Fallible is a rule that wants to know of effects that failed.
-type Fallible interface{ Failed(p *Path, ev Event) }
-
 // applyOutcomes notifies the rule of both the failure and the success of e and
 // returns the resulting states.
 func (w *Walker) applyOutcomes(fr *activation, s *State, n *ir.Node, e *ir.Effect, tx int, sure bool) []*State {
 	states := w.splitOnError(fr, s, n)
-	if r, ok := w.base.(Fallible); ok && len(states) > 1 {
-		r.Failed(w.path(fr, states[1], n, e), Event{Effect: e, Node: n, Func: fr.f, Tx: tx, Async: fr.async})
+	if len(states) > 1 {
+		w.emit(fr, states[1], n, Event{Kind: Failed, Effect: e, Tx: tx})
 	}
-	w.apply(fr, states[0], n, e, tx, sure)
+	w.emit(fr, states[0], n, Event{Kind: Applied, Effect: e, Tx: tx, Certain: sure})
 	return states
-}
-
-func (w *Walker) apply(fr *activation, s *State, n *ir.Node, e *ir.Effect, tx int, sure bool) {
-	p := w.path(fr, s, n, e)
-	w.rule.Apply(p, Event{Effect: e, Node: n, Func: fr.f, Tx: tx, Async: fr.async, Certain: sure})
-}
-
-func (w *Walker) path(fr *activation, s *State, n *ir.Node, e *ir.Effect) *Path {
-	return &Path{State: s, w: w, fr: fr, now: Witness{
-		Path: []Frame{{fr.f, n}}, Effect: e, Dropped: n.ErrIgnored,
-	}}
 }
 
 // begin opens a transaction; on a transaction it makes a savepoint, whose commit
@@ -209,8 +195,8 @@ func (w *Walker) commit(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 		return w.splitOnError(fr, s, n)
 	}
 	states := w.splitOnError(fr, s, n)
-	if r, ok := w.base.(Fallible); ok && len(states) > 1 {
-		r.Failed(w.path(fr, states[1], n, e), Event{Effect: e, Node: n, Func: fr.f, Tx: i, Async: fr.async})
+	if len(states) > 1 {
+		w.emit(fr, states[1], n, Event{Kind: Failed, Effect: e, Tx: i})
 	}
 	w.commitAt(fr, states[0], n, e, i)
 	for _, s := range states {
@@ -234,7 +220,7 @@ func (w *Walker) commitAt(fr *activation, s *State, n *ir.Node, e *ir.Effect, i 
 		}
 		return
 	}
-	w.rule.Commit(w.path(fr, s, n, e), i)
+	w.emit(fr, s, n, Event{Kind: Committed, Effect: e, Tx: i})
 }
 
 // callWithHandle calls the function argument of e with the handle of e.

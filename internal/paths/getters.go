@@ -74,13 +74,8 @@ const maxPicker = 16
 // isGetter reports whether f is small and returns the result of another call, such
 // as q.WithTx(tx). It must then be walked for its results even if it has no
 // effects.
-func (w *Walker) isGetter(f *ir.Func) bool {
-	got, ok := w.getters[f.Symbol]
-	if !ok {
-		got = len(f.Blocks) <= maxPicker && slices.ContainsFunc(f.Returns, returnsCall)
-		w.getters[f.Symbol] = got
-	}
-	return got
+func isGetter(f *ir.Func) bool {
+	return len(f.Blocks) <= maxPicker && slices.ContainsFunc(f.Returns, returnsCall)
 }
 
 func returnsCall(v *ir.Value) bool {

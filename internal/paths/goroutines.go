@@ -13,7 +13,7 @@ import (
 func (w *Walker) goCall(fr *activation, s *State, n *ir.Node) {
 	serves := w.callsWorker(n, 2)
 	if !serves {
-		w.spawned(fr, s, n)
+		w.emitSpawn(fr, s, n)
 	}
 	was := fr.async
 	fr.async = true

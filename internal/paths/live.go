@@ -9,7 +9,7 @@ import (
 
 // live tells for each block the keys that it or a later block looks at.
 func (w *Walker) live(f *ir.Func) []map[ir.Key]bool {
-	if l, ok := w.lives[f.Symbol]; ok {
+	if l, ok := w.cache.live[f.Symbol]; ok {
 		return l
 	}
 	l := make([]map[ir.Key]bool, len(f.Blocks))
@@ -38,6 +38,6 @@ func (w *Walker) live(f *ir.Func) []map[ir.Key]bool {
 			}
 		}
 	}
-	w.lives[f.Symbol] = l
+	w.cache.live[f.Symbol] = l
 	return l
 }

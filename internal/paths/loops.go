@@ -6,10 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Momentary is a rule that names the bits which are true of one round of a loop
-// alone.
-type Momentary interface{ OneRound() Bits }
-
 // EarlierIterations returns the bits set by previous iterations of the enclosing
 // loops.
 func (s *State) EarlierIterations() Bits {
@@ -34,12 +30,12 @@ func (l *loop) trackTxs(txs []Tx) {
 // append to the list that other iterations append to. The failed item was left out
 // of the batch.
 func (w *Walker) dropSkippedItem(fr *activation, s *State, from, to int) {
-	if w.plural == 0 || !slices.Contains(fr.f.Blocks[from].Loops, to) {
+	if w.opts.AllWitnesses == 0 || !slices.Contains(fr.f.Blocks[from].Loops, to) {
 		return
 	}
 	adds := slices.ContainsFunc(fr.f.Blocks, func(b ir.Block) bool { return b.Appends && slices.Contains(b.Loops, to) })
 	if adds && !s.appends {
-		s.Clear(s.Local & w.plural)
+		s.Clear(s.Local & w.opts.AllWitnesses)
 	}
 	s.appends = false
 }

@@ -1,12 +1,128 @@
 package paths
 
-import (
-	"slices"
+import "github.com/deliverylint/deliverylint/internal/ir"
 
-	"github.com/deliverylint/deliverylint/internal/ir"
+// A Rule is a state machine over the events of a path. Callee summaries are
+// memoized, so any state that affects the walk must be kept in the path's bits.
+type Rule interface {
+	// Options configures the walk. It is called once.
+	Options() Options
+	// Handle updates p for one event.
+	Handle(p *Path, ev Event)
+}
+
+// Options controls which events a rule receives and how its bits propagate.
+// Every field is optional.
+type Options struct {
+	// Control enables the Entered, Returned, Responded and NextDelivery events.
+	Control bool
+	// Handoffs enables the events from Sent to CallbackFailed. It also treats
+	// calls such as errgroup.Group.Go as go statements.
+	Handoffs bool
+	// KeyAccesses enables the KeyAccessed and KeyAccessFailed events.
+	KeyAccesses bool
+	// Watch is the function whose calls produce BeforeCall and AfterCall events.
+	Watch *ir.Func
+	// Ignore selects callees that are treated as having no effect.
+	Ignore func(*ir.Func) bool
+
+	// ClassifyErrors treats an error as expected if the code matches its text or
+	// code, records it, or is shutting down; by default only sentinels are. It
+	// also extends error paths to deferred calls and to discarded errors.
+	ClassifyErrors bool
+
+	// NotInherited bits are hidden from callees, which reduces the number of
+	// entry states to summarize.
+	NotInherited Bits
+	// Durable bits record a durable effect. A callee that sets one ends the
+	// caller's error path.
+	Durable Bits
+	// LatestWitness bits keep their most recent witness instead of the first.
+	LatestWitness Bits
+	// AllWitnesses bits keep the witnesses of all merged paths, for ReportEach.
+	AllWitnesses Bits
+	// PerIteration bits are discarded at the end of a loop iteration.
+	PerIteration Bits
+	// ClearOnSuccess bits are cleared when the call that set them turns out to
+	// have returned no error.
+	ClearOnSuccess Bits
+	// ClearOnRetry bits are cleared when a loop ends because a later attempt of
+	// the call that set them succeeded.
+	ClearOnRetry Bits
+	// HookTx bits are set on the implicit transaction of an ORM hook method. If
+	// there are none, hooks are walked without a transaction.
+	HookTx Bits
+
+	// Private returns the bits of f that its callers do not see. local holds the
+	// bits set on one path of f, and always reports whether every successful
+	// path sets a LatestWitness bit.
+	Private func(f *ir.Func, local Bits, always bool) Bits
+	// ErrorReport bits are private to a callee that runs on an error path. If it
+	// sets one, the caller gets ErrorReported(caller's bits) instead.
+	ErrorReport   Bits
+	ErrorReported func(local Bits) Bits
+	// Absorb reports whether a function with the given bits accounts for a
+	// pending pair, which is then not passed on to its callers.
+	Absorb func(category string, local Bits) bool
+	// Rank orders the candidates of one site and category; the highest is kept.
+	Rank func(*Candidate) int
+
+	// Names describes the bits in a Trace.
+	Names map[Bits]string
+}
+
+// An EventKind identifies what happened on a path.
+type EventKind uint8
+
+// The event kinds. Those after RolledBack must be enabled in Options.
+const (
+	Applied    EventKind = iota // Effect succeeded
+	Failed                      // Effect failed, and the code tests the error
+	Committed                   // transaction Tx commits
+	RolledBack                  // transaction Tx is rolled back
+
+	Entered      // the walk starts at the root function Func
+	Returned     // Func returns with outcome Err
+	Responded    // Node responds to a request
+	NextDelivery // a receive loop of Broker starts its next iteration
+
+	Sent             // Node puts a value in a shared channel or list
+	Spawned          // Node starts a goroutine with the effects in Reach
+	Dequeued         // Node receives a delivery from a channel
+	Waited           // Node waits for another goroutine
+	CallbackReturned // an unresolved handler callback succeeded
+	CallbackFailed   // an unresolved handler callback returned an error
+
+	KeyAccessed     // Node.KeyAccess succeeded
+	KeyAccessFailed // Node.KeyAccess returned an error, possibly a cache miss
+
+	BeforeCall // Node is about to run
+	AfterCall  // Node has run; sent once for each resulting state
 )
 
-// Where an effect happens.
+// An Event is one step of a path, at Node in Func.
+type Event struct {
+	Kind EventKind
+	Func *ir.Func
+	Node *ir.Node
+	// Async reports whether the event is in a goroutine that the path started.
+	Async bool
+
+	// Effect is set for Applied, Failed, Committed and RolledBack.
+	Effect *ir.Effect
+	// Tx is the index in State.Txs of the effect's transaction, or InPool or
+	// InParam. It is InPool for events without an effect.
+	Tx int
+	// Certain reports whether InPool follows from the handle itself, and not
+	// just from the absence of an open transaction.
+	Certain bool
+
+	Err    ir.Outcome // for Returned
+	Broker string     // for NextDelivery; empty if unknown
+	Reach  ir.Kinds   // for Spawned
+}
+
+// Values of Event.Tx that are not the index of a transaction.
 const (
 	// InPool means that an effect runs outside any transaction.
 	InPool = -1
@@ -14,248 +130,3 @@ const (
 	// callers know whether it is in a transaction.
 	InParam = -2
 )
-
-// Event is one effect on a path.
-type Event struct {
-	Effect *ir.Effect
-	Node   *ir.Node
-	Func   *ir.Func
-	// Tx is the index of the transaction in State.Txs, InPool or InParam.
-	Tx int
-	// Async: in a goroutine that the path started.
-	Async bool
-	// Certain: InPool is known of the handle, and not only that no transaction is
-	// open that it could belong to.
-	Certain bool
-}
-
-// Rule is a state machine over effects.
-type Rule interface {
-	// Apply changes the state for an effect that succeeded.
-	Apply(p *Path, ev Event)
-	// Commit and Rollback end the transaction at index tx.
-	Commit(p *Path, tx int)
-	Rollback(p *Path, tx int)
-}
-
-// Path is a rule's view of the current path during an event.
-type Path struct {
-	*State
-	w   *Walker
-	fr  *activation
-	now Witness
-}
-
-// Set sets a bit of the path, witnessed by the current effect.
-func (p *Path) Set(b Bits) {
-	p.dropStaleWitnesses(^Bits(0))
-	p.set(-1, b, p.now, p.w.latestAt(p.fr.f, p.now.Node()))
-}
-
-// SetAt sets b on the path with the call at as its witness.
-func (p *Path) SetAt(b Bits, at Frame) { p.set(-1, b, Witness{Path: []Frame{at}}, p.w.nearest) }
-
-// SetTx sets a bit of a transaction.
-func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.latestAt(p.fr.f, p.now.Node())) }
-
-// OnErrorPath reports whether the path follows an unexpected error with no durable
-// effect since.
-func (p *Path) OnErrorPath() bool { return p.onErrorPath() }
-
-// ErrorExpected reports whether the path follows an error that the code tests for,
-// such as sql.ErrNoRows.
-func (p *Path) ErrorExpected() bool { return p.expected }
-
-// MarkRecovered records a durable effect after a failed call, which ends the error
-// path.
-func (p *Path) MarkRecovered() { p.failed = false }
-
-// Reset clears the path's bits at the start of a new delivery.
-func (p *Path) Reset() { p.resetPath() }
-
-// Move sets a bit of the path with the witness of a transaction's bit.
-func (p *Path) Move(tx int, from, to Bits) {
-	t := &p.Txs[tx]
-	w, ok := p.witnessOf(tx, from)
-	if !ok {
-		w = p.now
-	}
-	if t.Local&from != 0 {
-		p.set(-1, to, w, p.w.nearest)
-	} else if t.Inherited&from != 0 {
-		p.set(-1, to, p.now, p.w.nearest)
-	}
-}
-
-// Pair records a candidate that pairs the witness of bit with the current event.
-// The bit belongs to the transaction at index tx, or to the path if tx is negative.
-// The finding points at the current event, or at the witness if atFirst is set.
-//
-// Pair records nothing on an error path, where effects are taken to be error
-// handling.
-func (p *Path) Pair(category string, tx int, bit Bits, atFirst bool) {
-	if p.onErrorPath() {
-		p.Silent("it is on the branch of a call that failed")
-		return
-	}
-	p.pair(category, tx, bit, atFirst)
-	p.traced(category, tx, bit, atFirst)
-}
-
-// Mark records an untraced candidate if bit is set. Rules use it to collect facts
-// that are not findings themselves.
-func (p *Path) Mark(category string, bit Bits) {
-	if !p.onErrorPath() {
-		p.pair(category, -1, bit, true)
-	}
-}
-
-func (p *Path) pair(category string, tx int, bit Bits, atFirst bool) {
-	local, inherited := p.Local, p.Inherited
-	if tx >= 0 {
-		local, inherited = p.Txs[tx].Local, p.Txs[tx].Inherited
-	}
-	switch {
-	case local&bit != 0:
-		first, _ := p.witnessOf(tx, bit)
-		p.w.report(p.fr, category, first, p.now, atFirst, p.Local)
-	case inherited&bit != 0:
-		p.fr.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
-	}
-}
-
-// pending is the second half of a candidate whose first half lies in a caller.
-type pending struct {
-	category string
-	tx       int // index at entry, -1 for the path
-	bit      Bits
-	atFirst  bool
-	second   Witness
-	bits     Bits
-	// each requests a candidate for every witness of the bit, even on an error path.
-	each bool
-	// onlyOnError and notOnError restrict the candidate to error paths or to other
-	// paths.
-	onlyOnError, notOnError bool
-}
-
-// Candidate is a pair of events on one path that a rule may report as a finding.
-type Candidate struct {
-	Func          *ir.Func
-	Category      string
-	First, Second Witness
-	// AtFirst reports whether the finding points at First instead of Second.
-	AtFirst bool
-	// Bits holds the bits that the function and its callees had set when the pair was
-	// completed.
-	Bits Bits
-}
-
-// Site returns the witness that the finding points at.
-func (s *Candidate) Site() Witness {
-	if s.AtFirst {
-		return s.First
-	}
-	return s.Second
-}
-
-// Other returns the witness that the finding does not point at.
-func (s *Candidate) Other() Witness {
-	if s.AtFirst {
-		return s.Second
-	}
-	return s.First
-}
-
-// Depth returns the index of the reported call in the site's call path.
-func (s *Candidate) Depth() int { return s.Site().Depth() }
-
-// ReportedFrame returns the call that the finding points at.
-func (s *Candidate) ReportedFrame() Frame { return s.Site().Path[s.Depth()] }
-
-// Keeper is a rule that knows that some of what a function does is its own
-// matter.
-type Keeper interface {
-	// Keeps are the bits that stay within a function, of those of the path and
-	// of a transaction that it has set: its callers don't learn of them. always
-	// says that it sets one of the nearest whenever it succeeds.
-	Keeps(f *ir.Func, local Bits, always bool) Bits
-	// Answers are the bits that stay within a function that is called on the branch
-	// of a call that failed: they answer the failure.
-	Answers() Bits
-	// Answered are set in their place, where a path has some bits.
-	Answered(local Bits) Bits
-	// Nearest are the bits of which the last place that sets one is remembered,
-	// and not the first.
-	Nearest() Bits
-}
-
-// privateBits returns the bits that the rule hides from the callers of f.
-func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
-	if k, ok := w.base.(Keeper); ok {
-		return k.Keeps(f, local, w.alwaysSetsLatest(r))
-	}
-	return 0
-}
-
-// alwaysSetsLatest reports whether every successful exit of r has one of the bits
-// whose latest witness is kept.
-func (w *Walker) alwaysSetsLatest(r *funcSummary) bool {
-	return !slices.ContainsFunc(r.exits, func(e exit) bool {
-		bits := e.state.Local
-		for _, t := range e.state.Txs {
-			bits |= t.Local
-		}
-		return e.err != ir.Yes && !e.failed && bits&w.nearest == 0
-	})
-}
-
-// Frugal is a rule that names the bits of a path on which what a callee does
-// depends; the fewer, the fewer entries.
-//
-// Durable are the bits that say that something lasting was done.
-type Frugal interface {
-	Passes() Bits
-	Durable() Bits
-}
-
-// masks are the bits that a rule wants to be treated in some way.
-type masks struct {
-	// passes are the bits of the path that callees are told of.
-	passes, durable  Bits
-	nearest, answers Bits
-	// oneRound are the bits that the next round of a loop forgets for good.
-	oneRound Bits
-	// plural are the bits of which each witness counts.
-	plural Bits
-	// onError are the bits that a call which succeeds has not set.
-	onError Bits
-	// onRetry are the bits that are no more where what failed has succeeded in a later round.
-	onRetry Bits
-	// kinds: errors that are told by their text are known ones.
-	kinds bool
-}
-
-func masksOf(r Rule) masks {
-	m := masks{passes: ^Bits(0)}
-	if x, ok := r.(Frugal); ok {
-		m.passes, m.durable = x.Passes(), x.Durable()
-	}
-	if x, ok := r.(Keeper); ok {
-		m.nearest, m.answers = x.Nearest(), x.Answers()
-	}
-	if x, ok := r.(Momentary); ok {
-		m.oneRound = x.OneRound()
-	}
-	if x, ok := r.(Plural); ok {
-		m.plural = x.Each()
-	}
-	if x, ok := r.(Failing); ok {
-		m.onError = x.OnError()
-	}
-	if x, ok := r.(Retrying); ok {
-		m.onRetry = x.OnRetry()
-	}
-	_, m.kinds = r.(Kinds)
-	return m
-}

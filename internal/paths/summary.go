@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -58,6 +59,18 @@ func entryKey(f *ir.Func, s *State, params, free []value, async bool, tree strin
 	return b.String()
 }
 
+// A summaryTable memoizes function summaries and counts the walks behind them.
+type summaryTable struct {
+	memo    map[string]*funcSummary // by entryKey
+	entries map[string]int          // entry states, by symbol and specialization
+	active  map[string]int          // walks in progress, by symbol
+	visited map[string]bool         // by symbol
+}
+
+func newSummaryTable() summaryTable {
+	return summaryTable{memo: map[string]*funcSummary{}, entries: map[string]int{}, active: map[string]int{}, visited: map[string]bool{}}
+}
+
 // funcSummary describes the behavior of a function for one entry state.
 type funcSummary struct {
 	exits    []exit
@@ -79,7 +92,9 @@ type exit struct {
 // exit adds the state at return node n to r, merging it with an equal exit.
 func (w *Walker) exit(fr *activation, s *State, n *ir.Node, r *funcSummary, seen map[string]int) {
 	s = s.clone()
-	w.returned(fr, s, n, s.source(n.Err))
+	if w.opts.Control {
+		w.emit(fr, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
+	}
 	e := exit{state: s, err: s.source(n.Err), bool: s.source(n.Bool), failed: s.failed, expected: s.expected}
 	e.state.failed, e.state.expected, e.state.appends = false, false, false
 	for _, v := range n.Results {
@@ -102,7 +117,7 @@ func (w *Walker) exit(fr *activation, s *State, n *ir.Node, r *funcSummary, seen
 		a.write(&b)
 	}
 	if i, ok := seen[b.String()]; ok {
-		r.exits[i].state.witness.merge(e.state.witness, w.plural)
+		r.exits[i].state.witness.merge(e.state.witness, w.opts.AllWitnesses)
 		return
 	}
 	seen[b.String()] = len(r.exits)
@@ -150,10 +165,10 @@ func (w *Walker) resolvePending(fr *activation, s *State, n *ir.Node, t target, 
 		if s.onErrorPath() {
 			continue
 		}
-		if _, hands := w.base.(HandsOver); n.Kind == ir.NodeGo && p.atFirst && !hands {
+		if n.Kind == ir.NodeGo && p.atFirst && !w.opts.Handoffs {
 			continue // what a goroutine does later is no failure of this path
 		}
-		if p.atFirst && w.privateBits(t.f, 0, r)&w.durable != 0 {
+		if p.atFirst && w.privateBits(t.f, 0, r)&w.opts.Durable != 0 {
 			continue // the write is the callee's own matter
 		}
 		tx := p.tx
@@ -169,7 +184,7 @@ func (w *Walker) resolvePending(fr *activation, s *State, n *ir.Node, t target, 
 		case local&p.bit != 0:
 			first, _ := s.witnessOf(tx, p.bit)
 			w.report(fr, p.category, first, second, p.atFirst, p.bits|s.Local)
-		case inherited&p.bit != 0 && !w.explained(p.category, s.Local):
+		case inherited&p.bit != 0 && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
 			fr.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
 		}
 	}
@@ -190,17 +205,6 @@ func (w *Walker) resolveEach(fr *activation, s *State, n *ir.Node, p pending) {
 	}
 }
 
-// Explainer is a rule that lets a frame answer for its second half: what the
-// frame itself did explains it, and no caller's first half is told with it.
-type Explainer interface {
-	Explained(category string, local Bits) bool
-}
-
-func (w *Walker) explained(category string, local Bits) bool {
-	r, ok := w.base.(Explainer)
-	return ok && r.Explained(category, local)
-}
-
 // viaCall prefixes a callee's witness with the call n.
 func viaCall(fr *activation, n *ir.Node, inner Witness) Witness {
 	return inner.calledFrom(Frame{fr.f, n})
@@ -211,19 +215,19 @@ func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *fu
 	out := s.clone()
 	kept := w.privateBits(t.f, e.state.Local, r)
 	if s.onErrorPath() {
-		kept |= w.answers
+		kept |= w.opts.ErrorReport
 	}
-	out.Local = s.Local & (e.state.Inherited | ^w.passes)
-	out.Inherited = s.Inherited & (e.state.Inherited | ^w.passes)
-	if w.kinds && n.ErrIgnored && e.err == ir.Yes { // nobody answers this failure
+	out.Local = s.Local & (e.state.Inherited | w.opts.NotInherited)
+	out.Inherited = s.Inherited & (e.state.Inherited | w.opts.NotInherited)
+	if w.opts.ClassifyErrors && n.ErrIgnored && e.err == ir.Yes { // nobody answers this failure
 		out.failed, out.expected = true, false
 	}
-	out.dropStaleWitnesses(w.plural)
+	out.dropStaleWitnesses(w.opts.AllWitnesses)
 	out.Local |= e.state.Local &^ kept
-	if k, ok := w.base.(Keeper); ok && s.onErrorPath() && e.state.Local&w.answers != 0 {
-		out.Local |= k.Answered(s.Local)
+	if w.opts.ErrorReported != nil && s.onErrorPath() && e.state.Local&w.opts.ErrorReport != 0 {
+		out.Local |= w.opts.ErrorReported(s.Local)
 	}
-	if e.state.Local&^kept&w.durable != 0 {
+	if e.state.Local&^kept&w.opts.Durable != 0 {
 		out.failed = false
 	}
 	w.importWitnesses(out, fr, n, -1, -1, e.state, s.Local, kept)
@@ -272,8 +276,8 @@ func (w *Walker) importWitnesses(out *State, fr *activation, n *ir.Node, id, inn
 			continue
 		}
 		k.tx = id
-		if k.tx < 0 && k.bit&w.plural != 0 {
-			out.witness.merge(witnesses{{k, viaCall(fr, n, inner)}}, w.plural)
+		if k.tx < 0 && k.bit&w.opts.AllWitnesses != 0 {
+			out.witness.merge(witnesses{{k, viaCall(fr, n, inner)}}, w.opts.AllWitnesses)
 			continue
 		}
 		if k.bit&had&^nearest == 0 {
@@ -297,4 +301,24 @@ func returnCells(out *State, cells []*ir.Value, in *State) {
 			out.setOutcome(ir.Key{Kind: kind, Index: c.Index, Bool: isBool}, o)
 		}
 	}
+}
+
+// privateBits returns the bits that the rule hides from the callers of f.
+func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
+	if w.opts.Private != nil {
+		return w.opts.Private(f, local, w.alwaysSetsLatest(r))
+	}
+	return 0
+}
+
+// alwaysSetsLatest reports whether every successful exit of r has one of the bits
+// whose latest witness is kept.
+func (w *Walker) alwaysSetsLatest(r *funcSummary) bool {
+	return !slices.ContainsFunc(r.exits, func(e exit) bool {
+		bits := e.state.Local
+		for _, t := range e.state.Txs {
+			bits |= t.Local
+		}
+		return e.err != ir.Yes && !e.failed && bits&w.opts.LatestWitness == 0
+	})
 }

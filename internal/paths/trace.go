@@ -23,12 +23,6 @@ type Trace struct {
 	done map[*funcSummary][]Step
 }
 
-// Named is a Rule that has words for what it remembers, such as "a write outside
-// any transaction".
-type Named interface {
-	Names() map[Bits]string
-}
-
 // The caps of what is kept at one line and handed to callers.
 const (
 	maxTraced = 200
@@ -83,10 +77,8 @@ type Pair struct {
 // Record makes the walker trace.
 func (w *Walker) Record(t *Trace) {
 	t.seen, t.open, t.done = map[string]bool{}, map[*activation][]Step{}, map[*funcSummary][]Step{}
-	if n, ok := w.rule.(Named); ok {
-		t.names = n.Names()
-	}
-	w.trace, w.rule = t, traced{w.rule, t}
+	t.names = w.opts.Names
+	w.trace = t
 }
 
 // Silent says why the effect now makes no story; a trace keeps it.
@@ -105,24 +97,6 @@ func (t *Trace) Judge(why func(*Candidate) string) {
 			}
 		}
 	}
-}
-
-// traced is a rule whose steps are recorded.
-type traced struct {
-	Rule
-	t *Trace
-}
-
-func (r traced) Apply(p *Path, ev Event) {
-	r.t.step(p, ev.Effect.Kind, ev.Tx, func() { r.Rule.Apply(p, ev) })
-}
-
-func (r traced) Commit(p *Path, tx int) {
-	r.t.step(p, catalog.Commit, tx, func() { r.Rule.Commit(p, tx) })
-}
-
-func (r traced) Rollback(p *Path, tx int) {
-	r.t.step(p, catalog.Rollback, tx, func() { r.Rule.Rollback(p, tx) })
 }
 
 func (t *Trace) step(p *Path, kind catalog.Kind, tx int, run func()) {

@@ -62,13 +62,13 @@ func (w *Walker) endTx(fr *activation, s *State, n *ir.Node, e *ir.Effect, id in
 	var out []*State
 	if got := s.outcomeOf(key); got != ir.Yes {
 		done := s.clone()
-		w.rule.Commit(w.path(fr, done, n, e), i)
+		w.emit(fr, done, n, Event{Kind: Committed, Effect: e, Tx: i})
 		done.close(i)
 		done.setOutcome(key, ir.No)
 		out = append(out, done)
 	}
 	failed := s.clone()
-	w.rule.Rollback(w.path(fr, failed, n, e), i)
+	w.emit(fr, failed, n, Event{Kind: RolledBack, Effect: e, Tx: i})
 	failed.close(i)
 	failed.setOutcome(key, ir.Yes)
 	return append(out, failed)
@@ -79,7 +79,7 @@ func (w *Walker) afterCommit(fr *activation, s *State, n *ir.Node, e *ir.Effect)
 	s = s.clone()
 	i := w.txOf(fr, s, e)
 	if i >= 0 {
-		w.rule.Commit(w.path(fr, s, n, e), i)
+		w.emit(fr, s, n, Event{Kind: Committed, Effect: e, Tx: i})
 		s.close(i)
 	}
 	for _, t := range w.funcTargets(w.eval(fr, s, e.Func, evalDepth)) {

@@ -3,7 +3,6 @@ package paths
 import (
 	"maps"
 	"slices"
-	"sort"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -21,58 +20,88 @@ const (
 	maxRootBlocks = 3000
 )
 
-// Walker walks the functions of a program for one rule.
+// A Walker runs one rule over the paths of a program. It is not safe for
+// concurrent use.
 type Walker struct {
 	Prog *model.Program
 	rule Rule
-	masks
-	spent   int
-	stores  Stores
-	visitor Visitor
-	// base is the rule itself, under what records its steps.
-	base    Rule
-	memo    map[string]*funcSummary
-	active  map[string]int
-	entries map[string]int
-	visited map[string]bool
-	// shrugged: the function of a call goes on after it has failed.
-	shrugged   map[*ir.Node]bool
-	cost       map[string]int
-	lives      map[string][]map[ir.Key]bool
-	candidates map[candidateKey]Candidate
-	order      []candidateKey
-	roots      map[string][]exit
-	texts      map[statementKey][]ir.Effect
-	trace      *Trace
+	opts Options
+
+	summaries summaryTable
+	cache     codeCache
+	spent     int // blocks visited from the current root
+
+	candidates candidateSet
+	roots      map[string][]exit // exits of each function walked as a root
 	capped     map[string]bool
-	// Provenance answers what is made from what, once somebody asks.
+	trace      *Trace // nil unless recording
+
+	// Provenance traces the values of witnesses. It is created on first use.
 	Provenance *valueflow.Tracer
-	// getters caches isGetter.
-	getters map[string]bool
 }
 
 // Capped are the symbols of the functions at which a cap was met, sorted: on
 // some paths through them nothing is known of what they do.
 func (w *Walker) Capped() []string { return slices.Sorted(maps.Keys(w.capped)) }
 
-// NewWalker returns a walker of p for a rule.
+// NewWalker returns a walker that runs r over p.
 func NewWalker(p *model.Program, r Rule) *Walker {
-	stores, _ := r.(Stores)
-	visitor, _ := r.(Visitor)
+	opts := r.Options()
 	return &Walker{
-		masks: masksOf(r), stores: stores, visitor: visitor, base: r, Prog: p, rule: r, memo: map[string]*funcSummary{}, active: map[string]int{}, entries: map[string]int{},
-		visited: map[string]bool{}, cost: map[string]int{}, lives: map[string][]map[ir.Key]bool{}, candidates: map[candidateKey]Candidate{}, roots: map[string][]exit{},
-		shrugged: map[*ir.Node]bool{}, texts: map[statementKey][]ir.Effect{}, capped: map[string]bool{}, getters: map[string]bool{},
+		Prog:       p,
+		rule:       r,
+		opts:       opts,
+		summaries:  newSummaryTable(),
+		cache:      newCodeCache(),
+		candidates: candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+		roots:      map[string][]exit{},
+		capped:     map[string]bool{},
 	}
 }
 
-func (w *Walker) root(f *ir.Func) { w.rootWith(f, nil) }
+// WalkAll walks every function that may have an effect and returns the candidates
+// in source order.
+func (w *Walker) WalkAll() []Candidate {
+	for _, closures := range []bool{false, true} {
+		for _, s := range w.Prog.IR.Order {
+			f := w.Prog.IR.Funcs[s]
+			if !w.Prog.Summary.IsRelevant(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[s] && closures {
+				continue
+			}
+			w.walkRoot(f, nil)
+		}
+	}
+	return w.candidates.sorted()
+}
 
-func (w *Walker) rootWith(f *ir.Func, free []value) {
+// WalkFunc walks one function as a root and returns the candidates found so far.
+// Captured variables are inferred from their types.
+func (w *Walker) WalkFunc(symbol string) []Candidate {
+	f := w.Prog.IR.Funcs[symbol]
+	if f == nil {
+		return nil
+	}
+	free := make([]value, len(f.Free))
+	for i := range f.Free {
+		if f.Free[i].Class == catalog.Pool {
+			free[i] = value{kind: pool}
+		}
+	}
+	w.walkRoot(f, free)
+	return w.candidates.sorted()
+}
+
+// walkRoot walks f without a caller. Its handles are inferred from their types.
+func (w *Walker) walkRoot(f *ir.Func, free []value) {
 	w.spent = 0
 	s := &State{}
-	w.openHookTx(f, s)
-	w.entered(f, s)
+	entry := &ir.Node{Pos: f.Pos, Text: f.Name}
+	if f.ORMHook && w.opts.HookTx != 0 {
+		s.set(s.open(true), w.opts.HookTx, Witness{Path: []Frame{{f, entry}}}, w.opts.LatestWitness)
+	}
+	if w.opts.Control {
+		w.emit(&activation{f: f, root: true}, s, entry, Event{Kind: Entered})
+	}
 	params := make([]value, len(f.Params))
 	outer := -1
 	for i, p := range f.Params {
@@ -94,20 +123,6 @@ func (w *Walker) rootWith(f *ir.Func, free []value) {
 	w.roots[f.Symbol] = w.walk(f, s, params, free, 0, true, false, internalTree(f.Package)).exits
 }
 
-// Hooked is a rule that knows methods which an ORM calls within the transaction
-// of a write: InHook is the bit that such a transaction has.
-type Hooked interface{ InHook() Bits }
-
-// openHookTx opens the transaction that an ORM's hook method runs in.
-func (w *Walker) openHookTx(f *ir.Func, s *State) {
-	r, ok := w.base.(Hooked)
-	if !ok || !f.ORMHook {
-		return
-	}
-	n := &ir.Node{Pos: f.Pos, Text: f.Name}
-	s.set(s.open(true), r.InHook(), Witness{Path: []Frame{{f, n}}}, w.nearest)
-}
-
 // spend counts one block and reports whether the current root has exceeded its
 // budget.
 func (w *Walker) spend() bool {
@@ -117,28 +132,28 @@ func (w *Walker) spend() bool {
 
 // walk runs a function for one entry state; bits in the state are inherited.
 func (w *Walker) walk(f *ir.Func, s *State, params, free []value, depth int, root, async bool, tree string) *funcSummary {
-	w.visited[f.Symbol] = true
+	w.summaries.visited[f.Symbol] = true
 	key := entryKey(f, s, params, free, async, tree)
-	if r, ok := w.memo[key]; ok {
+	if r, ok := w.summaries.memo[key]; ok {
 		return r
 	}
-	if w.active[f.Symbol] > 1 { // recursion ends at some depth; that one is walked
+	if w.summaries.active[f.Symbol] > 1 { // recursion ends at some depth; that one is walked
 		return &funcSummary{}
 	}
 	kin := f.Symbol + specialization(params, free)
-	if depth > maxDepth || w.entries[kin] > maxEntries || len(f.Blocks) > maxRootBlocks {
+	if depth > maxDepth || w.summaries.entries[kin] > maxEntries || len(f.Blocks) > maxRootBlocks {
 		w.capped[f.Symbol] = true
 		return &funcSummary{exits: []exit{{state: s}}}
 	}
-	w.active[f.Symbol]++
-	w.entries[kin]++
+	w.summaries.active[f.Symbol]++
+	w.summaries.entries[kin]++
 	fr := &activation{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
 	r := w.blocks(fr, s)
 	resolveHandleGetter(f, r)
 	r.pendings = fr.unresolved()
 	w.trace.leave(fr, r)
-	w.active[f.Symbol]--
-	w.memo[key] = r
+	w.summaries.active[f.Symbol]--
+	w.summaries.memo[key] = r
 	return r
 }
 
@@ -171,7 +186,6 @@ func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
 			continue
 		}
 		seen[it.block][key] = true
-		w.cost[fr.f.Symbol]++
 		if steps++; steps > maxSteps || w.spend() {
 			w.capped[fr.f.Symbol] = true
 			break
@@ -185,7 +199,7 @@ func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
 // block runs one state through one block.
 func (w *Walker) block(fr *activation, it workItem, r *funcSummary, exits map[string]int) []workItem {
 	b := &fr.f.Blocks[it.block]
-	it.state.appends = w.plural != 0 && (it.state.appends || b.Appends)
+	it.state.appends = w.opts.AllWitnesses != 0 && (it.state.appends || b.Appends)
 	states := []*State{it.state}
 	for _, id := range b.Nodes {
 		n := fr.f.Nodes[id]
@@ -230,8 +244,8 @@ func (w *Walker) mergeStates(states []*State) []*State {
 	for _, s := range states {
 		k := s.key()
 		if first := seen[k]; first != nil {
-			first.witness.mergeLatest(s.witness, w.nearest)
-			first.witness.merge(s.witness, w.plural)
+			first.witness.mergeLatest(s.witness, w.opts.LatestWitness)
+			first.witness.merge(s.witness, w.opts.AllWitnesses)
 			continue
 		}
 		seen[k] = s
@@ -263,19 +277,19 @@ func (w *Walker) edge(fr *activation, s *State, from, i int) *State {
 			}
 			if want == ir.No && c.Key.Kind == 'c' && !c.Key.Bool {
 				if have == ir.Unknown {
-					s.clearOnSuccess(c.Key.Index, w.onError)
+					s.clearOnSuccess(c.Key.Index, w.opts.ClearOnSuccess)
 				}
-				s.clearRetried(fr.f, b.Succs[i], c.Key.Index, w.onError|w.onRetry)
+				s.clearRetried(fr.f, b.Succs[i], c.Key.Index, w.opts.ClearOnSuccess|w.opts.ClearOnRetry)
 			}
 			s.setOutcome(c.Key, want)
 			if want == ir.Yes && !c.Key.Bool { // the last failure decides
 				known := !c.Each && (c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
-				s.failed = !(known && c.Text) || w.kinds // the code's own word is an answer, no failure
-				s.expected = known && (w.kinds || !c.Kind) || w.kinds && b.RecordsFailure
+				s.failed = !(known && c.Text) || w.opts.ClassifyErrors // the code's own word is an answer, no failure
+				s.expected = known && (w.opts.ClassifyErrors || !c.Kind) || w.opts.ClassifyErrors && b.RecordsFailure
 			}
 		}
 	}
-	if b.ContextDone && i == 0 && w.kinds {
+	if b.ContextDone && i == 0 && w.opts.ClassifyErrors {
 		s.expected = true // nothing is read after it that would pass what has failed
 	}
 	if !s.assumeMatch(b, i) {
@@ -283,9 +297,9 @@ func (w *Walker) edge(fr *activation, s *State, from, i int) *State {
 	}
 	to := &fr.f.Blocks[b.Succs[i]]
 	s.exitLoops(fr.f, b.Succs[i])
-	w.nextDelivery(fr, s, from, b.Succs[i])
+	w.emitNextDelivery(fr, s, from, b.Succs[i])
 	w.dropSkippedItem(fr, s, from, b.Succs[i])
-	s.advanceLoops(fr.f, from, b.Succs[i], w.oneRound)
+	s.advanceLoops(fr.f, from, b.Succs[i], w.opts.PerIteration)
 	if len(to.Phis) == 0 {
 		return s
 	}
@@ -324,23 +338,4 @@ func (s *State) source(src ir.OutcomeSource) ir.Outcome {
 		return src.Const
 	}
 	return s.outcomeOf(src.Key)
-}
-
-// Debug prints.
-var Debug bool
-
-// DebugTop prints the costliest functions.
-func (w *Walker) DebugTop() {
-	type kv struct {
-		k string
-		n int
-	}
-	var l []kv
-	for k, n := range w.cost {
-		l = append(l, kv{k, n})
-	}
-	sort.Slice(l, func(i, j int) bool { return l[i].n > l[j].n })
-	for i := 0; i < 25 && i < len(l); i++ {
-		println(l[i].n, w.entries[l[i].k], l[i].k)
-	}
 }

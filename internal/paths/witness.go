@@ -190,3 +190,10 @@ func (ws witnesses) has(x bitWitness) bool {
 func (ws *witnesses) drop(gone func(scoped) bool) {
 	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scoped) })
 }
+
+// syntheticPrefix returns the number of leading frames without a source position,
+// such as method value wrappers.
+func (w Witness) syntheticPrefix() int {
+	n := slices.IndexFunc(w.Path, func(l Frame) bool { return l.Node.Pos.Line > 0 })
+	return max(n, 0)
+}

@@ -1,0 +1,47 @@
+// Package paths explores the execution paths and call chains of a program.
+//
+// # Path-sensitive walk
+//
+// A [Walker] runs a [Rule], a typestate machine, over the paths of each function.
+// The abstract [State] holds the rule's [Bits], the open transactions with bits
+// of their own, the outcomes of errors and booleans that are still live, and the
+// values of database handles, functions and SQL text. A call whose error is
+// tested splits the state in two, and a branch that contradicts a known outcome
+// is pruned. A work list propagates states until no block sees a new one.
+//
+// A callee is walked once for each distinct entry state and abstract arguments.
+// Its summary is the set of exit states, each with the error it returns, so the
+// caller's error check selects the matching effects.
+//
+// Every bit has a [Witness], the call path to the event that set it. A rule
+// reports by pairing a bit with the current event:
+//
+//	tx.Commit()         // the rule calls Set(committed)
+//	producer.Publish(m) // the rule calls Pair(category, -1, committed, false)
+//
+// If a caller set the bit, the pair stays pending in the summary and completes
+// in that caller. A [Candidate] therefore belongs to the innermost function that
+// contains both events. Bits set in one loop iteration are hidden from the next
+// and restored after the loop.
+//
+// # Call chains
+//
+// [Chains] searches backwards from an effect to the handlers that reach it. Each
+// [Chain] is a calling context in which values can be traced. Chains do not
+// consider branch conditions, other than type switches on arguments.
+//
+// # Soundness
+//
+// A candidate needs only one path, which may be infeasible if it depends on
+// conditions that the state does not track. The absence of a candidate rests on
+// these assumptions:
+//
+//   - An unresolved call has no effect, but may run its function arguments.
+//   - A stored handle that could be a pool or a transaction is a pool. An unknown
+//     handle refers to the innermost open transaction.
+//   - A goroutine inherits the state at its go statement and does not change the
+//     spawning path. Interleavings and panics are not modeled.
+//   - Two nested activations of a recursive function show all of its behavior.
+//   - Packages under unrelated internal directories do not call each other.
+//   - No analysis limit was reached.
+package paths

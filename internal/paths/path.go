@@ -1,0 +1,168 @@
+package paths
+
+import "github.com/deliverylint/deliverylint/internal/ir"
+
+// Path is a rule's view of the current path during an event.
+type Path struct {
+	*State
+	w   *Walker
+	fr  *activation
+	now Witness
+}
+
+// Set sets a bit of the path, witnessed by the current effect.
+func (p *Path) Set(b Bits) {
+	p.dropStaleWitnesses(^Bits(0))
+	p.set(-1, b, p.now, p.w.latestAt(p.fr.f, p.now.Node()))
+}
+
+// SetAt sets b on the path with the call at as its witness.
+func (p *Path) SetAt(b Bits, at Frame) {
+	p.set(-1, b, Witness{Path: []Frame{at}}, p.w.opts.LatestWitness)
+}
+
+// SetTx sets a bit of a transaction.
+func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.latestAt(p.fr.f, p.now.Node())) }
+
+// OnErrorPath reports whether the path follows an unexpected error with no durable
+// effect since.
+func (p *Path) OnErrorPath() bool { return p.onErrorPath() }
+
+// ErrorExpected reports whether the path follows an error that the code tests for,
+// such as sql.ErrNoRows.
+func (p *Path) ErrorExpected() bool { return p.expected }
+
+// MarkRecovered records a durable effect after a failed call, which ends the error
+// path.
+func (p *Path) MarkRecovered() { p.failed = false }
+
+// Reset clears the path's bits at the start of a new delivery.
+func (p *Path) Reset() { p.resetPath() }
+
+// Move sets a bit of the path with the witness of a transaction's bit.
+func (p *Path) Move(tx int, from, to Bits) {
+	t := &p.Txs[tx]
+	w, ok := p.witnessOf(tx, from)
+	if !ok {
+		w = p.now
+	}
+	if t.Local&from != 0 {
+		p.set(-1, to, w, p.w.opts.LatestWitness)
+	} else if t.Inherited&from != 0 {
+		p.set(-1, to, p.now, p.w.opts.LatestWitness)
+	}
+}
+
+// Pair records a candidate that pairs the witness of bit with the current event.
+// The bit belongs to the transaction at index tx, or to the path if tx is negative.
+// The finding points at the current event, or at the witness if atFirst is set.
+//
+// Pair records nothing on an error path, where effects are taken to be error
+// handling.
+func (p *Path) Pair(category string, tx int, bit Bits, atFirst bool) {
+	if p.onErrorPath() {
+		p.Silent("it is on the branch of a call that failed")
+		return
+	}
+	p.pair(category, tx, bit, atFirst)
+	p.traced(category, tx, bit, atFirst)
+}
+
+// Mark records an untraced candidate if bit is set. Rules use it to collect facts
+// that are not findings themselves.
+func (p *Path) Mark(category string, bit Bits) {
+	if !p.onErrorPath() {
+		p.pair(category, -1, bit, true)
+	}
+}
+
+func (p *Path) pair(category string, tx int, bit Bits, atFirst bool) {
+	local, inherited := p.Local, p.Inherited
+	if tx >= 0 {
+		local, inherited = p.Txs[tx].Local, p.Txs[tx].Inherited
+	}
+	switch {
+	case local&bit != 0:
+		first, _ := p.witnessOf(tx, bit)
+		p.w.report(p.fr, category, first, p.now, atFirst, p.Local)
+	case inherited&bit != 0:
+		p.fr.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
+	}
+}
+
+// pending is the second half of a candidate whose first half lies in a caller.
+type pending struct {
+	category string
+	tx       int // index at entry, -1 for the path
+	bit      Bits
+	atFirst  bool
+	second   Witness
+	bits     Bits
+	// each requests a candidate for every witness of the bit, even on an error path.
+	each bool
+	// onlyOnError and notOnError restrict the candidate to error paths or to other
+	// paths.
+	onlyOnError, notOnError bool
+}
+
+// Appended reports whether the current iteration of the innermost loop has appended
+// to a slice or map.
+func (p *Path) Appended() bool { return p.appends }
+
+// Adopt copies the witnesses of bit from that satisfy counts to bit to. Findings
+// for them are reported in the current function, unless a callee has already
+// adopted them.
+func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
+	var owned witnesses
+	for _, x := range p.witness {
+		if x.scoped == (scoped{-1, from}) && counts(x.Witness) {
+			x.bit = to
+			if x.owner == 0 {
+				x.owner = len(x.Path) - x.syntheticPrefix()
+				if own := x.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
+					x.owner-- // it is said in the literal
+				}
+			}
+			owned = append(owned, x)
+		}
+	}
+	if len(owned) > 0 {
+		p.Local |= to
+		p.witness.merge(owned, to)
+	}
+}
+
+// ReportEach records a candidate for every witness of bit, paired with the current
+// event. Unlike Pair it applies on error paths, and only there if onBranch is set.
+// The current call is never paired with an earlier execution of itself.
+func (p *Path) ReportEach(category string, bit Bits, onBranch bool) {
+	p.reportEach(pending{category: category, bit: bit, onlyOnError: onBranch})
+}
+
+// ReportEachOnSuccess is like ReportEach but records nothing on an error path.
+func (p *Path) ReportEachOnSuccess(category string, bit Bits) {
+	p.reportEach(pending{category: category, bit: bit, notOnError: true})
+}
+
+func (p *Path) reportEach(x pending) {
+	x.second, x.bits = p.now, p.Local
+	switch {
+	case p.Local&x.bit != 0:
+		p.w.reportEach(p.fr, p.State, x)
+		p.traced(x.category, -1, x.bit, true)
+	case p.Inherited&x.bit != 0:
+		x.tx, x.atFirst, x.each = -1, true, true
+		p.fr.addPending(x)
+	}
+}
+
+func (w *Walker) reportEach(fr *activation, s *State, p pending) {
+	if p.onlyOnError && !s.onErrorPath() || p.notOnError && s.onErrorPath() {
+		return
+	}
+	for _, x := range s.witness {
+		if x.scoped == (scoped{-1, p.bit}) && x.Leaf() != p.second.Leaf() {
+			w.report(fr, p.category, x.Witness, p.second, true, p.bits)
+		}
+	}
+}
