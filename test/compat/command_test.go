@@ -1,0 +1,152 @@
+package compat
+
+import (
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+const service = "testdata/v1/service"
+
+// TestCommand runs each script in a copy of the service.
+func TestCommand(t *testing.T) {
+	bin := t.TempDir()
+	goCommand(t, "build", "-buildvcs=false", "-o", bin, "github.com/deliverylint/deliverylint/cmd/deliverylint")
+	goCommand(t, "list", "-C", copyService(t, "service"), "./...") // downloads the requirements
+	vars := []string{"GOPROXY=off", "BIN=" + bin, "PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
+	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED"} {
+		vars = append(vars, name+"="+goCommand(t, "env", name))
+	}
+	testscript.Run(t, testscript.Params{
+		Dir: "testdata/v1",
+		Setup: func(env *testscript.Env) error {
+			env.Vars = append(env.Vars, vars...)
+			return os.CopyFS(env.WorkDir, os.DirFS(service))
+		},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			// exits CODE ARGS... runs deliverylint and checks its exit code.
+			"exits": func(ts *testscript.TestScript, _ bool, args []string) {
+				code := 0
+				err := ts.Exec("deliverylint", args[1:]...)
+				if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+					code, err = exit.ExitCode(), nil
+				}
+				ts.Check(err)
+				if strconv.Itoa(code) != args[0] {
+					ts.Fatalf("exit code %d, want %s", code, args[0])
+				}
+			},
+			// extends GOT WANT KEY... compares two files with [extends].
+			"extends": func(ts *testscript.TestScript, _ bool, args []string) {
+				ts.Check(extends([]byte(ts.ReadFile(args[0])), []byte(ts.ReadFile(args[1])), args[2:]...))
+			},
+		},
+	})
+}
+
+func TestActionAndHooks(t *testing.T) {
+	for fixture, current := range map[string]string{"action.yml": "action.yml", "hooks.yml": ".pre-commit-hooks.yaml"} {
+		want, errWant := os.ReadFile(filepath.Join("testdata/v1", fixture))
+		got, errGot := os.ReadFile(filepath.Join("../..", current))
+		if err := errors.Join(errWant, errGot, extends(got, want)); err != nil {
+			t.Errorf("%s: %v", current, err)
+		}
+	}
+}
+
+func TestExtends(t *testing.T) {
+	const want = `{list: [{id: 1, text: a}]}`
+	for got, ok := range map[string]bool{
+		`{list: [{id: 2}, {id: 1, text: b, more: 1}], new: 1}`: true,
+		`{list: [{id: 2, text: a}]}`:                           false,
+		`{list: [{id: 1, text: 1}]}`:                           false,
+		`{list: [{id: 1}]}`:                                    false,
+		`{list: null}`:                                         false,
+	} {
+		if err := extends([]byte(got), []byte(want), "text"); (err == nil) != ok {
+			t.Errorf("extends(%s) = %v, want success: %t", got, err, ok)
+		}
+	}
+}
+
+// extends checks that the YAML or JSON document got has every field and list
+// element of want. Below the variable keys, scalars need only keep their type.
+func extends(got, want []byte, variable ...string) error {
+	got, errGot := yaml.YAMLToJSON(got)
+	want, errWant := yaml.YAMLToJSON(want)
+	if err := errors.Join(errGot, errWant); err != nil {
+		return err
+	}
+	if lost := missing(got, want, variable, true); lost != "" {
+		return errors.New("missing or changed: " + lost)
+	}
+	return nil
+}
+
+// missing describes the first part of want that got lacks, or returns "".
+func missing(got, want json.RawMessage, variable []string, exact bool) string {
+	var gotFields, wantFields map[string]json.RawMessage
+	var gotList, wantList []json.RawMessage
+	switch {
+	case len(got) == 0 || typeOf(got) != typeOf(want):
+		return string(want)
+	case json.Unmarshal(want, &wantFields) == nil && json.Unmarshal(got, &gotFields) == nil:
+		for _, key := range slices.Sorted(maps.Keys(wantFields)) {
+			if lost := missing(gotFields[key], wantFields[key], variable, exact && !slices.Contains(variable, key)); lost != "" {
+				return key + ": " + lost
+			}
+		}
+	case json.Unmarshal(want, &wantList) == nil && json.Unmarshal(got, &gotList) == nil:
+		for _, w := range wantList {
+			if !slices.ContainsFunc(gotList, func(g json.RawMessage) bool { return missing(g, w, variable, exact) == "" }) {
+				return string(w)
+			}
+		}
+	case exact && string(got) != string(want):
+		return string(want)
+	}
+	return ""
+}
+
+// typeOf returns a byte that identifies the type of a JSON value.
+func typeOf(value json.RawMessage) byte {
+	switch value[0] {
+	case '{', '[', '"', 'n':
+		return value[0]
+	case 't', 'f':
+		return 't'
+	}
+	return '0'
+}
+
+func goCommand(t *testing.T, args ...string) string {
+	t.Helper()
+	cmd := exec.Command("go", args...)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%s: %v", cmd, err)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// copyService copies the service to dir within a temporary folder, outside this
+// module's workspace, and returns the path of the copy.
+func copyService(t *testing.T, dir string) string {
+	t.Helper()
+	dir = filepath.Join(t.TempDir(), dir)
+	if err := os.CopyFS(dir, os.DirFS(service)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}

@@ -1,0 +1,19 @@
+// Package compat tests the two promises of docs/policy.md from the position of
+// a user: another module that imports deliverylint and runs its command.
+//
+// The fixtures in testdata/v1 belong to commit e1df510 and must not be
+// regenerated. A new format version gets a new folder beside them. In
+// testdata/v1/service, that commit wrote:
+//
+//	baseline.yml          deliverylint baseline, with one entry then accepted
+//	findings.json         deliverylint -f json
+//	errors.json           deliverylint -f json -tags broken ./broken
+//	handlers.json         deliverylint handlers -f json
+//	settings.yml          deliverylint config print, given every rule, kind and key
+//	initial.yml           deliverylint config init
+//	payments/payments.go  deliverylint declare -w
+//
+// action.yml and hooks.yml are the interfaces of its GitHub action and its
+// pre-commit hooks. The outbox and inbox tables need database servers and are
+// tested in test/scaffold.
+package compat

@@ -1,0 +1,6 @@
+functions:
+  example.org/service/custom.Post: {kind: publish}
+rules:
+  earlyack/auto-ack: warning
+paths:
+  exclude: [legacy]

@@ -1,0 +1,2 @@
+// Package broken does not compile with the build tag broken.
+package broken
