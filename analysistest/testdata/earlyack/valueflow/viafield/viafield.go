@@ -1,0 +1,31 @@
+// Package viafield is a case in which deliveries are acknowledged automatically, so a crash loses them.
+// The autoAck flag comes from a field.
+package viafield
+
+import (
+	"context"
+	"database/sql"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+type Service struct {
+	db *sql.DB
+	ch *amqp.Channel
+	v  bool
+}
+
+func New(db *sql.DB, ch *amqp.Channel) *Service { return &Service{db: db, ch: ch, v: true} }
+
+func (s *Service) Run(ctx context.Context, id string) error {
+	ds, err := s.ch.Consume(id, "", s.v, false, false, false, nil) // want auto-ack
+	if err != nil {
+		return err
+	}
+	for d := range ds {
+		if _, err := s.db.ExecContext(ctx, "DELETE FROM orders WHERE id = $1", string(d.Body)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,32 @@
+// Package viaparam is a case in which deliveries are acknowledged automatically, so a crash loses them.
+// The autoAck flag comes from a parameter.
+package viaparam
+
+import (
+	"context"
+	"database/sql"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+type Service struct {
+	db *sql.DB
+	ch *amqp.Channel
+}
+
+func New(db *sql.DB, ch *amqp.Channel) *Service { return &Service{db: db, ch: ch} }
+
+func (s *Service) Run(ctx context.Context, id string) error { return s.run(ctx, id, true) }
+
+func (s *Service) run(ctx context.Context, id string, v bool) error {
+	ds, err := s.ch.Consume(id, "", v, false, false, false, nil) // want auto-ack
+	if err != nil {
+		return err
+	}
+	for d := range ds {
+		if _, err := s.db.ExecContext(ctx, "DELETE FROM orders WHERE id = $1", string(d.Body)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,38 @@
+// Package viatuple is a case in which a redelivery increments the column twice.
+// The SQL text is one of two results of a helper.
+package viatuple
+
+import (
+	"context"
+	"database/sql"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+type Service struct {
+	db *sql.DB
+	ch *amqp.Channel
+}
+
+func New(db *sql.DB, ch *amqp.Channel) *Service { return &Service{db: db, ch: ch} }
+
+func pick() (string, error) { return "UPDATE accounts SET balance = balance + 1 WHERE id = $1", nil }
+
+func (s *Service) Run(ctx context.Context, id string) error {
+	v, perr := pick()
+	if perr != nil {
+		return perr
+	}
+	ds, err := s.ch.Consume(id, "", false, false, false, false, nil)
+	if err != nil {
+		return err
+	}
+	for d := range ds {
+		if _, err := s.db.ExecContext(ctx, v, string(d.Body)); err != nil { // want no-dedupe
+			d.Nack(false, true)
+			continue
+		}
+		d.Ack(false)
+	}
+	return nil
+}

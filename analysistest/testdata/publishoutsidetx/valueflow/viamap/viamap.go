@@ -1,0 +1,30 @@
+// Package viamap is a case in which a publish follows a write with no outbox, so a crash loses the event.
+// The publishing function comes from a map.
+package viamap
+
+import (
+	"context"
+	"database/sql"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+type Service struct {
+	db *sql.DB
+	ch *amqp.Channel
+}
+
+func New(db *sql.DB, ch *amqp.Channel) *Service { return &Service{db: db, ch: ch} }
+
+var table = map[string]func(context.Context, *amqp.Channel, string) error{"a": send}
+
+func (s *Service) Run(ctx context.Context, id string) error {
+	if _, err := s.db.ExecContext(ctx, "INSERT INTO orders (id) VALUES ($1)", id); err != nil {
+		return err
+	}
+	return table["a"](ctx, s.ch, id) // want dual-write
+}
+
+func send(ctx context.Context, ch *amqp.Channel, id string) error {
+	return ch.PublishWithContext(ctx, "shop", "changed", false, false, amqp.Publishing{Body: []byte(id)})
+}
