@@ -49,7 +49,7 @@ func (p *Linker) linkBySignature(h catalog.HandlerType, iface *types.Interface) 
 		return
 	}
 	want := iface.Method(0).Signature()
-	if !slices.ContainsFunc(slices.Collect(want.Params().Variables()), func(v *types.Var) bool { return p.lowerer.Classes.Of(v.Type()) == catalog.Message }) {
+	if !slices.ContainsFunc(slices.Collect(want.Params().Variables()), func(v *types.Var) bool { return p.lowerer.ClassOf(v.Type()) == catalog.Message }) {
 		return
 	}
 	k := HandlerKey(h)

@@ -42,7 +42,7 @@ type Site struct {
 // the annotations that would describe it.
 func Sites(lowerer *lower.Lowerer, prog *model.Program) []Site {
 	p := &siteFinder{lowerer: lowerer, prog: prog}
-	for _, m := range lowerer.Members {
+	for _, m := range lowerer.Annotations.Members {
 		p.sites = append(p.sites, Site{Key: m.Key, Name: m.Name, Package: m.Package, Pos: m.Pos, Declared: m.Annotations})
 	}
 	p.inferSites()

@@ -262,9 +262,9 @@ func (x *exporter) iface(name string) *ifaceSet {
 // imported, sorted by key.
 func (p *Package) ownAnnotations(below *importIndex) []summary.AnnotatedName {
 	var out []summary.AnnotatedName
-	for _, key := range slices.Sorted(maps.Keys(p.lowerer.CalleeAnnotations)) {
+	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Annotations.Callees)) {
 		if below.annotations[key] == nil {
-			out = append(out, summary.AnnotatedName{Key: key, Annotations: p.lowerer.CalleeAnnotations[key]})
+			out = append(out, summary.AnnotatedName{Key: key, Annotations: p.lowerer.Annotations.Callees[key]})
 		}
 	}
 	return out

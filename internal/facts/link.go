@@ -45,7 +45,7 @@ type Package struct {
 // the package's module, or "" if it is unknown.
 func Import(lowerer *lower.Lowerer, linker *callgraph.Linker, imported *Fact, module string) *Package {
 	tables := newImportIndex(imported)
-	maps.Copy(lowerer.CalleeAnnotations, tables.annotations)
+	maps.Copy(lowerer.Annotations.Callees, tables.annotations)
 	return &Package{
 		lowerer: lowerer, linker: linker, prog: lowerer.Program(), calls: linker.Graph(),
 		imports: tables, module: module,
@@ -133,7 +133,7 @@ func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
 }
 
 func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
-	if l.lowerer.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
+	if lower.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
 		return nil
 	}
 	return fn

@@ -13,21 +13,50 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// readAnnotations records the annotations in u and the declarations that could
+// Annotations indexes the //deliverylint: comments of the units.
+type Annotations struct {
+	// Callees holds the effect annotations of functions, methods and fields, by key.
+	Callees map[string][]directive.Directive
+	// Members lists the module's interface methods and fields that can be annotated.
+	Members []Member
+
+	// byFunc holds the annotations on how a function is invoked, by the position of its name.
+	byFunc map[token.Pos][]directive.Directive
+	syntax *syntaxIndex
+}
+
+func newAnnotations(syntax *syntaxIndex) *Annotations {
+	return &Annotations{
+		Callees: map[string][]directive.Directive{},
+		byFunc:  map[token.Pos][]directive.Directive{},
+		syntax:  syntax,
+	}
+}
+
+// A Member is an interface method, or a field of function or interface type.
+type Member struct {
+	// Key is the import path, type and name joined by dots; Name omits the path.
+	Key, Name, Package string
+	Pos                ir.Position
+	// Annotations are the //deliverylint: comments on the member.
+	Annotations []directive.Directive
+}
+
+// read records the annotations in u and the declarations that could
 // carry one.
-func (p *Lowerer) readAnnotations(u *Unit) {
+func (a *Annotations) read(u *Unit) {
 	for _, f := range u.Files {
-		if p.InTest(f.FileStart) {
+		if a.syntax.inTest(f.FileStart) {
 			continue
 		}
 		for _, decl := range f.Decls {
 			switch d := decl.(type) {
 			case *ast.FuncDecl:
-				p.readFuncAnnotations(u, d)
+				a.readFunc(u, d)
 			case *ast.GenDecl:
 				for _, spec := range d.Specs {
 					if t, ok := spec.(*ast.TypeSpec); ok {
-						p.readMemberAnnotations(u, t)
+						a.readMembers(u, t)
 					}
 				}
 			}
@@ -35,16 +64,16 @@ func (p *Lowerer) readAnnotations(u *Unit) {
 	}
 }
 
-func (p *Lowerer) readFuncAnnotations(u *Unit, d *ast.FuncDecl) {
-	says := ParseAnnotations(d.Doc)
-	for _, s := range says {
+func (a *Annotations) readFunc(u *Unit, d *ast.FuncDecl) {
+	found := ParseAnnotations(d.Doc)
+	for _, s := range found {
 		if describesInvocation(s) {
-			p.funcAnnotations[d.Name.Pos()] = append(p.funcAnnotations[d.Name.Pos()], s)
+			a.byFunc[d.Name.Pos()] = append(a.byFunc[d.Name.Pos()], s)
 		}
 	}
-	says = slices.DeleteFunc(says, describesInvocation)
+	found = slices.DeleteFunc(found, describesInvocation)
 	if obj, ok := u.Info.Defs[d.Name].(*types.Func); ok {
-		p.annotate(FuncKey(obj), says)
+		a.annotate(FuncKey(obj), found)
 	}
 }
 
@@ -54,9 +83,9 @@ func describesInvocation(s directive.Directive) bool {
 	return s.Verb == directive.Handler || s.Verb == directive.Handling || s.Verb == directive.Polled
 }
 
-// readMemberAnnotations records the annotations on the methods of an interface or
+// readMembers records the annotations on the methods of an interface or
 // the callable fields of a struct.
-func (p *Lowerer) readMemberAnnotations(u *Unit, t *ast.TypeSpec) {
+func (a *Annotations) readMembers(u *Unit, t *ast.TypeSpec) {
 	var list *ast.FieldList
 	switch x := t.Type.(type) {
 	case *ast.InterfaceType:
@@ -74,18 +103,18 @@ func (p *Lowerer) readMemberAnnotations(u *Unit, t *ast.TypeSpec) {
 		}
 		for _, name := range f.Names {
 			key := u.Path + "." + t.Name.Name + "." + name.Name
-			says := append(ParseAnnotations(f.Doc), ParseAnnotations(f.Comment)...)
-			p.annotate(key, says)
+			found := append(ParseAnnotations(f.Doc), ParseAnnotations(f.Comment)...)
+			a.annotate(key, found)
 			if u.Own && len(f.Names) == 1 {
-				p.Members = append(p.Members, Member{Key: key, Name: t.Name.Name + "." + name.Name, Package: u.Path, Pos: p.position(name.Pos()), Annotations: says})
+				a.Members = append(a.Members, Member{Key: key, Name: t.Name.Name + "." + name.Name, Package: u.Path, Pos: a.syntax.position(name.Pos()), Annotations: found})
 			}
 		}
 	}
 }
 
-func (p *Lowerer) annotate(key string, says []directive.Directive) {
-	if len(says) > 0 {
-		p.CalleeAnnotations[key] = says
+func (a *Annotations) annotate(key string, found []directive.Directive) {
+	if len(found) > 0 {
+		a.Callees[key] = found
 	}
 }
 
@@ -104,28 +133,28 @@ func ParseAnnotations(doc *ast.CommentGroup) []directive.Directive {
 	return out
 }
 
-// annotationsOf returns the annotations on the callee of c.
-func (p *Lowerer) annotationsOf(n *ir.Node, c *ssa.CallCommon) []directive.Directive {
-	if len(p.CalleeAnnotations) == 0 {
+// ofCallee returns the annotations on the callee of c.
+func (a *Annotations) ofCallee(n *ir.Node, c *ssa.CallCommon) []directive.Directive {
+	if len(a.Callees) == 0 {
 		return nil
 	}
 	switch fn := c.StaticCallee(); {
 	case c.IsInvoke():
-		if says := p.CalleeAnnotations[n.Args[0].FieldKey()]; says != nil {
-			return says
+		if found := a.Callees[n.Args[0].FieldKey()]; found != nil {
+			return found
 		}
-		if says := p.CalleeAnnotations[FuncKey(c.Method)]; says != nil {
-			return says
+		if found := a.Callees[FuncKey(c.Method)]; found != nil {
+			return found
 		}
 		if t := ssax.NamedOf(c.Value.Type()); t != nil && t.Obj().Pkg() != nil { // it embeds the one that has the method
-			return p.CalleeAnnotations[t.Obj().Pkg().Path()+"."+t.Obj().Name()+"."+c.Method.Name()]
+			return a.Callees[t.Obj().Pkg().Path()+"."+t.Obj().Name()+"."+c.Method.Name()]
 		}
 	case fn != nil:
 		if obj, ok := fn.Object().(*types.Func); ok {
-			return p.CalleeAnnotations[FuncKey(obj)]
+			return a.Callees[FuncKey(obj)]
 		}
 	case n.Dynamic != nil && n.Dynamic.Kind == ir.ValueField:
-		return p.CalleeAnnotations[n.Dynamic.LocationKey("")]
+		return a.Callees[n.Dynamic.LocationKey("")]
 	}
 	return nil
 }
@@ -141,10 +170,4 @@ func FuncKey(f *types.Func) string {
 		return s.Package + "." + s.Name
 	}
 	return s.Package + "." + s.Type + "." + s.Name
-}
-
-// invocationAnnotations returns the annotations on how the function at pos is
-// invoked.
-func (b *funcBuilder) invocationAnnotations(pos token.Pos) []directive.Directive {
-	return b.p.funcAnnotations[pos]
 }

@@ -35,23 +35,23 @@ func constLineage(c *ssa.Const) *ir.Lineage {
 
 // recordAssign records a field assignment and returns its 1-based index in
 // Func.Assigns.
-func (b *funcBuilder) recordAssign(i ssa.Instruction, owner, field string, value ssa.Value) int {
-	if at, ok := b.assigns[i]; ok {
+func (d *lineageBuilder) recordAssign(i ssa.Instruction, owner, field string, value ssa.Value) int {
+	if at, ok := d.assigns[i]; ok {
 		return at
 	}
 	pos := i.Pos()
 	if !pos.IsValid() {
 		pos = value.Pos()
 	}
-	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: b.initializesField(i), Conditional: isConditionalAssign(i), Pos: b.p.position(pos)}
+	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: d.initializesField(i), Conditional: isConditionalAssign(i), Pos: d.syntax.position(pos)}
 	if c, ok := value.(*ssa.Const); ok {
 		if o := constLineage(c); len(o.Consts) > 0 {
 			x.Const = o.Consts[0]
 		}
 	}
-	b.out.Assigns = append(b.out.Assigns, x)
-	b.assigns[i] = len(b.out.Assigns)
-	return len(b.out.Assigns)
+	d.out.Assigns = append(d.out.Assigns, x)
+	d.assigns[i] = len(d.out.Assigns)
+	return len(d.out.Assigns)
 }
 
 // isConditionalAssign reports whether i assigns a field only if it has a known
@@ -92,7 +92,7 @@ func comparesFieldToConst(cond ssa.Value, f *ssa.FieldAddr) bool {
 
 // initializesField reports whether i assigns to a struct or map that the function
 // created itself.
-func (b *funcBuilder) initializesField(i ssa.Instruction) bool {
+func (d *lineageBuilder) initializesField(i ssa.Instruction) bool {
 	s, ok := i.(*ssa.Store)
 	if !ok {
 		return true
@@ -102,18 +102,18 @@ func (b *funcBuilder) initializesField(i ssa.Instruction) bool {
 		return false
 	}
 	a, ok := f.X.(*ssa.Alloc)
-	return ok && len(b.stores[a]) == 0 && !b.isReadTarget(a)
+	return ok && len(d.stores[a]) == 0 && !d.isReadTarget(a)
 }
 
 // isReadTarget reports whether a call reads or decodes data into v.
-func (b *funcBuilder) isReadTarget(v ssa.Value) bool {
+func (d *lineageBuilder) isReadTarget(v ssa.Value) bool {
 	return slices.ContainsFunc(*v.Referrers(), func(r ssa.Instruction) bool {
 		switch r := r.(type) {
 		case *ssa.MakeInterface:
-			return b.isReadTarget(r)
+			return d.isReadTarget(r)
 		case ssa.CallInstruction:
-			e := b.entryOf(r.Common())
-			return e != nil && (OutputSources(e).Has(ir.FromStored) || b.readsModel(r, e) != nil) || isDecodeCall(r.Common())
+			e := d.entries.of(r.Common())
+			return e != nil && (OutputSources(e).Has(ir.FromStored) || d.readsModel(r, e) != nil) || isDecodeCall(r.Common())
 		}
 		return false
 	})
@@ -160,8 +160,8 @@ func sourceText(v ssa.Value) string {
 
 // globalLineage returns the lineage of g. A global that is initialized to a
 // constant is treated as that constant.
-func (b *funcBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
-	if vs := b.p.inits[g]; len(vs) == 1 {
+func (d *lineageBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
+	if vs := d.inits[g]; len(vs) == 1 {
 		if c, ok := vs[0].(*ssa.Const); ok && len(constLineage(c).Consts) > 0 {
 			return constLineage(c)
 		}

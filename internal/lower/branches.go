@@ -14,9 +14,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
+// A branchBuilder describes the data and the calls that branch conditions test.
+type branchBuilder struct {
+	*funcIndex
+	deps     *lineageBuilder
+	outcomes *outcomeBuilder
+	keys     *keyReader
+}
+
 // branch describes the data that condition v depends on. It returns nil if there is
 // none, as in a loop bound.
-func (b *funcBuilder) branch(v ssa.Value, depth int) *ir.Branch {
+func (b *branchBuilder) branch(v ssa.Value, depth int) *ir.Branch {
 	if depth == 0 {
 		return nil
 	}
@@ -35,7 +43,7 @@ func (b *funcBuilder) branch(v ssa.Value, depth int) *ir.Branch {
 		} else if found != 0 {
 			return nil
 		}
-		out := b.newBranch(ir.SideEither, b.isOpaque(x), x)
+		out := b.newBranch(ir.SideEither, isOpaque(x), x)
 		if out != nil {
 			out.ComparesTimes = comparesTimes(x)
 		}
@@ -45,14 +53,14 @@ func (b *funcBuilder) branch(v ssa.Value, depth int) *ir.Branch {
 		case *ssa.Lookup:
 			return b.newBranch(ir.SideTrue, true, t.X, t.Index)
 		case *ssa.Call:
-			return b.withInterfaceCall(b.newBranch(ir.SideEither, b.isOpaque(t), x), t)
+			return b.withInterfaceCall(b.newBranch(ir.SideEither, isOpaque(t), x), t)
 		}
 		return nil
 	}
 	return b.newBranch(ir.SideEither, false, v)
 }
 
-func (b *funcBuilder) withInterfaceCall(f *ir.Branch, c *ssa.Call) *ir.Branch {
+func (b *branchBuilder) withInterfaceCall(f *ir.Branch, c *ssa.Call) *ir.Branch {
 	if id, ok := b.ids[c]; ok && f != nil && f.Opaque && c.Call.IsInvoke() {
 		f.Call = id + 1
 	}
@@ -65,7 +73,7 @@ func comparesTimes(c *ssa.Call) bool {
 }
 
 // isOpaque reports whether c has no static callee with a body.
-func (b *funcBuilder) isOpaque(c *ssa.Call) bool {
+func isOpaque(c *ssa.Call) bool {
 	fn := c.Call.StaticCallee()
 	return fn == nil || len(fn.Blocks) == 0
 }
@@ -78,12 +86,12 @@ func negate(f *ir.Branch) *ir.Branch {
 	return f
 }
 
-func (b *funcBuilder) newBranch(found ir.Side, looked bool, vs ...ssa.Value) *ir.Branch {
+func (b *branchBuilder) newBranch(found ir.Side, looked bool, vs ...ssa.Value) *ir.Branch {
 	out := &ir.Lineage{}
 	for _, v := range vs {
-		out.Add(b.lineage(v).Flatten())
+		out.Add(b.deps.lineage(v).Flatten())
 		if l, ok := v.(*ssa.Lookup); ok { // a table of what may follow what
-			out.Add(b.lineage(l.Index).Flatten())
+			out.Add(b.deps.lineage(l.Index).Flatten())
 		}
 	}
 	out.Sources &^= ir.FromConst
@@ -93,7 +101,7 @@ func (b *funcBuilder) newBranch(found ir.Side, looked bool, vs ...ssa.Value) *ir
 	return &ir.Branch{From: out, Found: found, Opaque: looked}
 }
 
-func (b *funcBuilder) comparisonBranch(x *ssa.BinOp) *ir.Branch {
+func (b *branchBuilder) comparisonBranch(x *ssa.BinOp) *ir.Branch {
 	v, c := x.X, x.Y
 	op := x.Op
 	if _, ok := v.(*ssa.Const); ok {
@@ -180,14 +188,14 @@ func isZero(k *ssa.Const) bool {
 
 // errorBranch describes a branch on the error of a lookup, which reveals whether
 // the item exists.
-func (b *funcBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Branch {
+func (b *branchBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Branch {
 	if e, ok := err.(*ssa.Extract); ok {
 		if c, ok := e.Tuple.(*ssa.Call); ok && e.Index > 0 {
-			out := b.from.call(c, 0).Flatten()
+			out := b.deps.call(c, 0).Flatten()
 			if out.IsEmpty() {
 				return nil
 			}
-			return &ir.Branch{From: out, Found: found, Opaque: b.isOpaque(c)}
+			return &ir.Branch{From: out, Found: found, Opaque: isOpaque(c)}
 		}
 	}
 	if u, ok := err.(*ssa.UnOp); ok { // tx.First(&x).Error
@@ -249,7 +257,7 @@ type constComparison struct{ value, constant string }
 
 // markConstTests links the branches that compare one value with different
 // constants, so that infeasible paths can be pruned.
-func (b *funcBuilder) markConstTests() {
+func (b *branchBuilder) markConstTests(blocks []ir.Block) {
 	found := map[*ssa.BasicBlock]constComparison{}
 	var all []constComparison
 	for _, block := range b.fn.Blocks {
@@ -279,13 +287,13 @@ func (b *funcBuilder) markConstTests() {
 			m.Side = 1
 		}
 		if len(m.Others) > 0 {
-			b.out.Blocks[block.Index].ConstTest = m
+			blocks[block.Index].ConstTest = m
 		}
 	}
 }
 
 // comparedIn recognizes a condition such as msg.Topic == "orders".
-func (b *funcBuilder) comparedIn(cond ssa.Value) (constComparison, bool) {
+func (b *branchBuilder) comparedIn(cond ssa.Value) (constComparison, bool) {
 	x, ok := cond.(*ssa.BinOp)
 	if !ok || x.Op != token.EQL && x.Op != token.NEQ {
 		return constComparison{}, false
@@ -304,7 +312,7 @@ func (b *funcBuilder) comparedIn(cond ssa.Value) (constComparison, bool) {
 
 // stableName returns a name that is equal for all reads of the same value, or "" if
 // the value may change.
-func (b *funcBuilder) stableName(v ssa.Value, depth int) string {
+func (b *branchBuilder) stableName(v ssa.Value, depth int) string {
 	if depth == 0 {
 		return ""
 	}
@@ -341,7 +349,7 @@ func isKindGetter(c *ssa.CallCommon) bool {
 
 // storesTo reports whether the function assigns field f of any value of the same
 // type.
-func (b *funcBuilder) storesTo(f *ssa.FieldAddr) bool {
+func (b *branchBuilder) storesTo(f *ssa.FieldAddr) bool {
 	for _, block := range b.fn.Blocks {
 		for _, i := range block.Instrs {
 			if s, ok := i.(*ssa.Store); ok {
@@ -356,7 +364,7 @@ func (b *funcBuilder) storesTo(f *ssa.FieldAddr) bool {
 
 // typeTest recognizes a type switch case or comma-ok assertion of a parameter to a
 // concrete type. It returns nil for other conditions.
-func (b *funcBuilder) typeTest(cond ssa.Value) *ir.TypeTest {
+func (b *branchBuilder) typeTest(cond ssa.Value) *ir.TypeTest {
 	e, ok := cond.(*ssa.Extract)
 	if !ok || e.Index != 1 {
 		return nil
@@ -375,22 +383,4 @@ func (b *funcBuilder) typeTest(cond ssa.Value) *ir.TypeTest {
 		}
 	}
 	return nil
-}
-
-// argTypes computes Node.ArgTypes.
-func (b *funcBuilder) argTypes(c *ssa.CallCommon) []string {
-	fn := c.StaticCallee()
-	if fn == nil || len(fn.Blocks) == 0 {
-		return nil
-	}
-	var out []string
-	for i, a := range c.Args {
-		if m, ok := a.(*ssa.MakeInterface); ok && !ssax.IsError(m.Type()) {
-			if out == nil {
-				out = make([]string, len(c.Args))
-			}
-			out[i] = types.TypeString(m.X.Type(), nil)
-		}
-	}
-	return out
 }

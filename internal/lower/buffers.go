@@ -29,17 +29,17 @@ func bufferedValues(i *ssa.Store) ([]ssa.Value, bool) {
 func (b *funcBuilder) bufferNode(i *ssa.Store) *ir.Node {
 	vs, _ := bufferedValues(i)
 	key := ssax.LocationKey(i.Addr)
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, ArgLineage: b.lineages(vs)}
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, ArgLineage: b.deps.lineages(vs)}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && b.isNonReceiverParam(f.X) {
-		n.BufferOwner = b.lineage(f.X).Flatten()
+		n.BufferOwner = b.deps.lineage(f.X).Flatten()
 	}
 	return n
 }
 
 // isNonReceiverParam reports whether v is a parameter other than the receiver.
-func (b *funcBuilder) isNonReceiverParam(v ssa.Value) bool {
+func (ix *funcIndex) isNonReceiverParam(v ssa.Value) bool {
 	p, ok := v.(*ssa.Parameter)
-	return ok && (b.fn.Signature.Recv() == nil || p != b.fn.Params[0])
+	return ok && (ix.fn.Signature.Recv() == nil || p != ix.fn.Params[0])
 }
 
 // shortKey returns the unqualified field or variable name of a location key.

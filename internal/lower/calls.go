@@ -6,92 +6,25 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// entryOf returns the catalog entry of the callee, or nil. A user-defined interface
-// that mirrors a driver, such as DBTX, resolves to that driver.
-func (b *funcBuilder) entryOf(c *ssa.CallCommon) *catalog.Entry {
-	if c.IsInvoke() {
-		if e := b.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
-			return e
-		}
-		if as := ssax.DriverByResult(c.Signature()); as != "" {
-			if e := b.p.driverMethod(as, c.Method.Name()); e != nil || as != "database/sql.DB" {
-				return e
-			}
-			return b.p.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // it has database/sql's results
-		}
-		return b.p.clientMethod(c.Method)
-	}
-	fn := c.StaticCallee()
-	if fn == nil {
-		return b.funcTypeEntry(c.Value.Type())
-	}
-	return b.entryOfFunc(fn, c)
-}
-
-// funcTypeEntry returns the catalog entry for calling a value of the named function
-// type t, or nil.
-func (b *funcBuilder) funcTypeEntry(t types.Type) *catalog.Entry {
-	n, ok := types.Unalias(t).(*types.Named)
-	if !ok || n.Obj().Pkg() == nil {
-		return nil
-	}
-	return b.lookup([]catalog.Symbol{{Package: n.Obj().Pkg().Path(), Type: n.Obj().Name(), Name: "call"}})
-}
-
-func (b *funcBuilder) entryOfFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Entry {
-	obj, _ := fn.Object().(*types.Func)
-	if obj == nil && fn.Origin() != nil {
-		obj, _ = fn.Origin().Object().(*types.Func)
-	}
-	if obj == nil {
-		return nil
-	}
-	var static types.Type
-	if fn.Signature.Recv() != nil && len(c.Args) > 0 {
-		static = c.Args[0].Type()
-		if f, ok := c.Args[0].(*ssa.UnOp); ok { // promoted through an embedded pointer
-			if a, ok := f.X.(*ssa.FieldAddr); ok {
-				static = a.X.Type()
-			}
-		} else if a, ok := c.Args[0].(*ssa.FieldAddr); ok {
-			static = a.X.Type()
-		}
-	}
-	if e := b.lookup(ssax.CatalogSymbols(obj, static)); e != nil {
-		return e
-	}
-	return b.p.modelMethod(obj)
-}
-
-func (b *funcBuilder) lookup(syms []catalog.Symbol) *catalog.Entry {
-	for _, s := range syms {
-		if e, ok := b.cat.Function(s); ok {
-			return &e
-		}
-	}
-	return nil
-}
-
 // call lowers a call, go or defer instruction.
 func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	c := i.Common()
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: b.p.calleeText(i.Pos(), c)}
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.calleeText(i.Pos(), c)}
 	b.setCallee(n, c)
 	if c.IsInvoke() {
 		n.Recv = true
-		n.Args = append(n.Args, b.value(c.Value, valueDepth))
+		n.Args = append(n.Args, b.values.value(c.Value, valueDepth))
 	}
 	for _, a := range c.Args {
-		n.Args = append(n.Args, b.value(a, valueDepth))
+		n.Args = append(n.Args, b.values.value(a, valueDepth))
 	}
 	n.Origins = b.originsOf(ssax.OperandsOf(c)...)
 	n.DirectOrigins = b.directOriginsOf(ssax.OperandsOf(c))
-	n.ArgLineage = b.lineages(ssax.OperandsOf(c))
+	n.ArgLineage = b.deps.lineages(ssax.OperandsOf(c))
 	if n.MediatorRequest != "" {
 		alignMediatorArgs(n)
 	}
@@ -104,12 +37,12 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.ReturnsChan = n.ReturnsChan || channel
 	}
 	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i), ignoresResults(i)
-	n.Response = b.response(c)
+	n.Response = response(c)
 	n.HTTPMethod, n.PubSubPush = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
-	n.Annotations, n.UnderAutoAck = b.p.annotationsOf(n, c), b.p.autoAckCalls[i.Pos()]
+	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Periodic = ssax.IsPeriodic(i.Block())
-	n.Entry = b.entryOf(c)
-	n.KeyAccess = b.keyAccess(n, c)
+	n.Entry = b.entries.of(c)
+	n.KeyAccess = b.keys.keyAccess(n, c)
 	if n.Entry != nil {
 		n.Effects = b.applyOutboxSettings(n, c, b.effects(n, c))
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
@@ -118,7 +51,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		}
 	} else {
 		b.recordSQLArgs(n, c)
-		n.SQLArgs, n.ArgTypes = b.sqlArgLineage(n, c), b.argTypes(c)
+		n.SQLArgs, n.ArgTypes = b.sqlArgLineage(n, c), argTypes(c)
 	}
 	return n
 }
@@ -130,17 +63,17 @@ func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 		return
 	}
 	if fn := c.StaticCallee(); fn != nil {
-		b.enqueue(fn)
+		b.p.Enqueue(fn)
 		n.Static = ssax.FuncSymbol(fn)
 		n.WaitsOnTimer = n.Static == "time.Sleep"
 		n.Recv = fn.Signature.Recv() != nil
 		n.MediatorRequest = mediatorRequestType(fn)
 		if m, ok := c.Value.(*ssa.MakeClosure); ok {
-			n.Dynamic = b.value(m, valueDepth)
+			n.Dynamic = b.values.value(m, valueDepth)
 		}
 		return
 	}
-	n.Dynamic = b.value(c.Value, valueDepth)
+	n.Dynamic = b.values.value(c.Value, valueDepth)
 }
 
 // ignoresError reports whether the error result of i is unused.
@@ -188,36 +121,20 @@ func argAt(c *ssa.CallCommon, i int) ssa.Value {
 	return nil
 }
 
-// clientMethod returns the catalog entry of the SDK client method that the
-// interface method m mirrors, or nil. Such a method M takes an MInput from the
-// client's package. It must be recognized before the call graph exists so that its
-// arguments are lowered.
-func (p *Lowerer) clientMethod(m *types.Func) *catalog.Entry {
-	if e, ok := p.clientMethods[m]; ok {
-		return e
+// argTypes computes Node.ArgTypes.
+func argTypes(c *ssa.CallCommon) []string {
+	fn := c.StaticCallee()
+	if fn == nil || len(fn.Blocks) == 0 {
+		return nil
 	}
-	var out *catalog.Entry
-	for v := range m.Signature().Params().Variables() {
-		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && n.Obj().Name() == m.Name()+"Input" {
-			out = p.clientIn(n.Obj().Pkg(), m)
+	var out []string
+	for i, a := range c.Args {
+		if m, ok := a.(*ssa.MakeInterface); ok && !ssax.IsError(m.Type()) {
+			if out == nil {
+				out = make([]string, len(c.Args))
+			}
+			out[i] = types.TypeString(m.X.Type(), nil)
 		}
 	}
-	p.clientMethods[m] = out
 	return out
-}
-
-// clientIn returns the entry of a method in pkg with the same name and parameters
-// as m, or nil.
-func (p *Lowerer) clientIn(pkg *types.Package, m *types.Func) *catalog.Entry {
-	for _, name := range pkg.Scope().Names() {
-		e, ok := p.Catalog.Function(catalog.Symbol{Package: pkg.Path(), Type: name, Name: m.Name()})
-		if !ok {
-			continue
-		}
-		obj, _, _ := types.LookupFieldOrMethod(types.NewPointer(pkg.Scope().Lookup(name).Type()), true, pkg, m.Name())
-		if f, ok := obj.(*types.Func); ok && types.Identical(f.Signature().Params(), m.Signature().Params()) {
-			return &e
-		}
-	}
-	return nil
 }

@@ -2,7 +2,6 @@ package lower
 
 import (
 	"go/token"
-	"go/types"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -19,14 +18,14 @@ const (
 
 // callTestFinder finds the calls that a branch condition tests.
 type callTestFinder struct {
-	b      *funcBuilder
+	b      *branchBuilder
 	seen   map[ssa.Value]bool
 	budget int
 	out    []ir.CallTest
 }
 
 // callTests returns the calls and map lookups whose results cond tests.
-func (b *funcBuilder) callTests(cond ssa.Value) []ir.CallTest {
+func (b *branchBuilder) callTests(cond ssa.Value) []ir.CallTest {
 	a := &callTestFinder{b: b, seen: map[ssa.Value]bool{}, budget: askBudget}
 	a.cond(cond, true, askDepth)
 	return a.out
@@ -65,7 +64,7 @@ func (a *callTestFinder) cond(v ssa.Value, yes bool, depth int) {
 // predicate handles conditions such as errors.Is(err, X), t.IsZero() and
 // order.Paid(). It reports whether the condition needs no further tracing.
 func (a *callTestFinder) predicate(c *ssa.Call, yes bool, depth int) bool {
-	if !ssax.IsBool(c.Type()) || a.b.hasEntry(c) {
+	if !ssax.IsBool(c.Type()) || a.b.entries.has(c) {
 		return false
 	}
 	recv, args := ssax.ReceiverAndArgs(&c.Call)
@@ -82,16 +81,10 @@ func (a *callTestFinder) predicate(c *ssa.Call, yes bool, depth int) bool {
 	case recv != nil && (name == "IsZero" || name == "IsNil" || name == "Empty" || name == "IsEmpty"):
 		a.trace(recv, ir.TestsPresence, !yes, depth-1)
 		return true
-	case recv != nil && len(args) == 0 && !a.b.mayBeStore(recv.Type()):
+	case recv != nil && len(args) == 0 && !a.b.types.mayBeStore(recv.Type()):
 		a.trace(recv, ir.TestsState, yes, depth-1)
 	}
 	return false
-}
-
-// mayBeStore reports whether a method of t may query a store rather than inspect
-// its receiver.
-func (b *funcBuilder) mayBeStore(t types.Type) bool {
-	return types.IsInterface(t) || b.classes.Of(t) != ""
 }
 
 // compare handles a comparison with nil, a sentinel error, a constant or another
@@ -242,15 +235,15 @@ func (a *callTestFinder) call(c *ssa.Call, f ir.TestKind, yes bool, depth int) {
 		return
 	}
 	fn := c.Call.StaticCallee()
-	entry := a.b.entryOf(&c.Call)
+	entry := a.b.entries.of(&c.Call)
 	if entry != nil && entry.Kind == catalog.Bind { // rows := db.Find(&x): a link of a chain
 		entry = nil
 	}
-	if k := a.b.resultMethodKey(c, 4); k.Kind == 'c' { // row.Scan(&x), res.RowsAffected()
+	if k := a.b.outcomes.resultMethodKey(c, 4); k.Kind == 'c' { // row.Scan(&x), res.RowsAffected()
 		a.out = append(a.out, ir.CallTest{Node: k.Index, Kind: f, OnTrue: yes})
 		return
 	}
-	if entry != nil || a.b.syncMap(&c.Call) != nil || fn != nil && len(fn.Blocks) > 0 || fn == nil && !a.b.callsStdInterface(c) {
+	if entry != nil || a.b.keys.syncMap(&c.Call) != nil || fn != nil && len(fn.Blocks) > 0 || fn == nil && !callsStdInterface(c) {
 		a.out = append(a.out, ir.CallTest{Node: a.b.nodeID(c), Kind: f, OnTrue: yes})
 		return
 	}
@@ -266,7 +259,7 @@ func (a *callTestFinder) call(c *ssa.Call, f ir.TestKind, yes bool, depth int) {
 }
 
 // callsStdInterface reports whether c calls a method of a standard interface.
-func (b *funcBuilder) callsStdInterface(c *ssa.Call) bool {
+func callsStdInterface(c *ssa.Call) bool {
 	if !c.Call.IsInvoke() {
 		return false
 	}

@@ -10,10 +10,10 @@ import (
 )
 
 func (b *funcBuilder) sendNode(i *ssa.Send) *ir.Node {
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: b.p.sendText(i.Pos()), Origins: b.originsOf(i.X)}
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.sendText(i.Pos()), Origins: b.originsOf(i.X)}
 	if !isSignalChan(i.Chan) {
-		n.Args = []*ir.Value{b.value(i.Chan, valueDepth), b.value(i.X, valueDepth)}
-		n.ArgLineage = b.lineages([]ssa.Value{i.Chan, i.X})
+		n.Args = []*ir.Value{b.values.value(i.Chan, valueDepth), b.values.value(i.X, valueDepth)}
+		n.ArgLineage = b.deps.lineages([]ssa.Value{i.Chan, i.X})
 		n.Sent = n.Args[1:]
 	}
 	return n
@@ -21,21 +21,21 @@ func (b *funcBuilder) sendNode(i *ssa.Send) *ir.Node {
 
 // selectNode lowers a select statement to one node that covers all of its cases.
 func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Text: "select"}
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: "select"}
 	received := 0
 	for _, s := range i.States {
 		if s.Dir == types.SendOnly {
-			n.Pos, n.Text = b.p.position(s.Pos), b.p.sendText(s.Pos)
+			n.Pos, n.Text = b.syntax.position(s.Pos), b.syntax.sendText(s.Pos)
 			if !isSignalChan(s.Chan) {
-				n.Args = append(n.Args, b.value(s.Chan, valueDepth))
-				n.ArgLineage = append(n.ArgLineage, b.lineages([]ssa.Value{s.Send})...)
-				n.Sent = append(n.Sent, b.value(s.Send, valueDepth))
+				n.Args = append(n.Args, b.values.value(s.Chan, valueDepth))
+				n.ArgLineage = append(n.ArgLineage, b.deps.lineages([]ssa.Value{s.Send})...)
+				n.Sent = append(n.Sent, b.values.value(s.Send, valueDepth))
 			}
 			continue
 		}
-		c := b.value(s.Chan, valueDepth)
+		c := b.values.value(s.Chan, valueDepth)
 		n.Received = append(n.Received, c)
-		markReceive(n, b, s.Chan.Type())
+		b.markReceive(n, s.Chan.Type())
 		if isResultUsed(i, received+2) { // after the index and ok
 			n.Consumed = append(n.Consumed, c)
 		}
@@ -45,8 +45,8 @@ func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
 }
 
 func (b *funcBuilder) receiveNode(i *ssa.UnOp) *ir.Node {
-	n := &ir.Node{Pos: b.p.position(i.Pos()), Args: []*ir.Value{b.value(i.X, valueDepth)}}
-	markReceive(n, b, i.X.Type())
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Args: []*ir.Value{b.values.value(i.X, valueDepth)}}
+	b.markReceive(n, i.X.Type())
 	if isResultUsed(i, 0) {
 		n.Consumed = n.Args
 	}
@@ -76,4 +76,20 @@ func isResultUsed(v ssa.Value, index int) bool {
 		}
 	}
 	return false
+}
+
+// markReceive records in n whether the channel type t yields messages or timer
+// ticks.
+func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
+	if b.types.isMessageChan(t) {
+		n.Delivery = true
+		elem := t.Underlying().(*types.Chan).Elem()
+		n.Broker, _ = b.types.deliveryOf(elem)
+		if b.types.envelopeOf(elem) != nil {
+			n.Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
+		}
+	}
+	if c, ok := t.Underlying().(*types.Chan); ok && ssax.IsTime(c.Elem()) {
+		n.WaitsOnTimer = true
+	}
 }

@@ -15,7 +15,7 @@ import (
 
 // operators returns the sorted string constants of a MongoDB document: its
 // operators, such as $set, and field names.
-func (b *funcBuilder) operators(v ssa.Value) []string {
+func (q *queryReader) operators(v ssa.Value) []string {
 	w := operatorWalk{seen: map[ssa.Value]bool{}, budget: originBudget}
 	w.visit(v, 8)
 	slices.Sort(w.out)
@@ -75,7 +75,7 @@ func (w *operatorWalk) stored(addr ssa.Value, depth int) {
 
 // conflictHandling reports whether a query chain handles conflicts with an existing
 // row, and whether it overwrites that row unconditionally.
-func (b *funcBuilder) conflictHandling(c *ssa.CallCommon, depth int) (settled, overwrites bool) {
+func (q *queryReader) conflictHandling(c *ssa.CallCommon, depth int) (settled, overwrites bool) {
 	recv, args := ssax.ReceiverAndArgs(c)
 	for _, a := range args {
 		elements, ok := ssax.VariadicArgs(a)
@@ -94,7 +94,7 @@ func (b *funcBuilder) conflictHandling(c *ssa.CallCommon, depth int) (settled, o
 	if fn != nil && addsConflictClause(fn, 2) {
 		return true, helperOverwrites(fn, 2)
 	}
-	settled, overwrites = b.conflictHandling(call.Common(), depth-1)
+	settled, overwrites = q.conflictHandling(call.Common(), depth-1)
 	return settled || fn != nil && heuristic.UpsertFunc.Matches(fn.Name()), overwrites
 }
 
@@ -135,19 +135,19 @@ func isConflictClause(v ssa.Value) bool {
 
 // expressions returns the assignments of a GORM update whose values are SQL
 // expressions, as in Update("n", gorm.Expr("n + ?", 1)).
-func (b *funcBuilder) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clause {
+func (q *queryReader) expressions(e *catalog.Entry, c *ssa.CallCommon) []ir.Clause {
 	var out []ir.Clause
 	if _, args := ssax.ReceiverAndArgs(c); e.Clause == "set" && len(args) > e.Text+1 {
-		out = b.expression("set", args[e.Text], args[e.Text+1])
+		out = q.expression("set", args[e.Text], args[e.Text+1])
 	}
 	if v := argAt(c, e.Entity); v != nil && e.Entity >= 0 {
-		out = append(out, b.expressionsIn("set", v)...)
+		out = append(out, q.expressionsIn("set", v)...)
 	}
 	return out
 }
 
 // expressionsIn returns the SQL expression assignments in the map literal v.
-func (b *funcBuilder) expressionsIn(kind string, v ssa.Value) []ir.Clause {
+func (q *queryReader) expressionsIn(kind string, v ssa.Value) []ir.Clause {
 	m := mapLiteral(v)
 	if m == nil {
 		return nil
@@ -155,14 +155,14 @@ func (b *funcBuilder) expressionsIn(kind string, v ssa.Value) []ir.Clause {
 	var out []ir.Clause
 	for _, r := range *m.Referrers() {
 		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == m {
-			out = append(out, b.expression(kind, u.Key, u.Value)...)
+			out = append(out, q.expression(kind, u.Key, u.Value)...)
 		}
 	}
 	return out
 }
 
 // mapAssignments returns one set clause for each entry of the map literal v.
-func (b *funcBuilder) mapAssignments(kind string, v ssa.Value) []ir.Clause {
+func (q *queryReader) mapAssignments(kind string, v ssa.Value) []ir.Clause {
 	m := mapLiteral(v)
 	if m == nil || kind != "set" {
 		return nil
@@ -173,10 +173,10 @@ func (b *funcBuilder) mapAssignments(kind string, v ssa.Value) []ir.Clause {
 		if !ok || u.Map != m || columnName(u.Key) == "" {
 			continue
 		}
-		if x := b.expression(kind, u.Key, u.Value); x != nil {
+		if x := q.expression(kind, u.Key, u.Value); x != nil {
 			out = append(out, x...)
 		} else {
-			out = append(out, ir.Clause{Kind: kind, Text: columnName(u.Key), Params: []*ir.Lineage{b.lineage(u.Value)}})
+			out = append(out, ir.Clause{Kind: kind, Text: columnName(u.Key), Params: []*ir.Lineage{q.deps.lineage(u.Value)}})
 		}
 	}
 	return out
@@ -195,8 +195,8 @@ func mapLiteral(v ssa.Value) *ssa.MakeMap {
 }
 
 // expression returns the clause name = value if value is a call of Expr, or nil.
-func (b *funcBuilder) expression(kind string, name, value ssa.Value) []ir.Clause {
-	column := b.knownText(name)
+func (q *queryReader) expression(kind string, name, value ssa.Value) []ir.Clause {
+	column := q.texts.knownText(name)
 	if column == "" {
 		return nil
 	}
@@ -207,24 +207,15 @@ func (b *funcBuilder) expression(kind string, name, value ssa.Value) []ir.Clause
 	if !ok || x.Call.StaticCallee() == nil || x.Call.StaticCallee().Name() != "Expr" || len(x.Call.Args) == 0 {
 		return nil
 	}
-	cl := ir.Clause{Kind: kind, Text: column + " = " + b.knownText(x.Call.Args[0])}
-	cl.Params, _ = b.params(x.Common(), 1)
+	cl := ir.Clause{Kind: kind, Text: column + " = " + q.texts.knownText(x.Call.Args[0])}
+	cl.Params, _ = q.params(x.Common(), 1)
 	return []ir.Clause{cl}
 }
 
-// knownText concatenates the constant parts of the string v.
-func (b *funcBuilder) knownText(v ssa.Value) string {
-	out := ""
-	for _, part := range b.text(v, textDepth) {
-		out += part.Text
-	}
-	return out
-}
-
 // keysOf returns the names in a structured condition such as bson.M{"_id": id}.
-func (b *funcBuilder) keysOf(v ssa.Value) []string {
-	out := b.operators(v)
-	if o := b.lineage(v); o != nil {
+func (q *queryReader) keysOf(v ssa.Value) []string {
+	out := q.operators(v)
+	if o := q.deps.lineage(v); o != nil {
 		for _, f := range o.Fields {
 			out = append(out, f.Name)
 		}
@@ -294,7 +285,7 @@ const ConflictUpdate = "raise"
 
 // conflictExpressions returns the SQL expression assignments in the DoUpdates of a
 // GORM OnConflict clause in the chain of c.
-func (b *funcBuilder) conflictExpressions(c *ssa.CallCommon, depth int) []ir.Clause {
+func (q *queryReader) conflictExpressions(c *ssa.CallCommon, depth int) []ir.Clause {
 	recv, args := ssax.ReceiverAndArgs(c)
 	for _, a := range args {
 		elements, ok := ssax.VariadicArgs(a)
@@ -303,19 +294,19 @@ func (b *funcBuilder) conflictExpressions(c *ssa.CallCommon, depth int) []ir.Cla
 		}
 		for _, x := range elements {
 			if isConflictClause(x) {
-				return b.conflictExpressionsIn(x)
+				return q.conflictExpressionsIn(x)
 			}
 		}
 	}
 	if call, ok := recv.(*ssa.Call); ok && depth > 0 {
-		return b.conflictExpressions(call.Common(), depth-1)
+		return q.conflictExpressions(call.Common(), depth-1)
 	}
 	return nil
 }
 
 // conflictExpressionsIn returns the SQL expression assignments of the conflict
 // clause v.
-func (b *funcBuilder) conflictExpressionsIn(v ssa.Value) []ir.Clause {
+func (q *queryReader) conflictExpressionsIn(v ssa.Value) []ir.Clause {
 	if m, ok := v.(*ssa.MakeInterface); ok {
 		v = m.X
 	}
@@ -335,7 +326,7 @@ func (b *funcBuilder) conflictExpressionsIn(v ssa.Value) []ir.Clause {
 		}
 		for _, set := range ssax.StoredValues(f) {
 			if call, ok := set.(*ssa.Call); ok && len(call.Call.Args) == 1 {
-				out = append(out, b.expressionsIn(ConflictUpdate, call.Call.Args[0])...)
+				out = append(out, q.expressionsIn(ConflictUpdate, call.Call.Args[0])...)
 			}
 		}
 	}

@@ -21,8 +21,7 @@ type pendingDelta struct {
 // delta records v as a delta and returns a reference to it. It returns nil if no
 // operand is the previous value of a field.
 func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
-	b := d.b
-	at, ok := b.deltas[v]
+	at, ok := d.deltas[v]
 	if ok {
 		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: at}}}
 	}
@@ -31,25 +30,25 @@ func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *
 		if base == nil || isResetBefore(p) {
 			continue
 		}
-		at = len(b.out.Deltas)
-		b.deltas[v] = at
-		b.out.Deltas = append(b.out.Deltas, ir.Delta{Field: name, Pos: b.p.position(pos)})
-		b.pendingDeltas = append(b.pendingDeltas, pendingDelta{base, parts})
+		at = len(d.out.Deltas)
+		d.deltas[v] = at
+		d.out.Deltas = append(d.out.Deltas, ir.Delta{Field: name, Pos: d.syntax.position(pos)})
+		d.pendingDeltas = append(d.pendingDeltas, pendingDelta{base, parts})
 		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: at}}}
 	}
 	return nil
 }
 
 // resolveDeltas computes the lineage of the operands of all deltas.
-func (b *funcBuilder) resolveDeltas() {
-	for i := 0; i < len(b.pendingDeltas); i++ { // looking at one may show more
-		p := b.pendingDeltas[i]
-		b.out.Deltas[i].Base = b.lineage(p.base)
+func (d *lineageBuilder) resolveDeltas() {
+	for i := 0; i < len(d.pendingDeltas); i++ { // looking at one may show more
+		p := d.pendingDeltas[i]
+		d.out.Deltas[i].Base = d.lineage(p.base)
 		all := &ir.Lineage{}
 		for _, x := range p.parts {
-			all.Add(b.lineage(x).Flatten())
+			all.Add(d.lineage(x).Flatten())
 		}
-		b.out.Deltas[i].All = all
+		d.out.Deltas[i].All = all
 	}
 }
 

@@ -35,8 +35,8 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if again := n.Arg(e.Requeue); e.Kind == catalog.Nack {
 		base.Drops = again != nil && again.Kind == ir.ValueConst && again.Name == "false" || e.OnError == ir.Skip
 	}
-	base.Data = b.operands(e, c)
-	base.Hints = b.hints(c)
+	base.Data = b.queries.operands(e, c)
+	base.Hints = b.queries.hints(c)
 	base.Auxiliary = b.auxiliaryLabel(e, base.Hints)
 	base.Atomic = strings.Contains(e.Symbol.Name, "TransactWrite")
 	base.SetsConstants = n.Entry.Op == catalog.Update && constantUpdate(c)
@@ -45,18 +45,18 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		return []ir.Effect{base}
 	}
 	if e.Kind == catalog.Read || e.Kind == catalog.Write {
-		if raw := b.rawEffects(base, e, c); raw != nil {
+		if raw := b.queries.rawEffects(base, e, c); raw != nil {
 			return raw
 		}
 	}
-	if made := b.squirrelInsert(e, c); made != nil {
-		return b.squirrelEffects(base, made, e.Symbol.Name)
+	if made := b.queries.squirrelInsert(e, c); made != nil {
+		return squirrelEffects(base, made, e.Symbol.Name)
 	}
 	switch e.Kind {
 	case catalog.SQL:
-		return b.sqlEffects(base, n, c)
+		return b.queries.sqlEffects(base, n, c)
 	case catalog.Write:
-		base.Entity = b.entityOf(e, c)
+		base.Entity = b.queries.entityOf(e, c)
 		base.Table = EntityName(base.Hints)
 		switch {
 		case e.Library == modelLibrary:
@@ -79,14 +79,14 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 }
 
 // sqlEffects returns the effects of the SQL text passed to c.
-func (b *funcBuilder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir.Effect {
+func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	var statements []sqltext.Statement
 	if v := sqlArg(c, n.Entry.SQL); v != nil {
-		if made := b.squirrelToSQL(v); made != nil {
-			return b.squirrelEffects(base, made, n.Entry.Symbol.Name)
+		if made := q.squirrelToSQL(v); made != nil {
+			return squirrelEffects(base, made, n.Entry.Symbol.Name)
 		}
-		statements = sqltext.Parse(b.text(v, textDepth)...)
-		base.SQLParam = b.stringParam(v)
+		statements = sqltext.Parse(q.texts.text(v, textDepth)...)
+		base.SQLParam = q.stringParam(v)
 	}
 	if len(statements) == 0 {
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
@@ -95,8 +95,8 @@ func (b *funcBuilder) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 	for i := range statements {
 		e := base
 		if applyStatement(&e, &statements[i], n.Entry.Symbol.Name) {
-			if e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(b.recvName(), PathBase(b.out.Package)).OK() {
-				classifyOutboxWrite(&e, b.declaredName())
+			if e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(q.recvName(), PathBase(ssax.PackageOf(q.fn))).OK() {
+				classifyOutboxWrite(&e, q.declaredName())
 			}
 			out = append(out, e)
 		}
@@ -208,27 +208,6 @@ func classifyOutboxWrite(e *ir.Effect, method string) {
 
 func PathBase(pkg string) string { return pkg[strings.LastIndexByte(pkg, '/')+1:] }
 
-// declaredName returns the name of the enclosing declared function.
-func (b *funcBuilder) declaredName() string {
-	fn := b.fn
-	for fn.Parent() != nil {
-		fn = fn.Parent()
-	}
-	return fn.Name()
-}
-
-// recvName returns the receiver type name of the enclosing declared method, or "".
-func (b *funcBuilder) recvName() string {
-	fn := b.fn
-	for fn.Parent() != nil {
-		fn = fn.Parent()
-	}
-	if r := fn.Signature.Recv(); r != nil {
-		return ssax.TypeName(r.Type())
-	}
-	return ""
-}
-
 // auxiliaryLabel returns the label that a call gets from the names around it or
 // from its catalog entry. The statement, if known, may add one later.
 func (b *funcBuilder) auxiliaryLabel(e *catalog.Entry, hints []string) ir.Label {
@@ -325,7 +304,7 @@ func (b *funcBuilder) setsExpiry(topic ssa.Value) bool {
 			if !ok {
 				continue
 			}
-			e := b.entryOf(c.Common())
+			e := b.entries.of(c.Common())
 			if e == nil || e.Kind != catalog.Ignore || e.Expires == catalog.NoArg {
 				continue
 			}

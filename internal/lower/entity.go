@@ -15,14 +15,14 @@ import (
 
 // entityOf describes the struct passed to an ORM. It returns nil if no key can be
 // derived from the type.
-func (b *funcBuilder) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
+func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	x := argAt(c, e.Entity)
 	tag := structTagKey(e.Library)
 	if e.Entity < 0 || x == nil {
 		return nil
 	}
 	if tag == "" {
-		return b.entityFromKeyMethod(e.Library, x)
+		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
 	if t == nil {
@@ -178,13 +178,13 @@ func keyMethod(library string) (method string, key []string) {
 
 // entityFromKeyMethod derives the key of x from its key method. It returns nil if
 // the concrete type is unknown.
-func (b *funcBuilder) entityFromKeyMethod(library string, x ssa.Value) *ir.Entity {
+func (q *queryReader) entityFromKeyMethod(library string, x ssa.Value) *ir.Entity {
 	method, key := keyMethod(library)
 	m, ok := x.(*ssa.MakeInterface)
 	if !ok || method == "" {
 		return nil
 	}
-	sel := b.fn.Prog.MethodSets.MethodSet(m.X.Type()).Lookup(nil, method)
+	sel := q.fn.Prog.MethodSets.MethodSet(m.X.Type()).Lookup(nil, method)
 	if sel == nil {
 		return nil
 	}
@@ -192,7 +192,7 @@ func (b *funcBuilder) entityFromKeyMethod(library string, x ssa.Value) *ir.Entit
 	if !ok {
 		return nil
 	}
-	fields := keyFields(b.fn.Prog.FuncValue(f), key)
+	fields := keyFields(q.fn.Prog.FuncValue(f), key)
 	if len(fields) == 0 {
 		return nil
 	}

@@ -10,6 +10,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
+// An envelope is a user-defined struct that carries messages through a channel,
+// such as a task for a worker pool. A value received from a channel of this type
+// counts as a delivered message. Because the type decides, the analysis does not
+// need to know where the channel is created or stored.
+type envelope struct {
+	broker  string
+	senders []string // symbols of the functions that send the type
+}
+
 // findEnvelopes finds the structs that are built from messages and sent on
 // channels. It iterates because one envelope may wrap another.
 func (p *Lowerer) findEnvelopes() {
@@ -22,11 +31,11 @@ func (p *Lowerer) findEnvelopes() {
 		}
 	}
 	for range 3 {
-		known := len(p.Classes.Envelopes)
+		known := len(p.types.envelopes)
 		for _, fn := range fns {
 			p.findEnvelopesIn(fn)
 		}
-		if len(p.Classes.Envelopes) == known {
+		if len(p.types.envelopes) == known {
 			return
 		}
 	}
@@ -62,14 +71,14 @@ func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
 // struct built from a message.
 func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 	n, ok := types.Unalias(ssax.Deref(v.Type())).(*types.Named)
-	if !ok || n.Obj().Pkg() == nil || p.Catalog.HasPackage(n.Obj().Pkg().Path()) || p.Classes.Of(n) != "" {
+	if !ok || n.Obj().Pkg() == nil || p.Catalog.HasPackage(n.Obj().Pkg().Path()) || p.types.Of(n) != "" {
 		return
 	}
 	if _, ok := n.Underlying().(*types.Struct); !ok {
 		return
 	}
-	known := p.Classes.Envelopes[n.Origin()]
-	if known != nil && slices.Contains(known.Senders, ssax.FuncSymbol(fn)) {
+	known := p.types.envelopes[n.Origin()]
+	if known != nil && slices.Contains(known.senders, ssax.FuncSymbol(fn)) {
 		return
 	}
 	m := &messageSearch{p: p, seen: map[ssa.Value]bool{}}
@@ -77,10 +86,10 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 		return
 	}
 	if known == nil {
-		known = &ssax.Envelope{Broker: m.broker}
-		p.Classes.Envelopes[n.Origin()] = known
+		known = &envelope{broker: m.broker}
+		p.types.envelopes[n.Origin()] = known
 	}
-	known.Senders = append(known.Senders, ssax.FuncSymbol(fn))
+	known.senders = append(known.senders, ssax.FuncSymbol(fn))
 	key := types.TypeString(n.Origin(), nil)
 	p.out.Feeders[key] = append(p.out.Feeders[key], ssax.FuncSymbol(fn))
 }
@@ -124,7 +133,7 @@ func (m *messageSearch) visit(v ssa.Value, depth int) bool {
 // isMessage reports whether t is a message or envelope type, and records its
 // broker.
 func (m *messageSearch) isMessage(t types.Type) bool {
-	broker, ok := deliveryOf(m.p.Classes, t)
+	broker, ok := m.p.types.deliveryOf(t)
 	if ok {
 		m.broker = broker
 	}
@@ -134,8 +143,7 @@ func (m *messageSearch) isMessage(t types.Type) bool {
 // visitCall reports whether c receives a message, or is not in the catalog and
 // takes one.
 func (m *messageSearch) visitCall(c *ssa.Call, depth int) bool {
-	b := &funcBuilder{p: m.p, cat: m.p.Catalog, classes: m.p.Classes, fn: c.Parent()}
-	if e := b.entryOf(&c.Call); e != nil {
+	if e := m.p.entries.of(&c.Call); e != nil {
 		if e.Kind == catalog.Receive {
 			m.broker = e.Broker
 		}
@@ -177,54 +185,4 @@ func (m *messageSearch) visitStores(a ssa.Value, depth int) bool {
 		}
 	}
 	return false
-}
-
-// deliveryOf reports whether t is a message or envelope type, and returns its
-// broker if known.
-func deliveryOf(c *ssax.Classifier, t types.Type) (broker string, ok bool) {
-	if c.Of(t) == catalog.Message {
-		return brokerOf(c, t), true
-	}
-	if k := envelopeOf(c, t); k != nil {
-		return k.Broker, true
-	}
-	return "", false
-}
-
-// envelopeOf returns the envelope that t is or points to, or nil.
-func envelopeOf(c *ssax.Classifier, t types.Type) *ssax.Envelope {
-	if n, ok := types.Unalias(ssax.Deref(t)).(*types.Named); ok {
-		return c.Envelopes[n.Origin()]
-	}
-	return nil
-}
-
-// brokerOf returns the broker that the catalog lists for t, or "".
-func brokerOf(c *ssax.Classifier, t types.Type) string {
-	n := ssax.NamedOf(t)
-	if n == nil || n.Obj().Pkg() == nil {
-		return ""
-	}
-	e, _ := c.Cat.Type(n.Obj().Pkg().Path(), n.Obj().Name())
-	return e.Broker
-}
-
-// holdsMessages reports whether t is a slice of messages or a user-defined struct
-// with a message field, and returns their broker.
-func (p *Lowerer) holdsMessages(t types.Type) (broker string, ok bool) {
-	if s, ok := t.Underlying().(*types.Slice); ok {
-		return brokerOf(p.Classes, s.Elem()), p.Classes.Of(s.Elem()) == catalog.Message
-	}
-	n, ok := types.Unalias(ssax.Deref(t)).(*types.Named)
-	if !ok || n.Obj().Pkg() == nil || !p.IsAnalyzed(n.Obj().Pkg()) {
-		return "", false
-	}
-	if s, ok := n.Underlying().(*types.Struct); ok {
-		for f := range s.Fields() {
-			if p.Classes.Of(f.Type()) == catalog.Message {
-				return brokerOf(p.Classes, f.Type()), true
-			}
-		}
-	}
-	return "", false
 }

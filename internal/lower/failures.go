@@ -1,15 +1,12 @@
 package lower
 
 import (
-	"go/constant"
 	"go/token"
-	"go/types"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -29,30 +26,30 @@ func addsElement(i ssa.Instruction) bool {
 
 // accumulates reports whether the collection that i adds to outlives the loop
 // iteration.
-func (b *funcBuilder) accumulates(i ssa.Instruction) bool {
-	loops := b.loops[i.Block()]
+func (ix *funcIndex) accumulates(i ssa.Instruction) bool {
+	loops := ix.loops[i.Block()]
 	c, ok := i.(*ssa.Call)
-	return !ok || len(loops) == 0 || b.outlives(c.Call.Args[0], loops[len(loops)-1], map[ssa.Value]bool{})
+	return !ok || len(loops) == 0 || ix.outlives(c.Call.Args[0], loops[len(loops)-1], map[ssa.Value]bool{})
 }
 
 // outlives reports whether the slice v, or the struct that holds it, predates the
 // current iteration of the loop at head.
-func (b *funcBuilder) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bool {
+func (ix *funcIndex) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bool {
 	if seen[v] {
 		return false
 	}
 	seen[v] = true
 	switch x := v.(type) {
 	case *ssa.Phi:
-		return x.Block().Index == head || slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return b.outlives(e, head, seen) })
+		return x.Block().Index == head || slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return ix.outlives(e, head, seen) })
 	case *ssa.Alloc:
-		return !slices.Contains(b.loops[x.Block()], head)
+		return !slices.Contains(ix.loops[x.Block()], head)
 	case *ssa.Call:
-		return ssax.BuiltinName(&x.Call) == "append" && b.outlives(x.Call.Args[0], head, seen)
+		return ssax.BuiltinName(&x.Call) == "append" && ix.outlives(x.Call.Args[0], head, seen)
 	case *ssa.Const, *ssa.MakeSlice, *ssa.Extract:
 		return false
 	case *ssa.Slice, *ssa.ChangeType, *ssa.Convert, *ssa.UnOp, *ssa.Field, *ssa.FieldAddr, *ssa.IndexAddr:
-		return b.outlives(firstOperand(x.(ssa.Instruction)), head, seen)
+		return ix.outlives(firstOperand(x.(ssa.Instruction)), head, seen)
 	}
 	return true
 }
@@ -60,7 +57,7 @@ func (b *funcBuilder) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) b
 // recordsFailure reports whether the error branch of block records the failure for
 // later code to act on, as in errs = append(errs, err) or s.broken = true. A
 // counter qualifies only if it decides the result.
-func (b *funcBuilder) recordsFailure(block *ssa.BasicBlock, c *ir.Cond) bool {
+func (ix *funcIndex) recordsFailure(block *ssa.BasicBlock, c *ir.Cond) bool {
 	failed := -1
 	switch {
 	case c.Key.Bool || c.Value != nil:
@@ -78,7 +75,7 @@ func (b *funcBuilder) recordsFailure(block *ssa.BasicBlock, c *ir.Cond) bool {
 			continue
 		}
 		for _, i := range x.Instrs {
-			if addsElement(i) || storesNonLocal(i) || b.countsFailure(i) {
+			if addsElement(i) || storesNonLocal(i) || ix.countsFailure(i) {
 				return true
 			}
 		}
@@ -115,13 +112,13 @@ func storesNonLocal(i ssa.Instruction) bool {
 // countsFailure reports whether i increments a counter that every path tests
 // against zero before it acknowledges or returns success, as in if failed > 0 {
 // return err }. Any other threshold lets some failures through.
-func (b *funcBuilder) countsFailure(i ssa.Instruction) bool {
+func (ix *funcIndex) countsFailure(i ssa.Instruction) bool {
 	sum, ok := i.(*ssa.BinOp)
 	if !ok || !ssax.IsIncrement(sum) {
 		return false
 	}
 	counts := counterValues(sum)
-	acks := slices.ContainsFunc(b.fn.Blocks, b.acksIn)
+	acks := slices.ContainsFunc(ix.fn.Blocks, ix.entries.acksIn)
 	work, seen := slices.Clone(sum.Block().Succs), map[*ssa.BasicBlock]bool{}
 	for len(work) > 0 {
 		at := work[len(work)-1]
@@ -130,7 +127,7 @@ func (b *funcBuilder) countsFailure(i ssa.Instruction) bool {
 			continue
 		}
 		seen[at] = true
-		if acks && b.acksIn(at) || !acks && returnsSuccess(at, counts) {
+		if acks && ix.entries.acksIn(at) || !acks && returnsSuccess(at, counts) {
 			return false
 		}
 		if some := nonZeroSucc(at, counts); some != nil {
@@ -228,13 +225,13 @@ func returnsSuccess(at *ssa.BasicBlock, counts []ssa.Value) bool {
 	return true
 }
 
-func (b *funcBuilder) acksIn(at *ssa.BasicBlock) bool {
+func (r *entryResolver) acksIn(at *ssa.BasicBlock) bool {
 	return slices.ContainsFunc(at.Instrs, func(i ssa.Instruction) bool {
 		c, ok := i.(*ssa.Call)
 		if !ok {
 			return false
 		}
-		e := b.entryOf(&c.Call)
+		e := r.of(&c.Call)
 		return e != nil && e.Kind == catalog.Ack
 	})
 }
@@ -252,81 +249,4 @@ func returnedValue(at *ssa.BasicBlock, v ssa.Value) ssa.Value {
 		}
 	}
 	return v
-}
-
-// isErrorCollection reports whether t is a slice or map of errors.
-func isErrorCollection(t types.Type) bool {
-	var of types.Type
-	switch u := t.Underlying().(type) {
-	case *types.Slice:
-		of = u.Elem()
-	case *types.Map:
-		of = u.Elem()
-	default:
-		return false
-	}
-	n, ok := types.Unalias(of).(*types.Named)
-	return ssax.IsError(of) || ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || ssax.HasErrorMethod(n))
-}
-
-// errorCollectionCond lowers a condition that tests the length of a collection of
-// errors or iterates over it. It returns nil for other conditions.
-func (b *funcBuilder) errorCollectionCond(v ssa.Value, depth int) *ir.Cond {
-	switch x := v.(type) {
-	case *ssa.Extract:
-		if next, ok := x.Tuple.(*ssa.Next); ok && x.Index == 0 {
-			if r, ok := next.Iter.(*ssa.Range); ok && isErrorCollection(r.X.Type()) {
-				return errorLoopCond(b.key(r.X, depth-1))
-			}
-		}
-	case *ssa.BinOp:
-		if list := errorCollectionOfLen(x.Y); list != nil && x.Op == token.LSS { // i < len(errs)
-			return errorLoopCond(b.key(list, depth-1))
-		}
-		list := errorCollectionOfLen(x.X)
-		c, ok := x.Y.(*ssa.Const)
-		if list == nil || !ok || c.Value == nil {
-			return nil
-		}
-		if least, ok := constant.Int64Val(c.Value); ok {
-			return errorCountCond(b.key(list, depth-1), x.Op, least)
-		}
-	}
-	return nil
-}
-
-// errorCollectionOfLen returns errs if v is len(errs) for a collection of errors,
-// or nil.
-func errorCollectionOfLen(v ssa.Value) ssa.Value {
-	c, ok := v.(*ssa.Call)
-	if !ok {
-		return nil
-	}
-	if f, ok := c.Call.Value.(*ssa.Builtin); ok && f.Name() == "len" && isErrorCollection(c.Call.Args[0].Type()) {
-		return c.Call.Args[0]
-	}
-	return nil
-}
-
-// errorLoopCond returns the condition of a loop over errors. Leaving the loop
-// implies no outcome.
-func errorLoopCond(k ir.Key) *ir.Cond {
-	if k.Kind == 0 {
-		return nil
-	}
-	return &ir.Cond{Key: k, OnTrue: ir.Yes, Each: true}
-}
-
-// errorCountCond returns the condition for comparing the number of errors with n,
-// or nil unless that tests for emptiness.
-func errorCountCond(k ir.Key, op token.Token, n int64) *ir.Cond {
-	switch {
-	case k.Kind == 0:
-		return nil
-	case n == 0 && (op == token.GTR || op == token.NEQ), n == 1 && op == token.GEQ:
-		return &ir.Cond{Key: k, OnTrue: ir.Yes, OnFalse: ir.No}
-	case n == 0 && (op == token.EQL || op == token.LEQ), n == 1 && op == token.LSS:
-		return &ir.Cond{Key: k, OnTrue: ir.No, OnFalse: ir.Yes}
-	}
-	return nil
 }

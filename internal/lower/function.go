@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/token"
 	"go/types"
 	"strings"
 
@@ -12,70 +11,71 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// funcBuilder builds the effect graph of one SSA function.
+// A funcBuilder assembles the effect graph of one SSA function from the answers
+// of its components. Each component owns its caches and budgets, and depends only
+// on those listed before it.
 type funcBuilder struct {
-	p       *Lowerer
-	cat     *catalog.Catalog
-	classes *ssax.Classifier
-	fn      *ssa.Function
-	out     *ir.Func
+	*funcIndex
+	texts    *textEvaluator
+	values   *valueBuilder
+	deps     *lineageBuilder
+	outcomes *outcomeBuilder
+	keys     *keyReader
+	queries  *queryReader
+	branches *branchBuilder
 
-	values     map[ssa.Value]*ir.Value
-	pending    map[ssa.Value]bool
-	budget     int
-	textBudget int
-	// textBindings binds parameters to arguments while a string-returning callee is
-	// evaluated.
-	textBindings  map[*ssa.Parameter]ssa.Value
-	stores        map[*ssa.Alloc][]ssa.Value
-	fieldStores   map[*ssa.Alloc][]fieldStore
-	cells         map[*ssa.Alloc]int
-	ids           map[ssa.Instruction]int
-	phis          map[*ssa.Phi]int
-	loops         map[*ssa.BasicBlock][]int
-	from          *lineageBuilder
-	closures      map[*ssa.MakeClosure]int
-	deltas        map[ssa.Value]int
-	pendingDeltas []pendingDelta
-	assigns       map[ssa.Instruction]int
-	queries       map[*ssa.Call][]string
+	p   *Lowerer
+	out *ir.Func
 }
 
-type fieldStore struct {
-	name  string
-	value ssa.Value
-}
-
+// function lowers fn and enqueues the functions that it refers to.
 func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	ssax.TruncateAtFatal(fn)
-	b := &funcBuilder{
-		p: p, cat: p.Catalog, classes: p.Classes, fn: fn,
-		values: map[ssa.Value]*ir.Value{}, pending: map[ssa.Value]bool{},
-		stores: map[*ssa.Alloc][]ssa.Value{}, fieldStores: map[*ssa.Alloc][]fieldStore{},
-		cells: map[*ssa.Alloc]int{}, ids: map[ssa.Instruction]int{}, phis: map[*ssa.Phi]int{},
-		textBindings: map[*ssa.Parameter]ssa.Value{}, closures: map[*ssa.MakeClosure]int{}, deltas: map[ssa.Value]int{},
-		assigns: map[ssa.Instruction]int{}, queries: map[*ssa.Call][]string{},
-	}
-	b.from = newLineageBuilder(b)
-	b.header()
-	b.index()
-	b.loops = ssax.LoopHeaders(fn)
+	ix := newFuncIndex(&p.programIndex, fn, p.out.Limits)
+	b := &funcBuilder{funcIndex: ix, p: p}
+	b.out = b.header()
+	b.texts = newTextEvaluator(ix)
+	b.values = newValueBuilder(ix, p.Enqueue)
+	b.deps = newLineageBuilder(ix, b.texts, b.out)
+	b.outcomes = &outcomeBuilder{ix, b.values}
+	b.keys = &keyReader{ix, b.deps}
+	b.queries = &queryReader{ix, b.texts, b.deps}
+	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys}
+
 	for _, block := range fn.Blocks {
 		b.block(block)
 	}
 	b.joinReturns()
-	b.markConstTests()
-	b.recordOutflows()
-	b.resolveDeltas()
+	b.branches.markConstTests(b.out.Blocks)
+	b.deps.recordOutflows()
+	b.deps.resolveDeltas()
+	b.recordStores()
 	return b.out
 }
 
-// header fills in the signature.
-func (b *funcBuilder) header() {
+// recordStores records the transactions, clients and flags that the function
+// stores outside its local variables.
+func (b *funcBuilder) recordStores() {
+	for _, block := range b.fn.Blocks {
+		for _, instr := range block.Instrs {
+			s, ok := instr.(*ssa.Store)
+			if !ok {
+				continue
+			}
+			if c := b.types.Of(s.Val.Type()); (c == catalog.Tx || c == catalog.Either) && allocOf(s.Addr) == nil {
+				b.out.StoresTx = true
+			}
+			b.recordStore(s)
+		}
+	}
+}
+
+// header returns the function without its body.
+func (b *funcBuilder) header() *ir.Func {
 	fn := b.fn
 	out := &ir.Func{
-		Symbol: ssax.FuncSymbol(fn), Name: ssax.DisplayName(fn), Package: ssax.PackageOf(fn),
-		Pos: b.p.position(fn.Pos()), ErrResult: -1, BoolResult: -1, Message: -1,
+		Symbol: b.symbol, Name: ssax.DisplayName(fn), Package: ssax.PackageOf(fn),
+		Pos: b.syntax.position(fn.Pos()), ErrResult: -1, BoolResult: -1, Message: -1,
 		Method: fn.Signature.Recv() != nil, Synthetic: fn.Synthetic != "" && fn.Origin() == nil,
 	}
 	out.Uninstantiated = ssax.IsUninstantiated(fn)
@@ -83,16 +83,16 @@ func (b *funcBuilder) header() {
 		out.Parent = ssax.FuncSymbol(fn.Parent())
 	}
 	out.ORMHook = isGormHook(fn)
-	out.Annotations = b.invocationAnnotations(fn.Pos())
+	out.Annotations = b.p.Annotations.byFunc[fn.Pos()]
 	out.Test = strings.HasSuffix(out.Pos.File, "_test.go")
 	for i, v := range fn.Params {
 		out.Params = append(out.Params, b.param(v.Name(), v.Type()))
-		if broker, ok := b.p.holdsMessages(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
+		if broker, ok := b.types.holdsMessages(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
 			out.Params[i].HoldsMessages, out.MessageBroker = true, broker
 		}
-		if b.classes.Of(v.Type()) == catalog.Message && out.Message < 0 {
+		if b.types.Of(v.Type()) == catalog.Message && out.Message < 0 {
 			out.Message = i
-			out.MessageBroker = brokerOf(b.classes, v.Type())
+			out.MessageBroker = b.types.brokerOf(v.Type())
 		}
 	}
 	for _, v := range fn.FreeVars {
@@ -109,125 +109,13 @@ func (b *funcBuilder) header() {
 			out.HasErrorField = out.HasErrorField || ssax.HasErrorField(t)
 		}
 	}
-	b.out = out
+	out.Nodes = make([]*ir.Node, len(b.ids))
+	return out
 }
 
 func (b *funcBuilder) param(name string, t types.Type) ir.Param {
-	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.classes.Of(t), Request: ssax.IsRequest(t), Interface: types.IsInterface(t), Record: b.p.isRecord(t)}
+	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.types.Of(t), Request: ssax.IsRequest(t), Interface: types.IsInterface(t), Record: b.types.isRecord(t)}
 }
-
-// index numbers the nodes, phis and local variables, and records the values stored
-// in each variable.
-func (b *funcBuilder) index() {
-	for _, block := range b.fn.Blocks {
-		for _, instr := range block.Instrs {
-			switch i := instr.(type) {
-			case *ssa.Store:
-				b.indexStore(i)
-			case *ssa.Phi:
-				b.phis[i] = len(b.phis)
-			case *ssa.Alloc:
-				b.cellIndex(i)
-			}
-			if b.nodeKindOf(instr) >= 0 {
-				b.ids[instr] = len(b.out.Nodes)
-				b.out.Nodes = append(b.out.Nodes, nil)
-			}
-		}
-	}
-}
-
-func (b *funcBuilder) indexStore(i *ssa.Store) {
-	if c := b.classes.Of(i.Val.Type()); c == catalog.Tx || c == catalog.Either {
-		if _, local := i.Addr.(*ssa.Alloc); !local {
-			b.out.StoresTx = true
-		}
-	}
-	switch a := i.Addr.(type) {
-	case *ssa.Alloc:
-		b.stores[a] = append(b.stores[a], i.Val)
-	case *ssa.FieldAddr:
-		if base := baseAlloc(a.X); base != nil {
-			b.fieldStores[base] = append(b.fieldStores[base], fieldStore{ssax.FieldName(a.X.Type(), a.Field), i.Val})
-		}
-	case *ssa.IndexAddr: // the elements of an array stand for the array
-		if base := allocOf(a.X); base != nil {
-			b.stores[base] = append(b.stores[base], i.Val)
-		}
-	}
-}
-
-func (b *funcBuilder) nodeKindOf(instr ssa.Instruction) int {
-	switch i := instr.(type) {
-	case *ssa.Call:
-		return int(ir.NodeCall)
-	case *ssa.Go:
-		return int(ir.NodeGo)
-	case *ssa.Defer:
-		return int(ir.NodeDefer)
-	case *ssa.RunDefers:
-		return int(ir.NodeRunDefers)
-	case *ssa.Send:
-		return int(ir.NodeSend)
-	case *ssa.Return:
-		return int(ir.NodeReturn)
-	case *ssa.Select:
-		return int(ir.NodeSend)
-	case *ssa.UnOp:
-		if i.Op == token.ARROW {
-			return int(ir.NodeReceive)
-		}
-	case *ssa.Store:
-		if isOutcomeType(i.Val.Type()) {
-			return int(ir.NodeStore)
-		}
-		if _, ok := bufferedValues(i); ok {
-			return int(ir.NodeBuffer)
-		}
-	case *ssa.Lookup:
-		if b.sharedMap(i.X) != "" {
-			return int(ir.NodeMap)
-		}
-	case *ssa.MapUpdate:
-		if b.sharedMap(i.Map) != "" {
-			return int(ir.NodeMap)
-		}
-	}
-	return -1
-}
-
-func isOutcomeType(t types.Type) bool { return ssax.IsError(t) || ssax.IsBool(t) }
-
-func (b *funcBuilder) nodeID(i ssa.Instruction) int { return b.ids[i] }
-
-func (b *funcBuilder) cellIndex(a *ssa.Alloc) int {
-	if n, ok := b.cells[a]; ok {
-		return n
-	}
-	n := len(b.cells)
-	b.cells[a] = n
-	return n
-}
-
-func (b *funcBuilder) paramIndex(v *ssa.Parameter) int {
-	for i, p := range b.fn.Params {
-		if p == v {
-			return i
-		}
-	}
-	return -1
-}
-
-func (b *funcBuilder) freeIndex(v *ssa.FreeVar) int {
-	for i, p := range b.fn.FreeVars {
-		if p == v {
-			return i
-		}
-	}
-	return -1
-}
-
-func (b *funcBuilder) enqueue(fn *ssa.Function) { b.p.Enqueue(fn) }
 
 func (b *funcBuilder) block(block *ssa.BasicBlock) {
 	out := ir.Block{Loops: b.loops[block]}
@@ -241,17 +129,17 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 		switch i := instr.(type) {
 		case *ssa.Phi:
 			if isOutcomeType(i.Type()) {
-				out.Phis = append(out.Phis, b.phi(i))
+				out.Phis = append(out.Phis, b.outcomes.phi(i))
 			}
 		case *ssa.If:
 			if len(out.Succs) == 1 {
 				break
 			}
-			out.Cond = b.cond(i.Cond, 6)
+			out.Cond = b.outcomes.cond(i.Cond, 6)
 			out.RecordsFailure = out.Cond != nil && b.recordsFailure(block, out.Cond)
-			out.ContextDone, out.CallTests, out.Type = ssax.IsContextDoneCase(i.Cond), b.callTests(i.Cond), b.typeTest(i.Cond)
-			if out.Branch = b.branch(i.Cond, 4); out.Branch != nil {
-				out.Branch.Pos = b.p.position(i.Cond.Pos())
+			out.ContextDone, out.CallTests, out.Type = ssax.IsContextDoneCase(i.Cond), b.branches.callTests(i.Cond), b.branches.typeTest(i.Cond)
+			if out.Branch = b.branches.branch(i.Cond, 4); out.Branch != nil {
+				out.Branch.Pos = b.syntax.position(i.Cond.Pos())
 			}
 		}
 		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
@@ -267,14 +155,6 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 	b.out.Blocks = append(b.out.Blocks, out)
 }
 
-func (b *funcBuilder) phi(i *ssa.Phi) ir.Phi {
-	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
-	for _, e := range i.Edges {
-		out.From = append(out.From, b.source(e, 6))
-	}
-	return out
-}
-
 func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 	switch i := instr.(type) {
 	case ssa.CallInstruction:
@@ -283,7 +163,7 @@ func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 		if kind == ir.NodeBuffer {
 			return b.bufferNode(i)
 		}
-		return &ir.Node{Key: b.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.source(i.Val, 6)}
+		return &ir.Node{Key: b.outcomes.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.outcomes.source(i.Val, 6)}
 	case *ssa.Send:
 		return b.sendNode(i)
 	case *ssa.Select:
@@ -293,9 +173,9 @@ func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 	case *ssa.Return:
 		return b.returnNode(i)
 	case *ssa.Lookup:
-		return b.mapNode(i.Pos(), ir.KeyGet, i.X, i.Index)
+		return b.keys.mapNode(i.Pos(), ir.KeyGet, i.X, i.Index)
 	case *ssa.MapUpdate:
-		return b.mapNode(i.Pos(), ir.KeySet, i.Map, i.Key)
+		return b.keys.mapNode(i.Pos(), ir.KeySet, i.Map, i.Key)
 	}
 	return &ir.Node{}
 }
@@ -305,14 +185,14 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 	if syntax := b.fn.Syntax(); !pos.IsValid() && syntax != nil {
 		pos = syntax.End() - 1 // the function ends without a return
 	}
-	n := &ir.Node{Pos: b.p.position(pos)}
+	n := &ir.Node{Pos: b.syntax.position(pos)}
 	for r, v := range i.Results {
-		n.Results = append(n.Results, b.value(v, valueDepth))
+		n.Results = append(n.Results, b.values.value(v, valueDepth))
 		switch r {
 		case b.out.ErrResult:
-			n.Err = b.source(v, 6)
+			n.Err = b.outcomes.source(v, 6)
 		case b.out.BoolResult:
-			n.Bool = b.source(v, 6)
+			n.Bool = b.outcomes.source(v, 6)
 		}
 	}
 	return n

@@ -13,14 +13,14 @@ import (
 
 // hints returns the names that may identify the table of c: the argument types and
 // string constants along its query chain.
-func (b *funcBuilder) hints(c *ssa.CallCommon) []string {
+func (q *queryReader) hints(c *ssa.CallCommon) []string {
 	var out []string
 	add := func(s string) {
 		if len(s) > 1 && len(s) < 60 && len(out) < 12 && !isQueryTypeName(s) { // bson.M and D name nothing
 			out = append(out, s)
 		}
 	}
-	b.chainHints(c, 8, add)
+	q.chainHints(c, 8, add)
 	return out
 }
 
@@ -31,14 +31,14 @@ func isQueryTypeName(name string) bool {
 		slices.Contains([]string{"Eq", "NotEq", "Lt", "LtOrEq", "Gt", "GtOrEq", "And", "Or", "ILike", "Expr"}, name)
 }
 
-func (b *funcBuilder) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
+func (q *queryReader) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
 	if depth == 0 {
 		return
 	}
 	recv, args := ssax.ReceiverAndArgs(c)
-	if e := b.entryOf(c); e == nil || e.Clause != "set" { // a column and its value name no table
+	if e := q.entries.of(c); e == nil || e.Clause != "set" { // a column and its value name no table
 		for _, a := range args {
-			b.argHint(a, add)
+			argHint(a, add)
 		}
 	}
 	if recv == nil {
@@ -46,8 +46,8 @@ func (b *funcBuilder) chainHints(c *ssa.CallCommon, depth int, add func(string))
 	}
 	for range 3 {
 		if x := prevInChain(recv); x != nil {
-			if b.hasEntry(x) {
-				b.chainHints(x.Common(), depth-1, add)
+			if q.entries.has(x) {
+				q.chainHints(x.Common(), depth-1, add)
 			}
 			return
 		}
@@ -67,7 +67,7 @@ func (b *funcBuilder) chainHints(c *ssa.CallCommon, depth int, add func(string))
 	}
 }
 
-func (b *funcBuilder) argHint(a ssa.Value, add func(string)) {
+func argHint(a ssa.Value, add func(string)) {
 	for range 4 {
 		switch x := a.(type) {
 		case *ssa.MakeInterface:

@@ -11,8 +11,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
+// A keyReader describes accesses to maps, caches and other key-value stores.
+type keyReader struct {
+	*funcIndex
+	deps *lineageBuilder
+}
+
 // keyAccess returns the key-value access that c performs, or nil.
-func (b *funcBuilder) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
+func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 	if n.Entry != nil {
 		op := KeyOpOf(n.Entry.Kind)
 		if op == 0 {
@@ -20,17 +26,17 @@ func (b *funcBuilder) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 		}
 		k := &ir.KeyAccess{Op: op, Store: n.Entry.Library, Memory: n.Entry.Broker == "memory"}
 		if x := argAt(c, n.Entry.Key); x != nil {
-			k.Key = b.lineage(x)
+			k.Key = r.deps.lineage(x)
 		}
 		return k
 	}
 	if fn, ok := c.Value.(*ssa.Builtin); ok {
-		if store := b.deletedMap(fn, c); store != "" {
-			return &ir.KeyAccess{Op: ir.KeyDelete, Store: store, Memory: true, Key: b.lineage(c.Args[1])}
+		if store := r.deletedMap(fn, c); store != "" {
+			return &ir.KeyAccess{Op: ir.KeyDelete, Store: store, Memory: true, Key: r.deps.lineage(c.Args[1])}
 		}
 		return nil
 	}
-	return b.syncMap(c)
+	return r.syncMap(c)
 }
 
 // KeyOpOf returns the key-value operation for a catalog kind, or 0.
@@ -50,17 +56,17 @@ func KeyOpOf(k catalog.Kind) ir.KeyOp {
 	return 0
 }
 
-func (b *funcBuilder) deletedMap(fn *ssa.Builtin, c *ssa.CallCommon) string {
+func (r *keyReader) deletedMap(fn *ssa.Builtin, c *ssa.CallCommon) string {
 	if fn.Name() != "delete" || len(c.Args) != 2 {
 		return ""
 	}
-	return b.sharedMap(c.Args[0])
+	return r.types.sharedMap(c.Args[0])
 }
 
 // syncMap returns the access that a sync.Map method performs, or nil. The type is
 // not in the catalog, because every dependency that uses sync would then be loaded
 // from source.
-func (b *funcBuilder) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
+func (r *keyReader) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
 	fn := c.StaticCallee()
 	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) < 2 {
 		return nil
@@ -73,7 +79,7 @@ func (b *funcBuilder) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
 	if store == "" {
 		return nil
 	}
-	k := &ir.KeyAccess{Store: store, Memory: true, Key: b.lineage(c.Args[1])}
+	k := &ir.KeyAccess{Store: store, Memory: true, Key: r.deps.lineage(c.Args[1])}
 	switch fn.Name() {
 	case "Load":
 		k.Op = ir.KeyGet
@@ -91,7 +97,7 @@ func (b *funcBuilder) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
 
 // sharedMap returns the location key of a map held in a global or in a field of an
 // analyzed type, or "".
-func (b *funcBuilder) sharedMap(v ssa.Value) string {
+func (ti *typeInfo) sharedMap(v ssa.Value) string {
 	if _, ok := v.Type().Underlying().(*types.Map); !ok {
 		return ""
 	}
@@ -99,23 +105,17 @@ func (b *funcBuilder) sharedMap(v ssa.Value) string {
 	if !ok || u.Op != token.MUL {
 		return ""
 	}
-	if a, ok := u.X.(*ssa.FieldAddr); ok && !b.isAnalyzedType(a.X.Type()) {
+	if a, ok := u.X.(*ssa.FieldAddr); ok && !ti.isAnalyzedType(a.X.Type()) {
 		return ""
 	}
 	return ssax.LocationKey(u.X)
 }
 
 // mapNode lowers a lookup in or update of a shared map.
-func (b *funcBuilder) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.Node {
-	store := b.sharedMap(m)
+func (r *keyReader) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.Node {
+	store := r.types.sharedMap(m)
 	return &ir.Node{
-		Pos: b.p.position(pos), Text: shortKey(store),
-		KeyAccess: &ir.KeyAccess{Op: op, Store: store, Memory: true, Key: b.lineage(key)},
+		Pos: r.syntax.position(pos), Text: shortKey(store),
+		KeyAccess: &ir.KeyAccess{Op: op, Store: store, Memory: true, Key: r.deps.lineage(key)},
 	}
-}
-
-// isAnalyzedType reports whether t is declared in the analyzed code.
-func (b *funcBuilder) isAnalyzedType(t types.Type) bool {
-	n := ssax.NamedOf(t)
-	return n != nil && n.Obj().Pkg() != nil && b.p.IsAnalyzed(n.Obj().Pkg())
 }

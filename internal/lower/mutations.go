@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -23,7 +22,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	if refs != nil && isAny(v.Type()) && !isMutable(v) {
 		d.addDecoded(*refs, v, out)
 	}
-	if refs == nil || !isMutable(v) || d.b.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // what is answered is not asked
+	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // what is answered is not asked
 		return
 	}
 	for _, r := range *refs {
@@ -112,7 +111,7 @@ func (d *lineageBuilder) addFieldMutations(f *ssa.FieldAddr, name string, out *i
 		switch r := r.(type) {
 		case *ssa.Store:
 			if r.Addr == f {
-				out.AddField(name, d.of(r.Val), d.b.recordAssign(r, ssax.TypeName(f.X.Type()), name, r.Val))
+				out.AddField(name, d.of(r.Val), d.recordAssign(r, ssax.TypeName(f.X.Type()), name, r.Val))
 			}
 		case *ssa.FieldAddr:
 			d.addFieldMutations(r, fieldPath(f, name, ssax.FieldName(f.Type(), r.Field)), out)
@@ -163,7 +162,7 @@ func (d *lineageBuilder) addClosureMutations(m *ssa.MakeClosure, v ssa.Value, ou
 	fn := m.Fn.(*ssa.Function)
 	for i, x := range m.Bindings {
 		if x == v && i < len(fn.FreeVars) && mayBeMutated(fn.FreeVars[i]) {
-			out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.b.closureIndex(m), Result: i})
+			out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.closureIndex(m), Result: i})
 		}
 	}
 }
@@ -217,11 +216,11 @@ func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, ou
 	if _, ok := c.Value.(*ssa.Builtin); ok {
 		return
 	}
-	if e := d.b.entryOf(c); e != nil {
+	if e := d.entries.of(c); e != nil {
 		if isPlaceholderArg(e, c, v) {
 			return
 		}
-		if read := d.b.readsModel(i, e); read != nil {
+		if read := d.readsModel(i, e); read != nil {
 			out.Sources |= ir.FromStored
 			d.addRead(read, ir.FromStored, out)
 			return
@@ -237,7 +236,7 @@ func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, ou
 		return
 	}
 	if fn := c.StaticCallee(); fn == nil || len(fn.Blocks) > 0 {
-		out.AddRef(ir.LineageRef{Kind: ir.RefMutation, Index: d.b.ids[i], Result: at})
+		out.AddRef(ir.LineageRef{Kind: ir.RefMutation, Index: d.ids[i], Result: at})
 		return
 	}
 	if isValidator(c.StaticCallee()) {
@@ -333,28 +332,13 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 		return false
 	}
 	n, _ := constant.Int64Val(constant.ToInt(k.Value))
-	columns := d.b.selectedColumns(query)
+	columns := d.texts.selectedColumns(query)
 	if int(n) >= len(columns) {
 		return false
 	}
 	out.Sources |= ir.FromStored
-	out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: d.b.ids[query], Field: columns[n]})
+	out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: d.ids[query], Field: columns[n]})
 	return true
-}
-
-// selectedColumns returns the result columns of a query.
-func (b *funcBuilder) selectedColumns(query *ssa.Call) []string {
-	if got, ok := b.queries[query]; ok {
-		return got
-	}
-	var out []string
-	if e := b.entryOf(query.Common()); e != nil && e.Kind == catalog.SQL {
-		if v := sqlArg(query.Common(), e.SQL); v != nil {
-			out = sqltext.Parse(b.text(v, textDepth)...)[0].Selected
-		}
-	}
-	b.queries[query] = out
-	return out
 }
 
 // addInterfaceScan handles Scan(...any) error called through an interface, and

@@ -1,12 +1,10 @@
 package lower
 
 import (
-	"go/types"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -20,8 +18,8 @@ const (
 
 // originsOf returns the values that vs derive from, ignoring services, handles,
 // contexts and constants.
-func (b *funcBuilder) originsOf(vs ...ssa.Value) []ir.Origin {
-	w := originWalk{b: b, seen: map[ssa.Value]bool{}, budget: originBudget}
+func (ix *funcIndex) originsOf(vs ...ssa.Value) []ir.Origin {
+	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: originBudget}
 	w.all(vs, originDepth+1)
 	return w.sorted()
 }
@@ -38,7 +36,7 @@ func (w *originWalk) sorted() []ir.Origin {
 }
 
 type originWalk struct {
-	b      *funcBuilder
+	index  *funcIndex
 	seen   map[ssa.Value]bool
 	budget int
 	out    []ir.Origin
@@ -52,7 +50,7 @@ func (w *originWalk) visit(v ssa.Value, depth int) {
 	}
 	w.budget--
 	w.seen[v] = true
-	if !w.b.isData(v.Type()) {
+	if !w.index.types.isData(v.Type()) {
 		switch v := v.(type) {
 		case *ssa.MakeClosure:
 			w.all(v.Bindings, depth)
@@ -63,11 +61,11 @@ func (w *originWalk) visit(v ssa.Value, depth int) {
 	}
 	switch v := v.(type) {
 	case *ssa.Parameter:
-		w.add('a', w.b.paramIndex(v))
+		w.add('a', w.index.paramIndex(v))
 	case *ssa.FreeVar:
-		w.add('f', w.b.freeIndex(v))
+		w.add('f', w.index.freeIndex(v))
 	case *ssa.Call:
-		w.add('c', w.b.nodeID(v))
+		w.add('c', w.index.nodeID(v))
 		w.all(ssax.OperandsOf(&v.Call), depth)
 	case *ssa.Alloc:
 		w.alloc(v, depth)
@@ -97,9 +95,9 @@ func (w *originWalk) all(vs []ssa.Value, depth int) {
 }
 
 func (w *originWalk) alloc(a *ssa.Alloc, depth int) {
-	w.add('m', w.b.cellIndex(a))
-	w.all(w.b.stores[a], depth)
-	for _, f := range w.b.fieldStores[a] {
+	w.add('m', w.index.cellIndex(a))
+	w.all(w.index.stores[a], depth)
+	for _, f := range w.index.fieldStores[a] {
 		w.visit(f.value, depth-1)
 	}
 	for _, r := range *a.Referrers() {
@@ -121,68 +119,13 @@ func (w *originWalk) outParam(refs []ssa.Instruction, depth int) {
 	}
 }
 
-// isData reports whether t can be part of a message or row. Handles, contexts,
-// errors, bools, functions and services cannot.
-func (b *funcBuilder) isData(t types.Type) bool {
-	if got, ok := b.classes.Data[t]; ok {
-		return got
-	}
-	got := b.computeData(t)
-	b.classes.Data[t] = got
-	return got
-}
-
-func (b *funcBuilder) computeData(t types.Type) bool {
-	if IsContext(t) || ssax.IsError(t) || ssax.IsBool(t) {
-		return false
-	}
-	if c := b.classes.Of(t); c != "" && c != catalog.Message {
-		return false
-	}
-	if p, ok := t.Underlying().(*types.Pointer); ok {
-		t = p.Elem()
-		if _, ok := t.Underlying().(*types.Pointer); ok {
-			return b.isData(t)
-		}
-	}
-	switch u := t.Underlying().(type) {
-	case *types.Signature, *types.Chan:
-		return false
-	case *types.Struct:
-		for f := range u.Fields() {
-			if b.isService(f.Type()) {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// isService reports whether a field of type t makes its struct a service rather
-// than data.
-func (b *funcBuilder) isService(t types.Type) bool {
-	if c := b.classes.Of(t); c != "" && c != catalog.Message {
-		return true
-	}
-	if ssax.IsError(t) {
-		return false
-	}
-	switch u := t.Underlying().(type) {
-	case *types.Signature, *types.Chan:
-		return true
-	case *types.Interface:
-		return u.NumMethods() > 0
-	}
-	return false
-}
-
 // directOriginsOf returns the parameters, variables and call results that vs are
 // copies or fields of. For a struct literal, it includes the values copied whole
 // into its fields.
-func (b *funcBuilder) directOriginsOf(vs []ssa.Value) []ir.Origin {
-	w := originWalk{b: b, seen: map[ssa.Value]bool{}, budget: originBudget}
+func (ix *funcIndex) directOriginsOf(vs []ssa.Value) []ir.Origin {
+	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: originBudget}
 	for _, v := range vs {
-		if b.isData(v.Type()) {
+		if ix.types.isData(v.Type()) {
 			w.direct(v, true)
 		}
 	}
@@ -197,11 +140,11 @@ func (w *originWalk) direct(v ssa.Value, fields bool) {
 	w.seen[v] = true
 	switch v := v.(type) {
 	case *ssa.Parameter:
-		w.add('a', w.b.paramIndex(v))
+		w.add('a', w.index.paramIndex(v))
 	case *ssa.FreeVar:
-		w.add('f', w.b.freeIndex(v))
+		w.add('f', w.index.freeIndex(v))
 	case *ssa.Call:
-		w.add('c', w.b.nodeID(v))
+		w.add('c', w.index.nodeID(v))
 	case *ssa.Alloc:
 		w.variable(v, fields)
 	case *ssa.FieldAddr:
@@ -223,11 +166,11 @@ func (w *originWalk) direct(v ssa.Value, fields bool) {
 
 // variable records a and the values copied into it, its elements or its fields.
 func (w *originWalk) variable(a *ssa.Alloc, fields bool) {
-	w.add('m', w.b.cellIndex(a))
-	for _, s := range w.b.stores[a] {
+	w.add('m', w.index.cellIndex(a))
+	for _, s := range w.index.stores[a] {
 		w.direct(s, fields)
 	}
-	for _, f := range w.b.fieldStores[a] {
+	for _, f := range w.index.fieldStores[a] {
 		w.direct(f.value, false)
 	}
 }

@@ -15,7 +15,7 @@ import (
 func (b *funcBuilder) applyOutboxSettings(n *ir.Node, c *ssa.CallCommon, list []ir.Effect) []ir.Effect {
 	for i := range list {
 		e := &list[i]
-		if b.cat.OutboxTable(e.Table) || slices.ContainsFunc(e.Hints, b.cat.OutboxTable) {
+		if b.p.Catalog.OutboxTable(e.Table) || slices.ContainsFunc(e.Hints, b.p.Catalog.OutboxTable) {
 			e.Outbox = true
 			if e.Kind == catalog.Write {
 				classifyOutboxWrite(e, b.declaredName())
@@ -37,8 +37,8 @@ func (b *funcBuilder) applyOutboxSettings(n *ir.Node, c *ssa.CallCommon, list []
 func (b *funcBuilder) inferHandle(n *ir.Node, sig *types.Signature) *ir.Value {
 	params := slices.Collect(sig.Params().Variables())
 	for _, is := range []func(t types.Type) bool{
-		func(t types.Type) bool { return b.classes.Of(t) == catalog.Tx },
-		func(t types.Type) bool { return b.classes.Of(t) == catalog.Either },
+		func(t types.Type) bool { return b.types.Of(t) == catalog.Tx },
+		func(t types.Type) bool { return b.types.Of(t) == catalog.Either },
 		IsContext,
 	} {
 		if i := slices.IndexFunc(params, func(v *types.Var) bool { return is(v.Type()) }); i >= 0 {

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -8,14 +9,22 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
+// An outcomeBuilder relates error and bool values to the calls that produced them,
+// so that a path can track which calls failed.
+type outcomeBuilder struct {
+	*funcIndex
+	values *valueBuilder
+}
+
 // key returns the key under which the outcome of v is tracked. An error extracted
 // from a call's result, as in res.Error or row.Scan(&x), is the outcome of that
 // call.
-func (b *funcBuilder) key(v ssa.Value, depth int) ir.Key {
+func (b *outcomeBuilder) key(v ssa.Value, depth int) ir.Key {
 	if depth <= 0 {
 		return ir.Key{}
 	}
@@ -45,7 +54,7 @@ func (b *funcBuilder) key(v ssa.Value, depth int) ir.Key {
 
 func firstOperand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
 
-func (b *funcBuilder) loadKey(x ssa.Value, isB bool, depth int) ir.Key {
+func (b *outcomeBuilder) loadKey(x ssa.Value, isB bool, depth int) ir.Key {
 	if f, ok := x.(*ssa.FieldAddr); ok {
 		return b.resultKey(f.X, depth)
 	}
@@ -53,7 +62,7 @@ func (b *funcBuilder) loadKey(x ssa.Value, isB bool, depth int) ir.Key {
 }
 
 // addressKey returns the key of the variable at address x.
-func (b *funcBuilder) addressKey(x ssa.Value, isB bool) ir.Key {
+func (b *outcomeBuilder) addressKey(x ssa.Value, isB bool) ir.Key {
 	switch a := x.(type) {
 	case *ssa.Alloc:
 		if isB && len(b.stores[a]) > 0 && addressPassed(a) {
@@ -78,7 +87,7 @@ func addressPassed(a *ssa.Alloc) bool {
 // callKey returns the key for the outcome of c. A method on the result of a catalog
 // call, or an error wrapper, shares the key of its operand. A bool result such as
 // that of rows.Next has its own.
-func (b *funcBuilder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
+func (b *outcomeBuilder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
 	if isB {
 		return ir.Key{Kind: 'c', Index: b.nodeID(c), Bool: true}
 	}
@@ -96,9 +105,9 @@ func (b *funcBuilder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
 
 // wrappedKey returns the key of err for a call such as errors.Wrap(err, "..."),
 // which is nil if err is.
-func (b *funcBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
+func (b *outcomeBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 	fn := c.Call.StaticCallee()
-	if fn == nil || b.hasEntry(c) {
+	if fn == nil || b.entries.has(c) {
 		return ir.Key{}
 	}
 	if m, i := ssax.ResultNilness(fn, ssax.MakerDepth); m == ssax.NilIfArgNil {
@@ -122,23 +131,23 @@ func (b *funcBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 
 // resultMethodKey returns the key of the catalog call whose result c inspects, as
 // cmd.Err() and future.Get(ctx) do.
-func (b *funcBuilder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
+func (b *outcomeBuilder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
 	recv, _ := ssax.ReceiverAndArgs(&c.Call)
-	if recv == nil || b.hasEntry(c) {
+	if recv == nil || b.entries.has(c) {
 		return ir.Key{}
 	}
 	return b.resultKey(recv, depth)
 }
 
 // resultKey returns the key of the catalog call that produced v.
-func (b *funcBuilder) resultKey(v ssa.Value, depth int) ir.Key {
+func (b *outcomeBuilder) resultKey(v ssa.Value, depth int) ir.Key {
 	if depth <= 0 { // a variable may be set to a result of its own
 		return ir.Key{}
 	}
 	for range 4 {
 		switch x := v.(type) {
 		case *ssa.Call:
-			if b.hasEntry(x) {
+			if b.entries.has(x) {
 				return ir.Key{Kind: 'c', Index: b.nodeID(x)}
 			}
 			return b.resultMethodKey(x, depth-1)
@@ -179,13 +188,8 @@ func isEmbeddedField(x *ssa.FieldAddr) bool {
 	return ok && st.Field(x.Field).Embedded()
 }
 
-func (b *funcBuilder) hasEntry(c *ssa.Call) bool {
-	e := b.entryOf(c.Common())
-	return e != nil
-}
-
 // source returns the outcome of v as a constant or key.
-func (b *funcBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
+func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 	if depth <= 0 {
 		return ir.OutcomeSource{}
 	}
@@ -204,7 +208,7 @@ func (b *funcBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 			return ir.OutcomeSource{Const: ir.Yes} // a sentinel
 		}
 	case *ssa.Call:
-		if ssax.IsNonNilError(x, ssax.MakerDepth) || b.joinsNonNilError(x) || ssax.PropagatesError(x, 6) {
+		if ssax.IsNonNilError(x, ssax.MakerDepth) || joinsNonNilError(x) || ssax.PropagatesError(x, 6) {
 			return ir.OutcomeSource{Const: ir.Yes}
 		}
 	case *ssa.BinOp:
@@ -216,7 +220,7 @@ func (b *funcBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 }
 
 // cond returns the outcomes that each side of condition v implies, or nil.
-func (b *funcBuilder) cond(v ssa.Value, depth int) *ir.Cond {
+func (b *outcomeBuilder) cond(v ssa.Value, depth int) *ir.Cond {
 	if depth <= 0 {
 		return nil
 	}
@@ -252,16 +256,16 @@ func (b *funcBuilder) cond(v ssa.Value, depth int) *ir.Cond {
 }
 
 // assertionCond lowers a test of ok in tx, ok := ctx.Value(key).(*Tx).
-func (b *funcBuilder) assertionCond(v ssa.Value) *ir.Cond {
+func (b *outcomeBuilder) assertionCond(v ssa.Value) *ir.Cond {
 	e, ok := v.(*ssa.Extract)
 	if !ok || e.Index != 1 {
 		return nil
 	}
 	a, ok := e.Tuple.(*ssa.TypeAssert)
-	if !ok || !b.classes.MayHoldHandle(a.AssertedType, ssax.CarryDepth) {
+	if !ok || !b.types.MayHoldHandle(a.AssertedType, ssax.CarryDepth) {
 		return nil
 	}
-	x := b.value(a.X, valueDepth)
+	x := b.values.value(a.X, valueDepth)
 	if x.Kind != ir.ValueCtxValue {
 		return nil
 	}
@@ -270,8 +274,8 @@ func (b *funcBuilder) assertionCond(v ssa.Value) *ir.Cond {
 
 // predicateKey returns the key of the error that a predicate such as errors.Is(err,
 // X) tests, and whether it tests the error's text.
-func (b *funcBuilder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool) {
-	if !ssax.IsBool(c.Type()) || c.Call.IsInvoke() || b.hasEntry(c) {
+func (b *outcomeBuilder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool) {
+	if !ssax.IsBool(c.Type()) || c.Call.IsInvoke() || b.entries.has(c) {
 		return ir.Key{}, false
 	}
 	fn := c.Call.StaticCallee()
@@ -288,7 +292,7 @@ func (b *funcBuilder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool)
 
 // kindKey returns the key of err in an expression such as err.Error() or
 // status.Code(err).
-func (b *funcBuilder) kindKey(v ssa.Value, depth int) ir.Key {
+func (b *outcomeBuilder) kindKey(v ssa.Value, depth int) ir.Key {
 	c, ok := v.(*ssa.Call)
 	if !ok {
 		return ir.Key{}
@@ -305,7 +309,7 @@ func (b *funcBuilder) kindKey(v ssa.Value, depth int) ir.Key {
 	return ir.Key{}
 }
 
-func (b *funcBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
+func (b *outcomeBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 	if x.Op != token.EQL && x.Op != token.NEQ {
 		return nil
 	}
@@ -322,8 +326,8 @@ func (b *funcBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 		out.Key, out.OnTrue, out.OnFalse = b.key(v, depth-1), ir.Yes, ir.Unknown
 	case ok && k.Value != nil && !ssax.IsBool(v.Type()): // status.Code(err) == codes.NotFound
 		out.Key, out.OnTrue, out.OnFalse, out.Kind = b.kindKey(v, depth-1), ir.Yes, ir.Unknown, true
-	case ok && k.Value == nil && b.classes.MayHoldHandle(v.Type(), ssax.CarryDepth):
-		out.Value = b.value(v, valueDepth)
+	case ok && k.Value == nil && b.types.MayHoldHandle(v.Type(), ssax.CarryDepth):
+		out.Value = b.values.value(v, valueDepth)
 	case ok && k.Value != nil && ssax.IsBool(v.Type()):
 		out.Key = b.key(v, depth-1)
 		if k.Value.ExactString() == "true" {
@@ -341,7 +345,7 @@ func (b *funcBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 
 // joinsNonNilError reports whether c calls errors.Join with a sentinel or an error
 // known to be non-nil.
-func (b *funcBuilder) joinsNonNilError(c *ssa.Call) bool {
+func joinsNonNilError(c *ssa.Call) bool {
 	fn := c.Call.StaticCallee()
 	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "errors" || fn.Name() != "Join" {
 		return false
@@ -350,4 +354,89 @@ func (b *funcBuilder) joinsNonNilError(c *ssa.Call) bool {
 	return slices.ContainsFunc(errs, func(v ssa.Value) bool {
 		return ssax.LoadedGlobal(v) != nil || ssax.DominatedByNilTest(c.Block(), v, token.NEQ)
 	})
+}
+
+func (b *outcomeBuilder) phi(i *ssa.Phi) ir.Phi {
+	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
+	for _, e := range i.Edges {
+		out.From = append(out.From, b.source(e, 6))
+	}
+	return out
+}
+
+// isErrorCollection reports whether t is a slice or map of errors.
+func isErrorCollection(t types.Type) bool {
+	var of types.Type
+	switch u := t.Underlying().(type) {
+	case *types.Slice:
+		of = u.Elem()
+	case *types.Map:
+		of = u.Elem()
+	default:
+		return false
+	}
+	n, ok := types.Unalias(of).(*types.Named)
+	return ssax.IsError(of) || ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || ssax.HasErrorMethod(n))
+}
+
+// errorCollectionCond lowers a condition that tests the length of a collection of
+// errors or iterates over it. It returns nil for other conditions.
+func (b *outcomeBuilder) errorCollectionCond(v ssa.Value, depth int) *ir.Cond {
+	switch x := v.(type) {
+	case *ssa.Extract:
+		if next, ok := x.Tuple.(*ssa.Next); ok && x.Index == 0 {
+			if r, ok := next.Iter.(*ssa.Range); ok && isErrorCollection(r.X.Type()) {
+				return errorLoopCond(b.key(r.X, depth-1))
+			}
+		}
+	case *ssa.BinOp:
+		if list := errorCollectionOfLen(x.Y); list != nil && x.Op == token.LSS { // i < len(errs)
+			return errorLoopCond(b.key(list, depth-1))
+		}
+		list := errorCollectionOfLen(x.X)
+		c, ok := x.Y.(*ssa.Const)
+		if list == nil || !ok || c.Value == nil {
+			return nil
+		}
+		if least, ok := constant.Int64Val(c.Value); ok {
+			return errorCountCond(b.key(list, depth-1), x.Op, least)
+		}
+	}
+	return nil
+}
+
+// errorCollectionOfLen returns errs if v is len(errs) for a collection of errors,
+// or nil.
+func errorCollectionOfLen(v ssa.Value) ssa.Value {
+	c, ok := v.(*ssa.Call)
+	if !ok {
+		return nil
+	}
+	if f, ok := c.Call.Value.(*ssa.Builtin); ok && f.Name() == "len" && isErrorCollection(c.Call.Args[0].Type()) {
+		return c.Call.Args[0]
+	}
+	return nil
+}
+
+// errorLoopCond returns the condition of a loop over errors. Leaving the loop
+// implies no outcome.
+func errorLoopCond(k ir.Key) *ir.Cond {
+	if k.Kind == 0 {
+		return nil
+	}
+	return &ir.Cond{Key: k, OnTrue: ir.Yes, Each: true}
+}
+
+// errorCountCond returns the condition for comparing the number of errors with n,
+// or nil unless that tests for emptiness.
+func errorCountCond(k ir.Key, op token.Token, n int64) *ir.Cond {
+	switch {
+	case k.Kind == 0:
+		return nil
+	case n == 0 && (op == token.GTR || op == token.NEQ), n == 1 && op == token.GEQ:
+		return &ir.Cond{Key: k, OnTrue: ir.Yes, OnFalse: ir.No}
+	case n == 0 && (op == token.EQL || op == token.LEQ), n == 1 && op == token.LSS:
+		return &ir.Cond{Key: k, OnTrue: ir.No, OnFalse: ir.Yes}
+	}
+	return nil
 }

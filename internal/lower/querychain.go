@@ -13,46 +13,54 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
+// A queryReader describes the table, clauses and operands of a database call, from
+// its SQL text or from the query-builder calls that precede it.
+type queryReader struct {
+	*funcIndex
+	texts *textEvaluator
+	deps  *lineageBuilder
+}
+
 // Column returns the lineage of the entity field or map entry that sets the named
 // column.
 func Column(v *ir.Operands, name string) *ir.Lineage { return v.Whole.Column(name) }
 
 // operands describes the values that c passes to a read, write or statement.
-func (b *funcBuilder) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands {
+func (q *queryReader) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands {
 	var v ir.Operands
 	switch e.Kind {
 	case catalog.SQL:
-		v.Params, v.Whole = b.params(c, e.SQL+1)
+		v.Params, v.Whole = q.params(c, e.SQL+1)
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
 		if e.Library == modelLibrary {
-			b.modelOperands(c, &v)
+			q.modelOperands(c, &v)
 			return v
 		}
 		if e.Op == catalog.Index {
-			b.indexOperands(e, c, &v)
+			q.indexOperands(e, c, &v)
 			return v
 		}
 		if x := argAt(c, e.Entity); x != nil && e.Entity >= 0 {
-			v.Whole = b.lineage(x)
+			v.Whole = q.deps.lineage(x)
 			_, v.Many = x.Type().Underlying().(*types.Slice)
 			v.InRequest = strings.HasPrefix(e.Library, "dynamodb") && (e.Op == catalog.Save || e.Op == catalog.Update)
 		} else if e.Clause == "" {
-			_, v.Whole = b.params(c, 0)
+			_, v.Whole = q.params(c, 0)
 			v.FromArgs = true
 		}
 	default:
 		return v
 	}
-	b.clauses(e, c, 8, &v)
-	if x := b.model(c, 8); v.FromArgs && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
-		v.Whole, v.FromArgs = b.lineage(x), false
+	q.clauses(e, c, 8, &v)
+	if x := q.model(c, 8); v.FromArgs && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
+		v.Whole, v.FromArgs = q.deps.lineage(x), false
 	}
 	if e.Kind == catalog.Write {
-		v.Clauses = append(b.expressions(e, c), v.Clauses...)
-		v.OnConflict, v.Overwrites = b.conflictHandling(c, 8)
-		v.Clauses = append(v.Clauses, b.conflictExpressions(c, 8)...)
+		v.Clauses = append(q.expressions(e, c), v.Clauses...)
+		v.OnConflict, v.Overwrites = q.conflictHandling(c, 8)
+		v.Clauses = append(v.Clauses, q.conflictExpressions(c, 8)...)
 		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
-			v.Operators = b.operators(x)
+			v.Operators = q.operators(x)
 		}
 	}
 	return v
@@ -60,7 +68,7 @@ func (b *funcBuilder) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands 
 
 // params returns the lineage of the arguments starting at index from, individually
 // and as a union. The list is nil if the call forwards a slice.
-func (b *funcBuilder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole *ir.Lineage) {
+func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole *ir.Lineage) {
 	_, args := ssax.ReceiverAndArgs(c)
 	if from > len(args) {
 		return nil, nil
@@ -72,12 +80,12 @@ func (b *funcBuilder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 			elements, ok := ssax.VariadicArgs(a)
 			apart = apart && ok
 			for _, x := range elements {
-				list = append(list, b.lineage(x))
+				list = append(list, q.deps.lineage(x))
 			}
-			all.Add(b.lineage(a).Flatten())
+			all.Add(q.deps.lineage(a).Flatten())
 			continue
 		}
-		o := b.lineage(a)
+		o := q.deps.lineage(a)
 		list = append(list, o)
 		all.Add(o)
 	}
@@ -92,7 +100,7 @@ func (b *funcBuilder) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 
 // clauses adds the clauses of a query chain to v, starting with c and going
 // backwards.
-func (b *funcBuilder) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.Operands) {
+func (q *queryReader) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.Operands) {
 	if depth == 0 {
 		return
 	}
@@ -100,40 +108,40 @@ func (b *funcBuilder) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v 
 		if only := columnNames(e, text); len(only) > 0 {
 			v.Only = append(v.Only, only...)
 		} else {
-			v.Clauses = append(v.Clauses, b.clause(e, c, text)...)
+			v.Clauses = append(v.Clauses, q.clause(e, c, text)...)
 		}
 	}
 	recv, _ := ssax.ReceiverAndArgs(c)
 	if call := prevInChain(recv); call != nil {
-		if above := b.entryOf(call.Common()); above != nil && !slices.Contains([]catalog.Kind{catalog.SQL, catalog.Begin}, above.Kind) {
-			b.clauses(above, call.Common(), depth-1, v)
+		if above := q.entries.of(call.Common()); above != nil && !slices.Contains([]catalog.Kind{catalog.SQL, catalog.Begin}, above.Kind) {
+			q.clauses(above, call.Common(), depth-1, v)
 		}
 	}
 }
 
 // clause returns the clause that c adds, or one clause per entry if it takes a map
 // of values.
-func (b *funcBuilder) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value) []ir.Clause {
-	params, _ := b.params(c, e.Text+1)
+func (q *queryReader) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value) []ir.Clause {
+	params, _ := q.params(c, e.Text+1)
 	if list, ok := ssax.VariadicArgs(text); ok && len(list) > 0 { // First(&x, "id = ?", id)
-		text, params = list[0], b.lineages(list[1:])
+		text, params = list[0], q.deps.lineages(list[1:])
 	}
-	if list := b.mapAssignments(e.Clause, text); len(list) > 0 {
+	if list := q.mapAssignments(e.Clause, text); len(list) > 0 {
 		return list
 	}
 	cl := ir.Clause{Kind: e.Clause, Params: params}
-	for _, part := range b.text(text, textDepth) {
+	for _, part := range q.texts.text(text, textDepth) {
 		cl.Text += part.Text
 	}
 	if cl.Text == "" {
-		cl.Keys = b.keysOf(text)
+		cl.Keys = q.keysOf(text)
 	}
 	return []ir.Clause{cl}
 }
 
 // model returns the entity passed to an earlier call of the chain, as in
 // Model(p).WherePK(), or nil.
-func (b *funcBuilder) model(c *ssa.CallCommon, depth int) ssa.Value {
+func (q *queryReader) model(c *ssa.CallCommon, depth int) ssa.Value {
 	for ; depth > 0; depth-- {
 		recv, _ := ssax.ReceiverAndArgs(c)
 		call := prevInChain(recv)
@@ -141,7 +149,7 @@ func (b *funcBuilder) model(c *ssa.CallCommon, depth int) ssa.Value {
 			return nil
 		}
 		c = call.Common()
-		e := b.entryOf(c)
+		e := q.entries.of(c)
 		if e == nil {
 			return nil
 		}
@@ -192,7 +200,7 @@ func prevInChain(v ssa.Value) *ssa.Call {
 // readsModel returns the call that reads into the model passed to i, as Scan does
 // in NewSelect().Model(p).Scan(ctx). It returns nil if there is none or that call
 // has its own destination.
-func (b *funcBuilder) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.CallInstruction {
+func (ix *funcIndex) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.CallInstruction {
 	link, ok := i.(*ssa.Call)
 	if !ok || e.Kind != catalog.Bind || e.Entity < 0 {
 		return nil
@@ -202,7 +210,7 @@ func (b *funcBuilder) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.Ca
 		if next == nil {
 			return nil
 		}
-		switch x := b.entryOf(next.Common()); {
+		switch x := ix.entries.of(next.Common()); {
 		case x == nil:
 			return nil
 		case x.Kind == catalog.Read:
@@ -235,8 +243,8 @@ func nextInChain(c *ssa.Call) *ssa.Call {
 // rawEffects returns the effects of a query whose text was passed to an earlier
 // call of the chain, as in session.Query(text).Exec(). It returns nil if there is
 // no such call or the text is unknown.
-func (b *funcBuilder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
-	call, given := b.rawQuery(c, 8)
+func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
+	call, given := q.rawQuery(c, 8)
 	if call == nil {
 		return nil
 	}
@@ -244,8 +252,8 @@ func (b *funcBuilder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 	if text == nil {
 		return nil
 	}
-	statements := sqltext.Parse(b.text(text, textDepth)...)
-	base.SQLParam = b.stringParam(text)
+	statements := sqltext.Parse(q.texts.text(text, textDepth)...)
+	base.SQLParam = q.stringParam(text)
 	if len(statements) == 0 {
 		if base.SQLParam == nil {
 			return nil
@@ -253,12 +261,12 @@ func (b *funcBuilder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
 	if from := given.SQL + 1; e.Symbol.Type != "Stmt" {
-		base.Data.Params, base.Data.Whole = b.params(call, from)
+		base.Data.Params, base.Data.Whole = q.params(call, from)
 	} else { // a prepared statement is given its values when it runs
 		if from = 0; len(c.Args) > 0 && IsContext(argAt(c, 0).Type()) {
 			from = 1
 		}
-		base.Data.Params, base.Data.Whole = b.params(c, from)
+		base.Data.Params, base.Data.Whole = q.params(c, from)
 	}
 	base.Data.FromArgs = false
 	var out []ir.Effect
@@ -280,7 +288,7 @@ func (b *funcBuilder) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 
 // rawQuery returns the call in the chain of c that takes the SQL text, and its
 // entry.
-func (b *funcBuilder) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *catalog.Entry) {
+func (q *queryReader) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *catalog.Entry) {
 	recv, _ := ssax.ReceiverAndArgs(c)
 	for range 3 {
 		x, ok := recv.(*ssa.Extract)
@@ -293,12 +301,12 @@ func (b *funcBuilder) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *
 	if !ok || depth == 0 {
 		return nil, nil
 	}
-	e := b.entryOf(call.Common())
+	e := q.entries.of(call.Common())
 	switch {
 	case e == nil:
 		return nil, nil
 	case e.Kind == catalog.Bind && e.SQL >= 0:
 		return call.Common(), e
 	}
-	return b.rawQuery(call.Common(), depth-1)
+	return q.rawQuery(call.Common(), depth-1)
 }

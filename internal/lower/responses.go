@@ -15,7 +15,7 @@ import (
 
 // response classifies the HTTP status that c sends, using a constant passed to or
 // along with a response writer.
-func (b *funcBuilder) response(c *ssa.CallCommon) ir.Response {
+func response(c *ssa.CallCommon) ir.Response {
 	recv, args := ssax.ReceiverAndArgs(c)
 	through := recv != nil && isResponder(recv.Type())
 	if !through && !slices.ContainsFunc(args, isResponderArg) {

@@ -14,17 +14,17 @@ import (
 
 // indexOperands describes a write to a search index: the document, and whether an
 // option makes the write conditional on its version.
-func (b *funcBuilder) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.Operands) {
+func (q *queryReader) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.Operands) {
 	recv, args := ssax.ReceiverAndArgs(c)
 	doc := argAt(c, e.Entity)
 	switch {
 	case e.Entity >= 0 && doc != nil:
-		v.Whole, v.InRequest = b.lineage(doc), strings.HasSuffix(ssax.TypeName(doc.Type()), "Req")
+		v.Whole, v.InRequest = q.deps.lineage(doc), strings.HasSuffix(ssax.TypeName(doc.Type()), "Req")
 	case recv != nil && strings.HasSuffix(ssax.TypeName(recv.Type()), "Request"):
-		v.Whole, v.InRequest = b.lineage(recv), true
+		v.Whole, v.InRequest = q.deps.lineage(recv), true
 	default:
-		if x := b.model(c, 12); x != nil {
-			v.Whole = b.lineage(x)
+		if x := q.model(c, 12); x != nil {
+			v.Whole = q.deps.lineage(x)
 		}
 	}
 	told := false

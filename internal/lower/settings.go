@@ -2,12 +2,9 @@ package lower
 
 import (
 	"cmp"
-	"go/ast"
-	"go/token"
 	"go/types"
 	"slices"
 	"strconv"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -23,8 +20,8 @@ func TakesConsumerSettings(e *catalog.Entry) bool {
 }
 
 // settings returns the consumer options passed to c, sorted by name.
-func (b *funcBuilder) settings(c *ssa.CallCommon) []ir.Setting {
-	r := &settingReader{b: b}
+func (ix *funcIndex) settings(c *ssa.CallCommon) []ir.Setting {
+	r := &settingReader{index: ix}
 	_, args := ssax.ReceiverAndArgs(c)
 	for i, a := range args {
 		if k, ok := a.(*ssa.Const); ok {
@@ -32,7 +29,7 @@ func (b *funcBuilder) settings(c *ssa.CallCommon) []ir.Setting {
 			continue
 		}
 		if ssax.IsBool(a.Type()) {
-			if key := b.flagLocation(a); key != "" {
+			if key := ix.flagLocation(a); key != "" {
 				r.add("#"+strconv.Itoa(i), SettingRefPrefix+key)
 			}
 			continue
@@ -48,10 +45,10 @@ func (b *funcBuilder) settings(c *ssa.CallCommon) []ir.Setting {
 const SettingRefPrefix = "@"
 
 // flagLocation returns the location key of the bool v, or "".
-func (b *funcBuilder) flagLocation(v ssa.Value) string {
+func (ix *funcIndex) flagLocation(v ssa.Value) string {
 	switch x := v.(type) {
 	case *ssa.Parameter:
-		return ir.ParamKey(b.out.Symbol, b.paramIndex(x))
+		return ir.ParamKey(ix.symbol, ix.paramIndex(x))
 	case *ssa.UnOp:
 		return ssax.LocationKey(x.X)
 	case *ssa.Field:
@@ -61,8 +58,8 @@ func (b *funcBuilder) flagLocation(v ssa.Value) string {
 }
 
 type settingReader struct {
-	b   *funcBuilder
-	out []ir.Setting
+	index *funcIndex
+	out   []ir.Setting
 }
 
 func (r *settingReader) add(name, value string) {
@@ -116,7 +113,7 @@ func (r *settingReader) loaded(prefix string, x *ssa.UnOp, depth int) {
 }
 
 func (r *settingReader) alloc(prefix string, a *ssa.Alloc, depth int) {
-	for _, v := range r.b.stores[a] { // elements of an array, or a whole value
+	for _, v := range r.index.stores[a] { // elements of an array, or a whole value
 		if k, ok := v.(*ssa.Const); !ok || k.Value != nil {
 			r.read(prefix, v, depth-1)
 		}
@@ -192,64 +189,14 @@ func settingValue(v ssa.Value) string {
 	return "?"
 }
 
-// recordAutoAckCalls records the calls in the body of s if it tests an auto-ack
-// option. Setting such an option requests at-most-once delivery.
-func (p *Lowerer) recordAutoAckCalls(s *ast.IfStmt) {
-	if !requiresAutoAck(s.Cond) {
-		return
-	}
-	ast.Inspect(s.Body, func(n ast.Node) bool {
-		if c, ok := n.(*ast.CallExpr); ok {
-			p.autoAckCalls[c.Lparen] = true
-		}
-		return true
-	})
-}
-
-// requiresAutoAck reports whether cond holds only if an option named like auto-ack
-// is set.
-func requiresAutoAck(cond ast.Expr) bool {
-	x, ok := ast.Unparen(cond).(*ast.BinaryExpr)
-	if !ok {
-		return isAutoAckOption(cond)
-	}
-	switch x.Op {
-	case token.LAND:
-		return requiresAutoAck(x.X) || requiresAutoAck(x.Y)
-	case token.EQL:
-		no, ok := ast.Unparen(x.Y).(*ast.Ident)
-		return (isAutoAckOption(x.X) || isAutoAckOption(x.Y)) && !(ok && no.Name == "false")
-	}
-	return false
-}
-
-func isAutoAckOption(e ast.Expr) bool {
-	if c, ok := ast.Unparen(e).(*ast.CallExpr); ok {
-		e = c.Fun
-	}
-	name := strings.ToLower(strings.ReplaceAll(exprText(e), "_", ""))
-	name = name[strings.LastIndexByte(name, '.')+1:]
-	return strings.Contains(name, "ack") && strings.Contains(name, "auto") || name == "noack"
-}
-
 // recordStore records library values and boolean constants stored in fields and
 // variables. They connect a consumer's configuration to its receive loop.
 func (b *funcBuilder) recordStore(s *ssa.Store) {
 	key := ssax.LocationKey(s.Addr)
-	if _, ok := s.Val.(*ssa.Const); key == "" || !b.isLibraryType(s.Val.Type()) && !(ok && ssax.IsBool(s.Val.Type())) {
+	if _, ok := s.Val.(*ssa.Const); key == "" || !b.types.isLibraryType(s.Val.Type()) && !(ok && ssax.IsBool(s.Val.Type())) {
 		return
 	}
-	if v := b.value(s.Val, valueDepth); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
+	if v := b.values.value(s.Val, valueDepth); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
 		b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.StoredRef{Func: b.out.Symbol, Value: v})
 	}
-}
-
-// isLibraryType reports whether t is a type from a catalogued package or a channel
-// of one.
-func (b *funcBuilder) isLibraryType(t types.Type) bool {
-	if c, ok := t.Underlying().(*types.Chan); ok {
-		t = c.Elem()
-	}
-	n := ssax.NamedOf(t)
-	return n != nil && n.Obj().Pkg() != nil && b.cat.HasPackage(n.Obj().Pkg().Path())
 }

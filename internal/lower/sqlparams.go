@@ -21,7 +21,7 @@ const StringType = "string"
 
 // stringParam returns the string parameter that v refers to, directly or through a
 // capture, or nil.
-func (b *funcBuilder) stringParam(v ssa.Value) *ir.Value {
+func (ix *funcIndex) stringParam(v ssa.Value) *ir.Value {
 	if c, ok := v.(*ssa.Call); ok { // db.Rebind(query)
 		if fn := c.Call.StaticCallee(); fn != nil && (fn.Name() == "Rebind" || fn.Name() == "TrimSpace") && len(c.Call.Args) > 0 {
 			v = c.Call.Args[len(c.Call.Args)-1]
@@ -33,15 +33,15 @@ func (b *funcBuilder) stringParam(v ssa.Value) *ir.Value {
 	switch x := v.(type) {
 	case *ssa.Parameter:
 		if isString(x.Type()) {
-			return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(x), Type: StringType}
+			return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(x), Type: StringType}
 		}
 	case *ssa.FreeVar:
 		if isSoleStringParam(capturedStores(x)) {
-			return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(x), Type: StringType}
+			return &ir.Value{Kind: ir.ValueFree, Index: ix.freeIndex(x), Type: StringType}
 		}
 	case *ssa.Alloc:
 		if stores := ssax.StoredValues(x); isSoleStringParam(stores) {
-			return b.stringParam(stores[0])
+			return ix.stringParam(stores[0])
 		}
 	}
 	return nil
@@ -49,10 +49,10 @@ func (b *funcBuilder) stringParam(v ssa.Value) *ir.Value {
 
 // preparedText returns the only string parameter of a function that also takes a
 // prepared statement, as sqlc's exec(ctx, stmt, query, args...) does, or nil.
-func (b *funcBuilder) preparedText() *ir.Value {
+func (ix *funcIndex) preparedText() *ir.Value {
 	var text *ir.Value
 	prepared := false
-	for i, p := range b.fn.Params {
+	for i, p := range ix.fn.Params {
 		switch {
 		case ssax.TypeName(p.Type()) == "Stmt":
 			prepared = true
@@ -91,7 +91,7 @@ func (b *funcBuilder) recordSQLArgs(n *ir.Node, c *ssa.CallCommon) {
 		if _, ok := a.(*ssa.Parameter); ok {
 			continue
 		}
-		if parts := b.text(a, textDepth); looksLikeSQL(parts) {
+		if parts := b.texts.text(a, textDepth); looksLikeSQL(parts) {
 			n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: joinParts(parts)}
 		}
 	}
@@ -177,5 +177,5 @@ func (b *funcBuilder) sqlArgLineage(n *ir.Node, c *ssa.CallCommon) []*ir.Lineage
 	if !ok {
 		return nil
 	}
-	return b.lineages(elements)
+	return b.deps.lineages(elements)
 }

@@ -18,7 +18,7 @@ import (
 // squirrelQuery is a statement built with squirrel, such as sq.Update("t").Set("a",
 // x).
 type squirrelQuery struct {
-	b      *funcBuilder
+	reader *queryReader
 	verb   string
 	table  []sqltext.Part
 	cols   []string
@@ -38,7 +38,7 @@ type clausePart struct {
 const squirrel = "github.com/Masterminds/squirrel"
 
 // squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
-func (b *funcBuilder) squirrelToSQL(v ssa.Value) *squirrelQuery {
+func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
 	v = soleValue(v)
 	if x, ok := v.(*ssa.Extract); ok && x.Index == 0 {
 		v = x.Tuple
@@ -51,12 +51,12 @@ func (b *funcBuilder) squirrelToSQL(v ssa.Value) *squirrelQuery {
 	if name != "ToSql" && name != "MustSql" {
 		return nil
 	}
-	return b.squirrelChain(c.Call.Args[0])
+	return q.squirrelChain(c.Call.Args[0])
 }
 
 // squirrelChain returns the query that the builder v represents, or nil.
-func (b *funcBuilder) squirrelChain(v ssa.Value) *squirrelQuery {
-	out := &squirrelQuery{b: b}
+func (q *queryReader) squirrelChain(v ssa.Value) *squirrelQuery {
+	out := &squirrelQuery{reader: q}
 	out.follow(v, 40)
 	if out.verb == "" {
 		return nil
@@ -110,12 +110,12 @@ func (s *squirrelQuery) add(name string, args []ssa.Value) {
 	switch name {
 	case "Insert", "Replace", "Update", "Delete":
 		s.verb = strings.ToUpper(name)
-		s.table = s.b.text(args[0], textDepth)
+		s.table = s.reader.texts.text(args[0], textDepth)
 	case "Select":
 		s.verb = "SELECT"
 		s.cols = s.names(args[0])
 	case "From", "Into", "Table":
-		s.table = s.b.text(args[0], textDepth)
+		s.table = s.reader.texts.text(args[0], textDepth)
 	case "Columns":
 		s.cols = append(s.cols, s.names(args[0])...)
 	case "Column":
@@ -156,8 +156,8 @@ func (s *squirrelQuery) setMap(v ssa.Value) {
 // unknown.
 func (s *squirrelQuery) names(v ssa.Value) []string {
 	if u, ok := v.(*ssa.UnOp); ok {
-		if g, ok := u.X.(*ssa.Global); ok && s.b.p.initializer(g) != nil {
-			v = s.b.p.initializer(g)
+		if g, ok := u.X.(*ssa.Global); ok && s.reader.inits.value(g) != nil {
+			v = s.reader.inits.value(g)
 		}
 	}
 	list, ok := sliceLiteral(v)
@@ -212,11 +212,11 @@ func constText(v ssa.Value) string {
 
 // clause returns a SQL fragment with the values of its placeholders.
 func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
-	out := clausePart{text: s.b.text(text, textDepth)}
+	out := clausePart{text: s.reader.texts.text(text, textDepth)}
 	if len(args) > 0 {
 		list, ok := sliceLiteral(args[0])
 		for _, x := range list {
-			out.params = append(out.params, s.b.lineage(x))
+			out.params = append(out.params, s.reader.deps.lineage(x))
 		}
 		s.partial = s.partial || !ok
 	}
@@ -245,7 +245,7 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, depth int) clau
 	}
 	out := clausePart{}
 	for _, p := range pairs {
-		out = out.and(clausePart{[]sqltext.Part{sqltext.Text(constText(p.Key) + " " + op + " ?")}, []*ir.Lineage{s.b.lineage(p.Value)}})
+		out = out.and(clausePart{[]sqltext.Part{sqltext.Text(constText(p.Key) + " " + op + " ?")}, []*ir.Lineage{s.reader.deps.lineage(p.Value)}})
 	}
 	return out
 }
@@ -373,20 +373,20 @@ func (t *squirrelWriter) value(v ssa.Value) {
 		return
 	}
 	t.text("?")
-	t.params = append(t.params, t.s.b.lineage(v))
+	t.params = append(t.params, t.s.reader.deps.lineage(v))
 }
 
 // squirrelInsert returns the query if c executes a squirrel insert builder
 // directly, or nil.
-func (b *funcBuilder) squirrelInsert(e *catalog.Entry, c *ssa.CallCommon) *squirrelQuery {
+func (q *queryReader) squirrelInsert(e *catalog.Entry, c *ssa.CallCommon) *squirrelQuery {
 	if e.Symbol.Package != squirrel || e.Kind != catalog.Write || e.Op != catalog.Insert || len(c.Args) == 0 {
 		return nil
 	}
-	return b.squirrelChain(c.Args[0])
+	return q.squirrelChain(c.Args[0])
 }
 
 // squirrelEffects returns the effects of executing s.
-func (b *funcBuilder) squirrelEffects(base ir.Effect, s *squirrelQuery, method string) []ir.Effect {
+func squirrelEffects(base ir.Effect, s *squirrelQuery, method string) []ir.Effect {
 	text, params := s.statement()
 	base.Data = ir.Operands{Params: params}
 	var out []ir.Effect

@@ -2,10 +2,8 @@ package lower
 
 import (
 	"fmt"
-	"go/token"
 	"go/types"
 	"sort"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -15,7 +13,7 @@ import (
 // create makes the SSA of all units. A unit at which the builder panics is
 // returned; the caller starts over without it, in a fresh program.
 func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (bad *Unit, msg string) {
-	p.SSA = ssa.NewProgram(p.fset, ssa.InstantiateGenerics)
+	p.SSA = ssa.NewProgram(p.syntax.fset, ssa.InstantiateGenerics)
 	p.SSA.SetNoReturn(ssax.NoReturn)
 	own := map[*types.Package]bool{}
 	for _, u := range p.Units {
@@ -41,7 +39,7 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 		if !own[u.Types] {
 			continue
 		}
-		if msg := p.Try(func() { p.SSA.CreatePackage(u.Types, u.Files, u.Info, false) }); msg != "" {
+		if msg := Try(func() { p.SSA.CreatePackage(u.Types, u.Files, u.Info, false) }); msg != "" {
 			return u, msg
 		}
 	}
@@ -49,7 +47,7 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 		if !own[u.Types] {
 			continue
 		}
-		if msg := p.Try(p.SSA.Package(u.Types).Build); msg != "" {
+		if msg := Try(p.SSA.Package(u.Types).Build); msg != "" {
 			return u, msg
 		}
 	}
@@ -66,7 +64,7 @@ func (p *Lowerer) createMissing(t *types.Package, own map[*types.Package]bool) {
 	}
 }
 
-func (p *Lowerer) Try(f func()) (msg string) {
+func Try(f func()) (msg string) {
 	defer func() {
 		if r := recover(); r != nil {
 			msg = fmt.Sprint(r)
@@ -101,8 +99,29 @@ func (p *Lowerer) passOver(fn *ssa.Function) {
 	}
 }
 
-func (p *Lowerer) InTest(pos token.Pos) bool {
-	return pos.IsValid() && IsTestFile(p.fset.PositionFor(pos, false).Filename)
+// globalInits holds the values that package initialization assigns to each global.
+type globalInits map[*ssa.Global][]ssa.Value
+
+// value returns the initial value of g, or nil unless there is exactly one.
+func (inits globalInits) value(g *ssa.Global) ssa.Value {
+	if vs := inits[g]; len(vs) == 1 {
+		return vs[0]
+	}
+	return nil
 }
 
-func IsTestFile(name string) bool { return strings.HasSuffix(name, "_test.go") }
+func (inits globalInits) collect(pkg *ssa.Package) {
+	fn := pkg.Func("init")
+	if fn == nil {
+		return
+	}
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			if s, ok := instr.(*ssa.Store); ok {
+				if g, ok := s.Addr.(*ssa.Global); ok {
+					inits[g] = append(inits[g], s.Val)
+				}
+			}
+		}
+	}
+}

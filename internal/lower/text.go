@@ -11,9 +11,25 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
+
+// A textEvaluator computes the constant parts of strings, mainly SQL.
+type textEvaluator struct {
+	*funcIndex
+	// budget bounds one query. In a variable that is appended to repeatedly, each
+	// concatenation leads to all the others.
+	budget int
+	// bindings binds parameters to arguments while a callee is evaluated.
+	bindings map[*ssa.Parameter]ssa.Value
+	columns  map[*ssa.Call][]string // cache of selectedColumns
+}
+
+func newTextEvaluator(ix *funcIndex) *textEvaluator {
+	return &textEvaluator{funcIndex: ix, bindings: map[*ssa.Parameter]ssa.Value{}, columns: map[*ssa.Call][]string{}}
+}
 
 // textDepth bounds how far a text is followed.
 const textDepth = 8
@@ -24,12 +40,12 @@ const textBudget = 2000
 
 // text evaluates the string v through constants, concatenation, Sprintf and
 // initialized globals. Unknown parts become holes.
-func (b *funcBuilder) text(v ssa.Value, depth int) []sqltext.Part {
+func (ev *textEvaluator) text(v ssa.Value, depth int) []sqltext.Part {
 	hole := []sqltext.Part{sqltext.Hole()}
 	if depth == textDepth {
-		b.textBudget = textBudget
+		ev.budget = textBudget
 	}
-	if b.textBudget--; depth == 0 || b.textBudget < 0 {
+	if ev.budget--; depth == 0 || ev.budget < 0 {
 		return hole
 	}
 	switch x := v.(type) {
@@ -39,38 +55,38 @@ func (b *funcBuilder) text(v ssa.Value, depth int) []sqltext.Part {
 		}
 	case *ssa.BinOp:
 		if x.Op == token.ADD {
-			return append(b.text(x.X, depth-1), b.text(x.Y, depth-1)...)
+			return append(ev.text(x.X, depth-1), ev.text(x.Y, depth-1)...)
 		}
 	case *ssa.Phi:
-		return b.firstKnown(x.Edges, depth-1)
+		return ev.firstKnown(x.Edges, depth-1)
 	case *ssa.Convert:
-		return b.text(x.X, depth-1)
+		return ev.text(x.X, depth-1)
 	case *ssa.ChangeType:
-		return b.text(x.X, depth-1)
+		return ev.text(x.X, depth-1)
 	case *ssa.MakeInterface:
-		return b.text(x.X, depth-1)
+		return ev.text(x.X, depth-1)
 	case *ssa.Extract:
 		return hole
 	case *ssa.UnOp:
 		if x.Op == token.MUL {
-			return b.loadText(x.X, depth-1)
+			return ev.loadText(x.X, depth-1)
 		}
 	case *ssa.Call:
-		return b.callText(x, depth-1)
+		return ev.callText(x, depth-1)
 	case *ssa.Parameter: // of a function that makes the text from what it is given
-		if a := b.textBindings[x]; a != nil {
-			return b.text(a, depth-1)
+		if a := ev.bindings[x]; a != nil {
+			return ev.text(a, depth-1)
 		}
 	}
 	return hole
 }
 
-func (b *funcBuilder) firstKnown(vs []ssa.Value, depth int) []sqltext.Part {
+func (ev *textEvaluator) firstKnown(vs []ssa.Value, depth int) []sqltext.Part {
 	for _, v := range vs {
 		if _, ok := v.(*ssa.Phi); ok {
 			continue
 		}
-		if t := b.text(longestVariant(v, vs), depth); len(t) > 0 && t[0].Known && strings.ContainsFunc(t[0].Text, unicode.IsLetter) {
+		if t := ev.text(longestVariant(v, vs), depth); len(t) > 0 && t[0].Known && strings.ContainsFunc(t[0].Text, unicode.IsLetter) {
 			return t
 		}
 	}
@@ -94,16 +110,16 @@ func longestVariant(v ssa.Value, vs []ssa.Value) ssa.Value {
 	return v
 }
 
-func (b *funcBuilder) loadText(x ssa.Value, depth int) []sqltext.Part {
+func (ev *textEvaluator) loadText(x ssa.Value, depth int) []sqltext.Part {
 	switch a := x.(type) {
 	case *ssa.Global:
-		if v := b.p.initializer(a); v != nil {
-			return b.text(v, depth)
+		if v := ev.inits.value(a); v != nil {
+			return ev.text(v, depth)
 		}
 	case *ssa.Alloc:
-		return b.firstKnown(b.stores[a], depth)
+		return ev.firstKnown(ev.stores[a], depth)
 	case *ssa.FreeVar:
-		return b.firstKnown(capturedStores(a), depth)
+		return ev.firstKnown(capturedStores(a), depth)
 	}
 	return []sqltext.Part{sqltext.Hole()}
 }
@@ -136,7 +152,7 @@ func capturedStores(v *ssa.FreeVar) []ssa.Value {
 
 // callText evaluates a call of fmt.Sprintf, of a text-preserving function such as
 // strings.TrimSpace, or of a function with a body.
-func (b *funcBuilder) callText(c *ssa.Call, depth int) []sqltext.Part {
+func (ev *textEvaluator) callText(c *ssa.Call, depth int) []sqltext.Part {
 	fn := c.Call.StaticCallee()
 	if fn == nil || depth <= 0 {
 		return []sqltext.Part{sqltext.Hole()}
@@ -144,32 +160,32 @@ func (b *funcBuilder) callText(c *ssa.Call, depth int) []sqltext.Part {
 	if fn.Pkg != nil && fn.Signature.Recv() == nil {
 		switch fn.Pkg.Pkg.Path() + "." + fn.Name() {
 		case "fmt.Sprintf":
-			return b.sprintfText(c, depth)
+			return ev.sprintfText(c, depth)
 		case "strings.TrimSpace", "strings.ReplaceAll", "strings.Replace", "github.com/jmoiron/sqlx.Rebind":
-			return b.text(c.Call.Args[0], depth)
+			return ev.text(c.Call.Args[0], depth)
 		}
 	}
 	if fn.Name() == "Rebind" && len(c.Call.Args) == 2 {
-		return b.text(c.Call.Args[1], depth)
+		return ev.text(c.Call.Args[1], depth)
 	}
 	if fn.Parent() == nil && len(fn.Params) == len(c.Call.Args) {
 		for i, q := range fn.Params {
-			if isString(q.Type()) && b.textBindings[q] == nil {
-				b.textBindings[q] = c.Call.Args[i]
-				defer delete(b.textBindings, q)
+			if isString(q.Type()) && ev.bindings[q] == nil {
+				ev.bindings[q] = c.Call.Args[i]
+				defer delete(ev.bindings, q)
 			}
 		}
 	}
-	return b.returnedText(fn, depth)
+	return ev.returnedText(fn, depth)
 }
 
-func (b *funcBuilder) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
+func (ev *textEvaluator) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
 	for _, block := range fn.Blocks {
 		if len(block.Instrs) == 0 {
 			continue
 		}
 		if r, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && len(r.Results) > 0 {
-			return b.text(r.Results[0], depth-1)
+			return ev.text(r.Results[0], depth-1)
 		}
 	}
 	return []sqltext.Part{sqltext.Hole()}
@@ -177,8 +193,8 @@ func (b *funcBuilder) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
 
 // sprintfText returns the format of a Sprintf call with its constant string
 // arguments substituted. Other verbs remain.
-func (b *funcBuilder) sprintfText(c *ssa.Call, depth int) []sqltext.Part {
-	format := b.text(c.Call.Args[0], depth)
+func (ev *textEvaluator) sprintfText(c *ssa.Call, depth int) []sqltext.Part {
+	format := ev.text(c.Call.Args[0], depth)
 	args, _ := ssax.VariadicArgs(c.Call.Args[1])
 	if len(format) != 1 || !format[0].Known || len(args) == 0 {
 		return format
@@ -199,7 +215,7 @@ func (b *funcBuilder) sprintfText(c *ssa.Call, depth int) []sqltext.Part {
 			return verb
 		}
 		text := ""
-		for _, part := range b.text(args[at], depth-1) {
+		for _, part := range ev.text(args[at], depth-1) {
 			if !part.Known {
 				return verb
 			}
@@ -211,3 +227,27 @@ func (b *funcBuilder) sprintfText(c *ssa.Call, depth int) []sqltext.Part {
 
 // formatVerb matches a fmt verb with its flags, width and argument index.
 var formatVerb = regexp.MustCompile(`%[-+# 0]*(?:\[\d+\])?\d*(?:\.\d+)?(?:\[\d+\])?[a-zA-Z%]`)
+
+// knownText concatenates the constant parts of the string v.
+func (ev *textEvaluator) knownText(v ssa.Value) string {
+	out := ""
+	for _, part := range ev.text(v, textDepth) {
+		out += part.Text
+	}
+	return out
+}
+
+// selectedColumns returns the result columns of a query.
+func (ev *textEvaluator) selectedColumns(query *ssa.Call) []string {
+	if got, ok := ev.columns[query]; ok {
+		return got
+	}
+	var out []string
+	if e := ev.entries.of(query.Common()); e != nil && e.Kind == catalog.SQL {
+		if v := sqlArg(query.Common(), e.SQL); v != nil {
+			out = sqltext.Parse(ev.text(v, textDepth)...)[0].Selected
+		}
+	}
+	ev.columns[query] = out
+	return out
+}

@@ -11,6 +11,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
+// A valueBuilder translates handles, functions and channels to symbolic values.
+type valueBuilder struct {
+	*funcIndex
+	// enqueue is called for each function that is used as a value.
+	enqueue func(*ssa.Function)
+	memo    map[ssa.Value]*ir.Value
+	pending map[ssa.Value]bool
+	// budget bounds one query. Assignments in loops make the tree grow
+	// exponentially with its depth.
+	budget int
+}
+
+func newValueBuilder(ix *funcIndex, enqueue func(*ssa.Function)) *valueBuilder {
+	return &valueBuilder{funcIndex: ix, enqueue: enqueue, memo: map[ssa.Value]*ir.Value{}, pending: map[ssa.Value]bool{}}
+}
+
 // valueDepth bounds the tree of a Value; deeper is unknown.
 const valueDepth = 9
 
@@ -20,8 +36,8 @@ const valueBudget = 500
 
 // value returns the symbolic value of v. Memory is treated flow-insensitively: a
 // variable is a choice among all values stored in it.
-func (b *funcBuilder) value(v ssa.Value, depth int) *ir.Value {
-	if got, ok := b.values[v]; ok {
+func (b *valueBuilder) value(v ssa.Value, depth int) *ir.Value {
+	if got, ok := b.memo[v]; ok {
 		return got
 	}
 	if depth <= 0 || v == nil {
@@ -30,7 +46,7 @@ func (b *funcBuilder) value(v ssa.Value, depth int) *ir.Value {
 	if b.pending[v] {
 		return &ir.Value{}
 	}
-	if !b.classes.MayHoldHandle(v.Type(), ssax.CarryDepth) {
+	if !b.types.MayHoldHandle(v.Type(), ssax.CarryDepth) {
 		return b.plain(v)
 	}
 	if depth == valueDepth {
@@ -43,19 +59,19 @@ func (b *funcBuilder) value(v ssa.Value, depth int) *ir.Value {
 	out := b.compute(v, depth-1)
 	delete(b.pending, v)
 	if out.Class == "" {
-		out.Class = b.classes.Of(v.Type())
+		out.Class = b.types.Of(v.Type())
 	}
 	if out.Type == "" {
 		out.Type = ssax.TypeName(v.Type())
 	}
 	if depth == valueDepth {
-		b.values[v] = out
+		b.memo[v] = out
 	}
 	return out
 }
 
 // plain returns the symbolic value of v when its type cannot hold a handle.
-func (b *funcBuilder) plain(v ssa.Value) *ir.Value {
+func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
 	out := &ir.Value{Type: ssax.TypeName(v.Type())}
 	if c, ok := v.(*ssa.Const); ok {
 		out = ssax.ConstValue(c)
@@ -74,11 +90,11 @@ func (b *funcBuilder) plain(v ssa.Value) *ir.Value {
 	if f, ok := v.(*ssa.FreeVar); ok {
 		out.Kind, out.Index = ir.ValueFree, b.freeIndex(f)
 	}
-	b.values[v] = out
+	b.memo[v] = out
 	return out
 }
 
-func (b *funcBuilder) compute(v ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) compute(v ssa.Value, depth int) *ir.Value {
 	switch v := v.(type) {
 	case *ssa.Parameter:
 		return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(v)}
@@ -106,7 +122,7 @@ func (b *funcBuilder) compute(v ssa.Value, depth int) *ir.Value {
 }
 
 // derived returns the symbolic value of a conversion, load or selection.
-func (b *funcBuilder) derived(v ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) derived(v ssa.Value, depth int) *ir.Value {
 	switch v := v.(type) {
 	case *ssa.ChangeType:
 		return b.copyOf(v.X, depth)
@@ -148,12 +164,12 @@ func (b *funcBuilder) derived(v ssa.Value, depth int) *ir.Value {
 
 // copyOf returns a shallow copy of the value of x, which keeps the class of x if it
 // has one.
-func (b *funcBuilder) copyOf(x ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) copyOf(x ssa.Value, depth int) *ir.Value {
 	out := *b.value(x, depth)
 	return &out
 }
 
-func (b *funcBuilder) closure(v *ssa.MakeClosure, depth int) *ir.Value {
+func (b *valueBuilder) closure(v *ssa.MakeClosure, depth int) *ir.Value {
 	fn := v.Fn.(*ssa.Function)
 	b.enqueue(fn)
 	out := &ir.Value{Kind: ir.ValueClosure, Name: ssax.FuncSymbol(fn), Params: len(fn.Params)}
@@ -164,7 +180,7 @@ func (b *funcBuilder) closure(v *ssa.MakeClosure, depth int) *ir.Value {
 }
 
 // field returns a field of x, or the value stored in it if x is a struct literal.
-func (b *funcBuilder) field(x ssa.Value, index, depth int) *ir.Value {
+func (b *valueBuilder) field(x ssa.Value, index, depth int) *ir.Value {
 	name := ssax.FieldName(x.Type(), index)
 	base := b.value(x, depth)
 	if base.Kind == ir.ValueStruct {
@@ -179,7 +195,7 @@ func (b *funcBuilder) field(x ssa.Value, index, depth int) *ir.Value {
 }
 
 // load reads through a pointer.
-func (b *funcBuilder) load(x ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) load(x ssa.Value, depth int) *ir.Value {
 	switch a := x.(type) {
 	case *ssa.Alloc:
 		if isStruct(a) {
@@ -193,7 +209,7 @@ func (b *funcBuilder) load(x ssa.Value, depth int) *ir.Value {
 }
 
 // alloc returns the value of a struct literal or the cell of a variable.
-func (b *funcBuilder) alloc(a *ssa.Alloc, depth int) *ir.Value {
+func (b *valueBuilder) alloc(a *ssa.Alloc, depth int) *ir.Value {
 	if !isStruct(a) {
 		if len(b.fieldStores[a]) > 0 && len(b.stores[a]) == 0 {
 			return b.structValue(a, depth)
@@ -219,7 +235,7 @@ func isStruct(a *ssa.Alloc) bool {
 }
 
 // choice returns a value that may be any of vs.
-func (b *funcBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
 	out := &ir.Value{Kind: ir.ValueChoice}
 	seen := map[ssa.Value]bool{}
 	for _, v := range vs {
@@ -251,7 +267,7 @@ func (b *funcBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
 	return out
 }
 
-func (b *funcBuilder) extract(v *ssa.Extract, depth int) *ir.Value {
+func (b *valueBuilder) extract(v *ssa.Extract, depth int) *ir.Value {
 	switch t := v.Tuple.(type) {
 	case *ssa.Call:
 		if out := b.contextCall(t, depth); out != nil {
@@ -274,7 +290,7 @@ func (b *funcBuilder) extract(v *ssa.Extract, depth int) *ir.Value {
 	return &ir.Value{}
 }
 
-func (b *funcBuilder) callValue(v *ssa.Call, depth int) *ir.Value {
+func (b *valueBuilder) callValue(v *ssa.Call, depth int) *ir.Value {
 	if out := b.contextCall(v, depth); out != nil {
 		return out
 	}
@@ -286,7 +302,7 @@ func (b *funcBuilder) callValue(v *ssa.Call, depth int) *ir.Value {
 
 // contextCall models package context: WithValue and Value carry a handle, and the
 // other With functions return their argument.
-func (b *funcBuilder) contextCall(v *ssa.Call, depth int) *ir.Value {
+func (b *valueBuilder) contextCall(v *ssa.Call, depth int) *ir.Value {
 	c := v.Call
 	if c.IsInvoke() {
 		if c.Method.Name() == "Value" && IsContext(c.Value.Type()) {
@@ -322,25 +338,11 @@ func Children(v *ir.Value) []*ir.Value {
 }
 
 // structValue describes the struct a by the values stored in its fields.
-func (b *funcBuilder) structValue(a *ssa.Alloc, depth int) *ir.Value {
+func (b *valueBuilder) structValue(a *ssa.Alloc, depth int) *ir.Value {
 	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.QualifiedName(a.Type())}
 	for _, f := range b.fieldStores[a] {
 		out.Names = append(out.Names, f.name)
 		out.Of = append(out.Of, b.value(f.value, depth))
 	}
 	return out
-}
-
-// baseAlloc returns the local variable that v is, or is an element of, or nil.
-func baseAlloc(v ssa.Value) *ssa.Alloc {
-	if i, ok := v.(*ssa.IndexAddr); ok {
-		v = i.X
-	}
-	return allocOf(v)
-}
-
-// allocOf returns v if it is a local variable, or nil.
-func allocOf(v ssa.Value) *ssa.Alloc {
-	a, _ := v.(*ssa.Alloc)
-	return a
 }

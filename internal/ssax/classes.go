@@ -9,19 +9,14 @@ import (
 // Classifier assigns catalog classes, such as transaction, pool or message, to
 // types. It caches its results and is not safe for concurrent use.
 type Classifier struct {
-	Cat  *catalog.Catalog
-	memo map[types.Type]catalog.Class
-	// holdsHandle caches whether a type can hold a handle or a function.
-	holdsHandle map[types.Type]bool
-	// Data caches whether a type is plain data.
-	Data map[types.Type]bool
-	// Envelopes holds the user-defined structs that carry messages through channels.
-	Envelopes map[*types.Named]*Envelope
+	cat         *catalog.Catalog
+	memo        map[types.Type]catalog.Class
+	holdsHandle map[types.Type]bool // cache of MayHoldHandle
 }
 
 // NewClassifier returns a classifier for the types in cat.
 func NewClassifier(cat *catalog.Catalog) *Classifier {
-	return &Classifier{Cat: cat, memo: map[types.Type]catalog.Class{}, holdsHandle: map[types.Type]bool{}, Data: map[types.Type]bool{}, Envelopes: map[*types.Named]*Envelope{}}
+	return &Classifier{cat: cat, memo: map[types.Type]catalog.Class{}, holdsHandle: map[types.Type]bool{}}
 }
 
 // Of returns the class of t, or "" if it has none.
@@ -48,7 +43,7 @@ func (c *Classifier) compute(t types.Type) catalog.Class {
 		return catalog.Message
 	}
 	if ok && n.Obj().Pkg() != nil {
-		if e, ok := c.Cat.Type(n.Obj().Pkg().Path(), n.Obj().Name()); ok {
+		if e, ok := c.cat.Type(n.Obj().Pkg().Path(), n.Obj().Name()); ok {
 			return e.Class
 		}
 	}
@@ -195,7 +190,7 @@ func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
 	if cl := c.Of(t); cl != "" && cl != catalog.Message {
 		return true
 	}
-	if n, ok := types.Unalias(t).(*types.Named); ok && n.Obj().Pkg() != nil && c.Cat.HasPackage(n.Obj().Pkg().Path()) {
+	if n, ok := types.Unalias(t).(*types.Named); ok && n.Obj().Pkg() != nil && c.cat.HasPackage(n.Obj().Pkg().Path()) {
 		return c.Of(t) != catalog.Message
 	}
 	switch u := t.Underlying().(type) {
@@ -219,18 +214,6 @@ func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
 		}
 	}
 	return false
-}
-
-// Deliveries change their type on the way: a client turns what a library gives it
-// into messages of its own and hands these on through a channel, a consumer wraps
-// each in a task for its workers. What is taken from a channel of such a type is a
-// delivery, like what the library gives. It is told by the type, so that who makes
-// the channel, and where it is kept, need not be known.
-
-// Envelope describes a user-defined struct that carries messages through a channel.
-type Envelope struct {
-	Broker  string
-	Senders []string
 }
 
 // IsBool reports whether the underlying type of t is bool.

@@ -17,23 +17,41 @@ import (
 // lineageBuilder computes the lineage of the values of one function. It treats
 // memory flow-insensitively and gives each query a budget.
 type lineageBuilder struct {
-	b       *funcBuilder
+	*funcIndex
+	texts *textEvaluator
+
 	memo    map[ssa.Value]*ir.Lineage
 	pending map[ssa.Value]bool
 	// cycles counts the cyclic dependences encountered. A result that involves one is
 	// not cached.
 	cycles, budget int
+
+	// out receives the closures, deltas and assignments that lineages refer to.
+	// The maps hold their indices.
+	out           *ir.Func
+	closures      map[*ssa.MakeClosure]int
+	deltas        map[ssa.Value]int
+	assigns       map[ssa.Instruction]int
+	pendingDeltas []pendingDelta
+}
+
+func newLineageBuilder(ix *funcIndex, texts *textEvaluator, out *ir.Func) *lineageBuilder {
+	return &lineageBuilder{
+		funcIndex: ix,
+		texts:     texts,
+		memo:      map[ssa.Value]*ir.Lineage{},
+		pending:   map[ssa.Value]bool{},
+		out:       out,
+		closures:  map[*ssa.MakeClosure]int{},
+		deltas:    map[ssa.Value]int{},
+		assigns:   map[ssa.Instruction]int{},
+	}
 }
 
 const deriveBudget = 400
 
-func newLineageBuilder(b *funcBuilder) *lineageBuilder {
-	return &lineageBuilder{b: b, memo: map[ssa.Value]*ir.Lineage{}, pending: map[ssa.Value]bool{}}
-}
-
 // lineage returns the lineage of v, or nil if v carries no data.
-func (b *funcBuilder) lineage(v ssa.Value) *ir.Lineage {
-	d := b.from
+func (d *lineageBuilder) lineage(v ssa.Value) *ir.Lineage {
 	d.budget = deriveBudget
 	if o := d.of(v); !o.IsEmpty() {
 		d.memo[v] = o
@@ -42,11 +60,11 @@ func (b *funcBuilder) lineage(v ssa.Value) *ir.Lineage {
 	return nil
 }
 
-func (b *funcBuilder) lineages(vs []ssa.Value) []*ir.Lineage {
+func (d *lineageBuilder) lineages(vs []ssa.Value) []*ir.Lineage {
 	out := make([]*ir.Lineage, len(vs))
 	known := false
 	for i, v := range vs {
-		out[i] = b.lineage(v)
+		out[i] = d.lineage(v)
 		known = known || out[i] != nil
 	}
 	if !known {
@@ -56,7 +74,7 @@ func (b *funcBuilder) lineages(vs []ssa.Value) []*ir.Lineage {
 }
 
 func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
-	if v == nil || d.b.hasNoLineage(v.Type()) {
+	if v == nil || d.types.hasNoLineage(v.Type()) {
 		return nil
 	}
 	if got, ok := d.memo[v]; ok {
@@ -81,30 +99,16 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 	return out
 }
 
-// hasNoLineage reports whether t is a context, error, handle or function type, none
-// of which carries data.
-func (b *funcBuilder) hasNoLineage(t types.Type) bool {
-	if IsContext(t) || ssax.IsError(t) {
-		return true
-	}
-	switch b.classes.Of(t) {
-	case catalog.Pool, catalog.Tx, catalog.Either, catalog.Producer:
-		return true
-	}
-	_, ok := t.Underlying().(*types.Signature)
-	return ok
-}
-
 func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
 	switch v := v.(type) {
 	case *ssa.Const:
 		return constLineage(v)
 	case *ssa.Parameter:
-		return d.b.paramLineage(v)
+		return d.paramLineage(v)
 	case *ssa.FreeVar:
-		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefFree, Index: d.b.freeIndex(v)}}}
+		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefFree, Index: d.freeIndex(v)}}}
 	case *ssa.Global:
-		return d.b.globalLineage(v)
+		return d.globalLineage(v)
 	case *ssa.Call:
 		return d.call(v, 0)
 	case *ssa.Extract:
@@ -137,7 +141,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		}
 		return d.withComparedConsts(v, d.union([]ssa.Value{v.X, v.Y}).Flatten())
 	case *ssa.UnOp:
-		if v.Op == token.ARROW && d.b.isMessageChan(v.X.Type()) {
+		if v.Op == token.ARROW && d.types.isMessageChan(v.X.Type()) {
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
 		return d.of(v.X)
@@ -214,7 +218,7 @@ func (d *lineageBuilder) mapLiteral(v *ssa.MakeMap) *ir.Lineage {
 	for _, r := range *v.Referrers() {
 		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == v {
 			if c, ok := u.Key.(*ssa.Const); ok && !strings.ContainsAny(ssax.ConstValue(c).Name, " {};=.:") {
-				out.AddField(ssax.ConstValue(c).Name, d.of(u.Value), d.b.recordAssign(u, "", ssax.ConstValue(c).Name, u.Value))
+				out.AddField(ssax.ConstValue(c).Name, d.of(u.Value), d.recordAssign(u, "", ssax.ConstValue(c).Name, u.Value))
 			} else {
 				out.Add(d.of(u.Value).Flatten())
 			}
@@ -229,7 +233,7 @@ func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 		if s.Dir == types.SendOnly {
 			continue
 		}
-		if d.b.isMessageChan(s.Chan.Type()) {
+		if d.types.isMessageChan(s.Chan.Type()) {
 			out.Sources |= ir.FromMessage
 		} else {
 			out.Add(d.of(s.Chan))
@@ -238,41 +242,16 @@ func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 	return out
 }
 
-// isMessageChan reports whether t is a channel of messages or envelopes.
-func (b *funcBuilder) isMessageChan(t types.Type) bool {
-	c, ok := t.Underlying().(*types.Chan)
-	if ok {
-		_, ok = deliveryOf(b.classes, c.Elem())
-	}
-	return ok
-}
-
 // alloc returns the lineage of the contents of a local variable.
 func (d *lineageBuilder) alloc(a *ssa.Alloc) *ir.Lineage {
 	out := &ir.Lineage{}
-	for _, v := range d.b.stores[a] {
-		if c, ok := v.(*ssa.Const); ok && c.Value == nil && len(d.b.stores[a]) > 1 {
+	for _, v := range d.stores[a] {
+		if c, ok := v.(*ssa.Const); ok && c.Value == nil && len(d.stores[a]) > 1 {
 			continue
 		}
 		out.Add(d.of(v))
 	}
 	return out
-}
-
-// markReceive records in n whether the channel type t yields messages or timer
-// ticks.
-func markReceive(n *ir.Node, b *funcBuilder, t types.Type) {
-	if b.isMessageChan(t) {
-		n.Delivery = true
-		elem := t.Underlying().(*types.Chan).Elem()
-		n.Broker, _ = deliveryOf(b.classes, elem)
-		if envelopeOf(b.classes, elem) != nil {
-			n.Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
-		}
-	}
-	if c, ok := t.Underlying().(*types.Chan); ok && ssax.IsTime(c.Elem()) {
-		n.WaitsOnTimer = true
-	}
 }
 
 // call returns the lineage of one result of a call.
@@ -284,7 +263,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	if _, ok := c.Value.(*ssa.Builtin); ok {
 		return d.union(c.Args)
 	}
-	if e := d.b.entryOf(c); e != nil {
+	if e := d.entries.of(c); e != nil {
 		switch e.Kind {
 		case catalog.Read, catalog.SQL, catalog.Dedupe, catalog.Recall, catalog.Script:
 			out := &ir.Lineage{Sources: ir.FromStored}
@@ -307,81 +286,79 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		}
 		return d.withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
 	}
-	return d.withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.b.nodeID(v), Result: result}}})
+	return d.withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
 }
 
 // paramLineage returns the lineage of v. A parameter of a message type always
 // derives from the message.
-func (b *funcBuilder) paramLineage(v *ssa.Parameter) *ir.Lineage {
-	i := b.paramIndex(v)
+func (d *lineageBuilder) paramLineage(v *ssa.Parameter) *ir.Lineage {
+	i := d.paramIndex(v)
 	out := &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefParam, Index: i}}}
-	if b.classes.Of(v.Type()) == catalog.Message {
+	if d.types.Of(v.Type()) == catalog.Message {
 		out.Sources = ir.FromMessage
 	}
 	return out
 }
 
 // closureIndex returns the index of m in Func.Closures, adding it if necessary.
-func (b *funcBuilder) closureIndex(m *ssa.MakeClosure) int {
-	i, ok := b.closures[m]
+func (d *lineageBuilder) closureIndex(m *ssa.MakeClosure) int {
+	i, ok := d.closures[m]
 	if !ok {
-		i = len(b.out.Closures)
-		b.closures[m] = i
-		b.out.Closures = append(b.out.Closures, ir.Closure{Symbol: ssax.FuncSymbol(m.Fn.(*ssa.Function))})
+		i = len(d.out.Closures)
+		d.closures[m] = i
+		d.out.Closures = append(d.out.Closures, ir.Closure{Symbol: ssax.FuncSymbol(m.Fn.(*ssa.Function))})
 	}
 	return i
 }
 
 // recordOutflows records the data that leaves the function through results,
 // parameters, captured variables and closures.
-func (b *funcBuilder) recordOutflows() {
-	for _, block := range b.fn.Blocks {
+func (d *lineageBuilder) recordOutflows() {
+	for _, block := range d.fn.Blocks {
 		for _, instr := range block.Instrs {
 			switch i := instr.(type) {
 			case *ssa.MakeClosure:
-				at := b.closureIndex(i)
-				from := b.lineages(i.Bindings)
+				at := d.closureIndex(i)
+				from := d.lineages(i.Bindings)
 				for k, v := range i.Bindings {
 					if t := ssax.Deref(v.Type()); k < len(from) && (ssax.IsError(t) || strings.HasSuffix(ssax.TypeName(t), "Logger")) {
 						from[k] = nil // how something went is no data, nor what was told of it
 					}
 				}
-				b.out.Closures[at].Captures = from
-			case *ssa.Store:
-				b.recordStore(i)
+				d.out.Closures[at].Captures = from
 			case *ssa.Return:
-				b.returnFlow(i.Results)
+				d.returnFlow(i.Results)
 			}
 		}
 	}
-	b.out.ParamWrites = b.paramWrites(b.fn.Params)
-	for i, v := range b.fn.FreeVars {
+	d.out.ParamWrites = d.paramWrites(d.fn.Params)
+	for i, v := range d.fn.FreeVars {
 		out := &ir.Lineage{}
 		for _, x := range ssax.StoredValues(v) {
-			out.Add(b.lineage(x))
+			out.Add(d.lineage(x))
 		}
-		b.from.addMutations(v, out)
-		b.out.FreeWrites = setLineage(b.out.FreeWrites, i, out)
+		d.addMutations(v, out)
+		d.out.FreeWrites = setLineage(d.out.FreeWrites, i, out)
 	}
 }
 
-func (b *funcBuilder) returnFlow(results []ssa.Value) {
-	for i, o := range b.lineages(results) {
-		if o != nil && i < len(b.out.ResultLineage) && b.out.ResultLineage[i] != nil {
-			both := b.out.ResultLineage[i].Clone()
+func (d *lineageBuilder) returnFlow(results []ssa.Value) {
+	for i, o := range d.lineages(results) {
+		if o != nil && i < len(d.out.ResultLineage) && d.out.ResultLineage[i] != nil {
+			both := d.out.ResultLineage[i].Clone()
 			both.Add(o)
 			o = both
 		}
-		b.out.ResultLineage = setLineage(b.out.ResultLineage, i, o)
+		d.out.ResultLineage = setLineage(d.out.ResultLineage, i, o)
 	}
 }
 
-func (b *funcBuilder) paramWrites(params []*ssa.Parameter) []*ir.Lineage {
+func (d *lineageBuilder) paramWrites(params []*ssa.Parameter) []*ir.Lineage {
 	var list []*ir.Lineage
 	for i, v := range params {
 		out := &ir.Lineage{}
-		b.lineage(v)
-		b.from.addMutations(v, out)
+		d.lineage(v)
+		d.addMutations(v, out)
 		list = setLineage(list, i, out)
 	}
 	return list
@@ -441,7 +418,7 @@ func isLookupByID(name string, by, found types.Type) bool {
 
 // addRead adds a reference to call i if it reads from a store.
 func (d *lineageBuilder) addRead(i ssa.CallInstruction, bits ir.Sources, out *ir.Lineage) {
-	if id, ok := d.b.ids[i]; ok && bits.Has(ir.FromStored) {
+	if id, ok := d.ids[i]; ok && bits.Has(ir.FromStored) {
 		out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: id})
 	}
 }
