@@ -82,9 +82,9 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
 			pkgs = append(pkgs, byPath[p.Path])
 		}
 	}
-	beside := fix.ByFile(pkgs)
+	beside, module := fix.ByFile(pkgs), &fix.Module{Packages: pkgs, Complete: true}
 	for _, p := range pkgs {
-		p.Beside = beside
+		p.Beside, p.Module = beside, module
 	}
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {

@@ -3,46 +3,75 @@ package publishoutsidetx
 import (
 	"go/ast"
 	"go/token"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// Fix stores the event, or the job, in the transaction of the change, where the module
-// has something to store it with and the transaction is at hand: in its place if that
-// is still open, else above the commit.
+const (
+	storeByHand = "store the event in the transaction of the change by hand"
+	passTx      = "pass one transaction to both the write and the outbox"
+)
+
+// Fix stores the event or job in the transaction of the change.
+//
+// It first finds the calls that can replace the publish (see row), then a place for the
+// call: where the publish stands, above the commit, at the end of the transaction's
+// function literal, or in a new transaction. Both steps add what they cannot prove to a
+// review, which decides whether the fix is safe, unsafe or declined.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	job, half := p.Site(f.Pos), otherHalf(p, f)
+	var rows []*row
+	switch {
+	case job == nil:
+	case f.Category == outsideTx:
+		rows = selfRows(job)
+	default:
+		rows = rowsOf(job)
+	}
+	var results []finding.Fix
+	for _, r := range rows {
+		results = append(results, r.offer(f.Category, half)...)
+	}
+	if len(fix.Offered(results)) == 0 && f.Category == outsideTx && len(f.Flow) == 2 {
+		results = slices.Concat(results, throughTx(job), throughTx(half))
+	}
+	switch {
+	case len(fix.Offered(results)) > 1:
+		return fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
+	case len(results) > 0 && f.Evidence == finding.ByName:
+		return fix.Assuming(results, "the calls recognized only by name do write and publish")
+	case len(results) > 0:
+		return results
+	case len(rows) > 0 || f.Category == outsideTx:
+		return fix.Decline("no transaction that can store the event is available here", passTx)
+	case len(p.Outbox.Writers) == 0:
+		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox`, or name yours under outbox.functions in .deliverylint.yml")
+	}
+	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand)
+}
+
+// otherHalf returns the write or commit that a finding pairs with its site, or nil if
+// that is not a call in the same file.
+func otherHalf(p *fix.Package, f *finding.Finding) *fix.Site {
 	if len(f.Flow) != 2 || f.Flow[0].Pos.Filename != f.Flow[1].Pos.Filename {
 		return nil
 	}
-	other := f.Flow[0].Pos
-	if samePlace(other, f.Pos) {
-		other = f.Flow[1].Pos
+	if samePlace(f.Flow[0].Pos, f.Pos) {
+		return p.Site(f.Flow[1].Pos)
 	}
-	job, half := p.Site(f.Pos), p.Site(other)
-	if job == nil || half == nil {
-		return anyThroughTx(f.Category, job, half)
-	}
-	rows := rowsOf(job)
-	if f.Category == outsideTx {
-		rows = selfRows(job)
-	}
-	var offers []finding.Fix
-	for _, r := range rows {
-		offers = append(offers, r.offer(f.Category, half)...)
-	}
-	if len(offers) == 0 {
-		offers = anyThroughTx(f.Category, job, half)
-	}
-	if len(offers) != 1 { // which of several is meant, the code doesn't tell
-		return nil
-	}
-	return offers
+	return p.Site(f.Flow[0].Pos)
 }
 
+// offer returns the fix that stores r together with the change half. It returns nil if
+// there is no transaction that r accepts.
 func (r *row) offer(category string, half *fix.Site) []finding.Fix {
-	if r.Body() != half.Body() {
-		return nil
+	switch {
+	case half == nil || r.Body() != half.Body():
+		return fix.Decline("the change and the event are in different functions", passTx)
+	case formOf(r.Site) == nil:
+		return fix.Decline("the result of the call is used for more than an error check", storeByHand)
 	}
 	run := literalOf(half.Call)
 	switch {
@@ -63,7 +92,7 @@ func (r *row) offer(category string, half *fix.Site) []finding.Fix {
 	case category == dualWrite:
 		return r.together(half)
 	}
-	return nil
+	return fix.Decline("the publish comes before the write", storeByHand)
 }
 
 // commitBetween is the commit, of the transaction that the function ends, that stands

@@ -16,7 +16,7 @@ func helperRows(job *fix.Site) (rows []*row) {
 		return nil
 	}
 	fn, ok := job.Info.Defs[decl.Name].(*types.Func)
-	if !ok || fn.Signature().TypeParams().Len() > 0 || fn.Signature().Variadic() || !onlyError(fn.Signature().Results()) || uses(job.Package, fn) != 1 {
+	if !ok || fn.Signature().TypeParams().Len() > 0 || fn.Signature().Variadic() || !onlyError(fn.Signature().Results()) || job.Module.Uses(fn) != 1 {
 		return nil
 	}
 	for _, inner := range publishesIn(job, decl) {
@@ -43,6 +43,12 @@ func helperRow(job *fix.Site, decl *ast.FuncDecl, inner *row, first bool) *row {
 		return nil
 	}
 	r := &row{Site: job, message: inner.message, tx: inner.tx, wrap: "%s", way: inner.way}
+	r.review = func(db fix.Origin) review {
+		v := inner.review(db)
+		v.errorBranch(inner, form.check)
+		v.assume(decl.Name.Name + " can run before the commit and has no callers in tests or behind build tags")
+		return v
+	}
 	r.also = func(e *fix.Edits) {
 		text, ok := inner.call(e, at)
 		if !ok {
@@ -88,17 +94,6 @@ func publishesIn(job *fix.Site, decl *ast.FuncDecl) (found []*row) {
 		return nil
 	}
 	return found
-}
-
-// uses counts the places of a package that name a function.
-func uses(p *fix.Package, fn *types.Func) int {
-	n := 0
-	for _, obj := range p.Info.Uses {
-		if obj == types.Object(fn) {
-			n++
-		}
-	}
-	return n
 }
 
 // isParam reports whether something is a parameter of a function.

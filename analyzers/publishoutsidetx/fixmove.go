@@ -111,7 +111,9 @@ func (m *move) makes(s ast.Stmt, need map[types.Object]bool) bool {
 func (m *move) apart(need map[types.Object]bool) bool {
 	for i, s := range m.stmts {
 		_, check := s.(*ast.IfStmt)
-		if check && (i == 0 || m.r.CheckAt(m.stmts, i) == nil) || !m.r.quiet(s, nil) || !check && leaves(s) {
+		c := m.r.CheckAt(m.stmts, i)
+		// A break or continue would skip the commit.
+		if check && (i == 0 || c == nil || c.End != nil && !c.Returns()) || !m.r.quiet(s, nil) || !check && leaves(s) {
 			return false
 		}
 	}
@@ -119,8 +121,8 @@ func (m *move) apart(need map[types.Object]bool) bool {
 		if leaves(s) {
 			return false
 		}
-		for obj := range need {
-			if !fix.IsError(obj.Type()) && !m.r.Keeps([]ast.Stmt{s}, ast.NewIdent(obj.Name())) {
+		for _, obj := range m.r.modified(s) {
+			if need[obj] && !fix.IsError(obj.Type()) {
 				return false
 			}
 		}
@@ -189,9 +191,14 @@ func (m *move) lines(at *place, e *fix.Edits, space string, fails exits) (string
 	if !ok {
 		return "", false
 	}
+	at.review.reorders(m)
 	var parts []string
-	for _, s := range m.stmts {
-		part := m.r.Rewritten(s, func(in *fix.Edits) { m.returns(in, s, fails) })
+	for i, s := range m.stmts {
+		part := m.r.Rewritten(s, func(in *fix.Edits) {
+			if c := m.r.CheckAt(m.stmts, i); c != nil && c.Returns() {
+				m.r.leave(in, c, m.r.Source(c.If.Cond.(*ast.BinaryExpr).X), fails)
+			}
+		})
 		parts = append(parts, taken(part, e, s))
 	}
 	parts = append(parts, m.publish(e, text, fails)...)
@@ -251,14 +258,4 @@ func (m *move) inside() *form {
 	f := *m.form
 	f.apart = m.direct() && f.last > f.first
 	return &f
-}
-
-// returns makes the returns of a statement those of the function that it moves to.
-func (m *move) returns(in *fix.Edits, s ast.Stmt, fails exits) {
-	ast.Inspect(s, func(n ast.Node) bool {
-		if ret, ok := n.(*ast.ReturnStmt); ok {
-			m.r.exit(in, ret, "err", fails)
-		}
-		return true
-	})
 }

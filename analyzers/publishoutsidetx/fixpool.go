@@ -1,30 +1,21 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// anyThroughTx does so with what is outside of the other's transaction: the change, or what
-// stores the event.
-func anyThroughTx(category string, halves ...*fix.Site) (offers []finding.Fix) {
-	for _, s := range halves {
-		if s != nil && category == outsideTx {
-			offers = append(offers, throughTx(s)...)
-		}
-	}
-	if len(offers) != 1 {
-		return nil
-	}
-	return offers
-}
-
 // throughTx makes a call of a pool one of the transaction that is open where it stands: the
 // one that a literal is given to run in, or the one that the function has begun.
 func throughTx(s *fix.Site) []finding.Fix {
+	if s == nil {
+		return nil
+	}
 	fn, sel := s.Method(s.Call)
 	if fn == nil || !fix.Plain(sel.X) || !begins(s.Info.TypeOf(sel.X)) {
 		return nil
@@ -34,9 +25,9 @@ func throughTx(s *fix.Site) []finding.Fix {
 		case *ast.FuncDecl:
 			return throughNamed(s, sel, openTx(s, sel))
 		case *ast.FuncLit:
-			if tx := givenTx(s, n, sel); tx != "" {
-				return throughNamed(s, sel, tx)
-			}
+			return throughNamed(s, sel, cmp.Or(givenTx(s, n, sel), openTx(s, sel)))
+		case *ast.GoStmt, *ast.DeferStmt:
+			return fix.Decline("the call may run after the transaction has ended", storeByHand)
 		}
 	}
 	return nil
@@ -48,7 +39,16 @@ func throughNamed(s *fix.Site, sel *ast.SelectorExpr, tx string) []finding.Fix {
 	}
 	e := s.Edits()
 	e.Replace(sel.X, tx)
-	return e.Offer("use the transaction that is open here")
+	var v review
+	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, s.Module.OriginOf(s.Object(tx, s.Call.Pos()))))
+	v.joinsTx(s)
+	if f := formOf(s); f == nil || f.returned == nil && (f.check == nil || !f.check.Returns()) {
+		v.assume("a failure of this statement may abort the transaction")
+	}
+	if !strings.Contains(sel.Sel.Name, "Exec") {
+		v.assume("the statement's results are read before the transaction is used again")
+	}
+	return v.offer(e, "use the transaction that is open here")
 }
 
 // openTx is the one transaction that the function ends, if it is begun above the call and

@@ -2,6 +2,7 @@ package publishoutsidetx
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -21,6 +22,8 @@ func (r *row) quiet(s ast.Stmt, but *ast.CallExpr) bool {
 			if g, is := n.(*ast.GoStmt); !is || g.Call != but {
 				ok = false
 			}
+		case *ast.UnaryExpr:
+			ok = ok && n.Op != token.ARROW
 		case *ast.CallExpr:
 			ok = ok && (n == but || r.quietCall(n))
 		}
@@ -55,6 +58,80 @@ func (r *row) quietCall(call *ast.CallExpr) bool {
 		}
 	}
 	return sig.Recv() == nil
+}
+
+// onlyLogs reports whether a statement is a call of a logger without other effects.
+func (r *row) onlyLogs(s ast.Stmt) bool {
+	stmt, ok := s.(*ast.ExprStmt)
+	if !ok {
+		return false
+	}
+	call, ok := stmt.X.(*ast.CallExpr)
+	return ok && r.isLog(call) && r.quiet(s, nil) && !r.mayMutate(s)
+}
+
+func (r *row) isLog(call *ast.CallExpr) bool {
+	fn, ok := typeutil.Callee(r.Info, call).(*types.Func)
+	return ok && fn.Pkg() != nil && (fn.Pkg().Path() == "log" || !r.declared(fn) && logs(fn.Pkg().Path()))
+}
+
+// modified returns the existing variables that a statement assigns, in whole or in part,
+// or takes the address of.
+func (r *row) modified(s ast.Stmt) []types.Object {
+	var out []types.Object
+	var add func(x ast.Expr)
+	add = func(x ast.Expr) {
+		switch x := ast.Unparen(x).(type) {
+		case *ast.SelectorExpr:
+			add(x.X)
+		case *ast.IndexExpr:
+			add(x.X)
+		case *ast.StarExpr:
+			add(x.X)
+		case *ast.Ident:
+			if obj := r.Info.Uses[x]; obj != nil {
+				out = append(out, obj)
+			}
+		}
+	}
+	for n := range ast.Preorder(s) {
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			for _, lhs := range n.Lhs {
+				add(lhs)
+			}
+		case *ast.IncDecStmt:
+			add(n.X)
+		case *ast.UnaryExpr:
+			if n.Op == token.AND {
+				add(n.X)
+			}
+		}
+	}
+	return out
+}
+
+// mayMutate reports whether a quiet statement may change memory, errors aside. Only the
+// standard library, loggers and conversions to text are trusted with a reference.
+func (r *row) mayMutate(s ast.Stmt) bool {
+	isReference := func(x ast.Expr) bool {
+		_, basic := r.Info.TypeOf(x).Underlying().(*types.Basic)
+		return !basic
+	}
+	for n := range ast.Preorder(s) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || call == r.Call || r.isLog(call) {
+			continue
+		}
+		fn, ok := typeutil.Callee(r.Info, call).(*types.Func)
+		if !ok || asText(fn) || !r.declared(fn) && !strings.Contains(fn.Pkg().Path(), ".") {
+			continue
+		}
+		if fn.Signature().Recv() != nil || slices.ContainsFunc(call.Args, isReference) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(r.modified(s), func(obj types.Object) bool { return !fix.IsError(obj.Type()) })
 }
 
 // asText: a value as a string or as bytes, which is its own.

@@ -29,6 +29,10 @@ func rollsBack(s *fix.Site, tx *ast.Ident) bool {
 // function that is named for it.
 func undoes(s *fix.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 	calls, mentions, sure := false, false, true
+	for _, arg := range d.Call.Args {
+		sure = sure && onlyResults(s, arg)
+	}
+	onPanic := map[ast.Node]bool{}
 	ast.Inspect(d, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.CallExpr:
@@ -39,8 +43,9 @@ func undoes(s *fix.Site, d *ast.DeferStmt, tx *ast.Ident) bool {
 			mentions = mentions || s.Info.Uses[n] == s.Info.Uses[tx]
 		case *ast.IfStmt:
 			sure = sure && onlyResults(s, n.Cond)
+			onPanic[n.Body] = fix.Mentions(d, "recover") && !s.MentionsError(n.Cond)
 		}
-		return true
+		return !onPanic[n]
 	})
 	return calls && mentions && sure
 }

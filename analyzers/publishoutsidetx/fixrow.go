@@ -1,8 +1,10 @@
 package publishoutsidetx
 
 import (
+	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
@@ -28,14 +30,25 @@ type row struct {
 	call func(e *fix.Edits, at *place) (string, bool)
 	// also is what else changes, nil for nothing.
 	also func(e *fix.Edits)
+	// review checks that the row is delivered if it is stored in the database db.
+	review func(db fix.Origin) review
 }
 
-// offered is the fix with these edits.
-func (r *row) offered(e *fix.Edits, where string) []finding.Fix {
+// offered completes the edits and the review of the fix that stores the row at a place.
+func (r *row) offered(e *fix.Edits, at *place, where string) []finding.Fix {
 	if r.also != nil {
 		r.also(e)
 	}
-	return e.Offer(r.message + where)
+	if at.db == (fix.Origin{}) {
+		at.db = poolBehind(r.Module, r.Module.OriginOf(at.Object(at.tx, at.pos)))
+	}
+	v := r.review(at.db)
+	if r.way != fix.ByParam {
+		v.assume("the outbox function finds this transaction in its context or receiver")
+	}
+	v.errorBranch(r, formOf(r.Site).check)
+	v.add(at.review)
+	return v.offer(e, r.message+where)
 }
 
 // place is where a row is stored: names are looked up at pos, tx and ctx are the
@@ -47,6 +60,10 @@ type place struct {
 	// params are those of the literal that runs in the transaction: what is made on it
 	// comes from there.
 	params []*types.Var
+	// db is the pool of the transaction.
+	db fix.Origin
+	// review holds what was not proved about storing the row here.
+	review review
 }
 
 // rowsOf are the calls that may take the place of a publish, which may be in a function
@@ -63,9 +80,6 @@ func rowsOf(job *fix.Site) []*row {
 func directRows(job *fix.Site) []*row {
 	if r := twinRow(job); r != nil {
 		return []*row{r}
-	}
-	if job.Outbox == nil {
-		return nil
 	}
 	var rows []*row
 	near := 0
@@ -104,7 +118,7 @@ func shared(a, b string) int {
 func writerRow(job *fix.Site, w fix.Writer, fn *types.Func) *row {
 	sig := fn.Signature()
 	from, ok := job.Info.TypeOf(job.Call.Fun).(*types.Signature)
-	if !ok || sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0 || !onlyError(sig.Results()) {
+	if !ok || sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0 || !onlyError(sig.Results()) || spreadsTuple(job) {
 		return nil
 	}
 	r := &row{Site: job, message: "store the event in the transaction: " + fn.Name(), wrap: "%s", way: w.Way}
@@ -114,10 +128,21 @@ func writerRow(job *fix.Site, w fix.Writer, fn *types.Func) *row {
 	}
 	want, have := besides(sig, skip), besides(from, -1)
 	args := func(at *place) (string, bool) { return r.args(at, sig, skip, have) }
-	if !alike(sig, from, want, have) {
+	params := map[int]int{}
+	r.review = replacement{job, w, fn, params}.review
+	if alike(sig, from, want, have) {
+		for i := range have {
+			params[have[i]] = want[i]
+		}
+	} else {
 		given, ok := r.byRole(sig, from, want, have)
 		if !ok {
 			return nil
+		}
+		for _, param := range want {
+			if i := slices.Index(job.Call.Args, given[param]); i >= 0 {
+				params[i] = param
+			}
 		}
 		args = func(at *place) (string, bool) { return r.with(at, sig, skip, given) }
 	}
@@ -135,23 +160,22 @@ func writerRow(job *fix.Site, w fix.Writer, fn *types.Func) *row {
 // selfRows are the calls of the writer that stores a row already, with the transaction
 // for what it is given now.
 func selfRows(job *fix.Site) []*row {
-	if job.Outbox == nil {
-		return nil
-	}
 	var rows []*row
 	for _, w := range job.Outbox.Writers {
 		fn := job.Func(w)
-		if fn == nil || !calls(job, fn) {
+		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
 			continue
 		}
 		r := &row{Site: job, message: "store the event in the transaction of the change", wrap: "%s", way: w.Way}
 		if w.Way != fix.ByParam {
 			if r = writerRow(job, w, fn); r != nil {
+				r.review = storedThrough(job, "the outbox", nil)
 				rows = append(rows, r)
 			}
 			continue
 		}
 		r.tx = fn.Signature().Params().At(w.Tx).Type()
+		r.review = storedThrough(job, "the outbox", job.Call.Args[w.Tx])
 		r.call = func(_ *fix.Edits, at *place) (string, bool) {
 			text := job.Rewritten(job.Call, func(e *fix.Edits) {
 				for i, a := range job.Call.Args {
@@ -162,11 +186,28 @@ func selfRows(job *fix.Site) []*row {
 					}
 				}
 			})
-			return text, text != "" && w.Tx < len(job.Call.Args)
+			return text, text != ""
 		}
 		rows = append(rows, r)
 	}
 	return rows
+}
+
+// storedThrough returns the review of a row that job already writes to a store, through
+// handle. A nil handle is unknown.
+func storedThrough(job *fix.Site, store string, handle ast.Expr) func(fix.Origin) review {
+	return func(db fix.Origin) (v review) {
+		v.sameDatabase(store, databaseOf(job.Package, handle), db)
+		return v
+	}
+}
+
+// spreadsTuple reports whether a call has the form f(g()), where g has several results.
+func spreadsTuple(s *fix.Site) bool {
+	return slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool {
+		_, ok := s.Info.TypeOf(arg).(*types.Tuple)
+		return ok
+	})
 }
 
 // calls reports whether a call is one of a function, or of the method of an interface

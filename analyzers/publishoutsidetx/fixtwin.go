@@ -9,6 +9,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
+const (
+	riverPath = "github.com/riverqueue/river"
+	guePrefix = "github.com/vgarvardt/gue/"
+)
+
 // twin is the method that enqueues in a transaction, and where that stands among
 // its arguments.
 type twin struct {
@@ -20,9 +25,9 @@ type twin struct {
 func twinOf(fn *types.Func) (twin, bool) {
 	path, name := fn.Pkg().Path(), fn.Name()
 	switch {
-	case path == "github.com/riverqueue/river" && slices.Contains([]string{"Insert", "InsertMany", "InsertManyFast"}, name):
+	case path == riverPath && slices.Contains([]string{"Insert", "InsertMany", "InsertManyFast"}, name):
 		return twin{name + "Tx", 1}, true
-	case !strings.HasPrefix(path, "github.com/vgarvardt/gue/"):
+	case !strings.HasPrefix(path, guePrefix):
 	case name == "Enqueue" || name == "EnqueueBatch":
 		return twin{name + "Tx", 2}, true
 	case name == "EnqueueWithID":
@@ -48,7 +53,7 @@ func twinRow(job *fix.Site) *row {
 	if !ok || !isSig || !types.Identical(to.Signature().Results(), from.Results()) || to.Signature().Params().Len() <= t.at || len(job.Call.Args) != from.Params().Len() {
 		return nil
 	}
-	r := &row{Site: job, message: "enqueue in the transaction: " + t.name, blanks: -1}
+	r := &row{Site: job, message: "enqueue in the transaction: " + t.name, blanks: -1, review: storedThrough(job, "the job queue", sel.X)}
 	r.wrap, r.tx = adapted(job.File, to.Signature().Params().At(t.at).Type())
 	r.call = func(_ *fix.Edits, at *place) (string, bool) {
 		text := job.Rewritten(job.Call, func(e *fix.Edits) {
@@ -72,7 +77,7 @@ func twinRow(job *fix.Site) *row {
 // imports, and its type; any other is taken as it is.
 func adapted(f *fix.File, want types.Type) (wrap string, inner types.Type) {
 	named, ok := types.Unalias(want).(*types.Named)
-	if !ok || named.Obj().Pkg() == nil || !strings.HasPrefix(named.Obj().Pkg().Path(), "github.com/vgarvardt/gue/") {
+	if !ok || named.Obj().Pkg() == nil || !strings.HasPrefix(named.Obj().Pkg().Path(), guePrefix) {
 		return "%s", want
 	}
 	for _, spec := range f.Syntax.Imports {

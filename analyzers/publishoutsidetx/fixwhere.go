@@ -13,9 +13,6 @@ import (
 // there.
 func (r *row) inPlace(half *fix.Site) []finding.Fix {
 	f := formOf(r.Site)
-	if f == nil {
-		return nil
-	}
 	at := &place{File: r.File, pos: r.Call.Pos()}
 	if !at.open(r, r.Around, half) {
 		return nil
@@ -23,35 +20,70 @@ func (r *row) inPlace(half *fix.Site) []finding.Fix {
 	e := r.Edits()
 	fails, fallible := failing(e, r.Results())
 	text, ok := r.call(e, at)
-	if !ok || !fallible {
+	switch {
+	case !ok:
 		return nil
+	case !fallible:
+		return declineNoError()
 	}
+	addsReturn := f.returned == nil && (f.check == nil || !f.check.Returns())
+	if r.tx != nil && addsReturn {
+		if tx := ended(r.Site, r.tx); tx != nil && !rollsBack(r.Site, tx) {
+			return declineNoRollback(tx)
+		}
+	}
+	at.review.joinsTx(r.Site)
 	r.adapt(e, f, text, fails)
-	return r.offered(e, "")
+	return r.offered(e, at, "")
+}
+
+func declineNoError() []finding.Fix {
+	return fix.Decline("the function cannot return the error of storing the event", "move the transaction and the publish into a function that returns an error")
+}
+
+func declineNoRollback(tx *ast.Ident) []finding.Fix {
+	return fix.Decline("a new early return would leave the transaction open", "defer "+tx.Name+".Rollback right after the transaction begins")
+}
+
+func declineUnchecked() []finding.Fix {
+	return fix.Decline("the change is not followed by a plain error check that returns", storeByHand)
+}
+
+func declineMove() []finding.Fix {
+	return fix.Decline("the publish depends on code that runs after the change", "build the event before the commit and store it in the transaction")
 }
 
 // aboveCommit stores the row above the commit, where a failure rolls back.
 func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 	fn, sel := commit.Method(commit.Call)
 	list, first, last, check := commit.Checked()
-	if fn == nil || fn.Name() != "Commit" || check == nil || r.way != fix.ByParam {
+	if fn == nil || fn.Name() != "Commit" || list == nil || r.way != fix.ByParam {
 		return nil
 	}
 	tx, ok := sel.X.(*ast.Ident)
-	if !ok || !check.Returns() || !rollsBack(commit, tx) {
+	if !ok {
 		return nil
 	}
 	obj := r.Info.Uses[tx]
 	if obj == nil || !types.AssignableTo(obj.Type(), r.tx) || !seen(r.File, r.Body(), tx, list[first].Pos()) {
 		return nil
 	}
+	switch {
+	case check == nil || !check.Returns():
+		return declineUnchecked()
+	case !rollsBack(commit, tx):
+		return declineNoRollback(tx)
+	}
 	m := moveOf(r, list, last)
 	at := &place{File: r.File, pos: list[first].Pos(), tx: tx.Name}
 	at.ctx = at.context(r)
 	e := r.Edits()
 	fails, ok := failing(e, r.Results())
-	if m == nil || !ok || !m.known(at) {
-		return nil
+	switch {
+	case !ok:
+		return declineNoError()
+	case m == nil || !m.known(at):
+		return declineMove()
 	}
 	space := r.Line(list[first].Pos())
 	text, ok := m.lines(at, e, space, fails)
@@ -59,21 +91,28 @@ func (r *row) aboveCommit(commit *fix.Site) []finding.Fix {
 		return nil
 	}
 	e.Above(list[first], text)
-	return r.offered(e, ", above the commit")
+	return r.offered(e, at, ", above the commit")
 }
 
 // inLiteral stores the row at the end of the literal that runs in the transaction.
 func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 	list, _, i, check := run.Checked()
 	last, ok := endOf(lit)
-	if !ok || check == nil || !check.Returns() {
-		return nil
+	switch {
+	case !ok:
+		return fix.Decline("the transaction's function does not end by returning one error", storeByHand)
+	case check == nil || !check.Returns():
+		return declineUnchecked()
 	}
 	m := moveOf(r, list, i)
 	at := &place{File: r.File, pos: last.Pos()}
-	if m == nil || !at.given(r, lit) || !m.known(at) {
+	switch {
+	case !at.given(r, lit):
 		return nil
+	case m == nil || !m.known(at):
+		return declineMove()
 	}
+	at.review.earlyReturns(r, lit, last)
 	e := r.Edits()
 	sig, ok := r.Info.TypeOf(lit).(*types.Signature)
 	if !ok || !onlyError(sig.Results()) {
@@ -86,28 +125,16 @@ func (r *row) inLiteral(run *fix.Site, lit *ast.FuncLit) []finding.Fix {
 		return nil
 	}
 	m.putBefore(e, at, last, text, fails)
-	return r.offered(e, ", where the transaction is open")
+	return r.offered(e, at, ", where the transaction is open")
 }
 
-// endOf is the last statement of a literal, its only return that is no error's.
+// endOf returns the last statement of a literal if it returns one value.
 func endOf(lit *ast.FuncLit) (*ast.ReturnStmt, bool) {
 	if len(lit.Body.List) == 0 {
 		return nil, false
 	}
 	last, ok := lit.Body.List[len(lit.Body.List)-1].(*ast.ReturnStmt)
-	if !ok || len(last.Results) != 1 {
-		return nil, false
-	}
-	ast.Inspect(lit.Body, func(n ast.Node) bool {
-		if _, inner := n.(*ast.FuncLit); inner {
-			return false
-		}
-		if ret, is := n.(*ast.ReturnStmt); is && ret != last {
-			ok = ok && len(ret.Results) == 1 && !isNilLit(ret.Results[0])
-		}
-		return ok
-	})
-	return last, ok
+	return last, ok && len(last.Results) == 1
 }
 
 // putBefore puts lines before the return of a literal, whose result they follow.

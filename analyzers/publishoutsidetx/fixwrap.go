@@ -2,7 +2,6 @@ package publishoutsidetx
 
 import (
 	"go/ast"
-	"go/constant"
 	"go/token"
 	"go/types"
 	"strings"
@@ -66,24 +65,36 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 		return nil
 	}
 	pool := poolOf(write)
-	if !check.Returns() || pool == nil || r.usesMore(pool) {
+	if pool == nil {
 		return nil
 	}
 	b, ok := beginnerOf(r.Info.TypeOf(pool))
-	at := &place{File: r.File, pos: list[i].End(), tx: "tx"}
+	at := &place{File: r.File, pos: list[i].End(), tx: "tx", db: databaseOf(r.Package, pool)}
 	at.ctx = at.context(r)
 	if !ok || at.ctx == "" || !r.takes(pool, b) {
 		return nil
 	}
+	switch results, _ := r.Info.TypeOf(write.Call).(*types.Tuple); {
+	case !check.Returns():
+		return declineUnchecked()
+	case r.usesMore(pool), results.Len() > 0 && hasMethod(results.At(0).Type(), "Close"):
+		return fix.Decline("the function does more with the database than this one write", "begin a transaction and "+storeByHand)
+	case b.field:
+		at.review.assume(r.Source(pool) + " is not already a transaction")
+	}
+	at.review.errorBranch(r, check)
 	m := moveOf(r, list, i)
 	e := r.Edits()
 	fails, ok := failing(e, r.Results())
-	if m == nil || !ok || !m.known(at) {
-		return nil
+	switch {
+	case !ok:
+		return declineNoError()
+	case m == nil || !m.known(at):
+		return declineMove()
 	}
 	end := b.committed(at.ctx)
 	commit := "\nif err := " + end + "; err != nil {\n\t" + fails.with("err") + "\n}"
-	if m.form.returned != nil && len(fails.before) == 0 {
+	if m.form.returned != nil && len(fails.before) == 0 && len(m.stays) == 0 {
 		m.rest, commit = end, ""
 	}
 	text, ok := m.lines(at, e, "", fails)
@@ -96,7 +107,7 @@ func (r *row) together(write *fix.Site) []finding.Fix {
 		e.Between(assign.TokPos, assign.TokPos+2, "=")
 	}
 	e.InsertAfter(list[i], r.Apart(list[i], list[i+1])+text+commit)
-	return r.offered(e, ", with the change in one")
+	return r.offered(e, at, ", in a new transaction with the write")
 }
 
 // poolOf is the plain expression that the call goes through, at the root of a chain of
@@ -143,12 +154,8 @@ func (r *row) usesMore(pool ast.Expr) bool {
 
 // selects reports whether the statement that a call is given is known and a SELECT.
 func selects(f *fix.File, call *ast.CallExpr) bool {
-	for _, arg := range call.Args {
-		if v := f.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
-			return strings.HasPrefix(strings.ToUpper(strings.TrimSpace(constant.StringVal(v))), "SELECT")
-		}
-	}
-	return false
+	text, _ := constantText(f.Package, call)
+	return strings.HasPrefix(strings.ToUpper(strings.TrimSpace(text)), "SELECT")
 }
 
 // takes reports whether the row can be stored in the transaction that a pool begins.

@@ -37,6 +37,7 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			found := check(p, nil)
 			if fixes != nil && len(found) > 0 {
 				sources := fix.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Facts: p.FixFacts(), Inbox: fix.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
+				sources.Module = &fix.Module{Packages: []*fix.Package{&sources}}
 				for i := range found {
 					if err := sources.Suggest(fixes, &found[i]); err != nil {
 						// Returning the error would discard the package's findings.

@@ -35,6 +35,8 @@ type Package struct {
 	Beside func(file string) *Package
 	// Inbox are the functions that record that a message was handled.
 	Inbox []*types.Func
+	// Module holds this package and the others whose syntax is available.
+	Module *Module
 	Facts
 
 	editable map[string]*File // results of File
@@ -44,9 +46,9 @@ type Package struct {
 // program is not.
 type Facts struct {
 	Program Program
-	// Outbox is the outbox of the program, nil if there is none; Quiet reports whether a
+	// Outbox describes the outboxes of the program; Quiet reports whether a
 	// function of the program does nothing that anybody else could see.
-	Outbox *Outbox
+	Outbox Outbox
 	Quiet  func(fn *types.Func) bool
 	// Locks reports whether a function, or what it calls, reads rows that it locks.
 	Locks func(fn *types.Func) bool

@@ -35,8 +35,6 @@ type Program struct {
 	Kept map[string][]StoredRef
 	// DDL holds the string literals that create or alter tables.
 	DDL []string
-	// OutboxConfigured reports whether the settings declare an outbox.
-	OutboxConfigured bool
 	// OutboxFuncs holds the functions that the settings declare as outbox writers.
 	OutboxFuncs map[catalog.Symbol]*catalog.Entry
 	// Failures lists the packages that could not be analyzed.

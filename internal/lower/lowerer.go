@@ -92,7 +92,6 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
 	p.out.OutboxFuncs = configuredOutboxWriters(cat)
-	p.out.OutboxConfigured = len(cat.Outbox().Tables)+len(cat.Outbox().Functions) > 0
 	skip := map[*Unit]bool{}
 	for bad, msg := p.create(all, skip); bad != nil; bad, msg = p.create(all, skip) {
 		skip[bad] = true

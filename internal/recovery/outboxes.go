@@ -1,9 +1,11 @@
 package recovery
 
 import (
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -11,20 +13,21 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// Outbox is what the program stores events with, nil if nothing is seen to read and
-// to mark or delete their rows and the user's file names none: what nobody reads is
-// lost. A program that is read package by package sees a relay only among what it
-// imports.
-func (p *Index) Outbox() *fix.Outbox {
-	if !p.prog.IR.OutboxConfigured && !p.hasRelay() {
-		return nil
-	}
-	out := new(fix.Outbox)
+// Outbox returns the functions that store events, each with the relays of its table. A
+// program that is read package by package sees only those among its imports.
+func (p *Index) Outbox() fix.Outbox {
+	finder := sync.OnceValue(func() *relayFinder { return newRelayFinder(p.prog) })
+	out := fix.Outbox{PublisherAt: func(pos token.Position) fix.Publisher { return finder().publisherAt(pos) }}
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
-		if w, ok := p.outboxWriter(f); ok {
-			out.Writers = append(out.Writers, w)
-		} else if w, ok := writerAt(f, p.prog.IR.OutboxFuncs[catalogSymbol(f)]); ok {
+		declared := p.prog.IR.OutboxFuncs[catalogSymbol(f)]
+		w, ok := p.outboxWriter(f)
+		if !ok {
+			w, ok = writerAt(f, declared)
+		}
+		if ok {
+			w.Declared = declared != nil
+			finder().describe(&w, f)
 			out.Writers = append(out.Writers, w)
 		}
 	}

@@ -6,32 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
 )
-
-// hasRelay reports whether the program reads outbox rows and also marks or deletes
-// them.
-func (p *Index) hasRelay() bool {
-	reads, marks := false, false
-	for _, s := range p.prog.IR.Order {
-		f := p.prog.IR.Funcs[s]
-		if f.Test {
-			continue
-		}
-		for _, n := range f.Nodes {
-			if n == nil {
-				continue
-			}
-			for i := range n.Effects {
-				e := &n.Effects[i]
-				reads = reads || e.Kind == catalog.Read && lower.TargetsOutbox(e)
-				marks = marks || e.Op == lower.OutboxMark || lower.TargetsOutbox(e) && (e.Op == catalog.Update || e.Op == catalog.Delete)
-				reads = reads || lower.TargetsOutbox(e) && e.Statement != nil && e.Statement.Returning && e.Op != catalog.Insert
-			}
-		}
-	}
-	return reads && marks
-}
 
 // outboxWriter reads a function that stores rows of an outbox through one handle
 // that it is given, and does nothing else that lasts.

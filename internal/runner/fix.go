@@ -32,9 +32,19 @@ func fixable(res *load.Result, program *engine.Result, set *settings.Settings, o
 	}
 	facts, inbox := program.FixFacts(), inboxes(res, set)
 	var out []*fix.Package
+	module := &fix.Module{Complete: true}
 	for _, p := range res.Packages {
-		if p.Target && p.Main && p.ForTest == "" && p.Types != nil && p.Info != nil && len(p.Broken) == 0 {
-			out = append(out, &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: read, Known: known, Facts: facts, Inbox: inbox})
+		if !p.Main || p.ForTest != "" {
+			continue
+		}
+		if p.Types == nil || p.Info == nil || len(p.Broken) > 0 {
+			module.Complete = false
+			continue
+		}
+		pkg := &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: read, Known: known, Facts: facts, Inbox: inbox, Module: module}
+		module.Packages = append(module.Packages, pkg)
+		if p.Target {
+			out = append(out, pkg)
 		}
 	}
 	beside := fix.ByFile(out)

@@ -12,16 +12,16 @@ import (
 	"testing"
 )
 
-// mended is a file of the tests of fixes, with many findings that have one, as it
+// mended is a file of the tests of fixes, with findings that have a safe one, as it
 // stands in the repository that repository makes.
-const mended = "svc/earlyack/fixes/fixes.go"
+const mended = "svc/publishoutsidetx/queued/queued.go"
 
 // repository makes a git repository with the file, not yet committed, in a module that is
 // not at its root. A checkout won't do: reviewdog finds no root where .git is a file.
 func repository(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	for _, name := range []string{"go.mod", "go.sum", "earlyack/fixes/fixes.go"} {
+	for _, name := range []string{"go.mod", "go.sum", "publishoutsidetx/queued/queued.go"} {
 		data, err := os.ReadFile(filepath.Join(root, "analysistest", "testdata", name))
 		if err != nil {
 			t.Fatal(err)

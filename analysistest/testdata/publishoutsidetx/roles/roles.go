@@ -19,7 +19,7 @@ func Write(ctx context.Context, tx pgx.Tx, aggregateID uuid.UUID, topic, partiti
 	if err != nil {
 		return err
 	}
-	_, err = tx.Exec(ctx, `INSERT INTO outbox (aggregate_id, topic, partition_key, payload) VALUES ($1, $2, $3, $4)`, aggregateID, topic, partitionKey, body)
+	_, err = tx.Exec(ctx, `INSERT INTO ferry_outbox (aggregate_id, topic, partition_key, payload) VALUES ($1, $2, $3, $4)`, aggregateID, topic, partitionKey, body)
 	return err
 }
 
@@ -41,6 +41,21 @@ func (p *Producer) PublishRaw(ctx context.Context, topic, key string, payload []
 // Tell has no key.
 func (p *Producer) Tell(ctx context.Context, topic string, payload any) error {
 	return p.Publish(ctx, topic, "", payload)
+}
+
+// Relay sends the oldest row.
+func Relay(ctx context.Context, db *pgxpool.Pool, p *Producer) error {
+	var id int64
+	var topic, key string
+	var payload []byte
+	if err := db.QueryRow(ctx, `SELECT id, topic, partition_key, payload FROM ferry_outbox ORDER BY id LIMIT 1`).Scan(&id, &topic, &key, &payload); err != nil {
+		return err
+	}
+	if err := p.PublishRaw(ctx, topic, key, payload); err != nil {
+		return err
+	}
+	_, err := db.Exec(ctx, `DELETE FROM ferry_outbox WHERE id = $1`, id)
+	return err
 }
 
 type Arrival struct {

@@ -1,0 +1,316 @@
+package fix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/types/typeutil"
+)
+
+// A Module is the set of packages in which [Module.Origin] traces values.
+//
+// Safe fixes need to know that two expressions must denote the same pool or publisher,
+// whereas the engine's value flow says what they may denote. The trace is flow-insensitive
+// and field-based: it follows a variable, parameter or field only if all of its assignments
+// lead to one origin. It stops at calls, so two calls of one constructor stay apart.
+// Assignments through reflection are not seen.
+type Module struct {
+	Packages []*Package
+	// Complete reports whether Packages holds all code that uses their exported names.
+	Complete bool
+
+	assigned map[*types.Var][]Origin // the expressions assigned to each variable
+	params   map[*types.Var]parameter
+	calls    map[types.Object][]Origin // the calls of each function or func variable
+	uses     map[types.Object]int
+	origins  map[*types.Var]Origin
+}
+
+// An Origin is where a value comes from: an expression that is not traced further, or a
+// parameter. The zero Origin is unknown; equal known origins denote the same value.
+type Origin struct {
+	Pkg  *Package
+	Expr ast.Expr
+	// Index selects a result of the call Expr or, if Out is set, the argument through
+	// whose address the call stores the value.
+	Index int
+	Out   bool
+	Param *types.Var
+	// fields is the path of fields selected from the value.
+	fields string
+}
+
+// parameter describes a parameter of a declared function, or of a function literal that
+// is argument number arg of passedTo. Both are unset if the callers are unknown.
+type parameter struct {
+	index    int
+	of       *types.Func
+	passedTo Origin
+	arg      int
+}
+
+// Call returns the call that produces the value and its callee. Either may be nil.
+func (o Origin) Call() (*ast.CallExpr, *types.Func) {
+	call, ok := o.Expr.(*ast.CallExpr)
+	if !ok || o.fields != "" {
+		return nil, nil
+	}
+	fn, _ := typeutil.Callee(o.Pkg.Info, call).(*types.Func)
+	return call, fn
+}
+
+// Same reports whether two values are known to be identical.
+func (o Origin) Same(other Origin) bool { return o != Origin{} && o == other }
+
+// Distinct reports whether the code deliberately keeps two values apart: they are two
+// parameters of one function, or are built with different arguments in one package.
+func (o Origin) Distinct(other Origin) bool {
+	if o.fields != "" || other.fields != "" {
+		return false
+	}
+	if o.Param != nil && other.Param != nil {
+		return o.Param != other.Param && o.Param.Parent() == other.Param.Parent() && types.Identical(o.Param.Type(), other.Param.Type())
+	}
+	a, f := o.Call()
+	b, g := other.Call()
+	return f != nil && f == g && o.Pkg == other.Pkg && types.ExprString(a) != types.ExprString(b)
+}
+
+// Origin returns the origin of an expression of p.
+func (m *Module) Origin(p *Package, x ast.Expr) Origin {
+	m.index()
+	switch x := ast.Unparen(x).(type) {
+	case nil:
+		return Origin{}
+	case *ast.Ident:
+		return m.OriginOf(p.Info.ObjectOf(x))
+	case *ast.SelectorExpr:
+		o := m.OriginOf(p.Info.Uses[x.Sel])
+		if o == (Origin{}) {
+			if o = m.Origin(p, x.X); o != (Origin{}) {
+				o.fields += "." + x.Sel.Name
+			}
+		}
+		return o
+	default:
+		return Origin{Pkg: p, Expr: x}
+	}
+}
+
+// OriginOf returns the origin of a variable, parameter or field.
+func (m *Module) OriginOf(obj types.Object) Origin {
+	m.index()
+	v, ok := obj.(*types.Var)
+	if !ok {
+		return Origin{}
+	}
+	v = v.Origin()
+	o, ok := m.origins[v]
+	if ok {
+		return o
+	}
+	m.origins[v] = Origin{} // a cycle is unknown
+	switch param, isParam := m.params[v]; {
+	case !isParam && m.seesAllUses(v):
+		o = m.common(m.assigned[v])
+	case isParam && len(m.assigned[v]) == 0:
+		if o = m.common(m.arguments(param)); o == (Origin{}) {
+			o = Origin{Param: v}
+		}
+	}
+	m.origins[v] = o
+	return o
+}
+
+// PassedTo returns the call that receives the function literal whose parameter o is.
+func (m *Module) PassedTo(o Origin) Origin {
+	if o.fields != "" {
+		return Origin{}
+	}
+	return m.params[o.Param].passedTo
+}
+
+// Uses returns the number of references to an object.
+func (m *Module) Uses(obj types.Object) int {
+	m.index()
+	return m.uses[obj]
+}
+
+func (m *Module) seesAllUses(obj types.Object) bool {
+	own := slices.ContainsFunc(m.Packages, func(p *Package) bool { return p.Types == obj.Pkg() })
+	return own && (m.Complete || !obj.Exported() || obj.Pkg().Name() == "main")
+}
+
+// common returns the origin that all sources share.
+func (m *Module) common(sources []Origin) Origin {
+	var common Origin
+	for i, o := range sources {
+		if _, isCall := o.Expr.(*ast.CallExpr); !isCall {
+			o = m.Origin(o.Pkg, o.Expr)
+		}
+		if i > 0 && o != common {
+			return Origin{}
+		}
+		common = o
+	}
+	return common
+}
+
+// arguments returns the expressions passed for a parameter, or nil unless all are known.
+func (m *Module) arguments(param parameter) []Origin {
+	var callee types.Object
+	if _, fn := param.passedTo.Call(); fn != nil && !fn.Signature().Variadic() {
+		callee = fn.Origin().Signature().Params().At(param.arg)
+	} else if param.of != nil {
+		callee = param.of
+	}
+	if callee == nil || !m.seesAllUses(callee) || m.uses[callee] != len(m.calls[callee]) {
+		return nil
+	}
+	sig, ok := callee.Type().Underlying().(*types.Signature)
+	if !ok || sig.Variadic() && param.index == sig.Params().Len()-1 {
+		return nil
+	}
+	var args []Origin
+	for _, site := range m.calls[callee] {
+		call, _ := site.Call()
+		if len(call.Args) <= param.index {
+			return nil
+		}
+		args = append(args, Origin{Pkg: site.Pkg, Expr: call.Args[param.index]})
+	}
+	return args
+}
+
+// index records all assignments and calls, on first use.
+func (m *Module) index() {
+	if m.origins != nil {
+		return
+	}
+	m.assigned, m.params, m.origins = map[*types.Var][]Origin{}, map[*types.Var]parameter{}, map[*types.Var]Origin{}
+	m.calls, m.uses = map[types.Object][]Origin{}, map[types.Object]int{}
+	for _, p := range m.Packages {
+		for _, f := range p.Files {
+			ast.PreorderStack(f, nil, func(n ast.Node, stack []ast.Node) bool {
+				m.indexNode(p, n, stack)
+				return true
+			})
+		}
+	}
+}
+
+func (m *Module) indexNode(p *Package, n ast.Node, stack []ast.Node) {
+	switch n := n.(type) {
+	case *ast.Ident:
+		m.uses[p.Info.Uses[n]]++
+	case *ast.AssignStmt:
+		for i, lhs := range n.Lhs {
+			if m.assign(p, lhs, assignedValue(p, n.Rhs, i)); n.Tok != token.ASSIGN && n.Tok != token.DEFINE {
+				m.assign(p, lhs, Origin{})
+			}
+		}
+	case *ast.ValueSpec:
+		for i, name := range n.Names {
+			if len(n.Values) > 0 {
+				m.assign(p, name, assignedValue(p, n.Values, i))
+			}
+		}
+	case *ast.IncDecStmt:
+		m.assign(p, n.X, Origin{})
+	case *ast.RangeStmt:
+		m.assign(p, n.Key, Origin{})
+		m.assign(p, n.Value, Origin{})
+	case *ast.UnaryExpr:
+		if n.Op == token.AND {
+			call, i := enclosingCall(p, n, stack)
+			call.Index, call.Out = i, call.Expr != nil
+			m.assign(p, n.X, call)
+		}
+	case *ast.CompositeLit:
+		m.indexFields(p, n)
+	case *ast.CallExpr:
+		callee := typeutil.Callee(p.Info, n)
+		m.calls[callee] = append(m.calls[callee], Origin{Pkg: p, Expr: n})
+	case *ast.FuncDecl:
+		if fn, ok := p.Info.Defs[n.Name].(*types.Func); ok && n.Recv == nil {
+			m.indexParams(fn.Signature(), parameter{of: fn})
+		} else if ok { // a method may also be called through an interface
+			m.params[fn.Signature().Recv()] = parameter{}
+			m.indexParams(fn.Signature(), parameter{})
+		}
+	case *ast.FuncLit:
+		if sig, ok := p.Info.TypeOf(n).(*types.Signature); ok {
+			call, i := enclosingCall(p, n, stack)
+			m.indexParams(sig, parameter{passedTo: call, arg: i})
+		}
+	}
+}
+
+func (m *Module) indexParams(sig *types.Signature, param parameter) {
+	for param.index = range sig.Params().Len() {
+		m.params[sig.Params().At(param.index)] = param
+	}
+}
+
+func (m *Module) indexFields(p *Package, lit *ast.CompositeLit) {
+	t := p.Info.TypeOf(lit)
+	if t == nil {
+		return
+	}
+	if ptr, ok := t.Underlying().(*types.Pointer); ok {
+		t = ptr.Elem()
+	}
+	s, ok := t.Underlying().(*types.Struct)
+	if !ok {
+		return
+	}
+	for i, elt := range lit.Elts {
+		if kv, ok := elt.(*ast.KeyValueExpr); ok {
+			m.assign(p, kv.Key, Origin{Pkg: p, Expr: kv.Value})
+		} else {
+			field := s.Field(i).Origin()
+			m.assigned[field] = append(m.assigned[field], Origin{Pkg: p, Expr: elt})
+		}
+	}
+}
+
+func (m *Module) assign(p *Package, lhs ast.Expr, value Origin) {
+	switch lhs := ast.Unparen(lhs).(type) {
+	case *ast.SelectorExpr:
+		m.assign(p, lhs.Sel, value)
+	case *ast.IndexExpr:
+		m.assign(p, lhs.X, Origin{})
+	case *ast.Ident:
+		if v, ok := p.Info.ObjectOf(lhs).(*types.Var); ok {
+			m.assigned[v.Origin()] = append(m.assigned[v.Origin()], value)
+		}
+	}
+}
+
+// assignedValue returns the value that the right side of an assignment gives operand i.
+func assignedValue(p *Package, rhs []ast.Expr, i int) Origin {
+	if len(rhs) == 1 {
+		return Origin{Pkg: p, Expr: ast.Unparen(rhs[0]), Index: i}
+	}
+	return Origin{Pkg: p, Expr: rhs[i]}
+}
+
+// enclosingCall returns the call that has x as an argument, and the argument's index.
+func enclosingCall(p *Package, x ast.Expr, stack []ast.Node) (Origin, int) {
+	if call, ok := stack[len(stack)-1].(*ast.CallExpr); ok && call.Fun != x {
+		return Origin{Pkg: p, Expr: call}, slices.Index(call.Args, x)
+	}
+	return Origin{}, 0
+}
+
+// Site finds the call at a position in any package of the module; see [Package.Site].
+func (m *Module) Site(pos token.Position) *Site {
+	for _, p := range m.Packages {
+		if s := p.Site(pos); s != nil {
+			return s
+		}
+	}
+	return nil
+}
