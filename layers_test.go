@@ -21,6 +21,7 @@ const module = "github.com/deliverylint/deliverylint"
 func layers() map[string][]string {
 	table := map[string][]string{
 		"internal/yamlfile":   {"internal/textfile"},
+		"internal/atomicfile": {},
 		"internal/catalog":    {"internal/yamlfile"},
 		"internal/sqltext":    {},
 		"internal/limit":      {},
@@ -32,13 +33,13 @@ func layers() map[string][]string {
 		"internal/changes":    {},
 		"internal/directive":  {},
 		"internal/baseline":   {"internal/yamlfile", "internal/finding"},
-		"internal/fix":        {"internal/catalog", "internal/sqltext", "internal/finding"},
+		"internal/fix":        {"internal/atomicfile", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"internal/docgen":     {},
-		"internal/scaffold":   {},
+		"internal/scaffold":   {"internal/atomicfile"},
 		"internal/report":     {"internal/finding"},
 		"analyzers/*":         {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"analyzers":           {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
-		"analysistest":        {"analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
+		"analysistest":        {"internal/report", "analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
 		"internal/settings":   {"internal/textfile", "internal/yamlfile", "analyzers", "internal/engine", "internal/catalog", "internal/finding"},
 		"test/servers":        {},
 		"internal/enginetest": {"internal/catalog"},
@@ -48,7 +49,7 @@ func layers() map[string][]string {
 			"internal/load", "internal/report", "internal/settings", "internal/textfile", "internal/verdict", "internal/yamlfile",
 		},
 		"internal/driver": {
-			"internal/runner",
+			"internal/atomicfile", "internal/runner",
 			"analyzers", "internal/fix", "internal/load", "internal/report", "internal/engine", "internal/catalog",
 			"internal/directive", "internal/finding", "internal/docgen", "internal/settings", "internal/scaffold", "internal/baseline", "internal/changes",
 		},
