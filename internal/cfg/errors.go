@@ -1,219 +1,108 @@
 package cfg
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// tellsBudget bounds the blocks that are looked at after one failure.
-const tellsBudget = 200
-
-// PropagatesError reports whether a function returns an error wherever a call in it has
-// returned one.
-func PropagatesError(f *ir.Func, n *ir.Node) bool {
-	from := f.BlockOf(n)
-	if from < 0 || n.Kind != ir.NodeCall || !n.ErrResult || f.ErrResult < 0 {
-		return false
-	}
-	t := teller{f: f, call: n, budget: tellsBudget, seen: map[int][]failing{}}
-	return t.block(from, slices.Index(f.Blocks[from].Nodes, n.ID)+1, failing{{Kind: 'c', Index: n.ID}: true})
+// MustSucceed reports whether f returns without an error only after call n has
+// succeeded. Before n, only newly created errors count as errors.
+func MustSucceed(f *ir.Func, n *ir.Node) bool {
+	return PropagatesError(f, n) && !maySucceedWithout(f, n, successors(f))
 }
 
-// failing are the values that are known to be the error.
-type failing map[ir.Key]bool
-
-type teller struct {
-	f      *ir.Func
-	call   *ir.Node
-	budget int
-	seen   map[int][]failing
-}
-
-// block follows a failure from a node of a block on.
-func (t *teller) block(i, node int, known failing) bool {
-	if t.budget--; t.budget < 0 {
-		return false
-	}
-	b := &t.f.Blocks[i]
-	for _, id := range b.Nodes[node:] {
-		n := t.f.Nodes[id]
-		switch {
-		case n == t.call:
-			return false // another try
-		case n.Kind == ir.NodeReturn:
-			return known.is(n.Err)
-		case n.Kind == ir.NodeStore:
-			known.assign(n.Key, known.is(n.Err))
-		}
-	}
-	for s := range b.Succs {
-		if t.takes(b, s, known) && !t.enter(i, b.Succs[s], maps.Clone(known)) {
-			return false
-		}
-	}
-	return true
-}
-
-// takes: what is known doesn't rule a branch out.
-func (t *teller) takes(b *ir.Block, succ int, known failing) bool {
-	c := b.Cond
-	if c == nil || len(b.Succs) != 2 || c.Value != nil || !known[c.Key] {
-		return true
-	}
-	want := c.OnTrue
-	if succ == 1 {
-		want = c.OnFalse
-	}
-	return want != ir.No
-}
-
-func (t *teller) enter(from, to int, known failing) bool {
-	b := &t.f.Blocks[to]
-	if p := slices.Index(b.Preds, from); p >= 0 {
-		are := make([]bool, len(b.Phis))
-		for i, phi := range b.Phis {
-			are[i] = p < len(phi.From) && known.is(phi.From[p])
-		}
-		for i, phi := range b.Phis {
-			known.assign(phi.Key, are[i])
-		}
-	}
-	if slices.ContainsFunc(t.seen[to], func(k failing) bool { return maps.Equal(k, known) }) {
-		return true
-	}
-	t.seen[to] = append(t.seen[to], maps.Clone(known))
-	return t.block(to, 0, known)
-}
-
-// is: a value is an error for certain.
-func (k failing) is(s ir.OutcomeSource) bool { return s.Const == ir.Yes || k[s.Key] }
-
-func (k failing) assign(key ir.Key, is bool) {
-	if is && key.Kind != 0 {
-		k[key] = true
-	} else {
-		delete(k, key)
-	}
-}
-
-// MustSucceed reports whether a function can't return, but with an error, before a call in
-// it has succeeded.
-func MustSucceed(f *ir.Func, n *ir.Node) bool { return !skips(f, n) && PropagatesError(f, n) }
-
-// skips reports whether a function can return, and not with an error that it makes
-// there, without having come by a call in it.
-func skips(f *ir.Func, n *ir.Node) bool {
-	at := f.BlockOf(n)
-	if at < 0 || len(f.Blocks) == 0 {
-		return true
-	}
-	seen, work := map[int]bool{at: true, 0: true}, []int{0}
-	for len(work) > 0 && at != 0 {
-		b := &f.Blocks[work[0]]
-		work = work[1:]
-		if returnsNil(f, b) {
-			return true
-		}
-		for _, s := range b.Succs {
-			if !seen[s] {
-				seen[s] = true
-				work = append(work, s)
-			}
-		}
-	}
-	return false
-}
-
-// MustCall reports whether a function returns without an error only after a call in it was made.
+// MustCall reports whether f returns without an error only after making call n.
 func MustCall(f *ir.Func, n *ir.Node) bool {
-	g := NewGraph(f)
-	at := g.BlockOf(n)
-	if at < 0 {
+	return !maySucceedWithout(f, n, func(block int) []int {
+		b := &f.Blocks[block]
+		returnsTested := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Key == b.Cond.Key }
+		if side := ErrorSide(f, block); side >= 0 && HasNode(f, b.Succs[side], returnsTested) {
+			return []int{b.Succs[1-side]} // skip "if err != nil { return err }"
+		}
+		return b.Succs
+	})
+}
+
+// maySucceedWithout reports whether a path along next bypasses n and reaches a
+// return whose error may be nil.
+func maySucceedWithout(f *ir.Func, n *ir.Node, next func(int) []int) bool {
+	home := f.BlockOf(n)
+	maySucceed := func(block int) bool {
+		return HasNode(f, block, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes })
+	}
+	return home > 0 && Reaches(maySucceed, func(b int) []int { return without(next(b), home) }, 0)
+}
+
+func successors(f *ir.Func) func(int) []int {
+	return func(block int) []int { return f.Blocks[block].Succs }
+}
+
+// MayReturnNewError reports whether a path from block returns an error created in f.
+func MayReturnNewError(f *ir.Func, block int) bool {
+	return Reaches(func(b int) bool { return HasNode(f, b, returnsNewError) }, successors(f), block)
+}
+
+// ReturnsNewError reports whether block leads without branching to the return of
+// an error created in f.
+func ReturnsNewError(f *ir.Func, block int) bool {
+	return Reaches(func(b int) bool { return HasNode(f, b, returnsNewError) }, func(b int) []int {
+		if succs := f.Blocks[b].Succs; len(succs) == 1 {
+			return succs
+		}
+		return nil
+	}, block)
+}
+
+func returnsNewError(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const == ir.Yes }
+
+// ContinuesAfterError reports whether both sides of the first nil test of the
+// error of n lead to a common call within the current loop iteration.
+func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
+	home := f.BlockOf(n)
+	test := slices.IndexFunc(f.Blocks, func(b ir.Block) bool {
+		c := b.Cond
+		return c != nil && c.Key == ir.Key{Kind: 'c', Index: n.ID} && len(b.Succs) == 2 && c.OnTrue != ir.Unknown && c.OnFalse != ir.Unknown
+	})
+	if home < 0 || test < 0 {
 		return false
 	}
-	seen, work := map[int]bool{at: true, 0: true}, []int{0}
-	for len(work) > 0 && at != 0 {
-		b := &f.Blocks[work[0]]
-		if returnsNil(f, b) {
-			return false
+	next := func(b int) []int { return without(f.Blocks[b].Succs, f.Blocks[home].Loops...) }
+	seen := make([]bool, len(f.Blocks))
+	for _, side := range next(test) {
+		for b := range Reachable(next, side) {
+			if seen[b] && HasNode(f, b, func(n *ir.Node) bool { return n.Kind == ir.NodeCall }) {
+				return true
+			}
+			seen[b] = true
 		}
-		for side, s := range b.Succs {
-			if !seen[s] && !(side == g.ErrorSuccessor(work[0]) && givesUp(f, s, b.Cond.Key)) {
-				seen[s] = true
-				work = append(work, s)
+	}
+	return false
+}
+
+// MayFollowError reports whether a node that satisfies match may run after call n
+// fails. Code after an enclosing loop counts, but its later iterations do not.
+func MayFollowError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
+	next := func(block int) (out []int) {
+		for _, succ := range f.Blocks[block].Succs {
+			if !InLoop(f, block, succ) {
+				out = append(out, succ)
+				continue
+			}
+			for _, exit := range f.Blocks[succ].Succs {
+				if !InLoop(f, exit, succ) {
+					out = append(out, exit)
+				}
 			}
 		}
-		work = work[1:]
+		return out
 	}
-	return true
+	return Reaches(func(b int) bool { return HasNode(f, b, match) }, next, without(errorBlocks(f, n), -1)...)
 }
 
-func returnsNil(f *ir.Func, b *ir.Block) bool {
-	return slices.ContainsFunc(b.Nodes, func(id int) bool {
-		return f.Nodes[id].Kind == ir.NodeReturn && f.Nodes[id].Err.Const != ir.Yes
-	})
-}
-
-// givesUp: the block returns the error that a branch has asked for.
-func givesUp(f *ir.Func, block int, failed ir.Key) bool {
-	return slices.ContainsFunc(f.Blocks[block].Nodes, func(id int) bool {
-		return f.Nodes[id].Kind == ir.NodeReturn && f.Nodes[id].Err.Key == failed
-	})
-}
-
-// ContinuesAfterError reports whether a function calls others after a call in it has failed, and
-// the same ones after it has succeeded. Another round of a loop is no going on.
-func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
-	key := ir.Key{Kind: 'c', Index: n.ID}
-	at := f.BlockOf(n)
-	if at < 0 {
-		return false
-	}
-	for _, b := range f.Blocks {
-		c := b.Cond
-		if c == nil || c.Key != key || len(b.Succs) != 2 || c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown {
-			continue
-		}
-		failed, went := b.Succs[0], b.Succs[1]
-		if c.OnTrue == ir.No {
-			failed, went = went, failed
-		}
-		stop := f.Blocks[at].Loops
-		after, well := Ahead(f, failed, stop), Ahead(f, went, stop)
-		return both(f, after, well)
-	}
-	return false
-}
-
-// both: some call is ahead on both branches.
-func both(f *ir.Func, one, other map[int]bool) bool {
-	for i := range f.Blocks {
-		if one[i] && other[i] && slices.ContainsFunc(f.Blocks[i].Nodes, func(id int) bool { return f.Nodes[id].Kind == ir.NodeCall }) {
-			return true
-		}
-	}
-	return false
-}
-
-// Ahead are the blocks that can be reached from one, it included, but for some.
-func Ahead(f *ir.Func, from int, but []int) map[int]bool {
-	out, work := map[int]bool{}, []int{from}
-	for len(work) > 0 {
-		i := work[0]
-		work = work[1:]
-		if !out[i] && !slices.Contains(but, i) {
-			out[i] = true
-			work = append(work, f.Blocks[i].Succs...)
-		}
-	}
-	return out
-}
-
-// ErrorBlocks returns the blocks in which f continues after n fails, or the block
+// errorBlocks returns the blocks in which f continues after n fails, or the block
 // of n if the error is not tested.
-func ErrorBlocks(f *ir.Func, n *ir.Node) []int {
+func errorBlocks(f *ir.Func, n *ir.Node) []int {
 	var out []int
 	for i := range f.Blocks {
 		for _, a := range f.Blocks[i].CallTests {
@@ -234,10 +123,10 @@ func ErrorBlocks(f *ir.Func, n *ir.Node) []int {
 	return out
 }
 
-// ErrorSuccessor is the side of a branch on which a call has failed, -1 for branches that ask
-// something else.
-func (r *Graph) ErrorSuccessor(block int) int {
-	b := &r.F.Blocks[block]
+// ErrorSide returns the side of block on which an error is non-nil, or -1 if the
+// block has no such test.
+func ErrorSide(f *ir.Func, block int) int {
+	b := &f.Blocks[block]
 	if b.Cond == nil || len(b.Succs) != 2 || b.Cond.Key.Kind == 0 || b.Cond.Key.Bool || b.Cond.Kind || b.Cond.Text {
 		return -1
 	}
@@ -248,4 +137,23 @@ func (r *Graph) ErrorSuccessor(block int) int {
 		return 1
 	}
 	return -1
+}
+
+// OutcomesOnEdge returns the outcomes implied by an edge and by the chain of sole
+// predecessors above it.
+func OutcomesOnEdge(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
+	known := map[ir.Key]ir.Outcome{}
+	for at, i := from, succ; ; {
+		b := &f.Blocks[at]
+		if c := b.Cond; c != nil && c.Key.Kind != 0 && len(b.Succs) == 2 {
+			if o := [2]ir.Outcome{c.OnTrue, c.OnFalse}[i]; o != ir.Unknown && known[c.Key] == ir.Unknown {
+				known[c.Key] = o
+			}
+		}
+		if len(b.Preds) != 1 || b.Preds[0] == at || len(f.Blocks[b.Preds[0]].Succs) != 2 && len(f.Blocks[b.Preds[0]].Succs) != 1 {
+			return known
+		}
+		i = slices.Index(f.Blocks[b.Preds[0]].Succs, at)
+		at = b.Preds[0]
+	}
 }

@@ -1,95 +1,148 @@
 package cfg
 
 import (
+	"iter"
 	"slices"
+
+	"honnef.co/go/tools/analysis/dfa/dense"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// Graph answers reachability queries within one iteration of a function's loops.
-type Graph struct {
-	F     *ir.Func
-	block map[*ir.Node]int
-	memo  map[int][]bool
-}
-
-func NewGraph(f *ir.Func) *Graph {
-	r := &Graph{F: f, block: map[*ir.Node]int{}, memo: map[int][]bool{}}
-	for i := range f.Blocks {
-		for _, id := range f.Blocks[i].Nodes {
-			r.block[f.Nodes[id]] = i
-		}
-	}
-	return r
-}
-
-func (r *Graph) BlockOf(n *ir.Node) int { return r.block[n] }
-
-// reaches reports whether a path leads from a block to another, itself included.
-func (r *Graph) reaches(from, to int) bool {
-	seen := r.memo[from]
-	if seen == nil {
-		seen = make([]bool, len(r.F.Blocks))
-		work := []int{from}
-		for len(work) > 0 {
-			b := work[len(work)-1]
-			work = work[:len(work)-1]
+// Reachable yields each block that can be reached from start, including start, in
+// depth-first order. next returns the blocks that follow a block; it is called
+// once for each, after the block has been yielded.
+func Reachable[Block comparable](next func(Block) []Block, start ...Block) iter.Seq[Block] {
+	return func(yield func(Block) bool) {
+		seen := map[Block]bool{}
+		for stack := slices.Clone(start); len(stack) > 0; {
+			b := stack[len(stack)-1]
+			stack = stack[:len(stack)-1]
 			if seen[b] {
 				continue
 			}
 			seen[b] = true
-			for _, s := range r.F.Blocks[b].Succs {
-				if !slices.Contains(r.F.Blocks[b].Loops, s) { // the next round
-					work = append(work, s)
-				}
+			if !yield(b) {
+				return
 			}
+			stack = append(stack, next(b)...)
 		}
-		r.memo[from] = seen
 	}
-	return seen[to]
 }
 
-// LeadsTo reports whether a side of a branch leads to a block within the round.
-func (r *Graph) LeadsTo(branch, side, to int) bool {
-	b := &r.F.Blocks[branch]
-	return !slices.Contains(b.Loops, b.Succs[side]) && r.reaches(b.Succs[side], to)
+// Reaches reports whether a block that [Reachable] yields satisfies goal.
+func Reaches[Block comparable](goal func(Block) bool, next func(Block) []Block, start ...Block) bool {
+	for b := range Reachable(next, start...) {
+		if goal(b) {
+			return true
+		}
+	}
+	return false
 }
 
-// SkippingBranch is a branch that is asked for and leaves before a block, on the side on which what
-// it asks about is there; nil for none.
-func (r *Graph) SkippingBranch(at int, asks func(*ir.Branch) bool) *ir.Branch {
-	for c := range r.F.Blocks {
-		b := &r.F.Blocks[c]
-		if b.Branch == nil || len(b.Succs) != 2 || r.IsLoopHead(c, at) {
+// HasNode reports whether a node in the given block of f satisfies match.
+func HasNode(f *ir.Func, block int, match func(*ir.Node) bool) bool {
+	return slices.ContainsFunc(f.Blocks[block].Nodes, func(id int) bool { return f.Nodes[id] != nil && match(f.Nodes[id]) })
+}
+
+// A Graph answers reachability queries within one iteration of a function's loops.
+type Graph struct {
+	Func      *ir.Func
+	blockOf   []int                        // by node ID
+	ancestors *dense.Analysis[bitset, int] // computed on first use
+}
+
+// NewGraph returns the graph of f.
+func NewGraph(f *ir.Func) *Graph {
+	g := &Graph{Func: f, blockOf: make([]int, len(f.Nodes))}
+	for i := range f.Blocks {
+		for _, id := range f.Blocks[i].Nodes {
+			g.blockOf[id] = i
+		}
+	}
+	return g
+}
+
+// BlockOf returns the block of n, or the entry block if n is not a node of the
+// function.
+func (g *Graph) BlockOf(n *ir.Node) int {
+	if n == nil || n.ID >= len(g.blockOf) || g.Func.Nodes[n.ID] != n {
+		return 0
+	}
+	return g.blockOf[n.ID]
+}
+
+// reaches reports whether a possibly empty path without back edges connects two blocks.
+func (g *Graph) reaches(from, to int) bool {
+	if from == to {
+		return true
+	}
+	if g.ancestors == nil {
+		forward := make(digraph, len(g.Func.Blocks))
+		for i := range forward {
+			forward[i] = without(g.Func.Blocks[i].Succs, g.Func.Blocks[i].Loops...)
+		}
+		g.ancestors = dense.Forward[unionLattice](forward, nil, func(from, _ int, in bitset) bitset { return in.with(from) })
+	}
+	return g.ancestors.In(to).has(from)
+}
+
+func without(blocks []int, excluded ...int) []int {
+	return slices.DeleteFunc(slices.Clone(blocks), func(b int) bool { return slices.Contains(excluded, b) })
+}
+
+// LeadsTo reports whether the given side of block branch reaches block to.
+func (g *Graph) LeadsTo(branch, side, to int) bool {
+	succ := g.Func.Blocks[branch].Succs[side]
+	return !InLoop(g.Func, branch, succ) && g.reaches(succ, to)
+}
+
+// RequiredSide returns the side that block branch must take to reach block to. It
+// returns -1 if both sides or neither reach it, or if branch is only the
+// condition of a loop around it.
+func (g *Graph) RequiredSide(branch, to int) int {
+	if len(g.Func.Blocks[branch].Succs) != 2 || InLoop(g.Func, to, branch) {
+		return -1
+	}
+	onTrue, onFalse := g.LeadsTo(branch, 0, to), g.LeadsTo(branch, 1, to)
+	if onTrue == onFalse {
+		return -1
+	}
+	return ir.Btoi(onFalse)
+}
+
+// SkippingBranch returns the first branch that satisfies match and bypasses block
+// at when the record that it tests is found, or nil.
+func (g *Graph) SkippingBranch(at int, match func(*ir.Branch) bool) *ir.Branch {
+	for i := range g.Func.Blocks {
+		b := g.Func.Blocks[i].Branch
+		if b == nil {
 			continue
 		}
-		yes, no := r.LeadsTo(c, 0, at), r.LeadsTo(c, 1, at)
-		if yes == no {
-			continue
-		}
-		side := ir.SideTrue
-		if yes {
-			side = ir.SideFalse
-		}
-		if (b.Branch.Found == ir.SideEither || b.Branch.Found == side) && asks(b.Branch) {
-			return b.Branch
+		if side := g.RequiredSide(i, at); side >= 0 && MayBeFoundSide(b, 1-side) && match(b) {
+			return b
 		}
 	}
 	return nil
 }
 
-// IsLoopHead: the block decides whether a loop that the other is in goes on.
-func (r *Graph) IsLoopHead(head, in int) bool {
-	return slices.Contains(r.F.Blocks[in].Loops, head)
+// MayBeFoundSide reports whether b may take the given side because the record
+// that it tests exists.
+func MayBeFoundSide(b *ir.Branch, side int) bool {
+	return b.Found == ir.SideEither || b.Found == ir.SideTrue && side == 0 || b.Found == ir.SideFalse && side == 1
 }
 
-// OnSamePath reports whether a path within one round runs both nodes.
-func (r *Graph) OnSamePath(a, b *ir.Node) bool {
-	return r.reaches(r.block[a], r.block[b]) || r.reaches(r.block[b], r.block[a])
+// OnSamePath reports whether some path runs both a and b.
+func (g *Graph) OnSamePath(a, b *ir.Node) bool {
+	x, y := g.BlockOf(a), g.BlockOf(b)
+	return g.reaches(x, y) || g.reaches(y, x)
 }
 
-// Before reports whether a runs before b on some path.
-func (r *Graph) Before(a, b *ir.Node) bool {
-	x, y := r.block[a], r.block[b]
-	return x == y && a.ID < b.ID || x != y && r.reaches(x, y)
+// Before reports whether some path runs a before b.
+func (g *Graph) Before(a, b *ir.Node) bool {
+	x, y := g.BlockOf(a), g.BlockOf(b)
+	if x == y {
+		return a.ID < b.ID
+	}
+	return g.reaches(x, y)
 }

@@ -30,7 +30,7 @@ func RetryBlocks(f *ir.Func, n *ir.Node) []int {
 		case c.OnFalse:
 			good, bad = bad, good
 		default:
-			continue // it is told what failure it is
+			continue // a test for one specific error
 		}
 		if !slices.Contains(f.Blocks[good].Loops, head) && slices.Contains(f.Blocks[bad].Loops, head) {
 			out = append(out, bad)
@@ -39,11 +39,41 @@ func RetryBlocks(f *ir.Func, n *ir.Node) []int {
 	return out
 }
 
-// InnermostLoop is the head of the innermost loop that a block is in, -1 without one.
+// InnermostLoop returns the head of the innermost loop around block, or -1.
 func InnermostLoop(f *ir.Func, block int) int {
 	loops := f.Blocks[block].Loops
 	if len(loops) == 0 {
 		return -1
 	}
 	return loops[len(loops)-1]
+}
+
+// InLoop reports whether block belongs to the loop with the given head. An edge
+// from block to head is then a back edge.
+func InLoop(f *ir.Func, block, head int) bool { return slices.Contains(f.Blocks[block].Loops, head) }
+
+// EndsLoop reports whether the edge from block from to head sets the loop's
+// condition variable to false.
+func EndsLoop(f *ir.Func, head, from int) bool {
+	b := &f.Blocks[head]
+	if b.Cond == nil || b.Cond.Key.Kind != 'p' || b.Cond.OnTrue != ir.Yes {
+		return false
+	}
+	i := slices.Index(b.Preds, from)
+	for _, phi := range b.Phis {
+		if phi.Key == b.Cond.Key && i >= 0 && i < len(phi.From) {
+			return phi.From[i].Key.Kind == 0 && phi.From[i].Const == ir.No
+		}
+	}
+	return false
+}
+
+// InInfiniteLoop reports whether block belongs to a loop without an exit.
+func InInfiniteLoop(f *ir.Func, block int) bool {
+	return slices.ContainsFunc(f.Blocks[block].Loops, func(head int) bool {
+		return !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			return slices.Contains(b.Loops, head) &&
+				slices.ContainsFunc(b.Succs, func(s int) bool { return !slices.Contains(f.Blocks[s].Loops, head) })
+		})
+	})
 }

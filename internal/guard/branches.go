@@ -13,7 +13,7 @@ import (
 // level to run, such as the cases of a switch on the event type.
 func (w *Finder) EventTypes(way *paths.Chain, level int) []string {
 	l := way.Path[level]
-	g, at := cfg.NewGraph(l.Func), way.UpTo(l.Func)
+	g, at := w.graph(l.Func), way.UpTo(l.Func)
 	n := g.BlockOf(l.Node)
 	asks := func(b *ir.Block) bool {
 		return b.Branch != nil && b.Branch.Op == "==" && len(b.Branch.Consts) == 1 && at.Sources(b.Branch.From).Has(ir.FromMessage)
@@ -71,10 +71,10 @@ func SameTopic(a, b *paths.Chain) bool {
 // own attempt.
 func (w *Finder) RecordsFailure(way *paths.Chain) bool {
 	for _, l := range way.Path {
-		g := cfg.NewGraph(l.Func)
+		g := w.graph(l.Func)
 		at := g.BlockOf(l.Node)
 		for c := range l.Func.Blocks {
-			if side := g.ErrorSuccessor(c); side >= 0 && !g.IsLoopHead(c, at) && g.LeadsTo(c, side, at) && !g.LeadsTo(c, 1-side, at) && w.isWorkOutcome(l.Func, l.Func.Blocks[c].Cond.Key) {
+			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && w.isWorkOutcome(l.Func, l.Func.Blocks[c].Cond.Key) {
 				return true
 			}
 		}
@@ -87,11 +87,11 @@ func (w *Finder) RecordsFailure(way *paths.Chain) bool {
 // is.
 func (w *Finder) BranchesOnRemoteState(way *paths.Chain) bool {
 	for _, l := range way.Path {
-		g, at := cfg.NewGraph(l.Func), way.UpTo(l.Func)
+		g, at := w.graph(l.Func), way.UpTo(l.Func)
 		n := g.BlockOf(l.Node)
 		for c := range l.Func.Blocks {
 			b := &l.Func.Blocks[c]
-			if b.Branch == nil || len(b.Succs) != 2 || g.IsLoopHead(c, n) || g.LeadsTo(c, 0, n) == g.LeadsTo(c, 1, n) {
+			if b.Branch == nil || g.RequiredSide(c, n) < 0 {
 				continue
 			}
 			if at.Sources(b.Branch.From).Has(ir.FromRemote) && len(b.Branch.Consts) > 0 {
@@ -119,14 +119,14 @@ func (w *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
 
 // separatedByError: a branch on how a call went leads to one of two blocks on each side.
 func separatedByError(r *cfg.Graph, x, y int) bool {
-	return separatedBy(r, x, y, func(c int) bool { return r.ErrorSuccessor(c) >= 0 })
+	return separatedBy(r, x, y, func(c int) bool { return cfg.ErrorSide(r.Func, c) >= 0 })
 }
 
 // separatedBy: a branch that is asked for leads to one block on one side, and only on the other to
 // another.
 func separatedBy(r *cfg.Graph, x, y int, asked func(block int) bool) bool {
-	for c := range r.F.Blocks {
-		if len(r.F.Blocks[c].Succs) != 2 || !asked(c) {
+	for c := range r.Func.Blocks {
+		if len(r.Func.Blocks[c].Succs) != 2 || !asked(c) {
 			continue
 		}
 		for side := range 2 {

@@ -83,7 +83,7 @@ func (w *Finder) duplicateGuardAt(way *paths.Chain, i int, q duplicateQuery) ver
 	if why := heuristic.DedupeName.Find(l.Func.Name).Reason(verdict.DedupeName); w.accepts(why) {
 		return why.At(l.Func.Pos.Start())
 	}
-	g := cfg.NewGraph(l.Func)
+	g := w.graph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: way.Handler, Path: way.Path[:i+1], Tracer: way.Tracer}
 	if fork := w.storedStateBranch(&upper, g, at, q.changes); fork != nil {
@@ -120,7 +120,7 @@ func (w *Finder) duplicateGuardAt(way *paths.Chain, i int, q duplicateQuery) ver
 func (w *Finder) storedStateBranch(way *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Branch {
 	return g.SkippingBranch(at, func(f *ir.Branch) bool {
 		s := way.Sources(f.From)
-		return w.consultsStore(g.F, f, s) && (changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.leavesUnchanged(way.Reads(f.From)))
+		return w.consultsStore(g.Func, f, s) && (changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.leavesUnchanged(way.Reads(f.From)))
 	})
 }
 
@@ -129,7 +129,7 @@ func (w *Finder) storedStateBranch(way *paths.Chain, g *cfg.Graph, at int, chang
 func (w *Finder) checkBefore(l paths.Frame, g *cfg.Graph, changes *footprint) *Check {
 	at := g.BlockOf(l.Node)
 	for _, gate := range w.stores.In(l.Func) {
-		if gate.Form == ir.TestsState || gate.Form == ir.TestsBool || gate.Node == l.Node || g.IsLoopHead(gate.Block, at) || g.LeadsTo(gate.Block, gate.Skip, at) || !g.LeadsTo(gate.Block, 1-gate.Skip, at) {
+		if gate.Form == ir.TestsState || gate.Form == ir.TestsBool || gate.Node == l.Node || g.RequiredSide(gate.Block, at) != 1-gate.Skip {
 			continue
 		}
 		if slices.ContainsFunc(slices.Concat(gate.Lookups, gate.Claims), changes.writes) {
@@ -142,17 +142,11 @@ func (w *Finder) checkBefore(l paths.Frame, g *cfg.Graph, changes *footprint) *C
 // guardingDelete returns a delete that must have affected a row for block at to
 // run, or nil.
 func guardingDelete(r *cfg.Graph, at int) *ir.Node {
-	for c := range r.F.Blocks {
-		b := &r.F.Blocks[c]
-		if len(b.Succs) != 2 || r.IsLoopHead(c, at) {
-			continue
-		}
-		for _, a := range b.CallTests {
-			n, some := r.F.Nodes[a.Node], 1
-			if a.OnTrue {
-				some = 0
-			}
-			if n != nil && a.Kind == ir.TestsPresence && n.HasEffect(func(e *ir.Effect) bool { return e.Op == catalog.Delete }) && r.LeadsTo(c, some, at) && !r.LeadsTo(c, 1-some, at) {
+	deletes := func(e *ir.Effect) bool { return e.Op == catalog.Delete }
+	for i := range r.Func.Blocks {
+		for _, test := range r.Func.Blocks[i].CallTests {
+			n := r.Func.Nodes[test.Node]
+			if n != nil && test.Kind == ir.TestsPresence && n.HasEffect(deletes) && r.RequiredSide(i, at) == ir.Btoi(!test.OnTrue) {
 				return n
 			}
 		}
@@ -236,41 +230,10 @@ func failsOnBranch(g *ir.Func, asks func(*ir.Branch) bool) bool {
 			continue
 		}
 		for side, to := range b.Succs {
-			if (b.Branch.Found == ir.SideEither || int(b.Branch.Found)-1 == side) && (createsError(g, to) || onlyFails && mayCreateError(g, to) && !mayCreateError(g, b.Succs[1-side])) && asks(b.Branch) {
+			if cfg.MayBeFoundSide(b.Branch, side) && (cfg.ReturnsNewError(g, to) || onlyFails && cfg.MayReturnNewError(g, to) && !cfg.MayReturnNewError(g, b.Succs[1-side])) && asks(b.Branch) {
 				return true
 			}
 		}
-	}
-	return false
-}
-
-// mayCreateError reports whether a path from the given block returns an error
-// created in f.
-func mayCreateError(f *ir.Func, from int) bool {
-	for i := range cfg.Ahead(f, from, nil) {
-		for _, id := range f.Blocks[i].Nodes {
-			if n := f.Nodes[id]; n != nil && n.Kind == ir.NodeReturn && n.Err.Const == ir.Yes {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// createsError reports whether block leads without branching to the return of a new
-// error.
-func createsError(f *ir.Func, block int) bool {
-	for range 4 {
-		b := &f.Blocks[block]
-		for _, id := range b.Nodes {
-			if n := f.Nodes[id]; n != nil && n.Kind == ir.NodeReturn {
-				return n.Err.Const == ir.Yes
-			}
-		}
-		if len(b.Succs) != 1 {
-			return false
-		}
-		block = b.Succs[0]
 	}
 	return false
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
@@ -22,6 +23,7 @@ type Finder struct {
 	stores         *Checks
 
 	// Memoized answers, by function.
+	graphs            map[*ir.Func]*cfg.Graph
 	refusing, locking map[string]bool
 	claims            map[string]verdict.Reason
 	changing          map[string]*footprint
@@ -46,6 +48,7 @@ func NewFinder(p *model.Program) *Finder {
 		from:           chains.From,
 		deciding:       valueflow.NewConditionTracer(p.Values),
 		stores:         NewChecks(p),
+		graphs:         map[*ir.Func]*cfg.Graph{},
 		refusing:       map[string]bool{},
 		claims:         map[string]verdict.Reason{},
 		locking:        map[string]bool{},
@@ -55,6 +58,13 @@ func NewFinder(p *model.Program) *Finder {
 	}
 	w.stored = sync.OnceValue(w.collectColumnWrites)
 	return w
+}
+
+func (w *Finder) graph(f *ir.Func) *cfg.Graph {
+	if w.graphs[f] == nil {
+		w.graphs[f] = cfg.NewGraph(f)
+	}
+	return w.graphs[f]
 }
 
 // IgnoresPayload reports whether no argument or branch in the chain's handler

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
@@ -60,43 +61,6 @@ func IsStateTransition(e *ir.Effect) bool {
 			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.ContainsAny(c.Name, "status", "state", "_at", "phase"))
 		})
 	})
-}
-
-// Guarded reports whether a function, or one that it calls, asks a store about the
-// message and leaves on one of the answers.
-func (d *Checks) Guarded(symbol string) bool {
-	return d.guarded(symbol, map[string]bool{})
-}
-
-func (d *Checks) guarded(symbol string, seen map[string]bool) bool {
-	f := d.prog.IR.Funcs[symbol]
-	if f == nil || seen[symbol] {
-		return false
-	}
-	seen[symbol] = true
-	if slices.ContainsFunc(d.In(f), func(g Check) bool { return g.Keyed }) {
-		return true
-	}
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
-		for _, s := range d.calls(f, n) {
-			if d.guarded(s, seen) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// calls are the functions that a node runs, those that it hands on included.
-func (d *Checks) calls(f *ir.Func, n *ir.Node) []string {
-	out := d.prog.Calls.PossibleCallees(f, n)
-	for _, a := range n.Args {
-		out = append(out, d.prog.Calls.DirectFuncs(a, f.Symbol)...)
-	}
-	return out
 }
 
 // In returns the duplicate checks in f, in block order.
@@ -268,24 +232,26 @@ func (d *Checks) skippingSide(f *ir.Func, a ir.CallTest, on [2]branchOutcome) (o
 
 // outcomeOf summarizes the paths from successor succ of block from.
 func (d *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
+	known := cfg.OutcomesOnEdge(f, from, succ)
+	succeeds := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && !d.returnsError(f, n, known) }
+	hasEffect := func(b int) bool { return cfg.HasNode(f, b, func(n *ir.Node) bool { return !d.isReadOnly(f, n) }) }
+	next := func(b int) []int {
+		if cfg.InLoop(f, from, b) || hasEffect(b) {
+			return nil
+		}
+		return f.Blocks[b].Succs
+	}
 	var out branchOutcome
-	known := outcomesOnEdge(f, from, succ)
-	d.ahead(f, from, succ, func(b *ir.Block) bool {
-		if b == nil { // the next round
+	for b := range cfg.Reachable(next, f.Blocks[from].Succs[succ]) {
+		switch {
+		case cfg.InLoop(f, from, b): // the next iteration
 			out.skips = true
-			return false
+		case hasEffect(b):
+			out.hasEffect = true
+		case cfg.HasNode(f, b, succeeds):
+			out.skips = true
 		}
-		for _, id := range b.Nodes {
-			n := f.Nodes[id]
-			if n.Kind == ir.NodeReturn {
-				out.skips = out.skips || !d.returnsError(f, n, known)
-			} else if !d.isReadOnly(f, n) {
-				out.hasEffect = true
-				return false
-			}
-		}
-		return true
-	})
+	}
 	return out
 }
 
@@ -317,25 +283,6 @@ func (d *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
 	return d.prog.Summary.AnyReaches(d.prog.Calls.PossibleCallees(f, n), ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal)
 }
 
-// outcomesOnEdge returns the outcomes implied by an edge and by the chain of sole
-// predecessors above it.
-func outcomesOnEdge(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
-	known := map[ir.Key]ir.Outcome{}
-	for at, i := from, succ; ; {
-		b := &f.Blocks[at]
-		if c := b.Cond; c != nil && c.Key.Kind != 0 && len(b.Succs) == 2 {
-			if o := [2]ir.Outcome{c.OnTrue, c.OnFalse}[i]; o != ir.Unknown && known[c.Key] == ir.Unknown {
-				known[c.Key] = o
-			}
-		}
-		if len(b.Preds) != 1 || b.Preds[0] == at || len(f.Blocks[b.Preds[0]].Succs) != 2 && len(f.Blocks[b.Preds[0]].Succs) != 1 {
-			return known
-		}
-		i = slices.Index(f.Blocks[b.Preds[0]].Succs, at)
-		at = b.Preds[0]
-	}
-}
-
 // effectFollows reports whether an effect is reachable from a success branch of the
 // given call.
 func (d *Checks) effectFollows(f *ir.Func, node int) bool {
@@ -349,27 +296,6 @@ func (d *Checks) effectFollows(f *ir.Func, node int) bool {
 		}
 	}
 	return false
-}
-
-// ahead goes through the blocks of a branch, nil for the next round of the loop that
-// it is in; visit says whether the way goes on behind a block.
-func (d *Checks) ahead(f *ir.Func, from, succ int, visit func(b *ir.Block) bool) {
-	work, seen := []int{f.Blocks[from].Succs[succ]}, map[int]bool{}
-	for len(work) > 0 {
-		at := work[len(work)-1]
-		work = work[:len(work)-1]
-		if seen[at] {
-			continue
-		}
-		seen[at] = true
-		b := &f.Blocks[at]
-		if slices.Contains(f.Blocks[from].Loops, at) {
-			b = nil
-		}
-		if visit(b) && b != nil {
-			work = append(work, b.Succs...)
-		}
-	}
 }
 
 // HandlesTerminalError reports whether n lies on the branch for a specific error of

@@ -70,7 +70,7 @@ func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert pa
 		if heuristic.DedupeName.Matches(l.Func.Name) {
 			return paths.Frame{}, paths.Frame{}, false
 		}
-		g := cfg.NewGraph(l.Func)
+		g := w.graph(l.Func)
 		for _, n := range l.Func.Nodes {
 			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
@@ -103,12 +103,13 @@ func (w *Finder) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 // record.
 func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 	at := r.BlockOf(to)
-	for i := range r.F.Blocks {
-		b := &r.F.Blocks[i]
-		if len(b.Succs) != 2 || r.IsLoopHead(i, at) || r.LeadsTo(i, 0, at) == r.LeadsTo(i, 1, at) {
+	for i := range r.Func.Blocks {
+		b := &r.Func.Blocks[i]
+		side := r.RequiredSide(i, at)
+		if side < 0 {
 			continue
 		}
-		onTrue := r.LeadsTo(i, 0, at)
+		onTrue := side == 0
 		if slices.ContainsFunc(b.CallTests, func(a ir.CallTest) bool {
 			switch a.Kind {
 			case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:

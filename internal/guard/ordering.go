@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
@@ -141,7 +140,7 @@ type orderingQuery struct {
 // at searches frame i of the chain.
 func (q *orderingQuery) at(way *paths.Chain, i int) verdict.Reason {
 	l := way.Path[i]
-	g := cfg.NewGraph(l.Func)
+	g := q.w.graph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: way.Handler, Path: way.Path[:i+1], Tracer: way.Tracer}
 	if fork := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) }); fork != nil {
@@ -333,7 +332,7 @@ func (w *Finder) BranchesOn(way *paths.Chain, f *ir.Func, of ir.Sources) bool {
 func (w *Finder) updatesOwnInsert(way *paths.Chain, o *store.Overwrite) bool {
 	return slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool {
 		key := o.ComparedWith(c)
-		return c.Op == "=" && c.Param > 0 && (generatesKey(way, key) || isUnset(key) && followsInsert(way))
+		return c.Op == "=" && c.Param > 0 && (generatesKey(way, key) || isUnset(key) && w.followsInsert(way))
 	}) && !slices.ContainsFunc(way.Path, w.publishesBefore)
 }
 
@@ -344,9 +343,9 @@ func isUnset(o *ir.Lineage) bool {
 
 // followsInsert reports whether an insert, which may generate the key, precedes the
 // last call of the chain.
-func followsInsert(w *paths.Chain) bool {
-	l := w.Path[len(w.Path)-1]
-	g := cfg.NewGraph(l.Func)
+func (w *Finder) followsInsert(way *paths.Chain) bool {
+	l := way.Path[len(way.Path)-1]
+	g := w.graph(l.Func)
 	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
 		return n != nil && n != l.Node && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert }) && g.Before(n, l.Node)
 	})
@@ -354,7 +353,7 @@ func followsInsert(w *paths.Chain) bool {
 
 // publishesBefore reports whether a publish may precede the call l in its function.
 func (w *Finder) publishesBefore(l paths.Frame) bool {
-	g := cfg.NewGraph(l.Func)
+	g := w.graph(l.Func)
 	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
 		return n != nil && n != l.Node && n.Kind <= ir.NodeDefer && g.Before(n, l.Node) && summary.CallReaches(w.prog.Summary, n, ir.Publishes)
 	})

@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
@@ -20,25 +21,14 @@ func (w *Finder) FromFrames(path []paths.Frame) *paths.Chain {
 // ReachableInState reports whether f can reach the call to when column has the
 // given value in the row that it reads.
 func (w *Finder) ReachableInState(f *ir.Func, column, value string, to *ir.Node) bool {
-	at := f.BlockOf(to)
-	seen, work := make([]bool, len(f.Blocks)), []int{0}
-	for len(work) > 0 {
-		i := work[len(work)-1]
-		work = work[:len(work)-1]
-		if seen[i] {
-			continue
-		}
-		if seen[i] = true; i == at {
-			return true
-		}
+	goal := f.BlockOf(to)
+	return cfg.Reaches(func(b int) bool { return b == goal }, func(i int) []int {
 		b := &f.Blocks[i]
 		if side := w.successorInState(f, b, column, value); side >= 0 {
-			work = append(work, b.Succs[side])
-		} else {
-			work = append(work, b.Succs...)
+			return b.Succs[side : side+1]
 		}
-	}
-	return false
+		return b.Succs
+	}, 0)
 }
 
 // successorInState returns the index of the successor of b taken when column has

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -100,27 +101,18 @@ func acksAfterError(f *ir.Func, n *ir.Node, at int) (acks, known bool) {
 // mayExitUnacked reports whether a path from the given block reaches one of heads
 // or a function exit without acknowledging.
 func mayExitUnacked(f *ir.Func, from int, heads []int) bool {
-	work, seen := []int{from}, map[int]bool{}
-	for len(work) > 0 {
-		at := work[len(work)-1]
-		work = work[:len(work)-1]
-		if slices.Contains(heads, at) && at != from {
-			return true
+	return cfg.Reaches(func(b int) bool {
+		return b != from && slices.Contains(heads, b) || len(f.Blocks[b].Succs) == 0 && !blockAcks(f, b)
+	}, func(b int) []int {
+		if blockAcks(f, b) {
+			return nil
 		}
-		if seen[at] {
-			continue
-		}
-		seen[at] = true
-		b := &f.Blocks[at]
-		if slices.ContainsFunc(b.Nodes, func(id int) bool { return f.Nodes[id] != nil && hasEffectKind(f.Nodes[id], catalog.Ack) }) {
-			continue
-		}
-		if len(b.Succs) == 0 {
-			return true
-		}
-		work = append(work, b.Succs...)
-	}
-	return false
+		return f.Blocks[b].Succs
+	}, from)
+}
+
+func blockAcks(f *ir.Func, block int) bool {
+	return cfg.HasNode(f, block, func(n *ir.Node) bool { return hasEffectKind(n, catalog.Ack) })
 }
 
 // loopFailureBehavior reports whether the loop around receive from may continue,
@@ -208,50 +200,27 @@ func callFailureBehavior(f *ir.Func, n *ir.Node, head int) (goes, stops bool) {
 // iteration or a commit, and whether one ends the loop or returns. A graceful
 // shutdown does not count as stopping.
 func continuesOrStops(f *ir.Func, from, head int) (goes, stops bool) {
-	work, seen := [][2]int{{from, -1}}, map[int]bool{}
-	for len(work) > 0 {
-		at, before := work[len(work)-1][0], work[len(work)-1][1]
-		work = work[:len(work)-1]
-		if at == head {
-			over := EndsLoop(f, head, before)
-			goes, stops = goes || !over, stops || over
-			continue
+	next := func(b int) []int {
+		if b == head || blockAcks(f, b) {
+			return nil
 		}
-		if seen[at] {
-			continue
-		}
-		seen[at] = true
-		b := &f.Blocks[at]
-		if slices.ContainsFunc(b.Nodes, func(id int) bool { return f.Nodes[id] != nil && hasEffectKind(f.Nodes[id], catalog.Ack) }) {
+		return f.Blocks[b].Succs
+	}
+	fails := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && !isGracefulReturn(f, n) }
+	goes = from == head
+	for b := range cfg.Reachable(next, from) {
+		switch {
+		case b == head:
+		case blockAcks(f, b):
 			goes = true // the failed offset is committed
-			continue
-		}
-		for _, id := range b.Nodes {
-			if n := f.Nodes[id]; n != nil && n.Kind == ir.NodeReturn && !isGracefulReturn(f, n) {
-				stops = true
-			}
-		}
-		for _, s := range b.Succs {
-			work = append(work, [2]int{s, at})
+		case cfg.HasNode(f, b, fails):
+			stops = true
+		case slices.Contains(f.Blocks[b].Succs, head):
+			ends := cfg.EndsLoop(f, head, b)
+			goes, stops = goes || !ends, stops || ends
 		}
 	}
 	return goes, stops
-}
-
-// EndsLoop reports whether the edge from block from to head sets the loop's
-// condition variable to false.
-func EndsLoop(f *ir.Func, head, from int) bool {
-	b := &f.Blocks[head]
-	if b.Cond == nil || b.Cond.Key.Kind != 'p' || b.Cond.OnTrue != ir.Yes {
-		return false
-	}
-	i := slices.Index(b.Preds, from)
-	for _, phi := range b.Phis {
-		if phi.Key == b.Cond.Key && i >= 0 && i < len(phi.From) {
-			return phi.From[i].Key.Kind == 0 && phi.From[i].Const == ir.No
-		}
-	}
-	return false
 }
 
 // isGracefulReturn reports whether n returns nil or the context's error.

@@ -1,18 +1,31 @@
 package paths
 
-import "github.com/deliverylint/deliverylint/internal/ir"
+import (
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
 
 // A codeCache memoizes properties of the code that do not depend on a path.
 type codeCache struct {
-	live         map[string][]map[ir.Key]bool
+	live         map[string][]cfg.KeySet
 	ignoresError map[*ir.Node]bool
 	statements   map[statementKey][]ir.Effect
 }
 
 func newCodeCache() codeCache {
 	return codeCache{
-		live:         map[string][]map[ir.Key]bool{},
+		live:         map[string][]cfg.KeySet{},
 		ignoresError: map[*ir.Node]bool{},
 		statements:   map[statementKey][]ir.Effect{},
 	}
+}
+
+// liveness returns the live keys of each block of f.
+func (c codeCache) liveness(f *ir.Func) []cfg.KeySet {
+	live, ok := c.live[f.Symbol]
+	if !ok {
+		live = cfg.Liveness(f)
+		c.live[f.Symbol] = live
+	}
+	return live
 }

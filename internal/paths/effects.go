@@ -38,7 +38,7 @@ func (w *Walker) effect(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 			w.emit(fr, s, n, Event{Kind: RolledBack, Effect: e, Tx: i})
 			s.close(i)
 		}
-		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.opts.ClassifyErrors && fr.live[key] {
+		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.opts.ClassifyErrors && fr.live.Has(key) {
 			s.setOutcome(key, ir.No) // who returns it in the place of the error returns nil
 		}
 		return []*State{s}
@@ -93,7 +93,7 @@ type statementKey struct {
 // splitOnError returns s marked as the success of n, followed by a copy marked as
 // its failure if the code tests the error.
 func (w *Walker) splitOnError(fr *activation, s *State, n *ir.Node) []*State {
-	if !fr.live[ir.Key{Kind: 'c', Index: n.ID}] {
+	if !fr.live.Has(ir.Key{Kind: 'c', Index: n.ID}) {
 		return []*State{s}
 	}
 	failed := s.clone()

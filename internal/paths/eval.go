@@ -2,6 +2,7 @@ package paths
 
 import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -18,7 +19,7 @@ type activation struct {
 	// tree is the internal tree that the root of the path is in.
 	tree string
 	// live holds the keys that the rest of the function may read.
-	live     map[ir.Key]bool
+	live     cfg.KeySet
 	pendings []pending
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
@@ -142,7 +142,7 @@ func (w *Walker) emitSpawn(fr *activation, s *State, n *ir.Node) {
 
 // emitNextDelivery notifies the rule if the edge is the back edge of a receive loop.
 func (w *Walker) emitNextDelivery(fr *activation, s *State, from, to int) {
-	if !w.opts.Control || !slices.Contains(fr.f.Blocks[from].Loops, to) || handlers.EndsLoop(fr.f, to, from) {
+	if !w.opts.Control || !slices.Contains(fr.f.Blocks[from].Loops, to) || cfg.EndsLoop(fr.f, to, from) {
 		return
 	}
 	if n, broker := w.loopReceive(fr.f, to); n != nil {

@@ -12,34 +12,7 @@ import (
 // fails, either directly in the same function or in a deferred call. Later loop
 // iterations do not count.
 func (l Frame) MayFollowError(p *model.Program, which func(*ir.Effect) bool) bool {
-	f := l.Func
-	work := cfg.ErrorBlocks(f, l.Node)
-	seen := map[int]bool{-1: true}
-	for len(work) > 0 {
-		at := work[len(work)-1]
-		work = work[:len(work)-1]
-		if seen[at] {
-			continue
-		}
-		seen[at] = true
-		b := &f.Blocks[at]
-		if slices.ContainsFunc(b.Nodes, func(id int) bool { return nodeHasEffect(p, f, f.Nodes[id], which) }) {
-			return true
-		}
-		for _, to := range b.Succs {
-			work = append(work, onward(f, b, to)...)
-		}
-	}
-	return false
-}
-
-// onward is the next block, or on the way back to the head of a loop, those behind
-// the loop.
-func onward(f *ir.Func, from *ir.Block, to int) []int {
-	if !slices.Contains(from.Loops, to) {
-		return []int{to}
-	}
-	return slices.DeleteFunc(slices.Clone(f.Blocks[to].Succs), func(out int) bool { return slices.Contains(f.Blocks[out].Loops, to) })
+	return cfg.MayFollowError(l.Func, l.Node, func(n *ir.Node) bool { return nodeHasEffect(p, l.Func, n, which) })
 }
 
 // nodeHasEffect reports whether n has an effect matching which. At a function exit
@@ -76,12 +49,12 @@ func (w *Walker) latestAt(f *ir.Func, n *ir.Node) Bits {
 // IgnoresError reports whether f discards the error of n or continues its work
 // after n fails.
 func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
-	shrugged, known := w.cache.ignoresError[n]
+	ignored, known := w.cache.ignoresError[n]
 	if !known {
-		shrugged = n.ErrIgnored || cfg.ContinuesAfterError(f, n)
-		w.cache.ignoresError[n] = shrugged
+		ignored = n.ErrIgnored || cfg.ContinuesAfterError(f, n)
+		w.cache.ignoresError[n] = ignored
 	}
-	return shrugged
+	return ignored
 }
 
 // PropagatesError reports whether every function on w's call path returns an error

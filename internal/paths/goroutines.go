@@ -73,7 +73,7 @@ func (w *Walker) isWorker(f *ir.Func, depth int) bool {
 			case m == nil:
 			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
 				return true
-			case m.Static == "time.Sleep" && inInfiniteLoop(f, b):
+			case m.Static == "time.Sleep" && cfg.InInfiniteLoop(f, b):
 				return true
 			case depth > 0 && (m.Kind == ir.NodeCall || m.Kind == ir.NodeGo) && w.callsWorker(m, depth-1):
 				return true
@@ -88,16 +88,6 @@ func (w *Walker) isWorker(f *ir.Func, depth int) bool {
 func isRetryDelay(f *ir.Func, block int) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && n.Kind == ir.NodeCall && len(cfg.RetryBlocks(f, n)) > 0 && cfg.InnermostLoop(f, f.BlockOf(n)) == cfg.InnermostLoop(f, block)
-	})
-}
-
-// inInfiniteLoop reports whether a block is in a loop that nothing leaves.
-func inInfiniteLoop(f *ir.Func, block int) bool {
-	return slices.ContainsFunc(f.Blocks[block].Loops, func(head int) bool {
-		return !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-			return slices.Contains(b.Loops, head) &&
-				slices.ContainsFunc(b.Succs, func(s int) bool { return !slices.Contains(f.Blocks[s].Loops, head) })
-		})
 	})
 }
 

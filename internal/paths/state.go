@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -246,10 +247,10 @@ func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
 }
 
 // dropDead drops the outcomes of keys that are not live.
-func (s *State) dropDead(live map[ir.Key]bool) {
+func (s *State) dropDead(live cfg.KeySet) {
 	out := s.outcomes[:0:0]
 	for _, o := range s.outcomes {
-		if live[o.key] {
+		if live.Has(o.key) {
 			out = append(out, o)
 		}
 	}

@@ -169,7 +169,7 @@ func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
 		r.exits = []exit{{state: s}}
 		return r
 	}
-	live := w.live(fr.f)
+	live := w.cache.liveness(fr.f)
 	seen := make([]map[string]bool, len(fr.f.Blocks))
 	exits := map[string]int{}
 	work := []workItem{{0, s.clone()}}

@@ -1,0 +1,40 @@
+// Package guard finds the code that protects a write from duplicate, concurrent
+// or late deliveries.
+//
+// # Algorithm
+//
+// [Checks] works within one function. It summarizes each call as a list of store
+// accesses, then looks for a branch on a lookup or claim with one side that
+// returns successfully without any effect:
+//
+//	if seen, _ := inbox.Has(msg.ID); seen {
+//		return nil
+//	}
+//
+// [Finder] works on a call chain from a handler to a write. In each frame it
+// inspects the branches that can skip the next call and the other calls on the
+// same path, and then does the same for the middleware above the handler.
+//
+//   - A duplicate guard (duplicates.go) claims the delivery or tests stored state
+//     that the handler itself changes. Other state would look the same to a
+//     redelivery.
+//   - An ordering guard (ordering.go) compares the stored version, time or state.
+//     An optimistic lock is not one, nor is a comparison with the value about to
+//     be written.
+//   - A lock (locks.go) separates concurrent deliveries between a lookup and an
+//     insert.
+//   - A partitioned log (partitions.go) orders messages if the column has no
+//     competing writer (writers.go).
+//
+// To recognize a new kind of guard, add a case to duplicateGuardAt or to
+// orderingQuery.at.
+//
+// # Soundness
+//
+// Guards are over-approximated, which trades missed bugs for fewer false alarms.
+// A guard on one path, or in one implementation of an interface, counts for all.
+// Stores are matched by table and column, not by row. Some guards are recognized
+// by name alone. Searches through callees and callers are bounded, and their
+// caches ignore the remaining depth, so callers must query in a deterministic
+// order.
+package guard
