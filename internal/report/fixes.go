@@ -6,7 +6,7 @@ import "github.com/deliverylint/deliverylint/internal/finding"
 // assumptions, or why it has no fix and what to do next.
 func FixNotes(f *finding.Finding) []string {
 	var lines []string
-	add := func(label, text string) { lines = append(lines, label+expand(text)) }
+	add := func(label, text string) { lines = append(lines, label+Printable(text)) }
 	for _, fix := range f.FixesOf(finding.Safe) {
 		add("fix: ", fix.Message)
 	}

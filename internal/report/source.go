@@ -70,9 +70,9 @@ func (s *source) has(file string, n int) bool {
 // tab is the width of a tab in printed source.
 const tab = 4
 
-// expand makes a source line printable: tabs become spaces, and what a terminal
-// would obey is replaced.
-func expand(text string) string {
+// Printable replaces tabs by spaces, and other control characters by U+FFFD, so that
+// text from the user cannot act on a terminal or a log.
+func Printable(text string) string {
 	text = strings.ReplaceAll(text, "\t", strings.Repeat(" ", tab))
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
@@ -89,5 +89,14 @@ func (s *source) width(file string, n, column int) int {
 	if column <= 0 {
 		column = len(text) - len(strings.TrimLeft(text, " \t")) + 1
 	}
-	return len([]rune(expand(text[:min(column-1, len(text))])))
+	return len([]rune(Printable(text[:min(column-1, len(text))])))
+}
+
+// printableLines is like Printable, but keeps line breaks.
+func printableLines(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = Printable(line)
+	}
+	return strings.Join(lines, "\n")
 }

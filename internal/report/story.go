@@ -90,7 +90,7 @@ func (s *story) after(list []finding.Step, i int) {
 
 func (s *story) source(n int) {
 	text, _ := s.src.line(s.file, n)
-	s.rows = append(s.rows, row{kind: sourceRow, file: s.file, line: n, text: expand(text)})
+	s.rows = append(s.rows, row{kind: sourceRow, file: s.file, line: n, text: Printable(text)})
 	s.last = n
 }
 
@@ -135,7 +135,7 @@ func (s *story) print(w io.Writer, paint painter) {
 		case stepRow:
 			fmt.Fprintf(w, "  %*s %s %s%s\n", digits, "", bar, strings.Repeat(" ", max(r.indent-shared, 0)), paint.step(r))
 		case fileRow:
-			fmt.Fprintf(w, "  %*s %s\n", digits, "", paint.dim("--> "+s.opts.Paths.Show(r.file)))
+			fmt.Fprintf(w, "  %*s %s\n", digits, "", paint.dim("--> "+Printable(s.opts.Paths.Show(r.file))))
 		case gapRow:
 			fmt.Fprintf(w, "  %*s %s\n", digits, "", paint.dim("..."))
 		}

@@ -18,19 +18,19 @@ func (t textWriter) Write(w io.Writer, r *Report) error {
 	paint := painter(t.opts.Color)
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		fmt.Fprintf(buf, "%s: %s (%s)\n", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), f.Message, paint.name(f))
+		fmt.Fprintf(buf, "%s: %s (%s)\n", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), Printable(f.Message), paint.name(f))
 		if t.opts.Context >= 0 {
 			s := story{opts: t.opts, src: src}
 			s.layOut(f.Pos.Filename, steps(f))
 			s.print(buf, paint)
 			for _, line := range FixNotes(f) {
-				fmt.Fprintf(buf, "    %s\n", line)
+				fmt.Fprintf(buf, "    %s\n", Printable(line))
 			}
 			fmt.Fprintln(buf)
 		}
 	}
 	for _, p := range r.Problems {
-		fmt.Fprintf(buf, "%s\n", t.problem(p))
+		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
 	}
 	return buf.Flush()
 }
@@ -51,7 +51,7 @@ func (t textWriter) problem(p Problem) string {
 }
 
 func (t textWriter) place(file string, line, column int) string {
-	name := t.opts.Paths.Show(file)
+	name := Printable(t.opts.Paths.Show(file))
 	switch {
 	case line <= 0:
 		return name
@@ -78,9 +78,9 @@ func (p painter) red(s string) string  { return p.wrap("31;1", s) }
 
 func (p painter) step(r row) string {
 	if r.crash {
-		return p.red(r.text)
+		return p.red(Printable(r.text))
 	}
-	return p.wrap("36", r.text)
+	return p.wrap("36", Printable(r.text))
 }
 
 func (p painter) name(f *finding.Finding) string {
