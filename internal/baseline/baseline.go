@@ -6,13 +6,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/goccy/go-yaml"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
 // FileName is where a baseline is written unless the user names a file.
@@ -114,23 +113,11 @@ func (f *File) Bytes() ([]byte, error) {
 		b.WriteString(" []\n")
 		return []byte(b.String()), nil
 	}
-	text, err := yaml.MarshalWithOptions(entries, yaml.IndentSequence(false), yaml.CustomMarshaler(marshalString))
+	text, err := yaml.MarshalWithOptions(entries, yaml.IndentSequence(false), yamlfile.ExactStrings())
 	if err != nil {
 		return nil, fmt.Errorf("encoding the baseline: %w", err)
 	}
 	b.WriteString("\n")
 	b.Write(text)
 	return []byte(b.String()), nil
-}
-
-// marshalString encodes s as the library does, but quotes the strings that would
-// not be read back unchanged, such as those with control characters.
-func marshalString(s string) ([]byte, error) {
-	text, err := yaml.Marshal(s)
-	var decoded struct{ Value string }
-	if err != nil || strings.ContainsFunc(s, unicode.IsControl) ||
-		yaml.Unmarshal(append([]byte("value: "), text...), &decoded) != nil || decoded.Value != s {
-		return []byte(strconv.Quote(s)), nil
-	}
-	return text, nil
 }

@@ -8,9 +8,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
@@ -67,6 +70,9 @@ func (o *options) initConfig(env Env) (int, error) {
 	file := o.Abs(o.SettingsFile)
 	if o.SettingsFile == "" {
 		file = filepath.Join(runner.ModuleRoot(o.Dir), settings.FileName)
+		if existing := settings.Find(o.Dir); filepath.Dir(existing) == filepath.Dir(file) {
+			file = existing
+		}
 	}
 	shown := o.Paths().Show(file)
 	if _, err := os.Lstat(file); err == nil {
@@ -112,15 +118,18 @@ func printSchema(env Env) (int, error) {
 func (o *options) checkConfig(ctx context.Context, env Env) (int, error) {
 	files, notes, err := runner.CheckSettings(ctx, o.Config)
 	for _, note := range notes {
-		fmt.Fprintln(env.Stderr, note)
+		fmt.Fprintln(env.Stderr, report.Printable(note))
 	}
 	if err != nil {
 		return exitFailed, err
 	}
 	for _, file := range files {
-		if file == "" {
+		switch {
+		case file == "":
 			fmt.Fprintln(env.Stdout, "no "+settings.FileName+": the defaults hold")
-		} else {
+		case slices.ContainsFunc(notes, func(note string) bool { return strings.HasPrefix(note, file+":") }):
+			fmt.Fprintln(env.Stdout, file+" is fine apart from the warnings")
+		default:
 			fmt.Fprintln(env.Stdout, file+" is fine")
 		}
 	}

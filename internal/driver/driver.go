@@ -9,8 +9,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
 	"time"
 
+	"golang.org/x/mod/modfile"
+
+	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
@@ -58,7 +63,7 @@ func Main(ctx context.Context, env Env, args []string) int {
 	case errors.Is(err, flag.ErrHelp):
 		return exitClean
 	case err != nil:
-		fmt.Fprintf(env.Stderr, "deliverylint: %s\n", runner.OneLine(err))
+		fmt.Fprintf(env.Stderr, "deliverylint: %s\n", report.Printable(runner.OneLine(err)))
 		return exitFailed
 	}
 	return code
@@ -72,28 +77,54 @@ type command struct {
 
 func commands() []command {
 	return []command{
+		{"lint", "[packages]", "report findings; the default command", runLint},
 		{"effects", "PKG|FILE:LINE", "print what was seen in a package or at a line, and why it is silent", runEffects},
 		{"handlers", "[packages]", "list the functions that take deliveries, and what acks them", runHandlers},
 		{"declare", "[packages]", "print or write comments that tell go vet and golangci-lint what is linked (declare -h)", runDeclare},
 		{"scaffold", "outbox|inbox", "write an outbox or an inbox into your module (scaffold -h tells more)", runScaffold},
 		{"baseline", "[packages]", "write what is found to a file that -baseline leaves out (baseline -h tells more)", runBaseline},
 		{"config", "init|check|print|schema", "write, check or print the settings (config -h tells more)", runConfig},
-		{"explain", "RULE", "print a rule's page", runExplain},
-		{"help", "", "print this text", runHelp},
+		{"explain", "[RULE]", "print the page of a rule or category, or list the rules", runExplain},
+		{"help", "[COMMAND|RULE]", "print this text, or the help of a command or rule", runHelp},
 		{"version", "", "print the version", runVersion},
 	}
 }
 
+func findCommand(name string) (command, bool) {
+	for _, c := range commands() {
+		if c.name == name {
+			return c, true
+		}
+	}
+	return command{}, false
+}
+
+// dispatch runs the command named by the first argument that is not a flag.
 func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	if isVet(args) {
 		return vet(env, args)
 	}
-	if len(args) > 0 {
-		for _, c := range commands() {
-			if c.name == args[0] {
-				return c.run(ctx, env, args[1:])
-			}
-		}
+	var o options
+	set := flag.NewFlagSet("deliverylint", flag.ContinueOnError)
+	set.SetOutput(io.Discard)
+	o.register(set)
+	if set.Parse(args) != nil || o.Changed {
+		return runLint(ctx, env, args)
 	}
-	return runLint(ctx, env, args)
+	flags := args[:len(args)-set.NArg()]
+	c, ok := findCommand(set.Arg(0))
+	// A module may be named like a command; its path is a package pattern here.
+	if !ok || (len(flags) > 0 || c.name == "lint") && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
+		return runLint(ctx, env, args)
+	}
+	if c.name == "help" || c.name == "explain" {
+		flags = nil
+	}
+	return c.run(ctx, env, slices.Concat(flags, set.Args()[1:]))
+}
+
+// modulePath returns the path of the module that contains dir, or "".
+func modulePath(dir string) string {
+	data, _ := os.ReadFile(filepath.Join(runner.ModuleRoot(dir), "go.mod"))
+	return modfile.ModulePath(data)
 }

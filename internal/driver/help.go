@@ -100,24 +100,38 @@ Output:
 
 Rules known (explain RULE tells more):
 `, strings.Join(report.Formats(), ", "))
-	for _, r := range analyzers.All() {
-		fmt.Fprintf(w, "  %s\n", r.Name)
-		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
-			fmt.Fprintf(w, "    %-20s%s\n", category, r.Tier[category])
-		}
-	}
+	printRules(w)
 	fmt.Fprint(w, `
 Exit codes: 0 nothing found, 1 findings, 2 something could not be analysed (what
 could be is reported all the same) or a flag, file or setting is wrong.
 `)
 }
 
-func runHelp(ctx context.Context, env Env, args []string) (int, error) {
-	if len(args) > 0 {
-		return runExplain(ctx, env, args)
+// printRules lists the rules with the default tier of each category.
+func printRules(w io.Writer) {
+	for _, r := range analyzers.All() {
+		fmt.Fprintf(w, "  %s\n", r.Name)
+		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
+			tier := string(r.Tier[category])
+			if slices.Contains(r.Optional, category) {
+				tier = "off"
+			}
+			fmt.Fprintf(w, "    %-20s%s\n", category, tier)
+		}
 	}
-	usage(env.Stdout)
-	return exitClean, nil
+}
+
+func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
+
+func runHelp(ctx context.Context, env Env, args []string) (int, error) {
+	if len(args) == 0 || isHelpFlag(args[0]) || args[0] == "version" {
+		usage(env.Stdout)
+		return exitClean, nil
+	}
+	if c, ok := findCommand(args[0]); ok {
+		return c.run(ctx, env, []string{"-h"})
+	}
+	return runExplain(ctx, env, args)
 }
 
 func runVersion(_ context.Context, env Env, _ []string) (int, error) {
@@ -144,17 +158,23 @@ func release(info *debug.BuildInfo) string {
 // runExplain prints the page of a rule; the name of a category stands for its
 // rule.
 func runExplain(_ context.Context, env Env, args []string) (int, error) {
+	if len(args) == 0 || isHelpFlag(args[0]) {
+		fmt.Fprintln(env.Stdout, "deliverylint explain RULE prints the page of a rule or category:")
+		printRules(env.Stdout)
+		return exitClean, nil
+	}
 	if len(args) != 1 {
 		return exitFailed, errors.New("explain takes one rule")
 	}
-	if err := settings.CheckName(analyzers.All(), args[0]); err != nil {
+	full := settings.Qualify(analyzers.All(), args[0])
+	if err := settings.CheckName(analyzers.All(), full); err != nil {
 		return exitFailed, err
 	}
-	if args[0] == finding.BaselineName {
+	if full == finding.BaselineName {
 		fmt.Fprint(env.Stdout, baselinePage)
 		return exitClean, nil
 	}
-	name, _, _ := strings.Cut(args[0], "/")
+	name, _, _ := strings.Cut(full, "/")
 	if name == finding.DirectiveRule {
 		fmt.Fprint(env.Stdout, directivePage)
 		return exitClean, nil

@@ -3,8 +3,11 @@ package driver
 import (
 	"context"
 	"fmt"
+	"os"
 
+	"github.com/deliverylint/deliverylint/internal/baseline"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
@@ -28,6 +31,12 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	}
 	for _, err := range out.FixErrors {
 		fmt.Fprintln(env.Stderr, err)
+	}
+	for _, warning := range out.Warnings {
+		fmt.Fprintln(env.Stderr, "warning:", report.Printable(warning))
+	}
+	if _, err := os.Stat(opts.Abs(baseline.FileName)); err == nil && opts.Baseline == "" && len(out.Findings) > 0 {
+		fmt.Fprintf(env.Stderr, "note: add -baseline %s to hide the findings listed there\n", baseline.FileName)
 	}
 	if opts.fix {
 		return runFix(ctx, env, opts, out)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
@@ -49,17 +50,14 @@ func vet(env Env, args []string) (int, error) {
 }
 
 // vetVersion prints what the go command takes for the tool's version: it keeps
-// results as long as that stays the same, so the user's file is part of it.
+// results as long as that stays the same, so the settings files are part of it.
 func vetVersion(env Env) error {
 	program, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("finding the program: %w", err)
 	}
 	h := sha256.New()
-	files := []string{program}
-	if file := settings.Find(env.Dir); file != "" {
-		files = append(files, file)
-	}
+	files := append([]string{program}, runner.Config{Dir: env.Dir, Env: env.Environ}.SettingsFiles()...)
 	for _, name := range files {
 		if err := addFile(h, name); err != nil {
 			return fmt.Errorf("telling the version: %w", err)

@@ -1,11 +1,14 @@
 package load
 
 import (
+	"context"
 	"errors"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/modfile"
@@ -85,4 +88,28 @@ func workspaceModules(dir string) ([]string, error) {
 		used = append(used, filepath.Clean(path))
 	}
 	return used, nil
+}
+
+// ModulesBelow returns the roots of the modules strictly below dir, outside the
+// directories that the go command ignores.
+func ModulesBelow(dir string) []string {
+	entries, _ := os.ReadDir(dir) // the go command reports unreadable directories
+	var roots []string
+	for _, e := range entries {
+		if !e.IsDir() || skipDir(e.Name()) {
+			continue
+		}
+		sub := filepath.Join(dir, e.Name())
+		if isFile(filepath.Join(sub, "go.mod")) {
+			roots = append(roots, sub)
+		}
+		roots = append(roots, ModulesBelow(sub)...)
+	}
+	return roots
+}
+
+// TargetModules returns the sorted roots of the modules in which the patterns of
+// cfg match a package, or nil if the go command fails.
+func TargetModules(ctx context.Context, cfg Config) []string {
+	return slices.Sorted(maps.Keys(cfg.listTargets(ctx, "{{with .Module}}{{.Dir}}{{end}}")))
 }

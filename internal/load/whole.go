@@ -37,7 +37,7 @@ func (l *loader) wholeRoots(ctx context.Context) []*packages.Package {
 		return nil
 	}
 	named := make(chan map[string]bool, 1)
-	go func() { named <- l.named(ctx, patterns) }()
+	go func() { named <- l.cfg.listTargets(ctx, "{{.ImportPath}}") }()
 	roots, err := packages.Load(l.packagesConfig(ctx), slices.Concat(patterns, more)...)
 	l.targets = <-named
 	if err != nil {
@@ -108,23 +108,24 @@ func moduleRoot(dir string) string {
 	return dir
 }
 
-// named are the import paths that the patterns match.
-func (l *loader) named(ctx context.Context, patterns []string) map[string]bool {
-	args := []string{"list", "-e", "-find", "-f", "{{.ImportPath}}"}
-	if l.cfg.Tags != "" {
-		args = append(args, "-tags="+l.cfg.Tags)
+// listTargets returns the lines that go list prints in format for the patterns,
+// or nil if it fails.
+func (cfg Config) listTargets(ctx context.Context, format string) map[string]bool {
+	args := []string{"list", "-e", "-find", "-f", format}
+	if cfg.Tags != "" {
+		args = append(args, "-tags="+cfg.Tags)
 	}
-	cmd := exec.CommandContext(ctx, "go", append(append(args, "--"), patterns...)...)
-	cmd.Dir, cmd.Env = l.cfg.Dir, l.cfg.environ()
+	cmd := exec.CommandContext(ctx, "go", append(append(args, "--"), cfg.patterns()...)...)
+	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
 	out, err := cmd.Output()
 	if err != nil {
 		return nil
 	}
-	paths := map[string]bool{}
-	for _, path := range strings.Fields(string(out)) {
-		paths[path] = true
+	lines := map[string]bool{}
+	for line := range strings.Lines(string(out)) {
+		lines[strings.TrimSuffix(line, "\n")] = true
 	}
-	return paths
+	return lines
 }
 
 // isTarget reports whether a root is named by the patterns, or a test variant

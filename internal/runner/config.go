@@ -87,7 +87,7 @@ func readFile(s *settings.Settings, cfg Config, dir string) error {
 	if file == "" {
 		return nil
 	}
-	err := s.ReadFile(file, report.Paths{Dir: cfg.Dir, Root: cfg.RepoPaths().Root}.Show(file))
+	err := s.ReadFile(file, cfg.show(file))
 	if errors.Is(err, fs.ErrNotExist) && cfg.SettingsFile != "" {
 		return fmt.Errorf("-config: no file %s", cfg.SettingsFile)
 	}

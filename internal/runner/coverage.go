@@ -18,17 +18,19 @@ type coverage struct {
 	// modules are the modules that were read whole: a package of theirs that isn't
 	// among packages is gone.
 	modules map[string]bool
+	// roots are the root directories of the modules of packages.
+	roots map[string]bool
 }
 
 // newCoverage returns the coverage of j. If affected is not nil, only those packages
 // count.
 func newCoverage(s *settings.Settings, j job, res *load.Result, affected map[string]bool) coverage {
-	c := coverage{s, map[string]bool{}, map[string]bool{}}
+	c := coverage{s, map[string]bool{}, map[string]bool{}, map[string]bool{}}
 	for _, p := range res.Packages {
-		if !p.Target || affected != nil && !affected[p.Path] {
+		if !p.Target || j.files != nil || affected != nil && !affected[p.Path] {
 			continue
 		}
-		c.packages[p.Path] = true
+		c.packages[p.Path], c.roots[p.ModuleDir] = true, true
 		if j.whole && affected == nil && p.Module != "" {
 			c.modules[p.Module] = true
 		}

@@ -19,12 +19,20 @@ import (
 
 // loadPackages loads the packages of one module.
 func loadPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (*load.Result, error) {
-	return load.Load(ctx, load.Config{
+	config := load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, Overlay: cfg.Overlay,
 		Candidate: lower.MayNeedBodies(s.Catalog),
 		Bodies:    lower.NeedsBodies(s.Catalog),
 		Progress:  func(done, total int) { cfg.progress(fmt.Sprintf("reading packages, %d of %d", done, total)) },
-	})
+	}
+	if j.files != nil {
+		return j.loadFiles(ctx, config)
+	}
+	res, err := load.Load(ctx, config)
+	if err == nil {
+		j.dropOtherModules(res)
+	}
+	return res, err
 }
 
 // targets counts the target packages. Test variants are not counted separately.
@@ -46,7 +54,7 @@ func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 	}
 	there := cfg
 	there.Dir = at
-	list, unread, err := jobs(there)
+	list, unread, err := jobs(ctx, there)
 	if err != nil {
 		return nil, err
 	}
@@ -93,7 +101,7 @@ func (m *Module) Suppress(found []finding.Finding) []finding.Finding {
 }
 
 func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (*Module, []load.Error, error) {
-	set, err := configure(cat, cfg, j.dir)
+	set, err := configure(cat, cfg, j.configDir())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -111,9 +119,9 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 
 // CheckSettings validates the settings of each module that the patterns reach
 // against its code. It returns the valid files, with "" for a module that has
-// none, and notes about the entries that it could not verify.
+// none, and notes about entries that are unused or cannot be verified.
 func CheckSettings(ctx context.Context, cfg Config) (files, notes []string, err error) {
-	list, _, err := jobs(cfg)
+	list, _, err := jobs(ctx, cfg)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -133,9 +141,13 @@ func CheckSettings(ctx context.Context, cfg Config) (files, notes []string, err 
 }
 
 func checkSettings(ctx context.Context, cfg Config, cat *catalog.Catalog, j job) (file string, notes []string, err error) {
-	s, err := configure(cat, cfg, j.dir)
-	if err != nil || s.Config == nil {
+	s, err := configure(cat, cfg, j.configDir())
+	if err != nil {
 		return "", nil, err
+	}
+	notes = settingsWarnings(cfg, j, s)
+	if s.Config == nil {
+		return "", notes, nil
 	}
 	defer cfg.progress("")
 	res, err := loadPackages(ctx, cfg, j, s)
@@ -145,8 +157,9 @@ func checkSettings(ctx context.Context, cfg Config, cat *catalog.Catalog, j job)
 	if err := s.Resolve(res.Types); err != nil {
 		return "", nil, err
 	}
-	for _, n := range s.Unread(res.Types) {
-		notes = append(notes, fmt.Sprintf("%s: no code here imports %s: whether it has %s is not known", n.Source, n.Symbol.Package, n.Symbol.Name))
+	missing, unverified := unresolvedEntries(s, res)
+	if len(missing) > 0 {
+		err = errors.New(strings.Join(missing, "\n"))
 	}
-	return s.Config.File, notes, nil
+	return s.Config.File, append(notes, unverified...), err
 }

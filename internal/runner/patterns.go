@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -22,7 +24,16 @@ type job struct {
 	// changed are files of the module that have changed: only what they concern is
 	// reported. nil for all.
 	changed []string
+	// files, if not nil, are the only files to report on.
+	files []string
+	// In a workspace, the settings are those of settingsDir, and otherModules are
+	// the roots of the modules that have different ones.
+	settingsDir  string
+	otherModules []string
 }
+
+// configDir returns the directory whose settings apply to j.
+func (j job) configDir() string { return cmp.Or(j.settingsDir, j.dir) }
 
 // everything is the pattern for all packages below a folder.
 const everything = "./..."
@@ -30,10 +41,13 @@ const everything = "./..."
 // jobs are the loads that the patterns ask for: one where dir lies in a module
 // or workspace, else one for each module below dir. The errors are folders that
 // could not be searched for modules.
-func jobs(cfg Config) ([]job, []load.Error, error) {
+func jobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
 	if cfg.Changed {
 		list, err := changedJobs(cfg)
 		return list, nil, err
+	}
+	if list := fileJobs(cfg); list != nil {
+		return list, nil, nil
 	}
 	patterns := cfg.Patterns
 	if len(patterns) == 0 {
@@ -41,7 +55,10 @@ func jobs(cfg Config) ([]job, []load.Error, error) {
 	}
 	if work := workFile(cfg.Dir, cfg.Env); work != "" {
 		wide, err := widen(cfg.Dir, work, patterns)
-		return []job{{dir: cfg.Dir, patterns: wide, whole: isWhole(cfg.Dir, filepath.Dir(work), patterns)}}, nil, err
+		if err != nil {
+			return nil, nil, err
+		}
+		return splitBySettings(ctx, cfg, job{dir: cfg.Dir, patterns: wide, whole: isWhole(cfg.Dir, filepath.Dir(work), patterns)}), nil, nil
 	}
 	roots, errs, err := modules(cfg.Dir, cfg.Env)
 	if err != nil {
@@ -52,8 +69,18 @@ func jobs(cfg Config) ([]job, []load.Error, error) {
 	}
 	var list []job
 	for _, root := range roots {
-		if inside := patternsIn(cfg.Dir, root, patterns); len(inside) > 0 {
-			list = append(list, job{dir: root, patterns: inside, whole: isWhole(root, root, inside)})
+		inner := cfg
+		inner.Dir, inner.Patterns = root, patternsIn(cfg.Dir, root, patterns)
+		switch {
+		case len(inner.Patterns) == 0:
+		case workFile(root, cfg.Env) == "":
+			list = append(list, job{dir: root, patterns: inner.Patterns, whole: isWhole(root, root, inner.Patterns)})
+		default:
+			more, _, err := jobs(ctx, inner)
+			if err != nil {
+				errs = append(errs, load.Error{Message: OneLine(err)})
+			}
+			list = append(list, more...)
 		}
 	}
 	if len(list) == 0 {
@@ -180,4 +207,19 @@ func insideAny(dirs []string, name string) bool {
 		}
 	}
 	return false
+}
+
+// patternHint rewrites the go command's error for a pattern that it took for a
+// package of the standard library.
+func patternHint(cfg Config, err error) error {
+	for _, pattern := range cfg.Patterns {
+		if !strings.Contains(err.Error(), "package "+pattern+" is not in std") {
+			continue
+		}
+		if CheckDir(cfg.Abs(pattern)) == nil {
+			return fmt.Errorf("no package %s: write ./%[1]s for the directory", pattern)
+		}
+		return fmt.Errorf("no command or package %s (deliverylint -h lists the commands)", pattern)
+	}
+	return err
 }

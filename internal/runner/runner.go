@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -32,6 +33,8 @@ import (
 type Result struct {
 	Findings []finding.Finding
 	Problems []report.Problem
+	// Warnings describe input that was not used. They do not fail the run.
+	Warnings []string
 	// FixErrors are the crashes of fix generators.
 	FixErrors []error
 	// Packages is the number of packages reported on.
@@ -53,7 +56,7 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 	if err := out.prepare(ctx, cfg); err != nil {
 		return nil, err
 	}
-	list, unread, err := jobs(cfg)
+	list, unread, err := jobs(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +79,7 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) error {
 	var failures, empty []error
 	for _, j := range list {
-		set, err := configure(cat, cfg, j.dir)
+		set, err := configure(cat, cfg, j.configDir())
 		if err != nil {
 			return err
 		}
@@ -86,9 +89,15 @@ func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog
 		case errors.Is(err, load.ErrNoPackages):
 			empty = append(empty, err)
 		default:
-			failures = append(failures, err)
+			failures = append(failures, patternHint(cfg, err))
 			out.Problems = append(out.Problems, report.Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
 		}
+	}
+	if nested := out.nestedModules(cfg, list); nested != "" {
+		if len(empty) == len(list) {
+			return fmt.Errorf("%w; %s", empty[0], nested)
+		}
+		out.warn(nested)
 	}
 	if len(failures)+len(empty) == len(list) && len(list) > 0 {
 		return append(failures, empty...)[0]
@@ -116,6 +125,8 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	}
 	affected := j.affected(res)
 	kept := onlyIn(affected, suppress(set, j, res, found, failed))
+	kept = slices.DeleteFunc(kept, func(f finding.Finding) bool { return !j.reportsOn(f.Pos.Filename) })
+	out.warn(inputWarnings(cfg, j, set, res, program)...)
 	if len(kept) > 0 {
 		sources := fixable(res, program, set, cfg.Overlay)
 		out.FixErrors = append(out.FixErrors, suggestFixes(sources, kept)...)
@@ -125,7 +136,11 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	}
 	out.Findings = append(out.Findings, kept...)
 	for _, e := range slices.Concat(res.Errors, failed) {
-		if !set.Excludes(e.Pos.Filename, ModuleRoot(j.dir)) && (affected == nil || e.Package == "" || affected[e.Package]) {
+		module := ModuleRoot(j.dir)
+		if i := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Main && p.Path == e.Package }); i >= 0 {
+			module = res.Packages[i].ModuleDir
+		}
+		if !set.Excludes(e.Pos.Filename, module) && (affected == nil || e.Package == "" || affected[e.Package]) {
 			out.Problems = append(out.Problems, problem(e))
 		}
 	}

@@ -1,28 +1,45 @@
 package settings
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
-// Find is the user's file that holds for a folder: the nearest one from the root of
-// its module upward to the root of the repository. It is "" where there is none.
+// fileNames are the accepted names of the settings file, in order of precedence.
+var fileNames = []string{FileName, ".deliverylint.yaml"}
+
+// Find returns the settings file that applies in dir, or "". It searches from the
+// module root up to the root of the repository, or without one, of the workspace.
 func Find(dir string) string {
-	from := Nearest(dir, "go.mod")
-	if from == "" {
-		from = dir
+	if files := search(dir, fileNames); len(files) > 0 {
+		return files[0]
 	}
-	top := Nearest(from, ".git")
-	if top == "" {
-		top = from
-	}
+	return ""
+}
+
+// Ignored returns the files that look like the settings for dir but are not read.
+func Ignored(dir string) []string {
+	misnamed := []string{"deliverylint.yml", "deliverylint.yaml", ".deliverylint.json", ".deliverylint.toml"}
+	used := Find(dir)
+	return slices.DeleteFunc(search(dir, slices.Concat(fileNames, misnamed)), func(file string) bool { return file == used })
+}
+
+// search returns the files with the given names in the first directory that has any.
+func search(dir string, names []string) []string {
+	from := cmp.Or(Nearest(dir, "go.mod"), dir)
+	top := cmp.Or(Nearest(from, ".git"), Nearest(from, "go.work"), from)
 	for at := from; ; at = filepath.Dir(at) {
-		file := filepath.Join(at, FileName)
-		if info, err := os.Stat(file); err == nil && !info.IsDir() {
-			return file
+		var files []string
+		for _, name := range names {
+			file := filepath.Join(at, name)
+			if info, err := os.Stat(file); err == nil && !info.IsDir() {
+				files = append(files, file)
+			}
 		}
-		if at == top || at == filepath.Dir(at) {
-			return ""
+		if len(files) > 0 || at == top || at == filepath.Dir(at) {
+			return files
 		}
 	}
 }

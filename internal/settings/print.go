@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
 // Print is what holds, as a file that means the same: each category with its tier,
-// and the other sections of the user's file as they are. data is that file.
+// and the other sections of the user's file. data is that file.
 func (s *Settings) Print(data []byte) (string, error) {
 	var b strings.Builder
 	if s.Config == nil {
@@ -37,10 +37,17 @@ func (s *Settings) Print(data []byte) (string, error) {
 		return "", err
 	}
 	for _, body := range bodies {
-		for _, pair := range pairsOf(body) {
-			if pair.Key.GetToken().Value != "rules" {
-				b.WriteString(strings.TrimRight(pair.String(), "\n") + "\n")
+		var sections yaml.MapSlice
+		if err := yaml.NodeToValue(body, &sections, yaml.UseOrderedMap()); err != nil {
+			return "", err
+		}
+		sections = slices.DeleteFunc(sections, func(item yaml.MapItem) bool { return item.Key == "rules" })
+		if len(sections) > 0 {
+			text, err := yaml.MarshalWithOptions(sections, yamlfile.ExactStrings())
+			if err != nil {
+				return "", err
 			}
+			b.Write(text)
 		}
 	}
 	return b.String(), nil
@@ -66,14 +73,4 @@ func (s *Settings) builtin(name string) finding.Tier {
 		}
 	}
 	return finding.Warning
-}
-
-func pairsOf(body ast.Node) []*ast.MappingValueNode {
-	switch n := body.(type) {
-	case *ast.MappingNode:
-		return n.Values
-	case *ast.MappingValueNode:
-		return []*ast.MappingValueNode{n}
-	}
-	return nil
 }

@@ -29,6 +29,9 @@ func CheckName(rules []analyzers.Rule, name string) error {
 	if slices.Contains(names, name) {
 		return nil
 	}
+	if full := Qualify(rules, name); full != name {
+		return fmt.Errorf("no rule %s (write %s)", name, full)
+	}
 	family := ruleOf(name)
 	var known []string
 	for _, n := range names {
@@ -37,6 +40,16 @@ func CheckName(rules []analyzers.Rule, name string) error {
 		}
 	}
 	return fmt.Errorf("no rule %s (known: %s)", name, strings.Join(known, ", "))
+}
+
+// Qualify returns rule/category for the bare name of a category, and any other name unchanged.
+func Qualify(rules []analyzers.Rule, name string) string {
+	for _, full := range Names(rules) {
+		if strings.HasSuffix(full, "/"+name) {
+			return full
+		}
+	}
+	return name
 }
 
 func (s *Settings) checkName(name string) error { return CheckName(s.all, name) }

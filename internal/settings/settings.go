@@ -30,7 +30,7 @@ type Settings struct {
 	off     map[string]bool
 	only    map[string]bool
 	tier    map[string]finding.Tier
-	exclude []string
+	exclude []pathPattern
 	// root is the folder of the user's file, module that of the module that the
 	// process runs in, if it matters.
 	root, module string
@@ -115,7 +115,7 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 		if _, err := path.Match(e.Name, ""); err != nil {
 			return fmt.Errorf("%s: malformed path pattern %q (known: *, ? and [a-z] in a name, ** for any folders)", e.Source, e.Name)
 		}
-		s.exclude = append(s.exclude, e.Name)
+		s.exclude = append(s.exclude, newPathPattern(e))
 	}
 	return nil
 }

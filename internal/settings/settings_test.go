@@ -133,8 +133,8 @@ func TestExcluded(t *testing.T) {
 		"../other/mocks/m.go": true,
 		"../gen/a.go":         false,
 	} {
-		if got := s.Excluded(name); got != want {
-			t.Errorf("Excluded(%s) = %v", name, got)
+		if got := s.Excludes(filepath.Join("module", name), "module"); got != want {
+			t.Errorf("Excludes(%s) = %v", name, got)
 		}
 	}
 }
@@ -173,4 +173,41 @@ outbox:
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
+}
+
+func TestExcludeAcceptsPackagePatterns(t *testing.T) {
+	for _, pattern := range []string{"./pay", "pay/...", "./pay/...", "./pay/", "pay//a.go", "./.../pay", "./pa..."} {
+		s := newSettings(t)
+		if err := s.ReadText([]byte("paths: {exclude: ['"+pattern+"']}"), "s.yml"); err != nil {
+			t.Fatal(err)
+		}
+		if !s.Excludes("m/pay/a.go", "m") || s.Excludes("m/ship/a.go", "m") {
+			t.Errorf("%s does not exclude exactly the package pay", pattern)
+		}
+	}
+}
+
+// FuzzSettings checks that errors name the file, and that valid settings are
+// printed as a valid file with the same excluded paths.
+func FuzzSettings(f *testing.F) {
+	f.Add("\ufeffrules:\r\n  r/a: off\r\npaths:\r\n  exclude: [./a/..., '**/gen']\r\n")
+	f.Add(`{"rules": {"r": "off"}, "paths": {"exclude": ["a"]}, "functions": {"m.F": {"kind": "publish"}}}`)
+	f.Add("  outbox:\n    tables:\n    - t\n")
+	f.Add("rules: " + strings.Repeat("[", 100))
+	f.Fuzz(func(t *testing.T, text string) {
+		s, again := newSettings(t), newSettings(t)
+		if err := s.ReadText([]byte(text), "s.yml"); err != nil {
+			if !strings.HasPrefix(err.Error(), "s.yml:") {
+				t.Errorf("error without a position: %v", err)
+			}
+			return
+		}
+		printed, err := s.Print([]byte(text))
+		if err == nil {
+			err = again.ReadText([]byte(printed), "s.yml")
+		}
+		if err != nil || !slices.EqualFunc(s.exclude, again.exclude, func(a, b pathPattern) bool { return a.Name == b.Name }) {
+			t.Errorf("%q is printed as\n%s%v", text, printed, err)
+		}
+	})
 }

@@ -7,7 +7,9 @@ package yamlfile
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
@@ -177,4 +179,19 @@ func checkLimits(tokens token.Tokens) error {
 		}
 	}
 	return nil
+}
+
+// ExactStrings is an encoding option with which every string is read back unchanged.
+func ExactStrings() yaml.EncodeOption { return yaml.CustomMarshaler(marshalString) }
+
+// marshalString encodes s as the library does, but quotes the strings that would
+// not be read back unchanged, such as those with control characters.
+func marshalString(s string) ([]byte, error) {
+	text, err := yaml.Marshal(s)
+	var decoded struct{ Value string }
+	if err != nil || strings.ContainsFunc(s, unicode.IsControl) ||
+		yaml.Unmarshal(append([]byte("value: "), text...), &decoded) != nil || decoded.Value != s {
+		return []byte(strconv.Quote(s)), nil
+	}
+	return text, nil
 }
