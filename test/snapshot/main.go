@@ -1,0 +1,125 @@
+// Snapshot shows the differences between two builds of deliverylint on the test
+// data and on a folder of checkouts. Run it from the root of the repository:
+//
+//	go run ./test/snapshot -old main -parts findings,fixes -repos ~/checkouts
+//
+// It prints each line that only the old build (-) or only the new build (+)
+// produces, then the totals of each part and the CPU time of each command.
+// Results are saved and reused until the binary or the checkout changes. The go
+// command may update go.mod and go.sum in the checkouts.
+//
+// The exit code is 0 if the builds agree, 1 if they differ, and 2 if a module
+// could not be compared.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/test/internal/build"
+)
+
+func main() {
+	differ, err := run(os.Args[1:], os.Stdout)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "snapshot:", err)
+		os.Exit(2)
+	}
+	if differ {
+		os.Exit(1)
+	}
+}
+
+func run(args []string, w io.Writer) (differ bool, err error) {
+	flags := flag.NewFlagSet("snapshot", flag.ExitOnError)
+	var (
+		oldSpec  = flags.String("old", "HEAD", "the old `build`: "+build.Forms)
+		newSpec  = flags.String("new", ".", "the new `build`, in the same forms")
+		names    = flags.String("parts", "findings,fingerprints,messages,fixes,verdicts,handlers,effects", "comma-separated `list` of parts to compare; add vet to run go vet too")
+		repos    = flags.String("repos", "", "compare every module of the checkouts in `folder`")
+		testdata = flags.Bool("testdata", true, "compare the test data and the example")
+		save     = flags.String("save", "", "save the results of the new build in `folder` (default below bin/builds)")
+	)
+	if err := flags.Parse(args); err != nil {
+		return false, err
+	}
+	if flags.NArg() > 0 {
+		return false, fmt.Errorf("unexpected argument %q", flags.Arg(0))
+	}
+	parts, err := selectParts(*names)
+	if err != nil {
+		return false, err
+	}
+	var modules []build.Module
+	if *repos != "" {
+		if modules, err = findModules(*repos); err != nil {
+			return false, err
+		}
+	}
+	if *testdata {
+		modules = append(modules, build.Module{Checkout: "analysistest/testdata"}, build.Module{Checkout: "examples/shop"})
+	}
+	before, err := build.Open(*oldSpec, "")
+	if err != nil {
+		return false, err
+	}
+	after, err := build.Open(*newSpec, *save)
+	if err != nil {
+		return false, err
+	}
+
+	c := newComparison(before, after, parts)
+	var errs []error
+	for _, m := range modules {
+		if err := c.compare(w, m); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", m.Name(), err))
+		}
+	}
+	if c.compared == 0 {
+		errs = append(errs, errors.New("no module was compared"))
+	}
+	return c.summarize(w), errors.Join(errs...)
+}
+
+// findModules returns the modules below dir. Each subfolder of dir is a
+// checkout, unless dir is itself a module or a workspace.
+func findModules(dir string) ([]build.Module, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	var folders []string
+	single := false
+	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s: %w", dir, err)
+		case d.IsDir() && slices.Contains([]string{".git", "node_modules", "testdata", "vendor"}, path.Base(name)):
+			return fs.SkipDir
+		case d.Name() == "go.mod":
+			folders = append(folders, path.Dir(name))
+		}
+		single = single || name == "go.mod" || name == "go.work"
+		return nil
+	})
+	if err == nil && len(folders) == 0 {
+		return nil, fmt.Errorf("%s contains no module", dir)
+	}
+	var modules []build.Module
+	for _, folder := range folders {
+		checkout := ""
+		if !single {
+			checkout, folder, _ = strings.Cut(folder, "/")
+		}
+		modules = append(modules, build.Module{Checkout: filepath.Join(dir, checkout), Path: folder})
+	}
+	return modules, err
+}
