@@ -1,19 +1,17 @@
-# The checks and tools of the project. Nothing is installed outside bin/ and Go's
-# own caches.
+# The checks and tools of the project. Only make services, which the slow tests
+# depend on, installs anything outside bin/ and Go's own caches.
 
 GO          ?= go
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
+GOTESTSUM   ?= gotest.tools/gotestsum@v1.13.0
 
-# The race detector needs a C compiler; RACE= leaves it out.
-RACE ?= -race
-
-# Modules beside the linter's own: they need client libraries that it doesn't.
+# Side modules have requirements that the linter itself must not have.
 MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard proof/go.mod test/*/go.mod examples/*/go.mod)))
 
 # Measured by make bench, beside staticcheck.
 TREE ?= examples/shop
 
-.PHONY: all build test lint demo bench relay proof docs site release clean
+.PHONY: all build test test-all test-slow services lint snapshot score demo bench relay proof docs site release clean
 
 all: build
 
@@ -25,20 +23,61 @@ build:
 demo: build
 	@bin/deliverylint -C examples/shop ./... || [ $$? -eq 1 ]
 
-# The modules below read files of this one, which the cache of test results doesn't look at.
+# Measurements that run only on request, with a flag or an environment variable.
+MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$
+
+# The determinism tests repeat each analysis, which is too slow for make test.
+REPEATED := ^TestSameBytes$$
+
+# The packages that start goroutines or are called from several.
+CONCURRENT := ./internal/atomicfile ./internal/catalog ./internal/load ./plugin
+
+# $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
+# reasons, and writes the results and durations to bin/test/LOG.json.
+gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$(CURDIR)/bin/test/$(2).json" \
+	--raw-command -- $(GO) test -json -vet=off -timeout 20m
+
+# The quick suite needs only Go. Side modules run with -count=1 because the test
+# cache does not see the files of the main module that they build.
 test:
-	$(GO) test $(RACE) ./...
-	@set -e; for dir in $(MODULES); do \
-		echo "$(GO) test ./... (in $$dir)"; \
-		(cd $$dir && $(GO) test -count=1 ./...); \
-	done
+	@rm -rf bin/test
+	@$(call gotest,.,quick) -skip '$(MANUAL)|$(REPEATED)' ./...
+	@$(call gotest,test/compat,compat) -count=1 ./...
+	@echo "make test-all adds the tests with servers, other tools, repetition and the race detector."
+
+# Every test. A missing server or tool and a skipped test are failures.
+test-all: services test test-slow
+	@if grep -h '"Action":"skip".*"Test":' bin/test/*.json; then echo "FAIL: the tests above were skipped"; exit 1; fi
+
+.NOTPARALLEL:
+
+test-slow: services
+	@$(call gotest,.,repeated) -run '$(REPEATED)' ./...
+	@$(call gotest,.,race) -race -skip '$(MANUAL)' $(CONCURRENT)
+	@failed=; for dir in $(filter-out test/compat,$(MODULES)); do \
+		echo "== $$dir"; \
+		($(call gotest,$$dir,$$(basename $$dir)) -count=1 -skip '$(MANUAL)' ./...) || failed="$$failed $$dir"; \
+	done; \
+	if [ -n "$$failed" ]; then echo "FAIL:$$failed"; exit 1; fi
+
+services:
+	.ci/services
 
 lint: build
-	@files=$$(git ls-files -co --exclude-standard -- '*.go' | xargs gofmt -l); \
-	if [ -n "$$files" ]; then echo "not gofmt-clean:"; echo "$$files"; exit 1; fi
-	$(GO) vet ./...
-	$(GO) run $(STATICCHECK) ./...
+	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES)
 	bin/deliverylint ./...
+
+# The differences between two builds on the test data and on the checkouts in
+# REPOS: make snapshot OLD=main ARGS='-parts findings,fixes'. ARGS=-h lists the flags.
+OLD ?= HEAD
+NEW ?= .
+snapshot:
+	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
+
+# Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
+LABELS ?= corpus/unseen
+score:
+	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # CPU time and peak memory beside staticcheck, both with empty caches of their
 # own: make bench TREE=path/to/module
@@ -51,7 +90,7 @@ relay:
 	cd test/scaffold && $(GO) test -count=1 -v -run TestThroughput . -throughput
 
 # Runs each mistake and what -fix makes of it against real servers, kills them at
-# every point, and prints what came of it. make test does the same with fewer
+# every point, and prints what came of it. make test-all does the same with fewer
 # schedules.
 SCHEDULES ?= 1000
 proof:
