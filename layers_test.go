@@ -42,6 +42,9 @@ func layers() map[string][]string {
 		"analysistest":        {"internal/report", "analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
 		"internal/settings":   {"internal/textfile", "internal/yamlfile", "analyzers", "internal/engine", "internal/catalog", "internal/finding"},
 		"test/servers":        {},
+		"test/internal/build": {},
+		"test/score":          {"test/internal/build"},
+		"test/snapshot":       {"test/internal/build"},
 		"internal/enginetest": {"internal/catalog"},
 		"plugin":              {"analyzers", "internal/settings", "internal/catalog"},
 		"internal/runner": {
