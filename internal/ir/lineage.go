@@ -3,6 +3,8 @@ package ir
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Sources is a set of the kinds of input that a value may derive from.
@@ -114,16 +116,6 @@ type Closure struct {
 	Captures []*Lineage
 }
 
-// maxRefs bounds the references of an origin; what is beyond is unknown. Of what is
-// read, and of constants, fewer are enough.
-const (
-	maxRefs = 10
-	// MaxFieldDepth bounds the fields of fields that are told apart.
-	MaxFieldDepth = 3
-	maxReads      = 3
-	maxConsts     = 4
-)
-
 // IsEmpty reports whether o records no dependence. A nil lineage is empty.
 func (o *Lineage) IsEmpty() bool {
 	return o == nil || o.Sources == 0 && len(o.Refs) == 0 && len(o.Fields) == 0
@@ -148,7 +140,7 @@ func (o *Lineage) Add(x *Lineage) {
 
 // AddConst records c as a possible constant, unless the sample is full.
 func (o *Lineage) AddConst(c string) {
-	if len(o.Consts) < maxConsts && !slices.Contains(o.Consts, c) {
+	if len(o.Consts) < limit.LineageConsts.Max() && !slices.Contains(o.Consts, c) {
 		o.Consts = append(o.Consts, c)
 	}
 }
@@ -169,12 +161,29 @@ func (o *Lineage) numReads() int {
 func (o *Lineage) AddRef(r LineageRef) {
 	switch {
 	case slices.Contains(o.Refs, r):
-	case r.Kind == RefRead && o.numReads() >= maxReads:
-	case len(o.Refs)-o.numReads() >= maxRefs && r.Kind != RefRead:
+	case r.Kind == RefRead && o.numReads() >= limit.LineageReads.Max():
+	case len(o.Refs)-o.numReads() >= limit.LineageRefs.Max() && r.Kind != RefRead:
 		o.Sources |= FromUnknown
 	default:
 		o.Refs = append(o.Refs, r)
 	}
+}
+
+// Saturated returns the size limits that o has reached. Dependences beyond them,
+// if there were any, have been dropped.
+func (o *Lineage) Saturated() []limit.Limit {
+	var reached []limit.Limit
+	reads := o.numReads()
+	if len(o.Refs)-reads >= limit.LineageRefs.Max() && o.Sources.Has(FromUnknown) {
+		reached = append(reached, limit.LineageRefs)
+	}
+	if reads >= limit.LineageReads.Max() {
+		reached = append(reached, limit.LineageReads)
+	}
+	if len(o.Consts) >= limit.LineageConsts.Max() {
+		reached = append(reached, limit.LineageConsts)
+	}
+	return reached
 }
 
 // AddField merges x into the named field. See FieldLineage.At for the meaning of
@@ -248,7 +257,7 @@ func (o *Lineage) Field(name string) *Lineage {
 		switch {
 		case r.Field == "":
 			r.Field = name
-		case strings.Count(r.Field, ".") < MaxFieldDepth-1:
+		case strings.Count(r.Field, ".") < limit.FieldDepth.Max()-1:
 			r.Field += "." + name
 		}
 		out.AddRef(r)

@@ -27,6 +27,49 @@ const (
 const (
 	_ Limit = iota
 
+	// Lowering.
+	ValueDepth
+	ValueSteps
+	ValueChoices
+	LineageSteps
+	LineageRefs
+	LineageReads
+	LineageConsts
+	OriginDepth
+	OriginSteps
+	TextDepth
+	TextSteps
+	OutcomeDepth
+	ResultDepth
+	ErrorConstructorDepth
+	ConditionDepth
+	CallTestDepth
+	CallTestSteps
+	QueryChain
+	IndexChain
+	SquirrelChain
+	SquirrelNesting
+	DocumentDepth
+	ConflictHelperDepth
+	TableHints
+	SettingDepth
+	ConsumerSettings
+	EnvelopeDepth
+	EnvelopeNesting
+	DDLBytes
+
+	// Precision of the IR. These apply uniformly to types and constants, so
+	// lowering does not record them.
+	TypeNesting
+	HandleNesting
+	EmbeddingDepth
+	HandleMethods
+	FieldDepth
+	ConstLength
+	NameLength
+	ExpressionSteps
+	TextSuffixes
+
 	// Call graph.
 	Implementations
 	IndirectCallees
@@ -92,6 +135,46 @@ var table = [count]struct {
 	impact Impact
 	unit   string
 }{
+	ValueDepth:            {"value-depth", 9, NarrowsSearch, "steps from a handle or function value to its definition"},
+	ValueSteps:            {"value-steps", 500, NarrowsSearch, "SSA values visited for one handle or function value"},
+	ValueChoices:          {"value-choices", 8, NarrowsSearch, "alternatives of a handle or function value"},
+	LineageSteps:          {"lineage-steps", 400, LosesValues, "SSA values visited for the data dependences of one value"},
+	LineageRefs:           {"lineage-refs", 10, LosesValues, "parameters and calls that one value depends on"},
+	LineageReads:          {"lineage-reads", 3, NarrowsSearch, "reads that one value depends on"},
+	LineageConsts:         {"lineage-consts", 4, NarrowsSearch, "constants that one value may be"},
+	OriginDepth:           {"origin-depth", 12, NarrowsSearch, "steps from an argument to its origins"},
+	OriginSteps:           {"origin-steps", 300, NarrowsSearch, "SSA values visited for the arguments of one call"},
+	TextDepth:             {"text-depth", 8, NarrowsSearch, "steps from a string to its constant parts"},
+	TextSteps:             {"text-steps", 2000, NarrowsSearch, "SSA values visited for one string"},
+	OutcomeDepth:          {"outcome-depth", 6, NarrowsSearch, "steps from an error or bool to the call that produced it"},
+	ResultDepth:           {"result-depth", 4, NarrowsSearch, "steps from a method call to the library result that it inspects"},
+	ErrorConstructorDepth: {"error-constructor-depth", 3, NarrowsSearch, "nested calls that construct an error"},
+	ConditionDepth:        {"condition-depth", 4, NarrowsSearch, "negations or field selections in a condition"},
+	CallTestDepth:         {"call-test-depth", 9, NarrowsSearch, "steps from a condition to the calls that it tests"},
+	CallTestSteps:         {"call-test-steps", 80, NarrowsSearch, "SSA values visited for one condition"},
+	QueryChain:            {"query-chain", 8, LosesValues, "calls in a query-builder chain"},
+	IndexChain:            {"index-chain", 12, LosesValues, "calls in a chain that builds a search-index request"},
+	SquirrelChain:         {"squirrel-chain", 40, LosesValues, "calls in a squirrel chain"},
+	SquirrelNesting:       {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
+	DocumentDepth:         {"document-depth", 8, NarrowsSearch, "steps into a filter or update document"},
+	ConflictHelperDepth:   {"conflict-helper-depth", 2, NarrowsSearch, "nested helpers searched for a conflict clause"},
+	TableHints:            {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},
+	SettingDepth:          {"setting-depth", 3, NarrowsSearch, "nested variables in consumer options"},
+	ConsumerSettings:      {"consumer-settings", 40, NarrowsSearch, "options of a consumer"},
+	EnvelopeDepth:         {"envelope-depth", 14, NarrowsSearch, "steps from a value sent on a channel to a message"},
+	EnvelopeNesting:       {"envelope-nesting", 3, NarrowsSearch, "passes over types that wrap messages"},
+	DDLBytes:              {"ddl-bytes", 1 << 20, NarrowsSearch, "bytes in a string literal that defines tables"},
+
+	TypeNesting:     {"type-nesting", 4, NarrowsSearch, "pointer, slice and array types around a named type"},
+	HandleNesting:   {"handle-nesting", 4, NarrowsSearch, "fields and elements between a type and a handle"},
+	EmbeddingDepth:  {"embedding-depth", 3, NarrowsSearch, "embedded structs in an entity or request type"},
+	HandleMethods:   {"handle-methods", 80, NarrowsSearch, "methods of an interface that stands for a database handle"},
+	FieldDepth:      {"field-depth", 3, NarrowsSearch, "nested fields whose dependences are kept apart"},
+	ConstLength:     {"const-length", 80, NarrowsSearch, "bytes in a retained string constant"},
+	NameLength:      {"name-length", 59, NarrowsSearch, "bytes in a string that may name a table or field"},
+	ExpressionSteps: {"expression-steps", 8, NarrowsSearch, "steps in an expression that a message quotes"},
+	TextSuffixes:    {"text-suffixes", 4, NarrowsSearch, "strings in an optional suffix of a statement"},
+
 	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
 	FuncValueSteps:     {"func-value-steps", 6, NarrowsSearch, "assignments between a function and the location that holds it"},

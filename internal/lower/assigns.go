@@ -9,11 +9,9 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
-
-// maxConst bounds the length of the constants that are kept.
-const maxConst = 80
 
 // constLineage returns the lineage of c. It retains the value of integers, booleans
 // and short non-empty strings.
@@ -24,7 +22,7 @@ func constLineage(c *ssa.Const) *ir.Lineage {
 	}
 	switch c.Value.Kind() {
 	case constant.String:
-		if s := constant.StringVal(c.Value); s != "" && len(s) <= maxConst {
+		if s := constant.StringVal(c.Value); s != "" && len(s) <= limit.ConstLength.Max() {
 			out.Consts = []string{s}
 		}
 	case constant.Int, constant.Bool:
@@ -123,7 +121,7 @@ func (d *lineageBuilder) isReadTarget(v ssa.Value) bool {
 // or "".
 func sourceText(v ssa.Value) string {
 	name := ""
-	for range 8 {
+	for range limit.ExpressionSteps.Max() {
 		switch x := v.(type) {
 		case *ssa.Convert:
 			v = x.X

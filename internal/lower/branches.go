@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -25,7 +26,7 @@ type branchBuilder struct {
 // branch describes the data that condition v depends on. It returns nil if there is
 // none, as in a loop bound.
 func (b *branchBuilder) branch(v ssa.Value, depth int) *ir.Branch {
-	if depth == 0 {
+	if b.exhausted(limit.ConditionDepth, depth) {
 		return nil
 	}
 	switch x := v.(type) {
@@ -249,9 +250,6 @@ func existenceSide(name string) ir.Side {
 	return 0
 }
 
-// sameDepth is how many fields a compared value is followed through.
-const sameDepth = 4
-
 // constComparison identifies a comparison by the names of its operands.
 type constComparison struct{ value, constant string }
 
@@ -306,14 +304,14 @@ func (b *branchBuilder) comparedIn(cond ssa.Value) (constComparison, bool) {
 	if !ok || k.Value == nil || ssax.IsBool(k.Type()) {
 		return constComparison{}, false
 	}
-	name := b.stableName(v, sameDepth)
+	name := b.stableName(v, limit.ConditionDepth.Max())
 	return constComparison{name, k.Value.ExactString()}, name != ""
 }
 
 // stableName returns a name that is equal for all reads of the same value, or "" if
 // the value may change.
 func (b *branchBuilder) stableName(v ssa.Value, depth int) string {
-	if depth == 0 {
+	if b.exhausted(limit.ConditionDepth, depth) {
 		return ""
 	}
 	switch x := v.(type) {

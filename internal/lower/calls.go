@@ -17,10 +17,10 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	b.setCallee(n, c)
 	if c.IsInvoke() {
 		n.Recv = true
-		n.Args = append(n.Args, b.values.value(c.Value, valueDepth))
+		n.Args = append(n.Args, b.values.of(c.Value))
 	}
 	for _, a := range c.Args {
-		n.Args = append(n.Args, b.values.value(a, valueDepth))
+		n.Args = append(n.Args, b.values.of(a))
 	}
 	n.Origins = b.originsOf(ssax.OperandsOf(c)...)
 	n.DirectOrigins = b.directOriginsOf(ssax.OperandsOf(c))
@@ -69,11 +69,11 @@ func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 		n.Recv = fn.Signature.Recv() != nil
 		n.MediatorRequest = mediatorRequestType(fn)
 		if m, ok := c.Value.(*ssa.MakeClosure); ok {
-			n.Dynamic = b.values.value(m, valueDepth)
+			n.Dynamic = b.values.of(m)
 		}
 		return
 	}
-	n.Dynamic = b.values.value(c.Value, valueDepth)
+	n.Dynamic = b.values.of(c.Value)
 }
 
 // ignoresError reports whether the error result of i is unused.

@@ -7,13 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
-)
-
-// Caps of the values that are looked at for one condition.
-const (
-	askDepth  = 9
-	askBudget = 80
 )
 
 // callTestFinder finds the calls that a branch condition tests.
@@ -26,13 +21,13 @@ type callTestFinder struct {
 
 // callTests returns the calls and map lookups whose results cond tests.
 func (b *branchBuilder) callTests(cond ssa.Value) []ir.CallTest {
-	a := &callTestFinder{b: b, seen: map[ssa.Value]bool{}, budget: askBudget}
-	a.cond(cond, true, askDepth)
+	a := &callTestFinder{b: b, seen: map[ssa.Value]bool{}, budget: limit.CallTestSteps.Max()}
+	a.cond(cond, true, limit.CallTestDepth.Max())
 	return a.out
 }
 
 func (a *callTestFinder) cond(v ssa.Value, yes bool, depth int) {
-	if a.budget--; a.budget < 0 || depth <= 0 {
+	if !a.b.spend(limit.CallTestSteps, &a.budget) || a.b.exhausted(limit.CallTestDepth, depth) {
 		return
 	}
 	switch x := v.(type) {
@@ -146,7 +141,7 @@ func (a *callTestFinder) compareConst(v ssa.Value, k string, op token.Token, yes
 
 // trace records the calls that v is computed from.
 func (a *callTestFinder) trace(v ssa.Value, f ir.TestKind, yes bool, depth int) {
-	if a.budget--; a.budget < 0 || depth <= 0 || v == nil || a.seen[v] {
+	if !a.b.spend(limit.CallTestSteps, &a.budget) || v == nil || a.seen[v] || a.b.exhausted(limit.CallTestDepth, depth) {
 		return
 	}
 	a.seen[v] = true
@@ -214,7 +209,7 @@ func (a *callTestFinder) outParam(v ssa.Value, f ir.TestKind, yes bool, depth in
 		case *ssa.Slice:
 			a.outParam(r, f, yes, depth-1)
 		case *ssa.FieldAddr:
-			if depth > 1 {
+			if !a.b.exhausted(limit.CallTestDepth, depth-1) {
 				a.outParam(r, f, yes, depth-1)
 			}
 		case *ssa.Store: // into the list of a variadic call
@@ -239,7 +234,7 @@ func (a *callTestFinder) call(c *ssa.Call, f ir.TestKind, yes bool, depth int) {
 	if entry != nil && entry.Kind == catalog.Bind { // rows := db.Find(&x): a link of a chain
 		entry = nil
 	}
-	if k := a.b.outcomes.resultMethodKey(c, 4); k.Kind == 'c' { // row.Scan(&x), res.RowsAffected()
+	if k := a.b.outcomes.resultMethodKey(c, limit.ResultDepth.Max()); k.Kind == 'c' { // row.Scan(&x), res.RowsAffected()
 		a.out = append(a.out, ir.CallTest{Node: k.Index, Kind: f, OnTrue: yes})
 		return
 	}

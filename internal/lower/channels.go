@@ -12,7 +12,7 @@ import (
 func (b *funcBuilder) sendNode(i *ssa.Send) *ir.Node {
 	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.sendText(i.Pos()), Origins: b.originsOf(i.X)}
 	if !isSignalChan(i.Chan) {
-		n.Args = []*ir.Value{b.values.value(i.Chan, valueDepth), b.values.value(i.X, valueDepth)}
+		n.Args = []*ir.Value{b.values.of(i.Chan), b.values.of(i.X)}
 		n.ArgLineage = b.deps.lineages([]ssa.Value{i.Chan, i.X})
 		n.Sent = n.Args[1:]
 	}
@@ -27,13 +27,13 @@ func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
 		if s.Dir == types.SendOnly {
 			n.Pos, n.Text = b.syntax.position(s.Pos), b.syntax.sendText(s.Pos)
 			if !isSignalChan(s.Chan) {
-				n.Args = append(n.Args, b.values.value(s.Chan, valueDepth))
+				n.Args = append(n.Args, b.values.of(s.Chan))
 				n.ArgLineage = append(n.ArgLineage, b.deps.lineages([]ssa.Value{s.Send})...)
-				n.Sent = append(n.Sent, b.values.value(s.Send, valueDepth))
+				n.Sent = append(n.Sent, b.values.of(s.Send))
 			}
 			continue
 		}
-		c := b.values.value(s.Chan, valueDepth)
+		c := b.values.of(s.Chan)
 		n.Received = append(n.Received, c)
 		b.markReceive(n, s.Chan.Type())
 		if isResultUsed(i, received+2) { // after the index and ok
@@ -45,7 +45,7 @@ func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
 }
 
 func (b *funcBuilder) receiveNode(i *ssa.UnOp) *ir.Node {
-	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Args: []*ir.Value{b.values.value(i.X, valueDepth)}}
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Args: []*ir.Value{b.values.of(i.X)}}
 	b.markReceive(n, i.X.Type())
 	if isResultUsed(i, 0) {
 		n.Consumed = n.Args

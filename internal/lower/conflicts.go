@@ -10,33 +10,35 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // operators returns the sorted string constants of a MongoDB document: its
 // operators, such as $set, and field names.
 func (q *queryReader) operators(v ssa.Value) []string {
-	w := operatorWalk{seen: map[ssa.Value]bool{}, budget: originBudget}
-	w.visit(v, 8)
+	w := operatorWalk{index: q.funcIndex, seen: map[ssa.Value]bool{}, budget: limit.OriginSteps.Max()}
+	w.visit(v, limit.DocumentDepth.Max())
 	slices.Sort(w.out)
 	return slices.Compact(w.out)
 }
 
 type operatorWalk struct {
+	index  *funcIndex
 	seen   map[ssa.Value]bool
 	budget int
 	out    []string
 }
 
 func (w *operatorWalk) visit(v ssa.Value, depth int) {
-	if w.budget--; v == nil || depth == 0 || w.seen[v] || w.budget < 0 {
+	if !w.index.spend(limit.OriginSteps, &w.budget) || v == nil || w.seen[v] || w.index.exhausted(limit.DocumentDepth, depth) {
 		return
 	}
 	w.seen[v] = true
 	switch x := v.(type) {
 	case *ssa.Const:
 		if x.Value != nil && x.Value.Kind() == constant.String {
-			if s := constant.StringVal(x.Value); s != "" && len(s) < 60 {
+			if s := constant.StringVal(x.Value); s != "" && len(s) <= limit.NameLength.Max() {
 				w.out = append(w.out, s)
 			}
 		}
@@ -56,7 +58,7 @@ func (w *operatorWalk) visit(v ssa.Value, depth int) {
 
 // stored visits what is put into an array or struct, its elements' fields included.
 func (w *operatorWalk) stored(addr ssa.Value, depth int) {
-	if depth == 0 || addr.Referrers() == nil {
+	if addr.Referrers() == nil || w.index.exhausted(limit.DocumentDepth, depth) {
 		return
 	}
 	for _, r := range *addr.Referrers() {
@@ -87,12 +89,12 @@ func (q *queryReader) conflictHandling(c *ssa.CallCommon, depth int) (settled, o
 		}
 	}
 	call, ok := recv.(*ssa.Call)
-	if !ok || depth == 0 {
+	if !ok || q.exhausted(limit.QueryChain, depth) {
 		return false, false
 	}
 	fn := call.Call.StaticCallee()
-	if fn != nil && addsConflictClause(fn, 2) {
-		return true, helperOverwrites(fn, 2)
+	if fn != nil && q.addsConflictClause(fn, limit.ConflictHelperDepth.Max()) {
+		return true, q.helperOverwrites(fn, limit.ConflictHelperDepth.Max())
 	}
 	settled, overwrites = q.conflictHandling(call.Common(), depth-1)
 	return settled || fn != nil && heuristic.UpsertFunc.Matches(fn.Name()), overwrites
@@ -100,14 +102,14 @@ func (q *queryReader) conflictHandling(c *ssa.CallCommon, depth int) (settled, o
 
 // addsConflictClause reports whether fn, or a helper that it calls, adds clauses to
 // a GORM query.
-func addsConflictClause(fn *ssa.Function, depth int) bool {
+func (q *queryReader) addsConflictClause(fn *ssa.Function, depth int) bool {
 	for _, block := range fn.Blocks {
 		for _, i := range block.Instrs {
 			c, ok := i.(*ssa.Call)
 			if !ok || c.Call.StaticCallee() == nil {
 				continue
 			}
-			if g := c.Call.StaticCallee(); g.Name() == "Clauses" || depth > 0 && returnsChain(g) && addsConflictClause(g, depth-1) {
+			if g := c.Call.StaticCallee(); g.Name() == "Clauses" || returnsChain(g) && len(g.Blocks) > 0 && !q.exhausted(limit.ConflictHelperDepth, depth) && q.addsConflictClause(g, depth-1) {
 				return true
 			}
 		}
@@ -226,7 +228,7 @@ func (q *queryReader) keysOf(v ssa.Value) []string {
 
 // helperOverwrites reports whether the conflict clauses built by fn, or by its
 // callees, overwrite the row unconditionally.
-func helperOverwrites(fn *ssa.Function, depth int) bool {
+func (q *queryReader) helperOverwrites(fn *ssa.Function, depth int) bool {
 	found := false
 	for _, block := range fn.Blocks {
 		for _, i := range block.Instrs {
@@ -240,8 +242,8 @@ func helperOverwrites(fn *ssa.Function, depth int) bool {
 				}
 				found = true
 			case *ssa.Call:
-				if g := x.Call.StaticCallee(); g != nil && depth > 0 {
-					found = found || helperOverwrites(g, depth-1)
+				if g := x.Call.StaticCallee(); g != nil && len(g.Blocks) > 0 && !q.exhausted(limit.ConflictHelperDepth, depth) {
+					found = found || q.helperOverwrites(g, depth-1)
 				}
 			}
 		}
@@ -298,7 +300,7 @@ func (q *queryReader) conflictExpressions(c *ssa.CallCommon, depth int) []ir.Cla
 			}
 		}
 	}
-	if call, ok := recv.(*ssa.Call); ok && depth > 0 {
+	if call, ok := recv.(*ssa.Call); ok && !q.exhausted(limit.QueryChain, depth) {
 		return q.conflictExpressions(call.Common(), depth-1)
 	}
 	return nil

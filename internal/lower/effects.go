@@ -85,7 +85,7 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		if made := q.squirrelToSQL(v); made != nil {
 			return squirrelEffects(base, made, n.Entry.Symbol.Name)
 		}
-		statements = sqltext.Parse(q.texts.text(v, textDepth)...)
+		statements = sqltext.Parse(q.texts.of(v)...)
 		base.SQLParam = q.stringParam(v)
 	}
 	if len(statements) == 0 {

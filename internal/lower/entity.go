@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -29,7 +30,7 @@ func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 		return nil
 	}
 	r := entityReader{tag: tag, out: &ir.Entity{}, named: map[string][]string{}}
-	r.read(t, 3)
+	r.read(t, limit.EmbeddingDepth.Max())
 	if r.primary == nil && tag == "gorm" && r.hasID {
 		r.primary = []string{"ID"}
 	}
@@ -68,7 +69,7 @@ func entityType(v ssa.Value) *types.Struct {
 		v = m.X
 	}
 	t := v.Type()
-	for range 4 {
+	for range limit.TypeNesting.Max() {
 		switch u := t.Underlying().(type) {
 		case *types.Pointer:
 			t = u.Elem()

@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -30,7 +31,7 @@ func (p *Lowerer) findEnvelopes() {
 			}
 		}
 	}
-	for range 3 {
+	for range limit.EnvelopeNesting.Max() {
 		known := len(p.types.envelopes)
 		for _, fn := range fns {
 			p.findEnvelopesIn(fn)
@@ -39,6 +40,7 @@ func (p *Lowerer) findEnvelopes() {
 			return
 		}
 	}
+	p.out.Limits.Record(limit.EnvelopeNesting, "")
 }
 
 // WithClosures returns fn and all function literals nested in it.
@@ -82,7 +84,10 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 		return
 	}
 	m := &messageSearch{p: p, seen: map[ssa.Value]bool{}}
-	if !m.visit(v, 14) {
+	if !m.visit(v, limit.EnvelopeDepth.Max()) {
+		if m.truncated {
+			p.out.Limits.Record(limit.EnvelopeDepth, ssax.FuncSymbol(fn))
+		}
 		return
 	}
 	if known == nil {
@@ -97,13 +102,19 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 // messageSearch searches the values that a value is computed from for a message,
 // within one function.
 type messageSearch struct {
-	p      *Lowerer
-	seen   map[ssa.Value]bool
-	broker string
+	p         *Lowerer
+	seen      map[ssa.Value]bool
+	broker    string
+	truncated bool // the search reached its depth limit
+}
+
+func (m *messageSearch) exhausted(depth int) bool {
+	m.truncated = m.truncated || depth <= 0
+	return depth <= 0
 }
 
 func (m *messageSearch) visit(v ssa.Value, depth int) bool {
-	if v == nil || depth == 0 || m.seen[v] {
+	if v == nil || m.seen[v] || m.exhausted(depth) {
 		return false
 	}
 	m.seen[v] = true
@@ -171,11 +182,11 @@ func (m *messageSearch) visitStores(a ssa.Value, depth int) bool {
 				return true
 			}
 		case *ssa.FieldAddr:
-			if depth > 1 && m.visitStores(x, depth-1) {
+			if !m.exhausted(depth-1) && m.visitStores(x, depth-1) {
 				return true
 			}
 		case *ssa.MakeInterface:
-			if depth > 1 && m.visitStores(x, depth-1) {
+			if !m.exhausted(depth-1) && m.visitStores(x, depth-1) {
 				return true
 			}
 		case *ssa.Call:

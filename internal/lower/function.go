@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -37,7 +38,7 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	b.texts = newTextEvaluator(ix)
 	b.values = newValueBuilder(ix, p.Enqueue)
 	b.deps = newLineageBuilder(ix, b.texts, b.out)
-	b.outcomes = &outcomeBuilder{ix, b.values}
+	b.outcomes = &outcomeBuilder{ix, b.values, ssax.Nilness{Limits: ix.limits, Func: ix.symbol}}
 	b.keys = &keyReader{ix, b.deps}
 	b.queries = &queryReader{ix, b.texts, b.deps}
 	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys}
@@ -135,10 +136,10 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 			if len(out.Succs) == 1 {
 				break
 			}
-			out.Cond = b.outcomes.cond(i.Cond, 6)
+			out.Cond = b.outcomes.cond(i.Cond, limit.OutcomeDepth.Max())
 			out.RecordsFailure = out.Cond != nil && b.recordsFailure(block, out.Cond)
 			out.ContextDone, out.CallTests, out.Type = ssax.IsContextDoneCase(i.Cond), b.branches.callTests(i.Cond), b.branches.typeTest(i.Cond)
-			if out.Branch = b.branches.branch(i.Cond, 4); out.Branch != nil {
+			if out.Branch = b.branches.branch(i.Cond, limit.ConditionDepth.Max()); out.Branch != nil {
 				out.Branch.Pos = b.syntax.position(i.Cond.Pos())
 			}
 		}
@@ -163,7 +164,7 @@ func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 		if kind == ir.NodeBuffer {
 			return b.bufferNode(i)
 		}
-		return &ir.Node{Key: b.outcomes.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.outcomes.source(i.Val, 6)}
+		return &ir.Node{Key: b.outcomes.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.outcomes.source(i.Val, limit.OutcomeDepth.Max())}
 	case *ssa.Send:
 		return b.sendNode(i)
 	case *ssa.Select:
@@ -187,12 +188,12 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 	}
 	n := &ir.Node{Pos: b.syntax.position(pos)}
 	for r, v := range i.Results {
-		n.Results = append(n.Results, b.values.value(v, valueDepth))
+		n.Results = append(n.Results, b.values.of(v))
 		switch r {
 		case b.out.ErrResult:
-			n.Err = b.outcomes.source(v, 6)
+			n.Err = b.outcomes.source(v, limit.OutcomeDepth.Max())
 		case b.out.BoolResult:
-			n.Bool = b.outcomes.source(v, 6)
+			n.Bool = b.outcomes.source(v, limit.OutcomeDepth.Max())
 		}
 	}
 	return n

@@ -18,7 +18,7 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 		return
 	}
 	key := ir.RegisteredKey(b.out.Symbol, id)
-	for range 4 {
+	for {
 		switch x := v.(type) {
 		case *ssa.MakeInterface:
 			v = x.X

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -16,11 +17,11 @@ import (
 func (q *queryReader) hints(c *ssa.CallCommon) []string {
 	var out []string
 	add := func(s string) {
-		if len(s) > 1 && len(s) < 60 && len(out) < 12 && !isQueryTypeName(s) { // bson.M and D name nothing
+		if len(s) > 1 && len(s) <= limit.NameLength.Max() && !isQueryTypeName(s) && !q.limits.Exceeds(limit.TableHints, len(out)+1, q.symbol) { // bson.M and D name nothing
 			out = append(out, s)
 		}
 	}
-	q.chainHints(c, 8, add)
+	q.chainHints(c, limit.QueryChain.Max(), add)
 	return out
 }
 
@@ -32,7 +33,7 @@ func isQueryTypeName(name string) bool {
 }
 
 func (q *queryReader) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
-	if depth == 0 {
+	if q.exhausted(limit.QueryChain, depth) {
 		return
 	}
 	recv, args := ssax.ReceiverAndArgs(c)
@@ -44,7 +45,7 @@ func (q *queryReader) chainHints(c *ssa.CallCommon, depth int, add func(string))
 	if recv == nil {
 		return
 	}
-	for range 3 {
+	for {
 		if x := prevInChain(recv); x != nil {
 			if q.entries.has(x) {
 				q.chainHints(x.Common(), depth-1, add)
@@ -68,7 +69,7 @@ func (q *queryReader) chainHints(c *ssa.CallCommon, depth int, add func(string))
 }
 
 func argHint(a ssa.Value, add func(string)) {
-	for range 4 {
+	for {
 		switch x := a.(type) {
 		case *ssa.MakeInterface:
 			a = x.X

@@ -169,3 +169,22 @@ func (ix *funcIndex) recvName() string {
 func (ix *funcIndex) paramIndex(v *ssa.Parameter) int { return slices.Index(ix.fn.Params, v) }
 
 func (ix *funcIndex) freeIndex(v *ssa.FreeVar) int { return slices.Index(ix.fn.FreeVars, v) }
+
+// exhausted reports whether none of limit l remains, and if so records that the
+// function reached it. Call it only where there is more work to do.
+func (ix *funcIndex) exhausted(l limit.Limit, remaining int) bool {
+	if remaining > 0 {
+		return false
+	}
+	ix.limits.Record(l, ix.symbol)
+	return true
+}
+
+// spend takes one step from a budget for limit l and reports whether one was left.
+func (ix *funcIndex) spend(l limit.Limit, budget *int) bool {
+	if ix.exhausted(l, *budget) {
+		return false
+	}
+	*budget--
+	return true
+}

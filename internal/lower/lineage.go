@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -48,13 +49,14 @@ func newLineageBuilder(ix *funcIndex, texts *textEvaluator, out *ir.Func) *linea
 	}
 }
 
-const deriveBudget = 400
-
 // lineage returns the lineage of v, or nil if v carries no data.
 func (d *lineageBuilder) lineage(v ssa.Value) *ir.Lineage {
-	d.budget = deriveBudget
+	d.budget = limit.LineageSteps.Max()
 	if o := d.of(v); !o.IsEmpty() {
 		d.memo[v] = o
+		for _, l := range o.Saturated() {
+			d.limits.Record(l, d.symbol)
+		}
 		return o
 	}
 	return nil
@@ -80,7 +82,7 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 	if got, ok := d.memo[v]; ok {
 		return got
 	}
-	if d.budget--; d.budget < 0 {
+	if !d.spend(limit.LineageSteps, &d.budget) {
 		return &ir.Lineage{Sources: ir.FromUnknown}
 	}
 	if d.pending[v] {

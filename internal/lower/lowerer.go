@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -167,14 +168,14 @@ func (p *Lowerer) indexSyntax(u *Unit) {
 
 // recordDDL records l if it creates or alters a table or unique index.
 func (p *Lowerer) recordDDL(l *ast.BasicLit) {
-	if l.Kind != token.STRING || len(l.Value) < len("create table a") || len(l.Value) > maxSchemaFile {
+	if l.Kind != token.STRING || len(l.Value) < len("create table a") {
 		return
 	}
 	upper := strings.ToUpper(l.Value)
 	if !strings.Contains(upper, "CREATE TABLE") && !strings.Contains(upper, "UNIQUE INDEX") && !strings.Contains(upper, "ALTER TABLE") {
 		return
 	}
-	if text, err := strconv.Unquote(l.Value); err == nil {
+	if text, err := strconv.Unquote(l.Value); err == nil && !p.out.Limits.Exceeds(limit.DDLBytes, len(l.Value), "") {
 		p.out.DDL = append(p.out.DDL, text)
 	}
 }
@@ -247,6 +248,3 @@ func (p *Lowerer) ClassOf(t types.Type) catalog.Class { return p.types.Of(t) }
 
 // InTest reports whether pos is in a test file.
 func (p *Lowerer) InTest(pos token.Pos) bool { return p.syntax.inTest(pos) }
-
-// maxSchemaFile is the size limit of a DDL string in Go code.
-const maxSchemaFile = 1 << 20

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -135,7 +136,7 @@ func (d *lineageBuilder) addFieldMutations(f *ssa.FieldAddr, name string, out *i
 
 // addPointeeMutations adds the data stored in the struct that field f points to.
 func (d *lineageBuilder) addPointeeMutations(v *ssa.UnOp, f *ssa.FieldAddr, name string, out *ir.Lineage) {
-	if _, ok := v.Type().Underlying().(*types.Pointer); !ok || v.Op != token.MUL || strings.Count(name, ".") >= ir.MaxFieldDepth {
+	if _, ok := v.Type().Underlying().(*types.Pointer); !ok || v.Op != token.MUL || strings.Count(name, ".") >= limit.FieldDepth.Max() {
 		return
 	}
 	for _, r := range *v.Referrers() {

@@ -6,21 +6,15 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
-)
-
-// originDepth bounds how far data is followed, originBudget the values looked at
-// for one argument.
-const (
-	originDepth  = 12
-	originBudget = 300
 )
 
 // originsOf returns the values that vs derive from, ignoring services, handles,
 // contexts and constants.
 func (ix *funcIndex) originsOf(vs ...ssa.Value) []ir.Origin {
-	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: originBudget}
-	w.all(vs, originDepth+1)
+	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: limit.OriginSteps.Max()}
+	w.all(vs, limit.OriginDepth.Max()+1)
 	return w.sorted()
 }
 
@@ -45,10 +39,9 @@ type originWalk struct {
 func (w *originWalk) add(kind byte, a int) { w.out = append(w.out, ir.Origin{Kind: kind, Index: a}) }
 
 func (w *originWalk) visit(v ssa.Value, depth int) {
-	if v == nil || depth <= 0 || w.seen[v] || w.budget <= 0 {
+	if v == nil || w.seen[v] || w.index.exhausted(limit.OriginDepth, depth) || !w.index.spend(limit.OriginSteps, &w.budget) {
 		return
 	}
-	w.budget--
 	w.seen[v] = true
 	if !w.index.types.isData(v.Type()) {
 		switch v := v.(type) {
@@ -123,7 +116,7 @@ func (w *originWalk) outParam(refs []ssa.Instruction, depth int) {
 // copies or fields of. For a struct literal, it includes the values copied whole
 // into its fields.
 func (ix *funcIndex) directOriginsOf(vs []ssa.Value) []ir.Origin {
-	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: originBudget}
+	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: limit.OriginSteps.Max()}
 	for _, v := range vs {
 		if ix.types.isData(v.Type()) {
 			w.direct(v, true)
@@ -133,10 +126,9 @@ func (ix *funcIndex) directOriginsOf(vs []ssa.Value) []ir.Origin {
 }
 
 func (w *originWalk) direct(v ssa.Value, fields bool) {
-	if w.seen[v] || w.budget <= 0 {
+	if w.seen[v] || !w.index.spend(limit.OriginSteps, &w.budget) {
 		return
 	}
-	w.budget--
 	w.seen[v] = true
 	switch v := v.(type) {
 	case *ssa.Parameter:

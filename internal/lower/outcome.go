@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -18,14 +19,15 @@ import (
 // so that a path can track which calls failed.
 type outcomeBuilder struct {
 	*funcIndex
-	values *valueBuilder
+	values  *valueBuilder
+	nilness ssax.Nilness
 }
 
 // key returns the key under which the outcome of v is tracked. An error extracted
 // from a call's result, as in res.Error or row.Scan(&x), is the outcome of that
 // call.
 func (b *outcomeBuilder) key(v ssa.Value, depth int) ir.Key {
-	if depth <= 0 {
+	if b.exhausted(limit.OutcomeDepth, depth) {
 		return ir.Key{}
 	}
 	isB := ssax.IsBool(v.Type())
@@ -110,7 +112,7 @@ func (b *outcomeBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 	if fn == nil || b.entries.has(c) {
 		return ir.Key{}
 	}
-	if m, i := ssax.ResultNilness(fn, ssax.MakerDepth); m == ssax.NilIfArgNil {
+	if i, ok := b.nilness.WrappedParam(fn); ok {
 		return b.key(c.Call.Args[i], depth-1)
 	}
 	if fn.Blocks != nil && !strings.Contains(strings.ToLower(fn.Name()), "wrap") {
@@ -141,10 +143,10 @@ func (b *outcomeBuilder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
 
 // resultKey returns the key of the catalog call that produced v.
 func (b *outcomeBuilder) resultKey(v ssa.Value, depth int) ir.Key {
-	if depth <= 0 { // a variable may be set to a result of its own
+	if b.exhausted(limit.OutcomeDepth, depth) { // a variable may be set to a result of its own
 		return ir.Key{}
 	}
-	for range 4 {
+	for range limit.ResultDepth.Max() {
 		switch x := v.(type) {
 		case *ssa.Call:
 			if b.entries.has(x) {
@@ -175,6 +177,7 @@ func (b *outcomeBuilder) resultKey(v ssa.Value, depth int) ir.Key {
 		}
 		return ir.Key{}
 	}
+	b.limits.Record(limit.ResultDepth, b.symbol)
 	return ir.Key{}
 }
 
@@ -190,7 +193,7 @@ func isEmbeddedField(x *ssa.FieldAddr) bool {
 
 // source returns the outcome of v as a constant or key.
 func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
-	if depth <= 0 {
+	if b.exhausted(limit.OutcomeDepth, depth) {
 		return ir.OutcomeSource{}
 	}
 	switch x := v.(type) {
@@ -208,7 +211,7 @@ func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 			return ir.OutcomeSource{Const: ir.Yes} // a sentinel
 		}
 	case *ssa.Call:
-		if ssax.IsNonNilError(x, ssax.MakerDepth) || joinsNonNilError(x) || ssax.PropagatesError(x, 6) {
+		if b.nilness.NeverNil(x) {
 			return ir.OutcomeSource{Const: ir.Yes}
 		}
 	case *ssa.BinOp:
@@ -221,7 +224,7 @@ func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 
 // cond returns the outcomes that each side of condition v implies, or nil.
 func (b *outcomeBuilder) cond(v ssa.Value, depth int) *ir.Cond {
-	if depth <= 0 {
+	if b.exhausted(limit.OutcomeDepth, depth) {
 		return nil
 	}
 	switch x := v.(type) {
@@ -262,10 +265,10 @@ func (b *outcomeBuilder) assertionCond(v ssa.Value) *ir.Cond {
 		return nil
 	}
 	a, ok := e.Tuple.(*ssa.TypeAssert)
-	if !ok || !b.types.MayHoldHandle(a.AssertedType, ssax.CarryDepth) {
+	if !ok || !b.types.MayHoldHandle(a.AssertedType) {
 		return nil
 	}
-	x := b.values.value(a.X, valueDepth)
+	x := b.values.of(a.X)
 	if x.Kind != ir.ValueCtxValue {
 		return nil
 	}
@@ -326,8 +329,8 @@ func (b *outcomeBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 		out.Key, out.OnTrue, out.OnFalse = b.key(v, depth-1), ir.Yes, ir.Unknown
 	case ok && k.Value != nil && !ssax.IsBool(v.Type()): // status.Code(err) == codes.NotFound
 		out.Key, out.OnTrue, out.OnFalse, out.Kind = b.kindKey(v, depth-1), ir.Yes, ir.Unknown, true
-	case ok && k.Value == nil && b.types.MayHoldHandle(v.Type(), ssax.CarryDepth):
-		out.Value = b.values.value(v, valueDepth)
+	case ok && k.Value == nil && b.types.MayHoldHandle(v.Type()):
+		out.Value = b.values.of(v)
 	case ok && k.Value != nil && ssax.IsBool(v.Type()):
 		out.Key = b.key(v, depth-1)
 		if k.Value.ExactString() == "true" {
@@ -343,23 +346,10 @@ func (b *outcomeBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
 	return out
 }
 
-// joinsNonNilError reports whether c calls errors.Join with a sentinel or an error
-// known to be non-nil.
-func joinsNonNilError(c *ssa.Call) bool {
-	fn := c.Call.StaticCallee()
-	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "errors" || fn.Name() != "Join" {
-		return false
-	}
-	errs, _ := ssax.VariadicArgs(c.Call.Args[0])
-	return slices.ContainsFunc(errs, func(v ssa.Value) bool {
-		return ssax.LoadedGlobal(v) != nil || ssax.DominatedByNilTest(c.Block(), v, token.NEQ)
-	})
-}
-
 func (b *outcomeBuilder) phi(i *ssa.Phi) ir.Phi {
 	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
 	for _, e := range i.Edges {
-		out.From = append(out.From, b.source(e, 6))
+		out.From = append(out.From, b.source(e, limit.OutcomeDepth.Max()))
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -51,14 +52,14 @@ func (q *queryReader) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands 
 	default:
 		return v
 	}
-	q.clauses(e, c, 8, &v)
-	if x := q.model(c, 8); v.FromArgs && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
+	q.clauses(e, c, limit.QueryChain.Max(), &v)
+	if x := q.model(c, limit.QueryChain); v.FromArgs && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
 		v.Whole, v.FromArgs = q.deps.lineage(x), false
 	}
 	if e.Kind == catalog.Write {
 		v.Clauses = append(q.expressions(e, c), v.Clauses...)
-		v.OnConflict, v.Overwrites = q.conflictHandling(c, 8)
-		v.Clauses = append(v.Clauses, q.conflictExpressions(c, 8)...)
+		v.OnConflict, v.Overwrites = q.conflictHandling(c, limit.QueryChain.Max())
+		v.Clauses = append(v.Clauses, q.conflictExpressions(c, limit.QueryChain.Max())...)
 		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
 			v.Operators = q.operators(x)
 		}
@@ -101,7 +102,7 @@ func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 // clauses adds the clauses of a query chain to v, starting with c and going
 // backwards.
 func (q *queryReader) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.Operands) {
-	if depth == 0 {
+	if q.exhausted(limit.QueryChain, depth) {
 		return
 	}
 	if text := argAt(c, e.Text); e.Clause != "" && e.Text >= 0 && text != nil {
@@ -130,7 +131,7 @@ func (q *queryReader) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value
 		return list
 	}
 	cl := ir.Clause{Kind: e.Clause, Params: params}
-	for _, part := range q.texts.text(text, textDepth) {
+	for _, part := range q.texts.of(text) {
 		cl.Text += part.Text
 	}
 	if cl.Text == "" {
@@ -141,8 +142,8 @@ func (q *queryReader) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value
 
 // model returns the entity passed to an earlier call of the chain, as in
 // Model(p).WherePK(), or nil.
-func (q *queryReader) model(c *ssa.CallCommon, depth int) ssa.Value {
-	for ; depth > 0; depth-- {
+func (q *queryReader) model(c *ssa.CallCommon, length limit.Limit) ssa.Value {
+	for depth := length.Max(); ; depth-- {
 		recv, _ := ssax.ReceiverAndArgs(c)
 		call := prevInChain(recv)
 		if call == nil {
@@ -150,7 +151,7 @@ func (q *queryReader) model(c *ssa.CallCommon, depth int) ssa.Value {
 		}
 		c = call.Common()
 		e := q.entries.of(c)
-		if e == nil {
+		if e == nil || q.exhausted(length, depth) {
 			return nil
 		}
 		if m, ok := argAt(c, e.Entity).(*ssa.MakeInterface); ok && e.Entity >= 0 {
@@ -159,7 +160,6 @@ func (q *queryReader) model(c *ssa.CallCommon, depth int) ssa.Value {
 			}
 		}
 	}
-	return nil
 }
 
 // columnNames returns the columns that a call such as Column("status", "seq")
@@ -205,9 +205,9 @@ func (ix *funcIndex) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.Cal
 	if !ok || e.Kind != catalog.Bind || e.Entity < 0 {
 		return nil
 	}
-	for range 8 {
+	for depth := limit.QueryChain.Max(); ; depth-- {
 		next := nextInChain(link)
-		if next == nil {
+		if next == nil || ix.exhausted(limit.QueryChain, depth) {
 			return nil
 		}
 		switch x := ix.entries.of(next.Common()); {
@@ -225,7 +225,6 @@ func (ix *funcIndex) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.Cal
 		}
 		link = next
 	}
-	return nil
 }
 
 // nextInChain returns the method call whose receiver is the result of c, or nil.
@@ -244,7 +243,7 @@ func nextInChain(c *ssa.Call) *ssa.Call {
 // call of the chain, as in session.Query(text).Exec(). It returns nil if there is
 // no such call or the text is unknown.
 func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
-	call, given := q.rawQuery(c, 8)
+	call, given := q.rawQuery(c, limit.QueryChain.Max())
 	if call == nil {
 		return nil
 	}
@@ -252,7 +251,7 @@ func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 	if text == nil {
 		return nil
 	}
-	statements := sqltext.Parse(q.texts.text(text, textDepth)...)
+	statements := sqltext.Parse(q.texts.of(text)...)
 	base.SQLParam = q.stringParam(text)
 	if len(statements) == 0 {
 		if base.SQLParam == nil {
@@ -290,7 +289,7 @@ func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 // entry.
 func (q *queryReader) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *catalog.Entry) {
 	recv, _ := ssax.ReceiverAndArgs(c)
-	for range 3 {
+	for {
 		x, ok := recv.(*ssa.Extract)
 		if !ok {
 			break
@@ -298,7 +297,7 @@ func (q *queryReader) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *
 		recv = x.Tuple
 	}
 	call, ok := recv.(*ssa.Call)
-	if !ok || depth == 0 {
+	if !ok || q.exhausted(limit.QueryChain, depth) {
 		return nil, nil
 	}
 	e := q.entries.of(call.Common())

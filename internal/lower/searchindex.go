@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -23,7 +24,7 @@ func (q *queryReader) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.O
 	case recv != nil && strings.HasSuffix(ssax.TypeName(recv.Type()), "Request"):
 		v.Whole, v.InRequest = q.deps.lineage(recv), true
 	default:
-		if x := q.model(c, 12); x != nil {
+		if x := q.model(c, limit.IndexChain); x != nil {
 			v.Whole = q.deps.lineage(x)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -34,7 +35,7 @@ func (ix *funcIndex) settings(c *ssa.CallCommon) []ir.Setting {
 			}
 			continue
 		}
-		r.read("", a, 3)
+		r.read("", a, limit.SettingDepth.Max())
 	}
 	slices.SortStableFunc(r.out, func(x, y ir.Setting) int { return cmp.Compare(x.Name, y.Name) })
 	return slices.Compact(r.out)
@@ -63,14 +64,14 @@ type settingReader struct {
 }
 
 func (r *settingReader) add(name, value string) {
-	if len(r.out) < 40 {
+	if !r.index.limits.Exceeds(limit.ConsumerSettings, len(r.out)+1, r.index.symbol) {
 		r.out = append(r.out, ir.Setting{Name: name, Value: value})
 	}
 }
 
 // read collects the options in v. The prefix is the field path that leads to v.
 func (r *settingReader) read(prefix string, v ssa.Value, depth int) {
-	if depth == 0 || IsContext(v.Type()) {
+	if IsContext(v.Type()) || r.index.exhausted(limit.SettingDepth, depth) {
 		return
 	}
 	switch x := v.(type) {
@@ -118,12 +119,12 @@ func (r *settingReader) alloc(prefix string, a *ssa.Alloc, depth int) {
 			r.read(prefix, v, depth-1)
 		}
 	}
-	r.fields(prefix, a, depth)
+	r.fields(prefix, a)
 }
 
 // fields reads what is stored in the fields of a struct.
-func (r *settingReader) fields(prefix string, x ssa.Value, depth int) {
-	if x.Referrers() == nil || depth == 0 {
+func (r *settingReader) fields(prefix string, x ssa.Value) {
+	if x.Referrers() == nil {
 		return
 	}
 	for _, i := range *x.Referrers() {
@@ -135,7 +136,7 @@ func (r *settingReader) fields(prefix string, x ssa.Value, depth int) {
 		for _, v := range ssax.StoredValues(f) {
 			r.add(name, settingValue(v))
 		}
-		r.fields(name+".", f, depth) // a struct within the struct
+		r.fields(name+".", f) // a struct within the struct
 	}
 }
 
@@ -165,7 +166,7 @@ func (r *settingReader) call(prefix string, c *ssa.Call) {
 	}
 	if len(fn.Blocks) > 0 {
 		r.add(ir.UnknownSettings, "?")
-		r.fields(prefix, c, 5)
+		r.fields(prefix, c)
 		return
 	}
 	value := ""
@@ -173,7 +174,7 @@ func (r *settingReader) call(prefix string, c *ssa.Call) {
 		value = settingValue(c.Call.Args[0])
 	}
 	r.add(fn.Name(), value)
-	r.fields(prefix, c, 5)
+	r.fields(prefix, c)
 }
 
 func settingValue(v ssa.Value) string {
@@ -196,7 +197,7 @@ func (b *funcBuilder) recordStore(s *ssa.Store) {
 	if _, ok := s.Val.(*ssa.Const); key == "" || !b.types.isLibraryType(s.Val.Type()) && !(ok && ssax.IsBool(s.Val.Type())) {
 		return
 	}
-	if v := b.values.value(s.Val, valueDepth); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
+	if v := b.values.of(s.Val); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
 		b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.StoredRef{Func: b.out.Symbol, Value: v})
 	}
 }

@@ -170,7 +170,7 @@ func (q *queryReader) modelCondition(c *ssa.CallCommon) ir.Clause {
 	}
 	if recv == nil && (name == "Where" || name == "And") && len(args) == 2 {
 		cl := ir.Clause{Kind: "where"}
-		for _, part := range q.texts.text(args[0], textDepth) {
+		for _, part := range q.texts.of(args[0]) {
 			cl.Text += part.Text
 		}
 		list, _ := ssax.VariadicArgs(args[1])

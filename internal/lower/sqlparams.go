@@ -91,7 +91,7 @@ func (b *funcBuilder) recordSQLArgs(n *ir.Node, c *ssa.CallCommon) {
 		if _, ok := a.(*ssa.Parameter); ok {
 			continue
 		}
-		if parts := b.texts.text(a, textDepth); looksLikeSQL(parts) {
+		if parts := b.texts.of(a); looksLikeSQL(parts) {
 			n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: joinParts(parts)}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -57,7 +58,7 @@ func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
 // squirrelChain returns the query that the builder v represents, or nil.
 func (q *queryReader) squirrelChain(v ssa.Value) *squirrelQuery {
 	out := &squirrelQuery{reader: q}
-	out.follow(v, 40)
+	out.follow(v, limit.SquirrelChain.Max())
 	if out.verb == "" {
 		return nil
 	}
@@ -93,7 +94,7 @@ func (s *squirrelQuery) follow(v ssa.Value, depth int) {
 		s.partial, v = true, p.Edges[0]
 	}
 	c, ok := v.(*ssa.Call)
-	if !ok || depth == 0 {
+	if !ok || s.reader.exhausted(limit.SquirrelChain, depth) {
 		return
 	}
 	name := squirrelFunc(c)
@@ -110,12 +111,12 @@ func (s *squirrelQuery) add(name string, args []ssa.Value) {
 	switch name {
 	case "Insert", "Replace", "Update", "Delete":
 		s.verb = strings.ToUpper(name)
-		s.table = s.reader.texts.text(args[0], textDepth)
+		s.table = s.reader.texts.of(args[0])
 	case "Select":
 		s.verb = "SELECT"
 		s.cols = s.names(args[0])
 	case "From", "Into", "Table":
-		s.table = s.reader.texts.text(args[0], textDepth)
+		s.table = s.reader.texts.of(args[0])
 	case "Columns":
 		s.cols = append(s.cols, s.names(args[0])...)
 	case "Column":
@@ -128,7 +129,7 @@ func (s *squirrelQuery) add(name string, args []ssa.Value) {
 	case "SetMap":
 		s.setMap(args[0])
 	case "Where":
-		s.where = append(s.where, s.condition(args[0], args[1:], 4))
+		s.where = append(s.where, s.condition(args[0], args[1:], limit.SquirrelNesting.Max()))
 	case "Suffix":
 		s.suffixes = append(s.suffixes, s.clause(args[0], args[1:]))
 	case "Prefix", "PrefixExpr", "SuffixExpr", "Options":
@@ -212,7 +213,7 @@ func constText(v ssa.Value) string {
 
 // clause returns a SQL fragment with the values of its placeholders.
 func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
-	out := clausePart{text: s.reader.texts.text(text, textDepth)}
+	out := clausePart{text: s.reader.texts.of(text)}
 	if len(args) > 0 {
 		list, ok := sliceLiteral(args[0])
 		for _, x := range list {
@@ -232,7 +233,7 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, depth int) clau
 	}
 	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}
 	op := squirrelOperator(inner.Type())
-	if list, ok := sliceLiteral(inner); ok && depth > 0 && op == "" {
+	if list, ok := sliceLiteral(inner); ok && op == "" && !s.reader.exhausted(limit.SquirrelNesting, depth) {
 		out := clausePart{}
 		for _, x := range list {
 			out = out.and(s.condition(x, nil, depth-1))

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -31,21 +32,16 @@ func newTextEvaluator(ix *funcIndex) *textEvaluator {
 	return &textEvaluator{funcIndex: ix, bindings: map[*ssa.Parameter]ssa.Value{}, columns: map[*ssa.Call][]string{}}
 }
 
-// textDepth bounds how far a text is followed.
-const textDepth = 8
-
-// textBudget bounds the values looked at for one text: in a variable that is
-// added to again and again each addition leads to all others.
-const textBudget = 2000
-
-// text evaluates the string v through constants, concatenation, Sprintf and
+// of evaluates the string v through constants, concatenation, Sprintf and
 // initialized globals. Unknown parts become holes.
+func (ev *textEvaluator) of(v ssa.Value) []sqltext.Part {
+	ev.budget = limit.TextSteps.Max()
+	return ev.text(v, limit.TextDepth.Max())
+}
+
 func (ev *textEvaluator) text(v ssa.Value, depth int) []sqltext.Part {
 	hole := []sqltext.Part{sqltext.Hole()}
-	if depth == textDepth {
-		ev.budget = textBudget
-	}
-	if ev.budget--; depth == 0 || ev.budget < 0 {
+	if !ev.spend(limit.TextSteps, &ev.budget) || ev.exhausted(limit.TextDepth, depth) {
 		return hole
 	}
 	switch x := v.(type) {
@@ -97,7 +93,7 @@ func (ev *textEvaluator) firstKnown(vs []ssa.Value, depth int) []sqltext.Part {
 // optional condition, or else v.
 func longestVariant(v ssa.Value, vs []ssa.Value) ssa.Value {
 	for _, x := range vs {
-		for left, depth := x, 0; depth < 4; depth++ {
+		for left, depth := x, 0; depth < limit.TextSuffixes.Max(); depth++ {
 			sum, ok := left.(*ssa.BinOp)
 			if !ok || sum.Op != token.ADD {
 				break
@@ -154,7 +150,7 @@ func capturedStores(v *ssa.FreeVar) []ssa.Value {
 // strings.TrimSpace, or of a function with a body.
 func (ev *textEvaluator) callText(c *ssa.Call, depth int) []sqltext.Part {
 	fn := c.Call.StaticCallee()
-	if fn == nil || depth <= 0 {
+	if fn == nil || ev.exhausted(limit.TextDepth, depth) {
 		return []sqltext.Part{sqltext.Hole()}
 	}
 	if fn.Pkg != nil && fn.Signature.Recv() == nil {
@@ -231,7 +227,7 @@ var formatVerb = regexp.MustCompile(`%[-+# 0]*(?:\[\d+\])?\d*(?:\.\d+)?(?:\[\d+\
 // knownText concatenates the constant parts of the string v.
 func (ev *textEvaluator) knownText(v ssa.Value) string {
 	out := ""
-	for _, part := range ev.text(v, textDepth) {
+	for _, part := range ev.of(v) {
 		out += part.Text
 	}
 	return out
@@ -245,7 +241,7 @@ func (ev *textEvaluator) selectedColumns(query *ssa.Call) []string {
 	var out []string
 	if e := ev.entries.of(query.Common()); e != nil && e.Kind == catalog.SQL {
 		if v := sqlArg(query.Common(), e.SQL); v != nil {
-			out = sqltext.Parse(ev.text(v, textDepth)...)[0].Selected
+			out = sqltext.Parse(ev.of(v)...)[0].Selected
 		}
 	}
 	ev.columns[query] = out

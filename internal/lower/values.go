@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -27,32 +28,24 @@ func newValueBuilder(ix *funcIndex, enqueue func(*ssa.Function)) *valueBuilder {
 	return &valueBuilder{funcIndex: ix, enqueue: enqueue, memo: map[ssa.Value]*ir.Value{}, pending: map[ssa.Value]bool{}}
 }
 
-// valueDepth bounds the tree of a Value; deeper is unknown.
-const valueDepth = 9
-
-// valueBudget bounds the values looked at for one of them: assignments in loops
-// make the tree grow with the power of its depth.
-const valueBudget = 500
-
-// value returns the symbolic value of v. Memory is treated flow-insensitively: a
+// of returns the symbolic value of v. Memory is treated flow-insensitively: a
 // variable is a choice among all values stored in it.
+func (b *valueBuilder) of(v ssa.Value) *ir.Value {
+	b.budget = limit.ValueSteps.Max()
+	return b.value(v, limit.ValueDepth.Max())
+}
+
 func (b *valueBuilder) value(v ssa.Value, depth int) *ir.Value {
 	if got, ok := b.memo[v]; ok {
 		return got
 	}
-	if depth <= 0 || v == nil {
+	if v == nil || b.pending[v] || b.exhausted(limit.ValueDepth, depth) {
 		return &ir.Value{}
 	}
-	if b.pending[v] {
-		return &ir.Value{}
-	}
-	if !b.types.MayHoldHandle(v.Type(), ssax.CarryDepth) {
+	if !b.types.MayHoldHandle(v.Type()) {
 		return b.plain(v)
 	}
-	if depth == valueDepth {
-		b.budget = valueBudget
-	}
-	if b.budget--; b.budget < 0 {
+	if !b.spend(limit.ValueSteps, &b.budget) {
 		return &ir.Value{}
 	}
 	b.pending[v] = true
@@ -64,7 +57,7 @@ func (b *valueBuilder) value(v ssa.Value, depth int) *ir.Value {
 	if out.Type == "" {
 		out.Type = ssax.TypeName(v.Type())
 	}
-	if depth == valueDepth {
+	if depth == limit.ValueDepth.Max() {
 		b.memo[v] = out
 	}
 	return out
@@ -261,7 +254,7 @@ func (b *valueBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
 		one := *out.Of[0]
 		return &one
 	}
-	if len(out.Of) > 8 {
+	if b.limits.Exceeds(limit.ValueChoices, len(out.Of), b.symbol) {
 		return &ir.Value{}
 	}
 	return out

@@ -4,6 +4,7 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Classifier assigns catalog classes, such as transaction, pool or message, to
@@ -107,7 +108,7 @@ func (c *Classifier) ofEmbedded(s *types.Struct) catalog.Class {
 // ofInterface classifies a user-defined interface such as DBTX by the driver
 // methods that it declares.
 func (c *Classifier) ofInterface(i *types.Interface) catalog.Class {
-	if i.NumMethods() == 0 || i.NumMethods() > 80 {
+	if i.NumMethods() == 0 || i.NumMethods() > limit.HandleMethods.Max() {
 		return ""
 	}
 	sql, commit, rollback, begin := false, false, false, false
@@ -164,7 +165,11 @@ func IsTime(t types.Type) bool {
 
 // MayHoldHandle reports whether a value of type t can be or contain a handle,
 // channel or function.
-func (c *Classifier) MayHoldHandle(t types.Type, depth int) bool {
+func (c *Classifier) MayHoldHandle(t types.Type) bool {
+	return c.mayHoldHandle(t, limit.HandleNesting.Max())
+}
+
+func (c *Classifier) mayHoldHandle(t types.Type, depth int) bool {
 	if t == nil || depth == 0 {
 		return false
 	}
@@ -173,7 +178,7 @@ func (c *Classifier) MayHoldHandle(t types.Type, depth int) bool {
 	}
 	c.holdsHandle[t] = false // cuts recursion
 	got := c.computeMayHoldHandle(t, depth)
-	if got || depth == CarryDepth {
+	if got || depth == limit.HandleNesting.Max() {
 		c.holdsHandle[t] = got
 	} else {
 		delete(c.holdsHandle, t)
@@ -181,11 +186,9 @@ func (c *Classifier) MayHoldHandle(t types.Type, depth int) bool {
 	return got
 }
 
-const CarryDepth = 4
-
 func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
 	if t, ok := t.(*types.Tuple); ok { // of a comma-ok form, taken apart later
-		return t.Len() > 0 && c.MayHoldHandle(t.At(0).Type(), depth)
+		return t.Len() > 0 && c.mayHoldHandle(t.At(0).Type(), depth)
 	}
 	if cl := c.Of(t); cl != "" && cl != catalog.Message {
 		return true
@@ -197,18 +200,18 @@ func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
 	case *types.Signature, *types.Chan:
 		return true
 	case *types.Interface:
-		return !IsError(t) && (u.NumMethods() > 0 || depth == CarryDepth)
+		return !IsError(t) && (u.NumMethods() > 0 || depth == limit.HandleNesting.Max())
 	case *types.Pointer:
-		return c.MayHoldHandle(u.Elem(), depth)
+		return c.mayHoldHandle(u.Elem(), depth)
 	case *types.Slice:
-		return c.MayHoldHandle(u.Elem(), depth-1)
+		return c.mayHoldHandle(u.Elem(), depth-1)
 	case *types.Array:
-		return c.MayHoldHandle(u.Elem(), depth-1)
+		return c.mayHoldHandle(u.Elem(), depth-1)
 	case *types.Map:
-		return c.MayHoldHandle(u.Elem(), depth-1)
+		return c.mayHoldHandle(u.Elem(), depth-1)
 	case *types.Struct:
 		for f := range u.Fields() {
-			if c.MayHoldHandle(f.Type(), depth-1) {
+			if c.mayHoldHandle(f.Type(), depth-1) {
 				return true
 			}
 		}

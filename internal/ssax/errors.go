@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // IsError reports whether a nil value of type t indicates success. Besides error,
@@ -45,8 +46,31 @@ func HasErrorMethod(t interface {
 	return false
 }
 
-// MakerDepth is how far the makers of errors are followed through each other.
-const MakerDepth = 3
+// Nilness determines whether the errors that calls return can be nil. It records
+// the limits that it reaches in Limits, which may be nil, under the symbol Func.
+type Nilness struct {
+	Limits *limit.Log
+	Func   string
+}
+
+// NeverNil reports whether c is known to return a non-nil error.
+func (a Nilness) NeverNil(c *ssa.Call) bool {
+	return a.isConstructed(c, limit.ErrorConstructorDepth.Max()) || joinsNonNilError(c) || a.propagatesError(c, limit.OutcomeDepth.Max())
+}
+
+// WrappedParam reports whether fn returns a nil error only if one of its
+// parameters is nil, and returns the index of that parameter.
+func (a Nilness) WrappedParam(fn *ssa.Function) (index int, ok bool) {
+	nilness, index := a.resultNilness(fn, limit.ErrorConstructorDepth.Max())
+	return index, nilness == nilIfArgNil
+}
+
+func (a Nilness) exhausted(l limit.Limit, depth int) bool {
+	if depth <= 0 {
+		a.Limits.Record(l, a.Func)
+	}
+	return depth <= 0
+}
 
 // errorNilness describes when a function returns a nil error.
 type errorNilness byte
@@ -56,13 +80,16 @@ type errorNilness byte
 const (
 	maybeNil errorNilness = iota
 	neverNil
-	NilIfArgNil
+	nilIfArgNil
 )
 
-// ResultNilness determines from the body of fn when its error result is nil. For a
+// resultNilness determines from the body of fn when its error result is nil. For a
 // wrapper it also returns the index of the wrapped argument.
-func ResultNilness(fn *ssa.Function, depth int) (errorNilness, int) {
-	if fn == nil || depth == 0 || len(fn.Blocks) == 0 || fn.Signature.Results().Len() != 1 || !IsError(fn.Signature.Results().At(0).Type()) {
+func (a Nilness) resultNilness(fn *ssa.Function, depth int) (errorNilness, int) {
+	if fn == nil || len(fn.Blocks) == 0 || fn.Signature.Results().Len() != 1 || !IsError(fn.Signature.Results().At(0).Type()) {
+		return maybeNil, 0
+	}
+	if a.exhausted(limit.ErrorConstructorDepth, depth) {
 		return maybeNil, 0
 	}
 	param := slices.IndexFunc(fn.Params, func(p *ssa.Parameter) bool { return IsError(p.Type()) })
@@ -74,7 +101,7 @@ func ResultNilness(fn *ssa.Function, depth int) (errorNilness, int) {
 		}
 		returns = true
 		switch v := r.Results[0]; {
-		case IsNonNilError(v, depth):
+		case a.isConstructed(v, depth):
 		case param >= 0 && (v == fn.Params[param] || IsNil(v) && isNilIn(block, fn.Params[param])):
 			passes = true
 		default:
@@ -85,42 +112,42 @@ func ResultNilness(fn *ssa.Function, depth int) (errorNilness, int) {
 	case !returns:
 		return maybeNil, 0
 	case passes:
-		return NilIfArgNil, param
+		return nilIfArgNil, param
 	}
 	return neverNil, 0
 }
 
-// IsNonNilError reports whether v is a newly constructed error or a sentinel.
-func IsNonNilError(v ssa.Value, depth int) bool {
+// isConstructed reports whether v is a newly constructed error or a sentinel.
+func (a Nilness) isConstructed(v ssa.Value, depth int) bool {
 	switch x := v.(type) {
 	case *ssa.MakeInterface, *ssa.Alloc:
 		return true
 	case *ssa.ChangeInterface:
-		return IsNonNilError(x.X, depth)
+		return a.isConstructed(x.X, depth)
 	case *ssa.UnOp:
 		return LoadedGlobal(x) != nil
 	case *ssa.Call:
 		if isErrorConstructor(x.Common()) {
 			return true
 		}
-		m, i := ResultNilness(x.Call.StaticCallee(), depth-1)
-		return m == neverNil || m == NilIfArgNil && IsNonNilError(x.Call.Args[i], depth-1)
+		m, i := a.resultNilness(x.Call.StaticCallee(), depth-1)
+		return m == neverNil || m == nilIfArgNil && a.isConstructed(x.Call.Args[i], depth-1)
 	case *ssa.Phi:
-		return depth > 0 && !slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return !IsNonNilError(e, depth-1) })
+		return !a.exhausted(limit.ErrorConstructorDepth, depth) && !slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return !a.isConstructed(e, depth-1) })
 	}
 	return false
 }
 
-// PropagatesError reports whether c calls a method without a body on a non-nil
+// propagatesError reports whether c calls a method without a body on a non-nil
 // error, and so presumably returns one, as in logger.Errorf("pay: %v", err).Err().
 // Methods of a request context are excluded: their result reports whether the
 // response was written.
-func PropagatesError(c *ssa.Call, depth int) bool {
+func (a Nilness) propagatesError(c *ssa.Call, depth int) bool {
 	if fn := c.Call.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || !IsError(c.Type()) {
 		return false
 	}
 	recv, _ := ReceiverAndArgs(&c.Call)
-	return recv != nil && !isRequestContext(recv.Type()) && derivesFromNonNilError(c.Block(), c, depth)
+	return recv != nil && !isRequestContext(recv.Type()) && a.derivesFromNonNil(c.Block(), c, depth)
 }
 
 // isRequestContext reports whether t is named like the request context of a web
@@ -129,23 +156,23 @@ func isRequestContext(t types.Type) bool {
 	return slices.Contains([]string{"Context", "Ctx"}, TypeName(t))
 }
 
-// derivesFromNonNilError reports whether v is computed from an error that is
+// derivesFromNonNil reports whether v is computed from an error that is
 // non-nil in block.
-func derivesFromNonNilError(block *ssa.BasicBlock, v ssa.Value, depth int) bool {
-	if IsError(v.Type()) && DominatedByNilTest(block, v, token.NEQ) {
+func (a Nilness) derivesFromNonNil(block *ssa.BasicBlock, v ssa.Value, depth int) bool {
+	if IsError(v.Type()) && dominatedByNilTest(block, v, token.NEQ) {
 		return true
 	}
-	if depth == 0 {
+	if a.exhausted(limit.OutcomeDepth, depth) {
 		return false
 	}
 	switch x := v.(type) {
 	case *ssa.Call:
-		return slices.ContainsFunc(OperandsOf(x.Common()), func(a ssa.Value) bool { return derivesFromNonNilError(block, a, depth-1) })
+		return slices.ContainsFunc(OperandsOf(x.Common()), func(op ssa.Value) bool { return a.derivesFromNonNil(block, op, depth-1) })
 	case *ssa.Slice:
 		elements, _ := VariadicArgs(x)
-		return slices.ContainsFunc(elements, func(e ssa.Value) bool { return derivesFromNonNilError(block, e, depth) })
+		return slices.ContainsFunc(elements, func(e ssa.Value) bool { return a.derivesFromNonNil(block, e, depth) })
 	case *ssa.ChangeInterface:
-		return derivesFromNonNilError(block, x.X, depth)
+		return a.derivesFromNonNil(block, x.X, depth)
 	}
 	return false
 }
@@ -179,12 +206,12 @@ func IsNil(v ssa.Value) bool {
 
 // isNilIn reports whether block is reachable only if err is nil.
 func isNilIn(block *ssa.BasicBlock, err ssa.Value) bool {
-	return DominatedByNilTest(block, err, token.EQL)
+	return dominatedByNilTest(block, err, token.EQL)
 }
 
-// DominatedByNilTest reports whether block is reachable only if the given
+// dominatedByNilTest reports whether block is reachable only if the given
 // comparison of err with nil holds.
-func DominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, way token.Token) bool {
+func dominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, op token.Token) bool {
 	for _, from := range block.Parent().Blocks {
 		branch, ok := from.Instrs[len(from.Instrs)-1].(*ssa.If)
 		if !ok {
@@ -195,7 +222,7 @@ func DominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, way token.Token) b
 			continue
 		}
 		to := from.Succs[0]
-		if x.Op != way {
+		if x.Op != op {
 			to = from.Succs[1]
 		}
 		if len(to.Preds) == 1 && to.Dominates(block) {
@@ -203,4 +230,17 @@ func DominatedByNilTest(block *ssa.BasicBlock, err ssa.Value, way token.Token) b
 		}
 	}
 	return false
+}
+
+// joinsNonNilError reports whether c calls errors.Join with a sentinel or an error
+// known to be non-nil.
+func joinsNonNilError(c *ssa.Call) bool {
+	fn := c.Call.StaticCallee()
+	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "errors" || fn.Name() != "Join" {
+		return false
+	}
+	errs, _ := VariadicArgs(c.Call.Args[0])
+	return slices.ContainsFunc(errs, func(v ssa.Value) bool {
+		return LoadedGlobal(v) != nil || dominatedByNilTest(c.Block(), v, token.NEQ)
+	})
 }

@@ -32,7 +32,7 @@ func isFatalLog(call *ssa.Call) bool {
 	if callee == nil || !isLogEntryMethod(callee) || callee.Signature.Results().Len() > 0 {
 		return false
 	}
-	for range 32 {
+	for {
 		next, ok := firstArg(call).(*ssa.Call)
 		if !ok {
 			return false
@@ -42,7 +42,6 @@ func isFatalLog(call *ssa.Call) bool {
 		}
 		call = next
 	}
-	return false
 }
 
 // firstArg returns the receiver of a static method call, or nil if the call has no

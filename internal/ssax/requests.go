@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // RequestMethod returns the HTTP method of the request that c sends, or "". It is
@@ -65,7 +67,7 @@ func IsReplyAddress(to ...ssa.Value) bool {
 // provider's signature or parses a provider's event.
 
 // IsRequest reports whether values of a type are a request to a server, or embed one.
-func IsRequest(t types.Type) bool { return embedsRequest(t, 3) }
+func IsRequest(t types.Type) bool { return embedsRequest(t, limit.EmbeddingDepth.Max()) }
 
 func embedsRequest(t types.Type, depth int) bool {
 	n := NamedOf(t)

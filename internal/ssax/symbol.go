@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // FuncSymbol returns the name that identifies fn within the program. The symbol of
@@ -60,7 +61,7 @@ func TypeName(t types.Type) string {
 // NamedOf returns the named type behind any pointers, slices, arrays and aliases,
 // or nil.
 func NamedOf(t types.Type) *types.Named {
-	for range 4 {
+	for range limit.TypeNesting.Max() {
 		switch u := types.Unalias(t).(type) {
 		case *types.Named:
 			return u

@@ -115,7 +115,7 @@ func LoadedGlobal(v ssa.Value) *ssa.Global {
 // LoadedField returns the name of the field that v is loaded from and the struct
 // that holds it, or "" and nil.
 func LoadedField(v ssa.Value) (string, ssa.Value) {
-	for range 3 {
+	for {
 		switch x := v.(type) {
 		case *ssa.Convert:
 			v = x.X
@@ -132,7 +132,6 @@ func LoadedField(v ssa.Value) (string, ssa.Value) {
 		}
 		return "", nil
 	}
-	return "", nil
 }
 
 // StoredValues returns the values that the function stores at addr.
