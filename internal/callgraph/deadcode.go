@@ -8,9 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"honnef.co/go/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
-	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // IsUnreachable reports whether no binary of the module can run f. If found is set,
@@ -180,7 +181,7 @@ func (l *liveness) markLive(o types.Object) {
 	case *types.Func:
 		l.reflects = l.reflects || usesMethodReflection(x)
 		x = x.Origin()
-		o, symbol = x, ssax.ObjectSymbol(x)
+		o, symbol = x, typeutil.FuncName(x)
 	case *types.TypeName:
 		if x.Pkg() == nil {
 			return

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"honnef.co/go/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
@@ -34,7 +36,7 @@ func (p *Linker) linkHandlers() {
 				p.lowerer.Enqueue(fn)
 				seen[ssax.FuncSymbol(fn)] = true
 				k := HandlerKey(h)
-				p.out.handlerMethods[k] = append(p.out.handlerMethods[k], ssax.FuncSymbol(fn), ssax.ObjectSymbol(obj))
+				p.out.handlerMethods[k] = append(p.out.handlerMethods[k], ssax.FuncSymbol(fn), typeutil.FuncName(obj))
 			}
 		}
 		p.linkBySignature(h, iface)

@@ -4,6 +4,7 @@ import (
 	"go/types"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -101,7 +102,7 @@ func (p *Linker) scanUpdate(i *ssa.MapUpdate) {
 // scanClosure records the functions that a closure captures.
 func (p *Linker) scanClosure(i *ssa.MakeClosure) {
 	for at, v := range i.Bindings {
-		if holdsFunc(ssax.Deref(v.Type())) {
+		if holdsFunc(typeutil.Dereference(v.Type())) {
 			key := ir.FreeKey(ssax.FuncSymbol(i.Fn.(*ssa.Function)), at)
 			p.indirect[key] = append(p.indirect[key], v)
 		}

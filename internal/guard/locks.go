@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"honnef.co/go/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -12,14 +14,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
-	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // LocksRows reports whether fn, its closures or their callees contain a locking
 // read such as SELECT FOR UPDATE. It does not check which row is locked or on which
 // path.
 func LocksRows(p *model.Program, fn *types.Func) bool {
-	top := ssax.ObjectSymbol(fn)
+	top := typeutil.FuncName(fn)
 	seen := map[string]bool{}
 	for _, s := range p.IR.Order {
 		if f := p.IR.Funcs[s]; f.Symbol == top || isNestedIn(p, f, top) {

@@ -293,3 +293,24 @@ var LockFunc = define(Rule{
 	match:    patterns{substring("Lock Mutex"), prefix("lock")},
 	examples: "mu.TryLock lockOrder", counterexamples: "Unlock Locker.Close",
 })
+
+// RandomSQLFunc recognizes a SQL function that returns a random value.
+var RandomSQLFunc = define(Rule{
+	ID: "random-sql-func", Subject: Function, Label: "a SQL function that returns a random value",
+	match:    patterns{substring("uuid"), exact("random")},
+	examples: "gen_random_uuid random", counterexamples: "lower",
+})
+
+// QueryHelperType recognizes a handle or option rather than an entity.
+var QueryHelperType = define(Rule{
+	ID: "query-helper-type", Subject: Type, Label: "a handle or option rather than an entity",
+	match:    patterns{exact("string db"), suffix("options")},
+	examples: "db updateoptions", counterexamples: "order",
+})
+
+// QueryRequestType recognizes a request or condition rather than an entity.
+var QueryRequestType = define(Rule{
+	ID: "query-request-type", Subject: Type, Label: "a request or condition rather than an entity",
+	match:    patterns{suffix("ItemInput ItemsInput"), exact("Eq NotEq Lt LtOrEq Gt GtOrEq And Or ILike Expr")},
+	examples: "PutItemInput Eq", counterexamples: "Order",
+})

@@ -3,13 +3,13 @@ package ir
 // TestKind is the property of a call's result that a branch tests.
 type TestKind byte
 
-// The forms, with what holds where the answer is yes.
+// The kinds of test, with the property that each one checks.
 const (
-	TestsSuccess   TestKind = 'e' // it returned no error
-	TestsErrorKind TestKind = 'k' // it returned an error of a kind
-	TestsPresence  TestKind = 'n' // it found something: a value, a row, a count
-	TestsBool      TestKind = 'b' // it said yes
-	TestsState     TestKind = 's' // what it found is in some state
+	TestsSuccess   TestKind = 'e' // the error is nil
+	TestsErrorKind TestKind = 'k' // the error is of a particular kind
+	TestsPresence  TestKind = 'n' // a value or row exists, or a count is non-zero
+	TestsBool      TestKind = 'b' // the bool result is true
+	TestsState     TestKind = 's' // the result is in a particular state
 )
 
 // CallTest records that a branch tests the result of a call or map lookup. A
@@ -24,8 +24,8 @@ type CallTest struct {
 // Side identifies a successor of a conditional branch.
 type Side byte
 
-// The sides: Succs[0] or Succs[1] of the block, or either, since a comparison may
-// mean both.
+// SideTrue is Succs[0] and SideFalse is Succs[1]. SideEither means that the
+// condition does not determine the side.
 const (
 	SideTrue Side = 1 + iota
 	SideFalse

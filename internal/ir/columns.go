@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
@@ -74,7 +75,7 @@ func (e *Effect) LineageOf(c sqltext.Column) *Lineage {
 	case sqltext.FromNow:
 		return &Lineage{Sources: FromNondeterministic}
 	case sqltext.FromExpr:
-		if strings.Contains(c.Ref, "uuid") || c.Ref == "random" {
+		if heuristic.RandomSQLFunc.Matches(c.Ref) {
 			return &Lineage{Sources: FromNondeterministic}
 		}
 	case sqltext.FromColumnRef:
@@ -98,9 +99,8 @@ func (o *Lineage) Column(name string) *Lineage {
 	if o == nil {
 		return nil
 	}
-	plain := func(s string) string { return strings.ToLower(strings.ReplaceAll(s, "_", "")) }
 	for _, f := range o.Fields {
-		if plain(f.Name) == plain(name) {
+		if heuristic.Normalize(f.Name) == heuristic.Normalize(name) {
 			return o.Field(f.Name)
 		}
 	}
@@ -174,4 +174,12 @@ func (e *Effect) SetsExpression(column string) bool {
 	return slices.ContainsFunc(e.Data.Clauses, func(c Clause) bool {
 		return c.Kind == "set" && strings.HasPrefix(c.Text, column+" = ")
 	})
+}
+
+// JoinNonEmpty appends s to list, separated by sep unless list is empty.
+func JoinNonEmpty(list, s, sep string) string {
+	if list == "" {
+		return s
+	}
+	return list + sep + s
 }

@@ -2,15 +2,15 @@ package ir
 
 import "slices"
 
-// What acks a delivery, and what becomes of one whose handler failed, beyond the
-// words of the catalog's entries.
+// The ways in which a message is acknowledged, and the fates of a message whose
+// handler fails.
 const (
-	AckReturn   = "return"   // a nil error, or returning at all
-	AckExplicit = "explicit" // a call for each delivery
-	AckAuto     = "auto"     // the library, before or whatever the handler does
-	AckOffset   = "offset"   // an offset, which covers all earlier deliveries
-	AckResponse = "response" // a 2xx answer
-	AckNone     = "none"     // nothing: no position is kept
+	AckReturn   = "return"   // by returning from the handler without an error
+	AckExplicit = "explicit" // by a call for each message
+	AckAuto     = "auto"     // by the library, regardless of the handler's result
+	AckOffset   = "offset"   // by committing an offset, which covers all earlier messages
+	AckResponse = "response" // by a 2xx response
+	AckNone     = "none"     // never; the broker keeps no position
 
 	Redeliver = "redeliver"
 	Drop      = "drop"

@@ -1,18 +1,71 @@
 package ir
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// ParamKey returns the location key of parameter i of a function.
-func ParamKey(symbol string, i int) string { return symbol + "#" + strconv.Itoa(i) }
-
-// FreeKey returns the location key of captured variable i of a closure.
-func FreeKey(symbol string, i int) string { return symbol + "@" + strconv.Itoa(i) }
+// Effect is an operation on a transaction, store or broker.
+type Effect struct {
+	Kind catalog.Kind
+	Op   catalog.Op
+	// Table is the table, collection or entity, "" if it is not known.
+	Table string
+	// Hints lists names that may identify the table, such as argument types and string
+	// constants.
+	Hints []string
+	// Handle is the connection, transaction or client that performs the effect. Class
+	// is the class of its type.
+	Handle *Value
+	Class  catalog.Class
+	// Atomic reports whether the call commits several writes together, as
+	// TransactWriteItems does.
+	Atomic bool
+	// Autocommit reports whether the write is durable on return, regardless of any open
+	// transaction.
+	Autocommit bool
+	// Lock reports whether a read locks its rows, and SkipLocked whether it skips rows
+	// that are already locked.
+	Lock, SkipLocked bool
+	// Outbox reports whether the configuration names the table as an outbox.
+	Outbox bool
+	// Auxiliary is the reason to regard the data as a cache, log or other
+	// by-product rather than business state. Each rule decides what that implies.
+	Auxiliary Label
+	// SetsConstants reports whether an update assigns only constants.
+	SetsConstants bool
+	// Conditional reports whether the write has a condition beyond its key, such as a
+	// second comparison or ON CONFLICT DO NOTHING.
+	Conditional bool
+	// Func is the callback of a run-in-tx or after-commit effect.
+	Func *Value
+	// TxParam and CtxParam are the indices of the parameters of Func that receive the
+	// transaction and its context.
+	TxParam, CtxParam int
+	// Result is the index of the result that carries a handle.
+	Result  int
+	Broker  string
+	Confirm string
+	// Transient reports whether the broker discards the message when no subscriber is
+	// connected.
+	Transient bool
+	// Drops reports whether a nack discards the message instead of requeuing it.
+	Drops bool
+	// ByName reports whether the effect was inferred from names alone.
+	ByName bool
+	// Annotated reports whether the effect comes from a //deliverylint: comment.
+	Annotated bool
+	Statement *sqltext.Statement
+	// Data describes the values passed to the operation.
+	Data Operands
+	// Entity describes the keys and columns of the written struct, or is nil.
+	Entity *Entity
+	// SQLParam is the parameter that holds the SQL text if the caller supplies it.
+	SQLParam *Value
+}
 
 // Kinds is a set of the kinds of effect that a function may have, directly or
 // through its callees.
@@ -75,7 +128,7 @@ func (e *Effect) TableNames() []string {
 	var out []string
 	for _, h := range append([]string{e.Table}, e.Hints...) {
 		h = strings.ToLower(h)
-		if len(h) > 1 && h != "string" && h != "db" && !strings.HasSuffix(h, "options") && !strings.ContainsAny(h, " ?=*,()") {
+		if len(h) > 1 && !heuristic.QueryHelperType.Matches(h) && !strings.ContainsAny(h, " ?=*,()") {
 			out = append(out, h)
 		}
 	}
@@ -87,11 +140,11 @@ type KeyOp byte
 
 // The operations.
 const (
-	KeyGet         KeyOp = 'r' // looks it up
-	KeySet         KeyOp = 'w' // sets it
-	KeySetIfAbsent KeyOp = 'c' // sets it unless it is set, and tells
-	KeyDelete      KeyOp = 'd' // deletes it
-	KeyScript      KeyOp = 's' // may do any of these
+	KeyGet         KeyOp = 'r' // reads the key
+	KeySet         KeyOp = 'w' // writes the key
+	KeySetIfAbsent KeyOp = 'c' // writes the key if it is absent, and reports whether it was
+	KeyDelete      KeyOp = 'd' // deletes the key
+	KeyScript      KeyOp = 's' // runs a script, which may do any of the above
 )
 
 // KeyAccess is an access to a key-value store such as a map, a cache or Redis.
@@ -108,8 +161,8 @@ type KeyAccess struct {
 // Response classifies the HTTP status that a call sends.
 type Response byte
 
-// The replies. A 2xx has a provider forget its message; anything else has it send that
-// again.
+// The classes of response. A webhook provider resends its request unless the status
+// is 2xx.
 const (
 	NoResponse Response = iota
 	ResponseOK
@@ -120,13 +173,6 @@ const (
 	// ResponseUnknown is a response whose status is not constant.
 	ResponseUnknown
 )
-
-func JoinNonEmpty(list, s, sep string) string {
-	if list == "" {
-		return s
-	}
-	return list + sep + s
-}
 
 // A LabelKind is the kind of evidence behind a Label.
 type LabelKind uint8

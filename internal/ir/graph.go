@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/directive"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
 // Position is a range in a source file. Lines and columns are 1-based, and columns
@@ -316,63 +315,4 @@ func (n *Node) HasEffect(which func(*Effect) bool) bool {
 		}
 	}
 	return false
-}
-
-// Effect is an operation on a transaction, store or broker.
-type Effect struct {
-	Kind catalog.Kind
-	Op   catalog.Op
-	// Table is the table, collection or entity, "" if it is not known.
-	Table string
-	// Hints lists names that may identify the table, such as argument types and string
-	// constants.
-	Hints []string
-	// Handle is the connection, transaction or client that performs the effect. Class
-	// is the class of its type.
-	Handle *Value
-	Class  catalog.Class
-	// Atomic reports whether the call commits several writes together, as
-	// TransactWriteItems does.
-	Atomic bool
-	// Autocommit reports whether the write is durable on return, regardless of any open
-	// transaction.
-	Autocommit bool
-	// Lock reports whether a read locks its rows, and SkipLocked whether it skips rows
-	// that are already locked.
-	Lock, SkipLocked bool
-	// Outbox reports whether the configuration names the table as an outbox.
-	Outbox bool
-	// Auxiliary is the reason to regard the data as a cache, log or other
-	// by-product rather than business state. Each rule decides what that implies.
-	Auxiliary Label
-	// SetsConstants reports whether an update assigns only constants.
-	SetsConstants bool
-	// Conditional reports whether the write has a condition beyond its key, such as a
-	// second comparison or ON CONFLICT DO NOTHING.
-	Conditional bool
-	// Func is the callback of a run-in-tx or after-commit effect.
-	Func *Value
-	// TxParam and CtxParam are the indices of the parameters of Func that receive the
-	// transaction and its context.
-	TxParam, CtxParam int
-	// Result is the index of the result that carries a handle.
-	Result  int
-	Broker  string
-	Confirm string
-	// Transient reports whether the broker discards the message when no subscriber is
-	// connected.
-	Transient bool
-	// Drops reports whether a nack discards the message instead of requeuing it.
-	Drops bool
-	// ByName reports whether the effect was inferred from names alone.
-	ByName bool
-	// Annotated reports whether the effect comes from a //deliverylint: comment.
-	Annotated bool
-	Statement *sqltext.Statement
-	// Data describes the values passed to the operation.
-	Data Operands
-	// Entity describes the keys and columns of the written struct, or is nil.
-	Entity *Entity
-	// SQLParam is the parameter that holds the SQL text if the caller supplies it.
-	SQLParam *Value
 }

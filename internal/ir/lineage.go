@@ -70,10 +70,10 @@ const (
 	RefParam    RefKind = 'p' // parameter Index
 	RefFree     RefKind = 'f' // captured variable Index
 	RefCall     RefKind = 'c' // result Result of the call node Index
-	RefMutation RefKind = 'm' // what the call node Index stores through its argument Result
-	RefCapture  RefKind = 'o' // what the literal Bound[Index] stores in its captured variable Result
-	RefDelta    RefKind = 's' // the sum Sums[Index] of the function
-	RefRead     RefKind = 'r' // what the call node Index reads from a store; FromStored is set too
+	RefMutation RefKind = 'm' // the data that call node Index stores through argument Result
+	RefCapture  RefKind = 'o' // the data that Func.Closures[Index] stores in captured variable Result
+	RefDelta    RefKind = 's' // Func.Deltas[Index]
+	RefRead     RefKind = 'r' // the data that call node Index reads from a store; implies FromStored
 )
 
 // LineageRef refers to a value, or to one of its fields, whose lineage is recorded
@@ -194,7 +194,7 @@ func (o *Lineage) AddField(name string, x *Lineage, at int) {
 	}
 	x = x.Flatten()
 	for i := range o.Fields {
-		if o.Fields[i].Name == name && (o.Fields[i].At == 0) == (at == 0) { // what is assigned is kept apart
+		if o.Fields[i].Name == name && (o.Fields[i].At == 0) == (at == 0) { // assignments stay separate from writes by callees
 			both := o.Fields[i].Of.Clone()
 			both.Add(x)
 			o.Fields[i].Of = both

@@ -2,10 +2,10 @@ package ir
 
 import (
 	"go/types"
-	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // Call is one frame of a call chain: the call Node in Func.
@@ -60,8 +60,7 @@ func (n *Node) CallsFuncValue() bool {
 // IsStoreMethod reports whether the receiver of f is named like a repository or
 // store.
 func (f *Func) IsStoreMethod() bool {
-	l := strings.ToLower(f.Receiver())
-	return slices.ContainsFunc([]string{"repository", "repo", "store", "storage", "dao", "queries"}, func(w string) bool { return strings.HasSuffix(l, w) })
+	return heuristic.RepositoryType.Matches(f.Receiver())
 }
 
 // Receiver returns the name of the receiver type of f, or "" if f is not a method.

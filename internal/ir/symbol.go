@@ -1,6 +1,9 @@
 package ir
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // WithoutTypeArgs removes all bracketed type arguments from a symbol.
 func WithoutTypeArgs(symbol string) string {
@@ -24,4 +27,11 @@ func WithoutTypeArgs(symbol string) string {
 	return b.String()
 }
 
+// RegisteredKey returns the location key of the handlers that a call node registers.
 func RegisteredKey(symbol string, node int) string { return "registered " + ParamKey(symbol, node) }
+
+// ParamKey returns the location key of parameter i of a function.
+func ParamKey(symbol string, i int) string { return symbol + "#" + strconv.Itoa(i) }
+
+// FreeKey returns the location key of captured variable i of a closure.
+func FreeKey(symbol string, i int) string { return symbol + "@" + strconv.Itoa(i) }

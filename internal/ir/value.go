@@ -11,21 +11,21 @@ type ValueKind byte
 
 // The kinds of values.
 const (
-	ValueUnknown ValueKind = iota
-	ValueNil
-	ValueConst
-	ValueParam
-	ValueFree
-	ValueCall
-	ValueField
-	ValueGlobal
-	ValueFunc
-	ValueClosure
-	ValueChoice
-	ValueStruct
-	ValueCell
-	ValueCtxValue
-	ValueWithValue
+	ValueUnknown   ValueKind = iota // not traced; Class and Type may still be set
+	ValueNil                        // nil or a zero struct
+	ValueConst                      // the constant Name
+	ValueParam                      // parameter Index
+	ValueFree                       // captured variable Index
+	ValueCall                       // result Result of call node Index
+	ValueField                      // field Name of Of[0]; "[]" is an element and "<-" a received value
+	ValueGlobal                     // the package-level variable Name
+	ValueFunc                       // the function Name
+	ValueClosure                    // the function Name with the captured values Of
+	ValueChoice                     // any one of Of
+	ValueStruct                     // a struct whose fields Names hold Of
+	ValueCell                       // local variable Index, which holds Of[0]
+	ValueCtxValue                   // a value retrieved from the context Of[0]
+	ValueWithValue                  // the context Of[0], extended by the value Of[1]
 	// ValueSQL is a SQL text passed as an argument. A NUL byte in Name stands for an
 	// unknown part.
 	ValueSQL
@@ -87,6 +87,7 @@ func (v *Value) LocationKey(owner string) string {
 	return ""
 }
 
+// HoldsCall reports whether the top depth levels of v contain a result of node id.
 func (v *Value) HoldsCall(id, depth int) bool {
 	if v == nil || depth == 0 {
 		return false

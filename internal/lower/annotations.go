@@ -146,7 +146,7 @@ func (a *Annotations) ofCallee(n *ir.Node, c *ssa.CallCommon) []directive.Direct
 		if found := a.Callees[FuncKey(c.Method)]; found != nil {
 			return found
 		}
-		if t := ssax.NamedOf(c.Value.Type()); t != nil && t.Obj().Pkg() != nil { // it embeds the one that has the method
+		if t := ssax.NamedOf(c.Value.Type()); t != nil && t.Obj().Pkg() != nil { // the method may come from an embedded interface
 			return a.Callees[t.Obj().Pkg().Path()+"."+t.Obj().Name()+"."+c.Method.Name()]
 		}
 	case fn != nil:

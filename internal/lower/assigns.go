@@ -61,8 +61,8 @@ func isConditionalAssign(i ssa.Instruction) bool {
 	}
 	f, ok := s.Addr.(*ssa.FieldAddr)
 	for from := i.Block().Idom(); ok && from != nil; from = from.Idom() {
-		branch, asks := from.Instrs[len(from.Instrs)-1].(*ssa.If)
-		if asks && comparesFieldToConst(branch.Cond, f) && len(from.Succs[0].Preds) == 1 && from.Succs[0].Dominates(i.Block()) {
+		branch, isIf := from.Instrs[len(from.Instrs)-1].(*ssa.If)
+		if isIf && comparesFieldToConst(branch.Cond, f) && len(from.Succs[0].Preds) == 1 && from.Succs[0].Dominates(i.Block()) {
 			return true
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -87,11 +86,11 @@ func negate(f *ir.Branch) *ir.Branch {
 	return f
 }
 
-func (b *branchBuilder) newBranch(found ir.Side, looked bool, vs ...ssa.Value) *ir.Branch {
+func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *ir.Branch {
 	out := &ir.Lineage{}
 	for _, v := range vs {
 		out.Add(b.deps.lineage(v).Flatten())
-		if l, ok := v.(*ssa.Lookup); ok { // a table of what may follow what
+		if l, ok := v.(*ssa.Lookup); ok { // such as a table of state transitions
 			out.Add(b.deps.lineage(l.Index).Flatten())
 		}
 	}
@@ -99,7 +98,7 @@ func (b *branchBuilder) newBranch(found ir.Side, looked bool, vs ...ssa.Value) *
 	if out.IsEmpty() {
 		return nil
 	}
-	return &ir.Branch{From: out, Found: found, Opaque: looked}
+	return &ir.Branch{From: out, Found: found, Opaque: opaque}
 }
 
 func (b *branchBuilder) comparisonBranch(x *ssa.BinOp) *ir.Branch {
@@ -141,7 +140,7 @@ func (b *branchBuilder) comparisonBranch(x *ssa.BinOp) *ir.Branch {
 	out := b.newBranch(ir.SideEither, false, v, c)
 	if out != nil {
 		name, _ := ssax.LoadedField(v)
-		out.Op, out.Topic = op.String(), name == "Topic"
+		out.Op, out.Topic = op.String(), heuristic.TopicField.Matches(name)
 		if ok {
 			out.Consts = constLineage(k).Consts
 		}
@@ -240,11 +239,10 @@ func sentinelSide(v ssa.Value) ir.Side {
 // existenceSide returns the side on which an item exists, judging by the name of an
 // error or predicate, or 0.
 func existenceSide(name string) ir.Side {
-	l := strings.ToLower(name)
 	switch {
-	case heuristic.NotFoundError.Matches(l):
+	case heuristic.NotFoundError.Matches(name):
 		return ir.SideFalse
-	case heuristic.DuplicateError.Matches(l):
+	case heuristic.DuplicateError.Matches(name):
 		return ir.SideTrue
 	}
 	return 0
@@ -342,7 +340,7 @@ func isKindGetter(c *ssa.CallCommon) bool {
 	}
 	t, ok := c.Signature().Results().At(0).Type().Underlying().(*types.Basic)
 	name := c.Method.Name()
-	return ok && t.Info()&types.IsString != 0 && (strings.HasSuffix(name, "Type") || name == "Kind" || name == "Topic")
+	return ok && t.Info()&types.IsString != 0 && heuristic.KindGetter.Matches(name)
 }
 
 // storesTo reports whether the function assigns field f of any value of the same

@@ -20,7 +20,7 @@ func bufferedValues(i *ssa.Store) ([]ssa.Value, bool) {
 		return nil, false
 	}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && allocOf(f.X) != nil {
-		return nil, false // a struct that is made here
+		return nil, false // a local struct
 	}
 	vs, known := ssax.VariadicArgs(c.Call.Args[1])
 	return vs, known && len(vs) > 0

@@ -6,6 +6,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -26,65 +27,60 @@ func (b *branchBuilder) callTests(cond ssa.Value) []ir.CallTest {
 	return a.out
 }
 
-func (a *callTestFinder) cond(v ssa.Value, yes bool, depth int) {
+func (a *callTestFinder) cond(v ssa.Value, onTrue bool, depth int) {
 	if !a.b.spend(limit.CallTestSteps, &a.budget) || a.b.exhausted(limit.CallTestDepth, depth) {
 		return
 	}
 	switch x := v.(type) {
 	case *ssa.UnOp:
 		if x.Op == token.NOT {
-			a.cond(x.X, !yes, depth-1)
+			a.cond(x.X, !onTrue, depth-1)
 			return
 		}
 	case *ssa.BinOp:
-		a.compare(x, yes, depth)
+		a.compare(x, onTrue, depth)
 		return
 	case *ssa.Phi:
-		if a.seen[v] { // a variable that a loop sets
+		if a.seen[v] { // a loop-carried variable
 			return
 		}
 		a.seen[v] = true
 		for _, e := range x.Edges {
-			a.cond(e, yes, depth-1)
+			a.cond(e, onTrue, depth-1)
 		}
 		return
 	case *ssa.Call:
-		if a.predicate(x, yes, depth) {
+		if a.predicate(x, onTrue, depth) {
 			return
 		}
 	}
-	a.trace(v, ir.TestsBool, yes, depth)
+	a.trace(v, ir.TestsBool, onTrue, depth)
 }
 
 // predicate handles conditions such as errors.Is(err, X), t.IsZero() and
 // order.Paid(). It reports whether the condition needs no further tracing.
-func (a *callTestFinder) predicate(c *ssa.Call, yes bool, depth int) bool {
+func (a *callTestFinder) predicate(c *ssa.Call, onTrue bool, depth int) bool {
 	if !ssax.IsBool(c.Type()) || a.b.entries.has(c) {
 		return false
 	}
 	recv, args := ssax.ReceiverAndArgs(&c.Call)
-	name := ""
-	if fn := c.Call.StaticCallee(); fn != nil {
-		name = fn.Name()
-	} else if c.Call.IsInvoke() {
-		name = c.Call.Method.Name()
-	}
+	name := ssax.CalleeName(&c.Call)
 	switch {
 	case recv == nil && len(args) > 0 && ssax.IsError(args[0].Type()):
-		a.trace(args[0], ir.TestsErrorKind, yes, depth-1)
+		a.trace(args[0], ir.TestsErrorKind, onTrue, depth-1)
 		return true
-	case recv != nil && (name == "IsZero" || name == "IsNil" || name == "Empty" || name == "IsEmpty"):
-		a.trace(recv, ir.TestsPresence, !yes, depth-1)
+	case recv != nil && heuristic.EmptinessMethod.Matches(name):
+		a.trace(recv, ir.TestsPresence, !onTrue, depth-1)
 		return true
 	case recv != nil && len(args) == 0 && !a.b.types.mayBeStore(recv.Type()):
-		a.trace(recv, ir.TestsState, yes, depth-1)
+		a.trace(recv, ir.TestsState, onTrue, depth-1)
 	}
 	return false
 }
 
 // compare handles a comparison with nil, a sentinel error, a constant or another
 // value.
-func (a *callTestFinder) compare(x *ssa.BinOp, yes bool, depth int) {
+func (a *callTestFinder) compare(x *ssa.BinOp, onTrue bool, depth int) {
 	v, k := x.X, x.Y
 	op := x.Op
 	if _, ok := v.(*ssa.Const); ok {
@@ -93,22 +89,22 @@ func (a *callTestFinder) compare(x *ssa.BinOp, yes bool, depth int) {
 	}
 	c, constant := k.(*ssa.Const)
 	if op == token.NEQ {
-		yes, op = !yes, token.EQL
+		onTrue, op = !onTrue, token.EQL
 	}
 	switch {
 	case ssax.IsError(v.Type()) && constant && c.Value == nil:
-		a.trace(v, ir.TestsSuccess, yes, depth-1)
+		a.trace(v, ir.TestsSuccess, onTrue, depth-1)
 	case ssax.IsError(v.Type()):
-		a.trace(v, ir.TestsErrorKind, yes, depth-1)
+		a.trace(v, ir.TestsErrorKind, onTrue, depth-1)
 	case !constant:
-		a.trace(v, ir.TestsState, yes, depth-1)
-		a.trace(k, ir.TestsState, yes, depth-1)
+		a.trace(v, ir.TestsState, onTrue, depth-1)
+		a.trace(k, ir.TestsState, onTrue, depth-1)
 	case c.Value == nil && op == token.EQL:
-		a.trace(v, ir.TestsPresence, !yes, depth-1)
+		a.trace(v, ir.TestsPresence, !onTrue, depth-1)
 	case ssax.IsBool(v.Type()):
-		a.cond(v, yes == (c.Value.ExactString() == "true"), depth-1)
+		a.cond(v, onTrue == (c.Value.ExactString() == "true"), depth-1)
 	default:
-		a.compareConst(v, ssax.ConstValue(c).Name, op, yes, depth)
+		a.compareConst(v, ssax.ConstValue(c).Name, op, onTrue, depth)
 	}
 }
 
@@ -128,93 +124,93 @@ func swapComparison(op token.Token) token.Token {
 
 // compareConst handles a comparison with the constant k. Forms such as n > 0 and s
 // == "" test for presence.
-func (a *callTestFinder) compareConst(v ssa.Value, k string, op token.Token, yes bool, depth int) {
+func (a *callTestFinder) compareConst(v ssa.Value, k string, op token.Token, onTrue bool, depth int) {
 	switch {
 	case op == token.EQL && (k == "0" || k == ""), op == token.LSS && k == "1", op == token.LEQ && k == "0":
-		a.trace(v, ir.TestsPresence, !yes, depth-1)
+		a.trace(v, ir.TestsPresence, !onTrue, depth-1)
 	case op == token.GTR && k == "0", op == token.GEQ && k == "1", op == token.EQL && k == "1":
-		a.trace(v, ir.TestsPresence, yes, depth-1)
+		a.trace(v, ir.TestsPresence, onTrue, depth-1)
 	default:
-		a.trace(v, ir.TestsState, yes, depth-1)
+		a.trace(v, ir.TestsState, onTrue, depth-1)
 	}
 }
 
 // trace records the calls that v is computed from.
-func (a *callTestFinder) trace(v ssa.Value, f ir.TestKind, yes bool, depth int) {
+func (a *callTestFinder) trace(v ssa.Value, f ir.TestKind, onTrue bool, depth int) {
 	if !a.b.spend(limit.CallTestSteps, &a.budget) || v == nil || a.seen[v] || a.b.exhausted(limit.CallTestDepth, depth) {
 		return
 	}
 	a.seen[v] = true
 	switch x := v.(type) {
 	case *ssa.Call:
-		a.call(x, f, yes, depth)
+		a.call(x, f, onTrue, depth)
 	case *ssa.Extract:
 		if f == ir.TestsBool && x.Index > 0 {
 			if l, ok := x.Tuple.(*ssa.Lookup); ok {
-				a.lookup(l, f, yes)
+				a.lookup(l, f, onTrue)
 				return
 			}
 		}
-		a.trace(x.Tuple, f, yes, depth)
+		a.trace(x.Tuple, f, onTrue, depth)
 	case *ssa.Lookup:
-		a.lookup(x, f, yes)
+		a.lookup(x, f, onTrue)
 	case *ssa.Phi:
 		for _, e := range x.Edges {
-			a.trace(e, f, yes, depth-1)
+			a.trace(e, f, onTrue, depth-1)
 		}
 	case *ssa.Field, *ssa.FieldAddr:
 		if f == ir.TestsBool {
 			f = ir.TestsState
 		}
-		a.trace(firstOperand(x.(ssa.Instruction)), f, yes, depth-1)
+		a.trace(firstOperand(x.(ssa.Instruction)), f, onTrue, depth-1)
 	case *ssa.UnOp:
-		a.trace(x.X, f, yes, depth-1)
+		a.trace(x.X, f, onTrue, depth-1)
 	case *ssa.BinOp:
-		a.trace(x.X, f, yes, depth-1)
-		a.trace(x.Y, f, yes, depth-1)
+		a.trace(x.X, f, onTrue, depth-1)
+		a.trace(x.Y, f, onTrue, depth-1)
 	case *ssa.Alloc:
-		a.variable(x, f, yes, depth)
-	case *ssa.FreeVar: // a literal sets a variable around it
+		a.variable(x, f, onTrue, depth)
+	case *ssa.FreeVar: // a closure assigns the captured variable
 		for _, s := range ssax.StoredValues(x) {
-			a.trace(s, f, yes, depth-1)
+			a.trace(s, f, onTrue, depth-1)
 		}
 	case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType, *ssa.Convert, *ssa.TypeAssert, *ssa.Index, *ssa.IndexAddr, *ssa.Slice:
-		a.trace(firstOperand(x.(ssa.Instruction)), f, yes, depth-1)
+		a.trace(firstOperand(x.(ssa.Instruction)), f, onTrue, depth-1)
 	}
 }
 
-func (a *callTestFinder) lookup(l *ssa.Lookup, f ir.TestKind, yes bool) {
+func (a *callTestFinder) lookup(l *ssa.Lookup, f ir.TestKind, onTrue bool) {
 	if id, ok := a.b.ids[l]; ok {
-		a.out = append(a.out, ir.CallTest{Node: id, Kind: f, OnTrue: yes})
+		a.out = append(a.out, ir.CallTest{Node: id, Kind: f, OnTrue: onTrue})
 	}
 }
 
 // variable traces the values stored in v and the calls that receive its address.
-func (a *callTestFinder) variable(v *ssa.Alloc, f ir.TestKind, yes bool, depth int) {
+func (a *callTestFinder) variable(v *ssa.Alloc, f ir.TestKind, onTrue bool, depth int) {
 	for _, x := range a.b.stores[v] {
-		a.trace(x, f, yes, depth-1)
+		a.trace(x, f, onTrue, depth-1)
 	}
-	a.outParam(v, f, yes, depth)
+	a.outParam(v, f, onTrue, depth)
 }
 
-func (a *callTestFinder) outParam(v ssa.Value, f ir.TestKind, yes bool, depth int) {
+func (a *callTestFinder) outParam(v ssa.Value, f ir.TestKind, onTrue bool, depth int) {
 	for _, r := range *v.Referrers() {
 		switch r := r.(type) {
 		case *ssa.Call:
 			if r.Call.Value != v {
-				a.call(r, f, yes, depth-1)
+				a.call(r, f, onTrue, depth-1)
 			}
 		case *ssa.MakeInterface:
-			a.outParam(r, f, yes, depth-1)
+			a.outParam(r, f, onTrue, depth-1)
 		case *ssa.Slice:
-			a.outParam(r, f, yes, depth-1)
+			a.outParam(r, f, onTrue, depth-1)
 		case *ssa.FieldAddr:
 			if !a.b.exhausted(limit.CallTestDepth, depth-1) {
-				a.outParam(r, f, yes, depth-1)
+				a.outParam(r, f, onTrue, depth-1)
 			}
-		case *ssa.Store: // into the list of a variadic call
+		case *ssa.Store: // a variadic argument
 			if x, ok := r.Addr.(*ssa.IndexAddr); ok && r.Val == v {
-				a.outParam(x.X, f, yes, depth-1)
+				a.outParam(x.X, f, onTrue, depth-1)
 			}
 		}
 	}
@@ -222,10 +218,10 @@ func (a *callTestFinder) outParam(v ssa.Value, f ir.TestKind, yes bool, depth in
 
 // call records c if it is in the catalog or may run analyzed code. Any other call
 // is assumed to pass its arguments through.
-func (a *callTestFinder) call(c *ssa.Call, f ir.TestKind, yes bool, depth int) {
+func (a *callTestFinder) call(c *ssa.Call, f ir.TestKind, onTrue bool, depth int) {
 	if b, ok := c.Call.Value.(*ssa.Builtin); ok {
 		if b.Name() == "len" {
-			a.trace(c.Call.Args[0], f, yes, depth-1)
+			a.trace(c.Call.Args[0], f, onTrue, depth-1)
 		}
 		return
 	}
@@ -235,20 +231,20 @@ func (a *callTestFinder) call(c *ssa.Call, f ir.TestKind, yes bool, depth int) {
 		entry = nil
 	}
 	if k := a.b.outcomes.resultMethodKey(c, limit.ResultDepth.Max()); k.Kind == 'c' { // row.Scan(&x), res.RowsAffected()
-		a.out = append(a.out, ir.CallTest{Node: k.Index, Kind: f, OnTrue: yes})
+		a.out = append(a.out, ir.CallTest{Node: k.Index, Kind: f, OnTrue: onTrue})
 		return
 	}
 	if entry != nil || a.b.keys.syncMap(&c.Call) != nil || fn != nil && len(fn.Blocks) > 0 || fn == nil && !callsStdInterface(c) {
-		a.out = append(a.out, ir.CallTest{Node: a.b.nodeID(c), Kind: f, OnTrue: yes})
+		a.out = append(a.out, ir.CallTest{Node: a.b.nodeID(c), Kind: f, OnTrue: onTrue})
 		return
 	}
 	recv, args := ssax.ReceiverAndArgs(&c.Call)
 	if recv != nil {
-		a.trace(recv, f, yes, depth-1)
+		a.trace(recv, f, onTrue, depth-1)
 	}
 	for _, x := range args {
 		if !IsContext(x.Type()) {
-			a.trace(x, f, yes, depth-1)
+			a.trace(x, f, onTrue, depth-1)
 		}
 	}
 }

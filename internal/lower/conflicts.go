@@ -56,7 +56,7 @@ func (w *operatorWalk) visit(v ssa.Value, depth int) {
 	}
 }
 
-// stored visits what is put into an array or struct, its elements' fields included.
+// stored visits the values stored in an array or struct, including nested fields.
 func (w *operatorWalk) stored(addr ssa.Value, depth int) {
 	if addr.Referrers() == nil || w.index.exhausted(limit.DocumentDepth, depth) {
 		return
@@ -77,7 +77,7 @@ func (w *operatorWalk) stored(addr ssa.Value, depth int) {
 
 // conflictHandling reports whether a query chain handles conflicts with an existing
 // row, and whether it overwrites that row unconditionally.
-func (q *queryReader) conflictHandling(c *ssa.CallCommon, depth int) (settled, overwrites bool) {
+func (q *queryReader) conflictHandling(c *ssa.CallCommon, depth int) (handled, overwrites bool) {
 	recv, args := ssax.ReceiverAndArgs(c)
 	for _, a := range args {
 		elements, ok := ssax.VariadicArgs(a)
@@ -96,8 +96,8 @@ func (q *queryReader) conflictHandling(c *ssa.CallCommon, depth int) (settled, o
 	if fn != nil && q.addsConflictClause(fn, limit.ConflictHelperDepth.Max()) {
 		return true, q.helperOverwrites(fn, limit.ConflictHelperDepth.Max())
 	}
-	settled, overwrites = q.conflictHandling(call.Common(), depth-1)
-	return settled || fn != nil && heuristic.UpsertFunc.Matches(fn.Name()), overwrites
+	handled, overwrites = q.conflictHandling(call.Common(), depth-1)
+	return handled || fn != nil && heuristic.UpsertFunc.Matches(fn.Name()), overwrites
 }
 
 // addsConflictClause reports whether fn, or a helper that it calls, adds clauses to
@@ -124,9 +124,7 @@ func returnsChain(fn *ssa.Function) bool {
 }
 
 func isConflictClause(v ssa.Value) bool {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	if c, ok := v.(*ssa.Const); ok && c.Value != nil && c.Value.Kind() == constant.String {
 		s := strings.ToUpper(constant.StringVal(c.Value))
 		return strings.Contains(s, "CONFLICT") || strings.Contains(s, "ON DUPLICATE") || s == "IGNORE"
@@ -186,9 +184,7 @@ func (q *queryReader) mapAssignments(kind string, v ssa.Value) []ir.Clause {
 
 // mapLiteral returns the instruction that creates the map v, or nil.
 func mapLiteral(v ssa.Value) *ssa.MakeMap {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	if t, ok := v.(*ssa.ChangeType); ok {
 		v = t.X
 	}
@@ -202,9 +198,7 @@ func (q *queryReader) expression(kind string, name, value ssa.Value) []ir.Clause
 	if column == "" {
 		return nil
 	}
-	if m, ok := value.(*ssa.MakeInterface); ok {
-		value = m.X
-	}
+	value = ssax.Unbox(value)
 	x, ok := value.(*ssa.Call)
 	if !ok || x.Call.StaticCallee() == nil || x.Call.StaticCallee().Name() != "Expr" || len(x.Call.Args) == 0 {
 		return nil
@@ -254,9 +248,7 @@ func (q *queryReader) helperOverwrites(fn *ssa.Function, depth int) bool {
 // conflictOverwrites reports whether the OnConflict literal v updates columns and
 // has no Where.
 func conflictOverwrites(v ssa.Value) bool {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	u, ok := v.(*ssa.UnOp)
 	if !ok {
 		return false
@@ -309,9 +301,7 @@ func (q *queryReader) conflictExpressions(c *ssa.CallCommon, depth int) []ir.Cla
 // conflictExpressionsIn returns the SQL expression assignments of the conflict
 // clause v.
 func (q *queryReader) conflictExpressionsIn(v ssa.Value) []ir.Clause {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	u, ok := v.(*ssa.UnOp)
 	if !ok {
 		return nil

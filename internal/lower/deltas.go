@@ -3,10 +3,10 @@ package lower
 import (
 	"go/token"
 	"go/types"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -41,7 +41,7 @@ func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *
 
 // resolveDeltas computes the lineage of the operands of all deltas.
 func (d *lineageBuilder) resolveDeltas() {
-	for i := 0; i < len(d.pendingDeltas); i++ { // looking at one may show more
+	for i := 0; i < len(d.pendingDeltas); i++ { // tracing one delta may add others
 		p := d.pendingDeltas[i]
 		d.out.Deltas[i].Base = d.lineage(p.base)
 		all := &ir.Lineage{}
@@ -74,7 +74,7 @@ func isResetBefore(v ssa.Value) bool {
 				continue
 			}
 			switch store.Val.(type) {
-			case *ssa.BinOp, *ssa.Call: // may be a sum itself
+			case *ssa.BinOp, *ssa.Call: // may itself be a delta
 			default:
 				return true
 			}
@@ -132,12 +132,12 @@ func appendsIfAbsent(v *ssa.Call) bool {
 		if not, ok := cond.(*ssa.UnOp); ok && not.Op == token.NOT {
 			cond = not.X
 		}
-		asked, ok := cond.(*ssa.Call)
-		if !ok || len(asked.Common().Args) == 0 {
+		test, ok := cond.(*ssa.Call)
+		if !ok || len(test.Common().Args) == 0 {
 			continue
 		}
-		fn := asked.Common().StaticCallee()
-		if name, _ := ssax.LoadedField(asked.Common().Args[0]); name == list && fn != nil && strings.HasPrefix(fn.Name(), "Contains") {
+		fn := test.Common().StaticCallee()
+		if name, _ := ssax.LoadedField(test.Common().Args[0]); name == list && fn != nil && heuristic.MembershipFunc.Matches(fn.Name()) {
 			return true
 		}
 	}

@@ -23,7 +23,7 @@ const OutboxMark catalog.Op = "outbox-mark"
 func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	e := n.Entry
 	if e.Kind == catalog.Write && c.IsInvoke() && ssax.TypeName(c.Value.Type()) == "Pipeliner" {
-		return nil // it runs with the others of the pipeline, or not at all
+		return nil // the command is only queued until the pipeline executes
 	}
 	base := ir.Effect{
 		Kind: e.Kind, Op: e.Op, Autocommit: e.Autocommit, Broker: e.Broker, Confirm: e.Confirm, Transient: e.Transient,
@@ -32,8 +32,8 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if base.Handle != nil {
 		base.Class = base.Handle.Class
 	}
-	if again := n.Arg(e.Requeue); e.Kind == catalog.Nack {
-		base.Drops = again != nil && again.Kind == ir.ValueConst && again.Name == "false" || e.OnError == ir.Skip
+	if requeue := n.Arg(e.Requeue); e.Kind == catalog.Nack {
+		base.Drops = requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "false" || e.OnError == ir.Skip
 	}
 	base.Data = b.queries.operands(e, c)
 	base.Hints = b.queries.hints(c)
@@ -49,8 +49,8 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			return raw
 		}
 	}
-	if made := b.queries.squirrelInsert(e, c); made != nil {
-		return squirrelEffects(base, made, e.Symbol.Name)
+	if query := b.queries.squirrelInsert(e, c); query != nil {
+		return squirrelEffects(base, query, e.Symbol.Name)
 	}
 	switch e.Kind {
 	case catalog.SQL:
@@ -82,8 +82,8 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	var statements []sqltext.Statement
 	if v := sqlArg(c, n.Entry.SQL); v != nil {
-		if made := q.squirrelToSQL(v); made != nil {
-			return squirrelEffects(base, made, n.Entry.Symbol.Name)
+		if query := q.squirrelToSQL(v); query != nil {
+			return squirrelEffects(base, query, n.Entry.Symbol.Name)
 		}
 		statements = sqltext.Parse(q.texts.of(v)...)
 		base.SQLParam = q.stringParam(v)
@@ -206,6 +206,7 @@ func classifyOutboxWrite(e *ir.Effect, method string) {
 	}
 }
 
+// PathBase returns the last element of an import path.
 func PathBase(pkg string) string { return pkg[strings.LastIndexByte(pkg, '/')+1:] }
 
 // auxiliaryLabel returns the label that a call gets from the names around it or
@@ -236,9 +237,7 @@ func constantUpdate(c *ssa.CallCommon) bool {
 		return false
 	}
 	for _, a := range args {
-		if m, ok := a.(*ssa.MakeInterface); ok {
-			a = m.X
-		}
+		a = ssax.Unbox(a)
 		if _, ok := a.(*ssa.Const); !ok {
 			return false
 		}
@@ -252,14 +251,9 @@ func ClassifyByMethod(e *ir.Effect, method string, verb sqltext.Verb) bool {
 	if verb == sqltext.VerbOther {
 		return false
 	}
-	name := strings.ToLower(method)
-	switch {
-	case strings.Contains(name, "exec"):
+	e.Kind = catalog.Read
+	if heuristic.ExecMethod.Matches(method) {
 		e.Kind = catalog.Write
-	case strings.Contains(name, "batch"):
-		e.Kind = catalog.Write
-	default:
-		e.Kind = catalog.Read
 	}
 	return true
 }

@@ -65,9 +65,7 @@ func structTagKey(library string) string {
 // entityType returns the struct type behind any pointers, slices and interface
 // conversion, or nil.
 func entityType(v ssa.Value) *types.Struct {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	t := v.Type()
 	for range limit.TypeNesting.Max() {
 		switch u := t.Underlying().(type) {
@@ -163,10 +161,6 @@ func (r *entityReader) addUnique(name, field string) {
 	}
 	r.named[name] = append(r.named[name], field)
 }
-
-// A library may store an item by keys that a method of the item makes from its
-// fields: a put with a key that was never there inserts, with one that was
-// overwrites.
 
 // keyMethod returns the method by which items of a library compute their key, and
 // the key fields of its result.

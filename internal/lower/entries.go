@@ -34,11 +34,11 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 		if e := r.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
 			return e
 		}
-		if as := ssax.DriverByResult(c.Signature()); as != "" {
-			if e := r.driverMethod(as, c.Method.Name()); e != nil || as != "database/sql.DB" {
+		if driver := ssax.DriverByResult(c.Signature()); driver != "" {
+			if e := r.driverMethod(driver, c.Method.Name()); e != nil || driver != "database/sql.DB" {
 				return e
 			}
-			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // it has database/sql's results
+			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // sqlx returns the types of database/sql
 		}
 		return r.clientMethod(c.Method)
 	}
@@ -100,9 +100,9 @@ func (r *entryResolver) lookup(syms []catalog.Symbol) *catalog.Entry {
 
 // driverMethod returns the catalog entry for a method of the driver type with the
 // given qualified name, or nil.
-func (r *entryResolver) driverMethod(as, method string) *catalog.Entry {
-	i := strings.LastIndexByte(as, '.')
-	if e, ok := r.cat.Function(catalog.Symbol{Package: as[:i], Type: as[i+1:], Name: method}); ok {
+func (r *entryResolver) driverMethod(driver, method string) *catalog.Entry {
+	i := strings.LastIndexByte(driver, '.')
+	if e, ok := r.cat.Function(catalog.Symbol{Package: driver[:i], Type: driver[i+1:], Name: method}); ok {
 		return &e
 	}
 	return nil

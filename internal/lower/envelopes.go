@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -72,7 +73,7 @@ func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
 // recordEnvelope records the type of the sent value v if it is a user-defined
 // struct built from a message.
 func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
-	n, ok := types.Unalias(ssax.Deref(v.Type())).(*types.Named)
+	n, ok := types.Unalias(typeutil.Dereference(v.Type())).(*types.Named)
 	if !ok || n.Obj().Pkg() == nil || p.Catalog.HasPackage(n.Obj().Pkg().Path()) || p.types.Of(n) != "" {
 		return
 	}

@@ -177,10 +177,10 @@ func nonZeroSucc(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
 	if !ok {
 		return nil
 	}
-	switch any, none := comparesWithZero(branch.Cond, counts); {
-	case any:
+	switch nonZero, zero := comparesWithZero(branch.Cond, counts); {
+	case nonZero:
 		return at.Succs[0]
-	case none:
+	case zero:
 		return at.Succs[1]
 	}
 	return nil
@@ -188,7 +188,7 @@ func nonZeroSucc(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
 
 // comparesWithZero reports whether v is true exactly if the counter is non-zero, or
 // exactly if it is zero.
-func comparesWithZero(v ssa.Value, counts []ssa.Value) (any, none bool) {
+func comparesWithZero(v ssa.Value, counts []ssa.Value) (nonZero, zero bool) {
 	x, ok := v.(*ssa.BinOp)
 	if !ok || !slices.Contains(counts, x.X) {
 		return false, false
@@ -215,7 +215,7 @@ func returnsSuccess(at *ssa.BasicBlock, counts []ssa.Value) bool {
 	}
 	for _, v := range r.Results {
 		v = returnedValue(at, v)
-		if any, none := comparesWithZero(v, counts); any || none {
+		if nonZero, zero := comparesWithZero(v, counts); nonZero || zero {
 			return false
 		}
 		if c, ok := v.(*ssa.Const); ssax.IsError(v.Type()) && !ssax.IsNil(v) || ok && ssax.IsBool(v.Type()) && c.Value.ExactString() == "false" {

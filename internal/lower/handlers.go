@@ -2,11 +2,12 @@ package lower
 
 import (
 	"go/types"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -46,10 +47,10 @@ func handlerOptions(a *ssa.Alloc) []ssa.Value {
 	var out []ssa.Value
 	for _, r := range *a.Referrers() {
 		f, ok := r.(*ssa.FieldAddr)
-		if !ok || !strings.Contains(strings.ToLower(ssax.FieldName(a.Type(), f.Field)), "handle") {
+		if !ok || !heuristic.HandlerOption.Matches(ssax.FieldName(a.Type(), f.Field)) {
 			continue
 		}
-		switch ssax.Deref(f.Type()).Underlying().(type) {
+		switch typeutil.Dereference(f.Type()).Underlying().(type) {
 		case *types.Signature, *types.Interface:
 			out = append(out, ssax.StoredValues(f)...)
 		}
@@ -60,9 +61,7 @@ func handlerOptions(a *ssa.Alloc) []ssa.Value {
 // isPushEnvelope reports whether v points to a struct with the Message and
 // Subscription fields of a Pub/Sub push request.
 func isPushEnvelope(v ssa.Value) bool {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	ptr, ok := v.Type().Underlying().(*types.Pointer)
 	if !ok {
 		return false
@@ -79,9 +78,10 @@ func isPushEnvelope(v ssa.Value) bool {
 	return message && subscription
 }
 
-// A mediator hands a request to the handler that is registered for its type:
+// A mediator passes a request to the handler registered for its type:
 // mediatr.Send[*CreateProduct, *Created](ctx, command) runs the Handle method that
-// takes a *CreateProduct. Like other long ways it counts for handlers alone.
+// takes a *CreateProduct. Like other indirect calls, these are used only to follow
+// messages from handlers.
 
 // mediatorRequestType returns the request type if fn is the Send or Publish
 // function of a mediator library, or "".
@@ -90,10 +90,7 @@ func mediatorRequestType(fn *ssa.Function) string {
 	if origin == nil || origin.Pkg == nil || len(fn.TypeArgs()) == 0 || fn.Signature.Params().Len() != 2 {
 		return ""
 	}
-	if name := fn.Name(); !strings.HasPrefix(name, "Send") && !strings.HasPrefix(name, "Publish") {
-		return ""
-	}
-	if base := PathBase(origin.Pkg.Pkg.Path()); !strings.Contains(base, "mediatr") && !strings.Contains(base, "mediator") {
+	if !heuristic.MediatorFunc.Matches(fn.Name()) || !heuristic.MediatorPackage.Matches(origin.Pkg.Pkg.Path()) {
 		return ""
 	}
 	return types.TypeString(fn.TypeArgs()[0], nil)

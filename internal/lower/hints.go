@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -17,7 +16,7 @@ import (
 func (q *queryReader) hints(c *ssa.CallCommon) []string {
 	var out []string
 	add := func(s string) {
-		if len(s) > 1 && len(s) <= limit.NameLength.Max() && !isQueryTypeName(s) && !q.limits.Exceeds(limit.TableHints, len(out)+1, q.symbol) { // bson.M and D name nothing
+		if len(s) > 1 && len(s) <= limit.NameLength.Max() && !heuristic.QueryRequestType.Matches(s) && !q.limits.Exceeds(limit.TableHints, len(out)+1, q.symbol) { // one-letter names are types such as bson.M
 			out = append(out, s)
 		}
 	}
@@ -25,19 +24,12 @@ func (q *queryReader) hints(c *ssa.CallCommon) []string {
 	return out
 }
 
-// isQueryTypeName reports whether name is a DynamoDB request or query condition
-// type rather than an entity.
-func isQueryTypeName(name string) bool {
-	return strings.HasSuffix(name, "ItemInput") || strings.HasSuffix(name, "ItemsInput") ||
-		slices.Contains([]string{"Eq", "NotEq", "Lt", "LtOrEq", "Gt", "GtOrEq", "And", "Or", "ILike", "Expr"}, name)
-}
-
 func (q *queryReader) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
 	if q.exhausted(limit.QueryChain, depth) {
 		return
 	}
 	recv, args := ssax.ReceiverAndArgs(c)
-	if e := q.entries.of(c); e == nil || e.Clause != "set" { // a column and its value name no table
+	if e := q.entries.of(c); e == nil || e.Clause != "set" { // the arguments of a set clause do not name the table
 		for _, a := range args {
 			argHint(a, add)
 		}

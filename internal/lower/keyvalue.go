@@ -5,6 +5,7 @@ import (
 	"go/types"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -71,8 +72,7 @@ func (r *keyReader) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
 	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) < 2 {
 		return nil
 	}
-	n := ssax.NamedOf(fn.Signature.Recv().Type())
-	if n == nil || n.Obj().Pkg() == nil || n.Obj().Pkg().Path() != "sync" || n.Obj().Name() != "Map" {
+	if !typeutil.IsPointerToTypeWithName(fn.Signature.Recv().Type(), "sync.Map") {
 		return nil
 	}
 	store := ssax.LocationKey(c.Args[0])

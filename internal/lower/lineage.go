@@ -3,10 +3,10 @@ package lower
 import (
 	"go/token"
 	"go/types"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -157,7 +157,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		if isGlobalMap(v.X) {
 			return d.union([]ssa.Value{v.X, v.Index}).Flatten()
 		}
-		return d.of(v.X).Flatten() // the key chooses, and is no part of it
+		return d.of(v.X).Flatten() // the key selects the value but does not flow into it
 	case *ssa.Select:
 		return d.selectResult(v)
 	case *ssa.MakeClosure, *ssa.MakeChan, *ssa.MakeSlice, *ssa.Builtin, *ssa.Function:
@@ -283,8 +283,8 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		}
 	}
 	if fn != nil && len(fn.Blocks) == 0 {
-		if strings.HasPrefix(fn.Name(), "Marshal") && len(c.Args) > 0 {
-			return d.union(c.Args) // written down, its fields are the same
+		if heuristic.MarshalFunc.Matches(fn.Name()) && len(c.Args) > 0 {
+			return d.union(c.Args) // serialization preserves the fields
 		}
 		return d.withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
 	}
@@ -323,8 +323,8 @@ func (d *lineageBuilder) recordOutflows() {
 				at := d.closureIndex(i)
 				from := d.lineages(i.Bindings)
 				for k, v := range i.Bindings {
-					if t := ssax.Deref(v.Type()); k < len(from) && (ssax.IsError(t) || strings.HasSuffix(ssax.TypeName(t), "Logger")) {
-						from[k] = nil // how something went is no data, nor what was told of it
+					if t := typeutil.Dereference(v.Type()); k < len(from) && (ssax.IsError(t) || heuristic.LoggerType.Matches(ssax.TypeName(t))) {
+						from[k] = nil // errors and loggers carry no data
 					}
 				}
 				d.out.Closures[at].Captures = from
@@ -379,8 +379,8 @@ func setLineage(list []*ir.Lineage, i int, o *ir.Lineage) []*ir.Lineage {
 }
 
 // withRemote returns o, extended by FromRemote if the flag is set.
-func (d *lineageBuilder) withRemote(outside bool, o *ir.Lineage) *ir.Lineage {
-	if !outside {
+func (d *lineageBuilder) withRemote(remote bool, o *ir.Lineage) *ir.Lineage {
+	if !remote {
 		return o
 	}
 	out := &ir.Lineage{Sources: ir.FromRemote}
@@ -414,8 +414,7 @@ func isLookupByID(name string, by, found types.Type) bool {
 	if !ok || ssax.NamedOf(p) == nil {
 		return false
 	}
-	w := heuristic.Words(name)
-	return len(w) > 0 && slices.Contains([]string{"get", "check", "retrieve", "fetch", "query", "describe", "inquire", "inquiry", "find", "lookup"}, w[0])
+	return heuristic.LookupFunc.Matches(name)
 }
 
 // addRead adds a reference to call i if it reads from a store.

@@ -119,13 +119,14 @@ func (p *Lowerer) Program() *ir.Program { return p.out }
 func (p *Lowerer) Run(o Observer) {
 	p.observer = o
 	if !p.out.Whole {
-		p.passOverTests()
+		p.skipTests()
 	}
 	p.findEnvelopes()
 	p.enqueueAll()
 	p.Drain()
 }
 
+// An IfaceMethod is a method and the interface type through which it is called.
 type IfaceMethod struct {
 	Typ    types.Type
 	Method *types.Func

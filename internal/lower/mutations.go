@@ -23,7 +23,7 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	if refs != nil && isAny(v.Type()) && !isMutable(v) {
 		d.addDecoded(*refs, v, out)
 	}
-	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // what is answered is not asked
+	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // writing a response does not change the request's data
 		return
 	}
 	for _, r := range *refs {
@@ -149,10 +149,8 @@ func (d *lineageBuilder) addPointeeMutations(v *ssa.UnOp, f *ssa.FieldAddr, name
 // fieldPath returns the dotted path of a nested field. Embedded structs do not
 // appear in the path.
 func fieldPath(outer *ssa.FieldAddr, name, inner string) string {
-	if p, ok := outer.X.Type().Underlying().(*types.Pointer); ok {
-		if s, ok := p.Elem().Underlying().(*types.Struct); ok && s.Field(outer.Field).Embedded() {
-			return inner
-		}
+	if isEmbeddedField(outer) {
+		return inner
 	}
 	return name + "." + inner
 }
@@ -314,12 +312,7 @@ func argumentIndex(c *ssa.CallCommon, v ssa.Value) int {
 // reports whether the column is known.
 func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lineage) bool {
 	c := i.Common()
-	name := ""
-	if c.IsInvoke() {
-		name = c.Method.Name()
-	} else if fn := c.StaticCallee(); fn != nil {
-		name = fn.Name()
-	}
+	name := ssax.CalleeName(c)
 	k, ok := at.Index.(*ssa.Const)
 	if name != "Scan" || !ok {
 		return false
@@ -354,9 +347,7 @@ func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value,
 	if !sig.Variadic() || sig.Params().Len() != 1 || sig.Results().Len() != 1 || !ssax.IsError(sig.Results().At(0).Type()) {
 		return false
 	}
-	if m, ok := into.(*ssa.MakeInterface); ok {
-		into = m.X
-	}
+	into = ssax.Unbox(into)
 	name := ""
 	switch x := into.(type) {
 	case *ssa.FieldAddr:

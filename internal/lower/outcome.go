@@ -5,9 +5,9 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -30,23 +30,23 @@ func (b *outcomeBuilder) key(v ssa.Value, depth int) ir.Key {
 	if b.exhausted(limit.OutcomeDepth, depth) {
 		return ir.Key{}
 	}
-	isB := ssax.IsBool(v.Type())
+	isBool := ssax.IsBool(v.Type())
 	switch v := v.(type) {
 	case *ssa.Extract:
 		if c, ok := v.Tuple.(*ssa.Call); ok {
-			return b.callKey(c, isB, depth)
+			return b.callKey(c, isBool, depth)
 		}
 	case *ssa.Call:
-		return b.callKey(v, isB, depth)
+		return b.callKey(v, isBool, depth)
 	case *ssa.Phi:
-		return ir.Key{Kind: 'p', Index: b.phis[v], Bool: isB}
+		return ir.Key{Kind: 'p', Index: b.phis[v], Bool: isBool}
 	case *ssa.Parameter:
-		return ir.Key{Kind: 'a', Index: b.paramIndex(v), Bool: isB}
+		return ir.Key{Kind: 'a', Index: b.paramIndex(v), Bool: isBool}
 	case *ssa.MakeInterface, *ssa.ChangeInterface:
 		return b.key(firstOperand(v.(ssa.Instruction)), depth-1)
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
-			return b.loadKey(v.X, isB, depth)
+			return b.loadKey(v.X, isBool, depth)
 		}
 	case *ssa.Field:
 		return b.resultKey(v.X, depth)
@@ -56,23 +56,23 @@ func (b *outcomeBuilder) key(v ssa.Value, depth int) ir.Key {
 
 func firstOperand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
 
-func (b *outcomeBuilder) loadKey(x ssa.Value, isB bool, depth int) ir.Key {
+func (b *outcomeBuilder) loadKey(x ssa.Value, isBool bool, depth int) ir.Key {
 	if f, ok := x.(*ssa.FieldAddr); ok {
 		return b.resultKey(f.X, depth)
 	}
-	return b.addressKey(x, isB)
+	return b.addressKey(x, isBool)
 }
 
 // addressKey returns the key of the variable at address x.
-func (b *outcomeBuilder) addressKey(x ssa.Value, isB bool) ir.Key {
+func (b *outcomeBuilder) addressKey(x ssa.Value, isBool bool) ir.Key {
 	switch a := x.(type) {
 	case *ssa.Alloc:
-		if isB && len(b.stores[a]) > 0 && addressPassed(a) {
-			return ir.Key{} // what it was set to holds no longer (an error is lent to be looked at)
+		if isBool && len(b.stores[a]) > 0 && addressPassed(a) {
+			return ir.Key{} // a callee may change a bool; an error is usually only inspected
 		}
-		return ir.Key{Kind: 'm', Index: b.cellIndex(a), Bool: isB}
+		return ir.Key{Kind: 'm', Index: b.cellIndex(a), Bool: isBool}
 	case *ssa.FreeVar:
-		return ir.Key{Kind: 'f', Index: b.freeIndex(a), Bool: isB}
+		return ir.Key{Kind: 'f', Index: b.freeIndex(a), Bool: isBool}
 	}
 	return ir.Key{}
 }
@@ -89,12 +89,12 @@ func addressPassed(a *ssa.Alloc) bool {
 // callKey returns the key for the outcome of c. A method on the result of a catalog
 // call, or an error wrapper, shares the key of its operand. A bool result such as
 // that of rows.Next has its own.
-func (b *outcomeBuilder) callKey(c *ssa.Call, isB bool, depth int) ir.Key {
-	if isB {
+func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool, depth int) ir.Key {
+	if isBool {
 		return ir.Key{Kind: 'c', Index: b.nodeID(c), Bool: true}
 	}
 	if k := b.resultMethodKey(c, depth); k.Kind != 0 {
-		k.Bool = isB // cmd.Result() of a claim tells both
+		k.Bool = isBool // cmd.Result() yields both a bool and an error
 		return k
 	}
 	if !c.Call.IsInvoke() {
@@ -115,7 +115,7 @@ func (b *outcomeBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 	if i, ok := b.nilness.WrappedParam(fn); ok {
 		return b.key(c.Call.Args[i], depth-1)
 	}
-	if fn.Blocks != nil && !strings.Contains(strings.ToLower(fn.Name()), "wrap") {
+	if fn.Blocks != nil && !heuristic.ErrorWrapperFunc.Matches(fn.Name()) {
 		return ir.Key{}
 	}
 	for _, a := range c.Call.Args {
@@ -143,7 +143,7 @@ func (b *outcomeBuilder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
 
 // resultKey returns the key of the catalog call that produced v.
 func (b *outcomeBuilder) resultKey(v ssa.Value, depth int) ir.Key {
-	if b.exhausted(limit.OutcomeDepth, depth) { // a variable may be set to a result of its own
+	if b.exhausted(limit.OutcomeDepth, depth) { // x = x.Next() would recurse forever
 		return ir.Key{}
 	}
 	for range limit.ResultDepth.Max() {
@@ -183,11 +183,7 @@ func (b *outcomeBuilder) resultKey(v ssa.Value, depth int) ir.Key {
 
 // isEmbeddedField reports whether x selects an embedded field.
 func isEmbeddedField(x *ssa.FieldAddr) bool {
-	p, ok := x.X.Type().Underlying().(*types.Pointer)
-	if !ok {
-		return false
-	}
-	st, ok := p.Elem().Underlying().(*types.Struct)
+	st, ok := typeutil.Dereference(x.X.Type()).Underlying().(*types.Struct)
 	return ok && st.Field(x.Field).Embedded()
 }
 
@@ -203,7 +199,7 @@ func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 		}
 		return ir.OutcomeSource{Const: ir.Yes}
 	case *ssa.MakeInterface, *ssa.Alloc:
-		return ir.OutcomeSource{Const: ir.Yes} // a concrete error value, or &AppError{...}, is no nil error
+		return ir.OutcomeSource{Const: ir.Yes} // a concrete value, such as &AppError{...}, is a non-nil error
 	case *ssa.ChangeInterface:
 		return b.source(x.X, depth-1)
 	case *ssa.UnOp:

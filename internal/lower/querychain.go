@@ -22,10 +22,6 @@ type queryReader struct {
 	deps  *lineageBuilder
 }
 
-// Column returns the lineage of the entity field or map entry that sets the named
-// column.
-func Column(v *ir.Operands, name string) *ir.Lineage { return v.Whole.Column(name) }
-
 // operands describes the values that c passes to a read, write or statement.
 func (q *queryReader) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands {
 	var v ir.Operands
@@ -75,11 +71,11 @@ func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 		return nil, nil
 	}
 	all := &ir.Lineage{}
-	apart := true
+	listed := true
 	for i, a := range args[from:] {
 		if c.Signature().Variadic() && from+i == len(args)-1 {
 			elements, ok := ssax.VariadicArgs(a)
-			apart = apart && ok
+			listed = listed && ok
 			for _, x := range elements {
 				list = append(list, q.deps.lineage(x))
 			}
@@ -90,7 +86,7 @@ func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 		list = append(list, o)
 		all.Add(o)
 	}
-	if !apart {
+	if !listed {
 		list = nil
 	}
 	if all.IsEmpty() {
@@ -178,8 +174,6 @@ func columnNames(e *catalog.Entry, text ssa.Value) []string {
 	return out
 }
 
-// This file follows the chains of calls by which libraries build statements.
-
 // prevInChain returns the call that produced v, or nil. If a chain is extended
 // conditionally, it returns the end of the longer chain.
 func prevInChain(v ssa.Value) *ssa.Call {
@@ -243,11 +237,11 @@ func nextInChain(c *ssa.Call) *ssa.Call {
 // call of the chain, as in session.Query(text).Exec(). It returns nil if there is
 // no such call or the text is unknown.
 func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
-	call, given := q.rawQuery(c, limit.QueryChain.Max())
+	call, textEntry := q.rawQuery(c, limit.QueryChain.Max())
 	if call == nil {
 		return nil
 	}
-	text := sqlArg(call, given.SQL)
+	text := sqlArg(call, textEntry.SQL)
 	if text == nil {
 		return nil
 	}
@@ -259,9 +253,9 @@ func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 		}
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
-	if from := given.SQL + 1; e.Symbol.Type != "Stmt" {
+	if from := textEntry.SQL + 1; e.Symbol.Type != "Stmt" {
 		base.Data.Params, base.Data.Whole = q.params(call, from)
-	} else { // a prepared statement is given its values when it runs
+	} else { // a prepared statement takes its arguments on execution
 		if from = 0; len(c.Args) > 0 && IsContext(argAt(c, 0).Type()) {
 			from = 1
 		}
@@ -271,7 +265,7 @@ func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 	var out []ir.Effect
 	for i := range statements {
 		x, s := base, &statements[i]
-		if strings.HasPrefix(given.Library, "gocql") && s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictNone {
+		if strings.HasPrefix(textEntry.Library, "gocql") && s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictNone {
 			s.Conflict = sqltext.ConflictReplace // Cassandra's INSERT replaces the row
 		}
 		if s.Verb == sqltext.VerbUnknown {

@@ -30,15 +30,15 @@ func response(c *ssa.CallCommon) ir.Response {
 			return ir.ResponseError
 		}
 	}
-	name := strings.ToLower(calledName(c))
+	name := ssax.CalleeName(c)
 	if through {
-		if strings.Contains(name, "status") || strings.HasPrefix(name, "writeheader") || strings.HasPrefix(name, "abort") {
+		if heuristic.StatusMethod.Matches(name) {
 			return ir.ResponseUnknown
 		}
 		return ir.NoResponse
 	}
 	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || heuristic.ErrorResponseFunc.Matches(name) {
-		return ir.ResponseUnknown // a helper of the module's own
+		return ir.ResponseUnknown // the helper may set any status
 	}
 	return ir.NoResponse
 }
@@ -66,9 +66,7 @@ func isResponder(t types.Type) bool {
 
 // statusOf returns the HTTP status that v is, or is constructed from.
 func statusOf(v ssa.Value) (int64, bool) {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	if made, ok := v.(*ssa.Call); ok {
 		for _, a := range made.Call.Args {
 			if c, ok := a.(*ssa.Const); ok {
@@ -84,17 +82,6 @@ func statusOf(v ssa.Value) (int64, bool) {
 	}
 	status, exact := constant.Int64Val(c.Value)
 	return status, exact && status >= 100
-}
-
-// calledName returns the name of the called function or method, or "".
-func calledName(c *ssa.CallCommon) string {
-	if c.IsInvoke() {
-		return c.Method.Name()
-	}
-	if fn := c.StaticCallee(); fn != nil {
-		return fn.Name()
-	}
-	return ""
 }
 
 // IsSuccess reports whether r is a 2xx status.

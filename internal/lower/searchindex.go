@@ -28,16 +28,16 @@ func (q *queryReader) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.O
 			v.Whole = q.deps.lineage(x)
 		}
 	}
-	told := false
+	versioned := false
 	for _, a := range args {
 		options, _ := ssax.VariadicArgs(a)
-		told = told || slices.ContainsFunc(options, isVersionOption)
+		versioned = versioned || slices.ContainsFunc(options, isVersionOption)
 	}
-	for call := prevInChain(recv); call != nil && !told; call = prevInChain(recv) {
-		told = isVersionOption(call)
+	for call := prevInChain(recv); call != nil && !versioned; call = prevInChain(recv) {
+		versioned = isVersionOption(call)
 		recv, _ = ssax.ReceiverAndArgs(call.Common())
 	}
-	if told {
+	if versioned {
 		v.Clauses = append(v.Clauses, ir.Clause{Kind: "where", Keys: []string{"version"}})
 	}
 }

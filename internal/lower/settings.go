@@ -178,9 +178,7 @@ func (r *settingReader) call(prefix string, c *ssa.Call) {
 }
 
 func settingValue(v ssa.Value) string {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	if c, ok := v.(*ssa.Const); ok {
 		if x := ssax.ConstValue(c); x.Kind == ir.ValueConst {
 			return x.Name

@@ -145,9 +145,7 @@ func (q *queryReader) modelConditions(query *ssa.CallCommon, v *ir.Operands) {
 	}
 	mods, _ := ssax.VariadicArgs(args[len(args)-1])
 	for _, m := range mods {
-		if i, ok := m.(*ssa.MakeInterface); ok {
-			m = i.X
-		}
+		m = ssax.Unbox(m)
 		call, ok := m.(*ssa.Call)
 		if !ok || call.Call.StaticCallee() == nil {
 			continue

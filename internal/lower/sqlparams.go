@@ -12,9 +12,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// A repository often has one function that runs the statements of the others:
-// func (r *Repo) exec(ctx context.Context, query string, args ...any) error. What
-// such a call does is read from the text that the caller gives, as the handle is.
+// A repository often runs all statements through one helper, such as exec(ctx,
+// query, args...). The helper's effect then refers to its parameter, and is
+// completed at each call from the SQL text that the caller passes.
 
 // StringType is the Value.Type of a string that may hold SQL.
 const StringType = "string"
@@ -114,7 +114,7 @@ func looksLikeSQL(parts []sqltext.Part) bool {
 	case "SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE", "UPSERT", "TRUNCATE", "WITH":
 		return more && (rest != "" || len(parts) > 1 || strings.ContainsAny(text, "\n\t"))
 	}
-	switch verb { // these are words of other texts too
+	switch verb { // in lower case, these also start ordinary sentences
 	case "SET", "LOCK", "CREATE", "ALTER", "DROP", "SAVEPOINT", "RELEASE", "ROLLBACK", "PRAGMA", "REFRESH", "VACUUM", "ANALYZE":
 		return more && (rest != "" || len(parts) > 1)
 	}
@@ -158,10 +158,10 @@ func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 	statements := sqltext.Parse(splitParts(text)...)
 	var out []ir.Effect
 	for i := range statements {
-		given := *e
-		given.SQLParam = nil
-		if applyStatement(&given, &statements[i], method) {
-			out = append(out, given)
+		resolved := *e
+		resolved.SQLParam = nil
+		if applyStatement(&resolved, &statements[i], method) {
+			out = append(out, resolved)
 		}
 	}
 	return out

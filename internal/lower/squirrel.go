@@ -202,9 +202,7 @@ func mapEntries(v ssa.Value) []*ssa.MapUpdate {
 }
 
 func constText(v ssa.Value) string {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	if c, ok := v.(*ssa.Const); ok && c.Value != nil && c.Value.Kind() == constant.String {
 		return constant.StringVal(c.Value)
 	}
@@ -259,9 +257,7 @@ func (c clausePart) and(x clausePart) clausePart {
 }
 
 func stripConversions(v ssa.Value) ssa.Value {
-	if m, ok := v.(*ssa.MakeInterface); ok {
-		v = m.X
-	}
+	v = ssax.Unbox(v)
 	for {
 		c, ok := v.(*ssa.ChangeType)
 		if !ok {

@@ -3,15 +3,16 @@ package lower
 import (
 	"fmt"
 	"go/types"
-	"sort"
+	"maps"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// create makes the SSA of all units. A unit at which the builder panics is
-// returned; the caller starts over without it, in a fresh program.
+// create builds a new SSA program from the units that are not in skip. If the
+// builder panics, create returns the unit and the panic message.
 func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (bad *Unit, msg string) {
 	p.SSA = ssa.NewProgram(p.syntax.fset, ssa.InstantiateGenerics)
 	p.SSA.SetNoReturn(ssax.NoReturn)
@@ -21,12 +22,7 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 			own[u.Types] = true
 		}
 	}
-	paths := make([]string, 0, len(all))
-	for path := range all {
-		paths = append(paths, path)
-	}
-	sort.Strings(paths)
-	for _, path := range paths {
+	for _, path := range slices.Sorted(maps.Keys(all)) {
 		if t := all[path]; t != nil && !own[t] && p.SSA.Package(t) == nil {
 			p.SSA.CreatePackage(t, nil, nil, true)
 		}
@@ -54,7 +50,8 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 	return nil, ""
 }
 
-// createMissing declares imports that are in no table (test variants).
+// createMissing declares the imports of t that have no SSA package yet, such as test
+// variants.
 func (p *Lowerer) createMissing(t *types.Package, own map[*types.Package]bool) {
 	for _, imp := range t.Imports() {
 		if !own[imp] && p.SSA.Package(imp) == nil {
@@ -64,6 +61,7 @@ func (p *Lowerer) createMissing(t *types.Package, own map[*types.Package]bool) {
 	}
 }
 
+// Try calls f and returns the message of its panic, or "" if it returns normally.
 func Try(f func()) (msg string) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -74,28 +72,15 @@ func Try(f func()) (msg string) {
 	return ""
 }
 
-// passOverTests leaves the functions of test files out: what they call and hand
-// over is not what the program does.
-func (p *Lowerer) passOverTests() {
-	for _, m := range p.SSA.Package(p.Units[0].Types).Members {
-		switch m := m.(type) {
-		case *ssa.Function:
-			p.passOver(m)
-		case *ssa.Type:
-			for _, fn := range p.methods(m.Type()) {
-				p.passOver(fn)
+// skipTests excludes the functions of test files from lowering, so that their
+// calls and test doubles do not affect the analysis of production code.
+func (p *Lowerer) skipTests() {
+	for _, fn := range p.DeclaredIn(p.SSA.Package(p.Units[0].Types)) {
+		if p.InTest(fn.Pos()) {
+			for _, f := range WithClosures(fn) {
+				p.seen[f] = true
 			}
 		}
-	}
-}
-
-func (p *Lowerer) passOver(fn *ssa.Function) {
-	if !p.InTest(fn.Pos()) {
-		return
-	}
-	p.seen[fn] = true
-	for _, a := range fn.AnonFuncs {
-		p.passOver(a)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -153,7 +154,5 @@ func isAutoAckOption(e ast.Expr) bool {
 	if c, ok := ast.Unparen(e).(*ast.CallExpr); ok {
 		e = c.Fun
 	}
-	name := strings.ToLower(strings.ReplaceAll(exprText(e), "_", ""))
-	name = name[strings.LastIndexByte(name, '.')+1:]
-	return strings.Contains(name, "ack") && strings.Contains(name, "auto") || name == "noack"
+	return heuristic.AutoAckOption.Matches(exprText(e))
 }

@@ -69,7 +69,7 @@ func (ev *textEvaluator) text(v ssa.Value, depth int) []sqltext.Part {
 		}
 	case *ssa.Call:
 		return ev.callText(x, depth-1)
-	case *ssa.Parameter: // of a function that makes the text from what it is given
+	case *ssa.Parameter: // in a callee that builds the text from its arguments
 		if a := ev.bindings[x]; a != nil {
 			return ev.text(a, depth-1)
 		}

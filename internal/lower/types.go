@@ -3,6 +3,8 @@ package lower
 import (
 	"go/types"
 
+	"honnef.co/go/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -72,7 +74,7 @@ func (ti *typeInfo) deliveryOf(t types.Type) (broker string, ok bool) {
 
 // envelopeOf returns the envelope that t is or points to, or nil.
 func (ti *typeInfo) envelopeOf(t types.Type) *envelope {
-	if n, ok := types.Unalias(ssax.Deref(t)).(*types.Named); ok {
+	if n, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named); ok {
 		return ti.envelopes[n.Origin()]
 	}
 	return nil
@@ -94,7 +96,7 @@ func (ti *typeInfo) holdsMessages(t types.Type) (broker string, ok bool) {
 	if s, ok := t.Underlying().(*types.Slice); ok {
 		return ti.brokerOf(s.Elem()), ti.Of(s.Elem()) == catalog.Message
 	}
-	n, ok := types.Unalias(ssax.Deref(t)).(*types.Named)
+	n, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named)
 	if !ok || n.Obj().Pkg() == nil || !ti.analyzed[n.Obj().Pkg()] {
 		return "", false
 	}

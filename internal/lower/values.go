@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -189,14 +190,8 @@ func (b *valueBuilder) field(x ssa.Value, index, depth int) *ir.Value {
 
 // load reads through a pointer.
 func (b *valueBuilder) load(x ssa.Value, depth int) *ir.Value {
-	switch a := x.(type) {
-	case *ssa.Alloc:
-		if isStruct(a) {
-			return b.copyOf(a, depth)
-		}
+	if a, ok := x.(*ssa.Alloc); ok && !isStruct(a) {
 		return b.choice(b.stores[a], depth)
-	case *ssa.FreeVar, *ssa.Global, *ssa.FieldAddr, *ssa.IndexAddr:
-		return b.copyOf(x, depth)
 	}
 	return b.copyOf(x, depth)
 }
@@ -219,11 +214,7 @@ func (b *valueBuilder) alloc(a *ssa.Alloc, depth int) *ir.Value {
 }
 
 func isStruct(a *ssa.Alloc) bool {
-	p, ok := a.Type().Underlying().(*types.Pointer)
-	if !ok {
-		return false
-	}
-	_, ok = p.Elem().Underlying().(*types.Struct)
+	_, ok := typeutil.Dereference(a.Type()).Underlying().(*types.Struct)
 	return ok
 }
 
@@ -318,16 +309,7 @@ func (b *valueBuilder) contextCall(v *ssa.Call, depth int) *ir.Value {
 
 // IsContext reports whether t is context.Context.
 func IsContext(t types.Type) bool {
-	n, ok := types.Unalias(t).(*types.Named)
-	return ok && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "context" && n.Obj().Name() == "Context"
-}
-
-// Children returns the operands of v, none for a nil value.
-func Children(v *ir.Value) []*ir.Value {
-	if v == nil {
-		return nil
-	}
-	return v.Of
+	return typeutil.IsTypeWithName(t, "context.Context")
 }
 
 // structValue describes the struct a by the values stored in its fields.

@@ -7,10 +7,11 @@ import (
 	"strings"
 	"sync"
 
+	"honnef.co/go/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // Outbox returns the functions that store events, each with the relays of its table. A
@@ -87,6 +88,6 @@ func typeAndName(f *ir.Func) (typ, name string) {
 // IsPure reports whether fn is part of the program and has no known effect,
 // including reads.
 func (p *Index) IsPure(fn *types.Func) bool {
-	f := p.prog.IR.Funcs[ssax.ObjectSymbol(fn)]
+	f := p.prog.IR.Funcs[typeutil.FuncName(fn)]
 	return f != nil && p.prog.Summary.Reach(f.Symbol) == 0
 }

@@ -3,7 +3,10 @@ package ssax
 import (
 	"go/types"
 
+	"honnef.co/go/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
@@ -64,19 +67,14 @@ func (c *Classifier) compute(t types.Type) catalog.Class {
 func hasAckMethods(n *types.Named) bool {
 	ack, refuse, source := false, false, false
 	see := func(name string) {
-		switch name {
-		case "Ack":
-			ack = true
-		case "Nack", "Nak", "Reject", "Requeue":
-			refuse = true
-		case "Publish", "Consume", "Subscribe", "Receive", "Fetch":
-			source = true
-		}
+		ack = ack || heuristic.AckMethod.Matches(name)
+		refuse = refuse || heuristic.RejectMethod.Matches(name)
+		source = source || heuristic.BrokerClientMethod.Matches(name)
 	}
 	for m := range n.Methods() {
 		see(m.Name())
 	}
-	if s, ok := n.Underlying().(*types.Struct); ok { // promoted from what it embeds
+	if s, ok := n.Underlying().(*types.Struct); ok { // promoted methods
 		for f := range s.Fields() {
 			if e := NamedOf(f.Type()); f.Embedded() && e != nil && e != n && hasAckMethods(e) {
 				return true
@@ -160,7 +158,7 @@ func DriverByResult(sig *types.Signature) string {
 // IsTime reports whether the named type behind t is time.Time.
 func IsTime(t types.Type) bool {
 	n := NamedOf(t)
-	return n != nil && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "time" && n.Obj().Name() == "Time"
+	return n != nil && typeutil.IsTypeWithName(n, "time.Time")
 }
 
 // MayHoldHandle reports whether a value of type t can be or contain a handle,
@@ -187,7 +185,7 @@ func (c *Classifier) mayHoldHandle(t types.Type, depth int) bool {
 }
 
 func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
-	if t, ok := t.(*types.Tuple); ok { // of a comma-ok form, taken apart later
+	if t, ok := t.(*types.Tuple); ok { // a comma-ok result
 		return t.Len() > 0 && c.mayHoldHandle(t.At(0).Type(), depth)
 	}
 	if cl := c.Of(t); cl != "" && cl != catalog.Message {

@@ -75,8 +75,6 @@ func (a Nilness) exhausted(l limit.Limit, depth int) bool {
 // errorNilness describes when a function returns a nil error.
 type errorNilness byte
 
-// The makers: of any result, of errors that are never nil, and of errors that are
-// nil where the argument is.
 const (
 	maybeNil errorNilness = iota
 	neverNil
@@ -147,13 +145,7 @@ func (a Nilness) propagatesError(c *ssa.Call, depth int) bool {
 		return false
 	}
 	recv, _ := ReceiverAndArgs(&c.Call)
-	return recv != nil && !isRequestContext(recv.Type()) && a.derivesFromNonNil(c.Block(), c, depth)
-}
-
-// isRequestContext reports whether t is named like the request context of a web
-// framework.
-func isRequestContext(t types.Type) bool {
-	return slices.Contains([]string{"Context", "Ctx"}, TypeName(t))
+	return recv != nil && !heuristic.RequestContextType.Matches(TypeName(recv.Type())) && a.derivesFromNonNil(c.Block(), c, depth)
 }
 
 // derivesFromNonNil reports whether v is computed from an error that is

@@ -3,6 +3,8 @@ package ssax
 import (
 	"go/types"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
 
 // IsStdInterface reports whether t is error or a type from a common standard
@@ -35,14 +37,5 @@ func IsTestDouble(t types.Type) bool {
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
 	}
-	name, path := strings.ToLower(n.Obj().Name()), strings.ToLower(n.Obj().Pkg().Path())
-	for _, word := range []string{"mock", "fake", "stub", "spy"} {
-		if strings.HasPrefix(name, word) || strings.HasSuffix(name, word) || strings.Contains(name, "mock") {
-			return true
-		}
-		if strings.Contains(path, "/"+word) || strings.HasSuffix(path, word+"s") || strings.HasSuffix(path, word) {
-			return true
-		}
-	}
-	return false
+	return heuristic.TestDoubleType.Matches(n.Obj().Name()) || heuristic.TestDoublePackage.Matches(n.Obj().Pkg().Path())
 }

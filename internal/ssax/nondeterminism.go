@@ -27,7 +27,7 @@ func IsNondeterministic(f *types.Func) bool {
 	}
 	switch strings.TrimSuffix(strings.TrimPrefix(base, "go-"), "-go") {
 	case "uuid", "go.uuid", "uuid.go":
-		// NewV3, NewV5, NewMD5, NewSHA1 and NewHash are made from a name.
+		// Name-based UUIDs (versions 3 and 5) are deterministic.
 		return strings.HasPrefix(name, "New") && !strings.Contains(name, "V3") && !strings.Contains(name, "V5") &&
 			!strings.Contains(name, "MD5") && !strings.Contains(name, "SHA1") && !strings.Contains(name, "Hash") || name == "GenerateUUID"
 	case "ulid":

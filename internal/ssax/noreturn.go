@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 )
@@ -38,7 +39,7 @@ func isFatalLog(call *ssa.Call) bool {
 			return false
 		}
 		if callee := next.Call.StaticCallee(); callee == nil || !isLogEntryMethod(callee) {
-			return slices.Contains([]string{"Fatal", "Panic"}, calleeName(next)) && isLogEntry(next.Type())
+			return slices.Contains([]string{"Fatal", "Panic"}, CalleeName(&next.Call)) && isLogEntry(next.Type())
 		}
 		call = next
 	}
@@ -53,17 +54,6 @@ func firstArg(call *ssa.Call) ssa.Value {
 	return call.Call.Args[0]
 }
 
-// calleeName returns the name of the called function or method, or "".
-func calleeName(call *ssa.Call) string {
-	if call.Call.IsInvoke() {
-		return call.Call.Method.Name()
-	}
-	if callee := call.Call.StaticCallee(); callee != nil {
-		return callee.Name()
-	}
-	return ""
-}
-
 // isLogEntryMethod reports whether fn is a method of a chained log entry.
 func isLogEntryMethod(fn *ssa.Function) bool {
 	recv := fn.Signature.Recv()
@@ -72,18 +62,8 @@ func isLogEntryMethod(fn *ssa.Function) bool {
 
 // isLogEntry reports whether t is the entry type of a chaining logger.
 func isLogEntry(t types.Type) bool {
-	if p, ok := types.Unalias(t).(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	n, ok := types.Unalias(t).(*types.Named)
-	if !ok || n.Obj().Pkg() == nil {
-		return false
-	}
-	switch n.Obj().Pkg().Path() + "." + n.Obj().Name() {
-	case "github.com/rs/zerolog.Event", "github.com/phuslu/log.Entry":
-		return true
-	}
-	return false
+	t = typeutil.Dereference(t)
+	return typeutil.IsTypeWithName(t, "github.com/rs/zerolog.Event") || typeutil.IsTypeWithName(t, "github.com/phuslu/log.Entry")
 }
 
 // removeSuccs removes the outgoing edges of block and of the blocks that lose their
@@ -111,7 +91,7 @@ func removeSuccs(fn *ssa.Function, block *ssa.BasicBlock) {
 // HasErrorField reports whether t is a struct, or a pointer to one, with an error
 // field.
 func HasErrorField(t types.Type) bool {
-	s, ok := Deref(t).Underlying().(*types.Struct)
+	s, ok := typeutil.Dereference(t).Underlying().(*types.Struct)
 	if !ok {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
@@ -55,16 +56,12 @@ func IsReplyAddress(to ...ssa.Value) bool {
 		if v == nil {
 			continue
 		}
-		if name, _ := LoadedField(v); name == "ReplyTo" || name == "Reply" {
+		if name, _ := LoadedField(v); heuristic.ReplyAddressField.Matches(name) {
 			return true
 		}
 	}
 	return false
 }
-
-// A webhook's endpoint is a handler: the provider delivers again until it is
-// answered with a 2xx. What tells it from other endpoints is that it verifies a
-// provider's signature or parses a provider's event.
 
 // IsRequest reports whether values of a type are a request to a server, or embed one.
 func IsRequest(t types.Type) bool { return embedsRequest(t, limit.EmbeddingDepth.Max()) }

@@ -19,18 +19,6 @@ func FuncSymbol(fn *ssa.Function) string {
 	return fn.String()
 }
 
-// ObjectSymbol returns the symbol of the SSA function that f declares.
-func ObjectSymbol(f *types.Func) string {
-	recv := f.Signature().Recv()
-	if recv == nil {
-		if f.Pkg() == nil {
-			return f.Name()
-		}
-		return f.Pkg().Path() + "." + f.Name()
-	}
-	return "(" + types.TypeString(recv.Type(), nil) + ")." + f.Name()
-}
-
 // DisplayName returns the name of fn without its package, such as (*Service).Pay.
 func DisplayName(fn *ssa.Function) string {
 	if fn.Parent() != nil {

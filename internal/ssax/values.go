@@ -6,6 +6,7 @@ import (
 	"go/types"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -33,10 +34,7 @@ func QualifiedName(t types.Type) string {
 // FieldName returns the name of a field of the struct that t is or points to, or
 // "".
 func FieldName(t types.Type, index int) string {
-	if p, ok := t.Underlying().(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	if s, ok := t.Underlying().(*types.Struct); ok && index < s.NumFields() {
+	if s, ok := typeutil.Dereference(t).Underlying().(*types.Struct); ok && index < s.NumFields() {
 		return s.Field(index).Name()
 	}
 	return ""
@@ -157,10 +155,21 @@ func LocationKey(addr ssa.Value) string {
 	return ""
 }
 
-// Deref returns the element type if t is a pointer, or else t.
-func Deref(t types.Type) types.Type {
-	if q, ok := t.Underlying().(*types.Pointer); ok {
-		return q.Elem()
+// CalleeName returns the name of the called function or method, or "".
+func CalleeName(c *ssa.CallCommon) string {
+	if c.IsInvoke() {
+		return c.Method.Name()
 	}
-	return t
+	if fn := c.StaticCallee(); fn != nil {
+		return fn.Name()
+	}
+	return ""
+}
+
+// Unbox returns the operand of v if v converts it to an interface, or else v.
+func Unbox(v ssa.Value) ssa.Value {
+	if m, ok := v.(*ssa.MakeInterface); ok {
+		return m.X
+	}
+	return v
 }
