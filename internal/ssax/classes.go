@@ -2,6 +2,7 @@ package ssax
 
 import (
 	"go/types"
+	"slices"
 
 	"honnef.co/go/tools/go/types/typeutil"
 
@@ -64,7 +65,12 @@ func (c *Classifier) compute(t types.Type) catalog.Class {
 
 // hasAckMethods reports whether n looks like a delivered message: it has methods to
 // acknowledge and to reject, but none to publish or subscribe.
-func hasAckMethods(n *types.Named) bool {
+//
+// The types that embed n are listed in outer, because embedding can be cyclic.
+func hasAckMethods(n *types.Named, outer ...*types.Named) bool {
+	if slices.Contains(outer, n) {
+		return false
+	}
 	ack, refuse, source := false, false, false
 	see := func(name string) {
 		ack = ack || heuristic.AckMethod.Matches(name)
@@ -76,7 +82,7 @@ func hasAckMethods(n *types.Named) bool {
 	}
 	if s, ok := n.Underlying().(*types.Struct); ok { // promoted methods
 		for f := range s.Fields() {
-			if e := NamedOf(f.Type()); f.Embedded() && e != nil && e != n && hasAckMethods(e) {
+			if e := NamedOf(f.Type()); f.Embedded() && e != nil && hasAckMethods(e, append(outer, n)...) {
 				return true
 			}
 		}
