@@ -1,0 +1,51 @@
+// Package lower translates Go packages to the effect graphs of package ir.
+//
+// # Algorithm
+//
+// [New] builds SSA for the units, with generics instantiated, and indexes what
+// SSA omits: the source text of calls, annotations and DDL literals.
+// [Lowerer.Run] finds the user-defined types that carry messages through
+// channels and then lowers functions from a worklist, in source order. Lowering a
+// function enqueues the functions that it refers to. Call resolution watches
+// through an [Observer] and enqueues the implementations that it discovers.
+//
+// Each function is lowered once, without regard to its callers. A first pass
+// (funcIndex) numbers the nodes and lists the stores to each local variable. A
+// second pass (funcBuilder) emits blocks and nodes. It describes their operands by
+// walking use-def edges backwards, with one component for each question:
+//
+//	entryResolver   which catalog entry describes this call?
+//	textEvaluator   which parts of this string are constant?
+//	valueBuilder    which handle, function or channel is this?
+//	lineageBuilder  which data is this value computed from?
+//	outcomeBuilder  which call does this error or bool come from?
+//	keyReader       which key of which store does this call access?
+//	queryReader     which table, columns and conditions does this query have?
+//	branchBuilder   which data and calls does this condition test?
+//
+// A call with a catalog entry gets its effects here. SQL text is parsed by package
+// sqltext. If the text is a parameter, [EffectsOfSQL] completes the effect for
+// each caller later.
+//
+// # Adding a library
+//
+// Most libraries need only a catalog file. An ORM also needs code here if it
+// declares keys in struct tags (entity.go), or if catalog clauses cannot express
+// its queries (see squirrel.go and sqlboiler.go).
+//
+// # Soundness
+//
+// Lowering is neither sound nor complete. It makes these approximations:
+//
+//   - A variable whose address is taken may hold any value stored in it, in any
+//     order. There is no alias analysis, so a store through an unrelated pointer,
+//     reflection or package unsafe is missed.
+//   - A function with no body and no catalog entry has no effect, and its results
+//     derive from all of its arguments.
+//   - A global that is initialized to a constant keeps that value.
+//   - If a SQL text or query chain depends on a branch, one variant stands for all.
+//   - Some decisions rest on names; see package heuristic.
+//
+// Every backward walk is bounded. One that is cut short yields an unknown or
+// partial result and records its limit in [ir.Program.Limits].
+package lower

@@ -1,0 +1,158 @@
+package lower_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/lower"
+)
+
+// execEffect returns the only effect of the call of Exec in a function.
+func execEffect(t *testing.T, p *enginetest.Program, symbol string) *ir.Effect {
+	t.Helper()
+	effects := p.Call(symbol, "Exec").Node.Effects
+	if len(effects) != 1 {
+		t.Fatalf("%s has %d effects, want 1", symbol, len(effects))
+	}
+	return &effects[0]
+}
+
+func TestSQLText(t *testing.T) {
+	p := enginetest.Build(t, `
+var query = "DELETE FROM orders"
+func text(table string) string { return "DELETE FROM " + table }
+type DBTX interface{ Exec(string, ...any) (sql.Result, error) }
+func global() { db.Exec(query) }
+func helper() { db.Exec(text("orders")) }
+func partial(where string) { db.Exec("DELETE FROM orders WHERE " + where) }
+func captured() { q := query; func() { db.Exec(q) }() }
+func mirror(x DBTX) { x.Exec(query) }`)
+	for _, symbol := range []string{"p.global", "p.helper", "p.partial", "p.captured$1", "p.mirror"} {
+		if e := execEffect(t, p, symbol); e.Op != catalog.Delete || e.Table != "orders" {
+			t.Errorf("%s: %s %q, want delete from orders", symbol, e.Op, e.Table)
+		}
+	}
+	if hits := p.IR.Limits.Hits(); hits != nil {
+		t.Errorf("simple code reached limits: %v", hits)
+	}
+}
+
+func TestSQLFromCaller(t *testing.T) {
+	p := enginetest.Build(t, `
+func run(tx *sql.Tx, q string) { tx.Exec(q) }
+func f(tx *sql.Tx) { run(tx, "INSERT INTO orders (id) VALUES (1)") }`)
+	e := execEffect(t, p, "p.run")
+	if e.Class != catalog.Tx || e.Handle.Kind != ir.ValueParam || e.SQLParam == nil {
+		t.Fatalf("effect of the helper: %+v", e)
+	}
+	text := p.Call("p.f", "run").Node.Args[e.SQLParam.Index].Name
+	got := lower.EffectsOfSQL(p.Call("p.run", "Exec").Node, e, text)
+	if len(got) != 1 || got[0].Op != catalog.Insert || got[0].Table != "orders" {
+		t.Errorf("effects for the caller: %+v", got)
+	}
+}
+
+func TestAuxiliaryWritesKeepTheirReason(t *testing.T) {
+	p := enginetest.Build(t, `
+type userCache struct{}
+func (userCache) put() { db.Exec("DELETE FROM users") }
+func table() { db.Exec("DELETE FROM delivery_logs WHERE id = 1") }
+func column() { db.Exec("UPDATE users SET last_seen = now(), updated_at = now()") }
+func state() { db.Exec("UPDATE users SET last_seen = now(), plan = 'free'") }`)
+	for symbol, want := range map[string]string{
+		"(p.userCache).put": `"userCache" matches "cache"`,
+		"p.table":           `"delivery_logs" matches "logs"`,
+		"p.column":          `"last_seen" matches "lastseen"`,
+		"p.state":           "",
+	} {
+		e := execEffect(t, p, symbol)
+		if e.Kind != catalog.Write || e.IsAuxiliary() != (want != "") || e.Auxiliary.Match.String() != want {
+			t.Errorf("%s: %s with label %v, want a write with %s", symbol, e.Kind, e.Auxiliary, want)
+		}
+	}
+}
+
+func TestOperandLineage(t *testing.T) {
+	p := enginetest.Build(t, `
+func f(d amqp.Delivery) {
+	var total int
+	db.QueryRow("SELECT total FROM carts").Scan(&total)
+	db.Exec("INSERT INTO orders VALUES ($1, $2, $3, $4)", d.MessageId, time.Now(), "new", total)
+}`)
+	var got []ir.Sources
+	for _, param := range execEffect(t, p, "p.f").Data.Params {
+		got = append(got, param.Sources)
+	}
+	if want := []ir.Sources{ir.FromMessage, ir.FromNondeterministic, ir.FromConst, ir.FromStored}; !slices.Equal(got, want) {
+		t.Errorf("sources = %v, want %v", got, want)
+	}
+}
+
+func TestDeltas(t *testing.T) {
+	p := enginetest.Build(t, `
+type account struct{ Balance, Fee int }
+func f(a *account, n int) { a.Balance += n; a.Fee = 1; a.Fee += n }`)
+	if got := p.Func("p.f").Deltas; len(got) != 1 || got[0].Field != "Balance" {
+		t.Errorf("deltas = %+v, want only Balance", got)
+	}
+}
+
+func TestErrorBranches(t *testing.T) {
+	for comparison, want := range map[string][2]ir.Outcome{
+		"!= nil":           {ir.Yes, ir.No},
+		"== nil":           {ir.No, ir.Yes},
+		"== sql.ErrNoRows": {ir.Yes, ir.Unknown},
+	} {
+		p := enginetest.Build(t, `func f(n *int) { if db.QueryRow("SELECT n FROM t").Scan(n) `+comparison+` { println() } }`)
+		query := p.Call("p.f", "QueryRow")
+		c := query.Func.Blocks[0].Cond
+		if c == nil || c.Key.Index != query.Node.ID || [2]ir.Outcome{c.OnTrue, c.OnFalse} != want {
+			t.Errorf("%s: condition %+v, want outcomes %v of the query", comparison, c, want)
+		}
+	}
+}
+
+func TestEnvelopes(t *testing.T) {
+	p := enginetest.Build(t, `
+type task struct{ body []byte }
+type tick struct{ n int }
+func feed(d amqp.Delivery, a chan task, b chan tick) { a <- task{d.Body}; b <- tick{1} }
+func work(a chan task, b chan tick) { <-a; <-b }`)
+	nodes := p.Func("p.work").Nodes
+	if !nodes[0].Delivery || nodes[0].Envelope != "p.task" || nodes[1].Delivery {
+		t.Errorf("only the task should be a delivery:\n%+v\n%+v", nodes[0], nodes[1])
+	}
+}
+
+func TestConsumerSettings(t *testing.T) {
+	p := enginetest.Build(t, `func f(args amqp.Table) { ch.Consume("q", "", true, false, false, false, args) }`)
+	n := p.Call("p.f", "Consume").Node
+	if value, known := n.SettingOf("#2"); value != "true" || !known {
+		t.Errorf("autoAck = %q, known %t", value, known)
+	}
+	if _, known := n.SettingOf("x-priority"); known {
+		t.Error("an option that the caller may set is reported as absent")
+	}
+}
+
+func TestLimitsAreRecorded(t *testing.T) {
+	for l, body := range map[limit.Limit]string{
+		limit.TextDepth:    "db.Exec(s" + strings.Repeat("+s", limit.TextDepth.Max()) + ")",
+		limit.LineageRefs:  "println(g()" + strings.Repeat("+g()", limit.LineageRefs.Max()) + ")",
+		limit.LineageSteps: "println(s" + strings.Repeat("+s", limit.LineageSteps.Max()) + ")",
+		limit.ValueDepth:   "n" + strings.Repeat(".next", limit.ValueDepth.Max()) + ".tx.Commit()",
+	} {
+		p := enginetest.Build(t, `
+type node struct{ tx *sql.Tx; next *node }
+func g() int { return 1 }
+func f(s string, n *node) { `+body+` }`)
+		if hits := p.IR.Limits.Hits(); !slices.Contains(hits, limit.Hit{Limit: l, Func: "p.f"}) {
+			t.Errorf("%v is not among %v", l, hits)
+		}
+	}
+}
