@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -119,24 +120,19 @@ func (ix *funcIndex) countsFailure(i ssa.Instruction) bool {
 	}
 	counts := counterValues(sum)
 	acks := slices.ContainsFunc(ix.fn.Blocks, ix.entries.acksIn)
-	work, seen := slices.Clone(sum.Block().Succs), map[*ssa.BasicBlock]bool{}
-	for len(work) > 0 {
-		at := work[len(work)-1]
-		work = work[:len(work)-1]
-		if seen[at] {
-			continue
+	succeeds := func(at *ssa.BasicBlock) bool {
+		if acks {
+			return ix.entries.acksIn(at)
 		}
-		seen[at] = true
-		if acks && ix.entries.acksIn(at) || !acks && returnsSuccess(at, counts) {
-			return false
-		}
-		if some := nonZeroSucc(at, counts); some != nil {
-			work = append(work, some)
-		} else {
-			work = append(work, at.Succs...)
-		}
+		return returnsSuccess(at, counts)
 	}
-	return true
+	next := func(at *ssa.BasicBlock) []*ssa.BasicBlock {
+		if succ := nonZeroSucc(at, counts); succ != nil {
+			return []*ssa.BasicBlock{succ}
+		}
+		return at.Succs
+	}
+	return !cfg.Reaches(succeeds, next, sum.Block().Succs...)
 }
 
 // counterValues returns the values that hold a counter after the given increment.
