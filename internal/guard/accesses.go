@@ -4,8 +4,11 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
@@ -32,11 +35,8 @@ func (t *Access) SameStore(o *Access) bool {
 	return slices.ContainsFunc(t.Names, func(n string) bool { return slices.Contains(o.Names, n) })
 }
 
-// maxTouches bounds what is kept of one function.
-const maxTouches = 60
-
 // Accesses returns the store accesses of n and its callees.
-func (d *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
+func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 	if n == nil {
 		return nil
 	}
@@ -49,31 +49,31 @@ func (d *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 			out = append(out, t)
 		}
 	}
-	for _, s := range d.prog.Calls.PossibleCallees(f, n) {
-		out = append(out, d.funcAccesses(s)...)
+	for _, s := range cs.prog.Calls.PossibleCallees(f, n) {
+		out = append(out, cs.funcAccesses(s)...)
 	}
 	if n.Entry != nil {
 		for _, a := range n.Args { // functions that a library runs
-			for _, s := range d.prog.Calls.DirectFuncs(a, f.Symbol) {
-				out = append(out, d.funcAccesses(s)...)
+			for _, s := range cs.prog.Calls.DirectFuncs(a, f.Symbol) {
+				out = append(out, cs.funcAccesses(s)...)
 			}
 		}
 	}
 	if len(n.Effects) == 0 && n.Iface != "" {
-		if t := d.prog.Calls.Resolve(n); t.Entry != nil {
-			out = append(out, d.libraryAccesses(f, n, t.Entry)...)
+		if t := cs.prog.Calls.Resolve(n); t.Entry != nil {
+			out = append(out, cs.libraryAccesses(f, n, t.Entry)...)
 		}
 	}
-	return uniqueAccesses(out)
+	return cs.uniqueAccesses(f, out)
 }
 
 // uniqueAccesses removes accesses that were reached through more than one call
 // chain.
-func uniqueAccesses(ts []Access) []Access {
+func (cs *Checks) uniqueAccesses(f *ir.Func, ts []Access) []Access {
 	var out []Access
 	seen := map[*ir.Node]int{}
 	for _, t := range ts {
-		if i, ok := seen[t.Node]; ok && out[i].Effect == t.Effect || len(out) == maxTouches {
+		if i, ok := seen[t.Node]; ok && out[i].Effect == t.Effect || cs.prog.IR.Limits.Exceeds(limit.StoreAccesses, len(out)+1, f.Symbol) {
 			continue
 		}
 		seen[t.Node] = len(out)
@@ -84,7 +84,7 @@ func uniqueAccesses(ts []Access) []Access {
 
 // libraryAccesses returns the accesses of library method e, called through an
 // interface of the module.
-func (d *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) []Access {
+func (cs *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) []Access {
 	if op := lower.KeyOpOf(e.Kind); op != 0 {
 		return []Access{{Op: op, Names: []string{e.Library}, External: true, Memory: e.Broker == "memory", Func: f, Node: n}}
 	}
@@ -98,24 +98,24 @@ func (d *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) []Acc
 
 // funcAccesses returns the store accesses of a function. Recursive calls contribute
 // none.
-func (d *Checks) funcAccesses(symbol string) []Access {
-	if got, ok := d.accessMemo[symbol]; ok {
+func (cs *Checks) funcAccesses(symbol string) []Access {
+	if got, ok := cs.accessMemo[symbol]; ok {
 		return got
 	}
-	f := d.prog.IR.Funcs[symbol]
-	if f == nil || f.Test || d.busy[symbol] {
+	f := cs.prog.IR.Funcs[symbol]
+	if f == nil || f.Test || cs.inProgress[symbol] {
 		return nil
 	}
-	d.busy[symbol] = true
+	cs.inProgress[symbol] = true
 	var out []Access
 	for _, n := range f.Nodes {
-		if n != nil && len(out) < maxTouches && (n.Kind <= ir.NodeDefer || n.Kind == ir.NodeMap) {
-			out = append(out, d.Accesses(f, n)...)
+		if n != nil && (n.Kind <= ir.NodeDefer || n.Kind == ir.NodeMap) && !cs.prog.IR.Limits.Exceeds(limit.StoreAccesses, len(out)+1, symbol) {
+			out = append(out, cs.Accesses(f, n)...)
 		}
 	}
-	delete(d.busy, symbol)
-	out = uniqueAccesses(out)
-	d.accessMemo[symbol] = out
+	delete(cs.inProgress, symbol)
+	out = cs.uniqueAccesses(f, out)
+	cs.accessMemo[symbol] = out
 	return out
 }
 
@@ -144,7 +144,7 @@ func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
 			}
 		case catalog.Delete:
 			t.Op = ir.KeyDelete
-		case catalog.Index: // a search engine's copy says nothing of what was handled
+		case catalog.Index: // a search index does not record which messages were handled
 			return t, false
 		default:
 			t.Op = ir.KeySet
@@ -155,7 +155,7 @@ func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
 	default:
 		return t, false
 	}
-	if len(t.Names) == 0 { // the type that hides it stands for the table
+	if len(t.Names) == 0 { // the store type stands for the unknown table
 		t.Names = []string{receiverOrPackage(f)}
 	}
 	return t, true
@@ -168,4 +168,23 @@ func receiverOrPackage(f *ir.Func) string {
 		return t
 	}
 	return f.Package
+}
+
+// IsClaimingInsert reports whether e is an insert whose conflict clause lets only
+// the first of several attempts take effect.
+func IsClaimingInsert(e *ir.Effect) bool {
+	s := e.Statement
+	return s != nil && s.Verb == sqltext.VerbInsert && (s.Conflict == sqltext.ConflictNothing || len(s.ConflictCompared) > 0)
+}
+
+// IsStateTransition reports whether e is an update conditional on the state that it
+// replaces, so that only the first of several attempts takes effect.
+func IsStateTransition(e *ir.Effect) bool {
+	s := e.Statement
+	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
+		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
+			other := c.From == sqltext.FromLiteral && x.From == sqltext.FromLiteral && c.Literal != x.Literal
+			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.TransitionColumn.Matches(c.Name))
+		})
+	})
 }

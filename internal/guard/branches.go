@@ -11,21 +11,21 @@ import (
 
 // EventTypes returns the constants that the message must equal for the call at
 // level to run, such as the cases of a switch on the event type.
-func (w *Finder) EventTypes(way *paths.Chain, level int) []string {
-	l := way.Path[level]
-	g, at := w.graph(l.Func), way.UpTo(l.Func)
+func (fd *Finder) EventTypes(chain *paths.Chain, level int) []string {
+	l := chain.Path[level]
+	g, at := fd.graph(l.Func), chain.UpTo(l.Func)
 	n := g.BlockOf(l.Node)
-	asks := func(b *ir.Block) bool {
+	match := func(b *ir.Block) bool {
 		return b.Branch != nil && b.Branch.Op == "==" && len(b.Branch.Consts) == 1 && at.Sources(b.Branch.From).Has(ir.FromMessage)
 	}
 	var out []string
 	for c := range l.Func.Blocks {
 		b := &l.Func.Blocks[c]
-		if len(b.Succs) != 2 || !g.LeadsTo(c, 0, n) || g.LeadsTo(c, 1, n) || !asks(b) {
+		if len(b.Succs) != 2 || !g.LeadsTo(c, 0, n) || g.LeadsTo(c, 1, n) || !match(b) {
 			continue
 		}
 		for i := range l.Func.Blocks { // case "a", "b":
-			if x := &l.Func.Blocks[i]; len(x.Succs) == 2 && x.Succs[0] == b.Succs[0] && asks(x) && !slices.Contains(out, x.Branch.Consts[0]) {
+			if x := &l.Func.Blocks[i]; len(x.Succs) == 2 && x.Succs[0] == b.Succs[0] && match(x) && !slices.Contains(out, x.Branch.Consts[0]) {
 				out = append(out, x.Branch.Consts[0])
 			}
 		}
@@ -69,12 +69,12 @@ func SameTopic(a, b *paths.Chain) bool {
 // RecordsFailure reports whether the chain passes through the error branch of a
 // call that does more than read. A write there records the outcome of the handler's
 // own attempt.
-func (w *Finder) RecordsFailure(way *paths.Chain) bool {
-	for _, l := range way.Path {
-		g := w.graph(l.Func)
+func (fd *Finder) RecordsFailure(chain *paths.Chain) bool {
+	for _, l := range chain.Path {
+		g := fd.graph(l.Func)
 		at := g.BlockOf(l.Node)
 		for c := range l.Func.Blocks {
-			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && w.isWorkOutcome(l.Func, l.Func.Blocks[c].Cond.Key) {
+			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && fd.isWorkOutcome(l.Func, l.Func.Blocks[c].Cond.Key) {
 				return true
 			}
 		}
@@ -85,9 +85,9 @@ func (w *Finder) RecordsFailure(way *paths.Chain) bool {
 // BranchesOnRemoteState reports whether the chain depends on a branch on another
 // service's response. The state written there is current however late the message
 // is.
-func (w *Finder) BranchesOnRemoteState(way *paths.Chain) bool {
-	for _, l := range way.Path {
-		g, at := w.graph(l.Func), way.UpTo(l.Func)
+func (fd *Finder) BranchesOnRemoteState(chain *paths.Chain) bool {
+	for _, l := range chain.Path {
+		g, at := fd.graph(l.Func), chain.UpTo(l.Func)
 		n := g.BlockOf(l.Node)
 		for c := range l.Func.Blocks {
 			b := &l.Func.Blocks[c]
@@ -104,7 +104,7 @@ func (w *Finder) BranchesOnRemoteState(way *paths.Chain) bool {
 
 // isWorkOutcome reports whether k may be the outcome of a call that does more than
 // read.
-func (w *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
+func (fd *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
 	const work = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
 	if k.Kind != 'c' || k.Index >= len(f.Nodes) || f.Nodes[k.Index] == nil {
 		return true
@@ -113,20 +113,20 @@ func (w *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
 	if len(n.Effects) > 0 {
 		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind != catalog.Read })
 	}
-	below := w.Callees(f, n)
-	return len(below) == 0 || slices.ContainsFunc(below, func(g *ir.Func) bool { return w.prog.Summary.Reach(g.Symbol)&work != 0 })
+	callees := fd.Callees(f, n)
+	return len(callees) == 0 || slices.ContainsFunc(callees, func(g *ir.Func) bool { return fd.prog.Summary.Reach(g.Symbol)&work != 0 })
 }
 
-// separatedByError: a branch on how a call went leads to one of two blocks on each side.
+// separatedByError reports whether an error check selects between blocks x and y.
 func separatedByError(r *cfg.Graph, x, y int) bool {
 	return separatedBy(r, x, y, func(c int) bool { return cfg.ErrorSide(r.Func, c) >= 0 })
 }
 
-// separatedBy: a branch that is asked for leads to one block on one side, and only on the other to
-// another.
-func separatedBy(r *cfg.Graph, x, y int, asked func(block int) bool) bool {
+// separatedBy reports whether a branch that satisfies match leads to x on one side
+// and to y only on the other.
+func separatedBy(r *cfg.Graph, x, y int, match func(block int) bool) bool {
 	for c := range r.Func.Blocks {
-		if len(r.Func.Blocks[c].Succs) != 2 || !asked(c) {
+		if len(r.Func.Blocks[c].Succs) != 2 || !match(c) {
 			continue
 		}
 		for side := range 2 {
@@ -136,4 +136,19 @@ func separatedBy(r *cfg.Graph, x, y int, asked func(block int) bool) bool {
 		}
 	}
 	return false
+}
+
+// BranchesOnTotal reports whether f branches on a running total, which is
+// independent of message order.
+func (fd *Finder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
+	at := chain.UpTo(f)
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return b.Branch != nil && len(at.Sums(b.Branch.From)) > 0
+	})
+}
+
+// BranchesOn reports whether f branches on a value from any of the given sources.
+func (fd *Finder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources) bool {
+	at := chain.UpTo(f)
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil && at.Sources(b.Branch.From)&of != 0 })
 }

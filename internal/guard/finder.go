@@ -1,11 +1,14 @@
 package guard
 
 import (
+	"iter"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -17,21 +20,21 @@ import (
 type Finder struct {
 	*paths.Chains
 	prog *model.Program
-	// from traces data dependence; deciding also traces the branches that decide
+	// tracer traces data dependence; conditions also traces the branches that decide
 	// a boolean result.
-	from, deciding *valueflow.Tracer
-	stores         *Checks
+	tracer, conditions *valueflow.Tracer
+	checks             *Checks
 
 	// Memoized answers, by function.
-	graphs            map[*ir.Func]*cfg.Graph
-	refusing, locking map[string]bool
-	claims            map[string]verdict.Reason
-	changing          map[string]*footprint
-	asking            map[string][][]valueflow.Read
-	ignoresPayload    map[string]bool
+	graphs             map[*ir.Func]*cfg.Graph
+	rejecting, locking map[string]bool
+	claims             map[string]verdict.Reason
+	footprints         map[string]*footprint
+	rejections         map[string][][]valueflow.Read
+	ignoresPayload     map[string]bool
 
-	// stored returns the values that the program writes to existing rows, by column.
-	stored func() map[string][]ColumnWrite
+	// columnWrites returns the values that the program writes to existing rows, by column.
+	columnWrites func() map[string][]ColumnWrite
 
 	// safeOnly makes DuplicateGuard skip guards that are only suspected.
 	// confirming is such a Finder, created on demand.
@@ -42,51 +45,98 @@ type Finder struct {
 // NewFinder returns a Finder for p.
 func NewFinder(p *model.Program) *Finder {
 	chains := paths.NewChains(p)
-	w := &Finder{
+	fd := &Finder{
 		Chains:         chains,
 		prog:           p,
-		from:           chains.From,
-		deciding:       valueflow.NewConditionTracer(p.Values),
-		stores:         NewChecks(p),
+		tracer:         chains.From,
+		conditions:     valueflow.NewConditionTracer(p.Values),
+		checks:         NewChecks(p),
 		graphs:         map[*ir.Func]*cfg.Graph{},
-		refusing:       map[string]bool{},
+		rejecting:      map[string]bool{},
 		claims:         map[string]verdict.Reason{},
 		locking:        map[string]bool{},
-		changing:       map[string]*footprint{},
-		asking:         map[string][][]valueflow.Read{},
+		footprints:     map[string]*footprint{},
+		rejections:     map[string][][]valueflow.Read{},
 		ignoresPayload: map[string]bool{},
 	}
-	w.stored = sync.OnceValue(w.collectColumnWrites)
-	return w
+	fd.columnWrites = sync.OnceValue(fd.collectColumnWrites)
+	return fd
 }
 
-func (w *Finder) graph(f *ir.Func) *cfg.Graph {
-	if w.graphs[f] == nil {
-		w.graphs[f] = cfg.NewGraph(f)
+func (fd *Finder) graph(f *ir.Func) *cfg.Graph {
+	if fd.graphs[f] == nil {
+		fd.graphs[f] = cfg.NewGraph(f)
 	}
-	return w.graphs[f]
+	return fd.graphs[f]
 }
 
 // IgnoresPayload reports whether no argument or branch in the chain's handler
 // depends on the message. Such a handler is only a trigger, so delivery order is
 // irrelevant.
-func (w *Finder) IgnoresPayload(way *paths.Chain) bool {
-	return w.HandlerIgnoresPayload(way.Path[0].Func)
+func (fd *Finder) IgnoresPayload(chain *paths.Chain) bool {
+	return fd.HandlerIgnoresPayload(chain.Path[0].Func)
 }
 
 // HandlerIgnoresPayload reports whether no argument or branch in handler f depends
 // on the message.
-func (w *Finder) HandlerIgnoresPayload(f *ir.Func) bool {
-	if _, ok := w.prog.Handlers.Declared(f.Symbol); ok {
-		return false // the comment tells of what is made of a message
+func (fd *Finder) HandlerIgnoresPayload(f *ir.Func) bool {
+	if _, ok := fd.prog.Handlers.Declared(f.Symbol); ok {
+		return false // the annotation states that the message is used
 	}
-	if got, ok := w.ignoresPayload[f.Symbol]; ok {
+	if got, ok := fd.ignoresPayload[f.Symbol]; ok {
 		return got
 	}
-	w.ignoresPayload[f.Symbol] = !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && w.from.OfArgs(f, n).Has(ir.FromMessage)
+	fd.ignoresPayload[f.Symbol] = !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && fd.tracer.OfArgs(f, n).Has(ir.FromMessage)
 	}) && !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.Branch != nil && w.from.Of(f, b.Branch.From).Has(ir.FromMessage)
+		return b.Branch != nil && fd.tracer.Of(f, b.Branch.From).Has(ir.FromMessage)
 	})
-	return w.ignoresPayload[f.Symbol]
+	return fd.ignoresPayload[f.Symbol]
+}
+
+// calleesWithin returns the callees of n for a search that may descend depth more
+// levels. If that leaves a callee unsearched, it records l and returns nil.
+func (fd *Finder) calleesWithin(l limit.Limit, depth int, f *ir.Func, n *ir.Node) []*ir.Func {
+	callees := fd.Callees(f, n)
+	if len(callees) == 0 || fd.prog.IR.Limits.Exhausted(l, depth, f.Symbol) {
+		return nil
+	}
+	return callees
+}
+
+// transitiveCallers yields the calls that lead to f, nearest first, each with its
+// callee. It expands at most l.Max() functions.
+func (fd *Finder) transitiveCallers(l limit.Limit, f *ir.Func, callers func(*ir.Func) []paths.Frame) iter.Seq2[paths.Frame, *ir.Func] {
+	return func(yield func(paths.Frame, *ir.Func) bool) {
+		queue := []*ir.Func{f}
+		for i := 0; i < len(queue) && !fd.prog.IR.Limits.Exceeds(l, i+1, f.Symbol); i++ {
+			for _, call := range callers(queue[i]) {
+				if !yield(call, queue[i]) {
+					return
+				}
+				if !slices.Contains(queue, call.Func) {
+					queue = append(queue, call.Func)
+				}
+			}
+		}
+	}
+}
+
+// searchCallers applies search to each call above the chain's first function and
+// returns the first valid reason.
+func (fd *Finder) searchCallers(chain *paths.Chain, search func(*paths.Chain) verdict.Reason) verdict.Reason {
+	for call := range fd.transitiveCallers(limit.GuardCallers, chain.Path[0].Func, fd.HandlerCallers) {
+		if why := search(&paths.Chain{Handler: chain.Handler, Path: []paths.Frame{call}, Tracer: chain.Tracer}); why.IsValid() {
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// atCall returns a reason whose evidence is the call n.
+func atCall(code verdict.Code, n *ir.Node) verdict.Reason { return code.With(n.Text).At(n.Pos.Start()) }
+
+// normalizeTable lowercases a table name and removes underscores and a plural s.
+func normalizeTable(s string) string {
+	return strings.TrimSuffix(strings.ToLower(strings.ReplaceAll(s, "_", "")), "s")
 }

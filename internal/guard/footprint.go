@@ -8,23 +8,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // footprintOf returns the tables and columns that f and its callees read and write.
-func (w *Finder) footprintOf(f *ir.Func) *footprint {
-	if got, ok := w.changing[f.Symbol]; ok {
+func (fd *Finder) footprintOf(f *ir.Func) *footprint {
+	if got, ok := fd.footprints[f.Symbol]; ok {
 		return got
 	}
-	t := &footprint{w: w, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}, rejecting: map[string]bool{}}
-	t.add(f, maxTablesDepth)
+	t := &footprint{finder: fd, handler: f.Symbol, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}, rejecting: map[string]bool{}}
+	t.add(f, limit.FootprintDepth.Max())
 	t.readsOwnWrites = t.unknown
 	for name := range t.written {
 		t.readsOwnWrites = t.readsOwnWrites || t.read[name]
 	}
-	w.changing[f.Symbol] = t
+	fd.footprints[f.Symbol] = t
 	return t
 }
 
@@ -43,7 +44,7 @@ func (t *footprint) writes(x Access) bool {
 // its table.
 func (t *footprint) mayChange(r valueflow.Read) bool {
 	table := cmp.Or(r.Table, r.Entity)
-	if i := strings.LastIndexByte(r.Field, '.'); i >= 0 { // a row that came with it
+	if i := strings.LastIndexByte(r.Field, '.'); i >= 0 { // a field of an associated row
 		table = r.Field[:i]
 	}
 	table = normalizeTable(table[strings.LastIndexByte(table, '.')+1:])
@@ -52,15 +53,10 @@ func (t *footprint) mayChange(r valueflow.Read) bool {
 	})
 }
 
-// The bounds of what is looked through.
-const (
-	maxTablesDepth = 12
-	maxTablesFuncs = 400
-)
-
 // footprint is the set of tables and columns that a handler reads and writes.
 type footprint struct {
-	w             *Finder
+	finder        *Finder
+	handler       string
 	seen          map[string]bool
 	read, written map[string]bool
 	// unknown reports whether some accesses could not be attributed to a table.
@@ -78,7 +74,8 @@ func (t *footprint) add(f *ir.Func, depth int) {
 	if t.seen[f.Symbol] {
 		return
 	}
-	if t.seen[f.Symbol] = true; depth == 0 || len(t.seen) > maxTablesFuncs {
+	t.seen[f.Symbol] = true
+	if log := t.finder.prog.IR.Limits; log.Exhausted(limit.FootprintDepth, depth, t.handler) || log.Exceeds(limit.FootprintFuncs, len(t.seen), t.handler) {
 		t.unknown = true
 		t.set("", "")
 		return
@@ -96,7 +93,7 @@ func (t *footprint) add(f *ir.Func, depth int) {
 		for i := range n.Effects {
 			t.effect(&n.Effects[i])
 		}
-		for _, g := range t.w.Callees(f, n) {
+		for _, g := range t.finder.Callees(f, n) {
 			t.add(g, depth-1)
 		}
 	}
@@ -145,7 +142,7 @@ func (t *footprint) set(column, table string) {
 // stands for a table whose name is unknown.
 func ReadsDisjointTables(p *model.Program, f *ir.Func) bool {
 	t := tableUse{p: p, read: map[string]bool{}, written: map[string]bool{}, known: true, seen: map[string]bool{}}
-	t.visit(f, 7)
+	t.visit(f, limit.DisjointReadDepth.Max())
 	t.known = t.known && len(t.read) > 0
 	for name := range t.read {
 		t.known = t.known && !t.written[name]
@@ -166,7 +163,7 @@ func (t *tableUse) visit(f *ir.Func, depth int) {
 	if f == nil || t.seen[f.Symbol] || !t.known || t.p.Summary.Reach(f.Symbol)&^(ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
 		return
 	}
-	if depth == 0 {
+	if t.p.IR.Limits.Exhausted(limit.DisjointReadDepth, depth, f.Symbol) {
 		t.known = false
 		return
 	}

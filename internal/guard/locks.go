@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -24,7 +25,7 @@ func LocksRows(p *model.Program, fn *types.Func) bool {
 	seen := map[string]bool{}
 	for _, s := range p.IR.Order {
 		if f := p.IR.Funcs[s]; f.Symbol == top || isNestedIn(p, f, top) {
-			if reachesLockingRead(p, f, 5, seen) {
+			if reachesLockingRead(p, f, limit.RowLockDepth.Max(), seen) {
 				return true
 			}
 		}
@@ -44,7 +45,7 @@ func isNestedIn(p *model.Program, f *ir.Func, top string) bool {
 }
 
 func reachesLockingRead(p *model.Program, f *ir.Func, depth int, seen map[string]bool) bool {
-	if f == nil || depth == 0 || seen[f.Symbol] {
+	if f == nil || seen[f.Symbol] || p.IR.Limits.Exhausted(limit.RowLockDepth, depth, f.Symbol) {
 		return false
 	}
 	seen[f.Symbol] = true
@@ -66,20 +67,20 @@ func isLockingRead(e *ir.Effect) bool {
 // UnlockedLookup finds a lookup of the row that e inserts and the call in the same
 // function that leads to the insert. It fails if a lock, claim or unique insert on
 // the chain would separate concurrent deliveries.
-func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
-	for _, l := range way.Path {
+func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
+	for _, l := range chain.Path {
 		if heuristic.DedupeName.Matches(l.Func.Name) {
 			return paths.Frame{}, paths.Frame{}, false
 		}
-		g := w.graph(l.Func)
+		g := fd.graph(l.Func)
 		for _, n := range l.Func.Nodes {
 			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if heuristic.LockFunc.Matches(n.Text) || w.takesLock(l.Func, n, 4) || w.findClaim(l.Func, n, normalizeTable(e.Table), 5).IsValid() {
+			if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n, limit.GuardDepth.Max()) || fd.findClaim(l.Func, n, normalizeTable(e.Table), limit.ClaimDepth.Max()).IsValid() {
 				return paths.Frame{}, paths.Frame{}, false
 			}
-			if g.Before(n, l.Node) && w.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
+			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
 				look, insert = paths.Frame{Func: l.Func, Node: n}, l
 			}
 		}
@@ -89,15 +90,15 @@ func (w *Finder) UnlockedLookup(way *paths.Chain, e *ir.Effect) (look, insert pa
 
 // looksUpRow reports whether n reads the table of e by a key from the message and
 // changes nothing.
-func (w *Finder) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+func (fd *Finder) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	reads := false
-	for _, t := range w.stores.Accesses(f, n) {
+	for _, t := range fd.checks.Accesses(f, n) {
 		if t.Op != ir.KeyGet {
 			return false
 		}
 		reads = reads || t.Effect != nil && (normalizeTable(t.Effect.Table) == normalizeTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
 	}
-	return reads && w.stores.CallUsesMessage(f, n)
+	return reads && fd.checks.CallUsesMessage(f, n)
 }
 
 // skipsIfFound reports whether the call to is skipped when the lookup on finds a
@@ -128,7 +129,7 @@ func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 
 // takesLock reports whether n or its callees take a lock that excludes other
 // processes.
-func (w *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
+func (fd *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
 	if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent && !n.KeyAccess.Memory {
 		return true
 	}
@@ -142,17 +143,17 @@ func (w *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
 	}) {
 		return true
 	}
-	if depth == 0 || n.Entry != nil {
+	if n.Entry != nil {
 		return false
 	}
-	return slices.ContainsFunc(w.Callees(f, n), func(g *ir.Func) bool { return w.takesLockIn(g, depth-1) })
+	return slices.ContainsFunc(fd.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool { return fd.takesLockIn(g, depth-1) })
 }
 
-func (w *Finder) takesLockIn(g *ir.Func, depth int) bool {
-	if got, ok := w.locking[g.Symbol]; ok {
+func (fd *Finder) takesLockIn(g *ir.Func, depth int) bool {
+	if got, ok := fd.locking[g.Symbol]; ok {
 		return got
 	}
-	w.locking[g.Symbol] = false
-	w.locking[g.Symbol] = slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && w.takesLock(g, n, depth) })
-	return w.locking[g.Symbol]
+	fd.locking[g.Symbol] = false
+	fd.locking[g.Symbol] = slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && fd.takesLock(g, n, depth) })
+	return fd.locking[g.Symbol]
 }

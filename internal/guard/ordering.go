@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -21,26 +22,26 @@ import (
 // a branch on stored state, a call that rejects the transition, or a read filtered
 // by state. Callers of the handler are searched too. One guarding implementation of
 // an interface suffices.
-func (w *Finder) OrderingGuard(way *paths.Chain, o *store.Overwrite, table string) verdict.Reason {
-	if w.updatesOwnInsert(way, o) {
+func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) verdict.Reason {
+	if fd.updatesOwnInsert(chain, o) {
 		return verdict.OwnRow.Reason()
 	}
-	if why := writeCondition(way, o); why.IsValid() {
+	if why := writeCondition(chain, o); why.IsValid() {
 		return why
 	}
-	if way.Handler.Guarded {
+	if chain.Handler.Guarded {
 		return verdict.DeclaredGuard.Reason()
 	}
-	q := &orderingQuery{w, way, o, normalizeTable(table)}
-	for i := range way.Path {
-		if why := q.at(way, i); why.IsValid() {
+	q := &orderingQuery{fd, chain, o, normalizeTable(table)}
+	for i := range chain.Path {
+		if why := q.at(chain, i); why.IsValid() {
 			return why
 		}
 	}
 	if why := q.inSetters(); why.IsValid() {
 		return why
 	}
-	return w.searchCallers(way, func(upper *paths.Chain) verdict.Reason { return q.at(upper, 0) })
+	return fd.searchCallers(chain, func(upper *paths.Chain) verdict.Reason { return q.at(upper, 0) })
 }
 
 // inSetters searches the functions off the chain that assign a written field, such
@@ -63,24 +64,24 @@ func (q *orderingQuery) inSetters() verdict.Reason {
 
 // testsNewValueIn reports whether a branch of f compares a field with the value
 // about to be stored in it.
-func (q *orderingQuery) testsNewValueIn(f *ir.Func, fork *ir.Branch) bool {
+func (q *orderingQuery) testsNewValueIn(f *ir.Func, branch *ir.Branch) bool {
 	at := q.chain.UpTo(f)
-	return slices.ContainsFunc(at.Reads(fork.From), func(r valueflow.Read) bool {
+	return slices.ContainsFunc(at.Reads(branch.From), func(r valueflow.Read) bool {
 		set := q.assignmentTo(r.Field)
-		return set != nil && q.testsNewValue(at, fork, set)
+		return set != nil && q.testsNewValue(at, branch, set)
 	})
 }
 
 // writeCondition describes the write's own condition on the row's version or state,
 // or returns no reason.
-func writeCondition(way *paths.Chain, o *store.Overwrite) verdict.Reason {
+func writeCondition(chain *paths.Chain, o *store.Overwrite) verdict.Reason {
 	for _, c := range o.Compared {
-		if rejectsStale(way, o, c) {
+		if rejectsStale(chain, o, c) {
 			return store.ConditionReason(o.Set, o.Compared)
 		}
 	}
 	for _, k := range o.Keys {
-		if !strings.HasSuffix(heuristic.NormalizeColumn(k), "id") && slices.ContainsFunc(o.Sets, func(s valueflow.Assignment) bool {
+		if !heuristic.ReferenceColumn.Matches(k) && slices.ContainsFunc(o.Sets, func(s valueflow.Assignment) bool {
 			return s.Name != "" && heuristic.NormalizeColumn(s.Name) == heuristic.NormalizeColumn(k)
 		}) {
 			return verdict.ConditionalWrite.With(k)
@@ -98,8 +99,8 @@ func writeCondition(way *paths.Chain, o *store.Overwrite) verdict.Reason {
 // rejectsStale reports whether comparing column c distinguishes an older message
 // from a newer one. An optimistic lock does not, because a late message also loads
 // the current version. Neither does a comparison with the value being set.
-func rejectsStale(way *paths.Chain, o *store.Overwrite, c sqltext.Column) bool {
-	from := way.Sources(o.ComparedWith(c))
+func rejectsStale(chain *paths.Chain, o *store.Overwrite, c sqltext.Column) bool {
+	from := chain.Sources(o.ComparedWith(c))
 	at := slices.IndexFunc(o.Set, func(s sqltext.Column) bool { return s.Name == c.Name })
 	switch {
 	case c.Name == "" || heuristic.SoftDeleteColumn.Matches(c.Name):
@@ -109,7 +110,7 @@ func rejectsStale(way *paths.Chain, o *store.Overwrite, c sqltext.Column) bool {
 	case heuristic.VersionColumn.Matches(c.Name):
 		return c.From != sqltext.FromParam || from&ir.FromMessage != 0 || from&ir.FromStored == 0
 	case at >= 0:
-		return !sameValue(way, o, c, o.Set[at])
+		return !sameValue(chain, o, c, o.Set[at])
 	case heuristic.StateColumn.Matches(c.Name):
 		return true
 	}
@@ -118,42 +119,39 @@ func rejectsStale(way *paths.Chain, o *store.Overwrite, c sqltext.Column) bool {
 
 // sameValue reports whether c only requires the column to differ from the value
 // that set assigns.
-func sameValue(way *paths.Chain, o *store.Overwrite, c, set sqltext.Column) bool {
+func sameValue(chain *paths.Chain, o *store.Overwrite, c, set sqltext.Column) bool {
 	if c.From != set.From || c.Op != "<>" && c.Op != "is not" {
 		return false
 	}
 	if c.From == sqltext.FromLiteral {
 		return c.Literal == set.Literal
 	}
-	x, y := way.Consts(o.ComparedWith(c)), way.Consts(o.ComparedWith(set))
+	x, y := chain.Consts(o.ComparedWith(c)), chain.Consts(o.ComparedWith(set))
 	return c.Param > 0 && c.Param == set.Param || len(x) == 1 && slices.Equal(x, y) || len(x)+len(y) == 0
 }
 
 // orderingQuery is the search for an ordering guard of one write on one chain.
 type orderingQuery struct {
-	w     *Finder
-	chain *paths.Chain
-	o     *store.Overwrite
-	table string
+	finder *Finder
+	chain  *paths.Chain
+	o      *store.Overwrite
+	table  string
 }
 
 // at searches frame i of the chain.
-func (q *orderingQuery) at(way *paths.Chain, i int) verdict.Reason {
-	l := way.Path[i]
-	g := q.w.graph(l.Func)
+func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
+	l := chain.Path[i]
+	g := q.finder.graph(l.Func)
 	at := g.BlockOf(l.Node)
-	upper := paths.Chain{Handler: way.Handler, Path: way.Path[:i+1], Tracer: way.Tracer}
-	if fork := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) }); fork != nil {
-		return verdict.StoredStateCheck.With("in " + l.Func.Name).At(fork.Pos.Start())
+	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
+	if branch := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) }); branch != nil {
+		return verdict.StoredStateCheck.With("in " + l.Func.Name).At(branch.Pos.Start())
 	}
 	for _, n := range l.Func.Nodes {
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.Before(n, l.Node) {
 			continue
 		}
-		if q.readsByState(l.Func, n, 4) {
-			return atCall(verdict.PossibleGuard, n)
-		}
-		if q.rejectsTransition(l.Func, n, 4) {
+		if q.readsByState(l.Func, n, limit.GuardDepth.Max()) || q.rejectsTransition(l.Func, n, limit.GuardDepth.Max()) {
 			return atCall(verdict.PossibleGuard, n)
 		}
 	}
@@ -162,24 +160,24 @@ func (q *orderingQuery) at(way *paths.Chain, i int) verdict.Reason {
 
 // testsState reports whether branch f tests the stored state or version. A
 // comparison with the value about to be stored does not count.
-func (q *orderingQuery) testsState(way *paths.Chain, f *ir.Branch) bool {
-	way = &paths.Chain{Handler: way.Handler, Path: way.Path, Tracer: q.w.deciding}
-	from := way.Sources(f.From)
+func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Branch) bool {
+	chain = &paths.Chain{Handler: chain.Handler, Path: chain.Path, Tracer: q.finder.conditions}
+	from := chain.Sources(f.From)
 	if !from.Has(ir.FromStored) {
 		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
 	}
-	for _, r := range way.Reads(f.From) {
+	for _, r := range chain.Reads(f.From) {
 		same := normalizeTable(r.Table) == q.table || r.Table == "" || q.table == ""
 		set := q.assignmentTo(r.Field)
 		switch {
-		case set != nil && q.testsNewValue(way, f, set):
+		case set != nil && q.testsNewValue(chain, f, set):
 		case heuristic.StateColumn.Matches(r.Field), heuristic.VersionColumn.Matches(r.Field), f.ComparesTimes:
 			return true
 		case set != nil, r.Field == "" && same && !testsExistence(f, &r):
 			return true
 		}
 	}
-	return len(way.Reads(f.From)) == 0
+	return len(chain.Reads(f.From)) == 0
 }
 
 // testsExistence reports whether branch f only tests that a row exists, which
@@ -213,13 +211,13 @@ func sameField(x, y string) bool {
 
 // testsNewValue reports whether branch f compares a field with the value that set
 // stores in it.
-func (q *orderingQuery) testsNewValue(way *paths.Chain, f *ir.Branch, set *valueflow.Assignment) bool {
+func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Branch, set *valueflow.Assignment) bool {
 	if len(set.Consts) == 1 && set.Consts[0] == "true" && heuristic.FinalFlagColumn.Matches(set.Name) {
-		return false // once it is set nothing else comes, another outcome neither
+		return false // testing a final flag also rejects every other outcome
 	}
 	consts := f.Consts
-	if f.Op == "" { // a predicate tells what it compares with
-		consts = way.Consts(f.From)
+	if f.Op == "" { // the comparison is inside a predicate function
+		consts = chain.Consts(f.From)
 	}
 	if len(consts) > 0 {
 		return len(set.Consts) == 1 && slices.Equal(set.Consts, consts)
@@ -227,7 +225,7 @@ func (q *orderingQuery) testsNewValue(way *paths.Chain, f *ir.Branch, set *value
 	if f.Op != "==" && f.Op != "!=" {
 		return false
 	}
-	return set.From.Has(ir.FromMessage) && way.Sources(f.From).Has(ir.FromMessage) && !heuristic.VersionColumn.Matches(set.Name)
+	return set.From.Has(ir.FromMessage) && chain.Sources(f.From).Has(ir.FromMessage) && !heuristic.VersionColumn.Matches(set.Name)
 }
 
 // readsByState reports whether n or its callees read rows filtered by their state.
@@ -238,10 +236,10 @@ func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node, depth int) bool {
 			return true
 		}
 	}
-	if depth == 0 || n.Entry != nil || callsParameter(n) {
+	if n.Entry != nil || callsParameter(n) {
 		return false
 	}
-	return slices.ContainsFunc(q.w.Callees(f, n), func(g *ir.Func) bool {
+	return slices.ContainsFunc(q.finder.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool {
 		return slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
 			return m != nil && m.Kind <= ir.NodeDefer && q.readsByState(g, m, depth-1)
 		})
@@ -271,10 +269,10 @@ func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node, depth int) boo
 	if isStateMachine(n.Static) {
 		return true
 	}
-	if depth == 0 || n.Entry != nil || callsParameter(n) {
+	if n.Entry != nil || callsParameter(n) {
 		return false
 	}
-	return slices.ContainsFunc(q.w.Callees(f, n), func(g *ir.Func) bool { return q.rejectsTransitionIn(g, depth) })
+	return slices.ContainsFunc(q.finder.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool { return q.rejectsTransitionIn(g, depth) })
 }
 
 func (q *orderingQuery) rejectsTransitionIn(g *ir.Func, depth int) bool {
@@ -300,11 +298,11 @@ func callsParameter(n *ir.Node) bool {
 
 // testsStateIn reports whether branch f of g tests stored state for any caller.
 func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Branch) bool {
-	from := q.w.deciding.Of(g, f.From)
+	from := q.finder.conditions.Of(g, f.From)
 	if !from.Has(ir.FromStored) {
 		return f.ComparesTimes && from.Has(ir.FromMessage)
 	}
-	for _, r := range q.w.deciding.ReadsOf(g, f.From) {
+	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
 		if heuristic.StateColumn.Matches(r.Field) || heuristic.VersionColumn.Matches(r.Field) || q.assignmentTo(r.Field) != nil {
 			return true
 		}
@@ -312,28 +310,13 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Branch) bool {
 	return false
 }
 
-// BranchesOnTotal reports whether f branches on a running total, which is
-// independent of message order.
-func (w *Finder) BranchesOnTotal(way *paths.Chain, f *ir.Func) bool {
-	at := way.UpTo(f)
-	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.Branch != nil && len(at.Sums(b.Branch.From)) > 0
-	})
-}
-
-// BranchesOn reports whether f branches on a value from any of the given sources.
-func (w *Finder) BranchesOn(way *paths.Chain, f *ir.Func, of ir.Sources) bool {
-	at := way.UpTo(f)
-	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil && at.Sources(b.Branch.From)&of != 0 })
-}
-
 // updatesOwnInsert reports whether o updates a row that this delivery created and
 // has not yet published, so that no other message can refer to it.
-func (w *Finder) updatesOwnInsert(way *paths.Chain, o *store.Overwrite) bool {
+func (fd *Finder) updatesOwnInsert(chain *paths.Chain, o *store.Overwrite) bool {
 	return slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool {
 		key := o.ComparedWith(c)
-		return c.Op == "=" && c.Param > 0 && (generatesKey(way, key) || isUnset(key) && w.followsInsert(way))
-	}) && !slices.ContainsFunc(way.Path, w.publishesBefore)
+		return c.Op == "=" && c.Param > 0 && (generatesKey(chain, key) || isUnset(key) && fd.followsInsert(chain))
+	}) && !slices.ContainsFunc(chain.Path, fd.publishesBefore)
 }
 
 // isUnset reports whether o is a field of a local value that no code assigns.
@@ -343,19 +326,19 @@ func isUnset(o *ir.Lineage) bool {
 
 // followsInsert reports whether an insert, which may generate the key, precedes the
 // last call of the chain.
-func (w *Finder) followsInsert(way *paths.Chain) bool {
-	l := way.Path[len(way.Path)-1]
-	g := w.graph(l.Func)
+func (fd *Finder) followsInsert(chain *paths.Chain) bool {
+	l := chain.Path[len(chain.Path)-1]
+	g := fd.graph(l.Func)
 	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
 		return n != nil && n != l.Node && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert }) && g.Before(n, l.Node)
 	})
 }
 
 // publishesBefore reports whether a publish may precede the call l in its function.
-func (w *Finder) publishesBefore(l paths.Frame) bool {
-	g := w.graph(l.Func)
+func (fd *Finder) publishesBefore(l paths.Frame) bool {
+	g := fd.graph(l.Func)
 	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n != l.Node && n.Kind <= ir.NodeDefer && g.Before(n, l.Node) && summary.CallReaches(w.prog.Summary, n, ir.Publishes)
+		return n != nil && n != l.Node && n.Kind <= ir.NodeDefer && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)
 	})
 }
 

@@ -3,11 +3,8 @@ package guard
 import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
-
-// maxCompared bounds the columns that a comparison of two times may be about: what is made of
-// more than that is made of a whole row, and tells of none of its columns.
-const maxCompared = 3
 
 // OrderColumns is a set of columns and fields that the program compares by order.
 // Keys are normalized table and column names; the table is empty if unknown.
@@ -27,18 +24,18 @@ func (o OrderColumns) add(table, column string) {
 
 // ComparedColumns returns the columns that a statement or branch compares by order,
 // such as with < or time.Time.Before.
-func (w *Finder) ComparedColumns() OrderColumns {
+func (fd *Finder) ComparedColumns() OrderColumns {
 	out := OrderColumns{}
-	for _, s := range w.prog.IR.Order {
-		f := w.prog.IR.Funcs[s]
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
 		if f.Test {
 			continue
 		}
 		for i := range f.Blocks {
-			if fork := f.Blocks[i].Branch; fork != nil && fork.ComparesTimes {
-				reads := w.from.ReadsOf(f, fork.From)
-				if len(reads) > maxCompared {
-					continue
+			if branch := f.Blocks[i].Branch; branch != nil && branch.ComparesTimes {
+				reads := fd.tracer.ReadsOf(f, branch.From)
+				if fd.prog.IR.Limits.Exceeds(limit.ComparedColumns, len(reads), f.Symbol) {
+					continue // the operand depends on a whole row
 				}
 				for _, r := range reads {
 					out.add(r.Table, r.Field)

@@ -4,46 +4,51 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
 )
 
 // IsEffectFreeCall reports whether n is resolved and its callees only read, decode
 // or log.
-func (d *Checks) IsEffectFreeCall(f *ir.Func, n *ir.Node) bool {
-	runs := d.prog.Calls.PossibleCallees(f, n)
-	return len(runs) > 0 && !slices.ContainsFunc(runs, func(s string) bool { return !d.effectFree(s, idleDepth) })
+func (cs *Checks) IsEffectFreeCall(f *ir.Func, n *ir.Node) bool {
+	callees := cs.prog.Calls.PossibleCallees(f, n)
+	return len(callees) > 0 && !slices.ContainsFunc(callees, func(s string) bool { return !cs.effectFree(s, limit.EffectFreeDepth.Max()) })
 }
 
 // IsEffectFreeFunc reports whether a function and all its callees are known to have
 // no durable effect.
-func (d *Checks) IsEffectFreeFunc(symbol string) bool { return d.effectFree(symbol, idleDepth) }
+func (cs *Checks) IsEffectFreeFunc(symbol string) bool {
+	return cs.effectFree(symbol, limit.EffectFreeDepth.Max())
+}
 
-const idleDepth = 5
-
-func (d *Checks) effectFree(symbol string, depth int) bool {
-	f := d.prog.IR.Funcs[symbol]
+func (cs *Checks) effectFree(symbol string, depth int) bool {
+	f := cs.prog.IR.Funcs[symbol]
 	if f == nil {
 		return isInertStdlib(symbol)
 	}
-	if depth == 0 || d.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 {
+	if cs.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 ||
+		cs.prog.IR.Limits.Exhausted(limit.EffectFreeDepth, depth, f.Symbol) {
 		return false
 	}
-	return !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !d.effectFreeNode(f, n, depth) })
+	return !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !cs.effectFreeNode(f, n, depth) })
 }
 
-func (d *Checks) effectFreeNode(f *ir.Func, n *ir.Node, depth int) bool {
+func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node, depth int) bool {
 	switch {
 	case n.Kind == ir.NodeSend, n.Kind == ir.NodeMap, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
 		return false
 	case n.Kind > ir.NodeDefer, n.IsBuiltin():
 		return true
 	case len(n.Effects) > 0 || n.Entry != nil:
-		return d.isReadOnly(f, n)
+		return cs.isReadOnly(f, n)
 	}
-	if runs := d.prog.Calls.PossibleCallees(f, n); len(runs) > 0 {
-		return !slices.ContainsFunc(runs, func(s string) bool { return !d.effectFree(s, depth-1) })
+	if callees := cs.prog.Calls.PossibleCallees(f, n); len(callees) > 0 {
+		return !slices.ContainsFunc(callees, func(s string) bool { return !cs.effectFree(s, depth-1) })
 	}
 	return n.Static != "" && isInertStdlib(n.Static) || n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
 }
@@ -63,13 +68,13 @@ func isInertStdlib(symbol string) bool {
 // OnlyMarksProcessed reports whether n only records the delivery in the store that
 // a duplicate check of f reads, and no effect follows. It returns false if f does
 // no other work, since the record is then the work itself.
-func (d *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
-	touches := slices.DeleteFunc(d.Accesses(f, n), func(t Access) bool { return t.Op == ir.KeyGet })
-	if len(touches) == 0 || d.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && d.mayDoWork(f, m) }) {
+func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
+	accesses := slices.DeleteFunc(cs.Accesses(f, n), func(t Access) bool { return t.Op == ir.KeyGet })
+	if len(accesses) == 0 || cs.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && cs.mayDoWork(f, m) }) {
 		return false
 	}
-	return slices.ContainsFunc(d.In(f), func(g Check) bool {
-		return g.Keyed && g.Node != n && g.Form != ir.TestsState && len(g.Lookups) > 0 && !slices.ContainsFunc(touches, func(t Access) bool {
+	return slices.ContainsFunc(cs.In(f), func(g Check) bool {
+		return g.Keyed && g.Node != n && g.Form != ir.TestsState && len(g.Lookups) > 0 && !slices.ContainsFunc(accesses, func(t Access) bool {
 			return (t.Op != ir.KeySet && t.Op != ir.KeySetIfAbsent) || !slices.ContainsFunc(g.Lookups, func(l Access) bool { return l.SameStore(&t) })
 		})
 	})
@@ -77,12 +82,12 @@ func (d *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 
 // mayDoWork reports whether n has a durable effect, or is an unanalyzed call that
 // takes the message and may fail.
-func (d *Checks) mayDoWork(f *ir.Func, n *ir.Node) bool {
+func (cs *Checks) mayDoWork(f *ir.Func, n *ir.Node) bool {
 	if n.Kind > ir.NodeDefer {
 		return false
 	}
-	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && d.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
-	return !d.isReadOnly(f, n) || unread && n.ErrResult && handlers.HasMessageArg(n)
+	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && cs.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
+	return !cs.isReadOnly(f, n) || unread && n.ErrResult && handlers.HasMessageArg(n)
 }
 
 // UpdatesCache reports whether the first resolved call in a callee of n has a
@@ -92,10 +97,58 @@ func UpdatesCache(p *model.Program, f *ir.Func, n *ir.Node) bool {
 		for _, m := range p.IR.Funcs[s].Nodes {
 			if m != nil && m.Kind == ir.NodeCall && len(p.Calls.PossibleCallees(p.IR.Funcs[s], m)) > 0 {
 				return slices.ContainsFunc(p.Calls.PossibleCallees(p.IR.Funcs[s], m), func(t string) bool {
-					return strings.Contains(strings.ToLower(p.IR.Funcs[t].Name), "cache")
+					return heuristic.CacheType.Matches(p.IR.Funcs[t].Name)
 				})
 			}
 		}
 		return false
 	})
+}
+
+// isReadOnly reports whether n has no durable effect. It may still read, log,
+// acknowledge or respond.
+func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
+	if n.Kind > ir.NodeDefer || n.KeyAccess != nil {
+		return n.Kind != ir.NodeSend
+	}
+	for i := range n.Effects {
+		switch n.Effects[i].Kind {
+		case catalog.Write:
+			if !lower.IsExpendable(&n.Effects[i]) {
+				return false
+			}
+		case catalog.Publish, catalog.OutboxWrite, catalog.Begin, catalog.RunInTx:
+			return false
+		case catalog.SideEffect:
+			if n.HTTPMethod != "GET" {
+				return false
+			}
+		}
+	}
+	if cs.HasEffectfulCallee(f, n) || CallsNext(n) {
+		return false
+	}
+	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.EffectfulMethod.Matches(n.Method)
+}
+
+// HasEffectfulCallee reports whether a resolved callee of n may have a durable
+// effect.
+func (cs *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
+	return cs.prog.Summary.AnyReaches(cs.prog.Calls.PossibleCallees(f, n), ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal)
+}
+
+// CallsNext reports whether n calls the next HTTP handler or a supplied function
+// that returns an error.
+func CallsNext(n *ir.Node) bool {
+	switch {
+	case n.Static == "(*github.com/gin-gonic/gin.Context).Next", n.Iface == "net/http.Handler" && n.Method == "ServeHTTP":
+		return true
+	}
+	return n.CallsFuncValue() && n.ErrResult
+}
+
+// CallsWrappedHandler reports whether n passes control to a wrapped handler, as
+// middleware does.
+func CallsWrappedHandler(n *ir.Node) bool {
+	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.HandlerMethod.Matches(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
 }

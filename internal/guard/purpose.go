@@ -41,17 +41,17 @@ func IsTelemetryFunc(f *ir.Func) bool {
 
 // EventLogReader finds a name that suggests that the chain is driven by the reader
 // of an event log, which delivers events in append order.
-func (w *Finder) EventLogReader(chain *paths.Chain) heuristic.Match {
+func (fd *Finder) EventLogReader(chain *paths.Chain) heuristic.Match {
 	var names []string
 	for _, l := range chain.Path {
 		names = append(names, l.Func.Name)
 	}
-	for _, symbol := range w.prog.Calls.Callers(chain.Path[0].Func.Symbol) {
-		caller := w.prog.IR.Funcs[symbol]
+	for _, symbol := range fd.prog.Calls.Callers(chain.Path[0].Func.Symbol) {
+		caller := fd.prog.IR.Funcs[symbol]
 		names = append(names, caller.Name)
 		if caller.Synthetic { // a method value
-			for _, up := range w.prog.Calls.Callers(symbol) {
-				names = append(names, w.prog.IR.Funcs[up].Name)
+			for _, up := range fd.prog.Calls.Callers(symbol) {
+				names = append(names, fd.prog.IR.Funcs[up].Name)
 			}
 		}
 	}

@@ -14,17 +14,17 @@ import (
 
 // FromFrames returns the chain for path without a handler, so that any caller of
 // its first function is considered.
-func (w *Finder) FromFrames(path []paths.Frame) *paths.Chain {
-	return &paths.Chain{Path: path, Tracer: w.from}
+func (fd *Finder) FromFrames(path []paths.Frame) *paths.Chain {
+	return &paths.Chain{Path: path, Tracer: fd.tracer}
 }
 
 // ReachableInState reports whether f can reach the call to when column has the
 // given value in the row that it reads.
-func (w *Finder) ReachableInState(f *ir.Func, column, value string, to *ir.Node) bool {
+func (fd *Finder) ReachableInState(f *ir.Func, column, value string, to *ir.Node) bool {
 	goal := f.BlockOf(to)
 	return cfg.Reaches(func(b int) bool { return b == goal }, func(i int) []int {
 		b := &f.Blocks[i]
-		if side := w.successorInState(f, b, column, value); side >= 0 {
+		if side := fd.successorInState(f, b, column, value); side >= 0 {
 			return b.Succs[side : side+1]
 		}
 		return b.Succs
@@ -33,8 +33,8 @@ func (w *Finder) ReachableInState(f *ir.Func, column, value string, to *ir.Node)
 
 // successorInState returns the index of the successor of b taken when column has
 // the given value, or -1 if b does not test it.
-func (w *Finder) successorInState(f *ir.Func, b *ir.Block, column, value string) int {
-	if b.Branch == nil || len(b.Succs) != 2 || !slices.ContainsFunc(w.from.ReadsOf(f, b.Branch.From), func(r valueflow.Read) bool {
+func (fd *Finder) successorInState(f *ir.Func, b *ir.Block, column, value string) int {
+	if b.Branch == nil || len(b.Succs) != 2 || !slices.ContainsFunc(fd.tracer.ReadsOf(f, b.Branch.From), func(r valueflow.Read) bool {
 		return r.Field != "" && sameField(r.Field, column)
 	}) {
 		return -1
@@ -56,15 +56,15 @@ func (w *Finder) successorInState(f *ir.Func, b *ir.Block, column, value string)
 
 // IsStateScanned reports whether some statement selects all rows of table whose
 // column has the given value, and so may resume unfinished work.
-func (w *Finder) IsStateScanned(table, column, value string) bool {
-	for _, symbol := range w.prog.IR.Order {
-		f := w.prog.IR.Funcs[symbol]
+func (fd *Finder) IsStateScanned(table, column, value string) bool {
+	for _, symbol := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[symbol]
 		if f.Test {
 			continue
 		}
 		for _, n := range f.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
-				return (table == "" || e.Table == "" || normalizeTable(e.Table) == normalizeTable(table)) && w.scansState(f, n, &e, column, value)
+				return (table == "" || e.Table == "" || normalizeTable(e.Table) == normalizeTable(table)) && fd.scansState(f, n, &e, column, value)
 			}) {
 				return true
 			}
@@ -74,18 +74,18 @@ func (w *Finder) IsStateScanned(table, column, value string) bool {
 }
 
 // scansState reports whether the condition of e matches the state and has no ID.
-func (w *Finder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
+func (fd *Finder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
 	compared, lineage := store.Conditions(e)
 	found := false
 	for _, c := range compared {
 		switch {
-		case heuristic.NormalizeColumn(c.Name) == "id":
+		case heuristic.PrimaryKeyColumn.Matches(c.Name):
 			return false
 		case heuristic.NormalizeColumn(c.Name) != heuristic.NormalizeColumn(column):
 		case c.From == sqltext.FromLiteral:
 			found = found || c.Literal == value && c.Op != "<>" && c.Op != "not in"
 		default:
-			found = found || slices.Contains(w.from.ConstsAt([]ir.Call{{Func: f, Node: n}}, lineage(c)), value)
+			found = found || slices.Contains(fd.tracer.ConstsAt([]ir.Call{{Func: f, Node: n}}, lineage(c)), value)
 		}
 	}
 	return found

@@ -6,18 +6,16 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
-
-// maxRetryDepth bounds the calls from what is tried again down to a write.
-const maxRetryDepth = 4
 
 // Retry is a write inside a retried call. Path runs from that call to the write.
 type Retry struct {
 	Path   []paths.Frame
 	Effect *ir.Effect
-	ways   *Finder
+	finder *Finder
 }
 
 // RegeneratedKey returns the key column of the inserted row that each attempt
@@ -27,38 +25,36 @@ func (r *Retry) RegeneratedKey() string {
 	for _, l := range r.Path[1:] {
 		calls = append(calls, ir.Call(l))
 	}
-	return r.ways.prog.Store.RegeneratedKey(r.ways.from, calls, r.Effect)
+	return r.finder.prog.Store.RegeneratedKey(r.finder.tracer, calls, r.Effect)
 }
 
 // DuplicateGuard describes the guard that makes a second attempt safe, or returns
 // no reason.
 func (r *Retry) DuplicateGuard() verdict.Reason {
-	way := paths.Chain{Path: r.Path, Tracer: r.ways.from}
-	return r.ways.DuplicateGuard(&way)
+	chain := paths.Chain{Path: r.Path, Tracer: r.finder.tracer}
+	return r.finder.DuplicateGuard(&chain)
 }
 
 // Retries returns the writes below the calls that f retries.
-func (w *Finder) Retries(f *ir.Func) []Retry {
+func (fd *Finder) Retries(f *ir.Func) []Retry {
 	var out []Retry
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
 		if isRetriedOnAnyError(f, n) || isRetryLibraryCall(n) {
-			w.writesBelow([]paths.Frame{{Func: f, Node: n}}, func(path []paths.Frame, e *ir.Effect) {
-				out = append(out, Retry{path, e, w})
+			fd.writesBelow([]paths.Frame{{Func: f, Node: n}}, func(path []paths.Frame, e *ir.Effect) {
+				out = append(out, Retry{path, e, fd})
 			})
 		}
 	}
 	return out
 }
 
-func (w *Finder) writesBelow(path []paths.Frame, do func([]paths.Frame, *ir.Effect)) {
+func (fd *Finder) writesBelow(path []paths.Frame, do func([]paths.Frame, *ir.Effect)) {
 	last := path[len(path)-1]
-	if len(path) > maxRetryDepth {
-		return
-	}
-	for _, g := range w.Callees(last.Func, last.Node) {
+	remaining := limit.RetryDepth.Max() - (len(path) - 1)
+	for _, g := range fd.calleesWithin(limit.RetryDepth, remaining, last.Func, last.Node) {
 		if paths.OnPath(path, g) {
 			continue
 		}
@@ -73,7 +69,7 @@ func (w *Finder) writesBelow(path []paths.Frame, do func([]paths.Frame, *ir.Effe
 				}
 			}
 			if n.Entry == nil {
-				w.writesBelow(next, do)
+				fd.writesBelow(next, do)
 			}
 		}
 	}

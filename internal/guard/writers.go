@@ -28,24 +28,24 @@ func (x *ColumnWrite) Differs(set *valueflow.Assignment) bool {
 }
 
 // collectColumnWrites indexes all updates of the program by normalized column name.
-func (w *Finder) collectColumnWrites() map[string][]ColumnWrite {
+func (fd *Finder) collectColumnWrites() map[string][]ColumnWrite {
 	out := map[string][]ColumnWrite{}
-	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		for _, way := range w.To(f, n) {
-			addColumnWrites(way, e, &way, out)
-			for _, other := range w.NonHandlerChains(&way, len(way.Path)-1) {
+	fd.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		for _, chain := range fd.To(f, n) {
+			addColumnWrites(chain, e, &chain, out)
+			for _, other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
 				addColumnWrites(other, e, nil, out)
 			}
 		}
 	})
-	w.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		addColumnWrites(paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: w.from}, e, nil, out)
+	fd.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		addColumnWrites(paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil, out)
 	})
 	return out
 }
 
-func addColumnWrites(way paths.Chain, e *ir.Effect, delivery *paths.Chain, out map[string][]ColumnWrite) {
-	es, level, data := way.Statements(e)
+func addColumnWrites(chain paths.Chain, e *ir.Effect, delivery *paths.Chain, out map[string][]ColumnWrite) {
+	es, level, data := chain.Statements(e)
 	for i := range es {
 		o, _ := store.StateOverwrite(&es[i], data)
 		if o == nil {
@@ -54,7 +54,7 @@ func addColumnWrites(way paths.Chain, e *ir.Effect, delivery *paths.Chain, out m
 		for j := range o.Sets {
 			set := o.Sets[j]
 			key := heuristic.NormalizeColumn(set.Name)
-			out[key] = append(out[key], ColumnWrite{set, delivery, ownersOf(es[i].Table, &set), way.Path[level].Func.Package})
+			out[key] = append(out[key], ColumnWrite{set, delivery, ownersOf(es[i].Table, &set), chain.Path[level].Func.Package})
 		}
 	}
 }
@@ -69,25 +69,25 @@ func ownersOf(table string, set *valueflow.Assignment) []string {
 
 // CompetingWrites returns all writes to the same column and entity as set,
 // including set itself, in the service of package home.
-func (w *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
+func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
 	owners := ownersOf(table, set)
-	return slices.DeleteFunc(slices.Clone(w.stored()[heuristic.NormalizeColumn(set.Name)]), func(x ColumnWrite) bool {
+	return slices.DeleteFunc(slices.Clone(fd.columnWrites()[heuristic.NormalizeColumn(set.Name)]), func(x ColumnWrite) bool {
 		return !paths.SameService(home, x.pkg) || !slices.ContainsFunc(x.owners, func(s string) bool { return slices.Contains(owners, s) })
 	})
 }
 
 // OrderedByBroker explains why no older message can overwrite set: messages arrive
 // in order and no other code writes the column. It returns no reason otherwise.
-func (w *Finder) OrderedByBroker(way *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
-	if _, ok := w.prog.Handlers.Declared(way.Handler.Symbol); ok { // who else stores what is not known here
-		if way.Handler.Ordered {
+func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
+	if _, ok := fd.prog.Handlers.Declared(chain.Handler.Symbol); ok { // per-package analysis cannot see other writers
+		if chain.Handler.Ordered {
 			return verdict.DeclaredGuard.Reason()
 		}
 		return verdict.Reason{}
 	}
 	constant := set.From == ir.FromConst && len(set.Consts) > 0
-	if !w.DeliveredInOrder(way) || slices.ContainsFunc(w.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
-		return (x.Chain == nil || !SameTopic(x.Chain, way)) && (!constant || x.Differs(set))
+	if !fd.DeliveredInOrder(chain) || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
+		return (x.Chain == nil || !SameTopic(x.Chain, chain)) && (!constant || x.Differs(set))
 	}) {
 		return verdict.Reason{}
 	}
@@ -96,19 +96,19 @@ func (w *Finder) OrderedByBroker(way *paths.Chain, home, table string, set *valu
 
 // AllWritesOrdered reports whether f overwrites state for a delivery and every such
 // write satisfies OrderedByBroker.
-func (w *Finder) AllWritesOrdered(f *ir.Func) bool {
+func (fd *Finder) AllWritesOrdered(f *ir.Func) bool {
 	some, all := false, true
-	w.EachWrite(func(g *ir.Func, n *ir.Node, e *ir.Effect) {
-		for _, way := range w.To(g, n) {
-			if !all || !paths.OnPath(way.Path, f) {
+	fd.EachWrite(func(g *ir.Func, n *ir.Node, e *ir.Effect) {
+		for _, chain := range fd.To(g, n) {
+			if !all || !paths.OnPath(chain.Path, f) {
 				continue
 			}
-			es, level, data := way.Statements(e)
+			es, level, data := chain.Statements(e)
 			for i := range es {
 				if o, _ := store.StateOverwrite(&es[i], data); o != nil {
 					some = true
 					all = all && !slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
-						return !w.OrderedByBroker(&way, way.Path[level].Func.Package, es[i].Table, &set).IsValid()
+						return !fd.OrderedByBroker(&chain, chain.Path[level].Func.Package, es[i].Table, &set).IsValid()
 					})
 				}
 			}

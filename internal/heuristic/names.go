@@ -99,16 +99,6 @@ func FieldMatchesColumn(field, column string) bool {
 	return strings.HasSuffix(f, c) || strings.HasSuffix(c, f)
 }
 
-// ContainsAny reports whether s contains one of the words.
-func ContainsAny(s string, words ...string) bool {
-	for _, w := range words {
-		if strings.Contains(s, w) {
-			return true
-		}
-	}
-	return false
-}
-
 // StartsWithWord reports whether the camel-case name starts with one of the verbs
 // as a whole word.
 func StartsWithWord(name string, verbs ...string) bool {

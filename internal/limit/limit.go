@@ -122,6 +122,22 @@ const (
 	CallChainDepth
 	CallChainQueue
 
+	// Guards.
+	StoreAccesses
+	ClaimDepth
+	GuardDepth
+	GuardCallers
+	SpawnCallers
+	WorkerConsumerDepth
+	FootprintDepth
+	FootprintFuncs
+	DisjointReadDepth
+	EffectFreeDepth
+	RowLockDepth
+	KeyDerivationDepth
+	ComparedColumns
+	RetryDepth
+
 	// Rules.
 	CheckRoots
 	ClosureNesting
@@ -219,6 +235,21 @@ var table = [count]struct {
 	CallChains:     {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
 	CallChainDepth: {"call-chain-depth", 18, SkipsCode, "calls between a handler and a write"},
 	CallChainQueue: {"call-chain-queue", 3200, SkipsCode, "partial call chains to a write"},
+
+	StoreAccesses:       {"store-accesses", 60, NarrowsSearch, "store accesses below a call"},
+	ClaimDepth:          {"claim-depth", 5, NarrowsSearch, "calls between a call chain and a claim of the delivery"},
+	GuardDepth:          {"guard-depth", 4, NarrowsSearch, "calls between a call chain and a state check or lock"},
+	GuardCallers:        {"guard-callers", 40, NarrowsSearch, "callers of a handler searched for a guard"},
+	SpawnCallers:        {"spawn-callers", 40, LosesValues, "callers of a handler searched for a worker pool"},
+	WorkerConsumerDepth: {"worker-consumer-depth", 4, NarrowsSearch, "calls between a worker and the constructor of its consumer"},
+	FootprintDepth:      {"footprint-depth", 12, NarrowsSearch, "nested calls searched for the tables that a handler changes"},
+	FootprintFuncs:      {"footprint-funcs", 400, NarrowsSearch, "functions searched for the tables that a handler changes"},
+	DisjointReadDepth:   {"disjoint-read-depth", 7, NarrowsSearch, "nested calls searched for a read of a written table"},
+	EffectFreeDepth:     {"effect-free-depth", 5, NarrowsSearch, "nested calls shown to have no effect"},
+	RowLockDepth:        {"row-lock-depth", 5, NarrowsSearch, "calls between a function and a locking read"},
+	KeyDerivationDepth:  {"key-derivation-depth", 4, NarrowsSearch, "calls between a parameter and a key derived from it"},
+	ComparedColumns:     {"compared-columns", 3, NarrowsSearch, "columns behind a comparison of times"},
+	RetryDepth:          {"retry-depth", 4, NarrowsSearch, "calls between a retry loop and a write"},
 
 	CheckRoots:     {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 	ClosureNesting: {"closure-nesting", 4, NarrowsSearch, "enclosing functions searched for a message parameter"},

@@ -2,15 +2,12 @@ package guard
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -18,15 +15,15 @@ import (
 // on one outcome, returns without an effect.
 type Checks struct {
 	prog       *model.Program
-	prov       *valueflow.Tracer
+	tracer     *valueflow.Tracer
 	accessMemo map[string][]Access
-	busy       map[string]bool
+	inProgress map[string]bool
 	checkMemo  map[string][]Check
 }
 
 // NewChecks returns a duplicate check finder for p.
 func NewChecks(p *model.Program) *Checks {
-	return &Checks{prog: p, prov: valueflow.NewTracer(p.Values), accessMemo: map[string][]Access{}, busy: map[string]bool{}, checkMemo: map[string][]Check{}}
+	return &Checks{prog: p, tracer: valueflow.NewTracer(p.Values), accessMemo: map[string][]Access{}, inProgress: map[string]bool{}, checkMemo: map[string][]Check{}}
 }
 
 // Check is a duplicate check: a call whose result selects a branch that returns
@@ -44,70 +41,51 @@ type Check struct {
 	Keyed bool
 }
 
-// IsClaimingInsert reports whether e is an insert whose conflict clause lets only
-// the first of several attempts take effect.
-func IsClaimingInsert(e *ir.Effect) bool {
-	s := e.Statement
-	return s != nil && s.Verb == sqltext.VerbInsert && (s.Conflict == sqltext.ConflictNothing || len(s.ConflictCompared) > 0)
-}
-
-// IsStateTransition reports whether e is an update conditional on the state that it
-// replaces, so that only the first of several attempts takes effect.
-func IsStateTransition(e *ir.Effect) bool {
-	s := e.Statement
-	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
-		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
-			other := c.From == sqltext.FromLiteral && x.From == sqltext.FromLiteral && c.Literal != x.Literal
-			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.ContainsAny(c.Name, "status", "state", "_at", "phase"))
-		})
-	})
-}
-
 // In returns the duplicate checks in f, in block order.
-func (d *Checks) In(f *ir.Func) []Check {
-	if got, ok := d.checkMemo[f.Symbol]; ok {
+func (cs *Checks) In(f *ir.Func) []Check {
+	if got, ok := cs.checkMemo[f.Symbol]; ok {
 		return got
 	}
 	var out []Check
 	for i := range f.Blocks {
 		b := &f.Blocks[i]
 		if len(b.Succs) != 2 || len(b.CallTests) == 0 || slices.Contains(b.Loops, i) {
-			continue // the head of a loop asks for the next round
+			continue // a loop condition is not a check
 		}
-		only := [2]branchOutcome{d.outcomeOf(f, i, 0), d.outcomeOf(f, i, 1)}
+		only := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
 		for _, a := range b.CallTests {
-			if f.Nodes[a.Node] == nil { // facts keep no calls of other packages that do nothing
+			if f.Nodes[a.Node] == nil { // package facts omit calls without effects
 				continue
 			}
-			onTrue, ok := d.skippingSide(f, a, only)
+			onTrue, ok := cs.skippingSide(f, a, only)
 			if !ok {
 				continue
 			}
-			if g, ok := d.checkAt(f, i, a, onTrue); ok {
+			if g, ok := cs.checkAt(f, i, a, onTrue); ok {
 				out = append(out, g)
 			}
 		}
 	}
-	d.checkMemo[f.Symbol] = out
+	cs.checkMemo[f.Symbol] = out
 	return out
 }
 
 // checkAt returns the duplicate check formed by predicate a of block, whose onTrue
 // branch skips the work.
-func (d *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Check, bool) {
+func (cs *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Check, bool) {
 	g := Check{Func: f, Node: f.Nodes[a.Node], Form: a.Kind, Block: block, Skip: 1}
 	if onTrue {
 		g.Skip = 0
 	}
 	writes := false
-	for _, t := range preferDurable(g.Node, d.Accesses(f, g.Node)) {
+	for _, t := range preferDurable(g.Node, cs.Accesses(f, g.Node)) {
 		switch t.Op {
 		case ir.KeyGet:
 			g.Lookups = append(g.Lookups, t)
 		case ir.KeySetIfAbsent, ir.KeyScript:
 			g.Claims = append(g.Claims, t)
 		case ir.KeyDelete:
-			writes = writes || !t.External // a cache drops what has expired
+			writes = writes || !t.External // a cache lookup may evict expired entries
 		default:
 			writes = true
 		}
@@ -119,7 +97,7 @@ func (d *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Che
 	default:
 		return g, false
 	}
-	g.Keyed = d.CallUsesMessage(f, g.Node)
+	g.Keyed = cs.CallUsesMessage(f, g.Node)
 	return g, true
 }
 
@@ -150,8 +128,8 @@ func skipsWhenClaimed(g *Check, onYes bool) bool {
 	switch g.Form {
 	case ir.TestsErrorKind:
 		return onYes || g.Claims[0].Op == ir.KeyScript
-	case ir.TestsPresence: // a helper may hand back what the first delivery has made
-		return !onYes || g.Node.Entry == nil && heuristic.ContainsAny(strings.ToLower(g.Node.Text), "idempot", "dedup", "duplicate")
+	case ir.TestsPresence: // a helper may return the first delivery's result
+		return !onYes || g.Node.Entry == nil && heuristic.StoredResultFunc.Matches(g.Node.Text)
 	case ir.TestsBool:
 		return !onYes || g.Node.KeyAccess == nil || g.Node.KeyAccess.Memory
 	}
@@ -160,36 +138,36 @@ func skipsWhenClaimed(g *Check, onYes bool) bool {
 
 // CallUsesMessage reports whether a key or argument of n satisfies
 // DependsOnMessage.
-func (d *Checks) CallUsesMessage(f *ir.Func, n *ir.Node) bool {
+func (cs *Checks) CallUsesMessage(f *ir.Func, n *ir.Node) bool {
 	if n.KeyAccess != nil && n.KeyAccess.Key != nil {
-		return d.DependsOnMessage(f, n.KeyAccess.Key)
+		return cs.DependsOnMessage(f, n.KeyAccess.Key)
 	}
 	for i, o := range n.ArgLineage {
-		if !(n.Recv && i == 0) && o != nil && d.DependsOnMessage(f, o) {
+		if !(n.Recv && i == 0) && o != nil && cs.DependsOnMessage(f, o) {
 			return true
 		}
 	}
 	return len(n.Effects) > 0 && slices.ContainsFunc(n.Effects[0].Data.Clauses, func(c ir.Clause) bool {
-		return slices.ContainsFunc(c.Params, func(o *ir.Lineage) bool { return d.DependsOnMessage(f, o) })
+		return slices.ContainsFunc(c.Params, func(o *ir.Lineage) bool { return cs.DependsOnMessage(f, o) })
 	})
 }
 
 // DependsOnMessage reports whether o depends on the message or, if no handler
 // reaches f, on the parameters of f.
-func (d *Checks) DependsOnMessage(f *ir.Func, o *ir.Lineage) bool {
+func (cs *Checks) DependsOnMessage(f *ir.Func, o *ir.Lineage) bool {
 	if o == nil {
 		return false
 	}
-	if d.prog.Handlers.Reaches(f.Symbol) {
-		return d.prov.Of(f, o).Has(ir.FromMessage)
+	if cs.prog.Handlers.Reaches(f.Symbol) {
+		return cs.tracer.Of(f, o).Has(ir.FromMessage)
 	}
-	return dependsOnParams(f, o, 4)
+	return cs.dependsOnParams(f, o, limit.KeyDerivationDepth.Max())
 }
 
 // dependsOnParams reports whether o depends on a parameter or captured variable of
 // f.
-func dependsOnParams(f *ir.Func, o *ir.Lineage, depth int) bool {
-	if o == nil || depth == 0 {
+func (cs *Checks) dependsOnParams(f *ir.Func, o *ir.Lineage, depth int) bool {
+	if o == nil || cs.prog.IR.Limits.Exhausted(limit.KeyDerivationDepth, depth, f.Symbol) {
 		return false
 	}
 	return slices.ContainsFunc(o.Refs, func(r ir.LineageRef) bool {
@@ -197,7 +175,7 @@ func dependsOnParams(f *ir.Func, o *ir.Lineage, depth int) bool {
 		case ir.RefParam, ir.RefFree:
 			return true
 		case ir.RefCall:
-			return f.Nodes[r.Index] != nil && slices.ContainsFunc(f.Nodes[r.Index].ArgLineage, func(x *ir.Lineage) bool { return dependsOnParams(f, x, depth-1) })
+			return f.Nodes[r.Index] != nil && slices.ContainsFunc(f.Nodes[r.Index].ArgLineage, func(x *ir.Lineage) bool { return cs.dependsOnParams(f, x, depth-1) })
 		}
 		return false
 	})
@@ -215,26 +193,26 @@ type branchOutcome struct {
 // skippingSide returns the side of a branch that skips the work: it has no effect
 // on any path, while the other side has one. After a claim, one effect-free path
 // suffices if the other side has none.
-func (d *Checks) skippingSide(f *ir.Func, a ir.CallTest, on [2]branchOutcome) (onTrue, ok bool) {
+func (cs *Checks) skippingSide(f *ir.Func, a ir.CallTest, on [2]branchOutcome) (onTrue, ok bool) {
 	leaves := [2]bool{on[0].skips && !on[0].hasEffect, on[1].skips && !on[1].hasEffect}
 	if leaves[0] != leaves[1] {
 		other := on[1]
 		if leaves[1] {
 			other = on[0]
 		}
-		return leaves[0], other.hasEffect || a.Kind == ir.TestsErrorKind && d.effectFollows(f, a.Node)
+		return leaves[0], other.hasEffect || a.Kind == ir.TestsErrorKind && cs.effectFollows(f, a.Node)
 	}
 	if on[0].skips != on[1].skips && on[0].hasEffect && on[1].hasEffect {
-		return on[0].skips, slices.ContainsFunc(d.Accesses(f, f.Nodes[a.Node]), func(t Access) bool { return t.Op == ir.KeySetIfAbsent || t.Op == ir.KeyScript })
+		return on[0].skips, slices.ContainsFunc(cs.Accesses(f, f.Nodes[a.Node]), func(t Access) bool { return t.Op == ir.KeySetIfAbsent || t.Op == ir.KeyScript })
 	}
 	return false, false
 }
 
 // outcomeOf summarizes the paths from successor succ of block from.
-func (d *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
+func (cs *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
 	known := cfg.OutcomesOnEdge(f, from, succ)
-	succeeds := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && !d.returnsError(f, n, known) }
-	hasEffect := func(b int) bool { return cfg.HasNode(f, b, func(n *ir.Node) bool { return !d.isReadOnly(f, n) }) }
+	succeeds := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && !cs.returnsError(f, n, known) }
+	hasEffect := func(b int) bool { return cfg.HasNode(f, b, func(n *ir.Node) bool { return !cs.isReadOnly(f, n) }) }
 	next := func(b int) []int {
 		if cfg.InLoop(f, from, b) || hasEffect(b) {
 			return nil
@@ -257,7 +235,7 @@ func (d *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
 
 // returnsError reports whether ret certainly returns an error, either one in known
 // or the result of a function that always fails.
-func (d *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bool {
+func (cs *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bool {
 	k := ret.Err.Key
 	if ret.Err.Const == ir.Yes || k.Kind != 0 && known[k] == ir.Yes {
 		return true
@@ -265,7 +243,7 @@ func (d *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outc
 	if k.Kind != 'c' || k.Bool || f.Nodes[k.Index] == nil {
 		return false
 	}
-	g := d.prog.IR.Funcs[f.Nodes[k.Index].Static]
+	g := cs.prog.IR.Funcs[f.Nodes[k.Index].Static]
 	if g == nil || g.ErrResult < 0 {
 		return false
 	}
@@ -277,21 +255,15 @@ func (d *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outc
 	return true
 }
 
-// HasEffectfulCallee reports whether a resolved callee of n may have a durable
-// effect.
-func (d *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
-	return d.prog.Summary.AnyReaches(d.prog.Calls.PossibleCallees(f, n), ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal)
-}
-
 // effectFollows reports whether an effect is reachable from a success branch of the
 // given call.
-func (d *Checks) effectFollows(f *ir.Func, node int) bool {
+func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
 	for i := range f.Blocks {
 		c := f.Blocks[i].Cond
 		if c == nil || c.Key.Kind != 'c' || c.Key.Index != node || len(f.Blocks[i].Succs) != 2 {
 			continue
 		}
-		if c.OnTrue == ir.No && d.outcomeOf(f, i, 0).hasEffect || c.OnFalse == ir.No && d.outcomeOf(f, i, 1).hasEffect {
+		if c.OnTrue == ir.No && cs.outcomeOf(f, i, 0).hasEffect || c.OnFalse == ir.No && cs.outcomeOf(f, i, 1).hasEffect {
 			return true
 		}
 	}
@@ -301,11 +273,11 @@ func (d *Checks) effectFollows(f *ir.Func, node int) bool {
 // HandlesTerminalError reports whether n lies on the branch for a specific error of
 // a call whose success leads to further effects. Such an error, like a duplicate
 // key, ends the work deliberately.
-func (d *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
+func (cs *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
 	for at := f.BlockOf(n); at >= 0 && len(f.Blocks[at].Preds) == 1; {
 		from := f.Blocks[at].Preds[0]
 		for _, a := range f.Blocks[from].CallTests {
-			if a.Kind == ir.TestsErrorKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.OnTrue)] == at && d.HasEffectAfter(f, f.Nodes[a.Node]) {
+			if a.Kind == ir.TestsErrorKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.OnTrue)] == at && cs.HasEffectAfter(f, f.Nodes[a.Node]) {
 				return true
 			}
 		}
@@ -318,10 +290,10 @@ func (d *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
 
 // HasEffectAfter reports whether an effect follows when n, or a method called on
 // its result, returns no error.
-func (d *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
+func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 	for i := range f.Blocks {
 		for _, a := range f.Blocks[i].CallTests {
-			if (a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)) && a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2 && d.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
+			if (a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)) && a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2 && cs.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
 				return true
 			}
 		}
@@ -329,50 +301,8 @@ func (d *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 	return false
 }
 
-// isReadOnly reports whether n has no durable effect. It may still read, log,
-// acknowledge or respond.
-func (d *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
-	if n.Kind > ir.NodeDefer || n.KeyAccess != nil {
-		return n.Kind != ir.NodeSend
-	}
-	for i := range n.Effects {
-		switch n.Effects[i].Kind {
-		case catalog.Write:
-			if !lower.IsExpendable(&n.Effects[i]) {
-				return false
-			}
-		case catalog.Publish, catalog.OutboxWrite, catalog.Begin, catalog.RunInTx:
-			return false
-		case catalog.SideEffect:
-			if n.HTTPMethod != "GET" {
-				return false
-			}
-		}
-	}
-	if d.HasEffectfulCallee(f, n) || CallsNext(n) {
-		return false
-	}
-	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.EffectfulMethod.Matches(n.Method)
-}
-
-// CallsNext reports whether n calls the next HTTP handler or a supplied function
-// that returns an error.
-func CallsNext(n *ir.Node) bool {
-	switch {
-	case n.Static == "(*github.com/gin-gonic/gin.Context).Next", n.Iface == "net/http.Handler" && n.Method == "ServeHTTP":
-		return true
-	}
-	return n.CallsFuncValue() && n.ErrResult
-}
-
-// CallsWrappedHandler reports whether n passes control to a wrapped handler, as
-// middleware does.
-func CallsWrappedHandler(n *ir.Node) bool {
-	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.HandlerMethod.Matches(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
-}
-
 // TestsErrorKind reports whether f tests the error of n for a specific kind.
-func (d *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
+func (cs *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return slices.ContainsFunc(b.CallTests, func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
 	})

@@ -1,0 +1,66 @@
+package heuristic
+
+import "strings"
+
+// This file holds the rules about guards, callbacks and goroutines.
+
+// TransitionColumn recognizes a state that a conditional update advances.
+var TransitionColumn = define(Rule{
+	ID: "transition-column", Subject: Column, Label: "a state that a conditional update advances",
+	match:    patterns{substring("status state _at phase")},
+	examples: "status sent_at", counterexamples: "owner",
+})
+
+// ReferenceColumn recognizes a reference to a row.
+var ReferenceColumn = define(Rule{
+	ID: "reference-column", Subject: Column, Label: "a reference to a row",
+	fold:     NormalizeColumn,
+	match:    patterns{suffix("id")},
+	examples: "_id OrderID", counterexamples: "status",
+})
+
+// PrimaryKeyColumn recognizes a primary key.
+var PrimaryKeyColumn = define(Rule{
+	ID: "primary-key-column", Subject: Column, Label: "a primary key",
+	fold:     NormalizeColumn,
+	match:    patterns{exact("id")},
+	examples: "_id ID", counterexamples: "order_id",
+})
+
+// StoredResultFunc recognizes a claim that returns the result of the first delivery.
+var StoredResultFunc = define(Rule{
+	ID: "stored-result-func", Subject: Function, Label: "a claim that returns the result of the first delivery",
+	fold:     strings.ToLower,
+	match:    patterns{substring("idempot dedup duplicate")},
+	examples: "idempotency.Begin", counterexamples: "orders.Insert",
+})
+
+// WorkerPoolCall recognizes a call that passes work to a pool of goroutines.
+var WorkerPoolCall = define(Rule{
+	ID: "worker-pool-call", Subject: Function, Label: "a call that passes work to a pool of goroutines",
+	match:    patterns{suffix(".Go .Submit")},
+	examples: "group.Go pool.Submit", counterexamples: "form.SubmitAll",
+})
+
+// GoroutineCall recognizes a call that runs its argument in a new goroutine.
+var GoroutineCall = define(Rule{
+	ID: "goroutine-call", Subject: Function, Label: "a call that runs its argument in a new goroutine",
+	match:    patterns{suffix(".Go .TryGo"), exact("time.AfterFunc")},
+	examples: "group.TryGo time.AfterFunc", counterexamples: "retry.Do",
+})
+
+// WaitCall recognizes a call that waits for goroutines.
+var WaitCall = define(Rule{
+	ID: "wait-call", Subject: Function, Label: "a call that waits for goroutines",
+	match:    patterns{suffix(".Wait")},
+	examples: "wg.Wait", counterexamples: "db.WaitReady",
+})
+
+// CallbackRunner recognizes a function that runs its callback instead of storing it.
+var CallbackRunner = define(Rule{
+	ID: "callback-runner", Subject: Function, Label: "a function that runs its callback instead of storing it",
+	fold: unqualified,
+	match: patterns{prefix(`Do Go Retry Run Submit Each ForEach Map Once Exec With Wrap In Try Execute Call
+		Invoke Trace Measure Walk Range Poll Wait`)},
+	examples: "retry.Do WithLock", counterexamples: "router.Post",
+})
