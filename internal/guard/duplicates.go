@@ -80,7 +80,7 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
 	if branch := fd.storedStateBranch(&upper, g, at, q.changes); branch != nil {
 		code := verdict.StoredStateCheck
-		if !upper.Sources(branch.From).Has(ir.FromStored) {
+		if !upper.Sources(branch.From).Has(ir.FromStored) || q.changes != nil && q.changes.truncated {
 			code = verdict.PossibleGuard
 		}
 		if why := code.With("in " + l.Func.Name); fd.accepts(why) {

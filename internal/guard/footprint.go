@@ -61,6 +61,8 @@ type footprint struct {
 	read, written map[string]bool
 	// unknown reports whether some accesses could not be attributed to a table.
 	unknown bool
+	// truncated reports whether a limit was reached, so that any column may change.
+	truncated bool
 	// readsOwnWrites reports whether some table may be both read and written.
 	readsOwnWrites bool
 	// columns maps each assigned column to its tables. The key "" stands for unknown
@@ -76,7 +78,7 @@ func (t *footprint) add(f *ir.Func, depth int) {
 	}
 	t.seen[f.Symbol] = true
 	if log := t.finder.prog.IR.Limits; log.Exhausted(limit.FootprintDepth, depth, t.handler) || log.Exceeds(limit.FootprintFuncs, len(t.seen), t.handler) {
-		t.unknown = true
+		t.unknown, t.truncated = true, true
 		t.set("", "")
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // A consumer is a program with one call chain from a receive loop to a write.
@@ -146,5 +147,12 @@ func TestClaimDepthIsRecorded(t *testing.T) {
 		if found == cutOff || recorded != cutOff {
 			t.Errorf("depth %d: guard found = %t, limit recorded = %t", depth, found, recorded)
 		}
+	}
+}
+
+func TestTruncatedFootprintProvesNoGuard(t *testing.T) {
+	c := newConsumer(t, `step1(id);`+skipIf("region", `v == "eu"`), credit, nest(limit.FootprintDepth.Max(), `db.Exec("DELETE FROM carts")`))
+	if got := c.finder.DuplicateGuard(c.chain); got.Code != verdict.PossibleGuard {
+		t.Errorf("got %v, want %v", got, verdict.PossibleGuard)
 	}
 }
