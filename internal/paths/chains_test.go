@@ -1,0 +1,61 @@
+package paths_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+func TestChainsResolveSQLInContext(t *testing.T) {
+	p := enginetest.Build(t, `
+func Run() {
+	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for m := range msgs {
+		purge(3)
+		exec("DELETE FROM orders")
+		m.Ack(false)
+	}
+}
+func purge(n int) { if n > 0 { purge(n - 1) }; exec("DELETE FROM carts") }
+func Admin() { exec("DELETE FROM users") }
+func exec(query string) { db.Exec(query) }`)
+	call := p.Call("p.exec", "Exec")
+	check := func(chains []paths.Chain, want ...string) {
+		t.Helper()
+		var got []string
+		for _, chain := range chains {
+			var funcs []string
+			for _, frame := range chain.Path {
+				funcs = append(funcs, frame.Func.Name)
+			}
+			effects, _ := chain.Effects(&call.Node.Effects[0])
+			for _, e := range effects {
+				got = append(got, fmt.Sprintf("%v %s", funcs, e.Table))
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("got chains %q, want %q", got, want)
+		}
+	}
+	finder := paths.NewChains(p.Program)
+	chains := finder.To(call.Func, call.Node)
+	check(chains, "[Run exec] orders", "[Run purge exec] carts")
+	check(finder.NonHandlerChains(&chains[0], 1), "[Admin exec] users")
+}
+
+func TestSameService(t *testing.T) {
+	for other, want := range map[string]bool{
+		"m/orders/internal/db":  true,
+		"m/internal/shared":     true,
+		"m/pkg/log":             true,
+		"m/billing/internal/db": false,
+		"m/orders2/internal/db": false,
+	} {
+		if got := paths.SameService("m/orders/internal/app", other); got != want {
+			t.Errorf("%s: got %t, want %t", other, got, want)
+		}
+	}
+}

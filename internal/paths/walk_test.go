@@ -1,0 +1,110 @@
+package paths_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+const helpers = `
+func save() error { _, err := db.Exec("DELETE FROM orders"); return err }
+func saveIn(tx *sql.Tx) error { _, err := tx.Exec("DELETE FROM orders"); return err }
+func send() error { return ch.Publish("", "k", false, false, amqp.Publishing{}) }
+func run(fn func() error) error { return fn() }
+`
+
+const stored paths.Bits = 1
+
+// dualWrite pairs a durable write with a later publish.
+type dualWrite paths.Options
+
+func (r dualWrite) Options() paths.Options { return paths.Options(r) }
+
+func (dualWrite) Handle(p *paths.Path, ev paths.Event) {
+	switch {
+	case ev.Kind == paths.Committed:
+		p.Move(ev.Tx, stored, stored)
+	case ev.Kind != paths.Applied:
+	case ev.Effect.Kind == catalog.Publish:
+		p.Pair("dual-write", -1, stored, false)
+	case ev.Tx >= 0:
+		p.SetTx(ev.Tx, stored)
+	default:
+		p.Set(stored)
+	}
+}
+
+func TestWalk(t *testing.T) {
+	for _, test := range []struct {
+		name, body string
+		opts       paths.Options
+		want       string // the two calls in f, or "" for no candidate
+	}{
+		{name: "sequence", body: `save(); send()`, want: "save send"},
+		{name: "reverse order", body: `send(); save()`},
+		{name: "exclusive branches", body: `if n > 0 { save() } else { send() }`},
+		{name: "success branch", body: `if save() == nil { send() }`, want: "save send"},
+		{name: "error branch", body: `if save() != nil { send() }`},
+		{name: "commit", body: `tx, _ := db.Begin(); saveIn(tx); tx.Commit(); send()`, want: "saveIn send"},
+		{name: "rollback", body: `tx, _ := db.Begin(); saveIn(tx); tx.Rollback(); send()`},
+		{name: "other transaction", body: `a, _ := db.Begin(); b, _ := db.Begin(); saveIn(a); b.Commit(); send()`},
+		{name: "defer", body: `defer send(); save()`, want: "save send"},
+		{name: "callback", body: `run(save); send()`, want: "run send"},
+		{name: "callbacks are context-sensitive", body: `run(send); run(save)`},
+		{name: "goroutine inherits", body: `save(); go send()`, want: "save send"},
+		{name: "goroutine is detached", body: `go save(); send()`},
+		{name: "recursion", body: `if n > 0 { f(n - 1); return }; save(); send()`, want: "save send"},
+		{name: "separate iterations", body: `for i := 0; i < n; i++ { send(); save() }`},
+		{name: "after a loop", body: `for i := 0; i < n; i++ { save() }; send()`, want: "save send"},
+		{name: "PerIteration", body: `for i := 0; i < n; i++ { save() }; send()`, opts: paths.Options{PerIteration: stored}},
+		{name: "first witness", body: `save(); if run(save) != nil { return }; send()`, want: "save send"},
+		{name: "LatestWitness", body: `save(); if run(save) != nil { return }; send()`, opts: paths.Options{LatestWitness: stored}, want: "run send"},
+		{name: "NotInherited", body: `save(); send()`, opts: paths.Options{NotInherited: stored}},
+		{name: "Ignore", body: `save(); send()`, opts: paths.Options{Ignore: func(f *ir.Func) bool { return f.Name == "save" }}},
+		{name: "Private", body: `save(); send()`, opts: paths.Options{Private: func(*ir.Func, paths.Bits, bool) paths.Bits { return stored }}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			p := enginetest.Build(t, helpers+`func f(n int) {`+test.body+`}`)
+			got := ""
+			for _, c := range paths.NewWalker(p.Program, dualWrite(test.opts)).WalkAll() {
+				got += c.First.Node().Text + " " + c.Second.Node().Text
+			}
+			if got != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+type eventLog struct {
+	opts  paths.Options
+	kinds []paths.EventKind
+}
+
+func (l *eventLog) Options() paths.Options               { return l.opts }
+func (l *eventLog) Handle(_ *paths.Path, ev paths.Event) { l.kinds = append(l.kinds, ev.Kind) }
+
+func TestOptionalEvents(t *testing.T) {
+	p := enginetest.Build(t, `
+func idle() {}
+func f(done chan int) { db.Exec("DELETE FROM orders"); go idle(); <-done }`)
+	for name, test := range map[string]struct {
+		opts paths.Options
+		want []paths.EventKind
+	}{
+		"default":  {paths.Options{}, []paths.EventKind{paths.Applied}},
+		"Control":  {paths.Options{Control: true}, []paths.EventKind{paths.Entered, paths.Applied, paths.Returned}},
+		"Handoffs": {paths.Options{Handoffs: true}, []paths.EventKind{paths.Applied, paths.Spawned, paths.Waited}},
+		"Watch":    {paths.Options{Watch: p.Func("p.f")}, []paths.EventKind{paths.BeforeCall, paths.Applied, paths.AfterCall}},
+	} {
+		log := &eventLog{opts: test.opts}
+		paths.NewWalker(p.Program, log).WalkFunc("p.f")
+		if !slices.Equal(log.kinds, test.want) {
+			t.Errorf("%s: got events %v, want %v", name, log.kinds, test.want)
+		}
+	}
+}
