@@ -9,6 +9,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -72,28 +73,31 @@ func (a account) run(t *testing.T, env []string, program string, args ...string)
 	}
 }
 
-// serve starts a program that is ready once it listens at a port.
-func (a account) serve(t *testing.T, port int, env []string, program string, args ...string) {
+// serve starts a program and waits until it listens on port. The program is killed
+// by the returned function or when the test ends.
+func (a account) serve(t *testing.T, port int, env []string, program string, args ...string) (kill func()) {
 	t.Helper()
 	cmd, log := a.command(t, env, program, args...)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
+	kill = sync.OnceFunc(func() {
 		if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL); err != nil {
 			t.Error(err)
 		}
 		_ = cmd.Wait() // it was killed
 	})
-	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+	t.Cleanup(kill)
+	for end := time.Now().Add(3 * time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		conn, err := net.Dial("tcp", address(port))
 		if err == nil {
 			conn.Close()
-			return
+			return kill
 		}
 	}
 	text, _ := os.ReadFile(log)
 	t.Fatalf("%s does not start\n%s", filepath.Base(program), text)
+	return nil
 }
 
 func address(port int) string {
