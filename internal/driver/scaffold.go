@@ -58,6 +58,8 @@ func runScaffold(_ context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
+	upgrade := o.spec.UpgradeSteps(target.Dir)
+	fmt.Fprint(env.Stderr, upgrade)
 	if o.dryRun {
 		there, err := scaffold.Existing(target.Dir, files)
 		if err != nil {
@@ -70,7 +72,9 @@ func runScaffold(_ context.Context, env Env, args []string) (int, error) {
 		return exitFailed, o.shorten(err)
 	}
 	o.print(env.Stdout, files, nil)
-	fmt.Fprint(env.Stderr, o.spec.Next(target, o.rel(target.Dir)))
+	if upgrade == "" {
+		fmt.Fprint(env.Stderr, o.spec.Next(target, o.rel(target.Dir)))
+	}
 	return exitClean, nil
 }
 

@@ -31,40 +31,35 @@ func Render(s Spec) ([]File, error) {
 		return nil, err
 	}
 	var files []File
-	for _, source := range sources(s) {
+	for _, name := range fileNames(s) {
 		var buf bytes.Buffer
 		// Templates are known by their base name.
-		if err := set.ExecuteTemplate(&buf, source.template, view{s}); err != nil {
+		if err := set.ExecuteTemplate(&buf, name+".tmpl", view{s}); err != nil {
 			return nil, err
 		}
 		data := bytes.TrimLeft(buf.Bytes(), "\n")
-		if path.Ext(source.name) == ".go" {
+		if path.Ext(name) == ".go" {
 			if data, err = format.Source(data); err != nil {
-				return nil, fmt.Errorf("%s: %w", source.name, err)
+				return nil, fmt.Errorf("%s: %w", name, err)
 			}
 		}
-		files = append(files, File{Name: source.name, Data: data})
+		files = append(files, File{Name: name, Data: data})
 	}
 	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
 	return files, nil
 }
 
-// source is a file and the template it is made from.
-type source struct{ name, template string }
-
-func sources(s Spec) []source {
+// fileNames returns the files of the package. Each has a template of the same name.
+func fileNames(s Spec) []string {
 	names := []string{s.Kind + ".up.sql", s.Kind + ".down.sql", s.Kind + ".go", s.Kind + "_test.go", "db_test.go"}
 	if s.Kind == "outbox" {
-		names = append(names, "relay.go", "lanes.go", "relay_test.go", "publisher_"+s.Broker+".go", "publisher_"+s.Broker+"_test.go")
+		names = append(names, "relay.go", "lanes.go", "store.go", "parked.go", "relay_test.go", "failure_test.go",
+			"publisher_"+s.Broker+".go", "publisher_"+s.Broker+"_test.go")
 	}
-	var all []source
-	for _, name := range names {
-		all = append(all, source{name, name + ".tmpl"})
+	if s.hasUpgrade() {
+		names = append(names, s.Kind+".upgrade.sql")
 	}
-	if s.Kind == "outbox" {
-		all = append(all, source{"store.go", "store_" + s.DB + ".go.tmpl"})
-	}
-	return all
+	return names
 }
 
 // view is what templates ask about a spec.
@@ -97,6 +92,40 @@ func (v view) Tx() string {
 	return map[string]string{
 		"sql": "*sql.Tx", "pgx": "pgx.Tx", "sqlx": "*sqlx.Tx", "gorm": "*gorm.DB", "bun": "bun.Tx",
 	}[v.Driver]
+}
+
+// TxImport is the quoted import path of the type Tx, or "" for database/sql.
+func (v view) TxImport() string {
+	return map[string]string{
+		"pgx": `"github.com/jackc/pgx/v5"`, "sqlx": `"github.com/jmoiron/sqlx"`, "gorm": `"gorm.io/gorm"`, "bun": `"github.com/uptrace/bun"`,
+	}[v.Driver]
+}
+
+// Batch is the type on which the relay runs the statements of one batch.
+func (v view) Batch() string {
+	switch {
+	case v.PGX():
+		return "pgx.Tx"
+	case v.SQLite():
+		return "*sql.DB"
+	}
+	return "*sql.Tx"
+}
+
+// Ctx is the suffix of the Exec and Query methods that take a context.
+func (v view) Ctx() string {
+	if v.PGX() {
+		return ""
+	}
+	return "Context"
+}
+
+// Param is the nth placeholder of a statement that bypasses any ORM.
+func (v view) Param(n int) string {
+	if v.Postgres() {
+		return "$" + strconv.Itoa(n)
+	}
+	return "?"
 }
 
 // Pool is the type of what the relay works on. Drivers above database/sql have the

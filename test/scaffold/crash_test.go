@@ -136,11 +136,7 @@ func newCrash(t *testing.T) *crash {
 // program builds one of the programs in testdata, which use what was written.
 func program(t *testing.T, dir, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", name+".go.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, filepath.Join(dir, name, "main.go"), string(text))
+	install(t, filepath.Join(dir, name), name+".go")
 	file := filepath.Join(dir, "bin-"+name)
 	run(t, dir, nil, "go", "build", "-o", file, "./"+name)
 	return file
@@ -245,33 +241,14 @@ func (c *crash) check(t *testing.T, perKey int) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, seen := 0, map[string]int{}
+	var payloads []string
 	for ; c.next <= info.State.LastSeq; c.next++ {
 		msg, err := c.stream.GetMsg(context.Background(), c.next)
 		if err != nil {
 			t.Fatal(err)
 		}
-		key := strings.TrimPrefix(msg.Subject, "events.")
-		n, err := strconv.Atoi(string(msg.Data))
-		if err != nil {
-			t.Fatal(err)
-		}
-		switch {
-		case n == seen[key]:
-			seen[key]++
-		case n < seen[key]:
-			again++
-		default:
-			t.Fatalf("key %s: %d was published before %d", key, n, seen[key])
-		}
+		payloads = append(payloads, strings.TrimPrefix(msg.Subject, "events.")+" "+string(msg.Data))
 	}
-	for key, n := range seen {
-		if n != perKey {
-			t.Errorf("key %s: %d of %d messages", key, n, perKey)
-		}
-	}
-	if len(seen) != keys {
-		t.Errorf("%d of %d keys", len(seen), keys)
-	}
-	return again
+	checkSequences(t, payloads, perKey)
+	return len(payloads) - keys*perKey
 }

@@ -60,13 +60,19 @@ func TestWritten(t *testing.T) {
 		}
 	})
 	t.Run("vet", func(t *testing.T) { run(t, dir, nil, "go", "vet", "./...") })
-	t.Run("deliverylint", func(t *testing.T) { run(t, dir, nil, tool, "./...") })
+	t.Run("deliverylint", func(t *testing.T) {
+		install(t, filepath.Join(dir, "handlers"), "handlers.go")
+		run(t, dir, nil, tool, "./...")
+	})
 	t.Run("staticcheck", func(t *testing.T) {
 		run(t, dir, nil, "go", "run", staticcheck, "./postgres/...", "./mysql/...")
 		// It takes a minute to read a SQLite in Go, which the tests import.
 		run(t, dir, nil, "go", "run", staticcheck, "-tests=false", "./sqlite/...")
 	})
-	t.Run("tests", func(t *testing.T) { t.Log(run(t, dir, services(t), "go", "test", "./...")) })
+	t.Run("tests", func(t *testing.T) {
+		install(t, filepath.Join(dir, "clients"), "clients_test.go")
+		t.Log(run(t, dir, services(t), "go", "test", "./..."))
+	})
 }
 
 var (

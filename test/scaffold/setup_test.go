@@ -4,6 +4,7 @@
 package scaffold_test
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -49,9 +50,36 @@ func write(t *testing.T, name, text string) {
 	}
 }
 
+var prebuilt = flag.String("tool", "", "test this deliverylint binary instead of building one")
+
+// install copies the Go file testdata/<name>.txt into dir and applies the replacements,
+// which are pairs of old and new text.
+func install(t *testing.T, dir, name string, replacements ...string) {
+	t.Helper()
+	text := read(t, filepath.Join("testdata", name+".txt"))
+	write(t, filepath.Join(dir, filepath.Base(name)), strings.NewReplacer(replacements...).Replace(text))
+}
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	data, err := os.ReadFile(name)
+	must(t, err)
+	return string(data)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // build builds the command of the repository that this module lies in.
 func build(t *testing.T) string {
 	t.Helper()
+	if *prebuilt != "" {
+		return *prebuilt
+	}
 	tool := filepath.Join(t.TempDir(), "deliverylint")
 	run(t, "../..", nil, "go", "build", "-o", tool, "./cmd/deliverylint")
 	return tool
@@ -83,7 +111,12 @@ func services(t *testing.T) []string {
 // jetStream starts a server in this process that stores on disk.
 func jetStream(t *testing.T) string {
 	t.Helper()
-	s, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, NoLog: true})
+	return startJetStream(t, server.RANDOM_PORT, t.TempDir()).ClientURL()
+}
+
+func startJetStream(t *testing.T, port int, dir string) *server.Server {
+	t.Helper()
+	s, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: port, JetStream: true, StoreDir: dir, NoSigs: true, NoLog: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +128,7 @@ func jetStream(t *testing.T) string {
 	if !s.ReadyForConnections(20 * time.Second) {
 		t.Fatal("the NATS server does not start")
 	}
-	return s.ClientURL()
+	return s
 }
 
 func kafka(t *testing.T) string {

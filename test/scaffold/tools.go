@@ -4,6 +4,9 @@
 package tools
 
 import (
+	_ "github.com/IBM/sarama"
+	_ "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
+	_ "github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka"
 	_ "github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	_ "github.com/glebarez/sqlite"
 	_ "github.com/go-sql-driver/mysql"
@@ -15,6 +18,7 @@ import (
 	_ "github.com/rabbitmq/amqp091-go"
 	_ "github.com/twmb/franz-go/pkg/kfake"
 	_ "github.com/twmb/franz-go/pkg/kgo"
+	_ "github.com/twmb/franz-go/pkg/kmsg"
 	_ "github.com/uptrace/bun/dialect/pgdialect"
 	_ "github.com/uptrace/bun/dialect/sqlitedialect"
 	_ "gorm.io/driver/mysql"

@@ -1,19 +1,18 @@
-// Package inbox keeps a message that is delivered twice from being applied
-// twice. The record that it was handled is written in the transaction of what it
-// does:
+// Package inbox prevents a redelivered message from being applied twice. It
+// records the message in the same transaction as the message's effect:
 //
 //	first, err := inbox.Once(ctx, tx, "billing", messageID)
 //	if err != nil {
-//		return err // roll back; the message comes again
+//		return err // roll back; the broker redelivers
 //	}
 //	if !first {
-//		return nil // applied before: ack it
+//		return nil // a duplicate: acknowledge it
 //	}
-//	// apply the message in tx, commit, then ack
+//	// apply the message in tx, commit, then acknowledge
 //
-// What no transaction covers (mails, calls to other services) needs an idempotency
-// key of its own. Messages that come late are not found here: compare their version
-// or time with the state's.
+// Effects outside the transaction, such as mail or calls to other services, need
+// their own idempotency key. The inbox does not detect out-of-order messages:
+// compare their version or time with the stored one.
 package inbox
 
 import (
@@ -25,15 +24,14 @@ import (
 	"time"
 )
 
-// The insert waits for a transaction that has inserted the same record and is not
-// yet over.
+// The insert waits for any open transaction that has inserted the same record.
 const insertRecord = `INSERT INTO inbox (consumer, message_id) VALUES ($1, $2) ON CONFLICT DO NOTHING`
 
-// Once records in tx that consumer has handled the message, and tells whether this
-// is the first time. If tx rolls back, so does the record. The name of the consumer
-// keeps those apart that each have to handle the message.
+// Once records in tx that consumer has handled the message, and reports whether
+// this is the first time. If tx rolls back, so does the record.
 //
-// messageID has to come with the message and be the same in each delivery.
+// Each handler of a message needs its own consumer name. messageID must be the same
+// in every delivery of the message.
 func Once(ctx context.Context, tx *sql.Tx, consumer, messageID string) (first bool, err error) {
 	if consumer == "" || messageID == "" {
 		return false, errors.New("inbox: no consumer or no message ID")
@@ -49,29 +47,28 @@ func Once(ctx context.Context, tx *sql.Tx, consumer, messageID string) (first bo
 	return n == 1, nil
 }
 
-// DefaultWindow is how long records are kept. It has to be longer than the time in
-// which a message can come again: a record that is gone too early lets it in.
-// JetStream: the stream's MaxAge, for a consumer that is made anew. Set one: without
-// it the stream keeps messages for ever, and no window is long enough.
+// DefaultWindow is how long records are kept. It must exceed the time during which
+// a message can be redelivered, or a late duplicate is applied again.
+// For JetStream that is the stream's MaxAge, since a consumer can be recreated.
+// Without a MaxAge no window is long enough.
 const DefaultWindow = 8 * 24 * time.Hour
 
 const deleteOld = `
 DELETE FROM inbox WHERE ctid IN (
   SELECT ctid FROM inbox WHERE processed_at < now() - $1 * interval '1 second' LIMIT $2)`
 
-// Prune deletes records that are older than the window, a piece at a time. It
-// refuses to delete all of them.
+// Prune deletes the records older than window, in chunks. The window must be positive.
 func Prune(ctx context.Context, db *sql.DB, window time.Duration) error {
 	if window <= 0 {
-		return errors.New("inbox: the window has to be as long as a message can come again")
+		return errors.New("inbox: the window must be positive")
 	}
-	const piece = 1000
+	const chunk = 1000
 	for {
-		res, err := db.ExecContext(ctx, deleteOld, window.Seconds(), piece)
+		res, err := db.ExecContext(ctx, deleteOld, window.Seconds(), chunk)
 		if err != nil {
 			return fmt.Errorf("inbox: pruning: %w", err)
 		}
-		if n, err := res.RowsAffected(); err != nil || n < piece {
+		if n, err := res.RowsAffected(); err != nil || n < chunk {
 			return err
 		}
 	}

@@ -1,70 +1,128 @@
-// Package outbox keeps events from being lost: Enqueue stores an event in the
-// transaction of the change it tells of, and a Relay publishes what is stored.
+// Package outbox implements a transactional outbox. Enqueue stores a message in
+// the transaction of the change it describes, so both commit or neither does. A
+// Relay then publishes the stored messages.
 //
-// A database and a broker can't commit together. With the event in a row beside
-// the change there is nothing between them: both are there, or neither. The relay
-// may publish a row twice (it is killed after the broker has the message and
-// before the row is marked), so consumers have to know a Message.ID again.
+// Delivery is at least once: a relay that dies after publishing a row and before
+// marking it publishes it again. Consumers must deduplicate by Message.ID.
 //
-// Messages with one AggregateType and AggregateID are published in the order in
-// which their rows were inserted. Transactions that change the same aggregate row
-// before they call Enqueue insert in the order in which they commit; those that
-// call Enqueue first do not.
+// Messages with the same AggregateType and AggregateID, their ordering key, are
+// published in insertion order. That is also commit order if each transaction
+// updates the aggregate's row before it calls Enqueue.
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"database/sql"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
 )
 
-// Message is an event on its way to the broker.
+// A Message is an event to publish. It needs either a Topic, or an AggregateType,
+// an AggregateID and a Type.
 type Message struct {
-	// ID tells a message from every other; a message that is published twice has
-	// the same one. Enqueue makes one if it is empty. It is a UUID.
+	// ID is the same in every delivery of the message. Enqueue generates one if it
+	// is empty. It must be a UUID.
 	ID string
-	// AggregateType names what the event is about ("order"); the topic is made
-	// of it.
+	// AggregateType is the kind of entity, such as "order". It defaults to Topic.
 	AggregateType string
-	// AggregateID is the key: the messages of a key stay in order.
+	// AggregateID identifies the entity. With a Topic it defaults to Key, so the
+	// messages of a topic that have neither are published one at a time.
 	AggregateID string
-	// Type names what happened ("OrderPaid").
-	Type    string
+	// Type is the kind of event, such as "OrderPaid".
+	Type string
+	// Payload is the body. With a Topic, nil stays nil: a tombstone in Kafka.
 	Payload []byte
+
+	// Topic is the topic, subject or routing key. If it is empty, the publisher
+	// derives one from AggregateType and also sends AggregateID and Type.
+	Topic string
+	// Key is the partition key, for brokers that have one.
+	Key []byte
+	// Headers are sent with the message.
+	Headers []Header
 }
 
-const insertMessage = `INSERT INTO outbox (id, aggregatetype, aggregateid, type, payload) VALUES ($1, $2, $3, $4, $5)`
+// A Header is a message header. Key must be valid UTF-8 and may be repeated.
+type Header struct {
+	Key   string `json:"key"`
+	Value []byte `json:"value"`
+}
 
-// Enqueue stores a message in tx. It is published after tx has committed, and never
-// if tx rolls back.
+const insertMessage = `
+INSERT INTO outbox (id, aggregatetype, aggregateid, type, payload, topic, message_key, headers, tombstone)
+VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`
+
+// Enqueue stores msg in tx. The message is published after tx commits, and never if
+// tx rolls back.
 func Enqueue(ctx context.Context, tx *sql.Tx, msg Message) error {
-	if msg.AggregateType == "" || msg.AggregateID == "" || msg.Type == "" {
-		return errors.New("outbox: a message needs an AggregateType, an AggregateID and a Type")
+	if err := msg.setDefaults(); err != nil {
+		return err
 	}
-	if msg.ID == "" {
-		id, err := newID()
-		if err != nil {
-			return err
-		}
-		msg.ID = id
+	headers, err := encodeHeaders(msg.Headers)
+	if err != nil {
+		return err
 	}
+	key := sql.Null[[]byte]{V: msg.Key, Valid: msg.Key != nil}
+	tombstone := msg.Topic != "" && msg.Payload == nil
 	if msg.Payload == nil {
 		msg.Payload = []byte{}
 	}
-	_, err := tx.ExecContext(ctx, insertMessage, msg.ID, msg.AggregateType, msg.AggregateID, msg.Type, msg.Payload)
+	_, err = tx.ExecContext(ctx, insertMessage,
+		msg.ID, msg.AggregateType, msg.AggregateID, msg.Type, msg.Payload, msg.Topic, key, headers, tombstone)
 	if err != nil {
-		return fmt.Errorf("outbox: storing %s of %s %s: %w", msg.Type, msg.AggregateType, msg.AggregateID, err)
+		return fmt.Errorf("outbox: storing a message for %s %s: %w", msg.AggregateType, msg.AggregateID, err)
 	}
 	return nil
 }
 
-// newID makes a random UUID.
+// setDefaults checks the required fields and fills in the ID and the ordering key.
+func (m *Message) setDefaults() (err error) {
+	if m.Topic == "" && (m.AggregateType == "" || m.AggregateID == "" || m.Type == "") {
+		return errors.New("outbox: a message needs a Topic, or an AggregateType, an AggregateID and a Type")
+	}
+	m.AggregateType = cmp.Or(m.AggregateType, fitColumn(m.Topic))
+	m.AggregateID = cmp.Or(m.AggregateID, fitColumn(string(m.Key)))
+	if m.ID == "" {
+		m.ID, err = newID()
+	}
+	return err
+}
+
+// fitColumn returns s if a varchar(255) of any character set can hold it, and its
+// hash otherwise.
+func fitColumn(s string) string {
+	if len(s) <= 255 && !strings.ContainsFunc(s, notPrintableASCII) {
+		return s
+	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(s)))
+}
+
+func notPrintableASCII(r rune) bool { return r < ' ' || r > '~' }
+
+// encodeHeaders returns headers as JSON with base64 values, or "" if there are none.
+func encodeHeaders(headers []Header) (string, error) {
+	if len(headers) == 0 {
+		return "", nil
+	}
+	if slices.ContainsFunc(headers, func(h Header) bool { return !utf8.ValidString(h.Key) }) {
+		return "", errors.New("outbox: a header key is not valid UTF-8")
+	}
+	data, err := json.Marshal(headers)
+	return string(data), err
+}
+
+// newID returns a random UUID.
 func newID() (string, error) {
 	var b [16]byte
 	if _, err := rand.Read(b[:]); err != nil {
-		return "", fmt.Errorf("outbox: making an ID: %w", err)
+		return "", fmt.Errorf("outbox: generating an ID: %w", err)
 	}
 	b[6] = b[6]&0x0f | 0x40
 	b[8] = b[8]&0x3f | 0x80

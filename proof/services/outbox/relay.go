@@ -6,77 +6,94 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 )
 
-// Publisher hands a message to the broker.
+// A Publisher sends messages to a broker.
 type Publisher interface {
-	// Publish returns nil once the broker has confirmed that it keeps the message,
-	// not before. It is called from several goroutines.
+	// Publish returns nil only after the broker has confirmed that it stored the
+	// message. It is called concurrently for messages with different ordering keys.
 	Publish(ctx context.Context, msg Message) error
 }
 
-// Relay publishes what Enqueue has stored. Run as many as you like, one in each
-// process: one of them publishes at a time, the others wait to take its place. So
-// the rows of a key stay in order, which relays that share the rows out can't
-// promise, and no row is published twice but after a kill or a lost connection.
+// ErrRefused is wrapped by a Publisher's error if the message itself is the cause,
+// because it is too large or unroutable, for example. Any other error may be an
+// outage and does not count towards Relay.MaxAttempts.
+var ErrRefused = errors.New("message refused")
+
+func refusal(cause error) error { return fmt.Errorf("%w: %w", ErrRefused, cause) }
+
+// A Relay publishes the messages that Enqueue has stored. Every process may run one.
+// Only one publishes at a time, which keeps each key in order.
 //
-// Rows are found by not being marked, not by a position to read on from: a
-// transaction that commits late, with a smaller position than those already
-// published, is not passed over.
+// The relay selects unmarked rows instead of reading on from a position, so it does
+// not skip a transaction that began early and committed late.
 type Relay struct {
 	db  *sql.DB
 	pub Publisher
+	// inFlight holds the IDs of the messages whose Publish call has not returned.
+	inFlight *sync.Map
 
-	// BatchSize is how many rows are read and marked at a time.
+	// BatchSize is the number of rows read and marked at a time.
 	BatchSize int
-	// Workers is how many messages are published at a time, each of another key.
+	// Workers is the number of keys published concurrently.
 	Workers int
-	// Poll is the pause when nothing is left to publish.
+	// Poll is the pause when the outbox is empty.
 	Poll time.Duration
-	// MaxBackoff is the longest pause while the broker or the database fails.
+	// RetryDelay is the delay after a row's first failure. It doubles with each
+	// further failure, at most eight times.
+	RetryDelay time.Duration
+	// MaxBackoff caps the delay while the broker or the database is unavailable.
 	MaxBackoff time.Duration
+	// MaxAttempts is the number of refused attempts after which a row is parked;
+	// see ErrRefused and Parked. With zero, rows are retried without limit.
+	MaxAttempts int
 	// Timeout is how long the broker may take to confirm one message.
 	Timeout time.Duration
-	// Hold is how long a batch starts new messages; what is left is for the next.
+	// Hold is how long a batch keeps starting messages. The next batch takes the rest.
 	Hold time.Duration
 	// Keep is how long a row is kept after it was published.
 	Keep time.Duration
 	Log  *slog.Logger
 }
 
-// NewRelay makes a relay with settings that suit most; change them before Run.
+// NewRelay returns a relay with default settings, which may be changed before Run.
 func NewRelay(db *sql.DB, pub Publisher) *Relay {
 	return &Relay{
-		db: db, pub: pub, BatchSize: 1000, Workers: 64,
-		Poll: 250 * time.Millisecond, MaxBackoff: 10 * time.Second,
+		db: db, pub: pub, inFlight: new(sync.Map), BatchSize: 1000, Workers: 64,
+		Poll: 250 * time.Millisecond, RetryDelay: time.Second, MaxBackoff: 10 * time.Second,
 		Timeout: 10 * time.Second, Hold: 10 * time.Second, Keep: 24 * time.Hour,
 		Log: slog.Default(),
 	}
 }
 
-// Run publishes until ctx is done. It then waits for the messages that the broker
-// has already been given, marks them and returns nil.
+// Run publishes until ctx is done. It then waits for the messages in flight, marks
+// them and returns nil. Database and broker errors are logged and retried.
 func (r *Relay) Run(ctx context.Context) error {
-	if r.BatchSize < 1 || r.Workers < 1 || r.Poll <= 0 || r.Timeout <= 0 || r.Hold <= 0 || r.Keep < 0 {
-		return errors.New("outbox: the relay's settings have to be positive")
+	if min(r.BatchSize, r.Workers) < 1 || min(r.Poll, r.RetryDelay, r.Timeout, r.Hold) <= 0 || r.Keep < 0 || r.MaxAttempts < 0 {
+		return errors.New("outbox: the relay's settings must be positive")
 	}
-	failures := 0
-	var pruned time.Time
-	for {
+	var nextRetry, nextPrune time.Time
+	for failures := 0; ; {
 		wait := r.Poll
-		n, err := r.batch(ctx)
-		switch {
+		switch out, err := r.batch(ctx, firstAttempts); {
 		case err != nil:
-			r.Log.ErrorContext(ctx, "outbox relay", "error", err)
+			r.logError(ctx, err)
 			wait = min(r.Poll<<min(failures, 16), r.MaxBackoff)
 			failures++
-		case n == r.BatchSize:
+		case out.read == r.BatchSize:
 			failures, wait = 0, 0
 		default:
 			failures = 0
 		}
-		pruned = r.prune(ctx, pruned)
+		if ctx.Err() == nil && time.Now().After(nextRetry) {
+			nextRetry = r.retry(ctx)
+		}
+		if ctx.Err() == nil && time.Now().After(nextPrune) {
+			r.logError(ctx, prune(ctx, r.db, r.Keep))
+			nextPrune = time.Now().Add(time.Minute)
+		}
 		select {
 		case <-ctx.Done():
 			return nil
@@ -85,70 +102,77 @@ func (r *Relay) Run(ctx context.Context) error {
 	}
 }
 
-// prune deletes old rows if it last did so some time ago. It returns when it last
-// did.
-func (r *Relay) prune(ctx context.Context, last time.Time) time.Time {
-	if ctx.Err() != nil || time.Since(last) < time.Minute {
-		return last
+// retry publishes a batch of failed rows that are due and returns the time for the
+// next one. Retries get at most half of the relay's time, so rows that fail slowly
+// cannot starve the others.
+func (r *Relay) retry(ctx context.Context) time.Time {
+	start := time.Now()
+	out, err := r.batch(ctx, retries)
+	r.logError(ctx, err)
+	pause := time.Since(start)
+	if len(out.published) == 0 {
+		pause = max(pause, r.RetryDelay)
 	}
-	if err := prune(ctx, r.db, r.Keep); err != nil {
-		r.Log.ErrorContext(ctx, "outbox relay", "error", err)
-	}
-	return time.Now()
+	return time.Now().Add(pause)
 }
 
-// batch publishes what waits and marks it, in one transaction that holds the
-// relay's lock, unless another relay has it. It returns the number of rows it
-// read.
-//
-// Rows are marked after the broker has confirmed them, never before: the other
-// way round a crash in between loses them.
-func (r *Relay) batch(ctx context.Context) (int, error) {
-	// A batch that has begun is finished when ctx is done.
+// batch publishes the selected rows and records the outcome, unless another relay is
+// active. It marks rows only after the broker has confirmed them. The error is the
+// database's; publishing errors are part of the outcome.
+func (r *Relay) batch(ctx context.Context, which selection) (outcome, error) {
+	// The outcome must be recorded even if ctx is canceled.
 	work, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.lease())
 	defer cancel()
-	// Read committed: rows are read as they are after the lock was taken.
+	// Under read committed, the query sees the marks of the lock's previous holder.
 	tx, err := r.db.BeginTx(work, &sql.TxOptions{Isolation: sql.LevelReadCommitted})
 	if err != nil {
-		return 0, fmt.Errorf("outbox: beginning a batch: %w", err)
+		return outcome{}, fmt.Errorf("outbox: beginning a batch: %w", err)
 	}
-	defer tx.Rollback() // after the commit it does nothing
-	rows, err := claim(work, tx, r.lease(), r.BatchSize)
-	if err != nil || len(rows) == 0 {
-		return 0, err
+	defer tx.Rollback() // no effect after Commit
+	held, err := acquire(work, tx, r.lease())
+	if err != nil || !held {
+		return outcome{}, err
+	}
+	rows, err := readBatch(work, tx, which, r.BatchSize)
+	if err != nil {
+		return outcome{}, err
 	}
 	out := r.publish(ctx, rows)
-	if len(out.published) == 0 {
-		return 0, out.err
-	}
 	if err := settle(work, tx, out); err != nil {
-		return 0, err
+		return outcome{}, err
 	}
 	if err := tx.Commit(); err != nil {
-		return 0, fmt.Errorf("outbox: marking a batch: %w", err)
+		return outcome{}, fmt.Errorf("outbox: committing a batch: %w", err)
 	}
-	return len(rows), nil
+	return out, nil
 }
 
-// lease is how long a batch may take at most. The database ends the
-// transaction of a relay that it hasn't heard of for so long, so that one whose
-// machine is gone does not keep the lock.
+// lease returns the longest time a batch may take. A relay that stays silent for
+// longer loses its lock to another.
 func (r *Relay) lease() time.Duration {
 	return r.Hold + r.Timeout + 30*time.Second
 }
 
-// Stats are what to watch and to be woken by: a relay that has stopped is silent.
-type Stats struct {
-	// Depth is the number of rows that wait.
-	Depth int64
-	// Age is how long the oldest of them has waited.
-	Age time.Duration
-	// Refused is the number of rows that the broker has refused at least once;
-	// the rows of their keys wait behind them.
-	Refused int64
+func (r *Relay) logError(ctx context.Context, err error) {
+	if err != nil {
+		r.Log.ErrorContext(ctx, "outbox relay", "error", err)
+	}
 }
 
-// Stats asks the database, whichever relay publishes.
+// Stats describes the backlog. Alert on Age: a relay that has stopped logs nothing.
+type Stats struct {
+	// Depth is the number of unpublished rows.
+	Depth int64
+	// Age is the age of the oldest unpublished row.
+	Age time.Duration
+	// Refused is the number of rows whose last attempt failed, for any reason.
+	// Later rows with the same key wait behind them.
+	Refused int64
+	// Parked is the number of refused rows that are no longer retried.
+	Parked int64
+}
+
+// Stats reads the backlog from the database. The relay need not be running.
 func (r *Relay) Stats(ctx context.Context) (Stats, error) {
 	return stats(ctx, r.db)
 }

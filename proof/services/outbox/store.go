@@ -3,6 +3,7 @@ package outbox
 import (
 	"context"
 	"database/sql"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -10,73 +11,139 @@ import (
 	"time"
 )
 
+// An unpublished row with a retry_at has failed and holds back the other rows of its
+// key. If it also has a parked_at, it is not retried.
 const (
-	// The lock is freed by the end of the transaction, however it ends.
-	lockRelay = `SELECT name FROM outbox_relay WHERE name = 'relay' FOR UPDATE SKIP LOCKED`
+	selectRows = `
+SELECT position, id::text, aggregatetype, aggregateid, type, payload, coalesce(topic, ''), message_key,
+  coalesce(headers, ''), tombstone, attempts, refusals, coalesce(last_error, '')
+FROM outbox AS o`
+
+	// The lock is released when the transaction ends, however it ends.
+	lockRelay     = `SELECT name FROM outbox_relay WHERE name = 'relay' FOR UPDATE SKIP LOCKED`
+	countLockRows = `SELECT count(*) FROM outbox_relay WHERE name = 'relay'`
+	insertLockRow = `INSERT INTO outbox_relay (name) VALUES ('relay')`
 
 	setIdleTimeout = `SELECT set_config('idle_in_transaction_session_timeout', $1, true)`
 
-	// Rows of a key whose first row was refused wait until it is tried again.
-	readWaiting = `
-SELECT position, id::text, aggregatetype, aggregateid, type, payload
-FROM outbox AS o
+	selectWaiting = selectRows + `
 WHERE published_at IS NULL
   AND NOT EXISTS (
     SELECT 1 FROM outbox AS r
     WHERE r.aggregatetype = o.aggregatetype AND r.aggregateid = o.aggregateid
-      AND r.published_at IS NULL AND r.retry_at IS NOT NULL AND r.retry_at > now())
-ORDER BY position
-LIMIT $1`
+      AND r.published_at IS NULL AND r.retry_at IS NOT NULL)
+ORDER BY position LIMIT $1`
+
+	selectDue = selectRows + `
+WHERE published_at IS NULL AND parked_at IS NULL AND retry_at <= now()
+ORDER BY retry_at LIMIT $1`
 
 	markPublished = `UPDATE outbox SET published_at = clock_timestamp(), retry_at = NULL WHERE position = ANY($1::bigint[])`
 
-	// A refused row is tried again after 1, 2, 4 ... 256 seconds.
-	markRefused = `
-UPDATE outbox SET attempts = attempts + 1, retry_at = clock_timestamp() + (1 << least(attempts, 8)) * interval '1 second'
-WHERE position = ANY($1::bigint[])`
+	markFailed = `
+UPDATE outbox SET attempts = attempts + 1, refusals = $1, last_error = $2,
+  retry_at = clock_timestamp() + $3::bigint * interval '1 millisecond',
+  parked_at = CASE WHEN $4 THEN clock_timestamp() END
+WHERE position = ANY($5::bigint[])`
 
 	deletePublished = `
 DELETE FROM outbox WHERE position IN (
   SELECT position FROM outbox
-  WHERE published_at IS NOT NULL AND published_at < now() - $1 * interval '1 second'
+  WHERE published_at IS NOT NULL AND published_at < now() - $1::bigint * interval '1 millisecond'
   LIMIT $2)`
 
-	readStats = `
-SELECT count(*), coalesce(extract(epoch FROM clock_timestamp() - min(created_at)), 0)::float8, count(retry_at)
+	selectStats = `
+SELECT count(*), count(retry_at), count(parked_at),
+  coalesce(extract(epoch FROM clock_timestamp() - min(created_at)) * 1000000, 0)::bigint
 FROM outbox WHERE published_at IS NULL`
 )
 
-// claim takes the relay's lock and reads what waits; it reads nothing if another
-// relay has the lock.
-func claim(ctx context.Context, tx *sql.Tx, lease time.Duration, limit int) ([]row, error) {
+// maxBatchBytes is the total payload size at which a batch is cut short.
+const maxBatchBytes = 64 << 20
+
+// A row is a stored message and its delivery state.
+type row struct {
+	position           int64
+	msg                Message
+	attempts, refusals int
+	lastError          string
+	// invalid is set if the row cannot be decoded.
+	invalid error
+}
+
+// A selection determines the rows of a batch.
+type selection int
+
+const (
+	firstAttempts selection = iota // rows whose key has no failed row
+	retries                        // failed rows that are due
+)
+
+// acquire tries to take the relay lock and reports whether tx holds it.
+func acquire(ctx context.Context, tx *sql.Tx, lease time.Duration) (bool, error) {
 	var name string
 	err := tx.QueryRowContext(ctx, lockRelay).Scan(&name)
 	if errors.Is(err, sql.ErrNoRows) {
-		return nil, nil
+		var n int
+		if err := tx.QueryRowContext(ctx, countLockRows).Scan(&n); err != nil {
+			return false, fmt.Errorf("outbox: looking for the lock row: %w", err)
+		}
+		if n > 0 {
+			return false, nil // another relay holds the lock
+		}
+		// The row is missing, as after a schema-only restore. Inserting it locks it.
+		_, err = tx.ExecContext(ctx, insertLockRow)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("outbox: taking the lock: %w", err)
+		return false, fmt.Errorf("outbox: taking the lock: %w", err)
 	}
-	if _, err := tx.ExecContext(ctx, setIdleTimeout, strconv.FormatInt(lease.Milliseconds(), 10)); err != nil {
-		return nil, fmt.Errorf("outbox: setting the lease: %w", err)
+	if _, err := tx.ExecContext(ctx, setIdleTimeout, fmt.Sprint(lease.Milliseconds())); err != nil {
+		return false, fmt.Errorf("outbox: setting the lease: %w", err)
 	}
-	rows, err := tx.QueryContext(ctx, readWaiting, limit)
+	return true, nil
+}
+
+// readBatch returns up to limit rows to publish.
+func readBatch(ctx context.Context, tx *sql.Tx, which selection, limit int) ([]row, error) {
+	var (
+		rows *sql.Rows
+		err  error
+	)
+	if which == retries {
+		rows, err = tx.QueryContext(ctx, selectDue, limit)
+	} else {
+		rows, err = tx.QueryContext(ctx, selectWaiting, limit)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("outbox: reading rows: %w", err)
 	}
 	return scan(rows)
 }
 
+// scan reads and closes the result of a selectRows query.
 func scan(rows *sql.Rows) ([]row, error) {
 	defer rows.Close()
 	var list []row
-	for rows.Next() {
-		var r row
-		err := rows.Scan(&r.position, &r.msg.ID, &r.msg.AggregateType, &r.msg.AggregateID, &r.msg.Type, &r.msg.Payload)
+	for size := 0; size < maxBatchBytes && rows.Next(); {
+		var (
+			r         row
+			key       sql.Null[[]byte]
+			headers   string
+			tombstone bool
+		)
+		err := rows.Scan(&r.position, &r.msg.ID, &r.msg.AggregateType, &r.msg.AggregateID, &r.msg.Type, &r.msg.Payload,
+			&r.msg.Topic, &key, &headers, &tombstone, &r.attempts, &r.refusals, &r.lastError)
 		if err != nil {
 			return nil, fmt.Errorf("outbox: reading a row: %w", err)
 		}
+		r.msg.Key, r.msg.Payload = bytesOrNil(key.V, !key.Valid), bytesOrNil(r.msg.Payload, tombstone)
+		if headers != "" {
+			if err := json.Unmarshal([]byte(headers), &r.msg.Headers); err != nil {
+				r.invalid = fmt.Errorf("decoding the headers: %w", err)
+			}
+		}
 		list = append(list, r)
+		size += len(r.msg.Payload)
 	}
 	if err := rows.Err(); err != nil {
 		return nil, fmt.Errorf("outbox: reading rows: %w", err)
@@ -84,22 +151,35 @@ func scan(rows *sql.Rows) ([]row, error) {
 	return list, nil
 }
 
-// settle marks what the broker has confirmed and puts off what it has refused.
-func settle(ctx context.Context, tx *sql.Tx, out outcome) error {
-	if _, err := tx.ExecContext(ctx, markPublished, array(out.published)); err != nil {
-		return fmt.Errorf("outbox: marking rows: %w", err)
-	}
-	if len(out.refused) == 0 {
+// bytesOrNil restores the difference between nil and empty, which some drivers lose.
+func bytesOrNil(b []byte, isNil bool) []byte {
+	switch {
+	case isNil:
 		return nil
+	case b == nil:
+		return []byte{}
 	}
-	if _, err := tx.ExecContext(ctx, markRefused, array(out.refused)); err != nil {
-		return fmt.Errorf("outbox: putting rows off: %w", err)
+	return b
+}
+
+// settle marks the confirmed rows and reschedules or parks the failed ones.
+func settle(ctx context.Context, tx *sql.Tx, out outcome) error {
+	if len(out.published) > 0 {
+		if _, err := tx.ExecContext(ctx, markPublished, sqlList(out.published)); err != nil {
+			return fmt.Errorf("outbox: marking rows: %w", err)
+		}
+	}
+	for f, positions := range out.failed {
+		_, err := tx.ExecContext(ctx, markFailed, f.refusals, f.reason, f.delay.Milliseconds(), f.park, sqlList(positions))
+		if err != nil {
+			return fmt.Errorf("outbox: recording failures: %w", err)
+		}
 	}
 	return nil
 }
 
-// array writes positions as an array that every driver of PostgreSQL takes.
-func array(positions []int64) string {
+// sqlList formats positions as an array literal, which every driver accepts.
+func sqlList(positions []int64) string {
 	texts := make([]string, len(positions))
 	for i, p := range positions {
 		texts[i] = strconv.FormatInt(p, 10)
@@ -107,15 +187,15 @@ func array(positions []int64) string {
 	return "{" + strings.Join(texts, ",") + "}"
 }
 
-// prune deletes what was published longer than keep ago, a piece at a time.
+// prune deletes the rows that were published more than keep ago, in chunks.
 func prune(ctx context.Context, db *sql.DB, keep time.Duration) error {
-	const piece = 1000
+	const chunk = 1000
 	for {
-		res, err := db.ExecContext(ctx, deletePublished, keep.Seconds(), piece)
+		res, err := db.ExecContext(ctx, deletePublished, keep.Milliseconds(), chunk)
 		if err != nil {
 			return fmt.Errorf("outbox: pruning: %w", err)
 		}
-		if n, err := res.RowsAffected(); err != nil || n < piece {
+		if n, err := res.RowsAffected(); err != nil || n < chunk {
 			return err
 		}
 	}
@@ -123,10 +203,10 @@ func prune(ctx context.Context, db *sql.DB, keep time.Duration) error {
 
 func stats(ctx context.Context, db *sql.DB) (Stats, error) {
 	var s Stats
-	var seconds float64
-	if err := db.QueryRowContext(ctx, readStats).Scan(&s.Depth, &seconds, &s.Refused); err != nil {
-		return Stats{}, fmt.Errorf("outbox: reading the depth: %w", err)
+	var micros int64
+	if err := db.QueryRowContext(ctx, selectStats).Scan(&s.Depth, &s.Refused, &s.Parked, &micros); err != nil {
+		return Stats{}, fmt.Errorf("outbox: reading the backlog: %w", err)
 	}
-	s.Age = time.Duration(seconds * float64(time.Second))
+	s.Age = time.Duration(micros) * time.Microsecond
 	return s, nil
 }

@@ -1,24 +1,13 @@
-package {{.Package}}
+package outbox
 
 import (
 	"context"
-{{- if .PGX}}
-	"errors"
-{{- else}}
 	"database/sql"
 	"errors"
-{{- end}}
 	"fmt"
-{{- if not .PGX}}
 	"strconv"
 	"strings"
-{{- end}}
 	"time"
-{{- if .PGX}}
-
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
-{{- end}}
 )
 
 const (
@@ -59,79 +48,15 @@ FROM outbox WHERE published_at IS NULL`
 
 // claim takes the relay's lock and reads what waits; it reads nothing if another
 // relay has the lock.
-func claim(ctx context.Context, tx {{if .PGX}}pgx.Tx{{else}}*sql.Tx{{end}}, lease time.Duration, limit int) ([]row, error) {
+func claim(ctx context.Context, tx *sql.Tx, lease time.Duration, limit int) ([]row, error) {
 	var name string
-{{- if .PGX}}
-	err := tx.QueryRow(ctx, lockRelay).Scan(&name)
-	if errors.Is(err, pgx.ErrNoRows) {
-{{- else}}
 	err := tx.QueryRowContext(ctx, lockRelay).Scan(&name)
 	if errors.Is(err, sql.ErrNoRows) {
-{{- end}}
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("outbox: taking the lock: %w", err)
 	}
-{{- if .PGX}}
-	if _, err := tx.Exec(ctx, setIdleTimeout, fmt.Sprint(lease.Milliseconds())); err != nil {
-		return nil, fmt.Errorf("outbox: setting the lease: %w", err)
-	}
-	rows, err := tx.Query(ctx, readWaiting, limit)
-	if err != nil {
-		return nil, fmt.Errorf("outbox: reading rows: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, scan)
-	if err != nil {
-		return nil, fmt.Errorf("outbox: reading rows: %w", err)
-	}
-	return list, nil
-}
-
-func scan(from pgx.CollectableRow) (row, error) {
-	var r row
-	err := from.Scan(&r.position, &r.msg.ID, &r.msg.AggregateType, &r.msg.AggregateID, &r.msg.Type, &r.msg.Payload)
-	return r, err
-}
-
-// settle marks what the broker has confirmed and puts off what it has refused.
-func settle(ctx context.Context, tx pgx.Tx, out outcome) error {
-	if _, err := tx.Exec(ctx, markPublished, out.published); err != nil {
-		return fmt.Errorf("outbox: marking rows: %w", err)
-	}
-	if len(out.refused) == 0 {
-		return nil
-	}
-	if _, err := tx.Exec(ctx, markRefused, out.refused); err != nil {
-		return fmt.Errorf("outbox: putting rows off: %w", err)
-	}
-	return nil
-}
-
-// prune deletes what was published longer than keep ago, a piece at a time.
-func prune(ctx context.Context, db *pgxpool.Pool, keep time.Duration) error {
-	const piece = 1000
-	for {
-		tag, err := db.Exec(ctx, deletePublished, keep.Seconds(), piece)
-		if err != nil {
-			return fmt.Errorf("outbox: pruning: %w", err)
-		}
-		if tag.RowsAffected() < piece {
-			return nil
-		}
-	}
-}
-
-func stats(ctx context.Context, db *pgxpool.Pool) (Stats, error) {
-	var s Stats
-	var seconds float64
-	if err := db.QueryRow(ctx, readStats).Scan(&s.Depth, &seconds, &s.Refused); err != nil {
-		return Stats{}, fmt.Errorf("outbox: reading the depth: %w", err)
-	}
-	s.Age = time.Duration(seconds * float64(time.Second))
-	return s, nil
-}
-{{- else}}
 	if _, err := tx.ExecContext(ctx, setIdleTimeout, strconv.FormatInt(lease.Milliseconds(), 10)); err != nil {
 		return nil, fmt.Errorf("outbox: setting the lease: %w", err)
 	}
@@ -142,7 +67,22 @@ func stats(ctx context.Context, db *pgxpool.Pool) (Stats, error) {
 	return scan(rows)
 }
 
-{{template "scan" .}}
+func scan(rows *sql.Rows) ([]row, error) {
+	defer rows.Close()
+	var list []row
+	for rows.Next() {
+		var r row
+		err := rows.Scan(&r.position, &r.msg.ID, &r.msg.AggregateType, &r.msg.AggregateID, &r.msg.Type, &r.msg.Payload)
+		if err != nil {
+			return nil, fmt.Errorf("outbox: reading a row: %w", err)
+		}
+		list = append(list, r)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, fmt.Errorf("outbox: reading rows: %w", err)
+	}
+	return list, nil
+}
 
 // settle marks what the broker has confirmed and puts off what it has refused.
 func settle(ctx context.Context, tx *sql.Tx, out outcome) error {
@@ -190,4 +130,3 @@ func stats(ctx context.Context, db *sql.DB) (Stats, error) {
 	s.Age = time.Duration(seconds * float64(time.Second))
 	return s, nil
 }
-{{- end}}

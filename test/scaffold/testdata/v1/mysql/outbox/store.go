@@ -1,4 +1,4 @@
-package {{.Package}}
+package outbox
 
 import (
 	"context"
@@ -58,7 +58,22 @@ func claim(ctx context.Context, tx *sql.Tx, limit int) ([]row, error) {
 	return scan(rows)
 }
 
-{{template "scan" .}}
+func scan(rows *sql.Rows) ([]row, error) {
+	defer rows.Close()
+	var list []row
+	for rows.Next() {
+		var r row
+		err := rows.Scan(&r.position, &r.msg.ID, &r.msg.AggregateType, &r.msg.AggregateID, &r.msg.Type, &r.msg.Payload)
+		if err != nil {
+			return nil, fmt.Errorf("outbox: reading a row: %w", err)
+		}
+		list = append(list, r)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, fmt.Errorf("outbox: reading rows: %w", err)
+	}
+	return list, nil
+}
 
 // settle marks what the broker has confirmed and puts off what it has refused.
 func settle(ctx context.Context, tx *sql.Tx, out outcome) error {
