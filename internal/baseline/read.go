@@ -12,6 +12,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/yamlfile"
 )
 
+// maxErrors is how many mistakes an error lists.
+const maxErrors = 10
+
 // Read reads a baseline. Every mistake in it is an error with its line, so that
 // none makes a finding vanish or come back.
 func Read(name string, data []byte) (*File, error) {
@@ -25,6 +28,9 @@ func Read(name string, data []byte) (*File, error) {
 	}
 	if !r.versioned && len(r.errs) == 0 {
 		r.add(1, "version: 1 is missing")
+	}
+	if more := len(r.errs) - maxErrors; more > 0 {
+		r.errs = append(r.errs[:maxErrors], fmt.Errorf("and %d more", more))
 	}
 	return r.file, errors.Join(r.errs...)
 }

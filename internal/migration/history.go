@@ -57,6 +57,7 @@ func histories(files map[string]string) [][]string {
 
 func newStep(path, text string) step {
 	dir, name := filepath.Dir(path), filepath.Base(path)
+	text = strings.ReplaceAll(text, "\u00a0", " ") // no-break spaces come with pasted text
 	switch {
 	case name == "up.sql" || name == "migration.sql": // one directory per migration
 		dir, name = filepath.Dir(dir), filepath.Base(dir)

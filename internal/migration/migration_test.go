@@ -68,6 +68,7 @@ var layouts = []struct {
 	{"UTF-16", tree{"1_a.sql": toUTF16(binary.LittleEndian, "\ufeff"+create), "2_b.sql": toUTF16(binary.BigEndian, "\ufeff"+add)}, "[[a]]"},
 	{"UTF-16 without BOM", tree{"1_a.sql": toUTF16(binary.LittleEndian, create), "2_b.sql": toUTF16(binary.BigEndian, add)}, "[[a]]"},
 	{"CR and Latin-1", tree{"1_a.sql": "-- caf\xe9\r" + create + add}, "[[a]]"},
+	{"no-break spaces", tree{"1_a.sql": create + strings.ReplaceAll(add, " ", "\u00a0")}, "[[a]]"},
 	{"AppleDouble file", tree{"1_a.sql": create, "._1_a.sql": "\x00\x05\x16\x07\x00\x00"}, "[]"},
 }
 

@@ -29,6 +29,7 @@ const (
 	maxKeys       = 10000 // of one block mapping
 	maxItems      = 50000 // of any other collection
 	maxKeyPath    = 1024  // bytes in a key and the keys above it
+	maxEmpty      = 2000  // the parser copies all later tokens for each empty value
 	maxDocuments  = 100
 )
 
@@ -138,9 +139,24 @@ func (n nesting) inFlow() nesting {
 	return n
 }
 
+// lacksValue reports whether t is the colon or dash of an empty entry that starts at column.
+func lacksValue(t *token.Token, column int) bool {
+	if t.Type != token.MappingValueType && t.Type != token.SequenceEntryType || t.Next == nil {
+		return false
+	}
+	next := t.Next
+	for next.Type == token.CommentType && next.Next != nil {
+		next = next.Next
+	}
+	unindentedList := t.Type == token.MappingValueType && next.Type == token.SequenceEntryType && next.Position.Column == column
+	return next.Type == token.CollectEntryType || next.Type == token.MappingEndType ||
+		next.Position.Line > t.Position.Line && next.Position.Column <= column && !unindentedList
+}
+
 func checkLimits(tokens token.Tokens) error {
 	open := nesting{{}}
-	documents, properties := 0, 0 // each tag or anchor of a node nests it once more
+	documents, empty := 0, 0
+	properties := 0 // each tag or anchor of a node nests it once more
 	for i, t := range tokens {
 		switch t.Type {
 		case token.DocumentHeaderType, token.DocumentEndType:
@@ -165,6 +181,9 @@ func checkLimits(tokens token.Tokens) error {
 			open.top().keys++
 			open.top().keyPath = open[len(open)-2].keyPath + len(key.Value)
 		}
+		if lacksValue(t, open.top().column) {
+			empty++
+		}
 		switch line := t.Position.Line; {
 		case len(open)-1+properties > maxDepth:
 			return exceeded(line, maxDepth, "levels of nesting")
@@ -174,6 +193,8 @@ func checkLimits(tokens token.Tokens) error {
 			return exceeded(line, maxItems, "items in a collection")
 		case open.top().keyPath > maxKeyPath:
 			return exceeded(line, maxKeyPath, "bytes in a key and its parent keys")
+		case empty > maxEmpty:
+			return exceeded(line, maxEmpty, "empty values")
 		case documents > maxDocuments:
 			return exceeded(line, maxDocuments, "documents")
 		}

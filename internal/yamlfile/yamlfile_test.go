@@ -20,6 +20,7 @@ func TestLimits(t *testing.T) {
 		{strings.Repeat("- ", 100), 1, "32 levels of nesting"},
 		{strings.Repeat("? ", 100), 1, "32 levels of nesting"},
 		{strings.Repeat("!t ", 100), 1, "32 levels of nesting"},
+		{strings.Repeat("-\n", 3000), 2001, "2000 empty values"},
 		{stairs.String(), 33, "32 levels of nesting"},
 		{strings.Repeat("a: 1\n", maxKeys+1), maxKeys + 1, "10000 keys in a mapping"},
 		{strings.Repeat("- a\n", maxItems+1), maxItems + 1, "50000 items in a collection"},
