@@ -42,7 +42,7 @@ func loadWith(t testing.TB, files map[string]string, known func(string) *types.P
 		}
 		p.Files = append(p.Files, f)
 	}
-	p.Info = &types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}, Implicits: map[ast.Node]types.Object{}}
+	p.Info = &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}, Implicits: map[ast.Node]types.Object{}}
 	p.Types = types.NewPackage("p", "p")
 	conf := types.Config{Importer: importer{p}}
 	var err error

@@ -21,9 +21,9 @@ const variable = "DELIVERYLINT_REPOSITORIES"
 // report is what -f json prints, as far as it is looked at.
 type report struct {
 	Findings []struct {
-		Rule, File string
-		Line       int
-		Fixes      []struct{ Edits []struct{ File string } }
+		Rule, File         string
+		Line               int
+		Fixes, UnsafeFixes []struct{ Edits []struct{ File string } }
 	}
 	Errors []struct{ File, Message string }
 }
@@ -90,7 +90,7 @@ func apply(t *testing.T, lint linter, folder, module string) {
 		t.Skip(err) // a link that leads out
 	}
 	copied := filepath.Join(to, inside)
-	said, err := lint.run(copied, "-fix", "./...")
+	said, err := lint.run(copied, "-fix", "-unsafe-fixes", "./...")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func apply(t *testing.T, lint linter, folder, module string) {
 	if len(after.Findings) > len(before.Findings) {
 		t.Errorf("there were %d findings, and after the fixes %d", len(before.Findings), len(after.Findings))
 	}
-	again, err := lint.run(copied, "-fix", "-diff", "./...")
+	again, err := lint.run(copied, "-fix", "-unsafe-fixes", "-diff", "./...")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -138,7 +138,7 @@ func formatted(t *testing.T, file string) bool {
 func fixes(r report) int {
 	n := 0
 	for _, f := range r.Findings {
-		if len(f.Fixes) > 0 {
+		if len(f.Fixes)+len(f.UnsafeFixes) > 0 {
 			n++
 		}
 	}
@@ -149,7 +149,7 @@ func fixes(r report) int {
 func files(r report) []string {
 	var out []string
 	for _, f := range r.Findings {
-		for _, fix := range f.Fixes {
+		for _, fix := range slices.Concat(f.Fixes, f.UnsafeFixes) {
 			for _, e := range fix.Edits {
 				out = append(out, e.File)
 			}

@@ -333,14 +333,45 @@ func (r *runner) declared(t *testing.T) {
 	}
 }
 
-// fixes: --fix mends what has a fix; the result builds, and a second run changes
-// nothing.
+// safelyFixable has a finding whose fix can be proved safe within its package.
+const safelyFixable = `package orders
+
+import (
+	"context"
+	"database/sql"
+)
+
+func init() { _ = archiveOrder }
+
+func archiveOrder(ctx context.Context, db *sql.DB, id string) error {
+	tx, err := db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	if _, err := tx.ExecContext(ctx, "UPDATE orders SET archived = true WHERE id = $1", id); err != nil {
+		return err
+	}
+	if _, err := db.ExecContext(ctx, "INSERT INTO outbox (key) VALUES ($1)", id); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+`
+
+// fixes checks that --fix applies the safe fixes only, that the result builds, and that a
+// second run changes nothing.
 func (r *runner) fixes(t *testing.T) {
+	r.write(t, "internal/orders/archive.go", safelyFixable)
+	r.found, _ = r.issues(t)
 	left, _ := r.issues(t, "--fix")
 	for _, i := range r.found {
 		if len(i.SuggestedFixes) > 0 && strings.Contains(places(left), i.Text) {
 			t.Errorf("%s %s is left", i.place(), i.Text)
 		}
+	}
+	if !strings.Contains(r.read(t, "internal/orders/orders.go"), "s.pub.Publish(ctx, e)") {
+		t.Error("an unsafe fix removed a publish")
 	}
 	if len(left) >= len(r.found) {
 		t.Errorf("%d are left of %d", len(left), len(r.found))
