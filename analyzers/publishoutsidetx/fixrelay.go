@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,7 +51,40 @@ func (r replacement) review(db fix.Origin) review {
 	if running > 1 {
 		best.assume("no other relay takes these rows")
 	}
+	best.add(r.reviewColumns())
 	return best
+}
+
+// reviewColumns checks the columns that store the message against the migrations.
+func (r replacement) reviewColumns() (v review) {
+	table := r.writer.Table()
+	if table == nil {
+		return v
+	}
+	_, columns := r.storedColumns()
+	for _, name := range slices.Sorted(maps.Keys(columns)) {
+		if typ := table.Types[name]; !preserves(typ, columns[name].Type()) {
+			v.assume(fmt.Sprintf("the %s column %s.%s accepts the value and returns it unchanged", typ, table.Name, name))
+		}
+		if slices.ContainsFunc(table.Keys, func(key []string) bool { return slices.Contains(key, name) }) {
+			v.assume(fmt.Sprintf("the event does not violate the unique key on %s.%s", table.Name, name))
+		}
+	}
+	return v
+}
+
+// preserves reports whether a column type stores values of a Go type verbatim.
+func preserves(column string, t types.Type) bool {
+	basic, _ := t.Underlying().(*types.Basic)
+	switch column {
+	case "bytea", "blob", "mediumblob", "longblob", "varbinary":
+		return true
+	case "text", "mediumtext", "longtext", "varchar":
+		return basic != nil && basic.Kind() == types.String
+	case "bigint":
+		return basic != nil && basic.Info()&types.IsInteger != 0
+	}
+	return false
 }
 
 func (r replacement) sendsSame() string {
@@ -173,8 +207,9 @@ func (r replacement) storedColumns() (table string, columns map[string]*types.Va
 		if c.From != sqltext.FromParam || c.Param < 1 || c.Param > len(args) {
 			continue
 		}
-		if id, ok := args[c.Param-1].(*ast.Ident); ok {
-			columns[c.Name], _ = insert.Info.Uses[id].(*types.Var)
+		id, _ := args[c.Param-1].(*ast.Ident)
+		if v, ok := insert.Info.Uses[id].(*types.Var); ok {
+			columns[c.Name] = v
 		}
 	}
 	return stmt.Table, columns

@@ -4,6 +4,8 @@ import (
 	"go/token"
 	"go/types"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
 // Outbox describes the outboxes of a program.
@@ -78,6 +80,8 @@ type Writer struct {
 	Tx int
 	// Insert is the call that stores the row, if there is exactly one.
 	Insert token.Position
+	// Table returns the definition of its table in the migrations, or nil.
+	Table func() *sqltext.Table
 	// Declared reports whether the settings name the function or its table.
 	Declared bool
 	// Relays are the functions that may drain its table.

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
 // relayFinder finds the relays of outbox tables and describes publishers, for fixes.
@@ -138,7 +139,9 @@ func (r *relayFinder) describe(w *fix.Writer, f *ir.Func) {
 	if len(tables) != 1 {
 		w.Insert = token.Position{}
 	}
-	w.Relays = r.relaysOf(cmp.Or(tables...))
+	table := cmp.Or(tables...)
+	w.Relays = r.relaysOf(table)
+	w.Table = func() *sqltext.Table { return r.prog.Store.Schema().Table(table) }
 }
 
 // sqlTable returns the table that the SQL text of an effect names, or "". The table of an

@@ -225,6 +225,8 @@ func (r *ddlReader) alterTable(t *tableDef) {
 			t.addKey(primaryKey, "", r.keyColumns())
 		} else if name := r.word(); r.accept("SET", "DROP") && r.accept("DEFAULT") {
 			r.setDefault(t, name)
+		} else if r.accept("DATA"); r.accept("TYPE") {
+			t.types[name] = strings.ToLower(r.peek(0).text)
 		}
 	case "SET":
 		if r.accept("SCHEMA") {
@@ -353,6 +355,7 @@ func (r *ddlReader) column(t *tableDef) {
 		return
 	}
 	t.columns = addNames(t.columns, name)
+	t.types[name] = strings.ToLower(r.peek(0).text)
 	constraint := ""
 	for len(r.toks) > 0 {
 		switch r.next().up {

@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
@@ -20,6 +21,8 @@ type Table struct {
 	Columns []string
 	// Fixed are the columns with a constant default.
 	Fixed []string
+	// Types holds the first word of each column's type, in lower case.
+	Types map[string]string
 }
 
 // Schema applies each history, a sequence of SQL scripts, to an empty database
@@ -36,7 +39,7 @@ func Schema(histories ...[]string) map[string]*Table {
 		for name, defs := range db.tables {
 			for _, def := range defs {
 				if merged[name] == nil {
-					merged[name] = &Table{Name: name}
+					merged[name] = &Table{Name: name, Types: map[string]string{}}
 				}
 				t := merged[name]
 				t.merge(def)
@@ -53,6 +56,7 @@ func Schema(histories ...[]string) map[string]*Table {
 func (t *Table) merge(def *tableDef) {
 	t.Created, t.Open = t.Created || def.created, t.Open || def.open
 	t.Columns, t.Fixed = addNames(t.Columns, def.columns...), addNames(t.Fixed, def.fixed...)
+	maps.Copy(t.Types, def.types)
 	for _, k := range def.keys {
 		t.addKey(k.columns)
 	}
@@ -105,6 +109,7 @@ type tableDef struct {
 	created, open  bool
 	mysql          bool
 	columns, fixed []string
+	types          map[string]string
 	keys           []uniqueKey
 	renames        []rename // of columns that this history did not define
 }
@@ -160,7 +165,7 @@ func (db *database) lookup(n objectName) *tableDef {
 func (db *database) table(n objectName) *tableDef {
 	t := db.lookup(n)
 	if t == nil {
-		t = new(tableDef)
+		t = &tableDef{types: map[string]string{}}
 		db.move(t, n)
 	}
 	return t
@@ -250,6 +255,7 @@ func (t *tableDef) renameKey(r rename) {
 // databases drop them.
 func (t *tableDef) dropColumn(name string) {
 	t.columns, t.fixed = removeName(t.columns, name), removeName(t.fixed, name)
+	delete(t.types, name)
 	if t.mysql {
 		for i, k := range t.keys {
 			t.keys[i].columns = removeName(k.columns, name)
@@ -267,6 +273,10 @@ func (t *tableDef) renameColumn(r rename) {
 		t.renames = append(t.renames, r)
 	}
 	t.columns, t.fixed = r.apply(t.columns), r.apply(t.fixed)
+	if typ, ok := t.types[r.from]; ok {
+		delete(t.types, r.from)
+		t.types[r.to] = typ
+	}
 	for i, k := range t.keys {
 		t.keys[i].columns = r.apply(k.columns)
 	}

@@ -37,6 +37,7 @@ func TestSchema(t *testing.T) {
 			tables := Schema([]string{c.text})
 			var got []Table
 			for _, name := range slices.Sorted(maps.Keys(tables)) {
+				tables[name].Types = nil // see TestColumnTypes
 				got = append(got, *tables[name])
 			}
 			if !reflect.DeepEqual(got, c.want) {
@@ -103,5 +104,15 @@ func TestSchemaAppliesChangesInOrder(t *testing.T) {
 		if got != c.keys {
 			t.Errorf("%s\nkeys = %s, want %s", c.script, got, c.keys)
 		}
+	}
+}
+
+func TestColumnTypes(t *testing.T) {
+	got := Schema([]string{`CREATE TABLE t (a VARCHAR(9), b text, c text, d int, e int);
+		ALTER TABLE t ALTER COLUMN b SET DATA TYPE jsonb, DROP COLUMN d;
+		ALTER TABLE t RENAME COLUMN c TO f;
+		ALTER TABLE t MODIFY e BIGINT`})["t"].Types
+	if want := map[string]string{"a": "varchar", "b": "jsonb", "e": "bigint", "f": "text"}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
