@@ -76,8 +76,8 @@
 //     a row through a transaction that it is given, takes from the context or was
 //     made on, does nothing else that lasts, and takes the same values as the
 //     publish: of the same types, or the topic, the key and the payload by the names
-//     of the parameters, in any order. The module has to read and mark such rows too,
-//     or .deliverylint.yml has to name the outbox: what no relay reads is lost.
+//     of the parameters, in any order. A running relay has to send its rows through
+//     the same publisher, or .deliverylint.yml has to name this outbox.
 //   - a job queue in the database: river (Insert, InsertMany) and gue (Enqueue) have
 //     a method that takes a transaction. For gue the file has to import the adapter
 //     of its transactions.
@@ -101,6 +101,10 @@
 //
 // What was logged and passed by returns the error now: else the change would be
 // committed without its event.
+//
+// The fix is safe only if the outbox or queue is proved to share the transaction's pool,
+// and the relay to send the same message. Otherwise it states its assumptions and needs
+// -unsafe-fixes. docs/fixes.md lists the preconditions.
 //
 // No fix is offered where the meaning may not stay: the code can leave between the
 // commit and the publish, what is published is read after the commit, nothing rolls
