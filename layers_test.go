@@ -36,7 +36,7 @@ func layers() map[string][]string {
 		"internal/fix":        {"internal/atomicfile", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"internal/docgen":     {},
 		"internal/scaffold":   {"internal/atomicfile"},
-		"internal/report":     {"internal/finding"},
+		"internal/report":     {"internal/verdict", "internal/finding"},
 		"analyzers/*":         {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"analyzers":           {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
 		"analysistest":        {"internal/report", "analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
@@ -67,7 +67,7 @@ func layers() map[string][]string {
 		below = append(below, stage)
 	}
 	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/runner", "internal/enginetest"} {
-		table[client] = append(table[client], stages()...)
+		table[client] = slices.Concat(table[client], stages(), []string{"internal/limit", "internal/verdict"})
 	}
 	return table
 }
@@ -79,7 +79,7 @@ func stages() []string {
 		"internal/heuristic", "internal/ir", "internal/cfg", "internal/ssax", "internal/lower",
 		"internal/callgraph", "internal/summary", "internal/valueflow", "internal/handlers", "internal/store",
 		"internal/model", "internal/paths", "internal/guard", "internal/recovery", "internal/facts",
-		"internal/explain", "internal/engine",
+		"internal/explain", "internal/engine", "internal/check",
 	}
 }
 

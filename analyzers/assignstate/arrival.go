@@ -2,11 +2,9 @@ package assignstate
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -14,12 +12,11 @@ import (
 // arrivals finds the times of arrival that the ways to a write store where an event's own
 // time decides: another way to the same write gives a time of the message, or some code
 // orders by the column.
-func (r *rule) arrivals(seen []sighting) []*judged {
-	var out []*judged
-	told := map[*ir.Node]bool{}
+func (r *rule) arrivals(seen []sighting) []*story {
+	var out []*story
 	for _, x := range seen {
 		name := heuristic.NormalizeColumn(x.set.Name)
-		if !namesTime(name) || x.set.From&^ir.FromConst != ir.FromNondeterministic || x.ends {
+		if !heuristic.DomainTimeColumn.Matches(name) || heuristic.WriteTimeColumn.Matches(name) || x.set.From&^ir.FromConst != ir.FromNondeterministic || x.ends {
 			continue
 		}
 		ordered := r.ordered().Has(x.story.table, name)
@@ -31,10 +28,7 @@ func (r *rule) arrivals(seen []sighting) []*judged {
 		s := *x.story
 		s.set, s.arrival, s.own = x.set, true, !ordered
 		s.clock = clockLevel(&s)
-		if n := s.site(); !told[n.(*ir.Node)] {
-			told[n.(*ir.Node)] = true
-			out = append(out, &judged{ways: []paths.Chain{s.way}, story: &s})
-		}
+		out = append(out, &s)
 	}
 	return out
 }
@@ -49,7 +43,7 @@ type sighting struct {
 
 func ends(o *store.Overwrite) bool {
 	return slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
-		return isState(&set) && len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, func(c string) bool { return !isLast(c) })
+		return isState(&set) && len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, func(c string) bool { return !heuristic.FinalState.Matches(c) })
 	})
 }
 
@@ -61,18 +55,4 @@ func clockLevel(s *story) int {
 		}
 	}
 	return -1
-}
-
-// namesTime tells by its name a time of the domain's, and none that tells when the row was
-// written or deleted, or when something was last seen.
-func namesTime(name string) bool {
-	if strings.HasPrefix(name, "delet") || heuristic.WriteTimeColumn.Matches(name) {
-		return false
-	}
-	for _, word := range []string{"seen", "checked", "synced", "received", "heartbeat", "ingested", "processed", "evaluat", "indexed", "retr", "attempt", "lock", "lease", "expir", "sent", "published", "poll", "refresh", "active", "activity", "cleanup", "run", "scan", "reset", "report", "stored", "recorded", "logged", "import", "used", "login", "access", "due", "next", "schedul", "escalat", "push", "remind", "notif"} {
-		if strings.Contains(name, word) {
-			return false
-		}
-	}
-	return strings.HasSuffix(name, "at") && len(name) > 4 || strings.HasSuffix(name, "time") || strings.HasSuffix(name, "date") || strings.HasPrefix(name, "when") || strings.HasSuffix(name, "timestamp")
 }

@@ -1,97 +1,207 @@
 package assignstate
 
 import (
-	"go/token"
+	"cmp"
+	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-func newRule(p *engine.Result) *rule {
-	w := guard.NewFinder(p.Program)
-	return &rule{p: p, w: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.ComparedColumns)}
+// Name is the rule's name.
+const Name = "assignstate"
+
+// The stories.
+const (
+	unguarded   = "unguarded"
+	arrivalTime = "arrival-time"
+)
+
+// story is a write that stores in a row what a message says, whatever the row holds.
+type story struct {
+	way   paths.Chain
+	set   valueflow.Assignment
+	table string
+	// level is that of the function that makes the statement.
+	level int
+	// write is what is written, on all ways that lead to it.
+	write *written
+	// optimistic: the entity is stored only if nobody has changed it since it was loaded.
+	optimistic bool
+	// field: an entity that was read gets the value, and is stored later.
+	field bool
+	// arrival: the value is the time of arrival, which the function at level clock reads,
+	// or one that the way does not enter (-1).
+	arrival bool
+	clock   int
+	// own: another way to the write stores a time of the message, and no code is known to
+	// order by the column.
+	own bool
 }
 
-// Check finds the rule's stories in a linked program. It gives up on no function.
-func Check(p *engine.Result, _ func(symbol string)) []finding.Finding {
-	var out []finding.Finding
-	r := newRule(p)
-	told := map[token.Position]bool{}
-	r.each(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		for _, j := range r.judge(f, n, e) {
-			if j.story == nil || unwanted(p, j.story) != "" {
-				continue
-			}
-			if x := tell(j.story); !told[x.Pos] {
-				told[x.Pos] = true
-				x.Overwrite = r.overwrite(j.story)
-				out = append(out, x)
-			}
+// atField: it is told of at the assignment of a field.
+func (s *story) atField() bool { return s.field && !s.arrival }
+
+// call is the call that the story is told of at, unless it is told of at a field.
+func (s *story) call() paths.Frame {
+	if s.arrival && s.clock >= 0 {
+		return s.way.Path[s.clock]
+	}
+	return s.way.Site(s.level)
+}
+
+// home is the package of the statement.
+func (s *story) home() string { return s.way.Path[s.level].Func.Package }
+
+// site returns the call or field assignment at which s is reported.
+func (s *story) site() check.Site {
+	site := check.Site{Kind: verdict.Write, At: s.call(), Calls: s.way.Path}
+	if field := s.set.At; s.atField() {
+		site.At = paths.Frame{Func: s.set.Func, Node: &ir.Node{Pos: field.Pos, Text: field.Owner + "." + field.Field}}
+	}
+	return site
+}
+
+// Run gives a verdict to every write that a handler reaches, except outbox writes.
+func Run(pass *check.Pass) {
+	w := guard.NewFinder(pass.Prog.Program)
+	r := &rule{pass: pass, p: pass.Prog, w: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.ComparedColumns)}
+	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
+			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
 		}
 	})
-	finding.Sort(out)
-	return out
 }
 
-// Trace judges the same writes and records what it makes of them.
-func Trace(p *engine.Result, t *paths.Trace) {
-	r := newRule(p)
-	r.each(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		all := r.judge(f, n, e)
-		for _, j := range all {
-			if j.story != nil {
-				j.why = unwanted(p, j.story)
+type rule struct {
+	pass *check.Pass
+	p    *engine.Result
+	w    *guard.Finder
+	// values and ordered index the whole program on first use: the constants stored
+	// in each column, and the columns that some code orders by.
+	values  func() *store.StoredValues
+	ordered func() guard.OrderColumns
+}
+
+// A group holds the outcome of the call chains to a write that share a site. One
+// guarded chain prevents a finding, because it may be the only feasible one.
+type group struct {
+	call      *ir.Node // the site, unless field is set
+	field     *ir.Assign
+	unguarded *story
+	guarded   bool
+	final     bool // further chains do not change whether there is a finding
+}
+
+type groups []*group
+
+// of returns the group of the site of s, adding it if necessary.
+func (gs *groups) of(s *story) *group {
+	key := &group{call: s.call().Node}
+	if s.atField() {
+		key = &group{field: s.set.At}
+	}
+	for _, g := range *gs {
+		if g.call == key.call && g.field == key.field {
+			return g
+		}
+	}
+	*gs = append(*gs, key)
+	return key
+}
+
+func (r *rule) checkWrite(write *written) {
+	var sites groups
+	var seen []sighting
+	for _, chain := range write.ways {
+		effects, level, data := chain.Statements(write.e)
+		why := r.chainExemption(&sites, chain)
+		if len(effects) == 0 {
+			why = cmp.Or(why, verdict.SQLUnresolved.Reason())
+		}
+		if why.IsValid() {
+			if check.MayWrite(write.e, effects) {
+				r.pass.Add((&story{way: chain, level: level}).site(), why)
 			}
-			t.NoteWays(e, j.ways, j.why)
+			continue
 		}
-		if len(all) == 0 {
-			t.Note(e, [][]paths.Frame{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
+		for i := range effects {
+			s := &story{way: chain, level: level, write: write, table: effects[i].Table}
+			o, why := store.StateOverwrite(&effects[i], data)
+			if o != nil {
+				for _, set := range o.Sets {
+					seen = append(seen, sighting{s, set, ends(o)})
+				}
+				why = r.checkOverwrite(&sites, s, o)
+			}
+			if why.IsValid() && effects[i].Kind == catalog.Write {
+				r.pass.Add(s.site(), why)
+			}
 		}
-	})
+	}
+	arrivals := r.arrivals(seen)
+	for _, g := range sites {
+		switch {
+		case g.unguarded == nil:
+		case g.guarded:
+			r.pass.Add(g.unguarded.site(), verdict.PossibleGuard.With("only some call chains are guarded"))
+		default:
+			r.report(g.unguarded)
+		}
+	}
+	for _, s := range arrivals {
+		r.report(s)
+	}
 }
 
-// unwanted: nobody wants to hear of the place.
-func unwanted(p *engine.Result, s *story) string {
-	f := s.call().Func
-	if s.atField() {
-		f = s.set.Func
+// chainExemption returns a reason if message order appears not to matter on the chain.
+func (r *rule) chainExemption(sites *groups, chain paths.Chain) verdict.Reason {
+	if r.w.IgnoresPayload(&chain) {
+		return verdict.TriggerOnly.With(chain.Path[0].Func.Name)
 	}
-	return p.Unwanted(f)
+	m := r.w.EventLogReader(&chain)
+	if m.OK() {
+		// This exempts the chains that follow, but not an earlier violation.
+		g := sites.of(&story{way: chain, level: len(chain.Path) - 1})
+		g.guarded, g.final = g.guarded || g.unguarded == nil, true
+	}
+	return m.Reason(verdict.EventLogName)
 }
 
-func tell(s *story) finding.Finding {
-	f := s.call().Finding(Name, s.category())
-	if s.atField() {
-		f.Package, f.Function, f.Callee = s.set.Func.Package, s.set.Func.Name, s.set.At.Owner+"."+s.set.At.Field
-		f.Pos, f.End = s.set.At.Pos.Start(), s.set.At.Pos.End()
+// checkOverwrite adds one chain to its group and returns the reason why it is no
+// violation, if any.
+func (r *rule) checkOverwrite(sites *groups, s *story, o *store.Overwrite) verdict.Reason {
+	set, why := r.pickColumn(s, o)
+	if set == nil {
+		return r.w.ConfirmOrderingGuard(s.way, o, s.table, why)
 	}
-	f.Tier, f.Message, f.Flow = finding.Warning, message(s), steps(s)
-	return f
+	s.set, s.field = *set, set.At != nil && !set.At.Initializes
+	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.VersionColumn.Matches(c.Name) })
+	g := sites.of(s)
+	if g.final {
+		return r.w.ConfirmOrderingGuard(s.way, o, s.table, verdict.PossibleGuard.With("another call chain is guarded"))
+	}
+	why = r.w.OrderingGuard(&s.way, o, s.table)
+	if why.IsValid() {
+		g.guarded, g.final = true, true
+	} else if g.unguarded == nil {
+		g.unguarded = s
+	}
+	return why
 }
 
-// steps are the handler's call, the assignment or the site, and the library's call.
-func steps(s *story) []finding.Step {
-	var out []finding.Step
-	add := func(pos token.Position, text string) {
-		if len(out) == 0 || out[len(out)-1].Pos != pos {
-			out = append(out, finding.Step{Pos: pos, Message: text})
-			return
-		}
-		out[len(out)-1].Message = text
+func (r *rule) report(s *story) {
+	if f := r.pass.Report(s.site(), tell(s)); f != nil {
+		f.Overwrite = r.overwrite(s)
 	}
-	first, last := s.way.Path[0], s.way.Path[len(s.way.Path)-1]
-	add(first.Node.Pos.Start(), first.Func.Name+" handles a delivery")
-	if s.atField() {
-		add(s.set.At.Pos.Start(), target(s)+" is set")
-	} else {
-		at := s.call()
-		add(at.Node.Pos.Start(), at.Node.Text+" passes it on")
-	}
-	add(last.Node.Pos.Start(), last.Node.Text+" stores it, whatever the row holds by then")
-	out[len(out)-1].Crash = true
-	return out
 }

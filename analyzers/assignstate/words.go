@@ -2,12 +2,13 @@ package assignstate
 
 import (
 	"fmt"
+	"go/token"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
 // message tells the story in one sentence.
@@ -71,19 +72,31 @@ func isNumber(s string) bool {
 	return err == nil
 }
 
-// setsOf says what a write sets and from what.
-func setsOf(o *store.Overwrite) string {
-	var out []string
-	for i := range o.Sets {
-		set := &o.Sets[i]
-		from := set.From.String()
-		if len(set.Consts) > 0 {
-			from += " " + strings.Join(set.Consts, "|")
+func tell(s *story) finding.Finding {
+	f := s.site().At.Finding(Name, s.category())
+	f.Tier, f.Message, f.Flow = finding.Warning, message(s), steps(s)
+	return f
+}
+
+// steps are the handler's call, the assignment or the site, and the library's call.
+func steps(s *story) []finding.Step {
+	var out []finding.Step
+	add := func(pos token.Position, text string) {
+		if len(out) == 0 || out[len(out)-1].Pos != pos {
+			out = append(out, finding.Step{Pos: pos, Message: text})
+			return
 		}
-		out = append(out, strings.TrimSpace(set.Name+" ("+from+")"))
+		out[len(out)-1].Message = text
 	}
-	if len(out) > 12 {
-		out = append(out[:12], "…")
+	first, last := s.way.Path[0], s.way.Path[len(s.way.Path)-1]
+	add(first.Node.Pos.Start(), first.Func.Name+" handles a delivery")
+	if s.atField() {
+		add(s.set.At.Pos.Start(), target(s)+" is set")
+	} else {
+		at := s.call()
+		add(at.Node.Pos.Start(), at.Node.Text+" passes it on")
 	}
-	return strings.Join(out, ", ")
+	add(last.Node.Pos.Start(), last.Node.Text+" stores it, whatever the row holds by then")
+	out[len(out)-1].Crash = true
+	return out
 }

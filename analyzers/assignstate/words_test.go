@@ -13,14 +13,14 @@ import (
 // TestMessages looks at every sentence that the rule can say.
 func TestMessages(t *testing.T) {
 	for _, s := range stories() {
-		check(t, &s, message(&s))
+		checkMessage(t, &s, message(&s))
 		for _, step := range steps(&s) {
-			check(t, &s, step.Message)
+			checkMessage(t, &s, step.Message)
 		}
 	}
 }
 
-func check(t *testing.T, s *story, text string) {
+func checkMessage(t *testing.T, s *story, text string) {
 	t.Helper()
 	if err := finding.Check(text); err != nil {
 		t.Errorf("%s of %q from %s: %v", s.category(), s.set.Name, s.set.From, err)

@@ -5,7 +5,10 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
 // Name is the rule's name.
@@ -16,10 +19,19 @@ const Name = "checkthenact"
 //go:embed doc.go
 var Doc string
 
-// Analyzer is the rule for drivers that go package by package.
+// Analyzer runs the rule in per-package drivers such as go vet.
 var Analyzer = New(engine.Analyzer)
 
-// New is the same on another summary analyzer.
+// New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
 	return engine.NewRule(Name, "find dedupe checks and records that a crash or a second delivery gets past\n\nA check, an effect and a record that are not one transaction apply a message twice, or lose it.", effects, Check, Fix)
 }
+
+// Check calls [Run] and returns the findings. If limited is not nil, it is called
+// with each function in which the rule reached a limit.
+func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
+	return check.Findings(Name, Run, p, limited)
+}
+
+// Trace calls [Run] with tracing enabled.
+func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }

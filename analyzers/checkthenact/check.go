@@ -1,25 +1,26 @@
 package checkthenact
 
 import (
-	"go/token"
-	"maps"
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// Check walks a whole program and returns what it finds in the target packages.
-// Unless it is nil, capped is called with the functions that were given up on.
-func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
-	c := newChecker(p)
+// Run gives a verdict to every duplicate check, and reports claims whose result is ignored.
+func Run(pass *check.Pass) {
+	p := pass.Prog
+	c := &checker{pass: pass, p: p, d: guard.NewChecks(p.Program), prov: valueflow.NewTracer(p.Values), ways: guard.NewFinder(p.Program)}
 	for _, symbol := range p.IR.Order {
 		f := p.IR.Funcs[symbol]
 		if f.Test || f.Synthetic || !p.IR.Own[f.Package] {
@@ -31,50 +32,67 @@ func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
 		c.claims(f)
 	}
 	c.twins()
-	for _, symbol := range slices.Sorted(maps.Keys(c.given)) {
-		if capped != nil {
-			capped(symbol)
+	for _, at := range c.atomic {
+		if !pass.Covers(at.Node) {
+			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), verdict.AtomicCheck.Reason())
+			pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
 		}
 	}
-	finding.Sort(c.out)
-	return c.out
-}
-
-func newChecker(p *engine.Result) *checker {
-	return &checker{p: p, d: guard.NewChecks(p.Program), prov: valueflow.NewTracer(p.Values), ways: guard.NewFinder(p.Program), given: map[string]bool{}, told: map[token.Position]bool{}}
 }
 
 type checker struct {
-	p     *engine.Result
-	d     *guard.Checks
-	prov  *valueflow.Tracer
-	ways  *guard.Finder
-	given map[string]bool
-	told  map[token.Position]bool
-	out   []finding.Finding
+	pass *check.Pass
+	p    *engine.Result
+	d    *guard.Checks
+	prov *valueflow.Tracer
+	ways *guard.Finder
+	// atomic holds the checks for which the walk found no candidate.
+	atomic []paths.Frame
 }
 
-// gate walks what handlers do behind one gate.
+// gate walks the code behind one check from each handler that reaches it. A lookup
+// that is never recorded is not a duplicate check, and neither is one outside handlers
+// unless it is recognizable on its own.
 func (c *checker) gate(g *guard.Check) {
-	if !g.Keyed || !single(c.rule(g).stores) || !c.records(g) || wards(g) {
+	at := paths.Frame{Func: g.Func, Node: g.Node}
+	var outcome verdict.Result
+	switch limiter := heuristic.RateLimitName.Find(namesOf(g)...); {
+	case !g.Keyed:
+		if !c.p.Handlers.Reaches(g.Func.Symbol) || !named(g) {
+			return
+		}
+		outcome.Add(verdict.ValueUnresolved.With("the key of the check"))
+	case !single(c.rule(g).stores):
+		outcome.Add(verdict.CheckPurpose.With("it reads several stores"))
+	case !c.records(g):
 		return
+	case limiter.OK():
+		outcome.Add(limiter.Reason(verdict.RateLimitName))
+	default:
+		for _, root := range c.roots(g) {
+			outcome.Add(verdict.AtomicCheck.Reason())
+			for _, v := range c.from(g, root, &outcome) {
+				outcome.Add(verdict.Finding.Reason())
+				c.report(g, v)
+			}
+		}
 	}
-	for _, root := range c.roots(g) {
-		for _, t := range c.from(g, root) {
-			c.report(tell(c.p, g, t.Candidate, t.category))
+	switch {
+	case outcome.Verdict == verdict.Safe:
+		c.atomic = append(c.atomic, at)
+	case outcome.Verdict == verdict.Unknown && c.alone(g):
+		for _, why := range outcome.Reasons {
+			c.pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
 		}
 	}
 }
 
-// from are the stories of a gate and one root.
-func (c *checker) from(g *guard.Check, root string) []told {
+// from returns the violations behind g on the paths from root. It adds the reasons
+// for the other candidates to outcome.
+func (c *checker) from(g *guard.Check, root string, outcome *verdict.Result) []told {
 	r := c.rule(g)
 	for {
-		w := paths.NewWalker(c.p.Program, r)
-		out := c.best(g, w.WalkFunc(root), r.loose)
-		for _, symbol := range w.Capped() {
-			c.given[symbol] = true
-		}
+		out := c.best(g, c.pass.NewWalker(r).WalkFunc(root), r.loose, outcome)
 		if r.loose || len(out) > 0 || g.Form != ir.TestsState && len(g.Claims) == 0 {
 			return out
 		}
@@ -164,7 +182,7 @@ func bare(t *guard.Access) bool {
 		return false
 	}
 	set := t.Effect.Statement.Set
-	return len(set) > 0 && len(set) <= 5 && !slices.ContainsFunc(set, func(col sqltext.Column) bool { return !marks(col.Name) })
+	return len(set) > 0 && len(set) <= 5 && !slices.ContainsFunc(set, func(col sqltext.Column) bool { return !heuristic.InboxColumn.Matches(col.Name) })
 }
 
 // answers: the function returns more than an error, so that what it looked up may be
@@ -197,43 +215,31 @@ func claimsOutside(g *guard.Check) bool {
 	return slices.ContainsFunc(g.Claims, func(t guard.Access) bool { return t.Op == ir.KeySetIfAbsent && t.External && !t.Memory })
 }
 
-// named: the store or the function that asks it says what it is for.
+// named reports whether a name suggests that g checks for duplicates.
 func named(g *guard.Check) bool {
-	names := []string{g.Func.Package, g.Func.Name, g.Node.Text}
-	for _, t := range slices.Concat(g.Lookups, g.Claims) {
-		names = append(names, t.Names...)
-	}
-	return slices.ContainsFunc(names, func(n string) bool {
-		n = strings.ReplaceAll(strings.ToLower(n), "_", "")
-		for _, word := range []string{"idempot", "dedup", "inbox", "processedmessage", "processedevent"} {
-			if strings.Contains(n, word) {
-				return true
-			}
-		}
-		return false
-	})
+	return heuristic.DuplicateCheckName.Find(append(namesOf(g), g.Func.Package)...).OK()
 }
 
-// wards: by its names the gate keeps off who asks too often, or shows again what somebody
-// else has signed. What it turns away is refused, and not taken for done.
-func wards(g *guard.Check) bool {
+// namesOf returns the names of the function, the call and the stores of g.
+func namesOf(g *guard.Check) []string {
 	names := []string{g.Func.Name, g.Node.Text}
 	for _, t := range slices.Concat(g.Lookups, g.Claims) {
 		names = append(names, t.Names...)
 	}
-	return slices.ContainsFunc(names, func(n string) bool {
-		n = strings.ReplaceAll(strings.ToLower(n), "_", "")
-		return slices.ContainsFunc([]string{"nonce", "ratelimit", "limiter", "cooldown", "throttl", "captcha"}, func(w string) bool { return strings.Contains(n, w) })
-	})
+	return names
 }
 
 // best are the stories to tell: of one gate and root the first of a kind, and of
 // records that come too late the last, which is the one that counts.
-func (c *checker) best(g *guard.Check, stories []paths.Candidate, loose bool) []told {
+func (c *checker) best(g *guard.Check, stories []paths.Candidate, loose bool, outcome *verdict.Result) []told {
 	var out []told
 	for i := range stories {
-		t := told{&stories[i], c.category(g, &stories[i])}
+		category, why := c.category(g, &stories[i])
+		t := told{&stories[i], category}
 		if t.category == "" || loose && t.Category != stateBefore || t.Category == stateBefore && (loose || meant(t.Candidate)) && !c.replaced(t.Candidate, stories) {
+			if !loose && t.Category != stateAfter {
+				outcome.Add(cmp.Or(why, verdict.CheckPurpose.With("at-most-once processing may be intended")))
+			}
 			continue
 		}
 		at := slices.IndexFunc(out, func(o told) bool { return o.category == t.category })
@@ -252,15 +258,8 @@ type told struct {
 	category string
 }
 
-func (c *checker) report(f *finding.Finding) {
-	if f != nil && !c.told[f.Pos] {
-		c.told[f.Pos] = true
-		c.out = append(c.out, *f)
-	}
-}
-
-// category is what a story is told as, "" for nothing.
-func (c *checker) category(g *guard.Check, s *paths.Candidate) string {
+// category returns the category under which s is reported, or "" and the reason.
+func (c *checker) category(g *guard.Check, s *paths.Candidate) (string, verdict.Reason) {
 	store := slices.Concat(g.Lookups, g.Claims)[0]
 	gone := c.touches(g, func(t *guard.Access) bool { return t.Op == ir.KeyDelete || t.Op == ir.KeyScript })
 	later := c.touches(g, func(t *guard.Access) bool { return !t.External && t.Op == ir.KeySet })
@@ -270,28 +269,30 @@ func (c *checker) category(g *guard.Check, s *paths.Candidate) string {
 	}
 	switch {
 	case s.Category == stateAfter:
-		return ""
+		return "", verdict.Reason{}
 	case s.Category == stateBefore:
 		if c.shuts(g, s) {
-			return markBefore
+			return markBefore, verdict.Reason{}
 		}
-		return ""
+		return "", verdict.CheckPurpose.With("the state that is set may not block a redelivery")
 	case s.Category != checkOutside && !c.record(g, within(g, rec)),
 		s.Category == markBefore && !c.dedicated(g), s.Category == recordOutside && !c.dedicated(g) && !ofEntity(g, s), s.Category == checkOutside && !c.flag(g),
 		answers(g.Func) && !named(g):
-		return ""
-	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g), s.Category == recordOutside && guard.MailName(s.First).OK():
-		return ""
+		return "", verdict.CheckPurpose.With("the store may hold more than processed messages")
+	case onlyAsks(acts(s)), s.Category != checkOutside && !c.alone(g):
+		return "", verdict.CheckPurpose.With("the effect may be idempotent")
+	case s.Category == recordOutside && guard.MailName(s.First).OK():
+		return "", guard.MailName(s.First).Reason(verdict.CheckPurpose)
 	case store.Memory && gone:
-		return "" // it keeps what is being handled
+		return "", verdict.CheckPurpose.With("the map appears to track messages in flight")
 	case store.Memory:
-		return volatile
+		return volatile, verdict.Reason{}
 	case s.Category == markBefore && (gone || later || lease(g, s)):
-		return ""
+		return "", verdict.CheckPurpose.With("the mark expires, or is removed or replaced")
 	case s.Category == recordOutside && store.External && s.First.Effect != nil && stored(s.First.Effect) && s.Second.Effect == nil:
-		return volatile
+		return volatile, verdict.Reason{}
 	}
-	return s.Category
+	return s.Category, verdict.Reason{}
 }
 
 // onlyAsks: what looks like an effect is an HTTP request that changes nothing, or that

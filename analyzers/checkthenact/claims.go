@@ -5,10 +5,13 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // What is remembered of claims whose answer is lost.
@@ -45,10 +48,8 @@ func (c *checker) claims(f *ir.Func) {
 	if len(r.claims)+len(r.inserts) == 0 {
 		return
 	}
-	w := paths.NewWalker(c.p.Program, r)
-	stories := w.WalkFunc(f.Symbol)
-	for i := range stories {
-		c.report(tellClaim(c.p, &stories[i]))
+	for _, s := range c.pass.NewWalker(r).WalkFunc(f.Symbol) {
+		c.pass.Report(check.CandidateSite(verdict.DuplicateCheck, &s), tellClaim(&s))
 	}
 }
 
@@ -67,28 +68,11 @@ func (c *checker) dedupes(f *ir.Func, e *ir.Effect) bool {
 		return false
 	}
 	for _, col := range s.Set {
-		if !marks(col.Name) {
+		if !heuristic.InboxColumn.Matches(col.Name) {
 			return false
 		}
 	}
-	return recordName(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.d.DependsOnMessage(f, e.LineageOf(s.Set[0]))
-}
-
-func recordName(table string) bool {
-	name := strings.ReplaceAll(table, "_", "")
-	return slices.ContainsFunc([]string{"processed", "inbox", "dedup", "idempot", "seenevent", "seenmessage", "handledevent", "handledmessage", "consumedmessage", "consumedevent"}, func(w string) bool {
-		return strings.Contains(name, w)
-	})
-}
-
-// marks: an id, a name of who handled it, a time.
-func marks(column string) bool {
-	for _, suffix := range []string{"id", "key", "uuid", "hash", "_at", "time", "timestamp", "consumer", "handler", "topic", "source", "type", "partition", "offset", "name", "group"} {
-		if strings.HasSuffix(column, suffix) {
-			return true
-		}
-	}
-	return false
+	return heuristic.InboxTable.Matches(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.d.DependsOnMessage(f, e.LineageOf(s.Set[0]))
 }
 
 // postgres: a failed statement aborts the transaction there.

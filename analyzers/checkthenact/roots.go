@@ -5,10 +5,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
-
-// maxRoots bounds the handlers from which one gate is walked.
-const maxRoots = 12
 
 // roots are the functions from which a gate is walked: the handlers that reach it;
 // without one, its own function where what it does is a dedupe all the same. Who hands
@@ -26,7 +24,7 @@ func (c *checker) roots(g *guard.Check) []string {
 	}
 	if c.alone(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsFuncValue() }) {
 		for _, up := range c.p.Calls.Callers(own) {
-			if !c.p.Handlers.Reaches(up) && !c.p.IR.Funcs[up].Test && len(out) < maxRoots {
+			if !c.p.Handlers.Reaches(up) && !c.p.IR.Funcs[up].Test && !c.pass.Limits.Exceeds(limit.CheckRoots, len(out)+1, own) {
 				out = append(out, up)
 			}
 		}
@@ -39,11 +37,14 @@ func (c *checker) roots(g *guard.Check) []string {
 func (c *checker) handlers(symbol string) []string {
 	var out []string
 	work, seen := []string{symbol}, map[string]bool{}
-	for len(work) > 0 && len(out) < maxRoots {
+	for len(work) > 0 {
 		s := work[0]
 		work = work[1:]
 		if seen[s] {
 			continue
+		}
+		if c.pass.Limits.Exceeds(limit.CheckRoots, len(out)+1, symbol) {
+			break
 		}
 		seen[s] = true
 		if h, ok := c.p.Handlers.Root(s); ok && c.p.IR.Funcs[s] != nil && !c.p.IR.Funcs[s].Test {

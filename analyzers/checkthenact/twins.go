@@ -4,11 +4,13 @@ import (
 	"fmt"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // twins tells of rows that are looked for and then inserted, though nothing makes the second
@@ -19,15 +21,15 @@ func (c *checker) twins() {
 			return
 		}
 		for _, way := range c.ways.To(f, n) {
-			c.report(c.twin(&way, e))
+			c.twin(&way, e)
 		}
 	})
 }
 
 // twin is the finding of one way, nil for none.
-func (c *checker) twin(way *paths.Chain, e *ir.Effect) *finding.Finding {
+func (c *checker) twin(way *paths.Chain, e *ir.Effect) {
 	if !paths.Redelivered(&way.Handler) || guard.AuditLogName(way.Path).OK() {
-		return nil
+		return
 	}
 	es, _ := way.Effects(e)
 	for i := range es {
@@ -35,14 +37,15 @@ func (c *checker) twin(way *paths.Chain, e *ir.Effect) *finding.Finding {
 		if r == nil || r.Kind != store.RepeatInsert && r.Kind != store.RepeatKey {
 			continue
 		}
-		if look, at, ok := c.ways.UnlockedLookup(way, &es[i]); ok && c.p.Unwanted(at.Func) == "" {
-			return tellTwin(look, at)
+		if look, at, ok := c.ways.UnlockedLookup(way, &es[i]); ok {
+			site := check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: append([]paths.Frame{look}, way.Path...)}
+			c.pass.Report(site, tellTwin(look, at))
+			return
 		}
 	}
-	return nil
 }
 
-func tellTwin(look, at paths.Frame) *finding.Finding {
+func tellTwin(look, at paths.Frame) finding.Finding {
 	f := at.Finding(Name, claimIgnored)
 	f.Tier = finding.Warning
 	f.Message = fmt.Sprintf("%s follows %s with no unique key: two deliveries that look at the same time both insert", at.Node.Text, called(look, at))
@@ -50,5 +53,5 @@ func tellTwin(look, at paths.Frame) *finding.Finding {
 		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},
 		{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " inserts, as another delivery may have", Crash: true},
 	}
-	return &f
+	return f
 }

@@ -3,15 +3,18 @@ package checkthenact
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 func stored(e *ir.Effect) bool {
@@ -44,14 +47,15 @@ func givenAt(path []paths.Frame, v *ir.Value) *ir.Value {
 }
 
 // tell is the finding of a story, nil where nobody wants to hear of the place.
-func tell(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) *finding.Finding {
-	at := site(p, g, s, category)
-	if at.Node == nil || p.Unwanted(at.Func) != "" {
-		return nil
+func (c *checker) report(g *guard.Check, v told) {
+	at := site(c.p, g, v.Candidate, v.category)
+	if at.Node == nil {
+		return
 	}
-	f := at.Finding(Name, category)
-	f.Message, f.Flow = message(g, s, category, at), steps(g, s, category)
-	return &f
+	f := at.Finding(Name, v.category)
+	f.Message, f.Flow = message(g, v.Candidate, v.category, at), steps(g, v.Candidate, v.category)
+	calls := slices.Concat([]paths.Frame{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
+	c.pass.Report(check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, f)
 }
 
 // site is where a finding points: the check or the mark, and for a record that comes
@@ -141,12 +145,9 @@ func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
 }
 
 // tellClaim is the finding of a claim whose answer is lost.
-func tellClaim(p *engine.Result, s *paths.Candidate) *finding.Finding {
+func tellClaim(s *paths.Candidate) finding.Finding {
 	at, then := s.First.ReportedFrame(), s.Second.ReportedFrame()
 	n := at.Node
-	if p.Unwanted(at.Func) != "" {
-		return nil
-	}
 	text := fmt.Sprintf("%s succeeds for a duplicate too, and nobody reads its row count before %s: the message is applied twice", n.Text, called(then, at))
 	last := then.Node.Text + " applies it for a duplicate too"
 	if s.Category != claimIgnored {
@@ -159,5 +160,5 @@ func tellClaim(p *engine.Result, s *paths.Candidate) *finding.Finding {
 		{Pos: n.Pos.Start(), Message: n.Text + " claims the message"},
 		{Pos: then.Node.Pos.Start(), Message: last, Crash: true},
 	}
-	return &f
+	return f
 }

@@ -4,13 +4,16 @@ import (
 	"fmt"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // The stories.
@@ -64,13 +67,45 @@ const (
 	settled
 )
 
+// rule is the state machine that follows one delivery.
 type rule struct {
+	pass *check.Pass
 	p    *engine.Result
 	from *valueflow.Tracer
 	d    *guard.Checks
 	ways *guard.Finder
 	// early are the receives whose deliveries are acked by then.
 	early map[*ir.Node]bool
+	// skipped holds the effects that the walk disregards because of their names.
+	skipped map[*ir.Node]verdict.Reason
+}
+
+func newRule(pass *check.Pass) rule {
+	p := pass.Prog
+	early := map[*ir.Node]bool{}
+	for _, h := range p.Handlers.AllRoots() {
+		if h.AcksEarly && h.Ack == ir.AckAuto && h.Receive != nil {
+			early[h.Receive] = true
+		}
+	}
+	return rule{
+		pass: pass, p: p, from: valueflow.NewTracer(p.Values), d: guard.NewChecks(p.Program), ways: guard.NewFinder(p.Program),
+		early: early, skipped: map[*ir.Node]verdict.Reason{},
+	}
+}
+
+// isSite reports whether a call that acknowledges is a site, rather than part of a
+// wrapper around the library.
+func (r rule) isSite(at paths.Frame) bool {
+	f := at.Func
+	return !f.Synthetic && r.p.IR.Own[f.Package] && (r.pass.IsEntry(f) || r.p.Summary.Reach(f.Symbol).Has(ir.Writes))
+}
+
+// skip records that the effect of ev is disregarded as auxiliary.
+func (r rule) skip(ev paths.Event) {
+	if why := store.AuxiliaryReason(ev.Effect); !why.IsSafe() {
+		r.skipped[ev.Node] = why
+	}
 }
 
 // Apply runs one effect that succeeded.
@@ -100,6 +135,7 @@ func (r rule) Apply(p *paths.Path, ev paths.Event) {
 // ack settles the delivery. After a failure for which nothing has made up, it
 // loses the message.
 func ack(p *paths.Path, ev paths.Event) {
+	p.Observe(verdict.AckAfterEffects.Reason()) // unless a candidate covers the site
 	p.Mark(fmt.Sprintf("%s at %s:%d", worked, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
 	if ev.Async && ev.Effect.Broker == "kafka" {
 		p.Pair(outOfOrder, -1, spawned, false)
@@ -107,7 +143,7 @@ func ack(p *paths.Path, ev paths.Event) {
 	switch {
 	case p.Has(refused | applied):
 	case p.ErrorExpected():
-		p.Silent("the failure is one that the code knows: there is nothing to try again")
+		p.Observe(verdict.ExpectedError.Reason())
 	case p.Has(swallowed):
 		p.ReportEach(onFailure, swallowed, false)
 	case p.Has(failed):
@@ -134,10 +170,11 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 		p.Set(stored)
 	}
 	if lower.IsExpendable(ev.Effect) {
+		r.skip(ev)
 		return
 	}
 	if ev.Node.ErrIgnored && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {
-		p.Silent("nobody looks at its error")
+		p.Note(verdict.ErrorIgnored.Reason())
 		return
 	}
 	if ev.Tx >= 0 && ev.Effect.Kind != catalog.Publish {
@@ -154,7 +191,7 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 func (r rule) lasts(p *paths.Path) {
 	switch {
 	case p.Has(stored) && p.Has(acked):
-		p.Silent("the message was stored before it was acked")
+		p.Note(verdict.StoredBeforeAck.Reason())
 	default:
 		p.Pair(beforeEffect, -1, acked, true)
 		p.Pair(autoAck, -1, auto, true)

@@ -3,7 +3,6 @@ package earlyack
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
@@ -96,9 +95,7 @@ func (r rule) tellsOtherwise(f *ir.Func) bool {
 }
 
 // counts: the loss of what fails loses something.
-func counts(w paths.Witness) bool {
-	return !guard.AuditLogName(w.Path).OK() && !guard.TelemetryName(w).OK()
-}
+func counts(w paths.Witness) bool { return !loggingName(w).OK() }
 
 // NextRound: where an ack passes all that was read before, reading on after a
 // failure drops it, unless the delivery is in a list for another time.

@@ -19,6 +19,7 @@ func (r rule) Options() paths.Options {
 		PerIteration:   acked | refused | left | stored,
 		ClearOnSuccess: failed,
 		Rank:           r.Rank,
+		IsSite:         r.isSite,
 		Names:          r.Names(),
 	}
 }

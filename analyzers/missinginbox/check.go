@@ -1,123 +1,218 @@
 package missinginbox
 
 import (
-	"go/token"
+	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// Check finds the rule's stories in a linked program. It gives up on no function.
-func Check(p *engine.Result, _ func(symbol string)) []finding.Finding {
-	var out []finding.Finding
-	w := guard.NewFinder(p.Program)
-	told := map[token.Position]bool{}
-	report := func(s *story) {
-		if s == nil || unwanted(p, s) != "" {
-			return
-		}
-		if x := tell(s); !told[x.Pos] {
-			told[x.Pos] = true
-			out = append(out, x)
+// Name is the rule's name.
+const Name = "missinginbox"
+
+// The stories.
+const (
+	noDedupe    = "no-dedupe"
+	unstableKey = "unstable-key"
+)
+
+// story is a write that a second delivery does once more.
+type story struct {
+	way    paths.Chain
+	repeat store.Repeat
+	// level is that of the function that makes the statement.
+	level int
+	// tried: it is the code itself that does it a second time, in a loop.
+	tried bool
+}
+
+// category is the story's.
+func (s *story) category() string {
+	if s.repeat.Kind == store.RepeatKey {
+		return unstableKey
+	}
+	return noDedupe
+}
+
+// site is the call that the finding points at.
+func (s *story) site() paths.Frame {
+	if s.tried {
+		return s.effect()
+	}
+	return s.way.Site(s.level)
+}
+
+func (s *story) effect() paths.Frame { return s.way.Path[len(s.way.Path)-1] }
+
+// Run gives a verdict to every write that a handler reaches, and reports inserts
+// whose key changes in a retry loop.
+func Run(pass *check.Pass) {
+	c := &checker{pass: pass, guards: guard.NewFinder(pass.Prog.Program), values: valueflow.NewTracer(pass.Prog.Values)}
+	c.guards.EachWrite(c.checkWrite)
+	for _, symbol := range pass.Prog.IR.Order {
+		if f := pass.Prog.IR.Funcs[symbol]; !f.Test {
+			c.checkRetries(f)
 		}
 	}
-	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		for _, j := range judge(p, w, f, n, e) {
-			report(j.story)
-		}
-	})
-	eachRetry(p, w, func(_ guard.Retry, s *story, _ string) { report(s) })
-	finding.Sort(out)
-	return out
 }
 
-// Trace judges the same writes and records what it makes of them.
-func Trace(p *engine.Result, t *paths.Trace) {
-	w := guard.NewFinder(p.Program)
-	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		all := judge(p, w, f, n, e)
-		for _, j := range all {
-			if j.story != nil {
-				j.why = unwanted(p, j.story)
-			}
-			t.NoteWays(e, j.ways, j.why)
-		}
-		if len(all) == 0 {
-			t.Note(e, [][]paths.Frame{{{Func: f, Node: n}}}, "no delivery comes here, as far as is known")
-		}
-	})
-	eachRetry(p, w, func(r guard.Retry, s *story, why string) {
-		if s != nil {
-			why = unwanted(p, s)
-		}
-		t.Note(r.Effect, [][]paths.Frame{r.Path}, why)
-	})
+type checker struct {
+	pass   *check.Pass
+	guards *guard.Finder
+	// values answers the queries that cannot lead to a finding. A tracer's results
+	// depend on its earlier queries, so these do not use the tracer of guards.
+	values *valueflow.Tracer
 }
 
-// eachRetry judges the inserts in what the code tries again by itself.
-func eachRetry(p *engine.Result, w *guard.Finder, do func(r guard.Retry, s *story, why string)) {
-	for _, symbol := range p.IR.Order {
-		f := p.IR.Funcs[symbol]
-		if f.Test {
+// A group holds the outcome of the call chains to a write that share a site.
+type group struct {
+	site check.Site
+	// violation is the chain to report, if any.
+	violation *story
+	// guarded and unguarded report whether there is such a chain to a non-idempotent write.
+	guarded, unguarded bool
+}
+
+func (c *checker) checkWrite(f *ir.Func, n *ir.Node, e *ir.Effect) {
+	var groups []*group
+	for _, chain := range c.pass.ChainsTo(c.guards.Chains, paths.Frame{Func: f, Node: n}, e) {
+		effects, level := chain.Effects(e)
+		if !check.MayWrite(e, effects) {
 			continue
 		}
-		for _, r := range w.Retries(f) {
-			column := r.RegeneratedKey()
-			if column == "" {
-				do(r, nil, "a second try makes no other key, or that is not known")
-				continue
-			}
-			if why := r.DuplicateGuard().String(); why != "" {
-				do(r, nil, why)
-				continue
-			}
-			repeat := store.Repeat{Kind: store.RepeatKey, Table: r.Effect.Table, Column: column}
-			do(r, &story{way: paths.Chain{Path: r.Path}, repeat: repeat, level: len(r.Path) - 1, tried: true}, "")
+		s := &story{way: chain, level: level}
+		site := check.Site{Kind: verdict.Write, At: s.site(), Calls: chain.Path}
+		i := slices.IndexFunc(groups, func(g *group) bool { return g.site.At.Node == site.At.Node })
+		if i < 0 {
+			i, groups = len(groups), append(groups, &group{site: site})
+		}
+		if why := c.checkChain(groups[i], s, effects); why.IsValid() {
+			c.pass.Add(site, why)
+		}
+	}
+	for _, g := range groups {
+		if g.violation != nil {
+			c.report(g.violation)
+		} else if g.unguarded {
+			c.pass.Add(g.site, verdict.PossibleGuard.With("only some call chains are guarded"))
 		}
 	}
 }
 
-// unwanted: nobody wants to hear of the place.
-func unwanted(p *engine.Result, s *story) string {
-	if why := p.Unwanted(s.site().Func); why != "" {
-		return why
+// checkChain adds one chain to g and returns the reason why it is no violation, if
+// any. A guarded chain may be the only feasible one, so it overrides an unguarded
+// chain unless every call of that chain has a single callee.
+func (c *checker) checkChain(g *group, s *story, effects []ir.Effect) verdict.Reason {
+	if !paths.Redelivered(&s.way.Handler) {
+		return c.withoutRedelivery(s.way, effects)
 	}
-	if s.repeat.Kind != store.RepeatKey && guard.AuditLogName(s.way.Path).OK() {
-		return "by its name it keeps a log"
+	if g.violation != nil && g.guarded {
+		return verdict.Reason{}
 	}
-	return ""
+	repeat, why := c.firstRepeat(&s.way, effects)
+	if repeat == nil {
+		return c.guards.ConfirmDuplicateGuard(s.way, why)
+	}
+	if why := c.guards.DuplicateGuard(&s.way); why.IsValid() {
+		g.guarded = true
+		if g.violation != nil && !c.guards.IsCertain(&g.violation.way) {
+			g.violation = nil
+		}
+		return c.guards.ConfirmDuplicateGuard(s.way, why)
+	}
+	g.unguarded = true
+	if g.violation == nil && (!g.guarded || c.guards.IsCertain(&s.way)) {
+		s.repeat, g.violation = *repeat, s
+	}
+	return verdict.Reason{}
 }
 
-func tell(s *story) finding.Finding {
-	f := s.site().Finding(Name, s.category())
-	f.Message, f.Flow = message(s), steps(s)
-	return f
-}
-
-// steps are the handler's call, the site and the library's call, in this order.
-func steps(s *story) []finding.Step {
-	var out []finding.Step
-	add := func(n *ir.Node, text string) {
-		pos := n.Pos.Start()
-		if len(out) == 0 || out[len(out)-1].Pos != pos {
-			out = append(out, finding.Step{Pos: pos, Message: text})
+// withoutRedelivery assesses a chain whose handler is not known to see duplicates.
+func (c *checker) withoutRedelivery(chain paths.Chain, effects []ir.Effect) verdict.Reason {
+	h := chain.Handler
+	if h.OnError == ir.Drop && !h.Cumulative {
+		return verdict.NotRedelivered.With(h.Broker)
+	}
+	chain.Tracer = c.values
+	repeat, why := c.firstRepeat(&chain, effects)
+	if repeat != nil {
+		why = verdict.AutoAckReplay.With(h.Broker)
+		if h.Ack == "" {
+			why = verdict.AckModeUnresolved.With(chain.Path[0].Func.Name)
 		}
 	}
-	first := s.way.Path[0]
-	if s.tried {
-		add(first.Node, first.Node.Text+" is tried again when it fails")
-		add(s.effect().Node, s.effect().Node.Text+" "+does(&s.repeat)+", another one in each try")
-		out[len(out)-1].Crash = true
-		return out
+	return c.guards.ConfirmDuplicateGuard(chain, why)
+}
+
+// firstRepeat returns the first of the effects that a redelivery applies again. If
+// there is none, it returns the weakest of the reasons.
+func (c *checker) firstRepeat(chain *paths.Chain, effects []ir.Effect) (*store.Repeat, verdict.Reason) {
+	if len(effects) == 0 {
+		return nil, verdict.SQLUnresolved.Reason()
 	}
-	add(first.Node, first.Func.Name+" handles a delivery")
-	add(s.site().Node, s.site().Node.Text+" passes it on")
-	add(s.effect().Node, s.effect().Node.Text+" "+does(&s.repeat)+": a redelivery does so again")
-	out[len(out)-1].Message = s.effect().Node.Text + " " + does(&s.repeat) + ": a redelivery does so again"
-	out[len(out)-1].Crash = true
-	return out
+	var all verdict.Result
+	for i := range effects {
+		e := &effects[i]
+		if e.Kind == catalog.OutboxWrite && chain.Handler.Discovery != handlers.ByWebhook {
+			all.Add(verdict.DuplicateEvent.With(e.Table))
+			continue
+		}
+		repeat, why := c.pass.Prog.Store.RepeatOf(e, chain)
+		if repeat != nil {
+			return repeat, verdict.Reason{}
+		}
+		all.Add(why)
+		if why.Code == verdict.Idempotent {
+			all.Add(c.readModifyWrite(*chain, e))
+		}
+	}
+	return nil, all.Reasons[0]
+}
+
+// readModifyWrite returns a reason if e sets a column from a read of its own table.
+func (c *checker) readModifyWrite(chain paths.Chain, e *ir.Effect) verdict.Reason {
+	if e.Statement == nil {
+		return verdict.Reason{}
+	}
+	chain.Tracer = c.values
+	for _, column := range e.Statement.Set {
+		if column.From == sqltext.FromParam && slices.ContainsFunc(chain.Reads(e.LineageOf(column)), func(r valueflow.Read) bool { return r.Table == e.Table }) {
+			return verdict.ReadModifyWrite.With(column.Name)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// checkRetries checks the inserts that f retries with a newly generated key.
+func (c *checker) checkRetries(f *ir.Func) {
+	for _, r := range c.guards.Retries(f) {
+		column := r.RegeneratedKey()
+		if column == "" {
+			continue
+		}
+		s := &story{way: paths.Chain{Path: r.Path}, level: len(r.Path) - 1, tried: true}
+		s.repeat = store.Repeat{Kind: store.RepeatKey, Table: r.Effect.Table, Column: column}
+		if why := r.DuplicateGuard(); why.IsValid() {
+			c.pass.Add(check.Site{Kind: verdict.Write, At: s.site(), Calls: r.Path}, why)
+		} else {
+			c.report(s)
+		}
+	}
+}
+
+func (c *checker) report(s *story) {
+	site := check.Site{Kind: verdict.Write, At: s.site(), Calls: s.way.Path}
+	if m := guard.AuditLogName(s.way.Path); m.OK() && s.repeat.Kind != store.RepeatKey {
+		c.pass.Add(site, m.Reason(verdict.AuxiliaryName))
+	} else {
+		c.pass.Report(site, tell(s))
+	}
 }

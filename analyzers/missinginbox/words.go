@@ -3,6 +3,8 @@ package missinginbox
 import (
 	"fmt"
 
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/store"
 )
 
@@ -44,4 +46,34 @@ func does(r *store.Repeat) string {
 		return "inserts by " + to
 	}
 	return "adds to " + to
+}
+
+func tell(s *story) finding.Finding {
+	f := s.site().Finding(Name, s.category())
+	f.Message, f.Flow = message(s), steps(s)
+	return f
+}
+
+// steps are the handler's call, the site and the library's call, in this order.
+func steps(s *story) []finding.Step {
+	var out []finding.Step
+	add := func(n *ir.Node, text string) {
+		pos := n.Pos.Start()
+		if len(out) == 0 || out[len(out)-1].Pos != pos {
+			out = append(out, finding.Step{Pos: pos, Message: text})
+		}
+	}
+	first := s.way.Path[0]
+	if s.tried {
+		add(first.Node, first.Node.Text+" is tried again when it fails")
+		add(s.effect().Node, s.effect().Node.Text+" "+does(&s.repeat)+", another one in each try")
+		out[len(out)-1].Crash = true
+		return out
+	}
+	add(first.Node, first.Func.Name+" handles a delivery")
+	add(s.site().Node, s.site().Node.Text+" passes it on")
+	add(s.effect().Node, s.effect().Node.Text+" "+does(&s.repeat)+": a redelivery does so again")
+	out[len(out)-1].Message = s.effect().Node.Text + " " + does(&s.repeat) + ": a redelivery does so again"
+	out[len(out)-1].Crash = true
+	return out
 }

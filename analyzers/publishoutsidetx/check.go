@@ -1,93 +1,134 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// Check walks a whole program and returns what it finds in the target packages.
-// Unless it is nil, capped is called with the functions that were given up on.
-func Check(p *engine.Result, capped func(symbol string)) []finding.Finding {
-	var out []finding.Finding
-	w := paths.NewWalker(p.Program, rule{})
-	all := w.WalkAll()
-	stories := slices.DeleteFunc(slices.Clone(all), func(s paths.Candidate) bool {
-		return right(p, w, &s) != "" || !p.IR.Own[s.ReportedFrame().Func.Package]
-	})
-	if capped != nil {
-		for _, symbol := range w.Capped() {
-			capped(symbol)
-		}
-	}
-	for _, s := range paths.Innermost(stories, all) {
-		if p.Unwanted(s.ReportedFrame().Func) == "" {
-			out = append(out, tell(&s))
-		}
-	}
-	return single(out)
+// Run gives a verdict to every publish and outbox write.
+func Run(pass *check.Pass) {
+	c := newChecker(pass)
+	c.reportCandidates()
+	c.addObservedSites()
+	c.addUnanalyzedSites()
 }
 
-// single keeps one finding a call: the first of its stories in this order.
-func single(fs []finding.Finding) []finding.Finding {
-	rank := map[string]int{insideTx: 1, outsideTx: 2, afterCommit: 3, dualWrite: 4, beforeWrite: 5}
-	best := map[token.Position]string{}
-	for _, f := range fs {
-		if c, ok := best[f.Pos]; !ok || rank[f.Category] < rank[c] {
-			best[f.Pos] = f.Category
+type checker struct {
+	pass   *check.Pass
+	prog   *engine.Result
+	walker *paths.Walker
+	// candidates are the non-atomic pairs of a write and a publish. exemptions
+	// holds, for each, the reason why it is not reported, if any.
+	candidates []paths.Candidate
+	exemptions []verdict.Reason
+
+	// Searches that confirm a safe verdict.
+	writes, callerTxs, unconfirmedOutboxes *check.Search
+	hasRelay                               func(*ir.Effect) bool
+}
+
+// newChecker walks the program and assesses the candidates.
+func newChecker(pass *check.Pass) *checker {
+	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.RelayTest()}
+	c.writes = pass.NewSearch(nil, c.possibleWrite)
+	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
+	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
+	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite})
+	for i := range c.candidates {
+		c.exemptions = append(c.exemptions, c.exemption(&c.candidates[i]))
+	}
+	return c
+}
+
+func (c *checker) reportCandidates() {
+	var violations []paths.Candidate
+	for i, s := range c.candidates {
+		why := c.exemptions[i]
+		if why.IsSafe() {
+			why = cmp.Or(c.pass.LimitBefore(s.Site().Path), why)
+		}
+		switch {
+		case why.Code == verdict.UnrelatedWrite && s.Category == beforeWrite:
+		// An unrelated write after a publish is normal. The publish is assessed on its own.
+		case why.IsValid():
+			c.pass.Add(publishSite(&s), why)
+		case c.prog.IR.Own[s.ReportedFrame().Func.Package]:
+			violations = append(violations, s)
 		}
 	}
-	return slices.DeleteFunc(fs, func(f finding.Finding) bool { return best[f.Pos] != f.Category })
+	innermost := paths.Innermost(violations, c.candidates)
+	// A call has one finding: that of the first category in this order.
+	for _, category := range []string{insideTx, outsideTx, afterCommit, dualWrite, beforeWrite} {
+		var found []finding.Finding
+		sites := map[token.Position]check.Site{}
+		for _, s := range innermost {
+			if s.Category == category {
+				f := tell(&s)
+				found, sites[f.Pos] = append(found, f), publishSite(&s)
+			}
+		}
+		for _, f := range finding.Dedup(found) {
+			c.pass.Report(sites[f.Pos], f)
+		}
+	}
 }
 
-func tell(s *paths.Candidate) finding.Finding {
-	f := s.ReportedFrame().Finding(Name, s.Category)
-	f.Message, f.Flow = message(s), steps(s)
-	if s.Category == beforeWrite {
-		f.Tier = finding.Warning // that the message tells of that write is a guess
-	}
-	if byName(s) {
-		f.Tier, f.Evidence = finding.Warning, finding.ByName
-	}
-	return f
+func publishSite(s *paths.Candidate) check.Site {
+	return check.Site{Kind: verdict.Publish, At: s.ReportedFrame(), Calls: s.Site().Path}
 }
 
-// steps are the calls of both halves, in execution order, down to the library.
-func steps(s *paths.Candidate) []finding.Step {
-	var out []finding.Step
-	for i, w := range []paths.Witness{s.First, s.Second} {
-		out = append(out, finding.Step{Pos: w.ReportedFrame().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
+// Apart holds the results that per-package drivers cannot compute themselves.
+type Apart struct {
+	// Mended maps each function whose lost messages are recovered to the tables that
+	// pollers in other packages read. The list is empty for other kinds of recovery.
+	Mended map[string][]string
+	// Told holds the positions of the write and the publish of every violation.
+	Told map[ir.Position]bool
+}
+
+// Judged summarizes the assessment that [Run] makes of a whole program.
+func Judged(p *engine.Result) Apart {
+	c := newChecker(check.NewPass(Name, p))
+	out := Apart{map[string][]string{}, map[ir.Position]bool{}}
+	violates := map[string]bool{}
+	for i, s := range c.candidates {
+		owner := p.IR.Outermost(s.Func)
+		switch why := c.exemptions[i]; {
+		case why.Code == verdict.Polled, why.Code == verdict.DeclaredPolled:
+			out.Mended[owner.Symbol] = append(out.Mended[owner.Symbol], tablesPolledElsewhere(p, &s, owner.Package)...)
+		case why.Code == verdict.Swept && out.Mended[owner.Symbol] == nil:
+			out.Mended[owner.Symbol] = []string{}
+		case !why.IsValid():
+			violates[owner.Symbol] = true
+			out.Told[s.First.ReportedFrame().Node.Pos] = true
+			out.Told[s.Second.ReportedFrame().Node.Pos] = true
+		}
 	}
-	last := len(out) - 1
-	out[last].Crash = true
+	for symbol, tables := range out.Mended {
+		slices.Sort(tables)
+		if out.Mended[symbol] = slices.Compact(tables); len(tables) == 0 && violates[symbol] {
+			delete(out.Mended, symbol) // an annotation without tables would hide the violation
+		}
+	}
 	return out
 }
 
-func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string {
-	text := w.Path[depth].Node.Text + via(w, depth)
-	switch {
-	case first && s.Category == afterCommit:
-		return text + " commits"
-	case first && s.Category == dualWrite:
-		return text + " writes"
-	case s.Category == afterCommit || s.Category == dualWrite:
-		return text + " publishes: a crash before it loses the event"
-	case first && s.AtFirst:
-		return text + " publishes"
-	case s.Category == beforeWrite:
-		return text + " writes: if it fails, the event is out"
-	}
-	return text
-}
-
-func byName(s *paths.Candidate) bool {
-	for _, w := range []paths.Witness{s.First, s.Second} {
-		if w.Effect != nil && w.Effect.ByName {
-			return true
+// tablesPolledElsewhere returns the written tables whose pollers are all outside pkg.
+func tablesPolledElsewhere(p *engine.Result, s *paths.Candidate, pkg string) []string {
+	var out []string
+	for _, t := range s.Other().Effect.TableNames() {
+		if in := p.Recovery.Pollers(t); len(in) > 0 && !slices.ContainsFunc(in, func(x recovery.Poller) bool { return x.Func.Package == pkg }) {
+			out = append(out, t)
 		}
 	}
-	return false
+	return out
 }

@@ -14,6 +14,7 @@ func (r rule) Options() paths.Options {
 		ErrorReport:   published | txPublished | announced, // a failure message announces no write
 		ErrorReported: r.Answered,
 		Absorb:        r.Explained,
+		IsSite:        r.isSite,
 		Names:         r.Names(),
 	}
 }

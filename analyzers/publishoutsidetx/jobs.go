@@ -12,10 +12,8 @@ import (
 func enqueue(p *paths.Path, ev paths.Event) {
 	switch {
 	case ev.Tx != paths.InPool && ev.Tx < 0:
-		p.Silent("callers decide which transaction it is in")
 		return
 	case ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote|txTried):
-		p.Silent("the job is stored with the change")
 		return
 	}
 	if i := slices.IndexFunc(p.Txs, func(t paths.Tx) bool { return t.Has(txWrote) }); i >= 0 {

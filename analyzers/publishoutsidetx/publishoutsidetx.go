@@ -1,15 +1,18 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // Name is the rule's name.
@@ -73,7 +76,8 @@ const (
 	txTried
 )
 
-type rule struct{}
+// rule is the state machine that pairs writes with publishes.
+type rule struct{ isSite func(paths.Frame) bool }
 
 // Apply runs one effect.
 func (rule) Apply(p *paths.Path, ev paths.Event) {
@@ -120,17 +124,17 @@ func load(p *paths.Path, ev paths.Event) {
 
 func write(p *paths.Path, ev paths.Event) {
 	if ev.Effect.IsAuxiliary() {
-		p.Silent("a cache holds no state that an event could tell of")
+		p.Note(store.AuxiliaryReason(ev.Effect))
 		return
 	}
 	if ev.Effect.Op == lower.OutboxMark {
-		p.Silent("it marks outbox rows: this is the relay")
+		p.Note(verdict.Relay.Reason())
 		p.Set(relaying)
 		p.Clear(published)
 		return
 	}
 	if ev.Effect.SkipLocked && ev.Effect.Op == catalog.Update && ev.Tx == paths.InPool {
-		p.Silent("it claims a row that is due: what was not marked is claimed again")
+		p.Note(verdict.Relay.Reason())
 		p.Set(claimed)
 		return
 	}
@@ -138,7 +142,7 @@ func write(p *paths.Path, ev paths.Event) {
 	switch {
 	case ev.Tx >= 0 && mark && p.Txs[ev.Tx].Has(txLocked):
 		p.SetTx(ev.Tx, txTried)
-		p.Silent("it marks rows that were locked: this is the relay")
+		p.Note(verdict.Relay.Reason())
 		return
 	case ev.Tx >= 0:
 		if !mark {
@@ -161,14 +165,14 @@ func write(p *paths.Path, ev paths.Event) {
 			p.SetTx(i, txBeside)
 		}
 	default:
-		p.Silent("callers decide which transaction it is in")
+		p.Note(verdict.CallerTransaction.Reason())
 		return
 	}
 	if ev.Effect.Op == catalog.Insert && !ev.Effect.Conditional && !replaces(ev) {
 		p.Set(inserted)
 	}
 	if mark && p.Has(published) {
-		p.Silent("it records the publish before it")
+		p.Note(verdict.Relay.Reason())
 	}
 	if p.Has(published) && !p.Has(relaying|claimed) && !mark {
 		p.Pair(beforeWrite, -1, published, true)
@@ -187,7 +191,7 @@ func replaces(ev paths.Event) bool {
 // marks reports whether a write records that a message was published: by its
 // name, or by setting a constant after a check of what was read.
 func marks(p *paths.Path, ev paths.Event) bool {
-	return ev.Effect.SetsConstants && p.Has(read) || isMark(ev.Func.Name) && !carries(ev.Effect)
+	return ev.Effect.SetsConstants && p.Has(read) || heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !carries(ev.Effect)
 }
 
 // carries reports whether an update sets a column that is no mark to a value it
@@ -197,36 +201,24 @@ func carries(e *ir.Effect) bool {
 		return false
 	}
 	for _, c := range e.Statement.Set {
-		if c.From == sqltext.FromParam && !containsAny(c.Name, markColumns()) {
+		if c.From == sqltext.FromParam && !heuristic.MarkPublishedColumn.Matches(c.Name) {
 			return true
 		}
 	}
 	return false
 }
 
-func markColumns() []string {
-	return []string{"status", "state", "error", "attempt", "retr", "reason", "_at", "sent", "publish", "process", "deliver", "lock", "claim", "lease", "worker"}
-}
-
-// isMark tells by its name whether a function records a publish.
-func isMark(name string) bool {
-	if i := strings.LastIndexByte(name, '.'); i >= 0 {
-		name = name[i+1:]
-	}
-	l := strings.ToLower(name)
-	if !strings.HasPrefix(l, "mark") && !strings.HasPrefix(l, "set") && !strings.HasPrefix(l, "update") {
-		return false
-	}
-	return containsAny(l, []string{"publish", "sent", "dispatch", "deliver", "processed", "notified", "done", "relay", "emitted", "enqueued", "handled", "dead", "failed"})
-}
-
-func containsAny(s string, words []string) bool {
-	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(s, w) })
-}
-
 // outboxWrite: a row that a relay reads. A job's row is one for its worker, and says nothing
 // of a message that goes to a broker beside it.
 func outboxWrite(p *paths.Path, ev paths.Event) {
+	switch {
+	case ev.Tx >= 0:
+		p.Observe(verdict.OutboxInTx.Reason())
+	case ev.Tx == paths.InPool && ev.Certain:
+		p.Observe(verdict.NoPriorWrite.Reason())
+	default:
+		p.Observe(verdict.CallerTransaction.Reason())
+	}
 	if ev.Effect.Broker == summary.JobTableBroker {
 		enqueue(p, ev)
 		return
@@ -260,16 +252,24 @@ func outboxWrite(p *paths.Path, ev paths.Event) {
 }
 
 func publish(p *paths.Path) {
-	if why := aside(p); why != "" {
-		p.Silent(why)
+	switch {
+	case p.Has(outboxed):
+		p.Observe(verdict.OutboxWakeUp.Reason())
 		return
+	case p.Has(relaying):
+		p.Observe(verdict.Relay.Reason())
+		return
+	case p.Has(claimed):
+		p.Observe(verdict.Relay.Reason())
+	default:
+		p.Observe(verdict.NoPriorWrite.Reason()) // unless a candidate covers the site
 	}
 	found := false
 	for i := range p.Txs {
 		t := &p.Txs[i]
 		switch {
 		case t.Has(txOutboxed):
-			p.Silent("an outbox row is stored in the open transaction")
+			p.Observe(verdict.OutboxWakeUp.Reason())
 		case t.Has(txWrote):
 			p.Pair(insideTx, i, txWrote, false)
 			found = true
@@ -282,10 +282,6 @@ func publish(p *paths.Path) {
 		p.Pair(afterCommit, -1, committed, false)
 	case p.Has(wrote) && !found:
 		p.Pair(dualWrite, -1, wrote, false)
-	case !found && len(p.Txs) == 0:
-		p.Silent("nothing was written before it")
-	case !found:
-		p.Silent("nothing was written before it in the open transaction")
 	}
 	switch {
 	case p.OnErrorPath(): // it answers the failure
@@ -325,5 +321,83 @@ func (rule) Commit(p *paths.Path, tx int) {
 	}
 	if t.Has(txWrote) {
 		p.Set(committed)
+	}
+}
+
+// changes are the bits that record a change of state.
+const changes = wrote | committed | inserted | surely | txWrote
+
+// Keeps hides the writes of f from its callers if f has published its own event
+// for them, or if they are incidental.
+func (rule) Keeps(f *ir.Func, local paths.Bits, always bool) paths.Bits {
+	if local&announced != 0 && local&(wrote|committed) != 0 || incidentalWriter(f, always).OK() {
+		return changes
+	}
+	return 0
+}
+
+// incidentalWriter finds a name that suggests that a caller's event does not describe
+// the writes of f. Examples are a getter that sometimes creates a default row, a rate
+// limiter, and a dispatcher whose listeners write. always reports whether f writes on
+// every successful path.
+func incidentalWriter(f *ir.Func, always bool) heuristic.Match {
+	if m := heuristic.DispatchFunc.Find(f.Name); m.OK() && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return callsListeners(f, n) }) {
+		return m
+	}
+	if f.Parent != "" {
+		return heuristic.Match{}
+	}
+	if always {
+		return heuristic.DecisionFunc.Find(f.Name)
+	}
+	return cmp.Or(heuristic.DecisionFunc.Find(f.Name), heuristic.QueryFunc.Find(f.Name))
+}
+
+// callsListeners reports whether n, in a loop, passes a parameter of f to a listener.
+func callsListeners(f *ir.Func, n *ir.Node) bool {
+	isParam := func(o ir.Origin) bool { return o.Kind == 'a' && (!f.Method || o.Index > 0) }
+	switch {
+	case n == nil || n.Kind > ir.NodeDefer || !n.InLoop || !slices.ContainsFunc(n.DirectOrigins, isParam):
+		return false
+	case n.Dynamic != nil && n.Static == "":
+		return true
+	case n.Iface != "":
+		return heuristic.ListenerMethod.Matches(n.Method)
+	}
+	return n.Static != "" && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && heuristic.ListenerType.Matches(v.Type) })
+}
+
+// Answered records that a message on an error path reports a failed write.
+func (rule) Answered(local paths.Bits) paths.Bits {
+	if local&unsaved != 0 {
+		return retorted
+	}
+	return 0
+}
+
+// Names describes the bits in a trace.
+func (rule) Names() map[paths.Bits]string {
+	return map[paths.Bits]string{
+		wrote:       "a write outside any transaction",
+		committed:   "a committed transaction with a write in it",
+		published:   "a publish with no write before it",
+		outboxed:    "a stored outbox row",
+		relaying:    "outbox rows read or claimed",
+		outside:     "an outside call",
+		claimed:     "a claimed row",
+		surely:      "a write through the pool",
+		unsent:      "a publish that failed",
+		unsaved:     "a write that failed",
+		acked:       "an ack",
+		hidden:      "an ack all the same",
+		txWrote:     "a write",
+		txPublished: "a publish",
+		txOutboxed:  "an outbox row",
+		txLocked:    "locked rows",
+		txBeside:    "a write beside it, through the pool",
+		read:        "a read",
+		inserted:    "an insert that a second try would repeat",
+		announced:   "a publish after a write",
+		retorted:    "a failed write answered with a message",
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
@@ -79,4 +80,53 @@ func viaAtMost(most int, w paths.Witness, depth int) string {
 		return ""
 	}
 	return " (via " + strings.Join(names, " -> ") + ")"
+}
+
+func tell(s *paths.Candidate) finding.Finding {
+	f := s.ReportedFrame().Finding(Name, s.Category)
+	f.Message, f.Flow = message(s), steps(s)
+	if s.Category == beforeWrite {
+		f.Tier = finding.Warning // that the message tells of that write is a guess
+	}
+	if byName(s) {
+		f.Tier, f.Evidence = finding.Warning, finding.ByName
+	}
+	return f
+}
+
+// steps are the calls of both halves, in execution order, down to the library.
+func steps(s *paths.Candidate) []finding.Step {
+	var out []finding.Step
+	for i, w := range []paths.Witness{s.First, s.Second} {
+		out = append(out, finding.Step{Pos: w.ReportedFrame().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
+	}
+	last := len(out) - 1
+	out[last].Crash = true
+	return out
+}
+
+func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string {
+	text := w.Path[depth].Node.Text + via(w, depth)
+	switch {
+	case first && s.Category == afterCommit:
+		return text + " commits"
+	case first && s.Category == dualWrite:
+		return text + " writes"
+	case s.Category == afterCommit || s.Category == dualWrite:
+		return text + " publishes: a crash before it loses the event"
+	case first && s.AtFirst:
+		return text + " publishes"
+	case s.Category == beforeWrite:
+		return text + " writes: if it fails, the event is out"
+	}
+	return text
+}
+
+func byName(s *paths.Candidate) bool {
+	for _, w := range []paths.Witness{s.First, s.Second} {
+		if w.Effect != nil && w.Effect.ByName {
+			return true
+		}
+	}
+	return false
 }

@@ -42,6 +42,9 @@
 //	              checkstyle or junit (default text)
 //	-o format=f   write it to file f too, or to - (standard output); repeatable
 //	-c n          lines of context around each step; -1 shows no source
+//	-unknown      list the sites that could not be decided, by cause
+//	-sites        list every site with its verdict and reasons
+//	-strict       exit with code 1 if a site is unknown
 //	-stats        print what was read and how long it took
 //	-version      print the version
 //	-h            print the help text
@@ -54,6 +57,9 @@
 // is wrong: one line on standard error tells what, and nothing is reported. What the
 // baseline, -new-from and -tier leave out doesn't count. The other commands exit
 // with 0 if they did what they are for, and with 2 otherwise.
+//
+// A site that is unknown, for example because the analysis reached a limit, changes
+// the exit code only with -strict. docs/verdicts.md describes sites and verdicts.
 //
 // # Settings
 //
@@ -92,7 +98,7 @@
 //	>   19 |     return s.bus.Publish(ctx, event)
 //	       |            ^ bus.Publish publishes: a crash before it loses the event
 //
-// The report goes to standard output, the closing line to standard error.
+// The report goes to standard output, the summary to standard error.
 // Colours are used on a terminal unless NO_COLOR is set or TERM is dumb.
 //
 // # JSON
@@ -111,7 +117,9 @@
 //	   "flow": [{"file": "pay.go", "line": 16, "message": "tx.Commit commits"}],
 //	   "fixes": [{"message": "...", "edits": [{"file": "pay.go", "start": 1, "end": 2, "newText": "..."}]}],
 //	   "fingerprint": "..."}],
-//	 "errors": [{"file": "broken.go", "line": 3, "message": "undefined: x"}]}
+//	 "errors": [{"file": "broken.go", "line": 3, "message": "undefined: x"}],
+//	 "verdicts": {"safe": 4, "unsafe": 1, "unknown": 0},
+//	 "publishes": 2, "handlers": 1, "warnings": []}
 //
 // The fingerprint stays the same when code elsewhere in the file changes.
 //
@@ -209,20 +217,20 @@
 //	    60  pub.Publish  calls events.Publisher.Publish, which may be
 //	                       (*events.Kafka).Publish: publishes
 //
-// effects FILE:LINE tells of one line how each call on it was resolved, what each
-// rule met there on which path, and why it is silent where it is:
+// effects FILE:LINE shows how each call on a line was resolved, the paths that reach
+// it, and the verdicts of the sites that involve it:
 //
 //	publishoutsidetx
 //	  publish kafka sync, via (*Kafka).Publish
 //	    after a stored outbox row (outbox.Add, line 57)
-//	      silent: an outbox row was stored before it: this is a wake-up, the relay publishes
+//	  safe at orders.go:60 [outbox-wake-up]: the event is already in an outbox, so the publish only wakes the relay
 //
 // handlers lists the functions that take deliveries, the loops that hand them on and
 // the functions that are called to handle them, with what acks these, what becomes
 // of one whose handler fails, how the function was found and what it does; - is
 // what is not known. -f json writes {"version": 1, "handlers": [{"file", "line",
 // "function", "package", "broker", "ack", "onError", "found", "cumulative",
-// "does"}]}. An ack is by return (of nil, or at all), explicit (a call), offset
+// "does", "verdicts"}]}. An ack is by return (of nil, or at all), explicit (a call), offset
 // (a commit, which covers all that came before), auto (by the library or broker,
 // whatever the handler does), response (a 2xx answer) or none (no position is
 // kept). A comment //deliverylint:handler above a function makes it one.

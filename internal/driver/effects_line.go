@@ -13,6 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // question is a line that a user asks about.
@@ -27,10 +29,6 @@ type question struct {
 func (q *question) answer(w io.Writer, v *view) {
 	fmt.Fprintf(w, "%s\n    %s\n", v.place(ir.Position{File: q.file, Line: q.line}), q.source)
 	owners := v.functions(q.covers)
-	if len(owners) == 0 {
-		fmt.Fprintf(w, "\n%s\n", q.unread(v))
-		return
-	}
 	seen := false
 	for _, f := range owners {
 		calls := q.calls(f)
@@ -43,16 +41,12 @@ func (q *question) answer(w io.Writer, v *view) {
 			v.printCall(w, f, n)
 		}
 	}
-	if !seen {
-		fmt.Fprintln(w, "\nno call stands on this line")
-		return
-	}
-	first := true
-	for _, r := range v.set.Rules() {
-		if r.Trace != nil {
-			q.judge(w, v, r, first)
-			first = false
-		}
+	switch {
+	case q.printRules(w, v):
+	case seen:
+		fmt.Fprintln(w, "\nno rule has a site on this line")
+	default:
+		fmt.Fprintf(w, "\n%s\n", q.unread(v))
 	}
 }
 
@@ -73,7 +67,7 @@ func (q *question) unread(v *view) string {
 			if fn, ok := q.decl(v.res.Fset, file).(*ast.FuncDecl); ok && p.Broken[fn] {
 				return "the function was not read: it has type errors, or uses C"
 			}
-			return "no call stands on this line"
+			return "there is no call on this line"
 		}
 	}
 	return "the file is in no package that was read: build tags may leave it out (-tags), or it is a test (-test)"
@@ -108,7 +102,7 @@ func (v *view) printCall(w io.Writer, f *ir.Func, n *ir.Node) {
 		fmt.Fprintf(w, "    %s\n", line)
 	}
 	if n.ErrResult && n.ErrIgnored && n.Kind == ir.NodeCall && len(n.Effects) > 0 {
-		fmt.Fprintln(w, "    nobody looks at its error")
+		fmt.Fprintln(w, "    its error is ignored")
 	}
 }
 
@@ -126,11 +120,13 @@ func (v *view) resolution(f *ir.Func, n *ir.Node) []string {
 	case n.Kind == ir.NodeSend:
 		return append(lines, v.sendText(f, n))
 	case n.Entry != nil && n.Entry.Kind == catalog.Ignore:
-		return []string{"known to mean nothing here: " + n.Entry.Source}
+		return []string{"ignored by " + n.Entry.Source}
 	case n.Entry != nil:
-		return append(lines, "known from "+n.Entry.Source+": "+symbolText(n.Entry.Symbol))
+		return append(lines, "defined in "+n.Entry.Source+": "+symbolText(n.Entry.Symbol))
+	case len(n.Effects) > 0 && n.Effects[0].Annotated:
+		return append(lines, "declared by a comment")
 	case len(n.Effects) > 0:
-		return append(lines, "by its name only: nothing in the module implements "+ifaceName(n))
+		return append(lines, "inferred from its name: nothing in the module implements "+ifaceName(n))
 	}
 	return append(lines, v.callees(f, n)...)
 }
@@ -145,10 +141,10 @@ func symbolText(s catalog.Symbol) string {
 func (v *view) sendText(f *ir.Func, n *ir.Node) string {
 	for _, c := range n.Args {
 		if v.program.Summary.ChannelPublishes(f, c) {
-			return "publish: what is sent on " + explain.FormatValue(f, c) + " is published"
+			return "publish: each value sent on " + explain.FormatValue(f, c) + " is published"
 		}
 	}
-	return "a send on a channel that no publisher is known to read"
+	return "channel send; no receiver is known to publish"
 }
 
 // callees says which functions a call may run.
@@ -160,23 +156,25 @@ func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 			continue
 		}
 		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
-		list = append(list, fmt.Sprintf("%s (%s): %s", explain.QualifiedTitle(v.program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "nothing that matters")))
+		list = append(list, fmt.Sprintf("%s (%s): %s", explain.QualifiedTitle(v.program.Program, f, c.Func), v.place(c.Func.Pos), cmp.Or(explain.FormatKinds(kinds), "no effects")))
 	}
 	var head string
 	switch {
 	case n.Static != "" && len(list) == 0:
-		return []string{"a function that was not read, and whose meaning no file tells: " + n.Static}
+		return []string{"not analysed and not in the catalog: " + n.Static}
 	case n.Static != "":
 		return []string{"calls " + list[0]}
+	case len(list) == 0 && len(v.program.Calls.Omitted(f, n)) > 0:
+		return []string{"unknown: " + verdict.Reached(limit.Implementations, n.Text).String()}
 	case n.Iface != "" && len(list) == 0:
 		if v.program.Calls.IsOpen(n.Iface + "." + n.Method) {
-			return []string{"unknown: " + ifaceName(n) + " is a library's interface, or more types implement it than are followed"}
+			return []string{"unknown: " + ifaceName(n) + " is implemented outside the module"}
 		}
 		return []string{"unknown: no type of the module implements " + ifaceName(n) + " (test doubles don't count)"}
 	case n.Iface != "":
 		head = "a method of the interface " + ifaceName(n) + ", implemented by"
 	case len(list) == 0:
-		return []string{"unknown: nobody is seen to set the function value (" + explain.FormatValue(f, n.Dynamic) + ")"}
+		return []string{"unknown: no assignment was found for the function value (" + explain.FormatValue(f, n.Dynamic) + ")"}
 	default:
 		head = "a function value (" + explain.FormatValue(f, n.Dynamic) + "), set to"
 	}

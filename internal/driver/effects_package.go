@@ -40,7 +40,7 @@ func (v *view) printEffects(w io.Writer) {
 		printRows(w, rows)
 	}
 	if !printed {
-		fmt.Fprintln(w, "nothing here reaches a database or a broker, as far as is known")
+		fmt.Fprintln(w, "no calls to a known database or broker")
 	}
 }
 
@@ -50,15 +50,15 @@ func (v *view) role(f *ir.Func) string {
 	if !ok {
 		return ""
 	}
-	text := "  [takes deliveries"
+	text := "  [handler"
 	if h.Broker != "" {
-		text += " of " + h.Broker
+		text += " for " + h.Broker
 	}
 	if h.Ack != "" {
-		text += ", acked by " + h.Ack
+		text += ", ack mode: " + h.Ack
 	}
 	if h.OnError != "" {
-		text += ", after an error: " + h.OnError
+		text += ", on error: " + h.OnError
 	}
 	return text + "]"
 }
@@ -107,7 +107,7 @@ func (v *view) rows(f *ir.Func) []row {
 		case n.Kind == ir.NodeSend:
 			for _, c := range n.Args {
 				if v.program.Summary.ChannelPublishes(f, c) {
-					rows = append(rows, row{line: n.Pos.Line, text: "<-", what: "publish: what is sent on " + explain.FormatValue(f, c) + " is published"})
+					rows = append(rows, row{line: n.Pos.Line, text: "<-", what: "publish: each value sent on " + explain.FormatValue(f, c) + " is published"})
 					break
 				}
 			}
@@ -136,7 +136,7 @@ func (v *view) callRow(f *ir.Func, n *ir.Node) (row, bool) {
 		}
 		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
 		all |= kinds
-		r.below = append(r.below, explain.QualifiedTitle(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "nothing"))
+		r.below = append(r.below, explain.QualifiedTitle(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "no effects"))
 	}
 	if all == 0 {
 		return row{}, false
@@ -193,7 +193,7 @@ func library(e *catalog.Entry) string {
 func known(n *ir.Node, e *ir.Effect) string {
 	switch {
 	case e.ByName:
-		return "by its name only"
+		return "inferred from its name"
 	case n.Entry != nil:
 		return n.Entry.Source
 	}

@@ -3,131 +3,131 @@ package driver
 import (
 	"cmp"
 	"fmt"
+	"go/token"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
-	"github.com/deliverylint/deliverylint/internal/runner"
+	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// verdicts are the steps at a line and what a rule made of them.
-type verdicts struct {
-	q *question
-	v *view
-	// rule is the rule's name, found what it finds, kept what of that is
-	// reported.
-	rule        string
-	found, kept []finding.Finding
+// printRules prints, for each rule, the paths through the line and the verdicts of the
+// sites that involve it. It reports whether there were any.
+func (q *question) printRules(w io.Writer, v *view) (printed bool) {
+	a := v.analyze(q.at)
+	for _, rule := range v.set.Rules() {
+		var b strings.Builder
+		printSteps(&b, v, rule.Name, a.Traces[rule.Name].Steps)
+		for _, r := range a.Sites {
+			if r.Rule == rule.Name && q.involves(r, a.Findings) {
+				printSite(&b, v, r)
+			}
+		}
+		if b.Len() > 0 {
+			fmt.Fprintf(w, "\n%s\n%s", rule.Name, &b)
+			printed = true
+		}
+	}
+	return printed
 }
 
-// judge prints what a rule made of the line. Of a rule that met nothing there, only
-// the first says so.
-func (q *question) judge(w io.Writer, v *view, r analyzers.Rule, first bool) {
-	trace := &paths.Trace{At: q.at}
-	r.Trace(v.program, trace)
-	var capped []string
-	found, err := runner.Check(r, v.program, func(symbol string) {
-		capped = append(capped, explain.Title(v.program.Program, v.program.IR.Funcs[symbol]))
-	})
-	met := first || len(trace.Steps) > 0 || slices.ContainsFunc(found, func(f finding.Finding) bool { return q.in(&f) })
-	if !met && err == "" {
-		return
+// involves reports whether the line holds the site r, one of its calls, its evidence,
+// or a step of its finding.
+func (q *question) involves(r verdict.Result, findings []finding.Finding) bool {
+	positions := append([]token.Position{r.Site}, r.Calls...)
+	for _, why := range r.Reasons {
+		positions = append(positions, why.Pos)
 	}
-	fmt.Fprintf(w, "\n%s\n", r.Name)
-	if err != "" {
-		fmt.Fprintf(w, "  %s\n", err)
-		return
+	for _, f := range findings {
+		if f.Rule == r.Rule && f.Pos == r.Site {
+			for _, step := range f.Flow {
+				positions = append(positions, step.Pos)
+			}
+		}
 	}
-	d := &verdicts{q: q, v: v, rule: r.Name, found: found}
-	d.kept = v.module.Suppress(slices.Clone(found))
-	d.print(w, trace.Steps)
-	if len(capped) > 0 {
-		fmt.Fprintf(w, "  given up on: %s\n", given(capped))
+	return slices.ContainsFunc(positions, func(pos token.Position) bool { return q.at(lineOf(pos)) })
+}
+
+func lineOf(pos token.Position) ir.Position {
+	return ir.Position{File: filepath.ToSlash(pos.Filename), Line: pos.Line}
+}
+
+func printSite(w io.Writer, v *view, r verdict.Result) {
+	label := r.Verdict.String()
+	if r.Suppressed && r.Verdict != verdict.Safe {
+		label += " (suppressed)"
 	}
-	for _, f := range d.kept {
-		if q.in(&f) {
-			fmt.Fprintf(w, "  finding: %s: %s (%s)\n", v.place(position(f)), f.Message, f.Name())
+	for _, why := range r.Reasons {
+		text := why.String()
+		if r.Verdict == verdict.Unsafe {
+			text = fmt.Sprintf("%s (%s/%s)", why.Detail, r.Rule, r.Category)
+		} else if why.Pos.IsValid() {
+			text += " (" + v.place(lineOf(why.Pos)) + ")"
+		}
+		fmt.Fprintf(w, "  %s at %s [%s]: %s\n", label, v.place(lineOf(r.Site)), why.ID(), report.Printable(text))
+		if advice := why.Advice(r.Rule); advice != "" {
+			fmt.Fprintf(w, "    to resolve: %s\n", report.Printable(advice))
 		}
 	}
 }
 
-// in reports whether the line is a step of a finding.
-func (q *question) in(f *finding.Finding) bool {
-	return slices.ContainsFunc(f.Flow, func(s finding.Step) bool {
-		return slashed(s.Pos.Filename) == q.file && s.Pos.Line == q.line
+// maxPathsShown is the number of paths printed for one effect.
+const maxPathsShown = 8
+
+// printSteps prints each effect once, followed by the paths that reach it. Paths that
+// complete a candidate come first.
+func printSteps(w io.Writer, v *view, rule string, steps []paths.Step) {
+	slices.SortStableFunc(steps, func(a, b paths.Step) int {
+		return cmp.Or(cmp.Compare(len(b.Pairs), len(a.Pairs)), cmp.Compare(len(b.Notes), len(a.Notes)))
 	})
-}
-
-func position(f finding.Finding) ir.Position {
-	return ir.Position{File: slashed(f.Pos.Filename), Line: f.Pos.Line}
-}
-
-// most is how many paths are printed of an effect.
-const most = 8
-
-// print prints each effect once, and below it the paths that reach it: those
-// first on which the rule has something to say.
-func (d *verdicts) print(w io.Writer, steps []paths.Step) {
-	if len(steps) == 0 && slices.ContainsFunc(d.found, func(f finding.Finding) bool { return d.q.in(&f) }) {
-		return
-	}
-	if len(steps) == 0 {
-		fmt.Fprintln(w, "  silent: nothing on this line changes stored state or reaches a broker, as far as is known")
-		return
-	}
-	slices.SortStableFunc(steps, func(a, b paths.Step) int { return cmp.Compare(interest(a), interest(b)) })
 	var titles []string
-	paths := map[string][]string{}
+	byTitle := map[string][]string{}
 	for i := range steps {
-		title := stepText(d.v, &steps[i])
-		if !slices.Contains(titles, title) {
+		title := stepText(v, &steps[i])
+		if byTitle[title] == nil {
 			titles = append(titles, title)
 		}
-		if text := d.path(&steps[i]); !slices.Contains(paths[title], text) {
-			paths[title] = append(paths[title], text)
+		if text := pathText(v, rule, &steps[i]); !slices.Contains(byTitle[title], text) {
+			byTitle[title] = append(byTitle[title], text)
 		}
 	}
 	for _, title := range titles {
-		fmt.Fprintf(w, "  %s\n", title)
-		for i, text := range paths[title] {
-			if i == most {
-				fmt.Fprintf(w, "    ... %d more paths\n", len(paths[title])-most)
-				break
-			}
-			fmt.Fprint(w, text)
+		list := byTitle[title]
+		fmt.Fprintf(w, "  %s\n%s", title, strings.Join(list[:min(len(list), maxPathsShown)], ""))
+		if len(list) > maxPathsShown {
+			fmt.Fprintf(w, "    ... %d more paths\n", len(list)-maxPathsShown)
 		}
 	}
 }
 
-// interest orders steps: stories that are told, other stories, silence, the rest.
-func interest(s paths.Step) int {
-	rank := 3
+// pathText describes the state before a step and the result of the step.
+func pathText(v *view, rule string, s *paths.Step) string {
+	lines := []string{"    after " + factsText(v, s)}
 	for _, p := range s.Pairs {
-		if p.Story != nil && p.Why == "" {
-			return 0
+		where := ", completed in a caller"
+		if p.Candidate != nil {
+			where = " at " + v.place(p.Candidate.ReportedFrame().Node.Pos)
 		}
-		rank = 1
+		lines = append(lines, rule+"/"+p.Category+": candidate"+where)
 	}
-	if len(s.Why) > 0 {
-		rank = min(rank, 2)
+	for _, why := range s.Notes {
+		lines = append(lines, "disregarded: "+report.Printable(why.String()))
 	}
-	return rank
-}
-
-// path is what came before a step, and what the rule made of that.
-func (d *verdicts) path(s *paths.Step) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "    after %s\n", factsText(d.v, s))
-	for _, line := range d.outcomes(s) {
-		fmt.Fprintf(&b, "      %s\n", line)
+	if len(s.Pairs) == 0 && len(s.After) > 0 {
+		var names []string
+		for _, f := range s.After {
+			names = append(names, factName(f))
+		}
+		lines = append(lines, "adds: "+strings.Join(names, "; "))
 	}
-	return b.String()
+	return strings.Join(slices.Compact(lines), "\n      ") + "\n"
 }
 
 func stepText(v *view, s *paths.Step) string {
@@ -143,7 +143,7 @@ func stepText(v *view, s *paths.Step) string {
 		case s.Where == paths.InPool:
 			text += ", outside any transaction"
 		default:
-			text += ", in whatever transaction the caller has"
+			text += ", in the caller's transaction, if any"
 		}
 	}
 	if below := s.Path[1:]; len(below) > 0 {
@@ -167,7 +167,7 @@ func factsText(v *view, s *paths.Step) string {
 		parts = append(parts, factName(f)+" ("+whereText(v, s, f.Where)+")")
 	}
 	if len(parts) == 0 {
-		parts = append(parts, "nothing")
+		parts = append(parts, "no effects")
 	}
 	if s.Open > 0 && !inTx {
 		parts = append(parts, "a transaction is open")
@@ -191,50 +191,4 @@ func whereText(v *view, s *paths.Step, w paths.Witness) string {
 		return fmt.Sprintf("%s, line %d", n.Text, n.Pos.Line)
 	}
 	return fmt.Sprintf("%s, %s", n.Text, v.place(n.Pos))
-}
-
-func (d *verdicts) outcomes(s *paths.Step) []string {
-	var lines []string
-	for _, p := range s.Pairs {
-		lines = append(lines, d.pairText(p))
-	}
-	for _, why := range s.Why {
-		lines = append(lines, "silent: "+why)
-	}
-	if len(s.Pairs) == 0 && len(s.After) > 0 {
-		var names []string
-		for _, f := range s.After {
-			names = append(names, factName(f))
-		}
-		lines = append(lines, "from here on: "+strings.Join(names, "; "))
-	}
-	return lines
-}
-
-func (d *verdicts) pairText(p paths.Pair) string {
-	full := d.rule + "/" + p.Category
-	switch {
-	case p.Story == nil:
-		return full + ": the other half lies in a caller, where it is reported"
-	case p.Why != "":
-		return "silent, else " + full + ": " + p.Why
-	}
-	pos := p.Story.ReportedFrame().Node.Pos
-	is := func(f finding.Finding) bool {
-		return f.Name() == full && f.Pos.Line == pos.Line && slashed(f.Pos.Filename) == pos.File
-	}
-	switch {
-	case slices.ContainsFunc(d.kept, is) && d.q.at(pos):
-		return "reported: " + full
-	case slices.ContainsFunc(d.kept, is):
-		return "reported at " + d.v.place(pos) + ": " + full
-	case slices.ContainsFunc(d.found, is):
-		return "found, but silenced by a comment or the settings: " + full
-	}
-	for _, f := range d.kept {
-		if f.Pos.Line == pos.Line && slashed(f.Pos.Filename) == pos.File {
-			return full + " too, but the call is reported once: as " + f.Name()
-		}
-	}
-	return full + ": the same story is told at a call nearer to the publish"
 }

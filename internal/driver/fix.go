@@ -78,7 +78,7 @@ func runFix(ctx context.Context, env Env, opts options, out *runner.Result) (int
 		if !opts.unsafeFixes {
 			printFixSummary(env.Stderr, shown.Findings)
 		}
-		return exitCode(shown), printDiff(env, paths, plan)
+		return exitCode(opts, shown), printDiff(env, paths, plan)
 	}
 	if err := plan.Write(); err != nil {
 		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)

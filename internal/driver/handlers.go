@@ -6,17 +6,17 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"iter"
 	"path/filepath"
 	"slices"
 	"text/tabwriter"
 
 	"github.com/deliverylint/deliverylint/internal/explain"
-	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/runner"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// handler is a function that takes deliveries, as it is printed.
+// handler is one row of the handlers command.
 type handler struct {
 	File     string `json:"file"`
 	Line     int    `json:"line"`
@@ -25,13 +25,15 @@ type handler struct {
 	Broker   string `json:"broker"`
 	Ack      string `json:"ack"`
 	OnError  string `json:"onError"`
-	// Found says how: registration, interface, loop, webhook, directive, or
+	// Found is the discovery method: registration, interface, loop, webhook, directive, or
 	// dispatch by another handler.
 	Found string `json:"found"`
-	// Cumulative: an ack covers all earlier deliveries.
+	// Cumulative reports whether an ack covers all earlier deliveries.
 	Cumulative bool `json:"cumulative"`
-	// Does is what the handler can do, itself or through what it calls.
+	// Does lists the effects of the handler and its callees.
 	Does string `json:"does"`
+	// Verdicts counts the sites whose call chains include the handler.
+	Verdicts verdict.Totals `json:"verdicts"`
 }
 
 func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
@@ -46,9 +48,10 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 	}
 	slices.SortFunc(list, func(a, b handler) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Function, b.Function),
-			cmp.Compare(b.Does, a.Does), cmp.Compare(a.Found, b.Found), cmp.Compare(a.OnError, b.OnError))
+			cmp.Compare(b.Does, a.Does), cmp.Compare(a.Found, b.Found), cmp.Compare(a.OnError, b.OnError),
+			cmp.Compare(b.Verdicts.String(), a.Verdicts.String()))
 	})
-	// A generic function stands for all that it is made to.
+	// List a generic function once.
 	list = slices.CompactFunc(list, func(a, b handler) bool { return a.File == b.File && a.Line == b.Line && a.Function == b.Function })
 	if opts.format == "json" {
 		err = writeHandlers(env.Stdout, list)
@@ -61,42 +64,31 @@ func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
 	return complain(env, opts, problems), nil
 }
 
-// handlers are the functions of the target packages that take deliveries.
+// handlers describes the handlers of the target packages.
 func (v *view) handlers() []handler {
-	var list []handler
-	for symbol, h := range v.program.Handlers.AllRoots() {
-		if one, ok := v.handler(symbol, h, string(h.Discovery)); ok {
-			list = append(list, one)
+	sites := map[string][]verdict.Result{}
+	for _, r := range v.analyze(nil).Sites {
+		for _, symbol := range r.Handlers {
+			sites[symbol] = append(sites[symbol], r)
 		}
 	}
-	for _, called := range []iter.Seq2[string, handlers.Handler]{v.program.Handlers.AllDispatched(), v.program.Handlers.AllDelegates()} {
-		for symbol, h := range called {
-			found := "dispatch"
-			if h.Receive != nil || h.Discovery == handlers.ByWebhook {
-				found = string(h.Discovery)
-			}
-			if one, ok := v.handler(symbol, h, found); ok {
-				list = append(list, one)
-			}
+	var list []handler
+	for _, h := range runner.Handlers(v.program) {
+		f, ack, found := h.Func, h.Ack, string(h.Discovery)
+		if h.PartialBatch {
+			ack += ", by item"
 		}
+		if h.Dispatched {
+			found = "dispatch"
+		}
+		list = append(list, handler{
+			File: v.opts.Paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
+			Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
+			Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.program.Program, f.Symbol)),
+			Verdicts: verdict.Count(sites[f.Symbol]),
+		})
 	}
 	return list
-}
-
-func (v *view) handler(symbol string, h handlers.Handler, found string) (handler, bool) {
-	f := v.program.IR.Funcs[symbol]
-	if f == nil || f.Synthetic || !v.targets[f.Package] || h.Broker == "temporal" || h.Broker == "cadence" {
-		return handler{}, false // an activity takes no message, though it is run again
-	}
-	ack := h.Ack
-	if h.PartialBatch {
-		ack += ", by item"
-	}
-	return handler{
-		File: v.opts.Paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
-		Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
-		Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.program.Program, symbol)),
-	}, true
 }
 
 func printHandlers(env Env, list []handler) {
@@ -105,10 +97,10 @@ func printHandlers(env Env, list []handler) {
 		return
 	}
 	tab := tabwriter.NewWriter(env.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(tab, "place\thandler\tbroker\tacked by\tafter an error\tfound by\tdoes")
+	fmt.Fprintln(tab, "position\thandler\tbroker\tack mode\ton error\tfound by\teffects\tsites")
 	for _, h := range list {
-		fmt.Fprintf(tab, "%s:%d\t%s\t%s\t%s\t%s\t%s\t%s\n",
-			h.File, h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does))
+		fmt.Fprintf(tab, "%s:%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
+			h.File, h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.Verdicts)
 	}
 	tab.Flush()
 }
@@ -125,7 +117,7 @@ func writeHandlers(w io.Writer, list []handler) error {
 	}{1, list})
 }
 
-// complain prints what kept code from being read, and returns the exit code.
+// complain prints the problems of a run and returns the exit code.
 func complain(env Env, opts options, problems []report.Problem) int {
 	paths := opts.Paths()
 	for _, p := range problems {

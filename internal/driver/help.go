@@ -84,6 +84,12 @@ New findings only:
                     the branch that it goes back to
   -baseline file    leave out what the file lists (deliverylint baseline writes it)
 
+Verdicts:
+  -unknown          list the sites that could not be decided, by cause, with the
+                    setting or annotation that resolves each
+  -sites            list every site with its verdict and reasons
+  -strict           exit with code 1 if a site is unknown
+
 Fixes:
   -fix              apply the safe fixes, report what is left
   -unsafe-fixes     with -fix: also apply fixes that rest on assumptions, and print those

@@ -55,17 +55,18 @@ func printResult(env Env, opts options, out *runner.Result) (int, error) {
 		fmt.Fprintln(env.Stderr, summary(out))
 		printFixSummary(env.Stderr, out.Findings)
 	}
+	printVerdicts(env.Stderr, opts, out.Verdicts)
 	if opts.stats {
-		printStats(env.Stderr, out.Stats)
+		printStats(env.Stderr, out.Stats, out.Verdicts.Sites)
 	}
-	return exitCode(out), nil
+	return exitCode(opts, out), nil
 }
 
-func exitCode(out *runner.Result) int {
+func exitCode(opts options, out *runner.Result) int {
 	switch {
 	case len(out.Problems) > 0:
 		return exitFailed
-	case len(out.Findings) > 0:
+	case len(out.Findings) > 0, opts.strict && unresolved(out.Verdicts.Sites) > 0:
 		return exitFindings
 	}
 	return exitClean

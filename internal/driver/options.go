@@ -22,6 +22,9 @@ type options struct {
 	tier        string
 	context     int
 	stats       bool
+	unknown     bool
+	sites       bool
+	strict      bool
 	fix, diff   bool
 	unsafeFixes bool
 	version     bool
@@ -89,6 +92,9 @@ func (o *options) register(set *flag.FlagSet) {
 	set.StringVar(&o.NewFrom, "new-from", "", "")
 	set.StringVar(&o.Baseline, "baseline", "", "")
 	set.IntVar(&o.context, "c", 0, "")
+	set.BoolVar(&o.unknown, "unknown", false, "")
+	set.BoolVar(&o.sites, "sites", false, "")
+	set.BoolVar(&o.strict, "strict", false, "")
 	set.BoolVar(&o.stats, "stats", false, "")
 	set.BoolVar(&o.fix, "fix", false, "")
 	set.BoolVar(&o.unsafeFixes, "unsafe-fixes", false, "")
@@ -123,6 +129,9 @@ func (o *options) check() error {
 	}
 	if o.formatGiven || len(o.outputs) == 0 {
 		o.outputs = append(outputs{{o.format, standard}}, o.outputs...)
+	}
+	if (o.unknown || o.sites) && !slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" }) {
+		return errors.New("-unknown and -sites need a text or json report")
 	}
 	return o.outputs.check(o.Dir)
 }

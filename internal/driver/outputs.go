@@ -94,7 +94,7 @@ func writeOutputs(env Env, opts options, out *runner.Result) error {
 		if err != nil {
 			return err
 		}
-		if err := writer.Write(&texts[i], &report.Report{Findings: out.Findings, Problems: out.Problems}); err != nil {
+		if err := writer.Write(&texts[i], &report.Report{Findings: out.Findings, Problems: out.Problems, Verdicts: out.Verdicts}); err != nil {
 			return fmt.Errorf("writing the report as %s: %w", o.format, err)
 		}
 	}
@@ -117,7 +117,7 @@ func reportOptions(env Env, opts options, o output) report.Options {
 	options := report.Options{
 		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(info),
 		Color:   o.file == standard && env.color(),
-		Context: opts.context, ReadFile: os.ReadFile,
+		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites,
 	}
 	if o.format == "sarif" {
 		options.Rules = ruleTable()

@@ -23,11 +23,14 @@ type view struct {
 	program *engine.Result
 	// targets are the import paths that the patterns name.
 	targets map[string]bool
+	// crashes are the failures of rules.
+	crashes []report.Problem
 }
 
 // views calls show for each module that the patterns, relative to at, reach.
 func views(ctx context.Context, opts options, at string, show func(*view)) ([]report.Problem, error) {
-	return runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
+	var crashes []report.Problem
+	problems, err := runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
 		v := &view{opts: opts, module: m, set: m.Settings, res: m.Loaded, program: m.Program, targets: map[string]bool{}}
 		for _, p := range m.Loaded.Packages {
 			if p.Target {
@@ -35,7 +38,9 @@ func views(ctx context.Context, opts options, at string, show func(*view)) ([]re
 			}
 		}
 		show(v)
+		crashes = append(crashes, v.crashes...)
 	})
+	return append(problems, crashes...), err
 }
 
 // functions are those that stand in the source, in its order, instances of one
@@ -58,4 +63,13 @@ func (v *view) functions(want func(*ir.Func) bool) []*ir.Func {
 func (v *view) place(pos ir.Position) string {
 	paths := v.opts.Paths()
 	return fmt.Sprintf("%s:%d", paths.Show(filepath.FromSlash(pos.File)), pos.Line)
+}
+
+// analyze runs the rules, tracing the selected positions if traceAt is not nil.
+func (v *view) analyze(traceAt func(ir.Position) bool) *runner.Analysis {
+	a := v.module.Analyze(traceAt)
+	for _, e := range a.Errors {
+		v.crashes = append(v.crashes, report.Problem{Message: e.Message})
+	}
+	return a
 }

@@ -10,9 +10,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
-	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
 // Checker finds a rule's stories in a program, and tells of the functions that it
@@ -59,23 +56,4 @@ func (p *Result) failed() error {
 		errs = append(errs, fmt.Errorf("%s: analysis failed: %s", f.Package, f.Message))
 	}
 	return errors.Join(errs...)
-}
-
-// Unwanted says why nobody wants to hear of a place in a function, "" if it is wanted.
-func (p *Result) Unwanted(f *ir.Func) string {
-	switch {
-	case f.Test:
-		return "test code is not linted"
-	case heuristic.TestSupportFile.Matches(f.Pos.File):
-		return "the file has helpers for tests"
-	case slices.Contains([]string{"seed", "seeds", "seeder", "fixture", "fixtures"}, lower.PathBase(f.Package)):
-		return "it fills a database by hand, and is run again where it failed"
-	case !p.IR.Targets[f.Package]:
-		return "the package of the call is not among those to lint"
-	case p.IR.Generated[f.Pos.File]:
-		return "the file is generated"
-	case p.Handlers.IsDeadCode(f):
-		return "no program of the module runs the function"
-	}
-	return ""
 }

@@ -34,18 +34,23 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 }
 
 // ConfirmDuplicateGuard returns a guard on the chain that is evident from the
-// behavior of the code, or else suspected, which is the result of DuplicateGuard.
+// behavior of the code, or else the given reason.
 func (fd *Finder) ConfirmDuplicateGuard(chain paths.Chain, suspected verdict.Reason) verdict.Reason {
 	if suspected.IsSafe() {
 		return suspected
 	}
-	// Memoized answers depend on the mode, so the search has its own Finder.
+	chain.Tracer = fd.confirmer().tracer
+	return cmp.Or(fd.confirmer().DuplicateGuard(&chain), suspected)
+}
+
+// confirmer returns the Finder for searches that cannot lead to a finding. It is
+// separate because memoized answers depend on the mode and on earlier queries.
+func (fd *Finder) confirmer() *Finder {
 	if fd.confirming == nil {
 		fd.confirming = NewFinder(fd.prog)
 		fd.confirming.safeOnly = true
 	}
-	chain.Tracer = fd.confirming.tracer
-	return cmp.Or(fd.confirming.DuplicateGuard(&chain), suspected)
+	return fd.confirming
 }
 
 // accepts reports whether the search for a duplicate guard ends at r.

@@ -44,6 +44,19 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 	return fd.searchCallers(chain, func(upper *paths.Chain) verdict.Reason { return q.at(upper, 0) })
 }
 
+// ConfirmOrderingGuard returns a guard of o that is evident from the behavior of
+// the code, or else the given reason.
+func (fd *Finder) ConfirmOrderingGuard(chain paths.Chain, o *store.Overwrite, table string, suspected verdict.Reason) verdict.Reason {
+	if suspected.IsSafe() {
+		return suspected
+	}
+	chain.Tracer = fd.confirmer().tracer
+	if why := fd.confirmer().OrderingGuard(&chain, o, table); why.IsSafe() {
+		return why
+	}
+	return suspected
+}
+
 // inSetters searches the functions off the chain that assign a written field, such
 // as entity methods and update callbacks.
 func (q *orderingQuery) inSetters() verdict.Reason {

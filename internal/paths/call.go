@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // node runs one node on a state.
@@ -15,7 +16,7 @@ func (w *Walker) node(fr *activation, s *State, n *ir.Node) []*State {
 	case ir.NodeGo:
 		w.goCall(fr, s, n)
 	case ir.NodeDefer:
-		if i := deferIndex(fr.f, n); i < 64 {
+		if i := deferIndex(fr.f, n); !w.Limits.Exceeds(limit.DeferredCalls, i+1, fr.f.Symbol) {
 			s.defers |= 1 << i
 		}
 	case ir.NodeRunDefers:
@@ -54,7 +55,7 @@ func (w *Walker) runDefers(fr *activation, s *State, run *ir.Node) []*State {
 			continue
 		}
 		i := deferIndex(fr.f, n)
-		if i >= 64 {
+		if i >= limit.DeferredCalls.Max() {
 			continue
 		}
 		var next []*State
@@ -165,6 +166,7 @@ func (w *Walker) invoke(fr *activation, s *State, n *ir.Node, t target, args []v
 	}
 	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrowTree(fr.tree, t.f.Package))
 	w.resolvePending(fr, s, n, t, r)
+	w.liftObservations(fr, s, n, t.f, r)
 	w.trace.lift(fr, s, n, r)
 	var out []*State
 	for i := range r.exits {

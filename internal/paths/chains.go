@@ -7,17 +7,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
-)
-
-// The caps of one question for ways; beyond them nothing is known.
-const (
-	maxWays     = 400
-	maxWayDepth = 18
 )
 
 // Chain is a call chain from a handler to a library call. Chains over-approximate:
@@ -241,6 +236,12 @@ func (w *Chains) StoredValues() *store.StoredValues {
 // To returns the chains from handlers to n, shortest first. Middleware above a
 // handler is not included. The result is nil if a limit is exceeded.
 func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
+	chains, _ := w.Search(f, n)
+	return chains
+}
+
+// Search is like To but also returns the limit that was exceeded, if any.
+func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 	var out []Chain
 	work := [][]Frame{{{f, n}}}
 	seen := map[string]bool{}
@@ -249,14 +250,17 @@ func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
 		work = work[1:]
 		top := path[0].Func
 		if h, ok := w.Prog.Handlers.HandlerFor(top.Symbol); ok {
-			if len(out) == maxWays {
-				return nil
+			if len(out) == limit.CallChains.Max() {
+				return nil, limit.CallChains
 			}
 			out = append(out, Chain{h, path, w.From})
 			continue
 		}
-		if len(path) == maxWayDepth || len(work) > 8*maxWays {
-			return nil
+		if len(path) == limit.CallChainDepth.Max() {
+			return nil, limit.CallChainDepth
+		}
+		if len(work) > limit.CallChainQueue.Max() {
+			return nil, limit.CallChainQueue
 		}
 		for _, c := range w.HandlerCallers(top) {
 			next := append([]Frame{c}, path...)
@@ -266,7 +270,7 @@ func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
 			}
 		}
 	}
-	return out
+	return out, 0
 }
 
 // nearLevels are the calls next to the effect by which ways to it differ: of those

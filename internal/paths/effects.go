@@ -166,7 +166,7 @@ func (w *Walker) begin(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*St
 	if h := w.eval(fr, s, e.Handle, evalDepth).handle(); h.kind == txHandle && ok.txIndex(h.tx) >= 0 {
 		parent = h.tx + 1
 	}
-	i := ok.open(false)
+	i := w.openTx(fr, ok, false)
 	ok.Txs[i].nested, ok.Txs[i].implicit = parent, e.Result < 0
 	if e.Result >= 0 {
 		vals := make([]value, e.Result+1)

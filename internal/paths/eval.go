@@ -23,6 +23,8 @@ type activation struct {
 	pendings []pending
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool
+
+	observations localObservations
 }
 
 type pendingKey struct {
@@ -262,7 +264,7 @@ func (w *Walker) txOf(fr *activation, s *State, e *ir.Effect) int {
 		return len(s.Txs) - 1
 	}
 	if e.Class == catalog.Tx {
-		return s.open(true)
+		return w.openTx(fr, s, true)
 	}
 	return InPool
 }

@@ -1,6 +1,9 @@
 package paths
 
-import "github.com/deliverylint/deliverylint/internal/ir"
+import (
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
 
 // Path is a rule's view of the current path during an event.
 type Path struct {
@@ -61,7 +64,7 @@ func (p *Path) Move(tx int, from, to Bits) {
 // handling.
 func (p *Path) Pair(category string, tx int, bit Bits, atFirst bool) {
 	if p.onErrorPath() {
-		p.Silent("it is on the branch of a call that failed")
+		p.Note(verdict.ErrorPath.Reason())
 		return
 	}
 	p.pair(category, tx, bit, atFirst)

@@ -67,6 +67,10 @@ type Options struct {
 	// Rank orders the candidates of one site and category; the highest is kept.
 	Rank func(*Candidate) int
 
+	// IsSite reports whether an observation stays at a call instead of moving up
+	// to the callers of its function. Rules that call Path.Observe must set it.
+	IsSite func(Frame) bool
+
 	// Names describes the bits in a Trace.
 	Names map[Bits]string
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Bits is a set of typestate flags whose meaning a rule defines.
@@ -182,7 +183,7 @@ func (s *State) txIndex(id int) int {
 // open adds a transaction and returns its index. The oldest is forgotten when
 // too many are open, which happens only on paths that leak them.
 func (s *State) open(outer bool) int {
-	if len(s.Txs) >= 4 {
+	if len(s.Txs) >= limit.OpenTransactions.Max() {
 		s.close(0)
 	}
 	id := 0

@@ -73,8 +73,9 @@ func newSummaryTable() summaryTable {
 
 // funcSummary describes the behavior of a function for one entry state.
 type funcSummary struct {
-	exits    []exit
-	pendings []pending
+	exits        []exit
+	pendings     []pending
+	observations []Observation
 }
 
 // exit is one abstract state in which a function returns.
@@ -249,7 +250,7 @@ func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *fu
 		if in.id < len(s.Txs) {
 			continue
 		}
-		k := out.open(in.Outer)
+		k := w.openTx(fr, out, in.Outer)
 		out.Txs[k].Local, out.Txs[k].implicit = in.Local, in.implicit
 		back[in.id] = out.Txs[k].id
 		w.importWitnesses(out, fr, n, out.Txs[k].id, in.id, e.state, 0, 0)

@@ -6,10 +6,11 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// Trace records what a walk meets at the places that At picks: each effect, what
-// the path knew before it, and what the rule made of it.
+// A Trace records the effects that a walk visits at the positions selected by At,
+// with the state before and after each. It does not influence the walk.
 type Trace struct {
 	At    func(ir.Position) bool
 	Steps []Step
@@ -23,15 +24,15 @@ type Trace struct {
 	done map[*funcSummary][]Step
 }
 
-// The caps of what is kept at one line and handed to callers.
+// These bound the steps shown for one line and passed to the callers of a function.
 const (
 	maxTraced = 200
 	maxLifted = 40
 )
 
-// Step is one effect at a place, or below the call at it.
+// A Step is one effect at a traced position, or below the call at that position.
 type Step struct {
-	// Witness has the place as its first level.
+	// Witness starts at the traced call.
 	Witness
 	Kind catalog.Kind
 	// Where is the transaction that the effect is in: its index among Open,
@@ -39,20 +40,19 @@ type Step struct {
 	Where int
 	// Open counts the transactions that were open.
 	Open int
-	// Before is what the path knew, After what the effect added.
+	// Before holds the facts before the effect, and After those that it added.
 	Before, After []Fact
 	Pairs         []Pair
-	// Why are the rule's words on why it says nothing.
-	Why []string
+	// Notes are the reasons passed to Path.Note.
+	Notes []verdict.Reason
 }
 
-// Fact is something that a rule remembers, of the path or of an open
-// transaction.
+// A Fact is a named bit of the path or of an open transaction.
 type Fact struct {
 	Name string
-	// InTx: of a transaction that is open, not of the path.
+	// InTx reports whether the fact belongs to an open transaction.
 	InTx bool
-	// Where is the place; its path is empty if that lies in a caller.
+	// Where is the call that set the bit. Its path is empty if that is in a caller.
 	Where Witness
 
 	tx  int // the id of the transaction, -1 for the path, gone for one that the caller doesn't have
@@ -61,41 +61,28 @@ type Fact struct {
 
 const gone = -2
 
-// Pair is a story that the effect completes.
+// A Pair is a candidate that the effect of a step completes.
 type Pair struct {
 	Category string
-	// Story is nil while the first half lies in a caller.
-	Story *Candidate
-	// Why says why the story is not reported, "" if it is.
-	Why string
+	// Candidate is nil while the first half lies in a caller.
+	Candidate *Candidate
 
 	tx      int
 	bit     Bits
 	atFirst bool
 }
 
-// Record makes the walker trace.
+// Record makes w add its steps to t.
 func (w *Walker) Record(t *Trace) {
 	t.seen, t.open, t.done = map[string]bool{}, map[*activation][]Step{}, map[*funcSummary][]Step{}
 	t.names = w.opts.Names
 	w.trace = t
 }
 
-// Silent says why the effect now makes no story; a trace keeps it.
-func (p *Path) Silent(why string) {
+// Note adds to the trace, if there is one, why the rule disregards the current event.
+func (p *Path) Note(why verdict.Reason) {
 	if t := p.w.trace; t != nil && t.now != nil {
-		t.now.Why = append(t.now.Why, why)
-	}
-}
-
-// Judge asks for each story whether the rule reports it.
-func (t *Trace) Judge(why func(*Candidate) string) {
-	for _, s := range t.Steps {
-		for i := range s.Pairs {
-			if story := s.Pairs[i].Story; story != nil {
-				s.Pairs[i].Why = why(story)
-			}
-		}
+		t.now.Notes = append(t.now.Notes, why)
 	}
 }
 
@@ -122,7 +109,7 @@ func hasFact(list []Fact, f Fact) bool {
 	return false
 }
 
-// facts are what a state remembers, in the order of the bits.
+// facts returns the named bits of s in ascending order.
 func (t *Trace) facts(s *State) []Fact {
 	var out []Fact
 	add := func(tx, id int, bits Bits) {
@@ -141,7 +128,7 @@ func (t *Trace) facts(s *State) []Fact {
 	return out
 }
 
-// traced notes a story that the effect now completes, here or for a caller.
+// traced adds a pair to the current step.
 func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 	t := p.w.trace
 	if t == nil || t.now == nil {
@@ -158,14 +145,14 @@ func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 		if !ok {
 			return
 		}
-		pair.Story = &Candidate{Func: p.fr.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
+		pair.Candidate = &Candidate{Func: p.fr.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
 	case inherited&bit == 0:
 		return
 	}
 	t.now.Pairs = append(t.now.Pairs, pair)
 }
 
-// keep records a step and hands it on to the function's callers.
+// keep records s if it is at a traced position, and saves it for callers.
 func (t *Trace) keep(fr *activation, s Step) {
 	if node := s.Node(); node != nil && t.At(node.Pos) && len(t.Steps) < maxTraced {
 		if key := s.key(); !t.seen[key] {
@@ -186,7 +173,7 @@ func (s *Step) key() string {
 	for _, l := range s.Path {
 		fmt.Fprintf(&b, "%s#%d/", l.Func.Symbol, l.Node.ID)
 	}
-	fmt.Fprintf(&b, "%s %d %v", s.Kind, s.Where, s.Why)
+	fmt.Fprintf(&b, "%s %d %v", s.Kind, s.Where, s.Notes)
 	for _, f := range s.Before {
 		fmt.Fprintf(&b, ";%d %s", f.tx, f.Name)
 		if n := f.Where.Node(); n != nil {
@@ -194,12 +181,12 @@ func (s *Step) key() string {
 		}
 	}
 	for _, p := range s.Pairs {
-		fmt.Fprintf(&b, "!%s %v", p.Category, p.Story != nil)
+		fmt.Fprintf(&b, "!%s %v", p.Category, p.Candidate != nil)
 	}
 	return b.String()
 }
 
-// leave keeps the steps of a function that was walked, for its callers.
+// leave attaches the steps of a finished activation to its summary.
 func (t *Trace) leave(fr *activation, r *funcSummary) {
 	if t == nil {
 		return
@@ -210,8 +197,7 @@ func (t *Trace) leave(fr *activation, r *funcSummary) {
 	delete(t.open, fr)
 }
 
-// lift takes over the steps of a callee as the caller sees them: what the callee
-// met at its entry is what the caller knew before the call.
+// lift adds a callee's steps to the caller, resolving inherited facts in state s.
 func (t *Trace) lift(fr *activation, s *State, n *ir.Node, r *funcSummary) {
 	if t == nil {
 		return
@@ -225,9 +211,9 @@ func (t *Trace) lift(fr *activation, s *State, n *ir.Node, r *funcSummary) {
 		}
 		out.Pairs = nil
 		for _, p := range inner.Pairs {
-			if p.Story == nil && p.tx < len(s.Txs) {
+			if p.Candidate == nil && p.tx < len(s.Txs) {
 				if first, ok := s.witnessOf(p.tx, p.bit); ok {
-					p.Story = &Candidate{Func: fr.f, Category: p.Category, First: first, Second: out.Witness, AtFirst: p.atFirst}
+					p.Candidate = &Candidate{Func: fr.f, Category: p.Category, First: first, Second: out.Witness, AtFirst: p.atFirst}
 				}
 			}
 			out.Pairs = append(out.Pairs, p)
@@ -252,33 +238,4 @@ func (f Fact) lift(fr *activation, s *State, n *ir.Node) Fact {
 		f.Where, _ = s.witnessOf(index, f.bit)
 	}
 	return f
-}
-
-// NoteWays is Note for the ways to an effect.
-func (t *Trace) NoteWays(e *ir.Effect, ways []Chain, why string) {
-	var paths [][]Frame
-	for _, way := range ways {
-		paths = append(paths, way.Path)
-	}
-	t.Note(e, paths, why)
-}
-
-// Note records what a rule that walks no paths makes of an effect, at the places
-// that the calls on the ways to it stand at.
-func (t *Trace) Note(e *ir.Effect, paths [][]Frame, why string) {
-	if t.seen == nil {
-		t.seen = map[string]bool{}
-	}
-	for _, path := range paths {
-		for i, l := range path {
-			s := Step{Witness: Witness{Path: path[i:], Effect: e}, Kind: e.Kind, Where: InPool}
-			if why != "" {
-				s.Why = []string{why}
-			}
-			if key := s.key(); t.At(l.Node.Pos) && !t.seen[key] && len(t.Steps) < maxTraced {
-				t.seen[key] = true
-				t.Steps = append(t.Steps, s)
-			}
-		}
-	}
 }

@@ -1,6 +1,9 @@
 package paths
 
-import "github.com/deliverylint/deliverylint/internal/ir"
+import (
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+)
 
 // runInTx runs the function argument between a begin and a commit.
 func (w *Walker) runInTx(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
@@ -27,7 +30,7 @@ func (w *Walker) runInTx(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*
 }
 
 func (w *Walker) inTx(fr *activation, s *State, n *ir.Node, e *ir.Effect, t target) []*State {
-	i := s.open(false)
+	i := w.openTx(fr, s, false)
 	id := s.Txs[i].id
 	h := value{kind: txHandle, tx: id}
 	args := make([]value, len(t.f.Params))
@@ -87,4 +90,10 @@ func (w *Walker) afterCommit(fr *activation, s *State, n *ir.Node, e *ir.Effect)
 			w.invoke(fr, s, n, t, make([]value, len(t.f.Params)))
 		}
 	}
+}
+
+// openTx opens a transaction on s and records if that evicts the oldest one.
+func (w *Walker) openTx(fr *activation, s *State, outer bool) int {
+	w.Limits.Exceeds(limit.OpenTransactions, len(s.Txs)+1, fr.f.Symbol)
+	return s.open(outer)
 }

@@ -1,29 +1,20 @@
 package paths
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
-)
-
-// The caps. Beyond one of them a function is taken to do nothing that is known.
-const (
-	maxDepth      = 24
-	maxStates     = 48    // different states at one block
-	maxSteps      = 3000  // blocks walked in one entry of a function
-	maxEntries    = 120   // entries of one function with the same functions as arguments
-	maxRootSteps  = 60000 // blocks walked for one root, callees included
-	maxRootBlocks = 3000
 )
 
 // A Walker runs one rule over the paths of a program. It is not safe for
 // concurrent use.
 type Walker struct {
 	Prog *model.Program
+	// Limits records where the walk stopped at a limit. It may be nil.
+	Limits *limit.Log
+
 	rule Rule
 	opts Options
 
@@ -33,16 +24,12 @@ type Walker struct {
 
 	candidates candidateSet
 	roots      map[string][]exit // exits of each function walked as a root
-	capped     map[string]bool
+	observed   observationSet
 	trace      *Trace // nil unless recording
 
 	// Provenance traces the values of witnesses. It is created on first use.
 	Provenance *valueflow.Tracer
 }
-
-// Capped are the symbols of the functions at which a cap was met, sorted: on
-// some paths through them nothing is known of what they do.
-func (w *Walker) Capped() []string { return slices.Sorted(maps.Keys(w.capped)) }
 
 // NewWalker returns a walker that runs r over p.
 func NewWalker(p *model.Program, r Rule) *Walker {
@@ -55,7 +42,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		cache:      newCodeCache(),
 		candidates: candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
 		roots:      map[string][]exit{},
-		capped:     map[string]bool{},
+		observed:   observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
 	}
 }
 
@@ -120,14 +107,9 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 			params[i] = value{kind: txHandle, tx: outer}
 		}
 	}
-	w.roots[f.Symbol] = w.walk(f, s, params, free, 0, true, false, internalTree(f.Package)).exits
-}
-
-// spend counts one block and reports whether the current root has exceeded its
-// budget.
-func (w *Walker) spend() bool {
-	w.spent++
-	return w.spent > maxRootSteps
+	r := w.walk(f, s, params, free, 0, true, false, internalTree(f.Package))
+	w.roots[f.Symbol] = r.exits
+	w.observed.addRoot(f, r)
 }
 
 // walk runs a function for one entry state; bits in the state are inherited.
@@ -141,8 +123,9 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, depth int, roo
 		return &funcSummary{}
 	}
 	kin := f.Symbol + specialization(params, free)
-	if depth > maxDepth || w.summaries.entries[kin] > maxEntries || len(f.Blocks) > maxRootBlocks {
-		w.capped[f.Symbol] = true
+	if w.Limits.Exceeds(limit.CallDepth, depth, f.Symbol) ||
+		w.Limits.Exceeds(limit.FunctionContexts, w.summaries.entries[kin], f.Symbol) ||
+		w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
 		return &funcSummary{exits: []exit{{state: s}}}
 	}
 	w.summaries.active[f.Symbol]++
@@ -150,7 +133,7 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, depth int, roo
 	fr := &activation{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
 	r := w.blocks(fr, s)
 	resolveHandleGetter(f, r)
-	r.pendings = fr.unresolved()
+	r.pendings, r.observations = fr.unresolved(), fr.observations.forCallers
 	w.trace.leave(fr, r)
 	w.summaries.active[f.Symbol]--
 	w.summaries.memo[key] = r
@@ -182,12 +165,14 @@ func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
 		if seen[it.block] == nil {
 			seen[it.block] = map[string]bool{}
 		}
-		if seen[it.block][key] || len(seen[it.block]) >= maxStates {
+		if seen[it.block][key] || w.Limits.Exceeds(limit.PathStates, len(seen[it.block])+1, fr.f.Symbol) {
 			continue
 		}
 		seen[it.block][key] = true
-		if steps++; steps > maxSteps || w.spend() {
-			w.capped[fr.f.Symbol] = true
+		if steps++; w.Limits.Exceeds(limit.FunctionSteps, steps, fr.f.Symbol) {
+			break
+		}
+		if w.spent++; w.Limits.Exceeds(limit.RootSteps, w.spent, fr.f.Symbol) {
 			break
 		}
 		fr.live = live[it.block]
@@ -217,9 +202,8 @@ func (w *Walker) block(fr *activation, it workItem, r *funcSummary, exits map[st
 			s.dropDead(fr.live)
 		}
 		states = w.mergeStates(next)
-		if len(states) > maxStates {
-			w.capped[fr.f.Symbol] = true
-			states = states[:maxStates]
+		if w.Limits.Exceeds(limit.PathStates, len(states), fr.f.Symbol) {
+			states = states[:limit.PathStates.Max()]
 		}
 	}
 	var out []workItem

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -30,6 +31,13 @@ type relayFinder struct {
 	publishing map[string]bool
 	publishAt  map[token.Position]ir.Call
 	relays     map[string][]fix.Relay // by table
+}
+
+// RelayTest returns a function that reports whether the program has a relay for the
+// table of an outbox write. The function is not safe for concurrent use.
+func (p *Index) RelayTest() func(*ir.Effect) bool {
+	finder := sync.OnceValue(func() *relayFinder { return newRelayFinder(p.prog) })
+	return func(e *ir.Effect) bool { return len(finder().relaysOf(sqlTable(e))) > 0 }
 }
 
 func newRelayFinder(prog *model.Program) *relayFinder {

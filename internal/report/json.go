@@ -16,6 +16,7 @@ type jsonDocument struct {
 	Version  int           `json:"version"`
 	Findings []jsonFinding `json:"findings"`
 	Errors   []jsonProblem `json:"errors"`
+	jsonVerdicts
 }
 
 type jsonFinding struct {
@@ -69,7 +70,7 @@ type jsonProblem struct {
 // Write writes one document. Lists are never null, so that readers need no
 // special case for nothing.
 func (j jsonWriter) Write(w io.Writer, r *Report) error {
-	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Errors: []jsonProblem{}}
+	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r.Verdicts)}
 	for i := range r.Findings {
 		doc.Findings = append(doc.Findings, j.finding(&r.Findings[i]))
 	}

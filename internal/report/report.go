@@ -24,6 +24,7 @@ type Problem struct {
 type Report struct {
 	Findings []finding.Finding
 	Problems []Problem
+	Verdicts Verdicts
 }
 
 // Writer writes a report in one format.
@@ -46,6 +47,9 @@ type Options struct {
 	// Context is the number of source lines shown around each step; below
 	// zero, no source is shown.
 	Context int
+	// Unknown lists the unknown sites by cause, and Sites lists all sites. Only the
+	// text and JSON formats support them.
+	Unknown, Sites bool
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
 }

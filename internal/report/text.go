@@ -29,6 +29,7 @@ func (t textWriter) Write(w io.Writer, r *Report) error {
 			fmt.Fprintln(buf)
 		}
 	}
+	t.writeVerdicts(buf, r.Verdicts.Sites)
 	for _, p := range r.Problems {
 		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
 	}

@@ -1,44 +1,64 @@
 package runner
 
 import (
-	"context"
+	"cmp"
 	"fmt"
 	"runtime/debug"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// analyze makes the effect graphs of what was loaded, links them and runs the
-// rules. A rule that panics is an error of the run; the others go on. all walks
-// the functions too in which no known library is reached.
-func analyze(_ context.Context, res *load.Result, cat *catalog.Catalog, list []analyzers.Rule, all bool) ([]finding.Finding, *engine.Result, []load.Error, Stats) {
-	program, errs := buildProgram(res, cat)
-	if all {
-		program.Summary = program.Summary.WithAllRelevant()
-	}
-	var found []finding.Finding
-	capped := map[string]bool{}
-	for _, r := range list {
-		fs, err := Check(r, program, func(symbol string) { capped[symbol] = true })
-		if err != "" {
-			errs = append(errs, load.Error{Message: err})
-		}
-		found = append(found, fs...)
-	}
-	stats := size(res, program)
-	for symbol := range capped {
-		stats.Capped = append(stats.Capped, explain.Title(program.Program, program.IR.Funcs[symbol]))
-	}
-	return found, program, errs, stats
+// An Analysis holds the results of all enabled rules for one program.
+type Analysis struct {
+	Findings []finding.Finding
+	Sites    []verdict.Result
+	Limits   []LimitHit
+	// Traces holds the trace of each rule by name, if tracing was requested.
+	Traces map[string]*paths.Trace
+	// Errors describe the rules that crashed. The other rules are unaffected.
+	Errors []load.Error
 }
 
-// size counts what was analysed and what was left out.
+// runRules runs each rule once. If traceAt is not nil, it selects positions to trace.
+func runRules(p *engine.Result, rules []analyzers.Rule, traceAt func(ir.Position) bool) *Analysis {
+	a := &Analysis{Traces: map[string]*paths.Trace{}}
+	var hits []limit.Hit
+	for _, r := range rules {
+		pass := check.NewPass(r.Name, p)
+		if traceAt != nil {
+			pass.Trace = &paths.Trace{At: traceAt}
+			a.Traces[r.Name] = pass.Trace
+		}
+		if err := runRule(r, pass); err != nil {
+			a.Errors = append(a.Errors, load.Error{Message: err.Error()})
+			continue
+		}
+		a.Findings = append(a.Findings, pass.Findings()...)
+		a.Sites = append(a.Sites, pass.Results()...)
+		hits = append(hits, pass.Limits.Hits()...)
+	}
+	for _, hit := range append(hits, p.IR.Limits.Hits()...) {
+		name := cmp.Or(hit.Func, "the program")
+		if f := p.IR.Funcs[hit.Func]; f != nil {
+			name = explain.QualifiedTitle(p.Program, new(ir.Func), f)
+		}
+		a.Limits = append(a.Limits, LimitHit{hit.Limit, name})
+	}
+	return a
+}
+
+// size counts the analyzed and skipped packages and functions.
 func size(res *load.Result, p *engine.Result) Stats {
 	stats := Stats{Read: len(p.IR.Funcs)}
 	packages := map[string]bool{}
@@ -84,12 +104,13 @@ func units(res *load.Result) []*lower.Unit {
 	return out
 }
 
-// Check runs one rule and converts a panic into an error message.
-func Check(r analyzers.Rule, p *engine.Result, capped func(symbol string)) (found []finding.Finding, err string) {
+// runRule converts a panic of the rule into an error.
+func runRule(r analyzers.Rule, pass *check.Pass) (err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			err = fmt.Sprintf("%s failed: %v\n%s", r.Name, x, debug.Stack())
+			err = fmt.Errorf("%s failed: %v\n%s", r.Name, x, debug.Stack())
 		}
 	}()
-	return r.Check(p, capped), ""
+	r.Run(pass)
+	return nil
 }

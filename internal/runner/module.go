@@ -10,7 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/report"
@@ -95,9 +95,12 @@ type Module struct {
 	job job
 }
 
-// Suppress returns the findings that remain after ignore comments and settings are applied.
-func (m *Module) Suppress(found []finding.Finding) []finding.Finding {
-	return suppress(m.Settings, m.job, m.Loaded, found, nil)
+// Analyze runs the rules and applies ignore comments and settings, as the function
+// Analyze does. If traceAt is not nil, it selects positions to trace.
+func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
+	a := runRules(m.Program, m.Settings.Rules(), traceAt)
+	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
+	return a
 }
 
 func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (*Module, []load.Error, error) {

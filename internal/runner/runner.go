@@ -33,6 +33,7 @@ import (
 type Result struct {
 	Findings []finding.Finding
 	Problems []report.Problem
+	Verdicts report.Verdicts
 	// Warnings describe input that was not used. They do not fail the run.
 	Warnings []string
 	// FixErrors are the crashes of fix generators.
@@ -44,9 +45,10 @@ type Result struct {
 	// Config.Baseline and Config.NewFrom.
 	Baselined, Unchanged int
 
-	baseline *baseline.File
-	sources  []*fix.Package // packages that fixes may edit
-	covered  []coverage     // one for each job
+	baseline   *baseline.File
+	sources    []*fix.Package // packages that fixes may edit
+	covered    []coverage     // one for each job
+	usesBroker bool           // whether any job publishes or handles messages
 }
 
 // Analyze analyzes every module that the patterns reach. The result is not yet
@@ -118,13 +120,18 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	}
 	loaded := time.Now()
 	cfg.progress("analysing")
-	found, program, failed, stats := analyze(ctx, res, set.Catalog, set.Rules(), cfg.All)
-	stats.Phases = append([]Phase{{"load", loaded.Sub(start)}}, stats.Phases...)
-	if len(stats.Phases) == 1 {
-		stats.addPhase(Phase{"analyse", time.Now().Sub(loaded)})
+	program, failed := buildProgram(res, set.Catalog)
+	if cfg.All {
+		program.Summary = program.Summary.WithAllRelevant()
 	}
+	a := runRules(program, set.Rules(), nil)
+	failed = append(failed, a.Errors...)
+	a.suppress(set, j, res, failed)
+	stats := size(res, program)
+	stats.Limits, stats.Phases = a.Limits, []Phase{{"load", loaded.Sub(start)}, {"analyse", time.Since(loaded)}}
 	affected := j.affected(res)
-	kept := onlyIn(affected, suppress(set, j, res, found, failed))
+	out.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
+	kept := onlyIn(affected, a.Findings)
 	kept = slices.DeleteFunc(kept, func(f finding.Finding) bool { return !j.reportsOn(f.Pos.Filename) })
 	out.warn(inputWarnings(cfg, j, set, res, program)...)
 	if len(kept) > 0 {
@@ -172,6 +179,7 @@ func problem(e load.Error) report.Problem {
 func (out *Result) finish() {
 	out.Findings = finding.Dedup(out.Findings)
 	finding.Fingerprint(out.Findings)
+	out.finishVerdicts()
 	slices.SortFunc(out.Problems, func(a, b report.Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
 			cmp.Compare(a.Column, b.Column), cmp.Compare(a.Message, b.Message))

@@ -1,21 +1,46 @@
 package runner
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
-// Stats counts what a run looked at. Times are printed by -stats alone, so that
-// reports are the same bytes each time.
+// Stats describes the work of a run. Only -stats prints it, so that timings do not
+// affect reports.
 type Stats struct {
-	// Packages and Functions are those that were analysed, Read all functions
-	// whose bodies were read; Skipped are packages that reach no code with a known
-	// meaning.
+	// Packages and Functions count those that reach a known library. Read counts all
+	// functions with bodies, and Skipped the remaining packages.
 	Packages, Functions, Read, Skipped int
-	// Capped are the functions of which on some paths nothing was seen, since
-	// they are entered in too many states.
-	Capped []string
+	// Limits lists the limits that were reached, sorted by limit and function.
+	Limits []LimitHit
 	// Phases are the parts of the work, in order.
 	Phases []Phase
+}
+
+// A LimitHit is a limit that was reached in the named function.
+type LimitHit struct {
+	Limit    limit.Limit
+	Function string
+}
+
+// LimitSummary returns the first few functions in which l was reached, or "" if none.
+func (s *Stats) LimitSummary(l limit.Limit) string {
+	const shown = 3
+	var names []string
+	for _, hit := range s.Limits {
+		if hit.Limit == l {
+			names = append(names, hit.Function)
+		}
+	}
+	if len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
 }
 
 // Phase is one part of the work and how long it took.
@@ -30,7 +55,11 @@ func (s *Stats) add(o Stats) {
 	s.Functions += o.Functions
 	s.Read += o.Read
 	s.Skipped += o.Skipped
-	s.Capped = append(s.Capped, o.Capped...)
+	s.Limits = append(s.Limits, o.Limits...)
+	slices.SortFunc(s.Limits, func(a, b LimitHit) int {
+		return cmp.Or(cmp.Compare(a.Limit, b.Limit), cmp.Compare(a.Function, b.Function))
+	})
+	s.Limits = slices.Compact(s.Limits)
 	for _, p := range o.Phases {
 		s.addPhase(p)
 	}

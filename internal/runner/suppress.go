@@ -7,12 +7,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/settings"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// suppress applies ignore comments and settings to the findings of a job, and adds
+// suppress applies ignore comments and settings to the results of a job, and adds
 // findings for invalid comments. An unused comment is reported only if the whole
 // module was analyzed and its package has no errors.
-func suppress(s *settings.Settings, j job, res *load.Result, found []finding.Finding, failed []load.Error) []finding.Finding {
+func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, failed []load.Error) {
 	ignores := finding.NewIgnores(settings.Names(analyzers.All()))
 	files := map[string]*load.Package{}
 	for _, p := range res.Packages {
@@ -24,7 +25,12 @@ func suppress(s *settings.Settings, j job, res *load.Result, found []finding.Fin
 			files[res.Fset.Position(f.Package).Filename] = p
 		}
 	}
-	found = ignores.Filter(found)
+	excluded := func(file string) bool { return files[file] != nil && s.Excludes(file, files[file].ModuleDir) }
+	a.Sites = slices.DeleteFunc(a.Sites, func(r verdict.Result) bool { return excluded(r.Site.Filename) })
+	for i := range a.Sites {
+		suppressSite(s, ignores, &a.Sites[i])
+	}
+	found := ignores.Filter(a.Findings)
 	broken := brokenPackages(slices.Concat(res.Errors, failed))
 	found = append(found, ignores.Complaints(func(name, file string) bool {
 		p := files[file]
@@ -32,13 +38,12 @@ func suppress(s *settings.Settings, j job, res *load.Result, found []finding.Fin
 	})...)
 	var kept []finding.Finding
 	for _, f := range found {
-		p := files[f.Pos.Filename]
-		if s.Runs(f.Name()) && (p == nil || !s.Excludes(f.Pos.Filename, p.ModuleDir)) {
+		if s.Runs(f.Name()) && !excluded(f.Pos.Filename) {
 			s.Retier(&f)
 			kept = append(kept, f)
 		}
 	}
-	return kept
+	a.Findings = kept
 }
 
 func brokenPackages(list []load.Error) map[string]bool {
@@ -47,4 +52,26 @@ func brokenPackages(list []load.Error) map[string]bool {
 		broken[e.Package] = true
 	}
 	return broken
+}
+
+// suppressSite marks r if a comment or setting hides it. A comment on an unknown site
+// counts as used, because that is how a reviewed site is accepted.
+func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result) {
+	if r.Verdict == verdict.Safe || r.Suppressed {
+		return
+	}
+	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
+	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
+	if r.Verdict != verdict.Unsafe || s.Runs(f.Name()) {
+		return
+	}
+	// An optional category is too imprecise to call a site unsafe unless it is enabled.
+	if slices.ContainsFunc(s.Rules(), func(rule analyzers.Rule) bool {
+		return rule.Name == r.Rule && slices.Contains(rule.Optional, r.Category)
+	}) {
+		r.Verdict, r.Category = verdict.Unknown, ""
+		r.Reasons = []verdict.Reason{{Code: verdict.CategoryOff, Detail: r.Reasons[0].Detail, Symbol: f.Name()}}
+	} else {
+		r.Suppressed = true
+	}
 }

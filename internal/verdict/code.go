@@ -39,9 +39,12 @@ const (
 	OutboxWakeUp
 	Relay
 	Polled
+	Swept
+	Resent
 	DeclaredPolled
 	Redelivered
 	CallerTransaction
+	CallerUnresolved
 	OutboxName
 	UnrelatedWrite
 	QueryName
@@ -85,6 +88,7 @@ const (
 	// Ordering.
 	NoOverwrite
 	OrderedDelivery
+	OnlyValue
 	OwnRow
 	OwnProgress
 	StableValueName
@@ -134,9 +138,12 @@ var codes = [numCodes]struct {
 	OutboxWakeUp:      {"outbox-wake-up", Safe, Source, "the event is already in an outbox, so the publish only wakes the relay", ""},
 	Relay:             {"relay", Safe, Source, "the code relays rows that it has read or claimed", ""},
 	Polled:            {"polled", Safe, Source, "a poller finds the written row and recovers a lost message", ""},
+	Swept:             {"swept", Safe, Source, "a periodic job finds the written row and does the work that the message requests", ""},
+	Resent:            {"resent", Safe, Source, "the stored row is read and published again", ""},
 	DeclaredPolled:    {"declared-polled", Safe, Annotation, "a comment declares that a poller finds the written row", ""},
 	Redelivered:       {"redelivered", Safe, Source, "a failure causes a redelivery, which repeats the publish", ""},
 	CallerTransaction: {"caller-transaction", Unknown, Source, "the transaction comes from a caller that was not analyzed", "analyze the function together with a caller, or give its parameter a concrete transaction or pool type"},
+	CallerUnresolved:  {"caller-unresolved", Unknown, Source, "no caller of the publishing function was found", "add `//deliverylint:publish` to the function or field through which it is called, or " + review},
 	OutboxName:        {"outbox-name", Unknown, Name, "a table is named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},
 	UnrelatedWrite:    {"unrelated-write", Unknown, Source, "a write and a publish are not atomic, but the message may not describe that write", notify},
 	QueryName:         {"query-name", Unknown, Name, "a preceding call writes, but its name suggests a query or an in-process dispatcher", "add `//deliverylint:write` to the called function"},
@@ -144,13 +151,13 @@ var codes = [numCodes]struct {
 	NotificationName:  {"notification-name", Unknown, Name, "a name suggests a notification that is optional or can be requested again", notify},
 	BestEffort:        {"best-effort", Unknown, Catalog, "the broker does not persist the message, so its loss may be acceptable", notify},
 
-	AckAfterEffects: {"ack-after-effects", Safe, Source, "no path acknowledges the message before an effect or after an unhandled failure", ""},
+	AckAfterEffects: {"ack-after-effects", Safe, Source, "the message is acknowledged after its effects on every path", ""},
 	NoEffects:       {"no-effects", Safe, Source, "the handler has no durable effect", ""},
 	StoredBeforeAck: {"stored-before-ack", Safe, Source, "the message is stored before it is acknowledged", ""},
 	ExpectedError:   {"expected-error", Safe, Source, "the code tests for a specific error before it acknowledges", ""},
 	RecordFailure:   {"record-failure", Safe, Source, "the effect is durable, and only the record of the message can fail", ""},
 	AtMostOnce:      {"at-most-once", Unknown, Catalog, "the consumer does not redeliver a message whose handler fails", review},
-	ErrorIgnored:    {"error-ignored", Unknown, Source, "the error of an effect is discarded, so the effect is assumed to be optional", "handle the error, or " + review},
+	ErrorIgnored:    {"error-ignored", Unknown, Source, "the handler continues after an effect fails, so the effect is assumed to be optional", "handle the error, or " + review},
 	OptionalStep:    {"optional-step", Unknown, Source, "a step can fail without a redelivery, but it appears to be optional or compensated", review},
 	AckOption:       {"ack-option", Unknown, Name, "a consumer option appears to select early acknowledgement", review},
 	Rejected:        {"rejected", Unknown, Source, "the message is rejected, and the broker's configuration decides whether it is kept", review},
@@ -163,7 +170,7 @@ var codes = [numCodes]struct {
 	DeclaredGuard:    {"declared-guard", Safe, Annotation, "a comment declares that callers guard or order the messages", ""},
 	NotRedelivered:   {"not-redelivered", Safe, Catalog, "the consumer never receives a message twice", ""},
 	AtomicCheck:      {"atomic-check", Safe, Source, "no path separates the duplicate check from a non-idempotent effect", ""},
-	AutoAckReplay:    {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and automatically committed offsets can be replayed", review},
+	AutoAckReplay:    {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and a consumer that acknowledges automatically may still see duplicates", review},
 	SchemaUnresolved: {"schema-unresolved", Unknown, Source, "the unique keys of the table are not known", "add the table's `CREATE TABLE` migration to the repository"},
 	ValueUnresolved:  {"value-unresolved", Unknown, Source, "a key or value could not be traced to the message", review},
 	ReadModifyWrite:  {"read-modify-write", Unknown, Source, "the new value derives from stored data, which the first delivery may have changed", "compute the value in SQL, or " + review},
@@ -177,6 +184,7 @@ var codes = [numCodes]struct {
 
 	NoOverwrite:     {"no-overwrite", Safe, Source, "the write does not replace a stored value with one that the message determines", ""},
 	OrderedDelivery: {"ordered-delivery", Safe, Catalog, "the broker delivers the messages in order, and no other code sets the column", ""},
+	OnlyValue:       {"only-value", Safe, Source, "every update of the column in the module sets the same constant", ""},
 	OwnRow:          {"own-row", Safe, Source, "the handler has just created the row", ""},
 	OwnProgress:     {"own-progress", Unknown, Source, "the write appears to record the handler's own progress or another service's answer", review},
 	StableValueName: {"stable-value-name", Unknown, Name, "names suggest that no later message changes the value", rename},

@@ -1,0 +1,257 @@
+package assignstate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file decides which column of a write a late message could regress.
+
+// pickColumn returns the assignment to report. It prefers a state, then a flag, then
+// the time of a state, then any other value from the message. If there is none, it
+// returns the reason.
+func (r *rule) pickColumn(s *story, o *store.Overwrite) (*valueflow.Assignment, verdict.Reason) {
+	if why := r.ownProgress(s, o); why.IsValid() {
+		return nil, why
+	}
+	var flag, since, other *valueflow.Assignment
+	var skipped verdict.Result
+	event := r.eventOf(s)
+	for i := range o.Sets {
+		set := &o.Sets[i]
+		state := isState(set)
+		if !state && other != nil {
+			continue
+		}
+		why := r.columnExemption(s, o, set, event)
+		if !why.IsValid() {
+			why = r.w.OrderedByBroker(&s.way, s.home(), s.table, set)
+		}
+		switch {
+		case why.IsValid():
+			skipped.Add(why)
+		case !state:
+			other = set
+		case slices.Equal(set.Consts, []string{"true"}):
+			flag = cmp.Or(flag, set)
+		case heuristic.StateTimeColumn.Matches(set.Name):
+			since = cmp.Or(since, set)
+		default:
+			return set, verdict.Reason{}
+		}
+	}
+	if set := cmp.Or(flag, since, other); set != nil {
+		return set, verdict.Reason{}
+	}
+	return nil, skipped.Reasons[0]
+}
+
+// columnExemption returns a reason if a late message is not expected to regress set.
+func (r *rule) columnExemption(s *story, o *store.Overwrite, set *valueflow.Assignment, ev event) verdict.Reason {
+	var why verdict.Reason
+	state, mayInsert := isState(set), o.Upsert && !o.Loaded
+	switch {
+	case !told(set) && !state && set.From&^ir.FromConst == ir.FromNondeterministic:
+		return verdict.NoOverwrite.Reason() // a clock or random value; see arrivals
+	case !told(set) && !state && set.From != ir.FromConst:
+		why = verdict.ValueUnresolved.With(set.Name)
+	case !told(set) && !state:
+		why = verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
+	case ev.frequency == creation, told(set) && ev.frequency == oneTime, !state && ev.frequency == milestone:
+		why = ev.name.Reason(verdict.StableValueName)
+	case mayInsert && (!told(set) || !state && ev.frequency != recurring):
+		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
+	case !told(set):
+		why = r.constantExemption(s, set)
+	}
+	if slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Name == set.Name && c.Op == "=" }) {
+		return verdict.ConditionalWrite.With(set.Name)
+	}
+	if set.At != nil && set.At.Conditional {
+		why = cmp.Or(why, verdict.PossibleGuard.With("the assignment to "+set.Name))
+	}
+	return cmp.Or(why, metadataName(set).Reason(verdict.AuxiliaryName))
+}
+
+// metadataName finds a name that suggests a key, version, timestamp or diagnostic.
+func metadataName(set *valueflow.Assignment) heuristic.Match {
+	m := cmp.Or(heuristic.MetadataColumn.Find(set.Name), heuristic.VersionColumn.Find(set.Name), heuristic.WriteTimeColumn.Find(set.Name))
+	if !isState(set) {
+		m = cmp.Or(m, heuristic.ReferenceOrTimeColumn.Find(set.Name))
+	}
+	return m
+}
+
+// constantExemption returns a reason unless a state is set to a constant that the
+// message selects, or that competes with constants stored by other code.
+func (r *rule) constantExemption(s *story, set *valueflow.Assignment) verdict.Reason {
+	switch {
+	case set.From != ir.FromConst || len(set.Consts) == 0:
+		return verdict.ValueUnresolved.With(set.Name)
+	case slices.ContainsFunc(set.Consts, heuristic.IsProse):
+		return verdict.StableValueName.With(set.Name + " is set to a phrase rather than a state")
+	case len(set.Consts) > 1 && r.chosen(s, set):
+		return verdict.Reason{}
+	case len(set.Consts) > 1:
+		return verdict.PossibleGuard.With("stored data selects the value of " + set.Name)
+	}
+	owner := s.table
+	if set.At != nil && set.At.Owner != "" {
+		owner = set.At.Owner
+	}
+	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches) {
+		return verdict.Reason{}
+	}
+	value := set.Consts[0]
+	var others []string
+	if value != "true" { // an aggregate's flag may be cleared although that of its copy is not
+		others = r.values().Others(owner, set.Name[strings.LastIndexByte(set.Name, '.')+1:], set.Consts)
+	}
+	variable := false // whether other code stores a value that is not a constant
+	for _, w := range r.w.CompetingWrites(s.home(), s.table, set) {
+		others = append(others, slices.DeleteFunc(slices.Clone(w.Set.Consts), func(c string) bool { return c == value })...)
+		variable = variable || len(w.Set.Consts) == 0
+	}
+	others = slices.DeleteFunc(others, func(c string) bool { return isFalse(c) && isFalse(value) })
+	switch {
+	case value == "true" && (variable || len(others) > 0):
+		return verdict.Reason{}
+	case len(others) > 0:
+		return supersedingName(value, others).Reason(verdict.StableValueName)
+	case variable:
+		return verdict.ValueUnresolved.With("other writes of " + set.Name)
+	}
+	return verdict.OnlyValue.With(set.Name)
+}
+
+// supersedingName finds a word that suggests that value is never older than any of
+// the other states. A failure does not supersede a success: the event of a failed
+// attempt may arrive after that of the successful one.
+func supersedingName(value string, others []string) heuristic.Match {
+	if m := heuristic.ReversedState.Find(value); m.OK() {
+		return m
+	}
+	if heuristic.FinalState.Find(others...).OK() || heuristic.FailureState.Matches(value) && heuristic.SuccessState.Find(others...).OK() {
+		return heuristic.Match{}
+	}
+	return heuristic.FinalState.Find(value)
+}
+
+// isState tells by the name of a column or field, or of the field's type.
+func isState(set *valueflow.Assignment) bool {
+	return heuristic.StateColumn.Matches(set.Name) || set.At != nil && heuristic.StateColumn.Matches(set.At.Type)
+}
+
+// isFalse: PostgreSQL's literals have two spellings.
+func isFalse(value string) bool { return value == "false" || value == "f" }
+
+// told: the value is what the message says, and not computed from what is stored or asked
+// of another service.
+func told(set *valueflow.Assignment) bool {
+	return set.From.Has(ir.FromMessage) && set.From&(ir.FromStored|ir.FromRemote) == 0
+}
+
+// chosen: the function that assigns one of several constants, or hands it on, doesn't ask what is
+// stored which, or asks the message too; how much has come so far is no such question.
+func (r *rule) chosen(s *story, set *valueflow.Assignment) bool {
+	f := set.Func
+	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil }) {
+		f = s.call().Func
+	}
+	return !r.w.BranchesOnTotal(&s.way, f) && (r.w.BranchesOn(&s.way, f, ir.FromMessage) || !r.w.BranchesOn(&s.way, f, ir.FromStored))
+}
+
+// ownProgress returns a reason if the write records how the handling of this message
+// went, so that no other message competes for the row.
+func (r *rule) ownProgress(s *story, o *store.Overwrite) verdict.Reason {
+	for _, c := range o.Compared {
+		if m := heuristic.MessageIDColumn.Find(c.Name); m.OK() && c.Op == "=" {
+			return m.Reason(verdict.StableValueName)
+		}
+	}
+	for i := range o.Sets {
+		set := &o.Sets[i]
+		if set.From != ir.FromConst || len(set.Consts) == 0 || !isState(set) {
+			continue
+		}
+		if r.w.RecordsFailure(&s.way) {
+			return verdict.OwnProgress.With("it follows a failure")
+		}
+		if r.w.BranchesOnRemoteState(&s.way) {
+			return verdict.OwnProgress.With("it depends on a remote call")
+		}
+		if slices.ContainsFunc(r.w.CompetingWrites(s.home(), s.table, set), func(x guard.ColumnWrite) bool {
+			return x.Chain != nil && x.Differs(set) && guard.SameDelivery(x.Chain, &s.way)
+		}) {
+			return verdict.OwnProgress.With("one delivery sets " + set.Name + " several times")
+		}
+	}
+	return verdict.Reason{}
+}
+
+// A frequency is how often an event occurs in the life of an entity.
+type frequency uint8
+
+const (
+	unknownFrequency frequency = iota
+	creation
+	oneTime
+	milestone // a state that is usually reached once; its other data arrives once
+	recurring
+)
+
+// An event is the frequency of a handler's messages and the name that suggests it.
+type event struct {
+	frequency frequency
+	name      heuristic.Match
+}
+
+// eventOf classifies the messages of s by the event types that branches on the chain
+// select, or else by the names of its functions, innermost first. A store method such
+// as Update describes the row rather than the event, so its callers take precedence.
+func (r *rule) eventOf(s *story) event {
+	var best event
+	for i := range slices.Backward(s.way.Path) {
+		for _, name := range r.w.EventTypes(&s.way, i) {
+			if ev := eventNamed(name); ev.frequency > best.frequency {
+				best = ev
+			}
+		}
+		if best.frequency != unknownFrequency {
+			return best
+		}
+	}
+	for _, at := range slices.Backward(s.way.Path) {
+		switch ev := eventNamed(at.Func.Name); {
+		case ev.frequency == recurring && at.Func.IsStoreMethod():
+			best = ev
+		case ev.frequency != unknownFrequency:
+			return ev
+		}
+	}
+	return best
+}
+
+func eventNamed(name string) event {
+	for _, ev := range []event{
+		{recurring, heuristic.RecurringEvent.Find(name)},
+		{creation, heuristic.CreationEvent.Find(name)},
+		{oneTime, heuristic.OneTimeEvent.Find(name)},
+		{milestone, heuristic.MilestoneEvent.Find(name)},
+	} {
+		if ev.name.OK() {
+			return ev
+		}
+	}
+	return event{}
+}

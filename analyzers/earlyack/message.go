@@ -1,0 +1,106 @@
+package earlyack
+
+import (
+	"fmt"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+func tell(s *paths.Candidate) finding.Finding {
+	f := s.ReportedFrame().Finding(Name, s.Category)
+	f.Message, f.Flow = message(s), steps(s)
+	if loses(s) { // some failures are meant to be passed over
+		f.Tier = finding.Warning
+	}
+	if e := s.First.Effect; e != nil && e.ByName {
+		f.Tier, f.Evidence = finding.Warning, finding.ByName
+	}
+	return f
+}
+
+// message tells the story in one sentence.
+func message(s *paths.Candidate) string {
+	name := s.ReportedFrame().Node.Text
+	then := s.Second
+	switch s.Category {
+	case beforeEffect:
+		if s.AtFirst {
+			switch kept := s.ReportedFrame().Node.Kind == ir.NodeBuffer; {
+			case kept && then.Node().Kind == ir.NodeReturn:
+				return fmt.Sprintf("%s holds the message in memory when the handler returns, which acks it: a crash loses it", name)
+			case kept:
+				return fmt.Sprintf("%s holds the message in memory when %s acks it: a crash loses it", name, at(s, then))
+			case then.Node().Kind == ir.NodeReturn:
+				return fmt.Sprintf("%s may still handle the message when the handler returns, which acks it: a crash loses it", name)
+			}
+			return fmt.Sprintf("%s runs before %s: a crash in between loses the message", name, at(s, then))
+		}
+		return fmt.Sprintf("%s runs while %s may still handle the message: a crash loses it", name, at(s, s.First))
+	case autoAck:
+		if !s.AtFirst {
+			return fmt.Sprintf("%s leaves the message to others, and %s has acked it by itself: a crash loses it", name, at(s, s.First))
+		}
+		return fmt.Sprintf("%s takes messages that are acked by themselves, before %s: a crash or a failure loses them", name, at(s, then))
+	case outOfOrder:
+		return fmt.Sprintf("%s runs in a goroutine of its own for each message: it commits earlier ones too that are not done", name)
+	}
+	switch {
+	case then.Node().Response == ir.ResponseAccepted:
+		return fmt.Sprintf("%s may fail, and the request is accepted all the same: the message is lost", name)
+	case then.Node().Response == ir.ResponseOK || then.Node().Kind == ir.NodeReturn && lower.CanRespond(then.Path[0].Func):
+		return fmt.Sprintf("%s may fail, and the webhook is answered with a 2xx all the same: the message is lost", name)
+	case s.Category == givenUp:
+		return fmt.Sprintf("%s may fail, and %s gives the message up: no queue here has a dead letter exchange", name, at(s, then))
+	case refuses(then):
+		return fmt.Sprintf("%s may fail, and %s gives the message up all the same: it is lost", name, at(s, then))
+	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
+		return fmt.Sprintf("%s may fail, and %s acks all the same: the message is lost", name, at(s, then))
+	case then.Node().Kind == ir.NodeReturn:
+		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)
+	}
+	return fmt.Sprintf("%s may fail, and the next message is read: a later commit passes this one, and it is lost", name)
+}
+
+// at names a call and, in the same file, its line.
+func at(s *paths.Candidate, w paths.Witness) string {
+	n := w.Node()
+	if n.Pos.File != s.ReportedFrame().Node.Pos.File {
+		return n.Text
+	}
+	return fmt.Sprintf("%s (line %d)", n.Text, n.Pos.Line)
+}
+
+// steps are the two places in execution order.
+func steps(s *paths.Candidate) []finding.Step {
+	first := finding.Step{Pos: s.ReportedFrame().Node.Pos.Start(), Message: s.ReportedFrame().Node.Text + " fails"}
+	last := finding.Step{Pos: s.Second.Node().Pos.Start(), Message: "the message is acked and lost", Crash: true}
+	switch s.Category {
+	case beforeEffect, autoAck:
+		first.Message, last.Message = early(s)
+		if !s.AtFirst {
+			first.Pos, last.Pos = s.First.Node().Pos.Start(), s.ReportedFrame().Node.Pos.Start()
+		}
+	case outOfOrder:
+		first = finding.Step{Pos: s.First.Node().Pos.Start(), Message: "a goroutine handles each message"}
+		last = finding.Step{Pos: s.ReportedFrame().Node.Pos.Start(), Message: "a crash loses earlier messages that are not done", Crash: true}
+	}
+	return []finding.Step{first, last}
+}
+
+// early are the two halves of an ack that came too early, in execution order.
+func early(s *paths.Candidate) (first, last string) {
+	name, kind := s.ReportedFrame().Node.Text, s.ReportedFrame().Node.Kind
+	switch {
+	case s.Category == autoAck && !s.AtFirst:
+		return s.First.Node().Text + " acks", "a crash loses what waits here"
+	case !s.AtFirst:
+		return s.First.Node().Text + " hands the message on", name + " acks: a crash loses the message"
+	case kind == ir.NodeBuffer || kind == ir.NodeGo:
+		return name + " has the message", "the message is acked: a crash loses it"
+	}
+	return name + " acks", "a crash before " + s.Second.Node().Text + " loses the message"
+}

@@ -1,0 +1,283 @@
+package publishoutsidetx
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// exemption returns the reason why candidate s is not reported, if there is one.
+func (c *checker) exemption(s *paths.Candidate) verdict.Reason {
+	for _, find := range []func(*paths.Candidate) verdict.Reason{c.unrelatedLaterWrite, c.nonEvent, c.storedWithChange, c.optionalMessage, c.recovery} {
+		if why := find(s); why.IsValid() {
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// mayLoseMessage reports whether the write of s is durable before the publish.
+func mayLoseMessage(s *paths.Candidate) bool {
+	return s.Category == dualWrite || s.Category == afterCommit
+}
+
+// callNames returns the names of the calls and functions on the path of w.
+func callNames(w paths.Witness) []string {
+	var names []string
+	for _, at := range w.Path {
+		names = append(names, at.Node.Text, at.Func.Name)
+	}
+	return names
+}
+
+// unrelatedLaterWrite returns a reason if the write that follows a publish is not the
+// change that the message describes. This order is common in correct code, such as
+// queueing a job and then recording its run.
+func (c *checker) unrelatedLaterWrite(s *paths.Candidate) verdict.Reason {
+	if s.Category != beforeWrite {
+		return verdict.Reason{}
+	}
+	publish, write := s.First, s.Second
+	pn, wn := publish.Node(), write.Node()
+	unrelated := verdict.UnrelatedWrite.With(wn.Text)
+	switch name := progressName(s); {
+	case publish.Async() || write.Async(),
+		pn == wn, // different loop iterations
+		len(publish.Path) == 1 && wn.UsesResultOf(pn),
+		recovery.CalleeWritesFirst(c.walker, publish):
+		return unrelated
+	case write.Effect.Op == catalog.Delete || heuristic.RemovalName.Find(callNames(write)...).OK():
+		if !heuristic.RemovalName.Find(callNames(publish)...).OK() {
+			return unrelated // the processed rows are deleted
+		}
+	case len(pn.Origins) > 0 && len(wn.Origins) > 0 && !pn.SharesOrigin(wn), write.Dropped:
+		return unrelated
+	case name.OK():
+		return name.Reason(verdict.AuxiliaryName)
+	}
+	switch {
+	case lower.IgnoresDuplicates(write.Effect), // the row records the publish
+		len(write.Path) > 1 && !wn.ErrResult && !wn.BoolResult,
+		wn.ErrResult && !write.Dropped && c.walker.IgnoresError(s.Func, wn),
+		write.Effect.Op == catalog.Insert && !pn.UsesArgOf(wn),
+		c.walker.MayFailWith(s.Func.Symbol, unsaved|retorted):
+		return unrelated
+	}
+	return heuristic.PublishCall.Find(wn.Text).Reason(verdict.AuxiliaryName)
+}
+
+// progressName finds a name that suggests that the write after a publish only records it.
+func progressName(s *paths.Candidate) heuristic.Match {
+	write, tables := s.Second, s.Second.Effect.TableNames()
+	m := heuristic.WorkProgressName.Find(append(callNames(write), tables...)...)
+	if write.Effect.Op == catalog.Insert {
+		m = cmp.Or(m, heuristic.EventTable.Find(tables...))
+	}
+	// Look for a call such as build.SetEnqueued between the two.
+	first, second := s.First.Node(), write.Node()
+	for _, n := range s.Func.Nodes {
+		if n != nil && n != first && n != second && first.Pos.Line <= n.Pos.Line && n.Pos.Line <= second.Pos.Line && n.SharesOrigin(second) {
+			m = cmp.Or(m, heuristic.MarkPublishedFunc.Find(n.Text))
+		}
+	}
+	return m
+}
+
+// nonEvent returns a reason if names suggest that the message describes no change.
+func (c *checker) nonEvent(s *paths.Candidate) verdict.Reason {
+	if s.Category == outsideTx {
+		return verdict.Reason{}
+	}
+	site := s.Site()
+	if m := guard.AuditLogName(s.Other().Path); m.OK() {
+		return m.Reason(verdict.AuxiliaryName)
+	}
+	if m := cmp.Or(guard.AuditLogName(site.Path), guard.TelemetryName(site), guard.DeadLetterName(site)); m.OK() {
+		return m.Reason(verdict.TelemetryName)
+	}
+	for _, at := range site.Path {
+		if m := heuristic.EventLogAppend.Find(at.Func.Name); m.OK() && recovery.CallerStoresResult(c.walker, at.Func) {
+			return m.Reason(verdict.EventLogName)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// storedWithChange returns a reason if the event is durable in another way.
+func (c *checker) storedWithChange(s *paths.Candidate) verdict.Reason {
+	switch write := s.Other(); {
+	case mayLoseMessage(s) && recovery.WritesOutboxInLoop(c.walker, write):
+		return cmp.Or(c.unconfirmedOutboxes.Before(s.Site().Path), verdict.OutboxWakeUp.Reason())
+	case (s.Category == outsideTx || isJob(s)) && recovery.CalleeAlsoWrites(c.walker, s):
+		return verdict.UnrelatedWrite.With("the event is stored together with another write")
+	case isJob(s) && write.Effect != nil && c.prog.Summary.IsJobTable(write.Effect.Table):
+		return verdict.UnrelatedWrite.With("the write is to the job queue " + write.Effect.Table)
+	case s.Category == beforeWrite && s.Bits&read != 0 && c.prog.Recovery.IsPeriodic(s.Func.Symbol):
+		return verdict.Resent.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// optionalMessage returns a reason if the code appears to accept the loss of the message.
+func (c *checker) optionalMessage(s *paths.Candidate) verdict.Reason {
+	const displayOnly = "its subscribers only display it"
+	site, index := s.Site(), c.prog.Recovery
+	switch e := site.Effect; {
+	case s.Category == outsideTx:
+		if index.PublishesOnlyForDisplay() {
+			return verdict.BestEffort.With(displayOnly)
+		}
+	case e != nil && recovery.IsNonPersistent(e) && index.IsDisplayOnly(e.Broker):
+		return verdict.BestEffort.With(displayOnly)
+	case e != nil && guard.CannotReportError(site) && index.BrokerDiscards(e):
+		return verdict.BestEffort.With("a failure to publish is not returned")
+	case mayLoseMessage(s):
+		m := guard.NotificationName(site)
+		if !m.OK() || !site.Dropped && !guard.CannotReportError(site) && !c.walker.MaySucceedWith(s.Func.Symbol, unsent, 0, false) {
+			m = c.repeatableMail(s)
+		}
+		return m.Reason(verdict.NotificationName)
+	}
+	return verdict.Reason{}
+}
+
+// repeatableMail finds a name that suggests a link or code that the recipient can
+// request again. A verification or invitation needs a function that resends it.
+func (c *checker) repeatableMail(s *paths.Candidate) heuristic.Match {
+	names := append(callNames(s.Site()), s.Func.Name)
+	if m := heuristic.RequestedMail.Find(names...); m.OK() {
+		return m
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return !heuristic.LinkMessage.Matches(name) })
+	purpose := heuristic.VerificationName
+	if !purpose.Find(names...).OK() {
+		purpose = heuristic.InvitationName
+	}
+	if m := purpose.Find(names...); m.OK() && c.hasResender(s, purpose) {
+		return m
+	}
+	return heuristic.Match{}
+}
+
+// hasResender reports whether a function that is named for resending shares the
+// publisher of s or is named for the same purpose.
+func (c *checker) hasResender(s *paths.Candidate, purpose *heuristic.Rule) bool {
+	resends := func(symbol string) bool {
+		f := c.prog.IR.Funcs[symbol]
+		return f != nil && !f.Test && c.prog.Summary.Reach(symbol).Has(ir.Publishes) && heuristic.ResendFunc.Matches(f.Name)
+	}
+	return slices.ContainsFunc(s.Site().Path[1:], func(at paths.Frame) bool {
+		return slices.ContainsFunc(c.prog.Calls.Callers(at.Func.Symbol), resends)
+	}) || slices.ContainsFunc(c.prog.IR.Order, func(symbol string) bool {
+		return resends(symbol) && purpose.Matches(c.prog.IR.Funcs[symbol].Name)
+	})
+}
+
+// recovery returns a reason if other code makes up for a failure between the two effects.
+func (c *checker) recovery(s *paths.Candidate) verdict.Reason {
+	switch polled := c.polled(s); {
+	case polled.IsValid():
+		return polled
+	case c.isSwept(s):
+		return verdict.Swept.Reason()
+	case mayLoseMessage(s) && c.prog.Recovery.IsRequeuedFromStore(c.walker, s.Other(), s.Site()):
+		return verdict.Resent.Reason()
+	case c.isRedelivered(s):
+		return verdict.Redelivered.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// polled returns a reason if a poller finds the written row.
+func (c *checker) polled(s *paths.Candidate) verdict.Reason {
+	switch e := s.Other().Effect; {
+	case e == nil || !mayLoseMessage(s):
+	case c.prog.Recovery.IsPollerWrite(c.walker, s.Other()):
+		return verdict.Polled.With(e.Table)
+	case e.Op == catalog.Delete:
+	case c.prog.Summary.IsAnnotatedPolled(s.Func, e.TableNames()):
+		return verdict.DeclaredPolled.With(e.Table)
+	case c.prog.Recovery.IsPolled(c.walker, s.Other()):
+		return verdict.Polled.With(e.Table)
+	}
+	return verdict.Reason{}
+}
+
+// isSwept reports whether a sweeper finds the written row and does what the message
+// requests. The publishing function must take that row as a parameter.
+func (c *checker) isSwept(s *paths.Candidate) bool {
+	if !c.prog.Recovery.HasSweepers() || !mayLoseMessage(s) {
+		return false
+	}
+	path := s.Site().Path
+	var types []string
+	for _, q := range path[len(path)-1].Func.Params {
+		if q.Record {
+			types = append(types, q.Type)
+		}
+	}
+	other := s.Other()
+	nodes := []*ir.Node{other.Node()}
+	if s.Category == afterCommit { // the writes are in the function that commits
+		nodes = append(nodes, other.Path[len(other.Path)-1].Func.Nodes...)
+	}
+	return c.prog.Recovery.IsSwept(nodes, types)
+}
+
+// isRedelivered reports whether a redelivery repeats the publish. The function must run
+// only in handlers that redeliver on error, propagate the error, and not return
+// early because of what the first attempt wrote.
+func (c *checker) isRedelivered(s *paths.Candidate) bool {
+	if c.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError || s.Category == insideTx || s.Category == outsideTx {
+		return false
+	}
+	if s.Category == beforeWrite {
+		return !s.Other().Dropped && !c.hidesFailure(s.Func, published|unsaved)
+	}
+	if s.Bits&(inserted|acked) != 0 {
+		return false // the repeated insert fails before the publish, or there is no redelivery
+	}
+	if site := s.Site(); site.Dropped || site.Async() {
+		return false
+	}
+	for f := s.Func; f != nil; f = c.prog.IR.Funcs[f.Parent] {
+		mine := f == s.Func
+		if c.walker.MaySucceedWith(f.Symbol, read, wrote|committed|published|announced|outboxed, true) && !(mine && (cfg.MustSucceed(f, s.Other().Node()) || c.alwaysPublishes(s))) && !guard.ReadsDisjointTables(c.prog.Program, f) {
+			return false
+		}
+		if c.hidesFailure(f, unsent) && !(mine && s.Site().PropagatesError() && !c.walker.MayReturnWith(f.Symbol, hidden)) {
+			return false
+		}
+	}
+	return true
+}
+
+// alwaysPublishes reports whether every successful path of the function calls the
+// publisher, and the publisher reads nothing that could make it skip the message.
+func (c *checker) alwaysPublishes(s *paths.Candidate) bool {
+	site := s.Site()
+	return cfg.MustCall(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l paths.Frame) bool { return c.prog.Summary.Reach(l.Func.Symbol).Has(ir.Reads) })
+}
+
+// hidesFailure reports whether f may return nil or acknowledge the message after
+// the given failure.
+func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
+	if c.walker.MayReturnWith(f.Symbol, hidden) {
+		return true
+	}
+	h, handler := c.prog.Handlers.Root(f.Symbol)
+	if handler && h.Ack == "explicit" || f.ErrResult < 0 {
+		return false // an unacknowledged message is redelivered
+	}
+	return c.walker.MaySucceedWith(f.Symbol, failure, 0, false)
+}

@@ -1,0 +1,175 @@
+package publishoutsidetx
+
+import (
+	"cmp"
+	"go/token"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file gives verdicts to the publishes that are not part of a candidate.
+
+// isSite reports whether a call that publishes is a site. It is not if its function
+// merely wraps the publisher, in which case each caller has its own site.
+func (c *checker) isSite(at paths.Frame) bool {
+	return !check.CallsParameter(at.Node) && !c.isWrapper(at.Func)
+}
+
+func (c *checker) isWrapper(f *ir.Func) bool {
+	usesDatabase := c.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Transacts) != 0
+	return f.Synthetic || !c.prog.IR.Own[f.Package] || c.prog.IR.Generated[f.Pos.File] || !usesDatabase && !c.pass.IsEntry(f)
+}
+
+func (c *checker) addObservedSites() {
+	type key struct{ site, leaf *ir.Node }
+	paired, hasOutbox := map[key]bool{}, map[key]bool{}
+	all := c.walker.Observations()
+	for _, o := range all {
+		k := key{o.Node(), o.Leaf()}
+		paired[k] = c.pass.Covers(o.Node()) || c.pass.Covers(o.ReportedFrame().Node)
+		hasOutbox[k] = hasOutbox[k] || o.Reason.Code == verdict.Relay || o.Reason.Code == verdict.OutboxWakeUp
+	}
+	for _, o := range all {
+		// The walk from the site's own function misses an outbox in its callers.
+		if k := (key{o.Node(), o.Leaf()}); paired[k] || hasOutbox[k] && o.Reason.Code == verdict.NoPriorWrite {
+			c.pass.Cover(o.Path)
+		} else {
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path}, c.confirm(o))
+		}
+	}
+}
+
+// confirm returns the reason of o, unless the walk may have missed something that
+// contradicts it.
+func (c *checker) confirm(o paths.Observation) verdict.Reason {
+	if o.Effect.ByName {
+		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
+	}
+	var doubt verdict.Reason
+	switch o.Reason.Code {
+	case verdict.OutboxInTx:
+		doubt = c.unconfirmedOutbox(o.Path[len(o.Path)-1])
+	case verdict.OutboxWakeUp:
+		doubt = c.unconfirmedOutboxes.Before(o.Path)
+	case verdict.NoPriorWrite:
+		doubt = cmp.Or(c.callerTxs.Before(o.Path), c.writes.Before(o.Path), c.unresolvedCaller(o.Path[0].Func))
+		if doubt.Code == verdict.UnrelatedWrite && o.OnErrorPath {
+			doubt = verdict.ErrorPath.Reason()
+		}
+	}
+	return cmp.Or(c.pass.LimitBefore(o.Path), doubt, o.Reason)
+}
+
+// possibleWrite returns a reason if a call may write. The reason explains why the
+// walk would not pair that write with a later publish.
+func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
+	n := at.Node
+	for i := range n.Effects {
+		switch e := &n.Effects[i]; {
+		case e.Kind == catalog.Read && e.SQLParam == nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown:
+			return verdict.SQLUnresolved.With(n.Text)
+		case e.Kind == catalog.Write && e.Op != lower.OutboxMark && !store.AuxiliaryReason(e).IsSafe():
+			return cmp.Or(store.AuxiliaryReason(e), verdict.UnrelatedWrite.With(n.Text))
+		}
+	}
+	for _, f := range c.pass.Callees(n) {
+		if c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
+			if m := incidentalWriter(f, false); m.OK() && c.writes.Within(f).Code == verdict.UnrelatedWrite {
+				return m.Reason(verdict.QueryName)
+			}
+		}
+	}
+	return c.pass.UnknownWrite(at)
+}
+
+// callerTransaction returns a reason if f has no caller but takes a parameter that
+// may be a transaction.
+func (c *checker) callerTransaction(f *ir.Func) verdict.Reason {
+	for i, p := range f.Params {
+		receiver := f.Method && i == 0
+		if (p.Class == catalog.Tx || p.Class == catalog.Either && !receiver) && !f.Synthetic && !c.pass.HasCaller(f) {
+			return verdict.CallerTransaction.With("parameter " + p.Name + " of " + f.Name).At(f.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
+}
+
+// unresolvedCaller returns a reason if f is a wrapper that only its own package can
+// call, and no such call was found.
+func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
+	name := f.Name[strings.LastIndexByte(f.Name, '.')+1:]
+	if !c.isWrapper(f) || c.pass.HasCaller(f) || f.Parent == "" && (token.IsExported(name) || name == "main" || name == "init") {
+		return verdict.Reason{}
+	}
+	return verdict.CallerUnresolved.With(f.Name)
+}
+
+// unconfirmedOutbox returns a reason if a call writes to a table that is an outbox
+// only by its name.
+func (c *checker) unconfirmedOutbox(at paths.Frame) verdict.Reason {
+	n := at.Node
+	for i := range n.Effects {
+		e := &n.Effects[i]
+		if e.Kind != catalog.OutboxWrite || e.Outbox || e.Annotated || e.Broker != "" || n.Entry != nil && n.Entry.Kind == catalog.OutboxWrite {
+			continue
+		}
+		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.hasRelay(e) {
+			why := m.Reason(verdict.OutboxName)
+			why.Symbol = cmp.Or(e.Table, "TABLE")
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// addUnanalyzedSites records the calls that may publish but that the walk did not reach
+// or did not understand.
+func (c *checker) addUnanalyzedSites() {
+	for at := range c.pass.Nodes() {
+		if at.Node.Kind > ir.NodeDefer || c.pass.Covers(at.Node) {
+			continue
+		}
+		why := c.pass.OmittedCallees(at)
+		if why.IsValid() {
+			c.pass.Limits.Record(limit.Implementations, at.Func.Symbol)
+		}
+		why = cmp.Or(why, c.pass.Unread(at.Node, heuristic.LibraryPublish, verdict.UnreadPublish), c.skippedPublish(at))
+		if why.IsValid() {
+			c.pass.Add(check.Site{Kind: verdict.Call, At: at}, why)
+		} else if isUnconfirmedNotify(at.Node) {
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, verdict.BestEffort.Reason())
+		}
+	}
+	c.pass.AddUnvisited(verdict.Publish, catalog.Publish)
+}
+
+// skippedPublish returns a reason if at would be a site, had the walk followed it.
+func (c *checker) skippedPublish(at paths.Frame) verdict.Reason {
+	if heuristic.LibraryPublish.Matches(at.Node.Text) {
+		if why := c.pass.Unresolved(at); why.IsValid() {
+			return why
+		}
+	}
+	for _, f := range c.pass.Callees(at.Node) {
+		if c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) && c.isWrapper(f) && c.isSite(at) {
+			return cmp.Or(c.pass.LimitWithin(f), c.pass.LimitBefore([]paths.Frame{at}))
+		}
+	}
+	return verdict.Reason{}
+}
+
+// isUnconfirmedNotify reports whether the catalog lists n as a publish, but lowering
+// took it for a reply or hint that may be lost.
+func isUnconfirmedNotify(n *ir.Node) bool {
+	return n.Entry != nil && n.Entry.Kind == catalog.Publish && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Notify })
+}

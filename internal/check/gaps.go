@@ -1,0 +1,131 @@
+package check
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/explain"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file finds the gaps in the analysis: limits, unresolved calls and libraries
+// that were not read.
+
+func (p *Pass) reached(l limit.Limit, f *ir.Func) verdict.Reason {
+	return verdict.Reached(l, explain.Title(p.Prog.Program, f)).At(f.Pos.Start())
+}
+
+// limitIn returns a reason if some of the code of f was skipped.
+func (p *Pass) limitIn(f *ir.Func) verdict.Reason {
+	for _, log := range []*limit.Log{&p.Limits, p.Prog.IR.Limits} {
+		if l, ok := log.Find(f.Symbol, limit.SkipsCode); ok {
+			return p.reached(l, f)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// lostValues returns a reason if value flow is incomplete in one of the functions.
+func (p *Pass) lostValues(calls []paths.Frame) verdict.Reason {
+	return first(calls, func(c paths.Frame) verdict.Reason {
+		if l, ok := p.Prog.IR.Limits.Find(c.Func.Symbol, limit.LosesValues); ok {
+			return p.reached(l, c.Func)
+		}
+		return verdict.Reason{}
+	})
+}
+
+// LimitBefore returns a reason if a limit was reached on the way to the last call of
+// path. Like LimitWithin, it must not be called before the rule's last walk.
+func (p *Pass) LimitBefore(path []paths.Frame) verdict.Reason { return p.limited.Before(path) }
+
+// LimitWithin returns a reason if a limit was reached in f or its callees.
+func (p *Pass) LimitWithin(f *ir.Func) verdict.Reason { return p.limited.Within(f) }
+
+// OmittedCallees returns a reason if a call has too many callees to follow and one
+// of them writes or publishes. A parameter is resolved by the walk instead.
+func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
+	n := at.Node
+	if len(n.Effects) > 0 || CallsParameter(n) || !p.Prog.Summary.AnyReaches(p.Prog.Calls.Omitted(at.Func, n), ir.Writes|ir.Publishes|ir.WritesOutbox) {
+		return verdict.Reason{}
+	}
+	return verdict.Reached(limit.Implementations, n.Text)
+}
+
+// Unresolved returns a reason if a call that can fail goes through one of the
+// module's interfaces, or through a function value, and has no known target.
+func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
+	n, graph := at.Node, p.Prog.Calls
+	if n.Kind > ir.NodeDefer || !n.ErrResult || n.Static != "" || hasMeaning(n) || len(graph.PossibleCallees(at.Func, n)) > 0 {
+		return verdict.Reason{}
+	}
+	method := n.Iface + "." + n.Method
+	switch {
+	case n.Iface != "" && (graph.IsOpen(method) || graph.LibraryMethod(method) != nil):
+	case n.Iface == "" && (n.Dynamic == nil || n.Dynamic.Kind == ir.ValueCall): // a cleanup function, typically
+	case CallsParameter(n) && p.HasCaller(p.Prog.IR.Outermost(at.Func)):
+	default:
+		return verdict.CalleeUnresolved.With(n.Text)
+	}
+	return verdict.Reason{}
+}
+
+// hasMeaning reports whether the catalog, an annotation or a name defines what n does.
+func hasMeaning(n *ir.Node) bool {
+	return n.Entry != nil || len(n.Effects) > 0 || len(n.Annotations) > 0
+}
+
+// Unread returns a reason with the given code if n calls a library that is neither
+// in the catalog nor analyzed, and rule matches the symbol of the callee.
+func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdict.Reason {
+	if n.Kind > ir.NodeDefer || hasMeaning(n) {
+		return verdict.Reason{}
+	}
+	name := n.Static
+	if n.Iface != "" {
+		name = "(" + n.Iface + ")." + n.Method
+	}
+	if open, end := strings.Index(name, "["), strings.LastIndex(name, "]"); open >= 0 && end > open {
+		name = name[:open] + name[end+1:] // type arguments
+	}
+	if !rule.Matches(name) {
+		return verdict.Reason{}
+	}
+	symbol, err := catalog.ParseSymbol(name)
+	if t := p.Prog.Calls.Resolve(n); err != nil || len(t.Symbols) > 0 || t.Entry != nil || p.Prog.IR.Own[symbol.Package] || isStandard(symbol.Package) {
+		return verdict.Reason{}
+	}
+	r := rule.Find(name).Reason(code)
+	r.Symbol = name
+	return r
+}
+
+// isStandard reports whether an import path has the form of the standard library's.
+func isStandard(path string) bool {
+	host, _, _ := strings.Cut(path, "/")
+	return !strings.Contains(host, ".")
+}
+
+// UnknownWrite returns a reason if a call may write without the analysis seeing it.
+func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
+	n := at.Node
+	if !n.ErrResult {
+		return verdict.Reason{}
+	}
+	return cmp.Or(p.Unresolved(at), p.Unread(n, heuristic.LibraryWrite, verdict.UnreadWrite))
+}
+
+// AddUnvisited records every call with an effect of the given kind that no site
+// covers yet.
+func (p *Pass) AddUnvisited(kind verdict.Kind, effect catalog.Kind) {
+	for at := range p.Nodes() {
+		if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == effect }) && !p.Covers(at.Node) {
+			p.Add(Site{Kind: kind, At: at}, cmp.Or(p.LimitBefore([]paths.Frame{at}), verdict.NotVisited.Reason()))
+		}
+	}
+}

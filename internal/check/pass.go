@@ -1,0 +1,240 @@
+package check
+
+import (
+	"cmp"
+	"go/token"
+	"iter"
+	"path"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// A Pass is one run of one rule over a program. It is not safe for concurrent use.
+type Pass struct {
+	Prog *engine.Result
+	// Trace, if not nil, records the steps of the walk made by WalkAll.
+	Trace *paths.Trace
+	// Limits holds the limits that the rule itself reached. Those of the earlier
+	// stages are in Prog.IR.Limits.
+	Limits limit.Log
+
+	rule     string
+	findings []finding.Finding
+	results  map[token.Position]*verdict.Result
+	// covered holds the calls on the paths of recorded sites.
+	covered map[ir.Position]bool
+
+	calls   *callIndex // created on demand
+	limited *Search
+}
+
+// A Site is a call that receives a verdict.
+type Site struct {
+	Kind verdict.Kind
+	At   paths.Frame
+	// Calls lead to At and from there to the library.
+	Calls []paths.Frame
+}
+
+// CandidateSite returns the site at which c would be reported.
+func CandidateSite(kind verdict.Kind, c *paths.Candidate) Site {
+	return Site{kind, c.ReportedFrame(), slices.Concat(c.First.Path, c.Second.Path)}
+}
+
+// NewPass returns a pass of the named rule over prog.
+func NewPass(rule string, prog *engine.Result) *Pass {
+	p := &Pass{Prog: prog, rule: rule, results: map[token.Position]*verdict.Result{}, covered: map[ir.Position]bool{}}
+	p.limited = p.NewSearch(p.limitIn, p.OmittedCallees)
+	return p
+}
+
+// Findings runs a rule for its findings alone. If limited is not nil, it is called
+// with each function in which the rule reached a limit.
+func Findings(rule string, run func(*Pass), prog *engine.Result, limited func(symbol string)) []finding.Finding {
+	p := NewPass(rule, prog)
+	run(p)
+	if limited != nil {
+		for _, hit := range slices.CompactFunc(p.Limits.Hits(), func(a, b limit.Hit) bool { return a.Func == b.Func }) {
+			limited(hit.Func)
+		}
+	}
+	return p.Findings()
+}
+
+// Trace runs a rule for its trace alone.
+func Trace(rule string, run func(*Pass), prog *engine.Result, t *paths.Trace) {
+	p := NewPass(rule, prog)
+	p.Trace = t
+	run(p)
+}
+
+// Findings returns the reported findings in source order.
+func (p *Pass) Findings() []finding.Finding {
+	finding.Sort(p.findings)
+	return p.findings
+}
+
+// Results returns the result of every site in source order.
+func (p *Pass) Results() []verdict.Result {
+	var out []verdict.Result
+	for _, r := range p.results {
+		out = append(out, *r)
+	}
+	slices.SortFunc(out, verdict.Compare)
+	return out
+}
+
+// InScope reports whether sites in f receive verdicts: f is in a target package
+// and is not test code.
+func (p *Pass) InScope(f *ir.Func) bool {
+	return p.Prog.IR.Targets[f.Package] && !f.Test && !heuristic.TestSupportFile.Matches(f.Pos.File)
+}
+
+// Nodes iterates over the nodes of all source functions that are in scope.
+func (p *Pass) Nodes() iter.Seq[paths.Frame] {
+	return func(yield func(paths.Frame) bool) {
+		for _, symbol := range p.Prog.IR.Order {
+			f := p.Prog.IR.Funcs[symbol]
+			if f.Synthetic || !p.InScope(f) {
+				continue
+			}
+			for _, n := range f.Nodes {
+				if n != nil && !yield(paths.Frame{Func: f, Node: n}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Cover marks calls as accounted for by a recorded site.
+func (p *Pass) Cover(calls []paths.Frame) {
+	for _, c := range calls {
+		p.covered[c.Node.Pos] = true
+	}
+}
+
+// Covers reports whether n is a site, or among the calls of a site, recorded so far.
+func (p *Pass) Covers(n *ir.Node) bool { return p.covered[n.Pos] }
+
+// Add records the reason why one path to s is not reported.
+func (p *Pass) Add(s Site, reason verdict.Reason) {
+	if s.At.Node.Pos.Line == 0 { // in a synthetic wrapper
+		i := slices.IndexFunc(s.Calls, func(c paths.Frame) bool { return c.Node.Pos.Line > 0 })
+		if i < 0 {
+			return
+		}
+		s.At = s.Calls[i]
+	}
+	if reason.IsSafe() && s.Kind == verdict.Write {
+		reason = cmp.Or(p.lostValues(s.Calls), reason)
+	}
+	if r := p.result(s); r != nil {
+		r.Add(reason)
+	}
+}
+
+// Report records a violation at s, which f describes. It returns the stored finding,
+// valid until the next call, or nil if the code is excluded from reports or the
+// site already has a finding.
+func (p *Pass) Report(s Site, f finding.Finding) *finding.Finding {
+	r := p.result(s)
+	if r == nil || r.Verdict == verdict.Unsafe {
+		return nil
+	}
+	if m := heuristic.SeedPackage.Find(path.Base(s.At.Func.Package)); m.OK() {
+		r.Add(m.Reason(verdict.SeedName))
+		return nil
+	}
+	if p.Prog.Handlers.IsDeadCode(s.At.Func) {
+		r.Add(verdict.Unreachable.With(f.Category))
+		return nil
+	}
+	code := verdict.Finding
+	if f.Evidence == finding.ByName {
+		code = verdict.FindingByName
+	}
+	r.Category = f.Category
+	r.Add(code.With(f.Message))
+	if r.Suppressed {
+		return nil
+	}
+	p.findings = append(p.findings, f)
+	return &p.findings[len(p.findings)-1]
+}
+
+// result adds the calls of s to its result and returns that, or nil if s is out of scope.
+func (p *Pass) result(s Site) *verdict.Result {
+	calls := append([]paths.Frame{s.At}, s.Calls...)
+	p.Cover(calls)
+	f, n := s.At.Func, s.At.Node
+	if !p.InScope(f) {
+		return nil
+	}
+	r := p.results[n.Pos.Start()]
+	if r == nil {
+		r = &verdict.Result{
+			Rule: p.rule, Kind: s.Kind, Site: n.Pos.Start(), End: n.Pos.End(),
+			Package: f.Package, Function: f.Name, Callee: cmp.Or(n.Text, f.Name), Suppressed: p.Prog.IR.Generated[f.Pos.File],
+		}
+		p.results[r.Site] = r
+	}
+	for _, c := range s.Calls {
+		if pos := c.Node.Pos.Start(); pos.IsValid() && !slices.Contains(r.Calls, pos) {
+			r.Calls = append(r.Calls, pos)
+		}
+	}
+	for _, c := range calls {
+		_, ok := p.Prog.Handlers.HandlerFor(c.Func.Symbol)
+		if (ok || p.Prog.Handlers.IsDelegate(c.Func.Symbol)) && !slices.Contains(r.Handlers, c.Func.Symbol) {
+			r.Handlers = append(r.Handlers, c.Func.Symbol)
+		}
+	}
+	return r
+}
+
+// NewWalker returns a walker whose limits are recorded in p.
+func (p *Pass) NewWalker(r paths.Rule) *paths.Walker {
+	w := paths.NewWalker(p.Prog.Program, r)
+	w.Limits = &p.Limits
+	return w
+}
+
+// WalkAll runs r over the whole program and returns the walker and its candidates.
+func (p *Pass) WalkAll(r paths.Rule) (*paths.Walker, []paths.Candidate) {
+	w := p.NewWalker(r)
+	if p.Trace != nil {
+		w.Record(p.Trace)
+	}
+	return w, w.WalkAll()
+}
+
+// ChainsTo returns the call chains from handlers to the effect e of a call. If there
+// are none and e is a write, it records the call as an unknown site.
+func (p *Pass) ChainsTo(chains *paths.Chains, at paths.Frame, e *ir.Effect) []paths.Chain {
+	list, exceeded := chains.Search(at.Func, at.Node)
+	switch site := (Site{Kind: verdict.Write, At: at}); {
+	case exceeded != 0:
+		p.Limits.Record(exceeded, at.Func.Symbol)
+		p.Add(site, p.reached(exceeded, at.Func))
+	case len(list) == 0 && paths.IsWrite(e) && p.handlerReaches(at.Func):
+		p.Add(site, verdict.NoCallChain.Reason())
+	}
+	return list
+}
+
+// MayWrite reports whether e writes on a chain for which it resolves to the given
+// effects. They are empty if the SQL text is unknown.
+func MayWrite(e *ir.Effect, resolved []ir.Effect) bool {
+	if len(resolved) == 0 {
+		return paths.IsWrite(e)
+	}
+	return slices.ContainsFunc(resolved, func(e ir.Effect) bool { return paths.IsWrite(&e) })
+}

@@ -1,0 +1,222 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// callIndex is the call graph that a Search follows. It includes every possible
+// callee. A callback belongs to the call that passes it; otherwise a shared
+// transaction helper would connect all of its callers.
+type callIndex struct {
+	callees map[*ir.Node][]*ir.Func
+	callers map[*ir.Func][]paths.Frame
+}
+
+func (p *Pass) callIndex() *callIndex {
+	if p.calls != nil {
+		return p.calls
+	}
+	p.calls = &callIndex{map[*ir.Node][]*ir.Func{}, map[*ir.Func][]paths.Frame{}}
+	graph := p.Prog.Calls
+	for _, symbol := range p.Prog.IR.Order {
+		f := p.Prog.IR.Funcs[symbol]
+		for _, n := range f.Nodes {
+			if n == nil || n.Kind > ir.NodeDefer || f.Test {
+				continue
+			}
+			var symbols []string
+			if !CallsParameter(n) {
+				symbols = slices.Concat(graph.PossibleCallees(f, n), graph.Omitted(f, n))
+			}
+			for _, arg := range n.Args {
+				if arg != nil && (arg.Kind == ir.ValueClosure || arg.Kind == ir.ValueFunc) && (n.Entry == nil || n.Entry.Kind != catalog.Handler) {
+					symbols = append(symbols, arg.Name)
+				}
+			}
+			for _, s := range symbols {
+				if g := p.Prog.IR.Funcs[s]; g != nil && !g.Test && g != f {
+					p.calls.callees[n] = append(p.calls.callees[n], g)
+					p.calls.callers[g] = append(p.calls.callers[g], paths.Frame{Func: f, Node: n})
+				}
+			}
+		}
+	}
+	return p.calls
+}
+
+// CallsParameter reports whether n calls a parameter or captured variable.
+func CallsParameter(n *ir.Node) bool {
+	v := n.Dynamic
+	for v != nil && v.Kind == ir.ValueCell && len(v.Of) > 0 {
+		v = v.Of[0]
+	}
+	return n.Static == "" && v != nil && (v.Kind == ir.ValueParam || v.Kind == ir.ValueFree)
+}
+
+// Callees returns the functions that n may run, including callbacks passed to it.
+func (p *Pass) Callees(n *ir.Node) []*ir.Func { return p.callIndex().callees[n] }
+
+// HasCaller reports whether source code outside tests calls f or passes it to a call.
+func (p *Pass) HasCaller(f *ir.Func) bool {
+	return p.anyCaller(f, map[*ir.Func]bool{}, func(g *ir.Func) bool { return !g.Synthetic })
+}
+
+// handlerReaches reports whether a handler is among the transitive callers of f.
+func (p *Pass) handlerReaches(f *ir.Func) bool {
+	return p.anyCaller(f, map[*ir.Func]bool{}, func(g *ir.Func) bool {
+		_, ok := p.Prog.Handlers.HandlerFor(g.Symbol)
+		return ok
+	})
+}
+
+func (p *Pass) anyCaller(f *ir.Func, seen map[*ir.Func]bool, match func(*ir.Func) bool) bool {
+	seen[f] = true
+	return slices.ContainsFunc(p.callIndex().callers[f], func(c paths.Frame) bool {
+		return !seen[c.Func] && (match(c.Func) || p.anyCaller(c.Func, seen, match))
+	})
+}
+
+// IsEntry reports whether f starts a unit of work: it handles a message or a request.
+func (p *Pass) IsEntry(f *ir.Func) bool {
+	_, handler := p.Prog.Handlers.HandlerFor(f.Symbol)
+	return handler || f.Parent == "" && p.Prog.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
+}
+
+// A Search finds a function or call with some property around a site. It follows
+// control flow and calls to any depth, but ignores branch conditions.
+type Search struct {
+	pass   *Pass
+	inFunc func(*ir.Func) verdict.Reason
+	atCall func(paths.Frame) verdict.Reason
+
+	within, above traversal
+}
+
+// A traversal memoizes a depth-first search over functions.
+type traversal struct {
+	known map[*ir.Func]verdict.Reason
+	// visited holds the functions without a result in the outermost search so far.
+	visited []*ir.Func
+}
+
+// visit returns search(f), computing it at most once per outermost call.
+func (t *traversal) visit(f *ir.Func, search func() verdict.Reason) verdict.Reason {
+	if r, ok := t.known[f]; ok {
+		return r
+	}
+	if t.known == nil {
+		t.known = map[*ir.Func]verdict.Reason{}
+	}
+	outermost := len(t.visited) == 0
+	t.known[f], t.visited = verdict.Reason{}, append(t.visited, f)
+	r := search()
+	t.known[f] = r
+	if outermost {
+		// After a match, an empty result may only be due to a cycle.
+		for _, g := range t.visited {
+			if r.IsValid() && !t.known[g].IsValid() {
+				delete(t.known, g)
+			}
+		}
+		t.visited = t.visited[:0]
+	}
+	return r
+}
+
+// NewSearch returns a search for a function or call for which inFunc or atCall
+// returns a reason. Either may be nil. Their results must not change once the
+// search is in use.
+func (p *Pass) NewSearch(inFunc func(*ir.Func) verdict.Reason, atCall func(paths.Frame) verdict.Reason) *Search {
+	if inFunc == nil {
+		inFunc = func(*ir.Func) verdict.Reason { return verdict.Reason{} }
+	}
+	if atCall == nil {
+		atCall = func(paths.Frame) verdict.Reason { return verdict.Reason{} }
+	}
+	return &Search{pass: p, inFunc: inFunc, atCall: atCall}
+}
+
+// Within searches f and its transitive callees.
+func (s *Search) Within(f *ir.Func) verdict.Reason {
+	return s.within.visit(f, func() verdict.Reason { return s.nodes(f, f.Nodes) })
+}
+
+// Before searches the functions of a call path and everything that may run before
+// its last call, back to the start of the enclosing handler or request.
+func (s *Search) Before(path []paths.Frame) verdict.Reason {
+	for _, at := range slices.Backward(path) {
+		if r := s.nodes(at.Func, predecessors(at)); r.IsValid() {
+			return r
+		}
+	}
+	f := path[0].Func
+	if s.pass.IsEntry(f) {
+		return verdict.Reason{}
+	}
+	return s.above.visit(f, func() verdict.Reason {
+		return first(s.pass.callIndex().callers[f], func(c paths.Frame) verdict.Reason { return s.Before([]paths.Frame{c}) })
+	})
+}
+
+// nodes searches f itself, the given nodes of f and their callees.
+func (s *Search) nodes(f *ir.Func, nodes []*ir.Node) verdict.Reason {
+	if r := s.inFunc(f); r.IsValid() {
+		return r
+	}
+	return first(nodes, func(n *ir.Node) verdict.Reason {
+		if n == nil || n.Kind > ir.NodeDefer {
+			return verdict.Reason{}
+		}
+		if r := s.atCall(paths.Frame{Func: f, Node: n}); r.IsValid() {
+			return r.At(n.Pos.Start())
+		}
+		return first(s.pass.Callees(n), s.Within)
+	})
+}
+
+// first returns the first valid reason for an element of list.
+func first[E *ir.Node | *ir.Func | paths.Frame](list []E, reason func(E) verdict.Reason) verdict.Reason {
+	for _, e := range list {
+		if r := reason(e); r.IsValid() {
+			return r
+		}
+	}
+	return verdict.Reason{}
+}
+
+// predecessors returns the calls that may run before at in its function. Earlier
+// iterations of the loops around at do not count.
+func predecessors(at paths.Frame) []*ir.Node {
+	f := at.Func
+	home := f.BlockOf(at.Node)
+	if home < 0 {
+		return nil
+	}
+	preds := make([][]int, len(f.Blocks))
+	for i, b := range f.Blocks {
+		for _, succ := range b.Succs {
+			if !slices.Contains(b.Loops, succ) || !slices.Contains(f.Blocks[home].Loops, succ) {
+				preds[succ] = append(preds[succ], i)
+			}
+		}
+	}
+	start, deferred := []int{home}, at.Node.Kind == ir.NodeDefer
+	if deferred { // it runs at every exit ahead
+		start = slices.Collect(cfg.Reachable(func(b int) []int { return f.Blocks[b].Succs }, home))
+	}
+	var out []*ir.Node
+	for b := range cfg.Reachable(func(b int) []int { return preds[b] }, start...) {
+		for _, id := range f.Blocks[b].Nodes {
+			if n := f.Nodes[id]; n.Kind == ir.NodeCall && (deferred || b != home || id < at.Node.ID) {
+				out = append(out, n)
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,224 @@
+package heuristic
+
+import (
+	"slices"
+	"strings"
+)
+
+// This file holds the rules about what handlers check and store.
+
+// inflected matches a name if one of its [Words] is a form of a listed word, as
+// "added" and "updating" are. A listed word of more than four letters matches
+// with any ending.
+func inflected(list string) pattern {
+	words := strings.Fields(list)
+	endings := []string{"", "e", "s", "es", "d", "ed", "ing", "w", "t"}
+	return func(name, _ string) string {
+		for _, part := range Words(name) {
+			for _, word := range words {
+				rest, ok := strings.CutPrefix(part, strings.TrimSuffix(word, "e"))
+				if ok && (len(word) > 4 || slices.Contains(endings, rest)) {
+					return word
+				}
+			}
+		}
+		return ""
+	}
+}
+
+// longName matches a folded name of more than four letters, which excludes "seat"
+// from the names that end in "at".
+var longName pattern = func(_, folded string) string {
+	if len(folded) > 4 {
+		return folded
+	}
+	return ""
+}
+
+// unfolded applies p to the name as it was written.
+func (p pattern) unfolded() pattern { return func(name, _ string) string { return p(name, name) } }
+
+// participle finds a word that ends in "ing".
+func participle(name, _ string) string {
+	for _, word := range Words(name) {
+		if strings.HasSuffix(word, "ing") {
+			return word
+		}
+	}
+	return ""
+}
+
+// IsProse reports whether a stored constant is a phrase for people, such as
+// "Waiting for payment", rather than the name of a state.
+func IsProse(value string) bool {
+	last := value[strings.LastIndexByte(value, ' ')+1:]
+	return len(last) < len(value) && last != "" && strings.ToLower(last[:1]) == last[:1]
+}
+
+// CheckpointName recognizes a checkpoint of finished work.
+var CheckpointName = define(Rule{
+	ID: "checkpoint-name", Subject: Table, Label: "a checkpoint of finished work",
+	fold: Normalize,
+	match: patterns{substring(`cursor checkpoint watermark highwater forcron crontable syncstate markprocessed processedevent
+		processedmessage`)},
+	examples: "sync_state", counterexamples: "orders",
+})
+
+// RunTable recognizes a record of runs or offsets.
+var RunTable = define(Rule{
+	ID: "run-table", Subject: Table, Label: "a record of runs or offsets",
+	fold:     strings.ToLower,
+	match:    patterns{suffix("_runs _run _offsets")},
+	examples: "import_runs", counterexamples: "reruns",
+})
+
+// JobStatusTable recognizes the status of a job.
+var JobStatusTable = define(Rule{
+	ID: "job-status-table", Subject: Table, Label: "the status of a job",
+	fold:     strings.ToLower,
+	match:    patterns{suffix("_jobs _tasks _job _task")},
+	examples: "export_jobs", counterexamples: "orders",
+})
+
+// AckRecordFunc recognizes a record of an acknowledgement.
+var AckRecordFunc = define(Rule{
+	ID: "ack-record-func", Subject: Function, Label: "a record of an acknowledgement",
+	fold:     strings.ToLower,
+	match:    patterns{substring("acked acknowledged")},
+	examples: "MarkAcked", counterexamples: "Ack",
+})
+
+// DuplicateCheckName recognizes a check for duplicate messages.
+var DuplicateCheckName = define(Rule{
+	ID: "duplicate-check-name", Subject: Function, Label: "a check for duplicate messages",
+	fold:     Normalize,
+	match:    patterns{substring("idempot dedup inbox processedmessage processedevent")},
+	examples: "processed_events", counterexamples: "Exists",
+})
+
+// RateLimitName recognizes a rate limit or replay protection.
+var RateLimitName = define(Rule{
+	ID: "rate-limit-name", Subject: Function, Label: "a rate limit or replay protection",
+	fold:     Normalize,
+	match:    patterns{substring("nonce ratelimit limiter cooldown throttl captcha")},
+	examples: "rate_limit", counterexamples: "inbox",
+})
+
+// InboxTable recognizes a table of processed messages.
+var InboxTable = define(Rule{
+	ID: "inbox-table", Subject: Table, Label: "a table of processed messages",
+	fold: withoutUnderscores,
+	match: patterns{substring(`processed inbox dedup idempot seenevent seenmessage handledevent handledmessage consumedmessage
+		consumedevent`)},
+	examples: "seen_events", counterexamples: "events",
+})
+
+// InboxColumn recognizes a column of an inbox record.
+var InboxColumn = define(Rule{
+	ID: "inbox-column", Subject: Column, Label: "a column of an inbox record",
+	match: patterns{suffix(`id key uuid hash _at time timestamp consumer handler topic source type partition offset name
+		group`)},
+	examples: "event_id", counterexamples: "amount",
+})
+
+// MessageIDColumn recognizes the ID of a message.
+var MessageIDColumn = define(Rule{
+	ID: "message-id-column", Subject: Column, Label: "the ID of a message",
+	fold:     NormalizeColumn,
+	match:    patterns{exact("eventid messageid msgid correlationid deliveryid")},
+	examples: "event_id", counterexamples: "order_id",
+})
+
+// DomainTimeColumn recognizes the time of a business event.
+var DomainTimeColumn = define(Rule{
+	ID: "domain-time-column", Subject: Column, Label: "the time of a business event",
+	match: patterns{suffix("at").and(longName), suffix("time date timestamp"), prefix("when")},
+	except: patterns{substring(`seen checked synced received heartbeat ingested processed evaluat indexed retr attempt lock
+		lease expir sent published poll refresh active activity cleanup run scan reset report stored
+		recorded logged import used login access due next schedul escalat push remind notif`), prefix("delet")},
+	examples: "paidat", counterexamples: "seat lastseenat deletedat",
+})
+
+// MetadataColumn recognizes a key or diagnostic rather than state.
+var MetadataColumn = define(Rule{
+	ID: "metadata-column", Subject: Column, Label: "a key or diagnostic rather than state",
+	fold: Normalize,
+	match: patterns{substring(`retr attempt error message hash checksum seen lastused lastlogin lastaccess heartbeat callback
+		notif reason remark feedback`), exact("id"), suffix("ids key uuid")},
+	examples: "id last_error", counterexamples: "price",
+})
+
+// ReferenceOrTimeColumn recognizes a reference or timestamp.
+var ReferenceOrTimeColumn = define(Rule{
+	ID: "reference-or-time-column", Subject: Column, Label: "a reference or timestamp",
+	fold:     Normalize,
+	match:    patterns{suffix("id time date"), suffix("At _at").unfolded().and(longName)},
+	examples: "user_id ShippedAt", counterexamples: "format",
+})
+
+// StateTimeColumn recognizes the time at which a state was reached.
+var StateTimeColumn = define(Rule{
+	ID: "state-time-column", Subject: Column, Label: "the time at which a state was reached",
+	fold:     NormalizeColumn,
+	match:    patterns{suffix("at")},
+	examples: "cancelled_at", counterexamples: "status",
+})
+
+// RecurringEvent recognizes an event that recurs for one entity.
+var RecurringEvent = define(Rule{
+	ID: "recurring-event", Subject: Topic, Label: "an event that recurs for one entity",
+	match: patterns{inflected(`update change rename rebrand modif edit sync moved replace adjust refresh status enable disable
+		connect`)},
+	examples: "PriceChanged", counterexamples: "Editor",
+})
+
+// CreationEvent recognizes the creation of an entity.
+var CreationEvent = define(Rule{
+	ID: "creation-event", Subject: Topic, Label: "the creation of an entity",
+	match:    patterns{inflected("create register insert add placed opened signup signedup new")},
+	examples: "ItemAdded", counterexamples: "Address",
+})
+
+// OneTimeEvent recognizes an event that occurs once for an entity.
+var OneTimeEvent = define(Rule{
+	ID: "one-time-event", Subject: Topic, Label: "an event that occurs once for an entity",
+	match:    patterns{inflected("issued delete remove booked confirmed refunded printed closed finalized")},
+	examples: "TicketIssued", counterexamples: "Updated",
+})
+
+// MilestoneEvent recognizes a state that an entity usually reaches once.
+var MilestoneEvent = define(Rule{
+	ID: "milestone-event", Subject: Topic, Label: "a state that an entity usually reaches once",
+	match:    patterns{inflected("paid submitted completed delivered shipped cancel")},
+	examples: "OrderShipped", counterexamples: "Updated",
+})
+
+// FailureState recognizes a negative outcome.
+var FailureState = define(Rule{
+	ID: "failure-state", Subject: Text, Label: "a negative outcome",
+	match:    patterns{inflected("cancel fail reject declin expire")},
+	examples: "failed", counterexamples: "paid",
+})
+
+// SuccessState recognizes a positive outcome.
+var SuccessState = define(Rule{
+	ID: "success-state", Subject: Text, Label: "a positive outcome",
+	match:    patterns{inflected("paid confirm approve capture ship succe complete")},
+	examples: "approved", counterexamples: "failed",
+})
+
+// FinalState recognizes a final state.
+var FinalState = define(Rule{
+	ID: "final-state", Subject: Text, Label: "a final state",
+	match: patterns{inflected(`cancel delet void revoke expire archive close terminat refund complete done deliver finish
+		succe fail reject final settle inactive remove abort declin processed sold sent`), exact("false f")},
+	examples: "cancelled false", counterexamples: "pending",
+})
+
+// ReversedState recognizes a state that undoes any other.
+var ReversedState = define(Rule{
+	ID: "reversed-state", Subject: Text, Label: "a state that undoes any other",
+	match:    patterns{anyWord("refunded refund reversed chargeback returned archived deleted compensated")},
+	except:   patterns{anyWord("not un non requested request partial partially in to out for ready"), participle},
+	examples: "refunded", counterexamples: "refund_pending partially_refunded",
+})

@@ -1,0 +1,196 @@
+package heuristic
+
+import "strings"
+
+// This file holds the rules that decide whether a write and a publish belong
+// together, and those that find calls into unknown libraries.
+
+// mutatingWord finds a word that makes a query-like name a command, as in
+// FindOrCreate. GetOrLoad is still a query.
+func mutatingWord(name, _ string) string {
+	words := Words(unqualified(name))
+	for i, word := range words {
+		conjunction := word == "and" || word == "or"
+		if conjunction && (i+1 == len(words) || fallbackVerb("", words[i+1]) == "") || mutatingVerb("", word) != "" {
+			return word
+		}
+	}
+	return ""
+}
+
+var (
+	mutatingVerb = exact("create update save insert delete set add upsert store mark remove register modify make")
+	fallbackVerb = exact("refresh renew load fetch find get default")
+)
+
+// owner returns the lower-case package and receiver of a function's symbol.
+func owner(symbol string) string {
+	return strings.ToLower(strings.TrimSuffix(lastElement(symbol), unqualified(symbol)))
+}
+
+var brokerOwner = substring("publisher producer bus broker pubsub queue topic mq kafka consumer subscri").on(owner)
+
+// QueryFunc recognizes a query.
+var QueryFunc = define(Rule{
+	ID: "query-func", Subject: Function, Label: "a query",
+	match:    patterns{firstWord("get find fetch load list lookup query search select count").on(unqualified).unless(mutatingWord)},
+	examples: "(*Repo).GetUser GetOrLoad", counterexamples: "FindOrCreate Save",
+})
+
+// DecisionFunc recognizes a yes-or-no decision.
+var DecisionFunc = define(Rule{
+	ID: "decision-func", Subject: Function, Label: "a yes-or-no decision",
+	match:    patterns{firstWord("is has can allow allowed exists validate").on(unqualified).unless(mutatingWord)},
+	examples: "AllowRequest", counterexamples: "ValidateAndSave",
+})
+
+// DispatchFunc recognizes a dispatcher of in-process events.
+var DispatchFunc = define(Rule{
+	ID: "dispatch-func", Subject: Function, Label: "a dispatcher of in-process events",
+	match:    patterns{firstWord("publish dispatch emit raise fire broadcast notify").on(unqualified)},
+	examples: "(*Bus).Emit", counterexamples: "Republish",
+})
+
+// ListenerMethod recognizes a method of an event listener.
+var ListenerMethod = define(Rule{
+	ID: "listener-method", Subject: Function, Label: "a method of an event listener",
+	match:    patterns{prefix("Handle Notify On Consume Process Receive")},
+	examples: "OnEvent", counterexamples: "Save",
+})
+
+// ListenerType recognizes an event listener.
+var ListenerType = define(Rule{
+	ID: "listener-type", Subject: Type, Label: "an event listener",
+	match:    patterns{suffix("Handler HandlerFunc Listener Subscriber Observer")},
+	examples: "OrderListener", counterexamples: "Order",
+})
+
+// PublishCall recognizes a second copy of a message.
+var PublishCall = define(Rule{
+	ID: "publish-call", Subject: Function, Label: "a second copy of a message",
+	match:    patterns{firstWord("publish").on(unqualified)},
+	examples: "feed.PublishItem", counterexamples: "publisher.Save",
+})
+
+// MarkPublishedFunc recognizes a record that a message was published.
+var MarkPublishedFunc = define(Rule{
+	ID: "mark-published-func", Subject: Function, Label: "a record that a message was published",
+	fold: strings.ToLower,
+	match: patterns{substring(`publish sent dispatch deliver processed notified done relay emitted enqueued handled dead
+		failed`).
+		and(prefix("mark set update")).on(unqualified)},
+	examples: "repo.MarkSent", counterexamples: "repo.MarkPaid Publish",
+})
+
+// MarkPublishedColumn recognizes the delivery status of a row.
+var MarkPublishedColumn = define(Rule{
+	ID: "mark-published-column", Subject: Column, Label: "the delivery status of a row",
+	match:    patterns{substring("status state error attempt retr reason _at sent publish process deliver lock claim lease worker")},
+	examples: "sent_at", counterexamples: "amount",
+})
+
+// WorkProgressName recognizes a record of the progress of a job.
+var WorkProgressName = define(Rule{
+	ID: "work-progress-name", Subject: Table, Label: "a record of the progress of a job",
+	fold: strings.ToLower,
+	match: patterns{substring(`metadata progress cursor checkpoint offset attempt lease runtime schedule heartbeat queue span
+		trace job_run jobrun last_run lastrun event_log history`)},
+	examples: "SaveCursor", counterexamples: "orders",
+})
+
+// EventTable recognizes a list of events for display.
+var EventTable = define(Rule{
+	ID: "event-table", Subject: Table, Label: "a list of events for display",
+	fold:     strings.ToLower,
+	match:    patterns{exact("event events")},
+	examples: "Events", counterexamples: "order_events",
+})
+
+// RemovalName recognizes the removal of an entity.
+var RemovalName = define(Rule{
+	ID: "removal-name", Subject: Function, Label: "the removal of an entity",
+	fold: strings.ToLower,
+	match: patterns{substring(`delet remov cancel revok terminat expir unassign deregister unregister leave left drop destroy
+		detach clos discard purg withdraw`)},
+	examples: "DeleteUser", counterexamples: "CreateUser",
+})
+
+// RequestedMail recognizes a link or code that the user can request again.
+var RequestedMail = define(Rule{
+	ID: "requested-mail", Subject: Function, Label: "a link or code that the user can request again",
+	fold: Normalize,
+	match: patterns{substring(`forgot resend magiclink loginlink logincode sendotp requestotp generateotp createotp otpmail
+		otpemail otpcode otpsms`), substring("reset").and(substring("mail link token request sms"))},
+	examples: "ForgotPassword SendResetLink", counterexamples: "ResetCounter",
+})
+
+// VerificationName recognizes the verification of an account.
+var VerificationName = define(Rule{
+	ID: "verification-name", Subject: Function, Label: "the verification of an account",
+	fold:     Normalize,
+	match:    patterns{substring("verif confirm activat")},
+	examples: "VerifyEmail", counterexamples: "Login",
+})
+
+// InvitationName recognizes an invitation.
+var InvitationName = define(Rule{
+	ID: "invitation-name", Subject: Function, Label: "an invitation",
+	fold:     Normalize,
+	match:    patterns{substring("invit")},
+	examples: "SendInvite", counterexamples: "Login",
+})
+
+// LinkMessage recognizes a message with a link or code.
+var LinkMessage = define(Rule{
+	ID: "link-message", Subject: Function, Label: "a message with a link or code",
+	fold:     Normalize,
+	match:    patterns{substring("mail sms code link")},
+	examples: "SendSMS", counterexamples: "Publish",
+})
+
+// ResendFunc recognizes a function that sends a message again.
+var ResendFunc = define(Rule{
+	ID: "resend-func", Subject: Function, Label: "a function that sends a message again",
+	fold:     Normalize,
+	match:    patterns{substring("resend")},
+	examples: "ResendInvite", counterexamples: "SendInvite",
+})
+
+// SeedPackage recognizes seed data or fixtures.
+var SeedPackage = define(Rule{
+	ID: "seed-package", Subject: Package, Label: "seed data or fixtures",
+	match:    patterns{exact("seed seeds seeder fixture fixtures")},
+	examples: "seeder", counterexamples: "seedbank",
+})
+
+// LibraryPublish recognizes a library call that publishes.
+var LibraryPublish = define(Rule{
+	ID: "library-publish", Subject: Function, Label: "a library call that publishes",
+	match: patterns{
+		camelPrefix("Publish Produce Enqueue SendEvent").on(unqualified),
+		camelPrefix("Send Emit Push Put Write Dispatch Broadcast").on(unqualified).and(brokerOwner),
+	},
+	examples: "(*example.com/acme.Client).Publish (example.com/acmemq.Conn).Send", counterexamples: "(example.com/mail.Client).Send example.com/acmemq.Producer",
+})
+
+// LibrarySubscribe recognizes a library call that receives messages.
+var LibrarySubscribe = define(Rule{
+	ID: "library-subscribe", Subject: Function, Label: "a library call that receives messages",
+	match: patterns{
+		camelPrefix("Subscribe").on(unqualified),
+		exact("Consume").on(unqualified),
+		camelPrefix("Consume Receive Handle Listen OnMessage Poll Fetch").on(unqualified).and(brokerOwner),
+	},
+	examples: "(*example.com/acme.Client).Subscribe (example.com/acmemq.Conn).Receive", counterexamples: "(example.com/web.Router).Handle",
+})
+
+// LibraryWrite recognizes a library call that writes to a database.
+var LibraryWrite = define(Rule{
+	ID: "library-write", Subject: Function, Label: "a library call that writes to a database",
+	match: patterns{
+		camelPrefix("Insert Upsert").on(unqualified),
+		camelPrefix("Save Create Update Delete Put Exec Commit").on(unqualified).
+			and(substring("db sql store repo table collection .tx").on(owner)),
+	},
+	examples: "(*example.com/acmedb.Conn).Exec", counterexamples: "(example.com/hash.Digest).Update",
+})
