@@ -30,7 +30,7 @@ const (
 // Has reports whether all of want are in o.
 func (o Sources) Has(want Sources) bool { return o&want == want }
 
-var sourceNames = [...]string{"message", "made anew", "stored", "constant", "elsewhere", "another service"}
+var sourceNames = [...]string{"message", "nondeterministic", "stored", "constant", "untraced", "another service"}
 
 // String returns the members of the set, separated by commas.
 func (o Sources) String() string {
@@ -41,7 +41,7 @@ func (o Sources) String() string {
 		}
 	}
 	if len(out) == 0 {
-		return "not known"
+		return "unknown"
 	}
 	return strings.Join(out, ", ")
 }
