@@ -80,6 +80,15 @@ func Load(rule string) (*Cases, error) {
 	if c.cat, err = catalog.Builtin(); err != nil {
 		return nil, fmt.Errorf("reading what libraries mean: %w", err)
 	}
+	// The cases of a rule may come with the settings that its fixes need.
+	settings := filepath.Join(c.dir, rule, "settings.yml")
+	text, err := os.ReadFile(settings)
+	if err == nil {
+		c.cat, _, err = c.cat.With(settings, text)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
 	c.res, err = load.Load(context.Background(), c.config())
 	if err != nil {
 		return nil, fmt.Errorf("loading %s: %w", c.dir, err)

@@ -81,66 +81,49 @@
 //
 // # Fixes
 //
-// -fix puts the condition where the state is stored.
+// A fix needs to know what orders the changes of a row. Declare it in .deliverylint.yml; a
+// finding without a declaration prints the entry to fill in.
 //
-// A statement that stores a version, a sequence or the time of the event from the message,
-// and that only handlers run, writes only what is newer:
+//	tables:
+//	  products: {version: revision}
+//	  orders:
+//	    columns:
+//	      status: {final: [cancelled, refunded]}
+//	      last_paid_at: {increasing: true}
 //
-//	UPDATE products SET name = $2, version = $3 WHERE id = $1 AND version < $3
+// Names match without schema, case and underscores. For an ORM, the name may be that of the
+// entity type. The entry "*" applies to all other tables, and makes their fixes unsafe.
 //
-// One that sets a time which by its name is the latest of several keeps the later one,
-// whoever runs it:
+// version is the column that stores the version or event time of the last applied message. A
+// statement that sets it from the message skips newer rows. An equal version is written.
+//
+//	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
+//
+// final lists the stored values that no message may replace. Of two other states, the later
+// message still wins.
+//
+//	UPDATE orders SET status = $2 WHERE id = $1 AND (status IS NULL OR status NOT IN ('cancelled', 'refunded'))
+//
+// If the code reads the row count, a late message must still find its row. A PostgreSQL UPDATE
+// that sets only the state and a modification time then keeps the state with CASE; other
+// statements have no fix. An increasing column keeps its greater value in the same way:
 //
 //	SET last_paid_at = CASE WHEN last_paid_at > $2 THEN last_paid_at ELSE $2 END
 //
-// A statement that sets a state leaves rows alone that are in one which nothing that it
-// stores may follow:
+// These fixes of an UPDATE or upsert are safe unless they state an assumption, for example
+// because the guard also holds back other columns. Final states in a gorm Where or a MongoDB
+// filter need -unsafe-fixes. So does the early return before a loaded entity is changed:
 //
-//	UPDATE orders SET status = $2 WHERE id = $1 AND status NOT IN ('cancelled', 'completed')
-//
-// So do an upsert, an update of gorm's that finds its rows by Where, and a filter of
-// MongoDB's without upsert. Which states these are is told by their names, from those that
-// the code stores in the column or that the type of the value lists:
-//
-//   - What is cancelled, rejected or declined, or has been completed, delivered or
-//     finished, is followed by nothing but a refund, a return or a deletion. A payment
-//     may follow a cancellation: it is money that came, and may be a renewal.
-//   - What is paid, captured or settled is not followed by a failure. A failure may well
-//     be followed by a further attempt.
-//   - What comes and goes (active, online, available, suspended) is followed by anything,
-//     and so is a state whose name says that something is under way (cancelling,
-//     refund_requested).
-//
-// A state is left alone only if that holds for every value that the statement stores,
-// whoever runs it. There is no fix if code that handles no delivery stores other values
-// through it, if the message brings a state of no type that lists them, or if none is left.
-// A guard stops the late message, not every wrong order: of two states that may follow
-// each other the later one still wins. A row without a state (NULL) is left alone too.
-//
-// Where the code asks how many rows have changed, the row has to be found all the same,
-// for what is late has not failed. An UPDATE of PostgreSQL's that sets no more than the state
-// and a time gets
-//
-//	SET status = CASE WHEN status IN ('cancelled', 'completed') THEN status ELSE $2 END
-//
-// and others no fix.
-//
-// Where a field of what was loaded is set, the code returns before that if it is in such a
-// state, or has a flag that says so (finalized, completed); or if the message is older, where
-// a field that orders changes (UpdatedAt, Version, Sequence and the like) gets the message's
-// value. The row has to be read with a lock (FOR UPDATE), or in a transaction of the
-// strictest isolation, or be stored only if its version is the one that was loaded: otherwise
-// two handlers may both find themselves newer, and the older one writes last. A read by gorm
-// in its Transaction gets the lock.
-//
-//	if event.UpdatedAt.Before(order.UpdatedAt) {
+//	if event.Revision < product.Revision {
 //		return nil
 //	}
-//	order.Status = event.Status
-//	order.UpdatedAt = event.UpdatedAt
 //
-// A copy of another service's data, where neither the message has a version nor the row a
-// column for it, needs both first: no fix can make them up.
+// That row must be read with a lock, in a serializable transaction, or with optimistic
+// locking; a read in a gorm Transaction gets the lock. The return must skip no other effect.
+//
+// Version and state guards are not offered if code that handles no message makes the same
+// write. A version must not be set from a local clock or counter, as gorm's UpdatedAt is. If
+// neither the message nor the row has a version, add both first.
 //
 // # Not reported
 //

@@ -1,88 +1,202 @@
 package assignstate
 
 import (
+	"cmp"
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
+	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// Fix makes a statement leave the states alone that nothing which it stores may follow, or
-// returns early for a message that is older than what was loaded, where the code
-// itself says which of the two times or versions belong together: it stores the one
-// of the message in the other. The row has to be read with a lock: without one, what is
-// compared may be old when it is written.
+// Fix guards a write against late messages. The guard compares the version column or
+// the final states that the settings declare for the table.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	o := f.Overwrite
 	if f.Category != unguarded {
+		return fix.Decline("the code does not show which field holds the time of the event", "store the event's own time from the message")
+	}
+	if o == nil {
 		return nil
 	}
-	if f.Overwrite != nil && len(f.Overwrite.Calls) > 0 {
-		return keeping(p, f.Overwrite)
+	table := p.Program.Catalog().Table(o.Table)
+	if column := table.Column(o.Column); table.Version == "" && len(column.Final) == 0 && !column.Increasing {
+		name := cmp.Or(o.Table, strconv.Quote(catalog.AnyTable))
+		return fix.Decline("neither a version column nor final states are declared for "+cmp.Or(o.Table, "the table"),
+			fmt.Sprintf("add `tables: {%s: {version: <column>}}` or `tables: {%[1]s: {columns: {%s: {final: [<state>]}}}}` to .deliverylint.yml", name, unqualified(o.Column)))
 	}
-	set := p.At(f.Pos)
-	if set == nil {
-		return nil
+	if len(o.Calls) > 0 {
+		return fixStatement(p, o, table)
 	}
-	if fixes := newer(set); fixes != nil {
-		return fixes
+	if set := p.At(f.Pos); set != nil {
+		return fixField(set, f, table)
 	}
-	return sooner(p, set, f)
+	return nil
 }
 
-// sooner returns before a field of what was loaded is set where it says that nothing may
-// follow. As with versions, the row has to be read with a lock.
-func sooner(p *fix.Package, set *fix.Site, f *finding.Finding) []finding.Fix {
-	list, i := set.Block()
-	if f.Overwrite == nil || list == nil {
-		return nil
+func declineShared() []finding.Fix {
+	return fix.Decline("code that handles no message makes the same write, and a guard would block it too", "give the handlers their own write")
+}
+
+func declineOnlyFinal(o *finding.Overwrite) []finding.Fix {
+	return fix.Decline("the write stores the only final state of "+o.Column+", so there is none to protect from it", "declare a version column or the other final states")
+}
+
+// checkVersion returns the write's name for the declared version column. It declines
+// unless the column holds only values from messages.
+func checkVersion(p *fix.Package, o *finding.Overwrite, declared string) (string, []finding.Fix) {
+	i := slices.IndexFunc(o.Copied, func(name string) bool { return catalog.SameName(name, declared) })
+	if i < 0 {
+		return "", fix.Decline("the write does not set "+declared+" from the message", "store the message's version in it")
 	}
-	assign, _ := list[i].(*ast.AssignStmt)
+	for _, w := range p.Program.Writes(o.Table) {
+		for _, c := range slices.Concat(w.Set, w.ConflictSet) {
+			if catalog.SameName(c.Name, declared) && (c.From == sqltext.FromNow || c.From == sqltext.FromDelta) {
+				return "", declineLocalVersion("another statement", declared)
+			}
+		}
+	}
+	return o.Copied[i], nil
+}
+
+func declineLocalVersion(writer, column string) []finding.Fix {
+	return fix.Decline(writer+" sets "+column+" from the local clock or a counter, so new messages could look outdated", "keep the message's version in a column of its own")
+}
+
+// fixField returns before a loaded entity is changed if the message is older than the
+// entity or the entity is in a final state.
+func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.Fix {
+	o := f.Overwrite
+	list, i := set.Block()
+	if list == nil || entityOf(list[i]) == nil || !isLoaded(set, fix.Root(entityOf(list[i]))) {
+		return fix.Decline("the entity is not loaded in the function that changes it", "compare its version or state after loading it")
+	}
 	entity := entityOf(list[i])
-	if entity == nil || !isLoaded(set, fix.Root(entity)) {
-		return nil
+	if set.Program.Callers(set.Fset.Position(set.Body().Pos()), set.Fset.Position(set.Body().End())).Others {
+		return declineShared()
 	}
 	e := set.Edits()
-	if !f.Overwrite.Optimistic && !locks(set) && !locked(e, set, fix.Root(entity)) && !serialized(p, f) {
-		return nil
+	if !o.Optimistic && !locks(set) && !locked(e, set, fix.Root(entity)) && !serialized(set.Package, f) {
+		return fix.Decline("the row is read without a lock, so a check could use a stale value", "read it with FOR UPDATE in the transaction of the write")
 	}
-	first := firstSet(set, list, entity)
-	leave, ok := set.Leaves(fix.Root(entity))
-	cond := last(e, set, assign.Lhs[0], f.Overwrite)
-	if cond == "" || first == nil || !ok {
-		return nil
+	first := slices.Index(list, firstSet(set, list, entity))
+	message, guard := "leave what is newer than the message alone", ""
+	declined := fix.Decline("an increasing column is guarded only in SQL statements", nextGuard)
+	if table.Version != "" {
+		guard, declined = olderCheck(set, list[first:], entity, o, table.Version)
 	}
-	e.InsertBefore(first, cond+"\n\t"+leave+"\n}")
-	return e.Offer(keptMessage)
+	if final := table.Column(o.Column).Final; declined != nil && len(final) > 0 {
+		message = keptMessage
+		guard, declined = finalCheck(e, set, list[i].(*ast.AssignStmt).Lhs[0], o, final)
+	}
+	if declined != nil {
+		return declined
+	}
+	rest := slices.Concat(list[first:i+1], set.Behind())
+	ret, declined := set.ReturnEarly(rest, fix.Root(entity))
+	if declined != nil {
+		return declined
+	}
+	if len(ret.Skipped) > 1 || len(ret.Skipped) == 1 && set.EffectsOf(ret.Skipped[0]).Any(fix.Publishes|fix.CallsOut) || slices.ContainsFunc(rest, accumulates) {
+		return fix.Decline("an early return would skip other effects of the message too", "put only the assignments behind a check of the version or state")
+	}
+	e.InsertBefore(list[first], guard+strings.TrimPrefix(fix.Braced(ret.Text), "{"))
+	return e.Unsafe(message, "a late message needs none of its changes to "+set.Source(entity)+", and the row cannot change between the read and the write", ret.Assumptions...)
 }
 
-// last is how a branch begins that asks whether a field says that nothing may follow.
-func last(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrite) string {
+// accumulates reports whether a statement makes a relative update such as x.Total += n.
+func accumulates(stmt ast.Stmt) bool {
+	assign, ok := stmt.(*ast.AssignStmt)
+	return ok && (assign.Tok != token.ASSIGN && assign.Tok != token.DEFINE || fix.Mentions(assign, "append"))
+}
+
+// finalCheck returns the opening of a branch that is taken if field is in a final state.
+func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrite, final []string) (string, []finding.Fix) {
 	t := set.Info.TypeOf(field)
-	if b, ok := t.Underlying().(*types.Basic); ok && b.Kind() == types.Bool {
-		if len(o.Values) == 1 && o.Values[0] == "true" && !o.Open && stageOf(o.Column) == ended {
-			return "if " + set.Source(field) + " {"
-		}
-		return ""
+	if types.Identical(t.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
+		return "if " + set.Source(field) + " {", nil
 	}
 	var names []string
-	for _, s := range keptBy(o, listOf(set.Fset, t)) {
-		if s.constant != nil {
+	for _, s := range finalStates(o, final, listOf(set.Fset, t)) {
+		switch _, err := strconv.Atoi(s.value); {
+		case s.constant != nil:
 			names = append(names, e.Qualified(s.constant))
-		} else {
+		case isText(t):
 			names = append(names, strconv.Quote(s.value))
+		case isInteger(t) && err == nil:
+			names = append(names, s.value)
+		default:
+			return "", fix.Decline("the final state "+strconv.Quote(s.value)+" is not a value of "+set.Source(field), "declare the values as they are stored")
 		}
 	}
 	switch len(names) {
 	case 0:
-		return ""
+		return "", declineOnlyFinal(o)
 	case 1:
-		return "if " + set.Source(field) + " == " + names[0] + " {"
+		return "if " + set.Source(field) + " == " + names[0] + " {", nil
 	}
-	return "switch " + set.Source(field) + " {\ncase " + strings.Join(names, ", ") + ":"
+	return "switch " + set.Source(field) + " {\ncase " + strings.Join(names, ", ") + ":", nil
+}
+
+// olderCheck returns the opening of a branch that is taken if the version that the
+// statements assign to the entity is older than its current one.
+func olderCheck(s *fix.Site, list []ast.Stmt, entity ast.Expr, o *finding.Overwrite, version string) (string, []finding.Fix) {
+	for _, stmt := range list {
+		if e := entityOf(stmt); e == nil || s.Source(e) != s.Source(entity) {
+			continue
+		}
+		assign := stmt.(*ast.AssignStmt)
+		to, from := assign.Lhs[0].(*ast.SelectorExpr), assign.Rhs[0]
+		if !catalog.SameName(to.Sel.Name, version) || !s.Sees(from, list[0].Pos()) {
+			continue
+		}
+		if isAutoUpdated(s, to, o.Table) {
+			return "", declineLocalVersion("the ORM", to.Sel.Name)
+		}
+		if _, declined := checkVersion(s.Package, o, version); declined != nil {
+			return "", declined
+		}
+		switch t := s.Info.TypeOf(to); {
+		case isTime(t):
+			return "if " + s.Source(from) + ".Before(" + s.Source(to) + ") {", nil
+		case isInteger(t):
+			return "if " + s.Source(from) + " < " + s.Source(to) + " {", nil
+		}
+	}
+	return "", fix.Decline("the block does not copy an integer or a time from the message to "+version, "store the message's version in it")
+}
+
+// isAutoUpdated reports whether an ORM replaces a field when it saves the entity. gorm,
+// pop and sqlboiler do so for UpdatedAt, and gorm and xorm for tagged fields.
+func isAutoUpdated(s *fix.Site, field *ast.SelectorExpr, table string) bool {
+	var tag reflect.StructTag
+	if name := fix.NameOf(s.Info.TypeOf(field.X)); name != nil {
+		if fields, ok := name.Type().Underlying().(*types.Struct); ok {
+			for i := range fields.NumFields() {
+				if fields.Field(i).Name() == field.Sel.Name {
+					tag = reflect.StructTag(strings.ToLower(fields.Tag(i)))
+				}
+			}
+		}
+	}
+	gorm, xorm := tag.Get("gorm"), strings.Fields(tag.Get("xorm"))
+	switch {
+	case strings.Contains(gorm, "autoupdatetime"):
+		return !strings.Contains(gorm, "autoupdatetime:false")
+	case slices.Contains(xorm, "updated"), slices.Contains(xorm, "version"):
+		return true
+	}
+	return field.Sel.Name == "UpdatedAt" && !slices.ContainsFunc(s.Program.Writes(table), func(w fix.Write) bool {
+		return slices.Contains(updatedColumns(w.Statement), "updated_at")
+	})
 }
 
 // firstSet is the first statement of a list that sets a field of an entity.
@@ -93,26 +207,6 @@ func firstSet(s *fix.Site, list []ast.Stmt, entity ast.Expr) ast.Stmt {
 		}
 	}
 	return nil
-}
-
-// newer is the fix for a field of what was loaded.
-func newer(set *fix.Site) []finding.Fix {
-	list, i := set.Block()
-	if list == nil {
-		return nil
-	}
-	entity := entityOf(list[i])
-	if entity == nil || !isLoaded(set, fix.Root(entity)) || !locks(set) {
-		return nil
-	}
-	first, order := ordered(set, list, entity)
-	leave, ok := set.Leaves(fix.Root(entity))
-	if order == "" || !ok {
-		return nil
-	}
-	e := set.Edits()
-	e.InsertBefore(first, "if "+order+" {\n\t"+leave+"\n}")
-	return e.Offer("leave what is newer than the message alone")
 }
 
 // locks: the function that the place is in reads with a lock.
@@ -227,35 +321,6 @@ func isLoaded(s *fix.Site, entity *ast.Ident) bool {
 	return loads == 1 && others == 0
 }
 
-// ordered is the first statement of a list that sets a field of an entity, and the
-// condition on which the message is older than it: the times or versions that one
-// of them puts in the place of the other.
-func ordered(s *fix.Site, list []ast.Stmt, entity ast.Expr) (first ast.Stmt, order string) {
-	for _, stmt := range list {
-		assign, ok := stmt.(*ast.AssignStmt)
-		if first == nil && ok && sets(s, assign, fix.Root(entity)) {
-			first = stmt
-		}
-		if e := entityOf(stmt); e == nil || s.Source(e) != s.Source(entity) {
-			continue
-		}
-		to, _ := assign.Lhs[0].(*ast.SelectorExpr)
-		from, ok := ast.Unparen(assign.Rhs[0]).(*ast.SelectorExpr)
-		if !ok || !fix.Plain(from) || !s.Sees(from, first.Pos()) || s.Info.ObjectOf(fix.Root(from)) == s.Info.ObjectOf(fix.Root(entity)) {
-			continue
-		}
-		t := s.Info.TypeOf(to)
-		switch {
-		case !types.Identical(t, s.Info.TypeOf(from)) || !orders(to.Sel.Name):
-		case isTime(t):
-			order = s.Source(from) + ".Before(" + s.Source(to) + ")"
-		case isInteger(t):
-			order = s.Source(from) + " < " + s.Source(to)
-		}
-	}
-	return first, order
-}
-
 func sets(s *fix.Site, assign *ast.AssignStmt, entity *ast.Ident) bool {
 	for _, x := range assign.Lhs {
 		sel, ok := x.(*ast.SelectorExpr)
@@ -263,17 +328,6 @@ func sets(s *fix.Site, assign *ast.AssignStmt, entity *ast.Ident) bool {
 			continue
 		}
 		if root := fix.Root(sel); root != nil && s.Info.ObjectOf(root) == s.Info.ObjectOf(entity) {
-			return true
-		}
-	}
-	return false
-}
-
-// orders tells by its name a field that grows with each change.
-func orders(field string) bool {
-	name := strings.ToLower(field)
-	for _, part := range []string{"version", "sequence", "seq", "revision", "updated", "modified", "changed", "occurred", "timestamp"} {
-		if strings.Contains(name, part) {
 			return true
 		}
 	}

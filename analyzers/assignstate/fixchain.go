@@ -16,7 +16,7 @@ func inChain(site *fix.Site, name string, keep []state) []finding.Fix {
 			return fixes
 		}
 	}
-	return nil
+	return declineStatement()
 }
 
 // link is a method's call in a chain.
@@ -55,8 +55,8 @@ func inGorm(site *fix.Site, name string, keep []state) []finding.Fix {
 			return nil
 		}
 		e := site.Edits()
-		put(e, site, l, "Where("+strconv.Quote(name+" NOT IN ?")+", "+values(e, keep)+")")
-		return e.Offer(keptMessage)
+		put(e, site, l, "Where("+strconv.Quote(orNull(name, " NOT IN ?"))+", "+values(e, keep)+")")
+		return e.Unsafe(keptMessage, "the column is named "+name+", and the model's hooks may run for a row that is skipped")
 	}
 	return nil
 }
@@ -98,6 +98,10 @@ func values(e *fix.Edits, keep []state) string {
 	var list []string
 	typ := "string"
 	for _, s := range keep {
+		if _, err := strconv.Atoi(s.value); s.constant == nil && (err == nil || s.value == "true" || s.value == "false") {
+			typ, list = "any", append(list, s.value)
+			continue
+		}
 		if s.constant == nil {
 			list = append(list, strconv.Quote(s.value))
 			continue
@@ -112,7 +116,7 @@ func values(e *fix.Edits, keep []state) string {
 // inFilter asks for the state in the filter of an update of MongoDB's: one that makes no
 // document where it finds none.
 func inFilter(site *fix.Site, name string, keep []state) []finding.Fix {
-	if !isMongo(site) || len(site.Call.Args) < 3 || fix.Mentions(site.Body(), "SetUpsert") {
+	if !isMongo(site) || len(site.Call.Args) != 3 {
 		return nil
 	}
 	lit, ok := ast.Unparen(site.Call.Args[1]).(*ast.CompositeLit)
@@ -141,7 +145,7 @@ func inFilter(site *fix.Site, name string, keep []state) []finding.Fix {
 	default:
 		return nil
 	}
-	return e.Offer(keptMessage)
+	return e.Unsafe(keptMessage, "the states are stored in "+name+" with the types that the filter uses")
 }
 
 func keyed(lit *ast.CompositeLit) bool {

@@ -2,140 +2,251 @@ package assignstate
 
 import (
 	"go/ast"
-	"go/constant"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// keeping makes the statement of a write leave rows alone that are in a state which nothing
-// that it stores may follow. Where the code asks how many rows it has changed the row has
-// to count still: a late message is no failure.
-func keeping(p *fix.Package, o *finding.Overwrite) []finding.Fix {
-	if len(o.Calls) == 0 {
-		return nil
+const (
+	keptMessage = "leave a row alone that is in a final state"
+	nextGuard   = "add a condition on the stored version or state to the write"
+)
+
+// fixStatement adds a guard to the statement or filter of a write.
+func fixStatement(p *fix.Package, o *finding.Overwrite, table catalog.Table) []finding.Fix {
+	var site *fix.Site
+	if home := p.Holding(o.Calls[0].Filename); home != nil {
+		site = callAt(home, o.Calls[0])
 	}
-	home := p.Holding(o.Calls[0].Filename)
-	if home == nil {
-		return nil
+	if site == nil || site.Call == nil || site.Body() == nil {
+		return fix.Decline("the statement is in generated code or outside the analyzed packages", nextGuard)
 	}
-	site := callAt(home, o.Calls[0])
-	if site == nil || site.Body() == nil {
-		return nil
+	fixes := guardStatement(site, o, table)
+	if !catalog.SameName(table.Name, o.Table) {
+		fixes = fix.Assuming(fixes, "the default table settings apply to this table")
 	}
-	if o.Latest {
-		return latest(site, o.Column)
-	}
-	counted := counts(p, o.Calls)
-	if o.Order != "" {
-		return onlyNewer(site, o.Order, counted)
-	}
-	keep := keptBy(o, listed(site, o))
-	if len(keep) == 0 {
-		return nil
-	}
-	if lit := textOf(site); lit != nil {
-		return inText(site, lit, o.Column, keep, counted)
-	}
-	if counted {
-		return nil
-	}
-	return inChain(site, o.Column, keep)
+	return fixes
 }
 
-const keptMessage = "leave a row alone that is in a last state"
-
-// inText puts the condition into the text of a statement.
-func inText(site *fix.Site, lit *ast.BasicLit, name string, keep []state, counted bool) []finding.Fix {
-	source := site.Source(lit)
-	text, err := strconv.Unquote(source)
-	list, ok := quoted(keep)
-	if err != nil || !ok || len(source) != len(text)+2 || !updates(text, name) {
-		return nil // what is escaped stands elsewhere in the source
+func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) []finding.Fix {
+	column := table.Column(o.Column)
+	if column.Increasing {
+		return keepGreater(site, o.Column)
 	}
-	in, ok := sqltext.AndWhere(text, func(table string) string { return column(table, name) + list.not })
-	if counted {
-		in, ok = sqltext.KeepWhere(text, name, name+list.is)
-		ok = ok && strings.Contains(text, "$1") // others count only what changes
+	if o.Shared {
+		return declineShared()
 	}
-	if !ok {
-		return nil
+	counted := counts(site.Package, o.Calls) || usesResult(site)
+	var fixes []finding.Fix
+	if table.Version != "" {
+		fixes = guardVersion(site, o, table.Version, counted)
 	}
-	e := site.Edits()
-	from := lit.Pos() + 1 + token.Pos(in.At)
-	e.Between(from, from+token.Pos(in.Instead), in.Text)
-	return e.Offer(keptMessage)
+	if len(fix.Offered(fixes)) == 0 && len(column.Final) > 0 {
+		fixes = guardFinal(site, o, column.Final, counted)
+	}
+	if !site.Program.IsWhole() {
+		return fix.Assuming(fixes, "other packages run the statement only to handle messages")
+	}
+	return fixes
 }
 
-// onlyNewer makes a statement write only where the version that it stores is newer. One that
-// names no placeholder twice can't.
-func onlyNewer(site *fix.Site, order string, counted bool) []finding.Fix {
-	lit := textOf(site)
-	if lit == nil || counted {
-		return nil
-	}
-	source := site.Source(lit)
-	text, err := strconv.Unquote(source)
-	if err != nil || len(source) != len(text)+2 || !updates(text, order) {
-		return nil
-	}
-	value := ""
-	for _, c := range sqltext.ParseText(text)[0].Set {
-		switch {
-		case c.Name != strings.ToLower(order) || c.From != sqltext.FromParam:
-		case c.ParamName != "" && strings.Contains(text, ":"+c.ParamName):
-			value = ":" + c.ParamName
-		case c.Param > 0 && strings.Contains(text, "$"+strconv.Itoa(c.Param)):
-			value = "$" + strconv.Itoa(c.Param)
+// usesResult reports whether the code keeps a result of the call other than its error.
+func usesResult(s *fix.Site) bool {
+	switch parent := s.Around[1].(type) {
+	case *ast.ExprStmt:
+		return false
+	case *ast.SelectorExpr:
+		return !fix.IsError(s.Info.TypeOf(parent))
+	case *ast.AssignStmt:
+		if s.Source(parent.Lhs[0]) == "_" {
+			return false
 		}
 	}
-	in, ok := sqltext.AndWhere(text, func(table string) string {
-		if table != "" {
-			return column(table, order) + " < EXCLUDED." + order
-		}
-		return order + " < " + value
-	})
-	if !ok || value == "" {
-		return nil
-	}
-	e := site.Edits()
-	from := lit.Pos() + 1 + token.Pos(in.At)
-	e.Between(from, from, in.Text)
-	return e.Offer("write only what is newer than the row")
+	return !fix.IsError(s.Info.TypeOf(s.Call))
 }
 
-// latest makes a statement keep a time that is later than the one that it is given.
-func latest(site *fix.Site, name string) []finding.Fix {
+func declineCounted() []finding.Fix {
+	return fix.Decline("the code uses the number of changed rows, so a late message would look like a missing row", nextGuard+", and tell the two cases apart")
+}
+
+// A sqlLiteral is a string literal that holds one statement and has no escapes.
+type sqlLiteral struct {
+	site *fix.Site
+	lit  *ast.BasicLit
+	text string
+}
+
+// literalSetting returns the statement of a call if it sets the column, or nil.
+func literalSetting(site *fix.Site, column string) *sqlLiteral {
 	lit := textOf(site)
 	if lit == nil {
 		return nil
 	}
 	source := site.Source(lit)
 	text, err := strconv.Unquote(source)
-	if err != nil || len(source) != len(text)+2 || !updates(text, name) {
+	// A quoted column may be case-sensitive or a keyword, and guards do not quote it.
+	quoted := strings.ReplaceAll(strings.ToLower(text), "`", `"`)
+	if err != nil || len(source) != len(text)+2 || !updates(text, column) || strings.Contains(quoted, `"`+column+`"`) {
 		return nil
 	}
-	for _, c := range sqltext.ParseText(text)[0].Set {
-		value := "$" + strconv.Itoa(c.Param)
-		if c.Name != strings.ToLower(name) || c.From != sqltext.FromParam || c.Param == 0 || !strings.Contains(text, value) {
-			continue
-		}
-		in, ok := sqltext.KeepWhere(text, name, name+" > "+value)
-		if !ok {
-			return nil
-		}
-		e := site.Edits()
-		from := lit.Pos() + 1 + token.Pos(in.At)
-		e.Between(from, from+token.Pos(in.Instead), in.Text)
-		return e.Offer("keep the later time")
+	return &sqlLiteral{site, lit, text}
+}
+
+func declineStatement() []finding.Fix {
+	return fix.Decline("the write is not a plain UPDATE or upsert in a literal of its own that a condition can be added to", nextGuard)
+}
+
+func (s *sqlLiteral) amend(in sqltext.Insertion, message string) []finding.Fix {
+	e := s.site.Edits()
+	e.Between(s.site.Advance(s.lit.Pos(), 1+in.At), s.site.Advance(s.lit.Pos(), 1+in.At+in.Instead), in.Text)
+	return e.Safe(message)
+}
+
+// placeholder returns the placeholder that an UPDATE assigns to a column unchanged.
+// It returns "" for an expression, and for "?", which cannot be used twice.
+func (s *sqlLiteral) placeholder(column string) string {
+	assignment := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(column) + `\s*=\s*([$:@]\w+(?:::\w+)?)\s*(?:,|WHERE\b)`)
+	if m := assignment.FindStringSubmatch(s.text); m != nil {
+		return m[1]
 	}
-	return nil
+	return ""
+}
+
+// orNull extends a condition on a column to rows where the column is NULL.
+func orNull(column, condition string) string {
+	return "(" + column + " IS NULL OR " + column + condition + ")"
+}
+
+// plainState matches values that need no escaping in SQL, Go or a format string.
+var plainState = regexp.MustCompile(`^[\pL\pN_ ./-]+$`)
+
+// guardFinal makes a write skip rows in a final state.
+func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bool) []finding.Fix {
+	keep := finalStates(o, final, listed(site, o))
+	if len(keep) == 0 {
+		return declineOnlyFinal(o)
+	}
+	var assumptions []string
+	if len(o.Sets) > 1 {
+		assumptions = append(assumptions, "no other column of the write needs to change once "+o.Column+" is final")
+	}
+	for _, s := range keep {
+		if !plainState.MatchString(s.value) {
+			return fix.Decline("the final state "+strconv.Quote(s.value)+" would need escaping", nextGuard)
+		}
+		if s.constant == nil && !slices.Contains(o.Known, s.value) {
+			assumptions = append(assumptions, strconv.Quote(s.value)+" is a valid value of "+o.Column)
+		}
+	}
+	sql, list := literalSetting(site, o.Column), quoted(keep)
+	switch {
+	// Other databases than PostgreSQL may count only the rows that change.
+	case counted && (sql == nil || !strings.Contains(sql.text, "$1")):
+		return declineCounted()
+	case sql == nil:
+		return fix.Assuming(inChain(site, o.Column, keep), assumptions...)
+	}
+	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, o.Column), list.not) })
+	if counted {
+		if in, ok = sqltext.KeepWhere(sql.text, o.Column, o.Column+list.is); !ok {
+			return declineCounted()
+		}
+	}
+	if !ok {
+		return declineStatement()
+	}
+	return fix.Assuming(sql.amend(in, keptMessage), assumptions...)
+}
+
+// guardVersion makes a statement skip rows with a newer version. An equal version is
+// written, because two events may have the same time.
+func guardVersion(site *fix.Site, o *finding.Overwrite, declared string, counted bool) []finding.Fix {
+	version, declined := checkVersion(site.Package, o, declared)
+	if declined != nil {
+		return declined
+	}
+	sql := literalSetting(site, version)
+	switch {
+	case sql == nil:
+		return declineStatement()
+	case counted:
+		return declineCounted()
+	}
+	own := sqltext.ParseText(sql.text)[0]
+	if slices.ContainsFunc(slices.Concat(own.Set, own.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }) {
+		return fix.Decline("the statement also makes a relative update, which a late message must still apply", "split it into two statements")
+	}
+	value := sql.placeholder(version)
+	if slices.ContainsFunc(own.ConflictSet, func(c sqltext.Column) bool {
+		return c.Name == version && c.From == sqltext.FromExcluded && c.Ref == version
+	}) {
+		value = "EXCLUDED." + version
+	}
+	if value == "" {
+		return fix.Decline(version+" is not set from a numbered or named placeholder that the guard could reuse", nextGuard)
+	}
+	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, version), " <= "+value) })
+	if !ok {
+		return declineStatement()
+	}
+	fixes := sql.amend(in, "write only what is not older than the row")
+	for _, w := range site.Program.Writes(o.Table) {
+		if other := updatedColumns(w.Statement); slices.Contains(other, version) && !slices.Equal(other, updatedColumns(&own)) {
+			fixes = fix.Assuming(fixes, "a newer message makes this one obsolete even if it sets other columns of "+o.Table)
+		}
+	}
+	if !isOrderedArgument(site, &own, version) {
+		fixes = fix.Assuming(fixes, "the message's "+version+" is never NULL and is compared as a number or a time")
+	}
+	return fixes
+}
+
+// isOrderedArgument reports whether a column is set from an integer or a time.Time.
+func isOrderedArgument(site *fix.Site, s *sqltext.Statement, column string) bool {
+	args := site.Call.Args
+	text := slices.IndexFunc(args, func(x ast.Expr) bool { return isText(site.Info.TypeOf(x)) })
+	return slices.ContainsFunc(s.Set, func(c sqltext.Column) bool {
+		if c.Name != column || c.Param == 0 || text+c.Param >= len(args) {
+			return false
+		}
+		t := site.Info.TypeOf(args[text+c.Param])
+		return isTime(t) || isInteger(t)
+	})
+}
+
+// updatesOf returns the assignments that a statement makes to an existing row.
+func updatesOf(s *sqltext.Statement) []sqltext.Column {
+	if s.Verb == sqltext.VerbInsert {
+		return s.ConflictSet
+	}
+	return s.Set
+}
+
+func updatedColumns(s *sqltext.Statement) []string {
+	var names []string
+	for _, c := range updatesOf(s) {
+		names = append(names, c.Name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// keepGreater makes a statement keep a stored value that is greater than the new one.
+func keepGreater(site *fix.Site, column string) []finding.Fix {
+	if sql := literalSetting(site, column); sql != nil && sql.placeholder(column) != "" {
+		if in, ok := sqltext.KeepWhere(sql.text, column, column+" > "+sql.placeholder(column)); ok {
+			return sql.amend(in, "keep the greater value")
+		}
+	}
+	return fix.Decline("the write is not an UPDATE that sets only "+column+", from a numbered or named placeholder", nextGuard)
 }
 
 // listed are the states of the one type that a value which the call is given has.
@@ -196,20 +307,22 @@ func column(table, name string) string {
 // among are the conditions that a column is, or is not, one of several values.
 type among struct{ is, not string }
 
-// quoted writes states as SQL does; false for numbers, which tell a reader nothing.
-func quoted(keep []state) (among, bool) {
+// quoted returns the SQL conditions for a list of states. Databases convert a quoted
+// number to the type of the column.
+func quoted(keep []state) among {
 	var list []string
 	for _, s := range keep {
-		if s.constant != nil && s.constant.Val().Kind() != constant.String {
-			return among{}, false
+		if s.value == "true" || s.value == "false" {
+			list = append(list, s.value)
+		} else {
+			list = append(list, "'"+s.value+"'")
 		}
-		list = append(list, "'"+strings.ReplaceAll(s.value, "'", "''")+"'")
 	}
 	if len(list) == 1 {
-		return among{" = " + list[0], " <> " + list[0]}, true
+		return among{" = " + list[0], " <> " + list[0]}
 	}
 	text := " IN (" + strings.Join(list, ", ") + ")"
-	return among{text, " NOT" + text}, true
+	return among{text, " NOT" + text}
 }
 
 // callAt is the call at a position: one of a chain over several lines is where its name is.
@@ -268,7 +381,7 @@ func literalOf(s *fix.Site, x ast.Expr) *ast.BasicLit {
 		return x
 	case *ast.Ident:
 		obj := s.Info.Uses[x]
-		if obj == nil || usedTwice(s, obj) {
+		if obj == nil || obj.Exported() || usedTwice(s, obj) {
 			return nil
 		}
 		return declared(s, obj)

@@ -7,27 +7,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
-func TestKeptBy(t *testing.T) {
+func TestFinalStates(t *testing.T) {
 	for _, c := range []struct {
-		values, known, want []string
+		values, final, want []string
+		open                bool
 	}{
-		{[]string{"Canceled", "Completed", "Ready For Pickup"}, nil, []string{"Canceled", "Completed"}},
-		{[]string{"PAID"}, []string{"REFUNDED", "CANCELLED", "PENDING"}, []string{"REFUNDED"}},
-		{[]string{"PAYMENT_FAILED"}, []string{"PAID", "PENDING"}, []string{"PAID"}},
-		{[]string{"canceled", "paid"}, []string{"pending"}, nil},
-		{[]string{"delivered"}, []string{"out_for_delivery", "cancelling", "cancelled"}, []string{"cancelled"}},
-		{[]string{"refunded"}, []string{"paid", "completed"}, nil},
-		{[]string{"active", "suspended"}, []string{"closed"}, nil},
-		{[]string{"failed"}, []string{"pending", "running"}, nil},
-		{[]string{"3"}, []string{"4"}, nil},
+		{values: []string{"shipped", "payment_completed"}},
+		{values: []string{"paid"}, final: []string{"void", "paid"}, want: []string{"void"}},
+		{values: []string{"paid"}, open: true, final: []string{"paid"}, want: []string{"paid"}},
+		{values: []string{"new", "paid"}, final: []string{"paid"}, want: []string{"paid"}},
 	} {
-		o := &finding.Overwrite{Values: c.values, Known: slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.values, c.known))))}
 		var got []string
-		for _, s := range keptBy(o, nil) {
+		for _, s := range finalStates(&finding.Overwrite{Values: c.values, Open: c.open}, c.final, nil) {
 			got = append(got, s.value)
 		}
 		if !slices.Equal(got, c.want) {
-			t.Errorf("%v beside %v keeps %v, want %v", c.values, c.known, got, c.want)
+			t.Errorf("%+v: got %v", c, got)
 		}
 	}
 }

@@ -90,14 +90,20 @@
 //
 // # Fixes
 //
-// -fix changes two shapes:
+// Both fixes need a claim that inserts with ON CONFLICT DO NOTHING or an equivalent. A unique
+// violation would abort a PostgreSQL transaction.
 //
-//   - claim-ignored: the claim's row count is read, and none means that the message was
-//     handled: the function returns nil. The claim has to be the first that is done in its
-//     transaction, for a return from a function that runs in one commits the rest.
-//   - mark-before-effect: a claim right above the return of what is run in a
-//     transaction (pgx.BeginFunc, a helper of the module) becomes the first that is done
-//     in that.
+// claim-ignored: the function returns if the claim inserts no row, and acks the duplicate if
+// it acks other messages. The fix is unsafe: it assumes that the key is unique to one message
+// and one consumer. The claim must be the first statement of its transaction. There is no fix
+// if another function claims the same key, if the function may run more than once for a
+// message, or if it writes or publishes after the commit.
+//
+// mark-before-effect: a claim directly above the return of a transaction callback
+// (pgx.BeginFunc, or a helper of the module) moves to the start of the callback. The fix is
+// safe if both use the same pool, the callback only calls its transaction, and the library
+// redelivers with backoff. Otherwise it states these as assumptions. There is no fix if the
+// pools differ, the callback publishes, or the handler requeues failures without delay.
 //
 // # What counts
 //

@@ -86,42 +86,37 @@
 //
 // # Fixes
 //
-// -fix makes what failed come again, in the way of the library. It has to be one call
-// whose error is looked at in the same or the next statement, by a check that only
-// logs, counts and leaves; words at the end of the check say that it is meant, as do
-// some anywhere in it (already, ignored, just log, best effort). There is no fix for a call
-// that beside its error answers with a bool, which says what is to be done, nor for a return
-// with a reply of its own.
+// All fixes of this rule need -fix -unsafe-fixes: they repeat work that ran at most once,
+// and so assume that handling a message twice is harmless.
 //
-//   - A handler whose framework acks on nil returns the error. Where the code goes on
-//     with other work, in a loop too, it still does, and returns all errors at its end
-//     (errors.Join). A function that answers with a bool answers false.
-//   - A ConsumeClaim of sarama returns the error: the session ends, and the next one
-//     begins behind the last message that was marked.
-//   - An AMQP delivery, a message of JetStream, Watermill, Pub/Sub or Pulsar is given back
-//     (Nack with requeue, Nak, Nack) where the ack follows in the same block; one of SQS
-//     is left for its visibility timeout.
-//   - What fails in a loop is left out of the list of deliveries that is acked behind it;
-//     where one turn is made of several deliveries, none is acked.
-//   - With kafka-go, franz-go and Confluent's client the effect is tried again in place, a
-//     second apart, until it works or the context ends. Leaving out the commit and reading
-//     on is no fix: the next commit passes the message.
+// An early ack moves to the end of its block, or is removed if the same ack follows the
+// work. Consume of AMQP loses its autoAck, and ReadMessage of kafka-go becomes FetchMessage
+// with CommitMessages. Every early exit then settles the message. One that cannot be decoded
+// is dropped, as it was before.
 //
-// ReadMessage of kafka-go becomes FetchMessage, with CommitMessages at the end of the
-// loop's round; an effect whose failure doesn't leave the loop is tried again there.
+// A failed read, write or publish is tried again in the way that suits the library:
 //
-// Consume of an AMQP channel with autoAck, whose deliveries are read in a loop of the
-// same function, gets false for it; the loop acks at its end, gives a delivery
-// back whose effect failed, and gives one up (Nack without requeue) that
-// can't be decoded. Whoever is given a delivery on the way may only read its fields.
+//   - Job queues that back off (asynq, River, NSQ and others) and webhooks: the handler
+//     returns the error.
+//   - JetStream: NakWithDelay of one second, and Term at the 60th delivery.
+//   - Pub/Sub: Nack after one second. Pulsar: Nack. SQS: the message is not deleted. These
+//     assume a dead-letter policy, which is what ends the redeliveries.
+//   - Kafka, AMQP, Watermill and the rest, where a redelivery is immediate or holds up other
+//     messages: the call is retried in place, once a second. The loop waits while the server
+//     cannot be dialed. After three other failures it drops or rejects the message, so a
+//     poison message costs two seconds. An AMQP delivery whose call cannot be retried in
+//     place is requeued once, after a second.
 //
-// An ack beside the work of a goroutine is left out where the same one follows when that has
-// answered. An ack before the effect in the same block moves to the block's end. In a loop over
-// AMQP deliveries what failed is given back, too.
+// The retry loop still loses a message if a reachable server fails for longer, and the rule
+// does not report that, because the loop classifies its errors. Extend its mayBePermanent
+// function with the transient errors of your clients, and publish to a dead-letter queue
+// where it gives up.
 //
-// What always fails then comes again and again, or holds its partition up: a queue needs
-// a dead letter exchange or a delivery limit, and its channel a prefetch count; on Kafka
-// count the attempts and put the message aside.
+// There is no fix if the error check does more than log, count and leave, if a comment in it
+// says that the error is ignored on purpose, if the called code may settle the message
+// itself, or if a retry could repeat a relative update made outside a transaction. A call is
+// not retried in place if it belongs to an open transaction, calls another service, or has a
+// deadline set in the same function.
 //
 // # Not reported
 //

@@ -10,41 +10,135 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// fixFailure has the delivery of a failed effect come again, in the way of its
-// library: a handler returns the error, a claim of sarama ends with it, a delivery
-// that is acked on its own is given back, and where the next offset would pass it the
-// effect is tried again in place.
+// fixFailure retries a failed effect. It leaves that to the broker if the broker
+// redelivers after a delay, and otherwise retries in place.
 func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	effect := p.Site(f.Flow[0].Pos)
 	if effect == nil {
 		return nil
 	}
-	failure := effect.FailureThatEnds()
-	if failure == nil || marks(effect) || tellsMore(effect, failure) || seenTo(effect, failure) {
-		return nil
-	}
-	end := p.At(f.Flow[1].Pos)
-	if len(failure.Ends) > 0 && (end == nil || !readsOffsets(end)) {
-		return nil
-	}
+	c, name := effect.FailureThatEnds(), effect.CalleeName(effect.Call)
+	ack := p.Site(f.Flow[1].Pos)
 	switch {
+	case c == nil:
+		return declineCheck(effect)
+	case ack != nil && slices.ContainsFunc([]string{"Term", "TermWithReason", "Reject", "Nack"}, func(method string) bool { return fix.Mentions(ack.Call.Fun, method) }):
+		return fix.Decline("the message is being rejected already, so the retry policy is the caller's", "reject it only if "+name+" succeeds")
+	case marks(effect):
+		return fix.Decline(name+" appears to record finished work, which a redelivery would repeat", "record it in the transaction of that work")
+	case tellsMore(effect, c):
+		return fix.Decline(name+" also returns a bool, which may say whether to retry", "")
+	case seenTo(effect, c):
+		return fix.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
 	case maySettle(effect):
-		return nil
-	case isClaim(effect):
-		return fixClaim(effect, failure)
-	case end == nil:
-		return fixResult(effect, failure)
-	case readsOffsets(end):
-		if fixes := fixRetry(effect, failure); fixes != nil || len(failure.Ends) > 0 || effect.Function() == end.Function() {
-			return fixes
-		}
-	case end.Call != nil && effect.Function() == end.Function():
-		if fixes := fixBatch(effect, end, failure); fixes != nil {
-			return fixes
-		}
-		return fixGiveBack(effect, end, failure)
+		return fix.Decline(name+" takes the delivery and may settle it", "settle each delivery in one place")
 	}
-	return fixResult(effect, failure)
+	if declined := checkRepeatable(effect.EffectsOf(effect.Call)); declined != nil {
+		return declined
+	}
+	if effect.Callers().BackOff() {
+		return fixResult(effect, c)
+	}
+	r, d := newRewrite(effect), delivery{}
+	cleanup, canLeave := "", false
+	if ack != nil && ack.Function() == effect.Function() {
+		d = deliveryOf(ack)
+		cleanup, canLeave = skippedCleanup(effect, ack, c)
+		canLeave = canLeave || d.client == sqsClient && collectsAcks(effect, ack, c)
+		if defersAck(effect) {
+			d.release, canLeave = "", false
+		}
+	}
+	if !d.canDelay() || !canLeave {
+		giveUp := ""
+		if canLeave {
+			giveUp = cleanup + d.drop
+		}
+		declined := r.retry(effect, giveUp, d.release)
+		if declined == nil {
+			return r.offer("retry the call before giving the message up")
+		}
+		if d.client != amqpClient || !canLeave {
+			return declined
+		}
+	}
+	r.leave(effect, c.Check, cleanup+r.redeliver(d))
+	return r.offer("have the message redelivered when it could not be handled")
+}
+
+func declineCheck(s *fix.Site) []finding.Fix {
+	return fix.Decline("the error of "+s.CalleeName(s.Call)+" is not handled by a simple check that only logs it", nextDeadLetter)
+}
+
+// fixResult returns the error to a library that redelivers with backoff.
+func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
+	const next = "return the error from the handler"
+	r := newRewrite(s)
+	switch ret, _ := c.End.(*ast.ReturnStmt); {
+	case !givesError(s) || hidden(s):
+		return fix.Decline("an error returned here would not reach the library", next)
+	case slices.ContainsFunc(s.Syntax.Comments, func(g *ast.CommentGroup) bool {
+		return fix.Encloses(fix.Span{From: c.If.Body.List[0].Pos(), To: c.If.Body.Rbrace}, g)
+	}):
+		return fix.Decline("a comment explains how the error is handled", next+", or add `//deliverylint:ignore earlyack <reason>`")
+	case ret != nil && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !replies(ret):
+		r.Replace(ret.Results[len(ret.Results)-1], c.Err.Name)
+	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !goesOn(s, c.If):
+		r.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return "+c.Err.Name)
+	default:
+		// A redelivery would repeat the rest of the work, so retry only this call.
+		if declined := r.retry(s, "", ""); declined != nil {
+			return declined
+		}
+		return r.offer("retry the call before giving the message up")
+	}
+	return r.offer("return the error, so that the message is delivered again")
+}
+
+// skippedCleanup returns the calls between the check and the end of its block that
+// end a span or release a lock. It reports false unless the rest of the block holds
+// only such calls, logging and the ack, so that the check can leave early.
+func skippedCleanup(effect, ack *fix.Site, c *fix.Failure) (text string, ok bool) {
+	list, i := ack.Block()
+	if c.End != nil || len(c.Ends) > 0 || list == nil || list[0] != c.List[0] || i <= c.At || effect.EffectsOf(fix.Span{From: c.If.End(), To: effect.Innermost().End()}) != fix.Settles {
+		return "", false
+	}
+	for j := c.At + 1; j < len(list); j++ {
+		s := list[j]
+		_, ret := s.(*ast.ReturnStmt)
+		check := ack.CheckAt(list, j)
+		switch {
+		case j == i || ret || effect.Tells(s) || check != nil && check.Call == ack.Call:
+		case fix.Ends(s):
+			text += effect.Source(s) + "\n"
+		default:
+			return "", false
+		}
+	}
+	return text, true
+}
+
+// collectsAcks reports whether the rest of the iteration only logs and appends the
+// message to a batch that is acked after the loop.
+func collectsAcks(effect, ack *fix.Site, c *fix.Failure) bool {
+	if c.End != nil || ack.Call.Pos() < effect.Innermost().End() {
+		return false
+	}
+	rest := slices.DeleteFunc(slices.Clone(c.List[c.At+1:]), effect.Tells)
+	if len(rest) != 1 {
+		return false
+	}
+	assign, ok := rest[0].(*ast.AssignStmt)
+	return ok && strings.HasPrefix(effect.Source(assign.Rhs[0]), "append(") && fix.Mentions(ack.Call, effect.Source(assign.Lhs[0]))
+}
+
+func defersAck(s *fix.Site) bool {
+	for n := range ast.Preorder(s.Body()) {
+		if _, ok := n.(*ast.DeferStmt); ok && s.EffectsOf(n).Any(fix.Settles) {
+			return true
+		}
+	}
+	return false
 }
 
 // marks: the effect notes that the message was handled. What it is noted of is done by then,
@@ -103,116 +197,10 @@ func maySettle(s *fix.Site) bool {
 	return false
 }
 
-// isClaim: the call stands in a ConsumeClaim of sarama. What that returns ends the
-// session, and the next one begins behind the last message that was marked.
-func isClaim(s *fix.Site) bool {
-	sig := s.Signature()
-	if _, literal := s.Function().(*ast.FuncLit); literal || sig == nil || !s.ReturnsError() {
-		return false
-	}
-	return slices.ContainsFunc([]string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}, func(pkg string) bool {
-		return takesA(sig, pkg, "ConsumerGroupSession") && takesA(sig, pkg, "ConsumerGroupClaim")
-	})
-}
-
-func takesA(sig *types.Signature, pkg, name string) bool {
-	for v := range sig.Params().Variables() {
-		if isNamed(v.Type(), pkg, name) {
-			return true
-		}
-	}
-	return false
-}
-
 // isNamed: the type, or what it points to, is one of a package.
 func isNamed(t types.Type, pkg, name string) bool {
 	n := fix.NameOf(t)
 	return n != nil && n.Pkg() != nil && n.Pkg().Path() == pkg && n.Name() == name
-}
-
-// fixClaim returns the error in the place of going on.
-func fixClaim(s *fix.Site, c *fix.Failure) []finding.Fix {
-	e := s.Edits()
-	if !returnsErr(s, e, c) {
-		return nil
-	}
-	return e.Offer("end the claim with the error, so that the message is read again")
-}
-
-// returnsErr ends the check with a return of the error.
-func returnsErr(s *fix.Site, e *fix.Edits, c *fix.Failure) bool {
-	ret, ok := c.End.(*ast.ReturnStmt)
-	switch {
-	case c.End == nil && s.ReturnsError():
-		e.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return "+c.Err.Name)
-	case !ok && c.End != nil && s.ReturnsError():
-		e.Replace(c.End, "return "+c.Err.Name)
-	case ok && len(ret.Results) > 0 && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !replies(ret):
-		e.Replace(ret.Results[len(ret.Results)-1], c.Err.Name)
-	default:
-		return false
-	}
-	return true
-}
-
-// fixResult returns the error, which the library takes for a nack. Where the code
-// goes on with other work it still does, and returns the error at its end.
-func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
-	if saysSo(s, c) || hidden(s) {
-		return nil
-	}
-	if s.ReturnsBool() {
-		return fixAnswer(s, c)
-	}
-	if !givesError(s) {
-		return nil
-	}
-	e := s.Edits()
-	switch c.End.(type) {
-	case *ast.ReturnStmt:
-		if !returnsErr(s, e, c) {
-			return nil
-		}
-	default:
-		if c.Returns() || !s.ReturnsError() {
-			return nil
-		}
-		if s.Innermost() == s.Function() && !goesOn(s, c) {
-			returnsErr(s, e, c)
-		} else if !joins(s, e, c) {
-			return nil
-		}
-	}
-	return e.Offer("return the error, so that the message is delivered again")
-}
-
-// saysSo reports whether there are words about what the check does in the end: it is
-// meant.
-func saysSo(s *fix.Site, c *fix.Failure) bool {
-	return commentBetween(s, c.If.Body.List[0].Pos(), c.If.Body.Rbrace)
-}
-
-// fixAnswer answers false where true is what has the caller ack.
-func fixAnswer(s *fix.Site, c *fix.Failure) []finding.Fix {
-	e := s.Edits()
-	ret, ok := c.End.(*ast.ReturnStmt)
-	switch {
-	case ok && isTrue(s, ret):
-		e.Replace(ret.Results[0], "false")
-	case c.End == nil && s.Innermost() == s.Function():
-		body := s.Body().List
-		if last, ok := body[len(body)-1].(*ast.ReturnStmt); !ok || !isTrue(s, last) {
-			return nil
-		}
-		e.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return false")
-	default:
-		return nil
-	}
-	return e.Offer("answer that it failed, so that the message is delivered again")
-}
-
-func isTrue(s *fix.Site, ret *ast.ReturnStmt) bool {
-	return len(ret.Results) == 1 && s.Source(ret.Results[0]) == "true"
 }
 
 func givesError(s *fix.Site) bool {
@@ -221,69 +209,11 @@ func givesError(s *fix.Site) bool {
 }
 
 // goesOn reports whether there is more behind the check than a log and the end.
-func goesOn(s *fix.Site, c *fix.Failure) bool {
+func goesOn(s *fix.Site, check *ast.IfStmt) bool {
 	return slices.ContainsFunc(s.Behind(), func(stmt ast.Stmt) bool {
-		_, ret := stmt.(*ast.ReturnStmt)
-		return stmt != c.If && !ret && !s.Tells(stmt)
+		if ret, ok := stmt.(*ast.ReturnStmt); ok {
+			return !returnsNil(s, ret)
+		}
+		return stmt != check && !s.Tells(stmt)
 	})
-}
-
-// joins collects the error and returns it at the end of the function, which has to be
-// the only way from the check to a return of nil.
-func joins(s *fix.Site, e *fix.Edits, c *fix.Failure) bool {
-	body := s.Body().List
-	last, ok := body[len(body)-1].(*ast.ReturnStmt)
-	if !ok || len(last.Results) != 1 || !s.Info.Types[last.Results[0]].IsNil() || s.Object("errs", last.Pos()) != nil || fix.Mentions(s.Body(), "errs") {
-		return false
-	}
-	var outer ast.Stmt
-	for _, stmt := range body {
-		if stmt.Pos() <= s.Call.Pos() && s.Call.End() <= stmt.End() {
-			outer = stmt
-		}
-	}
-	if outer == nil || leavesWithNil(s, outer, body, last) {
-		return false
-	}
-	if c.List[c.At] != outer {
-		e.InsertBefore(outer, "var errs error")
-	} else {
-		e.InsertBefore(c.List[c.At-boolInt(c.If.Init == nil)], "var errs error")
-	}
-	join := "errs = " + e.Import("errors") + ".Join(errs, " + c.Err.Name + ")"
-	if c.End != nil {
-		e.InsertBefore(c.End, join)
-	} else {
-		e.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], join)
-	}
-	e.Replace(last.Results[0], "errs")
-	return true
-}
-
-func boolInt(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
-
-// leavesWithNil reports whether from a statement on there is another return without
-// an error than the last.
-func leavesWithNil(s *fix.Site, from ast.Stmt, body []ast.Stmt, last *ast.ReturnStmt) bool {
-	leaves := false
-	for _, stmt := range body {
-		if stmt.Pos() < from.Pos() {
-			continue
-		}
-		ast.Inspect(stmt, func(n ast.Node) bool {
-			switch n := n.(type) {
-			case *ast.FuncLit:
-				return false
-			case *ast.ReturnStmt:
-				leaves = leaves || n != last && returnsNil(s, n)
-			}
-			return !leaves
-		})
-	}
-	return leaves
 }

@@ -10,43 +10,40 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// Fix moves an ack behind what it is for, where the code runs straight to there:
-// an ack by the library becomes one by the code, an ack before the effect one
-// below it.
+// Fix acks a message only after it is handled, and retries the handling if it fails.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
-	if len(f.Flow) != 2 {
+	switch {
+	case f.Category == givenUp:
+		return fix.Decline("where rejected messages go is part of the queue's declaration", "give the queue an x-dead-letter-exchange")
+	case f.Category == outOfOrder:
+		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
+	case len(f.Flow) != 2:
 		return nil
-	}
-	if f.Category == onFailure {
+	case f.Category == onFailure:
 		return fixFailure(p, f)
-	}
-	if f.Flow[0].Pos.Filename != f.Flow[1].Pos.Filename {
-		return nil
-	}
-	if f.Category == beforeEffect {
+	case f.Category == beforeEffect:
 		if fixes := fixTwice(p.Site(f.Pos)); fixes != nil {
 			return fixes
 		}
 	}
 	ack, effect := p.Site(f.Flow[0].Pos), p.Site(f.Flow[1].Pos)
-	if ack == nil || effect == nil {
-		return nil
-	}
 	switch {
+	case ack == nil || effect == nil || ack.Name != effect.Name:
+		return fix.Decline("the message is handed to other code that runs after the ack", "ack it where its handling finishes")
 	case f.Category == beforeEffect:
 		return fixBefore(ack, effect)
-	case f.Category != autoAck:
-		return nil
 	case ack.Is(ack.Call, "github.com/segmentio/kafka-go", "Reader", "ReadMessage"):
 		return fixRead(ack, effect)
 	}
 	for _, pkg := range amqpPackages() {
 		if ack.Is(ack.Call, pkg, "Channel", "Consume", "ConsumeWithContext") {
-			return fixConsume(ack, effect, pkg)
+			return fixConsume(ack, effect)
 		}
 	}
-	return nil
+	return fix.Decline("automatic acks are part of the consumer's configuration", nextManualAck)
 }
+
+const nextManualAck = "turn automatic acks off and ack each message after it is handled"
 
 func amqpPackages() []string {
 	return []string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"}
@@ -76,69 +73,31 @@ func messageOf(s *fix.Site, stmt ast.Stmt) *ast.Ident {
 	return id
 }
 
-// fails reports whether the effect is the call of a check among the statements, so
-// that the code leaves where it fails.
-func fails(f *fix.Site, list []ast.Stmt, effect *fix.Site) bool {
-	found := false
-	f.Straight(list, func(c fix.Check) bool {
-		found = found || c.Call.Pos() <= effect.Call.Pos() && effect.Call.End() <= c.Call.End()
-		return true
-	})
-	return found
-}
-
-// fixConsume acks at the end of the loop over what was consumed without it, and
-// gives back what failed.
-func fixConsume(consume, effect *fix.Site, pkg string) []finding.Fix {
+// fixConsume turns off AMQP's autoAck and settles each delivery in the receive loop.
+func fixConsume(consume, effect *fix.Site) []finding.Fix {
 	at := 2
 	if fn, _ := consume.Method(consume.Call); fn.Name() == "ConsumeWithContext" {
 		at = 3
 	}
 	list, i := consume.Block()
 	if len(consume.Call.Args) != at+5 || consume.Source(consume.Call.Args[at]) != "true" || list == nil {
-		return nil
+		return fix.Decline("the autoAck argument is not the literal true", nextManualAck)
 	}
-	msgs := messageOf(consume, list[i])
-	loop, d := deliveries(consume, list, i, msgs)
-	if loop == nil || !isDelivery(consume.Info.TypeOf(d), pkg) || !onlyFields(consume.Package, loop.Body, consume.Info.ObjectOf(d), depth) || !consume.Keeps(loop.Body.List, d) {
-		return nil
+	loop, d := deliveries(consume, list, i, messageOf(consume, list[i]))
+	if loop == nil {
+		return fix.Decline("the deliveries are not read by a single range loop in the same block", nextManualAck)
 	}
-	e := consume.Edits()
-	e.Replace(consume.Call.Args[at], "false")
 	body := loop.Body.List
-	if !consume.Straight(body, func(c fix.Check) bool { return giveBack(e, d.Name, c, effect) }) || !fails(consume, body, effect) {
-		return nil
+	if !onlyFields(consume.Package, loop.Body, consume.Info.ObjectOf(d), depth) || !consume.Keeps(body, d) {
+		return fix.Decline("the delivery is passed to code that may settle it", nextManualAck)
 	}
-	e.InsertAfter(body[len(body)-1], acks(consume, d.Name))
-	return e.Offer("ack each delivery when it is handled")
-}
-
-// giveBack has a failed delivery redelivered, and one that can't be read given up.
-// Of other failures before the effect nobody knows which of the two they need.
-func giveBack(e *fix.Edits, d string, c fix.Check, effect *fix.Site) bool {
-	nack := fmt.Sprintf("_ = %s.Nack(false, true)", d)
-	switch {
-	case c.Returns():
-	case c.Call.Pos() <= effect.Call.Pos() && effect.Call.End() <= c.Call.End():
-	case decodes(c.Call):
-		nack = fmt.Sprintf("_ = %s.Nack(false, false)", d)
-	default:
-		return false
+	r := newRewrite(consume)
+	r.Replace(consume.Call.Args[at], "false")
+	if declined := r.settleFailures(effect, body, amqpDelivery(d.Name)); declined != nil {
+		return declined
 	}
-	switch {
-	case c.Returns() || c.Continues():
-		e.InsertBefore(c.End, nack)
-	case c.Last && c.End == nil:
-		e.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], nack+"\ncontinue")
-	default:
-		return false
-	}
-	return true
-}
-
-func decodes(call *ast.CallExpr) bool {
-	sel, ok := call.Fun.(*ast.SelectorExpr)
-	return ok && (sel.Sel.Name == "Unmarshal" || sel.Sel.Name == "Decode")
+	r.InsertAfter(body[len(body)-1], acks(consume, d.Name))
+	return r.offer("ack each delivery when it is handled")
 }
 
 func acks(s *fix.Site, d string) string {
@@ -174,18 +133,11 @@ func deliveries(s *fix.Site, list []ast.Stmt, i int, msgs *ast.Ident) (*ast.Rang
 	return nil, nil
 }
 
-func isDelivery(t types.Type, pkg string) bool {
-	named, ok := t.(*types.Named)
-	return ok && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == pkg && named.Obj().Name() == "Delivery"
-}
-
 // depth bounds how far a delivery is followed that is handed on.
 const depth = 4
 
 // onlyFields reports whether of a delivery only fields are read, here and in the
 // package's functions that are called with it, so that nobody else can ack it.
-// Such a function decodes nothing: of its error nobody knows then whether it goes
-// away.
 func onlyFields(p *fix.Package, body *ast.BlockStmt, obj types.Object, depth int) bool {
 	known := map[*ast.Ident]bool{}
 	only := true
@@ -223,48 +175,34 @@ func takesFields(p *fix.Package, call *ast.CallExpr, i, depth int) bool {
 	if i >= params.Len() || params.Len() != len(call.Args) {
 		return false
 	}
-	plain := true
-	ast.Inspect(fn.Body, func(n ast.Node) bool {
-		inner, ok := n.(*ast.CallExpr)
-		plain = plain && !(ok && decodes(inner))
-		return plain
-	})
-	return plain && onlyFields(p, fn.Body, params.At(i), depth)
+	return onlyFields(p, fn.Body, params.At(i), depth)
 }
 
-// fixBefore moves an ack to the end of the block that it has in common with the
-// effect.
+// fixBefore moves an ack to the end of the block that it shares with the effect.
 func fixBefore(ack, effect *fix.Site) []finding.Fix {
+	const next = "ack the message after it is handled, and settle it on each error path"
 	fn, sel := ack.Method(ack.Call)
 	list, i := ack.Block()
-	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) {
-		return nil
+	if fn == nil || !slices.Contains(ackMethods(), fn.Name()) {
+		return fix.Decline("moving "+ack.CalleeName(ack.Call)+" is not supported", next)
 	}
-	if !alone(ack, list[i]) || !movable(ack, sel, list[i:]) {
-		return nil
+	if list == nil || !alone(ack, list[i]) {
+		return fix.Decline("the ack is not a separate statement that can be moved", next)
+	}
+	if !movable(ack, sel, list[i:]) {
+		return fix.Decline("the operands of the ack may change before the end of the block", next)
 	}
 	last := len(list)
 	if ret, ok := list[last-1].(*ast.ReturnStmt); ok && returnsNil(ack, ret) {
 		last--
 	}
 	between := list[i+1 : last]
-	e := ack.Edits()
-	if len(between) == 0 || within(between, 0, effect) < 0 || !ack.Straight(between, leaves(e, ack, sel, effect)) || !fails(ack, between, effect) {
-		return nil
+	r := newRewrite(ack)
+	if declined := r.settleFailures(effect, between, deliveryOf(ack)); declined != nil {
+		return declined
 	}
-	e.Move(list[i], between[len(between)-1])
-	return e.Offer("ack the message when it is handled")
-}
-
-// leaves agrees to a failure that leaves before the ack: with a return, of which the
-// caller makes what it makes of others, or, for an AMQP delivery of a loop, with the
-// next round, when it is given back.
-func leaves(e *fix.Edits, ack *fix.Site, sel *ast.SelectorExpr, effect *fix.Site) func(fix.Check) bool {
-	d, named := sel.X.(*ast.Ident)
-	ours := named && ack.InLoop() && slices.ContainsFunc(amqpPackages(), func(pkg string) bool { return isDelivery(ack.Info.TypeOf(d), pkg) })
-	return func(c fix.Check) bool {
-		return c.Returns() || ours && giveBack(e, d.Name, c, effect)
-	}
+	r.Move(list[i], between[len(between)-1])
+	return r.offer("ack the message when it is handled")
 }
 
 func ackMethods() []string {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,34 +11,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// fixRead fetches in the place of reading, and commits at the end of the round, where
-// the effect has succeeded: one whose failure doesn't leave the loop is tried again.
-// A round that ends before the effect commits nothing: the next commit does.
+// fixRead replaces ReadMessage of kafka-go by FetchMessage, and commits the message
+// at the end of the iteration.
 func fixRead(read, effect *fix.Site) []finding.Fix {
+	const next = "call FetchMessage instead, and CommitMessages after the message is handled"
 	_, sel := read.Method(read.Call)
 	list, i := read.Block()
 	if loop, _ := read.Round(); loop == nil || len(read.Call.Args) != 1 || i+2 >= len(list) {
-		return nil
+		return fix.Decline("the message is not handled in the loop that reads it", next)
 	}
 	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]
 	guard := leavesOnError(read, list[i], list[i+1])
 	rest := list[i+2:]
 	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || within(rest, 0, effect) < 0 {
-		return nil
+		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
 	}
 	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
 		if !read.Keeps(list[i+1:], id) {
-			return nil
+			return fix.Decline(id.Name+" may change before the end of the iteration", next)
 		}
 	}
-	e := read.Edits()
-	e.Replace(sel.Sel, "FetchMessage")
-	if !read.Straight(withoutSkips(read, rest), func(fix.Check) bool { return true }) || !settles(e, read, rest, effect) {
-		return nil
-	}
+	r := newRewrite(read)
+	r.Replace(sel.Sel, "FetchMessage")
 	commit := fmt.Sprintf("%s.CommitMessages(%s, %s)", read.Source(sel.X), read.Source(ctx), msg.Name)
-	e.InsertAfter(list[len(list)-1], committed(read, guard, commit))
-	return e.Offer("fetch the message, and commit it when it is handled")
+	if declined := r.settleFailures(effect, rest, delivery{skip: "_ = " + commit, drop: "_ = " + commit}); declined != nil {
+		return declined
+	}
+	r.InsertAfter(list[len(list)-1], committed(read, guard, commit))
+	return r.offer("fetch the message, and commit it when it is handled")
 }
 
 // leavesOnError is the check of a read's error, if it ends the round or the loop.
@@ -58,49 +57,6 @@ func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
 		return s
 	}
 	return nil
-}
-
-// withoutSkips are statements without those that only end the round for a message that
-// nobody wants.
-func withoutSkips(s *fix.Site, list []ast.Stmt) []ast.Stmt {
-	return slices.DeleteFunc(slices.Clone(list), func(stmt ast.Stmt) bool {
-		cond, ok := stmt.(*ast.IfStmt)
-		if !ok || cond.Init != nil || cond.Else != nil || len(cond.Body.List) == 0 || s.MentionsError(cond.Cond) {
-			return false
-		}
-		last := len(cond.Body.List) - 1
-		branch, ok := cond.Body.List[last].(*ast.BranchStmt)
-		return ok && branch.Tok == token.CONTINUE && branch.Label == nil && !slices.ContainsFunc(cond.Body.List[:last], func(x ast.Stmt) bool { return !s.Tells(x) })
-	})
-}
-
-// settles has the code come to the end of the round only if the effect has succeeded.
-func settles(e *fix.Edits, read *fix.Site, rest []ast.Stmt, effect *fix.Site) bool {
-	if maySettle(effect) {
-		return false
-	}
-	if found, ok := checkOf(read, rest, effect); ok {
-		if found.Returns() {
-			return true
-		}
-		failure := effect.Failure()
-		return failure != nil && effect.Function() == read.Function() && effect.Innermost() == read.Innermost() && retries(effect, e, failure)
-	}
-	at := within(rest, 0, effect)
-	call, ok := rest[at].(*ast.ExprStmt)
-	return ok && call.X == ast.Expr(effect.Call)
-}
-
-// checkOf is the check among the statements, or in blocks of theirs, that looks at
-// whether the effect has failed.
-func checkOf(f *fix.Site, list []ast.Stmt, effect *fix.Site) (found fix.Check, ok bool) {
-	f.Straight(withoutSkips(f, list), func(c fix.Check) bool {
-		if c.Call.Pos() <= effect.Call.Pos() && effect.Call.End() <= c.Call.End() {
-			found, ok = c, true
-		}
-		return true
-	})
-	return found, ok
 }
 
 // committed is the commit with what is done about its error: the same as for that of

@@ -1,6 +1,7 @@
 package earlyack
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -11,79 +12,193 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// readsOffsets: the end is a fetch or a commit of a Kafka client whose commits pass all
-// that came before.
-func readsOffsets(end *fix.Site) bool {
-	if end.Call == nil {
-		return false
-	}
-	const confluent = "github.com/confluentinc/confluent-kafka-go/"
-	return end.Is(end.Call, "github.com/segmentio/kafka-go", "Reader", "FetchMessage", "ReadMessage", "CommitMessages") ||
-		end.Is(end.Call, "github.com/twmb/franz-go/pkg/kgo", "Client", "PollFetches", "PollRecords", "CommitRecords", "CommitMarkedOffsets", "CommitUncommittedOffsets") ||
-		end.Is(end.Call, confluent+"kafka", "Consumer", "Poll", "ReadMessage", "Commit", "CommitMessage", "StoreMessage") ||
-		end.Is(end.Call, confluent+"v2/kafka", "Consumer", "Poll", "ReadMessage", "Commit", "CommitMessage", "StoreMessage")
-}
+// maxFailures is how often a retry loop lets a call fail while its server is reachable.
+const maxFailures = 3
 
-// fixRetry tries the effect again until it has worked or the consumer stops.
-func fixRetry(s *fix.Site, c *fix.Failure) []finding.Fix {
-	e := s.Edits()
-	if !retries(s, e, c) {
-		return nil
+// retry replaces a call and its error check by a loop. The loop waits for as long as
+// the server cannot be reached, which no message can cause. After maxFailures other
+// errors it runs giveUp and leaves as the check did, so a poison message has the
+// same fate as before. A check that falls through ends the iteration if giveUp is set.
+// If the context is canceled, it runs release and returns.
+//
+// If retry declines, it has made no edits.
+func (r *rewrite) retry(s *fix.Site, giveUp, release string) []finding.Fix {
+	c := s.FailureThatEnds()
+	if declined := checkRetry(s, c); declined != nil {
+		return declined
 	}
-	return e.Offer("try again until the message is handled")
-}
+	ctx, ok := retryContext(s)
+	if !ok {
+		return fix.Decline("the context of "+s.CalleeName(s.Call)+" has a deadline, which would expire during the retries", "create that context inside the called function")
+	}
+	stop, ok := returnOnCancel(s, ctx)
+	if !ok {
+		return fix.Decline("the function's results for a canceled retry are unknown", "return only an error from it")
+	}
+	exit := "break"
+	switch {
+	case c.Continues(), c.End == nil && giveUp != "" && s.Innermost() != s.Function():
+		exit = "continue " + r.label(s)
+	case c.End != nil:
+		exit = s.Unindented(c.End)
+	default:
+		giveUp = "" // The code after the check settles the message.
+	}
+	cleanup, err, time := s.Unindented(c.Ends...), c.Err.Name, r.Import("time")
+	errors, sleep := r.Import("errors"), time+".Sleep("+time+".Second)"
+	steps := []string{logsOf(s, c)}
+	permanent := "return !" + errors + `.As(err, &op) || op.Op != "dial"`
+	if ctx != "" {
+		if release != "" && s.Innermost() == s.Function() {
+			release = sleep + "\n" + release // The caller may keep receiving.
+		}
+		// Only cancellation stops the handling. A caller's deadline counts as a failure,
+		// because the message itself may be what exceeds it.
+		steps = append(steps, fmt.Sprintf("if %s.Is(%s.Err(), %s.Canceled) %s", errors, ctx, r.Import("context"), fix.Braced(cleanup, release, stop)))
+		permanent += " || " + ctx + ".Err() != nil"
+	}
+	onError := strings.TrimSpace(strings.Join(append(steps,
+		"// Wait out an outage, but give up on a message that keeps failing.",
+		"mayBePermanent := func(err error) bool "+fix.Braced("var op *"+r.Import("net")+".OpError", permanent),
+		"if mayBePermanent("+err+") "+fix.Braced(
+			fmt.Sprintf("if failures++; failures == %d %s", maxFailures, fix.Braced(cleanup, giveUp, exit))),
+		sleep,
+	), "\n"))
 
-// retries puts a loop around the effect and its check.
-func retries(s *fix.Site, e *fix.Edits, c *fix.Failure) bool {
-	ctx := contextAt(s, c)
-	leave, ok := stop(s, ctx)
-	if ctx == "" || !ok || c.If.Else != nil || commentBetween(s, c.Made.End(), c.If.Body.Lbrace) {
-		return false
-	}
-	leave = ended(s, c) + leave
-	wait := "select {\ncase <-" + ctx + ".Done():\n\t" + leave + "\ncase <-" + e.Import("time") + ".After(" + e.Import("time") + ".Second):\n}"
-	space := s.Line(c.If.Pos())
-	if c.If.Init == nil {
-		space = s.Line(c.Made.Pos())
-	}
-	if strings.TrimSpace(space) != "" {
-		return false
-	}
-	body := s.Rewritten(c.If.Body, func(in *fix.Edits) {
-		for _, stmt := range c.Ends {
-			in.Remove(stmt)
-		}
-		if c.End != nil {
-			in.Replace(c.End, strings.ReplaceAll(wait, "\n", "\n"+space+"\t"))
-		} else {
-			in.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], wait)
-		}
-	})
-	made := s.Source(c.Made)
-	beside, body, _ := strings.Cut(strings.TrimPrefix(body, "{"), "\n")
-	if body == "" || strings.Contains(made, "`") || inTx(s) {
-		return false
-	}
-	body = "\n" + body
-	if keptBehind(s, c) {
-		return again(s, e, c, "{"+beside+body, space)
-	}
-	head := "for {" + beside + "\n" + space + "\t" + strings.ReplaceAll(made, "\n", "\n\t") + "\n" +
-		space + "\tif " + c.Err.Name + " == nil {\n" + space + "\t\tbreak\n" + space + "\t}"
-	if c.If.Init == nil {
-		e.Replace(fix.Span{From: c.Made.Pos(), To: c.If.End()}, head+body)
+	start := min(c.Made.Pos(), c.If.Pos())
+	space := s.Line(start)
+	call := strings.ReplaceAll(s.Source(c.Made), "\n"+space, "\n")
+	var loop string
+	if resultsUsedLater(s, c) {
+		loop = call + "\nfor failures := 0; " + err + " != nil; " + fix.Braced(onError, strings.Replace(call, " := ", " = ", 1))
 	} else {
-		e.Replace(c.If, head+body)
+		onSuccess := ""
+		if block, ok := c.If.Else.(*ast.BlockStmt); ok {
+			onSuccess = s.Unindented(block.List...)
+		}
+		loop = "for failures := 0; ; " + fix.Braced(call, "if "+err+" == nil "+fix.Braced(onSuccess, "break"), onError)
 	}
-	return true
+	var comments []string
+	for _, group := range s.Syntax.Comments {
+		if fix.Encloses(fix.Span{From: c.Made.End(), To: c.If.End()}, group) {
+			for _, comment := range group.List {
+				comments = append(comments, comment.Text)
+			}
+		}
+	}
+	r.Replace(fix.Span{From: start, To: c.If.End()}, strings.ReplaceAll(strings.Join(append(comments, loop), "\n"), "\n", "\n"+space))
+	r.assume(fmt.Sprintf("a message may be dropped after %d failures a second apart, not counting failures to connect", maxFailures))
+	return nil
 }
 
-// ended is what a check ends, which now lasts as long as it is tried again.
-func ended(s *fix.Site, c *fix.Failure) (text string) {
-	for _, stmt := range c.Ends {
-		text += s.Source(stmt) + "\n\t"
+// checkRetry declines if the call cannot be repeated in place.
+func checkRetry(s *fix.Site, c *fix.Failure) []finding.Fix {
+	name := s.CalleeName(s.Call)
+	switch {
+	case c == nil:
+		return declineCheck(s)
+	case inTx(s):
+		return fix.Decline(name+" is part of a transaction and cannot be retried alone", "move the whole transaction into a function that returns an error")
+	case s.EffectsOf(s.Call).Any(fix.CallsOut):
+		return fix.Decline(name+" calls another service, and its permanent errors cannot be told from an outage", nextDeadLetter)
+	case c.End != nil && !c.Returns() && !c.Continues():
+		return fix.Decline("the error check of "+name+" ends with a break or a jump to a label", "end it with continue or return")
+	case fix.Mentions(c.If, "failures") || fix.Mentions(c.Made, "failures"):
+		return fix.Decline("the retry counter would shadow the variable failures", "rename that variable")
 	}
-	return text
+	for n := range ast.Preorder(s.Call) {
+		if lit, ok := n.(*ast.BasicLit); ok && strings.Contains(lit.Value, "\n") {
+			return fix.Decline("indenting the call would change a multi-line string", "move the string into a constant")
+		}
+	}
+	return checkRepeatable(s.EffectsOf(s.Call))
+}
+
+// logsOf returns the statements of a check that report the error.
+func logsOf(s *fix.Site, c *fix.Failure) string {
+	return s.Unindented(slices.DeleteFunc(slices.Clone(c.If.Body.List), func(stmt ast.Stmt) bool {
+		return stmt == c.End || slices.Contains(c.Ends, stmt)
+	})...)
+}
+
+// label returns the label of the loop around the site, adding one if necessary.
+func (r *rewrite) label(s *fix.Site) string {
+	loop := s.Innermost()
+	if labeled, ok := s.Around[slices.Index(s.Around, loop)+1].(*ast.LabeledStmt); ok {
+		return labeled.Label.Name
+	}
+	const name = "nextMessage"
+	if r.labeled != loop {
+		r.labeled = loop
+		// A label is indented one tab less than its statement.
+		r.Between(loop.Pos()-1, loop.Pos(), name+":\n"+s.Line(loop.Pos()))
+	}
+	return name
+}
+
+// resultsUsedLater reports whether a variable that the call declares is used after
+// the check.
+func resultsUsedLater(s *fix.Site, c *fix.Failure) bool {
+	return c.Made.Tok == token.DEFINE && slices.ContainsFunc(c.Made.Lhs, func(x ast.Expr) bool {
+		id, ok := x.(*ast.Ident)
+		return ok && id.Name != "_" && s.UsedBehind(s.Body(), s.Info.ObjectOf(id), c.If.End())
+	})
+}
+
+// retryContext returns the context that ends the retries, or "" if there is none. It
+// reports false if the function gives the call's context a deadline.
+func retryContext(s *fix.Site) (string, bool) {
+	ctx := ""
+	for _, arg := range s.Call.Args {
+		if !fix.IsContext(s.Info.TypeOf(arg)) {
+			continue
+		}
+		if id, ok := arg.(*ast.Ident); ok && hasDeadline(s, s.Info.ObjectOf(id)) {
+			return "", false
+		}
+		if call, ok := arg.(*ast.CallExpr); ok {
+			if getter, _ := s.Method(call); getter == nil || len(call.Args) > 0 {
+				continue
+			}
+		}
+		ctx = s.Source(arg)
+	}
+	for _, v := range s.Vars(s.Call.Pos()) {
+		switch {
+		case isNamed(v.Type(), "github.com/IBM/sarama", "ConsumerGroupSession"), isNamed(v.Type(), "github.com/Shopify/sarama", "ConsumerGroupSession"):
+			return v.Name() + ".Context()", true // A rebalance waits for ConsumeClaim to return.
+		case ctx == "" && fix.IsContext(v.Type()) && !hasDeadline(s, v):
+			ctx = v.Name()
+		}
+	}
+	return ctx, true
+}
+
+func hasDeadline(s *fix.Site, ctx types.Object) bool {
+	for n := range ast.Preorder(s.Syntax) {
+		assign, ok := n.(*ast.AssignStmt)
+		if !ok {
+			continue
+		}
+		if id, ok := assign.Lhs[0].(*ast.Ident); ok && s.Info.ObjectOf(id) == ctx && (fix.Mentions(assign, "WithTimeout") || fix.Mentions(assign, "WithDeadline")) {
+			return true
+		}
+	}
+	return false
+}
+
+// returnOnCancel returns the statement that leaves the function when ctx is done.
+func returnOnCancel(s *fix.Site, ctx string) (string, bool) {
+	body := s.Body().List
+	switch {
+	case ctx == "" || s.Results().Len() == 0:
+		return "return", true
+	case s.ReturnsError():
+		return "return " + ctx + ".Err()", true
+	case s.ReturnsBool() && s.Source(body[len(body)-1]) == "return true":
+		return "return false", true
+	}
+	return "", false
 }
 
 // inTx reports whether the effect belongs to a transaction, which has failed with it.
@@ -108,95 +223,4 @@ func inTx(s *fix.Site) bool {
 func isTx(t types.Type) bool {
 	n := fix.NameOf(t)
 	return n != nil && (strings.HasSuffix(n.Name(), "Tx") || strings.HasSuffix(n.Name(), "Transaction"))
-}
-
-// again keeps the first try where it is, for what it gives is used below.
-func again(s *fix.Site, e *fix.Edits, c *fix.Failure, body, space string) bool {
-	made := s.Source(c.Made)
-	if c.If.Init != nil || !strings.HasSuffix(body, "\n"+space+"}") {
-		return false
-	}
-	once := strings.Replace(made, " := ", " = ", 1)
-	body = strings.TrimSuffix(body, space+"}") + space + "\t" + strings.ReplaceAll(once, "\n", "\n\t") + "\n" + space + "}"
-	e.Replace(c.If, "for "+s.Source(c.If.Cond)+" "+body)
-	return true
-}
-
-// keptBehind reports whether a name that the effect's statement declares is used
-// behind its check.
-func keptBehind(s *fix.Site, c *fix.Failure) bool {
-	if c.Made.Tok != token.DEFINE {
-		return false
-	}
-	return slices.ContainsFunc(c.Made.Lhs, func(x ast.Expr) bool {
-		id, ok := x.(*ast.Ident)
-		return ok && s.Info.Defs[id] != nil && s.UsedBehind(s.Body(), s.Info.Defs[id], c.If.End())
-	})
-}
-
-func commentBetween(s *fix.Site, from, to token.Pos) bool {
-	for _, group := range s.Syntax.Comments {
-		if from <= group.Pos() && group.Pos() < to {
-			return true
-		}
-	}
-	return false
-}
-
-// contextAt is the name of the context that ends when the consumer stops: one that the
-// effect is given, or ctx. One with a deadline would end before.
-func contextAt(s *fix.Site, c *fix.Failure) string {
-	found := ""
-	for _, arg := range s.Call.Args {
-		if id, ok := arg.(*ast.Ident); ok && isContext(s.Info.TypeOf(id)) {
-			if found = id.Name; !lasting(s, s.Info.ObjectOf(id)) {
-				return ""
-			}
-			break
-		}
-	}
-	if found == "" {
-		obj := s.Object("ctx", c.If.Pos())
-		if obj == nil || !isContext(obj.Type()) || !lasting(s, obj) {
-			return ""
-		}
-		found = "ctx"
-	}
-	return found
-}
-
-func isContext(t types.Type) bool { return t != nil && isNamed(t, "context", "Context") }
-
-// lasting reports whether nothing in the function gives a context a deadline, or makes
-// it of none.
-func lasting(s *fix.Site, obj types.Object) bool {
-	lasts := obj != nil
-	ast.Inspect(s.Body(), func(n ast.Node) bool {
-		assign, ok := n.(*ast.AssignStmt)
-		if !ok || len(assign.Rhs) != 1 {
-			return true
-		}
-		call, ok := assign.Rhs[0].(*ast.CallExpr)
-		if !ok {
-			return true
-		}
-		id, _ := assign.Lhs[0].(*ast.Ident)
-		sel, _ := call.Fun.(*ast.SelectorExpr)
-		if id != nil && sel != nil && s.Info.ObjectOf(id) == obj && slices.Contains([]string{"WithTimeout", "WithDeadline", "Background", "TODO", "WithoutCancel"}, sel.Sel.Name) {
-			lasts = false
-		}
-		return lasts
-	})
-	return lasts
-}
-
-// stop is how a function leaves when its context ends.
-func stop(s *fix.Site, ctx string) (leave string, ok bool) {
-	switch r := s.Results(); {
-	case r == nil || r.Len() == 0:
-		return "return", true
-	case s.ReturnsError():
-		return "return " + ctx + ".Err()", true
-	}
-	return "", false
 }

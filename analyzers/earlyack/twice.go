@@ -27,14 +27,47 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 	if branch := onlyIn(ack, list, out); branch != nil {
 		out = []ast.Stmt{branch}
 	}
-	if !repeated(ack, out[len(out)-1]) {
+	again := repeated(ack, out[len(out)-1])
+	if again == nil {
 		return nil
 	}
-	e := ack.Edits()
+	r := newRewrite(ack)
 	for _, s := range out {
-		e.Remove(s)
+		r.Remove(s)
 	}
-	return e.Offer("ack the message only when it is handled")
+	between := fix.Span{From: out[len(out)-1].End(), To: again.Pos()}
+	for n := range ast.Preorder(ack.Body()) {
+		switch n.(type) {
+		case *ast.ReturnStmt, *ast.BranchStmt:
+			if fix.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
+				return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", nextDeadLetter)
+			}
+		}
+	}
+	return r.offer("ack the message only when it is handled")
+}
+
+// settleExit has the message redelivered after a delay when the code leaves at exit.
+// It replaces an immediate requeue, which had no effect after the ack, and reports
+// whether the exit settles the message.
+func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
+	d := deliveryOf(ack)
+	list, i := exit.Block()
+	if d.client == otherClient || list == nil || exit.Innermost() != ack.Innermost() {
+		return false
+	}
+	effects := exit.EffectsOf(fix.Span{From: list[0].Pos(), To: list[i].End()})
+	switch {
+	case effects.Any(fix.Requeues):
+		if i == 0 || exit.EffectsOf(list[i-1]) != fix.Settles|fix.Requeues {
+			return false
+		}
+		r.Remove(list[i-1])
+	case effects.Any(fix.Settles):
+		return true
+	}
+	r.InsertBefore(list[i], r.redeliver(d))
+	return true
 }
 
 // onlyIn is the branch that holds statements and nothing else.
@@ -53,9 +86,9 @@ func onlyIn(ack *fix.Site, list, out []ast.Stmt) *ast.IfStmt {
 	return nil
 }
 
-// repeated reports whether the same call stands behind a wait for an answer, below a statement.
-func repeated(ack *fix.Site, s ast.Stmt) bool {
-	waits, again := false, false
+// repeated returns the same ack after s and after a channel receive, or nil.
+func repeated(ack *fix.Site, s ast.Stmt) (again *ast.CallExpr) {
+	waits := false
 	ast.Inspect(ack.Body(), func(n ast.Node) bool {
 		if n == nil || n.End() <= s.End() {
 			return false // it stands above
@@ -66,7 +99,9 @@ func repeated(ack *fix.Site, s ast.Stmt) bool {
 		case *ast.UnaryExpr:
 			waits = waits || n.Pos() > s.End() && n.Op == token.ARROW
 		case *ast.CallExpr:
-			again = again || waits && n.Pos() > s.End() && ack.Source(n) == ack.Source(ack.Call)
+			if waits && n.Pos() > s.End() && ack.Source(n) == ack.Source(ack.Call) {
+				again = n
+			}
 		}
 		return true
 	})

@@ -53,24 +53,36 @@
 //
 // # Fixes
 //
-// Where the module has an inbox, -fix asks it before the effect, in its transaction, and
-// returns nil for a message that was handled. An inbox is what deliverylint scaffold inbox
-// writes, or any one function like it; where there are several, .deliverylint.yml names
-// the one:
+// With -fix -unsafe-fixes, the transaction of the write first records the message in the
+// module's inbox and returns for a duplicate. If the function acks the message, it acks the
+// duplicate too. The fix assumes that the inbox table exists in that database and that only
+// one subscription runs the function.
 //
-//	inbox:
-//	  functions: [example.com/ledger/inbox.Once]
+// An inbox is what deliverylint scaffold inbox writes, or a function like it:
 //
 //	func Once(ctx context.Context, tx pgx.Tx, consumer, messageID string) (first bool, err error)
 //
-// The transaction has to be begun in the function of the effect, and rolled back by a
-// defer, or that has to be a literal that is run in one. And it has to be plain what the
-// message's own ID is: one string at hand is called EventID, MessageID, MsgID or
-// DeliveryID, or is the ID of a type whose name ends in Event, Message, Msg, Envelope or
-// Notification. The consumer is called as the package is.
+// .deliverylint.yml names the field, or list of fields, that identifies a message, and
+// chooses the inbox if there are several:
 //
-// An ID that is all that is added to the list of a loaded entity is added only if it isn't
-// in there:
+//	messages:
+//	  example.com/ledger/events.Deposited: {id: EventID}
+//	inbox:
+//	  functions: [example.com/ledger/inbox.Once]
+//
+// Without such an entry, the fix uses the ID of a library's message that the function takes
+// as a parameter, and assumes that it is unique: for example MessageId of AMQP, UUID of
+// Watermill, or Kafka's topic, partition and offset. A message with an empty ID is handled
+// without the inbox. The consumer name is the full name of the function. Keep that string
+// when you rename the function, or earlier messages count as new.
+//
+// The transaction must begin in the function of the write with a deferred rollback, or be the
+// parameter of a callback. There is no fix if the function runs in a loop for one message, is
+// reached on several paths or from code that handles no message, or writes or publishes after
+// the commit: a redelivery would skip that work.
+//
+// If a write only appends an ID to a list of a loaded entity, the fix assumes that the list
+// is a set:
 //
 //	if !slices.Contains(trip.TicketIDs, id) {
 //		trip.TicketIDs = append(trip.TicketIDs, id)

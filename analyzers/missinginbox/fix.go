@@ -1,8 +1,11 @@
 package missinginbox
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"go/ast"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,34 +14,131 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// Fix asks the module's inbox in the transaction of the effect, where there is one, the
-// transaction is at hand, and it is plain what the message's ID is. An ID that is added to
-// a list is added if it isn't in there.
+// Fix records the message in the module's inbox at the start of the write's
+// transaction, and returns early for a duplicate. If the write only appends an ID
+// to a list, Fix skips an ID that is already there.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Category == unstableKey {
+		return fix.Decline("a stable key cannot be derived from the code", "take the key from the message, or create it once before the first attempt")
+	}
 	effect := p.Site(f.Pos)
-	if f.Category != noDedupe || effect == nil {
+	if effect == nil {
 		return nil
 	}
 	if fixes := fixAppend(effect); fixes != nil {
 		return fixes
 	}
-	if len(p.Inbox) != 1 || !effect.ReturnsError() {
-		return nil
+	switch {
+	case len(p.Inbox) == 0:
+		return fix.Decline("the module has no inbox", "run `deliverylint scaffold inbox`")
+	case len(p.Inbox) > 1:
+		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+p.Inbox[0].FullName()+"]}`")
 	}
-	inbox := p.Inbox[0]
-	tx := txOf(effect, inbox.Signature().Params().At(1).Type())
+	return fixInbox(effect, p.Inbox[0])
+}
+
+func fixInbox(s *fix.Site, inbox *types.Func) []finding.Fix {
+	txType := inbox.Signature().Params().At(1).Type()
+	tx := txOf(s, txType)
 	if tx == nil {
-		return nil
+		return fix.Decline("the write does not use a "+types.TypeString(txType, (*types.Package).Name)+", which the inbox needs", "run the write in such a transaction")
 	}
-	at := firstUse(effect, tx)
-	id, ctx := messageID(effect), effect.Object("ctx", effect.Call.Pos())
-	if at == nil || id == "" || ctx == nil || !types.Identical(ctx.Type(), inbox.Signature().Params().At(0).Type()) {
-		return nil
+	at := firstUse(s, tx)
+	if at == nil || !s.ReturnsError() {
+		return fix.Decline("the function cannot abandon the transaction by returning", "begin the transaction in a function that returns an error, and defer its Rollback")
 	}
-	e := effect.Edits()
-	e.InsertBefore(at, "if first, err := "+e.Qualified(inbox)+"(ctx, "+tx.Name()+", "+strconv.Quote(p.Types.Name())+", "+id+
-		"); err != nil {\n\treturn err\n} else if !first {\n\treturn nil\n}")
-	return e.Offer("ask the inbox whether the message is new")
+	rest := s.Body().List[slices.Index(s.Body().List, at):]
+	id, declined := findMessageID(s, rest)
+	if declined != nil {
+		return declined
+	}
+	ret, declined := s.SkipDuplicate(rest, id.message.Type())
+	if declined != nil {
+		return declined
+	}
+	ctx := contextFor(s, at)
+	if ctx == "" {
+		return fix.Decline("no context is in scope for the inbox", "pass a context.Context to the function")
+	}
+	onError := "return err"
+	if ret.Nacks {
+		_, _, _, check := s.Checked()
+		if check == nil || !check.Returns() || s.Source(check.If.Cond) != "err != nil" {
+			return fix.Decline("an error of the inbox would leave the delivery unsettled", "settle the message in the caller")
+		}
+		onError = s.Unindented(check.If.Body.List...)
+	}
+	e := s.Edits()
+	text := fmt.Sprintf("if first, err := %s(%s, %s, %q, %s); err != nil %s else if !first %s",
+		e.Qualified(inbox), ctx, tx.Name(), consumerName(s), id.expr(e), fix.Braced(onError), fix.Braced(ret.Text))
+	// Messages without an ID are not duplicates of each other; they are handled as before.
+	if isSet := id.isSet(); isSet != "" {
+		text = "if " + isSet + " " + fix.Braced(text)
+	}
+	e.InsertBefore(at, text)
+	assumptions := append([]string{"only one subscription runs this function for a message"}, ret.Assumptions...)
+	if id.entry.Library != "" {
+		assumptions = append(assumptions, "no two messages have the same "+strings.Join(id.fields, ", "))
+	}
+	return e.Unsafe("ask the inbox whether the message is new", "the inbox table exists in this transaction's database", assumptions...)
+}
+
+// contextFor returns a context that is available before at, or "".
+func contextFor(s *fix.Site, at ast.Stmt) string {
+	for _, v := range s.Vars(at.Pos()) {
+		if fix.IsContext(v.Type()) {
+			return v.Name()
+		}
+	}
+	if args := s.Call.Args; len(args) > 0 && fix.IsContext(s.Info.TypeOf(args[0])) {
+		return s.Source(args[0])
+	}
+	return ""
+}
+
+// maxConsumerName is the width of the consumer column in the scaffolded inbox.
+const maxConsumerName = 128
+
+// consumerName returns a name that is unique to the site's function: its full name,
+// with a number for a function literal. The fix writes it as a string literal, so
+// renaming the function later does not reset the inbox.
+func consumerName(s *fix.Site) string {
+	scope, name := ast.Node(s.Syntax), s.Types.Path()+"."+filepath.Base(s.Name)
+	for _, n := range s.Around {
+		if decl, ok := n.(*ast.FuncDecl); ok && decl.Name.Name != "init" {
+			scope, name = decl, strings.NewReplacer("(", "", ")", "", "*", "").Replace(s.Info.Defs[decl.Name].(*types.Func).FullName())
+		}
+	}
+	literals := 0
+	for n := range ast.Preorder(scope) {
+		if _, ok := n.(*ast.FuncLit); ok {
+			if literals++; n == s.Function() {
+				name += ".func" + strconv.Itoa(literals)
+			}
+		}
+	}
+	// An earlier fix may have used the name for code that has been renamed since.
+	for candidate, i := name, 2; ; candidate, i = name+"-"+strconv.Itoa(i), i+1 {
+		if len(candidate) > maxConsumerName {
+			sum := sha256.Sum256([]byte(candidate))
+			prefix := fmt.Sprintf("%x-", sum[:6])
+			candidate = prefix + strings.ToValidUTF8(candidate[len(candidate)-maxConsumerName+len(prefix):], "")
+		}
+		if !hasLiteral(s.Package, strconv.Quote(candidate)) {
+			return candidate
+		}
+	}
+}
+
+func hasLiteral(p *fix.Package, text string) bool {
+	for _, file := range p.Files {
+		for n := range ast.Preorder(file) {
+			if lit, ok := n.(*ast.BasicLit); ok && lit.Value == text {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // txOf is the variable of a type that the effect names.
@@ -72,49 +172,10 @@ func firstUse(s *fix.Site, tx *types.Var) ast.Stmt {
 			rolledBack = rolledBack || strings.Contains(s.Source(stmt), "Rollback")
 			continue
 		}
-		if !given && !rolledBack || s.Innermost() != s.Function() {
+		if !given && !rolledBack {
 			return nil
 		}
 		return stmt
 	}
 	return nil
-}
-
-// messageID is the one text at hand that is a message's own ID: by its name, or by that
-// of the type of which it is the ID.
-func messageID(s *fix.Site) string {
-	var found []string
-	for _, v := range s.Vars(s.Call.Pos()) {
-		t := v.Type()
-		if p, ok := t.(*types.Pointer); ok {
-			t = p.Elem()
-		}
-		named, ok := types.Unalias(t).(*types.Named)
-		fields, isStruct := t.Underlying().(*types.Struct)
-		if !ok || !isStruct {
-			if types.Identical(t, types.Typ[types.String]) && isMessageID(v.Name(), "") {
-				found = append(found, v.Name())
-			}
-			continue
-		}
-		for field := range fields.Fields() {
-			if types.Identical(field.Type(), types.Typ[types.String]) && isMessageID(field.Name(), named.Obj().Name()) && (field.Exported() || field.Pkg() == s.Types) {
-				found = append(found, v.Name()+"."+field.Name())
-			}
-		}
-	}
-	if len(found) != 1 {
-		return ""
-	}
-	return found[0]
-}
-
-func isMessageID(name, owner string) bool {
-	name, owner = strings.ToLower(name), strings.ToLower(owner)
-	if slices.Contains([]string{"eventid", "messageid", "msgid", "deliveryid"}, name) {
-		return true
-	}
-	return slices.Contains([]string{"id", "uuid"}, name) && slices.ContainsFunc([]string{"event", "message", "msg", "envelope", "notification"}, func(end string) bool {
-		return strings.HasSuffix(owner, end)
-	})
 }

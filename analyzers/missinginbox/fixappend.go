@@ -30,7 +30,7 @@ func fixAppend(effect *fix.Site) []finding.Fix {
 	e := effect.Edits()
 	space := effect.Line(s.Pos())
 	e.Replace(s, "if !"+e.Import("slices")+".Contains("+effect.Source(list)+", "+effect.Source(id)+") {\n"+space+"\t"+effect.Source(s)+"\n"+space+"}")
-	return e.Offer("add the ID only if it is not in the list")
+	return e.Unsafe("add the ID only if it is not in the list", effect.Source(list)+" is a set: two different messages never append the same "+effect.Source(id))
 }
 
 // sumsIn are the assignments of a literal that add something to what is there, or may.

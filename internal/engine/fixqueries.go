@@ -151,7 +151,8 @@ func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
 			out.InLoops = append(out.InLoops, c.Node.Pos.Start())
 		}
 		if isHandler {
-			out.Handlers = append(out.Handlers, fix.Handler{Name: c.Func.Name, Redelivery: q.redelivery(c.Func, &h)})
+			name, _, _ := strings.Cut(c.Func.Name, "$")
+			out.Handlers = append(out.Handlers, fix.Handler{Name: name, Redelivery: q.redelivery(c.Func, &h)})
 			return
 		}
 		callers := q.passing(c.Func)

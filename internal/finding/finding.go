@@ -39,11 +39,13 @@ type Step struct {
 type Overwrite struct {
 	// Calls lead from the one that is given the statement down to the library's.
 	Calls []token.Position
-	// Column is the state's; Order, "" for none, that of a version which is taken from the
-	// message beside it.
-	Column, Order string
-	// Latest says that the column holds the latest of several times.
-	Latest bool
+	// Table and Column name what is overwritten. Table is "" if it is unknown.
+	Table, Column string
+	// Sets lists the columns that are written, other than from the clock. Copied lists
+	// those that every handler takes from its message.
+	Sets, Copied []string
+	// Shared reports whether code that handles no message runs the write too.
+	Shared bool
 	// Values are the constants that are stored there, by whoever runs the statement; Open
 	// says that a message may bring others. Known are those that the code stores in the
 	// column anywhere, the same among them.

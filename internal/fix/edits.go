@@ -29,11 +29,11 @@ func (e *Edits) Offer(message string) []finding.Fix {
 	}
 	list := e.file.closed(e.list)
 	if len(e.imports) > 0 {
-		edit, ok := e.file.withImports(e.imports)
+		edits, ok := e.file.importEdits(e.imports)
 		if !ok {
 			return nil
 		}
-		list = append(list, edit)
+		list = append(list, edits...)
 	}
 	return e.file.validated(message, list)
 }

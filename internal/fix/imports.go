@@ -79,10 +79,12 @@ func (p *Package) known(importPath string) *types.Package {
 		}
 		return nil
 	}
-	if found := find(p.Types); found != nil {
-		return found
+	found, stub := find(p.Types), p.standard(importPath)
+	// An indirect import holds only the declarations that other packages refer to.
+	if found == nil || stub != nil && slices.ContainsFunc(stub.Scope().Names(), func(name string) bool { return found.Scope().Lookup(name) == nil }) {
+		return stub
 	}
-	return p.standard(importPath)
+	return found
 }
 
 // mayImport reports whether the package may import another: it is not internal to
@@ -116,6 +118,30 @@ func cutInternal(importPath string) (before, after string, found bool) {
 }
 
 var majorVersion = regexp.MustCompile(`^v[0-9]+$`)
+
+// importEdits returns the edits that import paths. It prefers inserted lines, which
+// can be merged with those of other fixes, to one edit that spans existing imports.
+func (f *File) importEdits(paths []string) ([]finding.Edit, bool) {
+	var edits []finding.Edit
+	for _, importPath := range slices.Sorted(slices.Values(paths)) {
+		edit, ok := f.withImports([]string{importPath})
+		if !ok {
+			return nil, false
+		}
+		if n := len(edits); n > 0 && edits[n-1].Start == edit.Start {
+			edits[n-1].NewText += edit.NewText
+		} else {
+			edits = append(edits, edit)
+		}
+	}
+	sortEdits(edits)
+	whole, ok := f.withImports(paths)
+	want, _ := apply(f.Text, []finding.Edit{whole})
+	if got, _ := apply(f.Text, edits); !bytes.Equal(got, want) {
+		return []finding.Edit{whole}, ok
+	}
+	return edits, ok
+}
 
 // withImports adds the edit that imports what a fix needs: gofmt's form of the file
 // with the imports, as far as it differs from its form without them. A file that is not

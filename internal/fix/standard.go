@@ -11,16 +11,29 @@ import (
 // standard is what fixes use of a package of the standard library that nothing of the program
 // imports; nil for others, and where the module's Go is older.
 func (p *Package) standard(importPath string) *types.Package {
-	if importPath != "slices" || version.Compare(p.Types.GoVersion(), "go1.21") < 0 {
+	var text string
+	switch {
+	case importPath == "context":
+		text = "package context\nvar Canceled error\n"
+	case importPath == "errors":
+		text = "package errors\nfunc As(err error, target any) bool\nfunc Is(err, target error) bool\n"
+	case importPath == "fmt":
+		text = "package fmt\nfunc Sprint(...any) string\nfunc Sprintf(string, ...any) string\n"
+	case importPath == "time":
+		text = "package time\nconst Second = 1e9\nfunc Sleep(int64)\n"
+	case importPath == "net":
+		text = "package net\ntype OpError struct{ Op string }\n"
+	case importPath == "slices" && version.Compare(p.Types.GoVersion(), "go1.21") >= 0:
+		text = "package slices\nfunc Contains[S ~[]E, E comparable](s S, v E) bool { return false }\n"
+	default:
 		return nil
 	}
-	const text = "package slices\nfunc Contains[S ~[]E, E comparable](s S, v E) bool { return false }\n"
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, importPath, text, 0)
 	if err != nil {
 		return nil
 	}
-	pkg, err := new(types.Config).Check(importPath, fset, []*ast.File{file}, nil)
+	pkg, err := (&types.Config{IgnoreFuncBodies: true}).Check(importPath, fset, []*ast.File{file}, nil)
 	if err != nil {
 		return nil
 	}

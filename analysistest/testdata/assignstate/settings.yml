@@ -1,0 +1,12 @@
+tables:
+  "*": {columns: {parcel_status: {final: [cancelled, delivered]}, state: {final: [completed, cancelled]}}}
+  bookings: {version: version, columns: {status: {final: [rejected]}}}
+  bundles: {columns: {is_completed: {final: [true]}}}
+  claims: {columns: {status: {final: [rejected]}}}
+  invoices: {columns: {status: {final: [REFUNDED]}}}
+  members: {columns: {last_paid_at: {increasing: true}}}
+  parcels: {columns: {parcel_status: {final: [3]}}}
+  payments: {columns: {status: {final: [refunded, reversed]}}}
+  shipments: {}
+  shops: {version: version}
+  trips: {columns: {state: {final: [completed, cancelled]}}}

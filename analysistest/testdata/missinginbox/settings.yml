@@ -1,0 +1,2 @@
+messages:
+  example.org/testdata/missinginbox/once.Credited: {id: EventID}

@@ -1,0 +1,230 @@
+package fix
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+)
+
+// An EarlyReturn is a successful return that a fix inserts into a handler to skip a
+// duplicate or outdated message.
+type EarlyReturn struct {
+	// Text is the code to insert. It acks the message if the skipped code does.
+	Text string
+	// Skipped lists the skipped calls that write, publish or call another service.
+	Skipped []*ast.CallExpr
+	// Acks reports whether the skipped code acks the message, and Nacks whether it
+	// also settles the message on its error paths.
+	Acks, Nacks bool
+	Assumptions []string
+}
+
+// ReturnEarly plans a return before rest, the statements that run until the end of
+// the site's function. The results may mention entity, which can be nil. If the
+// return would break the function, ReturnEarly returns the result of [Decline].
+func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []finding.Fix) {
+	const extract = "move the handling of one message into a function that returns an error"
+	if s.Innermost() != s.Function() {
+		return nil, Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
+	}
+	text, ok := s.Leaves(entity)
+	if !ok || len(rest) == 0 {
+		return nil, Decline("the function's results for a skipped message are unknown", extract)
+	}
+	w := &skipWalker{Site: s, first: rest[0], out: EarlyReturn{Text: text}}
+	for _, stmt := range rest {
+		if !w.ack(stmt) {
+			ast.Inspect(stmt, w.visit)
+		}
+	}
+	switch {
+	case w.declined != nil:
+		return nil, w.declined
+	case w.out.Nacks && !w.out.Acks:
+		return nil, Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
+	}
+	return &w.out, nil
+}
+
+// A skipWalker inspects the code that an early return skips, in source order.
+type skipWalker struct {
+	*Site
+	first     ast.Stmt
+	committed bool
+	out       EarlyReturn
+	declined  []finding.Fix
+}
+
+// ack reports whether stmt is an unconditional ack, and if so repeats it in the return.
+func (w *skipWalker) ack(stmt ast.Stmt) bool {
+	if check, ok := stmt.(*ast.IfStmt); ok {
+		stmt = check.Init
+	}
+	var x ast.Expr
+	switch stmt := stmt.(type) {
+	case *ast.ExprStmt:
+		x = stmt.X
+	case *ast.DeferStmt:
+		x = stmt.Call
+	case *ast.AssignStmt:
+		x = stmt.Rhs[0]
+	case *ast.ReturnStmt:
+		if len(stmt.Results) == 1 {
+			x = stmt.Results[0]
+		}
+	}
+	call, ok := x.(*ast.CallExpr)
+	if !ok || w.out.Acks || w.EffectsOf(call) != Settles {
+		return false
+	}
+	w.out.Acks = true
+	if w.ReturnsError() && IsError(w.Info.TypeOf(call)) {
+		w.out.Text = "return " + w.Source(call)
+	} else {
+		w.out.Text = w.Discarded(call) + "\n" + w.out.Text
+	}
+	return true
+}
+
+func (w *skipWalker) visit(n ast.Node) bool {
+	if w.declined != nil {
+		return false
+	}
+	switch n := n.(type) {
+	case *ast.GoStmt, *ast.SendStmt:
+		w.declined = Decline("an early return would skip a goroutine or a channel send", "move the transaction into its own function")
+	case *ast.DeferStmt:
+		if w.EffectsOf(n).Any(WritesStore | Publishes | CallsOut | Settles) {
+			w.declined = Decline("an early return would skip a deferred write, publish or ack", "move the transaction into its own function")
+		}
+		return false
+	case *ast.AssignStmt:
+		for _, lhs := range n.Lhs {
+			if id := Root(lhs); id != nil && w.isCaptured(id) && !IsError(w.Info.TypeOf(id)) {
+				w.declined = Decline("an early return would leave "+w.Source(lhs)+" unset for the code that runs afterwards", "")
+			}
+		}
+	case *ast.ExprStmt:
+		if Ends(n) && w.isAcquiredEarlier(n) {
+			w.declined = Decline("an early return would skip "+w.Source(n), "defer that call")
+		}
+		return !w.Tells(n)
+	case *ast.CallExpr:
+		return w.call(n)
+	}
+	return true
+}
+
+func (w *skipWalker) isCaptured(id *ast.Ident) bool {
+	obj := w.Info.Uses[id]
+	return obj != nil && !Encloses(w.Function(), Span{obj.Pos(), obj.Pos()})
+}
+
+// isAcquiredEarlier reports whether a call such as mu.Unlock() releases a value that
+// already exists at the return.
+func (w *skipWalker) isAcquiredEarlier(release *ast.ExprStmt) bool {
+	call, ok := release.X.(*ast.CallExpr)
+	return ok && w.Sees(call.Fun, w.first.Pos())
+}
+
+// call records a skipped call and reports whether to inspect its operands.
+func (w *skipWalker) call(call *ast.CallExpr) bool {
+	name := w.CalleeName(call)
+	switch effects := w.EffectsOf(call); {
+	case effects.Any(WritesStore | Publishes | CallsOut):
+		if w.committed || effects.Any(Transacts) && effects.Any(Publishes|CallsOut) {
+			w.declined = Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
+				"move it into the transaction; for a publish, see `deliverylint scaffold outbox`")
+		}
+		w.out.Nacks = w.out.Nacks || effects.Any(Settles)
+		w.out.Skipped = append(w.out.Skipped, call)
+	case effects.Any(Settles):
+		w.out.Nacks = true
+	case effects.Any(Transacts):
+		w.committed = w.committed || !strings.HasSuffix(name, "Rollback")
+		w.checkRollback()
+	case effects == 0:
+		if !w.isStandard(call) {
+			w.out.Assumptions = append(w.out.Assumptions, name+" need not run for a skipped message")
+		}
+		return true
+	}
+	return false
+}
+
+// checkRollback declines unless the return rolls back a transaction without writes.
+func (w *skipWalker) checkRollback() {
+	deferred := slices.ContainsFunc(w.Body().List, func(stmt ast.Stmt) bool {
+		_, ok := stmt.(*ast.DeferStmt)
+		return ok && stmt.Pos() < w.first.Pos() && w.EffectsOf(stmt).Any(Transacts)
+	})
+	// The site itself may precede the return: it is then a claim that wrote no row.
+	before := Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
+	switch {
+	case !deferred:
+		w.declined = Decline("an early return would leave the transaction open", "defer its Rollback")
+	case w.EffectsOf(before).Any(WritesStore):
+		w.declined = Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")
+	}
+}
+
+// isStandard reports whether a call is a conversion or calls a built-in or the
+// standard library.
+func (w *skipWalker) isStandard(call *ast.CallExpr) bool {
+	if tv := w.Info.Types[call.Fun]; tv.IsType() || tv.IsBuiltin() {
+		return true
+	}
+	fn, ok := typeutil.Callee(w.Info, call).(*types.Func)
+	if !ok || fn.Pkg() == nil {
+		return ok
+	}
+	root, _, _ := strings.Cut(fn.Pkg().Path(), "/")
+	own, _, _ := strings.Cut(w.Types.Path(), "/")
+	return root != own && !strings.Contains(root, ".")
+}
+
+// Encloses reports whether inner lies within outer.
+func Encloses(outer, inner ast.Node) bool {
+	return outer.Pos() <= inner.Pos() && inner.End() <= outer.End()
+}
+
+// CalleeName returns a one-line name of the called function for use in messages.
+func (f *File) CalleeName(call *ast.CallExpr) string {
+	if sel, ok := call.Fun.(*ast.SelectorExpr); ok && !Plain(sel) {
+		return sel.Sel.Name
+	}
+	return types.ExprString(call.Fun)
+}
+
+// Discarded returns a statement that makes the call and discards its results.
+func (f *File) Discarded(call *ast.CallExpr) string {
+	n := 1
+	if results, ok := f.Info.TypeOf(call).(*types.Tuple); ok {
+		n = results.Len()
+	}
+	if n == 0 {
+		return f.Source(call)
+	}
+	return strings.Repeat("_, ", n-1) + "_ = " + f.Source(call)
+}
+
+// Unindented returns the source of statements, one after another, without the
+// indentation of their block.
+func (f *File) Unindented(list ...ast.Stmt) string {
+	var lines []string
+	for _, stmt := range list {
+		lines = append(lines, strings.ReplaceAll(f.Source(stmt), "\n"+f.Line(stmt.Pos()), "\n"))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Braced returns a block that holds the non-empty statements.
+func Braced(stmts ...string) string {
+	stmts = slices.DeleteFunc(slices.Clone(stmts), func(s string) bool { return s == "" })
+	return "{\n" + indent(strings.Join(stmts, "\n"), "\t") + "\n}"
+}
