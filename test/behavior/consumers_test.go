@@ -1,0 +1,235 @@
+package behavior
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// A scenario is a sequence of messages and the result of a query afterwards.
+type scenario struct {
+	name, query   string
+	messages      []string
+	before, after string
+	// outage makes the database unreachable until the service has failed more often
+	// than a poison message may.
+	outage bool
+	// pending allows the broker to keep redelivering a poison message, slowly.
+	pending bool
+}
+
+const (
+	documents = "SELECT string_agg(body, ' ' ORDER BY body) FROM documents"
+	accounts  = "SELECT string_agg(format('%s=%s/%s', id, balance, points), ' ' ORDER BY id) FROM accounts WHERE balance + points > 0"
+	status    = "SELECT coalesce(status, to_char(last_paid_at, 'SS')) FROM entities"
+)
+
+func expect(name, query, before, after string, messages ...string) scenario {
+	return scenario{name: name, query: query, messages: messages, before: before, after: after}
+}
+
+func unchanged(name, query, result string, messages ...string) scenario {
+	return expect(name, query, result, result, messages...)
+}
+
+func document(text string) string { return fmt.Sprintf(`{"Text": %q}`, text) }
+
+func credit(event, account string) string {
+	return fmt.Sprintf(`{"EventID": %q, "ID": %q, "Amount": 1, "Lines": ["a", "b"]}`, event, account)
+}
+
+func change(status string, second int) string {
+	return fmt.Sprintf(`{"ID": "a", "Text": %q, "Amount": 7, "At": "2020-01-01T00:00:%02dZ"}`, status, second)
+}
+
+func TestConsumerFixes(t *testing.T) {
+	postgres := servers.Postgres(t, "fsync=off")
+	if postgres == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	s := buildSuite(t, "consumers", "scaffold inbox -db postgres -driver sql -broker nats -dir inbox")
+	ddl := readFile(t, filepath.Join(s.dir, "schema.sql")) + readFile(t, filepath.Join(s.dir, "inbox", "inbox.up.sql"))
+	rabbitMQ, jetStream := rabbitMQBroker(t), jetStreamBroker(t)
+
+	a, b := document("a"), document("b")
+	healthy := unchanged("no fault", documents, "a b", a, a, b)
+	transient := expect("transient", documents, "a b", "a b flaky", document("flaky"), a, b)
+	poison := unchanged("poison", documents, "a", `{"Text": 1}`, document("poison"), a)
+	slowPoison := poison
+	slowPoison.pending = true
+	outage := expect("outage", documents, "b", "a b first", document("first"), a, a, a, b)
+	outage.outage = true
+	acks := []scenario{healthy, transient, poison}
+
+	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
+	distinct := unchanged("no fault", accounts, "a=2/0 b=1/0", a1, a2, b3)
+	deduplicated := unchanged("duplicate", accounts, "a=1/0 b=1/0", a1, a1, b3)
+	poisonCredit := unchanged("poison", accounts, "b=1/0", credit("1", "poison"), b3)
+	duplicates := []scenario{
+		distinct,
+		expect("duplicate", accounts, "a=2/0 b=1/0", "a=1/0 b=1/0", a1, a1, b3),
+		unchanged("no ID", accounts, "a=2/0 b=1/0", credit("", "a"), credit("", "a"), b3),
+		unchanged("transient", accounts, "b=1/0 flaky=1/0", credit("1", "flaky"), b3),
+	}
+	bothConsumers := unchanged("second consumer", accounts, "a=1/1", a1)
+
+	inOrder := unchanged("no fault", status, "new", change("old", 1), change("new", 2))
+	versions := []scenario{
+		inOrder,
+		unchanged("same time", status, "new", change("old", 1), change("new", 1)),
+		expect("late", status, "old", "new", change("new", 2), change("old", 1)),
+	}
+	finals := []scenario{
+		unchanged("NULL state", status, "confirmed", change("confirmed", 1)),
+		unchanged("no fault", status, "cancelled", change("confirmed", 1), change("cancelled", 2)),
+		expect("late", status, "confirmed", "cancelled", change("cancelled", 2), change("confirmed", 1)),
+	}
+
+	// Runs mostly wait, so more of them run at once than -parallel would allow.
+	var wg sync.WaitGroup
+	slots := make(chan struct{}, 12)
+	for _, c := range []struct {
+		service   string
+		broker    broker
+		fix       applicability
+		scenarios []scenario
+	}{
+		{"amqpauto", rabbitMQ, unsafe, append(acks, outage)},
+		{"amqpfailure", rabbitMQ, unsafe, acks},
+		{"amqpfirst", rabbitMQ, unsafe, acks},
+		{"amqpdeadline", rabbitMQ, unsafe, acks},
+		{"kafkaread", kafkaBroker, unsafe, append(acks, outage)},
+		{"kafkaskip", kafkaBroker, unsafe, acks},
+		{"saramanewest", kafkaBroker, unsafe, acks},
+		{"natsfailure", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
+		{"natsfirst", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
+		{"natstwice", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
+		{"pubsubfailure", pubSubBroker, unsafe, []scenario{healthy, transient, slowPoison}},
+		{"jobfailure", riverBroker, unsafe, acks},
+
+		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
+		{"inboxack", rabbitMQ, unsafe, duplicates},
+		{"inboxshared", jetStream, declined, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
+		{"inboxentity", jetStream, declined, []scenario{distinct}},
+		{"inboxlines", jetStream, declined, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1)}},
+		{"inboxpublish", jetStream, declined, []scenario{unchanged("failed publish", accounts, "b=1/0", fmt.Sprintf(`{"EventID": "1", "Text": %q}`, b3))}},
+
+		{"claimack", rabbitMQ, unsafe, duplicates},
+		{"claimfirst", riverBroker, safe, []scenario{distinct, deduplicated, poisonCredit, expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)}},
+		{"claimtwo", jetStream, declined, []scenario{bothConsumers}},
+		{"claimrequeue", jetStream, declined, []scenario{poisonCredit}},
+		{"claimviolation", jetStream, declined, []scenario{deduplicated}},
+
+		{"statetime", jetStream, safe, versions},
+		{"statefinal", jetStream, safe, finals},
+		{"statelatest", jetStream, safe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
+		{"gormversion", jetStream, unsafe, versions},
+		{"gormfinal", jetStream, unsafe, finals},
+		{"statestep", jetStream, declined, []scenario{unchanged("no fault", status, "shipped", change("payment_completed", 1), change("shipped", 2))}},
+		{"stateread", jetStream, declined, []scenario{unchanged("no fault", status, "read", change("delivered", 1), change("read", 2))}},
+		{"statefirmware", jetStream, declined, []scenario{inOrder}},
+		{"gormclock", jetStream, declined, []scenario{inOrder}},
+	} {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			t.Run(c.service, func(t *testing.T) {
+				s.checkFix(t, c.service, c.fix)
+				for _, sc := range c.scenarios {
+					run := consumerRun{postgres, ddl, c.service, c.broker, sc}
+					t.Run(sc.name+"/before", func(t *testing.T) { run.check(t, s.before, sc.before) })
+					t.Run(sc.name+"/after", func(t *testing.T) { run.check(t, s.after, sc.after) })
+				}
+			})
+		})
+	}
+	wg.Wait()
+}
+
+// A consumerRun plays a scenario to a service, in a new schema and queue.
+type consumerRun struct {
+	postgres, ddl, service string
+	broker                 broker
+	scenario
+}
+
+func (r consumerRun) check(t *testing.T, program, want string) {
+	db, dbURL := newSchema(t, r.postgres, r.ddl)
+	name := uniqueName()
+	q := r.broker(t, name, db)
+	var restore func()
+	if r.outage {
+		dbURL, restore = unreachable(t, dbURL)
+	}
+	log := startService(t, program, r.service, "DATABASE_URL="+dbURL, "BROKER="+q.address, "QUEUE="+name, "PUBSUB_EMULATOR_HOST="+q.address)
+	start, messages := time.Now(), r.messages
+	if r.outage {
+		last := len(messages) - 1
+		q.send(messages[:last])
+		eventually(t, "the service keeps failing", true, func() bool { return strings.Count(readFile(t, log), "failed to connect") >= last })
+		restore()
+		messages = messages[last:]
+	}
+	q.send(messages)
+	eventually(t, "result", want, func() string {
+		if q.settled != nil && !r.pending && !q.settled() {
+			return "unsettled deliveries"
+		}
+		return queryValue(t, db, r.query)
+	})
+	if r.name != "poison" {
+		return
+	}
+	// A slow machine only lowers the rate, so this cannot fail spuriously.
+	time.Sleep(500 * time.Millisecond)
+	attempts, err := strconv.Atoi(queryValue(t, db, "SELECT last_value FROM poison"))
+	check(t, err)
+	if elapsed := time.Since(start); attempts > 2+int(elapsed.Seconds()) {
+		t.Errorf("the poison message was tried %d times in %v", attempts, elapsed)
+	}
+}
+
+// unreachable returns a URL at which the database cannot be reached until restore
+// is called.
+func unreachable(t *testing.T, dbURL string) (proxyURL string, restore func()) {
+	u, err := url.Parse(dbURL)
+	check(t, err)
+	dir, err := os.MkdirTemp("", "pg") // t.TempDir is too long for a socket.
+	check(t, err)
+	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
+	return dbURL + "&port=5432&host=" + url.QueryEscape(dir), func() {
+		listener, err := net.Listen("unix", filepath.Join(dir, ".s.PGSQL.5432"))
+		check(t, err)
+		t.Cleanup(func() { _ = listener.Close() })
+		go func() {
+			for {
+				client, err := listener.Accept()
+				if err != nil {
+					return
+				}
+				go forward(client, u.Host)
+			}
+		}()
+	}
+}
+
+func forward(client net.Conn, address string) {
+	defer client.Close()
+	server, err := net.Dial("tcp", address)
+	if err != nil {
+		return
+	}
+	defer server.Close()
+	go func() { _, _ = io.Copy(client, server) }()
+	_, _ = io.Copy(server, client)
+}

@@ -1,0 +1,9 @@
+messages:
+  example.com/services/env.Event: {id: EventID}
+tables:
+  bookings: {columns: {status: {final: [cancelled]}}}
+  rides: {columns: {status: {final: [cancelled]}}}
+  members: {columns: {last_paid_at: {increasing: true}}}
+  parcels: {version: occurred_at}
+  Shipment: {version: updated_at}
+  Trip: {version: occurred_at}

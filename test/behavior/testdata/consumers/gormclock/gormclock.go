@@ -1,0 +1,51 @@
+// Package gormclock stores the time of the event in a field that gorm overwrites.
+package gormclock
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"log"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"gorm.io/driver/postgres"
+	"gorm.io/gorm"
+
+	"example.com/services/env"
+)
+
+type Shipment struct {
+	ID, Status string
+	UpdatedAt  time.Time
+}
+
+func Run(ctx context.Context, db *sql.DB) error {
+	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+		var e env.Event
+		if err := json.Unmarshal(m.Data(), &e); err != nil {
+			_ = m.Term()
+			return
+		}
+		if err := apply(ctx, db, e); err != nil {
+			log.Print(err)
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		_ = m.Ack()
+	})
+	return err
+}
+
+func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+	orm := env.Must(gorm.Open(postgres.New(postgres.Config{Conn: db})))
+	return orm.Transaction(func(tx *gorm.DB) error {
+		var row Shipment
+		if err := tx.Raw("SELECT * FROM shipments WHERE id = ? FOR UPDATE", e.ID).Scan(&row).Error; err != nil {
+			return err
+		}
+		row.Status = e.Text
+		row.UpdatedAt = e.At
+		return tx.Save(&row).Error
+	})
+}

@@ -1,0 +1,48 @@
+// Package inboxentity has an event whose ID is that of the account.
+package inboxentity
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"log"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"example.com/services/env"
+)
+
+type AccountEvent struct {
+	ID     string
+	Amount int
+}
+
+func Run(ctx context.Context, db *sql.DB) error {
+	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+		var e AccountEvent
+		if err := json.Unmarshal(m.Data(), &e); err != nil {
+			_ = m.Term()
+			return
+		}
+		if err := apply(ctx, db, e); err != nil {
+			log.Print(err)
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		_ = m.Ack()
+	})
+	return err
+}
+
+func apply(ctx context.Context, db *sql.DB, e AccountEvent) error {
+	tx, err := db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	if _, err := tx.ExecContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1", e.ID, e.Amount); err != nil {
+		return err
+	}
+	return tx.Commit()
+}

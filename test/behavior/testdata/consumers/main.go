@@ -1,0 +1,87 @@
+// Command services runs the consumer that its argument names.
+package main
+
+import (
+	"context"
+	"database/sql"
+	"log"
+	"os"
+
+	_ "github.com/jackc/pgx/v5/stdlib"
+
+	"example.com/services/amqpauto"
+	"example.com/services/amqpdeadline"
+	"example.com/services/amqpfailure"
+	"example.com/services/amqpfirst"
+	"example.com/services/claimack"
+	"example.com/services/claimfirst"
+	"example.com/services/claimrequeue"
+	"example.com/services/claimtwo"
+	"example.com/services/claimviolation"
+	"example.com/services/env"
+	"example.com/services/gormclock"
+	"example.com/services/gormfinal"
+	"example.com/services/gormversion"
+	"example.com/services/inboxack"
+	"example.com/services/inboxentity"
+	"example.com/services/inboxlines"
+	"example.com/services/inboxpublish"
+	"example.com/services/inboxshared"
+	"example.com/services/inboxtwo"
+	"example.com/services/jobfailure"
+	"example.com/services/kafkaread"
+	"example.com/services/kafkaskip"
+	"example.com/services/natsfailure"
+	"example.com/services/natsfirst"
+	"example.com/services/natstwice"
+	"example.com/services/pubsubfailure"
+	"example.com/services/saramanewest"
+	"example.com/services/statefinal"
+	"example.com/services/statefirmware"
+	"example.com/services/statelatest"
+	"example.com/services/stateread"
+	"example.com/services/statestep"
+	"example.com/services/statetime"
+)
+
+func main() {
+	services := map[string]func(context.Context, *sql.DB) error{
+		"amqpauto":       amqpauto.Run,
+		"amqpdeadline":   amqpdeadline.Run,
+		"amqpfailure":    amqpfailure.Run,
+		"amqpfirst":      amqpfirst.Run,
+		"claimack":       claimack.Run,
+		"claimfirst":     claimfirst.Run,
+		"claimrequeue":   claimrequeue.Run,
+		"claimtwo":       claimtwo.Run,
+		"claimviolation": claimviolation.Run,
+		"gormclock":      gormclock.Run,
+		"gormfinal":      gormfinal.Run,
+		"gormversion":    gormversion.Run,
+		"inboxack":       inboxack.Run,
+		"inboxentity":    inboxentity.Run,
+		"inboxlines":     inboxlines.Run,
+		"inboxpublish":   inboxpublish.Run,
+		"inboxshared":    inboxshared.Run,
+		"inboxtwo":       inboxtwo.Run,
+		"jobfailure":     jobfailure.Run,
+		"kafkaread":      kafkaread.Run,
+		"kafkaskip":      kafkaskip.Run,
+		"natsfailure":    natsfailure.Run,
+		"natsfirst":      natsfirst.Run,
+		"natstwice":      natstwice.Run,
+		"pubsubfailure":  pubsubfailure.Run,
+		"saramanewest":   saramanewest.Run,
+		"statefinal":     statefinal.Run,
+		"statefirmware":  statefirmware.Run,
+		"statelatest":    statelatest.Run,
+		"stateread":      stateread.Run,
+		"statestep":      statestep.Run,
+		"statetime":      statetime.Run,
+	}
+	db := env.Must(sql.Open("pgx", os.Getenv("DATABASE_URL")))
+	if err := services[os.Args[1]](context.Background(), db); err != nil {
+		log.Fatal(err)
+	}
+	select {}
+}

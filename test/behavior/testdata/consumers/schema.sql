@@ -1,0 +1,33 @@
+-- Writing the value 'poison' always fails, and writing 'flaky' fails once.
+CREATE SEQUENCE poison;
+CREATE SEQUENCE flaky;
+CREATE FUNCTION accepts(value text) RETURNS boolean LANGUAGE sql AS $$
+    SELECT CASE value WHEN 'poison' THEN nextval('poison') < 0 WHEN 'flaky' THEN nextval('flaky') > 1 ELSE true END
+$$;
+
+CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
+CREATE TABLE processed_events (event_id text PRIMARY KEY);
+
+CREATE TABLE accounts (id text PRIMARY KEY, balance int DEFAULT 0, points int DEFAULT 0);
+INSERT INTO accounts (id) VALUES ('a'), ('b'), ('flaky'), ('poison');
+ALTER TABLE accounts ADD CHECK (accepts(id)) NOT VALID;
+
+-- The services see this table under their own names, which have separate settings.
+CREATE TABLE entities (
+    id               text PRIMARY KEY,
+    status           text,
+    firmware_version int DEFAULT 7,
+    occurred_at      timestamptz,
+    last_paid_at     timestamptz,
+    updated_at       timestamptz
+);
+INSERT INTO entities (id) VALUES ('a');
+CREATE VIEW bookings AS SELECT * FROM entities;
+CREATE VIEW chats AS SELECT * FROM entities;
+CREATE VIEW devices AS SELECT * FROM entities;
+CREATE VIEW members AS SELECT * FROM entities;
+CREATE VIEW orders AS SELECT * FROM entities;
+CREATE VIEW parcels AS SELECT * FROM entities;
+CREATE VIEW rides AS SELECT * FROM entities;
+CREATE VIEW shipments AS SELECT * FROM entities;
+CREATE VIEW trips AS SELECT * FROM entities;

@@ -1,0 +1,40 @@
+// Package statefinal has a declared final state.
+package statefinal
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"log"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"example.com/services/env"
+)
+
+func Run(ctx context.Context, db *sql.DB) error {
+	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+		var e env.Event
+		if err := json.Unmarshal(m.Data(), &e); err != nil {
+			_ = m.Term()
+			return
+		}
+		if err := apply(ctx, db, e); err != nil {
+			log.Print(err)
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		_ = m.Ack()
+	})
+	return err
+}
+
+func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+	if e.Text == "cancelled" {
+		_, err := db.ExecContext(ctx, "UPDATE bookings SET status = 'cancelled' WHERE id = $1", e.ID)
+		return err
+	}
+	_, err := db.ExecContext(ctx, "UPDATE bookings SET status = 'confirmed' WHERE id = $1", e.ID)
+	return err
+}
