@@ -116,11 +116,23 @@ const (
 	RootSteps
 	DeferredCalls
 	OpenTransactions
+	Recursion
+	EvalDepth
+	PathValueDepth
+	GetterBlocks
+	WorkerDepth
+	WitnessFrames
+	Witnesses
+	TracedSteps
+	TracedCalleeSteps
 
 	// Call chains.
 	CallChains
 	CallChainDepth
 	CallChainQueue
+	CallChainContext
+	ClosureAliasDepth
+	ClosureArgDepth
 
 	// Guards.
 	StoreAccesses
@@ -223,18 +235,30 @@ var table = [count]struct {
 	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
 
-	CallDepth:        {"call-depth", 24, SkipsCode, "nested calls on a path"},
-	PathStates:       {"path-states", 48, SkipsCode, "distinct path states at a basic block"},
-	FunctionSteps:    {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
-	FunctionContexts: {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
-	FunctionBlocks:   {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
-	RootSteps:        {"root-steps", 60000, SkipsCode, "basic blocks visited from one function, including its callees"},
-	DeferredCalls:    {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
-	OpenTransactions: {"open-transactions", 4, SkipsCode, "open transactions on a path"},
+	CallDepth:         {"call-depth", 24, SkipsCode, "nested calls on a path"},
+	PathStates:        {"path-states", 48, SkipsCode, "distinct path states at a basic block"},
+	FunctionSteps:     {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
+	FunctionContexts:  {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
+	FunctionBlocks:    {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
+	RootSteps:         {"root-steps", 60000, SkipsCode, "basic blocks visited from one function, including its callees"},
+	DeferredCalls:     {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
+	OpenTransactions:  {"open-transactions", 4, SkipsCode, "open transactions on a path"},
+	Recursion:         {"recursion", 2, NarrowsSearch, "nested walks of a recursive function"},
+	EvalDepth:         {"eval-depth", 7, NarrowsSearch, "nested expressions around a handle, function or SQL text"},
+	PathValueDepth:    {"path-value-depth", 3, NarrowsSearch, "nested structs and closures tracked on a path"},
+	GetterBlocks:      {"getter-blocks", 16, NarrowsSearch, "basic blocks of a function walked only for its results"},
+	WorkerDepth:       {"worker-depth", 2, NarrowsSearch, "calls between a go statement and its worker loop"},
+	WitnessFrames:     {"witness-frames", 12, NarrowsSearch, "calls kept on the path to an effect"},
+	Witnesses:         {"witnesses", 64, SkipsCode, "effects remembered on a path"},
+	TracedSteps:       {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
+	TracedCalleeSteps: {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
 
-	CallChains:     {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
-	CallChainDepth: {"call-chain-depth", 18, SkipsCode, "calls between a handler and a write"},
-	CallChainQueue: {"call-chain-queue", 3200, SkipsCode, "partial call chains to a write"},
+	CallChains:        {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
+	CallChainDepth:    {"call-chain-depth", 18, SkipsCode, "calls between a handler and a write"},
+	CallChainQueue:    {"call-chain-queue", 3200, SkipsCode, "partial call chains to a write"},
+	CallChainContext:  {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
+	ClosureAliasDepth: {"closure-alias-depth", 3, NarrowsSearch, "variables between a closure and the call that uses it"},
+	ClosureArgDepth:   {"closure-arg-depth", 4, NarrowsSearch, "nested values searched for the closure in which to report"},
 
 	StoreAccesses:       {"store-accesses", 60, NarrowsSearch, "store accesses below a call"},
 	ClaimDepth:          {"claim-depth", 5, NarrowsSearch, "calls between a call chain and a claim of the delivery"},

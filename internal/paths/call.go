@@ -1,34 +1,33 @@
 package paths
 
 import (
-	"strings"
-
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // node runs one node on a state.
-func (w *Walker) node(fr *activation, s *State, n *ir.Node) []*State {
+func (w *Walker) node(act *activation, s *State, n *ir.Node) []*State {
 	switch n.Kind {
 	case ir.NodeCall, ir.NodeMap:
-		return w.callWithEvents(fr, s, n)
+		return w.callWithEvents(act, s, n)
 	case ir.NodeGo:
-		w.goCall(fr, s, n)
+		w.goCall(act, s, n)
 	case ir.NodeDefer:
-		if i := deferIndex(fr.f, n); !w.Limits.Exceeds(limit.DeferredCalls, i+1, fr.f.Symbol) {
+		if i := deferIndex(act.f, n); !w.Limits.Exceeds(limit.DeferredCalls, i+1, act.f.Symbol) {
 			s.defers |= 1 << i
 		}
 	case ir.NodeRunDefers:
-		return w.runDefers(fr, s, n)
+		return w.runDefers(act, s, n)
 	case ir.NodeStore:
 		s.setOutcome(n.Key, s.source(n.Err))
 	case ir.NodeBuffer:
-		w.emitSend(fr, s, n)
+		w.emitSend(act, s, n)
 	case ir.NodeReceive:
-		w.emitReceive(fr, s, n)
+		w.emitReceive(act, s, n)
 	case ir.NodeSend:
-		return w.send(fr, s, n)
+		return w.send(act, s, n)
 	}
 	return []*State{s}
 }
@@ -44,17 +43,17 @@ func deferIndex(f *ir.Func, n *ir.Node) int {
 }
 
 // runDefers runs the calls deferred on this path in reverse order.
-func (w *Walker) runDefers(fr *activation, s *State, run *ir.Node) []*State {
-	if ret := returnAfter(fr.f, run); w.opts.ClassifyErrors && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
-		s.failed, s.expected = true, false // it is left with the error of a call
+func (w *Walker) runDefers(act *activation, s *State, run *ir.Node) []*State {
+	if ret := returnAfter(act.f, run); w.opts.ClassifyErrors && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
+		s.failed, s.expected = true, false // the function is returning an error
 	}
 	states := []*State{s}
-	for id := len(fr.f.Nodes) - 1; id >= 0; id-- {
-		n := fr.f.Nodes[id]
+	for id := len(act.f.Nodes) - 1; id >= 0; id-- {
+		n := act.f.Nodes[id]
 		if n == nil || n.Kind != ir.NodeDefer {
 			continue
 		}
-		i := deferIndex(fr.f, n)
+		i := deferIndex(act.f, n)
 		if i >= limit.DeferredCalls.Max() {
 			continue
 		}
@@ -65,7 +64,7 @@ func (w *Walker) runDefers(fr *activation, s *State, run *ir.Node) []*State {
 				continue
 			}
 			s.defers &^= 1 << i
-			next = append(next, w.call(fr, s, n)...)
+			next = append(next, w.call(act, s, n)...)
 		}
 		states = w.mergeStates(next)
 	}
@@ -87,17 +86,17 @@ func returnAfter(f *ir.Func, run *ir.Node) *ir.Node {
 
 // send interprets a channel send. It counts as a publish if the channel's readers
 // publish, unless the value is a function that they run.
-func (w *Walker) send(fr *activation, s *State, n *ir.Node) []*State {
-	w.emitSend(fr, s, n)
-	if done := w.delegate(fr, s, n); done != nil {
+func (w *Walker) send(act *activation, s *State, n *ir.Node) []*State {
+	w.emitSend(act, s, n)
+	if done := w.delegate(act, s, n); done != nil {
 		return done
 	}
 	for _, c := range n.Args {
-		if !w.Prog.Summary.ChannelPublishes(fr.f, c) {
+		if !w.Prog.Summary.ChannelPublishes(act.f, c) {
 			continue
 		}
 		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
-		w.emit(fr, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Certain: true})
+		w.emit(act, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Certain: true})
 		break
 	}
 	return []*State{s}
@@ -105,55 +104,55 @@ func (w *Walker) send(fr *activation, s *State, n *ir.Node) []*State {
 
 // call interprets a call using its catalog effects, or else the summaries of its
 // callees.
-func (w *Walker) call(fr *activation, s *State, n *ir.Node) []*State {
+func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 	switch {
 	case n.KeyAccess != nil && w.opts.KeyAccesses:
-		return w.keyAccess(fr, s, n)
+		return w.keyAccess(act, s, n)
 	case len(n.Effects) > 0:
-		return w.effects(fr, s, n, n.Effects)
+		return w.effects(act, s, n, n.Effects)
 	case n.Entry != nil:
 		return []*State{s}
 	}
-	targets := w.targets(fr, s, n)
+	targets := w.targets(act, s, n)
 	if len(targets) == 0 {
-		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, fr.f, n) {
-			return w.callback(fr, s, n)
+		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, act.f, n) {
+			return w.callback(act, s, n)
 		}
-		if w.opts.Handoffs && strings.HasSuffix(n.Text, ".Wait") {
-			w.emit(fr, s, n, Event{Kind: Waited})
+		if w.opts.Handoffs && heuristic.WaitCall.Matches(n.Text) {
+			w.emit(act, s, n, Event{Kind: Waited})
 		}
-		return w.unknownCall(fr, s, n)
+		return w.unknownCall(act, s, n)
 	}
 	var out []*State
 	for _, t := range targets {
-		out = append(out, w.enter(fr, s, n, t)...)
+		out = append(out, w.enter(act, s, n, t)...)
 	}
 	return w.mergeStates(out)
 }
 
 // enter evaluates the arguments of n, walks t and returns the caller's state for
 // each exit.
-func (w *Walker) enter(fr *activation, s *State, n *ir.Node, t target) []*State {
+func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State {
 	if t.effect != nil {
-		return w.effect(fr, s.clone(), n, t.effect)
+		return w.effect(act, s.clone(), n, t.effect)
 	}
 	args := make([]value, len(n.Args))
 	for i, a := range n.Args {
-		args[i] = w.eval(fr, s, a, evalDepth)
+		args[i] = w.eval(act, s, a)
 	}
 	if n.Iface != "" && len(args) > 0 && args[0].kind != record && args[0].kind != outboxPub && args[0].kind != txHandle {
 		args[0] = value{} // the receiver behind an interface is not known
 	}
-	return w.invoke(fr, s, n, t, args)
+	return w.invoke(act, s, n, t, args)
 }
 
 // invoke walks a callee with given arguments.
-func (w *Walker) invoke(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
+func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	if !w.relevant(t.f) {
-		if isGetter(t.f) {
-			return w.walkGetter(fr, s, n, t, args)
+		if w.isGetter(t.f) {
+			return w.walkGetter(act, s, n, t, args)
 		}
-		return w.evalReturns(fr, s, n, t, args)
+		return w.evalReturns(act, s, n, t, args)
 	}
 	ids := map[int]int{}
 	entry := &State{Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
@@ -164,15 +163,15 @@ func (w *Walker) invoke(fr *activation, s *State, n *ir.Node, t target, args []v
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrowTree(fr.tree, t.f.Package))
-	w.resolvePending(fr, s, n, t, r)
-	w.liftObservations(fr, s, n, t.f, r)
-	w.trace.lift(fr, s, n, r)
+	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), act.depth+1, false, act.async, narrowTree(act.tree, t.f.Package))
+	w.resolvePending(act, s, n, t, r)
+	w.liftObservations(act, s, n, t.f, r)
+	w.trace.lift(act, s, n, r)
 	var out []*State
 	for i := range r.exits {
-		out = append(out, w.applyExit(fr, s, n, t, r, &r.exits[i]))
+		out = append(out, w.applyExit(act, s, n, t, r, &r.exits[i]))
 	}
-	if len(out) == 0 { // the callee never returns, or a cap was met
+	if len(out) == 0 { // the callee never returns, or a limit was reached
 		return nil
 	}
 	return out
@@ -220,16 +219,16 @@ func (w *Walker) params(f *ir.Func, args []value, ids map[int]int) []value {
 // such as retry.Do and sync.Once.Do are assumed to call their function argument and
 // return its error. Other callbacks, such as HTTP routes, run later and are walked
 // as roots.
-func (w *Walker) unknownCall(fr *activation, s *State, n *ir.Node) []*State {
-	if w.opts.Handoffs && !fr.async && n.Kind == ir.NodeCall && startsGoroutine(n) && !w.passesWorker(fr, s, n) {
-		w.goCall(fr, s, n) // errgroup's Go
+func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
+	if w.opts.Handoffs && !act.async && n.Kind == ir.NodeCall && heuristic.GoroutineCall.Matches(n.Text) && !w.passesWorker(act, s, n) {
+		w.goCall(act, s, n) // such as errgroup.Group.Go
 		return []*State{s}
 	}
-	if !runsCallbackNow(n) && !(fr.async && startsGoroutine(n)) {
+	if !heuristic.CallbackRunner.Matches(n.Text) && !(act.async && heuristic.GoroutineCall.Matches(n.Text)) {
 		return []*State{s}
 	}
 	for _, a := range n.Args {
-		ts := w.funcTargets(w.eval(fr, s, a, evalDepth))
+		ts := w.funcTargets(w.eval(act, s, a))
 		if len(ts) == 0 {
 			continue
 		}
@@ -241,12 +240,12 @@ func (w *Walker) unknownCall(fr *activation, s *State, n *ir.Node) []*State {
 			if a.Kind == ir.ValueClosure {
 				t.cells = a.Of
 			}
-			if w.isWorker(t.f, 2) {
-				w.spawnWorker(fr, s, n, t)
+			if w.isWorker(t.f, limit.WorkerDepth.Max()) {
+				w.spawnWorker(act, s, n, t)
 				continue
 			}
-			for _, x := range w.invoke(fr, s, n, t, make([]value, len(t.f.Params))) {
-				// errgroup's Go: another call returns the error
+			for _, x := range w.invoke(act, s, n, t, make([]value, len(t.f.Params))) {
+				// Drop failures that n cannot return; errgroup reports them from Wait.
 				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(ir.Key{Kind: 'c', Index: n.ID}) != ir.Yes {
 					out = append(out, x)
 				}
@@ -257,25 +256,4 @@ func (w *Walker) unknownCall(fr *activation, s *State, n *ir.Node) []*State {
 		}
 	}
 	return []*State{s}
-}
-
-// startsGoroutine reports whether the callee's name suggests that it runs its
-// argument in a goroutine.
-func startsGoroutine(n *ir.Node) bool {
-	return strings.HasSuffix(n.Text, ".Go") || strings.HasSuffix(n.Text, ".TryGo") || n.Text == "time.AfterFunc"
-}
-
-// runsCallbackNow reports whether the callee's name suggests that it runs its
-// function arguments immediately instead of storing them.
-func runsCallbackNow(n *ir.Node) bool {
-	name := n.Text
-	if i := strings.LastIndexByte(name, '.'); i >= 0 {
-		name = name[i+1:]
-	}
-	for _, p := range []string{"Do", "Go", "Retry", "Run", "Submit", "Each", "ForEach", "Map", "Once", "Exec", "With", "Wrap", "In", "Try", "Execute", "Call", "Invoke", "Trace", "Measure", "Walk", "Range", "Poll", "Wait"} {
-		if strings.HasPrefix(name, p) {
-			return true
-		}
-	}
-	return false
 }

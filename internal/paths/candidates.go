@@ -86,16 +86,16 @@ func (cs *candidateSet) sorted() []Candidate {
 // same library call, since fixing the inner one fixes both. It also drops a publish
 // followed by a write if all has a candidate in which a caller wrote the same
 // entity before that publish.
-func Innermost(stories, all []Candidate) []Candidate {
-	stories = slices.DeleteFunc(slices.Clone(stories), func(s Candidate) bool {
+func Innermost(candidates, all []Candidate) []Candidate {
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(s Candidate) bool {
 		return s.AtFirst && slices.ContainsFunc(all, s.recordsOutcomeOf)
 	})
-	told := sitesByLeaf{}
-	for i := range stories {
-		told.add(&stories[i])
+	reported := sitesByLeaf{}
+	for i := range candidates {
+		reported.add(&candidates[i])
 	}
-	return slices.DeleteFunc(stories, func(s Candidate) bool {
-		return slices.ContainsFunc(s.Site().Path[s.Depth()+1:], func(l Frame) bool { return told[s.leaf()][l.Node] })
+	return slices.DeleteFunc(candidates, func(s Candidate) bool {
+		return slices.ContainsFunc(s.Site().Path[s.Depth()+1:], func(l Frame) bool { return reported[s.leaf()][l.Node] })
 	})
 }
 
@@ -125,21 +125,21 @@ func (s *Candidate) leaf() *ir.Node { return s.Site().Leaf() }
 type sitesByLeaf map[*ir.Node]map[*ir.Node]bool
 
 func (c sitesByLeaf) add(s *Candidate) {
-	deep := s.leaf()
-	if c[deep] == nil {
-		c[deep] = map[*ir.Node]bool{}
+	leaf := s.leaf()
+	if c[leaf] == nil {
+		c[leaf] = map[*ir.Node]bool{}
 	}
-	c[deep][s.ReportedFrame().Node] = true
+	c[leaf][s.ReportedFrame().Node] = true
 }
 
 // report records a candidate, keeping the preferred one for each category and site.
-func (w *Walker) report(fr *activation, category string, first, second Witness, atFirst bool, bits Bits) {
-	s := Candidate{Func: fr.f, Category: category, First: first, Second: second, AtFirst: atFirst, Bits: bits}
+func (w *Walker) report(act *activation, category string, first, second Witness, atFirst bool, bits Bits) {
+	s := Candidate{Func: act.f, Category: category, First: first, Second: second, AtFirst: atFirst, Bits: bits}
 	if s.Site().Node() == nil || s.Other().Node() == nil {
 		return
 	}
 	if !atFirst {
-		fr.markReported(s.Site())
+		act.markReported(s.Site())
 	}
 	w.candidates.add(s)
 }
@@ -167,9 +167,9 @@ func (w *Walker) MayFailWith(symbol string, all Bits) bool {
 
 // MayReturnWith reports whether the root function symbol may return with any of the
 // given bits set.
-func (w *Walker) MayReturnWith(symbol string, any Bits) bool {
+func (w *Walker) MayReturnWith(symbol string, bits Bits) bool {
 	for _, e := range w.roots[symbol] {
-		if e.state.Local&any != 0 {
+		if e.state.Local&bits != 0 {
 			return true
 		}
 	}

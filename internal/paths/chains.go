@@ -79,16 +79,16 @@ func (w *Chain) TextLevel(e *ir.Effect) int {
 
 // NonHandlerChains returns chains to the same effect that start in non-handler code
 // and join the given chain at or above level.
-func (w *Chains) NonHandlerChains(way *Chain, level int) []Chain {
+func (w *Chains) NonHandlerChains(chain *Chain, level int) []Chain {
 	var out []Chain
 	for i := level; i > 0; i-- {
-		f := way.Path[i].Func
-		if f.Parent == way.Path[i-1].Func.Symbol {
+		f := chain.Path[i].Func
+		if f.Parent == chain.Path[i-1].Func.Symbol {
 			continue
 		}
 		for _, c := range w.From.NonHandlerCallers(f) {
-			if !OnPath(way.Path[i:], c.Func) {
-				out = append(out, Chain{way.Handler, append([]Frame{Frame(c)}, way.Path[i:]...), w.From})
+			if !OnPath(chain.Path[i:], c.Func) {
+				out = append(out, Chain{chain.Handler, append([]Frame{Frame(c)}, chain.Path[i:]...), w.From})
 			}
 		}
 	}
@@ -194,8 +194,8 @@ func NewChains(p *model.Program) *Chains {
 
 // IsCertain reports whether every call of the chain has exactly one possible
 // callee.
-func (w *Chains) IsCertain(way *Chain) bool {
-	return !slices.ContainsFunc(way.Path[:len(way.Path)-1], func(l Frame) bool {
+func (w *Chains) IsCertain(chain *Chain) bool {
+	return !slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(l Frame) bool {
 		return l.Node.Kind > ir.NodeDefer || l.Node.Static == "" && len(w.Prog.Calls.Resolve(l.Node).Symbols) != 1
 	})
 }
@@ -273,15 +273,11 @@ func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 	return out, 0
 }
 
-// nearLevels are the calls next to the effect by which ways to it differ: of those
-// that share them, one from each function is enough.
-const nearLevels = 4
-
 // chainKey identifies a chain by its first function and the calls nearest the
 // effect. One chain is kept for each key.
 func chainKey(path []Frame) string {
 	key := path[0].Func.Symbol
-	for _, l := range path[max(len(path)-nearLevels, 0):] {
+	for _, l := range path[max(len(path)-limit.CallChainContext.Max(), 0):] {
 		key += "|" + l.Func.Symbol + "#" + strconv.Itoa(l.Node.ID)
 	}
 	return key
@@ -341,7 +337,7 @@ func (w *Chains) isCallbackRunner(f *ir.Func, helpers map[string]bool) bool {
 // UsesClosure reports whether n calls the function with the given symbol or passes
 // it as an argument.
 func UsesClosure(n *ir.Node, symbol string) bool {
-	is := func(v *ir.Value) bool { return refersToFunc(v, symbol, 3) }
+	is := func(v *ir.Value) bool { return refersToFunc(v, symbol, limit.ClosureAliasDepth.Max()) }
 	return is(n.Dynamic) || n.Static == symbol || slices.ContainsFunc(n.Args, is) ||
 		slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return is(e.Func) })
 }
@@ -399,10 +395,10 @@ func IsWrite(e *ir.Effect) bool {
 // handler's own code.
 func (w *Chain) Site(level int) Frame {
 	at := level - 1
-	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wrapsStore(at, level)) { // a wrapper that the compiler makes
+	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wrapsStore(at, level)) { // skip synthetic and store wrappers
 		at--
 	}
-	for at > 0 && sameOwner(w.Path[at].Func, w.Path[level].Func) && w.Path[level].Func.IsStoreMethod() { // a store's own helper
+	for at > 0 && sameOwner(w.Path[at].Func, w.Path[level].Func) && w.Path[level].Func.IsStoreMethod() { // skip the store's own helpers
 		at--
 	}
 	if at < 0 || sameOwner(w.Path[at].Func, w.Path[level].Func) {

@@ -10,12 +10,12 @@ import (
 )
 
 // effects interprets es in order.
-func (w *Walker) effects(fr *activation, s *State, n *ir.Node, es []ir.Effect) []*State {
+func (w *Walker) effects(act *activation, s *State, n *ir.Node, es []ir.Effect) []*State {
 	states := []*State{s}
 	for i := range es {
 		var next []*State
 		for _, s := range states {
-			next = append(next, w.effect(fr, s, n, &es[i])...)
+			next = append(next, w.effect(act, s, n, &es[i])...)
 		}
 		states = next
 	}
@@ -24,46 +24,46 @@ func (w *Walker) effects(fr *activation, s *State, n *ir.Node, es []ir.Effect) [
 
 // effect interprets one catalog effect. It returns the success state and, if the
 // code tests the error, the failure state.
-func (w *Walker) effect(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+func (w *Walker) effect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	if e.SQLParam != nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown {
-		return w.parameterSQL(fr, s, n, e)
+		return w.parameterSQL(act, s, n, e)
 	}
 	switch e.Kind {
 	case catalog.Begin:
-		return w.begin(fr, s, n, e)
+		return w.begin(act, s, n, e)
 	case catalog.Commit:
-		return w.commit(fr, s, n, e)
+		return w.commit(act, s, n, e)
 	case catalog.Rollback:
-		if i := w.endedTx(fr, s, e); i >= 0 {
-			w.emit(fr, s, n, Event{Kind: RolledBack, Effect: e, Tx: i})
+		if i := w.endedTx(act, s, e); i >= 0 {
+			w.emit(act, s, n, Event{Kind: RolledBack, Effect: e, Tx: i})
 			s.close(i)
 		}
-		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.opts.ClassifyErrors && fr.live.Has(key) {
-			s.setOutcome(key, ir.No) // who returns it in the place of the error returns nil
+		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.opts.ClassifyErrors && act.live.Has(key) {
+			s.setOutcome(key, ir.No) // "return tx.Rollback()" hides the original error
 		}
 		return []*State{s}
 	case catalog.RunInTx:
-		return w.runInTx(fr, s, n, e)
+		return w.runInTx(act, s, n, e)
 	case catalog.AfterCommit:
-		w.afterCommit(fr, s, n, e)
+		w.afterCommit(act, s, n, e)
 		return []*State{s}
 	case catalog.Bind, catalog.PublishChannel:
-		w.bind(fr, s, n, e, func(h value) value { return h })
+		w.bind(act, s, n, e, func(h value) value { return h })
 		if e.Func != nil {
-			return w.callWithHandle(fr, s, n, e)
+			return w.callWithHandle(act, s, n, e)
 		}
 		return []*State{s}
 	case catalog.OutboxPublisher:
-		w.bind(fr, s, n, e, func(h value) value { return newValue(outboxPub, "", nil, []value{h.handle()}) })
-		return w.splitOnError(fr, s, n)
+		w.bind(act, s, n, e, func(h value) value { return newValue(outboxPub, "", nil, []value{h.handle()}) })
+		return w.splitOnError(act, s, n)
 	}
-	return w.dataEffect(fr, s, n, e)
+	return w.dataEffect(act, s, n, e)
 }
 
 // parameterSQL interprets a statement whose text is a parameter. If the text is
 // unknown, an Exec writes an unknown table and a Query has no effect.
-func (w *Walker) parameterSQL(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
-	text := w.eval(fr, s, e.SQLParam, evalDepth)
+func (w *Walker) parameterSQL(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+	text := w.eval(act, s, e.SQLParam)
 	switch {
 	case text.kind == sqlText:
 		k := statementKey{e, text.name}
@@ -76,12 +76,12 @@ func (w *Walker) parameterSQL(fr *activation, s *State, n *ir.Node, e *ir.Effect
 			w.cache.statements[k] = es
 		}
 		if len(es) > 0 {
-			return w.effects(fr, s, n, es)
+			return w.effects(act, s, n, es)
 		}
 	case e.Kind != catalog.Read:
-		return w.dataEffect(fr, s, n, e)
+		return w.dataEffect(act, s, n, e)
 	}
-	return w.splitOnError(fr, s, n)
+	return w.splitOnError(act, s, n)
 }
 
 // statementKey identifies a SQL call together with the text passed to it.
@@ -92,8 +92,8 @@ type statementKey struct {
 
 // splitOnError returns s marked as the success of n, followed by a copy marked as
 // its failure if the code tests the error.
-func (w *Walker) splitOnError(fr *activation, s *State, n *ir.Node) []*State {
-	if !fr.live.Has(ir.Key{Kind: 'c', Index: n.ID}) {
+func (w *Walker) splitOnError(act *activation, s *State, n *ir.Node) []*State {
+	if !act.live.Has(ir.Key{Kind: 'c', Index: n.ID}) {
 		return []*State{s}
 	}
 	failed := s.clone()
@@ -103,24 +103,24 @@ func (w *Walker) splitOnError(fr *activation, s *State, n *ir.Node) []*State {
 }
 
 // dataEffect interprets an effect that does not begin, end or bind a transaction.
-func (w *Walker) dataEffect(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+func (w *Walker) dataEffect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	if e.Kind == catalog.Publish && len(n.Args) > 0 {
-		if v, ok := w.eval(fr, s, n.Args[0], evalDepth).outbox(); ok {
-			return w.applyOutcomes(fr, s, n, outboxOf(e), w.locate(s, v.elems[0]), v.elems[0].kind == pool)
+		if v, ok := w.eval(act, s, n.Args[0]).outbox(); ok {
+			return w.applyOutcomes(act, s, n, outboxOf(e), w.locate(s, v.elems[0]), v.elems[0].kind == pool)
 		}
 	}
-	tx, sure := InPool, e.Autocommit
+	tx, certain := InPool, e.Autocommit
 	switch e.Kind {
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
-		tx = w.txOf(fr, s, e)
-		h := w.eval(fr, s, e.Handle, evalDepth).handle()
-		sure = sure || h.kind == pool && h.name != assumedPool
-	case catalog.Ack: // a queue in the database may be told in a transaction
-		if h := w.eval(fr, s, e.Handle, evalDepth).handle(); h.kind == txHandle || e.Class == catalog.Tx {
-			tx = w.txOf(fr, s, e)
+		tx = w.txOf(act, s, e)
+		h := w.eval(act, s, e.Handle).handle()
+		certain = certain || h.kind == pool && h.name != assumedPool
+	case catalog.Ack: // a database queue may be acknowledged in a transaction
+		if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle || e.Class == catalog.Tx {
+			tx = w.txOf(act, s, e)
 		}
 	}
-	return w.applyOutcomes(fr, s, n, e, tx, sure)
+	return w.applyOutcomes(act, s, n, e, tx, certain)
 }
 
 func outboxOf(e *ir.Effect) *ir.Effect {
@@ -148,25 +148,25 @@ func (w *Walker) locate(s *State, a value) int {
 
 // applyOutcomes notifies the rule of both the failure and the success of e and
 // returns the resulting states.
-func (w *Walker) applyOutcomes(fr *activation, s *State, n *ir.Node, e *ir.Effect, tx int, sure bool) []*State {
-	states := w.splitOnError(fr, s, n)
+func (w *Walker) applyOutcomes(act *activation, s *State, n *ir.Node, e *ir.Effect, tx int, certain bool) []*State {
+	states := w.splitOnError(act, s, n)
 	if len(states) > 1 {
-		w.emit(fr, states[1], n, Event{Kind: Failed, Effect: e, Tx: tx})
+		w.emit(act, states[1], n, Event{Kind: Failed, Effect: e, Tx: tx})
 	}
-	w.emit(fr, states[0], n, Event{Kind: Applied, Effect: e, Tx: tx, Certain: sure})
+	w.emit(act, states[0], n, Event{Kind: Applied, Effect: e, Tx: tx, Certain: certain})
 	return states
 }
 
 // begin opens a transaction; on a transaction it makes a savepoint, whose commit
 // makes nothing durable.
-func (w *Walker) begin(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
-	states := w.splitOnError(fr, s, n)
+func (w *Walker) begin(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+	states := w.splitOnError(act, s, n)
 	ok := states[0]
 	parent := 0
-	if h := w.eval(fr, s, e.Handle, evalDepth).handle(); h.kind == txHandle && ok.txIndex(h.tx) >= 0 {
+	if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle && ok.txIndex(h.tx) >= 0 {
 		parent = h.tx + 1
 	}
-	i := w.openTx(fr, ok, false)
+	i := w.openTx(act, ok, false)
 	ok.Txs[i].nested, ok.Txs[i].implicit = parent, e.Result < 0
 	if e.Result >= 0 {
 		vals := make([]value, e.Result+1)
@@ -181,24 +181,24 @@ func (w *Walker) begin(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*St
 // endedTx returns the index of the transaction that the commit or rollback e ends.
 // On a pool, that is the latest transaction if it has no handle of its own, as with
 // a BEGIN statement.
-func (w *Walker) endedTx(fr *activation, s *State, e *ir.Effect) int {
-	i := w.txOf(fr, s, e)
+func (w *Walker) endedTx(act *activation, s *State, e *ir.Effect) int {
+	i := w.txOf(act, s, e)
 	if i == InPool && len(s.Txs) > 0 && s.Txs[len(s.Txs)-1].implicit {
 		return len(s.Txs) - 1
 	}
 	return i
 }
 
-func (w *Walker) commit(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
-	i := w.endedTx(fr, s, e)
+func (w *Walker) commit(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+	i := w.endedTx(act, s, e)
 	if i < 0 {
-		return w.splitOnError(fr, s, n)
+		return w.splitOnError(act, s, n)
 	}
-	states := w.splitOnError(fr, s, n)
+	states := w.splitOnError(act, s, n)
 	if len(states) > 1 {
-		w.emit(fr, states[1], n, Event{Kind: Failed, Effect: e, Tx: i})
+		w.emit(act, states[1], n, Event{Kind: Failed, Effect: e, Tx: i})
 	}
-	w.commitAt(fr, states[0], n, e, i)
+	w.commitAt(act, states[0], n, e, i)
 	for _, s := range states {
 		s.close(i)
 	}
@@ -207,12 +207,12 @@ func (w *Walker) commit(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 
 // commitAt commits transaction i. Committing a savepoint only moves its bits to the
 // enclosing transaction.
-func (w *Walker) commitAt(fr *activation, s *State, n *ir.Node, e *ir.Effect, i int) {
+func (w *Walker) commitAt(act *activation, s *State, n *ir.Node, e *ir.Effect, i int) {
 	t := s.Txs[i]
 	if j := s.txIndex(t.nested - 1); t.nested > 0 && j >= 0 {
 		s.Txs[j].Local |= t.Local
 		for _, x := range slices.Clone(s.witness) {
-			k := x.scoped
+			k := x.scopedBit
 			if k.tx == t.id {
 				k.tx = s.Txs[j].id
 				s.witness.put(k, x.Witness, 0)
@@ -220,16 +220,16 @@ func (w *Walker) commitAt(fr *activation, s *State, n *ir.Node, e *ir.Effect, i 
 		}
 		return
 	}
-	w.emit(fr, s, n, Event{Kind: Committed, Effect: e, Tx: i})
+	w.emit(act, s, n, Event{Kind: Committed, Effect: e, Tx: i})
 }
 
 // callWithHandle calls the function argument of e with the handle of e.
-func (w *Walker) callWithHandle(fr *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
-	ts := w.funcTargets(w.eval(fr, s, e.Func, evalDepth))
+func (w *Walker) callWithHandle(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
+	ts := w.funcTargets(w.eval(act, s, e.Func))
 	if len(ts) == 0 {
-		ts = w.symbolTargets(w.Prog.Calls.DirectFuncs(e.Func, fr.f.Symbol))
+		ts = w.symbolTargets(w.Prog.Calls.DirectFuncs(e.Func, act.f.Symbol))
 	}
-	h := w.eval(fr, s, e.Handle, evalDepth)
+	h := w.eval(act, s, e.Handle)
 	var out []*State
 	for _, t := range ts {
 		if !w.relevant(t.f) {
@@ -244,7 +244,7 @@ func (w *Walker) callWithHandle(fr *activation, s *State, n *ir.Node, e *ir.Effe
 				args[i] = h
 			}
 		}
-		out = append(out, w.invoke(fr, s, n, t, args)...)
+		out = append(out, w.invoke(act, s, n, t, args)...)
 	}
 	if len(out) == 0 {
 		return []*State{s}
@@ -252,10 +252,10 @@ func (w *Walker) callWithHandle(fr *activation, s *State, n *ir.Node, e *ir.Effe
 	return w.mergeStates(out)
 }
 
-func (w *Walker) bind(fr *activation, s *State, n *ir.Node, e *ir.Effect, wrap func(value) value) {
-	h := w.eval(fr, s, e.Handle, evalDepth)
+func (w *Walker) bind(act *activation, s *State, n *ir.Node, e *ir.Effect, wrap func(value) value) {
+	h := w.eval(act, s, e.Handle)
 	if !h.known() && e.Kind == catalog.OutboxPublisher && e.Class == catalog.Tx {
-		h = value{kind: txHandle, tx: s.Txs[w.txOf(fr, s, e)].id}
+		h = value{kind: txHandle, tx: s.Txs[w.txOf(act, s, e)].id}
 	}
 	vals := make([]value, max(e.Result, 0)+1)
 	if h.known() {

@@ -4,6 +4,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // activation is the walk of one function from one entry state.
@@ -34,58 +35,68 @@ type pendingKey struct {
 	node     *ir.Node
 }
 
-func (fr *activation) addPending(p pending) {
+func (act *activation) addPending(p pending) {
 	k := pendingKey{p.category, p.tx, p.bit, p.second.Node()}
-	if fr.pendSeen[k] {
+	if act.pendSeen[k] {
 		return
 	}
-	if fr.pendSeen == nil {
-		fr.pendSeen = map[pendingKey]bool{}
+	if act.pendSeen == nil {
+		act.pendSeen = map[pendingKey]bool{}
 	}
-	fr.pendSeen[k] = true
-	fr.pendings = append(fr.pendings, p)
+	act.pendSeen[k] = true
+	act.pendings = append(act.pendings, p)
 }
 
 // markReported records that the effect of site has a candidate in this function, so
 // that callers do not report it again.
-func (fr *activation) markReported(site Witness) {
-	if fr.done == nil {
-		fr.done = map[*ir.Node]bool{}
+func (act *activation) markReported(site Witness) {
+	if act.done == nil {
+		act.done = map[*ir.Node]bool{}
 	}
-	fr.done[site.Path[len(site.Path)-1].Node] = true
+	act.done[site.Path[len(site.Path)-1].Node] = true
 }
 
 // unresolved returns the pending pairs that a caller may complete.
-func (fr *activation) unresolved() []pending {
+func (act *activation) unresolved() []pending {
 	var out []pending
-	for _, p := range fr.pendings {
-		if path := p.second.Path; p.atFirst || len(path) == 0 || !fr.done[path[len(path)-1].Node] {
+	for _, p := range act.pendings {
+		if path := p.second.Path; p.atFirst || len(path) == 0 || !act.done[path[len(path)-1].Node] {
 			out = append(out, p)
 		}
 	}
 	return out
 }
 
-const evalDepth = 7
-
 // eval returns the abstract value of v in state s.
-func (w *Walker) eval(fr *activation, s *State, v *ir.Value, depth int) value {
-	if v == nil || depth == 0 {
+func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
+	return w.evalWithin(act, s, v, limit.EvalDepth.Max())
+}
+
+// bounded limits the nesting of a, which keeps the set of abstract values finite.
+func (w *Walker) bounded(act *activation, a value) value {
+	if w.Limits.Exceeds(limit.PathValueDepth, a.depth, act.f.Symbol) {
+		return a.trim(limit.PathValueDepth.Max())
+	}
+	return a
+}
+
+func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) value {
+	if v == nil || w.Limits.Exhausted(limit.EvalDepth, depth, act.f.Symbol) {
 		return value{}
 	}
 	switch v.Kind {
 	case ir.ValueParam:
-		if v.Index >= 0 && v.Index < len(fr.params) {
-			return orClass(fr.params[v.Index], v.Class, false)
+		if v.Index >= 0 && v.Index < len(act.params) {
+			return orClass(act.params[v.Index], v.Class, false)
 		}
 	case ir.ValueFree:
-		if v.Index >= 0 && v.Index < len(fr.free) {
-			return orClass(fr.free[v.Index], v.Class, true)
+		if v.Index >= 0 && v.Index < len(act.free) {
+			return orClass(act.free[v.Index], v.Class, true)
 		}
 	case ir.ValueCall:
 		return orClass(s.val(v.Index, v.Result), v.Class, false)
 	case ir.ValueField:
-		return w.evalField(fr, s, v, depth-1)
+		return w.evalField(act, s, v, depth-1)
 	case ir.ValueGlobal:
 		return orClass(value{}, v.Class, true)
 	case ir.ValueNil:
@@ -98,23 +109,23 @@ func (w *Walker) eval(fr *activation, s *State, v *ir.Value, depth int) value {
 	case ir.ValueFunc:
 		return newValue(closure, v.Name, nil, nil)
 	case ir.ValueClosure:
-		return w.evalClosure(fr, s, v, depth-1)
+		return w.evalClosure(act, s, v, depth-1)
 	case ir.ValueChoice:
-		return w.evalChoice(fr, s, v, depth-1)
+		return w.evalChoice(act, s, v, depth-1)
 	case ir.ValueStruct:
-		return w.evalStruct(fr, s, v, depth-1)
+		return w.evalStruct(act, s, v, depth-1)
 	case ir.ValueCell:
-		return w.eval(fr, s, v.Of[0], depth-1)
+		return w.evalWithin(act, s, v.Of[0], depth-1)
 	case ir.ValueCtxValue:
-		if c := w.eval(fr, s, v.Of[0], depth-1); c.kind == ctxOf {
+		if c := w.evalWithin(act, s, v.Of[0], depth-1); c.kind == ctxOf {
 			return c.elems[0]
 		}
 	case ir.ValueWithValue:
-		x := w.eval(fr, s, v.Of[1], depth-1)
+		x := w.evalWithin(act, s, v.Of[1], depth-1)
 		if h := x.handle(); h.kind == txHandle || h.kind == outboxPub {
 			return newValue(ctxOf, "", nil, []value{x})
 		}
-		return w.eval(fr, s, v.Of[0], depth-1)
+		return w.evalWithin(act, s, v.Of[0], depth-1)
 	}
 	return value{}
 }
@@ -139,16 +150,16 @@ func orClass(a value, c catalog.Class, kept bool) value {
 	return value{}
 }
 
-func (w *Walker) evalField(fr *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalField(act *activation, s *State, v *ir.Value, depth int) value {
 	if v.Name == "<-" {
-		if got := fr.received(v.Of[0]); got.known() {
+		if got := act.received(v.Of[0]); got.known() {
 			return got
 		}
 	}
-	base := w.eval(fr, s, v.Of[0], depth)
+	base := w.evalWithin(act, s, v.Of[0], depth)
 	switch base.kind {
 	case record:
-		if v.Name == "[]" { // a list is what its elements are
+		if v.Name == "[]" { // a slice is represented by its elements
 			return base
 		}
 		for i, n := range base.names {
@@ -178,13 +189,13 @@ func (w *Walker) evalField(fr *activation, s *State, v *ir.Value, depth int) val
 	return orClass(value{}, v.Class, true)
 }
 
-func (w *Walker) evalClosure(fr *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value, depth int) value {
 	var of []value
 	known := false
 	for _, x := range v.Of {
-		a := w.eval(fr, s, x, depth)
+		a := w.evalWithin(act, s, x, depth)
 		if a.kind == pool {
-			a = value{} // its type tells as much
+			a = value{} // implied by its type; omitting it lets more summaries be shared
 		}
 		known = known || a.known()
 		of = append(of, a)
@@ -192,15 +203,15 @@ func (w *Walker) evalClosure(fr *activation, s *State, v *ir.Value, depth int) v
 	if !known {
 		of = nil
 	}
-	return newValue(closure, v.Name, nil, of).trim(avDepth)
+	return w.bounded(act, newValue(closure, v.Name, nil, of))
 }
 
-func (w *Walker) evalChoice(fr *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value, depth int) value {
 	best := value{}
 	var fns []value
 	open := false
 	for _, x := range v.Of {
-		a := w.eval(fr, s, x, depth)
+		a := w.evalWithin(act, s, x, depth)
 		open = open || !a.known() && (x.Kind == ir.ValueCtxValue || x.Kind == ir.ValueCall || x.Class == catalog.Tx)
 		if a.kind == closure {
 			fns = append(fns, a)
@@ -210,7 +221,7 @@ func (w *Walker) evalChoice(fr *activation, s *State, v *ir.Value, depth int) va
 		}
 	}
 	if best.kind == pool && open {
-		return value{} // the pool unless a transaction is at hand: the path tells
+		return value{} // the open transaction if there is one, else the pool
 	}
 	if best.kind == closure && len(fns) > 1 {
 		return newValue(oneOf, "", nil, fns)
@@ -218,11 +229,11 @@ func (w *Walker) evalChoice(fr *activation, s *State, v *ir.Value, depth int) va
 	return best
 }
 
-func (w *Walker) evalStruct(fr *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value, depth int) value {
 	var names []string
 	var of []value
 	for i, n := range v.Names {
-		if a := w.eval(fr, s, v.Of[i], depth); a.known() && a.kind != pool {
+		if a := w.evalWithin(act, s, v.Of[i], depth); a.known() && a.kind != pool {
 			names = append(names, n)
 			of = append(of, a)
 		}
@@ -231,18 +242,18 @@ func (w *Walker) evalStruct(fr *activation, s *State, v *ir.Value, depth int) va
 		return orClass(value{}, v.Class, true)
 	}
 	if len(of) == 1 && of[0].kind == outboxPub {
-		return of[0] // a decorator of a publisher is one
+		return of[0] // a decorated outbox publisher is still an outbox publisher
 	}
-	return newValue(record, v.Owner, names, of).trim(avDepth)
+	return w.bounded(act, newValue(record, v.Owner, names, of))
 }
 
 // txOf returns the index of the transaction in which e runs, or InPool or InParam.
 // A handle of transaction type whose Begin was not seen opens an outer transaction.
-func (w *Walker) txOf(fr *activation, s *State, e *ir.Effect) int {
+func (w *Walker) txOf(act *activation, s *State, e *ir.Effect) int {
 	if e.Autocommit {
 		return InPool
 	}
-	a := w.eval(fr, s, e.Handle, evalDepth)
+	a := w.eval(act, s, e.Handle)
 	if a.kind == nilHandle {
 		return InPool
 	}
@@ -264,7 +275,7 @@ func (w *Walker) txOf(fr *activation, s *State, e *ir.Effect) int {
 		return len(s.Txs) - 1
 	}
 	if e.Class == catalog.Tx {
-		return w.openTx(fr, s, true)
+		return w.openTx(act, s, true)
 	}
 	return InPool
 }

@@ -10,12 +10,12 @@ import (
 )
 
 // emit sends the rule an event at node n, filling in its location.
-func (w *Walker) emit(fr *activation, s *State, n *ir.Node, ev Event) {
-	ev.Func, ev.Node, ev.Async = fr.f, n, fr.async
+func (w *Walker) emit(act *activation, s *State, n *ir.Node, ev Event) {
+	ev.Func, ev.Node, ev.Async = act.f, n, act.async
 	if ev.Effect == nil {
 		ev.Tx = InPool
 	}
-	p := &Path{State: s, w: w, fr: fr, now: Witness{Path: []Frame{{fr.f, n}}, Effect: ev.Effect, Dropped: n.ErrIgnored}}
+	p := &Path{State: s, w: w, act: act, now: Witness{Path: []Frame{{act.f, n}}, Effect: ev.Effect, Dropped: n.ErrIgnored}}
 	if ev.Kind == Sent {
 		p.now.owner = 1 // report at the send, not at its callers
 	}
@@ -40,9 +40,9 @@ func (ev Event) tracedAs() (catalog.Kind, bool) {
 }
 
 // emitAll sends the same event on each of states.
-func (w *Walker) emitAll(fr *activation, states []*State, n *ir.Node, kind EventKind) {
+func (w *Walker) emitAll(act *activation, states []*State, n *ir.Node, kind EventKind) {
 	for _, s := range states {
-		w.emit(fr, s, n, Event{Kind: kind})
+		w.emit(act, s, n, Event{Kind: kind})
 	}
 }
 
@@ -56,60 +56,60 @@ func (w *Walker) relevant(f *ir.Func) bool {
 }
 
 // callWithEvents interprets a call or map operation and emits the events around it.
-func (w *Walker) callWithEvents(fr *activation, s *State, n *ir.Node) []*State {
-	watched := fr.f == w.opts.Watch
+func (w *Walker) callWithEvents(act *activation, s *State, n *ir.Node) []*State {
+	watched := act.f == w.opts.Watch
 	if watched {
-		w.emit(fr, s, n, Event{Kind: BeforeCall})
+		w.emit(act, s, n, Event{Kind: BeforeCall})
 	}
 	var states []*State
 	if n.Kind == ir.NodeCall {
-		states = w.call(fr, s, n)
+		states = w.call(act, s, n)
 	} else {
-		states = w.keyAccess(fr, s, n)
+		states = w.keyAccess(act, s, n)
 	}
 	if w.opts.Control && n.Response != ir.NoResponse {
-		w.emitAll(fr, states, n, Responded)
+		w.emitAll(act, states, n, Responded)
 	}
 	if watched {
-		w.emitAll(fr, states, n, AfterCall)
+		w.emitAll(act, states, n, AfterCall)
 	}
 	return states
 }
 
 // keyAccess interprets an access to a map, cache or key-value store.
-func (w *Walker) keyAccess(fr *activation, s *State, n *ir.Node) []*State {
+func (w *Walker) keyAccess(act *activation, s *State, n *ir.Node) []*State {
 	if !w.opts.KeyAccesses || n.KeyAccess == nil {
 		return []*State{s}
 	}
-	states := w.splitOnError(fr, s, n)
-	w.emit(fr, states[0], n, Event{Kind: KeyAccessed, Certain: true})
+	states := w.splitOnError(act, s, n)
+	w.emit(act, states[0], n, Event{Kind: KeyAccessed, Certain: true})
 	if len(states) > 1 {
-		w.emit(fr, states[1], n, Event{Kind: KeyAccessFailed, Certain: true})
+		w.emit(act, states[1], n, Event{Kind: KeyAccessFailed, Certain: true})
 	}
 	return states
 }
 
 // callback interprets a call of an unresolved handler callback.
-func (w *Walker) callback(fr *activation, s *State, n *ir.Node) []*State {
+func (w *Walker) callback(act *activation, s *State, n *ir.Node) []*State {
 	states := []*State{s}
 	if n.ErrResult {
-		states = w.splitOnError(fr, s, n)
+		states = w.splitOnError(act, s, n)
 	}
-	w.emit(fr, states[0], n, Event{Kind: CallbackReturned})
-	w.emitAll(fr, states[1:], n, CallbackFailed)
+	w.emit(act, states[0], n, Event{Kind: CallbackReturned})
+	w.emitAll(act, states[1:], n, CallbackFailed)
 	return states
 }
 
 // emitSend emits the events of a send, a select or an append to a shared list.
-func (w *Walker) emitSend(fr *activation, s *State, n *ir.Node) {
+func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
 	if !w.opts.Handoffs {
 		return
 	}
 	if n.Delivery || len(n.Consumed) > 0 { // a select that also receives
-		w.emitReceive(fr, s, n)
+		w.emitReceive(act, s, n)
 	}
 	if len(n.ArgLineage) > 0 && slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect) {
-		w.emit(fr, s, n, Event{Kind: Sent})
+		w.emit(act, s, n, Event{Kind: Sent})
 	}
 }
 
@@ -117,36 +117,36 @@ func (w *Walker) emitSend(fr *activation, s *State, n *ir.Node) {
 // which outlives the call.
 func isSharedChannel(v *ir.Value) bool { return summary.ChannelKey(v) != "" }
 
-func (w *Walker) emitReceive(fr *activation, s *State, n *ir.Node) {
+func (w *Walker) emitReceive(act *activation, s *State, n *ir.Node) {
 	switch {
 	case !w.opts.Handoffs:
 	case n.Delivery:
-		w.emit(fr, s, n, Event{Kind: Dequeued})
+		w.emit(act, s, n, Event{Kind: Dequeued})
 	default:
-		w.emit(fr, s, n, Event{Kind: Waited})
+		w.emit(act, s, n, Event{Kind: Waited})
 	}
 }
 
-func (w *Walker) emitSpawn(fr *activation, s *State, n *ir.Node) {
+func (w *Walker) emitSpawn(act *activation, s *State, n *ir.Node) {
 	if !w.opts.Handoffs {
 		return
 	}
 	ev := Event{Kind: Spawned}
-	for _, t := range w.targets(fr, s, n) {
+	for _, t := range w.targets(act, s, n) {
 		if t.f != nil {
 			ev.Reach |= w.Prog.Summary.Reach(t.f.Symbol)
 		}
 	}
-	w.emit(fr, s, n, ev)
+	w.emit(act, s, n, ev)
 }
 
 // emitNextDelivery notifies the rule if the edge is the back edge of a receive loop.
-func (w *Walker) emitNextDelivery(fr *activation, s *State, from, to int) {
-	if !w.opts.Control || !slices.Contains(fr.f.Blocks[from].Loops, to) || cfg.EndsLoop(fr.f, to, from) {
+func (w *Walker) emitNextDelivery(act *activation, s *State, from, to int) {
+	if !w.opts.Control || !slices.Contains(act.f.Blocks[from].Loops, to) || cfg.EndsLoop(act.f, to, from) {
 		return
 	}
-	if n, broker := w.loopReceive(fr.f, to); n != nil {
-		w.emit(fr, s, n, Event{Kind: NextDelivery, Broker: broker})
+	if n, broker := w.loopReceive(act.f, to); n != nil {
+		w.emit(act, s, n, Event{Kind: NextDelivery, Broker: broker})
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // resolveHandleGetter simplifies the summary of a function that returns the
@@ -57,25 +58,22 @@ func discardPoolResults(r *funcSummary, i int, tx bool) {
 
 // evalReturns evaluates the results of a callee without effects, which may still
 // return a handle.
-func (w *Walker) evalReturns(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
+func (w *Walker) evalReturns(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	inner := &activation{f: t.f, params: args, free: t.free}
 	empty := &State{Txs: s.Txs}
 	vals := make([]value, len(t.f.Returns))
 	for i, v := range t.f.Returns {
-		vals[i] = w.eval(inner, empty, v, evalDepth)
+		vals[i] = w.eval(inner, empty, v)
 	}
 	s.setVals(n.ID, vals)
 	return []*State{s}
 }
 
-// maxPicker bounds the blocks of a function that is walked for its values alone.
-const maxPicker = 16
-
 // isGetter reports whether f is small and returns the result of another call, such
 // as q.WithTx(tx). It must then be walked for its results even if it has no
 // effects.
-func isGetter(f *ir.Func) bool {
-	return len(f.Blocks) <= maxPicker && slices.ContainsFunc(f.Returns, returnsCall)
+func (w *Walker) isGetter(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Returns, returnsCall) && !w.Limits.Exceeds(limit.GetterBlocks, len(f.Blocks), f.Symbol)
 }
 
 func returnsCall(v *ir.Value) bool {
@@ -86,14 +84,14 @@ func returnsCall(v *ir.Value) bool {
 }
 
 // walkGetter walks a function without effects for the values that it returns.
-func (w *Walker) walkGetter(fr *activation, s *State, n *ir.Node, t target, args []value) []*State {
+func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	ids, back := map[int]int{}, map[int]int{}
 	entry := &State{}
 	for i, tx := range s.Txs {
 		ids[tx.id], back[i] = i, tx.id
 		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer})
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), fr.depth+1, false, fr.async, narrowTree(fr.tree, t.f.Package))
+	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), act.depth+1, false, act.async, narrowTree(act.tree, t.f.Package))
 	var out []*State
 	for _, e := range r.exits {
 		o := s.clone()
@@ -103,7 +101,7 @@ func (w *Walker) walkGetter(fr *activation, s *State, n *ir.Node, t target, args
 		out = append(out, o)
 	}
 	if len(out) == 0 { // it never returns, or calls itself
-		return w.evalReturns(fr, s, n, t, args)
+		return w.evalReturns(act, s, n, t, args)
 	}
 	return w.mergeStates(out)
 }

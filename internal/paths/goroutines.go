@@ -5,35 +5,36 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
 // goCall walks a goroutine from a copy of s. Its effects do not change the spawning
 // path.
-func (w *Walker) goCall(fr *activation, s *State, n *ir.Node) {
-	serves := w.callsWorker(n, 2)
-	if !serves {
-		w.emitSpawn(fr, s, n)
+func (w *Walker) goCall(act *activation, s *State, n *ir.Node) {
+	worker := w.callsWorker(n, limit.WorkerDepth.Max())
+	if !worker {
+		w.emitSpawn(act, s, n)
 	}
-	was := fr.async
-	fr.async = true
+	was := act.async
+	act.async = true
 	s = s.clone()
-	if serves {
+	if worker {
 		s.resetAll()
 	}
-	w.call(fr, s, n)
-	fr.async = was
+	w.call(act, s, n)
+	act.async = was
 }
 
 // spawnWorker walks a worker loop that is passed to a function such as
 // sync.WaitGroup.Go, starting with no bits set.
-func (w *Walker) spawnWorker(fr *activation, s *State, n *ir.Node, t target) {
-	was := fr.async
-	fr.async = true
+func (w *Walker) spawnWorker(act *activation, s *State, n *ir.Node, t target) {
+	was := act.async
+	act.async = true
 	s = s.clone()
 	s.resetAll()
-	w.invoke(fr, s, n, t, make([]value, len(t.f.Params)))
-	fr.async = was
+	w.invoke(act, s, n, t, make([]value, len(t.f.Params)))
+	act.async = was
 }
 
 // resetAll clears the bits and witnesses of the path and of all its transactions.
@@ -42,7 +43,7 @@ func (s *State) resetAll() {
 	for i := range s.Txs {
 		s.Txs[i].Local, s.Txs[i].Inherited = 0, 0
 	}
-	s.witness.drop(func(scoped) bool { return true })
+	s.witness.drop(func(scopedBit) bool { return true })
 	for i := range s.loops {
 		for k := range s.loops[i].txs {
 			s.loops[i].txs[k].before, s.loops[i].txs[k].earlier = 0, 0
@@ -57,15 +58,19 @@ func (w *Walker) callsWorker(n *ir.Node, depth int) bool {
 }
 
 // passesWorker reports whether an argument of n is a worker loop.
-func (w *Walker) passesWorker(fr *activation, s *State, n *ir.Node) bool {
+func (w *Walker) passesWorker(act *activation, s *State, n *ir.Node) bool {
 	return slices.ContainsFunc(n.Args, func(a *ir.Value) bool {
-		return slices.ContainsFunc(w.funcTargets(w.eval(fr, s, a, evalDepth)), func(t target) bool { return w.isWorker(t.f, 2) })
+		return slices.ContainsFunc(w.funcTargets(w.eval(act, s, a)), func(t target) bool { return w.isWorker(t.f, limit.WorkerDepth.Max()) })
 	})
 }
 
 // isWorker reports whether f receives from a channel in a loop or sleeps in an
 // infinite loop.
 func (w *Walker) isWorker(f *ir.Func, depth int) bool {
+	if depth < 0 {
+		w.Limits.Record(limit.WorkerDepth, f.Symbol)
+		return false
+	}
 	for b := range f.Blocks {
 		for _, id := range f.Blocks[b].Nodes {
 			m := f.Nodes[id]
@@ -75,7 +80,7 @@ func (w *Walker) isWorker(f *ir.Func, depth int) bool {
 				return true
 			case m.Static == "time.Sleep" && cfg.InInfiniteLoop(f, b):
 				return true
-			case depth > 0 && (m.Kind == ir.NodeCall || m.Kind == ir.NodeGo) && w.callsWorker(m, depth-1):
+			case (m.Kind == ir.NodeCall || m.Kind == ir.NodeGo) && w.callsWorker(m, depth-1):
 				return true
 			}
 		}
@@ -94,8 +99,8 @@ func isRetryDelay(f *ir.Func, block int) bool {
 // delegate interprets sending a function to a worker goroutine and waiting for the
 // reply, as single-writer stores do. The worker is walked as if it were called at
 // n. The result is nil if n is not such a send.
-func (w *Walker) delegate(fr *activation, s *State, n *ir.Node) []*State {
-	if fr.depth == 0 || !receivesAfter(fr.f, n) {
+func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
+	if act.depth == 0 || !receivesAfter(act.f, n) {
 		return nil
 	}
 	for i, v := range n.Sent {
@@ -104,15 +109,15 @@ func (w *Walker) delegate(fr *activation, s *State, n *ir.Node) []*State {
 		if key == "" || len(takers) == 0 {
 			continue
 		}
-		sent := w.eval(fr, s, v, evalDepth)
+		sent := w.eval(act, s, v)
 		if !sent.holdsFunc() {
 			continue
 		}
 		var out []*State
 		for _, t := range w.symbolTargets(takers) {
-			if w.Prog.Summary.IsRelevant(t.f.Symbol) && t.f != fr.f {
+			if w.Prog.Summary.IsRelevant(t.f.Symbol) && t.f != act.f {
 				t.free = append(make([]value, len(t.f.Free)), newValue(record, key, nil, []value{sent}))
-				out = append(out, w.invoke(fr, s, n, t, make([]value, len(t.f.Params)))...)
+				out = append(out, w.invoke(act, s, n, t, make([]value, len(t.f.Params)))...)
 			}
 		}
 		if out = changedStates(s, out); len(out) > 0 {
@@ -148,11 +153,11 @@ func (a value) holdsFunc() bool {
 
 // received returns the value that delegate sent on channel. It is stored after the
 // captured variables.
-func (fr *activation) received(channel *ir.Value) value {
-	if len(fr.free) <= len(fr.f.Free) {
+func (act *activation) received(channel *ir.Value) value {
+	if len(act.free) <= len(act.f.Free) {
 		return value{}
 	}
-	if got := fr.free[len(fr.f.Free)]; got.name == summary.ChannelKey(channel) {
+	if got := act.free[len(act.f.Free)]; got.name == summary.ChannelKey(channel) {
 		return got.elems[0]
 	}
 	return value{}

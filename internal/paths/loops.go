@@ -29,11 +29,11 @@ func (l *loop) trackTxs(txs []Tx) {
 // dropSkippedItem clears per-witness bits at the end of an iteration that did not
 // append to the list that other iterations append to. The failed item was left out
 // of the batch.
-func (w *Walker) dropSkippedItem(fr *activation, s *State, from, to int) {
-	if w.opts.AllWitnesses == 0 || !slices.Contains(fr.f.Blocks[from].Loops, to) {
+func (w *Walker) dropSkippedItem(act *activation, s *State, from, to int) {
+	if w.opts.AllWitnesses == 0 || !slices.Contains(act.f.Blocks[from].Loops, to) {
 		return
 	}
-	adds := slices.ContainsFunc(fr.f.Blocks, func(b ir.Block) bool { return b.Appends && slices.Contains(b.Loops, to) })
+	adds := slices.ContainsFunc(act.f.Blocks, func(b ir.Block) bool { return b.Appends && slices.Contains(b.Loops, to) })
 	if adds && !s.appends {
 		s.Clear(s.Local & w.opts.AllWitnesses)
 	}
@@ -76,7 +76,7 @@ func (s *State) exitLoops(f *ir.Func, to int) {
 // advanceLoops updates the loop state along an edge. On a back edge it sets aside
 // the bits of the finished iteration, so that effects of different iterations are
 // not paired.
-func (s *State) advanceLoops(f *ir.Func, from, to int, momentary Bits) {
+func (s *State) advanceLoops(f *ir.Func, from, to int, perIteration Bits) {
 	in, out := f.Blocks[to].Loops, f.Blocks[from].Loops
 	for _, head := range in { // loops entered
 		if to == head && !slices.Contains(out, head) {
@@ -87,10 +87,10 @@ func (s *State) advanceLoops(f *ir.Func, from, to int, momentary Bits) {
 			s.loops = append(s.loops, l)
 		}
 	}
-	for i := range s.loops { // the next round
+	for i := range s.loops { // back edges
 		l := &s.loops[i]
 		if l.head == to && slices.Contains(out, l.head) {
-			l.earlier |= s.Local &^ l.before &^ momentary
+			l.earlier |= s.Local &^ l.before &^ perIteration
 			s.Local &= l.before
 			l.trackTxs(s.Txs)
 			for k := range l.txs {

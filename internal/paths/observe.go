@@ -51,11 +51,11 @@ type rootObservations struct {
 // A reason with the code CallerTransaction therefore counts only on a path from a
 // function that has no caller.
 func (p *Path) Observe(reason verdict.Reason) {
-	p.w.observe(p.fr, Observation{Witness: p.now, Reason: reason, OnErrorPath: p.onErrorPath()})
+	p.w.observe(p.act, Observation{Witness: p.now, Reason: reason, OnErrorPath: p.onErrorPath()})
 }
 
-func (w *Walker) observe(fr *activation, o Observation) {
-	local := &fr.observations
+func (w *Walker) observe(act *activation, o Observation) {
+	local := &act.observations
 	key := observationKey{o.Node(), o.Leaf(), o.Reason.Code, o.OnErrorPath}
 	if local.seen[key] {
 		return
@@ -72,21 +72,21 @@ func (w *Walker) observe(fr *activation, o Observation) {
 	}
 }
 
-// liftObservations adds the open observations of callee, called at n, to fr.
-func (w *Walker) liftObservations(fr *activation, s *State, n *ir.Node, callee *ir.Func, r *funcSummary) {
+// liftObservations adds the open observations of callee, called at n, to act.
+func (w *Walker) liftObservations(act *activation, s *State, n *ir.Node, callee *ir.Func, r *funcSummary) {
 	if w.opts.IsSite == nil {
 		return
 	}
 	if w.observed.callers[callee] == nil {
 		w.observed.callers[callee] = map[*ir.Func]bool{}
 	}
-	w.observed.callers[callee][fr.f] = true
+	w.observed.callers[callee][act.f] = true
 	for _, o := range r.observations {
 		if !o.atSite {
-			o.Witness = o.calledFrom(Frame{fr.f, n})
+			o.Witness = o.calledFrom(Frame{act.f, n})
 			o.OnErrorPath = o.OnErrorPath || s.onErrorPath()
 		}
-		w.observe(fr, o)
+		w.observe(act, o)
 	}
 }
 

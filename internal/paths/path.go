@@ -9,14 +9,14 @@ import (
 type Path struct {
 	*State
 	w   *Walker
-	fr  *activation
+	act *activation
 	now Witness
 }
 
 // Set sets a bit of the path, witnessed by the current effect.
 func (p *Path) Set(b Bits) {
 	p.dropStaleWitnesses(^Bits(0))
-	p.set(-1, b, p.now, p.w.latestAt(p.fr.f, p.now.Node()))
+	p.set(-1, b, p.now, p.w.latestAt(p.act.f, p.now.Node()))
 }
 
 // SetAt sets b on the path with the call at as its witness.
@@ -25,7 +25,7 @@ func (p *Path) SetAt(b Bits, at Frame) {
 }
 
 // SetTx sets a bit of a transaction.
-func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.latestAt(p.fr.f, p.now.Node())) }
+func (p *Path) SetTx(tx int, b Bits) { p.set(tx, b, p.now, p.w.latestAt(p.act.f, p.now.Node())) }
 
 // OnErrorPath reports whether the path follows an unexpected error with no durable
 // effect since.
@@ -87,9 +87,9 @@ func (p *Path) pair(category string, tx int, bit Bits, atFirst bool) {
 	switch {
 	case local&bit != 0:
 		first, _ := p.witnessOf(tx, bit)
-		p.w.report(p.fr, category, first, p.now, atFirst, p.Local)
+		p.w.report(p.act, category, first, p.now, atFirst, p.Local)
 	case inherited&bit != 0:
-		p.fr.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
+		p.act.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
 	}
 }
 
@@ -118,12 +118,12 @@ func (p *Path) Appended() bool { return p.appends }
 func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 	var owned witnesses
 	for _, x := range p.witness {
-		if x.scoped == (scoped{-1, from}) && counts(x.Witness) {
+		if x.scopedBit == (scopedBit{-1, from}) && counts(x.Witness) {
 			x.bit = to
 			if x.owner == 0 {
 				x.owner = len(x.Path) - x.syntheticPrefix()
 				if own := x.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
-					x.owner-- // it is said in the literal
+					x.owner-- // report inside the deferred closure
 				}
 			}
 			owned = append(owned, x)
@@ -136,10 +136,10 @@ func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 }
 
 // ReportEach records a candidate for every witness of bit, paired with the current
-// event. Unlike Pair it applies on error paths, and only there if onBranch is set.
+// event. Unlike Pair it applies on error paths, and only there if onlyOnError is set.
 // The current call is never paired with an earlier execution of itself.
-func (p *Path) ReportEach(category string, bit Bits, onBranch bool) {
-	p.reportEach(pending{category: category, bit: bit, onlyOnError: onBranch})
+func (p *Path) ReportEach(category string, bit Bits, onlyOnError bool) {
+	p.reportEach(pending{category: category, bit: bit, onlyOnError: onlyOnError})
 }
 
 // ReportEachOnSuccess is like ReportEach but records nothing on an error path.
@@ -151,21 +151,21 @@ func (p *Path) reportEach(x pending) {
 	x.second, x.bits = p.now, p.Local
 	switch {
 	case p.Local&x.bit != 0:
-		p.w.reportEach(p.fr, p.State, x)
+		p.w.reportEach(p.act, p.State, x)
 		p.traced(x.category, -1, x.bit, true)
 	case p.Inherited&x.bit != 0:
 		x.tx, x.atFirst, x.each = -1, true, true
-		p.fr.addPending(x)
+		p.act.addPending(x)
 	}
 }
 
-func (w *Walker) reportEach(fr *activation, s *State, p pending) {
+func (w *Walker) reportEach(act *activation, s *State, p pending) {
 	if p.onlyOnError && !s.onErrorPath() || p.notOnError && s.onErrorPath() {
 		return
 	}
 	for _, x := range s.witness {
-		if x.scoped == (scoped{-1, p.bit}) && x.Leaf() != p.second.Leaf() {
-			w.report(fr, p.category, x.Witness, p.second, true, p.bits)
+		if x.scopedBit == (scopedBit{-1, p.bit}) && x.Leaf() != p.second.Leaf() {
+			w.report(act, p.category, x.Witness, p.second, true, p.bits)
 		}
 	}
 }

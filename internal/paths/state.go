@@ -32,7 +32,7 @@ type Tx struct {
 // Has reports whether any of the bits is set.
 func (t *Tx) Has(b Bits) bool { return (t.Local|t.Inherited)&b != 0 }
 
-type scoped struct {
+type scopedBit struct {
 	tx  int // id, -1 for the path itself
 	bit Bits
 }
@@ -97,7 +97,7 @@ func (s *State) clone() *State {
 }
 
 // set sets a bit of the path (tx -1) or of the transaction at an index.
-func (s *State) set(tx int, b Bits, w Witness, nearest Bits) {
+func (s *State) set(tx int, b Bits, w Witness, latest Bits) {
 	id, have := -1, &s.Local
 	if tx >= 0 {
 		id, have = s.Txs[tx].id, &s.Txs[tx].Local
@@ -106,10 +106,10 @@ func (s *State) set(tx int, b Bits, w Witness, nearest Bits) {
 		if b&bit == 0 {
 			continue
 		}
-		if *have&bit == 0 { // what an earlier round of a loop left is of that round
-			s.witness.drop(func(k scoped) bool { return k == scoped{id, bit} })
+		if *have&bit == 0 { // discard the witness of an earlier iteration
+			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{id, bit} })
 		}
-		s.witness.put(scoped{id, bit}, w, nearest)
+		s.witness.put(scopedBit{id, bit}, w, latest)
 	}
 	*have |= b
 }
@@ -118,19 +118,19 @@ func (s *State) set(tx int, b Bits, w Witness, nearest Bits) {
 func (s *State) Clear(b Bits) {
 	s.Local &^= b
 	s.Inherited &^= b
-	s.witness.drop(func(k scoped) bool { return k.tx < 0 && k.bit&b != 0 })
+	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&b != 0 })
 }
 
 // ClearLocal clears b where it was set by this function or its callees.
 func (s *State) ClearLocal(b Bits) {
 	s.Local &^= b
-	s.witness.drop(func(k scoped) bool { return k.tx < 0 && k.bit&b&^s.Inherited != 0 })
+	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&b&^s.Inherited != 0 })
 }
 
 // dropStaleWitnesses drops the witnesses of those of bits that are no longer set.
 func (s *State) dropStaleWitnesses(bits Bits) {
 	if gone := bits &^ (s.Local | s.Inherited | s.EarlierIterations()); gone != 0 {
-		s.witness.drop(func(k scoped) bool { return k.tx < 0 && k.bit&gone != 0 })
+		s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&gone != 0 })
 	}
 }
 
@@ -142,9 +142,9 @@ func (s *State) clearOnSuccess(node int, bits Bits) {
 			continue
 		}
 		s.witness = slices.DeleteFunc(s.witness, func(x bitWitness) bool {
-			return x.scoped == scoped{-1, bit} && x.Node() != nil && x.Node().ID == node
+			return x.scopedBit == scopedBit{-1, bit} && x.Node() != nil && x.Node().ID == node
 		})
-		if _, ok := s.witness.get(scoped{-1, bit}); !ok {
+		if _, ok := s.witness.get(scopedBit{-1, bit}); !ok {
 			s.Local &^= bit
 		}
 	}
@@ -157,7 +157,7 @@ func (s *State) onErrorPath() bool { return s.failed && !s.expected }
 // resetPath clears the path's bits but not those of its transactions.
 func (s *State) resetPath() {
 	s.Local, s.Inherited = 0, 0
-	s.witness.drop(func(k scoped) bool { return k.tx < 0 })
+	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 })
 	for i := range s.loops {
 		s.loops[i].before, s.loops[i].earlier = 0, 0
 	}
@@ -168,7 +168,7 @@ func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
 	if tx >= 0 {
 		id = s.Txs[tx].id
 	}
-	return s.witness.get(scoped{id, b})
+	return s.witness.get(scopedBit{id, b})
 }
 
 func (s *State) txIndex(id int) int {
@@ -214,7 +214,7 @@ func (s *State) dropVals(id int) {
 func (s *State) close(tx int) {
 	id := s.Txs[tx].id
 	s.Txs = append(append([]Tx(nil), s.Txs[:tx]...), s.Txs[tx+1:]...)
-	s.witness.drop(func(k scoped) bool { return k.tx == id })
+	s.witness.drop(func(k scopedBit) bool { return k.tx == id })
 }
 
 func (s *State) outcomeOf(k ir.Key) ir.Outcome {
@@ -268,9 +268,9 @@ func (s *State) val(node, result int) value {
 }
 
 func (s *State) setVals(node int, of []value) {
-	any := false
+	known := false
 	for _, a := range of {
-		any = any || a.known()
+		known = known || a.known()
 	}
 	for i, v := range s.vals {
 		if v.node == node {
@@ -278,7 +278,7 @@ func (s *State) setVals(node int, of []value) {
 			break
 		}
 	}
-	if !any {
+	if !known {
 		return
 	}
 	s.vals = append(s.vals, nodeVals{node, of})
@@ -385,4 +385,26 @@ func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 		s.setOutcome(k, ir.No)
 	}
 	return true
+}
+
+func (s *State) source(src ir.OutcomeSource) ir.Outcome {
+	if src.Const != ir.Unknown {
+		return src.Const
+	}
+	return s.outcomeOf(src.Key)
+}
+
+// assignPhis performs the phi assignments of b, in parallel, for the edge from pred.
+func (s *State) assignPhis(b *ir.Block, pred int) {
+	edge := slices.Index(b.Preds, pred)
+	if edge < 0 {
+		return
+	}
+	outcomes := make([]ir.Outcome, len(b.Phis))
+	for i, phi := range b.Phis {
+		outcomes[i] = s.source(phi.From[edge])
+	}
+	for i, phi := range b.Phis {
+		s.setOutcome(phi.Key, outcomes[i])
+	}
 }

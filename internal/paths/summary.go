@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // specialization returns a key for the functions and SQL texts among args and free.
@@ -91,18 +92,18 @@ type exit struct {
 }
 
 // exit adds the state at return node n to r, merging it with an equal exit.
-func (w *Walker) exit(fr *activation, s *State, n *ir.Node, r *funcSummary, seen map[string]int) {
+func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, seen map[string]int) {
 	s = s.clone()
 	if w.opts.Control {
-		w.emit(fr, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
+		w.emit(act, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
 	}
 	e := exit{state: s, err: s.source(n.Err), bool: s.source(n.Bool), failed: s.failed, expected: s.expected}
 	e.state.failed, e.state.expected, e.state.appends = false, false, false
 	for _, v := range n.Results {
-		e.vals = append(e.vals, w.eval(fr, s, v, evalDepth))
+		e.vals = append(e.vals, w.eval(act, s, v))
 	}
 	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
-	w.closeLeaks(fr, &e)
+	w.closeLeaks(act, &e)
 	var b strings.Builder
 	e.state.outcomes = keepFree(e.state.outcomes)
 	b.WriteString(e.state.key())
@@ -127,8 +128,8 @@ func (w *Walker) exit(fr *activation, s *State, n *ir.Node, r *funcSummary, seen
 
 // closeLeaks drops transactions that the function began but neither ended nor
 // returned. They indicate a path that was modeled imprecisely.
-func (w *Walker) closeLeaks(fr *activation, e *exit) {
-	if fr.f.StoresTx {
+func (w *Walker) closeLeaks(act *activation, e *exit) {
+	if act.f.StoresTx {
 		return
 	}
 	kept := map[int]bool{}
@@ -137,7 +138,7 @@ func (w *Walker) closeLeaks(fr *activation, e *exit) {
 	}
 	for i := len(e.state.Txs) - 1; i >= 0; i-- {
 		t := e.state.Txs[i]
-		if t.id >= fr.entryTxs && !t.Outer && !kept[t.id] {
+		if t.id >= act.entryTxs && !t.Outer && !kept[t.id] {
 			e.state.close(i)
 		}
 	}
@@ -157,20 +158,20 @@ func keepFree(out []outcome) []outcome {
 
 // resolvePending pairs the callee's pending events with the caller's witnesses, or
 // passes them further up.
-func (w *Walker) resolvePending(fr *activation, s *State, n *ir.Node, t target, r *funcSummary) {
+func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target, r *funcSummary) {
 	for _, p := range r.pendings {
 		if p.each {
-			w.resolveEach(fr, s, n, p)
+			w.resolveEach(act, s, n, p)
 			continue
 		}
 		if s.onErrorPath() {
 			continue
 		}
 		if n.Kind == ir.NodeGo && p.atFirst && !w.opts.Handoffs {
-			continue // what a goroutine does later is no failure of this path
+			continue // the goroutine's later effects do not belong to this path
 		}
 		if p.atFirst && w.privateBits(t.f, 0, r)&w.opts.Durable != 0 {
-			continue // the write is the callee's own matter
+			continue // the write is private to the callee
 		}
 		tx := p.tx
 		local, inherited := s.Local, s.Inherited
@@ -180,39 +181,40 @@ func (w *Walker) resolvePending(fr *activation, s *State, n *ir.Node, t target, 
 			}
 			local, inherited = s.Txs[tx].Local, s.Txs[tx].Inherited
 		}
-		second := viaCall(fr, n, p.second)
+		second := w.viaCall(act, n, p.second)
 		switch {
 		case local&p.bit != 0:
 			first, _ := s.witnessOf(tx, p.bit)
-			w.report(fr, p.category, first, second, p.atFirst, p.bits|s.Local)
+			w.report(act, p.category, first, second, p.atFirst, p.bits|s.Local)
 		case inherited&p.bit != 0 && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
-			fr.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
+			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
 		}
 	}
 }
 
 // resolveEach resolves a pending pair that was created by ReportEach.
-func (w *Walker) resolveEach(fr *activation, s *State, n *ir.Node, p pending) {
-	p.second = viaCall(fr, n, p.second)
+func (w *Walker) resolveEach(act *activation, s *State, n *ir.Node, p pending) {
+	p.second = w.viaCall(act, n, p.second)
 	p.bits |= s.Local
 	if p.notOnError && s.onErrorPath() {
 		return
 	}
 	if s.Local&p.bit != 0 {
-		w.reportEach(fr, s, p)
+		w.reportEach(act, s, p)
 	}
 	if s.Inherited&p.bit != 0 {
-		fr.addPending(p)
+		act.addPending(p)
 	}
 }
 
 // viaCall prefixes a callee's witness with the call n.
-func viaCall(fr *activation, n *ir.Node, inner Witness) Witness {
-	return inner.calledFrom(Frame{fr.f, n})
+func (w *Walker) viaCall(act *activation, n *ir.Node, inner Witness) Witness {
+	w.Limits.Exceeds(limit.WitnessFrames, len(inner.Path)+1, act.f.Symbol)
+	return inner.calledFrom(Frame{act.f, n})
 }
 
 // applyExit returns the caller's state after exit e of the callee.
-func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *funcSummary, e *exit) *State {
+func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *funcSummary, e *exit) *State {
 	out := s.clone()
 	kept := w.privateBits(t.f, e.state.Local, r)
 	if s.onErrorPath() {
@@ -220,7 +222,7 @@ func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *fu
 	}
 	out.Local = s.Local & (e.state.Inherited | w.opts.NotInherited)
 	out.Inherited = s.Inherited & (e.state.Inherited | w.opts.NotInherited)
-	if w.opts.ClassifyErrors && n.ErrIgnored && e.err == ir.Yes { // nobody answers this failure
+	if w.opts.ClassifyErrors && n.ErrIgnored && e.err == ir.Yes { // the failure is unhandled
 		out.failed, out.expected = true, false
 	}
 	out.dropStaleWitnesses(w.opts.AllWitnesses)
@@ -231,7 +233,7 @@ func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *fu
 	if e.state.Local&^kept&w.opts.Durable != 0 {
 		out.failed = false
 	}
-	w.importWitnesses(out, fr, n, -1, -1, e.state, s.Local, kept)
+	w.importWitnesses(out, act, n, -1, -1, e.state, s.Local, kept)
 	back := map[int]int{}
 	for i, tx := range s.Txs {
 		j := e.state.txIndex(i)
@@ -244,16 +246,16 @@ func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *fu
 		out.Txs[k].Local = tx.Local&in.Inherited | in.Local&^kept
 		out.Txs[k].Inherited = tx.Inherited & in.Inherited
 		back[i] = tx.id
-		w.importWitnesses(out, fr, n, tx.id, i, e.state, tx.Local, kept)
+		w.importWitnesses(out, act, n, tx.id, i, e.state, tx.Local, kept)
 	}
 	for _, in := range e.state.Txs {
 		if in.id < len(s.Txs) {
 			continue
 		}
-		k := w.openTx(fr, out, in.Outer)
+		k := w.openTx(act, out, in.Outer)
 		out.Txs[k].Local, out.Txs[k].implicit = in.Local, in.implicit
 		back[in.id] = out.Txs[k].id
-		w.importWitnesses(out, fr, n, out.Txs[k].id, in.id, e.state, 0, 0)
+		w.importWitnesses(out, act, n, out.Txs[k].id, in.id, e.state, 0, 0)
 	}
 	vals := make([]value, len(e.vals))
 	for i, a := range e.vals {
@@ -269,22 +271,22 @@ func (w *Walker) applyExit(fr *activation, s *State, n *ir.Node, t target, r *fu
 // importWitnesses copies the callee's witnesses to out, except those of the bits in
 // kept. Bits that the caller already had keep their witness unless the rule asks
 // for the latest.
-func (w *Walker) importWitnesses(out *State, fr *activation, n *ir.Node, id, innerID int, in *State, had, kept Bits) {
-	nearest := w.latestAt(fr.f, n)
+func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, innerID int, in *State, had, kept Bits) {
+	latest := w.latestAt(act.f, n)
 	for _, x := range in.witness {
-		k, inner := x.scoped, x.Witness
+		k, inner := x.scopedBit, x.Witness
 		if k.tx != innerID || k.bit&kept != 0 {
 			continue
 		}
 		k.tx = id
 		if k.tx < 0 && k.bit&w.opts.AllWitnesses != 0 {
-			out.witness.merge(witnesses{{k, viaCall(fr, n, inner)}}, w.opts.AllWitnesses)
+			out.witness.merge(witnesses{{k, w.viaCall(act, n, inner)}}, w.opts.AllWitnesses)
 			continue
 		}
-		if k.bit&had&^nearest == 0 {
-			out.witness.drop(func(old scoped) bool { return old == k })
+		if k.bit&had&^latest == 0 {
+			out.witness.drop(func(old scopedBit) bool { return old == k })
 		}
-		out.witness.put(k, viaCall(fr, n, inner), nearest)
+		out.witness.put(k, w.viaCall(act, n, inner), latest)
 	}
 }
 

@@ -23,30 +23,30 @@ type target struct {
 	effect *ir.Effect
 }
 
-func (w *Walker) targets(fr *activation, s *State, n *ir.Node) []target {
+func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 	if n.Dynamic != nil {
 		if n.Dynamic.Kind == ir.ValueClosure {
-			a := w.eval(fr, s, n.Dynamic, evalDepth)
+			a := w.eval(act, s, n.Dynamic)
 			if f := w.Prog.IR.Funcs[a.name]; f != nil {
 				return []target{{f: f, free: a.elems, cells: n.Dynamic.Of}}
 			}
 		}
-		if t := w.funcTargets(w.eval(fr, s, n.Dynamic, evalDepth)); len(t) > 0 {
+		if t := w.funcTargets(w.eval(act, s, n.Dynamic)); len(t) > 0 {
 			return t
 		}
-		return inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, fr.f.Symbol)), fr.tree)
+		return inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree)
 	}
 	r := w.Prog.Calls.Resolve(n)
 	out := w.symbolTargets(r.Symbols)
 	if r.Entry != nil && n.Iface != "" {
-		if e := summary.EffectAs(n, r.Entry, fr.f); e != nil {
+		if e := summary.EffectAs(n, r.Entry, act.f); e != nil {
 			out = append(out, target{effect: e})
 		}
 	}
 	if n.Iface != "" {
-		out = w.preferOutbox(inTree(out, fr.tree))
+		out = w.preferOutbox(inTree(out, act.tree))
 		if len(out) > 1 && len(n.Args) > 0 {
-			recv := w.eval(fr, s, n.Args[0], evalDepth)
+			recv := w.eval(act, s, n.Args[0])
 			out = filterByHandle(filterByType(out, recv), recv)
 			if !recv.known() && len(s.Txs) == 0 {
 				out = dropTxBound(out)
@@ -68,7 +68,7 @@ func filterByType(ts []target, recv value) []target {
 			own = append(own, t)
 		}
 	}
-	if len(own) == 0 { // it embeds what has the method
+	if len(own) == 0 { // the method is promoted from an embedded field
 		return ts
 	}
 	return own

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -23,12 +24,6 @@ type Trace struct {
 	open map[*activation][]Step
 	done map[*funcSummary][]Step
 }
-
-// These bound the steps shown for one line and passed to the callers of a function.
-const (
-	maxTraced = 200
-	maxLifted = 40
-)
 
 // A Step is one effect at a traced position, or below the call at that position.
 type Step struct {
@@ -97,7 +92,7 @@ func (t *Trace) step(p *Path, kind catalog.Kind, tx int, run func()) {
 			s.After = append(s.After, f)
 		}
 	}
-	t.keep(p.fr, s)
+	t.keep(p.act, s)
 }
 
 func hasFact(list []Fact, f Fact) bool {
@@ -145,7 +140,7 @@ func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 		if !ok {
 			return
 		}
-		pair.Candidate = &Candidate{Func: p.fr.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
+		pair.Candidate = &Candidate{Func: p.act.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
 	case inherited&bit == 0:
 		return
 	}
@@ -153,8 +148,8 @@ func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 }
 
 // keep records s if it is at a traced position, and saves it for callers.
-func (t *Trace) keep(fr *activation, s Step) {
-	if node := s.Node(); node != nil && t.At(node.Pos) && len(t.Steps) < maxTraced {
+func (t *Trace) keep(act *activation, s Step) {
+	if node := s.Node(); node != nil && t.At(node.Pos) && len(t.Steps) < limit.TracedSteps.Max() {
 		if key := s.key(); !t.seen[key] {
 			t.seen[key] = true
 			t.Steps = append(t.Steps, s)
@@ -162,8 +157,8 @@ func (t *Trace) keep(fr *activation, s Step) {
 	}
 	switch s.Kind {
 	case catalog.Publish, catalog.Write, catalog.OutboxWrite, catalog.Commit, catalog.Ack:
-		if len(t.open[fr]) < maxLifted {
-			t.open[fr] = append(t.open[fr], s)
+		if len(t.open[act]) < limit.TracedCalleeSteps.Max() {
+			t.open[act] = append(t.open[act], s)
 		}
 	}
 }
@@ -187,44 +182,44 @@ func (s *Step) key() string {
 }
 
 // leave attaches the steps of a finished activation to its summary.
-func (t *Trace) leave(fr *activation, r *funcSummary) {
+func (t *Trace) leave(act *activation, r *funcSummary) {
 	if t == nil {
 		return
 	}
-	if steps := t.open[fr]; len(steps) > 0 {
+	if steps := t.open[act]; len(steps) > 0 {
 		t.done[r] = steps
 	}
-	delete(t.open, fr)
+	delete(t.open, act)
 }
 
 // lift adds a callee's steps to the caller, resolving inherited facts in state s.
-func (t *Trace) lift(fr *activation, s *State, n *ir.Node, r *funcSummary) {
+func (t *Trace) lift(act *activation, s *State, n *ir.Node, r *funcSummary) {
 	if t == nil {
 		return
 	}
 	for _, inner := range t.done[r] {
 		out := inner
-		out.Witness = inner.calledFrom(Frame{fr.f, n})
+		out.Witness = inner.calledFrom(Frame{act.f, n})
 		out.Before = nil
 		for _, f := range inner.Before {
-			out.Before = append(out.Before, f.lift(fr, s, n))
+			out.Before = append(out.Before, f.lift(act, s, n))
 		}
 		out.Pairs = nil
 		for _, p := range inner.Pairs {
 			if p.Candidate == nil && p.tx < len(s.Txs) {
 				if first, ok := s.witnessOf(p.tx, p.bit); ok {
-					p.Candidate = &Candidate{Func: fr.f, Category: p.Category, First: first, Second: out.Witness, AtFirst: p.atFirst}
+					p.Candidate = &Candidate{Func: act.f, Category: p.Category, First: first, Second: out.Witness, AtFirst: p.atFirst}
 				}
 			}
 			out.Pairs = append(out.Pairs, p)
 		}
-		t.keep(fr, out)
+		t.keep(act, out)
 	}
 }
 
 // lift is a fact as the caller sees it. A callee's transactions that were open
 // at its entry have the caller's indices as ids.
-func (f Fact) lift(fr *activation, s *State, n *ir.Node) Fact {
+func (f Fact) lift(act *activation, s *State, n *ir.Node) Fact {
 	index := f.tx
 	switch {
 	case f.tx >= len(s.Txs):
@@ -233,7 +228,7 @@ func (f Fact) lift(fr *activation, s *State, n *ir.Node) Fact {
 		f.tx = s.Txs[f.tx].id
 	}
 	if len(f.Where.Path) > 0 {
-		f.Where = f.Where.calledFrom(Frame{fr.f, n})
+		f.Where = f.Where.calledFrom(Frame{act.f, n})
 	} else if f.tx != gone {
 		f.Where, _ = s.witnessOf(index, f.bit)
 	}

@@ -162,10 +162,6 @@ func (a value) outbox() (value, bool) {
 	return value{}, false
 }
 
-// avDepth bounds what is kept of values within values: services that hold
-// functions that hold services.
-const avDepth = 3
-
 // trim returns a without the values nested more than depth levels deep.
 func (a value) trim(depth int) value {
 	if a.depth <= depth {

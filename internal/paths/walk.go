@@ -5,7 +5,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
-	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // A Walker runs one rule over the paths of a program. It is not safe for
@@ -27,8 +26,6 @@ type Walker struct {
 	observed   observationSet
 	trace      *Trace // nil unless recording
 
-	// Provenance traces the values of witnesses. It is created on first use.
-	Provenance *valueflow.Tracer
 }
 
 // NewWalker returns a walker that runs r over p.
@@ -119,22 +116,22 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, depth int, roo
 	if r, ok := w.summaries.memo[key]; ok {
 		return r
 	}
-	if w.summaries.active[f.Symbol] > 1 { // recursion ends at some depth; that one is walked
-		return &funcSummary{}
+	if w.Limits.Exceeds(limit.Recursion, w.summaries.active[f.Symbol]+1, f.Symbol) {
+		return &funcSummary{} // only the base case continues
 	}
-	kin := f.Symbol + specialization(params, free)
+	specialized := f.Symbol + specialization(params, free)
 	if w.Limits.Exceeds(limit.CallDepth, depth, f.Symbol) ||
-		w.Limits.Exceeds(limit.FunctionContexts, w.summaries.entries[kin], f.Symbol) ||
+		w.Limits.Exceeds(limit.FunctionContexts, w.summaries.entries[specialized], f.Symbol) ||
 		w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
 		return &funcSummary{exits: []exit{{state: s}}}
 	}
 	w.summaries.active[f.Symbol]++
-	w.summaries.entries[kin]++
-	fr := &activation{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
-	r := w.blocks(fr, s)
+	w.summaries.entries[specialized]++
+	act := &activation{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
+	r := w.blocks(act, s)
 	resolveHandleGetter(f, r)
-	r.pendings, r.observations = fr.unresolved(), fr.observations.forCallers
-	w.trace.leave(fr, r)
+	r.pendings, r.observations = act.unresolved(), act.observations.forCallers
+	w.trace.leave(act, r)
 	w.summaries.active[f.Symbol]--
 	w.summaries.memo[key] = r
 	return r
@@ -146,14 +143,14 @@ type workItem struct {
 }
 
 // blocks propagates s through the function's blocks until no new state appears.
-func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
+func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 	r := &funcSummary{}
-	if len(fr.f.Blocks) == 0 {
+	if len(act.f.Blocks) == 0 {
 		r.exits = []exit{{state: s}}
 		return r
 	}
-	live := w.cache.liveness(fr.f)
-	seen := make([]map[string]bool, len(fr.f.Blocks))
+	live := w.cache.liveness(act.f)
+	seen := make([]map[string]bool, len(act.f.Blocks))
 	exits := map[string]int{}
 	work := []workItem{{0, s.clone()}}
 	steps := 0
@@ -165,51 +162,54 @@ func (w *Walker) blocks(fr *activation, s *State) *funcSummary {
 		if seen[it.block] == nil {
 			seen[it.block] = map[string]bool{}
 		}
-		if seen[it.block][key] || w.Limits.Exceeds(limit.PathStates, len(seen[it.block])+1, fr.f.Symbol) {
+		if seen[it.block][key] || w.Limits.Exceeds(limit.PathStates, len(seen[it.block])+1, act.f.Symbol) {
 			continue
 		}
 		seen[it.block][key] = true
-		if steps++; w.Limits.Exceeds(limit.FunctionSteps, steps, fr.f.Symbol) {
+		if steps++; w.Limits.Exceeds(limit.FunctionSteps, steps, act.f.Symbol) {
 			break
 		}
-		if w.spent++; w.Limits.Exceeds(limit.RootSteps, w.spent, fr.f.Symbol) {
+		if w.spent++; w.Limits.Exceeds(limit.RootSteps, w.spent, act.f.Symbol) {
 			break
 		}
-		fr.live = live[it.block]
-		work = append(work, w.block(fr, it, r, exits)...)
+		act.live = live[it.block]
+		work = append(work, w.block(act, it, r, exits)...)
 	}
 	return r
 }
 
 // block runs one state through one block.
-func (w *Walker) block(fr *activation, it workItem, r *funcSummary, exits map[string]int) []workItem {
-	b := &fr.f.Blocks[it.block]
+func (w *Walker) block(act *activation, it workItem, r *funcSummary, exits map[string]int) []workItem {
+	b := &act.f.Blocks[it.block]
 	it.state.appends = w.opts.AllWitnesses != 0 && (it.state.appends || b.Appends)
 	states := []*State{it.state}
 	for _, id := range b.Nodes {
-		n := fr.f.Nodes[id]
+		n := act.f.Nodes[id]
 		if n.Kind == ir.NodeReturn {
 			for _, s := range states {
-				w.exit(fr, s, n, r, exits)
+				w.exit(act, s, n, r, exits)
 			}
 			return nil
 		}
 		var next []*State
 		for _, s := range states {
-			next = append(next, w.node(fr, s, n)...)
+			next = append(next, w.node(act, s, n)...)
 		}
 		for _, s := range next {
-			s.dropDead(fr.live)
+			s.dropDead(act.live)
+			if len(s.witness) >= limit.Witnesses.Max() { // full, so merges drop witnesses
+				w.Limits.Record(limit.Witnesses, act.f.Symbol)
+			}
 		}
 		states = w.mergeStates(next)
-		if w.Limits.Exceeds(limit.PathStates, len(states), fr.f.Symbol) {
+		if w.Limits.Exceeds(limit.PathStates, len(states), act.f.Symbol) {
 			states = states[:limit.PathStates.Max()]
 		}
 	}
 	var out []workItem
 	for i := len(b.Succs) - 1; i >= 0; i-- {
 		for j := len(states) - 1; j >= 0; j-- {
-			if s := w.edge(fr, states[j], it.block, i); s != nil {
+			if s := w.edge(act, states[j], it.block, i); s != nil {
 				out = append(out, workItem{b.Succs[i], s})
 			}
 		}
@@ -238,88 +238,77 @@ func (w *Walker) mergeStates(states []*State) []*State {
 	return out
 }
 
-// edge returns the state after following successor i of block from, or nil if the
-// edge is infeasible.
-func (w *Walker) edge(fr *activation, s *State, from, i int) *State {
-	b := &fr.f.Blocks[from]
+// edge returns the state after following the given side of block from, or nil if
+// the edge is infeasible.
+func (w *Walker) edge(act *activation, s *State, from, side int) *State {
+	b := &act.f.Blocks[from]
 	s = s.clone()
-	if c := b.Cond; c != nil && len(b.Succs) == 2 {
-		want := c.OnTrue
-		if i == 1 {
-			want = c.OnFalse
-		}
-		if c.Value != nil {
-			if w.excludes(fr, s, c.Value, want) {
-				return nil
-			}
-			want = ir.Unknown
-		}
-		have := s.outcomeOf(c.Key)
-		if want != ir.Unknown {
-			if have != ir.Unknown && have != want {
-				return nil
-			}
-			if want == ir.No && c.Key.Kind == 'c' && !c.Key.Bool {
-				if have == ir.Unknown {
-					s.clearOnSuccess(c.Key.Index, w.opts.ClearOnSuccess)
-				}
-				s.clearRetried(fr.f, b.Succs[i], c.Key.Index, w.opts.ClearOnSuccess|w.opts.ClearOnRetry)
-			}
-			s.setOutcome(c.Key, want)
-			if want == ir.Yes && !c.Key.Bool { // the last failure decides
-				known := !c.Each && (c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
-				s.failed = !(known && c.Text) || w.opts.ClassifyErrors // the code's own word is an answer, no failure
-				s.expected = known && (w.opts.ClassifyErrors || !c.Kind) || w.opts.ClassifyErrors && b.RecordsFailure
-			}
-		}
-	}
-	if b.ContextDone && i == 0 && w.opts.ClassifyErrors {
-		s.expected = true // nothing is read after it that would pass what has failed
-	}
-	if !s.assumeMatch(b, i) {
+	if !w.assumeCond(act, s, b, side) || !s.assumeMatch(b, side) {
 		return nil
 	}
-	to := &fr.f.Blocks[b.Succs[i]]
-	s.exitLoops(fr.f, b.Succs[i])
-	w.emitNextDelivery(fr, s, from, b.Succs[i])
-	w.dropSkippedItem(fr, s, from, b.Succs[i])
-	s.advanceLoops(fr.f, from, b.Succs[i], w.opts.PerIteration)
-	if len(to.Phis) == 0 {
-		return s
+	if b.ContextDone && side == 0 && w.opts.ClassifyErrors {
+		s.expected = true // shutting down: no later commit can skip the failed delivery
 	}
-	for p, pred := range to.Preds {
-		if pred != from {
-			continue
-		}
-		outs := make([]ir.Outcome, len(to.Phis))
-		for j, phi := range to.Phis {
-			outs[j] = s.source(phi.From[p])
-		}
-		for j, phi := range to.Phis {
-			s.setOutcome(phi.Key, outs[j])
-		}
-		break
-	}
+	to := b.Succs[side]
+	s.exitLoops(act.f, to)
+	w.emitNextDelivery(act, s, from, to)
+	w.dropSkippedItem(act, s, from, to)
+	s.advanceLoops(act.f, from, to, w.opts.PerIteration)
+	s.assignPhis(&act.f.Blocks[to], from)
 	return s
+}
+
+// assumeCond records in s the outcome that the given side of b implies. It
+// returns false if s contradicts that outcome.
+func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bool {
+	c := b.Cond
+	if c == nil || len(b.Succs) != 2 {
+		return true
+	}
+	want, have := c.OnTrue, s.outcomeOf(c.Key)
+	if side == 1 {
+		want = c.OnFalse
+	}
+	switch {
+	case c.Value != nil:
+		return !w.excludes(act, s, c.Value, want)
+	case want == ir.Unknown:
+		return true
+	case have != ir.Unknown && have != want:
+		return false
+	}
+	s.setOutcome(c.Key, want)
+	switch {
+	case c.Key.Bool:
+	case want == ir.Yes:
+		// The latest error classifies the path. A test for a specific error
+		// implies an outcome on only one side.
+		specific := !c.Each && (c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
+		if w.opts.ClassifyErrors {
+			s.failed, s.expected = true, specific || b.RecordsFailure
+		} else {
+			// An error matched by its text is used as a result, not as a failure.
+			s.failed, s.expected = !specific || !c.Text, specific && !c.Kind
+		}
+	case c.Key.Kind == 'c': // a call succeeded
+		if have == ir.Unknown {
+			s.clearOnSuccess(c.Key.Index, w.opts.ClearOnSuccess)
+		}
+		s.clearRetried(act.f, b.Succs[side], c.Key.Index, w.opts.ClearOnSuccess|w.opts.ClearOnRetry)
+	}
+	return true
 }
 
 // excludes reports whether the abstract value of handle v contradicts a nil test.
 // An open transaction or a pool passed by the caller is not nil. With no
 // transaction open, a function that falls back to a pool finds none in its context.
-func (w *Walker) excludes(fr *activation, s *State, v *ir.Value, want ir.Outcome) bool {
-	h := w.eval(fr, s, v, evalDepth)
+func (w *Walker) excludes(act *activation, s *State, v *ir.Value, want ir.Outcome) bool {
+	h := w.eval(act, s, v)
 	switch want {
 	case ir.Yes:
-		return h.kind == nilHandle || !h.known() && v.Kind == ir.ValueCtxValue && len(s.Txs) == 0 && usesPool(fr.f)
+		return h.kind == nilHandle || !h.known() && v.Kind == ir.ValueCtxValue && len(s.Txs) == 0 && usesPool(act.f)
 	case ir.No:
-		return h.handle().kind == txHandle || h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !fr.root
+		return h.handle().kind == txHandle || h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !act.root
 	}
 	return false
-}
-
-func (s *State) source(src ir.OutcomeSource) ir.Outcome {
-	if src.Const != ir.Unknown {
-		return src.Const
-	}
-	return s.outcomeOf(src.Key)
 }

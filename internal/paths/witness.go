@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Frame is one call on a call path, with the function that contains it.
@@ -72,7 +73,7 @@ func mayRunClosure(n *ir.Node, literal string) bool {
 	if n.Recv && len(args) > 0 {
 		args = args[1:]
 	}
-	return n.Dynamic != nil || slices.ContainsFunc(args, func(v *ir.Value) bool { return mayBeClosure(v, literal, 4) })
+	return n.Dynamic != nil || slices.ContainsFunc(args, func(v *ir.Value) bool { return mayBeClosure(v, literal, limit.ClosureArgDepth.Max()) })
 }
 
 func mayBeClosure(v *ir.Value, literal string, depth int) bool {
@@ -83,7 +84,7 @@ func mayBeClosure(v *ir.Value, literal string, depth int) bool {
 	case v.Kind == ir.ValueClosure || v.Kind == ir.ValueFunc:
 		return v.Name == literal
 	case v.Kind == ir.ValueCell || v.Kind == ir.ValueUnknown || v.Kind == ir.ValueCall:
-		return true // it may be
+		return true // an opaque value may hold the closure
 	}
 	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return mayBeClosure(x, literal, depth-1) })
 }
@@ -109,15 +110,12 @@ func (w Witness) Async() bool {
 	return false
 }
 
-// maxPath bounds the levels kept; the innermost ones are kept.
-const maxPath = 12
-
 // calledFrom returns w prefixed with the caller's frame l.
 func (w Witness) calledFrom(l Frame) Witness {
 	path := append(make([]Frame, 0, len(w.Path)+1), l)
 	path = append(path, w.Path...)
-	if len(path) > maxPath {
-		path = append(path[:maxPath-1:maxPath-1], path[len(path)-1])
+	if n := limit.WitnessFrames.Max(); len(path) > n { // keep the outer calls and the leaf
+		path = append(path[:n-1:n-1], path[len(path)-1])
 	}
 	w.Path = path
 	w.Dropped = w.Dropped || l.Node.ErrIgnored
@@ -128,13 +126,13 @@ func (w Witness) calledFrom(l Frame) Witness {
 type witnesses []bitWitness
 
 type bitWitness struct {
-	scoped
+	scopedBit
 	Witness
 }
 
-func (ws witnesses) get(k scoped) (Witness, bool) {
+func (ws witnesses) get(k scopedBit) (Witness, bool) {
 	for i := range ws {
-		if ws[i].scoped == k {
+		if ws[i].scopedBit == k {
 			return ws[i].Witness, true
 		}
 	}
@@ -142,11 +140,11 @@ func (ws witnesses) get(k scoped) (Witness, bool) {
 }
 
 // put records w for k. An existing witness is replaced only if the bit is in
-// nearest.
-func (ws *witnesses) put(k scoped, w Witness, nearest Bits) {
+// latest.
+func (ws *witnesses) put(k scopedBit, w Witness, latest Bits) {
 	for i := range *ws {
-		if (*ws)[i].scoped == k {
-			if k.bit&nearest != 0 {
+		if (*ws)[i].scopedBit == k {
+			if k.bit&latest != 0 {
 				(*ws)[i].Witness = w
 			}
 			return
@@ -155,14 +153,14 @@ func (ws *witnesses) put(k scoped, w Witness, nearest Bits) {
 	*ws = append(*ws, bitWitness{k, w})
 }
 
-// mergeLatest takes from other the witnesses of the bits in nearest that come from
+// mergeLatest takes from other the witnesses of the bits in latest that come from
 // a later call.
-func (ws witnesses) mergeLatest(other witnesses, nearest Bits) {
+func (ws witnesses) mergeLatest(other witnesses, latest Bits) {
 	for i := range ws {
-		if ws[i].bit&nearest == 0 {
+		if ws[i].bit&latest == 0 {
 			continue
 		}
-		now, ok := other.get(ws[i].scoped)
+		now, ok := other.get(ws[i].scopedBit)
 		if ok && now.Node() != nil && ws[i].Node() != nil && now.Path[0].Node.ID > ws[i].Path[0].Node.ID {
 			ws[i].Witness = now
 		}
@@ -172,23 +170,20 @@ func (ws witnesses) mergeLatest(other witnesses, nearest Bits) {
 // merge adds the distinct witnesses of bits from another path to the same state.
 func (ws *witnesses) merge(from witnesses, bits Bits) {
 	for _, x := range from {
-		if x.tx < 0 && x.bit&bits != 0 && !ws.has(x) && len(*ws) < maxWitnesses {
+		if x.tx < 0 && x.bit&bits != 0 && !ws.has(x) && len(*ws) < limit.Witnesses.Max() {
 			*ws = append(*ws, x)
 		}
 	}
 }
 
-// maxWitnesses bounds the witnesses kept of a path.
-const maxWitnesses = 64
-
 func (ws witnesses) has(x bitWitness) bool {
 	return slices.ContainsFunc(ws, func(y bitWitness) bool {
-		return y.scoped == x.scoped && len(x.Path) > 0 && len(y.Path) > 0 && y.ReportedFrame().Node == x.ReportedFrame().Node
+		return y.scopedBit == x.scopedBit && len(x.Path) > 0 && len(y.Path) > 0 && y.ReportedFrame().Node == x.ReportedFrame().Node
 	})
 }
 
-func (ws *witnesses) drop(gone func(scoped) bool) {
-	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scoped) })
+func (ws *witnesses) drop(gone func(scopedBit) bool) {
+	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scopedBit) })
 }
 
 // syntheticPrefix returns the number of leading frames without a source position,

@@ -222,7 +222,7 @@ func (p *Index) IsPolled(w *paths.Walker, write paths.Witness) bool {
 	asked := false
 	finds := func(r Query, waiting bool) bool {
 		if !asked {
-			sets, asked = store.AssignedColumns(write.Effect, chainFor(w, write.Path)), true
+			sets, asked = store.AssignedColumns(write.Effect, w.ChainFor(write.Path)), true
 		}
 		found, in := matchRow(w, r, sets)
 		return found && (!waiting || slices.ContainsFunc(in, heuristic.WaitingState.Matches))
@@ -247,14 +247,6 @@ func (p *Index) IsPollerWrite(w *paths.Walker, write paths.Witness) bool {
 	})
 }
 
-// chainFor returns a chain for tracing values at the end of path.
-func chainFor(w *paths.Walker, path []paths.Frame) *paths.Chain {
-	if w.Provenance == nil {
-		w.Provenance = valueflow.NewTracer(w.Prog.Values)
-	}
-	return &paths.Chain{Path: path, Tracer: w.Provenance}
-}
-
 // matchRow reports whether r may return a row with the given assignments, and which
 // of the assigned constants it selects.
 func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool, in []string) {
@@ -262,7 +254,7 @@ func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool
 	for i, c := range r.Path {
 		path[i] = paths.Frame(c)
 	}
-	way := chainFor(w, path)
+	way := w.ChainFor(path)
 	columns, of := store.Conditions(r.Effect)
 	for _, s := range sets {
 		var asked []string

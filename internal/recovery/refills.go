@@ -60,7 +60,7 @@ func (p *Index) IsRequeuedFromStore(w *paths.Walker, write, send paths.Witness) 
 	for _, channel := range SendChannels(send.Leaf()) {
 		for _, p := range p.ChannelRefillers(channel) {
 			if sets == nil {
-				sets = store.AssignedColumns(write.Effect, chainFor(w, write.Path))
+				sets = store.AssignedColumns(write.Effect, w.ChainFor(write.Path))
 			}
 			if slices.ContainsFunc(p.Reads, func(r Query) bool { return readsBack(r, write) && mayReturnRow(w, r, sets) }) {
 				return true
