@@ -101,9 +101,11 @@ func (r rule) isSite(at paths.Frame) bool {
 	return !f.Synthetic && r.p.IR.Own[f.Package] && (r.pass.IsEntry(f) || r.p.Summary.Reach(f.Symbol).Has(ir.Writes))
 }
 
-// skip records that the effect of ev is disregarded as auxiliary.
-func (r rule) skip(ev paths.Event) {
-	if why := store.AuxiliaryReason(ev.Effect); !why.IsSafe() {
+// skip records that the effect of ev is disregarded as auxiliary. That cannot hide a
+// loss if it precedes the ack and is part of a transaction or claims the message.
+func (r rule) skip(p *paths.Path, ev paths.Event) {
+	standalone := ev.Tx == paths.InPool && !guard.IsClaimingInsert(ev.Effect)
+	if why := store.AuxiliaryReason(ev.Effect); !why.IsSafe() && (standalone || p.Has(acked|auto)) {
 		r.skipped[ev.Node] = why
 	}
 }
@@ -170,7 +172,7 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 		p.Set(stored)
 	}
 	if lower.IsExpendable(ev.Effect) {
-		r.skip(ev)
+		r.skip(p, ev)
 		return
 	}
 	if ev.Node.ErrIgnored && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {

@@ -98,10 +98,9 @@ const (
 
 // Advice that several codes share.
 const (
-	review   = "review the site and accept it with `//deliverylint:ignore RULE reason`"
-	rename   = "change the name if it is misleading, or " + review
-	notify   = "if the message may be lost, add `//deliverylint:notify reason` to the function that publishes it; otherwise use an outbox"
-	describe = "use constant SQL, or describe the function that runs it, as in `//deliverylint:write table=accounts add=balance where=id=0`"
+	review = "review the site and accept it with `//deliverylint:ignore RULE reason`"
+	rename = "change the name if it is misleading, or " + review
+	notify = "if the message may be lost, add `//deliverylint:notify reason` to the function that publishes it; otherwise use an outbox"
 )
 
 var codes = [numCodes]struct {
@@ -123,7 +122,7 @@ var codes = [numCodes]struct {
 	UnreadWrite:       {"unread-write", Unknown, Name, "a call into a library that was not read looks like a write", "add `functions: {\"SYMBOL\": {kind: write, op: save}}` to the settings, or `kind: ignore` if it does not write"},
 	UnreadSubscribe:   {"unread-subscribe", Unknown, Name, "a call into a library that was not read looks like a subscription", "add `functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}` to the settings, where N is the index of the handler argument, or `kind: ignore`"},
 	CalleeUnresolved:  {"callee-unresolved", Unknown, Source, "the target of a call was not found", "add `//deliverylint:publish`, `//deliverylint:write` or `//deliverylint:notify` to the interface method or function field"},
-	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", describe},
+	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", "pass constant SQL text, or " + review},
 	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
 	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "set `ack` and `on-error` in the `functions` entry of the subscribing call, or in the `//deliverylint:handler` comment"},
 	AuxiliaryName:     {"auxiliary-name", Unknown, Name, "a name suggests that the write is to a log, cache, counter or other auxiliary data", rename},
