@@ -9,48 +9,49 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// arrivals finds the times of arrival that the ways to a write store where an event's own
-// time decides: another way to the same write gives a time of the message, or some code
-// orders by the column.
-func (r *rule) arrivals(seen []sighting) []*story {
-	var out []*story
+// arrivals finds the columns that are set to the current time although the event's
+// time matters: some code orders by the column, or another chain stores the
+// message's time in it.
+func (r *rule) arrivals(seen []columnWrite) []*candidate {
+	var out []*candidate
 	for _, x := range seen {
 		name := heuristic.NormalizeColumn(x.set.Name)
-		if !heuristic.DomainTimeColumn.Matches(name) || heuristic.WriteTimeColumn.Matches(name) || x.set.From&^ir.FromConst != ir.FromNondeterministic || x.ends {
+		if !heuristic.DomainTimeColumn.Matches(name) || heuristic.WriteTimeColumn.Matches(name) || x.set.From&^ir.FromConst != ir.FromNondeterministic || x.final {
 			continue
 		}
-		ordered := r.ordered().Has(x.story.table, name)
-		if !ordered && !slices.ContainsFunc(seen, func(y sighting) bool {
+		ordered := r.ordered().Has(x.candidate.table, name)
+		if !ordered && !slices.ContainsFunc(seen, func(y columnWrite) bool {
 			return y.set.Name == x.set.Name && y.set.From.Has(ir.FromMessage) && !y.set.From.Has(ir.FromNondeterministic)
 		}) {
 			continue
 		}
-		s := *x.story
-		s.set, s.arrival, s.own = x.set, true, !ordered
+		s := *x.candidate
+		s.set, s.arrival, s.mixedClocks = x.set, true, !ordered
 		s.clock = clockLevel(&s)
 		out = append(out, &s)
 	}
 	return out
 }
 
-// sighting is a column that a way sets.
-type sighting struct {
-	story *story
-	set   valueflow.Assignment
-	// ends: the same statement sets a last state, so that nothing newer comes after the time.
-	ends bool
+// columnWrite is a column that one chain sets.
+type columnWrite struct {
+	candidate *candidate
+	set       valueflow.Assignment
+	// final reports whether the statement also sets a final state.
+	final bool
 }
 
-func ends(o *store.Overwrite) bool {
+func setsFinalState(o *store.Overwrite) bool {
 	return slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
 		return isState(&set) && len(set.Consts) > 0 && !slices.ContainsFunc(set.Consts, func(c string) bool { return !heuristic.FinalState.Matches(c) })
 	})
 }
 
-// clockLevel is the level of a way whose function reads the clock, -1 for none.
-func clockLevel(s *story) int {
-	for i := len(s.way.Path) - 1; i >= 0; i-- {
-		if slices.Contains(s.set.Fresh, s.way.Path[i].Func.Symbol) {
+// clockLevel returns the index in the chain of the function that reads the clock,
+// or -1.
+func clockLevel(s *candidate) int {
+	for i := len(s.chain.Path) - 1; i >= 0; i-- {
+		if slices.Contains(s.set.Fresh, s.chain.Path[i].Func.Symbol) {
 			return i
 		}
 	}

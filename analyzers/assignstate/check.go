@@ -21,51 +21,53 @@ import (
 // Name is the rule's name.
 const Name = "assignstate"
 
-// The stories.
+// The categories.
 const (
 	unguarded   = "unguarded"
 	arrivalTime = "arrival-time"
 )
 
-// story is a write that stores in a row what a message says, whatever the row holds.
-type story struct {
-	way   paths.Chain
+// candidate is a write on one call chain that a late message may apply over newer
+// state.
+type candidate struct {
+	chain paths.Chain
 	set   valueflow.Assignment
 	table string
-	// level is that of the function that makes the statement.
+	// level is the index in the chain of the function that provides the statement.
 	level int
-	// write is what is written, on all ways that lead to it.
+	// write is the effect with all chains that lead to it.
 	write *written
-	// optimistic: the entity is stored only if nobody has changed it since it was loaded.
+	// optimistic reports whether the write has an optimistic lock.
 	optimistic bool
-	// field: an entity that was read gets the value, and is stored later.
+	// field reports whether the value is assigned to a loaded entity that is saved
+	// later.
 	field bool
-	// arrival: the value is the time of arrival, which the function at level clock reads,
-	// or one that the way does not enter (-1).
+	// arrival reports whether the value is the current time. clock is then the index in
+	// the chain of the function that reads it, or -1.
 	arrival bool
 	clock   int
-	// own: another way to the write stores a time of the message, and no code is known to
-	// order by the column.
-	own bool
+	// mixedClocks reports whether the only evidence is another chain that stores the
+	// message's time.
+	mixedClocks bool
 }
 
-// atField: it is told of at the assignment of a field.
-func (s *story) atField() bool { return s.field && !s.arrival }
+// atField reports whether the finding points at a field assignment.
+func (s *candidate) atField() bool { return s.field && !s.arrival }
 
-// call is the call that the story is told of at, unless it is told of at a field.
-func (s *story) call() paths.Frame {
+// call returns the call that the finding points at, unless atField holds.
+func (s *candidate) call() paths.Frame {
 	if s.arrival && s.clock >= 0 {
-		return s.way.Path[s.clock]
+		return s.chain.Path[s.clock]
 	}
-	return s.way.Site(s.level)
+	return s.chain.Site(s.level)
 }
 
-// home is the package of the statement.
-func (s *story) home() string { return s.way.Path[s.level].Func.Package }
+// home returns the package of the statement.
+func (s *candidate) home() string { return s.chain.Path[s.level].Func.Package }
 
 // site returns the call or field assignment at which s is reported.
-func (s *story) site() check.Site {
-	site := check.Site{Kind: verdict.Write, At: s.call(), Calls: s.way.Path}
+func (s *candidate) site() check.Site {
+	site := check.Site{Kind: verdict.Write, At: s.call(), Calls: s.chain.Path}
 	if field := s.set.At; s.atField() {
 		site.At = paths.Frame{Func: s.set.Func, Node: &ir.Node{Pos: field.Pos, Text: field.Owner + "." + field.Field}}
 	}
@@ -75,7 +77,7 @@ func (s *story) site() check.Site {
 // Run gives a verdict to every write that a handler reaches, except outbox writes.
 func Run(pass *check.Pass) {
 	w := guard.NewFinder(pass.Prog.Program)
-	r := &rule{pass: pass, p: pass.Prog, w: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.ComparedColumns)}
+	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.ComparedColumns)}
 	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
 			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
@@ -84,9 +86,9 @@ func Run(pass *check.Pass) {
 }
 
 type rule struct {
-	pass *check.Pass
-	p    *engine.Result
-	w    *guard.Finder
+	pass   *check.Pass
+	p      *engine.Result
+	guards *guard.Finder
 	// values and ordered index the whole program on first use: the constants stored
 	// in each column, and the columns that some code orders by.
 	values  func() *store.StoredValues
@@ -98,7 +100,7 @@ type rule struct {
 type group struct {
 	call      *ir.Node // the site, unless field is set
 	field     *ir.Assign
-	unguarded *story
+	unguarded *candidate
 	guarded   bool
 	final     bool // further chains do not change whether there is a finding
 }
@@ -106,7 +108,7 @@ type group struct {
 type groups []*group
 
 // of returns the group of the site of s, adding it if necessary.
-func (gs *groups) of(s *story) *group {
+func (gs *groups) of(s *candidate) *group {
 	key := &group{call: s.call().Node}
 	if s.atField() {
 		key = &group{field: s.set.At}
@@ -122,7 +124,7 @@ func (gs *groups) of(s *story) *group {
 
 func (r *rule) checkWrite(write *written) {
 	var sites groups
-	var seen []sighting
+	var seen []columnWrite
 	for _, chain := range write.ways {
 		effects, level, data := chain.Statements(write.e)
 		why := r.chainExemption(&sites, chain)
@@ -131,16 +133,16 @@ func (r *rule) checkWrite(write *written) {
 		}
 		if why.IsValid() {
 			if check.MayWrite(write.e, effects) {
-				r.pass.Add((&story{way: chain, level: level}).site(), why)
+				r.pass.Add((&candidate{chain: chain, level: level}).site(), why)
 			}
 			continue
 		}
 		for i := range effects {
-			s := &story{way: chain, level: level, write: write, table: effects[i].Table}
+			s := &candidate{chain: chain, level: level, write: write, table: effects[i].Table}
 			o, why := store.StateOverwrite(&effects[i], data)
 			if o != nil {
 				for _, set := range o.Sets {
-					seen = append(seen, sighting{s, set, ends(o)})
+					seen = append(seen, columnWrite{s, set, setsFinalState(o)})
 				}
 				why = r.checkOverwrite(&sites, s, o)
 			}
@@ -166,13 +168,13 @@ func (r *rule) checkWrite(write *written) {
 
 // chainExemption returns a reason if message order appears not to matter on the chain.
 func (r *rule) chainExemption(sites *groups, chain paths.Chain) verdict.Reason {
-	if r.w.IgnoresPayload(&chain) {
+	if r.guards.IgnoresPayload(&chain) {
 		return verdict.TriggerOnly.With(chain.Path[0].Func.Name)
 	}
-	m := r.w.EventLogReader(&chain)
+	m := r.guards.EventLogReader(&chain)
 	if m.OK() {
 		// This exempts the chains that follow, but not an earlier violation.
-		g := sites.of(&story{way: chain, level: len(chain.Path) - 1})
+		g := sites.of(&candidate{chain: chain, level: len(chain.Path) - 1})
 		g.guarded, g.final = g.guarded || g.unguarded == nil, true
 	}
 	return m.Reason(verdict.EventLogName)
@@ -180,18 +182,18 @@ func (r *rule) chainExemption(sites *groups, chain paths.Chain) verdict.Reason {
 
 // checkOverwrite adds one chain to its group and returns the reason why it is no
 // violation, if any.
-func (r *rule) checkOverwrite(sites *groups, s *story, o *store.Overwrite) verdict.Reason {
+func (r *rule) checkOverwrite(sites *groups, s *candidate, o *store.Overwrite) verdict.Reason {
 	set, why := r.pickColumn(s, o)
 	if set == nil {
-		return r.w.ConfirmOrderingGuard(s.way, o, s.table, why)
+		return r.guards.ConfirmOrderingGuard(s.chain, o, s.table, why)
 	}
 	s.set, s.field = *set, set.At != nil && !set.At.Initializes
 	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.VersionColumn.Matches(c.Name) })
 	g := sites.of(s)
 	if g.final {
-		return r.w.ConfirmOrderingGuard(s.way, o, s.table, verdict.PossibleGuard.With("another call chain is guarded"))
+		return r.guards.ConfirmOrderingGuard(s.chain, o, s.table, verdict.PossibleGuard.With("another call chain is guarded"))
 	}
-	why = r.w.OrderingGuard(&s.way, o, s.table)
+	why = r.guards.OrderingGuard(&s.chain, o, s.table)
 	if why.IsValid() {
 		g.guarded, g.final = true, true
 	} else if g.unguarded == nil {
@@ -200,8 +202,8 @@ func (r *rule) checkOverwrite(sites *groups, s *story, o *store.Overwrite) verdi
 	return why
 }
 
-func (r *rule) report(s *story) {
-	if f := r.pass.Report(s.site(), tell(s)); f != nil {
+func (r *rule) report(s *candidate) {
+	if f := r.pass.Report(s.site(), newFinding(s)); f != nil {
 		f.Overwrite = r.overwrite(s)
 	}
 }

@@ -20,7 +20,7 @@ import (
 // pickColumn returns the assignment to report. It prefers a state, then a flag, then
 // the time of a state, then any other value from the message. If there is none, it
 // returns the reason.
-func (r *rule) pickColumn(s *story, o *store.Overwrite) (*valueflow.Assignment, verdict.Reason) {
+func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignment, verdict.Reason) {
 	if why := r.ownProgress(s, o); why.IsValid() {
 		return nil, why
 	}
@@ -35,7 +35,7 @@ func (r *rule) pickColumn(s *story, o *store.Overwrite) (*valueflow.Assignment, 
 		}
 		why := r.columnExemption(s, o, set, event)
 		if !why.IsValid() {
-			why = r.w.OrderedByBroker(&s.way, s.home(), s.table, set)
+			why = r.guards.OrderedByBroker(&s.chain, s.home(), s.table, set)
 		}
 		switch {
 		case why.IsValid():
@@ -57,21 +57,21 @@ func (r *rule) pickColumn(s *story, o *store.Overwrite) (*valueflow.Assignment, 
 }
 
 // columnExemption returns a reason if a late message is not expected to regress set.
-func (r *rule) columnExemption(s *story, o *store.Overwrite, set *valueflow.Assignment, ev event) verdict.Reason {
+func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.Assignment, ev event) verdict.Reason {
 	var why verdict.Reason
 	state, mayInsert := isState(set), o.Upsert && !o.Loaded
 	switch {
-	case !told(set) && !state && set.From&^ir.FromConst == ir.FromNondeterministic:
+	case !fromMessage(set) && !state && set.From&^ir.FromConst == ir.FromNondeterministic:
 		return verdict.NoOverwrite.Reason() // a clock or random value; see arrivals
-	case !told(set) && !state && set.From != ir.FromConst:
+	case !fromMessage(set) && !state && set.From != ir.FromConst:
 		why = verdict.ValueUnresolved.With(set.Name)
-	case !told(set) && !state:
+	case !fromMessage(set) && !state:
 		why = verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
-	case ev.frequency == creation, told(set) && ev.frequency == oneTime, !state && ev.frequency == milestone:
+	case ev.frequency == creation, fromMessage(set) && ev.frequency == oneTime, !state && ev.frequency == milestone:
 		why = ev.name.Reason(verdict.StableValueName)
-	case mayInsert && (!told(set) || !state && ev.frequency != recurring):
+	case mayInsert && (!fromMessage(set) || !state && ev.frequency != recurring):
 		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
-	case !told(set):
+	case !fromMessage(set):
 		why = r.constantExemption(s, set)
 	}
 	if slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Name == set.Name && c.Op == "=" }) {
@@ -94,13 +94,13 @@ func metadataName(set *valueflow.Assignment) heuristic.Match {
 
 // constantExemption returns a reason unless a state is set to a constant that the
 // message selects, or that competes with constants stored by other code.
-func (r *rule) constantExemption(s *story, set *valueflow.Assignment) verdict.Reason {
+func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
 	switch {
 	case set.From != ir.FromConst || len(set.Consts) == 0:
 		return verdict.ValueUnresolved.With(set.Name)
 	case slices.ContainsFunc(set.Consts, heuristic.IsProse):
 		return verdict.StableValueName.With(set.Name + " is set to a phrase rather than a state")
-	case len(set.Consts) > 1 && r.chosen(s, set):
+	case len(set.Consts) > 1 && r.selectedByMessage(s, set):
 		return verdict.Reason{}
 	case len(set.Consts) > 1:
 		return verdict.PossibleGuard.With("stored data selects the value of " + set.Name)
@@ -118,7 +118,7 @@ func (r *rule) constantExemption(s *story, set *valueflow.Assignment) verdict.Re
 		others = r.values().Others(owner, set.Name[strings.LastIndexByte(set.Name, '.')+1:], set.Consts)
 	}
 	variable := false // whether other code stores a value that is not a constant
-	for _, w := range r.w.CompetingWrites(s.home(), s.table, set) {
+	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {
 		others = append(others, slices.DeleteFunc(slices.Clone(w.Set.Consts), func(c string) bool { return c == value })...)
 		variable = variable || len(w.Set.Consts) == 0
 	}
@@ -147,33 +147,33 @@ func supersedingName(value string, others []string) heuristic.Match {
 	return heuristic.FinalState.Find(value)
 }
 
-// isState tells by the name of a column or field, or of the field's type.
+// isState reports whether the column, field or field type is named like a state.
 func isState(set *valueflow.Assignment) bool {
 	return heuristic.StateColumn.Matches(set.Name) || set.At != nil && heuristic.StateColumn.Matches(set.At.Type)
 }
 
-// isFalse: PostgreSQL's literals have two spellings.
+// isFalse accepts both of PostgreSQL's spellings.
 func isFalse(value string) bool { return value == "false" || value == "f" }
 
-// told: the value is what the message says, and not computed from what is stored or asked
-// of another service.
-func told(set *valueflow.Assignment) bool {
+// fromMessage reports whether the value comes from the message, and not from a
+// store or a remote call.
+func fromMessage(set *valueflow.Assignment) bool {
 	return set.From.Has(ir.FromMessage) && set.From&(ir.FromStored|ir.FromRemote) == 0
 }
 
-// chosen: the function that assigns one of several constants, or hands it on, doesn't ask what is
-// stored which, or asks the message too; how much has come so far is no such question.
-func (r *rule) chosen(s *story, set *valueflow.Assignment) bool {
+// selectedByMessage reports whether the choice among several constants may depend
+// on the message, rather than only on stored data or a running total.
+func (r *rule) selectedByMessage(s *candidate, set *valueflow.Assignment) bool {
 	f := set.Func
 	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil }) {
 		f = s.call().Func
 	}
-	return !r.w.BranchesOnTotal(&s.way, f) && (r.w.BranchesOn(&s.way, f, ir.FromMessage) || !r.w.BranchesOn(&s.way, f, ir.FromStored))
+	return !r.guards.BranchesOnTotal(&s.chain, f) && (r.guards.BranchesOn(&s.chain, f, ir.FromMessage) || !r.guards.BranchesOn(&s.chain, f, ir.FromStored))
 }
 
 // ownProgress returns a reason if the write records how the handling of this message
 // went, so that no other message competes for the row.
-func (r *rule) ownProgress(s *story, o *store.Overwrite) verdict.Reason {
+func (r *rule) ownProgress(s *candidate, o *store.Overwrite) verdict.Reason {
 	for _, c := range o.Compared {
 		if m := heuristic.MessageIDColumn.Find(c.Name); m.OK() && c.Op == "=" {
 			return m.Reason(verdict.StableValueName)
@@ -184,14 +184,14 @@ func (r *rule) ownProgress(s *story, o *store.Overwrite) verdict.Reason {
 		if set.From != ir.FromConst || len(set.Consts) == 0 || !isState(set) {
 			continue
 		}
-		if r.w.RecordsFailure(&s.way) {
+		if r.guards.RecordsFailure(&s.chain) {
 			return verdict.OwnProgress.With("it follows a failure")
 		}
-		if r.w.BranchesOnRemoteState(&s.way) {
+		if r.guards.BranchesOnRemoteState(&s.chain) {
 			return verdict.OwnProgress.With("it depends on a remote call")
 		}
-		if slices.ContainsFunc(r.w.CompetingWrites(s.home(), s.table, set), func(x guard.ColumnWrite) bool {
-			return x.Chain != nil && x.Differs(set) && guard.SameDelivery(x.Chain, &s.way)
+		if slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.table, set), func(x guard.ColumnWrite) bool {
+			return x.Chain != nil && x.Differs(set) && guard.SameDelivery(x.Chain, &s.chain)
 		}) {
 			return verdict.OwnProgress.With("one delivery sets " + set.Name + " several times")
 		}
@@ -219,10 +219,10 @@ type event struct {
 // eventOf classifies the messages of s by the event types that branches on the chain
 // select, or else by the names of its functions, innermost first. A store method such
 // as Update describes the row rather than the event, so its callers take precedence.
-func (r *rule) eventOf(s *story) event {
+func (r *rule) eventOf(s *candidate) event {
 	var best event
-	for i := range slices.Backward(s.way.Path) {
-		for _, name := range r.w.EventTypes(&s.way, i) {
+	for i := range slices.Backward(s.chain.Path) {
+		for _, name := range r.guards.EventTypes(&s.chain, i) {
 			if ev := eventNamed(name); ev.frequency > best.frequency {
 				best = ev
 			}
@@ -231,7 +231,7 @@ func (r *rule) eventOf(s *story) event {
 			return best
 		}
 	}
-	for _, at := range slices.Backward(s.way.Path) {
+	for _, at := range slices.Backward(s.chain.Path) {
 		switch ev := eventNamed(at.Func.Name); {
 		case ev.frequency == recurring && at.Func.IsStoreMethod():
 			best = ev

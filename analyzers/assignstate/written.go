@@ -20,18 +20,18 @@ type written struct {
 
 // overwrite describes the write of a story for its fix, over all call chains that
 // reach it. It returns nil if the story has no such write.
-func (r *rule) overwrite(s *story) *finding.Overwrite {
+func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 	if s.arrival || s.write == nil {
 		return nil
 	}
 	out := &finding.Overwrite{Table: s.table, Column: s.set.Name, Optimistic: s.optimistic}
-	at := s.way.TextLevel(s.write.e)
-	owner, home, chains := s.table, s.way.Path[at].Func.Package, s.write.ways
+	at := s.chain.TextLevel(s.write.e)
+	owner, home, chains := s.table, s.chain.Path[at].Func.Package, s.write.ways
 	if s.atField() {
-		owner, home, chains = s.set.At.Owner, s.set.Func.Package, []paths.Chain{s.way}
+		owner, home, chains = s.set.At.Owner, s.set.Func.Package, []paths.Chain{s.chain}
 		out.Table, out.Column = cmp.Or(s.table, owner), s.set.At.Field
 	} else {
-		for _, l := range s.way.Path[at:] {
+		for _, l := range s.chain.Path[at:] {
 			out.Calls = append(out.Calls, l.Node.Pos.Start())
 		}
 	}
@@ -39,16 +39,16 @@ func (r *rule) overwrite(s *story) *finding.Overwrite {
 	for i := range chains {
 		chain := &chains[i]
 		level := chain.TextLevel(s.write.e)
-		if chain.Path[level].Node != s.way.Path[at].Node {
+		if chain.Path[level].Node != s.chain.Path[at].Node {
 			continue
 		}
-		out.Shared = out.Shared || !s.atField() && len(r.w.NonHandlerChains(chain, level)) > 0
+		out.Shared = out.Shared || !s.atField() && len(r.guards.NonHandlerChains(chain, level)) > 0
 		for _, set := range s.assignments(chain) {
 			fromClock := set.From.Has(ir.FromNondeterministic)
 			if !fromClock && !slices.Contains(out.Sets, set.Name) {
 				out.Sets = append(out.Sets, set.Name)
 			}
-			if fromClock || !told(&set) {
+			if fromClock || !fromMessage(&set) {
 				computed = append(computed, set.Name)
 			}
 			if set.Name == s.set.Name {
@@ -69,7 +69,7 @@ func (r *rule) overwrite(s *story) *finding.Overwrite {
 func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
 // assignments are those of the statement on a way.
-func (s *story) assignments(way *paths.Chain) []valueflow.Assignment {
+func (s *candidate) assignments(way *paths.Chain) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	es, _, data := way.Statements(s.write.e)
 	for i := range es {

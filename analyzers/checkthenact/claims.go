@@ -14,34 +14,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// What is remembered of claims whose answer is lost.
+// The bits of claimRule.
 const (
-	// unread: a claim succeeded, and nobody looks whether a row went in.
-	unread paths.Bits = 1 << iota
-	// violated: an insert met a row in this transaction.
-	violated
+	// resultIgnored means that a claim succeeded and its row count is not read.
+	resultIgnored paths.Bits = 1 << iota
+	// txAborted means that an insert conflicted in this transaction.
+	txAborted
 )
 
-// lost follows the inserts of one function: those of which nobody reads what they
-// tell, and those that break their transaction.
-type lost struct {
+// claimRule is the state machine for the claims of one function whose result is
+// ignored or whose conflict aborts the transaction.
+type claimRule struct {
 	f       *ir.Func
-	d       *guard.Checks
+	checks  *guard.Checks
 	claims  map[*ir.Node]bool
 	inserts map[*ir.Node]bool
 }
 
-// claims tells of claims whose answer is lost.
-func (c *checker) claims(f *ir.Func) {
-	r := lost{f: f, d: c.d, claims: map[*ir.Node]bool{}, inserts: map[*ir.Node]bool{}}
+// checkClaims reports the claims in f that do not stop a duplicate.
+func (c *checker) checkClaims(f *ir.Func) {
+	r := claimRule{f: f, checks: c.checks, claims: map[*ir.Node]bool{}, inserts: map[*ir.Node]bool{}}
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall || len(n.Effects) != 1 {
 			continue
 		}
 		switch e := &n.Effects[0]; {
-		case e.Kind == catalog.Write && guard.IsClaimingInsert(e) && n.ResultsIgnored && c.dedupes(f, e) && !asksAfter(f, n, e.Table):
+		case e.Kind == catalog.Write && guard.IsClaimingInsert(e) && n.ResultsIgnored && c.isInboxInsert(f, e) && !readsAfter(f, n, e.Table):
 			r.claims[n] = true
-		case postgres(n) && e.Op == catalog.Insert && c.d.TestsErrorKind(f, n):
+		case isPostgres(n) && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n):
 			r.inserts[n] = true
 		}
 	}
@@ -49,20 +49,19 @@ func (c *checker) claims(f *ir.Func) {
 		return
 	}
 	for _, s := range c.pass.NewWalker(r).WalkFunc(f.Symbol) {
-		c.pass.Report(check.CandidateSite(verdict.DuplicateCheck, &s), tellClaim(&s))
+		c.pass.Report(check.CandidateSite(verdict.DuplicateCheck, &s), claimFinding(&s))
 	}
 }
 
-// asksAfter: the row is read again behind the claim, and tells what became of it.
-func asksAfter(f *ir.Func, claim *ir.Node, table string) bool {
+// readsAfter reports whether f reads the table again after the claim.
+func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && n.ID > claim.ID && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table })
 	})
 }
 
-// dedupes reports whether the row of an insert does nothing but say that a message
-// was handled: by its columns, and where no handler reaches it by its name too.
-func (c *checker) dedupes(f *ir.Func, e *ir.Effect) bool {
+// isInboxInsert reports whether e only records that a message was processed.
+func (c *checker) isInboxInsert(f *ir.Func, e *ir.Effect) bool {
 	s := e.Statement
 	if len(s.Set) == 0 || len(s.Set) > 5 || s.Partial {
 		return false
@@ -72,38 +71,39 @@ func (c *checker) dedupes(f *ir.Func, e *ir.Effect) bool {
 			return false
 		}
 	}
-	return heuristic.InboxTable.Matches(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.d.DependsOnMessage(f, e.LineageOf(s.Set[0]))
+	return heuristic.InboxTable.Matches(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.checks.DependsOnMessage(f, e.LineageOf(s.Set[0]))
 }
 
-// postgres: a failed statement aborts the transaction there.
-func postgres(n *ir.Node) bool {
+// isPostgres reports whether n uses a PostgreSQL driver, where a failed statement
+// aborts the transaction.
+func isPostgres(n *ir.Node) bool {
 	return n.Entry != nil && (strings.HasPrefix(n.Entry.Library, "pgx") || n.Entry.Library == "pgconn" || n.Entry.Library == "go-pg")
 }
 
-// Apply runs one effect that succeeded.
-func (r lost) Apply(p *paths.Path, ev paths.Event) {
-	if ev.Tx >= 0 && p.Txs[ev.Tx].Has(violated) {
-		p.Pair(claimIgnored+"/aborted", ev.Tx, violated, true)
+// onApplied handles an effect that succeeded.
+func (r claimRule) onApplied(p *paths.Path, ev paths.Event) {
+	if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txAborted) {
+		p.Pair(claimIgnored+"/aborted", ev.Tx, txAborted, true)
 	}
 	e := ev.Effect
 	switch {
 	case r.claims[ev.Node]:
-		p.Set(unread)
-	case e.Kind == catalog.Write && !e.IsAuxiliary() && again(e), e.Kind == catalog.SideEffect:
-		p.Pair(claimIgnored, -1, unread, true)
+		p.Set(resultIgnored)
+	case e.Kind == catalog.Write && !e.IsAuxiliary() && isNonIdempotent(e), e.Kind == catalog.SideEffect:
+		p.Pair(claimIgnored, -1, resultIgnored, true)
 	}
 }
 
-// Failed remembers that an insert met a row.
-func (r lost) Failed(p *paths.Path, ev paths.Event) {
+// onFailed records a conflicting insert.
+func (r claimRule) onFailed(p *paths.Path, ev paths.Event) {
 	if ev.Tx >= 0 && r.inserts[ev.Node] && ev.Effect.Statement != nil && ev.Effect.Statement.Verb == sqltext.VerbInsert {
-		p.SetTx(ev.Tx, violated)
+		p.SetTx(ev.Tx, txAborted)
 	}
 }
 
-// After: a function that the caller gives is what it wants to have done once.
-func (r lost) After(p *paths.Path, n *ir.Node) {
-	if guard.CallsNext(n) && !r.d.HasEffectfulCallee(r.f, n) && !r.d.IsEffectFreeCall(r.f, n) {
-		p.Pair(claimIgnored, -1, unread, true)
+// afterCall treats a call of the next handler as an effect.
+func (r claimRule) afterCall(p *paths.Path, n *ir.Node) {
+	if guard.CallsNext(n) && !r.checks.HasEffectfulCallee(r.f, n) && !r.checks.IsEffectFreeCall(r.f, n) {
+		p.Pair(claimIgnored, -1, resultIgnored, true)
 	}
 }

@@ -4,42 +4,42 @@ import "github.com/deliverylint/deliverylint/internal/paths"
 
 // Options implements [paths.Rule].
 func (r rule) Options() paths.Options {
-	return paths.Options{KeyAccesses: true, Watch: r.gate.Func, Names: r.Names()}
+	return paths.Options{KeyAccesses: true, Watch: r.check.Func, Names: r.bitNames()}
 }
 
 // Handle implements [paths.Rule].
 func (r rule) Handle(p *paths.Path, ev paths.Event) {
 	switch ev.Kind {
 	case paths.Applied:
-		r.Apply(p, ev)
+		r.onApplied(p, ev)
 	case paths.Failed:
-		r.Failed(p, ev)
+		r.onFailed(p, ev)
 	case paths.Committed:
-		r.Commit(p, ev.Tx)
+		r.onCommit(p, ev.Tx)
 	case paths.KeyAccessed:
-		r.Keyed(p, ev)
+		r.onKeyAccess(p, ev)
 	case paths.KeyAccessFailed:
-		r.Missed(p, ev)
+		r.onKeyAccessFailed(p, ev)
 	case paths.BeforeCall:
-		r.Before(p, ev.Node)
+		r.beforeCall(p, ev.Node)
 	case paths.AfterCall:
-		r.After(p, ev.Node)
+		r.afterCall(p, ev.Node)
 	}
 }
 
 // Options implements [paths.Rule].
-func (r lost) Options() paths.Options {
+func (r claimRule) Options() paths.Options {
 	return paths.Options{Watch: r.f}
 }
 
 // Handle implements [paths.Rule].
-func (r lost) Handle(p *paths.Path, ev paths.Event) {
+func (r claimRule) Handle(p *paths.Path, ev paths.Event) {
 	switch ev.Kind {
 	case paths.Applied:
-		r.Apply(p, ev)
+		r.onApplied(p, ev)
 	case paths.Failed:
-		r.Failed(p, ev)
+		r.onFailed(p, ev)
 	case paths.AfterCall:
-		r.After(p, ev.Node)
+		r.afterCall(p, ev.Node)
 	}
 }

@@ -8,21 +8,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
-// roots are the functions from which a gate is walked: the handlers that reach it;
-// without one, its own function where what it does is a dedupe all the same. Who hands
-// the effect to it as a function is one too.
+// roots returns the functions from which g is walked: the handlers that reach it,
+// or else its own function, and the callers that pass it the effect as a callback.
 func (c *checker) roots(g *guard.Check) []string {
 	own := g.Func.Symbol
 	var out []string
 	switch {
 	case c.p.Handlers.Reaches(own):
 		out = c.handlers(own)
-	case c.alone(g):
+	case c.handlesMessages(g):
 		out = []string{own}
 	default:
 		return nil
 	}
-	if c.alone(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsFuncValue() }) {
+	if c.handlesMessages(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsFuncValue() }) {
 		for _, up := range c.p.Calls.Callers(own) {
 			if !c.p.Handlers.Reaches(up) && !c.p.IR.Funcs[up].Test && !c.pass.Limits.Exceeds(limit.CheckRoots, len(out)+1, own) {
 				out = append(out, up)
@@ -32,8 +31,8 @@ func (c *checker) roots(g *guard.Check) []string {
 	return out
 }
 
-// handlers are those that reach a function; one that is called through a table stands
-// for them.
+// handlers returns the handlers that reach a function. A function without known
+// callers stands in for its handler.
 func (c *checker) handlers(symbol string) []string {
 	var out []string
 	work, seen := []string{symbol}, map[string]bool{}
@@ -48,7 +47,7 @@ func (c *checker) handlers(symbol string) []string {
 		}
 		seen[s] = true
 		if h, ok := c.p.Handlers.Root(s); ok && c.p.IR.Funcs[s] != nil && !c.p.IR.Funcs[s].Test {
-			if h.OnError != ir.Drop { // nothing is delivered again
+			if h.OnError != ir.Drop { // otherwise there is no redelivery
 				out = append(out, s)
 			}
 			continue
@@ -62,14 +61,15 @@ func (c *checker) handlers(symbol string) []string {
 	return out
 }
 
-// alone: what a gate is for can be told without a handler.
-func (c *checker) alone(g *guard.Check) bool {
-	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || claimsOutside(g) || named(g)
+// handlesMessages reports whether g is known or suggested to filter messages.
+func (c *checker) handlesMessages(g *guard.Check) bool {
+	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || hasExternalClaim(g) || hasDedupeName(g)
 }
 
-// flag: what the function sets where it is done is the very thing that it asks.
-func (c *checker) flag(g *guard.Check) bool {
-	return c.touches(g, func(t *guard.Access) bool {
+// setsFlag reports whether the function of g unconditionally sets a flag in the
+// checked store.
+func (c *checker) setsFlag(g *guard.Check) bool {
+	return c.hasAccess(g, func(t *guard.Access) bool {
 		return t.Op == ir.KeySet && t.Effect != nil && t.Effect.SetsConstants && !t.Effect.Conditional
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// The stories.
+// The categories.
 const (
 	checkOutside  = "check-outside-tx"
 	recordOutside = "record-outside-tx"
@@ -25,110 +25,109 @@ const (
 	claimIgnored  = "claim-ignored"
 )
 
-// What is remembered of a path, and of its transactions.
+// The bits of a path and of its transactions.
 const (
-	// asked: the store was looked into; outside any transaction, or in this one.
-	asked paths.Bits = 1 << iota
-	// claimed: it was written to before the gate was passed.
+	// lookedUp means that the dedupe store was read.
+	lookedUp paths.Bits = 1 << iota
+	// claimed means that it was written during the check.
 	claimed
-	// passed: the delivery is new, by what was read outside any transaction.
+	// passed means that a check outside any transaction found the message to be new.
 	passed
-	// applied: the effect is durable, or is once the transaction commits, and a
-	// second time it does something again.
+	// applied means that a non-idempotent effect has occurred.
 	applied
-	// changed: the same of any effect.
+	// changed means that any effect has occurred.
 	changed
-	// recorded: the store knows of the delivery.
+	// recorded means that the message is recorded in a chain that detects a duplicate.
 	recorded
-	// noted: it does by an update that would do the same a second time.
-	noted
+	// stateSet means that it is recorded, possibly by an unconditional update.
+	stateSet
 )
 
-// rule follows one gate: the deliveries that pass it, their effects and the record
-// of them.
+// rule is the state machine that follows one duplicate check, the effects behind it
+// and the record of the message.
 type rule struct {
 	p      *engine.Result
-	d      *guard.Checks
-	from   *valueflow.Tracer
-	gate   *guard.Check
+	checks *guard.Checks
+	tracer *valueflow.Tracer
+	check  *guard.Check
 	stores []guard.Access
-	// loose: a handle that somebody put there is no transaction.
-	loose bool
+	// assumePool treats a stored handle of unknown kind as a pool.
+	assumePool bool
 }
 
 func (c *checker) rule(g *guard.Check) rule {
-	return rule{p: c.p, d: c.d, from: c.prov, gate: g, stores: slices.Concat(g.Lookups, g.Claims)}
+	return rule{p: c.p, checks: c.checks, tracer: c.tracer, check: g, stores: slices.Concat(g.Lookups, g.Claims)}
 }
 
-// claimsOutside: SETNX and its like are for nothing but a claim.
-func (r rule) claimsOutside() bool { return claimsOutside(r.gate) }
+// hasExternalClaim reports whether the check is a claim such as SETNX.
+func (r rule) hasExternalClaim() bool { return hasExternalClaim(r.check) }
 
-func (r rule) same(t *guard.Access) bool {
+func (r rule) isDedupeStore(t *guard.Access) bool {
 	return slices.ContainsFunc(r.stores, func(s guard.Access) bool { return s.SameStore(t) })
 }
 
-// Apply runs one effect that succeeded.
-func (r rule) Apply(p *paths.Path, ev paths.Event) {
+// onApplied handles an effect that succeeded.
+func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 	e := ev.Effect
 	t, ok := guard.TableAccess(ev.Func, ev.Node, e)
-	mine := ok && r.same(&t)
-	if mine && !r.loose && ev.Tx == paths.InPool && !ev.Certain && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.wraps()) {
-		ev.Tx = paths.InParam // a handle that somebody put there: it may be a transaction
+	mine := ok && r.isDedupeStore(&t)
+	if mine && !r.assumePool && ev.Tx == paths.InPool && !ev.Certain && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.isMiddleware()) {
+		ev.Tx = paths.InParam // an injected handle may be a transaction
 	}
 	switch {
 	case e.Kind == catalog.Read && mine:
-		set(p, ev.Tx, asked)
+		set(p, ev.Tx, lookedUp)
 	case mine:
 		r.record(p, ev.Tx, t.Op != ir.KeySet || e.Conditional)
-	case e.Kind == catalog.Write && (e.IsAuxiliary() || e.Op == lower.OutboxMark || r.marks(ev)):
+	case e.Kind == catalog.Write && (e.IsAuxiliary() || e.Op == lower.OutboxMark || r.alsoRecords(ev)):
 	case e.Kind == catalog.Write, e.Kind == catalog.OutboxWrite:
-		act(p, ev.Tx, r.again(ev))
+		act(p, ev.Tx, r.repeats(ev))
 	case e.Kind == catalog.SideEffect:
 		act(p, paths.InPool, true)
 	case e.Kind == catalog.Publish:
-		act(p, paths.InPool, r.claimsOutside())
+		act(p, paths.InPool, r.hasExternalClaim())
 	}
 }
 
-// Keyed runs what is done to a store that is not the database.
-func (r rule) Keyed(p *paths.Path, ev paths.Event) {
+// onKeyAccess handles an access to a key-value store.
+func (r rule) onKeyAccess(p *paths.Path, ev paths.Event) {
 	t := guard.KeyValueAccess(ev.Func, ev.Node)
-	if !r.same(&t) {
+	if !r.isDedupeStore(&t) {
 		return
 	}
 	switch t.Op {
 	case ir.KeyGet:
-		set(p, paths.InPool, asked)
+		set(p, paths.InPool, lookedUp)
 	case ir.KeySet, ir.KeySetIfAbsent, ir.KeyScript:
 		r.record(p, paths.InPool, true)
 	}
 }
 
-// Missed: that nothing is found may be an error.
-func (r rule) Missed(p *paths.Path, ev paths.Event) {
+// onKeyAccessFailed counts a failed lookup, because a miss may be an error.
+func (r rule) onKeyAccessFailed(p *paths.Path, ev paths.Event) {
 	if ev.Node.KeyAccess.Op == ir.KeyGet {
-		r.Keyed(p, ev)
+		r.onKeyAccess(p, ev)
 	}
 }
 
-// Failed is the same of a table.
-func (r rule) Failed(p *paths.Path, ev paths.Event) {
+// onFailed counts a failed read, because a missing row may be an error.
+func (r rule) onFailed(p *paths.Path, ev paths.Event) {
 	if ev.Effect.Kind == catalog.Read {
-		r.Apply(p, ev)
+		r.onApplied(p, ev)
 	}
 }
 
-// wraps: the function of the gate stands around others, and is given its store: both may be
-// made for one delivery, with its transaction.
-func (r rule) wraps() bool {
-	return r.gate.Node.Iface != "" && slices.ContainsFunc(r.gate.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != r.gate.Node && guard.CallsWrappedHandler(n) })
+// isMiddleware reports whether the check wraps a handler and uses an injected
+// store, which may be bound to the handler's transaction.
+func (r rule) isMiddleware() bool {
+	return r.check.Node.Iface != "" && slices.ContainsFunc(r.check.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != r.check.Node && guard.CallsWrappedHandler(n) })
 }
 
-// marks: the statement tells the store too, at one go.
-func (r rule) marks(ev paths.Event) bool {
+// alsoRecords reports whether the statement of ev also writes to the dedupe store.
+func (r rule) alsoRecords(ev paths.Event) bool {
 	return slices.ContainsFunc(ev.Node.Effects, func(e ir.Effect) bool {
 		t, ok := guard.TableAccess(ev.Func, ev.Node, &e)
-		return ok && t.Op != ir.KeyGet && r.same(&t)
+		return ok && t.Op != ir.KeyGet && r.isDedupeStore(&t)
 	})
 }
 
@@ -140,9 +139,10 @@ func set(p *paths.Path, tx int, b paths.Bits) {
 	}
 }
 
-// record: the store learns of the delivery. sure says that a second time would tell.
+// record handles a write to the dedupe store. sure reports whether it detects a
+// duplicate.
 func (r rule) record(p *paths.Path, tx int, sure bool) {
-	b := noted
+	b := stateSet
 	if sure {
 		b |= recorded
 	}
@@ -156,14 +156,14 @@ func (r rule) record(p *paths.Path, tx int, sure bool) {
 		if p.Has(applied) {
 			p.Pair(recordOutside, -1, applied, false)
 		}
-		if p.Has(noted) {
-			p.Pair(stateAfter, -1, noted, true)
+		if p.Has(stateSet) {
+			p.Pair(stateAfter, -1, stateSet, true)
 		}
 		p.Set(b)
 	}
 }
 
-// act: the delivery has an effect.
+// act handles an effect of the message.
 func act(p *paths.Path, tx int, again bool) {
 	switch {
 	case tx >= 0 && again:
@@ -171,48 +171,47 @@ func act(p *paths.Path, tx int, again bool) {
 	case tx >= 0:
 		p.SetTx(tx, changed)
 	case tx == paths.InPool && p.Has(passed):
-		marked(p)
+		pairWithMark(p)
 		if again {
 			p.Set(applied)
 		}
 	}
 }
 
-// marked: what comes now is durable after the mark of the delivery.
-func marked(p *paths.Path) {
+// pairWithMark pairs a durable effect with an earlier record of the message.
+func pairWithMark(p *paths.Path) {
 	if p.Has(recorded) {
 		p.Pair(markBefore, -1, recorded, true)
 	}
-	if p.Has(noted) {
-		p.Pair(stateBefore, -1, noted, true)
+	if p.Has(stateSet) {
+		p.Pair(stateBefore, -1, stateSet, true)
 	}
 }
 
-// again: a second delivery would do it once more, or store a sum of what the first one
-// has stored.
-func (r rule) again(ev paths.Event) bool {
-	if again(ev.Effect) {
+// repeats reports whether a redelivery applies the effect again, including a sum
+// computed in Go.
+func (r rule) repeats(ev paths.Event) bool {
+	if isNonIdempotent(ev.Effect) {
 		return true
 	}
-	found, _ := r.p.Store.RepeatOf(ev.Effect, asker{r.from, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
+	found, _ := r.p.Store.RepeatOf(ev.Effect, callResolver{r.tracer, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
 	return found != nil && found.Kind == store.RepeatAdd
 }
 
-// asker answers what the values at a call are made from.
-type asker struct {
+// callResolver traces the values at a call.
+type callResolver struct {
 	from *valueflow.Tracer
 	at   []ir.Call
 }
 
-// Sources is what a value is made from.
-func (a asker) Sources(o *ir.Lineage) ir.Sources { return a.from.At(a.at, o) }
+// Sources implements [store.Resolver].
+func (a callResolver) Sources(o *ir.Lineage) ir.Sources { return a.from.At(a.at, o) }
 
-// Sums are the sums that a value contains.
-func (a asker) Sums(o *ir.Lineage) []ir.Delta { return a.from.DeltasAt(a.at, o) }
+// Sums implements [store.Resolver].
+func (a callResolver) Sums(o *ir.Lineage) []ir.Delta { return a.from.DeltasAt(a.at, o) }
 
-// again reports whether an effect does something again a second time: what is
-// inserted without a word on conflicts, and what is counted up.
-func again(e *ir.Effect) bool {
+// isNonIdempotent reports whether e is a plain insert or an increment.
+func isNonIdempotent(e *ir.Effect) bool {
 	s := e.Statement
 	if s == nil {
 		return e.Op == catalog.Insert || e.Kind == catalog.OutboxWrite
@@ -227,15 +226,15 @@ func again(e *ir.Effect) bool {
 	return false
 }
 
-// Commit makes what a transaction did durable.
-func (r rule) Commit(p *paths.Path, tx int) {
+// onCommit makes the effects of a transaction durable.
+func (r rule) onCommit(p *paths.Path, tx int) {
 	t := &p.Txs[tx]
-	does, knows := t.Has(changed), t.Has(recorded|noted)
+	does, knows := t.Has(changed), t.Has(recorded|stateSet)
 	if !p.Has(passed) {
 		switch {
 		case t.Has(recorded) && !does:
 			p.Set(passed | recorded)
-		case t.Has(asked) && t.Has(applied) && !knows:
+		case t.Has(lookedUp) && t.Has(applied) && !knows:
 			p.Set(passed)
 			p.Move(tx, applied, applied)
 		}
@@ -243,10 +242,10 @@ func (r rule) Commit(p *paths.Path, tx int) {
 	}
 	switch {
 	case does && knows:
-		if t.Has(applied) && !t.Has(recorded|asked) {
+		if t.Has(applied) && !t.Has(recorded|lookedUp) {
 			p.Pair(checkOutside, -1, passed, true)
 		}
-		p.Clear(passed | applied | recorded | noted)
+		p.Clear(passed | applied | recorded | stateSet)
 	case knows:
 		if p.Has(applied) {
 			p.Pair(recordOutside, -1, applied, false)
@@ -254,43 +253,42 @@ func (r rule) Commit(p *paths.Path, tx int) {
 		if t.Has(recorded) {
 			p.Set(recorded)
 		}
-		p.Move(tx, noted, noted)
+		p.Move(tx, stateSet, stateSet)
 	case does:
-		marked(p)
+		pairWithMark(p)
 		if t.Has(applied) {
 			p.Move(tx, applied, applied)
 		}
 	}
 }
 
-// Before forgets what was asked before the gate.
-func (r rule) Before(p *paths.Path, n *ir.Node) {
-	if n == r.gate.Node {
-		p.Clear(asked | claimed | passed | applied | recorded | noted)
-	} else if p.Has(passed) && (r.gate.Form == ir.TestsSuccess || r.gate.Form == ir.TestsErrorKind) {
-		p.MarkRecovered() // that nothing was found is no failure
+// beforeCall resets the state at the check.
+func (r rule) beforeCall(p *paths.Path, n *ir.Node) {
+	if n == r.check.Node {
+		p.Clear(lookedUp | claimed | passed | applied | recorded | stateSet)
+	} else if p.Has(passed) && (r.check.Form == ir.TestsSuccess || r.check.Form == ir.TestsErrorKind) {
+		p.MarkRecovered() // a missing record is not a failure
 	}
 }
 
-// After passes the gate; a function that the caller gives is what it wants to have
-// done.
-func (r rule) After(p *paths.Path, n *ir.Node) {
+// afterCall passes the check, and treats a call of the next handler as an effect.
+func (r rule) afterCall(p *paths.Path, n *ir.Node) {
 	switch {
-	case n == r.gate.Node && p.Local&asked != 0:
-		p.Clear(asked)
+	case n == r.check.Node && p.Local&lookedUp != 0:
+		p.Clear(lookedUp)
 		p.Set(passed)
-	case n == r.gate.Node && p.Local&claimed != 0:
+	case n == r.check.Node && p.Local&claimed != 0:
 		p.Clear(claimed)
-		p.Set(passed | recorded | noted)
-	case n != r.gate.Node && guard.CallsNext(n) && !r.d.HasEffectfulCallee(r.gate.Func, n) && !r.d.IsEffectFreeCall(r.gate.Func, n):
+		p.Set(passed | recorded | stateSet)
+	case n != r.check.Node && guard.CallsNext(n) && !r.checks.HasEffectfulCallee(r.check.Func, n) && !r.checks.IsEffectFreeCall(r.check.Func, n):
 		act(p, paths.InPool, true)
 	}
 }
 
-// Names are the words for what is remembered.
-func (rule) Names() map[paths.Bits]string {
+// bitNames describes the bits in a trace.
+func (rule) bitNames() map[paths.Bits]string {
 	return map[paths.Bits]string{
-		asked: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect",
-		changed: "a change", recorded: "a record of the delivery", noted: "a note of the delivery",
+		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect",
+		changed: "a change", recorded: "a record of the delivery", stateSet: "a state update",
 	}
 }

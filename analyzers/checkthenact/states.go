@@ -12,19 +12,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// shuts: the mark stores a state of a row in which a second delivery does not come past the
-// gate, and nothing else looks for rows that were left in it. That a publish is lost is
-// another rule's story.
-func (c *checker) shuts(g *guard.Check, s *paths.Candidate) bool {
-	mark := within(g, s.First)
+// blocksRedelivery reports whether the mark sets a state that makes the check skip
+// a redelivery, and no other code resumes such rows. A lost publish is left to
+// publishoutsidetx.
+func (c *checker) blocksRedelivery(g *guard.Check, s *paths.Candidate) bool {
+	mark := callInCheckFunc(g, s.First)
 	if s.First.Effect == nil && mark.Node == g.Node && len(g.Claims) > 0 {
-		return c.takes(g) && !lostPublish(s)
+		return c.claimsForGood(g) && !lostPublish(s)
 	}
 	if mark.Node == nil || mark.Func != g.Func || !c.p.Handlers.Reaches(g.Func.Symbol) || lostPublish(s) {
 		return false
 	}
 	return slices.ContainsFunc(c.states(s.First), func(set valueflow.Assignment) bool {
-		return !c.ways.ReachableInState(g.Func, set.Name, set.Consts[0], mark.Node) && !c.ways.IsStateScanned(s.First.Effect.Table, set.Name, set.Consts[0])
+		return !c.guards.ReachableInState(g.Func, set.Name, set.Consts[0], mark.Node) && !c.guards.IsStateScanned(s.First.Effect.Table, set.Name, set.Consts[0])
 	})
 }
 
@@ -32,38 +32,39 @@ func lostPublish(s *paths.Candidate) bool {
 	return s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish
 }
 
-// takes: the gate changes a row from one state to another, which no other code looks for.
-func (c *checker) takes(g *guard.Check) bool {
+// claimsForGood reports whether g moves a row to a state that no other code
+// resumes.
+func (c *checker) claimsForGood(g *guard.Check) bool {
 	return c.p.Handlers.Reaches(g.Func.Symbol) && !slices.ContainsFunc(g.Claims, func(t guard.Access) bool {
 		return t.Effect == nil || !guard.IsStateTransition(t.Effect) || slices.ContainsFunc(c.states(paths.Witness{Path: []paths.Frame{{Func: t.Func, Node: t.Node}}, Effect: t.Effect}), func(set valueflow.Assignment) bool {
-			return c.ways.IsStateScanned(t.Effect.Table, set.Name, set.Consts[0])
+			return c.guards.IsStateScanned(t.Effect.Table, set.Name, set.Consts[0])
 		})
 	})
 }
 
-// meant: one who marks first and then mails or charges may want to do so once at most, and one
-// whose claim is the mark too.
-func meant(s *paths.Candidate) bool {
-	return s.First.Effect == nil || s.Second.Effect == nil || !stored(s.Second.Effect)
+// mayBeAtMostOnce reports whether marking first may be deliberate: the effect is
+// external, or the claim is the mark.
+func mayBeAtMostOnce(s *paths.Candidate) bool {
+	return s.First.Effect == nil || s.Second.Effect == nil || !isDatabaseEffect(s.Second.Effect)
 }
 
-// replaced: the state is followed by another one. That would tell nobody anything if both
-// were in one transaction.
-func (c *checker) replaced(s *paths.Candidate, stories []paths.Candidate) bool {
+// isIntermediateState reports whether the state that s sets is later replaced,
+// which would be pointless within one transaction.
+func (c *checker) isIntermediateState(s *paths.Candidate, candidates []paths.Candidate) bool {
 	marks := c.states(s.First)
-	return slices.ContainsFunc(stories, func(x paths.Candidate) bool {
+	return slices.ContainsFunc(candidates, func(x paths.Candidate) bool {
 		return x.Category == stateAfter && x.First.ReportedFrame() == s.First.ReportedFrame() && slices.ContainsFunc(c.states(x.Second), func(next valueflow.Assignment) bool {
 			return s.First.Effect == nil || slices.ContainsFunc(marks, func(set valueflow.Assignment) bool { return set.Name == next.Name && set.Consts[0] != next.Consts[0] })
 		})
 	})
 }
 
-// states are the constants that a write stores in columns which say how far a row is.
+// states returns the constants that a write assigns to state columns.
 func (c *checker) states(w paths.Witness) []valueflow.Assignment {
 	if w.Effect == nil {
 		return nil
 	}
-	o := store.AnyOverwrite(w.Effect, c.ways.FromFrames(w.Path))
+	o := store.AnyOverwrite(w.Effect, c.guards.FromFrames(w.Path))
 	if o == nil {
 		return nil
 	}
@@ -82,8 +83,8 @@ func (c *checker) states(w paths.Witness) []valueflow.Assignment {
 	return out
 }
 
-// lastAssigned is the constant that a field of an entity got last on the way to a write that
-// stores it; nil where it got none.
+// lastAssigned returns the constant last assigned to the column's field before the
+// write, or nil.
 func lastAssigned(w paths.Witness, column string) []string {
 	for _, l := range slices.Backward(w.Path) {
 		var last *ir.Assign

@@ -43,7 +43,7 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 	facts := collectFacts(candidates)
 	var violations []paths.Candidate
 	for _, s := range candidates {
-		if s.Category == madeUp || isWorked(&s) {
+		if s.Category == compensated || isEffectBeforeAck(&s) {
 			continue
 		}
 		why := c.exemption(&s, facts)
@@ -61,7 +61,7 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 		}
 	}
 	for _, s := range paths.Innermost(violations, violations) {
-		c.pass.Report(check.CandidateSite(verdict.Ack, &s), tell(&s))
+		c.pass.Report(check.CandidateSite(verdict.Ack, &s), newFinding(&s))
 	}
 }
 

@@ -10,10 +10,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
-func tell(s *paths.Candidate) finding.Finding {
+func newFinding(s *paths.Candidate) finding.Finding {
 	f := s.ReportedFrame().Finding(Name, s.Category)
 	f.Message, f.Flow = message(s), steps(s)
-	if loses(s) { // some failures are meant to be passed over
+	if isFailureLoss(s) { // some failures are ignored on purpose
 		f.Tier = finding.Warning
 	}
 	if e := s.First.Effect; e != nil && e.ByName {
@@ -22,7 +22,7 @@ func tell(s *paths.Candidate) finding.Finding {
 	return f
 }
 
-// message tells the story in one sentence.
+// message describes s in one sentence.
 func message(s *paths.Candidate) string {
 	name := s.ReportedFrame().Node.Text
 	then := s.Second
@@ -33,18 +33,18 @@ func message(s *paths.Candidate) string {
 			case kept && then.Node().Kind == ir.NodeReturn:
 				return fmt.Sprintf("%s holds the message in memory when the handler returns, which acks it: a crash loses it", name)
 			case kept:
-				return fmt.Sprintf("%s holds the message in memory when %s acks it: a crash loses it", name, at(s, then))
+				return fmt.Sprintf("%s holds the message in memory when %s acks it: a crash loses it", name, callAndLine(s, then))
 			case then.Node().Kind == ir.NodeReturn:
 				return fmt.Sprintf("%s may still handle the message when the handler returns, which acks it: a crash loses it", name)
 			}
-			return fmt.Sprintf("%s runs before %s: a crash in between loses the message", name, at(s, then))
+			return fmt.Sprintf("%s runs before %s: a crash in between loses the message", name, callAndLine(s, then))
 		}
-		return fmt.Sprintf("%s runs while %s may still handle the message: a crash loses it", name, at(s, s.First))
+		return fmt.Sprintf("%s runs while %s may still handle the message: a crash loses it", name, callAndLine(s, s.First))
 	case autoAck:
 		if !s.AtFirst {
-			return fmt.Sprintf("%s leaves the message to others, and %s has acked it by itself: a crash loses it", name, at(s, s.First))
+			return fmt.Sprintf("%s leaves the message to others, and %s has acked it by itself: a crash loses it", name, callAndLine(s, s.First))
 		}
-		return fmt.Sprintf("%s takes messages that are acked by themselves, before %s: a crash or a failure loses them", name, at(s, then))
+		return fmt.Sprintf("%s takes messages that are acked by themselves, before %s: a crash or a failure loses them", name, callAndLine(s, then))
 	case outOfOrder:
 		return fmt.Sprintf("%s runs in a goroutine of its own for each message: it commits earlier ones too that are not done", name)
 	}
@@ -54,19 +54,20 @@ func message(s *paths.Candidate) string {
 	case then.Node().Response == ir.ResponseOK || then.Node().Kind == ir.NodeReturn && lower.CanRespond(then.Path[0].Func):
 		return fmt.Sprintf("%s may fail, and the webhook is answered with a 2xx all the same: the message is lost", name)
 	case s.Category == givenUp:
-		return fmt.Sprintf("%s may fail, and %s gives the message up: no queue here has a dead letter exchange", name, at(s, then))
-	case refuses(then):
-		return fmt.Sprintf("%s may fail, and %s gives the message up all the same: it is lost", name, at(s, then))
+		return fmt.Sprintf("%s may fail, and %s gives the message up: no queue here has a dead letter exchange", name, callAndLine(s, then))
+	case isNack(then):
+		return fmt.Sprintf("%s may fail, and %s gives the message up all the same: it is lost", name, callAndLine(s, then))
 	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
-		return fmt.Sprintf("%s may fail, and %s acks all the same: the message is lost", name, at(s, then))
+		return fmt.Sprintf("%s may fail, and %s acks all the same: the message is lost", name, callAndLine(s, then))
 	case then.Node().Kind == ir.NodeReturn:
 		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)
 	}
 	return fmt.Sprintf("%s may fail, and the next message is read: a later commit passes this one, and it is lost", name)
 }
 
-// at names a call and, in the same file, its line.
-func at(s *paths.Candidate, w paths.Witness) string {
+// callAndLine formats the call of w, with its line if it is in the file of the
+// finding.
+func callAndLine(s *paths.Candidate, w paths.Witness) string {
 	n := w.Node()
 	if n.Pos.File != s.ReportedFrame().Node.Pos.File {
 		return n.Text
@@ -74,13 +75,13 @@ func at(s *paths.Candidate, w paths.Witness) string {
 	return fmt.Sprintf("%s (line %d)", n.Text, n.Pos.Line)
 }
 
-// steps are the two places in execution order.
+// steps returns the two calls of s in execution order.
 func steps(s *paths.Candidate) []finding.Step {
 	first := finding.Step{Pos: s.ReportedFrame().Node.Pos.Start(), Message: s.ReportedFrame().Node.Text + " fails"}
 	last := finding.Step{Pos: s.Second.Node().Pos.Start(), Message: "the message is acked and lost", Crash: true}
 	switch s.Category {
 	case beforeEffect, autoAck:
-		first.Message, last.Message = early(s)
+		first.Message, last.Message = earlyAckSteps(s)
 		if !s.AtFirst {
 			first.Pos, last.Pos = s.First.Node().Pos.Start(), s.ReportedFrame().Node.Pos.Start()
 		}
@@ -91,8 +92,8 @@ func steps(s *paths.Candidate) []finding.Step {
 	return []finding.Step{first, last}
 }
 
-// early are the two halves of an ack that came too early, in execution order.
-func early(s *paths.Candidate) (first, last string) {
+// earlyAckSteps returns the two step messages for an ack that precedes the work.
+func earlyAckSteps(s *paths.Candidate) (first, last string) {
 	name, kind := s.ReportedFrame().Node.Text, s.ReportedFrame().Node.Kind
 	switch {
 	case s.Category == autoAck && !s.AtFirst:

@@ -18,39 +18,40 @@ import (
 // Name is the rule's name.
 const Name = "missinginbox"
 
-// The stories.
+// The categories.
 const (
 	noDedupe    = "no-dedupe"
 	unstableKey = "unstable-key"
 )
 
-// story is a write that a second delivery does once more.
-type story struct {
-	way    paths.Chain
+// candidate is a write on one call chain that a redelivery may repeat.
+type candidate struct {
+	chain  paths.Chain
 	repeat store.Repeat
-	// level is that of the function that makes the statement.
+	// level is the index in the chain of the function that provides the statement.
 	level int
-	// tried: it is the code itself that does it a second time, in a loop.
-	tried bool
+	// retried reports whether a retry loop, rather than a redelivery, repeats the
+	// write.
+	retried bool
 }
 
-// category is the story's.
-func (s *story) category() string {
+// category returns the category of the finding.
+func (s *candidate) category() string {
 	if s.repeat.Kind == store.RepeatKey {
 		return unstableKey
 	}
 	return noDedupe
 }
 
-// site is the call that the finding points at.
-func (s *story) site() paths.Frame {
-	if s.tried {
+// site returns the call that the finding points at.
+func (s *candidate) site() paths.Frame {
+	if s.retried {
 		return s.effect()
 	}
-	return s.way.Site(s.level)
+	return s.chain.Site(s.level)
 }
 
-func (s *story) effect() paths.Frame { return s.way.Path[len(s.way.Path)-1] }
+func (s *candidate) effect() paths.Frame { return s.chain.Path[len(s.chain.Path)-1] }
 
 // Run gives a verdict to every write that a handler reaches, and reports inserts
 // whose key changes in a retry loop.
@@ -76,7 +77,7 @@ type checker struct {
 type group struct {
 	site check.Site
 	// violation is the chain to report, if any.
-	violation *story
+	violation *candidate
 	// guarded and unguarded report whether there is such a chain to a non-idempotent write.
 	guarded, unguarded bool
 }
@@ -88,7 +89,7 @@ func (c *checker) checkWrite(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if !check.MayWrite(e, effects) {
 			continue
 		}
-		s := &story{way: chain, level: level}
+		s := &candidate{chain: chain, level: level}
 		site := check.Site{Kind: verdict.Write, At: s.site(), Calls: chain.Path}
 		i := slices.IndexFunc(groups, func(g *group) bool { return g.site.At.Node == site.At.Node })
 		if i < 0 {
@@ -110,26 +111,26 @@ func (c *checker) checkWrite(f *ir.Func, n *ir.Node, e *ir.Effect) {
 // checkChain adds one chain to g and returns the reason why it is no violation, if
 // any. A guarded chain may be the only feasible one, so it overrides an unguarded
 // chain unless every call of that chain has a single callee.
-func (c *checker) checkChain(g *group, s *story, effects []ir.Effect) verdict.Reason {
-	if !paths.Redelivered(&s.way.Handler) {
-		return c.withoutRedelivery(s.way, effects)
+func (c *checker) checkChain(g *group, s *candidate, effects []ir.Effect) verdict.Reason {
+	if !paths.Redelivered(&s.chain.Handler) {
+		return c.withoutRedelivery(s.chain, effects)
 	}
 	if g.violation != nil && g.guarded {
 		return verdict.Reason{}
 	}
-	repeat, why := c.firstRepeat(&s.way, effects)
+	repeat, why := c.firstRepeat(&s.chain, effects)
 	if repeat == nil {
-		return c.guards.ConfirmDuplicateGuard(s.way, why)
+		return c.guards.ConfirmDuplicateGuard(s.chain, why)
 	}
-	if why := c.guards.DuplicateGuard(&s.way); why.IsValid() {
+	if why := c.guards.DuplicateGuard(&s.chain); why.IsValid() {
 		g.guarded = true
-		if g.violation != nil && !c.guards.IsCertain(&g.violation.way) {
+		if g.violation != nil && !c.guards.IsCertain(&g.violation.chain) {
 			g.violation = nil
 		}
-		return c.guards.ConfirmDuplicateGuard(s.way, why)
+		return c.guards.ConfirmDuplicateGuard(s.chain, why)
 	}
 	g.unguarded = true
-	if g.violation == nil && (!g.guarded || c.guards.IsCertain(&s.way)) {
+	if g.violation == nil && (!g.guarded || c.guards.IsCertain(&s.chain)) {
 		s.repeat, g.violation = *repeat, s
 	}
 	return verdict.Reason{}
@@ -198,7 +199,7 @@ func (c *checker) checkRetries(f *ir.Func) {
 		if column == "" {
 			continue
 		}
-		s := &story{way: paths.Chain{Path: r.Path}, level: len(r.Path) - 1, tried: true}
+		s := &candidate{chain: paths.Chain{Path: r.Path}, level: len(r.Path) - 1, retried: true}
 		s.repeat = store.Repeat{Kind: store.RepeatKey, Table: r.Effect.Table, Column: column}
 		if why := r.DuplicateGuard(); why.IsValid() {
 			c.pass.Add(check.Site{Kind: verdict.Write, At: s.site(), Calls: r.Path}, why)
@@ -208,11 +209,11 @@ func (c *checker) checkRetries(f *ir.Func) {
 	}
 }
 
-func (c *checker) report(s *story) {
-	site := check.Site{Kind: verdict.Write, At: s.site(), Calls: s.way.Path}
-	if m := guard.AuditLogName(s.way.Path); m.OK() && s.repeat.Kind != store.RepeatKey {
+func (c *checker) report(s *candidate) {
+	site := check.Site{Kind: verdict.Write, At: s.site(), Calls: s.chain.Path}
+	if m := guard.AuditLogName(s.chain.Path); m.OK() && s.repeat.Kind != store.RepeatKey {
 		c.pass.Add(site, m.Reason(verdict.AuxiliaryName))
 	} else {
-		c.pass.Report(site, tell(s))
+		c.pass.Report(site, newFinding(s))
 	}
 }

@@ -72,7 +72,7 @@ func (c *checker) reportCandidates() {
 		sites := map[token.Position]check.Site{}
 		for _, s := range innermost {
 			if s.Category == category {
-				f := tell(&s)
+				f := newFinding(&s)
 				found, sites[f.Pos] = append(found, f), publishSite(&s)
 			}
 		}

@@ -70,7 +70,7 @@ func (c *checker) unrelatedLaterWrite(s *paths.Candidate) verdict.Reason {
 		len(write.Path) > 1 && !wn.ErrResult && !wn.BoolResult,
 		wn.ErrResult && !write.Dropped && c.walker.IgnoresError(s.Func, wn),
 		write.Effect.Op == catalog.Insert && !pn.UsesArgOf(wn),
-		c.walker.MayFailWith(s.Func.Symbol, unsaved|retorted):
+		c.walker.MayFailWith(s.Func.Symbol, writeFailed|failureReported):
 		return unrelated
 	}
 	return heuristic.PublishCall.Find(wn.Text).Reason(verdict.AuxiliaryName)
@@ -143,7 +143,7 @@ func (c *checker) optionalMessage(s *paths.Candidate) verdict.Reason {
 		return verdict.BestEffort.With("a failure to publish is not returned")
 	case mayLoseMessage(s):
 		m := guard.NotificationName(site)
-		if !m.OK() || !site.Dropped && !guard.CannotReportError(site) && !c.walker.MaySucceedWith(s.Func.Symbol, unsent, 0, false) {
+		if !m.OK() || !site.Dropped && !guard.CannotReportError(site) && !c.walker.MaySucceedWith(s.Func.Symbol, publishFailed, 0, false) {
 			m = c.repeatableMail(s)
 		}
 		return m.Reason(verdict.NotificationName)
@@ -242,7 +242,7 @@ func (c *checker) isRedelivered(s *paths.Candidate) bool {
 		return false
 	}
 	if s.Category == beforeWrite {
-		return !s.Other().Dropped && !c.hidesFailure(s.Func, published|unsaved)
+		return !s.Other().Dropped && !c.hidesFailure(s.Func, published|writeFailed)
 	}
 	if s.Bits&(inserted|acked) != 0 {
 		return false // the repeated insert fails before the publish, or there is no redelivery
@@ -255,7 +255,7 @@ func (c *checker) isRedelivered(s *paths.Candidate) bool {
 		if c.walker.MaySucceedWith(f.Symbol, read, wrote|committed|published|announced|outboxed, true) && !(mine && (cfg.MustSucceed(f, s.Other().Node()) || c.alwaysPublishes(s))) && !guard.ReadsDisjointTables(c.prog.Program, f) {
 			return false
 		}
-		if c.hidesFailure(f, unsent) && !(mine && s.Site().PropagatesError() && !c.walker.MayReturnWith(f.Symbol, hidden)) {
+		if c.hidesFailure(f, publishFailed) && !(mine && s.Site().PropagatesError() && !c.walker.MayReturnWith(f.Symbol, ackedAfterFailure)) {
 			return false
 		}
 	}
@@ -272,7 +272,7 @@ func (c *checker) alwaysPublishes(s *paths.Candidate) bool {
 // hidesFailure reports whether f may return nil or acknowledge the message after
 // the given failure.
 func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
-	if c.walker.MayReturnWith(f.Symbol, hidden) {
+	if c.walker.MayReturnWith(f.Symbol, ackedAfterFailure) {
 		return true
 	}
 	h, handler := c.prog.Handlers.Root(f.Symbol)

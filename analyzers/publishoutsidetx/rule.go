@@ -18,7 +18,7 @@ import (
 // Name is the rule's name.
 const Name = "publishoutsidetx"
 
-// The stories.
+// The categories.
 const (
 	afterCommit = "after-commit"
 	dualWrite   = "dual-write"
@@ -27,60 +27,93 @@ const (
 	outsideTx   = "outbox-outside-tx"
 )
 
-// What is remembered of a path.
+// The bits of a path.
 const (
-	// wrote: a write outside any transaction has succeeded.
+	// wrote means that a write outside any transaction has succeeded.
 	wrote paths.Bits = 1 << iota
-	// committed: a transaction with a write in it has committed.
+	// committed means that a transaction with a write has committed.
 	committed
-	// published: a message is on the broker and nothing was written before it.
+	// published means that a message was published before any write.
 	published
-	// outboxed: an event row was stored, so a later publish is only a wake-up.
+	// outboxed means that an outbox row was stored, so a later publish is only a
+	// wake-up.
 	outboxed
-	// relaying: rows of an outbox were read or claimed.
+	// relaying means that outbox rows were read or claimed.
 	relaying
-	// read: state was read from the database.
+	// read means that the database was read.
 	read
-	// inserted: a write was an insert that a second delivery would repeat.
+	// inserted means that a write was an insert that a redelivery would repeat.
 	inserted
-	// surely: the handle of such a write is known for the pool.
-	surely
-	// unsent: a publish failed. unsaved: a write failed after a publish.
-	unsent
-	unsaved
-	// acked: the delivery was acked.
+	// wroteViaPool is like wrote, but the handle is known to be a pool.
+	wroteViaPool
+	// publishFailed means that a publish failed after a write, and writeFailed the
+	// reverse.
+	publishFailed
+	writeFailed
+	// acked means that the message was acknowledged.
 	acked
-	// hidden: the delivery was acked all the same.
-	hidden
-	// outside: an outside call was made (mail, HTTP).
-	outside
-	// claimed: a row that is due was claimed, so a write after the publish marks it.
+	// ackedAfterFailure means that it was acknowledged despite such a failure.
+	ackedAfterFailure
+	// calledExternal means that an external service was called.
+	calledExternal
+	// claimed means that a due row was claimed, so a write after the publish only marks
+	// it.
 	claimed
-	// announced: a write was followed by a publish.
+	// announced means that a publish followed a write.
 	announced
-	// retorted: a write that failed was answered with a message.
-	retorted
+	// failureReported means that a message was published about a failed write.
+	failureReported
 )
 
-// What is remembered of an open transaction.
+// The bits of an open transaction.
 const (
 	txWrote paths.Bits = 1 << (20 + iota)
 	txPublished
 	txOutboxed
-	// txLocked: rows were locked before anything else was done.
+	// txLocked means that rows were locked before the first write.
 	txLocked
-	// txBeside: while it was open, a write went through the pool.
-	txBeside
-	// txTried: a write in it has failed, and the failure was passed over, or marks rows that
-	// were locked: what is stored beside it tells of that.
-	txTried
+	// txBypassed means that a write went through the pool while the transaction was
+	// open.
+	txBypassed
+	// txAttempted means that a write failed or marked locked rows; an event may report
+	// that.
+	txAttempted
 )
 
 // rule is the state machine that pairs writes with publishes.
 type rule struct{ isSite func(paths.Frame) bool }
 
-// Apply runs one effect.
-func (rule) Apply(p *paths.Path, ev paths.Event) {
+// Options implements [paths.Rule].
+func (r rule) Options() paths.Options {
+	return paths.Options{
+		NotInherited:  ^(wrote | committed | published | outboxed | relaying | read | wroteViaPool | claimed),
+		Durable:       wrote | committed | outboxed,
+		LatestWitness: changes, // an event describes the write just before it
+		ClearOnRetry:  publishFailed | writeFailed,
+		HookTx:        txWrote,
+		Private:       r.privateBits,
+		ErrorReport:   published | txPublished | announced, // a failure message announces no write
+		ErrorReported: r.errorReported,
+		Absorb:        r.followsExternalCall,
+		IsSite:        r.isSite,
+		Names:         r.bitNames(),
+	}
+}
+
+// Handle implements [paths.Rule].
+func (r rule) Handle(p *paths.Path, ev paths.Event) {
+	switch ev.Kind {
+	case paths.Applied:
+		r.onApplied(p, ev)
+	case paths.Failed:
+		r.onFailed(p, ev)
+	case paths.Committed:
+		r.onCommit(p, ev.Tx)
+	}
+}
+
+// onApplied handles an effect that succeeded.
+func (rule) onApplied(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Write:
 		write(p, ev)
@@ -93,22 +126,22 @@ func (rule) Apply(p *paths.Path, ev paths.Event) {
 	case catalog.Receive:
 		receive(p, ev)
 	case catalog.SideEffect:
-		p.Set(outside)
+		p.Set(calledExternal)
 	case catalog.Ack:
-		if p.Local&(unsent|unsaved) != 0 {
-			p.Set(hidden)
+		if p.Local&(publishFailed|writeFailed) != 0 {
+			p.Set(ackedAfterFailure)
 		}
 		p.Set(acked)
 	}
 }
 
-// receive begins a new delivery. Where an ack passes all that was read before,
-// reading on after a failure drops it.
+// receive starts a new delivery. Kafka offsets are cumulative, so reading on after
+// a failure drops the failed message.
 func receive(p *paths.Path, ev paths.Event) {
-	dropped := ev.Effect.Broker == "kafka" && (p.Local|p.EarlierIterations())&(unsent|unsaved) != 0
+	dropped := ev.Effect.Broker == "kafka" && (p.Local|p.EarlierIterations())&(publishFailed|writeFailed) != 0
 	p.Reset()
 	if dropped {
-		p.Set(hidden)
+		p.Set(ackedAfterFailure)
 	}
 }
 
@@ -138,10 +171,10 @@ func write(p *paths.Path, ev paths.Event) {
 		p.Set(claimed)
 		return
 	}
-	mark := marks(p, ev)
+	mark := marksPublished(p, ev)
 	switch {
 	case ev.Tx >= 0 && mark && p.Txs[ev.Tx].Has(txLocked):
-		p.SetTx(ev.Tx, txTried)
+		p.SetTx(ev.Tx, txAttempted)
 		p.Note(verdict.Relay.Reason())
 		return
 	case ev.Tx >= 0:
@@ -160,15 +193,15 @@ func write(p *paths.Path, ev paths.Event) {
 		if !ev.Certain {
 			break
 		}
-		p.Set(surely)
+		p.Set(wroteViaPool)
 		for i := range p.Txs {
-			p.SetTx(i, txBeside)
+			p.SetTx(i, txBypassed)
 		}
 	default:
 		p.Note(verdict.CallerTransaction.Reason())
 		return
 	}
-	if ev.Effect.Op == catalog.Insert && !ev.Effect.Conditional && !replaces(ev) {
+	if ev.Effect.Op == catalog.Insert && !ev.Effect.Conditional && !followsDelete(ev) {
 		p.Set(inserted)
 	}
 	if mark && p.Has(published) {
@@ -179,8 +212,9 @@ func write(p *paths.Path, ev paths.Event) {
 	}
 }
 
-// replaces: the rows that an insert could meet are deleted before it.
-func replaces(ev paths.Event) bool {
+// followsDelete reports whether the function deletes from the table before the
+// insert of ev.
+func followsDelete(ev paths.Event) bool {
 	return ev.Effect.Table != "" && slices.ContainsFunc(ev.Func.Nodes[:ev.Node.ID], func(n *ir.Node) bool {
 		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
 			return e.Kind == catalog.Write && e.Op == catalog.Delete && e.Table == ev.Effect.Table
@@ -188,15 +222,15 @@ func replaces(ev paths.Event) bool {
 	})
 }
 
-// marks reports whether a write records that a message was published: by its
-// name, or by setting a constant after a check of what was read.
-func marks(p *paths.Path, ev paths.Event) bool {
-	return ev.Effect.SetsConstants && p.Has(read) || heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !carries(ev.Effect)
+// marksPublished reports whether a write records that a message was published: it
+// sets constants after a read, or its function is named for it.
+func marksPublished(p *paths.Path, ev paths.Event) bool {
+	return ev.Effect.SetsConstants && p.Has(read) || heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !setsData(ev.Effect)
 }
 
-// carries reports whether an update sets a column that is no mark to a value it
-// was given: then it changes state.
-func carries(e *ir.Effect) bool {
+// setsData reports whether an update assigns a parameter to a column other than a
+// delivery status.
+func setsData(e *ir.Effect) bool {
 	if e.Statement == nil {
 		return false
 	}
@@ -208,8 +242,8 @@ func carries(e *ir.Effect) bool {
 	return false
 }
 
-// outboxWrite: a row that a relay reads. A job's row is one for its worker, and says nothing
-// of a message that goes to a broker beside it.
+// outboxWrite handles the insert of an event or job. A job does not cover a later
+// publish.
 func outboxWrite(p *paths.Path, ev paths.Event) {
 	switch {
 	case ev.Tx >= 0:
@@ -228,11 +262,11 @@ func outboxWrite(p *paths.Path, ev paths.Event) {
 		if !job {
 			p.SetTx(ev.Tx, txOutboxed)
 		}
-		if !p.Txs[ev.Tx].Has(txWrote) && !p.Txs[ev.Tx].Has(txTried) {
-			p.Pair(outsideTx, ev.Tx, txBeside, true)
+		if !p.Txs[ev.Tx].Has(txWrote) && !p.Txs[ev.Tx].Has(txAttempted) {
+			p.Pair(outsideTx, ev.Tx, txBypassed, true)
 			p.Pair(outsideTx, -1, committed, false)
-			if !p.Has(committed) && !p.Txs[ev.Tx].Has(txBeside) { // else the change beside it is told of
-				p.Pair(outsideTx, -1, surely, false)
+			if !p.Has(committed) && !p.Txs[ev.Tx].Has(txBypassed) { // otherwise the bypassing write is reported
+				p.Pair(outsideTx, -1, wroteViaPool, false)
 			}
 		}
 	} else if ev.Tx == paths.InPool && ev.Certain {
@@ -243,7 +277,7 @@ func outboxWrite(p *paths.Path, ev paths.Event) {
 		}
 		p.Pair(outsideTx, -1, committed, false)
 		if !p.Has(committed) {
-			p.Pair(outsideTx, -1, surely, false)
+			p.Pair(outsideTx, -1, wroteViaPool, false)
 		}
 	}
 	if !job {
@@ -285,8 +319,8 @@ func publish(p *paths.Path) {
 	}
 	switch {
 	case p.OnErrorPath(): // it answers the failure
-		if p.Local&unsaved != 0 {
-			p.Set(retorted)
+		if p.Local&writeFailed != 0 {
+			p.Set(failureReported)
 		}
 	case p.Has(wrote | committed):
 		p.Set(announced)
@@ -295,26 +329,26 @@ func publish(p *paths.Path) {
 	}
 }
 
-// Failed remembers what went wrong, for handlers that hide it.
-func (rule) Failed(p *paths.Path, ev paths.Event) {
+// onFailed records a failure, to detect handlers that hide it.
+func (rule) onFailed(p *paths.Path, ev paths.Event) {
 	switch {
 	case (ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.JobTableBroker) && p.Has(wrote|committed):
-		p.Set(unsent)
+		p.Set(publishFailed)
 	case ev.Effect.Kind == catalog.Write && p.Has(published):
-		p.Set(unsaved)
+		p.Set(writeFailed)
 	case ev.Effect.Kind == catalog.Write && ev.Tx >= 0:
-		p.SetTx(ev.Tx, txTried)
+		p.SetTx(ev.Tx, txAttempted)
 	}
 }
 
-// Explained: what follows an outside call tells of that call, not of a write
-// that a caller did before.
-func (rule) Explained(category string, local paths.Bits) bool {
-	return (category == dualWrite || category == afterCommit) && local&outside != 0 && local&(wrote|committed) == 0
+// followsExternalCall reports whether a publish describes an external call in its
+// own function rather than a caller's write.
+func (rule) followsExternalCall(category string, local paths.Bits) bool {
+	return (category == dualWrite || category == afterCommit) && local&calledExternal != 0 && local&(wrote|committed) == 0
 }
 
-// Commit makes the writes of a transaction durable.
-func (rule) Commit(p *paths.Path, tx int) {
+// onCommit makes the writes of a transaction durable.
+func (rule) onCommit(p *paths.Path, tx int) {
 	t := &p.Txs[tx]
 	if t.Has(txOutboxed) {
 		p.Set(outboxed)
@@ -325,11 +359,11 @@ func (rule) Commit(p *paths.Path, tx int) {
 }
 
 // changes are the bits that record a change of state.
-const changes = wrote | committed | inserted | surely | txWrote
+const changes = wrote | committed | inserted | wroteViaPool | txWrote
 
-// Keeps hides the writes of f from its callers if f has published its own event
+// privateBits hides the writes of f from its callers if f has published its own event
 // for them, or if they are incidental.
-func (rule) Keeps(f *ir.Func, local paths.Bits, always bool) paths.Bits {
+func (rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits {
 	if local&announced != 0 && local&(wrote|committed) != 0 || incidentalWriter(f, always).OK() {
 		return changes
 	}
@@ -367,37 +401,64 @@ func callsListeners(f *ir.Func, n *ir.Node) bool {
 	return n.Static != "" && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && heuristic.ListenerType.Matches(v.Type) })
 }
 
-// Answered records that a message on an error path reports a failed write.
-func (rule) Answered(local paths.Bits) paths.Bits {
-	if local&unsaved != 0 {
-		return retorted
+// errorReported records that a message on an error path reports a failed write.
+func (rule) errorReported(local paths.Bits) paths.Bits {
+	if local&writeFailed != 0 {
+		return failureReported
 	}
 	return 0
 }
 
-// Names describes the bits in a trace.
-func (rule) Names() map[paths.Bits]string {
+// bitNames describes the bits in a trace.
+func (rule) bitNames() map[paths.Bits]string {
 	return map[paths.Bits]string{
-		wrote:       "a write outside any transaction",
-		committed:   "a committed transaction with a write in it",
-		published:   "a publish with no write before it",
-		outboxed:    "a stored outbox row",
-		relaying:    "outbox rows read or claimed",
-		outside:     "an outside call",
-		claimed:     "a claimed row",
-		surely:      "a write through the pool",
-		unsent:      "a publish that failed",
-		unsaved:     "a write that failed",
-		acked:       "an ack",
-		hidden:      "an ack all the same",
-		txWrote:     "a write",
-		txPublished: "a publish",
-		txOutboxed:  "an outbox row",
-		txLocked:    "locked rows",
-		txBeside:    "a write beside it, through the pool",
-		read:        "a read",
-		inserted:    "an insert that a second try would repeat",
-		announced:   "a publish after a write",
-		retorted:    "a failed write answered with a message",
+		wrote:             "a write outside any transaction",
+		committed:         "a committed transaction with a write in it",
+		published:         "a publish with no write before it",
+		outboxed:          "a stored outbox row",
+		relaying:          "outbox rows read or claimed",
+		calledExternal:    "an external call",
+		claimed:           "a claimed row",
+		wroteViaPool:      "a write through the pool",
+		publishFailed:     "a publish that failed",
+		writeFailed:       "a write that failed",
+		acked:             "an ack",
+		ackedAfterFailure: "an ack after a failure",
+		txWrote:           "a write",
+		txPublished:       "a publish",
+		txOutboxed:        "an outbox row",
+		txLocked:          "locked rows",
+		txBypassed:        "a bypassing write through the pool",
+		read:              "a read",
+		inserted:          "an insert that a redelivery would repeat",
+		announced:         "a publish after a write",
+		failureReported:   "a message about a failed write",
 	}
+}
+
+// enqueue handles an insert into a job table. Outside the transaction of the
+// change, it is treated as a publish.
+func enqueue(p *paths.Path, ev paths.Event) {
+	switch {
+	case ev.Tx != paths.InPool && ev.Tx < 0:
+		return
+	case ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote|txAttempted):
+		return
+	}
+	if i := slices.IndexFunc(p.Txs, func(t paths.Tx) bool { return t.Has(txWrote) }); i >= 0 {
+		p.Pair(insideTx, i, txWrote, false)
+		return
+	}
+	switch {
+	case p.Has(committed):
+		p.Pair(afterCommit, -1, committed, false)
+	case p.Has(wrote):
+		p.Pair(dualWrite, -1, wrote, false)
+	}
+}
+
+// isJob reports whether the site of s inserts into a job table.
+func isJob(s *paths.Candidate) bool {
+	e := s.Site().Effect
+	return e != nil && e.Broker == summary.JobTableBroker
 }

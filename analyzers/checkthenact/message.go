@@ -17,29 +17,31 @@ import (
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-func stored(e *ir.Effect) bool {
+func isDatabaseEffect(e *ir.Effect) bool {
 	return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
 }
 
-// shortLease is how long a claim may hold to be a lock on work that is under way.
+// shortLease is the longest expiry for which a claim counts as a lock on work in
+// progress.
 const shortLease = 15 * time.Minute
 
-// lease: the claim ends by itself soon.
-func lease(g *guard.Check, s *paths.Candidate) bool {
+// isLease reports whether the claim expires soon.
+func isLease(g *guard.Check, s *paths.Candidate) bool {
 	deep := s.First.Path[len(s.First.Path)-1].Node
 	if deep.KeyAccess == nil || deep.KeyAccess.Op != ir.KeySetIfAbsent || len(deep.Args) == 0 {
 		return false
 	}
-	last := givenAt(s.First.Path, deep.Args[len(deep.Args)-1])
+	last := argumentFor(s.First.Path, deep.Args[len(deep.Args)-1])
 	if last == nil || last.Kind != ir.ValueConst {
-		return last != nil && len(deep.Args) > 4 // what it is, only the configuration tells
+		return last != nil && len(deep.Args) > 4 // the expiry is configurable
 	}
 	ttl, err := strconv.ParseInt(last.Name, 10, 64)
 	return err == nil && ttl > 0 && time.Duration(ttl) <= shortLease
 }
 
-// givenAt is what the calls of a path give for a parameter of the last function.
-func givenAt(path []paths.Frame, v *ir.Value) *ir.Value {
+// argumentFor resolves a parameter of the last function of path to the caller's
+// argument.
+func argumentFor(path []paths.Frame, v *ir.Value) *ir.Value {
 	for i := len(path) - 1; i > 0 && v != nil && v.Kind == ir.ValueParam && v.Index < len(path[i-1].Node.Args); i-- {
 		v = path[i-1].Node.Args[v.Index]
 	}
@@ -47,7 +49,7 @@ func givenAt(path []paths.Frame, v *ir.Value) *ir.Value {
 }
 
 // tell is the finding of a story, nil where nobody wants to hear of the place.
-func (c *checker) report(g *guard.Check, v told) {
+func (c *checker) report(g *guard.Check, v violation) {
 	at := site(c.p, g, v.Candidate, v.category)
 	if at.Node == nil {
 		return
@@ -58,8 +60,8 @@ func (c *checker) report(g *guard.Check, v told) {
 	c.pass.Report(check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, f)
 }
 
-// site is where a finding points: the check or the mark, and for a record that comes
-// too late the record. Where a caller gives the effect as a function, its call.
+// site returns the call that the finding points at: the check, the mark or the late
+// record. If the effect is a callback, it is the call that passes it.
 func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string) paths.Frame {
 	at := paths.Frame{Func: g.Func, Node: g.Node}
 	switch category {
@@ -68,7 +70,7 @@ func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string)
 	case markBefore:
 		at = s.First.ReportedFrame()
 	}
-	act := acts(s)
+	act := effectOf(s)
 	if len(act.Path) < 2 || !act.Path[0].Node.CallsFuncValue() {
 		return at
 	}
@@ -89,8 +91,8 @@ func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string)
 	return at
 }
 
-// acts is the effect of a story.
-func acts(s *paths.Candidate) paths.Witness {
+// effectOf returns the half of s that applies the message.
+func effectOf(s *paths.Candidate) paths.Witness {
 	if s.Category == recordOutside {
 		return s.First
 	}
@@ -99,7 +101,7 @@ func acts(s *paths.Candidate) paths.Witness {
 
 func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame) string {
 	name := at.Node.Text
-	act := called(acts(s).ReportedFrame(), at)
+	act := callAndLine(effectOf(s).ReportedFrame(), at)
 	switch category {
 	case checkOutside:
 		return fmt.Sprintf("%s is not in the transaction of %s: two deliveries both pass and are applied twice", name, act)
@@ -114,8 +116,8 @@ func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame
 	return fmt.Sprintf("%s asks a cache beside the database of %s: a crash before the cache is set applies the message twice", name, act)
 }
 
-// called names a call and its line.
-func called(l, from paths.Frame) string {
+// callAndLine formats a call with its position relative to from.
+func callAndLine(l, from paths.Frame) string {
 	if l.Node.Pos.File != from.Node.Pos.File {
 		return fmt.Sprintf("%s (%s:%d)", l.Node.Text, path.Base(l.Node.Pos.File), l.Node.Pos.Line)
 	}
@@ -124,7 +126,7 @@ func called(l, from paths.Frame) string {
 
 func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
 	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " asks whether the message is new"}
-	act := acts(s).ReportedFrame().Node
+	act := effectOf(s).ReportedFrame().Node
 	step := finding.Step{Pos: act.Pos.Start(), Message: act.Text + " applies it"}
 	switch {
 	case category == checkOutside:
@@ -144,14 +146,14 @@ func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
 	return []finding.Step{gate, first, step}
 }
 
-// tellClaim is the finding of a claim whose answer is lost.
-func tellClaim(s *paths.Candidate) finding.Finding {
+// claimFinding returns the finding for a candidate of claimRule.
+func claimFinding(s *paths.Candidate) finding.Finding {
 	at, then := s.First.ReportedFrame(), s.Second.ReportedFrame()
 	n := at.Node
-	text := fmt.Sprintf("%s succeeds for a duplicate too, and nobody reads its row count before %s: the message is applied twice", n.Text, called(then, at))
+	text := fmt.Sprintf("%s succeeds for a duplicate too, and nobody reads its row count before %s: the message is applied twice", n.Text, callAndLine(then, at))
 	last := then.Node.Text + " applies it for a duplicate too"
 	if s.Category != claimIgnored {
-		text = fmt.Sprintf("%s meets a duplicate and %s goes on in its transaction: Postgres has aborted that, and nothing is stored", n.Text, called(then, at))
+		text = fmt.Sprintf("%s meets a duplicate and %s goes on in its transaction: Postgres has aborted that, and nothing is stored", n.Text, callAndLine(then, at))
 		last = then.Node.Text + " fails: the transaction is aborted"
 	}
 	f := at.Finding(Name, claimIgnored)

@@ -11,9 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
-// message tells the story in one sentence.
-func message(s *story) string {
-	if s.arrival && s.own {
+// message describes s in one sentence.
+func message(s *candidate) string {
+	if s.arrival && s.mixedClocks {
 		return fmt.Sprintf("%s stores the time of arrival in %s, where other messages have their own: a late message counts as the newest", s.call().Node.Text, target(s))
 	}
 	if s.arrival {
@@ -25,8 +25,8 @@ func message(s *story) string {
 	return fmt.Sprintf("%s sets %s %s with no version or transition guard: a late message overwrites a newer state", s.call().Node.Text, target(s), source(s))
 }
 
-// target is the column or field.
-func target(s *story) string {
+// target returns the name of the column or field.
+func target(s *candidate) string {
 	if s.write != nil && s.write.e.Op == catalog.Index {
 		return "a search document"
 	}
@@ -46,21 +46,21 @@ func target(s *story) string {
 	return name
 }
 
-// source is where the value comes from.
-func source(s *story) string {
+// source describes the origin of the value.
+func source(s *candidate) string {
 	switch {
-	case len(s.set.Consts) > 0 && len(s.set.Consts) < 4 && !told(&s.set) && !slices.ContainsFunc(s.set.Consts, isNumber):
+	case len(s.set.Consts) > 0 && len(s.set.Consts) < 4 && !fromMessage(&s.set) && !slices.ContainsFunc(s.set.Consts, isNumber):
 		return "to " + strings.Join(s.set.Consts, " or ")
-	case len(s.set.Consts) > 0 && !told(&s.set):
+	case len(s.set.Consts) > 0 && !fromMessage(&s.set):
 		return "to a constant"
-	case s.set.At != nil && s.set.At.Value != "" && told(&s.set):
+	case s.set.At != nil && s.set.At.Value != "" && fromMessage(&s.set):
 		return "from " + s.set.At.Value
 	}
 	return "from the message"
 }
 
-// category is the story's.
-func (s *story) category() string {
+// category returns the category of the finding.
+func (s *candidate) category() string {
 	if s.arrival {
 		return arrivalTime
 	}
@@ -72,14 +72,14 @@ func isNumber(s string) bool {
 	return err == nil
 }
 
-func tell(s *story) finding.Finding {
+func newFinding(s *candidate) finding.Finding {
 	f := s.site().At.Finding(Name, s.category())
 	f.Tier, f.Message, f.Flow = finding.Warning, message(s), steps(s)
 	return f
 }
 
-// steps are the handler's call, the assignment or the site, and the library's call.
-func steps(s *story) []finding.Step {
+// steps returns the handler's call, the site and the library call.
+func steps(s *candidate) []finding.Step {
 	var out []finding.Step
 	add := func(pos token.Position, text string) {
 		if len(out) == 0 || out[len(out)-1].Pos != pos {
@@ -88,7 +88,7 @@ func steps(s *story) []finding.Step {
 		}
 		out[len(out)-1].Message = text
 	}
-	first, last := s.way.Path[0], s.way.Path[len(s.way.Path)-1]
+	first, last := s.chain.Path[0], s.chain.Path[len(s.chain.Path)-1]
 	add(first.Node.Pos.Start(), first.Func.Name+" handles a delivery")
 	if s.atField() {
 		add(s.set.At.Pos.Start(), target(s)+" is set")

@@ -9,14 +9,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
-// maxWords is how long a message may be, maxVia how many helpers it names.
+// A message has at most maxWords words and names at most maxVia helpers.
 const (
 	maxWords = 24
 	maxVia   = 3
 )
 
-// message tells the story in one sentence, and leaves helpers out that make it
-// too long.
+// message describes s in one sentence, omitting helpers that would make it too
+// long.
 func message(s *paths.Candidate) string {
 	text := ""
 	for n := maxVia; n >= 0; n-- {
@@ -82,11 +82,11 @@ func viaAtMost(most int, w paths.Witness, depth int) string {
 	return " (via " + strings.Join(names, " -> ") + ")"
 }
 
-func tell(s *paths.Candidate) finding.Finding {
+func newFinding(s *paths.Candidate) finding.Finding {
 	f := s.ReportedFrame().Finding(Name, s.Category)
 	f.Message, f.Flow = message(s), steps(s)
 	if s.Category == beforeWrite {
-		f.Tier = finding.Warning // that the message tells of that write is a guess
+		f.Tier = finding.Warning // the message may not describe that write
 	}
 	if byName(s) {
 		f.Tier, f.Evidence = finding.Warning, finding.ByName
@@ -94,7 +94,7 @@ func tell(s *paths.Candidate) finding.Finding {
 	return f
 }
 
-// steps are the calls of both halves, in execution order, down to the library.
+// steps returns the two calls of s in execution order.
 func steps(s *paths.Candidate) []finding.Step {
 	var out []finding.Step
 	for i, w := range []paths.Witness{s.First, s.Second} {

@@ -8,23 +8,23 @@ import (
 	"github.com/deliverylint/deliverylint/internal/store"
 )
 
-// message tells the story in one sentence.
-func message(s *story) string {
+// message describes s in one sentence.
+func message(s *candidate) string {
 	name := s.site().Node.Text
 	r := &s.repeat
 	switch {
-	case s.tried:
-		return fmt.Sprintf("%s inserts by the key %s, which each try of %s makes anew: a try whose answer is lost is inserted twice", name, r.Column, s.way.Path[0].Node.Text)
+	case s.retried:
+		return fmt.Sprintf("%s inserts by the key %s, which each try of %s makes anew: a try whose answer is lost is inserted twice", name, r.Column, s.chain.Path[0].Node.Text)
 	case r.Kind == store.RepeatKey:
 		return fmt.Sprintf("%s inserts by the key %s, which every attempt makes anew: it never collides, and a redelivery is applied twice", name, r.Column)
 	case r.Kind == store.RepeatInsert:
-		return fmt.Sprintf("%s %s with no unique key that comes from the message: a redelivery inserts it again", name, does(r))
+		return fmt.Sprintf("%s %s with no unique key that comes from the message: a redelivery inserts it again", name, describeRepeat(r))
 	}
-	return fmt.Sprintf("%s %s and nothing notes which messages were applied: a redelivery does so again", name, does(r))
+	return fmt.Sprintf("%s %s and nothing notes which messages were applied: a redelivery does so again", name, describeRepeat(r))
 }
 
-// does is what the write does, in words.
-func does(r *store.Repeat) string {
+// describeRepeat returns a verb phrase for the write.
+func describeRepeat(r *store.Repeat) string {
 	to := r.Column
 	if to == "" {
 		to = r.Table
@@ -48,14 +48,14 @@ func does(r *store.Repeat) string {
 	return "adds to " + to
 }
 
-func tell(s *story) finding.Finding {
+func newFinding(s *candidate) finding.Finding {
 	f := s.site().Finding(Name, s.category())
 	f.Message, f.Flow = message(s), steps(s)
 	return f
 }
 
-// steps are the handler's call, the site and the library's call, in this order.
-func steps(s *story) []finding.Step {
+// steps returns the handler's call, the site and the library call.
+func steps(s *candidate) []finding.Step {
 	var out []finding.Step
 	add := func(n *ir.Node, text string) {
 		pos := n.Pos.Start()
@@ -63,17 +63,17 @@ func steps(s *story) []finding.Step {
 			out = append(out, finding.Step{Pos: pos, Message: text})
 		}
 	}
-	first := s.way.Path[0]
-	if s.tried {
+	first := s.chain.Path[0]
+	if s.retried {
 		add(first.Node, first.Node.Text+" is tried again when it fails")
-		add(s.effect().Node, s.effect().Node.Text+" "+does(&s.repeat)+", another one in each try")
+		add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+", another one in each try")
 		out[len(out)-1].Crash = true
 		return out
 	}
 	add(first.Node, first.Func.Name+" handles a delivery")
 	add(s.site().Node, s.site().Node.Text+" passes it on")
-	add(s.effect().Node, s.effect().Node.Text+" "+does(&s.repeat)+": a redelivery does so again")
-	out[len(out)-1].Message = s.effect().Node.Text + " " + does(&s.repeat) + ": a redelivery does so again"
+	add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+": a redelivery does so again")
+	out[len(out)-1].Message = s.effect().Node.Text + " " + describeRepeat(&s.repeat) + ": a redelivery does so again"
 	out[len(out)-1].Crash = true
 	return out
 }

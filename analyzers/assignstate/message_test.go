@@ -20,7 +20,7 @@ func TestMessages(t *testing.T) {
 	}
 }
 
-func checkMessage(t *testing.T, s *story, text string) {
+func checkMessage(t *testing.T, s *candidate, text string) {
 	t.Helper()
 	if err := finding.Check(text); err != nil {
 		t.Errorf("%s of %q from %s: %v", s.category(), s.set.Name, s.set.From, err)
@@ -31,16 +31,16 @@ func checkMessage(t *testing.T, s *story, text string) {
 }
 
 // stories are all combinations of what a message depends on.
-func stories() []story {
-	var out []story
+func stories() []candidate {
+	var out []candidate
 	for _, table := range []string{"", "orders"} {
 		for _, set := range assignments() {
 			for depth := 1; depth <= 3; depth++ {
 				for _, arrival := range []bool{false, true} {
 					for clock := -1; clock < depth; clock++ {
-						out = append(out, story{
-							way: way(depth), set: set, table: table, level: depth - 1,
-							field: set.At != nil && !set.At.Initializes, arrival: arrival, clock: clock, own: clock == 0,
+						out = append(out, candidate{
+							chain: way(depth), set: set, table: table, level: depth - 1,
+							field: set.At != nil && !set.At.Initializes, arrival: arrival, clock: clock, mixedClocks: clock == 0,
 						})
 					}
 				}
@@ -90,12 +90,12 @@ func TestSaid(t *testing.T) {
 	made := valueflow.Assignment{Name: "status", From: ir.FromConst, Consts: []string{"paid"}}
 	now := valueflow.Assignment{Name: "paid_at", From: ir.FromNondeterministic}
 	for _, c := range []struct {
-		s    story
+		s    candidate
 		want string
 	}{
-		{story{way: way(1), set: told, field: true}, "Order.Status is set from evt.Status with no version or transition guard: a late message overwrites a newer state"},
-		{story{way: way(1), set: made, table: "orders"}, "t.Do sets orders.status to paid with no version or transition guard: a late message overwrites a newer state"},
-		{story{way: way(1), set: now, table: "orders", arrival: true, clock: -1}, "t.Do stores the time of arrival in orders.paid_at, which is ordered by: a late message counts as the newest"},
+		{candidate{chain: way(1), set: told, field: true}, "Order.Status is set from evt.Status with no version or transition guard: a late message overwrites a newer state"},
+		{candidate{chain: way(1), set: made, table: "orders"}, "t.Do sets orders.status to paid with no version or transition guard: a late message overwrites a newer state"},
+		{candidate{chain: way(1), set: now, table: "orders", arrival: true, clock: -1}, "t.Do stores the time of arrival in orders.paid_at, which is ordered by: a late message counts as the newest"},
 	} {
 		if got := message(&c.s); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)

@@ -13,42 +13,41 @@ import (
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// twins tells of rows that are looked for and then inserted, though nothing makes the second
-// of two inserts fail.
-func (c *checker) twins() {
-	c.ways.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+// checkRacyInserts reports inserts that follow a lookup but have no unique key.
+func (c *checker) checkRacyInserts() {
+	c.guards.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.Write || e.Op != catalog.Insert && e.SQLParam == nil {
 			return
 		}
-		for _, way := range c.ways.To(f, n) {
-			c.twin(&way, e)
+		for _, chain := range c.guards.To(f, n) {
+			c.checkRacyInsert(&chain, e)
 		}
 	})
 }
 
-// twin is the finding of one way, nil for none.
-func (c *checker) twin(way *paths.Chain, e *ir.Effect) {
-	if !paths.Redelivered(&way.Handler) || guard.AuditLogName(way.Path).OK() {
+// checkRacyInsert checks one call chain.
+func (c *checker) checkRacyInsert(chain *paths.Chain, e *ir.Effect) {
+	if !paths.Redelivered(&chain.Handler) || guard.AuditLogName(chain.Path).OK() {
 		return
 	}
-	es, _ := way.Effects(e)
+	es, _ := chain.Effects(e)
 	for i := range es {
-		r, _ := c.p.Store.RepeatOf(&es[i], way)
+		r, _ := c.p.Store.RepeatOf(&es[i], chain)
 		if r == nil || r.Kind != store.RepeatInsert && r.Kind != store.RepeatKey {
 			continue
 		}
-		if look, at, ok := c.ways.UnlockedLookup(way, &es[i]); ok {
-			site := check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: append([]paths.Frame{look}, way.Path...)}
-			c.pass.Report(site, tellTwin(look, at))
+		if look, at, ok := c.guards.UnlockedLookup(chain, &es[i]); ok {
+			site := check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: append([]paths.Frame{look}, chain.Path...)}
+			c.pass.Report(site, racyInsertFinding(look, at))
 			return
 		}
 	}
 }
 
-func tellTwin(look, at paths.Frame) finding.Finding {
+func racyInsertFinding(look, at paths.Frame) finding.Finding {
 	f := at.Finding(Name, claimIgnored)
 	f.Tier = finding.Warning
-	f.Message = fmt.Sprintf("%s follows %s with no unique key: two deliveries that look at the same time both insert", at.Node.Text, called(look, at))
+	f.Message = fmt.Sprintf("%s follows %s with no unique key: two deliveries that look at the same time both insert", at.Node.Text, callAndLine(look, at))
 	f.Flow = []finding.Step{
 		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},
 		{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " inserts, as another delivery may have", Crash: true},

@@ -1,0 +1,478 @@
+package earlyack
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// The categories.
+const (
+	beforeEffect = "before-effect"
+	autoAck      = "auto-ack"
+	onFailure    = "on-failure"
+	givenUp      = "given-up"
+	outOfOrder   = "out-of-order"
+	// compensated is not reported. It records that an effect follows a failure.
+	compensated = "compensated"
+	// effectBeforeAck is not reported. It records that an effect precedes a given ack.
+	effectBeforeAck = "worked"
+)
+
+// The bits of a path, which covers one delivery.
+const (
+	// received means that this function received the message.
+	received paths.Bits = 1 << iota
+	// acked means that the message was acknowledged.
+	acked
+	// applied means that an effect is durable.
+	applied
+	// failed means that an effect failed and no other has succeeded since.
+	failed
+	// swallowed means that a function returned normally after such a failure.
+	swallowed
+	// nacked means that the message was rejected or requeued.
+	nacked
+	// autoAcked means that the library has already acknowledged the message.
+	autoAcked
+	// stored means that the message is stored in a row for later processing.
+	stored
+	// sentToChannel means that the message was sent on a channel and not yet awaited.
+	sentToChannel
+	// spawned is the same for a goroutine, which may acknowledge the message itself.
+	spawned
+	// buffered is the same for a list in memory.
+	buffered
+)
+
+// handedOff means that another part of the process holds the message.
+const handedOff = sentToChannel | spawned | buffered
+
+// The bits of an open transaction.
+const (
+	// txWrote means that the transaction has a write.
+	txWrote paths.Bits = 1 << (16 + iota)
+	// txAcked means that committing the transaction acknowledges the message.
+	txAcked
+)
+
+// rule is the state machine that follows one delivery.
+type rule struct {
+	pass   *check.Pass
+	p      *engine.Result
+	tracer *valueflow.Tracer
+	checks *guard.Checks
+	guards *guard.Finder
+	// autoAckReceives holds the receives that acknowledge before they return.
+	autoAckReceives map[*ir.Node]bool
+	// skipped holds the effects that the walk disregards because of their names.
+	skipped map[*ir.Node]verdict.Reason
+}
+
+func newRule(pass *check.Pass) rule {
+	p := pass.Prog
+	early := map[*ir.Node]bool{}
+	for _, h := range p.Handlers.AllRoots() {
+		if h.AcksEarly && h.Ack == ir.AckAuto && h.Receive != nil {
+			early[h.Receive] = true
+		}
+	}
+	return rule{
+		pass: pass, p: p, tracer: valueflow.NewTracer(p.Values), checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program),
+		autoAckReceives: early, skipped: map[*ir.Node]verdict.Reason{},
+	}
+}
+
+// isSite reports whether a call that acknowledges is a site, rather than part of a
+// wrapper around the library.
+func (r rule) isSite(at paths.Frame) bool {
+	f := at.Func
+	return !f.Synthetic && r.p.IR.Own[f.Package] && (r.pass.IsEntry(f) || r.p.Summary.Reach(f.Symbol).Has(ir.Writes))
+}
+
+// skip records that the effect of ev is disregarded as auxiliary. That cannot hide a
+// loss if it precedes the ack and is part of a transaction or claims the message.
+func (r rule) skip(p *paths.Path, ev paths.Event) {
+	standalone := ev.Tx == paths.InPool && !guard.IsClaimingInsert(ev.Effect)
+	if why := store.AuxiliaryReason(ev.Effect); !why.IsSafe() && (standalone || p.Has(acked|autoAcked)) {
+		r.skipped[ev.Node] = why
+	}
+}
+
+// Options implements [paths.Rule].
+func (r rule) Options() paths.Options {
+	return paths.Options{
+		Control:        true,
+		Handoffs:       true,
+		Ignore:         guard.IsTelemetryFunc,
+		ClassifyErrors: true,
+		NotInherited:   ^(acked | applied | failed | swallowed | nacked | received | autoAcked | handedOff | stored),
+		Durable:        applied | nacked,
+		LatestWitness:  failed, // the last failure is the one without a fallback
+		AllWitnesses:   failed | swallowed,
+		PerIteration:   acked | nacked | handedOff | stored,
+		ClearOnSuccess: failed,
+		Rank:           r.rank,
+		IsSite:         r.isSite,
+		Names:          r.bitNames(),
+	}
+}
+
+// Handle implements [paths.Rule].
+func (r rule) Handle(p *paths.Path, ev paths.Event) {
+	switch ev.Kind {
+	case paths.Applied:
+		r.onApplied(p, ev)
+	case paths.Failed:
+		r.onFailed(p, ev)
+	case paths.Committed:
+		r.onCommit(p, ev.Tx)
+	case paths.RolledBack:
+		r.onRollback(p, ev.Tx)
+	case paths.Entered:
+		r.onEntered(p, ev.Func)
+	case paths.Returned:
+		r.onReturned(p, ev.Func, ev.Err)
+	case paths.Responded:
+		r.onResponded(p, ev.Func, ev.Node)
+	case paths.NextDelivery:
+		r.onNextDelivery(p, ev.Func, ev.Broker)
+	case paths.Sent:
+		r.onSent(p, ev.Func, ev.Node)
+	case paths.Spawned:
+		r.onSpawned(p, ev.Func, ev.Node, ev.Reach)
+	case paths.Dequeued:
+		r.onDequeued(p, ev.Func)
+	case paths.Waited:
+		r.onWaited(p)
+	case paths.CallbackReturned, paths.CallbackFailed:
+		r.onCallback(p, ev.Func, ev.Node, ev.Kind == paths.CallbackFailed)
+	}
+}
+
+// onApplied handles an effect that succeeded.
+func (r rule) onApplied(p *paths.Path, ev paths.Event) {
+	switch ev.Effect.Kind {
+	case catalog.Receive:
+		p.Reset()
+		p.MarkRecovered()
+		p.Set(received)
+		if h, _ := r.p.Handlers.Root(ev.Func.Symbol); r.autoAckReceives[ev.Node] || h.AcksEarly && h.Ack == ir.AckAuto {
+			p.Set(autoAcked)
+		}
+	case catalog.Ack:
+		ack(p, ev)
+	case catalog.Nack, catalog.Requeue:
+		if ev.Effect.Drops && !p.ErrorExpected() {
+			p.ReportEach(givenUp, failed, true)
+			p.ReportEach(onFailure, swallowed, false)
+		}
+		p.Clear(failed | swallowed)
+		p.Set(nacked)
+	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect:
+		r.effect(p, ev)
+	}
+}
+
+// ack handles an acknowledgement, which loses the message if a failure or handoff
+// is outstanding.
+func ack(p *paths.Path, ev paths.Event) {
+	p.Observe(verdict.AckAfterEffects.Reason()) // unless a candidate covers the site
+	p.Mark(fmt.Sprintf("%s at %s:%d", effectBeforeAck, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
+	if ev.Async && ev.Effect.Broker == "kafka" {
+		p.Pair(outOfOrder, -1, spawned, false)
+	}
+	switch {
+	case p.Has(nacked | applied):
+	case p.ErrorExpected():
+		p.Observe(verdict.ExpectedError.Reason())
+	case p.Has(swallowed):
+		p.ReportEach(onFailure, swallowed, false)
+	case p.Has(failed):
+		p.ReportEach(onFailure, failed, true)
+	case p.Has(buffered):
+		p.ReportEach(beforeEffect, buffered, false)
+	case p.Has(sentToChannel):
+		p.Pair(beforeEffect, -1, sentToChannel, false)
+	case p.Has(spawned) && !ev.Async:
+		p.Pair(beforeEffect, -1, spawned, false)
+	}
+	p.Clear(failed | swallowed | handedOff)
+	switch {
+	case ev.Tx >= 0:
+		p.SetTx(ev.Tx, txAcked)
+	case ev.Tx == paths.InPool:
+		p.Set(acked)
+	}
+}
+
+func (r rule) effect(p *paths.Path, ev paths.Event) {
+	insert := ev.Effect.Kind == catalog.OutboxWrite || ev.Effect.Kind == catalog.Write && (ev.Effect.Op == catalog.Insert || ev.Effect.Op == catalog.Upsert)
+	if insert && ev.Tx < 0 && !p.Has(acked|autoAcked) {
+		p.Set(stored)
+	}
+	if lower.IsExpendable(ev.Effect) {
+		r.skip(p, ev)
+		return
+	}
+	if ev.Node.ErrIgnored && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {
+		p.Note(verdict.ErrorIgnored.Reason())
+		return
+	}
+	if ev.Tx >= 0 && ev.Effect.Kind != catalog.Publish {
+		p.SetTx(ev.Tx, txWrote)
+		return
+	}
+	if ev.Effect.Kind != catalog.Publish || ev.Effect.Confirm != "none" {
+		r.pairWithAck(p)
+	}
+	markApplied(p)
+}
+
+// pairWithAck pairs a durable effect with an earlier acknowledgement.
+func (r rule) pairWithAck(p *paths.Path) {
+	switch {
+	case p.Has(stored) && p.Has(acked):
+		p.Note(verdict.StoredBeforeAck.Reason())
+	default:
+		p.Pair(beforeEffect, -1, acked, true)
+		p.Pair(autoAck, -1, autoAcked, true)
+	}
+}
+
+func markApplied(p *paths.Path) {
+	p.ReportEach(compensated, failed, true)
+	p.ReportEachOnSuccess(compensated, swallowed) // handling another error does not compensate for a swallowed one
+	p.Clear(failed | swallowed)
+	p.Set(applied)
+}
+
+// onFailed handles an effect that failed.
+func (r rule) onFailed(p *paths.Path, ev paths.Event) {
+	switch ev.Effect.Kind {
+	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect, catalog.Read:
+		if !lower.IsExpendable(ev.Effect) {
+			fail(p)
+		}
+	case catalog.Commit:
+		if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote) {
+			fail(p)
+		}
+	}
+}
+
+// fail records a failure unless the message already has an effect or is
+// acknowledged.
+func fail(p *paths.Path) {
+	if !p.Has(applied | acked) {
+		p.Set(failed)
+	}
+}
+
+// onSent handles a message put in a channel or list, where a crash loses it.
+func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
+	reads := r.p.Summary.HasDurableReader(n)
+	if n.Kind == ir.NodeBuffer && (!reads || r.tracer.Of(f, n.BufferOwner).Has(ir.FromMessage)) || !r.passesMessage(f, n) {
+		return
+	}
+	p.Pair(beforeEffect, -1, acked, true)
+	p.Pair(autoAck, -1, autoAcked, false)
+	switch {
+	case reads && n.Kind == ir.NodeBuffer:
+		p.Set(buffered)
+	case reads:
+		p.Set(sentToChannel)
+	}
+}
+
+// onDequeued starts a new delivery, which the library may have acknowledged.
+func (r rule) onDequeued(p *paths.Path, f *ir.Func) {
+	p.MarkRecovered()
+	p.Clear(failed | swallowed | acked | applied | stored | handedOff)
+	if h, _ := r.p.Handlers.Root(f.Symbol); h.AcksEarly && h.Ack == ir.AckAuto && h.ModeCall.Node != nil && !p.Has(autoAcked) {
+		p.SetAt(autoAcked, paths.Frame(h.ModeCall))
+	}
+}
+
+// onSpawned handles a goroutine that takes the message.
+func (r rule) onSpawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
+	if !r.passesMessage(f, n) || kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal) == 0 && guard.UpdatesCache(r.p.Program, f, n) {
+		return
+	}
+	if kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 {
+		p.Pair(beforeEffect, -1, acked, true)
+	}
+	p.Set(spawned)
+}
+
+// onEntered handles a library that acknowledges before it calls the handler.
+func (r rule) onEntered(p *paths.Path, f *ir.Func) {
+	if h, ok := r.p.Handlers.Root(f.Symbol); ok && h.AcksEarly && h.Ack == ir.AckAuto && h.Receive == nil && h.Discovery != handlers.ByLoop {
+		p.Set(autoAcked)
+	}
+}
+
+// onWaited assumes that the work that was handed off has finished.
+func (rule) onWaited(p *paths.Path) { p.Clear(handedOff) }
+
+// onCallback treats an unresolved callback that can fail as an effect.
+func (r rule) onCallback(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
+	switch {
+	case !n.ErrResult || !r.passesMessage(f, n):
+	case failed:
+		fail(p)
+	default:
+		p.Pair(autoAck, -1, autoAcked, true)
+		markApplied(p)
+	}
+}
+
+// passesMessage reports whether an argument of n depends on the message.
+func (r rule) passesMessage(f *ir.Func, n *ir.Node) bool {
+	return r.tracer.OfArgs(f, n).Has(ir.FromMessage)
+}
+
+// onCommit makes the writes and the ack of a transaction durable.
+func (r rule) onCommit(p *paths.Path, tx int) {
+	if p.Txs[tx].Has(txWrote) {
+		r.pairWithAck(p)
+		markApplied(p)
+	}
+	if p.Txs[tx].Has(txAcked) {
+		p.Move(tx, txAcked, acked)
+	}
+}
+
+// onRollback discards the effects of the delivery.
+func (rule) onRollback(p *paths.Path, _ int) { p.Clear(applied) }
+
+// bitNames describes the bits in a trace.
+func (rule) bitNames() map[paths.Bits]string {
+	return map[paths.Bits]string{
+		received:      "a delivery",
+		acked:         "an ack",
+		applied:       "an effect",
+		failed:        "an effect that failed",
+		swallowed:     "a failure that was not returned",
+		nacked:        "a nack",
+		autoAcked:     "an ack by the library",
+		sentToChannel: "a handoff to a channel",
+		spawned:       "a handoff to a goroutine",
+		buffered:      "a handoff to a buffer",
+		stored:        "a stored row",
+		txWrote:       "a write",
+		txAcked:       "an ack",
+	}
+}
+
+// onReturned detects swallowed failures, and handles a return that acknowledges.
+func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
+	if p.ErrorExpected() {
+		p.ClearLocal(failed | swallowed)
+	}
+	if p.Local&received != 0 { // the delivery ends with the function that received it
+		p.Clear(received | acked | nacked | autoAcked | handedOff | stored)
+	}
+	if err == ir.Yes || err == ir.Unknown && f.ErrResult >= 0 {
+		return
+	}
+	if f.ErrResult < 0 && r.reportsErrorIndirectly(f) {
+		return
+	}
+	if p.Local&failed != 0 && p.OnErrorPath() {
+		p.Adopt(failed, swallowed, isSignificant)
+	}
+	if err == ir.No || f.ErrResult < 0 {
+		p.ClearLocal(failed)
+	}
+	h, handles := r.p.Handlers.Root(f.Symbol)
+	plain := f.ErrResult == 0 && len(f.Results) == 1
+	handles = handles && h.Ack == ir.AckReturn && plain || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
+	if handles && !p.Has(nacked|acked) {
+		p.ReportEach(beforeEffect, sentToChannel, false)
+		p.ReportEach(beforeEffect, buffered, false)
+		p.ReportEach(beforeEffect, spawned, false)
+	}
+	if p.Local&swallowed == 0 || p.Has(nacked|applied|acked) {
+		return
+	}
+	if handles {
+		p.ReportEach(onFailure, swallowed, false)
+	}
+	if r.p.Handlers.AcksIndividually(f) {
+		p.Clear(swallowed) // it has not acked
+	}
+}
+
+// onResponded treats a successful webhook response, or any 202, as an
+// acknowledgement.
+func (r rule) onResponded(p *paths.Path, f *ir.Func, n *ir.Node) {
+	if !r.p.Handlers.RespondsToWebhook(f) {
+		if n.Response == ir.ResponseAccepted && !p.Has(nacked|applied|stored) && !p.ErrorExpected() {
+			p.ReportEach(onFailure, failed, true)
+		}
+		if !lower.IsSuccess(n.Response) { // only the first response is sent
+			p.Clear(failed)
+		}
+		return
+	}
+	if p.Has(nacked) {
+		return
+	}
+	if !lower.IsSuccess(n.Response) {
+		p.Clear(failed | swallowed)
+		p.Set(nacked)
+		return
+	}
+	if !p.ErrorExpected() && !p.Has(applied) {
+		p.ReportEach(onFailure, failed, true)
+		p.ReportEach(onFailure, swallowed, false)
+	}
+	p.Clear(failed | swallowed)
+}
+
+// reportsErrorIndirectly reports whether f can signal failure without an error
+// result: through a struct field, a parameter, or a variable of the function that
+// defers it.
+func (r rule) reportsErrorIndirectly(f *ir.Func) bool {
+	if _, ok := r.p.Handlers.Root(f.Symbol); ok {
+		return false
+	}
+	if f.HasErrorField {
+		return true
+	}
+	if parent := r.p.IR.Funcs[f.Parent]; parent != nil && slices.ContainsFunc(parent.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeDefer && n.Static == f.Symbol
+	}) {
+		return true
+	}
+	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Type == "error" })
+}
+
+// isSignificant reports whether the effect of w is more than logging.
+func isSignificant(w paths.Witness) bool { return !loggingName(w).OK() }
+
+// onNextDelivery handles reading on after a failure. With cumulative offsets that
+// drops the message, unless it was saved in a list.
+func (r rule) onNextDelivery(p *paths.Path, f *ir.Func, broker string) {
+	root, _ := r.p.Handlers.Root(f.Symbol)
+	none := root.Ack == ir.AckNone
+	if broker == "kafka" && !none && !p.Has(nacked|applied|acked|autoAcked) && !p.ErrorExpected() && !p.Appended() {
+		if p.Local&failed != 0 && p.OnErrorPath() {
+			p.Adopt(failed, swallowed, isSignificant)
+		}
+		p.ReportEach(onFailure, swallowed, false)
+	}
+	p.Clear(failed | swallowed)
+}
