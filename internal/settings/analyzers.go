@@ -1,6 +1,8 @@
 package settings
 
 import (
+	"path/filepath"
+
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -27,7 +29,8 @@ func (s *Settings) narrow(a *analysis.Analyzer) *analysis.Analyzer {
 	some.Run = func(pass *analysis.Pass) (any, error) {
 		quiet := *pass
 		quiet.Report = func(d analysis.Diagnostic) {
-			if s.Runs(d.Category) && !s.Excludes(pass.Fset.Position(d.Pos).Filename, s.module) {
+			file := pass.Fset.Position(d.Pos).Filename
+			if s.Runs(d.Category) && !s.Excludes(file, Nearest(filepath.Dir(file), "go.mod")) {
 				pass.Report(d)
 			}
 		}

@@ -31,9 +31,8 @@ type Settings struct {
 	only    map[string]bool
 	tier    map[string]finding.Tier
 	exclude []pathPattern
-	// root is the folder of the user's file, module that of the module that the
-	// process runs in, if it matters.
-	root, module string
+	// root is the folder of the user's file.
+	root string
 	// read is the text of all that was taken over.
 	read []byte
 }
@@ -87,7 +86,6 @@ func (s *Settings) ReadModule(file string) error {
 	if err != nil {
 		return err
 	}
-	s.module = Nearest(dir, "go.mod")
 	file = Find(dir)
 	if file == "" {
 		return nil
