@@ -21,6 +21,7 @@ const module = "github.com/deliverylint/deliverylint"
 func layers() map[string][]string {
 	table := map[string][]string{
 		"internal/yamlfile":   {"internal/textfile"},
+		"internal/relpath":    {},
 		"internal/atomicfile": {},
 		"internal/catalog":    {"internal/yamlfile"},
 		"internal/sqltext":    {},
@@ -36,10 +37,10 @@ func layers() map[string][]string {
 		"internal/fix":        {"internal/atomicfile", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"internal/docgen":     {},
 		"internal/scaffold":   {"internal/atomicfile"},
-		"internal/report":     {"internal/verdict", "internal/finding"},
+		"internal/report":     {".", "internal/relpath"},
 		"analyzers/*":         {"internal/fix", "internal/engine", "internal/catalog", "internal/sqltext", "internal/finding"},
 		"analyzers":           {"analyzers/*", "internal/fix", "internal/engine", "internal/catalog", "internal/finding"},
-		"analysistest":        {"internal/report", "analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
+		"analysistest":        {"analyzers", "internal/fix", "internal/load", "internal/engine", "internal/catalog", "internal/finding"},
 		"internal/settings":   {"internal/textfile", "internal/yamlfile", "analyzers", "internal/engine", "internal/catalog", "internal/finding"},
 		"test/servers":        {},
 		"test/internal/build": {},
@@ -49,10 +50,11 @@ func layers() map[string][]string {
 		"plugin":              {"analyzers", "internal/settings", "internal/catalog"},
 		"internal/runner": {
 			"analyzers", "internal/baseline", "internal/catalog", "internal/changes", "internal/finding", "internal/fix",
-			"internal/load", "internal/report", "internal/settings", "internal/textfile", "internal/verdict", "internal/yamlfile",
+			"internal/load", "internal/relpath", "internal/settings", "internal/textfile", "internal/verdict", "internal/yamlfile",
 		},
+		".": {"internal/finding", "internal/fix", "internal/limit", "internal/runner", "internal/verdict"},
 		"internal/driver": {
-			"internal/atomicfile", "internal/runner",
+			".", "internal/relpath", "internal/atomicfile", "internal/runner",
 			"analyzers", "internal/fix", "internal/load", "internal/report", "internal/engine", "internal/catalog",
 			"internal/directive", "internal/finding", "internal/docgen", "internal/settings", "internal/scaffold", "internal/baseline", "internal/changes",
 		},
@@ -188,8 +190,8 @@ func own(t *testing.T, name string) []string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if rel, ok := strings.CutPrefix(imp, module+"/"); ok {
-			list = append(list, rel)
+		if rel, ok := strings.CutPrefix(imp+"/", module+"/"); ok {
+			list = append(list, path.Clean(rel))
 		}
 	}
 	return list

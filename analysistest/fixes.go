@@ -17,7 +17,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/load"
-	"github.com/deliverylint/deliverylint/internal/report"
 )
 
 var updateGolden = flag.Bool("update-golden", false, "write the files beside those in testdata that say what fixes make of them")
@@ -164,7 +163,7 @@ func (c *Cases) compareApplicability(t *testing.T, list []finding.Finding) {
 	var got bytes.Buffer
 	for _, f := range list {
 		if covered[f.Package] {
-			fmt.Fprintf(&got, "%s %s\n\t%s\n", filepath.ToSlash(c.rel(f.Pos.Filename)), f.Function, strings.Join(report.FixNotes(&f), "\n\t"))
+			fmt.Fprintf(&got, "%s %s\n\t%s\n", filepath.ToSlash(c.rel(f.Pos.Filename)), f.Function, strings.Join(describeFixes(&f), "\n\t"))
 		}
 	}
 	file := filepath.Join(c.dir, c.rule.Name, "fixes.txt")
@@ -204,4 +203,22 @@ func (c *Cases) compareCRLF(t *testing.T, plan *fix.Plan) {
 			t.Errorf("%s with CRLF: the fixes give\n%q\nwant\n%q", c.rel(name), b, a)
 		}
 	}
+}
+
+// describeFixes returns the lines of f in fixes.txt.
+func describeFixes(f *finding.Finding) []string {
+	if f.NoFix != nil {
+		return []string{"no fix: " + f.NoFix.Reason, "next: " + f.NoFix.Next}
+	}
+	var lines []string
+	for _, safe := range f.FixesOf(finding.Safe) {
+		lines = append(lines, "fix: "+safe.Message)
+	}
+	for _, unsafe := range f.FixesOf(finding.Unsafe) {
+		lines = append(lines, "unsafe fix: "+unsafe.Message)
+		for _, assumption := range unsafe.Assumptions {
+			lines = append(lines, "  assumes that "+assumption)
+		}
+	}
+	return lines
 }

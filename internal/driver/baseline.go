@@ -56,6 +56,7 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
+	printWarnings(env.Stderr, out.Warnings)
 	if err := b.write(env, old, out); err != nil {
 		return exitFailed, err
 	}

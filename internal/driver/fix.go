@@ -12,18 +12,18 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/relpath"
 	"github.com/deliverylint/deliverylint/internal/report"
-	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // printFixSummary prints how many findings can be fixed, and with which command.
-func printFixSummary(w io.Writer, list []finding.Finding) {
+func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 	var safe, unsafe, none int
 	for _, f := range list {
 		switch {
-		case len(f.FixesOf(finding.Safe)) > 0:
+		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
 			safe++
 		case len(f.Fixes) > 0:
 			unsafe++
@@ -44,9 +44,9 @@ func printFixSummary(w io.Writer, list []finding.Finding) {
 
 // printFixNotes prints the assumptions of the findings that have only unsafe fixes, and
 // the reasons of those that have none.
-func printFixNotes(w io.Writer, paths report.Paths, list []finding.Finding) {
+func printFixNotes(w io.Writer, paths relpath.Paths, list []deliverylint.Finding) {
 	for _, f := range list {
-		if len(f.FixesOf(finding.Safe)) == 0 {
+		if len(f.FixesOf(deliverylint.ApplicabilitySafe)) == 0 {
 			fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column,
 				f.Name(), strings.Join(report.FixNotes(&f), "\n    "))
 		}
@@ -55,49 +55,48 @@ func printFixNotes(w io.Writer, paths report.Paths, list []finding.Finding) {
 
 // runFix applies the fixes of what was found, or prints them, and reports what is
 // left.
-func runFix(ctx context.Context, env Env, opts options, out *runner.Result) (int, error) {
-	shown, err := out.Filter(ctx, opts.Config)
-	if err != nil {
-		return exitFailed, err
-	}
-	plan, left, err := out.PlanFixes(ctx, opts.Config, shown.Findings, opts.unsafeFixes)
-	if err != nil {
-		return exitFailed, err
-	}
+func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report) (int, error) {
+	patch := out.Patch
 	paths := opts.Paths()
-	for _, d := range plan.Dropped {
+	for _, d := range patch.Dropped {
 		f := d.Finding
 		fmt.Fprintf(env.Stderr, "%s:%d:%d: the fix for %s is left out: %s\n",
-			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), d.Why)
+			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), d.Reason)
 	}
 	if opts.diff {
-		for _, p := range out.Problems {
+		printWarnings(env.Stderr, out.Warnings)
+		for _, p := range out.Errors {
 			fmt.Fprintf(env.Stderr, "%s:%d: %s (not analysed)\n", paths.Show(p.File), p.Line, p.Message)
 		}
-		printFixNotes(env.Stderr, paths, shown.Findings)
+		printFixNotes(env.Stderr, paths, out.Findings)
 		if !opts.unsafeFixes {
-			printFixSummary(env.Stderr, shown.Findings)
+			printFixSummary(env.Stderr, out.Findings)
 		}
-		return exitCode(opts, shown), printDiff(env, paths, plan)
+		return exitCode(opts, out), printDiff(env, paths, patch)
 	}
-	if err := plan.Write(); err != nil {
+	if err := patch.Write(); err != nil {
 		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)
 	}
-	printFixNotes(env.Stderr, paths, plan.Fixed)
-	if n := len(plan.Fixed); n > 0 {
-		fmt.Fprintf(env.Stderr, "%s fixed in %s\n", count(n, "finding"), count(len(plan.New), "file"))
+	printFixNotes(env.Stderr, paths, patch.Fixed)
+	if n := len(patch.Fixed); n > 0 {
+		fmt.Fprintf(env.Stderr, "%s fixed in %s\n", count(n, "finding"), count(len(patch.New), "file"))
 	}
-	if left, err = left.Filter(ctx, opts.Config); err != nil {
+	if patch.After != nil {
+		return printResult(env, opts, patch.After)
+	}
+	opts.fix = false
+	after, err := deliverylint.Run(ctx, opts.lintConfig())
+	if err != nil {
 		return exitFailed, err
 	}
-	return printResult(env, opts, left)
+	return printResult(env, opts, &after)
 }
 
 // printDiff prints what would change, as patch reads it.
-func printDiff(env Env, paths report.Paths, plan *fix.Plan) error {
-	for _, name := range slices.Sorted(maps.Keys(plan.New)) {
+func printDiff(env Env, paths relpath.Paths, patch *deliverylint.Patch) error {
+	for _, name := range slices.Sorted(maps.Keys(patch.New)) {
 		shown := filepath.ToSlash(paths.Show(name))
-		text := diff.Diff(diffName("a/"+shown), plan.Old[name], diffName("b/"+shown), plan.New[name])
+		text := diff.Diff(diffName("a/"+shown), patch.Old[name], diffName("b/"+shown), patch.New[name])
 		if _, line, ok := bytes.Cut(text, []byte("\n")); ok && bytes.HasPrefix(text, []byte("diff ")) {
 			text = line
 		}

@@ -11,7 +11,6 @@ import (
 	"text/tabwriter"
 
 	"github.com/deliverylint/deliverylint/internal/explain"
-	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
@@ -118,7 +117,7 @@ func writeHandlers(w io.Writer, list []handler) error {
 }
 
 // complain prints the problems of a run and returns the exit code.
-func complain(env Env, opts options, problems []report.Problem) int {
+func complain(env Env, opts options, problems []runner.Problem) int {
 	paths := opts.Paths()
 	for _, p := range problems {
 		text := p.Message

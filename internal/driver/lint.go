@@ -3,10 +3,11 @@ package driver
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 
+	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/baseline"
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/runner"
 )
@@ -25,29 +26,42 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if err := opts.outputs.writable(opts.Dir); err != nil {
 		return exitFailed, err
 	}
-	out, err := runner.Analyze(ctx, opts.Config)
+	out, err := deliverylint.Run(ctx, opts.lintConfig())
 	if err != nil {
 		return exitFailed, err
-	}
-	for _, err := range out.FixErrors {
-		fmt.Fprintln(env.Stderr, err)
-	}
-	for _, warning := range out.Warnings {
-		fmt.Fprintln(env.Stderr, "warning:", report.Printable(warning))
 	}
 	if _, err := os.Stat(opts.Abs(baseline.FileName)); err == nil && opts.Baseline == "" && len(out.Findings) > 0 {
 		fmt.Fprintf(env.Stderr, "note: add -baseline %s to hide the findings listed there\n", baseline.FileName)
 	}
 	if opts.fix {
-		return runFix(ctx, env, opts, out)
+		return runFix(ctx, env, opts, &out)
 	}
-	if out, err = out.Filter(ctx, opts.Config); err != nil {
-		return exitFailed, err
-	}
-	return printResult(env, opts, out)
+	return printResult(env, opts, &out)
 }
 
-func printResult(env Env, opts options, out *runner.Result) (int, error) {
+// lintConfig translates the flags for the public API.
+func (o *options) lintConfig() deliverylint.Config {
+	cfg := deliverylint.Config{
+		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
+		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
+		Baseline: o.Baseline, NewFrom: o.NewFrom, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
+	}
+	switch {
+	case o.fix && o.unsafeFixes:
+		cfg.Fix = deliverylint.FixUnsafe
+	case o.fix:
+		cfg.Fix = deliverylint.FixSafe
+	}
+	return cfg
+}
+
+func printWarnings(w io.Writer, warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintln(w, "warning:", report.Printable(warning))
+	}
+}
+
+func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 	if err := writeOutputs(env, opts, out); err != nil {
 		return exitFailed, err
 	}
@@ -55,29 +69,29 @@ func printResult(env Env, opts options, out *runner.Result) (int, error) {
 		fmt.Fprintln(env.Stderr, summary(out))
 		printFixSummary(env.Stderr, out.Findings)
 	}
-	printVerdicts(env.Stderr, opts, out.Verdicts)
+	printVerdicts(env.Stderr, opts, out)
 	if opts.stats {
-		printStats(env.Stderr, out.Stats, out.Verdicts.Sites)
+		printStats(env.Stderr, out.Stats, out.Sites)
 	}
 	return exitCode(opts, out), nil
 }
 
-func exitCode(opts options, out *runner.Result) int {
+func exitCode(opts options, out *deliverylint.Report) int {
 	switch {
-	case len(out.Problems) > 0:
+	case len(out.Errors) > 0:
 		return exitFailed
-	case len(out.Findings) > 0, opts.strict && unresolved(out.Verdicts.Sites) > 0:
+	case len(out.Findings) > 0, opts.strict && unresolved(out.Sites) > 0:
 		return exitFindings
 	}
 	return exitClean
 }
 
-func summary(out *runner.Result) string {
+func summary(out *deliverylint.Report) string {
 	text := "no findings"
 	if n := len(out.Findings); n > 0 {
 		failures := 0
 		for _, f := range out.Findings {
-			if f.Tier == finding.Error {
+			if f.Tier == deliverylint.TierError {
 				failures++
 			}
 		}
@@ -90,7 +104,7 @@ func summary(out *runner.Result) string {
 	if out.Unchanged > 0 {
 		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
 	}
-	if n := len(out.Problems); n > 0 {
+	if n := len(out.Errors); n > 0 {
 		text += fmt.Sprintf("; %s that kept code from being analysed", count(n, "problem"))
 	}
 	return text

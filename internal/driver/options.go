@@ -39,7 +39,6 @@ func parseOptions(env Env, name string, args []string, usage func(io.Writer)) (o
 		return o, err
 	}
 	set.Visit(func(f *flag.Flag) { o.formatGiven = o.formatGiven || f.Name == "f" })
-	o.ErrorsOnly, o.KeepSources = o.tier == string(finding.Error), o.fix
 	return o, o.check()
 }
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/report"
-	"github.com/deliverylint/deliverylint/internal/runner"
 )
 
 // standard is the file name that stands for standard output.
@@ -87,14 +87,14 @@ func (o outputs) standard() string {
 
 // writeOutputs writes the report to all its places. It is rendered in every format
 // first, so that what can't be leaves no file behind.
-func writeOutputs(env Env, opts options, out *runner.Result) error {
+func writeOutputs(env Env, opts options, out *deliverylint.Report) error {
 	texts := make([]bytes.Buffer, len(opts.outputs))
 	for i, o := range opts.outputs {
 		writer, err := report.New(o.format, reportOptions(env, opts, o))
 		if err != nil {
 			return err
 		}
-		if err := writer.Write(&texts[i], &report.Report{Findings: out.Findings, Problems: out.Problems, Verdicts: out.Verdicts}); err != nil {
+		if err := writer.Write(&texts[i], out); err != nil {
 			return fmt.Errorf("writing the report as %s: %w", o.format, err)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/docgen"
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -16,7 +17,7 @@ func ruleTable() []report.Rule {
 	for _, r := range analyzers.All() {
 		page, err := docgen.Parse(r.Doc)
 		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
-			row := report.Rule{Name: r.Name + "/" + category, Tier: r.Tier[category]}
+			row := report.Rule{Name: r.Name + "/" + category, Tier: deliverylint.Tier(r.Tier[category])}
 			// A page that says nothing of a category fails a test; the report doesn't.
 			if err == nil {
 				if help, err := page.Help(category); err == nil {
@@ -27,10 +28,10 @@ func ruleTable() []report.Rule {
 		}
 	}
 	return append(table, report.Rule{
-		Name: finding.DirectiveName, Tier: finding.Warning, Summary: "A comment that is meant to silence a rule is wrong.",
+		Name: finding.DirectiveName, Tier: deliverylint.TierWarning, Summary: "A comment that is meant to silence a rule is wrong.",
 		Text: directivePage, Markdown: directivePage,
 	}, report.Rule{
-		Name: finding.BaselineName, Tier: finding.Warning, Summary: "Nothing is found any more of an entry of the baseline.",
+		Name: finding.BaselineName, Tier: deliverylint.TierWarning, Summary: "Nothing is found any more of an entry of the baseline.",
 		Text: baselinePage, Markdown: baselinePage,
 	})
 }

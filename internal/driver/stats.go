@@ -8,26 +8,26 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliverylint/deliverylint/internal/limit"
-	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/runner"
-	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-func printStats(w io.Writer, s runner.Stats, sites []verdict.Result) {
-	fmt.Fprintf(w, "packages analysed:  %d (%d skipped)\n", s.Packages, s.Skipped)
-	fmt.Fprintf(w, "functions analysed: %d of %d\n", s.Functions, s.Read)
-	byRule := map[string][]verdict.Result{}
+func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {
+	fmt.Fprintf(w, "packages analysed:  %d (%d skipped)\n", s.Packages, s.SkippedPackages)
+	fmt.Fprintf(w, "functions analysed: %d of %d\n", s.Functions, s.Functions+s.SkippedFunctions)
+	byRule := map[string][]deliverylint.Site{}
 	for _, r := range sites {
 		byRule[r.Rule] = append(byRule[r.Rule], r)
 	}
 	for _, rule := range slices.Sorted(maps.Keys(byRule)) {
-		fmt.Fprintf(w, "%-19s %s\n", rule+":", verdict.Count(byRule[rule]))
+		fmt.Fprintf(w, "%-19s %s\n", rule+":", deliverylint.Count(byRule[rule]))
 	}
 	skipped := map[string]bool{}
-	for _, hit := range s.Limits {
-		if hit.Limit.Impact() == limit.SkipsCode {
-			skipped[hit.Function] = true
+	for _, l := range s.Limits {
+		if l.SkipsCode {
+			for _, function := range l.Functions {
+				skipped[function] = true
+			}
 		}
 	}
 	if len(skipped) == 0 {
@@ -35,10 +35,8 @@ func printStats(w io.Writer, s runner.Stats, sites []verdict.Result) {
 	} else {
 		fmt.Fprintf(w, "given up on:        %s on some paths\n", count(len(skipped), "function"))
 	}
-	for _, l := range limit.All() {
-		if where := s.LimitSummary(l); where != "" {
-			fmt.Fprintf(w, "limit reached:      %s (%d) in %s\n", l, l.Max(), where)
-		}
+	for _, l := range s.Limits {
+		fmt.Fprintf(w, "limit reached:      %s (%d) in %s\n", l.Name, l.Max, runner.Abbreviate(l.Functions))
 	}
 	for _, p := range s.Phases {
 		fmt.Fprintf(w, "%-19s %s\n", p.Name+":", p.Took.Round(time.Millisecond))
@@ -48,24 +46,24 @@ func printStats(w io.Writer, s runner.Stats, sites []verdict.Result) {
 	fmt.Fprintf(w, "memory from system: %d MB\n", mem.Sys>>20)
 }
 
-// printVerdicts prints the warnings about coverage and the totals. A JSON report
-// has both, so they are then printed only to explain a failure of -strict.
-func printVerdicts(w io.Writer, opts options, v report.Verdicts) {
+// printVerdicts prints the warnings, unless a JSON report has them. It prints the
+// totals with a text report, or to explain a failure of -strict.
+func printVerdicts(w io.Writer, opts options, v *deliverylint.Report) {
 	open, format := unresolved(v.Sites), opts.outputs.standard()
-	if format == "json" && !(opts.strict && open > 0) {
-		return
+	if format != "json" {
+		printWarnings(w, v.Warnings)
 	}
-	for _, warning := range v.Warnings {
-		fmt.Fprintln(w, "warning:", report.Printable(warning))
+	if format != "text" && format != "" && (!opts.strict || open == 0) {
+		return
 	}
 	publishes := fmt.Sprintf("%d publishes", v.Publishes)
 	if v.Publishes == 1 {
 		publishes = "1 publish"
 	}
-	fmt.Fprintf(w, "%s, %s; sites: %s", publishes, count(v.Handlers, "handler"), verdict.Count(v.Sites))
+	fmt.Fprintf(w, "%s, %s; sites: %s", publishes, count(v.Handlers, "handler"), deliverylint.Count(v.Sites))
 	suppressed := 0
 	for _, r := range v.Sites {
-		if r.Suppressed && r.Verdict != verdict.Safe {
+		if r.Suppressed && r.Verdict != deliverylint.VerdictSafe {
 			suppressed++
 		}
 	}
@@ -82,10 +80,10 @@ func printVerdicts(w io.Writer, opts options, v report.Verdicts) {
 }
 
 // unresolved counts the unknown sites that are not suppressed.
-func unresolved(sites []verdict.Result) int {
+func unresolved(sites []deliverylint.Site) int {
 	n := 0
 	for _, r := range sites {
-		if r.Verdict == verdict.Unknown && !r.Suppressed {
+		if r.Verdict == deliverylint.VerdictUnknown && !r.Suppressed {
 			n++
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
-	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
@@ -24,12 +23,12 @@ type view struct {
 	// targets are the import paths that the patterns name.
 	targets map[string]bool
 	// crashes are the failures of rules.
-	crashes []report.Problem
+	crashes []runner.Problem
 }
 
 // views calls show for each module that the patterns, relative to at, reach.
-func views(ctx context.Context, opts options, at string, show func(*view)) ([]report.Problem, error) {
-	var crashes []report.Problem
+func views(ctx context.Context, opts options, at string, show func(*view)) ([]runner.Problem, error) {
+	var crashes []runner.Problem
 	problems, err := runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
 		v := &view{opts: opts, module: m, set: m.Settings, res: m.Loaded, program: m.Program, targets: map[string]bool{}}
 		for _, p := range m.Loaded.Packages {
@@ -69,7 +68,7 @@ func (v *view) place(pos ir.Position) string {
 func (v *view) analyze(traceAt func(ir.Position) bool) *runner.Analysis {
 	a := v.module.Analyze(traceAt)
 	for _, e := range a.Errors {
-		v.crashes = append(v.crashes, report.Problem{Message: e.Message})
+		v.crashes = append(v.crashes, runner.Problem{Message: e.Message})
 	}
 	return a
 }

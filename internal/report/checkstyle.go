@@ -5,6 +5,8 @@ import (
 	"encoding/xml"
 	"io"
 	"slices"
+
+	"github.com/deliverylint/deliverylint"
 )
 
 // checkstyleWriter writes the XML of Checkstyle, which most CI servers read.
@@ -29,7 +31,7 @@ type checkstyleError struct {
 	Source   string `xml:"source,attr"`
 }
 
-func (c checkstyleWriter) Write(w io.Writer, r *Report) error {
+func (c checkstyleWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	doc := checkstyleReport{Version: "8.0"}
 	add := func(file string, e checkstyleError) {
 		name := cmp.Or(c.opts.Paths.Show(file), noFile)
@@ -44,7 +46,7 @@ func (c checkstyleWriter) Write(w io.Writer, r *Report) error {
 		f := &r.Findings[i]
 		add(f.Pos.Filename, checkstyleError{f.Pos.Line, f.Pos.Column, string(f.Tier), f.Message, f.Name()})
 	}
-	for _, p := range r.Problems {
+	for _, p := range r.Errors {
 		add(p.File, checkstyleError{p.Line, p.Column, "error", p.Message, notAnalysed})
 	}
 	return writeXML(w, doc)

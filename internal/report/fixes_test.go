@@ -7,16 +7,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // TestOnlySafeFixesAreSuggested covers the formats whose readers apply edits.
 func TestOnlySafeFixesAreSuggested(t *testing.T) {
 	opts := Options{ReadFile: func(string) ([]byte, error) { return []byte("package p\n"), nil }}
-	for _, kind := range []finding.Applicability{finding.Safe, finding.Unsafe} {
-		r := &Report{Findings: []finding.Finding{{
+	for _, kind := range []deliverylint.Applicability{deliverylint.ApplicabilitySafe, deliverylint.ApplicabilityUnsafe} {
+		r := &deliverylint.Report{Findings: []deliverylint.Finding{{
 			Pos:   token.Position{Filename: "a.go", Line: 1, Column: 1},
-			Fixes: []finding.Fix{{Applicability: kind, Edits: []finding.Edit{{File: "a.go", Start: 8, End: 9, NewText: "replacement"}}}},
+			Fixes: []deliverylint.Fix{{Applicability: kind, Edits: []deliverylint.Edit{{File: "a.go", Start: 8, End: 9, NewText: "replacement"}}}},
 		}}}
 		for _, format := range []string{"sarif", "rdjson", "json"} {
 			w, err := New(format, opts)
@@ -37,7 +37,7 @@ func TestOnlySafeFixesAreSuggested(t *testing.T) {
 				}
 				text = string(doc.Findings[0].Fixes)
 			}
-			if got := strings.Contains(text, "replacement"); got != (kind == finding.Safe) {
+			if got := strings.Contains(text, "replacement"); got != (kind == deliverylint.ApplicabilitySafe) {
 				t.Errorf("%s suggests the %v fix: %v", format, kind, got)
 			}
 		}

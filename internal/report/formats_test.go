@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/relpath"
 )
 
-func written(t *testing.T, format string, opts Options, r *Report) string {
+func written(t *testing.T, format string, opts Options, r *deliverylint.Report) string {
 	t.Helper()
 	w, err := New(format, opts)
 	if err != nil {
@@ -26,7 +28,7 @@ func written(t *testing.T, format string, opts Options, r *Report) string {
 // TestNothingFound: every format has a whole document for an empty report.
 func TestNothingFound(t *testing.T) {
 	for _, format := range Formats() {
-		out := written(t, format, Options{}, &Report{})
+		out := written(t, format, Options{}, &deliverylint.Report{})
 		switch format {
 		case "json", "sarif", "gitlab", "rdjson":
 			if !json.Valid([]byte(out)) || strings.Contains(out, "null") {
@@ -47,17 +49,17 @@ func TestNothingFound(t *testing.T) {
 // TestAnnotationLimit: of each level ten annotations are sent, and the rest is
 // counted.
 func TestAnnotationLimit(t *testing.T) {
-	r := &Report{Problems: []Problem{{Message: "no Go files"}}}
+	r := &deliverylint.Report{Errors: []deliverylint.Error{{Message: "no Go files"}}}
 	for i := range 13 {
-		f := finding.Finding{Rule: "r", Category: "c", Tier: finding.Error, Message: "m", Pos: at("/r/a.go", i+1, 1)}
+		f := deliverylint.Finding{Rule: "r", Category: "c", Tier: deliverylint.TierError, Message: "m", Pos: at("/r/a.go", i+1, 1)}
 		r.Findings = append(r.Findings, f)
-		f.Tier, f.Pos = finding.Warning, at("/r/b.go", i+1, 1)
+		f.Tier, f.Pos = deliverylint.TierWarning, at("/r/b.go", i+1, 1)
 		if i < 9 {
 			r.Findings = append(r.Findings, f)
 		}
 	}
-	finding.Sort(r.Findings)
-	out := written(t, "github", Options{Repo: Paths{Dir: "/r"}}, r)
+	slices.SortStableFunc(r.Findings, func(a, b deliverylint.Finding) int { return strings.Compare(a.Pos.Filename, b.Pos.Filename) })
+	out := written(t, "github", Options{Repo: relpath.Paths{Dir: "/r"}}, r)
 	for text, want := range map[string]int{
 		"::error ": 10, "::warning ": 9, "::group::": 2, "::endgroup::": 2, "::notice title=deliverylint::4 more have no annotation": 1,
 		"::group::a.go (13)\n": 1,
@@ -71,7 +73,7 @@ func TestAnnotationLimit(t *testing.T) {
 // TestCommandsAreEscaped: neither a message nor source code ends a command or
 // begins one.
 func TestCommandsAreEscaped(t *testing.T) {
-	a := annotation{level: finding.Error, file: "a,b:c%.go", line: 3, title: "t", message: "50%\nnext"}
+	a := annotation{level: deliverylint.TierError, file: "a,b:c%.go", line: 3, title: "t", message: "50%\nnext"}
 	if got, want := a.command(), "::error file=a%2Cb%3Ac%25.go,line=3,title=t::50%25%0Anext"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -106,17 +108,17 @@ func TestUTF16Columns(t *testing.T) {
 func TestSuggestion(t *testing.T) {
 	text := "one two\n" + strings.Repeat("x\n", 100) + "three\n"
 	src := newSource(func(string) ([]byte, error) { return []byte(text), nil })
-	edits := func(list ...finding.Edit) finding.Fix { return finding.Fix{Edits: list} }
-	got, ok := suggestion(src, "a.go", edits(finding.Edit{File: "a.go", Start: 0, End: 3, NewText: "1"}, finding.Edit{File: "a.go", Start: 7, End: 7, NewText: "!"}))
+	edits := func(list ...deliverylint.Edit) deliverylint.Fix { return deliverylint.Fix{Edits: list} }
+	got, ok := suggestion(src, "a.go", edits(deliverylint.Edit{File: "a.go", Start: 0, End: 3, NewText: "1"}, deliverylint.Edit{File: "a.go", Start: 7, End: 7, NewText: "!"}))
 	if !ok || got.Text != "1 two!" || fmt.Sprint(got.Range.Start, *got.Range.End) != "{1 1} {1 8}" {
 		t.Errorf("got %+v %v %v", got, got.Range.End, ok)
 	}
-	for name, fix := range map[string]finding.Fix{
+	for name, fix := range map[string]deliverylint.Fix{
 		"nothing":        edits(),
-		"two files":      edits(finding.Edit{File: "a.go", Start: 0, End: 1}, finding.Edit{File: "b.go", Start: 2, End: 3}),
-		"other file":     edits(finding.Edit{File: "b.go", Start: 2, End: 3}),
-		"far apart":      edits(finding.Edit{File: "a.go", Start: 0, End: 1}, finding.Edit{File: "a.go", Start: len(text), End: len(text), NewText: "y"}),
-		"behind the end": edits(finding.Edit{File: "a.go", Start: 0, End: len(text) + 1}),
+		"two files":      edits(deliverylint.Edit{File: "a.go", Start: 0, End: 1}, deliverylint.Edit{File: "b.go", Start: 2, End: 3}),
+		"other file":     edits(deliverylint.Edit{File: "b.go", Start: 2, End: 3}),
+		"far apart":      edits(deliverylint.Edit{File: "a.go", Start: 0, End: 1}, deliverylint.Edit{File: "a.go", Start: len(text), End: len(text), NewText: "y"}),
+		"behind the end": edits(deliverylint.Edit{File: "a.go", Start: 0, End: len(text) + 1}),
 	} {
 		if got, ok := suggestion(src, "a.go", fix); ok {
 			t.Errorf("%s: %+v", name, got)
@@ -127,7 +129,7 @@ func TestSuggestion(t *testing.T) {
 // TestPathsOfCodeHosts: names with odd letters are URIs, files elsewhere are
 // absolute.
 func TestPathsOfCodeHosts(t *testing.T) {
-	s := newSarif(Options{Repo: Paths{Dir: "/r"}})
+	s := newSarif(Options{Repo: relpath.Paths{Dir: "/r"}})
 	for name, want := range map[string]sarifArtifact{
 		"/r/a b/ö.go": {URI: "a%20b/%C3%B6.go", BaseID: sarifRoot},
 		"/r/a:b.go":   {URI: "./a:b.go", BaseID: sarifRoot},

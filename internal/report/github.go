@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // annotated is how many annotations of a level GitHub keeps of one step. It drops
@@ -18,12 +18,12 @@ const annotated = 10
 // file, and a workflow command for each annotation.
 type githubWriter struct{ opts Options }
 
-func (g githubWriter) Write(w io.Writer, r *Report) error {
+func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	buf := bufio.NewWriter(w)
 	if err := g.log(buf, r); err != nil {
 		return err
 	}
-	left := map[finding.Tier]int{finding.Error: annotated, finding.Warning: annotated}
+	left := map[deliverylint.Tier]int{deliverylint.TierError: annotated, deliverylint.TierWarning: annotated}
 	missing := 0
 	for _, a := range g.annotations(r) {
 		if left[a.level] == 0 {
@@ -41,7 +41,7 @@ func (g githubWriter) Write(w io.Writer, r *Report) error {
 }
 
 // log writes the stories of each file as a group that the log folds.
-func (g githubWriter) log(buf *bufio.Writer, r *Report) error {
+func (g githubWriter) log(buf *bufio.Writer, r *deliverylint.Report) error {
 	opts := g.opts
 	opts.Paths, opts.Color = g.opts.Repo, false
 	for from := 0; from < len(r.Findings); {
@@ -50,7 +50,7 @@ func (g githubWriter) log(buf *bufio.Writer, r *Report) error {
 			to++
 		}
 		var text bytes.Buffer
-		if err := (textWriter{opts}).Write(&text, &Report{Findings: r.Findings[from:to]}); err != nil {
+		if err := (textWriter{opts}).Write(&text, &deliverylint.Report{Findings: r.Findings[from:to]}); err != nil {
 			return err
 		}
 		fmt.Fprintf(buf, "::group::%s (%d)\n%s::endgroup::\n", escapeData(opts.Paths.Show(file)), to-from, harmless(text.String()))
@@ -74,14 +74,14 @@ func harmless(text string) string {
 
 // annotation is one workflow command.
 type annotation struct {
-	level                            finding.Tier
+	level                            deliverylint.Tier
 	file                             string
 	line, column, endLine, endColumn int
 	title, message                   string
 }
 
 // annotations are the findings, then what could not be analysed.
-func (g githubWriter) annotations(r *Report) []annotation {
+func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 	var list []annotation
 	for i := range r.Findings {
 		f := &r.Findings[i]
@@ -91,9 +91,9 @@ func (g githubWriter) annotations(r *Report) []annotation {
 			title: f.Name(), message: strings.Join(append([]string{f.Message}, g.steps(f)...), "\n"),
 		})
 	}
-	for _, p := range r.Problems {
+	for _, p := range r.Errors {
 		list = append(list, annotation{
-			level: finding.Error, file: g.opts.Repo.Show(p.File), line: p.Line, column: p.Column,
+			level: deliverylint.TierError, file: g.opts.Repo.Show(p.File), line: p.Line, column: p.Column,
 			title: "not analysed", message: p.Message,
 		})
 	}
@@ -101,7 +101,7 @@ func (g githubWriter) annotations(r *Report) []annotation {
 }
 
 // steps are the lines of the story below the message.
-func (g githubWriter) steps(f *finding.Finding) []string {
+func (g githubWriter) steps(f *deliverylint.Finding) []string {
 	var list []string
 	for _, s := range f.Flow {
 		list = append(list, fmt.Sprintf("%s:%d: %s", g.opts.Repo.Show(s.Pos.Filename), s.Pos.Line, s.Message))

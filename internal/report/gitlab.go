@@ -6,7 +6,7 @@ import (
 	"encoding/hex"
 	"io"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // gitlabWriter writes a Code Quality report, which GitLab compares with that of
@@ -38,7 +38,7 @@ const notAnalysed = "deliverylint/not-analysed"
 // noFile is where formats that want a path show what belongs to no file.
 const noFile = "go.mod"
 
-func (g gitlabWriter) Write(w io.Writer, r *Report) error {
+func (g gitlabWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	issues := []gitlabIssue{}
 	for i := range r.Findings {
 		f := &r.Findings[i]
@@ -47,14 +47,14 @@ func (g gitlabWriter) Write(w io.Writer, r *Report) error {
 			Location: gitlabLocation{g.opts.Repo.Show(f.Pos.Filename), gitlabLines{max(f.Pos.Line, 1), f.End.Line}},
 		})
 	}
-	for _, p := range r.Problems {
+	for _, p := range r.Errors {
 		issues = append(issues, g.problem(p))
 	}
 	return writeJSON(w, issues)
 }
 
 // problem is an issue of its own.
-func (g gitlabWriter) problem(p Problem) gitlabIssue {
+func (g gitlabWriter) problem(p deliverylint.Error) gitlabIssue {
 	path := cmp.Or(g.opts.Repo.Show(p.File), noFile)
 	sum := sha256.Sum256([]byte(path + "\n" + p.Message))
 	return gitlabIssue{
@@ -63,8 +63,8 @@ func (g gitlabWriter) problem(p Problem) gitlabIssue {
 	}
 }
 
-func gitlabSeverity(t finding.Tier) string {
-	if t == finding.Error {
+func gitlabSeverity(t deliverylint.Tier) string {
+	if t == deliverylint.TierError {
 		return "major"
 	}
 	return "minor"

@@ -3,7 +3,7 @@ package report
 import (
 	"io"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // jsonVersion is raised when a field changes its meaning or goes away; new
@@ -69,18 +69,18 @@ type jsonProblem struct {
 
 // Write writes one document. Lists are never null, so that readers need no
 // special case for nothing.
-func (j jsonWriter) Write(w io.Writer, r *Report) error {
-	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r.Verdicts)}
+func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
+	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
 	for i := range r.Findings {
 		doc.Findings = append(doc.Findings, j.finding(&r.Findings[i]))
 	}
-	for _, p := range r.Problems {
+	for _, p := range r.Errors {
 		doc.Errors = append(doc.Errors, jsonProblem{File: j.opts.Paths.Show(p.File), Line: p.Line, Message: p.Message})
 	}
 	return writeJSON(w, doc)
 }
 
-func (j jsonWriter) finding(f *finding.Finding) jsonFinding {
+func (j jsonWriter) finding(f *deliverylint.Finding) jsonFinding {
 	out := jsonFinding{
 		Rule: f.Name(), Tier: string(f.Tier), Evidence: string(f.Evidence),
 		File: j.opts.Paths.Show(f.Pos.Filename), Line: f.Pos.Line, Column: f.Pos.Column,
@@ -94,10 +94,10 @@ func (j jsonWriter) finding(f *finding.Finding) jsonFinding {
 	for _, s := range f.Flow {
 		out.Flow = append(out.Flow, jsonStep{File: j.opts.Paths.Show(s.Pos.Filename), Line: s.Pos.Line, Message: s.Message})
 	}
-	for _, fix := range f.FixesOf(finding.Safe) {
+	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
 		out.Fixes = append(out.Fixes, j.fix(fix))
 	}
-	for _, fix := range f.FixesOf(finding.Unsafe) {
+	for _, fix := range f.FixesOf(deliverylint.ApplicabilityUnsafe) {
 		out.UnsafeFixes = append(out.UnsafeFixes, j.fix(fix))
 	}
 	if f.NoFix != nil {
@@ -106,7 +106,7 @@ func (j jsonWriter) finding(f *finding.Finding) jsonFinding {
 	return out
 }
 
-func (j jsonWriter) fix(fix finding.Fix) jsonFix {
+func (j jsonWriter) fix(fix deliverylint.Fix) jsonFix {
 	out := jsonFix{Message: fix.Message, Assumptions: fix.Assumptions, Edits: []jsonEdit{}}
 	for _, e := range fix.Edits {
 		out.Edits = append(out.Edits, jsonEdit{File: j.opts.Paths.Show(e.File), Start: e.Start, End: e.End, NewText: e.NewText})

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // junitWriter writes findings as failed tests, for CI servers that show nothing
@@ -41,8 +41,8 @@ type junitFailure struct {
 	Text    string `xml:",chardata"`
 }
 
-func (j junitWriter) Write(w io.Writer, r *Report) error {
-	suite := junitSuite{Name: "deliverylint", Failures: len(r.Findings), Errors: len(r.Problems)}
+func (j junitWriter) Write(w io.Writer, r *deliverylint.Report) error {
+	suite := junitSuite{Name: "deliverylint", Failures: len(r.Findings), Errors: len(r.Errors)}
 	for i := range r.Findings {
 		c, err := j.finding(&r.Findings[i])
 		if err != nil {
@@ -50,7 +50,7 @@ func (j junitWriter) Write(w io.Writer, r *Report) error {
 		}
 		suite.Cases = append(suite.Cases, c)
 	}
-	for _, p := range r.Problems {
+	for _, p := range r.Errors {
 		suite.Cases = append(suite.Cases, junitCase{
 			Name: notAnalysed, ClassName: "deliverylint", File: j.opts.Paths.Show(p.File), Line: p.Line,
 			Error: &junitFailure{p.Message, notAnalysed, textWriter(j).problem(p)},
@@ -63,11 +63,11 @@ func (j junitWriter) Write(w io.Writer, r *Report) error {
 	return writeXML(w, junitSuites{Suite: suite})
 }
 
-func (j junitWriter) finding(f *finding.Finding) (junitCase, error) {
+func (j junitWriter) finding(f *deliverylint.Finding) (junitCase, error) {
 	opts := j.opts
 	opts.Color = false
 	var story bytes.Buffer
-	if err := (textWriter{opts}).Write(&story, &Report{Findings: []finding.Finding{*f}}); err != nil {
+	if err := (textWriter{opts}).Write(&story, &deliverylint.Report{Findings: []deliverylint.Finding{*f}}); err != nil {
 		return junitCase{}, err
 	}
 	file := opts.Paths.Show(f.Pos.Filename)

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"unicode/utf16"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // spot is a place in a file. Both are 1-based; columns count bytes.
@@ -48,7 +48,7 @@ type change struct {
 
 // oneChange joins edits that are sorted and lie in one file; false where they
 // don't or the file can't be read.
-func (s *source) oneChange(edits []finding.Edit) (change, bool) {
+func (s *source) oneChange(edits []deliverylint.Edit) (change, bool) {
 	if len(edits) == 0 {
 		return change{}, false
 	}

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // rdjsonWriter writes a DiagnosticResult of the Reviewdog Diagnostic Format.
@@ -62,13 +62,13 @@ type rdRelated struct {
 	Location rdLocation `json:"location"`
 }
 
-func (d rdjsonWriter) Write(w io.Writer, r *Report) error {
+func (d rdjsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	out := rdResult{Source: rdSource{Name: "deliverylint", URL: homepage}, Diagnostics: []rdDiagnostic{}}
 	src := newSource(d.opts.ReadFile)
 	for i := range r.Findings {
 		out.Diagnostics = append(out.Diagnostics, d.finding(src, &r.Findings[i]))
 	}
-	for _, p := range r.Problems {
+	for _, p := range r.Errors {
 		at := token.Position{Filename: p.File, Line: p.Line, Column: p.Column}
 		out.Diagnostics = append(out.Diagnostics, rdDiagnostic{
 			Message: p.Message, Location: d.location(at, token.Position{}), Severity: "ERROR", Code: rdCode{notAnalysed},
@@ -77,7 +77,7 @@ func (d rdjsonWriter) Write(w io.Writer, r *Report) error {
 	return writeJSON(w, out)
 }
 
-func (d rdjsonWriter) finding(src *source, f *finding.Finding) rdDiagnostic {
+func (d rdjsonWriter) finding(src *source, f *deliverylint.Finding) rdDiagnostic {
 	out := rdDiagnostic{
 		Message: f.Message, Location: d.location(f.Pos, f.End),
 		Severity: strings.ToUpper(string(f.Tier)), Code: rdCode{f.Name()},
@@ -85,7 +85,7 @@ func (d rdjsonWriter) finding(src *source, f *finding.Finding) rdDiagnostic {
 	for _, s := range f.Flow {
 		out.Related = append(out.Related, rdRelated{s.Message, d.location(s.Pos, token.Position{})})
 	}
-	for _, fix := range f.FixesOf(finding.Safe) {
+	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
 		if s, ok := suggestion(src, f.Pos.Filename, fix); ok {
 			out.Suggestions = append(out.Suggestions, s)
 		}
@@ -110,7 +110,7 @@ const longestSuggestion = 60
 
 // suggestion is a fix as a reviewer can take it over with one click: one text for
 // one range of the file with the finding.
-func suggestion(src *source, file string, fix finding.Fix) (rdSuggestion, bool) {
+func suggestion(src *source, file string, fix deliverylint.Fix) (rdSuggestion, bool) {
 	c, ok := src.oneChange(fix.Edits)
 	if !ok || c.file != file {
 		return rdSuggestion{}, false

@@ -4,40 +4,24 @@ package report
 import (
 	"fmt"
 	"io"
-	"path/filepath"
 	"sort"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/relpath"
 )
-
-// Problem is something that could not be analysed. File is empty, or Line 0,
-// where no place is known.
-type Problem struct {
-	File         string
-	Line, Column int
-	Message      string
-}
-
-// Report is the outcome of one run. File names in it are absolute; a Writer
-// prints them by way of Paths.
-type Report struct {
-	Findings []finding.Finding
-	Problems []Problem
-	Verdicts Verdicts
-}
 
 // Writer writes a report in one format.
 type Writer interface {
-	Write(w io.Writer, r *Report) error
+	Write(w io.Writer, r *deliverylint.Report) error
 }
 
 // Options are what the formats need to know of a run.
 type Options struct {
-	Paths Paths
+	Paths relpath.Paths
 	// Repo prints names relative to the repository's root instead, for the formats
 	// that a code host reads.
-	Repo Paths
+	Repo relpath.Paths
 	// Version is the linter's own.
 	Version string
 	// Rules are all that a finding may be of, in display order.
@@ -58,7 +42,7 @@ type Options struct {
 type Rule struct {
 	// Name is rule and category: publishoutsidetx/after-commit.
 	Name string
-	Tier finding.Tier
+	Tier deliverylint.Tier
 	// Summary is one sentence; Text and Markdown tell all, as docs/rules do.
 	Summary, Text, Markdown string
 }
@@ -93,39 +77,4 @@ func formats() map[string]func(Options) Writer {
 		"sarif":      func(o Options) Writer { return newSarif(o) },
 		"text":       func(o Options) Writer { return textWriter{o} },
 	}
-}
-
-// Paths turns absolute file names into printed ones.
-type Paths struct {
-	// Dir is the working directory, which printed names are relative to.
-	Dir string
-	// Root is the folder that holds the code under analysis (the module's or
-	// workspace's root). Files outside it, such as those of dependencies, keep
-	// their absolute names.
-	Root string
-}
-
-// Show is the printed name of a file: relative to the working directory, with
-// forward slashes.
-func (p Paths) Show(name string) string {
-	if !filepath.IsAbs(name) {
-		return filepath.ToSlash(name)
-	}
-	if !Within(p.Dir, name) && !Within(p.Root, name) {
-		return filepath.ToSlash(name)
-	}
-	rel, err := filepath.Rel(p.Dir, name)
-	if err != nil {
-		return filepath.ToSlash(name)
-	}
-	return filepath.ToSlash(rel)
-}
-
-// Within reports whether name is dir or lies below it; both are absolute.
-func Within(dir, name string) bool {
-	if dir == "" {
-		return false
-	}
-	rel, err := filepath.Rel(dir, name)
-	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
 }

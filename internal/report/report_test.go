@@ -11,7 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/relpath"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -52,34 +53,34 @@ func at(file string, line, column int) token.Position {
 
 // sample has a story over two files, a finding without one, and one in a file
 // that can't be read.
-func sample() *Report {
-	return &Report{
-		Findings: []finding.Finding{
+func sample() *deliverylint.Report {
+	return &deliverylint.Report{
+		Findings: []deliverylint.Finding{
 			{
-				Rule: "publishoutsidetx", Category: "after-commit", Tier: finding.Error, Evidence: finding.Proven,
+				Rule: "publishoutsidetx", Category: "after-commit", Tier: deliverylint.TierError, Evidence: deliverylint.EvidenceProven,
 				Pos: at("/repo/svc/order/pay.go", 15, 9), End: at("/repo/svc/order/pay.go", 15, 37),
-				Package: "example.com/svc/order", Function: "(*Service).Pay", Callee: "Bus.Publish",
+				Package: "example.com/svc/order", Function: "(*Service).Pay",
 				Message: "s.bus.Publish runs after tx.Commit (line 12): a crash in between loses the event",
-				Flow: []finding.Step{
+				Flow: []deliverylint.Step{
 					{Pos: at("/repo/svc/order/save.go", 4, 9), Message: "insert writes orders"},
 					{Pos: at("/repo/svc/order/pay.go", 12, 12), Message: "tx.Commit commits"},
 					{Pos: at("/repo/svc/order/pay.go", 15, 9), Message: "a crash before this loses the event", Crash: true},
 				},
-				Fixes: []finding.Fix{{Message: "write an outbox row", Applicability: finding.Safe, Edits: []finding.Edit{
+				Fixes: []deliverylint.Fix{{Message: "write an outbox row", Applicability: deliverylint.ApplicabilitySafe, Edits: []deliverylint.Edit{
 					{File: "/repo/svc/order/pay.go", Start: 1, End: 2, NewText: "<&>"},
 				}}},
 				Fingerprint: "0123",
 			},
 			{
-				Rule: "deliverylint", Category: "directive", Tier: finding.Warning, Evidence: finding.Proven,
+				Rule: "deliverylint", Category: "directive", Tier: deliverylint.TierWarning, Evidence: deliverylint.EvidenceProven,
 				Pos: at("/repo/svc/order/save.go", 3, 1), Function: "", Message: "//nolint:deliverylint gives no reason",
 			},
 			{
-				Rule: "publishoutsidetx", Category: "dual-write", Tier: finding.Error, Evidence: finding.ByName,
+				Rule: "publishoutsidetx", Category: "dual-write", Tier: deliverylint.TierError, Evidence: deliverylint.EvidenceByName,
 				Pos: at("/cache/dep@v1/gone.go", 7, 2), Message: "x.Publish looks like a publish",
 			},
 		},
-		Problems: []Problem{
+		Errors: []deliverylint.Error{
 			{File: "/repo/lib/broken.go", Line: 3, Column: 5, Message: "undefined: x"},
 			{Message: "example.com/svc/gone: no Go files"},
 		},
@@ -87,10 +88,10 @@ func sample() *Report {
 }
 
 func TestGolden(t *testing.T) {
-	paths, repo := Paths{Dir: "/repo/svc", Root: "/repo"}, Paths{Dir: "/repo", Root: "/repo"}
+	paths, repo := relpath.Paths{Dir: "/repo/svc", Root: "/repo"}, relpath.Paths{Dir: "/repo", Root: "/repo"}
 	all := Options{Paths: paths, Repo: repo, ReadFile: readFile, Version: "v1.2.3", Rules: []Rule{
-		{"publishoutsidetx/after-commit", finding.Error, "The event is lost.", "after-commit: the event is lost.", "**after-commit**"},
-		{"publishoutsidetx/dual-write", finding.Error, "The same.", "dual-write: the same.", "**dual-write**"},
+		{"publishoutsidetx/after-commit", deliverylint.TierError, "The event is lost.", "after-commit: the event is lost.", "**after-commit**"},
+		{"publishoutsidetx/dual-write", deliverylint.TierError, "The same.", "dual-write: the same.", "**dual-write**"},
 	}}
 	for name, opts := range map[string]Options{
 		"sample.github":     all,
@@ -137,7 +138,7 @@ func golden(t *testing.T, file string, got []byte) {
 
 func TestEmptyListsAreNotNull(t *testing.T) {
 	var buf bytes.Buffer
-	if err := (jsonWriter{}).Write(&buf, &Report{Findings: []finding.Finding{{}}}); err != nil {
+	if err := (jsonWriter{}).Write(&buf, &deliverylint.Report{Findings: []deliverylint.Finding{{}}}); err != nil {
 		t.Fatal(err)
 	}
 	if bytes.Contains(buf.Bytes(), []byte("null")) {
@@ -155,23 +156,6 @@ func TestUnknownFormat(t *testing.T) {
 	}
 }
 
-func TestPaths(t *testing.T) {
-	p := Paths{Dir: "/repo/svc", Root: "/repo"}
-	for name, want := range map[string]string{
-		"/repo/svc/a/b.go": "a/b.go",
-		"/repo/svc":        ".",
-		"/repo/lib/c.go":   "../lib/c.go",
-		"/repository/c.go": "/repository/c.go",
-		"/go/pkg/mod/x.go": "/go/pkg/mod/x.go",
-		"rel/d.go":         "rel/d.go",
-		"":                 "",
-	} {
-		if got := p.Show(name); got != want {
-			t.Errorf("Show(%q) = %q, want %q", name, got, want)
-		}
-	}
-}
-
 // TestLongLine: of a line of data only the beginning is shown.
 func TestLongLine(t *testing.T) {
 	long := "\tx := 1; y := \"" + strings.Repeat("ö", 5000) + "\"; publish()"
@@ -180,7 +164,7 @@ func TestLongLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	r := &Report{Findings: []finding.Finding{
+	r := &deliverylint.Report{Findings: []deliverylint.Finding{
 		{Rule: "r", Category: "c", Message: "m", Pos: at("a.go", 1, 2)},
 		{Rule: "r", Category: "c", Message: "m", Pos: at("a.go", 1, len(long)-8)},
 	}}

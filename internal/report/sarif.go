@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // homepage is where the formats that name their maker point.
@@ -38,12 +38,12 @@ func newSarif(o Options) sarifWriter {
 	return s
 }
 
-func (s sarifWriter) Write(w io.Writer, r *Report) error {
+func (s sarifWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	run := sarifRun{
 		Tool: sarifTool{sarifDriver{
 			Name: "deliverylint", Version: numeric(s.opts.Version), InformationURI: homepage, Rules: s.rules(),
 		}},
-		Invocations: []sarifInvocation{s.invocation(r.Problems)},
+		Invocations: []sarifInvocation{s.invocation(r.Errors)},
 		BaseIDs:     map[string]sarifArtifact{sarifRoot: {Description: &sarifMessage{Text: "The root of the repository."}}},
 		Results:     []sarifResult{},
 		ColumnKind:  "utf16CodeUnits",
@@ -87,7 +87,7 @@ func camel(name string) string {
 	return b.String()
 }
 
-func (s sarifWriter) invocation(problems []Problem) sarifInvocation {
+func (s sarifWriter) invocation(problems []deliverylint.Error) sarifInvocation {
 	out := sarifInvocation{Successful: len(problems) == 0}
 	for _, p := range problems {
 		n := sarifNotification{Level: "error", Message: sarifMessage{Text: p.Message}}
@@ -100,7 +100,7 @@ func (s sarifWriter) invocation(problems []Problem) sarifInvocation {
 	return out
 }
 
-func (s sarifWriter) result(f *finding.Finding) sarifResult {
+func (s sarifWriter) result(f *deliverylint.Finding) sarifResult {
 	site := sarifLocation{Physical: s.physical(f.Pos, f.End)}
 	if f.Function != "" {
 		site.Logical = []sarifLogical{{f.Package + "." + f.Function, "function"}}
@@ -118,7 +118,7 @@ func (s sarifWriter) result(f *finding.Finding) sarifResult {
 	if len(f.Flow) > 0 {
 		out.CodeFlows = []sarifCodeFlow{{[]sarifThread{{s.flow(f.Flow)}}}}
 	}
-	for _, fix := range f.FixesOf(finding.Safe) {
+	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
 		if changes, ok := s.changes(fix); ok {
 			out.Fixes = append(out.Fixes, sarifFix{sarifMessage{Text: fix.Message}, changes})
 		}
@@ -126,7 +126,7 @@ func (s sarifWriter) result(f *finding.Finding) sarifResult {
 	return out
 }
 
-func (s sarifWriter) flow(steps []finding.Step) []sarifThreadLocation {
+func (s sarifWriter) flow(steps []deliverylint.Step) []sarifThreadLocation {
 	var list []sarifThreadLocation
 	for _, step := range steps {
 		at := sarifThreadLocation{Location: sarifLocation{
@@ -141,7 +141,7 @@ func (s sarifWriter) flow(steps []finding.Step) []sarifThreadLocation {
 }
 
 // changes are a fix's edits by file; false where a file can't be read.
-func (s sarifWriter) changes(fix finding.Fix) ([]sarifChange, bool) {
+func (s sarifWriter) changes(fix deliverylint.Fix) ([]sarifChange, bool) {
 	var list []sarifChange
 	for i, e := range fix.Edits {
 		start, ok1 := s.src.spotAt(e.File, e.Start)

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // row is one printed line of a story: a source line, a step's words under it,
@@ -41,7 +41,7 @@ type story struct {
 
 // layOut gives the rows for steps; site is the file that the finding's first
 // line names already.
-func (s *story) layOut(site string, list []finding.Step) {
+func (s *story) layOut(site string, list []deliverylint.Step) {
 	s.file = site
 	for i, step := range list {
 		if step.Pos.Filename != s.file {
@@ -77,7 +77,7 @@ func (s *story) before(line int) {
 }
 
 // after lays out the context below a step, up to the next step's own lines.
-func (s *story) after(list []finding.Step, i int) {
+func (s *story) after(list []deliverylint.Step, i int) {
 	line := list[i].Pos.Line
 	to := line + s.opts.Context
 	if i+1 < len(list) && list[i+1].Pos.Filename == s.file && list[i+1].Pos.Line >= line {
@@ -95,7 +95,7 @@ func (s *story) source(n int) {
 }
 
 // step lays out a step's words, under its column.
-func (s *story) step(step finding.Step) {
+func (s *story) step(step deliverylint.Step) {
 	text := "^"
 	if step.Message != "" {
 		text += " " + step.Message

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint"
 )
 
 // textWriter writes for people: the place and message first, so that editors
 // can jump there, then the steps with their source lines.
 type textWriter struct{ opts Options }
 
-func (t textWriter) Write(w io.Writer, r *Report) error {
+func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	buf := bufio.NewWriter(w)
 	src := newSource(t.opts.ReadFile)
 	paint := painter(t.opts.Color)
@@ -29,22 +29,22 @@ func (t textWriter) Write(w io.Writer, r *Report) error {
 			fmt.Fprintln(buf)
 		}
 	}
-	t.writeVerdicts(buf, r.Verdicts.Sites)
-	for _, p := range r.Problems {
+	t.writeVerdicts(buf, r.Sites)
+	for _, p := range r.Errors {
 		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
 	}
 	return buf.Flush()
 }
 
 // steps are the flow, or the site alone where a finding has no flow.
-func steps(f *finding.Finding) []finding.Step {
+func steps(f *deliverylint.Finding) []deliverylint.Step {
 	if len(f.Flow) == 0 {
-		return []finding.Step{{Pos: f.Pos}}
+		return []deliverylint.Step{{Pos: f.Pos}}
 	}
 	return f.Flow
 }
 
-func (t textWriter) problem(p Problem) string {
+func (t textWriter) problem(p deliverylint.Error) string {
 	if p.File == "" {
 		return p.Message + " (not analysed)"
 	}
@@ -84,8 +84,8 @@ func (p painter) step(r row) string {
 	return p.wrap("36", Printable(r.text))
 }
 
-func (p painter) name(f *finding.Finding) string {
-	if f.Tier == finding.Error {
+func (p painter) name(f *deliverylint.Finding) string {
+	if f.Tier == deliverylint.TierError {
 		return p.wrap("31", f.Name())
 	}
 	return p.wrap("33", f.Name())

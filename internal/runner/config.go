@@ -9,7 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/relpath"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
@@ -111,15 +111,15 @@ func ModuleRoot(dir string) string {
 }
 
 // Paths formats file names relative to cfg.Dir.
-func (cfg Config) Paths() report.Paths {
-	return report.Paths{Dir: cfg.Dir, Root: workspaceRoot(cfg.Dir)}
+func (cfg Config) Paths() relpath.Paths {
+	return relpath.Paths{Dir: cfg.Dir, Root: workspaceRoot(cfg.Dir)}
 }
 
 // RepoPaths formats file names relative to the repository root, or to cfg.Dir outside
 // a repository.
-func (cfg Config) RepoPaths() report.Paths {
+func (cfg Config) RepoPaths() relpath.Paths {
 	root := settings.Nearest(cfg.Dir, ".git")
-	return report.Paths{Dir: cmp.Or(root, cfg.Dir), Root: cmp.Or(root, workspaceRoot(cfg.Dir))}
+	return relpath.Paths{Dir: cmp.Or(root, cfg.Dir), Root: cmp.Or(root, workspaceRoot(cfg.Dir))}
 }
 
 // Abs resolves a file name against cfg.Dir.

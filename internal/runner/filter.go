@@ -76,7 +76,7 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		}
 		before := len(filtered.Findings)
 		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
-		filtered.Verdicts.Sites = suppressUnchanged(changed, out.Verdicts.Sites)
+		filtered.Sites = suppressUnchanged(changed, out.Sites)
 		filtered.Unchanged = before - len(filtered.Findings)
 	}
 	filtered.Findings = append(filtered.Findings, stale...)

@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/lower"
-	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
@@ -48,7 +47,7 @@ func targets(res *load.Result) int {
 
 // Inspect calls visit for each module that the patterns reach, without running the
 // rules. The patterns are relative to the directory at.
-func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]report.Problem, error) {
+func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]Problem, error) {
 	if err := CheckDir(at); err != nil {
 		return nil, err
 	}
@@ -71,7 +70,7 @@ func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 		m, errs, err := buildModule(ctx, cfg, j, cat)
 		if err != nil {
 			failures = append(failures, err)
-			out.Problems = append(out.Problems, report.Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
 			continue
 		}
 		for _, e := range errs {

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"github.com/deliverylint/deliverylint/internal/load"
-	"github.com/deliverylint/deliverylint/internal/report"
+	"github.com/deliverylint/deliverylint/internal/relpath"
 )
 
 // job is one load: the directory to run in and the patterns to load there.
@@ -133,7 +133,7 @@ func widen(dir, work string, patterns []string) ([]string, error) {
 func below(dir, folder string, modules []string, pattern string) []string {
 	var list []string
 	for _, m := range modules {
-		if !report.Within(folder, m) {
+		if !relpath.Within(folder, m) {
 			continue
 		}
 		if rel, err := filepath.Rel(dir, m); err == nil {
@@ -178,9 +178,9 @@ func patternsIn(dir, root string, patterns []string) []string {
 		folder, deep := strings.CutSuffix(pattern, "/...")
 		folder = filepath.Join(dir, folder)
 		switch {
-		case deep && report.Within(folder, root):
+		case deep && relpath.Within(folder, root):
 			list = append(list, everything)
-		case report.Within(root, folder):
+		case relpath.Within(root, folder):
 			rel, err := filepath.Rel(root, folder)
 			if err != nil {
 				continue
@@ -202,7 +202,7 @@ func isLocal(pattern string) bool {
 
 func insideAny(dirs []string, name string) bool {
 	for _, dir := range dirs {
-		if report.Within(dir, name) {
+		if relpath.Within(dir, name) {
 			return true
 		}
 	}

@@ -25,19 +25,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/load"
-	"github.com/deliverylint/deliverylint/internal/report"
 	"github.com/deliverylint/deliverylint/internal/settings"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // Result is the combined outcome of all jobs.
 type Result struct {
 	Findings []finding.Finding
-	Problems []report.Problem
-	Verdicts report.Verdicts
-	// Warnings describe input that was not used. They do not fail the run.
+	Problems []Problem
+	// Sites holds the result of every rule at every site, sorted by position.
+	Sites []verdict.Result
+	// Publishes and Handlers are the numbers recognized in the target packages.
+	Publishes, Handlers int
+	// Warnings say why findings or fixes may be missing. They do not fail the run.
 	Warnings []string
-	// FixErrors are the crashes of fix generators.
-	FixErrors []error
 	// Packages is the number of packages reported on.
 	Packages int
 	Stats    Stats
@@ -49,6 +50,14 @@ type Result struct {
 	sources    []*fix.Package // packages that fixes may edit
 	covered    []coverage     // one for each job
 	usesBroker bool           // whether any job publishes or handles messages
+}
+
+// A Problem describes code that could not be analyzed. File, Line and Column are
+// zero where they are unknown.
+type Problem struct {
+	File         string
+	Line, Column int
+	Message      string
 }
 
 // Analyze analyzes every module that the patterns reach. The result is not yet
@@ -81,6 +90,9 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) error {
 	var failures, empty []error
 	for _, j := range list {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		set, err := configure(cat, cfg, j.configDir())
 		if err != nil {
 			return err
@@ -92,7 +104,7 @@ func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog
 			empty = append(empty, err)
 		default:
 			failures = append(failures, patternHint(cfg, err))
-			out.Problems = append(out.Problems, report.Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
 		}
 	}
 	if nested := out.nestedModules(cfg, list); nested != "" {
@@ -136,18 +148,16 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	out.warn(inputWarnings(cfg, j, set, res, program)...)
 	if len(kept) > 0 {
 		sources := fixable(res, program, set, cfg.Overlay)
-		out.FixErrors = append(out.FixErrors, suggestFixes(sources, kept)...)
+		for _, crash := range suggestFixes(sources, kept) {
+			out.warn(OneLine(crash))
+		}
 		if cfg.KeepSources {
 			out.sources = append(out.sources, sources...)
 		}
 	}
 	out.Findings = append(out.Findings, kept...)
 	for _, e := range slices.Concat(res.Errors, failed) {
-		module := ModuleRoot(j.dir)
-		if i := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Main && p.Path == e.Package }); i >= 0 {
-			module = res.Packages[i].ModuleDir
-		}
-		if !set.Excludes(e.Pos.Filename, module) && (affected == nil || e.Package == "" || affected[e.Package]) {
+		if !set.Excludes(e.Pos.Filename, j.moduleOf(res, e.Package)) && (affected == nil || e.Package == "" || affected[e.Package]) {
 			out.Problems = append(out.Problems, problem(e))
 		}
 	}
@@ -164,8 +174,8 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 // place matches the position prefix of a go command error, which is "-" if unknown.
 var place = regexp.MustCompile(`^(-|[^\s:]+:\d+(:\d+)?): `)
 
-func problem(e load.Error) report.Problem {
-	p := report.Problem{
+func problem(e load.Error) Problem {
+	p := Problem{
 		File: e.Pos.Filename, Line: e.Pos.Line, Column: e.Pos.Column,
 		Message: place.ReplaceAllString(e.Message, ""),
 	}
@@ -180,7 +190,7 @@ func (out *Result) finish() {
 	out.Findings = finding.Dedup(out.Findings)
 	finding.Fingerprint(out.Findings)
 	out.finishVerdicts()
-	slices.SortFunc(out.Problems, func(a, b report.Problem) int {
+	slices.SortFunc(out.Problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
 			cmp.Compare(a.Column, b.Column), cmp.Compare(a.Message, b.Message))
 	})

@@ -28,15 +28,20 @@ type LimitHit struct {
 	Function string
 }
 
-// LimitSummary returns the first few functions in which l was reached, or "" if none.
-func (s *Stats) LimitSummary(l limit.Limit) string {
-	const shown = 3
+// Reached returns the functions in which l was reached.
+func (s *Stats) Reached(l limit.Limit) []string {
 	var names []string
 	for _, hit := range s.Limits {
 		if hit.Limit == l {
 			names = append(names, hit.Function)
 		}
 	}
+	return names
+}
+
+// Abbreviate joins the first few names and counts the rest.
+func Abbreviate(names []string) string {
+	const shown = 3
 	if len(names) > shown {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 	}

@@ -41,7 +41,7 @@ func Handlers(p *engine.Result) []Handler {
 func (out *Result) addVerdicts(p *engine.Result, sites []verdict.Result, wanted func(pkg, file string) bool) {
 	for _, r := range sites {
 		if wanted(r.Package, r.Site.Filename) {
-			out.Verdicts.Sites = append(out.Verdicts.Sites, r)
+			out.Sites = append(out.Sites, r)
 		}
 	}
 	seen := map[ir.Position]bool{}
@@ -50,7 +50,7 @@ func (out *Result) addVerdicts(p *engine.Result, sites []verdict.Result, wanted 
 			seen[h.Func.Pos] = true
 		}
 	}
-	out.Verdicts.Handlers += len(seen)
+	out.Handlers += len(seen)
 	out.usesBroker = out.usesBroker || slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
 		const messaging = ir.Publishes | ir.Receives | ir.WritesOutbox | ir.Notifies
 		return p.IR.Own[p.IR.Funcs[symbol].Package] && (p.Summary.Reach(symbol)&messaging != 0 || p.Handlers.Reaches(symbol))
@@ -59,20 +59,19 @@ func (out *Result) addVerdicts(p *engine.Result, sites []verdict.Result, wanted 
 
 // finishVerdicts sorts and counts the sites of all jobs and derives the warnings.
 func (out *Result) finishVerdicts() {
-	v := &out.Verdicts
-	slices.SortStableFunc(v.Sites, verdict.Compare)
-	v.Sites = slices.CompactFunc(v.Sites, func(a, b verdict.Result) bool { return verdict.Compare(a, b) == 0 })
-	for _, r := range v.Sites {
+	slices.SortStableFunc(out.Sites, verdict.Compare)
+	out.Sites = slices.CompactFunc(out.Sites, func(a, b verdict.Result) bool { return verdict.Compare(a, b) == 0 })
+	for _, r := range out.Sites {
 		if r.Kind == verdict.Publish {
-			v.Publishes++
+			out.Publishes++
 		}
 	}
 	if !out.usesBroker && out.Packages > 0 {
-		v.Warnings = append(v.Warnings, noBrokerWarning(v.Sites))
+		out.warn(noBrokerWarning(out.Sites))
 	}
 	for _, l := range limit.All() {
-		if where := out.Stats.LimitSummary(l); where != "" && l.Impact() == limit.SkipsCode {
-			v.Warnings = append(v.Warnings, fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked", l, where))
+		if where := Abbreviate(out.Stats.Reached(l)); where != "" && l.Impact() == limit.SkipsCode {
+			out.warn(fmt.Sprintf("analysis limit %s reached in %s; some paths were not checked", l, where))
 		}
 	}
 }

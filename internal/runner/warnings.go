@@ -128,5 +128,5 @@ func (out *Result) nestedModules(cfg Config, list []job) string {
 	case 1:
 		return fmt.Sprintf("1 nested module not read: %s (%s)", unread[0], advice)
 	}
-	return fmt.Sprintf("%d nested modules not read: %s (%s)", len(unread), strings.Join(unread, ", "), advice)
+	return fmt.Sprintf("%d nested modules not read: %s (%s)", len(unread), Abbreviate(unread), advice)
 }

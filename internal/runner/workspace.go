@@ -63,3 +63,13 @@ func workspaceModules(cfg Config) []string {
 	used, _ := usedModules(workFile(cfg.Dir, cfg.Env))
 	return used
 }
+
+// moduleOf returns the root of the main module that contains pkg, or else that of j.
+func (j job) moduleOf(res *load.Result, pkg string) string {
+	for _, p := range res.Packages {
+		if p.Main && p.Path == pkg {
+			return p.ModuleDir
+		}
+	}
+	return ModuleRoot(j.dir)
+}

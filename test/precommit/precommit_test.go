@@ -84,7 +84,7 @@ type repo struct {
 // hooksRepo is a repository with what is in this one now, committed or not.
 func hooksRepo(t *testing.T) *repo {
 	r := newRepo(t)
-	list := exec.Command("git", "-C", root, "ls-files", "-co", "--exclude-standard", "cmd", "internal", "analyzers", "plugin", "go.mod", "go.sum", ".pre-commit-hooks.yaml", "docs/rules")
+	list := exec.Command("git", "-C", root, "ls-files", "-co", "--exclude-standard", ":(glob)*.go", "cmd", "internal", "analyzers", "plugin", "go.mod", "go.sum", ".pre-commit-hooks.yaml", "docs/rules")
 	out, err := list.Output()
 	if err != nil {
 		t.Skipf("this is no work tree of git: %v", err)

@@ -71,7 +71,7 @@ func static(t *testing.T, program string) {
 func tagged(t *testing.T, tag string) string {
 	t.Helper()
 	dir := t.TempDir()
-	list, err := exec.Command("git", "-C", root, "ls-files", "-co", "--exclude-standard", "cmd", "internal", "analyzers", "go.mod", "go.sum", ".gitignore", ".ci").Output()
+	list, err := exec.Command("git", "-C", root, "ls-files", "-co", "--exclude-standard", ":(glob)*.go", "cmd", "internal", "analyzers", "go.mod", "go.sum", ".gitignore", ".ci").Output()
 	if err != nil {
 		t.Skipf("this is no work tree of git: %v", err)
 	}

@@ -1,0 +1,83 @@
+package deliverylint
+
+import (
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/runner"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file copies internal results into the public types, so that the internal
+// ones can change without breaking the API.
+
+func newReport(r *runner.Result) Report {
+	return Report{
+		Findings: convert(r.Findings, newFinding),
+		Sites:    convert(r.Sites, newSite),
+		Errors:   convert(r.Problems, func(p runner.Problem) Error { return Error(p) }),
+		Warnings: r.Warnings,
+		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,
+		Baselined: r.Baselined, Unchanged: r.Unchanged,
+		Stats: newStats(r.Stats),
+	}
+}
+
+func newFinding(f finding.Finding) Finding {
+	return Finding{
+		Rule: f.Rule, Category: f.Category, Tier: Tier(f.Tier), Evidence: Evidence(f.Evidence),
+		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
+		Flow:  convert(f.Flow, func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
+		Fixes: convert(f.Fixes, newFix), NoFix: (*NoFix)(f.NoFix), Fingerprint: f.Fingerprint,
+	}
+}
+
+func newFix(f finding.Fix) Fix {
+	return Fix{
+		Message: f.Message, Edits: convert(f.Edits, func(e finding.Edit) Edit { return Edit(e) }),
+		Applicability: Applicability(f.Applicability.String()), Assumptions: f.Assumptions,
+	}
+}
+
+func newPatch(p *fix.Plan) *Patch {
+	return &Patch{
+		Fixed:   convert(p.Fixed, newFinding),
+		Dropped: convert(p.Dropped, func(d fix.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
+		Old:     p.Old, New: p.New,
+	}
+}
+
+func newSite(s verdict.Result) Site {
+	return Site{
+		Rule: s.Rule, Category: s.Category, Kind: SiteKind(s.Kind.String()), Pos: s.Site, End: s.End,
+		Package: s.Package, Function: s.Function, Callee: s.Callee, Calls: s.Calls,
+		Verdict: Verdict(s.Verdict.String()), Suppressed: s.Suppressed,
+		Reasons: convert(s.Reasons, func(r verdict.Reason) Reason {
+			return Reason{
+				Code: ReasonCode(r.ID()), Basis: Basis(r.Code.Basis().String()), Pos: r.Pos,
+				Message: r.Code.Description(), Detail: r.Detail, Advice: r.Advice(s.Rule),
+			}
+		}),
+	}
+}
+
+func newStats(s runner.Stats) Stats {
+	out := Stats{
+		Packages: s.Packages, Functions: s.Functions, SkippedPackages: s.Skipped, SkippedFunctions: s.Read - s.Functions,
+		Phases: convert(s.Phases, func(p runner.Phase) Phase { return Phase(p) }),
+	}
+	for _, l := range limit.All() {
+		if functions := s.Reached(l); len(functions) > 0 {
+			out.Limits = append(out.Limits, Limit{Name: l.String(), Max: l.Max(), SkipsCode: l.Impact() == limit.SkipsCode, Functions: functions})
+		}
+	}
+	return out
+}
+
+func convert[From, To any](list []From, f func(From) To) []To {
+	var out []To
+	for _, x := range list {
+		out = append(out, f(x))
+	}
+	return out
+}

@@ -1,0 +1,151 @@
+// Package deliverylint finds the places in a Go module where a message can be
+// lost, applied twice or overwrite newer state.
+//
+// [Run] analyzes whole modules, as the deliverylint command does. [Analyzers]
+// returns the same rules for drivers that analyze one package at a time.
+package deliverylint
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/runner"
+)
+
+// Config specifies a run. The zero value analyzes ./... in the working directory
+// with each module's own settings.
+type Config struct {
+	// Dir is the directory that patterns and file names are relative to.
+	Dir string
+	// Patterns name the packages or Go files to report on. The rest of their
+	// modules is read too.
+	Patterns []string
+	// Changed treats Patterns as changed files, and reports on the packages that
+	// contain them and on their importers.
+	Changed bool
+	// Tags are build tags.
+	Tags []string
+	// Tests includes test files. Their code is type-checked but not linted.
+	Tests bool
+	// Env holds KEY=value entries that are added to the environment of go and git.
+	Env []string
+	// AllFunctions also analyzes the functions that reach no known library.
+	AllFunctions bool
+
+	// SettingsFile replaces each module's .deliverylint.yml.
+	SettingsFile string
+	// Enable, if not empty, lists the only rules or rule/category names to run.
+	// Disable lists names to skip. Both override the settings.
+	Enable, Disable []string
+
+	// Baseline is a file of known findings to omit.
+	Baseline string
+	// NewFrom omits findings that touch no line changed since this git revision.
+	NewFrom string
+	// ErrorsOnly omits findings of tier [TierWarning].
+	ErrorsOnly bool
+
+	// Fix selects the fixes to combine into [Report.Patch].
+	Fix FixMode
+	// Progress, if not nil, receives a description of the current work, and ""
+	// after each module. Calls are not concurrent.
+	Progress func(status string)
+}
+
+// A FixMode selects the fixes of a [Patch].
+type FixMode uint8
+
+const (
+	FixNone   FixMode = iota // make no patch
+	FixSafe                  // only safe fixes
+	FixUnsafe                // unsafe fixes too
+)
+
+// Run analyzes the packages that cfg names. It needs the go command, does not
+// print or edit files, and may be called concurrently.
+//
+// Run returns an error if cfg, the settings or the baseline are invalid, if no
+// package could be loaded, or if ctx is done. If only part of the code could be
+// analyzed, it succeeds and lists the rest in [Report.Errors].
+func Run(ctx context.Context, cfg Config) (Report, error) {
+	report, err := run(ctx, cfg)
+	if ctx.Err() != nil { // err may only say that a subprocess was killed
+		return Report{}, ctx.Err()
+	}
+	return report, err
+}
+
+func run(ctx context.Context, cfg Config) (Report, error) {
+	rc, err := cfg.runnerConfig()
+	if err != nil {
+		return Report{}, err
+	}
+	all, err := runner.Analyze(ctx, rc)
+	if err != nil {
+		return Report{}, err
+	}
+	shown, err := all.Filter(ctx, rc)
+	if err != nil {
+		return Report{}, err
+	}
+	out := newReport(shown)
+	if cfg.Fix == FixNone {
+		return out, nil
+	}
+	plan, after, err := all.PlanFixes(ctx, rc, shown.Findings, cfg.Fix == FixUnsafe)
+	if err != nil {
+		return Report{}, err
+	}
+	out.Patch = newPatch(plan)
+	if cfg.NewFrom == "" || len(plan.New) == 0 {
+		if after, err = after.Filter(ctx, rc); err != nil {
+			return Report{}, err
+		}
+		out.Patch.After = new(newReport(after))
+	}
+	return out, nil
+}
+
+func (cfg Config) runnerConfig() (runner.Config, error) {
+	if cfg.Fix > FixUnsafe {
+		return runner.Config{}, fmt.Errorf("invalid FixMode %d", cfg.Fix)
+	}
+	dir, err := filepath.Abs(cfg.Dir)
+	return runner.Config{
+		Dir: dir, Patterns: cfg.Patterns, Changed: cfg.Changed,
+		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
+		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
+		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, ErrorsOnly: cfg.ErrorsOnly,
+		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress,
+	}, err
+}
+
+// AnalyzerConfig selects the settings and rules of [Analyzers]. Its fields have
+// the same meaning as in [Config].
+type AnalyzerConfig struct {
+	Dir, SettingsFile string
+	Enable, Disable   []string
+}
+
+// Analyzers returns the enabled rules with the settings of the module in cfg.Dir,
+// for a driver such as multichecker. They see only a package and its imports, so
+// they find less than [Run].
+func Analyzers(cfg AnalyzerConfig) ([]*analysis.Analyzer, error) {
+	dir, err := filepath.Abs(cfg.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := runner.CheckDir(dir); err != nil {
+		return nil, err
+	}
+	s, err := runner.Config{Dir: dir, SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable}.Settings()
+	if err != nil {
+		return nil, err
+	}
+	return s.Analyzers(), nil
+}

@@ -1,0 +1,42 @@
+// Package relpath formats file names for messages and reports.
+package relpath
+
+import (
+	"path/filepath"
+	"strings"
+)
+
+// Paths turns absolute file names into printed ones.
+type Paths struct {
+	// Dir is the working directory, which printed names are relative to.
+	Dir string
+	// Root is the folder that holds the code under analysis (the module's or
+	// workspace's root). Files outside it, such as those of dependencies, keep
+	// their absolute names.
+	Root string
+}
+
+// Show is the printed name of a file: relative to the working directory, with
+// forward slashes.
+func (p Paths) Show(name string) string {
+	if !filepath.IsAbs(name) {
+		return filepath.ToSlash(name)
+	}
+	if !Within(p.Dir, name) && !Within(p.Root, name) {
+		return filepath.ToSlash(name)
+	}
+	rel, err := filepath.Rel(p.Dir, name)
+	if err != nil {
+		return filepath.ToSlash(name)
+	}
+	return filepath.ToSlash(rel)
+}
+
+// Within reports whether name is dir or lies below it; both are absolute.
+func Within(dir, name string) bool {
+	if dir == "" {
+		return false
+	}
+	rel, err := filepath.Rel(dir, name)
+	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
+}

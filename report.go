@@ -1,0 +1,269 @@
+package deliverylint
+
+import (
+	"fmt"
+	"go/token"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// A Report is the result of [Run]. It is plain data that holds no syntax or type
+// information and survives a round trip through encoding/json. File names are
+// absolute. Apart from Stats.Phases, the same input gives the same report.
+type Report struct {
+	// Findings are sorted by position.
+	Findings []Finding
+	// Sites holds the verdict of each rule on each site, sorted by position.
+	Sites []Site
+	// Errors lists the code that could not be analyzed.
+	Errors []Error
+	// Warnings describe skipped input and other reasons why findings or fixes
+	// may be missing.
+	Warnings []string
+	// Packages is the number of packages reported on. Publishes and Handlers are
+	// the numbers recognized in them.
+	Packages, Publishes, Handlers int
+	// Baselined and Unchanged count the findings omitted because of
+	// Config.Baseline and Config.NewFrom.
+	Baselined, Unchanged int
+	// Patch is nil if Config.Fix is [FixNone].
+	Patch *Patch
+	Stats Stats
+}
+
+// An Error describes code that could not be analyzed. File, Line and Column are
+// zero where they are unknown.
+type Error struct {
+	File         string
+	Line, Column int
+	Message      string
+}
+
+func (e Error) Error() string {
+	if e.File == "" {
+		return e.Message
+	}
+	return fmt.Sprintf("%s: %s", token.Position{Filename: e.File, Line: e.Line, Column: e.Column}, e.Message)
+}
+
+// A Finding reports an unsafe site, or an invalid comment or baseline entry.
+type Finding struct {
+	// Rule and Category are, for example, "publishoutsidetx" and "after-commit".
+	Rule, Category string
+	Tier           Tier
+	Evidence       Evidence
+	// Pos and End delimit the call. Columns count bytes; offsets may be unset.
+	Pos, End token.Position
+	// Package is an import path, and Function a name such as (*Service).Pay.
+	Package, Function string
+	Message           string
+	// Flow lists the steps that lead to the failure, in execution order.
+	Flow []Step
+	// Fixes are alternatives. If there are none, NoFix says why.
+	Fixes []Fix
+	NoFix *NoFix
+	// Fingerprint identifies the finding across unrelated edits.
+	Fingerprint string
+}
+
+// Name returns rule/category, as used in settings and comments.
+func (f Finding) Name() string { return f.Rule + "/" + f.Category }
+
+// FixesOf returns the fixes of f that have the given applicability.
+func (f Finding) FixesOf(a Applicability) []Fix {
+	return slices.DeleteFunc(slices.Clone(f.Fixes), func(fix Fix) bool { return fix.Applicability != a })
+}
+
+// A Tier is the severity of a finding.
+type Tier string
+
+// The tiers.
+const (
+	TierError   Tier = "error"
+	TierWarning Tier = "warning"
+)
+
+// Evidence is the weakest kind of fact that a finding depends on.
+type Evidence string
+
+const (
+	EvidenceProven   Evidence = "proven"   // analyzed code and known libraries
+	EvidenceDeclared Evidence = "declared" // a comment or a setting
+	EvidenceByName   Evidence = "by name"  // the name of a type or method
+)
+
+// A Step is one operation on the path to a failure.
+type Step struct {
+	Pos     token.Position
+	Message string
+	// Crash marks the step at which a crash or an error does the harm.
+	Crash bool
+}
+
+// A Fix is a change that resolves a finding. Fixes of different findings may
+// conflict; set Config.Fix to combine and verify them.
+type Fix struct {
+	Message       string
+	Edits         []Edit
+	Applicability Applicability
+	// Assumptions must be checked before an unsafe fix is applied.
+	Assumptions []string
+}
+
+// Applicability says whether a fix may be applied without review.
+type Applicability string
+
+const (
+	ApplicabilitySafe   Applicability = "safe"   // its preconditions are proved or declared
+	ApplicabilityUnsafe Applicability = "unsafe" // correct only if its assumptions hold
+)
+
+// An Edit replaces the bytes [Start, End) of a file.
+type Edit struct {
+	File       string
+	Start, End int
+	NewText    string
+}
+
+// NoFix says why a finding has no fix, and what to do next.
+type NoFix struct {
+	Reason, Next string
+}
+
+// A Patch is a set of fixes that compile together, resolve their findings and
+// cause no new ones.
+type Patch struct {
+	// Fixed are the resolved findings, each with only the fix that was chosen.
+	Fixed   []Finding
+	Dropped []DroppedFix
+	// Old and New hold the contents of the changed files by name.
+	Old, New map[string][]byte
+	// After is the report on the patched code. It is nil if files change and
+	// Config.NewFrom is set, since git must see them: call Write, then Run again.
+	After *Report
+}
+
+// A DroppedFix is a finding whose fix could not be included in a patch.
+type DroppedFix struct {
+	Finding Finding
+	Reason  string
+}
+
+// Write changes all files of the patch or none. It fails if one of them was
+// modified after the analysis. It catches termination signals while it runs.
+func (p *Patch) Write() error {
+	return (&fix.Plan{Old: p.Old, New: p.New}).Write()
+}
+
+// A Site is an operation that a rule checked, with the rule's verdict.
+type Site struct {
+	// Category is set only for unsafe sites.
+	Rule, Category string
+	Kind           SiteKind
+	Pos, End       token.Position
+	// Package and Function contain the site; Callee is the call as written.
+	Package, Function, Callee string
+	// Calls are the calls that lead to the site and from there to the library.
+	Calls   []token.Position
+	Verdict Verdict
+	// Reasons is never empty.
+	Reasons []Reason
+	// Suppressed reports whether an unsafe or unknown site is hidden, for example
+	// by a comment or a setting. It does not change the verdict.
+	Suppressed bool
+}
+
+// A SiteKind is the operation at a site.
+type SiteKind string
+
+const (
+	SitePublish        SiteKind = "publish"         // a publish, or a write to an outbox
+	SiteAck            SiteKind = "ack"             // an explicit or implicit acknowledgement
+	SiteWrite          SiteKind = "write"           // a write in a handler or retry loop
+	SiteDuplicateCheck SiteKind = "duplicate-check" // a lookup or claim that skips duplicates
+	SiteReceive        SiteKind = "receive"         // a receive without a handler
+	SiteCall           SiteKind = "call"            // a call that may publish but was not analyzed
+)
+
+// A Verdict is a rule's conclusion about a site.
+type Verdict string
+
+const (
+	VerdictSafe    Verdict = "safe"    // every path has evidence of safety
+	VerdictUnsafe  Verdict = "unsafe"  // some path is unsafe
+	VerdictUnknown Verdict = "unknown" // neither could be shown
+)
+
+// A Reason is one piece of evidence for a verdict.
+type Reason struct {
+	Code  ReasonCode
+	Basis Basis
+	// Pos is valid if the evidence has a position of its own.
+	Pos token.Position
+	// Message describes the code, and Detail this occurrence of it.
+	Message, Detail string
+	// Advice names the setting or comment that would decide an unknown site.
+	Advice string
+}
+
+// A ReasonCode is the stable name of a reason, such as "outbox-in-tx" or
+// "limit/path-states". The codes are listed in docs/verdicts.md.
+type ReasonCode string
+
+// A Basis is the kind of evidence behind a reason.
+type Basis string
+
+const (
+	BasisSource     Basis = "source"     // the analyzed code or schema
+	BasisCatalog    Basis = "catalog"    // the documented behavior of a library
+	BasisAnnotation Basis = "annotation" // a comment or a setting
+	BasisName       Basis = "name"       // a name chosen by the user
+	BasisLimit      Basis = "limit"      // a limit of the analysis
+)
+
+// Totals are the numbers of sites with each verdict.
+type Totals struct {
+	Safe    int `json:"safe"`
+	Unsafe  int `json:"unsafe"`
+	Unknown int `json:"unknown"`
+}
+
+// Count returns the totals of sites, including suppressed ones.
+func Count(sites []Site) Totals {
+	n := map[Verdict]int{}
+	for i := range sites {
+		n[sites[i].Verdict]++
+	}
+	return Totals{Safe: n[VerdictSafe], Unsafe: n[VerdictUnsafe], Unknown: n[VerdictUnknown]}
+}
+
+func (t Totals) String() string { return verdict.Totals(t).String() }
+
+// Stats describes the work of a run.
+type Stats struct {
+	// Packages and Functions count those that reach a known library.
+	Packages, Functions int
+	// SkippedPackages and SkippedFunctions count the others.
+	SkippedPackages, SkippedFunctions int
+	// Limits are the limits of the analysis that were reached.
+	Limits []Limit
+	Phases []Phase
+}
+
+// A Limit is a bound of the analysis, with the functions in which it was reached.
+type Limit struct {
+	Name string
+	Max  int
+	// SkipsCode reports whether paths beyond the limit are left unchecked.
+	SkipsCode bool
+	Functions []string
+}
+
+// A Phase is a part of a run and its wall-clock time.
+type Phase struct {
+	Name string
+	Took time.Duration
+}

@@ -1,0 +1,2 @@
+functions:
+  (example.com/pay.Bus).Put: {kind: publish}
