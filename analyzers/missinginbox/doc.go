@@ -125,7 +125,7 @@
 // reported only where each call on it runs one function for sure. A value is followed through calls, fields and literals; where that ends,
 // the finding ends too.
 //
-// Keys that were dropped count. Keys that only the database knows are not seen, nor
+// Keys that only the database knows are not seen, nor
 // is a trigger that fills them in. Of a document store no index is known but _id; if
 // the code makes a unique one, no insert is reported.
 //

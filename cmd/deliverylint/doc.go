@@ -4,22 +4,23 @@
 //
 // Usage:
 //
-//	deliverylint [flags] [packages]
+//	deliverylint [lint] [flags] [packages|files]
 //	deliverylint effects PKG|FILE:LINE
 //	deliverylint handlers [packages]
 //	deliverylint baseline [-o file] [-prune] [packages]
 //	deliverylint declare [-w | -check] [packages]
 //	deliverylint config init|check|print|schema
 //	deliverylint scaffold outbox|inbox [flags]
-//	deliverylint explain RULE
-//	deliverylint help
+//	deliverylint explain [RULE]
+//	deliverylint help [COMMAND|RULE]
 //	deliverylint version
 //	go vet -vettool=$(which deliverylint) ./...
 //
 // Packages are named as for the go command; without any, ./... is read. Findings
 // are reported in the named packages only, but all of their module is read, so
 // that a call through an interface finds what implements it. Where the working
-// directory lies in no module, each module below it is read in turn.
+// directory lies in no module, each module below it is read in turn. A Go file is
+// analyzed with its package. See docs/inputs.md for migrations, encodings and limits.
 //
 // # Flags
 //
@@ -65,8 +66,9 @@
 //
 // .deliverylint.yml says what functions of your own mean, which rules are off or of
 // another tier, and which files are left out. It is looked for from the root of the
-// module that is read upward to the root of the repository; outside a repository, at
-// the module's root alone. The first one holds, and no other. Patterns of paths are
+// module that is read upward to the root of the repository; outside a repository, to that
+// of the workspace. The first one holds, and no other; it may also end in .yaml.
+// Patterns of paths are
 // relative to its folder or to the root of a file's module. Flags win over it.
 //
 //	config init    write a file to begin with: examples, all of them comments
@@ -75,8 +77,8 @@
 //	config print   print what holds, as a file that means the same
 //	config schema  print a JSON Schema for editors, which is docs/schema.json
 //
-// Every mistake ends a run, too. In a workspace the file of the module that the working
-// directory is in holds for all that is read.
+// A mistake also ends a run, but a path or package that matches nothing is only a warning
+// there. In a workspace, each module uses its own file, or else that of the working directory.
 //
 // # Tiers
 //
