@@ -22,8 +22,8 @@ type Edits struct {
 // Edits begins a fix of the file.
 func (f *File) Edits() *Edits { return &Edits{file: f} }
 
-// Offer is the fix, if it holds.
-func (e *Edits) Offer(message string) []finding.Fix {
+// offer adds the imports and returns the fix, or nil if it is not valid.
+func (e *Edits) offer(message string) []finding.Fix {
 	if e.wrong {
 		return nil
 	}

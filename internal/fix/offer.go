@@ -15,7 +15,7 @@ type Fixer = func(p *Package, f *finding.Finding) []finding.Fix
 // Safe returns the edits as a fix whose preconditions the caller has proved. It
 // returns nil if the edited file is misformatted or does not type-check.
 func (e *Edits) Safe(message string) []finding.Fix {
-	fixes := e.Offer(message)
+	fixes := e.offer(message)
 	for i := range fixes {
 		fixes[i].Applicability = finding.Safe
 	}
