@@ -284,12 +284,16 @@
 // tests. scaffold inbox writes Once, which tells in the transaction of a handler
 // whether a message comes for the first time. The code belongs to the module.
 //
-//	-db db          postgres, mysql or sqlite (default postgres)
-//	-driver driver  sql, pgx, sqlx, gorm or bun (default sql)
-//	-broker broker  kafka, nats, amqp or watermill; an outbox needs one
-//	-dir dir        the package's folder (default ./outbox or ./inbox)
-//	-dry-run        list the files, write nothing
-//	-force          replace files that are there
+// The first five flags are detected from the module if omitted.
+//
+//	-db db               postgres, mysql or sqlite (default postgres)
+//	-driver driver       sql, pgx, sqlx, gorm or bun (default sql)
+//	-broker broker       kafka, nats, amqp, watermill or custom; an outbox needs one
+//	-migrations tool     goose, golang-migrate, dbmate, flyway or none
+//	-migrations-dir dir  directory to add the migration to
+//	-dir dir             package directory (default ./outbox or ./inbox)
+//	-dry-run             list the files and write nothing
+//	-force               replace existing files, as when upgrading
 //
 // The exit code is 2, and nothing is written, if a file is there already, if the
 // folder lies in no module or has another package in it, or if the combination is

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliverylint/deliverylint/internal/scaffold"
 )
@@ -16,31 +17,33 @@ import (
 // scaffoldUsage prints the help text of scaffold.
 func scaffoldUsage(w io.Writer) {
 	words := func(list []string) string { return strings.Join(list, ", ") }
-	fmt.Fprintf(w, `deliverylint scaffold writes an outbox or an inbox into your module, as code that
-is yours from then on.
+	fmt.Fprintf(w, `deliverylint scaffold writes an outbox or an inbox package into your module.
 
 Usage:
-  deliverylint scaffold outbox -broker BROKER [flags]
-  deliverylint scaffold inbox [flags]
+  deliverylint scaffold outbox|inbox [flags]
 
-Flags:
-  -db db            %s (default postgres)
-  -driver driver    what transactions come from: %s (default sql)
-  -broker broker    what the relay publishes to: %s
-  -dir dir          the package's folder (default ./outbox or ./inbox)
-  -dry-run          list the files, write nothing
-  -force            replace files that are there
-  -C dir            change to dir first
+Flags that are detected from the module if omitted:
+  -db db               %s (default postgres)
+  -driver driver       source of transactions: %s (default sql)
+  -broker broker       %s (your own publisher)
+  -migrations tool     %s
+  -migrations-dir dir  directory to add the migration to
 
-pgx is written for postgres only, bun for postgres and sqlite. What is written for
-mysql is tried on MariaDB.
-`, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()))
+Other flags:
+  -dir dir             package directory (default ./outbox or ./inbox)
+  -dry-run             list the files and write nothing
+  -force               replace existing files, as when upgrading
+  -C dir               change to dir first
+
+pgx requires postgres; bun requires postgres or sqlite. The code for mysql is
+tested on MariaDB.
+`, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
 }
 
 // scaffoldOptions are the flags of a scaffold.
 type scaffoldOptions struct {
-	spec          scaffold.Spec
-	base, dir     string
+	scaffold.Options
+	base          string
 	force, dryRun bool
 }
 
@@ -49,43 +52,46 @@ func runScaffold(_ context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
-	target, err := scaffold.Locate(o.dir)
-	if err != nil {
-		return exitFailed, o.shorten(err)
-	}
-	o.spec.Package = target.Package
-	files, err := scaffold.Render(o.spec)
-	if err != nil {
-		return exitFailed, err
-	}
-	upgrade := o.spec.UpgradeSteps(target.Dir)
-	fmt.Fprint(env.Stderr, upgrade)
-	if o.dryRun {
-		there, err := scaffold.Existing(target.Dir, files)
-		if err != nil {
-			return exitFailed, o.shorten(err)
-		}
-		o.print(env.Stdout, files, there)
-		return exitClean, nil
-	}
-	if err := scaffold.Write(target.Dir, files, o.force); err != nil {
-		return exitFailed, o.shorten(err)
-	}
-	o.print(env.Stdout, files, nil)
-	if upgrade == "" {
-		fmt.Fprint(env.Stderr, o.spec.Next(target, o.rel(target.Dir)))
+	if err := o.run(env); err != nil {
+		return exitFailed, errors.New(o.shorten(err.Error()))
 	}
 	return exitClean, nil
+}
+
+func (o *scaffoldOptions) run(env Env) error {
+	o.Now = time.Now()
+	plan, err := scaffold.NewPlan(o.Options)
+	if err != nil {
+		return err
+	}
+	for _, note := range plan.Notes {
+		fmt.Fprintln(env.Stderr, o.shorten(note))
+	}
+	if o.dryRun {
+		existing, err := scaffold.Existing(plan.Files)
+		if err == nil {
+			o.print(env.Stdout, plan.Files, existing)
+		}
+		return err
+	}
+	if err := scaffold.Write(plan.Files, o.force); err != nil {
+		return err
+	}
+	o.print(env.Stdout, plan.Files, nil)
+	fmt.Fprint(env.Stderr, o.shorten(plan.NextSteps()))
+	return nil
 }
 
 func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	var o scaffoldOptions
 	set := flag.NewFlagSet("deliverylint scaffold", flag.ContinueOnError)
 	set.SetOutput(io.Discard)
-	set.StringVar(&o.spec.DB, "db", "postgres", "")
-	set.StringVar(&o.spec.Driver, "driver", "sql", "")
-	set.StringVar(&o.spec.Broker, "broker", "", "")
-	set.StringVar(&o.dir, "dir", "", "")
+	set.StringVar(&o.DB, "db", "", "")
+	set.StringVar(&o.Driver, "driver", "", "")
+	set.StringVar(&o.Broker, "broker", "", "")
+	set.StringVar(&o.Dir, "dir", "", "")
+	set.StringVar((*string)(&o.Migrations), "migrations", "", "")
+	set.StringVar(&o.MigrationsDir, "migrations-dir", "", "")
 	set.BoolVar(&o.force, "force", false, "")
 	set.BoolVar(&o.dryRun, "dry-run", false, "")
 	set.StringVar(&o.base, "C", ".", "")
@@ -100,16 +106,16 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 			return o, fmt.Errorf("%w (deliverylint scaffold -h lists the flags)", err)
 		}
 		args = set.Args()
-		for len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
 			kinds, args = append(kinds, args[0]), args[1:]
 		}
 	}
 	if len(kinds) != 1 {
 		return o, errors.New("scaffold takes one of outbox, inbox (deliverylint scaffold -h tells more)")
 	}
-	o.spec.Kind = kinds[0]
+	o.Kind = kinds[0]
 	o.place(env)
-	return o, o.spec.Check()
+	return o, nil
 }
 
 // place makes the folders absolute.
@@ -117,19 +123,22 @@ func (o *scaffoldOptions) place(env Env) {
 	if !filepath.IsAbs(o.base) {
 		o.base = filepath.Join(env.Dir, o.base)
 	}
-	if o.dir == "" {
-		o.dir = o.spec.Kind
+	if o.Dir == "" {
+		o.Dir = o.Kind
 	}
-	if !filepath.IsAbs(o.dir) {
-		o.dir = filepath.Join(o.base, o.dir)
+	if !filepath.IsAbs(o.Dir) {
+		o.Dir = filepath.Join(o.base, o.Dir)
 	}
-	o.dir = filepath.Clean(o.dir)
+	o.Dir = filepath.Clean(o.Dir)
+	if o.MigrationsDir != "" && !filepath.IsAbs(o.MigrationsDir) {
+		o.MigrationsDir = filepath.Join(o.base, o.MigrationsDir)
+	}
 }
 
 // print lists files, and which of them are there already.
 func (o *scaffoldOptions) print(w io.Writer, files []scaffold.File, there []string) {
 	for _, f := range files {
-		name := filepath.ToSlash(o.rel(filepath.Join(o.dir, f.Name)))
+		name := filepath.ToSlash(o.rel(f.Name))
 		if slices.Contains(there, f.Name) {
 			name += " (there already)"
 		}
@@ -145,8 +154,7 @@ func (o *scaffoldOptions) rel(path string) string {
 	return path
 }
 
-// shorten makes paths in an error relative.
-func (o *scaffoldOptions) shorten(err error) error {
-	text := strings.ReplaceAll(err.Error(), o.base+string(filepath.Separator), "")
-	return errors.New(text)
+// shorten makes the paths in text relative.
+func (o *scaffoldOptions) shorten(text string) string {
+	return strings.ReplaceAll(text, o.base+string(filepath.Separator), "")
 }

@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"fmt"
 	"go/format"
@@ -26,12 +27,17 @@ func Render(s Spec) ([]File, error) {
 	if err := s.Check(); err != nil {
 		return nil, err
 	}
+	return render(s, slices.Sorted(slices.Values(fileNames(s)))...)
+}
+
+// render executes the templates of the named files.
+func render(s Spec, names ...string) ([]File, error) {
 	set, err := template.ParseFS(templates, "templates/*/*.tmpl")
 	if err != nil {
 		return nil, err
 	}
 	var files []File
-	for _, name := range fileNames(s) {
+	for _, name := range names {
 		var buf bytes.Buffer
 		// Templates are known by their base name.
 		if err := set.ExecuteTemplate(&buf, name+".tmpl", view{s}); err != nil {
@@ -45,7 +51,6 @@ func Render(s Spec) ([]File, error) {
 		}
 		files = append(files, File{Name: name, Data: data})
 	}
-	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
 	return files, nil
 }
 
@@ -150,18 +155,19 @@ func (v view) Params(n int) string {
 	return strings.Join(params, ", ")
 }
 
+// TestDriver is the database/sql driver that db_test.go connects with.
+func (v view) TestDriver() sqlDriver { return cmp.Or(v.testDriver, sqlDrivers(v.Spec)[0]) }
+
 // TestImports are the lines that db_test.go imports other modules by.
 func (v view) TestImports() []string {
 	var paths []string
 	switch {
 	case v.PGX():
-		paths = []string{`"github.com/jackc/pgx/v5"`, `"github.com/jackc/pgx/v5/pgxpool"`}
-	case v.Postgres():
-		paths = []string{`"github.com/jackc/pgx/v5"`, `"github.com/jackc/pgx/v5/stdlib"`}
+		paths = []string{v.TxImport(), `"github.com/jackc/pgx/v5/pgxpool"`}
 	case v.MySQL():
 		paths = []string{`"github.com/go-sql-driver/mysql"`}
-	case !v.Gorm():
-		paths = []string{`_ "modernc.org/sqlite"`}
+	case v.Postgres() || !v.Gorm():
+		paths = []string{"_ " + strconv.Quote(v.TestDriver().Path)}
 	}
 	switch {
 	case v.Sqlx():
@@ -171,7 +177,7 @@ func (v view) TestImports() []string {
 		paths = append(paths, `"github.com/uptrace/bun"`, `"github.com/uptrace/bun/dialect/`+dialect+`"`)
 	case v.Gorm():
 		dialect := map[string]string{
-			"postgres": `"gorm.io/driver/postgres"`, "mysql": `gormmysql "gorm.io/driver/mysql"`, "sqlite": `"github.com/glebarez/sqlite"`,
+			"postgres": `"gorm.io/driver/postgres"`, "mysql": `gormmysql "gorm.io/driver/mysql"`, "sqlite": strconv.Quote(v.TestDriver().Path),
 		}[v.DB]
 		paths = append(paths, dialect, `"gorm.io/gorm"`, `"gorm.io/gorm/logger"`)
 	}

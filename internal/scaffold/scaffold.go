@@ -3,6 +3,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,9 @@ type Spec struct {
 	DB, Driver, Broker string
 	// Package is the name of the package.
 	Package string
+
+	// testDriver is the driver of the generated tests, or zero for the default.
+	testDriver sqlDriver
 }
 
 // Kinds are the things that can be written.
@@ -28,7 +32,7 @@ func DBs() []string { return []string{"postgres", "mysql", "sqlite"} }
 func Drivers() []string { return []string{"sql", "pgx", "sqlx", "gorm", "bun"} }
 
 // Brokers are what a relay can publish to.
-func Brokers() []string { return []string{"kafka", "nats", "amqp", "watermill"} }
+func Brokers() []string { return []string{"kafka", "nats", "amqp", "watermill", "custom"} }
 
 // databases are those that a driver can be used with here.
 func databases(driver string) []string {
@@ -44,27 +48,29 @@ func databases(driver string) []string {
 // Check tells what is wrong with a spec. An inbox needs no broker: it only settles
 // what the comments say.
 func (s Spec) Check() error {
-	if err := oneOf("", s.Kind, Kinds()); err != nil {
-		return err
-	}
-	if err := oneOf("-db ", s.DB, DBs()); err != nil {
-		return err
-	}
-	if err := oneOf("-driver ", s.Driver, Drivers()); err != nil {
+	if err := cmp.Or(s.checkValues(), oneOf("-db ", s.DB, DBs()), oneOf("-driver ", s.Driver, Drivers())); err != nil {
 		return err
 	}
 	if s.Broker == "" && s.Kind == "outbox" {
 		return fmt.Errorf("scaffold outbox needs -broker: %s", list(Brokers()))
 	}
-	if s.Broker != "" {
-		if err := oneOf("-broker ", s.Broker, Brokers()); err != nil {
-			return err
-		}
-	}
 	if known := databases(s.Driver); !slices.Contains(known, s.DB) {
 		return fmt.Errorf("scaffold: -driver %s is written for %s only, not for %s", s.Driver, list(known), s.DB)
 	}
 	return nil
+}
+
+// checkValues rejects unknown values. It accepts empty ones, which may yet be detected.
+func (s Spec) checkValues() error {
+	return cmp.Or(oneOf("", s.Kind, Kinds()), optional("-db ", s.DB, DBs()),
+		optional("-driver ", s.Driver, Drivers()), optional("-broker ", s.Broker, Brokers()))
+}
+
+func optional(flag, value string, known []string) error {
+	if value == "" {
+		return nil
+	}
+	return oneOf(flag, value, known)
 }
 
 func oneOf(flag, value string, known []string) error {

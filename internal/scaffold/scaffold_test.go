@@ -31,7 +31,7 @@ func all() []Spec {
 // TestRender makes each spec; the written code keeps to the measures of ours.
 func TestRender(t *testing.T) {
 	specs := all()
-	if want := 2 * 12 * 4; len(specs) != want {
+	if want := 2 * 12 * 5; len(specs) != want {
 		t.Errorf("%d combinations, want %d", len(specs), want)
 	}
 	for _, s := range specs {
@@ -74,13 +74,13 @@ func checkFile(t *testing.T, s Spec, f File) {
 
 func TestCheckRefuses(t *testing.T) {
 	for text, s := range map[string]Spec{
-		`scaffold: unknown "box" (known: outbox, inbox)`:                              {Kind: "box"},
-		`scaffold: unknown -db "oracle" (known: postgres, mysql, sqlite)`:             {Kind: "inbox", DB: "oracle"},
-		`scaffold: unknown -driver "ent" (known: sql, pgx, sqlx, gorm, bun)`:          {Kind: "inbox", DB: "mysql", Driver: "ent"},
-		`scaffold: unknown -broker "sqs" (known: kafka, nats, amqp, watermill)`:       {Kind: "inbox", DB: "mysql", Driver: "sql", Broker: "sqs"},
-		`scaffold outbox needs -broker: kafka, nats, amqp or watermill`:               {Kind: "outbox", DB: "mysql", Driver: "sql"},
-		`scaffold: -driver pgx is written for postgres only, not for sqlite`:          {Kind: "inbox", DB: "sqlite", Driver: "pgx"},
-		`scaffold: -driver bun is written for postgres or sqlite only, not for mysql`: {Kind: "inbox", DB: "mysql", Driver: "bun"},
+		`scaffold: unknown "box" (known: outbox, inbox)`:                                {Kind: "box"},
+		`scaffold: unknown -db "oracle" (known: postgres, mysql, sqlite)`:               {Kind: "inbox", DB: "oracle"},
+		`scaffold: unknown -driver "ent" (known: sql, pgx, sqlx, gorm, bun)`:            {Kind: "inbox", DB: "mysql", Driver: "ent"},
+		`scaffold: unknown -broker "sqs" (known: kafka, nats, amqp, watermill, custom)`: {Kind: "inbox", DB: "mysql", Driver: "sql", Broker: "sqs"},
+		`scaffold outbox needs -broker: kafka, nats, amqp, watermill or custom`:         {Kind: "outbox", DB: "mysql", Driver: "sql"},
+		`scaffold: -driver pgx is written for postgres only, not for sqlite`:            {Kind: "inbox", DB: "sqlite", Driver: "pgx"},
+		`scaffold: -driver bun is written for postgres or sqlite only, not for mysql`:   {Kind: "inbox", DB: "mysql", Driver: "bun"},
 	} {
 		if err := s.Check(); err == nil || err.Error() != text {
 			t.Errorf("%+v: %v, want %s", s, err, text)
@@ -90,18 +90,18 @@ func TestCheckRefuses(t *testing.T) {
 
 func TestWriteNeverReplacesUnasked(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "outbox")
-	files := []File{{"a.go", []byte("new")}, {"b.go", []byte("new")}}
-	if err := Write(dir, files[1:], false); err != nil {
+	files := []File{{filepath.Join(dir, "a.go"), []byte("new")}, {filepath.Join(dir, "b.go"), []byte("new")}}
+	if err := Write(files[1:], false); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, "b.go"), []byte("theirs"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if err := Write(dir, files, false); err == nil || !strings.HasSuffix(err.Error(), "b.go is already there (-force replaces)") {
+	if err := Write(files, false); err == nil || !strings.HasSuffix(err.Error(), "b.go is already there (-force replaces)") {
 		t.Errorf("no word of b.go: %v", err)
 	}
 	has(t, dir, map[string]string{"b.go": "theirs"})
-	if err := Write(dir, files, true); err != nil {
+	if err := Write(files, true); err != nil {
 		t.Fatal(err)
 	}
 	has(t, dir, map[string]string{"a.go": "new", "b.go": "new"})
@@ -116,15 +116,10 @@ func TestWriteStaysInFolder(t *testing.T) {
 	if err := os.Symlink(outside, filepath.Join(dir, "a.go")); err != nil {
 		t.Skip(err)
 	}
-	if err := os.Symlink(outside, filepath.Join(dir, ".b.go.new")); err != nil {
-		t.Skip(err)
-	}
-	if err := Write(dir, []File{{"a.go", []byte("new")}}, true); err != nil {
+	if err := Write([]File{{filepath.Join(dir, "a.go"), []byte("new")}}, true); err != nil {
 		t.Fatal(err)
 	}
-	if err := Write(dir, []File{{"b.go", []byte("new")}}, true); err == nil {
-		t.Error("wrote through a link that leads out")
-	}
+	has(t, dir, map[string]string{"a.go": "new"})
 	if data, err := os.ReadFile(outside); err != nil || string(data) != "theirs" {
 		t.Errorf("outside was changed: %q, %v", data, err)
 	}
@@ -136,17 +131,17 @@ func TestWriteIsAllOrNothing(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "a.go"), []byte("theirs"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	// The second file can't be laid ready.
-	if err := os.Mkdir(filepath.Join(dir, ".b.go.new"), 0o777); err != nil {
+	// The second file cannot replace a directory.
+	if err := os.Mkdir(filepath.Join(dir, "b.go"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, ".b.go.new", "x"), nil, 0o666); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "b.go", "x"), nil, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if err := Write(dir, []File{{"a.go", []byte("new")}, {"b.go", []byte("new")}}, true); err == nil {
+	if err := Write([]File{{filepath.Join(dir, "a.go"), []byte("new")}, {filepath.Join(dir, "b.go"), []byte("new")}}, true); err == nil {
 		t.Fatal("no error")
 	}
-	if err := os.RemoveAll(filepath.Join(dir, ".b.go.new")); err != nil {
+	if err := os.RemoveAll(filepath.Join(dir, "b.go")); err != nil {
 		t.Fatal(err)
 	}
 	has(t, dir, map[string]string{"a.go": "theirs"})

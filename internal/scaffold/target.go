@@ -25,6 +25,8 @@ type Target struct {
 	ImportPath, Package string
 	// Root is the folder of the module.
 	Root string
+
+	modFile *modfile.File
 }
 
 // Locate finds the module that dir lies in and names the package.
@@ -35,7 +37,7 @@ func Locate(dir string) (Target, error) {
 		return t, err
 	}
 	t.Root = root
-	module, err := readModule(filepath.Join(root, "go.mod"))
+	t.modFile, err = readModule(filepath.Join(root, "go.mod"))
 	if err != nil {
 		return t, err
 	}
@@ -46,7 +48,7 @@ func Locate(dir string) (Target, error) {
 	if rel == "." {
 		return t, errors.New("scaffold writes a package of its own: name a folder with -dir")
 	}
-	t.ImportPath = module + "/" + filepath.ToSlash(rel)
+	t.ImportPath = t.modFile.Module.Mod.Path + "/" + filepath.ToSlash(rel)
 	if !token.IsIdentifier(t.Package) || t.Package == "main" || t.Package == "_" {
 		return t, fmt.Errorf("%q is no name for a package: name another folder with -dir", t.Package)
 	}
@@ -65,22 +67,22 @@ func moduleRoot(dir string) (string, error) {
 	}
 }
 
-func readModule(name string) (string, error) {
+func readModule(name string) (*modfile.File, error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	file, err := modfile.ParseLax(name, data, nil)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if file.Module == nil {
-		return "", fmt.Errorf("%s names no module", name)
+		return nil, fmt.Errorf("%s names no module", name)
 	}
 	if file.Go == nil || version.Compare("go"+file.Go.Version, minGo) < 0 {
-		return "", fmt.Errorf("%s: the code needs %s or later in the go line", name, strings.Replace(minGo, "go", "go ", 1))
+		return nil, fmt.Errorf("%s: the code needs %s or later in the go line", name, strings.Replace(minGo, "go", "go ", 1))
 	}
-	return file.Module.Mod.Path, nil
+	return file, nil
 }
 
 // checkNeighbours refuses a folder that has another package in it.

@@ -5,14 +5,17 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 )
 
-// Existing are the files that are already there.
-func Existing(dir string, files []File) ([]string, error) {
-	var list []string
+// Existing returns the names of the files that already exist.
+func Existing(files []File) ([]string, error) {
+	var names []string
 	for _, f := range files {
-		info, err := os.Lstat(dir + string(os.PathSeparator) + f.Name)
+		info, err := os.Lstat(f.Name)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
@@ -20,61 +23,33 @@ func Existing(dir string, files []File) ([]string, error) {
 		case info.IsDir():
 			return nil, fmt.Errorf("%s is a folder", f.Name)
 		default:
-			list = append(list, f.Name)
+			names = append(names, f.Name)
 		}
 	}
-	return list, nil
+	return names, nil
 }
 
-// Write writes the files into dir, which it makes. Nothing is replaced before all
-// of them lie ready beside their places, and nothing is written outside dir,
-// whatever links there are in it.
-func Write(dir string, files []File, force bool) (err error) {
-	if !force {
-		there, err := Existing(dir, files)
-		if err != nil {
-			return err
-		}
-		if len(there) > 0 {
-			return fmt.Errorf("%s: %s already there (-force replaces)", dir, isAre(there))
-		}
-	}
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return err
-	}
-	root, err := os.OpenRoot(dir)
+// Write writes all of the files or none, and creates their directories. It replaces
+// existing files only with force. A symbolic link is replaced, not followed.
+func Write(files []File, force bool) error {
+	existing, err := Existing(files)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, root.Close()) }()
-	defer func() {
-		for _, f := range files {
-			// What was renamed is gone; the rest is of no use.
-			_ = root.Remove(ready(f))
+	if len(existing) > 0 && !force {
+		dir, verb := filepath.Dir(existing[0]), "are"
+		if len(existing) == 1 {
+			verb = "is"
 		}
-	}()
+		names := strings.ReplaceAll(strings.Join(existing, ", "), dir+string(filepath.Separator), "")
+		return fmt.Errorf("%s: %s %s already there (-force replaces)", dir, names, verb)
+	}
+	var all []atomicfile.File
 	for _, f := range files {
-		if err := root.WriteFile(ready(f), f.Data, 0o666); err != nil {
+		if err := os.MkdirAll(filepath.Dir(f.Name), 0o777); err != nil {
 			return err
 		}
+		all = append(all, atomicfile.File{Name: f.Name, Data: f.Data, NoFollow: true})
 	}
-	for _, f := range files {
-		if err := root.Rename(ready(f), f.Name); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// ready is the name under which a file waits to be renamed; the go command passes
-// over it.
-func ready(f File) string {
-	return "." + f.Name + ".new"
-}
-
-func isAre(names []string) string {
-	if len(names) == 1 {
-		return names[0] + " is"
-	}
-	return strings.Join(names, ", ") + " are"
+	return atomicfile.WriteAll(all)
 }

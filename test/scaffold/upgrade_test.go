@@ -77,7 +77,7 @@ func (u *upgrade) check(tool string) {
 	u.expect("a1 "+longID, "old", "relay", "b")
 
 	for kind, changed := range map[string]bool{"outbox": true, "inbox": u.db == "mysql"} {
-		out := run(u.t, u.dir, nil, tool, "scaffold", kind, "-db", u.db, "-driver", "sql", "-broker", "nats", "-force")
+		out := run(u.t, u.dir, nil, tool, "scaffold", kind, "-broker", "nats", "-force")
 		if strings.Contains(out, "Found a version 1 "+kind) != changed {
 			u.t.Errorf("the %s needs an upgrade = %t, but the output is:\n%s", kind, changed, out)
 		}

@@ -1,0 +1,121 @@
+package scaffold
+
+import (
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+)
+
+// A module is what detection knows about the user's module. It is read from go.mod and
+// the source text, so the module need not build and nothing is downloaded.
+type module struct {
+	file *modfile.File
+	// imports holds the import paths of the non-test files.
+	imports map[string]bool
+	// sqlDirs lists the directories that contain SQL files.
+	sqlDirs []string
+}
+
+// transactionUse has a pattern for each package that is often imported only for its
+// errors and value types. Such an import counts only in a file that matches.
+var transactionUse = map[string]*regexp.Regexp{
+	"database/sql":            regexp.MustCompile(`(?s)\bsql\.Tx\b|\bsql\.DB\b.*\.Begin(Tx)?\(`),
+	"github.com/jackc/pgx/v5": regexp.MustCompile(`\bpgx\.(Tx|Begin|Conn\b|Connect)`),
+}
+
+// inspect reads the module that contains t. It skips files that it cannot read or parse.
+func inspect(t Target) (*module, error) {
+	m := &module{file: t.modFile, imports: map[string]bool{}}
+	err := fs.WalkDir(os.DirFS(t.Root), ".", func(rel string, d fs.DirEntry, err error) error {
+		path := filepath.Join(t.Root, rel)
+		switch {
+		case rel == ".":
+			return err
+		case d.IsDir() && (path == t.Dir || isExcludedDir(path)):
+			return fs.SkipDir
+		case !d.Type().IsRegular():
+		case strings.HasSuffix(rel, ".sql") && !slices.Contains(m.sqlDirs, filepath.Dir(path)):
+			m.sqlDirs = append(m.sqlDirs, filepath.Dir(path))
+		case strings.HasSuffix(rel, ".go") && !strings.HasSuffix(rel, "_test.go"):
+			m.addImports(readText(path))
+		}
+		return nil
+	})
+	return m, err
+}
+
+// isExcludedDir reports whether dir holds no production code of the enclosing module.
+func isExcludedDir(dir string) bool {
+	name := filepath.Base(dir)
+	return name[0] == '.' || name[0] == '_' || name == "vendor" || name == "testdata" || name == "node_modules" ||
+		readText(filepath.Join(dir, "go.mod")) != ""
+}
+
+func (m *module) addImports(source string) {
+	paths := importsOf(source)
+	// Migrations written in Go take a *sql.Tx whichever driver the service uses.
+	isMigration := slices.ContainsFunc(paths, func(p string) bool { return within(p, "github.com/pressly/goose") })
+	for _, path := range paths {
+		if use := transactionUse[path]; use == nil || !isMigration && use.MatchString(source) {
+			m.imports[path] = true
+		}
+	}
+}
+
+func importsOf(source string) []string {
+	file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.ImportsOnly)
+	if err != nil {
+		return nil
+	}
+	var paths []string
+	for _, spec := range file.Imports {
+		if path, err := strconv.Unquote(spec.Path.Value); err == nil {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// readText returns the content of a file, or "" if it cannot be read.
+func readText(name string) string {
+	data, _ := os.ReadFile(name)
+	return string(data)
+}
+
+// within reports whether path is root or lies below it.
+func within(path, root string) bool {
+	return path == root || strings.HasPrefix(path, root+"/")
+}
+
+// requirement returns the go.mod entry that provides the package, or nil.
+func (m *module) requirement(pkg string) *modfile.Require {
+	var best *modfile.Require
+	for _, r := range m.file.Require {
+		if within(pkg, r.Mod.Path) && (best == nil || len(r.Mod.Path) > len(best.Mod.Path)) {
+			best = r
+		}
+	}
+	return best
+}
+
+// newImports returns the third-party packages that files import and go.mod lacks.
+func (m *module) newImports(files []File) []string {
+	var paths []string
+	for _, f := range files {
+		for _, path := range importsOf(string(f.Data)) {
+			if host, _, _ := strings.Cut(path, "/"); strings.Contains(host, ".") && m.requirement(path) == nil {
+				paths = append(paths, path)
+			}
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}

@@ -1,0 +1,105 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// Options are the arguments of the scaffold command. Empty fields other than Kind and
+// Dir are detected from the module. Directories are absolute.
+type Options struct {
+	Spec
+	Dir           string
+	Migrations    MigrationTool
+	MigrationsDir string
+	// Now is the version of a migration whose predecessors have timestamps.
+	Now time.Time
+}
+
+// A Plan is what the scaffold command will write.
+type Plan struct {
+	// Files have absolute names.
+	Files []File
+	// Notes explain the choices that were made.
+	Notes []string
+
+	spec   Spec
+	target Target
+	module *module
+	// previous is the main source file of the generated package being replaced, or "".
+	previous string
+	// guessedDB is set if neither a flag nor the module determined the database.
+	guessedDB bool
+	// migration names the SQL to apply. It is empty if only the package contains it.
+	migration string
+}
+
+// NewPlan fits o to its module and renders the files. It writes nothing.
+func NewPlan(o Options) (*Plan, error) {
+	err := cmp.Or(o.checkValues(), optional("-migrations ", string(o.Migrations), MigrationTools()))
+	if err != nil {
+		return nil, err
+	}
+	p := &Plan{spec: o.Spec}
+	if p.target, err = Locate(o.Dir); err != nil {
+		return nil, err
+	}
+	if p.module, err = inspect(p.target); err != nil {
+		return nil, err
+	}
+	p.spec.Package, p.previous = p.target.Package, generatedSource(o.Dir, o.Kind)
+	if err := p.detect(); err != nil {
+		return nil, err
+	}
+	if p.Files, err = Render(p.spec); err != nil {
+		return nil, err
+	}
+	for i, f := range p.Files {
+		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
+	}
+	if err := p.addMigration(o); err != nil {
+		return nil, err
+	}
+	p.noteUpgrade()
+	return p, nil
+}
+
+func (p *Plan) note(text string) { p.Notes = append(p.Notes, text) }
+
+// NextSteps returns what the user has to do after the files are written.
+func (p *Plan) NextSteps() string {
+	s := p.spec
+	steps := []string{"Run go mod tidy."}
+	if added := p.module.newImports(p.Files); len(added) > 0 {
+		steps[0] = fmt.Sprintf("Run go mod tidy -go=%s, which fails rather than raise your go line. New imports:\n      %s",
+			p.module.file.Go.Version, strings.Join(added, "\n      "))
+	}
+	if !p.isUpgrade() {
+		steps = append(steps, "Apply "+cmp.Or(p.migration, s.Kind+".up.sql with your migrations")+".")
+		steps = append(steps, s.usage()...)
+	}
+	test := "go test " + p.target.ImportPath
+	if s.DB != "sqlite" {
+		test = s.TestEnv() + "=... " + test
+	}
+	if env := map[string]string{"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "amqp": "AMQP_URL"}[s.Broker]; env != "" && s.Kind == "outbox" {
+		test = env + "=... " + test
+	}
+	steps = append(steps, "Run its tests: "+test)
+	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
+}
+
+// usage returns the steps that put a new package to use.
+func (s Spec) usage() []string {
+	if s.Kind == "inbox" {
+		return []string{"Call Once first in each handler's transaction.", "Run PruneEvery with a window longer than the broker's retention."}
+	}
+	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
+	if s.Broker == "custom" || s.Broker == "watermill" {
+		steps = append(steps, "Make sure that your publisher waits for the broker's confirmation: see publisher_"+s.Broker+".go.")
+	}
+	return steps
+}
