@@ -81,6 +81,7 @@ func TestExtends(t *testing.T) {
 
 // extends checks that the YAML or JSON document got has every field and list
 // element of want. Below the variable keys, scalars need only keep their type.
+// A variable key written as -key is not compared.
 func extends(got, want []byte, variable ...string) error {
 	got, errGot := yaml.YAMLToJSON(got)
 	want, errWant := yaml.YAMLToJSON(want)
@@ -102,6 +103,9 @@ func missing(got, want json.RawMessage, variable []string, exact bool) string {
 		return string(want)
 	case json.Unmarshal(want, &wantFields) == nil && json.Unmarshal(got, &gotFields) == nil:
 		for _, key := range slices.Sorted(maps.Keys(wantFields)) {
+			if slices.Contains(variable, "-"+key) {
+				continue
+			}
 			if lost := missing(gotFields[key], wantFields[key], variable, exact && !slices.Contains(variable, key)); lost != "" {
 				return key + ": " + lost
 			}

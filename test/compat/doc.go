@@ -7,6 +7,7 @@
 //
 //	baseline.yml          deliverylint baseline, with one entry then accepted
 //	findings.json         deliverylint -f json
+//	fix.json              deliverylint -f json ./invoices
 //	errors.json           deliverylint -f json -tags broken ./broken
 //	handlers.json         deliverylint handlers -f json
 //	settings.yml          deliverylint config print, given every rule, kind and key

@@ -19,6 +19,11 @@ findings:
   function: Reported
   fingerprint: 7b737875219ca1d30dbc3ad15af789ee
   state: todo
+- rule: publishoutsidetx/outbox-outside-tx
+  package: example.org/service/invoices
+  function: Issue
+  fingerprint: 83b4b8a4a756b82c7aa8b40bd46f3a22
+  state: todo
 - rule: assignstate/unguarded
   package: example.org/service/payments
   function: (*Service).Apply
