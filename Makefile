@@ -30,7 +30,7 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$
 REPEATED := ^TestSameBytes$$
 
 # The packages that start goroutines or are called from several.
-CONCURRENT := ./internal/atomicfile ./internal/catalog ./internal/load ./plugin
+CONCURRENT := . ./internal/atomicfile ./internal/catalog ./internal/load ./plugin
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.json.
