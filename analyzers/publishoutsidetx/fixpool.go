@@ -48,7 +48,32 @@ func throughNamed(s *fix.Site, sel *ast.SelectorExpr, tx string) []finding.Fix {
 	if !strings.Contains(sel.Sel.Name, "Exec") {
 		v.assume("the statement's results are read before the transaction is used again")
 	}
+	v.untilCommit(s, tx)
 	return v.offer(e, "use the transaction that is open here")
+}
+
+// untilCommit checks the code after a write that used to be visible and durable at once
+// and now waits for the commit of tx.
+func (v *review) untilCommit(s *fix.Site, tx string) {
+	commits := fix.Mentions(s.Body(), "Commit")
+	for n := range ast.Preorder(s.Body()) {
+		if n.Pos() < s.Call.End() {
+			continue
+		}
+		switch n := n.(type) {
+		case *ast.ReturnStmt:
+			if commits && (len(n.Results) == 0 || isNilLit(n.Results[len(n.Results)-1])) {
+				v.assume("the write may be rolled back when the function returns without committing")
+			}
+		case *ast.CallExpr:
+			if types.ExprString(n.Fun) == tx+".Commit" {
+				return
+			}
+			if !fix.Mentions(n, tx) && s.EffectsOf(n).Any(fix.ReadsStore|fix.WritesStore|fix.CallsOut) {
+				v.assume("later calls outside the transaction do not read or lock the uncommitted row")
+			}
+		}
+	}
 }
 
 // openTx is the one transaction that the function ends, if it is begun above the call and

@@ -303,3 +303,22 @@ func (s *Service) RowThroughOtherPool(ctx context.Context, id string) error {
 	}
 	return tx.Commit(ctx)
 }
+
+// RowReadBack reads its row through the pool, and may not commit.
+func (s *Service) RowReadBack(ctx context.Context, id string) error {
+	tx, err := s.pool.Begin(ctx)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback(ctx)
+	if _, err := tx.Exec(ctx, update, id); err != nil {
+		return err
+	}
+	if _, err := s.pool.Exec(ctx, "INSERT INTO crate_outbox (id) VALUES ($1)", id); err != nil { // want outbox-outside-tx
+		return err
+	}
+	if s.pool.QueryRow(ctx, "SELECT id FROM pending_crates").Scan(&id) != nil {
+		return nil
+	}
+	return tx.Commit(ctx)
+}
