@@ -115,8 +115,8 @@
 // There is no fix if the error check does more than log, count and leave, if a comment in it
 // says that the error is ignored on purpose, if the called code may settle the message
 // itself, or if a retry could repeat a relative update made outside a transaction. A call is
-// not retried in place if it belongs to an open transaction, calls another service, or has a
-// deadline set in the same function.
+// not retried in place if it belongs to an open transaction, calls another service, runs under
+// a library's retry helper, or has a deadline set in the same function.
 //
 // # Not reported
 //

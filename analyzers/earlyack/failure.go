@@ -92,6 +92,7 @@ func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
 		}
 		return r.offer("retry the call before giving the message up")
 	}
+	r.assume("every error of " + s.CalleeName(s.Call) + " is worth a retry; none reports an expected outcome")
 	return r.offer("return the error, so that the message is delivered again")
 }
 

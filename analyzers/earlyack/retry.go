@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
@@ -99,6 +101,8 @@ func checkRetry(s *fix.Site, c *fix.Failure) []finding.Fix {
 		return declineCheck(s)
 	case inTx(s):
 		return fix.Decline(name+" is part of a transaction and cannot be retried alone", "move the whole transaction into a function that returns an error")
+	case isLibraryRunner(s):
+		return fix.Decline(name+" runs the work under its own policy and may hide the cause of an error", nextDeadLetter)
 	case s.EffectsOf(s.Call).Any(fix.CallsOut):
 		return fix.Decline(name+" calls another service, and its permanent errors cannot be told from an outage", nextDeadLetter)
 	case c.End != nil && !c.Returns() && !c.Continues():
@@ -112,6 +116,16 @@ func checkRetry(s *fix.Site, c *fix.Failure) []finding.Fix {
 		}
 	}
 	return checkRepeatable(s.EffectsOf(s.Call))
+}
+
+// isLibraryRunner reports whether the call hands a library a function that takes at most
+// a context, as retry helpers and circuit breakers do.
+func isLibraryRunner(s *fix.Site) bool {
+	callee := typeutil.Callee(s.Info, s.Call)
+	return callee != nil && !s.Module.Declares(callee) && slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool {
+		sig, ok := s.Info.TypeOf(arg).Underlying().(*types.Signature)
+		return ok && (sig.Params().Len() == 0 || sig.Params().Len() == 1 && fix.IsContext(sig.Params().At(0).Type()))
+	})
 }
 
 // logsOf returns the statements of a check that report the error.

@@ -3,6 +3,7 @@ package earlyack
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -23,15 +24,16 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 	if check == nil {
 		last = first
 	}
+	r := newRewrite(ack)
 	out := list[first : last+1]
 	if branch := onlyIn(ack, list, out); branch != nil {
 		out = []ast.Stmt{branch}
+		r.assume("no subscriber relies on the early ack when " + types.ExprString(branch.Cond))
 	}
 	again := repeated(ack, out[len(out)-1])
 	if again == nil {
 		return nil
 	}
-	r := newRewrite(ack)
 	for _, s := range out {
 		r.Remove(s)
 	}

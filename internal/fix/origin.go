@@ -138,9 +138,13 @@ func (m *Module) Uses(obj types.Object) int {
 	return m.uses[obj]
 }
 
+// Declares reports whether an object belongs to one of the module's packages.
+func (m *Module) Declares(obj types.Object) bool {
+	return slices.ContainsFunc(m.Packages, func(p *Package) bool { return p.Types == obj.Pkg() })
+}
+
 func (m *Module) seesAllUses(obj types.Object) bool {
-	own := slices.ContainsFunc(m.Packages, func(p *Package) bool { return p.Types == obj.Pkg() })
-	return own && (m.Complete || !obj.Exported() || obj.Pkg().Name() == "main")
+	return m.Declares(obj) && (m.Complete || !obj.Exported() || obj.Pkg().Name() == "main")
 }
 
 // common returns the origin that all sources share.
