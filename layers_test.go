@@ -78,7 +78,7 @@ func layers() map[string][]string {
 // import only the stages before it.
 func stages() []string {
 	return []string{
-		"internal/heuristic", "internal/ir", "internal/cfg", "internal/ssax", "internal/lower",
+		"internal/heuristic", "internal/ir", "internal/cfg", "internal/ssax", "internal/defs", "internal/lower",
 		"internal/callgraph", "internal/summary", "internal/valueflow", "internal/handlers", "internal/store",
 		"internal/model", "internal/paths", "internal/guard", "internal/recovery", "internal/facts",
 		"internal/explain", "internal/engine", "internal/check",

@@ -52,9 +52,8 @@ func (p *Set) configureAMQP(n *ir.Node, h *Handler, name string) {
 	if arg == "" {
 		return
 	}
-	given, _ := n.SettingOf(arg)
-	switch v := p.values.ResolveSetting(given); {
-	case !n.HasSetting(arg) || v == "" && given != "":
+	switch v, known := n.SettingOf(arg); {
+	case !n.HasSetting(arg) || !known:
 		h.Ack, h.OnError = "", "" // not a constant
 	case v == "true":
 		h.Ack, h.OnError, h.AcksEarly = ir.AckAuto, ir.Drop, true

@@ -201,3 +201,56 @@ func NameLabel(m heuristic.Match) Label {
 
 // IsAuxiliary reports whether e has an Auxiliary label.
 func (e *Effect) IsAuxiliary() bool { return e.Auxiliary.Kind != 0 }
+
+// A Variant holds the effects that a query has when its function is reached through
+// certain calls. Its lineages belong to the function that runs the query.
+type Variant struct {
+	// Via lists the calls, innermost first.
+	Via     []CallSite
+	Effects []Effect
+}
+
+// A CallSite identifies a call by its function and line.
+type CallSite struct {
+	Func string
+	Line int
+}
+
+// VariantOn returns the variant of the last call of path that applies on that path,
+// and the index of the outermost frame that contributes to it. It returns nil if
+// there is none, or if the answer depends on callers above the path.
+func VariantOn(path []Call) (variant *Variant, level int) {
+	variants := path[len(path)-1].Node.Variants
+	for i := range variants {
+		if at, ok := variants[i].match(path); ok {
+			if variant != nil {
+				return nil, 0
+			}
+			variant, level = &variants[i], at
+		}
+	}
+	return variant, level
+}
+
+func (v *Variant) match(path []Call) (level int, ok bool) {
+	level = len(path) - 1
+	for _, site := range v.Via {
+		// Skip to the declared function. A closure may be run by another helper.
+		for i := level - 1; i >= 0; i-- {
+			if path[i].Func.Symbol == path[level].Func.Parent {
+				level = i
+			}
+		}
+		if level == 0 {
+			break
+		}
+		level--
+		for level > 0 && path[level].Func.Synthetic {
+			level--
+		}
+		if site != (CallSite{path[level].Func.Symbol, path[level].Node.Pos.Line}) {
+			return 0, false
+		}
+	}
+	return level, true
+}

@@ -255,6 +255,14 @@ type Node struct {
 	// Effects lists the effects of the call itself, excluding those in the body of the
 	// callee.
 	Effects []Effect
+	// Variants holds the effects for particular callers, if the query depends on a
+	// parameter of the function.
+	Variants []Variant
+	// ArgTexts holds the possible values of each string in Args, if the callee may be
+	// analyzed code.
+	ArgTexts [][]Text
+	// Topics holds the possible topics, subjects or queues of a library call.
+	Topics []Text
 	// KeyAccess describes an access to a key-value store, or is nil.
 	KeyAccess *KeyAccess
 	// ArgTypes holds the concrete type of each argument that is converted to an

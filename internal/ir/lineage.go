@@ -2,6 +2,7 @@ package ir
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -293,4 +294,26 @@ func Btoi(b bool) int {
 		return 1
 	}
 	return 0
+}
+
+// ElementField returns the pseudo-field that selects element i of a variadic parameter.
+func ElementField(i int) string { return strconv.Itoa(i) }
+
+// ArgumentLineage returns the lineage of the argument of n that the parameter reference r
+// refers to.
+func (n *Node) ArgumentLineage(r LineageRef) *Lineage {
+	if r.Index >= len(n.ArgLineage) {
+		return nil
+	}
+	if r.Field == "" {
+		return n.ArgLineage[r.Index]
+	}
+	if r.Index == len(n.ArgLineage)-1 {
+		for i, element := range n.SQLArgs {
+			if r.Field == ElementField(i) {
+				return element
+			}
+		}
+	}
+	return n.ArgLineage[r.Index].Field(r.Field)
 }

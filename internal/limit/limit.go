@@ -37,7 +37,11 @@ const (
 	LineageConsts
 	OriginDepth
 	OriginSteps
-	TextDepth
+	DefinitionSteps
+	QueryVariants
+	QueryHelperDepth
+	TextAlternatives
+	TextBytes
 	TextSteps
 	OutcomeDepth
 	ResultDepth
@@ -46,14 +50,9 @@ const (
 	CallTestDepth
 	CallTestSteps
 	QueryChain
-	IndexChain
-	SquirrelChain
 	SquirrelNesting
 	DocumentDepth
-	ConflictHelperDepth
 	TableHints
-	SettingDepth
-	ConsumerSettings
 	EnvelopeDepth
 	EnvelopeNesting
 	DDLBytes
@@ -68,7 +67,6 @@ const (
 	ConstLength
 	NameLength
 	ExpressionSteps
-	TextSuffixes
 
 	// Call graph.
 	Implementations
@@ -172,23 +170,22 @@ var table = [count]struct {
 	LineageConsts:         {"lineage-consts", 4, NarrowsSearch, "constants that one value may be"},
 	OriginDepth:           {"origin-depth", 12, NarrowsSearch, "steps from an argument to its origins"},
 	OriginSteps:           {"origin-steps", 300, NarrowsSearch, "SSA values visited for the arguments of one call"},
-	TextDepth:             {"text-depth", 8, NarrowsSearch, "steps from a string to its constant parts"},
-	TextSteps:             {"text-steps", 2000, NarrowsSearch, "SSA values visited for one string"},
+	DefinitionSteps:       {"definition-steps", 200, NarrowsSearch, "SSA values visited for the definitions of one value"},
+	QueryVariants:         {"query-variants", 128, LosesValues, "callers for which a query helper is analyzed"},
+	QueryHelperDepth:      {"query-helper-depth", 3, NarrowsSearch, "nested helpers that pass on a part of a query"},
+	TextAlternatives:      {"text-alternatives", 32, NarrowsSearch, "possible values of a string"},
+	TextBytes:             {"text-bytes", 1 << 16, NarrowsSearch, "bytes in a computed or embedded string"},
+	TextSteps:             {"text-steps", 100, NarrowsSearch, "operations that build one string"},
 	OutcomeDepth:          {"outcome-depth", 6, NarrowsSearch, "steps from an error or bool to the call that produced it"},
 	ResultDepth:           {"result-depth", 4, NarrowsSearch, "steps from a method call to the library result that it inspects"},
 	ErrorConstructorDepth: {"error-constructor-depth", 3, NarrowsSearch, "nested calls that construct an error"},
 	ConditionDepth:        {"condition-depth", 4, NarrowsSearch, "negations or field selections in a condition"},
 	CallTestDepth:         {"call-test-depth", 9, NarrowsSearch, "steps from a condition to the calls that it tests"},
 	CallTestSteps:         {"call-test-steps", 80, NarrowsSearch, "SSA values visited for one condition"},
-	QueryChain:            {"query-chain", 8, LosesValues, "calls in a query-builder chain"},
-	IndexChain:            {"index-chain", 12, LosesValues, "calls in a chain that builds a search-index request"},
-	SquirrelChain:         {"squirrel-chain", 40, LosesValues, "calls in a squirrel chain"},
+	QueryChain:            {"query-chain", 64, LosesValues, "calls in a query-builder chain"},
 	SquirrelNesting:       {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
-	DocumentDepth:         {"document-depth", 8, NarrowsSearch, "steps into a filter or update document"},
-	ConflictHelperDepth:   {"conflict-helper-depth", 2, NarrowsSearch, "nested helpers searched for a conflict clause"},
+	DocumentDepth:         {"document-depth", 5, NarrowsSearch, "nested documents in a filter or update"},
 	TableHints:            {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},
-	SettingDepth:          {"setting-depth", 3, NarrowsSearch, "nested variables in consumer options"},
-	ConsumerSettings:      {"consumer-settings", 40, NarrowsSearch, "options of a consumer"},
 	EnvelopeDepth:         {"envelope-depth", 14, NarrowsSearch, "steps from a value sent on a channel to a message"},
 	EnvelopeNesting:       {"envelope-nesting", 3, NarrowsSearch, "passes over types that wrap messages"},
 	DDLBytes:              {"ddl-bytes", 1 << 20, NarrowsSearch, "bytes in a string literal that defines tables"},
@@ -201,7 +198,6 @@ var table = [count]struct {
 	ConstLength:     {"const-length", 80, NarrowsSearch, "bytes in a retained string constant"},
 	NameLength:      {"name-length", 59, NarrowsSearch, "bytes in a string that may name a table or field"},
 	ExpressionSteps: {"expression-steps", 8, NarrowsSearch, "steps in an expression that a message quotes"},
-	TextSuffixes:    {"text-suffixes", 4, NarrowsSearch, "strings in an optional suffix of a statement"},
 
 	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},

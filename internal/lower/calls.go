@@ -44,14 +44,16 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.Entry = b.entries.of(c)
 	n.KeyAccess = b.keys.keyAccess(n, c)
 	if n.Entry != nil {
-		n.Effects = b.applyOutboxSettings(n, c, b.effects(n, c))
+		b.setEffects(n, c)
+		n.Topics = b.topics(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 		if TakesConsumerSettings(n.Entry) {
 			n.Settings = b.settings(c)
 		}
 	} else {
-		b.recordSQLArgs(n, c)
-		n.SQLArgs, n.ArgTypes = b.sqlArgLineage(n, c), argTypes(c)
+		b.recordTextArgs(n, c)
+		n.ArgTypes = argTypes(c)
+		n.SQLArgs = b.sqlArgLineage(n, c)
 	}
 	return n
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -35,8 +36,9 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if requeue := n.Arg(e.Requeue); e.Kind == catalog.Nack {
 		base.Drops = requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "false" || e.OnError == ir.Skip
 	}
-	base.Data = b.queries.operands(e, c)
-	base.Hints = b.queries.hints(c)
+	links := b.chain(c)
+	base.Data = b.queries.operands(links)
+	base.Hints = b.queries.hints(links)
 	base.Auxiliary = b.auxiliaryLabel(e, base.Hints)
 	base.Atomic = strings.Contains(e.Symbol.Name, "TransactWrite")
 	base.SetsConstants = n.Entry.Op == catalog.Update && constantUpdate(c)
@@ -45,17 +47,21 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		return []ir.Effect{base}
 	}
 	if e.Kind == catalog.Read || e.Kind == catalog.Write {
-		if raw := b.queries.rawEffects(base, e, c); raw != nil {
+		if raw := b.queries.rawEffects(base, links); raw != nil {
 			return raw
 		}
 	}
-	if query := b.queries.squirrelInsert(e, c); query != nil {
+	if query := b.queries.squirrelInsert(links); query != nil {
 		return squirrelEffects(base, query, e.Symbol.Name)
 	}
 	switch e.Kind {
 	case catalog.SQL:
 		return b.queries.sqlEffects(base, n, c)
 	case catalog.Write:
+		if b.queries.sendsOnlyReads(c) {
+			base.Kind = catalog.Read
+			break
+		}
 		base.Entity = b.queries.entityOf(e, c)
 		base.Table = EntityName(base.Hints)
 		switch {
@@ -85,7 +91,7 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		if query := q.squirrelToSQL(v); query != nil {
 			return squirrelEffects(base, query, n.Entry.Symbol.Name)
 		}
-		statements = sqltext.Parse(q.texts.of(v)...)
+		statements = sqltext.Parse(q.sqlText(defs.Local(v))...)
 		base.SQLParam = q.stringParam(v)
 	}
 	if len(statements) == 0 {

@@ -17,7 +17,6 @@ import (
 // on those listed before it.
 type funcBuilder struct {
 	*funcIndex
-	texts    *textEvaluator
 	values   *valueBuilder
 	deps     *lineageBuilder
 	outcomes *outcomeBuilder
@@ -35,12 +34,11 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	ix := newFuncIndex(&p.programIndex, fn, p.out.Limits)
 	b := &funcBuilder{funcIndex: ix, p: p}
 	b.out = b.header()
-	b.texts = newTextEvaluator(ix)
 	b.values = newValueBuilder(ix, p.Enqueue)
-	b.deps = newLineageBuilder(ix, b.texts, b.out)
+	b.deps = newLineageBuilder(ix, b.out)
 	b.outcomes = &outcomeBuilder{ix, b.values, ssax.Nilness{Limits: ix.limits, Func: ix.symbol}}
 	b.keys = &keyReader{ix, b.deps}
-	b.queries = &queryReader{ix, b.texts, b.deps}
+	b.queries = &queryReader{ix, b.deps}
 	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys}
 
 	for _, block := range fn.Blocks {
@@ -54,7 +52,7 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	return b.out
 }
 
-// recordStores records the transactions, clients and flags that the function
+// recordStores records the transactions and clients that the function
 // stores outside its local variables.
 func (b *funcBuilder) recordStores() {
 	for _, block := range b.fn.Blocks {

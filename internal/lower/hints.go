@@ -11,53 +11,33 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// hints returns the names that may identify the table of c: the argument types and
+// hints returns the names that may identify the table of a query: the argument types and
 // string constants along its query chain.
-func (q *queryReader) hints(c *ssa.CallCommon) []string {
+func (q *queryReader) hints(links []link) []string {
 	var out []string
 	add := func(s string) {
 		if len(s) > 1 && len(s) <= limit.NameLength.Max() && !heuristic.QueryRequestType.Matches(s) && !q.limits.Exceeds(limit.TableHints, len(out)+1, q.symbol) { // one-letter names are types such as bson.M
 			out = append(out, s)
 		}
 	}
-	q.chainHints(c, limit.QueryChain.Max(), add)
+	for i, l := range inCatalog(links) {
+		recv, args := ssax.ReceiverAndArgs(l.call)
+		local := i == 0 || l.at.In(q.fn)
+		for j, a := range args {
+			switch {
+			case l.entry.Clause == "set": // a column and its value do not name the table
+			case j == l.entry.Entity && isString(a.Type()):
+				name, _ := q.constant(l.at.With(a))
+				add(name)
+			case local || j == l.entry.Entity:
+				argHint(a, add)
+			}
+		}
+		if name, _ := ssax.LoadedField(recv); heuristic.OutboxTable.Matches(name) {
+			add(name)
+		}
+	}
 	return out
-}
-
-func (q *queryReader) chainHints(c *ssa.CallCommon, depth int, add func(string)) {
-	if q.exhausted(limit.QueryChain, depth) {
-		return
-	}
-	recv, args := ssax.ReceiverAndArgs(c)
-	if e := q.entries.of(c); e == nil || e.Clause != "set" { // the arguments of a set clause do not name the table
-		for _, a := range args {
-			argHint(a, add)
-		}
-	}
-	if recv == nil {
-		return
-	}
-	for {
-		if x := prevInChain(recv); x != nil {
-			if q.entries.has(x) {
-				q.chainHints(x.Common(), depth-1, add)
-			}
-			return
-		}
-		if f, ok := recv.(*ssa.UnOp); ok {
-			if a, ok := f.X.(*ssa.FieldAddr); ok {
-				if name := ssax.FieldName(a.X.Type(), a.Field); heuristic.OutboxTable.Matches(name) {
-					add(name)
-				}
-			}
-			return
-		}
-		if e, ok := recv.(*ssa.Extract); ok {
-			recv = e.Tuple
-			continue
-		}
-		return
-	}
 }
 
 func argHint(a ssa.Value, add func(string)) {

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -19,6 +20,10 @@ type funcIndex struct {
 	fn     *ssa.Function
 	symbol string
 	limits *limit.Log
+
+	tracer *defs.Tracer
+	// needsCaller is set when a part of a query turns out to be a parameter.
+	needsCaller bool
 
 	ids         map[ssa.Instruction]int // node IDs
 	phis        map[*ssa.Phi]int
@@ -46,6 +51,7 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 		fieldStores:  map[*ssa.Alloc][]fieldStore{},
 		loops:        ssax.LoopHeaders(fn),
 	}
+	ix.tracer = prog.defs.NewTracer(func() { limits.Record(limit.DefinitionSteps, ix.symbol) })
 	for _, block := range ix.fn.Blocks {
 		for _, instr := range block.Instrs {
 			switch i := instr.(type) {

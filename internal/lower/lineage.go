@@ -19,7 +19,6 @@ import (
 // memory flow-insensitively and gives each query a budget.
 type lineageBuilder struct {
 	*funcIndex
-	texts *textEvaluator
 
 	memo    map[ssa.Value]*ir.Lineage
 	pending map[ssa.Value]bool
@@ -34,18 +33,20 @@ type lineageBuilder struct {
 	deltas        map[ssa.Value]int
 	assigns       map[ssa.Instruction]int
 	pendingDeltas []pendingDelta
+
+	columns map[*ssa.Call][]string // cache of selectedColumns
 }
 
-func newLineageBuilder(ix *funcIndex, texts *textEvaluator, out *ir.Func) *lineageBuilder {
+func newLineageBuilder(ix *funcIndex, out *ir.Func) *lineageBuilder {
 	return &lineageBuilder{
 		funcIndex: ix,
-		texts:     texts,
 		memo:      map[ssa.Value]*ir.Lineage{},
 		pending:   map[ssa.Value]bool{},
 		out:       out,
 		closures:  map[*ssa.MakeClosure]int{},
 		deltas:    map[ssa.Value]int{},
 		assigns:   map[ssa.Instruction]int{},
+		columns:   map[*ssa.Call][]string{},
 	}
 }
 

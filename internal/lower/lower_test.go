@@ -142,7 +142,7 @@ func TestConsumerSettings(t *testing.T) {
 
 func TestLimitsAreRecorded(t *testing.T) {
 	for l, body := range map[limit.Limit]string{
-		limit.TextDepth:    "db.Exec(s" + strings.Repeat("+s", limit.TextDepth.Max()) + ")",
+		limit.TextSteps:    "db.Exec(s" + strings.Repeat("+s", limit.TextSteps.Max()+2) + ")",
 		limit.LineageRefs:  "println(g()" + strings.Repeat("+g()", limit.LineageRefs.Max()) + ")",
 		limit.LineageSteps: "println(s" + strings.Repeat("+s", limit.LineageSteps.Max()) + ")",
 		limit.ValueDepth:   "n" + strings.Repeat(".next", limit.ValueDepth.Max()) + ".tx.Commit()",

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -56,6 +58,7 @@ type programIndex struct {
 	entries *entryResolver
 	types   *typeInfo
 	inits   globalInits
+	defs    *defs.Index
 }
 
 // An Observer collects facts from the SSA form while it is being lowered.
@@ -123,6 +126,8 @@ func (p *Lowerer) Run(o Observer) {
 	}
 	p.findEnvelopes()
 	p.enqueueAll()
+	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
+	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil })
 	p.Drain()
 }
 

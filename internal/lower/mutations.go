@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -326,7 +327,7 @@ func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAd
 		return false
 	}
 	n, _ := constant.Int64Val(constant.ToInt(k.Value))
-	columns := d.texts.selectedColumns(query)
+	columns := d.selectedColumns(query)
 	if int(n) >= len(columns) {
 		return false
 	}
@@ -363,4 +364,16 @@ func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value,
 		out.AddRef(r)
 	}
 	return true
+}
+
+// selectedColumns returns the result columns of a query.
+func (d *lineageBuilder) selectedColumns(query *ssa.Call) []string {
+	columns, ok := d.columns[query]
+	if !ok {
+		if l, ok := statementLink(d.chain(&query.Call)); ok {
+			columns = sqltext.Parse(d.sqlText(l.at.With(sqlArg(l.call, l.entry.SQL)))...)[0].Selected
+		}
+		d.columns[query] = columns
+	}
+	return columns
 }

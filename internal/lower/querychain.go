@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -18,23 +19,23 @@ import (
 // its SQL text or from the query-builder calls that precede it.
 type queryReader struct {
 	*funcIndex
-	texts *textEvaluator
-	deps  *lineageBuilder
+	deps *lineageBuilder
 }
 
-// operands describes the values that c passes to a read, write or statement.
-func (q *queryReader) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands {
+// operands describes the values that a chain passes to a read, write or statement.
+func (q *queryReader) operands(links []link) ir.Operands {
+	e, c := links[0].entry, links[0].call
 	var v ir.Operands
 	switch e.Kind {
 	case catalog.SQL:
-		v.Params, v.Whole = q.params(c, e.SQL+1)
+		v.Params, v.Whole = q.params(links[0], e.SQL+1)
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
 		if e.Library == modelLibrary {
 			q.modelOperands(c, &v)
 			return v
 		}
 		if e.Op == catalog.Index {
-			q.indexOperands(e, c, &v)
+			q.indexOperands(links, &v)
 			return v
 		}
 		if x := argAt(c, e.Entity); x != nil && e.Entity >= 0 {
@@ -42,22 +43,21 @@ func (q *queryReader) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands 
 			_, v.Many = x.Type().Underlying().(*types.Slice)
 			v.InRequest = strings.HasPrefix(e.Library, "dynamodb") && (e.Op == catalog.Save || e.Op == catalog.Update)
 		} else if e.Clause == "" {
-			_, v.Whole = q.params(c, 0)
+			_, v.Whole = q.params(links[0], 0)
 			v.FromArgs = true
 		}
 	default:
 		return v
 	}
-	q.clauses(e, c, limit.QueryChain.Max(), &v)
-	if x := q.model(c, limit.QueryChain); v.FromArgs && x != nil && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
-		v.Whole, v.FromArgs = q.deps.lineage(x), false
+	q.clauses(links, &v)
+	if x, ok := model(links); ok && v.FromArgs && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
+		v.Whole, v.FromArgs = q.lineage(x), false
 	}
 	if e.Kind == catalog.Write {
 		v.Clauses = append(q.expressions(e, c), v.Clauses...)
-		v.OnConflict, v.Overwrites = q.conflictHandling(c, limit.QueryChain.Max())
-		v.Clauses = append(v.Clauses, q.conflictExpressions(c, limit.QueryChain.Max())...)
+		q.conflictHandling(links, &v)
 		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
-			v.Operators = q.operators(x)
+			v.Operators = q.operators(defs.Local(x))
 		}
 	}
 	return v
@@ -65,7 +65,8 @@ func (q *queryReader) operands(e *catalog.Entry, c *ssa.CallCommon) ir.Operands 
 
 // params returns the lineage of the arguments starting at index from, individually
 // and as a union. The list is nil if the call forwards a slice.
-func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, whole *ir.Lineage) {
+func (q *queryReader) params(l link, from int) (list []*ir.Lineage, whole *ir.Lineage) {
+	c := l.call
 	_, args := ssax.ReceiverAndArgs(c)
 	if from > len(args) {
 		return nil, nil
@@ -74,15 +75,12 @@ func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 	listed := true
 	for i, a := range args[from:] {
 		if c.Signature().Variadic() && from+i == len(args)-1 {
-			elements, ok := ssax.VariadicArgs(a)
-			listed = listed && ok
-			for _, x := range elements {
-				list = append(list, q.deps.lineage(x))
-			}
-			all.Add(q.deps.lineage(a).Flatten())
+			elements, ok := q.elements(l.at.With(a))
+			list, listed = append(list, elements...), ok
+			all.Add(q.lineage(l.at.With(a)).Flatten())
 			continue
 		}
-		o := q.deps.lineage(a)
+		o := q.lineage(l.at.With(a))
 		list = append(list, o)
 		all.Add(o)
 	}
@@ -95,67 +93,52 @@ func (q *queryReader) params(c *ssa.CallCommon, from int) (list []*ir.Lineage, w
 	return list, all
 }
 
-// clauses adds the clauses of a query chain to v, starting with c and going
-// backwards.
-func (q *queryReader) clauses(e *catalog.Entry, c *ssa.CallCommon, depth int, v *ir.Operands) {
-	if q.exhausted(limit.QueryChain, depth) {
-		return
-	}
-	if text := argAt(c, e.Text); e.Clause != "" && e.Text >= 0 && text != nil {
-		if only := columnNames(e, text); len(only) > 0 {
-			v.Only = append(v.Only, only...)
-		} else {
-			v.Clauses = append(v.Clauses, q.clause(e, c, text)...)
+// clauses adds the clauses of a query chain to v.
+func (q *queryReader) clauses(links []link, v *ir.Operands) {
+	for i, l := range inCatalog(links) {
+		if i > 0 && (l.entry.Kind == catalog.SQL || l.entry.Kind == catalog.Begin) {
+			return
 		}
-	}
-	recv, _ := ssax.ReceiverAndArgs(c)
-	if call := prevInChain(recv); call != nil {
-		if above := q.entries.of(call.Common()); above != nil && !slices.Contains([]catalog.Kind{catalog.SQL, catalog.Begin}, above.Kind) {
-			q.clauses(above, call.Common(), depth-1, v)
+		if text := l.arg(l.entry.Text); l.entry.Clause != "" && text.SSA != nil {
+			if only := columnNames(l.entry, text.SSA); len(only) > 0 {
+				v.Only = append(v.Only, only...)
+			} else {
+				v.Clauses = append(v.Clauses, q.clause(l, text)...)
+			}
 		}
 	}
 }
 
-// clause returns the clause that c adds, or one clause per entry if it takes a map
+// clause returns the clause that l adds, or one clause per entry if it takes a map
 // of values.
-func (q *queryReader) clause(e *catalog.Entry, c *ssa.CallCommon, text ssa.Value) []ir.Clause {
-	params, _ := q.params(c, e.Text+1)
-	if list, ok := ssax.VariadicArgs(text); ok && len(list) > 0 { // First(&x, "id = ?", id)
-		text, params = list[0], q.deps.lineages(list[1:])
+func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
+	params, _ := q.params(l, l.entry.Text+1)
+	if list, ok := ssax.VariadicArgs(text.SSA); ok && len(list) > 0 { // First(&x, "id = ?", id)
+		params, _ = q.elements(text)
+		text, params = text.With(list[0]), params[1:]
 	}
-	if list := q.mapAssignments(e.Clause, text); len(list) > 0 {
-		return list
+	if l.entry.Clause == "set" {
+		if list := q.mapAssignments(text); len(list) > 0 {
+			return list
+		}
 	}
-	cl := ir.Clause{Kind: e.Clause, Params: params}
-	for _, part := range q.texts.of(text) {
-		cl.Text += part.Text
-	}
+	cl := ir.Clause{Kind: l.entry.Clause, Text: q.knownText(text), Params: params}
 	if cl.Text == "" {
 		cl.Keys = q.keysOf(text)
 	}
 	return []ir.Clause{cl}
 }
 
-// model returns the entity passed to an earlier call of the chain, as in
-// Model(p).WherePK(), or nil.
-func (q *queryReader) model(c *ssa.CallCommon, length limit.Limit) ssa.Value {
-	for depth := length.Max(); ; depth-- {
-		recv, _ := ssax.ReceiverAndArgs(c)
-		call := prevInChain(recv)
-		if call == nil {
-			return nil
-		}
-		c = call.Common()
-		e := q.entries.of(c)
-		if e == nil || q.exhausted(length, depth) {
-			return nil
-		}
-		if m, ok := argAt(c, e.Entity).(*ssa.MakeInterface); ok && e.Entity >= 0 {
-			if _, none := m.X.(*ssa.Const); !none { // (*Order)(nil) names the table alone
-				return m
+// model returns the entity passed to an earlier call of the chain, as in Model(p).WherePK().
+func model(links []link) (defs.Value, bool) {
+	for _, l := range inCatalog(links[1:]) {
+		if m, ok := l.arg(l.entry.Entity).SSA.(*ssa.MakeInterface); ok {
+			if _, none := m.X.(*ssa.Const); !none { // (*Order)(nil) only names the table
+				return l.at.With(m), true
 			}
 		}
 	}
+	return defs.Value{}, false
 }
 
 // columnNames returns the columns that a call such as Column("status", "seq")
@@ -174,21 +157,103 @@ func columnNames(e *catalog.Entry, text ssa.Value) []string {
 	return out
 }
 
-// prevInChain returns the call that produced v, or nil. If a chain is extended
-// conditionally, it returns the end of the longer chain.
-func prevInChain(v ssa.Value) *ssa.Call {
-	if p, ok := v.(*ssa.Phi); ok {
-		for _, e := range p.Edges {
-			if c, ok := e.(*ssa.Call); ok {
-				if recv, _ := ssax.ReceiverAndArgs(c.Common()); recv != nil && slices.Contains(p.Edges, recv) {
-					return c
-				}
+// A link is one call of a query-builder chain.
+type link struct {
+	call  *ssa.CallCommon
+	entry *catalog.Entry // nil if the call is not in the catalog
+	at    defs.Value     // the context of the arguments
+	// optional reports whether the chain has other variants at this point.
+	optional bool
+}
+
+// arg returns the argument at a catalog index. Its SSA field is nil if there is none.
+func (l link) arg(i int) defs.Value { return l.at.With(argAt(l.call, i)) }
+
+// chain returns c and the library calls that produced its receiver, last call first.
+// It follows variables, helpers and fields. Of a chain that is extended
+// conditionally, it returns the longest variant.
+func (ix *funcIndex) chain(c *ssa.CallCommon) []link {
+	return ix.chainFrom(link{call: c, entry: ix.entries.of(c)})
+}
+
+func (ix *funcIndex) chainFrom(last link) []link {
+	links := []link{last}
+	for {
+		recv, _ := ssax.ReceiverAndArgs(last.call)
+		if recv == nil {
+			return links
+		}
+		r := ix.tracer.Trace(last.at.With(recv))
+		var prev *ssa.Call
+		var at defs.Value
+		for _, def := range r.Defs {
+			call, ok := def.SSA.(*ssa.Call)
+			switch {
+			case !ok, def.Shared && (len(r.Defs) > 1 || r.Incomplete):
+			case slices.ContainsFunc(links, func(l link) bool { return l.at == def }):
+			case def == last.at.With(call) && call.Parent() == recv.Parent() && call.Pos() >= last.call.Pos(): // a later assignment
+			case prev == nil || call.Pos() > prev.Pos():
+				prev, at = call, def
 			}
 		}
-		v = p.Edges[0]
+		if prev == nil || ix.limits.Exceeds(limit.QueryChain, len(links)+1, ix.symbol) {
+			return links
+		}
+		last = link{call: &prev.Call, entry: ix.entries.of(&prev.Call), at: at, optional: len(r.Defs) > 1}
+		links = append(links, last)
 	}
-	c, _ := v.(*ssa.Call)
-	return c
+}
+
+// inCatalog returns the links before the first that is not in the catalog.
+func inCatalog(links []link) []link {
+	if i := slices.IndexFunc(links, func(l link) bool { return l.entry == nil }); i >= 0 {
+		return links[:i]
+	}
+	return links
+}
+
+// lineage returns the lineage of v, which may belong to another function, in terms
+// of the function being lowered.
+func (q *queryReader) lineage(v defs.Value) *ir.Lineage {
+	if v.In(q.fn) {
+		return q.deps.lineage(v.SSA)
+	}
+	r, out := q.tracer.TraceTo(v, q.fn), &ir.Lineage{}
+	for _, def := range r.Defs {
+		if def.In(q.fn) || def.SSA.Parent() == nil {
+			out.Add(q.deps.lineage(def.SSA))
+		} else {
+			r.Incomplete = true
+		}
+	}
+	if r.Incomplete {
+		out.Sources |= ir.FromUnknown
+	}
+	return out
+}
+
+// elements returns the lineage of each element of a variadic argument, if they are
+// listed in the call or in the call of the helper that forwards them.
+func (q *queryReader) elements(v defs.Value) (list []*ir.Lineage, ok bool) {
+	if args, ok := sliceLiteral(v.SSA); ok {
+		for _, arg := range args {
+			list = append(list, q.lineage(v.With(arg)))
+		}
+		return list, true
+	}
+	r := q.tracer.Trace(v)
+	if len(r.Defs) != 1 || r.Incomplete || r.Defs[0].Shared {
+		return nil, false
+	}
+	args, ok := ssax.VariadicArgs(r.Defs[0].SSA)
+	for i, arg := range args {
+		if v.In(q.fn) {
+			list = append(list, q.lineage(v).Field(ir.ElementField(i)))
+		} else {
+			list = append(list, q.lineage(r.Defs[0].With(arg)))
+		}
+	}
+	return list, ok
 }
 
 // readsModel returns the call that reads into the model passed to i, as Scan does
@@ -236,36 +301,36 @@ func nextInChain(c *ssa.Call) *ssa.Call {
 // rawEffects returns the effects of a query whose text was passed to an earlier
 // call of the chain, as in session.Query(text).Exec(). It returns nil if there is
 // no such call or the text is unknown.
-func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCommon) []ir.Effect {
-	call, textEntry := q.rawQuery(c, limit.QueryChain.Max())
-	if call == nil {
+func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
+	l, ok := statementLink(links)
+	if !ok {
 		return nil
 	}
-	text := sqlArg(call, textEntry.SQL)
-	if text == nil {
-		return nil
+	e, c := links[0].entry, links[0].call
+	text := l.at.With(sqlArg(l.call, l.entry.SQL))
+	statements := sqltext.Parse(q.sqlText(text)...)
+	if text.In(q.fn) {
+		base.SQLParam = q.stringParam(text.SSA)
 	}
-	statements := sqltext.Parse(q.texts.of(text)...)
-	base.SQLParam = q.stringParam(text)
 	if len(statements) == 0 {
 		if base.SQLParam == nil {
 			return nil
 		}
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
-	if from := textEntry.SQL + 1; e.Symbol.Type != "Stmt" {
-		base.Data.Params, base.Data.Whole = q.params(call, from)
+	if from := l.entry.SQL + 1; !strings.HasSuffix(e.Symbol.Type, "Stmt") {
+		base.Data.Params, base.Data.Whole = q.params(l, from)
 	} else { // a prepared statement takes its arguments on execution
-		if from = 0; len(c.Args) > 0 && IsContext(argAt(c, 0).Type()) {
+		if from = 0; argAt(c, 0) != nil && IsContext(argAt(c, 0).Type()) {
 			from = 1
 		}
-		base.Data.Params, base.Data.Whole = q.params(c, from)
+		base.Data.Params, base.Data.Whole = q.params(links[0], from)
 	}
 	base.Data.FromArgs = false
 	var out []ir.Effect
 	for i := range statements {
 		x, s := base, &statements[i]
-		if strings.HasPrefix(textEntry.Library, "gocql") && s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictNone {
+		if strings.HasPrefix(l.entry.Library, "gocql") && s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictNone {
 			s.Conflict = sqltext.ConflictReplace // Cassandra's INSERT replaces the row
 		}
 		if s.Verb == sqltext.VerbUnknown {
@@ -279,27 +344,32 @@ func (q *queryReader) rawEffects(base ir.Effect, e *catalog.Entry, c *ssa.CallCo
 	return out
 }
 
-// rawQuery returns the call in the chain of c that takes the SQL text, and its
-// entry.
-func (q *queryReader) rawQuery(c *ssa.CallCommon, depth int) (*ssa.CallCommon, *catalog.Entry) {
-	recv, _ := ssax.ReceiverAndArgs(c)
-	for {
-		x, ok := recv.(*ssa.Extract)
-		if !ok {
-			break
+// statementLink returns the call of a chain that takes the SQL text.
+func statementLink(links []link) (link, bool) {
+	for i, l := range inCatalog(links) {
+		if (i == 0 && l.entry.Kind == catalog.SQL || l.entry.Kind == catalog.Bind) && sqlArg(l.call, l.entry.SQL) != nil {
+			return l, true
 		}
-		recv = x.Tuple
 	}
-	call, ok := recv.(*ssa.Call)
-	if !ok || q.exhausted(limit.QueryChain, depth) {
-		return nil, nil
+	return link{}, false
+}
+
+// sendsOnlyReads reports whether c sends a batch in which only SELECTs are queued.
+func (q *queryReader) sendsOnlyReads(c *ssa.CallCommon) bool {
+	i := slices.IndexFunc(c.Args, func(a ssa.Value) bool { return ssax.TypeName(a.Type()) == "Batch" })
+	if i < 0 {
+		return false
 	}
-	e := q.entries.of(call.Common())
-	switch {
-	case e == nil:
-		return nil, nil
-	case e.Kind == catalog.Bind && e.SQL >= 0:
-		return call.Common(), e
+	batch, reads := q.tracer.Contents(defs.InAnyCall(c.Args[i])), false
+	for _, m := range batch.Methods {
+		queue := m.SSA.(*ssa.Call).Common()
+		if e := q.entries.of(queue); e != nil && argAt(queue, e.SQL) != nil {
+			for _, s := range sqltext.Parse(q.sqlText(m.With(argAt(queue, e.SQL)))...) {
+				if reads = s.Verb == sqltext.VerbSelect && !s.Writes; !reads {
+					return false
+				}
+			}
+		}
 	}
-	return q.rawQuery(call.Common(), depth-1)
+	return reads && !batch.Incomplete
 }

@@ -9,13 +9,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // indexOperands describes a write to a search index: the document, and whether an
 // option makes the write conditional on its version.
-func (q *queryReader) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.Operands) {
+func (q *queryReader) indexOperands(links []link, v *ir.Operands) {
+	e, c := links[0].entry, links[0].call
 	recv, args := ssax.ReceiverAndArgs(c)
 	doc := argAt(c, e.Entity)
 	switch {
@@ -24,8 +24,8 @@ func (q *queryReader) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.O
 	case recv != nil && strings.HasSuffix(ssax.TypeName(recv.Type()), "Request"):
 		v.Whole, v.InRequest = q.deps.lineage(recv), true
 	default:
-		if x := q.model(c, limit.IndexChain); x != nil {
-			v.Whole = q.deps.lineage(x)
+		if x, ok := model(links); ok {
+			v.Whole = q.lineage(x)
 		}
 	}
 	versioned := false
@@ -33,9 +33,8 @@ func (q *queryReader) indexOperands(e *catalog.Entry, c *ssa.CallCommon, v *ir.O
 		options, _ := ssax.VariadicArgs(a)
 		versioned = versioned || slices.ContainsFunc(options, isVersionOption)
 	}
-	for call := prevInChain(recv); call != nil && !versioned; call = prevInChain(recv) {
-		versioned = isVersionOption(call)
-		recv, _ = ssax.ReceiverAndArgs(call.Common())
+	for _, l := range links[1:] {
+		versioned = versioned || isVersionOption(l.at.SSA)
 	}
 	if versioned {
 		v.Clauses = append(v.Clauses, ir.Clause{Kind: "where", Keys: []string{"version"}})

@@ -1,14 +1,16 @@
 package lower
 
 import (
-	"cmp"
 	"go/types"
+	"maps"
 	"slices"
 	"strconv"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -22,177 +24,139 @@ func TakesConsumerSettings(e *catalog.Entry) bool {
 
 // settings returns the consumer options passed to c, sorted by name.
 func (ix *funcIndex) settings(c *ssa.CallCommon) []ir.Setting {
-	r := &settingReader{index: ix}
+	r := settingReader{ix, map[string]string{}}
 	_, args := ssax.ReceiverAndArgs(c)
 	for i, a := range args {
-		if k, ok := a.(*ssa.Const); ok {
-			r.add("#"+strconv.Itoa(i), ssax.ConstValue(k).Name)
-			continue
-		}
-		if ssax.IsBool(a.Type()) {
-			if key := ix.flagLocation(a); key != "" {
-				r.add("#"+strconv.Itoa(i), SettingRefPrefix+key)
+		t := ssax.Unbox(a).Type()
+		if _, basic := t.Underlying().(*types.Basic); basic || ssax.IsNil(a) {
+			r.set("#"+strconv.Itoa(i), defs.InAnyCall(a))
+		} else if _, function := t.Underlying().(*types.Signature); !function && !types.IsInterface(t) && !ix.types.isRecord(t) {
+			for _, option := range r.read(defs.InAnyCall(a)) {
+				r.read(option)
 			}
-			continue
 		}
-		r.read("", a, limit.SettingDepth.Max())
 	}
-	slices.SortStableFunc(r.out, func(x, y ir.Setting) int { return cmp.Compare(x.Name, y.Name) })
-	return slices.Compact(r.out)
-}
-
-// SettingRefPrefix marks a setting value that is the location key of a field,
-// global or parameter.
-const SettingRefPrefix = "@"
-
-// flagLocation returns the location key of the bool v, or "".
-func (ix *funcIndex) flagLocation(v ssa.Value) string {
-	switch x := v.(type) {
-	case *ssa.Parameter:
-		return ir.ParamKey(ix.symbol, ix.paramIndex(x))
-	case *ssa.UnOp:
-		return ssax.LocationKey(x.X)
-	case *ssa.Field:
-		return ssax.QualifiedName(x.X.Type()) + "." + ssax.FieldName(x.X.Type(), x.Field)
+	var out []ir.Setting
+	for _, name := range slices.Sorted(maps.Keys(r.values)) {
+		out = append(out, ir.Setting{Name: name, Value: r.values[name]})
 	}
-	return ""
+	return out
 }
 
 type settingReader struct {
-	index *funcIndex
-	out   []ir.Setting
+	*funcIndex
+	values map[string]string
 }
 
-func (r *settingReader) add(name, value string) {
-	if !r.index.limits.Exceeds(limit.ConsumerSettings, len(r.out)+1, r.index.symbol) {
-		r.out = append(r.out, ir.Setting{Name: name, Value: value})
+// set records an option. One that has several possible values is unknown.
+func (r settingReader) set(name string, v defs.Value) {
+	value, known := r.constant(v)
+	if old, ok := r.values[name]; !known || ok && old != value {
+		value = "?"
 	}
+	r.values[name] = value
 }
 
-// read collects the options in v. The prefix is the field path that leads to v.
-func (r *settingReader) read(prefix string, v ssa.Value, depth int) {
-	if IsContext(v.Type()) || r.index.exhausted(limit.SettingDepth, depth) {
-		return
-	}
-	switch x := v.(type) {
-	case *ssa.MakeInterface:
-		r.read(prefix, x.X, depth)
-	case *ssa.ChangeType:
-		r.read(prefix, x.X, depth)
-	case *ssa.ChangeInterface:
-		r.read(prefix, x.X, depth)
-	case *ssa.UnOp:
-		r.loaded(prefix, x, depth)
-	case *ssa.Slice:
-		r.read(prefix, x.X, depth)
-	case *ssa.Alloc:
-		r.alloc(prefix, x, depth)
-	case *ssa.MakeMap:
-		r.updates(x)
-	case *ssa.Call:
-		r.call(prefix, x)
-	default:
-		r.opaque(v)
+func (r settingReader) setKey(key, v defs.Value) {
+	if name, known := r.constant(key); known {
+		r.set(name, v)
+	} else {
+		r.values[ir.UnknownSettings] = "?"
 	}
 }
 
-// opaque marks the settings as incomplete if v could contain options.
-func (r *settingReader) opaque(v ssa.Value) {
-	switch v.Type().Underlying().(type) {
-	case *types.Struct, *types.Map, *types.Pointer, *types.Slice:
-		r.add(ir.UnknownSettings, "?")
-	}
-}
-
-func (r *settingReader) loaded(prefix string, x *ssa.UnOp, depth int) {
-	a, ok := x.X.(*ssa.Alloc)
-	if !ok {
-		r.opaque(x)
-		return
-	}
-	r.alloc(prefix, a, depth)
-}
-
-func (r *settingReader) alloc(prefix string, a *ssa.Alloc, depth int) {
-	for _, v := range r.index.stores[a] { // elements of an array, or a whole value
-		if k, ok := v.(*ssa.Const); !ok || k.Value != nil {
-			r.read(prefix, v, depth-1)
-		}
-	}
-	r.fields(prefix, a)
-}
-
-// fields reads what is stored in the fields of a struct.
-func (r *settingReader) fields(prefix string, x ssa.Value) {
-	if x.Referrers() == nil {
-		return
-	}
-	for _, i := range *x.Referrers() {
-		f, ok := i.(*ssa.FieldAddr)
-		if !ok || f.X != x {
-			continue
-		}
-		name := prefix + ssax.FieldName(x.Type(), f.Field)
-		for _, v := range ssax.StoredValues(f) {
-			r.add(name, settingValue(v))
-		}
-		r.fields(name+".", f) // a struct within the struct
-	}
-}
-
-// updates reads the entries of a map.
-func (r *settingReader) updates(m ssa.Value) {
-	for _, i := range *m.Referrers() {
-		switch u := i.(type) {
-		case *ssa.MapUpdate:
-			if k, ok := u.Key.(*ssa.Const); ok {
-				r.add(ssax.ConstValue(k).Name, settingValue(u.Value))
+// read records the options in a struct, map or functional option, and returns the
+// elements of a slice.
+func (r settingReader) read(v defs.Value) (elements []defs.Value) {
+	contents := r.tracer.Contents(v)
+	_, list := v.SSA.Type().Underlying().(*types.Slice)
+	complete := !contents.Incomplete && (list || len(contents.Defs) == 1)
+	for _, def := range contents.Defs {
+		switch x := def.SSA.(type) {
+		case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
+		case *ssa.Call:
+			if fn := x.Call.StaticCallee(); fn == nil || !r.types.cat.HasPackage(ssax.PackageOf(fn)) {
+				complete = false
+			} else if len(x.Call.Args) == 1 {
+				r.set(fn.Name(), def.With(x.Call.Args[0]))
 			} else {
-				r.add(ir.UnknownSettings, "?")
+				r.values[fn.Name()] = ""
 			}
-		case *ssa.ChangeType:
-			r.updates(u)
+		default:
+			complete = false
 		}
 	}
-}
-
-// call records a functional option under its name, and any fields assigned to the
-// result of c.
-func (r *settingReader) call(prefix string, c *ssa.Call) {
-	fn := c.Call.StaticCallee()
-	if fn == nil {
-		r.opaque(c)
-		return
-	}
-	if len(fn.Blocks) > 0 {
-		r.add(ir.UnknownSettings, "?")
-		r.fields(prefix, c)
-		return
-	}
-	value := ""
-	if len(c.Call.Args) == 1 {
-		value = settingValue(c.Call.Args[0])
-	}
-	r.add(fn.Name(), value)
-	r.fields(prefix, c)
-}
-
-func settingValue(v ssa.Value) string {
-	v = ssax.Unbox(v)
-	if c, ok := v.(*ssa.Const); ok {
-		if x := ssax.ConstValue(c); x.Kind == ir.ValueConst {
-			return x.Name
+	for _, m := range contents.Members {
+		switch {
+		case m.Field != "":
+			r.set(m.Field, m.Value)
+		case m.Key.SSA != nil:
+			r.setKey(m.Key, m.Value)
+		case !isString(m.Value.SSA.Type()):
+			elements = append(elements, m.Value)
 		}
-		return ""
 	}
-	return "?"
+	for _, m := range contents.Methods {
+		if c := m.SSA.(*ssa.Call).Common(); ssax.CalleeName(c) == "SetKey" && len(c.Args) == 3 {
+			r.setKey(m.With(c.Args[1]), m.With(c.Args[2]))
+		} else if ssax.CalleeName(c) == "Set" {
+			complete = false
+		}
+	}
+	if !complete {
+		r.values[ir.UnknownSettings] = "?"
+	}
+	return elements
 }
 
-// recordStore records library values and boolean constants stored in fields and
+// topicFields are the fields in which client libraries take a destination.
+var topicFields = []string{"Topic", "TopicPartition.Topic", "GroupTopics", "Subject", "FilterSubject", "QueueUrl", "TopicArn", "Stream"}
+
+// topics returns the topics that a call publishes or subscribes to: its topic
+// argument, or else a field of a message, a configuration or the client.
+func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
+	if e.Kind != catalog.Publish && !TakesConsumerSettings(e) {
+		return nil
+	}
+	var out []ir.Text
+	var add func(v defs.Value, isTopic bool, depth int)
+	add = func(v defs.Value, isTopic bool, depth int) {
+		if t := v.SSA.Type(); isTopic && isString(typeutil.Dereference(t)) {
+			for _, text := range ix.texts(v) {
+				out = ir.AddText(out, text)
+			}
+		} else if depth > 0 && (isTopic || ix.types.isLibraryType(t)) {
+			contents := ix.tracer.Contents(v)
+			if contents.Unbound {
+				contents = ix.tracer.Contents(defs.InAnyCall(v.SSA))
+			}
+			before := len(out)
+			for _, m := range contents.Members {
+				if named := slices.Contains(topicFields, m.Field); named || m.Field == "" {
+					add(m.Value, named || isTopic, depth-1)
+				}
+			}
+			if contents.Incomplete && len(out) > before {
+				out = ir.AddText(out, ir.UnknownText())
+			}
+		}
+	}
+	if topic := argAt(c, e.Topic); topic != nil {
+		add(defs.Local(topic), true, limit.TypeNesting.Max())
+	}
+	for _, operand := range slices.Backward(ssax.OperandsOf(c)) {
+		if len(out) == 0 {
+			add(defs.Local(operand), false, limit.TypeNesting.Max())
+		}
+	}
+	return out
+}
+
+// recordStore records library values stored in fields and
 // variables. They connect a consumer's configuration to its receive loop.
 func (b *funcBuilder) recordStore(s *ssa.Store) {
 	key := ssax.LocationKey(s.Addr)
-	if _, ok := s.Val.(*ssa.Const); key == "" || !b.types.isLibraryType(s.Val.Type()) && !(ok && ssax.IsBool(s.Val.Type())) {
+	if key == "" || !b.types.isLibraryType(s.Val.Type()) {
 		return
 	}
 	if v := b.values.of(s.Val); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -168,7 +169,7 @@ func (q *queryReader) modelCondition(c *ssa.CallCommon) ir.Clause {
 	}
 	if recv == nil && (name == "Where" || name == "And") && len(args) == 2 {
 		cl := ir.Clause{Kind: "where"}
-		for _, part := range q.texts.of(args[0]) {
+		for _, part := range q.sqlText(defs.Local(args[0])) {
 			cl.Text += part.Text
 		}
 		list, _ := ssax.VariadicArgs(args[1])

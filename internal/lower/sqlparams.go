@@ -2,12 +2,15 @@ package lower
 
 import (
 	"go/types"
+	"reflect"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -36,7 +39,7 @@ func (ix *funcIndex) stringParam(v ssa.Value) *ir.Value {
 			return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(x), Type: StringType}
 		}
 	case *ssa.FreeVar:
-		if isSoleStringParam(capturedStores(x)) {
+		if r := ix.tracer.Trace(defs.Local(x)); len(r.Defs) == 1 && isSoleStringParam([]ssa.Value{r.Defs[0].SSA}) {
 			return &ir.Value{Kind: ir.ValueFree, Index: ix.freeIndex(x), Type: StringType}
 		}
 	case *ssa.Alloc:
@@ -81,19 +84,28 @@ func isString(t types.Type) bool {
 	return ok && b.Kind() == types.String
 }
 
-// recordSQLArgs replaces the arguments of n that look like SQL with their text.
-func (b *funcBuilder) recordSQLArgs(n *ir.Node, c *ssa.CallCommon) {
+// recordTextArgs evaluates the string arguments of a call that may run analyzed
+// code, and replaces those that look like SQL with their text.
+func (b *funcBuilder) recordTextArgs(n *ir.Node, c *ssa.CallCommon) {
+	if fn := c.StaticCallee(); ssax.BuiltinName(c) != "" || fn != nil && len(fn.Blocks) == 0 && b.p.out.Whole {
+		return
+	}
 	first := len(n.Args) - len(c.Args)
 	for i, a := range c.Args {
 		if !isString(a.Type()) {
 			continue
 		}
-		if _, ok := a.(*ssa.Parameter); ok {
-			continue
+		if n.ArgTexts == nil {
+			n.ArgTexts = make([][]ir.Text, len(n.Args))
 		}
-		if parts := b.texts.of(a); looksLikeSQL(parts) {
-			n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: joinParts(parts)}
+		texts := b.texts(defs.Local(a))
+		if _, field := ssax.LoadedField(a); field == nil || looksLikeSQL(texts[0].SQL()) {
+			if parts := b.sqlText(defs.Local(a)); looksLikeSQL(parts) {
+				n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: joinParts(parts)}
+				continue
+			}
 		}
+		n.ArgTexts[first+i] = texts
 	}
 }
 
@@ -167,15 +179,57 @@ func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 	return out
 }
 
-// sqlArgLineage returns the lineage of the variadic arguments of a call that takes
-// a SQL text.
+// sqlArgLineage returns the lineage of the variadic arguments of a call that may
+// pass a SQL text or fragment with the values of its placeholders.
 func (b *funcBuilder) sqlArgLineage(n *ir.Node, c *ssa.CallCommon) []*ir.Lineage {
-	if !c.Signature().Variadic() || len(c.Args) == 0 || !slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueSQL }) {
+	if !c.Signature().Variadic() || n.ArgTexts == nil && n.ArgTypes == nil && !c.IsInvoke() {
 		return nil
 	}
-	elements, ok := ssax.VariadicArgs(c.Args[len(c.Args)-1])
-	if !ok {
-		return nil
-	}
+	elements, _ := ssax.VariadicArgs(c.Args[len(c.Args)-1])
 	return b.deps.lineages(elements)
+}
+
+// setEffects sets the effects of a library call. If a part of the query is a
+// parameter, as in a generic repository, it reads the query again for each caller.
+func (b *funcBuilder) setEffects(n *ir.Node, c *ssa.CallCommon) {
+	read := func() []ir.Effect {
+		b.needsCaller = false
+		return b.applyOutboxSettings(n, c, b.effects(n, c))
+	}
+	n.Effects = read()
+	// Callers that pass a whole statement are resolved by EffectsOfSQL.
+	wholeText := n.HasEffect(func(e *ir.Effect) bool { return e.SQLParam != nil })
+	budget := limit.QueryVariants.Max()
+	var specialize func(fn *ssa.Function, via []ir.CallSite, general []ir.Effect)
+	specialize = func(fn *ssa.Function, via []ir.CallSite, general []ir.Effect) {
+		for fn.Parent() != nil {
+			fn = fn.Parent()
+		}
+		callers := b.defs.Callers(fn)
+		if wholeText && len(callers) > 1 || b.tracer.Bindings[fn] != nil || b.limits.Exceeds(limit.QueryHelperDepth, len(via)+1, b.symbol) {
+			return
+		}
+		defer delete(b.tracer.Bindings, fn)
+		start := len(n.Variants)
+		for _, call := range callers {
+			if !b.spend(limit.QueryVariants, &budget) {
+				break
+			}
+			b.tracer.Bindings[fn] = call
+			site := ir.CallSite{Func: ssax.FuncSymbol(call.Parent()), Line: b.syntax.position(call.Pos()).Line}
+			v, before := ir.Variant{Via: append(slices.Clip(via), site), Effects: read()}, len(n.Variants)
+			if b.needsCaller {
+				specialize(call.Parent(), v.Via, v.Effects)
+			}
+			if len(n.Variants) == before {
+				n.Variants = append(n.Variants, v)
+			}
+		}
+		if !slices.ContainsFunc(n.Variants[start:], func(v ir.Variant) bool { return !reflect.DeepEqual(v.Effects, general) }) {
+			n.Variants = n.Variants[:start] // these callers add no information
+		}
+	}
+	if b.needsCaller && len(n.Effects) == 1 {
+		specialize(b.fn, nil, n.Effects)
+	}
 }

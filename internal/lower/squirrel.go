@@ -1,8 +1,6 @@
 package lower
 
 import (
-	"go/constant"
-	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -10,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -20,10 +19,11 @@ import (
 // x).
 type squirrelQuery struct {
 	reader *queryReader
+	at     defs.Value // the context of the call being added
 	verb   string
 	table  []sqltext.Part
 	cols   []string
-	values [][]ssa.Value
+	values [][]clausePart
 	// where holds the conditions, and suffixes the trailing clauses.
 	where, suffixes []clausePart
 	// partial reports whether a clause may be missing.
@@ -40,41 +40,26 @@ const squirrel = "github.com/Masterminds/squirrel"
 
 // squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
 func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
-	v = soleValue(v)
-	if x, ok := v.(*ssa.Extract); ok && x.Index == 0 {
-		v = x.Tuple
-	}
-	c, ok := v.(*ssa.Call)
-	if !ok {
-		return nil
-	}
-	name := squirrelFunc(c)
-	if name != "ToSql" && name != "MustSql" {
-		return nil
-	}
-	return q.squirrelChain(c.Call.Args[0])
-}
-
-// squirrelChain returns the query that the builder v represents, or nil.
-func (q *queryReader) squirrelChain(v ssa.Value) *squirrelQuery {
-	out := &squirrelQuery{reader: q}
-	out.follow(v, limit.SquirrelChain.Max())
-	if out.verb == "" {
-		return nil
-	}
-	return out
-}
-
-// soleValue returns the only value stored in the variable that v loads, or else v.
-func soleValue(v ssa.Value) ssa.Value {
-	if u, ok := v.(*ssa.UnOp); ok && u.Op == token.MUL {
-		if a, ok := u.X.(*ssa.Alloc); ok {
-			if vs := ssax.StoredValues(a); len(vs) == 1 {
-				return vs[0]
-			}
+	if r := q.tracer.Trace(defs.Local(v)); len(r.Defs) == 1 {
+		if c, ok := r.Defs[0].SSA.(*ssa.Call); ok && (squirrelFunc(c) == "ToSql" || squirrelFunc(c) == "MustSql") {
+			return q.squirrelChain(q.chainFrom(link{call: &c.Call, at: r.Defs[0]}))
 		}
 	}
-	return v
+	return nil
+}
+
+// squirrelChain returns the query that a chain builds, or nil.
+func (q *queryReader) squirrelChain(links []link) *squirrelQuery {
+	s := &squirrelQuery{reader: q}
+	for _, l := range slices.Backward(links[1:]) {
+		_, args := ssax.ReceiverAndArgs(l.call)
+		s.at, s.partial = l.at, s.partial || l.optional
+		s.add(squirrelFunc(l.at.SSA.(*ssa.Call)), args)
+	}
+	if s.verb == "" {
+		return nil
+	}
+	return s
 }
 
 // squirrelFunc returns the name of the squirrel function that c calls, or "".
@@ -86,44 +71,27 @@ func squirrelFunc(c *ssa.Call) string {
 	return fn.Name()
 }
 
-// follow applies the calls of the chain that ends in v, first to last. At a merge
-// it follows one edge and marks the query as partial.
-func (s *squirrelQuery) follow(v ssa.Value, depth int) {
-	v = soleValue(v)
-	if p, ok := v.(*ssa.Phi); ok {
-		s.partial, v = true, p.Edges[0]
-	}
-	c, ok := v.(*ssa.Call)
-	if !ok || s.reader.exhausted(limit.SquirrelChain, depth) {
-		return
-	}
-	name := squirrelFunc(c)
-	recv, args := ssax.ReceiverAndArgs(&c.Call)
-	if recv != nil {
-		s.follow(recv, depth-1)
-	}
-	if name != "" {
-		s.add(name, args)
-	}
-}
-
 func (s *squirrelQuery) add(name string, args []ssa.Value) {
 	switch name {
 	case "Insert", "Replace", "Update", "Delete":
 		s.verb = strings.ToUpper(name)
-		s.table = s.reader.texts.of(args[0])
+		s.table = s.reader.sqlText(s.at.With(args[0]))
 	case "Select":
 		s.verb = "SELECT"
 		s.cols = s.names(args[0])
 	case "From", "Into", "Table":
-		s.table = s.reader.texts.of(args[0])
+		s.table = s.reader.sqlText(s.at.With(args[0]))
 	case "Columns":
 		s.cols = append(s.cols, s.names(args[0])...)
 	case "Column":
-		s.cols = append(s.cols, constText(args[0]))
+		s.cols = append(s.cols, s.reader.knownText(s.at.With(args[0])))
 	case "Values":
 		list, ok := sliceLiteral(args[0])
-		s.values, s.partial = append(s.values, list), s.partial || !ok
+		var row []clausePart
+		for _, v := range list {
+			row = append(row, s.value(v))
+		}
+		s.values, s.partial = append(s.values, row), s.partial || !ok
 	case "Set":
 		s.set(args[0], args[1])
 	case "SetMap":
@@ -138,28 +106,27 @@ func (s *squirrelQuery) add(name string, args []ssa.Value) {
 }
 
 func (s *squirrelQuery) set(column, value ssa.Value) {
-	s.cols = append(s.cols, constText(column))
+	s.cols = append(s.cols, s.reader.knownText(s.at.With(column)))
 	if len(s.values) == 0 {
-		s.values = [][]ssa.Value{nil}
+		s.values = [][]clausePart{nil}
 	}
-	s.values[0] = append(s.values[0], value)
+	s.values[0] = append(s.values[0], s.value(value))
 }
 
 func (s *squirrelQuery) setMap(v ssa.Value) {
-	pairs := mapEntries(v)
-	s.partial = s.partial || pairs == nil
+	pairs := s.reader.mapEntries(s.at.With(v))
+	s.partial = s.partial || len(pairs) == 0
 	for _, p := range pairs {
-		s.set(p.Key, p.Value)
+		s.at = p.Value
+		s.set(p.Key.SSA, p.Value.SSA)
 	}
 }
 
 // names returns the string constants in the slice v, or a single "" if the slice is
 // unknown.
 func (s *squirrelQuery) names(v ssa.Value) []string {
-	if u, ok := v.(*ssa.UnOp); ok {
-		if g, ok := u.X.(*ssa.Global); ok && s.reader.inits.value(g) != nil {
-			v = s.reader.inits.value(g)
-		}
+	if r := s.reader.tracer.Trace(s.at.With(v)); len(r.Defs) == 1 {
+		v = r.Defs[0].SSA
 	}
 	list, ok := sliceLiteral(v)
 	if !ok {
@@ -167,7 +134,7 @@ func (s *squirrelQuery) names(v ssa.Value) []string {
 	}
 	out := make([]string, len(list))
 	for i, x := range list {
-		out[i] = constText(x)
+		out[i] = s.reader.knownText(s.at.With(x))
 	}
 	return out
 }
@@ -186,36 +153,13 @@ func sliceLiteral(v ssa.Value) ([]ssa.Value, bool) {
 	return ssax.ArrayElements(a), true
 }
 
-// mapEntries returns the entries of the map literal v.
-func mapEntries(v ssa.Value) []*ssa.MapUpdate {
-	m, ok := stripConversions(v).(*ssa.MakeMap)
-	if !ok {
-		return nil
-	}
-	var out []*ssa.MapUpdate
-	for _, r := range *m.Referrers() {
-		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == m {
-			out = append(out, u)
-		}
-	}
-	return out
-}
-
-func constText(v ssa.Value) string {
-	v = ssax.Unbox(v)
-	if c, ok := v.(*ssa.Const); ok && c.Value != nil && c.Value.Kind() == constant.String {
-		return constant.StringVal(c.Value)
-	}
-	return ""
-}
-
 // clause returns a SQL fragment with the values of its placeholders.
 func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
-	out := clausePart{text: s.reader.texts.of(text)}
+	out := clausePart{text: s.reader.sqlText(s.at.With(text))}
 	if len(args) > 0 {
 		list, ok := sliceLiteral(args[0])
 		for _, x := range list {
-			out.params = append(out.params, s.reader.deps.lineage(x))
+			out.params = append(out.params, s.reader.lineage(s.at.With(x)))
 		}
 		s.partial = s.partial || !ok
 	}
@@ -238,13 +182,13 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, depth int) clau
 		}
 		return out
 	}
-	pairs := mapEntries(v)
-	if pairs == nil || op == "" {
+	pairs := s.reader.mapEntries(s.at.With(v))
+	if len(pairs) == 0 || op == "" {
 		return hole
 	}
 	out := clausePart{}
 	for _, p := range pairs {
-		out = out.and(clausePart{[]sqltext.Part{sqltext.Text(constText(p.Key) + " " + op + " ?")}, []*ir.Lineage{s.reader.deps.lineage(p.Value)}})
+		out = out.and(clausePart{[]sqltext.Part{sqltext.Text(s.reader.knownText(p.Key) + " " + op + " ?")}, []*ir.Lineage{s.reader.entryLineage(s.at.With(v), p)}})
 	}
 	return out
 }
@@ -308,7 +252,7 @@ func (s *squirrelQuery) statement() ([]sqltext.Part, []*ir.Lineage) {
 			t.text([]string{" SET ", ", "}[min(i, 1)])
 			t.name(s.cols[i])
 			t.text(" = ")
-			t.value(v)
+			t.clause(v)
 		}
 	default:
 		t.text(s.verb + " " + strings.Join(s.cols, ", ") + " FROM ")
@@ -343,7 +287,7 @@ func (t *squirrelWriter) insert() {
 			if j > 0 {
 				t.text(", ")
 			}
-			t.value(v)
+			t.clause(v)
 		}
 		t.text(")")
 	}
@@ -363,23 +307,21 @@ func (t *squirrelWriter) clause(c clausePart) {
 	t.parts, t.params = append(t.parts, c.text...), append(t.params, c.params...)
 }
 
-// value writes the text of an sq.Expr, or else a placeholder.
-func (t *squirrelWriter) value(v ssa.Value) {
+// value returns the text of an sq.Expr, or else a placeholder.
+func (s *squirrelQuery) value(v ssa.Value) clausePart {
 	if x, ok := stripConversions(v).(*ssa.Call); ok && squirrelFunc(x) == "Expr" {
-		t.clause(t.s.clause(x.Call.Args[0], x.Call.Args[1:]))
-		return
+		return s.clause(x.Call.Args[0], x.Call.Args[1:])
 	}
-	t.text("?")
-	t.params = append(t.params, t.s.reader.deps.lineage(v))
+	return clausePart{[]sqltext.Part{sqltext.Text("?")}, []*ir.Lineage{s.reader.lineage(s.at.With(v))}}
 }
 
-// squirrelInsert returns the query if c executes a squirrel insert builder
+// squirrelInsert returns the query if a chain executes a squirrel insert builder
 // directly, or nil.
-func (q *queryReader) squirrelInsert(e *catalog.Entry, c *ssa.CallCommon) *squirrelQuery {
-	if e.Symbol.Package != squirrel || e.Kind != catalog.Write || e.Op != catalog.Insert || len(c.Args) == 0 {
+func (q *queryReader) squirrelInsert(links []link) *squirrelQuery {
+	if e := links[0].entry; e.Symbol.Package != squirrel || e.Kind != catalog.Write || e.Op != catalog.Insert {
 		return nil
 	}
-	return q.squirrelChain(c.Args[0])
+	return q.squirrelChain(links)
 }
 
 // squirrelEffects returns the effects of executing s.

@@ -87,14 +87,6 @@ func (p *Lowerer) skipTests() {
 // globalInits holds the values that package initialization assigns to each global.
 type globalInits map[*ssa.Global][]ssa.Value
 
-// value returns the initial value of g, or nil unless there is exactly one.
-func (inits globalInits) value(g *ssa.Global) ssa.Value {
-	if vs := inits[g]; len(vs) == 1 {
-		return vs[0]
-	}
-	return nil
-}
-
 func (inits globalInits) collect(pkg *ssa.Package) {
 	fn := pkg.Func("init")
 	if fn == nil {

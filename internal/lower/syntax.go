@@ -18,7 +18,8 @@ type syntaxIndex struct {
 	fset         *token.FileSet
 	calls        map[token.Pos]*ast.CallExpr
 	sends        map[token.Pos]*ast.SendStmt
-	autoAckCalls map[token.Pos]bool // calls guarded by an auto-ack option
+	autoAckCalls map[token.Pos]bool   // calls guarded by an auto-ack option
+	embeds       map[token.Pos]string // the //go:embed patterns of variables
 }
 
 func newSyntaxIndex(fset *token.FileSet) *syntaxIndex {
@@ -27,12 +28,15 @@ func newSyntaxIndex(fset *token.FileSet) *syntaxIndex {
 		calls:        map[token.Pos]*ast.CallExpr{},
 		sends:        map[token.Pos]*ast.SendStmt{},
 		autoAckCalls: map[token.Pos]bool{},
+		embeds:       map[token.Pos]string{},
 	}
 }
 
 // add indexes n, but not its children.
 func (ix *syntaxIndex) add(n ast.Node) {
 	switch n := n.(type) {
+	case *ast.GenDecl:
+		ix.recordEmbeds(n)
 	case *ast.IfStmt:
 		ix.recordAutoAckCalls(n)
 	case *ast.CallExpr:

@@ -1,8 +1,13 @@
 package lower
 
 import (
-	"go/constant"
+	"cmp"
+	"go/ast"
 	"go/token"
+	"go/types"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -10,240 +15,287 @@ import (
 	"unicode"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// A textEvaluator computes the constant parts of strings, mainly SQL.
+// A textEvaluator computes the constant parts of a string, bool or number from its
+// definitions. It serves one query.
 type textEvaluator struct {
 	*funcIndex
-	// budget bounds one query. In a variable that is appended to repeatedly, each
-	// concatenation leads to all the others.
-	budget int
-	// bindings binds parameters to arguments while a callee is evaluated.
-	bindings map[*ssa.Parameter]ssa.Value
-	columns  map[*ssa.Call][]string // cache of selectedColumns
+	// sql selects one representative where the control flow of a function offers
+	// several texts, as it does for a statement with optional clauses.
+	sql bool
+	// memo holds the text of each definition, and a gap while it is being evaluated.
+	memo map[defs.Value]ir.Text
 }
 
-func newTextEvaluator(ix *funcIndex) *textEvaluator {
-	return &textEvaluator{funcIndex: ix, bindings: map[*ssa.Parameter]ssa.Value{}, columns: map[*ssa.Call][]string{}}
+// texts returns the texts that v may be.
+func (ix *funcIndex) texts(v defs.Value) []ir.Text {
+	ev := textEvaluator{funcIndex: ix, memo: map[defs.Value]ir.Text{}}
+	return ev.alternatives(ix.tracer.Trace(v))
 }
 
-// of evaluates the string v through constants, concatenation, Sprintf and
-// initialized globals. Unknown parts become holes.
-func (ev *textEvaluator) of(v ssa.Value) []sqltext.Part {
-	ev.budget = limit.TextSteps.Max()
-	return ev.text(v, limit.TextDepth.Max())
-}
-
-func (ev *textEvaluator) text(v ssa.Value, depth int) []sqltext.Part {
-	hole := []sqltext.Part{sqltext.Hole()}
-	if !ev.spend(limit.TextSteps, &ev.budget) || ev.exhausted(limit.TextDepth, depth) {
-		return hole
+// constant returns the only value that v can have. A string that may be unassigned
+// is assumed to be assigned before it is used.
+func (ix *funcIndex) constant(v defs.Value) (string, bool) {
+	if texts := ix.texts(v); len(texts) == 1 {
+		return texts[0].Const()
 	}
-	switch x := v.(type) {
-	case *ssa.Const:
-		if x.Value != nil && x.Value.Kind() == constant.String {
-			return []sqltext.Part{sqltext.Text(constant.StringVal(x.Value))}
-		}
-	case *ssa.BinOp:
-		if x.Op == token.ADD {
-			return append(ev.text(x.X, depth-1), ev.text(x.Y, depth-1)...)
-		}
-	case *ssa.Phi:
-		return ev.firstKnown(x.Edges, depth-1)
-	case *ssa.Convert:
-		return ev.text(x.X, depth-1)
-	case *ssa.ChangeType:
-		return ev.text(x.X, depth-1)
-	case *ssa.MakeInterface:
-		return ev.text(x.X, depth-1)
-	case *ssa.Extract:
-		return hole
-	case *ssa.UnOp:
-		if x.Op == token.MUL {
-			return ev.loadText(x.X, depth-1)
-		}
-	case *ssa.Call:
-		return ev.callText(x, depth-1)
-	case *ssa.Parameter: // in a callee that builds the text from its arguments
-		if a := ev.bindings[x]; a != nil {
-			return ev.text(a, depth-1)
-		}
-	}
-	return hole
+	return "", false
 }
 
-func (ev *textEvaluator) firstKnown(vs []ssa.Value, depth int) []sqltext.Part {
-	for _, v := range vs {
-		if _, ok := v.(*ssa.Phi); ok {
-			continue
+// sqlText returns the statement or fragment v.
+func (ix *funcIndex) sqlText(v defs.Value) []sqltext.Part {
+	if !isString(ssax.Unbox(v.SSA).Type()) && !types.IsInterface(ssax.Unbox(v.SSA).Type()) {
+		return ir.UnknownText().SQL()
+	}
+	ev := textEvaluator{funcIndex: ix, sql: true, memo: map[defs.Value]ir.Text{}}
+	return ev.text(v).SQL()
+}
+
+// knownText concatenates the constant parts of the fragment v.
+func (ix *funcIndex) knownText(v defs.Value) string {
+	var b strings.Builder
+	for _, part := range ix.sqlText(v) {
+		b.WriteString(part.Text)
+	}
+	return b.String()
+}
+
+func (ev *textEvaluator) alternatives(r defs.Result) []ir.Text {
+	gap := ir.Text{{Unknown: true, Location: r.Location}}
+	if len(r.Defs) == 0 || ev.limits.Exceeds(limit.TextAlternatives, len(r.Defs), ev.symbol) {
+		return []ir.Text{gap}
+	}
+	var out []ir.Text
+	for _, def := range r.Defs {
+		t := ev.definition(def)
+		if slices.Equal(t, ir.UnknownText()) {
+			t = gap
 		}
-		if t := ev.text(longestVariant(v, vs), depth); len(t) > 0 && t[0].Known && strings.ContainsFunc(t[0].Text, unicode.IsLetter) {
-			return t
+		out = ir.AddText(out, t)
+		if c, ok := def.SSA.(*ssa.Const); ok && r.Zero && !isString(c.Type()) && !ssax.IsZero(c) {
+			r.Incomplete = true
 		}
 	}
-	return []sqltext.Part{sqltext.Hole()}
-}
-
-// longestVariant returns an element of vs that is v with a suffix, such as an
-// optional condition, or else v.
-func longestVariant(v ssa.Value, vs []ssa.Value) ssa.Value {
-	for _, x := range vs {
-		for left, depth := x, 0; depth < limit.TextSuffixes.Max(); depth++ {
-			sum, ok := left.(*ssa.BinOp)
-			if !ok || sum.Op != token.ADD {
-				break
-			}
-			if left = sum.X; left == v {
-				return x
-			}
-		}
-	}
-	return v
-}
-
-func (ev *textEvaluator) loadText(x ssa.Value, depth int) []sqltext.Part {
-	switch a := x.(type) {
-	case *ssa.Global:
-		if v := ev.inits.value(a); v != nil {
-			return ev.text(v, depth)
-		}
-	case *ssa.Alloc:
-		return ev.firstKnown(ev.stores[a], depth)
-	case *ssa.FreeVar:
-		return ev.firstKnown(capturedStores(a), depth)
-	}
-	return []sqltext.Part{sqltext.Hole()}
-}
-
-// capturedStores returns the values that enclosing functions store in the captured
-// variable v.
-func capturedStores(v *ssa.FreeVar) []ssa.Value {
-	fn := v.Parent()
-	index := slices.Index(fn.FreeVars, v)
-	if fn.Parent() == nil || index < 0 {
-		return nil
-	}
-	var out []ssa.Value
-	for _, block := range fn.Parent().Blocks {
-		for _, instr := range block.Instrs {
-			m, ok := instr.(*ssa.MakeClosure)
-			if !ok || m.Fn != fn {
-				continue
-			}
-			switch x := m.Bindings[index].(type) {
-			case *ssa.Alloc:
-				out = append(out, ssax.StoredValues(x)...)
-			case *ssa.FreeVar:
-				out = append(out, capturedStores(x)...)
-			}
-		}
+	if r.Incomplete {
+		out = ir.AddText(out, gap)
 	}
 	return out
 }
 
-// callText evaluates a call of fmt.Sprintf, of a text-preserving function such as
-// strings.TrimSpace, or of a function with a body.
-func (ev *textEvaluator) callText(c *ssa.Call, depth int) []sqltext.Part {
-	fn := c.Call.StaticCallee()
-	if fn == nil || ev.exhausted(limit.TextDepth, depth) {
-		return []sqltext.Part{sqltext.Hole()}
+// text returns the one text of v, which is a gap if there are several.
+func (ev *textEvaluator) text(v defs.Value) ir.Text {
+	r := ev.tracer.Trace(v)
+	texts := ev.alternatives(r)
+	if _, known := texts[0].Const(); r.Unbound && (!known || len(texts) > 1) {
+		ev.needsCaller = true
 	}
-	if fn.Pkg != nil && fn.Signature.Recv() == nil {
-		switch fn.Pkg.Pkg.Path() + "." + fn.Name() {
-		case "fmt.Sprintf":
-			return ev.sprintfText(c, depth)
-		case "strings.TrimSpace", "strings.ReplaceAll", "strings.Replace", "github.com/jmoiron/sqlx.Rebind":
-			return ev.text(c.Call.Args[0], depth)
-		}
+	switch {
+	case len(texts) == 1:
+		return texts[0]
+	case ev.sql && r.Location == "" && !v.Shared && !slices.ContainsFunc(r.Defs, func(d defs.Value) bool { return d.Shared }):
+		return fullestVariant(texts)
 	}
-	if fn.Name() == "Rebind" && len(c.Call.Args) == 2 {
-		return ev.text(c.Call.Args[1], depth)
-	}
-	if fn.Parent() == nil && len(fn.Params) == len(c.Call.Args) {
-		for i, q := range fn.Params {
-			if isString(q.Type()) && ev.bindings[q] == nil {
-				ev.bindings[q] = c.Call.Args[i]
-				defer delete(ev.bindings, q)
-			}
-		}
-	}
-	return ev.returnedText(fn, depth)
+	return ir.Text{{Unknown: true, Location: r.Location}}
 }
 
-func (ev *textEvaluator) returnedText(fn *ssa.Function, depth int) []sqltext.Part {
-	for _, block := range fn.Blocks {
-		if len(block.Instrs) == 0 {
-			continue
-		}
-		if r, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && len(r.Results) > 0 {
-			return ev.text(r.Results[0], depth-1)
+// fullestVariant returns the first text that starts with a word, or the longest
+// one that extends it.
+func fullestVariant(texts []ir.Text) ir.Text {
+	i := slices.IndexFunc(texts, func(t ir.Text) bool {
+		return len(t) > 0 && !t[0].Unknown && strings.ContainsFunc(t[0].Value, unicode.IsLetter)
+	})
+	if i < 0 {
+		return ir.UnknownText()
+	}
+	best := texts[i]
+	for _, t := range texts {
+		if strings.HasPrefix(t.String(), best.String()) {
+			best = t
 		}
 	}
-	return []sqltext.Part{sqltext.Hole()}
+	return best
 }
 
-// sprintfText returns the format of a Sprintf call with its constant string
-// arguments substituted. Other verbs remain.
-func (ev *textEvaluator) sprintfText(c *ssa.Call, depth int) []sqltext.Part {
-	format := ev.text(c.Call.Args[0], depth)
-	args, _ := ssax.VariadicArgs(c.Call.Args[1])
-	if len(format) != 1 || !format[0].Known || len(args) == 0 {
-		return format
+func (ev *textEvaluator) definition(def defs.Value) ir.Text {
+	if c, ok := def.SSA.(*ssa.Const); ok && (!ev.sql || isString(c.Type())) {
+		return ir.ConstText(ssax.ConstValue(c).Name)
 	}
-	next := 0
-	return []sqltext.Part{sqltext.Text(formatVerb.ReplaceAllStringFunc(format[0].Text, func(verb string) string {
-		if verb == "%%" {
-			return verb
+	if t, ok := ev.memo[def]; ok {
+		return t
+	}
+	t := ir.UnknownText()
+	if ev.limits.Exceeds(limit.TextSteps, len(ev.memo), ev.symbol) {
+		return t
+	}
+	ev.memo[def] = t
+	switch x := def.SSA.(type) {
+	case *ssa.BinOp:
+		if x.Op == token.ADD && isString(x.Type()) {
+			t = ev.text(def.With(x.X)).Concat(ev.text(def.With(x.Y)))
 		}
-		if i := strings.IndexByte(verb, '['); i >= 0 {
-			if n, err := strconv.Atoi(verb[i+1 : strings.IndexByte(verb, ']')]); err == nil {
-				next = n - 1
+	case *ssa.UnOp:
+		if b, err := strconv.ParseBool(ev.text(def.With(x.X)).String()); err == nil && x.Op == token.NOT {
+			t = ir.ConstText(strconv.FormatBool(!b))
+		}
+	case *ssa.Parameter:
+		t = ir.Text{{Unknown: true, Func: ssax.FuncSymbol(x.Parent()), Param: slices.Index(x.Parent().Params, x)}}
+	case *ssa.Global:
+		t = ev.syntax.embedded(x, "")
+	case *ssa.Call:
+		t = ev.call(def, &x.Call)
+	}
+	if ev.limits.Exceeds(limit.TextBytes, len(t.String()), ev.symbol) {
+		t = ir.UnknownText()
+	}
+	ev.memo[def] = t
+	return t
+}
+
+// call evaluates the library functions that build or pass on a string.
+func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
+	name := ""
+	if fn := c.StaticCallee(); fn != nil {
+		if obj, ok := fn.Object().(*types.Func); ok {
+			name = typeutil.FuncName(obj)
+		}
+	}
+	switch {
+	case name == "fmt.Sprintf":
+		return ev.format(at, c.Args[0], c.Args[1])
+	case name == "(*strings.Builder).String" || name == "(*bytes.Buffer).String":
+		return ev.written(at, c.Args[0])
+	case name == "(embed.FS).ReadFile" || name == "io/fs.ReadFile":
+		file, known := ev.text(at.With(c.Args[1])).Const()
+		if fs := ev.tracer.Trace(at.With(c.Args[0])).Defs; known && len(fs) == 1 {
+			if g, ok := fs[0].SSA.(*ssa.Global); ok {
+				return ev.syntax.embedded(g, file)
 			}
 		}
-		at := next
-		next++
-		if at < 0 || at >= len(args) || !strings.HasSuffix(verb, "s") && !strings.HasSuffix(verb, "v") {
-			return verb
-		}
-		text := ""
-		for _, part := range ev.text(args[at], depth-1) {
-			if !part.Known {
-				return verb
-			}
-			text += part.Text
-		}
-		return text
-	}))}
+	case name == "strings.TrimSpace", strings.HasSuffix(name, "/aws.String"),
+		ev.sql && (name == "strings.Replace" || name == "strings.ReplaceAll"):
+		return ev.text(at.With(c.Args[0]))
+	case ssax.CalleeName(c) == "Rebind" && len(c.Args) > 0:
+		return ev.text(at.With(c.Args[len(c.Args)-1]))
+	}
+	return ir.UnknownText()
 }
 
 // formatVerb matches a fmt verb with its flags, width and argument index.
 var formatVerb = regexp.MustCompile(`%[-+# 0]*(?:\[\d+\])?\d*(?:\.\d+)?(?:\[\d+\])?[a-zA-Z%]`)
 
-// knownText concatenates the constant parts of the string v.
-func (ev *textEvaluator) knownText(v ssa.Value) string {
-	out := ""
-	for _, part := range ev.of(v) {
-		out += part.Text
+// format substitutes the arguments of the %s and %v verbs. Other verbs become gaps.
+func (ev *textEvaluator) format(at defs.Value, format, list ssa.Value) ir.Text {
+	args, _ := ssax.VariadicArgs(list)
+	var out ir.Text
+	next := 0
+	for _, part := range ev.text(at.With(format)) {
+		if part.Unknown {
+			out, args = append(out, part), nil // the gap may hold further verbs
+			continue
+		}
+		end := 0
+		for _, span := range formatVerb.FindAllStringIndex(part.Value, -1) {
+			verb := part.Value[span[0]:span[1]]
+			if verb == "%%" {
+				continue
+			}
+			if _, index, ok := strings.Cut(verb, "["); ok {
+				n, _ := strconv.Atoi(index[:strings.IndexByte(index, ']')])
+				next = n - 1
+			}
+			arg := ir.UnknownText()
+			if 0 <= next && next < len(args) && strings.ContainsAny(verb, "sv") && !hasStringMethod(ssax.Unbox(args[next]).Type()) {
+				arg = slices.Clone(ev.text(at.With(args[next])))
+			}
+			if len(arg) == 1 && arg[0].Unknown {
+				arg[0].Value = verb
+			}
+			out = out.Concat(ir.ConstText(part.Value[end:span[0]])).Concat(arg)
+			next, end = next+1, span[1]
+		}
+		out = out.Concat(ir.ConstText(part.Value[end:]))
 	}
 	return out
 }
 
-// selectedColumns returns the result columns of a query.
-func (ev *textEvaluator) selectedColumns(query *ssa.Call) []string {
-	if got, ok := ev.columns[query]; ok {
-		return got
+// hasStringMethod reports whether fmt prints a non-string type t by a method.
+func hasStringMethod(t types.Type) bool {
+	method, _, _ := types.LookupFieldOrMethod(t, false, nil, "String")
+	return method != nil && !isString(t)
+}
+
+// written returns the contents of a local string builder at the call of String.
+// Any use other than an unconditional write is a gap.
+func (ev *textEvaluator) written(at defs.Value, builder ssa.Value) ir.Text {
+	if allocOf(builder) == nil {
+		return ir.UnknownText()
 	}
-	var out []string
-	if e := ev.entries.of(query.Common()); e != nil && e.Kind == catalog.SQL {
-		if v := sqlArg(query.Common(), e.SQL); v != nil {
-			out = sqltext.Parse(ev.of(v)...)[0].Selected
+	var out ir.Text
+	for _, use := range *builder.Referrers() {
+		if m, ok := use.(*ssa.MakeInterface); ok && len(*m.Referrers()) == 1 {
+			use = (*m.Referrers())[0]
+		}
+		part := ir.UnknownText()
+		if c, ok := use.(*ssa.Call); ok && c.Block().Dominates(at.SSA.(*ssa.Call).Block()) {
+			switch name, args := ssax.CalleeName(&c.Call), c.Call.Args; {
+			case c == at.SSA:
+				return out
+			case name == "WriteString" && len(args) == 2:
+				part = ev.text(at.With(args[1]))
+			case name == "Fprintf" && len(args) == 3:
+				part = ev.format(at, args[1], args[2])
+			case name == "Reset":
+				out, part = nil, nil
+			case name == "Grow" || name == "Len" || name == "String":
+				part = nil
+			}
+		}
+		out = out.Concat(part)
+	}
+	return out
+}
+
+// recordEmbeds records the variables in decl that have a //go:embed directive.
+func (ix *syntaxIndex) recordEmbeds(decl *ast.GenDecl) {
+	for _, spec := range decl.Specs {
+		v, ok := spec.(*ast.ValueSpec)
+		if !ok || cmp.Or(v.Doc, decl.Doc) == nil {
+			continue
+		}
+		for _, c := range cmp.Or(v.Doc, decl.Doc).List {
+			if pattern, ok := strings.CutPrefix(c.Text, "//go:embed "); ok {
+				ix.embeds[v.Names[0].Pos()] = strings.Trim(pattern, " \t\r\"`")
+			}
 		}
 	}
-	ev.columns[query] = out
-	return out
+}
+
+// embedded returns the contents of the embedded variable g or, if g is an embed.FS,
+// of its named file.
+func (ix *syntaxIndex) embedded(g *ssa.Global, name string) ir.Text {
+	pattern, ok := ix.embeds[g.Pos()]
+	if !ok {
+		return ir.UnknownText()
+	}
+	dir := os.DirFS(filepath.Dir(ix.fset.PositionFor(g.Pos(), false).Filename))
+	files, _ := fs.Glob(dir, cmp.Or(name, pattern))
+	if len(files) != 1 {
+		return ir.UnknownText()
+	}
+	if info, err := fs.Lstat(dir, files[0]); err != nil || !info.Mode().IsRegular() || info.Size() > int64(limit.TextBytes.Max()) {
+		return ir.UnknownText()
+	}
+	data, err := fs.ReadFile(dir, files[0])
+	if err != nil {
+		return ir.UnknownText()
+	}
+	return ir.ConstText(string(data))
 }

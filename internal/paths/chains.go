@@ -118,10 +118,16 @@ func (w *Chain) sqlText(e *ir.Effect) (string, int) {
 // a caller. It also returns the index of the function that contains the text.
 func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
 	last := len(w.Path) - 1
+	text, at := w.sqlText(e)
+	if v, level := ir.VariantOn(w.Calls()); v != nil && at < 0 {
+		if columns, _ := e.Columns(); len(columns) > 0 || e.Statement == nil && (len(e.Data.Operators) > 0 || len(v.Effects) == 0 || len(v.Effects[0].Data.Operators) == 0) {
+			level = last // the caller only refines a write that the helper describes
+		}
+		return slices.Clone(v.Effects), w.enclosingFunc(level)
+	}
 	if e.SQLParam == nil || e.Statement == nil || e.Statement.Verb != sqltext.VerbUnknown {
 		return []ir.Effect{*e}, w.enclosingFunc(last)
 	}
-	text, at := w.sqlText(e)
 	if at < 0 {
 		return nil, last
 	}

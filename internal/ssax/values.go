@@ -4,6 +4,7 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -172,4 +173,9 @@ func Unbox(v ssa.Value) ssa.Value {
 		return m.X
 	}
 	return v
+}
+
+// IsZero reports whether c is the zero value of its type.
+func IsZero(c *ssa.Const) bool {
+	return c.Value == nil || slices.Contains([]string{`""`, "0", "false"}, c.Value.ExactString())
 }

@@ -2,55 +2,78 @@ package valueflow
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
-// ResolveSetting returns the constant value of a setting, following a reference to
-// its location. It returns "" unless exactly one constant is assigned there.
-func (p *Graph) ResolveSetting(value string) string {
-	key, ok := strings.CutPrefix(value, lower.SettingRefPrefix)
-	if !ok {
-		return value
-	}
-	var all []string
-	for _, k := range p.prog.Kept[key] {
-		if k.Value.Kind == ir.ValueConst {
-			all = append(all, k.Value.Name)
-		}
-	}
-	if symbol, at, ok := strings.Cut(key, "#"); ok {
-		index, _ := strconv.Atoi(at)
-		all = p.constantArgs(symbol, index)
-	}
-	slices.Sort(all)
-	if all = slices.Compact(all); len(all) != 1 {
-		return ""
-	}
-	return all[0]
+// TextsAt returns the strings that texts, which belong to the last function of
+// path, may be. Parameters are resolved along path, and over all callers above its
+// first function. Parts that cannot be resolved remain gaps.
+func (a *Tracer) TextsAt(path []ir.Call, texts []ir.Text) []ir.Text {
+	a.steps = 0
+	return a.bindTexts(framesOf(path), texts, 0)
 }
 
-// constantArgs returns the constant that each caller passes for a parameter, with
-// "" for a non-constant argument.
-func (p *Graph) constantArgs(symbol string, index int) []string {
-	var out []string
-	for _, c := range p.calls.Callers(symbol) {
-		f := p.prog.Funcs[c]
-		if f == nil || f.Test {
-			continue
+func (a *Tracer) bindTexts(c *frame, texts []ir.Text, depth int) []ir.Text {
+	var out []ir.Text
+	for _, t := range texts {
+		prefixes := []ir.Text{nil}
+		for _, part := range t {
+			values := a.bindPart(c, part, depth)
+			if a.graph.prog.Limits.Exceeds(limit.TextAlternatives, len(prefixes)*len(values), part.Func) {
+				values = []ir.Text{ir.UnknownText()}
+			}
+			var longer []ir.Text
+			for _, prefix := range prefixes {
+				for _, value := range values {
+					longer = append(longer, prefix.Concat(value))
+				}
+			}
+			prefixes = longer
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil || index >= len(n.Args) || !p.calls.MayCall(f, n, symbol) {
-				continue
+		for _, bound := range prefixes {
+			out = ir.AddText(out, bound)
+		}
+	}
+	return out
+}
+
+// bindPart returns the arguments for a part that is a parameter, or else the part itself.
+func (a *Tracer) bindPart(c *frame, part ir.TextPart, depth int) []ir.Text {
+	if part.Func == "" {
+		return []ir.Text{{part}}
+	}
+	unknown := []ir.Text{ir.UnknownText()}
+	for c != nil && (c.f == nil || ir.WithoutTypeArgs(c.f.Symbol) != ir.WithoutTypeArgs(part.Func)) {
+		c = c.caller // a closure refers to a parameter of an enclosing function
+	}
+	if c == nil {
+		c = &frame{f: a.graph.prog.Funcs[part.Func]}
+	}
+	if a.steps++; c.f == nil || a.steps > limit.TraceSteps.Max() || depth > limit.TraceDepth.Max() {
+		return unknown
+	}
+	calls := []*frame{c}
+	if _, onPath := a.argument(c, ir.LineageRef{}); !onPath {
+		calls = nil
+		for _, call := range append(a.Callers(c.f), a.NonHandlerCallers(c.f)...) {
+			if !slices.ContainsFunc(calls, func(f *frame) bool { return f.node == call.Node }) {
+				calls = append(calls, &frame{node: call.Node, caller: &frame{f: call.Func}})
 			}
-			name := ""
-			if v := n.Args[index]; v != nil && v.Kind == ir.ValueConst {
-				name = v.Name
-			}
-			out = append(out, name)
+		}
+	}
+	if len(calls) == 0 {
+		return unknown
+	}
+	var out []ir.Text
+	for _, call := range calls {
+		values := unknown
+		if args := call.node.ArgTexts; part.Param < len(args) && len(args[part.Param]) > 0 {
+			values = a.bindTexts(call.caller, args[part.Param], depth+1)
+		}
+		for _, t := range values {
+			out = ir.AddText(out, t)
 		}
 	}
 	return out

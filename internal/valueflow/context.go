@@ -172,7 +172,7 @@ func (a *Tracer) resolveParam(c *frame, r ir.LineageRef) []framedLineage {
 	}
 	var out []framedLineage
 	for _, s := range a.callers(c.f) {
-		out = append(out, framedLineage{&frame{f: s.f}, selectRef(s.n.ArgLineage, ir.LineageRef{Result: r.Index, Field: r.Field})})
+		out = append(out, framedLineage{&frame{f: s.f}, s.n.ArgumentLineage(r)})
 	}
 	return out
 }
@@ -183,7 +183,7 @@ func (a *Tracer) argument(c *frame, r ir.LineageRef) (framedLineage, bool) {
 	if c.node == nil || c.caller == nil || !slices.Contains(a.Targets(c.caller.f, c.node), c.f.Symbol) {
 		return framedLineage{}, false
 	}
-	return framedLineage{c.caller, selectRef(c.node.ArgLineage, ir.LineageRef{Result: r.Index, Field: r.Field})}, true
+	return framedLineage{c.caller, c.node.ArgumentLineage(r)}, true
 }
 
 // captured returns the value that the enclosing function binds to the captured

@@ -226,7 +226,7 @@ func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef, depth int) ir.Sou
 	cuts, out := a.cycles, ir.Sources(0)
 	callers := a.callers(f)
 	for _, s := range callers {
-		out |= a.eval(&frame{f: s.f}, selectRef(s.n.ArgLineage, ir.LineageRef{Result: r.Index, Field: r.Field}), depth)
+		out |= a.eval(&frame{f: s.f}, s.n.ArgumentLineage(r), depth)
 	}
 	if len(callers) == 0 {
 		out = ir.FromUnknown
