@@ -286,7 +286,13 @@ type Delta struct {
 	// Base is the lineage of the struct that holds the field, and All that of all
 	// operands.
 	Base, All *Lineage
-	Pos       Position
+	// Others is the lineage of the operands other than Field, such as local
+	// variables. A query resolves them to deltas of the columns that they were read
+	// from, which have Indirect and, if it is known, Table set.
+	Others   *Lineage
+	Indirect bool
+	Table    string
+	Pos      Position
 }
 
 func Btoi(b bool) int {

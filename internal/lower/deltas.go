@@ -14,41 +14,47 @@ import (
 // pendingDelta is a delta whose operands are traced after the function has been
 // lowered.
 type pendingDelta struct {
-	base  ssa.Value
-	parts []ssa.Value
+	base          ssa.Value
+	others, parts []ssa.Value
 }
 
-// delta records v as a delta and returns a reference to it. It returns nil if no
-// operand is the previous value of a field.
+// delta records the sum v as a delta and returns a reference to it. It returns nil
+// if no operand can be a value that was read from a store.
 func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
-	at, ok := d.deltas[v]
-	if ok {
-		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: at}}}
-	}
-	for _, p := range parts {
-		name, base := ssax.LoadedField(p)
-		if base == nil || isResetBefore(p) {
-			continue
+	if _, ok := d.deltas[v]; !ok {
+		delta, pending := ir.Delta{}, pendingDelta{parts: parts}
+		for _, p := range parts {
+			_, constant := p.(*ssa.Const)
+			_, phi := p.(*ssa.Phi)
+			switch name, base := ssax.LoadedField(p); {
+			case constant, isResetBefore(p), phi && len(d.loops[p.(*ssa.Phi).Block()]) > 0 && ssax.IsIncrement(v):
+			case base != nil && pending.base == nil:
+				delta.Field, pending.base = name, base
+			default:
+				pending.others = append(pending.others, p)
+			}
 		}
-		at = len(d.out.Deltas)
-		d.deltas[v] = at
-		d.out.Deltas = append(d.out.Deltas, ir.Delta{Field: name, Pos: d.syntax.position(pos)})
-		d.pendingDeltas = append(d.pendingDeltas, pendingDelta{base, parts})
-		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: at}}}
+		if _, list := v.Type().Underlying().(*types.Slice); list {
+			pending.others = nil // most appends only collect the rows of a query
+		}
+		if pending.base == nil && pending.others == nil {
+			return nil
+		}
+		delta.Pos = d.syntax.position(pos)
+		d.deltas[v] = len(d.out.Deltas)
+		d.out.Deltas, d.pendingDeltas = append(d.out.Deltas, delta), append(d.pendingDeltas, pending)
 	}
-	return nil
+	return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: d.deltas[v]}}}
 }
 
 // resolveDeltas computes the lineage of the operands of all deltas.
 func (d *lineageBuilder) resolveDeltas() {
 	for i := 0; i < len(d.pendingDeltas); i++ { // tracing one delta may add others
 		p := d.pendingDeltas[i]
-		d.out.Deltas[i].Base = d.lineage(p.base)
-		all := &ir.Lineage{}
-		for _, x := range p.parts {
-			all.Add(d.lineage(x).Flatten())
-		}
-		d.out.Deltas[i].All = all
+		base := d.lineage(p.base) // also renews the budget
+		others, all := d.union(p.others).Flatten(), d.union(p.parts).Flatten()
+		delta := &d.out.Deltas[i]
+		delta.Base, delta.Others, delta.All = base, others, all
 	}
 }
 
@@ -107,10 +113,6 @@ func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 		return nil
 	}
 	if name := fn.Name(); name != "Add" && name != "Sub" || ssax.TypeName(c.Args[0].Type()) == "Time" {
-		return nil
-	}
-	name, base := ssax.LoadedField(c.Args[0])
-	if base == nil || name == "" {
 		return nil
 	}
 	return d.delta(v, v.Pos(), c.Args[0], c.Args[1])

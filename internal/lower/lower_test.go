@@ -97,8 +97,8 @@ func TestDeltas(t *testing.T) {
 	p := enginetest.Build(t, `
 type account struct{ Balance, Fee int }
 func f(a *account, n int) { a.Balance += n; a.Fee = 1; a.Fee += n }`)
-	if got := p.Func("p.f").Deltas; len(got) != 1 || got[0].Field != "Balance" {
-		t.Errorf("deltas = %+v, want only Balance", got)
+	if got := p.Func("p.f").Deltas; len(got) != 2 || got[0].Field != "Balance" || got[1].Field != "" {
+		t.Errorf("deltas = %+v, want Balance and a sum that does not involve the old Fee", got)
 	}
 }
 
@@ -149,7 +149,7 @@ func TestLimitsAreRecorded(t *testing.T) {
 	} {
 		p := enginetest.Build(t, `
 type node struct{ tx *sql.Tx; next *node }
-func g() int { return 1 }
+func g() string { return "" }
 func f(s string, n *node) { `+body+` }`)
 		if hits := p.IR.Limits.Hits(); !slices.Contains(hits, limit.Hit{Limit: l, Func: "p.f"}) {
 			t.Errorf("%v is not among %v", l, hits)

@@ -373,3 +373,9 @@ func (q *queryReader) sendsOnlyReads(c *ssa.CallCommon) bool {
 	}
 	return reads && !batch.Incomplete
 }
+
+// locksRows reports whether l adds a locking clause such as FOR UPDATE.
+func locksRows(l link) bool {
+	clauses, _ := ssax.VariadicArgs(l.arg(0).SSA)
+	return l.entry.Clause == "lock" || slices.ContainsFunc(clauses, func(v ssa.Value) bool { return ssax.TypeName(ssax.Unbox(v).Type()) == "Locking" })
+}

@@ -93,7 +93,7 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 	}
 	switch {
 	case len(e.Data.Operators) > 0:
-		return documentRepeat(e)
+		return documentRepeat(e, a)
 	case insertsEntity(e) && !e.Data.OnConflict:
 		return p.entityInsertRepeat(e, a)
 	case e.Op == catalog.Save || e.Op == catalog.Update:
@@ -215,7 +215,7 @@ func isComputed(c sqltext.Column) bool {
 // sumRepeat returns a Repeat if Go code computes the value of c from its old value.
 func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	for _, s := range a.Sums(e.LineageOf(c)) {
-		if heuristic.Normalize(s.Field) == heuristic.Normalize(c.Name) || heuristic.DocumentColumn.Matches(c.Name) && !heuristic.CounterColumn.Matches(s.Field) {
+		if addsToColumn(s, e, c.Name) || !s.Indirect && heuristic.DocumentColumn.Matches(c.Name) && !heuristic.CounterColumn.Matches(s.Field) {
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}
 		}
 	}
@@ -230,7 +230,7 @@ func IsSelfGuarding(e *ir.Effect) bool {
 
 // documentRepeat classifies a document update. The $inc and $push operators are not
 // idempotent.
-func documentRepeat(e *ir.Effect) (*Repeat, verdict.Reason) {
+func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	ops := e.Data.Operators
 	var kind RepeatKind
 	switch {
@@ -239,7 +239,7 @@ func documentRepeat(e *ir.Effect) (*Repeat, verdict.Reason) {
 	case slices.Contains(ops, "$push"):
 		kind = RepeatAppend
 	default:
-		return nil, verdict.Idempotent.Reason()
+		return saveRepeat(e, a)
 	}
 	if m := heuristic.CounterColumn.Find(ops...); m.OK() {
 		return nil, m.Reason(verdict.AuxiliaryName)
@@ -257,7 +257,7 @@ func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if e.Data.Whole == nil && StatementOf(e) == nil {
 		why = verdict.SQLUnresolved.Reason()
 	}
-	for _, s := range a.Sums(e.Data.Whole) {
+	for _, s := range storedDeltas(e, a) {
 		m := heuristic.CounterColumn.Find(s.Field)
 		if !m.OK() {
 			return &Repeat{Kind: RepeatAdd, Column: s.Field}, verdict.Reason{}

@@ -80,6 +80,13 @@ func (a *Tracer) delta(c *frame, r ir.LineageRef, depth int) ir.Sources {
 		if a.eval(c, s.Base, depth).Has(ir.FromStored) {
 			met.deltas = append(met.deltas, s)
 		}
+		a.leaves = &leafSet{}
+		a.eval(c, s.Others, depth)
+		for _, read := range a.leaves.reads {
+			if read.Field != "" {
+				met.deltas = append(met.deltas, ir.Delta{Field: read.Field, Indirect: true, Table: read.Table, Pos: s.Pos})
+			}
+		}
 		a.leaves, a.active = met, active
 	}
 	return a.eval(c, s.All, depth)

@@ -1,6 +1,7 @@
 package valueflow
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -86,6 +87,9 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string, depth int) {
 	}
 	p.whole |= o.Sources
 	for _, f := range o.Fields {
+		if f.Name == want && p.addCopied(c, f, depth) {
+			continue
+		}
 		if want == "" || f.Name == want || strings.HasPrefix(f.Name, want+".") {
 			p.add(c, f)
 		}
@@ -108,6 +112,22 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string, depth int) {
 			p.visit(x.c, x.o, field+want, depth+1)
 		}
 	}
+}
+
+// addCopied handles a field that is initialized from a field of a loaded entity, as
+// in a struct of sqlc parameters. The assignments to the entity then count instead.
+func (p *fieldWalk) addCopied(c *frame, f ir.FieldLineage, depth int) bool {
+	if f.At == 0 || f.At > len(c.f.Assigns) || !c.f.Assigns[f.At-1].Initializes {
+		return false
+	}
+	entity := &fieldWalk{a: p.a, seen: maps.Clone(p.seen)}
+	entity.visit(c, f.Of, "", depth+1)
+	if !entity.whole.Has(ir.FromStored) || len(entity.fields) != 1 {
+		return false
+	}
+	entity.fields[0].Name = f.Name
+	p.fields, p.whole = append(p.fields, entity.fields[0]), p.whole|entity.whole
+	return true
 }
 
 func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
