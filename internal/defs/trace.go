@@ -294,7 +294,7 @@ func (w *walk) result(v Value, call *ssa.Call, index int, p *path) {
 		return
 	}
 	fn := w.index.body(&call.Call)
-	if fn == nil {
+	if fn == nil || v.entered(call) { // recursion is not followed
 		if index == 0 {
 			v.SSA = call
 		}

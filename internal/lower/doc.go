@@ -9,19 +9,22 @@
 // function enqueues the functions that it refers to. Call resolution watches
 // through an [Observer] and enqueues the implementations that it discovers.
 //
-// Each function is lowered once, without regard to its callers. A first pass
+// Each function is lowered once. A first pass
 // (funcIndex) numbers the nodes and lists the stores to each local variable. A
 // second pass (funcBuilder) emits blocks and nodes. It describes their operands by
 // walking use-def edges backwards, with one component for each question:
 //
 //	entryResolver   which catalog entry describes this call?
-//	textEvaluator   which parts of this string are constant?
 //	valueBuilder    which handle, function or channel is this?
 //	lineageBuilder  which data is this value computed from?
 //	outcomeBuilder  which call does this error or bool come from?
 //	keyReader       which key of which store does this call access?
 //	queryReader     which table, columns and conditions does this query have?
 //	branchBuilder   which data and calls does this condition test?
+//
+// Strings, options and query chains are read from their definitions, which package
+// defs finds anywhere in the program. If a part of a query is a parameter, the
+// query is read again for each caller; see [ir.Variant].
 //
 // A call with a catalog entry gets its effects here. SQL text is parsed by package
 // sqltext. If the text is a parameter, [EffectsOfSQL] completes the effect for

@@ -1,0 +1,63 @@
+package defs_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+)
+
+// TestStrings observes the definitions of a value as the texts that lowering
+// records for the argument of sink.
+func TestStrings(t *testing.T) {
+	for name, test := range map[string]struct{ src, want string }{
+		"context":        {`func id(s string) string { return s }; func f() { id("b"); sink(id("a")) }`, "a"},
+		"tuple":          {`func g(e error) (string, error) { if e != nil { return "", e }; return "a", nil }; func f() { s, _ := g(nil); sink(s) }`, "a"},
+		"constructor":    {`func New(s string) *T { return &T{S: s} }; var _ = New("a"); func f(t *T) { sink(t.S) }`, "a"},
+		"one instance":   {`var _ = &T{S: "b"}; func f() { t := T{S: "a"}; sink(t.S) }`, "a"},
+		"setter":         {`func set(t *T) { t.S = "b" }; func f() { t := &T{S: "a"}; set(t); sink(t.S) }`, "a b"},
+		"nested":         {`type U struct{ t T }; var u = &U{t: T{S: "a"}}; func f(u *U) { sink(u.t.S) }`, "a"},
+		"generic":        {`type G[X any] struct{ s string }; var _, _ = &G[int]{"a"}, &G[bool]{"b"}; func f(g *G[int]) { sink(g.s) }`, "a"},
+		"map key":        {`var m = map[int]string{1: "a", 2: "b"}; func get(k int) string { return m[k] }; func f() { sink(get(2)) }`, "b"},
+		"range":          {`func f() { for _, s := range append([]string{"a"}, "b") { sink(s) } }`, "a b"},
+		"closure":        {`func f() { s := "a"; func() { s = "b" }(); sink(s) }`, "a b"},
+		"reassigned":     {`var s = "a"; func g() { s = "b" }; func f() { sink(s) }`, "a b"},
+		"callers":        {`func f(s string) { sink("x." + s) }; func g() { f("a"); f("b") }`, "x.a x.b"},
+		"no caller":      {`func f(s string) { sink(s) }`, "{?}"},
+		"decoded":        {`func decode(any); func g() { decode(&T{S: "a"}) }; func f(t *T) { sink(t.S) }`, "{p.T.S}"},
+		"flag":           {`var s = "a"; func bind(*string); func f() { bind(&s); sink(s) }`, "a {p.s}"},
+		"recursion":      {`func g(n int) string { if n > 0 { return g(n-1) }; return "a" }; func f() { sink(g(3)) }`, "a {?}"},
+		"recursive path": {`func f(t *T) { for t.next != nil { t = t.next }; sink(t.S) }`, "{p.T.S}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := enginetest.Build(t, "type T struct{ S string; next *T }; func sink(string) {}; "+test.src)
+			call := p.Call("p.f", "sink")
+			var got []string
+			for _, text := range valueflow.NewTracer(p.Values).TextsAt([]ir.Call{call}, call.Node.ArgTexts[0]) {
+				got = append(got, text.String())
+			}
+			slices.Sort(got)
+			if strings.Join(got, " ") != test.want {
+				t.Errorf("got %q, want %s", got, test.want)
+			}
+		})
+	}
+}
+
+func TestFlags(t *testing.T) {
+	for name, test := range map[string]struct{ src, want string }{
+		"literal":       {`var _ = &T{auto: true}`, "true"},
+		"negated":       {`func New(manual bool) *T { return &T{auto: !manual} }; var _ = New(true)`, "false"},
+		"two values":    {`var _, _ = &T{auto: true}, &T{auto: false}`, "?"},
+		"optional":      {`var _ = &T{}; func WithAuto(t *T) { t.auto = true }`, "?"},
+		"unseen caller": {`func New(b bool) *T { return &T{auto: b} }; var _, provider = New(true), New`, "?"},
+	} {
+		p := enginetest.Build(t, `type T struct{ auto bool }; func f(t *T) { ch.Consume("q", "", t.auto, false, false, false, nil) }; `+test.src)
+		if got, _ := p.Call("p.f", "Consume").Node.SettingOf("#2"); got != test.want {
+			t.Errorf("%s: autoAck = %q, want %q", name, got, test.want)
+		}
+	}
+}
