@@ -228,7 +228,7 @@ func (w *walk) define(v Value, p *path) {
 	case p == nil || p == everyMember:
 		w.Defs = append(w.Defs, v)
 	case w.index.owns(p.field):
-		w.Zero = w.Zero || w.index.zeroed[p.field]
+		w.Zero = w.Zero || w.index.zeroed[p.field] || !slices.ContainsFunc(w.index.fields[p.field], isDirect)
 		if w.index.reflected[p.field.v] || len(w.index.fields[p.field]) == 0 {
 			w.Incomplete = true
 			return
@@ -375,10 +375,19 @@ func (w *walk) variable(v Value, a *ssa.Alloc, p *path) {
 // which may refer to any struct whose address has escaped.
 func (w *walk) aliasStores(p *path) {
 	for _, addr := range w.index.fields[p.field] {
-		if _, direct := addr.X.(*ssa.Alloc); !direct {
+		if !isDirect(addr) {
 			w.stores(InAnyCall(addr), p.rest)
 		}
 	}
+}
+
+// isDirect reports whether addr is within a local variable or literal.
+func isDirect(addr *ssa.FieldAddr) bool {
+	if outer, ok := addr.X.(*ssa.FieldAddr); ok {
+		return isDirect(outer)
+	}
+	_, ok := addr.X.(*ssa.Alloc)
+	return ok
 }
 
 func (w *walk) global(g *ssa.Global, p *path) {
