@@ -52,6 +52,9 @@ func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
+	if len(old.Entries) > 0 {
+		b.Baseline = b.file // its entries decide how file arguments are loaded
+	}
 	out, err := runner.Analyze(ctx, b.Config)
 	if err != nil {
 		return exitFailed, err

@@ -41,6 +41,9 @@ type Config struct {
 	// Progress, if not nil, receives a description of the current work, and ""
 	// when a module is done.
 	Progress func(status string)
+
+	// filesAsPackage loads file arguments without the rest of their package.
+	filesAsPackage bool
 }
 
 func (cfg Config) progress(status string) {

@@ -7,12 +7,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/baseline"
 	"github.com/deliverylint/deliverylint/internal/load"
 )
 
 // fileJobs returns a job for each module if all patterns are Go files inside
 // modules, and nil otherwise. A job loads the packages that contain its files.
 func fileJobs(cfg Config) []job {
+	if cfg.filesAsPackage {
+		return nil
+	}
 	var list []job
 	for _, name := range cfg.Patterns {
 		file := filepath.Clean(cfg.Abs(name))
@@ -31,6 +35,12 @@ func fileJobs(cfg Config) []job {
 		}
 	}
 	return list
+}
+
+// hasFilePackage reports whether a baseline was written from file arguments that
+// were loaded as a package of their own. Its fingerprints match only such a load.
+func hasFilePackage(known *baseline.File) bool {
+	return known != nil && slices.ContainsFunc(known.Entries, func(e baseline.Entry) bool { return e.Package == "command-line-arguments" })
 }
 
 // reportsOn reports whether j reports the results in file.

@@ -67,6 +67,7 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 	if err := out.prepare(ctx, cfg); err != nil {
 		return nil, err
 	}
+	cfg.filesAsPackage = hasFilePackage(out.baseline)
 	list, unread, err := jobs(ctx, cfg)
 	if err != nil {
 		return nil, err
