@@ -31,6 +31,7 @@ type scenario struct {
 const (
 	documents = "SELECT string_agg(body, ' ' ORDER BY body) FROM documents"
 	accounts  = "SELECT string_agg(format('%s=%s/%s', id, balance, points), ' ' ORDER BY id) FROM accounts WHERE balance + points > 0"
+	tickets   = "SELECT data->>'Tickets' FROM lists"
 	status    = "SELECT coalesce(status, to_char(last_paid_at, 'SS')) FROM entities"
 )
 
@@ -119,6 +120,8 @@ func TestConsumerFixes(t *testing.T) {
 
 		{"inboxtwo", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
 		{"inboxack", rabbitMQ, unsafe, duplicates},
+		{"inboxoffset", kafkaBroker, unsafe, []scenario{distinct}},
+		{"inboxlist", jetStream, unsafe, []scenario{unchanged("no fault", tickets, `["a", "b"]`, a1, b3), expect("duplicate", tickets, `["a", "a"]`, `["a"]`, a1, a1)}},
 		{"inboxshared", jetStream, declined, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
 		{"inboxentity", jetStream, declined, []scenario{distinct}},
 		{"inboxlines", jetStream, declined, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1)}},
@@ -126,6 +129,7 @@ func TestConsumerFixes(t *testing.T) {
 
 		{"claimack", rabbitMQ, unsafe, duplicates},
 		{"claimfirst", riverBroker, safe, []scenario{distinct, deduplicated, poisonCredit, expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)}},
+		{"claimpools", riverBroker, declined, []scenario{deduplicated}},
 		{"claimtwo", jetStream, declined, []scenario{bothConsumers}},
 		{"claimrequeue", jetStream, declined, []scenario{poisonCredit}},
 		{"claimviolation", jetStream, declined, []scenario{deduplicated}},

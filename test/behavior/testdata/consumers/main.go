@@ -15,6 +15,7 @@ import (
 	"example.com/services/amqpfirst"
 	"example.com/services/claimack"
 	"example.com/services/claimfirst"
+	"example.com/services/claimpools"
 	"example.com/services/claimrequeue"
 	"example.com/services/claimtwo"
 	"example.com/services/claimviolation"
@@ -25,6 +26,8 @@ import (
 	"example.com/services/inboxack"
 	"example.com/services/inboxentity"
 	"example.com/services/inboxlines"
+	"example.com/services/inboxlist"
+	"example.com/services/inboxoffset"
 	"example.com/services/inboxpublish"
 	"example.com/services/inboxshared"
 	"example.com/services/inboxtwo"
@@ -61,6 +64,9 @@ func main() {
 		"inboxack":       inboxack.Run,
 		"inboxentity":    inboxentity.Run,
 		"inboxlines":     inboxlines.Run,
+		"inboxlist":      inboxlist.Run,
+		"inboxoffset":    inboxoffset.Run,
+		"claimpools":     claimpools.Run,
 		"inboxpublish":   inboxpublish.Run,
 		"inboxshared":    inboxshared.Run,
 		"inboxtwo":       inboxtwo.Run,

@@ -7,6 +7,8 @@ $$;
 
 CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
 CREATE TABLE processed_events (event_id text PRIMARY KEY);
+CREATE TABLE lists (id text PRIMARY KEY, data jsonb);
+INSERT INTO lists VALUES ('a', '{}');
 
 CREATE TABLE accounts (id text PRIMARY KEY, balance int DEFAULT 0, points int DEFAULT 0);
 INSERT INTO accounts (id) VALUES ('a'), ('b'), ('flaky'), ('poison');
