@@ -2,3 +2,7 @@
 rules:
   earlyack/given-up: warning
   publishoutsidetx/before-write: warning
+messages:
+  github.com/deliverylint/deliverylint/proof/services/nodedupe.creditedEvent: {id: ID}
+tables:
+  shipments: {version: version}

@@ -64,7 +64,7 @@ func fixed(t *testing.T, tool string) string {
 		t.Fatal(err)
 	}
 	succeed(t, dir, "go", "mod", "edit", "-replace=github.com/deliverylint/deliverylint="+root)
-	output(t, dir, tool, "-fix", "./services/...")
+	output(t, dir, tool, "-fix", "-unsafe-fixes", "./services/...")
 	return dir
 }
 
@@ -116,7 +116,7 @@ func TestReported(t *testing.T) {
 
 // TestFixes compares the changes that -fix makes with those that were read.
 func TestFixes(t *testing.T) {
-	compare(t, "testdata/fixes.diff", output(t, ".", tool(t), "-fix", "-diff", "./services/..."))
+	compare(t, "testdata/fixes.diff", output(t, ".", tool(t), "-fix", "-unsafe-fixes", "-diff", "./services/..."))
 }
 
 // TestWritten compares the outbox and the inbox with what scaffold writes.

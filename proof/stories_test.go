@@ -59,8 +59,8 @@ func stories() []story {
 		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
 
 		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: the ack last"},
-		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, fix: "-fix: acks and nacks"},
-		{name: "onfailure", rule: "earlyack/on-failure", takes: jetStream, message: parcel, applied: kept, fix: "-fix: a nack"},
+		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, fix: "-fix: a retry, then the ack"},
+		{name: "onfailure", rule: "earlyack/on-failure", takes: jetStream, message: parcel, applied: kept, fix: "-fix: a delayed nack"},
 		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept},
 		{name: "outoforder", rule: "earlyack/out-of-order", takes: kafka, message: parcel, applied: kept},
 	}

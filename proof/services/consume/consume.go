@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -23,7 +24,7 @@ func Run(ctx context.Context, consumer jetstream.Consumer, handle func(context.C
 		}
 		if err := handle(ctx, msg.Data()); err != nil {
 			log.Print(err)
-			if err := msg.Nak(); err != nil {
+			if err := msg.NakWithDelay(20 * time.Millisecond); err != nil {
 				return err
 			}
 			continue
