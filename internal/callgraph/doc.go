@@ -13,10 +13,15 @@
 // implementations, as in class hierarchy analysis. New callees are lowered in
 // turn until no new interface call appears.
 //
-// Function values have two resolutions. [Graph.DirectFuncs] follows assignments
-// and arguments. [Graph.PossibleFuncs] also follows maps, captures and results;
-// it merges too many callers to pair a write with a publish, but suffices to
-// find the code that handles a delivery.
+// The recorded assignments form a flow graph, as in variable type analysis
+// (Sundaresan et al., 2000). It is searched backwards on demand, which also shows
+// whether a value may arrive from unseen code. A call through a field or global
+// is narrowed to the types that reach it only if none may.
+//
+// Function values have two resolutions. [Graph.DirectFuncs] follows stores,
+// arguments and results. [Graph.PossibleFuncs] also follows captures and shared
+// registries; it merges too many callers to pair a write with a publish, but
+// suffices to find the code that handles a delivery.
 //
 // For a whole module, the linker also computes which executables contain each
 // package, and which functions no entry point refers to.

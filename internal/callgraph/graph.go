@@ -22,7 +22,10 @@ type Graph struct {
 	// Keyed by location: a field, variable, parameter or captured variable.
 	funcsIn       map[string][]string
 	indirectFuncs map[string][]string
-	heldMethods   map[string][]string
+
+	// receiverMethods holds the callees of the interface calls whose receiver
+	// types are all known.
+	receiverMethods map[*ir.Node][]string
 
 	// omitted holds the callees of the interface methods and locations that
 	// exceed limit.Implementations.
@@ -43,20 +46,20 @@ type Graph struct {
 
 func newGraph(prog *ir.Program) *Graph {
 	return &Graph{
-		prog:           prog,
-		impls:          map[string][]string{},
-		implEntries:    map[string]*catalog.Entry{},
-		omitted:        map[string][]string{},
-		open:           map[string]bool{},
-		funcsIn:        map[string][]string{},
-		indirectFuncs:  map[string][]string{},
-		heldMethods:    map[string][]string{},
-		handlerMethods: map[string][]string{},
-		handlerLike:    map[string][]string{},
-		mediated:       map[string][]string{},
-		callers:        map[string][]string{},
-		directCallers:  map[string][]string{},
-		binaries:       map[string]BinarySet{},
+		prog:            prog,
+		impls:           map[string][]string{},
+		implEntries:     map[string]*catalog.Entry{},
+		omitted:         map[string][]string{},
+		open:            map[string]bool{},
+		funcsIn:         map[string][]string{},
+		indirectFuncs:   map[string][]string{},
+		receiverMethods: map[*ir.Node][]string{},
+		handlerMethods:  map[string][]string{},
+		handlerLike:     map[string][]string{},
+		mediated:        map[string][]string{},
+		callers:         map[string][]string{},
+		directCallers:   map[string][]string{},
+		binaries:        map[string]BinarySet{},
 	}
 }
 

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"sort"
 
-	"golang.org/x/tools/go/ssa"
-
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -23,9 +21,9 @@ func (p *Linker) Link() {
 	p.linkMediators()
 	p.linkHandlers()
 	p.linkInterfaces(done) // of generic handlers, which only a library calls
+	p.linkRoutes()
 	p.linkFuncs()
 	p.linkInterfaces(done)
-	p.linkHandlerFields()
 }
 
 func (p *Linker) linkInterfaces(done map[string]bool) {
@@ -151,113 +149,6 @@ func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map
 	}
 }
 
-// linkFuncs resolves the functions that fields, globals and parameters may hold.
-func (p *Linker) linkFuncs() {
-	collect := func(table map[string][]ssa.Value) {
-		keys := make([]string, 0, len(table))
-		for k := range table {
-			keys = append(keys, k)
-		}
-		sort.Strings(keys)
-		for _, k := range keys {
-			out := map[string]bool{}
-			for _, v := range table[k] {
-				p.funcsOf(v, out, limit.FuncValueSteps.Max())
-			}
-			if len(out) > limit.Implementations.Max() {
-				p.out.omitted[k] = slices.Sorted(maps.Keys(out))
-				continue
-			}
-			if len(out) == 0 {
-				continue
-			}
-			for s := range out {
-				p.out.funcsIn[k] = append(p.out.funcsIn[k], s)
-			}
-			sort.Strings(p.out.funcsIn[k])
-		}
-	}
-	collect(p.fields)
-	collect(p.args)
-	p.linkIndirect()
-	p.lowerer.Drain()
-}
-
-// funcsOf adds to out the functions that v may refer to, following parameters to
-// their arguments.
-func (p *Linker) funcsOf(v ssa.Value, out map[string]bool, depth int) {
-	if p.out.prog.Limits.Exhausted(limit.FuncValueSteps, depth, "") {
-		return
-	}
-	switch x := v.(type) {
-	case *ssa.Function:
-		p.lowerer.Enqueue(x)
-		if len(x.Blocks) > 0 {
-			out[ssax.FuncSymbol(x)] = true
-		}
-	case *ssa.MakeClosure:
-		p.funcsOf(x.Fn, out, depth)
-	case *ssa.ChangeType:
-		p.funcsOf(x.X, out, depth)
-	case *ssa.Phi:
-		for _, e := range x.Edges {
-			p.funcsOf(e, out, depth-1)
-		}
-	case *ssa.Slice:
-		p.funcsOf(x.X, out, depth-1)
-	case *ssa.Alloc:
-		for _, r := range *x.Referrers() {
-			if ix, ok := r.(*ssa.IndexAddr); ok {
-				for _, s := range *ix.Referrers() {
-					if st, ok := s.(*ssa.Store); ok {
-						p.funcsOf(st.Val, out, depth-1)
-					}
-				}
-			}
-		}
-	case *ssa.Call:
-		if ssax.BuiltinName(&x.Call) == "append" {
-			for _, a := range x.Call.Args {
-				p.funcsOf(a, out, depth-1)
-			}
-			return
-		}
-		for _, lit := range returnedClosures(x.Call.StaticCallee()) {
-			p.funcsOf(lit, out, depth-1)
-		}
-	case *ssa.Parameter:
-		for i, q := range x.Parent().Params {
-			if q == x {
-				for _, a := range p.args[ir.ParamKey(ssax.FuncSymbol(x.Parent()), i)] {
-					p.funcsOf(a, out, depth-1)
-				}
-			}
-		}
-	}
-}
-
-// returnedClosures returns the closures that fn returns, as a handler factory does.
-func returnedClosures(fn *ssa.Function) []ssa.Value {
-	if fn == nil || fn.Signature.Results().Len() != 1 {
-		return nil
-	}
-	var out []ssa.Value
-	for _, block := range fn.Blocks {
-		r, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return)
-		if !ok {
-			continue
-		}
-		v := r.Results[0]
-		if c, ok := v.(*ssa.ChangeType); ok {
-			v = c.X
-		}
-		if m, ok := v.(*ssa.MakeClosure); ok {
-			out = append(out, m)
-		}
-	}
-	return out
-}
-
 // Callees holds the possible callees of a call: functions with effect graphs, and
 // at most one catalog entry.
 type Callees struct {
@@ -270,7 +161,7 @@ type Callees struct {
 // describes the effects.
 func (p *Graph) Resolve(n *ir.Node) Callees {
 	if n.Entry == nil && len(n.Annotations) > 0 && len(n.Effects) > 0 {
-		return Callees{} // the comment tells all of it
+		return Callees{} // the annotation describes the call
 	}
 	if n.Static != "" {
 		if p.prog.Funcs[n.Static] != nil && (n.Entry == nil || len(n.Effects) == 0) {
@@ -280,7 +171,7 @@ func (p *Graph) Resolve(n *ir.Node) Callees {
 	}
 	if n.Iface != "" {
 		key := n.Iface + "." + n.Method
-		return Callees{Symbols: p.narrowByField(n, p.impls[key]), Entry: p.implEntries[key]}
+		return Callees{Symbols: p.narrowByReceiver(n, p.impls[key]), Entry: p.implEntries[key]}
 	}
 	return Callees{Symbols: p.DirectFuncs(n.Dynamic, "")}
 }

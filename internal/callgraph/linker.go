@@ -20,17 +20,11 @@ type Linker struct {
 
 	// convertedTypes is the set of types that are converted to an interface.
 	convertedTypes map[types.Type]bool
-	// fields and args map fields and variables, and parameters, to the function
-	// values assigned to them.
-	fields, args map[string][]ssa.Value
-	// indirect holds the function values that reach a location by routes not covered by
-	// fields and args.
-	indirect map[string][]ssa.Value
+	flow           *flowGraph
 	// ifaceArgs holds the function arguments of interface calls, by interface method.
 	ifaceArgs map[string][]funcArgument
-	// handlerValues holds the values assigned to fields and parameters of a handler
-	// interface type.
-	handlerValues map[string][]ssa.Value
+	// routes holds the calls that may register a request handler with a router.
+	routes []*ssa.CallCommon
 }
 
 // NewLinker returns a linker for the program of l. Pass it to [lower.Lowerer.Run]
@@ -40,11 +34,8 @@ func NewLinker(l *lower.Lowerer) *Linker {
 		lowerer:        l,
 		out:            newGraph(l.Program()),
 		convertedTypes: map[types.Type]bool{},
-		fields:         map[string][]ssa.Value{},
-		args:           map[string][]ssa.Value{},
-		indirect:       map[string][]ssa.Value{},
+		flow:           newFlowGraph(),
 		ifaceArgs:      map[string][]funcArgument{},
-		handlerValues:  map[string][]ssa.Value{},
 	}
 }
 
@@ -53,13 +44,14 @@ func (p *Linker) Graph() *Graph { return p.out }
 
 // Register implements [lower.Observer].
 func (p *Linker) Register(key string, values ...ssa.Value) {
-	p.indirect[key] = append(p.indirect[key], values...)
+	p.flow.merge(key, values...)
 }
 
 // LinkModule is like [Linker.Link] for a whole module. It also determines which
 // executables contain each package and which functions are dead code.
 func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.Link()
+	p.linkReceivers()
 	p.out.markBinaries(p.lowerer.Units)
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
 }
@@ -72,6 +64,19 @@ func (p *Linker) Finish() {
 
 // SetImplementations replaces the implementations of an interface method.
 func (p *Linker) SetImplementations(method string, fns []string) { p.out.impls[method] = fns }
+
+// Admit adds to the graph the implementations of each interface method that
+// exceeds [limit.Implementations], if they matter. It reports whether any did.
+func (p *Linker) Admit(matter func(fns []string) bool) (changed bool) {
+	for method, fns := range p.out.omitted {
+		if _, isMethod := p.lowerer.Ifaces[method]; isMethod && matter(fns) {
+			p.out.impls[method] = slices.DeleteFunc(fns, func(fn string) bool { return p.out.prog.Funcs[fn] == nil })
+			delete(p.out.omitted, method)
+			changed = true
+		}
+	}
+	return changed
+}
 
 // SetLibraryMethod replaces the library implementation of an interface method.
 func (p *Linker) SetLibraryMethod(method string, e *catalog.Entry) { p.out.implEntries[method] = e }

@@ -12,24 +12,50 @@ import (
 )
 
 // Scan collects the inputs of call resolution from fn: conversions to interfaces,
-// and function values that are stored, captured or passed.
+// and function and interface values that are stored, captured or passed.
 func (p *Linker) Scan(fn *ssa.Function) {
+	var buf [8]*ssa.Value
 	for _, block := range fn.Blocks {
 		for _, instr := range block.Instrs {
-			p.scanHandlers(instr)
+			// The cases remove the operands that do not escape.
+			operands := instr.Operands(buf[:0])
 			switch i := instr.(type) {
+			case *ssa.UnOp:
+				operands = nil
 			case *ssa.MakeInterface:
 				p.convertedTypes[i.X.Type()] = true
 				p.scanAdapter(i.X)
 			case *ssa.Store:
-				p.scanStore(i)
+				operands = operands[1:]
+				if isCallable(i.Val.Type()) {
+					p.flow.assign(ssax.LocationKey(i.Addr), i.Val)
+				}
 			case *ssa.MapUpdate:
-				p.scanUpdate(i)
+				p.scanInsertion(i.Map, i.Value)
+			case *ssa.Send:
+				p.scanInsertion(i.Chan, i.X)
 			case *ssa.MakeClosure:
 				p.scanClosure(i)
 			case ssa.CallInstruction:
+				operands = operands[1:]
 				p.scanCall(i.Common())
 			}
+			for _, v := range operands {
+				p.scanEscape(*v)
+			}
+		}
+	}
+}
+
+// scanEscape records that v is used as a value, if it is a function or the
+// address of a location.
+func (p *Linker) scanEscape(v ssa.Value) {
+	switch v := v.(type) {
+	case *ssa.Function:
+		p.flow.addressTaken[v] = true
+	case *ssa.FieldAddr, *ssa.Global:
+		if isCallable(typeutil.Dereference(v.Type())) {
+			p.flow.escaped[ssax.LocationKey(v)] = true
 		}
 	}
 }
@@ -53,7 +79,7 @@ func (p *Linker) scanAdapter(v ssa.Value) {
 				continue
 			}
 		}
-		p.indirect[key] = append(p.indirect[key], v)
+		p.flow.merge(key, v)
 	}
 }
 
@@ -79,57 +105,62 @@ func holdsFunc(t types.Type) bool {
 	return false
 }
 
-func (p *Linker) scanStore(i *ssa.Store) {
-	if !holdsFunc(i.Val.Type()) {
-		return
+// isCallable reports whether the values of type t decide the callees of some
+// call. Ubiquitous standard interfaces such as error are not followed.
+func isCallable(t types.Type) bool {
+	if iface, ok := t.Underlying().(*types.Interface); ok {
+		return iface.NumMethods() > 0 && (!ssax.IsStdInterface(t) || ssax.IsHTTPHandler(t))
 	}
-	if key := ssax.LocationKey(i.Addr); key != "" {
-		p.fields[key] = append(p.fields[key], i.Val)
+	return holdsFunc(t)
+}
+
+// scanInsertion records a function added to a map or channel that a field or
+// global holds.
+func (p *Linker) scanInsertion(container, v ssa.Value) {
+	if load, ok := container.(*ssa.UnOp); ok && holdsFunc(v.Type()) {
+		p.flow.merge(ssax.LocationKey(load.X), v)
 	}
 }
 
-// scanUpdate records a function stored in a map that a field or global holds.
-func (p *Linker) scanUpdate(i *ssa.MapUpdate) {
-	load, ok := i.Map.(*ssa.UnOp)
-	if !ok || !holdsFunc(i.Value.Type()) {
-		return
-	}
-	if key := ssax.LocationKey(load.X); key != "" {
-		p.indirect[key] = append(p.indirect[key], i.Value)
-	}
-}
-
-// scanClosure records the functions that a closure captures.
+// scanClosure records the values that a closure captures.
 func (p *Linker) scanClosure(i *ssa.MakeClosure) {
+	fn, record := i.Fn.(*ssa.Function), p.flow.merge
+	if isEndpoint(fn) && isMiddleware(fn.Parent()) {
+		record = p.flow.assign // the wrapper runs together with each endpoint that it wraps
+	}
 	for at, v := range i.Bindings {
-		if holdsFunc(typeutil.Dereference(v.Type())) {
-			key := ir.FreeKey(ssax.FuncSymbol(i.Fn.(*ssa.Function)), at)
-			p.indirect[key] = append(p.indirect[key], v)
+		if isCallable(typeutil.Dereference(v.Type())) {
+			record(ir.FreeKey(ssax.FuncSymbol(fn), at), v)
 		}
 	}
 }
 
-// scanCall records the function arguments of c. Those of an interface call are
-// bound to parameters once the call is resolved.
+// scanCall records the arguments of c. Those of an interface call are bound to
+// parameters once the call is resolved.
 func (p *Linker) scanCall(c *ssa.CallCommon) {
 	fn := c.StaticCallee()
-	if fn == nil && !c.IsInvoke() {
-		return
+	if mayRegisterRoute(c) {
+		p.routes = append(p.routes, c)
 	}
 	for i, a := range c.Args {
-		if _, ok := a.Type().Underlying().(*types.Signature); !ok {
-			if !c.IsInvoke() && holdsFunc(a.Type()) {
-				key := ir.ParamKey(ssax.FuncSymbol(fn), i)
-				p.indirect[key] = append(p.indirect[key], a)
-			}
-			continue
-		}
-		if c.IsInvoke() {
+		switch {
+		case c.IsInvoke() && holdsFunc(a.Type()):
 			key := p.lowerer.RecordInterfaceCall(c.Value.Type(), c.Method) + "." + c.Method.Name()
 			p.ifaceArgs[key] = append(p.ifaceArgs[key], funcArgument{i + 1, a})
-			continue
+		case fn == nil || !isCallable(a.Type()):
+		case isContainer(a.Type()):
+			p.flow.merge(ir.ParamKey(ssax.FuncSymbol(fn), i), a)
+		default:
+			p.flow.assign(ir.ParamKey(ssax.FuncSymbol(fn), i), a)
 		}
-		key := ir.ParamKey(ssax.FuncSymbol(fn), i)
-		p.args[key] = append(p.args[key], a)
 	}
+}
+
+// isContainer reports whether t is a slice or map, such as a list of options.
+func isContainer(t types.Type) bool {
+	switch t.Underlying().(type) {
+	case *types.Slice, *types.Map:
+		return true
+	}
+	return false
 }

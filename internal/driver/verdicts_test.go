@@ -83,9 +83,9 @@ func limitCases() string {
 	b.WriteString("//advice\nfunc deep() error { return h0() }\nfunc Deep() error {\nPay()\nreturn deep() // want publishoutsidetx limit/call-depth finding\n}\n")
 
 	for i := range limit.Implementations.Max() + 1 {
-		fmt.Fprintf(&b, "type T%d struct{}\nfunc (*T%[1]d) Do() error { return Bus.Send(\"paid\") }\n", i)
+		fmt.Fprintf(&b, "var T%d = I{func() error { return Bus.Send(\"paid\") }}\n", i)
 	}
-	b.WriteString("type I interface {\n//advice\nDo() error\n}\nfunc Wide(i I) error {\nPay()\nreturn i.Do() // want publishoutsidetx limit/implementations finding\n}\n")
+	b.WriteString("type I struct {\n//advice\nDo func() error\n}\nfunc Wide(i I) error {\nPay()\nreturn i.Do() // want publishoutsidetx limit/implementations finding\n}\n")
 
 	// Each conditional defer doubles the number of states.
 	b.WriteString("func States(c []bool) error {\nDB.QueryRow(\"SELECT 1 FROM payments\")\n")

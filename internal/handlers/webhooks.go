@@ -33,7 +33,7 @@ func (p *Set) findWebhooks() {
 		}
 		for _, server := range p.enclosingEndpoints(f, limit.EndpointDepth.Max()) {
 			g := p.prog.Funcs[server]
-			if n.Entry == nil && (!mentionsWebhook(f) && !mentionsWebhook(g) || isBrowserEndpoint(g)) || isMiddleware(g) {
+			if n.Entry == nil && (!p.signsBody(g, f) && !mentionsWebhook(f) && !mentionsWebhook(g) || isBrowserEndpoint(g)) || isMiddleware(g) {
 				continue
 			}
 			p.addHandler(server, Handler{Discovery: ByWebhook, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver})
@@ -58,6 +58,25 @@ func signatureCheck(f *ir.Func) (n *ir.Node, broker string) {
 		}
 	}
 	return nil, ""
+}
+
+// signsBody reports whether verifier computes an HMAC and endpoint, which may be
+// the same function, feeds it the bytes that it read from the request.
+func (p *Set) signsBody(endpoint, verifier *ir.Func) bool {
+	if !slices.ContainsFunc(verifier.Nodes, func(n *ir.Node) bool { return n != nil && n.Static == "crypto/hmac.New" }) {
+		return false
+	}
+	isBody := func(o ir.Origin) bool {
+		if o.Kind != 'c' || endpoint.Nodes[o.Index] == nil {
+			return false
+		}
+		read := endpoint.Nodes[o.Index].Static
+		return read == "io.ReadAll" || read == "io/ioutil.ReadAll"
+	}
+	return slices.ContainsFunc(endpoint.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(n.DirectOrigins, isBody) &&
+			(n.Iface == "hash.Hash" || p.calls.MayCall(endpoint, n, verifier.Symbol))
+	})
 }
 
 // readsSecretHeader reports whether n reads a shared-secret header such as

@@ -71,7 +71,6 @@ const (
 	// Call graph.
 	Implementations
 	IndirectCallees
-	FuncValueSteps
 	FuncContainerDepth
 	Executables
 	ChannelGetterDepth
@@ -201,7 +200,6 @@ var table = [count]struct {
 
 	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
-	FuncValueSteps:     {"func-value-steps", 6, NarrowsSearch, "assignments between a function and the location that holds it"},
 	FuncContainerDepth: {"func-container-depth", 4, NarrowsSearch, "nested slices and maps around a function value"},
 	Executables:        {"executables", 64, NarrowsSearch, "main packages in a module"},
 	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},

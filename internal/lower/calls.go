@@ -55,7 +55,20 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.ArgTypes = argTypes(c)
 		n.SQLArgs = b.sqlArgLineage(n, c)
 	}
+	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
+		asFuncCall(n)
+	}
 	return n
+}
+
+// asFuncCall turns the call h.ServeHTTP(w, r) into h(w, r), which is what
+// http.HandlerFunc does.
+func asFuncCall(n *ir.Node) {
+	n.Dynamic, n.Args = n.Args[0], n.Args[1:]
+	n.Iface, n.Method, n.Recv = "", "", false
+	if len(n.ArgLineage) > 0 {
+		n.ArgLineage = n.ArgLineage[1:]
+	}
 }
 
 // setCallee records the callee in n, as far as it is known without a call graph.

@@ -96,3 +96,9 @@ func embedsRequest(t types.Type, depth int) bool {
 	}
 	return false
 }
+
+// IsHTTPHandler reports whether t is the interface http.Handler.
+func IsHTTPHandler(t types.Type) bool {
+	n := NamedOf(t)
+	return n != nil && n.Obj().Name() == "Handler" && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "net/http"
+}

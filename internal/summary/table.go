@@ -61,8 +61,9 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	p.markJobTables()
 	linker.IndexCallers()
 	p.computeReach()
-	// These two refinements need the first summaries, and invalidate them.
-	if unreached := p.applyUnconfirmedAnnotations(); p.dropNoOpImpls(linker) || unreached {
+	// The following refinements need the first summaries, and invalidate them.
+	admitted := linker.Admit(func(fns []string) bool { return p.AnyReaches(fns, ir.Writes|ir.Publishes|ir.WritesOutbox) })
+	if unreached := p.applyUnconfirmedAnnotations(); p.dropNoOpImpls(linker) || unreached || admitted {
 		linker.IndexCallers()
 		p.computeReach()
 	}
