@@ -125,7 +125,8 @@ func readCorpus(dir, extra string) ([]*module, error) {
 	}
 	for _, l := range labels {
 		repeats := func(k label) bool {
-			return k.Position == l.Position && k.Bug == l.Bug && k.Rule.analyzer() == l.Rule.analyzer()
+			sameKind := k.Rule == l.Rule || l.Rule.analyzer() != "" && k.Rule.analyzer() == l.Rule.analyzer()
+			return sameKind && k.Position == l.Position && k.Bug == l.Bug
 		}
 		if m := byID[l.moduleID]; m != nil && !slices.ContainsFunc(m.labels, repeats) {
 			m.labels = append(m.labels, l)
