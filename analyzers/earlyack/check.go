@@ -125,7 +125,8 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 		}
 		durable = true
 	}
-	if durable && n.Kind == ir.NodeCall && n.ErrResult && c.walker.IgnoresError(at.Func, n) {
+	rejects := func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
+	if durable && n.Kind == ir.NodeCall && n.ErrResult && c.walker.IgnoresError(at.Func, n) && (n.ErrIgnored || !at.MayFollowError(c.p.Program, rejects)) {
 		return verdict.ErrorIgnored.With(n.Text)
 	}
 	return cmp.Or(c.skipped[n], c.pass.UnknownWrite(at))

@@ -67,7 +67,11 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 			doubt = verdict.ErrorPath.Reason()
 		}
 	}
-	return cmp.Or(c.pass.LimitBefore(o.Path), doubt, o.Reason)
+	if doubt.IsValid() {
+		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
+	}
+	// The searches have no limits, so one in a caller cannot hide an earlier write.
+	return cmp.Or(c.pass.LimitWithin(o.Path[0].Func), o.Reason)
 }
 
 // possibleWrite returns a reason if a call may write. The reason explains why the
@@ -161,7 +165,7 @@ func (c *checker) skippedPublish(at paths.Frame) verdict.Reason {
 		}
 	}
 	for _, f := range c.pass.Callees(at.Node) {
-		if c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) && c.isWrapper(f) && c.isSite(at) {
+		if c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) && c.isWrapper(f) && c.isSite(at) && c.prog.Calls.MayCall(at.Func, at.Node, f.Symbol) {
 			return cmp.Or(c.pass.LimitWithin(f), c.pass.LimitBefore([]paths.Frame{at}))
 		}
 	}

@@ -100,6 +100,9 @@ func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdi
 	if t := p.Prog.Calls.Resolve(n); err != nil || len(t.Symbols) > 0 || t.Entry != nil || p.Prog.IR.Own[symbol.Package] || isStandard(symbol.Package) {
 		return verdict.Reason{}
 	}
+	if code != verdict.UnreadPublish && p.Prog.IR.Catalog.HasPackage(symbol.Package) {
+		return verdict.Reason{} // the catalog lists the call that executes it
+	}
 	r := rule.Find(name).Reason(code)
 	r.Symbol = name
 	return r

@@ -133,7 +133,8 @@ func (p *Pass) Add(s Site, reason verdict.Reason) {
 		}
 		s.At = s.Calls[i]
 	}
-	if reason.IsSafe() && s.Kind == verdict.Write {
+	switch reason.Code {
+	case verdict.Idempotent, verdict.UniqueKey, verdict.OnlyValue, verdict.OwnRow, verdict.OrderedDelivery: // these rest on traced values
 		reason = cmp.Or(p.lostValues(s.Calls), reason)
 	}
 	if r := p.result(s); r != nil {

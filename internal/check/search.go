@@ -82,8 +82,13 @@ func (p *Pass) anyCaller(f *ir.Func, seen map[*ir.Func]bool, match func(*ir.Func
 	})
 }
 
-// IsEntry reports whether f starts a unit of work: it handles a message or a request.
+// IsEntry reports whether f starts a unit of work: it handles a message or a request,
+// or only generated code, such as an RPC stub, calls it.
 func (p *Pass) IsEntry(f *ir.Func) bool {
+	handwritten := func(c paths.Frame) bool { return !p.Prog.IR.Generated[c.Func.Pos.File] }
+	if callers := p.callIndex().callers[f]; len(callers) > 0 && !p.Prog.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
+		return true
+	}
 	_, handler := p.Prog.Handlers.HandlerFor(f.Symbol)
 	return handler || f.Parent == "" && p.Prog.Handlers.ServesRequest(f) || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
 }
