@@ -6,7 +6,7 @@
 // [Match] that holds the name and the word, so that a verdict can show why a name
 // influenced it:
 //
-//	heuristic.AuxiliaryTable.Find("delivery_logs") // "delivery_logs" matches "logs"
+//	heuristic.AuxiliaryTable.Find("delivery_logs") // "delivery_logs" matches "log"
 //
 // To add a rule, declare it with define and give it examples and counterexamples.
 // The tests check those for every rule. The fixed names of a library's API are not
@@ -14,8 +14,9 @@
 //
 // # Soundness
 //
-// A name proves nothing about behavior, and rules err in both directions. Many
-// match inside words: patient_encounters ends in "counters". A client that
+// A name proves nothing about behavior, and rules err in both directions. Rules
+// about user identifiers match whole words; substring patterns are for import
+// paths and other names that have no word boundaries. A client that
 // suppresses a finding because of a match should report the site as unknown, not
 // safe, and pass the match on as the reason.
 package heuristic

@@ -11,9 +11,6 @@ import (
 // order_id and OrderID are equal.
 func Normalize(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
 
-// normalizeTopic is like Normalize but also removes hyphens.
-func normalizeTopic(name string) string { return Normalize(strings.ReplaceAll(name, "-", "")) }
-
 func withoutUnderscores(name string) string { return strings.ReplaceAll(name, "_", "") }
 
 // withoutAt turns a normalized timestamp name such as paidat into its state.
@@ -21,6 +18,11 @@ func withoutAt(name string) string { return strings.TrimSuffix(name, "at") }
 
 // unqualified returns the part of name after the last dot.
 func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
+
+// receiver returns the part of a method name or call before the last dot.
+func receiver(name string) string {
+	return strings.TrimRight(strings.TrimSuffix(name, unqualified(name)), ").")
+}
 
 // lastElement returns the part of name after the last slash.
 func lastElement(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
@@ -97,15 +99,4 @@ func EntityName(name string) string {
 func FieldMatchesColumn(field, column string) bool {
 	f, c := NormalizeColumn(field), Normalize(column)
 	return strings.HasSuffix(f, c) || strings.HasSuffix(c, f)
-}
-
-// StartsWithWord reports whether the camel-case name starts with one of the verbs
-// as a whole word.
-func StartsWithWord(name string, verbs ...string) bool {
-	for _, v := range verbs {
-		if rest, ok := strings.CutPrefix(name, v); ok && (rest == "" || rest[0] >= 'A' && rest[0] <= 'Z') {
-			return true
-		}
-	}
-	return false
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // A pattern returns the word that it finds in a name, or "". The constructors
@@ -60,6 +61,65 @@ func suffix(list string) pattern { return byText(list, strings.HasSuffix) }
 // substring matches a folded name that contains a word, even inside another word.
 func substring(list string) pattern { return byText(list, strings.Contains) }
 
+// word matches a name that contains a listed word, or its plural in s, as a whole
+// word. It ignores case and the fold. A listed word may span several words of the
+// name, as "ratelimit" does in rate_limits. One that ends in * matches any ending.
+func word(list string) pattern { return byWord(list, false) }
+
+// lastWord is like word but matches only at the end of the name.
+func lastWord(list string) pattern { return byWord(list, true) }
+
+func byWord(list string, last bool) pattern {
+	words := strings.Fields(list)
+	return func(name, _ string) string {
+		for start := range name {
+			if !isBoundary(name, start) {
+				continue
+			}
+			for _, w := range words {
+				if end := wordEnd(name, start, w); end == len(name) || end >= 0 && !last {
+					return strings.TrimSuffix(w, "*")
+				}
+			}
+		}
+		return ""
+	}
+}
+
+// wordEnd returns the end of the listed word w if it occurs at name[i:], or -1.
+func wordEnd(name string, i int, w string) int {
+	const caseBit = 'a' - 'A'
+	w, stem := strings.CutSuffix(w, "*")
+	for j := range len(w) {
+		if j > 0 && i < len(name) && (name[i] == '_' || name[i] == '-') {
+			i++
+		}
+		if i == len(name) || name[i]|caseBit != w[j] {
+			return -1
+		}
+		i++
+	}
+	for stem && !isBoundary(name, i) {
+		i++
+	}
+	switch {
+	case i < len(name) && name[i]|caseBit == 's' && isBoundary(name, i+1):
+		return i + 1
+	case isBoundary(name, i):
+		return i
+	}
+	return -1
+}
+
+// isBoundary reports whether a word may start or end at byte i of name: next to a
+// non-letter, or at the capital that starts a word, as in orderID and HTTPServer.
+func isBoundary(name string, i int) bool {
+	before, _ := utf8.DecodeLastRuneInString(name[:i])
+	at, size := utf8.DecodeRuneInString(name[i:])
+	after, _ := utf8.DecodeRuneInString(name[i+size:])
+	return !unicode.IsLetter(before) || !unicode.IsLetter(at) || unicode.IsUpper(at) && (!unicode.IsUpper(before) || unicode.IsLower(after))
+}
+
 // camelPrefix matches a name that is a word, or a word followed by a capital.
 func camelPrefix(list string) pattern {
 	return byText(list, func(name, word string) bool {
@@ -110,13 +170,9 @@ func startsPhrase(name, word string) bool {
 	return ok && rest != "" && unicode.IsUpper(rune(rest[0]))
 }
 
-// logWord is the pattern of LogName. It finds "audit" at either end of a run of
-// letters, and "log" as one of several camel-case words.
+// logWord is the pattern of LogName. It finds "log" as one of several camel-case words.
 func logWord(name, _ string) string {
 	for run := range strings.FieldsFuncSeq(name, func(r rune) bool { return !unicode.IsLetter(r) }) {
-		if lower := strings.ToLower(run); strings.HasPrefix(lower, "audit") || strings.HasSuffix(lower, "audit") {
-			return "audit"
-		}
 		i := strings.Index(run, "Log")
 		if startsPhrase(run, "log") || i >= 0 && startsPhrase(run[i:], "Log") || i > 0 && (run[i:] == "Log" || run[i:] == "Logs") {
 			return "log"

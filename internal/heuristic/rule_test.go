@@ -32,7 +32,7 @@ func TestTable(t *testing.T) {
 }
 
 func TestFindReportsFirstMatchingName(t *testing.T) {
-	if got, want := AuxiliaryTable.Find("orders", "DeliveryLogs", "audit").String(), `"DeliveryLogs" matches "logs"`; got != want {
+	if got, want := AuxiliaryTable.Find("orders", "DeliveryLogs", "audit").String(), `"DeliveryLogs" matches "log"`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	if got := AuxiliaryTable.Find("orders").String(); got != "" {
@@ -49,5 +49,21 @@ func TestWords(t *testing.T) {
 		if got := Words(name); !slices.Equal(got, want) {
 			t.Errorf("Words(%q) = %q, want %q", name, got, want)
 		}
+	}
+}
+
+func TestWholeWords(t *testing.T) {
+	p := word("log ratelimit migrat*")
+	for name, want := range map[string]string{
+		"log": "log", "s.WriteLogs": "log", "HTTPLogEntry": "log", "AUDIT_LOG": "log", "log2": "log",
+		"rate-limits": "ratelimit", "RateLimit": "ratelimit", "RunMigrations": "migrat",
+		"catalog": "", "Login": "", "DIALOG": "", "diálog": "", "Immigration": "", "rate.limit": "", "": "",
+	} {
+		if got := p(name, name); got != want {
+			t.Errorf("%q matches %q, want %q", name, got, want)
+		}
+	}
+	if last := lastWord("log"); last("order_logs", "") == "" || last("log_orders", "") != "" {
+		t.Error("lastWord must match only at the end")
 	}
 }

@@ -152,8 +152,8 @@ var NoOpType = define(Rule{
 var TestDoubleType = define(Rule{
 	ID: "test-double-type", Subject: Type, Label: "a test double",
 	fold:     strings.ToLower,
-	match:    patterns{substring("mock"), prefix("fake stub spy"), suffix("fake stub spy")},
-	examples: "MockStore publisherSpy", counterexamples: "Store",
+	match:    patterns{word("mock mocked"), firstWord("fake stub spy"), lastWord("fake stub spy")},
+	examples: "MockStore publisherSpy", counterexamples: "Store HammockStore MockupRepo",
 })
 
 // TestDoublePackage recognizes a package of test doubles.

@@ -58,10 +58,9 @@ func IsProse(value string) bool {
 // CheckpointName recognizes a checkpoint of finished work.
 var CheckpointName = define(Rule{
 	ID: "checkpoint-name", Subject: Table, Label: "a checkpoint of finished work",
-	fold: Normalize,
-	match: patterns{substring(`cursor checkpoint watermark highwater forcron crontable syncstate markprocessed processedevent
-		processedmessage`)},
-	examples: "sync_state", counterexamples: "orders",
+	match: patterns{word(`cursor checkpoint watermark highwater* forcron crontable syncstate markprocessed
+		processedevent processedmessage`)},
+	examples: "sync_state", counterexamples: "orders precursors",
 })
 
 // RunTable recognizes a record of runs or offsets.
@@ -83,41 +82,37 @@ var JobStatusTable = define(Rule{
 // AckRecordFunc recognizes a record of an acknowledgement.
 var AckRecordFunc = define(Rule{
 	ID: "ack-record-func", Subject: Function, Label: "a record of an acknowledgement",
-	fold:     strings.ToLower,
-	match:    patterns{substring("acked acknowledged")},
-	examples: "MarkAcked", counterexamples: "Ack",
+	match:    patterns{word("acked acknowledged")},
+	examples: "MarkAcked", counterexamples: "Ack MarkPacked",
 })
 
 // DuplicateCheckName recognizes a check for duplicate messages.
 var DuplicateCheckName = define(Rule{
 	ID: "duplicate-check-name", Subject: Function, Label: "a check for duplicate messages",
-	fold:     Normalize,
-	match:    patterns{substring("idempot dedup inbox processedmessage processedevent")},
-	examples: "processed_events", counterexamples: "Exists",
+	match:    patterns{word("idempot* dedup* inbox* processedmessage processedevent"), substring("idempot dedup")},
+	examples: "processed_events", counterexamples: "Exists MainBox",
 })
 
 // RateLimitName recognizes a rate limit or replay protection.
 var RateLimitName = define(Rule{
 	ID: "rate-limit-name", Subject: Function, Label: "a rate limit or replay protection",
-	fold:     Normalize,
-	match:    patterns{substring("nonce ratelimit limiter cooldown throttl captcha")},
-	examples: "rate_limit", counterexamples: "inbox",
+	match:    patterns{word("nonce ratelimit* limiter cooldown throttl* captcha")},
+	examples: "rate_limit", counterexamples: "inbox RunOnce",
 })
 
 // InboxTable recognizes a table of processed messages.
 var InboxTable = define(Rule{
 	ID: "inbox-table", Subject: Table, Label: "a table of processed messages",
-	fold: withoutUnderscores,
-	match: patterns{substring(`processed inbox dedup idempot seenevent seenmessage handledevent handledmessage consumedmessage
-		consumedevent`)},
-	examples: "seen_events", counterexamples: "events",
+	match: patterns{word(`processed inbox dedup* idempot* seenevent seenmessage handledevent handledmessage
+		consumedmessage consumedevent`)},
+	examples: "seen_events", counterexamples: "events main_boxes",
 })
 
 // InboxColumn recognizes a column of an inbox record.
 var InboxColumn = define(Rule{
 	ID: "inbox-column", Subject: Column, Label: "a column of an inbox record",
-	match: patterns{suffix(`id key uuid hash _at time timestamp consumer handler topic source type partition offset name
-		group`)},
+	match: patterns{suffix(`id key uuid hash _at time timestamp consumer handler topic source type partition offset
+		name group`), firstWord("id")},
 	examples: "event_id", counterexamples: "amount",
 })
 
@@ -143,9 +138,9 @@ var DomainTimeColumn = define(Rule{
 var MetadataColumn = define(Rule{
 	ID: "metadata-column", Subject: Column, Label: "a key or diagnostic rather than state",
 	fold: Normalize,
-	match: patterns{substring(`retr attempt error message hash checksum seen lastused lastlogin lastaccess heartbeat callback
-		notif reason remark feedback`), exact("id"), suffix("ids key uuid")},
-	examples: "id last_error", counterexamples: "price",
+	match: patterns{exact("id"), lastWord("ids key uuid"), word(`retry retries attempt* error message hash checksum seen lastused lastlogin lastaccess*
+		heartbeat callback notif* reason remark feedback`)},
+	examples: "id last_error", counterexamples: "price bids hashtag",
 })
 
 // ReferenceOrTimeColumn recognizes a reference or timestamp.

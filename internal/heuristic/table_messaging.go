@@ -137,12 +137,9 @@ var MediatorFunc = define(Rule{
 var NotificationName = define(Rule{
 	ID: "notification-name", Subject: Function, Label: "a notification to a person",
 	fold: strings.ToLower,
-	match: patterns{
-		suffix("notification"),
-		substring(`notificationmessage notificationevent notifytouser notifyuser notifyadmin chatrobot slack
-			telegram discord webpush`),
-	},
-	examples: "SendImageNotification SlackEvent", counterexamples: "ProcessNotifications",
+	match: patterns{suffix("notification"), word(`notificationmessage notificationevent notifytouser notifyuser notifyadmin chatrobot
+		wechatrobot slack telegram discord webpush`)},
+	examples: "SendImageNotification SlackEvent", counterexamples: "ProcessNotifications StockItemsLacking",
 })
 
 // NotificationPackage recognizes a package that only notifies people.
@@ -155,17 +152,16 @@ var NotificationPackage = define(Rule{
 // TelemetryName recognizes telemetry or cache invalidation.
 var TelemetryName = define(Rule{
 	ID: "telemetry-name", Subject: Function, Label: "telemetry or cache invalidation",
-	fold: normalizeTopic,
-	match: patterns{substring(`telemetry metric payloadtracker trackpayload heartbeat invalidat refreshcache clearcache
-			purgecache evict`)},
-	examples: "PublishMetrics InvalidateUser clear-cache", counterexamples: "PublishOrder",
+	match: patterns{word(`telemetry metric payloadtracker trackpayload heartbeat invalidate invalidation
+		refreshcache clearcache purgecache evict`)},
+	examples: "PublishMetrics InvalidateUser clear-cache", counterexamples: "PublishOrder ticket.invalidated BiometricEnrolled tenant.evicted",
 })
 
 // LogName recognizes a log or audit trail.
 var LogName = define(Rule{
 	ID: "log-name", Subject: Function, Label: "a log or audit trail",
-	match:    patterns{logWord},
-	examples: "s.LogEvent SendLogs auditTrail", counterexamples: "Login Catalog",
+	match:    patterns{logWord, auditRecord, lastWord("audit"), lastWord("audit auditor auditservice auditsvc auditrepo* auditstore").on(receiver)},
+	examples: "s.LogEvent SendLogs auditTrail (*AuditService).Record audit.Save", counterexamples: "Login Catalog BookAuditorium AuditEngagement.Save",
 })
 
 // StreamServerType recognizes the server side of a gRPC stream.

@@ -76,26 +76,26 @@ var PublishCall = define(Rule{
 var MarkPublishedFunc = define(Rule{
 	ID: "mark-published-func", Subject: Function, Label: "a record that a message was published",
 	fold: strings.ToLower,
-	match: patterns{substring(`publish sent dispatch deliver processed notified done relay emitted enqueued handled dead
-		failed`).
+	match: patterns{word(`publish* sent dispatch* deliver* processed notified done relay* emitted enqueued handled
+		dead deadletter* failed`).
 		and(prefix("mark set update")).on(unqualified)},
-	examples: "repo.MarkSent", counterexamples: "repo.MarkPaid Publish",
+	examples: "repo.MarkSent", counterexamples: "repo.MarkPaid Publish UpdateConsent SetDeadline MarkAbandoned",
 })
 
 // MarkPublishedColumn recognizes the delivery status of a row.
 var MarkPublishedColumn = define(Rule{
 	ID: "mark-published-column", Subject: Column, Label: "the delivery status of a row",
-	match:    patterns{substring("status state error attempt retr reason _at sent publish process deliver lock claim lease worker")},
-	examples: "sent_at", counterexamples: "amount",
+	match: patterns{word(`status state error attempt* retr* reason at sent publish* process* deliver* lock* claim*
+		lease* worker`)},
+	examples: "sent_at", counterexamples: "amount consent",
 })
 
 // WorkProgressName recognizes a record of the progress of a job.
 var WorkProgressName = define(Rule{
 	ID: "work-progress-name", Subject: Table, Label: "a record of the progress of a job",
-	fold: strings.ToLower,
-	match: patterns{substring(`metadata progress cursor checkpoint offset attempt lease runtime schedule heartbeat queue span
-		trace job_run jobrun last_run lastrun event_log history`)},
-	examples: "SaveCursor", counterexamples: "orders",
+	match: patterns{word(`metadata progress cursor checkpoint offset attempt lease runtime schedule* heartbeat
+		queue* enqueue* span trace jobrun lastrun eventlog history`)},
+	examples: "SaveCursor", counterexamples: "orders CreateRelease",
 })
 
 // EventTable recognizes a list of events for display.
@@ -109,51 +109,46 @@ var EventTable = define(Rule{
 // RemovalName recognizes the removal of an entity.
 var RemovalName = define(Rule{
 	ID: "removal-name", Subject: Function, Label: "the removal of an entity",
-	fold: strings.ToLower,
-	match: patterns{substring(`delet remov cancel revok terminat expir unassign deregister unregister leave left drop destroy
-		detach clos discard purg withdraw`)},
-	examples: "DeleteUser", counterexamples: "CreateUser",
+	match: patterns{word(`delet* remov* cancel* revok* terminat* expir* unassign* deregister* unregister* leave left
+		drop* destroy* detach* clos* discard* purg* withdraw*`)},
+	examples: "DeleteUser", counterexamples: "CreateUser AddEnclosure",
 })
 
 // RequestedMail recognizes a link or code that the user can request again.
 var RequestedMail = define(Rule{
 	ID: "requested-mail", Subject: Function, Label: "a link or code that the user can request again",
-	fold: Normalize,
-	match: patterns{substring(`forgot resend magiclink loginlink logincode sendotp requestotp generateotp createotp otpmail
-		otpemail otpcode otpsms`), substring("reset").and(substring("mail link token request sms"))},
-	examples: "ForgotPassword SendResetLink", counterexamples: "ResetCounter",
+	match: patterns{word(`forgot* resend magiclink loginlink logincode sendotp requestotp generateotp createotp
+		otpmail otpemail otpcode otpsms`),
+		word("reset").and(word("mail* email* link token request* sms"))},
+	examples: "ForgotPassword SendResetLink", counterexamples: "ResetCounter StoreSender PresetRequest",
 })
 
 // VerificationName recognizes the verification of an account.
 var VerificationName = define(Rule{
 	ID: "verification-name", Subject: Function, Label: "the verification of an account",
-	fold:     Normalize,
-	match:    patterns{substring("verif confirm activat")},
-	examples: "VerifyEmail", counterexamples: "Login",
+	match:    patterns{word("verif* confirm* activat*")},
+	examples: "VerifyEmail", counterexamples: "Login Deactivate",
 })
 
 // InvitationName recognizes an invitation.
 var InvitationName = define(Rule{
 	ID: "invitation-name", Subject: Function, Label: "an invitation",
-	fold:     Normalize,
-	match:    patterns{substring("invit")},
+	match:    patterns{word("invit*")},
 	examples: "SendInvite", counterexamples: "Login",
 })
 
 // LinkMessage recognizes a message with a link or code.
 var LinkMessage = define(Rule{
 	ID: "link-message", Subject: Function, Label: "a message with a link or code",
-	fold:     Normalize,
-	match:    patterns{substring("mail sms code link")},
-	examples: "SendSMS", counterexamples: "Publish",
+	match:    patterns{word("mail* email* sms code link")},
+	examples: "SendSMS", counterexamples: "Publish Encode",
 })
 
 // ResendFunc recognizes a function that sends a message again.
 var ResendFunc = define(Rule{
 	ID: "resend-func", Subject: Function, Label: "a function that sends a message again",
-	fold:     Normalize,
-	match:    patterns{substring("resend")},
-	examples: "ResendInvite", counterexamples: "SendInvite",
+	match:    patterns{word("resend")},
+	examples: "ResendInvite", counterexamples: "SendInvite StoreSender",
 })
 
 // SeedPackage recognizes seed data or fixtures.

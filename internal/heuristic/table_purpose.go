@@ -17,8 +17,6 @@ func (m Match) Reason(code verdict.Code) verdict.Reason {
 	return code.With(m.String())
 }
 
-func withoutSeparators(name string) string { return Normalize(strings.ReplaceAll(name, "-", "")) }
-
 // pointerReceiver returns "(*T" for the name "(*T).M".
 func pointerReceiver(name string) string {
 	receiver, _, _ := strings.Cut(name, ").")
@@ -52,24 +50,21 @@ var EventLogRead = define(Rule{
 // MailName recognizes sending email.
 var MailName = define(Rule{
 	ID: "mail-name", Subject: Function, Label: "sending email",
-	fold:     withoutSeparators,
-	match:    patterns{substring("mail")},
+	match:    patterns{word("mail* email* sendmail gomail")},
 	examples: "SendEmail", counterexamples: "Charge",
 })
 
 // DeadLetterName recognizes a dead letter.
 var DeadLetterName = define(Rule{
 	ID: "dead-letter-name", Subject: Topic, Label: "a dead letter",
-	fold:     withoutSeparators,
-	match:    patterns{substring("dlq deadletter")},
+	match:    patterns{word("dlq* deadletter*")},
 	examples: "orders.DLQ dead-letter", counterexamples: "orders",
 })
 
 // HistoryTable recognizes a table that records every attempt.
 var HistoryTable = define(Rule{
 	ID: "history-table", Subject: Table, Label: "a table that records every attempt",
-	fold: strings.ToLower,
-	match: patterns{suffix("error errors"), substring(`history histories activit metric telemetry statistic archive
-		dead_letter deadletter dlq failed_ attempt trace heartbeat analytic`)},
-	examples: "order_history import_errors", counterexamples: "orders",
+	match: patterns{lastWord("error"), word(`history histories activit* metric telemetry statistic archive* deadletter dlq failed
+		attempt trace heartbeat analytic`)},
+	examples: "order_history import_errors", counterexamples: "orders biometrics terrors",
 })

@@ -4,27 +4,26 @@ import "strings"
 
 // This file holds the rules about tables, columns and the code that accesses them.
 
+// auditRecord finds a name whose subject is the audit record itself, unlike the
+// business entity in audit_engagements.
+var auditRecord = word("auditlog* audittrail auditevent auditentr* auditrecord audithistor*")
+
 // AuxiliaryTable recognizes a log, inbox, counter or cache rather than business state.
 var AuxiliaryTable = define(Rule{
 	ID: "auxiliary-table", Subject: Table, Label: "a log, inbox, counter or cache rather than business state",
-	fold: strings.ToLower,
 	match: patterns{
-		suffix(`log logs audit audits inbox counter counters ratelimit ratelimits rate_limit rate_limits
-			resourcelimit resourcelimits resource_limit resource_limits quota quotas metrics stats
-			statistics cache caches access_token access_tokens accesstoken accesstokens refresh_tokens
-			refreshtoken`).unless(suffix("catalog blog")),
-		substring("audit processed_message processedmessage idempotenc"),
-		substring("otel").unless(substring("hotel")),
+		lastWord("log audit inbox counter ratelimit resourcelimit metrics stats statistics cache accesstoken refreshtoken"),
+		word("processedmessage idempotenc* otel"),
+		auditRecord,
 	},
-	examples: "delivery_logs AuditEntry otel_spans audit_catalog", counterexamples: "orders product_catalog hotels",
+	examples: "delivery_logs AuditEntry otel_spans", counterexamples: "orders product_catalog hotels motel_bookings patient_encounters audit_engagements quotas",
 })
 
 // OutboxTable recognizes an outbox.
 var OutboxTable = define(Rule{
 	ID: "outbox-table", Subject: Table, Label: "an outbox",
-	fold:     Normalize,
-	match:    patterns{substring("outbox outgoingmessage pendingevent eventstopublish messagestopublish")},
-	examples: "outbox_events PendingEvent events_to_publish", counterexamples: "events inbox",
+	match:    patterns{word("outbox* outgoingmessage pendingevent eventstopublish messagestopublish"), suffix("outbox")},
+	examples: "outbox_events PendingEvent events_to_publish", counterexamples: "events inbox checkout_boxes spending_events",
 })
 
 // DeliveryTable recognizes a record of how messages or jobs were handled. A table of
@@ -33,12 +32,13 @@ var DeliveryTable = define(Rule{
 	ID: "delivery-table", Subject: Table, Label: "a record of how messages or jobs were handled",
 	fold: strings.ToLower,
 	match: patterns{
-		substring(`inbox outbox processed dedup idempot attempt job task_queue webhook_event hook dead_letter
-			retry retries`),
+		word(`inbox outbox processed dedup* idempot* attempt taskqueue webhook hook deadletter retry
+		retries`),
+		lastWord("job jobrun jobqueue jobexecution"),
 		exact("notification notifications").on(unqualified),
-		substring("deliver").and(substring("message event notif mail sms push")).on(unqualified),
+		word("deliver*").and(word("message event notif* mail email sms push")).on(unqualified),
 	},
-	examples: "public.notifications email_deliveries jobs", counterexamples: "deliveries notification_settings",
+	examples: "public.notifications email_deliveries jobs", counterexamples: "deliveries notification_settings job_applications hookups",
 })
 
 // JobTable recognizes a job queue. Tables with the same Match.Word belong to one queue.
@@ -51,8 +51,8 @@ var JobTable = define(Rule{
 // HeartbeatColumn recognizes a heartbeat time or attempt counter.
 var HeartbeatColumn = define(Rule{
 	ID: "heartbeat-column", Subject: Column, Label: "a heartbeat time or attempt counter",
-	fold:     withoutUnderscores,
-	match:    patterns{substring("heartbeat lastseen lastping keepalive retrycount retries attempts attemptcount lastattempt")},
+	match: patterns{word(`heartbeat lastseen* lastping* keepalive retrycount retries attempts attemptcount
+		lastattempt*`)},
 	examples: "last_seen_at retry_count", counterexamples: "updated_at status",
 })
 
@@ -95,10 +95,9 @@ var SentColumn = define(Rule{
 // CounterColumn recognizes a counter that is meant to grow with every attempt.
 var CounterColumn = define(Rule{
 	ID: "counter-column", Subject: Column, Label: "a counter that is meant to grow with every attempt",
-	fold: strings.ToLower,
-	match: patterns{substring(`attempt retr tries version revision lock generation hits views trigger total_sent total_failed
-			total_delivered error_count`)},
-	examples: "retry_count Version", counterexamples: "balance quantity",
+	match: patterns{word(`attempt* retry* retries tries version revision lock generation hits views trigger*
+		totalsent totalfailed totaldelivered errorcount`)},
+	examples: "retry_count Version", counterexamples: "balance quantity entries blocked_amount reviews conversions",
 })
 
 // DocumentColumn recognizes a whole serialized entity.
@@ -111,8 +110,8 @@ var DocumentColumn = define(Rule{
 // ProgressColumn recognizes a record of the last message applied.
 var ProgressColumn = define(Rule{
 	ID: "progress-column", Subject: Column, Label: "a record of the last message applied",
-	match:    patterns{substring("event message msg seq processed applied last_")},
-	examples: "last_event_id seq", counterexamples: "owner_id",
+	match:    patterns{word("event eventid message messageid msg seq* processed applied last")},
+	examples: "last_event_id seq", counterexamples: "owner_id prevented ballast_kg",
 })
 
 // GuardStateColumn recognizes a state that a write leaves.
@@ -196,8 +195,7 @@ var WaitingState = define(Rule{
 // CacheType recognizes a cache.
 var CacheType = define(Rule{
 	ID: "cache-type", Subject: Type, Label: "a cache",
-	fold:     strings.ToLower,
-	match:    patterns{substring("cache")},
+	match:    patterns{word("cache*")},
 	examples: "OrderCache", counterexamples: "OrderStore",
 })
 
@@ -241,9 +239,8 @@ var OutboxMarkMethod = define(Rule{
 // MigrationFunc recognizes a schema migration.
 var MigrationFunc = define(Rule{
 	ID: "migration-func", Subject: Function, Label: "a schema migration",
-	fold:     strings.ToLower,
-	match:    patterns{substring("migrat")},
-	examples: "RunMigrations", counterexamples: "CreateOrder",
+	match:    patterns{word("migrat*")},
+	examples: "RunMigrations", counterexamples: "CreateOrder OpenImmigrationCase",
 })
 
 // TxHelperFunc recognizes a helper that runs a callback in a transaction.
@@ -280,10 +277,9 @@ var VersionOption = define(Rule{
 // DedupeName recognizes deduplication.
 var DedupeName = define(Rule{
 	ID: "dedupe-name", Subject: Function, Label: "deduplication",
-	fold: strings.ToLower,
-	match: patterns{substring(`dedup idempot inbox alreadyproc isprocessed markprocessed isduplicate processedevent
-			processedmessage processonce runonce executeonce`).on(lastElement)},
-	examples: "app/store.MarkProcessed", counterexamples: "app/inbox/store.Save",
+	match: patterns{word(`dedup* idempot* inbox* alreadyproc* isprocessed markprocessed isduplicate processedevent
+		processedmessage processonce runonce executeonce`).on(lastElement)},
+	examples: "app/store.MarkProcessed", counterexamples: "app/inbox/store.Save CreditMainBox",
 })
 
 // LockFunc recognizes mutual exclusion.

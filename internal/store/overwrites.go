@@ -120,7 +120,7 @@ func auxiliaryData(e *ir.Effect) verdict.Reason {
 	if s == nil || s.Verb == sqltext.VerbUnknown {
 		return cmp.Or(AuxiliaryReason(e), heuristic.DeliveryTable.Find(e.Table).Reason(verdict.AuxiliaryName))
 	}
-	table := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(e.Table), "s"), "cache")
+	table := strings.TrimSuffix(strings.TrimSuffix(strings.Join(heuristic.Words(e.Table), "_"), "s"), "cache")
 	m := cmp.Or(heuristic.AuxiliaryTable.Find(table), heuristic.DeliveryTable.Find(e.Table))
 	if s.Verb == sqltext.VerbUpdate {
 		m = cmp.Or(m, heuristic.HeartbeatUpdate(s.Set))

@@ -58,7 +58,7 @@ func (p *Table) effectByShape(n *ir.Node) *ir.Effect {
 // suggest, or nil.
 func EffectByName(n *ir.Node) *ir.Effect {
 	iface := n.Iface[strings.LastIndexByte(n.Iface, '.')+1:]
-	owner := strings.ToLower(iface + " " + fieldOrGlobalName(n.Args[0]))
+	owner := iface + " " + fieldOrGlobalName(n.Args[0])
 	verb := n.Method
 	recv := n.Args[0]
 	switch {
