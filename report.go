@@ -90,9 +90,11 @@ const (
 type Evidence string
 
 const (
-	EvidenceProven   Evidence = "proven"   // analyzed code and known libraries
-	EvidenceDeclared Evidence = "declared" // a comment or a setting
-	EvidenceByName   Evidence = "by name"  // the name of a type or method
+	EvidenceProven     Evidence = "proven"          // analyzed code and known libraries
+	EvidenceDeclared   Evidence = "declared"        // a comment or a setting
+	EvidenceByName     Evidence = "by name"         // the name of a type or method
+	EvidencePossible   Evidence = "possible callee" // a call with several targets, not all of which have the effect
+	EvidenceIncomplete Evidence = "incomplete"      // an analysis that skipped code at a limit
 )
 
 // A Step is one operation on the path to a failure.

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -32,12 +33,24 @@ func Run(pass *check.Pass) {
 		c.checkClaims(f)
 	}
 	c.checkRacyInserts()
+	disregarded := pass.NewSearch(nil, disregardedWrite)
 	for _, at := range c.atomic {
 		if !pass.Covers(at.Node) {
-			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), verdict.AtomicCheck.Reason())
+			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), disregarded.Within(at.Func), verdict.AtomicCheck.Reason())
 			pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
 		}
 	}
+}
+
+// disregardedWrite returns a reason if a name keeps the walk from treating an update
+// as an effect. An insert into such a table is usually the record of the message.
+func disregardedWrite(at paths.Frame) verdict.Reason {
+	for _, e := range at.Node.Effects {
+		if e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == lower.OutboxMark) {
+			return cmp.Or(e.Auxiliary.Match, heuristic.OutboxTable.Find(e.Table)).Reason(verdict.AuxiliaryName)
+		}
+	}
+	return verdict.Reason{}
 }
 
 type checker struct {

@@ -32,13 +32,14 @@ type checker struct {
 	exemptions []verdict.Reason
 
 	// Searches that confirm a safe verdict.
-	writes, callerTxs, unconfirmedOutboxes *check.Search
-	hasRelay                               func(*ir.Effect) bool
+	reads, writes, callerTxs, unconfirmedOutboxes *check.Search
+	hasRelay                                      func(*ir.Effect) bool
 }
 
 // newChecker walks the program and assesses the candidates.
 func newChecker(pass *check.Pass) *checker {
 	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.RelayTest()}
+	c.reads = pass.NewSearch(nil, readsRows)
 	c.writes = pass.NewSearch(nil, c.possibleWrite)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
@@ -83,7 +84,7 @@ func (c *checker) reportCandidates() {
 }
 
 func publishSite(s *paths.Candidate) check.Site {
-	return check.Site{Kind: verdict.Publish, At: s.ReportedFrame(), Calls: s.Site().Path}
+	return check.Site{Kind: verdict.Publish, At: s.ReportedFrame(), Calls: s.Site().Path, Related: s.Other().Path}
 }
 
 // Apart holds the results that per-package drivers cannot compute themselves.

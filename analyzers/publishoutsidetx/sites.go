@@ -61,8 +61,15 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 		doubt = c.unconfirmedOutbox(o.Path[len(o.Path)-1])
 	case verdict.OutboxWakeUp:
 		doubt = c.unconfirmedOutboxes.Before(o.Path)
+	case verdict.Relay:
+		if !c.reads.Before(o.Path).IsValid() {
+			doubt = c.writes.Before(o.Path)
+		}
 	case verdict.NoPriorWrite:
 		doubt = cmp.Or(c.callerTxs.Before(o.Path), c.writes.Before(o.Path), c.unresolvedCaller(o.Path[0].Func))
+		if o.InTx && !doubt.IsValid() { // a later write can still be rolled back
+			doubt = c.writes.Within(o.Path[0].Func)
+		}
 		if doubt.Code == verdict.UnrelatedWrite && o.OnErrorPath {
 			doubt = verdict.ErrorPath.Reason()
 		}
@@ -74,6 +81,14 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	return cmp.Or(c.pass.LimitWithin(o.Path[0].Func), o.Reason)
 }
 
+// readsRows returns a reason if a call yields rows that a relay could publish.
+func readsRows(at paths.Frame) verdict.Reason {
+	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read || e.Statement != nil && e.Statement.Returning }) {
+		return verdict.Relay.Reason()
+	}
+	return verdict.Reason{}
+}
+
 // possibleWrite returns a reason if a call may write. The reason explains why the
 // walk would not pair that write with a later publish.
 func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
@@ -82,7 +97,7 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 		switch e := &n.Effects[i]; {
 		case e.Kind == catalog.Read && e.SQLParam == nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown:
 			return verdict.SQLUnresolved.With(n.Text)
-		case e.Kind == catalog.Write && e.Op != lower.OutboxMark && !store.AuxiliaryReason(e).IsSafe():
+		case e.Kind == catalog.Write && (e.Op != lower.OutboxMark || !e.Outbox && !c.hasRelay(e)) && !store.AuxiliaryReason(e).IsSafe():
 			return cmp.Or(store.AuxiliaryReason(e), verdict.UnrelatedWrite.With(n.Text))
 		}
 	}

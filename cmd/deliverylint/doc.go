@@ -82,9 +82,14 @@
 //
 // # Tiers
 //
-// The help text lists the tier of each category. A finding of any is a warning
-// where it rests by name: on an interface that nothing implements and that has
-// the name of a publisher, a store or a transaction helper. Comments that are
+// The help text lists the tier of each category. A finding of any category is a
+// warning unless its evidence is "proven". The other kinds of evidence are:
+//
+//	by name          a name is the only sign of a publisher, store or handler
+//	possible callee  a call has several targets, and not all of them have the effect
+//	incomplete       code that could make the site correct was skipped at a limit
+//
+// Comments that are
 // wrong are warnings. The settings can change the tier of a category.
 //
 // # Text
@@ -108,7 +113,7 @@
 // With -f json one document is written. Paths are relative to the working
 // directory and have forward slashes; lines and columns are 1-based, columns
 // and offsets count bytes, offsets are 0-based. Lists are never null. Evidence
-// is "proven" or "by name". Most findings have no fix. Fields may be added;
+// is described under Tiers. Most findings have no fix. Fields may be added;
 // version changes when one changes its meaning.
 //
 //	{"version": 1,

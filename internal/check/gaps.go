@@ -21,9 +21,12 @@ func (p *Pass) reached(l limit.Limit, f *ir.Func) verdict.Reason {
 }
 
 // limitIn returns a reason if some of the code of f was skipped.
-func (p *Pass) limitIn(f *ir.Func) verdict.Reason {
+func (p *Pass) limitIn(f *ir.Func) verdict.Reason { return p.limitOf(f, limit.SkipsCode) }
+
+// limitOf returns a reason if a limit with the given impact was reached in f.
+func (p *Pass) limitOf(f *ir.Func, impact limit.Impact) verdict.Reason {
 	for _, log := range []*limit.Log{&p.Limits, p.Prog.IR.Limits} {
-		if l, ok := log.Find(f.Symbol, limit.SkipsCode); ok {
+		if l, ok := log.Find(f.Symbol, impact); ok {
 			return p.reached(l, f)
 		}
 	}
@@ -32,12 +35,7 @@ func (p *Pass) limitIn(f *ir.Func) verdict.Reason {
 
 // lostValues returns a reason if value flow is incomplete in one of the functions.
 func (p *Pass) lostValues(calls []paths.Frame) verdict.Reason {
-	return first(calls, func(c paths.Frame) verdict.Reason {
-		if l, ok := p.Prog.IR.Limits.Find(c.Func.Symbol, limit.LosesValues); ok {
-			return p.reached(l, c.Func)
-		}
-		return verdict.Reason{}
-	})
+	return first(calls, func(c paths.Frame) verdict.Reason { return p.limitOf(c.Func, limit.LosesValues) })
 }
 
 // LimitBefore returns a reason if a limit was reached on the way to the last call of

@@ -25,9 +25,9 @@ type Pass struct {
 	// stages are in Prog.IR.Limits.
 	Limits limit.Log
 
-	rule     string
-	findings []finding.Finding
-	results  map[token.Position]*verdict.Result
+	rule    string
+	reports []report
+	results map[token.Position]*verdict.Result
 	// covered holds the calls on the paths of recorded sites.
 	covered map[ir.Position]bool
 
@@ -41,11 +41,14 @@ type Site struct {
 	At   paths.Frame
 	// Calls lead to At and from there to the library.
 	Calls []paths.Frame
+	// Related are the calls that lead to the other effect of a violation, if they
+	// are not among Calls.
+	Related []paths.Frame
 }
 
 // CandidateSite returns the site at which c would be reported.
 func CandidateSite(kind verdict.Kind, c *paths.Candidate) Site {
-	return Site{kind, c.ReportedFrame(), slices.Concat(c.First.Path, c.Second.Path)}
+	return Site{Kind: kind, At: c.ReportedFrame(), Calls: slices.Concat(c.First.Path, c.Second.Path)}
 }
 
 // NewPass returns a pass of the named rule over prog.
@@ -73,12 +76,6 @@ func Trace(rule string, run func(*Pass), prog *engine.Result, t *paths.Trace) {
 	p := NewPass(rule, prog)
 	p.Trace = t
 	run(p)
-}
-
-// Findings returns the reported findings in source order.
-func (p *Pass) Findings() []finding.Finding {
-	finding.Sort(p.findings)
-	return p.findings
 }
 
 // Results returns the result of every site in source order.
@@ -159,16 +156,16 @@ func (p *Pass) Report(s Site, f finding.Finding) *finding.Finding {
 		return nil
 	}
 	code := verdict.Finding
-	if f.Evidence == finding.ByName {
-		code = verdict.FindingByName
+	if f.Evidence == finding.ByName || p.restsOnName(s) {
+		code, f.Evidence = verdict.FindingByName, finding.ByName
 	}
 	r.Category = f.Category
 	r.Add(code.With(f.Message))
 	if r.Suppressed {
 		return nil
 	}
-	p.findings = append(p.findings, f)
-	return &p.findings[len(p.findings)-1]
+	p.reports = append(p.reports, report{s, f})
+	return &p.reports[len(p.reports)-1].finding
 }
 
 // result adds the calls of s to its result and returns that, or nil if s is out of scope.

@@ -24,6 +24,10 @@ const (
 	Declared Evidence = "declared"
 	// ByName: only the name of a type or method says so.
 	ByName Evidence = "by name"
+	// Possible means that a call has several callees, not all of which have the effect.
+	Possible Evidence = "possible callee"
+	// Incomplete means that code that could make the site correct was skipped at a limit.
+	Incomplete Evidence = "incomplete"
 )
 
 // Step is one line of the story, in execution order.

@@ -27,6 +27,8 @@ const (
 type Handler struct {
 	Symbol    string
 	Discovery Discovery
+	// ByName reports whether only a name suggests that the function is a handler.
+	ByName bool
 	// From is the package that registers it.
 	From string
 	// Broker, Ack and OnError are "" where they are not known.

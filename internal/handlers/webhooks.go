@@ -27,7 +27,7 @@ func (p *Set) findWebhooks() {
 		n, broker := signatureCheck(f)
 		if n == nil {
 			if isNamedWebhook(f) && !isBrowserEndpoint(f) {
-				p.addHandler(s, Handler{Discovery: ByWebhook, Broker: "http", Ack: ir.AckResponse, OnError: ir.Redeliver})
+				p.addHandler(s, Handler{Discovery: ByWebhook, ByName: true, Broker: "http", Ack: ir.AckResponse, OnError: ir.Redeliver})
 			}
 			continue
 		}

@@ -18,7 +18,10 @@ const (
 	// LosesValues means that the origin of a value is incomplete. A handler
 	// write in the function cannot be safe on the strength of its values.
 	LosesValues
-	// NarrowsSearch means that a search for a guard, a name or a fix ended
+	// HidesGuard means that the search for a guard ended early. A finding in a
+	// handler that reaches the function is a warning.
+	HidesGuard
+	// NarrowsSearch means that another search, such as for a name or a fix, ended
 	// early. This never makes a site safe, so it is only listed by -stats.
 	NarrowsSearch
 )
@@ -255,9 +258,9 @@ var table = [count]struct {
 	ClosureArgDepth:   {"closure-arg-depth", 4, NarrowsSearch, "nested values searched for the closure in which to report"},
 
 	StoreAccesses:       {"store-accesses", 60, NarrowsSearch, "store accesses below a call"},
-	ClaimDepth:          {"claim-depth", 5, NarrowsSearch, "calls between a call chain and a claim of the delivery"},
-	GuardDepth:          {"guard-depth", 4, NarrowsSearch, "calls between a call chain and a state check or lock"},
-	GuardCallers:        {"guard-callers", 40, NarrowsSearch, "callers of a handler searched for a guard"},
+	ClaimDepth:          {"claim-depth", 5, HidesGuard, "calls between a call chain and a claim of the delivery"},
+	GuardDepth:          {"guard-depth", 4, HidesGuard, "calls between a call chain and a state check or lock"},
+	GuardCallers:        {"guard-callers", 40, HidesGuard, "callers of a handler searched for a guard"},
 	SpawnCallers:        {"spawn-callers", 40, LosesValues, "callers of a handler searched for a worker pool"},
 	WorkerConsumerDepth: {"worker-consumer-depth", 4, NarrowsSearch, "calls between a worker and the constructor of its consumer"},
 	FootprintDepth:      {"footprint-depth", 12, NarrowsSearch, "nested calls searched for the tables that a handler changes"},

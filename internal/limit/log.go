@@ -55,6 +55,16 @@ func (log *Log) Exhausted(l Limit, remaining int, fn string) bool {
 	return true
 }
 
+// Has reports whether l was reached in fn.
+func (log *Log) Has(l Limit, fn string) bool {
+	if log == nil {
+		return false
+	}
+	log.mu.Lock()
+	defer log.mu.Unlock()
+	return slices.Contains(log.byFunc[fn], l)
+}
+
 // Find returns the first limit with the given impact that was reached in fn.
 func (log *Log) Find(fn string, impact Impact) (Limit, bool) {
 	if log == nil {

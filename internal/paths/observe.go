@@ -16,6 +16,8 @@ type Observation struct {
 	Reason verdict.Reason
 	// OnErrorPath reports whether the effect follows an unexpected error.
 	OnErrorPath bool
+	// InTx reports whether a transaction is open.
+	InTx bool
 
 	atSite bool // Witness is complete
 }
@@ -27,9 +29,9 @@ type localObservations struct {
 }
 
 type observationKey struct {
-	site, leaf  *ir.Node
-	code        verdict.Code
-	onErrorPath bool
+	site, leaf        *ir.Node
+	code              verdict.Code
+	onErrorPath, inTx bool
 }
 
 // observationSet holds the observations of a whole walk.
@@ -51,12 +53,12 @@ type rootObservations struct {
 // A reason with the code CallerTransaction therefore counts only on a path from a
 // function that has no caller.
 func (p *Path) Observe(reason verdict.Reason) {
-	p.w.observe(p.act, Observation{Witness: p.now, Reason: reason, OnErrorPath: p.onErrorPath()})
+	p.w.observe(p.act, Observation{Witness: p.now, Reason: reason, OnErrorPath: p.onErrorPath(), InTx: len(p.Txs) > 0})
 }
 
 func (w *Walker) observe(act *activation, o Observation) {
 	local := &act.observations
-	key := observationKey{o.Node(), o.Leaf(), o.Reason.Code, o.OnErrorPath}
+	key := observationKey{o.Node(), o.Leaf(), o.Reason.Code, o.OnErrorPath, o.InTx}
 	if local.seen[key] {
 		return
 	}

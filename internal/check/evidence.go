@@ -1,0 +1,88 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// A report is a finding with the site that it describes.
+type report struct {
+	site    Site
+	finding finding.Finding
+}
+
+// Findings returns the reported findings in source order. A finding is an error only
+// if no step rests on a name, on a merely possible callee, or on a limit.
+func (p *Pass) Findings() []finding.Finding {
+	skipped := p.NewSearch(p.skippedCallee, p.OmittedCallees)
+	hiddenGuards := p.NewSearch(func(f *ir.Func) verdict.Reason { return p.limitOf(f, limit.HidesGuard) }, nil)
+	var out []finding.Finding
+	for _, r := range p.reports {
+		f, s := r.finding, r.site
+		calls := slices.Concat(s.Calls, s.Related, []paths.Frame{s.At})
+		switch {
+		case f.Evidence == finding.ByName:
+		case p.restsOnPossibleCallee(calls):
+			f.Evidence = finding.Possible
+		case skipped.Within(calls[0].Func).IsValid(), s.Kind == verdict.Write && hiddenGuards.Within(calls[0].Func).IsValid():
+			f.Evidence = finding.Incomplete
+		}
+		if f.Evidence != finding.Proven && f.Evidence != finding.Declared {
+			f.Tier = finding.Warning
+		}
+		out = append(out, f)
+	}
+	finding.Sort(out)
+	return out
+}
+
+// restsOnName reports whether an effect of s, or the handler of a consumer's site,
+// was inferred from a name.
+func (p *Pass) restsOnName(s Site) bool {
+	return slices.ContainsFunc(slices.Concat(s.Calls, s.Related), func(at paths.Frame) bool {
+		h, _ := p.Prog.Handlers.HandlerFor(at.Func.Symbol)
+		return h.ByName && s.Kind != verdict.Publish || at.Node.HasEffect(func(e *ir.Effect) bool { return e.ByName })
+	})
+}
+
+// restsOnPossibleCallee reports whether one of the calls may instead run a function
+// that cannot have the effect to which the call leads. calls is a sequence of call
+// paths, each of which ends in an effect. A dispatcher runs all of its handlers in
+// turn, and a callback is determined by its caller, so neither is in doubt.
+func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
+	var effect ir.Kinds
+	for i, at := range slices.Backward(calls) {
+		n := at.Node
+		if len(n.Effects) > 0 {
+			effect = ir.KindOf(&n.Effects[0])
+			continue
+		}
+		if effect == 0 || i+1 == len(calls) || n.Kind > ir.NodeDefer || CallsParameter(n) || p.IsEntry(calls[i+1].Func) {
+			continue
+		}
+		callees := p.Prog.Calls.PossibleCallees(at.Func, n)
+		if slices.Contains(callees, calls[i+1].Func.Symbol) && slices.ContainsFunc(callees, func(symbol string) bool {
+			g := p.Prog.IR.Funcs[symbol]
+			return g != nil && g != calls[i+1].Func && !g.Test && paths.SameService(at.Func.Package, g.Package) && p.Prog.Summary.Reach(symbol)&effect == 0
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// skippedCallee returns a reason if the walk treated a call of f as having no effect.
+// The other limits of the walk drop paths, which does not weaken a path that was found.
+func (p *Pass) skippedCallee(f *ir.Func) verdict.Reason {
+	for _, l := range []limit.Limit{limit.CallDepth, limit.FunctionContexts, limit.FunctionBlocks, limit.DeferredCalls} {
+		if p.Limits.Has(l, f.Symbol) {
+			return p.reached(l, f)
+		}
+	}
+	return verdict.Reason{}
+}
