@@ -76,7 +76,9 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 		}
 		outcome.Add(verdict.ValueUnresolved.With("the key of the check"))
 	case !isSingleStore(c.rule(g).stores):
-		outcome.Add(verdict.CheckPurpose.With("it reads several stores"))
+		if hasDedupeName(g) {
+			outcome.Add(verdict.CheckPurpose.With("it reads several stores"))
+		}
 	case !c.records(g):
 		return
 	case limiter.OK():

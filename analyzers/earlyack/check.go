@@ -25,6 +25,12 @@ func Run(pass *check.Pass) {
 	}
 	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}}
 	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
+	c.keyWrites = pass.NewSearch(nil, func(at paths.Frame) verdict.Reason {
+		if check.SetsDurableKey(at.Node) {
+			return verdict.OptionalStep.Reason()
+		}
+		return verdict.Reason{}
+	})
 	c.reportCandidates(candidates)
 	c.addExplicitAcks()
 	c.addImplicitAcks()
@@ -35,8 +41,8 @@ type checker struct {
 	rule
 	walker *paths.Walker
 	// hasCandidate holds the functions in which a candidate has become a site.
-	hasCandidate map[*ir.Func]bool
-	unchecked    *check.Search
+	hasCandidate         map[*ir.Func]bool
+	unchecked, keyWrites *check.Search
 }
 
 func (c *checker) reportCandidates(candidates []paths.Candidate) {
@@ -110,13 +116,15 @@ const durableKinds = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.CallsExtern
 // uncheckedEffect returns a reason if a call may have an effect whose loss the walk
 // does not detect.
 func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
-	n, durable := at.Node, false
+	n := at.Node
+	durable := check.SetsDurableKey(n) || check.CallsParameter(n) && c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds)
 	for i := range n.Effects {
 		if e := &n.Effects[i]; ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
 			durable = true
 		}
 	}
 	for _, f := range c.pass.Callees(n) {
+		durable = durable || c.keyWrites.Within(f).IsValid()
 		if c.p.Summary.Reach(f.Symbol)&durableKinds == 0 {
 			continue
 		}

@@ -78,7 +78,10 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
 	// The searches have no limits, so one in a caller cannot hide an earlier write.
-	return cmp.Or(c.pass.LimitWithin(o.Path[0].Func), o.Reason)
+	if f := o.Path[0].Func; c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
+		return cmp.Or(c.pass.LimitWithin(f), o.Reason)
+	}
+	return o.Reason
 }
 
 // readsRows returns a reason if a call yields rows that a relay could publish.
@@ -107,6 +110,9 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 				return m.Reason(verdict.QueryName)
 			}
 		}
+	}
+	if check.SetsDurableKey(n) {
+		return verdict.UnrelatedWrite.With(n.Text)
 	}
 	return c.pass.UnknownWrite(at)
 }

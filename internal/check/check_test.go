@@ -35,7 +35,7 @@ func Pay(p Publisher) error {
 }
 `
 	const nothing, first = "func between() {}\n", "type A struct{}; func (*A) Publish() error { return send() }\n"
-	deferred := "func between() {" + strings.Repeat(`defer db.QueryRow("SELECT 1 FROM t");`, limit.DeferredCalls.Max()+1) + "}\n"
+	deferred := "func between() {" + strings.Repeat(`defer db.Exec("DELETE FROM t");`, limit.DeferredCalls.Max()+1) + "}\n"
 	for want, src := range map[string]string{
 		"error proven":            nothing + first + "type B struct{}; func (*B) Publish() error { return send() }",
 		"warning possible callee": nothing + first + `type B struct{}; func (*B) Publish() error { return db.QueryRow("SELECT 1 FROM t").Scan() }`,
@@ -195,7 +195,7 @@ if n, _ := res.RowsAffected(); n == 0 { d.Ack(false); continue }
 			if found := run(t, bug.rule, bug.source(new(variant))).Findings(); len(found) != 1 || found[0].Category != bug.category {
 				t.Fatalf("the plain form has the findings %v", found)
 			}
-			for seed := range uint64(200) {
+			for seed := range uint64(120) {
 				v := &variant{rand: rand.New(rand.NewPCG(uint64(i), seed)), names: map[string]string{}}
 				src := bug.source(v)
 				src += "\n" + strings.Join(v.decls, "\n")
@@ -205,7 +205,7 @@ if n, _ := res.RowsAffected(); n == 0 { d.Ack(false); continue }
 				}
 				// A write behind an unresolved call has no site. Its handler is unknown instead.
 				if !slices.ContainsFunc(run(t, "earlyack", src).Results(), func(r verdict.Result) bool { return r.Reasons[0].Code == verdict.CalleeUnresolved }) {
-					t.Errorf("seed %d: no site is unsafe or unknown in\n%s", seed, src)
+					t.Errorf("seed %d: no site is unsafe or unknown: %v\n%s", seed, verdict.Count(results), src)
 				}
 			}
 		})

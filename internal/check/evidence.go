@@ -80,7 +80,7 @@ func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
 // The other limits of the walk drop paths, which does not weaken a path that was found.
 func (p *Pass) skippedCallee(f *ir.Func) verdict.Reason {
 	for _, l := range []limit.Limit{limit.CallDepth, limit.FunctionContexts, limit.FunctionBlocks, limit.DeferredCalls} {
-		if p.Limits.Has(l, f.Symbol) {
+		if p.hasEffects(f) && p.Limits.Has(l, f.Symbol) {
 			return p.reached(l, f)
 		}
 	}

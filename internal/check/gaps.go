@@ -20,8 +20,19 @@ func (p *Pass) reached(l limit.Limit, f *ir.Func) verdict.Reason {
 	return verdict.Reached(l, explain.Title(p.Prog.Program, f)).At(f.Pos.Start())
 }
 
-// limitIn returns a reason if some of the code of f was skipped.
-func (p *Pass) limitIn(f *ir.Func) verdict.Reason { return p.limitOf(f, limit.SkipsCode) }
+// limitIn returns a reason if code of f was skipped that could affect a site.
+func (p *Pass) limitIn(f *ir.Func) verdict.Reason {
+	if !p.hasEffects(f) {
+		return verdict.Reason{}
+	}
+	return p.limitOf(f, limit.SkipsCode)
+}
+
+// hasEffects reports whether f does more than read and call external services.
+func (p *Pass) hasEffects(f *ir.Func) bool {
+	const effects = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.Receives | ir.CallsParam
+	return p.Prog.Summary.Reach(f.Symbol)&effects != 0
+}
 
 // limitOf returns a reason if a limit with the given impact was reached in f.
 func (p *Pass) limitOf(f *ir.Func, impact limit.Impact) verdict.Reason {
@@ -129,4 +140,10 @@ func (p *Pass) AddUnvisited(kind verdict.Kind, effect catalog.Kind) {
 			p.Add(Site{Kind: kind, At: at}, cmp.Or(p.LimitBefore([]paths.Frame{at}), verdict.NotVisited.Reason()))
 		}
 	}
+}
+
+// SetsDurableKey reports whether n writes to a key-value store outside the process.
+// The rules treat such a store as a cache, but it may hold the only copy of the data.
+func SetsDurableKey(n *ir.Node) bool {
+	return n.KeyAccess != nil && !n.KeyAccess.Memory && n.KeyAccess.Op == ir.KeySet
 }

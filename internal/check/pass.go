@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -130,13 +131,25 @@ func (p *Pass) Add(s Site, reason verdict.Reason) {
 		}
 		s.At = s.Calls[i]
 	}
-	switch reason.Code {
-	case verdict.Idempotent, verdict.UniqueKey, verdict.OnlyValue, verdict.OwnRow, verdict.OrderedDelivery: // these rest on traced values
+	if p.restsOnAbsence(s, reason) {
 		reason = cmp.Or(p.lostValues(s.Calls), reason)
 	}
 	if r := p.result(s); r != nil {
 		r.Add(reason)
 	}
+}
+
+// restsOnAbsence reports whether a safe reason relies on a trace having found nothing.
+// Other reasons are unaffected by limits, because a truncated value is marked unknown.
+func (p *Pass) restsOnAbsence(s Site, reason verdict.Reason) bool {
+	switch reason.Code {
+	case verdict.OnlyValue, verdict.OrderedDelivery:
+		return true
+	case verdict.Idempotent: // a missed sum needs a read, and a write that stores values
+		return len(s.Calls) > 0 && p.Prog.Summary.Reach(s.Calls[0].Func.Symbol).Has(ir.Reads) &&
+			s.Calls[len(s.Calls)-1].Node.HasEffect(func(e *ir.Effect) bool { return e.Op != catalog.Delete && !e.SetsConstants })
+	}
+	return false
 }
 
 // Report records a violation at s, which f describes. It returns the stored finding,

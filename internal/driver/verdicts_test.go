@@ -88,7 +88,7 @@ func limitCases() string {
 	b.WriteString("type I struct {\n//advice\nDo func() error\n}\nfunc Wide(i I) error {\nPay()\nreturn i.Do() // want publishoutsidetx limit/implementations finding\n}\n")
 
 	// Each conditional defer doubles the number of states.
-	b.WriteString("func States(c []bool) error {\nDB.QueryRow(\"SELECT 1 FROM payments\")\n")
+	b.WriteString("func States(c []bool) error {\nif len(c) == 0 { return Pay() }\n")
 	for i := range 7 {
 		fmt.Fprintf(&b, "if c[%d] { defer DB.Close() }\n", i)
 	}

@@ -28,7 +28,7 @@ func owner(symbol string) string {
 	return strings.ToLower(strings.TrimSuffix(lastElement(symbol), unqualified(symbol)))
 }
 
-var brokerOwner = substring("publisher producer bus broker pubsub queue topic mq kafka consumer subscri").on(owner)
+var brokerOwner = substring("publisher producer bus broker pubsub queue topic mq kafka subscri").on(owner)
 
 // QueryFunc recognizes a query.
 var QueryFunc = define(Rule{
@@ -173,7 +173,6 @@ var LibrarySubscribe = define(Rule{
 	ID: "library-subscribe", Subject: Function, Label: "a library call that receives messages",
 	match: patterns{
 		camelPrefix("Subscribe").on(unqualified),
-		exact("Consume").on(unqualified),
 		camelPrefix("Consume Receive Handle Listen OnMessage Poll Fetch").on(unqualified).and(brokerOwner),
 	},
 	examples: "(*example.com/acme.Client).Subscribe (example.com/acmemq.Conn).Receive", counterexamples: "(example.com/web.Router).Handle",
