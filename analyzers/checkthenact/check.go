@@ -40,6 +40,14 @@ func Run(pass *check.Pass) {
 			pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
 		}
 	}
+	// A claim is not recognized as a check if all that it guards is disregarded.
+	for at := range pass.Nodes() {
+		if at.Node.HasEffect(guard.IsClaimingInsert) && p.Handlers.Reaches(at.Func.Symbol) && !pass.Covers(at.Node) {
+			if why := disregarded.Within(at.Func); why.IsValid() {
+				pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
+			}
+		}
+	}
 }
 
 // disregardedWrite returns a reason if a name keeps the walk from treating an update
