@@ -8,11 +8,13 @@ import (
 
 // book is what one or more files say of functions and types.
 type book struct {
-	functions map[Symbol]Entry
-	types     map[typeName]TypeEntry
-	handlers  []HandlerType
-	messages  []MessageType
-	tables    []Table
+	functions  map[Symbol]Entry
+	types      map[typeName]TypeEntry
+	handlers   []HandlerType
+	messages   []MessageType
+	tables     []Table
+	topics     []topic
+	publishers []Publisher
 	// names are the function and method names of each package, sorted.
 	names map[string][]string
 }
@@ -45,17 +47,21 @@ func (b *book) add(lib *library) error {
 	b.handlers = append(b.handlers, lib.handlers...)
 	b.messages = append(b.messages, lib.messages...)
 	b.tables = append(b.tables, lib.tables...)
+	b.topics = append(b.topics, lib.topics...)
+	b.publishers = append(b.publishers, lib.publishers...)
 	return errors.Join(errs...)
 }
 
 // over is a book with the entries of both, in which those of b win.
 func (b *book) over(below *book) *book {
 	n := &book{
-		functions: maps.Clone(below.functions),
-		types:     maps.Clone(below.types),
-		handlers:  slices.Concat(b.handlers, below.handlers),
-		messages:  slices.Concat(b.messages, below.messages),
-		tables:    slices.Concat(b.tables, below.tables),
+		functions:  maps.Clone(below.functions),
+		types:      maps.Clone(below.types),
+		handlers:   slices.Concat(b.handlers, below.handlers),
+		messages:   slices.Concat(b.messages, below.messages),
+		tables:     slices.Concat(b.tables, below.tables),
+		topics:     slices.Concat(b.topics, below.topics),
+		publishers: slices.Concat(b.publishers, below.publishers),
 	}
 	maps.Copy(n.functions, b.functions)
 	maps.Copy(n.types, b.types)

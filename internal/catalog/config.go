@@ -75,7 +75,11 @@ func sections() []section {
 			func(p *problems, lib *library, _ *Config, v pair) { p.readMessages(lib, v, parseQualifiedType) }, messagesSchema},
 		{"tables", "How rows may change, by the name of the table, collection or entity; * stands for all others.",
 			func(p *problems, lib *library, _ *Config, v pair) { p.readTables(lib, v) },
-			func([]string) schema { return mapOf(objectOf(tableFields())) }},
+			tablesSchema},
+		{"topics", "The guarantees that messages need or have, by topic, subject or queue; * matches any text.",
+			func(p *problems, lib *library, _ *Config, v pair) { p.readTopics(lib, v) }, topicsSchema},
+		{"publishers", "The guarantees that messages need or have, by the full name of the function that sends them.",
+			func(p *problems, lib *library, _ *Config, v pair) { p.readPublishers(lib, v) }, publishersSchema},
 	}
 }
 

@@ -29,7 +29,21 @@ type Table struct {
 	// message applied to the row, or "".
 	Version string
 	Columns []Column
+	// Role is the purpose of the table, or "". Reason explains it.
+	Role   Role
+	Reason string
 }
+
+// A Role is the declared purpose of a table.
+type Role string
+
+// The roles.
+const (
+	RoleState Role = "state" // business state, whatever its name suggests
+	RoleLog   Role = "log"   // a record whose rows may be lost or repeated
+	RoleCache Role = "cache" // derived data that can be rebuilt
+	RoleCDC   Role = "cdc"   // business state whose changes are published by change data capture
+)
 
 // A Column holds the user's settings for a column or field.
 type Column struct {
@@ -96,6 +110,9 @@ func tableFields() []field[Table] {
 		{"version", "The column that stores the version or event time of the last message applied to the row.",
 			shape{form: formText}, func(p *problems, t *Table, v pair) { t.Version = p.columnName(v.line, p.text(v)) }},
 		{"columns", "Settings for single columns, by name.", shape{form: formColumns}, (*problems).readColumns},
+		wordField("role", "Whether the table holds business state, a log, a cache, or state that change data capture publishes (cdc).",
+			[]string{string(RoleState), string(RoleLog), string(RoleCache), string(RoleCDC)}, func(t *Table) *Role { return &t.Role }),
+		textField("reason", "Why the table has its role.", func(t *Table) *string { return &t.Reason }),
 	}
 }
 
@@ -144,7 +161,15 @@ func (p *problems) readTables(lib *library, section pair) {
 			p.add(key.line, "tables: %q names the same table as an earlier entry", key.key)
 		}
 		t := Table{Name: key.key}
+		before := len(p.errs)
 		readFields(p, key, &t, tableFields())
+		switch {
+		case t.Role == "" || len(p.errs) > before:
+		case t.Name == AnyTable:
+			p.add(key.line, "tables: a role needs the name of a table, not %s", AnyTable)
+		default:
+			p.requireReason(key, t.Reason)
+		}
 		lib.tables = append(lib.tables, t)
 	}
 }
@@ -191,6 +216,12 @@ func messagesSchema([]string) schema {
 	out := mapOf(one)
 	out["propertyNames"] = schema{"pattern": typePattern}
 	return out
+}
+
+func tablesSchema([]string) schema {
+	one := objectOf(tableFields())
+	one["dependencies"] = schema{"role": []string{"reason"}}
+	return mapOf(one)
 }
 
 func mapOf(values schema) schema {

@@ -58,7 +58,7 @@ func brokerKeysOf(k Kind) []string {
 	case OutboxPublisher:
 		return []string{"handle", "result", "topic", "broker"}
 	case Consumer:
-		return []string{"broker"}
+		return []string{"topic", "broker"}
 	case Receive:
 		return []string{"handle", "result", "payload", "topic", "ack", "on-error", "broker"}
 	case Handler:

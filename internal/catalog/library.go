@@ -9,12 +9,14 @@ import (
 // library is what one file says.
 type library struct {
 	scope
-	modules   []string
-	functions []Entry
-	types     []TypeEntry
-	handlers  []HandlerType
-	messages  []MessageType
-	tables    []Table
+	modules    []string
+	functions  []Entry
+	types      []TypeEntry
+	handlers   []HandlerType
+	messages   []MessageType
+	tables     []Table
+	topics     []topic
+	publishers []Publisher
 }
 
 // readLibrary reads a file of libraries/.

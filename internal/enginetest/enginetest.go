@@ -36,7 +36,16 @@ type Program struct {
 // variables db (*sql.DB) and ch (*amqp.Channel) are declared.
 func Build(t testing.TB, src string) *Program {
 	t.Helper()
+	return BuildWith(t, "", src)
+}
+
+// BuildWith is like [Build], with the given contents of a settings file.
+func BuildWith(t testing.TB, settings, src string) *Program {
+	t.Helper()
 	cat, err := builtin()
+	if err == nil && settings != "" {
+		cat, _, err = cat.With("settings", []byte(settings))
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -115,7 +115,7 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
 	p.configureAckMode(&h, p.consumerConfigCalls(f, n))
-	for _, t := range append(p.registeredFuncs(f, n.Arg(n.Entry.Func), limit.MiddlewareDepth.Max()), p.calls.RegisteredFuncs(f, n)...) {
+	for _, t := range p.funcsRegisteredBy(f, n) {
 		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
 			p.addHandler(t, h)
 		}

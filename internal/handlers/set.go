@@ -4,6 +4,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -28,6 +29,7 @@ type Set struct {
 
 	reached  map[string]bool
 	contexts map[string]Context
+	topics   func() map[string][]ir.Text
 }
 
 // Find discovers the handlers of prog. The types are the handler interfaces of
@@ -46,6 +48,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, type
 		contexts:   map[string]Context{},
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
+	p.topics = sync.OnceValue(p.findTopics)
 	p.markHandlers(types)
 	p.propagateContexts()
 	return p

@@ -181,7 +181,7 @@ type LabelKind uint8
 const (
 	LabelByName      LabelKind = iota + 1 // a name matches a heuristic
 	LabelSearchIndex                      // the catalog lists the call as a write to a search index
-	LabelAnnotated                        // an annotation declares a cache
+	LabelAnnotated                        // a comment or setting declares a cache or log
 )
 
 // A Label records why an effect has a property. The zero value is no label.
@@ -189,6 +189,8 @@ type Label struct {
 	Kind LabelKind
 	// Match is set if Kind is LabelByName.
 	Match heuristic.Match
+	// Reason is the explanation that a setting gives.
+	Reason string
 }
 
 // NameLabel returns the label for m, or the zero Label if m is no match.

@@ -113,7 +113,8 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 var topicFields = []string{"Topic", "TopicPartition.Topic", "GroupTopics", "Subject", "FilterSubject", "QueueUrl", "TopicArn", "Stream"}
 
 // topics returns the topics that a call publishes or subscribes to: its topic
-// argument, or else a field of a message, a configuration or the client.
+// argument, or else a field of a message, a configuration or the client. An AMQP
+// publish has the topic exchange/key.
 func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	if e.Kind != catalog.Publish && !TakesConsumerSettings(e) {
 		return nil
@@ -143,6 +144,13 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	}
 	if topic := argAt(c, e.Topic); topic != nil {
 		add(defs.Local(topic), true, limit.TypeNesting.Max())
+	}
+	if key := argAt(c, e.Key); e.Broker == "amqp" && len(out) == 1 && key != nil && isString(key.Type()) {
+		exchange := out[0].Concat(ir.ConstText("/"))
+		out = nil
+		for _, routingKey := range ix.texts(defs.Local(key)) {
+			out = append(out, exchange.Concat(routingKey))
+		}
 	}
 	for _, operand := range slices.Backward(ssax.OperandsOf(c)) {
 		if len(out) == 0 {

@@ -4,6 +4,8 @@
 package model
 
 import (
+	"sync"
+
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -20,6 +22,8 @@ type Program struct {
 	Handlers *handlers.Set
 	Values   *valueflow.Graph
 	Store    *store.Model
+
+	orderedTopics func() map[string]string
 }
 
 // Build runs the stages that follow linking.
@@ -29,5 +33,6 @@ func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Pr
 	p.Handlers = handlers.Find(prog, p.Calls, p.Summary, linker.HandlerTypes())
 	p.Values = valueflow.NewGraph(prog, p.Calls, p.Summary, p.Handlers)
 	p.Store = store.NewModel(prog)
+	p.orderedTopics = sync.OnceValue(p.findOrderedTopics)
 	return p
 }

@@ -123,7 +123,7 @@ func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
 		if columns, _ := e.Columns(); len(columns) > 0 || e.Statement == nil && (len(e.Data.Operators) > 0 || len(v.Effects) == 0 || len(v.Effects[0].Data.Operators) == 0) {
 			level = last // the caller only refines a write that the helper describes
 		}
-		return slices.Clone(v.Effects), w.enclosingFunc(level)
+		return w.withRoles(slices.Clone(v.Effects)), w.enclosingFunc(level)
 	}
 	if e.SQLParam == nil || e.Statement == nil || e.Statement.Verb != sqltext.VerbUnknown {
 		return []ir.Effect{*e}, w.enclosingFunc(last)
@@ -131,7 +131,15 @@ func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
 	if at < 0 {
 		return nil, last
 	}
-	return lower.EffectsOfSQL(w.Path[last].Node, e, text), w.enclosingFunc(at)
+	return w.withRoles(lower.EffectsOfSQL(w.Path[last].Node, e, text)), w.enclosingFunc(at)
+}
+
+// withRoles applies the declared table roles to newly resolved effects.
+func (w *Chain) withRoles(es []ir.Effect) []ir.Effect {
+	for i := range es {
+		w.Tracer.Summary().ApplyRole(&es[i])
+	}
+	return es
 }
 
 // argument returns the argument for a parameter of frame i and the caller's frame

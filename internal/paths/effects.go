@@ -71,6 +71,7 @@ func (w *Walker) parameterSQL(act *activation, s *State, n *ir.Node, e *ir.Effec
 		if !ok {
 			es = lower.EffectsOfSQL(n, e, text.name)
 			for i := range es {
+				w.Prog.Summary.ApplyRole(&es[i])
 				w.Prog.Summary.ClassifyJobInsert(&es[i])
 			}
 			w.cache.statements[k] = es

@@ -64,6 +64,9 @@ func (s *Settings) named() []catalog.NamedSymbol {
 			check(catalog.Symbol{Package: h.Param[:dot], Name: h.Param[dot+1:]}, h.Source)
 		}
 	}
+	for _, p := range s.Catalog.Publishers() {
+		check(p.Symbol, p.Source)
+	}
 	for _, names := range []catalog.Names{s.Config.Outbox, s.Config.Inbox} {
 		for _, f := range names.Functions {
 			check(f.Symbol, f.Source)

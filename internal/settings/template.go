@@ -36,6 +36,14 @@ const Template = `## Settings of deliverylint. "deliverylint config check" tells
 #   orders:
 #     columns:
 #       status: {final: [cancelled, refunded]}
+#   page_views: {role: log, reason: only used for statistics}
+
+## Messages that may be lost, are repaired elsewhere, or arrive in order.
+# topics:
+#   presence.*: {delivery: best-effort, reason: clients poll every minute}
+#   prices: {ordered: true, reason: partitioned by product}
+# publishers:
+#   (example.com/shop/search.Feed).Send: {delivery: repaired, reason: nightly reindex}
 
 ## Rules and categories: off, error or warning.
 # rules:

@@ -83,7 +83,7 @@ func cannotOverwrite(e *ir.Effect) bool {
 func AuxiliaryReason(e *ir.Effect) verdict.Reason {
 	switch e.Auxiliary.Kind {
 	case ir.LabelAnnotated:
-		return verdict.DeclaredCache.Reason()
+		return verdict.DeclaredCache.With(e.Auxiliary.Reason)
 	case ir.LabelSearchIndex:
 		return verdict.SearchIndex.Reason()
 	}

@@ -32,3 +32,6 @@ type Handlers interface {
 func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, handlers Handlers) *Graph {
 	return &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers}
 }
+
+// Summary returns the effect summaries of the traced program.
+func (a *Tracer) Summary() *summary.Table { return a.graph.summary }

@@ -42,6 +42,8 @@ const (
 	Swept
 	Resent
 	DeclaredPolled
+	DeclaredDelivery
+	DeclaredCDC
 	Redelivered
 	CallerTransaction
 	CallerUnresolved
@@ -126,7 +128,7 @@ var codes = [numCodes]struct {
 	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
 	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "set `ack` and `on-error` in the `functions` entry of the subscribing call, or in the `//deliverylint:handler` comment"},
 	AuxiliaryName:     {"auxiliary-name", Unknown, Name, "a name suggests that the write is to a log, cache, counter or other auxiliary data", rename},
-	DeclaredCache:     {"declared-cache", Safe, Annotation, "a comment declares that the write is to a cache", ""},
+	DeclaredCache:     {"declared-cache", Safe, Annotation, "a comment or setting declares that the write is to a cache or log", ""},
 	SearchIndex:       {"search-index", Safe, Catalog, "the write is to a search index, which holds derived data", ""},
 	TelemetryName:     {"telemetry-name", Unknown, Name, "a name suggests logging, telemetry, cache invalidation or a dead letter", notify},
 	ErrorPath:         {"error-path", Unknown, Source, "the call runs only after another call has failed, and such paths are not checked", review},
@@ -140,6 +142,8 @@ var codes = [numCodes]struct {
 	Swept:             {"swept", Safe, Source, "a periodic job finds the written row and does the work that the message requests", ""},
 	Resent:            {"resent", Safe, Source, "the stored row is read and published again", ""},
 	DeclaredPolled:    {"declared-polled", Safe, Annotation, "a comment declares that a poller finds the written row", ""},
+	DeclaredDelivery:  {"declared-delivery", Safe, Annotation, "the settings declare that the message is best-effort or repaired elsewhere", ""},
+	DeclaredCDC:       {"declared-cdc", Safe, Annotation, "the settings declare that change data capture publishes the write", ""},
 	Redelivered:       {"redelivered", Safe, Source, "a failure causes a redelivery, which repeats the publish", ""},
 	CallerTransaction: {"caller-transaction", Unknown, Source, "the transaction comes from a caller that was not analyzed", "analyze the function together with a caller, or give its parameter a concrete transaction or pool type"},
 	CallerUnresolved:  {"caller-unresolved", Unknown, Source, "no caller of the publishing function was found", "add `//deliverylint:publish` to the function or field through which it is called, or " + review},

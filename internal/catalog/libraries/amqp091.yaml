@@ -19,9 +19,9 @@ functions:
   DeferredConfirmation.Done: {kind: flush, only: [github.com/rabbitmq/amqp091-go]}
   DeferredConfirmation.Acked: {kind: flush, only: [github.com/rabbitmq/amqp091-go]}
   # Explicit unless the autoAck argument is true.
-  Channel.Consume: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
-  Channel.ConsumeWithContext: {kind: receive, result: 0, ack: explicit, on-error: redeliver, only: [github.com/rabbitmq/amqp091-go]}
-  Channel.Get: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
+  Channel.Consume: {kind: receive, topic: 0, result: 0, ack: explicit, on-error: redeliver}
+  Channel.ConsumeWithContext: {kind: receive, topic: 1, result: 0, ack: explicit, on-error: redeliver, only: [github.com/rabbitmq/amqp091-go]}
+  Channel.Get: {kind: receive, topic: 0, result: 0, ack: explicit, on-error: redeliver}
   Delivery.Ack: {kind: ack}
   Delivery.Nack: {kind: nack, requeue: 1}
   Delivery.Reject: {kind: nack, requeue: 0}

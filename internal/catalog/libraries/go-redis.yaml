@@ -18,6 +18,12 @@ types:
 functions:
   # The methods are promoted from the unexported cmdable of each client; the
   # interfaces say them again.
+  Client.Subscribe: {kind: consumer, topic: 1}
+  Client.PSubscribe: {kind: consumer, topic: 1}
+  ClusterClient.Subscribe: {kind: consumer, topic: 1}
+  ClusterClient.PSubscribe: {kind: consumer, topic: 1}
+  UniversalClient.Subscribe: {kind: consumer, topic: 1}
+  UniversalClient.PSubscribe: {kind: consumer, topic: 1}
   PubSub.Channel: {kind: receive, ack: auto, on-error: drop}
   PubSub.ReceiveMessage: {kind: receive, ack: auto, on-error: drop}
   PubSub.Receive: {kind: receive, ack: auto, on-error: drop}

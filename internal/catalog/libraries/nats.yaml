@@ -9,11 +9,11 @@ types:
   JetStream: {class: producer}
   Msg: {class: message}
 functions:
-  JetStream.PullSubscribe: {kind: consumer}
-  JetStream.SubscribeSync: {kind: consumer}
-  JetStream.QueueSubscribeSync: {kind: consumer}
-  Conn.SubscribeSync: {kind: consumer}
-  Conn.QueueSubscribeSync: {kind: consumer}
+  JetStream.PullSubscribe: {kind: consumer, topic: 0}
+  JetStream.SubscribeSync: {kind: consumer, topic: 0}
+  JetStream.QueueSubscribeSync: {kind: consumer, topic: 0}
+  Conn.SubscribeSync: {kind: consumer, topic: 0}
+  Conn.QueueSubscribeSync: {kind: consumer, topic: 0}
   # Core NATS writes into a buffer: no answer comes back, and with no
   # subscriber there the message is gone.
   Conn.Publish: {kind: publish, confirm: none, topic: 0, payload: 1}
@@ -33,16 +33,16 @@ functions:
   EncodedConn.RequestWithContext: {kind: side-effect, payload: 2}
   EncodedConn.Flush: {kind: flush}
   EncodedConn.FlushTimeout: {kind: flush}
-  Conn.Subscribe: {kind: handler, func: 1, ack: auto, on-error: drop}
-  Conn.QueueSubscribe: {kind: handler, func: 2, ack: auto, on-error: drop}
-  EncodedConn.Subscribe: {kind: handler, func: 1, ack: auto, on-error: drop}
-  EncodedConn.QueueSubscribe: {kind: handler, func: 2, ack: auto, on-error: drop}
+  Conn.Subscribe: {kind: handler, topic: 0, func: 1, ack: auto, on-error: drop}
+  Conn.QueueSubscribe: {kind: handler, topic: 0, func: 2, ack: auto, on-error: drop}
+  EncodedConn.Subscribe: {kind: handler, topic: 0, func: 1, ack: auto, on-error: drop}
+  EncodedConn.QueueSubscribe: {kind: handler, topic: 0, func: 2, ack: auto, on-error: drop}
   # These fill the channel that is their payload argument.
-  Conn.ChanSubscribe: {kind: receive, payload: 1, ack: auto, on-error: drop}
-  Conn.ChanQueueSubscribe: {kind: receive, payload: 2, ack: auto, on-error: drop}
-  Conn.QueueSubscribeSyncWithChan: {kind: receive, payload: 2, ack: auto, on-error: drop}
-  EncodedConn.BindRecvChan: {kind: receive, payload: 1, ack: auto, on-error: drop}
-  EncodedConn.BindRecvQueueChan: {kind: receive, payload: 2, ack: auto, on-error: drop}
+  Conn.ChanSubscribe: {kind: receive, topic: 0, payload: 1, ack: auto, on-error: drop}
+  Conn.ChanQueueSubscribe: {kind: receive, topic: 0, payload: 2, ack: auto, on-error: drop}
+  Conn.QueueSubscribeSyncWithChan: {kind: receive, topic: 0, payload: 2, ack: auto, on-error: drop}
+  EncodedConn.BindRecvChan: {kind: receive, topic: 0, payload: 1, ack: auto, on-error: drop}
+  EncodedConn.BindRecvQueueChan: {kind: receive, topic: 0, payload: 2, ack: auto, on-error: drop}
   # A Subscription may be core NATS or JetStream; a message of core NATS has
   # nothing to settle.
   Subscription.NextMsg: {kind: receive, result: 0, ack: explicit, on-error: redeliver}
@@ -59,10 +59,10 @@ functions:
   PubAckFuture.Ok: {kind: flush}
   PubAckFuture.Err: {kind: flush}
   # Without ManualAck() JetStream acks when the callback returns.
-  JetStream.Subscribe: {kind: handler, func: 1, ack: explicit, on-error: redeliver}
-  JetStream.QueueSubscribe: {kind: handler, func: 2, ack: explicit, on-error: redeliver}
-  JetStream.ChanSubscribe: {kind: receive, payload: 1, ack: explicit, on-error: redeliver}
-  JetStream.ChanQueueSubscribe: {kind: receive, payload: 2, ack: explicit, on-error: redeliver}
+  JetStream.Subscribe: {kind: handler, topic: 0, func: 1, ack: explicit, on-error: redeliver}
+  JetStream.QueueSubscribe: {kind: handler, topic: 0, func: 2, ack: explicit, on-error: redeliver}
+  JetStream.ChanSubscribe: {kind: receive, topic: 0, payload: 1, ack: explicit, on-error: redeliver}
+  JetStream.ChanQueueSubscribe: {kind: receive, topic: 0, payload: 2, ack: explicit, on-error: redeliver}
   Msg.Ack: {kind: ack}
   Msg.AckSync: {kind: ack}
   Msg.Term: {kind: nack, on-error: skip}

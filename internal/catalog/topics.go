@@ -1,0 +1,127 @@
+package catalog
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file reads the topics and publishers sections.
+
+// A Delivery says what the loss of a message means.
+type Delivery string
+
+// The deliveries. The zero value is treated as Required.
+const (
+	Required   Delivery = "required"    // the message must not be lost
+	BestEffort Delivery = "best-effort" // its loss is acceptable
+	Repaired   Delivery = "repaired"    // another system makes up for its loss
+)
+
+// An Intent holds the user's settings for the messages of a topic or publisher.
+type Intent struct {
+	Delivery Delivery
+	// Ordered reports whether messages with the same key are handled in order.
+	Ordered bool
+	Reason  string
+}
+
+// ToleratesLoss reports whether a lost message does no lasting harm.
+func (i Intent) ToleratesLoss() bool { return i.Delivery == BestEffort || i.Delivery == Repaired }
+
+// A Publisher is a function with settings for all messages that it sends.
+type Publisher struct {
+	NamedSymbol
+	Intent
+}
+
+type topic struct {
+	pattern *regexp.Regexp
+	// literals is the length of the pattern without its wildcards.
+	literals int
+	Intent
+}
+
+// Topic returns the settings of the most specific pattern that matches name, or the
+// zero Intent.
+func (c *Catalog) Topic(name string) Intent {
+	best := topic{literals: -1}
+	for _, t := range c.own.topics {
+		if t.literals > best.literals && t.pattern.MatchString(name) {
+			best = t
+		}
+	}
+	return best.Intent
+}
+
+// Publishers returns the entries of the publishers section.
+func (c *Catalog) Publishers() []Publisher { return c.own.publishers }
+
+// HasIntents reports whether any topic or publisher has settings.
+func (c *Catalog) HasIntents() bool { return len(c.own.topics)+len(c.own.publishers) > 0 }
+
+func intentFields() []field[Intent] {
+	return []field[Intent]{
+		wordField("delivery", "Whether a message is required, may be lost (best-effort), or is made up for elsewhere (repaired).",
+			[]string{string(Required), string(BestEffort), string(Repaired)}, func(i *Intent) *Delivery { return &i.Delivery }),
+		truthField("ordered", "Messages with the same key are handled in the order in which they were published.", func(i *Intent) *bool { return &i.Ordered }),
+		textField("reason", "Why this holds. It is shown with the verdict.", func(i *Intent) *string { return &i.Reason }),
+	}
+}
+
+func (p *problems) readIntent(key pair) Intent {
+	var intent Intent
+	before := len(p.errs)
+	readFields(p, key, &intent, intentFields())
+	if len(p.errs) == before {
+		p.requireReason(key, intent.Reason)
+	}
+	return intent
+}
+
+func (p *problems) requireReason(key pair, reason string) {
+	if strings.TrimSpace(reason) == "" || isPlaceholder(reason) {
+		p.add(key.line, "%q: reason is missing", key.key)
+	}
+}
+
+func (p *problems) readTopics(lib *library, section pair) {
+	for _, key := range p.mapping(section.value, section.key) {
+		pattern, err := regexp.Compile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(key.key), `\*`, ".*") + "$")
+		if err != nil {
+			p.add(key.line, "topics: %q is not a valid name", key.key)
+			continue
+		}
+		t := topic{pattern, len(strings.ReplaceAll(key.key, "*", "")), p.readIntent(key)}
+		if strings.Contains(key.key, "*") {
+			lib.topics = append(lib.topics, t)
+		} else { // "orders" wins over "orders*"
+			lib.topics = slices.Insert(lib.topics, 0, t)
+		}
+	}
+}
+
+func (p *problems) readPublishers(lib *library, section pair) {
+	for _, key := range p.mapping(section.value, section.key) {
+		switch sym, err := ParseSymbol(key.key); {
+		case err != nil:
+			p.add(key.line, "%v", err)
+		case slices.ContainsFunc(lib.publishers, func(x Publisher) bool { return x.Symbol == sym }):
+			p.add(key.line, "publishers: %q names the same function as an earlier entry", key.key)
+		default:
+			lib.publishers = append(lib.publishers, Publisher{NamedSymbol{sym, p.source(key.line)}, p.readIntent(key)})
+		}
+	}
+}
+
+func topicsSchema([]string) schema {
+	one := objectOf(intentFields())
+	one["type"], one["required"] = "object", []string{"reason"}
+	return mapOf(one)
+}
+
+func publishersSchema(rules []string) schema {
+	out := topicsSchema(rules)
+	out["propertyNames"] = schema{"pattern": symbolPattern}
+	return out
+}
