@@ -1,5 +1,5 @@
 messages:
-  example.com/services/env.Event: {id: EventID}
+  example.com/services/env.Payload: {id: EventID}
 tables:
   bookings: {columns: {status: {final: [cancelled]}}}
   rides: {columns: {status: {final: [cancelled]}}}

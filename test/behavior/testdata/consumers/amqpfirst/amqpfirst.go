@@ -26,7 +26,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 
 func handle(ctx context.Context, db *sql.DB, d amqp.Delivery) {
 	_ = d.Ack(false)
-	var e env.Event
+	var e env.Payload
 	if err := json.Unmarshal(d.Body, &e); err != nil {
 		log.Print(err)
 		return

@@ -14,7 +14,7 @@ import (
 
 func Run(ctx context.Context, db *sql.DB) error {
 	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -29,7 +29,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
 	res, err := db.ExecContext(ctx, "INSERT INTO processed_events (event_id) VALUES ($1) ON CONFLICT DO NOTHING", e.EventID)
 	if err != nil {
 		return err

@@ -19,15 +19,15 @@ import (
 // Address and Queue locate the messages.
 var Address, Queue = os.Getenv("BROKER"), os.Getenv("QUEUE")
 
-// Event is the payload of all messages. The settings declare its ID.
-type Event struct {
+// Payload is the body of all messages. The settings declare its ID.
+type Payload struct {
 	EventID, ID, Text string
 	Amount            int
 	Lines             []string
 	At                time.Time
 }
 
-func (Event) Kind() string { return "event" }
+func (Payload) Kind() string { return "event" }
 
 func Must[T any](v T, err error) T {
 	if err != nil {
@@ -73,7 +73,7 @@ func InTx(ctx context.Context, db *sql.DB, f func(*sql.Tx) error) error {
 
 // Store decodes a message and stores its text.
 func Store(ctx context.Context, db *sql.DB, body []byte) error {
-	var e Event
+	var e Payload
 	if err := json.Unmarshal(body, &e); err != nil {
 		return err
 	}

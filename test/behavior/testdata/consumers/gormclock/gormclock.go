@@ -22,7 +22,7 @@ type Shipment struct {
 
 func Run(ctx context.Context, db *sql.DB) error {
 	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -37,7 +37,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
 	orm := env.Must(gorm.Open(postgres.New(postgres.Config{Conn: db})))
 	return orm.Transaction(func(tx *gorm.DB) error {
 		var row Shipment

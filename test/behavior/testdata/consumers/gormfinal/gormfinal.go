@@ -17,7 +17,7 @@ import (
 
 func Run(ctx context.Context, db *sql.DB) error {
 	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -32,7 +32,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
 	orm := env.Must(gorm.Open(postgres.New(postgres.Config{Conn: db})))
 	return orm.Table("rides").Where("id = ?", e.ID).Update("status", e.Text).Error
 }

@@ -15,7 +15,7 @@ import (
 
 func Run(ctx context.Context, db *sql.DB) error {
 	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -30,7 +30,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
 	for _, id := range e.Lines {
 		if err := credit(ctx, db, e, id); err != nil {
 			return err
@@ -39,7 +39,7 @@ func apply(ctx context.Context, db *sql.DB, e env.Event) error {
 	return nil
 }
 
-func credit(ctx context.Context, db *sql.DB, e env.Event, id string) error {
+func credit(ctx context.Context, db *sql.DB, e env.Payload, id string) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 
 func Run(ctx context.Context, db *sql.DB) error {
 	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -31,7 +31,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-func apply(ctx context.Context, db *sql.DB, e env.Event) error {
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
 	return store.New(db).Update(ctx, "a", func(trip *store.Trip) error {
 		trip.Tickets = append(trip.Tickets, e.ID)
 		return nil

@@ -15,7 +15,7 @@ import (
 
 func Run(ctx context.Context, db *sql.DB) error {
 	_, err := env.Consumer(ctx, "first").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -31,7 +31,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 		return err
 	}
 	_, err = env.Consumer(ctx, "second").Consume(func(m jetstream.Msg) {
-		var e env.Event
+		var e env.Payload
 		if err := json.Unmarshal(m.Data(), &e); err != nil {
 			_ = m.Term()
 			return
@@ -46,7 +46,7 @@ func Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-func credit(ctx context.Context, db *sql.DB, e env.Event) error {
+func credit(ctx context.Context, db *sql.DB, e env.Payload) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func credit(ctx context.Context, db *sql.DB, e env.Event) error {
 	return tx.Commit()
 }
 
-func reward(ctx context.Context, db *sql.DB, e env.Event) error {
+func reward(ctx context.Context, db *sql.DB, e env.Payload) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return err

@@ -18,11 +18,11 @@ func Run(ctx context.Context, db *sql.DB) error {
 }
 
 type worker struct {
-	river.WorkerDefaults[env.Event]
+	river.WorkerDefaults[env.Payload]
 	db *sql.DB
 }
 
-func (w *worker) Work(ctx context.Context, job *river.Job[env.Event]) error {
+func (w *worker) Work(ctx context.Context, job *river.Job[env.Payload]) error {
 	db, e := w.db, job.Args
 	if _, err := db.ExecContext(ctx, "INSERT INTO documents (body) VALUES ($1) ON CONFLICT DO NOTHING", e.Text); err != nil {
 		log.Print(err)
