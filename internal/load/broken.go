@@ -209,6 +209,3 @@ func holds(n ast.Node, positions []token.Pos) bool {
 	}
 	return false
 }
-
-
-
