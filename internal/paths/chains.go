@@ -278,13 +278,30 @@ func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 		}
 		for _, c := range w.HandlerCallers(top) {
 			next := append([]Frame{c}, path...)
-			if key := chainKey(next); !OnPath(path, c.Func) && sameTree(path, c.Func) && !seen[key] && passesTypeTests(c.Node, path[0]) {
+			if key := chainKey(next); !OnPath(path, c.Func) && sameTree(path, c.Func) && !seen[key] && passesTypeTests(c.Node, path[0]) && w.passesCallbacks(next) {
 				seen[key] = true
 				work = append(work, next)
 			}
 		}
 	}
 	return out, 0
+}
+
+// passesCallbacks reports whether each function value called on path can be the
+// next function of path. A shared helper runs only the callback of its own caller.
+func (w *Chains) passesCallbacks(path []Frame) bool {
+	var calls []ir.Call
+	for i, frame := range path[:len(path)-1] {
+		next := path[i+1].Func
+		if next.Parent == frame.Func.Symbol {
+			break // the call may only pass the closure on, so its arguments are not those of next
+		}
+		calls = append(calls, ir.Call(frame))
+		if frame.Node.Dynamic != nil && frame.Node.Static == "" && !slices.Contains(w.From.CalleesAt(calls), next.Symbol) {
+			return false
+		}
+	}
+	return true
 }
 
 // chainKey identifies a chain by its first function and the calls nearest the

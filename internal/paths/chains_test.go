@@ -59,3 +59,22 @@ func TestSameService(t *testing.T) {
 		}
 	}
 }
+
+func TestChainsFollowOnlyTheCallersCallback(t *testing.T) {
+	p := enginetest.Build(t, `
+func Run() {
+	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for m := range msgs { outer(mine); m.Ack(false) }
+}
+func Admin() { outer(other); outer(func() { db.Exec("DELETE FROM carts") }) }
+func outer(fn func()) { inner(fn) }
+func inner(fn func()) { fn() }
+func mine() { db.Exec("DELETE FROM orders") }
+func other() { db.Exec("DELETE FROM users") }`)
+	for fn, want := range map[string]int{"p.mine": 1, "p.other": 0, "p.Admin$1": 0} {
+		call := p.Call(fn, "Exec")
+		if got := len(paths.NewChains(p.Program).To(call.Func, call.Node)); got != want {
+			t.Errorf("%d chains lead to %s, want %d", got, fn, want)
+		}
+	}
+}

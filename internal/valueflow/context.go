@@ -92,6 +92,12 @@ func (a *Tracer) delta(c *frame, r ir.LineageRef, depth int) ir.Sources {
 	return a.eval(c, s.All, depth)
 }
 
+// CalleesAt returns the callees of the last call of path, given the functions
+// that the earlier calls pass down.
+func (a *Tracer) CalleesAt(path []ir.Call) []string {
+	return a.calleesIn(framesOf(path), path[len(path)-1].Node)
+}
+
 // calleesIn returns the callees of n in frame c. A function parameter resolves to
 // the argument of that frame's call.
 func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
