@@ -33,7 +33,7 @@ func Run(pass *check.Pass) {
 		c.checkClaims(f)
 	}
 	c.checkRacyInserts()
-	disregarded := pass.NewSearch(nil, disregardedWrite)
+	disregarded := pass.NewSearch(nil, func(at paths.Frame) verdict.Reason { return cmp.Or(disregardedWrite(at), pass.UnknownWrite(at)) })
 	for _, at := range c.atomic {
 		if !pass.Covers(at.Node) {
 			why := cmp.Or(pass.LimitWithin(at.Func), pass.LimitBefore([]paths.Frame{at}), disregarded.Within(at.Func), verdict.AtomicCheck.Reason())
