@@ -80,7 +80,6 @@ const (
 
 	// Value flow.
 	TraceSteps
-	TraceDepth
 	AssignedFields
 
 	// Handler discovery.
@@ -167,7 +166,7 @@ var table = [count]struct {
 	ValueSteps:            {"value-steps", 500, NarrowsSearch, "SSA values visited for one handle or function value"},
 	ValueChoices:          {"value-choices", 8, NarrowsSearch, "alternatives of a handle or function value"},
 	LineageSteps:          {"lineage-steps", 400, LosesValues, "SSA values visited for the data dependences of one value"},
-	LineageRefs:           {"lineage-refs", 10, LosesValues, "parameters and calls that one value depends on"},
+	LineageRefs:           {"lineage-refs", 32, LosesValues, "parameters and calls that one value depends on"},
 	LineageReads:          {"lineage-reads", 3, NarrowsSearch, "reads that one value depends on"},
 	LineageConsts:         {"lineage-consts", 4, NarrowsSearch, "constants that one value may be"},
 	OriginDepth:           {"origin-depth", 12, NarrowsSearch, "steps from an argument to its origins"},
@@ -207,8 +206,7 @@ var table = [count]struct {
 	Executables:        {"executables", 64, NarrowsSearch, "main packages in a module"},
 	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
 
-	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},
-	TraceDepth:     {"trace-depth", 24, LosesValues, "nested references resolved to trace a value across functions"},
+	TraceSteps:     {"trace-steps", 20000, LosesValues, "references resolved to trace a value across functions"},
 	AssignedFields: {"assigned-fields", 80, LosesValues, "assigned fields of a struct"},
 
 	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},

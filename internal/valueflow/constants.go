@@ -12,15 +12,15 @@ import (
 // first function. Parts that cannot be resolved remain gaps.
 func (a *Tracer) TextsAt(path []ir.Call, texts []ir.Text) []ir.Text {
 	a.steps = 0
-	return a.bindTexts(framesOf(path), texts, 0)
+	return a.bindTexts(framesOf(path), texts, nil)
 }
 
-func (a *Tracer) bindTexts(c *frame, texts []ir.Text, depth int) []ir.Text {
+func (a *Tracer) bindTexts(c *frame, texts []ir.Text, active []ir.TextPart) []ir.Text {
 	var out []ir.Text
 	for _, t := range texts {
 		prefixes := []ir.Text{nil}
 		for _, part := range t {
-			values := a.bindPart(c, part, depth)
+			values := a.bindPart(c, part, active)
 			if a.graph.prog.Limits.Exceeds(limit.TextAlternatives, len(prefixes)*len(values), part.Func) {
 				values = []ir.Text{ir.UnknownText()}
 			}
@@ -40,7 +40,7 @@ func (a *Tracer) bindTexts(c *frame, texts []ir.Text, depth int) []ir.Text {
 }
 
 // bindPart returns the arguments for a part that is a parameter, or else the part itself.
-func (a *Tracer) bindPart(c *frame, part ir.TextPart, depth int) []ir.Text {
+func (a *Tracer) bindPart(c *frame, part ir.TextPart, active []ir.TextPart) []ir.Text {
 	if part.Func == "" {
 		return []ir.Text{{part}}
 	}
@@ -51,7 +51,7 @@ func (a *Tracer) bindPart(c *frame, part ir.TextPart, depth int) []ir.Text {
 	if c == nil {
 		c = &frame{f: a.graph.prog.Funcs[part.Func]}
 	}
-	if a.steps++; c.f == nil || a.steps > limit.TraceSteps.Max() || depth > limit.TraceDepth.Max() {
+	if a.steps++; c.f == nil || a.graph.prog.Limits.Exceeds(limit.TraceSteps, a.steps, part.Func) || slices.Contains(active, part) {
 		return unknown
 	}
 	calls := []*frame{c}
@@ -70,7 +70,7 @@ func (a *Tracer) bindPart(c *frame, part ir.TextPart, depth int) []ir.Text {
 	for _, call := range calls {
 		values := unknown
 		if args := call.node.ArgTexts; part.Param < len(args) && len(args[part.Param]) > 0 {
-			values = a.bindTexts(call.caller, args[part.Param], depth+1)
+			values = a.bindTexts(call.caller, args[part.Param], append(active, part))
 		}
 		for _, t := range values {
 			out = ir.AddText(out, t)

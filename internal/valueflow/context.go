@@ -9,23 +9,32 @@ import (
 // At returns the sources of o, a lineage in the last function of path. Parameters
 // are resolved along path, and over all callers above its first function.
 func (a *Tracer) At(path []ir.Call, o *ir.Lineage) ir.Sources {
-	a.steps = 0
-	return a.eval(framesOf(path), o, 0)
+	return a.query(framesOf(path), o)
 }
 
 // DeltasAt returns the deltas of stored fields that o depends on at the end of
 // path.
 func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []ir.Delta {
-	return a.collect(&leafSet{wantDeltas: true}, framesOf(path), o).deltas
+	var out []ir.Delta
+	for _, d := range a.leavesOf(framesOf(path), o).deltas {
+		if a.query(d.c, d.Base).Has(ir.FromStored) {
+			out = append(out, *d.Delta)
+		}
+		for _, read := range a.leavesOf(d.c, d.Others).reads {
+			if read.Field != "" {
+				out = append(out, ir.Delta{Field: read.Field, Indirect: true, Table: read.Table, Pos: d.Pos})
+			}
+		}
+	}
+	return out
 }
 
 // leavesOf returns the constants, reads and nondeterministic sources that o depends
 // on.
-func (a *Tracer) leavesOf(c *frame, o *ir.Lineage) *leafSet { return a.collect(&leafSet{}, c, o) }
-
-func (a *Tracer) collect(out *leafSet, c *frame, o *ir.Lineage) *leafSet {
-	a.steps, a.leaves = 0, out
-	a.eval(c, o, 0)
+func (a *Tracer) leavesOf(c *frame, o *ir.Lineage) *leafSet {
+	out := &leafSet{}
+	a.leaves = out
+	a.query(c, o)
 	a.leaves = nil
 	return out
 }
@@ -47,10 +56,10 @@ func (a *Tracer) InputsAt(path []ir.Call, o *ir.Lineage) Inputs {
 		top = top.caller
 	}
 	top.isolated = true
-	a.steps = 0
+	a.begin()
 	out := &leafSet{wantParams: true}
 	a.leaves = out
-	rest := a.eval(c, o, 0)
+	rest := a.eval(c, o)
 	a.leaves = nil
 	slices.Sort(out.consts)
 	return Inputs{out.params, slices.Compact(out.consts), rest}
@@ -68,28 +77,20 @@ func framesOf(path []ir.Call) *frame {
 	return c
 }
 
-// delta returns the sources of a delta, and collects it if the query wants deltas.
-func (a *Tracer) delta(c *frame, r ir.LineageRef, depth int) ir.Sources {
+// delta returns the sources of a delta, and collects it as a leaf.
+func (a *Tracer) delta(c *frame, r ir.LineageRef) ir.Sources {
 	if r.Index >= len(c.f.Deltas) {
 		return ir.FromUnknown
 	}
-	s := c.f.Deltas[r.Index]
-	if met := a.leaves; met != nil && met.wantDeltas {
-		active := a.active
-		a.leaves, a.active = nil, map[activeRef]bool{}
-		if a.eval(c, s.Base, depth).Has(ir.FromStored) {
-			met.deltas = append(met.deltas, s)
-		}
-		a.leaves = &leafSet{}
-		a.eval(c, s.Others, depth)
-		for _, read := range a.leaves.reads {
-			if read.Field != "" {
-				met.deltas = append(met.deltas, ir.Delta{Field: read.Field, Indirect: true, Table: read.Table, Pos: s.Pos})
-			}
-		}
-		a.leaves, a.active = met, active
+	if a.leaves != nil {
+		a.leaves.deltas = append(a.leaves.deltas, framedDelta{c, &c.f.Deltas[r.Index]})
 	}
-	return a.eval(c, s.All, depth)
+	return a.eval(c, c.f.Deltas[r.Index].All)
+}
+
+type framedDelta struct {
+	c *frame
+	*ir.Delta
 }
 
 // CalleesAt returns the callees of the last call of path, given the functions
@@ -283,10 +284,10 @@ func (a *Tracer) branchInputs(c *frame) []framedLineage {
 // SourcesWithin returns the sources of o at the end of path, without following the
 // parameters of the path's first function to their callers.
 func (a *Tracer) SourcesWithin(path []ir.Call, o *ir.Lineage) ir.Sources {
-	a.steps = 0
+	a.begin()
 	c := framesOf(path)
 	for up := c; up != nil; up = up.caller {
 		up.isolated = true
 	}
-	return a.eval(c, o, 0)
+	return a.eval(c, o)
 }

@@ -12,7 +12,8 @@
 // resolves to the argument on that chain. Above the chain it resolves to the
 // union over all callers, restricted to those that run in a handler if there are
 // any. These unions are memoized. A reference met again while it is being
-// resolved adds nothing, which ends recursion.
+// resolved adds nothing, which ends recursion. A query resolves each reference
+// once per calling context, so it needs no depth limit.
 //
 // # Soundness
 //

@@ -25,7 +25,7 @@ type Read struct {
 // path, and the sources of the rest of it.
 func (a *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
 	p := &fieldWalk{a: a, seen: map[activeRef]bool{}}
-	p.visit(framesOf(path), o, "", 0)
+	p.visit(framesOf(path), o, "")
 	return p.fields, p.whole
 }
 
@@ -81,13 +81,13 @@ type fieldWalk struct {
 
 // visit collects the assignments to the field want, or to all fields if want is
 // empty.
-func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string, depth int) {
-	if o == nil || c == nil || c.f == nil || p.a.graph.prog.Limits.Exceeds(limit.TraceDepth, depth, c.f.Symbol) {
+func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
+	if o == nil || c == nil || c.f == nil {
 		return
 	}
 	p.whole |= o.Sources
 	for _, f := range o.Fields {
-		if f.Name == want && p.addCopied(c, f, depth) {
+		if f.Name == want && p.addCopied(c, f) {
 			continue
 		}
 		if want == "" || f.Name == want || strings.HasPrefix(f.Name, want+".") {
@@ -109,19 +109,19 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string, depth int) {
 			continue
 		}
 		for _, x := range next {
-			p.visit(x.c, x.o, field+want, depth+1)
+			p.visit(x.c, x.o, field+want)
 		}
 	}
 }
 
 // addCopied handles a field that is initialized from a field of a loaded entity, as
 // in a struct of sqlc parameters. The assignments to the entity then count instead.
-func (p *fieldWalk) addCopied(c *frame, f ir.FieldLineage, depth int) bool {
+func (p *fieldWalk) addCopied(c *frame, f ir.FieldLineage) bool {
 	if f.At == 0 || f.At > len(c.f.Assigns) || !c.f.Assigns[f.At-1].Initializes {
 		return false
 	}
 	entity := &fieldWalk{a: p.a, seen: maps.Clone(p.seen)}
-	entity.visit(c, f.Of, "", depth+1)
+	entity.visit(c, f.Of, "")
 	if !entity.whole.Has(ir.FromStored) || len(entity.fields) != 1 {
 		return false
 	}
@@ -162,8 +162,8 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 
 // query evaluates o with a new step budget.
 func (a *Tracer) query(c *frame, o *ir.Lineage) ir.Sources {
-	a.steps = 0
-	return a.eval(c, o, 0)
+	a.begin()
+	return a.eval(c, o)
 }
 
 func (a *Tracer) queryRef(c *frame, r ir.LineageRef) ir.Sources {

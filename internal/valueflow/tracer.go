@@ -18,7 +18,10 @@ type Tracer struct {
 	activeParams map[paramField]bool
 	// active is the set of references being resolved.
 	active map[activeRef]bool
-	steps  int
+	// resolved holds the references that the current query has finished.
+	resolved map[framedRef]resolution
+	contexts map[frame]int
+	steps    int
 	// cycles counts the cyclic references encountered.
 	cycles int
 	// leaves collects details for the current query, or is nil if it needs only the
@@ -31,10 +34,7 @@ type Tracer struct {
 
 // leafSet collects the inputs that a query encounters.
 type leafSet struct {
-	// wantDeltas enables the collection of deltas, which costs an extra query for each.
-	wantDeltas bool
-
-	deltas []ir.Delta
+	deltas []framedDelta
 	consts []string
 	reads  []Read
 	// generators lists the functions that generate a nondeterministic value.
@@ -56,6 +56,18 @@ type activeRef struct {
 	ref  ir.LineageRef
 }
 
+type framedRef struct {
+	context int
+	ref     ir.LineageRef
+}
+
+type resolution struct {
+	sources ir.Sources
+	// partial reports whether a cycle was cut. The missing sources reach the result
+	// of the query through the reference at which it was cut.
+	partial bool
+}
+
 type paramField struct {
 	symbol string
 	index  int
@@ -64,7 +76,7 @@ type paramField struct {
 
 // NewTracer returns a Tracer that follows data dependences.
 func NewTracer(p *Graph) *Tracer {
-	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}}
+	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}, contexts: map[frame]int{}}
 }
 
 // NewConditionTracer returns a Tracer in which a bool result also depends on the
@@ -78,13 +90,12 @@ func NewConditionTracer(p *Graph) *Tracer {
 // Of returns the sources of o, a lineage in f, over the call sites that Callers
 // returns.
 func (a *Tracer) Of(f *ir.Func, o *ir.Lineage) ir.Sources {
-	a.steps = 0
-	return a.eval(&frame{f: f}, o, 0)
+	return a.query(&frame{f: f}, o)
 }
 
 // Local returns the sources of o in f without consulting the callers of f.
 func (a *Tracer) Local(f *ir.Func, o *ir.Lineage) ir.Sources {
-	return a.eval(&frame{f: f, isolated: true}, o, 0)
+	return a.query(&frame{f: f, isolated: true}, o)
 }
 
 // OfArgs returns the sources of the arguments of n, including the variables that
@@ -118,9 +129,11 @@ type frame struct {
 	// isolated reports whether the query stops at the outermost frame instead of
 	// considering its callers.
 	isolated bool
+	// id caches the result of contextID.
+	id int
 }
 
-func (a *Tracer) eval(c *frame, o *ir.Lineage, depth int) ir.Sources {
+func (a *Tracer) eval(c *frame, o *ir.Lineage) ir.Sources {
 	if o == nil || c.f == nil {
 		return 0
 	}
@@ -132,45 +145,72 @@ func (a *Tracer) eval(c *frame, o *ir.Lineage, depth int) ir.Sources {
 		}
 	}
 	for _, r := range o.Refs {
-		a.steps++
-		if log := a.graph.prog.Limits; log.Exceeds(limit.TraceSteps, a.steps, c.f.Symbol) || log.Exceeds(limit.TraceDepth, depth, c.f.Symbol) {
-			return out | ir.FromUnknown
-		}
-		key := activeRef{c.f, c.node, r}
-		if a.active[key] {
-			a.cycles++
-			continue
-		}
-		a.active[key] = true
-		out |= a.ref(c, r, depth+1)
-		delete(a.active, key)
+		out |= a.resolve(c, r)
 	}
 	for _, f := range o.Fields {
 		if f.Name == "Valid" && f.Of != nil && f.Of.Sources == ir.FromConst { // sql.NullString and its like
 			out |= ir.FromConst
 			continue
 		}
-		out |= a.eval(c, f.Of, depth)
+		out |= a.eval(c, f.Of)
 	}
 	return out
 }
 
-func (a *Tracer) ref(c *frame, r ir.LineageRef, depth int) ir.Sources {
+// resolve returns the sources of r in frame c, computing them at most once per query.
+func (a *Tracer) resolve(c *frame, r ir.LineageRef) ir.Sources {
+	key, framed := activeRef{c.f, c.node, r}, framedRef{a.contextID(c), r}
+	if got, ok := a.resolved[framed]; ok || a.active[key] {
+		if !ok || got.partial {
+			a.cycles++
+		}
+		return got.sources
+	}
+	if a.steps++; a.graph.prog.Limits.Exceeds(limit.TraceSteps, a.steps, c.f.Symbol) {
+		return ir.FromUnknown
+	}
+	cycles := a.cycles
+	a.active[key] = true
+	sources := a.ref(c, r)
+	delete(a.active, key)
+	a.resolved[framed] = resolution{sources, a.cycles != cycles}
+	return sources
+}
+
+// contextID returns a number that is equal for frames with the same call chain.
+func (a *Tracer) contextID(c *frame) int {
+	if c == nil {
+		return 0
+	}
+	if c.id == 0 {
+		key := frame{f: c.f, node: c.node, isolated: c.isolated, id: a.contextID(c.caller)}
+		if a.contexts[key] == 0 {
+			a.contexts[key] = len(a.contexts) + 1
+		}
+		c.id = a.contexts[key]
+	}
+	return c.id
+}
+
+// begin starts a new query.
+func (a *Tracer) begin() { a.steps, a.resolved = 0, map[framedRef]resolution{} }
+
+func (a *Tracer) ref(c *frame, r ir.LineageRef) ir.Sources {
 	switch r.Kind {
 	case ir.RefDelta:
-		return a.delta(c, r, depth)
+		return a.delta(c, r)
 	case ir.RefRead:
 		a.recordRead(c, r)
 		return ir.FromStored
 	case ir.RefParam:
-		return a.param(c, r, depth)
+		return a.param(c, r)
 	case ir.RefFree:
-		return a.free(c, r, depth)
+		return a.free(c, r)
 	case ir.RefCall, ir.RefMutation:
-		return a.result(c, r, depth)
+		return a.result(c, r)
 	case ir.RefCapture:
 		if x, ok := a.closureWrite(c, r); ok {
-			return a.eval(x.c, x.o, depth)
+			return a.eval(x.c, x.o)
 		}
 	}
 	return ir.FromUnknown
@@ -190,9 +230,9 @@ func selectRef(list []*ir.Lineage, r ir.LineageRef) *ir.Lineage {
 
 // param returns the sources of a parameter from the call of frame c or, if that is
 // unknown, from all callers.
-func (a *Tracer) param(c *frame, r ir.LineageRef, depth int) ir.Sources {
+func (a *Tracer) param(c *frame, r ir.LineageRef) ir.Sources {
 	if x, ok := a.argument(c, r); ok {
-		return a.eval(x.c, x.o, depth)
+		return a.eval(x.c, x.o)
 	}
 	if c.isolated {
 		if a.leaves == nil || !a.leaves.wantParams {
@@ -203,11 +243,11 @@ func (a *Tracer) param(c *frame, r ir.LineageRef, depth int) ir.Sources {
 		}
 		return 0
 	}
-	return a.paramOverCallers(c.f, r, depth)
+	return a.paramOverCallers(c.f, r)
 }
 
 // paramOverCallers returns the sources of a parameter over all callers.
-func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef, depth int) ir.Sources {
+func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef) ir.Sources {
 	if a.graph.handlers.IsMessageParam(f, r.Index) {
 		return ir.FromMessage
 	}
@@ -222,17 +262,22 @@ func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef, depth int) ir.Sou
 		a.cycles++
 		return 0
 	}
+	if len(a.activeParams) == 0 && a.leaves == nil {
+		// The result is memoized, so it must not build on partial resolutions.
+		defer func(outer map[framedRef]resolution) { a.resolved = outer }(a.resolved)
+		a.resolved = map[framedRef]resolution{}
+	}
 	a.activeParams[key] = true
 	cuts, out := a.cycles, ir.Sources(0)
 	callers := a.callers(f)
 	for _, s := range callers {
-		out |= a.eval(&frame{f: s.f}, s.n.ArgumentLineage(r), depth)
+		out |= a.eval(&frame{f: s.f}, s.n.ArgumentLineage(r))
 	}
 	if len(callers) == 0 {
 		out = ir.FromUnknown
 	}
 	delete(a.activeParams, key)
-	// What was cut below the outermost question was met in it, so that its answer is whole.
+	// Every cycle that was cut lies within the outermost parameter, whose result is complete.
 	if a.cycles == cuts && a.steps <= limit.TraceSteps.Max() || len(a.activeParams) == 0 && a.leaves == nil {
 		a.memo[key] = out
 	}
@@ -306,23 +351,23 @@ func (a *Tracer) index() {
 func (a *Tracer) Targets(f *ir.Func, n *ir.Node) []string { return a.graph.calls.PossibleCallees(f, n) }
 
 // free returns the sources of a captured variable.
-func (a *Tracer) free(c *frame, r ir.LineageRef, depth int) ir.Sources {
+func (a *Tracer) free(c *frame, r ir.LineageRef) ir.Sources {
 	if x, ok := a.captured(c, r); ok {
-		return a.eval(x.c, x.o, depth)
+		return a.eval(x.c, x.o)
 	}
 	return ir.FromUnknown
 }
 
 // result returns the sources of a call's result or mutated argument. An unknown
 // callee may pass on any other argument.
-func (a *Tracer) result(c *frame, r ir.LineageRef, depth int) ir.Sources {
+func (a *Tracer) result(c *frame, r ir.LineageRef) ir.Sources {
 	if r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
 		return ir.FromUnknown
 	}
 	out := ir.Sources(0)
 	into := a.resolveCall(c, r)
 	for _, x := range into {
-		out |= a.eval(x.c, x.o, depth)
+		out |= a.eval(x.c, x.o)
 	}
 	if len(into) > 0 {
 		return out
@@ -335,7 +380,7 @@ func (a *Tracer) result(c *frame, r ir.LineageRef, depth int) ir.Sources {
 	}
 	for i, o := range n.ArgLineage {
 		if r.Kind != ir.RefMutation || i != r.Result {
-			out |= a.eval(c, o, depth)
+			out |= a.eval(c, o)
 		}
 	}
 	if out&^ir.FromConst != 0 {
