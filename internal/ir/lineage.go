@@ -255,12 +255,7 @@ func (o *Lineage) Field(name string) *Lineage {
 	}
 	out := &Lineage{Sources: o.Sources, Consts: slices.Clone(o.Consts)}
 	for _, r := range o.Refs {
-		switch {
-		case r.Field == "":
-			r.Field = name
-		case strings.Count(r.Field, ".") < limit.FieldDepth.Max()-1:
-			r.Field += "." + name
-		}
+		r.Field = truncatePath(JoinNonEmpty(r.Field, name, "."))
 		out.AddRef(r)
 	}
 	for _, f := range o.Fields {
@@ -322,4 +317,13 @@ func (n *Node) ArgumentLineage(r LineageRef) *Lineage {
 		}
 	}
 	return n.ArgLineage[r.Index].Field(r.Field)
+}
+
+// truncatePath bounds the length of a field path, which would otherwise grow
+// without end in a recursive function.
+func truncatePath(path string) string {
+	for strings.Count(path, ".") >= limit.FieldDepth.Max() {
+		path = path[:strings.LastIndexByte(path, '.')]
+	}
+	return path
 }

@@ -28,7 +28,7 @@ func TestLineageField(t *testing.T) {
 		}
 	}
 	param := &Lineage{Refs: []LineageRef{{Kind: RefParam}}}
-	if got := param.Field("A").Field("B").Field("C").Field("D").Refs[0].Field; got != "A.B.C" {
+	if got := param.Field("A").Field("B.C.D").Field("E").Refs[0].Field; got != "A.B.C" {
 		t.Errorf("field path = %q, want it cut at A.B.C", got)
 	}
 }
