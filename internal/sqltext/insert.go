@@ -62,7 +62,7 @@ func (r *reader) values(cols []string, i int) []Column {
 		items = r.row(at + 1)
 		r.rowAlias(at + 1)
 	case "SELECT":
-		items = r.selected(at)
+		items = r.selected(at, len(cols))
 	}
 	return r.zip(cols, items)
 }

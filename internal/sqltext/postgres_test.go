@@ -47,6 +47,21 @@ func postgresCases() []sqlCase {
 		{`INSERT INTO t (a, b) SELECT u.a, u.b FROM unnest($1::text[], $2::int[]) WITH ORDINALITY AS u(a, b, ord)`, []string{
 			"insert t | set a := $1, b := $2",
 		}},
+		{`INSERT INTO t (a, b) SELECT * FROM json_populate_recordset(null::t, $1)`, []string{
+			"insert t | set a := $1, b := $1",
+		}},
+		{`INSERT INTO t (a, b) SELECT e->>'a', (e->>'b')::int FROM jsonb_array_elements($1::jsonb) e`, []string{
+			"insert t | set a := $1, b := $1",
+		}},
+		{`UPDATE t SET a = x.a FROM jsonb_populate_record(null::t, $1) x`, []string{
+			"update t | set a := $1",
+		}},
+		{`WITH d AS (SELECT jsonb_array_elements($1) AS doc) INSERT INTO t (a) SELECT doc->>'a' FROM d`, []string{
+			"insert t | set a := $1",
+		}},
+		{`UPDATE t SET a = $1::jsonb->>'a'`, []string{
+			"update t | set a := $1",
+		}},
 		{`INSERT INTO t (a, b) SELECT x.a, x.b FROM jsonb_to_recordset($1) AS x(a text, b int)`, []string{
 			"insert t | set a := $1, b := $1",
 		}},

@@ -1,12 +1,17 @@
 package sqltext
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // source is a derived table: rows that the statement itself makes from its
 // placeholders, as VALUES, unnest or a SELECT without a table do.
 type source struct {
 	cols []string
 	vals []span
+	// document is the JSON value that every column is unpacked from, if any.
+	document span
 }
 
 // derive collects the derived tables, by alias.
@@ -47,17 +52,32 @@ func (t *text) derived(i int, alias string, cols []string) {
 			cols = []string{alias}
 		}
 	}
-	if up := t.at(i - 1).up; up == "JSON_TO_RECORDSET" || up == "JSONB_TO_RECORDSET" {
-		for range cols {
-			s.vals = append(s.vals, t.group(i))
-		}
-	}
+	s.document = t.unpacked(i)
 	if cols != nil {
 		s.cols = cols
 	}
-	if _, taken := t.sources[alias]; s.vals != nil && s.cols != nil && !taken {
+	if _, taken := t.sources[alias]; (s.vals != nil && s.cols != nil || !s.document.empty()) && !taken {
 		t.sources[alias] = s
 	}
+}
+
+// unpacked returns the JSON argument of the table function whose parenthesis is at
+// i, or an empty span if it does not turn JSON into rows.
+func (t *text) unpacked(i int) span {
+	if t.at(i).up != "(" {
+		return span{}
+	}
+	args, n := t.commas(t.group(i)), -1
+	switch strings.Replace(t.at(i-1).up, "JSONB_", "JSON_", 1) {
+	case "JSON_TO_RECORD", "JSON_TO_RECORDSET", "JSON_ARRAY_ELEMENTS", "JSON_ARRAY_ELEMENTS_TEXT", "JSON_EACH", "JSON_EACH_TEXT", "JSON_TABLE", "OPENJSON":
+		n = 0
+	case "JSON_POPULATE_RECORD", "JSON_POPULATE_RECORDSET":
+		n = 1
+	}
+	if n < 0 || n >= len(args) {
+		return span{}
+	}
+	return args[n]
 }
 
 // aliasAt reads [AS] alias [(columns)] at i.
@@ -135,8 +155,8 @@ func (t *text) implicitAlias(s span) bool {
 }
 
 // selected gives the values of the SELECT at i. A star stands for what a derived
-// table without a real one beside it holds.
-func (t *text) selected(i int) []span {
+// table without a real one beside it holds, which is expected to have width columns.
+func (t *text) selected(i, width int) []span {
 	vals, _ := t.items(i)
 	if len(vals) != 1 || t.at(vals[0].hi-1).up != "*" || vals[0].hi-vals[0].lo > 3 {
 		return vals
@@ -145,6 +165,8 @@ func (t *text) selected(i int) []span {
 	switch {
 	case t.is(at, "UNNEST", "("):
 		return t.commas(t.group(at + 1))
+	case !t.unpacked(at + 1).empty():
+		return slices.Repeat([]span{t.unpacked(at + 1)}, max(width, 1))
 	case t.is(at, "(", "VALUES"):
 		return t.row(at + 2)
 	}
@@ -163,6 +185,10 @@ func (t *text) selected(i int) []span {
 func (r *reader) lookup(p path) (span, bool) {
 	r.derive()
 	alias := p.qualifier
+	column, _, _ := strings.Cut(p.name, ".") // without the path into a document
+	if alias == "" && !r.sources[column].document.empty() {
+		alias = column // e->>'id' for json_array_elements($1) AS e
+	}
 	if alias == "" {
 		if len(r.sources) != 1 || r.otherTables() {
 			return span{}, false
@@ -174,7 +200,10 @@ func (r *reader) lookup(p path) (span, bool) {
 	if !ok {
 		s = r.sources[r.aliases[alias]]
 	}
-	k := slices.Index(s.cols, p.name)
+	if !s.document.empty() {
+		return s.document, true
+	}
+	k := slices.Index(s.cols, column)
 	if k < 0 || k >= len(s.vals) {
 		return span{}, false
 	}
