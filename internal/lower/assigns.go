@@ -100,7 +100,19 @@ func (d *lineageBuilder) initializesField(i ssa.Instruction) bool {
 		return false
 	}
 	a, ok := f.X.(*ssa.Alloc)
-	return ok && len(d.stores[a]) == 0 && !d.isReadTarget(a)
+	return ok && len(d.stores[a]) == 0 && !d.isReadTarget(a) && !isScannedBefore(a, s.Pos())
+}
+
+// isScannedBefore reports whether a field of the struct a is passed as a destination
+// before pos, as in row.Scan(&a.ID).
+func isScannedBefore(a *ssa.Alloc, pos token.Pos) bool {
+	return slices.ContainsFunc(*a.Referrers(), func(use ssa.Instruction) bool {
+		field, ok := use.(*ssa.FieldAddr)
+		return ok && field.Pos() < pos && slices.ContainsFunc(*field.Referrers(), func(use ssa.Instruction) bool {
+			_, boxed := use.(*ssa.MakeInterface)
+			return boxed
+		})
+	})
 }
 
 // isReadTarget reports whether a call reads or decodes data into v.

@@ -1,0 +1,1 @@
+UPDATE wallets SET balance = balance + $1 WHERE id = $2
