@@ -56,8 +56,8 @@ func effectsAt(ctx context.Context, env Env, opts options, file string, line int
 	}
 	opts.Tests = opts.Tests || strings.HasSuffix(file, "_test.go")
 	opts.Patterns = []string{"."}
-	q := &question{file: filepath.ToSlash(abs), line: line, source: strings.TrimSpace(lines[line-1])}
-	problems, err := views(ctx, opts, filepath.Dir(abs), func(v *view) { q.answer(env.Stdout, v) })
+	q := &lineQuery{file: filepath.ToSlash(abs), line: line, source: strings.TrimSpace(lines[line-1])}
+	problems, err := views(ctx, opts, filepath.Dir(abs), func(v *view) { q.print(env.Stdout, v) })
 	if err != nil {
 		return exitFailed, err
 	}

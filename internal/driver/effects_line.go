@@ -17,16 +17,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// question is a line that a user asks about.
-type question struct {
+// lineQuery is the argument FILE:LINE of the effects command.
+type lineQuery struct {
 	file   string
 	line   int
 	source string
 }
 
-// answer prints what was seen at the line, how each call on it was resolved, and
-// what the rules made of it.
-func (q *question) answer(w io.Writer, v *view) {
+// print prints how each call on the line was resolved, and the verdicts.
+func (q *lineQuery) print(w io.Writer, v *view) {
 	fmt.Fprintf(w, "%s\n    %s\n", v.place(ir.Position{File: q.file, Line: q.line}), q.source)
 	owners := v.functions(q.covers)
 	seen := false
@@ -46,19 +45,19 @@ func (q *question) answer(w io.Writer, v *view) {
 	case seen:
 		fmt.Fprintln(w, "\nno rule has a site on this line")
 	default:
-		fmt.Fprintf(w, "\n%s\n", q.unread(v))
+		fmt.Fprintf(w, "\n%s\n", q.emptyReason(v))
 	}
 }
 
-// covers picks the functions that have the line, literals in them too.
-func (q *question) covers(f *ir.Func) bool {
+// covers reports whether f has a node on the line.
+func (q *lineQuery) covers(f *ir.Func) bool {
 	return f.Pos.File == q.file && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && q.at(n.Pos) })
 }
 
-func (q *question) at(pos ir.Position) bool { return pos.File == q.file && pos.Line == q.line }
+func (q *lineQuery) at(pos ir.Position) bool { return pos.File == q.file && pos.Line == q.line }
 
-// unread says why nothing was seen at the line.
-func (q *question) unread(v *view) string {
+// emptyReason explains why the line has no calls.
+func (q *lineQuery) emptyReason(v *view) string {
 	for _, p := range v.res.Packages {
 		for _, file := range p.Files {
 			if slashed(v.res.Fset.Position(file.Package).Filename) != q.file {
@@ -73,9 +72,9 @@ func (q *question) unread(v *view) string {
 	return "the file is in no package that was read: build tags may leave it out (-tags), or it is a test (-test)"
 }
 
-// decl is the last declaration that begins at the line or above it. The end of
-// a function without its body says nothing.
-func (q *question) decl(fset *token.FileSet, file *ast.File) ast.Decl {
+// decl returns the last declaration that starts at or above the line. Its end is
+// unreliable if the body was dropped.
+func (q *lineQuery) decl(fset *token.FileSet, file *ast.File) ast.Decl {
 	var last ast.Decl
 	for _, d := range file.Decls {
 		if fset.Position(d.Pos()).Line <= q.line {
@@ -88,8 +87,8 @@ func (q *question) decl(fset *token.FileSet, file *ast.File) ast.Decl {
 // slashed is a file name as positions in the program have it.
 func slashed(name string) string { return filepath.ToSlash(name) }
 
-// calls are the calls, sends and the like that begin on the line.
-func (q *question) calls(f *ir.Func) []*ir.Node {
+// calls returns the calls and sends of f that start on the line.
+func (q *lineQuery) calls(f *ir.Func) []*ir.Node {
 	return slices.DeleteFunc(nodes(f), func(n *ir.Node) bool {
 		return !q.at(n.Pos) || n.IsBuiltin() || n.Kind > ir.NodeDefer && n.Kind != ir.NodeSend
 	})
@@ -147,12 +146,12 @@ func (v *view) sendText(f *ir.Func, n *ir.Node) string {
 	return "channel send; no receiver is known to publish"
 }
 
-// callees says which functions a call may run.
+// callees describes the possible callees of n.
 func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 	var list []string
 	for _, c := range explain.Callees(v.program.Program, f, n) {
 		if c.Func == nil {
-			list = append(list, library(c.Entry))
+			list = append(list, entryText(c.Entry))
 			continue
 		}
 		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)

@@ -13,18 +13,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// row is what one call does, on one line.
-type row struct {
+// effectRow describes one call in the listing of a package.
+type effectRow struct {
 	line int
-	// text is the call as written, what it does, handle what it goes through,
-	// known whence that is known.
+	// text is the call as written, what its effect, handle its database handle and
+	// known the source of this knowledge.
 	text, what, handle, known string
-	// below are the functions that the call may run.
-	below []string
+	// callees describes the possible callees.
+	callees []string
 }
 
-// printEffects prints the functions of the target packages that do something,
-// and what does it in them.
+// printEffects lists the calls with effects in each function of the target
+// packages.
 func (v *view) printEffects(w io.Writer) {
 	printed := false
 	for _, f := range v.functions(func(f *ir.Func) bool { return v.targets[f.Package] }) {
@@ -44,7 +44,7 @@ func (v *view) printEffects(w io.Writer) {
 	}
 }
 
-// role says how a function takes deliveries, "" if it takes none.
+// role describes f if it is a handler, and returns "" otherwise.
 func (v *view) role(f *ir.Func) string {
 	h, ok := v.program.Handlers.Root(f.Symbol)
 	if !ok {
@@ -63,7 +63,7 @@ func (v *view) role(f *ir.Func) string {
 	return text + "]"
 }
 
-func printRows(w io.Writer, rows []row) {
+func printRows(w io.Writer, rows []effectRow) {
 	text, what, handle := 0, 0, 0
 	for _, r := range rows {
 		text = max(text, min(len(r.text), 30))
@@ -74,7 +74,7 @@ func printRows(w io.Writer, rows []row) {
 	for _, r := range rows {
 		line := fmt.Sprintf("%6d  %-*s  %-*s  %-*s  %s", r.line, text, r.text, what, r.what, handle, r.handle, r.known)
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
-		for _, b := range r.below {
+		for _, b := range r.callees {
 			fmt.Fprintf(w, "        %-*s    %s\n", text, "", b)
 		}
 	}
@@ -94,20 +94,20 @@ func nodes(f *ir.Func) []*ir.Node {
 	return list
 }
 
-// rows are the calls of a function that do something, in source order.
-func (v *view) rows(f *ir.Func) []row {
-	var rows []row
+// rows returns the calls of f that have effects, in source order.
+func (v *view) rows(f *ir.Func) []effectRow {
+	var rows []effectRow
 	for _, n := range nodes(f) {
 		switch {
 		case len(n.Effects) > 0:
 			for i := range n.Effects {
 				e := &n.Effects[i]
-				rows = append(rows, row{line: n.Pos.Line, text: callText(n), what: explain.FormatEffect(e), handle: explain.FormatHandle(f, e), known: known(n, e)})
+				rows = append(rows, effectRow{line: n.Pos.Line, text: callText(n), what: explain.FormatEffect(e), handle: explain.FormatHandle(f, e), known: effectSource(n, e)})
 			}
 		case n.Kind == ir.NodeSend:
 			for _, c := range n.Args {
 				if v.program.Summary.ChannelPublishes(f, c) {
-					rows = append(rows, row{line: n.Pos.Line, text: "<-", what: "publish: each value sent on " + explain.FormatValue(f, c) + " is published"})
+					rows = append(rows, effectRow{line: n.Pos.Line, text: "<-", what: "publish: each value sent on " + explain.FormatValue(f, c) + " is published"})
 					break
 				}
 			}
@@ -120,14 +120,15 @@ func (v *view) rows(f *ir.Func) []row {
 	return rows
 }
 
-// callRow is a call of functions that were read; false if they do nothing.
-func (v *view) callRow(f *ir.Func, n *ir.Node) (row, bool) {
-	r := row{line: n.Pos.Line, text: callText(n)}
+// callRow describes a call of analyzed functions. It returns false if they have no
+// effects.
+func (v *view) callRow(f *ir.Func, n *ir.Node) (effectRow, bool) {
+	r := effectRow{line: n.Pos.Line, text: callText(n)}
 	var all ir.Kinds
 	callees := explain.Callees(v.program.Program, f, n)
 	for _, c := range callees {
 		if c.Func == nil {
-			r.below = append(r.below, library(c.Entry))
+			r.callees = append(r.callees, entryText(c.Entry))
 			all |= ir.KindOf(&ir.Effect{Kind: c.Entry.Kind})
 			if c.Entry.Kind == catalog.SQL {
 				all |= ir.Writes
@@ -136,20 +137,20 @@ func (v *view) callRow(f *ir.Func, n *ir.Node) (row, bool) {
 		}
 		kinds := explain.OwnEffects(v.program.Program, c.Func.Symbol)
 		all |= kinds
-		r.below = append(r.below, explain.QualifiedTitle(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "no effects"))
+		r.callees = append(r.callees, explain.QualifiedTitle(v.program.Program, f, c.Func)+": "+cmp.Or(explain.FormatKinds(kinds), "no effects"))
 	}
 	if all == 0 {
-		return row{}, false
+		return effectRow{}, false
 	}
-	if len(r.below) == 1 && n.Iface == "" {
-		r.what, r.below = "calls "+r.below[0], nil
+	if len(r.callees) == 1 && n.Iface == "" {
+		r.what, r.callees = "calls "+r.callees[0], nil
 		return r, true
 	}
 	r.what = "calls " + calleeText(f, n) + ", which may be"
 	return r, true
 }
 
-// calleeText is what is called where that is no one function.
+// calleeText names the interface method or function value that n calls.
 func calleeText(f *ir.Func, n *ir.Node) string {
 	if n.Iface != "" {
 		return ifaceName(n) + "." + n.Method
@@ -157,7 +158,7 @@ func calleeText(f *ir.Func, n *ir.Node) string {
 	return explain.FormatValue(f, n.Dynamic)
 }
 
-// ifaceName is the interface's name with its package's.
+// ifaceName returns the package-qualified name of the interface.
 func ifaceName(n *ir.Node) string {
 	if strings.Contains(n.Iface, "{") {
 		return "interface{...}"
@@ -165,7 +166,7 @@ func ifaceName(n *ir.Node) string {
 	return path.Base(n.Iface)
 }
 
-// callText is the call as the source has it.
+// callText returns the call as written in the source.
 func callText(n *ir.Node) string {
 	text := n.Text
 	if strings.Contains(text, "$") { // a literal
@@ -180,8 +181,8 @@ func callText(n *ir.Node) string {
 	return text
 }
 
-// library is a library's method and what it does.
-func library(e *catalog.Entry) string {
+// entryText describes a catalog entry.
+func entryText(e *catalog.Entry) string {
 	name := e.Symbol.Name
 	if e.Symbol.Type != "" {
 		name = e.Symbol.Type + "." + name
@@ -189,8 +190,8 @@ func library(e *catalog.Entry) string {
 	return fmt.Sprintf("%s.%s: %s (%s)", path.Base(e.Symbol.Package), name, e.Kind, e.Source)
 }
 
-// known says whence an effect is known.
-func known(n *ir.Node, e *ir.Effect) string {
+// effectSource returns where the meaning of e comes from.
+func effectSource(n *ir.Node, e *ir.Effect) string {
 	switch {
 	case e.ByName:
 		return "inferred from its name"

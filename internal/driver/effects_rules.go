@@ -20,7 +20,7 @@ import (
 
 // printRules prints, for each rule, the paths through the line and the verdicts of the
 // sites that involve it. It reports whether there were any.
-func (q *question) printRules(w io.Writer, v *view) (printed bool) {
+func (q *lineQuery) printRules(w io.Writer, v *view) (printed bool) {
 	a := v.analyze(q.at)
 	for _, rule := range v.set.Rules() {
 		var b strings.Builder
@@ -40,7 +40,7 @@ func (q *question) printRules(w io.Writer, v *view) (printed bool) {
 
 // involves reports whether the line holds the site r, one of its calls, its evidence,
 // or a step of its finding.
-func (q *question) involves(r verdict.Result, findings []finding.Finding) bool {
+func (q *lineQuery) involves(r verdict.Result, findings []finding.Finding) bool {
 	positions := append([]token.Position{r.Site}, r.Calls...)
 	for _, why := range r.Reasons {
 		positions = append(positions, why.Pos)

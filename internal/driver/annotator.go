@@ -11,32 +11,33 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// declaring finds the comments of a module's sites.
-type declaring struct {
+// annotator derives the annotations of a module.
+type annotator struct {
 	*view
-	ways *guard.Finder
-	// mended are the functions whose lost publish others make up for, with the tables that
-	// these read; told the places of what publishoutsidetx tells.
-	mended map[string][]string
-	told   map[ir.Position]bool
-	// known are the places of which something is known, named the methods whose name tells
-	// what is told.
+	guards *guard.Finder
+	// recovered and violations are the fields Mended and Told of the result of
+	// analyzers.Judged.
+	recovered  map[string][]string
+	violations map[ir.Position]bool
+	// known holds the declarations whose effects were determined.
 	known map[ir.Position]bool
-	named map[string]bool
+	// mixedViolations holds the methods that write and publish and are part of a
+	// violation.
+	mixedViolations map[string]bool
 }
 
-// declarations are the sites of the target packages of which something is known.
+// declarations returns the current and wanted annotations in the target packages.
 func (v *view) declarations() []declaration {
 	judged := analyzers.Judged(v.program)
-	d := &declaring{
-		view: v, ways: guard.NewFinder(v.program.Program), mended: judged.Mended, told: judged.Told,
-		known: map[ir.Position]bool{}, named: map[string]bool{},
+	d := &annotator{
+		view: v, guards: guard.NewFinder(v.program.Program), recovered: judged.Mended, violations: judged.Told,
+		known: map[ir.Position]bool{}, mixedViolations: map[string]bool{},
 	}
-	all := v.sites(d.mended)
+	all := v.sites(d.recovered)
 	for i := range all {
 		s := &all[i]
 		d.known[s.Pos] = d.known[s.Pos] || s.Known
-		d.named[s.Key] = s.PublishMethods == nil && slices.ContainsFunc(s.Inferred, isMixed) && d.tells(s)
+		d.mixedViolations[s.Key] = s.PublishMethods == nil && slices.ContainsFunc(s.Inferred, isMixed) && d.inViolation(s)
 	}
 	var list []declaration
 	for i := range all {
@@ -51,41 +52,42 @@ func (v *view) declarations() []declaration {
 	return list
 }
 
-// wants are the comments of a site; false where nothing is known of it and nothing stale
-// stands there.
-func (d *declaring) wants(s *explain.Site) ([]directive.Directive, bool) {
-	wants, known := described(d.ways, s), s.Known
-	if d.tells(s) || s.PublishMethods != nil && !slices.ContainsFunc(s.PublishMethods, func(key string) bool { return d.named[key] }) {
+// wants returns the annotations that s should have. It returns false if nothing is
+// known about s and it has no generated annotation.
+func (d *annotator) wants(s *explain.Site) ([]directive.Directive, bool) {
+	wants, known := withStatements(d.guards, s), s.Known
+	if d.inViolation(s) || s.PublishMethods != nil && !slices.ContainsFunc(s.PublishMethods, func(key string) bool { return d.mixedViolations[key] }) {
 		wants = slices.DeleteFunc(wants, isMixed)
 	}
-	if tables, ok := d.mended[s.Key]; ok {
+	if tables, ok := d.recovered[s.Key]; ok {
 		wants, known = append(wants, directive.Directive{Verb: directive.Polled, Handle: directive.Receiver, Tables: tables}), true
 	}
 	for i := range wants {
 		if wants[i].Verb == directive.Handling {
 			f := d.program.IR.Funcs[s.Key]
-			wants[i].Guarded, wants[i].Ordered = d.ways.GuardedByCallers(f), d.ways.AllWritesOrdered(f)
+			wants[i].Guarded, wants[i].Ordered = d.guards.GuardedByCallers(f), d.guards.AllWritesOrdered(f)
 		}
 	}
-	return wants, known || slices.ContainsFunc(s.Declared, generated)
+	return wants, known || slices.ContainsFunc(s.Declared, isGenerated)
 }
 
-// tells: a finding has one of its halves at a call of the site's.
-func (d *declaring) tells(s *explain.Site) bool {
-	return slices.ContainsFunc(s.Calls, func(pos ir.Position) bool { return d.told[pos] })
+// inViolation reports whether a call of s is one half of a violation.
+func (d *annotator) inViolation(s *explain.Site) bool {
+	return slices.ContainsFunc(s.Calls, func(pos ir.Position) bool { return d.violations[pos] })
 }
 
 func isMixed(d directive.Directive) bool { return d.Verb == directive.Mixed }
 
-// described are the comments of a site with what is written and read in them.
-func described(w *guard.Finder, s *explain.Site) []directive.Directive {
+// withStatements returns the annotations of s, with the tables and columns of its
+// statements.
+func withStatements(w *guard.Finder, s *explain.Site) []directive.Directive {
 	plain := s.Inferred
 	if len(plain) != 1 || plain[0].Verb != directive.Write && plain[0].Verb != directive.Read {
 		return plain
 	}
 	list := explain.DescribeStatements(w, s.From)
 	if !s.Delivered {
-		list = brief(list)
+		list = withoutColumns(list)
 	}
 	if len(list) > 0 && slices.ContainsFunc(list, func(d directive.Directive) bool { return d.Verb == plain[0].Verb }) {
 		for i := range list {
@@ -101,8 +103,8 @@ func described(w *guard.Finder, s *explain.Site) []directive.Directive {
 	return plain
 }
 
-// brief leaves out what matters only while a delivery is handled.
-func brief(list []directive.Directive) []directive.Directive {
+// withoutColumns drops the details that matter only in handlers.
+func withoutColumns(list []directive.Directive) []directive.Directive {
 	var out []directive.Directive
 	for _, d := range list {
 		if d.Verb == directive.Write {
@@ -113,12 +115,13 @@ func brief(list []directive.Directive) []directive.Directive {
 	return slices.CompactFunc(out, func(a, b directive.Directive) bool { return a.String() == b.String() })
 }
 
-// generated: a comment on a function has what linking finds out.
-func generated(d directive.Directive) bool {
+// isGenerated reports whether the declare command may have written d.
+func isGenerated(d directive.Directive) bool {
 	return d.Verb == directive.Handling || d.Verb == directive.Mixed || d.Verb == directive.Polled || d.Verb == directive.Handler && d.Ack != ""
 }
 
-// sites are those of the program with the functions of which a rule tells something.
+// sites returns the declarations that can be annotated, including the given
+// functions.
 func (v *view) sites(functions map[string][]string) []explain.Site {
 	out := slices.Clone(v.program.Sites)
 	for _, symbol := range slices.Sorted(maps.Keys(functions)) {
