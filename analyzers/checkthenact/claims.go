@@ -39,7 +39,7 @@ func (c *checker) checkClaims(f *ir.Func) {
 			continue
 		}
 		switch e := &n.Effects[0]; {
-		case e.Kind == catalog.Write && guard.IsClaimingInsert(e) && n.ResultsIgnored && c.isInboxInsert(f, e) && !readsAfter(f, n, e.Table):
+		case e.Kind == catalog.Write && guard.IsClaimingInsert(e) && n.ResultsIgnored && c.isInboxInsert(f, n, e) && !readsAfter(f, n, e.Table):
 			r.claims[n] = true
 		case isPostgres(n) && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n):
 			r.inserts[n] = true
@@ -61,17 +61,15 @@ func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
 }
 
 // isInboxInsert reports whether e only records that a message was processed.
-func (c *checker) isInboxInsert(f *ir.Func, e *ir.Effect) bool {
-	s := e.Statement
-	if len(s.Set) == 0 || len(s.Set) > 5 || s.Partial {
+func (c *checker) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	if !guard.InsertsOnlyKeys(e) {
 		return false
 	}
-	for _, col := range s.Set {
-		if !heuristic.InboxColumn.Matches(col.Name) {
-			return false
-		}
-	}
-	return heuristic.InboxTable.Matches(s.Table) || len(s.Set) <= 3 && c.p.Handlers.Reaches(f.Symbol) && c.checks.DependsOnMessage(f, e.LineageOf(s.Set[0]))
+	// Creating a row that the function then updates is not a claim.
+	return heuristic.InboxTable.Matches(e.Table) ||
+		c.p.Handlers.Reaches(f.Symbol) && c.checks.CallUsesMessage(f, n) && !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+			return m != nil && m != n && m.HasEffect(func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update })
+		})
 }
 
 // isPostgres reports whether n uses a PostgreSQL driver, where a failed statement
@@ -105,5 +103,22 @@ func (r claimRule) onFailed(p *paths.Path, ev paths.Event) {
 func (r claimRule) afterCall(p *paths.Path, n *ir.Node) {
 	if guard.CallsNext(n) && !r.checks.HasEffectfulCallee(r.f, n) && !r.checks.IsEffectFreeCall(r.f, n) {
 		p.Pair(claimIgnored, -1, resultIgnored, true)
+	}
+}
+
+// Options implements [paths.Rule].
+func (r claimRule) Options() paths.Options {
+	return paths.Options{Watch: r.f}
+}
+
+// Handle implements [paths.Rule].
+func (r claimRule) Handle(p *paths.Path, ev paths.Event) {
+	switch ev.Kind {
+	case paths.Applied:
+		r.onApplied(p, ev)
+	case paths.Failed:
+		r.onFailed(p, ev)
+	case paths.AfterCall:
+		r.afterCall(p, ev.Node)
 	}
 }

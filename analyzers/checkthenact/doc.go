@@ -8,8 +8,10 @@
 //
 // # Categories
 //
-// check-outside-tx: the store is asked outside the transaction of the effect, and
-// nothing in it would fail or do nothing for the second of two deliveries.
+// check-outside-tx: two concurrent deliveries both pass the check. It runs outside the
+// transaction of the effect, or inside it without a row lock, and no unique key,
+// conditional update or isolation level stops the second. If the transaction only
+// replaces the checked state with a value from the message, the finding is a warning.
 //
 //	if done, err := repo.Done(ctx, evt.ID); err != nil || done {
 //		return err
@@ -31,6 +33,7 @@
 //
 // mark-before-effect: the message is marked as handled, and then comes the effect. A
 // crash or a failure in between loses it: the redelivery is taken for a duplicate.
+// Deleting the mark on an error does not help after a crash.
 //
 //	fresh, err := rdb.SetNX(ctx, evt.ID, 1, 24*time.Hour).Result()
 //	if err != nil || !fresh {
@@ -110,8 +113,8 @@
 // A check is a call that asks a store about the message, where the function leaves
 // with success and without an effect if something was found: a row, a count, a key
 // of Redis, an entry of a map. A claim inserts and tells whether it was first. A
-// record is a call that does nothing but tell the same store. The names of the calls
-// don't matter.
+// record is a write that changes the result of the check: an insert into the same
+// store, or an assignment to a column that the check tests.
 //
 // An effect that is the same a second time needs no record: an update by absolute
 // values, an insert with ON CONFLICT, a PUT.
@@ -120,9 +123,10 @@
 //
 //   - A check that only saves work: the record is an insert in the transaction of the
 //     effect, and its unique key stops the second delivery.
-//   - A check that is made again in the transaction.
-//   - A mark that is taken back where the effect fails, or that ends by itself within
-//     a quarter of an hour: it is a lock on work that is under way.
+//   - A check that is repeated under a row lock, or made under another lock or at an
+//     isolation level above read committed.
+//   - A mark that is also deleted after success, or that expires within 15 minutes: it
+//     is a lock on work in progress.
 //   - A state in which the next delivery goes on with the work, or which other code looks
 //     for, as a sweeper does.
 //   - Mail or an outside call behind a state that no other one follows: it may be meant to
@@ -132,7 +136,7 @@
 //     known.
 //   - A map from which the message is deleted again.
 //   - Handlers behind a check that are all known, and do nothing that lasts.
-//   - A function that returns what it found: to find it was what it was called for.
+//   - A function that returns data and may use the store as a cache.
 //   - A record in a row that is more than a record, unless it is inserted, sets a flag
 //     beside a change of the database, or keeps what the effect has made and the check
 //     asks whether that is there.
@@ -154,7 +158,8 @@
 //
 // Whether a unique key stands behind an insert is not looked up: one in the
 // transaction of the effect is taken to have it. A handle that is kept behind an
-// interface may be a transaction, so a check or claim through it is silent. Of a store
+// interface may be a transaction; a check through it is unknown if middleware makes
+// it or a caller uses transactions. Of a store
 // behind an interface that is there in memory and elsewhere, the one in memory is taken
 // for a stand-in. What a
 // Redis script does is not read: it may look up, set and delete.

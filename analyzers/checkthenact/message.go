@@ -4,10 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
-	"time"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -17,38 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-func isDatabaseEffect(e *ir.Effect) bool {
-	return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
-}
-
-// shortLease is the longest expiry for which a claim counts as a lock on work in
-// progress.
-const shortLease = 15 * time.Minute
-
-// isLease reports whether the claim expires soon.
-func isLease(g *guard.Check, s *paths.Candidate) bool {
-	deep := s.First.Path[len(s.First.Path)-1].Node
-	if deep.KeyAccess == nil || deep.KeyAccess.Op != ir.KeySetIfAbsent || len(deep.Args) == 0 {
-		return false
-	}
-	last := argumentFor(s.First.Path, deep.Args[len(deep.Args)-1])
-	if last == nil || last.Kind != ir.ValueConst {
-		return last != nil && len(deep.Args) > 4 // the expiry is configurable
-	}
-	ttl, err := strconv.ParseInt(last.Name, 10, 64)
-	return err == nil && ttl > 0 && time.Duration(ttl) <= shortLease
-}
-
-// argumentFor resolves a parameter of the last function of path to the caller's
-// argument.
-func argumentFor(path []paths.Frame, v *ir.Value) *ir.Value {
-	for i := len(path) - 1; i > 0 && v != nil && v.Kind == ir.ValueParam && v.Index < len(path[i-1].Node.Args); i-- {
-		v = path[i-1].Node.Args[v.Index]
-	}
-	return v
-}
-
-// tell is the finding of a story, nil where nobody wants to hear of the place.
+// report reports a violation of check g.
 func (c *checker) report(g *guard.Check, v violation) {
 	at := site(c.p, g, v.Candidate, v.category)
 	if at.Node == nil {
@@ -56,6 +22,12 @@ func (c *checker) report(g *guard.Check, v violation) {
 	}
 	f := at.Finding(Name, v.category)
 	f.Message, f.Flow = message(g, v.Candidate, v.category, at), steps(g, v.Candidate, v.category)
+	if !c.p.Handlers.Reaches(g.Func.Symbol) && g.Func.Message < 0 && !hasExternalClaim(g) {
+		f.Evidence = finding.ByName // only a name suggests that g filters messages
+	}
+	if v.Category == racyUpdate {
+		f.Tier = finding.Warning
+	}
 	calls := slices.Concat([]paths.Frame{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
 	c.pass.Report(check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, f)
 }
@@ -104,6 +76,12 @@ func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame
 	act := callAndLine(effectOf(s).ReportedFrame(), at)
 	switch category {
 	case checkOutside:
+		if s.Category == racyUpdate {
+			return fmt.Sprintf("%s does not lock the row until %s: two deliveries both pass and the second replaces the first", name, act)
+		}
+		if s.Bits&passed == 0 {
+			return fmt.Sprintf("%s does not lock the row until %s: two deliveries both pass and are applied twice", name, act)
+		}
 		return fmt.Sprintf("%s is not in the transaction of %s: two deliveries both pass and are applied twice", name, act)
 	case recordOutside:
 		return fmt.Sprintf("%s records the message after %s: a crash in between applies it twice", name, act)

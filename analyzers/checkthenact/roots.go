@@ -65,11 +65,3 @@ func (c *checker) handlers(symbol string) []string {
 func (c *checker) handlesMessages(g *guard.Check) bool {
 	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || hasExternalClaim(g) || hasDedupeName(g)
 }
-
-// setsFlag reports whether the function of g unconditionally sets a flag in the
-// checked store.
-func (c *checker) setsFlag(g *guard.Check) bool {
-	return c.hasAccess(g, func(t *guard.Access) bool {
-		return t.Op == ir.KeySet && t.Effect != nil && t.Effect.SetsConstants && !t.Effect.Conditional
-	})
-}

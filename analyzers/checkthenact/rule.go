@@ -4,14 +4,13 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
-	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // The categories.
@@ -19,160 +18,204 @@ const (
 	checkOutside  = "check-outside-tx"
 	recordOutside = "record-outside-tx"
 	markBefore    = "mark-before-effect"
-	stateBefore   = markBefore + "/state"
-	stateAfter    = markBefore + "/replaced"
 	volatile      = "volatile-store"
 	claimIgnored  = "claim-ignored"
 )
 
+// Candidates that are reported under another category, or only serve as evidence.
+const (
+	stateBefore = markBefore + "/state"    // a state update precedes an effect
+	stateAfter  = markBefore + "/replaced" // a state update precedes another
+	released    = markBefore + "/released" // a record is deleted without an error
+	racyUpdate  = checkOutside + "/update" // two deliveries can both update the state
+	racyRecord  = checkOutside + "/record" // a record that would not stop a duplicate
+)
+
 // The bits of a path and of its transactions.
 const (
-	// lookedUp means that the dedupe store was read.
-	lookedUp paths.Bits = 1 << iota
-	// claimed means that it was written during the check.
-	claimed
-	// passed means that a check outside any transaction found the message to be new.
-	passed
-	// applied means that a non-idempotent effect has occurred.
-	applied
-	// changed means that any effect has occurred.
-	changed
-	// recorded means that the message is recorded in a chain that detects a duplicate.
-	recorded
-	// stateSet means that it is recorded, possibly by an unconditional update.
-	stateSet
+	checking  paths.Bits = 1 << iota // the call of the check is running
+	checked                          // it has returned
+	attempted                        // a later call has tried to apply the message
+	unguarded                        // the function of the check has returned
+	lookedUp                         // the check read its store
+	claimed                          // the check wrote to its store
+	passed                           // the check is complete and holds no transaction
+	applied                          // a non-idempotent effect occurred
+	changed                          // any effect occurred
+	recorded                         // a row or key was added to the store
+	stateSet                         // a column that the check tests was assigned
+	exclusive                        // only one of two concurrent deliveries gets through the transaction
 )
 
 // rule is the state machine that follows one duplicate check, the effects behind it
 // and the record of the message.
 type rule struct {
-	p      *engine.Result
-	checks *guard.Checks
-	tracer *valueflow.Tracer
-	check  *guard.Check
-	stores []guard.Access
-	// assumePool treats a stored handle of unknown kind as a pool.
-	assumePool bool
+	*checker
+	check *guard.Check
+	// columns are those that decide the check.
+	columns []string
+	// hiddenTx is set if the store was used through a handle that may be a
+	// transaction which the walk does not see.
+	hiddenTx bool
 }
 
-func (c *checker) rule(g *guard.Check) rule {
-	return rule{p: c.p, checks: c.checks, tracer: c.tracer, check: g, stores: slices.Concat(g.Lookups, g.Claims)}
+// Options implements [paths.Rule].
+func (r *rule) Options() paths.Options {
+	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Names: map[paths.Bits]string{
+		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect", changed: "a change",
+		recorded: "a record of the delivery", stateSet: "a state update", exclusive: "a lock or claim",
+	}}
 }
 
-// hasExternalClaim reports whether the check is a claim such as SETNX.
-func (r rule) hasExternalClaim() bool { return hasExternalClaim(r.check) }
-
-func (r rule) isDedupeStore(t *guard.Access) bool {
-	return slices.ContainsFunc(r.stores, func(s guard.Access) bool { return s.SameStore(t) })
+// Handle implements [paths.Rule].
+func (r *rule) Handle(p *paths.Path, ev paths.Event) {
+	switch ev.Kind {
+	case paths.Applied:
+		r.onEffect(p, ev)
+	case paths.Failed:
+		if ev.Effect.Kind == catalog.Read { // a missing row may be an error
+			r.onEffect(p, ev)
+		}
+	case paths.KeyAccessed, paths.KeyAccessFailed:
+		if a := guard.KeyValueAccess(ev.Func, ev.Node); r.check.Uses(&a) && (ev.Kind == paths.KeyAccessed || a.Op == ir.KeyGet) {
+			r.onAccess(p, ev, &a)
+		}
+	case paths.Committed:
+		r.onCommit(p, ev.Tx)
+	case paths.BeforeCall:
+		r.beforeCall(p, ev.Node)
+	case paths.AfterCall:
+		r.afterCall(p, ev.Node)
+	case paths.Returned:
+		if ev.Func == r.check.Func {
+			p.Set(unguarded)
+		}
+	}
 }
 
-// onApplied handles an effect that succeeded.
-func (r rule) onApplied(p *paths.Path, ev paths.Event) {
+func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
+	if effects := guard.EffectsOf(ev.Node); len(ev.Node.Variants) == 1 && len(effects) == 1 {
+		ev.Effect = &effects[0]
+	}
 	e := ev.Effect
-	t, ok := guard.TableAccess(ev.Func, ev.Node, e)
-	mine := ok && r.isDedupeStore(&t)
-	if mine && !r.assumePool && ev.Tx == paths.InPool && !ev.Certain && (e.Statement != nil && ev.Node.Iface != "" || e.Class == catalog.Either && r.isMiddleware()) {
-		ev.Tx = paths.InParam // an injected handle may be a transaction
+	if a, ok := guard.TableAccess(ev.Func, ev.Node, e); ok && r.check.Uses(&a) {
+		r.hiddenTx = r.hiddenTx || r.mayHideTx(p, ev)
+		r.onAccess(p, ev, &a)
+		return
 	}
 	switch {
-	case e.Kind == catalog.Read && mine:
-		set(p, ev.Tx, lookedUp)
-	case mine:
-		r.record(p, ev.Tx, t.Op != ir.KeySet || e.Conditional)
-	case e.Kind == catalog.Write && (e.IsAuxiliary() || e.Op == lower.OutboxMark || r.alsoRecords(ev)):
-	case e.Kind == catalog.Write, e.Kind == catalog.OutboxWrite:
-		act(p, ev.Tx, r.repeats(ev))
+	case !p.Has(checked) || e.Op == lower.OutboxMark || r.alsoRecords(ev):
+	case paths.IsWrite(e):
+		if ev.Tx >= 0 && r.guards.StopsDuplicate(ev.Func, ev.Node, e) {
+			p.SetTx(ev.Tx, exclusive)
+		}
+		// A guarded increment matters whatever its table is called.
+		if repeats := r.repeats(ev); !e.IsAuxiliary() || e.Kind == catalog.OutboxWrite || repeats && e.Op != catalog.Insert {
+			act(p, ev.Tx, repeats)
+		}
 	case e.Kind == catalog.SideEffect:
 		act(p, paths.InPool, true)
 	case e.Kind == catalog.Publish:
-		act(p, paths.InPool, r.hasExternalClaim())
+		act(p, paths.InPool, hasExternalClaim(r.check))
 	}
 }
 
-// onKeyAccess handles an access to a key-value store.
-func (r rule) onKeyAccess(p *paths.Path, ev paths.Event) {
-	t := guard.KeyValueAccess(ev.Func, ev.Node)
-	if !r.isDedupeStore(&t) {
+// mayHideTx reports whether ev appears to use a pool, but its handle is injected
+// and a transaction may be open.
+func (r *rule) mayHideTx(p *paths.Path, ev paths.Event) bool {
+	if ev.Kind != paths.Applied || ev.Tx != paths.InPool || ev.Certain {
+		return false
+	}
+	g := r.check
+	isMiddleware := g.Node.Iface != "" && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != g.Node && guard.CallsWrappedHandler(n) })
+	return isMiddleware && ev.Effect.Class == catalog.Either ||
+		ev.Effect.Statement != nil && ev.Node.Iface != "" && (isMiddleware || len(p.Txs) > 0 || r.guards.MayRunInTransaction(g.Func))
+}
+
+// onAccess handles an access to the store of the check.
+func (r *rule) onAccess(p *paths.Path, ev paths.Event, a *guard.Access) {
+	switch {
+	case ev.Tx == paths.InParam:
+	case a.Op == ir.KeyGet && ev.Tx >= 0:
+		p.SetTx(ev.Tx, lookedUp)
+		if !p.Has(checking) || a.IsIsolated() { // a second lookup is a check of its own
+			p.SetTx(ev.Tx, exclusive)
+		}
+	case a.Op == ir.KeyGet:
+		p.Set(lookedUp)
+	case a.Op == ir.KeyDelete:
+		p.Mark(released, recorded)
+	case p.Has(checking) && ev.Tx >= 0:
+		p.SetTx(ev.Tx, recorded|exclusive)
+	case p.Has(checking):
+		p.Set(claimed)
+	case p.Has(checked):
+		r.onWrite(p, ev, a)
+	case ev.Tx >= 0:
+		p.SetTx(ev.Tx, exclusive) // an earlier write locks the row
+	}
+}
+
+// onWrite handles a write to the store after the check. It records the message if
+// it can change the result of the check, and is an ordinary effect otherwise.
+func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
+	var bit paths.Bits
+	switch {
+	case a.External || a.Inserts() && r.check.Form != ir.TestsState:
+		bit = recorded
+	case r.mayAssignState(a.Effect):
+		bit = stateSet
+	default:
+		if !a.Inserts() && r.repeats(ev) {
+			act(p, ev.Tx, true)
+		}
 		return
 	}
-	switch t.Op {
-	case ir.KeyGet:
-		set(p, paths.InPool, lookedUp)
-	case ir.KeySet, ir.KeySetIfAbsent, ir.KeyScript:
-		r.record(p, paths.InPool, true)
+	racy := !a.External && !a.IsExclusive(r.columns)
+	if racy {
+		p.Pair(racyRecord, -1, checked, false)
 	}
-}
-
-// onKeyAccessFailed counts a failed lookup, because a miss may be an error.
-func (r rule) onKeyAccessFailed(p *paths.Path, ev paths.Event) {
-	if ev.Node.KeyAccess.Op == ir.KeyGet {
-		r.onKeyAccess(p, ev)
-	}
-}
-
-// onFailed counts a failed read, because a missing row may be an error.
-func (r rule) onFailed(p *paths.Path, ev paths.Event) {
-	if ev.Effect.Kind == catalog.Read {
-		r.onApplied(p, ev)
-	}
-}
-
-// isMiddleware reports whether the check wraps a handler and uses an injected
-// store, which may be bound to the handler's transaction.
-func (r rule) isMiddleware() bool {
-	return r.check.Node.Iface != "" && slices.ContainsFunc(r.check.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != r.check.Node && guard.CallsWrappedHandler(n) })
-}
-
-// alsoRecords reports whether the statement of ev also writes to the dedupe store.
-func (r rule) alsoRecords(ev paths.Event) bool {
-	return slices.ContainsFunc(ev.Node.Effects, func(e ir.Effect) bool {
-		t, ok := guard.TableAccess(ev.Func, ev.Node, &e)
-		return ok && t.Op != ir.KeyGet && r.isDedupeStore(&t)
-	})
-}
-
-func set(p *paths.Path, tx int, b paths.Bits) {
-	if tx >= 0 {
-		p.SetTx(tx, b)
-	} else if tx == paths.InPool {
-		p.Set(b)
-	}
-}
-
-// record handles a write to the dedupe store. sure reports whether it detects a
-// duplicate.
-func (r rule) record(p *paths.Path, tx int, sure bool) {
-	b := stateSet
-	if sure {
-		b |= recorded
-	}
+	increments := bit == stateSet && !a.Inserts() && r.repeats(ev)
 	switch {
-	case tx >= 0:
-		p.SetTx(tx, b)
-	case tx == paths.InParam:
-	case !p.Has(passed):
-		p.Set(claimed)
-	default:
-		if p.Has(applied) {
-			p.Pair(recordOutside, -1, applied, false)
+	case ev.Tx >= 0:
+		if !racy {
+			bit |= exclusive
 		}
-		if p.Has(stateSet) {
-			p.Pair(stateAfter, -1, stateSet, true)
+		if increments {
+			bit |= applied | changed
 		}
-		p.Set(b)
+		p.SetTx(ev.Tx, bit)
+	case p.Has(passed):
+		if racy && !p.Has(applied|recorded|stateSet) {
+			pairRace(p, increments)
+		}
+		p.Pair(recordOutside, -1, applied, false)
+		p.Pair(stateAfter, -1, stateSet, true)
+		p.Set(bit)
 	}
+}
+
+// mayAssignState reports whether e may assign a column that the check tests.
+func (r *rule) mayAssignState(e *ir.Effect) bool {
+	columns, complete := e.Columns()
+	return !complete || len(columns) == 0 || len(r.columns) == 0 || slices.ContainsFunc(columns, r.tests)
+}
+
+func (r *rule) tests(column string) bool {
+	return slices.ContainsFunc(r.columns, func(c string) bool { return store.SameColumn(column, c) })
 }
 
 // act handles an effect of the message.
-func act(p *paths.Path, tx int, again bool) {
+func act(p *paths.Path, tx int, repeats bool) {
 	switch {
-	case tx >= 0 && again:
+	case p.Has(unguarded): // a duplicate has this effect too
+	case tx >= 0 && repeats:
 		p.SetTx(tx, applied|changed)
 	case tx >= 0:
 		p.SetTx(tx, changed)
 	case tx == paths.InPool && p.Has(passed):
 		pairWithMark(p)
-		if again {
+		if repeats {
 			p.Set(applied)
 		}
 	}
@@ -180,35 +223,96 @@ func act(p *paths.Path, tx int, again bool) {
 
 // pairWithMark pairs a durable effect with an earlier record of the message.
 func pairWithMark(p *paths.Path) {
-	if p.Has(recorded) {
-		p.Pair(markBefore, -1, recorded, true)
-	}
-	if p.Has(stateSet) {
-		p.Pair(stateBefore, -1, stateSet, true)
+	p.Pair(markBefore, -1, recorded, true)
+	p.Pair(stateBefore, -1, stateSet, true)
+}
+
+// pairRace pairs the check with a change that two deliveries can both make.
+func pairRace(p *paths.Path, repeats bool) {
+	if repeats {
+		p.Pair(checkOutside, -1, checked, true)
+	} else {
+		p.Pair(racyUpdate, -1, checked, true)
 	}
 }
 
-// repeats reports whether a redelivery applies the effect again, including a sum
-// computed in Go.
-func (r rule) repeats(ev paths.Event) bool {
-	if isNonIdempotent(ev.Effect) {
-		return true
+// onCommit makes the effects of a transaction durable.
+func (r *rule) onCommit(p *paths.Path, tx int) {
+	t := &p.Txs[tx]
+	records := t.Has(recorded | stateSet)
+	if !p.Has(checking|checked) || !p.Has(passed) && !t.Has(lookedUp|recorded) {
+		return
 	}
-	found, _ := r.p.Store.RepeatOf(ev.Effect, callResolver{r.tracer, []ir.Call{{Func: ev.Func, Node: ev.Node}}})
-	return found != nil && found.Kind == store.RepeatAdd
+	if records && !t.Has(exclusive) && !p.Has(recorded|stateSet) {
+		pairRace(p, t.Has(applied))
+	}
+	if records && t.Has(changed) {
+		if t.Has(stateSet) { // the effect and the final state follow an intermediate one
+			p.Pair(stateBefore, -1, stateSet, true)
+		}
+		p.Clear(passed | applied | recorded | stateSet)
+		return
+	}
+	p.Set(passed)
+	switch {
+	case records:
+		p.Pair(recordOutside, -1, applied, false)
+		if t.Has(recorded) {
+			p.Set(recorded)
+		}
+		p.Move(tx, stateSet, stateSet)
+	case t.Has(changed):
+		pairWithMark(p)
+		if !t.Has(exclusive) || t.Has(lookedUp) { // a claim stops a redelivery; a lock does not
+			p.Move(tx, applied, applied)
+		}
+	}
 }
 
-// callResolver traces the values at a call.
-type callResolver struct {
-	from *valueflow.Tracer
-	at   []ir.Call
+// beforeCall resets the state at the check.
+func (r *rule) beforeCall(p *paths.Path, n *ir.Node) {
+	if n == r.check.Node {
+		p.Clear(^paths.Bits(0))
+		p.Set(checking)
+	} else if p.Has(checked) && !p.Has(attempted) && (r.check.Form == ir.TestsSuccess || r.check.Form == ir.TestsErrorKind) {
+		p.MarkRecovered() // a missing record is not a failure
+	}
 }
 
-// Sources implements [store.Resolver].
-func (a callResolver) Sources(o *ir.Lineage) ir.Sources { return a.from.At(a.at, o) }
+// afterCall completes the check, and treats a call of the next handler as an effect.
+func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
+	if f := r.check.Func; n != r.check.Node {
+		if p.Has(recorded) && (guard.CallsNext(n) || r.checks.HasEffectfulCallee(f, n) || n.HasEffect(paths.IsWrite)) {
+			p.Set(attempted)
+		}
+		if guard.CallsNext(n) && !r.checks.HasEffectfulCallee(f, n) && !r.checks.IsEffectFreeCall(f, n) {
+			act(p, paths.InPool, true)
+		}
+		return
+	}
+	switch {
+	case p.Has(claimed):
+		p.Set(passed | recorded | stateSet)
+	case p.Has(lookedUp):
+		p.Set(passed)
+	}
+	p.Clear(checking | lookedUp | claimed)
+	p.Set(checked)
+}
 
-// Sums implements [store.Resolver].
-func (a callResolver) Sums(o *ir.Lineage) []ir.Delta { return a.from.DeltasAt(a.at, o) }
+// repeats reports whether a redelivery may apply the write of ev again.
+func (r *rule) repeats(ev paths.Event) bool {
+	repeat, why := r.p.Store.RepeatOf(ev.Effect, r.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+	return repeat != nil || !why.IsSafe() && isNonIdempotent(ev.Effect) && (ev.Effect.Op == catalog.Insert || why.Code != verdict.AuxiliaryName)
+}
+
+// alsoRecords reports whether the statement of ev also writes to the dedupe store.
+func (r *rule) alsoRecords(ev paths.Event) bool {
+	return slices.ContainsFunc(ev.Node.Effects, func(e ir.Effect) bool {
+		t, ok := guard.TableAccess(ev.Func, ev.Node, &e)
+		return ok && t.Op != ir.KeyGet && r.check.Uses(&t)
+	})
+}
 
 // isNonIdempotent reports whether e is a plain insert or an increment.
 func isNonIdempotent(e *ir.Effect) bool {
@@ -224,71 +328,4 @@ func isNonIdempotent(e *ir.Effect) bool {
 		return slices.ContainsFunc(s.Set, delta) && !e.Conditional
 	}
 	return false
-}
-
-// onCommit makes the effects of a transaction durable.
-func (r rule) onCommit(p *paths.Path, tx int) {
-	t := &p.Txs[tx]
-	does, knows := t.Has(changed), t.Has(recorded|stateSet)
-	if !p.Has(passed) {
-		switch {
-		case t.Has(recorded) && !does:
-			p.Set(passed | recorded)
-		case t.Has(lookedUp) && t.Has(applied) && !knows:
-			p.Set(passed)
-			p.Move(tx, applied, applied)
-		}
-		return
-	}
-	switch {
-	case does && knows:
-		if t.Has(applied) && !t.Has(recorded|lookedUp) {
-			p.Pair(checkOutside, -1, passed, true)
-		}
-		p.Clear(passed | applied | recorded | stateSet)
-	case knows:
-		if p.Has(applied) {
-			p.Pair(recordOutside, -1, applied, false)
-		}
-		if t.Has(recorded) {
-			p.Set(recorded)
-		}
-		p.Move(tx, stateSet, stateSet)
-	case does:
-		pairWithMark(p)
-		if t.Has(applied) {
-			p.Move(tx, applied, applied)
-		}
-	}
-}
-
-// beforeCall resets the state at the check.
-func (r rule) beforeCall(p *paths.Path, n *ir.Node) {
-	if n == r.check.Node {
-		p.Clear(lookedUp | claimed | passed | applied | recorded | stateSet)
-	} else if p.Has(passed) && (r.check.Form == ir.TestsSuccess || r.check.Form == ir.TestsErrorKind) {
-		p.MarkRecovered() // a missing record is not a failure
-	}
-}
-
-// afterCall passes the check, and treats a call of the next handler as an effect.
-func (r rule) afterCall(p *paths.Path, n *ir.Node) {
-	switch {
-	case n == r.check.Node && p.Local&lookedUp != 0:
-		p.Clear(lookedUp)
-		p.Set(passed)
-	case n == r.check.Node && p.Local&claimed != 0:
-		p.Clear(claimed)
-		p.Set(passed | recorded | stateSet)
-	case n != r.check.Node && guard.CallsNext(n) && !r.checks.HasEffectfulCallee(r.check.Func, n) && !r.checks.IsEffectFreeCall(r.check.Func, n):
-		act(p, paths.InPool, true)
-	}
-}
-
-// bitNames describes the bits in a trace.
-func (rule) bitNames() map[paths.Bits]string {
-	return map[paths.Bits]string{
-		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect",
-		changed: "a change", recorded: "a record of the delivery", stateSet: "a state update",
-	}
 }

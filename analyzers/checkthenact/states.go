@@ -10,73 +10,90 @@ import (
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// blocksRedelivery reports whether the mark sets a state that makes the check skip
-// a redelivery, and no other code resumes such rows. A lost publish is left to
-// publishoutsidetx.
-func (c *checker) blocksRedelivery(g *guard.Check, s *paths.Candidate) bool {
-	mark := callInCheckFunc(g, s.First)
-	if s.First.Effect == nil && mark.Node == g.Node && len(g.Claims) > 0 {
-		return c.claimsForGood(g) && !lostPublish(s)
+// doubtState returns a reason to doubt that a crash after the state update in s
+// loses the effect. A lost publish is left to publishoutsidetx.
+func (a *assessment) doubtState(s *paths.Candidate) verdict.Reason {
+	effect := s.Second.Effect
+	switch {
+	case effect != nil && effect.Kind == catalog.Publish, !a.p.Handlers.Reaches(a.check.Func.Symbol), !a.blocksRedelivery(s.First):
+		return verdict.CheckPurpose.With("the state that is set may not block a redelivery")
+	case a.isIntermediate(s.First):
+	case a.hiddenTx:
+		return verdict.CallerTransaction.With(a.check.Node.Text)
+	case !isDatabaseEffect(effect), s.First.Effect == nil && !s.Second.PropagatesError():
+		return verdict.CheckPurpose.With("at-most-once processing may be intended")
 	}
-	if mark.Node == nil || mark.Func != g.Func || !c.p.Handlers.Reaches(g.Func.Symbol) || lostPublish(s) {
-		return false
+	return verdict.Reason{}
+}
+
+// blocksRedelivery reports whether mark sets a state that makes the check skip a
+// redelivery, and no other code resumes such rows.
+func (a *assessment) blocksRedelivery(mark paths.Witness) bool {
+	g := a.check
+	at := callInCheckFunc(g, mark)
+	if at.Node == g.Node { // the check itself moves the row to the state
+		return len(g.Claims) > 0 && !slices.ContainsFunc(g.Claims, func(x guard.Access) bool {
+			claim := paths.Witness{Path: []paths.Frame{{Func: x.Func, Node: x.Node}}, Effect: x.Effect}
+			return x.Effect == nil || !guard.IsStateTransition(x.Effect) || slices.ContainsFunc(a.states(claim), func(set valueflow.Assignment) bool {
+				return a.guards.IsStateScanned(x.Effect.Table, set.Name, set.Consts[0])
+			})
+		})
 	}
-	return slices.ContainsFunc(c.states(s.First), func(set valueflow.Assignment) bool {
-		return !c.guards.ReachableInState(g.Func, set.Name, set.Consts[0], mark.Node) && !c.guards.IsStateScanned(s.First.Effect.Table, set.Name, set.Consts[0])
+	return slices.ContainsFunc(a.states(mark), func(set valueflow.Assignment) bool {
+		return a.guards.SkipsInState(g, set.Name, set.Consts[0]) && !a.guards.IsStateScanned(mark.Effect.Table, set.Name, set.Consts[0])
 	})
 }
 
-func lostPublish(s *paths.Candidate) bool {
-	return s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish
-}
-
-// claimsForGood reports whether g moves a row to a state that no other code
-// resumes.
-func (c *checker) claimsForGood(g *guard.Check) bool {
-	return c.p.Handlers.Reaches(g.Func.Symbol) && !slices.ContainsFunc(g.Claims, func(t guard.Access) bool {
-		return t.Effect == nil || !guard.IsStateTransition(t.Effect) || slices.ContainsFunc(c.states(paths.Witness{Path: []paths.Frame{{Func: t.Func, Node: t.Node}}, Effect: t.Effect}), func(set valueflow.Assignment) bool {
-			return c.guards.IsStateScanned(t.Effect.Table, set.Name, set.Consts[0])
+// isIntermediate reports whether the state that mark sets is later replaced, which
+// would be pointless within one transaction.
+func (a *assessment) isIntermediate(mark paths.Witness) bool {
+	states := a.states(mark)
+	return a.has(stateAfter, func(s *paths.Candidate) bool {
+		return s.First.ReportedFrame() == mark.ReportedFrame() && slices.ContainsFunc(a.states(s.Second), func(next valueflow.Assignment) bool {
+			return mark.Effect == nil || slices.ContainsFunc(states, func(set valueflow.Assignment) bool { return set.Name == next.Name && set.Consts[0] != next.Consts[0] })
 		})
 	})
 }
 
-// mayBeAtMostOnce reports whether marking first may be deliberate: the effect is
-// external, or the claim is the mark.
-func mayBeAtMostOnce(s *paths.Candidate) bool {
-	return s.First.Effect == nil || s.Second.Effect == nil || !isDatabaseEffect(s.Second.Effect)
-}
-
-// isIntermediateState reports whether the state that s sets is later replaced,
-// which would be pointless within one transaction.
-func (c *checker) isIntermediateState(s *paths.Candidate, candidates []paths.Candidate) bool {
-	marks := c.states(s.First)
-	return slices.ContainsFunc(candidates, func(x paths.Candidate) bool {
-		return x.Category == stateAfter && x.First.ReportedFrame() == s.First.ReportedFrame() && slices.ContainsFunc(c.states(x.Second), func(next valueflow.Assignment) bool {
-			return s.First.Effect == nil || slices.ContainsFunc(marks, func(set valueflow.Assignment) bool { return set.Name == next.Name && set.Consts[0] != next.Consts[0] })
-		})
-	})
-}
-
-// states returns the constants that a write assigns to state columns.
-func (c *checker) states(w paths.Witness) []valueflow.Assignment {
+// assignments returns what w assigns to the columns that the check tests.
+func (a *assessment) assignments(w paths.Witness) []valueflow.Assignment {
 	if w.Effect == nil {
 		return nil
 	}
-	o := store.AnyOverwrite(w.Effect, c.guards.FromFrames(w.Path))
+	o := store.AnyOverwrite(w.Effect, a.guards.FromFrames(w.Path))
 	if o == nil {
 		return nil
 	}
+	return slices.DeleteFunc(o.Sets, func(set valueflow.Assignment) bool { return !a.tests(set.Name) })
+}
+
+// setsFlag reports whether w sets a tested column to a constant or the current time.
+func (a *assessment) setsFlag(w paths.Witness) bool {
+	return len(a.states(w)) > 0 || slices.ContainsFunc(a.assignments(w), func(set valueflow.Assignment) bool {
+		return set.From == ir.FromConst || set.From == ir.FromNondeterministic && a.check.Form != ir.TestsState
+	})
+}
+
+// setsOutcome reports whether the check admits a single state and w replaces it with
+// a value from the message, so that only the first message is meant to count.
+func (a *assessment) setsOutcome(w paths.Witness) bool {
+	g := a.check
+	b := g.Func.Blocks[g.Block].Branch
+	return b != nil && len(b.Consts) == 1 && b.Op == [2]string{"!=", "=="}[g.Skip] &&
+		slices.ContainsFunc(a.assignments(w), func(set valueflow.Assignment) bool { return set.From&^ir.FromConst == ir.FromMessage })
+}
+
+// states returns the assignments of w that store exactly one constant.
+func (a *assessment) states(w paths.Witness) []valueflow.Assignment {
 	var out []valueflow.Assignment
-	for _, set := range o.Sets {
-		if !heuristic.StateColumn.Matches(set.Name) || !set.From.Has(ir.FromConst) {
-			continue
-		}
+	for _, set := range a.assignments(w) {
 		if len(set.Consts) != 1 || set.From != ir.FromConst {
 			set.Consts = lastAssigned(w, set.Name)
 		}
-		if len(set.Consts) == 1 {
+		if set.From.Has(ir.FromConst) && len(set.Consts) == 1 {
 			out = append(out, set)
 		}
 	}

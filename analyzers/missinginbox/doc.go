@@ -100,15 +100,17 @@
 //     the branch asks for; behind a look into a map or a call by what the message tells;
 //     behind a function that refuses.
 //   - What stands beside a claim, a record or an insert that fails the second time.
-//     Whether that is in the transaction of the effect is another matter.
+//     A claim does not count if its result is ignored, or if it follows a write outside
+//     a transaction. checkthenact decides whether an earlier one is atomic.
 //   - Logs, histories, errors, metrics and dead letters, by the name of the table; rows that tell
 //     of one attempt, by columns for its number or for what was answered; audits and
 //     logs by the name of a function, too; counters of tries, versions, views and of what was sent, by
 //     the name of the column.
 //   - Outbox rows, other than those that a webhook stores: an event more of a change
 //     that was not made twice.
-//   - Handlers that nothing delivers to again: core NATS, Redis channels, what is acked
-//     before the handler runs. Where a login sends a browser back to is no handler.
+//   - Handlers that nothing delivers to again: core NATS, Redis channels, AMQP with
+//     autoAck. Kafka with auto-commit is reported, because a crash replays the messages
+//     since the last commit. Where a login sends a browser back to is no handler.
 //   - Tries that go on for some errors only: of these it is known that nothing was stored.
 //
 // # Silencing

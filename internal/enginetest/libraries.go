@@ -26,7 +26,10 @@ type (
 	Rows   struct{}
 	Result interface{ RowsAffected() (int64, error) }
 )
+type TxOptions struct{ Isolation int }
+const LevelReadCommitted, LevelSerializable = 2, 6
 var ErrNoRows error
+func (*DB) BeginTx(ctx any, opts *TxOptions) (*Tx, error)
 func (*DB) Begin() (*Tx, error)
 func (*DB) Exec(query string, args ...any) (Result, error)
 func (*DB) Query(query string, args ...any) (*Rows, error)

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -9,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
@@ -35,6 +37,15 @@ func (t *Access) SameStore(o *Access) bool {
 	return slices.ContainsFunc(t.Names, func(n string) bool { return slices.Contains(o.Names, n) })
 }
 
+// EffectsOf returns the effects of n, with the query fragments from its callers if
+// they all pass the same.
+func EffectsOf(n *ir.Node) []ir.Effect {
+	if len(n.Variants) == 1 {
+		return n.Variants[0].Effects
+	}
+	return n.Effects
+}
+
 // Accesses returns the store accesses of n and its callees.
 func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 	if n == nil {
@@ -44,13 +55,16 @@ func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 		return []Access{KeyValueAccess(f, n)}
 	}
 	var out []Access
-	for i := range n.Effects {
-		if t, ok := TableAccess(f, n, &n.Effects[i]); ok {
+	effects := EffectsOf(n)
+	for i := range effects {
+		if t, ok := TableAccess(f, n, &effects[i]); ok {
 			out = append(out, t)
 		}
 	}
-	for _, s := range cs.prog.Calls.PossibleCallees(f, n) {
-		out = append(out, cs.funcAccesses(s)...)
+	if len(effects) == 0 { // otherwise the callees only wrap the library
+		for _, s := range cs.prog.Calls.PossibleCallees(f, n) {
+			out = append(out, cs.funcAccesses(s)...)
+		}
 	}
 	if n.Entry != nil {
 		for _, a := range n.Args { // functions that a library runs
@@ -148,7 +162,7 @@ func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
 			return t, false
 		default:
 			t.Op = ir.KeySet
-			if IsStateTransition(e) {
+			if IsStateTransition(e) || IsClaimingInsert(e) {
 				t.Op = ir.KeySetIfAbsent
 			}
 		}
@@ -170,17 +184,92 @@ func receiverOrPackage(f *ir.Func) string {
 	return f.Package
 }
 
-// IsClaimingInsert reports whether e is an insert whose conflict clause lets only
-// the first of several attempts take effect.
+// IsClaimingInsert reports whether e is an insert that succeeds for a duplicate but
+// only takes effect for the first of several attempts.
 func IsClaimingInsert(e *ir.Effect) bool {
-	s := e.Statement
-	return s != nil && s.Verb == sqltext.VerbInsert && (s.Conflict == sqltext.ConflictNothing || len(s.ConflictCompared) > 0)
+	if s := e.Statement; s != nil {
+		return s.Verb == sqltext.VerbInsert && (s.Conflict == sqltext.ConflictNothing || len(s.ConflictCompared) > 0)
+	}
+	if ops := e.Data.Operators; slices.Contains(ops, "$setOnInsert") {
+		return !slices.ContainsFunc(ops, func(op string) bool { return strings.HasPrefix(op, "$") && op != "$setOnInsert" })
+	}
+	return lower.IgnoresDuplicates(e) || e.Data.OnConflict && !e.Data.Overwrites && !slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind != "where" })
+}
+
+// InsertsOnlyKeys reports whether e inserts a row without business data: a single
+// value, or only IDs and timestamps.
+func InsertsOnlyKeys(e *ir.Effect) bool {
+	var columns []string
+	switch s := e.Statement; {
+	case s != nil && s.Verb == sqltext.VerbInsert && !s.Partial:
+		for _, c := range s.Set {
+			if c.From != sqltext.FromNow {
+				columns = append(columns, c.Name)
+			}
+		}
+	case s == nil && e.Op == catalog.Insert && e.Entity != nil:
+		for _, c := range e.Entity.Columns {
+			columns = append(columns, strings.Join(heuristic.Words(c.Field), "_"))
+		}
+		columns = slices.Compact(columns) // a tagged field is listed twice
+	}
+	return len(columns) == 1 || len(columns) > 0 && len(columns) <= 5 && !slices.ContainsFunc(columns, func(c string) bool { return !heuristic.InboxColumn.Matches(c) })
+}
+
+// Inserts reports whether t may add a row to a table.
+func (t *Access) Inserts() bool {
+	return t.Effect != nil && (t.Effect.Op == catalog.Insert || t.Effect.Op == catalog.Upsert || IsClaimingInsert(t.Effect))
+}
+
+// IsExclusive reports whether the table write t may fail, or report that it changed
+// nothing, if a concurrent delivery has changed one of the given columns.
+func (t *Access) IsExclusive(columns []string) bool {
+	e := t.Effect
+	if IsClaimingInsert(e) {
+		return !t.Node.ResultsIgnored
+	}
+	if e.Op == catalog.Insert || e.Op == catalog.Conditional || e.Data.InRequest || e.Statement != nil && e.Statement.Partial {
+		return true
+	}
+	names := conditionColumns(e)
+	if e.Entity != nil && slices.ContainsFunc(e.Entity.Columns, func(c ir.EntityColumn) bool { return heuristic.Normalize(c.Column) == "version" }) {
+		return true // the ORM may add an optimistic lock
+	}
+	assigned, _ := e.Columns()
+	return slices.ContainsFunc(names, func(name string) bool {
+		same := func(c string) bool { return store.SameColumn(c, name) }
+		return heuristic.VersionColumn.Matches(name) || slices.ContainsFunc(columns, same) || slices.ContainsFunc(assigned, same)
+	})
+}
+
+// conditionColumns returns the names in the condition of e.
+func conditionColumns(e *ir.Effect) []string {
+	var names []string
+	compared, _ := store.Conditions(e)
+	for _, c := range compared {
+		names = append(names, c.Name)
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "where" {
+			names = append(names, c.Keys...)
+		}
+	}
+	return names
+}
+
+// IsIsolated reports whether a transaction that makes the read t and then updates
+// the row excludes another that does the same. Relational databases need a lock for
+// that at their default isolation level; the other stores detect the conflict.
+func (t *Access) IsIsolated() bool {
+	return isLockingRead(t.Effect) || t.Node.Entry == nil || slices.ContainsFunc([]string{"mongo", "firestore", "datastore", "spanner", "bolt", "badger"}, func(store string) bool {
+		return strings.Contains(t.Node.Entry.Library, store)
+	})
 }
 
 // IsStateTransition reports whether e is an update conditional on the state that it
 // replaces, so that only the first of several attempts takes effect.
 func IsStateTransition(e *ir.Effect) bool {
-	s := e.Statement
+	s := store.StatementOf(e)
 	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
 		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
 			other := c.From == sqltext.FromLiteral && x.From == sqltext.FromLiteral && c.Literal != x.Literal

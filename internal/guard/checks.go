@@ -41,6 +41,12 @@ type Check struct {
 	Keyed bool
 }
 
+// Uses reports whether a accesses the store of the check.
+func (g *Check) Uses(a *Access) bool {
+	same := func(own Access) bool { return own.SameStore(a) }
+	return slices.ContainsFunc(g.Lookups, same) || slices.ContainsFunc(g.Claims, same)
+}
+
 // In returns the duplicate checks in f, in block order.
 func (cs *Checks) In(f *ir.Func) []Check {
 	if got, ok := cs.checkMemo[f.Symbol]; ok {

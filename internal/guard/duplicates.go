@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 	"github.com/deliverylint/deliverylint/internal/verdict"
@@ -24,7 +23,13 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 	if chain.Handler.Guarded {
 		return verdict.DeclaredGuard.Reason()
 	}
-	q := duplicateQuery{normalizeTable(effectTable(chain)), fd.footprintOf(chain.Path[0].Func)}
+	q := duplicateQuery{changes: fd.footprintOf(chain.Path[0].Func)}
+	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
+		if paths.IsWrite(&e) {
+			q.table, q.autocommit = normalizeTable(e.Table), e.Class == catalog.Pool && e.Statement != nil
+			break
+		}
+	}
 	for i := range chain.Path {
 		if why := fd.duplicateGuardAt(chain, i, q); why.IsValid() {
 			return why
@@ -63,15 +68,8 @@ type duplicateQuery struct {
 	// changes is the handler's footprint. A lookup can only detect a redelivery if the
 	// handler changes what it reads. Nil means that anything may change.
 	changes *footprint
-}
-
-func effectTable(chain *paths.Chain) string {
-	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
-		if paths.IsWrite(&e) {
-			return e.Table
-		}
-	}
-	return ""
+	// autocommit reports whether the write is known to run outside a transaction.
+	autocommit bool
 }
 
 // duplicateGuardAt searches frame i of the chain.
@@ -92,7 +90,10 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 			return why.At(branch.Pos.Start())
 		}
 	}
-	if check := fd.checkBefore(l, g, q.changes); check != nil {
+	findsOwnRow := func(c *Check) bool {
+		return c.Form != ir.TestsState && c.Form != ir.TestsBool && slices.ContainsFunc(slices.Concat(c.Lookups, c.Claims), q.changes.writes)
+	}
+	if check := fd.CheckBefore(l, findsOwnRow); check != nil {
 		return atCall(verdict.StoredStateCheck, check.Node)
 	}
 	if n := guardingDelete(g, at); n != nil {
@@ -102,7 +103,9 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 			continue
 		}
-		if why := fd.findClaim(l.Func, n, q.table, limit.ClaimDepth.Max()); why.IsValid() {
+		// A later claim only helps by rolling the write back.
+		tooLate := q.autocommit && !g.Before(n, l.Node)
+		if why := fd.findClaim(l.Func, n, q.table, limit.ClaimDepth.Max()); why.IsValid() && (!tooLate || why.Code == verdict.DedupeName) {
 			return why
 		}
 		if !fd.safeOnly && (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && fd.mayReject(l.Func, n, q.changes, limit.GuardDepth.Max()) {
@@ -121,19 +124,22 @@ func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, ch
 	})
 }
 
-// checkBefore returns a duplicate check that skips the call l and looks up or
-// claims a row that the handler writes, or nil.
-func (fd *Finder) checkBefore(l paths.Frame, g *cfg.Graph, changes *footprint) *Check {
-	at := g.BlockOf(l.Node)
+// CheckBefore returns a duplicate check that satisfies match and skips the call l,
+// or nil.
+func (fd *Finder) CheckBefore(l paths.Frame, match func(*Check) bool) *Check {
+	g := fd.graph(l.Func)
 	for _, check := range fd.checks.In(l.Func) {
-		if check.Form == ir.TestsState || check.Form == ir.TestsBool || check.Node == l.Node || g.RequiredSide(check.Block, at) != 1-check.Skip {
-			continue
-		}
-		if slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), changes.writes) {
+		if check.Node != l.Node && g.RequiredSide(check.Block, g.BlockOf(l.Node)) == 1-check.Skip && match(&check) {
 			return &check
 		}
 	}
 	return nil
+}
+
+// StopsDuplicate reports whether the write e of call n fails for a duplicate, or
+// reports that it changed nothing.
+func (fd *Finder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	return fd.claim(f, n, e, "").IsSafe() || IsStateTransition(e) && !n.ResultsIgnored
 }
 
 // guardingDelete returns a delete that must have affected a row for block at to
@@ -241,8 +247,8 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) ver
 	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); fd.accepts(why) {
 		return why.At(n.Pos.Start())
 	}
-	for i := range n.Effects {
-		if why := fd.claim(f, &n.Effects[i], table); fd.accepts(why) {
+	for _, e := range EffectsOf(n) {
+		if why := fd.claim(f, n, &e, table); fd.accepts(why) {
 			return why.At(n.Pos.Start())
 		}
 	}
@@ -277,9 +283,13 @@ func (fd *Finder) findClaimIn(g *ir.Func, table string, depth int) verdict.Reaso
 
 // claim returns a reason if e fails or has no effect on a redelivery, or deletes
 // the rows of table that the handler inserts again.
-func (fd *Finder) claim(f *ir.Func, e *ir.Effect, table string) verdict.Reason {
+func (fd *Finder) claim(f *ir.Func, n *ir.Node, e *ir.Effect, table string) verdict.Reason {
 	if e.Kind == catalog.Dedupe {
 		return verdict.Claimed.Reason()
+	}
+	if e.Kind == catalog.Ack && e.Class == catalog.Tx {
+		// The job completes with the effect, but a rescued copy may still be running.
+		return verdict.PossibleGuard.With(n.Text)
 	}
 	if e.Kind != catalog.Write {
 		return verdict.Reason{}
@@ -288,9 +298,13 @@ func (fd *Finder) claim(f *ir.Func, e *ir.Effect, table string) verdict.Reason {
 		return why
 	}
 	switch same := normalizeTable(e.Table) == table && table != ""; {
+	case IsClaimingInsert(e) && (same || n.ResultsIgnored):
+		if !same && InsertsOnlyKeys(e) { // checkthenact reports the ignored result
+			return verdict.PossibleGuard.With(e.Table)
+		}
 	case e.Op == catalog.Delete && same,
 		e.Op == catalog.Conditional && !same && (e.Statement == nil || store.IsSelfGuarding(e)),
-		e.Op == catalog.Upsert && !same && e.Statement != nil && e.Statement.Conflict == sqltext.ConflictNothing:
+		IsClaimingInsert(e):
 		return verdict.Claimed.With(e.Table)
 	case e.Op == catalog.Insert:
 		return fd.prog.Store.UniqueViolation(e, anyCaller{fd.tracer, f})

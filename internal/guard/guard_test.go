@@ -68,6 +68,7 @@ func TestDuplicateGuard(t *testing.T) {
 		{"claim", claim, true, true},
 		{"column that the handler sets", skipIf("status", `v == "paid"`), true, true},
 		{"column that the handler never sets", skipIf("region", `v == "eu"`), false, false},
+		{"row created if missing", `db.Exec("INSERT INTO carts (id, note) VALUES ($1, $2) ON CONFLICT DO NOTHING", id, value)`, false, false},
 		{"name only", `dedupe(id)`, true, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -15,6 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // LocksRows reports whether fn, its closures or their callees contain a locking
@@ -134,12 +136,12 @@ func (fd *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
 		return true
 	}
 	if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
-		return e.Lock || e.Kind == catalog.Dedupe || e.Statement != nil && e.Statement.Lock != sqltext.LockNone
+		return isLockingRead(&e) || e.Kind == catalog.Dedupe || e.Statement != nil && e.Statement.Lock != sqltext.LockNone
 	}) {
 		return true
 	}
 	if slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-		return v != nil && v.Kind == ir.ValueConst && strings.EqualFold(v.Name, "serializable")
+		return v != nil && (v.Kind == ir.ValueConst || v.Kind == ir.ValueSQL) && strings.Contains(strings.ToLower(v.Name), "serializable")
 	}) {
 		return true
 	}
@@ -156,4 +158,52 @@ func (fd *Finder) takesLockIn(g *ir.Func, depth int) bool {
 	fd.locking[g.Symbol] = false
 	fd.locking[g.Symbol] = slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && fd.takesLock(g, n, depth) })
 	return fd.locking[g.Symbol]
+}
+
+// Serialization returns a reason why two deliveries may be unable to run the call at
+// the same time: a lock, a claim or an isolated transaction around it. If
+// distinct is set, the deliveries are of different messages, so that ordered delivery
+// also separates them.
+func (fd *Finder) Serialization(at paths.Frame, distinct bool) verdict.Reason {
+	chains := fd.To(at.Func, at.Node)
+	if len(chains) == 0 {
+		chains = append(chains, *fd.FromFrames([]paths.Frame{at}))
+	}
+	for _, chain := range chains {
+		if distinct && fd.usesPartitionedLog(&chain.Handler) {
+			return verdict.PossibleGuard.With("the order of a partition")
+		}
+		for i, l := range chain.Path {
+			// A call on the chain counts if it wraps a closure, as WithLock does.
+			wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == l.Func.Symbol
+			for _, n := range l.Func.Nodes {
+				if n == nil || n.Kind > ir.NodeDefer || !fd.graph(l.Func).Before(n, l.Node) && (n != l.Node || !wraps) {
+					continue
+				}
+				if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n, limit.GuardDepth.Max()) ||
+					n != l.Node && fd.findClaim(l.Func, n, "", limit.ClaimDepth.Max()).IsSafe() {
+					return atCall(verdict.PossibleGuard, n)
+				}
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// MayRunInTransaction reports whether the callers of f are unknown, or one of them
+// begins or ends a transaction.
+func (fd *Finder) MayRunInTransaction(f *ir.Func) bool {
+	transacts := func(n *ir.Node) bool {
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
+			return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
+		})
+	}
+	for call := range fd.transitiveCallers(limit.GuardCallers, f, fd.allCallers) {
+		for _, n := range call.Func.Nodes {
+			if transacts(n) || n != nil && n.Kind == ir.NodeDefer && summary.CallReaches(fd.prog.Summary, n, ir.Transacts) {
+				return true
+			}
+		}
+	}
+	return !fd.prog.Handlers.Reaches(f.Symbol)
 }

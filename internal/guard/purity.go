@@ -125,7 +125,7 @@ func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
 			}
 		}
 	}
-	if cs.HasEffectfulCallee(f, n) || CallsNext(n) {
+	if cs.HasEffectfulCallee(f, n) || CallsNext(n) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure) {
 		return false
 	}
 	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.EffectfulMethod.Matches(n.Method)
@@ -151,4 +151,9 @@ func CallsNext(n *ir.Node) bool {
 // middleware does.
 func CallsWrappedHandler(n *ir.Node) bool {
 	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.HandlerMethod.Matches(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
+}
+
+// isEffectfulClosure reports whether v is a closure that writes or publishes.
+func (cs *Checks) isEffectfulClosure(v *ir.Value) bool {
+	return v != nil && v.Kind == ir.ValueClosure && cs.prog.Summary.Reach(v.Name)&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0
 }

@@ -18,11 +18,37 @@ func (fd *Finder) FromFrames(path []paths.Frame) *paths.Chain {
 	return &paths.Chain{Path: path, Tracer: fd.tracer}
 }
 
-// ReachableInState reports whether f can reach the call to when column has the
+// TestedColumns returns the columns whose values decide g: those that its branch
+// reads, and those that its statements compare with a constant.
+func (fd *Finder) TestedColumns(g *Check) []string {
+	var columns []string
+	if b := g.Func.Blocks[g.Block].Branch; b != nil && g.Form != ir.TestsSuccess && g.Form != ir.TestsErrorKind {
+		for _, r := range fd.conditions.ReadsOf(g.Func, b.From) {
+			if r.Field != "" {
+				columns = append(columns, lastElement(r.Field))
+			}
+		}
+	}
+	for _, a := range slices.Concat(g.Lookups, g.Claims) {
+		if a.Effect == nil {
+			continue
+		}
+		compared, operand := store.Conditions(a.Effect)
+		for _, c := range compared {
+			if fd.tracer.Of(a.Func, operand(c)) == ir.FromConst {
+				columns = append(columns, c.Name)
+			}
+		}
+	}
+	return columns
+}
+
+// SkipsInState reports whether the work behind g is unreachable when column has the
 // given value in the row that it reads.
-func (fd *Finder) ReachableInState(f *ir.Func, column, value string, to *ir.Node) bool {
-	goal := f.BlockOf(to)
-	return cfg.Reaches(func(b int) bool { return b == goal }, func(i int) []int {
+func (fd *Finder) SkipsInState(g *Check, column, value string) bool {
+	f := g.Func
+	work := f.Blocks[g.Block].Succs[1-g.Skip]
+	return !cfg.Reaches(func(b int) bool { return b == work }, func(i int) []int {
 		b := &f.Blocks[i]
 		if side := fd.successorInState(f, b, column, value); side >= 0 {
 			return b.Succs[side : side+1]

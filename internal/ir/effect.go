@@ -28,7 +28,8 @@ type Effect struct {
 	// transaction.
 	Autocommit bool
 	// Lock reports whether a read locks its rows, and SkipLocked whether it skips rows
-	// that are already locked.
+	// that are already locked. On a transaction, Lock reports that its isolation level
+	// may be above read committed.
 	Lock, SkipLocked bool
 	// Outbox reports whether the configuration names the table as an outbox.
 	Outbox bool
@@ -156,6 +157,8 @@ type KeyAccess struct {
 	Memory bool
 	// Key is the lineage of the key.
 	Key *Lineage
+	// TTL is the lineage of the expiry of a claim, or nil if unknown.
+	TTL *Lineage
 }
 
 // Response classifies the HTTP status that a call sends.

@@ -75,6 +75,8 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			base.Kind = catalog.OutboxWrite
 		}
 		labelHeartbeat(&base)
+	case catalog.Begin, catalog.RunInTx:
+		base.Lock = b.queries.mayIsolate(c) || e.Library == "crdb"
 	case catalog.Publish:
 		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify

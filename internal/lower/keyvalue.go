@@ -3,6 +3,7 @@ package lower
 import (
 	"go/token"
 	"go/types"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -29,6 +30,7 @@ func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 		if x := argAt(c, n.Entry.Key); x != nil {
 			k.Key = r.deps.lineage(x)
 		}
+		r.readOptions(k, c)
 		return k
 	}
 	if fn, ok := c.Value.(*ssa.Builtin); ok {
@@ -117,5 +119,20 @@ func (r *keyReader) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.No
 	return &ir.Node{
 		Pos: r.syntax.position(pos), Text: shortKey(store),
 		KeyAccess: &ir.KeyAccess{Op: op, Store: store, Memory: true, Key: r.deps.lineage(key)},
+	}
+}
+
+// readOptions adds the expiry of a write to k, and recognizes SET with the NX mode.
+func (r *keyReader) readOptions(k *ir.KeyAccess, c *ssa.CallCommon) {
+	for _, arg := range c.Args {
+		switch ssax.TypeName(arg.Type()) {
+		case "Duration":
+			k.TTL = r.deps.lineage(arg)
+		case "SetArgs":
+			options := r.deps.lineage(arg)
+			if mode := options.Field("Mode"); mode != nil && len(mode.Consts) == 1 && strings.EqualFold(mode.Consts[0], "nx") {
+				k.Op, k.TTL = ir.KeySetIfAbsent, options.Field("TTL")
+			}
+		}
 	}
 }

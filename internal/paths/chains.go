@@ -381,12 +381,14 @@ func refersToFunc(v *ir.Value, symbol string, depth int) bool {
 		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol, depth-1) })
 }
 
-// Redelivered reports whether h may receive a message twice because it is
-// acknowledged only after h has run.
+// Redelivered reports whether h may receive a message twice: it acknowledges after
+// its work, or a crash replays the messages since the last automatic commit.
 func Redelivered(h *handlers.Handler) bool {
 	switch h.Ack {
 	case ir.AckReturn, ir.AckExplicit, ir.AckOffset, ir.AckResponse:
 		return h.OnError != ir.Drop
+	case ir.AckAuto:
+		return h.Cumulative
 	}
 	return false
 }

@@ -94,7 +94,7 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 	switch {
 	case len(e.Data.Operators) > 0:
 		return documentRepeat(e, a)
-	case insertsEntity(e) && !e.Data.OnConflict:
+	case (insertsEntity(e) || savesWithoutKey(e, a)) && !e.Data.OnConflict:
 		return p.entityInsertRepeat(e, a)
 	case e.Op == catalog.Save || e.Op == catalog.Update:
 		return saveRepeat(e, a)
@@ -110,6 +110,16 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 // key.
 func insertsEntity(e *ir.Effect) bool {
 	return e.Entity != nil && (e.Op == catalog.Insert || e.Op == catalog.Save && e.Entity.Put)
+}
+
+// savesWithoutKey reports whether e saves a struct whose primary key is unset or
+// newly generated, which inserts a row.
+func savesWithoutKey(e *ir.Effect, a Resolver) bool {
+	if e.Op != catalog.Save || e.Entity == nil || e.Entity.Document || len(e.Entity.Primary) == 0 || e.Data.Whole == nil || a.Sources(e.Data.Whole).Has(ir.FromStored) {
+		return false
+	}
+	k := stabilityOfEntityKey(e, e.Entity.Primary, a)
+	return k == keyMissing || k == keyFresh
 }
 
 // parsedStatement returns the SQL statement of e or the update formed by its

@@ -321,7 +321,7 @@ func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 // row, or nil.
 func conflictIncrement(e *ir.Effect) *Repeat {
 	for _, c := range e.Data.Clauses {
-		if c.Kind != lower.ConflictUpdate {
+		if c.Kind != lower.ConflictUpdate && (c.Kind != "set" || !e.Data.OnConflict) {
 			continue
 		}
 		for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {

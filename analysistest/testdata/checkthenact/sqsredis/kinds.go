@@ -63,7 +63,7 @@ type kinds struct {
 // RunKinds polls with each of the handlers.
 func RunKinds(ctx context.Context, w *worker) error {
 	k := &kinds{w, openStore(w.rdb)}
-	for _, h := range []func(context.Context, types.Message) error{k.wrongKinds, k.rightKinds} {
+	for _, h := range []func(context.Context, types.Message) error{k.wrongKinds, k.wrongForget} {
 		if err := w.poll(ctx, h); err != nil {
 			return err
 		}
@@ -79,10 +79,10 @@ func (k *kinds) wrongKinds(ctx context.Context, m types.Message) error {
 	return k.book(ctx, m)
 }
 
-// rightKinds forgets the mark when the effect fails.
-func (k *kinds) rightKinds(ctx context.Context, m types.Message) error {
+// wrongForget forgets the mark when the effect fails, but not after a crash.
+func (k *kinds) wrongForget(ctx context.Context, m types.Message) error {
 	key := "kinds:" + aws.ToString(m.MessageId)
-	first, err := k.seen.First(ctx, key)
+	first, err := k.seen.First(ctx, key) // want mark-before-effect "marks the message before k.book"
 	if err != nil || !first {
 		return err
 	}

@@ -40,7 +40,7 @@ func (w *worker) poll(ctx context.Context, handle func(ctx context.Context, m ty
 func (w *worker) Run(ctx context.Context) error {
 	for {
 		for _, h := range []func(context.Context, types.Message) error{
-			w.wrongGetSet, w.wrongSetNX, w.rightRelease, w.rightLease, w.rightKeyed, w.rightSettings,
+			w.wrongGetSet, w.wrongSetNX, w.wrongRelease, w.rightLease, w.rightKeyed, w.rightSettings,
 		} {
 			if err := w.poll(ctx, h); err != nil {
 				return err
@@ -80,10 +80,10 @@ func (w *worker) wrongSetNX(ctx context.Context, m types.Message) error {
 	return w.book(ctx, m)
 }
 
-// rightRelease gives the claim back.
-func (w *worker) rightRelease(ctx context.Context, m types.Message) error {
+// wrongRelease releases the claim after an error, but not after a crash.
+func (w *worker) wrongRelease(ctx context.Context, m types.Message) error {
 	key := "done:" + aws.ToString(m.MessageId)
-	fresh, err := w.rdb.SetNX(ctx, key, 1, 24*time.Hour).Result()
+	fresh, err := w.rdb.SetNX(ctx, key, 1, 24*time.Hour).Result() // want mark-before-effect "marks the message before w.book"
 	if err != nil || !fresh {
 		return err
 	}

@@ -1,0 +1,285 @@
+package checkthenact
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// An assessment decides which candidates of one walk are violations.
+type assessment struct {
+	*rule
+	candidates []paths.Candidate
+	store      guard.Access // the first access of the check
+}
+
+type violation struct {
+	*paths.Candidate
+	category string
+}
+
+// walk finds the candidates behind g on the paths from root.
+func (c *checker) walk(g *guard.Check, root string) *assessment {
+	r := &rule{checker: c, check: g, columns: c.guards.TestedColumns(g)}
+	return &assessment{r, c.pass.NewWalker(r).WalkFunc(root), slices.Concat(g.Lookups, g.Claims)[0]}
+}
+
+// violations returns the first violation of each category, except that the last
+// late record is the one reported. It adds the doubts about the others to outcome.
+func (a *assessment) violations(outcome *verdict.Result) []violation {
+	var out []violation
+	for i := range a.candidates {
+		s := &a.candidates[i]
+		var doubt verdict.Reason
+		switch s.Category {
+		case markBefore:
+			doubt = cmp.Or(a.doubtPurpose(s, s.First), a.doubtMark(s))
+		case recordOutside:
+			doubt = cmp.Or(a.doubtPurpose(s, s.Second), a.doubtLateRecord(s))
+		case stateBefore:
+			doubt = a.doubtState(s)
+		case checkOutside, racyUpdate:
+			doubt = a.doubtRace(s)
+		default:
+			continue
+		}
+		if doubt.IsValid() {
+			outcome.Add(doubt)
+			continue
+		}
+		v := violation{s, a.category(s)}
+		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
+			out = append(out, v)
+		} else if v.category == recordOutside {
+			out[at] = v
+		}
+	}
+	if len(out) > 1 { // the transaction that closes the crash window also ends the race
+		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
+	}
+	return out
+}
+
+// category returns the category under which s is reported.
+func (a *assessment) category(s *paths.Candidate) string {
+	if a.store.Memory || a.store.External && s.Category == recordOutside && isDatabaseEffect(s.First.Effect) && s.Second.Effect == nil {
+		return volatile
+	}
+	category, _, _ := strings.Cut(s.Category, "/")
+	return category
+}
+
+// has reports whether a candidate of the category satisfies match.
+func (a *assessment) has(category string, match func(*paths.Candidate) bool) bool {
+	return slices.ContainsFunc(a.candidates, func(s paths.Candidate) bool { return s.Category == category && match(&s) })
+}
+
+func anyCandidate(*paths.Candidate) bool { return true }
+
+// doubtPurpose returns a reason to doubt that the check and record deduplicate the
+// effect of s outside its transaction.
+func (a *assessment) doubtPurpose(s *paths.Candidate, record paths.Witness) verdict.Reason {
+	switch g := a.check; {
+	case a.hiddenTx:
+		return verdict.CallerTransaction.With(g.Node.Text)
+	case !a.recordsKey(record):
+		return verdict.CheckPurpose.With("the record may have another key")
+	case returnsData(g.Func) && !hasDedupeName(g) && (a.store.External || !isDatabaseEffect(effectOf(s).Effect)):
+		return verdict.CheckPurpose.With("the store may be a cache")
+	case isIdempotentRequest(effectOf(s)):
+		return verdict.CheckPurpose.With("the effect may be idempotent")
+	case a.store.Memory && a.hasAccess(g, ir.KeyDelete):
+		return verdict.CheckPurpose.With("the map appears to track messages in flight")
+	}
+	return verdict.Reason{}
+}
+
+// recordsKey reports whether w appears to write the key that was checked.
+func (a *assessment) recordsKey(w paths.Witness) bool {
+	g := a.check
+	at := callInCheckFunc(g, w)
+	switch {
+	case at.Node == g.Node:
+		return true
+	case !a.store.External && a.p.Handlers.Reaches(g.Func.Symbol):
+		return true
+	case at.Node == nil:
+		return false
+	}
+	// One Redis holds unrelated keys, so the call must do nothing else.
+	writesElsewhere := func(x guard.Access) bool { return x.Op != ir.KeyGet && x.Op != ir.KeyDelete && !g.Uses(&x) }
+	return !slices.ContainsFunc(a.checks.Accesses(at.Func, at.Node), writesElsewhere) &&
+		(at.Func == g.Func && at.Node.SharesOrigin(g.Node) || a.p.Handlers.Reaches(at.Func.Symbol) && a.checks.CallUsesMessage(at.Func, at.Node))
+}
+
+// isInbox reports whether the store appears to hold only processed messages.
+func (a *assessment) isInbox() bool {
+	return a.store.External || hasDedupeName(a.check) ||
+		slices.ContainsFunc(append(a.otherAccesses(a.check), a.check.Claims...), func(x guard.Access) bool { return x.Effect != nil && guard.InsertsOnlyKeys(x.Effect) })
+}
+
+// doubtMark returns a reason to doubt that a crash after the record loses the effect.
+func (a *assessment) doubtMark(s *paths.Candidate) verdict.Reason {
+	g := a.check
+	takesOver := func(x guard.Access) bool {
+		return x.Effect != nil && (!x.Inserts() || x.Effect.Statement != nil && len(x.Effect.Statement.ConflictCompared) > 0)
+	}
+	switch {
+	case a.store.Memory:
+	case a.store.External && len(g.Claims) == 0 && a.has(recordOutside, anyCandidate):
+		return verdict.CheckPurpose.With("the later write appears to be the record")
+	case !a.isInbox() && (!isDatabaseEffect(s.Second.Effect) || !s.Second.PropagatesError()):
+		return verdict.CheckPurpose.With("the row is business data, and the later effect may be optional")
+	case a.has(released, anyCandidate), a.hasAccess(g, ir.KeyScript):
+		return verdict.CheckPurpose.With("the mark appears to be a lock")
+	case a.isLease(), slices.ContainsFunc(g.Claims, takesOver):
+		return verdict.CheckPurpose.With("the mark may expire")
+	case !a.store.External && a.mayResume():
+		return verdict.CheckPurpose.With("an unfinished record may be resumed")
+	}
+	return verdict.Reason{}
+}
+
+// mayResume reports whether the record is updated later and some code reads it, and
+// so can tell an unfinished record from a finished one.
+func (a *assessment) mayResume() bool {
+	isUpdate := func(x guard.Access) bool {
+		return x.Op != ir.KeyGet && x.Op != ir.KeyDelete && x.Effect.Op != catalog.Insert && !guard.IsClaimingInsert(x.Effect)
+	}
+	if !slices.ContainsFunc(a.otherAccesses(a.check), isUpdate) {
+		return false
+	}
+	for at := range a.pass.Nodes() {
+		if at.Node.HasEffect(func(e *ir.Effect) bool {
+			x, ok := guard.TableAccess(at.Func, at.Node, e)
+			return ok && (x.Op == ir.KeyGet || x.Op == ir.KeyDelete) && a.check.Uses(&x)
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// isLease reports whether a claim in a key-value store expires soon. An unknown
+// expiry counts if the claim is also deleted or replaced.
+func (a *assessment) isLease() bool {
+	g := a.check
+	return slices.ContainsFunc(g.Claims, func(x guard.Access) bool {
+		if !x.External {
+			return false
+		}
+		var ttls []string
+		if k := x.Node.KeyAccess; k != nil && k.TTL != nil {
+			path := []paths.Frame{{Func: x.Func, Node: x.Node}}
+			if slices.Contains(a.guards.Callees(g.Func, g.Node), x.Func) {
+				path = slices.Insert(path, 0, paths.Frame{Func: g.Func, Node: g.Node})
+			}
+			ttls = a.guards.FromFrames(path).Consts(k.TTL)
+		}
+		return len(ttls) == 0 && a.hasAccess(g, ir.KeyDelete, ir.KeySet) || slices.ContainsFunc(ttls, func(text string) bool {
+			ttl, err := strconv.ParseInt(text, 10, 64)
+			return err == nil && ttl > 0 && time.Duration(ttl) <= shortLease
+		})
+	})
+}
+
+// doubtLateRecord returns a reason to doubt that a crash before the record repeats
+// the effect.
+func (a *assessment) doubtLateRecord(s *paths.Candidate) verdict.Reason {
+	if m := guard.MailName(s.First); m.OK() {
+		return m.Reason(verdict.CheckPurpose)
+	}
+	if !a.isInbox() && !a.entityIsRecord(s) {
+		return verdict.CheckPurpose.With("the store may hold more than processed messages")
+	}
+	for _, at := range s.First.Path {
+		// The effect may have a duplicate check of its own.
+		if other := a.guards.CheckBefore(at, func(g *guard.Check) bool {
+			return g.Keyed && !g.Uses(&a.store) && len(g.Claims)+len(a.otherAccesses(g)) > 0 && !slices.Concat(g.Lookups, g.Claims)[0].External
+		}); other != nil {
+			return verdict.PossibleGuard.With(other.Node.Text)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// entityIsRecord reports whether a business row serves as the record of the
+// message. It does if it is flagged after another write, is inserted independently
+// of the effect's result, or stores the result whose presence is checked.
+func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
+	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && a.setsFlag(s.Second) {
+		return true
+	}
+	storesResult := slices.Contains(s.Second.Node().Origins, ir.Origin{Kind: 'c', Index: s.First.Node().ID})
+	if e := s.Second.Effect; e != nil && (e.Op == catalog.Insert || guard.IsClaimingInsert(e) || e.Op == catalog.Upsert && e.Statement != nil) {
+		return a.check.Form != ir.TestsState && !storesResult
+	}
+	return a.check.Form == ir.TestsPresence && storesResult
+}
+
+// doubtRace returns a reason to doubt that two concurrent deliveries both pass the
+// check and do harm.
+func (a *assessment) doubtRace(s *paths.Candidate) verdict.Reason {
+	harmful := func(r *paths.Candidate) bool {
+		if s.Category == racyUpdate {
+			// A plain check and update is the usual ordering guard. Only one that
+			// opens a transaction shows that atomicity is intended.
+			return !paths.IsWrite(s.Second.Effect) && a.setsOutcome(r.Second)
+		}
+		return a.setsFlag(r.Second) || guard.IsClaimingInsert(r.Second.Effect) && !a.pass.Covers(r.Second.Leaf())
+	}
+	switch {
+	case a.hiddenTx:
+		return verdict.CallerTransaction.With(a.check.Node.Text)
+	case a.has(racyRecord, harmful):
+		return a.guards.Serialization(paths.Frame{Func: a.check.Func, Node: a.check.Node}, s.Category == racyUpdate)
+	}
+	return verdict.CheckPurpose.With("concurrent deliveries may store the same result")
+}
+
+// callInCheckFunc returns the call of w in the function of g or an enclosing one,
+// or the zero Frame.
+func callInCheckFunc(g *guard.Check, w paths.Witness) paths.Frame {
+	for _, l := range slices.Backward(w.Path) {
+		if l.Func == g.Func || strings.HasPrefix(g.Func.Symbol, l.Func.Symbol+"$") {
+			return l
+		}
+	}
+	return paths.Frame{}
+}
+
+// returnsData reports whether f returns more than an error, so its lookup may be a
+// cache.
+func returnsData(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Results, func(t string) bool { return t != "error" })
+}
+
+// isIdempotentRequest reports whether w is an HTTP request with an idempotent
+// method.
+func isIdempotentRequest(w paths.Witness) bool {
+	if w.Effect == nil || w.Effect.Kind != catalog.SideEffect {
+		return false
+	}
+	for _, l := range slices.Backward(w.Path) {
+		if l.Node.HTTPMethod != "" {
+			return l.Node.HTTPMethod != "POST" && l.Node.HTTPMethod != "PATCH"
+		}
+	}
+	return false
+}
+
+func isDatabaseEffect(e *ir.Effect) bool {
+	return e != nil && (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx)
+}
+
+// shortLease is the longest expiry for which a claim counts as a lock on work in
+// progress.
+const shortLease = 15 * time.Minute

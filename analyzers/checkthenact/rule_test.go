@@ -1,0 +1,98 @@
+package checkthenact_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+)
+
+const consumer = `
+type conn interface {
+	Exec(string, ...any) (sql.Result, error)
+	QueryRow(string, ...any) *sql.Row
+}
+type repo struct{ c conn }
+func (r *repo) has(id string) (ok bool) { r.c.QueryRow("SELECT EXISTS (SELECT 1 FROM t1 WHERE c1 = $1)", id).Scan(&ok); return }
+func (r *repo) put(id string) error { _, err := r.c.Exec("INSERT INTO t1 (c1) VALUES ($1)", id); return err }
+var store = &repo{db}
+func add(c conn, id string) error { _, err := c.Exec("UPDATE t2 SET c2 = c2 + 1 WHERE id = $1", id); return err }
+func ensure(id string) error { if store.has(id) { return nil }; return store.put(id) }
+func Run() {
+	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for m := range msgs {
+		if apply(m.MessageId, string(m.Body)) == nil { m.Ack(false) } else { m.Nack(false, true) }
+	}
+}
+`
+
+// steps are the statements of a handler; c is the pool or the open transaction.
+// No name in them suggests its purpose.
+var steps = map[string]string{
+	"begin":        `c, _ := db.Begin()`,
+	"committed":    `c, _ := db.BeginTx(nil, &sql.TxOptions{Isolation: sql.LevelReadCommitted})`,
+	"serializable": `c, _ := db.BeginTx(nil, &sql.TxOptions{Isolation: sql.LevelSerializable})`,
+	"commit":       `if err := c.Commit(); err != nil { return err }`,
+	"advisory":     `c.Exec("SELECT pg_advisory_xact_lock(hashtext($1))", id)`,
+	"add":          `if err := add(c, id); err != nil { return err }`,
+	"has":          `if store.has(id) { return nil }`,
+	"put":          `if err := store.put(id); err != nil { return err }`,
+	"ensure":       `if err := ensure(id); err != nil { return err }`,
+	"insert":       `if _, err := c.Exec("INSERT INTO t1 (c1) VALUES ($1)", id); err != nil { return err }`,
+	"insertIgnore": `c.Exec("INSERT INTO t1 (c1) VALUES ($1) ON CONFLICT DO NOTHING", id)`,
+	"claim":        `r, _ := c.Exec("INSERT INTO t1 (c1) VALUES ($1) ON CONFLICT DO NOTHING", id); if n, _ := r.RowsAffected(); n == 0 { return nil }`,
+	"addOrRelease": `if err := add(c, id); err != nil { c.Exec("DELETE FROM t1 WHERE c1 = $1", id); return err }`,
+	"release":      `defer c.Exec("DELETE FROM t1 WHERE c1 = $1", id)`,
+	"test":         `var s string; c.QueryRow("SELECT c3 FROM t3 WHERE id = $1", id).Scan(&s); if s != "k1" { return nil }`,
+	"testLocked":   `var s string; c.QueryRow("SELECT c3 FROM t3 WHERE id = $1 FOR UPDATE", id).Scan(&s); if s != "k1" { return nil }`,
+	"set":          `c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id)`,
+	"setOther":     `c.Exec("UPDATE t3 SET c4 = 'k2' WHERE id = $1", id)`,
+	"setValue":     `c.Exec("UPDATE t3 SET c3 = $2 WHERE id = $1", id, value)`,
+	"setAndAdd":    `c.Exec("UPDATE t3 SET c3 = 'k2', c5 = c5 + 1 WHERE id = $1", id)`,
+	"swap":         `r, _ := c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1 AND c3 = 'k1'", id); if n, _ := r.RowsAffected(); n == 0 { return nil }`,
+}
+
+func TestOrderOfSteps(t *testing.T) {
+	for program, want := range map[string]string{
+		"has add put":                        "record-outside-tx",
+		"has put add":                        "mark-before-effect",
+		"ensure add":                         "",
+		"has begin add insert commit":        "",
+		"has begin add insertIgnore commit":  "check-outside-tx",
+		"has begin insertIgnore add commit":  "claim-ignored",
+		"begin claim add commit":             "",
+		"claim addOrRelease":                 "mark-before-effect",
+		"claim release add":                  "",
+		"test add set":                       "record-outside-tx",
+		"test set add":                       "mark-before-effect",
+		"test setOther add":                  "",
+		"test set":                           "",
+		"test setAndAdd":                     "check-outside-tx",
+		"test begin setValue commit":         "check-outside-tx",
+		"swap add":                           "mark-before-effect",
+		"begin test set add commit":          "check-outside-tx",
+		"committed test set add commit":      "check-outside-tx",
+		"serializable test set add commit":   "",
+		"begin testLocked set add commit":    "",
+		"begin advisory test set add commit": "",
+		"test begin swap add commit":         "",
+		"begin claim test set add commit":    "",
+	} {
+		t.Run(program, func(t *testing.T) {
+			names := strings.Fields(program)
+			body := "c := db; _ = c\n"
+			for _, name := range names {
+				body += "{" + steps[name] + "\n"
+			}
+			p := enginetest.Build(t, consumer+"func apply(id, value string) error {"+body+strings.Repeat("}", len(names))+"; return nil }")
+			var got []string
+			for _, f := range checkthenact.Check(p.Result, nil) {
+				got = append(got, f.Category)
+			}
+			if strings.Join(got, " ") != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+		})
+	}
+}
