@@ -127,6 +127,26 @@ func (r *ddlReader) createTable() {
 		if option.at("PRIMARY") { // Spanner
 			option.definition(t)
 		}
+		option.replacingKey(t)
+	}
+}
+
+// replacingKey records the sorting key of a ClickHouse ReplacingMergeTree, which
+// keeps one row for each value of that key.
+func (r *ddlReader) replacingKey(t *tableDef) {
+	if !r.contains("REPLACINGMERGETREE", "REPLICATEDREPLACINGMERGETREE", "SHAREDREPLACINGMERGETREE") {
+		return
+	}
+	for len(r.toks) > 0 && !r.accept("ORDER") {
+		r.next()
+	}
+	switch {
+	case !r.accept("BY"):
+		t.open = true
+	case r.at("(") || r.peek(1).up == "(":
+		t.addKey(uniqueIndex, "", r.keyColumns())
+	default:
+		t.addKey(uniqueIndex, "", []string{r.word()})
 	}
 }
 

@@ -31,6 +31,14 @@ func TestSchema(t *testing.T) {
 			[]Table{{Name: "g", Created: true, Open: true, Keys: [][]string{{"h"}}, Columns: []string{"id", "h", "a"}}}},
 		{"function", "CREATE FUNCTION f() RETURNS trigger AS $$ BEGIN CREATE TABLE x (id int); END; $$ LANGUAGE plpgsql; CREATE TABLE y (id int)",
 			[]Table{{Name: "y", Created: true, Columns: []string{"id"}}}},
+		{"clickhouse", `CREATE TABLE a (x String) ENGINE = ReplacingMergeTree ORDER BY x;
+			CREATE TABLE b (x String, y Date) ENGINE = ReplacingMergeTree(y) PARTITION BY toYYYYMM(y) ORDER BY (x, y);
+			CREATE TABLE c (x String) ENGINE = MergeTree ORDER BY x`,
+			[]Table{
+				{Name: "a", Created: true, Keys: [][]string{{"x"}}, Columns: []string{"x"}},
+				{Name: "b", Created: true, Keys: [][]string{{"x", "y"}}, Columns: []string{"x", "y"}},
+				{Name: "c", Created: true, Columns: []string{"x"}},
+			}},
 		{"broken", `CREATE TABLE (; CREATE UNIQUE INDEX; ALTER TABLE; CREATE TABLE z (a`, []Table{{Name: "z", Created: true}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
