@@ -52,8 +52,10 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 		if s.Category == compensated || isEffectBeforeAck(&s) {
 			continue
 		}
-		why := c.exemption(&s, facts)
+		why, declared := c.exemption(&s, facts), c.declaredLoss(s.Func)
 		switch {
+		case declared.IsValid():
+			c.pass.Add(check.CandidateSite(verdict.Ack, &s), declared)
 		case !why.IsValid() && c.p.IR.Own[s.ReportedFrame().Func.Package]:
 			violations = append(violations, s)
 		case why.IsValid() && !why.IsSafe() && c.p.Handlers.Reaches(s.Func.Symbol):
@@ -71,13 +73,22 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 	}
 }
 
+// declaredLoss returns a reason if the settings allow all messages that f handles to
+// be lost.
+func (c *checker) declaredLoss(f *ir.Func) verdict.Reason {
+	if intent := c.p.HandlerIntent(f.Symbol); intent.ToleratesLoss() {
+		return verdict.DeclaredDelivery.With(intent.Reason)
+	}
+	return verdict.Reason{}
+}
+
 // addExplicitAcks records the acknowledging calls that are not part of a candidate.
 func (c *checker) addExplicitAcks() {
 	observed := slices.DeleteFunc(c.walker.Observations(), func(o paths.Observation) bool { return c.pass.Covers(o.Node()) })
 	for _, o := range observed {
 		why := verdict.NoHandler.Reason()
 		if f := o.Path[0].Func; c.p.Handlers.Reaches(f.Symbol) {
-			why = cmp.Or(c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path), c.unchecked.Within(f), c.unchecked.Before(o.Path), o.Reason)
+			why = cmp.Or(c.declaredLoss(f), c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path), c.unchecked.Within(f), c.unchecked.Before(o.Path), o.Reason)
 		}
 		c.pass.Add(check.Site{Kind: verdict.Ack, At: o.ReportedFrame(), Calls: o.Path}, why)
 	}
@@ -107,7 +118,7 @@ func (c *checker) addImplicitAcks() {
 			why = verdict.AtMostOnce.With(h.Broker)
 		}
 		decl := paths.Frame{Func: f, Node: &ir.Node{Pos: f.Pos, Text: explain.Title(c.p.Program, f)}}
-		c.pass.Add(check.Site{Kind: verdict.Ack, At: decl}, cmp.Or(why, verdict.AckAfterEffects.Reason()))
+		c.pass.Add(check.Site{Kind: verdict.Ack, At: decl}, cmp.Or(c.declaredLoss(f), why, verdict.AckAfterEffects.Reason()))
 	}
 }
 

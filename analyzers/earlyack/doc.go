@@ -9,7 +9,7 @@
 //
 // before-effect: the ack comes first, and the write or publish that the message
 // is for comes next. A crash in between loses it. The same is true where the work
-// is only handed on, to a goroutine or a channel, when the ack is sent.
+// is only handed on, to a goroutine, a channel or an Async writer of kafka-go, when the ack is sent.
 //
 //	if err := d.Ack(false); err != nil {
 //		return err
@@ -19,7 +19,7 @@
 // auto-ack: the consumer is made so that the library or the broker acks by
 // itself, before the message was handled: autoAck of AMQP, AckNone of JetStream,
 // ReadMessage of a kafka-go reader with a GroupID, enable.auto.commit of
-// confluent's client.
+// confluent's client, GreedyAutoCommit of franz-go, InstantAck of Watermill.
 //
 //	msgs, err := ch.Consume(queue, "", true, false, false, false, nil) // autoAck
 //	for d := range msgs {
@@ -33,7 +33,7 @@
 // returns nil; a batch is acked with the failed ones in it; the error of a dead
 // letter is dropped; a provider's webhook is answered with a 2xx, or a request with a 201
 // or 202 whose only message could not be published. On Kafka an offset acks all that came before it, so leaving
-// out the commit and reading on loses the message too.
+// out the commit and reading on loses the message too. So does AMQP's Ack(true).
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		log.Print(err)
@@ -153,6 +153,7 @@
 //   - An ack after a wait for what was handed on.
 //   - What a type holds that is called memory, noop and the like: it stands in for others.
 //   - Brokers that have no ack, such as core NATS.
+//   - A handler whose topics the settings declare best-effort or repaired.
 //
 // # Silencing
 //

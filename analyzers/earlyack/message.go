@@ -59,6 +59,8 @@ func message(s *paths.Candidate) string {
 		return fmt.Sprintf("%s may fail, and %s gives the message up all the same: it is lost", name, callAndLine(s, then))
 	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
 		return fmt.Sprintf("%s may fail, and %s acks all the same: the message is lost", name, callAndLine(s, then))
+	case then.Node().FinalError != "":
+		return fmt.Sprintf("%s may fail, and the handler returns an error that discards the message: it is lost", name)
 	case then.Node().Kind == ir.NodeReturn:
 		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)
 	}

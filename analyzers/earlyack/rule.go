@@ -74,18 +74,19 @@ type rule struct {
 	tracer *valueflow.Tracer
 	checks *guard.Checks
 	guards *guard.Finder
-	// autoAckReceives holds the receives that acknowledge before they return.
-	autoAckReceives map[*ir.Node]bool
+	// autoAckReceives maps each receive that acknowledges before it returns to the
+	// call that configures this.
+	autoAckReceives map[*ir.Node]ir.Call
 	// skipped holds the effects that the walk disregards because of their names.
 	skipped map[*ir.Node]verdict.Reason
 }
 
 func newRule(pass *check.Pass) rule {
 	p := pass.Prog
-	early := map[*ir.Node]bool{}
+	early := map[*ir.Node]ir.Call{}
 	for _, h := range p.Handlers.AllRoots() {
 		if h.AcksEarly && h.Ack == ir.AckAuto && h.Receive != nil {
-			early[h.Receive] = true
+			early[h.Receive] = h.ModeCall
 		}
 	}
 	return rule{
@@ -143,6 +144,9 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 	case paths.Entered:
 		r.onEntered(p, ev.Func)
 	case paths.Returned:
+		if ev.Node.FinalError == catalog.Ack {
+			ev.Err = ir.No
+		}
 		r.onReturned(p, ev.Func, ev.Err)
 	case paths.Responded:
 		r.onResponded(p, ev.Func, ev.Node)
@@ -168,12 +172,19 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 		p.Reset()
 		p.MarkRecovered()
 		p.Set(received)
-		if h, _ := r.p.Handlers.Root(ev.Func.Symbol); r.autoAckReceives[ev.Node] || h.AcksEarly && h.Ack == ir.AckAuto {
-			p.Set(autoAcked)
+		if modeCall, ok := r.autoAckReceives[ev.Node]; ok {
+			setAutoAcked(p, modeCall)
+		} else if h, _ := r.p.Handlers.Root(ev.Func.Symbol); h.AcksEarly && h.Ack == ir.AckAuto {
+			setAutoAcked(p, h.ModeCall)
 		}
+	case catalog.Flush:
+		r.onWaited(p)
 	case catalog.Ack:
 		ack(p, ev)
 	case catalog.Nack, catalog.Requeue:
+		if ev.Node.Mode().Lease && !p.Has(failed|swallowed) {
+			return // the handler only asks for more time
+		}
 		if ev.Effect.Drops && !p.ErrorExpected() {
 			p.ReportEach(givenUp, failed, true)
 			p.ReportEach(onFailure, swallowed, false)
@@ -185,12 +196,31 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 	}
 }
 
+// setAutoAcked records that the library has acknowledged the message, as modeCall
+// configured it to.
+func setAutoAcked(p *paths.Path, modeCall ir.Call) {
+	if modeCall.Node.Mode().ReportHere {
+		p.SetAt(autoAcked, paths.Frame(modeCall))
+	} else {
+		p.Set(autoAcked)
+	}
+}
+
 // ack handles an acknowledgement, which loses the message if a failure or handoff
 // is outstanding.
 func ack(p *paths.Path, ev paths.Event) {
 	p.Observe(verdict.AckAfterEffects.Reason()) // unless a candidate covers the site
+	covers := ev.Node.Mode().Covers
+	if covers == catalog.CoversMarked {
+		// Only a message that the code has moved past can be behind a later mark.
+		if !p.Has(nacked|applied) && !p.ErrorExpected() {
+			p.ReportEach(onFailure, swallowed, false)
+		}
+		p.Clear(swallowed)
+		return
+	}
 	p.Mark(fmt.Sprintf("%s at %s:%d", effectBeforeAck, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
-	if ev.Async && ev.Effect.Broker == "kafka" {
+	if ev.Async && (covers == catalog.CoversEarlier || covers == "" && ev.Effect.Broker == "kafka") {
 		p.Pair(outOfOrder, -1, spawned, false)
 	}
 	switch {
@@ -236,6 +266,10 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	}
 	if ev.Effect.Kind != catalog.Publish || ev.Effect.Confirm != "none" {
 		r.pairWithAck(p)
+	}
+	if ev.Node.Mode().Buffers && !p.Has(applied|failed|swallowed) {
+		p.Set(sentToChannel) // the client's own queue
+		return
 	}
 	markApplied(p)
 }
@@ -319,7 +353,7 @@ func (r rule) onSpawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
 // onEntered handles a library that acknowledges before it calls the handler.
 func (r rule) onEntered(p *paths.Path, f *ir.Func) {
 	if h, ok := r.p.Handlers.Root(f.Symbol); ok && h.AcksEarly && h.Ack == ir.AckAuto && h.Receive == nil && h.Discovery != handlers.ByLoop {
-		p.Set(autoAcked)
+		setAutoAcked(p, h.ModeCall)
 	}
 }
 
@@ -398,7 +432,8 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	}
 	h, handles := r.p.Handlers.Root(f.Symbol)
 	plain := f.ErrResult == 0 && len(f.Results) == 1
-	handles = handles && h.Ack == ir.AckReturn && plain || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
+	alwaysAcks := len(f.Results) == 0 && h.OnError == ir.Drop
+	handles = handles && h.Ack == ir.AckReturn && (plain || alwaysAcks) || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
 	if handles && !p.Has(nacked|acked) {
 		p.ReportEach(beforeEffect, sentToChannel, false)
 		p.ReportEach(beforeEffect, buffered, false)
@@ -463,12 +498,12 @@ func (r rule) reportsErrorIndirectly(f *ir.Func) bool {
 // isSignificant reports whether the effect of w is more than logging.
 func isSignificant(w paths.Witness) bool { return !loggingName(w).OK() }
 
-// onNextDelivery handles reading on after a failure. With cumulative offsets that
+// onNextDelivery handles reading on after a failure. With cumulative acks that
 // drops the message, unless it was saved in a list.
 func (r rule) onNextDelivery(p *paths.Path, f *ir.Func, broker string) {
 	root, _ := r.p.Handlers.Root(f.Symbol)
-	none := root.Ack == ir.AckNone
-	if broker == "kafka" && !none && !p.Has(nacked|applied|acked|autoAcked) && !p.ErrorExpected() && !p.Appended() {
+	cumulative := broker == "kafka" && root.Ack != ir.AckNone || root.Cumulative && root.Ack == ir.AckExplicit
+	if cumulative && !p.Has(nacked|applied|acked|autoAcked) && !p.ErrorExpected() && !p.Appended() {
 		if p.Local&failed != 0 && p.OnErrorPath() {
 			p.Adopt(failed, swallowed, isSignificant)
 		}

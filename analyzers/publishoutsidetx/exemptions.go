@@ -247,7 +247,7 @@ func (c *checker) isRedelivered(s *paths.Candidate) bool {
 	if s.Bits&(inserted|acked) != 0 {
 		return false // the repeated insert fails before the publish, or there is no redelivery
 	}
-	if site := s.Site(); site.Dropped || site.Async() {
+	if site := s.Site(); site.Dropped || site.Async() || site.StopsRedelivery() {
 		return false
 	}
 	for f := s.Func; f != nil; f = c.prog.IR.Funcs[f.Parent] {

@@ -94,6 +94,9 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
 			}
 		}
 	}
+	for _, fn := range p.registered {
+		l.markLive(fn.Object())
+	}
 	if len(l.work) == 0 {
 		return nil
 	}

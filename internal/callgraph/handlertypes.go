@@ -131,9 +131,9 @@ func HandlerKey(t catalog.HandlerType) string {
 // HandlerTypes returns the catalog's handler types for the libraries that the
 // program imports.
 func (p *Linker) HandlerTypes() []catalog.HandlerType {
-	known := map[string]bool{}
+	var paths []string
 	for _, sp := range p.lowerer.SSA.AllPackages() {
-		known[sp.Pkg.Path()] = true
+		paths = append(paths, sp.Pkg.Path())
 	}
-	return p.lowerer.Catalog.HandlersOf(func(path string) bool { return known[path] })
+	return p.lowerer.Catalog.HandlersOf(paths)
 }

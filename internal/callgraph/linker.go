@@ -25,6 +25,8 @@ type Linker struct {
 	ifaceArgs map[string][]funcArgument
 	// routes holds the calls that may register a request handler with a router.
 	routes []*ssa.CallCommon
+	// registered lists the handler methods that a library finds by reflection.
+	registered []*ssa.Function
 }
 
 // NewLinker returns a linker for the program of l. Pass it to [lower.Lowerer.Run]
@@ -45,6 +47,11 @@ func (p *Linker) Graph() *Graph { return p.out }
 // Register implements [lower.Observer].
 func (p *Linker) Register(key string, values ...ssa.Value) {
 	p.flow.merge(key, values...)
+	for _, v := range values {
+		if fn, ok := v.(*ssa.Function); ok && fn.Signature.Recv() != nil {
+			p.registered = append(p.registered, fn)
+		}
+	}
 }
 
 // LinkModule is like [Linker.Link] for a whole module. It also determines which

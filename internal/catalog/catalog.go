@@ -38,6 +38,11 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	for i, e := range lib.functions {
+		if builtin, ok := c.lookup(e.Symbol); ok && builtin.Kind == e.Kind {
+			lib.functions[i].Modes = builtin.Modes // the options of a call still apply
+		}
+	}
 	own := newBook()
 	if err := own.add(lib); err != nil {
 		return nil, nil, err
@@ -92,8 +97,10 @@ func (c *Catalog) lookup(s Symbol) (Entry, bool) {
 	if e, ok := c.own.functions[s]; ok {
 		return e, true
 	}
-	for _, v := range c.shelf.of(s.Package) {
-		if e, ok := v.book().functions[s]; ok {
+	listed, volumes := c.shelf.of(s.Package)
+	for _, v := range volumes {
+		if e, ok := v.book().functions[Symbol{listed, s.Type, s.Name}]; ok {
+			e.Symbol = s
 			return e, true
 		}
 	}
@@ -106,8 +113,10 @@ func (c *Catalog) Type(pkg, name string) (TypeEntry, bool) {
 	if t, ok := c.own.types[key]; ok {
 		return t, true
 	}
-	for _, v := range c.shelf.of(pkg) {
-		if t, ok := v.book().types[key]; ok {
+	listed, volumes := c.shelf.of(pkg)
+	for _, v := range volumes {
+		if t, ok := v.book().types[typeName{listed, name}]; ok {
+			t.Package = pkg
 			return t, true
 		}
 	}
@@ -117,18 +126,6 @@ func (c *Catalog) Type(pkg, name string) (TypeEntry, bool) {
 // Handlers returns the handler types, the user's first.
 func (c *Catalog) Handlers() []HandlerType {
 	return c.all().handlers
-}
-
-// HandlersOf returns the handler types that a program can have, the user's
-// first: those of the libraries of which it has a listed package.
-func (c *Catalog) HandlersOf(has func(importPath string) bool) []HandlerType {
-	out := slices.Clone(c.own.handlers)
-	for _, v := range c.shelf.volumes {
-		if slices.ContainsFunc(v.packages, has) {
-			out = append(out, v.book().handlers...)
-		}
-	}
-	return out
 }
 
 // HasPackage tells whether a package is of a catalogued library: a listed one,
@@ -181,8 +178,9 @@ func (c *Catalog) all() *book {
 // sorted, each once, without those that only "*" stands for.
 func (c *Catalog) MethodNames(pkg string) []string {
 	names := slices.Clone(c.own.names[pkg])
-	for _, v := range c.shelf.of(pkg) {
-		names = append(names, v.book().names[pkg]...)
+	listed, volumes := c.shelf.of(pkg)
+	for _, v := range volumes {
+		names = append(names, v.book().names[listed]...)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -97,7 +98,7 @@ func TestEntryDefaults(t *testing.T) {
 		SQL: NoArg, Entity: NoArg, Func: NoArg, Topic: 0, Key: NoArg, Payload: 1, TxParam: NoArg, CtxParam: NoArg, Text: NoArg, Expires: NoArg, Requeue: NoArg,
 		Confirm: "sync", Broker: "kafka", Library: "shopbus", Source: "a.yaml:9",
 	}
-	if emit != want {
+	if !reflect.DeepEqual(emit, want) {
 		t.Errorf("Bus.Emit = %+v, want %+v", emit, want)
 	}
 	inTx, _ := c.Function(Symbol{"example.org/bus/v2", "", "InTx"})
@@ -175,7 +176,7 @@ func TestHandlersOf(t *testing.T) {
 		t.Fatal(err)
 	}
 	for pkg, want := range map[string]int{"example.org/bus": 6, "example.org/x": 2, "example.org/y": 1} {
-		got := c.HandlersOf(func(path string) bool { return path == pkg })
+		got := c.HandlersOf([]string{pkg})
 		if len(got) != want || got[0].Package != "example.org/own" {
 			t.Errorf("%s: %d handlers: %+v", pkg, len(got), got)
 		}

@@ -88,6 +88,7 @@ func entryFields() []field[Entry] {
 		indexField("ctx-param", "Which parameter of the function is the context that carries the transaction.", func(e *Entry) *int { return &e.CtxParam }),
 		wordField("op", "How the write changes state.", ops(), func(e *Entry) *Op { return &e.Op }),
 		truthField("autocommit", "The write is durable on return, whatever is open.", func(e *Entry) *bool { return &e.Autocommit }),
+		truthField("methods", "The handler may be a struct; each exported method is then a handler.", func(e *Entry) *bool { return &e.Methods }),
 		truthField("retries", "The function may run more than once.", func(e *Entry) *bool { return &e.Retries }),
 		wordField("confirm", "How a publish tells that the broker has the message: sync (the error does), async, none.", confirms(), func(e *Entry) *string { return &e.Confirm }),
 		truthField("transient", "The broker keeps the message for nobody: who isn't listening misses it.", func(e *Entry) *bool { return &e.Transient }),

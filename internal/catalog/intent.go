@@ -84,11 +84,12 @@ func (t Table) Column(name string) Column {
 // MessageType returns the entry for a type. The user's entry overrides a library's.
 func (c *Catalog) MessageType(pkg, name string) (MessageType, bool) {
 	all := slices.Clone(c.own.messages)
-	for _, v := range c.shelf.of(pkg) {
+	listed, volumes := c.shelf.of(pkg)
+	for _, v := range volumes {
 		all = append(all, v.book().messages...)
 	}
 	for _, m := range all {
-		if m.Package == pkg && m.Name == name {
+		if (m.Package == pkg || m.Package == listed) && m.Name == name {
 			return m, true
 		}
 	}

@@ -62,7 +62,7 @@ func brokerKeysOf(k Kind) []string {
 	case Receive:
 		return []string{"handle", "result", "payload", "topic", "ack", "on-error", "broker"}
 	case Handler:
-		return []string{"handle", "func", "topic", "ack", "on-error", "broker"}
+		return []string{"handle", "func", "methods", "topic", "ack", "on-error", "broker"}
 	case Ack:
 		return []string{"handle", "broker"}
 	case Nack, Requeue:

@@ -9,14 +9,15 @@ import (
 // library is what one file says.
 type library struct {
 	scope
-	modules    []string
-	functions  []Entry
-	types      []TypeEntry
-	handlers   []HandlerType
-	messages   []MessageType
-	tables     []Table
-	topics     []topic
-	publishers []Publisher
+	modules     []string
+	functions   []Entry
+	types       []TypeEntry
+	handlers    []HandlerType
+	messages    []MessageType
+	finalErrors []FinalError
+	tables      []Table
+	topics      []topic
+	publishers  []Publisher
 }
 
 // readLibrary reads a file of libraries/.
@@ -41,6 +42,10 @@ func readLibrary(file string, data []byte) (*library, error) {
 			p.readFunctions(lib, v, parseLocal)
 		case "messages":
 			p.readMessages(lib, v, parseLocalType)
+		case "modes":
+			p.readModes(lib, v)
+		case "errors":
+			p.readFinalErrors(lib, v)
 		case "handlers":
 			p.readHandlers(lib, v)
 		default:

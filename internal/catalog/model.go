@@ -190,6 +190,11 @@ type Entry struct {
 	// OnError is what the library does with a delivery whose handler failed:
 	// "redeliver", "drop", "skip" (reads on; the next offset passes it).
 	OnError string
+	// Methods reports whether Func may be a struct, each of whose exported methods
+	// is then a handler.
+	Methods bool
+	// Modes refine the entry according to the options of a call.
+	Modes   []Mode
 	Library string
 	// Source is the file and line of the entry.
 	Source string

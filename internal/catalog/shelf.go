@@ -21,6 +21,8 @@ type shelf struct {
 	// them, modules are theirs.
 	packages map[string][]*volume
 	modules  map[string]bool
+	// versions indexes both.
+	versions versionIndex
 }
 
 // volume is the file of one library.
@@ -75,21 +77,26 @@ func (s *shelf) put(v *volume, modules, packages []string) {
 	v.packages = packages
 	for _, p := range packages {
 		s.packages[p] = append(s.packages[p], v)
+		s.versions.add(p)
 	}
 	for _, m := range modules {
 		s.modules[m] = true
+		s.versions.add(m)
 	}
 }
 
-// of are the files that list a package.
-func (s *shelf) of(pkg string) []*volume { return s.packages[pkg] }
+// of returns the listed version of pkg that describes it, and the files that list it.
+func (s *shelf) of(pkg string) (listed string, volumes []*volume) {
+	listed = s.versions.closest(pkg)
+	return listed, s.packages[listed]
+}
 
 func (s *shelf) has(importPath string) bool {
-	if len(s.packages[importPath]) > 0 || s.modules[importPath] {
+	if listed, volumes := s.of(importPath); len(volumes) > 0 || s.modules[listed] {
 		return true
 	}
 	for i := strings.LastIndexByte(importPath, '/'); i > 0; i = strings.LastIndexByte(importPath[:i], '/') {
-		if s.modules[importPath[:i]] {
+		if s.modules[s.versions.closest(importPath[:i])] {
 			return true
 		}
 	}

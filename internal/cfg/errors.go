@@ -100,6 +100,14 @@ func MayFollowError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
 	return Reaches(func(b int) bool { return HasNode(f, b, match) }, next, without(errorBlocks(f, n), -1)...)
 }
 
+// StopsRedelivery reports whether f answers every failure of call n with an error
+// that tells the library not to retry.
+func StopsRedelivery(f *ir.Func, n *ir.Node) bool {
+	final := func(m *ir.Node) bool { return m != nil && m.FinalError != "" }
+	return n.ErrResult && slices.ContainsFunc(f.Nodes, final) && MayFollowError(f, n, final) &&
+		!MayFollowError(f, n, func(m *ir.Node) bool { return m.Kind == ir.NodeReturn && !final(m) })
+}
+
 // errorBlocks returns the blocks in which f continues after n fails, or the block
 // of n if the error is not tested.
 func errorBlocks(f *ir.Func, n *ir.Node) []int {

@@ -242,6 +242,9 @@ func (d *decoder) get(v reflect.Value) {
 		}
 	case reflect.Struct:
 		d.fields(v)
+		if n, ok := v.Addr().Interface().(*ir.Node); ok {
+			n.SpecializeEntry()
+		}
 	}
 }
 

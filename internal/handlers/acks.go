@@ -13,6 +13,8 @@ import (
 type ackInfo struct {
 	found  bool
 	broker string
+	// cumulative reports whether an option makes an ack cover earlier deliveries.
+	cumulative bool
 }
 
 // AcksIndividually reports whether f or its callees acknowledge or reject single
@@ -44,7 +46,7 @@ func ownAcks(f *ir.Func) ackInfo {
 		for i := range n.Effects {
 			switch e := &n.Effects[i]; e.Kind {
 			case catalog.Ack, catalog.Nack, catalog.Requeue:
-				out = ackInfo{found: true, broker: e.Broker}
+				out = ackInfo{found: true, broker: e.Broker, cumulative: out.cumulative || n.Mode().Covers == catalog.CoversEarlier}
 			}
 		}
 	}
@@ -83,6 +85,7 @@ func drainsDeliveryChannel(f *ir.Func) bool {
 // acknowledgements a failed delivery comes again; with offsets it does only if the
 // consumer stops.
 func (h *Handler) inferAckMode(f *ir.Func, acks ackInfo) {
+	h.Cumulative = h.Cumulative || acks.cumulative
 	switch {
 	case !acks.found:
 		return

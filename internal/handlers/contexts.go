@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
@@ -103,7 +104,7 @@ func (p *Set) hasRedeliveringSibling(s string) bool {
 func (p *Set) calleesWithDroppedError(s string) []string {
 	var out []string
 	for _, n := range p.prog.Funcs[s].Nodes {
-		if n == nil || n.Kind != ir.NodeCall || !n.ErrIgnored || n.Entry != nil {
+		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil || !n.ErrIgnored && !cfg.StopsRedelivery(p.prog.Funcs[s], n) {
 			continue
 		}
 		for _, c := range p.calls.Resolve(n).Symbols {

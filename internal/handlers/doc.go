@@ -8,8 +8,8 @@
 // interface, a receive loop, a webhook endpoint, and an annotation.
 //
 // The ack mode starts as the catalog's default. The consumer is then traced to
-// its constructor, whose options may change the mode (ackmodes.go; add a new
-// library's options there). Finally the handler's error paths decide whether a
+// its constructor, whose options may select another of the modes that the
+// catalog lists for it. Finally the handler's error paths decide whether a
 // failed delivery is redelivered, skipped or dropped (failures.go).
 //
 // From the handlers, the package follows the message through dispatch tables and

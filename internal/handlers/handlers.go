@@ -61,11 +61,12 @@ type Handler struct {
 // markHandlers finds the functions that a library calls with deliveries, and
 // those that read deliveries in a loop.
 func (p *Set) markHandlers(types []catalog.HandlerType) {
+	setters := p.findModeSetters()
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		for _, n := range f.Nodes {
 			if n != nil && n.Entry != nil && n.Entry.Kind == catalog.Handler {
-				p.addRegisteredHandlers(f, n)
+				p.addRegisteredHandlers(f, n, setters)
 			}
 		}
 	}
@@ -112,9 +113,9 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 }
 
 // addRegisteredHandlers adds the functions that n registers with a library.
-func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node) {
+func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
-	p.configureAckMode(&h, p.consumerConfigCalls(f, n))
+	h.configureAckMode(append(p.consumerConfigCalls(f, n), p.settersOf(f, n, setters)...))
 	for _, t := range p.funcsRegisteredBy(f, n) {
 		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
 			p.addHandler(t, h)

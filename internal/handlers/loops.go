@@ -159,7 +159,7 @@ func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, ac
 			break
 		}
 	}
-	p.configureAckMode(h, makers)
+	h.configureAckMode(makers)
 	if h.Ack == "" && from.Envelope != "" {
 		p.inheritFromFeeder(h, from.Envelope, acks)
 	}

@@ -1,6 +1,12 @@
 package ir
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+)
 
 // The ways in which a message is acknowledged, and the fates of a message whose
 // handler fails.
@@ -48,6 +54,39 @@ func (n *Node) HasSetting(name string) bool {
 
 // SettingsComplete reports whether all options of the call are visible.
 func (n *Node) SettingsComplete() bool { return !n.HasSetting(UnknownSettings) }
+
+// Mode returns the catalog mode that the options of the call select, or the zero Mode.
+func (n *Node) Mode() catalog.Mode {
+	if n == nil || n.Entry == nil {
+		return catalog.Mode{}
+	}
+	for _, m := range n.Entry.Modes {
+		if !slices.ContainsFunc(m.When, func(c catalog.Condition) bool { return !n.satisfies(c) }) {
+			return m
+		}
+	}
+	return catalog.Mode{}
+}
+
+func (n *Node) satisfies(c catalog.Condition) bool {
+	switch c.Test {
+	case catalog.OptionSet:
+		return n.HasSetting(c.Option)
+	case catalog.OptionAbsent:
+		return n.SettingsComplete() && !n.HasSetting(c.Option)
+	}
+	value, known := n.SettingOf(c.Option)
+	return known && strings.EqualFold(value, c.Value)
+}
+
+// SpecializeEntry replaces n.Entry if the mode of the call changes its kind.
+func (n *Node) SpecializeEntry() {
+	if m := n.Mode(); m.Kind != "" {
+		e := *n.Entry
+		e.Kind, e.OnError = m.Kind, cmp.Or(m.OnError, e.OnError)
+		n.Entry = &e
+	}
+}
 
 // StoredRef is a value that a function stores in a field or variable.
 type StoredRef struct {

@@ -269,7 +269,7 @@ type Node struct {
 	// interface, and "" for the others. It is nil if there is none or the callee has no
 	// body.
 	ArgTypes []string
-	// Settings lists the consumer options passed to the call, sorted by name.
+	// Settings lists the library options passed to the call, sorted by name.
 	Settings []Setting
 	// Delivery reports whether a channel receive yields a delivered message. Broker
 	// names the broker if the type identifies one.
@@ -313,6 +313,8 @@ type Node struct {
 	// outcomes.
 	Results []*Value
 	Bool    OutcomeSource
+	// FinalError is the kind of the [catalog.FinalError] that a NodeReturn returns, or "".
+	FinalError catalog.Kind
 }
 
 // HasEffect reports whether an effect of n satisfies the predicate.

@@ -41,15 +41,15 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.HTTPMethod, n.PubSubPush = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
 	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Periodic = ssax.IsPeriodic(i.Block())
-	n.Entry = b.entries.of(c)
+	if n.Entry = b.entries.of(c); n.Entry != nil {
+		n.Settings = b.settings(n.Entry, c)
+		n.SpecializeEntry()
+	}
 	n.KeyAccess = b.keys.keyAccess(n, c)
 	if n.Entry != nil {
 		b.setEffects(n, c)
 		n.Topics = b.topics(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
-		if TakesConsumerSettings(n.Entry) {
-			n.Settings = b.settings(c)
-		}
 	} else {
 		b.recordTextArgs(n, c)
 		n.ArgTypes = argTypes(c)

@@ -190,6 +190,7 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 		switch r {
 		case b.out.ErrResult:
 			n.Err = b.outcomes.source(v, limit.OutcomeDepth.Max())
+			n.FinalError = b.finalError(returnedValue(i.Block(), v))
 		case b.out.BoolResult:
 			n.Bool = b.outcomes.source(v, limit.OutcomeDepth.Max())
 		}

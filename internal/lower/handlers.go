@@ -2,6 +2,7 @@ package lower
 
 import (
 	"go/types"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -13,7 +14,7 @@ import (
 )
 
 // recordRegistration records the handlers that a call registers with a library: a
-// function, a collection of functions or an options struct.
+// function, a collection of functions, an options struct or the methods of a struct.
 func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) {
 	if e.Kind != catalog.Handler || v == nil {
 		return
@@ -33,6 +34,15 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 			}
 		}
 		break
+	}
+	if _, ok := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); ok && e.Methods {
+		for sel := range b.fn.Prog.MethodSets.MethodSet(v.Type()).Methods() {
+			if fn := b.fn.Prog.FuncValue(sel.Obj().(*types.Func)); fn != nil && sel.Obj().Exported() && len(fn.Blocks) > 0 {
+				b.p.Enqueue(fn)
+				b.p.observer.Register(key, fn)
+			}
+		}
+		return
 	}
 	if a, ok := v.(*ssa.Alloc); ok && isStruct(a) {
 		b.p.observer.Register(key, handlerOptions(a)...)
@@ -56,6 +66,54 @@ func handlerOptions(a *ssa.Alloc) []ssa.Value {
 		}
 	}
 	return out
+}
+
+// finalError returns the kind of the [catalog.FinalError] that the expression v is
+// or wraps, or "".
+func (ix *funcIndex) finalError(v ssa.Value) catalog.Kind {
+	var obj types.Object
+	switch v := v.(type) {
+	case *ssa.ChangeInterface:
+		return ix.finalError(v.X)
+	case *ssa.UnOp:
+		if g, ok := v.X.(*ssa.Global); ok {
+			obj = g.Object()
+		}
+	case *ssa.Call:
+		if fn := v.Call.StaticCallee(); fn != nil {
+			obj = fn.Object()
+		}
+		for _, inner := range wrappedErrors(&v.Call) {
+			if kind := ix.finalError(inner); kind != "" {
+				return kind
+			}
+		}
+	}
+	if obj != nil && obj.Pkg() != nil {
+		for _, e := range ix.types.cat.FinalErrors(obj.Pkg().Path()) {
+			if e.Symbol.Name == obj.Name() {
+				return e.Kind
+			}
+		}
+	}
+	return ""
+}
+
+// wrappedErrors returns the operands that a call of errors.Join or fmt.Errorf may wrap.
+func wrappedErrors(c *ssa.CallCommon) (operands []ssa.Value) {
+	fn := c.StaticCallee()
+	if fn == nil {
+		return nil
+	}
+	switch ssax.PackageOf(fn) + "." + fn.Name() {
+	case "errors.Join":
+		operands, _ = ssax.VariadicArgs(c.Args[0])
+	case "fmt.Errorf":
+		if format, ok := c.Args[0].(*ssa.Const); ok && strings.Contains(format.Value.ExactString(), "%w") {
+			operands, _ = ssax.VariadicArgs(c.Args[1])
+		}
+	}
+	return operands
 }
 
 // isPushEnvelope reports whether v points to a struct with the Message and

@@ -22,10 +22,17 @@ func TakesConsumerSettings(e *catalog.Entry) bool {
 	return e.Kind == catalog.Consumer || e.Kind == catalog.Receive || e.Kind == catalog.Handler
 }
 
-// settings returns the consumer options passed to c, sorted by name.
-func (ix *funcIndex) settings(c *ssa.CallCommon) []ir.Setting {
+// settings returns the options of c, a call of e, sorted by name. The options of a
+// publish are those of its receiver.
+func (ix *funcIndex) settings(e *catalog.Entry, c *ssa.CallCommon) []ir.Setting {
+	if !TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
+		return nil
+	}
 	r := settingReader{ix, map[string]string{}}
-	_, args := ssax.ReceiverAndArgs(c)
+	recv, args := ssax.ReceiverAndArgs(c)
+	if e.Kind == catalog.Publish && recv != nil {
+		args = []ssa.Value{recv}
+	}
 	for i, a := range args {
 		t := ssax.Unbox(a).Type()
 		if _, basic := t.Underlying().(*types.Basic); basic || ssax.IsNil(a) {
@@ -74,11 +81,20 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 	for _, def := range contents.Defs {
 		switch x := def.SSA.(type) {
 		case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
+		case *ssa.Function:
+			if r.types.cat.HasPackage(ssax.PackageOf(x)) {
+				r.values[x.Name()] = ""
+			} else {
+				complete = false
+			}
 		case *ssa.Call:
 			if fn := x.Call.StaticCallee(); fn == nil || !r.types.cat.HasPackage(ssax.PackageOf(fn)) {
 				complete = false
 			} else if len(x.Call.Args) == 1 {
 				r.set(fn.Name(), def.With(x.Call.Args[0]))
+				if r.types.Of(x.Type()) == catalog.Producer {
+					elements = append(elements, def.With(x.Call.Args[0])) // its configuration
+				}
 			} else {
 				r.values[fn.Name()] = ""
 			}

@@ -62,3 +62,9 @@ func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
 func (w Witness) PropagatesError() bool {
 	return len(w.Path) > 0 && !w.Dropped && !slices.ContainsFunc(w.Path, func(l Frame) bool { return !cfg.PropagatesError(l.Func, l.Node) })
 }
+
+// StopsRedelivery reports whether a function on w's call path tells the library not
+// to retry when the effect fails.
+func (w Witness) StopsRedelivery() bool {
+	return slices.ContainsFunc(w.Path, func(l Frame) bool { return cfg.StopsRedelivery(l.Func, l.Node) })
+}

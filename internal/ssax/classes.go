@@ -3,6 +3,7 @@ package ssax
 import (
 	"go/types"
 	"slices"
+	"strings"
 
 	"honnef.co/go/tools/go/types/typeutil"
 
@@ -152,10 +153,12 @@ func DriverByResult(sig *types.Signature) string {
 			return "database/sql.DB"
 		case "github.com/jmoiron/sqlx.Rows", "github.com/jmoiron/sqlx.Row":
 			return "github.com/jmoiron/sqlx.DB"
-		case "github.com/jackc/pgx/v5/pgconn.CommandTag", "github.com/jackc/pgx/v5.Rows", "github.com/jackc/pgx/v5.Row":
-			return "github.com/jackc/pgx/v5/pgxpool.Pool"
-		case "github.com/jackc/pgconn.CommandTag", "github.com/jackc/pgx/v4.Rows", "github.com/jackc/pgx/v4.Row":
+		case "github.com/jackc/pgconn.CommandTag":
 			return "github.com/jackc/pgx/v4/pgxpool.Pool"
+		}
+		module := strings.TrimSuffix(n.Obj().Pkg().Path(), "/pgconn")
+		if strings.TrimRight(module, "0123456789") == "github.com/jackc/pgx/v" && slices.Contains([]string{"CommandTag", "Rows", "Row"}, n.Obj().Name()) {
+			return module + "/pgxpool.Pool"
 		}
 	}
 	return ""

@@ -3,6 +3,7 @@
 package catalog
 
 import (
+	"errors"
 	"go/types"
 	"strings"
 	"testing"
@@ -47,6 +48,7 @@ func TestLibraries(t *testing.T) {
 		s.checkHandler(h)
 	}
 	s.checkMessages(c)
+	s.checkFinalErrors(c)
 	s.checkLists(c)
 }
 
@@ -73,6 +75,20 @@ func (s *suite) checkMessages(c *catalog.Catalog) {
 	for source, ok := range found {
 		if !ok {
 			s.Errorf("%s: no package of the library has this type", source)
+		}
+	}
+}
+
+// checkFinalErrors checks that each error variable or constructor exists.
+func (s *suite) checkFinalErrors(c *catalog.Catalog) {
+	for _, path := range c.Packages() {
+		for _, e := range c.FinalErrors(path) {
+			s.check(path, e.Source, func(pkg *types.Package) error {
+				if pkg.Scope().Lookup(e.Symbol.Name) == nil {
+					return errors.New("not declared")
+				}
+				return nil
+			}, e.Symbol.String())
 		}
 	}
 }

@@ -35,3 +35,22 @@ functions:
   Channel.Tx: {kind: ignore}
   Channel.TxCommit: {kind: ignore}
   Channel.TxRollback: {kind: ignore}
+modes:
+  # The argument is autoAck.
+  Consume:
+    - {when: ["#2=true"], ack: auto, on-error: drop, early: true}
+    - {when: ["#2=false"], ack: explicit, on-error: redeliver}
+    - {ack: unknown, on-error: unknown}
+  ConsumeWithContext:
+    - {when: ["#3=true"], ack: auto, on-error: drop, early: true}
+    - {when: ["#3=false"], ack: explicit, on-error: redeliver}
+    - {ack: unknown, on-error: unknown}
+  Get:
+    - {when: ["#1=true"], ack: auto, on-error: drop, early: true}
+    - {when: ["#1=false"], ack: explicit, on-error: redeliver}
+    - {ack: unknown, on-error: unknown}
+  # The argument is multiple.
+  Delivery.Ack:
+    - {when: ["#0=true"], covers: earlier}
+  Channel.Ack Acknowledger.Ack:
+    - {when: ["#1=true"], covers: earlier}

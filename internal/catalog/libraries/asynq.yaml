@@ -14,3 +14,6 @@ functions:
   ServeMux.Handle: {kind: handler, func: 1, topic: 0, ack: return, on-error: redeliver}
 handlers:
   - {interface: Handler, method: ProcessTask, ack: return, on-error: redeliver}
+errors:
+  SkipRetry: nack
+  RevokeTask: ack

@@ -38,3 +38,6 @@ functions:
   SQS.ChangeMessageVisibilityBatchWithContext: {kind: requeue, only: [github.com/aws/aws-sdk-go/service/sqs]}
   SQSAPI.ChangeMessageVisibilityBatch: {kind: requeue, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
   SQSAPI.ChangeMessageVisibilityBatchWithContext: {kind: requeue, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
+modes:
+  ChangeMessageVisibility ChangeMessageVisibilityWithContext ChangeMessageVisibilityBatch ChangeMessageVisibilityBatchWithContext:
+    - {lease: true}

@@ -16,3 +16,6 @@ functions:
   Client.DeleteMessageBatch: {kind: ack, only: [github.com/aws/aws-sdk-go-v2/service/sqs]}
   Client.ChangeMessageVisibility: {kind: requeue, only: [github.com/aws/aws-sdk-go-v2/service/sqs]}
   Client.ChangeMessageVisibilityBatch: {kind: requeue, only: [github.com/aws/aws-sdk-go-v2/service/sqs]}
+modes:
+  ChangeMessageVisibility ChangeMessageVisibilityBatch:
+    - {lease: true}

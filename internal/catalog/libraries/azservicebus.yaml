@@ -32,3 +32,7 @@ functions:
   SessionReceiver.AbandonMessage: {kind: requeue, on-error: redeliver}
   SessionReceiver.DeferMessage: {kind: requeue, on-error: skip}
   SessionReceiver.DeadLetterMessage: {kind: nack, on-error: drop}
+modes:
+  # ReceiveModeReceiveAndDelete is 1.
+  NewReceiverForQueue NewReceiverForSubscription AcceptSessionForQueue AcceptSessionForSubscription AcceptNextSessionForQueue AcceptNextSessionForSubscription:
+    - {when: [ReceiveMode=1], ack: auto, on-error: drop, early: true}

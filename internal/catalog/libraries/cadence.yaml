@@ -10,5 +10,5 @@ functions:
   Client.SignalWorkflow: {kind: publish, confirm: sync, topic: 3, key: 1, payload: 4, only: [go.uber.org/cadence/client]}
   Client.SignalWithStartWorkflow: {kind: publish, confirm: sync, topic: 2, key: 1, payload: 3, only: [go.uber.org/cadence/client]}
   # An activity that fails, or whose worker dies, runs again.
-  Register: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [go.uber.org/cadence/activity]}
-  RegisterWithOptions: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [go.uber.org/cadence/activity]}
+  Register: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.uber.org/cadence/activity]}
+  RegisterWithOptions: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.uber.org/cadence/activity]}

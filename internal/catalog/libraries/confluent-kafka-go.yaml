@@ -36,3 +36,11 @@ functions:
   Producer.SendOffsetsToTransaction: {kind: ignore}
   Producer.CommitTransaction: {kind: ignore}
   Producer.AbortTransaction: {kind: ignore}
+modes:
+  Poll ReadMessage Events:
+    - {ack: unknown}
+  NewConsumer:
+    - {when: [enable.auto.commit=false], ack: offset}
+    - {when: [enable.auto.offset.store=false], ack: offset}
+    - {when: [enable.auto.commit=true], ack: auto, on-error: skip, early: true}
+    - {when: ["!enable.auto.commit"], ack: auto, on-error: skip, early: true}

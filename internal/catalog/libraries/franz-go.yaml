@@ -30,7 +30,9 @@ functions:
   Client.CommitOffsetsSync: {kind: ack}
   Client.MarkCommitRecords: {kind: ack}
   Client.MarkCommitOffsets: {kind: ack}
-  Client.MarkAcks: {kind: ack}
+  # In a share group, a status that is not constant may release the record.
+  Client.MarkAcks: {kind: requeue}
+  Record.Ack: {kind: requeue}
   Client.SetOffsets: {kind: requeue}
   # Kafka's own transactions hold publishes and offsets, never database writes.
   Client.BeginTransaction: {kind: ignore}
@@ -38,3 +40,21 @@ functions:
   Client.EndAndBeginTransaction: {kind: ignore}
   GroupTransactSession.Begin: {kind: ignore}
   GroupTransactSession.End: {kind: ignore}
+modes:
+  PollFetches PollRecords:
+    - {ack: unknown}
+  NewClient:
+    - {when: [DisableAutoCommit], ack: offset}
+    - {when: [AutoCommitMarks], ack: offset}
+    - {when: [GreedyAutoCommit], ack: auto, on-error: skip, early: true, report-here: true}
+    # The next poll accepts every record that has no status.
+    - {when: [ShareGroup], ack: offset}
+    - {when: [ConsumerGroup, "!DisableAutoCommit"], ack: auto, on-error: skip}
+    - {when: ["!ConsumerGroup"], ack: none, on-error: skip}
+  CommitMarkedOffsets:
+    - {covers: marked}
+  # AckAccept is 1, AckRelease 2, AckReject 3 and AckRenew 4.
+  Client.MarkAcks Record.Ack:
+    - {when: ["#0=1"], kind: ack, covers: message}
+    - {when: ["#0=3"], kind: nack, on-error: skip}
+    - {when: ["#0=4"], kind: ignore}

@@ -181,3 +181,9 @@ functions:
   Cmdable.XGroupCreateMkStream: {kind: ignore}
   cmdable.XInfoGroups: {kind: ignore, only: [github.com/go-redis/redis/v7]}
   Cmdable.XInfoGroups: {kind: ignore, only: [github.com/go-redis/redis/v7]}
+modes:
+  # A pop removes the message.
+  BLPop BRPop LPop RPop:
+    - {early: true}
+  XReadGroup:
+    - {when: [NoAck=true], ack: auto, on-error: drop, early: true}

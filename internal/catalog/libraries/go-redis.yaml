@@ -298,3 +298,11 @@ functions:
   cmdable.XInfoGroups: {kind: ignore}
   Cmdable.XInfoGroups: {kind: ignore}
   StreamCmdable.XInfoGroups: {kind: ignore, only: [github.com/redis/go-redis/v9]}
+modes:
+  # A pop removes the message.
+  BLPop BRPop LPop RPop BLMPop LMPop:
+    - {early: true}
+  XReadGroup:
+    - {when: [NoAck=true], ack: auto, on-error: drop, early: true}
+  SetArgs:
+    - {when: [Mode=NX], kind: dedupe}

@@ -77,3 +77,7 @@ functions:
   Redis.ZremCtx: {kind: ignore}
   Redis.Eval: {kind: script, key: 1}
   Redis.EvalCtx: {kind: script, key: 2}
+modes:
+  # A pop removes the message.
+  Lpop LpopCtx LpopCount LpopCountCtx Rpop RpopCtx RpopCount RpopCountCtx Blpop BlpopCtx BlpopEx BlpopExCtx BlpopWithTimeout BlpopWithTimeoutCtx:
+    - {early: true}

@@ -30,3 +30,12 @@ functions:
   Client.OffsetCommit: {kind: ack}
   # Offsets that are part of a Kafka transaction commit with its publishes.
   Client.TxnOffsetCommit: {kind: ignore}
+modes:
+  Reader.ReadMessage:
+    - {ack: unknown, on-error: unknown}
+  NewReader:
+    - {when: [GroupID=], ack: none, on-error: skip}
+    - {when: [GroupID], fallback: true, ack: auto, on-error: skip, early: true}
+  # A Completion callback may wait for the broker.
+  Writer.WriteMessages:
+    - {when: [Async=true, "!Completion"], buffers: true}

@@ -41,3 +41,10 @@ functions:
   KeyValue.Delete: {kind: write, handle: none, op: delete, autocommit: true}
   KeyValue.Purge: {kind: write, handle: none, op: delete, autocommit: true}
   KeyValue.Create: {kind: dedupe, key: 1}
+modes:
+  # AckAllPolicy is 1 and AckNonePolicy is 2.
+  CreateOrUpdateConsumer CreateConsumer UpdateConsumer:
+    - {when: [AckPolicy=1], covers: earlier}
+    - {when: [AckPolicy=2], ack: auto, on-error: drop, early: true}
+  OrderedConsumer:
+    - {ack: auto, on-error: drop}

@@ -79,3 +79,17 @@ functions:
   KeyValue.Delete: {kind: write, handle: none, op: delete, autocommit: true}
   KeyValue.Purge: {kind: write, handle: none, op: delete, autocommit: true}
   KeyValue.Create: {kind: dedupe, key: 0}
+modes:
+  Conn.SubscribeSync Conn.QueueSubscribeSync:
+    - {ack: auto, on-error: drop}
+  JetStream.Subscribe JetStream.QueueSubscribe:
+    - {when: [AckNone], ack: auto, on-error: drop, early: true}
+    - {when: [OrderedConsumer], ack: auto, on-error: drop}
+    - {when: [ManualAck, AckAll], ack: explicit, on-error: redeliver, covers: earlier}
+    - {when: [ManualAck], ack: explicit, on-error: redeliver}
+    - {when: ["!ManualAck", AckAll], ack: return, on-error: drop, covers: earlier}
+    - {when: ["!ManualAck"], ack: return, on-error: drop}
+    - {ack: unknown, on-error: unknown}
+  PullSubscribe JetStream.SubscribeSync JetStream.QueueSubscribeSync JetStream.ChanSubscribe JetStream.ChanQueueSubscribe:
+    - {when: [AckNone], ack: auto, on-error: drop, early: true}
+    - {when: [AckAll], covers: earlier}

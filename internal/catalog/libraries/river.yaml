@@ -22,3 +22,5 @@ functions:
   AddWorkerSafely: {kind: handler, func: 1, ack: return, on-error: redeliver}
 handlers:
   - {interface: Worker, method: Work, param: Job, ack: return, on-error: redeliver}
+errors:
+  JobCancel: nack

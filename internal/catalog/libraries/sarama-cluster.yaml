@@ -7,8 +7,8 @@ functions:
   Consumer.MarkOffset: {kind: ack}
   Consumer.MarkOffsets: {kind: ack}
   Consumer.MarkPartitionOffset: {kind: ack}
-  Consumer.CommitOffsets: {kind: ack}
-  Consumer.ResetOffset: {kind: requeue}
+  Consumer.CommitOffsets: {kind: ignore}
+  Consumer.ResetOffset: {kind: ignore}
   OffsetStash.MarkOffset: {kind: ack}
   OffsetStash.MarkPartitionOffset: {kind: ack}
   PartitionConsumer.MarkOffset: {kind: ack}

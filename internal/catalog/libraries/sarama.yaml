@@ -23,11 +23,13 @@ functions:
   # A mark covers every earlier offset of its partition.
   ConsumerGroupSession.MarkMessage: {kind: ack}
   ConsumerGroupSession.MarkOffset: {kind: ack}
-  ConsumerGroupSession.Commit: {kind: ack}
-  ConsumerGroupSession.ResetOffset: {kind: requeue}
   PartitionOffsetManager.MarkOffset: {kind: ack}
-  PartitionOffsetManager.ResetOffset: {kind: requeue}
-  OffsetManager.Commit: {kind: ack}
+  # Commit sends only what was marked. ResetOffset changes the offset to commit but
+  # does not rewind the claim, so the next mark passes the message.
+  ConsumerGroupSession.Commit: {kind: ignore}
+  ConsumerGroupSession.ResetOffset: {kind: ignore}
+  PartitionOffsetManager.ResetOffset: {kind: ignore}
+  OffsetManager.Commit: {kind: ignore}
   # Kafka's own transactions hold publishes and offsets, never database writes.
   SyncProducer.BeginTxn: {kind: ignore}
   SyncProducer.CommitTxn: {kind: ignore}

@@ -12,3 +12,8 @@ functions:
   Conn.Subscribe: {kind: handler, func: 1, ack: explicit, on-error: redeliver}
   Conn.QueueSubscribe: {kind: handler, func: 2, ack: explicit, on-error: redeliver}
   Msg.Ack: {kind: ack}
+modes:
+  Subscribe QueueSubscribe:
+    - {when: [SetManualAckMode], ack: explicit, on-error: redeliver}
+    - {when: ["!SetManualAckMode"], ack: return, on-error: drop}
+    - {ack: unknown, on-error: unknown}

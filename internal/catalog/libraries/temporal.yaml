@@ -13,5 +13,5 @@ functions:
   Client.CompleteActivity: {kind: publish, confirm: sync, payload: 2, only: [go.temporal.io/sdk/client]}
   Client.CompleteActivityByID: {kind: publish, confirm: sync, payload: 5, only: [go.temporal.io/sdk/client]}
   # An activity that fails, or whose worker dies, runs again.
-  ActivityRegistry.RegisterActivity: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [go.temporal.io/sdk/worker]}
-  ActivityRegistry.RegisterActivityWithOptions: {kind: handler, func: 0, ack: return, on-error: redeliver, only: [go.temporal.io/sdk/worker]}
+  ActivityRegistry.RegisterActivity: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.temporal.io/sdk/worker]}
+  ActivityRegistry.RegisterActivityWithOptions: {kind: handler, func: 0, methods: true, ack: return, on-error: redeliver, only: [go.temporal.io/sdk/worker]}

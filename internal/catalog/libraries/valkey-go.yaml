@@ -8,3 +8,7 @@ functions:
   Builder.Blpop: {kind: receive, ack: auto, on-error: drop}
   Builder.Brpop: {kind: receive, ack: auto, on-error: drop}
   Builder.Blmpop: {kind: receive, ack: auto, on-error: drop}
+modes:
+  # A pop removes the message.
+  Blpop Brpop Blmpop:
+    - {early: true}

@@ -17,6 +17,12 @@ functions:
   Router.AddHandler: {kind: handler, func: 5, topic: 1, ack: return, on-error: redeliver}
   Router.AddNoPublisherHandler: {kind: handler, func: 3, topic: 1, ack: return, on-error: redeliver}
   Router.AddConsumerHandler: {kind: handler, func: 3, topic: 1, ack: return, on-error: redeliver}
+  NewRouter: {kind: consumer}
+  Router.AddMiddleware: {kind: consumer}
+  Handler.AddMiddleware: {kind: consumer}
   Message.Ack: {kind: ack}
   Message.Nack: {kind: nack, on-error: redeliver}
   Message.SetContext: {kind: ignore}
+modes:
+  AddMiddleware:
+    - {when: [InstantAck], ack: auto, on-error: drop, early: true, report-here: true}

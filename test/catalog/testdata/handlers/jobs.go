@@ -114,3 +114,10 @@ func temporals(w worker.Worker, s *Store) {
 
 // activity is no handler of messages, though it is run again.
 func (s *Store) activity(ctx context.Context, body []byte) error { return s.put(ctx, body) } // handler temporal return redeliver
+
+// Each exported method of a registered struct is an activity.
+type activities struct{ s *Store }
+
+func temporalStruct(w worker.Worker, a *activities) { w.RegisterActivity(a) }
+
+func (a *activities) Put(ctx context.Context, body []byte) error { return a.s.put(ctx, body) } // handler temporal return redeliver

@@ -1,0 +1,158 @@
+package catalog
+
+import (
+	"slices"
+	"strings"
+)
+
+// A Mode refines the entry of a library function for calls with certain options.
+// The first mode whose conditions hold applies. Zero fields change nothing.
+type Mode struct {
+	When []Condition
+	// Kind replaces the kind of the entry.
+	Kind Kind
+	// Ack and OnError take the values of the Entry fields, or Undetermined.
+	Ack, OnError string
+	// Fallback restricts Ack, OnError and Early to consumers whose receiving call
+	// leaves Ack undetermined.
+	Fallback bool
+	// Early reports whether messages are acknowledged before their handler finishes.
+	Early bool
+	// ReportHere places the finding for Early at this call instead of the receive.
+	ReportHere bool
+	// Covers is the set of messages that one acknowledgement settles.
+	Covers Coverage
+	// Lease reports whether a requeue only changes a deadline, so that the handler
+	// may go on processing the message.
+	Lease bool
+	// Buffers reports whether a publish returns while the message is only in memory.
+	Buffers bool
+}
+
+// Undetermined in Mode.Ack or Mode.OnError discards the default of the entry.
+const Undetermined = "unknown"
+
+// Coverage is the set of messages that an acknowledgement settles. The zero value
+// means CoversEarlier for Kafka and CoversMessage otherwise.
+type Coverage string
+
+// The values of Coverage.
+const (
+	CoversMessage Coverage = "message" // only the given message
+	CoversEarlier Coverage = "earlier" // the message and all before it
+	CoversMarked  Coverage = "marked"  // everything up to the last marked message
+)
+
+// A Condition is a test of one option of a call.
+type Condition struct {
+	Test          OptionTest
+	Option, Value string
+}
+
+// OptionTest is the operator of a Condition.
+type OptionTest uint8
+
+// The operators, with their syntax.
+const (
+	OptionSet    OptionTest = iota // Name: set to any value
+	OptionAbsent                   // !Name: certainly not set
+	OptionEquals                   // Name=value, ignoring case; an absent option is empty
+)
+
+func parseCondition(s string) Condition {
+	if name, value, ok := strings.Cut(s, "="); ok {
+		return Condition{OptionEquals, name, value}
+	}
+	if name, ok := strings.CutPrefix(s, "!"); ok {
+		return Condition{Test: OptionAbsent, Option: name}
+	}
+	return Condition{Test: OptionSet, Option: s}
+}
+
+func modeFields() []field[Mode] {
+	return []field[Mode]{
+		{"when", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) {
+			for _, text := range p.texts(v) {
+				c := parseCondition(text)
+				if c.Option == "" || strings.ContainsAny(c.Option, "! ") {
+					p.add(v.line, "when: %q is not Name, !Name or Name=value", text)
+				}
+				m.When = append(m.When, c)
+			}
+		}},
+		wordField("kind", "", kinds(), func(m *Mode) *Kind { return &m.Kind }),
+		wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
+		wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),
+		truthField("fallback", "", func(m *Mode) *bool { return &m.Fallback }),
+		truthField("early", "", func(m *Mode) *bool { return &m.Early }),
+		truthField("report-here", "", func(m *Mode) *bool { return &m.ReportHere }),
+		wordField("covers", "", []string{string(CoversMessage), string(CoversEarlier), string(CoversMarked)}, func(m *Mode) *Coverage { return &m.Covers }),
+		truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),
+		truthField("buffers", "", func(m *Mode) *bool { return &m.Buffers }),
+	}
+}
+
+// readModes attaches modes to the functions of lib. Each key is a space-separated
+// list of names; a name without a type selects that method of every type.
+func (p *problems) readModes(lib *library, section pair) {
+	fields := modeFields()
+	for _, group := range p.mapping(section.value, section.key) {
+		var modes []Mode
+		for _, item := range p.items(group) {
+			var m Mode
+			for _, v := range p.mapping(item, "a mode") {
+				if f, ok := find(fields, v.key); ok {
+					f.put(p, &m, v)
+				} else {
+					p.add(v.line, "a mode: unknown key %s (known: %s)", v.key, keysIn(fields))
+				}
+			}
+			modes = append(modes, m)
+		}
+		for name := range strings.FieldsSeq(group.key) {
+			found := false
+			for i := range lib.functions {
+				if e := &lib.functions[i]; name == e.Symbol.Name || name == e.Symbol.Type+"."+e.Symbol.Name {
+					e.Modes, found = slices.Concat(e.Modes, modes), true
+				}
+			}
+			if !found {
+				p.add(group.line, "modes: %s is not among the functions above", name)
+			}
+		}
+	}
+}
+
+// A FinalError is an error variable or constructor that stops redelivery when a
+// handler returns it.
+type FinalError struct {
+	Symbol Symbol
+	// Kind is Ack if the library then forgets the message, and Nack if it keeps it
+	// as failed.
+	Kind   Kind
+	Source string
+}
+
+func (p *problems) readFinalErrors(lib *library, section pair) {
+	for _, v := range p.mapping(section.value, section.key) {
+		kind := Kind(p.oneOf(v, string(Ack), string(Nack)))
+		for _, pkg := range lib.packages {
+			lib.finalErrors = append(lib.finalErrors, FinalError{Symbol{Package: pkg, Name: v.key}, kind, p.source(v.line)})
+		}
+	}
+}
+
+// FinalErrors returns the errors of a package that stop redelivery.
+func (c *Catalog) FinalErrors(pkg string) []FinalError {
+	var out []FinalError
+	listed, volumes := c.shelf.of(pkg)
+	for _, v := range volumes {
+		v.book() // reads v.lib
+		for _, e := range v.lib.finalErrors {
+			if e.Symbol.Package == listed {
+				out = append(out, e)
+			}
+		}
+	}
+	return out
+}

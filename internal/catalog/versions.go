@@ -1,0 +1,97 @@
+package catalog
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// A versionIndex maps an import path to the closest listed major version of the
+// same package. An unlisted version is assumed to behave like its predecessor.
+type versionIndex struct {
+	listed   map[string][]majorVersion // by import path without its version
+	resolved sync.Map                  // memoizes closest
+}
+
+type majorVersion struct {
+	major int
+	path  string
+}
+
+var versionElement = regexp.MustCompile(`[/.]v([0-9]{1,4})(/|$)`)
+
+// splitMajor removes the major version from an import path. A path without one is
+// version 1.
+func splitMajor(path string) (unversioned string, major int) {
+	m := versionElement.FindStringSubmatchIndex(path)
+	if m == nil {
+		return path, 1
+	}
+	major, _ = strconv.Atoi(path[m[2]:m[3]]) // the pattern matches only small numbers
+	return path[:m[0]] + path[m[3]:], major
+}
+
+func (x *versionIndex) add(path string) {
+	if x.listed == nil {
+		x.listed = map[string][]majorVersion{}
+	}
+	key, major := splitMajor(path)
+	x.listed[key] = append(x.listed[key], majorVersion{major, path})
+}
+
+// closest returns the newest listed version of path that is not newer than path
+// itself. If there is none, it returns path.
+func (x *versionIndex) closest(path string) string {
+	if known, ok := x.resolved.Load(path); ok {
+		return known.(string)
+	}
+	key, major := splitMajor(path)
+	best := majorVersion{-1, path}
+	for _, v := range x.listed[key] {
+		if v.path == path || best.major < v.major && v.major < major {
+			best = v
+		}
+	}
+	x.resolved.Store(path, best.path)
+	return best.path
+}
+
+// HandlersOf returns the handler types that a program with the given packages can
+// have, the user's first.
+func (c *Catalog) HandlersOf(importPaths []string) []HandlerType {
+	imported := map[string][]string{} // by listed package
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(importPaths))) {
+		listed := c.shelf.versions.closest(path)
+		imported[listed] = append(imported[listed], path)
+	}
+	out := slices.Clone(c.own.handlers)
+	for _, v := range c.shelf.volumes {
+		if !slices.ContainsFunc(v.packages, func(pkg string) bool { return len(imported[pkg]) > 0 }) {
+			continue
+		}
+		for _, h := range v.book().handlers {
+			out = append(out, h)
+			for _, listed := range v.packages {
+				for _, path := range imported[listed] {
+					if newer := h.inVersion(listed, path); newer != h {
+						out = append(out, newer)
+					}
+				}
+			}
+		}
+	}
+	return out
+}
+
+// inVersion returns h with its references to package listed replaced by path.
+func (h HandlerType) inVersion(listed, path string) HandlerType {
+	if h.Package == listed {
+		h.Package = path
+	}
+	if name, ok := strings.CutPrefix(h.Param, listed+"."); ok {
+		h.Param = path + "." + name
+	}
+	return h
+}
