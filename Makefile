@@ -96,9 +96,9 @@ SCHEDULES ?= 1000
 proof:
 	cd proof && $(GO) test -count=1 -timeout 120m -run TestProof -schedules $(SCHEDULES)
 
-# Writes docs/rules from the rules' own documentation, and the schema of the settings.
+# Regenerates the rule pages, the library list, the reason codes and the JSON Schema.
 docs:
-	$(GO) test ./internal/docgen -update
+	$(GO) test ./internal/docgen ./internal/verdict -update
 	$(GO) test ./internal/settings -run Schema -update
 
 # The README and docs as plain HTML below site/: open site/index.html.
