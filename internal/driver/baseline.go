@@ -15,20 +15,19 @@ import (
 
 // baselineUsage prints the help text of baseline.
 func baselineUsage(w io.Writer) {
-	fmt.Fprintf(w, `deliverylint baseline writes what is found to a file, so that
-deliverylint -baseline FILE reports nothing but what is new.
+	fmt.Fprintf(w, `deliverylint baseline records the current findings in a file, so that
+deliverylint -baseline FILE reports only new ones.
 
 Usage:
   deliverylint baseline [flags] [packages]
 
 Flags:
-  -o file           the file (default %s)
-  -prune            take out the entries that nothing is found of, add none
-  -C, -tags, -test, -all, -enable, -disable, -config as for deliverylint itself
+  -o file           the baseline file (default %s)
+  -prune            remove stale entries and add none
+  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint -h
 
-Entries name rule, package, function and a fingerprint without line numbers. Their
-state is todo, or accepted with a reason. What stands in the file keeps its state and
-reason; entries of packages that are not named stay as they are.
+Entries do not depend on line numbers. Their state is todo, or accepted with a
+reason. Rewriting the file keeps states, reasons and the entries of other packages.
 `, baseline.FileName)
 }
 

@@ -20,18 +20,17 @@ import (
 
 // configUsage prints the help text of config.
 func configUsage(w io.Writer) {
-	fmt.Fprintf(w, `deliverylint config helps with the settings, %s.
+	fmt.Fprintf(w, `deliverylint config manages the settings in %s.
 
 Usage:
-  deliverylint config init               write a file to begin with at the module's root
-  deliverylint config check [packages]   tell what is wrong in the files that hold
-  deliverylint config print              print what holds, with the tier of each category
+  deliverylint config init               write a template at the module root
+  deliverylint config check [packages]   validate the settings against the code
+  deliverylint config print              print the settings in effect
   deliverylint config schema             print a JSON Schema for editors
 
-Flags: -C, -tags, -test, -enable, -disable, -config as for deliverylint itself
+Flags: -C, -tags, -test, -enable, -disable, -config: see deliverylint -h
 
-The file is looked for from the root of a package's module upward to the root of the
-repository; the first one holds, and no other.
+A module uses the first file found from its root up to the repository root.
 `, settings.FileName)
 }
 

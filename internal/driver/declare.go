@@ -20,33 +20,24 @@ import (
 
 const declareHelp = `Usage: deliverylint declare [flags] [packages]
 
-Prints the comments that tell package-by-package drivers (go vet, golangci-lint) what
-the whole module tells: what the methods of interfaces and the fields of func type do,
-and which functions handle deliveries.
+Prints annotations that describe interface methods, function fields and handlers.
+They give go vet and golangci-lint, which see one package at a time, the results
+of analyzing the whole module:
 
     //deliverylint:publish
     Publish(ctx context.Context, e Event) error
 
 Flags:
-  -w        write them, and take out those that hold no more
-  -check    exit with code 1 if something is missing or stale; change nothing
-  -C dir, -tags list, -test, -config file   as in deliverylint -h
+  -w        write the annotations and remove stale ones
+  -check    exit with code 1 if any is missing or stale; change nothing
+  -C, -tags, -test, -config: see deliverylint -h
 
-publish, outbox, write, read and tx are what linking found. handle=N is the argument that
-carries the transaction. What a delivery may change has its columns, arguments counted
-from 0:
-
-    //deliverylint:write table=orders set=status<-2,total<-1.Total add=count where=id=1
-    //deliverylint:read table=orders
-
-handler has what acks. handling stands on a function that handlers of other packages
-call, with the arguments that carry the message; polled where a poller makes up for a
-lost publish. notify says that a name is misleading: nothing is published or stored;
-mixed that more is done than the name tells. A comment holds where no code that was
-read says more. Yours are left alone where nothing was found, and where a reason
-follows; notify with a reason wins over what was read:
+Your own annotations are kept if they give a reason or the analysis finds nothing
+for them. A notify annotation with a reason overrides the analysis:
 
     //deliverylint:notify the page reloads anyway
+
+docs/configuration.md lists the verbs and properties.
 `
 
 // declareOptions are the flags of declare.

@@ -78,14 +78,14 @@ type command struct {
 func commands() []command {
 	return []command{
 		{"lint", "[packages]", "report findings; the default command", runLint},
-		{"effects", "PKG|FILE:LINE", "print what was seen in a package or at a line, and why it is silent", runEffects},
-		{"handlers", "[packages]", "list the functions that take deliveries, and what acks them", runHandlers},
-		{"declare", "[packages]", "print or write comments that tell go vet and golangci-lint what is linked (declare -h)", runDeclare},
-		{"scaffold", "outbox|inbox", "write an outbox or an inbox into your module (scaffold -h tells more)", runScaffold},
-		{"baseline", "[packages]", "write what is found to a file that -baseline leaves out (baseline -h tells more)", runBaseline},
-		{"config", "init|check|print|schema", "write, check or print the settings (config -h tells more)", runConfig},
-		{"explain", "[RULE]", "print the page of a rule or category, or list the rules", runExplain},
-		{"help", "[COMMAND|RULE]", "print this text, or the help of a command or rule", runHelp},
+		{"effects", "PKG|FILE:LINE", "show the effects and verdicts of code", runEffects},
+		{"handlers", "[packages]", "list message handlers and their ack modes", runHandlers},
+		{"declare", "[packages]", "generate annotations for go vet and golangci-lint", runDeclare},
+		{"scaffold", "outbox|inbox", "generate an outbox or inbox package", runScaffold},
+		{"baseline", "[packages]", "record the current findings for -baseline", runBaseline},
+		{"config", "init|check|print|schema", "create, validate or print the settings", runConfig},
+		{"explain", "[RULE]", "describe a rule, or list the rules", runExplain},
+		{"help", "[COMMAND|RULE]", "print help for a command or rule", runHelp},
 		{"version", "", "print the version", runVersion},
 	}
 }

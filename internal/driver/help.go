@@ -22,34 +22,33 @@ import (
 // directivePage explains the findings about ignore comments.
 const directivePage = `deliverylint/directive
 
-Reports comments that are meant to silence a rule and are wrong: they name no
-rule or one that doesn't exist, give no reason, or silence nothing any more.
+Reports ignore comments that name no valid rule, give no reason or suppress no
+finding, and annotations with an unknown property. These are valid:
 
     //deliverylint:ignore publishoutsidetx the event is a hint, readers poll
     //nolint:deliverylint // this package only demonstrates
 
-A comment holds for the code that begins on its line, or on the line below it if
-it has a line of its own: on a declaration, for all of it; on the package clause,
-for the file. One that gives no reason holds, and is reported all the same.
+A comment applies to the code that starts on its line, or on the next line if it
+stands alone. On a declaration it covers the declaration, and on the package
+clause the file. A comment without a reason is reported but still applies.
 `
 
 // baselinePage explains the findings about a baseline.
 const baselinePage = `deliverylint/baseline
 
-Reports entries of the file that -baseline names of which nothing is found any
-more, so that it shrinks. It is said only of packages that were read whole, for
-rules that ran, in a run without problems.
+Reports baseline entries whose finding no longer exists. Such an entry could hide
+a later finding with the same fingerprint. To remove them, run:
 
     deliverylint baseline -prune ./...
 
-takes such entries out. Entries go stale, too, when a function is renamed: the
-finding is a new one then.
+Entries are checked only for the packages and rules of a run without errors.
+Renaming a function makes its entries stale and its findings new.
 `
 
 // usage prints the help text.
 func usage(w io.Writer) {
-	fmt.Fprint(w, `deliverylint finds the places in Go code where a message can be lost, applied
-twice, or published for a change that never happened, after a crash or a failure.
+	fmt.Fprint(w, `deliverylint finds Go code where a crash, retry or delay can lose a message,
+apply it twice, or let it overwrite newer state.
 
 Usage:
   deliverylint [flags] [packages]      lint packages (default ./...)
@@ -65,51 +64,47 @@ Commands:
 	fmt.Fprintf(w, `
 Packages:
   -C dir            change to dir first; printed paths are relative to it
-  -changed          the arguments are files that have changed: report the packages that
-                    hold them and those that import these
-  -tags list        build tags, separated by commas
-  -test             read test files too; their code is not linted
-  -all              analyse functions too that reach no known library
+  -changed          treat the arguments as changed files, and report on their
+                    packages and all packages that import them
+  -tags list        comma-separated build tags
+  -test             also read test files, without linting them
+  -all              also analyze functions that reach no supported library
 
 Rules:
-  -enable list      run only these rules or rule/category names
-  -disable list     leave these out
-  -tier tier        lowest tier shown: error or warning (default warning)
-  -config file      settings (default .deliverylint.yml, from the module's root
-                    upward to the repository's)
+  -enable list      run only these rules or rule/category pairs
+  -disable list     skip these rules or rule/category pairs
+  -tier tier        lowest tier to report: error or warning (default warning)
+  -config file      settings file (default: the nearest .deliverylint.yml)
 
 New findings only:
-  -new-from rev     leave out what touches no line changed since rev, a revision of
-                    git; rev... starts where HEAD left rev, merge-base where it left
-                    the branch that it goes back to
-  -baseline file    leave out what the file lists (deliverylint baseline writes it)
+  -new-from rev     report only findings that touch lines changed since a git
+                    revision; merge-base compares with the target branch
+  -baseline file    hide the findings listed in file
 
 Verdicts:
-  -unknown          list the sites that could not be decided, by cause, with the
-                    setting or annotation that resolves each
+  -unknown          list undecided sites by cause, and how to resolve them
   -sites            list every site with its verdict and reasons
   -strict           exit with code 1 if a site is unknown
 
 Fixes:
-  -fix              apply the safe fixes, report what is left
-  -unsafe-fixes     with -fix: also apply fixes that rest on assumptions, and print those
-  -diff             with -fix: print the changes as a diff, change nothing
+  -fix              apply the safe fixes and report the remaining findings
+  -unsafe-fixes     with -fix: also apply unsafe fixes and print their assumptions
+  -diff             with -fix: print a patch instead of changing files
 
 Output:
-  -f format         print the report in a format (default text), one of
+  -f format         report format (default text):
                     %s
-  -o format=file    write it to a file too, or to - (standard output); repeatable
-  -c n              lines of context around each step; -1 shows no source
-  -stats            print what was read and how long it took
+  -o format=file    write a report to file, or - for standard output; repeatable
+  -c n              lines of source context; -1 prints one line per finding
+  -stats            print counts, timings and the limits reached
   -version          print the version
-  -h                print this text
+  -h                print help
 
-Rules known (explain RULE tells more):
+Rules and default tiers (see deliverylint explain RULE):
 `, strings.Join(report.Formats(), ", "))
 	printRules(w)
 	fmt.Fprint(w, `
-Exit codes: 0 nothing found, 1 findings, 2 something could not be analysed (what
-could be is reported all the same) or a flag, file or setting is wrong.
+Exit codes: 0 no findings, 1 findings, 2 invalid input or incomplete analysis.
 `)
 }
 
