@@ -186,7 +186,7 @@ func (w *world) random(t *testing.T, st *story, program string, seed uint64, poi
 func table(lines []*line) string {
 	var b strings.Builder
 	row := func(cells ...string) { b.WriteString("| " + strings.Join(cells, " | ") + " |\n") }
-	row("rule", "service", "points", "runs", "lost", "doubled", "misordered", "untrue", "mended by", "points", "runs", "schedules", "wrong")
+	row("rule", "service", "points", "runs", "lost", "doubled", "misordered", "untrue", "fixed by", "points", "runs", "schedules", "wrong")
 	row("---", "---", "---:", "---:", "---:", "---:", "---:", "---:", "---", "---:", "---:", "---:", "---:")
 	n := func(i int) string {
 		if i == 0 {
