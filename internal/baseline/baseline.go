@@ -56,6 +56,8 @@ func (f *File) Split(list []finding.Finding) (left []finding.Finding, met map[st
 	for _, one := range list {
 		if known[one.Fingerprint] {
 			met[one.Fingerprint] = true
+		} else if one.InHelper != nil && known[one.InHelper.Fingerprint] {
+			met[one.InHelper.Fingerprint] = true
 		} else {
 			left = append(left, one)
 		}
@@ -80,15 +82,31 @@ func (f *File) Without(gone []Entry) *File {
 	return &File{f.Name, slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return slices.Contains(gone, e) })}
 }
 
-// With is the file with an entry for each finding that has none.
+// With returns the file with an entry for each finding that has none. An entry for
+// a helper's goroutine is replaced by one for each caller, with the same state and
+// reason, so that later callers are reported.
 func (f *File) With(list []finding.Finding) *File {
-	out := &File{f.Name, slices.Clone(f.Entries)}
-	left, _ := f.Split(list)
-	for _, one := range left {
-		out.Entries = append(out.Entries, Entry{
-			Rule: one.Name(), Package: one.Package, Function: one.Function, Fingerprint: one.Fingerprint, State: Todo,
-		})
+	known, found := map[string]Entry{}, map[string]bool{}
+	for _, e := range f.Entries {
+		known[e.Fingerprint] = e
 	}
+	var added, replaced []Entry
+	for _, one := range list {
+		found[one.Fingerprint] = true
+		if _, ok := known[one.Fingerprint]; ok {
+			continue
+		}
+		e := Entry{Rule: one.Name(), Package: one.Package, Function: one.Function, Fingerprint: one.Fingerprint, State: Todo}
+		if one.InHelper != nil {
+			if old, ok := known[one.InHelper.Fingerprint]; ok {
+				e.State, e.Reason = old.State, old.Reason
+				replaced = append(replaced, old)
+			}
+		}
+		added = append(added, e)
+	}
+	out := f.Without(slices.DeleteFunc(replaced, func(e Entry) bool { return found[e.Fingerprint] }))
+	out.Entries = append(out.Entries, added...)
 	return out
 }
 

@@ -79,6 +79,12 @@ type Finding struct {
 	// Overwrite is what a fix has to know of a write and no place of the code tells; nil
 	// where there is nothing.
 	Overwrite *Overwrite
+	// Publisher is the function that sends the message and Topic its destination, as
+	// the settings name them. Each is empty if it is unknown or does not apply.
+	Publisher, Topic string
+	// InHelper locates the same violation in the goroutine that the called helper
+	// starts, or is nil. A comment or baseline entry for it covers every caller.
+	InHelper *Finding
 	// Fingerprint identifies the finding across edits elsewhere in the file.
 	Fingerprint string
 }

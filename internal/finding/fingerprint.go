@@ -1,9 +1,12 @@
 package finding
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"go/token"
+	"slices"
 	"strconv"
 )
 
@@ -16,14 +19,26 @@ type identity struct {
 // Fingerprint fills in the Fingerprint of each finding. Findings that are equal
 // in rule, package, function and callee are told apart by their order in the
 // source, so the list is sorted first.
+//
+// Stored baselines number a violation in a helper's goroutine once, at its place
+// in the helper. The findings at the helper's callers are therefore numbered last.
 func Fingerprint(list []Finding) {
 	Sort(list)
-	count := make(map[identity]int, len(list))
+	var places, callers []*Finding
 	for i := range list {
-		f := &list[i]
+		places = append(places, cmp.Or(list[i].InHelper, &list[i]))
+		if list[i].InHelper != nil {
+			callers = append(callers, &list[i])
+		}
+	}
+	slices.SortStableFunc(places, func(a, b *Finding) int { return comparePos(a.Pos, b.Pos) })
+	seen := make(map[identity][]token.Position, len(list))
+	for _, f := range append(places, callers...) {
 		id := identity{f.Rule, f.Category, f.Package, f.Function, f.Callee}
-		f.Fingerprint = id.hash(count[id])
-		count[id]++
+		if !slices.Contains(seen[id], f.Pos) {
+			seen[id] = append(seen[id], f.Pos)
+		}
+		f.Fingerprint = id.hash(slices.Index(seen[id], f.Pos))
 	}
 }
 

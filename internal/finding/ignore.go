@@ -42,10 +42,12 @@ func (ig *Ignores) Filter(list []Finding) []Finding {
 	var kept []Finding
 	for _, f := range list {
 		silent := false
-		for _, d := range byFile[f.Pos.Filename] {
-			if name := d.silences(&f); name != "" {
-				silent = true
-				d.use(name)
+		for at := &f; at != nil; at = at.InHelper {
+			for _, d := range byFile[at.Pos.Filename] {
+				if name := d.silences(at); name != "" {
+					silent = true
+					d.use(name)
+				}
 			}
 		}
 		if !silent {

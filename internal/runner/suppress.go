@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/analyzers"
@@ -27,8 +28,14 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	}
 	excluded := func(file string) bool { return files[file] != nil && s.Excludes(file, files[file].ModuleDir) }
 	a.Sites = slices.DeleteFunc(a.Sites, func(r verdict.Result) bool { return excluded(r.Site.Filename) })
+	inHelper := map[token.Position]*finding.Finding{}
+	for _, f := range a.Findings {
+		if f.InHelper != nil {
+			inHelper[f.Pos] = f.InHelper
+		}
+	}
 	for i := range a.Sites {
-		suppressSite(s, ignores, &a.Sites[i])
+		suppressSite(s, ignores, &a.Sites[i], inHelper[a.Sites[i].Site])
 	}
 	found := ignores.Filter(a.Findings)
 	broken := brokenPackages(slices.Concat(res.Errors, failed))
@@ -38,7 +45,7 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	})...)
 	var kept []finding.Finding
 	for _, f := range found {
-		if s.Runs(f.Name()) && !excluded(f.Pos.Filename) {
+		if s.Runs(f.Name()) && !excluded(f.Pos.Filename) && (f.InHelper == nil || !excluded(f.InHelper.Pos.Filename)) {
 			s.Retier(&f)
 			kept = append(kept, f)
 		}
@@ -56,11 +63,14 @@ func brokenPackages(list []load.Error) map[string]bool {
 
 // suppressSite marks r if a comment or setting hides it. A comment on an unknown site
 // counts as used, because that is how a reviewed site is accepted.
-func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result) {
+func suppressSite(s *settings.Settings, ignores *finding.Ignores, r *verdict.Result, inHelper *finding.Finding) {
 	if r.Verdict == verdict.Safe || r.Suppressed {
 		return
 	}
 	f := finding.Finding{Rule: r.Rule, Category: r.Category, Pos: r.Site, End: r.End}
+	if inHelper != nil && inHelper.Rule == r.Rule {
+		f.InHelper = inHelper
+	}
 	r.Suppressed = len(ignores.Filter([]finding.Finding{f})) == 0
 	if r.Verdict != verdict.Unsafe || s.Runs(f.Name()) {
 		return
