@@ -29,6 +29,7 @@ func newFinding(f finding.Finding) Finding {
 		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
 		Flow:  convert(f.Flow, func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
 		Fixes: convert(f.Fixes, newFix), NoFix: (*NoFix)(f.NoFix), Fingerprint: f.Fingerprint,
+		Publisher: f.Publisher, Topic: f.Topic,
 	}
 }
 

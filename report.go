@@ -65,6 +65,9 @@ type Finding struct {
 	// Fixes are alternatives. If there are none, NoFix says why.
 	Fixes []Fix
 	NoFix *NoFix
+	// Publisher is the function that sends the message and Topic its destination, as
+	// the settings name them. Each is empty if it is unknown or does not apply.
+	Publisher, Topic string
 	// Fingerprint identifies the finding across unrelated edits.
 	Fingerprint string
 }

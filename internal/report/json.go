@@ -35,6 +35,8 @@ type jsonFinding struct {
 	UnsafeFixes []jsonFix  `json:"unsafeFixes"`
 	NoFix       *jsonNoFix `json:"noFix,omitempty"`
 	Fingerprint string     `json:"fingerprint"`
+	Publisher   string     `json:"publisher,omitempty"`
+	Topic       string     `json:"topic,omitempty"`
 }
 
 type jsonStep struct {
@@ -85,7 +87,7 @@ func (j jsonWriter) finding(f *deliverylint.Finding) jsonFinding {
 		Rule: f.Name(), Tier: string(f.Tier), Evidence: string(f.Evidence),
 		File: j.opts.Paths.Show(f.Pos.Filename), Line: f.Pos.Line, Column: f.Pos.Column,
 		EndLine: f.End.Line, EndColumn: f.End.Column,
-		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint,
+		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint, Publisher: f.Publisher, Topic: f.Topic,
 		Flow: []jsonStep{}, Fixes: []jsonFix{}, UnsafeFixes: []jsonFix{},
 	}
 	if !f.End.IsValid() {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/deliverylint/deliverylint"
 )
@@ -16,18 +17,40 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	buf := bufio.NewWriter(w)
 	src := newSource(t.opts.ReadFile)
 	paint := painter(t.opts.Color)
+	heading := func(f *deliverylint.Finding) {
+		fmt.Fprintf(buf, "%s: %s (%s)\n", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), Printable(f.Message), paint.name(f))
+	}
+	notes := func(lines []string) {
+		for _, line := range lines {
+			fmt.Fprintf(buf, "    %s\n", Printable(line))
+		}
+	}
+	groups := groupByDestination(r.Findings)
 	for i := range r.Findings {
 		f := &r.Findings[i]
-		fmt.Fprintf(buf, "%s: %s (%s)\n", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), Printable(f.Message), paint.name(f))
-		if t.opts.Context >= 0 {
-			s := story{opts: t.opts, src: src}
-			s.layOut(f.Pos.Filename, steps(f))
-			s.print(buf, paint)
-			for _, line := range FixNotes(f) {
-				fmt.Fprintf(buf, "    %s\n", Printable(line))
-			}
-			fmt.Fprintln(buf)
+		if t.opts.Context < 0 {
+			heading(f)
+			continue
 		}
+		group := groups[destinationOf(f)]
+		if group != nil && group[0] != f {
+			continue
+		}
+		heading(f)
+		s := story{opts: t.opts, src: src}
+		s.layOut(f.Pos.Filename, steps(f))
+		s.print(buf, paint)
+		notes(FixNotes(f))
+		if group != nil {
+			for _, other := range group[1:] {
+				heading(other)
+				if len(other.Fixes) > 0 || !slices.Equal(FixNotes(other), FixNotes(f)) {
+					notes(FixNotes(other))
+				}
+			}
+			notes(destinationOf(f).advice(len(group)))
+		}
+		fmt.Fprintln(buf)
 	}
 	t.writeVerdicts(buf, r.Sites)
 	for _, p := range r.Errors {
