@@ -1,6 +1,11 @@
 package analysistest
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
 
 // TestOnlyShown: handlers that change nothing are told from those that do.
 func TestOnlyShown(t *testing.T) {
@@ -22,6 +27,23 @@ func TestOnlyShown(t *testing.T) {
 	for _, broker := range []string{"nats", "redis"} {
 		if cases(t).program.Recovery.IsDisplayOnly(broker) {
 			t.Errorf("other handlers store what comes from %s", broker)
+		}
+	}
+}
+
+func TestDisplayOnlyByTopic(t *testing.T) {
+	dir, err := testdata()
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := link(dir, "./screens/topics")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]bool{"nats room.lit": true, "nats room.booked": false, "nats order.paid": false, "redis chat:1": true, "redis orders": false} {
+		broker, topic, _ := strings.Cut(name, " ")
+		if got := l.program.Recovery.IsDisplayOnly(broker, ir.ConstText(topic)); got != want {
+			t.Errorf("%s: display-only = %v, want %v", name, got, want)
 		}
 	}
 }

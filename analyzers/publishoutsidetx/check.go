@@ -23,9 +23,10 @@ func Run(pass *check.Pass) {
 }
 
 type checker struct {
-	pass   *check.Pass
-	prog   *engine.Result
-	walker *paths.Walker
+	pass       *check.Pass
+	prog       *engine.Result
+	walker     *paths.Walker
+	forwarders *recovery.Forwarders
 	// candidates are the non-atomic pairs of a write and a publish. exemptions
 	// holds, for each, the reason why it is not reported, if any.
 	candidates []paths.Candidate
@@ -43,7 +44,8 @@ func newChecker(pass *check.Pass) *checker {
 	c.writes = pass.NewSearch(nil, c.possibleWrite)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
-	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite})
+	c.forwarders = c.prog.Recovery.Forwarders()
+	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, forwarders: c.forwarders})
 	for i := range c.candidates {
 		c.exemptions = append(c.exemptions, c.exemption(&c.candidates[i]))
 	}
@@ -54,7 +56,7 @@ func (c *checker) reportCandidates() {
 	var violations []paths.Candidate
 	for i, s := range c.candidates {
 		why := c.exemptions[i]
-		if why.IsSafe() {
+		if why.IsSafe() && why.Code != verdict.DeclaredDelivery {
 			why = cmp.Or(c.pass.LimitBefore(s.Site().Path), why)
 		}
 		switch {
@@ -67,6 +69,7 @@ func (c *checker) reportCandidates() {
 		}
 	}
 	innermost := paths.Innermost(violations, c.candidates)
+	inHelper := map[*ir.Node]*finding.Finding{}
 	// A call has one finding: that of the first category in this order.
 	for _, category := range []string{insideTx, outsideTx, afterCommit, dualWrite, beforeWrite} {
 		var found []finding.Finding
@@ -74,6 +77,18 @@ func (c *checker) reportCandidates() {
 		for _, s := range innermost {
 			if s.Category == category {
 				f := newFinding(&s)
+				f.Publisher, f.Topic = c.destination(&s)
+				if s.Category == outsideTx && c.unconfirmedOutbox(s.Site().Path[len(s.Site().Path)-1]).IsValid() && c.prog.IR.Whole {
+					f.Evidence = finding.ByName
+				}
+				at := s.Site().Path[s.Site().GoroutineDepth()]
+				if inHelper[at.Node] == nil {
+					first := at.Finding(Name, category)
+					inHelper[at.Node] = &first
+				}
+				if at != s.ReportedFrame() {
+					f.InHelper = inHelper[at.Node]
+				}
 				found, sites[f.Pos] = append(found, f), publishSite(&s)
 			}
 		}

@@ -18,8 +18,18 @@ import (
 
 // exemption returns the reason why candidate s is not reported, if there is one.
 func (c *checker) exemption(s *paths.Candidate) verdict.Reason {
-	for _, find := range []func(*paths.Candidate) verdict.Reason{c.unrelatedLaterWrite, c.nonEvent, c.storedWithChange, c.optionalMessage, c.recovery} {
-		if why := find(s); why.IsValid() {
+	if why := c.declaredDelivery(s.Site().Path); why.IsValid() {
+		return why
+	}
+	if c.forwarders.IsSendAndMark(s) {
+		return verdict.Relay.Reason()
+	}
+	finders := []func(*paths.Candidate) verdict.Reason{c.captured, c.unrelatedLaterWrite, c.nonEvent, c.storedWithChange, c.optionalMessage, c.recovery}
+	required := c.intent(s.Site().Path).Delivery == catalog.Required
+	for _, find := range finders {
+		why := find(s)
+		guessesOptional := why.Code == verdict.BestEffort || why.Code == verdict.TelemetryName || why.Code == verdict.NotificationName
+		if why.IsValid() && !(required && guessesOptional) {
 			return why
 		}
 	}
@@ -99,7 +109,7 @@ func (c *checker) nonEvent(s *paths.Candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	site := s.Site()
-	if m := guard.AuditLogName(s.Other().Path); m.OK() {
+	if m := guard.AuditLogName(s.Other().Path); m.OK() && (s.Other().Effect == nil || c.prog.Summary.DeclaredTable(s.Other().Effect).Role == "") {
 		return m.Reason(verdict.AuxiliaryName)
 	}
 	if m := cmp.Or(guard.AuditLogName(site.Path), guard.TelemetryName(site), guard.DeadLetterName(site)); m.OK() {
@@ -137,7 +147,7 @@ func (c *checker) optionalMessage(s *paths.Candidate) verdict.Reason {
 		if index.PublishesOnlyForDisplay() {
 			return verdict.BestEffort.With(displayOnly)
 		}
-	case e != nil && recovery.IsNonPersistent(e) && index.IsDisplayOnly(e.Broker):
+	case e != nil && recovery.IsNonPersistent(e) && index.IsDisplayOnly(e.Broker, c.topics(site.Path)...):
 		return verdict.BestEffort.With(displayOnly)
 	case e != nil && guard.CannotReportError(site) && index.BrokerDiscards(e):
 		return verdict.BestEffort.With("a failure to publish is not returned")
@@ -226,25 +236,23 @@ func (c *checker) isSwept(s *paths.Candidate) bool {
 			types = append(types, q.Type)
 		}
 	}
-	other := s.Other()
-	nodes := []*ir.Node{other.Node()}
-	if s.Category == afterCommit { // the writes are in the function that commits
-		nodes = append(nodes, other.Path[len(other.Path)-1].Func.Nodes...)
-	}
-	return c.prog.Recovery.IsSwept(nodes, types)
+	return c.prog.Recovery.IsSwept(c.walker, s, types)
 }
 
 // isRedelivered reports whether a redelivery repeats the publish. The function must run
 // only in handlers that redeliver on error, propagate the error, and not return
 // early because of what the first attempt wrote.
 func (c *checker) isRedelivered(s *paths.Candidate) bool {
-	if c.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError || s.Category == insideTx || s.Category == outsideTx {
+	if c.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError || s.Category == outsideTx {
 		return false
+	}
+	if s.Category == insideTx {
+		return isDuplicateBranch(s) && c.republishesDuplicates(s)
 	}
 	if s.Category == beforeWrite {
 		return !s.Other().Dropped && !c.hidesFailure(s.Func, published|writeFailed)
 	}
-	if s.Bits&(inserted|acked) != 0 {
+	if s.Bits&acked != 0 || s.Bits&inserted != 0 && !c.republishesDuplicates(s) {
 		return false // the repeated insert fails before the publish, or there is no redelivery
 	}
 	if site := s.Site(); site.Dropped || site.Async() || site.StopsRedelivery() {
@@ -252,7 +260,10 @@ func (c *checker) isRedelivered(s *paths.Candidate) bool {
 	}
 	for f := s.Func; f != nil; f = c.prog.IR.Funcs[f.Parent] {
 		mine := f == s.Func
-		if c.walker.MaySucceedWith(f.Symbol, read, wrote|committed|published|announced|outboxed, true) && !(mine && (cfg.MustSucceed(f, s.Other().Node()) || c.alwaysPublishes(s))) && !guard.ReadsDisjointTables(c.prog.Program, f) {
+		if c.walker.MaySucceedWith(f.Symbol, read, wrote|committed|sent|outboxed, true) && !(mine && (cfg.MustSucceed(f, s.Other().Node()) || c.alwaysPublishes(s))) && !guard.ReadsDisjointTables(c.prog.Program, f) {
+			return false
+		}
+		if mine && c.walker.MaySucceedWith(f.Symbol, triedInsert, wrote|committed|sent|outboxed, true) && !c.alwaysPublishes(s) {
 			return false
 		}
 		if c.hidesFailure(f, publishFailed) && !(mine && s.Site().PropagatesError() && !c.walker.MayReturnWith(f.Symbol, ackedAfterFailure)) {

@@ -94,11 +94,15 @@ func newFinding(s *paths.Candidate) finding.Finding {
 	return f
 }
 
-// steps returns the two calls of s in execution order.
+// steps returns the calls of s in execution order.
 func steps(s *paths.Candidate) []finding.Step {
 	var out []finding.Step
 	for i, w := range []paths.Witness{s.First, s.Second} {
 		out = append(out, finding.Step{Pos: w.ReportedFrame().Node.Pos.Start(), Message: describe(s, w, w.Depth(), i == 0)})
+	}
+	if at := s.Second.Path[s.Second.GoroutineDepth()]; mayLoseMessage(s) && at != s.ReportedFrame() {
+		out[1].Message = s.ReportedFrame().Node.Text + " starts a goroutine"
+		out = append(out, finding.Step{Pos: at.Node.Pos.Start(), Message: describe(s, s.Second, s.Second.GoroutineDepth(), false)})
 	}
 	last := len(out) - 1
 	out[last].Crash = true

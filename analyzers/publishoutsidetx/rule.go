@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -63,6 +64,13 @@ const (
 	announced
 	// failureReported means that a message was published about a failed write.
 	failureReported
+	// triedInsert means that a row was inserted unless it existed, and the result is used.
+	triedInsert
+	// publishedAside means that a message was published in an open transaction or on an
+	// error path.
+	publishedAside
+
+	sent = published | announced | publishedAside
 )
 
 // The bits of an open transaction.
@@ -81,7 +89,10 @@ const (
 )
 
 // rule is the state machine that pairs writes with publishes.
-type rule struct{ isSite func(paths.Frame) bool }
+type rule struct {
+	isSite     func(paths.Frame) bool
+	forwarders *recovery.Forwarders
+}
 
 // Options implements [paths.Rule].
 func (r rule) Options() paths.Options {
@@ -96,6 +107,7 @@ func (r rule) Options() paths.Options {
 		ErrorReported: r.errorReported,
 		Absorb:        r.followsExternalCall,
 		IsSite:        r.isSite,
+		AtCaller:      true,
 		Names:         r.bitNames(),
 	}
 }
@@ -113,7 +125,10 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 }
 
 // onApplied handles an effect that succeeded.
-func (rule) onApplied(p *paths.Path, ev paths.Event) {
+func (r rule) onApplied(p *paths.Path, ev paths.Event) {
+	if ev.Effect.Kind == catalog.Write && (ev.Tx >= 0 || len(p.Txs) > 0 || p.Has(wrote|committed)) {
+		ev.Effect = r.forwarders.AsOutboxWrite(ev.Effect) // on its own, the row is the change
+	}
 	switch ev.Effect.Kind {
 	case catalog.Write:
 		write(p, ev)
@@ -156,6 +171,9 @@ func load(p *paths.Path, ev paths.Event) {
 }
 
 func write(p *paths.Path, ev paths.Event) {
+	if testsInsert(ev.Node, ev.Effect) {
+		p.Set(triedInsert)
+	}
 	if ev.Effect.IsAuxiliary() {
 		p.Note(store.AuxiliaryReason(ev.Effect))
 		return
@@ -327,6 +345,9 @@ func publish(p *paths.Path) {
 	case !found && len(p.Txs) == 0:
 		p.Set(published)
 	}
+	if p.Local&sent == 0 {
+		p.Set(publishedAside)
+	}
 }
 
 // onFailed records a failure, to detect handlers that hide it.
@@ -432,6 +453,8 @@ func (rule) bitNames() map[paths.Bits]string {
 		read:              "a read",
 		inserted:          "an insert that a redelivery would repeat",
 		announced:         "a publish after a write",
+		triedInsert:       "an insert that skips duplicates",
+		publishedAside:    "a publish in a transaction or after an error",
 		failureReported:   "a message about a failed write",
 	}
 }

@@ -44,7 +44,7 @@ func (c *checker) addObservedSites() {
 		if k := (key{o.Node(), o.Leaf()}); paired[k] || hasOutbox[k] && o.Reason.Code == verdict.NoPriorWrite {
 			c.pass.Cover(o.Path)
 		} else {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path}, c.confirm(o))
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: o.ReportedFrame(), Calls: o.Path}, cmp.Or(c.declaredDelivery(o.Path), c.confirm(o)))
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (c *checker) addUnanalyzedSites() {
 		if why.IsValid() {
 			c.pass.Add(check.Site{Kind: verdict.Call, At: at}, why)
 		} else if isUnconfirmedNotify(at.Node) {
-			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, verdict.BestEffort.Reason())
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, cmp.Or(c.declaredDelivery([]paths.Frame{at}), verdict.BestEffort.Reason()))
 		}
 	}
 	c.pass.AddUnvisited(verdict.Publish, catalog.Publish)

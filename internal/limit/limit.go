@@ -95,11 +95,9 @@ const (
 	Endpoints
 
 	// Recovery.
-	RelayPublishDepth
 	RelayQueryDepth
 	RefillQueryDepth
 	TimerDepth
-	SweeperDepth
 	SubscriberDepth
 
 	// Annotations.
@@ -220,12 +218,10 @@ var table = [count]struct {
 	EndpointDepth:        {"endpoint-depth", 3, NarrowsSearch, "calls between an endpoint and its signature check"},
 	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
-	RelayPublishDepth: {"relay-publish-depth", 3, NarrowsSearch, "calls between a relay loop and its publish"},
-	RelayQueryDepth:   {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
-	RefillQueryDepth:  {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
-	TimerDepth:        {"timer-depth", 6, NarrowsSearch, "calls between a timer loop and a periodic function"},
-	SweeperDepth:      {"sweeper-depth", 5, NarrowsSearch, "calls between a sweeper and the code that processes a row"},
-	SubscriberDepth:   {"subscriber-depth", 4, NarrowsSearch, "calls below a display-only subscriber"},
+	RelayQueryDepth:  {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
+	RefillQueryDepth: {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
+	TimerDepth:       {"timer-depth", 6, NarrowsSearch, "calls between a timer loop and a periodic function"},
+	SubscriberDepth:  {"subscriber-depth", 4, NarrowsSearch, "calls below a display-only subscriber"},
 
 	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},

@@ -134,6 +134,9 @@ func (c sitesByLeaf) add(s *Candidate) {
 
 // report records a candidate, keeping the preferred one for each category and site.
 func (w *Walker) report(act *activation, category string, first, second Witness, atFirst bool, bits Bits) {
+	if w.opts.AtCaller {
+		first, second = first.atCaller(), second.atCaller()
+	}
 	s := Candidate{Func: act.f, Category: category, First: first, Second: second, AtFirst: atFirst, Bits: bits}
 	if s.Site().Node() == nil || s.Other().Node() == nil {
 		return
@@ -168,10 +171,10 @@ func (w *Walker) MayFailWith(symbol string, all Bits) bool {
 // MayReturnWith reports whether the root function symbol may return with any of the
 // given bits set.
 func (w *Walker) MayReturnWith(symbol string, bits Bits) bool {
-	for _, e := range w.roots[symbol] {
-		if e.state.Local&bits != 0 {
-			return true
-		}
-	}
-	return false
+	return w.MayReturnWithout(symbol, bits, 0)
+}
+
+// MayReturnWithout is like MayReturnWith, but no bit of none may be set.
+func (w *Walker) MayReturnWithout(symbol string, bits, none Bits) bool {
+	return slices.ContainsFunc(w.roots[symbol], func(e exit) bool { return e.state.Local&bits != 0 && e.state.Local&none == 0 })
 }

@@ -236,6 +236,8 @@ func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value, depth int) v
 		if a := w.evalWithin(act, s, v.Of[i], depth); a.known() && a.kind != pool {
 			names = append(names, n)
 			of = append(of, a)
+		} else if a.kind == pool && len(v.Names) == 1 && v.Of[i].Class == catalog.Either {
+			return a // a wrapper of one handle, such as sqlc's Queries
 		}
 	}
 	if len(of) == 0 {

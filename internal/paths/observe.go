@@ -118,5 +118,10 @@ func (w *Walker) Observations() []Observation {
 			all = append(all, root.list...)
 		}
 	}
+	if w.opts.AtCaller {
+		for i := range all {
+			all[i].Witness = all[i].atCaller()
+		}
+	}
 	return all
 }

@@ -21,6 +21,9 @@ type Options struct {
 	Handoffs bool
 	// KeyAccesses enables the KeyAccessed and KeyAccessFailed events.
 	KeyAccesses bool
+	// AtCaller places the site of an effect in a helper's goroutine at each call of
+	// the helper.
+	AtCaller bool
 	// Watch is the function whose calls produce BeforeCall and AfterCall events.
 	Watch *ir.Func
 	// Ignore selects callees that are treated as having no effect.

@@ -23,10 +23,31 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 	for _, t := range ts {
 		if e.Func.Kind == ir.ValueClosure {
 			t.cells = e.Func.Of
+			if e.CtxParam >= 0 && e.TxParam < 0 && n.Entry != nil && act.f.Parent == "" && len(s.Txs) == 0 {
+				t.free = withOuterContexts(act, t)
+			}
 		}
 		out = append(out, w.inTx(act, s.clone(), n, e, t)...)
 	}
 	return w.mergeStates(out)
+}
+
+// withOuterContexts returns the captured values of a callback that receives its
+// transaction in a context. A context parameter that it captures does not carry the
+// transaction, so a statement that uses it runs on the pool.
+func withOuterContexts(act *activation, t target) []value {
+	free := make([]value, max(len(t.free), len(t.cells)))
+	copy(free, t.free)
+	for i, cell := range t.cells {
+		v, _ := cell.Unwrap(ir.FuncDepth)
+		if v == nil || v.Kind != ir.ValueParam || v.Index >= len(act.params) || act.params[v.Index].known() {
+			continue
+		}
+		if q := act.f.Params[v.Index]; q.Type == "Context" && q.Class == "" {
+			free[i] = value{kind: pool}
+		}
+	}
+	return free
 }
 
 func (w *Walker) inTx(act *activation, s *State, n *ir.Node, e *ir.Effect, t target) []*State {

@@ -51,12 +51,33 @@ func (w Witness) Depth() int {
 	if w.owner > 0 {
 		return max(len(w.Path)-w.owner, 0)
 	}
+	return w.GoroutineDepth()
+}
+
+// closureDepth returns the index of the innermost frame that is the outermost
+// function or a closure that it runs.
+func (w Witness) closureDepth() int {
 	depth := 0
 	for i := 1; i < len(w.Path); i++ {
 		if w.Path[i].Func.Parent == w.Path[depth].Func.Symbol && mayRunClosure(w.Path[depth].Node, w.Path[i].Func.Symbol) {
 			depth = i
 		}
 	}
+	return depth
+}
+
+// atCaller returns w with the call of a helper that starts a goroutine as the
+// reported frame, instead of the call in that goroutine.
+func (w Witness) atCaller() Witness {
+	if depth := w.closureDepth(); w.GoroutineDepth() > depth+1 && w.Path[depth].Node.Pos.Line > 0 {
+		w.owner = len(w.Path) - depth
+	}
+	return w
+}
+
+// GoroutineDepth is like Depth, but ignores which function has adopted w.
+func (w Witness) GoroutineDepth() int {
+	depth := w.closureDepth()
 	for i := depth; i+1 < len(w.Path); i++ {
 		inner := w.Path[i+1].Func
 		if w.Path[i].Node.Kind == ir.NodeGo && inner.Parent != "" && inner.Package == w.Path[depth].Func.Package {

@@ -14,9 +14,42 @@ import (
 
 // IsDisplayOnly reports whether the module's auto-acknowledged subscribers to
 // broker only forward messages to clients or update in-memory state. At least one
-// such subscriber must exist.
-func (p *Index) IsDisplayOnly(broker string) bool {
-	found := false
+// such subscriber must exist. If topics are given, this must hold for each of them.
+func (p *Index) IsDisplayOnly(broker string, topics ...ir.Text) bool {
+	if len(topics) == 0 {
+		topics = []ir.Text{ir.UnknownText()}
+	}
+	return !slices.ContainsFunc(topics, func(t ir.Text) bool { return !p.isDisplayed(broker, patternOf(t)) })
+}
+
+// A topicPattern holds the text of a topic before its first and after its last
+// wildcard or gap. If it has none, both are the whole topic.
+type topicPattern struct {
+	prefix, suffix string
+	exact          bool
+}
+
+func patternOf(t ir.Text) topicPattern {
+	const wildcards = "*>?[]{}" // those of NATS and Redis, and the braces around a gap
+	s := t.String()
+	first := strings.IndexAny(s, wildcards)
+	if first < 0 {
+		return topicPattern{s, s, s != ""}
+	}
+	return topicPattern{prefix: s[:first], suffix: s[strings.LastIndexAny(s, wildcards)+1:]}
+}
+
+// overlaps reports whether some topic may match both a and b.
+func (a topicPattern) overlaps(b topicPattern) bool {
+	return a == b ||
+		(!b.exact && strings.HasPrefix(a.prefix, b.prefix) || !a.exact && strings.HasPrefix(b.prefix, a.prefix)) &&
+			(!b.exact && strings.HasSuffix(a.suffix, b.suffix) || !a.exact && strings.HasSuffix(b.suffix, a.suffix))
+}
+
+// isDisplayed implements IsDisplayOnly for one topic. A subscriber to an unknown topic
+// counts only if no subscriber of the broker persists messages.
+func (p *Index) isDisplayed(broker string, topic topicPattern) bool {
+	var shown, maybeShown, othersKept bool
 	for _, known := range []iter.Seq2[string, handlers.Handler]{p.prog.Handlers.AllRoots(), p.prog.Handlers.AllDispatched(), p.prog.Handlers.AllDelegates(), p.prog.Handlers.AllViewers()} {
 		for s, h := range known {
 			f := p.prog.IR.Funcs[s]
@@ -24,13 +57,21 @@ func (p *Index) IsDisplayOnly(broker string) bool {
 				continue
 			}
 			shows, keeps := p.classifySubscriber(f)
-			if keeps {
-				return false
+			for _, t := range p.prog.Handlers.Topics(s) {
+				switch subscribed := patternOf(t); {
+				case !subscribed.overlaps(topic):
+					othersKept = othersKept || keeps
+				case keeps:
+					return false
+				case subscribed == topicPattern{}:
+					maybeShown = maybeShown || shows
+				default:
+					shown = shown || shows
+				}
 			}
-			found = found || shows
 		}
 	}
-	return found
+	return shown || maybeShown && !othersKept
 }
 
 // PublishesOnlyForDisplay reports whether the module publishes, and every publish

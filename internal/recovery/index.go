@@ -15,9 +15,9 @@ type Index struct {
 	polled map[string][]Poller
 	// resent maps a table to the loops that publish its rows without marking them.
 	resent map[string][]Poller
-	// swept maps a table to the row types that a timer loop reads and processes
-	// as a handler would.
-	swept map[string]map[string]bool
+	// swept maps a row type to the queries of the timer loops that process such
+	// rows as a handler would.
+	swept map[string][]Query
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
 }
@@ -28,7 +28,7 @@ func Find(prog *model.Program) *Index {
 		prog:   prog,
 		polled: map[string][]Poller{},
 		resent: map[string][]Poller{},
-		swept:  map[string]map[string]bool{},
+		swept:  map[string][]Query{},
 	}
 	p.streams = sync.OnceValue(p.usesJetStream)
 	p.findPollers()

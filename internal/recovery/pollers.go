@@ -24,12 +24,6 @@ type Poller struct {
 	Reads []Query
 }
 
-// Query is a read effect with the calls that lead to it.
-type Query struct {
-	Path   []ir.Call
-	Effect *ir.Effect
-}
-
 // findPollers finds loops that publish the rows of a multi-row read and then mark
 // or delete them, which recovers a lost publish. A timer-driven loop may mark all
 // rows at the end.
@@ -51,10 +45,8 @@ func (p *Index) findPollers() {
 
 func (p *Index) findPollerAt(f *ir.Func, head int) {
 	inside, before := splitCallsByLoop(f, head)
-	first := slices.IndexFunc(inside, func(n *ir.Node) bool {
-		return p.anyCallReaches([]*ir.Node{n}, ir.Publishes, limit.RelayPublishDepth.Max())
-	})
-	if first < 0 || p.anyCallReaches(inside, ir.Receives, limit.RelayPublishDepth.Max()) {
+	first := slices.IndexFunc(inside, p.reaches(ir.Publishes))
+	if first < 0 || slices.ContainsFunc(inside, p.reaches(ir.Receives)) {
 		return
 	}
 	reads := map[string][]Query{}
@@ -65,9 +57,9 @@ func (p *Index) findPollerAt(f *ir.Func, head int) {
 	}
 	p.visitEffects(f, before, readsManyRows, limit.RelayQueryDepth, note)
 	p.visitEffects(f, inside, skipsLockedRows, limit.RelayQueryDepth, note)
-	marks := p.matchingTables(inside[first:], marksRows)
+	marks := p.matchingTables(f, inside[first:], marksRows)
 	if after := nodesAfter(before, inside); len(after) > 0 && p.IsPeriodic(f.Symbol) { // all at once
-		maps.Copy(marks, p.matchingTables(after, func(n *ir.Node, e *ir.Effect) bool { return marksRows(n, e) && !store.OnlyIncrements(e) }))
+		maps.Copy(marks, p.matchingTables(f, after, func(n *ir.Node, e *ir.Effect) bool { return marksRows(n, e) && !store.OnlyIncrements(e) }))
 	}
 	for t, found := range reads {
 		if marks[t] {
@@ -116,25 +108,12 @@ func splitCallsByLoop(f *ir.Func, head int) (inside, before []*ir.Node) {
 	return inside, before
 }
 
-// anyCallReaches reports whether one of nodes has an effect of the wanted kinds,
-// directly or through callees.
-func (p *Index) anyCallReaches(nodes []*ir.Node, want ir.Kinds, depth int) bool {
-	for _, n := range nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
-		for i := range n.Effects {
-			if ir.KindOf(&n.Effects[i]).Has(want) {
-				return true
-			}
-		}
-		for _, c := range p.prog.Calls.Resolve(n).Symbols {
-			if p.prog.Summary.Reach(c).Has(want) && (p.prog.IR.Limits.Exhausted(limit.RelayPublishDepth, depth, c) || p.anyCallReaches(p.prog.IR.Funcs[c].Nodes, want, depth-1)) {
-				return true
-			}
-		}
+// reaches returns a test for calls that have an effect of one of the kinds.
+func (p *Index) reaches(kinds ir.Kinds) func(*ir.Node) bool {
+	return func(n *ir.Node) bool {
+		return n != nil && n.Kind <= ir.NodeDefer &&
+			(n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.prog.Summary.AnyReaches(p.prog.Calls.Resolve(n).Symbols, kinds))
 	}
-	return false
 }
 
 // skipsLockedRows reports whether e claims available rows with SKIP LOCKED.
@@ -159,9 +138,9 @@ func marksRows(_ *ir.Node, e *ir.Effect) bool {
 
 // matchingTables returns the tables of the effects matching which, in nodes and
 // their callees.
-func (p *Index) matchingTables(nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool) map[string]bool {
+func (p *Index) matchingTables(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool) map[string]bool {
 	out := map[string]bool{}
-	p.visitEffects(nil, nodes, which, limit.RelayQueryDepth, func(_ []ir.Call, e *ir.Effect) {
+	p.visitEffects(f, nodes, which, limit.RelayQueryDepth, func(_ []ir.Call, e *ir.Effect) {
 		for _, t := range e.TableNames() {
 			out[t] = true
 		}
@@ -177,15 +156,9 @@ func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, 
 			continue
 		}
 		path := append(slices.Clone(above), ir.Call{Func: f, Node: n})
-		for i := range n.Effects {
-			es, at := []ir.Effect{n.Effects[i]}, len(path)
-			if n.Effects[i].SQLParam != nil {
-				es, at = resolveSQLAlong(path, es[0])
-			}
-			for j := range es {
-				if e := &es[j]; which(n, e) {
-					visit(path[:at], e)
-				}
+		for _, q := range p.queriesAt(path) {
+			if which(n, q.Effect) {
+				visit(q.Path, q.Effect)
 			}
 		}
 		for _, c := range p.prog.Calls.Resolve(n).Symbols {
@@ -250,11 +223,7 @@ func (p *Index) IsPollerWrite(w *paths.Walker, write paths.Witness) bool {
 // matchRow reports whether r may return a row with the given assignments, and which
 // of the assigned constants it selects.
 func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool, in []string) {
-	path := make([]paths.Frame, len(r.Path))
-	for i, c := range r.Path {
-		path[i] = paths.Frame(c)
-	}
-	way := w.ChainFor(path)
+	way := w.ChainFor(r.frames())
 	columns, of := store.Conditions(r.Effect)
 	for _, s := range sets {
 		var asked []string

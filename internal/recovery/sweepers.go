@@ -4,13 +4,15 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // findSweepers finds timer-driven loops that read many rows and pass each to code
-// that handlers also run. Such a loop does the work of a lost message. Its row
-// filter is not compared with the write.
+// that handlers also run. Such a loop does the work of a lost message.
 func (p *Index) findSweepers() {
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
@@ -26,24 +28,16 @@ func (p *Index) findSweepers() {
 func (p *Index) findSweeperAt(f *ir.Func, head int) {
 	inside, before := splitCallsByLoop(f, head)
 	for _, n := range before {
-		reads := p.matchingTables([]*ir.Node{n}, readsManyRows)
+		var reads []Query
+		p.visitEffects(f, []*ir.Node{n}, readsManyRows, limit.RelayQueryDepth, func(path []ir.Call, e *ir.Effect) { reads = append(reads, Query{path, e}) })
 		if len(reads) == 0 || !p.IsPeriodic(f.Symbol) {
 			continue
 		}
 		for _, t := range p.calleeResultTypes(n) {
 			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) && p.reachesHandlerCode(m, t) }) {
-				p.recordSwept(reads, t)
+				p.swept[t] = append(p.swept[t], reads...)
 			}
 		}
-	}
-}
-
-func (p *Index) recordSwept(tables map[string]bool, rowType string) {
-	for t := range tables {
-		if p.swept[t] == nil {
-			p.swept[t] = map[string]bool{}
-		}
-		p.swept[t][rowType] = true
 	}
 }
 
@@ -73,41 +67,17 @@ func hasArgOfType(n *ir.Node, rowType string) bool {
 // reachesHandlerCode reports whether n reaches a function that takes a rowType,
 // changes state and is also run by handlers.
 func (p *Index) reachesHandlerCode(n *ir.Node, rowType string) bool {
-	found := false
-	p.visitCallees([]*ir.Node{n}, func(f *ir.Func) bool {
-		if found || p.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts) == 0 {
-			return false
-		}
-		if p.prog.Handlers.Reaches(f.Symbol) {
-			found = hasRecordParam(f, rowType)
-			return false
-		}
-		return true
-	})
-	return found
-}
-
-// visitCallees visits the transitive callees of nodes breadth-first.
-// It descends into a function only if visit returns true.
-func (p *Index) visitCallees(nodes []*ir.Node, visit func(*ir.Func) bool) {
-	seen := map[string]bool{}
-	for depth := limit.SweeperDepth.Max(); len(nodes) > 0; depth-- {
-		var next []*ir.Node
-		for _, n := range nodes {
-			if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
-				continue
-			}
-			for _, s := range p.prog.Calls.Resolve(n).Symbols {
-				if !seen[s] && !p.prog.IR.Limits.Exhausted(limit.SweeperDepth, depth, s) {
-					seen[s] = true
-					if visit(p.prog.IR.Funcs[s]) {
-						next = append(next, p.prog.IR.Funcs[s].Nodes...)
-					}
-				}
-			}
-		}
-		nodes = next
+	shared := func(f *ir.Func) bool {
+		return p.prog.Handlers.Reaches(f.Symbol) && p.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts) != 0 && hasRecordParam(f, rowType)
 	}
+	return cfg.Reaches(shared, func(f *ir.Func) (next []*ir.Func) {
+		if !p.prog.Handlers.Reaches(f.Symbol) {
+			for _, call := range f.Nodes {
+				next = append(next, p.callees(call)...)
+			}
+		}
+		return next
+	}, p.callees(n)...)
 }
 
 // hasRecordParam reports whether f has a struct parameter of type rowType. Scalar
@@ -139,37 +109,25 @@ func (p *Index) hasTimerLoop(symbol string, depth int, seen map[string]bool) boo
 	return slices.ContainsFunc(p.prog.Calls.Callers(symbol), func(c string) bool { return p.hasTimerLoop(c, depth-1, seen) })
 }
 
-// IsSwept reports whether calls or their callees write a table whose rows a sweeper
+// IsSwept reports whether the write of s leaves a row that a sweeper selects and
 // processes as one of the given types.
-func (p *Index) IsSwept(calls []*ir.Node, types []string) bool {
-	tables := map[string]bool{}
-	for table, rows := range p.swept {
-		if slices.ContainsFunc(types, func(t string) bool { return rows[t] }) {
-			tables[table] = true
-		}
+func (p *Index) IsSwept(w *paths.Walker, s *paths.Candidate, types []string) bool {
+	var reads []Query
+	for _, t := range types {
+		reads = append(reads, p.swept[t]...)
 	}
-	if len(tables) == 0 {
+	if len(reads) == 0 {
 		return false
 	}
-	found := writesAnyTable(calls, tables)
-	p.visitCallees(calls, func(f *ir.Func) bool {
-		found = found || p.prog.Summary.Reach(f.Symbol).Has(ir.Writes) && writesAnyTable(f.Nodes, tables)
-		return !found && p.prog.Summary.Reach(f.Symbol).Has(ir.Writes)
-	})
-	return found
-}
-
-// writesAnyTable reports whether one of the calls inserts into or updates one of the tables.
-func writesAnyTable(nodes []*ir.Node, tables map[string]bool) bool {
-	for _, n := range nodes {
-		if n == nil {
-			continue
-		}
-		for i := range n.Effects {
-			e := &n.Effects[i]
-			if e.Kind == catalog.Write && e.Op != catalog.Delete && slices.ContainsFunc(e.TableNames(), func(t string) bool { return tables[t] }) {
-				return true
-			}
+	writes := p.effectsOf(s.Func, s.Other().Node())
+	if e := s.Other().Effect; e == nil || e.Kind != catalog.Write { // a commit
+		writes = p.EffectsBefore(s)
+	}
+	for q := range writes {
+		if q.Effect.Kind == catalog.Write && q.Effect.Op != catalog.Delete && slices.ContainsFunc(reads, func(r Query) bool {
+			return len(commonTables(r, q)) > 0 && mayReturnRow(w, r, store.AssignedColumns(q.Effect, w.ChainFor(q.frames())))
+		}) {
+			return true
 		}
 	}
 	return false

@@ -215,3 +215,11 @@ func (l *Sendings) ShipAll(ctx context.Context) error {
 	}
 	return rows.Err()
 }
+
+// Hold stores a state that the sweeper does not select.
+func (l *Postings) Hold(ctx context.Context, p *Posting) error {
+	if _, err := l.db.ExecContext(ctx, "INSERT INTO fund_postings (id, state) VALUES ($1, 'HELD')", p.ID); err != nil {
+		return err
+	}
+	return l.queue.enqueue(p) // want dual-write "follows"
+}

@@ -1,0 +1,80 @@
+package publishoutsidetx
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file connects publishes with the topics, publishers and tables settings.
+
+// topics returns the topics of the publish at the end of path.
+func (c *checker) topics(path []paths.Frame) []ir.Text {
+	chain := c.walker.ChainFor(path)
+	return model.Topics(chain.Tracer, chain.Calls())
+}
+
+func (c *checker) intent(path []paths.Frame) catalog.Intent {
+	chain := c.walker.ChainFor(path)
+	return c.prog.PublishIntent(chain.Tracer, chain.Calls())
+}
+
+// declaredDelivery returns a reason if the settings accept the loss of the publish at
+// the end of path.
+func (c *checker) declaredDelivery(path []paths.Frame) verdict.Reason {
+	if intent := c.intent(path); intent.ToleratesLoss() {
+		return verdict.DeclaredDelivery.With(intent.Reason)
+	}
+	return verdict.Reason{}
+}
+
+// captured returns a reason if change data capture publishes every write that
+// precedes the publish of s.
+func (c *checker) captured(s *paths.Candidate) verdict.Reason {
+	var why verdict.Reason
+	if !mayLoseMessage(s) {
+		return why
+	}
+	for q := range c.prog.Recovery.EffectsBefore(s) {
+		if q.Effect.Kind != catalog.Write || q.Effect.IsAuxiliary() {
+			continue
+		}
+		table := c.prog.Summary.DeclaredTable(q.Effect)
+		if table.Role != catalog.RoleCDC {
+			return verdict.Reason{}
+		}
+		why = verdict.DeclaredCDC.With(table.Reason)
+	}
+	return why
+}
+
+// destination returns the publisher and topic of s as the settings name them. With a
+// topic, the publisher is the innermost wrapper or else the library function. Without
+// one it is the outermost wrapper, which is the most specific.
+func (c *checker) destination(s *paths.Candidate) (publisher, topic string) {
+	site := s.Site()
+	if s.Category == outsideTx {
+		return "", ""
+	}
+	identifies := func(p ir.TextPart) bool {
+		return p.Location != "" || !p.Unknown && strings.ContainsFunc(p.Value, unicode.IsLetter)
+	}
+	if topics := c.topics(site.Path); len(topics) == 1 && slices.ContainsFunc(topics[0], identifies) {
+		topic = topics[0].String()
+		if e := site.Leaf().Entry; e != nil {
+			publisher = e.Symbol.String()
+		}
+	}
+	for _, at := range site.Path[s.Depth()+1:] {
+		if sym, err := catalog.ParseSymbol(ir.WithoutTypeArgs(at.Func.Symbol)); err == nil && at.Node.Pos.Line > 0 && (publisher == "" || topic != "") {
+			publisher = sym.String()
+		}
+	}
+	return publisher, topic
+}

@@ -1,0 +1,97 @@
+package publishoutsidetx
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
+)
+
+// This file recognizes a handler that skips its writes for a duplicate but still
+// publishes, so that a redelivery repairs a lost message:
+//
+//	if seen {
+//		return publish(event)
+//	}
+//	... write and commit ...
+//	return publish(event)
+
+// republishesDuplicates reports whether the function of s detects a duplicate and then
+// sends the same message without repeating its inserts.
+func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
+	f, site := s.Func, s.Site().Node()
+	if !c.walker.MayReturnWithout(f.Symbol, sent, inserted) ||
+		c.walker.MaySucceedWith(f.Symbol, read, sent, true) || c.walker.MaySucceedWith(f.Symbol, triedInsert, sent, true) {
+		return false
+	}
+	for _, n := range f.Nodes {
+		if c.publishes(n) && (!sendsSame(n, site) || n.Kind != ir.NodeCall || n.ErrIgnored || f.ErrResult >= 0 && !cfg.PropagatesError(f, n)) {
+			return false
+		}
+	}
+	return c.detectsDuplicates(s)
+}
+
+func (c *checker) publishes(n *ir.Node) bool {
+	return n != nil && n.Kind <= ir.NodeDefer && summary.CallReaches(c.prog.Summary, n, ir.Publishes)
+}
+
+// sendsSame reports whether two calls agree in callee, topic, argument types and strings.
+func sendsSame(a, b *ir.Node) bool {
+	sameTexts := func(x, y []ir.Text) bool { return slices.EqualFunc(x, y, slices.Equal) }
+	return a.Text == b.Text && sameTexts(a.Topics, b.Topics) && slices.Equal(a.ArgTypes, b.ArgTypes) && slices.EqualFunc(a.ArgTexts, b.ArgTexts, sameTexts)
+}
+
+// detectsDuplicates reports whether an insert before the publish of s reveals an
+// existing row: its table is read first, its result is examined, or its failure
+// does not end the function.
+func (c *checker) detectsDuplicates(s *paths.Candidate) bool {
+	var lookedUp []string
+	for q := range c.prog.Recovery.EffectsBefore(s) {
+		switch e := q.Effect; {
+		case e.Kind == catalog.Read:
+			lookedUp = append(lookedUp, q.Tables()...)
+		case e.Op != catalog.Insert && e.Op != catalog.Upsert:
+		case testsInsert(q.Path[len(q.Path)-1].Node, e),
+			slices.ContainsFunc(q.Tables(), func(t string) bool { return slices.Contains(lookedUp, t) }),
+			slices.ContainsFunc(q.Path, c.survivesError):
+			return true
+		}
+	}
+	return false
+}
+
+// survivesError reports whether the function may succeed or publish after the call fails.
+func (c *checker) survivesError(at ir.Call) bool {
+	if at.Func.ErrResult < 0 {
+		return cfg.MayFollowError(at.Func, at.Node, c.publishes)
+	}
+	return at.Node.ErrResult && !cfg.PropagatesError(at.Func, at.Node)
+}
+
+// testsInsert reports whether n inserts a row only if it is absent, and uses the result.
+func testsInsert(n *ir.Node, e *ir.Effect) bool {
+	return lower.IgnoresDuplicates(e) && !n.ResultsIgnored
+}
+
+// isDuplicateBranch reports whether the publish of s follows an insert that ignores
+// duplicates, on a branch that abandons the transaction.
+func isDuplicateBranch(s *paths.Candidate) bool {
+	if write := s.Other(); s.AtFirst || write.Effect == nil || !testsInsert(write.Leaf(), write.Effect) {
+		return false
+	}
+	graph, commits := cfg.NewGraph(s.Func), false
+	for _, n := range s.Func.Nodes {
+		if n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Commit }) {
+			if graph.OnSamePath(s.Site().Node(), n) {
+				return false
+			}
+			commits = true
+		}
+	}
+	return commits
+}

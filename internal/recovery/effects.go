@@ -1,0 +1,122 @@
+package recovery
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// Query is an effect with the calls that lead to it.
+type Query struct {
+	Path   []ir.Call
+	Effect *ir.Effect
+}
+
+// Tables returns the names that may identify the table of q.
+func (q Query) Tables() []string {
+	if table := sqlTable(q.Effect); table != "" {
+		return []string{table}
+	}
+	return q.Effect.TableNames()
+}
+
+func (q Query) frames() []paths.Frame {
+	out := make([]paths.Frame, len(q.Path))
+	for i, c := range q.Path {
+		out[i] = paths.Frame(c)
+	}
+	return out
+}
+
+// queriesAt returns the effects of the last call of path, with any SQL text or
+// filter that its callers supply.
+func (p *Index) queriesAt(path []ir.Call) []Query {
+	var out []Query
+	effects := path[len(path)-1].Node.Effects
+	if v, _ := ir.VariantOn(path); v != nil && len(effects) > 0 && effects[0].SQLParam == nil {
+		effects = v.Effects
+	}
+	for _, e := range effects {
+		resolved, at := resolveSQLAlong(path, e)
+		for i := range resolved {
+			p.prog.Summary.ApplyRole(&resolved[i])
+			out = append(out, Query{path[:at], &resolved[i]})
+		}
+	}
+	return out
+}
+
+// effectsOf yields the effects of the given calls of f, and of their callees and
+// callbacks to any depth. It enters each call once.
+func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
+	return func(yield func(Query) bool) {
+		entered := map[*ir.Node]bool{}
+		var visit func(above []ir.Call, f *ir.Func, nodes []*ir.Node) bool
+		visit = func(above []ir.Call, f *ir.Func, nodes []*ir.Node) bool {
+			for _, n := range nodes {
+				if n == nil || n.Kind > ir.NodeDefer || entered[n] && len(n.Effects) == 0 {
+					continue
+				}
+				path := append(slices.Clip(above), ir.Call{Func: f, Node: n})
+				for _, q := range p.queriesAt(path) {
+					if !yield(q) {
+						return false
+					}
+				}
+				if entered[n] {
+					continue
+				}
+				entered[n] = true
+				for _, g := range p.callees(n) {
+					if !visit(path, g, g.Nodes) {
+						return false
+					}
+				}
+			}
+			return true
+		}
+		visit(nil, f, nodes)
+	}
+}
+
+// callees returns the functions with effects that n calls or passes as closures.
+func (p *Index) callees(n *ir.Node) []*ir.Func {
+	if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil && n.Entry.Kind == catalog.Handler {
+		return nil
+	}
+	var out []*ir.Func
+	add := func(symbol string) {
+		if g := p.prog.IR.Funcs[symbol]; g != nil && !g.Test && p.prog.Summary.IsRelevant(symbol) {
+			out = append(out, g)
+		}
+	}
+	if d := n.Dynamic; d == nil || d.Kind != ir.ValueParam && d.Kind != ir.ValueFree {
+		for _, symbol := range p.prog.Calls.Resolve(n).Symbols {
+			add(symbol)
+		}
+	}
+	for _, arg := range n.Args {
+		if arg != nil && (arg.Kind == ir.ValueClosure || arg.Kind == ir.ValueFunc) {
+			add(arg.Name)
+		}
+	}
+	return out
+}
+
+// EffectsBefore yields the effects that the function of s may have up to its first
+// event, and before its second.
+func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
+	graph, first, second := cfg.NewGraph(s.Func), s.First.Node(), s.Second.Node()
+	var calls []*ir.Node
+	for _, n := range s.Func.Nodes {
+		// The graph has no back edges, so it does not lead out of an earlier loop.
+		if n != nil && (n == first || graph.Before(n, first) || graph.Before(n, second) || n.InLoop && n.Pos.Line < second.Pos.Line) {
+			calls = append(calls, n)
+		}
+	}
+	return p.effectsOf(s.Func, calls...)
+}

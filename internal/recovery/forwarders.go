@@ -1,0 +1,210 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+)
+
+// Forwarders holds the relays and outboxes that are recognized without names.
+//
+// A forwarder scans a table, sends what it has read to a broker or another service,
+// and then marks or deletes the rows. It changes no other state. If the rest of the
+// program only appends to the table and prunes it, the table is an outbox.
+type Forwarders struct {
+	// pairs holds the calls that send and then mark, in the function that makes both.
+	pairs [][2]*ir.Node
+	// outboxes maps each outbox table to whether its rows go to a broker.
+	outboxes map[string]bool
+}
+
+// externalQueue is the broker of an outbox whose rows are sent to another service.
+// Like a job, such a row does not make up for a lost publish.
+const externalQueue = "external"
+
+const sendKinds = ir.Publishes | ir.CallsExternal
+
+// IsSendAndMark reports whether the publish and the write of s are those of a forwarder.
+func (fw *Forwarders) IsSendAndMark(s *paths.Candidate) bool {
+	passes := func(w paths.Witness, n *ir.Node) bool {
+		return slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return at.Node == n })
+	}
+	return slices.ContainsFunc(fw.pairs, func(pair [2]*ir.Node) bool { return passes(s.Site(), pair[0]) && passes(s.Other(), pair[1]) })
+}
+
+// AsOutboxWrite returns e as an outbox write if it inserts into an outbox, and
+// otherwise e itself.
+func (fw *Forwarders) AsOutboxWrite(e *ir.Effect) *ir.Effect {
+	if len(fw.outboxes) == 0 || !appends(e) {
+		return e
+	}
+	for _, table := range (Query{Effect: e}).Tables() {
+		if toBroker, ok := fw.outboxes[table]; ok {
+			row := *e
+			row.Kind = catalog.OutboxWrite
+			if !toBroker {
+				row.Broker = externalQueue
+			}
+			return &row
+		}
+	}
+	return e
+}
+
+func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || lower.IgnoresDuplicates(e) }
+
+type forwarderFinder struct {
+	*Index
+	Forwarders
+	tracer *valueflow.Tracer
+	// own holds the calls that belong to a forwarder.
+	own map[*ir.Node]bool
+}
+
+// Forwarders finds the forwarders of the program.
+func (p *Index) Forwarders() *Forwarders {
+	ff := &forwarderFinder{p, Forwarders{outboxes: map[string]bool{}}, valueflow.NewTracer(p.prog.Values), map[*ir.Node]bool{}}
+	for _, symbol := range p.prog.IR.Order {
+		f, reach := p.prog.IR.Funcs[symbol], p.prog.Summary.Reach(symbol)
+		if f.Test || !reach.Has(ir.Writes) || reach&sendKinds == 0 {
+			continue
+		}
+		for _, n := range f.Nodes {
+			if !p.reaches(ir.Reads|ir.Writes)(n) || p.reaches(sendKinds)(n) {
+				continue
+			}
+			for q := range p.effectsOf(f, n) {
+				if ff.isScan(q) {
+					ff.follow(q)
+				}
+				if ir.KindOf(q.Effect)&(ir.Reads|ir.Writes) != 0 {
+					break // only the first statement of a call selects the rows
+				}
+			}
+		}
+	}
+	ff.dropSharedTables()
+	return &ff.Forwarders
+}
+
+// isScan reports whether q looks for waiting rows, as opposed to the rows that a
+// request or message identifies.
+func (ff *forwarderFinder) isScan(q Query) bool {
+	if e := q.Effect; e.Kind != catalog.Read || e.SkipLocked {
+		return e.SkipLocked
+	}
+	var keys []*ir.Lineage
+	if columns, valueOf := store.Conditions(q.Effect); q.Effect.Statement != nil {
+		for _, c := range columns {
+			if c.Op == "=" || c.Op == "in" {
+				keys = append(keys, valueOf(c))
+			}
+		}
+	} else {
+		if !readsManyRows(q.Path[len(q.Path)-1].Node, q.Effect) {
+			return false
+		}
+		for _, c := range q.Effect.Data.Clauses {
+			keys = append(keys, c.Params...)
+		}
+	}
+	return ff.IsPeriodic(q.Path[0].Func.Symbol) && !slices.ContainsFunc(keys, func(key *ir.Lineage) bool { return isData(ff.tracer.SourcesWithin(q.Path, key)) })
+}
+
+// isData reports whether a value depends on more than constants and the clock.
+func isData(from ir.Sources) bool { return from&^(ir.FromConst|ir.FromNondeterministic) != 0 }
+
+// follow records a forwarder if the calls after scan send its rows and mark them.
+func (ff *forwarderFinder) follow(scan Query) {
+	f := scan.Path[0].Func
+	graph := cfg.NewGraph(f)
+	after := slices.DeleteFunc(slices.Clone(f.Nodes), func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) })
+	var sends, marks []Query
+	for q := range ff.effectsOf(f, after...) {
+		switch e := q.Effect; {
+		case ir.KindOf(e)&sendKinds != 0:
+			sends = append(sends, q)
+		case marksRows(nil, e) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0):
+			marks = append(marks, q)
+		case e.Kind == catalog.Write && !e.IsAuxiliary():
+			return
+		}
+	}
+	for _, send := range sends {
+		for _, mark := range marks {
+			pair, ok := inOrder(send, mark)
+			if !ok || !ff.sendsStoredData(send) || ff.storesData(mark) {
+				continue
+			}
+			ff.pairs = append(ff.pairs, pair)
+			for _, table := range commonTables(scan, mark) {
+				ff.outboxes[table] = ff.outboxes[table] || send.Effect.Kind != catalog.SideEffect
+			}
+			for _, q := range append([]Query{scan}, marks...) {
+				for _, c := range q.Path {
+					ff.own[c.Node] = true
+				}
+			}
+		}
+	}
+}
+
+func commonTables(a, b Query) []string {
+	return slices.DeleteFunc(a.Tables(), func(t string) bool { return !slices.Contains(b.Tables(), t) })
+}
+
+// inOrder returns the calls at which the paths of a and b part, and whether a runs first.
+func inOrder(a, b Query) ([2]*ir.Node, bool) {
+	for i := range min(len(a.Path), len(b.Path)) {
+		if x, y := a.Path[i], b.Path[i]; x != y {
+			return [2]*ir.Node{x.Node, y.Node}, x.Func == y.Func && x.Node.Pos.Line <= y.Node.Pos.Line && !cfg.NewGraph(x.Func).Before(y.Node, x.Node)
+		}
+	}
+	return [2]*ir.Node{}, false
+}
+
+func (ff *forwarderFinder) sendsStoredData(send Query) bool {
+	return slices.ContainsFunc(send.Path[0].Node.ArgLineage, func(arg *ir.Lineage) bool {
+		return ff.tracer.SourcesWithin(send.Path[:1], arg).Has(ir.FromStored)
+	})
+}
+
+// storesData reports whether a write does more than set a flag, a time or a counter.
+func (ff *forwarderFinder) storesData(mark Query) bool {
+	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.frames(), Tracer: ff.tracer})
+	return o != nil && slices.ContainsFunc(o.Sets, func(a valueflow.Assignment) bool { return isData(a.From) })
+}
+
+// dropSharedTables removes from the outboxes the tables that other code reads or
+// updates. Their rows are business state.
+func (ff *forwarderFinder) dropSharedTables() {
+	for _, f := range ff.prog.IR.Funcs {
+		for _, n := range f.Nodes {
+			if len(ff.outboxes) == 0 {
+				return
+			}
+			if n == nil || f.Test || ff.own[n] {
+				continue
+			}
+			effects := slices.Clone(n.Effects)
+			for _, arg := range n.Args {
+				if arg != nil && arg.Kind == ir.ValueSQL && n.Entry == nil {
+					effects = append(effects, lower.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
+				}
+			}
+			for _, e := range effects {
+				if e.Kind == catalog.Read || e.Kind == catalog.Write && !appends(&e) && e.Op != catalog.Delete {
+					for _, table := range e.TableNames() {
+						delete(ff.outboxes, table)
+					}
+				}
+			}
+		}
+	}
+}
