@@ -122,7 +122,8 @@
 // These are right, or no events:
 //
 //   - A publish after an outbox row was stored: it only wakes the relay up.
-//   - A relay: it has read or claimed outbox rows, or marks the rows it has locked.
+//   - A relay: it has read or claimed outbox rows, marks the rows it has locked, or
+//     periodically scans a table, publishes the rows and marks them.
 //   - A mark: a write that only notes that what was read has been published.
 //   - A write to a table that a poller works off: a loop that reads its rows,
 //     publishes them and marks or deletes them. The state that the poller asks for has to
@@ -130,6 +131,7 @@
 //     counts if the state is one in which a row waits (pending, queued).
 //   - A message that is the row just written, where a loop on a timer reads such
 //     rows and does with them what the message's handler does: it repairs a lost one.
+//     Its query must be able to select the state that was written.
 //   - A flow that only reads, then publishes.
 //   - A write that changes no state an event tells of, by the name of its table or
 //     type: log, audit, inbox, counter, quota, rate or resource limit, stats,
@@ -157,7 +159,7 @@
 //   - A mail with a link or a code, by the names on its way, that who waits for it can ask
 //     for again: a forgotten password, an invitation that the module can resend.
 //   - A message that the broker keeps for nobody (Redis PUBLISH, core NATS), where all that
-//     takes such messages in the module shows them: on a websocket, in an answer that
+//     may subscribe to its topic in the module shows it: on a websocket, in an answer that
 //     lasts, through a channel.
 //   - A message to a person (an SMS of SNS), a Redis PUBLISH whose failure nobody
 //     is told of, neither where it stands nor in what calls it, a push to a Redis
@@ -182,7 +184,8 @@
 //     on where an ack passes all that was read before (Kafka)
 //   - the delivery was acked before
 //   - the write is an insert with no ON CONFLICT, and the rows that it may meet are not
-//     deleted before it: the second delivery fails there
+//     deleted before it: the second delivery fails there, unless the handler detects the
+//     duplicate and publishes the same message again
 //   - the function reads what the first delivery has changed and returns early
 //   - the same function also runs outside a handler in one program, or the broker drops
 //     what failed. Of two ways to subscribe that one function chooses from, the safer counts
@@ -197,6 +200,11 @@
 //
 //	//deliverylint:ignore publishoutsidetx the event is a hint, readers poll
 //	bus.Publish(ctx, changed)
+//
+// For a topic, a publisher or a table, a setting with the reason (see docs/intent.md):
+//
+//	topics:
+//	  presence.*: {delivery: best-effort, reason: clients poll}
 //
 // For a function wherever it is called, an entry in .deliverylint.yml that says
 // what it is: notify for a publish whose loss loses nothing, outbox-write for one
@@ -214,7 +222,8 @@
 // finding that rests on a name says "looks like" and is a warning.
 //
 // A table or a type is an outbox if its name says so: outbox, outgoing message,
-// pending event, events or messages to publish.
+// pending event, events or messages to publish. Any other table is one if a timer loop
+// sends and marks its rows, and other code only inserts or deletes them.
 //
 // Which rows a poller looks for is compared with what was written only by constants. What a
 // handler does with a delivery whose publish failed is told by the error it
