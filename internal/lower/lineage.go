@@ -259,6 +259,9 @@ func (d *lineageBuilder) alloc(a *ssa.Alloc) *ir.Lineage {
 
 // call returns the lineage of one result of a call.
 func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
+	if id, ok := d.ids[v]; ok && runsEntBuilder(v.Common()) {
+		return &ir.Lineage{Sources: ir.FromStored, Refs: []ir.LineageRef{{Kind: ir.RefRead, Index: id}}}
+	}
 	c := v.Common()
 	if o := d.callDelta(v); o != nil {
 		return o
