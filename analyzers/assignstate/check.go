@@ -37,6 +37,10 @@ type candidate struct {
 	level int
 	// write is the effect with all chains that lead to it.
 	write *written
+	// entry is the call that only this chain makes, if others reach its site guarded.
+	entry *paths.Frame
+	// replaces reports whether the write is an insert that follows a delete of its key.
+	replaces bool
 	// optimistic reports whether the write has an optimistic lock.
 	optimistic bool
 	// field reports whether the value is assigned to a loaded entity that is saved
@@ -59,6 +63,9 @@ func (s *candidate) call() paths.Frame {
 	if s.arrival && s.clock >= 0 {
 		return s.chain.Path[s.clock]
 	}
+	if s.entry != nil && !s.arrival {
+		return *s.entry
+	}
 	return s.chain.Site(s.level)
 }
 
@@ -77,8 +84,8 @@ func (s *candidate) site() check.Site {
 // Run gives a verdict to every write that a handler reaches, except outbox writes.
 func Run(pass *check.Pass) {
 	w := guard.NewFinder(pass.Prog.Program)
-	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues), ordered: sync.OnceValue(w.ComparedColumns)}
-	w.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues), compared: map[string]guard.OrderColumns{}}
+	w.EachStatement(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
 			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
 		}
@@ -89,20 +96,30 @@ type rule struct {
 	pass   *check.Pass
 	p      *engine.Result
 	guards *guard.Finder
-	// values and ordered index the whole program on first use: the constants stored
-	// in each column, and the columns that some code orders by.
-	values  func() *store.StoredValues
-	ordered func() guard.OrderColumns
+	// values indexes the constants stored in each column on first use.
+	values   func() *store.StoredValues
+	compared map[string]guard.OrderColumns // cache of ordered
 }
 
-// A group holds the outcome of the call chains to a write that share a site. One
-// guarded chain prevents a finding, because it may be the only feasible one.
+// ordered returns the columns that some code orders by in the store of package home.
+func (r *rule) ordered(home string) guard.OrderColumns {
+	if r.compared[home] == nil {
+		r.compared[home] = r.guards.ComparedColumns(home)
+	}
+	return r.compared[home]
+}
+
+// sharesStore returns a filter for the packages that use the store of package home.
+func (r *rule) sharesStore(home string) func(pkg string) bool {
+	return func(pkg string) bool { return r.guards.SharesStore(home, pkg) }
+}
+
+// A group holds the call chains to a write that share a site.
 type group struct {
 	call      *ir.Node // the site, unless field is set
 	field     *ir.Assign
-	unguarded *candidate
-	guarded   bool
-	final     bool // further chains do not change whether there is a finding
+	unguarded []*candidate
+	guarded   []paths.Chain
 }
 
 type groups []*group
@@ -126,6 +143,9 @@ func (r *rule) checkWrite(write *written) {
 	var sites groups
 	var seen []columnWrite
 	for _, chain := range write.ways {
+		if slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(at paths.Frame) bool { return at.Node.Builder != nil }) {
+			continue // the statement is checked at its builder
+		}
 		effects, level, data := chain.Statements(write.e)
 		why := r.chainExemption(&sites, chain)
 		if len(effects) == 0 {
@@ -139,7 +159,12 @@ func (r *rule) checkWrite(write *written) {
 		}
 		for i := range effects {
 			s := &candidate{chain: chain, level: level, write: write, table: effects[i].Table}
-			o, why := store.StateOverwrite(&effects[i], data)
+			e := r.guards.AsReplacement(data, &effects[i])
+			s.replaces = e != &effects[i]
+			o, why := r.guards.Overwrite(e, data)
+			if e.Op == catalog.Delete && r.guards.OtherMessageWrites(&chain, e.Table, catalog.Insert, catalog.Upsert, catalog.Save) {
+				why = cmp.Or(store.AuxiliaryReason(e), verdict.RecreatedRow.With(e.Table))
+			}
 			if o != nil {
 				for _, set := range o.Sets {
 					seen = append(seen, columnWrite{s, set, setsFinalState(o)})
@@ -153,12 +178,14 @@ func (r *rule) checkWrite(write *written) {
 	}
 	arrivals := r.arrivals(seen)
 	for _, g := range sites {
-		switch {
-		case g.unguarded == nil:
-		case g.guarded:
-			r.pass.Add(g.unguarded.site(), verdict.PossibleGuard.With("only some call chains are guarded"))
-		default:
-			r.report(g.unguarded)
+		for _, s := range g.unguarded {
+			if len(g.guarded) > 0 {
+				if s.entry = r.unguardedEntry(s.chain.Path, g.guarded); s.entry == nil {
+					r.pass.Add(s.site(), verdict.PossibleGuard.With("only some call chains are guarded"))
+					continue
+				}
+			}
+			r.report(s)
 		}
 	}
 	for _, s := range arrivals {
@@ -173,9 +200,8 @@ func (r *rule) chainExemption(sites *groups, chain paths.Chain) verdict.Reason {
 	}
 	m := r.guards.EventLogReader(&chain)
 	if m.OK() {
-		// This exempts the chains that follow, but not an earlier violation.
 		g := sites.of(&candidate{chain: chain, level: len(chain.Path) - 1})
-		g.guarded, g.final = g.guarded || g.unguarded == nil, true
+		g.guarded = append(g.guarded, chain)
 	}
 	return m.Reason(verdict.EventLogName)
 }
@@ -190,16 +216,34 @@ func (r *rule) checkOverwrite(sites *groups, s *candidate, o *store.Overwrite) v
 	s.set, s.field = *set, set.At != nil && !set.At.Initializes
 	s.optimistic = slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Op == "=" && heuristic.VersionColumn.Matches(c.Name) })
 	g := sites.of(s)
-	if g.final {
-		return r.guards.ConfirmOrderingGuard(s.chain, o, s.table, verdict.PossibleGuard.With("another call chain is guarded"))
-	}
 	why = r.guards.OrderingGuard(&s.chain, o, s.table)
 	if why.IsValid() {
-		g.guarded, g.final = true, true
-	} else if g.unguarded == nil {
-		g.unguarded = s
+		g.guarded = append(g.guarded, s.chain)
+	} else {
+		g.unguarded = append(g.unguarded, s)
 	}
 	return why
+}
+
+// unguardedEntry returns the call by which path joins the guarded chains. It returns
+// nil if that call has several possible callees, because one of them may be a guarding
+// decorator that is always installed.
+func (r *rule) unguardedEntry(path []paths.Frame, guarded []paths.Chain) *paths.Frame {
+	at := len(path) - 2
+	for _, g := range guarded {
+		i, j := len(path)-1, len(g.Path)-1
+		for i >= 0 && j >= 0 && path[i] == g.Path[j] {
+			i, j = i-1, j-1
+		}
+		at = min(at, i)
+	}
+	for at >= 0 && path[at].Func.Synthetic {
+		at--
+	}
+	if at < 0 || !r.guards.IsCertain(&paths.Chain{Path: path[at : at+2]}) {
+		return nil
+	}
+	return &path[at]
 }
 
 func (r *rule) report(s *candidate) {

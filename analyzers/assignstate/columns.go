@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -24,7 +23,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 	if why := r.ownProgress(s, o); why.IsValid() {
 		return nil, why
 	}
-	var flag, since, other *valueflow.Assignment
+	var flag, since, other, changing *valueflow.Assignment
 	var skipped verdict.Result
 	event := r.eventOf(s)
 	for i := range o.Sets {
@@ -34,12 +33,15 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			continue
 		}
 		why := r.columnExemption(s, o, set, event)
-		if !why.IsValid() {
+		overruled := why.IsValid() && why.Code != verdict.ConditionalWrite && why.Code != verdict.DeclaredOrder && r.changes(s, o, set, event)
+		if overruled || !why.IsValid() {
 			why = r.guards.OrderedByBroker(&s.chain, s.home(), s.table, set)
 		}
 		switch {
 		case why.IsValid():
 			skipped.Add(why)
+		case overruled:
+			changing = cmp.Or(changing, set)
 		case !state:
 			other = set
 		case slices.Equal(set.Consts, []string{"true"}):
@@ -50,7 +52,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			return set, verdict.Reason{}
 		}
 	}
-	if set := cmp.Or(flag, since, other); set != nil {
+	if set := cmp.Or(flag, since, other, changing); set != nil {
 		return set, verdict.Reason{}
 	}
 	return nil, skipped.Reasons[0]
@@ -61,6 +63,8 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 	var why verdict.Reason
 	state, mayInsert := isState(set), o.Upsert && !o.Loaded
 	switch {
+	case r.setsOnlyFinalState(s, set):
+		return verdict.DeclaredOrder.With(set.Consts[0] + " is final")
 	case !fromMessage(set) && !state && set.From&^ir.FromConst == ir.FromNondeterministic:
 		return verdict.NoOverwrite.Reason() // a clock or random value; see arrivals
 	case !fromMessage(set) && !state && set.From != ir.FromConst:
@@ -109,13 +113,13 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	if set.At != nil && set.At.Owner != "" {
 		owner = set.At.Owner
 	}
-	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches) {
+	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home())) {
 		return verdict.Reason{}
 	}
 	value := set.Consts[0]
 	var others []string
 	if value != "true" { // an aggregate's flag may be cleared although that of its copy is not
-		others = r.values().Others(owner, set.Name[strings.LastIndexByte(set.Name, '.')+1:], set.Consts)
+		others = r.values().Others(owner, unqualified(set.Name), set.Consts, r.sharesStore(s.home()))
 	}
 	variable := false // whether other code stores a value that is not a constant
 	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {

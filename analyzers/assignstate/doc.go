@@ -31,6 +31,10 @@
 //
 //	return h.payments.UpdateStatus(ctx, e.Payment, "completed") // and "failed" in another one
 //
+// A delete followed by an insert of the same key counts as an upsert. An upsert is reported
+// if it sets a state, if its event recurs, or if another message updates the column. Unless
+// its event occurs once, a version from the message or a message that deletes rows suffices.
+//
 // arrival-time: the time at which the message came is stored where the time at which
 // the thing happened is wanted: another way to the same write stores a time of the
 // message, or some code orders by the column. The late message then counts as the
@@ -93,6 +97,7 @@
 //
 // Names match without schema, case and underscores. For an ORM, the name may be that of the
 // entity type. The entry "*" applies to all other tables, and makes their fixes unsafe.
+// An entry that names a table also overrides event and column names that hide a finding.
 //
 // version is the column that stores the version or event time of the last applied message. A
 // statement that sets it from the message skips newer rows. An equal version is written.
@@ -127,9 +132,14 @@
 //
 // # Not reported
 //
+//   - A column that only one ordered subscription sets, unless goroutines share its messages.
+//     A topic is ordered if the settings say so (topics: {orders: {ordered: true, reason: ...}})
+//     or the module publishes it to Kafka with keys. Without a visible publisher, the verdict
+//     for Kafka, Kinesis and Event Hubs is unknown.
+//   - A write of the only state that is declared final.
 //   - Writes that no delivery reaches. A handler of requests counts if it is called a
 //     webhook or verifies a signature.
-//   - Inserts, deletes, sums (x = x + $1), ON CONFLICT DO NOTHING, $setOnInsert, columns
+//   - Plain inserts, deletes, sums (x = x + $1), ON CONFLICT DO NOTHING, $setOnInsert, columns
 //     that are set once (WHERE x IS NULL).
 //   - A write behind a condition on a state, a version, a sequence or a time: in a
 //     WHERE, a filter, a ConditionExpression; a branch that leaves before the write, in
@@ -144,14 +154,15 @@
 //   - What begins the life of an entity by the kind of event that a branch is for (case
 //     "user.created"), or by the names of the functions on the way (created, registered,
 //     added, opened); what ends it or happens once (deleted, confirmed, closed), unless it
-//     is one of several constants; upserts of anything but a state where nothing says that
-//     it happens again (updated, changed, renamed, synced). Nothing is late that says that
+//     is one of several constants or an upsert as above. Nothing is late that says that
 //     something was refunded or returned.
 //   - Texts for people, of several words.
 //   - Keys, times, versions and counters of tries; columns of errors, reasons and
 //     checksums. A row that was inserted on the way, until a message tells of it.
+//     The time of the latest event (last_order_at) is reported.
 //   - Histories, logs, inboxes, outboxes, jobs and deliveries, by the name of the table;
-//     caches that are no SQL tables.
+//     caches that are no SQL tables. An update of a job table that copies message data and
+//     sets no state is reported.
 //   - Times of arrival where that is what is wanted, by the name of the column: created,
 //     updated, received, processed, last seen, heartbeat, lease, expiry.
 //
@@ -169,10 +180,14 @@
 //
 // Which column holds a state, a version or a time, and what happens once, names tell.
 //
-// The way from the delivery to the write is a may: a call through an interface has one
-// through each type that implements it. If any way to a place is guarded, none is
-// reported. So a guard in one of the functions that a shared helper is given counts
-// for all of them.
+// A guard protects only its own call chain. If other chains to the same statement are
+// guarded, the finding is at the unguarded call, or the verdict is unknown if that call has
+// several possible callees.
+//
+// Two programs of a module are taken to share tables only if they link a common package
+// that opens or accesses a database.
+//
+// An ent update is checked if one function builds and runs it. ent's upserts are not checked.
 //
 // That a condition asks for a state is enough: whether its states are the right ones
 // is not looked at.

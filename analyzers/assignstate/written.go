@@ -21,7 +21,7 @@ type written struct {
 // overwrite describes the write of a story for its fix, over all call chains that
 // reach it. It returns nil if the story has no such write.
 func (r *rule) overwrite(s *candidate) *finding.Overwrite {
-	if s.arrival || s.write == nil {
+	if s.arrival || s.replaces || s.write == nil {
 		return nil
 	}
 	out := &finding.Overwrite{Table: s.table, Column: s.set.Name, Optimistic: s.optimistic}
@@ -60,7 +60,7 @@ func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 	out.Copied = slices.DeleteFunc(slices.Clone(out.Sets), func(name string) bool { return slices.Contains(computed, name) })
 	slices.Sort(out.Values)
 	out.Values = slices.Compact(out.Values)
-	out.Known = slices.Concat(out.Values, r.values().In(owner, unqualified(out.Column), func(pkg string) bool { return paths.SameService(home, pkg) }))
+	out.Known = slices.Concat(out.Values, r.values().In(owner, unqualified(out.Column), r.sharesStore(home)))
 	slices.Sort(out.Known)
 	out.Known = slices.Compact(out.Known)
 	return out
@@ -73,7 +73,7 @@ func (s *candidate) assignments(way *paths.Chain) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	es, _, data := way.Statements(s.write.e)
 	for i := range es {
-		if o, _ := store.StateOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
+		if o := store.AnyOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
 			out = append(out, o.Sets...)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -33,8 +34,10 @@ type Finder struct {
 	rejections         map[string][][]valueflow.Read
 	ignoresPayload     map[string]bool
 
-	// columnWrites returns the values that the program writes to existing rows, by column.
-	columnWrites func() map[string][]ColumnWrite
+	// Indexes of the whole module, built on first use.
+	writes      func() *writeIndex
+	storeUsers  func() []callgraph.BinarySet
+	brokerCalls func() []ir.Call
 
 	// safeOnly makes DuplicateGuard skip guards that are only suspected.
 	// confirming is such a Finder, created on demand.
@@ -59,7 +62,9 @@ func NewFinder(p *model.Program) *Finder {
 		rejections:     map[string][][]valueflow.Read{},
 		ignoresPayload: map[string]bool{},
 	}
-	fd.columnWrites = sync.OnceValue(fd.collectColumnWrites)
+	fd.writes = sync.OnceValue(fd.indexWrites)
+	fd.storeUsers = sync.OnceValue(fd.findStoreUsers)
+	fd.brokerCalls = sync.OnceValue(fd.findBrokerCalls)
 	return fd
 }
 

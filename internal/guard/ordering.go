@@ -23,16 +23,16 @@ import (
 // by state. Callers of the handler are searched too. One guarding implementation of
 // an interface suffices.
 func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table string) verdict.Reason {
-	if fd.updatesOwnInsert(chain, o) {
+	if fd.updatesOwnInsert(chain, o, table) {
 		return verdict.OwnRow.Reason()
 	}
-	if why := writeCondition(chain, o); why.IsValid() {
+	q := &orderingQuery{fd, chain, o, normalizeTable(table), fd.prog.IR.Catalog.Table(table)}
+	if why := q.writeCondition(); why.IsValid() {
 		return why
 	}
 	if chain.Handler.Guarded {
 		return verdict.DeclaredGuard.Reason()
 	}
-	q := &orderingQuery{fd, chain, o, normalizeTable(table)}
 	for i := range chain.Path {
 		if why := q.at(chain, i); why.IsValid() {
 			return why
@@ -87,9 +87,10 @@ func (q *orderingQuery) testsNewValueIn(f *ir.Func, branch *ir.Branch) bool {
 
 // writeCondition describes the write's own condition on the row's version or state,
 // or returns no reason.
-func writeCondition(chain *paths.Chain, o *store.Overwrite) verdict.Reason {
+func (q *orderingQuery) writeCondition() verdict.Reason {
+	o := q.o
 	for _, c := range o.Compared {
-		if rejectsStale(chain, o, c) {
+		if q.rejectsStale(c) {
 			return store.ConditionReason(o.Set, o.Compared)
 		}
 	}
@@ -112,19 +113,20 @@ func writeCondition(chain *paths.Chain, o *store.Overwrite) verdict.Reason {
 // rejectsStale reports whether comparing column c distinguishes an older message
 // from a newer one. An optimistic lock does not, because a late message also loads
 // the current version. Neither does a comparison with the value being set.
-func rejectsStale(chain *paths.Chain, o *store.Overwrite, c sqltext.Column) bool {
+func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
+	chain, o := q.chain, q.o
 	from := chain.Sources(o.ComparedWith(c))
-	at := slices.IndexFunc(o.Set, func(s sqltext.Column) bool { return s.Name == c.Name })
+	at := columnIndex(o.Set, c.Name)
 	switch {
 	case c.Name == "" || heuristic.SoftDeleteColumn.Matches(c.Name):
 		return false
 	case c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && c.Param == 0:
-		return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || at >= 0
-	case heuristic.VersionColumn.Matches(c.Name):
+		return heuristic.StateColumn.Matches(c.Name) || q.isVersion(c.Name) || at >= 0
+	case q.isVersion(c.Name):
 		return c.From != sqltext.FromParam || from&ir.FromMessage != 0 || from&ir.FromStored == 0
 	case at >= 0:
 		return !sameValue(chain, o, c, o.Set[at])
-	case heuristic.StateColumn.Matches(c.Name):
+	case q.isState(c.Name):
 		return true
 	}
 	return c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">="
@@ -145,10 +147,19 @@ func sameValue(chain *paths.Chain, o *store.Overwrite, c, set sqltext.Column) bo
 
 // orderingQuery is the search for an ordering guard of one write on one chain.
 type orderingQuery struct {
-	finder *Finder
-	chain  *paths.Chain
-	o      *store.Overwrite
-	table  string
+	finder   *Finder
+	chain    *paths.Chain
+	o        *store.Overwrite
+	table    string
+	declared catalog.Table
+}
+
+func (q *orderingQuery) isVersion(column string) bool {
+	return catalog.SameName(q.declared.Version, column) || heuristic.VersionColumn.Matches(column)
+}
+
+func (q *orderingQuery) isState(column string) bool {
+	return len(q.declared.Column(column).Final) > 0 || heuristic.StateColumn.Matches(column)
 }
 
 // at searches frame i of the chain.
@@ -158,7 +169,11 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
 	if branch := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) }); branch != nil {
-		return verdict.StoredStateCheck.With("in " + l.Func.Name).At(branch.Pos.Start())
+		code := verdict.PossibleGuard // the state of another table may or may not order this one
+		if slices.ContainsFunc(q.finder.conditions.ReadsAt(upper.Calls(), branch.From), q.mayReadTable) {
+			code = verdict.StoredStateCheck
+		}
+		return code.With("in " + l.Func.Name).At(branch.Pos.Start())
 	}
 	for _, n := range l.Func.Nodes {
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.Before(n, l.Node) {
@@ -171,6 +186,10 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 	return verdict.Reason{}
 }
 
+func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
+	return normalizeTable(r.Table) == q.table || r.Table == "" || q.table == ""
+}
+
 // testsState reports whether branch f tests the stored state or version. A
 // comparison with the value about to be stored does not count.
 func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Branch) bool {
@@ -180,13 +199,12 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Branch) bool {
 		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
 	}
 	for _, r := range chain.Reads(f.From) {
-		same := normalizeTable(r.Table) == q.table || r.Table == "" || q.table == ""
 		set := q.assignmentTo(r.Field)
 		switch {
 		case set != nil && q.testsNewValue(chain, f, set):
-		case heuristic.StateColumn.Matches(r.Field), heuristic.VersionColumn.Matches(r.Field), f.ComparesTimes:
+		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
 			return true
-		case set != nil, r.Field == "" && same && !testsExistence(f, &r):
+		case set != nil, r.Field == "" && q.mayReadTable(r) && !testsExistence(f, &r):
 			return true
 		}
 	}
@@ -243,11 +261,14 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Branch, set *val
 
 // readsByState reports whether n or its callees read rows filtered by their state.
 func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node, depth int) bool {
-	for i := range n.Effects {
-		e := &n.Effects[i]
-		if e.Kind == catalog.Read && (e.Table == "" || normalizeTable(e.Table) == q.table || q.table == "") && filtersByState(e) {
-			return true
-		}
+	filters := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Read && q.mayReadTable(valueflow.Read{Table: e.Table}) && filtersByState(e)
+	}
+	if n.Builder != nil {
+		return filters(n.Builder)
+	}
+	if n.HasEffect(filters) {
+		return true
 	}
 	if n.Entry != nil || callsParameter(n) {
 		return false
@@ -316,7 +337,7 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Branch) bool {
 		return f.ComparesTimes && from.Has(ir.FromMessage)
 	}
 	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
-		if heuristic.StateColumn.Matches(r.Field) || heuristic.VersionColumn.Matches(r.Field) || q.assignmentTo(r.Field) != nil {
+		if q.isState(r.Field) || q.isVersion(r.Field) || q.assignmentTo(r.Field) != nil {
 			return true
 		}
 	}
@@ -325,11 +346,12 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Branch) bool {
 
 // updatesOwnInsert reports whether o updates a row that this delivery created and
 // has not yet published, so that no other message can refer to it.
-func (fd *Finder) updatesOwnInsert(chain *paths.Chain, o *store.Overwrite) bool {
-	return slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool {
+func (fd *Finder) updatesOwnInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
+	generated := slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool {
 		key := o.ComparedWith(c)
 		return c.Op == "=" && c.Param > 0 && (generatesKey(chain, key) || isUnset(key) && fd.followsInsert(chain))
-	}) && !slices.ContainsFunc(chain.Path, fd.publishesBefore)
+	})
+	return (generated || fd.followsOwnInsert(chain, o, table)) && !slices.ContainsFunc(chain.Path, fd.publishesBefore)
 }
 
 // isUnset reports whether o is a field of a local value that no code assigns.

@@ -1,9 +1,12 @@
 package guard
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
 // OrderColumns is a set of columns and fields that the program compares by order.
@@ -16,6 +19,14 @@ func (o OrderColumns) Has(table, column string) bool {
 	return o[c] || o[normalizeTable(table)+c] || table == "" && o["*"+c]
 }
 
+// Increases reports whether some write keeps the greater of the old and new values
+// of column.
+func (o OrderColumns) Increases(table, column string) bool { return o[increasingKey(table, column)] }
+
+func increasingKey(table, column string) string {
+	return ">" + normalizeTable(table) + "." + heuristic.NormalizeColumn(column)
+}
+
 func (o OrderColumns) add(table, column string) {
 	if c := heuristic.NormalizeColumn(column); c != "" {
 		o[normalizeTable(table)+"."+c], o["*."+c] = true, true
@@ -23,12 +34,12 @@ func (o OrderColumns) add(table, column string) {
 }
 
 // ComparedColumns returns the columns that a statement or branch compares by order,
-// such as with < or time.Time.Before.
-func (fd *Finder) ComparedColumns() OrderColumns {
+// such as with < or time.Time.Before, in the store of package home.
+func (fd *Finder) ComparedColumns(home string) OrderColumns {
 	out := OrderColumns{}
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
-		if f.Test {
+		if f.Test || !fd.SharesStore(home, f.Package) {
 			continue
 		}
 		for i := range f.Blocks {
@@ -57,6 +68,11 @@ func (fd *Finder) ComparedColumns() OrderColumns {
 func addOrderComparisons(e *ir.Effect, out OrderColumns) {
 	if e.Statement == nil {
 		return
+	}
+	for _, c := range slices.Concat(e.Statement.Set, e.Statement.ConflictSet) {
+		if c.From == sqltext.FromExpr && (c.Ref == "greatest" || c.Ref == "max") {
+			out[increasingKey(e.Table, c.Name)] = true
+		}
 	}
 	for _, c := range e.Statement.Compared {
 		switch c.Op {

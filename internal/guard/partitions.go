@@ -5,48 +5,76 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// DeliveredInOrder reports whether messages about one entity reach the chain's
-// handler in publication order. A partitioned log guarantees that, even on replay,
-// unless goroutines share a partition or the module publishes without a key.
-func (fd *Finder) DeliveredInOrder(chain *paths.Chain) bool {
-	return fd.usesPartitionedLog(&chain.Handler) && !crossesGoroutine(chain) && !fd.runsConcurrently(chain.Path[0].Func) && !fd.publishesWithoutKey()
-}
-
-// usesPartitionedLog reports whether the broker of h is a partitioned log.
-func (fd *Finder) usesPartitionedLog(h *handlers.Handler) bool {
-	if h.Broker == "watermill" {
-		return fd.watermillTransport() == "kafka"
+// DeliveryOrder explains why messages about one entity reach the end of the chain in
+// publication order, or returns no reason if they may not. A partitioned log keeps
+// the order of a key, even on replay, unless goroutines share a partition.
+func (fd *Finder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
+	handler := chain.Path[0].Func
+	intent := fd.prog.HandlerIntent(handler.Symbol)
+	switch {
+	case !intent.Ordered && !fd.usesPartitionedLog(chain), crossesGoroutine(chain), fd.runsConcurrently(handler):
+		return verdict.Reason{}
+	case intent.Ordered:
+		return verdict.DeclaredOrder.With(intent.Reason)
 	}
-	return slices.Contains([]string{"kafka", "kinesis", "eventhubs"}, h.Broker)
+	return fd.publicationOrder(handler)
 }
 
-// watermillPrefix is the import path prefix of Watermill's transports.
-const watermillPrefix = "github.com/ThreeDotsLabs/watermill-"
-
-// watermillTransport returns the broker that Watermill subscribes to, or "" unless
-// there is exactly one.
-func (fd *Finder) watermillTransport() string {
-	found := ""
-	for _, s := range fd.prog.IR.Order {
-		for _, n := range fd.prog.IR.Funcs[s].Nodes {
-			if n == nil || fd.prog.IR.Funcs[s].Test || !strings.HasPrefix(n.Static, watermillPrefix) || !strings.HasSuffix(n.Static, ".NewSubscriber") {
-				continue
+// usesPartitionedLog reports whether the chain's broker is a partitioned log. For
+// Watermill, that must hold for every subscriber of the program.
+func (fd *Finder) usesPartitionedLog(chain *paths.Chain) bool {
+	if chain.Handler.Broker != "watermill" {
+		return slices.Contains([]string{"kafka", "kinesis", "eventhubs"}, chain.Handler.Broker)
+	}
+	found := false
+	for _, c := range fd.brokerCalls() {
+		if transport := watermillTransport(c.Node); transport != "" && fd.sameProgram(c.Func, chain.Path[0].Func) {
+			if found = transport == "kafka"; !found {
+				break
 			}
-			name, _, _ := strings.Cut(strings.TrimPrefix(n.Static, watermillPrefix), "/")
-			if found != "" && found != name {
-				return ""
-			}
-			found = name
 		}
 	}
 	return found
+}
+
+// watermillTransport returns the broker for which n creates a Watermill subscriber, or "".
+func watermillTransport(n *ir.Node) string {
+	rest, ok := strings.CutPrefix(n.Static, "github.com/ThreeDotsLabs/watermill-")
+	if !ok || !strings.HasSuffix(rest, ".NewSubscriber") {
+		return ""
+	}
+	name, _, _ := strings.Cut(rest, "/")
+	return name
+}
+
+func isKafkaPublish(n *ir.Node) bool {
+	return n.Entry != nil && n.Entry.Kind == catalog.Publish && n.Entry.Broker == "kafka"
+}
+
+// findBrokerCalls returns the calls that publish to Kafka or create a Watermill subscriber.
+func (fd *Finder) findBrokerCalls() []ir.Call {
+	var out []ir.Call
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		for _, n := range f.Nodes {
+			if n != nil && !f.Test && (isKafkaPublish(n) || watermillTransport(n) != "") {
+				out = append(out, ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return out
+}
+
+func (fd *Finder) sameProgram(f, g *ir.Func) bool {
+	return fd.prog.Calls.BinariesOf(f.Package)&fd.prog.Calls.BinariesOf(g.Package) != 0
 }
 
 // crossesGoroutine reports whether the chain starts a goroutine, which the next
@@ -115,25 +143,41 @@ func (fd *Finder) createsConsumer(f *ir.Func, depth int) bool {
 	})
 }
 
-// publishesWithoutKey reports whether the module publishes to Kafka but never with
-// a key that identifies an entity.
-func (fd *Finder) publishesWithoutKey() bool {
-	published := false
-	for _, s := range fd.prog.IR.Order {
-		f := fd.prog.IR.Funcs[s]
-		for _, n := range f.Nodes {
-			if n == nil || f.Test || n.Entry == nil || n.Entry.Kind != catalog.Publish || n.Entry.Broker != "kafka" {
-				continue
+// publicationOrder returns no reason if the handler's messages are published without
+// a key that identifies an entity. The publishers of its topics decide. If there
+// are none, those of its program with an unresolved topic can only refute the order.
+func (fd *Finder) publicationOrder(handler *ir.Func) verdict.Reason {
+	var certain, possible []bool // whether each publisher sets a key
+	consumed := fd.prog.Handlers.Topics(handler.Symbol)
+	unresolved := func(t ir.Text) bool { _, ok := t.Const(); return !ok }
+	shown := map[string]bool{}
+	for _, c := range fd.brokerCalls() {
+		if !isKafkaPublish(c.Node) {
+			continue
+		}
+		for _, t := range model.Topics(fd.tracer, []ir.Call{c}) {
+			switch {
+			case !unresolved(t) && slices.ContainsFunc(consumed, func(u ir.Text) bool { return t.String() == u.String() }):
+				certain, shown[t.String()] = append(certain, fd.setsKey(c)), true
+			case (unresolved(t) || slices.ContainsFunc(consumed, unresolved)) && fd.sameProgram(c.Func, handler):
+				possible = append(possible, fd.setsKey(c))
 			}
-			from := ir.Sources(0)
-			for _, o := range n.ArgLineage {
-				from |= fd.tracer.Of(f, o.Field("Key"))
-			}
-			if from&^(ir.FromConst|ir.FromNondeterministic) != 0 {
-				return false
-			}
-			published = true
 		}
 	}
-	return published
+	switch {
+	case slices.Contains(certain, false), len(certain) == 0 && len(possible) > 0 && !slices.Contains(possible, true):
+		return verdict.Reason{}
+	case len(shown) == len(consumed):
+		return verdict.OrderedDelivery.Reason()
+	}
+	why := verdict.OrderAssumed.Reason()
+	why.Symbol = consumed[0].String()
+	return why
+}
+
+// setsKey reports whether the publish c has a key that is neither fixed nor random.
+func (fd *Finder) setsKey(c ir.Call) bool {
+	return slices.ContainsFunc(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):], func(o *ir.Lineage) bool {
+		return fd.tracer.Of(c.Func, o.Field("Key"))&^(ir.FromConst|ir.FromNondeterministic) != 0
+	})
 }

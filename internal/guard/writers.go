@@ -3,6 +3,8 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
@@ -27,34 +29,68 @@ func (x *ColumnWrite) Differs(set *valueflow.Assignment) bool {
 	return slices.ContainsFunc(x.Set.Consts, func(c string) bool { return !slices.Contains(set.Consts, c) })
 }
 
-// collectColumnWrites indexes all updates of the program by normalized column name.
-func (fd *Finder) collectColumnWrites() map[string][]ColumnWrite {
-	out := map[string][]ColumnWrite{}
-	fd.EachWrite(func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+// EachStatement is like VisitWrites but includes the updates of generated builders.
+func (fd *Finder) EachStatement(handling bool, do func(*ir.Func, *ir.Node, *ir.Effect)) {
+	fd.VisitWrites(handling, do)
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		for _, n := range f.Nodes {
+			if n != nil && n.Builder != nil && paths.IsWrite(n.Builder) && !f.Test && fd.prog.Handlers.Reaches(s) == handling {
+				e := *n.Builder
+				fd.prog.Summary.ApplyRole(&e)
+				do(f, n, &e)
+			}
+		}
+	}
+}
+
+// Overwrite is like [store.StateOverwrite], but a declared role overrides the name
+// of the table.
+func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite, verdict.Reason) {
+	if role := fd.prog.Summary.DeclaredTable(e).Role; role == catalog.RoleState || role == catalog.RoleCDC {
+		if o := store.AnyOverwrite(e, chain); o != nil {
+			return o, verdict.Reason{}
+		}
+	}
+	return store.StateOverwrite(e, chain)
+}
+
+// A writeIndex holds the writes of a module.
+type writeIndex struct {
+	columns map[string][]ColumnWrite // by normalized column name
+	rows    map[string][]rowWrite    // by entity name
+}
+
+func (fd *Finder) indexWrites() *writeIndex {
+	out := &writeIndex{map[string][]ColumnWrite{}, map[string][]rowWrite{}}
+	fd.EachStatement(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, chain := range fd.To(f, n) {
-			addColumnWrites(chain, e, &chain, out)
+			fd.indexWrite(out, chain, e, &chain)
 			for _, other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
-				addColumnWrites(other, e, nil, out)
+				fd.indexWrite(out, other, e, nil)
 			}
 		}
 	})
-	fd.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
-		addColumnWrites(paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil, out)
+	fd.EachStatement(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		fd.indexWrite(out, paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
 	})
 	return out
 }
 
-func addColumnWrites(chain paths.Chain, e *ir.Effect, delivery *paths.Chain, out map[string][]ColumnWrite) {
+func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, delivery *paths.Chain) {
 	es, level, data := chain.Statements(e)
 	for i := range es {
-		o, _ := store.StateOverwrite(&es[i], data)
+		if table := heuristic.EntityName(es[i].Table); delivery != nil {
+			ix.rows[table] = append(ix.rows[table], rowWrite{data, &es[i]})
+		}
+		o, _ := fd.Overwrite(&es[i], data)
 		if o == nil {
 			continue
 		}
 		for j := range o.Sets {
 			set := o.Sets[j]
 			key := heuristic.NormalizeColumn(set.Name)
-			out[key] = append(out[key], ColumnWrite{set, delivery, ownersOf(es[i].Table, &set), chain.Path[level].Func.Package})
+			ix.columns[key] = append(ix.columns[key], ColumnWrite{set, delivery, ownersOf(es[i].Table, &set), chain.Path[level].Func.Package})
 		}
 	}
 }
@@ -67,12 +103,41 @@ func ownersOf(table string, set *valueflow.Assignment) []string {
 	return out
 }
 
+// SharesStore reports whether a table name may denote the same table in packages a
+// and b: they are linked into one program, or their programs share a package that
+// opens or accesses a database.
+func (fd *Finder) SharesStore(a, b string) bool {
+	x, y := fd.prog.Calls.BinariesOf(a), fd.prog.Calls.BinariesOf(b)
+	return paths.SameService(a, b) && (x&y != 0 || slices.ContainsFunc(fd.storeUsers(), func(users callgraph.BinarySet) bool {
+		return users&x != 0 && users&y != 0
+	}))
+}
+
+// findStoreUsers returns the sets of programs that link a database package of the module.
+func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
+	var out []callgraph.BinarySet
+	isPool := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Pool }
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		users := fd.prog.Calls.BinariesOf(f.Package)
+		if f.Test || !fd.prog.IR.Own[f.Package] || users == callgraph.AllBinaries || slices.Contains(out, users) {
+			continue
+		}
+		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+			return n != nil && (n.HasEffect(paths.IsWrite) || slices.ContainsFunc(n.Args, isPool) || slices.ContainsFunc(n.Results, isPool))
+		}) {
+			out = append(out, users)
+		}
+	}
+	return out
+}
+
 // CompetingWrites returns all writes to the same column and entity as set,
-// including set itself, in the service of package home.
+// including set itself, in the store of package home.
 func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
 	owners := ownersOf(table, set)
-	return slices.DeleteFunc(slices.Clone(fd.columnWrites()[heuristic.NormalizeColumn(set.Name)]), func(x ColumnWrite) bool {
-		return !paths.SameService(home, x.pkg) || !slices.ContainsFunc(x.owners, func(s string) bool { return slices.Contains(owners, s) })
+	return slices.DeleteFunc(slices.Clone(fd.writes().columns[heuristic.NormalizeColumn(set.Name)]), func(x ColumnWrite) bool {
+		return !fd.SharesStore(home, x.pkg) || !slices.ContainsFunc(x.owners, func(s string) bool { return slices.Contains(owners, s) })
 	})
 }
 
@@ -86,26 +151,27 @@ func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *v
 		return verdict.Reason{}
 	}
 	constant := set.From == ir.FromConst && len(set.Consts) > 0
-	if !fd.DeliveredInOrder(chain) || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
+	order := fd.DeliveryOrder(chain)
+	if !order.IsValid() || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
 		return (x.Chain == nil || !SameTopic(x.Chain, chain)) && (!constant || x.Differs(set))
 	}) {
 		return verdict.Reason{}
 	}
-	return verdict.OrderedDelivery.With(set.Name)
+	return order
 }
 
 // AllWritesOrdered reports whether f overwrites state for a delivery and every such
 // write satisfies OrderedByBroker.
 func (fd *Finder) AllWritesOrdered(f *ir.Func) bool {
 	some, all := false, true
-	fd.EachWrite(func(g *ir.Func, n *ir.Node, e *ir.Effect) {
+	fd.EachStatement(true, func(g *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, chain := range fd.To(g, n) {
 			if !all || !paths.OnPath(chain.Path, f) {
 				continue
 			}
 			es, level, data := chain.Statements(e)
 			for i := range es {
-				if o, _ := store.StateOverwrite(&es[i], data); o != nil {
+				if o, _ := fd.Overwrite(&es[i], data); o != nil {
 					some = true
 					all = all && !slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
 						return !fd.OrderedByBroker(&chain, chain.Path[level].Func.Package, es[i].Table, &set).IsValid()

@@ -151,6 +151,13 @@ var ReferenceOrTimeColumn = define(Rule{
 	examples: "user_id ShippedAt", counterexamples: "format",
 })
 
+// LatestTimeColumn recognizes the time of the latest of several events.
+var LatestTimeColumn = define(Rule{
+	ID: "latest-time-column", Subject: Column, Label: "the time of the latest of several events",
+	match:    patterns{anyWord("last latest").and(anyWord("at time date"))},
+	examples: "last_order_at LatestVisitTime", counterexamples: "last_name shipped_at",
+})
+
 // StateTimeColumn recognizes the time at which a state was reached.
 var StateTimeColumn = define(Rule{
 	ID: "state-time-column", Subject: Column, Label: "the time at which a state was reached",

@@ -17,7 +17,7 @@ import (
 type StoredValues struct {
 	of map[string][]storedValue
 	// flags are the fields of a type that each function sets to true.
-	flags map[string]map[string][]string
+	flags map[string]map[*ir.Func][]string
 }
 
 type storedValue struct{ table, value, pkg string }
@@ -25,7 +25,7 @@ type storedValue struct{ table, value, pkg string }
 // CollectStoredValues returns the constants that the program assigns to existing
 // rows and entities.
 func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
-	out := &StoredValues{of: map[string][]storedValue{}, flags: map[string]map[string][]string{}}
+	out := &StoredValues{of: map[string][]storedValue{}, flags: map[string]map[*ir.Func][]string{}}
 	for _, s := range prog.Order {
 		f := prog.Funcs[s]
 		if f.Test {
@@ -35,7 +35,7 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 			if !x.Initializes && x.Const != "" {
 				out.add(f, x.Owner, x.Field, x.Const)
 				if x.Const == "true" {
-					out.flag(x.Owner, f.Symbol, x.Field)
+					out.flag(x.Owner, f, x.Field)
 				}
 			}
 		}
@@ -85,9 +85,10 @@ func (v *StoredValues) add(f *ir.Func, table, column, value string) {
 	}
 }
 
-// Others returns the constants other than consts that are stored in column. A table
-// and a type are the same entity if one name contains the other.
-func (v *StoredValues) Others(table, column string, consts []string) []string {
+// Others returns the constants other than consts that the packages selected by in
+// store in column. A table and a type are the same entity if one name contains
+// the other.
+func (v *StoredValues) Others(table, column string, consts []string, in func(pkg string) bool) []string {
 	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
 	var out []string
 	for _, x := range v.of[heuristic.Normalize(column)] {
@@ -95,7 +96,7 @@ func (v *StoredValues) Others(table, column string, consts []string) []string {
 		if name != "" && of != "" && !strings.Contains(of, name) && !strings.Contains(name, of) {
 			continue
 		}
-		if !slices.Contains(consts, x.value) {
+		if in(x.pkg) && !slices.Contains(consts, x.value) {
 			out = append(out, x.value)
 		}
 	}
@@ -115,26 +116,26 @@ func (v *StoredValues) In(table, column string, of func(pkg string) bool) []stri
 	return out
 }
 
-func (v *StoredValues) flag(owner, symbol, field string) {
+func (v *StoredValues) flag(owner string, f *ir.Func, field string) {
 	if v.flags[owner] == nil {
-		v.flags[owner] = map[string][]string{}
+		v.flags[owner] = map[*ir.Func][]string{}
 	}
-	list := append(v.flags[owner][symbol], field)
+	list := append(v.flags[owner][f], field)
 	slices.Sort(list)
-	v.flags[owner][symbol] = slices.Compact(list)
+	v.flags[owner][f] = slices.Compact(list)
 }
 
 // Contradicted reports whether another function sets an overlapping but different
 // set of the state flags that f sets on type owner. For example, both set Finished
 // but only one sets Failed. Disjoint flags commute. isState selects the state
-// flags.
-func (v *StoredValues) Contradicted(owner string, f *ir.Func, isState func(field string) bool) bool {
+// flags, and in the packages to search.
+func (v *StoredValues) Contradicted(owner string, f *ir.Func, isState, in func(string) bool) bool {
 	only := func(list []string) []string {
 		return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return !isState(s) })
 	}
-	mine := only(v.flags[owner][f.Symbol])
-	for symbol, list := range v.flags[owner] {
-		if other := only(list); symbol != f.Symbol && !slices.Equal(mine, other) && slices.ContainsFunc(other, func(s string) bool { return slices.Contains(mine, s) }) {
+	mine := only(v.flags[owner][f])
+	for g, list := range v.flags[owner] {
+		if other := only(list); g != f && in(g.Package) && !slices.Equal(mine, other) && slices.ContainsFunc(other, func(s string) bool { return slices.Contains(mine, s) }) {
 			return true
 		}
 	}

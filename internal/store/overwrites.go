@@ -45,8 +45,8 @@ func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineag
 // is nil, the reason says whether e overwrites nothing or was not understood.
 func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) {
 	auxiliary := auxiliaryData(e)
-	if !auxiliary.IsValid() {
-		if o := AnyOverwrite(e, a); o != nil {
+	if !auxiliary.IsValid() || !e.IsAuxiliary() && heuristic.JobTable.Find(e.Table).OK() {
+		if o := AnyOverwrite(e, a); o != nil && (!auxiliary.IsValid() || o.onlyCopiesData()) {
 			return o, verdict.Reason{}
 		}
 	}
@@ -57,6 +57,13 @@ func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) 
 		return nil, verdict.SQLUnresolved.Reason()
 	}
 	return nil, cmp.Or(opaqueWrite(e), auxiliary, verdict.ValueUnresolved.With(e.Table))
+}
+
+// onlyCopiesData reports whether o copies values from the message and sets no state,
+// unlike an update of a job queue.
+func (o *Overwrite) onlyCopiesData() bool {
+	return slices.ContainsFunc(o.Sets, func(x valueflow.Assignment) bool { return x.From.Has(ir.FromMessage) }) &&
+		!slices.ContainsFunc(o.Sets, func(x valueflow.Assignment) bool { return heuristic.StateColumn.Matches(x.Name) })
 }
 
 // cannotOverwrite reports whether e is known to only insert, delete or increment.
@@ -112,6 +119,9 @@ func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 func auxiliaryData(e *ir.Effect) verdict.Reason {
 	if e.Op == catalog.Index {
 		return verdict.Reason{}
+	}
+	if e.Auxiliary.Kind == ir.LabelAnnotated {
+		return AuxiliaryReason(e)
 	}
 	s := e.Statement
 	if s == nil {

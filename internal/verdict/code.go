@@ -90,6 +90,9 @@ const (
 	// Ordering.
 	NoOverwrite
 	OrderedDelivery
+	DeclaredOrder
+	OrderAssumed
+	RecreatedRow
 	OnlyValue
 	OwnRow
 	OwnProgress
@@ -187,7 +190,10 @@ var codes = [numCodes]struct {
 
 	NoOverwrite:     {"no-overwrite", Safe, Source, "the write does not replace a stored value with one that the message determines", ""},
 	OrderedDelivery: {"ordered-delivery", Safe, Catalog, "the broker delivers the messages in order, and no other code sets the column", ""},
-	OnlyValue:       {"only-value", Safe, Source, "every update of the column in the module sets the same constant", ""},
+	DeclaredOrder:   {"declared-order", Safe, Annotation, "the settings declare that the topic is ordered or that the stored state is final", ""},
+	OrderAssumed:    {"order-assumed", Unknown, Catalog, "the broker orders messages by key, but no publisher shows that the topic has keys", "add `topics: {\"SYMBOL\": {ordered: true, reason: ...}}` to the settings if the key identifies the row"},
+	RecreatedRow:    {"recreated-row", Unknown, Source, "another message inserts into the table, so a late delete may remove a newer row", review},
+	OnlyValue:       {"only-value", Safe, Source, "every update of the column in the program sets the same constant", ""},
 	OwnRow:          {"own-row", Safe, Source, "the handler has just created the row", ""},
 	OwnProgress:     {"own-progress", Unknown, Source, "the write appears to record the handler's own progress or another service's answer", review},
 	StableValueName: {"stable-value-name", Unknown, Name, "names suggest that no later message changes the value", rename},

@@ -73,8 +73,10 @@ func (h *Handlers) wrongSent(ctx context.Context, l Listing) error {
 	return h.index.send(ctx, l, nil) // want unguarded "a search document"
 }
 
-// rightCreated: there is none before it.
-func (h *Handlers) rightCreated(ctx context.Context, l Listing) error { return h.index.put(ctx, l) }
+// wrongCreated replaces an updated document when it is redelivered.
+func (h *Handlers) wrongCreated(ctx context.Context, l Listing) error {
+	return h.index.put(ctx, l) // want unguarded "a search document"
+}
 
 func (h *Handlers) rightVersion(ctx context.Context, l Listing) error {
 	return h.index.putNewer(ctx, l)
@@ -110,7 +112,7 @@ func handler(ctx context.Context, handle func(context.Context, Listing) error) j
 
 func Start(ctx context.Context, c jetstream.Consumer, h *Handlers) error {
 	for _, handle := range []func(context.Context, Listing) error{
-		h.wrongUpdated, h.wrongSent, h.rightCreated, h.rightVersion, h.rightSent, h.rightRead,
+		h.wrongUpdated, h.wrongSent, h.wrongCreated, h.rightVersion, h.rightSent, h.rightRead,
 	} {
 		if _, err := c.Consume(handler(ctx, handle)); err != nil {
 			return err

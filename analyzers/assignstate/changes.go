@@ -1,0 +1,82 @@
+package assignstate
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+)
+
+// This file finds evidence that a column changes during the life of a row. Such
+// evidence overrides names that suggest a value is written only once.
+
+// settings returns the entry that names the table or entity of set. The entry for
+// all tables only configures fixes.
+func (r *rule) settings(s *candidate, set *valueflow.Assignment) catalog.Table {
+	names := []string{s.table}
+	if set.At != nil {
+		names = append(names, set.At.Owner)
+	}
+	for _, name := range names {
+		if t := r.p.IR.Catalog.Table(name); t.Name != "" && t.Name != catalog.AnyTable {
+			return t
+		}
+	}
+	return catalog.Table{}
+}
+
+// setsOnlyFinalState reports whether set stores the one state that is declared to
+// supersede all others. A final flag does not qualify, since several outcomes set it.
+func (r *rule) setsOnlyFinalState(s *candidate, set *valueflow.Assignment) bool {
+	final := r.settings(s, set).Column(set.Name).Final
+	return len(final) == 1 && final[0] != "true" && set.From == ir.FromConst && slices.Equal(set.Consts, final)
+}
+
+// changes reports whether the settings or the program show that the value that set
+// stores can be superseded.
+func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignment, ev event) bool {
+	table := r.settings(s, set)
+	column := table.Column(set.Name)
+	switch {
+	case set.At != nil && set.At.Conditional:
+		return false
+	case !fromMessage(set):
+		return len(column.Final) > 0 && set.From == ir.FromConst && len(set.Consts) == 1
+	case len(column.Final) > 0, column.Increasing, catalog.SameName(table.Version, set.Name):
+		return true
+	case metadataName(set).OK():
+		return !heuristic.MetadataColumn.Matches(set.Name) && !set.From.Has(ir.FromNondeterministic) &&
+			(heuristic.LatestTimeColumn.Matches(set.Name) || r.ordered(s.home()).Increases(s.table, set.Name))
+	case table.Version != "":
+		return true
+	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:
+		return false
+	}
+	// An upsert may only serve to make a creation idempotent.
+	return r.updatedByOtherMessage(s, set) || ev.frequency == unknownFrequency &&
+		(slices.ContainsFunc(o.Sets, isMessageVersion) || r.guards.OtherMessageWrites(&s.chain, s.table, catalog.Delete))
+}
+
+func isMessageVersion(set valueflow.Assignment) bool {
+	return set.From&^ir.FromConst == ir.FromMessage && heuristic.VersionColumn.Matches(set.Name)
+}
+
+// updatedByOtherMessage reports whether another kind of message, which may recur,
+// stores its own value in the column.
+func (r *rule) updatedByOtherMessage(s *candidate, set *valueflow.Assignment) bool {
+	statement := s.chain.Path[len(s.chain.Path)-1]
+	return slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.table, set), func(w guard.ColumnWrite) bool {
+		if w.Chain == nil || !fromMessage(&w.Set) || guard.SameDelivery(w.Chain, &s.chain) {
+			return false
+		}
+		frequency := r.eventOf(&candidate{chain: *w.Chain}).frequency
+		if w.Chain.Path[len(w.Chain.Path)-1] == statement {
+			return frequency == recurring
+		}
+		return s.table != "" && (frequency == recurring || frequency == unknownFrequency)
+	})
+}

@@ -1,0 +1,143 @@
+package assignstate_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/assignstate"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+)
+
+// consumer declares a handler with the given number and body.
+const consumer = `
+func Run%[1]d() {
+	msgs, _ := ch.Consume("q%[1]d", "", false, false, false, false, nil)
+	for m := range msgs {
+		if on%[1]d(m.MessageId, string(m.Body), string(m.Body[1:])) == nil { m.Ack(false) } else { m.Nack(false, true) }
+	}
+}
+func on%[1]d(id, x, v string) error {
+%[2]s
+return nil
+}
+`
+
+// entClient has the shape of ent's generated code for an entity P.
+const entClient = `
+type ( P struct{ Status, Version string }; PClient struct{}; PUpdateOne struct{}; PQuery struct{}; predicate func() )
+var client *PClient
+func (*PClient) UpdateOneID(string) *PUpdateOne { return &PUpdateOne{} }
+func (*PClient) Query() *PQuery { return &PQuery{} }
+func (u *PUpdateOne) SetStatus(string) *PUpdateOne { return u }
+func (u *PUpdateOne) AddTotal(int) *PUpdateOne { return u }
+func (u *PUpdateOne) Where(...predicate) *PUpdateOne { return u }
+func (u *PUpdateOne) Exec() error { return u.sqlSave() }
+func (u *PUpdateOne) sqlSave() error { _, err := db.Exec(text); return err }
+func (q *PQuery) Where(...predicate) *PQuery { return q }
+func (q *PQuery) Only() (*P, error) { return q.sqlAll() }
+func (q *PQuery) sqlAll() (*P, error) { return &P{}, nil }
+func ID(string) predicate { return nil }
+func StatusEQ(string) predicate { return nil }
+func VersionLT(string) predicate { return nil }
+var text string
+`
+
+// TestVerdicts checks the reason of each site that has a "// want" comment, and
+// that no other site is reported.
+func TestVerdicts(t *testing.T) {
+	const (
+		upsert    = `db.Exec("INSERT INTO t (id, c) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET c = EXCLUDED.c", id, x)`
+		setStatus = `db.Exec("UPDATE t SET status = $2 WHERE id = $1", id, x)`
+		insert    = `db.Exec("INSERT INTO t (id, status) VALUES ($1, $2)", id, x)`
+		tryInsert = `r, err := db.Exec("INSERT INTO t (id) VALUES ($1) ON CONFLICT DO NOTHING", id); if err != nil { return err };`
+		remove    = `db.Exec("DELETE FROM t WHERE id = $1", id)`
+		ordered   = "topics: {q0: {ordered: true, reason: single consumer}}"
+	)
+	// A line "---" separates the bodies of two handlers.
+	for name, test := range map[string]struct{ settings, decls, bodies string }{
+		"lone upsert":       {bodies: upsert + " // want stable-value-name"},
+		"upsert and update": {bodies: upsert + " // want finding\n---\n" + `db.Exec("UPDATE t SET c = $2 WHERE id = $1", id, x) // want finding`},
+		"upsert and delete": {bodies: upsert + " // want finding\n---\n" + remove + " // want recreated-row"},
+		"versioned upsert":  {bodies: `db.Exec("REPLACE INTO t (id, c, version) VALUES (?, ?, ?)", id, x, v) // want finding`},
+		"lone delete":       {bodies: remove + " // want no-overwrite"},
+		"replacement":       {bodies: remove + "\n" + insert + " // want finding"},
+		"other key deleted": {bodies: `db.Exec("DELETE FROM t WHERE id = $1", v)` + "\n" + insert + " // want no-overwrite"},
+
+		"single time": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want auxiliary-name`},
+		"latest time": {bodies: `db.Exec("UPDATE t SET last_dive_at = $2 WHERE id = $1", id, x) // want finding`},
+		"increasing elsewhere": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want finding
+			---
+			db.Exec("UPDATE t SET dive_at = GREATEST(dive_at, $2) WHERE id = $1", id, x)`},
+		"jobs": {bodies: `db.Exec("UPDATE jobs SET title = $2 WHERE id = $1", id, x) // want finding
+			db.Exec("UPDATE jobs SET status = 'done', output = $2 WHERE id = $1", id, x) // want auxiliary-name`},
+
+		"own insert":       {bodies: "if _, err := " + insert + "; err != nil { return err }\n" + setStatus + " // want own-row"},
+		"failed insert":    {bodies: "if _, err := " + insert + "; err == nil { return nil }\n" + setStatus + " // want finding"},
+		"optional insert":  {bodies: `if v == "a" { if _, err := ` + insert + "; err != nil { return err } }\n" + setStatus + " // want finding"},
+		"counted insert":   {bodies: tryInsert + "if n, _ := r.RowsAffected(); n == 0 { return nil }\n" + setStatus + " // want own-row"},
+		"uncounted insert": {bodies: tryInsert + "_ = r\n" + setStatus + " // want finding"},
+
+		"one caller guarded": {decls: "func put(id, x string) { " + setStatus + " }", bodies: `
+			var s string
+			db.QueryRow("SELECT status FROM t WHERE id = $1", id).Scan(&s)
+			if v == "a" {
+				if s == "open" { put(id, x) }
+			} else {
+				put(id, x) // want finding
+			}`},
+		"state of another table": {bodies: `var s string
+			db.QueryRow("SELECT status FROM u WHERE id = $1", id).Scan(&s)
+			if s != "open" { return nil }
+			` + setStatus + " // want possible-guard"},
+
+		"ordered topic":       {settings: ordered, bodies: setStatus + " // want declared-order"},
+		"ordered, goroutine":  {settings: ordered, bodies: "go func() { " + setStatus + " }() // want finding"},
+		"ordered, two topics": {settings: ordered, bodies: setStatus + " // want finding\n---\n" + setStatus + " // want finding"},
+		"declared version":    {settings: "tables: {t: {version: n}}", bodies: upsert + " // want finding"},
+		"declared version compared": {settings: "tables: {t: {version: n}}", bodies: `var n string
+			db.QueryRow("SELECT n FROM t WHERE id = $1", id).Scan(&n)
+			if v < n { return nil }
+			` + setStatus + " // want stored-state-check"},
+		"declared final state": {settings: "tables: {t: {columns: {c: {final: [z]}}}}", bodies: `
+			db.Exec("UPDATE t SET c = 'z' WHERE id = $1", id) // want declared-order
+			---
+			db.Exec("UPDATE t SET c = 'y' WHERE id = $1", id) // want finding`},
+		"declared log": {settings: "tables: {t: {role: log, reason: debugging}}", bodies: setStatus + " // want declared-cache"},
+		"declared state": {settings: "tables: {jobs: {role: state, reason: vacancies}}",
+			bodies: `db.Exec("UPDATE jobs SET status = $2 WHERE id = $1", id, x) // want finding`},
+
+		"ent": {decls: entClient, bodies: `
+			client.UpdateOneID(id).SetStatus(x).Exec() // want finding
+			client.UpdateOneID(id).AddTotal(len(x)).Exec() // want no-overwrite
+			client.UpdateOneID(id).Where(StatusEQ("open")).SetStatus(x).Exec() // want conditional-write
+			u := client.UpdateOneID(id).SetStatus(x)
+			u.Where(VersionLT(v))
+			u.Exec() // want guard-name
+			---
+			if row, _ := client.Query().Where(ID(id)).Only(); v < row.Version { return nil }
+			client.UpdateOneID(id).SetStatus(x).Exec() // want stored-state-check
+			---
+			if _, err := client.Query().Where(ID(id), StatusEQ("open")).Only(); err != nil { return err }
+			client.UpdateOneID(id).SetStatus(x).Exec() // want possible-guard`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			src := test.decls
+			for i, body := range strings.Split(test.bodies, "---") {
+				src += fmt.Sprintf(consumer, i, body)
+			}
+			pass := check.NewPass(assignstate.Name, enginetest.BuildWith(t, test.settings, src).Result)
+			assignstate.Run(pass)
+			got := map[int]string{}
+			for _, r := range pass.Results() {
+				got[r.Site.Line] = r.Reasons[0].ID()
+			}
+			for i, line := range strings.Split(src, "\n") {
+				if _, want, ok := strings.Cut(line, "// want "); (ok || got[i+1] == "finding") && got[i+1] != want {
+					t.Errorf("%s: got %q", strings.TrimSpace(line), got[i+1])
+				}
+			}
+		})
+	}
+}
