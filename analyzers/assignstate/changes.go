@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -56,9 +57,10 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:
 		return false
 	}
-	// An upsert may only serve to make a creation idempotent.
-	return r.updatedByOtherMessage(s, set) || ev.frequency == unknownFrequency &&
-		(slices.ContainsFunc(o.Sets, isMessageVersion) || r.guards.OtherMessageWrites(&s.chain, s.table, catalog.Delete))
+	// An upsert may only serve to make a creation idempotent. Together with a delete it
+	// maintains a replica, except over HTTP, where that is also the shape of a plain API.
+	replica := s.chain.Handler.Discovery != handlers.ByWebhook && r.guards.OtherMessageWrites(&s.chain, s.table, catalog.Delete)
+	return r.updatedByOtherMessage(s, set) || ev.frequency == unknownFrequency && (replica || slices.ContainsFunc(o.Sets, isMessageVersion))
 }
 
 func isMessageVersion(set valueflow.Assignment) bool {

@@ -33,7 +33,7 @@
 //
 // A delete followed by an insert of the same key counts as an upsert. An upsert is reported
 // if it sets a state, if its event recurs, or if another message updates the column. Unless
-// its event occurs once, a version from the message or a message that deletes rows suffices.
+// its event occurs once, a version from the message or a consumer that deletes rows suffices.
 //
 // arrival-time: the time at which the message came is stored where the time at which
 // the thing happened is wanted: another way to the same write stores a time of the

@@ -104,7 +104,8 @@ func TestVerdicts(t *testing.T) {
 			db.Exec("UPDATE t SET c = 'z' WHERE id = $1", id) // want declared-order
 			---
 			db.Exec("UPDATE t SET c = 'y' WHERE id = $1", id) // want finding`},
-		"declared log": {settings: "tables: {t: {role: log, reason: debugging}}", bodies: setStatus + " // want declared-cache"},
+		"declared log": {settings: "tables: {probes: {role: log, reason: debugging}}",
+			bodies: `db.Exec("UPDATE probes SET status = $2 WHERE id = $1", id, x) // want declared-cache`},
 		"declared state": {settings: "tables: {jobs: {role: state, reason: vacancies}}",
 			bodies: `db.Exec("UPDATE jobs SET status = $2 WHERE id = $1", id, x) // want finding`},
 
