@@ -170,7 +170,7 @@ func (fd *Finder) Serialization(at paths.Frame, distinct bool) verdict.Reason {
 		chains = append(chains, *fd.FromFrames([]paths.Frame{at}))
 	}
 	for _, chain := range chains {
-		if distinct && fd.usesPartitionedLog(&chain.Handler) {
+		if distinct && fd.usesPartitionedLog(&chain) {
 			return verdict.PossibleGuard.With("the order of a partition")
 		}
 		for i, l := range chain.Path {
