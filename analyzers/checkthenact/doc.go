@@ -1,10 +1,13 @@
-// Package checkthenact finds handlers that tell a delivery which they have handled
-// from a new one, but not safely.
+// Package checkthenact reports duplicate checks that are not atomic with the work
+// they guard.
 //
-// A broker delivers again what was not acked, and now and then what was. A handler
-// that asks a store whether it has handled a message, applies it and tells the store
-// does three things. If they are not one transaction, a crash or a second delivery
-// finds the gap: the message is applied twice, or never.
+// A deduplicating handler checks whether it has seen a message, applies it, and records
+// it. Unless the three steps are atomic, a crash or a concurrent delivery makes it
+// apply the message twice, or never.
+//
+// A check is a lookup after which the function returns without an effect if it finds
+// something. A record is a write that changes the result of that lookup.
+// A claim does both in one step.
 //
 // # Categories
 //
@@ -23,25 +26,25 @@
 //		return setDone(ctx, tx, evt.ID)
 //	})
 //
-// record-outside-tx: the effect is durable, and the record comes next. A crash in
-// between, and the redelivery applies the message again.
+// record-outside-tx: the message is recorded after its effect has committed. After a
+// crash in between, the redelivery applies it again.
 //
 //	if err := accounts.Credit(ctx, evt); err != nil {
 //		return err
 //	}
 //	return inbox.Add(ctx, evt.ID) // a crash before this line applies it twice
 //
-// mark-before-effect: the message is marked as handled, and then comes the effect. A
-// crash or a failure in between loses it: the redelivery is taken for a duplicate.
-// Deleting the mark on an error does not help after a crash.
+// mark-before-effect: the message is marked as handled before its effect. After a crash
+// or failure in between, the redelivery is skipped and the message is lost. Deleting
+// the mark on an error does not help after a crash.
 //
 //	fresh, err := rdb.SetNX(ctx, evt.ID, 1, 24*time.Hour).Result()
 //	if err != nil || !fresh {
 //		return err
 //	}
-//	return accounts.Credit(ctx, evt) // if this fails, nobody tries again
+//	return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
 //
-// A state of a row is such a mark, if the handler passes over what is in it:
+// A status that makes the handler skip the row is also a mark:
 //
 //	if job.State != "pending" {
 //		return nil
@@ -49,37 +52,43 @@
 //	if err := jobs.SetState(ctx, job.ID, "working"); err != nil {
 //		return err
 //	}
-//	if err := render(ctx, job); err != nil { // after a crash here the job stays in work for ever
+//	if err := render(ctx, job); err != nil { // a crash leaves the job "working" forever
 //		return err
 //	}
 //	return jobs.SetState(ctx, job.ID, "done")
 //
-// volatile-store: what was handled is kept in the memory of the process, or in a
-// cache beside the database that has the effect. A restart, a second replica or a
-// lost key, and the message is applied twice.
+// volatile-store: handled messages are recorded in memory or in a cache, while the
+// effect is in a database. A restart, a second replica or an eviction admits a duplicate.
 //
-// claim-ignored: INSERT ... ON CONFLICT DO NOTHING succeeds for a duplicate too, and
-// nobody reads the row count; or a unique violation is passed over inside a Postgres
-// transaction, which is aborted from then on.
+//	if h.seen[evt.ID] { // empty after a restart
+//		return nil
+//	}
+//	if err := accounts.Credit(ctx, evt); err != nil {
+//		return err
+//	}
+//	h.seen[evt.ID] = true
+//
+// claim-ignored: the handler does not learn whether its claim was the first. An insert
+// with ON CONFLICT DO NOTHING also succeeds for a duplicate:
 //
 //	_, err := tx.Exec(ctx, `INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
 //	if err != nil {
 //		return err
 //	}
-//	return credit(ctx, tx, evt) // for a duplicate too
+//	return credit(ctx, tx, evt) // also runs for a duplicate
 //
-// Or a row is looked for and inserted where there is none, and no unique key is there to
-// tell the first of two deliveries from the second. One transaction sees nothing of another.
+// The category also covers ignoring a unique violation in a PostgreSQL transaction,
+// which is then aborted, and inserting after a lookup without a unique key:
 //
 //	found, err := disputes.Find(ctx, evt.Order)
 //	if err != nil || found != nil {
 //		return err
 //	}
-//	return disputes.Open(ctx, uuid.New(), evt) // two deliveries open two
+//	return disputes.Open(ctx, uuid.New(), evt) // both deliveries insert a row
 //
-// # Right
+// # Correct code
 //
-// Claim the message in the transaction of the effect, and look at the answer:
+// Claim the message in the transaction of the effect, and test the result:
 //
 //	tag, err := tx.Exec(ctx, `INSERT INTO inbox (id) VALUES ($1) ON CONFLICT DO NOTHING`, evt.ID)
 //	if err != nil || tag.RowsAffected() == 0 {
@@ -87,9 +96,8 @@
 //	}
 //	return credit(ctx, tx, evt)
 //
-// An effect that no transaction covers, mail or a payment, needs an idempotency key
-// at the other side. A state that says that work is under way needs a time at which it ends,
-// or something that looks for rows which were left in it.
+// An external effect, such as a payment, needs an idempotency key. An "in progress"
+// status needs an expiry time, or a sweeper that finds abandoned rows.
 //
 // # Fixes
 //
@@ -108,59 +116,48 @@
 // redelivers with backoff. Otherwise it states these as assumptions. There is no fix if the
 // pools differ, the callback publishes, or the handler requeues failures without delay.
 //
-// # What counts
+// # Settings
 //
-// A check is a call that asks a store about the message, where the function leaves
-// with success and without an effect if something was found: a row, a count, a key
-// of Redis, an entry of a map. A claim inserts and tells whether it was first. A
-// record is a write that changes the result of the check: an insert into the same
-// store, or an assignment to a column that the check tests.
+// Describe a claim in an unsupported store:
 //
-// An effect that is the same a second time needs no record: an update by absolute
-// values, an insert with ON CONFLICT, a PUT.
+//	functions:
+//	  (example.com/shop/kv.Client).Claim: {kind: dedupe, key: 1}
 //
-// # Not reported
-//
-//   - A check that only saves work: the record is an insert in the transaction of the
-//     effect, and its unique key stops the second delivery.
-//   - A check that is repeated under a row lock, or made under another lock or at an
-//     isolation level above read committed.
-//   - A mark that is also deleted after success, or that expires within 15 minutes: it
-//     is a lock on work in progress.
-//   - A state in which the next delivery goes on with the work, or which other code looks
-//     for, as a sweeper does.
-//   - Mail or an outside call behind a state that no other one follows: it may be meant to
-//     happen once at most.
-//   - Mail that is sent before its record: nobody can send one exactly once.
-//   - A lookup and an insert under a lock, beside a claim, or into a table whose keys are not
-//     known.
-//   - A map from which the message is deleted again.
-//   - Handlers behind a check that are all known, and do nothing that lasts.
-//   - A function that returns data and may use the store as a cache.
-//   - A record in a row that is more than a record, unless it is inserted, sets a flag
-//     beside a change of the database, or keeps what the effect has made and the check
-//     asks whether that is there.
-//   - A publish that is followed by its record, where the check is in the database:
-//     that is at-least-once by design, and what a relay does.
-//   - A handler whose broker never delivers again what failed.
-//   - Code that no handler reaches, unless it claims a key of Redis, takes a delivery,
-//     or its package, function or table is named after deduplication, idempotency or
-//     an inbox.
-//
-// # Silencing
-//
-// For one place, a comment with the reason:
+// To accept one finding:
 //
 //	//deliverylint:ignore checkthenact the ledger drops a second entry
 //	err = ledger.Add(ctx, entry)
 //
+// # Not reported
+//
+//   - A repeat of an idempotent effect, such as an update to absolute values, an insert
+//     with its own unique key, or an HTTP PUT.
+//   - A check that only saves work, because the record is inserted in the transaction
+//     of the effect.
+//   - A check under a lock, or at an isolation level above read committed.
+//   - A mark that acts as a lock: it is also deleted after success, or expires within
+//     15 minutes.
+//   - A status from which a redelivery resumes, or that a sweeper selects.
+//   - Mail sent before its record, since mail cannot be sent exactly once, and an
+//     external call after a final status, which may be meant to run at most once.
+//   - A publish followed by its record in the database, as in a relay.
+//   - A lookup in a function that returns data and may be using a cache.
+//   - A handler that has no durable effect, or whose broker never redelivers.
+//   - Code that no handler reaches, unless it claims a Redis key, takes a delivery, or
+//     is named for deduplication.
+//
 // # Limits
 //
-// Whether a unique key stands behind an insert is not looked up: one in the
-// transaction of the effect is taken to have it. A handle that is kept behind an
-// interface may be a transaction; a check through it is unknown if middleware makes
-// it or a caller uses transactions. Of a store
-// behind an interface that is there in memory and elsewhere, the one in memory is taken
-// for a stand-in. What a
-// Redis script does is not read: it may look up, set and delete.
+// A record inserted in the transaction of the effect is assumed to have a unique key.
+// A lookup followed by an insert is reported only if all keys of the table are known.
+//
+// A write to a business row counts as a record only if it inserts the row, sets a flag
+// beside another change, or stores a result of the effect that the check tests for.
+//
+// The isolation level is assumed to be read committed unless the Go code sets it.
+//
+// A handle behind an interface may be a transaction. A check through it is unknown if
+// middleware makes it or a caller uses transactions.
+//
+// Redis scripts are not parsed; they are assumed to read, set and delete keys.
 package checkthenact

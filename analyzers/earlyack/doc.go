@@ -1,57 +1,52 @@
-// Package earlyack finds deliveries that are acked before their effect is
-// durable, or although it has failed.
+// Package earlyack reports messages that are acknowledged before their work is durable,
+// or after it has failed.
 //
-// An ack tells the broker to forget a message. What the process does after it,
-// or has not managed to do before it, nobody will ask for again: a crash, a
-// deploy or a database that is down for a moment loses the message.
+// An acknowledgement tells the broker to forget a message. If the work is not done by
+// then, a crash, a deployment or a brief database outage loses it.
 //
 // # Categories
 //
-// before-effect: the ack comes first, and the write or publish that the message
-// is for comes next. A crash in between loses it. The same is true where the work
-// is only handed on, to a goroutine, a channel or an Async writer of kafka-go, when the ack is sent.
+// before-effect: a message is acknowledged before its write or publish. This includes
+// work that was only passed to a goroutine, a channel or an asynchronous kafka-go writer.
 //
 //	if err := d.Ack(false); err != nil {
 //		return err
 //	}
 //	return repo.Save(ctx, order) // a crash before this line loses the message
 //
-// auto-ack: the consumer is made so that the library or the broker acks by
-// itself, before the message was handled: autoAck of AMQP, AckNone of JetStream,
-// ReadMessage of a kafka-go reader with a GroupID, enable.auto.commit of
-// confluent's client, GreedyAutoCommit of franz-go, InstantAck of Watermill.
+// auto-ack: the consumer is configured to acknowledge messages before they are handled.
+// Examples are AMQP's autoAck, JetStream's AckNone, kafka-go's ReadMessage with a GroupID,
+// Confluent's enable.auto.commit, franz-go's GreedyAutoCommit and Watermill's InstantAck.
 //
 //	msgs, err := ch.Consume(queue, "", true, false, false, false, nil) // autoAck
 //	for d := range msgs {
-//		if err := repo.Save(ctx, d.Body); err != nil { // too late to ask for it again
+//		if err := repo.Save(ctx, d.Body); err != nil { // already acknowledged
 //			log.Print(err)
 //		}
 //	}
 //
-// on-failure: the effect fails, and the message is acked all the same. The error
-// is logged and the code goes on to the ack; a handler whose framework acks on nil
-// returns nil; a batch is acked with the failed ones in it; the error of a dead
-// letter is dropped; a provider's webhook is answered with a 2xx, or a request with a 201
-// or 202 whose only message could not be published. On Kafka an offset acks all that came before it, so leaving
-// out the commit and reading on loses the message too. So does AMQP's Ack(true).
+// on-failure: a message is acknowledged although its effect failed.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		log.Print(err)
 //	}
 //	session.MarkMessage(msg, "")
 //
-// given-up: the effect fails, and the message is rejected and not requeued. AMQP keeps
-// that only where the queue has a dead letter exchange. Here the module declares its
-// queues, and nothing in its working tree names one. So a database that is down for a moment
-// costs the message. Some code means just that, so it is reported only if the settings give
-// it a tier: rules: {earlyack/given-up: warning}.
+// Other forms are returning nil to a framework, acknowledging a batch that had failures,
+// ignoring a failed dead-letter publish, answering a webhook with 2xx, and answering 201
+// or 202 when a request's only message was not published. Kafka offsets and AMQP's
+// Ack(true) are cumulative, so skipping one acknowledgement and reading on also loses
+// the message.
+//
+// given-up: a failed AMQP message is rejected without requeueing, and its queue has no
+// dead-letter exchange. This category is off by default, because the loss may be intended.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return d.Reject(false)
 //	}
 //
-// out-of-order: each message of a partition is handled in a goroutine that commits
-// its offset. A later message that is done first commits those that are not.
+// out-of-order: messages of one partition commit their offsets concurrently. A later
+// message that finishes first also commits those still in progress.
 //
 //	for msg := range claim.Messages() {
 //		go func() {
@@ -61,28 +56,24 @@
 //		}()
 //	}
 //
-// # Right
+// # Correct code
 //
-// Ack last, and only what is durable. What failed is given back, or put where
-// somebody finds it, and the ack waits for that too:
+// Acknowledge last, and return a failed message to the broker. With a framework that
+// acknowledges for you, return the error.
 //
 //	if err := repo.Save(ctx, order); err != nil {
-//		return d.Nack(false, true)
+//		return msg.NakWithDelay(time.Second)
 //	}
-//	return d.Ack(false)
+//	return msg.Ack()
 //
-// A handler whose framework acks for it returns its error. A Kafka consumer stops
-// at a failure, tries again in place, or publishes the message to a retry or dead
-// letter topic and commits when that has succeeded. Work on several messages of a
-// partition at a time waits for all of them before it commits the last.
-//
-// What AMQP rejects is kept where the queue says so:
+// A Kafka consumer must stop, retry in place, or publish the message to a retry topic
+// before it commits. If it works concurrently, it must wait for all earlier messages.
+// An AMQP queue keeps rejected messages if it has a dead-letter exchange:
 //
 //	args := amqp.Table{"x-dead-letter-exchange": "orders.failed"}
 //	q, err := ch.QueueDeclare("orders", true, false, false, false, args)
 //
-// The next delivery then repeats what was done: the effect has to be one that can
-// be repeated.
+// A redelivery repeats the work, so make it idempotent; see missinginbox.
 //
 // # Fixes
 //
@@ -118,85 +109,63 @@
 // not retried in place if it belongs to an open transaction, calls another service, runs under
 // a library's retry helper, or has a deadline set in the same function.
 //
-// # Not reported
+// # Settings
 //
-// These are right, or lose nothing:
+// Declare topics whose messages may be lost, and functions whose effect is optional:
 //
-//   - An ack of a duplicate, of what can't be decoded and of what nobody handles.
-//   - An ack after a dead letter, a retry message or a status such as FAILED was
-//     stored or published, if the failure of that is not hidden.
-//   - A failure that the code tells from others, by errors.Is, a code or a text:
-//     what to do about it was decided.
-//   - A failure after which the delivery may also be given back, by how often it was
-//     tried or what kind of failure it was; one that is noted in a list, a map or a
-//     field, counted where the code asks behind the loop whether there were any, or left out
-//     of the list that is acked.
-//   - An ack after the message was stored as a row.
-//   - A step that failed after which another effect of the same delivery comes
-//     about.
-//   - A write or publish of a log, an audit entry, telemetry or a cache, that fails
-//     or comes after the ack.
-//   - What ends the program, such as log.Fatal().Msg of zerolog: the message comes again.
-//   - After the work, at the end, a record that the message was handled, a run, a
-//     cursor or a job's state, by the name of the table or of the function: it may fail,
-//     or come after the ack. So may what is stored once after so many messages, or some time.
-//   - A reject or a term of JetStream, and a reject of AMQP where somebody names a dead
-//     letter exchange or the queue is declared elsewhere: the delivery doesn't pass for
-//     done. It is reported if a dead letter that failed before it is lost.
-//   - An ack on a branch that an option for it decides (if opts.AutoAck): who sets that
-//     wants each message at most once. It is reported where the handler runs meanwhile, so that
-//     what it returns is lost on the way.
-//   - A failure of a job that asks its message nothing, as one that runs every hour.
-//   - Where an error is known and ends the work, a row that could not be marked.
-//   - A delivery whose goroutine or worker acks it, where each is acked on its own
-//     (AMQP, SQS, Pub/Sub and the like).
-//   - An ack after a wait for what was handed on.
-//   - What a type holds that is called memory, noop and the like: it stands in for others.
-//   - Brokers that have no ack, such as core NATS.
-//   - A handler whose topics the settings declare best-effort or repaired.
-//
-// # Silencing
-//
-// For one place, a comment with the reason:
-//
-//	//deliverylint:ignore earlyack positions come every second, one is no loss
-//	_ = d.Ack(false)
-//
-// For a function wherever it is called, an entry in .deliverylint.yml: notify for
-// an effect whose loss loses nothing, ignore for one that means nothing here.
-//
+//	topics:
+//	  positions: {delivery: best-effort, reason: sent every second}
 //	functions:
 //	  (example.com/fleet/live.Board).Show: {kind: notify}
 //
+// To accept one finding:
+//
+//	//deliverylint:ignore earlyack the next position replaces a lost one
+//	_ = d.Ack(false)
+//
+// # Not reported
+//
+// These lose nothing:
+//
+//   - Acknowledging a duplicate, or a message that cannot be decoded or has no handler.
+//   - Acknowledging after the message, a dead letter, a retry or a failure status was
+//     successfully stored or published.
+//   - Acknowledging after waiting for a worker, or in the worker itself if the broker
+//     acknowledges messages individually.
+//   - A failure that ends the process, and stopping because the context is done.
+//
+// These are assumed to be intended:
+//
+//   - An error that the code classifies, records in a variable, or may still answer with
+//     a redelivery. The conditions are not verified.
+//   - A failed step, if another effect of the same delivery succeeds.
+//   - Logs, telemetry, caches and progress records, judging by their names.
+//   - An explicit reject or term, except as given-up or after a failed dead letter.
+//   - An early acknowledgement selected by an option (if opts.AutoAck), unless the handler
+//     runs concurrently and its result is lost.
+//   - A failure in a job that does not use its message, such as an hourly task.
+//   - Brokers without acknowledgements, such as core NATS.
+//
 // # Limits
 //
-// What acks is told by the library, by options and constants that can be followed
-// to where the consumer is made. Where they can't (a variable decides, or the
-// consumer comes from outside the module) only acks in the code count.
-// deliverylint handlers lists the functions that take deliveries, and what acks
-// them; others are declared under handlers in .deliverylint.yml.
+// The acknowledgement mode is known only if the consumer's options can be traced to
+// constants. Otherwise only explicit calls count. The command "deliverylint handlers"
+// shows the mode of each handler.
 //
-// A read that fails counts where an effect hangs on what is read, and the code doesn't ask
-// what kind of failure it is.
+// A failed read counts only if an effect depends on it. A call whose error is never
+// tested is not reported, unless it publishes a dead letter.
 //
-// A policy of the broker may name a dead letter exchange too, which given-up can't see if it
-// isn't in the repository.
+// Asynchronous producers other than kafka-go's, and its RequiredAcks option, are not
+// checked before an acknowledgement.
 //
-// A step that fails after another has succeeded is not reported, nor is a call
-// whose error nobody looks at, unless it puts a dead letter aside.
+// A row inserted before the acknowledgement is assumed to hold the message and to be
+// processed later.
 //
-// A row that was inserted before the ack is taken for the message itself: that
-// something works it off is not looked at.
+// Workers that share a channel are not distinguished, so their out-of-order commits are
+// not seen. A handler's list of failed batch items is not checked.
 //
-// Workers that read one channel are not told from one another, so what they commit
-// out of order is not seen, and a handler's list of the deliveries that failed is not judged.
+// The category given-up applies only to queues that the module declares, and does not
+// see a broker policy outside the repository.
 //
-// A 200 counts only for webhooks, told by the provider's library, by a signature that is
-// checked and by their names. Where a provider must not send again, silence it there.
-//
-// Conditions are not followed: where a failure may be followed by a nack, or is
-// written down in a list, a map or a field, the code is trusted to decide by that.
-//
-// deliverylint effects FILE:LINE says what was seen at a line and why it is
-// silent.
+// Webhooks are recognized by a provider's library, a signature check or their name.
 package earlyack

@@ -1,55 +1,54 @@
-// Package missinginbox finds message handlers that apply an effect once more when a
-// message comes a second time.
+// Package missinginbox reports handlers that repeat a write when a message is
+// redelivered.
 //
-// A broker delivers at least once: a crash before the ack, a rebalance or a lost
-// answer to a webhook brings the same message again. A handler that adds, appends or
-// inserts a row with a key of its own then does so twice, unless something in its
-// transaction notes which messages were applied.
+// Brokers deliver at least once. A crash before the acknowledgement, a rebalance or a
+// lost webhook response brings the same message again. A handler that adds, appends or
+// inserts then does so twice, unless it records which messages it has applied.
 //
 // # Categories
 //
-// no-dedupe: the handler adds to a column, appends, counts or inserts with a
-// generated id, and nothing makes a second delivery harmless.
+// no-dedupe: a handler makes a write that is not idempotent, with no guard against
+// duplicates. Examples are increments, appends and inserts with a generated ID.
 //
 //	func (h *Handler) Deposited(ctx context.Context, e Deposited) error {
 //		_, err := h.db.ExecContext(ctx, `UPDATE accounts SET balance = balance + $1 WHERE id = $2`, e.Cents, e.Account)
 //		return err // a second delivery adds it again
 //	}
 //
-// The same goes for a row that is read, changed and stored:
+// Reading, changing and saving a row has the same problem:
 //
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// unstable-key: there is a key that a second insert would meet, but every attempt
-// makes it anew, so it never collides.
+// unstable-key: a unique key is generated again for each attempt, so a duplicate never
+// conflicts with it.
 //
 //	_, err := h.db.ExecContext(ctx,
 //		`INSERT INTO payments (order_id, paid_at) VALUES ($1, $2) ON CONFLICT DO NOTHING`, e.Order, time.Now())
 //
-// No handler is needed where the code itself tries again. A try whose answer is lost
-// has stored its row:
+// This is also reported in retry loops outside handlers, because an attempt that times
+// out may have stored its row:
 //
 //	for range 3 {
-//		if err = s.Enqueue(ctx, job); err == nil { // inserts by uuid.NewString()
+//		if err = s.Enqueue(ctx, job); err == nil { // generates a new ID on each call
 //			return nil
 //		}
 //	}
 //
-// # Right
+// # Correct code
 //
-// Record the message in the transaction of the effect; the second delivery fails
-// there and is acked:
+// Record the message in the transaction of the write, and skip duplicates. The command
+// "deliverylint scaffold inbox" generates this function:
 //
-//	if _, err := tx.ExecContext(ctx, `INSERT INTO inbox (message_id) VALUES ($1)`, e.ID); err != nil {
+//	first, err := inbox.Once(ctx, tx, "deposits", e.ID)
+//	if err != nil || !first {
 //		return err
 //	}
-//	_, err := tx.ExecContext(ctx, `UPDATE accounts SET balance = balance + $1 WHERE id = $2`, e.Cents, e.Account)
+//	_, err = tx.ExecContext(ctx, `UPDATE accounts SET balance = balance + $1 WHERE id = $2`, e.Cents, e.Account)
 //
-// Or make the effect the same twice: store an absolute value, insert with a unique
-// key that comes from the message, change only a row that is in the state before
-// (WHERE status = 'pending'), compute a total from its rows. Make a key before the
-// first try, not in each.
+// Or make the write idempotent: store an absolute value, take the unique key from the
+// message, or require the previous state (WHERE status = 'pending'). In a retry loop,
+// generate the key before the first attempt.
 //
 // # Fixes
 //
@@ -88,55 +87,49 @@
 //		trip.TicketIDs = append(trip.TicketIDs, id)
 //	}
 //
-// # Not reported
+// # Settings
 //
-//   - Absolute values, deletes, upserts, conditional updates. What is appended to a list only
-//     if it isn't in there.
-//   - An insert that meets a unique key made from the message, whether the failure is
-//     handled or not: nothing is applied twice. Keys are read from the .sql files of
-//     the repository, from texts in the code, from the tags of gorm, bun and xorm, and
-//     from _id. An insert into a table whose keys are not known is not reported.
-//   - What stands behind a branch on stored state that leaves, if the handler changes what
-//     the branch asks for; behind a look into a map or a call by what the message tells;
-//     behind a function that refuses.
-//   - What stands beside a claim, a record or an insert that fails the second time.
-//     A claim does not count if its result is ignored, or if it follows a write outside
-//     a transaction. checkthenact decides whether an earlier one is atomic.
-//   - Logs, histories, errors, metrics and dead letters, by the name of the table; rows that tell
-//     of one attempt, by columns for its number or for what was answered; audits and
-//     logs by the name of a function, too; counters of tries, versions, views and of what was sent, by
-//     the name of the column.
-//   - Outbox rows, other than those that a webhook stores: an event more of a change
-//     that was not made twice.
-//   - Handlers that nothing delivers to again: core NATS, Redis channels, AMQP with
-//     autoAck. Kafka with auto-commit is reported, because a crash replays the messages
-//     since the last commit. Where a login sends a browser back to is no handler.
-//   - Tries that go on for some errors only: of these it is known that nothing was stored.
+// Declare a table in which duplicates are harmless. Use the role state for business
+// data that is named like a log.
 //
-// # Silencing
+//	tables:
+//	  page_views: {role: log, reason: only used for statistics}
 //
-// For one place, a comment with the reason:
+// To accept one finding:
 //
 //	//deliverylint:ignore missinginbox the counter is a hint
 //	hits.Add(ctx, page, 1)
 //
+// # Not reported
+//
+//   - Absolute values, deletes, conditional updates, and appends that test membership.
+//   - An insert with a unique key from the message, whether or not the conflict is handled.
+//   - A write guarded by stored state that the handler itself changes. Other state, such
+//     as an expiry time, looks the same to a redelivery and is no guard.
+//   - A write beside a claim or record. A claim does not count if its result is ignored,
+//     or if it follows a write outside a transaction. checkthenact decides whether an
+//     earlier one is atomic.
+//   - Logs, histories, metrics, dead letters and counters of attempts or views, judging
+//     by their names.
+//   - Outbox rows, unless a webhook stores them.
+//   - Consumers without redelivery: core NATS, Redis channels and AMQP with autoAck.
+//     Kafka with auto-commit is reported, because a crash replays the messages since
+//     the last commit.
+//   - Login callbacks, which verify a token but are not webhooks.
+//   - A loop that retries only specific errors, which are assumed to store nothing.
+//
 // # Limits
 //
-// The way from the delivery to the effect is a may: a call through an interface has
-// one through each type that implements it. If any way to a place is guarded, another is
-// reported only where each call on it runs one function for sure. A value is followed through calls, fields and literals; where that ends,
-// the finding ends too.
+// An insert is reported only if the table's keys are known: from migrations, DDL strings,
+// the struct tags of gorm, bun and xorm, or the type of a DynamoDB item. In a document
+// store only _id is known, so inserts are not reported if the code creates a unique index.
 //
-// Keys that only the database knows are not seen, nor
-// is a trigger that fills them in. Of a document store no index is known but _id; if
-// the code makes a unique one, no insert is reported.
+// If one call chain to a write is guarded, another is reported only if each of its calls
+// has a single target. A value that cannot be traced produces no finding.
 //
-// An item of DynamoDB is looked at where its type tells its key.
+// Files and calls to other services are not checked. Neither are Redis counters, which
+// mostly hold rate limits and metrics.
 //
-// Files, Redis counters and calls to other services are not looked at. Of code that
-// tries again by itself only inserts are, a call below the loop (or below backoff.Retry
-// and retry.Do), with a key that its name tells: id, uuid, event_id, idempotency_key. The
-// id of a message that a relay makes anew in each try is not seen.
-//
-// deliverylint effects FILE:LINE says what was seen at a line and why it is silent.
+// In retry loops (including backoff.Retry and retry.Do), only inserts whose key is named
+// like an ID are checked. A message ID that a relay regenerates is not seen.
 package missinginbox

@@ -7,17 +7,16 @@ import (
 	"strings"
 )
 
-// Help is what a page says of one category, for formats that carry the help of
-// each with them.
+// Help documents one category, for report formats that embed help.
 type Help struct {
-	// Summary is a sentence; Text and Markdown are the story, then what is right
-	// and how to silence it.
+	// Summary is one sentence. Text and Markdown describe the category, followed by
+	// the rule's correct code, fixes and settings.
 	Summary, Text, Markdown string
 }
 
 // helpful are the sections that hold for every category of a rule.
 func helpful(section string) bool {
-	return section == "Right" || section == "Fixes" || section == "Silencing"
+	return section == "Correct code" || section == "Fixes" || section == "Settings"
 }
 
 // Help finds a category in the page.

@@ -6,7 +6,7 @@ import (
 )
 
 const twoStories = "// Package demo finds things.\n//\n// # Categories\n//\n// first: it is lost. More of it.\n//\n//\tgo first()\n//\n" +
-	"// second: it is doubled.\n//\n// # Right\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
+	"// second: it is doubled.\n//\n// # Correct code\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
 
 func TestHelp(t *testing.T) {
 	page, err := Parse(twoStories)
@@ -19,8 +19,8 @@ func TestHelp(t *testing.T) {
 	}
 	want := Help{
 		Summary:  "It is lost.",
-		Text:     "first: it is lost. More of it.\n\n    go first()\n\n# Right\n\nDo it so.\n",
-		Markdown: "first: it is lost. More of it.\n\n```go\ngo first()\n```\n\n## Right\n\nDo it so.\n",
+		Text:     "first: it is lost. More of it.\n\n    go first()\n\n# Correct code\n\nDo it so.\n",
+		Markdown: "first: it is lost. More of it.\n\n```go\ngo first()\n```\n\n## Correct code\n\nDo it so.\n",
 	}
 	if got != want {
 		t.Errorf("got %+v\nwant %+v", got, want)

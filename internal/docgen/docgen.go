@@ -10,6 +10,7 @@ import (
 	"go/format"
 	"go/parser"
 	"go/token"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -103,8 +104,14 @@ func plain(text []comment.Text) string {
 	return b.String()
 }
 
-// language is the name of a code block's language: Go where it reads as such.
+// settingsStart matches the first line of a settings sample, such as "tables:".
+var settingsStart = regexp.MustCompile(`^[a-z]+:\n`)
+
+// language returns the Markdown language of a code block: yaml, go or "".
 func language(code string) string {
+	if settingsStart.MatchString(code) {
+		return "yaml"
+	}
 	if _, err := format.Source([]byte(code)); err != nil {
 		return ""
 	}
