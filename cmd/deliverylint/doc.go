@@ -113,7 +113,8 @@
 // Paths are relative to the working directory and use forward slashes. Lines and
 // columns start at 1 and offsets at 0; columns and offsets count bytes. Lists are
 // never null. Fields may be added without a change of version. See docs/fixes.md for
-// unsafeFixes and noFix, and docs/verdicts.md for sites and unknown.
+// unsafeFixes and noFix, docs/verdicts.md for sites and unknown, and docs/intent.md
+// for publisher and topic.
 //
 // By default a finding is a warning unless its evidence is "proven". The other values are:
 //
