@@ -67,6 +67,7 @@ type Member struct {
 	Field string // a dotted path, or "" for an entry or element
 	Key   Value  // the key of a map entry
 	Value Value
+	Block *ssa.BasicBlock // where the value is stored
 }
 
 // A Tracer answers the queries of one function.
@@ -430,7 +431,7 @@ func (w *walk) stores(v Value, p *path) {
 			}
 		case *ssa.MapUpdate:
 			if use.Map == v.SSA && p == everyMember {
-				w.addMember(Member{Key: v.With(use.Key), Value: v.With(use.Value)})
+				w.addMember(Member{Key: v.With(use.Key), Value: v.With(use.Value), Block: use.Block()})
 			} else if use.Map == v.SSA && w.selects(p, v.With(use.Key)) {
 				w.visit(v.With(use.Value), p.rest)
 			}
@@ -498,7 +499,7 @@ func (w *walk) members(addr Value, name string) {
 		name = ir.JoinNonEmpty(name, ssax.FieldName(f.X.Type(), f.Field), ".")
 	}
 	for _, stored := range ssax.StoredValues(addr.SSA) {
-		w.addMember(Member{Field: name, Value: addr.With(stored)})
+		w.addMember(Member{Field: name, Value: addr.With(stored), Block: addr.SSA.(ssa.Instruction).Block()})
 	}
 	for _, use := range *addr.SSA.Referrers() {
 		if nested, ok := use.(*ssa.FieldAddr); ok {

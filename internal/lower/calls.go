@@ -42,7 +42,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Periodic = ssax.IsPeriodic(i.Block())
 	if n.Entry = b.entries.of(c); n.Entry != nil {
-		n.Settings = b.settings(n.Entry, c)
+		n.Settings = b.settings(n.Entry, i)
 		n.SpecializeEntry()
 	}
 	n.KeyAccess = b.keys.keyAccess(n, c)

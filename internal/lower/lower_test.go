@@ -156,3 +156,18 @@ func f(s string, n *node) { `+body+` }`)
 		}
 	}
 }
+
+func TestConditionalSettingsAreUnknown(t *testing.T) {
+	p := enginetest.Build(t, `
+func options(b bool) amqp.Table { m := amqp.Table{"always": 1}; if b { m["helper"] = 1 }; return m }
+func f(b bool) {
+	m := options(b)
+	if b { m["local"] = 1 }
+	ch.Consume("q", "", false, false, false, false, m)
+}`)
+	for name, want := range map[string]string{"always": "1", "helper": "?", "local": "?"} {
+		if got, _ := p.Call("p.f", "Consume").Node.SettingOf(name); got != want {
+			t.Errorf("%s = %q, want %q", name, got, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/types"
 	"maps"
 	"slices"
@@ -22,14 +23,14 @@ func TakesConsumerSettings(e *catalog.Entry) bool {
 	return e.Kind == catalog.Consumer || e.Kind == catalog.Receive || e.Kind == catalog.Handler
 }
 
-// settings returns the options of c, a call of e, sorted by name. The options of a
+// settings returns the options of a call of e, sorted by name. The options of a
 // publish are those of its receiver.
-func (ix *funcIndex) settings(e *catalog.Entry, c *ssa.CallCommon) []ir.Setting {
+func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
 	if !TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
 		return nil
 	}
-	r := settingReader{ix, map[string]string{}}
-	recv, args := ssax.ReceiverAndArgs(c)
+	r := settingReader{ix, call.Block(), map[string]string{}}
+	recv, args := ssax.ReceiverAndArgs(call.Common())
 	if e.Kind == catalog.Publish && recv != nil {
 		args = []ssa.Value{recv}
 	}
@@ -52,7 +53,19 @@ func (ix *funcIndex) settings(e *catalog.Entry, c *ssa.CallCommon) []ir.Setting 
 
 type settingReader struct {
 	*funcIndex
+	use    *ssa.BasicBlock // the block of the call
 	values map[string]string
+}
+
+// isOptional reports whether the call may be reached without running block, because
+// block is on a branch that merges with another.
+func (r settingReader) isOptional(block *ssa.BasicBlock) bool {
+	if block.Parent() == r.fn {
+		return !block.Dominates(r.use)
+	}
+	return slices.ContainsFunc(block.Parent().Blocks, func(b *ssa.BasicBlock) bool {
+		return !block.Dominates(b) && !b.Dominates(block) && slices.ContainsFunc(b.Preds, block.Dominates)
+	})
 }
 
 // set records an option. One that has several possible values is unknown.
@@ -103,7 +116,14 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 		}
 	}
 	for _, m := range contents.Members {
-		switch {
+		switch optional := r.isOptional(m.Block); {
+		case optional && m.Field != "":
+			r.values[m.Field] = "?"
+		case optional && m.Key.SSA != nil:
+			name, _ := r.constant(m.Key)
+			r.values[cmp.Or(name, ir.UnknownSettings)] = "?"
+		case optional && !isString(m.Value.SSA.Type()):
+			complete = false
 		case m.Field != "":
 			r.set(m.Field, m.Value)
 		case m.Key.SSA != nil:
