@@ -61,10 +61,13 @@ func layers() map[string][]string {
 		"cmd/deliverylint": {"internal/driver"},
 	}
 	below := []string{
-		"internal/catalog", "internal/directive", "internal/finding", "internal/fix", "internal/limit",
+		"internal/catalog", "internal/directive", "internal/limit",
 		"internal/migration", "internal/sqltext", "internal/textfile", "internal/verdict",
 	}
 	for _, stage := range stages() {
+		if stage == "internal/paths" { // earlier stages know nothing of findings or fixes
+			below = append(below, "internal/finding", "internal/fix")
+		}
 		table[stage] = slices.Clone(below)
 		below = append(below, stage)
 	}

@@ -5,6 +5,7 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // callee is how a writer is called at a place: a function by its name, a method on a
@@ -25,7 +26,7 @@ func (r *row) callee(e *fix.Edits, at *place, w fix.Writer, fn *types.Func) (str
 		h.not = r.Info.TypeOf(sel.X)
 	}
 	for _, v := range vars {
-		h.look(v.Name(), v.Type(), 2)
+		h.look(v.Name(), v.Type(), limit.FixFieldDepth.Max())
 	}
 	if len(h.found) != 1 {
 		return "", false

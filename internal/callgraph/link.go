@@ -180,7 +180,7 @@ func (p *Graph) Resolve(n *ir.Node) Callees {
 // owner is the symbol of the function that contains v. An empty result means
 // unknown.
 func (p *Graph) DirectFuncs(v *ir.Value, owner string) []string {
-	return p.directFuncs(v, owner, ir.FuncDepth)
+	return p.directFuncs(v, owner, limit.ValueNesting.Max())
 }
 
 func (p *Graph) directFuncs(v *ir.Value, owner string, depth int) []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 )
 
@@ -45,7 +46,7 @@ func QualifiedTitle(p *model.Program, from, f *ir.Func) string {
 
 // FormatValue describes where value v of f comes from.
 func FormatValue(f *ir.Func, v *ir.Value) string {
-	text := valueText(f, v, 6)
+	text := valueText(f, v, limit.PrintedValueNesting.Max())
 	if text == "" {
 		return "unknown"
 	}
@@ -154,7 +155,7 @@ func FormatHandle(f *ir.Func, e *ir.Effect) string {
 	if e.Handle == nil {
 		return ""
 	}
-	text := valueText(f, e.Handle, 6)
+	text := valueText(f, e.Handle, limit.PrintedValueNesting.Max())
 	if text == "" {
 		switch e.Kind {
 		case catalog.Publish, catalog.PublishChannel, catalog.Flush, catalog.Receive, catalog.Ack, catalog.Nack, catalog.Requeue:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -154,7 +155,7 @@ func (x *exporter) isRelevant(n *ir.Node) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return mayBeFunc(v, 4) })
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return mayBeFunc(v, limit.ResultNesting.Max()) })
 }
 
 // mayBeFunc reports whether v may be or contain a function.

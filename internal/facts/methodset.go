@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Package by package, the types of other packages are often known by name
@@ -78,7 +79,7 @@ func hashesOf(i *types.Interface) []uint64 {
 func methodHash(m *types.Func, sig *types.Signature) uint64 {
 	w := typeWriter{}
 	w.WriteString(m.Id())
-	w.signature(sig, 8)
+	w.signature(sig, limit.SignatureNesting.Max())
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(w.String())) // a hash takes everything
 	return h.Sum64() >> 15             // seven bytes when it is written

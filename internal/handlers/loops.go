@@ -245,7 +245,7 @@ func drains(m *ir.Node, id int) bool {
 	if m.Kind == ir.NodeReceive {
 		from = m.Args[:1]
 	}
-	return slices.ContainsFunc(from, func(v *ir.Value) bool { return v.HoldsCall(id, 4) })
+	return slices.ContainsFunc(from, func(v *ir.Value) bool { return v.HoldsCall(id, limit.ResultNesting.Max()) })
 }
 
 func isLibraryReceive(n *ir.Node) bool {

@@ -52,9 +52,6 @@ type Value struct {
 	Params int
 }
 
-// FuncDepth bounds how far a value of func type is followed.
-const FuncDepth = 5
-
 // Unwrap strips variable cells, element selections and channel receives from v. It
 // returns the remaining depth, or a nil value if depth is exhausted.
 func (v *Value) Unwrap(depth int) (*Value, int) {

@@ -98,11 +98,20 @@ const (
 	RelayQueryDepth
 	RefillQueryDepth
 	TimerDepth
+	OutboxWriterDepth
 	SubscriberDepth
 
 	// Annotations.
 	AnnotationDepth
 	AnnotatedStatements
+
+	// Bounds on the shape of a value or type.
+	ValueNesting
+	ResultNesting
+	ReceiverNesting
+	SignatureNesting
+	PrintedValueNesting
+	FixFieldDepth
 
 	// Path walk.
 	CallDepth
@@ -218,13 +227,21 @@ var table = [count]struct {
 	EndpointDepth:        {"endpoint-depth", 3, NarrowsSearch, "calls between an endpoint and its signature check"},
 	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
-	RelayQueryDepth:  {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
-	RefillQueryDepth: {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
-	TimerDepth:       {"timer-depth", 6, NarrowsSearch, "calls between a timer loop and a periodic function"},
-	SubscriberDepth:  {"subscriber-depth", 4, NarrowsSearch, "calls below a display-only subscriber"},
+	RelayQueryDepth:   {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
+	RefillQueryDepth:  {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
+	TimerDepth:        {"timer-depth", 6, NarrowsSearch, "calls between a timer loop and a periodic function"},
+	OutboxWriterDepth: {"outbox-writer-depth", 4, NarrowsSearch, "calls between an outbox function and its statement"},
+	SubscriberDepth:   {"subscriber-depth", 4, NarrowsSearch, "calls below a display-only subscriber"},
 
 	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
+
+	ValueNesting:        {"value-nesting", 5, NarrowsSearch, "variables and containers around a function value"},
+	ResultNesting:       {"result-nesting", 4, NarrowsSearch, "variables and containers around the result of a call"},
+	ReceiverNesting:     {"receiver-nesting", 2, NarrowsSearch, "variables and containers around a receiver"},
+	SignatureNesting:    {"signature-nesting", 8, NarrowsSearch, "nested types in the hash of a method signature"},
+	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
+	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
 
 	CallDepth:         {"call-depth", 24, SkipsCode, "nested calls on a path"},
 	PathStates:        {"path-states", 48, SkipsCode, "distinct path states at a basic block"},

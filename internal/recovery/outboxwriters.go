@@ -6,19 +6,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // outboxWriter reads a function that stores rows of an outbox through one handle
 // that it is given, and does nothing else that lasts.
 func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
-	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f, 4) {
+	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f, limit.OutboxWriterDepth.Max()) {
 		return fix.Writer{}, false
 	}
 	typ, name := typeAndName(f)
 	if strings.ContainsAny(f.Name, "[$") {
 		return fix.Writer{}, false
 	}
-	at, ok := p.outboxHandle(f, 4)
+	at, ok := p.outboxHandle(f, limit.OutboxWriterDepth.Max())
 	if !ok {
 		return fix.Writer{}, false
 	}
@@ -35,7 +36,7 @@ func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
 // hasOtherEffects reports whether f has a durable effect other than outbox writes.
 func (p *Index) hasOtherEffects(f *ir.Func, depth int) bool {
 	const more = ir.Writes | ir.Publishes | ir.Receives | ir.CallsExternal
-	if depth == 0 {
+	if p.prog.IR.Limits.Exhausted(limit.OutboxWriterDepth, depth, f.Symbol) {
 		return p.prog.Summary.Reach(f.Symbol)&more != 0
 	}
 	for _, n := range f.Nodes {
@@ -69,7 +70,7 @@ type handleParam struct {
 // outboxHandle returns the parameter through which f makes all of its outbox
 // writes.
 func (p *Index) outboxHandle(f *ir.Func, depth int) (at handleParam, ok bool) {
-	if depth == 0 {
+	if p.prog.IR.Limits.Exhausted(limit.OutboxWriterDepth, depth, f.Symbol) {
 		return handleParam{}, false
 	}
 	for _, n := range f.Nodes {

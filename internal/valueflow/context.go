@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // At returns the sources of o, a lineage in the last function of path. Parameters
@@ -106,8 +107,8 @@ func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
 		return a.Targets(c.f, n)
 	}
 	v, at := n.Dynamic, c
-	for range 2 * ir.FuncDepth {
-		if v, _ = v.Unwrap(ir.FuncDepth); v == nil || at == nil {
+	for range 2 * limit.ValueNesting.Max() {
+		if v, _ = v.Unwrap(limit.ValueNesting.Max()); v == nil || at == nil {
 			break
 		}
 		switch v.Kind {
