@@ -84,9 +84,6 @@ func (r rule) checkpoint(s *paths.Candidate) verdict.Reason {
 		names = append(names, at.Func.Name, at.Node.Text)
 	}
 	m := cmp.Or(heuristic.CheckpointName.Find(names...), heuristic.RunTable.Find(names...))
-	if w.Effect.Op == catalog.Update {
-		m = cmp.Or(m, heuristic.JobStatusTable.Find(names...))
-	}
 	return m.Reason(verdict.AuxiliaryName)
 }
 

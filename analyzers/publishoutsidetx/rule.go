@@ -416,10 +416,8 @@ func callsListeners(f *ir.Func, n *ir.Node) bool {
 		return false
 	case n.Dynamic != nil && n.Static == "":
 		return true
-	case n.Iface != "":
-		return heuristic.ListenerMethod.Matches(n.Method)
 	}
-	return n.Static != "" && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && heuristic.ListenerType.Matches(v.Type) })
+	return n.Iface != "" && heuristic.ListenerMethod.Matches(n.Method)
 }
 
 // errorReported records that a message on an error path reports a failed write.

@@ -71,14 +71,6 @@ var RunTable = define(Rule{
 	examples: "import_runs", counterexamples: "reruns",
 })
 
-// JobStatusTable recognizes the status of a job.
-var JobStatusTable = define(Rule{
-	ID: "job-status-table", Subject: Table, Label: "the status of a job",
-	fold:     strings.ToLower,
-	match:    patterns{suffix("_jobs _tasks _job _task")},
-	examples: "export_jobs", counterexamples: "orders",
-})
-
 // AckRecordFunc recognizes a record of an acknowledgement.
 var AckRecordFunc = define(Rule{
 	ID: "ack-record-func", Subject: Function, Label: "a record of an acknowledgement",

@@ -58,13 +58,6 @@ var ListenerMethod = define(Rule{
 	examples: "OnEvent", counterexamples: "Save",
 })
 
-// ListenerType recognizes an event listener.
-var ListenerType = define(Rule{
-	ID: "listener-type", Subject: Type, Label: "an event listener",
-	match:    patterns{suffix("Handler HandlerFunc Listener Subscriber Observer")},
-	examples: "OrderListener", counterexamples: "Order",
-})
-
 // PublishCall recognizes a second copy of a message.
 var PublishCall = define(Rule{
 	ID: "publish-call", Subject: Function, Label: "a second copy of a message",

@@ -51,9 +51,9 @@ var JobTable = define(Rule{
 // HeartbeatColumn recognizes a heartbeat time or attempt counter.
 var HeartbeatColumn = define(Rule{
 	ID: "heartbeat-column", Subject: Column, Label: "a heartbeat time or attempt counter",
-	match: patterns{word(`heartbeat lastseen* lastping* keepalive retrycount retries attempts attemptcount
+	match: patterns{word(`heartbeat lastseen* lastping* keepalive retrycount* retries attempts attemptcount
 		lastattempt*`)},
-	examples: "last_seen_at retry_count", counterexamples: "updated_at status",
+	examples: "last_seen_at retry_count retry_counter", counterexamples: "updated_at status",
 })
 
 // UpdateTimeColumn recognizes the time of the last update.
