@@ -40,6 +40,9 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 			}
 			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // sqlx returns the types of database/sql
 		}
+		if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
+			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
+		}
 		return r.clientMethod(c.Method)
 	}
 	fn := c.StaticCallee()
@@ -47,6 +50,14 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 		return r.funcTypeEntry(c.Value.Type())
 	}
 	return r.ofFunc(fn, c)
+}
+
+// scansIntoDest reports whether sig is that of sqlx's GetContext and SelectContext,
+// which mention no type of a driver.
+func scansIntoDest(sig *types.Signature) bool {
+	p := sig.Params()
+	return sig.Variadic() && p.Len() == 4 && IsContext(p.At(0).Type()) && types.IsInterface(p.At(1).Type()) && isString(p.At(2).Type()) &&
+		sig.Results().Len() == 1 && ssax.IsError(sig.Results().At(0).Type())
 }
 
 func (r *entryResolver) has(c *ssa.Call) bool {
