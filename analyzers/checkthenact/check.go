@@ -25,8 +25,10 @@ func Run(pass *check.Pass) {
 			continue
 		}
 		c.checkClaims(f)
-		for _, g := range c.checks.In(f) {
-			c.analyzeCheck(&g)
+		for _, g := range c.checks.WithRejections(f) {
+			if !g.Rejects || p.Handlers.Reaches(symbol) && !slices.Concat(g.Lookups, g.Claims)[0].Memory {
+				c.analyzeCheck(&g)
+			}
 		}
 	}
 	c.checkRacyInserts()
@@ -97,6 +99,7 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 		}
 	}
 	switch {
+	case g.Rejects: // without a violation, it may be mere validation
 	case outcome.Verdict == verdict.Safe:
 		c.atomic = append(c.atomic, at)
 	case outcome.Verdict == verdict.Unknown && c.handlesMessages(g):

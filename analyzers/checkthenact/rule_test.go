@@ -16,6 +16,10 @@ type conn interface {
 type repo struct{ c conn }
 func (r *repo) has(id string) (ok bool) { r.c.QueryRow("SELECT EXISTS (SELECT 1 FROM t1 WHERE c1 = $1)", id).Scan(&ok); return }
 func (r *repo) put(id string) error { _, err := r.c.Exec("INSERT INTO t1 (c1) VALUES ($1)", id); return err }
+type rejected struct{}
+func (rejected) Error() string { return "" }
+type getter interface{ GetContext(context.Context, any, string, ...any) error }
+var rows getter
 var store = &repo{db}
 func add(c conn, id string) error { _, err := c.Exec("UPDATE t2 SET c2 = c2 + 1 WHERE id = $1", id); return err }
 func ensure(id string) error { if store.has(id) { return nil }; return store.put(id) }
@@ -37,6 +41,9 @@ var steps = map[string]string{
 	"advisory":     `c.Exec("SELECT pg_advisory_xact_lock(hashtext($1))", id)`,
 	"add":          `if err := add(c, id); err != nil { return err }`,
 	"has":          `if store.has(id) { return nil }`,
+	"reject":       `if store.has(id) { return rejected{} }`,
+	"require":      `if !store.has(id) { return rejected{} }`,
+	"get":          `var ok bool; rows.GetContext(nil, &ok, "SELECT EXISTS (SELECT 1 FROM t1 WHERE c1 = $1)", id); if ok { return nil }`,
 	"put":          `if err := store.put(id); err != nil { return err }`,
 	"ensure":       `if err := ensure(id); err != nil { return err }`,
 	"insert":       `if _, err := c.Exec("INSERT INTO t1 (c1) VALUES ($1)", id); err != nil { return err }`,
@@ -57,6 +64,9 @@ func TestOrderOfSteps(t *testing.T) {
 	for program, want := range map[string]string{
 		"has add put":                        "record-outside-tx",
 		"has put add":                        "mark-before-effect",
+		"reject add put":                     "record-outside-tx",
+		"require add put":                    "",
+		"get add put":                        "record-outside-tx",
 		"ensure add":                         "",
 		"has begin add insert commit":        "",
 		"has begin add insertIgnore commit":  "check-outside-tx",

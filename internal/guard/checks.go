@@ -39,6 +39,8 @@ type Check struct {
 	Lookups, Claims []Access
 	// Keyed reports whether an argument of the call depends on the message.
 	Keyed bool
+	// Rejects reports whether the skipping branch returns an error instead.
+	Rejects bool
 }
 
 // Uses reports whether a accesses the store of the check.
@@ -49,6 +51,12 @@ func (g *Check) Uses(a *Access) bool {
 
 // In returns the duplicate checks in f, in block order.
 func (cs *Checks) In(f *ir.Func) []Check {
+	return slices.DeleteFunc(slices.Clone(cs.WithRejections(f)), func(g Check) bool { return g.Rejects })
+}
+
+// WithRejections is like In but includes the checks that return an error for a
+// duplicate. Many of those only validate a request.
+func (cs *Checks) WithRejections(f *ir.Func) []Check {
 	if got, ok := cs.checkMemo[f.Symbol]; ok {
 		return got
 	}
@@ -64,10 +72,16 @@ func (cs *Checks) In(f *ir.Func) []Check {
 				continue
 			}
 			onTrue, ok := cs.skippingSide(f, a, only)
-			if !ok {
-				continue
+			rejects := !ok
+			if rejects {
+				side := slices.Index(only[:], branchOutcome{rejects: true})
+				if side < 0 || !only[1-side].hasEffect {
+					continue
+				}
+				onTrue = side == 0
 			}
 			if g, ok := cs.checkAt(f, i, a, onTrue); ok {
+				g.Rejects = rejects
 				out = append(out, g)
 			}
 		}
@@ -194,6 +208,8 @@ type branchOutcome struct {
 	skips bool
 	// hasEffect reports whether some path reaches an effect.
 	hasEffect bool
+	// rejects reports whether some path returns a new error with no effect.
+	rejects bool
 }
 
 // skippingSide returns the side of a branch that skips the work: it has no effect
@@ -234,6 +250,8 @@ func (cs *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
 			out.hasEffect = true
 		case cfg.HasNode(f, b, succeeds):
 			out.skips = true
+		case cfg.ReturnsNewError(f, b):
+			out.rejects = true
 		}
 	}
 	return out

@@ -3,7 +3,6 @@ package lower
 import (
 	"go/token"
 	"go/types"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -30,7 +29,7 @@ func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 		if x := argAt(c, n.Entry.Key); x != nil {
 			k.Key = r.deps.lineage(x)
 		}
-		r.readOptions(k, c)
+		k.TTL = r.expiry(c)
 		return k
 	}
 	if fn, ok := c.Value.(*ssa.Builtin); ok {
@@ -122,17 +121,15 @@ func (r *keyReader) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.No
 	}
 }
 
-// readOptions adds the expiry of a write to k, and recognizes SET with the NX mode.
-func (r *keyReader) readOptions(k *ir.KeyAccess, c *ssa.CallCommon) {
+// expiry returns the lineage of the time to live passed to c, or nil.
+func (r *keyReader) expiry(c *ssa.CallCommon) *ir.Lineage {
 	for _, arg := range c.Args {
 		switch ssax.TypeName(arg.Type()) {
 		case "Duration":
-			k.TTL = r.deps.lineage(arg)
+			return r.deps.lineage(arg)
 		case "SetArgs":
-			options := r.deps.lineage(arg)
-			if mode := options.Field("Mode"); mode != nil && len(mode.Consts) == 1 && strings.EqualFold(mode.Consts[0], "nx") {
-				k.Op, k.TTL = ir.KeySetIfAbsent, options.Field("TTL")
-			}
+			return r.deps.lineage(arg).Field("TTL")
 		}
 	}
+	return nil
 }
