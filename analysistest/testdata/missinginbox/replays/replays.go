@@ -1,0 +1,60 @@
+// Package replays consumes with auto-commit, so a crash replays recent messages.
+package replays
+
+import (
+	"context"
+	"time"
+
+	"github.com/segmentio/kafka-go"
+	"github.com/uptrace/bun"
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"gorm.io/gorm"
+)
+
+type Crossing struct {
+	ID    uint
+	Plate string
+}
+
+type Toll struct {
+	Plate string `bun:",pk"`
+	Cents int
+}
+
+type Bridge struct {
+	orm  *gorm.DB
+	bun  *bun.DB
+	docs *mongo.Database
+}
+
+func (b *Bridge) Run(ctx context.Context) error {
+	if err := b.orm.AutoMigrate(&Crossing{}); err != nil {
+		return err
+	}
+	r := kafka.NewReader(kafka.ReaderConfig{GroupID: "bridge", CommitInterval: time.Second})
+	for {
+		m, err := r.ReadMessage(ctx)
+		if err != nil {
+			return err
+		}
+		switch plate := string(m.Value); m.Topic {
+		case "crossed":
+			b.orm.Save(&Crossing{Plate: plate}) // want no-dedupe "inserts into"
+		case "charged":
+			b.bun.NewInsert().Model(&Toll{plate, 250}).On("CONFLICT (plate) DO UPDATE").Set("cents = toll.cents + EXCLUDED.cents").Exec(ctx) // want no-dedupe "adds to"
+		case "fined":
+			b.rightClaim(ctx, string(m.Key), plate)
+		}
+	}
+}
+
+func (b *Bridge) rightClaim(ctx context.Context, id, plate string) error {
+	res, err := b.docs.Collection("tickets").UpdateOne(ctx, bson.M{"_id": id}, bson.M{"$setOnInsert": bson.M{"plate": plate}}, options.UpdateOne().SetUpsert(true))
+	if err != nil || res.UpsertedCount == 0 {
+		return err
+	}
+	_, err = b.docs.Collection("drivers").UpdateOne(ctx, bson.M{"_id": plate}, bson.M{"$inc": bson.M{"owed": 50}})
+	return err
+}
