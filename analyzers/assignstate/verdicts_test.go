@@ -87,6 +87,13 @@ func TestVerdicts(t *testing.T) {
 			} else {
 				put(id, x) // want finding
 			}`},
+		"variadic helper": {decls: `func put(rest string, args ...any) { db.Exec("UPDATE t "+rest, args...) }
+			type T struct{ ID, Status string }
+			func load(id string) (t T) { db.QueryRow("SELECT id, status FROM t WHERE id = $1", id).Scan(&t.ID, &t.Status); return }
+			func save(t T) { put("SET status = $1 WHERE id = $2", t.Status, t.ID) }`, bodies: `
+			t := load(id)
+			t.Status = x // want finding
+			save(t)`},
 		"state of another table": {bodies: `var s string
 			db.QueryRow("SELECT status FROM u WHERE id = $1", id).Scan(&s)
 			if s != "open" { return nil }

@@ -91,6 +91,9 @@ func (q *orderingQuery) writeCondition() verdict.Reason {
 	o := q.o
 	for _, c := range o.Compared {
 		if q.rejectsStale(c) {
+			if q.assignmentTo(c.Name) != nil || catalog.SameName(q.declared.Version, c.Name) {
+				return verdict.ConditionalWrite.With(c.Name)
+			}
 			return store.ConditionReason(o.Set, o.Compared)
 		}
 	}

@@ -3,6 +3,7 @@ package valueflow
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -101,10 +102,14 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 		}
 		p.seen[key] = true
 		field := r.Field
-		r.Field = ""
-		next := p.a.resolveRef(c, r)
+		base := r
+		if _, err := strconv.Atoi(field); err == nil && r.Kind == ir.RefParam {
+			field = "" // an element of a variadic parameter is an argument of its own
+		} else {
+			base.Field = ""
+		}
+		next := p.a.resolveRef(c, base)
 		if field != "" && want != "" || len(next) == 0 {
-			r.Field = field
 			p.whole |= p.a.queryRef(c, r)
 			continue
 		}
