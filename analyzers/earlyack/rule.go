@@ -252,7 +252,7 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	if insert && ev.Tx < 0 && !p.Has(acked|autoAcked) {
 		p.Set(stored)
 	}
-	if lower.IsExpendable(ev.Effect) {
+	if lower.IsExpendable(ev.Effect) && !(ev.Effect.Republishes && p.Has(failed|swallowed)) {
 		r.skip(p, ev)
 		return
 	}

@@ -290,5 +290,5 @@ func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
 	if handler && h.Ack == "explicit" || f.ErrResult < 0 {
 		return false // an unacknowledged message is redelivered
 	}
-	return c.walker.MaySucceedWith(f.Symbol, failure, 0, false)
+	return c.walker.MaySucceedWith(f.Symbol, failure, republished, false)
 }

@@ -55,6 +55,10 @@ const (
 	acked
 	// ackedAfterFailure means that it was acknowledged despite such a failure.
 	ackedAfterFailure
+	// republished means that a copy of the delivery was sent to a retry or dead-letter
+	// queue since the last failure, and republishFailed that sending one failed.
+	republished
+	republishFailed
 	// calledExternal means that an external service was called.
 	calledExternal
 	// claimed means that a due row was claimed, so a write after the publish only marks
@@ -136,6 +140,9 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 		outboxWrite(p, ev)
 	case catalog.Publish:
 		publish(p)
+		if ev.Effect.Republishes && !ev.Node.ErrIgnored && (p.Local|p.EarlierIterations())&republishFailed == 0 {
+			p.Set(republished)
+		}
 	case catalog.Read:
 		load(p, ev)
 	case catalog.Receive:
@@ -143,7 +150,12 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 	case catalog.SideEffect:
 		p.Set(calledExternal)
 	case catalog.Ack:
-		if p.Local&(publishFailed|writeFailed) != 0 {
+		if ev.Node.Mode().Covers == catalog.CoversMarked {
+			return
+		}
+		if p.Has(republished) {
+			p.ClearLocal(publishFailed | writeFailed)
+		} else if p.Local&(publishFailed|writeFailed) != 0 {
 			p.Set(ackedAfterFailure)
 		}
 		p.Set(acked)
@@ -352,6 +364,12 @@ func publish(p *paths.Path) {
 
 // onFailed records a failure, to detect handlers that hide it.
 func (rule) onFailed(p *paths.Path, ev paths.Event) {
+	if ir.KindOf(ev.Effect)&(ir.Writes|ir.Publishes) != 0 {
+		p.ClearLocal(republished)
+	}
+	if ev.Effect.Republishes {
+		p.Set(republishFailed) // a later copy is part of a fan-out, not a retry
+	}
 	switch {
 	case (ev.Effect.Kind == catalog.Publish || ev.Effect.Broker == summary.JobTableBroker) && p.Has(wrote|committed):
 		p.Set(publishFailed)
@@ -442,6 +460,8 @@ func (rule) bitNames() map[paths.Bits]string {
 		publishFailed:     "a publish that failed",
 		writeFailed:       "a write that failed",
 		acked:             "an ack",
+		republished:       "a republished delivery",
+		republishFailed:   "a failed attempt to republish",
 		ackedAfterFailure: "an ack after a failure",
 		txWrote:           "a write",
 		txPublished:       "a publish",

@@ -112,7 +112,7 @@ func mayExitUnacked(f *ir.Func, from int, heads []int) bool {
 }
 
 func blockAcks(f *ir.Func, block int) bool {
-	return cfg.HasNode(f, block, func(n *ir.Node) bool { return hasEffectKind(n, catalog.Ack) })
+	return cfg.HasNode(f, block, func(n *ir.Node) bool { return hasEffectKind(n, catalog.Ack) && n.Mode().Covers != catalog.CoversMarked })
 }
 
 // loopFailureBehavior reports whether the loop around receive from may continue,

@@ -53,6 +53,8 @@ type Effect struct {
 	// Transient reports whether the broker discards the message when no subscriber is
 	// connected.
 	Transient bool
+	// Republishes reports whether a publish sends the unchanged body of a delivery.
+	Republishes bool
 	// Drops reports whether a nack discards the message instead of requeuing it.
 	Drops bool
 	// ByName reports whether the effect was inferred from names alone.

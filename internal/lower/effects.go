@@ -78,6 +78,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	case catalog.Begin, catalog.RunInTx:
 		base.Lock = b.queries.mayIsolate(c) || e.Library == "crdb"
 	case catalog.Publish:
+		base.Republishes = b.holdsDeliveredBody(argAt(c, e.Payload), map[ssa.Value]bool{})
 		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify
 		}
@@ -279,6 +280,37 @@ func PublishKind(n *ir.Node, e *catalog.Entry, f *ir.Func) catalog.Kind {
 		return catalog.Notify
 	}
 	return e.Kind
+}
+
+// bodyFields are the fields and getters through which client libraries expose the
+// body of a message.
+var bodyFields = []string{"Body", "Data", "Payload", "Value"}
+
+// holdsDeliveredBody reports whether v is the body of a message, or a literal that
+// contains it.
+func (ix *funcIndex) holdsDeliveredBody(v ssa.Value, seen map[ssa.Value]bool) bool {
+	if seen[v] {
+		return false
+	}
+	seen[v] = true
+	holds := func(x ssa.Value) bool { return ix.holdsDeliveredBody(x, seen) }
+	isBody := func(owner ssa.Value, name string) bool {
+		return owner != nil && slices.Contains(bodyFields, name) && ix.types.Of(owner.Type()) == catalog.Message
+	}
+	switch v := v.(type) {
+	case *ssa.UnOp, *ssa.Slice, *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface:
+		return holds(firstOperand(v.(ssa.Instruction)))
+	case *ssa.Alloc:
+		return slices.ContainsFunc(ix.stores[v], holds) || slices.ContainsFunc(ix.fieldStores[v], func(s fieldStore) bool { return holds(s.value) })
+	case *ssa.FieldAddr:
+		return isBody(v.X, ssax.FieldName(v.X.Type(), v.Field))
+	case *ssa.Field:
+		return isBody(v.X, ssax.FieldName(v.X.Type(), v.Field))
+	case *ssa.Call:
+		recv, _ := ssax.ReceiverAndArgs(&v.Call)
+		return isBody(recv, ssax.CalleeName(&v.Call))
+	}
+	return false
 }
 
 // setsField reports whether v contains a struct literal that sets the field.
