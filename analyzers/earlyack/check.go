@@ -109,6 +109,9 @@ func (c *checker) addImplicitAcks() {
 			continue
 		}
 		why := cmp.Or(c.pass.LimitWithin(f), c.unchecked.Within(f))
+		if slices.ContainsFunc(f.Nodes, c.handsOff) {
+			why = cmp.Or(why, verdict.OptionalStep.With("the handler passes work to another goroutine"))
+		}
 		switch {
 		case !why.IsValid() && c.p.Summary.Reach(symbol)&(durableKinds|ir.CallsParam) == 0:
 			why = verdict.NoEffects.Reason()
@@ -122,13 +125,18 @@ func (c *checker) addImplicitAcks() {
 	}
 }
 
+// handsOff reports whether n sends on a channel whose reader has a durable effect.
+func (c *checker) handsOff(n *ir.Node) bool {
+	return n != nil && n.Kind == ir.NodeSend && c.p.Summary.HasDurableReader(n)
+}
+
 const durableKinds = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.CallsExternal
 
 // uncheckedEffect returns a reason if a call may have an effect whose loss the walk
 // does not detect.
 func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	n := at.Node
-	durable := check.SetsDurableKey(n) || check.CallsParameter(n) && c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds)
+	durable := check.SetsDurableKey(n) || check.CallsParameter(n) && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
 	for i := range n.Effects {
 		if e := &n.Effects[i]; ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
 			durable = true

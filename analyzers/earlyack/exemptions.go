@@ -114,10 +114,26 @@ func (r rule) localExemption(s *paths.Candidate) verdict.Reason {
 	switch f := s.ReportedFrame().Func; {
 	case (kind == ir.NodeSend || kind == ir.NodeBuffer) && summary.IsNoOpMethod(f):
 		return verdict.OptionalStep.With(f.Name + " is named like an in-memory or no-op implementation")
+	case kind == ir.NodeBuffer && acksWhileFlushing(first.Leaf(), second):
+		return verdict.OptionalStep.With("the code that flushes the buffer acknowledges the message")
+	case kind == ir.NodeGo && r.p.Summary.Reach(first.Leaf().Static)&(ir.Reads|durableKinds|ir.CallsParam|ir.AccessesDurableKeys) == ir.Reads:
+		return verdict.OptionalStep.With("the goroutine only reads")
 	case kind == ir.NodeGo && !isResponsible(r.p, first, len(first.Path)-1):
 		return verdict.OptionalStep.With("a helper runs it in the background")
 	}
 	return verdict.Reason{}
+}
+
+// acksWhileFlushing reports whether ack is in a callee that reads the given buffer or
+// is passed its messages. The message has then left the buffer.
+func acksWhileFlushing(buffer *ir.Node, ack paths.Witness) bool {
+	reads := func(f *ir.Func) bool { return slices.Contains(f.BuffersRead, summary.ChannelKey(buffer.Args[0])) }
+	for i, callee := range ack.Path[1:] {
+		if reads(callee.Func) || reads(ack.Path[i].Func) && slices.ContainsFunc(callee.Func.Params, func(q ir.Param) bool { return q.HoldsMessages }) {
+			return true
+		}
+	}
+	return false
 }
 
 // failureExemption returns a reason if the failure of s need not cause a redelivery.
