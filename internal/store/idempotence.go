@@ -54,7 +54,9 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if out == nil {
 		return nil, why
 	}
-	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey {
+	// A cache that is maintained by increments is a replica: no refill corrects it.
+	isReplica := out.Kind == RepeatAdd && heuristic.CacheType.Matches(e.Table)
+	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey && !isReplica {
 		return nil, m.Reason(verdict.AuxiliaryName)
 	}
 	out.Table = e.Table

@@ -44,6 +44,8 @@ func (b *Bridge) Run(ctx context.Context) error {
 			b.orm.Save(&Crossing{Plate: plate}) // want no-dedupe "inserts into"
 		case "charged":
 			b.bun.NewInsert().Model(&Toll{plate, 250}).On("CONFLICT (plate) DO UPDATE").Set("cents = toll.cents + EXCLUDED.cents").Exec(ctx) // want no-dedupe "adds to"
+		case "repriced":
+			b.orm.Exec("UPDATE fares_cache SET cents = cents + 10 WHERE plate = ?", plate) // want no-dedupe "adds to fares_cache"
 		case "fined":
 			b.rightClaim(ctx, string(m.Key), plate)
 		}
