@@ -51,8 +51,9 @@ var (
 	}
 )
 
-// oldestClient has the oldest client version that each publisher is known to compile with.
-var oldestClient = map[string]string{"kafka": "v1.15.0", "nats": "v1.31.0", "amqp": "v1.7.0"}
+// oldestClient has the oldest client version that each publisher is known to work with.
+// amqp091-go 1.7 compiles but can miss a confirmation.
+var oldestClient = map[string]string{"kafka": "v1.15.0", "nats": "v1.31.0", "amqp": "v1.8.1"}
 
 // evidence maps flag values to a package of the module that indicates them.
 type evidence map[string]string
