@@ -116,13 +116,18 @@ func injectFaults(t *testing.T, c *crash, b broker) {
 	b.start()
 	c.await(t, pending, 0)
 
-	// The relay is killed just after a wave's first batch, while it publishes the second.
+	// A table lock holds the relay between publishing and marking, where it is killed.
+	kill(t, relay)
 	for n := 3; n < waves; n++ {
 		c.addWave(t, n)
-		c.await(t, fmt.Sprintf("SELECT ((%s) < %d)::int", pending, keys*perWave), 1)
-		kill(t, relay)
+		c.exec(t, "BEGIN; LOCK TABLE outbox_relay; COMMIT") // waits for the dead relay's session
+		c.exec(t, "BEGIN; LOCK TABLE outbox IN SHARE MODE")
 		relay = c.start(t, c.relay)
+		c.await(t, "SELECT least(count(*), 1) FROM pg_locks WHERE relation = 'outbox'::regclass AND NOT granted", 1)
+		kill(t, relay)
+		c.exec(t, "COMMIT")
 	}
+	c.start(t, c.relay)
 	c.await(t, pending, 0)
 
 	const bad = batch + waves*badPerWave
