@@ -74,22 +74,13 @@ func (r *Relay) Run(ctx context.Context) error {
 	if min(r.BatchSize, r.Workers) < 1 || min(r.Poll, r.RetryDelay, r.Timeout, r.Hold) <= 0 || r.Keep < 0 || r.MaxAttempts < 0 {
 		return errors.New("outbox: the relay's settings must be positive")
 	}
-	var nextRetry, nextPrune time.Time
-	for failures := 0; ; {
-		wait := r.Poll
-		switch out, err := r.batch(ctx, firstAttempts); {
-		case err != nil:
-			r.logError(ctx, err)
-			wait = min(r.Poll<<min(failures, 16), r.MaxBackoff)
-			failures++
-		case out.read == r.BatchSize:
-			failures, wait = 0, 0
-		default:
-			failures = 0
-		}
-		if ctx.Err() == nil && time.Now().After(nextRetry) {
-			nextRetry = r.retry(ctx)
-		}
+	var s schedule
+	var nextPrune time.Time
+	for {
+		start := time.Now()
+		out, err := r.batch(ctx, s.next)
+		r.logError(ctx, err)
+		wait := r.advance(&s, out, err, time.Since(start))
 		if ctx.Err() == nil && time.Now().After(nextPrune) {
 			r.logError(ctx, prune(ctx, r.db, r.Keep))
 			nextPrune = time.Now().Add(time.Minute)
@@ -102,18 +93,39 @@ func (r *Relay) Run(ctx context.Context) error {
 	}
 }
 
-// retry publishes a batch of failed rows that are due and returns the time for the
-// next one. Retries get at most half of the relay's time, so rows that fail slowly
-// cannot starve the others.
-func (r *Relay) retry(ctx context.Context) time.Time {
-	start := time.Now()
-	out, err := r.batch(ctx, retries)
-	r.logError(ctx, err)
-	pause := time.Since(start)
-	if len(out.published) == 0 {
-		pause = max(pause, r.RetryDelay)
+// A schedule is the state that determines the next batch.
+type schedule struct {
+	next    selection
+	retryAt time.Time
+	// pause precedes the next batch of first attempts.
+	pause time.Duration
+	// failures counts consecutive database errors.
+	failures int
+}
+
+// advance updates s with the result of a batch and returns the pause before the next.
+// Retries get at most half of the time, so rows that fail slowly cannot starve others.
+func (r *Relay) advance(s *schedule, out outcome, err error, took time.Duration) time.Duration {
+	switch {
+	case s.next == retries:
+		if len(out.published) == 0 {
+			took = max(took, r.RetryDelay)
+		}
+		s.next, s.retryAt = firstAttempts, time.Now().Add(took)
+		return s.pause
+	case err != nil:
+		s.pause = min(r.Poll<<min(s.failures, 16), r.MaxBackoff)
+		s.failures++
+	case out.read == r.BatchSize:
+		s.pause, s.failures = 0, 0
+	default:
+		s.pause, s.failures = r.Poll, 0
 	}
-	return time.Now().Add(pause)
+	if time.Now().After(s.retryAt) {
+		s.next = retries
+		return 0
+	}
+	return s.pause
 }
 
 // batch publishes the selected rows and records the outcome, unless another relay is

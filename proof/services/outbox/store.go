@@ -19,10 +19,10 @@ SELECT position, id::text, aggregatetype, aggregateid, type, payload, coalesce(t
   coalesce(headers, ''), tombstone, attempts, refusals, coalesce(last_error, '')
 FROM outbox AS o`
 
-	// The lock is released when the transaction ends, however it ends.
-	lockRelay     = `SELECT name FROM outbox_relay WHERE name = 'relay' FOR UPDATE SKIP LOCKED`
 	countLockRows = `SELECT count(*) FROM outbox_relay WHERE name = 'relay'`
-	insertLockRow = `INSERT INTO outbox_relay (name) VALUES ('relay')`
+
+	// The lock is released when the transaction ends, however it ends.
+	lockRelay = `SELECT name FROM outbox_relay WHERE name = 'relay' FOR UPDATE SKIP LOCKED`
 
 	setIdleTimeout = `SELECT set_config('idle_in_transaction_session_timeout', $1, true)`
 
@@ -84,15 +84,7 @@ func acquire(ctx context.Context, tx *sql.Tx, lease time.Duration) (bool, error)
 	var name string
 	err := tx.QueryRowContext(ctx, lockRelay).Scan(&name)
 	if errors.Is(err, sql.ErrNoRows) {
-		var n int
-		if err := tx.QueryRowContext(ctx, countLockRows).Scan(&n); err != nil {
-			return false, fmt.Errorf("outbox: looking for the lock row: %w", err)
-		}
-		if n > 0 {
-			return false, nil // another relay holds the lock
-		}
-		// The row is missing, as after a schema-only restore. Inserting it locks it.
-		_, err = tx.ExecContext(ctx, insertLockRow)
+		return false, checkLockRow(ctx, tx)
 	}
 	if err != nil {
 		return false, fmt.Errorf("outbox: taking the lock: %w", err)
@@ -101,6 +93,19 @@ func acquire(ctx context.Context, tx *sql.Tx, lease time.Duration) (bool, error)
 		return false, fmt.Errorf("outbox: setting the lease: %w", err)
 	}
 	return true, nil
+}
+
+// checkLockRow tells a row that another relay holds from one that is missing, as
+// after a schema-only restore. Only the latter is an error.
+func checkLockRow(ctx context.Context, tx *sql.Tx) error {
+	var n int
+	if err := tx.QueryRowContext(ctx, countLockRows).Scan(&n); err != nil {
+		return fmt.Errorf("outbox: looking for the lock row: %w", err)
+	}
+	if n == 0 {
+		return errors.New("outbox: cannot publish because outbox_relay is empty: run the last statement of outbox.up.sql")
+	}
+	return nil
 }
 
 // readBatch returns up to limit rows to publish.
