@@ -144,6 +144,8 @@
 //   - An early acknowledgement selected by an option (if opts.AutoAck), unless the handler
 //     runs concurrently and its result is lost.
 //   - A failure in a job that does not use its message, such as an hourly task.
+//   - An acknowledgement by the code that flushes a buffer, or beside a goroutine that
+//     only reads.
 //   - Brokers without acknowledgements, such as core NATS.
 //
 // # Limits

@@ -126,6 +126,9 @@
 //   - the broker drops failed messages, or the same program also runs the function
 //     outside a handler.
 //
+// Republishing the unchanged message before the acknowledgement counts as a redelivery,
+// if the function that holds the delivery calls the client library and checks the error.
+//
 // The categories inside-tx and outbox-outside-tx apply in handlers as elsewhere.
 //
 // # Not reported
