@@ -77,7 +77,8 @@ type rule struct {
 	// autoAckReceives maps each receive that acknowledges before it returns to the
 	// call that configures this.
 	autoAckReceives map[*ir.Node]ir.Call
-	// skipped holds the effects that the walk disregards because of their names.
+	// skipped holds the effects that the walk disregards because of their names, and
+	// the unresolved callbacks that follow an ack.
 	skipped map[*ir.Node]verdict.Reason
 }
 
@@ -367,6 +368,9 @@ func (r rule) onCallback(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
 	case failed:
 		fail(p)
 	default:
+		if p.Has(acked) {
+			r.skipped[n] = verdict.CalleeUnresolved.With(n.Text)
+		}
 		p.Pair(autoAck, -1, autoAcked, true)
 		markApplied(p)
 	}
@@ -432,7 +436,8 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	}
 	h, handles := r.p.Handlers.Root(f.Symbol)
 	plain := f.ErrResult == 0 && len(f.Results) == 1
-	alwaysAcks := len(f.Results) == 0 && h.OnError == ir.Drop
+	// A JetStream callback can ask for a redelivery; an MQTT callback, for one, cannot.
+	alwaysAcks := len(f.Results) == 0 && h.Broker == "nats"
 	handles = handles && h.Ack == ir.AckReturn && (plain || alwaysAcks) || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
 	if handles && !p.Has(nacked|acked) {
 		p.ReportEach(beforeEffect, sentToChannel, false)
