@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/recovery"
@@ -18,7 +19,8 @@ import (
 
 // exemption returns the reason why candidate s is not reported, if there is one.
 func (c *checker) exemption(s *paths.Candidate) verdict.Reason {
-	if why := c.declaredDelivery(s.Site().Path); why.IsValid() {
+	budget := limit.TraceSteps.Max()
+	if why := c.declaredDelivery(s.Site().Path); why.IsValid() && c.allDeclared(s.Site().Path[:s.Depth()+1], &budget) {
 		return why
 	}
 	if c.forwarders.IsSendAndMark(s) {

@@ -34,6 +34,28 @@ func (c *checker) declaredDelivery(path []paths.Frame) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// allDeclared reports whether the settings accept the loss of every message that the
+// last call of path may publish. A candidate represents only one of them. The
+// answer is false if there are more calls to follow than *budget.
+func (c *checker) allDeclared(path []paths.Frame, budget *int) bool {
+	call := path[len(path)-1].Node
+	if call.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Publish }) {
+		return c.intent(path).ToleratesLoss()
+	}
+	*budget--
+	for _, f := range c.pass.Callees(call) {
+		if paths.OnPath(path, f) || !c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) {
+			continue
+		}
+		for _, n := range f.Nodes {
+			if n != nil && (*budget < 0 || !c.allDeclared(append(slices.Clip(path), paths.Frame{Func: f, Node: n}), budget)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // captured returns a reason if change data capture publishes every write that
 // precedes the publish of s.
 func (c *checker) captured(s *paths.Candidate) verdict.Reason {

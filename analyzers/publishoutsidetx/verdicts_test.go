@@ -62,6 +62,15 @@ func Do(id string) error {
 func Do(id string) error { db.Exec("INSERT INTO audit_log (id) VALUES ($1)", id); return send("q", nil) }`, "dual-write")
 }
 
+func TestDeclaredTopicDoesNotCoverOthers(t *testing.T) {
+	const src = `
+func Do(id string) { db.Exec("DELETE FROM seats WHERE id = $1", id); tell() }
+func tell() { go func() { send("a", nil); send("b", nil) }() }`
+	for topic, want := range map[string]string{"a": "dual-write", "b": "dual-write", "'*'": "declared-delivery"} {
+		expect(t, "topics: {"+topic+": {delivery: best-effort, reason: r}}", src, want)
+	}
+}
+
 func TestOutboxByBehavior(t *testing.T) {
 	const src = `
 func Do(id string) {
