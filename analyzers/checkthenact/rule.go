@@ -198,6 +198,8 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 // mayAssignState reports whether e may assign a column that the check tests.
 func (r *rule) mayAssignState(e *ir.Effect) bool {
 	columns, complete := e.Columns()
+	// The fields of a request or an update document are not columns.
+	complete = complete && (e.Statement != nil || e.Op == catalog.Update && !e.Data.InRequest && len(e.Data.Operators) == 0)
 	return !complete || len(columns) == 0 || len(r.columns) == 0 || slices.ContainsFunc(columns, r.tests)
 }
 
