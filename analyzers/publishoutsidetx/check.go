@@ -78,9 +78,6 @@ func (c *checker) reportCandidates() {
 			if s.Category == category {
 				f := newFinding(&s)
 				f.Publisher, f.Topic = c.destination(&s)
-				if s.Category == outsideTx && c.unconfirmedOutbox(s.Site().Path[len(s.Site().Path)-1]).IsValid() && c.prog.IR.Whole {
-					f.Evidence = finding.ByName
-				}
 				at := s.Site().Path[s.Site().GoroutineDepth()]
 				if inHelper[at.Node] == nil {
 					first := at.Finding(Name, category)
