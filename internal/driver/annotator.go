@@ -123,7 +123,7 @@ func isGenerated(d directive.Directive) bool {
 // sites returns the declarations that can be annotated, including the given
 // functions.
 func (v *view) sites(functions map[string][]string) []explain.Site {
-	out := slices.Clone(v.program.Sites)
+	out := slices.Clone(v.program.Sites())
 	for _, symbol := range slices.Sorted(maps.Keys(functions)) {
 		f := v.program.IR.Funcs[symbol]
 		known := slices.ContainsFunc(out, func(s explain.Site) bool { return s.Key == symbol })

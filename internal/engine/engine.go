@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"sync"
 
 	"golang.org/x/tools/go/analysis"
 
@@ -24,9 +25,9 @@ import (
 type Result struct {
 	*model.Program
 	Recovery *recovery.Index
-	// Sites lists the declarations that can be annotated. It is empty unless the
+	// Sites returns the declarations that can be annotated. It is nil unless the
 	// whole module was analyzed.
-	Sites []explain.Site
+	Sites func() []explain.Site
 }
 
 // Build analyzes a whole module. The map all holds every loaded package, with or
@@ -38,7 +39,7 @@ func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Packa
 	lowerer.Run(linker)
 	linker.LinkModule(all)
 	r := newResult(model.Build(lowerer.Program(), linker, summary.Options{}))
-	r.Sites = explain.Sites(lowerer, r.Program)
+	r.Sites = sync.OnceValue(func() []explain.Site { return explain.Sites(lowerer, r.Program) })
 	return r, r.IR.Failures
 }
 

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -57,12 +58,20 @@ func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite,
 
 // A writeIndex holds the writes of a module.
 type writeIndex struct {
-	columns map[string][]ColumnWrite // by normalized column name
-	rows    map[string][]rowWrite    // by entity name
+	all  []indexedWrite
+	rows map[string][]rowWrite // by entity name
+}
+
+// An indexedWrite is one statement on one call chain.
+type indexedWrite struct {
+	// entity is the entity name of the statement's table, or "" if it has no statement.
+	entity string
+	// columns traces the written values on first use, which is expensive.
+	columns func() []ColumnWrite
 }
 
 func (fd *Finder) indexWrites() *writeIndex {
-	out := &writeIndex{map[string][]ColumnWrite{}, map[string][]rowWrite{}}
+	out := &writeIndex{rows: map[string][]rowWrite{}}
 	fd.EachStatement(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, chain := range fd.To(f, n) {
 			fd.indexWrite(out, chain, e, &chain)
@@ -80,18 +89,21 @@ func (fd *Finder) indexWrites() *writeIndex {
 func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, delivery *paths.Chain) {
 	es, level, data := chain.Statements(e)
 	for i := range es {
-		if table := heuristic.EntityName(es[i].Table); delivery != nil {
-			ix.rows[table] = append(ix.rows[table], rowWrite{data, &es[i]})
+		e, entity := &es[i], heuristic.EntityName(es[i].Table)
+		if delivery != nil {
+			ix.rows[entity] = append(ix.rows[entity], rowWrite{data, e})
 		}
-		o, _ := fd.Overwrite(&es[i], data)
-		if o == nil {
-			continue
+		if e.Statement == nil {
+			entity = ""
 		}
-		for j := range o.Sets {
-			set := o.Sets[j]
-			key := heuristic.NormalizeColumn(set.Name)
-			ix.columns[key] = append(ix.columns[key], ColumnWrite{set, delivery, ownersOf(es[i].Table, &set), chain.Path[level].Func.Package})
-		}
+		ix.all = append(ix.all, indexedWrite{entity, sync.OnceValue(func() (columns []ColumnWrite) {
+			if o, _ := fd.Overwrite(e, data); o != nil {
+				for _, set := range o.Sets {
+					columns = append(columns, ColumnWrite{set, delivery, ownersOf(e.Table, &set), chain.Path[level].Func.Package})
+				}
+			}
+			return columns
+		})})
 	}
 }
 
@@ -135,10 +147,20 @@ func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
 // CompetingWrites returns all writes to the same column and entity as set,
 // including set itself, in the store of package home.
 func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
-	owners := ownersOf(table, set)
-	return slices.DeleteFunc(slices.Clone(fd.writes().columns[heuristic.NormalizeColumn(set.Name)]), func(x ColumnWrite) bool {
-		return !fd.SharesStore(home, x.pkg) || !slices.ContainsFunc(x.owners, func(s string) bool { return slices.Contains(owners, s) })
-	})
+	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
+	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
+	var out []ColumnWrite
+	for _, w := range fd.writes().all {
+		if table != "" && w.entity != "" && !isOwner(w.entity) {
+			continue
+		}
+		for _, x := range w.columns() {
+			if slices.ContainsFunc(x.owners, isOwner) && heuristic.NormalizeColumn(x.Set.Name) == column && fd.SharesStore(home, x.pkg) {
+				out = append(out, x)
+			}
+		}
+	}
+	return out
 }
 
 // OrderedByBroker explains why no older message can overwrite set: messages arrive

@@ -76,7 +76,7 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, depth int) {
 		for _, t := range d.libraryCallbacks(f, n) {
 			d.follow(t, to, depth)
 		}
-		for _, t := range d.a.Targets(f, n) {
+		for _, t := range d.a.Callees(f, n) {
 			switch {
 			case d.dispatchesTo(f, n, t):
 				messages := d.messageArgs(to)
@@ -240,7 +240,7 @@ func (d *dispatchSearch) followDelegates(symbol string, depth int) {
 		if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
 			continue
 		}
-		for _, t := range d.a.Targets(f, n) {
+		for _, t := range d.a.Callees(f, n) {
 			if d.delegatesTo(f, n, t) {
 				d.mark(t)
 				d.followDelegates(t, depth-1)

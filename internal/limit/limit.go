@@ -213,7 +213,7 @@ var table = [count]struct {
 	Executables:        {"executables", 64, NarrowsSearch, "main packages in a module"},
 	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
 
-	TraceSteps:     {"trace-steps", 20000, LosesValues, "references resolved to trace a value across functions"},
+	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},
 	AssignedFields: {"assigned-fields", 80, LosesValues, "assigned fields of a struct"},
 
 	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},

@@ -63,13 +63,22 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	linker.IndexCallers()
 	p.computeReach()
 	// The following refinements need the first summaries, and invalidate them.
-	admitted := linker.Admit(func(fns []string) bool { return p.AnyReaches(fns, ir.Writes|ir.Publishes|ir.WritesOutbox) })
+	admitted := linker.Admit(p.anyHandwrittenEffect)
 	if unreached := p.applyUnconfirmedAnnotations(); p.dropNoOpImpls(linker) || unreached || admitted {
 		linker.IndexCallers()
 		p.computeReach()
 	}
 	p.findSQLParams()
 	return p
+}
+
+// anyHandwrittenEffect reports whether one of fns writes or publishes and is not
+// generated. An ORM generates one implementation of its interfaces for each
+// entity, and linking them all would connect every table to every other.
+func (p *Table) anyHandwrittenEffect(fns []string) bool {
+	return slices.ContainsFunc(fns, func(fn string) bool {
+		return p.reach[fn]&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 && !p.prog.Generated[p.prog.Funcs[fn].Pos.File]
+	})
 }
 
 // Reach returns the kinds of effect that fn may have, directly or through its callees.

@@ -104,7 +104,7 @@ func (a *Tracer) CalleesAt(path []ir.Call) []string {
 // the argument of that frame's call.
 func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
 	if n.Dynamic == nil || n.Static != "" {
-		return a.Targets(c.f, n)
+		return a.Callees(c.f, n)
 	}
 	v, at := n.Dynamic, c
 	for range 2 * limit.ValueNesting.Max() {
@@ -120,7 +120,7 @@ func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
 		}
 		break
 	}
-	return a.Targets(c.f, n)
+	return a.Callees(c.f, n)
 }
 
 // binding returns the value bound to a parameter or captured variable and its
@@ -195,7 +195,7 @@ func (a *Tracer) resolveParam(c *frame, r ir.LineageRef) []framedLineage {
 // argument returns the argument that the call of frame c passes for parameter r,
 // and whether that call is known.
 func (a *Tracer) argument(c *frame, r ir.LineageRef) (framedLineage, bool) {
-	if c.node == nil || c.caller == nil || !slices.Contains(a.Targets(c.caller.f, c.node), c.f.Symbol) {
+	if c.node == nil || c.caller == nil || !slices.Contains(a.Callees(c.caller.f, c.node), c.f.Symbol) {
 		return framedLineage{}, false
 	}
 	return framedLineage{c.caller, c.node.ArgumentLineage(r)}, true

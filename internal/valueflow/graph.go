@@ -1,6 +1,8 @@
 package valueflow
 
 import (
+	"sync"
+
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -13,6 +15,8 @@ type Graph struct {
 	calls    *callgraph.Graph
 	summary  *summary.Table
 	handlers Handlers
+	// sites returns the call sites of each function.
+	sites func() map[string][]callSite
 }
 
 // Handlers describes where deliveries enter the program.
@@ -30,7 +34,25 @@ type Handlers interface {
 
 // NewGraph returns the value-flow graph of prog.
 func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, handlers Handlers) *Graph {
-	return &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers}
+	g := &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers}
+	g.sites = sync.OnceValue(g.indexSites)
+	return g
+}
+
+func (p *Graph) indexSites() map[string][]callSite {
+	sites := map[string][]callSite{}
+	for _, symbol := range p.prog.Order {
+		f := p.prog.Funcs[symbol]
+		for _, n := range f.Nodes {
+			if n == nil || n.Kind > ir.NodeDefer {
+				continue
+			}
+			for _, callee := range p.calls.PossibleCallees(f, n) {
+				sites[callee] = append(sites[callee], callSite{f, n})
+			}
+		}
+	}
+	return sites
 }
 
 // Summary returns the effect summaries of the traced program.

@@ -11,17 +11,18 @@ import (
 // Tracer resolves lineages across function boundaries. It caches results and is not
 // safe for concurrent use.
 type Tracer struct {
-	graph *Graph
-	// sites holds the call sites of each function.
-	sites        map[string][]callSite
+	graph        *Graph
 	memo         map[paramField]ir.Sources
 	activeParams map[paramField]bool
 	// active is the set of references being resolved.
 	active map[activeRef]bool
 	// resolved holds the references that the current query has finished.
 	resolved map[framedRef]resolution
-	contexts map[frame]int
-	steps    int
+	// contexts numbers the call chains of the current query. Numbers are never
+	// reused, because frames outlive a query.
+	contexts    map[frame]int
+	lastContext int
+	steps       int
 	// cycles counts the cyclic references encountered.
 	cycles int
 	// leaves collects details for the current query, or is nil if it needs only the
@@ -76,7 +77,7 @@ type paramField struct {
 
 // NewTracer returns a Tracer that follows data dependences.
 func NewTracer(p *Graph) *Tracer {
-	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}, contexts: map[frame]int{}}
+	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}}
 }
 
 // NewConditionTracer returns a Tracer in which a bool result also depends on the
@@ -185,7 +186,8 @@ func (a *Tracer) contextID(c *frame) int {
 	if c.id == 0 {
 		key := frame{f: c.f, node: c.node, isolated: c.isolated, id: a.contextID(c.caller)}
 		if a.contexts[key] == 0 {
-			a.contexts[key] = len(a.contexts) + 1
+			a.lastContext++
+			a.contexts[key] = a.lastContext
 		}
 		c.id = a.contexts[key]
 	}
@@ -193,7 +195,9 @@ func (a *Tracer) contextID(c *frame) int {
 }
 
 // begin starts a new query.
-func (a *Tracer) begin() { a.steps, a.resolved = 0, map[framedRef]resolution{} }
+func (a *Tracer) begin() {
+	a.steps, a.resolved, a.contexts = 0, map[framedRef]resolution{}, map[frame]int{}
+}
 
 func (a *Tracer) ref(c *frame, r ir.LineageRef) ir.Sources {
 	switch r.Kind {
@@ -287,11 +291,8 @@ func (a *Tracer) paramOverCallers(f *ir.Func, r ir.LineageRef) ir.Sources {
 // callers returns the non-test call sites of f, restricted to those reachable from
 // a handler if there are any.
 func (a *Tracer) callers(f *ir.Func) []callSite {
-	if a.sites == nil {
-		a.index()
-	}
 	var handled, other []callSite
-	for _, s := range a.sites[f.Symbol] {
+	for _, s := range a.graph.sites()[f.Symbol] {
 		switch {
 		case s.f.Test:
 		case a.graph.handlers.Reaches(s.f.Symbol):
@@ -318,11 +319,8 @@ func (a *Tracer) Callers(f *ir.Func) []ir.Call {
 
 // NonHandlerCallers returns the non-test calls of f that no handler reaches.
 func (a *Tracer) NonHandlerCallers(f *ir.Func) []ir.Call {
-	if a.sites == nil {
-		a.index()
-	}
 	var out []ir.Call
-	for _, s := range a.sites[f.Symbol] {
+	for _, s := range a.graph.sites()[f.Symbol] {
 		if !s.f.Test && !a.graph.handlers.Reaches(s.f.Symbol) {
 			out = append(out, ir.Call{Func: s.f, Node: s.n})
 		}
@@ -331,24 +329,7 @@ func (a *Tracer) NonHandlerCallers(f *ir.Func) []ir.Call {
 }
 
 // Callees returns the functions that n may call.
-func (a *Tracer) Callees(f *ir.Func, n *ir.Node) []string { return a.Targets(f, n) }
-
-func (a *Tracer) index() {
-	a.sites = map[string][]callSite{}
-	for _, s := range a.graph.prog.Order {
-		f := a.graph.prog.Funcs[s]
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
-			for _, t := range a.Targets(f, n) {
-				a.sites[t] = append(a.sites[t], callSite{f, n})
-			}
-		}
-	}
-}
-
-func (a *Tracer) Targets(f *ir.Func, n *ir.Node) []string { return a.graph.calls.PossibleCallees(f, n) }
+func (a *Tracer) Callees(f *ir.Func, n *ir.Node) []string { return a.graph.calls.PossibleCallees(f, n) }
 
 // free returns the sources of a captured variable.
 func (a *Tracer) free(c *frame, r ir.LineageRef) ir.Sources {
