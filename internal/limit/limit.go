@@ -80,6 +80,7 @@ const (
 
 	// Value flow.
 	TraceSteps
+	RetraceSteps
 	AssignedFields
 
 	// Handler discovery.
@@ -214,6 +215,7 @@ var table = [count]struct {
 	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
 
 	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},
+	RetraceSteps:   {"retrace-steps", 200, LosesValues, "references resolved for a value that has exceeded trace-steps before"}, // recorded as TraceSteps
 	AssignedFields: {"assigned-fields", 80, LosesValues, "assigned fields of a struct"},
 
 	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},

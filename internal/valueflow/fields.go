@@ -168,7 +168,18 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 // query evaluates o with a new step budget.
 func (a *Tracer) query(c *frame, o *ir.Lineage) ir.Sources {
 	a.begin()
-	return a.eval(c, o)
+	// A value that exhausted the budget on one call chain is likely to do so on
+	// the others, of which there can be hundreds.
+	earlier, retry := a.exhausted[o]
+	if retry {
+		a.steps = limit.TraceSteps.Max() - limit.RetraceSteps.Max()
+	}
+	sources := a.eval(c, o)
+	if a.steps > limit.TraceSteps.Max() {
+		sources |= earlier
+		a.exhausted[o] = sources
+	}
+	return sources
 }
 
 func (a *Tracer) queryRef(c *frame, r ir.LineageRef) ir.Sources {

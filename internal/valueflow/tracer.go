@@ -23,6 +23,8 @@ type Tracer struct {
 	contexts    map[frame]int
 	lastContext int
 	steps       int
+	// exhausted holds the sources found for each value that exceeded the step limit.
+	exhausted map[*ir.Lineage]ir.Sources
 	// cycles counts the cyclic references encountered.
 	cycles int
 	// leaves collects details for the current query, or is nil if it needs only the
@@ -77,7 +79,7 @@ type paramField struct {
 
 // NewTracer returns a Tracer that follows data dependences.
 func NewTracer(p *Graph) *Tracer {
-	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}}
+	return &Tracer{graph: p, memo: map[paramField]ir.Sources{}, activeParams: map[paramField]bool{}, active: map[activeRef]bool{}, exhausted: map[*ir.Lineage]ir.Sources{}}
 }
 
 // NewConditionTracer returns a Tracer in which a bool result also depends on the
