@@ -21,7 +21,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return engine.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nWhat is stored is taken from the message, and nothing compares the two versions, times or states.", effects, Check, Fix)
+	return engine.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nThe handler stores a value from the message without comparing versions, times or states.", effects, Check, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

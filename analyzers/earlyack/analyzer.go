@@ -24,7 +24,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return engine.NewRule(Name, "find deliveries that are acked before their effect is durable\n\nA crash after the ack, or a failure that is acked all the same, loses the message.", effects, Check, Fix)
+	return engine.NewRule(Name, "find deliveries that are acked before their effect is durable\n\nA crash after the ack, or an ack after a failure, loses the message.", effects, Check, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

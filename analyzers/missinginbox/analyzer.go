@@ -21,7 +21,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return engine.NewRule(Name, "find message handlers that apply an effect twice when a message comes twice\n\nNothing notes which messages were applied, or the key that would is made anew in every attempt.", effects, Check, Fix)
+	return engine.NewRule(Name, "find message handlers that apply an effect twice when a message comes twice\n\nThe handler does not record processed messages, or generates a new idempotency key for each attempt.", effects, Check, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

@@ -2,16 +2,16 @@ package settings
 
 // Template is a user's file to begin with: everything in it is a comment. Lines
 // with one # are settings to be uncommented.
-const Template = `## Settings of deliverylint. "deliverylint config check" tells what is wrong in this
-## file, "deliverylint config print" what holds; "deliverylint config schema" writes a
-## JSON Schema for editors.
+const Template = `## Settings of deliverylint. "deliverylint config check" validates this file,
+## "deliverylint config print" shows the effective settings, and
+## "deliverylint config schema" writes a JSON Schema for editors.
 
-## What your own functions mean, where the code can't tell.
+## The effects of functions that the analysis cannot infer.
 # functions:
 #   (example.com/shop/events.Bus).Publish: {kind: publish}
 #   example.com/shop/metrics.Count: {kind: notify}
 
-## What values are to a transaction or a broker.
+## Types that are database handles, producers or messages.
 # types:
 #   example.com/shop/store.DB: {class: pool}
 
@@ -19,12 +19,14 @@ const Template = `## Settings of deliverylint. "deliverylint config check" tells
 # handlers:
 #   - {interface: example.com/shop/events.Handler, method: Handle, ack: return, on-error: redeliver}
 
-## What holds events until a relay publishes them, and the IDs of what was handled.
+## The tables that a relay publishes from, and the functions that write to them.
 # outbox:
 #   tables: [outbox]
 #   functions: [example.com/shop/outbox.Add]
+
+## The function that records a handled message. The inbox fix calls it.
 # inbox:
-#   tables: [inbox]
+#   functions: [example.com/shop/inbox.Once]
 
 ## The field that identifies a message. The inbox fix uses it as the key.
 # messages:
@@ -49,7 +51,7 @@ const Template = `## Settings of deliverylint. "deliverylint config check" tells
 # rules:
 #   earlyack/on-failure: "off"
 
-## What is not linted. ** stands for any folders.
+## Paths to skip. ** matches any number of directories.
 # paths:
 #   exclude: [internal/legacy, "**/gen"]
 `
