@@ -31,6 +31,9 @@ type checker struct {
 	// holds, for each, the reason why it is not reported, if any.
 	candidates []paths.Candidate
 	exemptions []verdict.Reason
+	// withoutOutbox holds the publishes in helpers that a violation reaches after
+	// a write with no outbox row.
+	withoutOutbox map[*ir.Node]verdict.Reason
 
 	// Searches that confirm a safe verdict.
 	reads, writes, callerTxs, unconfirmedOutboxes *check.Search
@@ -40,6 +43,7 @@ type checker struct {
 // newChecker walks the program and assesses the candidates.
 func newChecker(pass *check.Pass) *checker {
 	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.RelayTest()}
+	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
 	c.reads = pass.NewSearch(nil, readsRows)
 	c.writes = pass.NewSearch(nil, c.possibleWrite)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
@@ -66,6 +70,10 @@ func (c *checker) reportCandidates() {
 			c.pass.Add(publishSite(&s), why)
 		case c.prog.IR.Own[s.ReportedFrame().Func.Package]:
 			violations = append(violations, s)
+			write := s.Other().ReportedFrame().Node
+			for _, at := range c.otherPublishes(&s, len(s.Site().Path)-1) {
+				c.withoutOutbox[at.Node] = verdict.UnrelatedWrite.With(write.Text).At(write.Pos.Start())
+			}
 		}
 	}
 	innermost := paths.Innermost(violations, c.candidates)
@@ -78,6 +86,7 @@ func (c *checker) reportCandidates() {
 			if s.Category == category {
 				f := newFinding(&s)
 				f.Publisher, f.Topic = c.destination(&s)
+				f.Flow = append(f.Flow, c.otherSteps(&s)...)
 				at := s.Site().Path[s.Site().GoroutineDepth()]
 				if inHelper[at.Node] == nil {
 					first := at.Finding(Name, category)

@@ -60,7 +60,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	case verdict.OutboxInTx:
 		doubt = c.unconfirmedOutbox(o.Path[len(o.Path)-1])
 	case verdict.OutboxWakeUp:
-		doubt = c.unconfirmedOutboxes.Before(o.Path)
+		doubt = cmp.Or(c.withoutOutbox[o.Node()], c.unconfirmedOutboxes.Before(o.Path))
 	case verdict.Relay:
 		if !c.reads.Before(o.Path).IsValid() {
 			doubt = c.writes.Before(o.Path)

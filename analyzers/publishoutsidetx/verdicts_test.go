@@ -163,3 +163,34 @@ func TestAsyncHelperAndBaseline(t *testing.T) {
 		t.Errorf("the rewritten baseline leaves %+v, want the new caller", left)
 	}
 }
+
+func TestAsyncHelperShowsEveryPublish(t *testing.T) {
+	const src = `
+func Do(id string) { db.Exec("DELETE FROM seats WHERE id = $1", id); tell() }
+func tell() { go func() { send("a", nil); hook() }() }
+func hook() { send("b", nil) }`
+	for settings, want := range map[string]bool{"": true, "topics: {b: {delivery: best-effort, reason: r}}": false} {
+		got := run(t, settings, src).Findings()
+		if len(got) != 1 || slices.ContainsFunc(got[0].Flow, func(s finding.Step) bool { return s.Message == "hook also publishes" }) != want {
+			t.Errorf("settings %q: got %+v, want one finding with a step for hook: %t", settings, got, want)
+		}
+	}
+}
+
+func TestConditionalOutboxInCaller(t *testing.T) {
+	const settings, src = "outbox: {tables: [outbox]}", `
+func Place(id string) {
+	tx, _ := db.Begin()
+	tx.Exec("UPDATE seats SET taken = true WHERE id = $1", id)
+	if len(id) > 1 { tx.Exec("INSERT INTO outbox (body) VALUES ($1)", id) }
+	tx.Commit()
+	Do(id)
+}
+func Do(id string) {
+	db.QueryRow("SELECT name FROM halls").Scan(&id)
+	send("a", nil)
+	send("b", nil)
+}`
+	expect(t, settings, src, "unrelated-write")
+	expect(t, settings, strings.Replace(src, "if len(id) > 1", "", 1), "outbox-wake-up outbox-wake-up")
+}
