@@ -156,7 +156,18 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	if durable && n.Kind == ir.NodeCall && n.ErrResult && c.walker.IgnoresError(at.Func, n) && (n.ErrIgnored || !at.MayFollowError(c.p.Program, rejects)) {
 		return verdict.ErrorIgnored.With(n.Text)
 	}
-	return cmp.Or(c.skipped[n], c.pass.UnknownWrite(at))
+	return cmp.Or(c.skipped[n], c.pass.UnknownWrite(at), c.unfollowedCall(at))
+}
+
+// unfollowedCall returns a reason if a stored function, such as a route of a command
+// bus, may have a durable effect that the summary of its caller lacks.
+func (c *checker) unfollowedCall(at paths.Frame) verdict.Reason {
+	n := at.Node
+	if n.Dynamic == nil || n.Static != "" || check.CallsParameter(n) || c.p.Summary.Reach(at.Func.Symbol)&durableKinds != 0 ||
+		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds) {
+		return verdict.Reason{}
+	}
+	return verdict.CalleeUnresolved.With(n.Text)
 }
 
 // addReceives records the calls that receive messages for which no handler was found.
