@@ -26,15 +26,17 @@ func (c *checker) otherPublishes(s *paths.Candidate, depth int) []paths.Frame {
 	for i := depth; i > s.Depth(); i-- {
 		at := path[i]
 		graph := cfg.NewGraph(at.Func)
+		// Unlike graph, this leaves a loop through its back edge.
+		ahead := slices.Collect(cfg.Reachable(func(b int) []int { return at.Func.Blocks[b].Succs }, max(at.Func.BlockOf(at.Node), 0)))
 		for _, n := range at.Func.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || n == at.Node || !graph.OnSamePath(at.Node, n) {
+			if n == at.Node || !c.publishes(n) || !graph.Before(n, at.Node) && !slices.Contains(ahead, graph.BlockOf(n)) {
 				continue
 			}
-			if n.Kind == ir.NodeCall && summary.CallReaches(c.prog.Summary, n, ir.WritesOutbox) {
-				break
-			}
+			outboxed := slices.ContainsFunc(at.Func.Nodes, func(w *ir.Node) bool {
+				return w != nil && w.Kind == ir.NodeCall && summary.CallReaches(c.prog.Summary, w, ir.WritesOutbox) && (w == n || graph.Before(w, n))
+			})
 			other, budget := append(slices.Clip(path[:i]), paths.Frame{Func: at.Func, Node: n}), limit.TraceSteps.Max()
-			if c.publishes(n) && !c.allDeclared(other, &budget) {
+			if !outboxed && !c.allDeclared(other, &budget) {
 				out = append(out, other[i])
 			}
 		}

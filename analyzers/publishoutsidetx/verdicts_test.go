@@ -188,7 +188,7 @@ func Place(id string) {
 }
 func Do(id string) {
 	db.QueryRow("SELECT name FROM halls").Scan(&id)
-	send("a", nil)
+	for range id { send("a", nil) }
 	send("b", nil)
 }`
 	expect(t, settings, src, "unrelated-write")
