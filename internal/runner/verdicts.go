@@ -68,6 +68,7 @@ func (out *Result) finishVerdicts() {
 	}
 	if !out.usesBroker && out.Packages > 0 {
 		out.warn(noBrokerWarning(out.Sites))
+		return // the unchecked paths cannot involve a message either
 	}
 	for _, l := range limit.All() {
 		if where := Abbreviate(out.Stats.Reached(l)); where != "" && l.Impact() == limit.SkipsCode {
