@@ -99,6 +99,9 @@ func (c *Catalog) MessageType(pkg, name string) (MessageType, bool) {
 // MessageTypes returns the entries of the user and of all libraries.
 func (c *Catalog) MessageTypes() []MessageType { return c.all().messages }
 
+// OwnMessageTypes returns the message types declared in the settings.
+func (c *Catalog) OwnMessageTypes() []MessageType { return c.own.messages }
+
 func messageFields() []field[MessageType] {
 	return []field[MessageType]{
 		{"id", "The field, or list of fields, that is unique to a message and the same in each of its deliveries.",

@@ -64,6 +64,12 @@ func (s *Settings) named() []catalog.NamedSymbol {
 			check(catalog.Symbol{Package: h.Param[:dot], Name: h.Param[dot+1:]}, h.Source)
 		}
 	}
+	for _, m := range s.Catalog.OwnMessageTypes() {
+		for _, path := range m.ID {
+			field, _, _ := strings.Cut(path, ".")
+			check(catalog.Symbol{Package: m.Package, Type: m.Name, Name: field}, m.Source)
+		}
+	}
 	for _, p := range s.Catalog.Publishers() {
 		check(p.Symbol, p.Source)
 	}

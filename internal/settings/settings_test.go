@@ -155,6 +155,8 @@ handlers:
   - {param: example.com/elsewhere.U, method: M}
 outbox:
   functions: [example.com/p.T]
+messages:
+  example.com/p.T: {id: Meta.ID}
 `)
 	pkg := types.NewPackage("example.com/p", "p")
 	typ := types.NewTypeName(0, pkg, "T", nil)
@@ -169,6 +171,7 @@ outbox:
 		".deliverylint.yml:8: there is no example.com/p.T.Lost (T has M)",
 		".deliverylint.yml:9: there is no example.com/p.I.M (example.com/p has T)",
 		".deliverylint.yml:11: there is no example.com/p.U (example.com/p has T)",
+		".deliverylint.yml:16: there is no example.com/p.T.Meta (T has M)",
 	}, "\n")
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
