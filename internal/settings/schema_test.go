@@ -48,7 +48,7 @@ func TestTemplate(t *testing.T) {
 	}
 	s = withFile(t, strings.Join(lines, "\n"))
 	if len(s.Config.Rules) == 0 || len(s.Config.Exclude) == 0 || len(s.Catalog.OwnEntries()) == 0 || len(s.Catalog.OwnTypes()) == 0 ||
-		len(s.Catalog.OwnHandlers()) == 0 || len(s.Config.Outbox.Tables) == 0 || len(s.Config.Inbox.Tables) == 0 {
+		len(s.Catalog.OwnHandlers()) == 0 || len(s.Config.Outbox.Tables) == 0 || len(s.Config.Inbox.Functions) == 0 {
 		t.Errorf("the template has no example of something: %+v", s.Config)
 	}
 }
