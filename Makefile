@@ -33,8 +33,8 @@ REPEATED := ^TestSameBytes$$
 CONCURRENT := . ./internal/atomicfile ./internal/catalog ./internal/load ./plugin
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
-# reasons, and writes the results and durations to bin/test/LOG.json.
-gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$(CURDIR)/bin/test/$(2).json" \
+# reasons, and writes the results and durations to bin/test/LOG.jsonl.
+gotest = cd $(1) && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --jsonfile "$(CURDIR)/bin/test/$(2).jsonl" \
 	--raw-command -- $(GO) test -json -vet=off -timeout 20m
 
 # The quick suite needs only Go. Side modules run with -count=1 because the test
@@ -47,7 +47,7 @@ test:
 
 # Every test. A missing server or tool and a skipped test are failures.
 test-all: services test test-slow
-	@if grep -h '"Action":"skip".*"Test":' bin/test/*.json; then echo "FAIL: the tests above were skipped"; exit 1; fi
+	@if grep -h '"Action":"skip".*"Test":' bin/test/*.jsonl; then echo "FAIL: the tests above were skipped"; exit 1; fi
 
 .NOTPARALLEL:
 
