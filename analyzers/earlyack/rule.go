@@ -370,6 +370,10 @@ func (r rule) onCallback(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
 	default:
 		if p.Has(acked) {
 			r.skipped[n] = verdict.CalleeUnresolved.With(n.Text)
+			// If nothing was done before the ack, a registered handler that writes does the work.
+			if !p.Has(applied) && r.p.Summary.AnyReaches(r.p.Calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox) {
+				p.Pair(beforeEffect, -1, acked, true)
+			}
 		}
 		p.Pair(autoAck, -1, autoAcked, true)
 		markApplied(p)
