@@ -4,6 +4,9 @@
 // A database and a broker cannot commit together. In either order, a crash or failure
 // can leave a change without its event, or an event for a change that never happened.
 //
+// If a helper publishes in a goroutine, each caller that changed state is reported, and
+// the finding lists the helper's publishes.
+//
 // # Categories
 //
 // after-commit: a message is published after the transaction commits. A crash or
