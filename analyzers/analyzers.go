@@ -22,7 +22,7 @@ type Rule struct {
 	Name, Doc string
 	// Tier is the tier of each category.
 	Tier map[string]finding.Tier
-	// Optional lists the categories that are off by default.
+	// Optional lists the categories that are off by default. They still yield verdicts.
 	Optional []string
 	// Analyzer runs the rule in per-package drivers. New returns one that requires
 	// the given summary analyzer.

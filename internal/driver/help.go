@@ -117,7 +117,7 @@ func printRules(w io.Writer) {
 			if slices.Contains(r.Optional, category) {
 				tier = "off"
 			}
-			fmt.Fprintf(w, "    %-20s%s\n", category, tier)
+			fmt.Fprintf(w, "    %-22s%s\n", category, tier)
 		}
 	}
 }

@@ -62,7 +62,13 @@ func ruleOf(name string) string {
 
 // Runs reports whether findings of this name (rule/category) are wanted. The
 // more exact word wins: r off and r/c on leaves r/c on.
-func (s *Settings) Runs(name string) bool {
+func (s *Settings) Runs(name string) bool { return !s.optIn[name] && s.selected(name) }
+
+// isOptional reports whether every category of r is off by default.
+func isOptional(r analyzers.Rule) bool { return len(r.Optional) == len(r.Tier) }
+
+// selected is like Runs, but includes the optional categories that were not turned off.
+func (s *Settings) selected(name string) bool {
 	switch {
 	case s.off[name]:
 		return false
@@ -74,11 +80,12 @@ func (s *Settings) Runs(name string) bool {
 	return len(s.only) == 0 || s.only[ruleOf(name)]
 }
 
-// Rules are the rules of which at least one category runs.
+// Rules returns the rules that give verdicts: those with a category that runs, and
+// those with only optional categories unless they were turned off.
 func (s *Settings) Rules() []analyzers.Rule {
 	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool {
 		for category := range r.Tier {
-			if s.Runs(r.Name + "/" + category) {
+			if name := r.Name + "/" + category; s.Runs(name) || isOptional(r) && s.selected(name) {
 				return false
 			}
 		}
@@ -92,7 +99,7 @@ func (s *Settings) Whole(name string) bool {
 	for _, r := range s.all {
 		for category := range r.Tier {
 			full := r.Name + "/" + category
-			if name != full && slices.Contains(r.Optional, category) {
+			if name != full && slices.Contains(r.Optional, category) && (!isOptional(r) || s.selected(full)) {
 				continue
 			}
 			if (name == finding.DirectiveRule || name == r.Name || name == full) && !s.Runs(full) {

@@ -29,6 +29,7 @@ type Settings struct {
 	all     []analyzers.Rule
 	off     map[string]bool
 	only    map[string]bool
+	optIn   map[string]bool // optional categories that have not been turned on
 	tier    map[string]finding.Tier
 	exclude []pathPattern
 	// root is the folder of the user's file.
@@ -42,11 +43,11 @@ type Settings struct {
 func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 	s := &Settings{
 		Catalog: cat, all: rules,
-		off: map[string]bool{}, only: map[string]bool{}, tier: map[string]finding.Tier{},
+		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, tier: map[string]finding.Tier{},
 	}
 	for _, r := range rules {
 		for _, category := range r.Optional {
-			s.off[r.Name+"/"+category] = true
+			s.optIn[r.Name+"/"+category] = true
 		}
 	}
 	return s
@@ -106,7 +107,7 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 			s.off[r.Rule] = true
 		} else {
 			s.tier[r.Rule] = finding.Tier(r.Value)
-			delete(s.off, r.Rule)
+			s.turnOn(r.Rule)
 		}
 	}
 	for _, e := range cfg.Exclude {
@@ -126,9 +127,23 @@ func (s *Settings) Enable(names []string) error {
 			return err
 		}
 		s.only[name] = true
-		delete(s.off, name)
+		s.turnOn(name)
 	}
 	return nil
+}
+
+// turnOn turns on a rule or category. An optional category must be named, unless its
+// rule has no other kind.
+func (s *Settings) turnOn(name string) {
+	delete(s.off, name)
+	delete(s.optIn, name)
+	for _, r := range s.all {
+		if r.Name == name && isOptional(r) {
+			for _, category := range r.Optional {
+				delete(s.optIn, name+"/"+category)
+			}
+		}
+	}
 }
 
 // Disable leaves rules and categories out.

@@ -77,6 +77,31 @@ func TestRuns(t *testing.T) {
 	}
 }
 
+func TestOptionalRule(t *testing.T) {
+	optional := analyzers.Rule{Name: "t", Tier: map[string]finding.Tier{"o": finding.Warning}, Optional: []string{"o"}}
+	for _, test := range []struct {
+		file               string
+		enable             []string
+		findings, verdicts bool
+	}{
+		{verdicts: true},
+		{enable: []string{"t"}, findings: true, verdicts: true},
+		{file: "rules: {t: warning}", findings: true, verdicts: true},
+		{enable: []string{"r"}},
+		{file: "rules: {t: off}"},
+	} {
+		s := New(newSettings(t).Catalog, append(rules(), optional))
+		readFile(t, s, test.file)
+		if err := s.Enable(test.enable); err != nil {
+			t.Fatal(err)
+		}
+		verdicts := slices.ContainsFunc(s.Rules(), func(r analyzers.Rule) bool { return r.Name == "t" })
+		if s.Runs("t/o") != test.findings || verdicts != test.verdicts || s.Whole("t") != test.verdicts {
+			t.Errorf("%+v: findings %t, verdicts %t, whole %t", test, s.Runs("t/o"), verdicts, s.Whole("t"))
+		}
+	}
+}
+
 func readFile(t *testing.T, s *Settings, text string) {
 	t.Helper()
 	if text == "" {

@@ -69,6 +69,16 @@ func (r labelRule) analyzer() string {
 		return "assignstate"
 	case "ack/early", "ack/no-redelivery", "ack/out-of-order":
 		return "earlyack"
+	case "publish/unconfirmed":
+		return "publishunconfirmed"
+	case "publish/unkeyed":
+		return "publishunkeyed"
+	case "relay/cursor-gap", "relay/mark-before-confirm", "relay/no-prune", "relay/not-locked":
+		return "outboxrelay"
+	case "sideeffect/unkeyed":
+		return "effectunkeyed"
+	case "retry/loses-place", "retry/poison", "retry/republish-not-atomic":
+		return "poisonretry"
 	}
 	return ""
 }
