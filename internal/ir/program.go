@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/textfile"
 )
 
 // A Program is the set of functions lowered in one run. Lowering and linking
@@ -42,6 +43,9 @@ type Program struct {
 	// Limits records the analysis limits reached by any stage. Unlike the other
 	// fields, it grows while rules run.
 	Limits *limit.Log
+	// Files reads migrations and other files that are not Go packages. A cached
+	// result would not notice a change to a file that was read in any other way.
+	Files *textfile.Reader
 }
 
 // NewProgram returns an empty program.
@@ -54,6 +58,7 @@ func NewProgram() *Program {
 		Feeders:   map[string][]string{},
 		Kept:      map[string][]StoredRef{},
 		Limits:    new(limit.Log),
+		Files:     new(textfile.Reader),
 	}
 }
 

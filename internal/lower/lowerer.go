@@ -78,7 +78,8 @@ type Observer interface {
 // program's Failures. Building then starts over, because a panic leaves the
 // SSA program unusable.
 func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat *catalog.Catalog) *Lowerer {
-	syntax := newSyntaxIndex(fset)
+	out := ir.NewProgram()
+	syntax := newSyntaxIndex(fset, out.Files)
 	p := &Lowerer{
 		Catalog:     cat,
 		Units:       units,
@@ -91,7 +92,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 			inits:   globalInits{},
 		},
 		seen: map[*ssa.Function]bool{},
-		out:  ir.NewProgram(),
+		out:  out,
 	}
 	p.out.Catalog = cat
 	p.out.Whole = all != nil

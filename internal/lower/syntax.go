@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/textfile"
 )
 
 // A syntaxIndex holds the source information that SSA does not retain. Its maps
@@ -20,15 +21,17 @@ type syntaxIndex struct {
 	sends        map[token.Pos]*ast.SendStmt
 	autoAckCalls map[token.Pos]bool   // calls guarded by an auto-ack option
 	embeds       map[token.Pos]string // the //go:embed patterns of variables
+	files        *textfile.Reader
 }
 
-func newSyntaxIndex(fset *token.FileSet) *syntaxIndex {
+func newSyntaxIndex(fset *token.FileSet, files *textfile.Reader) *syntaxIndex {
 	return &syntaxIndex{
 		fset:         fset,
 		calls:        map[token.Pos]*ast.CallExpr{},
 		sends:        map[token.Pos]*ast.SendStmt{},
 		autoAckCalls: map[token.Pos]bool{},
 		embeds:       map[token.Pos]string{},
+		files:        files,
 	}
 }
 

@@ -5,8 +5,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -285,15 +283,12 @@ func (ix *syntaxIndex) embedded(g *ssa.Global, name string) ir.Text {
 	if !ok {
 		return ir.UnknownText()
 	}
-	dir := os.DirFS(filepath.Dir(ix.fset.PositionFor(g.Pos(), false).Filename))
-	files, _ := fs.Glob(dir, cmp.Or(name, pattern))
+	dir := filepath.Dir(ix.fset.PositionFor(g.Pos(), false).Filename)
+	files := ix.files.Glob(dir, cmp.Or(name, pattern))
 	if len(files) != 1 {
 		return ir.UnknownText()
 	}
-	if info, err := fs.Lstat(dir, files[0]); err != nil || !info.Mode().IsRegular() || info.Size() > int64(limit.TextBytes.Max()) {
-		return ir.UnknownText()
-	}
-	data, err := fs.ReadFile(dir, files[0])
+	data, err := ix.files.ReadFile(filepath.Join(dir, files[0]), int64(limit.TextBytes.Max()))
 	if err != nil {
 		return ir.UnknownText()
 	}

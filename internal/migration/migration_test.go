@@ -75,7 +75,7 @@ var layouts = []struct {
 func TestLayouts(t *testing.T) {
 	for _, c := range layouts {
 		t.Run(c.name, func(t *testing.T) {
-			if got := New([]string{c.files.write(t)}, nil).Table("t"); got == nil || fmt.Sprint(got.Keys) != c.keys {
+			if got := New(nil, []string{c.files.write(t)}, nil).Table("t"); got == nil || fmt.Sprint(got.Keys) != c.keys {
 				t.Errorf("table = %+v, want keys %s", got, c.keys)
 			}
 		})
@@ -84,17 +84,17 @@ func TestLayouts(t *testing.T) {
 
 func TestLargeFile(t *testing.T) {
 	root := tree{"dump.sql": create + strings.Repeat("INSERT INTO t VALUES (1, 'text');\n", 100000) + add}.write(t)
-	if got := New([]string{root}, nil).Table("t"); got == nil || len(got.Keys) != 1 {
+	if got := New(nil, []string{root}, nil).Table("t"); got == nil || len(got.Keys) != 1 {
 		t.Errorf("table = %+v, want one key", got)
 	}
 }
 
 func TestSkippedFilesMakeKeysUnknown(t *testing.T) {
 	root := tree{"1.sql": create, "2.sql": "PGDMP\x00", "3.sql": ""}.write(t)
-	if err := os.Truncate(filepath.Join(root, "3.sql"), limits.FileSize+1); err != nil {
+	if err := os.Truncate(filepath.Join(root, "3.sql"), sqlFiles.FileSize+1); err != nil {
 		t.Fatal(err)
 	}
-	s := New([]string{root}, nil)
+	s := New(nil, []string{root}, nil)
 	if got := s.Table("t"); got != nil {
 		t.Errorf("table = %+v, want nil", got)
 	}

@@ -13,7 +13,6 @@ package migration
 
 import (
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -22,11 +21,16 @@ import (
 	"github.com/deliverylint/deliverylint/internal/textfile"
 )
 
-var limits = textfile.Limits{FileSize: 32 * textfile.MiB, TotalSize: 128 * textfile.MiB, Files: 20000, Dirs: 100000}
+var sqlFiles = textfile.Search{
+	Include:  []string{"*.sql", "*.pgsql", "*.psql"},
+	Exclude:  []string{".*"}, // such as editor locks
+	FileSize: 32 * textfile.MiB, TotalSize: 128 * textfile.MiB, Files: 20000, Dirs: 100000,
+}
 
 // A Schema holds the tables of a repository. It reads the files on the first
 // lookup, and is safe for concurrent use.
 type Schema struct {
+	files         *textfile.Reader
 	roots, inline []string
 
 	mu      sync.Mutex
@@ -35,8 +39,8 @@ type Schema struct {
 }
 
 // New returns the schema defined by the SQL files below roots and by the inline scripts.
-func New(roots, inline []string) *Schema {
-	return &Schema{roots: roots, inline: inline}
+func New(files *textfile.Reader, roots, inline []string) *Schema {
+	return &Schema{files: files, roots: roots, inline: inline}
 }
 
 func (s *Schema) load() {
@@ -47,18 +51,13 @@ func (s *Schema) load() {
 	}
 	files := map[string]string{}
 	for _, root := range s.roots {
-		s.skipped = append(s.skipped, textfile.Walk(root, limits, isSQL, func(path, text string) { files[path] = text })...)
+		s.skipped = append(s.skipped, s.files.Walk(root, sqlFiles, func(path, text string) { files[path] = text })...)
 	}
 	all := histories(files)
 	for _, script := range s.inline {
 		all = append(all, []string{upSections(script)})
 	}
 	s.tables = sqltext.Schema(all...)
-}
-
-// isSQL reports whether name is an SQL file. Hidden files, such as editor locks, are not.
-func isSQL(name string) bool {
-	return !strings.HasPrefix(name, ".") && slices.Contains([]string{".sql", ".pgsql", ".psql"}, strings.ToLower(filepath.Ext(name)))
 }
 
 // Skipped returns the files that could not be read. It is empty before the first

@@ -1,10 +1,6 @@
 package store
 
-import (
-	"path/filepath"
-	"slices"
-	"strings"
-)
+import "strings"
 
 // queueConfig summarizes the AMQP queue declarations in the source tree.
 type queueConfig struct {
@@ -29,20 +25,17 @@ func (p *Model) readQueues() queueConfig {
 		q.deadLetters = q.deadLetters || strings.Contains(strings.ToLower(text), "dead-letter-exchange")
 	}
 	for _, dir := range p.moduleDirs() {
-		cut := readTree(dir, func(name string) bool { return filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") }, read)
+		cut := p.readTree(dir, []string{"*.go"}, read)
 		q.deadLetters = q.deadLetters || cut
 	}
 	if !q.declared || q.deadLetters {
 		return q
 	}
 	for _, root := range p.moduleRoots() {
-		readTree(root, isBrokerConfigFile, read)
+		p.readTree(root, brokerConfigFiles, read)
 	}
 	return q
 }
 
-// isBrokerConfigFile reports whether a file's extension suggests that it may
-// configure a broker.
-func isBrokerConfigFile(name string) bool {
-	return slices.Contains([]string{".json", ".yaml", ".yml", ".tf", ".hcl", ".sh", ".conf", ".toml", ".ini", ".env", ".tpl", ".py", ".ts", ".js"}, strings.ToLower(filepath.Ext(name)))
-}
+// brokerConfigFiles match the files that may configure a broker.
+var brokerConfigFiles = []string{"*.json", "*.yaml", "*.yml", "*.tf", "*.hcl", "*.sh", "*.conf", "*.toml", "*.ini", "*.env", "*.tpl", "*.py", "*.ts", "*.js"}

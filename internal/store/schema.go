@@ -2,7 +2,6 @@ package store
 
 import (
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,14 +14,16 @@ import (
 // strings in its code.
 func (p *Model) Schema() *migration.Schema { return p.schema() }
 
-func (p *Model) readSchema() *migration.Schema { return migration.New(p.moduleRoots(), p.prog.DDL) }
+func (p *Model) readSchema() *migration.Schema {
+	return migration.New(p.prog.Files, p.moduleRoots(), p.prog.DDL)
+}
 
 // moduleRoots are the folders of the modules that are linted, or of the working
 // trees that they are in: several modules of a repository share migrations.
 func (p *Model) moduleRoots() []string {
 	roots := map[string]bool{}
 	for _, dir := range p.moduleDirs() {
-		roots[workTree(dir)] = true
+		roots[p.workTree(dir)] = true
 	}
 	return slices.Sorted(maps.Keys(roots))
 }
@@ -37,7 +38,7 @@ func (p *Model) moduleDirs() []string {
 		}
 		for dir := filepath.Dir(f.Pos.File); !seen[dir]; dir = filepath.Dir(dir) {
 			seen[dir] = true
-			if has(dir, "go.mod") {
+			if p.prog.Files.Exists(filepath.Join(dir, "go.mod")) {
 				dirs[dir] = true
 				break
 			}
@@ -46,16 +47,11 @@ func (p *Model) moduleDirs() []string {
 	return slices.Sorted(maps.Keys(dirs))
 }
 
-func has(dir, name string) bool {
-	_, err := os.Stat(filepath.Join(dir, name))
-	return err == nil
-}
-
 // workTree is the folder above a module that a version control keeps, the module's
 // own if there is none near.
-func workTree(dir string) string {
+func (p *Model) workTree(dir string) string {
 	for up := dir; ; up = filepath.Dir(up) {
-		if has(up, ".git") {
+		if p.prog.Files.Exists(filepath.Join(up, ".git")) {
 			return up
 		}
 		if up == filepath.Dir(up) {
@@ -66,9 +62,12 @@ func workTree(dir string) string {
 
 // readTree calls read with the text of each matching source or configuration file
 // below root. It reports whether any was skipped.
-func readTree(root string, match func(name string) bool, read func(text string)) (incomplete bool) {
-	limits := textfile.Limits{FileSize: textfile.MiB, TotalSize: 48 * textfile.MiB, Files: 4000, Dirs: 20000}
-	return len(textfile.Walk(root, limits, match, func(_, text string) { read(text) })) > 0
+func (p *Model) readTree(root string, patterns []string, read func(text string)) (incomplete bool) {
+	search := textfile.Search{
+		Include: patterns, Exclude: []string{"*_test.go"},
+		FileSize: textfile.MiB, TotalSize: 48 * textfile.MiB, Files: 4000, Dirs: 20000,
+	}
+	return len(p.prog.Files.Walk(root, search, func(_, text string) { read(text) })) > 0
 }
 
 // scriptsIndex reports whether a script of the working trees gives documents a unique index:
@@ -76,14 +75,10 @@ func readTree(root string, match func(name string) bool, read func(text string))
 func (p *Model) scriptsIndex() bool {
 	found := false
 	for _, root := range p.moduleRoots() {
-		readTree(root, isScript, func(text string) {
+		p.readTree(root, []string{"*.js", "*.ts", "*.sh", "*.mongodb"}, func(text string) {
 			_, rest, ok := strings.Cut(text, "createIndex")
 			found = found || ok && strings.Contains(rest, "unique")
 		})
 	}
 	return found
-}
-
-func isScript(name string) bool {
-	return slices.Contains([]string{".js", ".ts", ".sh", ".mongodb"}, strings.ToLower(filepath.Ext(name)))
 }

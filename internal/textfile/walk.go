@@ -6,13 +6,27 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
-// Limits bound the work of one Walk.
-type Limits struct {
+// A Search selects the files of a walk and bounds its work.
+type Search struct {
+	// A file is read if its lower-case base name matches a pattern of Include and
+	// none of Exclude. The syntax is that of [filepath.Match].
+	Include, Exclude []string
+
 	FileSize, TotalSize int64
 	Files, Dirs         int
+}
+
+func (s Search) matches(name string) bool {
+	name = strings.ToLower(name)
+	matches := func(pattern string) bool {
+		ok, _ := filepath.Match(pattern, name)
+		return ok
+	}
+	return slices.ContainsFunc(s.Include, matches) && !slices.ContainsFunc(s.Exclude, matches)
 }
 
 // Skipped is a file that was not read, or the place at which a Walk stopped.
@@ -20,10 +34,7 @@ type Skipped struct {
 	Path, Reason string
 }
 
-// Walk calls visit, in lexical order, with the decoded text of each file below
-// root whose base name matches. It does not enter hidden, unreadable, vendor,
-// node_modules and testdata directories. It returns what else it had to skip.
-func Walk(root string, limits Limits, match func(name string) bool, visit func(path, text string)) []Skipped {
+func walk(root string, search Search, visit func(path, text string)) []Skipped {
 	var (
 		skipped     []Skipped
 		files, dirs int
@@ -41,19 +52,19 @@ func Walk(root string, limits Limits, match func(name string) bool, visit func(p
 		case d.IsDir() && path != root && ignoredDir(d.Name()):
 			return fs.SkipDir
 		case d.IsDir():
-			if dirs++; dirs > limits.Dirs {
-				return stop(path, limits.Dirs, "directories")
+			if dirs++; dirs > search.Dirs {
+				return stop(path, search.Dirs, "directories")
 			}
 			return nil
-		case !match(d.Name()):
+		case !search.matches(d.Name()):
 			return nil
-		case files >= limits.Files:
-			return stop(path, limits.Files, "files")
-		case size > limits.TotalSize:
-			return stop(path, int(limits.TotalSize/MiB), "MiB")
+		case files >= search.Files:
+			return stop(path, search.Files, "files")
+		case size > search.TotalSize:
+			return stop(path, int(search.TotalSize/MiB), "MiB")
 		}
 		files++
-		text, err := readRegular(path, limits.FileSize)
+		text, err := readRegular(path, search.FileSize)
 		if err != nil {
 			if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 				err = pathErr.Err
@@ -75,7 +86,7 @@ func ignoredDir(name string) bool {
 // readRegular reads and decodes a file. It refuses pipes and devices, which could block.
 func readRegular(path string, limit int64) (string, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return "", errors.New("not a regular file")
+		return "", errNotRegular
 	}
 	data, err := Read(path, limit)
 	if err != nil {
