@@ -14,10 +14,10 @@ import (
 // message describes s in one sentence.
 func message(s *candidate) string {
 	if s.arrival && s.mixedClocks {
-		return fmt.Sprintf("%s stores the time of arrival in %s, where other messages have their own: a late message counts as the newest", s.call().Node.Text, target(s))
+		return fmt.Sprintf("%s stores the time of arrival in %s, where others store event time: a late message counts as the newest", s.call().Node.Text, target(s))
 	}
 	if s.arrival {
-		return fmt.Sprintf("%s stores the time of arrival in %s, which is ordered by: a late message counts as the newest", s.call().Node.Text, target(s))
+		return fmt.Sprintf("%s stores the time of arrival in %s, which is used for ordering: a late message counts as the newest", s.call().Node.Text, target(s))
 	}
 	if s.field {
 		return fmt.Sprintf("%s is set %s with no version or transition guard: a late message overwrites a newer state", target(s), source(s))
@@ -96,7 +96,7 @@ func steps(s *candidate) []finding.Step {
 		at := s.call()
 		add(at.Node.Pos.Start(), at.Node.Text+" passes it on")
 	}
-	add(last.Node.Pos.Start(), last.Node.Text+" stores it, whatever the row holds by then")
+	add(last.Node.Pos.Start(), last.Node.Text+" stores it unconditionally")
 	out[len(out)-1].Crash = true
 	return out
 }

@@ -47,7 +47,7 @@ func (c *checker) checkRacyInsert(chain *paths.Chain, e *ir.Effect) {
 func racyInsertFinding(look, at paths.Frame) finding.Finding {
 	f := at.Finding(Name, claimIgnored)
 	f.Tier = finding.Warning
-	f.Message = fmt.Sprintf("%s follows %s with no unique key: two deliveries that look at the same time both insert", at.Node.Text, callAndLine(look, at))
+	f.Message = fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, callAndLine(look, at))
 	f.Flow = []finding.Step{
 		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},
 		{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " inserts, as another delivery may have", Crash: true},

@@ -89,9 +89,9 @@ func message(g *guard.Check, s *paths.Candidate, category string, at paths.Frame
 		return fmt.Sprintf("%s marks the message before %s: a crash or failure in between loses it, since the redelivery is skipped", name, act)
 	}
 	if g.Lookups != nil && g.Lookups[0].Memory || g.Claims != nil && g.Claims[0].Memory {
-		return fmt.Sprintf("%s asks the memory of the process before %s: after a restart, or in a second replica, the message is applied twice", name, act)
+		return fmt.Sprintf("%s checks process memory before %s: after a restart, or in a second replica, the message is applied twice", name, act)
 	}
-	return fmt.Sprintf("%s asks a cache beside the database of %s: a crash before the cache is set applies the message twice", name, act)
+	return fmt.Sprintf("%s checks a cache outside the database of %s: a crash before the cache is set applies the message twice", name, act)
 }
 
 // callAndLine formats a call with its position relative to from.
@@ -103,7 +103,7 @@ func callAndLine(l, from paths.Frame) string {
 }
 
 func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
-	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " asks whether the message is new"}
+	gate := finding.Step{Pos: g.Node.Pos.Start(), Message: g.Node.Text + " checks whether the message is new"}
 	act := effectOf(s).ReportedFrame().Node
 	step := finding.Step{Pos: act.Pos.Start(), Message: act.Text + " applies it"}
 	switch {
@@ -128,10 +128,10 @@ func steps(g *guard.Check, s *paths.Candidate, category string) []finding.Step {
 func claimFinding(s *paths.Candidate) finding.Finding {
 	at, then := s.First.ReportedFrame(), s.Second.ReportedFrame()
 	n := at.Node
-	text := fmt.Sprintf("%s succeeds for a duplicate too, and nobody reads its row count before %s: the message is applied twice", n.Text, callAndLine(then, at))
+	text := fmt.Sprintf("%s succeeds for a duplicate too, and its row count is not checked before %s: the message is applied twice", n.Text, callAndLine(then, at))
 	last := then.Node.Text + " applies it for a duplicate too"
 	if s.Category != claimIgnored {
-		text = fmt.Sprintf("%s meets a duplicate and %s goes on in its transaction: Postgres has aborted that, and nothing is stored", n.Text, callAndLine(then, at))
+		text = fmt.Sprintf("%s fails on a duplicate, but %s continues in the transaction: Postgres has aborted it, so nothing is stored", n.Text, callAndLine(then, at))
 		last = then.Node.Text + " fails: the transaction is aborted"
 	}
 	f := at.Finding(Name, claimIgnored)

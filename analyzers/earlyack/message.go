@@ -42,29 +42,29 @@ func message(s *paths.Candidate) string {
 		return fmt.Sprintf("%s runs while %s may still handle the message: a crash loses it", name, callAndLine(s, s.First))
 	case autoAck:
 		if !s.AtFirst {
-			return fmt.Sprintf("%s leaves the message to others, and %s has acked it by itself: a crash loses it", name, callAndLine(s, s.First))
+			return fmt.Sprintf("%s hands the message off after %s has acked it automatically: a crash loses it", name, callAndLine(s, s.First))
 		}
-		return fmt.Sprintf("%s takes messages that are acked by themselves, before %s: a crash or a failure loses them", name, callAndLine(s, then))
+		return fmt.Sprintf("%s acks messages automatically before %s: a crash or a failure loses them", name, callAndLine(s, then))
 	case outOfOrder:
-		return fmt.Sprintf("%s runs in a goroutine of its own for each message: it commits earlier ones too that are not done", name)
+		return fmt.Sprintf("%s handles messages concurrently: acking one also acks earlier, unfinished ones", name)
 	}
 	switch {
 	case then.Node().Response == ir.ResponseAccepted:
-		return fmt.Sprintf("%s may fail, and the request is accepted all the same: the message is lost", name)
+		return fmt.Sprintf("%s may fail, and the request is still accepted: the message is lost", name)
 	case then.Node().Response == ir.ResponseOK || then.Node().Kind == ir.NodeReturn && lower.CanRespond(then.Path[0].Func):
-		return fmt.Sprintf("%s may fail, and the webhook is answered with a 2xx all the same: the message is lost", name)
+		return fmt.Sprintf("%s may fail, and the webhook is still answered with a 2xx: the message is lost", name)
 	case s.Category == givenUp:
-		return fmt.Sprintf("%s may fail, and %s gives the message up: no queue here has a dead letter exchange", name, callAndLine(s, then))
+		return fmt.Sprintf("%s may fail, and %s discards the message: no queue has a dead letter exchange", name, callAndLine(s, then))
 	case isNack(then):
-		return fmt.Sprintf("%s may fail, and %s gives the message up all the same: it is lost", name, callAndLine(s, then))
+		return fmt.Sprintf("%s may fail, and %s still discards the message: it is lost", name, callAndLine(s, then))
 	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
-		return fmt.Sprintf("%s may fail, and %s acks all the same: the message is lost", name, callAndLine(s, then))
+		return fmt.Sprintf("%s may fail, and %s still acks: the message is lost", name, callAndLine(s, then))
 	case then.Node().FinalError != "":
 		return fmt.Sprintf("%s may fail, and the handler returns an error that discards the message: it is lost", name)
 	case then.Node().Kind == ir.NodeReturn:
 		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)
 	}
-	return fmt.Sprintf("%s may fail, and the next message is read: a later commit passes this one, and it is lost", name)
+	return fmt.Sprintf("%s may fail, and the next message is read: a later commit skips this one, and it is lost", name)
 }
 
 // callAndLine formats the call of w, with its line if it is in the file of the
@@ -99,11 +99,11 @@ func earlyAckSteps(s *paths.Candidate) (first, last string) {
 	name, kind := s.ReportedFrame().Node.Text, s.ReportedFrame().Node.Kind
 	switch {
 	case s.Category == autoAck && !s.AtFirst:
-		return s.First.Node().Text + " acks", "a crash loses what waits here"
+		return s.First.Node().Text + " acks", "a crash loses the queued message"
 	case !s.AtFirst:
-		return s.First.Node().Text + " hands the message on", name + " acks: a crash loses the message"
+		return s.First.Node().Text + " hands the message off", name + " acks: a crash loses the message"
 	case kind == ir.NodeBuffer || kind == ir.NodeGo:
-		return name + " has the message", "the message is acked: a crash loses it"
+		return name + " holds the message", "the message is acked: a crash loses it"
 	}
 	return name + " acks", "a crash before " + s.Second.Node().Text + " loses the message"
 }

@@ -14,13 +14,13 @@ func message(s *candidate) string {
 	r := &s.repeat
 	switch {
 	case s.retried:
-		return fmt.Sprintf("%s inserts by the key %s, which each try of %s makes anew: a try whose answer is lost is inserted twice", name, r.Column, s.chain.Path[0].Node.Text)
+		return fmt.Sprintf("%s inserts by the key %s, which each retry of %s regenerates: if a response is lost, the row is inserted twice", name, r.Column, s.chain.Path[0].Node.Text)
 	case r.Kind == store.RepeatKey:
-		return fmt.Sprintf("%s inserts by the key %s, which every attempt makes anew: it never collides, and a redelivery is applied twice", name, r.Column)
+		return fmt.Sprintf("%s inserts by the key %s, which every attempt regenerates: it never collides, and a redelivery is applied twice", name, r.Column)
 	case r.Kind == store.RepeatInsert:
 		return fmt.Sprintf("%s %s with no unique key that comes from the message: a redelivery inserts it again", name, describeRepeat(r))
 	}
-	return fmt.Sprintf("%s %s and nothing notes which messages were applied: a redelivery does so again", name, describeRepeat(r))
+	return fmt.Sprintf("%s %s with no duplicate check: a redelivery applies it twice", name, describeRepeat(r))
 }
 
 // describeRepeat returns a verb phrase for the write.
@@ -65,15 +65,15 @@ func steps(s *candidate) []finding.Step {
 	}
 	first := s.chain.Path[0]
 	if s.retried {
-		add(first.Node, first.Node.Text+" is tried again when it fails")
-		add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+", another one in each try")
+		add(first.Node, first.Node.Text+" is retried when it fails")
+		add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+", which differs on each retry")
 		out[len(out)-1].Crash = true
 		return out
 	}
 	add(first.Node, first.Func.Name+" handles a delivery")
 	add(s.site().Node, s.site().Node.Text+" passes it on")
-	add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+": a redelivery does so again")
-	out[len(out)-1].Message = s.effect().Node.Text + " " + describeRepeat(&s.repeat) + ": a redelivery does so again"
+	add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+": a redelivery applies it twice")
+	out[len(out)-1].Message = s.effect().Node.Text + " " + describeRepeat(&s.repeat) + ": a redelivery applies it twice"
 	out[len(out)-1].Crash = true
 	return out
 }

@@ -48,11 +48,11 @@ func sentence(s *paths.Candidate, helpers int) string {
 		}
 		return fmt.Sprintf("%s runs after %s: a crash in between loses the event", name, line)
 	case dualWrite:
-		return fmt.Sprintf("%s follows %s with no transaction: if it fails, the change stays and nobody is told", name, line)
+		return fmt.Sprintf("%s follows %s with no transaction: if it fails, the change is stored without its event", name, line)
 	case insideTx:
-		return fmt.Sprintf("%s runs in the open transaction of %s: a rollback leaves an event for no change", name, line)
+		return fmt.Sprintf("%s runs in the open transaction of %s: the event is sent even after a rollback", name, line)
 	case beforeWrite:
-		return fmt.Sprintf("%s runs before %s: if the write fails, the event tells of no change", name, line)
+		return fmt.Sprintf("%s runs before %s: if the write fails, the event describes a change that was never stored", name, line)
 	}
 	return fmt.Sprintf("%s is not in the transaction of %s: a crash in between loses the event", name, line)
 }
@@ -121,7 +121,7 @@ func describe(s *paths.Candidate, w paths.Witness, depth int, first bool) string
 	case first && s.AtFirst:
 		return text + " publishes"
 	case s.Category == beforeWrite:
-		return text + " writes: if it fails, the event is out"
+		return text + " writes: if it fails, the event has already been sent"
 	}
 	return text
 }

@@ -52,7 +52,7 @@ func (w *worker) wrongTwoWrites(msgs <-chan amqp.Delivery) {
 func (w *worker) wrongMemory(msgs <-chan amqp.Delivery) {
 	for d := range msgs {
 		w.mu.Lock()
-		dup := w.seen[d.MessageId] // want volatile-store "asks the memory of the process"
+		dup := w.seen[d.MessageId] // want volatile-store "checks process memory"
 		w.mu.Unlock()
 		if dup {
 			d.Ack(false)

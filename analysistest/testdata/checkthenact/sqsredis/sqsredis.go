@@ -56,7 +56,7 @@ func (w *worker) book(ctx context.Context, m types.Message) error {
 
 func (w *worker) wrongGetSet(ctx context.Context, m types.Message) error {
 	key := "done:" + aws.ToString(m.MessageId)
-	err := w.rdb.Get(ctx, key).Err() // want volatile-store "asks a cache beside the database"
+	err := w.rdb.Get(ctx, key).Err() // want volatile-store "checks a cache outside the database"
 	if err == nil {
 		return nil
 	}

@@ -60,7 +60,7 @@ func (p *Parcels) AckAnyway(ctx context.Context, ch *amqp.Channel) error {
 		return err
 	}
 	for d := range msgs {
-		if err := p.keep(ctx, d.Body); err != nil { // want on-failure "p.keep may fail, and d.Ack .line [0-9]+. acks all the same: the message is lost"
+		if err := p.keep(ctx, d.Body); err != nil { // want on-failure "p.keep may fail, and d.Ack .line [0-9]+. still acks: the message is lost"
 			slog.Error("keep", "err", err)
 		}
 		if err := d.Ack(false); err != nil {

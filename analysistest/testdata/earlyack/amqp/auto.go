@@ -9,7 +9,7 @@ import (
 
 // Auto has the broker ack as it sends.
 func (p *Parcels) Auto(ctx context.Context, ch *amqp.Channel) error {
-	msgs, err := ch.Consume("parcels", "", true, false, false, false, nil) // want auto-ack "acked by themselves, before p.keep"
+	msgs, err := ch.Consume("parcels", "", true, false, false, false, nil) // want auto-ack "acks messages automatically before p.keep"
 	if err != nil {
 		return err
 	}

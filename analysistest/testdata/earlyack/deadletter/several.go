@@ -37,7 +37,7 @@ type Invites struct{ db *sql.DB }
 // HandleEvent tells each attendee.
 func (i *Invites) HandleEvent(ctx context.Context, e Event) error {
 	for _, who := range []string{"a", "b"} {
-		if err := i.send(ctx, e, who); err != nil { // want on-failure "acks all the same"
+		if err := i.send(ctx, e, who); err != nil { // want on-failure "still acks"
 			slog.Error("send", "err", err)
 		}
 	}

@@ -142,7 +142,7 @@ func (c *Cars) Fallback(ctx context.Context, d amqp.Delivery) error {
 	return d.Ack(false)
 }
 
-// Read can't look it up, and acks all the same.
+// Read can't look it up, and still acks.
 func (c *Cars) Read(ctx context.Context, d amqp.Delivery) error {
 	var owner string
 	if err := c.db.QueryRowContext(ctx, `SELECT owner FROM cars WHERE id = $1`, d.MessageId).Scan(&owner); err != nil { // want on-failure

@@ -99,7 +99,7 @@ func MarkedOver(ctx context.Context, m *Meters) error {
 	}
 	for {
 		for _, r := range c.PollFetches(ctx).Records() {
-			if err := m.keep(ctx, r.Value); err != nil { // want on-failure "a later commit passes this one"
+			if err := m.keep(ctx, r.Value); err != nil { // want on-failure "a later commit skips this one"
 				slog.Error("keep", "err", err)
 				continue
 			}

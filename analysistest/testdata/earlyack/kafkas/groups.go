@@ -116,6 +116,6 @@ func Passed(ctx context.Context, m *Meters) error {
 		if err != nil {
 			return err
 		}
-		values <- msg.Value // want auto-ack "leaves the message to others"
+		values <- msg.Value // want auto-ack "hands the message off"
 	}
 }

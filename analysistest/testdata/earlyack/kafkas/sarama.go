@@ -53,7 +53,7 @@ type MarkedAnyway struct {
 
 func (c *MarkedAnyway) ConsumeClaim(sess sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for msg := range claim.Messages() {
-		if err := c.meters.keep(sess.Context(), msg.Value); err != nil { // want on-failure "and sess.MarkMessage .line [0-9]+. acks all the same"
+		if err := c.meters.keep(sess.Context(), msg.Value); err != nil { // want on-failure "and sess.MarkMessage .line [0-9]+. still acks"
 			slog.Error("keep", "err", err)
 		}
 		sess.MarkMessage(msg, "")
@@ -74,7 +74,7 @@ func (c *MarkedOn) ConsumeClaim(sess sarama.ConsumerGroupSession, claim sarama.C
 			if !ok {
 				return nil
 			}
-			if err := c.meters.keep(sess.Context(), msg.Value); err != nil { // want on-failure "a later commit passes this one"
+			if err := c.meters.keep(sess.Context(), msg.Value); err != nil { // want on-failure "a later commit skips this one"
 				slog.Error("keep", "err", err)
 				continue
 			}
@@ -99,7 +99,7 @@ func (c *Spread) ConsumeClaim(sess sarama.ConsumerGroupSession, claim sarama.Con
 				slog.Error("keep", "err", err)
 				return
 			}
-			sess.MarkMessage(msg, "") // want out-of-order "it commits earlier ones too that are not done"
+			sess.MarkMessage(msg, "") // want out-of-order "acking one also acks earlier, unfinished ones"
 		}()
 	}
 	return nil
@@ -115,7 +115,7 @@ func (c *SpreadMethod) ConsumeClaim(sess sarama.ConsumerGroupSession, claim sara
 	var wg sync.WaitGroup
 	for msg := range claim.Messages() {
 		wg.Add(1)
-		go c.one(sess, msg, &wg) // want out-of-order "runs in a goroutine of its own for each message"
+		go c.one(sess, msg, &wg) // want out-of-order "handles messages concurrently"
 	}
 	wg.Wait()
 	return nil
@@ -210,7 +210,7 @@ func (c *Helper) ConsumeClaim(sess sarama.ConsumerGroupSession, claim sarama.Con
 }
 
 func (c *Helper) handle(ctx context.Context, msg *sarama.ConsumerMessage) {
-	if err := c.meters.keep(ctx, msg.Value); err != nil { // want on-failure "and sess.MarkMessage .line [0-9]+. acks all the same"
+	if err := c.meters.keep(ctx, msg.Value); err != nil { // want on-failure "and sess.MarkMessage .line [0-9]+. still acks"
 		slog.Error("keep", "err", err)
 	}
 }

@@ -32,7 +32,7 @@ func NewGrouped(m *Meters) *Grouped {
 // Run stops at a failure, which is too late.
 func (g *Grouped) Run(ctx context.Context) error {
 	for {
-		msg, err := g.reader.ReadMessage(ctx) // want auto-ack "reader.ReadMessage takes messages that are acked by themselves"
+		msg, err := g.reader.ReadMessage(ctx) // want auto-ack "reader.ReadMessage acks messages automatically"
 		if err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func (f *Fetched) RunOn(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := f.meters.keep(ctx, msg.Value); err != nil { // want on-failure "and the next message is read: a later commit passes this one"
+		if err := f.meters.keep(ctx, msg.Value); err != nil { // want on-failure "and the next message is read: a later commit skips this one"
 			slog.Error("keep", "err", err)
 			continue
 		}

@@ -67,7 +67,7 @@ func (c *Checks) wrongEach(ctx context.Context, id, state string) error {
 		results = append(results, &result{"long", 95})
 	}
 	for _, r := range results {
-		if err := c.put(ctx, id, r); err != nil { // want on-failure "acks all the same"
+		if err := c.put(ctx, id, r); err != nil { // want on-failure "still acks"
 			slog.Error("put", "err", err)
 		}
 	}

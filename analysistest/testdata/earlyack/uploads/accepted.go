@@ -21,7 +21,7 @@ func (i *Inbound) Accept(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "no", http.StatusBadRequest)
 		return
 	}
-	if err := i.queue.WriteMessages(r.Context(), kafka.Message{Value: body}); err != nil { // want on-failure "the request is accepted all the same"
+	if err := i.queue.WriteMessages(r.Context(), kafka.Message{Value: body}); err != nil { // want on-failure "the request is still accepted"
 		slog.Error("queue", "err", err)
 	}
 	w.WriteHeader(http.StatusAccepted)
