@@ -29,16 +29,19 @@ const (
 	Read = "read"
 	// Polled: what it stores is found by a poller, which makes up for a lost publish.
 	Polled = "polled"
+	// Wired gives a function of a generated outbox its [Role].
+	Wired = "wired"
 )
 
 // Verbs are all verbs that declare something.
 func Verbs() []string {
-	return []string{Publish, Outbox, Write, Tx, Mixed, Handler, Handling, Read, Dedupe, Notify, Polled}
+	return []string{Publish, Outbox, Write, Tx, Mixed, Handler, Handling, Read, Dedupe, Notify, Polled, Wired}
 }
 
 // Directive is one declaration. What is not given is empty, Handle Receiver.
 type Directive struct {
 	Verb string
+	Role Role
 	// Handle is the argument that is, or carries, the transaction.
 	Handle int
 	// Autocommit: the write is durable on return, whatever transaction is open.
@@ -77,6 +80,10 @@ func Parse(comment string) (d Directive, flaw string, ok bool) {
 	words := strings.Fields(rest)
 	if !found || len(words) == 0 || !strings.HasPrefix(rest, words[0]) || !slices.Contains(Verbs(), words[0]) {
 		return Directive{}, "", false
+	}
+	if words[0] == Wired {
+		d, flaw = parseWired(words[1:])
+		return d, flaw, true
 	}
 	d = Directive{Verb: words[0], Handle: Receiver}
 	for _, word := range words[1:] {
@@ -203,6 +210,9 @@ func onErrors() []string { return []string{"redeliver", "drop", "skip"} }
 func (d Directive) String() string {
 	var out strings.Builder
 	out.WriteString("//" + Prefix + d.Verb)
+	if d.Role != "" {
+		out.WriteString(" " + string(d.Role))
+	}
 	if d.Handle != Receiver {
 		fmt.Fprintf(&out, " handle=%d", d.Handle)
 	}

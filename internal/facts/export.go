@@ -101,7 +101,7 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 	}
 	nodes := make([]*ir.Node, len(f.Nodes))
 	for i, n := range f.Nodes {
-		if n != nil && x.isRelevant(n) {
+		if n != nil && (x.isRelevant(n) || x.summary.Reach(symbol).Has(ir.Publishes) && derivesContext(&f, n)) {
 			nodes[i] = x.trimmedNode(n)
 		}
 	}
@@ -117,6 +117,17 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 	}
 	f.Nodes, f.Blocks = nodes, blocks
 	return &f
+}
+
+// derivesContext reports whether f passes on a context that n returns. Such a context may
+// carry a transaction to an intercepted call.
+func derivesContext(f *ir.Func, n *ir.Node) bool {
+	isResult := func(v *ir.Value) bool {
+		return v != nil && v.Type == "Context" && v.HoldsCall(n.ID, limit.ResultNesting.Max())
+	}
+	return n.DataResult && slices.ContainsFunc(f.Nodes, func(use *ir.Node) bool {
+		return use != nil && (slices.ContainsFunc(use.Args, isResult) || use.Intercept != nil && isResult(use.Intercept.Context))
+	})
 }
 
 func withoutNames(list []ir.Param) []ir.Param {

@@ -255,6 +255,8 @@ type Node struct {
 	// Effects lists the effects of the call itself, excluding those in the body of the
 	// callee.
 	Effects []Effect
+	// Intercept is set if an outbox wraps the call.
+	Intercept *Intercept
 	// Variants holds the effects for particular callers, if the query depends on a
 	// parameter of the function.
 	Variants []Variant

@@ -40,6 +40,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.Response = response(c)
 	n.HTTPMethod, n.PubSubPush = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
 	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
+	n.Intercept = b.values.intercept(c)
 	n.Periodic = ssax.IsPeriodic(i.Block())
 	if n.Entry = b.entries.of(c); n.Entry != nil {
 		n.Settings = b.settings(n.Entry, i)

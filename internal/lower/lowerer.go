@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
+	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -59,6 +60,7 @@ type programIndex struct {
 	types   *typeInfo
 	inits   globalInits
 	defs    *defs.Index
+	wiring  *wiring
 }
 
 // An Observer collects facts from the SSA form while it is being lowered.
@@ -94,6 +96,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		seen: map[*ssa.Function]bool{},
 		out:  out,
 	}
+	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
 	p.out.OutboxFuncs = configuredOutboxWriters(cat)
@@ -144,6 +147,10 @@ func (p *Lowerer) Enqueue(fn *ssa.Function) {
 		return
 	}
 	p.seen[fn] = true
+	if p.wiring.role(fn) == directive.RoleClient {
+		return // its calls are lowered as calls of the client
+	}
+	p.wiring.unwrap(fn)
 	p.queue = append(p.queue, fn)
 }
 

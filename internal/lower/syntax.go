@@ -21,6 +21,7 @@ type syntaxIndex struct {
 	sends        map[token.Pos]*ast.SendStmt
 	autoAckCalls map[token.Pos]bool   // calls guarded by an auto-ack option
 	embeds       map[token.Pos]string // the //go:embed patterns of variables
+	unwrapped    map[token.Pos]string // the callee text of intercepted calls
 	files        *textfile.Reader
 }
 
@@ -30,6 +31,7 @@ func newSyntaxIndex(fset *token.FileSet, files *textfile.Reader) *syntaxIndex {
 		calls:        map[token.Pos]*ast.CallExpr{},
 		sends:        map[token.Pos]*ast.SendStmt{},
 		autoAckCalls: map[token.Pos]bool{},
+		unwrapped:    map[token.Pos]string{},
 		embeds:       map[token.Pos]string{},
 		files:        files,
 	}
@@ -80,6 +82,9 @@ func (ix *syntaxIndex) position(pos token.Pos) ir.Position {
 // calleeText returns the source text of the callee, shortened to its last two
 // names.
 func (ix *syntaxIndex) calleeText(pos token.Pos, c *ssa.CallCommon) string {
+	if s := ix.unwrapped[pos]; s != "" {
+		return s
+	}
 	if e := ix.calls[pos]; e != nil {
 		if s := exprText(e.Fun); s != "" {
 			return s

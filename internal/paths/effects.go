@@ -106,6 +106,9 @@ func (w *Walker) splitOnError(act *activation, s *State, n *ir.Node) []*State {
 // dataEffect interprets an effect that does not begin, end or bind a transaction.
 func (w *Walker) dataEffect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	if e.Kind == catalog.Publish && len(n.Args) > 0 {
+		if tx := w.interceptedTx(act, s, n); tx >= 0 {
+			return w.applyOutcomes(act, s, n, outboxOf(e), tx, true)
+		}
 		if v, ok := w.eval(act, s, n.Args[0]).outbox(); ok {
 			return w.applyOutcomes(act, s, n, outboxOf(e), w.locate(s, v.elems[0]), v.elems[0].kind == pool)
 		}

@@ -94,6 +94,9 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 			return orClass(act.free[v.Index], v.Class, true)
 		}
 	case ir.ValueCall:
+		if c := w.derivedContext(act, s, v, depth-1); c.known() {
+			return c
+		}
 		return orClass(s.val(v.Index, v.Result), v.Class, false)
 	case ir.ValueField:
 		return w.evalField(act, s, v, depth-1)
@@ -121,11 +124,7 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 			return c.elems[0]
 		}
 	case ir.ValueWithValue:
-		x := w.evalWithin(act, s, v.Of[1], depth-1)
-		if h := x.handle(); h.kind == txHandle || h.kind == outboxPub {
-			return newValue(ctxOf, "", nil, []value{x})
-		}
-		return w.evalWithin(act, s, v.Of[0], depth-1)
+		return w.evalWithValue(act, s, v, depth-1)
 	}
 	return value{}
 }
