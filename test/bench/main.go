@@ -1,19 +1,30 @@
-// Bench compares the CPU time and peak memory of deliverylint with those of
-// staticcheck on one tree: each starts without a cache of its own, on a warm
-// module cache and a build cache that go vet has filled.
+// Bench measures the CPU time and peak memory of deliverylint.
+//
+// Given module directories, it runs deliverylint and staticcheck on each: with an
+// empty cache, unchanged, and after editing one function. It works on a copy unless
+// -inplace is given. With -scale, it runs deliverylint on generated monorepos.
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"syscall"
-	"time"
+)
+
+var (
+	deliverylint = flag.String("deliverylint", "deliverylint", "the `binary` to measure")
+	staticcheck  = flag.String("staticcheck", "staticcheck", "the `binary` to compare with")
+	rounds       = flag.Int("n", 3, "the number of rounds; the one with the median CPU time counts")
+	inPlace      = flag.Bool("inplace", false, "edit and restore the module itself, which keeps its build cache entries and relative replacements")
+	scale        = flag.String("scale", "", "generate monorepos from the service in this `directory`")
+	maxLines     = flag.Int("lines", 1_000_000, "with -scale: the size of the larger monorepo")
 )
 
 func main() {
+	flag.Parse()
 	if err := run(); err != nil {
 		fmt.Fprintf(os.Stderr, "bench: %v\n", err)
 		os.Exit(1)
@@ -21,76 +32,105 @@ func main() {
 }
 
 func run() error {
-	tree := flag.String("tree", ".", "module to measure on")
-	ours := flag.String("deliverylint", "deliverylint", "the binary")
-	theirs := flag.String("staticcheck", "", "staticcheck's package and version")
-	rounds := flag.Int("n", 3, "rounds; the best one counts")
-	flag.Parse()
+	if *rounds < 1 || flag.NArg() == 0 && *scale == "" {
+		return errors.New("need a module directory or -scale, and at least one round")
+	}
 	tmp, err := os.MkdirTemp("", "bench")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(tmp)
-	install := exec.Command("go", "install", *theirs)
-	install.Env = append(os.Environ(), "GOBIN="+tmp)
-	install.Stderr = os.Stderr
-	if err := install.Run(); err != nil {
-		return fmt.Errorf("building staticcheck: %w", err)
+	cache := filepath.Join(tmp, "cache")
+	for i, tree := range flag.Args() {
+		fmt.Println(filepath.Base(tree))
+		dir := tree
+		if !*inPlace {
+			dir = filepath.Join(tmp, fmt.Sprint(i))
+			if err := os.CopyFS(dir, os.DirFS(tree)); err != nil {
+				return err
+			}
+		}
+		if err := compare(dir, cache); err != nil {
+			return err
+		}
 	}
-	b := bench{tree: *tree, tmp: tmp, rounds: *rounds}
-	a, err := b.best("deliverylint", *ours, "./...")
-	if err != nil {
-		return err
+	if *scale != "" {
+		return measureScaling(filepath.Join(tmp, "monorepo"), cache)
 	}
-	s, err := b.best("staticcheck", filepath.Join(tmp, "staticcheck"), "./...")
-	if err != nil {
-		return err
-	}
-	fmt.Printf("ratio         CPU %.2f  memory %.2f\n", a.cpu.Seconds()/s.cpu.Seconds(), float64(a.kib)/float64(s.kib))
 	return nil
 }
 
-type bench struct {
-	tree, tmp string
-	rounds    int
+// compare prints the cost of both tools in each scenario.
+func compare(dir, cache string) (err error) {
+	warm := exec.Command("go", "list", "-e", "-export", "-deps", "./...")
+	warm.Dir = dir
+	if err := warm.Run(); err != nil {
+		return fmt.Errorf("filling the build cache: %w", err)
+	}
+	var edit *editor
+	defer func() {
+		if edit != nil {
+			err = errors.Join(err, edit.restore())
+		}
+	}()
+	for _, scenario := range []struct {
+		name    string
+		prepare func() error
+	}{
+		{"cold", func() error { return os.RemoveAll(cache) }},
+		{"unchanged", func() error { return nil }},
+		{"edited", func() error { return edit.apply() }},
+	} {
+		var ours, theirs []usage
+		for range *rounds {
+			if err := scenario.prepare(); err != nil {
+				return err
+			}
+			a, r, err := lint(dir, cache)
+			if err != nil {
+				return err
+			}
+			b, _, err := measure(dir, "STATICCHECK_CACHE="+filepath.Join(cache, "staticcheck"), 1, *staticcheck, "-tests=false", "./...")
+			if err != nil {
+				return err
+			}
+			ours, theirs = append(ours, a), append(theirs, b)
+			if edit == nil {
+				if edit, err = newEditor(dir, r); err != nil {
+					return err
+				}
+				fmt.Printf("  %d findings, %d load errors; the edit is in %s\n", len(r.Findings), len(r.Errors), filepath.Base(edit.file))
+			}
+		}
+		a, b := median(ours), median(theirs)
+		fmt.Printf("  %-10s deliverylint %s   staticcheck %s   ratio %s\n", scenario.name, a, b, a.relativeTo(b))
+	}
+	return nil
 }
 
-type usage struct {
-	cpu, wall time.Duration
-	kib       int64
-}
-
-// best runs a program some times and returns the run with the least CPU time.
-func (b bench) best(name, program string, args ...string) (usage, error) {
-	var best usage
-	for i := range b.rounds {
-		u, err := b.once(fmt.Sprintf("%s-cache-%d", name, i), program, args...)
+// measureScaling prints the cost of cold runs on two monorepos, one ten times the other.
+func measureScaling(dir, cache string) error {
+	var results []usage
+	for _, lines := range []int{*maxLines / 10, *maxLines} {
+		services, err := generate(dir, os.DirFS(*scale), lines)
 		if err != nil {
-			return best, fmt.Errorf("%s: %w", name, err)
+			return err
 		}
-		if i == 0 || u.cpu < best.cpu {
-			best = u
+		var runs []usage
+		findings := 0
+		for range *rounds {
+			u, r, err := lint(dir, cache)
+			if err := errors.Join(err, os.RemoveAll(cache)); err != nil {
+				return err
+			}
+			if len(r.Errors) > 0 {
+				return errors.New(r.Errors[0].Message)
+			}
+			runs, findings = append(runs, u), len(r.Findings)
 		}
+		results = append(results, median(runs))
+		fmt.Printf("%8d lines, %4d services, %5d findings: %s\n", lines, services, findings, median(runs))
 	}
-	fmt.Printf("%-13s CPU %6.2fs  wall %6.2fs  memory %5d MB\n", name, best.cpu.Seconds(), best.wall.Seconds(), best.kib>>10)
-	return best, nil
-}
-
-func (b bench) once(cache, program string, args ...string) (usage, error) {
-	cmd := exec.Command(program, args...)
-	cmd.Dir = b.tree
-	cmd.Env = append(os.Environ(), "STATICCHECK_CACHE="+filepath.Join(b.tmp, cache))
-	start := time.Now()
-	err := cmd.Run()
-	if cmd.ProcessState == nil {
-		return usage{}, err
-	}
-	if code := cmd.ProcessState.ExitCode(); code != 0 && code != 1 {
-		return usage{}, fmt.Errorf("exit code %d in %s", code, b.tree)
-	}
-	u := usage{wall: time.Since(start), cpu: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()}
-	if r, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
-		u.kib = int64(r.Maxrss)
-	}
-	return u, nil
+	fmt.Println("ratio", results[1].relativeTo(results[0]))
+	return nil
 }
