@@ -11,7 +11,10 @@ MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard proof/go.mod test/*/go.mod ex
 # Measured by make bench, beside staticcheck.
 TREE ?= examples/shop
 
-.PHONY: all build test test-all test-slow services lint snapshot score demo bench relay proof docs site release clean
+# Keeps the tests out of the user's cache.
+export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
+
+.PHONY: all build test test-all test-slow services lint snapshot score demo bench bench-scale relay proof docs site release clean
 
 all: build
 
@@ -30,7 +33,7 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$
 REPEATED := ^TestSameBytes$$
 
 # The packages that start goroutines or are called from several.
-CONCURRENT := . ./internal/atomicfile ./internal/catalog ./internal/load ./plugin
+CONCURRENT := . ./internal/atomicfile ./internal/cache ./internal/catalog ./internal/load ./internal/runner ./plugin
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.jsonl.
@@ -79,10 +82,16 @@ LABELS ?= corpus/unseen
 score:
 	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
-# CPU time and peak memory beside staticcheck, both with empty caches of their
-# own: make bench TREE=path/to/module
+# CPU time and peak memory beside staticcheck: make bench TREE='path/to/module ...'.
+# ARGS=-h lists the flags.
+BENCH = $(GO) -C test/bench run . -deliverylint $(abspath bin/deliverylint) $(ARGS)
 bench: build
-	cd test/bench && $(GO) run . -tree $(abspath $(TREE)) -deliverylint $(abspath bin/deliverylint) -staticcheck $(STATICCHECK)
+	GOBIN=$(abspath bin) $(GO) install $(STATICCHECK)
+	$(BENCH) -staticcheck $(abspath bin/staticcheck) $(abspath $(TREE))
+
+# The same figures on generated monorepos of 100,000 and 1,000,000 lines.
+bench-scale: build
+	$(BENCH) -scale $(abspath examples/shop)
 
 # How many rows a second the relay that scaffold writes moves from PostgreSQL to
 # JetStream.

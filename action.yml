@@ -25,6 +25,9 @@ inputs:
   fail:
     description: Whether findings fail the step, true or false; what can't be analysed always does
     default: "true"
+  cache:
+    description: Whether to keep deliverylint's cache between workflow runs, true or false
+    default: "true"
 runs:
   using: composite
   steps:
@@ -37,6 +40,13 @@ runs:
         # setup-go sets this to local, but the job's Go may be too old for the build.
         GOTOOLCHAIN: auto
       run: go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/deliverylint" ./cmd/deliverylint
+    - name: Restore the cache
+      if: ${{ inputs.cache != 'false' }}
+      uses: actions/cache@v4
+      with:
+        path: ${{ runner.temp }}/deliverylint-cache
+        key: deliverylint-${{ runner.os }}-${{ runner.arch }}-${{ inputs.working-directory }}-${{ github.sha }}
+        restore-keys: deliverylint-${{ runner.os }}-${{ runner.arch }}-${{ inputs.working-directory }}-
     - name: Lint
       shell: bash
       env:
@@ -66,6 +76,7 @@ runs:
           if [ -n "$arg" ]; then flags+=("$arg"); fi
         done <<< "${ARGS//$'\r'/}"
         read -r -a packages <<< "${PACKAGES//[[:space:]]/ }"
+        export DELIVERYLINT_CACHE="${DELIVERYLINT_CACHE:-$RUNNER_TEMP/deliverylint-cache}"
         code=0
         "$RUNNER_TEMP/deliverylint" "${flags[@]}" "${packages[@]}" || code=$?
         if [ "$code" -eq 1 ] && [ "$fail" = false ]; then code=0; fi

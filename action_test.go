@@ -19,11 +19,17 @@ type action struct {
 	Runs   struct {
 		Using string
 		Steps []struct {
-			Shell, Run string
-			Env        map[string]string
+			Shell, Run, Uses, If string
+			Env, With            map[string]string
 		}
 	}
 }
+
+const (
+	buildStep = iota
+	cacheStep
+	lintStep
+)
 
 func readAction(t *testing.T) action {
 	t.Helper()
@@ -46,7 +52,10 @@ func TestActionInputs(t *testing.T) {
 	a := readAction(t)
 	used := map[string]bool{}
 	for _, step := range a.Runs.Steps {
-		if strings.Contains(step.Run, "${{") || step.Shell != "bash" {
+		if m := regexp.MustCompile(`inputs\.([a-z-]+)`).FindStringSubmatch(step.If); m != nil {
+			used[m[1]] = true
+		}
+		if strings.Contains(step.Run, "${{") || step.Uses == "" && step.Shell != "bash" {
 			t.Errorf("a step with an expression in its script, or without bash:\n%s", step.Run)
 		}
 		for _, value := range step.Env {
@@ -73,7 +82,7 @@ func (a action) step(t *testing.T, i int, temp string, with map[string]string) (
 	if err != nil {
 		t.Skip("bash is not installed")
 	}
-	env := append(os.Environ(), "RUNNER_TEMP="+temp)
+	env := append(os.Environ(), "RUNNER_TEMP="+temp, "DELIVERYLINT_CACHE=")
 	for name, value := range a.Runs.Steps[i].Env {
 		value = input.ReplaceAllStringFunc(value, func(ref string) string {
 			key := input.FindStringSubmatch(ref)[1]
@@ -99,20 +108,24 @@ func (a action) step(t *testing.T, i int, temp string, with map[string]string) (
 // TestActionLints builds the command and lints the example as a workflow would.
 func TestActionLints(t *testing.T) {
 	a, temp := readAction(t), t.TempDir()
-	if out, code := a.step(t, 0, temp, nil); code != 0 {
+	if out, code := a.step(t, buildStep, temp, nil); code != 0 {
 		t.Fatalf("building: %s", out)
 	}
 	sarif := filepath.Join(temp, "out.sarif")
 	with := map[string]string{"working-directory": "examples/shop", "sarif": sarif}
-	out, code := a.step(t, 1, temp, with)
+	out, code := a.step(t, lintStep, temp, with)
 	if code != 1 || !strings.Contains(out, "\n::error file=examples/shop/") {
 		t.Errorf("code %d: %s", code, out)
 	}
 	if _, err := os.Stat(sarif); err != nil {
 		t.Error(err)
 	}
+	restored := strings.Replace(a.Runs.Steps[cacheStep].With["path"], "${{ runner.temp }}", temp, 1)
+	if entries, _ := filepath.Glob(restored + "/*/*"); len(entries) == 0 {
+		t.Errorf("the run cached nothing in %s", restored)
+	}
 	with["fail"] = "false"
-	if _, code := a.step(t, 1, temp, with); code != 0 {
+	if _, code := a.step(t, lintStep, temp, with); code != 0 {
 		t.Errorf("code %d though findings don't fail", code)
 	}
 }
@@ -136,7 +149,7 @@ func TestActionFlags(t *testing.T) {
 		{map[string]string{"working-directory": "a b", "args": "-tier\nerror\n-tags\n$(touch x) *\n", "sarif": "o.sarif"},
 			[]string{"-C", "a b", "-o", "github=-", "-o", "sarif=o.sarif", "-tier", "error", "-tags", "$(touch x) *", "./..."}},
 	} {
-		out, code := a.step(t, 1, temp, test.with)
+		out, code := a.step(t, lintStep, temp, test.with)
 		if got := strings.Split(strings.TrimSuffix(out, "|"), "|"); !slices.Equal(got, test.want) || code != 2 {
 			t.Errorf("%v: code %d, %q, want %q", test.with, code, got, test.want)
 		}
@@ -149,7 +162,7 @@ func TestActionFailInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	for value, want := range map[string]int{"true": 1, "True": 1, "yes": 1, "": 1, "false": 0, "FALSE\n": 0, "no": 0, "ture": 2} {
-		if out, code := a.step(t, 1, temp, map[string]string{"fail": value}); code != want {
+		if out, code := a.step(t, lintStep, temp, map[string]string{"fail": value}); code != want {
 			t.Errorf("fail: %q: exit code %d, want %d\n%s", value, code, want, out)
 		}
 	}
@@ -162,7 +175,7 @@ func TestActionBuildMaySwitchToolchain(t *testing.T) {
 	}
 	t.Setenv("PATH", temp+string(os.PathListSeparator)+os.Getenv("PATH"))
 	t.Setenv("GOTOOLCHAIN", "local")
-	if out, _ := a.step(t, 0, temp, nil); out != "auto\n" {
+	if out, _ := a.step(t, buildStep, temp, nil); out != "auto\n" {
 		t.Errorf("the build runs with GOTOOLCHAIN=%s", out)
 	}
 }

@@ -50,6 +50,10 @@ type Config struct {
 	// ErrorsOnly omits findings of tier [TierWarning].
 	ErrorsOnly bool
 
+	// CacheDir is a directory in which to keep results between runs. By default
+	// there is no cache.
+	CacheDir string
+
 	// Fix selects the fixes to combine into [Report.Patch].
 	Fix FixMode
 	// Progress, if not nil, receives a description of the current work, and ""
@@ -121,7 +125,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, ErrorsOnly: cfg.ErrorsOnly,
-		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress,
+		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir,
 	}, err
 }
 

@@ -10,6 +10,7 @@
 //	deliverylint declare [-w | -check] [packages]
 //	deliverylint config init|check|print|schema
 //	deliverylint scaffold outbox|inbox [flags]
+//	deliverylint cache info|clean
 //	deliverylint explain [RULE]
 //	deliverylint help [COMMAND|RULE]
 //	deliverylint version
@@ -55,6 +56,11 @@
 //	-fix              apply the safe fixes and report the remaining findings
 //	-unsafe-fixes     with -fix: also apply unsafe fixes and print their assumptions
 //	-diff             with -fix: print a patch instead of changing files
+//
+// Running:
+//
+//	-cache on|off     reuse the results of earlier runs (default on)
+//	-timeout d        stop with exit code 2 after a duration such as 90s or 5m
 //
 // Output:
 //

@@ -9,6 +9,7 @@ import (
 )
 
 func main() {
+	tuneGC()
 	env, err := driver.Process()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "deliverylint: %v\n", err)

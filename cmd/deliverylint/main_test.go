@@ -11,7 +11,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"deliverylint": main})
+	testscript.Main(m, map[string]func(){"deliverylint": main, "cacheprog": cacheprog})
 }
 
 // TestScripts runs the command as a user would, in a folder that holds the
@@ -27,6 +27,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("GOWORK", "")
 			env.Setenv("GOPROXY", "off")
 			env.Setenv("GOSUMDB", "off")
+			env.Setenv("DELIVERYLINT_CACHE", filepath.Join(env.WorkDir, ".cache"))
 			env.Setenv("TERM", "dumb")
 			tool, err := exec.LookPath("deliverylint")
 			env.Setenv("VETTOOL", tool)

@@ -34,14 +34,19 @@ type File struct {
 
 // WriteAll writes all of the files or, if it returns an error, none.
 func WriteAll(files []File) error {
+	signals := catchSignals()
+	defer signal.Stop(signals)
+	return writeAll(files, signals, os.Rename)
+}
+
+func catchSignals() chan os.Signal {
 	signals := make(chan os.Signal, 1)
 	for _, s := range []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP} {
 		if !signal.Ignored(s) {
 			signal.Notify(signals, s)
 		}
 	}
-	defer signal.Stop(signals)
-	return writeAll(files, signals, os.Rename)
+	return signals
 }
 
 func writeAll(files []File, signals <-chan os.Signal, rename func(from, to string) error) error {
@@ -90,10 +95,14 @@ func Check(name string) error {
 	if err != nil || t.isStream() {
 		return cause(err)
 	}
-	if err := t.writeTemp(nil); err != nil {
-		return cause(err)
+	signals := catchSignals()
+	if err = t.writeTemp(nil); err == nil {
+		err = os.Remove(t.temp)
 	}
-	return cause(os.Remove(t.temp))
+	if signal.Stop(signals); len(signals) > 0 {
+		return ErrInterrupted
+	}
+	return cause(err)
 }
 
 // target is the directory entry that a write replaces.

@@ -40,6 +40,10 @@ type Env struct {
 	Program string
 	// Now tells the time, for -stats and the progress line.
 	Now func() time.Time
+	// UserCacheDir is the parent of the default cache directory, or "" for none.
+	UserCacheDir string
+
+	cancel context.CancelCauseFunc // stops the command
 }
 
 // Process is the environment of this process.
@@ -48,17 +52,23 @@ func Process() (Env, error) {
 	if err != nil {
 		return Env{}, fmt.Errorf("finding the working directory: %w", err)
 	}
+	userCache, _ := os.UserCacheDir() // without one, nothing is cached
 	return Env{
 		Dir: dir, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(),
 		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr),
-		Program: os.Args[0], Now: time.Now,
+		Program: os.Args[0], Now: time.Now, UserCacheDir: userCache,
 	}, nil
 }
 
 // Main runs the command line without the program's name and returns the exit
 // code.
 func Main(ctx context.Context, env Env, args []string) int {
+	ctx, env.cancel = context.WithCancelCause(ctx)
+	defer env.cancel(nil)
 	code, err := dispatch(ctx, env, args)
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return exitClean
@@ -84,6 +94,7 @@ func commands() []command {
 		{"scaffold", "outbox|inbox", "generate an outbox or inbox package", runScaffold},
 		{"baseline", "[packages]", "record the current findings for -baseline", runBaseline},
 		{"config", "init|check|print|schema", "create, validate or print the settings", runConfig},
+		{"cache", "info|clean", "describe or empty the cache", runCache},
 		{"explain", "[RULE]", "describe a rule, or list the rules", runExplain},
 		{"help", "[COMMAND|RULE]", "print help for a command or rule", runHelp},
 		{"version", "", "print the version", runVersion},
@@ -114,7 +125,7 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	flags := args[:len(args)-set.NArg()]
 	c, ok := findCommand(set.Arg(0))
 	// A module may be named like a command; its path is a package pattern here.
-	if !ok || (len(flags) > 0 || c.name == "lint") && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
+	if !ok || (len(flags) > 0 || c.name == "lint" || c.name == "cache" && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
 		return runLint(ctx, env, args)
 	}
 	if c.name == "help" || c.name == "explain" {

@@ -91,6 +91,10 @@ Fixes:
   -unsafe-fixes     with -fix: also apply unsafe fixes and print their assumptions
   -diff             with -fix: print a patch instead of changing files
 
+Running:
+  -cache on|off     reuse the results of earlier runs (default on)
+  -timeout d        stop with exit code 2 after a duration such as 90s or 5m
+
 Output:
   -f format         report format (default text):
                     %s

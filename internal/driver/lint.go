@@ -45,6 +45,7 @@ func (o *options) lintConfig() deliverylint.Config {
 		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
 		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
 		Baseline: o.Baseline, NewFrom: o.NewFrom, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
+		CacheDir: o.CacheDir,
 	}
 	switch {
 	case o.fix && o.unsafeFixes:

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/runner"
@@ -28,6 +29,8 @@ type options struct {
 	fix, diff   bool
 	unsafeFixes bool
 	version     bool
+	timeout     time.Duration
+	cache       string
 }
 
 // parseOptions reads flags and patterns.
@@ -79,7 +82,15 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 	if !filepath.IsAbs(o.Dir) {
 		o.Dir = filepath.Join(env.Dir, o.Dir)
 	}
-	return nil
+	if o.timeout < 0 {
+		return errors.New("-timeout must not be negative")
+	}
+	if o.timeout > 0 {
+		time.AfterFunc(o.timeout, func() { env.cancel(fmt.Errorf("timed out after %s", o.timeout)) })
+	}
+	var err error
+	o.CacheDir, err = env.cacheDir(o.cache)
+	return err
 }
 
 // register adds all flags of a run.
@@ -110,6 +121,8 @@ func (o *options) registerReading(set *flag.FlagSet) {
 	set.Func("disable", "", func(list string) error { o.Disable = split(list); return nil })
 	set.StringVar(&o.SettingsFile, "config", "", "")
 	set.BoolVar(&o.All, "all", false, "")
+	set.StringVar(&o.cache, "cache", "on", "")
+	set.DurationVar(&o.timeout, "timeout", 0, "")
 	set.BoolVar(&o.Changed, "changed", false, "")
 }
 

@@ -28,6 +28,8 @@ type progress struct {
 	env   Env
 	start time.Time
 	mu    sync.Mutex
+	text  string      // the current work, or ""
+	tick  *time.Timer // redraws the line during a long phase
 	shown bool
 }
 
@@ -43,11 +45,27 @@ func (p *progress) show(text string) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.env.Now().Sub(p.start) < patience {
+	p.text = text
+	if p.tick == nil {
+		p.tick = time.AfterFunc(time.Second, func() {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.draw()
+		})
+	}
+	p.draw()
+}
+
+// draw prints the line. The caller holds p.mu.
+func (p *progress) draw() {
+	if p.text == "" {
 		return
 	}
-	p.shown = true
-	fmt.Fprintf(p.env.Stderr, "\r\x1b[Kdeliverylint: %s", text)
+	p.tick.Reset(time.Second)
+	if elapsed := p.env.Now().Sub(p.start); elapsed >= patience {
+		p.shown = true
+		fmt.Fprintf(p.env.Stderr, "\r\x1b[Kdeliverylint: %s (%s)", p.text, elapsed.Truncate(time.Second))
+	}
 }
 
 func (p *progress) stop() {
@@ -56,5 +74,5 @@ func (p *progress) stop() {
 	if p.shown {
 		fmt.Fprint(p.env.Stderr, "\r\x1b[K")
 	}
-	p.shown = false
+	p.text, p.shown = "", false
 }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/tools/go/analysis/unitchecker"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/cache"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/runner"
 	"github.com/deliverylint/deliverylint/internal/settings"
@@ -52,13 +53,13 @@ func vet(env Env, args []string) (int, error) {
 // vetVersion prints what the go command takes for the tool's version: it keeps
 // results as long as that stays the same, so the settings files are part of it.
 func vetVersion(env Env) error {
-	program, err := os.Executable()
+	tool, err := cache.ToolID()
 	if err != nil {
-		return fmt.Errorf("finding the program: %w", err)
+		return fmt.Errorf("reading the program: %w", err)
 	}
 	h := sha256.New()
-	files := append([]string{program}, runner.Config{Dir: env.Dir, Env: env.Environ}.SettingsFiles()...)
-	for _, name := range files {
+	h.Write(tool)
+	for _, name := range (runner.Config{Dir: env.Dir, Env: env.Environ}).SettingsFiles() {
 		if err := addFile(h, name); err != nil {
 			return fmt.Errorf("telling the version: %w", err)
 		}

@@ -2,15 +2,27 @@ package load
 
 import "bytes"
 
-// blankBodies overwrites the bodies of functions declared at the beginning of a
-// line with spaces, so that the parser passes over them. Lines and offsets stay.
-// What it can't make out is left to the parser.
-func blankBodies(src []byte) {
-	depth := 0
+// declarations returns a copy of src without line comments and without the bodies
+// of the functions that start a line. Line numbers and build constraints are kept.
+// Malformed code is left to the parser.
+func declarations(src []byte) []byte {
+	out := make([]byte, 0, len(src)/4)
+	depth, copied := 0, 0
+	omit := func(start, end int) {
+		out = append(out, src[copied:start]...)
+		for range bytes.Count(src[start:end], []byte{'\n'}) {
+			out = append(out, '\n')
+		}
+		copied = end
+	}
 	for i := 0; i < len(src); {
 		switch c := src[i]; c {
 		case '"', '\'', '`', '/':
-			i = skipLiteral(src, i)
+			end := skipLiteral(src, i)
+			if bytes.HasPrefix(src[i:], []byte("//")) && !bytes.HasPrefix(src[i:], []byte("//go:build")) {
+				omit(i, end)
+			}
+			i = end
 			continue
 		case '(', '[', '{':
 			depth++
@@ -18,12 +30,14 @@ func blankBodies(src []byte) {
 			depth--
 		case 'f':
 			if depth == 0 && startsFunc(src, i) {
-				i = blankFunc(src, i+len("func"))
-				continue
+				start, end := funcBody(src, i+len("func"))
+				omit(start, end)
+				i = end
 			}
 		}
 		i++
 	}
+	return append(out, src[copied:]...)
 }
 
 func startsFunc(src []byte, i int) bool {
@@ -31,9 +45,9 @@ func startsFunc(src []byte, i int) bool {
 	return (i == 0 || src[i-1] == '\n') && len(rest) > 5 && string(rest[:4]) == "func" && (rest[4] == ' ' || rest[4] == '(')
 }
 
-// blankFunc blanks the body of the function whose signature begins at i and
-// returns where to go on.
-func blankFunc(src []byte, i int) int {
+// funcBody returns the range between the braces of the function whose signature
+// begins at i. If there is no body, the range is empty and ends the declaration.
+func funcBody(src []byte, i int) (start, end int) {
 	depth := 0
 	typeLiteral := false // the last word was "interface" or "struct"
 	for i < len(src) {
@@ -42,14 +56,13 @@ func blankFunc(src []byte, i int) int {
 			i = skipLiteral(src, i)
 			continue
 		case c == '\n' && depth == 0:
-			return i
+			return i, i
 		case c == '{' && depth == 0 && !typeLiteral:
 			end := closingBrace(src, i)
 			if end == len(src) {
-				return end
+				return end, end
 			}
-			blank(src[i+1 : end])
-			return end + 1
+			return i + 1, end
 		case c == '(' || c == '[' || c == '{':
 			depth++
 		case c == ')' || c == ']' || c == '}':
@@ -67,7 +80,7 @@ func blankFunc(src []byte, i int) int {
 		typeLiteral = typeLiteral && (src[i] == ' ' || src[i] == '\t')
 		i++
 	}
-	return i
+	return i, i
 }
 
 // closingBrace returns the index of the brace that closes the one at i, or
@@ -90,14 +103,6 @@ func closingBrace(src []byte, i int) int {
 		i++
 	}
 	return i
-}
-
-func blank(body []byte) {
-	for i, c := range body {
-		if c != '\n' {
-			body[i] = ' '
-		}
-	}
 }
 
 // skipLiteral returns the index after the string, rune or comment at i. A slash

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"bytes"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -13,21 +12,21 @@ import (
 
 func TestBlankBodies(t *testing.T) {
 	for _, test := range []struct{ src, want string }{
-		{"func f() { x }\n", "func f() {   }\n"},
-		{"func f() int {\n\treturn '}'\n}\nfunc g() { \"}\" }", "func f() int {\n           \n}\nfunc g() {     }"},
-		{"func f() interface{ M() } { x }", "func f() interface{ M() } {   }"},
-		{"func f(x struct{ a int }) (y struct {}) { `\n}` }", "func f(x struct{ a int }) (y struct {}) {  \n   }"},
-		{"func f() map[string]struct{} { /* } */ }", "func f() map[string]struct{} {         }"},
-		{"func f[T interface{ ~int }](x T) { y / z // }\n}", "func f[T interface{ ~int }](x T) {           \n}"},
+		{"func f() { x }\n", "func f() {}\n"},
+		{"func f() int {\n\treturn '}'\n}\nfunc g() { \"}\" }", "func f() int {\n\n}\nfunc g() {}"},
+		{"func f() interface{ M() } { x }", "func f() interface{ M() } {}"},
+		{"func f(x struct{ a int }) (y struct {}) { `\n}` }", "func f(x struct{ a int }) (y struct {}) {\n}"},
+		{"func f() map[string]struct{} { /* } */ }", "func f() map[string]struct{} {}"},
+		{"func f[T interface{ ~int }](x T) { y / z // }\n}", "func f[T interface{ ~int }](x T) {\n}"},
 		{"func f() chan struct\t{}\nvar x = func() { y }", "func f() chan struct\t{}\nvar x = func() { y }"},
 		{"func asm(x int)\nvar s = `\nfunc f() { x }\n`", "func asm(x int)\nvar s = `\nfunc f() { x }\n`"},
 		{"var x = []int{\nfunc() int { y }(),\n}", "var x = []int{\nfunc() int { y }(),\n}"},
-		{"func (r *R) f( // {\n) { '\\'' }", "func (r *R) f( // {\n) {      }"},
+		{"func (r *R) f( // {\n) { '\\'' }", "func (r *R) f( // {\n) {}"},
 		{"func f() { never closed", "func f() { never closed"},
 		{"func", "func"},
+		{"//go:build go1.21\n// doc\nvar s = `//` // note", "//go:build go1.21\n\nvar s = `//` "},
 	} {
-		src := []byte(test.src)
-		blankBodies(src)
+		src := declarations([]byte(test.src))
 		if string(src) != test.want {
 			t.Errorf("%q:\n got %q\nwant %q", test.src, src, test.want)
 		}
@@ -51,8 +50,7 @@ func TestBlankStandardLibrary(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			blanked := bytes.Clone(src)
-			blankBodies(blanked)
+			blanked := declarations(src)
 			if got, want := outline(t, blanked, true), outline(t, src, false); !reflect.DeepEqual(got, want) {
 				t.Errorf("%s differs", name)
 			}
@@ -61,15 +59,16 @@ func TestBlankStandardLibrary(t *testing.T) {
 }
 
 // outline lists the positions of all that is not in a function's body.
-func outline(t *testing.T, src []byte, wantEmpty bool) []token.Pos {
-	f, err := parser.ParseFile(token.NewFileSet(), "", src, parser.SkipObjectResolution)
+func outline(t *testing.T, src []byte, wantEmpty bool) []int {
+	fset := token.NewFileSet()
+	f, err := parser.ParseFile(fset, "", src, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var list []token.Pos
+	var list []int
 	for _, decl := range f.Decls {
 		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Body != nil {
-			list = append(list, fn.Body.Lbrace, fn.Body.Rbrace)
+			list = append(list, fset.Position(fn.Body.Lbrace).Line, fset.Position(fn.Body.Rbrace).Line)
 			if wantEmpty && len(fn.Body.List) > 0 {
 				t.Errorf("%s has a body", fn.Name)
 			}
@@ -77,7 +76,7 @@ func outline(t *testing.T, src []byte, wantEmpty bool) []token.Pos {
 		}
 		ast.Inspect(decl, func(n ast.Node) bool {
 			if n != nil {
-				list = append(list, n.Pos(), n.End())
+				list = append(list, fset.Position(n.Pos()).Line, fset.Position(n.Pos()).Column)
 			}
 			return true
 		})

@@ -39,7 +39,7 @@ type loader struct {
 
 // goEnv is the part of `go env` that type-checking depends on.
 type goEnv struct {
-	GOARCH, GOROOT, GOVERSION string
+	GOARCH, GOOS, GOROOT, GOVERSION, GOMODCACHE string
 }
 
 // node is a package in the graph of the go command.
@@ -115,7 +115,7 @@ func (l *loader) packagesConfig(ctx context.Context) *packages.Config {
 
 func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 	var env goEnv
-	cmd := exec.CommandContext(ctx, "go", "env", "-json", "GOARCH", "GOROOT", "GOVERSION")
+	cmd := exec.CommandContext(ctx, "go", "env", "-json", "GOARCH", "GOOS", "GOROOT", "GOVERSION", "GOMODCACHE")
 	cmd.Dir, cmd.Env = cfg.Dir, cfg.environ()
 	out, err := cmd.Output()
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/cache"
 )
 
 // Config says what to load and how.
@@ -37,6 +39,10 @@ type Config struct {
 	// Candidate tells from the path and the direct imports alone whether Bodies
 	// is asked at all: finding that out early is cheaper. Nil: always.
 	Candidate func(importPath string, imports []string) bool
+	// Cache, if not nil, holds the summaries of dependencies. BodiesKey must differ
+	// between runs whose Bodies functions do.
+	Cache     *cache.Cache
+	BodiesKey string
 	// Progress, if not nil, is called after each package that was type-checked,
 	// never concurrently.
 	Progress func(done, total int)
@@ -111,10 +117,25 @@ type Result struct {
 // Load reads the packages that cfg names and what they depend on. It fails only
 // if nothing could be loaded; all else that goes wrong is in Result.Errors.
 func Load(ctx context.Context, cfg Config) (*Result, error) {
-	l, err := list(ctx, cfg)
+	g, err := List(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
+	return g.Load(ctx)
+}
+
+// A Graph is the import graph of the packages to load.
+type Graph struct{ loader *loader }
+
+// List runs the go command, which is the first step of [Load].
+func List(ctx context.Context, cfg Config) (Graph, error) {
+	l, err := list(ctx, cfg)
+	return Graph{l}, err
+}
+
+// Load parses and type-checks the packages of g. It may be called once.
+func (g Graph) Load(ctx context.Context) (*Result, error) {
+	l := g.loader
 	if err := l.parseAll(ctx); err != nil {
 		return nil, err
 	}

@@ -41,30 +41,40 @@ func (l *loader) reservePositions() {
 
 // parse reads a package's files and asks whether its bodies are wanted.
 func (l *loader) parse(n *node) {
-	ask := !n.bodies && l.mayHaveBodies(n)
-	mode := parser.SkipObjectResolution
 	if n.bodies {
-		mode |= parser.ParseComments
+		l.readSources(n, func(name string, src []byte) { n.addFile(name, src, parser.ParseComments) })
+	} else {
+		l.parseDependency(n)
 	}
+}
+
+// readSources calls use with the contents of each file of n, which are valid
+// until use returns.
+func (l *loader) readSources(n *node, use func(name string, src []byte)) {
 	buf := l.buffers.Get().(*bytes.Buffer)
 	defer l.buffers.Put(buf)
-	base := n.base
 	for _, name := range n.sources {
-		if err := l.readFile(buf, name, n.limit-base-1); err != nil {
+		if err := l.readFile(buf, name, n.limit-n.nextBase()-1); err != nil {
 			n.errors = append(n.errors, Error{Pos: token.Position{Filename: name}, Package: n.meta.PkgPath, Message: err.Error()})
 			continue
 		}
-		if !n.bodies && !ask {
-			blankBodies(buf.Bytes())
-		}
-		f := parseAt(base, name, buf.Bytes(), mode)
-		base += buf.Len() + 1
-		n.files = append(n.files, f)
-		standInForC(f.syntax)
+		use(name, buf.Bytes())
 	}
-	if ask && !n.importsC() {
-		n.bodies = l.cfg.Bodies(n.meta.PkgPath, sortedImports(n), n.syntax())
+}
+
+// nextBase returns the first position after the files of n.
+func (n *node) nextBase() int {
+	if len(n.files) == 0 {
+		return n.base
 	}
+	last := n.files[len(n.files)-1].tokens
+	return last.Base() + last.Size() + 1
+}
+
+func (n *node) addFile(name string, src []byte, mode parser.Mode) {
+	f := parseAt(n.nextBase(), name, src, mode|parser.SkipObjectResolution)
+	standInForC(f.syntax)
+	n.files = append(n.files, f)
 }
 
 // mayHaveBodies tells whether a dependency's bodies have to be parsed.

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/cache"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/relpath"
 	"github.com/deliverylint/deliverylint/internal/settings"
@@ -36,6 +37,8 @@ type Config struct {
 	Baseline, NewFrom string
 	ErrorsOnly        bool
 
+	// CacheDir is the cache directory, or "" for none.
+	CacheDir string
 	// KeepSources retains the syntax and types that [Result.PlanFixes] needs.
 	KeepSources bool
 	// Progress, if not nil, receives a description of the current work, and ""
@@ -44,6 +47,7 @@ type Config struct {
 
 	// filesAsPackage loads file arguments without the rest of their package.
 	filesAsPackage bool
+	cache          *cache.Cache
 }
 
 func (cfg Config) progress(status string) {

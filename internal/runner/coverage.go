@@ -10,29 +10,33 @@ import (
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
-// coverage records which packages one job reported on.
+// coverage records which rules and packages one job reported on.
 type coverage struct {
 	settings *settings.Settings
-	// packages are those that the patterns name.
-	packages map[string]bool
-	// modules are the modules that were read whole: a package of theirs that isn't
-	// among packages is gone.
-	modules map[string]bool
-	// roots are the root directories of the modules of packages.
-	roots map[string]bool
+	scope
 }
 
-// newCoverage returns the coverage of j. If affected is not nil, only those packages
-// count.
-func newCoverage(s *settings.Settings, j job, res *load.Result, affected map[string]bool) coverage {
-	c := coverage{s, map[string]bool{}, map[string]bool{}, map[string]bool{}}
+// A scope is the code that one job reported on.
+type scope struct {
+	// Packages are those that the patterns name.
+	Packages map[string]bool
+	// Modules are the modules that were read whole: a package of theirs that is not
+	// among Packages is gone.
+	Modules map[string]bool
+	// Roots are the root directories of the modules of Packages.
+	Roots map[string]bool
+}
+
+// newScope returns the scope of j. If affected is not nil, only those packages count.
+func newScope(j job, res *load.Result, affected map[string]bool) scope {
+	c := scope{map[string]bool{}, map[string]bool{}, map[string]bool{}}
 	for _, p := range res.Packages {
 		if !p.Target || j.files != nil || affected != nil && !affected[p.Path] {
 			continue
 		}
-		c.packages[p.Path], c.roots[p.ModuleDir] = true, true
+		c.Packages[p.Path], c.Roots[p.ModuleDir] = true, true
 		if j.whole && affected == nil && p.Module != "" {
-			c.modules[p.Module] = true
+			c.Modules[p.Module] = true
 		}
 	}
 	return c
@@ -58,10 +62,10 @@ func (out *Result) reportsStale() bool {
 }
 
 func (c coverage) read(pkg string) bool {
-	if c.packages[pkg] {
+	if c.Packages[pkg] {
 		return true
 	}
-	for module := range c.modules {
+	for module := range c.Modules {
 		if pkg == module || strings.HasPrefix(pkg, module+"/") {
 			return true
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/cache"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -16,18 +17,37 @@ import (
 	"github.com/deliverylint/deliverylint/internal/settings"
 )
 
-// loadPackages loads the packages of one module.
-func loadPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (*load.Result, error) {
-	config := load.Config{
+func loadConfig(cfg Config, j job, s *settings.Settings) load.Config {
+	return load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, Overlay: cfg.Overlay,
 		Candidate: lower.MayNeedBodies(s.Catalog),
 		Bodies:    lower.NeedsBodies(s.Catalog),
+		BodiesKey: fmt.Sprint(s.Digest()),
+		Cache:     cfg.cache,
 		Progress:  func(done, total int) { cfg.progress(fmt.Sprintf("reading packages, %d of %d", done, total)) },
 	}
+}
+
+// loadPackages loads the packages of one module.
+func loadPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (*load.Result, error) {
 	if j.files != nil {
-		return j.loadFiles(ctx, config)
+		return j.loadFiles(ctx, loadConfig(cfg, j, s))
 	}
-	res, err := load.Load(ctx, config)
+	graph, err := listPackages(ctx, cfg, j, s)
+	if err != nil {
+		return nil, err
+	}
+	return j.load(ctx, cfg, graph)
+}
+
+func listPackages(ctx context.Context, cfg Config, j job, s *settings.Settings) (load.Graph, error) {
+	cfg.progress("listing packages")
+	return load.List(ctx, loadConfig(cfg, j, s))
+}
+
+func (j job) load(ctx context.Context, cfg Config, graph load.Graph) (*load.Result, error) {
+	cfg.progress("reading packages")
+	res, err := graph.Load(ctx)
 	if err == nil {
 		j.dropOtherModules(res)
 	}
@@ -48,6 +68,12 @@ func targets(res *load.Result) int {
 // Inspect calls visit for each module that the patterns reach, without running the
 // rules. The patterns are relative to the directory at.
 func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]Problem, error) {
+	return interruptible(ctx, cfg, func(cfg Config) ([]Problem, error) { return inspect(ctx, cfg, at, visit) })
+}
+
+func inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([]Problem, error) {
+	cfg.cache = cache.Open(cfg.CacheDir)
+	defer cfg.cache.Close()
 	if err := CheckDir(at); err != nil {
 		return nil, err
 	}
@@ -68,6 +94,9 @@ func Inspect(ctx context.Context, cfg Config, at string, visit func(*Module)) ([
 	var failures []error
 	for _, j := range list {
 		m, errs, err := buildModule(ctx, cfg, j, cat)
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
 		if err != nil {
 			failures = append(failures, err)
 			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
@@ -115,6 +144,7 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 	if err := set.Resolve(res.Types); err != nil {
 		return nil, nil, err
 	}
+	cfg.progress("building the call graph")
 	program, errs := buildProgram(res, set.Catalog)
 	return &Module{set, res, program, j}, slices.Concat(res.Errors, errs), nil
 }
@@ -159,7 +189,7 @@ func checkSettings(ctx context.Context, cfg Config, cat *catalog.Catalog, j job)
 	if err := s.Resolve(res.Types); err != nil {
 		return "", nil, err
 	}
-	missing, unverified := unresolvedEntries(s, res)
+	missing, unverified := unresolvedEntries(s, res, nil)
 	if len(missing) > 0 {
 		err = errors.New(strings.Join(missing, "\n"))
 	}

@@ -1,5 +1,5 @@
 // Package runner analyzes whole modules. It knows nothing of flags, terminals or
-// output formats, and writes no files.
+// output formats, and writes no files outside the cache.
 //
 // [Analyze] turns the patterns into jobs, one for each module or workspace. For
 // each job it reads the settings, loads the packages, runs the rules, applies
@@ -18,14 +18,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/deliverylint/deliverylint/internal/baseline"
+	"github.com/deliverylint/deliverylint/internal/cache"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/load"
-	"github.com/deliverylint/deliverylint/internal/settings"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -63,6 +62,12 @@ type Problem struct {
 // Analyze analyzes every module that the patterns reach. The result is not yet
 // filtered.
 func Analyze(ctx context.Context, cfg Config) (*Result, error) {
+	return interruptible(ctx, cfg, func(cfg Config) (*Result, error) { return analyze(ctx, cfg) })
+}
+
+func analyze(ctx context.Context, cfg Config) (*Result, error) {
+	cfg.cache = cache.Open(cfg.CacheDir)
+	defer cfg.cache.Close()
 	out := new(Result)
 	if err := out.prepare(ctx, cfg); err != nil {
 		return nil, err
@@ -118,58 +123,6 @@ func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog
 		return append(failures, empty...)[0]
 	}
 	return ctx.Err()
-}
-
-// runJob loads and analyzes the packages of j and adds the results to out.
-func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.Settings) error {
-	defer cfg.progress("")
-	start := time.Now()
-	res, err := loadPackages(ctx, cfg, j, set)
-	if err != nil {
-		return err
-	}
-	if err := set.Resolve(res.Types); err != nil {
-		return err
-	}
-	loaded := time.Now()
-	cfg.progress("analysing")
-	program, failed := buildProgram(res, set.Catalog)
-	if cfg.All {
-		program.Summary = program.Summary.WithAllRelevant()
-	}
-	a := runRules(program, set.Rules(), nil)
-	failed = append(failed, a.Errors...)
-	a.suppress(set, j, res, failed)
-	stats := size(res, program)
-	stats.Limits, stats.Phases = a.Limits, []Phase{{"load", loaded.Sub(start)}, {"analyse", time.Since(loaded)}}
-	affected := j.affected(res)
-	out.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
-	kept := onlyIn(affected, a.Findings)
-	kept = slices.DeleteFunc(kept, func(f finding.Finding) bool { return !j.reportsOn(f.Pos.Filename) })
-	out.warn(inputWarnings(cfg, j, set, res, program)...)
-	if len(kept) > 0 {
-		sources := fixable(res, program, set, cfg.Overlay)
-		for _, crash := range suggestFixes(sources, kept) {
-			out.warn(OneLine(crash))
-		}
-		if cfg.KeepSources {
-			out.sources = append(out.sources, sources...)
-		}
-	}
-	out.Findings = append(out.Findings, kept...)
-	for _, e := range slices.Concat(res.Errors, failed) {
-		if !set.Excludes(e.Pos.Filename, j.moduleOf(res, e.Package)) && (affected == nil || e.Package == "" || affected[e.Package]) {
-			out.Problems = append(out.Problems, problem(e))
-		}
-	}
-	out.covered = append(out.covered, newCoverage(set, j, res, affected))
-	if affected != nil {
-		out.Packages += len(affected)
-	} else {
-		out.Packages += targets(res)
-	}
-	out.Stats.add(stats)
-	return nil
 }
 
 // place matches the position prefix of a go command error, which is "-" if unknown.

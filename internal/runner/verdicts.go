@@ -38,10 +38,10 @@ func Handlers(p *engine.Result) []Handler {
 }
 
 // addVerdicts adds the sites and handlers of one job for which wanted holds.
-func (out *Result) addVerdicts(p *engine.Result, sites []verdict.Result, wanted func(pkg, file string) bool) {
+func (o *outcome) addVerdicts(p *engine.Result, sites []verdict.Result, wanted func(pkg, file string) bool) {
 	for _, r := range sites {
 		if wanted(r.Package, r.Site.Filename) {
-			out.Sites = append(out.Sites, r)
+			o.Sites = append(o.Sites, r)
 		}
 	}
 	seen := map[ir.Position]bool{}
@@ -50,8 +50,8 @@ func (out *Result) addVerdicts(p *engine.Result, sites []verdict.Result, wanted 
 			seen[h.Func.Pos] = true
 		}
 	}
-	out.Handlers += len(seen)
-	out.usesBroker = out.usesBroker || slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
+	o.Handlers = len(seen)
+	o.UsesBroker = slices.ContainsFunc(p.IR.Order, func(symbol string) bool {
 		const messaging = ir.Publishes | ir.Receives | ir.WritesOutbox | ir.Notifies
 		return p.IR.Own[p.IR.Funcs[symbol].Package] && (p.Summary.Reach(symbol)&messaging != 0 || p.Handlers.Reaches(symbol))
 	})

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/settings"
+	"github.com/deliverylint/deliverylint/internal/textfile"
 )
 
 // This file detects input that a run does not use.
@@ -34,8 +34,7 @@ func (cfg Config) show(file string) string {
 
 // inputWarnings describes the settings, files and migrations that had no effect on a job.
 func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, program *engine.Result) []string {
-	missing, _ := unresolvedEntries(s, res)
-	warnings := append(settingsWarnings(cfg, j, s), missing...)
+	warnings, _ := unresolvedEntries(s, res, program.IR.Files)
 	for _, file := range j.unloadedFiles(res) {
 		warnings = append(warnings, cfg.show(file)+": not read: build constraints exclude it")
 	}
@@ -61,9 +60,9 @@ func settingsWarnings(cfg Config, j job, s *settings.Settings) []string {
 
 // unresolvedEntries describes the settings entries whose package was not loaded:
 // those that name a missing package of a main module, and the others.
-func unresolvedEntries(s *settings.Settings, res *load.Result) (missing, unverified []string) {
+func unresolvedEntries(s *settings.Settings, res *load.Result, files *textfile.Reader) (missing, unverified []string) {
 	for _, n := range s.Unread(res.Types) {
-		if module := lackingModule(res, n.Symbol.Package); module != "" {
+		if module := lackingModule(res, files, n.Symbol.Package); module != "" {
 			missing = append(missing, fmt.Sprintf("%s: module %s has no package %s", n.Source, module, n.Symbol.Package))
 		} else {
 			unverified = append(unverified, fmt.Sprintf("%s: no code here imports %s: whether it has %s is not known", n.Source, n.Symbol.Package, n.Symbol.Name))
@@ -74,7 +73,7 @@ func unresolvedEntries(s *settings.Settings, res *load.Result) (missing, unverif
 
 // lackingModule returns the main module that should contain the package with the
 // given import path but does not, or "".
-func lackingModule(res *load.Result, pkg string) string {
+func lackingModule(res *load.Result, files *textfile.Reader, pkg string) string {
 	inside := func(module string) bool { return strings.HasPrefix(pkg+"/", module+"/") }
 	module, dir := "", ""
 	for _, p := range res.Packages {
@@ -85,8 +84,7 @@ func lackingModule(res *load.Result, pkg string) string {
 	if module == "" {
 		return ""
 	}
-	entries, _ := os.ReadDir(filepath.Join(dir, pkg[len(module):]))
-	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" }) {
+	if len(files.Glob(filepath.Join(dir, pkg[len(module):]), "*.go")) > 0 {
 		return "" // excluded by build constraints, or in a nested module
 	}
 	data, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
@@ -114,7 +112,7 @@ func (out *Result) nestedModules(cfg Config, list []job) string {
 	for _, tree := range trees {
 		for _, module := range load.ModulesBelow(tree) {
 			handled := func(c coverage) bool {
-				return c.roots[module] || c.settings.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(tree))
+				return c.Roots[module] || c.settings.Excludes(filepath.Join(module, "go.mod"), ModuleRoot(tree))
 			}
 			if name := cfg.show(module); !slices.Contains(trees, module) && !slices.ContainsFunc(out.covered, handled) && !slices.Contains(unread, name) {
 				unread = append(unread, name)

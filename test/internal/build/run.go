@@ -28,8 +28,9 @@ func (m Module) Name() string { return filepath.Join(filepath.Base(m.Checkout), 
 func (m Module) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = filepath.Join(m.Checkout, m.Path)
+	cmd.Env = append(cmd.Environ(), "DELIVERYLINT_CACHE=off")
 	if !exists(filepath.Join(m.Checkout, "go.work")) {
-		cmd.Env = append(cmd.Environ(), "GOWORK=off", "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod")
+		cmd.Env = append(cmd.Env, "GOWORK=off", "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod")
 	}
 	return cmd
 }

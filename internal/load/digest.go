@@ -1,0 +1,70 @@
+package load
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"go/version"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Digest returns a hash of the toolchain, the platform, the import graph and the
+// current contents of its files. Build tags count through the files they select.
+func (g Graph) Digest() string {
+	l, h := g.loader, sha256.New()
+	fmt.Fprintf(h, "%q\n", l.env)
+	goMods := map[string]bool{}
+	for _, n := range l.nodes {
+		p := n.meta
+		fmt.Fprintf(h, "package %q %v %v %q\n", p.ID, n.main, n.target, p.Errors)
+		for _, path := range slices.Sorted(maps.Keys(p.Imports)) {
+			fmt.Fprintln(h, "import", path, p.Imports[path].ID)
+		}
+		if m := p.Module; m != nil {
+			fmt.Fprintln(h, "module", m.Path, m.Version, m.GoVersion, m.Dir)
+			if m.Main && !goMods[m.GoMod] {
+				goMods[m.GoMod] = true
+				l.hashFile(h, m.GoMod)
+			}
+		}
+		l.hashSources(h, n)
+	}
+	return string(h.Sum(nil))
+}
+
+// hashSources writes a description of the files of n that changes when they do.
+func (l *loader) hashSources(w io.Writer, n *node) {
+	released := l.isReleased(n)
+	for _, name := range n.sources {
+		if !released {
+			l.hashFile(w, name)
+		} else if info, err := os.Stat(name); err == nil {
+			fmt.Fprintln(w, name, info.Size())
+		}
+	}
+}
+
+func (l *loader) hashFile(w io.Writer, name string) {
+	var err error
+	data, ok := l.cfg.Overlay[name]
+	if !ok {
+		data, err = os.ReadFile(name)
+	}
+	fmt.Fprintf(w, "%q %x %v\n", name, sha256.Sum256(data), err)
+}
+
+// isReleased reports whether n is a dependency whose version determines its
+// contents: part of a Go release or of the read-only module cache.
+func (l *loader) isReleased(n *node) bool {
+	switch {
+	case n.main || n.target:
+		return false
+	case n.std:
+		return version.IsValid(l.env.GOVERSION) && !strings.Contains(l.env.GOVERSION, "devel")
+	}
+	return l.env.GOMODCACHE != "" && strings.HasPrefix(n.meta.Dir, l.env.GOMODCACHE+string(filepath.Separator))
+}

@@ -1,0 +1,28 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+)
+
+func TestInterruptibleDoesNotWait(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var shown []string
+	returned, finished := make(chan struct{}), make(chan struct{})
+	_, err := interruptible(ctx, Config{Progress: func(s string) { shown = append(shown, s) }}, func(cfg Config) (int, error) {
+		defer close(finished)
+		cfg.progress("early")
+		cancel()
+		<-returned
+		cfg.progress("late")
+		return 1, nil
+	})
+	close(returned)
+	<-finished
+	if !errors.Is(err, context.Canceled) || !slices.Equal(shown, []string{"early", ""}) {
+		t.Errorf("error = %v, progress = %q", err, shown)
+	}
+}
