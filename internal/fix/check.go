@@ -5,11 +5,17 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/types"
+	"slices"
 )
 
 // Check type-checks the package with files that have other bytes. They
 // may import what is known.
 func (p *Package) Check(changed map[string][]byte) error {
+	_, err := p.check(changed, &types.Config{Importer: importer{p}})
+	return err
+}
+
+func (p *Package) check(changed map[string][]byte, conf *types.Config) (*types.Package, error) {
 	files := make([]*ast.File, len(p.Files))
 	for i, f := range p.Files {
 		files[i] = f
@@ -17,14 +23,68 @@ func (p *Package) Check(changed map[string][]byte) error {
 		if text, ok := changed[name]; ok {
 			var err error
 			if files[i], err = parser.ParseFile(p.Fset, name, text, parser.ParseComments|parser.SkipObjectResolution); err != nil {
-				return err
+				return nil, err
 			}
 			defer p.Fset.RemoveFile(p.Fset.File(files[i].FileStart))
 		}
 	}
-	conf := types.Config{GoVersion: p.Types.GoVersion(), Importer: importer{p}}
-	_, err := conf.Check(p.Types.Path(), p.Fset, files, nil)
-	return err
+	conf.GoVersion = p.Types.GoVersion()
+	return conf.Check(p.Types.Path(), p.Fset, files, nil)
+}
+
+// checkTogether type-checks edited packages, each against the new declarations of the others.
+func checkTogether(edited []*Package, texts map[string][]byte) error {
+	r := rechecker{edited: edited, texts: texts, checked: map[*Package]*types.Package{}}
+	for _, p := range edited {
+		if _, err := r.recheck(p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A rechecker imports, on behalf of one package, the edited versions of others.
+type rechecker struct {
+	from    *Package
+	edited  []*Package
+	texts   map[string][]byte
+	checked map[*Package]*types.Package // nil while in progress
+}
+
+// Import implements types.Importer.
+func (r rechecker) Import(path string) (*types.Package, error) {
+	if r.from.Module != nil {
+		for _, p := range r.from.Module.Packages {
+			if p.Types.Path() == path {
+				return r.recheck(p)
+			}
+		}
+	}
+	return importer{r.from}.Import(path)
+}
+
+// recheck returns the types of p, which are new if p or one of its dependencies is edited.
+func (r rechecker) recheck(p *Package) (pkg *types.Package, err error) {
+	if pkg, ok := r.checked[p]; ok && pkg == nil {
+		return nil, fmt.Errorf("import cycle through %s", p.Types.Path())
+	} else if ok {
+		return pkg, nil
+	}
+	r.from, r.checked[p] = p, nil
+	isEdited := slices.Contains(r.edited, p)
+	stale := isEdited
+	for _, old := range p.Types.Imports() {
+		now, err := r.Import(old.Path())
+		if err != nil {
+			return nil, err
+		}
+		stale = stale || now != old
+	}
+	if pkg = p.Types; stale {
+		pkg, err = p.check(r.texts, &types.Config{Importer: r, IgnoreFuncBodies: !isEdited})
+	}
+	r.checked[p] = pkg
+	return pkg, err
 }
 
 // importer gives what a package may import.

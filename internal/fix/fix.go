@@ -46,6 +46,7 @@ type Package struct {
 // program is not.
 type Facts struct {
 	Program Program
+	Calls   Calls
 	// Outbox describes the outboxes of the program; Quiet reports whether a
 	// function of the program does nothing that anybody else could see.
 	Outbox Outbox

@@ -221,9 +221,6 @@ func (f *File) addsImports(e finding.Edit) bool {
 // import the same are added once, and two at one place in the order of their text.
 func (f *File) mergeImports(edits, more []finding.Edit) []finding.Edit {
 	for _, e := range more {
-		if f.encoding.textOffset(e.End) <= len(f.header()) && slices.Contains(edits, e) {
-			continue
-		}
 		if !f.addsImports(e) {
 			edits = append(edits, e)
 			continue

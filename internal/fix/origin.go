@@ -26,6 +26,8 @@ type Module struct {
 	calls    map[types.Object][]Origin // the calls of each function or func variable
 	uses     map[types.Object]int
 	origins  map[*types.Var]Origin
+
+	packageOf func(file string) *Package
 }
 
 // An Origin is where a value comes from: an expression that is not traced further, or a

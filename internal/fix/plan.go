@@ -1,8 +1,10 @@
 package fix
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"go/format"
 	"maps"
 	"slices"
 
@@ -74,19 +76,21 @@ func (p *Plan) addAll(list []finding.Finding) error {
 			return err
 		}
 	}
-	texts, pkgs := maps.Clone(p.New), map[*Package]bool{}
+	texts := maps.Clone(p.New)
 	for file, list := range edits {
 		sortEdits(list)
 		changed, ok := apply(file.disk, list)
-		if text, _ := normalize(changed); !ok || !asTidy(file.Text, text) {
+		if !ok {
 			return errBuild
 		}
-		texts[file.Name], pkgs[file.Package] = changed, true
+		texts[file.Name] = file.reformat(changed)
 	}
-	for pkg := range pkgs {
-		if pkg.Check(texts) != nil {
-			return errBuild
-		}
+	var pkgs []*Package
+	for name := range texts {
+		pkgs = append(pkgs, p.packageOf(name))
+	}
+	if checkTogether(pkgs, texts) != nil {
+		return errBuild
 	}
 	for file, list := range edits {
 		p.edits[file.Name], p.Old[file.Name] = list, file.disk
@@ -115,12 +119,32 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 			edits[file] = slices.Clone(p.edits[name])
 		}
 		n := len(edits[file])
-		edits[file] = file.mergeImports(edits[file], byFile[name])
-		if meetsAny(edits[file][:n], edits[file][n:]) {
+		fresh := slices.DeleteFunc(byFile[name], func(e finding.Edit) bool { return slices.Contains(edits[file], e) })
+		edits[file] = file.mergeImports(edits[file], fresh)
+		if meetsAny(edits[file][:n], slices.DeleteFunc(slices.Clone(edits[file][n:]), file.isOrderless)) {
 			return errOverlap
 		}
 	}
 	return nil
+}
+
+// isOrderless reports whether e inserts an import or a declaration, which may share its
+// position with other such insertions.
+func (f *File) isOrderless(e finding.Edit) bool {
+	return e.Start == e.End && (f.encoding.textOffset(e.End) <= len(f.header()) || e.Start == len(f.disk))
+}
+
+// reformat formats the new bytes of f, if f was formatted before.
+func (f *File) reformat(changed []byte) []byte {
+	text, _ := normalize(changed)
+	clean, err := format.Source(text)
+	if err != nil || bytes.Equal(clean, text) {
+		return changed
+	}
+	if before, _ := format.Source(f.Text); !bytes.Equal(before, f.Text) {
+		return changed
+	}
+	return slices.Concat(f.disk[:f.encoding.bom], []byte(f.encoding.diskEdit(finding.Edit{NewText: string(clean)}).NewText))
 }
 
 func editsKey(fix finding.Fix) string { return fmt.Sprintf("%#v", fix.Edits) }

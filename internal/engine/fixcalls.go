@@ -1,0 +1,82 @@
+package engine
+
+import (
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/recovery"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// fixCalls implements fix.Calls.
+type fixCalls struct {
+	*fixQueries
+	classes *ssax.Classifier
+}
+
+func (q fixCalls) Class(t types.Type) catalog.Class { return q.classes.Of(t) }
+
+func (q fixCalls) Call(end token.Position) fix.Call {
+	var out fix.Call
+	// A generic function has one node for each instance.
+	for _, c := range q.callsIn(token.Position{Filename: filepath.ToSlash(end.Filename)}, end) {
+		n := c.Node
+		if n.Pos.EndLine != end.Line || n.Pos.EndCol != end.Column {
+			continue
+		}
+		entry := n.Entry
+		if entry == nil {
+			entry = q.prog.Calls.Resolve(n).Entry
+		}
+		if entry != nil {
+			out.Kind = entry.Kind
+			if len(n.Effects) == 0 {
+				out.Effects |= q.classify(n, &ir.Effect{Kind: entry.Kind})
+			}
+		}
+		for i := range n.Effects {
+			out.Effects |= q.classify(n, &n.Effects[i])
+			if n.Effects[i].SQLParam != nil {
+				out.Effects |= fix.WritesStore // a query may be an INSERT with a RETURNING clause
+			}
+		}
+		if access := n.KeyAccess; access != nil && !access.Memory {
+			if out.KeyValue = true; access.Op != ir.KeyGet {
+				out.Effects |= fix.WritesStore
+			}
+		}
+		out.Responds = n.Response != ir.NoResponse
+		if n.Intercept != nil {
+			out.Outbox, out.Relayed = n.Intercept.Package, recovery.InterceptRelayed(q.prog.IR, q.prog.Calls, c)
+		}
+		q.addCallees(&out, c, map[string]bool{})
+	}
+	return out
+}
+
+// addCallees adds the functions that c may run, looking through method wrappers.
+func (q fixCalls) addCallees(out *fix.Call, c ir.Call, seen map[string]bool) {
+	for _, symbol := range slices.Concat(q.from.Callees(c.Func, c.Node), q.prog.Calls.Omitted(c.Func, c.Node)) {
+		f := q.prog.IR.Funcs[symbol]
+		if f == nil || f.Test || seen[symbol] {
+			continue
+		}
+		seen[symbol] = true
+		if f.Synthetic {
+			for _, inner := range q.callsOf(f) {
+				q.addCallees(out, inner, seen)
+			}
+			continue
+		}
+		pos := f.Pos.Start()
+		pos.Filename = filepath.FromSlash(pos.Filename)
+		if !slices.Contains(out.Callees, pos) {
+			out.Callees = append(out.Callees, pos)
+		}
+	}
+}

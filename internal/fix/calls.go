@@ -1,0 +1,95 @@
+package fix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+)
+
+// Calls describes single calls, for fixers that follow them through the source.
+type Calls interface {
+	// Call describes the call that ends at a position.
+	Call(end token.Position) Call
+	// Class returns the class of a type, or "" if it is no handle.
+	Class(t types.Type) catalog.Class
+}
+
+// A Call is what the analysis knows about one call expression.
+type Call struct {
+	// Kind is that of the callee's catalog entry, or "".
+	Kind catalog.Kind
+	// Effects excludes those of the callees.
+	Effects Effects
+	// Callees holds a position in each function that the call may run.
+	Callees []token.Position
+	// KeyValue reports whether the call accesses a key-value store, and Responds whether
+	// it sends an HTTP response.
+	KeyValue, Responds bool
+	// Outbox is the import path of the outbox that intercepts the call, or "". Relayed
+	// reports whether a program relays what the call stores.
+	Outbox  string
+	Relayed bool
+}
+
+// Describe returns what is known about a call in the package.
+func (p *Package) Describe(call *ast.CallExpr) Call { return p.Calls.Call(p.Fset.Position(call.End())) }
+
+// A Func is a function declaration or literal.
+type Func struct {
+	// File can be edited only if ReadOnly is nil.
+	*File
+	ReadOnly error
+	Node     ast.Node
+}
+
+// FuncAt returns the innermost function at a position, or nil if the module has none there.
+func (m *Module) FuncAt(pos token.Position) *Func {
+	if m.packageOf == nil {
+		m.packageOf = ByFile(m.Packages)
+	}
+	p := m.packageOf(pos.Filename)
+	if p == nil {
+		return nil
+	}
+	for _, syntax := range p.Files {
+		tokens := p.Fset.File(syntax.FileStart)
+		if tokens.Name() != pos.Filename || pos.Line < 1 || pos.Line > tokens.LineCount() {
+			continue
+		}
+		file, err := p.open(pos.Filename)
+		if err != nil {
+			file = &File{Package: p, Name: pos.Filename, Syntax: syntax, tokens: tokens}
+		}
+		for _, n := range file.pathTo(tokens.LineStart(pos.Line) + token.Pos(pos.Column-1)) {
+			switch n.(type) {
+			case *ast.FuncDecl, *ast.FuncLit:
+				return &Func{file, err, n}
+			}
+		}
+	}
+	return nil
+}
+
+// CallsOf returns the static calls of a function.
+func (m *Module) CallsOf(fn *types.Func) []Origin {
+	m.index()
+	return m.calls[fn]
+}
+
+// Assignments returns the values assigned to a variable. Unknown ones have no Expr.
+func (m *Module) Assignments(v *types.Var) []Origin {
+	m.index()
+	return m.assigned[v.Origin()]
+}
+
+// Enclosing returns the site of a node of the file.
+func (f *File) Enclosing(n ast.Node) *Site {
+	path := f.pathTo(n.Pos())
+	for len(path) > 1 && path[0] != n {
+		path = path[1:]
+	}
+	call, _ := n.(*ast.CallExpr)
+	return &Site{f, call, path}
+}

@@ -1,0 +1,103 @@
+package fix
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+)
+
+// A Change collects the edits of a fix that may span files and packages. Repeating an
+// edit has no effect, within a change or across the fixes of a [Plan]. The plan formats
+// each file that was formatted before.
+type Change struct{ files []*Edits }
+
+// Change begins a fix that may edit any package of the module.
+func (*Package) Change() *Change { return &Change{} }
+
+// In returns the edits of one file.
+func (c *Change) In(f *File) *Edits {
+	for _, e := range c.files {
+		if e.file == f {
+			return e
+		}
+	}
+	c.files = append(c.files, f.Edits())
+	return c.files[len(c.files)-1]
+}
+
+// Unsafe returns the change as a fix that is correct under the assumptions. It declines
+// if the result does not type-check.
+func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
+	edits, err := c.validate()
+	if typeErr, ok := errors.AsType[types.Error](err); ok {
+		reason, _, _ := strings.Cut(typeErr.Msg, "\n")
+		err = errors.New(reason) // its position is in text that the user cannot see
+	}
+	if err != nil {
+		return Decline("the rewritten code would not compile: "+err.Error(), "")
+	}
+	return Assuming([]finding.Fix{{Message: message, Edits: edits, Applicability: finding.Unsafe}}, assumptions...)
+}
+
+func (c *Change) validate() ([]finding.Edit, error) {
+	var all []finding.Edit
+	var pkgs []*Package
+	texts := map[string][]byte{}
+	for _, e := range c.files {
+		var list []finding.Edit
+		for _, edit := range slices.Concat(e.file.importLines(e.imports), e.file.closed(e.list)) {
+			if !slices.Contains(list, edit) {
+				list = append(list, edit)
+			}
+		}
+		sortEdits(list)
+		text, ok := apply(e.file.Text, list)
+		if !ok || e.wrong {
+			return nil, fmt.Errorf("an edit or import does not fit package %s", e.file.Types.Name())
+		}
+		texts[e.file.Name], pkgs = text, append(pkgs, e.file.Package)
+		for _, edit := range list {
+			all = append(all, e.file.encoding.diskEdit(edit))
+		}
+	}
+	return all, checkTogether(pkgs, texts)
+}
+
+// importLines returns insertions that import paths. Unlike those of importEdits, they
+// always combine with the imports of other changes.
+func (f *File) importLines(paths []string) []finding.Edit {
+	var edits []finding.Edit
+	insert := func(at int, text string) {
+		edits = append(edits, finding.Edit{File: f.Name, Start: at, End: at, NewText: text})
+	}
+	lineEnd := func(n ast.Node) int {
+		at := f.offset(n.End())
+		return at + max(bytes.IndexByte(f.Text[at:], '\n'), 0)
+	}
+	for _, path := range slices.Sorted(slices.Values(paths)) {
+		spec := strings.TrimSpace(f.alias(path) + " " + strconv.Quote(path))
+		decls := f.importDecls()
+		if len(decls) == 0 {
+			insert(lineEnd(f.Syntax.Name), "\n\nimport "+spec)
+			continue
+		}
+		decl := decls[0].(*ast.GenDecl)
+		if !decl.Lparen.IsValid() {
+			insert(f.offset(decl.Specs[0].Pos()), "(\n\t")
+			insert(lineEnd(decl), "\n\t"+spec)
+			insert(lineEnd(decl)+1, ")\n")
+		} else if edit, ok := f.withImports([]string{path}); ok && edit.Start == edit.End {
+			edits = append(edits, edit)
+		} else {
+			insert(f.offset(decl.Lparen)+1, "\n\t"+spec)
+		}
+	}
+	return edits
+}
