@@ -50,7 +50,13 @@ type Value struct {
 	Type string
 	// Params counts the parameters of a function value.
 	Params int
+	// Unit is set if package dbtx wraps the handle. It is the context whose transaction
+	// the handle joins, or unknown if each statement brings its own.
+	Unit *Value
 }
+
+// UnitLibrary is the library name in the catalog entries of the generated package dbtx.
+const UnitLibrary = "dbtx"
 
 // Unwrap strips variable cells, element selections and channel receives from v. It
 // returns the remaining depth, or a nil value if depth is exhausted.

@@ -49,6 +49,9 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 	if fn == nil {
 		return r.funcTypeEntry(c.Value.Type())
 	}
+	if obj := unitFunc(fn); obj != nil {
+		return r.unitEntry(obj)
+	}
 	return r.ofFunc(fn, c)
 }
 

@@ -143,7 +143,7 @@ type IfaceMethod struct {
 
 // Enqueue schedules fn for lowering, unless it has no body or is already scheduled.
 func (p *Lowerer) Enqueue(fn *ssa.Function) {
-	if fn == nil || p.seen[fn] || len(fn.Blocks) == 0 {
+	if fn == nil || p.seen[fn] || len(fn.Blocks) == 0 || unitFunc(fn) != nil {
 		return
 	}
 	p.seen[fn] = true

@@ -114,7 +114,7 @@ func exprText(e ast.Expr) string {
 	case *ast.Ident:
 		return x.Name
 	case *ast.SelectorExpr:
-		switch base := ast.Unparen(x.X).(type) {
+		switch base := unjoined(ast.Unparen(x.X)).(type) {
 		case *ast.Ident:
 			return base.Name + "." + x.Sel.Name
 		case *ast.SelectorExpr:

@@ -278,6 +278,9 @@ func (b *valueBuilder) callValue(v *ssa.Call, depth int) *ir.Value {
 	if out := b.contextCall(v, depth); out != nil {
 		return out
 	}
+	if out := b.unitValue(&v.Call, depth); out != nil {
+		return out
+	}
 	if out := b.outboxContext(&v.Call, depth); out != nil {
 		return out
 	}

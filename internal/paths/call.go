@@ -125,7 +125,9 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 	}
 	var out []*State
 	for _, t := range targets {
-		out = append(out, w.enter(act, s, n, t)...)
+		if !w.isFallback(act, n, t) {
+			out = append(out, w.enter(act, s, n, t)...)
+		}
 	}
 	return w.mergeStates(out)
 }
@@ -158,7 +160,7 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	entry := &State{Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
 	for i, tx := range s.Txs {
 		ids[tx.id] = i
-		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, implicit: tx.implicit, Inherited: tx.Local | tx.Inherited})
+		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, nested: s.txIndex(tx.nested-1) + 1, implicit: tx.implicit, Inherited: tx.Local | tx.Inherited})
 	}
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)

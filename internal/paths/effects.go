@@ -117,6 +117,9 @@ func (w *Walker) dataEffect(act *activation, s *State, n *ir.Node, e *ir.Effect)
 	switch e.Kind {
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
 		tx = w.txOf(act, s, e)
+		if unit := w.routedTx(act, s, n); unit >= 0 && tx < 0 {
+			tx = unit
+		}
 		h := w.eval(act, s, e.Handle).handle()
 		certain = certain || h.kind == pool && h.name != assumedPool
 	case catalog.Ack: // a database queue may be acknowledged in a transaction
@@ -175,6 +178,9 @@ func (w *Walker) begin(act *activation, s *State, n *ir.Node, e *ir.Effect) []*S
 	if e.Result >= 0 {
 		vals := make([]value, e.Result+1)
 		vals[e.Result] = value{kind: txHandle, tx: ok.Txs[i].id}
+		if n.Entry != nil && n.Entry.Library == ir.UnitLibrary {
+			vals[0] = unitContext(vals[e.Result])
+		}
 		ok.setVals(n.ID, vals)
 	} else if h := e.Handle; h != nil && h.Class == catalog.Either && h.Kind == ir.ValueCall && h.Result == 0 {
 		ok.setVals(h.Index, []value{{kind: txHandle, tx: ok.Txs[i].id}}) // the session is now the handle

@@ -84,6 +84,9 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 	if v == nil || w.Limits.Exhausted(limit.EvalDepth, depth, act.f.Symbol) {
 		return value{}
 	}
+	if v.Unit != nil {
+		return w.evalJoined(act, s, v, depth)
+	}
 	switch v.Kind {
 	case ir.ValueParam:
 		if v.Index >= 0 && v.Index < len(act.params) {

@@ -254,6 +254,9 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 		}
 		k := w.openTx(act, out, in.Outer)
 		out.Txs[k].Local, out.Txs[k].implicit = in.Local, in.implicit
+		if parent, ok := back[in.nested-1]; ok {
+			out.Txs[k].nested = parent + 1
+		}
 		back[in.id] = out.Txs[k].id
 		w.importWitnesses(out, act, n, out.Txs[k].id, in.id, e.state, 0, 0)
 	}

@@ -68,6 +68,7 @@ func (a value) write(b *strings.Builder) {
 	switch a.kind {
 	case txHandle:
 		b.WriteString(strconv.Itoa(a.tx))
+		b.WriteString(a.name)
 	case pool, sqlText:
 		b.WriteString(a.name)
 	default:

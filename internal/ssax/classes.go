@@ -45,6 +45,9 @@ func (c *Classifier) compute(t types.Type) catalog.Class {
 		return c.Of(p.Elem())
 	}
 	n, ok := t.(*types.Named)
+	if ok && n.Obj().Name() == "Unit" && IsUnitPackage(n.Obj().Pkg()) {
+		return catalog.Tx
+	}
 	if ok && hasAckMethods(n) {
 		return catalog.Message
 	}

@@ -1,0 +1,18 @@
+package ssax
+
+import "go/types"
+
+// IsUnitPackage reports whether pkg is a copy of dbtx, the generated package that carries
+// a transaction in a context.
+func IsUnitPackage(pkg *types.Package) bool {
+	return pkg != nil && pkg.Name() == "dbtx" && pkg.Scope().Lookup("Unit") != nil && pkg.Scope().Lookup("Carry") != nil
+}
+
+// BeginsUnit reports whether fn has the results of dbtx.Begin. fn may be nil.
+func BeginsUnit(fn *types.Func) bool {
+	if fn == nil || fn.Signature().Results().Len() != 2 {
+		return false
+	}
+	unit := NamedOf(fn.Signature().Results().At(1).Type())
+	return unit != nil && unit.Obj().Name() == "Unit" && IsUnitPackage(unit.Obj().Pkg())
+}
