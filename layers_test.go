@@ -72,6 +72,8 @@ func layers() map[string][]string {
 		table[stage] = slices.Clone(below)
 		below = append(below, stage)
 	}
+	table["internal/fix/txregion"] = []string{"internal/catalog", "internal/fix", "internal/ssax"}
+	table["analyzers/*"] = append(table["analyzers/*"], "internal/fix/txregion")
 	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/runner", "internal/enginetest"} {
 		table[client] = slices.Concat(table[client], stages(), []string{"internal/limit", "internal/verdict"})
 	}

@@ -22,6 +22,11 @@ const (
 // review, which decides whether the fix is safe, unsafe or declined.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	job, half := p.Site(f.Pos), otherHalf(p, f)
+	if job != nil && f.Category != outsideTx && len(rowsOf(job)) == 0 {
+		if withTx := wiredOutbox(job.File); withTx != nil {
+			return fixWired(job, f, withTx)
+		}
+	}
 	var rows []*row
 	switch {
 	case job == nil:

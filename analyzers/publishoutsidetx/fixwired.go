@@ -1,0 +1,230 @@
+package publishoutsidetx
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+const wireByHand = "remove the obstacle, or publish inside the transaction with outbox.WithTx; see docs/fixes.md"
+
+// wiredOutbox returns the function WithTx of an outbox that intercepts client calls and
+// that file may import, or nil.
+func wiredOutbox(file *fix.File) *types.Func {
+	if file.Module == nil || !file.Program.IsWhole() {
+		return nil
+	}
+	for _, p := range file.Module.Packages {
+		begin, _ := p.Types.Scope().Lookup("Begin").(*types.Func)
+		if withTx, ok := p.Types.Scope().Lookup("WithTx").(*types.Func); ok && ssax.BeginsUnit(begin) && file.Edits().Import(p.Types.Path()) != "" {
+			return withTx
+		}
+	}
+	return nil
+}
+
+// fixWired leaves the publish where it is and gives it a context that carries the
+// transaction of the change, so that the outbox stores the message.
+func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []finding.Fix {
+	write := pairedCall(publish, f)
+	switch {
+	case inGoroutine(publish, write):
+		return fix.Decline("the publish runs in a goroutine, which cannot share the transaction", "publish synchronously, which the outbox makes cheap, and run the fix again")
+	case f.Category == beforeWrite:
+		return fix.Decline("the publish comes before the write", wireByHand)
+	case write == nil || write.Body() != publish.Body():
+		return fix.Decline("the change and the event are in different functions", wireByHand)
+	case f.Category == insideTx:
+		if tx := txInScope(publish, withTx.Signature().Params().At(1).Type()); tx != nil {
+			return storeInOpenTx(publish, withTx, tx)
+		}
+	}
+	reason := "the write and the publish are not in one sequence of statements"
+	for i, stmts := range regions(write, publish) {
+		change := publish.Change()
+		assumptions, err := txregion.Enclose(change, publish.File, stmts, regionID(publish, stmts[0]))
+		if err != nil {
+			reason = err.Error()
+			continue
+		}
+		if i > 0 {
+			assumptions = append(assumptions, "the event is not needed for the earlier writes, which still commit separately")
+		}
+		return change.Unsafe("commit the change and its outbox message in one transaction", assumptions...)
+	}
+	return fix.Decline(reason, wireByHand)
+}
+
+// pairedCall returns the write or commit that f pairs with its publish, or nil if that is
+// not a call in the same declaration.
+func pairedCall(publish *fix.Site, f *finding.Finding) *fix.Site {
+	decl := publish.Around[len(publish.Around)-2]
+	for _, step := range f.Flow {
+		if s := publish.Package.At(step.Pos); s != nil && !samePlace(step.Pos, f.Pos) && fix.Encloses(decl, s.Around[0]) {
+			return s
+		}
+	}
+	return nil
+}
+
+func inGoroutine(publish, write *fix.Site) bool {
+	return slices.ContainsFunc(publish.Around, func(n ast.Node) bool {
+		_, isGo := n.(*ast.GoStmt)
+		return isGo && (write == nil || !slices.Contains(write.Around, n))
+	})
+}
+
+// txInScope returns the only transaction that the function of a publish uses and that is in
+// scope there, or nil.
+func txInScope(publish *fix.Site, txType types.Type) *types.Var {
+	var found *types.Var
+	for n := range ast.Preorder(publish.Body()) {
+		id, _ := n.(*ast.Ident)
+		v, ok := publish.Info.Uses[id].(*types.Var)
+		if !ok || v == found || !types.AssignableTo(v.Type(), txType) || publish.Object(v.Name(), publish.Call.Pos()) != v || !isAlwaysTx(publish.Package, v) {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = v
+	}
+	return found
+}
+
+// isAlwaysTx reports whether v holds a transaction, by its type or else by its origin.
+func isAlwaysTx(p *fix.Package, v *types.Var) bool {
+	if p.Calls.Class(v.Type()) == catalog.Tx {
+		return true
+	}
+	origin := p.Module.OriginOf(v)
+	if origin.Param != nil {
+		origin = p.Module.PassedTo(origin)
+	}
+	call, _ := origin.Call()
+	return call != nil && origin.Pkg.EffectsOf(call).Any(fix.Transacts)
+}
+
+func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
+	change := publish.Change()
+	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())
+	if err != nil {
+		return fix.Decline(err.Error(), wireByHand)
+	}
+	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
+}
+
+// regions returns the runs of statements that can share a transaction, longest first.
+// Each ends with the last publish before the next write, so that the findings for one
+// change have the same fix. They differ in how many earlier writes they include.
+func regions(write, publish *fix.Site) [][]ast.Stmt {
+	from, to := transactionSpan(write)
+	list, first, last := commonBlock(publish, from, max(to, publish.Call.Pos()))
+	if first >= last {
+		return nil
+	}
+	for i := last + 1; i < len(list); i++ {
+		effects := mainEffects(publish.File, list[i])
+		if effects.Any(fix.WritesStore) {
+			break
+		}
+		if effects.Any(fix.Publishes) || i == last+1 && consumesError(publish.File, list[i]) {
+			last = i
+		}
+	}
+	out := [][]ast.Stmt{list[first : last+1]}
+	for i := first - 1; i >= 0 && !mainEffects(publish.File, list[i]).Any(fix.Publishes); i-- {
+		if mainEffects(publish.File, list[i]).Any(fix.WritesStore) {
+			out = append(out, list[i:last+1])
+		}
+	}
+	slices.Reverse(out)
+	return out
+}
+
+// transactionSpan returns where the function of write begins the transaction of write,
+// and where it last uses it. Without such a transaction, both are the position of write.
+func transactionSpan(write *fix.Site) (from, to token.Pos) {
+	at := write.Around[0].Pos()
+	from, to = at, at
+	for n := range ast.Preorder(write.Body()) {
+		id, _ := n.(*ast.Ident)
+		v, ok := write.Info.Uses[id].(*types.Var)
+		if !ok || id.Pos() < at || v.Kind() != types.LocalVar || write.Calls.Class(v.Type()) == "" {
+			continue
+		}
+		for _, value := range write.Module.Assignments(v) {
+			if call, _ := value.Call(); call != nil && call.Pos() < at && write.EffectsOf(call).Any(fix.Transacts) {
+				from, to = min(from, call.Pos()), id.Pos()
+			}
+		}
+	}
+	return from, to
+}
+
+// commonBlock returns the innermost statement list around a site that contains two
+// positions, and their indices. The list is nil if the site's function has none.
+func commonBlock(s *fix.Site, from, to token.Pos) (list []ast.Stmt, first, last int) {
+	for up := range slices.Index(s.Around, ast.Node(s.Body())) {
+		list, _ = (&fix.Site{File: s.File, Around: s.Around[up:]}).Block()
+		index := func(pos token.Pos) int {
+			return slices.IndexFunc(list, func(s ast.Stmt) bool { return s.Pos() <= pos && pos < s.End() })
+		}
+		if first, last = index(from), index(to); first >= 0 && last >= 0 {
+			return list, first, last
+		}
+	}
+	return nil, 0, 0
+}
+
+// mainEffects returns the effects of s without those of its error handling.
+func mainEffects(f *fix.File, s ast.Stmt) fix.Effects {
+	if check, ok := s.(*ast.IfStmt); ok && f.MentionsError(check.Cond) && check.Else == nil {
+		return f.EffectsOf(fix.Span{From: s.Pos(), To: check.Body.Pos()})
+	}
+	return f.EffectsOf(s)
+}
+
+// consumesError reports whether s tests or returns the error of the preceding statement.
+func consumesError(f *fix.File, s ast.Stmt) bool {
+	switch s := s.(type) {
+	case *ast.IfStmt:
+		return s.Init == nil && f.MentionsError(s.Cond)
+	case *ast.ReturnStmt:
+		return len(s.Results) > 0 && f.MentionsError(s.Results[len(s.Results)-1])
+	}
+	return false
+}
+
+// regionID returns a suffix for the variables of the region that starts at first. Regions
+// of one function get different names, so that adjacent ones compile and overlapping ones
+// conflict.
+func regionID(publish *fix.Site, first ast.Stmt) string {
+	earlier, publishes := 0, 0
+	ast.Inspect(publish.Body(), func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			return true
+		}
+		effects := publish.EffectsOf(call)
+		if effects.Any(fix.Publishes) {
+			publishes++
+		}
+		if call.Pos() < first.Pos() && effects.Any(fix.WritesStore|fix.Transacts) {
+			earlier++
+		}
+		return false
+	})
+	if earlier == 0 || publishes == 1 {
+		return ""
+	}
+	return strconv.Itoa(earlier + 1)
+}

@@ -1,0 +1,274 @@
+package txregion
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// suffix ends the name of the variant of a function that takes a context.
+const suffix = "Context"
+
+// calleeFrame prepares the walk of a function. Its context is its first such parameter,
+// or a new one.
+func (w *walker) calleeFrame(fn *fix.Func) *frame {
+	f := &frame{walker: w, Func: fn, extent: fn.Node, ctx: "ctx"}
+	if field := contextParam(fn); field != nil && len(field.Names) > 0 && field.Names[0].Name != "_" {
+		f.ctx, f.carrier = field.Names[0].Name, fn.Info.Defs[field.Names[0]]
+	} else if fix.Mentions(fn.Node, f.ctx) {
+		f.ctx = "callerCtx"
+	}
+	return f
+}
+
+func contextParam(fn *fix.Func) *ast.Field {
+	sig, _ := signatureAndBody(fn.Node)
+	for _, field := range sig.Params.List {
+		if fix.IsContext(fn.Info.TypeOf(field.Type)) {
+			return field
+		}
+	}
+	return nil
+}
+
+// nameContext names a blank context parameter.
+func (f *frame) nameContext() {
+	if field := contextParam(f.Func); field != nil && f.carrier == nil && len(field.Names) > 0 {
+		f.edits(field).Replace(field.Names[0], f.ctx)
+	}
+}
+
+// contextArg returns the argument for the first context parameter of call, or nil.
+func (f *frame) contextArg(call *ast.CallExpr) ast.Expr {
+	if sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature); ok {
+		for i := range min(sig.Params().Len(), len(call.Args)) {
+			if fix.IsContext(sig.Params().At(i).Type()) {
+				return call.Args[i]
+			}
+		}
+	}
+	return nil
+}
+
+// context returns the expression that carries the transaction at n.
+func (f *frame) context(n ast.Node) string {
+	f.needsCtx = true
+	if v, ok := f.Object(f.ctx, n.Pos()).(*types.Var); ok && !f.varCarries(v, nil) {
+		f.fail(n, "needs the transaction, but "+f.ctx+" is replaced by another context")
+	}
+	return f.ctx
+}
+
+// carries reports whether the context x is derived from the frame's. The variables in
+// assumed are taken to be.
+func (f *frame) carries(x ast.Expr, assumed []*types.Var) bool {
+	if call, ok := x.(*ast.CallExpr); ok {
+		return f.carries(f.contextArg(call), assumed) && !f.detaches(call)
+	}
+	v := f.variable(x)
+	return v != nil && f.varCarries(v, assumed)
+}
+
+// detaches reports whether a function of the module builds its context from scratch.
+func (f *frame) detaches(call *ast.CallExpr) bool {
+	for _, pos := range f.Describe(call).Callees {
+		if fn := f.module.FuncAt(pos); fn != nil && fix.Mentions(fn.Node, "Background") {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *frame) varCarries(v *types.Var, assumed []*types.Var) bool {
+	if slices.Contains(assumed, v) {
+		return true
+	}
+	if v != f.carrier && (!f.covers(v) || v.Kind() == types.ParamVar && !f.isRelayedParam(v, assumed)) {
+		return false
+	}
+	return !slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
+		return o.Expr == nil || fix.Encloses(f.extent, o.Expr) && !f.carries(o.Expr, append(assumed, v))
+	})
+}
+
+// isRelayedParam reports whether v is the parameter of a callback whose runner receives
+// the frame's context.
+func (f *frame) isRelayedParam(v *types.Var, assumed []*types.Var) bool {
+	runner, _ := f.module.PassedTo(fix.Origin{Param: v}).Call()
+	return runner != nil && f.carries(runner, assumed)
+}
+
+// pass makes the context argument x carry the transaction. It keeps the deadline and the
+// values of x.
+func (f *frame) pass(x ast.Expr) {
+	f.needsCtx = true
+	switch text := types.ExprString(x); {
+	case f.carries(x, nil):
+	case text == f.base && isVisible(f.File, x, f.extent.Pos(), ""), text == "context.TODO()" && !f.isRegion && f.carrier == nil:
+		f.edits(x).Replace(x, f.context(x))
+	case f.goal&joinStatements == 0:
+		f.fail(x, "is not derived from the context of the caller")
+	default:
+		e := f.edits(x)
+		e.Before(x, e.Qualified(f.dbtx.Scope().Lookup("Carry"))+"("+f.context(x)+", ")
+		e.Behind(x, ")")
+	}
+}
+
+// thread passes the context from call to the callees that need it.
+func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) {
+	if ctx := f.contextArg(call); ctx != nil {
+		f.pass(ctx)
+		return
+	}
+	if fn == nil || slices.ContainsFunc(callees, func(c *fix.Func) bool { _, ok := c.Node.(*ast.FuncLit); return ok }) {
+		f.fail(call, "is a function value without a context parameter")
+		return
+	}
+	for _, callee := range callees {
+		if existingVariant(callee) == callee {
+			f.calleeFrame(callee).addVariant()
+		}
+	}
+	separator := ""
+	if len(call.Args) > 0 {
+		if separator = ","; f.Fset.Position(call.Args[0].Pos()).Line == f.Fset.Position(call.Lparen).Line {
+			separator += " "
+		}
+	}
+	e := f.edits(call)
+	if recv := fn.Signature().Recv(); recv != nil && types.IsInterface(recv.Type()) {
+		e.Before(call, f.addDispatcher(call, fn)+"("+f.context(call)+", ")
+		e.Between(receiver(call).End(), call.Lparen+1, separator)
+	} else {
+		e.Between(call.Lparen, call.Lparen+1, suffix+"("+f.context(call)+separator)
+	}
+}
+
+// existingVariant returns the variant to which fn only forwards, or else fn.
+func existingVariant(fn *fix.Func) *fix.Func {
+	decl, ok := fn.Node.(*ast.FuncDecl)
+	if !ok || decl.Body == nil || len(decl.Body.List) != 1 || fn.ReadOnly != nil {
+		return fn
+	}
+	if forward, ok := forwarding(decl, "context"); !ok || fn.Source(decl.Body.List[0]) != forward {
+		return fn
+	}
+	for n := range ast.Preorder(decl.Body) {
+		if call, ok := n.(*ast.CallExpr); ok && fn.Decl(call) != nil {
+			return fn.Module.FuncAt(fn.Fset.Position(fn.Decl(call).Name.Pos()))
+		}
+	}
+	return fn
+}
+
+// forwarding returns the statement by which decl calls its variant. It reports false if
+// the receiver or a parameter has no name.
+func forwarding(decl *ast.FuncDecl, contextPkg string) (string, bool) {
+	var names []string
+	fields := decl.Type.Params.List
+	if decl.Recv != nil {
+		fields = slices.Concat(decl.Recv.List, fields)
+	}
+	for _, field := range fields {
+		for _, name := range field.Names {
+			names = append(names, name.Name)
+		}
+		if len(field.Names) == 0 || slices.Contains(names, "_") {
+			return "", false
+		}
+		if _, variadic := field.Type.(*ast.Ellipsis); variadic {
+			names[len(names)-1] += "..."
+		}
+	}
+	callee := decl.Name.Name + suffix
+	if decl.Recv != nil {
+		callee, names = names[0]+"."+callee, names[1:]
+	}
+	if decl.Type.Results != nil {
+		callee = "return " + callee
+	}
+	return callee + "(" + strings.Join(slices.Insert(names, 0, contextPkg+".Background()"), ", ") + ")", true
+}
+
+// addVariant turns the frame's function F into FContext, and declares an F that calls it.
+func (f *frame) addVariant() {
+	decl := f.Node.(*ast.FuncDecl)
+	e := f.edits(decl.Name)
+	pkg, name := e.Import("context"), decl.Name.Name
+	forward, ok := forwarding(decl, pkg)
+	if !ok {
+		f.fail(decl.Name, "needs a context, but has a parameter without a name")
+	}
+	if f.err != nil {
+		return
+	}
+	header := f.Source(fix.Span{From: decl.Pos(), To: decl.Body.Lbrace})
+	e.Before(decl, fmt.Sprintf("%s{\n\t%s\n}\n\n// %s is like %s, but uses the transaction of %s, if any.\n", header, forward, name+suffix, name, f.ctx))
+	e.Behind(decl.Name, suffix)
+	param := f.ctx + " " + pkg + ".Context"
+	if params := decl.Type.Params; len(params.List) > 0 {
+		e.Before(params.List[0], param+", ")
+	} else {
+		e.Between(params.Closing, params.Closing, param)
+	}
+}
+
+// addDispatcher declares, beside the interface of method, a function that prefers the
+// variant of method. The interface stays as it is, so that its mocks still implement it.
+// The result is the function's name at call.
+func (f *frame) addDispatcher(call *ast.CallExpr, method *types.Func) string {
+	iface := fix.NameOf(method.Signature().Recv().Type())
+	filename := f.Fset.Position(method.Pos()).Filename
+	pkg := fix.ByFile(f.module.Packages)(filename)
+	if iface == nil || pkg == nil || pkg.File(filename) == nil {
+		f.fail(call, "has no context parameter, and its interface cannot be edited")
+		return ""
+	}
+	name := iface.Name() + strings.ToUpper(method.Name()[:1]) + method.Name()[1:] + suffix
+	if pkg.Types.Scope().Lookup(name) == nil {
+		file := pkg.File(filename)
+		e := f.change.In(file)
+		e.Between(file.Syntax.FileEnd, file.Syntax.FileEnd, dispatcher(e, name, iface, method))
+	}
+	return f.edits(call).Qualified(types.NewFunc(0, pkg.Types, name, nil))
+}
+
+func dispatcher(e *fix.Edits, name string, iface *types.TypeName, method *types.Func) string {
+	sig, ctxType := method.Signature(), e.Import("context")+".Context"
+	var params, paramTypes, args string
+	for i := range sig.Params().Len() {
+		v := sig.Params().At(i)
+		arg, typ := v.Name(), typeName(e, v.Type())
+		if slices.Contains([]string{"", "_", "ctx", "impl", "ok"}, arg) || strings.Contains(typeName(e, sig), arg+".") {
+			arg = fmt.Sprint("arg", i+1)
+		}
+		if args += ", " + arg; sig.Variadic() && i == sig.Params().Len()-1 {
+			args, typ = args+"...", "..."+strings.TrimPrefix(typ, "[]")
+		}
+		params, paramTypes = params+", "+arg+" "+typ, paramTypes+", "+typ
+	}
+	results := strings.TrimPrefix(typeName(e, types.NewSignatureType(nil, nil, nil, nil, sig.Results(), false)), "func()")
+	variant := method.Name() + suffix
+	preferred, fallback := "impl."+variant+"(ctx"+args+")", "impl."+method.Name()+"("+strings.TrimPrefix(args, ", ")+")"
+	if results == "" {
+		preferred += "\n\t\treturn"
+	} else {
+		preferred, fallback = "return "+preferred, "return "+fallback
+	}
+	return fmt.Sprintf(`
+// %[1]s calls %[2]s if impl has it, and %[3]s otherwise.
+func %[1]s(ctx %[4]s, impl %[5]s%[6]s)%[7]s {
+	if impl, ok := impl.(interface {
+		%[2]s(%[4]s%[8]s)%[7]s
+	}); ok {
+		%[9]s
+	}
+	%[10]s
+}
+`, name, variant, method.Name(), ctxType, iface.Name(), params, results, paramTypes, preferred, fallback)
+}

@@ -1,0 +1,220 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// exits ends a unit on each path out of its region. A path that reports a failure rolls
+// back. Every other path commits, so that it stores what it stored before.
+type exits struct {
+	*frame
+	site   *fix.Site
+	region []ast.Stmt
+	unit   string
+}
+
+func (x *exits) walkRegion() {
+	if x.leaves(x.region) {
+		x.leave(x.region)
+		return
+	}
+	for _, s := range x.region {
+		x.walk(s)
+	}
+	if last := x.region[len(x.region)-1]; x.inTx {
+		x.fail(last, "may leave a transaction open")
+	} else if !alwaysReturns(last) {
+		x.edits(last).InsertAfter(last, x.checkedCommit(last))
+	}
+}
+
+func alwaysReturns(s ast.Stmt) bool {
+	switch s := s.(type) {
+	case *ast.ReturnStmt:
+		return true
+	case *ast.BlockStmt:
+		return len(s.List) > 0 && alwaysReturns(s.List[len(s.List)-1])
+	case *ast.IfStmt:
+		return alwaysReturns(s.Body) && alwaysReturns(s.Else)
+	}
+	return false
+}
+
+// leaves reports whether list ends by leaving the region.
+func (x *exits) leaves(list []ast.Stmt) bool {
+	if len(list) == 0 {
+		return false
+	}
+	jump, ok := list[len(list)-1].(*ast.BranchStmt)
+	switch {
+	case !ok || jump.Tok == token.FALLTHROUGH:
+		return finalReturn(list) != nil
+	case jump.Label != nil:
+		return !x.covers(x.Info.Uses[jump.Label])
+	}
+	return !x.captures(jump, jump.Tok)
+}
+
+// captures reports whether a break or continue in place of s would stay in the region.
+func (x *exits) captures(s ast.Stmt, jump token.Token) bool {
+	return slices.ContainsFunc(x.Enclosing(s).Around[1:], func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.ForStmt, *ast.RangeStmt:
+			return fix.Encloses(x.extent, n)
+		case *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+			return jump == token.BREAK && fix.Encloses(x.extent, n)
+		}
+		return false
+	})
+}
+
+// leave walks a list that leaves the region, and ends the unit in it.
+func (x *exits) leave(list []ast.Stmt) {
+	if x.failing && !x.returnsNil(list) {
+		x.leaveFailing(list)
+		return
+	}
+	// Commit as early as possible, so that the rest sees durable rows as it did before.
+	end := 0
+	for i, s := range list {
+		effects := x.EffectsOf(s)
+		if check := errorCheck(x.File, s); effects.Any(fix.Publishes|fix.Transacts) || x.inTx && effects.Any(storeEffects) || i > 0 && i == end && check != nil && check.Init == nil {
+			end = i + 1
+		}
+	}
+	for _, s := range list[:end] {
+		x.walk(s)
+	}
+	ret := finalReturn(list)
+	switch {
+	case !x.pending && end == 0 && ret != nil && x.messages == 0 && (x.inTx || !x.begun):
+	case end == len(list), end > 0 && end == len(list)-1 && x.passesErrorOn(ret):
+		x.commitInReturn(ret)
+	case end == 0:
+		x.edits(list[0]).InsertBefore(list[0], x.checkedCommit(list[0]))
+	default:
+		x.edits(list[end-1]).InsertAfter(list[end-1], x.checkedCommit(list[end-1]))
+	}
+}
+
+// leaveFailing handles a branch that reports a failure. If it also records the failure or
+// compensates for it, the unit is kept whole; a failed outbox write still rolls it back.
+func (x *exits) leaveFailing(list []ast.Stmt) {
+	writes, messages := x.writes, x.messages
+	for _, s := range list {
+		x.walk(s)
+	}
+	first, last := list[0], list[len(list)-1]
+	switch records, returns := x.writes > writes || x.messages > messages, finalReturn(list) != nil; {
+	case x.messages > messages && x.inTx:
+		x.fail(first, "announces a failure, and the message would be rolled back")
+	case records && returns:
+		x.edits(first).InsertBefore(first, "defer "+x.unit+".CommitOrLog()")
+	case records:
+		x.edits(last).InsertBefore(last, x.unit+".CommitOrLog()")
+	case !returns:
+		x.edits(last).InsertBefore(last, x.unit+".Rollback()")
+	}
+	if x.pending {
+		x.assume("an error between the write and the publish may undo the write")
+	}
+}
+
+// errorResult returns the operand of ret that is the function's error, or nil.
+func (x *exits) errorResult(ret *ast.ReturnStmt) ast.Expr {
+	if results := x.site.Results(); ret != nil && endsInError(results) && len(ret.Results) == results.Len() {
+		return ret.Results[results.Len()-1]
+	}
+	return nil
+}
+
+func (x *exits) returnsNil(list []ast.Stmt) bool {
+	return x.Info.Types[x.errorResult(finalReturn(list))].IsNil()
+}
+
+func (x *exits) passesErrorOn(ret *ast.ReturnStmt) bool {
+	err := x.errorResult(ret)
+	return err != nil && !x.Info.Types[err].IsNil() && !isNewError(x.File, err) && !x.EffectsOf(ret).Any(unitEffects)
+}
+
+// commitInReturn rewrites "return v, f()" to commit if f succeeds.
+func (x *exits) commitInReturn(ret *ast.ReturnStmt) {
+	err := x.errorResult(ret)
+	if err == nil || slices.ContainsFunc(ret.Results[:len(ret.Results)-1], hasCall) {
+		x.fail(ret, "publishes while it computes its results, which leaves no place for the commit")
+		return
+	}
+	prefix, indent := x.Source(fix.Span{From: ret.Pos(), To: err.Pos()}), "\n"+x.Line(ret.Pos())
+	before, after := "if err := ", "; err != nil {"
+	if id, ok := err.(*ast.Ident); ok && id.Name == "err" {
+		before, after = "if ", " != nil {"
+	}
+	e := x.edits(ret)
+	e.Between(ret.Pos(), err.Pos(), before)
+	e.Behind(err, after+indent+"\t"+prefix+"err"+indent+"}"+indent+prefix+x.unit+".Commit()")
+}
+
+func hasCall(x ast.Expr) bool {
+	for n := range ast.Preorder(x) {
+		if _, ok := n.(*ast.CallExpr); ok {
+			return true
+		}
+	}
+	return false
+}
+
+// checkedCommit returns a commit to put beside the statement at. A failed commit is a
+// failed write, so it is handled like one where that code fits.
+func (x *exits) checkedCommit(at ast.Stmt) string {
+	commit := func(err string, handler string) string {
+		return "if " + err + " := " + x.unit + ".Commit(); " + err + " != nil " + fix.Braced(handler)
+	}
+	results := x.site.Results()
+	for i, s := range x.region {
+		check := errorCheck(x.File, s)
+		if check == nil || !x.isReusable(check, at) {
+			continue
+		}
+		tested := check.Init
+		if tested == nil && i > 0 {
+			tested = x.region[i-1]
+		}
+		if !endsInError(results) || tested != nil && x.EffectsOf(tested).Any(fix.WritesStore) {
+			return commit(x.Source(testedError(x.File, check.Cond)), x.Unindented(check.Body.List...))
+		}
+	}
+	if !endsInError(results) {
+		x.fail(at, "is in a function that has no way to report a failed commit")
+		return ""
+	}
+	var values []string
+	for i := range results.Len() - 1 {
+		values = append(values, zeroValue(x.edits(at), results.At(i).Type()))
+	}
+	return commit("err", "return "+strings.Join(append(values, "err"), ", "))
+}
+
+// isReusable reports whether the body of check only reports its error and leaves, and
+// would do the same beside the statement at.
+func (x *exits) isReusable(check *ast.IfStmt, at ast.Stmt) bool {
+	err, ok := testedError(x.File, check.Cond).(*ast.Ident)
+	body := check.Body.List
+	if !ok || !x.leaves(body) || x.EffectsOf(check.Body).Any(unitEffects) || !isVisible(x.File, check.Body, at.Pos(), err.Name) {
+		return false
+	}
+	if jump, ok := body[len(body)-1].(*ast.BranchStmt); ok {
+		return len(body) > 1 && !x.captures(at, jump.Tok)
+	}
+	if !endsInError(x.site.Results()) {
+		return len(body) > 1 || len(finalReturn(body).Results) > 0
+	}
+	return x.errorResult(finalReturn(body)) != nil && !x.returnsNil(body) && !slices.ContainsFunc(body[:len(body)-1], func(s ast.Stmt) bool {
+		_, isCall := s.(*ast.ExprStmt)
+		return !isCall
+	})
+}

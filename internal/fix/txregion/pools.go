@@ -1,0 +1,378 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// runtimeFor returns a generated package dbtx that file may import, or nil.
+func runtimeFor(file *fix.File) *types.Package {
+	if file.Module == nil {
+		return nil
+	}
+	for _, p := range file.Module.Packages {
+		if ssax.IsUnitPackage(p.Types) && file.Edits().Import(p.Types.Path()) != "" {
+			return p.Types
+		}
+	}
+	return nil
+}
+
+// isPlumbing reports whether fn belongs to dbtx or to the generated outbox.
+func isPlumbing(fn *types.Func, dbtx *types.Package) bool {
+	if fn.Pkg() == nil || fn.Signature().Recv() != nil {
+		return false
+	}
+	begin, _ := fn.Pkg().Scope().Lookup("Begin").(*types.Func)
+	return fn.Pkg() == dbtx || ssax.BeginsUnit(begin) && fn.Name() != "Enqueue"
+}
+
+// plumbing handles a call that an earlier fix has written.
+func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
+	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx || ssax.BeginsUnit(fn)) && f.goal&joinStatements != 0 {
+		f.pass(ctx)
+		f.derived[call] = !fix.IsContext(f.Info.TypeOf(call))
+	}
+}
+
+// wrapperFor returns the function of dbtx that wraps a value of type t, or nil. If t only
+// embeds a pool, field selects it.
+func (f *frame) wrapperFor(t types.Type) (wrapper types.Object, field string) {
+	if t == nil {
+		return nil, ""
+	}
+	for _, name := range []string{"Sqlx", "Gorm", "Pgx", "SQL"} {
+		fn, ok := f.dbtx.Scope().Lookup(name).(*types.Func)
+		if !ok || fn.Signature().Params().Len() != 2 {
+			continue
+		}
+		pool := fn.Signature().Params().At(1).Type()
+		if types.Identical(t, pool) {
+			return fn, ""
+		}
+		if types.IsInterface(t) && f.Calls.Class(t) != catalog.Tx && sharesStatement(t, pool) {
+			return f.dbtx.Scope().Lookup("Join"), ""
+		}
+		for _, v := range fieldsOf(t) {
+			if v.Embedded() && types.Identical(v.Type(), pool) {
+				return fn, "." + v.Name()
+			}
+		}
+	}
+	return nil, ""
+}
+
+// sharesStatement reports whether an interface has one of pool's methods that run SQL.
+func sharesStatement(iface, pool types.Type) bool {
+	for m := range iface.Underlying().(*types.Interface).Methods() {
+		own, _, _ := types.LookupFieldOrMethod(pool, false, nil, m.Name())
+		if own != nil && types.Identical(own.Type(), m.Type()) && (m.Signature().Variadic() || strings.HasPrefix(m.Name(), "Begin")) {
+			return true
+		}
+	}
+	return false
+}
+
+func fieldsOf(t types.Type) []*types.Var {
+	if ptr, ok := t.Underlying().(*types.Pointer); ok {
+		t = ptr.Elem()
+	}
+	if s, ok := t.Underlying().(*types.Struct); ok {
+		return slices.Collect(s.Fields())
+	}
+	return nil
+}
+
+// isEager reports whether values of type t are wrapped where they are assigned or passed,
+// rather than where they are used. Such a value may be a transaction or an unfinished query.
+func (f *frame) isEager(t types.Type) bool {
+	wrapper, field := f.wrapperFor(t)
+	return wrapper != nil && field == "" && (wrapper.Name() == "Join" || wrapper.Name() == "Gorm")
+}
+
+// yieldsHandle reports whether a result of call can hold an open transaction.
+func (f *frame) yieldsHandle(call *ast.CallExpr) bool {
+	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
+	return ok && slices.ContainsFunc(slices.Collect(sig.Results().Variables()), func(v *types.Var) bool {
+		return f.Calls.Class(v.Type()) != "" || fix.IsContext(v.Type())
+	})
+}
+
+func (f *frame) define(values []ast.Expr) {
+	for _, x := range values {
+		f.walk(x)
+		if f.goal&joinStatements != 0 && f.isEager(f.Info.TypeOf(x)) {
+			f.join(x)
+		}
+	}
+}
+
+// statement joins the handles that call uses. It reports whether call is an operation of
+// a SQL library or of generated query code, which needs no further visit.
+func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) bool {
+	if fn == nil {
+		return false
+	}
+	generated := f.isGenerated(fn)
+	if generated && f.generatedQuery(call, fn) {
+		return true
+	}
+	isLibrary := info.Kind != "" || generated || !f.module.Declares(fn)
+	joined := false
+	for i, arg := range call.Args {
+		if params := fn.Signature().Params(); isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
+			joined = f.join(arg) || joined
+		}
+	}
+	if !isLibrary {
+		return false
+	}
+	if method, sel := f.Method(call); method != nil && !joined && (info.Kind != "" || f.isEager(f.Info.TypeOf(sel.X))) {
+		if joined = f.join(sel.X); joined {
+			f.checkMethod(call, sel)
+			f.enterAdapters(call, method, f.Info.TypeOf(sel.X))
+		}
+	}
+	if generated {
+		info.Effects = f.EffectsOf(call)
+	}
+	if joined {
+		f.derived[call] = !fix.IsError(f.Info.TypeOf(call))
+		f.apply(call, info)
+	}
+	return joined
+}
+
+func (f *frame) isGenerated(fn *types.Func) bool {
+	decl := f.module.FuncAt(f.Fset.Position(fn.Pos()))
+	return decl != nil && ast.IsGenerated(decl.Syntax)
+}
+
+// apply updates the state for an operation that runs in the unit.
+func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
+	switch {
+	case info.Kind == catalog.Begin, info.Kind == catalog.RunInTx:
+		f.checkOptions(call)
+		f.inTx = f.inTx || info.Kind == catalog.Begin
+	case info.Kind == catalog.Commit:
+		f.commit()
+	case info.Kind == catalog.SQL && info.Effects.Any(fix.Transacts):
+		f.fail(call, "controls a transaction in SQL")
+	case info.Effects.Any(fix.WritesStore):
+		f.writes++
+		f.txWrote, f.pending = f.inTx, f.pending || !f.inTx
+	}
+	f.begun = f.begun || info.Effects.Any(storeEffects)
+}
+
+// checkOptions fails if a transaction has options that the unit cannot adopt.
+func (f *frame) checkOptions(begin *ast.CallExpr) {
+	for _, arg := range begin.Args {
+		name := fix.NameOf(f.Info.TypeOf(arg))
+		if name == nil || name.Name() != "TxOptions" || f.Info.Types[arg].IsNil() || strings.HasSuffix(types.ExprString(arg), "{}") {
+			continue
+		}
+		if f.begun || fix.Mentions(arg, "ReadOnly") {
+			f.fail(begin, "has options that cannot apply to part of a transaction")
+		}
+		f.assume("nothing relies on retrying the transaction when its commit fails")
+	}
+}
+
+// checkMethod fails on the methods of a pgx pool that dbtx does not redirect.
+func (f *frame) checkMethod(call *ast.CallExpr, sel *ast.SelectorExpr) {
+	pool := f.dbtx.Scope().Lookup("Pool")
+	if wrapper, _ := f.wrapperFor(f.Info.TypeOf(sel.X)); pool == nil || wrapper == nil {
+		return
+	}
+	if _, path, _ := types.LookupFieldOrMethod(pool.Type(), false, nil, sel.Sel.Name); len(path) > 1 {
+		f.fail(call, "would use a second connection")
+	}
+}
+
+// enterAdapters walks the module's own implementations of a method that mirrors a
+// driver's. dbtx.Join cannot see the pool inside them.
+func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Type) {
+	iface, ok := t.Underlying().(*types.Interface)
+	if !ok || !f.isEager(t) || f.inTx {
+		return
+	}
+	var adapters []token.Position
+	for _, p := range f.module.Packages {
+		for _, name := range p.Types.Scope().Names() {
+			obj, ok := p.Types.Scope().Lookup(name).(*types.TypeName)
+			if !ok || p.Types == f.dbtx || obj.IsAlias() || !types.Implements(types.NewPointer(obj.Type()), iface) || !f.holdsPool(obj.Type()) {
+				continue
+			}
+			impl, path, _ := types.LookupFieldOrMethod(obj.Type(), true, p.Types, method.Name())
+			if len(path) > 1 {
+				f.fail(call, "may run on the pool embedded in "+name+", which cannot join the transaction")
+			} else if !f.covers(impl) {
+				adapters = append(adapters, f.Fset.Position(impl.Pos()))
+			}
+		}
+	}
+	// The call itself shows whether it writes; an adapter runs any statement.
+	saved, writes := f.state, f.writes
+	f.enter(call, method, adapters)
+	f.state, f.writes = saved, writes
+}
+
+func (f *frame) holdsPool(t types.Type) bool {
+	return slices.ContainsFunc(fieldsOf(t), func(v *types.Var) bool {
+		wrapper, _ := f.wrapperFor(v.Type())
+		return wrapper != nil
+	})
+}
+
+// join makes the handle x use the unit. It reports false if x is no handle, or one that
+// cannot.
+func (f *frame) join(x ast.Expr) bool {
+	x = ast.Unparen(x)
+	t := f.Info.TypeOf(x)
+	wrapper, field := f.wrapperFor(t)
+	if v := f.variable(x); v != nil && f.isEager(t) && f.covers(v) && f.isSingleValued(v) || f.isDerived(x) {
+		return true
+	} else if v != nil && f.isEager(t) && v.Kind() == types.ParamVar {
+		f.fail(x, "may be a transaction of the caller")
+	}
+	if wrapper == nil {
+		return f.inTx && t != nil && f.Calls.Class(t) == catalog.Tx
+	}
+	if lookup, ok := x.(*ast.CallExpr); f.inTx && (!ok || f.contextArg(lookup) == nil) {
+		f.checkBesideTx(x)
+	}
+	f.notePool(x)
+	e := f.edits(x)
+	e.Before(x, e.Qualified(wrapper)+"("+f.context(x)+", ")
+	e.Behind(x, field+")")
+	return true
+}
+
+// isSingleValued reports whether v gets only values that define can wrap.
+func (f *frame) isSingleValued(v *types.Var) bool {
+	return !slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
+		return o.Expr == nil || !f.isEager(f.Info.TypeOf(o.Expr)) && !f.inTx
+	})
+}
+
+// isDerived reports whether a library made x from a joined handle, as it does a query
+// builder or a prepared statement.
+func (f *frame) isDerived(x ast.Expr) bool {
+	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) {
+		return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
+			return o.Index == 0 && !o.Out && f.derived[o.Expr] && f.Calls.Class(v.Type()) != ""
+		})
+	}
+	return f.derived[x]
+}
+
+// checkBesideTx fails if a statement on the pool x, which ran beside an open transaction,
+// would behave differently inside it.
+func (f *frame) checkBesideTx(x ast.Expr) {
+	use := ast.Node(x)
+	for _, n := range f.Enclosing(x).Around {
+		if _, ok := n.(ast.Expr); !ok {
+			break
+		}
+		use = n
+	}
+	if f.txWrote || use == x || f.EffectsOf(use).Any(fix.WritesStore) {
+		f.fail(x, "runs a statement beside an open transaction, and would become part of it")
+	}
+}
+
+// A poolUse is a pool that the region uses.
+type poolUse struct {
+	origin fix.Origin
+	// field is set if the pool is read from a field of owner.
+	field types.Object
+	owner types.Type
+}
+
+// notePool fails if x is evidently not the pool of the earlier statements.
+func (f *frame) notePool(x ast.Expr) {
+	use := poolUse{origin: f.module.Origin(f.Package, x)}
+	if sel, ok := x.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
+		use.field, use.owner = f.Info.Uses[sel.Sel], f.Info.TypeOf(sel.X)
+	}
+	for _, other := range f.pools {
+		siblings := use.field != nil && other.field != nil && use.field != other.field && types.Identical(use.owner, other.owner)
+		switch {
+		case use == other || use.origin.Same(other.origin) || use.field != nil && use.field == other.field:
+		case siblings || use.origin.Distinct(other.origin):
+			f.fail(x, "is a second pool, which cannot see the transaction")
+		default:
+			f.assume("the statements in the transaction all use one pool")
+		}
+	}
+	if !slices.Contains(f.pools, use) {
+		f.pools = append(f.pools, use)
+	}
+}
+
+// generatedQuery handles a call into generated code that keeps its handle in a struct, as
+// that of sqlc does, and reports whether call is one. The code cannot be edited, so the
+// handle is wrapped where the struct is constructed.
+func (f *frame) generatedQuery(call *ast.CallExpr, fn *types.Func) bool {
+	constructor, ok := fn.Pkg().Scope().Lookup("New").(*types.Func)
+	if !ok {
+		return false
+	}
+	sig, recv := constructor.Signature(), fn.Signature().Recv()
+	if sig.Params().Len() != 1 || sig.Results().Len() != 1 || !f.isEager(sig.Params().At(0).Type()) {
+		return false
+	}
+	if recv == nil || !types.Identical(recv.Type(), sig.Results().At(0).Type()) {
+		return fn == constructor
+	}
+	ctx := f.contextArg(call)
+	if ctx == nil {
+		return true
+	}
+	if _, stored := receiver(call).(*ast.SelectorExpr); stored && f.inTx {
+		f.checkBesideTx(receiver(call))
+	} else if f.inTx {
+		ctx = nil // made from the transaction
+	}
+	if ctx != nil {
+		f.pass(ctx)
+		f.route(call, constructor)
+	}
+	f.apply(call, fix.Call{Effects: f.EffectsOf(call)})
+	return true
+}
+
+// route wraps the pool in every call of constructor.
+func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
+	sites := f.module.CallsOf(constructor)
+	if len(sites) == 0 || len(sites) != f.module.Uses(constructor) {
+		f.fail(query, "is generated code whose pool is set in an unknown place")
+	}
+	for _, site := range sites {
+		call, _ := site.Call()
+		pool := call.Args[0]
+		t := site.Pkg.Info.TypeOf(pool)
+		if inner, ok := pool.(*ast.CallExpr); f.Calls.Class(t) == catalog.Tx || ok && typeutil.Callee(site.Pkg.Info, inner) == f.dbtx.Scope().Lookup("Route") {
+			continue
+		}
+		file := site.Pkg.File(f.Fset.Position(call.Pos()).Filename)
+		wrapper, field := f.wrapperFor(t)
+		if file == nil || wrapper == nil {
+			f.fail(query, "is generated code whose handle cannot be wrapped")
+			return
+		}
+		e := f.change.In(file)
+		e.Before(pool, e.Qualified(f.dbtx.Scope().Lookup("Route"))+"["+typeName(e, constructor.Signature().Params().At(0).Type())+"](")
+		e.Behind(pool, field+")")
+	}
+}

@@ -1,0 +1,130 @@
+package txregion
+
+import (
+	"errors"
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+const sameDatabase = "the outbox table is in the database of the change"
+
+var errNoMessage = errors.New("the publish does not reach a client call that the outbox intercepts")
+
+// Enclose runs consecutive statements in a new unit, in which the outbox also stores their
+// messages. The names of the new variables end in id.
+func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, id string) (assumptions []string, err error) {
+	w := newWalker(c, file, joinStatements|storeMessages)
+	if w.dbtx == nil {
+		return nil, errNoRuntime
+	}
+	w.assume(sameDatabase)
+	site := file.Enclosing(stmts[0])
+	f := w.regionFrame(file, fix.Span{From: stmts[0].Pos(), To: stmts[len(stmts)-1].End()}, unusedName(site, "txCtx"+id))
+	f.base = f.baseContext(stmts)
+	f.exits = &exits{frame: f, site: site, region: stmts, unit: unusedName(site, "unit"+id)}
+	f.checkSurroundings(site)
+	f.exits.walkRegion()
+	switch {
+	case w.err != nil:
+		return nil, w.err
+	case w.writes == 0:
+		return nil, errNoWrite
+	case w.messages == 0:
+		return nil, errNoMessage
+	}
+	e := c.In(file)
+	e.InsertBefore(stmts[0], f.ctx+", "+f.exits.unit+" := "+e.Import(w.outbox)+".Begin("+f.base+")\ndefer "+f.exits.unit+".Rollback()")
+	return w.assumptions, nil
+}
+
+// StoreIn makes the outbox store the messages of a call in the open transaction tx.
+// withTx is the outbox's function that adds a transaction to a context.
+func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assumptions []string, err error) {
+	w := newWalker(c, call.File, storeMessages)
+	f := w.regionFrame(call.File, call.Call, "")
+	f.base = f.baseContext([]ast.Stmt{&ast.ExprStmt{X: call.Call}})
+	f.ctx = c.In(call.File).Qualified(withTx) + "(" + f.base + ", " + tx + ")"
+	f.walk(call.Call)
+	if w.err == nil && w.outbox != withTx.Pkg().Path() {
+		return nil, errNoMessage
+	}
+	return []string{sameDatabase}, w.err
+}
+
+func unusedName(site *fix.Site, name string) string {
+	for fix.Mentions(site.Function(), name) || site.Object(name, site.Around[0].Pos()) != nil {
+		name = "outbox" + strings.ToUpper(name[:1]) + name[1:]
+	}
+	return name
+}
+
+// baseContext returns the first context that stmts pass on, if it can be evaluated before
+// them with the same result, and an empty context otherwise.
+func (f *frame) baseContext(stmts []ast.Stmt) string {
+	for n := range ast.Preorder(&ast.BlockStmt{List: stmts}) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || f.contextArg(call) == nil {
+			continue
+		}
+		ctx := f.contextArg(call)
+		root := ctx
+		if getter, ok := ctx.(*ast.CallExpr); ok && len(getter.Args) == 0 {
+			root = getter.Fun
+		}
+		if f.Sees(root, stmts[0].Pos()) && f.Keeps(stmts, fix.Root(root)) {
+			return types.ExprString(ctx)
+		}
+	}
+	return f.change.In(f.File).Import("context") + ".Background()"
+}
+
+// checkSurroundings fails if the rest of the function conflicts with a unit in the region.
+func (f *frame) checkSurroundings(site *fix.Site) {
+	if loop, ok := site.Innermost().(ast.Stmt); ok && f.isUnbounded(loop) {
+		f.fail(site.Around[0], "is in a loop that may never end, where deferred rollbacks would accumulate")
+	}
+	ast.Inspect(site.Body(), func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.CallExpr:
+			if fn, _ := typeutil.Callee(f.Info, n).(*types.Func); ssax.BeginsUnit(fn) {
+				f.fail(n, "already begins a unit in this function")
+			}
+		case *ast.Ident:
+			if v := f.variable(n); v != nil && n.Pos() > f.extent.End() && f.isHandleOfRegion(v) {
+				f.fail(n, "is used after the transaction would end")
+			}
+		}
+		return true
+	})
+}
+
+func (f *frame) isUnbounded(loop ast.Stmt) bool {
+	switch loop := loop.(type) {
+	case *ast.ForStmt:
+		return loop.Cond == nil || loop.Post == nil
+	case *ast.RangeStmt:
+		_, isChan := f.Info.TypeOf(loop.X).Underlying().(*types.Chan)
+		return isChan
+	}
+	return false
+}
+
+// isHandleOfRegion reports whether the region gives v a value that is tied to the unit.
+func (f *frame) isHandleOfRegion(v *types.Var) bool {
+	name := fix.NameOf(v.Type())
+	if v.Kind() != types.LocalVar || name == nil || !f.isEager(v.Type()) && name.Name() != "Stmt" && name.Name() != "Rows" && name.Name() != "Row" {
+		return false
+	}
+	for _, o := range f.module.Assignments(v) {
+		if o.Expr != nil && fix.Encloses(f.extent, o.Expr) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,115 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// receiver returns the operand from which call selects its function, or nil.
+func receiver(call *ast.CallExpr) ast.Expr {
+	if sel, ok := call.Fun.(*ast.SelectorExpr); ok {
+		return sel.X
+	}
+	return nil
+}
+
+func signatureAndBody(fn ast.Node) (*ast.FuncType, *ast.BlockStmt) {
+	if decl, ok := fn.(*ast.FuncDecl); ok {
+		return decl.Type, decl.Body
+	}
+	lit := fn.(*ast.FuncLit)
+	return lit.Type, lit.Body
+}
+
+// finalReturn returns the last statement of list if it is a return, and nil otherwise.
+func finalReturn(list []ast.Stmt) *ast.ReturnStmt {
+	if len(list) == 0 {
+		return nil
+	}
+	ret, _ := list[len(list)-1].(*ast.ReturnStmt)
+	return ret
+}
+
+func endsInError(results *types.Tuple) bool {
+	return results.Len() > 0 && fix.IsError(results.At(results.Len()-1).Type())
+}
+
+// testedError returns the error that cond proves to be non-nil, or nil if there is none.
+func testedError(f *fix.File, cond ast.Expr) ast.Expr {
+	test, ok := ast.Unparen(cond).(*ast.BinaryExpr)
+	switch {
+	case ok && test.Op == token.LAND:
+		return testedError(f, test.X)
+	case ok && test.Op == token.NEQ && fix.IsError(f.Info.TypeOf(test.X)) && f.Info.Types[test.Y].IsNil():
+		return test.X
+	}
+	return nil
+}
+
+// errorCheck returns s if it is an if statement that tests an error, and nil otherwise.
+func errorCheck(f *fix.File, s ast.Node) *ast.IfStmt {
+	if check, ok := s.(*ast.IfStmt); ok && testedError(f, check.Cond) != nil {
+		return check
+	}
+	return nil
+}
+
+// isNewError reports whether x is an error that does not pass on the outcome of earlier
+// work or of a store or broker call.
+func isNewError(f *fix.File, x ast.Expr) bool {
+	if !fix.IsError(f.Info.TypeOf(x)) || f.Info.Types[x].IsNil() || f.EffectsOf(x).Any(unitEffects) {
+		return false
+	}
+	for n := range ast.Preorder(x) {
+		id, _ := n.(*ast.Ident)
+		if v, ok := f.Info.Uses[id].(*types.Var); ok && v.Kind() != types.PackageVar && fix.IsError(v.Type()) {
+			return false
+		}
+	}
+	return true
+}
+
+// isVisible reports whether each name that n takes from its surroundings, other than
+// except, has the same meaning at pos.
+func isVisible(f *fix.File, n ast.Node, pos token.Pos, except string) bool {
+	for x := range ast.Preorder(n) {
+		id, _ := x.(*ast.Ident)
+		obj := f.Info.Uses[id]
+		if obj == nil || obj.Parent() == nil || obj.Pkg() != f.Types || id.Name == except || n.Pos() <= obj.Pos() && obj.Pos() < n.End() {
+			continue
+		}
+		if f.Object(id.Name, pos) != obj {
+			return false
+		}
+	}
+	return true
+}
+
+// typeName spells t in the file of e.
+func typeName(e *fix.Edits, t types.Type) string {
+	return types.TypeString(t, func(p *types.Package) string { return e.Import(p.Path()) })
+}
+
+// zeroValue spells the zero value of t in the file of e.
+func zeroValue(e *fix.Edits, t types.Type) string {
+	if _, ok := t.(*types.TypeParam); ok {
+		return "*new(" + typeName(e, t) + ")"
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Struct, *types.Array:
+		return typeName(e, t) + "{}"
+	case *types.Basic:
+		switch {
+		case u.Info()&types.IsString != 0:
+			return `""`
+		case u.Info()&types.IsBoolean != 0:
+			return "false"
+		case u.Info()&types.IsNumeric != 0:
+			return "0"
+		}
+	}
+	return "nil"
+}

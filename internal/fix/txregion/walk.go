@@ -1,0 +1,517 @@
+package txregion
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+const (
+	storeEffects = fix.ReadsStore | fix.WritesStore | fix.Transacts
+	unitEffects  = storeEffects | fix.Publishes
+)
+
+// Join makes the SQL statements in nodes and their callees run in the unit that the
+// variable ctx carries. The caller declares that variable around the nodes, and judges
+// their publishes and requests to other services.
+func Join(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
+	w := newWalker(c, file, joinStatements)
+	if w.dbtx == nil {
+		return nil, errNoRuntime
+	}
+	w.begun = true // by the caller's own first statement
+	f := w.regionFrame(file, fix.Span{From: nodes[0].Pos(), To: nodes[len(nodes)-1].End()}, ctx)
+	f.carrier = file.Object(ctx, nodes[0].Pos())
+	for _, n := range nodes {
+		f.walk(n)
+	}
+	if w.err == nil && w.writes == 0 {
+		return nil, errNoWrite
+	}
+	return w.assumptions, w.err
+}
+
+var (
+	errNoRuntime = errors.New("the module has no generated package dbtx")
+	errNoWrite   = errors.New("the change is not written through database/sql, sqlx, pgx or gorm")
+)
+
+// A goal selects the operations that a walk moves into the transaction.
+type goal uint8
+
+const (
+	joinStatements goal = 1 << iota
+	storeMessages
+)
+
+// A state describes a point on a path through the region.
+type state struct {
+	// begun is set once a statement has run.
+	begun bool
+	// pending is set once a write is uncommitted that was durable in the original code.
+	pending bool
+	// inTx is set in a transaction that the code begins itself, and txWrote after its
+	// first write.
+	inTx, txWrote bool
+	// failing is set in a branch that handles an error.
+	failing bool
+}
+
+func (s state) union(t state) state {
+	return state{s.begun || t.begun, s.pending || t.pending, s.inTx || t.inTx, s.txWrote || t.txWrote, s.failing}
+}
+
+type walker struct {
+	state
+	goal   goal
+	change *fix.Change
+	module *fix.Module
+	dbtx   *types.Package
+	visits map[visit]*summary
+	pools  []poolUse
+	// derived holds the library calls on joined handles.
+	derived map[ast.Expr]bool
+	// writes and messages count the operations moved into the transaction so far.
+	writes, messages int
+	// outbox is the import path of the outbox that stores the messages.
+	outbox      string
+	assumptions []string
+	err         error
+}
+
+type visit struct {
+	fn    ast.Node
+	entry state
+}
+
+// A summary is the result of walking a callee.
+type summary struct {
+	done, needsCtx   bool
+	writes, messages int
+	exit             state
+}
+
+func newWalker(c *fix.Change, file *fix.File, g goal) *walker {
+	return &walker{goal: g, change: c, module: file.Module, dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
+}
+
+func (w *walker) assume(text string) {
+	if !slices.Contains(w.assumptions, text) {
+		w.assumptions = append(w.assumptions, text)
+	}
+}
+
+// A frame is the walk of the region or of one callee.
+type frame struct {
+	*walker
+	*fix.Func
+	// extent is the code that the walk covers.
+	extent   ast.Node
+	isRegion bool
+	// ctx is the expression that carries the transaction, and carrier its variable if the
+	// original code has one. In a region, ctx extends the expression base.
+	ctx, base string
+	carrier   types.Object
+	needsCtx  bool
+	// returned joins the states at the returns so far.
+	returned state
+	// lastWrite is the latest call in the frame that left a write pending.
+	lastWrite *ast.CallExpr
+	unlock    *ast.CallExpr
+	literals  []*ast.FuncLit
+	// exits ends the unit where control leaves the region. It may be nil.
+	exits *exits
+}
+
+func (w *walker) regionFrame(file *fix.File, extent ast.Node, ctx string) *frame {
+	return &frame{walker: w, Func: &fix.Func{File: file}, extent: extent, isRegion: true, ctx: ctx}
+}
+
+// fail records that the node prevents the rewrite. The problem completes a sentence.
+func (f *frame) fail(n ast.Node, problem string) {
+	subject := "the statement"
+	switch n := n.(type) {
+	case *ast.CallExpr:
+		subject = shortName(n.Fun)
+	case ast.Expr:
+		subject = shortName(n)
+	}
+	if pos := f.Fset.Position(n.Pos()); f.err == nil {
+		f.err = fmt.Errorf("%s (%s:%d) %s", subject, filepath.Base(pos.Filename), pos.Line, problem)
+	}
+}
+
+func shortName(x ast.Expr) string {
+	if sel, ok := x.(*ast.SelectorExpr); ok && !fix.Plain(x) {
+		return sel.Sel.Name
+	}
+	return types.ExprString(x)
+}
+
+// edits returns the edits of the frame's file, for a change at n.
+func (f *frame) edits(n ast.Node) *fix.Edits {
+	if f.ReadOnly != nil {
+		f.fail(n, "needs the transaction, but "+f.ReadOnly.Error())
+	}
+	return f.change.In(f.File)
+}
+
+// walk visits the operations of root in execution order.
+func (f *frame) walk(root ast.Node) {
+	if root == nil {
+		return
+	}
+	ast.Inspect(root, func(n ast.Node) bool { return f.err == nil && f.visit(n) })
+}
+
+func (f *frame) visit(n ast.Node) (descend bool) {
+	switch n := n.(type) {
+	case *ast.CallExpr:
+		f.call(n)
+	case *ast.FuncLit: // walked where it is called or passed
+	case *ast.IfStmt:
+		f.ifStmt(n)
+	case *ast.BlockStmt:
+		f.block(n)
+	case *ast.ForStmt:
+		f.walk(n.Init)
+		f.loop(n.Cond, n.Body, n.Post)
+	case *ast.RangeStmt:
+		f.walk(n.X)
+		f.loop(n.Body)
+	case *ast.DeferStmt:
+		f.deferStmt(n)
+	case *ast.GoStmt:
+		if f.pending || f.EffectsOf(n).Any(unitEffects) {
+			f.fail(n, "starts a goroutine, which cannot share the transaction")
+		}
+	case *ast.SendStmt:
+		if f.pending {
+			f.fail(n, "would notify another goroutine before the commit")
+		}
+		return true
+	case *ast.AssignStmt:
+		f.define(n.Rhs)
+	case *ast.ValueSpec:
+		f.define(n.Values)
+	case *ast.ReturnStmt:
+		for _, x := range n.Results {
+			f.walk(x)
+		}
+		if !f.failing {
+			f.returned = f.returned.union(f.state)
+		}
+	default:
+		return true
+	}
+	return false
+}
+
+// loop walks the parts of a loop twice, since they also follow their own writes.
+func (f *frame) loop(parts ...ast.Node) {
+	for _, n := range slices.Concat(parts, parts) {
+		f.walk(n)
+	}
+}
+
+func (f *frame) block(b *ast.BlockStmt) {
+	entry := f.state
+	for _, s := range b.List {
+		switch s := s.(type) {
+		case *ast.CaseClause:
+			for _, x := range s.List {
+				f.walk(x)
+			}
+			f.state = f.union(f.branch(entry, s.Body, false))
+		case *ast.CommClause:
+			f.walk(s.Comm)
+			f.state = f.union(f.branch(entry, s.Body, false))
+		default:
+			f.statements(b.List)
+			return
+		}
+	}
+}
+
+func (f *frame) statements(list []ast.Stmt) {
+	if f.exits != nil && len(f.literals) == 0 && f.exits.leaves(list) {
+		f.exits.leave(list)
+		return
+	}
+	for _, s := range list {
+		f.walk(s)
+	}
+}
+
+// branch walks list from a state, and returns the state in which control continues after it.
+func (f *frame) branch(entry state, list []ast.Stmt, handlesError bool) state {
+	defer func(saved state) { f.state = saved }(f.state)
+	f.state = entry
+	f.failing = f.failing || handlesError
+	f.statements(list)
+	if finalReturn(list) != nil {
+		return state{failing: entry.failing}
+	}
+	f.failing = entry.failing
+	return f.state
+}
+
+func (f *frame) ifStmt(s *ast.IfStmt) {
+	f.walk(s.Init)
+	f.walk(s.Cond)
+	handlesError := testedError(f.File, s.Cond) != nil
+	then := f.branch(f.state, s.Body.List, handlesError)
+	if !handlesError && !f.MentionsError(s.Cond) {
+		f.checkRejection(s)
+	}
+	var otherwise []ast.Stmt
+	if s.Else != nil {
+		otherwise = append(otherwise, s.Else)
+	}
+	f.state = then.union(f.branch(f.state, otherwise, false))
+}
+
+// checkRejection fails if a callee writes and then returns an error although nothing has
+// failed, as when it counts a wrong password. The error would now undo the write.
+func (f *frame) checkRejection(s *ast.IfStmt) {
+	ret := finalReturn(s.Body.List)
+	if f.exits != nil || f.failing || f.inTx || f.lastWrite == nil || ret == nil || len(ret.Results) == 0 {
+		return
+	}
+	result := ret.Results[len(ret.Results)-1]
+	if isNewError(f.File, result) && !f.dependsOn(s.Cond, f.lastWrite, map[*types.Var]bool{}) {
+		f.fail(ret, "returns an error after a write, which would now be rolled back")
+	}
+}
+
+// dependsOn reports whether x is computed from the results of call.
+func (f *frame) dependsOn(x ast.Expr, call *ast.CallExpr, seen map[*types.Var]bool) bool {
+	for n := range ast.Preorder(x) {
+		if n == ast.Node(call) {
+			return true
+		}
+		if v := f.variable(n); v != nil && v.Kind() == types.LocalVar && !seen[v] {
+			seen[v] = true
+			if slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && f.dependsOn(o.Expr, call, seen) }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// variable returns the variable that n names, or nil.
+func (f *frame) variable(n ast.Node) *types.Var {
+	id, _ := n.(*ast.Ident)
+	v, _ := f.Info.Uses[id].(*types.Var)
+	return v
+}
+
+func (f *frame) deferStmt(s *ast.DeferStmt) {
+	saved, writes, messages := f.state, f.writes, f.messages
+	f.txWrote = f.inTx // by the time the call runs
+	f.pending = false
+	f.call(s.Call)
+	if f.exits != nil && len(f.literals) == 0 && (f.pending || f.writes > writes || f.messages > messages) {
+		f.fail(s, "defers a write or commit beyond the end of the transaction")
+	}
+	f.state = saved
+}
+
+func (f *frame) call(call *ast.CallExpr) {
+	f.walk(call.Fun)
+	for _, arg := range call.Args {
+		f.walk(arg)
+	}
+	if tv := f.Info.Types[call.Fun]; tv.IsType() || tv.IsBuiltin() {
+		return
+	}
+	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
+	info, entry, writes := f.Describe(call), f.state, f.writes
+	switch {
+	case fn != nil && f.dbtx != nil && isPlumbing(fn, f.dbtx):
+		f.plumbing(call, fn)
+	case info.Effects.Any(fix.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
+		f.publish(call, info)
+	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
+	case len(info.Callees) > 0:
+		f.enter(call, fn, info.Callees)
+	default:
+		f.external(call, fn, info)
+	}
+	f.callbacks(call, fn, entry, info)
+	if f.writes > writes && f.pending {
+		f.lastWrite = call
+	}
+}
+
+func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
+	if f.goal&storeMessages == 0 {
+		return
+	}
+	wrapper, wrapped := receiver(call).(*ast.CallExpr)
+	switch {
+	case info.Outbox == "" || !wrapped:
+		f.fail(call, "does not go through the outbox")
+	case f.outbox != "" && f.outbox != info.Outbox:
+		f.fail(call, "goes through a second outbox")
+	case !info.Relayed && !f.Program.Catalog().OutboxTable("outbox"):
+		f.fail(call, "has no relay: no program starts the outbox and registers this client")
+	default:
+		f.outbox = info.Outbox
+		f.messages++
+		f.pass(wrapper.Args[0])
+	}
+}
+
+// external checks a call that neither has a body in the module nor can join the unit.
+func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
+	const early = "would run before the change is committed"
+	switch {
+	case f.goal&joinStatements == 0:
+	case fn != nil && (fn.FullName() == "(*sync.Mutex).Unlock" || fn.FullName() == "(*sync.RWMutex).Unlock"):
+		if f.unlock = call; f.isRegion && f.pending {
+			f.fail(call, early)
+		}
+	case info.Effects.Any(storeEffects) && !info.KeyValue:
+		if f.pending || info.Effects.Any(fix.WritesStore|fix.Transacts) {
+			f.fail(call, "uses a store or driver that cannot join the transaction")
+		}
+	case !f.pending || f.failing || f.goal&storeMessages == 0:
+	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
+		f.fail(call, early)
+	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun):
+	case f.mayFail(call) && (fn == nil || f.module.Declares(fn) || f.contextArg(call) != nil):
+		f.fail(call, "has unknown effects and "+early)
+	}
+}
+
+func (f *frame) mayFail(call *ast.CallExpr) bool {
+	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
+	return ok && endsInError(sig.Results())
+}
+
+// isCallback reports whether x is a parameter of a callee. Its value is walked where it
+// is passed.
+func (f *frame) isCallback(x ast.Expr) bool {
+	v := f.variable(x)
+	return v != nil && v.Kind() == types.ParamVar && f.covers(v)
+}
+
+// covers reports whether obj is declared in the code that the frame walks.
+func (f *frame) covers(obj types.Object) bool {
+	return f.extent.Pos() <= obj.Pos() && obj.Pos() < f.extent.End()
+}
+
+// callbacks walks the functions that call receives. entry is the state before the call.
+func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info fix.Call) {
+	for _, arg := range call.Args {
+		if _, ok := f.Info.TypeOf(arg).Underlying().(*types.Signature); !ok || f.isCallback(arg) {
+			continue
+		}
+		transacts := info.Kind == catalog.RunInTx || slices.ContainsFunc(info.Callees, func(pos token.Position) bool {
+			callee := f.module.FuncAt(pos)
+			return callee != nil && callee.EffectsOf(callee.Node).Any(fix.Transacts)
+		})
+		lit, ok := ast.Unparen(arg).(*ast.FuncLit)
+		switch {
+		case !ok:
+			if transacts || info.Kind == "" && f.EffectsOf(call).Any(storeEffects) {
+				f.fail(arg, "is a function value, which cannot be given the transaction")
+			}
+		case fn != nil && !f.module.Declares(fn) && info.Kind == "" && !f.mayFail(call) && f.EffectsOf(lit).Any(unitEffects):
+			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
+		case transacts && !entry.inTx:
+			f.pending, f.inTx, f.txWrote = entry.pending, true, false
+			f.literal(lit)
+			f.commit()
+		default:
+			f.literal(lit)
+		}
+	}
+}
+
+func (f *frame) literal(lit *ast.FuncLit) {
+	if slices.Contains(f.literals, lit) {
+		return
+	}
+	outer := f.returned
+	f.literals, f.returned = append(f.literals, lit), state{}
+	f.walk(lit.Body)
+	f.state = f.union(f.returned)
+	f.literals, f.returned = f.literals[:len(f.literals)-1], outer
+}
+
+// commit ends a transaction that the code began itself.
+func (s *state) commit() { s.pending, s.inTx, s.txWrote = s.pending || s.txWrote, false, false }
+
+// enter walks the callees of a call, and passes them the context if they need it.
+func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Position) {
+	if f.isCallback(call.Fun) {
+		return
+	}
+	entry, exit := f.state, state{failing: f.failing}
+	var needy []*fix.Func
+	for _, pos := range callees {
+		f.state = entry
+		callee := f.module.FuncAt(pos)
+		if callee == nil {
+			f.external(call, fn, fix.Call{Effects: f.EffectsOf(call)})
+			if f.goal&storeMessages != 0 && f.EffectsOf(call).Any(fix.Publishes) {
+				f.fail(call, "publishes in code that cannot be edited")
+			}
+		} else if lit, ok := callee.Node.(*ast.FuncLit); ok && fix.Encloses(f.extent, lit) {
+			f.literal(lit)
+		} else if f.function(call, existingVariant(callee)) {
+			needy = append(needy, callee)
+		}
+		exit = exit.union(f.state)
+	}
+	if len(needy) > 0 && f.err == nil {
+		f.thread(call, fn, needy)
+	}
+	f.state = exit
+}
+
+// function walks a callee and reports whether it needs the context.
+func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
+	key := visit{callee.Node, f.state}
+	sum := f.visits[key]
+	if sum != nil {
+		if !sum.done && callee.EffectsOf(callee.Node).Any(unitEffects) {
+			f.fail(call, "is recursive")
+		}
+		f.state, f.writes, f.messages = sum.exit, f.writes+sum.writes, f.messages+sum.messages
+		return sum.needsCtx
+	}
+	sum = &summary{exit: f.state}
+	f.visits[key] = sum
+	writes, messages := f.writes, f.messages
+	g := f.calleeFrame(callee)
+	if _, body := signatureAndBody(callee.Node); body != nil {
+		g.walk(body)
+	}
+	f.state = f.union(g.returned)
+	if f.inTx && !key.entry.inTx && !f.yieldsHandle(call) {
+		f.commit() // by a deferred call
+	}
+	*sum = summary{true, g.needsCtx, f.writes - writes, f.messages - messages, f.state}
+	switch {
+	case sum.writes > 0 && g.unlock != nil:
+		g.fail(g.unlock, "would release the mutex before the change is committed")
+	case sum.writes > 0 && sum.messages > 0:
+		f.fail(call, "both writes and publishes, so it needs a transaction of its own")
+	case g.needsCtx:
+		g.nameContext()
+	}
+	return g.needsCtx
+}
