@@ -77,6 +77,8 @@ func layers() map[string][]string {
 	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/runner", "internal/enginetest"} {
 		table[client] = slices.Concat(table[client], stages(), []string{"internal/limit", "internal/verdict"})
 	}
+	table["internal/wire"] = append(stages(), "internal/atomicfile", "internal/catalog", "internal/fix", "internal/load", "internal/scaffold")
+	table["internal/driver"] = append(table["internal/driver"], "internal/wire")
 	return table
 }
 

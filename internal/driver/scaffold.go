@@ -30,37 +30,53 @@ Flags that are detected from the module if omitted:
   -migrations-dir dir  directory to add the migration to
 
 Other flags:
+  -wire                put the outbox behind your publisher and start its relay
+  -tags list           build tags for -wire
   -dir dir             package directory (default ./outbox or ./inbox)
-  -dry-run             list the files and write nothing
+  -dry-run             list the files, print the edits and write nothing
   -force               replace existing files, as when upgrading
   -C dir               change to dir first
 
 pgx requires postgres; bun requires postgres or sqlite. The code for mysql is
 tested on MariaDB.
+
+-wire wraps these client methods:
+  sarama     SendMessage, SendMessages     JetStream  Publish, PublishMsg
+  kafka-go   Writer.WriteMessages          SQS, SNS   SendMessage, Publish (SDK v2)
+  franz-go   ProduceSync, Produce          Pub/Sub    Publish
+  Confluent  Produce                       Watermill  Publisher.Publish
+  AMQP       Publish, PublishWithContext   asynq      Enqueue, EnqueueContext
 `, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
 }
 
 // scaffoldOptions are the flags of a scaffold.
 type scaffoldOptions struct {
 	scaffold.Options
-	base          string
-	force, dryRun bool
+	base, tags          string
+	force, dryRun, wire bool
 }
 
-func runScaffold(_ context.Context, env Env, args []string) (int, error) {
+func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
 	o, err := parseScaffold(env, args)
 	if err != nil {
 		return exitFailed, err
 	}
-	if err := o.run(env); err != nil {
+	if err := o.run(ctx, env); err != nil {
 		return exitFailed, errors.New(o.shorten(err.Error()))
 	}
 	return exitClean, nil
 }
 
-func (o *scaffoldOptions) run(env Env) error {
+func (o *scaffoldOptions) plan(ctx context.Context) (*scaffold.Plan, error) {
 	o.Now = time.Now()
-	plan, err := scaffold.NewPlan(o.Options)
+	if o.wire {
+		return o.planWired(ctx)
+	}
+	return scaffold.NewPlan(o.Options)
+}
+
+func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
+	plan, err := o.plan(ctx)
 	if err != nil {
 		return err
 	}
@@ -69,15 +85,23 @@ func (o *scaffoldOptions) run(env Env) error {
 	}
 	if o.dryRun {
 		existing, err := scaffold.Existing(plan.Files)
-		if err == nil {
-			o.print(env.Stdout, plan.Files, existing)
+		if err != nil {
+			return err
 		}
-		return err
+		o.print(env.Stdout, plan.Files, existing)
+		return o.printEdits(env, plan.Edits)
 	}
-	if err := scaffold.Write(plan.Files, o.force); err != nil {
+	if len(plan.Files)+len(plan.Edits) == 0 {
+		fmt.Fprintln(env.Stderr, "Nothing to change.")
+		return nil
+	}
+	if err := scaffold.Write(plan.Files, o.force, plan.Edits...); err != nil {
 		return err
 	}
 	o.print(env.Stdout, plan.Files, nil)
+	for _, f := range plan.Edits {
+		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
+	}
 	fmt.Fprint(env.Stderr, o.shorten(plan.NextSteps()))
 	return nil
 }
@@ -92,6 +116,8 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	set.StringVar(&o.Dir, "dir", "", "")
 	set.StringVar((*string)(&o.Migrations), "migrations", "", "")
 	set.StringVar(&o.MigrationsDir, "migrations-dir", "", "")
+	set.BoolVar(&o.wire, "wire", false, "")
+	set.StringVar(&o.tags, "tags", "", "")
 	set.BoolVar(&o.force, "force", false, "")
 	set.BoolVar(&o.dryRun, "dry-run", false, "")
 	set.StringVar(&o.base, "C", ".", "")

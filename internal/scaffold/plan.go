@@ -3,9 +3,12 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
+	"go/version"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/internal/atomicfile"
 )
 
 // Options are the arguments of the scaffold command. Empty fields other than Kind and
@@ -15,6 +18,8 @@ type Options struct {
 	Dir           string
 	Migrations    MigrationTool
 	MigrationsDir string
+	// Clients are the broker clients that an outbox wraps.
+	Clients []Client
 	// Now is the version of a migration whose predecessors have timestamps.
 	Now time.Time
 }
@@ -23,6 +28,8 @@ type Options struct {
 type Plan struct {
 	// Files have absolute names.
 	Files []File
+	// Edits are the changes to the module's own files.
+	Edits []atomicfile.File
 	// Notes explain the choices that were made.
 	Notes []string
 
@@ -33,6 +40,8 @@ type Plan struct {
 	previous string
 	// guessedDB is set if neither a flag nor the module determined the database.
 	guessedDB bool
+	// wired is set if the package wraps the module's clients.
+	wired bool
 	// migration names the SQL to apply. It is empty if only the package contains it.
 	migration string
 }
@@ -57,14 +66,38 @@ func NewPlan(o Options) (*Plan, error) {
 	if p.Files, err = Render(p.spec); err != nil {
 		return nil, err
 	}
+	wired, err := RenderWired(p.spec, o.Clients)
+	if err != nil {
+		return nil, err
+	}
+	p.Files, p.wired = append(p.Files, wired...), len(wired) > 0
 	for i, f := range p.Files {
 		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
 	}
 	if err := p.addMigration(o); err != nil {
 		return nil, err
 	}
+	if p.wired {
+		if err := p.addDBTx(); err != nil {
+			return nil, err
+		}
+	}
 	p.noteUpgrade()
+	p.constrainVersion()
 	return p, nil
+}
+
+// constrainVersion lets the files use a newer language version than the module's go line.
+func (p *Plan) constrainVersion() {
+	if version.Compare("go"+p.module.file.Go.Version, minGo) >= 0 {
+		return
+	}
+	p.note("The go line is unchanged, but the generated files need a " + minGo + " toolchain or later.")
+	for i, f := range p.Files {
+		if filepath.Ext(f.Name) == ".go" {
+			p.Files[i].Data = append([]byte("//go:build "+minGo+"\n\n"), f.Data...)
+		}
+	}
 }
 
 func (p *Plan) note(text string) { p.Notes = append(p.Notes, text) }
@@ -79,7 +112,7 @@ func (p *Plan) NextSteps() string {
 	}
 	if !p.isUpgrade() {
 		steps = append(steps, "Apply "+cmp.Or(p.migration, s.Kind+".up.sql with your migrations")+".")
-		steps = append(steps, s.usage()...)
+		steps = append(steps, p.usage()...)
 	}
 	test := "go test " + p.target.ImportPath
 	if s.DB != "sqlite" {
@@ -93,7 +126,11 @@ func (p *Plan) NextSteps() string {
 }
 
 // usage returns the steps that put a new package to use.
-func (s Spec) usage() []string {
+func (p *Plan) usage() []string {
+	if p.wired {
+		return []string{"Move the publishes into their transactions: deliverylint -fix -unsafe-fixes ./..."}
+	}
+	s := p.spec
 	if s.Kind == "inbox" {
 		return []string{"Call Once first in each handler's transaction.", "Run PruneEvery with a window longer than the broker's retention."}
 	}

@@ -20,6 +20,8 @@ type Spec struct {
 
 	// testDriver is the driver of the generated tests, or zero for the default.
 	testDriver sqlDriver
+	// client is set while the file of a wrapped client is rendered.
+	client Client
 }
 
 // Kinds are the things that can be written.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"go/parser"
 	"go/token"
-	"go/version"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -79,8 +78,8 @@ func readModule(name string) (*modfile.File, error) {
 	if file.Module == nil {
 		return nil, fmt.Errorf("%s names no module", name)
 	}
-	if file.Go == nil || version.Compare("go"+file.Go.Version, minGo) < 0 {
-		return nil, fmt.Errorf("%s: the code needs %s or later in the go line", name, strings.Replace(minGo, "go", "go ", 1))
+	if file.Go == nil {
+		return nil, fmt.Errorf("%s has no go line", name)
 	}
 	return file, nil
 }

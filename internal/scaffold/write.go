@@ -29,9 +29,9 @@ func Existing(files []File) ([]string, error) {
 	return names, nil
 }
 
-// Write writes all of the files or none, and creates their directories. It replaces
+// Write writes all of the files and edits or none, and creates their directories. It replaces
 // existing files only with force. A symbolic link is replaced, not followed.
-func Write(files []File, force bool) error {
+func Write(files []File, force bool, edits ...atomicfile.File) error {
 	existing, err := Existing(files)
 	if err != nil {
 		return err
@@ -51,5 +51,5 @@ func Write(files []File, force bool) error {
 		}
 		all = append(all, atomicfile.File{Name: f.Name, Data: f.Data, NoFollow: true})
 	}
-	return atomicfile.WriteAll(all)
+	return atomicfile.WriteAll(append(all, edits...))
 }

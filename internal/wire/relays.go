@@ -1,0 +1,186 @@
+package wire
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"maps"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/callgraph"
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/scaffold"
+)
+
+// poolDrivers maps the types of database handles to the values of -driver.
+var poolDrivers = map[string]string{
+	"database/sql.DB": "sql", "github.com/jackc/pgx/v5/pgxpool.Pool": "pgx", "github.com/jmoiron/sqlx.DB": "sqlx",
+	"gorm.io/gorm.DB": "gorm", "github.com/uptrace/bun.DB": "bun",
+}
+
+func (m *module) driverOf(x ast.Expr) string { return poolDrivers[typeName(m.typeOf(x))] }
+
+// opensPool reports whether x calls a library function that returns a database handle.
+func (m *module) opensPool(x ast.Expr) bool {
+	fn := m.callee(x)
+	return fn != nil && !m.declares(fn) && fn.Signature().Recv() == nil && m.driverOf(x) != ""
+}
+
+// startRelays starts a relay on the pools that calls write to, in the programs that
+// contain the publishes.
+func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
+	var programs callgraph.BinarySet
+	for _, call := range publishes {
+		programs |= p.programs(call)
+	}
+	starts := p.outboxCalls("Start")
+	for _, start := range starts {
+		programs &^= p.programs(start)
+	}
+	if programs == 0 && len(starts) > 0 {
+		return
+	}
+	t := p.tracePools(calls)
+	sites := map[ast.Expr]bool{}
+	for _, pool := range p.choosePools(t, programs) {
+		for _, site := range p.outermost(pool, t, programs, map[*types.Func]bool{}) {
+			sites[site] = p.canFollow(site)
+		}
+	}
+	maps.DeleteFunc(sites, func(_ ast.Expr, ok bool) bool { return !ok })
+	if len(sites) == 0 && len(starts) == 0 {
+		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because the pool that goes with this publish was not found. "+
+			"Add these lines where the program opens it:\n    %[1]s.Start(db)\n    defer %[1]s.Stop()", p.outbox.Package))
+	}
+	stopped := map[*ast.FuncDecl]bool{}
+	for _, site := range p.sorted(sites) {
+		p.follow(site, "db", func(db string) string { return fmt.Sprintf("%s.Start(%s)", p.outboxName(site), db) })
+	}
+	for _, site := range p.sorted(sites) {
+		for _, owner := range p.owners(site, programs) {
+			if !stopped[owner] && p.file(owner) != nil {
+				stopped[owner] = true
+				p.deferStop(owner, site)
+			}
+		}
+	}
+}
+
+// tracePools follows the handles of the writes and transactions among calls.
+func (p *planner) tracePools(calls []ir.Call) *trace {
+	t := p.newTrace(p.opensPool, func(call *ast.CallExpr) ast.Expr {
+		if fn := p.callee(call); fn != nil && fn.Signature().Recv() != nil {
+			return call.Fun
+		}
+		return nil
+	})
+	for _, c := range calls {
+		call := p.syntaxOf(c.Node)
+		if call == nil || !c.Node.HasEffect(func(e *ir.Effect) bool {
+			return ir.KindOf(e) == ir.Writes || e.Kind == catalog.Begin || e.Kind == catalog.RunInTx
+		}) {
+			continue
+		}
+		t.expr(call.Fun)
+		for _, arg := range call.Args {
+			if p.driverOf(arg) != "" || types.IsInterface(p.typeOf(arg)) {
+				t.expr(arg)
+			}
+		}
+	}
+	return t
+}
+
+// choosePools returns the constructors of the pools that t found and settles the driver.
+// If t found none, the only pool of the programs will do.
+func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr {
+	isOther := func(x ast.Expr) bool {
+		return !p.opensPool(x) || p.programs(x)&programs == 0 || p.plan.Driver != "" && p.driverOf(x) != p.plan.Driver
+	}
+	pools := slices.DeleteFunc(p.sorted(t.constructors), isOther)
+	if len(pools) == 0 {
+		if pools = slices.DeleteFunc(slices.Collect(all[ast.Expr](p.root)), isOther); len(pools) != 1 {
+			return nil
+		}
+	}
+	count := map[string]int{}
+	for _, x := range pools {
+		count[p.driverOf(x)]++
+	}
+	p.plan.Driver = slices.MaxFunc(scaffold.Drivers(), func(a, b string) int { return cmp.Compare(count[a], count[b]) })
+	for _, x := range pools {
+		if isOther(x) {
+			p.note(p.position(x), fmt.Sprintf("no relay is started on this pool, because the outbox is written for -driver %s.", p.plan.Driver))
+		}
+	}
+	return slices.DeleteFunc(pools, isOther)
+}
+
+// outermost returns the calls that receive the pool x from the functions that merely open
+// and return it. This leaves out the callers that open a replica or run migrations.
+func (p *planner) outermost(x ast.Expr, t *trace, programs callgraph.BinarySet, seen map[*types.Func]bool) []ast.Expr {
+	fn := p.funcOf(x)
+	if fn == nil || seen[fn] || slices.Contains(p.providers, fn) {
+		return []ast.Expr{x}
+	}
+	seen[fn] = true
+	if assign, ok := p.parent(x).(*ast.AssignStmt); ok {
+		if v := p.variable(assign.Lhs[0]); v == nil || v.IsField() || v.Kind() == types.PackageVar {
+			return []ast.Expr{x}
+		}
+	}
+	var sites []ast.Expr
+	for _, call := range p.callers[fn] {
+		if p.programs(call)&programs == 0 || t.seen[value{expr: x}] && !t.seen[value{expr: call}] {
+			continue
+		}
+		if p.driverOf(call) != p.driverOf(x) || !p.canFollow(call) {
+			return []ast.Expr{x}
+		}
+		sites = append(sites, p.outermost(call, t, programs, seen)...)
+	}
+	if len(sites) == 0 {
+		return []ast.Expr{x}
+	}
+	return sites
+}
+
+// owners returns the functions whose return ends the use of the pool that site opens: the
+// one that defers its Close, or else the main functions.
+func (p *planner) owners(site ast.Expr, programs callgraph.BinarySet) []*ast.FuncDecl {
+	decl := enclosing[*ast.FuncDecl](p.cursor(site))
+	if assign, ok := p.parent(site).(*ast.AssignStmt); ok && decl != nil && decl.Name.Name != "init" {
+		for _, stmt := range decl.Body.List {
+			if closed := p.deferredClose(stmt); closed != nil && p.variable(closed) == p.variable(assign.Lhs[0]) {
+				return []*ast.FuncDecl{decl}
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(p.mains), func(main *ast.FuncDecl) bool { return p.programs(main)&p.programs(site)&programs == 0 })
+}
+
+// deferredClose returns the operand that stmt closes if it is a defer statement, or nil.
+func (m *module) deferredClose(stmt ast.Stmt) ast.Expr {
+	if _, ok := stmt.(*ast.DeferStmt); ok {
+		for method := range all[*ast.SelectorExpr](m.cursor(stmt)) {
+			if method.Sel.Name == "Close" || method.Sel.Name == "Drain" {
+				return method.X
+			}
+		}
+	}
+	return nil
+}
+
+// deferStop stops the relay when owner returns, before the pool and the clients are closed.
+func (p *planner) deferStop(owner *ast.FuncDecl, site ast.Expr) {
+	stop := fmt.Sprintf("defer %s.Stop()", p.outboxName(owner))
+	for _, stmt := range slices.Backward(owner.Body.List) {
+		if p.deferredClose(stmt) != nil || stmt == p.followed[site] {
+			p.insertAfter(stmt, stop)
+			return
+		}
+	}
+	p.insert(owner, owner.Body.Lbrace+1, "\n\t"+stop+p.separator(owner, owner.Body.Lbrace+1))
+}
