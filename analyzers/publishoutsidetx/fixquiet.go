@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
@@ -46,7 +47,7 @@ func (r *row) quietCall(call *ast.CallExpr) bool {
 	case logs(path) || sig.Recv() != nil && logs(typeutil.Callee(r.Info, call).(*types.Func).FullName()):
 		return true
 	case !strings.Contains(strings.SplitN(path, "/", 2)[0], ".") && !r.declared(fn):
-		return slices.Contains(quietPackages(), strings.SplitN(path, "/", 2)[0])
+		return catalog.IsInertStdlib(path)
 	case r.Quiet != nil && r.Quiet(fn), asText(fn):
 		return true
 	case r.declared(fn) || sig.Recv() != nil && types.IsInterface(sig.Recv().Type()):
@@ -148,14 +149,6 @@ func (r *row) declared(fn *types.Func) bool {
 	}
 	n := shared(a, b)
 	return n >= 3 || n >= 1 && !strings.Contains(strings.SplitN(a, "/", 2)[0], ".")
-}
-
-// quietPackages are the standard library's that only make values of values.
-func quietPackages() []string {
-	return []string{
-		"fmt", "strings", "strconv", "time", "errors", "bytes", "sort", "slices", "maps", "math", "log", "encoding",
-		"unicode", "path", "hash", "crypto", "cmp", "context", "regexp", "html", "text",
-	}
 }
 
 // logs tells a logger by the names of its package and type.

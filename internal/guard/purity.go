@@ -56,13 +56,8 @@ func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node, depth int) bool {
 // isInertStdlib reports whether symbol is in a standard library package that has no
 // durable effects.
 func isInertStdlib(symbol string) bool {
-	path := strings.TrimLeft(symbol, "(*")
-	for _, prefix := range []string{"fmt.", "log.", "net/mail.", "net/url.", "path.", "html.", "text/", "unicode", "log/slog.", "errors.", "encoding/", "strings.", "strconv.", "bytes.", "time.", "context.", "slices.", "maps.", "sort.", "math", "regexp.", "sync.", "crypto/", "hash"} {
-		if strings.HasPrefix(path, prefix) {
-			return true
-		}
-	}
-	return false
+	path, _, _ := strings.Cut(strings.TrimLeft(symbol, "(*"), ".")
+	return catalog.IsInertStdlib(path) || path == "sync" // a lock is visible, but not durable
 }
 
 // OnlyMarksProcessed reports whether n only records the delivery in the store that
