@@ -51,7 +51,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return results
 	case len(rows) > 0 || f.Category == outsideTx:
 		return fix.Decline("no transaction that can store the event is available here", passTx)
-	case len(p.Outbox.Writers) == 0:
+	case len(p.Outbox().Writers) == 0:
 		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox`, or name yours under outbox.functions in .deliverylint.yml")
 	}
 	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand)

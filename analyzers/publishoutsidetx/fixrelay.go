@@ -93,7 +93,7 @@ func (r replacement) sendsSame() string {
 
 func (r replacement) reviewRelay(relay fix.Relay, db fix.Origin) (v review) {
 	module, name := r.publish.Module, "the relay "+relay.Name
-	publisher := r.publish.Outbox.PublisherAt(r.publish.Fset.Position(r.publish.Call.Pos()))
+	publisher := r.publish.Outbox().PublisherAt(r.publish.Fset.Position(r.publish.Call.Pos()))
 	never := relay.Start == fix.NeverStarted || relay.Start == fix.NotLinked && publisher.Linked
 	switch {
 	case never && !r.writer.Declared:

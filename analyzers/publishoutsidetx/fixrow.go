@@ -83,7 +83,7 @@ func directRows(job *fix.Site) []*row {
 	}
 	var rows []*row
 	near := 0
-	for _, w := range job.Outbox.Writers {
+	for _, w := range job.Outbox().Writers {
 		fn := job.Func(w)
 		if fn == nil {
 			continue
@@ -161,7 +161,7 @@ func writerRow(job *fix.Site, w fix.Writer, fn *types.Func) *row {
 // for what it is given now.
 func selfRows(job *fix.Site) []*row {
 	var rows []*row
-	for _, w := range job.Outbox.Writers {
+	for _, w := range job.Outbox().Writers {
 		fn := job.Func(w)
 		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
 			continue

@@ -22,9 +22,9 @@ func wiredOutbox(file *fix.File) *types.Func {
 	if file.Module == nil || !file.Program.IsWhole() {
 		return nil
 	}
-	for _, p := range file.Module.Packages {
-		begin, _ := p.Types.Scope().Lookup("Begin").(*types.Func)
-		if withTx, ok := p.Types.Scope().Lookup("WithTx").(*types.Func); ok && ssax.BeginsUnit(begin) && file.Edits().Import(p.Types.Path()) != "" {
+	for _, obj := range file.Module.Lookup("WithTx") {
+		begin, _ := obj.Pkg().Scope().Lookup("Begin").(*types.Func)
+		if withTx, ok := obj.(*types.Func); ok && ssax.BeginsUnit(begin) && file.Edits().Import(obj.Pkg().Path()) != "" {
 			return withTx
 		}
 	}

@@ -46,10 +46,7 @@ type Func struct {
 
 // FuncAt returns the innermost function at a position, or nil if the module has none there.
 func (m *Module) FuncAt(pos token.Position) *Func {
-	if m.packageOf == nil {
-		m.packageOf = ByFile(m.Packages)
-	}
-	p := m.packageOf(pos.Filename)
+	p := m.PackageOf(pos.Filename)
 	if p == nil {
 		return nil
 	}

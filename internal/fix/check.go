@@ -53,12 +53,8 @@ type rechecker struct {
 
 // Import implements types.Importer.
 func (r rechecker) Import(path string) (*types.Package, error) {
-	if r.from.Module != nil {
-		for _, p := range r.from.Module.Packages {
-			if p.Types.Path() == path {
-				return r.recheck(p)
-			}
-		}
+	if m := r.from.Module; m != nil && m.byPath(path) != nil {
+		return r.recheck(m.byPath(path))
 	}
 	return importer{r.from}.Import(path)
 }

@@ -49,7 +49,7 @@ type Facts struct {
 	Calls   Calls
 	// Outbox describes the outboxes of the program; Quiet reports whether a
 	// function of the program does nothing that anybody else could see.
-	Outbox Outbox
+	Outbox func() Outbox
 	Quiet  func(fn *types.Func) bool
 	// Locks reports whether a function, or what it calls, reads rows that it locks.
 	Locks func(fn *types.Func) bool

@@ -28,6 +28,8 @@ type Module struct {
 	origins  map[*types.Var]Origin
 
 	packageOf func(file string) *Package
+	paths     map[string]*Package
+	named     map[string][]types.Object
 }
 
 // An Origin is where a value comes from: an expression that is not traced further, or a
@@ -142,7 +144,7 @@ func (m *Module) Uses(obj types.Object) int {
 
 // Declares reports whether an object belongs to one of the module's packages.
 func (m *Module) Declares(obj types.Object) bool {
-	return slices.ContainsFunc(m.Packages, func(p *Package) bool { return p.Types == obj.Pkg() })
+	return obj.Pkg() != nil && m.byPath(obj.Pkg().Path()) != nil
 }
 
 func (m *Module) seesAllUses(obj types.Object) bool {
@@ -313,10 +315,45 @@ func enclosingCall(p *Package, x ast.Expr, stack []ast.Node) (Origin, int) {
 
 // Site finds the call at a position in any package of the module; see [Package.Site].
 func (m *Module) Site(pos token.Position) *Site {
-	for _, p := range m.Packages {
-		if s := p.Site(pos); s != nil {
-			return s
-		}
+	if p := m.PackageOf(pos.Filename); p != nil {
+		return p.Site(pos)
 	}
 	return nil
+}
+
+// PackageOf returns the package that contains a file, or nil.
+func (m *Module) PackageOf(file string) *Package {
+	if m.packageOf == nil {
+		m.packageOf = ByFile(m.Packages)
+	}
+	return m.packageOf(file)
+}
+
+// byPath returns the package with an import path, or nil.
+func (m *Module) byPath(path string) *Package {
+	if m.paths == nil {
+		m.paths = map[string]*Package{}
+		for _, p := range m.Packages {
+			m.paths[p.Types.Path()] = p
+		}
+	}
+	return m.paths[path]
+}
+
+// Lookup returns the package-level objects with a name.
+func (m *Module) Lookup(name string) []types.Object {
+	objects, ok := m.named[name]
+	if ok {
+		return objects
+	}
+	for _, p := range m.Packages {
+		if obj := p.Types.Scope().Lookup(name); obj != nil {
+			objects = append(objects, obj)
+		}
+	}
+	if m.named == nil {
+		m.named = map[string][]types.Object{}
+	}
+	m.named[name] = objects
+	return objects
 }

@@ -224,7 +224,7 @@ func (f *frame) addVariant() {
 func (f *frame) addDispatcher(call *ast.CallExpr, method *types.Func) string {
 	iface := fix.NameOf(method.Signature().Recv().Type())
 	filename := f.Fset.Position(method.Pos()).Filename
-	pkg := fix.ByFile(f.module.Packages)(filename)
+	pkg := f.module.PackageOf(filename)
 	if iface == nil || pkg == nil || pkg.File(filename) == nil {
 		f.fail(call, "has no context parameter, and its interface cannot be edited")
 		return ""

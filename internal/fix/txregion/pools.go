@@ -19,9 +19,9 @@ func runtimeFor(file *fix.File) *types.Package {
 	if file.Module == nil {
 		return nil
 	}
-	for _, p := range file.Module.Packages {
-		if ssax.IsUnitPackage(p.Types) && file.Edits().Import(p.Types.Path()) != "" {
-			return p.Types
+	for _, unit := range file.Module.Lookup("Unit") {
+		if ssax.IsUnitPackage(unit.Pkg()) && file.Edits().Import(unit.Pkg().Path()) != "" {
+			return unit.Pkg()
 		}
 	}
 	return nil
