@@ -14,7 +14,7 @@ TREE ?= examples/shop
 # Keeps the tests out of the user's cache.
 export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 
-.PHONY: all build test test-all test-slow services lint snapshot score demo bench bench-scale relay proof docs site release clean
+.PHONY: all build test test-all test-slow services lint snapshot score demo bench bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -97,6 +97,10 @@ bench-scale: build
 # JetStream.
 relay:
 	cd test/scaffold && $(GO) test -count=1 -v -run TestThroughput . -throughput
+
+# Tests the MongoDB and DynamoDB recipes. mongod and moto_server must be in PATH.
+recipes:
+	cd recipes && $(GO) test -count=1 ./...
 
 # Runs each mistake and what -fix makes of it against real servers, kills them at
 # every point, and prints what came of it. make test-all does the same with fewer

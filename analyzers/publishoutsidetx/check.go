@@ -86,6 +86,7 @@ func (c *checker) reportCandidates() {
 			if s.Category == category {
 				f := newFinding(&s)
 				f.Publisher, f.Topic = c.destination(&s)
+				f.Store = c.storeLibrary(&s)
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)
 				at := s.Site().Path[s.Site().GoroutineDepth()]
 				if inHelper[at.Node] == nil {

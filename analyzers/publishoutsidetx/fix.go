@@ -16,13 +16,17 @@ const (
 
 // Fix stores the event or job in the transaction of the change.
 //
-// It first finds the calls that can replace the publish (see row), then a place for the
+// With an outbox that intercepts the client, see fixWired. With the module's own outbox,
+// it first finds the calls that can replace the publish (see row), then a place for the
 // call: where the publish stands, above the commit, at the end of the transaction's
 // function literal, or in a new transaction. Both steps add what they cannot prove to a
 // review, which decides whether the fix is safe, unsafe or declined.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	job, half := p.Site(f.Pos), otherHalf(p, f)
 	if job != nil && f.Category != outsideTx && len(rowsOf(job)) == 0 {
+		if recipe := recipeFor(f.Store); recipe != nil {
+			return recipe
+		}
 		if withTx := wiredOutbox(job.File); withTx != nil {
 			return fixWired(job, f, withTx)
 		}
@@ -52,7 +56,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	case len(rows) > 0 || f.Category == outsideTx:
 		return fix.Decline("no transaction that can store the event is available here", passTx)
 	case len(p.Outbox().Writers) == 0:
-		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox`, or name yours under outbox.functions in .deliverylint.yml")
+		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox -wire`, or name yours under outbox.functions in .deliverylint.yml")
 	}
 	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand)
 }

@@ -82,6 +82,8 @@ type Finding struct {
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string
+	// Store is the catalog library that writes the change, if known.
+	Store string
 	// InHelper locates the same violation in the goroutine that the called helper
 	// starts, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding

@@ -1,0 +1,95 @@
+// Package dynamooutbox is a transactional outbox for DynamoDB, meant to be copied into a
+// service. Its table has the partition key Key, a string, and the sort key Version, a number.
+package dynamooutbox
+
+import (
+	"context"
+	"slices"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/feature/dynamodb/attributevalue"
+	"github.com/aws/aws-sdk-go-v2/service/dynamodb"
+	"github.com/aws/aws-sdk-go-v2/service/dynamodb/types"
+)
+
+// A Message is an event about one entity. Key and Version identify it.
+type Message struct {
+	// Key names the entity, and Version increases with each of its messages.
+	Key     string
+	Version int64
+	Topic   string
+	Headers map[string]string
+	Payload []byte
+}
+
+// An Outbox is a table of unsent messages.
+type Outbox struct {
+	Client *dynamodb.Client
+	Table  string
+}
+
+// Commit applies the changes and stores m, in one transaction.
+func (o *Outbox) Commit(ctx context.Context, m Message, changes ...types.TransactWriteItem) error {
+	item, err := attributevalue.MarshalMap(m)
+	if err != nil {
+		return err
+	}
+	put := &types.Put{TableName: &o.Table, Item: item, ConditionExpression: aws.String("attribute_not_exists(Version)")}
+	_, err = o.Client.TransactWriteItems(ctx, &dynamodb.TransactWriteItemsInput{
+		TransactItems: append(slices.Clip(changes), types.TransactWriteItem{Put: put}),
+	})
+	return err
+}
+
+// Drain publishes and deletes the stored messages. A message that fails holds back only
+// the later ones with its key. publish must wait for the broker's confirmation.
+func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Message) error) error {
+	var failure error
+	seen := map[string]bool{}
+	for pages := dynamodb.NewScanPaginator(o.Client, &dynamodb.ScanInput{TableName: &o.Table}); pages.HasMorePages(); {
+		page, err := pages.NextPage(ctx)
+		if err != nil {
+			return err
+		}
+		for _, item := range page.Items {
+			if key, ok := item["Key"].(*types.AttributeValueMemberS); ok && !seen[key.Value] {
+				seen[key.Value] = true
+				if err := o.drainKey(ctx, key, publish); err != nil {
+					failure = err
+				}
+			}
+		}
+	}
+	return failure
+}
+
+// drainKey uses a query because a scan does not promise any order.
+func (o *Outbox) drainKey(ctx context.Context, key types.AttributeValue, publish func(context.Context, Message) error) error {
+	pages := dynamodb.NewQueryPaginator(o.Client, &dynamodb.QueryInput{
+		TableName:                 &o.Table,
+		ConsistentRead:            aws.Bool(true),
+		KeyConditionExpression:    aws.String("#key = :key"),
+		ExpressionAttributeNames:  map[string]string{"#key": "Key"},
+		ExpressionAttributeValues: map[string]types.AttributeValue{":key": key},
+	})
+	for pages.HasMorePages() {
+		page, err := pages.NextPage(ctx)
+		if err != nil {
+			return err
+		}
+		for _, item := range page.Items {
+			var m Message
+			if err := attributevalue.UnmarshalMap(item, &m); err != nil {
+				return err
+			}
+			if err := publish(ctx, m); err != nil {
+				return err
+			}
+			id := map[string]types.AttributeValue{"Key": key, "Version": item["Version"]}
+			if _, err := o.Client.DeleteItem(ctx, &dynamodb.DeleteItemInput{TableName: &o.Table, Key: id}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,178 @@
+// Package recipes_test runs the recipes against mongod and moto_server, which must be in
+// PATH.
+package recipes_test
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os/exec"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/dynamodb"
+	"github.com/aws/aws-sdk-go-v2/service/dynamodb/types"
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/deliverylint/deliverylint/recipes/dynamooutbox"
+	"github.com/deliverylint/deliverylint/recipes/mongooutbox"
+)
+
+type message = mongooutbox.Message
+
+// A service inserts orders together with their messages.
+type service struct {
+	insert func(id string, m message) error
+	count  func() int
+	drain  func(context.Context, func(context.Context, message) error) error
+}
+
+func (s service) test(t *testing.T) {
+	event := func(key string, version int64) message {
+		return message{Key: key, Version: version, Topic: "orders", Headers: map[string]string{"type": "placed"}, Payload: []byte{0, 0xff}}
+	}
+	must(t, s.insert("1", event("a", 10)))
+	must(t, s.insert("2", event("a", 9)))
+	must(t, s.insert("3", event("b", 1)))
+	if s.insert("1", event("c", 1)) == nil {
+		t.Error("a duplicate order was accepted")
+	}
+	if s.insert("4", event("b", 1)) == nil || s.count() != 3 {
+		t.Error("an order was stored without its message")
+	}
+
+	var sent []message
+	send := func(_ context.Context, m message) error {
+		sent = append(sent, m)
+		return nil
+	}
+	rejected := errors.New("rejected")
+	err := s.drain(t.Context(), func(ctx context.Context, m message) error {
+		if m.Version == 9 {
+			return rejected
+		}
+		return send(ctx, m)
+	})
+	if !errors.Is(err, rejected) {
+		t.Errorf("got %v, want the error of the publish", err)
+	}
+	// The relay stops between a publish and its delete.
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	if s.drain(ctx, func(ctx context.Context, m message) error { stop(); return send(ctx, m) }) == nil {
+		t.Error("an interrupted drain succeeded")
+	}
+	must(t, s.drain(t.Context(), send))
+	must(t, s.drain(t.Context(), send))
+	if want := []message{event("b", 1), event("a", 9), event("a", 9), event("a", 10)}; !reflect.DeepEqual(sent, want) {
+		t.Errorf("sent %v, want %v", sent, want)
+	}
+}
+
+func TestMongoDB(t *testing.T) {
+	ctx := t.Context()
+	addr := serve(t, "mongod", "--bind_ip", "127.0.0.1", "--nounixsocket", "--replSet", "test", "--dbpath", t.TempDir())
+	client, err := mongo.Connect(options.Client().SetHosts([]string{addr}).SetDirect(true))
+	must(t, err)
+	defer client.Disconnect(ctx)
+	config := bson.M{"_id": "test", "members": bson.A{bson.M{"_id": 0, "host": addr}}}
+	must(t, client.Database("admin").RunCommand(ctx, bson.M{"replSetInitiate": config}).Err())
+	db := client.Database("shop")
+	retry(t, func() error { return db.CreateCollection(ctx, "orders") }) // until the node is primary
+	outbox, err := mongooutbox.Open(ctx, db)
+	must(t, err)
+	service{
+		insert: func(id string, m message) error {
+			return outbox.Commit(ctx, func(ctx context.Context) (message, error) {
+				_, err := db.Collection("orders").InsertOne(ctx, bson.M{"_id": id})
+				return m, err
+			})
+		},
+		count: func() int {
+			n, err := db.Collection("orders").CountDocuments(ctx, bson.M{})
+			must(t, err)
+			return int(n)
+		},
+		drain: outbox.Drain,
+	}.test(t)
+}
+
+func TestDynamoDB(t *testing.T) {
+	ctx := t.Context()
+	client := dynamodb.New(dynamodb.Options{
+		Region:       "us-east-1",
+		BaseEndpoint: aws.String("http://" + serve(t, "moto_server", "--host", "127.0.0.1")),
+		Credentials: aws.CredentialsProviderFunc(func(context.Context) (aws.Credentials, error) {
+			return aws.Credentials{AccessKeyID: "test", SecretAccessKey: "test"}, nil
+		}),
+	})
+	key, version, orders := aws.String("Key"), aws.String("Version"), aws.String("orders")
+	attributes := []types.AttributeDefinition{{AttributeName: key, AttributeType: "S"}, {AttributeName: version, AttributeType: "N"}}
+	schema := []types.KeySchemaElement{{AttributeName: key, KeyType: types.KeyTypeHash}, {AttributeName: version, KeyType: types.KeyTypeRange}}
+	for table, keys := range map[string]int{"orders": 1, "outbox": 2} {
+		_, err := client.CreateTable(ctx, &dynamodb.CreateTableInput{
+			TableName: &table, AttributeDefinitions: attributes[:keys], KeySchema: schema[:keys], BillingMode: types.BillingModePayPerRequest,
+		})
+		must(t, err)
+	}
+	outbox := &dynamooutbox.Outbox{Client: client, Table: "outbox"}
+	service{
+		insert: func(id string, m message) error {
+			return outbox.Commit(ctx, dynamooutbox.Message(m), types.TransactWriteItem{Put: &types.Put{
+				TableName:                orders,
+				Item:                     map[string]types.AttributeValue{"Key": &types.AttributeValueMemberS{Value: id}},
+				ConditionExpression:      aws.String("attribute_not_exists(#key)"),
+				ExpressionAttributeNames: map[string]string{"#key": "Key"},
+			}})
+		},
+		count: func() int {
+			out, err := client.Scan(ctx, &dynamodb.ScanInput{TableName: orders})
+			must(t, err)
+			return len(out.Items)
+		},
+		drain: func(ctx context.Context, publish func(context.Context, message) error) error {
+			return outbox.Drain(ctx, func(ctx context.Context, m dynamooutbox.Message) error { return publish(ctx, message(m)) })
+		},
+	}.test(t)
+}
+
+// serve runs a server on a free loopback port until the test ends, and returns its address.
+func serve(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	must(t, l.Close())
+	addr := l.Addr().String()
+	_, port, _ := net.SplitHostPort(addr)
+	cmd := exec.CommandContext(t.Context(), program, append(args, "--port", port)...)
+	must(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait() })
+	retry(t, func() error {
+		conn, err := net.Dial("tcp", addr)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	})
+	return addr
+}
+
+func retry(t *testing.T, f func() error) {
+	t.Helper()
+	err := f()
+	for deadline := time.Now().Add(2 * time.Minute); err != nil && time.Now().Before(deadline); err = f() {
+		time.Sleep(200 * time.Millisecond)
+	}
+	must(t, err)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
