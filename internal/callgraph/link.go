@@ -128,7 +128,7 @@ func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
 
 func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map[string]bool) {
 	sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(m.Pkg(), m.Name())
-	if sel == nil {
+	if sel == nil || ssax.IsUnitPackage(sel.Obj().Pkg()) { // dbtx is not lowered
 		return
 	}
 	fn := p.lowerer.SSA.MethodValue(sel)

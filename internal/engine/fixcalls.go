@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -17,6 +18,12 @@ import (
 type fixCalls struct {
 	*fixQueries
 	classes *ssax.Classifier
+	wiring  func() recovery.Wiring
+}
+
+func newFixCalls(q *fixQueries) fixCalls {
+	wiring := sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(q.prog.IR, q.prog.Calls) })
+	return fixCalls{q, ssax.NewClassifier(q.Catalog()), wiring}
 }
 
 func (q fixCalls) Class(t types.Type) catalog.Class { return q.classes.Of(t) }
@@ -52,7 +59,8 @@ func (q fixCalls) Call(end token.Position) fix.Call {
 		}
 		out.Responds = n.Response != ir.NoResponse
 		if n.Intercept != nil {
-			out.Outbox, out.Relayed = n.Intercept.Package, recovery.InterceptRelayed(q.prog.IR, q.prog.Calls, c)
+			out.Outbox = n.Intercept.Package
+			out.Relayed = func(caller string) (some, all bool) { return q.wiring().Relays(c, caller) }
 		}
 		q.addCallees(&out, c, map[string]bool{})
 	}

@@ -27,10 +27,10 @@ type Call struct {
 	// KeyValue reports whether the call accesses a key-value store, and Responds whether
 	// it sends an HTTP response.
 	KeyValue, Responds bool
-	// Outbox is the import path of the outbox that intercepts the call, or "". Relayed
-	// reports whether a program relays what the call stores.
+	// Outbox is the import path of the outbox that intercepts the call, or "". If it is set,
+	// Relayed reports whether the programs that contain a package relay what the call stores.
 	Outbox  string
-	Relayed bool
+	Relayed func(caller string) (some, all bool)
 }
 
 // Describe returns what is known about a call in the package.

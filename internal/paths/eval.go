@@ -170,7 +170,7 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value, depth int) va
 			}
 		}
 	case txHandle: // type Txn struct{ *sql.Tx }
-		if v.Class == catalog.Tx || v.Class == catalog.Either || v.Name == "[]" {
+		if v.Class == catalog.Tx || v.Class == catalog.Either || v.Name == "[]" || base.name == ir.UnitLibrary {
 			return base
 		}
 	case outboxPub:

@@ -6,28 +6,45 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// InterceptRelayed reports whether some program that contains the intercepted call c
-// both starts the relay of its outbox and gives the relay the client of its route.
-func InterceptRelayed(prog *ir.Program, calls *callgraph.Graph, c ir.Call) bool {
-	var starts, routes callgraph.BinarySet
+// Wiring records which programs start a generated outbox, and which register each of its
+// routes.
+type Wiring struct {
+	calls    *callgraph.Graph
+	programs map[wiringKey]callgraph.BinarySet
+}
+
+type wiringKey struct {
+	role          directive.Role
+	outbox, route string
+}
+
+// FindWiring returns the wiring of prog.
+func FindWiring(prog *ir.Program, calls *callgraph.Graph) Wiring {
+	w := Wiring{calls, map[wiringKey]callgraph.BinarySet{}}
 	for _, f := range prog.Funcs {
 		for _, n := range f.Nodes {
 			if n == nil || directive.RoleOf(n.Annotations) == "" || f.Test {
 				continue
 			}
 			callee, binaries := prog.Funcs[n.Static], calls.BinariesOf(f.Package)
-			if callee == nil || callee.Package != c.Node.Intercept.Package || binaries == callgraph.AllBinaries || calls.IsUnreachable(f, false) {
+			if callee == nil || binaries == callgraph.AllBinaries || calls.IsUnreachable(f, false) {
 				continue
 			}
-			switch directive.RoleOf(n.Annotations) {
-			case directive.RoleRelay:
-				starts |= binaries
-			case directive.RoleRoute:
-				if route := n.Arg(0); route != nil && route.Kind == ir.ValueConst && route.Name == c.Node.Intercept.Route {
-					routes |= binaries
-				}
+			key := wiringKey{role: directive.RoleOf(n.Annotations), outbox: callee.Package}
+			if route := n.Arg(0); key.role == directive.RoleRoute && route != nil && route.Kind == ir.ValueConst {
+				key.route = route.Name
 			}
+			w.programs[key] |= binaries
 		}
 	}
-	return starts&routes&calls.BinariesOf(c.Func.Package) != 0
+	return w
+}
+
+// Relays reports whether some, and whether all, of the programs that contain the
+// intercepted call c and the package caller start its outbox and register its route.
+func (w Wiring) Relays(c ir.Call, caller string) (some, all bool) {
+	in := c.Node.Intercept
+	users := w.calls.BinariesOf(c.Func.Package) & w.calls.BinariesOf(caller)
+	relaying := users & w.programs[wiringKey{directive.RoleRelay, in.Package, ""}] & w.programs[wiringKey{directive.RoleRoute, in.Package, in.Route}]
+	return relaying != 0, relaying != 0 && relaying == users
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"go/version"
+	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -60,6 +61,9 @@ func NewPlan(o Options) (*Plan, error) {
 		return nil, err
 	}
 	p.spec.Package, p.previous = p.target.Package, generatedSource(o.Dir, o.Kind)
+	if len(o.Clients) > 0 {
+		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
+	}
 	if err := p.detect(); err != nil {
 		return nil, err
 	}

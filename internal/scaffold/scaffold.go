@@ -17,6 +17,8 @@ type Spec struct {
 	DB, Driver, Broker string
 	// Package is the name of the package.
 	Package string
+	// DBTX is the import path of package dbtx, if the code uses it.
+	DBTX string
 
 	// testDriver is the driver of the generated tests, or zero for the default.
 	testDriver sqlDriver

@@ -75,6 +75,7 @@ type walker struct {
 	goal   goal
 	change *fix.Change
 	module *fix.Module
+	home   string // the import path of the region
 	dbtx   *types.Package
 	visits map[visit]*summary
 	pools  []poolUse
@@ -101,7 +102,7 @@ type summary struct {
 }
 
 func newWalker(c *fix.Change, file *fix.File, g goal) *walker {
-	return &walker{goal: g, change: c, module: file.Module, dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
+	return &walker{goal: g, change: c, module: file.Module, home: file.Types.Path(), dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
 }
 
 func (w *walker) assume(text string) {
@@ -364,9 +365,12 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 		f.fail(call, "does not go through the outbox")
 	case f.outbox != "" && f.outbox != info.Outbox:
 		f.fail(call, "goes through a second outbox")
-	case !info.Relayed && !f.Program.Catalog().OutboxTable("outbox"):
-		f.fail(call, "has no relay: no program starts the outbox and registers this client")
 	default:
+		if some, all := info.Relayed(f.home); !some && !f.Program.Catalog().OutboxTable("outbox") {
+			f.fail(call, "has no relay: no program starts the outbox and registers this client")
+		} else if !all {
+			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
+		}
 		f.outbox = info.Outbox
 		f.messages++
 		f.pass(wrapper.Args[0])

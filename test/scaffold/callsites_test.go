@@ -1,0 +1,191 @@
+package scaffold_test
+
+import (
+	"bufio"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// shopOutcome lists the flows that failed, the rows and the messages of one run.
+type shopOutcome struct{ failed, rows, messages string }
+
+// TestCallSiteFixes runs a service before and after it is wired and fixed. Both must have
+// the same outcome, and the fixed one must store no change whose message it cannot store.
+func TestCallSiteFixes(t *testing.T) {
+	normal := shopOutcome{
+		failed:   "compensated",
+		rows:     "charged closure early hidden1 hidden2 inside legacy loop1 loop2 readback refunded repository scope swallowed twice1 twice2",
+		messages: "repository hidden legacy swallowed readback loop1 loop2 twice1 twice2 twice3 scope closure inside",
+	}
+	withoutTable := shopOutcome{
+		failed: "repository hidden legacy swallowed readback compensated twice scope closure inside",
+		rows:   "charged early refunded",
+	}
+	tool, postgres := build(t), servers.Postgres(t)
+	for _, c := range []struct {
+		db, driver, store string
+		replace           []string
+	}{
+		{"postgres", "sql", "sql.go", nil},
+		{"postgres", "pgx", "pgx.go", nil},
+		{"postgres", "gorm", "gorm.go", nil},
+		{"mysql", "sqlx", "sql.go", []string{
+			"$1", "?", "*sql.DB", "*sqlx.DB", `sql.Open("pgx"`, `sqlx.Open("mysql"`,
+			`"github.com/jackc/pgx/v5/stdlib"`, "\"github.com/go-sql-driver/mysql\"\n\t\"github.com/jmoiron/sqlx\"",
+		}},
+	} {
+		t.Run(c.db+"/"+c.driver, func(t *testing.T) {
+			db, dsn := shopDatabase(t, c.db, postgres)
+			dir := shopModule(t, c.store, c.replace...)
+			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+			runShop(t, dir, db, dsn, normal)
+
+			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox")
+			run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
+			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+			if c.driver == "sql" {
+				run(t, dir, nil, "go", "test", "-vet=off", "./shop")
+			}
+			runShop(t, dir, db, dsn, withoutTable)
+			_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+			must(t, err)
+			runShop(t, dir, db, dsn, normal)
+		})
+	}
+	t.Run("hazards", func(t *testing.T) { testCallSiteHazards(t, tool) })
+}
+
+func testCallSiteHazards(t *testing.T, tool string) {
+	dir := shopModule(t, "sql.go")
+	install(t, filepath.Join(dir, "store"), "callsites/hazards.go")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", "postgres", "-driver", "sql")
+	out, _ := exec.Command(tool, "-C", dir, "-f", "json", "./...").Output() // findings set the exit code
+	var report struct {
+		Findings []struct {
+			File  string
+			Line  int
+			NoFix struct{ Reason string }
+		}
+	}
+	must(t, json.Unmarshal(out, &report))
+	reasons := map[int]string{}
+	for _, f := range report.Findings {
+		if filepath.Base(f.File) == "hazards.go" {
+			reasons[f.Line] += f.NoFix.Reason
+		}
+	}
+	for i, line := range strings.Split(read(t, filepath.Join(dir, "store", "hazards.go")), "\n") {
+		if _, want, ok := strings.Cut(line, "// no fix: "); ok && !strings.Contains(reasons[i+1], want) {
+			t.Errorf("hazards.go:%d: the reason is %q, want %q", i+1, reasons[i+1], want)
+		}
+	}
+}
+
+func shopModule(t *testing.T, store string, replacements ...string) string {
+	dir := module(t)
+	for file, pkg := range map[string]string{"main.go": ".", "bus.go": "bus", "shop.go": "shop", "shop_test.go": "shop", store: "store"} {
+		install(t, filepath.Join(dir, pkg), "callsites/"+file, replacements...)
+	}
+	if store == "pgx.go" {
+		install(t, filepath.Join(dir, "queries"), "callsites/queries.go")
+	}
+	return dir
+}
+
+// shopDatabase creates a schema with the service's table.
+func shopDatabase(t *testing.T, kind, postgres string) (*sql.DB, string) {
+	driver, server, drop := "pgx", postgres, "DROP SCHEMA callsites CASCADE"
+	dsn := server + "?search_path=callsites"
+	if strings.Contains(server, "?") {
+		dsn = server + "&search_path=callsites"
+	}
+	if kind == "mysql" {
+		driver, server, drop = "mysql", servers.MariaDB(t), "DROP SCHEMA callsites"
+		config, err := mysql.ParseDSN(server)
+		must(t, err)
+		config.DBName, config.MultiStatements = "callsites", true
+		dsn = config.FormatDSN()
+	}
+	if server == "" {
+		t.Skip("no database server")
+	}
+	open := func(dsn, statement string) *sql.DB {
+		db, err := sql.Open(driver, dsn)
+		must(t, err)
+		t.Cleanup(func() { db.Close() })
+		_, err = db.Exec(statement)
+		must(t, err)
+		return db
+	}
+	admin := open(server, "CREATE SCHEMA callsites")
+	t.Cleanup(func() {
+		_, err := admin.Exec(drop)
+		must(t, err)
+	})
+	return open(dsn, "CREATE TABLE orders (id varchar(20) PRIMARY KEY)"), dsn
+}
+
+// runShop runs all flows of the service in dir, and then deletes their rows.
+func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	url := jetStream(t)
+	conn, err := nats.Connect(url, nats.Timeout(time.Minute))
+	must(t, err)
+	defer conn.Close()
+	js, err := jetstream.New(conn)
+	must(t, err)
+	stream, err := js.CreateStream(ctx, jetstream.StreamConfig{Name: "orders"})
+	must(t, err)
+
+	var log strings.Builder
+	flows := strings.Fields("repository hidden legacy swallowed readback early compensated loop twice scope closure inside")
+	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), flows...)
+	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url}, &log
+	stdin, err := cmd.StdinPipe()
+	must(t, err)
+	stdout, err := cmd.StdoutPipe()
+	must(t, err)
+	must(t, cmd.Start())
+	failed, _ := bufio.NewReader(stdout).ReadString('\n')
+	var messages, ids []string
+	for ctx.Err() == nil {
+		if m, err := stream.GetMsg(ctx, uint64(len(messages)+1)); err == nil {
+			messages = append(messages, string(m.Data))
+		} else if len(messages) < len(strings.Fields(want.messages)) {
+			time.Sleep(50 * time.Millisecond)
+		} else {
+			break
+		}
+	}
+	stdin.Close()
+	exit := cmd.Wait()
+
+	rows, err := db.Query("SELECT id FROM orders")
+	must(t, err)
+	for rows.Next() {
+		ids = append(ids, "")
+		must(t, rows.Scan(&ids[len(ids)-1]))
+	}
+	slices.Sort(ids)
+	if got := (shopOutcome{strings.TrimSpace(failed), strings.Join(ids, " "), strings.Join(messages, " ")}); got != want || exit != nil {
+		t.Fatalf("got  %q\nwant %q\nexit: %v\n%.3000s", got, want, exit, &log)
+	}
+	_, err = db.Exec("DELETE FROM orders")
+	must(t, err)
+}
