@@ -15,6 +15,8 @@ type story struct {
 	jobs bool
 	// takes is how the service is told what to do.
 	takes source
+	// replaysRejected gives the AMQP queue a dead-letter exchange that leads back to it.
+	replaysRejected bool
 	// message is what the i-th message says; nil for an order's ID.
 	message func(i int) string
 	// applied counts how often each message was applied: a query of id and count.
@@ -59,7 +61,7 @@ func stories() []story {
 		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
 
 		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: the ack last"},
-		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, fix: "-fix: a retry, then the ack"},
+		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, replaysRejected: true, fix: "-fix: manual acks"},
 		{name: "onfailure", rule: "earlyack/on-failure", takes: jetStream, message: parcel, applied: kept, fix: "-fix: a delayed nack"},
 		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept},
 		{name: "outoforder", rule: "earlyack/out-of-order", takes: kafka, message: parcel, applied: kept},

@@ -61,7 +61,7 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 	}
 	switch st.takes {
 	case rabbitMQ:
-		w.startAMQP(t, l.amqp)
+		w.startAMQP(t, l.amqp, st.replaysRejected)
 	case kafka:
 		t.Cleanup(w.stopKafka)
 	}
@@ -148,7 +148,7 @@ func (w *world) startNATS(t *testing.T) {
 	w.nats = s
 }
 
-func (w *world) startAMQP(t *testing.T, server string) {
+func (w *world) startAMQP(t *testing.T, server string, replaysRejected bool) {
 	t.Helper()
 	conn, err := amqp091.Dial(server)
 	if err != nil {
@@ -161,7 +161,11 @@ func (w *world) startAMQP(t *testing.T, server string) {
 	if w.amqp, err = conn.Channel(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.amqp.QueueDeclare(w.name, false, false, false, false, nil); err != nil {
+	var args amqp091.Table
+	if replaysRejected {
+		args = amqp091.Table{"x-dead-letter-exchange": ""}
+	}
+	if _, err := w.amqp.QueueDeclare(w.name, false, false, false, false, args); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -92,22 +92,17 @@
 //   - JetStream: NakWithDelay of one second, and Term at the 60th delivery.
 //   - Pub/Sub: Nack after one second. Pulsar: Nack. SQS: the message is not deleted. These
 //     assume a dead-letter policy, which is what ends the redeliveries.
-//   - Kafka, AMQP, Watermill and the rest, where a redelivery is immediate or holds up other
-//     messages: the call is retried in place, once a second. The loop waits while the server
-//     cannot be dialed. After three other failures it drops or rejects the message, so a
-//     poison message costs two seconds. An AMQP delivery whose call cannot be retried in
-//     place is requeued once, after a second.
+//   - AMQP: the delivery is requeued after one second, and rejected if the redelivery fails
+//     too. This assumes that the queue has a dead-letter exchange.
 //
-// The retry loop still loses a message if a reachable server fails for longer, and the rule
-// does not report that, because the loop classifies its errors. Extend its mayBePermanent
-// function with the transient errors of your clients, and publish to a dead-letter queue
-// where it gives up.
+// Kafka, Watermill and other clients cannot delay one message. Their ack is moved only if a
+// failure ends the receive loop. No fix retries in place, because it would have to drop a
+// message that keeps failing or block those behind it. Retry a limited number of times, then
+// publish to a dead-letter topic before the commit.
 //
 // There is no fix if the error check does more than log, count and leave, if a comment in it
 // says that the error is ignored on purpose, if the called code may settle the message
-// itself, or if a retry could repeat a relative update made outside a transaction. A call is
-// not retried in place if it belongs to an open transaction, calls another service, runs under
-// a library's retry helper, or has a deadline set in the same function.
+// itself, or if a retry could repeat a relative update made outside a transaction.
 //
 // # Settings
 //

@@ -10,8 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// fixFailure retries a failed effect. It leaves that to the broker if the broker
-// redelivers after a delay, and otherwise retries in place.
+// fixFailure has the broker redeliver a message whose effect failed.
 func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	effect := p.Site(f.Flow[0].Pos)
 	if effect == nil {
@@ -45,22 +44,10 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 		d = deliveryOf(ack)
 		cleanup, canLeave = skippedCleanup(effect, ack, c)
 		canLeave = canLeave || d.client == sqsClient && collectsAcks(effect, ack, c)
-		if defersAck(effect) {
-			d.release, canLeave = "", false
-		}
+		canLeave = canLeave && !defersAck(effect)
 	}
-	if !d.canDelay() || !canLeave {
-		giveUp := ""
-		if canLeave {
-			giveUp = cleanup + d.drop
-		}
-		declined := r.retry(effect, giveUp, d.release)
-		if declined == nil {
-			return r.offer("retry the call before giving the message up")
-		}
-		if d.client != amqpClient || !canLeave {
-			return declined
-		}
+	if declined := d.checkRedelivery(effect, canLeave); declined != nil {
+		return declined
 	}
 	r.leave(effect, c.Check, cleanup+r.redeliver(d))
 	return r.offer("have the message redelivered when it could not be handled")
@@ -86,11 +73,7 @@ func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
 	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !goesOn(s, c.If):
 		r.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return "+c.Err.Name)
 	default:
-		// A redelivery would repeat the rest of the work, so retry only this call.
-		if declined := r.retry(s, "", ""); declined != nil {
-			return declined
-		}
-		return r.offer("retry the call before giving the message up")
+		return declineRest(s)
 	}
 	r.assume("every error of " + s.CalleeName(s.Call) + " is worth a retry; none reports an expected outcome")
 	return r.offer("return the error, so that the message is delivered again")

@@ -10,7 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// Fix acks a message only after it is handled, and retries the handling if it fails.
+// Fix acks a message only after it is handled, and has it redelivered if that fails.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case f.Category == givenUp:

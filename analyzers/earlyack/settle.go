@@ -19,8 +19,6 @@ const maxDeliveries = 60
 type rewrite struct {
 	*fix.Edits
 	assumptions []string
-	// labeled is the loop that the fix has given a label.
-	labeled ast.Node
 }
 
 func newRewrite(s *fix.Site) *rewrite { return &rewrite{Edits: s.Edits()} }
@@ -53,13 +51,10 @@ type delivery struct {
 	recv, arg string
 	// skip settles an unwanted message, and drop a failed one that will not be retried.
 	skip, drop string
-	// release returns a message to the broker when the consumer stops. It is "" if
-	// the broker does that by itself.
-	release string
 }
 
 func amqpDelivery(d string) delivery {
-	return delivery{client: amqpClient, recv: d, skip: "_ = " + d + ".Ack(false)", drop: "_ = " + d + ".Nack(false, false)", release: "_ = " + d + ".Nack(false, true)"}
+	return delivery{client: amqpClient, recv: d, skip: "_ = " + d + ".Ack(false)", drop: "_ = " + d + ".Nack(false, false)"}
 }
 
 // deliveryOf returns the delivery that a call acks.
@@ -79,25 +74,36 @@ func deliveryOf(ack *fix.Site) delivery {
 	case strings.HasPrefix(path, "github.com/nats-io/nats.go"):
 		d.client = natsClient
 	case path == "cloud.google.com/go/pubsub", path == "cloud.google.com/go/internal/pubsub":
-		d.client, d.release = pubsubClient, d.recv+".Nack()"
-	case path == "github.com/ThreeDotsLabs/watermill/message":
-		d.release = d.recv + ".Nack()"
+		d.client = pubsubClient
 	case strings.HasPrefix(path, "github.com/apache/pulsar-client-go/") && len(ack.Call.Args) == 1 && fix.Plain(ack.Call.Args[0]):
 		d.client, d.arg = pulsarClient, ack.Source(ack.Call.Args[0])
 	}
 	return d
 }
 
-// canDelay reports whether the broker redelivers a message later without holding up
-// the messages behind it.
-func (d delivery) canDelay() bool { return d.client != otherClient && d.client != amqpClient }
+// checkRedelivery declines unless the error check of s can leave the message to the
+// broker. A retry in place is no alternative: without a dead-letter queue, it would
+// either drop a message that keeps failing or block the ones behind it.
+func (d delivery) checkRedelivery(s *fix.Site, canLeave bool) []finding.Fix {
+	switch {
+	case d.client == otherClient:
+		return fix.Decline("this code cannot ask the broker to redeliver one message later, and a retry in place needs a dead-letter queue", nextDeadLetter)
+	case !canLeave:
+		return declineRest(s)
+	}
+	return nil
+}
+
+func declineRest(s *fix.Site) []finding.Fix {
+	return fix.Decline("more work runs after "+s.CalleeName(s.Call)+" fails, and a redelivery would repeat or delay it", nextDeadLetter)
+}
 
 // redeliver returns the statements that have the message delivered again after a delay.
 func (r *rewrite) redeliver(d delivery) string {
 	sleep := func() string { return r.Import("time") + ".Sleep(" + r.Import("time") + ".Second)\n" }
 	switch d.client {
 	case amqpClient:
-		r.assume("a redelivered message that fails may be rejected")
+		r.assume("the queue has a dead-letter exchange, which gets a message whose redelivery fails too")
 		return sleep() + fmt.Sprintf("_ = %s.Nack(false, !%[1]s.Redelivered)", d.recv)
 	case natsClient:
 		r.assume(fmt.Sprintf("a message may be dropped after %d deliveries a second apart, and may be overtaken meanwhile", maxDeliveries))
@@ -107,7 +113,7 @@ func (r *rewrite) redeliver(d delivery) string {
 	r.assume("the broker has a dead-letter policy for messages that always fail")
 	switch d.client {
 	case pubsubClient:
-		return sleep() + d.release // Without a retry policy, Pub/Sub redelivers at once.
+		return sleep() + d.recv + ".Nack()" // Without a retry policy, Pub/Sub redelivers at once.
 	case pulsarClient:
 		return d.recv + ".Nack(" + d.arg + ")"
 	}
@@ -138,7 +144,7 @@ func (r *rewrite) leave(s *fix.Site, c fix.Check, stmts string) {
 
 // settleFailures prepares statements for an ack that will follow them. Every path
 // that leaves them early settles the message: a failed read, write or publish is
-// retried, and any other message is dropped as it was before.
+// redelivered, and any other message is dropped as it was before.
 func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) []finding.Fix {
 	if within(list, 0, effect) < 0 {
 		return fix.Decline("the message is handled outside the block that receives or acks it", "")
@@ -168,25 +174,26 @@ func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) 
 		}
 		s := effect.Package.Site(effect.Fset.Position(c.Call.Pos()))
 		canLeave := c.End != nil || slices.Contains(list, ast.Stmt(c.If)) && !goesOn(s, c.If)
-		giveUp := ""
-		if canLeave {
-			giveUp = d.drop
-		}
-		if !d.canDelay() || !canLeave {
-			declined := r.retry(s, giveUp, d.release)
-			if declined == nil {
-				continue
-			}
-			if d.client != amqpClient || !canLeave {
-				return declined
-			}
-		}
 		if declined := checkRepeatable(all); declined != nil {
+			return declined
+		}
+		if d.client == otherClient && stopsConsumer(s, c) {
+			r.assume("the consumer is recreated after it returns an error, and may stop again at a message that always fails")
+			continue
+		}
+		if declined := d.checkRedelivery(s, canLeave); declined != nil {
 			return declined
 		}
 		r.leave(s, c, r.redeliver(d))
 	}
 	return nil
+}
+
+// stopsConsumer reports whether a check returns an error from the receive loop, so that
+// no later ack passes the message.
+func stopsConsumer(s *fix.Site, c fix.Check) bool {
+	ret, ok := c.End.(*ast.ReturnStmt)
+	return ok && s.Innermost() != s.Function() && givesError(s) && !returnsNil(s, ret)
 }
 
 // checkRepeatable declines if code with the given effects must not run twice.

@@ -2,13 +2,8 @@ package behavior
 
 import (
 	"fmt"
-	"io"
-	"net"
-	"net/url"
-	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -21,9 +16,6 @@ type scenario struct {
 	name, query   string
 	messages      []string
 	before, after string
-	// outage makes the database unreachable until the service has failed more often
-	// than a poison message may.
-	outage bool
 	// pending allows the broker to keep redelivering a poison message, slowly.
 	pending bool
 }
@@ -68,8 +60,6 @@ func TestConsumerFixes(t *testing.T) {
 	poison := unchanged("poison", documents, "a", `{"Text": 1}`, document("poison"), a)
 	slowPoison := poison
 	slowPoison.pending = true
-	outage := expect("outage", documents, "b", "a b first", document("first"), a, a, a, b)
-	outage.outage = true
 	acks := []scenario{healthy, transient, poison}
 
 	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
@@ -105,13 +95,13 @@ func TestConsumerFixes(t *testing.T) {
 		fix       applicability
 		scenarios []scenario
 	}{
-		{"amqpauto", rabbitMQ, unsafe, append(acks, outage)},
+		{"amqpauto", rabbitMQ, unsafe, acks},
 		{"amqpfailure", rabbitMQ, unsafe, acks},
 		{"amqpfirst", rabbitMQ, unsafe, acks},
 		{"amqpdeadline", rabbitMQ, unsafe, acks},
-		{"kafkaread", kafkaBroker, unsafe, append(acks, outage)},
-		{"kafkaskip", kafkaBroker, unsafe, acks},
-		{"saramanewest", kafkaBroker, unsafe, acks},
+		{"kafkaread", kafkaBroker, declined, []scenario{poison}},
+		{"kafkaskip", kafkaBroker, declined, []scenario{poison}},
+		{"saramanewest", kafkaBroker, declined, []scenario{poison}},
 		{"natsfailure", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natsfirst", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
 		{"natstwice", jetStream, unsafe, []scenario{healthy, transient, slowPoison}},
@@ -171,20 +161,9 @@ func (r consumerRun) check(t *testing.T, program, want string) {
 	db, dbURL := newSchema(t, r.postgres, r.ddl)
 	name := uniqueName()
 	q := r.broker(t, name, db)
-	var restore func()
-	if r.outage {
-		dbURL, restore = unreachable(t, dbURL)
-	}
 	log := startService(t, program, r.service, "DATABASE_URL="+dbURL, "BROKER="+q.address, "QUEUE="+name, "PUBSUB_EMULATOR_HOST="+q.address)
-	start, messages := time.Now(), r.messages
-	if r.outage {
-		last := len(messages) - 1
-		q.send(messages[:last])
-		eventually(t, "the service keeps failing", true, func() bool { return strings.Count(readFile(t, log), "failed to connect") >= last })
-		restore()
-		messages = messages[last:]
-	}
-	q.send(messages)
+	start := time.Now()
+	q.send(r.messages)
 	eventually(t, "result", want, func() string {
 		if q.settled != nil && !r.pending && !q.settled() {
 			return "unsettled deliveries"
@@ -201,39 +180,4 @@ func (r consumerRun) check(t *testing.T, program, want string) {
 	if elapsed := time.Since(start); attempts > 2+int(elapsed.Seconds()) {
 		t.Errorf("the poison message was tried %d times in %v", attempts, elapsed)
 	}
-}
-
-// unreachable returns a URL at which the database cannot be reached until restore
-// is called.
-func unreachable(t *testing.T, dbURL string) (proxyURL string, restore func()) {
-	u, err := url.Parse(dbURL)
-	check(t, err)
-	dir, err := os.MkdirTemp("", "pg") // t.TempDir is too long for a socket.
-	check(t, err)
-	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
-	return dbURL + "&port=5432&host=" + url.QueryEscape(dir), func() {
-		listener, err := net.Listen("unix", filepath.Join(dir, ".s.PGSQL.5432"))
-		check(t, err)
-		t.Cleanup(func() { _ = listener.Close() })
-		go func() {
-			for {
-				client, err := listener.Accept()
-				if err != nil {
-					return
-				}
-				go forward(client, u.Host)
-			}
-		}()
-	}
-}
-
-func forward(client net.Conn, address string) {
-	defer client.Close()
-	server, err := net.Dial("tcp", address)
-	if err != nil {
-		return
-	}
-	defer server.Close()
-	go func() { _, _ = io.Copy(client, server) }()
-	_, _ = io.Copy(server, client)
 }
