@@ -51,7 +51,7 @@ func layers() map[string][]string {
 		"plugin":              {"analyzers", "internal/settings", "internal/catalog"},
 		"internal/runner": {
 			"analyzers", "internal/baseline", "internal/cache", "internal/catalog", "internal/changes", "internal/finding", "internal/fix",
-			"internal/load", "internal/relpath", "internal/settings", "internal/textfile", "internal/verdict", "internal/yamlfile",
+			"internal/load", "internal/relpath", "internal/scaffold", "internal/settings", "internal/textfile", "internal/verdict", "internal/yamlfile",
 		},
 		".": {"internal/finding", "internal/fix", "internal/limit", "internal/runner", "internal/verdict"},
 		"internal/driver": {
@@ -73,7 +73,8 @@ func layers() map[string][]string {
 		below = append(below, stage)
 	}
 	table["internal/fix/txregion"] = []string{"internal/catalog", "internal/fix", "internal/ssax"}
-	table["analyzers/*"] = append(table["analyzers/*"], "internal/fix/txregion")
+	table["internal/fix/claim"] = []string{"internal/finding", "internal/fix", "internal/fix/txregion"}
+	table["analyzers/*"] = append(table["analyzers/*"], "internal/fix/txregion", "internal/fix/claim")
 	for _, client := range []string{"analyzers", "analyzers/*", "analysistest", "internal/driver", "internal/runner", "internal/enginetest"} {
 		table[client] = slices.Concat(table[client], stages(), []string{"internal/limit", "internal/verdict"})
 	}

@@ -46,8 +46,8 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 	case set.At != nil && set.At.Conditional:
 		return false
 	case !fromMessage(set):
-		return len(column.Final) > 0 && set.From == ir.FromConst && len(set.Consts) == 1
-	case len(column.Final) > 0, column.Increasing, catalog.SameName(table.Version, set.Name):
+		return column.HasStates() && set.From == ir.FromConst && len(set.Consts) == 1
+	case column.HasStates(), column.Increasing, catalog.SameName(table.Version, set.Name):
 		return true
 	case metadataName(set).OK():
 		return !heuristic.MetadataColumn.Matches(set.Name) && !set.From.Has(ir.FromNondeterministic) &&

@@ -61,6 +61,11 @@
 //	    columns:
 //	      status: {final: [cancelled, refunded]}
 //	      last_paid_at: {increasing: true}
+//	  tickets:
+//	    columns:
+//	      status: {transitions: {open: [paid, void], paid: [used]}}
+//	messages:
+//	  example.com/shop/events.ProductChanged: {version: Revision, time: OccurredAt}
 //
 // Names match without schema, case and underscores. For an ORM, the name may be that of the
 // entity type. The entry "*" applies to all other tables, and makes their fixes unsafe.
@@ -70,6 +75,18 @@
 // statement that sets it from the message skips newer rows. An equal version is written.
 //
 //	UPDATE products SET name = $2, revision = $3 WHERE id = $1 AND (revision IS NULL OR revision <= $3)
+//
+// If the statement does not set the column yet, the fix stores the version, or else the time,
+// declared for the message that is in scope there. If the migrations define the table without
+// that column, -fix -unsafe-fixes also writes the next migration, which adds it. Where they are
+// not in exactly one directory of numbered files, it only prints the ALTER TABLE statement.
+//
+// For arrival-time, the declared time replaces time.Now() or now() in the statement's call, and
+// is compared with the stored one.
+//
+// transitions lists the states that may directly follow each state. A write is skipped if no
+// sequence of transitions leads from the stored state to the new one. A message may thus skip
+// states whose messages are late. States on a cycle are not ordered; use a version for those.
 //
 // final lists the stored values that no message may replace. Of two other states, the later
 // message still wins.
@@ -94,8 +111,7 @@
 // locking; a read in a gorm Transaction gets the lock. The return must skip no other effect.
 //
 // Version and state guards are not offered if code that handles no message makes the same
-// write. A version must not be set from a local clock or counter, as gorm's UpdatedAt is. If
-// neither the message nor the row has a version, add both first.
+// write. A version must not be set from a local clock or counter, as gorm's UpdatedAt is.
 //
 // # Settings
 //

@@ -18,23 +18,23 @@ import (
 )
 
 // Fix guards a write against late messages. The guard compares the version column or
-// the final states that the settings declare for the table.
+// the states that the settings declare for the table.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	o := f.Overwrite
-	if f.Category != unguarded {
-		return fix.Decline("the code does not show which field holds the time of the event", "store the event's own time from the message")
+	if f.Category == arrivalTime && (o == nil || len(o.Calls) == 0) {
+		return fix.Decline("the time is not stored by a SQL statement", "store the event's own time from the message")
 	}
 	if o == nil {
 		return nil
 	}
 	table := p.Program.Catalog().Table(o.Table)
-	if column := table.Column(o.Column); table.Version == "" && len(column.Final) == 0 && !column.Increasing {
+	if column := table.Column(o.Column); f.Category == unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
 		name := cmp.Or(o.Table, strconv.Quote(catalog.AnyTable))
-		return fix.Decline("neither a version column nor final states are declared for "+cmp.Or(o.Table, "the table"),
-			fmt.Sprintf("add `tables: {%s: {version: <column>}}` or `tables: {%[1]s: {columns: {%s: {final: [<state>]}}}}` to .deliverylint.yml", name, unqualified(o.Column)))
+		return fix.Decline("neither a version column nor state transitions are declared for "+cmp.Or(o.Table, "the table"),
+			fmt.Sprintf("add `tables: {%s: {version: <column>}}` or `tables: {%[1]s: {columns: {%s: {transitions: {<state>: [<next state>]}}}}}` to .deliverylint.yml", name, unqualified(o.Column)))
 	}
 	if len(o.Calls) > 0 {
-		return fixStatement(p, o, table)
+		return fixStatement(p, f, table)
 	}
 	if set := p.At(f.Pos); set != nil {
 		return fixField(set, f, table)
@@ -46,8 +46,8 @@ func declineShared() []finding.Fix {
 	return fix.Decline("code that handles no message makes the same write, and a guard would block it too", "give the handlers their own write")
 }
 
-func declineOnlyFinal(o *finding.Overwrite) []finding.Fix {
-	return fix.Decline("the write stores the only final state of "+o.Column+", so there is none to protect from it", "declare a version column or the other final states")
+func declineNothingProtected(o *finding.Overwrite) []finding.Fix {
+	return fix.Decline("the declared states of "+o.Column+" allow this write in every state", "declare a version column, or more final states or transitions")
 }
 
 // checkVersion returns the write's name for the declared version column. It declines
@@ -57,14 +57,19 @@ func checkVersion(p *fix.Package, o *finding.Overwrite, declared string) (string
 	if i < 0 {
 		return "", fix.Decline("the write does not set "+declared+" from the message", "store the message's version in it")
 	}
+	return o.Copied[i], checkWriters(p, o, declared)
+}
+
+// checkWriters declines if a statement generates values for the version column.
+func checkWriters(p *fix.Package, o *finding.Overwrite, declared string) []finding.Fix {
 	for _, w := range p.Program.Writes(o.Table) {
 		for _, c := range slices.Concat(w.Set, w.ConflictSet) {
 			if catalog.SameName(c.Name, declared) && (c.From == sqltext.FromNow || c.From == sqltext.FromDelta) {
-				return "", declineLocalVersion("another statement", declared)
+				return declineLocalVersion("another statement", declared)
 			}
 		}
 	}
-	return o.Copied[i], nil
+	return nil
 }
 
 func declineLocalVersion(writer, column string) []finding.Fix {
@@ -93,9 +98,9 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 	if table.Version != "" {
 		guard, declined = olderCheck(set, list[first:], entity, o, table.Version)
 	}
-	if final := table.Column(o.Column).Final; declined != nil && len(final) > 0 {
-		message = keptMessage
-		guard, declined = finalCheck(e, set, list[i].(*ast.AssignStmt).Lhs[0], o, final)
+	if column := table.Column(o.Column); declined != nil && column.HasStates() {
+		message = stateMessage(column)
+		guard, declined = stateCheck(e, set, list[first], list[i].(*ast.AssignStmt), o, column)
 	}
 	if declined != nil {
 		return declined
@@ -124,8 +129,24 @@ func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrit
 	if types.Identical(t.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
 		return "if " + set.Source(field) + " {", nil
 	}
+	names, declined := goValues(e, set, field, finalStates(o, final, listOf(set.Fset, t)))
+	if declined != nil {
+		return "", declined
+	}
+	switch len(names) {
+	case 0:
+		return "", declineNothingProtected(o)
+	case 1:
+		return "if " + set.Source(field) + " == " + names[0] + " {", nil
+	}
+	return "switch " + set.Source(field) + " {\ncase " + strings.Join(names, ", ") + ":", nil
+}
+
+// goValues returns states as expressions that field can be compared with.
+func goValues(e *fix.Edits, set *fix.Site, field ast.Expr, states []state) ([]string, []finding.Fix) {
+	t := set.Info.TypeOf(field)
 	var names []string
-	for _, s := range finalStates(o, final, listOf(set.Fset, t)) {
+	for _, s := range states {
 		switch _, err := strconv.Atoi(s.value); {
 		case s.constant != nil:
 			names = append(names, e.Qualified(s.constant))
@@ -134,16 +155,10 @@ func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrit
 		case isInteger(t) && err == nil:
 			names = append(names, s.value)
 		default:
-			return "", fix.Decline("the final state "+strconv.Quote(s.value)+" is not a value of "+set.Source(field), "declare the values as they are stored")
+			return nil, fix.Decline("the state "+strconv.Quote(s.value)+" is not a value of "+set.Source(field), "declare the values as they are stored")
 		}
 	}
-	switch len(names) {
-	case 0:
-		return "", declineOnlyFinal(o)
-	case 1:
-		return "if " + set.Source(field) + " == " + names[0] + " {", nil
-	}
-	return "switch " + set.Source(field) + " {\ncase " + strings.Join(names, ", ") + ":", nil
+	return names, nil
 }
 
 // olderCheck returns the opening of a branch that is taken if the version that the

@@ -21,13 +21,17 @@ const (
 )
 
 // fixStatement adds a guard to the statement or filter of a write.
-func fixStatement(p *fix.Package, o *finding.Overwrite, table catalog.Table) []finding.Fix {
+func fixStatement(p *fix.Package, f *finding.Finding, table catalog.Table) []finding.Fix {
+	o := f.Overwrite
 	var site *fix.Site
 	if home := p.Holding(o.Calls[0].Filename); home != nil {
 		site = callAt(home, o.Calls[0])
 	}
 	if site == nil || site.Call == nil || site.Body() == nil {
 		return fix.Decline("the statement is in generated code or outside the analyzed packages", nextGuard)
+	}
+	if f.Category == arrivalTime {
+		return fixArrival(site, o)
 	}
 	fixes := guardStatement(site, o, table)
 	if !catalog.SameName(table.Name, o.Table) {
@@ -49,8 +53,8 @@ func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) [
 	if table.Version != "" {
 		fixes = guardVersion(site, o, table.Version, counted)
 	}
-	if len(fix.Offered(fixes)) == 0 && len(column.Final) > 0 {
-		fixes = guardFinal(site, o, column.Final, counted)
+	if len(fix.Offered(fixes)) == 0 && column.HasStates() {
+		fixes = guardStates(site, o, column, counted)
 	}
 	if !site.Program.IsWhole() {
 		return fix.Assuming(fixes, "other packages run the statement only to handle messages")
@@ -77,49 +81,6 @@ func declineCounted() []finding.Fix {
 	return fix.Decline("the code uses the number of changed rows, so a late message would look like a missing row", nextGuard+", and tell the two cases apart")
 }
 
-// A sqlLiteral is a string literal that holds one statement and has no escapes.
-type sqlLiteral struct {
-	site *fix.Site
-	lit  *ast.BasicLit
-	text string
-}
-
-// literalSetting returns the statement of a call if it sets the column, or nil.
-func literalSetting(site *fix.Site, column string) *sqlLiteral {
-	lit := textOf(site)
-	if lit == nil {
-		return nil
-	}
-	source := site.Source(lit)
-	text, err := strconv.Unquote(source)
-	// A quoted column may be case-sensitive or a keyword, and guards do not quote it.
-	quoted := strings.ReplaceAll(strings.ToLower(text), "`", `"`)
-	if err != nil || len(source) != len(text)+2 || !updates(text, column) || strings.Contains(quoted, `"`+column+`"`) {
-		return nil
-	}
-	return &sqlLiteral{site, lit, text}
-}
-
-func declineStatement() []finding.Fix {
-	return fix.Decline("the write is not a plain UPDATE or upsert in a literal of its own that a condition can be added to", nextGuard)
-}
-
-func (s *sqlLiteral) amend(in sqltext.Insertion, message string) []finding.Fix {
-	e := s.site.Edits()
-	e.Between(s.site.Advance(s.lit.Pos(), 1+in.At), s.site.Advance(s.lit.Pos(), 1+in.At+in.Instead), in.Text)
-	return e.Safe(message)
-}
-
-// placeholder returns the placeholder that an UPDATE assigns to a column unchanged.
-// It returns "" for an expression, and for "?", which cannot be used twice.
-func (s *sqlLiteral) placeholder(column string) string {
-	assignment := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(column) + `\s*=\s*([$:@]\w+(?:::\w+)?)\s*(?:,|WHERE\b)`)
-	if m := assignment.FindStringSubmatch(s.text); m != nil {
-		return m[1]
-	}
-	return ""
-}
-
 // orNull extends a condition on a column to rows where the column is NULL.
 func orNull(column, condition string) string {
 	return "(" + column + " IS NULL OR " + column + condition + ")"
@@ -132,7 +93,7 @@ var plainState = regexp.MustCompile(`^[\pL\pN_ ./-]+$`)
 func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bool) []finding.Fix {
 	keep := finalStates(o, final, listed(site, o))
 	if len(keep) == 0 {
-		return declineOnlyFinal(o)
+		return declineNothingProtected(o)
 	}
 	var assumptions []string
 	if len(o.Sets) > 1 {
@@ -164,49 +125,6 @@ func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bo
 		return declineStatement()
 	}
 	return fix.Assuming(sql.amend(in, keptMessage), assumptions...)
-}
-
-// guardVersion makes a statement skip rows with a newer version. An equal version is
-// written, because two events may have the same time.
-func guardVersion(site *fix.Site, o *finding.Overwrite, declared string, counted bool) []finding.Fix {
-	version, declined := checkVersion(site.Package, o, declared)
-	if declined != nil {
-		return declined
-	}
-	sql := literalSetting(site, version)
-	switch {
-	case sql == nil:
-		return declineStatement()
-	case counted:
-		return declineCounted()
-	}
-	own := sqltext.ParseText(sql.text)[0]
-	if slices.ContainsFunc(slices.Concat(own.Set, own.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }) {
-		return fix.Decline("the statement also makes a relative update, which a late message must still apply", "split it into two statements")
-	}
-	value := sql.placeholder(version)
-	if slices.ContainsFunc(own.ConflictSet, func(c sqltext.Column) bool {
-		return c.Name == version && c.From == sqltext.FromExcluded && c.Ref == version
-	}) {
-		value = "EXCLUDED." + version
-	}
-	if value == "" {
-		return fix.Decline(version+" is not set from a numbered or named placeholder that the guard could reuse", nextGuard)
-	}
-	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, version), " <= "+value) })
-	if !ok {
-		return declineStatement()
-	}
-	fixes := sql.amend(in, "write only what is not older than the row")
-	for _, w := range site.Program.Writes(o.Table) {
-		if other := updatedColumns(w.Statement); slices.Contains(other, version) && !slices.Equal(other, updatedColumns(&own)) {
-			fixes = fix.Assuming(fixes, "a newer message makes this one obsolete even if it sets other columns of "+o.Table)
-		}
-	}
-	if !isOrderedArgument(site, &own, version) {
-		fixes = fix.Assuming(fixes, "the message's "+version+" is never NULL and is compared as a number or a time")
-	}
-	return fixes
 }
 
 // isOrderedArgument reports whether a column is set from an integer or a time.Time.
@@ -312,17 +230,20 @@ type among struct{ is, not string }
 func quoted(keep []state) among {
 	var list []string
 	for _, s := range keep {
-		if s.value == "true" || s.value == "false" {
-			list = append(list, s.value)
-		} else {
-			list = append(list, "'"+s.value+"'")
-		}
+		list = append(list, sqlValue(s.value))
 	}
 	if len(list) == 1 {
 		return among{" = " + list[0], " <> " + list[0]}
 	}
 	text := " IN (" + strings.Join(list, ", ") + ")"
 	return among{text, " NOT" + text}
+}
+
+func sqlValue(state string) string {
+	if state == "true" || state == "false" {
+		return state
+	}
+	return "'" + state + "'"
 }
 
 // callAt is the call at a position: one of a chain over several lines is where its name is.

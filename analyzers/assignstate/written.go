@@ -21,7 +21,7 @@ type written struct {
 // overwrite describes the write of a story for its fix, over all call chains that
 // reach it. It returns nil if the story has no such write.
 func (r *rule) overwrite(s *candidate) *finding.Overwrite {
-	if s.arrival || s.replaces || s.write == nil {
+	if s.replaces || s.write == nil {
 		return nil
 	}
 	out := &finding.Overwrite{Table: s.table, Column: s.set.Name, Optimistic: s.optimistic}

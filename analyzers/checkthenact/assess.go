@@ -55,6 +55,9 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 			outcome.Add(doubt)
 			continue
 		}
+		if a.isClaimed(s) {
+			continue
+		}
 		v := violation{s, a.category(s)}
 		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)
@@ -66,6 +69,19 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
 	}
 	return out
+}
+
+// isClaimed reports whether an inbox transaction closes the window of s. It must hold
+// the effect, and also a mark that precedes the effect.
+func (a *assessment) isClaimed(s *paths.Candidate) bool {
+	effect := effectOf(s)
+	if !isDatabaseEffect(effect.Effect) || s.Category == racyUpdate {
+		return false
+	}
+	if s.Category == recordOutside && guard.AtomicClaim(effect.Path).IsValid() {
+		return true
+	}
+	return !a.store.External && !a.store.Memory && a.guards.AlwaysClaimed(paths.Frame{Func: a.check.Func, Node: a.check.Node})
 }
 
 // category returns the category under which s is reported.

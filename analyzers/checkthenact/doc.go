@@ -101,8 +101,20 @@
 //
 // # Fixes
 //
-// Both fixes need a claim that inserts with ON CONFLICT DO NOTHING or an equivalent. A unique
-// violation would abort a PostgreSQL transaction.
+// After deliverylint scaffold inbox, -fix -unsafe-fixes moves the check, the effect and the
+// record into inbox.Do: one transaction that first claims the message. The existing check stays,
+// because only it knows the messages handled before the fix. A check in memory or in a cache
+// stays outside the transaction, as a shortcut.
+//
+// The key of the check is the message ID if success always inserts its row and no code changes
+// or deletes such rows. Otherwise the ID is found as for missinginbox, whose page also
+// describes Do.
+//
+// There is no fix for an effect outside the database, an intermediate status, a mark in a cache
+// before the effect, or an insert that lacks a unique key. An early mark is not moved if the
+// handler requeues failures without delay.
+//
+// Two fixes need no inbox, but a claim that inserts with ON CONFLICT DO NOTHING or an equivalent:
 //
 // claim-ignored: the function returns if the claim inserts no row, and acks the duplicate if
 // it acks other messages. The fix is unsafe: it assumes that the key is unique to one message
@@ -113,8 +125,7 @@
 // mark-before-effect: a claim directly above the return of a transaction callback
 // (pgx.BeginFunc, or a helper of the module) moves to the start of the callback. The fix is
 // safe if both use the same pool, the callback only calls its transaction, and the library
-// redelivers with backoff. Otherwise it states these as assumptions. There is no fix if the
-// pools differ, the callback publishes, or the handler requeues failures without delay.
+// redelivers with backoff. Otherwise it states these as assumptions.
 //
 // # Settings
 //

@@ -15,11 +15,24 @@ import (
 
 const nextClaim = "start the effect's transaction with INSERT ... ON CONFLICT DO NOTHING, and return if it affects no row"
 
-// Fix checks the result of a claim that is ignored, or moves a claim into the
-// transaction that follows it.
+// Fix repairs the code's own claim if it can, and otherwise adds a claim in the inbox.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
-	if f.Category != claimIgnored && f.Category != markBefore {
-		return fix.Decline("the check, the effect and the record must be restructured into one transaction", nextClaim)
+	if f.Category == claimIgnored {
+		return fixOwnClaim(p, f)
+	}
+	if f.Category == markBefore {
+		if fixes := fix.Offered(fixOwnClaim(p, f)); len(fixes) > 0 {
+			return fixes
+		}
+	}
+	return fixWithInbox(p, f)
+}
+
+// fixOwnClaim checks the result of a claim that is ignored, or moves a claim into the
+// transaction that follows it.
+func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if len(f.Flow) > 0 && f.Flow[0].Pos != f.Pos {
+		return fix.Decline("only a unique key keeps two messages from inserting the same row", "remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING")
 	}
 	claim := p.Site(f.Pos)
 	if claim == nil || len(f.Flow) < 2 {
@@ -256,8 +269,23 @@ func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.Fun
 	if !samePool || !claim.EffectsOf(runner).Any(fix.Transacts) {
 		assumptions = append(assumptions, claim.CalleeName(runner)+" runs a transaction in the database of "+types.ExprString(pool))
 	}
-	// The early claim ends the retries of a failed message. After the move, only the
-	// consumer's own policy does.
+	more, declined := checkRetries(claim)
+	if declined != nil {
+		return nil, declined
+	}
+	assumptions = append(assumptions, more...)
+	switch effects := claim.EffectsOf(runner); {
+	case effects.Any(fix.Publishes | fix.CallsOut | fix.PartialDelta):
+		return nil, fix.Decline("the transaction has effects that a rollback does not undo, and each redelivery would repeat them", "store them in an outbox first")
+	case !onlyTxCalls(claim, run):
+		assumptions = append(assumptions, "a rollback undoes everything that the callback does")
+	}
+	return assumptions, nil
+}
+
+// checkRetries examines the consumer of an early claim. That claim ends the retries of a
+// failed message; once it is rolled back, only the consumer's own policy does.
+func checkRetries(claim *fix.Site) (assumptions []string, declined []finding.Fix) {
 	callers := claim.Callers()
 	for _, h := range callers.Handlers {
 		if h.Redelivery == fix.Immediate {
@@ -267,12 +295,6 @@ func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.Fun
 	}
 	if !callers.BackOff() {
 		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
-	}
-	switch effects := claim.EffectsOf(runner); {
-	case effects.Any(fix.Publishes | fix.CallsOut | fix.PartialDelta):
-		return nil, fix.Decline("the transaction has effects that a rollback does not undo, and each redelivery would repeat them", "store them in an outbox first")
-	case !onlyTxCalls(claim, run):
-		assumptions = append(assumptions, "a rollback undoes everything that the callback does")
 	}
 	return assumptions, nil
 }

@@ -25,6 +25,7 @@ func (c *checker) report(g *guard.Check, v violation) {
 	if !c.p.Handlers.Reaches(g.Func.Symbol) && g.Func.Message < 0 && !hasExternalClaim(g) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
 	}
+	f.Check = c.describeCheck(g, v)
 	if v.Category == racyUpdate {
 		f.Tier = finding.Warning
 	}

@@ -52,33 +52,45 @@
 //
 // # Fixes
 //
-// With -fix -unsafe-fixes, the transaction of the write first records the message in the
-// module's inbox and returns for a duplicate. If the function acks the message, it acks the
-// duplicate too. The fix assumes that the inbox table exists in that database and that only
-// one subscription runs the function.
+// After deliverylint scaffold inbox, -fix -unsafe-fixes claims the message in the inbox, in one
+// transaction with the write. An existing transaction starts with inbox.Once and returns for a
+// duplicate. Otherwise the function's writes move into inbox.Do, which begins a transaction,
+// and the repository methods that they call join it through the context:
 //
-// An inbox is what deliverylint scaffold inbox writes, or a function like it:
+//	return inbox.Do(ctx, "example.com/ledger.Handler.Deposit/Add", e.EventID, func(ctx context.Context) error {
+//		return h.accounts.Add(ctx, e.Account, e.Amount)
+//	})
 //
-//	func Once(ctx context.Context, tx pgx.Tx, consumer, messageID string) (first bool, err error)
+// For a duplicate, the first statement of the callback fails, which your code may log, and Do
+// returns nil. The code after Do, such as a publish or the ack, runs as it did before.
 //
-// .deliverylint.yml names the field, or list of fields, that identifies a message, and
-// chooses the inbox if there are several:
+// The fix never guesses the ID. Name the field, getter or list of fields that is unique to a
+// message; the ID of an order is not, if an order can have two such messages:
 //
 //	messages:
 //	  example.com/ledger/events.Deposited: {id: EventID}
+//
+// Without such an entry, the fix uses the ID of a library's message and assumes that it is
+// unique: for example MessageId of AMQP, UUID of Watermill, ID of a Stripe event, or Kafka's
+// topic, partition and offset. A message with an empty ID is not deduplicated.
+//
+// The claim goes into the function nearest to the write that has the ID and runs once for each
+// message. Handlers that share a function each get a claim of their own. The consumer name is
+// the full name of that function, and for Do also of its first writing call. Keep the string
+// when you rename them, or earlier messages count as new. The fix assumes that only one
+// subscription runs the function.
+//
+// There is no fix if a publish or ack cannot be separated from the writes, if an error path
+// calls another service or ends the process, or if a retry loop generates the key.
+//
+// An inbox of your own can take the place of Once. Name it if there are several:
+//
+//	func Once(ctx context.Context, tx pgx.Tx, consumer, messageID string) (first bool, err error)
+//
+// In .deliverylint.yml:
+//
 //	inbox:
 //	  functions: [example.com/ledger/inbox.Once]
-//
-// Without such an entry, the fix uses the ID of a library's message that the function takes
-// as a parameter, and assumes that it is unique: for example MessageId of AMQP, UUID of
-// Watermill, or Kafka's topic, partition and offset. A message with an empty ID is handled
-// without the inbox. The consumer name is the full name of the function. Keep that string
-// when you rename the function, or earlier messages count as new.
-//
-// The transaction must begin in the function of the write with a deferred rollback, or be the
-// parameter of a callback. There is no fix if the function runs in a loop for one message, is
-// reached on several paths or from code that handles no message, or writes or publishes after
-// the commit: a redelivery would skip that work.
 //
 // If a write only appends an ID to a list of a loaded entity, the fix assumes that the list
 // is a set:

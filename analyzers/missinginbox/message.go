@@ -50,7 +50,7 @@ func describeRepeat(r *store.Repeat) string {
 
 func newFinding(s *candidate) finding.Finding {
 	f := s.site().Finding(Name, s.category())
-	f.Message, f.Flow = message(s), steps(s)
+	f.Message, f.Flow, f.Retried = message(s), steps(s), s.retried
 	return f
 }
 

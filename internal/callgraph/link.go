@@ -66,6 +66,9 @@ func (p *Linker) ConcreteTypes() candidates {
 		}
 	}
 	for _, u := range p.lowerer.Units {
+		if ssax.IsUnitPackage(u.Types) {
+			continue // dbtx is modelled as a library
+		}
 		scope := u.Types.Scope()
 		for _, name := range scope.Names() {
 			tn, ok := scope.Lookup(name).(*types.TypeName)

@@ -31,6 +31,7 @@ const (
 	formTextOrTexts
 	formScalars
 	formColumns
+	formTransitions
 )
 
 // find is the field of a key.

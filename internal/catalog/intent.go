@@ -12,11 +12,14 @@ import (
 // This file reads the messages and tables sections, which state what the code
 // cannot show: how a message is identified and how a row may change.
 
-// A MessageType says which fields of a Go type identify a message.
+// A MessageType says which fields of a Go type identify and order a message.
 type MessageType struct {
 	Package, Name string
 	// ID lists the field paths, such as "Meta.EventID", that together form the ID.
 	ID []string
+	// Version and Time are the paths of the entity's version and of the time of the
+	// event, or "".
+	Version, Time string
 	// Library is the name of the library that defines the entry, or "" for the user's.
 	Library string
 	Source  string
@@ -50,6 +53,8 @@ type Column struct {
 	Name string
 	// Final lists the values that no message may replace.
 	Final []string
+	// Transitions maps a state to those that may directly follow it.
+	Transitions map[string][]string
 	// Increasing reports whether the value must never decrease.
 	Increasing bool
 }
@@ -106,6 +111,10 @@ func messageFields() []field[MessageType] {
 	return []field[MessageType]{
 		{"id", "The field, or list of fields, that is unique to a message and the same in each of its deliveries.",
 			shape{form: formTextOrTexts}, (*problems).readMessageID},
+		{"version", "The field that increases with each change of the entity.",
+			shape{form: formText}, func(p *problems, m *MessageType, v pair) { m.Version = p.fieldPath(v, p.text(v)) }},
+		{"time", "The field that holds the time of the event.",
+			shape{form: formText}, func(p *problems, m *MessageType, v pair) { m.Time = p.fieldPath(v, p.text(v)) }},
 	}
 }
 
@@ -122,7 +131,8 @@ func tableFields() []field[Table] {
 
 func columnFields() []field[Column] {
 	return []field[Column]{
-		{"final", "The stored values that no message may replace.", shape{form: formScalars}, (*problems).readFinal},
+		{"final", "The stored values that no message may replace.", shape{form: formScalars}, func(p *problems, c *Column, v pair) { c.Final = p.states(v) }},
+		{"transitions", "For each stored value, the values that may directly follow it.", shape{form: formTransitions}, (*problems).readTransitions},
 		truthField("increasing", "The value never decreases, like the time of the latest payment.", func(c *Column) *bool { return &c.Increasing }),
 	}
 }
@@ -137,7 +147,7 @@ func (p *problems) readMessages(lib *library, section pair, name names) {
 		m := MessageType{Name: sym.Name, Library: lib.library, Source: p.source(key.line)}
 		before := len(p.errs)
 		readFields(p, key, &m, messageFields())
-		if len(m.ID) == 0 && len(p.errs) == before {
+		if len(m.ID) == 0 && m.Version == "" && m.Time == "" && len(p.errs) == before {
 			p.add(key.line, "%s: id is missing", key.key)
 		}
 		for _, m.Package = range lib.at(sym).packages {
@@ -153,10 +163,15 @@ func (p *problems) readMessageID(m *MessageType, v pair) {
 		m.ID = []string{p.text(v)}
 	}
 	for _, path := range m.ID {
-		if path != "" && slices.ContainsFunc(strings.Split(path, "."), func(name string) bool { return !token.IsIdentifier(name) }) {
-			p.add(v.line, "id: %q is not a Go field such as EventID or Meta.ID", path)
-		}
+		p.fieldPath(v, path)
 	}
+}
+
+func (p *problems) fieldPath(v pair, path string) string {
+	if path != "" && slices.ContainsFunc(strings.Split(path, "."), func(name string) bool { return !token.IsIdentifier(name) }) {
+		p.add(v.line, "%s: %q is not a Go field such as EventID or Meta.ID", v.key, path)
+	}
+	return path
 }
 
 func (p *problems) readTables(lib *library, section pair) {
@@ -189,15 +204,16 @@ func (p *problems) readColumns(t *Table, section pair) {
 	}
 }
 
-func (p *problems) readFinal(c *Column, v pair) {
+func (p *problems) states(v pair) (states []string) {
 	for _, item := range p.items(v) {
 		value := p.scalar(pair{value: item})
 		if _, null := item.(*ast.NullNode); null || value == "" || isPlaceholder(value) {
-			p.add(lineOf(item), "final: expected a stored value: a string, number or boolean")
-		} else if !slices.Contains(c.Final, value) {
-			c.Final = append(c.Final, value)
+			p.add(lineOf(item), "%s: expected a stored value: a string, number or boolean", v.key)
+		} else if !slices.Contains(states, value) {
+			states = append(states, value)
 		}
 	}
+	return states
 }
 
 // isPlaceholder reports whether a value was copied from a hint without being filled in.
@@ -216,7 +232,7 @@ func (p *problems) columnName(line int, name string) string {
 
 func messagesSchema([]string) schema {
 	one := objectOf(messageFields())
-	one["type"], one["required"] = "object", []string{"id"}
+	one["type"], one["minProperties"] = "object", 1
 	out := mapOf(one)
 	out["propertyNames"] = schema{"pattern": typePattern}
 	return out

@@ -37,19 +37,21 @@ func TestMessagesAndTables(t *testing.T) {
 
 func TestInvalidMessagesAndTables(t *testing.T) {
 	for text, want := range map[string]string{
-		"messages: {a.com/b.T: {}}":                       "id is missing",
-		"messages: {a.com/b.T: {id: <field>}}":            "not a Go field",
-		"tables: {t: {versions: v}}":                      "unknown key",
-		"tables: {t: {version: <column>}}":                "not a column name",
-		"tables: {t: {role: log}}":                        "reason is missing",
-		"tables: {'*': {role: log, reason: r}}":           "name of a table",
-		"topics: {t: {ordered: true, reason: <why>}}":     "reason is missing",
-		"topics: {t: {delivery: maybe, reason: r}}":       "best-effort",
-		"publishers: {Send: {reason: r}}":                 "import/path",
-		"tables: {t: {}, T: {}}":                          "same table",
-		"tables: {t: {columns: {a_b: {}, AB: {}}}}":       "same column",
-		"tables: {t: {columns: {s: {final: [<state>]}}}}": "expected a stored value",
-		"tables: {t: {columns: {s: {final: [null]}}}}":    "expected a stored value",
+		"messages: {a.com/b.T: {time: a-b}}":                    "not a Go field",
+		"tables: {t: {columns: {c: {transitions: {<s>: []}}}}}": "replace <s>",
+		"messages: {a.com/b.T: {}}":                             "id is missing",
+		"messages: {a.com/b.T: {id: <field>}}":                  "not a Go field",
+		"tables: {t: {versions: v}}":                            "unknown key",
+		"tables: {t: {version: <column>}}":                      "not a column name",
+		"tables: {t: {role: log}}":                              "reason is missing",
+		"tables: {'*': {role: log, reason: r}}":                 "name of a table",
+		"topics: {t: {ordered: true, reason: <why>}}":           "reason is missing",
+		"topics: {t: {delivery: maybe, reason: r}}":             "best-effort",
+		"publishers: {Send: {reason: r}}":                       "import/path",
+		"tables: {t: {}, T: {}}":                                "same table",
+		"tables: {t: {columns: {a_b: {}, AB: {}}}}":             "same column",
+		"tables: {t: {columns: {s: {final: [<state>]}}}}":       "expected a stored value",
+		"tables: {t: {columns: {s: {final: [null]}}}}":          "expected a stored value",
 	} {
 		_, _, err := newCatalog().With("f", []byte(text))
 		if err == nil || !strings.HasPrefix(err.Error(), "f:1") || !strings.Contains(err.Error(), want) {

@@ -61,6 +61,8 @@ func (s shape) schema() schema {
 		return schema{"anyOf": []schema{shape{form: formText}.schema(), shape{form: formTexts}.schema()}}
 	case formScalars:
 		return listOf(schema{"type": []string{"string", "number", "boolean"}})
+	case formTransitions:
+		return mapOf(listOf(schema{"type": []string{"string", "number", "boolean"}}))
 	case formColumns:
 		return mapOf(objectOf(columnFields()))
 	case formSymbols:

@@ -46,6 +46,8 @@ type Directive struct {
 	Handle int
 	// Autocommit: the write is durable on return, whatever transaction is open.
 	Autocommit bool
+	// Atomic reports whether a dedupe function runs its callback in the transaction of its claim.
+	Atomic bool
 	// Broker, Ack and OnError are those of a handler.
 	Broker, Ack, OnError string
 	// Message are the arguments that carry the delivery or are made of it, Stored those
@@ -119,6 +121,8 @@ func (d *Directive) set(key, value string) (flaw string) {
 		return ""
 	case "autocommit":
 		words, d.Autocommit = []string{"true"}, true
+	case "atomic":
+		words, d.Atomic = []string{"true"}, true
 	case "cache":
 		words, d.Cache = []string{"true"}, true
 	case "alone":
@@ -183,6 +187,8 @@ func properties(verb string) []string {
 		return []string{"broker", "ack", "on-error", "message"}
 	case Handling:
 		return []string{"broker", "ack", "on-error", "message", "stored", "alone", "guarded", "ordered"}
+	case Dedupe:
+		return []string{"atomic"}
 	case Polled:
 		return []string{"table"}
 	}
@@ -244,6 +250,9 @@ func (d Directive) writeLists(out *strings.Builder) {
 	list("add", d.Add)
 	list("where", texts(d.Where, Column.String))
 	list("entity", texts(d.Entity, strconv.Itoa))
+	if d.Atomic {
+		out.WriteString(" atomic=true")
+	}
 	if d.Cache {
 		out.WriteString(" cache=true")
 	}

@@ -96,7 +96,11 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 func printDiff(env Env, paths relpath.Paths, patch *deliverylint.Patch) error {
 	for _, name := range slices.Sorted(maps.Keys(patch.New)) {
 		shown := filepath.ToSlash(paths.Show(name))
-		text := diff.Diff(diffName("a/"+shown), patch.Old[name], diffName("b/"+shown), patch.New[name])
+		from := diffName("a/" + shown)
+		if patch.Old[name] == nil {
+			from = "/dev/null"
+		}
+		text := diff.Diff(from, patch.Old[name], diffName("b/"+shown), patch.New[name])
 		if _, line, ok := bytes.Cut(text, []byte("\n")); ok && bytes.HasPrefix(text, []byte("diff ")) {
 			text = line
 		}

@@ -60,6 +60,27 @@ type Overwrite struct {
 	Optimistic bool
 }
 
+// A DuplicateCheck describes a check that is not atomic with the effect it guards.
+type DuplicateCheck struct {
+	Effect token.Position
+	// StoredEffect reports whether the effect is a write to a database, and MarksFirst
+	// whether the record precedes it.
+	StoredEffect, MarksFirst bool
+	Record                   RecordKind
+	// Table is set if the check only tests whether a row with its key exists there.
+	Table string
+}
+
+// A RecordKind says how code notes that it has handled a message.
+type RecordKind uint8
+
+// The kinds of record.
+const (
+	Row        RecordKind = iota // a row or a flag in a database
+	Status                       // a column with several states
+	CacheEntry                   // a key in memory or in a key-value store
+)
+
 // Finding is one reported place.
 type Finding struct {
 	// Rule is the analyzer's name, Category its story (after-commit).
@@ -79,6 +100,10 @@ type Finding struct {
 	// Overwrite is what a fix has to know of a write and no place of the code tells; nil
 	// where there is nothing.
 	Overwrite *Overwrite
+	// Check describes the duplicate check that the finding is about, or is nil.
+	Check *DuplicateCheck
+	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
+	Retried bool
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string

@@ -35,10 +35,23 @@ type Fix struct {
 	// Assumptions are what the user must check before applying an unsafe fix.
 	// Each is a lower-case clause that completes "assumes that".
 	Assumptions []string
+	// Column is a column that the edits use and the schema lacks, or nil.
+	Column *NewColumn
 	// Declined is set, and nothing else, in the result of a generator that offers
 	// no fix. It is nil in the fixes of a Finding.
 	Declined *NoFix
 }
+
+// A NewColumn is a nullable column to add to a table.
+type NewColumn struct{ Table, Name, Type string }
+
+// Add returns the statement that adds the column.
+func (c NewColumn) Add() string {
+	return "ALTER TABLE " + c.Table + " ADD COLUMN " + c.Name + " " + c.Type
+}
+
+// Drop returns the statement that removes the column.
+func (c NewColumn) Drop() string { return "ALTER TABLE " + c.Table + " DROP COLUMN " + c.Name }
 
 // NoFix explains why a finding has no fix. Both fields are lower-case clauses
 // without a final period.

@@ -2,34 +2,88 @@ package fix
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
-// SkipDuplicate is like [Site.ReturnEarly] for a duplicate check whose key is taken
-// from a value of type message, which may be nil. The check is valid only if the
-// site runs once for each message, because a second run looks like a duplicate.
-func (s *Site) SkipDuplicate(rest []ast.Stmt, message types.Type) (*EarlyReturn, []finding.Fix) {
-	callers := s.Callers()
-	switch {
-	case len(callers.Handlers) > 1:
-		return nil, Decline("the function is reached on several paths, which would share one duplicate check and skip each other's work",
-			"begin the transaction in each handler and check there, with a consumer name for each")
-	case callers.Others && len(callers.Handlers) > 0:
-		return nil, Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
+// ConsumerQueries is the part of [Program] that only the fixes for handlers use.
+type ConsumerQueries interface {
+	// Table returns a table of the migrations, or nil if it is not fully known.
+	Table(name string) *sqltext.Table
+	// HandlerCalls returns the calls through which handlers enter the function of the
+	// first call in a source range, and whether none of them can run another function.
+	HandlerCalls(from, to token.Position) (calls []token.Position, exclusive bool)
+}
+
+// HandlerCalls is like [ConsumerQueries.HandlerCalls] for the site's function. The calls
+// are not exclusive if one of them cannot be edited.
+func (s *Site) HandlerCalls() (calls []*Site, exclusive bool) {
+	positions, exclusive := s.Program.HandlerCalls(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End()))
+	for _, pos := range positions {
+		if call := s.CallAt(pos); call != nil {
+			calls = append(calls, call)
+		}
 	}
-	for _, pos := range callers.InLoops {
-		var call *Site
-		if home := s.Holding(pos.Filename); home != nil {
-			call = home.At(pos)
+	return calls, exclusive && len(calls) == len(positions)
+}
+
+// CallAt returns the call at a position in any editable package, or nil. For a chain of
+// method calls it returns the last one.
+func (p *Package) CallAt(pos token.Position) *Site {
+	home := p.Holding(pos.Filename)
+	if home == nil {
+		return nil
+	}
+	at := home.At(pos)
+	if at == nil || at.Call != nil {
+		return at
+	}
+	var found *Site
+	for i := 1; i+1 < len(at.Around); i += 2 {
+		call, ok := at.Around[i+1].(*ast.CallExpr)
+		if !ok || call.Fun != at.Around[i] {
+			break
 		}
-		if call == nil || !call.loopsOverMessages(message) && !call.loopsOverHandlers() {
-			return nil, Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
-				"use one transaction around the loop and check for duplicates at its start")
+		found = &Site{File: at.File, Call: call, Around: at.Around[i+1:]}
+	}
+	return found
+}
+
+// SuccessfulReturns counts the returns in stmt whose error may be nil.
+func (s *Site) SuccessfulReturns(stmt ast.Stmt) int {
+	count, failures := 0, map[ast.Stmt]bool{}
+	ast.Inspect(stmt, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.FuncLit:
+			return false
+		case *ast.IfStmt:
+			if name, ok := strings.CutSuffix(s.Source(n.Cond), " != nil"); ok {
+				for _, inner := range n.Body.List {
+					failures[inner] = s.Source(inner) == "return "+name
+				}
+			}
+		case *ast.ReturnStmt:
+			text := s.Source(n)
+			if !failures[n] && !strings.HasPrefix(text, "return fmt.Errorf(") && !strings.HasPrefix(text, "return errors.New(") {
+				count++
+			}
 		}
+		return true
+	})
+	return count
+}
+
+// SkipDuplicate is like [Site.ReturnEarly] for a duplicate check whose key is taken
+// from a value of type message, which may be nil.
+func (s *Site) SkipDuplicate(rest []ast.Stmt, message types.Type) (*EarlyReturn, []finding.Fix) {
+	if declined := s.RunsOnce(message); declined != nil {
+		return nil, declined
 	}
 	ret, declined := s.ReturnEarly(rest, nil)
 	if declined != nil {
@@ -41,6 +95,30 @@ func (s *Site) SkipDuplicate(rest []ast.Stmt, message types.Type) (*EarlyReturn,
 		}
 	}
 	return ret, nil
+}
+
+// RunsOnce declines unless the site's function runs once for each message of the given
+// type. To a duplicate check in that function, a second run looks like a duplicate.
+func (s *Site) RunsOnce(message types.Type) (declined []finding.Fix) {
+	callers := s.Callers()
+	switch {
+	case len(callers.Handlers) > 1:
+		return Decline("the function is reached on several paths, which would share one duplicate check and skip each other's work",
+			"begin the transaction in each handler and check there, with a consumer name for each")
+	case callers.Others && len(callers.Handlers) > 0:
+		return Decline("code that handles no message calls the function too", "begin the transaction in the handler and check for duplicates there")
+	}
+	for _, pos := range callers.InLoops {
+		var call *Site
+		if home := s.Holding(pos.Filename); home != nil {
+			call = home.At(pos)
+		}
+		if call == nil || call.Function() != s.Function() && !call.loopsOverMessages(message) && !call.loopsOverHandlers() {
+			return Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
+				"use one transaction around the loop and check for duplicates at its start")
+		}
+	}
+	return nil
 }
 
 // loopsOverMessages reports whether each iteration of the innermost loop has its own
@@ -63,13 +141,4 @@ func (s *Site) loopsOverMessages(message types.Type) bool {
 func (s *Site) loopsOverHandlers() bool {
 	loop, ok := s.Innermost().(*ast.RangeStmt)
 	return ok && loop.Value != nil && s.Call != nil && s.Source(s.Call.Fun) == s.Source(loop.Value)
-}
-
-// MessageType returns the catalog's entry for t or the type that t points to.
-func (p *Package) MessageType(t types.Type) (catalog.MessageType, bool) {
-	name := NameOf(t)
-	if name == nil || name.Pkg() == nil {
-		return catalog.MessageType{}, false
-	}
-	return p.Program.Catalog().MessageType(name.Pkg().Path(), name.Name())
 }

@@ -16,6 +16,9 @@ import (
 type EarlyReturn struct {
 	// Text is the code to insert. It acks the message if the skipped code does.
 	Text string
+	// Rollback is the statement with which Text ends the transaction, or "" if the
+	// function defers that.
+	Rollback string
 	// Skipped lists the skipped calls that write, publish or call another service.
 	Skipped []*ast.CallExpr
 	// Acks reports whether the skipped code acks the message, and Nacks whether it
@@ -29,7 +32,7 @@ type EarlyReturn struct {
 // return would break the function, ReturnEarly returns the result of [Decline].
 func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []finding.Fix) {
 	const extract = "move the handling of one message into a function that returns an error"
-	if s.Innermost() != s.Function() {
+	if loop := s.Innermost(); loop != s.Function() && (len(rest) == 0 || loop.Pos() < rest[0].Pos()) {
 		return nil, Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
 	}
 	text, ok := s.Leaves(entity)
@@ -48,6 +51,7 @@ func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []
 	case w.out.Nacks && !w.out.Acks:
 		return nil, Decline("an early return would leave the delivery unsettled", "ack the message in the caller, or once at the end of this function")
 	}
+	w.out.Text = strings.TrimSpace(w.out.Rollback + "\n" + w.out.Text)
 	return &w.out, nil
 }
 
@@ -147,7 +151,7 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 		w.out.Nacks = true
 	case effects.Any(Transacts):
 		w.committed = w.committed || !strings.HasSuffix(name, "Rollback")
-		w.checkRollback()
+		w.checkRollback(call)
 	case effects == 0:
 		if !w.isStandard(call) {
 			w.out.Assumptions = append(w.out.Assumptions, name+" need not run for a skipped message")
@@ -158,15 +162,19 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 }
 
 // checkRollback declines unless the return rolls back a transaction without writes.
-func (w *skipWalker) checkRollback() {
+// The call is a skipped commit or rollback of that transaction.
+func (w *skipWalker) checkRollback(end *ast.CallExpr) {
 	deferred := slices.ContainsFunc(w.Body().List, func(stmt ast.Stmt) bool {
 		_, ok := stmt.(*ast.DeferStmt)
 		return ok && stmt.Pos() < w.first.Pos() && w.EffectsOf(stmt).Any(Transacts)
 	})
 	// The site itself may precede the return: it is then a claim that wrote no row.
 	before := Span{w.Body().Pos(), min(w.first.Pos(), w.Around[0].Pos())}
+	if _, sel := w.Method(end); !deferred && sel != nil && w.Sees(sel.X, w.first.Pos()) && (sel.Sel.Name == "Commit" || sel.Sel.Name == "Rollback") {
+		w.out.Rollback = strings.Replace(w.Discarded(end), ".Commit(", ".Rollback(", 1)
+	}
 	switch {
-	case !deferred:
+	case !deferred && w.out.Rollback == "":
 		w.declined = Decline("an early return would leave the transaction open", "defer its Rollback")
 	case w.EffectsOf(before).Any(WritesStore):
 		w.declined = Decline("the function writes before the point of the check, and an early return would repeat or roll back that write", "")

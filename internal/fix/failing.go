@@ -216,7 +216,7 @@ func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
 // the loop's body may stand between.
 func (s *Site) Round() (loop ast.Stmt, body *ast.BlockStmt) {
 	for up := 1; up+1 < len(s.Around); up++ {
-		list := statements(s.Around[up])
+		list := Statements(s.Around[up])
 		if list == nil {
 			continue
 		}
@@ -239,7 +239,7 @@ func (s *Site) Round() (loop ast.Stmt, body *ast.BlockStmt) {
 // it stands in itself.
 func (s *Site) endsAround(up int) bool {
 	for above := up + 1; above < len(s.Around); above++ {
-		outer := statements(s.Around[above])
+		outer := Statements(s.Around[above])
 		if outer == nil {
 			continue
 		}
@@ -304,7 +304,7 @@ func (s *Site) Behind() []ast.Stmt {
 		if _, clause := s.Around[up-1].(*ast.CommClause); clause {
 			continue
 		}
-		list := statements(s.Around[up])
+		list := Statements(s.Around[up])
 		for i, stmt := range list {
 			if stmt == s.Around[up-1] {
 				out = append(out, list[i+1:]...)

@@ -2,16 +2,24 @@ package fix
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
-// story is what stays the same of a finding when others are gone: the number that
-// tells two of one function apart does not.
-type story struct{ rule, category, pkg, function, callee string }
+// A story identifies a finding across the fixes of others. Those may change its callee and
+// category, as when a new transaction turns a dual write into a publish after the commit.
+type story struct{ rule, pkg, function string }
 
 func storyOf(f *finding.Finding) story {
-	return story{f.Rule, f.Category, f.Package, f.Function, f.Callee}
+	return story{f.Rule, f.Package, declaredFunc(f)}
+}
+
+// declaredFunc returns the function of f without the number of a literal, since a fix may
+// move code into a callback.
+func declaredFunc(f *finding.Finding) string {
+	name, _, _ := strings.Cut(f.Function, "$")
+	return name
 }
 
 // Unhelpful are the fixed findings, by fingerprint, in whose function there is more
@@ -32,7 +40,7 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 			continue
 		}
 		here := slices.DeleteFunc(slices.Clone(fixed), func(f finding.Finding) bool {
-			return f.Package != s.pkg || f.Function != s.function
+			return f.Package != s.pkg || declaredFunc(&f) != s.function
 		})
 		if len(here) == 0 {
 			here = fixed

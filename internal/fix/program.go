@@ -10,6 +10,7 @@ import (
 
 // Program gives fixers access to the results of the analysis, by source position.
 type Program interface {
+	ConsumerQueries
 	// Catalog returns the library metadata and the user's declarations.
 	Catalog() *catalog.Catalog
 	// IsWhole reports whether packages that import the current one were analyzed too.

@@ -71,7 +71,7 @@ func (f *File) pathTo(pos token.Pos) []ast.Node {
 // The statement may hold the call anywhere but in a block or literal of its own.
 func (s *Site) Block() (list []ast.Stmt, i int) {
 	for up := 1; up < len(s.Around); up++ {
-		list := statements(s.Around[up])
+		list := Statements(s.Around[up])
 		for i, stmt := range list {
 			if stmt == s.Around[up-1] {
 				return list, i
@@ -84,7 +84,8 @@ func (s *Site) Block() (list []ast.Stmt, i int) {
 	return nil, 0
 }
 
-func statements(n ast.Node) []ast.Stmt {
+// Statements returns the statements of a block or clause, or nil for other nodes.
+func Statements(n ast.Node) []ast.Stmt {
 	switch n := n.(type) {
 	case *ast.BlockStmt:
 		return n.List
@@ -110,7 +111,7 @@ func (s *Site) Loop() *ast.ForStmt {
 // InLoop reports whether the block of the call is the body of a loop.
 func (s *Site) InLoop() bool {
 	for up := 1; up+1 < len(s.Around); up++ {
-		if statements(s.Around[up]) == nil {
+		if Statements(s.Around[up]) == nil {
 			continue
 		}
 		switch s.Around[up+1].(type) {

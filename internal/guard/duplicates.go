@@ -23,6 +23,9 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 	if chain.Handler.Guarded {
 		return verdict.DeclaredGuard.Reason()
 	}
+	if why := AtomicClaim(chain.Path); why.IsValid() {
+		return why
+	}
 	q := duplicateQuery{changes: fd.footprintOf(chain.Path[0].Func)}
 	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
 		if paths.IsWrite(&e) {
@@ -244,6 +247,9 @@ func failsOnBranch(g *ir.Func, match func(*ir.Branch) bool) bool {
 // findClaim describes how n or its callees record or claim the delivery, or returns
 // no reason.
 func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) verdict.Reason {
+	if AtomicClaim([]paths.Frame{{Func: f, Node: n}}).IsValid() {
+		return verdict.Reason{} // it guards only its callback
+	}
 	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); fd.accepts(why) {
 		return why.At(n.Pos.Start())
 	}

@@ -162,7 +162,7 @@ func (q *orderingQuery) isVersion(column string) bool {
 }
 
 func (q *orderingQuery) isState(column string) bool {
-	return len(q.declared.Column(column).Final) > 0 || heuristic.StateColumn.Matches(column)
+	return q.declared.Column(column).HasStates() || heuristic.StateColumn.Matches(column)
 }
 
 // at searches frame i of the chain.

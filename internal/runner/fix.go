@@ -143,7 +143,7 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 		}
 		bad := fix.Unhelpful(plan.Fixed, out.Findings, left.Findings)
 		if len(bad) == 0 {
-			return plan, left, nil
+			return plan, left, addMigrations(plan)
 		}
 		list = slices.Clone(list)
 		for i := range list {

@@ -78,6 +78,9 @@ func NewPlan(o Options) (*Plan, error) {
 	for i, f := range p.Files {
 		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
 	}
+	if err := p.addDo(); err != nil {
+		return nil, err
+	}
 	if err := p.addMigration(o); err != nil {
 		return nil, err
 	}
@@ -136,7 +139,7 @@ func (p *Plan) usage() []string {
 	}
 	s := p.spec
 	if s.Kind == "inbox" {
-		return []string{"Call Once first in each handler's transaction.", "Run PruneEvery with a window longer than the broker's retention."}
+		return []string{"Call Once first in each handler's transaction, or run deliverylint -fix -unsafe-fixes.", "Run PruneEvery with a window longer than the broker's retention."}
 	}
 	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
 	if s.Broker == "custom" || s.Broker == "watermill" {

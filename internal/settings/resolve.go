@@ -65,9 +65,10 @@ func (s *Settings) named() []catalog.NamedSymbol {
 		}
 	}
 	for _, m := range s.Catalog.OwnMessageTypes() {
-		for _, path := range m.ID {
-			field, _, _ := strings.Cut(path, ".")
-			check(catalog.Symbol{Package: m.Package, Type: m.Name, Name: field}, m.Source)
+		for _, path := range append([]string{m.Version, m.Time}, m.ID...) {
+			if field, _, _ := strings.Cut(path, "."); field != "" {
+				check(catalog.Symbol{Package: m.Package, Type: m.Name, Name: field}, m.Source)
+			}
 		}
 	}
 	for _, p := range s.Catalog.Publishers() {

@@ -49,3 +49,24 @@ func TestKeepWhere(t *testing.T) {
 		}
 	}
 }
+
+func TestAssign(t *testing.T) {
+	for _, c := range []struct {
+		in, want string
+		before   int
+	}{
+		{"UPDATE t SET a = ?\n WHERE id = ?", "UPDATE t SET a = ?, v = ?\n WHERE id = ?", 1},
+		{
+			"INSERT INTO t (id, a) VALUES (?, lower(?)) ON CONFLICT (id) DO UPDATE SET a = ?;",
+			"INSERT INTO t (id, a, v) VALUES (?, lower(?), ?) ON CONFLICT (id) DO UPDATE SET a = ?, v = EXCLUDED.v;", 2,
+		},
+		{in: "UPDATE t SET a = ?"},
+		{in: "UPDATE t SET a = ? -- note\n WHERE id = ?"},
+		{in: "INSERT INTO t (id) VALUES (?), (?) ON CONFLICT (id) DO UPDATE SET a = 1"},
+		{in: "INSERT INTO t (id) ON CONFLICT DO UPDATE SET (a) VALUES"},
+	} {
+		if got, before, ok := Assign(c.in, "v", "?"); got != c.want || before != c.before || ok != (c.want != "") {
+			t.Errorf("Assign(%q) = %q, %d, %t; want %q, %d", c.in, got, before, ok, c.want, c.before)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -63,6 +64,7 @@ func TestConsumerFixes(t *testing.T) {
 	acks := []scenario{healthy, transient, poison}
 
 	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
+	long := credit(strings.Repeat("1", 300), "a")
 	distinct := unchanged("no fault", accounts, "a=2/0 b=1/0", a1, a2, b3)
 	deduplicated := unchanged("duplicate", accounts, "a=1/0 b=1/0", a1, a1, b3)
 	poisonCredit := unchanged("poison", accounts, "b=1/0", credit("1", "poison"), b3)
@@ -72,6 +74,7 @@ func TestConsumerFixes(t *testing.T) {
 		unchanged("no ID", accounts, "a=2/0 b=1/0", credit("", "a"), credit("", "a"), b3),
 		unchanged("transient", accounts, "b=1/0 flaky=1/0", credit("1", "flaky"), b3),
 	}
+	handledEarlier := unchanged("handled before the fix", accounts, "b=1/0", credit("earlier", "a"), b3)
 	bothConsumers := unchanged("second consumer", accounts, "a=1/1", a1)
 
 	inOrder := unchanged("no fault", status, "new", change("old", 1), change("new", 2))
@@ -112,19 +115,29 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxack", rabbitMQ, unsafe, duplicates},
 		{"inboxoffset", kafkaBroker, unsafe, []scenario{distinct}},
 		{"inboxlist", jetStream, unsafe, []scenario{unchanged("no fault", tickets, `["a", "b"]`, a1, b3), expect("duplicate", tickets, `["a", "a"]`, `["a"]`, a1, a1)}},
-		{"inboxshared", jetStream, declined, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
+		{"inboxshared", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1), expect("duplicate", accounts, "a=4/0", "a=2/0", a1, a1)}},
 		{"inboxentity", jetStream, declined, []scenario{distinct}},
-		{"inboxlines", jetStream, declined, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1)}},
-		{"inboxpublish", jetStream, declined, []scenario{unchanged("failed publish", accounts, "b=1/0", fmt.Sprintf(`{"EventID": "1", "Text": %q}`, b3))}},
+		{"inboxlines", jetStream, unsafe, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1), expect("duplicate", accounts, "a=2/0 b=2/0", "a=1/0 b=1/0", a1, a1)}},
+		{"inboxrepository", jetStream, unsafe, append(duplicates, expect("long ID", accounts, "a=2/0", "a=1/0", long, long))},
+		{"inboxrollback", jetStream, unsafe, duplicates},
+		{"inboxundo", jetStream, unsafe, []scenario{unchanged("transient", accounts, "a=0/1 flaky=1/0", credit("1", "flaky"))}},
+		{"inboxfatal", jetStream, declined, []scenario{unchanged("duplicate", accounts, "a=2/0", a1, a1)}},
+		{"inboxpublish", jetStream, unsafe, []scenario{unchanged("failed publish", accounts, "b=1/0", fmt.Sprintf(`{"EventID": "1", "Text": %q}`, b3))}},
 
 		{"claimack", rabbitMQ, unsafe, duplicates},
 		{"claimfirst", riverBroker, safe, []scenario{distinct, deduplicated, poisonCredit, expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)}},
 		{"claimpools", riverBroker, declined, []scenario{deduplicated}},
 		{"claimtwo", jetStream, declined, []scenario{bothConsumers}},
 		{"claimrequeue", jetStream, declined, []scenario{poisonCredit}},
-		{"claimviolation", jetStream, declined, []scenario{deduplicated}},
+		{"claimviolation", jetStream, unsafe, []scenario{distinct, deduplicated, handledEarlier, expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)}},
+		{"checkrecord", jetStream, unsafe, []scenario{distinct, deduplicated, handledEarlier, expect("failed record", accounts, "a=2/0", "a=1/0", credit("flaky", "a"))}},
 
 		{"statetime", jetStream, safe, versions},
+		{"stateupsert", jetStream, unsafe, versions},
+		{"stateenum", jetStream, unsafe, []scenario{
+			unchanged("no fault", "SELECT status FROM tickets", "used", change("paid", 1), change("used", 2)),
+			expect("late", "SELECT status FROM tickets", "paid", "used", change("used", 2), change("paid", 1)),
+		}},
 		{"statefinal", jetStream, safe, finals},
 		{"statelatest", jetStream, safe, []scenario{unchanged("no fault", status, "02", inOrder.messages...), expect("late", status, "01", "02", change("", 2), change("", 1))}},
 		{"gormversion", jetStream, unsafe, versions},
@@ -161,7 +174,7 @@ func (r consumerRun) check(t *testing.T, program, want string) {
 	db, dbURL := newSchema(t, r.postgres, r.ddl)
 	name := uniqueName()
 	q := r.broker(t, name, db)
-	log := startService(t, program, r.service, "DATABASE_URL="+dbURL, "BROKER="+q.address, "QUEUE="+name, "PUBSUB_EMULATOR_HOST="+q.address)
+	startService(t, program, r.service, "DATABASE_URL="+dbURL, "BROKER="+q.address, "QUEUE="+name, "PUBSUB_EMULATOR_HOST="+q.address)
 	start := time.Now()
 	q.send(r.messages)
 	eventually(t, "result", want, func() string {

@@ -10,3 +10,8 @@ tables:
   shipments: {}
   shops: {version: version}
   trips: {columns: {state: {final: [completed, cancelled]}}}
+  badges: {version: revision}
+  passes: {columns: {status: {transitions: {open: [paid, void], paid: [used]}}}}
+  doors: {columns: {status: {transitions: {open: [shut], shut: [open]}}}}
+messages:
+  example.org/testdata/assignstate/declared.Changed: {version: GetRevision, time: At}

@@ -302,7 +302,11 @@ type poolUse struct {
 // notePool fails if x is evidently not the pool of the earlier statements.
 func (f *frame) notePool(x ast.Expr) {
 	use := poolUse{origin: f.module.Origin(f.Package, x)}
-	if sel, ok := x.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
+	source := x
+	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
+		source = f.module.Assignments(v)[0].Expr
+	}
+	if sel, ok := source.(*ast.SelectorExpr); ok && f.Info.Selections[sel] != nil {
 		use.field, use.owner = f.Info.Uses[sel.Sel], f.Info.TypeOf(sel.X)
 	}
 	for _, other := range f.pools {

@@ -386,6 +386,9 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		if f.unlock = call; f.isRegion && f.pending {
 			f.fail(call, early)
 		}
+	case f.inTx && info.Effects&^(fix.ReadsStore|fix.WritesStore) == 0 && slices.ContainsFunc(call.Args, func(x ast.Expr) bool { return f.Calls.Class(f.Info.TypeOf(x)) == catalog.Tx }):
+		f.assume(shortName(call.Fun) + " uses only the transaction that it is given")
+		f.apply(call, info)
 	case info.Effects.Any(storeEffects) && !info.KeyValue:
 		if f.pending || info.Effects.Any(fix.WritesStore|fix.Transacts) {
 			f.fail(call, "uses a store or driver that cannot join the transaction")

@@ -62,7 +62,7 @@ func (l *Ledger) wrongBegun(ctx context.Context, e Credited) error {
 	return tx.Commit(ctx)
 }
 
-// wrongKept doesn't give the transaction up: an early return would leave it open.
+// wrongKept defers no rollback, so the fix has to roll back before it returns.
 func (l *Ledger) wrongKept(ctx context.Context, e Credited) error {
 	tx, err := l.pool.Begin(ctx)
 	if err != nil {

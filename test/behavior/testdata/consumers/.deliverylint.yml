@@ -1,5 +1,5 @@
 messages:
-  example.com/services/env.Payload: {id: EventID}
+  example.com/services/env.Payload: {id: EventID, time: At}
 tables:
   bookings: {columns: {status: {final: [cancelled]}}}
   rides: {columns: {status: {final: [cancelled]}}}
@@ -7,3 +7,5 @@ tables:
   parcels: {version: occurred_at}
   Shipment: {version: updated_at}
   Trip: {version: occurred_at}
+  entities: {version: occurred_at}
+  tickets: {columns: {status: {transitions: {open: [paid], paid: [used]}}}}

@@ -6,7 +6,8 @@ CREATE FUNCTION accepts(value text) RETURNS boolean LANGUAGE sql AS $$
 $$;
 
 CREATE TABLE documents (body text PRIMARY KEY CHECK (accepts(body)));
-CREATE TABLE processed_events (event_id text PRIMARY KEY);
+CREATE TABLE processed_events (event_id text PRIMARY KEY CHECK (accepts(event_id)));
+INSERT INTO processed_events VALUES ('earlier');
 CREATE TABLE lists (id text PRIMARY KEY, data jsonb);
 INSERT INTO lists VALUES ('a', '{}');
 
@@ -33,3 +34,7 @@ CREATE VIEW parcels AS SELECT * FROM entities;
 CREATE VIEW rides AS SELECT * FROM entities;
 CREATE VIEW shipments AS SELECT * FROM entities;
 CREATE VIEW trips AS SELECT * FROM entities;
+
+CREATE TYPE ticket_status AS ENUM ('open', 'paid', 'used');
+CREATE TABLE tickets (id text PRIMARY KEY, status ticket_status);
+INSERT INTO tickets VALUES ('a', 'open');

@@ -1,0 +1,159 @@
+// Package claim builds the fixes that record a message in the inbox, in the same
+// transaction as its writes.
+//
+// A claim needs the message's ID, and must run once for each message and consumer,
+// because a second run looks like a duplicate. The search starts in the function of the
+// write and moves up to its callers until both hold. A function that several handlers
+// share thus gets one claim in each of them, under different consumer names.
+//
+// If the function has a transaction, the claim is a call of the inbox's Once at its
+// start. Otherwise the writes move into a callback of the inbox's Do, and package
+// txregion makes their statements join its transaction.
+package claim
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// A Request describes the code that must take effect once.
+type Request struct {
+	Write *fix.Site
+	// Include holds the duplicate check and the record in the function of Write, if they
+	// belong in the transaction. Exclude holds them if they must stay outside it.
+	Include, Exclude []ast.Node
+	// Key is the key of a duplicate check that is known to identify the message, or nil.
+	Key []ast.Expr
+}
+
+// maxDepth bounds the number of calls between a claim and its write.
+const maxDepth = 12
+
+// Fix returns the fix for a request, or the result of [fix.Decline].
+func Fix(r Request) []finding.Fix {
+	inboxes := r.Write.Inbox
+	switch {
+	case !r.Write.EffectsOf(r.Write.Call).Any(fix.WritesStore | fix.Transacts):
+		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
+	case len(inboxes) == 0:
+		return fix.Decline("the module has no inbox", "run `deliverylint scaffold inbox`")
+	case len(inboxes) > 1:
+		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+inboxes[0].FullName()+"]}`")
+	}
+	p := &planner{once: inboxes[0]}
+	if !p.place(r, maxDepth) {
+		if p.declined == nil {
+			return fix.Decline("no message with a known ID is in scope", fix.MessageHint(p.candidate, "id", "is unique to each message"))
+		}
+		return p.declined
+	}
+	change := r.Write.Change()
+	assumptions := []string{"the inbox table exists in this transaction's database", "only one subscription runs this function for a message"}
+	for _, c := range p.claims {
+		more, declined := c.edit(change)
+		if declined != nil {
+			return declined
+		}
+		assumptions = append(assumptions, more...)
+	}
+	return change.Unsafe("claim the message in the inbox, in the transaction of its writes", assumptions...)
+}
+
+// A placement is a claim at one place in the code.
+type placement interface {
+	// Node is the code that the claim guards.
+	ast.Node
+	edit(*fix.Change) (assumptions []string, declined []finding.Fix)
+}
+
+type planner struct {
+	once   *types.Func
+	claims []placement
+	// declined is the obstacle in the outermost function that has an ID.
+	declined []finding.Fix
+	// candidate is the outermost type that may be a message.
+	candidate string
+}
+
+// place plans a claim in the function of r.Write or in each of its callers, and reports
+// whether it could.
+func (p *planner) place(r Request, depth int) bool {
+	s := r.Write
+	if slices.ContainsFunc(p.claims, func(c placement) bool { return fix.Encloses(c, s.Call) }) {
+		return true
+	}
+	c, declined := p.placeHere(r)
+	switch {
+	case c != nil:
+		p.claims = append(p.claims, c)
+		return true
+	case declined != nil:
+		p.declined = declined
+	case s.MessageCandidate() != "":
+		p.candidate = s.MessageCandidate()
+	}
+	callers, exclusive := s.HandlerCalls()
+	if !exclusive || len(callers) == 0 || depth == 0 || len(r.Exclude) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(callers, func(caller *fix.Site) bool {
+		up := Request{Write: caller}
+		if len(r.Include) > 0 {
+			up.Include = []ast.Node{caller.Call}
+		}
+		return !p.place(up, depth-1)
+	})
+}
+
+// placeHere returns neither a claim nor a reason if no ID is in scope.
+func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
+	s := r.Write
+	id, declined := findID(s, r.Key)
+	if id == nil {
+		return nil, declined
+	}
+	if declined := s.RunsOnce(id.message.Type()); declined != nil {
+		return nil, declined
+	}
+	var inTx []finding.Fix
+	if tx := txOf(s, p.once.Signature().Params().At(1).Type()); tx != nil && len(r.Include)+len(r.Exclude) == 0 {
+		c, declined := planOnce(s, p.once, tx, id)
+		if declined == nil {
+			return c, nil
+		}
+		inTx = declined
+	}
+	c, declined := planDo(r, p.once.Pkg(), id)
+	switch {
+	case declined == nil:
+		return c, nil
+	case inTx != nil:
+		return nil, inTx
+	}
+	return nil, declined
+}
+
+// contextFor returns a context that is available before at, or "". It prefers the one
+// that the site's call takes.
+func contextFor(s *fix.Site, at ast.Node) string {
+	arg := ""
+	if args := s.Call.Args; len(args) > 0 && fix.IsContext(s.Info.TypeOf(args[0])) {
+		x := args[0]
+		if getter, ok := x.(*ast.CallExpr); ok && len(getter.Args) == 0 {
+			x = getter.Fun
+		}
+		if s.Sees(x, at.Pos()) {
+			arg = s.Source(args[0])
+		}
+	}
+	for _, v := range s.Vars(at.Pos()) {
+		if arg == "" && fix.IsContext(v.Type()) {
+			return v.Name()
+		}
+	}
+	return arg
+}

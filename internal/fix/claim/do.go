@@ -1,0 +1,163 @@
+package claim
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+)
+
+// A doClaim moves a region into a callback of Do.
+type doClaim struct {
+	*region
+	site  *fix.Site
+	inbox *types.Package
+	id    *messageID
+}
+
+func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding.Fix) {
+	s := r.Write
+	if _, ok := inbox.Scope().Lookup("Do").(*types.Func); !ok {
+		return nil, fix.Decline("the writes need a transaction, and package "+inbox.Name()+" has no Do to begin one", "run `deliverylint scaffold inbox -force`")
+	}
+	if !declares(s.Function(), id.message) {
+		return nil, fix.Decline("the write is in a callback that may run more than once for a message", nextExtract)
+	}
+	if inCallerTransaction(s, maxDepth) {
+		return nil, fix.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
+	}
+	region, declined := chooseRegion(r, id)
+	if declined != nil {
+		return nil, declined
+	}
+	return &doClaim{region, s, inbox, id}, nil
+}
+
+// inCallerTransaction reports whether a transaction may be open when the function of s
+// is called.
+func inCallerTransaction(s *fix.Site, depth int) bool {
+	callers, _ := s.HandlerCalls()
+	return depth == 0 || slices.ContainsFunc(callers, func(c *fix.Site) bool {
+		return fix.Encloses(c.Call, s.Call) && c.EffectsOf(c.Call).Any(fix.Transacts) || inOwnTransaction(c, c.Call) || inCallerTransaction(c, depth-1)
+	})
+}
+
+// inOwnTransaction reports whether the function of s begins a transaction before n.
+// A call that also writes has ended its transaction when it returns.
+func inOwnTransaction(s *fix.Site, n ast.Node) bool {
+	for x := range ast.Preorder(s.Body()) {
+		if assign, ok := x.(*ast.AssignStmt); ok && x.End() <= n.Pos() && s.EffectsOf(assign) == fix.Transacts {
+			return true
+		}
+	}
+	return false
+}
+
+// checkErrorPaths declines if the code in n or its callees reacts to an error in a way that
+// a rollback does not undo, because the statements of a duplicate fail.
+func checkErrorPaths(f *fix.File, n ast.Node, seen map[ast.Node]bool) []finding.Fix {
+	branches := errorBranches(f, n)
+	for x := range ast.Preorder(n) {
+		call, ok := x.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		name, effects := f.CalleeName(call), f.EffectsOf(call)
+		if (effects.Any(fix.CallsOut) || endsProcess(name)) && slices.ContainsFunc(branches, func(b *ast.BlockStmt) bool { return fix.Encloses(b, call) }) {
+			return fix.Decline(name+" runs after an error, and would also run for a duplicate", "return the error, and handle it in the caller")
+		}
+		if effects == 0 && !slices.ContainsFunc(call.Args, f.MentionsError) {
+			continue
+		}
+		for _, pos := range f.Describe(call).Callees {
+			if callee := f.Module.FuncAt(pos); callee != nil && !seen[callee.Node] {
+				seen[callee.Node] = true
+				if declined := checkErrorPaths(callee.File, callee.Node, seen); declined != nil {
+					return declined
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func endsProcess(callee string) bool {
+	name := strings.ToLower(callee[strings.LastIndexByte(callee, '.')+1:])
+	return strings.HasPrefix(name, "fatal") || strings.HasPrefix(name, "panic") || callee == "os.Exit"
+}
+
+// errorBranches returns the bodies of the if statements in n that test an error.
+func errorBranches(f *fix.File, n ast.Node) []*ast.BlockStmt {
+	var out []*ast.BlockStmt
+	for x := range ast.Preorder(n) {
+		if check, ok := x.(*ast.IfStmt); ok && f.MentionsError(check.Cond) {
+			out = append(out, check.Body)
+		}
+	}
+	return out
+}
+
+func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
+	s, e := c.site, change.In(c.site.File)
+	outer := contextFor(s, c)
+	inner := outer
+	if !token.IsIdentifier(outer) {
+		for inner = "ctx"; fix.Mentions(s.Function(), inner); {
+			inner = "tx" + strings.ToUpper(inner[:1]) + inner[1:]
+		}
+	}
+	if outer == "" {
+		outer = e.Import("context") + ".Background()"
+	}
+	scope := c.inbox.Scope()
+	open := fmt.Sprintf("%s(%s, %q, %s, func(%s %s.Context) error {\n\t",
+		e.Qualified(scope.Lookup("Do")), outer, consumerName(s, c.label()), c.id.expr(e, scope.Lookup("ID")), inner, e.Import("context"))
+	if c.blanks != nil {
+		e.Replace(c.blanks, "")
+	}
+	line := s.Line(c.Pos())
+	indented := strings.NewReplacer("\n", "\n"+line[:len(line)-len(strings.TrimLeft(line, " \t"))]).Replace
+	e.Before(c, indented(c.before+open+c.first))
+	assumptions, err := txregion.Join(change, s.File, c.nodes, inner)
+	if err != nil {
+		return nil, fix.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
+	}
+	e.Behind(c, indented(c.last+"\n})"+c.after))
+	assumptions = append(assumptions,
+		"no write of the callback has to stay when it returns an error",
+		"for a duplicate, the callback may run until its first statement fails, and the code after it may run again")
+	if s.EffectsOf(c).Any(fix.CallsOut) {
+		assumptions = append(assumptions, "the callback's calls to other services may repeat, and do not need its writes to be committed")
+	}
+	return append(assumptions, c.id.assumptions()...), nil
+}
+
+// label tells the claim from others in its function. It names the first call of the
+// region that writes, with a number if the function has made such a call before.
+func (c *doClaim) label() string {
+	s, counts := c.site, map[string]int{}
+	for n := range ast.Preorder(s.Body()) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || !s.EffectsOf(call).Any(fix.WritesStore) {
+			continue
+		}
+		name := s.CalleeName(call)
+		name = "/" + name[strings.LastIndexByte(name, '.')+1:]
+		counts[name]++
+		switch {
+		case !fix.Encloses(c, call):
+		case counts[name] > 1:
+			return name + "#" + strconv.Itoa(counts[name])
+		default:
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,111 @@
+package claim
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// A onceClaim calls Once at the start of an existing transaction.
+type onceClaim struct {
+	fix.Span
+	site    *fix.Site
+	once    *types.Func
+	tx      *types.Var
+	id      *messageID
+	at      ast.Stmt
+	skip    *fix.EarlyReturn
+	onError string
+}
+
+func planOnce(s *fix.Site, once *types.Func, tx *types.Var, id *messageID) (*onceClaim, []finding.Fix) {
+	rest := transactionBody(s, tx)
+	if rest == nil || !s.ReturnsError() {
+		return nil, fix.Decline("the function cannot abandon the transaction by returning", "begin the transaction in a function that returns an error, and defer its Rollback")
+	}
+	if declined := id.checkReady(s, rest); declined != nil {
+		return nil, declined
+	}
+	skip, declined := s.SkipDuplicate(rest, id.message.Type())
+	if declined != nil {
+		return nil, declined
+	}
+	c := &onceClaim{Span: spanOf(rest), site: s, once: once, tx: tx, id: id, at: rest[0], skip: skip, onError: fix.Braced(skip.Rollback, "return err")}
+	if skip.Nacks {
+		_, _, _, check := s.Checked()
+		if check == nil || !check.Returns() || s.Source(check.If.Cond) != "err != nil" {
+			return nil, fix.Decline("an error of the inbox would leave the delivery unsettled", "settle the message in the caller")
+		}
+		c.onError = fix.Braced(s.Unindented(check.If.Body.List...))
+	}
+	return c, nil
+}
+
+func (c *onceClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
+	e, ctx := change.In(c.site.File), contextFor(c.site, c.at)
+	if ctx == "" {
+		ctx = e.Import("context") + ".Background()"
+	}
+	text := fmt.Sprintf("if first, err := %s(%s, %s, %q, %s); err != nil %s else if !first %s",
+		e.Qualified(c.once), ctx, c.tx.Name(), consumerName(c.site, ""), c.id.expr(e, nil), c.onError, fix.Braced(c.skip.Text))
+	// Messages without an ID are not duplicates of each other; they are handled as before.
+	if isSet := c.id.isSet(); isSet != "" {
+		text = "if " + isSet + " " + fix.Braced(text)
+	}
+	if strings.TrimSpace(c.site.Line(c.at.Pos())) == "" {
+		e.InsertBefore(c.at, text)
+	} else { // a function on one line
+		e.Before(c.at, "\n"+text+"\n")
+	}
+	return slices.Concat(c.skip.Assumptions, c.id.assumptions()), nil
+}
+
+// txOf returns the local variable of the given type that the call uses, directly or
+// through a value built from it such as a repository.
+func txOf(s *fix.Site, want types.Type) *types.Var {
+	var found *types.Var
+	var search func(n ast.Node, follow bool)
+	search = func(n ast.Node, follow bool) {
+		for n := range ast.Preorder(n) {
+			id, _ := n.(*ast.Ident)
+			switch v, ok := s.Info.Uses[id].(*types.Var); {
+			case !ok || v.IsField():
+			case types.Identical(v.Type(), want):
+				found = cmp.Or(found, v)
+			case follow && fix.Root(s.Call.Fun) == id && initializer(s, v) != nil:
+				search(initializer(s, v), false)
+			}
+		}
+	}
+	search(s.Call, true)
+	return found
+}
+
+// transactionBody returns the statements of the function from the first use of tx on. It
+// returns nil unless the function begins tx or is a callback that receives it: a named
+// function may be called twice in one transaction, and would find its own record.
+func transactionBody(s *fix.Site, tx *types.Var) []ast.Stmt {
+	_, literal := s.Function().(*ast.FuncLit)
+	owns := literal && slices.Contains(slices.Collect(s.Signature().Params().Variables()), tx)
+	for i, stmt := range s.Body().List {
+		_, deferred := stmt.(*ast.DeferStmt)
+		check, _ := stmt.(*ast.IfStmt)
+		switch {
+		case declares(stmt, tx):
+			owns = s.EffectsOf(stmt).Any(fix.Transacts) && !fix.Encloses(stmt, s.Call)
+		case deferred, !s.UsedBehind(stmt, tx, stmt.Pos()):
+		case check != nil && strings.HasPrefix(s.Source(check.Cond), tx.Name()+".Error "): // gorm's check of Begin
+		case owns:
+			return s.Body().List[i:]
+		default:
+			return nil
+		}
+	}
+	return nil
+}

@@ -1,0 +1,277 @@
+package claim
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// A region is an expression or consecutive statements that become a callback:
+//
+//	<before>Do(..., func(ctx) error { <first><nodes><last> })<after>
+type region struct {
+	fix.Span
+	nodes                      []ast.Node
+	before, first, last, after string
+	// blanks are the blank identifiers that the assignment around the region loses, or nil.
+	blanks ast.Node
+}
+
+const nextExtract = "move the writes for one message into a function that returns only an error"
+
+func spanOf(list []ast.Stmt) fix.Span {
+	return fix.Span{From: list[0].Pos(), To: list[len(list)-1].End()}
+}
+
+func endsInReturn(list []ast.Stmt) bool {
+	if len(list) == 0 {
+		return false
+	}
+	_, ok := list[len(list)-1].(*ast.ReturnStmt)
+	return ok
+}
+
+func declares(n ast.Node, obj types.Object) bool { return n.Pos() <= obj.Pos() && obj.Pos() < n.End() }
+
+// chooseRegion returns the smallest region with all writes that the function makes for
+// the message. If those cannot be moved, the requested call alone will do.
+func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
+	s := r.Write
+	list, first, last := writingStatements(r, id)
+	if list == nil {
+		return nil, fix.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
+	}
+	call := callRegion(s)
+	if loop := s.Innermost(); loop != s.Function() && !declares(loop, id.message) || isCompensated(s) || call != nil && call.check(r, id) != nil {
+		call = nil
+	}
+	if call != nil && first == last {
+		return call, nil
+	}
+	all, declined := statementRegion(s, list[first:], last-first+1, id)
+	if declined == nil {
+		declined = all.check(r, id)
+	} else if effects := checkEffects(s, s.Call); effects != nil {
+		declined = effects
+	}
+	if declined != nil && call != nil {
+		return call, nil
+	}
+	return all, declined
+}
+
+// writingStatements returns the innermost block in the scope of the ID that holds the
+// request's nodes and the writes beside them, and the range of those statements.
+func writingStatements(r Request, id *messageID) (block []ast.Stmt, first, last int) {
+	s := r.Write
+	belongs := func(stmt ast.Stmt) bool {
+		holds := func(n ast.Node) bool { return fix.Encloses(stmt, n) }
+		return holds(s.Call) || slices.ContainsFunc(r.Include, holds) ||
+			stmt.Pos() > id.message.Pos() && !slices.ContainsFunc(r.Exclude, holds) && s.EffectsOf(stmt).Any(fix.WritesStore|fix.Transacts)
+	}
+	inLoop := false
+	for i := 1; s.Around[i] != s.Function() && !declares(s.Around[i-1], id.message); i++ {
+		switch s.Around[i-1].(type) {
+		case *ast.CaseClause, *ast.CommClause:
+			continue // the other clauses do not run
+		case *ast.ForStmt, *ast.RangeStmt:
+			inLoop = true
+		}
+		list := fix.Statements(s.Around[i])
+		from, to := slices.IndexFunc(list, belongs), len(list)-1
+		for to > from && !belongs(list[to]) {
+			to--
+		}
+		if from >= 0 && (block == nil || from < to || inLoop) {
+			block, first, last, inLoop = list, from, to, false
+		}
+	}
+	return block, first, last
+}
+
+// isCompensated reports whether a later error branch writes. If it undoes the write of s,
+// a claim that stays would keep the redelivery from repeating that write.
+func isCompensated(s *fix.Site) bool {
+	return slices.ContainsFunc(errorBranches(s.File, s.Body()), func(body *ast.BlockStmt) bool {
+		return body.Pos() > s.Call.End() && s.EffectsOf(body).Any(fix.WritesStore)
+	})
+}
+
+// callRegion returns the call as a region, or nil if more than its error is used.
+func callRegion(s *fix.Site) *region {
+	r := &region{Span: fix.Span{From: s.Call.Pos(), To: s.Call.End()}, nodes: []ast.Node{s.Call}, first: "return "}
+	result := s.Info.TypeOf(s.Call)
+	switch parent := s.Around[1].(type) {
+	case *ast.GoStmt, *ast.DeferStmt:
+		return nil
+	case *ast.SelectorExpr: // the Error field of gorm
+		r.To, result = parent.End(), s.Info.TypeOf(parent)
+	case *ast.AssignStmt:
+		tuple, ok := result.(*types.Tuple)
+		n := len(parent.Lhs) - 1
+		if ok && !slices.ContainsFunc(parent.Lhs[:n], func(x ast.Expr) bool { return s.Source(x) != "_" }) {
+			r.blanks, result = fix.Span{From: parent.Pos(), To: parent.Lhs[n].Pos()}, tuple.At(n).Type()
+			r.first, r.last = strings.Repeat("_, ", n)+"err := ", "\n\treturn err"
+		}
+	}
+	if !fix.IsError(result) || slices.ContainsFunc(outputs(s, s.Call), func(v types.Object) bool { return needsLater(s, v, s.Call.End()) }) {
+		return nil
+	}
+	return r
+}
+
+// outputs returns the variables that n declares, assigns or passes by address.
+func outputs(s *fix.Site, n ast.Node) []types.Object {
+	var out []types.Object
+	add := func(x ast.Expr) {
+		if v, ok := s.Info.ObjectOf(fix.Root(x)).(*types.Var); ok {
+			out = append(out, v)
+		}
+	}
+	for n := range ast.Preorder(n) {
+		switch n := n.(type) {
+		case *ast.Ident:
+			if s.Info.Defs[n] != nil {
+				out = append(out, s.Info.Defs[n])
+			}
+		case *ast.AssignStmt:
+			for _, x := range n.Lhs {
+				add(x)
+			}
+		case *ast.IncDecStmt:
+			add(n.X)
+		case *ast.UnaryExpr:
+			if n.Op == token.AND {
+				add(n.X)
+			}
+		}
+	}
+	return out
+}
+
+// needsLater reports whether code after pos uses v, other than to log it.
+func needsLater(s *fix.Site, v types.Object, pos token.Pos) bool {
+	used := false
+	ast.Inspect(s.Body(), func(n ast.Node) bool {
+		id, _ := n.(*ast.Ident)
+		used = used || id != nil && id.Pos() >= pos && s.Info.Uses[id] == v
+		stmt, _ := n.(ast.Stmt)
+		return !s.Tells(stmt)
+	})
+	return used && !fix.IsError(v.Type())
+}
+
+// statementRegion returns a region with at least the first n statements of list. It
+// grows until the rest of the function does not depend on it.
+func statementRegion(s *fix.Site, list []ast.Stmt, n int, id *messageID) (*region, []finding.Fix) {
+	if results := s.Results(); results.Len() != 1 || !fix.IsError(results.At(0).Type()) {
+		return nil, fix.Decline("the function's results for a duplicate are unknown", nextExtract)
+	}
+	for n < len(list) && !isSeparable(s, list[:n]) {
+		n++
+	}
+	if n == len(list)-1 && s.Source(list[n]) == "return nil" {
+		n++
+	}
+	list = list[:n]
+	r := &region{Span: spanOf(list), before: "return "}
+	if !endsInReturn(list) {
+		if !isSeparable(s, list) {
+			return nil, fix.Decline("the rest of the function depends on the outcome of the writes", nextExtract)
+		}
+		r.before, r.last, r.after = "if err := ", "\n\treturn nil", "; err != nil {\n\treturn err\n}"
+		if err := s.Object("err", r.To); err != nil && s.UsedBehind(s.Body(), err, r.To) {
+			r.before, r.after = "err = ", "\nif err != nil {\n\treturn err\n}"
+			if declares(r, err) {
+				r.before = "err := "
+			}
+		}
+	}
+	for _, stmt := range list {
+		r.nodes = append(r.nodes, stmt)
+		for x := range ast.Preorder(stmt) {
+			switch x.(type) {
+			case *ast.GoStmt, *ast.SendStmt:
+				return nil, fix.Decline("a goroutine or a channel send would run before the commit", nextExtract)
+			case *ast.DeferStmt:
+				if !s.ReturnsError() || s.EffectsOf(x) != fix.Transacts {
+					return nil, fix.Decline("a deferred call would run before the commit", nextExtract)
+				}
+			}
+		}
+	}
+	return r, id.checkReady(s, list)
+}
+
+// isSeparable reports whether the statements end the function, or else return only
+// errors and compute nothing that is used after them.
+func isSeparable(s *fix.Site, list []ast.Stmt) bool {
+	if endsInReturn(list) {
+		return true
+	}
+	span := spanOf(list)
+	check, _ := list[len(list)-1].(*ast.IfStmt)
+	isNeeded := func(v types.Object) bool {
+		isNil := v.Name() == "err" && check != nil && s.Source(check.Cond) == "err != nil" && endsInReturn(check.Body.List)
+		return !isNil && s.UsedBehind(s.Body(), v, span.To)
+	}
+	return !slices.ContainsFunc(list, func(stmt ast.Stmt) bool {
+		return s.SuccessfulReturns(stmt) > 0 || slices.ContainsFunc(outputs(s, stmt), isNeeded)
+	})
+}
+
+// check declines unless the region satisfies the request and can run in a transaction.
+func (g *region) check(r Request, id *messageID) []finding.Fix {
+	inside := func(n ast.Node) bool { return fix.Encloses(g, n) }
+	switch s := r.Write; {
+	case slices.ContainsFunc(r.Exclude, inside), slices.ContainsFunc(r.Include, func(n ast.Node) bool { return !inside(n) }):
+		return fix.Decline("the writes cannot be separated from the code around them", nextExtract)
+	case inOwnTransaction(s, g):
+		return fix.Decline("the function's transaction begins before the message is known", "decode the message before the transaction")
+	}
+	if declined := checkEffects(r.Write, g); declined != nil {
+		return declined
+	}
+	for _, n := range g.nodes {
+		if v := sharedValue(r.Write, n, g.To, id); v != nil {
+			return fix.Decline(v.Name()+" is passed on after the write, and for a duplicate it would not match the stored row", "use only values of the message after the write")
+		}
+		if declined := checkErrorPaths(r.Write.File, n, map[ast.Node]bool{}); declined != nil {
+			return declined
+		}
+	}
+	return nil
+}
+
+// sharedValue returns a variable that the function computes, n uses, and later effects may
+// use too, or nil. It may hold a generated key, or get one from the write.
+func sharedValue(s *fix.Site, n ast.Node, end token.Pos, id *messageID) *types.Var {
+	rest := slices.DeleteFunc(s.Behind(), func(stmt ast.Stmt) bool { return stmt.Pos() < end })
+	if s.Results().Len() < 2 && !slices.ContainsFunc(rest, func(stmt ast.Stmt) bool {
+		return s.EffectsOf(stmt).Any(fix.WritesStore | fix.Publishes | fix.CallsOut)
+	}) {
+		return nil
+	}
+	for _, v := range s.Vars(n.Pos()) {
+		value := initializer(s, v)
+		if value != nil && !fix.Plain(value) && v != id.message && !fix.IsContext(v.Type()) && s.UsedBehind(n, v, n.Pos()) && needsLater(s, v, end) {
+			return v
+		}
+	}
+	return nil
+}
+
+func checkEffects(s *fix.Site, n ast.Node) []finding.Fix {
+	switch effects := s.EffectsOf(n); {
+	case effects.Any(fix.Settles):
+		return fix.Decline("the message would be settled before the commit", nextExtract)
+	case effects.Any(fix.Publishes):
+		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox; see `deliverylint scaffold outbox`")
+	}
+	return nil
+}

@@ -1,0 +1,49 @@
+package scaffold
+
+import (
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// An Alteration is a statement that changes a table, and the one that reverts it.
+type Alteration struct {
+	// Dir is a directory of the module that uses the table.
+	Dir             string
+	Table, Up, Down string
+}
+
+// VersionMigrations returns the migrations that add version columns, one for each
+// directory of migrations. It skips a table unless exactly one directory defines it.
+func VersionMigrations(list []Alteration, now time.Time) ([]File, error) {
+	ups, downs := map[string]string{}, map[string]string{}
+	for _, a := range list {
+		root, err := moduleRoot(a.Dir)
+		if err != nil {
+			return nil, err
+		}
+		m, err := inspect(Target{Root: root})
+		if err != nil {
+			return nil, err
+		}
+		table := regexp.QuoteMeta(strings.Trim(a.Table[strings.LastIndexByte(a.Table, '.')+1:], "\"`"))
+		dirs := slices.DeleteFunc(m.sqlDirs, func(dir string) bool { return !readHistory(dir).defines(table, "") })
+		if len(dirs) == 1 && !strings.Contains(downs[dirs[0]], a.Down+";") {
+			ups[dirs[0]] += a.Up + ";\n"
+			downs[dirs[0]] += a.Down + ";\n"
+		}
+	}
+	const title = "add_version_columns"
+	var files []File
+	for _, dir := range slices.Sorted(maps.Keys(ups)) {
+		if h := readHistory(dir); h.tool != "" {
+			files = append(files, h.files(title, ups[dir], downs[dir], now)...)
+		} else { // Every file of the directory may be run, so there is no down migration.
+			files = append(files, File{Name: filepath.Join(dir, nextVersion(h.latest, now)+"_"+title+".sql"), Data: []byte(ups[dir])})
+		}
+	}
+	return files, nil
+}

@@ -1,0 +1,46 @@
+// Package checkrecord checks, processes and records through the pool.
+package checkrecord
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"log"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"example.com/services/env"
+)
+
+func Run(ctx context.Context, db *sql.DB) error {
+	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+		var e env.Payload
+		if err := json.Unmarshal(m.Data(), &e); err != nil {
+			_ = m.Term()
+			return
+		}
+		if err := apply(ctx, db, e); err != nil {
+			log.Print(err)
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		_ = m.Ack()
+	})
+	return err
+}
+
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
+	var found bool
+	if err := db.QueryRowContext(ctx, "SELECT EXISTS (SELECT 1 FROM processed_events WHERE event_id = $1)", e.EventID).Scan(&found); err != nil {
+		return err
+	}
+	if found {
+		return nil
+	}
+	if _, err := db.ExecContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1", e.ID, e.Amount); err != nil {
+		return err
+	}
+	_, err := db.ExecContext(ctx, "INSERT INTO processed_events (event_id) VALUES ($1)", e.EventID)
+	return err
+}
