@@ -4,5 +4,12 @@ rules:
   publishoutsidetx/before-write: warning
 messages:
   github.com/deliverylint/deliverylint/proof/services/nodedupe.creditedEvent: {id: ID}
+  github.com/deliverylint/deliverylint/proof/services/checkoutside.credited: {id: ID}
+  github.com/deliverylint/deliverylint/proof/services/volatilestore.credited: {id: ID}
+  github.com/deliverylint/deliverylint/proof/services/unstablekey.credited: {id: ID}
+  github.com/deliverylint/deliverylint/proof/services/unversioned.statusChanged: {version: Version}
+  github.com/deliverylint/deliverylint/proof/services/arrivaltime.measured: {time: At}
 tables:
+  bookings: {version: version}
+  tickets: {columns: {status: {transitions: {s0: [s1], s1: [s2], s2: [s3]}}}}
   shipments: {version: version}

@@ -29,6 +29,11 @@ CREATE TABLE shipments (
     version bigint NOT NULL
 );
 
+CREATE TABLE tickets (
+    id     text PRIMARY KEY,
+    status text NOT NULL
+);
+
 CREATE TABLE meters (
     id          text PRIMARY KEY,
     reading     bigint NOT NULL,

@@ -1,4 +1,4 @@
-// Package nodedupe adds what a message says, each time it comes.
+// Package nodedupe loads an account, adds to its balance and saves it, for every delivery.
 package nodedupe
 
 import (
@@ -9,7 +9,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/deliverylint/deliverylint/proof/services/consume"
-	"github.com/deliverylint/deliverylint/proof/services/work"
 )
 
 type creditedEvent struct {
@@ -20,11 +19,11 @@ type creditedEvent struct {
 
 // Credits are what is paid into accounts.
 type Credits struct {
-	db *sql.DB
+	accounts repository
 }
 
 // New makes the service.
-func New(db *sql.DB) *Credits { return &Credits{db} }
+func New(db *sql.DB) *Credits { return &Credits{&postgres{db}} }
 
 // Run consumes until ctx is done.
 func (c *Credits) Run(ctx context.Context, consumer jetstream.Consumer) error {
@@ -36,8 +35,33 @@ func (c *Credits) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	return work.InTx(ctx, c.db, func(tx *sql.Tx) error {
-		_, err := tx.ExecContext(ctx, `UPDATE accounts SET cents = cents + $2 WHERE id = $1`, e.Account, e.Cents)
+	a, err := c.accounts.Get(ctx, e.Account)
+	if err != nil {
 		return err
-	})
+	}
+	a.cents += e.Cents
+	return c.accounts.Save(ctx, a)
+}
+
+type account struct {
+	id    string
+	cents int
+}
+
+type repository interface {
+	Get(ctx context.Context, id string) (*account, error)
+	Save(ctx context.Context, a *account) error
+}
+
+type postgres struct{ db *sql.DB }
+
+func (p *postgres) Get(ctx context.Context, id string) (*account, error) {
+	a := account{id: id}
+	err := p.db.QueryRowContext(ctx, `SELECT cents FROM accounts WHERE id = $1`, id).Scan(&a.cents)
+	return &a, err
+}
+
+func (p *postgres) Save(ctx context.Context, a *account) error {
+	_, err := p.db.ExecContext(ctx, `UPDATE accounts SET cents = $2 WHERE id = $1`, a.id, a.cents)
+	return err
 }

@@ -1,0 +1,4 @@
+CREATE TABLE bookings (
+    id     text PRIMARY KEY,
+    status text NOT NULL
+);
