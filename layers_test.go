@@ -89,7 +89,7 @@ func stages() []string {
 	return []string{
 		"internal/heuristic", "internal/ir", "internal/cfg", "internal/ssax", "internal/defs", "internal/lower",
 		"internal/callgraph", "internal/summary", "internal/valueflow", "internal/handlers", "internal/store",
-		"internal/model", "internal/paths", "internal/guard", "internal/recovery", "internal/facts",
+		"internal/model", "internal/producer", "internal/paths", "internal/guard", "internal/recovery", "internal/facts",
 		"internal/explain", "internal/engine", "internal/check",
 	}
 }

@@ -15,6 +15,7 @@ type library struct {
 	handlers    []HandlerType
 	messages    []MessageType
 	finalErrors []FinalError
+	clients     []*Client
 	tables      []Table
 	topics      []topic
 	publishers  []Publisher
@@ -44,6 +45,8 @@ func readLibrary(file string, data []byte) (*library, error) {
 			p.readMessages(lib, v, parseLocalType)
 		case "modes":
 			p.readModes(lib, v)
+		case "clients":
+			p.readClients(lib, v)
 		case "errors":
 			p.readFinalErrors(lib, v)
 		case "handlers":

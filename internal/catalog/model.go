@@ -193,6 +193,8 @@ type Entry struct {
 	// Methods reports whether Func may be a struct, each of whose exported methods
 	// is then a handler.
 	Methods bool
+	// Client describes the producer of a publish, or is nil.
+	Client *Client
 	// Modes refine the entry according to the options of a call.
 	Modes   []Mode
 	Library string

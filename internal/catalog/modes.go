@@ -69,17 +69,21 @@ func parseCondition(s string) Condition {
 	return Condition{Test: OptionSet, Option: s}
 }
 
+func (p *problems) conditions(v pair) []Condition {
+	var out []Condition
+	for _, text := range p.texts(v) {
+		c := parseCondition(text)
+		if c.Option == "" || strings.ContainsAny(c.Option, "! ") {
+			p.add(v.line, "when: %q is not Name, !Name or Name=value", text)
+		}
+		out = append(out, c)
+	}
+	return out
+}
+
 func modeFields() []field[Mode] {
 	return []field[Mode]{
-		{"when", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) {
-			for _, text := range p.texts(v) {
-				c := parseCondition(text)
-				if c.Option == "" || strings.ContainsAny(c.Option, "! ") {
-					p.add(v.line, "when: %q is not Name, !Name or Name=value", text)
-				}
-				m.When = append(m.When, c)
-			}
-		}},
+		{"when", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) { m.When = p.conditions(v) }},
 		wordField("kind", "", kinds(), func(m *Mode) *Kind { return &m.Kind }),
 		wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
 		wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),

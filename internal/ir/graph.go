@@ -276,6 +276,8 @@ type Node struct {
 	ArgTypes []string
 	// Settings lists the library options passed to the call, sorted by name.
 	Settings []Setting
+	// Client describes a call of a producer, or is nil.
+	Client *ClientCall
 	// Delivery reports whether a channel receive yields a delivered message. Broker
 	// names the broker if the type identifies one.
 	Delivery bool
@@ -293,6 +295,8 @@ type Node struct {
 	Periodic bool
 	// ErrIgnored reports whether the error result is unused.
 	ErrIgnored bool
+	// ErrEscapes reports whether the error result may be returned, sent or stored.
+	ErrEscapes bool
 	// ResultsIgnored reports whether the call has several results and uses at most the
 	// error. It is always set for go and defer.
 	ResultsIgnored bool

@@ -34,6 +34,8 @@ type Program struct {
 	Feeders map[string][]string
 	// Kept maps a field or variable to the library values stored in it.
 	Kept map[string][]StoredRef
+	// Clients lists the producers that the lowered functions create.
+	Clients []*Client
 	// DDL holds the string literals that create or alter tables.
 	DDL []string
 	// OutboxFuncs holds the functions that the settings declare as outbox writers.

@@ -53,6 +53,8 @@ const (
 	CallTestDepth
 	CallTestSteps
 	QueryChain
+	KeyCallers
+	KeyNesting
 	SquirrelNesting
 	DocumentDepth
 	TableHints
@@ -192,6 +194,8 @@ var table = [count]struct {
 	CallTestDepth:         {"call-test-depth", 9, NarrowsSearch, "steps from a condition to the calls that it tests"},
 	CallTestSteps:         {"call-test-steps", 80, NarrowsSearch, "SSA values visited for one condition"},
 	QueryChain:            {"query-chain", 64, LosesValues, "calls in a query-builder chain"},
+	KeyCallers:            {"key-callers", 400, NarrowsSearch, "calls examined for the ordering key of one publish"},
+	KeyNesting:            {"key-nesting", 10, NarrowsSearch, "operations between a random value and an ordering key"},
 	SquirrelNesting:       {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
 	DocumentDepth:         {"document-depth", 5, NarrowsSearch, "nested documents in a filter or update"},
 	TableHints:            {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},

@@ -37,6 +37,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.ReturnsChan = n.ReturnsChan || channel
 	}
 	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i), ignoresResults(i)
+	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
 	n.Response = response(c)
 	n.HTTPMethod, n.PubSubPush = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
 	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
@@ -57,6 +58,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.ArgTypes = argTypes(c)
 		n.SQLArgs = b.sqlArgLineage(n, c)
 	}
+	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		asFuncCall(n)
 	}

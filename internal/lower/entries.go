@@ -17,12 +17,15 @@ type entryResolver struct {
 	clientMethods map[*types.Func]*catalog.Entry
 	// modelMethods caches the entries synthesized for sqlboiler methods.
 	modelMethods map[*types.Func]*catalog.Entry
+	// clients caches the producers of each package.
+	clients map[*types.Package][]*catalog.Client
 }
 
 func newEntryResolver(cat *catalog.Catalog) *entryResolver {
 	return &entryResolver{
 		cat:           cat,
 		clientMethods: map[*types.Func]*catalog.Entry{},
+		clients:       map[*types.Package][]*catalog.Client{},
 		modelMethods:  map[*types.Func]*catalog.Entry{},
 	}
 }

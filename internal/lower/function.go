@@ -143,6 +143,7 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 		}
 		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
 		b.recordBufferRead(instr)
+		b.recordClient(instr)
 		if kind := b.nodeKindOf(instr); kind >= 0 {
 			id := b.ids[instr]
 			n := b.node(instr, ir.NodeKind(kind))

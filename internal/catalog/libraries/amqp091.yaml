@@ -54,3 +54,15 @@ modes:
     - {when: ["#0=true"], covers: earlier}
   Channel.Ack Acknowledger.Ack:
     - {when: ["#1=true"], covers: earlier}
+clients:
+  - publishes: [Publish, PublishWithContext]
+    create: [Channel]
+    enable: [Confirm, Tx]
+    results: [NotifyPublish, NotifyConfirm, TxCommit]
+    reply: ReplyTo
+  # The future is nil unless the channel is in confirm mode.
+  - publishes: [PublishWithDeferredConfirm, PublishWithDeferredConfirmWithContext]
+    future: true
+    enable: [Confirm, Tx]
+    results: [NotifyPublish, NotifyConfirm, TxCommit]
+    reply: ReplyTo

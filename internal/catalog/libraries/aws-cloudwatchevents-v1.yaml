@@ -13,3 +13,5 @@ functions:
   CloudWatchEvents.PutEventsWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/cloudwatchevents]}
   CloudWatchEventsAPI.PutEvents: {kind: publish, confirm: sync, payload: 0, only: [github.com/aws/aws-sdk-go/service/cloudwatchevents/cloudwatcheventsiface]}
   CloudWatchEventsAPI.PutEventsWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/cloudwatchevents/cloudwatcheventsiface]}
+clients:
+  - {publishes: [PutEvents, PutEventsWithContext], failures: [FailedEntryCount, Entries]}

@@ -13,3 +13,5 @@ functions:
   EventBridge.PutEventsWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/eventbridge]}
   EventBridgeAPI.PutEvents: {kind: publish, confirm: sync, payload: 0, only: [github.com/aws/aws-sdk-go/service/eventbridge/eventbridgeiface]}
   EventBridgeAPI.PutEventsWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/eventbridge/eventbridgeiface]}
+clients:
+  - {publishes: [PutEvents, PutEventsWithContext], failures: [FailedEntryCount, Entries]}

@@ -8,3 +8,5 @@ types:
 functions:
   # A nil error does not say that every entry got through: FailedEntryCount does.
   Client.PutEvents: {kind: publish, confirm: sync, payload: 1}
+clients:
+  - {publishes: [PutEvents], failures: [FailedEntryCount, Entries]}

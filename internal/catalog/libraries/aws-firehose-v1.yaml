@@ -16,3 +16,5 @@ functions:
   Firehose.PutRecordBatchWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/firehose]}
   FirehoseAPI.PutRecordBatch: {kind: publish, confirm: sync, payload: 0, only: [github.com/aws/aws-sdk-go/service/firehose/firehoseiface]}
   FirehoseAPI.PutRecordBatchWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/firehose/firehoseiface]}
+clients:
+  - {publishes: [PutRecordBatch, PutRecordBatchWithContext], failures: [FailedPutCount, RequestResponses]}

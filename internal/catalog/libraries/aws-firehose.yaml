@@ -8,3 +8,5 @@ types:
 functions:
   Client.PutRecord: {kind: publish, confirm: sync, payload: 1}
   Client.PutRecordBatch: {kind: publish, confirm: sync, payload: 1}
+clients:
+  - {publishes: [PutRecordBatch], failures: [FailedPutCount, RequestResponses]}

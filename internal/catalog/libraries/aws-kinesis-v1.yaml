@@ -22,3 +22,6 @@ functions:
   Kinesis.GetRecordsWithContext: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis]}
   KinesisAPI.GetRecords: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis/kinesisiface]}
   KinesisAPI.GetRecordsWithContext: {kind: receive, ack: offset, on-error: skip, only: [github.com/aws/aws-sdk-go/service/kinesis/kinesisiface]}
+clients:
+  - {publishes: [PutRecord, PutRecordWithContext], key: [PartitionKey, ExplicitHashKey]}
+  - {publishes: [PutRecords, PutRecordsWithContext], failures: [FailedRecordCount, Records], batch: Records, key: [PartitionKey, ExplicitHashKey]}

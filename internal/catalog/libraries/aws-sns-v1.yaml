@@ -16,3 +16,6 @@ functions:
   SNS.PublishBatchWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/sns]}
   SNSAPI.PublishBatch: {kind: publish, confirm: sync, payload: 0, only: [github.com/aws/aws-sdk-go/service/sns/snsiface]}
   SNSAPI.PublishBatchWithContext: {kind: publish, confirm: sync, payload: 1, only: [github.com/aws/aws-sdk-go/service/sns/snsiface]}
+clients:
+  - {publishes: [Publish, PublishWithContext], key: [MessageGroupId], ordered-suffix: .fifo}
+  - {publishes: [PublishBatch, PublishBatchWithContext], failures: [Failed, Successful], batch: PublishBatchRequestEntries, key: [MessageGroupId], ordered-suffix: .fifo}

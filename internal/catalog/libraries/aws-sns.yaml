@@ -8,3 +8,6 @@ types:
 functions:
   Client.Publish: {kind: publish, confirm: sync, payload: 1, recipient: PhoneNumber}
   Client.PublishBatch: {kind: publish, confirm: sync, payload: 1}
+clients:
+  - {publishes: [Publish], key: [MessageGroupId], ordered-suffix: .fifo}
+  - {publishes: [PublishBatch], failures: [Failed, Successful], batch: PublishBatchRequestEntries, key: [MessageGroupId], ordered-suffix: .fifo}

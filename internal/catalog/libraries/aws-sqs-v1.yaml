@@ -41,3 +41,6 @@ functions:
 modes:
   ChangeMessageVisibility ChangeMessageVisibilityWithContext ChangeMessageVisibilityBatch ChangeMessageVisibilityBatchWithContext:
     - {lease: true}
+clients:
+  - {publishes: [SendMessage, SendMessageWithContext], key: [MessageGroupId], ordered-suffix: .fifo}
+  - {publishes: [SendMessageBatch, SendMessageBatchWithContext], failures: [Failed, Successful], batch: Entries, key: [MessageGroupId], ordered-suffix: .fifo}

@@ -19,3 +19,6 @@ functions:
 modes:
   ChangeMessageVisibility ChangeMessageVisibilityBatch:
     - {lease: true}
+clients:
+  - {publishes: [SendMessage], key: [MessageGroupId], ordered-suffix: .fifo}
+  - {publishes: [SendMessageBatch], failures: [Failed, Successful], batch: Entries, key: [MessageGroupId], ordered-suffix: .fifo}

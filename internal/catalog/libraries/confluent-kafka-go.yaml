@@ -44,3 +44,21 @@ modes:
     - {when: [enable.auto.offset.store=false], ack: offset}
     - {when: [enable.auto.commit=true], ack: auto, on-error: skip, early: true}
     - {when: ["!enable.auto.commit"], ack: auto, on-error: skip, early: true}
+clients:
+  # Close does not flush. A transaction fails to commit if one of its messages failed.
+  - publishes: [Produce]
+    create: [NewProducer]
+    callback: 1
+    results: [Events, CommitTransaction]
+    flush: [Flush, CommitTransaction]
+    key: [Key]
+    partition: TopicPartition.Partition
+    traits:
+      - {trait: no-acks, when: [acks=0], fix: '"all"'}
+      - {trait: no-acks, when: [request.required.acks=0], fix: '"all"'}
+      - {trait: ignores-key, when: [partitioner=random], fix: '"consistent_random"'}
+  - publishes: [ProduceChannel]
+    results: [Events, CommitTransaction]
+    flush: [Flush, CommitTransaction]
+    key: [Key]
+    partition: TopicPartition.Partition

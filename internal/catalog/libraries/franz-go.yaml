@@ -58,3 +58,15 @@ modes:
     - {when: ["#0=1"], kind: ack, covers: message}
     - {when: ["#0=3"], kind: nack, on-error: skip}
     - {when: ["#0=4"], kind: ignore}
+clients:
+  - publishes: [ProduceSync]
+    create: [NewClient, NewGroupTransactSession]
+    future: true
+    key: [Key]
+    traits:
+      # The client refuses to start with NoAck unless idempotent writes are off.
+      - {trait: no-acks, when: [RequiredAcks=NoAck], fix: pkg.AllISRAcks()}
+      - {trait: ignores-key, when: ["RecordPartitioner=RoundRobinPartitioner|StickyPartitioner|LeastBackupPartitioner"], fix: pkg.StickyKeyPartitioner(nil)}
+      - {trait: custom-partitioner, when: ["RecordPartitioner=ManualPartitioner|BasicConsistentPartitioner|UniformBytesPartitioner|?"]}
+  # Close fails the buffered records instead of sending them.
+  - {publishes: [Produce, TryProduce], callback: 2, flush: [Flush, End], key: [Key]}

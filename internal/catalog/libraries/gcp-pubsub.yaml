@@ -30,3 +30,5 @@ functions:
   Message.AckWithResult: {kind: ack, only: [cloud.google.com/go/internal/pubsub]}
   Message.Nack: {kind: nack, on-error: redeliver, except: [cloud.google.com/go/pubsub/v2]}
   Message.NackWithResult: {kind: nack, on-error: redeliver, only: [cloud.google.com/go/internal/pubsub]}
+clients:
+  - {publishes: [Publish], future: true, key: [OrderingKey]}

@@ -8,3 +8,5 @@ functions:
   PublisherClient.Publish: {kind: publish, confirm: async, payload: 1}
   PublisherClient.Stop: {kind: flush}
   SubscriberClient.Receive: {kind: handler, func: 1, ack: explicit, on-error: redeliver}
+clients:
+  - {publishes: [Publish], future: true, results: [Error], key: [OrderingKey]}

@@ -14,3 +14,5 @@ functions:
   Receiver.RejectMessage: {kind: nack, on-error: drop}
   Receiver.ReleaseMessage: {kind: requeue, on-error: redeliver}
   Receiver.ModifyMessage: {kind: requeue, on-error: redeliver}
+clients:
+  - {publishes: [SendWithReceipt], future: true}

@@ -18,3 +18,12 @@ handlers:
   # The offset is committed even after an error, unless the configuration says
   # otherwise.
   - {interface: ConsumeHandler, method: Consume, ack: return, on-error: skip}
+clients:
+  # Push uses the current time as the key.
+  - publishes: [Push]
+    create: [NewPusher]
+    generates-key: true
+    traits:
+      - {trait: discards-results, when: ["!WithSyncPush"]}
+      - {trait: ignores-key, when: ["WithBalancer=|RoundRobin|LeastBytes"]}
+  - {publishes: [PushWithKey, KPush], key-arg: 1}

@@ -14,3 +14,13 @@ functions:
   # The handler returns what becomes of the delivery: Ack, NackDiscard,
   # NackRequeue, or Manual.
   Consumer.Run: {kind: handler, func: 0, ack: return, on-error: redeliver}
+clients:
+  # NotifyPublish also puts the channel in confirm mode.
+  - publishes: [Publish, PublishWithContext]
+    create: [NewPublisher]
+    enable: [WithPublisherOptionsConfirm, NotifyPublish]
+    results: [NotifyPublish]
+  - publishes: [PublishWithDeferredConfirmWithContext]
+    future: true
+    enable: [WithPublisherOptionsConfirm, NotifyPublish]
+    results: [NotifyPublish]

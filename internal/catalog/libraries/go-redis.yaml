@@ -306,3 +306,6 @@ modes:
     - {when: [NoAck=true], ack: auto, on-error: drop, early: true}
   SetArgs:
     - {when: [Mode=NX], kind: dedupe}
+clients:
+  # The interfaces are left out because a pipeline implements them, and Exec returns its errors.
+  - {publishes: [cmdable.XAdd], future: true}

@@ -21,3 +21,6 @@ functions:
   Context.Delete: {kind: ignore}
   Input: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver}
   Inputs: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver}
+clients:
+  - {publishes: [EmitSync, EmitSyncWithHeaders], key-arg: 0}
+  - {publishes: [Emitter.Emit, EmitWithHeaders], future: true, key-arg: 0}

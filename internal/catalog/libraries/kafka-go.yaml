@@ -39,3 +39,16 @@ modes:
   # A Completion callback may wait for the broker.
   Writer.WriteMessages:
     - {when: [Async=true, "!Completion"], buffers: true}
+clients:
+  - publishes: [Writer.WriteMessages]
+    create: [Writer, NewWriter]
+    flush: [Close]
+    key: [Key]
+    traits:
+      # A literal defaults to RequireNone, whereas NewWriter turns 0 into RequireAll.
+      - {trait: no-acks, in: Writer, when: ["RequiredAcks=|0"], fix: pkg.RequireAll}
+      - {trait: discards-results, when: [Async=true, "!Completion"]}
+      - {trait: async, when: [Async=true]}
+      # The default is RoundRobin.
+      - {trait: ignores-key, when: ["Balancer=|RoundRobin|LeastBytes"], fix: "&pkg.Hash{}"}
+      - {trait: custom-partitioner, when: ["Balancer=?"]}

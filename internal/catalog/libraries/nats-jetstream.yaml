@@ -48,3 +48,9 @@ modes:
     - {when: [AckPolicy=2], ack: auto, on-error: drop, early: true}
   OrderedConsumer:
     - {ack: auto, on-error: drop}
+clients:
+  # PublishAsyncComplete waits for the answers but does not report failures.
+  - publishes: [PublishAsync, PublishMsgAsync]
+    create: [New, NewWithAPIPrefix, NewWithDomain]
+    future: true
+    results: [WithPublishAsyncErrHandler]

@@ -93,3 +93,13 @@ modes:
   PullSubscribe JetStream.SubscribeSync JetStream.QueueSubscribeSync JetStream.ChanSubscribe JetStream.ChanQueueSubscribe:
     - {when: [AckNone], ack: auto, on-error: drop, early: true}
     - {when: [AckAll], covers: earlier}
+clients:
+  # Close writes the buffer to the socket, and so does a request.
+  - publishes: [Conn.Publish, Conn.PublishMsg, Conn.PublishRequest]
+    create: [Connect]
+    flush: [Flush, FlushTimeout, FlushWithContext, Drain, Close, Request, RequestMsg, RequestWithContext]
+  - name: nats-context
+    publishes: [PublishAsync, PublishMsgAsync]
+    create: [JetStream]
+    future: true
+    results: [PublishAsyncErrHandler]

@@ -20,3 +20,6 @@ functions:
   Message.Touch: {kind: ignore}
 handlers:
   - {interface: Handler, method: HandleMessage, ack: return, on-error: redeliver}
+clients:
+  - {publishes: [PublishAsync, MultiPublishAsync], callback: 2}
+  - {publishes: [DeferredPublishAsync], callback: 3}

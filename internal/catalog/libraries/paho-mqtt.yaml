@@ -18,3 +18,5 @@ functions:
   Client.AddRoute: {kind: handler, func: 1, topic: 0, ack: return, on-error: drop}
   ClientOptions.SetDefaultPublishHandler: {kind: handler, func: 0, ack: return, on-error: drop}
   Message.Ack: {kind: ack}
+clients:
+  - {publishes: [Publish], future: true, qos: 1}

@@ -27,3 +27,6 @@ functions:
   # Pulsar's transactions hold publishes and acks, never database writes.
   Transaction.Commit: {kind: ignore}
   Transaction.Abort: {kind: ignore}
+clients:
+  - {publishes: [Send], key: [Key, OrderingKey]}
+  - {publishes: [SendAsync], callback: 2, key: [Key, OrderingKey]}

@@ -21,3 +21,5 @@ functions:
   PullConsumer.ACK: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.UpdateOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.PersistOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
+clients:
+  - {publishes: [SendAsync], callback: 1}

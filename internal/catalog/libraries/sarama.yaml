@@ -45,3 +45,22 @@ handlers:
   # Returning an error ends the session; the next one reads again from the last
   # mark. Reading on instead passes the message with the next mark.
   - {interface: ConsumerGroupHandler, method: ConsumeClaim, ack: offset, on-error: redeliver}
+clients:
+  - publishes: [SendMessage, SendMessages]
+    create: [NewSyncProducer, NewSyncProducerFromClient]
+    key: [Key]
+    traits:
+      - {trait: no-acks, when: [Producer.RequiredAcks=0], fix: pkg.WaitForAll}
+      - {trait: ignores-key, when: ["Producer.Partitioner=NewRandomPartitioner|NewRoundRobinPartitioner"], fix: pkg.NewHashPartitioner}
+      - {trait: custom-partitioner, when: ["Producer.Partitioner=NewManualPartitioner|?"]}
+  - name: sarama-async
+    publishes: [Input]
+    create: [NewAsyncProducer, NewAsyncProducerFromClient]
+    results: [Errors]
+    flush: [Close, AsyncClose, CommitTxn]
+    key: [Key]
+    traits:
+      - {trait: discards-results, when: [Producer.Return.Errors=false, "Producer.Return.Successes=|false"]}
+      - {trait: no-acks, when: [Producer.RequiredAcks=0], fix: pkg.WaitForAll}
+      - {trait: ignores-key, when: ["Producer.Partitioner=NewRandomPartitioner|NewRoundRobinPartitioner"], fix: pkg.NewHashPartitioner}
+      - {trait: custom-partitioner, when: ["Producer.Partitioner=NewManualPartitioner|?"]}

@@ -17,3 +17,5 @@ modes:
     - {when: [SetManualAckMode], ack: explicit, on-error: redeliver}
     - {when: ["!SetManualAckMode"], ack: return, on-error: drop}
     - {ack: unknown, on-error: unknown}
+clients:
+  - {publishes: [PublishAsync], callback: 2}

@@ -14,3 +14,9 @@ functions:
   # Confirmed only with Publish.ConfirmDelivery in the configuration.
   Publisher.Publish: {kind: publish, confirm: none, topic: 0, payload: 1}
   Subscriber.Subscribe: {kind: receive, topic: 1, ack: explicit, on-error: redeliver}
+clients:
+  - name: watermill
+    publishes: [Publish]
+    create: [NewPublisher]
+    traits:
+      - {trait: no-confirms, when: ["Publish.ConfirmDelivery=|false", "Publish.Transactional=|false"]}

@@ -26,3 +26,5 @@ handlers:
   - {interface: EventHandler, method: Handle, ack: return, on-error: redeliver}
   - {interface: GroupEventHandler, method: Handle, ack: return, on-error: redeliver}
   - {interface: CommandHandler, method: Handle, ack: return, on-error: redeliver}
+clients:
+  - {name: watermill, publishes: [Publish, Send, SendWithModifiedMessage], abstract: true}

@@ -13,3 +13,10 @@ types:
 functions:
   Publisher.Publish: {kind: publish, confirm: sync, topic: 0, payload: 1}
   Subscriber.Subscribe: {kind: receive, topic: 1, ack: explicit, on-error: redeliver}
+clients:
+  - name: watermill
+    publishes: [Publish]
+    create: [NewPublisher]
+    traits:
+      - {trait: omits-key, when: [Marshaler=DefaultMarshaler]}
+      - {trait: custom-partitioner, when: ["Marshaler=NewWithPartitioningMarshaler|?"]}

@@ -26,3 +26,5 @@ functions:
 modes:
   AddMiddleware:
     - {when: [InstantAck], ack: auto, on-error: drop, early: true, report-here: true}
+clients:
+  - {publishes: [Publish], abstract: true}

@@ -1,0 +1,178 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// An orderingReader finds the ordering key of one publish. If the message or its key is
+// a parameter, it repeats the query for each caller.
+type orderingReader struct {
+	*funcIndex
+	entry  *catalog.Entry
+	call   *ssa.CallCommon
+	block  *ssa.BasicBlock
+	budget int
+	// unbound reports whether the last query depended on a caller.
+	unbound bool
+}
+
+func (ix *funcIndex) orderingKeys(e *catalog.Entry, c *ssa.CallCommon, block *ssa.BasicBlock) []ir.OrderingKey {
+	r := &orderingReader{funcIndex: ix, entry: e, call: c, block: block, budget: limit.KeyCallers.Max()}
+	return r.keys(ix.fn, nil)
+}
+
+// keys returns the keys of the publish when it is reached from fn through via.
+func (r *orderingReader) keys(fn *ssa.Function, via []ir.CallSite) []ir.OrderingKey {
+	r.unbound = false
+	key := r.key()
+	key.Via, key.Topics = via, r.topics(r.entry, r.call)
+	for fn.Parent() != nil {
+		fn = fn.Parent()
+	}
+	if !r.unbound || r.tracer.Bindings[fn] != nil {
+		return []ir.OrderingKey{key}
+	}
+	defer delete(r.tracer.Bindings, fn)
+	var out []ir.OrderingKey
+	for _, call := range r.defs.Callers(fn) {
+		if !r.spend(limit.KeyCallers, &r.budget) {
+			key.Kind = ir.OrderingUnknown
+			return append(out, key)
+		}
+		if call.Pos().IsValid() {
+			r.tracer.Bindings[fn] = call
+			site := ir.CallSite{Func: ssax.FuncSymbol(call.Parent()), Line: r.syntax.position(call.Pos()).Line}
+			out = append(out, r.keys(call.Parent(), append(slices.Clip(via), site))...)
+		}
+	}
+	// The callers matter only if they change the answer.
+	if slices.ContainsFunc(out, func(k ir.OrderingKey) bool { return k.Kind != key.Kind || k.Text.String() != key.Text.String() }) {
+		return out
+	}
+	return []ir.OrderingKey{key}
+}
+
+func (r *orderingReader) key() ir.OrderingKey {
+	spec := r.entry.Client
+	if spec.GeneratesKey {
+		return ir.OrderingKey{Kind: ir.OrderingPerMessage}
+	}
+	if arg := argAt(r.call, spec.KeyArg); arg != nil {
+		return r.classify(defs.Local(arg), false)
+	}
+	if payload := argAt(r.call, r.entry.Payload); payload != nil {
+		return r.keyOf(defs.Local(payload), limit.TypeNesting.Max())
+	}
+	return ir.OrderingKey{Kind: ir.OrderingUnknown}
+}
+
+// keyOf returns the strongest key that is assigned to a message, or the weakest one
+// among the messages of a batch.
+func (r *orderingReader) keyOf(message defs.Value, depth int) ir.OrderingKey {
+	spec, contents := r.entry.Client, r.tracer.Contents(message)
+	r.unbound = r.unbound || contents.Unbound
+	var assigned, batch []ir.OrderingKey
+	anyPartition := spec.Partition == ""
+	for _, m := range contents.Members {
+		switch {
+		case slices.Contains(spec.Key, m.Field):
+			assigned = append(assigned, r.classify(m.Value, isString(m.Value.SSA.Type()) || r.mayBypass(m.Block, r.block)))
+		case (m.Field == "" || m.Field == spec.Batch) && depth > 0:
+			batch = append(batch, r.keyOf(m.Value, depth-1))
+		case m.Field == spec.Partition:
+			partition, _ := r.constant(m.Value)
+			anyPartition = partition == "-1"
+		}
+	}
+	byKind := func(a, b ir.OrderingKey) int { return int(a.Kind) - int(b.Kind) }
+	opaque := contents.Incomplete || slices.ContainsFunc(contents.Defs, func(def defs.Value) bool {
+		_, slice := def.SSA.(*ssa.MakeSlice)
+		return !slice && allocOf(def.SSA) == nil && !ssax.IsNil(def.SSA)
+	})
+	key := ir.OrderingKey{Kind: ir.OrderingMissing}
+	if len(assigned) > 0 {
+		key = slices.MaxFunc(assigned, byKind)
+	} else if len(batch) > 0 {
+		key = slices.MinFunc(batch, byKind)
+	}
+	if key.Kind < ir.OrderingUnknown && (opaque || !anyPartition || len(contents.Members) == 0) {
+		key.Kind = ir.OrderingUnknown
+	}
+	return key
+}
+
+// classify describes the key v. Kafka clients hash an empty key like any other, so it
+// counts as missing only if omitsEmpty is set.
+func (r *orderingReader) classify(v defs.Value, omitsEmpty bool) ir.OrderingKey {
+	traced := r.tracer.Trace(v)
+	r.unbound = r.unbound || traced.Unbound
+	key := ir.OrderingKey{Kind: ir.OrderingVariable, Text: ir.UnknownText()}
+	if texts := r.texts(v); len(texts) == 1 {
+		key.Text = texts[0]
+	}
+	all := func(match func(ssa.Value) bool) bool {
+		return !traced.Incomplete && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool { return !match(def.SSA) })
+	}
+	depth := limit.KeyNesting.Max()
+	switch text, constant := key.Text.Const(); {
+	case len(traced.Defs) == 0 && !traced.Incomplete && !(traced.Zero && omitsEmpty):
+		key.Kind = ir.OrderingUnknown
+	case all(ssax.IsNil), constant && text == "" && omitsEmpty:
+		return ir.OrderingKey{Kind: ir.OrderingMissing}
+	case constant && text == "":
+		key.Kind = ir.OrderingUnknown
+	case constant:
+		key.Kind = ir.OrderingConstant
+	case r.isGenerated(v.SSA, true, depth):
+		key.Kind = ir.OrderingPerMessage
+	case all(func(def ssa.Value) bool { return r.isGenerated(def, false, depth) }):
+		key.Kind = ir.OrderingGenerated
+	}
+	return key
+}
+
+// isGenerated reports whether the expression v contains a random value or the time. If
+// exclusive is set, that value must have no other use, so it cannot identify an entity.
+func (r *orderingReader) isGenerated(v ssa.Value, exclusive bool, depth int) bool {
+	if depth == 0 || v.Referrers() == nil || exclusive && len(*v.Referrers()) > 1 {
+		return false
+	}
+	var operands []ssa.Value
+	switch x := v.(type) {
+	case *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface, *ssa.Extract:
+		operands = []ssa.Value{firstOperand(x.(ssa.Instruction))}
+	case *ssa.BinOp:
+		operands = []ssa.Value{x.X, x.Y}
+	case *ssa.Slice:
+		operands, _ = ssax.VariadicArgs(x)
+	case *ssa.Parameter:
+		if call := r.tracer.Bindings[x.Parent()]; call != nil {
+			operands = []ssa.Value{ssax.OperandsOf(call.Common())[slices.Index(x.Parent().Params, x)]}
+		} else {
+			r.unbound = true
+		}
+	case *ssa.Call:
+		fn := x.Call.StaticCallee()
+		if fn == nil {
+			return false
+		}
+		if obj, _ := fn.Object().(*types.Func); len(fn.Blocks) == 0 && ssax.IsNondeterministic(obj) {
+			return true
+		}
+		if len(fn.Blocks) == 0 {
+			operands = x.Call.Args
+		} else if ret, ok := fn.Blocks[0].Instrs[len(fn.Blocks[0].Instrs)-1].(*ssa.Return); ok && len(ret.Results) == 1 {
+			operands = ret.Results
+		}
+	}
+	return slices.ContainsFunc(operands, func(x ssa.Value) bool { return x != nil && r.isGenerated(x, exclusive, depth-1) })
+}

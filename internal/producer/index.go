@@ -1,0 +1,222 @@
+package producer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/summary"
+)
+
+// An Index holds the publishes and clients of a program outside tests. It is read-only.
+type Index struct {
+	// Publishes and Clients are in a deterministic order.
+	Publishes []*Publish
+	Clients   []*ir.Client
+
+	prog   *model.Program
+	byNode map[*ir.Node]*Publish
+	// methods holds, by name, the calls whose receiver may be a client.
+	methods map[string][]ir.Call
+	// reassigned holds the options, as client and field names, that are also set outside
+	// a literal.
+	reassigned map[[2]string]bool
+}
+
+// A Publish is a call of a library, or of a declared function, that sends a message.
+type Publish struct {
+	ir.Call
+	Effect *ir.Effect
+	// Spec describes the library's client. It is nil if the catalog does not.
+	Spec *catalog.Client
+	// Clients are those that the receiver may be. Traced reports whether data flow
+	// shows that; otherwise they are all clients of its kind in the binary.
+	Clients []*ir.Client
+	Traced  bool
+
+	index   *Index
+	library string // the import path
+}
+
+// Find indexes the producers of prog, in time linear in its size.
+func Find(prog *model.Program) *Index {
+	ix := &Index{prog: prog, byNode: map[*ir.Node]*Publish{}, methods: map[string][]ir.Call{}, reassigned: map[[2]string]bool{}}
+	for _, c := range prog.IR.Clients {
+		if c.Constructor.Name == "" {
+			ix.reassigned[[2]string{c.Name, c.Options[0].Name}] = true
+		} else {
+			ix.Clients = append(ix.Clients, c)
+		}
+	}
+	slices.SortStableFunc(ix.Clients, func(a, b *ir.Client) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Func, b.Func)) })
+	for _, symbol := range prog.IR.Order {
+		f := prog.IR.Funcs[symbol]
+		for _, n := range f.Nodes {
+			if n != nil && n.Kind <= ir.NodeDefer && !f.Test {
+				ix.add(ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return ix
+}
+
+// At returns the publish that n makes, or nil.
+func (ix *Index) At(n *ir.Node) *Publish { return ix.byNode[n] }
+
+func (ix *Index) add(call ir.Call) {
+	n := call.Node
+	if n.Client != nil {
+		ix.methods[n.Client.Method] = append(ix.methods[n.Client.Method], call)
+	} else if n.Iface != "" && n.Entry == nil {
+		ix.methods[n.Method] = append(ix.methods[n.Method], call)
+	}
+	p, entry := &Publish{Call: call, index: ix}, n.Entry
+	if i := slices.IndexFunc(n.Effects, func(e ir.Effect) bool { return ir.KindOf(&e) == ir.Publishes }); i >= 0 {
+		p.Effect = &n.Effects[i]
+	} else if entry == nil && n.Iface != "" && len(n.Effects) == 0 {
+		if entry = ix.prog.Calls.Resolve(n).Entry; entry != nil {
+			p.Effect = summary.EffectAs(n, entry, call.Func)
+		}
+	}
+	if p.Effect == nil || ir.KindOf(p.Effect) != ir.Publishes {
+		return
+	}
+	if entry != nil && entry.Client != nil {
+		p.Spec, p.library = entry.Client, entry.Symbol.Package
+		p.Clients, p.Traced = ix.receivers(call, p.Spec.Name)
+	}
+	ix.Publishes, ix.byNode[n] = append(ix.Publishes, p), p
+}
+
+// receivers computes Publish.Clients and Publish.Traced for any call of a client.
+func (ix *Index) receivers(call ir.Call, name string) (clients []*ir.Client, traced bool) {
+	if use := call.Node.Client; use != nil {
+		traced = !use.Incomplete && len(use.Clients) > 0
+		for _, id := range use.Clients {
+			if i := slices.IndexFunc(ix.Clients, func(c *ir.Client) bool { return c.ID == id }); i < 0 {
+				traced = false
+			} else if !slices.Contains(clients, ix.Clients[i]) {
+				clients = append(clients, ix.Clients[i])
+			}
+		}
+	}
+	for _, c := range ix.Clients {
+		if !traced && c.Name == name && !slices.Contains(clients, c) && ix.sameBinary(call.Func, ix.prog.IR.Funcs[c.Func]) {
+			clients = append(clients, c)
+		}
+	}
+	return clients, traced
+}
+
+func (ix *Index) sameBinary(f, g *ir.Func) bool {
+	return f.Package == g.Package || ix.prog.Calls.BinariesOf(f.Package)&ix.prog.Calls.BinariesOf(g.Package) != 0
+}
+
+// uses reports whether the program may apply one of the named options or methods to
+// the client of p.
+func (p *Publish) uses(names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		return slices.ContainsFunc(p.index.methods[name], p.mayShareClient) ||
+			slices.ContainsFunc(p.Clients, func(c *ir.Client) bool { return option(c, name) != nil })
+	})
+}
+
+func (p *Publish) mayShareClient(call ir.Call) bool {
+	if use := call.Node.Client; use != nil && use.Name != p.Spec.Name || !p.index.sameBinary(p.Func, call.Func) {
+		return false
+	}
+	clients, traced := p.index.receivers(call, p.Spec.Name)
+	if !traced && p.Traced && !slices.ContainsFunc(p.Clients, func(c *ir.Client) bool { return !c.Local }) && call.Node.Client == nil {
+		return false // the client is never converted to an interface
+	}
+	return !traced || !p.Traced || slices.ContainsFunc(clients, func(c *ir.Client) bool { return slices.Contains(p.Clients, c) })
+}
+
+// A Setting is an option, or the lack of one, that gives a client a trait.
+type Setting struct {
+	Client *ir.Client
+	Rule   catalog.TraitRule
+	// ClientOption is at the creation of the client if Default is set.
+	ir.ClientOption
+	Default bool
+}
+
+func option(c *ir.Client, name string) *ir.ClientOption {
+	if i := slices.IndexFunc(c.Options, func(o ir.ClientOption) bool { return o.Name == name }); i >= 0 {
+		return &c.Options[i]
+	}
+	return nil
+}
+
+// rules returns the rules for the given traits of the named client of a library.
+func (ix *Index) rules(library, name string, traits []catalog.Trait) []catalog.TraitRule {
+	var out []catalog.TraitRule
+	for _, spec := range ix.prog.IR.Catalog.Clients(library) {
+		for _, r := range spec.Traits {
+			if spec.Name == name && slices.Contains(traits, r.Trait) {
+				out = append(out, r)
+			}
+		}
+	}
+	return out
+}
+
+// Settings returns the settings that give c one of the traits, and whether there are
+// certainly no others.
+func (ix *Index) Settings(c *ir.Client, traits ...catalog.Trait) (found []Setting, complete bool) {
+	complete = true
+	for _, r := range ix.rules(c.Constructor.Package, c.Name, traits) {
+		possible, certain := r.In == "" || r.In == c.Constructor.Name, true
+		for _, cond := range r.When {
+			holds, known := ix.evaluate(c, cond)
+			possible, certain = possible && (holds || !known), certain && known
+		}
+		switch name := r.When[0].Option; {
+		case !possible:
+		case !certain:
+			complete = false
+		case option(c, name) != nil:
+			found = append(found, Setting{c, r, *option(c, name), false})
+		default:
+			found = append(found, Setting{c, r, ir.ClientOption{Setting: ir.Setting{Name: name}, Func: c.Func, Pos: c.Pos}, true})
+		}
+	}
+	return found, complete
+}
+
+func (ix *Index) evaluate(c *ir.Client, cond catalog.Condition) (holds, known bool) {
+	value, known := "", !c.Incomplete
+	if o := option(c, cond.Option); o != nil {
+		value, known = o.Value, true
+	}
+	known = known && !ix.reassigned[[2]string{c.Name, cond.Option}]
+	if cond.Test == catalog.OptionEquals {
+		return cond.Allows(value), known && (value != "?" || cond.Allows("?"))
+	}
+	return (value != "") == (cond.Test == catalog.OptionSet), known
+}
+
+// Settings is like [Index.Settings] for all clients of p. If the receiver was not
+// traced, it finds settings only if every possible client has one.
+func (p *Publish) Settings(traits ...catalog.Trait) (found []Setting, complete bool) {
+	if len(p.Clients) == 0 {
+		return nil, p.Spec == nil || !p.Spec.Abstract && len(p.index.rules(p.library, p.Spec.Name, traits)) == 0
+	}
+	complete, unanimous := true, true
+	for _, c := range p.Clients {
+		settings, ok := p.index.Settings(c, traits...)
+		found, complete, unanimous = append(found, settings...), complete && ok, unanimous && len(settings) > 0
+	}
+	if len(found) > 0 && !p.Traced && !unanimous {
+		return nil, false
+	}
+	return found, complete
+}
+
+// Has reports whether a client of p certainly has the trait.
+func (p *Publish) Has(trait catalog.Trait) bool {
+	found, _ := p.Settings(trait)
+	return len(found) > 0
+}
