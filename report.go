@@ -186,6 +186,7 @@ type SiteKind string
 
 const (
 	SitePublish        SiteKind = "publish"         // a publish, or a write to an outbox
+	SiteProducer       SiteKind = "producer"        // a setting of a producer
 	SiteAck            SiteKind = "ack"             // an explicit or implicit acknowledgement
 	SiteWrite          SiteKind = "write"           // a write in a handler or retry loop
 	SiteDuplicateCheck SiteKind = "duplicate-check" // a lookup or claim that skips duplicates

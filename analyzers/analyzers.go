@@ -9,6 +9,8 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/earlyack"
 	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
+	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
+	"github.com/deliverylint/deliverylint/analyzers/publishunkeyed"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -51,6 +53,24 @@ func All() []Rule {
 				"before-write": finding.Warning, "outbox-outside-tx": finding.Error,
 			},
 			Optional: []string{"before-write"},
+		},
+		{
+			Name: publishunconfirmed.Name, Doc: publishunconfirmed.Doc,
+			Analyzer: publishunconfirmed.Analyzer, New: publishunconfirmed.New,
+			Run: publishunconfirmed.Run, Check: publishunconfirmed.Check, Trace: publishunconfirmed.Trace, Fix: publishunconfirmed.Fix,
+			Tier: map[string]finding.Tier{
+				"dropped-error": finding.Warning, "logged-error": finding.Warning, "no-acks": finding.Warning,
+				"no-confirms": finding.Warning, "unread-results": finding.Warning, "unawaited": finding.Warning,
+				"no-flush": finding.Warning, "partial-batch": finding.Warning, "buffer-full": finding.Warning,
+			},
+		},
+		{
+			Name: publishunkeyed.Name, Doc: publishunkeyed.Doc,
+			Analyzer: publishunkeyed.Analyzer, New: publishunkeyed.New,
+			Run: publishunkeyed.Run, Check: publishunkeyed.Check, Trace: publishunkeyed.Trace, Fix: publishunkeyed.Fix,
+			Tier: map[string]finding.Tier{
+				"no-key": finding.Warning, "per-message-key": finding.Warning, "key-ignored": finding.Warning,
+			},
 		},
 		{
 			Name: checkthenact.Name, Doc: checkthenact.Doc,

@@ -81,6 +81,14 @@ const (
 	CacheEntry                   // a key in memory or in a key-value store
 )
 
+// An Option is a setting of a library and the value that a fix gives it.
+type Option struct {
+	// Package is the library's import path, which the expression Value refers to as pkg.
+	Package, Name, Value string
+	// Default reports whether the code does not set the option.
+	Default bool
+}
+
 // Finding is one reported place.
 type Finding struct {
 	// Rule is the analyzer's name, Category its story (after-commit).
@@ -104,6 +112,8 @@ type Finding struct {
 	Check *DuplicateCheck
 	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
 	Retried bool
+	// Option is the setting that the finding is about, if a fix can change it.
+	Option *Option
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string

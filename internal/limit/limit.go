@@ -140,6 +140,7 @@ const (
 	CallChainDepth
 	CallChainQueue
 	CallChainContext
+	PublishPaths
 	ClosureAliasDepth
 	ClosureArgDepth
 
@@ -271,6 +272,7 @@ var table = [count]struct {
 	CallChainDepth:    {"call-chain-depth", 18, SkipsCode, "calls between a handler and a write"},
 	CallChainQueue:    {"call-chain-queue", 3200, SkipsCode, "partial call chains to a write"},
 	CallChainContext:  {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
+	PublishPaths:      {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 	ClosureAliasDepth: {"closure-alias-depth", 3, NarrowsSearch, "variables between a closure and the call that uses it"},
 	ClosureArgDepth:   {"closure-arg-depth", 4, NarrowsSearch, "nested values searched for the closure in which to report"},
 

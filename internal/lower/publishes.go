@@ -143,6 +143,9 @@ func resultUse(v ssa.Value, fields []string, seen map[ssa.Value]bool) ir.ResultU
 			use = ir.ResultDetached
 		case *ssa.Call:
 			if recv, _ := ssax.ReceiverAndArgs(&x.Call); recv == v && len(fields) == 0 {
+				if x.Call.Signature().Results().Len() > 0 && len(*x.Referrers()) == 0 {
+					continue // it waits, but discards the answer
+				}
 				use = ir.ResultRead
 			}
 		}

@@ -46,6 +46,26 @@ func (p *Program) PublishIntent(tracer *valueflow.Tracer, path []ir.Call) catalo
 	return intent
 }
 
+// OrderIntent returns the settings that say whether the publish at the end of path, which
+// has the given topics, is ordered. It is unordered only if all its topics are.
+func (p *Program) OrderIntent(path []ir.Call, topics []ir.Text) catalog.Intent {
+	if !p.IR.Catalog.HasIntents() {
+		return catalog.Intent{}
+	}
+	publisher := p.publisherIntent(path)
+	all := publisher
+	for i, t := range topics {
+		intent := p.IR.Catalog.Topic(t.String())
+		if !intent.Ordered && !intent.Unordered {
+			intent = publisher
+		}
+		if i == 0 || all.Unordered || intent.Ordered {
+			all = intent
+		}
+	}
+	return all
+}
+
 // publisherIntent returns the settings of the outermost declared publisher on path.
 func (p *Program) publisherIntent(path []ir.Call) catalog.Intent {
 	for _, c := range path {

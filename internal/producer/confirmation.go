@@ -122,7 +122,8 @@ func (p *Publish) resultConfirmation() Confirmation {
 // ifVisible returns fault unless code that was not analyzed may have set the client up.
 func (p *Publish) ifVisible(fault Confirmation) Confirmation {
 	created := len(p.Clients) > 0 || len(p.Node.Client.Clients) > 0
-	if len(p.Spec.Results) == 0 || p.Traced || created && p.index.prog.IR.Whole {
+	hiddenOptions := p.Spec.Future && slices.ContainsFunc(p.Clients, func(c *ir.Client) bool { return c.Incomplete })
+	if len(p.Spec.Results) == 0 || !hiddenOptions && (p.Traced || created && p.index.prog.IR.Whole) {
 		return fault
 	}
 	return Unresolved

@@ -18,6 +18,7 @@ type Index struct {
 
 	prog   *model.Program
 	byNode map[*ir.Node]*Publish
+	byID   map[string]*ir.Client
 	// methods holds, by name, the calls whose receiver may be a client.
 	methods map[string][]ir.Call
 	// reassigned holds the options, as client and field names, that are also set outside
@@ -42,15 +43,15 @@ type Publish struct {
 
 // Find indexes the producers of prog, in time linear in its size.
 func Find(prog *model.Program) *Index {
-	ix := &Index{prog: prog, byNode: map[*ir.Node]*Publish{}, methods: map[string][]ir.Call{}, reassigned: map[[2]string]bool{}}
+	ix := &Index{prog: prog, byNode: map[*ir.Node]*Publish{}, byID: map[string]*ir.Client{}, methods: map[string][]ir.Call{}, reassigned: map[[2]string]bool{}}
 	for _, c := range prog.IR.Clients {
 		if c.Constructor.Name == "" {
 			ix.reassigned[[2]string{c.Name, c.Options[0].Name}] = true
-		} else {
-			ix.Clients = append(ix.Clients, c)
+		} else if ix.byID[c.ID] == nil { // the instances of a generic function share their IDs
+			ix.Clients, ix.byID[c.ID] = append(ix.Clients, c), c
 		}
 	}
-	slices.SortStableFunc(ix.Clients, func(a, b *ir.Client) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Func, b.Func)) })
+	slices.SortFunc(ix.Clients, func(a, b *ir.Client) int { return cmp.Compare(a.ID, b.ID) })
 	for _, symbol := range prog.IR.Order {
 		f := prog.IR.Funcs[symbol]
 		for _, n := range f.Nodes {
@@ -95,19 +96,22 @@ func (ix *Index) receivers(call ir.Call, name string) (clients []*ir.Client, tra
 	if use := call.Node.Client; use != nil {
 		traced = !use.Incomplete && len(use.Clients) > 0
 		for _, id := range use.Clients {
-			if i := slices.IndexFunc(ix.Clients, func(c *ir.Client) bool { return c.ID == id }); i < 0 {
+			if c := ix.byID[id]; c == nil {
 				traced = false
-			} else if !slices.Contains(clients, ix.Clients[i]) {
-				clients = append(clients, ix.Clients[i])
+			} else if !slices.Contains(clients, c) {
+				clients = append(clients, c)
 			}
 		}
 	}
+	if traced {
+		return clients, true
+	}
 	for _, c := range ix.Clients {
-		if !traced && c.Name == name && !slices.Contains(clients, c) && ix.sameBinary(call.Func, ix.prog.IR.Funcs[c.Func]) {
+		if c.Name == name && !slices.Contains(clients, c) && ix.sameBinary(call.Func, ix.prog.IR.Funcs[c.Func]) {
 			clients = append(clients, c)
 		}
 	}
-	return clients, traced
+	return clients, false
 }
 
 func (ix *Index) sameBinary(f, g *ir.Func) bool {
@@ -141,6 +145,14 @@ type Setting struct {
 	// ClientOption is at the creation of the client if Default is set.
 	ir.ClientOption
 	Default bool
+}
+
+// String describes the client and its setting, as in "kafka.Writer with Async=true".
+func (s Setting) String() string {
+	if s.Value == "" {
+		return s.Client.Text + " without " + s.Name
+	}
+	return s.Client.Text + " with " + s.Name + "=" + s.Value
 }
 
 func option(c *ir.Client, name string) *ir.ClientOption {

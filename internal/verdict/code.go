@@ -54,6 +54,20 @@ const (
 	NotificationName
 	BestEffort
 
+	// Producers.
+	Confirmed
+	ConfirmedLater
+	NoConfirmation
+	ProducerUnresolved
+	ErrorUnfollowed
+	LoggedAfterWrite
+	StoredCopy
+	FaultElsewhere
+	Keyed
+	DeclaredUnordered
+	OrderingKeyUnresolved
+	OrderNotNeeded
+
 	// Acknowledgements.
 	AckAfterEffects
 	NoEffects
@@ -156,6 +170,19 @@ var codes = [numCodes]struct {
 	EventLogName:      {"event-log-name", Unknown, Name, "a name suggests an event store, whose log is the state", rename},
 	NotificationName:  {"notification-name", Unknown, Name, "a name suggests a notification that is optional or can be requested again", notify},
 	BestEffort:        {"best-effort", Unknown, Catalog, "the broker does not persist the message, so its loss may be acceptable", notify},
+
+	Confirmed:             {"confirmed", Safe, Source, "the publish waits for the broker, and its error is returned or handled", ""},
+	ConfirmedLater:        {"confirmed-later", Unknown, Source, "the outcome of the publish goes to other code, so the caller may continue before it is known", review},
+	NoConfirmation:        {"no-confirmation", Unknown, Catalog, "the protocol does not confirm that the message is stored", "declare the topic's `delivery` in the settings"},
+	ProducerUnresolved:    {"producer-unresolved", Unknown, Source, "the producer or one of its options could not be determined", "create the producer with constant options, or " + review},
+	ErrorUnfollowed:       {"error-unfollowed", Unknown, Source, "the handling of the publish error could not be determined", "return the error, or " + review},
+	LoggedAfterWrite:      {"logged-after-write", Unknown, Source, "the error is only logged after a write, so publishoutsidetx decides whether the loss matters", notify},
+	StoredCopy:            {"stored-copy", Unknown, Source, "the publish error is not handled, but a stored row may make up for the message", review},
+	FaultElsewhere:        {"fault-elsewhere", Unknown, Source, "the publish has a fault in a package for which findings are not reported", "analyze that package too, or " + review},
+	Keyed:                 {"keyed", Safe, Source, "the message has an ordering key that the producer respects", ""},
+	DeclaredUnordered:     {"declared-unordered", Safe, Annotation, "the settings declare that the order of the messages does not matter", ""},
+	OrderingKeyUnresolved: {"ordering-key-unresolved", Unknown, Source, "the key or partition of the message could not be traced to an entity", review},
+	OrderNotNeeded:        {"order-not-needed", Unknown, Source, "the messages are not ordered, but the code does not show that they must be", "declare `ordered: true` or `ordered: false` for the topic in the settings"},
 
 	AckAfterEffects: {"ack-after-effects", Safe, Source, "the message is acknowledged after its effects on every path", ""},
 	NoEffects:       {"no-effects", Safe, Source, "the handler has no durable effect", ""},

@@ -50,6 +50,7 @@ type Kind uint8
 // The kinds of site.
 const (
 	Publish        Kind = iota // a publish, or a write to an outbox
+	Producer                   // a setting of a producer
 	Ack                        // an explicit or implicit acknowledgement
 	Write                      // a write that a handler or a retry loop reaches
 	DuplicateCheck             // a lookup or claim that skips duplicate messages
@@ -58,7 +59,7 @@ const (
 )
 
 func (k Kind) String() string {
-	return [...]string{"publish", "ack", "write", "duplicate-check", "receive", "call"}[k]
+	return [...]string{"publish", "producer", "ack", "write", "duplicate-check", "receive", "call"}[k]
 }
 
 // A Reason is one piece of evidence about a site. The zero value is no reason.

@@ -1,0 +1,3 @@
+topics:
+  presence: {delivery: best-effort, reason: clients poll}
+  billing.metrics: {delivery: required, reason: invoices depend on it}

@@ -1,0 +1,102 @@
+package kafka
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/segmentio/kafka-go"
+)
+
+type Shop struct {
+	db *sql.DB
+	w  *kafka.Writer
+}
+
+func NewShop(db *sql.DB) *Shop { return &Shop{db, &kafka.Writer{Balancer: &kafka.Hash{}}} }
+
+func (s *Shop) send(msgs ...kafka.Message) error {
+	return s.w.WriteMessages(context.Background(), msgs...)
+}
+
+func (s *Shop) emit(topic string, key []byte, body string) error {
+	return s.send(kafka.Message{Topic: topic, Key: key, Value: []byte(body)})
+}
+
+func (s *Shop) store(id, name string) {
+	s.db.Exec("UPDATE products SET name = $2 WHERE id = $1", id, name)
+}
+
+func (s *Shop) wrongNoKey(id, name string) {
+	s.store(id, name)
+	s.send(kafka.Message{Topic: "products", Value: []byte(id + name)}) // want no-key "sets no ordering key"
+	s.emit("products", nil, id+name)                                   // want no-key "sets no ordering key"
+}
+
+func (s *Shop) wrongFirstEvent(id string) {
+	s.db.Exec("INSERT INTO products (id) VALUES ($1)", id)
+	s.emit("products", nil, id) // want no-key "sets no ordering key"
+}
+
+func (s *Shop) wrongByName(id string) {
+	s.emit("user.updated", nil, id) // want no-key "sets no ordering key"
+}
+
+func (s *Shop) wrongRandom(id, name string) {
+	s.store(id, name)
+	s.emit("products", []byte(uuid.New().String()), id)                         // want per-message-key "new key"
+	s.emit("products", []byte(fmt.Sprintf("%s-%d", id, time.Now().Unix())), id) // want per-message-key "new key"
+}
+
+func (s *Shop) wrongEventInKey(id string) {
+	s.emit("orders", []byte("order-created-"+id), id) // want per-message-key "kind of event"
+	s.emit("orders", []byte("order-paid-"+id), id)    // want per-message-key "kind of event"
+}
+
+func (s *Shop) rightEntityInKey(id string) {
+	s.emit("all", []byte("shop-order-"+id), id) // verdict keyed
+	s.emit("all", []byte("shop-user-"+id), id)  // verdict keyed
+}
+
+func (s *Shop) rightKeys(id, name string) {
+	s.store(id, name)
+	s.emit("products", []byte(id), name)    // verdict keyed
+	s.emit("products", []byte("all"), name) // verdict keyed
+	s.emit("products.dlq", nil, name)       // verdict order-not-needed
+
+	m := kafka.Message{Value: []byte(name)}
+	m.Key = []byte(id)
+	s.send(m) // verdict keyed
+}
+
+func (s *Shop) rightBatch(ids []string) {
+	var batch []kafka.Message
+	for _, id := range ids {
+		batch = append(batch, kafka.Message{Topic: "user.updated", Key: []byte(id)})
+	}
+	s.send(batch...) // verdict keyed
+}
+
+func (s *Shop) rightNewEntity() {
+	id := uuid.NewString()
+	s.db.Exec("INSERT INTO products (id) VALUES ($1)", id)
+	s.emit("products", []byte(id), id) // verdict ordering-key-unresolved
+}
+
+func (s *Shop) rightAppendOnly(id string) {
+	s.db.Exec("INSERT INTO votes (id) VALUES ($1)", id)
+	s.emit("votes", nil, id) // verdict order-not-needed
+}
+
+func (s *Shop) rightForwarded(ctx context.Context, r *kafka.Reader) {
+	m, _ := r.FetchMessage(ctx)
+	m.Topic = "user.updated"
+	s.send(m) // verdict ordering-key-unresolved
+}
+
+func (s *Shop) wrongDeclared(id string) {
+	s.emit("stock.updated", nil, id) // verdict declared-unordered
+	s.emit("prices", nil, id)        // want no-key "sets no ordering key"
+}

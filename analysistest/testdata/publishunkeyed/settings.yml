@@ -1,0 +1,3 @@
+topics:
+  prices: {ordered: true, reason: handlers keep the last price}
+  stock.updated: {ordered: false, reason: handlers compare versions}

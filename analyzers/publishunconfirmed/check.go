@@ -1,0 +1,165 @@
+package publishunconfirmed
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/producer"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// Run gives a verdict to every publish, and to every setting that turns confirmations off.
+func Run(pass *check.Pass) {
+	c := &checker{
+		pass: pass, prog: pass.Prog, walker: pass.NewWalker(queriesOnly{}),
+		affected: map[*ir.Client][][]paths.Frame{}, exempt: map[*ir.Client][]verdict.Reason{},
+	}
+	c.storedCopies = pass.NewSearch(nil, c.storedCopy)
+	index := producer.Find(c.prog.Program)
+	for _, p := range index.Publishes {
+		c.checkPublish(p)
+	}
+	for _, client := range index.Clients {
+		settings, _ := index.Settings(client, producer.LossTraits()...)
+		for _, s := range settings {
+			c.checkSetting(s)
+		}
+	}
+}
+
+type checker struct {
+	pass         *check.Pass
+	prog         *engine.Result
+	walker       *paths.Walker
+	storedCopies *check.Search
+	// affected holds the call paths whose messages a client must not lose, and exempt
+	// the reasons why it may lose the others.
+	affected map[*ir.Client][][]paths.Frame
+	exempt   map[*ir.Client][]verdict.Reason
+}
+
+// A route is one call path to a publish.
+type route struct {
+	*producer.Publish
+	path []paths.Frame
+	// required reports whether the settings declare that the message must arrive.
+	required bool
+}
+
+func (c *checker) checkPublish(p *producer.Publish) {
+	confirmation := p.Confirmation()
+	all, truncated := c.pass.PublishPaths(p.Call)
+	var first fault
+	var faulty [][]paths.Frame
+	for _, path := range all {
+		r, exemption := c.newRoute(p, path)
+		for _, client := range p.Clients {
+			if exemption.IsValid() {
+				c.exempt[client] = append(c.exempt[client], exemption)
+			} else {
+				c.affected[client] = append(c.affected[client], path)
+			}
+		}
+		if exemption.IsValid() {
+			c.pass.Add(check.PublishSite(path), exemption)
+			continue
+		}
+		why := c.checkError(r)
+		if f := c.faultOf(r, confirmation); f != (fault{}) {
+			first, faulty = cmp.Or(first, f), append(faulty, path)
+		} else if why.IsValid() && confirmation != producer.Misconfigured {
+			c.pass.Add(check.PublishSite(path), cmp.Or(doubt(confirmation), truncated, why))
+		}
+	}
+	if len(faulty) > 0 {
+		leaf := []paths.Frame{paths.Frame(p.Call)}
+		c.pass.ReportShared(check.PublishSite(leaf), first.finding(leaf), faulty)
+	}
+}
+
+// newRoute also returns the reason why the message need not be confirmed, if any.
+func (c *checker) newRoute(p *producer.Publish, path []paths.Frame) (route, verdict.Reason) {
+	chain := c.walker.ChainFor(path)
+	intent := c.prog.PublishIntent(chain.Tracer, chain.Calls())
+	r := route{p, path, intent.Delivery == catalog.Required}
+	switch {
+	case intent.ToleratesLoss():
+		return r, verdict.DeclaredDelivery.With(intent.Reason)
+	case p.Effect.ByName:
+		return r, verdict.EffectByName.With(p.Node.Text)
+	case r.required:
+		return r, verdict.Reason{}
+	}
+	return r, check.NonEvent(path, model.Topics(chain.Tracer, chain.Calls()))
+}
+
+// faultOf returns the fault of the library call itself, or the zero fault.
+func (c *checker) faultOf(r route, confirmation producer.Confirmation) fault {
+	switch {
+	case r.Node.Client != nil && r.Node.Client.NonBlocking && c.dropsWhenFull(r.Call):
+		return skippedWhenFull
+	case r.IsNeverFlushed() && exitsAfter(r):
+		return unflushed
+	case confirmation == producer.Unsupported && !r.required:
+		return fault{}
+	}
+	return callFaults[confirmation]
+}
+
+// doubt returns the reason why a publish without a fault is still not safe, if any.
+func doubt(confirmation producer.Confirmation) verdict.Reason {
+	switch confirmation {
+	case producer.Unresolved:
+		return verdict.ProducerUnresolved.Reason()
+	case producer.Deferred:
+		return verdict.ConfirmedLater.Reason()
+	case producer.Unsupported:
+		return verdict.NoConfirmation.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// checkSetting reports s unless all publishes through its client are exempt.
+func (c *checker) checkSetting(s producer.Setting) {
+	affected, exempt := c.affected[s.Client], c.exempt[s.Client]
+	if !c.prog.IR.Whole && c.prog.IR.Catalog.HasIntents() && len(exempt) == 0 {
+		// The declarations may apply to publishes in other packages.
+		exempt = []verdict.Reason{verdict.ProducerUnresolved.Reason()}
+	}
+	if len(affected) > 0 || len(exempt) == 0 {
+		category, message := describeSetting(s)
+		c.pass.ReportSetting(s, category, message, affected)
+		return
+	}
+	for _, why := range exempt {
+		c.pass.Add(c.pass.SettingSite(s), why)
+	}
+}
+
+// exitsAfter reports whether the program or the client's lifetime ends after the publish,
+// without a step that would give the client time to send its buffer.
+func exitsAfter(r route) bool {
+	for _, at := range slices.Backward(r.path) {
+		f := at.Func
+		delays := func(n *ir.Node) bool {
+			return producer.Waits(n) || n.Kind == ir.NodeCall && (n.ID > at.Node.ID || f.BlockOf(n) != f.BlockOf(at.Node)) && !n.InLoop && !isOutput(n)
+		}
+		ahead := func(match func(*ir.Node) bool) bool {
+			return cfg.Reaches(func(b int) bool { return cfg.HasNode(f, b, match) }, func(b int) []int { return f.Blocks[b].Succs }, f.BlockOf(at.Node))
+		}
+		if at.Node.Kind != ir.NodeCall || ahead(delays) || !ahead(isReturn) {
+			return false
+		}
+		if f.Name == "main" && f.Parent == "" || slices.ContainsFunc(r.Clients, func(c *ir.Client) bool { return c.Local && c.Func == f.Symbol }) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,33 @@
+package publishunconfirmed
+
+import (
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+var nextSteps = map[string]string{
+	droppedError:  "return the error, or store the message in an outbox",
+	loggedError:   "return the error, or store the message in an outbox",
+	noConfirms:    "enable publisher confirms and wait for each one",
+	unreadResults: "publish synchronously, or read the delivery results",
+	unawaited:     "wait for the result and return its error",
+	noFlush:       "flush the client and check the error before returning",
+	partialBatch:  "retry the failed entries, or return an error if there are any",
+	bufferFull:    "remove the default case, or return an error from it",
+}
+
+// Fix makes a Kafka producer wait for all in-sync replicas.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Category != noAcks {
+		return fix.Decline("the code does not show how a failed publish is to be handled", nextSteps[f.Category])
+	}
+	const message = "wait for all in-sync replicas"
+	switch edits := p.SetOption(f); {
+	case edits == nil:
+		return fix.Decline("the producer is not configured by a literal or a single assignment", "require acknowledgements from all in-sync replicas")
+	case f.Option.Default:
+		return edits.Safe(message)
+	default:
+		return edits.Unsafe(message, "acknowledgements were not turned off to meet a latency target")
+	}
+}

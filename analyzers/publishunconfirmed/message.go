@@ -1,0 +1,65 @@
+package publishunconfirmed
+
+import (
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/producer"
+)
+
+// The categories.
+const (
+	droppedError  = "dropped-error"
+	loggedError   = "logged-error"
+	noAcks        = "no-acks"
+	noConfirms    = "no-confirms"
+	unreadResults = "unread-results"
+	unawaited     = "unawaited"
+	noFlush       = "no-flush"
+	partialBatch  = "partial-batch"
+	bufferFull    = "buffer-full"
+)
+
+// A fault is a way in which a call loses messages. Its text follows the name of the callee.
+type fault struct{ category, text string }
+
+const unnoticed = ": a message that the broker does not store is lost without an error"
+
+var (
+	errorDropped    = fault{droppedError, "returns an error that is discarded: a failed publish loses the message"}
+	errorLogged     = fault{loggedError, "returns an error that is only logged: a failed publish loses the message"}
+	unflushed       = fault{noFlush, "only buffers the message, and its client is never flushed: an exit loses the message"}
+	skippedWhenFull = fault{bufferFull, "is in a select with a default case: the message is dropped whenever the producer is busy"}
+)
+
+var callFaults = map[producer.Confirmation]fault{
+	producer.Unsupported:    {noConfirms, "cannot confirm a required delivery" + unnoticed},
+	producer.ConfirmsOff:    {noConfirms, "uses a channel without publisher confirms" + unnoticed},
+	producer.ConfirmsUnread: {noConfirms, "uses a channel whose confirms are never read" + unnoticed},
+	producer.ResultsUnread:  {unreadResults, "is asynchronous and its results are never read" + unnoticed},
+	producer.Unawaited:      {unawaited, "returns a result that is never checked" + unnoticed},
+	producer.Detached:       {unawaited, "is awaited only in a background goroutine: the caller sees success even if the message is lost"},
+	producer.FailuresUnread: {partialBatch, "lists rejected entries in a result that is not checked: those messages are lost without an error"},
+}
+
+// finding describes the fault at the first call of a path to the library.
+func (ft fault) finding(path []paths.Frame) finding.Finding {
+	f, leaf := path[0].Finding(Name, ft.category), path[len(path)-1].Node
+	f.Tier, f.Message = finding.Warning, f.Callee+" "+ft.text
+	f.Flow = []finding.Step{{Pos: leaf.Pos.Start(), Message: leaf.Text + " fails to deliver the message", Crash: true}}
+	if len(path) > 1 {
+		f.Flow = append(f.Flow, finding.Step{Pos: f.Pos, Message: "the error goes no further than " + f.Function})
+	}
+	return f
+}
+
+func describeSetting(s producer.Setting) (category, message string) {
+	subject := s.String()
+	switch s.Rule.Trait {
+	case catalog.NoAcks:
+		return noAcks, subject + " waits for no acknowledgement" + unnoticed
+	case catalog.NoConfirms:
+		return noConfirms, subject + " has no publisher confirms" + unnoticed
+	}
+	return unreadResults, subject + " discards delivery results" + unnoticed
+}

@@ -1,0 +1,170 @@
+package publishunkeyed
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file decides whether several messages describe one entity, so that their order matters.
+
+// An evidence is a step of a finding that shows why order matters.
+type evidence struct {
+	finding.Step
+	basis finding.Evidence
+}
+
+// A write is a change of business state that a call makes.
+type write struct {
+	*ir.Effect
+	call *ir.Node
+}
+
+func (w write) changesRow() bool { return w.Op != catalog.Insert && w.Op != "" }
+
+// announcedWrites returns the writes that always precede a publishing call and share
+// data with it.
+func (c *checker) announcedWrites(at paths.Frame) []write {
+	var out []write
+	g := cfg.NewGraph(at.Func)
+	for _, n := range at.Func.Nodes {
+		if n == nil || n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || mayBypass(g, n, at.Node) {
+			continue
+		}
+		for m := range cfg.Reachable(c.callsInWriters, n) {
+			for i := range m.Effects {
+				if e := &m.Effects[i]; e.Kind == catalog.Write && !e.IsAuxiliary() {
+					out = append(out, write{e, n})
+				}
+			}
+		}
+	}
+	return out
+}
+
+// mayBypass reports whether target can be reached without running n.
+func mayBypass(g *cfg.Graph, n, target *ir.Node) bool {
+	skipped, goal := g.BlockOf(n), g.BlockOf(target)
+	return skipped != goal && cfg.Reaches(func(b int) bool { return b == goal }, func(b int) []int {
+		if b == skipped {
+			return nil
+		}
+		return g.Func.Blocks[b].Succs
+	}, 0)
+}
+
+// callsInWriters returns the nodes of those callees of n that may write.
+func (c *checker) callsInWriters(n *ir.Node) []*ir.Node {
+	var out []*ir.Node
+	for _, f := range c.pass.Callees(n) {
+		if c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
+			out = append(out, f.Nodes...)
+		}
+	}
+	return slices.DeleteFunc(out, func(n *ir.Node) bool { return n == nil })
+}
+
+// independent returns a reason if names suggest messages that need no order.
+func (r route) independent() verdict.Reason {
+	if r.intent.Ordered {
+		return verdict.Reason{}
+	}
+	deadLetter := cmp.Or(guard.DeadLetterName(paths.Witness{Path: r.path}), heuristic.DeadLetterName.Find(r.topicNames()...))
+	if why := cmp.Or(check.NonEvent(r.path, r.topics), deadLetter.Reason(verdict.TelemetryName)); why.IsValid() {
+		return verdict.OrderNotNeeded.With(why.Detail)
+	}
+	return verdict.Reason{}
+}
+
+// topicNames returns the topics of r without import paths.
+func (r route) topicNames() []string {
+	var names []string
+	for _, t := range r.topics {
+		name := t.String()
+		names = append(names, strings.Trim(name[strings.LastIndexByte(name, '/')+1:], "{}"))
+	}
+	return names
+}
+
+// needsOrder returns the evidence that the messages of r must stay in order, or zero.
+func (c *checker) needsOrder(s *site, r route) evidence {
+	at := func(n *ir.Node, basis finding.Evidence, text string) evidence {
+		return evidence{finding.Step{Pos: n.Pos.Start(), Message: text}, basis}
+	}
+	origin := r.path[0].Node
+	if r.intent.Ordered {
+		return at(origin, finding.Declared, "the settings declare these messages ordered")
+	}
+	if suffix := s.publish.Spec.OrderedSuffix; suffix != "" && s.key.Kind == ir.OrderingMissing {
+		return at(origin, finding.Proven, "a "+suffix+" destination requires a message group")
+	}
+	for _, w := range r.writes {
+		if w.changesRow() {
+			return at(w.call, finding.Proven, w.call.Text+" changes the row that the message describes")
+		}
+		if c.changed[w.Table] {
+			return at(w.call, finding.Proven, w.call.Text+" inserts a row whose later changes are published too")
+		}
+	}
+	names := r.topicNames()
+	for _, call := range r.path[max(0, len(r.path)-len(s.Calls)-1):] {
+		names = append(names, call.Func.Name)
+	}
+	for _, name := range names {
+		if heuristic.EntityChange.Matches(name) {
+			return at(origin, finding.ByName, "the name "+name+" suggests a change to an entity")
+		}
+	}
+	return evidence{}
+}
+
+// differentlyKeyed returns a site that sends another event about the same entity to the
+// same topic under another key, as order-created-ID and order-paid-ID do, or nil.
+func (c *checker) differentlyKeyed(s *site) *site {
+	words := heuristic.Words(keyPattern(s.key.Text))
+	if s.key.Kind == ir.OrderingConstant || len(words) < 2 {
+		return nil
+	}
+	for _, other := range c.sites {
+		if other.key.Kind == ir.OrderingConstant || !slices.Equal(s.publish.Clients, other.publish.Clients) ||
+			!slices.EqualFunc(s.routes[0].topics, other.routes[0].topics, slices.Equal) {
+			continue
+		}
+		otherWords := heuristic.Words(keyPattern(other.key.Text))
+		mine, theirs := without(words, otherWords), without(otherWords, words)
+		if len(mine) == 1 && len(theirs) == 1 && (namesEvent(mine[0]) || namesEvent(theirs[0])) {
+			return other
+		}
+	}
+	return nil
+}
+
+func without(words, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(words), func(w string) bool { return slices.Contains(others, w) })
+}
+
+func namesEvent(word string) bool {
+	return heuristic.CreationEvent.Matches(word) || heuristic.EntityChange.Matches(word) || heuristic.MilestoneEvent.Matches(word)
+}
+
+// keyPattern returns key with a star for each part that is computed.
+func keyPattern(key ir.Text) string {
+	var b strings.Builder
+	for _, part := range key {
+		if part.Unknown {
+			part.Value = "*"
+		}
+		b.WriteString(part.Value)
+	}
+	return b.String()
+}

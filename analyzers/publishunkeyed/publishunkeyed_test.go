@@ -1,0 +1,20 @@
+package publishunkeyed_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analysistest"
+	"github.com/deliverylint/deliverylint/analyzers/publishunkeyed"
+)
+
+var load = analysistest.Once(publishunkeyed.Name)
+
+func TestFindings(t *testing.T) { load(t).Run(t) }
+
+func TestVerdicts(t *testing.T) { load(t).Verdicts(t) }
+
+func TestFixes(t *testing.T) { load(t).Fixes(t) }
+
+func TestWording(t *testing.T) { load(t).Wording(t) }
+
+func TestSameBytes(t *testing.T) { load(t).SameBytes(t, 3) }

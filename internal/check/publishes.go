@@ -1,0 +1,110 @@
+package check
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/producer"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// This file holds what the rules about producers share.
+
+// PublishPaths extends path, which ends in a publish, through the callers of the
+// functions that only wrap it. There is at least one result. If there are too many,
+// the reason says so.
+func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated verdict.Reason) {
+	var start []paths.Frame
+	for _, call := range path {
+		start = append(start, paths.Frame(call))
+	}
+	for queue := [][]paths.Frame{start}; len(queue) > 0; queue = queue[1:] {
+		path, f, before := queue[0], queue[0][0].Func, len(queue)
+		for _, caller := range p.callIndex().callers[f] {
+			switch {
+			case !p.wrapsPublish(path[0]) || paths.OnPath(path, caller.Func):
+			case caller.Func.Synthetic && !p.HasCaller(caller.Func):
+			case len(all)+len(queue) > limit.PublishPaths.Max():
+				p.Limits.Record(limit.PublishPaths, f.Symbol)
+				truncated = p.reached(limit.PublishPaths, start[0].Func)
+			default:
+				queue = append(queue, append([]paths.Frame{caller}, path...))
+			}
+		}
+		if len(queue) == before {
+			all = append(all, path)
+		}
+	}
+	return all, truncated
+}
+
+// wrapsPublish reports whether the function of a publishing call acts on behalf of its
+// callers, rather than for a change, message, request or timer of its own.
+func (p *Pass) wrapsPublish(at paths.Frame) bool {
+	f := at.Func
+	if f.Synthetic || !p.Prog.IR.Own[f.Package] {
+		return true
+	}
+	isWorker := at.Node.InLoop && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && len(n.Consumed) > 0 && n.ID < at.Node.ID })
+	return p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Receives) == 0 && !isWorker && !p.IsEntry(f)
+}
+
+// NonEvent returns a reason if the names on a call path, or those of all its topics,
+// suggest that the message is a log entry or telemetry.
+func NonEvent(path []paths.Frame, topics []ir.Text) verdict.Reason {
+	var m heuristic.Match
+	for _, t := range topics {
+		if m = cmp.Or(heuristic.TelemetryName.Find(t.String()), heuristic.LogName.Find(t.String())); !m.OK() {
+			break
+		}
+	}
+	return cmp.Or(m, guard.AuditLogName(path), guard.TelemetryName(paths.Witness{Path: path})).Reason(verdict.TelemetryName)
+}
+
+// SettingSite returns the site of a producer's setting.
+func (p *Pass) SettingSite(s producer.Setting) Site {
+	f := cmp.Or(p.Prog.IR.Funcs[s.Func], p.Prog.IR.Funcs[s.Client.Func])
+	return Site{Kind: verdict.Producer, At: paths.Frame{Func: f, Node: &ir.Node{Pos: s.Pos, Text: s.Name}}}
+}
+
+// ReportSetting reports a setting once for all the publishes that it affects. Each
+// element of affected is a call path to one of them.
+func (p *Pass) ReportSetting(s producer.Setting, category, message string, affected [][]paths.Frame) {
+	site := p.SettingSite(s)
+	f := site.At.Finding(p.rule, category)
+	f.Tier, f.Message = finding.Warning, message
+	f.Flow = []finding.Step{{Pos: f.Pos, Message: "the producer is configured here"}}
+	for _, path := range affected {
+		at := path[len(path)-1]
+		step := finding.Step{Pos: at.Node.Pos.Start(), Message: at.Node.Text + " uses it"}
+		if p.InScope(at.Func) && !slices.Contains(f.Flow, step) {
+			f.Flow = append(f.Flow, step)
+		}
+	}
+	if s.Rule.Fix != "" {
+		f.Option = &finding.Option{Package: s.Client.Constructor.Package, Name: s.Name, Value: s.Rule.Fix, Default: s.Default}
+	}
+	p.ReportShared(site, f, affected)
+}
+
+// ReportShared reports a violation that several call paths share. If its site is out of
+// scope, each path is recorded as unknown instead.
+func (p *Pass) ReportShared(s Site, f finding.Finding, affected [][]paths.Frame) {
+	p.Report(s, f)
+	for _, path := range affected {
+		if s.Calls = path; p.result(s) == nil {
+			p.Add(PublishSite(path), verdict.FaultElsewhere.With(f.Message))
+		}
+	}
+}
+
+// PublishSite returns the site at the start of a call path to a publish.
+func PublishSite(path []paths.Frame) Site {
+	return Site{Kind: verdict.Publish, At: path[0], Calls: path}
+}
