@@ -26,6 +26,11 @@ func Run(pass *check.Pass) {
 	for _, p := range index.Publishes {
 		c.checkPublish(p)
 	}
+	for at := range pass.Nodes() {
+		if c.queuesForPublisher(at, index) {
+			pass.Add(check.Site{Kind: verdict.Publish, At: at}, verdict.ConfirmedLater.With("another goroutine publishes the message"))
+		}
+	}
 	for _, client := range index.Clients {
 		settings, _ := index.Settings(client, producer.LossTraits()...)
 		for _, s := range settings {
@@ -82,6 +87,13 @@ func (c *checker) checkPublish(p *producer.Publish) {
 		leaf := []paths.Frame{paths.Frame(p.Call)}
 		c.pass.ReportShared(check.PublishSite(leaf), first.finding(leaf), faulty)
 	}
+}
+
+// queuesForPublisher reports whether at sends on a channel that leads to a publish elsewhere.
+func (c *checker) queuesForPublisher(at paths.Frame, index *producer.Index) bool {
+	return at.Node.Kind == ir.NodeSend && slices.ContainsFunc(at.Node.Args[:len(at.Node.Sent)], func(ch *ir.Value) bool {
+		return c.prog.Summary.ChannelPublishes(at.Func, ch) && (ch.Kind != ir.ValueCall || index.At(at.Func.Nodes[ch.Index]) == nil)
+	})
 }
 
 // newRoute also returns the reason why the message need not be confirmed, if any.

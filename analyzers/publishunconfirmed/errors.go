@@ -139,8 +139,8 @@ func (c *checker) reactionTo(f *ir.Func, n *ir.Node) reaction {
 	}
 	g, result, tested := cfg.NewGraph(f), logs, false
 	for test, block := range f.Blocks {
-		i := slices.IndexFunc(block.CallTests, func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind == ir.TestsSuccess })
-		if i < 0 || len(block.Succs) != 2 {
+		errorSide := cfg.ErrorSide(f, test)
+		if errorSide < 0 || block.Cond.Key != (ir.Key{Kind: 'c', Index: n.ID}) && !slices.ContainsFunc(block.CallTests, func(t ir.CallTest) bool { return t.Node == n.ID }) {
 			continue
 		}
 		tested = true
@@ -149,7 +149,7 @@ func (c *checker) reactionTo(f *ir.Func, n *ir.Node) reaction {
 		}
 		for b := range f.Blocks {
 			if side := g.RequiredSide(test, b); side >= 0 {
-				result = max(result, c.reactionIn(f, b, side == ir.Btoi(block.CallTests[i].OnTrue)))
+				result = max(result, c.reactionIn(f, b, side == errorSide))
 			}
 		}
 	}

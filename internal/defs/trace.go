@@ -3,6 +3,7 @@ package defs
 import (
 	"go/token"
 	"go/types"
+	"maps"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
@@ -479,6 +480,7 @@ func (w *walk) calleeStores(v Value, call ssa.CallInstruction, p *path) {
 			w.Methods = append(w.Methods, m)
 		}
 	case ssax.BuiltinName(c) != "" || w.index.isLibraryCall(c):
+	case slices.Contains(slices.Collect(maps.Values(w.Bindings)), call): // the walk came from its callee
 	case p == nil || c.StaticCallee() == nil: // flag.BoolVar(&v, ...), or an option function
 		w.Incomplete = true
 	}

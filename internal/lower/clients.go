@@ -35,7 +35,7 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 			creator = fn.Object()
 		}
 	}
-	spec := b.findClient(creator, func(c *catalog.Client) bool { return slices.Contains(c.Create, creator.Name()) })
+	spec := b.entries.findClient(creator, func(c *catalog.Client) bool { return slices.Contains(c.Create, creator.Name()) })
 	if spec == nil || b.out.Test {
 		return
 	}
@@ -65,14 +65,14 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 }
 
 // findClient returns the first matching client of the library that declares obj, or nil.
-func (ix *funcIndex) findClient(obj types.Object, match func(*catalog.Client) bool) *catalog.Client {
+func (r *entryResolver) findClient(obj types.Object, match func(*catalog.Client) bool) *catalog.Client {
 	if obj == nil || obj.Pkg() == nil {
 		return nil
 	}
-	clients, ok := ix.entries.clients[obj.Pkg()]
+	clients, ok := r.clients[obj.Pkg()]
 	if !ok {
-		clients = ix.entries.cat.Clients(obj.Pkg().Path())
-		ix.entries.clients[obj.Pkg()] = clients
+		clients = r.cat.Clients(obj.Pkg().Path())
+		r.clients[obj.Pkg()] = clients
 	}
 	if i := slices.IndexFunc(clients, match); i >= 0 {
 		return clients[i]

@@ -131,7 +131,7 @@ func (p *Lowerer) Run(o Observer) {
 	p.findEnvelopes()
 	p.enqueueAll()
 	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
-	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil })
+	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil })
 	p.Drain()
 }
 

@@ -3,6 +3,7 @@ package lower
 import (
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -88,9 +89,8 @@ func (r *orderingReader) keyOf(message defs.Value, depth int) ir.OrderingKey {
 			assigned = append(assigned, r.classify(m.Value, isString(m.Value.SSA.Type()) || r.mayBypass(m.Block, r.block)))
 		case (m.Field == "" || m.Field == spec.Batch) && depth > 0:
 			batch = append(batch, r.keyOf(m.Value, depth-1))
-		case m.Field == spec.Partition:
-			partition, _ := r.constant(m.Value)
-			anyPartition = partition == "-1"
+		case r.isAnyPartition(m, spec.Partition):
+			anyPartition = true
 		}
 	}
 	byKind := func(a, b ir.OrderingKey) int { return int(a.Kind) - int(b.Kind) }
@@ -108,6 +108,18 @@ func (r *orderingReader) keyOf(message defs.Value, depth int) ir.OrderingKey {
 		key.Kind = ir.OrderingUnknown
 	}
 	return key
+}
+
+// isAnyPartition reports whether m sets the field at a dotted path to -1.
+func (r *orderingReader) isAnyPartition(m defs.Member, path string) bool {
+	if rest, nested := strings.CutPrefix(path, m.Field+"."); nested {
+		return slices.ContainsFunc(r.tracer.Contents(m.Value).Members, func(m defs.Member) bool { return r.isAnyPartition(m, rest) })
+	}
+	if m.Field != path {
+		return false
+	}
+	partition, _ := r.constant(m.Value)
+	return partition == "-1"
 }
 
 // classify describes the key v. Kafka clients hash an empty key like any other, so it

@@ -24,10 +24,10 @@ func (b *funcBuilder) setClientCall(n *ir.Node, i ssa.CallInstruction) {
 		return
 	}
 	e, method := n.Entry, ssax.CalleeName(c)
-	if e == nil && c.IsInvoke() {
-		e = b.mirroredPublish(c)
+	if e == nil {
+		e = b.entries.mirroredPublish(c)
 	}
-	spec := b.findClient(pointeeName(recv), func(c *catalog.Client) bool { return c.Controls(method) })
+	spec := b.entries.findClient(pointeeName(recv), func(c *catalog.Client) bool { return c.Controls(method) })
 	if e != nil && e.Client != nil {
 		spec = e.Client
 	}
@@ -50,10 +50,13 @@ func (b *funcBuilder) setClientCall(n *ir.Node, i ssa.CallInstruction) {
 
 // mirroredPublish returns the library method that a call through a user-defined
 // interface may run, judging by its name and the type of its message, or nil.
-func (ix *funcIndex) mirroredPublish(c *ssa.CallCommon) *catalog.Entry {
+func (r *entryResolver) mirroredPublish(c *ssa.CallCommon) *catalog.Entry {
+	if !c.IsInvoke() {
+		return nil
+	}
 	for i, a := range c.Args {
-		if t := ssax.NamedOf(a.Type()); t != nil && ix.findClient(t.Obj(), func(*catalog.Client) bool { return true }) != nil {
-			if e := ix.entries.cat.PublishMethod(t.Obj().Pkg().Path(), c.Method.Name()); e != nil && e.Payload == i {
+		if t := ssax.NamedOf(a.Type()); t != nil && r.findClient(t.Obj(), func(*catalog.Client) bool { return true }) != nil {
+			if e := r.cat.PublishMethod(t.Obj().Pkg().Path(), c.Method.Name()); e != nil && e.Payload == i {
 				return e
 			}
 		}

@@ -169,7 +169,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 			}
 			before := len(out)
 			for _, m := range contents.Members {
-				if named := slices.Contains(topicFields, m.Field); named || m.Field == "" {
+				if named := slices.Contains(topicFields, m.Field); named || m.Field == "" || slices.Contains(topicFields, m.Field+".Topic") {
 					add(m.Value, named || isTopic, depth-1)
 				}
 			}

@@ -3,8 +3,10 @@ package producer
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -135,7 +137,15 @@ func (p *Publish) mayShareClient(call ir.Call) bool {
 	if !traced && p.Traced && !slices.ContainsFunc(p.Clients, func(c *ir.Client) bool { return !c.Local }) && call.Node.Client == nil {
 		return false // the client is never converted to an interface
 	}
-	return !traced || !p.Traced || slices.ContainsFunc(clients, func(c *ir.Client) bool { return slices.Contains(p.Clients, c) })
+	shared := !traced || !p.Traced || slices.ContainsFunc(clients, func(c *ir.Client) bool { return slices.Contains(p.Clients, c) })
+	return shared && (call.Func.Package == p.Func.Package || p.index.isUsed(call.Func))
+}
+
+// isUsed reports whether f belongs to the module or is called from it.
+func (ix *Index) isUsed(f *ir.Func) bool {
+	funcs := ix.prog.IR.Funcs
+	own := func(symbol string) bool { return funcs[symbol] != nil && ix.prog.IR.Own[funcs[symbol].Package] }
+	return !ix.prog.IR.Whole || cfg.Reaches(own, ix.prog.Calls.Callers, f.Symbol, ix.prog.IR.Outermost(f).Symbol)
 }
 
 // A Setting is an option, or the lack of one, that gives a client a trait.
@@ -199,7 +209,8 @@ func (ix *Index) Settings(c *ir.Client, traits ...catalog.Trait) (found []Settin
 }
 
 func (ix *Index) evaluate(c *ir.Client, cond catalog.Condition) (holds, known bool) {
-	value, known := "", !c.Incomplete
+	inStruct := slices.ContainsFunc(c.Options, func(o ir.ClientOption) bool { return strings.HasPrefix(cond.Option, o.Name+".") })
+	value, known := "", !c.Incomplete && !inStruct
 	if o := option(c, cond.Option); o != nil {
 		value, known = o.Value, true
 	}

@@ -105,3 +105,19 @@ func wrongRequired(b Bus) {
 	b.Send("cpu.metrics")     // verdict telemetry-name
 	b.Send("billing.metrics") // want dropped-error "discarded"
 }
+
+var queue = make(chan string, 100)
+
+func rightQueued() {
+	queue <- "paid" // verdict confirmed-later
+}
+
+func wrongWorker(b Bus) {
+	for topic := range queue {
+		switch err := b.Send(topic).(type) { // want logged-error "only logged"
+		case nil:
+		default:
+			log.Print(err)
+		}
+	}
+}

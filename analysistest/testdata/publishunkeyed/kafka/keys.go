@@ -100,3 +100,22 @@ func (s *Shop) wrongDeclared(id string) {
 	s.emit("stock.updated", nil, id) // verdict declared-unordered
 	s.emit("prices", nil, id)        // want no-key "sets no ordering key"
 }
+
+type (
+	writer interface {
+		WriteMessages(context.Context, ...kafka.Message) error
+	}
+	Bus interface{ Send(...kafka.Message) error }
+	bus struct{ w writer }
+)
+
+func NewBus() Bus { return &bus{&kafka.Writer{Balancer: &kafka.Hash{}}} }
+
+func (b *bus) Send(msgs ...kafka.Message) error {
+	return b.w.WriteMessages(context.Background(), msgs...)
+}
+
+func wrongThroughInterfaces(b Bus, id []byte) {
+	b.Send(kafka.Message{Topic: "user.updated"})          // want no-key "sets no ordering key"
+	b.Send(kafka.Message{Topic: "user.updated", Key: id}) // verdict keyed
+}
