@@ -41,7 +41,7 @@ func TestRunFromAnotherModule(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	must(t, exec.Command("go", "-C", dir, "mod", "edit", "-module=example.com/client", "-require="+module+"@v0.0.0", "-replace="+module+"="+root).Run())
 	out, err := exec.Command("go", "-C", dir, "run", ".", filepath.Join(root, "testdata/pay")).CombinedOutput()
-	const want = "publishoutsidetx/dual-write true true\nbus.Put true true\n[deliverylint earlyack] <nil>\n"
+	const want = "publishoutsidetx/dual-write true true\nbus.Put true true\nbus.Put true false\n[deliverylint earlyack] <nil>\n"
 	if err != nil || string(out) != want {
 		t.Errorf("%v\ngot:\n%swant:\n%s", err, out, want)
 	}

@@ -23,5 +23,5 @@ func ExampleRun() {
 	fmt.Println(deliverylint.Count(report.Sites))
 	// Output:
 	// pay.go:11: publishoutsidetx/dual-write in Pay
-	// 0 safe, 1 unsafe, 0 unknown
+	// 1 safe, 1 unsafe, 0 unknown
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/producer"
+	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -86,11 +87,19 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 // storedCopy returns a reason if a call writes a row that a relay or poller publishes.
 func (c *checker) storedCopy(at paths.Frame) verdict.Reason {
 	if at.Node.HasEffect(func(e *ir.Effect) bool {
-		return e.Kind == catalog.OutboxWrite || e.Kind == catalog.Write && c.prog.Recovery.IsPolled(c.walker, paths.Witness{Path: []paths.Frame{at}, Effect: e})
+		return e.Kind == catalog.OutboxWrite || e.Kind == catalog.Write && c.isPolled(at, e)
 	}) {
 		return verdict.StoredCopy.With(at.Node.Text)
 	}
 	return verdict.Reason{}
+}
+
+// isPolled reports whether a poller may find the row of a write. If none of its columns is
+// known, there is no evidence for that.
+func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
+	path := []paths.Frame{at}
+	return c.prog.Recovery.IsPolled(c.walker, paths.Witness{Path: path, Effect: write}) &&
+		(write.Statement != nil || len(store.AssignedColumns(write, c.walker.ChainFor(path))) > 0)
 }
 
 // queriesOnly is the rule of a walker that resolves values and never walks.

@@ -40,8 +40,9 @@ type Client struct {
 	GeneratesKey bool
 	// Batch is the field of the payload that holds the messages, if any.
 	Batch string
-	// Partition is the field that overrides the key unless it is -1.
-	Partition string
+	// Partition is the field that overrides the key unless it equals the library's
+	// constant AnyPartition.
+	Partition, AnyPartition string
 	// Reply is the field that makes a message a request, which its reply confirms.
 	Reply string
 	// OrderedSuffix, if set, ends the name of every topic that can be ordered.
@@ -99,6 +100,7 @@ func clientFields() []field[Client] {
 		truthField("generates-key", "", func(c *Client) *bool { return &c.GeneratesKey }),
 		textField("batch", "", func(c *Client) *string { return &c.Batch }),
 		textField("partition", "", func(c *Client) *string { return &c.Partition }),
+		textField("any-partition", "", func(c *Client) *string { return &c.AnyPartition }),
 		textField("reply", "", func(c *Client) *string { return &c.Reply }),
 		textField("ordered-suffix", "", func(c *Client) *string { return &c.OrderedSuffix }),
 		{key: "traits", put: func(p *problems, c *Client, v pair) {

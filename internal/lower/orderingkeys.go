@@ -110,16 +110,19 @@ func (r *orderingReader) keyOf(message defs.Value, depth int) ir.OrderingKey {
 	return key
 }
 
-// isAnyPartition reports whether m sets the field at a dotted path to -1.
+// isAnyPartition reports whether m sets the field at a dotted path to the constant that
+// leaves the choice to the client.
 func (r *orderingReader) isAnyPartition(m defs.Member, path string) bool {
 	if rest, nested := strings.CutPrefix(path, m.Field+"."); nested {
 		return slices.ContainsFunc(r.tracer.Contents(m.Value).Members, func(m defs.Member) bool { return r.isAnyPartition(m, rest) })
 	}
-	if m.Field != path {
+	library := r.fn.Prog.ImportedPackage(r.entry.Symbol.Package)
+	if m.Field != path || library == nil {
 		return false
 	}
 	partition, _ := r.constant(m.Value)
-	return partition == "-1"
+	c, ok := library.Pkg.Scope().Lookup(r.entry.Client.AnyPartition).(*types.Const)
+	return ok && partition == c.Val().String()
 }
 
 // classify describes the key v. Kafka clients hash an empty key like any other, so it

@@ -53,6 +53,7 @@ clients:
     flush: [Flush, CommitTransaction]
     key: [Key]
     partition: TopicPartition.Partition
+    any-partition: PartitionAny
     traits:
       - {trait: no-acks, when: [acks=0], fix: '"all"'}
       - {trait: no-acks, when: [request.required.acks=0], fix: '"all"'}
@@ -62,3 +63,4 @@ clients:
     flush: [Flush, CommitTransaction]
     key: [Key]
     partition: TopicPartition.Partition
+    any-partition: PartitionAny
