@@ -44,7 +44,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context) (*scaffold.Plan, error)
 	}
 	o.Driver, o.Clients = wiring.Driver, wiring.Clients
 	if target.ExistingDriver() == "" {
-		o.Broker = cmp.Or(o.Broker, "custom")
+		o.DB, o.Broker = cmp.Or(o.DB, wiring.DB), cmp.Or(o.Broker, "custom")
 	}
 	plan, err := scaffold.NewPlan(o.Options)
 	if err != nil {

@@ -302,8 +302,13 @@ func (p *planner) addressParts(x ast.Expr, field string) (text string, operands 
 	return field, operands
 }
 
-// programs returns the main packages that contain n.
+// programs returns the main packages that contain n, or none if n is dead code.
 func (p *planner) programs(n ast.Node) callgraph.BinarySet {
+	if fn := p.funcOf(n); fn != nil {
+		if f := p.prog.IR.Funcs[fn.FullName()]; f != nil && p.prog.Calls.IsUnreachable(f, true) {
+			return 0
+		}
+	}
 	programs := p.prog.Calls.BinariesOf(p.pkg(n).Types.Path())
 	if programs == callgraph.AllBinaries && len(p.mains) > 0 && p.prog.Calls.BinariesOf(p.pkg(p.mains[0]).Types.Path()) != programs {
 		return 0 // such as a package of test helpers

@@ -74,8 +74,8 @@ func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
 
 // newRoute returns the route of one client call.
 func (p *planner) newRoute(n *ir.Node, call *ast.CallExpr) (*route, error) {
-	if n.Entry != nil && n.Entry.Transient {
-		return nil, errors.New("the broker neither stores nor confirms the message; publish to a stream")
+	if n.Entry != nil && (n.Entry.Transient || strings.HasPrefix(n.Static, "(*github.com/nats-io/nats.go.Conn)")) {
+		return nil, errors.New("the broker does not confirm the message; publish to a stream instead")
 	}
 	if call == nil || p.file(call) == nil {
 		return nil, errors.New("the call is in another module, or in a file that cannot be edited")

@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"go/ast"
 	"go/types"
-	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/scaffold"
 )
@@ -44,12 +45,15 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 	}
 	t := p.tracePools(calls)
 	sites := map[ast.Expr]bool{}
-	for _, pool := range p.choosePools(t, programs) {
+	pools := p.choosePools(t, programs)
+	p.plan.DB = databaseOf(pools)
+	for _, pool := range pools {
 		for _, site := range p.outermost(pool, t, programs, map[*types.Func]bool{}) {
-			sites[site] = p.canFollow(site)
+			if p.canFollow(site) && !p.isReplica(site) {
+				sites[site] = true
+			}
 		}
 	}
-	maps.DeleteFunc(sites, func(_ ast.Expr, ok bool) bool { return !ok })
 	if len(sites) == 0 && len(starts) == 0 {
 		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because the pool that goes with this publish was not found. "+
 			"Add these lines where the program opens it:\n    %[1]s.Start(db)\n    defer %[1]s.Stop()", p.outbox.Package))
@@ -101,7 +105,7 @@ func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr
 	}
 	pools := slices.DeleteFunc(p.sorted(t.constructors), isOther)
 	if len(pools) == 0 {
-		if pools = slices.DeleteFunc(slices.Collect(all[ast.Expr](p.root)), isOther); len(pools) != 1 {
+		if pools = slices.DeleteFunc(slices.Collect(all[ast.Expr](p.root)), isOther); len(pools) != 1 || !p.mayOutlive(pools[0]) {
 			return nil
 		}
 	}
@@ -116,6 +120,37 @@ func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr
 		}
 	}
 	return slices.DeleteFunc(pools, isOther)
+}
+
+// mayOutlive reports whether the pool x may serve more than the function that opens it,
+// unlike one for migrations.
+func (m *module) mayOutlive(x ast.Expr) bool {
+	fn := m.funcOf(x)
+	return fn != nil && (fn.Name() == "main" || fn.Signature().Results().Len() > 0 && !fix.IsError(fn.Signature().Results().At(0).Type()))
+}
+
+var dialects = map[string]*regexp.Regexp{"postgres": names(".*(postgres|pgx|pgdialect).*"), "mysql": names(".*mysql.*"), "sqlite": names(".*sqlite.*")}
+
+// databaseOf returns the value of -db that the constructors of pools name, or "".
+func databaseOf(pools []ast.Expr) (only string) {
+	for db, pattern := range dialects {
+		if slices.ContainsFunc(pools, func(x ast.Expr) bool { return pattern.MatchString(types.ExprString(x)) }) {
+			if only != "" {
+				return ""
+			}
+			only = db
+		}
+	}
+	return only
+}
+
+var replicaName = names(`(?i).*(replica|read_?only).*`)
+
+// isReplica reports whether the pool x is assigned to a variable that is named like a read
+// replica. The trace reaches one if it shares a helper with the primary.
+func (m *module) isReplica(x ast.Expr) bool {
+	assign, ok := m.parent(x).(*ast.AssignStmt)
+	return ok && replicaName.MatchString(types.ExprString(assign.Lhs[0]))
 }
 
 // outermost returns the calls that receive the pool x from the functions that merely open

@@ -45,8 +45,8 @@ type Input struct {
 
 // A Plan holds the changes that wire a module.
 type Plan struct {
-	// Driver is "" if it is unknown.
-	Driver string
+	// DB and Driver are "" if the code does not tell.
+	DB, Driver string
 	// Clients are the clients that the generated package must support.
 	Clients []scaffold.Client
 	Files   []atomicfile.File

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+func init() {
+	buses["amqp"], buses["jetstream"], buses["nats"], buses["watermill"] = amqpBus, jetStreamBus, natsBus, watermillBus
+}
+
+func amqpBus(string) bus {
+	conn, err := amqp.Dial(os.Getenv("AMQP_URL"))
+	check(err)
+	ch, err := conn.Channel()
+	check(err)
+	queue, err := ch.QueueDeclare("", false, true, true, false, nil)
+	check(err)
+	check(ch.QueueBind(queue.Name, "", "amq.fanout", false, nil))
+	deliveries, err := ch.Consume(queue.Name, "", true, false, false, false, nil)
+	check(err)
+	return bus{func(ctx context.Context, body string) error {
+		return ch.PublishWithContext(ctx, "amq.fanout", "", false, false, amqp.Publishing{
+			Body: []byte(body), ContentType: "text/plain", Priority: 3, Timestamp: stamp,
+			Headers: amqp.Table{"n": int16(0), "nil": nil, "table": amqp.Table{"list": []any{binary, stamp, 1.5}}},
+		})
+	}, func() string {
+		d := <-deliveries
+		d.DeliveryTag, d.Acknowledger = 0, nil
+		return fmt.Sprintf("%s %T %#v", d.Body, d.Headers["n"], d)
+	}}
+}
+
+// natsStream subscribes to the subject itself, because the stream drops a repeated ID.
+func natsStream(subject string) (*nats.Conn, func() string) {
+	nc, err := nats.Connect(os.Getenv("NATS_URL"), nats.Timeout(time.Minute))
+	check(err)
+	js, err := nc.JetStream()
+	check(err)
+	_, err = js.AddStream(&nats.StreamConfig{Name: subject})
+	check(err)
+	sub, err := nc.SubscribeSync(subject)
+	check(err)
+	return nc, func() string {
+		m, err := sub.NextMsg(time.Minute)
+		check(err)
+		return fmt.Sprintf("%s %v %q", m.Subject, m.Header, m.Data)
+	}
+}
+
+func jetStreamBus(subject string) bus {
+	nc, receive := natsStream(subject)
+	js, err := jetstream.New(nc)
+	check(err)
+	return bus{func(ctx context.Context, body string) error {
+		msg := &nats.Msg{Subject: subject, Data: []byte(body), Header: nats.Header{"h": {"1", "2"}}}
+		_, err := js.PublishMsg(ctx, msg, jetstream.WithMsgID(body), jetstream.WithExpectStream(subject), jetstream.WithRetryAttempts(2))
+		return err
+	}, receive}
+}
+
+func natsBus(subject string) bus {
+	nc, receive := natsStream(subject)
+	js, err := nc.JetStream()
+	check(err)
+	return bus{func(ctx context.Context, body string) error {
+		_, err := js.Publish(subject, []byte(body), nats.ExpectStream(subject), nats.Context(ctx))
+		return err
+	}, receive}
+}
+
+func watermillBus(topic string) bus {
+	client := gochannel.NewGoChannel(gochannel.Config{}, nil)
+	// The printed line goes here.
+	messages, err := client.Subscribe(context.Background(), topic)
+	check(err)
+	return bus{func(ctx context.Context, body string) error {
+		msg := message.NewMessage("id-1", []byte(body))
+		msg.Metadata.Set("h", "v")
+		return message.Publisher(client).Publish(topic, msg)
+	}, func() string {
+		m := <-messages
+		m.Ack()
+		return fmt.Sprintf("%s %v %q", m.UUID, m.Metadata, m.Payload)
+	}}
+}

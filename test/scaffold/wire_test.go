@@ -1,0 +1,75 @@
+package scaffold_test
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+var sdks = flag.Bool("sdks", false, "also run the wrapped Confluent, asynq, AWS and Pub/Sub clients, which take minutes to compile")
+
+// TestWiredClients wires a program that uses every client, which type-checks the result.
+// It then checks that a relayed message equals one that is sent directly.
+func TestWiredClients(t *testing.T) {
+	tool, dir := build(t), t.TempDir()
+	must(t, os.CopyFS(dir, os.DirFS("testdata/wired")))
+	for _, name := range []string{"go.mod", "go.sum"} { // that module requires all the clients
+		write(t, filepath.Join(dir, name), read(t, "../../analysistest/testdata/"+name))
+	}
+	out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	lines := regexp.MustCompile(`outbox\.\w+\(.*`).FindAllString(out, -1)
+	if len(lines) != 1 || strings.Contains(out, "not wired") {
+		t.Fatalf("want one line to add, for Watermill's in-memory publisher:\n%s", out)
+	}
+	queues := filepath.Join(dir, "queues.go")
+	write(t, queues, strings.Replace(read(t, queues), "// The printed line goes here.", lines[0], 1))
+	run(t, dir, nil, tool, "./outbox", "./dbtx")
+
+	dsn := servers.Postgres(t)
+	if dsn == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	dsn = emptyDatabase(t, dsn)
+	run(t, dir, nil, "psql", dsn, "-f", "outbox/outbox.up.sql")
+	names, large := []string{"sarama", "kafkago", "franz", "amqp", "jetstream", "nats", "watermill"}, []string{"confluent", "asynq", "sqs", "sns", "pubsub"}
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(7, slices.Concat(names, large)...))
+	must(t, err)
+	defer cluster.Close()
+	env := []string{"DATABASE_URL=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0], "NATS_URL=" + jetStream(t), "AMQP_URL=" + servers.RabbitMQ(t)}
+	if *sdks {
+		names, env = append(names, large...), append(env, "REDIS_SOCKET="+redis(t))
+	} else {
+		must(t, os.Remove(filepath.Join(dir, "sdks.go")))
+		for _, name := range large {
+			must(t, os.Remove(filepath.Join(dir, "outbox", "client_"+name+".go")))
+		}
+	}
+	install(t, dir, "wired/compare.go")
+	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "wired", ".")
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			if name == "amqp" && slices.Contains(env, "AMQP_URL=") {
+				t.Skip("RabbitMQ is not installed")
+			}
+			t.Log(run(t, dir, env, "./wired", name))
+		})
+	}
+}
+
+// redis starts a server and returns its socket.
+func redis(t *testing.T) string {
+	socket := filepath.Join(t.TempDir(), "redis")
+	cmd := exec.Command("redis-server", "--port", "0", "--unixsocket", socket, "--save", "")
+	must(t, cmd.Start())
+	t.Cleanup(func() { kill(t, cmd) })
+	return socket
+}
