@@ -43,8 +43,8 @@ func output(t *testing.T, dir, tool string, args ...string) string {
 	return string(out)
 }
 
-// fixed copies the services and has -fix change them.
-func fixed(t *testing.T, tool string) string {
+// copyServices returns a copy of the module without its tests.
+func copyServices(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.CopyFS(filepath.Join(dir, "services"), os.DirFS("services")); err != nil {
@@ -64,7 +64,23 @@ func fixed(t *testing.T, tool string) string {
 		t.Fatal(err)
 	}
 	succeed(t, dir, "go", "mod", "edit", "-replace=github.com/deliverylint/deliverylint="+root)
-	output(t, dir, tool, "-fix", "-unsafe-fixes", "./services/...")
+	return dir
+}
+
+// scaffolded copies the services and generates their outbox and inbox.
+func scaffolded(t *testing.T, tool string) string {
+	t.Helper()
+	dir := copyServices(t)
+	succeed(t, dir, tool, "scaffold", "outbox", "-wire")
+	succeed(t, dir, tool, "scaffold", "inbox")
+	return dir
+}
+
+// fixed takes a copy of the services through the three commands.
+func fixed(t *testing.T, tool string) string {
+	t.Helper()
+	dir := scaffolded(t, tool)
+	output(t, dir, tool, "-fix", "-unsafe-fixes", "./...")
 	return dir
 }
 
@@ -75,7 +91,7 @@ func findings(t *testing.T, tool, dir string) map[string][]string {
 		Findings []struct{ Rule, File string }
 		Errors   []struct{ Message string }
 	}
-	if err := json.Unmarshal([]byte(output(t, dir, tool, "-f", "json", "./services/...")), &report); err != nil {
+	if err := json.Unmarshal([]byte(output(t, dir, tool, "-f", "json", "./...")), &report); err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range report.Errors {
@@ -116,33 +132,9 @@ func TestReported(t *testing.T) {
 
 // TestFixes compares the changes that -fix makes with those that were read.
 func TestFixes(t *testing.T) {
-	compare(t, "testdata/fixes.diff", output(t, ".", tool(t), "-fix", "-unsafe-fixes", "-diff", "./services/..."))
-}
-
-// TestWritten compares the outbox and the inbox with what scaffold writes.
-func TestWritten(t *testing.T) {
-	tool, dir := tool(t), t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module github.com/deliverylint/deliverylint/proof\n\ngo 1.26.0\n"), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	for _, kind := range []string{"outbox", "inbox"} {
-		to := filepath.Join("services", kind)
-		succeed(t, dir, tool, "scaffold", kind, "-db", "postgres", "-driver", "sql", "-broker", "nats", "-dir", to)
-		entries, err := os.ReadDir(filepath.Join(dir, to))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, e := range entries {
-			if strings.HasSuffix(e.Name(), "_test.go") {
-				continue // test/scaffold runs them
-			}
-			text, err := os.ReadFile(filepath.Join(dir, to, e.Name()))
-			if err != nil {
-				t.Fatal(err)
-			}
-			compare(t, filepath.Join(to, e.Name()), string(text))
-		}
-	}
+	tool := tool(t)
+	compare(t, "testdata/wiring.diff", output(t, copyServices(t), tool, "scaffold", "outbox", "-wire", "-dry-run"))
+	compare(t, "testdata/fixes.diff", output(t, scaffolded(t, tool), tool, "-fix", "-unsafe-fixes", "-diff", "./..."))
 }
 
 func compare(t *testing.T, file, now string) {

@@ -50,6 +50,11 @@ func (l *logged) String() string {
 // that is negative.
 func (w *world) start(program, name string, at int) (*process, error) {
 	p := &process{gate: wire.NewGate(), answers: make(chan string, 16), exited: make(chan struct{}), log: &logged{}}
+	if name != idle {
+		// The relay of a wired service polls, which would make the numbers of requests differ
+		// between runs. It is held up for good, and the relay of a later process takes over.
+		p.gate.Swallow = "begin isolation level read committed"
+	}
 	p.held = p.gate.Arm(at)
 	env, err := w.environment(p)
 	if err != nil {

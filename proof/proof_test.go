@@ -41,7 +41,11 @@ func TestMain(m *testing.M) {
 }
 
 // lab has the servers and the two forms of the services.
-type lab struct{ postgres, amqp, wrong, fixed string }
+type lab struct {
+	postgres, amqp, wrong, fixed string
+	// source is the module that fixed was built from.
+	source string
+}
 
 func newLab(t *testing.T) *lab {
 	t.Helper()
@@ -53,7 +57,8 @@ func newLab(t *testing.T) *lab {
 	dir := t.TempDir()
 	l.wrong, l.fixed = filepath.Join(dir, "wrong"), filepath.Join(dir, "fixed")
 	succeed(t, ".", "go", "build", "-o", l.wrong, "./services/cmd/service")
-	succeed(t, fixed(t, tool(t)), "go", "build", "-o", l.fixed, "./services/cmd/service")
+	l.source = fixed(t, tool(t))
+	succeed(t, l.source, "go", "build", "-o", l.fixed, "./services/cmd/service")
 	return l
 }
 

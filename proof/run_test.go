@@ -295,13 +295,17 @@ func (r *run) answered() func() (bool, error) {
 	return func() (bool, error) { return len(r.p.answers) > 0 || time.Now().After(end), nil }
 }
 
+// idle is the service that gets no requests. Once wired, it runs only the relay.
+const idle = "idle"
+
 // relay publishes what is in the outbox.
 func (r *run) relay() error {
+	r.program = r.wired // an unfixed service may write the table by hand
 	if empty, err := r.relayDone(); err != nil || empty {
 		return err
 	}
 	for _, b := range r.plan.relay {
-		if err := r.running("relay", b.at); err != nil {
+		if err := r.running(idle, b.at); err != nil {
 			return err
 		}
 		done, q, err := r.until(r.p, r.relayDone)
@@ -311,12 +315,12 @@ func (r *run) relay() error {
 		if q == nil {
 			continue
 		}
-		if err := r.strike(b, q, "relay", r.settle); err != nil {
+		if err := r.strike(b, q, idle, r.settle); err != nil {
 			return err
 		}
 	}
 	for {
-		if err := r.running("relay", -1); err != nil {
+		if err := r.running(idle, -1); err != nil {
 			return err
 		}
 		done, _, err := r.until(r.p, r.relayDone)

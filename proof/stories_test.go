@@ -70,7 +70,7 @@ func stories() []story {
 
 const (
 	rebound  = "-fix: the row in the transaction"
-	enqueue  = "-fix and scaffold: `outbox.Enqueue` in the transaction"
+	enqueue  = "-wire and -fix: the publish stored in the transaction"
 	credited = "SELECT id, cents FROM accounts"
 	kept     = "SELECT id, 1 FROM parcels"
 )

@@ -34,6 +34,8 @@ const (
 // brokers.
 type world struct {
 	takes source
+	// wired is the program that contains the relay.
+	wired string
 	// jobs is set if it has a queue of jobs.
 	jobs  bool
 	dsn   *url.URL
@@ -53,8 +55,8 @@ type world struct {
 
 func (l *lab) world(t *testing.T, name string, st *story) *world {
 	t.Helper()
-	w := &world{name: name, takes: st.takes}
-	w.connect(t, l.postgres, name)
+	w := &world{name: name, takes: st.takes, wired: l.fixed}
+	w.connect(t, l.postgres, name, l.source)
 	w.startNATS(t)
 	if st.jobs {
 		w.migrateJobs(t)
@@ -69,7 +71,7 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 }
 
 // connect makes the schema.
-func (w *world) connect(t *testing.T, server, name string) {
+func (w *world) connect(t *testing.T, server, name, source string) {
 	t.Helper()
 	dsn, err := url.Parse(server)
 	if err != nil {
@@ -87,8 +89,8 @@ func (w *world) connect(t *testing.T, server, name string) {
 		w.exec(t, "DROP SCHEMA "+name+" CASCADE")
 		w.db.Close()
 	})
-	for _, file := range []string{"schema.sql", "outbox/outbox.up.sql", "inbox/inbox.up.sql"} {
-		text, err := os.ReadFile(filepath.Join("services", file))
+	for _, file := range []string{"services/schema.sql", "outbox/outbox.up.sql", "inbox/inbox.up.sql"} {
+		text, err := os.ReadFile(filepath.Join(source, file))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,6 +27,9 @@ type Request struct {
 
 // Gate counts the requests of a process, on all of its connections.
 type Gate struct {
+	// Swallow, if not empty, is a SQL statement that is neither counted nor ever answered.
+	Swallow string
+
 	mu       sync.Mutex
 	requests []Request
 	last     time.Time

@@ -24,6 +24,10 @@ func postgres(g *Gate, from *bufio.Reader, to io.Writer) error {
 		if !strings.ContainsRune("SQHXpdcf", rune(kind)) {
 			continue
 		}
+		if g.Swallow != "" && s.text == g.Swallow {
+			_, err := io.Copy(io.Discard, from)
+			return err
+		}
 		if text := s.text; text != "" && !strings.HasPrefix(text, "-- ping") && !g.pass(Request{Database, text}) {
 			return io.EOF
 		}

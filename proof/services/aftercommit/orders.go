@@ -6,18 +6,17 @@ import (
 	"database/sql"
 
 	"github.com/google/uuid"
-
-	"github.com/deliverylint/deliverylint/proof/services/outbox"
+	"github.com/nats-io/nats.go/jetstream"
 )
 
 // Orders are the orders of a shop.
 type Orders struct {
-	db  *sql.DB
-	pub outbox.Publisher
+	db *sql.DB
+	js jetstream.JetStream
 }
 
 // New makes the service.
-func New(db *sql.DB, pub outbox.Publisher) *Orders { return &Orders{db, pub} }
+func New(db *sql.DB, js jetstream.JetStream) *Orders { return &Orders{db, js} }
 
 // Pay marks an order as paid.
 func (o *Orders) Pay(ctx context.Context, id string) error {
@@ -36,12 +35,8 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if err := tx.Commit(); err != nil {
 		return err
 	}
-	if err := o.pub.Publish(ctx, paid(id)); err != nil {
+	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id), jetstream.WithMsgID(uuid.NewString())); err != nil {
 		return err
 	}
 	return nil
-}
-
-func paid(id string) outbox.Message {
-	return outbox.Message{ID: uuid.NewString(), AggregateType: "order", AggregateID: id, Type: "OrderPaid", Payload: []byte(id)}
 }

@@ -4,29 +4,26 @@ package dualwrite
 import (
 	"context"
 	"database/sql"
-
-	"github.com/google/uuid"
-
-	"github.com/deliverylint/deliverylint/proof/services/outbox"
 )
+
+// A Publisher announces changes to orders.
+type Publisher interface {
+	OrderPaid(ctx context.Context, id string) error
+}
 
 // Orders are the orders of a shop.
 type Orders struct {
 	db  *sql.DB
-	pub outbox.Publisher
+	pub Publisher
 }
 
 // New makes the service.
-func New(db *sql.DB, pub outbox.Publisher) *Orders { return &Orders{db, pub} }
+func New(db *sql.DB, pub Publisher) *Orders { return &Orders{db, pub} }
 
 // Pay keeps the payment of an order.
 func (o *Orders) Pay(ctx context.Context, id string) error {
 	if _, err := o.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, 'shop', 100)`, id); err != nil {
 		return err
 	}
-	return o.pub.Publish(ctx, paid(id))
-}
-
-func paid(id string) outbox.Message {
-	return outbox.Message{ID: uuid.NewString(), AggregateType: "order", AggregateID: id, Type: "OrderPaid", Payload: []byte(id)}
+	return o.pub.OrderPaid(ctx, id)
 }

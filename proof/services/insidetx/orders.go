@@ -5,19 +5,17 @@ import (
 	"context"
 	"database/sql"
 
-	"github.com/google/uuid"
-
-	"github.com/deliverylint/deliverylint/proof/services/outbox"
+	"github.com/deliverylint/deliverylint/proof/services/events"
 )
 
 // Orders are the orders of a shop.
 type Orders struct {
 	db  *sql.DB
-	pub outbox.Publisher
+	pub *events.Publisher
 }
 
 // New makes the service.
-func New(db *sql.DB, pub outbox.Publisher) *Orders { return &Orders{db, pub} }
+func New(db *sql.DB, pub *events.Publisher) *Orders { return &Orders{db, pub} }
 
 // Pay marks an order as paid.
 func (o *Orders) Pay(ctx context.Context, id string) error {
@@ -33,12 +31,8 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if n, err := res.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
-	if err := o.pub.Publish(ctx, paid(id)); err != nil {
+	if err := o.pub.OrderPaid(ctx, id); err != nil {
 		return err
 	}
 	return tx.Commit()
-}
-
-func paid(id string) outbox.Message {
-	return outbox.Message{ID: uuid.NewString(), AggregateType: "order", AggregateID: id, Type: "OrderPaid", Payload: []byte(id)}
 }

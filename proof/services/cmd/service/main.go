@@ -27,13 +27,13 @@ import (
 	"github.com/deliverylint/deliverylint/proof/services/claimignored"
 	"github.com/deliverylint/deliverylint/proof/services/dualwrite"
 	"github.com/deliverylint/deliverylint/proof/services/env"
+	"github.com/deliverylint/deliverylint/proof/services/events"
 	"github.com/deliverylint/deliverylint/proof/services/givenup"
 	"github.com/deliverylint/deliverylint/proof/services/insidetx"
 	"github.com/deliverylint/deliverylint/proof/services/insidetxjob"
 	"github.com/deliverylint/deliverylint/proof/services/markbefore"
 	"github.com/deliverylint/deliverylint/proof/services/nodedupe"
 	"github.com/deliverylint/deliverylint/proof/services/onfailure"
-	"github.com/deliverylint/deliverylint/proof/services/outbox"
 	"github.com/deliverylint/deliverylint/proof/services/outboxoutside"
 	"github.com/deliverylint/deliverylint/proof/services/outoforder"
 	"github.com/deliverylint/deliverylint/proof/services/recordoutside"
@@ -54,8 +54,6 @@ func run(ctx context.Context, name string) error {
 		return err
 	}
 	switch name {
-	case "relay":
-		return relay(ctx, db)
 	case "outboxoutside":
 		return serve(ctx, outboxoutside.New(db))
 	case "autoack":
@@ -75,7 +73,10 @@ func run(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if s := asked(name, db, outbox.NewNATS(js)); s != nil {
+	if name == "idle" { // a replica that gets no requests
+		select {}
+	}
+	if s := asked(name, db, js); s != nil {
 		return serve(ctx, s)
 	}
 	consumer, err := js.Consumer(ctx, "EVENTS", "service")
@@ -92,10 +93,11 @@ type payer interface {
 	Pay(ctx context.Context, id string) error
 }
 
-func asked(name string, db *sql.DB, pub outbox.Publisher) payer {
+func asked(name string, db *sql.DB, js jetstream.JetStream) payer {
+	pub := events.New(js)
 	switch name {
 	case "aftercommit":
-		return aftercommit.New(db, pub)
+		return aftercommit.New(db, js)
 	case "dualwrite":
 		return dualwrite.New(db, pub)
 	case "insidetx":
@@ -174,12 +176,4 @@ func deliveries(ctx context.Context, s interface {
 		return err
 	}
 	return s.Run(ctx, ch, os.Getenv("AMQP_QUEUE"))
-}
-
-func relay(ctx context.Context, db *sql.DB) error {
-	js, err := env.JetStream()
-	if err != nil {
-		return err
-	}
-	return outbox.NewRelay(db, outbox.NewNATS(js)).Run(ctx)
 }
