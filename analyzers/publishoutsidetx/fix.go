@@ -23,12 +23,15 @@ const (
 // review, which decides whether the fix is safe, unsafe or declined.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	job, half := p.Site(f.Pos), otherHalf(p, f)
-	if job != nil && f.Category != outsideTx && len(rowsOf(job)) == 0 {
-		if recipe := recipeFor(f.Store); recipe != nil {
+	if job != nil && f.Category != outsideTx {
+		hasRows := len(rowsOf(job)) > 0
+		if recipe := recipeFor(f.Store); recipe != nil && !hasRows {
 			return recipe
 		}
 		if withTx := wiredOutbox(job.File); withTx != nil {
-			return fixWired(job, f, withTx)
+			if results := fixWired(job, f, withTx); !hasRows || len(fix.Offered(results)) > 0 {
+				return results
+			}
 		}
 	}
 	var rows []*row

@@ -45,7 +45,7 @@ func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
 		call := p.syntaxOf(c.Node)
 		repeated := call != nil && publishing[call] // in another instance of a generic function
 		publishing[call] = true
-		if repeated || !p.isPublish(c) {
+		if repeated || !p.isPublish(c) || p.hasTxVariant(call) {
 			continue
 		}
 		if c.Node.Intercept != nil && call != nil {
@@ -70,6 +70,20 @@ func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
 		wrapped = append(wrapped, r.calls...)
 	}
 	return wrapped
+}
+
+// hasTxVariant reports whether call enqueues a job in the database through a client that can
+// do so in a transaction, as River's InsertTx does. Such a call needs no outbox.
+func (m *module) hasTxVariant(call *ast.CallExpr) bool {
+	if call == nil {
+		return false
+	}
+	fn := m.callee(call)
+	if fn == nil || fn.Signature().Recv() == nil {
+		return false
+	}
+	variant, _, _ := types.LookupFieldOrMethod(fn.Signature().Recv().Type(), true, nil, fn.Name()+"Tx")
+	return variant != nil
 }
 
 // newRoute returns the route of one client call.

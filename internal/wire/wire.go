@@ -77,12 +77,8 @@ func NewPlan(in Input) (*Plan, error) {
 		}
 	}
 	reported := p.reportedCalls(in.Findings)
-	var around []ir.Call
-	for _, c := range reported {
-		around = append(around, callsOf(p.prog.IR.Outermost(c.Func))...)
-	}
 	if publishes := p.wirePublishes(p.reachable(reported)); len(publishes) > 0 {
-		p.startRelays(p.reachable(around), publishes)
+		p.startRelays(p.surroundings(reported, publishes), publishes)
 	} else if len(m.outboxCalls("Start")) == 0 {
 		p.plan.Notes = append(p.plan.Notes, fmt.Sprintf(nothingWired, in.Outbox.Package))
 	}
@@ -118,6 +114,18 @@ func (p *planner) reportedCalls(findings []token.Position) []ir.Call {
 		return publishes
 	}
 	return reported
+}
+
+// surroundings returns the calls that run in the same functions as those reported calls that
+// lead to one of the publishes.
+func (p *planner) surroundings(reported []ir.Call, publishes []*ast.CallExpr) []ir.Call {
+	var calls []ir.Call
+	for _, c := range reported {
+		if slices.ContainsFunc(p.reachable([]ir.Call{c}), func(c ir.Call) bool { return slices.Contains(publishes, p.syntaxOf(c.Node)) }) {
+			calls = append(calls, callsOf(p.prog.IR.Outermost(c.Func))...)
+		}
+	}
+	return p.reachable(calls)
 }
 
 func callsOf(f *ir.Func) []ir.Call {

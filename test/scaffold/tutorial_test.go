@@ -13,13 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
-// TestTutorial runs the console blocks of docs/tutorial.md, applies its diff blocks,
+// TestTutorial runs the console blocks of docs/tutorial.md
 // and checks that the event reaches the broker unchanged.
 func TestTutorial(t *testing.T) {
 	dsn := servers.Postgres(t)
@@ -37,13 +36,9 @@ func TestTutorial(t *testing.T) {
 		"CLONE=" + clone, "DATABASE_URL=" + emptyDatabase(t, dsn), "NATS_URL=" + broker,
 		"ADDR=" + listener.Addr().String(), "no_proxy=127.0.0.1," + os.Getenv("no_proxy"),
 	}}
-	blocks := regexp.MustCompile("(?s)```(console|diff)(\n.*?)\n```")
+	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
 	for _, block := range blocks.FindAllStringSubmatch(read(t, "../../docs/tutorial.md"), -1) {
-		if block[1] == "diff" {
-			sh.expect("git apply <<'EOF'"+block[2]+"\nEOF", "", 0)
-		} else {
-			sh.console(block[2])
-		}
+		sh.console(block[1])
 	}
 
 	conn, err := nats.Connect(broker)

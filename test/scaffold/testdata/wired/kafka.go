@@ -23,8 +23,11 @@ func kafkaReceiver(topic string) func() string {
 	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("KAFKA_BROKERS")), kgo.ConsumeTopics(topic))
 	check(err)
 	return func() string {
-		fetches := client.PollRecords(context.Background(), 1)
-		check(fetches.Err())
+		var fetches kgo.Fetches
+		for fetches.NumRecords() == 0 {
+			fetches = client.PollRecords(context.Background(), 1)
+			check(fetches.Err())
+		}
 		r := fetches.Records()[0]
 		return fmt.Sprintf("%s %d %q %q %q %v", r.Topic, r.Partition, r.Key, r.Headers, r.Value, r.Timestamp)
 	}
