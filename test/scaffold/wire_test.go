@@ -73,3 +73,51 @@ func redis(t *testing.T) string {
 	t.Cleanup(func() { kill(t, cmd) })
 	return socket
 }
+
+// TestWiring wires the programs in testdata/wiring. Each line of a program's file "want" must
+// occur in the command's output or in the wired source; one after "!" must not be in the source.
+func TestWiring(t *testing.T) {
+	tool := build(t)
+	for name, newline := range map[string]string{"pools": "\n", "injected": "\r\n", "refused": "\n", "manual": "\n"} {
+		t.Run(name, func(t *testing.T) {
+			dir := module(t)
+			file := filepath.Join(dir, name, "main.go")
+			write(t, file, strings.ReplaceAll(read(t, "testdata/wiring/"+name+"/main.go"), "\n", newline))
+			out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+			source := read(t, file)
+			words := strings.Join(strings.Fields(out+source), " ")
+			for line := range strings.Lines(read(t, "testdata/wiring/"+name+"/want")) {
+				text, absent := strings.CutPrefix(strings.TrimSpace(line), "!")
+				if absent && strings.Contains(source, text) || !absent && !strings.Contains(words, text) {
+					t.Errorf("want %s%s\n%s", line, out, source)
+				}
+			}
+			if strings.Count(source, newline) != strings.Count(source, "\n") {
+				t.Error("the line endings are mixed")
+			}
+			if out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire"); !strings.HasSuffix(out, "Nothing to change.\n") {
+				t.Errorf("second run:\n%s", out)
+			}
+		})
+	}
+}
+
+func TestWiringWritesNothing(t *testing.T) {
+	tool, dir := build(t), module(t)
+	source := read(t, "testdata/wiring/pools/main.go")
+	write(t, filepath.Join(dir, "main.go"), source)
+	write(t, filepath.Join(dir, "outbox", "start.go"), "package outbox\n")
+	for flag, want := range map[string]string{
+		"-dry-run":               "+\toutbox.Start(primary)\n",
+		"-force=false":           "start.go is already there",
+		"-dir=a/internal/outbox": "would not compile",
+	} {
+		out, _ := exec.Command(tool, "scaffold", "outbox", "-wire", "-C", dir, flag).CombinedOutput()
+		if !strings.Contains(string(out), want) {
+			t.Errorf("%s: want %q in:\n%s", flag, want, out)
+		}
+		if files, _ := filepath.Glob(filepath.Join(dir, "*", "*")); len(files) != 1 || read(t, filepath.Join(dir, "main.go")) != source {
+			t.Fatalf("%s has changed the module: %v", flag, files)
+		}
+	}
+}

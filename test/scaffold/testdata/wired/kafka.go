@@ -49,7 +49,8 @@ func saramaBus(topic string) bus {
 type writer struct{ *kafka.Writer }
 
 func kafkaGoBus(topic string) bus {
-	w := writer{&kafka.Writer{Addr: kafka.TCP(os.Getenv("KAFKA_BROKERS")), Topic: topic, Balancer: &kafka.Hash{}, BatchSize: 1, Async: true}}
+	// kfake stops answering on a connection after a request without acks.
+	w := writer{&kafka.Writer{Addr: kafka.TCP(os.Getenv("KAFKA_BROKERS")), Topic: topic, Balancer: &kafka.Hash{}, BatchSize: 1, Async: true, RequiredAcks: kafka.RequireOne}}
 	return bus{func(ctx context.Context, body string) error {
 		return w.WriteMessages(ctx, kafka.Message{Key: binary, Value: []byte(body), Time: stamp, Headers: []kafka.Header{{Key: "h", Value: binary}}})
 	}, kafkaReceiver(topic)}
