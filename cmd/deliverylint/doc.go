@@ -225,6 +225,6 @@
 //
 // The config and declare commands manage settings and annotations. They are
 // described, with ignore comments, in docs/configuration.md. The scaffold command
-// generates an outbox or inbox package; see docs/scaffold.md. To list the flags of a
-// command, run deliverylint help COMMAND.
+// generates an outbox or inbox package; see docs/scaffold.md, and docs/wiring.md for
+// its -wire flag. To list the flags of a command, run deliverylint help COMMAND.
 package main
