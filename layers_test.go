@@ -28,8 +28,10 @@ func layers() map[string][]string {
 		"internal/limit":      {},
 		"internal/verdict":    {"internal/limit"},
 		"internal/finding":    {"internal/directive"},
+		"internal/generated":  {},
+		"internal/memo":       {},
 		"internal/cache":      {},
-		"internal/load":       {"internal/cache"},
+		"internal/load":       {"internal/cache", "internal/generated"},
 		"internal/textfile":   {},
 		"internal/migration":  {"internal/sqltext", "internal/textfile"},
 		"internal/changes":    {},
@@ -62,7 +64,7 @@ func layers() map[string][]string {
 		"cmd/deliverylint": {"internal/driver"},
 	}
 	below := []string{
-		"internal/catalog", "internal/directive", "internal/limit",
+		"internal/catalog", "internal/directive", "internal/generated", "internal/limit", "internal/memo",
 		"internal/migration", "internal/sqltext", "internal/textfile", "internal/verdict",
 	}
 	for _, stage := range stages() {

@@ -85,7 +85,7 @@ func (s *candidate) site() check.Site {
 func Run(pass *check.Pass) {
 	w := guard.NewFinder(pass.Prog.Program)
 	r := &rule{pass: pass, p: pass.Prog, guards: w, values: sync.OnceValue(w.StoredValues), compared: map[string]guard.OrderColumns{}}
-	w.EachStatement(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+	w.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		if e.Kind != catalog.OutboxWrite || e.SQLParam != nil {
 			r.checkWrite(&written{e, pass.ChainsTo(w.Chains, paths.Frame{Func: f, Node: n}, e)})
 		}
@@ -143,9 +143,6 @@ func (r *rule) checkWrite(write *written) {
 	var sites groups
 	var seen []columnWrite
 	for _, chain := range write.ways {
-		if slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(at paths.Frame) bool { return at.Node.Builder != nil }) {
-			continue // the statement is checked at its builder
-		}
 		effects, level, data := chain.Statements(write.e)
 		why := r.chainExemption(&sites, chain)
 		if len(effects) == 0 {

@@ -24,26 +24,6 @@ return nil
 }
 `
 
-// entClient has the shape of ent's generated code for an entity P.
-const entClient = `
-type ( P struct{ Status, Version string }; PClient struct{}; PUpdateOne struct{}; PQuery struct{}; predicate func() )
-var client *PClient
-func (*PClient) UpdateOneID(string) *PUpdateOne { return &PUpdateOne{} }
-func (*PClient) Query() *PQuery { return &PQuery{} }
-func (u *PUpdateOne) SetStatus(string) *PUpdateOne { return u }
-func (u *PUpdateOne) AddTotal(int) *PUpdateOne { return u }
-func (u *PUpdateOne) Where(...predicate) *PUpdateOne { return u }
-func (u *PUpdateOne) Exec() error { return u.sqlSave() }
-func (u *PUpdateOne) sqlSave() error { _, err := db.Exec(text); return err }
-func (q *PQuery) Where(...predicate) *PQuery { return q }
-func (q *PQuery) Only() (*P, error) { return q.sqlAll() }
-func (q *PQuery) sqlAll() (*P, error) { return &P{}, nil }
-func ID(string) predicate { return nil }
-func StatusEQ(string) predicate { return nil }
-func VersionLT(string) predicate { return nil }
-var text string
-`
-
 // TestVerdicts checks the reason of each site that has a "// want" comment, and
 // that no other site is reported.
 func TestVerdicts(t *testing.T) {
@@ -116,19 +96,19 @@ func TestVerdicts(t *testing.T) {
 		"declared state": {settings: "tables: {jobs: {role: state, reason: vacancies}}",
 			bodies: `db.Exec("UPDATE jobs SET status = $2 WHERE id = $1", id, x) // want finding`},
 
-		"ent": {decls: entClient, bodies: `
-			client.UpdateOneID(id).SetStatus(x).Exec() // want finding
-			client.UpdateOneID(id).AddTotal(len(x)).Exec() // want no-overwrite
-			client.UpdateOneID(id).Where(StatusEQ("open")).SetStatus(x).Exec() // want conditional-write
-			u := client.UpdateOneID(id).SetStatus(x)
+		"ent": {decls: enginetest.EntClient, bodies: `
+			client.P.UpdateOneID(id).SetStatus(x).Exec(ctx) // want finding
+			client.P.UpdateOneID(id).AddTotal(len(x)).Exec(ctx) // want no-overwrite
+			client.P.UpdateOneID(id).Where(StatusEQ("open")).SetStatus(x).Exec(ctx) // want conditional-write
+			u := client.P.UpdateOneID(id).SetStatus(x)
 			u.Where(VersionLT(v))
-			u.Exec() // want guard-name
+			u.Exec(ctx) // want guard-name
 			---
-			if row, _ := client.Query().Where(ID(id)).Only(); v < row.Version { return nil }
-			client.UpdateOneID(id).SetStatus(x).Exec() // want stored-state-check
+			if row, _ := client.P.Query().Where(ID(id)).Only(ctx); v < row.Version { return nil }
+			client.P.UpdateOneID(id).SetStatus(x).Exec(ctx) // want stored-state-check
 			---
-			if _, err := client.Query().Where(ID(id), StatusEQ("open")).Only(); err != nil { return err }
-			client.UpdateOneID(id).SetStatus(x).Exec() // want possible-guard`},
+			if _, err := client.P.Query().Where(ID(id), StatusEQ("open")).Only(ctx); err != nil { return err }
+			client.P.UpdateOneID(id).SetStatus(x).Exec(ctx) // want possible-guard`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := test.decls

@@ -26,10 +26,10 @@ type violation struct {
 	category string
 }
 
-// walk finds the candidates behind g on the paths from root.
-func (c *checker) walk(g *guard.Check, root string) *assessment {
+// walk finds the candidates behind g on the paths from roots.
+func (c *checker) walk(g *guard.Check, roots []string) *assessment {
 	r := &rule{checker: c, check: g, columns: c.guards.TestedColumns(g)}
-	return &assessment{r, c.pass.NewWalker(r).WalkFunc(root), slices.Concat(g.Lookups, g.Claims)[0]}
+	return &assessment{r, c.pass.NewWalker(r).WalkFunc(roots...), slices.Concat(g.Lookups, g.Claims)[0]}
 }
 
 // violations returns the first violation of each category, except that the last

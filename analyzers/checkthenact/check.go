@@ -90,9 +90,9 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 	case limiter.OK():
 		outcome.Add(limiter.Reason(verdict.RateLimitName))
 	default:
-		for _, root := range c.roots(g) {
+		if roots := c.roots(g); len(roots) > 0 {
 			outcome.Add(verdict.AtomicCheck.Reason())
-			for _, v := range c.walk(g, root).violations(&outcome) {
+			for _, v := range c.walk(g, roots).violations(&outcome) {
 				outcome.Add(verdict.Finding.Reason())
 				c.report(g, v)
 			}

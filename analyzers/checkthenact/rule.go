@@ -61,7 +61,7 @@ type rule struct {
 
 // Options implements [paths.Rule].
 func (r *rule) Options() paths.Options {
-	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Names: map[paths.Bits]string{
+	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, May: attempted | lookedUp | changed | applied, Names: map[paths.Bits]string{
 		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect", changed: "a change",
 		recorded: "a record of the delivery", stateSet: "a state update", exclusive: "a lock or claim",
 	}}

@@ -103,6 +103,20 @@ func (r rule) isSite(at paths.Frame) bool {
 	return !f.Synthetic && r.p.IR.Own[f.Package] && (r.pass.IsEntry(f) || r.p.Summary.Reach(f.Symbol).Has(ir.Writes))
 }
 
+// mayAcknowledge returns a test for the functions that may run during a delivery,
+// receive one, or accept a request for later processing.
+func (r rule) mayAcknowledge() func(*ir.Func) bool {
+accepts := r.pass.NewSearch(func(f *ir.Func) verdict.Reason {
+if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && (n.Delivery || n.Response == ir.ResponseAccepted) }) {
+return verdict.AckAfterEffects.Reason()
+}
+return verdict.Reason{}
+}, nil)
+return func(f *ir.Func) bool {
+return r.p.Handlers.Reaches(f.Symbol) || r.p.Summary.Reach(f.Symbol).Has(ir.Receives) || accepts.Within(f).IsValid()
+}
+}
+
 // skip records that the effect of ev is disregarded as auxiliary. That cannot hide a
 // loss if it precedes the ack and is part of a transaction or claims the message.
 func (r rule) skip(p *paths.Path, ev paths.Event) {
@@ -120,13 +134,16 @@ func (r rule) Options() paths.Options {
 		Ignore:         guard.IsTelemetryFunc,
 		ClassifyErrors: true,
 		NotInherited:   ^(acked | applied | failed | swallowed | nacked | received | autoAcked | handedOff | stored),
+		May:            handedOff,
+		Must:           stored,
 		Durable:        applied | nacked,
 		LatestWitness:  failed, // the last failure is the one without a fallback
 		AllWitnesses:   failed | swallowed,
 		PerIteration:   acked | nacked | handedOff | stored,
 		ClearOnSuccess: failed,
 		Rank:           r.rank,
-		IsSite:         r.isSite,
+		IsRoot: r.mayAcknowledge(),
+IsSite: r.isSite,
 		Names:          r.bitNames(),
 	}
 }

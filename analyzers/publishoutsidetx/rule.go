@@ -102,6 +102,8 @@ type rule struct {
 func (r rule) Options() paths.Options {
 	return paths.Options{
 		NotInherited:  ^(wrote | committed | published | outboxed | relaying | read | wroteViaPool | claimed),
+		May:           read | inserted | triedInsert | wroteViaPool | publishFailed | writeFailed | republishFailed | acked | ackedAfterFailure | txBypassed | txPublished,
+		Must:          calledExternal | publishedAside | failureReported | republished | txLocked | txAttempted,
 		Durable:       wrote | committed | outboxed,
 		LatestWitness: changes, // an event describes the write just before it
 		ClearOnRetry:  publishFailed | writeFailed,

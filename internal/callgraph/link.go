@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -52,14 +53,23 @@ type candidates struct {
 	ByMethod map[string][]types.Type
 	// Converted is the set of types that are converted to an interface.
 	Converted map[types.Type]bool
+
+	implementers map[*types.Interface][]types.Type // cache of implementing
 }
 
 // ConcreteTypes returns the types that are converted to an interface or declared in
 // the units.
 func (p *Linker) ConcreteTypes() candidates {
-	c := candidates{ByMethod: map[string][]types.Type{}, Converted: map[types.Type]bool{}}
+	if p.concrete.ByMethod == nil {
+		p.concrete = p.indexTypes()
+	}
+	return p.concrete
+}
+
+func (p *Linker) indexTypes() candidates {
+	c := candidates{map[string][]types.Type{}, map[types.Type]bool{}, map[*types.Interface][]types.Type{}}
 	var all []types.Type
-	for t := range p.convertedTypes {
+	for _, t := range p.convertedTypes.Keys() {
 		if !types.IsInterface(t) {
 			all = append(all, t)
 			c.Converted[t] = true
@@ -75,12 +85,16 @@ func (p *Linker) ConcreteTypes() candidates {
 			if !ok || tn.IsAlias() || types.IsInterface(tn.Type()) {
 				continue
 			}
-			if n, ok := tn.Type().(*types.Named); ok && n.TypeParams().Len() == 0 {
+			if n, ok := tn.Type().(*types.Named); ok && n.TypeParams().Len() == 0 && p.convertedTypes.At(types.NewPointer(n)) == nil {
 				all = append(all, types.NewPointer(n))
 			}
 		}
 	}
-	sort.SliceStable(all, func(i, j int) bool { return types.TypeString(all[i], nil) < types.TypeString(all[j], nil) })
+	names := make(map[types.Type]string, len(all))
+	for _, t := range all {
+		names[t] = types.TypeString(t, nil)
+	}
+	slices.SortStableFunc(all, func(x, y types.Type) int { return strings.Compare(names[x], names[y]) })
 	for _, t := range all {
 		set := p.lowerer.SSA.MethodSets.MethodSet(t)
 		for i := range set.Len() {
@@ -89,6 +103,22 @@ func (p *Linker) ConcreteTypes() candidates {
 		}
 	}
 	return c
+}
+
+// implementing returns the types that implement iface, except test doubles. It
+// checks only those that have the rarest of its methods.
+func (c candidates) implementing(iface *types.Interface) []types.Type {
+	list, ok := c.implementers[iface]
+	if !ok {
+		for i := range iface.NumMethods() {
+			if have := c.ByMethod[iface.Method(i).Name()]; i == 0 || len(have) < len(list) {
+				list = have
+			}
+		}
+		list = slices.DeleteFunc(slices.Clone(list), func(t types.Type) bool { return !types.Implements(t, iface) || ssax.IsTestDouble(t) })
+		c.implementers[iface] = list
+	}
+	return list
 }
 
 func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
@@ -101,10 +131,7 @@ func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
 		p.out.open[key] = true // a library's interface has implementers there
 	}
 	var live, declared []types.Type
-	for _, t := range c.ByMethod[m.Method.Name()] {
-		if ssax.IsTestDouble(t) || !types.Implements(t, iface) {
-			continue
-		}
+	for _, t := range c.implementing(iface) {
 		if c.Converted[t] {
 			live = append(live, t)
 		} else {

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"golang.org/x/tools/go/ssa"
+	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -19,7 +20,8 @@ type Linker struct {
 	out     *Graph
 
 	// convertedTypes is the set of types that are converted to an interface.
-	convertedTypes map[types.Type]bool
+	convertedTypes typeutil.Map
+	concrete       candidates // cache of ConcreteTypes
 	flow           *flowGraph
 	// ifaceArgs holds the function arguments of interface calls, by interface method.
 	ifaceArgs map[string][]funcArgument
@@ -33,11 +35,10 @@ type Linker struct {
 // before calling [Linker.Link].
 func NewLinker(l *lower.Lowerer) *Linker {
 	return &Linker{
-		lowerer:        l,
-		out:            newGraph(l.Program()),
-		convertedTypes: map[types.Type]bool{},
-		flow:           newFlowGraph(),
-		ifaceArgs:      map[string][]funcArgument{},
+		lowerer:   l,
+		out:       newGraph(l.Program()),
+		flow:      newFlowGraph(),
+		ifaceArgs: map[string][]funcArgument{},
 	}
 }
 

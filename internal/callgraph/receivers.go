@@ -73,6 +73,9 @@ func (p *Graph) narrowByReceiver(n *ir.Node, all []string) []string {
 	if len(known) == 0 {
 		return all
 	}
+	if !slices.ContainsFunc(known, func(s string) bool { return !slices.Contains(all, s) }) {
+		return slices.Clip(known)
+	}
 	var out []string
 	for _, s := range all {
 		if slices.Contains(known, s) {

@@ -23,7 +23,9 @@ func (p *Linker) Scan(fn *ssa.Function) {
 			case *ssa.UnOp:
 				operands = nil
 			case *ssa.MakeInterface:
-				p.convertedTypes[i.X.Type()] = true
+				if p.convertedTypes.Set(i.X.Type(), true) == nil {
+					p.concrete = candidates{}
+				}
 				p.scanAdapter(i.X)
 			case *ssa.Store:
 				operands = operands[1:]

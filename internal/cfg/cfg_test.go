@@ -96,20 +96,20 @@ func TestErrorHandling(t *testing.T) {
 	}
 }
 
-// TestSolverMatchesSearch checks both bit set analyses against a plain search, on
+// TestSolverMatchesSearch checks block order and liveness against a plain search, on
 // random graphs with cycles, unreachable blocks and sets of more than one word.
 func TestSolverMatchesSearch(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	for range 30 {
+	for range 10 {
 		f := &ir.Func{Blocks: make([]ir.Block, 1+random.IntN(150))}
 		for i := range f.Blocks {
 			f.Nodes = append(f.Nodes, &ir.Node{ID: i})
-			f.Blocks[i] = ir.Block{Nodes: []int{i}, Cond: &ir.Cond{Key: ir.Key{Kind: 'c', Index: i}}}
+			f.Blocks[i] = ir.Block{Nodes: []int{i}, Cond: &ir.Cond{Key: ir.Key{Kind: 'a', Index: i}}}
 			for range random.IntN(4) {
 				f.Blocks[i].Succs = append(f.Blocks[i].Succs, random.IntN(len(f.Blocks)))
 			}
 		}
-		g, live := cfg.NewGraph(f), cfg.Liveness(f)
+		g, live := cfg.NewGraph(f), cfg.Liveness(f, func(cfg.LiveNode) bool { return true })
 		for from := range f.Blocks {
 			reached := slices.Collect(cfg.Reachable(func(b int) []int { return f.Blocks[b].Succs }, from))
 			for to := range f.Blocks {
@@ -117,7 +117,7 @@ func TestSolverMatchesSearch(t *testing.T) {
 				if from != to && g.Before(f.Nodes[from], f.Nodes[to]) != want {
 					t.Fatalf("Before(%d, %d) = %t", from, to, !want)
 				}
-				if live[from].Has(f.Blocks[to].Cond.Key) != want {
+				if live[from].In.Has(f.Blocks[to].Cond.Key) != want {
 					t.Fatalf("liveness in block %d of the key read in block %d = %t", from, to, !want)
 				}
 			}

@@ -3,6 +3,7 @@ package cfg
 import (
 	"iter"
 	"math/big"
+	"math/bits"
 	"slices"
 )
 
@@ -28,8 +29,10 @@ func (g digraph) Nodes() iter.Seq[int] {
 // A bitset is an immutable set of small integers. The zero value is empty.
 type bitset []big.Word
 
-func (s bitset) int() *big.Int         { return new(big.Int).SetBits(s) }
-func (s bitset) has(i int) bool        { return s.int().Bit(i) == 1 }
+func (s bitset) int() *big.Int { return new(big.Int).SetBits(s) }
+func (s bitset) has(i int) bool {
+	return i/bits.UintSize < len(s) && s[i/bits.UintSize]>>(i%bits.UintSize)&1 == 1
+}
 func (s bitset) with(i int) bitset     { return new(big.Int).SetBit(s.int(), i, 1).Bits() }
 func (s bitset) union(t bitset) bitset { return new(big.Int).Or(s.int(), t.int()).Bits() }
 

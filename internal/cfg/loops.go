@@ -77,3 +77,31 @@ func InInfiniteLoop(f *ir.Func, block int) bool {
 		})
 	})
 }
+
+// Order returns the reachable blocks of f in reverse postorder, with the body of each
+// loop before its exits and the true side of a branch before the false side.
+func Order(f *ir.Func) []int {
+	var order []int
+	seen := make([]bool, len(f.Blocks))
+	var visit func(int)
+	visit = func(b int) {
+		if seen[b] {
+			return
+		}
+		seen[b] = true
+		for i := 0; InLoop(f, b, b) && i < len(f.Blocks); i++ {
+			for _, succ := range f.Blocks[i].Succs {
+				if InLoop(f, i, b) && !InLoop(f, succ, b) {
+					visit(succ)
+				}
+			}
+		}
+		for _, succ := range slices.Backward(f.Blocks[b].Succs) {
+			visit(succ)
+		}
+		order = append(order, b)
+	}
+	visit(0)
+	slices.Reverse(order)
+	return order
+}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math/bits"
 	"os"
 	"path/filepath"
 	"slices"
@@ -89,8 +90,8 @@ func limitCases() string {
 
 	// Each conditional defer doubles the number of states.
 	b.WriteString("func States(c []bool) error {\nif len(c) == 0 { return Pay() }\n")
-	for i := range 7 {
-		fmt.Fprintf(&b, "if c[%d] { defer DB.Close() }\n", i)
+	for i := range bits.Len(uint(limit.PathStates.Max())) {
+		fmt.Fprintf(&b, "if c[%d] { defer func() { _ = c }() }\n", i)
 	}
 	b.WriteString("return Bus.Send(\"x\") // want publishoutsidetx limit/path-states\n}\n")
 	return b.String()

@@ -55,7 +55,7 @@ func BuildWith(t testing.TB, settings, src string) *Program {
 	for _, path := range slices.Sorted(maps.Keys(libraries)) {
 		header += fmt.Sprintf("import %q; ", path)
 	}
-	header += "var (db *sql.DB; ch *amqp.Channel; _ context.Context; _ time.Time); "
+	header += "var (db *sql.DB; ch *amqp.Channel; _ context.Context; _ dialect.Driver; _ time.Time); "
 	unit, err := l.check("p", header+src)
 	if err != nil {
 		t.Fatal(err)

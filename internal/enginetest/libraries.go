@@ -11,6 +11,9 @@ type Context interface {
 func Background() Context
 func WithValue(parent Context, key, value any) Context`,
 
+	"entgo.io/ent/dialect": `package dialect
+type Driver interface{ Dialect() string }`,
+
 	"time": `package time
 type Time struct{ wall uint64 }
 type Duration int64
@@ -58,3 +61,50 @@ func (*Channel) Consume(queue, consumer string, autoAck, exclusive, noLocal, noW
 func (Delivery) Ack(multiple bool) error
 func (Delivery) Nack(multiple, requeue bool) error`,
 }
+
+// EntClient declares the API that ent generates for an entity P, and the variables
+// client and ctx.
+const EntClient = `
+type (
+	config struct{ driver dialect.Driver }
+	Client struct{ config; P *PClient }
+	Tx struct{ config; P *PClient }
+	P struct{ config; Status, Version string }
+	PClient struct{ config }
+	PCreate struct{ config }
+	PUpsertOne struct{ create *PCreate }
+	PUpdateOne struct{ config }
+	PDeleteOne struct{}
+	PQuery struct{ config }
+	predicate func()
+)
+var client, ctx = new(Client), context.Background()
+func (*Client) Tx(context.Context) (*Tx, error)
+func (*Tx) Client() *Client
+func (*Tx) Commit() error
+func (*Tx) Rollback() error
+func (*P) Update() *PUpdateOne
+func (*PClient) Create() *PCreate
+func (*PClient) DeleteOneID(string) *PDeleteOne
+func (*PClient) Get(context.Context, string) (*P, error)
+func (*PClient) Query() *PQuery
+func (*PClient) UpdateOneID(string) *PUpdateOne
+func (*PCreate) SetID(string) *PCreate
+func (*PCreate) SetStatus(string) *PCreate
+func (*PCreate) OnConflictColumns(...string) *PUpsertOne
+func (*PCreate) Save(context.Context) (*P, error)
+func (*PUpsertOne) DoNothing() *PUpsertOne
+func (*PUpsertOne) UpdateNewValues() *PUpsertOne
+func (*PUpsertOne) Exec(context.Context) error
+func (*PUpdateOne) SetStatus(string) *PUpdateOne
+func (*PUpdateOne) AddTotal(int) *PUpdateOne
+func (*PUpdateOne) Where(...predicate) *PUpdateOne
+func (*PUpdateOne) Exec(context.Context) error
+func (*PDeleteOne) Exec(context.Context) error
+func (*PQuery) ForUpdate() *PQuery
+func (*PQuery) Where(...predicate) *PQuery
+func (*PQuery) Only(context.Context) (*P, error)
+func ID(string) predicate
+func StatusEQ(string) predicate
+func VersionLT(string) predicate
+`

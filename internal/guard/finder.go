@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -33,6 +34,8 @@ type Finder struct {
 	footprints         map[string]*footprint
 	rejections         map[string][][]valueflow.Read
 	ignoresPayload     map[string]bool
+
+	orderings memo.Map[string, *orderingSearches] // by table and columns
 
 	// Indexes of the whole module, built on first use.
 	writes      func() *writeIndex

@@ -8,7 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -26,7 +26,12 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 	if fd.updatesOwnInsert(chain, o, table) {
 		return verdict.OwnRow.Reason()
 	}
-	q := &orderingQuery{fd, chain, o, normalizeTable(table), fd.prog.IR.Catalog.Table(table)}
+	columns := table
+	for _, set := range o.Sets {
+		columns += " " + set.Name
+	}
+	searches := fd.orderings.Get(columns, func(string) *orderingSearches { return new(orderingSearches) })
+	q := &orderingQuery{fd, chain, o, normalizeTable(table), fd.prog.IR.Catalog.Table(table), searches}
 	if why := q.writeCondition(); why.IsValid() {
 		return why
 	}
@@ -155,7 +160,11 @@ type orderingQuery struct {
 	o        *store.Overwrite
 	table    string
 	declared catalog.Table
+	*orderingSearches
 }
+
+// orderingSearches are shared by the writes of the same columns of a table.
+type orderingSearches struct{ filtering, rejecting memo.Search[*ir.Func, bool] }
 
 func (q *orderingQuery) isVersion(column string) bool {
 	return catalog.SameName(q.declared.Version, column) || heuristic.VersionColumn.Matches(column)
@@ -182,7 +191,7 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.Before(n, l.Node) {
 			continue
 		}
-		if q.readsByState(l.Func, n, limit.GuardDepth.Max()) || q.rejectsTransition(l.Func, n, limit.GuardDepth.Max()) {
+		if q.readsByState(l.Func, n) || q.rejectsTransition(l.Func, n) {
 			return atCall(verdict.PossibleGuard, n)
 		}
 	}
@@ -263,12 +272,9 @@ func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Branch, set *val
 }
 
 // readsByState reports whether n or its callees read rows filtered by their state.
-func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node, depth int) bool {
+func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 	filters := func(e *ir.Effect) bool {
 		return e.Kind == catalog.Read && q.mayReadTable(valueflow.Read{Table: e.Table}) && filtersByState(e)
-	}
-	if n.Builder != nil {
-		return filters(n.Builder)
 	}
 	if n.HasEffect(filters) {
 		return true
@@ -276,9 +282,9 @@ func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node, depth int) bool {
 	if n.Entry != nil || callsParameter(n) {
 		return false
 	}
-	return slices.ContainsFunc(q.finder.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool {
-		return slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
-			return m != nil && m.Kind <= ir.NodeDefer && q.readsByState(g, m, depth-1)
+	return slices.ContainsFunc(q.finder.Callees(f, n), func(g *ir.Func) bool {
+		return q.filtering.Visit(g, func() bool {
+			return slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool { return m != nil && m.Kind <= ir.NodeDefer && q.readsByState(g, m) })
 		})
 	})
 }
@@ -302,22 +308,24 @@ func isSeparator(r rune) bool { return r != '_' && (r < 'a' || r > 'z') && (r < 
 
 // rejectsTransition reports whether a callee of n creates an error depending on the
 // stored state.
-func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node, depth int) bool {
+func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
 	if isStateMachine(n.Static) {
 		return true
 	}
 	if n.Entry != nil || callsParameter(n) {
 		return false
 	}
-	return slices.ContainsFunc(q.finder.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool { return q.rejectsTransitionIn(g, depth) })
+	return slices.ContainsFunc(q.finder.Callees(f, n), func(g *ir.Func) bool {
+		return q.rejecting.Visit(g, func() bool { return q.rejectsTransitionIn(g) })
+	})
 }
 
-func (q *orderingQuery) rejectsTransitionIn(g *ir.Func, depth int) bool {
+func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
 	if failsOnBranch(g, func(f *ir.Branch) bool { return q.testsStateIn(g, f) }) {
 		return true
 	}
 	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && (n.ErrResult || isStateMachine(n.Static)) && q.rejectsTransition(g, n, depth-1)
+		return n != nil && n.Kind == ir.NodeCall && (n.ErrResult || isStateMachine(n.Static)) && q.rejectsTransition(g, n)
 	})
 }
 

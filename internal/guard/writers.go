@@ -30,21 +30,6 @@ func (x *ColumnWrite) Differs(set *valueflow.Assignment) bool {
 	return slices.ContainsFunc(x.Set.Consts, func(c string) bool { return !slices.Contains(set.Consts, c) })
 }
 
-// EachStatement is like VisitWrites but includes the updates of generated builders.
-func (fd *Finder) EachStatement(handling bool, do func(*ir.Func, *ir.Node, *ir.Effect)) {
-	fd.VisitWrites(handling, do)
-	for _, s := range fd.prog.IR.Order {
-		f := fd.prog.IR.Funcs[s]
-		for _, n := range f.Nodes {
-			if n != nil && n.Builder != nil && paths.IsWrite(n.Builder) && !f.Test && fd.prog.Handlers.Reaches(s) == handling {
-				e := *n.Builder
-				fd.prog.Summary.ApplyRole(&e)
-				do(f, n, &e)
-			}
-		}
-	}
-}
-
 // Overwrite is like [store.StateOverwrite], but a declared role overrides the name
 // of the table.
 func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite, verdict.Reason) {
@@ -72,7 +57,7 @@ type indexedWrite struct {
 
 func (fd *Finder) indexWrites() *writeIndex {
 	out := &writeIndex{rows: map[string][]rowWrite{}}
-	fd.EachStatement(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, chain := range fd.To(f, n) {
 			fd.indexWrite(out, chain, e, &chain)
 			for _, other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
@@ -80,7 +65,7 @@ func (fd *Finder) indexWrites() *writeIndex {
 			}
 		}
 	})
-	fd.EachStatement(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+	fd.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		fd.indexWrite(out, paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
 	})
 	return out
@@ -186,7 +171,7 @@ func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *v
 // write satisfies OrderedByBroker.
 func (fd *Finder) AllWritesOrdered(f *ir.Func) bool {
 	some, all := false, true
-	fd.EachStatement(true, func(g *ir.Func, n *ir.Node, e *ir.Effect) {
+	fd.VisitWrites(true, func(g *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, chain := range fd.To(g, n) {
 			if !all || !paths.OnPath(chain.Path, f) {
 				continue

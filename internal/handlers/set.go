@@ -115,3 +115,6 @@ func (p *Set) Context(fn string) Context { return p.contexts[fn] }
 func (p *Set) IsStoredParam(f *ir.Func, index int) bool {
 	return slices.Contains(p.declared[f.Symbol].Stored, index)
 }
+
+// Values returns the value-flow graph, in which deliveries enter at the handlers of p.
+func (p *Set) Values() *valueflow.Graph { return p.values }

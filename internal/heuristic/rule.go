@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/memo"
 )
 
 // A Subject is the kind of name that a rule applies to.
@@ -37,6 +39,8 @@ type Rule struct {
 	// examples and counterexamples are space-separated names that the tests
 	// check against the rule.
 	examples, counterexamples string
+
+	words *memo.Map[string, string] // results of word
 }
 
 // table holds every rule. It is complete once the package is initialized.
@@ -44,6 +48,7 @@ var table []*Rule
 
 // define adds r to the table.
 func define(r Rule) *Rule {
+	r.words = new(memo.Map[string, string])
 	table = append(table, &r)
 	return &r
 }
@@ -75,17 +80,25 @@ func (m Match) String() string {
 // zero Match. Use [cmp.Or] to combine the results of several rules.
 func (r *Rule) Find(names ...string) Match {
 	for _, name := range names {
-		folded := name
-		if r.fold != nil {
-			folded = r.fold(name)
-		}
-		word := r.match.find(name, folded)
-		missing := func(p pattern) bool { return p(name, folded) == "" }
-		if word != "" && !slices.ContainsFunc(r.require, missing) && r.except.find(name, folded) == "" {
+		if word := r.words.Get(name, r.word); word != "" {
 			return Match{Rule: r.ID, Name: name, Word: word}
 		}
 	}
 	return Match{}
+}
+
+// word returns the word by which r applies to name, or "".
+func (r *Rule) word(name string) string {
+	folded := name
+	if r.fold != nil {
+		folded = r.fold(name)
+	}
+	word := r.match.find(name, folded)
+	missing := func(p pattern) bool { return p(name, folded) == "" }
+	if word == "" || slices.ContainsFunc(r.require, missing) || r.except.find(name, folded) != "" {
+		return ""
+	}
+	return word
 }
 
 // Matches reports whether r applies to name.

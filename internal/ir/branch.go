@@ -68,3 +68,9 @@ type TypeTest struct {
 	Param int
 	Type  string
 }
+
+// Contradicts reports whether the given side cannot be taken if c.Key has outcome o.
+func (c *Cond) Contradicts(side int, o Outcome) bool {
+	want := [2]Outcome{c.OnTrue, c.OnFalse}[side]
+	return o != Unknown && want != Unknown && o != want
+}

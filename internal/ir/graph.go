@@ -260,9 +260,6 @@ type Node struct {
 	// Variants holds the effects for particular callers, if the query depends on a
 	// parameter of the function.
 	Variants []Variant
-	// Builder describes the statement that the call runs through a generated query
-	// builder, or is nil. The effect itself occurs in the callee.
-	Builder *Effect
 	// ArgTexts holds the possible values of each string in Args, if the callee may be
 	// analyzed code.
 	ArgTexts [][]Text

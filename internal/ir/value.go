@@ -108,3 +108,15 @@ func (v *Value) FieldKey() string {
 	}
 	return v.LocationKey("")
 }
+
+// VariableKey returns the key of the error or bool in the local or captured
+// variable v, or the zero Key if v is no variable.
+func (v *Value) VariableKey(isBool bool) Key {
+	switch v.Kind {
+	case ValueCell:
+		return Key{'m', v.Index, isBool}
+	case ValueFree:
+		return Key{'f', v.Index, isBool}
+	}
+	return Key{}
+}

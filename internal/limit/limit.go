@@ -31,7 +31,6 @@ const (
 	_ Limit = iota
 
 	// Lowering.
-	ValueDepth
 	ValueSteps
 	ValueChoices
 	LineageSteps
@@ -82,7 +81,6 @@ const (
 
 	// Value flow.
 	TraceSteps
-	RetraceSteps
 	AssignedFields
 
 	// Handler discovery.
@@ -122,23 +120,18 @@ const (
 	FunctionSteps
 	FunctionContexts
 	FunctionBlocks
-	RootSteps
 	DeferredCalls
 	OpenTransactions
-	Recursion
 	EvalDepth
 	PathValueDepth
 	GetterBlocks
 	WorkerDepth
-	WitnessFrames
 	Witnesses
 	TracedSteps
 	TracedCalleeSteps
 
 	// Call chains.
 	CallChains
-	CallChainDepth
-	CallChainQueue
 	CallChainContext
 	PublishPaths
 	ClosureAliasDepth
@@ -173,7 +166,6 @@ var table = [count]struct {
 	impact Impact
 	unit   string
 }{
-	ValueDepth:            {"value-depth", 9, NarrowsSearch, "steps from a handle or function value to its definition"},
 	ValueSteps:            {"value-steps", 500, NarrowsSearch, "SSA values visited for one handle or function value"},
 	ValueChoices:          {"value-choices", 8, NarrowsSearch, "alternatives of a handle or function value"},
 	LineageSteps:          {"lineage-steps", 400, LosesValues, "SSA values visited for the data dependences of one value"},
@@ -220,7 +212,6 @@ var table = [count]struct {
 	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
 
 	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},
-	RetraceSteps:   {"retrace-steps", 200, LosesValues, "references resolved for a value that has exceeded trace-steps before"}, // recorded as TraceSteps
 	AssignedFields: {"assigned-fields", 80, LosesValues, "assigned fields of a struct"},
 
 	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},
@@ -250,27 +241,22 @@ var table = [count]struct {
 	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
 
-	CallDepth:         {"call-depth", 24, SkipsCode, "nested calls on a path"},
-	PathStates:        {"path-states", 48, SkipsCode, "distinct path states at a basic block"},
+	CallDepth:         {"call-depth", 200, SkipsCode, "nested calls on a path"},
+	PathStates:        {"path-states", 256, SkipsCode, "distinct path states at a basic block"},
 	FunctionSteps:     {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
 	FunctionContexts:  {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
 	FunctionBlocks:    {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
-	RootSteps:         {"root-steps", 60000, SkipsCode, "basic blocks visited from one function, including its callees"},
 	DeferredCalls:     {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
 	OpenTransactions:  {"open-transactions", 4, SkipsCode, "open transactions on a path"},
-	Recursion:         {"recursion", 2, NarrowsSearch, "nested walks of a recursive function"},
 	EvalDepth:         {"eval-depth", 7, NarrowsSearch, "nested expressions around a handle, function or SQL text"},
 	PathValueDepth:    {"path-value-depth", 3, NarrowsSearch, "nested structs and closures tracked on a path"},
 	GetterBlocks:      {"getter-blocks", 16, NarrowsSearch, "basic blocks of a function walked only for its results"},
 	WorkerDepth:       {"worker-depth", 2, NarrowsSearch, "calls between a go statement and its worker loop"},
-	WitnessFrames:     {"witness-frames", 12, NarrowsSearch, "calls kept on the path to an effect"},
 	Witnesses:         {"witnesses", 64, SkipsCode, "effects remembered on a path"},
 	TracedSteps:       {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
 	TracedCalleeSteps: {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
 
 	CallChains:        {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
-	CallChainDepth:    {"call-chain-depth", 18, SkipsCode, "calls between a handler and a write"},
-	CallChainQueue:    {"call-chain-queue", 3200, SkipsCode, "partial call chains to a write"},
 	CallChainContext:  {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:      {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 	ClosureAliasDepth: {"closure-alias-depth", 3, NarrowsSearch, "variables between a closure and the call that uses it"},

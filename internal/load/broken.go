@@ -23,6 +23,8 @@ func (l *loader) checkBodies(n *node) {
 		}
 		if !te.Soft {
 			hard = append(hard, te.Pos)
+		} else if slices.ContainsFunc(n.files, func(f *file) bool { return f.trimmed && f.syntax.FileStart <= te.Pos && te.Pos <= f.syntax.FileEnd }) {
+			return // an import that only the removed bodies used
 		}
 		endless = endless || isCycle(err)
 		if n.usesC(te.Pos) {

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/generated"
 )
 
 // file is a parsed file.
@@ -20,6 +22,8 @@ type file struct {
 	syntax *ast.File
 	tokens *token.File
 	errors scanner.ErrorList
+	// trimmed reports whether generated function bodies were removed.
+	trimmed bool
 }
 
 // reservePositions gives each package a range of positions of its own, so that
@@ -73,6 +77,10 @@ func (n *node) nextBase() int {
 
 func (n *node) addFile(name string, src []byte, mode parser.Mode) {
 	f := parseAt(n.nextBase(), name, src, mode|parser.SkipObjectResolution)
+	if trimmed := generated.Trim(f.syntax); trimmed != f.syntax {
+		f.syntax, f.trimmed = trimmed, true
+		trimmed.Comments = slices.DeleteFunc(trimmed.Comments, func(c *ast.CommentGroup) bool { return c.Pos() > trimmed.Package })
+	}
 	standInForC(f.syntax)
 	n.files = append(n.files, f)
 }

@@ -54,7 +54,6 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {
 		b.recordTextArgs(n, c)
-		n.Builder = b.queries.entStatement(c)
 		n.ArgTypes = argTypes(c)
 		n.SQLArgs = b.sqlArgLineage(n, c)
 	}

@@ -36,6 +36,10 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if requeue := n.Arg(e.Requeue); e.Kind == catalog.Nack {
 		base.Drops = requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "false" || e.OnError == ir.Skip
 	}
+	if e.Library == entLibrary {
+		base.Auxiliary = b.auxiliaryLabel(e, nil)
+		return []ir.Effect{b.queries.entEffect(base, c)}
+	}
 	links := b.chain(c)
 	base.Data = b.queries.operands(links)
 	base.Hints = b.queries.hints(links)

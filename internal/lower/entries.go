@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/types"
 	"strings"
 
@@ -15,10 +16,16 @@ type entryResolver struct {
 	cat *catalog.Catalog
 	// clientMethods caches the entries of interface methods that mirror a client method.
 	clientMethods map[*types.Func]*catalog.Entry
-	// modelMethods caches the entries synthesized for sqlboiler methods.
-	modelMethods map[*types.Func]*catalog.Entry
 	// clients caches the producers of each package.
 	clients map[*types.Package][]*catalog.Client
+	// static caches the entries of static callees.
+	static map[staticCallee]*catalog.Entry
+}
+
+// A staticCallee is a function with the type through which it is selected, if any.
+type staticCallee struct {
+	fn   *types.Func
+	recv *types.Named
 }
 
 func newEntryResolver(cat *catalog.Catalog) *entryResolver {
@@ -26,7 +33,7 @@ func newEntryResolver(cat *catalog.Catalog) *entryResolver {
 		cat:           cat,
 		clientMethods: map[*types.Func]*catalog.Entry{},
 		clients:       map[*types.Package][]*catalog.Client{},
-		modelMethods:  map[*types.Func]*catalog.Entry{},
+		static:        map[staticCallee]*catalog.Entry{},
 	}
 }
 
@@ -100,16 +107,19 @@ func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Ent
 			static = a.X.Type()
 		}
 	}
-	if e := r.lookup(ssax.CatalogSymbols(obj, static)); e != nil {
-		return e
+	key := staticCallee{obj, ssax.NamedOf(static)}
+	e, ok := r.static[key]
+	if !ok {
+		e = cmp.Or(r.lookup(ssax.CatalogSymbols(obj, static)), r.entMethod(obj), modelMethod(obj))
+		r.static[key] = e
 	}
-	return r.modelMethod(obj)
+	return e
 }
 
 func (r *entryResolver) lookup(syms []catalog.Symbol) *catalog.Entry {
 	for _, s := range syms {
 		if e, ok := r.cat.Function(s); ok {
-			return &e
+			return new(e)
 		}
 	}
 	return nil
@@ -120,7 +130,7 @@ func (r *entryResolver) lookup(syms []catalog.Symbol) *catalog.Entry {
 func (r *entryResolver) driverMethod(driver, method string) *catalog.Entry {
 	i := strings.LastIndexByte(driver, '.')
 	if e, ok := r.cat.Function(catalog.Symbol{Package: driver[:i], Type: driver[i+1:], Name: method}); ok {
-		return &e
+		return new(e)
 	}
 	return nil
 }
@@ -153,7 +163,7 @@ func (r *entryResolver) clientIn(pkg *types.Package, m *types.Func) *catalog.Ent
 		}
 		obj, _, _ := types.LookupFieldOrMethod(types.NewPointer(pkg.Scope().Lookup(name).Type()), true, pkg, m.Name())
 		if f, ok := obj.(*types.Func); ok && types.Identical(f.Signature().Params(), m.Signature().Params()) {
-			return &e
+			return new(e)
 		}
 	}
 	return nil

@@ -140,9 +140,9 @@ func (b *valueBuilder) intercept(c *ssa.CallCommon) *ir.Intercept {
 
 // outboxContext returns the result of c if c adds a transaction to a context for
 // intercepted calls, and nil otherwise.
-func (b *valueBuilder) outboxContext(c *ssa.CallCommon, depth int) *ir.Value {
+func (b *valueBuilder) outboxContext(c *ssa.CallCommon) *ir.Value {
 	if len(c.Args) != 2 || b.wiring.role(c.StaticCallee()) != directive.RoleTx {
 		return nil
 	}
-	return &ir.Value{Kind: ir.ValueWithValue, Name: ir.OutboxContext, Of: []*ir.Value{b.value(c.Args[0], depth), b.value(c.Args[1], depth)}}
+	return &ir.Value{Kind: ir.ValueWithValue, Name: ir.OutboxContext, Of: []*ir.Value{b.value(c.Args[0]), b.value(c.Args[1])}}
 }

@@ -259,9 +259,6 @@ func (d *lineageBuilder) alloc(a *ssa.Alloc) *ir.Lineage {
 
 // call returns the lineage of one result of a call.
 func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
-	if id, ok := d.ids[v]; ok && runsEntBuilder(v.Common()) {
-		return &ir.Lineage{Sources: ir.FromStored, Refs: []ir.LineageRef{{Kind: ir.RefRead, Index: id}}}
-	}
 	c := v.Common()
 	if o := d.callDelta(v); o != nil {
 		return o
@@ -270,7 +267,11 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		return d.union(c.Args)
 	}
 	if e := d.entries.of(c); e != nil {
-		switch e.Kind {
+		kind := e.Kind
+		if e.Library == entLibrary {
+			kind = catalog.Read // a write returns the stored row
+		}
+		switch kind {
 		case catalog.Read, catalog.SQL, catalog.Dedupe, catalog.Recall, catalog.Script:
 			out := &ir.Lineage{Sources: ir.FromStored}
 			d.addRead(v, ir.FromStored, out)

@@ -2,12 +2,14 @@ package lower
 
 import (
 	"fmt"
+	"go/ast"
 	"go/types"
 	"maps"
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/generated"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -35,7 +37,11 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 		if !own[u.Types] {
 			continue
 		}
-		if msg := Try(func() { p.SSA.CreatePackage(u.Types, u.Files, u.Info, false) }); msg != "" {
+		files := make([]*ast.File, len(u.Files))
+		for i, f := range u.Files {
+			files[i] = generated.Trim(f)
+		}
+		if msg := Try(func() { p.SSA.CreatePackage(u.Types, files, u.Info, false) }); msg != "" {
 			return u, msg
 		}
 	}

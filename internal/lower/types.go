@@ -6,6 +6,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/generated"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -142,6 +143,9 @@ func (ti *typeInfo) computeData(t types.Type) bool {
 		if _, ok := t.Underlying().(*types.Pointer); ok {
 			return ti.isData(t)
 		}
+	}
+	if _, role := generated.EntType(t); role == generated.EntEntity {
+		return true
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Signature, *types.Chan:

@@ -50,18 +50,18 @@ func (r *entryResolver) unitEntry(fn *types.Func) *catalog.Entry {
 
 // unitValue returns the result of c if c wraps a handle or a context for a unit, and nil
 // otherwise.
-func (b *valueBuilder) unitValue(c *ssa.CallCommon, depth int) *ir.Value {
+func (b *valueBuilder) unitValue(c *ssa.CallCommon) *ir.Value {
 	fn := unitFunc(c.StaticCallee())
 	if fn == nil || fn.Signature().Recv() != nil || len(c.Args) == 0 {
 		return nil
 	}
 	switch fn.Name() {
 	case "Carry":
-		return b.choice(c.Args, depth)
+		return b.choice(c.Args)
 	case "SQL", "Sqlx", "Gorm", "Pgx", "Join", "Route":
-		handle := b.copyOf(c.Args[len(c.Args)-1], depth)
+		handle := b.copyOf(c.Args[len(c.Args)-1])
 		if handle.Unit = new(ir.Value); len(c.Args) > 1 {
-			handle.Unit = b.value(c.Args[0], depth)
+			handle.Unit = b.value(c.Args[0])
 		}
 		return handle
 	}

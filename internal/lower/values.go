@@ -3,6 +3,7 @@ package lower
 import (
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -23,6 +24,8 @@ type valueBuilder struct {
 	// budget bounds one query. Assignments in loops make the tree grow
 	// exponentially with its depth.
 	budget int
+	// cycles counts the cyclic definitions met. A part of a cycle is not cached.
+	cycles int
 }
 
 func newValueBuilder(ix *funcIndex, enqueue func(*ssa.Function)) *valueBuilder {
@@ -33,14 +36,15 @@ func newValueBuilder(ix *funcIndex, enqueue func(*ssa.Function)) *valueBuilder {
 // variable is a choice among all values stored in it.
 func (b *valueBuilder) of(v ssa.Value) *ir.Value {
 	b.budget = limit.ValueSteps.Max()
-	return b.value(v, limit.ValueDepth.Max())
+	return b.value(v)
 }
 
-func (b *valueBuilder) value(v ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) value(v ssa.Value) *ir.Value {
 	if got, ok := b.memo[v]; ok {
 		return got
 	}
-	if v == nil || b.pending[v] || b.exhausted(limit.ValueDepth, depth) {
+	if v == nil || b.pending[v] {
+		b.cycles++
 		return &ir.Value{}
 	}
 	if !b.types.MayHoldHandle(v.Type()) {
@@ -49,8 +53,9 @@ func (b *valueBuilder) value(v ssa.Value, depth int) *ir.Value {
 	if !b.spend(limit.ValueSteps, &b.budget) {
 		return &ir.Value{}
 	}
+	cycles := b.cycles
 	b.pending[v] = true
-	out := b.compute(v, depth-1)
+	out := b.compute(v)
 	delete(b.pending, v)
 	if out.Class == "" {
 		out.Class = b.types.Of(v.Type())
@@ -58,7 +63,7 @@ func (b *valueBuilder) value(v ssa.Value, depth int) *ir.Value {
 	if out.Type == "" {
 		out.Type = ssax.TypeName(v.Type())
 	}
-	if depth == limit.ValueDepth.Max() {
+	if len(b.pending) == 0 || b.cycles == cycles && b.budget > 0 {
 		b.memo[v] = out
 	}
 	return out
@@ -88,7 +93,10 @@ func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
 	return out
 }
 
-func (b *valueBuilder) compute(v ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) compute(v ssa.Value) *ir.Value {
+	if parent := entParent(v); parent != nil {
+		return b.copyOf(parent)
+	}
 	switch v := v.(type) {
 	case *ssa.Parameter:
 		return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(v)}
@@ -102,55 +110,55 @@ func (b *valueBuilder) compute(v ssa.Value, depth int) *ir.Value {
 		b.enqueue(v)
 		return &ir.Value{Kind: ir.ValueFunc, Name: ssax.FuncSymbol(v), Params: len(v.Params)}
 	case *ssa.MakeClosure:
-		return b.closure(v, depth)
+		return b.closure(v)
 	case *ssa.Call:
-		return b.callValue(v, depth)
+		return b.callValue(v)
 	case *ssa.Extract:
-		return b.extract(v, depth)
+		return b.extract(v)
 	case *ssa.Alloc:
-		return b.alloc(v, depth)
+		return b.alloc(v)
 	case *ssa.Phi:
-		return b.choice(v.Edges, depth)
+		return b.choice(v.Edges)
 	}
-	return b.derived(v, depth)
+	return b.derived(v)
 }
 
 // derived returns the symbolic value of a conversion, load or selection.
-func (b *valueBuilder) derived(v ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) derived(v ssa.Value) *ir.Value {
 	switch v := v.(type) {
 	case *ssa.ChangeType:
-		return b.copyOf(v.X, depth)
+		return b.copyOf(v.X)
 	case *ssa.Convert:
-		return b.copyOf(v.X, depth)
+		return b.copyOf(v.X)
 	case *ssa.ChangeInterface:
-		return b.copyOf(v.X, depth)
+		return b.copyOf(v.X)
 	case *ssa.MakeInterface:
-		out := *b.value(v.X, depth)
+		out := *b.value(v.X)
 		return &out
 	case *ssa.TypeAssert:
-		return b.copyOf(v.X, depth)
+		return b.copyOf(v.X)
 	case *ssa.Slice:
-		return b.copyOf(v.X, depth)
+		return b.copyOf(v.X)
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
-			return b.load(v.X, depth)
+			return b.load(v.X)
 		}
 		if v.Op == token.ARROW {
-			return &ir.Value{Kind: ir.ValueField, Name: "<-", Of: []*ir.Value{b.value(v.X, depth)}}
+			return &ir.Value{Kind: ir.ValueField, Name: "<-", Of: []*ir.Value{b.value(v.X)}}
 		}
 	case *ssa.FieldAddr:
-		return b.field(v.X, v.Field, depth)
+		return b.field(v.X, v.Field)
 	case *ssa.Field:
-		return b.field(v.X, v.Field, depth)
+		return b.field(v.X, v.Field)
 	case *ssa.IndexAddr:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X, depth)}}
+		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X)}}
 	case *ssa.Index:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X, depth)}}
+		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X)}}
 	case *ssa.Lookup:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X, depth)}}
+		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X)}}
 	case *ssa.Next:
 		if r, ok := v.Iter.(*ssa.Range); ok {
-			return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(r.X, depth)}}
+			return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(r.X)}}
 		}
 	}
 	return &ir.Value{}
@@ -158,25 +166,25 @@ func (b *valueBuilder) derived(v ssa.Value, depth int) *ir.Value {
 
 // copyOf returns a shallow copy of the value of x, which keeps the class of x if it
 // has one.
-func (b *valueBuilder) copyOf(x ssa.Value, depth int) *ir.Value {
-	out := *b.value(x, depth)
+func (b *valueBuilder) copyOf(x ssa.Value) *ir.Value {
+	out := *b.value(x)
 	return &out
 }
 
-func (b *valueBuilder) closure(v *ssa.MakeClosure, depth int) *ir.Value {
+func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 	fn := v.Fn.(*ssa.Function)
 	b.enqueue(fn)
 	out := &ir.Value{Kind: ir.ValueClosure, Name: ssax.FuncSymbol(fn), Params: len(fn.Params)}
 	for _, x := range v.Bindings {
-		out.Of = append(out.Of, b.value(x, depth))
+		out.Of = append(out.Of, b.value(x))
 	}
 	return out
 }
 
 // field returns a field of x, or the value stored in it if x is a struct literal.
-func (b *valueBuilder) field(x ssa.Value, index, depth int) *ir.Value {
+func (b *valueBuilder) field(x ssa.Value, index int) *ir.Value {
 	name := ssax.FieldName(x.Type(), index)
-	base := b.value(x, depth)
+	base := b.value(x)
 	if base.Kind == ir.ValueStruct {
 		for i, n := range base.Names {
 			if n == name {
@@ -189,28 +197,28 @@ func (b *valueBuilder) field(x ssa.Value, index, depth int) *ir.Value {
 }
 
 // load reads through a pointer.
-func (b *valueBuilder) load(x ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) load(x ssa.Value) *ir.Value {
 	if a, ok := x.(*ssa.Alloc); ok && !isStruct(a) {
-		return b.choice(b.stores[a], depth)
+		return b.choice(b.stores[a])
 	}
-	return b.copyOf(x, depth)
+	return b.copyOf(x)
 }
 
 // alloc returns the value of a struct literal or the cell of a variable.
-func (b *valueBuilder) alloc(a *ssa.Alloc, depth int) *ir.Value {
+func (b *valueBuilder) alloc(a *ssa.Alloc) *ir.Value {
 	if !isStruct(a) {
 		if len(b.fieldStores[a]) > 0 && len(b.stores[a]) == 0 {
-			return b.structValue(a, depth)
+			return b.structValue(a)
 		}
-		content := b.choice(b.stores[a], depth)
+		content := b.choice(b.stores[a])
 		return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(a), Of: []*ir.Value{content}}
 	}
 	if whole := b.stores[a]; len(whole) == 1 { // x := y copies a struct
 		if c, ok := whole[0].(*ssa.Const); !ok || c.Value != nil {
-			return b.copyOf(whole[0], depth)
+			return b.copyOf(whole[0])
 		}
 	}
-	return b.structValue(a, depth)
+	return b.structValue(a)
 }
 
 func isStruct(a *ssa.Alloc) bool {
@@ -219,15 +227,15 @@ func isStruct(a *ssa.Alloc) bool {
 }
 
 // choice returns a value that may be any of vs.
-func (b *valueBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
+func (b *valueBuilder) choice(vs []ssa.Value) *ir.Value {
 	out := &ir.Value{Kind: ir.ValueChoice}
 	seen := map[ssa.Value]bool{}
 	for _, v := range vs {
-		if seen[v] || b.pending[v] {
+		if seen[v] {
 			continue
 		}
 		seen[v] = true
-		switch x := b.value(v, depth); x.Kind {
+		switch x := b.value(v); x.Kind {
 		case ir.ValueNil, ir.ValueUnknown:
 			if x.Class != "" {
 				out.Of = append(out.Of, x)
@@ -238,6 +246,7 @@ func (b *valueBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
 			out.Of = append(out.Of, x)
 		}
 	}
+	out.Of = distinct(out.Of)
 	switch len(out.Of) {
 	case 0:
 		return &ir.Value{}
@@ -251,10 +260,10 @@ func (b *valueBuilder) choice(vs []ssa.Value, depth int) *ir.Value {
 	return out
 }
 
-func (b *valueBuilder) extract(v *ssa.Extract, depth int) *ir.Value {
+func (b *valueBuilder) extract(v *ssa.Extract) *ir.Value {
 	switch t := v.Tuple.(type) {
 	case *ssa.Call:
-		if out := b.contextCall(t, depth); out != nil {
+		if out := b.contextCall(t); out != nil {
 			if v.Index == 0 || IsContext(v.Type()) {
 				return out
 			}
@@ -264,39 +273,39 @@ func (b *valueBuilder) extract(v *ssa.Extract, depth int) *ir.Value {
 	case *ssa.TypeAssert, *ssa.Lookup, *ssa.UnOp, *ssa.Next:
 		last := v.Tuple.Type().(*types.Tuple).Len() - 1
 		if n, ok := t.(*ssa.Next); ok && v.Index == 2 {
-			return b.copyOf(n, depth)
+			return b.copyOf(n)
 		}
 		if v.Index == last && v.Index > 0 {
 			return &ir.Value{}
 		}
-		return b.copyOf(v.Tuple, depth)
+		return b.copyOf(v.Tuple)
 	}
 	return &ir.Value{}
 }
 
-func (b *valueBuilder) callValue(v *ssa.Call, depth int) *ir.Value {
-	if out := b.contextCall(v, depth); out != nil {
+func (b *valueBuilder) callValue(v *ssa.Call) *ir.Value {
+	if out := b.contextCall(v); out != nil {
 		return out
 	}
-	if out := b.unitValue(&v.Call, depth); out != nil {
+	if out := b.unitValue(&v.Call); out != nil {
 		return out
 	}
-	if out := b.outboxContext(&v.Call, depth); out != nil {
+	if out := b.outboxContext(&v.Call); out != nil {
 		return out
 	}
 	if ssax.BuiltinName(&v.Call) == "append" {
-		return b.choice(v.Call.Args, depth)
+		return b.choice(v.Call.Args)
 	}
 	return &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(v)}
 }
 
 // contextCall models package context: WithValue and Value carry a handle, and the
 // other With functions return their argument.
-func (b *valueBuilder) contextCall(v *ssa.Call, depth int) *ir.Value {
+func (b *valueBuilder) contextCall(v *ssa.Call) *ir.Value {
 	c := v.Call
 	if c.IsInvoke() {
 		if c.Method.Name() == "Value" && IsContext(c.Value.Type()) {
-			return &ir.Value{Kind: ir.ValueCtxValue, Of: []*ir.Value{b.value(c.Value, depth)}}
+			return &ir.Value{Kind: ir.ValueCtxValue, Of: []*ir.Value{b.value(c.Value)}}
 		}
 		return nil
 	}
@@ -305,10 +314,10 @@ func (b *valueBuilder) contextCall(v *ssa.Call, depth int) *ir.Value {
 		return nil
 	}
 	if fn.Name() == "WithValue" && len(c.Args) == 3 {
-		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.value(c.Args[0], depth), b.value(c.Args[2], depth)}}
+		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.value(c.Args[0]), b.value(c.Args[2])}}
 	}
 	if strings.HasPrefix(fn.Name(), "With") {
-		return b.copyOf(c.Args[0], depth)
+		return b.copyOf(c.Args[0])
 	}
 	return nil
 }
@@ -319,11 +328,24 @@ func IsContext(t types.Type) bool {
 }
 
 // structValue describes the struct a by the values stored in its fields.
-func (b *valueBuilder) structValue(a *ssa.Alloc, depth int) *ir.Value {
+func (b *valueBuilder) structValue(a *ssa.Alloc) *ir.Value {
 	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.QualifiedName(a.Type())}
 	for _, f := range b.fieldStores[a] {
 		out.Names = append(out.Names, f.name)
-		out.Of = append(out.Of, b.value(f.value, depth))
+		out.Of = append(out.Of, b.value(f.value))
+	}
+	return out
+}
+
+// distinct removes the shallow copies of earlier elements from values.
+func distinct(values []*ir.Value) []*ir.Value {
+	out := values[:0]
+	for _, v := range values {
+		if !slices.ContainsFunc(out, func(x *ir.Value) bool {
+			return x.Kind == v.Kind && x.Index == v.Index && x.Result == v.Result && x.Name == v.Name && x.Owner == v.Owner && x.Class == v.Class && x.Unit == v.Unit && slices.Equal(x.Of, v.Of)
+		}) {
+			out = append(out, v)
+		}
 	}
 	return out
 }

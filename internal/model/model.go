@@ -24,6 +24,7 @@ type Program struct {
 	Store    *store.Model
 
 	orderedTopics func() map[string]string
+	shared        sync.Map // see Shared
 }
 
 // Build runs the stages that follow linking.
@@ -31,8 +32,19 @@ func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Pr
 	p := &Program{IR: prog, Calls: linker.Graph()}
 	p.Summary = summary.Compute(prog, linker, opts)
 	p.Handlers = handlers.Find(prog, p.Calls, p.Summary, linker.HandlerTypes())
-	p.Values = valueflow.NewGraph(prog, p.Calls, p.Summary, p.Handlers)
+	p.Values = p.Handlers.Values()
+	p.Values.Seal()
 	p.Store = store.NewModel(prog)
 	p.orderedTopics = sync.OnceValue(p.findOrderedTopics)
 	return p
+}
+
+// Shared returns the one value of type T that belongs to p, initially zero. Later
+// stages keep in it what all rules can reuse, so it must be safe for concurrent use.
+func Shared[T any](p *Program) *T {
+	value, ok := p.shared.Load((*T)(nil))
+	if !ok {
+		value, _ = p.shared.LoadOrStore((*T)(nil), new(T))
+	}
+	return value.(*T)
 }

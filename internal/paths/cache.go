@@ -2,40 +2,71 @@ package paths
 
 import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// A codeCache memoizes properties of the code that do not depend on a path.
+// A codeCache memoizes properties of the code that depend on neither a path nor a
+// rule. All walkers and chain searches of a program share one.
 type codeCache struct {
-	live         map[string][]cfg.KeySet
-	ignoresError map[*ir.Node]bool
-	statements   map[statementKey][]ir.Effect
-	tracer       *valueflow.Tracer // created on first use
+	slices       memo.Map[sliceKey, funcSlice]
+	ignoresError memo.Map[*ir.Node, bool]
+	callees memo.Map[callInTree, []target]
+statements memo.Map[statementKey, []ir.Effect]
+	callers      memo.Map[*ir.Func, []Frame]
+	chains       memo.Map[Frame, chainSet]
 }
 
-func newCodeCache() codeCache {
-	return codeCache{
-		live:         map[string][]cfg.KeySet{},
-		ignoresError: map[*ir.Node]bool{},
-		statements:   map[statementKey][]ir.Effect{},
-	}
+// A funcSlice holds the parts of a function that a walk visits.
+type funcSlice struct {
+	blocks []cfg.LiveBlock
+	order  []int // see cfg.Order
 }
 
-// liveness returns the live keys of each block of f.
-func (c codeCache) liveness(f *ir.Func) []cfg.KeySet {
-	live, ok := c.live[f.Symbol]
-	if !ok {
-		live = cfg.Liveness(f)
-		c.live[f.Symbol] = live
+type sliceKey struct {
+	f       *ir.Func
+	watched bool
+}
+
+// slice returns the blocks of f without the calls that cannot change a state.
+func (w *Walker) slice(f *ir.Func) funcSlice {
+	return w.cache.slices.Get(sliceKey{f, f == w.opts.Watch}, func(key sliceKey) funcSlice {
+		observable := make([]bool, len(f.Nodes))
+		for i, n := range f.Nodes {
+			observable[i] = n != nil && (key.watched || w.isObservable(n))
+		}
+		blocks := cfg.Liveness(f, func(n cfg.LiveNode) bool {
+			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(ir.Key{Kind: 'c', Index: n.ID})
+			return observable[n.ID] || isUsed && len(w.Prog.Calls.Resolve(n.Node).Symbols) > 0
+		})
+		return funcSlice{blocks, cfg.Order(f)}
+	})
+}
+
+// isObservable reports whether n may produce an event under some options.
+func (w *Walker) isObservable(n *ir.Node) bool {
+	switch {
+	case n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer, n.KeyAccess != nil, n.Intercept != nil, len(n.Effects) > 0, n.Response != ir.NoResponse:
+		return true
+	case n.Entry != nil:
+		return false
+	case n.Dynamic != nil:
+		return !n.IsBuiltin()
 	}
-	return live
+	callees := w.Prog.Calls.Resolve(n)
+	if len(callees.Symbols) == 0 && callees.Entry == nil {
+		return heuristic.HandlerMethod.Matches(n.Method) || heuristic.WaitCall.Matches(n.Text) ||
+			heuristic.GoroutineCall.Matches(n.Text) || heuristic.CallbackRunner.Matches(n.Text)
+	}
+	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0))
 }
 
 // ChainFor returns a chain for tracing values at the end of path.
 func (w *Walker) ChainFor(path []Frame) *Chain {
-	if w.cache.tracer == nil {
-		w.cache.tracer = valueflow.NewTracer(w.Prog.Values)
+	if w.tracer == nil {
+		w.tracer = valueflow.NewTracer(w.Prog.Values)
 	}
-	return &Chain{Path: path, Tracer: w.cache.tracer}
+	return &Chain{Path: path, Tracer: w.tracer}
 }

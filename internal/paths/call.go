@@ -1,6 +1,8 @@
 package paths
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -129,7 +131,7 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 			out = append(out, w.enter(act, s, n, t)...)
 		}
 	}
-	return w.mergeStates(out)
+	return out
 }
 
 // enter evaluates the arguments of n, walks t and returns the caller's state for
@@ -165,33 +167,28 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), act.depth+1, false, act.async, narrowTree(act.tree, t.f.Package))
+	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
+	act.used |= r.used
 	w.resolvePending(act, s, n, t, r)
 	w.liftObservations(act, s, n, t.f, r)
 	w.trace.lift(act, s, n, r)
-	var out []*State
-	for i := range r.exits {
-		out = append(out, w.applyExit(act, s, n, t, r, &r.exits[i]))
-	}
-	if len(out) == 0 { // the callee never returns, or a limit was reached
-		return nil
+	out := make([]*State, 0, len(r.returns))
+for i := range r.returns {
+		out = append(out, w.applyExit(act, s, n, t, r, &r.returns[i]))
 	}
 	return out
 }
 
 func bindCell(s, entry *State, c *ir.Value, i int) {
 	for _, isBool := range []bool{false, true} {
-		k := ir.Key{Kind: 'm', Index: c.Index, Bool: isBool}
-		if c.Kind == ir.ValueFree {
-			k.Kind = 'f'
-		} else if c.Kind != ir.ValueCell {
-			return
-		}
-		entry.setOutcome(ir.Key{Kind: 'f', Index: i, Bool: isBool}, s.outcomeOf(k))
+		entry.setOutcome(ir.Key{Kind: 'f', Index: i, Bool: isBool}, s.outcomeOf(c.VariableKey(isBool)))
 	}
 }
 
 func renameAll(in []value, ids map[int]int) []value {
+	if !slices.ContainsFunc(in, func(a value) bool { return a.kind == txHandle || a.holdsTx }) {
+		return in
+	}
 	out := make([]value, len(in))
 	for i, a := range in {
 		out[i] = a.rename(ids)

@@ -2,7 +2,6 @@ package paths
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/handlers"
@@ -195,15 +194,17 @@ func (w *Chain) Calls() []ir.Call {
 	return out
 }
 
-// Ways finds how deliveries come to effects, and what makes a second one harmless.
+// Chains finds the call chains from handlers to effects.
 type Chains struct {
 	Prog *model.Program
 	From *valueflow.Tracer
+
+	cache *codeCache
 }
 
 // NewChains returns the call chains of p.
 func NewChains(p *model.Program) *Chains {
-	return &Chains{Prog: p, From: valueflow.NewTracer(p.Values)}
+	return &Chains{Prog: p, From: valueflow.NewTracer(p.Values), cache: model.Shared[codeCache](p)}
 }
 
 // IsCertain reports whether every call of the chain has exactly one possible
@@ -256,35 +257,53 @@ func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
 
 // Search is like To but also returns the limit that was exceeded, if any.
 func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
+	set := w.cache.chains.Get(Frame{f, n}, w.search)
 	var out []Chain
-	work := [][]Frame{{{f, n}}}
-	seen := map[string]bool{}
-	for len(work) > 0 {
-		path := work[0]
-		work = work[1:]
-		top := path[0].Func
-		if h, ok := w.Prog.Handlers.HandlerFor(top.Symbol); ok {
-			if len(out) == limit.CallChains.Max() {
-				return nil, limit.CallChains
+	for _, path := range set.paths {
+		h, _ := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol)
+		out = append(out, Chain{h, path, w.From})
+	}
+	return out, set.exceeded
+}
+
+// A chainSet holds the call paths from handlers to one call.
+type chainSet struct {
+	paths    [][]Frame
+	exceeded limit.Limit
+}
+
+// search runs a breadth-first search over the callers of to. Among the paths that
+// share their last [limit.CallChainContext] calls, it visits each function once.
+func (w *Chains) search(to Frame) (set chainSet) {
+	type partial struct {
+		path []Frame
+		seen map[*ir.Func]bool
+	}
+	for work := []partial{{path: []Frame{to}}}; len(work) > 0; work = work[1:] {
+		path, seen := work[0].path, work[0].seen
+		if _, ok := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol); ok {
+			if len(set.paths) == limit.CallChains.Max() {
+				return chainSet{exceeded: limit.CallChains}
 			}
-			out = append(out, Chain{h, path, w.From})
+			set.paths = append(set.paths, slices.Clip(path))
 			continue
 		}
-		if len(path) == limit.CallChainDepth.Max() {
-			return nil, limit.CallChainDepth
+		if len(path) == limit.CallChainContext.Max() {
+			seen = map[*ir.Func]bool{}
 		}
-		if len(work) > limit.CallChainQueue.Max() {
-			return nil, limit.CallChainQueue
-		}
-		for _, c := range w.HandlerCallers(top) {
-			next := append([]Frame{c}, path...)
-			if key := chainKey(next); !OnPath(path, c.Func) && sameTree(path, c.Func) && !seen[key] && passesTypeTests(c.Node, path[0]) && w.passesCallbacks(next) {
-				seen[key] = true
-				work = append(work, next)
+		for _, c := range w.HandlerCallers(path[0].Func) {
+			if seen[c.Func] || OnPath(path, c.Func) || !sameTree(path, c.Func) || !passesTypeTests(c.Node, path[0]) {
+				continue
+			}
+			if next := append([]Frame{c}, path...); w.passesCallbacks(next) {
+				if seen != nil {
+					seen[c.Func] = true
+				}
+				work = append(work, partial{next, seen})
 			}
 		}
 	}
-	return out, 0
+	return set
 }
 
 // passesCallbacks reports whether each function value called on path can be the
@@ -304,16 +323,6 @@ func (w *Chains) passesCallbacks(path []Frame) bool {
 	return true
 }
 
-// chainKey identifies a chain by its first function and the calls nearest the
-// effect. One chain is kept for each key.
-func chainKey(path []Frame) string {
-	key := path[0].Func.Symbol
-	for _, l := range path[max(len(path)-limit.CallChainContext.Max(), 0):] {
-		key += "|" + l.Func.Symbol + "#" + strconv.Itoa(l.Node.ID)
-	}
-	return key
-}
-
 // sameTree reports whether f may belong to the same service as every function on
 // path.
 func sameTree(path []Frame, f *ir.Func) bool {
@@ -328,7 +337,12 @@ func OnPath(path []Frame, f *ir.Func) bool {
 
 // HandlerCallers returns the calls through which handlers reach f. A closure
 // created while handling a delivery is attributed to the call that receives it.
+// The result must not be modified.
 func (w *Chains) HandlerCallers(f *ir.Func) []Frame {
+	return slices.Clip(w.cache.callers.Get(f, w.handlerCallers))
+}
+
+func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 	var out []Frame
 	helpers := map[string]bool{}
 	if parent := w.Prog.IR.Funcs[f.Parent]; parent != nil {

@@ -7,11 +7,17 @@
 // of their own, the outcomes of errors and booleans that are still live, and the
 // values of database handles, functions and SQL text. A call whose error is
 // tested splits the state in two, and a branch that contradicts a known outcome
-// is pruned. A work list propagates states until no block sees a new one.
+// is pruned. Blocks are swept in reverse postorder until none sees a new state.
 //
-// A callee is walked once for each distinct entry state and abstract arguments.
-// Its summary is the set of exit states, each with the error it returns, so the
-// caller's error check selects the matching effects.
+// Three things keep the states few. Liveness drops the calls, outcomes and values
+// that nothing reads. Bits that a rule declares joinable stop separating states once
+// there are many, as in property simulation (Das, Lerner and Seigle, 2002). Later
+// iterations of a loop start from the union of the earlier ones.
+//
+// A callee is walked once for each distinct entry state and abstract arguments,
+// disregarding the inherited bits that it never reads. Its summary is the set of exit
+// states, each with the error it returns, so the caller's error check selects the
+// matching effects. Summaries of recursive functions are iterated to a fixpoint.
 //
 // Every bit has a [Witness], the call path to the event that set it. A rule
 // reports by pairing a bit with the current event:
@@ -41,7 +47,7 @@
 //     handle refers to the innermost open transaction.
 //   - A goroutine inherits the state at its go statement and does not change the
 //     spawning path. Interleavings and panics are not modeled.
-//   - Two nested activations of a recursive function show all of its behavior.
+//   - Joining states as the rule allows, or loop iterations, hides no candidate.
 //   - Packages under unrelated internal directories do not call each other.
 //   - No analysis limit was reached.
 package paths

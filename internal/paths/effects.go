@@ -1,8 +1,6 @@
 package paths
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
@@ -66,16 +64,14 @@ func (w *Walker) parameterSQL(act *activation, s *State, n *ir.Node, e *ir.Effec
 	text := w.eval(act, s, e.SQLParam)
 	switch {
 	case text.kind == sqlText:
-		k := statementKey{e, text.name}
-		es, ok := w.cache.statements[k]
-		if !ok {
-			es = lower.EffectsOfSQL(n, e, text.name)
+		es := w.cache.statements.Get(statementKey{e, text.name}, func(statementKey) []ir.Effect {
+			es := lower.EffectsOfSQL(n, e, text.name)
 			for i := range es {
 				w.Prog.Summary.ApplyRole(&es[i])
 				w.Prog.Summary.ClassifyJobInsert(&es[i])
 			}
-			w.cache.statements[k] = es
-		}
+			return es
+		})
 		if len(es) > 0 {
 			return w.effects(act, s, n, es)
 		}
@@ -221,11 +217,11 @@ func (w *Walker) commitAt(act *activation, s *State, n *ir.Node, e *ir.Effect, i
 	t := s.Txs[i]
 	if j := s.txIndex(t.nested - 1); t.nested > 0 && j >= 0 {
 		s.Txs[j].Local |= t.Local
-		for _, x := range slices.Clone(s.witness) {
+		for _, x := range s.witness {
 			k := x.scopedBit
 			if k.tx == t.id {
 				k.tx = s.Txs[j].id
-				s.witness.put(k, x.Witness, 0)
+				s.witness.put(k, x.lazyWitness, 0)
 			}
 		}
 		return

@@ -13,7 +13,6 @@ type activation struct {
 	params []value
 	free   []value
 	root   bool
-	depth  int
 	async  bool
 	// entryTxs counts the transactions that were open at entry.
 	entryTxs int
@@ -25,7 +24,12 @@ type activation struct {
 	done     map[*ir.Node]bool
 	pendSeen map[pendingKey]bool
 
+	// used holds the inherited bits of the path that the walk has read or cleared.
+	used Bits
+
 	observations localObservations
+	// iterations holds the joined states of each loop; see widen.
+	iterations map[digest]*State
 }
 
 type pendingKey struct {
@@ -111,7 +115,7 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 			return value{kind: nilHandle}
 		}
 	case ir.ValueSQL:
-		return value{kind: sqlText, name: v.Name}
+		return newValue(sqlText, v.Name, nil, nil)
 	case ir.ValueFunc:
 		return newValue(closure, v.Name, nil, nil)
 	case ir.ValueClosure:
@@ -125,6 +129,8 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 	case ir.ValueCtxValue:
 		if c := w.evalWithin(act, s, v.Of[0], depth-1); c.kind == ctxOf {
 			return c.elems[0]
+		} else if !c.known() && v.Class == catalog.Tx && len(s.Txs) > 0 {
+			return value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
 		}
 	case ir.ValueWithValue:
 		return w.evalWithValue(act, s, v, depth-1)
@@ -147,7 +153,7 @@ func orClass(a value, c catalog.Class, kept bool) value {
 		return value{kind: pool}
 	}
 	if c == catalog.Either && kept {
-		return value{kind: pool, name: assumedPool}
+		return newValue(pool, assumedPool, nil, nil)
 	}
 	return value{}
 }

@@ -49,12 +49,7 @@ func (w *Walker) latestAt(f *ir.Func, n *ir.Node) Bits {
 // IgnoresError reports whether f discards the error of n or continues its work
 // after n fails.
 func (w *Walker) IgnoresError(f *ir.Func, n *ir.Node) bool {
-	ignored, known := w.cache.ignoresError[n]
-	if !known {
-		ignored = n.ErrIgnored || cfg.ContinuesAfterError(f, n)
-		w.cache.ignoresError[n] = ignored
-	}
-	return ignored
+	return n.ErrIgnored || w.cache.ignoresError.Get(n, func(n *ir.Node) bool { return cfg.ContinuesAfterError(f, n) })
 }
 
 // PropagatesError reports whether every function on w's call path returns an error

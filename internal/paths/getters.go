@@ -65,6 +65,7 @@ func (w *Walker) evalReturns(act *activation, s *State, n *ir.Node, t target, ar
 	for i, v := range t.f.Returns {
 		vals[i] = w.eval(inner, empty, v)
 	}
+	s = s.clone() // other callees of n start from s too
 	s.setVals(n.ID, vals)
 	return []*State{s}
 }
@@ -91,9 +92,9 @@ func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, arg
 		ids[tx.id], back[i] = i, tx.id
 		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer})
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), act.depth+1, false, act.async, narrowTree(act.tree, t.f.Package))
+	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
 	var out []*State
-	for _, e := range r.exits {
+	for _, e := range r.returns {
 		o := s.clone()
 		o.setVals(n.ID, renameAll(e.vals, back))
 		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)

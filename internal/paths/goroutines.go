@@ -44,7 +44,7 @@ func (s *State) resetAll() {
 		s.Txs[i].Local, s.Txs[i].Inherited = 0, 0
 	}
 	s.witness.drop(func(scopedBit) bool { return true })
-	for i := range s.loops {
+	for i := range s.ownLoops() {
 		for k := range s.loops[i].txs {
 			s.loops[i].txs[k].before, s.loops[i].txs[k].earlier = 0, 0
 		}
@@ -100,7 +100,7 @@ func isRetryDelay(f *ir.Func, block int) bool {
 // reply, as single-writer stores do. The worker is walked as if it were called at
 // n. The result is nil if n is not such a send.
 func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
-	if act.depth == 0 || !receivesAfter(act.f, n) {
+	if act.root || !receivesAfter(act.f, n) {
 		return nil
 	}
 	for i, v := range n.Sent {

@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -35,7 +36,7 @@ func (w *Walker) dropSkippedItem(act *activation, s *State, from, to int) {
 	}
 	adds := slices.ContainsFunc(act.f.Blocks, func(b ir.Block) bool { return b.Appends && slices.Contains(b.Loops, to) })
 	if adds && !s.appends {
-		s.Clear(s.Local & w.opts.AllWitnesses)
+		act.clear(s, s.Local&w.opts.AllWitnesses)
 	}
 	s.appends = false
 }
@@ -50,9 +51,9 @@ func (s *State) clearRetried(f *ir.Func, to, node int, bits Bits) {
 			continue
 		}
 		if !slices.ContainsFunc(s.witness, func(x bitWitness) bool {
-			return x.tx < 0 && x.bit&gone != 0 && (x.Node() == nil || x.Node().ID != node)
+			return x.tx < 0 && x.bit&gone != 0 && x.call.Node.ID != node
 		}) {
-			l.earlier &^= gone
+			s.ownLoops()[i].earlier &^= gone
 		}
 	}
 }
@@ -84,12 +85,12 @@ func (s *State) advanceLoops(f *ir.Func, from, to int, perIteration Bits) {
 			for _, t := range s.Txs {
 				l.txs = append(l.txs, txLoop{id: t.id, before: t.Local})
 			}
-			s.loops = append(s.loops, l)
+			s.loops = append(slices.Clip(s.loops), l)
 		}
 	}
 	for i := range s.loops { // back edges
-		l := &s.loops[i]
-		if l.head == to && slices.Contains(out, l.head) {
+		if s.loops[i].head == to && slices.Contains(out, to) {
+			l := &s.ownLoops()[i]
 			l.earlier |= s.Local &^ l.before &^ perIteration
 			s.Local &= l.before
 			l.trackTxs(s.Txs)
@@ -102,4 +103,59 @@ func (s *State) advanceLoops(f *ir.Func, from, to int, perIteration Bits) {
 			}
 		}
 	}
+}
+
+// ownLoops replaces s.loops by a copy that may be modified, and returns it.
+func (s *State) ownLoops() []loop {
+	s.loops = slices.Clone(s.loops)
+	for i := range s.loops {
+		s.loops[i].txs = slices.Clone(s.loops[i].txs)
+	}
+	return s.loops
+}
+
+// widen joins the states that start another iteration of the innermost loop and
+// differ only in the bits of earlier iterations. Such iterations can follow each
+// other, so the union of their bits is feasible. Without this, the body would be
+// walked for every subset of them.
+func (act *activation) widen(states []*State) {
+	joined := make([]*State, len(states))
+	for i, s := range states {
+		if len(s.loops) == 0 {
+			continue
+		}
+		first := s.clone()
+		l := &first.ownLoops()[len(s.loops)-1]
+		l.earlier = 0
+		for k := range l.txs {
+			l.txs[k].earlier = 0
+		}
+		if first.hasBitsOf(s) {
+			continue
+		}
+		if act.iterations == nil {
+			act.iterations = map[digest]*State{}
+		}
+		key := first.key(0)
+		joined[i] = cmp.Or(act.iterations[key], first)
+		joined[i].addIterations(s)
+		act.iterations[key] = joined[i]
+	}
+	for i, all := range joined {
+		if all != nil {
+			states[i].addIterations(all)
+		}
+	}
+}
+
+// addIterations adds to s the bits of the earlier iterations of t's innermost loop.
+func (s *State) addIterations(t *State) {
+	l, other := &s.ownLoops()[len(s.loops)-1], t.loops[len(s.loops)-1]
+	l.earlier |= other.earlier
+	added := other.earlier
+	for k, tx := range other.txs {
+		l.txs[k].earlier |= tx.earlier
+		added |= tx.earlier
+	}
+	s.witness.fill(t.witness, added)
 }

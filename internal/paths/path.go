@@ -13,6 +13,12 @@ type Path struct {
 	now Witness
 }
 
+// Has reports whether any of the bits is set on the path.
+func (p *Path) Has(b Bits) bool { return p.Local&b != 0 || p.act.inherits(p.State, -1, b) }
+
+// Clear clears b on the path, whether local or inherited.
+func (p *Path) Clear(b Bits) { p.act.clear(p.State, b) }
+
 // Set sets a bit of the path, witnessed by the current effect.
 func (p *Path) Set(b Bits) {
 	p.dropStaleWitnesses(^Bits(0))
@@ -40,7 +46,10 @@ func (p *Path) ErrorExpected() bool { return p.expected }
 func (p *Path) MarkRecovered() { p.failed = false }
 
 // Reset clears the path's bits at the start of a new delivery.
-func (p *Path) Reset() { p.resetPath() }
+func (p *Path) Reset() {
+	p.act.used = allBits
+	p.resetPath()
+}
 
 // Move sets a bit of the path with the witness of a transaction's bit.
 func (p *Path) Move(tx int, from, to Bits) {
@@ -80,15 +89,11 @@ func (p *Path) Mark(category string, bit Bits) {
 }
 
 func (p *Path) pair(category string, tx int, bit Bits, atFirst bool) {
-	local, inherited := p.Local, p.Inherited
-	if tx >= 0 {
-		local, inherited = p.Txs[tx].Local, p.Txs[tx].Inherited
-	}
 	switch {
-	case local&bit != 0:
+	case p.local(tx)&bit != 0:
 		first, _ := p.witnessOf(tx, bit)
 		p.w.report(p.act, category, first, p.now, atFirst, p.Local)
-	case inherited&bit != 0:
+	case p.act.inherits(p.State, tx, bit):
 		p.act.addPending(pending{category: category, tx: tx, bit: bit, atFirst: atFirst, second: p.now, bits: p.Local})
 	}
 }
@@ -118,15 +123,15 @@ func (p *Path) Appended() bool { return p.appends }
 func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 	var owned witnesses
 	for _, x := range p.witness {
-		if x.scopedBit == (scopedBit{-1, from}) && counts(x.Witness) {
-			x.bit = to
+		if x.scopedBit == (scopedBit{-1, from}) && counts(x.get()) {
+			x := x.get()
 			if x.owner == 0 {
 				x.owner = len(x.Path) - x.syntheticPrefix()
 				if own := x.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
 					x.owner-- // report inside the deferred closure
 				}
 			}
-			owned = append(owned, x)
+			owned = append(owned, bitWitness{scopedBit{-1, to}, lazy(x)})
 		}
 	}
 	if len(owned) > 0 {
@@ -153,7 +158,7 @@ func (p *Path) reportEach(x pending) {
 	case p.Local&x.bit != 0:
 		p.w.reportEach(p.act, p.State, x)
 		p.traced(x.category, -1, x.bit, true)
-	case p.Inherited&x.bit != 0:
+	case p.act.inherits(p.State, -1, x.bit):
 		x.tx, x.atFirst, x.each = -1, true, true
 		p.act.addPending(x)
 	}
@@ -164,8 +169,8 @@ func (w *Walker) reportEach(act *activation, s *State, p pending) {
 		return
 	}
 	for _, x := range s.witness {
-		if x.scopedBit == (scopedBit{-1, p.bit}) && x.Leaf() != p.second.Leaf() {
-			w.report(act, p.category, x.Witness, p.second, true, p.bits)
+		if x.scopedBit == (scopedBit{-1, p.bit}) && x.get().Leaf() != p.second.Leaf() {
+			w.report(act, p.category, x.get(), p.second, true, p.bits)
 		}
 	}
 }

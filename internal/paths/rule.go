@@ -26,6 +26,8 @@ type Options struct {
 	AtCaller bool
 	// Watch is the function whose calls produce BeforeCall and AfterCall events.
 	Watch *ir.Func
+	// IsRoot restricts the functions from which WalkAll starts.
+	IsRoot func(*ir.Func) bool
 	// Ignore selects callees that are treated as having no effect.
 	Ignore func(*ir.Func) bool
 
@@ -37,6 +39,10 @@ type Options struct {
 	// NotInherited bits are hidden from callees, which reduces the number of
 	// entry states to summarize.
 	NotInherited Bits
+	// May and Must bits need not keep paths apart. Where there are many states, those
+	// that differ only in such bits are joined. The result has a May bit if one of
+	// them has it, and a Must bit if all of them do.
+	May, Must Bits
 	// Durable bits record a durable effect. A callee that sets one ends the
 	// caller's error path.
 	Durable Bits

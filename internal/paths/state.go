@@ -2,9 +2,6 @@ package paths
 
 import (
 	"slices"
-	"sort"
-	"strconv"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -13,6 +10,8 @@ import (
 
 // Bits is a set of typestate flags whose meaning a rule defines.
 type Bits uint32
+
+const allBits = ^Bits(0)
 
 // Tx is a transaction that is open on a path. Local bits were set in this
 // function or its callees, Inherited ones before it was entered.
@@ -44,6 +43,8 @@ type outcome struct {
 
 // State is the abstract state of one path through a function. Local bits were set
 // in the function or its callees, and Inherited bits before it was entered.
+//
+// Copies of a state share all slices but Txs, so these are copied before a change.
 type State struct {
 	Local, Inherited Bits
 	Txs              []Tx
@@ -80,20 +81,43 @@ type nodeVals struct {
 	of   []value
 }
 
-// Has reports whether any of the bits is set on the path.
-func (s *State) Has(b Bits) bool { return (s.Local|s.Inherited)&b != 0 }
+// local returns the local bits of the transaction at index tx, or of the path if tx
+// is negative.
+func (s *State) local(tx int) Bits {
+	if tx >= 0 {
+		return s.Txs[tx].Local
+	}
+	return s.Local
+}
+
+// inherits is like [State.local] but reports whether a caller set one of the bits.
+func (act *activation) inherits(s *State, tx int, b Bits) bool {
+	if tx >= 0 {
+		return s.Txs[tx].Inherited&b != 0
+	}
+	act.used |= b
+	return s.Inherited&b != 0
+}
 
 func (s *State) clone() *State {
 	c := *s
-	c.Txs = append([]Tx(nil), s.Txs...)
-	c.outcomes = append([]outcome(nil), s.outcomes...)
-	c.vals = append([]nodeVals(nil), s.vals...)
-	c.loops = append([]loop(nil), s.loops...)
-	for i := range c.loops {
-		c.loops[i].txs = append([]txLoop(nil), c.loops[i].txs...)
-	}
-	c.witness = slices.Clone(s.witness)
+	c.Txs = slices.Clone(s.Txs)
 	return &c
+}
+
+// without is like [slices.DeleteFunc] but does not modify list.
+func without[S ~[]E, E outcome | nodeVals | bitWitness](list S, match func(E) bool) S {
+	i := slices.IndexFunc(list, match)
+	if i < 0 {
+		return list
+	}
+	kept := list[:i:i]
+	for _, x := range list[i+1:] {
+		if !match(x) {
+			kept = append(kept, x)
+		}
+	}
+	return kept
 }
 
 // set sets a bit of the path (tx -1) or of the transaction at an index.
@@ -109,13 +133,14 @@ func (s *State) set(tx int, b Bits, w Witness, latest Bits) {
 		if *have&bit == 0 { // discard the witness of an earlier iteration
 			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{id, bit} })
 		}
-		s.witness.put(scopedBit{id, bit}, w, latest)
+		s.witness.put(scopedBit{id, bit}, lazy(w), latest)
 	}
 	*have |= b
 }
 
-// Clear clears b on the path, whether local or inherited.
-func (s *State) Clear(b Bits) {
+// clear clears b on the path, whether local or inherited.
+func (act *activation) clear(s *State, b Bits) {
+	act.used |= b
 	s.Local &^= b
 	s.Inherited &^= b
 	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&b != 0 })
@@ -141,8 +166,8 @@ func (s *State) clearOnSuccess(node int, bits Bits) {
 		if s.Local&bits&bit == 0 {
 			continue
 		}
-		s.witness = slices.DeleteFunc(s.witness, func(x bitWitness) bool {
-			return x.scopedBit == scopedBit{-1, bit} && x.Node() != nil && x.Node().ID == node
+		s.witness = without(s.witness, func(x bitWitness) bool {
+			return x.scopedBit == scopedBit{-1, bit} && x.call.Node.ID == node
 		})
 		if _, ok := s.witness.get(scopedBit{-1, bit}); !ok {
 			s.Local &^= bit
@@ -158,7 +183,7 @@ func (s *State) onErrorPath() bool { return s.failed && !s.expected }
 func (s *State) resetPath() {
 	s.Local, s.Inherited = 0, 0
 	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 })
-	for i := range s.loops {
+	for i := range s.ownLoops() {
 		s.loops[i].before, s.loops[i].earlier = 0, 0
 	}
 }
@@ -190,24 +215,20 @@ func (s *State) open(outer bool) int {
 	for s.txIndex(id) >= 0 {
 		id++
 	}
-	s.dropVals(id)
+	s.forgetClosedTxs()
 	s.Txs = append(s.Txs, Tx{id: id, Outer: outer})
 	return len(s.Txs) - 1
 }
 
-// dropVals forgets values that name an old transaction of the same id.
-func (s *State) dropVals(id int) {
-	for i, v := range s.vals {
-		of := make([]value, len(v.of))
-		ids := map[int]int{}
-		for _, t := range s.Txs {
-			ids[t.id] = t.id
-		}
-		delete(ids, id)
-		for j, a := range v.of {
-			of[j] = a.rename(ids)
-		}
-		s.vals[i].of = of
+// forgetClosedTxs makes the handles of closed transactions unknown, so that their
+// IDs can be reused.
+func (s *State) forgetClosedTxs() {
+	ids := map[int]int{}
+	for _, t := range s.Txs {
+		ids[t.id] = t.id
+	}
+	for _, v := range s.vals {
+		s.setVals(v.node, renameAll(v.of, ids))
 	}
 }
 
@@ -227,35 +248,20 @@ func (s *State) outcomeOf(k ir.Key) ir.Outcome {
 }
 
 func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
-	if k.Kind == 0 {
+	if k.Kind == 0 || s.outcomeOf(k) == o {
 		return
 	}
-	for i := range s.outcomes {
-		if s.outcomes[i].key == k {
-			if o == ir.Unknown {
-				s.outcomes = append(s.outcomes[:i:i], s.outcomes[i+1:]...)
-			} else {
-				s.outcomes[i].out = o
-			}
-			return
-		}
+	s.outcomes = without(s.outcomes, func(x outcome) bool { return x.key == k })
+	if o != ir.Unknown {
+		i, _ := slices.BinarySearchFunc(s.outcomes, k, func(x outcome, k ir.Key) int { return keyCode(x.key) - keyCode(k) })
+		s.outcomes = slices.Insert(slices.Clip(s.outcomes), i, outcome{k, o})
 	}
-	if o == ir.Unknown {
-		return
-	}
-	s.outcomes = append(s.outcomes, outcome{k, o})
-	sort.Slice(s.outcomes, func(i, j int) bool { return lessKey(s.outcomes[i].key, s.outcomes[j].key) })
 }
 
-// dropDead drops the outcomes of keys that are not live.
+// dropDead drops the outcomes and call results that are not live.
 func (s *State) dropDead(live cfg.KeySet) {
-	out := s.outcomes[:0:0]
-	for _, o := range s.outcomes {
-		if live.Has(o.key) {
-			out = append(out, o)
-		}
-	}
-	s.outcomes = out
+	s.outcomes = without(s.outcomes, func(o outcome) bool { return !live.Has(o.key) })
+	s.vals = without(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
 }
 
 func (s *State) val(node, result int) value {
@@ -268,104 +274,36 @@ func (s *State) val(node, result int) value {
 }
 
 func (s *State) setVals(node int, of []value) {
-	known := false
-	for _, a := range of {
-		known = known || a.known()
+	s.vals = without(s.vals, func(v nodeVals) bool { return v.node == node })
+	if slices.ContainsFunc(of, value.known) {
+		i, _ := slices.BinarySearchFunc(s.vals, node, func(v nodeVals, node int) int { return v.node - node })
+		s.vals = slices.Insert(slices.Clip(s.vals), i, nodeVals{node, of})
 	}
-	for i, v := range s.vals {
-		if v.node == node {
-			s.vals = append(s.vals[:i:i], s.vals[i+1:]...)
-			break
-		}
-	}
-	if !known {
-		return
-	}
-	s.vals = append(s.vals, nodeVals{node, of})
-	sort.Slice(s.vals, func(i, j int) bool { return s.vals[i].node < s.vals[j].node })
 }
 
-func lessKey(a, b ir.Key) bool {
-	if a.Kind != b.Kind {
-		return a.Kind < b.Kind
-	}
-	if a.Index != b.Index {
-		return a.Index < b.Index
-	}
-	return !a.Bool && b.Bool
-}
+// keyCode returns a number that identifies k.
+func keyCode(k ir.Key) int { return k.Index<<9 | int(k.Kind)<<1 | ir.Btoi(k.Bool) }
 
-// key returns the canonical form of s, which excludes witnesses.
-func (s *State) key() string {
-	var b strings.Builder
-	s.writeBits(&b)
-	b.WriteString(strconv.FormatUint(s.defers, 36))
-	if s.failed {
-		b.WriteByte('f')
-	}
-	if s.expected {
-		b.WriteByte('e')
-	}
-	if s.appends {
-		b.WriteByte('a')
+// key returns the digest of s without its witnesses and the ignored bits.
+func (s *State) key(ignored Bits) digest {
+	d := digest(0).bits(s.Local&^ignored, s.Inherited&^ignored).add(s.defers).flags(s.failed, s.expected, s.appends)
+	d = d.int(len(s.Txs)<<16 | len(s.loops)<<8 | len(s.vals))
+	for _, t := range s.Txs {
+		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit).bits(t.Local&^ignored, t.Inherited&^ignored)
 	}
 	for _, l := range s.loops {
+		d = d.int(l.head).bits(l.before&^ignored, l.earlier&^ignored).int(len(l.txs))
 		for _, t := range l.txs {
-			b.WriteByte('x')
-			b.WriteString(strconv.Itoa(t.id))
-			b.WriteByte(':')
-			b.WriteString(strconv.FormatUint(uint64(t.before), 36))
-			b.WriteByte(':')
-			b.WriteString(strconv.FormatUint(uint64(t.earlier), 36))
+			d = d.int(t.id).bits(t.before&^ignored, t.earlier&^ignored)
 		}
-		b.WriteByte('l')
-		b.WriteString(strconv.Itoa(l.head))
-		b.WriteByte(':')
-		b.WriteString(strconv.FormatUint(uint64(l.before), 36))
-		b.WriteByte(':')
-		b.WriteString(strconv.FormatUint(uint64(l.earlier), 36))
-	}
-	for _, o := range s.outcomes {
-		b.WriteByte(o.key.Kind)
-		b.WriteString(strconv.Itoa(o.key.Index))
-		if o.key.Bool {
-			b.WriteByte('b')
-		}
-		b.WriteByte('=')
-		b.WriteByte('0' + byte(o.out))
 	}
 	for _, v := range s.vals {
-		b.WriteByte('v')
-		b.WriteString(strconv.Itoa(v.node))
-		for _, a := range v.of {
-			a.write(&b)
-		}
+		d = d.int(v.node).values(v.of)
 	}
-	return b.String()
-}
-
-func (s *State) writeBits(b *strings.Builder) {
-	b.WriteString(strconv.FormatUint(uint64(s.Local), 36))
-	b.WriteByte('/')
-	b.WriteString(strconv.FormatUint(uint64(s.Inherited), 36))
-	for _, t := range s.Txs {
-		b.WriteByte('t')
-		b.WriteString(strconv.Itoa(t.id))
-		if t.Outer {
-			b.WriteByte('o')
-		}
-		if t.implicit {
-			b.WriteByte('b')
-		}
-		if t.nested > 0 {
-			b.WriteByte('n')
-			b.WriteString(strconv.Itoa(t.nested))
-		}
-		b.WriteString(strconv.FormatUint(uint64(t.Local), 36))
-		b.WriteByte('/')
-		b.WriteString(strconv.FormatUint(uint64(t.Inherited), 36))
+	for _, o := range s.outcomes {
+		d = d.int(keyCode(o.key)<<2 | int(o.out))
 	}
-	b.WriteByte(';')
+	return d
 }
 
 // assumeMatch records the comparison with a constant implied by successor succ of
@@ -373,7 +311,7 @@ func (s *State) writeBits(b *strings.Builder) {
 // Comparisons are forgotten on back edges.
 func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
-		s.outcomes = slices.DeleteFunc(slices.Clone(s.outcomes), func(o outcome) bool { return o.key.Kind == 'e' })
+		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind == 'e' })
 	}
 	if b.ConstTest == nil || len(b.Succs) != 2 || succ != b.ConstTest.Side {
 		return true

@@ -2,81 +2,125 @@ package paths
 
 import (
 	"slices"
-	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
-// specialization returns a key for the functions and SQL texts among args and free.
-// The limit on entry states applies to each specialization separately, because a
-// transaction helper is called with a different closure from every site.
-func specialization(args, free []value) string {
-	var b strings.Builder
-	for _, a := range args {
-		writeSpecialization(&b, a)
-	}
-	for _, a := range free {
-		writeSpecialization(&b, a)
-	}
-	return b.String()
-}
-
-func writeSpecialization(b *strings.Builder, a value) {
-	switch a.kind {
-	case closure:
-		b.WriteByte('|')
-		b.WriteString(a.name)
-		for _, x := range a.elems {
-			writeSpecialization(b, x)
+// specialization adds the functions and SQL texts among values to d. The limit on
+// entry states applies to each specialization separately, because a transaction
+// helper is called with a different closure from every site.
+func specialization(d digest, values []value) digest {
+	for _, a := range values {
+		if a.kind == closure || a.kind == sqlText {
+			d = d.string(a.name)
 		}
-	case sqlText:
-		b.WriteByte('|')
-		b.WriteString(a.name)
-	case oneOf:
-		b.WriteByte('|')
-		b.WriteString(a.digest)
+		d = specialization(d, a.elems)
 	}
+	return d
 }
 
-func entryKey(f *ir.Func, s *State, params, free []value, async bool, tree string) string {
-	var b strings.Builder
-	b.WriteString(f.Symbol)
-	b.WriteByte('|')
-	b.WriteString(tree)
-	if async {
-		b.WriteByte('a')
-	}
-	b.WriteString(s.key())
-	for _, a := range params {
-		b.WriteByte('|')
-		a.write(&b)
-	}
-	b.WriteByte('#')
-	for _, a := range free {
-		b.WriteByte('|')
-		a.write(&b)
-	}
-	return b.String()
+// A summaryKey identifies a function with its abstract arguments.
+type summaryKey struct {
+	f       *ir.Func
+	context digest
 }
 
-// A summaryTable memoizes function summaries and counts the walks behind them.
+// A summaryTable memoizes function summaries.
+//
+// Recursive functions are solved by iteration. A call of a summary in progress uses
+// its previous value, initially one without exits. The strongly connected components
+// of summaries are found as in Tarjan's algorithm, and each is walked again until
+// none of the values that it used in this way grows.
 type summaryTable struct {
-	memo    map[string]*funcSummary // by entryKey
-	entries map[string]int          // entry states, by symbol and specialization
-	active  map[string]int          // walks in progress, by symbol
-	visited map[string]bool         // by symbol
+	memo     map[summaryKey]*summaryList
+	contexts map[summaryKey]int // number of entries, by specialization
+	visited  map[*ir.Func]bool
+
+	depth    int             // walks in progress
+	unsolved []*summaryEntry // Tarjan's stack
+	low      int             // the lowest index in unsolved that the current walk has used
 }
 
-func newSummaryTable() summaryTable {
-	return summaryTable{memo: map[string]*funcSummary{}, entries: map[string]int{}, active: map[string]int{}, visited: map[string]bool{}}
+// A summaryList holds the summaries of one summaryKey for different entry states.
+type summaryList struct {
+	inputs  stateSet
+	entries []*summaryEntry
+}
+
+type summaryEntry struct {
+	input  *State
+	value  *funcSummary
+	solved bool
+	index  int // in summaryTable.unsolved, or -1
+	// reused reports whether value was read since its walk began, and outdated
+	// whether that walk then extended it.
+	reused, outdated bool
+	// known identifies the exits of all earlier values that were reused.
+	known []digest
+}
+
+// recordExits reports whether r has an exit that no earlier value of e had.
+func (e *summaryEntry) recordExits(r *funcSummary) (grown bool) {
+	for _, x := range r.returns {
+		if key := x.state.key(0).add(uint64(x.results())); !slices.Contains(e.known, key) {
+			e.known, grown = append(e.known, key), true
+		}
+	}
+	return grown
+}
+
+// find returns an entry whose input agrees with s, except in inherited bits that the
+// function does not use, or nil.
+func (l *summaryList) find(s *State) *summaryEntry {
+	for _, e := range l.entries {
+		in, used := e.input, allBits
+		if e.solved {
+			used = e.value.used
+		}
+		if (in.Inherited^s.Inherited)&used == 0 && in.Local == s.Local && slices.Equal(in.Txs, s.Txs) && slices.Equal(in.outcomes, s.outcomes) {
+			return e
+		}
+	}
+	return nil
+}
+
+// solve returns the value of e, calling walk as often as necessary.
+func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSummary {
+	for !e.solved && e.index < 0 {
+		outer, index := t.low, len(t.unsolved)
+		t.unsolved, t.low = append(t.unsolved, e), index
+		e.index, e.reused = index, false
+		t.depth++
+		r := walk()
+		t.depth--
+		r.used |= e.value.used
+		e.outdated = e.reused && (e.recordExits(r) || r.used != e.value.used)
+		e.value = r
+		if t.low == index {
+			component := t.unsolved[index:]
+			solved := !slices.ContainsFunc(component, func(e *summaryEntry) bool { return e.outdated })
+			for _, member := range component {
+				member.solved, member.index = solved, -1
+			}
+			t.unsolved = t.unsolved[:index]
+		}
+		t.low = min(t.low, outer)
+	}
+	if !e.solved {
+		e.reused, t.low = true, min(t.low, e.index)
+	}
+	return e.value
 }
 
 // funcSummary describes the behavior of a function for one entry state.
 type funcSummary struct {
+	input        *State
 	exits        []exit
+	returns      []exit // see exitsForCallers
 	pendings     []pending
 	observations []Observation
+	used         Bits // see activation.used
 }
 
 // exit is one abstract state in which a function returns.
@@ -89,11 +133,28 @@ type exit struct {
 	// expected reports whether the code tested for that specific error, such as
 	// sql.ErrNoRows.
 	expected bool
+	// private holds the bits that the rule hides from callers.
+	private Bits
+	// lifted caches the witnesses of state as seen from the call liftedTo.
+	lifted   witnesses
+	liftedTo *ir.Node
+}
+
+func (e *exit) results() digest { return digest(0).int(int(e.err)).int(int(e.bool)).values(e.vals) }
+
+// witnessesAt returns the witnesses of e, prefixed with a call of its function.
+func (e *exit) witnessesAt(call Frame) witnesses {
+	if e.liftedTo != call.Node {
+		e.lifted, e.liftedTo = slices.Clone(e.state.witness), call.Node
+		for i, x := range e.lifted {
+			e.lifted[i].lazyWitness = &lazyWitness{call: call, inner: x.lazyWitness}
+		}
+	}
+	return e.lifted
 }
 
 // exit adds the state at return node n to r, merging it with an equal exit.
-func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, seen map[string]int) {
-	s = s.clone()
+func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, seen *stateSet) {
 	if w.opts.Control {
 		w.emit(act, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
 	}
@@ -104,26 +165,16 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	}
 	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
 	w.closeLeaks(act, &e)
-	var b strings.Builder
-	e.state.outcomes = keepFree(e.state.outcomes)
-	b.WriteString(e.state.key())
-	b.WriteByte('0' + byte(e.err))
-	b.WriteByte('0' + byte(e.bool))
-	if e.failed {
-		b.WriteByte('f')
+	// The function that created a closure reads its captured variables.
+	s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind != 'f' })
+	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
+	case !grown:
+		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
+	case i < len(r.exits):
+		r.exits[i] = e
+	default:
+		r.exits = append(r.exits, e)
 	}
-	if e.expected {
-		b.WriteByte('e')
-	}
-	for _, a := range e.vals {
-		a.write(&b)
-	}
-	if i, ok := seen[b.String()]; ok {
-		r.exits[i].state.witness.merge(e.state.witness, w.opts.AllWitnesses)
-		return
-	}
-	seen[b.String()] = len(r.exits)
-	r.exits = append(r.exits, e)
 }
 
 // closeLeaks drops transactions that the function began but neither ended nor
@@ -144,18 +195,6 @@ func (w *Walker) closeLeaks(act *activation, e *exit) {
 	}
 }
 
-// keepFree keeps the outcomes of captured variables: the closure's creator
-// reads them.
-func keepFree(out []outcome) []outcome {
-	kept := out[:0:0]
-	for _, o := range out {
-		if o.key.Kind == 'f' {
-			kept = append(kept, o)
-		}
-	}
-	return kept
-}
-
 // resolvePending pairs the callee's pending events with the caller's witnesses, or
 // passes them further up.
 func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target, r *funcSummary) {
@@ -174,19 +213,15 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 			continue // the write is private to the callee
 		}
 		tx := p.tx
-		local, inherited := s.Local, s.Inherited
-		if tx >= 0 {
-			if tx >= len(s.Txs) {
-				continue
-			}
-			local, inherited = s.Txs[tx].Local, s.Txs[tx].Inherited
+		if tx >= len(s.Txs) {
+			continue
 		}
-		second := w.viaCall(act, n, p.second)
+		second := p.second.calledFrom(Frame{act.f, n})
 		switch {
-		case local&p.bit != 0:
+		case s.local(tx)&p.bit != 0:
 			first, _ := s.witnessOf(tx, p.bit)
 			w.report(act, p.category, first, second, p.atFirst, p.bits|s.Local)
-		case inherited&p.bit != 0 && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
+		case act.inherits(s, tx, p.bit) && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
 			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
 		}
 	}
@@ -194,7 +229,7 @@ func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target,
 
 // resolveEach resolves a pending pair that was created by ReportEach.
 func (w *Walker) resolveEach(act *activation, s *State, n *ir.Node, p pending) {
-	p.second = w.viaCall(act, n, p.second)
+	p.second = p.second.calledFrom(Frame{act.f, n})
 	p.bits |= s.Local
 	if p.notOnError && s.onErrorPath() {
 		return
@@ -202,26 +237,20 @@ func (w *Walker) resolveEach(act *activation, s *State, n *ir.Node, p pending) {
 	if s.Local&p.bit != 0 {
 		w.reportEach(act, s, p)
 	}
-	if s.Inherited&p.bit != 0 {
+	if act.inherits(s, -1, p.bit) {
 		act.addPending(p)
 	}
-}
-
-// viaCall prefixes a callee's witness with the call n.
-func (w *Walker) viaCall(act *activation, n *ir.Node, inner Witness) Witness {
-	w.Limits.Exceeds(limit.WitnessFrames, len(inner.Path)+1, act.f.Symbol)
-	return inner.calledFrom(Frame{act.f, n})
 }
 
 // applyExit returns the caller's state after exit e of the callee.
 func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *funcSummary, e *exit) *State {
 	out := s.clone()
-	kept := w.privateBits(t.f, e.state.Local, r)
+	kept := e.private
 	if s.onErrorPath() {
 		kept |= w.opts.ErrorReport
 	}
-	out.Local = s.Local & (e.state.Inherited | w.opts.NotInherited)
-	out.Inherited = s.Inherited & (e.state.Inherited | w.opts.NotInherited)
+	cleared := r.input.Inherited &^ e.state.Inherited
+	out.Local, out.Inherited = s.Local&^cleared, s.Inherited&^cleared
 	if w.opts.ClassifyErrors && n.ErrIgnored && e.err == ir.Yes { // the failure is unhandled
 		out.failed, out.expected = true, false
 	}
@@ -233,7 +262,7 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 	if e.state.Local&^kept&w.opts.Durable != 0 {
 		out.failed = false
 	}
-	w.importWitnesses(out, act, n, -1, -1, e.state, s.Local, kept)
+	w.importWitnesses(out, act, n, -1, -1, e, s.Local, kept)
 	back := map[int]int{}
 	for i, tx := range s.Txs {
 		j := e.state.txIndex(i)
@@ -243,10 +272,10 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 			continue
 		}
 		in := e.state.Txs[j]
-		out.Txs[k].Local = tx.Local&in.Inherited | in.Local&^kept
-		out.Txs[k].Inherited = tx.Inherited & in.Inherited
+		lost := r.input.Txs[i].Inherited &^ in.Inherited
+		out.Txs[k].Local, out.Txs[k].Inherited = tx.Local&^lost|in.Local&^kept, tx.Inherited&^lost
 		back[i] = tx.id
-		w.importWitnesses(out, act, n, tx.id, i, e.state, tx.Local, kept)
+		w.importWitnesses(out, act, n, tx.id, i, e, tx.Local, kept)
 	}
 	for _, in := range e.state.Txs {
 		if in.id < len(s.Txs) {
@@ -258,13 +287,11 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 			out.Txs[k].nested = parent + 1
 		}
 		back[in.id] = out.Txs[k].id
-		w.importWitnesses(out, act, n, out.Txs[k].id, in.id, e.state, 0, 0)
+		w.importWitnesses(out, act, n, out.Txs[k].id, in.id, e, 0, 0)
 	}
-	vals := make([]value, len(e.vals))
-	for i, a := range e.vals {
-		vals[i] = a.rename(back)
+	if act.live.Has(cfg.ResultsKey(n.ID)) {
+		out.setVals(n.ID, renameAll(e.vals, back))
 	}
-	out.setVals(n.ID, vals)
 	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
 	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
 	returnCells(out, t.cells, e.state)
@@ -274,37 +301,44 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 // importWitnesses copies the callee's witnesses to out, except those of the bits in
 // kept. Bits that the caller already had keep their witness unless the rule asks
 // for the latest.
-func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, innerID int, in *State, had, kept Bits) {
-	latest := w.latestAt(act.f, n)
-	for _, x := range in.witness {
-		k, inner := x.scopedBit, x.Witness
-		if k.tx != innerID || k.bit&kept != 0 {
-			continue
+func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, innerID int, e *exit, had, kept Bits) {
+	var offered, merged Bits
+	for _, x := range e.state.witness {
+		if x.tx == innerID {
+			offered |= x.bit &^ kept
 		}
-		k.tx = id
-		if k.tx < 0 && k.bit&w.opts.AllWitnesses != 0 {
-			out.witness.merge(witnesses{{k, w.viaCall(act, n, inner)}}, w.opts.AllWitnesses)
-			continue
-		}
-		if k.bit&had&^latest == 0 {
-			out.witness.drop(func(old scopedBit) bool { return old == k })
-		}
-		out.witness.put(k, w.viaCall(act, n, inner), latest)
 	}
+	if id < 0 {
+		merged = offered & w.opts.AllWitnesses
+	}
+	replaced := offered &^ merged
+	for _, old := range out.witness {
+		if old.tx == id && old.bit&had&replaced != 0 && (old.bit&w.opts.LatestWitness == 0 || w.latestAt(act.f, n) == 0) {
+			replaced &^= old.bit
+		}
+	}
+	if replaced|merged == 0 {
+		return
+	}
+	inner := e.witnessesAt(Frame{act.f, n})
+	list := append(make(witnesses, 0, len(out.witness)+len(inner)), out.witness...)
+	list = slices.DeleteFunc(list, func(old bitWitness) bool { return old.tx == id && old.bit&replaced != 0 })
+	for _, x := range inner {
+		if x.tx == innerID && x.bit&replaced != 0 {
+			x.tx, replaced = id, replaced&^x.bit
+			list = append(list, x)
+		}
+	}
+	list.merge(inner, merged)
+	out.witness = list
 }
 
 // returnCells carries what a closure assigned to captured variables back.
 func returnCells(out *State, cells []*ir.Value, in *State) {
 	for i, c := range cells {
-		kind := byte('m')
-		if c.Kind == ir.ValueFree {
-			kind = 'f'
-		} else if c.Kind != ir.ValueCell {
-			continue
-		}
 		for _, isBool := range []bool{false, true} {
 			o := in.outcomeOf(ir.Key{Kind: 'f', Index: i, Bool: isBool})
-			out.setOutcome(ir.Key{Kind: kind, Index: c.Index, Bool: isBool}, o)
+			out.setOutcome(c.VariableKey(isBool), o)
 		}
 	}
 }

@@ -36,24 +36,35 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		}
 		return inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree)
 	}
-	r := w.Prog.Calls.Resolve(n)
-	out := w.symbolTargets(r.Symbols)
-	if r.Entry != nil && n.Iface != "" {
-		if e := summary.EffectAs(n, r.Entry, act.f); e != nil {
-			out = append(out, target{effect: e})
-		}
-	}
-	if n.Iface != "" {
-		out = w.preferOutbox(inTree(out, act.tree))
-		if len(out) > 1 && len(n.Args) > 0 {
-			recv := w.eval(act, s, n.Args[0])
-			out = filterByHandle(filterByType(out, recv), recv)
-			if !recv.known() && len(s.Txs) == 0 {
-				out = dropTxBound(out)
-			}
+	out := w.cache.callees.Get(callInTree{Frame{act.f, n}, act.tree}, w.declaredTargets)
+	if n.Iface != "" && len(out) > 1 && len(n.Args) > 0 {
+		recv := w.eval(act, s, n.Args[0])
+		out = filterByHandle(filterByType(out, recv), recv)
+		if !recv.known() && len(s.Txs) == 0 {
+			out = dropTxBound(out)
 		}
 	}
 	return out
+}
+
+type callInTree struct {
+	Frame
+	tree string
+}
+
+// declaredTargets returns the callees of a static or interface call.
+func (w *Walker) declaredTargets(call callInTree) []target {
+	r := w.Prog.Calls.Resolve(call.Node)
+	out := w.symbolTargets(r.Symbols)
+	if call.Node.Iface == "" {
+		return out
+	}
+	if r.Entry != nil {
+		if e := summary.EffectAs(call.Node, r.Entry, call.Func); e != nil {
+			out = append(out, target{effect: e})
+		}
+	}
+	return w.preferOutbox(inTree(out, call.tree))
 }
 
 // filterByType keeps the methods of the receiver's concrete type, if it is known

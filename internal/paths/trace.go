@@ -129,19 +129,15 @@ func (p *Path) traced(category string, tx int, bit Bits, atFirst bool) {
 	if t == nil || t.now == nil {
 		return
 	}
-	local, inherited := p.Local, p.Inherited
-	if tx >= 0 {
-		local, inherited = p.Txs[tx].Local, p.Txs[tx].Inherited
-	}
 	pair := Pair{Category: category, tx: tx, bit: bit, atFirst: atFirst}
 	switch {
-	case local&bit != 0:
+	case p.local(tx)&bit != 0:
 		first, ok := p.witnessOf(tx, bit)
 		if !ok {
 			return
 		}
 		pair.Candidate = &Candidate{Func: p.act.f, Category: category, First: first, Second: p.now, AtFirst: atFirst}
-	case inherited&bit == 0:
+	case !p.act.inherits(p.State, tx, bit):
 		return
 	}
 	t.now.Pairs = append(t.now.Pairs, pair)

@@ -1,6 +1,9 @@
 package paths
 
 import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
@@ -117,4 +120,10 @@ func (w *Walker) afterCommit(act *activation, s *State, n *ir.Node, e *ir.Effect
 func (w *Walker) openTx(act *activation, s *State, outer bool) int {
 	w.Limits.Exceeds(limit.OpenTransactions, len(s.Txs)+1, act.f.Symbol)
 	return s.open(outer)
+}
+
+func beginsTx(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx })
+	})
 }

@@ -1,11 +1,5 @@
 package paths
 
-import (
-	"hash/fnv"
-	"strconv"
-	"strings"
-)
-
 // valueKind classifies an abstract value.
 type valueKind byte
 
@@ -31,9 +25,8 @@ type value struct {
 	name  string
 	names []string
 	elems []value
-	// digest is a hash of name, names and elems. It keeps state keys short when values
-	// are deeply nested.
-	digest string
+	// digest is a hash of name, names and elems.
+	digest digest
 	// holdsTx reports whether a transaction occurs among the nested values.
 	holdsTx bool
 	depth   int
@@ -41,40 +34,18 @@ type value struct {
 
 // newValue returns a named or composite value and computes its digest.
 func newValue(k valueKind, name string, names []string, of []value) value {
-	a := value{kind: k, name: name, names: names, elems: of}
-	h := fnv.New128a()
-	var b strings.Builder
-	b.WriteString(name)
-	for i, x := range of {
-		b.WriteByte('|')
-		if i < len(names) {
-			b.WriteString(names[i])
-			b.WriteByte(':')
-		}
-		x.write(&b)
+	a := value{kind: k, name: name, names: names, elems: of, digest: digest(0).string(name).values(of)}
+	for _, field := range names {
+		a.digest = a.digest.string(field)
+	}
+	for _, x := range of {
 		a.holdsTx = a.holdsTx || x.holdsTx || x.kind == txHandle
 		a.depth = max(a.depth, x.depth+1)
 	}
-	h.Write([]byte(b.String()))
-	a.digest = string(h.Sum(nil))
 	return a
 }
 
 func (a value) known() bool { return a.kind != unknown }
-
-// write appends the canonical form of a, which is used in memoization keys.
-func (a value) write(b *strings.Builder) {
-	b.WriteByte('0' + byte(a.kind))
-	switch a.kind {
-	case txHandle:
-		b.WriteString(strconv.Itoa(a.tx))
-		b.WriteString(a.name)
-	case pool, sqlText:
-		b.WriteString(a.name)
-	default:
-		b.WriteString(a.digest)
-	}
-}
 
 // rename maps transaction ids; one without a mapping becomes unknown.
 func (a value) rename(ids map[int]int) value {

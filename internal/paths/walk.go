@@ -1,10 +1,14 @@
 package paths
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // A Walker runs one rule over the paths of a program. It is not safe for
@@ -18,8 +22,8 @@ type Walker struct {
 	opts Options
 
 	summaries summaryTable
-	cache     codeCache
-	spent     int // blocks visited from the current root
+	cache     *codeCache
+	tracer    *valueflow.Tracer // created on first use
 
 	candidates candidateSet
 	roots      map[string][]exit // exits of each function walked as a root
@@ -35,8 +39,8 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		Prog:       p,
 		rule:       r,
 		opts:       opts,
-		summaries:  newSummaryTable(),
-		cache:      newCodeCache(),
+		summaries:  summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}},
+		cache:      model.Shared[codeCache](p),
 		candidates: candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
 		roots:      map[string][]exit{},
 		observed:   observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
@@ -49,22 +53,25 @@ func (w *Walker) WalkAll() []Candidate {
 	for _, closures := range []bool{false, true} {
 		for _, s := range w.Prog.IR.Order {
 			f := w.Prog.IR.Funcs[s]
-			if !w.Prog.Summary.IsRelevant(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[s] && closures {
+			if !w.Prog.Summary.IsRelevant(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[f] && closures {
 				continue
 			}
-			w.walkRoot(f, nil)
+			if w.opts.IsRoot == nil || w.opts.IsRoot(f) {
+				w.walkRoot(f, nil)
+			}
 		}
 	}
 	return w.candidates.sorted()
 }
 
-// WalkFunc walks one function as a root and returns the candidates found so far.
+// WalkFunc walks the given functions as roots and returns the candidates found so far.
 // Captured variables are inferred from their types.
-func (w *Walker) WalkFunc(symbol string) []Candidate {
-	f := w.Prog.IR.Funcs[symbol]
-	if f == nil {
-		return nil
-	}
+func (w *Walker) WalkFunc(symbols ...string) []Candidate {
+for _, symbol := range symbols {
+f := w.Prog.IR.Funcs[symbol]
+if f == nil {
+continue
+}
 	free := make([]value, len(f.Free))
 	for i := range f.Free {
 		if f.Free[i].Class == catalog.Pool {
@@ -72,12 +79,12 @@ func (w *Walker) WalkFunc(symbol string) []Candidate {
 		}
 	}
 	w.walkRoot(f, free)
+}
 	return w.candidates.sorted()
 }
 
 // walkRoot walks f without a caller. Its handles are inferred from their types.
 func (w *Walker) walkRoot(f *ir.Func, free []value) {
-	w.spent = 0
 	s := &State{}
 	entry := &ir.Node{Pos: f.Pos, Text: f.Name}
 	if f.ORMHook && w.opts.HookTx != 0 {
@@ -104,87 +111,142 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 			params[i] = value{kind: txHandle, tx: outer}
 		}
 	}
-	r := w.walk(f, s, params, free, 0, true, false, internalTree(f.Package))
+	r := w.walk(f, s, params, free, true, false, internalTree(f.Package))
 	w.roots[f.Symbol] = r.exits
 	w.observed.addRoot(f, r)
 }
 
 // walk runs a function for one entry state; bits in the state are inherited.
-func (w *Walker) walk(f *ir.Func, s *State, params, free []value, depth int, root, async bool, tree string) *funcSummary {
-	w.summaries.visited[f.Symbol] = true
-	key := entryKey(f, s, params, free, async, tree)
-	if r, ok := w.summaries.memo[key]; ok {
+func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bool, tree string) *funcSummary {
+	t := &w.summaries
+	key := summaryKey{f, digest(0).values(params).values(free).flags(async).string(tree)}
+	if t.memo[key] == nil {
+		t.memo[key] = new(summaryList)
+	}
+	list := t.memo[key]
+	e := list.find(s)
+	if e == nil && !root {
+		i, _ := list.inputs.add(s, 0, &w.opts)
+		s = list.inputs.states[i]
+		e = list.find(s)
+	}
+	if e == nil {
+		t.visited[f] = true
+		specialized := summaryKey{f, specialization(specialization(0, params), free)}
+		if w.Limits.Exceeds(limit.CallDepth, t.depth, f.Symbol) ||
+			w.Limits.Exceeds(limit.FunctionContexts, t.contexts[specialized], f.Symbol) ||
+			w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
+			return &funcSummary{input: s, returns: []exit{{state: s}}}
+		}
+		t.contexts[specialized]++
+		e = &summaryEntry{input: s, value: &funcSummary{}, index: -1}
+		list.entries = append(list.entries, e)
+	}
+	return t.solve(e, func() *funcSummary {
+		act := &activation{f: f, params: params, free: free, root: root, async: async, entryTxs: len(s.Txs), tree: tree}
+		if w.trace != nil {
+			act.used = allBits // a step shows them all
+		}
+		r := w.blocks(act, s)
+		resolveHandleGetter(f, r)
+		r.returns = w.exitsForCallers(f, r)
+		r.pendings, r.observations, r.used = act.unresolved(), act.observations.forCallers, act.used
+		w.trace.leave(act, r)
 		return r
-	}
-	if w.Limits.Exceeds(limit.Recursion, w.summaries.active[f.Symbol]+1, f.Symbol) {
-		return &funcSummary{} // only the base case continues
-	}
-	specialized := f.Symbol + specialization(params, free)
-	if w.Limits.Exceeds(limit.CallDepth, depth, f.Symbol) ||
-		w.Limits.Exceeds(limit.FunctionContexts, w.summaries.entries[specialized], f.Symbol) ||
-		w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
-		return &funcSummary{exits: []exit{{state: s}}}
-	}
-	w.summaries.active[f.Symbol]++
-	w.summaries.entries[specialized]++
-	act := &activation{f: f, params: params, free: free, root: root, depth: depth, async: async, entryTxs: len(s.Txs), tree: tree}
-	r := w.blocks(act, s)
-	resolveHandleGetter(f, r)
-	r.pendings, r.observations = act.unresolved(), act.observations.forCallers
-	w.trace.leave(act, r)
-	w.summaries.active[f.Symbol]--
-	w.summaries.memo[key] = r
-	return r
+	})
 }
 
-type workItem struct {
-	block int
-	state *State
+// A blockQueue holds the states that wait at a block.
+type blockQueue struct {
+	// bySide is indexed by the side of the branch that they come from. Of equal
+	// states, one from the true side supplies the witnesses.
+	bySide  [2][]*State
+	visited bool
+	seen    stateSet // only where paths meet in a loop
 }
 
-// blocks propagates s through the function's blocks until no new state appears.
+func (q *blockQueue) isEmpty() bool { return len(q.bySide[0])+len(q.bySide[1]) == 0 }
+
+// blocks propagates s through the function's blocks until no new state appears. It
+// sweeps them in order and repeats each loop before leaving it, so that a block
+// usually sees all of its states at once.
 func (w *Walker) blocks(act *activation, s *State) *funcSummary {
-	r := &funcSummary{}
-	if len(act.f.Blocks) == 0 {
+	f, r := act.f, &funcSummary{input: s}
+	if len(f.Blocks) == 0 {
 		r.exits = []exit{{state: s}}
 		return r
 	}
-	live := w.cache.liveness(act.f)
-	seen := make([]map[string]bool, len(act.f.Blocks))
-	exits := map[string]int{}
-	work := []workItem{{0, s.clone()}}
-	steps := 0
-	for len(work) > 0 {
-		it := work[len(work)-1]
-		work = work[:len(work)-1]
-		it.state.dropDead(live[it.block])
-		key := it.state.key()
-		if seen[it.block] == nil {
-			seen[it.block] = map[string]bool{}
+	code := w.slice(f)
+	queues, exits := make([]blockQueue, len(f.Blocks)), new(stateSet)
+	queues[0].bySide[0] = []*State{s.clone()}
+	isWaiting := func(block int) bool { return !queues[block].isEmpty() }
+	for i, steps := 0, 1; i >= 0 && !w.Limits.Exceeds(limit.FunctionSteps, steps, f.Symbol); steps++ {
+		at := code.order[i]
+		states := w.block(act, w.dequeue(act, at, &queues[at]), code.blocks[at].Nodes, r, exits)
+		for side, to := range slices.Backward(f.Blocks[at].Succs) {
+			next := &queues[to].bySide[side]
+			for _, s := range states {
+				if s = w.edge(act, s, at, side); s != nil {
+					s.dropDead(code.blocks[to].In)
+					*next = append(*next, s)
+				}
+			}
+			if cfg.InnermostLoop(f, to) == at {
+				act.widen(*next)
+			}
 		}
-		if seen[it.block][key] || w.Limits.Exceeds(limit.PathStates, len(seen[it.block])+1, act.f.Symbol) {
-			continue
+		for i++; i < len(code.order) && !isWaiting(code.order[i]); i++ {
 		}
-		seen[it.block][key] = true
-		if steps++; w.Limits.Exceeds(limit.FunctionSteps, steps, act.f.Symbol) {
-			break
+		for _, head := range slices.Backward(f.Blocks[at].Loops) {
+			if isWaiting(head) && (i == len(code.order) || !cfg.InLoop(f, code.order[i], head)) {
+				i = slices.Index(code.order, head)
+			}
 		}
-		if w.spent++; w.Limits.Exceeds(limit.RootSteps, w.spent, act.f.Symbol) {
-			break
+		if i == len(code.order) { // a goto may have led backwards
+			i = slices.IndexFunc(code.order, isWaiting)
 		}
-		act.live = live[it.block]
-		work = append(work, w.block(act, it, r, exits)...)
 	}
 	return r
 }
 
-// block runs one state through one block.
-func (w *Walker) block(act *activation, it workItem, r *funcSummary, exits map[string]int) []workItem {
-	b := &act.f.Blocks[it.block]
-	it.state.appends = w.opts.AllWitnesses != 0 && (it.state.appends || b.Appends)
-	states := []*State{it.state}
-	for _, id := range b.Nodes {
-		n := act.f.Nodes[id]
+// dequeue removes the states that wait at a block and returns those that are new.
+func (w *Walker) dequeue(act *activation, block int, q *blockQueue) []*State {
+	b := &act.f.Blocks[block]
+	states := q.bySide[1]
+	if len(q.bySide[0]) > 0 {
+		states = append(q.bySide[0], states...)
+	}
+	q.bySide = [2][]*State{}
+	for _, s := range states {
+		s.appends = w.opts.AllWitnesses != 0 && (s.appends || b.Appends)
+	}
+	states = w.mergeWith(states, 0)
+	if cfg.InLoop(act.f, block, block) || q.visited && len(b.Preds) > 1 {
+		fresh := states[:0]
+		for _, s := range states {
+			if _, grown := q.seen.add(s, 0, &w.opts); grown {
+				fresh = append(fresh, s.clone())
+			}
+		}
+		states = fresh
+	}
+	q.visited = true
+	return w.truncate(act, states)
+}
+
+// truncate drops the states beyond the limit.
+func (w *Walker) truncate(act *activation, states []*State) []*State {
+	if w.Limits.Exceeds(limit.PathStates, len(states), act.f.Symbol) {
+		return states[:limit.PathStates.Max()]
+	}
+	return states
+}
+
+// block runs states through the nodes of a block and returns the states at its end.
+func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r *funcSummary, exits *stateSet) []*State {
+	for _, node := range nodes {
+		n := node.Node
+		act.live = node.Out
 		if n.Kind == ir.NodeReturn {
 			for _, s := range states {
 				w.exit(act, s, n, r, exits)
@@ -201,48 +263,21 @@ func (w *Walker) block(act *activation, it workItem, r *funcSummary, exits map[s
 				w.Limits.Record(limit.Witnesses, act.f.Symbol)
 			}
 		}
-		states = w.mergeStates(next)
-		if w.Limits.Exceeds(limit.PathStates, len(states), act.f.Symbol) {
-			states = states[:limit.PathStates.Max()]
-		}
+		states = w.truncate(act, w.mergeStates(next))
 	}
-	var out []workItem
-	for i := len(b.Succs) - 1; i >= 0; i-- {
-		for j := len(states) - 1; j >= 0; j-- {
-			if s := w.edge(act, states[j], it.block, i); s != nil {
-				out = append(out, workItem{b.Succs[i], s})
-			}
-		}
-	}
-	return out
-}
-
-// mergeStates merges equal states and combines their witnesses as the rule
-// requests.
-func (w *Walker) mergeStates(states []*State) []*State {
-	if len(states) < 2 {
-		return states
-	}
-	seen := map[string]*State{}
-	out := states[:0]
-	for _, s := range states {
-		k := s.key()
-		if first := seen[k]; first != nil {
-			first.witness.mergeLatest(s.witness, w.opts.LatestWitness)
-			first.witness.merge(s.witness, w.opts.AllWitnesses)
-			continue
-		}
-		seen[k] = s
-		out = append(out, s)
-	}
-	return out
+	return states
 }
 
 // edge returns the state after following the given side of block from, or nil if
-// the edge is infeasible.
+// the edge is infeasible. Side 0 modifies s, so it must be followed last.
 func (w *Walker) edge(act *activation, s *State, from, side int) *State {
 	b := &act.f.Blocks[from]
-	s = s.clone()
+	if c := b.Cond; c != nil && c.Contradicts(side, s.outcomeOf(c.Key)) {
+		return nil
+	}
+	if side > 0 {
+		s = s.clone()
+	}
 	if !w.assumeCond(act, s, b, side) || !s.assumeMatch(b, side) {
 		return nil
 	}
@@ -259,7 +294,7 @@ func (w *Walker) edge(act *activation, s *State, from, side int) *State {
 }
 
 // assumeCond records in s the outcome that the given side of b implies. It
-// returns false if s contradicts that outcome.
+// returns false if a handle in s contradicts that outcome.
 func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bool {
 	c := b.Cond
 	if c == nil || len(b.Succs) != 2 {
@@ -274,8 +309,6 @@ func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bo
 		return !w.excludes(act, s, c.Value, want)
 	case want == ir.Unknown:
 		return true
-	case have != ir.Unknown && have != want:
-		return false
 	}
 	s.setOutcome(c.Key, want)
 	switch {
@@ -301,12 +334,14 @@ func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bo
 
 // excludes reports whether the abstract value of handle v contradicts a nil test.
 // An open transaction or a pool passed by the caller is not nil. With no
-// transaction open, a function that falls back to a pool finds none in its context.
+// transaction open, a function that falls back to a pool or a new transaction finds
+// none in its context.
 func (w *Walker) excludes(act *activation, s *State, v *ir.Value, want ir.Outcome) bool {
 	h := w.eval(act, s, v)
 	switch want {
 	case ir.Yes:
-		return h.kind == nilHandle || !h.known() && v.Kind == ir.ValueCtxValue && len(s.Txs) == 0 && usesPool(act.f)
+		isLookup := v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx
+		return h.kind == nilHandle || !h.known() && isLookup && len(s.Txs) == 0 && (usesPool(act.f) || beginsTx(act.f))
 	case ir.No:
 		return h.handle().kind == txHandle || h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !act.root
 	}

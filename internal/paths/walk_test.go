@@ -2,11 +2,13 @@ package paths_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/enginetest"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
@@ -15,7 +17,9 @@ func save() error { _, err := db.Exec("DELETE FROM orders"); return err }
 func saveIn(tx *sql.Tx) error { _, err := tx.Exec("DELETE FROM orders"); return err }
 func send() error { return ch.Publish("", "k", false, false, amqp.Publishing{}) }
 func run(fn func() error) error { return fn() }
-`
+func even(n int) bool { if n == 0 { return false }; return odd(n - 1) }
+func odd(n int) bool { if even(n - 1) { save() }; return true }
+` + enginetest.EntClient
 
 const stored paths.Bits = 1
 
@@ -58,6 +62,12 @@ func TestWalk(t *testing.T) {
 		{name: "goroutine inherits", body: `save(); go send()`, want: "save send"},
 		{name: "goroutine is detached", body: `go save(); send()`},
 		{name: "recursion", body: `if n > 0 { f(n - 1); return }; save(); send()`, want: "save send"},
+		{name: "nested calls of one helper", body: `run(func() error { return run(func() error { return run(save) }) }); send()`, want: "run send"},
+		{name: "effect after recursion", body: `if even(n) { send() }`, want: "even send"},
+		{name: "backward goto", body: `if n > 0 { goto b }; a: send(); b: save(); goto a`, want: "save send"},
+		{name: "ent commit", body: `tx, _ := client.Tx(ctx); tx.P.Create().Save(ctx); tx.Commit(); send()`, want: "Save send"},
+		{name: "ent rollback", body: `tx, _ := client.Tx(ctx); tx.Client().P.Create().Save(ctx); tx.Rollback(); send()`},
+		{name: "ent beside a transaction", body: `tx, _ := client.Tx(ctx); client.P.Create().Save(ctx); tx.Rollback(); send()`, want: "Save send"},
 		{name: "separate iterations", body: `for i := 0; i < n; i++ { send(); save() }`},
 		{name: "after a loop", body: `for i := 0; i < n; i++ { save() }; send()`, want: "save send"},
 		{name: "PerIteration", body: `for i := 0; i < n; i++ { save() }; send()`, opts: paths.Options{PerIteration: stored}},
@@ -105,6 +115,40 @@ func f(done chan int) { db.Exec("DELETE FROM orders"); go idle(); <-done }`)
 		paths.NewWalker(p.Program, log).WalkFunc("p.f")
 		if !slices.Equal(log.kinds, test.want) {
 			t.Errorf("%s: got events %v, want %v", name, log.kinds, test.want)
+		}
+	}
+}
+
+// bitPerLine sets a different bit for the effects on each line.
+type bitPerLine paths.Options
+
+func (r bitPerLine) Options() paths.Options             { return paths.Options(r) }
+func (bitPerLine) Handle(p *paths.Path, ev paths.Event) { p.Set(1 << ev.Node.Pos.Line) }
+
+func TestStatesAreMerged(t *testing.T) {
+	const all paths.Bits = 1<<21 - 2 // lines 1 to 20
+	const write = "if c[0] { db.Exec(`DELETE FROM t`) }\n"
+	for name, test := range map[string]struct {
+		step             string
+		opts             paths.Options
+		limited, setsAll bool
+	}{
+		"dead handles": {step: "if c[0] { if pool() == nil { return } };"},
+		"dead errors":  {step: "if _, err := db.Exec(`DELETE FROM t`); err != nil { println() };"},
+		"idle defers":  {step: "if c[0] { defer println() };"},
+		"exact bits":   {step: write, limited: true, setsAll: true},
+		"May":          {step: write, opts: paths.Options{May: all}, setsAll: true},
+		"Must":         {step: write, opts: paths.Options{Must: all}},
+	} {
+		p := enginetest.Build(t, "func pool() *sql.DB { return db }; func f(c []bool) { for range c {"+strings.Repeat(test.step, 20)+"} }")
+		w := paths.NewWalker(p.Program, bitPerLine(test.opts))
+		w.Limits = new(limit.Log)
+		w.WalkFunc("p.f")
+		if hits := w.Limits.Hits(); len(hits) > 0 != test.limited {
+			t.Errorf("%s: limits reached: %v", name, hits)
+		}
+		if test.setsAll && !w.MaySucceedWith("p.f", all, 0, false) || !w.MaySucceedWith("p.f", 0, all, false) {
+			t.Errorf("%s: the path with all or none of the bits is lost", name)
 		}
 	}
 }

@@ -133,12 +133,7 @@ func (w Witness) Async() bool {
 
 // calledFrom returns w prefixed with the caller's frame l.
 func (w Witness) calledFrom(l Frame) Witness {
-	path := append(make([]Frame, 0, len(w.Path)+1), l)
-	path = append(path, w.Path...)
-	if n := limit.WitnessFrames.Max(); len(path) > n { // keep the outer calls and the leaf
-		path = append(path[:n-1:n-1], path[len(path)-1])
-	}
-	w.Path = path
+	w.Path = append(append(make([]Frame, 0, len(w.Path)+1), l), w.Path...)
 	w.Dropped = w.Dropped || l.Node.ErrIgnored
 	return w
 }
@@ -148,13 +143,31 @@ type witnesses []bitWitness
 
 type bitWitness struct {
 	scopedBit
-	Witness
+	*lazyWitness
+}
+
+// A lazyWitness is a call and the witness in its callee. Few witnesses are ever
+// read, so their paths are built on demand.
+type lazyWitness struct {
+	call  Frame
+	inner *lazyWitness
+	built *Witness
+}
+
+// lazy wraps w, whose path must not be empty.
+func lazy(w Witness) *lazyWitness { return &lazyWitness{call: w.Path[0], built: &w} }
+
+func (l *lazyWitness) get() Witness {
+	if l.built == nil {
+		l.built = new(l.inner.get().calledFrom(l.call))
+	}
+	return *l.built
 }
 
 func (ws witnesses) get(k scopedBit) (Witness, bool) {
 	for i := range ws {
 		if ws[i].scopedBit == k {
-			return ws[i].Witness, true
+			return ws[i].get(), true
 		}
 	}
 	return Witness{}, false
@@ -162,28 +175,29 @@ func (ws witnesses) get(k scopedBit) (Witness, bool) {
 
 // put records w for k. An existing witness is replaced only if the bit is in
 // latest.
-func (ws *witnesses) put(k scopedBit, w Witness, latest Bits) {
+func (ws *witnesses) put(k scopedBit, w *lazyWitness, latest Bits) {
 	for i := range *ws {
 		if (*ws)[i].scopedBit == k {
 			if k.bit&latest != 0 {
-				(*ws)[i].Witness = w
+				*ws = slices.Clone(*ws)
+				(*ws)[i].lazyWitness = w
 			}
 			return
 		}
 	}
-	*ws = append(*ws, bitWitness{k, w})
+	*ws = append(slices.Clip(*ws), bitWitness{k, w})
 }
 
 // mergeLatest takes from other the witnesses of the bits in latest that come from
 // a later call.
-func (ws witnesses) mergeLatest(other witnesses, latest Bits) {
-	for i := range ws {
-		if ws[i].bit&latest == 0 {
+func (ws *witnesses) mergeLatest(other witnesses, latest Bits) {
+	for _, x := range other {
+		if x.bit&latest == 0 {
 			continue
 		}
-		now, ok := other.get(ws[i].scopedBit)
-		if ok && now.Node() != nil && ws[i].Node() != nil && now.Path[0].Node.ID > ws[i].Path[0].Node.ID {
-			ws[i].Witness = now
+		i := slices.IndexFunc(*ws, func(old bitWitness) bool { return old.scopedBit == x.scopedBit })
+		if i >= 0 && x.call.Node.ID > (*ws)[i].call.Node.ID {
+			ws.put(x.scopedBit, x.lazyWitness, latest)
 		}
 	}
 }
@@ -192,19 +206,28 @@ func (ws witnesses) mergeLatest(other witnesses, latest Bits) {
 func (ws *witnesses) merge(from witnesses, bits Bits) {
 	for _, x := range from {
 		if x.tx < 0 && x.bit&bits != 0 && !ws.has(x) && len(*ws) < limit.Witnesses.Max() {
-			*ws = append(*ws, x)
+			*ws = append(slices.Clip(*ws), x)
+		}
+	}
+}
+
+// fill takes from other the witnesses of those of bits that have none.
+func (ws *witnesses) fill(other witnesses, bits Bits) {
+	for _, x := range other {
+		if x.bit&bits != 0 {
+			ws.put(x.scopedBit, x.lazyWitness, 0)
 		}
 	}
 }
 
 func (ws witnesses) has(x bitWitness) bool {
 	return slices.ContainsFunc(ws, func(y bitWitness) bool {
-		return y.scopedBit == x.scopedBit && len(x.Path) > 0 && len(y.Path) > 0 && y.ReportedFrame().Node == x.ReportedFrame().Node
+		return y.scopedBit == x.scopedBit && (y == x || y.get().ReportedFrame().Node == x.get().ReportedFrame().Node)
 	})
 }
 
 func (ws *witnesses) drop(gone func(scopedBit) bool) {
-	*ws = slices.DeleteFunc(*ws, func(x bitWitness) bool { return gone(x.scopedBit) })
+	*ws = without(*ws, func(x bitWitness) bool { return gone(x.scopedBit) })
 }
 
 // syntheticPrefix returns the number of leading frames without a source position,

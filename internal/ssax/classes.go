@@ -8,6 +8,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/generated"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
@@ -43,6 +44,13 @@ func (c *Classifier) compute(t types.Type) catalog.Class {
 	t = types.Unalias(t)
 	if p, ok := t.(*types.Pointer); ok {
 		return c.Of(p.Elem())
+	}
+	if _, role := generated.EntType(t); role == generated.EntEntity {
+		return "" // it embeds a handle, but is data
+	} else if role == generated.EntTx {
+		return catalog.Tx
+	} else if role != generated.NotEnt {
+		return catalog.Either
 	}
 	n, ok := t.(*types.Named)
 	if ok && n.Obj().Name() == "Unit" && IsUnitPackage(n.Obj().Pkg()) {

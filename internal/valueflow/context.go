@@ -3,6 +3,7 @@ package valueflow
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
@@ -16,28 +17,111 @@ func (a *Tracer) At(path []ir.Call, o *ir.Lineage) ir.Sources {
 // DeltasAt returns the deltas of stored fields that o depends on at the end of
 // path.
 func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []ir.Delta {
-	var out []ir.Delta
-	for _, d := range a.leavesOf(framesOf(path), o).deltas {
-		if a.query(d.c, d.Base).Has(ir.FromStored) {
-			out = append(out, *d.Delta)
+	return a.deltaLists.Get(a.trace(framesOf(path), o, allCallers), func(v *flow) []ir.Delta {
+		var out deltaSet
+		arguments := func(v *flow) (next []*flow) {
+			for _, p := range slices.Backward(v.parts) {
+				if p.c == nil && p.hasDelta {
+					next = append(next, p.flow)
+				}
+			}
+			return next
 		}
-		for _, read := range a.leavesOf(d.c, d.Others).reads {
-			if read.Field != "" {
-				out = append(out, ir.Delta{Field: read.Field, Indirect: true, Table: read.Table, Pos: d.Pos})
+		for argument := range cfg.Reachable(arguments, v) {
+			for _, d := range a.ownDeltas.Get(argument, a.deltasInSummaries) {
+				out.add(d)
+			}
+		}
+		return slices.Clip(out.list)
+	})
+}
+
+// A deltaSet holds the first delta of each field.
+type deltaSet struct {
+	list []ir.Delta
+	seen map[deltaKey]bool
+}
+
+type deltaKey struct {
+	table, field string
+	indirect     bool
+}
+
+func (s *deltaSet) add(d ir.Delta) {
+	if key := (deltaKey{d.Table, d.Field, d.Indirect}); !s.seen[key] {
+		if s.seen == nil {
+			s.seen = map[deltaKey]bool{}
+		}
+		s.seen[key], s.list = true, append(s.list, d)
+	}
+}
+
+// deltasInSummaries returns the deltas of stored fields in the summaries that v
+// includes. Each is examined once for every call of its function.
+func (a *Tracer) deltasInSummaries(v *flow) []ir.Delta {
+	type use struct {
+		v    *flow
+		call *ir.Node
+	}
+	var out deltaSet
+	seen := map[use]bool{}
+	var visit func(v *flow, base *frame)
+	visit = func(v *flow, base *frame) {
+		for _, p := range v.parts {
+			if p.c == nil || !p.hasDelta {
+				continue
+			}
+			inner := p.c.base.below(base)
+			if key := (use{p.flow, inner.node}); !seen[key] {
+				seen[key] = true
+				if p.delta != nil {
+					a.addStored(&out, p.c.below(base), p.delta)
+				}
+				visit(p.flow, inner)
 			}
 		}
 	}
-	return out
+	visit(v, nil)
+	return out.list
 }
 
-// leavesOf returns the constants, reads and nondeterministic sources that o depends
-// on.
-func (a *Tracer) leavesOf(c *frame, o *ir.Lineage) *leafSet {
-	out := &leafSet{}
-	a.leaves = out
-	a.query(c, o)
-	a.leaves = nil
-	return out
+// addStored adds d once for each of its operands that was read from a store.
+func (a *Tracer) addStored(out *deltaSet, c *frame, d *ir.Delta) {
+	if a.query(c, d.Base).Has(ir.FromStored) {
+		out.add(*d)
+	}
+	for _, read := range a.readsOf(c, d.Others) {
+		if read.Field != "" {
+			out.add(ir.Delta{Field: read.Field, Indirect: true, Table: read.Table, Pos: d.Pos})
+		}
+	}
+}
+
+// below returns c with its outermost frame replaced by base, unless that is nil.
+func (c *frame) below(base *frame) *frame {
+	switch {
+	case base == nil:
+		return c
+	case c.caller == nil:
+		return base
+	}
+	return &frame{f: c.f, node: c.node, caller: c.caller.below(base)}
+}
+
+// find returns the innermost frame of the named function among c and its callers, or nil.
+func (c *frame) find(symbol string) *frame {
+	for c != nil && c.f.Symbol != symbol {
+		c = c.caller
+	}
+	return c
+}
+
+// nodeOf returns the call that r refers to, or nil if package facts omit it.
+func (c *frame) nodeOf(r ir.LineageRef) *ir.Node {
+	if r.Index >= len(c.f.Nodes) {
+		return nil
+	}
+	return c.f.Nodes[r.Index]
 }
 
 // Inputs describes a value in terms of the parameters of the first function of a
@@ -51,19 +135,16 @@ type Inputs struct {
 // InputsAt resolves o along path without considering the callers of its first
 // function.
 func (a *Tracer) InputsAt(path []ir.Call, o *ir.Lineage) Inputs {
-	c := framesOf(path)
-	top := c
-	for top.caller != nil && top.caller.f != nil {
-		top = top.caller
+	v := a.trace(framesOf(path), o, withinChain)
+	out := Inputs{Consts: a.graph.consts(v), Rest: v.sources}
+	for _, in := range v.inputs {
+		if in.f == path[0].Func && in.ref.Kind == ir.RefParam {
+			out.Params = append(out.Params, in.ref)
+		} else {
+			out.Rest |= ir.FromUnknown
+		}
 	}
-	top.isolated = true
-	a.begin()
-	out := &leafSet{wantParams: true}
-	a.leaves = out
-	rest := a.eval(c, o)
-	a.leaves = nil
-	slices.Sort(out.consts)
-	return Inputs{out.params, slices.Compact(out.consts), rest}
+	return out
 }
 
 func framesOf(path []ir.Call) *frame {
@@ -78,22 +159,6 @@ func framesOf(path []ir.Call) *frame {
 	return c
 }
 
-// delta returns the sources of a delta, and collects it as a leaf.
-func (a *Tracer) delta(c *frame, r ir.LineageRef) ir.Sources {
-	if r.Index >= len(c.f.Deltas) {
-		return ir.FromUnknown
-	}
-	if a.leaves != nil {
-		a.leaves.deltas = append(a.leaves.deltas, framedDelta{c, &c.f.Deltas[r.Index]})
-	}
-	return a.eval(c, c.f.Deltas[r.Index].All)
-}
-
-type framedDelta struct {
-	c *frame
-	*ir.Delta
-}
-
 // CalleesAt returns the callees of the last call of path, given the functions
 // that the earlier calls pass down.
 func (a *Tracer) CalleesAt(path []ir.Call) []string {
@@ -103,24 +168,23 @@ func (a *Tracer) CalleesAt(path []ir.Call) []string {
 // calleesIn returns the callees of n in frame c. A function parameter resolves to
 // the argument of that frame's call.
 func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
-	if n.Dynamic == nil || n.Static != "" {
-		return a.Callees(c.f, n)
-	}
-	v, at := n.Dynamic, c
-	for range 2 * limit.ValueNesting.Max() {
-		if v, _ = v.Unwrap(limit.ValueNesting.Max()); v == nil || at == nil {
-			break
-		}
-		switch v.Kind {
-		case ir.ValueFunc, ir.ValueClosure:
-			return []string{v.Name}
-		case ir.ValueParam, ir.ValueFree:
-			v, at = at.binding(v)
-			continue
-		}
-		break
+	if fn := c.funcOf(n.Dynamic); fn != "" && n.Static == "" {
+		return []string{fn}
 	}
 	return a.Callees(c.f, n)
+}
+
+// funcOf returns the function that v is bound to in frame c, or "".
+func (c *frame) funcOf(v *ir.Value) string {
+	switch v, _ = v.Unwrap(limit.ValueNesting.Max()); {
+	case v == nil:
+	case v.Kind == ir.ValueFunc, v.Kind == ir.ValueClosure:
+		return v.Name
+	case v.Kind == ir.ValueParam, v.Kind == ir.ValueFree:
+		bound, up := c.binding(v)
+		return up.funcOf(bound)
+	}
+	return ""
 }
 
 // binding returns the value bound to a parameter or captured variable and its
@@ -132,21 +196,22 @@ func (c *frame) binding(v *ir.Value) (*ir.Value, *frame) {
 		}
 		return c.node.Args[v.Index], c.caller
 	}
-	up := c.caller
-	for up != nil && up.f.Symbol != c.f.Parent {
-		up = up.caller
-	}
+	up := c.caller.find(c.f.Parent)
 	if up == nil {
 		return nil, nil
+	}
+	isClosure := func(x *ir.Value) bool {
+		return x != nil && x.Kind == ir.ValueClosure && x.Name == c.f.Symbol && v.Index < len(x.Of)
 	}
 	for _, n := range up.f.Nodes {
 		if n == nil {
 			continue
 		}
-		for _, x := range append(slices.Clone(n.Args), n.Dynamic) {
-			if x != nil && x.Kind == ir.ValueClosure && x.Name == c.f.Symbol && v.Index < len(x.Of) {
-				return x.Of[v.Index], up
-			}
+		if isClosure(n.Dynamic) {
+			return n.Dynamic.Of[v.Index], up
+		}
+		if i := slices.IndexFunc(n.Args, isClosure); i >= 0 {
+			return n.Args[i].Of[v.Index], up
 		}
 	}
 	return nil, nil
@@ -162,12 +227,8 @@ type framedLineage struct {
 // result means unknown.
 func (a *Tracer) resolveRef(c *frame, r ir.LineageRef) []framedLineage {
 	switch r.Kind {
-	case ir.RefParam:
-		return a.resolveParam(c, r)
-	case ir.RefFree:
-		if x, ok := a.captured(c, r); ok {
-			return []framedLineage{x}
-		}
+	case ir.RefParam, ir.RefFree:
+		return a.resolveInput(c, input{c.f, r})
 	case ir.RefCall, ir.RefMutation:
 		return a.resolveCall(c, r)
 	case ir.RefCapture:
@@ -178,48 +239,51 @@ func (a *Tracer) resolveRef(c *frame, r ir.LineageRef) []framedLineage {
 	return nil
 }
 
-func (a *Tracer) resolveParam(c *frame, r ir.LineageRef) []framedLineage {
-	if x, ok := a.argument(c, r); ok {
-		return []framedLineage{x}
-	}
-	if c.isolated || a.graph.handlers.IsMessageParam(c.f, r.Index) {
-		return nil
-	}
-	var out []framedLineage
-	for _, s := range a.callers(c.f) {
-		out = append(out, framedLineage{&frame{f: s.f}, s.n.ArgumentLineage(r)})
-	}
-	return out
-}
-
 // argument returns the argument that the call of frame c passes for parameter r,
 // and whether that call is known.
 func (a *Tracer) argument(c *frame, r ir.LineageRef) (framedLineage, bool) {
-	if c.node == nil || c.caller == nil || !slices.Contains(a.Callees(c.caller.f, c.node), c.f.Symbol) {
+	if c.node == nil || c.caller == nil || c.node.Static != c.f.Symbol && c.caller.funcOf(c.node.Dynamic) != c.f.Symbol && !a.graph.calls.MayCall(c.caller.f, c.node, c.f.Symbol) {
 		return framedLineage{}, false
 	}
 	return framedLineage{c.caller, c.node.ArgumentLineage(r)}, true
 }
 
-// captured returns the value that the enclosing function binds to the captured
-// variable r, and whether that function is known.
-func (a *Tracer) captured(c *frame, r ir.LineageRef) (framedLineage, bool) {
-	up := c.caller
-	for up != nil && up.f.Symbol != c.f.Parent {
-		up = up.caller
+// resolveInput returns the value of in on the call chain of c, or else for all callers.
+func (a *Tracer) resolveInput(c *frame, in input) []framedLineage {
+	if x, ok := a.bind(c, in); ok {
+		return []framedLineage{x}
 	}
-	if up == nil && !c.isolated {
-		up = &frame{f: a.graph.prog.Funcs[c.f.Parent]}
-	}
-	if up == nil || up.f == nil {
-		return framedLineage{}, false
-	}
-	for _, b := range up.f.Closures {
-		if b.Symbol == c.f.Symbol && r.Index < len(b.Captures) {
-			return framedLineage{up, selectRef(b.Captures, ir.LineageRef{Result: r.Index, Field: r.Field})}, true
+	var out []framedLineage
+	if parent := a.graph.prog.Funcs[in.f.Parent]; parent != nil && in.ref.Kind == ir.RefFree {
+		out = append(out, captured(&frame{f: parent}, in))
+	} else if in.ref.Kind == ir.RefParam && !a.graph.handlers.IsMessageParam(in.f, in.ref.Index) {
+		for _, call := range a.Callers(in.f) {
+			out = append(out, framedLineage{&frame{f: call.Func}, call.Node.ArgumentLineage(in.ref)})
 		}
 	}
-	return framedLineage{up, nil}, true
+	return out
+}
+
+// bind returns the value of in, and whether the call chain of c determines it.
+func (a *Tracer) bind(c *frame, in input) (framedLineage, bool) {
+	if in.ref.Kind == ir.RefFree {
+		if parent := c.find(in.f.Parent); parent != nil {
+			return captured(parent, in), true
+		}
+	} else if in.f == c.f {
+		return a.argument(c, in.ref)
+	}
+	return framedLineage{}, false
+}
+
+// captured returns the value that parent binds to a captured variable of its closure.
+func captured(parent *frame, in input) framedLineage {
+	for _, b := range parent.f.Closures {
+		if b.Symbol == in.f.Symbol {
+			return framedLineage{parent, selectRef(b.Captures, ir.LineageRef{Result: in.ref.Index, Field: in.ref.Field})}
+		}
+	}
+	return framedLineage{parent, nil}
 }
 
 // closureWrite returns the data that a closure stores in a captured variable, and
@@ -232,17 +296,17 @@ func (a *Tracer) closureWrite(c *frame, r ir.LineageRef) (framedLineage, bool) {
 	if g == nil {
 		return framedLineage{}, false
 	}
-	return framedLineage{&frame{f: g, caller: c, isolated: c.isolated}, selectRef(g.FreeWrites, r)}, true
+	return framedLineage{&frame{f: g, caller: c}, selectRef(g.FreeWrites, r)}, true
 }
 
 // resolveCall returns the lineage of a call's result or mutated argument in each
 // callee. If a callee selects among constants, the arguments are included. The
 // result is empty if no callee is known.
 func (a *Tracer) resolveCall(c *frame, r ir.LineageRef) []framedLineage {
-	if r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
+	n := c.nodeOf(r)
+	if n == nil {
 		return nil
 	}
-	n := c.f.Nodes[r.Index]
 	var out []framedLineage
 	for _, t := range a.calleesIn(c, n) {
 		g := a.graph.prog.Funcs[t]
@@ -254,14 +318,14 @@ func (a *Tracer) resolveCall(c *frame, r ir.LineageRef) []framedLineage {
 			list = g.ParamWrites
 		}
 		o := selectRef(list, r)
-		out = append(out, framedLineage{&frame{f: g, node: n, caller: c, isolated: c.isolated}, o})
+		out = append(out, framedLineage{&frame{f: g, node: n, caller: c}, o})
 		if r.Kind == ir.RefCall && len(o.Constants()) > 1 && o.IsConstant() {
 			for _, arg := range n.ArgLineage {
 				out = append(out, framedLineage{c, arg})
 			}
 		}
 		if a.controlDeps && r.Kind == ir.RefCall && r.Result == g.BoolResult {
-			out = append(out, a.branchInputs(&frame{f: g, node: n, caller: c, isolated: c.isolated})...)
+			out = append(out, a.branchInputs(&frame{f: g, node: n, caller: c})...)
 		}
 	}
 	return out
@@ -285,10 +349,9 @@ func (a *Tracer) branchInputs(c *frame) []framedLineage {
 // SourcesWithin returns the sources of o at the end of path, without following the
 // parameters of the path's first function to their callers.
 func (a *Tracer) SourcesWithin(path []ir.Call, o *ir.Lineage) ir.Sources {
-	a.begin()
-	c := framesOf(path)
-	for up := c; up != nil; up = up.caller {
-		up.isolated = true
+	v := a.trace(framesOf(path), o, withinChain)
+	if len(v.inputs) > 0 {
+		return v.sources | ir.FromUnknown
 	}
-	return a.eval(c, o)
+	return v.sources
 }

@@ -11,9 +11,13 @@
 // A query may supply the call chain that leads to the value. A parameter then
 // resolves to the argument on that chain. Above the chain it resolves to the
 // union over all callers, restricted to those that run in a handler if there are
-// any. These unions are memoized. A reference met again while it is being
-// resolved adds nothing, which ends recursion. A query resolves each reference
-// once per calling context, so it needs no depth limit.
+// any.
+//
+// The result of a call is summarized once, in terms of the inputs of the function
+// that makes it, and the summary is applied in every calling context, as in the
+// slicing algorithm of Horwitz, Reps and Binkley (1990). Only a call that passes a
+// known function gets summaries of its own. Recursive summaries are iterated to a
+// fixpoint, so there is no limit and no answer depends on the order of queries.
 //
 // # Soundness
 //

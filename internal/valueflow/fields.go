@@ -36,14 +36,19 @@ func (a *Tracer) ConstsAt(path []ir.Call, o *ir.Lineage) []string {
 }
 
 func (a *Tracer) constsOf(c *frame, o *ir.Lineage) []string {
-	out := a.leavesOf(c, o).consts
+	return a.graph.consts(a.trace(c, o, allCallers))
+}
+
+func (g *Graph) consts(v *flow) []string {
+	var out []string
+	g.visit(v, 0, func(part *flow) { out = append(out, part.consts...) })
 	slices.Sort(out)
 	return slices.Compact(out)
 }
 
 // ReadsAt returns the reads that o depends on at the end of path.
 func (a *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
-	return a.leavesOf(framesOf(path), o).reads
+	return a.readsOf(framesOf(path), o)
 }
 
 // ReadsOf returns the reads that o depends on in f, over all callers.
@@ -54,22 +59,37 @@ func (a *Tracer) ReadsOf(f *ir.Func, o *ir.Lineage) []Read {
 // NondeterminismAt returns the symbols of the functions that generate the
 // nondeterministic inputs of o.
 func (a *Tracer) NondeterminismAt(path []ir.Call, o *ir.Lineage) []string {
-	return a.leavesOf(framesOf(path), o).generators
+	return a.generatorsOf(framesOf(path), o)
 }
 
-func (a *Tracer) recordRead(c *frame, r ir.LineageRef) {
-	if a.leaves == nil || r.Index >= len(c.f.Nodes) || c.f.Nodes[r.Index] == nil {
-		return
-	}
-	x := Read{Field: r.Field}
-	for _, e := range c.f.Nodes[r.Index].Effects {
-		if x.Table == "" {
+func (a *Tracer) generatorsOf(c *frame, o *ir.Lineage) []string {
+	var out []string
+	a.graph.visit(a.trace(c, o, allCallers), ir.FromNondeterministic, func(part *flow) { out = append(out, part.generators...) })
+	return out
+}
+
+func (a *Tracer) readsOf(c *frame, o *ir.Lineage) []Read {
+	return a.readLists.Get(a.trace(c, o, allCallers), func(v *flow) (out []Read) {
+		a.graph.visit(v, ir.FromStored, func(part *flow) {
+			for _, read := range part.reads {
+				if read.mark != part.mark {
+					read.mark, out = part.mark, append(out, read.Read)
+				}
+			}
+		})
+		return slices.Clip(out)
+	})
+}
+
+// readOf describes a field of the data that n reads.
+func readOf(n *ir.Node, field string) Read {
+	x := Read{Field: field}
+	for i := range n.Effects {
+		if e := &n.Effects[i]; x.Table == "" {
 			x.Table, x.Statement, x.Entity = e.Table, e.Statement, lower.EntityName(e.Hints)
 		}
 	}
-	if !slices.Contains(a.leaves.reads, x) {
-		a.leaves.reads = append(a.leaves.reads, x)
-	}
+	return x
 }
 
 // fieldWalk follows a struct to the assignments of its fields.
@@ -145,7 +165,7 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 		part.Consts = p.a.constsOf(c, f.Of)
 	}
 	if part.From.Has(ir.FromNondeterministic) {
-		part.Fresh = p.a.leavesOf(c, f.Of).generators
+		part.Fresh = p.a.generatorsOf(c, f.Of)
 	}
 	if f.At > 0 && f.At <= len(c.f.Assigns) {
 		part.Func, part.At = c.f, &c.f.Assigns[f.At-1]
@@ -165,22 +185,8 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 	}
 }
 
-// query evaluates o with a new step budget.
-func (a *Tracer) query(c *frame, o *ir.Lineage) ir.Sources {
-	a.begin()
-	// A value that exhausted the budget on one call chain is likely to do so on
-	// the others, of which there can be hundreds.
-	earlier, retry := a.exhausted[o]
-	if retry {
-		a.steps = limit.TraceSteps.Max() - limit.RetraceSteps.Max()
-	}
-	sources := a.eval(c, o)
-	if a.steps > limit.TraceSteps.Max() {
-		sources |= earlier
-		a.exhausted[o] = sources
-	}
-	return sources
-}
+// query returns the sources of o in frame c.
+func (a *Tracer) query(c *frame, o *ir.Lineage) ir.Sources { return a.trace(c, o, allCallers).sources }
 
 func (a *Tracer) queryRef(c *frame, r ir.LineageRef) ir.Sources {
 	return a.query(c, &ir.Lineage{Refs: []ir.LineageRef{r}})

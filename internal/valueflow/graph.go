@@ -9,14 +9,24 @@ import (
 )
 
 // A Graph is the interprocedural view of a program on which value queries run.
-// It is read-only; each client keeps its own memoized answers.
+// It holds the summaries that all tracers share, and is safe for concurrent use.
 type Graph struct {
 	prog     *ir.Program
 	calls    *callgraph.Graph
 	summary  *summary.Table
 	handlers Handlers
 	// sites returns the call sites of each function.
-	sites func() map[string][]callSite
+	sites func() map[string][]ir.Call
+
+	mu        sync.Mutex // guards the following fields
+	frames    map[frame]*frame
+	summaries map[summaryKey]*flow
+	reads     map[Read]*markedRead
+	mark      int               // counts the calls of visit
+	answers   map[bool]*answers // by Tracer.controlDeps; nil until Seal
+	// unsolved holds the flows that may still grow, and stale those among them that
+	// must be evaluated again.
+	unsolved, stale []*flow
 }
 
 // Handlers describes where deliveries enter the program.
@@ -34,21 +44,25 @@ type Handlers interface {
 
 // NewGraph returns the value-flow graph of prog.
 func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, handlers Handlers) *Graph {
-	g := &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers}
+	g := &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers, reads: map[Read]*markedRead{}, frames: map[frame]*frame{}, summaries: map[summaryKey]*flow{}}
 	g.sites = sync.OnceValue(g.indexSites)
 	return g
 }
 
-func (p *Graph) indexSites() map[string][]callSite {
-	sites := map[string][]callSite{}
-	for _, symbol := range p.prog.Order {
-		f := p.prog.Funcs[symbol]
+// Seal declares that all handlers are known, so that the tracers created from now on
+// can share all of their results.
+func (g *Graph) Seal() { g.answers = map[bool]*answers{false: newAnswers(), true: newAnswers()} }
+
+func (g *Graph) indexSites() map[string][]ir.Call {
+	sites := map[string][]ir.Call{}
+	for _, symbol := range g.prog.Order {
+		f := g.prog.Funcs[symbol]
 		for _, n := range f.Nodes {
 			if n == nil || n.Kind > ir.NodeDefer {
 				continue
 			}
-			for _, callee := range p.calls.PossibleCallees(f, n) {
-				sites[callee] = append(sites[callee], callSite{f, n})
+			for _, callee := range g.calls.PossibleCallees(f, n) {
+				sites[callee] = append(sites[callee], ir.Call{Func: f, Node: n})
 			}
 		}
 	}

@@ -1,0 +1,33 @@
+// Package memo caches the results of pure functions.
+package memo
+
+import "sync"
+
+// A Map holds one computed value for each key. It is safe for concurrent use, and
+// its zero value is empty.
+type Map[K comparable, V any] struct {
+	mu     sync.RWMutex
+	values map[K]V
+}
+
+// Get returns the value for key, calling compute if there is none. compute runs
+// without a lock, so it may use m; of concurrent results, the first is kept.
+func (m *Map[K, V]) Get(key K, compute func(K) V) V {
+	m.mu.RLock()
+	value, ok := m.values[key]
+	m.mu.RUnlock()
+	if ok {
+		return value
+	}
+	value = compute(key)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if first, ok := m.values[key]; ok {
+		return first
+	}
+	if m.values == nil {
+		m.values = map[K]V{}
+	}
+	m.values[key] = value
+	return value
+}
