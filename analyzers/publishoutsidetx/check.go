@@ -42,7 +42,7 @@ type checker struct {
 
 // newChecker walks the program and assesses the candidates.
 func newChecker(pass *check.Pass) *checker {
-	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.RelayTest()}
+	c := &checker{pass: pass, prog: pass.Prog, hasRelay: pass.Prog.Recovery.HasRelay}
 	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
 	c.reads = pass.NewSearch(nil, readsRows)
 	c.writes = pass.NewSearch(nil, c.possibleWrite)

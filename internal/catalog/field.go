@@ -88,6 +88,7 @@ func entryFields() []field[Entry] {
 		indexField("tx-param", "Which parameter of the function is the transaction.", func(e *Entry) *int { return &e.TxParam }),
 		indexField("ctx-param", "Which parameter of the function is the context that carries the transaction.", func(e *Entry) *int { return &e.CtxParam }),
 		wordField("op", "How the write changes state.", ops(), func(e *Entry) *Op { return &e.Op }),
+		wordField("action", "What a side effect does, which decides whether it needs an idempotency key.", actions(), func(e *Entry) *Action { return &e.Action }),
 		truthField("autocommit", "The write is durable on return, whatever is open.", func(e *Entry) *bool { return &e.Autocommit }),
 		truthField("methods", "The handler may be a struct; each exported method is then a handler.", func(e *Entry) *bool { return &e.Methods }),
 		truthField("retries", "The function may run more than once.", func(e *Entry) *bool { return &e.Retries }),

@@ -36,7 +36,7 @@ func keysOf(k Kind) []string {
 	case Dedupe:
 		return []string{"handle", "key", "result", "op"}
 	case SideEffect:
-		return []string{"handle", "key", "payload"}
+		return []string{"handle", "key", "payload", "action"}
 	case Recall, Remember, Forget, Script:
 		return []string{"handle", "key"}
 	case Ignore:

@@ -161,6 +161,8 @@ type Entry struct {
 	// duplicate), "lock" (FOR UPDATE), "suffix" (anything at the end).
 	Clause string
 	Text   int
+	// Action is what a side effect does.
+	Action Action
 	// Autocommit says that the write is durable on return whatever is open.
 	Autocommit bool
 	// Retries says that RunInTx may call Func again.

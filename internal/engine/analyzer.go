@@ -73,6 +73,9 @@ func moduleOf(pass *analysis.Pass) string {
 	return pass.Module.Path
 }
 
+// isOwn reports whether the package is in one of the user's modules.
+func isOwn(pass *analysis.Pass) bool { return pass.Module == nil || pass.Module.Version == "" }
+
 // touchesLibrary reports whether the package calls a function that the catalog
 // knows, or, in the user's own modules, calls through an interface of which the
 // name may tell something.
@@ -80,7 +83,7 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 	if len(cat.Declared()) > 0 {
 		return true
 	}
-	users := pass.Module == nil || pass.Module.Version == ""
+	users := isOwn(pass)
 	known := map[*types.Package]bool{}
 	for _, obj := range pass.TypesInfo.Uses {
 		f, ok := obj.(*types.Func)
@@ -92,7 +95,7 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 			is = cat.HasPackage(f.Pkg().Path())
 			known[f.Pkg()] = is
 		}
-		if is && hasMeaning(f, cat) || users && f.Pkg() == pass.Pkg && isInterfaceMethod(f) {
+		if is && hasMeaning(f, cat, facts.ExportedKinds(users)) || users && f.Pkg() == pass.Pkg && isInterfaceMethod(f) {
 			return true
 		}
 	}
@@ -101,12 +104,12 @@ func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
 
 // hasMeaning reports whether a library's function is one that graphs are made
 // for. Of the standard library's only some are.
-func hasMeaning(f *types.Func, cat *catalog.Catalog) bool {
+func hasMeaning(f *types.Func, cat *catalog.Catalog, kinds ir.Kinds) bool {
 	if first, _, _ := strings.Cut(f.Pkg().Path(), "/"); !standardRoot(first) {
 		return true
 	}
 	for _, s := range ssax.CatalogSymbols(f, nil) {
-		if e, ok := cat.Function(s); ok && (e.Kind == catalog.SQL || ir.KindOf(&ir.Effect{Kind: e.Kind})&facts.ExportedKinds != 0) {
+		if e, ok := cat.Function(s); ok && (e.Kind == catalog.SQL || ir.KindOf(&ir.Effect{Kind: e.Kind})&kinds != 0) {
 			return true
 		}
 	}

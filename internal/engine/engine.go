@@ -68,7 +68,7 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *facts.Fac
 	pkg.Link()
 	r = newResult(model.Build(lowerer.Program(), linker, summary.Options{PublishingChannels: pkg.ImportedChannels()}))
 	if pass.Pkg.Name() != "main" {
-		if err := pkg.Export(imported, r.Summary); err != nil {
+		if err := pkg.Export(imported, r.Summary, facts.ExportedKinds(isOwn(pass))); err != nil {
 			r.IR.Failures = append(r.IR.Failures, ir.Failure{Package: unit.Path, Message: err.Error()})
 		}
 	}

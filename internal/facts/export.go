@@ -14,15 +14,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
-// ExportedKinds holds the kinds of effect for which a function is exported.
-// External calls are omitted: they are numerous, and no rule follows them across
-// packages.
-const ExportedKinds = ^(ir.CallsParam | ir.CallsExternal)
+// ExportedKinds returns the kinds of effect for which a function is exported. External
+// calls are followed only in the user's own modules, because they are numerous elsewhere.
+func ExportedKinds(own bool) ir.Kinds {
+	if own {
+		return ^ir.CallsParam
+	}
+	return ^(ir.CallsParam | ir.CallsExternal)
+}
 
 // exporter selects the parts of a package that its importers need.
 type exporter struct {
 	*Package
 	summary *summary.Table
+	kinds   ir.Kinds
 	// kept is the set of exported functions. Those in withBody keep their blocks; the
 	// others keep only their results.
 	kept, withBody map[string]bool
@@ -30,8 +35,8 @@ type exporter struct {
 }
 
 // Export adds the facts of the package to a summary, unless it has none.
-func (l *Package) Export(to *Fact, effects *summary.Table) error {
-	x := &exporter{Package: l, summary: effects, kept: map[string]bool{}, withBody: map[string]bool{}, ifaces: map[string]bool{}}
+func (l *Package) Export(to *Fact, effects *summary.Table, kinds ir.Kinds) error {
+	x := &exporter{Package: l, summary: effects, kinds: kinds, kept: map[string]bool{}, withBody: map[string]bool{}, ifaces: map[string]bool{}}
 	x.selectFuncs()
 	var funcs []*ir.Func
 	for _, s := range slices.Sorted(maps.Keys(x.kept)) {
@@ -58,7 +63,7 @@ func (x *exporter) selectFuncs() {
 	for s, f := range x.prog.Funcs {
 		switch {
 		case f.Test:
-		case x.summary.Reach(s)&ExportedKinds != 0:
+		case x.summary.Reach(s)&x.kinds != 0, x.kinds.Has(ir.CallsExternal) && (len(f.RetryOptions) > 0 || slices.ContainsFunc(f.Nodes, buildsRequest)):
 			x.kept[s], x.withBody[s] = true, true
 			matters = matters || x.built[s]
 		case slices.ContainsFunc(f.Returns, carriesHandle):
@@ -70,6 +75,8 @@ func (x *exporter) selectFuncs() {
 		maps.DeleteFunc(x.kept, func(s string, _ bool) bool { return x.built[s] })
 	}
 }
+
+func buildsRequest(n *ir.Node) bool { return n != nil && n.HTTPMethod != "" && n.ErrResult }
 
 // hasClass reports whether a value or a part of it is known to be a handle.
 func hasClass(v *ir.Value) bool {
@@ -100,8 +107,9 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 		return &f
 	}
 	nodes := make([]*ir.Node, len(f.Nodes))
+	client := slices.ContainsFunc(f.Nodes, buildsRequest) // its other calls may encode the body
 	for i, n := range f.Nodes {
-		if n != nil && (x.isRelevant(n) || x.summary.Reach(symbol).Has(ir.Publishes) && derivesContext(&f, n)) {
+		if n != nil && (x.isRelevant(n) || client && n.DataResult && n.ErrResult || x.summary.Reach(symbol).Has(ir.Publishes) && derivesContext(&f, n)) {
 			nodes[i] = x.trimmedNode(n)
 		}
 	}

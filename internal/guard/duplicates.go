@@ -250,6 +250,9 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) ver
 	if AtomicClaim([]paths.Frame{{Func: f, Node: n}}).IsValid() {
 		return verdict.Reason{} // it guards only its callback
 	}
+	if slices.ContainsFunc(f.RetryOptions, func(o ir.RetryOption) bool { return o.Pos == n.Pos && !o.ByName }) {
+		return verdict.Reason{} // an idempotency key protects only its own request
+	}
 	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); fd.accepts(why) {
 		return why.At(n.Pos.Start())
 	}

@@ -68,6 +68,8 @@ type Func struct {
 	Deltas []Delta
 	// Assigns are the assignments to fields that lineages refer to.
 	Assigns []Assign
+	// RetryOptions lists the delivery limits, idempotency keys and similar options in use.
+	RetryOptions []RetryOption
 	// Test reports whether the function is declared in a _test.go file.
 	Test bool
 	// Synthetic reports whether the function has no source, as with a method wrapper.
@@ -281,6 +283,9 @@ type Node struct {
 	Broker   string
 	// Envelope names the user-defined type that wraps the received message, if any.
 	Envelope string
+	// Passes holds the parts of a delivered message that the arguments contain unchanged.
+	// It is empty unless they contain the body.
+	Passes MessageParts
 	// PubSubPush reports whether an argument has the shape of a Pub/Sub push request.
 	PubSubPush bool
 	// ReturnsChan reports whether the call returns a channel.

@@ -82,7 +82,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	case catalog.Begin, catalog.RunInTx:
 		base.Lock = b.queries.mayIsolate(c) || e.Library == "crdb"
 	case catalog.Publish:
-		base.Republishes = b.holdsDeliveredBody(argAt(c, e.Payload), map[ssa.Value]bool{})
+		base.Republishes = b.holdsDelivered(argAt(c, e.Payload), bodyFields, map[ssa.Value]bool{})
 		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify
 		}
@@ -290,16 +290,34 @@ func PublishKind(n *ir.Node, e *catalog.Entry, f *ir.Func) catalog.Kind {
 // body of a message.
 var bodyFields = []string{"Body", "Data", "Payload", "Value"}
 
-// holdsDeliveredBody reports whether v is the body of a message, or a literal that
-// contains it.
-func (ix *funcIndex) holdsDeliveredBody(v ssa.Value, seen map[ssa.Value]bool) bool {
+// sourceFields are those that name the topic or exchange on which a message arrived.
+var sourceFields = []string{"Topic", "TopicPartition", "Subject", "Exchange"}
+
+// passedParts computes Node.Passes.
+func (ix *funcIndex) passedParts(c *ssa.CallCommon) ir.MessageParts {
+	holds := func(part ir.MessageParts, fields ...string) ir.MessageParts {
+		seen := map[ssa.Value]bool{}
+		if slices.ContainsFunc(c.Args, func(v ssa.Value) bool { return ix.holdsDelivered(v, fields, seen) }) {
+			return part
+		}
+		return 0
+	}
+	if holds(ir.MessageBody, bodyFields...) == 0 {
+		return 0
+	}
+	return ir.MessageBody | holds(ir.MessageTopic, sourceFields...) | holds(ir.MessageKey, "Key", "OrderingKey")
+}
+
+// holdsDelivered reports whether v is one of the given fields of a message, or a literal
+// that contains it.
+func (ix *funcIndex) holdsDelivered(v ssa.Value, fields []string, seen map[ssa.Value]bool) bool {
 	if seen[v] {
 		return false
 	}
 	seen[v] = true
-	holds := func(x ssa.Value) bool { return ix.holdsDeliveredBody(x, seen) }
-	isBody := func(owner ssa.Value, name string) bool {
-		return owner != nil && slices.Contains(bodyFields, name) && ix.types.Of(owner.Type()) == catalog.Message
+	holds := func(x ssa.Value) bool { return ix.holdsDelivered(x, fields, seen) }
+	isField := func(owner ssa.Value, name string) bool {
+		return owner != nil && slices.Contains(fields, name) && ix.types.Of(owner.Type()) == catalog.Message
 	}
 	switch v := v.(type) {
 	case *ssa.UnOp, *ssa.Slice, *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface:
@@ -307,12 +325,12 @@ func (ix *funcIndex) holdsDeliveredBody(v ssa.Value, seen map[ssa.Value]bool) bo
 	case *ssa.Alloc:
 		return slices.ContainsFunc(ix.stores[v], holds) || slices.ContainsFunc(ix.fieldStores[v], func(s fieldStore) bool { return holds(s.value) })
 	case *ssa.FieldAddr:
-		return isBody(v.X, ssax.FieldName(v.X.Type(), v.Field))
+		return isField(v.X, ssax.FieldName(v.X.Type(), v.Field))
 	case *ssa.Field:
-		return isBody(v.X, ssax.FieldName(v.X.Type(), v.Field))
+		return isField(v.X, ssax.FieldName(v.X.Type(), v.Field))
 	case *ssa.Call:
 		recv, _ := ssax.ReceiverAndArgs(&v.Call)
-		return isBody(recv, ssax.CalleeName(&v.Call))
+		return isField(recv, ssax.CalleeName(&v.Call))
 	}
 	return false
 }

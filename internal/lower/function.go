@@ -47,6 +47,7 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	b.joinReturns()
 	b.branches.markConstTests(b.out.Blocks)
 	b.deps.recordOutflows()
+	b.recordRetryOptions()
 	b.deps.resolveDeltas()
 	b.recordStores()
 	return b.out

@@ -149,6 +149,10 @@ func (ev *textEvaluator) definition(def defs.Value) ir.Text {
 		t = ev.syntax.embedded(x, "")
 	case *ssa.Call:
 		t = ev.call(def, &x.Call)
+	case *ssa.Extract:
+		if call, ok := x.Tuple.(*ssa.Call); ok && x.Index == 0 {
+			t = ev.call(def, &call.Call)
+		}
 	}
 	if ev.limits.Exceeds(limit.TextBytes, len(t.String()), ev.symbol) {
 		t = ir.UnknownText()
@@ -178,7 +182,7 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 			}
 		}
 	case name == "strings.TrimSpace", strings.HasSuffix(name, "/aws.String"),
-		ev.sql && (name == "strings.Replace" || name == "strings.ReplaceAll"):
+		ev.sql && (name == "strings.Replace" || name == "strings.ReplaceAll" || strings.HasSuffix(name, "/sqlx.In")):
 		return ev.text(at.With(c.Args[0]))
 	case ssax.CalleeName(c) == "Rebind" && len(c.Args) > 0:
 		return ev.text(at.With(c.Args[len(c.Args)-1]))

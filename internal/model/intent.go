@@ -95,7 +95,7 @@ func (p *Program) HandlerIntent(fn string) catalog.Intent {
 		if i == 0 {
 			all = intent
 		}
-		all.Ordered = all.Ordered && intent.Ordered
+		all.Ordered, all.Unordered = all.Ordered && intent.Ordered, all.Unordered && intent.Unordered
 		if !intent.ToleratesLoss() {
 			all.Delivery = intent.Delivery
 		}

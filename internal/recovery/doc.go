@@ -2,12 +2,16 @@
 //
 // # Algorithm
 //
-// It matches loops and their callees against these patterns:
+// One search finds all functions that read a table and also send or mark its rows. It
+// climbs the call graph from each read. Three kinds are selected from its results:
 //
-//   - A relay reads the rows of an outbox table and marks or deletes them.
+//   - A relay delivers the waiting rows of an outbox and marks or deletes them.
 //   - A forwarder scans a table, sends the rows and marks them. A table that other
 //     code only appends to is then an outbox, whatever its name.
 //   - A poller reads many rows of a table, publishes each and then marks it.
+//
+// Two other patterns send nothing to a broker:
+//
 //   - A sweeper runs on a timer and passes rows to code that a handler also runs.
 //   - A refiller reads rows and sends them on an in-process channel.
 //
@@ -16,6 +20,10 @@
 // compared with those in the query's condition. The package also recognizes
 // non-persistent messages whose subscribers only display them, which need no
 // recovery.
+//
+// [Index.Mailboxes] lists the outbox and inbox tables, and [Index.RetryPolicy] matches the
+// options that limit redelivery with a handler's subscription. Before either concludes
+// that something is absent, it searches the other files of the repository.
 //
 // # Soundness
 //

@@ -14,7 +14,12 @@ import (
 type Query struct {
 	Path   []ir.Call
 	Effect *ir.Effect
+	// Library is the library call. It lies below Path if a caller supplies the SQL text.
+	Library *ir.Node
 }
+
+// Leaf returns the last call of the path.
+func (q Query) Leaf() ir.Call { return q.Path[len(q.Path)-1] }
 
 // Tables returns the names that may identify the table of q.
 func (q Query) Tables() []string {
@@ -24,7 +29,8 @@ func (q Query) Tables() []string {
 	return q.Effect.TableNames()
 }
 
-func (q Query) frames() []paths.Frame {
+// Frames returns the path of q.
+func (q Query) Frames() []paths.Frame {
 	out := make([]paths.Frame, len(q.Path))
 	for i, c := range q.Path {
 		out[i] = paths.Frame(c)
@@ -44,7 +50,7 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 		resolved, at := resolveSQLAlong(path, e)
 		for i := range resolved {
 			p.prog.Summary.ApplyRole(&resolved[i])
-			out = append(out, Query{path[:at], &resolved[i]})
+			out = append(out, Query{path[:at], &resolved[i], path[len(path)-1].Node})
 		}
 	}
 	return out

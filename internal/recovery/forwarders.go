@@ -22,6 +22,11 @@ type Forwarders struct {
 	pairs [][2]*ir.Node
 	// outboxes maps each outbox table to whether its rows go to a broker.
 	outboxes map[string]bool
+	members  map[*Relay]bool
+}
+
+func (fw *Forwarders) isOutbox(q Query) bool {
+	return slices.ContainsFunc(q.Tables(), func(table string) bool { _, ok := fw.outboxes[table]; return ok })
 }
 
 // externalQueue is the broker of an outbox whose rows are sent to another service.
@@ -59,7 +64,7 @@ func (fw *Forwarders) AsOutboxWrite(e *ir.Effect) *ir.Effect {
 
 func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || lower.IgnoresDuplicates(e) }
 
-type forwarderFinder struct {
+type forwarderFilter struct {
 	*Index
 	Forwarders
 	tracer *valueflow.Tracer
@@ -67,25 +72,12 @@ type forwarderFinder struct {
 	own map[*ir.Node]bool
 }
 
-// Forwarders finds the forwarders of the program.
-func (p *Index) Forwarders() *Forwarders {
-	ff := &forwarderFinder{p, Forwarders{outboxes: map[string]bool{}}, valueflow.NewTracer(p.prog.Values), map[*ir.Node]bool{}}
-	for _, symbol := range p.prog.IR.Order {
-		f, reach := p.prog.IR.Funcs[symbol], p.prog.Summary.Reach(symbol)
-		if f.Test || !reach.Has(ir.Writes) || reach&sendKinds == 0 {
-			continue
-		}
-		for _, n := range f.Nodes {
-			if !p.reaches(ir.Reads|ir.Writes)(n) || p.reaches(sendKinds)(n) {
-				continue
-			}
-			for q := range p.effectsOf(f, n) {
-				if ff.isScan(q) {
-					ff.follow(q)
-				}
-				if ir.KindOf(q.Effect)&(ir.Reads|ir.Writes) != 0 {
-					break // only the first statement of a call selects the rows
-				}
+func (p *Index) selectForwarders() *Forwarders {
+	ff := &forwarderFilter{p, Forwarders{outboxes: map[string]bool{}, members: map[*Relay]bool{}}, valueflow.NewTracer(p.prog.Values), map[*ir.Node]bool{}}
+	for _, r := range p.candidates().values {
+		for _, s := range r.Reads {
+			if r.sends && !p.reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s.Query) && ff.isFirstStatement(s.Query) {
+				ff.follow(r, s.Query)
 			}
 		}
 	}
@@ -93,9 +85,20 @@ func (p *Index) Forwarders() *Forwarders {
 	return &ff.Forwarders
 }
 
+// isFirstStatement reports whether q is the first statement of its outermost call. Later
+// ones load details of the rows that it selects.
+func (ff *forwarderFilter) isFirstStatement(q Query) bool {
+	for first := range ff.effectsOf(q.Path[0].Func, q.Path[0].Node) {
+		if ir.KindOf(first.Effect)&(ir.Reads|ir.Writes) != 0 {
+			return first.Leaf() == q.Leaf()
+		}
+	}
+	return false
+}
+
 // isScan reports whether q looks for waiting rows, as opposed to the rows that a
 // request or message identifies.
-func (ff *forwarderFinder) isScan(q Query) bool {
+func (ff *forwarderFilter) isScan(q Query) bool {
 	if e := q.Effect; e.Kind != catalog.Read || e.SkipLocked {
 		return e.SkipLocked
 	}
@@ -121,7 +124,7 @@ func (ff *forwarderFinder) isScan(q Query) bool {
 func isData(from ir.Sources) bool { return from&^(ir.FromConst|ir.FromNondeterministic) != 0 }
 
 // follow records a forwarder if the calls after scan send its rows and mark them.
-func (ff *forwarderFinder) follow(scan Query) {
+func (ff *forwarderFilter) follow(r *Relay, scan Query) {
 	f := scan.Path[0].Func
 	graph := cfg.NewGraph(f)
 	after := slices.DeleteFunc(slices.Clone(f.Nodes), func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) })
@@ -130,7 +133,7 @@ func (ff *forwarderFinder) follow(scan Query) {
 		switch e := q.Effect; {
 		case ir.KindOf(e)&sendKinds != 0:
 			sends = append(sends, q)
-		case marksRows(nil, e) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0):
+		case marksRows(e) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0):
 			marks = append(marks, q)
 		case e.Kind == catalog.Write && !e.IsAuxiliary():
 			return
@@ -138,11 +141,11 @@ func (ff *forwarderFinder) follow(scan Query) {
 	}
 	for _, send := range sends {
 		for _, mark := range marks {
-			pair, ok := inOrder(send, mark)
-			if !ok || !ff.sendsStoredData(send) || ff.storesData(mark) {
+			if !Precedes(send, mark) || !ff.sendsStoredData(send) || ff.storesData(mark) {
 				continue
 			}
-			ff.pairs = append(ff.pairs, pair)
+			i := Fork(send, mark)
+			ff.pairs, ff.members[r] = append(ff.pairs, [2]*ir.Node{send.Path[i].Node, mark.Path[i].Node}), true
 			for _, table := range commonTables(scan, mark) {
 				ff.outboxes[table] = ff.outboxes[table] || send.Effect.Kind != catalog.SideEffect
 			}
@@ -159,31 +162,21 @@ func commonTables(a, b Query) []string {
 	return slices.DeleteFunc(a.Tables(), func(t string) bool { return !slices.Contains(b.Tables(), t) })
 }
 
-// inOrder returns the calls at which the paths of a and b part, and whether a runs first.
-func inOrder(a, b Query) ([2]*ir.Node, bool) {
-	for i := range min(len(a.Path), len(b.Path)) {
-		if x, y := a.Path[i], b.Path[i]; x != y {
-			return [2]*ir.Node{x.Node, y.Node}, x.Func == y.Func && x.Node.Pos.Line <= y.Node.Pos.Line && !cfg.NewGraph(x.Func).Before(y.Node, x.Node)
-		}
-	}
-	return [2]*ir.Node{}, false
-}
-
-func (ff *forwarderFinder) sendsStoredData(send Query) bool {
+func (ff *forwarderFilter) sendsStoredData(send Query) bool {
 	return slices.ContainsFunc(send.Path[0].Node.ArgLineage, func(arg *ir.Lineage) bool {
 		return ff.tracer.SourcesWithin(send.Path[:1], arg).Has(ir.FromStored)
 	})
 }
 
 // storesData reports whether a write does more than set a flag, a time or a counter.
-func (ff *forwarderFinder) storesData(mark Query) bool {
-	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.frames(), Tracer: ff.tracer})
+func (ff *forwarderFilter) storesData(mark Query) bool {
+	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.Frames(), Tracer: ff.tracer})
 	return o != nil && slices.ContainsFunc(o.Sets, func(a valueflow.Assignment) bool { return isData(a.From) })
 }
 
 // dropSharedTables removes from the outboxes the tables that other code reads or
 // updates. Their rows are business state.
-func (ff *forwarderFinder) dropSharedTables() {
+func (ff *forwarderFilter) dropSharedTables() {
 	for _, f := range ff.prog.IR.Funcs {
 		for _, n := range f.Nodes {
 			if len(ff.outboxes) == 0 {

@@ -3,35 +3,45 @@ package recovery
 import (
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/producer"
 )
 
-// An Index holds the loops of a program that make up for a lost message by
-// reading the database. It is read-only.
+// An Index answers queries about the code that makes up for a lost or failed message.
+// Most parts are computed on first use. It is safe for concurrent use.
 type Index struct {
 	prog *model.Program
 
-	// polled maps a table to the loops that read, publish and mark its rows.
-	polled map[string][]Poller
-	// resent maps a table to the loops that publish its rows without marking them.
-	resent map[string][]Poller
+	graph func() *graph
+	// relays, forwarders and pollers are selected from candidates.
+	candidates func() *tableIndex[*Relay]
+	relays     func() []*Relay
+	forwarders func() *Forwarders
+	pollers    func() pollerIndex
 	// swept maps a row type to the queries of the timer loops that process such
 	// rows as a handler would.
 	swept map[string][]Query
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams func() bool
+
+	producers     func() *producer.Index
+	brokerOptions func() map[string][]brokerOption // by broker
+	subscriptions func() map[string][]ir.Call      // by handler
 }
 
-// Find discovers the relays, pollers and sweepers of prog.
+// Find returns the index of prog.
 func Find(prog *model.Program) *Index {
-	p := &Index{
-		prog:   prog,
-		polled: map[string][]Poller{},
-		resent: map[string][]Poller{},
-		swept:  map[string][]Query{},
-	}
+	p := &Index{prog: prog, swept: map[string][]Query{}}
+	p.graph = sync.OnceValue(p.buildGraph)
+	p.candidates = sync.OnceValue(p.findRelays)
+	p.relays = sync.OnceValue(p.selectRelays)
+	p.forwarders = sync.OnceValue(p.selectForwarders)
+	p.pollers = sync.OnceValue(p.selectPollers)
 	p.streams = sync.OnceValue(p.usesJetStream)
-	p.findPollers()
+	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
+	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
+	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })
 	p.findSweepers()
 	return p
 }
@@ -40,4 +50,15 @@ func Find(prog *model.Program) *Index {
 func (p *Index) HasSweepers() bool { return len(p.swept) > 0 }
 
 // Pollers returns the loops that read, publish and mark the rows of table.
-func (p *Index) Pollers(table string) []Poller { return p.polled[table] }
+func (p *Index) Pollers(table string) []Poller { return p.pollers().polled[table] }
+
+// Forwarders returns the forwarders of the program.
+func (p *Index) Forwarders() *Forwarders { return p.forwarders() }
+
+// Confirmation returns how the broker confirms the library call n, which is a publish.
+func (p *Index) Confirmation(n *ir.Node) producer.Confirmation {
+	if publish := p.producers().At(n); publish != nil {
+		return publish.Confirmation()
+	}
+	return producer.Unresolved
+}

@@ -1,11 +1,9 @@
 package recovery
 
 import (
-	"go/token"
 	"go/types"
 	"slices"
 	"strings"
-	"sync"
 
 	"honnef.co/go/tools/go/types/typeutil"
 
@@ -17,8 +15,7 @@ import (
 // Outbox returns the functions that store events, each with the relays of its table. A
 // program that is read package by package sees only those among its imports.
 func (p *Index) Outbox() fix.Outbox {
-	finder := sync.OnceValue(func() *relayFinder { return newRelayFinder(p.prog) })
-	out := fix.Outbox{PublisherAt: func(pos token.Position) fix.Publisher { return finder().publisherAt(pos) }}
+	out := fix.Outbox{PublisherAt: p.publisherAt}
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
 		declared := p.prog.IR.OutboxFuncs[catalogSymbol(f)]
@@ -28,7 +25,7 @@ func (p *Index) Outbox() fix.Outbox {
 		}
 		if ok {
 			w.Declared = declared != nil
-			finder().describe(&w, f)
+			p.describe(&w, f)
 			out.Writers = append(out.Writers, w)
 		}
 	}

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -24,49 +23,54 @@ type Poller struct {
 	Reads []Query
 }
 
-// findPollers finds loops that publish the rows of a multi-row read and then mark
+// pollerIndex holds the pollers of each table. Those in resent do not mark their rows.
+type pollerIndex struct{ polled, resent map[string][]Poller }
+
+// selectPollers selects the loops that publish the rows of a multi-row read and then mark
 // or delete them, which recovers a lost publish. A timer-driven loop may mark all
 // rows at the end.
 //
 // Receive loops do not count, because no later delivery reads the row again. Loops
 // that mark nothing after the publish are recorded separately, since they recover a
 // row only while it stays in a pending state.
-func (p *Index) findPollers() {
-	for _, s := range p.prog.IR.Order {
-		f := p.prog.IR.Funcs[s]
-		if f.Test || !p.prog.Summary.Reach(s).Has(ir.Publishes) {
-			continue
-		}
-		for _, head := range loopHeads(f) {
-			p.findPollerAt(f, head)
+func (p *Index) selectPollers() pollerIndex {
+	index := pollerIndex{map[string][]Poller{}, map[string][]Poller{}}
+	for _, r := range p.candidates().values {
+		if r.publishes {
+			for _, head := range loopHeads(r.Func) {
+				p.addPoller(index, r, head)
+			}
 		}
 	}
+	return index
 }
 
-func (p *Index) findPollerAt(f *ir.Func, head int) {
-	inside, before := splitCallsByLoop(f, head)
+func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
+	inside, outside := splitCallsByLoop(r.Func, head)
 	first := slices.IndexFunc(inside, p.reaches(ir.Publishes))
 	if first < 0 || slices.ContainsFunc(inside, p.reaches(ir.Receives)) {
 		return
 	}
-	reads := map[string][]Query{}
-	note := func(path []ir.Call, e *ir.Effect) {
-		for _, t := range e.TableNames() {
-			reads[t] = append(reads[t], Query{path, e})
-		}
+	under := func(s Statement, calls []*ir.Node) bool {
+		return slices.Contains(calls, s.Path[0].Node) && !p.prog.IR.Limits.Exceeds(limit.RelayQueryDepth, len(s.Path)-1, r.Func.Symbol)
 	}
-	p.visitEffects(f, before, readsManyRows, limit.RelayQueryDepth, note)
-	p.visitEffects(f, inside, skipsLockedRows, limit.RelayQueryDepth, note)
-	marks := p.matchingTables(f, inside[first:], marksRows)
-	if after := nodesAfter(before, inside); len(after) > 0 && p.IsPeriodic(f.Symbol) { // all at once
-		maps.Copy(marks, p.matchingTables(f, after, func(n *ir.Node, e *ir.Effect) bool { return marksRows(n, e) && !store.OnlyIncrements(e) }))
+	reads := map[string][]Query{}
+	for _, s := range r.Reads {
+		if s.Many && under(s, outside) || s.Effect.SkipLocked && under(s, inside) {
+			for _, t := range s.Effect.TableNames() {
+				reads[t] = append(reads[t], s.Query)
+			}
+		}
 	}
 	for t, found := range reads {
-		if marks[t] {
-			p.polled[t] = append(p.polled[t], Poller{f, found})
-		} else {
-			p.resent[t] = append(p.resent[t], Poller{f, found})
+		list := index.resent
+		if slices.ContainsFunc(r.Marks(), func(s Statement) bool {
+			return marksRows(s.Effect) && slices.Contains(s.Effect.TableNames(), t) &&
+				(under(s, inside[first:]) || under(s, nodesAfter(outside, inside)) && !store.OnlyIncrements(s.Effect) && p.IsPeriodic(r.Func.Symbol))
+		}) {
+			list = index.polled
 		}
+		list[t] = append(list[t], Poller{r.Func, found})
 	}
 }
 
@@ -116,9 +120,6 @@ func (p *Index) reaches(kinds ir.Kinds) func(*ir.Node) bool {
 	}
 }
 
-// skipsLockedRows reports whether e claims available rows with SKIP LOCKED.
-func skipsLockedRows(_ *ir.Node, e *ir.Effect) bool { return e.SkipLocked }
-
 // readsManyRows reports whether e may read several rows, judging by the library
 // method.
 func readsManyRows(n *ir.Node, e *ir.Effect) bool {
@@ -132,25 +133,13 @@ func readsManyRows(n *ir.Node, e *ir.Effect) bool {
 }
 
 // marksRows reports whether e updates or deletes existing rows.
-func marksRows(_ *ir.Node, e *ir.Effect) bool {
+func marksRows(e *ir.Effect) bool {
 	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == lower.OutboxMark || e.Op == catalog.Conditional)
-}
-
-// matchingTables returns the tables of the effects matching which, in nodes and
-// their callees.
-func (p *Index) matchingTables(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool) map[string]bool {
-	out := map[string]bool{}
-	p.visitEffects(f, nodes, which, limit.RelayQueryDepth, func(_ []ir.Call, e *ir.Effect) {
-		for _, t := range e.TableNames() {
-			out[t] = true
-		}
-	})
-	return out
 }
 
 // visitEffects calls visit for the effects matching which, in nodes and their
 // callees up to depth.
-func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool, depth limit.Limit, visit func([]ir.Call, *ir.Effect), above ...ir.Call) {
+func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool, depth limit.Limit, visit func(Query), above ...ir.Call) {
 	for _, n := range nodes {
 		if n == nil || n.Kind > ir.NodeDefer {
 			continue
@@ -158,7 +147,7 @@ func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, 
 		path := append(slices.Clone(above), ir.Call{Func: f, Node: n})
 		for _, q := range p.queriesAt(path) {
 			if which(n, q.Effect) {
-				visit(q.Path, q.Effect)
+				visit(q)
 			}
 		}
 		for _, c := range p.prog.Calls.Resolve(n).Symbols {
@@ -201,8 +190,8 @@ func (p *Index) IsPolled(w *paths.Walker, write paths.Witness) bool {
 		return found && (!waiting || slices.ContainsFunc(in, heuristic.WaitingState.Matches))
 	}
 	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
-		return anyQuery(p.polled[t], func(r Query) bool { return finds(r, false) }) ||
-			anyQuery(p.resent[t], func(r Query) bool { return finds(r, true) })
+		return anyQuery(p.pollers().polled[t], func(r Query) bool { return finds(r, false) }) ||
+			anyQuery(p.pollers().resent[t], func(r Query) bool { return finds(r, true) })
 	})
 }
 
@@ -214,7 +203,7 @@ func anyQuery(pollers []Poller, is func(Query) bool) bool {
 // it polls.
 func (p *Index) IsPollerWrite(w *paths.Walker, write paths.Witness) bool {
 	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
-		return slices.ContainsFunc(p.polled[t], func(p Poller) bool {
+		return slices.ContainsFunc(p.pollers().polled[t], func(p Poller) bool {
 			return slices.ContainsFunc(write.Path[1:], func(l paths.Frame) bool { return l.Func == p.Func })
 		})
 	})
@@ -223,7 +212,7 @@ func (p *Index) IsPollerWrite(w *paths.Walker, write paths.Witness) bool {
 // matchRow reports whether r may return a row with the given assignments, and which
 // of the assigned constants it selects.
 func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool, in []string) {
-	way := w.ChainFor(r.frames())
+	way := w.ChainFor(r.Frames())
 	columns, of := store.Conditions(r.Effect)
 	for _, s := range sets {
 		var asked []string

@@ -21,7 +21,7 @@ func (p *Index) ChannelRefillers(channel string) []Poller {
 			continue
 		}
 		found := Poller{Func: f}
-		p.visitEffects(f, f.Nodes, readsManyRows, limit.RefillQueryDepth, func(path []ir.Call, e *ir.Effect) { found.Reads = append(found.Reads, Query{path, e}) })
+		p.visitEffects(f, f.Nodes, readsManyRows, limit.RefillQueryDepth, func(q Query) { found.Reads = append(found.Reads, q) })
 		if len(found.Reads) > 0 {
 			out = append(out, found)
 		}

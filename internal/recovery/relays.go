@@ -2,287 +2,284 @@ package recovery
 
 import (
 	"cmp"
-	"go/token"
-	"maps"
+	"go/types"
 	"slices"
 	"strings"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
-	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
-// relayFinder finds the relays of outbox tables and describes publishers, for fixes.
-//
-// A relay is an innermost function that reads the table, updates or deletes its rows, and
-// publishes, directly or through callees. If no such function exists, one that only reads
-// and marks is taken to publish through an unknown library.
-type relayFinder struct {
-	prog *model.Program
-	// calls are all calls outside test code, in source order.
-	calls            []ir.Call
-	callees, callers map[string][]string
-	// publishing holds the functions that reach a publish, and publishAt the calls that do.
-	publishing map[string]bool
-	publishAt  map[token.Position]ir.Call
-	relays     map[string][]fix.Relay // by table
+// A Relay is a function that reads rows of a table, and sends or marks them. The paths
+// of its queries start in Func.
+type Relay struct {
+	Func  *ir.Func
+	Table Table
+	Reads []Statement
+	// Sends returns the publishes and external calls. It is empty if the rows are
+	// processed in some other way.
+	Sends func() []Query
+	// Marks returns the updates and deletes of the table.
+	Marks func() []Statement
+
+	// publishes, sends and marks report whether Func has such a call.
+	publishes, sends, marks bool
 }
 
-// RelayTest returns a function that reports whether the program has a relay for the
-// table of an outbox write. The function is not safe for concurrent use.
-func (p *Index) RelayTest() func(*ir.Effect) bool {
-	finder := sync.OnceValue(func() *relayFinder { return newRelayFinder(p.prog) })
-	return func(e *ir.Effect) bool { return len(finder().relaysOf(sqlTable(e))) > 0 }
-}
-
-func newRelayFinder(prog *model.Program) *relayFinder {
-	r := &relayFinder{
-		prog: prog, callees: map[string][]string{}, callers: map[string][]string{},
-		publishAt: map[token.Position]ir.Call{}, relays: map[string][]fix.Relay{},
+// findRelays returns the candidates from which outbox relays, forwarders and pollers are
+// selected. From each read it climbs the call graph and adds the functions that also
+// send or mark, up to the first that both publishes and marks.
+func (p *Index) findRelays() *tableIndex[*Relay] {
+	type key struct {
+		f     *ir.Func
+		table string
 	}
-	for _, symbol := range prog.IR.Order {
-		for _, c := range r.callsOf(symbol) {
-			r.calls = append(r.calls, c)
-			for _, callee := range r.targets(c) {
-				r.callees[symbol] = append(r.callees[symbol], callee)
-				r.callers[callee] = append(r.callers[callee], symbol)
+	var (
+		g     = p.graph()
+		out   = new(tableIndex[*Relay])
+		found = map[key]*Relay{}
+		marks = map[[2]string]targets{}
+	)
+	for _, read := range g.statements.values {
+		if !read.returnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
+			continue
+		}
+		id := [2]string{read.Table.Name, cmp.Or(strings.Join(read.Table.stems, " "), read.Table.owner)}
+		if _, ok := marks[id]; !ok {
+			marks[id] = p.marksOf(read.Table)
+		}
+		m, seen := marks[id], map[*ir.Func]bool{}
+		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
+			path := queue[0]
+			f := path[0].Func
+			marking := m.in(f)
+			if sends := g.sends.beside(path[0]); sends || m.beside(path[0]) || marking && len(path) == len(read.Path) {
+				r := found[key{f, read.Table.Name}]
+				if r == nil {
+					r = p.newRelay(f, read.Table, m)
+					found[key{f, read.Table.Name}] = r
+					out.add(r.Table, r)
+				}
+				r.sends, r.marks = r.sends || sends, marking
+				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
+			}
+			if seen[f] || marking && g.publishes.in(f) {
+				continue
+			}
+			seen[f] = true
+			for _, c := range g.callers[f] {
+				queue = append(queue, append([]ir.Call{c}, path...))
 			}
 		}
 	}
-	r.publishing = r.reaching(isPublishEffect)
-	for _, c := range r.calls {
-		if r.publishes(c) {
-			r.publishAt[c.Node.Pos.Start()] = c
-		}
-	}
-	return r
+	return out
 }
 
-func (r *relayFinder) callsOf(symbol string) []ir.Call {
-	var out []ir.Call
-	if f := r.prog.IR.Funcs[symbol]; f != nil && !f.Test {
-		for _, n := range f.Nodes {
-			if n != nil {
-				out = append(out, ir.Call{Func: f, Node: n})
+func (p *Index) marksOf(t Table) targets {
+	var queries []Query
+	for _, s := range p.StatementsOn(t, Statement.Changes) {
+		queries = append(queries, s.Query)
+	}
+	return p.graph().newTargets(queries)
+}
+
+func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
+	g := p.graph()
+	return &Relay{
+		Func: f, Table: t, publishes: g.publishes.in(f),
+		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
+		Marks: sync.OnceValue(func() (marks []Statement) {
+			for _, q := range g.pathsFrom(f, m) {
+				marks = append(marks, Statement{Query: q, Table: t})
+			}
+			return marks
+		}),
+	}
+}
+
+// drainers returns the innermost functions that read t, mark its rows and publish. If
+// there are none, those that only read and mark are taken to use an unknown library.
+// Functions that name t take precedence over those that may use another outbox.
+func (p *Index) drainers(t Table) []*Relay {
+	for _, byName := range []bool{true, false} {
+		var publishing, others []*Relay
+		for _, r := range p.candidates().find(t) {
+			switch {
+			case !r.marks || byName && r.Table.Name != t.Name:
+			case r.publishes && !isMain(r.Func): // main reaches every publish of its program
+				publishing = append(publishing, r)
+			default:
+				others = append(others, r)
+			}
+		}
+		if len(publishing) > 0 {
+			return p.innermost(publishing)
+		}
+		if len(others) > 0 {
+			return p.innermost(others)
+		}
+	}
+	return nil
+}
+
+// innermost returns the relays that call no other relay of the same table.
+func (p *Index) innermost(relays []*Relay) []*Relay {
+	outer, in := map[*Relay]bool{}, map[*ir.Func][]*Relay{}
+	for _, r := range relays {
+		in[r.Func] = append(in[r.Func], r)
+	}
+	for _, inner := range relays {
+		for _, c := range p.Callers(inner.Func) {
+			for _, r := range in[c.Func] {
+				outer[r] = outer[r] || r.Func != inner.Func && r.Table.Is(inner.Table)
 			}
 		}
 	}
-	return out
+	return slices.DeleteFunc(relays, func(r *Relay) bool { return outer[r] })
 }
 
-// targets returns the functions that a call may run. A callback belongs to the call that
-// passes it; otherwise a shared transaction helper would reach those of all its callers.
-func (r *relayFinder) targets(c ir.Call) []string {
-	var out []string
-	if d := c.Node.Dynamic; d == nil || d.Kind != ir.ValueParam {
-		out = slices.Clone(r.prog.Calls.PossibleCallees(c.Func, c.Node))
-	}
-	for _, arg := range c.Node.Args {
-		out = append(out, r.prog.Calls.DirectFuncs(arg, c.Func.Symbol)...)
-	}
-	return out
+func isMain(f *ir.Func) bool { return f.Symbol == f.Package+".main" }
+
+// HasRelay reports whether the program has a relay for the table of an outbox write.
+func (p *Index) HasRelay(e *ir.Effect) bool { return len(p.drainers(outboxNamed(sqlTable(e)))) > 0 }
+
+// outboxNamed returns the outbox table with the given SQL name, which may be unknown.
+func outboxNamed(name string) Table {
+	return Table{Name: name, exact: name != "", IsOutbox: true, stems: []string{stem(name)}}
 }
 
-// effects returns the direct effects of a call that satisfy match.
-func (r *relayFinder) effects(c ir.Call, match func(*ir.Effect) bool) []ir.Effect {
-	list := slices.Clone(c.Node.Effects)
-	if entry := r.prog.Calls.Resolve(c.Node).Entry; entry != nil && len(list) == 0 {
-		list = []ir.Effect{{Kind: entry.Kind, Broker: entry.Broker}}
-	}
-	return slices.DeleteFunc(list, func(e ir.Effect) bool { return !match(&e) })
-}
+// Relays returns the functions that deliver the waiting rows of an outbox, or of a table
+// that is used like one, and mark them. Their Reads are only those that select the rows.
+func (p *Index) Relays() []*Relay { return p.relays() }
 
-func isPublishEffect(e *ir.Effect) bool { return ir.KindOf(e) == ir.Publishes }
-
-func (r *relayFinder) publishes(c ir.Call) bool {
-	return len(r.effects(c, isPublishEffect)) > 0 || slices.ContainsFunc(r.targets(c), func(s string) bool { return r.publishing[s] })
-}
-
-// transitive returns the given functions and all that edges lead to from them.
-func transitive(edges map[string][]string, work ...string) map[string]bool {
-	seen := map[string]bool{}
-	for ; len(work) > 0; work = work[1:] {
-		if !seen[work[0]] {
-			seen[work[0]] = true
-			work = append(work, edges[work[0]]...)
+func (p *Index) selectRelays() []*Relay {
+	tracer, forwarders := valueflow.NewTracer(p.prog.Values), p.Forwarders()
+	var sending, others []*Relay
+	for _, candidate := range p.candidates().values {
+		if !candidate.marks {
+			continue
 		}
-	}
-	return seen
-}
-
-// reaching returns the functions that have a matching effect, directly or through callees.
-func (r *relayFinder) reaching(match func(*ir.Effect) bool) map[string]bool {
-	var direct []string
-	for _, c := range r.calls {
-		if len(r.effects(c, match)) > 0 {
-			direct = append(direct, c.Func.Symbol)
+		r := *candidate
+		r.Table.IsOutbox = r.Table.IsOutbox || forwarders.isOutbox(r.Reads[0].Query)
+		drainsQueue := r.Reads[0].Effect.SkipLocked && (r.publishes || heuristic.EventLogTable.Matches(r.Table.Name))
+		if !r.Table.IsOutbox && !forwarders.members[candidate] && !drainsQueue {
+			continue
 		}
-	}
-	return transitive(r.callers, direct...)
-}
-
-// callsFrom returns the calls of the given functions and of all that they reach.
-func (r *relayFinder) callsFrom(symbols ...string) []ir.Call {
-	var out []ir.Call
-	for _, symbol := range slices.Sorted(maps.Keys(transitive(r.callees, symbols...))) {
-		out = append(out, r.callsOf(symbol)...)
-	}
-	return out
-}
-
-// describe adds the insert and the relays to the writer w of the function f.
-func (r *relayFinder) describe(w *fix.Writer, f *ir.Func) {
-	var tables []string
-	for _, c := range r.callsFrom(f.Symbol) {
-		for _, e := range r.effects(c, func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite || e.Op == catalog.Insert }) {
-			w.Insert, w.Declared = c.Node.Pos.Start(), w.Declared || e.Outbox
-			tables = append(tables, sqlTable(&e))
+		r.Reads = slices.DeleteFunc(slices.Clone(r.Reads), func(s Statement) bool { return !selectsRows(s) || startsService(s.Path) })
+		if len(r.Reads) == 0 {
+			continue
 		}
-	}
-	if len(tables) != 1 {
-		w.Insert = token.Position{}
-	}
-	table := cmp.Or(tables...)
-	w.Relays = r.relaysOf(table)
-	w.Table = func() *sqltext.Table { return r.prog.Store.Schema().Table(table) }
-}
-
-// sqlTable returns the table that the SQL text of an effect names, or "". The table of an
-// ORM call is only guessed from its entity.
-func sqlTable(e *ir.Effect) string {
-	if e.Statement == nil {
-		return ""
-	}
-	return e.Statement.Table
-}
-
-// relaysOf returns the relays of a table. If none names it, any outbox access matches
-// where one of the two names is unknown.
-func (r *relayFinder) relaysOf(table string) []fix.Relay {
-	list, ok := r.relays[table]
-	if ok {
-		return list
-	}
-	named := func(e *ir.Effect) bool { return table != "" && sqlTable(e) == table }
-	if list = r.find(named); len(list) == 0 {
-		list = r.find(func(e *ir.Effect) bool {
-			return named(e) || (table == "" || sqlTable(e) == "") && (lower.TargetsOutbox(e) || e.Op == lower.OutboxMark)
+		read := r.Reads[0].Path[0]
+		sends := slices.DeleteFunc(slices.Clone(r.Sends()), func(q Query) bool {
+			return r.publishes && q.Effect.Kind == catalog.SideEffect || !Precedes(r.Reads[0].Query, q) ||
+				q.Path[0] != read && !usesRows(tracer, q.Path[0], r.Reads[0])
 		})
-	}
-	r.relays[table] = list
-	return list
-}
-
-func (r *relayFinder) find(onTable func(*ir.Effect) bool) []fix.Relay {
-	marks := func(e *ir.Effect) bool {
-		return (e.Op == lower.OutboxMark || e.Op == catalog.Update || e.Op == catalog.Delete) && onTable(e)
-	}
-	reads := func(e *ir.Effect) bool {
-		return e.Kind == catalog.Read && onTable(e) || marks(e) && e.Statement != nil && e.Statement.Returning
-	}
-	reading, marking := r.reaching(reads), r.reaching(marks)
-	drains := func(s string) bool { return reading[s] && marking[s] }
-	// A main function reaches every publish of its program, which says nothing.
-	funcs := r.innermost(func(s string) bool { return drains(s) && r.publishing[s] && !r.isMain(s) })
-	if len(funcs) == 0 {
-		funcs = r.innermost(drains)
-	}
-	var list []fix.Relay
-	for _, f := range funcs {
-		calls := r.callsFrom(f.Symbol)
-		name, _, _ := strings.Cut(f.Name, "$")
-		relay := fix.Relay{Name: name, Start: r.start(f), Brokers: r.brokers(calls)}
-		for _, c := range calls {
-			if len(r.effects(c, reads)) > 0 {
-				relay.Reads = append(relay.Reads, c.Node.Pos.Start())
-			}
-			if r.publishes(c) {
-				relay.Calls = append(relay.Calls, r.publishCall(c))
-			}
-		}
-		list = append(list, relay)
-	}
-	return list
-}
-
-// innermost returns the functions that satisfy is and call no other that does.
-func (r *relayFinder) innermost(is func(symbol string) bool) []*ir.Func {
-	var out []*ir.Func
-	for _, s := range r.prog.IR.Order {
-		if is(s) && !slices.ContainsFunc(r.callees[s], func(callee string) bool { return callee != s && is(callee) }) {
-			out = append(out, r.prog.IR.Funcs[s])
+		r.Sends = func() []Query { return sends }
+		if len(sends) > 0 {
+			sending = append(sending, &r)
+		} else if (r.Table.IsOutbox || heuristic.EventLogTable.Matches(r.Table.Name)) && !p.returnsRows(r.Func) && slices.ContainsFunc(r.Marks(), func(m Statement) bool {
+			return m.Path[0] != read && (m.Path[0].Node.InLoop || usesRows(tracer, m.Path[0], r.Reads[0]))
+		}) && (p.IsPeriodic(r.Func.Symbol) || r.Reads[0].Effect.Lock) {
+			others = append(others, &r)
 		}
 	}
-	return out
+	others = slices.DeleteFunc(others, func(r *Relay) bool {
+		return slices.ContainsFunc(sending, func(s *Relay) bool { return s.Table.Is(r.Table) })
+	})
+	return p.innermost(append(sending, others...))
 }
 
-func (r *relayFinder) isMain(symbol string) bool {
-	return symbol == r.prog.IR.Funcs[symbol].Package+".main"
-}
-
-func (r *relayFinder) isLinked(f *ir.Func) bool {
-	return r.prog.Calls.BinariesOf(f.Package) != callgraph.AllBinaries
-}
-
-func (r *relayFinder) start(f *ir.Func) fix.Start {
-	switch {
-	case r.prog.Handlers.IsDeadCode(f):
-		return fix.NeverStarted
-	case r.prog.IR.Whole && !r.isLinked(f):
-		return fix.NotLinked
-	case slices.ContainsFunc(slices.Collect(maps.Keys(transitive(r.callers, f.Symbol))), r.isMain):
-		return fix.Started
+// selectsRows reports whether s looks for rows to process, as opposed to counting them,
+// locking a marker row or loading one by its ID.
+func selectsRows(s Statement) bool {
+	columns, _ := store.Conditions(s.Effect)
+	if !s.Effect.SkipLocked && slices.ContainsFunc(columns, func(c sqltext.Column) bool {
+		return heuristic.PrimaryKeyColumn.Matches(c.Name) && c.Op == "=" && c.From == sqltext.FromParam
+	}) {
+		return false
 	}
-	return fix.MaybeStarted
+	if sql := s.Effect.Statement; sql != nil && !sql.Writes && !s.Many {
+		return len(sql.Selected) > 1 && !slices.Contains(sql.Selected, "")
+	}
+	return s.Many || s.Changes()
 }
 
-// brokers returns the known brokers that the calls publish to directly, sorted.
-func (r *relayFinder) brokers(calls []ir.Call) []string {
-	set := map[string]bool{}
-	for _, c := range calls {
-		for _, e := range r.effects(c, isPublishEffect) {
-			set[e.Broker] = true
+func servesRequest(path []ir.Call) bool {
+	return slices.ContainsFunc(path, func(c ir.Call) bool {
+		return slices.ContainsFunc(c.Func.Params, func(p ir.Param) bool { return p.Request })
+	})
+}
+
+// startsService reports whether path leaves its first function for a goroutine or a request
+// handler, whose results do not come back.
+func startsService(path []ir.Call) bool {
+	return servesRequest(path) || slices.ContainsFunc(path, func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo })
+}
+
+// returnsRows reports whether f, or the function around it, leaves the rows to its caller.
+func (p *Index) returnsRows(f *ir.Func) bool {
+	return slices.ContainsFunc(p.prog.IR.Outermost(f).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
+}
+
+// usesRows reports whether the call c may receive the rows of read, which starts in the
+// same function.
+func usesRows(tracer *valueflow.Tracer, c ir.Call, read Statement) bool {
+	if c.Node.InLoop && (c.Node.UsesResultOf(read.Path[0].Node) || tracer.OfArgs(c.Func, c.Node).Has(ir.FromStored)) {
+		return true
+	}
+	args := slices.Clone(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):])
+	for _, closure := range c.Func.Closures {
+		if paths.UsesClosure(c.Node, closure.Symbol) {
+			args = append(args, closure.Captures...)
 		}
 	}
-	delete(set, "")
-	return slices.Sorted(maps.Keys(set))
+	return slices.ContainsFunc(args, func(arg *ir.Lineage) bool {
+		return slices.ContainsFunc(tracer.ReadsOf(c.Func, arg), func(r valueflow.Read) bool {
+			return r.Table == read.Effect.Table || r.Table == "" && c.Node.UsesResultOf(read.Path[0].Node)
+		})
+	})
 }
 
-func (r *relayFinder) publishCall(c ir.Call) fix.PublishCall {
-	callees := slices.Clone(r.prog.Calls.PossibleCallees(c.Func, c.Node))
-	if c.Node.Iface != "" {
-		callees = append(callees, "("+c.Node.Iface+")."+c.Node.Method)
-	} else if len(callees) == 0 && c.Node.Static != "" {
-		callees = []string{c.Node.Static}
+// Fork returns the index of the first call in which the paths of a and b differ, or -1
+// if these calls are not in one function.
+func Fork(a, b Query) int {
+	for i := range min(len(a.Path), len(b.Path)) {
+		if x, y := a.Path[i], b.Path[i]; x.Func != y.Func {
+			break
+		} else if x != y {
+			return i
+		}
 	}
-	return fix.PublishCall{Pos: c.Node.Pos.Start(), Callees: callees}
+	return -1
 }
 
-func (r *relayFinder) publisherAt(pos token.Position) fix.Publisher {
-	pos.Offset = 0
-	c, ok := r.publishAt[pos]
-	if !ok {
-		return fix.Publisher{}
+// Precedes reports whether a runs before b if both run in one iteration. Their paths
+// must start in the same function.
+func Precedes(a, b Query) bool {
+	i := Fork(a, b)
+	if i < 0 {
+		return false
 	}
-	inner := r.callsFrom(r.targets(c)...)
-	return fix.Publisher{
-		PublishCall: r.publishCall(c), Brokers: r.brokers(append(inner, c)),
-		ReadsContext: slices.ContainsFunc(inner, r.mayReadContext), Linked: r.isLinked(c.Func),
+	x, y := a.Path[i].Node, b.Path[i].Node
+	if x.Kind == ir.NodeDefer || y.Kind == ir.NodeDefer {
+		return x.Kind != ir.NodeDefer
 	}
+	return x.Pos.Line <= y.Pos.Line && !cfg.NewGraph(a.Path[i].Func).Before(y, x)
 }
 
-// mayReadContext reports whether a call reads a context value or passes a context to
-// library code other than the broker client.
-func (r *relayFinder) mayReadContext(c ir.Call) bool {
-	n := c.Node
-	if n.Iface == "context.Context" {
-		return n.Method == "Value"
-	}
-	return len(n.Effects) == 0 && r.prog.IR.Funcs[n.Static] == nil && !strings.HasPrefix(n.Static, "context.") && !r.publishes(c) &&
-		slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Context" })
+// SendsRows reports whether some function publishes what the statement has read.
+func (p *Index) SendsRows(tracer *valueflow.Tracer, s Statement) bool {
+	return slices.ContainsFunc(p.candidates().find(s.Table), func(r *Relay) bool {
+		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Effect == s.Effect })
+		return i >= 0 && r.sends && slices.ContainsFunc(callsOf(r.Func), func(c ir.Call) bool {
+			return p.graph().publishes.leading[c.Node] && c != r.Reads[i].Path[0] && usesRows(tracer, c, r.Reads[i])
+		})
+	})
 }

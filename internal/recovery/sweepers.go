@@ -29,7 +29,7 @@ func (p *Index) findSweeperAt(f *ir.Func, head int) {
 	inside, before := splitCallsByLoop(f, head)
 	for _, n := range before {
 		var reads []Query
-		p.visitEffects(f, []*ir.Node{n}, readsManyRows, limit.RelayQueryDepth, func(path []ir.Call, e *ir.Effect) { reads = append(reads, Query{path, e}) })
+		p.visitEffects(f, []*ir.Node{n}, readsManyRows, limit.RelayQueryDepth, func(q Query) { reads = append(reads, q) })
 		if len(reads) == 0 || !p.IsPeriodic(f.Symbol) {
 			continue
 		}
@@ -125,7 +125,7 @@ func (p *Index) IsSwept(w *paths.Walker, s *paths.Candidate, types []string) boo
 	}
 	for q := range writes {
 		if q.Effect.Kind == catalog.Write && q.Effect.Op != catalog.Delete && slices.ContainsFunc(reads, func(r Query) bool {
-			return len(commonTables(r, q)) > 0 && mayReturnRow(w, r, store.AssignedColumns(q.Effect, w.ChainFor(q.frames())))
+			return len(commonTables(r, q)) > 0 && mayReturnRow(w, r, store.AssignedColumns(q.Effect, w.ChainFor(q.Frames())))
 		}) {
 			return true
 		}

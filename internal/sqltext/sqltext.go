@@ -127,6 +127,8 @@ type Statement struct {
 	// Compared is what WHERE compares, ConflictCompared included; of the queries
 	// inside it, those that read the target too. AND and OR look the same.
 	Compared []Column
+	// Alternatives holds the comparisons of each operand if WHERE is a disjunction.
+	Alternatives [][]Column
 
 	Conflict         Conflict
 	ConflictColumns  []string // the key, where it is named

@@ -21,6 +21,9 @@ func (r *reader) where() {
 		}
 		s.hi = r.until(s)
 		found := r.compared(s)
+		if g == r.paren {
+			r.st.Alternatives = r.alternatives(s)
+		}
 		if i == r.conflict {
 			r.st.ConflictCompared = found
 		}

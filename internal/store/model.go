@@ -12,8 +12,9 @@ import (
 type Model struct {
 	prog *ir.Program
 
-	schema func() *migration.Schema
-	queues func() queueConfig
+	schema     func() *migration.Schema
+	queues     func() queueConfig
+	repository func() repository
 	// indexesDocuments reports whether a document store has a unique index.
 	indexesDocuments func() bool
 	// makesTables reports whether an ORM creates tables from struct tags.
@@ -24,6 +25,7 @@ type Model struct {
 func NewModel(prog *ir.Program) *Model {
 	p := &Model{prog: prog}
 	p.schema = sync.OnceValue(p.readSchema)
+	p.repository = sync.OnceValue(p.readRepository)
 	p.queues = sync.OnceValue(p.readQueues)
 	p.indexesDocuments = sync.OnceValue(func() bool { return p.hasCallNamed("SetUnique") || p.scriptsIndex() })
 	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed("AutoMigrate") })

@@ -112,6 +112,38 @@ const (
 	OwnProgress
 	StableValueName
 
+	// Relays, outboxes and inboxes.
+	RelayLocked
+	MarkAfterPublish
+	CursorBounded
+	Relayed
+	Pruned
+	RetentionCovers
+	DeclaredKept
+	PossibleLock
+	RelayUnresolved
+	PruneUncertain
+	OutsideProgram
+	NeedsModule
+
+	// External calls.
+	StableKey
+	RepeatableCall
+	ActionUnresolved
+	RepeatableName
+	KeyName
+
+	// Retries.
+	DeliveryLimit
+	AttemptsCounted
+	DeadLettered
+	ShutdownRequeue
+	CopyConfirmed
+	BrokerSettings
+	ConditionalRetry
+	AttemptsName
+	DeadLetterName
+
 	numCodes
 )
 
@@ -224,6 +256,35 @@ var codes = [numCodes]struct {
 	OwnRow:          {"own-row", Safe, Source, "the handler has just created the row", ""},
 	OwnProgress:     {"own-progress", Unknown, Source, "the write appears to record the handler's own progress or another service's answer", review},
 	StableValueName: {"stable-value-name", Unknown, Name, "names suggest that no later message changes the value", rename},
+
+	RelayLocked:      {"relay-locked", Safe, Source, "a lock or claim keeps other instances from selecting the same rows", ""},
+	MarkAfterPublish: {"mark-after-publish", Safe, Source, "the row stays pending, or its claim expires, until the publish has succeeded", ""},
+	CursorBounded:    {"cursor-bounded", Safe, Source, "the reader cannot pass a row that is not yet committed", ""},
+	Relayed:          {"relayed", Safe, Source, "a relay delivers the rows of the outbox", ""},
+	Pruned:           {"pruned", Safe, Source, "the program deletes old rows of the table", ""},
+	RetentionCovers:  {"retention-covers", Safe, Source, "the inbox keeps a record for as long as the broker keeps the message", ""},
+	DeclaredKept:     {"declared-kept", Safe, Annotation, "the settings declare that the table holds a log or state", ""},
+	PossibleLock:     {"possible-lock", Unknown, Source, "a lock, leader or scheduler may keep other instances out", review},
+	RelayUnresolved:  {"relay-unresolved", Unknown, Source, "the way in which the rows are delivered could not be determined", review},
+	PruneUncertain:   {"prune-uncertain", Unknown, Source, "rows can be deleted, but no running code was found that deletes old ones", "call the function that prunes the table, or " + review},
+	OutsideProgram:   {"outside-program", Unknown, Source, "a file of the repository may provide what the analyzed code lacks", review},
+	NeedsModule:      {"needs-module", Unknown, Source, "the answer depends on packages that this driver does not see", "run the deliverylint command on the whole module"},
+
+	StableKey:        {"idempotency-key", Safe, Source, "the request has an idempotency key that is the same in every attempt", ""},
+	RepeatableCall:   {"repeatable-call", Safe, Catalog, "repeating the call has no further effect", ""},
+	ActionUnresolved: {"action-unresolved", Unknown, Source, "it is not known whether repeating the call has an effect", "declare the function with `kind: side-effect` and an `action` under `functions` in the settings"},
+	RepeatableName:   {"repeatable-name", Unknown, Name, "a name suggests that the request is harmless to repeat", rename},
+	KeyName:          {"key-name", Unknown, Name, "a name suggests that the receiver can recognize a repeated request", "declare the function with `kind: side-effect` and its `key` under `functions` in the settings"},
+
+	DeliveryLimit:    {"delivery-limit", Safe, Catalog, "the broker limits the deliveries of a message", ""},
+	AttemptsCounted:  {"attempts-counted", Safe, Source, "the retry depends on the number of attempts", ""},
+	DeadLettered:     {"dead-lettered", Safe, Catalog, "the broker keeps a failed message as a dead letter", ""},
+	ShutdownRequeue:  {"shutdown-requeue", Safe, Source, "the message is requeued only when the consumer stops", ""},
+	CopyConfirmed:    {"copy-confirmed", Safe, Source, "the message is acknowledged after the broker has confirmed its copy", ""},
+	BrokerSettings:   {"broker-settings", Unknown, Source, "the result depends on broker settings that the code does not show", review},
+	ConditionalRetry: {"conditional-retry", Unknown, Source, "the retry depends on a condition that may exclude permanent failures", review},
+	AttemptsName:     {"attempts-name", Unknown, Name, "a name suggests that the attempts are counted", review},
+	DeadLetterName:   {"dead-letter-name", Unknown, Name, "a name suggests that the message goes to a dead-letter queue", review},
 }
 
 // Codes returns every code, in the order of declaration.

@@ -56,10 +56,14 @@ const (
 	DuplicateCheck             // a lookup or claim that skips duplicate messages
 	Receive                    // a receive or subscription without a handler
 	Call                       // a call that may publish but was not analyzed
+	RelayStep                  // the query or publish of a relay
+	Mailbox                    // a write that fills, marks or prunes an outbox or inbox
+	ExternalCall               // a call to another service that may be repeated
+	Retry                      // a requeue, a retry loop, or the publish of a failed message
 )
 
 func (k Kind) String() string {
-	return [...]string{"publish", "producer", "ack", "write", "duplicate-check", "receive", "call"}[k]
+	return [...]string{"publish", "producer", "ack", "write", "duplicate-check", "receive", "call", "relay", "table", "external-call", "retry"}[k]
 }
 
 // A Reason is one piece of evidence about a site. The zero value is no reason.

@@ -5,6 +5,7 @@ package catalog
 import (
 	"errors"
 	"go/types"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,6 +35,15 @@ func TestLibraries(t *testing.T) {
 			paths = append(paths, path)
 		}
 	}
+	options, err := catalog.RetryOptions()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, o := range options {
+		if path := o.Symbol.Package; path != "" && !slices.Contains(paths, path) {
+			paths = append(paths, path)
+		}
+	}
 	s.pkgs, err = loadTypes(paths)
 	if err != nil {
 		t.Error(err)
@@ -49,6 +59,7 @@ func TestLibraries(t *testing.T) {
 	}
 	s.checkMessages(c)
 	s.checkFinalErrors(c)
+	s.checkRetryOptions(options)
 	s.checkLists(c)
 }
 

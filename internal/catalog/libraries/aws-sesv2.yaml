@@ -3,6 +3,6 @@ modules: [github.com/aws/aws-sdk-go-v2/service/sesv2]
 packages:
   - github.com/aws/aws-sdk-go-v2/service/sesv2
 functions:
-  Client.SendEmail: {kind: side-effect, payload: 1}
-  Client.SendBulkEmail: {kind: side-effect, payload: 1}
-  Client.SendCustomVerificationEmail: {kind: side-effect, payload: 1}
+  Client.SendEmail: {kind: side-effect, action: message, payload: 1}
+  Client.SendBulkEmail: {kind: side-effect, action: message, payload: 1}
+  Client.SendCustomVerificationEmail: {kind: side-effect, action: message, payload: 1}

@@ -20,12 +20,12 @@ functions:
   IndexRequest.Do: {kind: write, op: index, handle: none}
   UpdateRequest.Do: {kind: write, op: index, handle: none}
   Create.call: {kind: side-effect, payload: 2}
-  Delete.call: {kind: side-effect}
+  Delete.call: {kind: side-effect, action: idempotent}
   Bulk.call: {kind: side-effect, payload: 0}
-  DeleteByQuery.call: {kind: side-effect, payload: 1}
+  DeleteByQuery.call: {kind: side-effect, action: idempotent, payload: 1}
   UpdateByQuery.call: {kind: side-effect}
   CreateRequest.Do: {kind: side-effect}
-  DeleteRequest.Do: {kind: side-effect}
+  DeleteRequest.Do: {kind: side-effect, action: idempotent}
   BulkRequest.Do: {kind: side-effect}
-  DeleteByQueryRequest.Do: {kind: side-effect}
+  DeleteByQueryRequest.Do: {kind: side-effect, action: idempotent}
   UpdateByQueryRequest.Do: {kind: side-effect}

@@ -2,6 +2,6 @@ library: gomail
 modules: [gopkg.in/gomail.v2]
 packages: [gopkg.in/gomail.v2]
 functions:
-  Dialer.DialAndSend: {kind: side-effect, payload: 0}
-  Send: {kind: side-effect, payload: 1}
-  Sender.Send: {kind: side-effect, payload: 2}
+  Dialer.DialAndSend: {kind: side-effect, action: message, payload: 0}
+  Send: {kind: side-effect, action: message, payload: 1}
+  Sender.Send: {kind: side-effect, action: message, payload: 2}

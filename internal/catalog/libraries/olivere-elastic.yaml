@@ -8,7 +8,7 @@ functions:
   UpdateService.*: {kind: bind}
   UpdateService.Doc: {kind: bind, entity: 0}
   UpdateService.Do: {kind: write, op: index, handle: none}
-  DeleteService.Do: {kind: side-effect}
+  DeleteService.Do: {kind: side-effect, action: idempotent}
   BulkService.Do: {kind: side-effect}
   UpdateByQueryService.Do: {kind: side-effect}
-  DeleteByQueryService.Do: {kind: side-effect}
+  DeleteByQueryService.Do: {kind: side-effect, action: idempotent}

@@ -7,5 +7,5 @@ functions:
   Client.Bulk: {kind: side-effect, payload: 1}
   Client.UpdateByQuery: {kind: side-effect, payload: 1}
   documentClient.Create: {kind: side-effect, payload: 1}
-  documentClient.Delete: {kind: side-effect, payload: 1}
-  documentClient.DeleteByQuery: {kind: side-effect, payload: 1}
+  documentClient.Delete: {kind: side-effect, action: idempotent, payload: 1}
+  documentClient.DeleteByQuery: {kind: side-effect, action: idempotent, payload: 1}

@@ -2,8 +2,8 @@ library: sendgrid
 modules: [github.com/sendgrid/sendgrid-go]
 packages: [github.com/sendgrid/sendgrid-go]
 functions:
-  Client.Send: {kind: side-effect, payload: 0}
-  Client.SendWithContext: {kind: side-effect, payload: 1}
+  Client.Send: {kind: side-effect, action: message, payload: 0}
+  Client.SendWithContext: {kind: side-effect, action: message, payload: 1}
   API: {kind: side-effect, payload: 0}
   MakeRequest: {kind: side-effect, payload: 0}
   MakeRequestWithContext: {kind: side-effect, payload: 1}

@@ -21,5 +21,5 @@ functions:
   # Repeats safely only with an idempotency key in the parameters.
   New: {kind: side-effect, payload: 0}
   Client.New: {kind: side-effect, payload: 0}
-  Expire: {kind: side-effect, payload: 1}
-  Client.Expire: {kind: side-effect, payload: 1}
+  Expire: {kind: side-effect, action: idempotent, payload: 1}
+  Client.Expire: {kind: side-effect, action: idempotent, payload: 1}

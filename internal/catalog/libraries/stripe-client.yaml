@@ -6,18 +6,18 @@ functions:
   ValidatePayload: {kind: verify, broker: stripe}
   Client.ConstructEvent: {kind: verify, broker: stripe}
   Client.ParseThinEvent: {kind: verify, broker: stripe}
-  v1ChargeService.Create: {kind: side-effect, payload: 1}
+  v1ChargeService.Create: {kind: side-effect, action: payment, payload: 1}
   v1ChargeService.Capture: {kind: side-effect, payload: 2}
-  v1PaymentIntentService.Create: {kind: side-effect, payload: 1}
+  v1PaymentIntentService.Create: {kind: side-effect, action: payment, payload: 1}
   v1PaymentIntentService.Confirm: {kind: side-effect, payload: 2}
   v1PaymentIntentService.Capture: {kind: side-effect, payload: 2}
-  v1PaymentIntentService.Cancel: {kind: side-effect, payload: 2}
-  v1RefundService.Create: {kind: side-effect, payload: 1}
-  v1TransferService.Create: {kind: side-effect, payload: 1}
-  v1PayoutService.Create: {kind: side-effect, payload: 1}
-  v1CustomerService.Create: {kind: side-effect, payload: 1}
-  v1SubscriptionService.Create: {kind: side-effect, payload: 1}
-  v1SubscriptionService.Cancel: {kind: side-effect, payload: 2}
-  v1InvoiceService.Create: {kind: side-effect, payload: 1}
+  v1PaymentIntentService.Cancel: {kind: side-effect, action: idempotent, payload: 2}
+  v1RefundService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1TransferService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1PayoutService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1CustomerService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1SubscriptionService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1SubscriptionService.Cancel: {kind: side-effect, action: idempotent, payload: 2}
+  v1InvoiceService.Create: {kind: side-effect, action: payment, payload: 1}
   v1InvoiceService.Pay: {kind: side-effect, payload: 2}
   v1CheckoutSessionService.Create: {kind: side-effect, payload: 1}

@@ -19,13 +19,13 @@ packages:
   - github.com/stripe/stripe-go/v72/invoice
 functions:
   # Repeats safely only with an idempotency key in the parameters.
-  New: {kind: side-effect, payload: 0}
-  Client.New: {kind: side-effect, payload: 0}
+  New: {kind: side-effect, action: payment, payload: 0}
+  Client.New: {kind: side-effect, action: payment, payload: 0}
   Pay: {kind: side-effect, payload: 1}
   Client.Pay: {kind: side-effect, payload: 1}
-  SendInvoice: {kind: side-effect, payload: 1}
-  Client.SendInvoice: {kind: side-effect, payload: 1}
+  SendInvoice: {kind: side-effect, action: message, payload: 1}
+  Client.SendInvoice: {kind: side-effect, action: message, payload: 1}
   FinalizeInvoice: {kind: side-effect, payload: 1}
   Client.FinalizeInvoice: {kind: side-effect, payload: 1}
-  VoidInvoice: {kind: side-effect, payload: 1}
-  Client.VoidInvoice: {kind: side-effect, payload: 1}
+  VoidInvoice: {kind: side-effect, action: idempotent, payload: 1}
+  Client.VoidInvoice: {kind: side-effect, action: idempotent, payload: 1}

@@ -19,9 +19,9 @@ packages:
   - github.com/stripe/stripe-go/v72/payout
 functions:
   # Repeats safely only with an idempotency key in the parameters.
-  New: {kind: side-effect, payload: 0}
-  Client.New: {kind: side-effect, payload: 0}
-  Cancel: {kind: side-effect, payload: 1}
-  Client.Cancel: {kind: side-effect, payload: 1}
+  New: {kind: side-effect, action: payment, payload: 0}
+  Client.New: {kind: side-effect, action: payment, payload: 0}
+  Cancel: {kind: side-effect, action: idempotent, payload: 1}
+  Client.Cancel: {kind: side-effect, action: idempotent, payload: 1}
   Reverse: {kind: side-effect, payload: 1}
   Client.Reverse: {kind: side-effect, payload: 1}

@@ -8,6 +8,7 @@ modules:
   - github.com/stripe/stripe-go/v76
   - github.com/stripe/stripe-go/v74
   - github.com/stripe/stripe-go/v72
+  - github.com/stripe/stripe-go
 packages:
   - github.com/stripe/stripe-go/v82/refund
   - github.com/stripe/stripe-go/v81/refund
@@ -17,9 +18,10 @@ packages:
   - github.com/stripe/stripe-go/v76/refund
   - github.com/stripe/stripe-go/v74/refund
   - github.com/stripe/stripe-go/v72/refund
+  - github.com/stripe/stripe-go/refund
 functions:
   # Repeats safely only with an idempotency key in the parameters.
-  New: {kind: side-effect, payload: 0}
-  Client.New: {kind: side-effect, payload: 0}
-  Cancel: {kind: side-effect, payload: 1}
-  Client.Cancel: {kind: side-effect, payload: 1}
+  New: {kind: side-effect, action: payment, payload: 0}
+  Client.New: {kind: side-effect, action: payment, payload: 0}
+  Cancel: {kind: side-effect, action: idempotent, payload: 1, except: [github.com/stripe/stripe-go/refund]}
+  Client.Cancel: {kind: side-effect, action: idempotent, payload: 1, except: [github.com/stripe/stripe-go/refund]}

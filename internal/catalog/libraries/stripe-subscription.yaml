@@ -17,9 +17,9 @@ packages:
   - github.com/stripe/stripe-go/v74/subscription
 functions:
   # Repeats safely only with an idempotency key in the parameters.
-  New: {kind: side-effect, payload: 0}
-  Client.New: {kind: side-effect, payload: 0}
+  New: {kind: side-effect, action: payment, payload: 0}
+  Client.New: {kind: side-effect, action: payment, payload: 0}
   Update: {kind: side-effect, payload: 1}
   Client.Update: {kind: side-effect, payload: 1}
-  Cancel: {kind: side-effect, payload: 1}
-  Client.Cancel: {kind: side-effect, payload: 1}
+  Cancel: {kind: side-effect, action: idempotent, payload: 1}
+  Client.Cancel: {kind: side-effect, action: idempotent, payload: 1}

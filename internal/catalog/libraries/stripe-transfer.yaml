@@ -8,6 +8,7 @@ modules:
   - github.com/stripe/stripe-go/v76
   - github.com/stripe/stripe-go/v74
   - github.com/stripe/stripe-go/v72
+  - github.com/stripe/stripe-go
 packages:
   - github.com/stripe/stripe-go/v82/transfer
   - github.com/stripe/stripe-go/v81/transfer
@@ -17,7 +18,8 @@ packages:
   - github.com/stripe/stripe-go/v76/transfer
   - github.com/stripe/stripe-go/v74/transfer
   - github.com/stripe/stripe-go/v72/transfer
+  - github.com/stripe/stripe-go/transfer
 functions:
   # Repeats safely only with an idempotency key in the parameters.
-  New: {kind: side-effect, payload: 0}
-  Client.New: {kind: side-effect, payload: 0}
+  New: {kind: side-effect, action: payment, payload: 0}
+  Client.New: {kind: side-effect, action: payment, payload: 0}

@@ -1,0 +1,80 @@
+# The options that govern redelivery, by broker. See "Redelivery" in docs/adding-a-library.md.
+amqp:
+  default: unlimited
+  assume-default: true # a classic queue, the default type, cannot have a limit
+  declare:
+    - github.com/rabbitmq/amqp091-go.Channel.QueueDeclare#0
+    - github.com/streadway/amqp.Channel.QueueDeclare#0
+    - github.com/wagslane/go-rabbitmq.NewConsumer#1
+  # A quorum queue has a limit by default since RabbitMQ 4. A dead-letter exchange
+  # alone sets none, because a requeued message does not go there.
+  limit: [x-delivery-limit, x-queue-type=quorum, github.com/wagslane/go-rabbitmq.WithConsumerOptionsQueueQuorum]
+  dead-letter: [x-dead-letter-exchange]
+  expiry: [x-message-ttl*1ms]
+  attempts:
+    - x-delivery-count
+    - x-death
+    - github.com/rabbitmq/amqp091-go.Delivery.Redelivered
+    - github.com/streadway/amqp.Delivery.Redelivered
+  requeue: [github.com/wagslane/go-rabbitmq.Action=2] # NackRequeue
+  keywords: [delivery-limit, x-queue-type, default_queue_type, QueueTypeQuorum, QueueQuorum]
+nats:
+  default: unlimited
+  declare:
+    - github.com/nats-io/nats.go.JetStreamManager.AddConsumer
+    - github.com/nats-io/nats.go.JetStream.Subscribe
+    - github.com/nats-io/nats.go.JetStream.QueueSubscribe
+    - github.com/nats-io/nats.go.JetStream.PullSubscribe
+    - github.com/nats-io/nats.go/jetstream.ConsumerManager.CreateConsumer
+    - github.com/nats-io/nats.go/jetstream.ConsumerManager.CreateOrUpdateConsumer
+  attach: [github.com/nats-io/nats.go.Bind]
+  limit:
+    - github.com/nats-io/nats.go.MaxDeliver
+    - github.com/nats-io/nats.go.ConsumerConfig.MaxDeliver
+    - github.com/nats-io/nats.go/jetstream.ConsumerConfig.MaxDeliver
+  expiry:
+    - github.com/nats-io/nats.go.StreamConfig.MaxAge*1ns
+    - github.com/nats-io/nats.go/jetstream.StreamConfig.MaxAge*1ns
+  attempts:
+    - github.com/nats-io/nats.go.MsgMetadata.NumDelivered
+    - github.com/nats-io/nats.go/jetstream.MsgMetadata.NumDelivered
+  keywords: [max_deliver, max-deliver, MaxDeliver]
+pulsar:
+  default: unlimited
+  declare: [github.com/apache/pulsar-client-go/pulsar.Client.Subscribe]
+  limit:
+    - github.com/apache/pulsar-client-go/pulsar.DLQPolicy.MaxDeliveries
+    - github.com/apache/pulsar-client-go/pulsar.ConsumerOptions.RetryEnable=true
+  dead-letter: [github.com/apache/pulsar-client-go/pulsar.ConsumerOptions.DLQ]
+  attempts: [github.com/apache/pulsar-client-go/pulsar.Message.RedeliveryCount]
+  keywords: [DLQPolicy]
+pubsub:
+  declare: [cloud.google.com/go/pubsub.Client.CreateSubscription#1]
+  limit: [cloud.google.com/go/pubsub.DeadLetterPolicy.MaxDeliveryAttempts]
+  dead-letter: [cloud.google.com/go/pubsub.DeadLetterPolicy.DeadLetterTopic]
+  expiry: [cloud.google.com/go/pubsub.SubscriptionConfig.RetentionDuration*1ns]
+  attempts: [cloud.google.com/go/internal/pubsub.Message.DeliveryAttempt]
+sqs:
+  limit: [maxReceiveCount]
+  dead-letter: [RedrivePolicy]
+  expiry: [MessageRetentionPeriod*1s]
+  attempts: [ApproximateReceiveCount]
+kafka:
+  expiry: [retention.ms*1ms]
+watermill:
+  dead-letter:
+    - github.com/ThreeDotsLabs/watermill/message/router/middleware.PoisonQueue
+    - github.com/ThreeDotsLabs/watermill/message/router/middleware.PoisonQueueWithFilter
+servicebus:
+  default: dead-letter # after MaxDeliveryCount, which cannot be turned off
+river:
+  default: dead-letter # the job is kept as discarded after MaxAttempts
+nsq:
+  default: discard # the client finishes the message after Config.MaxAttempts
+  limit: [github.com/nsqio/go-nsq.Config.MaxAttempts]
+http:
+  idempotency-key: [Idempotency-Key, X-Idempotency-Key, PayPal-Request-Id, Repeatability-Request-ID]
+stripe:
+  idempotency-key:
+    - github.com/stripe/stripe-go/v82.Params.IdempotencyKey
+    - github.com/stripe/stripe-go/v82.Params.SetIdempotencyKey

@@ -1,0 +1,77 @@
+package cfg
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A Decision is a conditional branch and the side of it that a node requires.
+type Decision struct {
+	*ir.Block
+	Side int
+	// Dominates reports whether every path to the node passes the branch.
+	Dominates bool
+}
+
+// Decisions returns the branches that decide whether n runs in the current iteration.
+func (g *Graph) Decisions(n *ir.Node) []Decision {
+	var out []Decision
+	for i := range g.Func.Blocks {
+		if side := g.RequiredSide(i, g.BlockOf(n)); side >= 0 {
+			bypassed := i != 0 && Reaches(func(b int) bool { return b == g.BlockOf(n) }, func(b int) []int { return without(g.Func.Blocks[b].Succs, i) }, 0)
+			out = append(out, Decision{&g.Func.Blocks[i], side, !bypassed})
+		}
+	}
+	return out
+}
+
+// Outcome returns the state of the tested error or bool on the required side.
+func (d Decision) Outcome() ir.Outcome {
+	if d.Cond == nil || d.Cond.Value != nil {
+		return ir.Unknown
+	}
+	return [2]ir.Outcome{d.Cond.OnTrue, d.Cond.OnFalse}[d.Side]
+}
+
+// RequiresError reports whether the node runs only if the tested error is not nil.
+func (d Decision) RequiresError() bool {
+	return d.Dominates && d.Outcome() == ir.Yes && d.Cond.Key.Kind != 0 && !d.Cond.Key.Bool
+}
+
+// OnErrorPath reports whether one of the calls runs only after an error in its function.
+// An expected error, such as sql.ErrNoRows, does not count.
+func OnErrorPath(calls []ir.Call) bool {
+	return slices.ContainsFunc(calls, func(c ir.Call) bool {
+		return slices.ContainsFunc(NewGraph(c.Func).Decisions(c.Node), func(d Decision) bool {
+			return d.RequiresError() && (d.Cond.OnTrue == ir.No || d.Cond.OnFalse == ir.No)
+		})
+	})
+}
+
+// Sources returns the calls of f whose error or bool result the value k may be.
+func Sources(f *ir.Func, k ir.Key) []*ir.Node {
+	var out []*ir.Node
+	for k := range Reachable(func(k ir.Key) (next []ir.Key) {
+		for _, b := range f.Blocks {
+			for _, phi := range b.Phis {
+				for _, from := range phi.From {
+					if phi.Key == k {
+						next = append(next, from.Key)
+					}
+				}
+			}
+		}
+		for _, n := range f.Nodes {
+			if n != nil && n.Kind == ir.NodeStore && n.Key == k && k.Kind != 0 {
+				next = append(next, n.Err.Key)
+			}
+		}
+		return next
+	}, k) {
+		if k.Kind == 'c' && k.Index < len(f.Nodes) && f.Nodes[k.Index] != nil {
+			out = append(out, f.Nodes[k.Index])
+		}
+	}
+	return out
+}

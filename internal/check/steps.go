@@ -1,0 +1,36 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// Step returns the step of a finding in which the call n does what predicate says.
+func Step(n *ir.Node, predicate string) finding.Step {
+	return finding.Step{Pos: n.Pos.Start(), Message: cmp.Or(n.Text, "the handler") + " " + predicate}
+}
+
+// Warn reports a warning at s. The failure occurs at the last of the steps; of
+// consecutive steps at one position, only the last is kept.
+func (p *Pass) Warn(s Site, category, message string, steps ...finding.Step) *finding.Finding {
+	f := s.At.Finding(p.rule, category)
+	f.Tier, f.Message = finding.Warning, message
+	for i, step := range steps {
+		if step.Crash = i == len(steps)-1; step.Pos.IsValid() && (step.Crash || steps[i+1].Pos != step.Pos) {
+			f.Flow = append(f.Flow, step)
+		}
+	}
+	return p.Report(s, f)
+}
+
+// Place describes pos for a message about a call in f.
+func Place(f *ir.Func, pos ir.Position) string {
+	if pos.File == f.Pos.File {
+		return fmt.Sprintf("line %d", pos.Line)
+	}
+	return fmt.Sprintf("%s:%d", filepath.Base(pos.File), pos.Line)
+}

@@ -1,0 +1,28 @@
+package ir
+
+import "github.com/deliverylint/deliverylint/internal/catalog"
+
+// A RetryOption is a use of a [catalog.RetryOption]: an attempt count that is tested,
+// or any other option that is set.
+type RetryOption struct {
+	Purpose      catalog.Purpose
+	Broker, Name string
+	// ByName reports whether the purpose was inferred from a name that the user chose.
+	ByName bool
+	// Const is the value, or "" if it is not constant. It is the name of a declared
+	// queue, and in the format of [time.Duration] for an expiry.
+	Const string
+	// Value is the lineage of an idempotency key.
+	Value *Lineage
+	Pos   Position
+}
+
+// MessageParts is a set of the parts of a delivered message.
+type MessageParts uint8
+
+// The members of MessageParts.
+const (
+	MessageBody MessageParts = 1 << iota
+	MessageTopic
+	MessageKey
+)

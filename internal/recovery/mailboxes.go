@@ -1,0 +1,232 @@
+package recovery
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// A Mailbox is an outbox or inbox table with the code that maintains it.
+type Mailbox struct {
+	// Table is an inbox unless Table.IsOutbox is set.
+	Table   Table
+	Inserts []Statement
+	Relays  []*Relay
+}
+
+// Mailboxes returns the outbox and inbox tables that the program writes with its own
+// statements. The tables of job libraries are not included.
+func (p *Index) Mailboxes() []Mailbox {
+	var out []Mailbox
+	add := func(t Table) *Mailbox {
+		i := slices.IndexFunc(out, func(m Mailbox) bool { return m.Table.Is(t) })
+		if i < 0 {
+			i, out = len(out), append(out, Mailbox{Table: t, Inserts: p.StatementsOn(t, isOwnInsert)})
+		}
+		return &out[i]
+	}
+	for _, r := range p.Relays() {
+		if t := r.Table; t.IsOutbox || heuristic.EventLogTable.Matches(t.Name) && p.isPrivateTo(r) {
+			t.IsOutbox = true
+			m := add(t)
+			m.Relays = append(m.Relays, r)
+		}
+	}
+	for _, s := range p.Statements() {
+		if isOwnInsert(s) && (s.Table.IsOutbox || p.recordsMessage(s)) {
+			add(s.Table)
+		}
+	}
+	return out
+}
+
+// isPrivateTo reports whether only r reads its table.
+func (p *Index) isPrivateTo(r *Relay) bool {
+	return len(p.StatementsOn(r.Table, func(s Statement) bool {
+		return s.returnsRows() && !slices.ContainsFunc(r.Reads, func(own Statement) bool { return own.Effect == s.Effect })
+	})) == 0
+}
+
+func isOwnInsert(s Statement) bool {
+	entry := s.Library.Entry
+	return s.Inserts() && s.Table.Name != "" && !s.Effect.ByName && !s.Effect.Annotated && (entry == nil || entry.Kind != catalog.OutboxWrite)
+}
+
+// recordsMessage reports whether the insert s records that a message was handled.
+func (p *Index) recordsMessage(s Statement) bool {
+	columns, _ := s.Effect.Columns()
+	byID, claims := slices.ContainsFunc(columns, heuristic.MessageIDColumn.Matches), guard.IsClaimingInsert(s.Effect)
+	if heuristic.InboxTable.Matches(s.Table.Name) {
+		return byID || p.prog.Handlers.Reaches(s.Leaf().Func.Symbol) || slices.ContainsFunc(p.Callers(s.Leaf().Func), wrapsHandler)
+	}
+	return byID && claims && guard.InsertsOnlyKeys(s.Effect) && !s.Library.ResultsIgnored && p.prog.Handlers.Reaches(s.Leaf().Func.Symbol)
+}
+
+// wrapsHandler reports whether c is made by middleware.
+func wrapsHandler(c ir.Call) bool {
+	return !servesRequest([]ir.Call{c}) && slices.ContainsFunc(callsOf(c.Func), func(next ir.Call) bool { return next != c && guard.CallsWrappedHandler(next.Node) })
+}
+
+// Pruning explains why the table of m does not grow without bound, or why that is
+// unknown. It returns no reason if nothing in the repository deletes its rows.
+func (p *Index) Pruning(m Mailbox) verdict.Reason {
+	var unused verdict.Reason
+	for _, s := range p.StatementsOn(m.Table, Statement.Deletes) {
+		at := s.Leaf()
+		if !p.prog.Handlers.IsDeadCode(at.Func) && (m.Table.IsOutbox || !ComparesKey(s) || ComparesAge(s)) {
+			return verdict.Pruned.With(m.Table.Name).At(at.Node.Pos.Start())
+		}
+		unused = verdict.PruneUncertain.With(at.Func.Name).At(at.Node.Pos.Start())
+	}
+	switch declared := p.prog.IR.Catalog.Table(m.Table.Name); {
+	case declared.Role == catalog.RoleLog || declared.Role == catalog.RoleState:
+		return verdict.DeclaredKept.With(declared.Reason)
+	case unused.IsValid():
+		return unused
+	case !p.prog.IR.Whole:
+		return verdict.NeedsModule.Reason()
+	}
+	for _, s := range p.Statements() {
+		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
+			return verdict.PruneUncertain.With(name)
+		}
+		if e := s.Effect.Entity; e != nil && (e.Document || e.Put) && s.Table.Is(m.Table) {
+			return verdict.PruneUncertain.With("the store can expire documents")
+		}
+	}
+	name := m.Table.pattern()
+	deletes := regexp.MustCompile(`(delete\s+from|partition\s+of|retention_policy\(|create_parent\()\s*\S*` + name +
+		`|delete\w*\(.*` + name + `|` + name + `[^;]*(partition\s+by\s+range|ttl_expir)`)
+	return p.mentionedIn(func(f store.File) bool { return m.Table.mayOccurIn(f) && deletes.MatchString(f.Text) })
+}
+
+// Draining explains how the rows of the outbox m are delivered, or why that is unknown.
+// It returns no reason if nothing in the repository reads them.
+func (p *Index) Draining(m Mailbox) verdict.Reason {
+	for _, r := range m.Relays {
+		if !p.prog.Handlers.IsDeadCode(r.Func) {
+			return verdict.Relayed.With(r.Func.Name).At(r.Func.Pos.Start())
+		}
+	}
+	switch declared := p.prog.IR.Catalog.Table(m.Table.Name); {
+	case declared.Role == catalog.RoleCDC:
+		return verdict.DeclaredCDC.With(declared.Reason)
+	case declared.Role != "":
+		return verdict.DeclaredKept.With(declared.Reason)
+	case !p.prog.IR.Whole:
+		return verdict.NeedsModule.Reason()
+	}
+	for _, s := range p.StatementsOn(m.Table, func(s Statement) bool { return !s.Inserts() }) {
+		if f := s.Leaf().Func; len(m.Relays) == 0 {
+			return verdict.RelayUnresolved.With(f.Name + " uses the table").At(f.Pos.Start())
+		}
+	}
+	if !slices.ContainsFunc(m.Inserts, func(s Statement) bool {
+		e := s.Effect.Entity // document stores have change streams
+		return p.IsLinked(s.Leaf().Func) && (e == nil || !e.Document && !e.Put)
+	}) {
+		return verdict.RelayUnresolved.With("another program may read the table")
+	}
+	name := regexp.MustCompile(m.Table.pattern())
+	reads := regexp.MustCompile(`\bfrom\s+\S*` + m.Table.pattern())
+	return p.mentionedIn(func(f store.File) bool {
+		switch {
+		case slices.ContainsFunc(captureKeywords, func(word string) bool { return strings.Contains(f.Text, word) }):
+			return true
+		case !m.Table.mayOccurIn(f):
+			return false
+		case f.Analyzed || strings.HasSuffix(f.Path, ".sql"):
+			return len(m.Relays) == 0 && reads.MatchString(f.Text)
+		}
+		return name.MatchString(f.Text)
+	})
+}
+
+// captureKeywords indicate change data capture, which needs no query.
+var captureKeywords = []string{"debezium", "create publication", "pglogrepl", "wal_level", "create changefeed", "go-mysql/canal"}
+
+func (p *Index) mentionedIn(match func(store.File) bool) verdict.Reason {
+	if file := p.prog.Store.FindFile(match); file != "" {
+		return verdict.OutsideProgram.With(file)
+	}
+	return verdict.Reason{}
+}
+
+// words returns the words of the table's name in the singular. For an entity or a store,
+// only the first is likely to occur in the name of its table.
+func (t Table) words() []string {
+	words := heuristic.Words(strings.TrimSuffix(t.Name, "s"))
+	if !t.exact {
+		return words[:min(len(words), 1)]
+	}
+	return words
+}
+
+// pattern returns a regular expression for the name of t in lower-case SQL or Go.
+func (t Table) pattern() string { return strings.Join(t.words(), `[_\d]*`) }
+
+func (t Table) mayOccurIn(f store.File) bool {
+	return !slices.ContainsFunc(t.words(), func(w string) bool { return !strings.Contains(f.Text, w) })
+}
+
+// ComparesKey reports whether the condition of s requires an identifier to equal a parameter.
+func ComparesKey(s Statement) bool {
+	columns, _ := store.Conditions(s.Effect)
+	return slices.ContainsFunc(columns, func(c sqltext.Column) bool {
+		return (c.Op == "=" || c.Op == "in") && c.From == sqltext.FromParam && heuristic.IdentifierColumn.Matches(c.Name)
+	})
+}
+
+// ComparesAge reports whether the condition of s has an upper bound that is not constant.
+func ComparesAge(s Statement) bool {
+	columns, _ := store.Conditions(s.Effect)
+	return slices.ContainsFunc(columns, IsUpperBound)
+}
+
+// IsUpperBound reports whether c requires a column to be below a value that may be a time.
+func IsUpperBound(c sqltext.Column) bool {
+	return (c.Op == "<" || c.Op == "<=") && c.From != sqltext.FromLiteral && c.From != sqltext.FromColumnRef && !heuristic.AttemptCounter.Matches(c.Name)
+}
+
+// Retention returns the age at which the delete s removes rows, or 0 if it is not constant.
+func (p *Index) Retention(tracer *valueflow.Tracer, s Statement) time.Duration {
+	if !ComparesAge(s) {
+		return 0
+	}
+	at := s.Leaf()
+	for _, arg := range at.Node.Args {
+		if arg != nil && (arg.Kind == ir.ValueConst || arg.Kind == ir.ValueSQL) && sqltext.Age(arg.Name) > 0 {
+			return sqltext.Age(arg.Name)
+		}
+	}
+	// Otherwise the function or its caller computes the bound from a Duration.
+	var ages []string
+	for _, use := range append([]ir.Call{at}, p.graph().callers[at.Func]...) {
+		for _, c := range callsOf(use.Func) {
+			n := c.Node
+			if n.Static != "(time.Time).Add" && n.Static != "(time.Duration).Seconds" || len(n.ArgLineage) == 0 || !use.Node.UsesResultOf(n) {
+				continue
+			}
+			age := n.ArgLineage[len(n.ArgLineage)-1]
+			if tracer.Of(c.Func, age) != ir.FromConst {
+				return 0
+			}
+			ages = append(ages, tracer.ConstsAt([]ir.Call{c}, age)...)
+		}
+	}
+	if len(ages) != 1 {
+		return 0
+	}
+	age, _ := time.ParseDuration(ages[0] + "ns") // 0 if it is not a number
+	return age.Abs()
+}
