@@ -7,7 +7,10 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/assignstate"
 	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
 	"github.com/deliverylint/deliverylint/analyzers/earlyack"
+	"github.com/deliverylint/deliverylint/analyzers/effectunkeyed"
 	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/analyzers/outboxrelay"
+	"github.com/deliverylint/deliverylint/analyzers/poisonretry"
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
 	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
 	"github.com/deliverylint/deliverylint/analyzers/publishunkeyed"
@@ -102,6 +105,32 @@ func All() []Rule {
 				"given-up": finding.Warning, "out-of-order": finding.Error,
 			},
 			Optional: []string{"given-up"},
+		},
+		{
+			Name: outboxrelay.Name, Doc: outboxrelay.Doc,
+			Analyzer: outboxrelay.Analyzer, New: outboxrelay.New,
+			Run: outboxrelay.Run, Check: outboxrelay.Check, Trace: outboxrelay.Trace, Fix: outboxrelay.Fix,
+			Tier: map[string]finding.Tier{
+				"not-locked": finding.Warning, "mark-before-confirm": finding.Warning, "cursor-gap": finding.Warning,
+				"no-relay": finding.Warning, "no-prune": finding.Warning, "short-retention": finding.Warning,
+			},
+		},
+		{
+			Name: effectunkeyed.Name, Doc: effectunkeyed.Doc,
+			Analyzer: effectunkeyed.Analyzer, New: effectunkeyed.New,
+			Run: effectunkeyed.Run, Check: effectunkeyed.Check, Trace: effectunkeyed.Trace, Fix: effectunkeyed.Fix,
+			Tier: map[string]finding.Tier{
+				"no-idempotency-key": finding.Warning, "key-per-attempt": finding.Warning, "before-record": finding.Warning,
+				"before-commit": finding.Warning,
+			},
+		},
+		{
+			Name: poisonretry.Name, Doc: poisonretry.Doc,
+			Analyzer: poisonretry.Analyzer, New: poisonretry.New,
+			Run: poisonretry.Run, Check: poisonretry.Check, Trace: poisonretry.Trace, Fix: poisonretry.Fix,
+			Tier: map[string]finding.Tier{
+				"unbounded": finding.Warning, "loses-place": finding.Warning, "republish-not-atomic": finding.Warning,
+			},
 		},
 	}
 }

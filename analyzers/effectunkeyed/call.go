@@ -1,0 +1,322 @@
+package effectunkeyed
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// A call is an external call on one call chain.
+type call struct {
+	*checker
+	*paths.Chain
+	// level is the index of the site in the chain. The frames below it belong to a client.
+	level int
+	site  check.Site
+	// action describes what the call does.
+	action string
+	// generators are the functions that generate its key, if any.
+	generators []string
+}
+
+// newCall places the site in the last function, from index level on, that does more than
+// wrap the call.
+func (c *checker) newCall(chain *paths.Chain, level int) *call {
+	for level+1 < len(chain.Path) {
+		at, callee := chain.Path[level], chain.Path[level+1].Func
+		external := 0
+		for _, n := range callee.Nodes {
+			external += ir.Btoi(c.callsOut(n))
+		}
+		wraps := c.prog.Summary.Reach(callee.Symbol)&(ir.Reads|ir.Writes|ir.Receives) == 0 && (external < 2 || callee.Package != at.Func.Package)
+		if at.Node.Pos.Line > 0 && callee.Parent != at.Func.Symbol && (wraps || !c.pass.InScope(callee) || c.prog.IR.Generated[callee.Pos.File]) {
+			break
+		}
+		level++
+	}
+	return &call{checker: c, Chain: chain, level: level, site: check.Site{Kind: verdict.ExternalCall, At: chain.Path[level], Calls: chain.Path}}
+}
+
+func (c *checker) callsOut(n *ir.Node) bool { return c.prog.Recovery.CallsExternal(n) }
+
+func (x *call) leaf() *ir.Node { return x.Path[len(x.Path)-1].Node }
+
+// protection explains why repeating the call is harmless, or why that is unknown. Otherwise
+// it returns the key that each attempt generates, if there is one.
+func (x *call) protection() (verdict.Reason, *ir.RetryOption) {
+	entry := cmp.Or(x.leaf().Entry, x.prog.Calls.Resolve(x.leaf()).Entry)
+	why := x.classify(entry)
+	if why.IsSafe() {
+		return why, nil
+	}
+	key, path := x.findKey(entry)
+	if key == nil {
+		return why, nil
+	}
+	switch from := x.Tracer.At(path, key.Value); {
+	case isGenerated(from):
+		x.generators = x.Tracer.NondeterminismAt(path, key.Value)
+		return why, key
+	case from.Has(ir.FromNondeterministic) || from&(ir.FromMessage|ir.FromStored) == 0:
+		return verdict.ValueUnresolved.With(key.Name).At(key.Pos.Start()), nil
+	case key.ByName:
+		return verdict.KeyName.With(key.Name).At(key.Pos.Start()), nil
+	}
+	return verdict.StableKey.With(key.Name).At(key.Pos.Start()), nil
+}
+
+func isGenerated(from ir.Sources) bool { return from&^ir.FromConst == ir.FromNondeterministic }
+
+// classify sets x.action, and returns a reason unless repeating the call has an effect.
+func (x *call) classify(entry *catalog.Entry) verdict.Reason {
+	var action catalog.Action
+	switch {
+	case x.isGeneratedPost(x.leaf()):
+		action = catalog.ActionRequest
+	case entry == nil:
+	case entry.Recipient != "":
+		action = catalog.ActionMessage
+	default:
+		action = entry.Action
+	}
+	switch action {
+	case catalog.ActionIdempotent:
+		return verdict.RepeatableCall.With(x.leaf().Text)
+	case catalog.ActionPayment:
+		x.action = "calls a payment provider"
+	case catalog.ActionMessage:
+		x.action = "sends a message"
+	case catalog.ActionCreate:
+		x.action = "calls another service"
+	case catalog.ActionRequest:
+		x.action = "sends a POST"
+		if why := x.classifyRequest(entry); why.IsValid() {
+			return why
+		}
+	default:
+		return verdict.ActionUnresolved.With(x.leaf().Text)
+	}
+	if cfg.OnErrorPath(x.Calls()) {
+		return verdict.ErrorPath.Reason()
+	}
+	client := x.Path[x.level:]
+	return cmp.Or(guard.TelemetryName(paths.Witness{Path: client}), guard.AuditLogName(client[1:])).Reason(verdict.TelemetryName)
+}
+
+// classifyRequest returns a reason unless the call is a POST that is made for its effect.
+func (x *call) classifyRequest(entry *catalog.Entry) verdict.Reason {
+	method := "POST"
+	if entry != nil && !strings.EqualFold(entry.Symbol.Name, method) {
+		method = x.method()
+	}
+	switch {
+	case isIdempotentMethod(method):
+		return verdict.RepeatableCall.With(method)
+	case method != "POST":
+		return verdict.ActionUnresolved.With(cmp.Or(method, "the HTTP method is not constant"))
+	}
+	var names []string
+	for _, l := range x.Path[x.level:] {
+		names = append(names, l.Node.Text)
+	}
+	if m := heuristic.RepeatableRequest.Find(names...); m.OK() {
+		return m.Reason(verdict.RepeatableName)
+	}
+	if !heuristic.ActionFunc.Find(names...).OK() && x.usesResponse() {
+		return verdict.ActionUnresolved.With("the response is used, so the request may be a query")
+	}
+	return x.reference(names)
+}
+
+func isIdempotentMethod(method string) bool {
+	return method != "" && method != "POST" && method != "PATCH"
+}
+
+// method returns the HTTP method of the request, or "". It is given where the request is
+// sent or built, or by a caller.
+func (x *call) method() string {
+	for _, l := range slices.Backward(x.Path) {
+		if l.Node.HTTPMethod != "" {
+			return l.Node.HTTPMethod
+		}
+		var methods []string
+		for _, n := range l.Func.Nodes {
+			if n == nil || !n.DataResult || n.Pos.Line > l.Node.Pos.Line || n == l.Node || x.callsOut(n) {
+				continue
+			}
+			methods = append(methods, n.HTTPMethod)
+			if builder := x.prog.IR.Funcs[n.Static]; builder != nil {
+				for helper := range cfg.Reachable(x.prog.Recovery.Helpers, builder) {
+					for _, m := range helper.Nodes {
+						if m != nil {
+							methods = append(methods, m.HTTPMethod)
+						}
+					}
+				}
+			}
+		}
+		if methods = slices.Compact(slices.DeleteFunc(methods, func(m string) bool { return m == "" })); len(methods) > 0 {
+			if len(methods) > 1 {
+				break
+			}
+			return methods[0]
+		}
+	}
+	return ""
+}
+
+// usesResponse reports whether the site obtains data from the request.
+func (x *call) usesResponse() bool {
+	at := x.site.At
+	if at.Node != x.leaf() {
+		return at.Node.BoolResult || at.Node.DataResult && !at.Node.ResultsIgnored
+	}
+	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.UsesResultOf(at.Node) && heuristic.ParseCall.Matches(n.Text)
+	})
+}
+
+// reference returns a reason if the body of the request has a field that identifies it, or
+// that identifies the resource which one of the named calls creates.
+func (x *call) reference(calls []string) verdict.Reason {
+	var fields []string
+	for i, l := range x.Path[x.level:] {
+		inClient := i > 0 || l.Node == x.leaf()
+		for _, n := range l.Func.Nodes {
+			if n != nil && (n == l.Node || inClient && n.DataResult && n.ErrResult && n.Pos.Line < l.Node.Pos.Line) {
+				for _, arg := range n.ArgLineage {
+					fields = append(fields, arg.FieldNames()...)
+				}
+			}
+		}
+	}
+	for _, field := range fields {
+		resource, isID := strings.CutSuffix(heuristic.NormalizeColumn(field), "id")
+		if heuristic.RequestReference.Matches(field) || isID && slices.ContainsFunc(calls, func(name string) bool { return slices.Contains(heuristic.Words(path.Ext("."+name)), resource) }) {
+			return verdict.KeyName.With(field)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// findKey returns the idempotency key of the call, or nil, and the calls that lead to the
+// function that sets it.
+func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
+	calls := x.Calls()
+	if n := x.leaf(); entry != nil && entry.Kind == catalog.SideEffect && entry.Key >= 0 {
+		return &ir.RetryOption{Name: "key", Value: n.ArgumentLineage(ir.LineageRef{Index: entry.Key + ir.Btoi(n.Recv)}), Pos: n.Pos}, calls
+	}
+	for i, l := range slices.Backward(x.Path) {
+		for _, key := range l.Func.RetryOptions {
+			if key.Purpose == catalog.IdempotencyKey && (i > x.level || belongsTo(key, l, x.callsOut)) {
+				// Above the client, only a key in an argument is certain to reach it.
+				key.ByName = key.ByName || i < x.level
+				return &key, calls[:i+1]
+			}
+		}
+		for _, n := range l.Func.Nodes {
+			if n == nil || i < x.level || n == l.Node || !slices.Contains(x.prog.Recovery.Helpers(l.Func), x.prog.IR.Funcs[n.Static]) ||
+				i == x.level && !l.Node.UsesResultOf(n) && !l.Node.UsesArgOf(n) || n.Pos.Line > max(l.Node.Pos.Line, l.Node.Pos.EndLine) {
+				continue
+			}
+			for helper := range cfg.Reachable(x.prog.Recovery.Helpers, x.prog.IR.Funcs[n.Static]) {
+				for _, key := range helper.RetryOptions {
+					if key.Purpose == catalog.IdempotencyKey {
+						return &key, append(calls[:i:i], ir.Call{Func: l.Func, Node: n}, ir.Call{Func: helper})
+					}
+				}
+			}
+		}
+	}
+	return nil, nil
+}
+
+// belongsTo reports whether the call at is the first of its kind to follow key in the source.
+func belongsTo(key ir.RetryOption, at paths.Frame, sameKind func(*ir.Node) bool) bool {
+	follows := func(n *ir.Node) bool { return max(n.Pos.Line, n.Pos.EndLine) >= key.Pos.Line }
+	return follows(at.Node) && !slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+		// Another attempt with the same request shares its key.
+		return n != nil && n.Kind <= ir.NodeDefer && n.Pos.Line < at.Node.Pos.Line && follows(n) && sameKind(n) && lastArg(n) != lastArg(at.Node)
+	})
+}
+
+func lastArg(n *ir.Node) *ir.Value { return n.Arg(len(n.Args) - 1 - ir.Btoi(n.Recv)) }
+
+// opaqueGuard returns a reason if the answer of an unresolved call can skip the external call.
+func (x *call) opaqueGuard() verdict.Reason {
+	for _, l := range x.Path {
+		for _, d := range cfg.NewGraph(l.Func).Decisions(l.Node) {
+			if d.Cond == nil || !d.Cond.Key.Bool {
+				continue
+			}
+			for _, n := range cfg.Sources(l.Func, d.Cond.Key) {
+				if x.pass.Unresolved(paths.Frame{Func: l.Func, Node: n}).IsValid() {
+					return verdict.PossibleGuard.With(n.Text).At(n.Pos.Start())
+				}
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// writesAround returns a call of the chain's functions that writes before the external
+// call, and one that writes after it. Either may be nil.
+func (x *call) writesAround() (before, after *ir.Node) {
+	for _, l := range slices.Backward(x.Path) {
+		g := cfg.NewGraph(l.Func)
+		for _, n := range l.Func.Nodes {
+			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || x.callsOut(n) || !x.writes(l.Func, n) {
+				continue
+			}
+			if g.Before(n, l.Node) {
+				before = n
+			} else if (g.Before(l.Node, n) || l.Node.InLoop && n.Pos.Line > l.Node.Pos.Line) && !cfg.OnErrorPath([]ir.Call{{Func: l.Func, Node: n}}) {
+				after = cmp.Or(after, n)
+			}
+		}
+	}
+	return before, after
+}
+
+func (c *checker) writes(f *ir.Func, n *ir.Node) bool {
+	return summary.CallReaches(c.prog.Summary, n, ir.Writes) || c.checks.CallUsesMessage(f, n) &&
+		slices.ContainsFunc(c.checks.Accesses(f, n), func(a guard.Access) bool { return a.Op != ir.KeyGet && a.Op != ir.KeyDelete })
+}
+
+// add records why the call is not reported. A GET has no effect, and so is not a site.
+func (x *call) add(why verdict.Reason) {
+	if why != verdict.RepeatableCall.With("GET") {
+		x.pass.Add(x.site, why)
+	}
+}
+
+// report reports a call without a key. The problem completes the message.
+func (x *call) report(category, problem string, steps ...finding.Step) {
+	x.warn(category, fmt.Sprintf("%s %s with no idempotency key %s", x.site.At.Node.Text, x.action, problem), steps)
+}
+
+func (x *call) reportKey(key *ir.RetryOption, repetition string) {
+	x.warn(keyPerAttempt, fmt.Sprintf("%s %s with a new %s in each attempt (%s): a %s is not recognized",
+		x.site.At.Node.Text, x.action, key.Name, check.Place(x.site.At.Func, key.Pos), repetition),
+		[]finding.Step{{Pos: key.Pos.Start(), Message: key.Name + " gets a new value"}})
+}
+
+func (x *call) warn(category, message string, steps []finding.Step) {
+	f := x.pass.Warn(x.site, category, message, append(steps, check.Step(x.site.At.Node, "cannot be undone"), check.Step(x.leaf(), x.action))...)
+	if f != nil && x.isGeneratedPost(x.leaf()) {
+		f.Evidence = finding.ByName
+	}
+}

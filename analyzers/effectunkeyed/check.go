@@ -1,0 +1,212 @@
+package effectunkeyed
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
+	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// Name is the rule's name.
+const Name = "effectunkeyed"
+
+// The categories.
+const (
+	noKey         = "no-idempotency-key"
+	keyPerAttempt = "key-per-attempt"
+	beforeRecord  = "before-record"
+	beforeCommit  = "before-commit"
+)
+
+// Run gives a verdict to every external call that a handler or a transaction may repeat.
+func Run(pass *check.Pass) {
+	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), checks: guard.NewChecks(pass.Prog.Program)}
+	c.checkTransactions()
+	for _, symbol := range c.prog.IR.Order {
+		f := c.prog.IR.Funcs[symbol]
+		if f.Test || !c.prog.Handlers.Reaches(symbol) {
+			continue
+		}
+		for _, n := range f.Nodes {
+			if n == nil || n.Kind > ir.NodeDefer {
+				continue
+			}
+			if at := (paths.Frame{Func: f, Node: n}); c.isExternal(at) {
+				c.eachChain(at, c.checkHandler)
+			} else if len(f.RetryOptions) > 0 && summary.CallReaches(c.prog.Summary, n, ir.Publishes) {
+				c.eachChain(at, c.checkCommand)
+			}
+		}
+	}
+}
+
+type checker struct {
+	pass   *check.Pass
+	prog   *engine.Result
+	guards *guard.Finder
+	checks *guard.Checks
+}
+
+func (c *checker) isExternal(at paths.Frame) bool {
+	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect }) || c.isGeneratedPost(at.Node)
+}
+
+// isGeneratedPost reports whether n is a POST of an OpenAPI client whose source was not read.
+func (c *checker) isGeneratedPost(n *ir.Node) bool {
+	return n.Entry == nil && heuristic.GeneratedPost.Matches(n.Text) && !c.callsOut(n)
+}
+
+func (c *checker) eachChain(at paths.Frame, visit func(*paths.Chain)) {
+	chains, exceeded := c.guards.Search(at.Func, at.Node)
+	if exceeded != 0 {
+		c.pass.Add(check.Site{Kind: verdict.ExternalCall, At: at}, verdict.Reached(exceeded, at.Func.Name))
+	}
+	for _, chain := range chains {
+		if chain.Handler.Discovery != handlers.ByLoop || len(chain.Handler.Messages) > 0 || chain.Path[0].Node.InLoop { // not the consumer's setup
+			visit(&chain)
+		}
+	}
+}
+
+func (c *checker) checkHandler(chain *paths.Chain) {
+	x := c.newCall(chain, 0)
+	why, key := x.protection()
+	if !why.IsSafe() && !paths.Redelivered(&chain.Handler) {
+		why = withoutRedelivery(chain)
+	}
+	if why.IsValid() {
+		x.add(why)
+		return
+	}
+	handles := check.Step(chain.Path[0].Node, "runs for each delivery")
+	guarded := cmp.Or(c.guards.DuplicateGuard(chain), x.opaqueGuard())
+	before, after := x.writesAround()
+	switch {
+	case guarded.Code == verdict.DeclaredGuard, guarded.IsSafe() && guarded.Code != verdict.StoredStateCheck && before != nil && after == nil:
+		c.pass.Add(x.site, guarded)
+	case guarded.IsValid() && (before != nil || after == nil):
+		c.pass.Add(x.site, verdict.PossibleGuard.With(guarded.Detail).At(guarded.Pos))
+	case key != nil:
+		x.reportKey(key, "redelivery")
+	case guarded.IsValid():
+		x.report(beforeRecord, fmt.Sprintf("before %s records it (%s): a crash in between repeats it", after.Text, check.Place(x.site.At.Func, after.Pos)), handles)
+	default:
+		x.report(noKey, "in handler "+c.prog.IR.Outermost(chain.Path[0].Func).Name+": a redelivery repeats it", handles)
+	}
+}
+
+func withoutRedelivery(chain *paths.Chain) verdict.Reason {
+	if h := chain.Handler; h.Ack == ir.AckNone || h.Ack == ir.AckAuto && h.OnError == ir.Drop {
+		return verdict.NotRedelivered.With(h.Broker)
+	} else if h.Ack != "" {
+		return verdict.AtMostOnce.With(h.Broker)
+	}
+	return verdict.AckModeUnresolved.With(chain.Path[0].Func.Name)
+}
+
+// checkCommand reports a publish whose message gets a new idempotency key in each delivery,
+// which defeats the deduplication of whoever acts on it.
+func (c *checker) checkCommand(chain *paths.Chain) {
+	level := len(chain.Path) - 1
+	at := chain.Path[level]
+	for _, key := range at.Func.RetryOptions {
+		inMessage := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool {
+			return slices.Contains(arg.FieldNames(), key.Name) && isGenerated(chain.Sources(arg.Field(key.Name)))
+		})
+		if key.Purpose != catalog.IdempotencyKey || !inMessage || !belongsTo(key, at, func(n *ir.Node) bool { return summary.CallReaches(c.prog.Summary, n, ir.Publishes) }) || !paths.Redelivered(&chain.Handler) {
+			continue
+		}
+		x := &call{checker: c, Chain: chain, level: level, site: check.Site{Kind: verdict.ExternalCall, At: at, Calls: chain.Path}, action: "publishes a command"}
+		if why := c.guards.DuplicateGuard(chain); why.IsValid() && why.Code != verdict.StoredStateCheck && why.Code != verdict.PossibleGuard {
+			c.pass.Add(x.site, verdict.PossibleGuard.With(why.Detail).At(why.Pos))
+		} else {
+			x.reportKey(&key, "redelivery")
+		}
+	}
+}
+
+// inTransaction pairs an external call with the commit of a transaction that was open
+// during it and has written.
+type inTransaction struct {
+	// skip holds the library calls that have been checked.
+	skip map[*ir.Node]bool
+}
+
+// The bits of a transaction.
+const (
+	called paths.Bits = 1 << iota
+	wrote
+)
+
+func (inTransaction) Options() paths.Options {
+	return paths.Options{}
+}
+
+func (r inTransaction) Handle(p *paths.Path, ev paths.Event) {
+	switch {
+	case ev.Kind == paths.Committed && p.Txs[ev.Tx].Has(wrote):
+		p.Pair(beforeCommit, ev.Tx, called, true)
+	case ev.Kind != paths.Applied:
+	case paths.IsWrite(ev.Effect) && ev.Tx >= 0:
+		p.SetTx(ev.Tx, wrote)
+	case ev.Effect.Kind == catalog.SideEffect && len(p.Txs) > 0 && !ev.Async && !r.skip[ev.Node]:
+		p.SetTx(len(p.Txs)-1, called)
+	}
+}
+
+// checkTransactions checks the external calls in transactions. A walk finds only the first
+// on each path, so it is repeated without those found so far.
+func (c *checker) checkTransactions() {
+	roots := slices.DeleteFunc(slices.Clone(c.prog.IR.Order), func(symbol string) bool {
+		f := c.prog.IR.Funcs[symbol]
+		return !c.prog.Summary.Reach(symbol).Has(ir.Transacts) || !c.pass.InScope(f) || !slices.ContainsFunc(f.Nodes, c.callsOut)
+	})
+	for rule := (inTransaction{map[*ir.Node]bool{}}); len(roots) > 0; {
+		var candidates []paths.Candidate
+		walker := c.pass.NewWalker(rule)
+		for _, symbol := range roots {
+			candidates = walker.WalkFunc(symbol)
+		}
+		roots = nil
+		checked := len(rule.skip)
+		for _, s := range candidates {
+			c.checkTransaction(&s)
+			rule.skip[s.First.Leaf()], roots = true, append(roots, s.Func.Symbol)
+		}
+		if len(rule.skip) == checked {
+			break
+		}
+	}
+}
+
+func (c *checker) checkTransaction(s *paths.Candidate) {
+	x := c.newCall(c.guards.FromFrames(s.First.Path), s.Depth())
+	why, key := x.protection()
+	commit := s.Second.Node()
+	retries := s.Second.Leaf().Entry != nil && s.Second.Leaf().Entry.Retries
+	switch {
+	case why.IsValid():
+		x.add(why)
+	case slices.ContainsFunc(c.prog.Recovery.Relays(), func(r *recovery.Relay) bool { return paths.OnPath(s.First.Path, r.Func) }):
+		c.pass.Add(x.site, verdict.RelayUnresolved.With("a relay sends at least once, and the receiver may drop duplicates"))
+	case key != nil && retries && !slices.ContainsFunc(x.Path[1:], func(l paths.Frame) bool { return slices.Contains(x.generators, l.Func.Symbol) }):
+		c.pass.Add(x.site, verdict.StableKey.With("generated before the transaction").At(key.Pos.Start()))
+	case key != nil && retries:
+		x.reportKey(key, "retry")
+	case key != nil:
+		c.pass.Add(x.site, verdict.ValueUnresolved.With("a retry may or may not reuse "+key.Name))
+	default:
+		x.report(beforeCommit, fmt.Sprintf("before %s commits (%s): a retry after a rollback repeats it", commit.Text, check.Place(x.site.At.Func, commit.Pos)))
+	}
+}

@@ -1,0 +1,34 @@
+package outboxrelay
+
+import (
+	_ "embed"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// Doc is the source of the rule's page.
+//
+//go:embed doc.go
+var Doc string
+
+// Analyzer runs the rule in per-package drivers such as go vet.
+var Analyzer = New(engine.Analyzer)
+
+// New returns an analyzer like Analyzer that requires the given summary analyzer.
+func New(effects *analysis.Analyzer) *analysis.Analyzer {
+	return engine.NewRule(Name, "find relays that repeat, lose or skip events\n\nThe rule also reports an outbox without a relay, and outbox and inbox tables that are never pruned or pruned too early.", effects, Check, Fix)
+}
+
+// Check calls [Run] and returns the findings. If limited is not nil, it is called
+// with each function in which the rule reached a limit.
+func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
+	return check.Findings(Name, Run, p, limited)
+}
+
+// Trace calls [Run] with tracing enabled.
+func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }

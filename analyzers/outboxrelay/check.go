@@ -1,0 +1,159 @@
+package outboxrelay
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// Name is the rule's name.
+const Name = "outboxrelay"
+
+// The categories.
+const (
+	notLocked         = "not-locked"
+	markBeforeConfirm = "mark-before-confirm"
+	cursorGap         = "cursor-gap"
+	noRelay           = "no-relay"
+	noPrune           = "no-prune"
+	shortRetention    = "short-retention"
+)
+
+// Run gives a verdict to the query and the publishes of every relay, to every query that
+// follows a cursor, and to every outbox and inbox table.
+func Run(pass *check.Pass) {
+	c := &checker{pass: pass, index: pass.Prog.Recovery, guards: guard.NewFinder(pass.Prog.Program)}
+	c.election = sync.OnceValue(c.guards.ElectionLibrary)
+	for _, s := range c.index.Statements() {
+		c.checkCursor(s)
+	}
+	for _, r := range c.index.Relays() {
+		c.checkRelay(r)
+	}
+	for _, m := range c.index.Mailboxes() {
+		if m.Table.IsOutbox {
+			c.checkOutbox(m)
+		} else {
+			c.checkInbox(m)
+		}
+	}
+}
+
+type checker struct {
+	pass     *check.Pass
+	index    *recovery.Index
+	guards   *guard.Finder
+	election func() verdict.Reason
+}
+
+// siteOf returns the site of q: its call in the outermost function or in a closure of it.
+func siteOf(kind verdict.Kind, q recovery.Query) check.Site {
+	chain := paths.Chain{Path: q.Frames()}
+	return check.Site{Kind: kind, At: chain.Path[chain.InnermostClosure(0)], Calls: chain.Path}
+}
+
+// tableSite returns the site of a statement, moved out of generated code.
+func (c *checker) tableSite(s recovery.Statement) check.Site {
+	generated := func(at ir.Call) bool { return at.Func.Synthetic || c.pass.Prog.IR.Generated[at.Func.Pos.File] }
+	if generated(s.Path[0]) {
+		if callers := slices.DeleteFunc(c.index.Callers(s.Path[0].Func), generated); len(callers) > 0 {
+			s.Path = slices.Concat(callers[:1], s.Path)
+		}
+	}
+	return siteOf(verdict.Mailbox, s.Query)
+}
+
+func (c *checker) checkOutbox(m recovery.Mailbox) {
+	draining := c.index.Draining(m)
+	for _, s := range m.Inserts {
+		if site := c.tableSite(s); draining.IsValid() {
+			c.pass.Add(site, draining)
+		} else {
+			c.reportNoRelay(site, m)
+		}
+	}
+	if !draining.IsValid() {
+		return
+	}
+	var marks []recovery.Statement
+	for _, r := range m.Relays {
+		for _, mark := range c.newRelay(r).finalMarks() {
+			if sends := r.Sends(); len(sends) > 0 { // a call that also sends is a site of its own
+				mark.Path = mark.Path[max(recovery.Fork(sends[0], mark.Query), 0):]
+			}
+			marks = append(marks, mark)
+		}
+	}
+	site := slices.Concat(marks, m.Inserts)
+	marks = append(marks, c.index.StatementsOn(m.Table, recovery.Statement.Changes)...)
+	// A program that only inserts leaves the rows, and their removal, to another.
+	if len(marks) > 0 && len(site) > 0 {
+		c.checkPruning(c.tableSite(site[0]), m, marks)
+	}
+}
+
+func (c *checker) reportNoRelay(site check.Site, m recovery.Mailbox) {
+	why := "no code reads that table"
+	if len(m.Relays) > 0 {
+		why = "no program runs its relay " + c.pass.Prog.IR.Outermost(m.Relays[0].Func).Name
+	}
+	n := site.At.Node
+	c.pass.Warn(site, noRelay, fmt.Sprintf("%s stores an event in %s, but %s: the event is never published", n.Text, m.Table.Name, why),
+		check.Step(n, "stores the event"))
+}
+
+func (c *checker) checkInbox(m recovery.Mailbox) {
+	c.checkPruning(c.tableSite(m.Inserts[0]), m, c.index.StatementsOn(m.Table, recovery.Statement.Changes))
+	for _, s := range c.index.StatementsOn(m.Table, recovery.Statement.Deletes) {
+		if kept := c.index.Retention(c.guards.From, s); kept > 0 {
+			c.checkRetention(c.tableSite(s), m, kept)
+		}
+	}
+}
+
+func (c *checker) checkPruning(site check.Site, m recovery.Mailbox, marks []recovery.Statement) {
+	why := c.index.Pruning(m)
+	if !why.IsValid() && !m.Table.IsOutbox && !c.index.IsLinked(site.At.Func) {
+		why = verdict.PruneUncertain.With("the program that imports the package may do so")
+	}
+	if why.IsValid() {
+		c.pass.Add(site, why)
+		return
+	}
+	var steps []finding.Step
+	if len(m.Inserts) > 0 {
+		steps = append(steps, check.Step(m.Inserts[0].Leaf().Node, "adds a row for each message"))
+	}
+	if len(marks) > 0 {
+		steps = append(steps, check.Step(marks[0].Path[0].Node, "completes the row"), check.Step(marks[0].Leaf().Node, "updates the row and keeps it"))
+	}
+	c.pass.Warn(site, noPrune, fmt.Sprintf("%s leaves a row in %s for each message, and no code deletes old rows: the table grows without bound",
+		site.At.Node.Text, m.Table.Name), steps...)
+}
+
+// checkRetention compares the age at which an inbox is pruned with the time for which the
+// brokers of its handlers keep a message.
+func (c *checker) checkRetention(site check.Site, m recovery.Mailbox, kept time.Duration) {
+	for _, s := range m.Inserts {
+		switch policy := c.index.RetryPolicy(s.Path[0].Func); {
+		case policy.Window == 0:
+			c.pass.Add(site, verdict.BrokerSettings.With("how long a message is kept"))
+		case kept >= policy.Window:
+			c.pass.Add(site, verdict.RetentionCovers.With(policy.Window.String()).At(policy.WindowPos.Start()))
+		default:
+			c.pass.Warn(site, shortRetention, fmt.Sprintf("%s prunes %s after %v, but the broker keeps messages for %v (%s): a late redelivery is applied again",
+				site.At.Node.Text, m.Table.Name, kept, policy.Window, check.Place(site.At.Func, policy.WindowPos)),
+				finding.Step{Pos: policy.WindowPos.Start(), Message: "the broker keeps the message for " + policy.Window.String()},
+				check.Step(site.At.Node, "deletes its record"))
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package outboxrelay
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+)
+
+// Fix locks the rows of a relay that already selects, publishes and marks them in one
+// transaction.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Category != notLocked {
+		return nil
+	}
+	if len(f.Flow) == 0 || !strings.HasSuffix(f.Flow[0].Message, unlockedInTx) {
+		return fix.Decline("the rows are not selected, published and marked in one transaction", "do all three in one transaction, or run `deliverylint scaffold outbox`")
+	}
+	const clause = " FOR UPDATE SKIP LOCKED"
+	if s := p.Site(f.Flow[0].Pos); s != nil {
+		for _, arg := range s.Call.Args {
+			literal, ok := arg.(*ast.BasicLit)
+			if !ok || literal.Kind != token.STRING || !sqltext.IsLockable(constant.StringVal(s.Info.Types[literal].Value)) {
+				continue
+			}
+			text := s.Source(literal)
+			end := len(strings.TrimRight(text[:len(text)-1], " \t\n"))
+			edits := s.Edits()
+			edits.Replace(literal, text[:end]+clause+text[end:])
+			return edits.Unsafe("Lock the selected rows", "the database supports SKIP LOCKED", "two instances may publish different rows at the same time")
+		}
+	}
+	return fix.Decline("the query is not a literal SELECT from one table in this package", "add"+clause+" to it")
+}

@@ -1,0 +1,20 @@
+package outboxrelay_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analysistest"
+	"github.com/deliverylint/deliverylint/analyzers/outboxrelay"
+)
+
+var load = analysistest.Once(outboxrelay.Name)
+
+func TestFindings(t *testing.T) { load(t).Run(t) }
+
+func TestVerdicts(t *testing.T) { load(t).Verdicts(t) }
+
+func TestWording(t *testing.T) { load(t).Wording(t) }
+
+func TestDeterminism(t *testing.T) { load(t).SameBytes(t, 3) }
+
+func TestFixes(t *testing.T) { load(t).Fixes(t) }

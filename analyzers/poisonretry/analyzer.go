@@ -1,0 +1,34 @@
+package poisonretry
+
+import (
+	_ "embed"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// Doc is the source of the rule's page.
+//
+//go:embed doc.go
+var Doc string
+
+// Analyzer runs the rule in per-package drivers such as go vet.
+var Analyzer = New(engine.Analyzer)
+
+// New returns an analyzer like Analyzer that requires the given summary analyzer.
+func New(effects *analysis.Analyzer) *analysis.Analyzer {
+	return engine.NewRule(Name, "find retries that never end, reorder messages or multiply them\n\nA failed message is requeued without a limit, or republished in a way that changes its order or number.", effects, Check, Fix)
+}
+
+// Check calls [Run] and returns the findings. If limited is not nil, it is called
+// with each function in which the rule reached a limit.
+func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
+	return check.Findings(Name, Run, p, limited)
+}
+
+// Trace calls [Run] with tracing enabled.
+func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }

@@ -1,0 +1,156 @@
+package poisonretry
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/engine"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+// Name is the rule's name.
+const Name = "poisonretry"
+
+// The categories.
+const (
+	unbounded  = "unbounded"
+	losesPlace = "loses-place"
+	notAtomic  = "republish-not-atomic"
+)
+
+// Run gives a verdict to every requeue, retry loop and republished message in a handler.
+func Run(pass *check.Pass) {
+	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program)}
+	for _, symbol := range c.prog.IR.Order {
+		f := c.prog.IR.Funcs[symbol]
+		if f.Test || !c.prog.Handlers.Reaches(symbol) && f.Message < 0 {
+			continue
+		}
+		for _, n := range f.Nodes {
+			switch at := (paths.Frame{Func: f, Node: n}); {
+			case n == nil:
+			case requeues(at):
+				c.eachChain(at, c.checkRequeue)
+			case n.Kind > ir.NodeDefer:
+			case slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.Publish }):
+				c.eachChain(at, c.checkRepublish)
+			case len(cfg.RetryBlocks(f, n)) > 0 && !summary.CallReaches(c.prog.Summary, n, ir.Receives) && c.guards.From.OfArgs(f, n).Has(ir.FromMessage):
+				c.checkLoop(at)
+			}
+		}
+	}
+}
+
+type checker struct {
+	pass   *check.Pass
+	prog   *engine.Result
+	guards *guard.Finder
+}
+
+// eachChain visits the chains from handlers to at, or at alone if there are none.
+func (c *checker) eachChain(at paths.Frame, visit func(*paths.Chain)) {
+	chains := c.guards.To(at.Func, at.Node)
+	if len(chains) == 0 {
+		chains = append(chains, *c.guards.FromFrames([]paths.Frame{at}))
+	}
+	for _, chain := range chains {
+		visit(&chain)
+	}
+}
+
+// requeues reports whether a call or return statement may ask for a redelivery.
+func requeues(at paths.Frame) bool {
+	n := at.Node
+	if n.Kind == ir.NodeReturn {
+		return slices.ContainsFunc(at.Func.RetryOptions, func(o ir.RetryOption) bool { return o.Purpose == catalog.RequeueResult && o.Pos == n.Pos })
+	}
+	return n.Entry != nil && n.Entry.OnError != ir.Drop && n.Entry.OnError != ir.Skip &&
+		n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || e.Kind == catalog.Nack && !e.Drops })
+}
+
+func (c *checker) checkRequeue(chain *paths.Chain) {
+	leaf := chain.Path[len(chain.Path)-1].Node
+	t := c.triggerOf(chain)
+	if leaf.Mode().Lease && !t.onFailure {
+		return // it extends the deadline
+	}
+	if e := leaf.Entry; e != nil && e.Requeue >= 0 {
+		flag := leaf.ArgumentLineage(ir.LineageRef{Index: e.Requeue + ir.Btoi(leaf.Recv)})
+		values := chain.Consts(flag)
+		if from := chain.Sources(flag); from != ir.FromConst || len(values) != 1 {
+			t.conditional, t.onMessage = true, t.onMessage || from.Has(ir.FromMessage)
+		} else if values[0] == "false" {
+			return
+		}
+	}
+	c.checkBound(chain, t, c.prog.Recovery.RetryPolicy(chain.Path[0].Func).Limit, "requeues")
+}
+
+// checkBound reports a retry that neither the code nor the broker limits. The broker's part
+// is given by limit.
+func (c *checker) checkBound(chain *paths.Chain, t trigger, limit verdict.Reason, verb string) {
+	site := check.Site{Kind: verdict.Retry, At: chain.Path[t.level], Calls: chain.Path}
+	var counter verdict.Reason
+	for _, l := range chain.Path {
+		counter = cmp.Or(counter, c.prog.Recovery.AttemptTest(l.Func))
+	}
+	failed, undecodable := c.permanentFailure(t)
+	switch {
+	case limit.IsSafe():
+		c.pass.Add(site, limit)
+	case t.onShutdown:
+		c.pass.Add(site, verdict.ShutdownRequeue.Reason())
+	case counter.IsSafe() && t.onMessage, counter.IsValid() && !counter.IsSafe() && !undecodable:
+		c.pass.Add(site, counter)
+	case limit.IsValid():
+		c.pass.Add(site, limit)
+	case t.conditional || failed == nil || counter.IsValid() && !undecodable:
+		c.pass.Add(site, verdict.ConditionalRetry.Reason())
+	default:
+		failure, at := "fails", site.At.Node
+		if undecodable {
+			failure = cannotDecode
+		}
+		c.pass.Warn(site, unbounded, fmt.Sprintf("%s %s the message whenever %s fails (%s), with no limit or dead letter: a bad message is retried forever",
+			cmp.Or(at.Text, "return"), verb, failed.Text, check.Place(site.At.Func, failed.Pos)), check.Step(failed, failure), check.Step(at, verb+" the message"))
+	}
+}
+
+// cannotDecode is the step by which Fix recognizes a failure that no retry can overcome.
+const cannotDecode = "cannot decode the message"
+
+// checkLoop checks a loop that repeats the call at until it succeeds.
+func (c *checker) checkLoop(at paths.Frame) {
+	f, site := at.Func, check.Site{Kind: verdict.Retry, At: at}
+	head := cfg.InnermostLoop(f, f.BlockOf(at.Node))
+	for i, b := range f.Blocks {
+		if !cfg.InLoop(f, i, head) {
+			continue
+		}
+		if cfg.HasNode(f, i, isReceive) {
+			return // each iteration has another message
+		}
+		exits := slices.ContainsFunc(b.Succs, func(to int) bool {
+			// A select without a default ends in a block that only panics.
+			return !cfg.InLoop(f, to, head) && len(f.Blocks[to].Succs)+len(f.Blocks[to].Nodes) > 0
+		})
+		onSuccess := b.Cond != nil && b.Cond.Key == ir.Key{Kind: 'c', Index: at.Node.ID} && !classifiesError(&b)
+		if exits && !onSuccess && !testsShutdown(f, &b) {
+			return // the loop can give up
+		}
+	}
+	if failed, _ := c.permanentFailure(trigger{causes: []paths.Frame{at}}); failed == nil {
+		c.pass.Add(site, verdict.ConditionalRetry.Reason())
+		return
+	}
+	c.pass.Warn(site, unbounded, at.Node.Text+" is repeated until it succeeds, with no limit or dead letter: a bad message blocks the consumer forever",
+		check.Step(at.Node, "fails in every iteration"))
+}

@@ -1,0 +1,20 @@
+package poisonretry_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analysistest"
+	"github.com/deliverylint/deliverylint/analyzers/poisonretry"
+)
+
+var load = analysistest.Once(poisonretry.Name)
+
+func TestFindings(t *testing.T) { load(t).Run(t) }
+
+func TestVerdicts(t *testing.T) { load(t).Verdicts(t) }
+
+func TestWording(t *testing.T) { load(t).Wording(t) }
+
+func TestDeterminism(t *testing.T) { load(t).SameBytes(t, 3) }
+
+func TestFixes(t *testing.T) { load(t).Fixes(t) }

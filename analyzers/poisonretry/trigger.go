@@ -1,0 +1,120 @@
+package poisonretry
+
+import (
+	"path"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// A trigger describes the conditions under which a retry happens.
+type trigger struct {
+	// level is the index of the frame that decides to retry.
+	level int
+	// causes are the calls whose failure, or other result, leads to the retry.
+	causes []paths.Frame
+	// onFailure and onShutdown report whether it requires an error, or a canceled context.
+	onFailure, onShutdown bool
+	// conditional reports whether it requires a kind of error or a comparison of numbers.
+	conditional bool
+	// onMessage reports whether it requires a test of a flag or number in the message.
+	onMessage bool
+}
+
+func (c *checker) triggerOf(chain *paths.Chain) trigger {
+	t := trigger{level: len(chain.Path) - 1}
+	var results []paths.Frame // the calls whose results are compared with constants
+	for level, l := range slices.Backward(chain.Path) {
+		var failed []paths.Frame
+		for _, d := range cfg.NewGraph(l.Func).Decisions(l.Node) {
+			switch isError := d.Cond != nil && d.Cond.Key.Kind != 0 && !d.Cond.Key.Bool; {
+			case testsShutdown(l.Func, d.Block):
+				t.onShutdown = t.onShutdown || d.ContextDone && d.Side == 0 || d.Outcome() == ir.Yes
+			case isError && slices.ContainsFunc(cfg.Sources(l.Func, d.Cond.Key), isReceive): // there is no message yet
+			case classifiesError(d.Block):
+				t.conditional, t.onFailure = true, t.onFailure || d.RequiresError()
+			case d.RequiresError():
+				// After a second failure, such as that of a dead letter, a requeue is the last resort.
+				t.conditional, t.onFailure, failed = t.conditional || len(failed) > 0, true, nil
+				for _, n := range cfg.Sources(l.Func, d.Cond.Key) {
+					failed = append(failed, paths.Frame{Func: l.Func, Node: n})
+				}
+			case isError:
+			default:
+				// Any further choice after a failure may separate permanent errors.
+				t.conditional = t.conditional || len(failed) > 0 || level > 0 && slices.ContainsFunc(l.Func.Params, func(p ir.Param) bool { return p.Type == "error" })
+				if b := d.Branch; b != nil && b.Op != "==" && b.Op != "!=" && b.Found == ir.SideEither {
+					t.conditional = t.conditional || b.Op != ""
+					t.onMessage = t.onMessage || chain.UpTo(l.Func).Sources(b.From).Has(ir.FromMessage)
+				} else if b != nil && b.Op == "==" && d.Side == 1 { // the default of a switch
+					for _, test := range d.CallTests {
+						if n := l.Func.Nodes[test.Node]; n != nil && n.CallsFuncValue() {
+							results = append(results, paths.Frame{Func: l.Func, Node: n})
+						}
+					}
+				} else if b != nil && b.Op == "==" {
+					results = nil
+				}
+			}
+		}
+		if len(t.causes) == 0 && len(failed) > 0 {
+			t.level, t.causes = level, failed
+		}
+	}
+	if !t.onFailure {
+		t.causes = results
+	}
+	return t
+}
+
+func isReceive(n *ir.Node) bool {
+	return n.Delivery || n.Entry != nil && n.Entry.Kind == catalog.Receive
+}
+
+// classifiesError reports whether b tests for a particular error.
+func classifiesError(b *ir.Block) bool {
+	c := b.Cond
+	return slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return t.Kind == ir.TestsErrorKind }) ||
+		c != nil && c.Key.Kind != 0 && !c.Key.Bool && (c.Kind || c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
+}
+
+// testsShutdown reports whether b tests if a context is done.
+func testsShutdown(f *ir.Func, b *ir.Block) bool {
+	return b.ContextDone || b.Cond != nil && slices.ContainsFunc(cfg.Sources(f, b.Cond.Key), func(n *ir.Node) bool { return n.Iface == "context.Context" })
+}
+
+// permanentFailure returns a cause of t that can fail in every attempt, or nil: it decodes the
+// message, or runs an arbitrary handler. The second result reports that it only decodes.
+func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool) {
+	propagated := func(at paths.Frame) (next []paths.Frame) {
+		for _, g := range c.guards.Callees(at.Func, at.Node) {
+			for _, n := range g.Nodes {
+				if n != nil && cfg.PropagatesError(g, n) {
+					next = append(next, paths.Frame{Func: g, Node: n})
+				}
+			}
+		}
+		return next
+	}
+	for _, cause := range t.causes {
+		n := cause.Node
+		arbitrary := c.prog.IR.Whole && (n.CallsFuncValue() || n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method)) && len(c.guards.Callees(cause.Func, n)) == 0
+		if arbitrary || cfg.Reaches(c.decodesMessage, propagated, cause) {
+			return n, len(t.causes) == 1 && c.decodesMessage(cause)
+		}
+	}
+	return nil, false
+}
+
+func (c *checker) decodesMessage(at paths.Frame) bool {
+	n := at.Node
+	if !heuristic.ParseCall.Matches(path.Ext("."+n.Text)) || c.prog.Summary.AnyReaches(c.prog.Calls.Resolve(n).Symbols, ir.Reads|ir.Writes|ir.CallsExternal) {
+		return false
+	}
+	from := c.guards.From.OfArgs(at.Func, n)
+	return from.Has(ir.FromMessage) && !from.Has(ir.FromRemote)
+}
