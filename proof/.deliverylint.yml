@@ -1,5 +1,6 @@
 # Each mistake is shown here, those too that are reported only if asked for.
 rules:
+  outboxrelay/no-prune: off # the services run for seconds
   earlyack/given-up: warning
   publishoutsidetx/before-write: warning
 messages:

@@ -37,7 +37,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	prefix := strings.NewReplacer("(", "", ")", "", "*", "").Replace(s.Types.Name()+"."+f.Function) + "/" + strconv.Itoa(ordinal(s)) + "/"
 	edits := s.Edits()
 	edits.InsertBefore(list[i], fmt.Sprintf("if %s != \"\" {\n\t%s\n}", id, fmt.Sprintf(setter, strconv.Quote(prefix), id)))
-	return edits.Unsafe("Derive an idempotency key from "+id, "the service honors the key", id+" is unique to each message")
+	return edits.Unsafe("derive an idempotency key from "+id, "the service honors the key", id+" is unique to each message")
 }
 
 // keySetter returns the format of a statement that sets the key of the call's request to

@@ -31,7 +31,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 			end := len(strings.TrimRight(text[:len(text)-1], " \t\n"))
 			edits := s.Edits()
 			edits.Replace(literal, text[:end]+clause+text[end:])
-			return edits.Unsafe("Lock the selected rows", "the database supports SKIP LOCKED", "two instances may publish different rows at the same time")
+			return edits.Unsafe("lock the selected rows", "the database supports SKIP LOCKED", "two instances may publish different rows at the same time")
 		}
 	}
 	return fix.Decline("the query is not a literal SELECT from one table in this package", "add"+clause+" to it")

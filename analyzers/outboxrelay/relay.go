@@ -157,7 +157,7 @@ func (r *relay) exclusion(read recovery.Statement) verdict.Reason {
 		}
 	}
 	switch s := read.Effect.Statement; {
-	case s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown), read.Library.Builder != nil:
+	case s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown):
 		return verdict.SQLUnresolved.Reason()
 	case s != nil && s.Lock == sqltext.LockAdvisory:
 		return verdict.PossibleLock.With("an advisory lock")

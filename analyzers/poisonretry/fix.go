@@ -38,7 +38,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	default:
 		return fix.Decline(f.Callee+" has no direct counterpart that rejects this one message", byHand)
 	}
-	return edits.Unsafe("Reject the message that cannot be decoded", "the message may be discarded, unless the broker keeps it as a dead letter")
+	return edits.Unsafe("reject the message that cannot be decoded", "the message may be discarded, unless the broker keeps it as a dead letter")
 }
 
 // entryOf returns the catalog entry of a method, or the zero Entry.

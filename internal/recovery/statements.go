@@ -186,9 +186,7 @@ func (p *Index) buildGraph() *graph {
 				external = append(external, q)
 			}
 		}
-		if b := c.Node.Builder; b != nil {
-			g.addStatement(Query{[]ir.Call{c}, b, c.Node})
-		} else if len(c.Node.Effects) > 0 {
+		if len(c.Node.Effects) > 0 {
 			p.addStatements(g, []ir.Call{c})
 		}
 	}
