@@ -1,7 +1,6 @@
 package fix
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -22,8 +21,9 @@ func declaredFunc(f *finding.Finding) string {
 	return name
 }
 
-// Unhelpful are the fixed findings, by fingerprint, in whose function there is more
-// than there would be if all had helped; where something is new elsewhere, all.
+// Unhelpful returns the fingerprints of the fixed findings that leave or cause a finding.
+// It blames the fixes in the function of that finding, or else those in a package from
+// which the finding may have moved, or else all.
 func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	expected := map[story]int{}
 	for i := range before {
@@ -32,21 +32,28 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	for i := range fixed {
 		expected[storyOf(&fixed[i])]--
 	}
-	bad := map[string]bool{}
 	for i := range after {
-		s := storyOf(&after[i])
-		expected[s]--
-		if expected[s] >= 0 {
-			continue
+		expected[storyOf(&after[i])]--
+	}
+	vanished := map[story]bool{} // by rule and package
+	for s, n := range expected {
+		if n > 0 {
+			vanished[story{rule: s.rule, pkg: s.pkg}] = true
 		}
-		here := slices.DeleteFunc(slices.Clone(fixed), func(f finding.Finding) bool {
-			return f.Package != s.pkg || declaredFunc(&f) != s.function
-		})
-		if len(here) == 0 {
-			here = fixed
+	}
+	bad := map[string]bool{}
+	blame := func(match func(*finding.Finding) bool) (found bool) {
+		for i := range fixed {
+			if match(&fixed[i]) {
+				bad[fixed[i].Fingerprint], found = true, true
+			}
 		}
-		for _, f := range here {
-			bad[f.Fingerprint] = true
+		return found
+	}
+	for s, n := range expected {
+		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f) == s.function }) &&
+			!blame(func(f *finding.Finding) bool { return vanished[story{rule: s.rule, pkg: f.Package}] }) {
+			blame(func(*finding.Finding) bool { return true })
 		}
 	}
 	return bad

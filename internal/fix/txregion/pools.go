@@ -131,6 +131,8 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 	for i, arg := range call.Args {
 		if params := fn.Signature().Params(); isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
 			joined = f.join(arg) || joined
+		} else if f.Calls.Class(f.Info.TypeOf(arg)) == catalog.Pool {
+			f.notePool(arg) // the callee knows it only as a parameter
 		}
 	}
 	if !isLibrary {
