@@ -67,6 +67,11 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
 	}
 	if d.MarksFirst {
+		for _, w := range p.Program.Writes(d.Table) {
+			if w.Verb == sqltext.VerbDelete {
+				r.Releases = append(r.Releases, w.Pos)
+			}
+		}
 		more, declined := checkRetries(r.Write)
 		if declined != nil {
 			return declined

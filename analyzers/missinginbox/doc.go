@@ -80,8 +80,12 @@
 // when you rename them, or earlier messages count as new. The fix assumes that only one
 // subscription runs the function.
 //
-// There is no fix if a publish or ack cannot be separated from the writes, if an error path
-// calls another service or ends the process, or if a retry loop generates the key.
+// There is no fix if:
+//
+//   - a publish or ack cannot be separated from the writes, or uses a value that they store
+//   - an error path writes, calls another service or ends the process
+//   - a loop collects errors and goes on, since one item would roll back the others
+//   - a retry loop generates the key
 //
 // An inbox of your own can take the place of Once. Name it if there are several:
 //

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -152,7 +153,7 @@ func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
 		}
 		if isHandler {
 			name, _, _ := strings.Cut(c.Func.Name, "$")
-			out.Handlers = append(out.Handlers, fix.Handler{Name: name, Redelivery: q.redelivery(c.Func, &h)})
+			out.Handlers = append(out.Handlers, fix.Handler{Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h)})
 			return
 		}
 		callers := q.passing(c.Func)

@@ -3,6 +3,7 @@ package fix
 import (
 	"go/ast"
 	"go/token"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -61,6 +62,8 @@ type Callers struct {
 type Handler struct {
 	Name       string
 	Redelivery Redelivery
+	// AtMostOnce reports whether the broker is known never to redeliver to the handler.
+	AtMostOnce bool
 }
 
 // Redelivery is what happens to a message whose handler returns an error.
@@ -83,6 +86,11 @@ func (c Callers) BackOff() bool {
 		}
 	}
 	return len(c.Handlers) > 0
+}
+
+// AtMostOnce reports whether there are handlers and none of them gets redeliveries.
+func (c Callers) AtMostOnce() bool {
+	return len(c.Handlers) > 0 && !slices.ContainsFunc(c.Handlers, func(h Handler) bool { return !h.AtMostOnce })
 }
 
 // A Write is a SQL statement and the position of the call that runs it.

@@ -120,7 +120,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxlines", jetStream, unsafe, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1), expect("duplicate", accounts, "a=2/0 b=2/0", "a=1/0 b=1/0", a1, a1)}},
 		{"inboxrepository", jetStream, unsafe, append(duplicates, expect("long ID", accounts, "a=2/0", "a=1/0", long, long))},
 		{"inboxrollback", jetStream, unsafe, duplicates},
-		{"inboxundo", jetStream, unsafe, []scenario{unchanged("transient", accounts, "a=0/1 flaky=1/0", credit("1", "flaky"))}},
+		{"inboxundo", jetStream, declined, []scenario{unchanged("transient", accounts, "a=0/1 flaky=1/0", credit("1", "flaky"))}},
 		{"inboxfatal", jetStream, declined, []scenario{unchanged("duplicate", accounts, "a=2/0", a1, a1)}},
 		{"inboxpublish", jetStream, unsafe, []scenario{unchanged("failed publish", accounts, "b=1/0", fmt.Sprintf(`{"EventID": "1", "Text": %q}`, b3))}},
 

@@ -13,6 +13,7 @@ package claim
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 
@@ -28,6 +29,8 @@ type Request struct {
 	Include, Exclude []ast.Node
 	// Key is the key of a duplicate check that is known to identify the message, or nil.
 	Key []ast.Expr
+	// Releases are the statements that delete the record. A rollback may replace them.
+	Releases []token.Position
 }
 
 // maxDepth bounds the number of calls between a claim and its write.
@@ -97,11 +100,12 @@ func (p *planner) place(r Request, depth int) bool {
 		p.candidate = s.MessageCandidate()
 	}
 	callers, exclusive := s.HandlerCalls()
+	callers = slices.DeleteFunc(callers, func(c *fix.Site) bool { return c.Callers().AtMostOnce() })
 	if !exclusive || len(callers) == 0 || depth == 0 || len(r.Exclude) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(callers, func(caller *fix.Site) bool {
-		up := Request{Write: caller}
+		up := Request{Write: caller, Releases: r.Releases}
 		if len(r.Include) > 0 {
 			up.Include = []ast.Node{caller.Call}
 		}

@@ -60,50 +60,6 @@ func inOwnTransaction(s *fix.Site, n ast.Node) bool {
 	return false
 }
 
-// checkErrorPaths declines if the code in n or its callees reacts to an error in a way that
-// a rollback does not undo, because the statements of a duplicate fail.
-func checkErrorPaths(f *fix.File, n ast.Node, seen map[ast.Node]bool) []finding.Fix {
-	branches := errorBranches(f, n)
-	for x := range ast.Preorder(n) {
-		call, ok := x.(*ast.CallExpr)
-		if !ok {
-			continue
-		}
-		name, effects := f.CalleeName(call), f.EffectsOf(call)
-		if (effects.Any(fix.CallsOut) || endsProcess(name)) && slices.ContainsFunc(branches, func(b *ast.BlockStmt) bool { return fix.Encloses(b, call) }) {
-			return fix.Decline(name+" runs after an error, and would also run for a duplicate", "return the error, and handle it in the caller")
-		}
-		if effects == 0 && !slices.ContainsFunc(call.Args, f.MentionsError) {
-			continue
-		}
-		for _, pos := range f.Describe(call).Callees {
-			if callee := f.Module.FuncAt(pos); callee != nil && !seen[callee.Node] {
-				seen[callee.Node] = true
-				if declined := checkErrorPaths(callee.File, callee.Node, seen); declined != nil {
-					return declined
-				}
-			}
-		}
-	}
-	return nil
-}
-
-func endsProcess(callee string) bool {
-	name := strings.ToLower(callee[strings.LastIndexByte(callee, '.')+1:])
-	return strings.HasPrefix(name, "fatal") || strings.HasPrefix(name, "panic") || callee == "os.Exit"
-}
-
-// errorBranches returns the bodies of the if statements in n that test an error.
-func errorBranches(f *fix.File, n ast.Node) []*ast.BlockStmt {
-	var out []*ast.BlockStmt
-	for x := range ast.Preorder(n) {
-		if check, ok := x.(*ast.IfStmt); ok && f.MentionsError(check.Cond) {
-			out = append(out, check.Body)
-		}
-	}
-	return out
-}
-
 func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	s, e := c.site, change.In(c.site.File)
 	outer := contextFor(s, c)

@@ -47,8 +47,14 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 		return nil, fix.Decline(id.message.Name()+" is declared in the statement of the write", nextExtract)
 	}
 	call := callRegion(s)
-	if loop := s.Innermost(); loop != s.Function() && !declares(loop, id.message) || isCompensated(s) || call != nil && call.check(r, id) != nil {
+	if loop := s.Innermost(); loop != s.Function() && !declares(loop, id.message) || isCompensated(s) {
 		call = nil
+	}
+	obstacle := checkEffects(s, s.Call)
+	if call != nil {
+		if obstacle = call.check(r, id); obstacle != nil {
+			call = nil
+		}
 	}
 	if call != nil && first == last {
 		return call, nil
@@ -56,8 +62,8 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 	all, declined := statementRegion(s, list[first:], last-first+1, id)
 	if declined == nil {
 		declined = all.check(r, id)
-	} else if effects := checkEffects(s, s.Call); effects != nil {
-		declined = effects
+	} else if obstacle != nil {
+		declined = obstacle
 	}
 	if declined != nil && call != nil {
 		return call, nil
@@ -102,18 +108,21 @@ func isCompensated(s *fix.Site) bool {
 	})
 }
 
-// callRegion returns the call as a region, or nil if more than its error is used.
+// callRegion returns the call as a region, or nil unless exactly its error is used.
 func callRegion(s *fix.Site) *region {
 	r := &region{Span: fix.Span{From: s.Call.Pos(), To: s.Call.End()}, nodes: []ast.Node{s.Call}, first: "return "}
 	result := s.Info.TypeOf(s.Call)
 	switch parent := s.Around[1].(type) {
-	case *ast.GoStmt, *ast.DeferStmt:
+	case *ast.GoStmt, *ast.DeferStmt, *ast.ExprStmt: // a failed commit would go unnoticed
 		return nil
 	case *ast.SelectorExpr: // the Error field of gorm
 		r.To, result = parent.End(), s.Info.TypeOf(parent)
 	case *ast.AssignStmt:
 		tuple, ok := result.(*types.Tuple)
 		n := len(parent.Lhs) - 1
+		if s.Source(parent.Lhs[n]) == "_" {
+			return nil
+		}
 		if ok && !slices.ContainsFunc(parent.Lhs[:n], func(x ast.Expr) bool { return s.Source(x) != "_" }) {
 			r.blanks, result = fix.Span{From: parent.Pos(), To: parent.Lhs[n].Pos()}, tuple.At(n).Type()
 			r.first, r.last = strings.Repeat("_, ", n)+"err := ", "\n\treturn err"
@@ -237,11 +246,12 @@ func (g *region) check(r Request, id *messageID) []finding.Fix {
 	if declined := checkEffects(r.Write, g); declined != nil {
 		return declined
 	}
+	errors := errorCheck{releases: r.Releases, seen: map[ast.Node]bool{}}
 	for _, n := range g.nodes {
 		if v := sharedValue(r.Write, n, g.To, id); v != nil {
 			return fix.Decline(v.Name()+" is passed on after the write, and for a duplicate it would not match the stored row", "use only values of the message after the write")
 		}
-		if declined := checkErrorPaths(r.Write.File, n, map[ast.Node]bool{}); declined != nil {
+		if declined := errors.check(r.Write.File, n); declined != nil {
 			return declined
 		}
 	}

@@ -1,0 +1,107 @@
+package claim
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// An errorCheck examines the error handling of a callback of Do and of its callees. Do
+// changes two things for them: the statements of a duplicate fail, and a returned error
+// rolls all writes back.
+type errorCheck struct {
+	releases []token.Position
+	seen     map[ast.Node]bool
+}
+
+func (c *errorCheck) check(f *fix.File, n ast.Node) []finding.Fix {
+	branches := errorBranches(f, n)
+	for _, branch := range branches {
+		if declined := c.checkKeptWrites(f, branch); declined != nil {
+			return declined
+		}
+	}
+	for x := range ast.Preorder(n) {
+		call, ok := x.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		name, effects := f.CalleeName(call), f.EffectsOf(call)
+		if (effects.Any(fix.CallsOut) || endsProcess(name)) && slices.ContainsFunc(branches, func(b *ast.BlockStmt) bool { return fix.Encloses(b, call) }) {
+			return fix.Decline(name+" runs after an error, and would also run for a duplicate", "return the error, and handle it in the caller")
+		}
+		if effects == 0 && !slices.ContainsFunc(call.Args, f.MentionsError) {
+			continue
+		}
+		for _, pos := range f.Describe(call).Callees {
+			if callee := f.Module.FuncAt(pos); callee != nil && !c.seen[callee.Node] {
+				c.seen[callee.Node] = true
+				if declined := c.check(callee.File, callee.Node); declined != nil {
+					return declined
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func endsProcess(callee string) bool {
+	name := strings.ToLower(callee[strings.LastIndexByte(callee, '.')+1:])
+	return strings.HasPrefix(name, "fatal") || strings.HasPrefix(name, "panic") || callee == "os.Exit"
+}
+
+// errorBranches returns the bodies of the if statements in n that test an error.
+func errorBranches(f *fix.File, n ast.Node) []*ast.BlockStmt {
+	var out []*ast.BlockStmt
+	for x := range ast.Preorder(n) {
+		if check, ok := x.(*ast.IfStmt); ok && f.MentionsError(check.Cond) {
+			out = append(out, check.Body)
+		}
+	}
+	return out
+}
+
+// checkKeptWrites declines if an error branch shows that writes are meant to outlast the
+// error: it stores the failure, or saves the error and goes on with the other items.
+func (c *errorCheck) checkKeptWrites(f *fix.File, branch *ast.BlockStmt) []finding.Fix {
+	fails := false
+	if endsInReturn(branch.List) {
+		results := branch.List[len(branch.List)-1].(*ast.ReturnStmt).Results
+		fails = len(results) > 0 && !f.Info.Types[results[len(results)-1]].IsNil()
+	}
+	at := f.Enclosing(branch)
+	inBatch := !endsInReturn(branch.List) && at.Innermost() != at.Function() && f.EffectsOf(at.Innermost()).Any(fix.WritesStore)
+	for _, stmt := range branch.List {
+		assign, _ := stmt.(*ast.AssignStmt)
+		_, returns := stmt.(*ast.ReturnStmt)
+		_, counts := stmt.(*ast.IncDecStmt)
+		switch {
+		case fails && !returns && f.EffectsOf(stmt).Any(fix.WritesStore) && !c.isRelease(f, stmt):
+			return fix.Decline("an error path writes, and that write would be rolled back", "make that write in the caller, or remove it if a rollback replaces it")
+		case inBatch && (counts || assign != nil && assign.Tok != token.DEFINE):
+			return fix.Decline("a loop goes on after an item fails, and that error would roll back the other items", "claim each item in its own transaction, with an ID that includes the item")
+		}
+	}
+	return nil
+}
+
+// isRelease reports whether stmt or a function that it calls deletes the code's own claim.
+func (c *errorCheck) isRelease(f *fix.File, stmt ast.Stmt) bool {
+	for _, pos := range c.releases {
+		release := f.CallAt(pos)
+		for n := range ast.Preorder(stmt) {
+			call, ok := n.(*ast.CallExpr)
+			if ok && release != nil && (call == release.Call || slices.ContainsFunc(f.Describe(call).Callees, func(at token.Position) bool {
+				callee := f.Module.FuncAt(at)
+				return callee != nil && callee.Node == release.Function()
+			})) {
+				return true
+			}
+		}
+	}
+	return false
+}
