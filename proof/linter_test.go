@@ -16,6 +16,9 @@ var update = flag.Bool("update", false, "write what deliverylint writes today")
 // tool builds the command of the repository that this module lies in.
 func tool(t *testing.T) string {
 	t.Helper()
+	if file := os.Getenv("DELIVERYLINT"); file != "" {
+		return file
+	}
 	file := filepath.Join(t.TempDir(), "deliverylint")
 	succeed(t, "..", "go", "build", "-o", file, "./cmd/deliverylint")
 	return file

@@ -46,19 +46,21 @@ func stories() []story {
 		{name: "beforewrite", rule: "publishoutsidetx/before-write"},
 		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", fix: rebound},
 
-		{name: "checkoutside", rule: "checkthenact/check-outside-tx", takes: jetStream, message: credit, applied: credited},
-		{name: "recordoutside", rule: "checkthenact/record-outside-tx", takes: jetStream, message: credit, applied: credited},
-		{name: "markbefore", rule: "checkthenact/mark-before-effect", takes: jetStream, message: credit, applied: credited, fix: "-fix: the claim in the transaction"},
+		{name: "checkoutside", rule: "checkthenact/check-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
+		{name: "recordoutside", rule: "checkthenact/record-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
+		{name: "markbefore", rule: "checkthenact/mark-before-effect", takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "volatilestore", rule: "checkthenact/volatile-store", also: []string{"missinginbox/no-dedupe"},
-			takes: jetStream, message: credit, applied: credited},
+			takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "claimignored", rule: "checkthenact/claim-ignored", takes: jetStream, message: credit, applied: credited, fix: "-fix: the answer is read"},
 
-		{name: "nodedupe", rule: "missinginbox/no-dedupe", takes: jetStream, message: credit, applied: credited, fix: "-fix and scaffold: `inbox.Once` in the transaction"},
+		{name: "nodedupe", rule: "missinginbox/no-dedupe", takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "unstablekey", rule: "missinginbox/unstable-key", takes: jetStream, message: credit,
-			applied: "SELECT account, count(*) FROM payments GROUP BY account"},
+			applied: "SELECT account, count(*) FROM payments GROUP BY account", fix: claimed},
 
 		{name: "unguarded", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT version FROM shipments", fix: "-fix: an older version returns"},
-		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
+		{name: "unversioned", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM bookings", fix: "-fix: a version column and its migration"},
+		{name: "transitions", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
+		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters", fix: "-fix: the time of the event"},
 
 		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: the ack last"},
 		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, replaysRejected: true, fix: "-fix: manual acks"},
@@ -71,6 +73,7 @@ func stories() []story {
 const (
 	rebound  = "-fix: the row in the transaction"
 	enqueue  = "-wire and -fix: the publish stored in the transaction"
+	claimed  = "scaffold and -fix: `inbox.Do`"
 	credited = "SELECT id, cents FROM accounts"
 	kept     = "SELECT id, 1 FROM parcels"
 )

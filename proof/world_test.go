@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -12,7 +13,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
-	_ "github.com/jackc/pgx/v5/stdlib" // the driver
+	_ "github.com/jackc/pgx/v5/stdlib"
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -89,7 +90,11 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 		w.exec(t, "DROP SCHEMA "+name+" CASCADE")
 		w.db.Close()
 	})
-	for _, file := range []string{"services/schema.sql", "outbox/outbox.up.sql", "inbox/inbox.up.sql"} {
+	migrations, err := fs.Glob(os.DirFS(source), "services/*/migrations/*.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range append([]string{"services/schema.sql", "outbox/outbox.up.sql", "inbox/inbox.up.sql"}, migrations...) {
 		text, err := os.ReadFile(filepath.Join(source, file))
 		if err != nil {
 			t.Fatal(err)
@@ -172,7 +177,7 @@ func (w *world) startAMQP(t *testing.T, server string, replaysRejected bool) {
 	}
 }
 
-const tables = "orders, accounts, credits, processed, payments, shipments, meters, parcels, outbox, inbox"
+const tables = "orders, accounts, credits, processed, payments, shipments, bookings, tickets, meters, parcels, outbox, inbox"
 
 // reset empties the world and puts there what the messages are about.
 func (w *world) reset(entities int, wait time.Duration) error {
@@ -185,6 +190,7 @@ func (w *world) reset(entities int, wait time.Duration) error {
 INSERT INTO credits VALUES ('m%[2]d', FALSE);`, entity(i), i)
 	}
 	text += `INSERT INTO shipments VALUES ('e0', '', -1); INSERT INTO meters VALUES ('e0', -1, '2000-01-01');`
+	text += `INSERT INTO bookings VALUES ('e0', 's-1'); INSERT INTO tickets VALUES ('e0', 's-1');`
 	if w.jobs {
 		text += "DELETE FROM river_job;"
 	}

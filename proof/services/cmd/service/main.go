@@ -10,10 +10,9 @@ import (
 	"log"
 	"os"
 
-	"github.com/rabbitmq/amqp091-go"
-
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/nats-io/nats.go/jetstream"
+	"github.com/rabbitmq/amqp091-go"
 	"github.com/riverqueue/river"
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 
@@ -37,8 +36,10 @@ import (
 	"github.com/deliverylint/deliverylint/proof/services/outboxoutside"
 	"github.com/deliverylint/deliverylint/proof/services/outoforder"
 	"github.com/deliverylint/deliverylint/proof/services/recordoutside"
+	"github.com/deliverylint/deliverylint/proof/services/transitions"
 	"github.com/deliverylint/deliverylint/proof/services/unguarded"
 	"github.com/deliverylint/deliverylint/proof/services/unstablekey"
+	"github.com/deliverylint/deliverylint/proof/services/unversioned"
 	"github.com/deliverylint/deliverylint/proof/services/volatilestore"
 )
 
@@ -130,6 +131,10 @@ func told(name string, db *sql.DB) consumer {
 		return unstablekey.New(db)
 	case "unguarded":
 		return unguarded.New(db)
+	case "unversioned":
+		return unversioned.New(db)
+	case "transitions":
+		return transitions.New(db)
 	case "arrivaltime":
 		return arrivaltime.New(db)
 	case "ackbefore":
