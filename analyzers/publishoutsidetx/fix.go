@@ -30,7 +30,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		}
 		if withTx := wiredOutbox(job.File); withTx != nil {
 			if results := fixWired(job, f, withTx); !hasRows || len(fix.Offered(results)) > 0 {
-				return results
+				return byEvidence(f, results)
 			}
 		}
 	}
@@ -52,16 +52,22 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case len(fix.Offered(results)) > 1:
 		return fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
-	case len(results) > 0 && f.Evidence == finding.ByName:
-		return fix.Assuming(results, "the calls recognized only by name do write and publish")
 	case len(results) > 0:
-		return results
+		return byEvidence(f, results)
 	case len(rows) > 0 || f.Category == outsideTx:
 		return fix.Decline("no transaction that can store the event is available here", passTx)
 	case len(p.Outbox().Writers) == 0:
 		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox -wire`, or name yours under outbox.functions in .deliverylint.yml")
 	}
-	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand)
+	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand+", or run `deliverylint scaffold outbox -wire`")
+}
+
+// byEvidence adds an assumption to the fixes of a finding that rests on names.
+func byEvidence(f *finding.Finding, fixes []finding.Fix) []finding.Fix {
+	if f.Evidence == finding.ByName {
+		return fix.Assuming(fixes, "the calls recognized only by name do write and publish")
+	}
+	return fixes
 }
 
 // otherHalf returns the write or commit that a finding pairs with its site, or nil if

@@ -114,12 +114,37 @@ func isAlwaysTx(p *fix.Package, v *types.Var) bool {
 }
 
 func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
+	if mayHaveEnded(publish, tx) {
+		return fix.Decline("the transaction may have ended before the publish", wireByHand)
+	}
 	change := publish.Change()
 	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())
 	if err != nil {
 		return fix.Decline(err.Error(), wireByHand)
 	}
 	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
+}
+
+// mayHaveEnded reports whether a commit or rollback can run between the declaration of tx
+// and the publish.
+func mayHaveEnded(publish *fix.Site, tx *types.Var) bool {
+	ended := false
+	ast.Inspect(publish.Body(), func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.DeferStmt:
+			ended = ended || fix.Encloses(n, publish.Call)
+			return false
+		case *ast.BlockStmt:
+			return fix.Encloses(n, publish.Call) || !slices.ContainsFunc(n.List, func(s ast.Stmt) bool { _, ok := s.(*ast.ReturnStmt); return ok })
+		case *ast.CallExpr:
+			if tx.Pos() < n.Pos() && n.End() < publish.Call.Pos() {
+				kind := publish.Describe(n).Kind
+				ended = ended || kind == catalog.Commit || kind == catalog.Rollback
+			}
+		}
+		return true
+	})
+	return ended
 }
 
 // regions returns the runs of statements that can share a transaction, longest first.

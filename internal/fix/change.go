@@ -95,6 +95,8 @@ func (f *File) importLines(paths []string) []finding.Edit {
 			insert(lineEnd(decl)+1, ")\n")
 		} else if edit, ok := f.withImports([]string{path}); ok && edit.Start == edit.End {
 			edits = append(edits, edit)
+		} else if n := len(decl.Specs); n > 0 && strings.Contains(path, "/") {
+			insert(lineEnd(decl.Specs[n-1]), "\n\t"+spec)
 		} else {
 			insert(f.offset(decl.Lparen)+1, "\n\t"+spec)
 		}

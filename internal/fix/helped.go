@@ -14,11 +14,11 @@ func storyOf(f *finding.Finding) story {
 	return story{f.Rule, f.Package, declaredFunc(f)}
 }
 
-// declaredFunc returns the function of f without the number of a literal, since a fix may
-// move code into a callback.
+// declaredFunc returns the function of f without the number of a literal or the suffix
+// Context, since a fix may move code into a callback or a variant that takes a context.
 func declaredFunc(f *finding.Finding) string {
 	name, _, _ := strings.Cut(f.Function, "$")
-	return name
+	return strings.TrimSuffix(name, "Context")
 }
 
 // Unhelpful returns the fingerprints of the fixed findings that leave or cause a finding.

@@ -29,11 +29,11 @@ func TestCallSiteFixes(t *testing.T) {
 	normal := shopOutcome{
 		failed:   "compensated",
 		rows:     "charged closure early hidden1 hidden2 inside legacy loop1 loop2 readback refunded repository scope swallowed twice1 twice2",
-		messages: "repository hidden legacy swallowed readback loop1 loop2 twice1 twice2 twice3 scope closure inside",
+		messages: "repository hidden legacy swallowed readback loop2 twice1 twice2 twice3 scope closure inside",
 	}
 	withoutTable := shopOutcome{
 		failed: "repository hidden legacy swallowed readback compensated twice scope closure inside",
-		rows:   "charged early refunded",
+		rows:   "charged early loop1 refunded",
 	}
 	tool, postgres := build(t), servers.Postgres(t)
 	for _, c := range []struct {

@@ -110,8 +110,6 @@ func (f *frame) pass(x ast.Expr) {
 	case f.carries(x, nil):
 	case text == f.base && isVisible(f.File, x, f.extent.Pos(), ""), text == "context.TODO()" && !f.isRegion && f.carrier == nil:
 		f.edits(x).Replace(x, f.context(x))
-	case f.goal&joinStatements == 0:
-		f.fail(x, "is not derived from the context of the caller")
 	default:
 		e := f.edits(x)
 		e.Before(x, e.Qualified(f.dbtx.Scope().Lookup("Carry"))+"("+f.context(x)+", ")

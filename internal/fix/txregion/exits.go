@@ -102,27 +102,44 @@ func (x *exits) leave(list []ast.Stmt) {
 	}
 }
 
-// leaveFailing handles a branch that reports a failure. If it also records the failure or
-// compensates for it, the unit is kept whole; a failed outbox write still rolls it back.
+// leaveFailing handles an error branch. If the branch records the failure, compensates for
+// it or only logs it, the unit commits. A failed outbox write still rolls it back.
 func (x *exits) leaveFailing(list []ast.Stmt) {
 	writes, messages := x.writes, x.messages
 	for _, s := range list {
 		x.walk(s)
 	}
 	first, last := list[0], list[len(list)-1]
-	switch records, returns := x.writes > writes || x.messages > messages, finalReturn(list) != nil; {
+	keep := x.writes > writes || x.messages > messages || x.pending && !x.tellsCaller(list)
+	switch returns := finalReturn(list) != nil; {
 	case x.messages > messages && x.inTx:
 		x.fail(first, "announces a failure, and the message would be rolled back")
-	case records && returns:
+	case keep && returns:
 		x.edits(first).InsertBefore(first, "defer "+x.unit+".CommitOrLog()")
-	case records:
+	case keep:
 		x.edits(last).InsertBefore(last, x.unit+".CommitOrLog()")
 	case !returns:
 		x.edits(last).InsertBefore(last, x.unit+".Rollback()")
 	}
-	if x.pending {
-		x.assume("an error between the write and the publish may undo the write")
+	if x.pending && !keep {
+		x.assume("the change should be undone if an error is returned before its event is stored")
 	}
+}
+
+// tellsCaller reports whether an error branch returns an error or answers a request.
+func (x *exits) tellsCaller(list []ast.Stmt) bool {
+	if finalReturn(list) != nil && endsInError(x.site.Results()) {
+		return true
+	}
+	for n := range ast.Preorder(&ast.BlockStmt{List: list}) {
+		if call, ok := n.(*ast.CallExpr); ok && x.Describe(call).Responds {
+			return true
+		}
+		if v := x.variable(n); v != nil && v.Type().String() == "net/http.ResponseWriter" {
+			return true
+		}
+	}
+	return false
 }
 
 // errorResult returns the operand of ret that is the function's error, or nil.

@@ -38,7 +38,7 @@ func isPlumbing(fn *types.Func, dbtx *types.Package) bool {
 
 // plumbing handles a call that an earlier fix has written.
 func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
-	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx || ssax.BeginsUnit(fn)) && f.goal&joinStatements != 0 {
+	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx || ssax.BeginsUnit(fn)) {
 		f.pass(ctx)
 		f.derived[call] = !fix.IsContext(f.Info.TypeOf(call))
 	}
@@ -119,23 +119,25 @@ func (f *frame) define(values []ast.Expr) {
 // statement joins the handles that call uses. It reports whether call is an operation of
 // a SQL library or of generated query code, which needs no further visit.
 func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) bool {
-	if fn == nil {
+	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
+	if !ok {
 		return false
 	}
-	generated := f.isGenerated(fn)
+	generated := fn != nil && f.isGenerated(fn)
 	if generated && f.generatedQuery(call, fn) {
 		return true
 	}
-	isLibrary := info.Kind != "" || generated || !f.module.Declares(fn)
+	isLibrary := info.Kind != "" || generated || fn != nil && !f.module.Declares(fn)
 	joined := false
 	for i, arg := range call.Args {
-		if params := fn.Signature().Params(); isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
+		if params := sig.Params(); isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
 			joined = f.join(arg) || joined
 		} else if f.Calls.Class(f.Info.TypeOf(arg)) == catalog.Pool {
 			f.notePool(arg) // the callee knows it only as a parameter
 		}
 	}
 	if !isLibrary {
+		f.derived[call] = joined && f.isEager(f.Info.TypeOf(call)) // a helper that extends a query
 		return false
 	}
 	if method, sel := f.Method(call); method != nil && !joined && (info.Kind != "" || f.isEager(f.Info.TypeOf(sel.X))) {
@@ -251,6 +253,9 @@ func (f *frame) join(x ast.Expr) bool {
 		return f.inTx && t != nil && f.Calls.Class(t) == catalog.Tx
 	}
 	if lookup, ok := x.(*ast.CallExpr); f.inTx && (!ok || f.contextArg(lookup) == nil) {
+		if f.isRegion && !f.pending && f.onlyReads(x) {
+			return true // it misses no write that it saw before, so it stays on the pool
+		}
 		f.checkBesideTx(x)
 	}
 	f.notePool(x)
@@ -267,8 +272,8 @@ func (f *frame) isSingleValued(v *types.Var) bool {
 	})
 }
 
-// isDerived reports whether a library made x from a joined handle, as it does a query
-// builder or a prepared statement.
+// isDerived reports whether x is made from a joined handle, as a query builder or a
+// prepared statement is.
 func (f *frame) isDerived(x ast.Expr) bool {
 	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && f.covers(v) {
 		return slices.ContainsFunc(f.module.Assignments(v), func(o fix.Origin) bool {
@@ -281,6 +286,14 @@ func (f *frame) isDerived(x ast.Expr) bool {
 // checkBesideTx fails if a statement on the pool x, which ran beside an open transaction,
 // would behave differently inside it.
 func (f *frame) checkBesideTx(x ast.Expr) {
+	if f.txWrote || !f.onlyReads(x) {
+		f.fail(x, "runs a statement beside an open transaction, and would become part of it")
+	}
+}
+
+// onlyReads reports whether the expression around the handle x is a complete query that
+// changes nothing.
+func (f *frame) onlyReads(x ast.Expr) bool {
 	use := ast.Node(x)
 	for _, n := range f.Enclosing(x).Around {
 		if _, ok := n.(ast.Expr); !ok {
@@ -288,9 +301,7 @@ func (f *frame) checkBesideTx(x ast.Expr) {
 		}
 		use = n
 	}
-	if f.txWrote || use == x || f.EffectsOf(use).Any(fix.WritesStore) {
-		f.fail(x, "runs a statement beside an open transaction, and would become part of it")
-	}
+	return f.EffectsOf(use)&storeEffects == fix.ReadsStore
 }
 
 // A poolUse is a pool that the region uses.

@@ -12,8 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-const sameDatabase = "the outbox table is in the database of the change"
-
 var errNoMessage = errors.New("the publish does not reach a client call that the outbox intercepts")
 
 // Enclose runs consecutive statements in a new unit, in which the outbox also stores their
@@ -23,7 +21,6 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, id string) (assump
 	if w.dbtx == nil {
 		return nil, errNoRuntime
 	}
-	w.assume(sameDatabase)
 	site := file.Enclosing(stmts[0])
 	f := w.regionFrame(file, fix.Span{From: stmts[0].Pos(), To: stmts[len(stmts)-1].End()}, unusedName(site, "txCtx"+id))
 	f.base = f.baseContext(stmts)
@@ -47,6 +44,9 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, id string) (assump
 // withTx is the outbox's function that adds a transaction to a context.
 func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assumptions []string, err error) {
 	w := newWalker(c, call.File, storeMessages)
+	if w.dbtx == nil {
+		return nil, errNoRuntime
+	}
 	f := w.regionFrame(call.File, call.Call, "")
 	f.base = f.baseContext([]ast.Stmt{&ast.ExprStmt{X: call.Call}})
 	f.ctx = c.In(call.File).Qualified(withTx) + "(" + f.base + ", " + tx + ")"
@@ -54,7 +54,7 @@ func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assu
 	if w.err == nil && w.outbox != withTx.Pkg().Path() {
 		return nil, errNoMessage
 	}
-	return []string{sameDatabase}, w.err
+	return w.assumptions, w.err
 }
 
 func unusedName(site *fix.Site, name string) string {

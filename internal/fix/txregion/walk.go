@@ -79,7 +79,7 @@ type walker struct {
 	dbtx   *types.Package
 	visits map[visit]*summary
 	pools  []poolUse
-	// derived holds the library calls on joined handles.
+	// derived holds the calls whose results are made from joined handles.
 	derived map[ast.Expr]bool
 	// writes and messages count the operations moved into the transaction so far.
 	writes, messages int
@@ -185,16 +185,25 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		f.block(n)
 	case *ast.ForStmt:
 		f.walk(n.Init)
-		f.loop(n.Cond, n.Body, n.Post)
+		f.loop(n, n.Cond, n.Body, n.Post)
 	case *ast.RangeStmt:
 		f.walk(n.X)
-		f.loop(n.Body)
+		if f.messages > 0 && f.mayBeReply(f.Info.TypeOf(n.X)) {
+			f.fail(n.X, awaitsReply)
+		}
+		f.loop(n, n.Body)
 	case *ast.DeferStmt:
 		f.deferStmt(n)
 	case *ast.GoStmt:
-		if f.pending || f.EffectsOf(n).Any(unitEffects) {
+		// A goroutine that only reports a failure is independent of the transaction.
+		if reports := f.failing && !f.mentionsContext(n); !reports && (f.pending || f.EffectsOf(n).Any(unitEffects)) {
 			f.fail(n, "starts a goroutine, which cannot share the transaction")
 		}
+	case *ast.UnaryExpr:
+		if n.Op == token.ARROW && f.messages > 0 && f.mayBeReply(f.Info.TypeOf(n.X)) {
+			f.fail(n, awaitsReply)
+		}
+		return true
 	case *ast.SendStmt:
 		if f.pending {
 			f.fail(n, "would notify another goroutine before the commit")
@@ -218,10 +227,36 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 }
 
 // loop walks the parts of a loop twice, since they also follow their own writes.
-func (f *frame) loop(parts ...ast.Node) {
+func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
+	writes, messages, inTx := f.writes, f.messages, f.inTx
 	for _, n := range slices.Concat(parts, parts) {
 		f.walk(n)
 	}
+	if f.writes > writes && f.messages > messages && !inTx {
+		f.fail(loop, "is a loop whose iterations write and publish, and would all commit together")
+	}
+}
+
+const awaitsReply = "may wait for a reply, but the message is sent only after the commit"
+
+// mayBeReply reports whether t is a channel of data, rather than of signals, times or a
+// client's confirmations.
+func (f *frame) mayBeReply(t types.Type) bool {
+	ch, ok := t.Underlying().(*types.Chan)
+	if !ok || types.Identical(ch.Elem(), types.NewStruct(nil, nil)) {
+		return false
+	}
+	name := fix.NameOf(ch.Elem())
+	return name == nil || f.module.Declares(name) || f.Calls.Class(ch.Elem()) == catalog.Message
+}
+
+func (f *frame) mentionsContext(root ast.Node) bool {
+	for n := range ast.Preorder(root) {
+		if v := f.variable(n); v != nil && fix.IsContext(v.Type()) {
+			return true
+		}
+	}
+	return false
 }
 
 func (f *frame) block(b *ast.BlockStmt) {
@@ -339,7 +374,7 @@ func (f *frame) call(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
 	info, entry, writes := f.Describe(call), f.state, f.writes
 	switch {
-	case fn != nil && f.dbtx != nil && isPlumbing(fn, f.dbtx):
+	case fn != nil && isPlumbing(fn, f.dbtx):
 		f.plumbing(call, fn)
 	case info.Effects.Any(fix.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
 		f.publish(call, info)
@@ -371,6 +406,8 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 		} else if !all {
 			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
 		}
+		f.assume("the outbox table is in the database of the change")
+		f.assume("messages that are still published directly may overtake this one")
 		f.outbox = info.Outbox
 		f.messages++
 		f.pass(wrapper.Args[0])
@@ -381,7 +418,12 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 	const early = "would run before the change is committed"
 	switch {
+	case info.Kind == catalog.Receive && f.messages > 0:
+		f.fail(call, awaitsReply)
 	case f.goal&joinStatements == 0:
+		if info.Kind == catalog.Commit {
+			f.fail(call, "may end the transaction before the message is stored")
+		}
 	case fn != nil && (fn.FullName() == "(*sync.Mutex).Unlock" || fn.FullName() == "(*sync.RWMutex).Unlock"):
 		if f.unlock = call; f.isRegion && f.pending {
 			f.fail(call, early)
