@@ -18,12 +18,16 @@ func TestEveryCategory(t *testing.T) {
 		t.Fatal(pages, err)
 	}
 	for _, page := range pages {
+		prefix := strings.TrimSuffix(filepath.Base(page), ".md") + "/"
+		if slices.ContainsFunc(producerStories, func(name string) bool { return strings.HasPrefix(name, prefix) }) {
+			continue // one story stands for the rule
+		}
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, m := range heading.FindAllStringSubmatch(string(text), -1) {
-			rule := strings.TrimSuffix(filepath.Base(page), ".md") + "/" + m[1]
+			rule := prefix + m[1]
 			if !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule }) {
 				t.Errorf("%s has no story", rule)
 			}

@@ -43,7 +43,10 @@ func (p *Package) SetOption(f *finding.Finding) *Edits {
 	case !f.Option.Default:
 		site.replaceAligned(edits, old.Pos(), old.End(), value)
 	case strings.TrimSpace(site.Line(literal.Rbrace)) == "":
-		site.replaceAligned(edits, literal.Rbrace, literal.Rbrace, "\t"+f.Option.Name+": "+value+",\n"+site.Line(literal.Rbrace))
+		// After a blank line the other fields keep their alignment, so other fixes can change them.
+		indent := site.Line(literal.Rbrace)
+		start := site.Advance(literal.Rbrace, -len(indent))
+		edits.Between(start, start, "\n"+indent+"\t"+f.Option.Name+": "+value+",\n")
 	case len(literal.Elts) > 0:
 		end := literal.Elts[len(literal.Elts)-1].End()
 		site.replaceAligned(edits, end, end, ", "+f.Option.Name+": "+value)

@@ -60,6 +60,7 @@ func TestLibraries(t *testing.T) {
 	s.checkMessages(c)
 	s.checkFinalErrors(c)
 	s.checkRetryOptions(options)
+	s.checkClients(c)
 	s.checkLists(c)
 }
 

@@ -25,5 +25,5 @@ clients:
     generates-key: true
     traits:
       - {trait: discards-results, when: ["!WithSyncPush"]}
-      - {trait: ignores-key, when: ["WithBalancer=|RoundRobin|LeastBytes"]}
+      - {trait: ignores-key, when: ["!WithBalancer"]}
   - {publishes: [PushWithKey, KPush], key-arg: 1}

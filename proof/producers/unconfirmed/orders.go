@@ -1,0 +1,14 @@
+// Package unconfirmed publishes to RabbitMQ without publisher confirms.
+package unconfirmed
+
+import "github.com/rabbitmq/amqp091-go"
+
+// Send returns nil as soon as the order is written to the connection.
+func Send(conn *amqp091.Connection, queue string, order []byte) error {
+	ch, err := conn.Channel()
+	if err != nil {
+		return err
+	}
+	defer ch.Close()
+	return ch.Publish("", queue, false, false, amqp091.Publishing{Body: order})
+}
