@@ -22,7 +22,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("the code does not show how a failed publish is to be handled", nextSteps[f.Category])
 	}
 	const message = "wait for all in-sync replicas"
-	switch edits := p.SetOption(f); {
+	switch edits := p.SetOption(f, fix.Last); {
 	case edits == nil:
 		return fix.Decline("the producer is not configured by a literal or a single assignment", "require acknowledgements from all in-sync replicas")
 	case f.Option.Default:

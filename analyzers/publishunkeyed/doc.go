@@ -54,6 +54,7 @@
 //   - The settings declare it, or the key is missing and the destination ends in .fifo.
 //   - The publish follows an update or delete with which it shares data.
 //   - It follows an insert into a table whose updates or deletes are published too.
+//   - It relays the events of an outbox.
 //   - The name of the topic or publishing function suggests a change, such as "updated".
 //
 // Other such publishes are unknown, as are dead letters, logs, telemetry, custom partitioners and

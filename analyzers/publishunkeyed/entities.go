@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
@@ -116,6 +117,9 @@ func (c *checker) needsOrder(s *site, r route) evidence {
 			return at(w.call, finding.Proven, w.call.Text+" inserts a row whose later changes are published too")
 		}
 	}
+	if c.marksOutbox(r.path[0].Func) {
+		return at(origin, finding.ByName, r.path[0].Func.Name+" relays the events of an outbox")
+	}
 	names := r.topicNames()
 	for _, call := range r.path[max(0, len(r.path)-len(s.Calls)-1):] {
 		names = append(names, call.Func.Name)
@@ -126,6 +130,14 @@ func (c *checker) needsOrder(s *site, r route) evidence {
 		}
 	}
 	return evidence{}
+}
+
+// marksOutbox reports whether f or its callees mark outbox rows as sent.
+func (c *checker) marksOutbox(f *ir.Func) bool {
+	marks := func(n *ir.Node) bool {
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Op == lower.OutboxMark })
+	}
+	return cfg.Reaches(marks, c.callsInWriters, f.Nodes...)
 }
 
 // differentlyKeyed returns a site that sends another event about the same entity to the

@@ -10,7 +10,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if f.Category != keyIgnored {
 		return fix.Decline("the code does not show which value identifies the entity", "use the entity's ID, and nothing else, as the key")
 	}
-	edits := p.SetOption(f)
+	edits := p.SetOption(f, fix.First)
 	if edits == nil {
 		return fix.Decline("the producer is not configured by a literal or a single assignment", "give it a balancer that hashes the key")
 	}

@@ -11,9 +11,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
+// A Placement says where a new field goes in a literal. Fixes with different placements
+// do not overlap.
+type Placement uint8
+
+// The placements.
+const (
+	First Placement = iota
+	Last
+)
+
 // SetOption returns the edits that give f.Option its value at the position of f, or nil
 // if the code there is not a literal, element, assignment or option call.
-func (p *Package) SetOption(f *finding.Finding) *Edits {
+func (p *Package) SetOption(f *finding.Finding, where Placement) *Edits {
 	site := p.At(f.Pos)
 	if site == nil || f.Option == nil {
 		return nil
@@ -42,18 +52,30 @@ func (p *Package) SetOption(f *finding.Finding) *Edits {
 		return nil
 	case !f.Option.Default:
 		site.replaceAligned(edits, old.Pos(), old.End(), value)
-	case strings.TrimSpace(site.Line(literal.Rbrace)) == "":
-		// After a blank line the other fields keep their alignment, so other fixes can change them.
-		indent := site.Line(literal.Rbrace)
-		start := site.Advance(literal.Rbrace, -len(indent))
-		edits.Between(start, start, "\n"+indent+"\t"+f.Option.Name+": "+value+",\n")
-	case len(literal.Elts) > 0:
-		end := literal.Elts[len(literal.Elts)-1].End()
-		site.replaceAligned(edits, end, end, ", "+f.Option.Name+": "+value)
 	default:
-		site.replaceAligned(edits, literal.Rbrace, literal.Rbrace, f.Option.Name+": "+value)
+		site.addField(edits, literal, f.Option.Name+": "+value, where)
 	}
 	return edits
+}
+
+// addField adds a field to a literal. On a line of its own, it is set off by a blank line,
+// so that the other fields keep their alignment and other fixes can change them.
+func (f *File) addField(edits *Edits, literal *ast.CompositeLit, field string, where Placement) {
+	insert := func(pos token.Pos, text string) { f.replaceAligned(edits, pos, pos, text) }
+	indent, fields := f.Line(literal.Rbrace), literal.Elts
+	switch multiline := strings.TrimSpace(indent) == ""; {
+	case multiline && where == First && len(fields) > 0 && strings.TrimSpace(f.Line(fields[0].Pos())) == "":
+		rest := bytes.IndexByte(f.Text[f.offset(literal.Lbrace):], '\n')
+		insert(f.Advance(literal.Lbrace, rest), "\n"+indent+"\t"+field+",\n")
+	case multiline:
+		insert(f.Advance(literal.Rbrace, -len(indent)), "\n"+indent+"\t"+field+",\n")
+	case len(fields) == 0:
+		insert(literal.Rbrace, field)
+	case where == First:
+		insert(fields[0].Pos(), field+", ")
+	default:
+		insert(fields[len(fields)-1].End(), ", "+field)
+	}
 }
 
 // replaceAligned replaces a range and, if the file is formatted, realigns the fields and

@@ -51,7 +51,9 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 		if !isLiteral(x) {
 			return
 		}
-		r.members(b.tracer.Contents(defs.InAnyCall(x)))
+		if r.members(b.tracer.Contents(defs.InAnyCall(x))); len(c.Options) == 0 {
+			return // a placeholder, or configured elsewhere
+		}
 	case *ssa.FieldAddr:
 		if isLiteral(x.X) || len(ssax.StoredValues(x)) == 0 {
 			return

@@ -6,7 +6,7 @@ import (
 	"github.com/segmentio/kafka-go"
 )
 
-var wrongGlobal = &kafka.Writer{} // want no-acks "without RequiredAcks"
+var wrongGlobal = &kafka.Writer{Topic: "orders"} // want no-acks "without RequiredAcks"
 
 type sender interface {
 	WriteMessages(context.Context, ...kafka.Message) error
@@ -45,6 +45,8 @@ func wrongAsync() *kafka.Writer {
 		Async: true, // want unread-results "Async=true"
 	})
 }
+
+func rightPlaceholder(err error) (*kafka.Writer, error) { return &kafka.Writer{}, err }
 
 func rightConstructor(ctx context.Context, m kafka.Message) error {
 	return kafka.NewWriter(kafka.WriterConfig{Topic: "orders"}).WriteMessages(ctx, m) // verdict confirmed

@@ -119,3 +119,11 @@ func wrongThroughInterfaces(b Bus, id []byte) {
 	b.Send(kafka.Message{Topic: "user.updated"})          // want no-key "sets no ordering key"
 	b.Send(kafka.Message{Topic: "user.updated", Key: id}) // verdict keyed
 }
+
+func (s *Shop) wrongRelay() {
+	var id, payload string
+	s.db.QueryRow("SELECT id, payload FROM outbox").Scan(&id, &payload)
+	if s.emit("events", nil, payload) == nil { // want no-key "sets no ordering key"
+		s.db.Exec("DELETE FROM outbox WHERE id = $1", id)
+	}
+}
