@@ -70,7 +70,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if p.Files, err = Render(p.spec); err != nil {
 		return nil, err
 	}
-	wired, err := RenderWired(p.spec, o.Clients)
+	wired, err := renderWired(p.spec, o.Clients)
 	if err != nil {
 		return nil, err
 	}

@@ -53,8 +53,8 @@ func (t Target) ExistingDriver() string {
 	return p.spec.Driver
 }
 
-// RenderWired returns the files that put an outbox behind the given clients.
-func RenderWired(s Spec, clients []Client) ([]File, error) {
+// renderWired returns the files that put an outbox behind the given clients.
+func renderWired(s Spec, clients []Client) ([]File, error) {
 	if len(clients) == 0 {
 		return nil, nil
 	}

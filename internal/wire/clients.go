@@ -46,10 +46,12 @@ const (
 
 const kafkaGoWriter = "github.com/segmentio/kafka-go.Writer"
 
+var saramaPaths = []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}
+
 func names(pattern string) *regexp.Regexp { return regexp.MustCompile("^(" + pattern + ")$") }
 
 var clients = []*client{{
-	template: scaffold.Sarama, paths: []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"},
+	template: scaffold.Sarama, paths: saramaPaths,
 	wrappers: map[string]string{"SendMessage": "WrapSarama", "SendMessages": "WrapSaramaBatch"}, marker: "ProducerMessage",
 	constructor: names("NewSyncProducer|NewClient"), derived: names("NewSyncProducerFromClient"), use: "UseSarama", form: constructorArgs,
 }, {

@@ -11,6 +11,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/producer"
 	"github.com/deliverylint/deliverylint/internal/scaffold"
 )
 
@@ -144,7 +146,17 @@ func (m *module) mentions(paths []string, names ...string) bool {
 	return false
 }
 
-// checkConfirms examines the settings of a client that the relay cannot reconfigure. It
+// checkSettings fails if the relay would send through a client that confirms nothing.
+func (p *planner) checkSettings(c *client, n *ir.Node) error {
+	if publish := p.producers.At(n); publish != nil && c.form == sameClient {
+		if faults, _ := publish.Settings(producer.LossTraits()...); len(faults) > 0 {
+			return fmt.Errorf("%s does not wait for the broker", faults[0])
+		}
+	}
+	return nil
+}
+
+// checkConfirms is stricter than checkSettings: it also rejects acks from the leader alone. It
 // searches the whole module, because settings are often built far from the client.
 func (m *module) checkConfirms(c *client, constructor ast.Expr) error {
 	switch c.template {
@@ -175,7 +187,7 @@ func (m *module) checkWatermill(pkg string) error {
 	switch path.Base(pkg) {
 	case "sqs", "sns", "googlecloud", "redisstream", "jetstream":
 	case "kafka":
-		if sarama := clients[0].paths; !m.mentions(sarama, "WaitForAll") || m.mentions(sarama, "WaitForLocal", "NoResponse") {
+		if sarama := saramaPaths; !m.mentions(sarama, "WaitForAll") || m.mentions(sarama, "WaitForLocal", "NoResponse") {
 			return errors.New("watermill-kafka waits only for the leader: set Producer.RequiredAcks to sarama.WaitForAll in OverwriteSaramaConfig")
 		}
 	case "amqp":

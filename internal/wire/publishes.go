@@ -113,7 +113,7 @@ func (p *planner) newRoute(n *ir.Node, call *ast.CallExpr) (*route, error) {
 		} else if r.constructors = t.constructors; len(r.constructors) == 0 {
 			r.manual = errors.New("no program of the module is seen to build the client")
 		}
-		return r, p.checkCall(c, call)
+		return r, cmp.Or(p.checkSettings(c, n), p.checkCall(c, call))
 	}
 	return nil, errors.New("it is not one of the confirming client methods that `deliverylint scaffold -h` lists")
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/load"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/producer"
 	"github.com/deliverylint/deliverylint/internal/scaffold"
 )
 
@@ -58,8 +59,9 @@ type Plan struct {
 type planner struct {
 	*module
 	*editor
-	prog *model.Program
-	plan Plan
+	prog      *model.Program
+	producers *producer.Index
+	plan      Plan
 }
 
 // NewPlan returns the changes for in. It writes nothing.
@@ -68,7 +70,7 @@ func NewPlan(in Input) (*Plan, error) {
 	if own := m.outboxCalls("NewRelay"); len(own) > 0 {
 		return nil, fmt.Errorf("%s: this relay would send the wired messages through the wrong publisher: remove it, or wire by hand", m.position(own[0]))
 	}
-	p := &planner{module: m, editor: newEditor(m), prog: in.Program, plan: Plan{Driver: in.Driver}}
+	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver}}
 	for _, c := range clients {
 		if path := m.wiredPath(c); path != "" {
 			if err := p.addClient(c, path); err != nil {

@@ -54,6 +54,9 @@ func scaffold(t *testing.T, tool, module string, list ...written) {
 func TestWritten(t *testing.T) {
 	tool, dir := build(t), module(t)
 	scaffold(t, tool, dir, combinations()...)
+	for _, w := range combinations() {
+		addWiring(t, dir, w)
+	}
 	t.Run("gofmt", func(t *testing.T) {
 		if out := run(t, dir, nil, "gofmt", "-l", "."); out != "" {
 			t.Error(out)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	generator "github.com/deliverylint/deliverylint/internal/scaffold"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -63,6 +64,21 @@ func TestWiredClients(t *testing.T) {
 			t.Log(run(t, dir, env, "./wired", name))
 		})
 	}
+}
+
+// addWiring adds the files of -wire to a generated outbox.
+func addWiring(t *testing.T, module string, w written) {
+	client, ok := map[string]generator.Client{
+		"nats": {Name: generator.NATS}, "kafka": {Name: generator.Franz}, "watermill": {Name: generator.Watermill},
+		"amqp": {Name: generator.AMQP, Path: "github.com/rabbitmq/amqp091-go"},
+	}[w.broker]
+	if !ok {
+		return
+	}
+	plan, err := generator.NewPlan(generator.Options{Spec: generator.Spec{Kind: w.kind}, Dir: filepath.Join(module, w.dir()), Clients: []generator.Client{client}})
+	must(t, err)
+	plan.KeepExisting()
+	must(t, generator.Write(plan.Files, false))
 }
 
 // redis starts a server and returns its socket.
