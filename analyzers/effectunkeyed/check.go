@@ -173,11 +173,7 @@ func (c *checker) checkTransactions() {
 		return !c.prog.Summary.Reach(symbol).Has(ir.Transacts) || !c.pass.InScope(f) || !slices.ContainsFunc(f.Nodes, c.callsOut)
 	})
 	for rule := (inTransaction{map[*ir.Node]bool{}}); len(roots) > 0; {
-		var candidates []paths.Candidate
-		walker := c.pass.NewWalker(rule)
-		for _, symbol := range roots {
-			candidates = walker.WalkFunc(symbol)
-		}
+		candidates := c.pass.NewWalker(rule).WalkFunc(roots...)
 		roots = nil
 		checked := len(rule.skip)
 		for _, s := range candidates {

@@ -83,7 +83,7 @@ func (c *checker) constants(s recovery.Statement, col sqltext.Column, operand fu
 	case col.From == sqltext.FromLiteral:
 		values = []string{col.Literal}
 	case col.From == sqltext.FromParam && tracer.At(s.Path, operand(col)) == ir.FromConst:
-		values = tracer.ConstsAt(s.Path, operand(col))
+		values = slices.Clone(tracer.ConstsAt(s.Path, operand(col)))
 	}
 	for i := range values {
 		values[i] = strings.ToLower(values[i])
@@ -99,7 +99,8 @@ func (c *checker) assignments(mark recovery.Statement) []valueflow.Assignment {
 	var out []valueflow.Assignment
 	if s == nil {
 		s, operand = e.BuilderStatement()
-		out, _ = c.guards.From.FieldsAt(mark.Path, e.Data.Whole)
+		fields, _ := c.guards.From.FieldsAt(mark.Path, e.Data.Whole)
+		out = slices.Clone(fields)
 	}
 	if s != nil {
 		for _, col := range s.Set {

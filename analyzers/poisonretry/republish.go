@@ -114,10 +114,10 @@ type settlement struct {
 func (c *checker) settle(chain *paths.Chain, at paths.Frame) (*settlement, handlers.Handler) {
 	s := &settlement{copy: at}
 	var root handlers.Handler
-	f := chain.Path[0].Func
+	f, walker := chain.Path[0].Func, c.pass.NewWalker(s)
 	for _, caller := range append([]ir.Call{{Func: f}}, c.prog.Recovery.Callers(f)...) {
 		if h, ok := c.prog.Handlers.Root(caller.Func.Symbol); ok || caller.Func.Message >= 0 {
-			c.pass.NewWalker(s).WalkFunc(caller.Func.Symbol)
+			walker.WalkFunc(caller.Func.Symbol)
 			if ok {
 				root = h
 			}

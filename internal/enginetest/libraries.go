@@ -58,6 +58,7 @@ type (
 )
 func (*Channel) Publish(exchange, key string, mandatory, immediate bool, msg Publishing) error
 func (*Channel) Consume(queue, consumer string, autoAck, exclusive, noLocal, noWait bool, args Table) (<-chan Delivery, error)
+func (*Channel) QueueDeclare(name string, durable, autoDelete, exclusive, noWait bool, args Table) (struct{ Name string }, error)
 func (Delivery) Ack(multiple bool) error
 func (Delivery) Nack(multiple, requeue bool) error`,
 }

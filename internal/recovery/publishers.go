@@ -113,6 +113,5 @@ func (p *Index) mayReadContext(c ir.Call) bool {
 	if n.Iface == "context.Context" {
 		return n.Method == "Value"
 	}
-	return len(n.Effects) == 0 && p.prog.IR.Funcs[n.Static] == nil && !strings.HasPrefix(n.Static, "context.") && !p.graph().publishes.leading[n] &&
-		slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Context" })
+	return len(n.Effects) == 0 && p.prog.IR.Funcs[n.Static] == nil && !strings.HasPrefix(n.Static, "context.") && !p.graph().publishes.leading[n] && takesContext(n)
 }

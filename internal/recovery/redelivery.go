@@ -147,6 +147,9 @@ func (p *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 				policy.DeadLetter = verdict.DeadLettered.With(cmp.Or(o.Const, o.Name)).At(o.Pos.Start())
 			}
 		case catalog.MessageExpiry:
+			if applies == ir.Yes && o.queue.Const != "" { // a requeued message still expires
+				policy.Limit = cmp.Or(policy.Limit, possible)
+			}
 			window, _ := time.ParseDuration(o.Const) // 0 if it is not constant
 			if windows = append(windows, window); window == slices.Min(windows) {
 				policy.Window, policy.WindowPos = max(window, 0), o.Pos

@@ -184,9 +184,7 @@ func (p *Index) selectRelays() []*Relay {
 		r.Sends = func() []Query { return sends }
 		if len(sends) > 0 {
 			sending = append(sending, &r)
-		} else if (r.Table.IsOutbox || heuristic.EventLogTable.Matches(r.Table.Name)) && !p.returnsRows(r.Func) && slices.ContainsFunc(r.Marks(), func(m Statement) bool {
-			return m.Path[0] != read && (m.Path[0].Node.InLoop || usesRows(tracer, m.Path[0], r.Reads[0]))
-		}) && (p.IsPeriodic(r.Func.Symbol) || r.Reads[0].Effect.Lock) {
+		} else if p.processesRows(tracer, &r) {
 			others = append(others, &r)
 		}
 	}
@@ -223,9 +221,25 @@ func startsService(path []ir.Call) bool {
 	return servesRequest(path) || slices.ContainsFunc(path, func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo })
 }
 
-// returnsRows reports whether f, or the function around it, leaves the rows to its caller.
-func (p *Index) returnsRows(f *ir.Func) bool {
-	return slices.ContainsFunc(p.prog.IR.Outermost(f).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
+// processesRows reports whether r, which has no visible send, works through the rows of an
+// outbox instead of claiming them for its caller.
+func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
+	read := r.Reads[0]
+	if !r.Table.IsOutbox && !heuristic.EventLogTable.Matches(r.Table.Name) || !p.IsPeriodic(r.Func.Symbol) && !read.Effect.Lock {
+		return false
+	}
+	returnsData := slices.ContainsFunc(p.prog.IR.Outermost(r.Func).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
+	return slices.ContainsFunc(r.Marks(), func(m Statement) bool {
+		mark := m.Path[0]
+		works := func(c ir.Call) bool {
+			return c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && usesRows(tracer, c, read)
+		}
+		return mark != read.Path[0] && (!returnsData && (mark.Node.InLoop || usesRows(tracer, mark, read)) || slices.ContainsFunc(callsOf(r.Func), works))
+	})
+}
+
+func takesContext(n *ir.Node) bool {
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Context" })
 }
 
 // usesRows reports whether the call c may receive the rows of read, which starts in the

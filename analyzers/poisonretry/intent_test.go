@@ -1,0 +1,34 @@
+package poisonretry_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/poisonretry"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+)
+
+func TestDeclaredIntent(t *testing.T) {
+	for settings, want := range map[string]string{
+		"": "republish-not-atomic",
+		"topics: {q: {ordered: true, reason: one consumer}}":       "loses-place",
+		"topics: {q: {delivery: best-effort, reason: only hints}}": "",
+	} {
+		p := enginetest.BuildWith(t, settings, `
+func Consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries {
+		if _, err := db.Exec("DELETE FROM carts WHERE id = $1", d.Body); err != nil {
+			ch.Publish("", "q.retry", false, false, amqp.Publishing{Body: d.Body})
+		}
+		d.Ack(false)
+	}
+}`)
+		got := ""
+		for _, f := range poisonretry.Check(p.Result, nil) {
+			got += f.Category
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", settings, got, want)
+		}
+	}
+}
