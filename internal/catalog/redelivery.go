@@ -42,9 +42,20 @@ const (
 	RetryThenDiscard    RetryDefault = "discard"
 )
 
+// A Delay says when a broker delivers a failed message again. The zero value is unknown.
+type Delay string
+
+// The delays.
+const (
+	NoDelay Delay = "immediate"
+	Backoff Delay = "backoff"
+)
+
 // Redelivery describes how a broker retries.
 type Redelivery struct {
 	Default RetryDefault
+	// AfterNack applies to a plain nack, and AfterError to an error that a handler returns.
+	AfterNack, AfterError Delay
 	// AssumeDefault reports whether library code, which has no subscription, must expect Default.
 	AssumeDefault bool
 	// Keywords indicate a delivery limit in a file that is not analyzed.
@@ -98,6 +109,10 @@ var redelivery = sync.OnceValue(func() *redeliveryTable {
 				r.Default = RetryDefault(p.oneOf(v, string(RetryUnlimited), string(RetryThenDeadLetter), string(RetryThenDiscard)))
 			case "assume-default":
 				r.AssumeDefault = p.truth(v)
+			case "after-nack":
+				r.AfterNack = Delay(p.oneOf(v, string(NoDelay), string(Backoff)))
+			case "after-error":
+				r.AfterError = Delay(p.oneOf(v, string(NoDelay), string(Backoff)))
 			case "keywords":
 				r.Keywords = p.texts(v)
 			case DeclaresQueue, AttachesQueue, DeliveryLimit, DeadLetter, MessageExpiry, AttemptCount, RequeueResult, IdempotencyKey:

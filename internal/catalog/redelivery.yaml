@@ -1,5 +1,6 @@
 # The options that govern redelivery, by broker. See "Redelivery" in docs/adding-a-library.md.
 amqp:
+  after-nack: immediate
   default: unlimited
   assume-default: true # a classic queue, the default type, cannot have a limit
   declare:
@@ -19,6 +20,7 @@ amqp:
   requeue: [github.com/wagslane/go-rabbitmq.Action=2] # NackRequeue
   keywords: [delivery-limit, x-queue-type, default_queue_type, QueueTypeQuorum, QueueQuorum]
 nats:
+  after-nack: immediate
   default: unlimited
   declare:
     - github.com/nats-io/nats.go.JetStreamManager.AddConsumer
@@ -49,6 +51,7 @@ pulsar:
   attempts: [github.com/apache/pulsar-client-go/pulsar.Message.RedeliveryCount]
   keywords: [DLQPolicy]
 pubsub:
+  after-nack: immediate
   declare: [cloud.google.com/go/pubsub.Client.CreateSubscription#1]
   limit: [cloud.google.com/go/pubsub.DeadLetterPolicy.MaxDeliveryAttempts]
   dead-letter: [cloud.google.com/go/pubsub.DeadLetterPolicy.DeadLetterTopic]
@@ -62,16 +65,34 @@ sqs:
 kafka:
   expiry: [retention.ms*1ms]
 watermill:
+  after-error: immediate
+  after-nack: immediate
   dead-letter:
     - github.com/ThreeDotsLabs/watermill/message/router/middleware.PoisonQueue
     - github.com/ThreeDotsLabs/watermill/message/router/middleware.PoisonQueueWithFilter
 servicebus:
   default: dead-letter # after MaxDeliveryCount, which cannot be turned off
 river:
+  after-error: backoff
   default: dead-letter # the job is kept as discarded after MaxAttempts
 nsq:
+  after-error: backoff
   default: discard # the client finishes the message after Config.MaxAttempts
   limit: [github.com/nsqio/go-nsq.Config.MaxAttempts]
+faktory:
+  after-error: backoff
+goqite:
+  after-error: backoff
+gue:
+  after-error: backoff
+machinery:
+  after-error: backoff
+neoq:
+  after-error: backoff
+redis:
+  after-error: backoff
+taskq:
+  after-error: backoff
 http:
   idempotency-key: [Idempotency-Key, X-Idempotency-Key, PayPal-Request-Id, Repeatability-Request-ID]
 stripe:

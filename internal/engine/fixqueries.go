@@ -130,7 +130,7 @@ func (*fixQueries) classify(n *ir.Node, e *ir.Effect) fix.Effects {
 	case catalog.Ack:
 		return fix.Settles
 	case catalog.Nack, catalog.Requeue:
-		if !e.Drops && !strings.HasSuffix(n.Text, "WithDelay") && slices.Contains([]string{"amqp", "nats", "pubsub", "watermill"}, e.Broker) {
+		if !e.Drops && !strings.HasSuffix(n.Text, "WithDelay") && catalog.RedeliveryOf(e.Broker).AfterNack == catalog.NoDelay {
 			return fix.Settles | fix.Requeues
 		}
 		return fix.Settles
@@ -192,11 +192,11 @@ func (*fixQueries) loopDepth(f *ir.Func, n *ir.Node) int {
 }
 
 func (q *fixQueries) redelivery(f *ir.Func, h *handlers.Handler) fix.Redelivery {
-	jobQueues := []string{"faktory", "goqite", "gue", "machinery", "neoq", "nsq", "redis", "river", "taskq"}
+	delay := catalog.RedeliveryOf(h.Broker).AfterError
 	switch {
-	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && slices.Contains(jobQueues, h.Broker):
+	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && delay == catalog.Backoff:
 		return fix.Backoff
-	case h.Ack == ir.AckReturn && h.Broker == "watermill", q.reachable(q.callsOf(f)).Any(fix.Requeues):
+	case h.Ack == ir.AckReturn && delay == catalog.NoDelay, q.reachable(q.callsOf(f)).Any(fix.Requeues):
 		return fix.Immediate
 	}
 	return fix.UnknownRedelivery
