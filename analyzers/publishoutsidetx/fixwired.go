@@ -153,7 +153,7 @@ func mayHaveEnded(publish *fix.Site, tx *types.Var) bool {
 func regions(write, publish *fix.Site) [][]ast.Stmt {
 	from, to := transactionSpan(write)
 	list, first, last := commonBlock(publish, from, max(to, publish.Call.Pos()))
-	if first >= last {
+	if list == nil || first == last && !isInIfHeader(list[first], from) {
 		return nil
 	}
 	for i := last + 1; i < len(list); i++ {
@@ -173,6 +173,11 @@ func regions(write, publish *fix.Site) [][]ast.Stmt {
 	}
 	slices.Reverse(out)
 	return out
+}
+
+func isInIfHeader(s ast.Stmt, pos token.Pos) bool {
+	check, ok := s.(*ast.IfStmt)
+	return ok && pos < check.Body.Pos()
 }
 
 // transactionSpan returns where the function of write begins the transaction of write,

@@ -28,8 +28,8 @@ type shopOutcome struct{ failed, rows, messages string }
 func TestCallSiteFixes(t *testing.T) {
 	normal := shopOutcome{
 		failed:   "compensated",
-		rows:     "charged closure early hidden1 hidden2 inside legacy loop1 loop2 readback refunded repository scope swallowed twice1 twice2",
-		messages: "repository hidden legacy swallowed readback loop2 twice1 twice2 twice3 scope closure inside",
+		rows:     "charged closure early hidden1 hidden2 inside legacy loop1 loop2 optional readback refunded repository scope swallowed twice1 twice2",
+		messages: "repository hidden legacy swallowed readback loop2 optional twice1 twice2 twice3 scope closure inside",
 	}
 	withoutTable := shopOutcome{
 		failed: "repository hidden legacy swallowed readback compensated twice scope closure inside",
@@ -154,7 +154,7 @@ func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome)
 	must(t, err)
 
 	var log strings.Builder
-	flows := strings.Fields("repository hidden legacy swallowed readback early compensated loop twice scope closure inside")
+	flows := strings.Fields("repository hidden legacy swallowed readback early compensated loop optional twice scope closure inside")
 	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), flows...)
 	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url}, &log
 	stdin, err := cmd.StdinPipe()

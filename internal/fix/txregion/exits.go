@@ -216,13 +216,16 @@ func (x *exits) checkedCommit(at ast.Stmt) string {
 	return commit("err", "return "+strings.Join(append(values, "err"), ", "))
 }
 
-// isReusable reports whether the body of check only reports its error and leaves, and
+// isReusable reports whether the body of check only reports its error, and
 // would do the same beside the statement at.
 func (x *exits) isReusable(check *ast.IfStmt, at ast.Stmt) bool {
 	err, ok := testedError(x.File, check.Cond).(*ast.Ident)
 	body := check.Body.List
-	if !ok || !x.leaves(body) || x.EffectsOf(check.Body).Any(unitEffects) || !isVisible(x.File, check.Body, at.Pos(), err.Name) {
+	if !ok || len(body) == 0 || x.EffectsOf(check.Body).Any(unitEffects) || !isVisible(x.File, check.Body, at.Pos(), err.Name) {
 		return false
+	}
+	if !x.leaves(body) {
+		return len(x.region) == 1 && at == x.region[0] // the else branch publishes
 	}
 	if jump, ok := body[len(body)-1].(*ast.BranchStmt); ok {
 		return len(body) > 1 && !x.captures(at, jump.Tok)
