@@ -57,7 +57,7 @@ func newModule(res *load.Result, outbox scaffold.Target) *module {
 	for decl := range all[*ast.FuncDecl](m.root) {
 		if fn := m.funcOf(decl); fn != nil {
 			m.funcs[fn.Name()] = append(m.funcs[fn.Name()], fn)
-			if fn.Name() == "main" && fn.Pkg().Name() == "main" && decl.Recv == nil && decl.Body != nil {
+			if fn.Name() == "main" && fn.Pkg().Name() == "main" && decl.Recv == nil {
 				m.mains = append(m.mains, decl)
 			}
 		}

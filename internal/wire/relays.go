@@ -55,7 +55,7 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 		}
 	}
 	if len(sites) == 0 && len(starts) == 0 {
-		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because the pool that goes with this publish was not found. "+
+		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because no pool of database/sql, pgx v5, sqlx, gorm or bun was found for this publish. "+
 			"Add these lines where the program opens it:\n    %[1]s.Start(db)\n    defer %[1]s.Stop()", p.outbox.Package))
 	}
 	stopped := map[*ast.FuncDecl]bool{}
@@ -64,7 +64,7 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 	}
 	for _, site := range p.sorted(sites) {
 		for _, owner := range p.owners(site, programs) {
-			if !stopped[owner] && p.file(owner) != nil {
+			if !stopped[owner] && owner.Body != nil && p.file(owner) != nil {
 				stopped[owner] = true
 				p.deferStop(owner, site)
 			}
@@ -105,7 +105,12 @@ func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr
 	}
 	pools := slices.DeleteFunc(p.sorted(t.constructors), isOther)
 	if len(pools) == 0 {
-		if pools = slices.DeleteFunc(slices.Collect(all[ast.Expr](p.root)), isOther); len(pools) != 1 || !p.mayOutlive(pools[0]) {
+		pools = slices.DeleteFunc(slices.Collect(all[ast.Expr](p.root)), isOther)
+// The loader drops a main function that depends on cgo. It can use only a shared pool.
+if slices.ContainsFunc(p.mains, func(main *ast.FuncDecl) bool { return main.Body == nil }) {
+pools = slices.DeleteFunc(pools, func(x ast.Expr) bool { return p.pkg(x).Types.Name() == "main" })
+}
+if len(pools) != 1 || !p.mayOutlive(pools[0]) {
 			return nil
 		}
 	}

@@ -78,7 +78,7 @@ func NewPlan(in Input) (*Plan, error) {
 			}
 		}
 	}
-	reported := p.reportedCalls(in.Findings)
+	reported := p.withLaterPublishes(p.reportedCalls(in.Findings))
 	if publishes := p.wirePublishes(p.reachable(reported)); len(publishes) > 0 {
 		p.startRelays(p.surroundings(reported, publishes), publishes)
 	} else if len(m.outboxCalls("Start")) == 0 {
@@ -116,6 +116,20 @@ func (p *planner) reportedCalls(findings []token.Position) []ir.Call {
 		return publishes
 	}
 	return reported
+}
+
+// withLaterPublishes adds the publishing calls that follow each reported one in its
+// function. Some are reported only after the first has been fixed.
+func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
+calls := slices.Clone(reported)
+for _, first := range reported {
+for _, c := range callsOf(first.Func) {
+if c.Node.Pos.Line > first.Node.Pos.Line && !slices.Contains(calls, c) && slices.ContainsFunc(p.reachable([]ir.Call{c}), p.isPublish) {
+calls = append(calls, c)
+}
+}
+}
+return calls
 }
 
 // surroundings returns the calls that run in the same functions as those reported calls that
