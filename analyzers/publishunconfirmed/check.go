@@ -18,7 +18,7 @@ import (
 // Run gives a verdict to every publish, and to every setting that turns confirmations off.
 func Run(pass *check.Pass) {
 	c := &checker{
-		pass: pass, prog: pass.Prog, walker: pass.NewWalker(queriesOnly{}),
+		pass: pass, prog: pass.Prog, walker: pass.NewWalker(storedCalls{}), stored: map[*ir.Func]storedCalls{},
 		affected: map[*ir.Client][][]paths.Frame{}, exempt: map[*ir.Client][]verdict.Reason{},
 	}
 	c.storedCopies = pass.NewSearch(nil, c.storedCopy)
@@ -42,7 +42,8 @@ func Run(pass *check.Pass) {
 type checker struct {
 	pass         *check.Pass
 	prog         *engine.Result
-	walker       *paths.Walker
+	walker       *paths.Walker            // only resolves values
+	stored       map[*ir.Func]storedCalls // by the function that was walked
 	storedCopies *check.Search
 	// affected holds the call paths whose messages a client must not lose, and exempt
 	// the reasons why it may lose the others.
@@ -74,6 +75,10 @@ func (c *checker) checkPublish(p *producer.Publish) {
 		}
 		if exemption.IsValid() {
 			c.pass.Add(check.PublishSite(path), exemption)
+			continue
+		}
+		if confirmation != producer.Misconfigured && c.isStored(r) {
+			c.pass.Add(check.PublishSite(path), verdict.OutboxInTx.Reason())
 			continue
 		}
 		why := c.checkError(r)

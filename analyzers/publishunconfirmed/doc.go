@@ -66,7 +66,8 @@
 //		return errRejected
 //	}
 //
-// The publishers that "deliverylint scaffold outbox" generates wait for the broker.
+// The publishers that "deliverylint scaffold outbox" generates wait for the broker. A client call
+// that stores its message in such an outbox is safe.
 //
 // # Fixes
 //

@@ -40,6 +40,8 @@ func (c *checker) checkError(r route) verdict.Reason {
 			return verdict.Confirmed.Reason()
 		case reaction == logs && !n.ErrEscapes:
 			return c.reportError(r, i, errorLogged)
+		case n.ErrEscapes && c.isRelayed(r): // outboxrelay checks what becomes of the row
+			return verdict.Relay.Reason()
 		}
 		return unclear
 	}
@@ -101,12 +103,6 @@ func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
 	return c.prog.Recovery.IsPolled(c.walker, paths.Witness{Path: path, Effect: write}) &&
 		(write.Statement != nil || len(store.AssignedColumns(write, c.walker.ChainFor(path))) > 0)
 }
-
-// queriesOnly is the rule of a walker that resolves values and never walks.
-type queriesOnly struct{}
-
-func (queriesOnly) Options() paths.Options          { return paths.Options{} }
-func (queriesOnly) Handle(*paths.Path, paths.Event) {}
 
 // writesAround reports whether a call in the given relation to at may write.
 func (c *checker) writesAround(at paths.Frame, related func(paths.Frame, *ir.Node) bool) bool {

@@ -30,6 +30,7 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 			switch {
 			case !p.wrapsPublish(path[0]) || paths.OnPath(path, caller.Func):
 			case caller.Func.Synthetic && !p.HasCaller(caller.Func):
+			case f.ErrResult >= 0 && !caller.Node.ErrResult: // f is only registered here
 			case len(all)+len(queue) > limit.PublishPaths.Max():
 				p.Limits.Record(limit.PublishPaths, f.Symbol)
 				truncated = p.reached(limit.PublishPaths, start[0].Func)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
@@ -43,8 +44,18 @@ type Publish struct {
 	library string // the import path
 }
 
-// Find indexes the producers of prog, in time linear in its size.
+// Find returns the producers of prog. It indexes them on the first call.
 func Find(prog *model.Program) *Index {
+	type cache struct {
+		once  sync.Once
+		index *Index
+	}
+	c := model.Shared[cache](prog)
+	c.once.Do(func() { c.index = newIndex(prog) })
+	return c.index
+}
+
+func newIndex(prog *model.Program) *Index {
 	ix := &Index{prog: prog, byNode: map[*ir.Node]*Publish{}, byID: map[string]*ir.Client{}, methods: map[string][]ir.Call{}, reassigned: map[[2]string]bool{}}
 	for _, c := range prog.IR.Clients {
 		if c.Constructor.Name == "" {
@@ -132,6 +143,9 @@ func (p *Publish) uses(names []string) bool {
 func (p *Publish) mayShareClient(call ir.Call) bool {
 	if use := call.Node.Client; use != nil && use.Name != p.Spec.Name || !p.index.sameBinary(p.Func, call.Func) {
 		return false
+	}
+	if n := call.Node; n.Client == nil && n.Iface != p.Node.Iface && len(p.index.prog.Calls.PossibleCallees(call.Func, n)) > 0 {
+		return false // a method of the program that has the same name
 	}
 	clients, traced := p.index.receivers(call, p.Spec.Name)
 	if !traced && p.Traced && !slices.ContainsFunc(p.Clients, func(c *ir.Client) bool { return !c.Local }) && call.Node.Client == nil {

@@ -1,0 +1,50 @@
+package publishunconfirmed
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// This file recognizes the publishes that are part of an outbox.
+
+// storedCalls is a path rule that records, for each client call that an outbox intercepts,
+// whether it stores its message on every path.
+type storedCalls map[*ir.Node]bool
+
+func (storedCalls) Options() paths.Options { return paths.Options{} }
+
+func (s storedCalls) Handle(_ *paths.Path, ev paths.Event) {
+	if ev.Effect != nil && ev.Node != nil && ev.Node.Intercept != nil {
+		stored, seen := s[ev.Node]
+		s[ev.Node] = (stored || !seen) && ev.Effect.Kind == catalog.OutboxWrite
+	}
+}
+
+// isStored reports whether the message of r goes to an outbox instead of the broker.
+func (c *checker) isStored(r route) bool {
+	if r.Node.Intercept == nil {
+		return false
+	}
+	root := c.prog.IR.Outermost(r.path[0].Func)
+	if c.stored[root] == nil {
+		// A shared walker would reuse its summary of the publisher and skip the events.
+		c.stored[root] = storedCalls{}
+		c.pass.NewWalker(c.stored[root]).WalkFunc(root.Symbol)
+	}
+	return c.stored[root][r.Node]
+}
+
+// isRelayed reports whether a relay sends its rows through r.
+func (c *checker) isRelayed(r route) bool {
+	for _, relay := range c.prog.Recovery.Relays() {
+		for _, send := range relay.Sends() {
+			if slices.Contains(send.Path, ir.Call(r.path[0])) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,42 @@
+package publishunconfirmed_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+)
+
+func TestInterceptedPublish(t *testing.T) {
+	for ctx, want := range map[string]string{"withTx(ctx, tx)": "outbox-in-tx", "ctx": "finding"} {
+		pass := check.NewPass(publishunconfirmed.Name, enginetest.Build(t, `
+type call struct{ Publish func(string, string, bool, bool, amqp.Publishing) error }
+
+//deliverylint:wired client
+func wrap(ctx context.Context, route string, c *amqp.Channel) call
+
+//deliverylint:wired tx
+func withTx(ctx context.Context, tx *sql.Tx) context.Context { return context.WithValue(ctx, 0, tx) }
+
+func open() *amqp.Channel
+func send(ctx context.Context) error {
+	return wrap(ctx, "bus", open()).Publish("", "paid", false, false, amqp.Publishing{})
+}
+func Pay(ctx context.Context, id string) error {
+	tx, _ := db.Begin()
+	tx.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", id)
+	if err := send(`+ctx+`); err != nil { return err }
+	return tx.Commit()
+}`).Result)
+		publishunconfirmed.Run(pass)
+		var got []string
+		for _, r := range pass.Results() {
+			got = append(got, r.Reasons[0].ID())
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("send(%s): got %v, want %s", ctx, got, want)
+		}
+	}
+}
