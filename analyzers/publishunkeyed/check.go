@@ -23,7 +23,10 @@ const (
 	keyIgnored    = "key-ignored"
 )
 
-const consequence = ": events about one entity can be consumed out of order"
+const (
+	newKey      = "uses a new key for every message"
+	consequence = ": events about one entity can be consumed out of order"
+)
 
 // Run gives a verdict to every publish whose broker orders messages by key.
 func Run(pass *check.Pass) {
@@ -107,7 +110,7 @@ func (c *checker) checkSite(s *site) {
 		case ir.OrderingMissing:
 			c.reportIfOrdered(s, r, noKey, "sets no ordering key")
 		case ir.OrderingPerMessage:
-			c.reportIfOrdered(s, r, perMessageKey, "uses a new key for every message")
+			c.reportIfOrdered(s, r, perMessageKey, newKey)
 		case ir.OrderingUnknown:
 			c.add(s, r, verdict.OrderingKeyUnresolved.Reason())
 		default:
@@ -145,11 +148,15 @@ func (c *checker) checkKeyed(s *site, r route) {
 		c.report(s, r, perMessageKey, "puts the kind of event in the key", evidence{step, finding.ByName})
 	}
 	settings, complete := s.publish.Settings(catalog.IgnoresKey)
-	identifiesMessage := s.key.Kind == ir.OrderingGenerated || slices.ContainsFunc(s.key.Text, func(p ir.TextPart) bool {
+	generated := s.key.Kind == ir.OrderingGenerated
+	identifiesMessage := slices.ContainsFunc(s.key.Text, func(p ir.TextPart) bool {
 		return heuristic.MessageIDColumn.Matches(p.Location[strings.LastIndexByte(p.Location, '.')+1:])
 	})
 	switch optional := r.independent(); {
-	case identifiesMessage:
+	case generated && !r.inserts() && !optional.IsValid() && c.changesEntity(s, r) != (evidence{}):
+		// The entity exists already, so the new ID is that of the message.
+		c.report(s, r, perMessageKey, newKey, c.changesEntity(s, r))
+	case identifiesMessage, generated && (len(settings) == 0 || !r.inserts()):
 		c.add(s, r, verdict.OrderingKeyUnresolved.With("the key may identify the message instead of its entity"))
 	case len(settings) > 0 && optional.IsValid():
 		c.add(s, r, optional)

@@ -12,7 +12,7 @@
 //	...
 //	return w.WriteMessages(ctx, kafka.Message{Value: encode(product)})
 //
-// per-message-key: the key is random, contains the time, or contains the kind of event, so it
+// per-message-key: the key is a new ID, or contains the time or the kind of event, so it
 // differs between the events of one entity.
 //
 //	kafka.Message{Key: []byte(uuid.NewString()), Value: encode(product)}

@@ -25,6 +25,10 @@ type evidence struct {
 	basis finding.Evidence
 }
 
+func evidenceAt(n *ir.Node, basis finding.Evidence, text string) evidence {
+	return evidence{finding.Step{Pos: n.Pos.Start(), Message: text}, basis}
+}
+
 // A write is a change of business state that a call makes.
 type write struct {
 	*ir.Effect
@@ -32,6 +36,11 @@ type write struct {
 }
 
 func (w write) changesRow() bool { return w.Op != catalog.Insert && w.Op != "" }
+
+// inserts reports whether the message of r may be about a new row.
+func (r route) inserts() bool {
+	return slices.ContainsFunc(r.writes, func(w write) bool { return w.Op != catalog.Update && w.Op != catalog.Delete })
+}
 
 // announcedWrites returns the writes that always precede a publishing call and share
 // data with it.
@@ -99,26 +108,30 @@ func (r route) topicNames() []string {
 
 // needsOrder returns the evidence that the messages of r must stay in order, or zero.
 func (c *checker) needsOrder(s *site, r route) evidence {
-	at := func(n *ir.Node, basis finding.Evidence, text string) evidence {
-		return evidence{finding.Step{Pos: n.Pos.Start(), Message: text}, basis}
-	}
 	origin := r.path[0].Node
 	if r.intent.Ordered {
-		return at(origin, finding.Declared, "the settings declare these messages ordered")
+		return evidenceAt(origin, finding.Declared, "the settings declare these messages ordered")
 	}
 	if suffix := s.publish.Spec.OrderedSuffix; suffix != "" && s.key.Kind == ir.OrderingMissing {
-		return at(origin, finding.Proven, "a "+suffix+" destination requires a message group")
+		return evidenceAt(origin, finding.Proven, "a "+suffix+" destination requires a message group")
 	}
+	return c.changesEntity(s, r)
+}
+
+// changesEntity returns the evidence in the code that r reports one of several changes to
+// an entity, or zero.
+func (c *checker) changesEntity(s *site, r route) evidence {
+	origin := r.path[0].Node
 	for _, w := range r.writes {
 		if w.changesRow() {
-			return at(w.call, finding.Proven, w.call.Text+" changes the row that the message describes")
+			return evidenceAt(w.call, finding.Proven, w.call.Text+" changes the row that the message describes")
 		}
 		if c.changed[w.Table] {
-			return at(w.call, finding.Proven, w.call.Text+" inserts a row whose later changes are published too")
+			return evidenceAt(w.call, finding.Proven, w.call.Text+" inserts a row whose later changes are published too")
 		}
 	}
 	if c.marksOutbox(r.path[0].Func) {
-		return at(origin, finding.ByName, r.path[0].Func.Name+" relays the events of an outbox")
+		return evidenceAt(origin, finding.ByName, r.path[0].Func.Name+" relays the events of an outbox")
 	}
 	names := r.topicNames()
 	for _, call := range r.path[max(0, len(r.path)-len(s.Calls)-1):] {
@@ -126,7 +139,7 @@ func (c *checker) needsOrder(s *site, r route) evidence {
 	}
 	for _, name := range names {
 		if heuristic.EntityChange.Matches(name) {
-			return at(origin, finding.ByName, "the name "+name+" suggests a change to an entity")
+			return evidenceAt(origin, finding.ByName, "the name "+name+" suggests a change to an entity")
 		}
 	}
 	return evidence{}

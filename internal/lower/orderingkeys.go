@@ -134,60 +134,77 @@ func (r *orderingReader) classify(v defs.Value, omitsEmpty bool) ir.OrderingKey 
 	if texts := r.texts(v); len(texts) == 1 {
 		key.Text = texts[0]
 	}
-	all := func(match func(ssa.Value) bool) bool {
-		return !traced.Incomplete && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool { return !match(def.SSA) })
-	}
+	isNil := !traced.Incomplete && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool { return !ssax.IsNil(def.SSA) })
 	depth := limit.KeyNesting.Max()
 	switch text, constant := key.Text.Const(); {
 	case len(traced.Defs) == 0 && !traced.Incomplete && !(traced.Zero && omitsEmpty):
 		key.Kind = ir.OrderingUnknown
-	case all(ssax.IsNil), constant && text == "" && omitsEmpty:
+	case isNil, constant && text == "" && omitsEmpty:
 		return ir.OrderingKey{Kind: ir.OrderingMissing}
 	case constant && text == "":
 		key.Kind = ir.OrderingUnknown
 	case constant:
 		key.Kind = ir.OrderingConstant
-	case r.isGenerated(v.SSA, true, depth):
+	case r.isThrowaway(v.SSA, depth):
 		key.Kind = ir.OrderingPerMessage
-	case all(func(def ssa.Value) bool { return r.isGenerated(def, false, depth) }):
+	case r.isGenerated(v, depth):
 		key.Kind = ir.OrderingGenerated
 	}
 	return key
 }
 
-// isGenerated reports whether the expression v contains a random value or the time. If
-// exclusive is set, that value must have no other use, so it cannot identify an entity.
-func (r *orderingReader) isGenerated(v ssa.Value, exclusive bool, depth int) bool {
-	if depth == 0 || v.Referrers() == nil || exclusive && len(*v.Referrers()) > 1 {
+// isGenerated reports whether v contains a random value or time from the current call chain.
+func (r *orderingReader) isGenerated(v defs.Value, depth int) bool {
+	traced := r.tracer.Trace(v)
+	r.unbound = r.unbound || traced.Unbound
+	return depth > 0 && len(traced.Defs) > 0 && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool {
+		generated := func(x ssa.Value) bool { return r.isGenerated(def.With(x), depth-1) }
+		return def.Shared || !isGenerator(def.SSA) && !slices.ContainsFunc(keyParts(def.SSA), generated)
+	})
+}
+
+// isThrowaway reports whether v contains a random value or time that has no other use, and
+// so cannot identify an entity.
+func (r *orderingReader) isThrowaway(v ssa.Value, depth int) bool {
+	if depth == 0 || v.Referrers() == nil || len(*v.Referrers()) > 1 {
 		return false
 	}
-	var operands []ssa.Value
+	if param, ok := v.(*ssa.Parameter); ok {
+		call := r.tracer.Bindings[param.Parent()]
+		return call != nil && r.isThrowaway(ssax.OperandsOf(call.Common())[slices.Index(param.Parent().Params, param)], depth-1)
+	}
+	return isGenerator(v) || slices.ContainsFunc(keyParts(v), func(x ssa.Value) bool { return r.isThrowaway(x, depth-1) })
+}
+
+// libraryCallee returns the function without a body that v calls, or nil.
+func libraryCallee(v ssa.Value) *types.Func {
+	call, ok := v.(*ssa.Call)
+	if !ok || call.Call.StaticCallee() == nil || len(call.Call.StaticCallee().Blocks) > 0 {
+		return nil
+	}
+	fn, _ := call.Call.StaticCallee().Object().(*types.Func)
+	return fn
+}
+
+func isGenerator(v ssa.Value) bool { return ssax.IsNondeterministic(libraryCallee(v)) }
+
+// keyParts returns the values that v converts, concatenates or formats.
+func keyParts(v ssa.Value) []ssa.Value {
 	switch x := v.(type) {
 	case *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface, *ssa.Extract:
-		operands = []ssa.Value{firstOperand(x.(ssa.Instruction))}
+		return []ssa.Value{firstOperand(x.(ssa.Instruction))}
 	case *ssa.BinOp:
-		operands = []ssa.Value{x.X, x.Y}
+		return []ssa.Value{x.X, x.Y}
 	case *ssa.Slice:
-		operands, _ = ssax.VariadicArgs(x)
-	case *ssa.Parameter:
-		if call := r.tracer.Bindings[x.Parent()]; call != nil {
-			operands = []ssa.Value{ssax.OperandsOf(call.Common())[slices.Index(x.Parent().Params, x)]}
-		} else {
-			r.unbound = true
+		if args, ok := ssax.VariadicArgs(x); ok && len(args) > 0 && !slices.Contains(args, nil) {
+			return args
 		}
+		return []ssa.Value{x.X}
 	case *ssa.Call:
-		fn := x.Call.StaticCallee()
-		if fn == nil {
-			return false
-		}
-		if obj, _ := fn.Object().(*types.Func); len(fn.Blocks) == 0 && ssax.IsNondeterministic(obj) {
-			return true
-		}
-		if len(fn.Blocks) == 0 {
-			operands = x.Call.Args
-		} else if ret, ok := fn.Blocks[0].Instrs[len(fn.Blocks[0].Instrs)-1].(*ssa.Return); ok && len(ret.Results) == 1 {
-			operands = ret.Results
+		// A call that takes a context looks something up.
+		if libraryCallee(x) != nil && !slices.ContainsFunc(x.Call.Args, func(a ssa.Value) bool { return IsContext(a.Type()) }) {
+			return x.Call.Args
 		}
 	}
-	return slices.ContainsFunc(operands, func(x ssa.Value) bool { return x != nil && r.isGenerated(x, exclusive, depth-1) })
+	return nil
 }

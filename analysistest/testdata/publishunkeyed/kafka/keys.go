@@ -127,3 +127,20 @@ func (s *Shop) wrongRelay() {
 		s.db.Exec("DELETE FROM outbox WHERE id = $1", id)
 	}
 }
+
+type envelope struct {
+	ID   uuid.UUID
+	Body string
+}
+
+func (s *Shop) sendEnvelope(e envelope) { s.emit("products", []byte(e.ID.String()), e.Body) }
+
+func (s *Shop) wrongEnvelopeID(id, name string) {
+	s.store(id, name)
+	s.sendEnvelope(envelope{uuid.New(), id + name}) // want per-message-key "new key"
+}
+
+func (s *Shop) rightEnvelopeID(id uuid.UUID, name string) {
+	s.store(id.String(), name)
+	s.sendEnvelope(envelope{id, name}) // verdict keyed
+}
