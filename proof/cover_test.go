@@ -19,7 +19,7 @@ func TestEveryCategory(t *testing.T) {
 	}
 	for _, page := range pages {
 		prefix := strings.TrimSuffix(filepath.Base(page), ".md") + "/"
-		if slices.ContainsFunc(producerStories, func(name string) bool { return strings.HasPrefix(name, prefix) }) {
+		if slices.ContainsFunc(slices.Concat(producerStories, retryStories), func(name string) bool { return strings.HasPrefix(name, prefix) }) {
 			continue // one story stands for the rule
 		}
 		text, err := os.ReadFile(page)

@@ -25,7 +25,7 @@ var producerStories = []string{"publishunconfirmed/no-confirms", "publishunkeyed
 
 func TestProofProducers(t *testing.T) {
 	t.Parallel()
-	tool, dir := tool(t), copyProducers(t)
+	tool, dir := tool(t), copyAsModule(t, "producers")
 	lint := func(flags ...string) string {
 		return output(t, dir, tool, slices.Concat(flags, []string{"-c=-1", "-enable=" + strings.Join(producerStories, ","), "./..."})...)
 	}
@@ -63,11 +63,11 @@ func TestProofProducers(t *testing.T) {
 	})
 }
 
-// copyProducers returns a module that holds a copy of the producers.
-func copyProducers(t *testing.T) string {
+// copyAsModule returns a module that holds a copy of the source directory.
+func copyAsModule(t *testing.T, source string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("producers")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(source)); err != nil {
 		t.Fatal(err)
 	}
 	succeed(t, ".", "cp", "go.mod", "go.sum", dir)

@@ -1,0 +1,2 @@
+messages:
+  github.com/deliverylint/deliverylint/proof.cancellation: {id: ID}
