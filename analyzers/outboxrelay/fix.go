@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/token"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -22,7 +23,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	const clause = " FOR UPDATE SKIP LOCKED"
 	if s := p.Site(f.Flow[0].Pos); s != nil {
-		for _, arg := range s.Call.Args {
+		for _, arg := range chainArgs(s.Call) {
 			literal, ok := arg.(*ast.BasicLit)
 			if !ok || literal.Kind != token.STRING || !sqltext.IsLockable(constant.StringVal(s.Info.Types[literal].Value)) {
 				continue
@@ -35,4 +36,14 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		}
 	}
 	return fix.Decline("the query is not a literal SELECT from one table in this package", "add"+clause+" to it")
+}
+
+// chainArgs returns the arguments of a chain of calls such as QueryRow(query).Scan(&id).
+func chainArgs(call *ast.CallExpr) []ast.Expr {
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok {
+		if inner, ok := method.X.(*ast.CallExpr); ok {
+			return slices.Concat(chainArgs(inner), call.Args)
+		}
+	}
+	return call.Args
 }

@@ -117,8 +117,8 @@ func (c *checker) assignments(mark recovery.Statement) []valueflow.Assignment {
 func (c *checker) isReclaimed(r *recovery.Relay, claim recovery.Statement) bool {
 	sets := c.assignments(claim)
 	return !claim.Deletes() && len(c.index.StatementsOn(r.Table, func(s recovery.Statement) bool {
-		own := slices.ContainsFunc(r.Reads, func(read recovery.Statement) bool { return read.Effect == s.Effect })
-		if own || s.Effect == claim.Effect || s.Inserts() || s.Deletes() || recovery.ComparesKey(s) || !s.Changes() && !s.Many || c.pass.Prog.Handlers.IsDeadCode(s.Leaf().Func) {
+		own := slices.ContainsFunc(r.Reads, func(read recovery.Statement) bool { return read.Is(s) })
+		if own || s.Is(claim) || s.Inserts() || s.Deletes() || recovery.ComparesKey(s) || !s.Changes() && !s.Many || c.pass.Prog.Handlers.IsDeadCode(s.Leaf().Func) {
 			return false
 		}
 		columns, operand := store.Conditions(s.Effect)

@@ -35,11 +35,10 @@ func (c *checker) newRelay(found *recovery.Relay) *relay {
 	r := &relay{checker: c, Relay: found}
 	read := r.Reads[0]
 	for _, m := range r.Marks() {
-		isRead := m.Effect == read.Effect
 		follows := slices.ContainsFunc(r.Sends(), func(send recovery.Query) bool { return recovery.Precedes(send, m.Query) })
 		leads := slices.ContainsFunc(r.Sends(), func(send recovery.Query) bool { return leadsTo(m.Query, send) })
 		switch {
-		case isRead:
+		case slices.ContainsFunc(r.Reads, m.Is):
 			r.claims = append(r.claims, m)
 		case recovery.Precedes(m.Query, read.Query):
 			// The update takes the rows, and the query finds them by their new owner.
@@ -127,7 +126,7 @@ func (r *relay) checkLock(read recovery.Statement) {
 }
 
 func locksRows(read recovery.Statement) bool {
-	return read.Effect.Lock || slices.ContainsFunc(read.Effect.Data.Clauses, func(c ir.Clause) bool { return c.Kind == "lock" })
+	return read.Effect.Lock || read.Effect.SkipLocked || slices.ContainsFunc(read.Effect.Data.Clauses, func(c ir.Clause) bool { return c.Kind == "lock" })
 }
 
 // exclusion explains why two instances do not select the same rows with read, or why that
@@ -140,10 +139,10 @@ func (r *relay) exclusion(read recovery.Statement) verdict.Reason {
 	for _, claim := range r.claims {
 		at := claim.Leaf().Node
 		switch self := r.transitionOf(claim, claim); {
-		case claim.Effect == read.Effect && (locks || claim.Deletes()), locks && t.holds(claim) && r.transitionOf(read, claim) >= removed,
-			self >= removed && !claim.Deletes() && claim.Effect != read.Effect && (!claim.Library.ResultsIgnored || recovery.Precedes(claim.Query, read.Query)):
+		case claim.Is(read) && (locks || claim.Deletes()), locks && t.holds(claim) && r.transitionOf(read, claim) >= removed,
+			self >= removed && !claim.Deletes() && !claim.Is(read) && (!claim.Library.ResultsIgnored || recovery.Precedes(claim.Query, read.Query)):
 			return verdict.RelayLocked.With(at.Text + " claims the rows").At(at.Pos.Start())
-		case claim.Effect == read.Effect, locks && t.holds(claim), !claim.Library.ResultsIgnored && (self != stillSelected || claim.Effect.Conditional):
+		case claim.Is(read), locks && t.holds(claim), !claim.Library.ResultsIgnored && (self != stillSelected || claim.Effect.Conditional):
 			return verdict.PossibleLock.With(at.Text).At(at.Pos.Start())
 		}
 	}
@@ -237,10 +236,21 @@ func (r *relay) checkSend(send recovery.Query) {
 	}
 	if len(marks)+len(r.claims) == 0 {
 		why = verdict.RelayUnresolved.With("no update completes the row")
+	} else if r.givesUp() {
+		why = verdict.RelayUnresolved.With("a row is set aside after its first failure")
 	} else if c := r.index.Confirmation(send.Library); c.IsFault() || c == producer.Deferred || c == producer.Unsupported {
 		why = verdict.RelayUnresolved.With(c.String())
 	}
 	r.pass.Add(site, why)
+}
+
+// givesUp reports whether a failed send takes a row out of the query without counting attempts.
+func (r *relay) givesUp() bool {
+	return slices.ContainsFunc(r.marks, func(m recovery.Statement) bool {
+		counts := slices.ContainsFunc(r.assignments(m), func(a valueflow.Assignment) bool { return heuristic.AttemptCounter.Matches(a.Name) }) ||
+			slices.ContainsFunc(m.Path, func(c ir.Call) bool { return r.index.AttemptTest(c.Func).IsValid() })
+		return cfg.OnErrorPath(m.Path) && !counts && r.transitionOf(r.Reads[0], m) == removed
+	})
 }
 
 // isDetached reports whether path starts a goroutine for which none of its callers waits.

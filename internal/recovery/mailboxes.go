@@ -53,7 +53,7 @@ func (p *Index) Mailboxes() []Mailbox {
 // isPrivateTo reports whether only r reads its table.
 func (p *Index) isPrivateTo(r *Relay) bool {
 	return len(p.StatementsOn(r.Table, func(s Statement) bool {
-		return s.returnsRows() && !slices.ContainsFunc(r.Reads, func(own Statement) bool { return own.Effect == s.Effect })
+		return s.returnsRows() && !slices.ContainsFunc(r.Reads, func(own Statement) bool { return own.Is(s) })
 	})) == 0
 }
 

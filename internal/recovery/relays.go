@@ -291,7 +291,7 @@ func Precedes(a, b Query) bool {
 // SendsRows reports whether some function publishes what the statement has read.
 func (p *Index) SendsRows(tracer *valueflow.Tracer, s Statement) bool {
 	return slices.ContainsFunc(p.candidates().find(s.Table), func(r *Relay) bool {
-		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Effect == s.Effect })
+		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Is(s) })
 		return i >= 0 && r.sends && slices.ContainsFunc(callsOf(r.Func), func(c ir.Call) bool {
 			return p.graph().publishes.leading[c.Node] && c != r.Reads[i].Path[0] && usesRows(tracer, c, r.Reads[i])
 		})

@@ -133,10 +133,15 @@ type Statement struct {
 	Many bool
 }
 
+// Is reports whether s and t are the same statement, by whatever path they are reached.
+func (s Statement) Is(t Statement) bool {
+	return s.Leaf() == t.Leaf() && s.Effect.Kind == t.Effect.Kind
+}
+
 // Inserts reports whether s adds a row.
 func (s Statement) Inserts() bool {
 	e := s.Effect
-	return e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Kind == catalog.OutboxWrite && e.Op == "" && !e.Lock
+	return e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Kind == catalog.OutboxWrite && e.Op == ""
 }
 
 // Deletes reports whether s removes rows.
@@ -152,7 +157,7 @@ func (s Statement) Changes() bool { return s.Effect.Kind != catalog.Read && !s.I
 // returnsRows reports whether s is a read, or a claim that returns the claimed rows.
 func (s Statement) returnsRows() bool {
 	e := s.Effect
-	return e.Kind == catalog.Read || e.SkipLocked || s.Changes() && e.Statement != nil && (e.Statement.Returning || e.Statement.Verb == sqltext.VerbSelect)
+	return e.Kind == catalog.Read || e.SkipLocked || s.Changes() && e.Statement != nil && e.Statement.Returning
 }
 
 // A graph holds the calls, statements and sends of a program, excluding test code.
@@ -256,14 +261,13 @@ func (p *Index) addStatements(g *graph, path []ir.Call) {
 		return
 	}
 	for _, q := range queries {
-		g.addStatement(q)
-	}
-}
-
-func (g *graph) addStatement(q Query) {
-	if ir.KindOf(q.Effect)&(ir.Reads|ir.Writes|ir.WritesOutbox) != 0 {
-		t := tableOf(q)
-		g.statements.add(t, Statement{q, t, readsManyRows(q.Library, q.Effect)})
+		// In WITH x AS (UPDATE ...) SELECT * FROM x, the update is a statement of its own.
+		s := q.Effect.Statement
+		wraps := s != nil && s.Verb == sqltext.VerbSelect && s.Writes && len(queries) > 1
+		if !wraps && ir.KindOf(q.Effect)&(ir.Reads|ir.Writes|ir.WritesOutbox) != 0 {
+			t := tableOf(q)
+			g.statements.add(t, Statement{q, t, readsManyRows(q.Library, q.Effect)})
+		}
 	}
 }
 

@@ -164,6 +164,22 @@ func (r *Relay) RightLease(ctx context.Context) error {
 	return nil
 }
 
+func (r *Relay) RightClaimInCTE(ctx context.Context) error {
+	var rows []row
+	if err := r.db.SelectContext(ctx, &rows, `WITH c AS (UPDATE cte_outbox SET due = now() + interval '1 minute' WHERE id IN (SELECT id FROM cte_outbox WHERE due < now() LIMIT 100 FOR UPDATE SKIP LOCKED) RETURNING id, body) SELECT * FROM c`); err != nil { // verdict relay-locked
+		return err
+	}
+	for _, e := range rows {
+		if err := r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}); err != nil {
+			return err
+		}
+		if _, err := r.db.ExecContext(ctx, `DELETE FROM cte_outbox WHERE id = $1`, e.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (r *Relay) RightRowLock(ctx context.Context) error {
 	tx, err := r.db.BeginTxx(ctx, nil)
 	if err != nil {

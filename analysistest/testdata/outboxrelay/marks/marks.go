@@ -154,6 +154,28 @@ func (r *Relay) RightErrorSkips(ctx context.Context) error {
 	return tx.Commit()
 }
 
+func (r *Relay) UnknownGivesUp(ctx context.Context) error {
+	tx, err := r.db.BeginTxx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	var rows []row
+	if err := tx.SelectContext(ctx, &rows, `SELECT id, body FROM abandoned_outbox WHERE status = 'new' LIMIT 100 FOR UPDATE SKIP LOCKED`); err != nil {
+		return err
+	}
+	for _, e := range rows {
+		if err := r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}); err != nil { // verdict relay-unresolved
+			tx.MustExec(`UPDATE abandoned_outbox SET status = 'failed' WHERE id = $1`, e.ID)
+			continue
+		}
+		if _, err := tx.ExecContext(ctx, `DELETE FROM abandoned_outbox WHERE id = $1`, e.ID); err != nil {
+			return err
+		}
+	}
+	return tx.Commit()
+}
+
 func (r *Relay) WrongGoroutine(ctx context.Context) error {
 	tx, err := r.db.BeginTxx(ctx, nil)
 	if err != nil {
