@@ -144,15 +144,8 @@ func (r *rule) checkWrite(write *written) {
 	var seen []columnWrite
 	for _, chain := range write.ways {
 		effects, level, data := chain.Statements(write.e)
-		why := r.chainExemption(&sites, chain)
-		if len(effects) == 0 {
-			why = cmp.Or(why, verdict.SQLUnresolved.Reason())
-		}
-		if why.IsValid() {
-			if check.MayWrite(write.e, effects) {
-				r.pass.Add((&candidate{chain: chain, level: level}).site(), why)
-			}
-			continue
+		if len(effects) == 0 && paths.IsWrite(write.e) {
+			r.pass.Add((&candidate{chain: chain, level: level}).site(), verdict.SQLUnresolved.Reason())
 		}
 		for i := range effects {
 			s := &candidate{chain: chain, level: level, write: write, table: effects[i].Table}
@@ -162,7 +155,9 @@ func (r *rule) checkWrite(write *written) {
 			if e.Op == catalog.Delete && r.guards.OtherMessageWrites(&chain, e.Table, catalog.Insert, catalog.Upsert, catalog.Save) {
 				why = cmp.Or(store.AuxiliaryReason(e), verdict.RecreatedRow.With(e.Table))
 			}
-			if o != nil {
+			if o != nil && r.guards.IgnoresPayload(&chain) {
+				why = triggeredWrite(&chain, o)
+			} else if o != nil {
 				for _, set := range o.Sets {
 					seen = append(seen, columnWrite{s, set, setsFinalState(o)})
 				}
@@ -190,17 +185,13 @@ func (r *rule) checkWrite(write *written) {
 	}
 }
 
-// chainExemption returns a reason if message order appears not to matter on the chain.
-func (r *rule) chainExemption(sites *groups, chain paths.Chain) verdict.Reason {
-	if r.guards.IgnoresPayload(&chain) {
+// triggeredWrite assesses a write whose handler does not use its message. The choice of
+// handler can still carry information, in the form of a constant.
+func triggeredWrite(chain *paths.Chain, o *store.Overwrite) verdict.Reason {
+	if slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool { return set.From == ir.FromConst || set.From.Has(ir.FromUnknown) }) {
 		return verdict.TriggerOnly.With(chain.Path[0].Func.Name)
 	}
-	m := r.guards.EventLogReader(&chain)
-	if m.OK() {
-		g := sites.of(&candidate{chain: chain, level: len(chain.Path) - 1})
-		g.guarded = append(g.guarded, chain)
-	}
-	return m.Reason(verdict.EventLogName)
+	return verdict.NoOverwrite.Reason()
 }
 
 // checkOverwrite adds one chain to its group and returns the reason why it is no

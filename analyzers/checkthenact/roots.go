@@ -6,6 +6,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
 // roots returns the functions from which g is walked: the handlers that reach it,
@@ -17,7 +19,7 @@ func (c *checker) roots(g *guard.Check) []string {
 	case c.p.Handlers.Reaches(own):
 		out = c.handlers(own)
 	case c.handlesMessages(g):
-		out = []string{own}
+		out = []string{c.runner(g.Func).Symbol}
 	default:
 		return nil
 	}
@@ -64,4 +66,15 @@ func (c *checker) handlers(symbol string) []string {
 // handlesMessages reports whether g is known or suggested to filter messages.
 func (c *checker) handlesMessages(g *guard.Check) bool {
 	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || hasExternalClaim(g) || hasDedupeName(g)
+}
+
+// runner returns the function that runs the closure f in a transaction, or else f.
+func (c *checker) runner(f *ir.Func) *ir.Func {
+	parent := c.p.IR.Funcs[f.Parent]
+	if parent != nil && slices.ContainsFunc(parent.Nodes, func(n *ir.Node) bool {
+		return n != nil && paths.UsesClosure(n, f.Symbol) && summary.CallReaches(c.p.Summary, n, ir.Transacts)
+	}) {
+		return parent
+	}
+	return f
 }

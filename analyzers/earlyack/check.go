@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/handlers"
@@ -25,6 +26,7 @@ func Run(pass *check.Pass) {
 	}
 	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}}
 	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
+	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewSearch(nil, func(at paths.Frame) verdict.Reason {
 		if check.SetsDurableKey(at.Node) {
 			return verdict.OptionalStep.Reason()
@@ -41,8 +43,8 @@ type checker struct {
 	rule
 	walker *paths.Walker
 	// hasCandidate holds the functions in which a candidate has become a site.
-	hasCandidate         map[*ir.Func]bool
-	unchecked, keyWrites *check.Search
+	hasCandidate                 map[*ir.Func]bool
+	unchecked, hidden, keyWrites *check.Search
 }
 
 func (c *checker) reportCandidates(candidates []paths.Candidate) {
@@ -84,7 +86,9 @@ func (c *checker) declaredLoss(f *ir.Func) verdict.Reason {
 
 // addExplicitAcks records the acknowledging calls that are not part of a candidate.
 func (c *checker) addExplicitAcks() {
-	observed := slices.DeleteFunc(c.walker.Observations(), func(o paths.Observation) bool { return c.pass.Covers(o.Node()) })
+	observed := slices.DeleteFunc(c.walker.Observations(), func(o paths.Observation) bool {
+		return c.pass.Covers(o.Node()) || c.p.Handlers.IsDeadCode(o.Path[0].Func)
+	})
 	for _, o := range observed {
 		why := verdict.NoHandler.Reason()
 		if f := o.Path[0].Func; c.p.Handlers.Reaches(f.Symbol) {
@@ -143,20 +147,43 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 		}
 	}
 	for _, f := range c.pass.Callees(n) {
-		durable = durable || c.keyWrites.Within(f).IsValid()
-		if c.p.Summary.Reach(f.Symbol)&durableKinds == 0 {
-			continue
-		}
-		if m := heuristic.TelemetryName.Find(f.Name); m.OK() {
-			return m.Reason(verdict.TelemetryName)
-		}
-		durable = true
+		durable = durable || c.keyWrites.Within(f).IsValid() || c.p.Summary.Reach(f.Symbol)&durableKinds != 0
+
 	}
 	rejects := func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
 	if durable && n.Kind == ir.NodeCall && n.ErrResult && c.walker.IgnoresError(at.Func, n) && (n.ErrIgnored || !at.MayFollowError(c.p.Program, rejects)) {
 		return verdict.ErrorIgnored.With(n.Text)
 	}
-	return cmp.Or(c.skipped[n], c.pass.UnknownWrite(at), c.unfollowedCall(at))
+	why := c.hiddenEffect(at)
+	for _, f := range c.pass.Callees(n) {
+		why = cmp.Or(why, c.hidden.Within(f))
+	}
+	if why.IsValid() && c.gatesAck(at) {
+		return verdict.Reason{}
+	}
+	return why
+}
+
+// hiddenEffect returns a reason if a call may have an effect that the walk disregards.
+func (c *checker) hiddenEffect(at paths.Frame) verdict.Reason {
+	for _, f := range c.pass.Callees(at.Node) {
+		if m := heuristic.TelemetryName.Find(f.Name); m.OK() && c.p.Summary.Reach(f.Symbol)&durableKinds != 0 {
+			return m.Reason(verdict.TelemetryName)
+		}
+	}
+	return cmp.Or(c.skipped[at.Node], c.pass.UnknownWrite(at), c.unfollowedCall(at))
+}
+
+// gatesAck reports whether a call precedes every acknowledgement in its function and
+// the function returns its error. The effects of the call then need not be known.
+func (c *checker) gatesAck(at paths.Frame) bool {
+	f, n := at.Func, at.Node
+	acks := func(m *ir.Node) bool {
+		return m != nil && m != n && m.Kind <= ir.NodeDefer && (m.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack }) ||
+			c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives))
+	}
+	return n.Kind == ir.NodeCall && cfg.PropagatesError(f, n) && !cfg.MayFollowError(f, n, acks) &&
+		!slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return acks(m) && cfg.NewGraph(f).Before(m, n) })
 }
 
 // unfollowedCall returns a reason if a stored function, such as a route of a command
@@ -182,7 +209,7 @@ func (c *checker) addReceives() {
 	for at := range c.pass.Nodes() {
 		why := c.pass.Unread(at.Node, heuristic.LibrarySubscribe, verdict.UnreadSubscribe)
 		e := at.Node.Entry
-		if e != nil && (e.Kind == catalog.Receive || e.Kind == catalog.Handler) && !c.pass.Covers(at.Node) &&
+		if e != nil && (e.Kind == catalog.Receive || e.Kind == catalog.Handler) && !c.pass.Covers(at.Node) && !c.p.Handlers.RegistersEndpoint(at.Func, at.Node) &&
 			!slices.ContainsFunc(all, func(h handlers.Handler) bool { return c.mayHandle(h, at) }) {
 			why = verdict.NoHandler.With(e.Broker)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/guard"
@@ -141,7 +142,7 @@ func (r rule) failureExemption(s *paths.Candidate) verdict.Reason {
 	failure, end, at := s.First, s.Second, s.ReportedFrame()
 	e := failure.Effect
 	switch {
-	case failure.Dropped && !guard.DeadLetterName(failure).OK():
+	case failure.Dropped && !guard.DeadLetterName(failure).OK() && !r.isOnlyWork(failure):
 		return verdict.ErrorIgnored.Reason()
 	case end.Node().Response == ir.ResponseAccepted && !r.p.Handlers.RespondsToWebhook(end.Path[0].Func) && (e == nil || e.Kind != catalog.Publish || e.ByName):
 		return verdict.OptionalStep.With("the request is not a message")
@@ -254,4 +255,20 @@ func takesMessage(p *engine.Result, f *ir.Func) bool {
 		p.IR.Limits.Record(limit.ClosureNesting, f.Symbol)
 	}
 	return false
+}
+
+// isOnlyWork reports whether w is all that its handler does. Discarding its error then
+// cannot mean that the step is optional.
+func (r rule) isOnlyWork(w paths.Witness) bool {
+	for _, at := range w.Path {
+		if slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+			return n != nil && n != at.Node && n.Kind <= ir.NodeDefer && r.checks.MayDoWork(at.Func, n) && cfg.NewGraph(at.Func).OnSamePath(n, at.Node)
+		}) {
+			return false
+		}
+		if at.Node.ErrIgnored {
+			break
+		}
+	}
+	return true
 }

@@ -150,7 +150,9 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 	case catalog.Receive:
 		receive(p, ev)
 	case catalog.SideEffect:
-		p.Set(calledExternal)
+		if !ev.Effect.ByName {
+			p.Set(calledExternal)
+		}
 	case catalog.Ack:
 		if ev.Node.Mode().Covers == catalog.CoversMarked {
 			return

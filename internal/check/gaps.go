@@ -70,7 +70,7 @@ func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
 // module's interfaces, or through a function value, and has no known target.
 func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 	n, graph := at.Node, p.Prog.Calls
-	if n.Kind > ir.NodeDefer || !n.ErrResult || n.Static != "" || hasMeaning(n) || len(graph.PossibleCallees(at.Func, n)) > 0 {
+	if n.Kind > ir.NodeDefer || !n.ErrResult || n.Static != "" || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
 		return verdict.Reason{}
 	}
 	method := n.Iface + "." + n.Method
@@ -86,13 +86,14 @@ func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 
 // hasMeaning reports whether the catalog, an annotation or a name defines what n does.
 func hasMeaning(n *ir.Node) bool {
-	return n.Entry != nil || len(n.Effects) > 0 || len(n.Annotations) > 0
+	return n.Entry != nil || len(n.Annotations) > 0 ||
+		n.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.SideEffect || !e.ByName })
 }
 
 // Unread returns a reason with the given code if n calls a library that is neither
 // in the catalog nor analyzed, and rule matches the symbol of the callee.
 func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdict.Reason {
-	if n.Kind > ir.NodeDefer || hasMeaning(n) {
+	if n.Kind > ir.NodeDefer || hasMeaning(n) || n.MediatorRequest != "" || !n.Recv && n.DataResult && !n.ErrResult { // the last is a constructor
 		return verdict.Reason{}
 	}
 	name := n.Static
@@ -136,7 +137,7 @@ func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
 // covers yet.
 func (p *Pass) AddUnvisited(kind verdict.Kind, effect catalog.Kind) {
 	for at := range p.Nodes() {
-		if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == effect }) && !p.Covers(at.Node) {
+		if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == effect }) && !p.Covers(at.Node) && !p.Prog.Handlers.IsDeadCode(at.Func) {
 			p.Add(Site{Kind: kind, At: at}, cmp.Or(p.LimitBefore([]paths.Frame{at}), verdict.NotVisited.Reason()))
 		}
 	}

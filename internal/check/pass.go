@@ -238,7 +238,12 @@ func (p *Pass) ChainsTo(chains *paths.Chains, at paths.Frame, e *ir.Effect) []pa
 	case len(list) == 0 && paths.IsWrite(e) && p.handlerReaches(at.Func):
 		p.Add(site, verdict.NoCallChain.Reason())
 	}
-	return list
+	// A statement is assessed where its text is, not again inside a wrapper of the driver.
+	return slices.DeleteFunc(slices.Clone(list), func(c paths.Chain) bool {
+		return slices.ContainsFunc(c.Path[:len(c.Path)-1], func(at paths.Frame) bool {
+			return at.Node.HasEffect(func(e *ir.Effect) bool { return e.Statement != nil })
+		})
+	})
 }
 
 // MayWrite reports whether e writes on a chain for which it resolves to the given

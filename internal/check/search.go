@@ -67,12 +67,20 @@ func (p *Pass) HasCaller(f *ir.Func) bool {
 	return p.anyCaller(f, map[*ir.Func]bool{}, func(g *ir.Func) bool { return !g.Synthetic })
 }
 
-// handlerReaches reports whether a handler is among the transitive callers of f.
+// handlerReaches reports whether a handler is among the transitive callers of f in
+// its own service.
 func (p *Pass) handlerReaches(f *ir.Func) bool {
-	return p.anyCaller(f, map[*ir.Func]bool{}, func(g *ir.Func) bool {
+	return cfg.Reaches(func(g *ir.Func) bool {
 		_, ok := p.Prog.Handlers.HandlerFor(g.Symbol)
 		return ok
-	})
+	}, func(g *ir.Func) (callers []*ir.Func) {
+		for _, c := range p.callIndex().callers[g] {
+			if paths.SameService(f.Package, c.Func.Package) {
+				callers = append(callers, c.Func)
+			}
+		}
+		return callers
+	}, f)
 }
 
 func (p *Pass) anyCaller(f *ir.Func, seen map[*ir.Func]bool, match func(*ir.Func) bool) bool {

@@ -86,7 +86,9 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
 	if branch := fd.storedStateBranch(&upper, g, at, q.changes); branch != nil {
 		code := verdict.StoredStateCheck
-		if !upper.Sources(branch.From).Has(ir.FromStored) || q.changes != nil && q.changes.truncated {
+		reads := upper.Reads(branch.From)
+		if !upper.Sources(branch.From).Has(ir.FromStored) ||
+			q.changes != nil && (q.changes.truncated || len(reads) > 0 && !slices.ContainsFunc(reads, q.changes.assigns)) {
 			code = verdict.PossibleGuard
 		}
 		if why := code.With("in " + l.Func.Name); fd.accepts(why) {
@@ -123,9 +125,12 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Branch {
 	return g.SkippingBranch(at, func(f *ir.Branch) bool {
 		s := chain.Sources(f.From)
-		return fd.consultsStore(g.Func, f, s) && (changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.leavesUnchanged(chain.Reads(f.From)))
+		return fd.consultsStore(g.Func, f, s) && (changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(f.From), isBound(f)))
 	})
 }
+
+// isBound reports whether b may compare amounts, rather than test equality or existence.
+func isBound(b *ir.Branch) bool { return b.Found == ir.SideEither && b.Op != "==" && b.Op != "!=" }
 
 // CheckBefore returns a duplicate check that satisfies match and skips the call l,
 // or nil.
@@ -197,7 +202,7 @@ func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint, depth int) bool {
 	if fd.checks.IsEffectFreeFunc(g.Symbol) {
 		return false // it only decodes or validates its input
 	}
-	memo[g.Symbol] = slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.leavesUnchanged(reads) }) ||
+	memo[g.Symbol] = slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
 		slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
 			return n != nil && n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes, depth-1)
 		})

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -29,10 +30,35 @@ func (fd *Finder) footprintOf(f *ir.Func) *footprint {
 	return t
 }
 
-// leavesUnchanged reports whether the handler sets none of the columns in reads, so
-// that a redelivery reads the same values.
-func (t *footprint) leavesUnchanged(reads []valueflow.Read) bool {
-	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return r.Field == "" || t.mayChange(r) })
+// cannotDetectRepeat reports whether a test of reads says nothing about an earlier
+// delivery, because the handler changes none of the values. If the test is a bound,
+// such as stock < quantity, a running total does not count as changed.
+func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool {
+	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
+		if r.Field == "" {
+			return r.Statement == nil || r.Table == "" || t.truncated || t.written[""] || t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)})
+		}
+		return t.mayChange(r) && !(bound && t.accumulates(r.Field))
+	})
+}
+
+// accumulates reports whether the handler adds to a column that is not a version.
+func (t *footprint) accumulates(column string) bool {
+	for _, f := range t.adders {
+		for _, d := range f.Deltas {
+			t.totals = append(t.totals, d.Field)
+			for _, r := range t.finder.tracer.ReadsOf(f, d.Others) {
+				t.totals = append(t.totals, r.Field)
+			}
+		}
+	}
+	t.adders = nil
+	return !heuristic.VersionColumn.Matches(column) && slices.ContainsFunc(t.totals, func(c string) bool { return catalog.SameName(c, column) })
+}
+
+// assigns reports whether the handler is known to change what r reads.
+func (t *footprint) assigns(r valueflow.Read) bool {
+	return r.Field == "" || len(t.columns[heuristic.NormalizeColumn(r.Field)]) > 0 || t.written[normalizeTable(cmp.Or(r.Table, r.Entity))] && !strings.Contains(r.Field, ".")
 }
 
 // writes reports whether the handler writes a table that x accesses.
@@ -68,6 +94,10 @@ type footprint struct {
 	// columns maps each assigned column to its tables. The key "" stands for unknown
 	// columns.
 	columns map[string][]string
+	// totals lists the columns that the handler adds to. adders holds the functions
+	// whose arithmetic is yet to be traced for it.
+	totals []string
+	adders []*ir.Func
 	// rejecting caches which functions fail depending on state in this footprint.
 	rejecting map[string]bool
 }
@@ -81,6 +111,9 @@ func (t *footprint) add(f *ir.Func, depth int) {
 		t.unknown, t.truncated = true, true
 		t.set("", "")
 		return
+	}
+	if len(f.Deltas) > 0 {
+		t.adders = append(t.adders, f)
 	}
 	for _, a := range f.Assigns {
 		t.set(a.Field, a.Owner)
@@ -117,6 +150,7 @@ func (t *footprint) effect(e *ir.Effect) {
 	case catalog.Write:
 		t.unknown = t.unknown || name == ""
 		t.written[name] = true
+		t.totals = append(t.totals, store.IncrementedColumns(e)...)
 		names, all := e.Columns()
 		for _, c := range names {
 			t.set(c, e.Table)

@@ -20,7 +20,7 @@ func (fd *Finder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	handler := chain.Path[0].Func
 	intent := fd.prog.HandlerIntent(handler.Symbol)
 	switch {
-	case !intent.Ordered && !fd.usesPartitionedLog(chain), crossesGoroutine(chain), fd.runsConcurrently(handler):
+	case !intent.Ordered && !fd.usesPartitionedLog(chain), crossesGoroutine(chain), !chain.Handler.Awaited && fd.runsConcurrently(handler):
 		return verdict.Reason{}
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)

@@ -65,7 +65,7 @@ func isInertStdlib(symbol string) bool {
 // no other work, since the record is then the work itself.
 func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 	accesses := slices.DeleteFunc(cs.Accesses(f, n), func(t Access) bool { return t.Op == ir.KeyGet })
-	if len(accesses) == 0 || cs.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && cs.mayDoWork(f, m) }) {
+	if len(accesses) == 0 || cs.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && cs.MayDoWork(f, m) }) {
 		return false
 	}
 	return slices.ContainsFunc(cs.In(f), func(g Check) bool {
@@ -75,9 +75,9 @@ func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 	})
 }
 
-// mayDoWork reports whether n has a durable effect, or is an unanalyzed call that
+// MayDoWork reports whether n has a durable effect, or is an unanalyzed call that
 // takes the message and may fail.
-func (cs *Checks) mayDoWork(f *ir.Func, n *ir.Node) bool {
+func (cs *Checks) MayDoWork(f *ir.Func, n *ir.Node) bool {
 	if n.Kind > ir.NodeDefer {
 		return false
 	}

@@ -16,7 +16,7 @@ import (
 // AuditLogName finds a name on the call path that suggests a log or audit entry.
 func AuditLogName(path []paths.Frame) heuristic.Match {
 	for _, l := range path {
-		if m := heuristic.LogName.Find(l.Func.Name, l.Node.Text); m.OK() {
+		if m := heuristic.LogName.Find(l.Func.Name, l.Node.Text, l.Node.Iface[strings.LastIndexByte(l.Node.Iface, '/')+1:]); m.OK() {
 			return m
 		}
 	}

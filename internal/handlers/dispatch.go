@@ -37,12 +37,7 @@ func (p *Set) findDispatchTargets() {
 			d.follow(s, nil, limit.DispatchDepth.Max())
 		}
 	}
-	for _, s := range slices.Sorted(maps.Keys(p.delegates)) {
-		if h := p.delegates[s]; h.Discovery == ByWebhook && len(h.Messages) > 0 && h.Symbol == s {
-			d := dispatchSearch{p: p, a: a, root: h, into: p.delegates, named: true, seen: map[string]bool{}}
-			d.followDelegates(s, limit.DelegateDepth.Max()-1)
-		}
-	}
+
 	for _, s := range slices.Sorted(maps.Keys(p.dispatched)) {
 		d := dispatchSearch{p: p, a: a, root: p.dispatched[s], into: p.delegates, seen: map[string]bool{}}
 		d.followDelegates(s, limit.DelegateDepth.Max()-1)
@@ -53,12 +48,11 @@ func (p *Set) findDispatchTargets() {
 type dispatchSearch struct {
 	// into receives the targets found.
 	into map[string]Handler
-	// named reports whether the root was recognized only by its name.
-	named bool
-	p     *Set
-	a     *valueflow.Tracer
-	root  Handler
-	seen  map[string]bool
+
+	p    *Set
+	a    *valueflow.Tracer
+	root Handler
+	seen map[string]bool
 }
 
 // follow searches the function that path leads to.
@@ -267,7 +261,7 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 	}
 	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
 	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&durable != 0
-	return (whole || heuristic.IsHandlerFuncName(name)) && (d.named || d.passesMessage(f, n))
+	return (whole || heuristic.IsHandlerFuncName(name)) && d.passesMessage(f, n)
 }
 
 // baseName returns the name of f without its receiver.

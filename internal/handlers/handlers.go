@@ -44,6 +44,9 @@ type Handler struct {
 	// PartialBatch reports whether the handler returns the failed deliveries of a
 	// batch.
 	PartialBatch bool
+	// Awaited reports whether the function runs in a worker goroutine while the
+	// receiver of the delivery waits for it.
+	Awaited bool
 	// Messages holds the indices of the parameters that carry the delivery. Stored
 	// holds those annotated as read from a store.
 	Messages, Stored []int
@@ -87,9 +90,8 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 		}
 	}
 	p.markHandlerReachable()
-	p.listLikelyWebhooks()
-	p.listPushEndpoints()
 	p.findDispatchTargets()
+	p.findChannelWorkers()
 	p.addAnnotatedEntries()
 }
 

@@ -84,3 +84,9 @@ func (p *Set) findTopics() map[string][]ir.Text {
 func (p *Set) funcsRegisteredBy(f *ir.Func, n *ir.Node) []string {
 	return slices.Concat(p.registeredFuncs(f, n.Arg(n.Entry.Func), limit.MiddlewareDepth.Max()), p.calls.RegisteredFuncs(f, n))
 }
+
+// RegistersEndpoint reports whether n registers a function that serves synchronous
+// requests rather than messages.
+func (p *Set) RegistersEndpoint(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(p.funcsRegisteredBy(f, n), func(s string) bool { return p.prog.Funcs[s] != nil && takesRequest(p.prog.Funcs[s]) })
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -16,37 +17,43 @@ func takesRequest(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
 }
 
-// findWebhooks adds the endpoints that verify a provider's signature or are named
-// as webhooks. Providers retry them until they respond with a 2xx status.
+// findWebhooks adds the endpoints whose sender retries a request until it gets a 2xx
+// status: those that verify a signature, decode a Pub/Sub push, or are named as webhooks.
 func (p *Set) findWebhooks() {
+	add := func(symbol, broker string, byName bool) {
+		p.addHandler(symbol, Handler{Discovery: ByWebhook, ByName: byName, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver})
+	}
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		if f.Test {
+		n, broker := senderCheck(f)
+		if f.Test || n == nil {
 			continue
 		}
-		n, broker := signatureCheck(f)
-		if n == nil {
-			if isNamedWebhook(f) && !isBrowserEndpoint(f) {
-				p.addHandler(s, Handler{Discovery: ByWebhook, ByName: true, Broker: "http", Ack: ir.AckResponse, OnError: ir.Redeliver})
+		for _, g := range p.enclosingEndpoints(f) {
+			switch {
+			case isMiddleware(g):
+			case n.Entry != nil || n.PubSubPush:
+				add(g.Symbol, broker, false)
+			case isBrowserEndpoint(g):
+			case p.signsBody(g, f) || mentionsWebhook(f) || mentionsWebhook(g):
+				add(g.Symbol, broker, false)
+
 			}
-			continue
 		}
-		for _, server := range p.enclosingEndpoints(f, limit.EndpointDepth.Max()) {
-			g := p.prog.Funcs[server]
-			if n.Entry == nil && (!p.signsBody(g, f) && !mentionsWebhook(f) && !mentionsWebhook(g) || isBrowserEndpoint(g)) || isMiddleware(g) {
-				continue
-			}
-			p.addHandler(server, Handler{Discovery: ByWebhook, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver})
-		}
+	}
+	for _, f := range p.namedWebhooks() {
+		add(f.Symbol, "http", true)
 	}
 }
 
-// signatureCheck returns the node of f that verifies a request signature and the
-// provider, or nil.
-func signatureCheck(f *ir.Func) (n *ir.Node, broker string) {
+// senderCheck returns the node of f that verifies a request signature or decodes a
+// push envelope, and the provider. The node is nil if there is none.
+func senderCheck(f *ir.Func) (n *ir.Node, broker string) {
 	for _, n := range f.Nodes {
 		switch {
 		case n == nil:
+		case n.PubSubPush:
+			return n, "pubsub"
 		case n.Entry != nil && n.Entry.Kind == catalog.Verify:
 			return n, n.Entry.Broker
 		case n.Static == "crypto/hmac.Equal", n.Static == "crypto/subtle.ConstantTimeCompare":
@@ -60,10 +67,14 @@ func signatureCheck(f *ir.Func) (n *ir.Node, broker string) {
 	return nil, ""
 }
 
+func computesHMAC(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Static == "crypto/hmac.New" })
+}
+
 // signsBody reports whether verifier computes an HMAC and endpoint, which may be
 // the same function, feeds it the bytes that it read from the request.
 func (p *Set) signsBody(endpoint, verifier *ir.Func) bool {
-	if !slices.ContainsFunc(verifier.Nodes, func(n *ir.Node) bool { return n != nil && n.Static == "crypto/hmac.New" }) {
+	if !computesHMAC(verifier) {
 		return false
 	}
 	isBody := func(o ir.Origin) bool {
@@ -93,7 +104,7 @@ func readsSecretHeader(n *ir.Node) bool {
 // mentionsWebhook reports whether f refers to a webhook or signature header. A
 // constant-time comparison alone is not enough evidence.
 func mentionsWebhook(f *ir.Func) bool {
-	if heuristic.WebhookContext.Find(f.Name, path.Base(f.Package)).OK() {
+	if heuristic.CallbackName.Find(f.Name, path.Base(f.Package)).OK() {
 		return true
 	}
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
@@ -122,83 +133,92 @@ func isMiddleware(f *ir.Func) bool {
 	})
 }
 
-// enclosingEndpoints returns the nearest functions among f and its callers that
-// take a request.
-func (p *Set) enclosingEndpoints(f *ir.Func, depth int) []string {
-	if f.Test {
-		return nil
+// enclosingEndpoints returns the nearest functions among f and its callers that serve
+// a request. A helper without durable effects that returns a result only inspects it.
+func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
+	serves := func(s string) bool {
+		g := p.prog.Funcs[s]
+		inspects := len(g.Results) > 0 && p.summary.Reach(s)&(ir.Writes|ir.Publishes|ir.WritesOutbox) == 0 && !isMiddleware(g) &&
+			slices.ContainsFunc(p.calls.DirectCallers(s), func(c string) bool { return !p.prog.Funcs[c].Synthetic && takesRequest(p.prog.Funcs[c]) })
+		return takesRequest(g) && !inspects
 	}
-	var out []string
-	if takesRequest(f) && !isRequestValidator(f) {
-		return []string{f.Symbol}
+	callers := func(s string) []string {
+		if serves(s) {
+			return nil
+		}
+		return p.calls.Callers(s)
 	}
-	if p.prog.Limits.Exhausted(limit.EndpointDepth, depth, f.Symbol) {
-		return nil
-	}
-	for _, c := range p.calls.Callers(f.Symbol) {
-		if c != f.Symbol && !p.prog.Limits.Exceeds(limit.Endpoints, len(out)+1, f.Symbol) {
-			out = append(out, p.enclosingEndpoints(p.prog.Funcs[c], depth-1)...)
+	var out []*ir.Func
+	for s := range cfg.Reachable(callers, f.Symbol) {
+		if g := p.prog.Funcs[s]; !g.Test && serves(s) && !p.prog.Limits.Exceeds(limit.Endpoints, len(out)+1, f.Symbol) {
+			out = append(out, g)
 		}
 	}
 	return out
 }
 
-// isRequestValidator reports whether the name and results of f suggest that it only
-// authenticates a request.
-func isRequestValidator(f *ir.Func) bool {
-	return heuristic.RequestValidator.Matches(f.Name) && (f.ErrResult >= 0 || f.BoolResult >= 0)
-}
-
-// isNamedWebhook reports whether f reads a request body and its name, receiver or
-// package identifies it as a webhook. Management endpoints are excluded.
-func isNamedWebhook(f *ir.Func) bool {
-	if !takesRequest(f) || !readsBody(f) {
-		return false
-	}
-	name := strings.ToLower(baseName(f))
-	typ := strings.Trim(strings.TrimSuffix(strings.ToLower(f.Name), name), "(*).")
-	pkg := path.Base(f.Package)
-	named := heuristic.WebhookFunc.Matches(name) || heuristic.WebhookType.Matches(typ) || heuristic.WebhookPackage.Matches(pkg) ||
-		heuristic.IsPaymentCallbackName(name, typ+pkg)
-	return named && !heuristic.ManagementEndpoint.Matches(name)
-}
-
-// listLikelyWebhooks lists endpoints that are named like webhooks but verify no
-// known signature. They appear in the handler list, but rules ignore them because
-// nothing shows that requests are retried.
-func (p *Set) listLikelyWebhooks() {
-	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
+// namedWebhooks returns the endpoints that read a request body and whose name or route
+// suggests a webhook. A type or package of that name counts too, unless it has
+// endpoints that manage webhooks.
+func (p *Set) namedWebhooks() []*ir.Func {
+	var endpoints []*ir.Func
+	manages, routes := map[string]bool{}, map[string][]string{}
+	owner := func(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		if _, known := p.roots[s]; known || f.Test || f.Synthetic || f.Parent != "" || p.summary.Reach(s)&durable == 0 {
+		if f.Test || f.Synthetic {
 			continue
 		}
-		if takesRequest(f) && heuristic.LikelyWebhook.Matches(baseName(f)) && readsBody(f) && !isBrowserEndpoint(f) {
-			p.delegates[s] = Handler{Symbol: s, Discovery: ByWebhook, Broker: "http", Ack: ir.AckResponse, OnError: ir.Redeliver, Messages: messageParams(f, ByWebhook)}
+		p.addRoutes(routes, f)
+		switch {
+		case !takesRequest(f):
+		case heuristic.ManagementEndpoint.Matches(baseName(f)):
+			manages[owner(f)] = true
+		case p.readsBody(f) && !isBrowserEndpoint(f) && !isMiddleware(f):
+			endpoints = append(endpoints, f)
 		}
 	}
+	return slices.DeleteFunc(endpoints, func(f *ir.Func) bool {
+		names := append(routes[f.Symbol], baseName(f))
+		if !manages[owner(f)] {
+			names = append(names, owner(f))
+		}
+		payment := heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, owner(f))...).OK()
+		return !payment && !heuristic.WebhookName.Find(names...).OK() || !slices.Contains(p.enclosingEndpoints(f), f)
+	})
 }
 
-// listPushEndpoints lists the endpoints that decode a Pub/Sub push envelope.
-func (p *Set) listPushEndpoints() {
-	for _, s := range p.prog.Order {
-		f := p.prog.Funcs[s]
-		if f.Test || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.PubSubPush }) {
+// addRoutes records the URL paths under which f registers functions. It omits paths
+// with parameters, which address stored resources.
+func (p *Set) addRoutes(routes map[string][]string, f *ir.Func) {
+	for _, n := range f.Nodes {
+		if n == nil || n.Kind != ir.NodeCall {
 			continue
 		}
-		for _, server := range p.enclosingEndpoints(f, limit.EndpointDepth.Max()) {
-			if _, known := p.roots[server]; !known {
-				g := p.prog.Funcs[server]
-				p.delegates[server] = Handler{Symbol: server, Discovery: ByWebhook, Broker: "pubsub", Ack: ir.AckResponse, OnError: ir.Redeliver, Messages: messageParams(g, ByWebhook)}
+		route := n.Arg(0)
+		if route == nil || route.Kind != ir.ValueConst || !strings.Contains(route.Name, "/") || strings.ContainsAny(route.Name, ":{") {
+			continue
+		}
+		for _, fn := range p.calls.PossibleFuncs(n.Args[len(n.Args)-1], f.Symbol) {
+			for _, s := range p.UnwrapMethodValue(fn) {
+				routes[s] = append(routes[s], route.Name)
 			}
 		}
 	}
 }
 
-// readsBody reports whether f appears to read or decode a request body.
-func readsBody(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+// readsBody reports whether f, or a helper that it passes the request to, appears to
+// read or decode the body.
+func (p *Set) readsBody(f *ir.Func) bool {
+	reads := func(n *ir.Node) bool {
 		return n != nil && n.Kind == ir.NodeCall && heuristic.BodyReader.Matches(calleeName(n))
+	}
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		if n == nil {
+			return false
+		}
+		g := p.prog.Funcs[n.Static]
+		return reads(n) || g != nil && takesRequest(g) && !p.summary.Reach(g.Symbol).Has(ir.Writes) && slices.ContainsFunc(g.Nodes, reads)
 	})
 }
 
@@ -208,7 +228,7 @@ func readsBody(f *ir.Func) bool {
 // requests too.
 func (p *Set) RespondsToWebhook(f *ir.Func) bool {
 	h, ok := p.roots[f.Symbol]
-	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || heuristic.RetriedEndpoint.Matches(f.Symbol))
+	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || h.ByName || heuristic.CallbackName.Matches(f.Symbol))
 }
 
 // calleeName returns the callee of n as written, without its qualifier.

@@ -59,12 +59,6 @@ func IsHandlerFuncName(name string) bool {
 	return HandlerMethod.Matches(name) || ProcessorFunc.Matches(name)
 }
 
-// IsPaymentCallbackName reports whether the names suggest a payment provider's
-// notification, which is retried until it succeeds.
-func IsPaymentCallbackName(name, owner string) bool {
-	return CallbackFunc.Matches(name) && PaymentName.Matches(name+owner)
-}
-
 // MayPersist reports whether symbol is in a third-party library that is not known
 // to only log, encode or serve.
 func MayPersist(symbol string) bool {

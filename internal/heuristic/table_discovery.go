@@ -43,14 +43,6 @@ var SecretHeader = define(Rule{
 	examples: "X-Gitlab-Token", counterexamples: "X-CSRF-Token",
 })
 
-// WebhookContext recognizes code that deals with webhooks.
-var WebhookContext = define(Rule{
-	ID: "webhook-context", Subject: Function, Label: "code that deals with webhooks",
-	fold:     strings.ToLower,
-	match:    patterns{substring("webhook callback ipn")},
-	examples: "verifyIPN", counterexamples: "checkPassword",
-})
-
 // SessionCall recognizes a redirect or the start of a browser session.
 var SessionCall = define(Rule{
 	ID: "session-call", Subject: Function, Label: "a redirect or the start of a browser session",
@@ -66,35 +58,19 @@ var NextHandler = define(Rule{
 	examples: "next", counterexamples: "NextPage",
 })
 
-// RequestValidator recognizes a function that authenticates a request.
-var RequestValidator = define(Rule{
-	ID: "request-validator", Subject: Function, Label: "a function that authenticates a request",
-	fold:     strings.ToLower,
-	match:    patterns{substring("valid verify check genuine authentic signature")},
-	examples: "verifyRequest", counterexamples: "serve",
+// WebhookName recognizes a webhook.
+var WebhookName = define(Rule{
+	ID: "webhook-name", Subject: Function, Label: "a webhook",
+	match:    patterns{word("webhook hooks"), substring("webhook")},
+	examples: "HandleWebhook StripeHooks paywebhook /hooks/github", counterexamples: "HandleOrder",
 })
 
-// WebhookFunc recognizes a webhook.
-var WebhookFunc = define(Rule{
-	ID: "webhook-func", Subject: Function, Label: "a webhook",
-	fold:     strings.ToLower,
-	match:    patterns{substring("webhook")},
-	examples: "HandleWebhook", counterexamples: "HandleOrder",
-})
-
-// WebhookType recognizes a type whose methods are webhooks.
-var WebhookType = define(Rule{
-	ID: "webhook-type", Subject: Type, Label: "a type whose methods are webhooks",
-	fold:     strings.ToLower,
-	match:    patterns{suffix("webhook hooks")},
-	examples: "StripeHooks", counterexamples: "WebhookStore",
-})
-
-// WebhookPackage recognizes a package of webhooks.
-var WebhookPackage = define(Rule{
-	ID: "webhook-package", Subject: Package, Label: "a package of webhooks",
-	match:    patterns{suffix("webhook")},
-	examples: "paywebhook", counterexamples: "webhookadmin",
+// CallbackName recognizes an endpoint that a provider calls. Unlike [WebhookName], it
+// needs further evidence, such as a signature check.
+var CallbackName = define(Rule{
+	ID: "callback-name", Subject: Function, Label: "an endpoint that a provider calls",
+	match:    patterns{word("webhook callback notif* ipn"), substring("webhook callback")},
+	examples: "verifyIPN api.PaymentNotify", counterexamples: "checkPassword shipName",
 })
 
 // ManagementEndpoint recognizes an endpoint that manages webhooks.
@@ -102,27 +78,8 @@ var ManagementEndpoint = define(Rule{
 	ID: "management-endpoint", Subject: Function, Label: "an endpoint that manages webhooks",
 	fold: strings.ToLower,
 	match: patterns{prefix(`create list get update delete register add remove edit test patch new set post put
-			manage enable disable send replay resend`).on(withoutHandle)},
+			manage enable disable send replay resend retry save subscribe trigger upsert configure rotate toggle`).on(withoutHandle)},
 	examples: "HandleCreateWebhook", counterexamples: "HandleWebhook",
-})
-
-// LikelyWebhook recognizes a provider's callback.
-var LikelyWebhook = define(Rule{
-	ID: "likely-webhook", Subject: Function, Label: "a provider's callback",
-	fold: strings.ToLower,
-	match: patterns{
-		substring("webhook").and(handlingVerb),
-		suffix("webhook webhookhandler webhookevent"),
-		suffix("notificationhandler").unless(substring("webhook")),
-		suffix("notification").and(handlingVerb),
-		substring("callback").and(substring("pay order transaction checkout invoice refund")).unless(substring("webhook notification")),
-	},
-	except: patterns{
-		substring("oauth login sso signin mock test verify valid"),
-		prefix(`create list get delete update register add remove send new enable disable find save edit show
-			resend retry set subscribe unsubscribe trigger`).on(withoutHandle),
-	},
-	examples: "ProcessWebhookRequest PaymentCallback", counterexamples: "OAuthWebhook ListWebhook Callback",
 })
 
 // BodyReader recognizes a call that reads a request body.
@@ -131,14 +88,6 @@ var BodyReader = define(Rule{
 	fold:     strings.ToLower,
 	match:    patterns{substring("bind"), exact("bodyparser decode readall unmarshal getrawdata body parseform postform")},
 	examples: "ShouldBindJSON ReadAll", counterexamples: "Query",
-})
-
-// RetriedEndpoint recognizes an endpoint whose sender retries.
-var RetriedEndpoint = define(Rule{
-	ID: "retried-endpoint", Subject: Function, Label: "an endpoint whose sender retries",
-	fold:     strings.ToLower,
-	match:    patterns{substring("webhook callback notif")},
-	examples: "api.PaymentNotify", counterexamples: "api.CreateOrder",
 })
 
 // SocketLibrary recognizes a library that pushes messages to browsers.
@@ -157,7 +106,5 @@ var SingleRowRead = define(Rule{
 	except:   patterns{camelPrefix("GetAll GetMulti")},
 	examples: "QueryRowContext", counterexamples: "Query GetAll",
 })
-
-var handlingVerb = prefix("handle process receive on")
 
 func withoutHandle(name string) string { return strings.TrimPrefix(name, "handle") }

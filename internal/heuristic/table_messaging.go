@@ -171,16 +171,10 @@ var StreamServerType = define(Rule{
 	examples: "Orders_WatchServer", counterexamples: "OrdersServer",
 })
 
-// CallbackFunc recognizes an endpoint that a provider calls back.
-var CallbackFunc = define(Rule{
-	ID: "callback-func", Subject: Function, Label: "an endpoint that a provider calls back",
-	match:    patterns{substring("notif callback ipn")},
-	examples: "paymentcallback", counterexamples: "checkout",
-})
-
 // PaymentName recognizes a payment or payment provider.
 var PaymentName = define(Rule{
 	ID: "payment-name", Subject: Function, Label: "a payment or payment provider",
+	fold:     strings.ToLower,
 	match:    patterns{substring("pay midtrans xendit momo doku mollie stripe transaction deposit topup billing invoice")},
 	examples: "stripecallback", counterexamples: "oauthcallback",
 })

@@ -181,3 +181,12 @@ var LibraryWrite = define(Rule{
 	},
 	examples: "(*example.com/acmedb.Conn).Exec", counterexamples: "(example.com/hash.Digest).Update",
 })
+
+// RemoteCommand recognizes a method of a client library that changes a remote service.
+var RemoteCommand = define(Rule{
+	ID: "remote-command", Subject: Function, Label: "a library call that changes a remote service",
+	match:           patterns{firstWord("send post put upload create insert upsert update patch delete").on(unqualified)},
+	require:         patterns{lastWord("client api bot service uploader").on(receiver)},
+	examples:        "(*example.com/chat.BotAPI).Send (*example.com/blob.Client).PutObject",
+	counterexamples: "(*example.com/blob.Client).GetObject (*example.com/tree.Map).Insert",
+})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
 
 // addsToColumn reports whether d is computed from the column of the table that e writes.
@@ -30,6 +31,23 @@ func storedDeltas(e *ir.Effect, a Resolver) []ir.Delta {
 	for _, c := range e.Data.Clauses {
 		if c.Kind == "set" && len(c.Params) == 1 {
 			add(strings.TrimRight(c.Text, " =?"), c.Params[0])
+		}
+	}
+	return out
+}
+
+// IncrementedColumns returns the columns to which the database adds when it runs e.
+// For an update document with $inc, these are all of its names.
+func IncrementedColumns(e *ir.Effect) []string {
+	if slices.Contains(e.Data.Operators, "$inc") {
+		return e.Data.Operators
+	}
+	var out []string
+	if s := StatementOf(e); s != nil {
+		for _, c := range slices.Concat(s.Set, s.ConflictSet) {
+			if c.From == sqltext.FromDelta {
+				out = append(out, c.Name)
+			}
 		}
 	}
 	return out

@@ -50,7 +50,7 @@ func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) 
 			return o, verdict.Reason{}
 		}
 	}
-	if cannotOverwrite(e) {
+	if cannotOverwrite(e, a) {
 		return nil, verdict.NoOverwrite.Reason()
 	}
 	if s := e.Statement; s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown) {
@@ -67,7 +67,7 @@ func (o *Overwrite) onlyCopiesData() bool {
 }
 
 // cannotOverwrite reports whether e is known to only insert, delete or increment.
-func cannotOverwrite(e *ir.Effect) bool {
+func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 	s := StatementOf(e)
 	if e.Kind != catalog.Write || e.Op == catalog.Delete {
 		return true
@@ -75,7 +75,10 @@ func cannotOverwrite(e *ir.Effect) bool {
 	if s == nil {
 		return !e.Data.Overwrites && (e.Op == catalog.Insert || e.Data.OnConflict)
 	}
-	assigns := func(c sqltext.Column) bool { return c.From != sqltext.FromDelta && c.From != sqltext.FromNow }
+	assigns := func(c sqltext.Column) bool {
+		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d ir.Delta) bool { return addsToColumn(d, e, c.Name) })
+		return !sum && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
+	}
 	switch {
 	case s.Partial:
 	case s.Verb == sqltext.VerbInsert:

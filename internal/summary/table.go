@@ -58,6 +58,7 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	p.inheritClientEffects()
 	p.applyAnnotations()
 	p.inferUnresolved()
+	p.inferExternalCalls()
 	p.EachEffect(p.ApplyRole)
 	p.markJobTables()
 	linker.IndexCallers()
