@@ -51,8 +51,8 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 		return true
 	case metadataName(set).OK():
 		return !heuristic.MetadataColumn.Matches(set.Name) && !set.From.Has(ir.FromNondeterministic) &&
-			(heuristic.LatestTimeColumn.Matches(set.Name) || r.ordered(s.home()).Increases(s.table, set.Name))
-	case table.Version != "":
+			r.ordered(s.home()).Increases(s.table, set.Name)
+	case table.Version != "", r.ordered(s.home()).Increases(s.table, set.Name):
 		return true
 	case (!o.Upsert || o.Loaded) && s.write.e.Op != catalog.Index:
 		return false

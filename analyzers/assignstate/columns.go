@@ -17,13 +17,13 @@ import (
 // This file decides which column of a write a late message could regress.
 
 // pickColumn returns the assignment to report. It prefers a state, then a flag, then
-// the time of a state, then any other value from the message. If there is none, it
+// any other value from the message. If there is none, it
 // returns the reason.
 func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignment, verdict.Reason) {
 	if why := r.ownProgress(s, o); why.IsValid() {
 		return nil, why
 	}
-	var flag, since, other, changing *valueflow.Assignment
+	var flag, other, changing *valueflow.Assignment
 	var skipped verdict.Result
 	event := r.eventOf(s)
 	for i := range o.Sets {
@@ -46,13 +46,11 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			other = set
 		case slices.Equal(set.Consts, []string{"true"}):
 			flag = cmp.Or(flag, set)
-		case heuristic.StateTimeColumn.Matches(set.Name):
-			since = cmp.Or(since, set)
 		default:
 			return set, verdict.Reason{}
 		}
 	}
-	if set := cmp.Or(flag, since, other, changing); set != nil {
+	if set := cmp.Or(flag, other, changing); set != nil {
 		return set, verdict.Reason{}
 	}
 	return nil, skipped.Reasons[0]
@@ -71,7 +69,7 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 		why = verdict.ValueUnresolved.With(set.Name)
 	case !fromMessage(set) && !state:
 		why = verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
-	case ev.frequency == creation, fromMessage(set) && ev.frequency == oneTime, !state && ev.frequency == milestone:
+	case ev.frequency == creation, !state && ev.frequency == milestone:
 		why = ev.name.Reason(verdict.StableValueName)
 	case mayInsert && (!fromMessage(set) || !state && ev.frequency != recurring):
 		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
@@ -89,11 +87,7 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 
 // metadataName finds a name that suggests a key, version, timestamp or diagnostic.
 func metadataName(set *valueflow.Assignment) heuristic.Match {
-	m := cmp.Or(heuristic.MetadataColumn.Find(set.Name), heuristic.VersionColumn.Find(set.Name), heuristic.WriteTimeColumn.Find(set.Name))
-	if !isState(set) {
-		m = cmp.Or(m, heuristic.ReferenceOrTimeColumn.Find(set.Name))
-	}
-	return m
+	return cmp.Or(heuristic.MetadataColumn.Find(set.Name), heuristic.VersionColumn.Find(set.Name), heuristic.WriteTimeColumn.Find(set.Name))
 }
 
 // constantExemption returns a reason unless a state is set to a constant that the
@@ -209,7 +203,6 @@ type frequency uint8
 const (
 	unknownFrequency frequency = iota
 	creation
-	oneTime
 	milestone // a state that is usually reached once; its other data arrives once
 	recurring
 )
@@ -250,7 +243,6 @@ func eventNamed(name string) event {
 	for _, ev := range []event{
 		{recurring, heuristic.RecurringEvent.Find(name)},
 		{creation, heuristic.CreationEvent.Find(name)},
-		{oneTime, heuristic.OneTimeEvent.Find(name)},
 		{milestone, heuristic.MilestoneEvent.Find(name)},
 	} {
 		if ev.name.OK() {

@@ -3,6 +3,7 @@ package checkthenact
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -121,7 +122,7 @@ func hasExternalClaim(g *guard.Check) bool {
 
 // hasDedupeName reports whether a name suggests that g checks for duplicates.
 func hasDedupeName(g *guard.Check) bool {
-	return heuristic.DuplicateCheckName.Find(append(namesOf(g), g.Func.Package)...).OK()
+	return heuristic.DedupeName.Find(append(namesOf(g), strings.Split(g.Func.Package, "/")...)...).OK()
 }
 
 // namesOf returns the names of the function, the call and the stores of g.

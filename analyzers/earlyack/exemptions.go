@@ -80,12 +80,7 @@ func (r rule) checkpoint(s *paths.Candidate) verdict.Reason {
 	case slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return at.Node.Periodic }):
 		return verdict.OptionalStep.With("the write runs once for many messages")
 	}
-	names := w.Effect.TableNames()
-	for _, at := range w.Path {
-		names = append(names, at.Func.Name, at.Node.Text)
-	}
-	m := cmp.Or(heuristic.CheckpointName.Find(names...), heuristic.RunTable.Find(names...))
-	return m.Reason(verdict.AuxiliaryName)
+	return verdict.Reason{}
 }
 
 // localExemption is the part of exemption that does not depend on other candidates.
@@ -106,11 +101,6 @@ func (r rule) localExemption(s *paths.Candidate) verdict.Reason {
 	}
 	if m := loggingName(second); m.OK() || s.Category == autoAck {
 		return m.Reason(verdict.TelemetryName)
-	}
-	for _, at := range second.Path {
-		if m := heuristic.AckRecordFunc.Find(at.Node.Text); m.OK() && s.AtFirst {
-			return m.Reason(verdict.AuxiliaryName)
-		}
 	}
 	switch f := s.ReportedFrame().Func; {
 	case (kind == ir.NodeSend || kind == ir.NodeBuffer) && summary.IsNoOpMethod(f):

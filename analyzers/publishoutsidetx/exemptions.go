@@ -62,7 +62,7 @@ func (c *checker) unrelatedLaterWrite(s *paths.Candidate) verdict.Reason {
 	publish, write := s.First, s.Second
 	pn, wn := publish.Node(), write.Node()
 	unrelated := verdict.UnrelatedWrite.With(wn.Text)
-	switch name := progressName(s); {
+	switch {
 	case publish.Async() || write.Async(),
 		pn == wn, // different loop iterations
 		len(publish.Path) == 1 && wn.UsesResultOf(pn),
@@ -74,8 +74,6 @@ func (c *checker) unrelatedLaterWrite(s *paths.Candidate) verdict.Reason {
 		}
 	case len(pn.Origins) > 0 && len(wn.Origins) > 0 && !pn.SharesOrigin(wn), write.Dropped:
 		return unrelated
-	case name.OK():
-		return name.Reason(verdict.AuxiliaryName)
 	}
 	switch {
 	case lower.IgnoresDuplicates(write.Effect), // the row records the publish
@@ -85,24 +83,7 @@ func (c *checker) unrelatedLaterWrite(s *paths.Candidate) verdict.Reason {
 		c.walker.MayFailWith(s.Func.Symbol, writeFailed|failureReported):
 		return unrelated
 	}
-	return heuristic.PublishCall.Find(wn.Text).Reason(verdict.AuxiliaryName)
-}
-
-// progressName finds a name that suggests that the write after a publish only records it.
-func progressName(s *paths.Candidate) heuristic.Match {
-	write, tables := s.Second, s.Second.Effect.TableNames()
-	m := heuristic.WorkProgressName.Find(append(callNames(write), tables...)...)
-	if write.Effect.Op == catalog.Insert {
-		m = cmp.Or(m, heuristic.EventTable.Find(tables...))
-	}
-	// Look for a call such as build.SetEnqueued between the two.
-	first, second := s.First.Node(), write.Node()
-	for _, n := range s.Func.Nodes {
-		if n != nil && n != first && n != second && first.Pos.Line <= n.Pos.Line && n.Pos.Line <= second.Pos.Line && n.SharesOrigin(second) {
-			m = cmp.Or(m, heuristic.MarkPublishedFunc.Find(n.Text))
-		}
-	}
-	return m
+	return verdict.Reason{}
 }
 
 // nonEvent returns a reason if names suggest that the message describes no change.
@@ -116,11 +97,6 @@ func (c *checker) nonEvent(s *paths.Candidate) verdict.Reason {
 	}
 	if m := cmp.Or(guard.AuditLogName(site.Path), guard.TelemetryName(site), guard.DeadLetterName(site)); m.OK() {
 		return m.Reason(verdict.TelemetryName)
-	}
-	for _, at := range site.Path {
-		if m := heuristic.EventLogAppend.Find(at.Func.Name); m.OK() && recovery.CallerStoresResult(c.walker, at.Func) {
-			return m.Reason(verdict.EventLogName)
-		}
 	}
 	return verdict.Reason{}
 }
@@ -164,35 +140,19 @@ func (c *checker) optionalMessage(s *paths.Candidate) verdict.Reason {
 }
 
 // repeatableMail finds a name that suggests a link or code that the recipient can
-// request again. A verification or invitation needs a function that resends it.
+// request again. For a verification or invitation, a function that resends it must
+// share its publisher.
 func (c *checker) repeatableMail(s *paths.Candidate) heuristic.Match {
 	names := append(callNames(s.Site()), s.Func.Name)
-	if m := heuristic.RequestedMail.Find(names...); m.OK() {
-		return m
-	}
-	names = slices.DeleteFunc(names, func(name string) bool { return !heuristic.LinkMessage.Matches(name) })
-	purpose := heuristic.VerificationName
-	if !purpose.Find(names...).OK() {
-		purpose = heuristic.InvitationName
-	}
-	if m := purpose.Find(names...); m.OK() && c.hasResender(s, purpose) {
-		return m
-	}
-	return heuristic.Match{}
-}
-
-// hasResender reports whether a function that is named for resending shares the
-// publisher of s or is named for the same purpose.
-func (c *checker) hasResender(s *paths.Candidate, purpose *heuristic.Rule) bool {
 	resends := func(symbol string) bool {
-		f := c.prog.IR.Funcs[symbol]
-		return f != nil && !f.Test && c.prog.Summary.Reach(symbol).Has(ir.Publishes) && heuristic.ResendFunc.Matches(f.Name)
+		return heuristic.RequestedMail.Find(c.prog.IR.Funcs[symbol].Name).Word == "resend"
 	}
-	return slices.ContainsFunc(s.Site().Path[1:], func(at paths.Frame) bool {
+	if m := heuristic.AccountMail.Find(names...); m.OK() && slices.ContainsFunc(s.Site().Path[1:], func(at paths.Frame) bool {
 		return slices.ContainsFunc(c.prog.Calls.Callers(at.Func.Symbol), resends)
-	}) || slices.ContainsFunc(c.prog.IR.Order, func(symbol string) bool {
-		return resends(symbol) && purpose.Matches(c.prog.IR.Funcs[symbol].Name)
-	})
+	}) {
+		return m
+	}
+	return heuristic.RequestedMail.Find(names...)
 }
 
 // recovery returns a reason if other code makes up for a failure between the two effects.

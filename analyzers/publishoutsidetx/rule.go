@@ -407,39 +407,39 @@ const changes = wrote | committed | inserted | wroteViaPool | txWrote
 // privateBits hides the writes of f from its callers if f has published its own event
 // for them, or if they are incidental.
 func (rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits {
-	if local&announced != 0 && local&(wrote|committed) != 0 || incidentalWriter(f, always).OK() {
+	if local&announced != 0 && local&(wrote|committed) != 0 || incidentalWriter(f, always).OK() || isDispatcher(f) {
 		return changes
 	}
 	return 0
 }
 
 // incidentalWriter finds a name that suggests that a caller's event does not describe
-// the writes of f. Examples are a getter that sometimes creates a default row, a rate
-// limiter, and a dispatcher whose listeners write. always reports whether f writes on
-// every successful path.
+// the writes of f, as with a getter that sometimes creates a default row. always reports
+// whether f writes on every successful path.
 func incidentalWriter(f *ir.Func, always bool) heuristic.Match {
-	if m := heuristic.DispatchFunc.Find(f.Name); m.OK() && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return callsListeners(f, n) }) {
-		return m
-	}
-	if f.Parent != "" {
+	if always || f.Parent != "" {
 		return heuristic.Match{}
 	}
-	if always {
-		return heuristic.DecisionFunc.Find(f.Name)
-	}
-	return cmp.Or(heuristic.DecisionFunc.Find(f.Name), heuristic.QueryFunc.Find(f.Name))
+	return heuristic.QueryFunc.Find(f.Name)
 }
 
-// callsListeners reports whether n, in a loop, passes a parameter of f to a listener.
-func callsListeners(f *ir.Func, n *ir.Node) bool {
+// isDispatcher reports whether f passes a parameter to each element of a list of
+// listeners and has no effect of its own. Their writes react to an event.
+func isDispatcher(f *ir.Func) bool {
 	isParam := func(o ir.Origin) bool { return o.Kind == 'a' && (!f.Method || o.Index > 0) }
-	switch {
-	case n == nil || n.Kind > ir.NodeDefer || !n.InLoop || !slices.ContainsFunc(n.DirectOrigins, isParam):
-		return false
-	case n.Dynamic != nil && n.Static == "":
-		return true
-	}
-	return n.Iface != "" && heuristic.ListenerMethod.Matches(n.Method)
+	return f.Method && !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }) &&
+		slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+			if n == nil || n.Kind > ir.NodeDefer || !n.InLoop || n.Static != "" || n.DataResult || !slices.ContainsFunc(n.DirectOrigins, isParam) {
+				return false
+			}
+			listener := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg))
+			for ; listener != nil && listener.Kind == ir.ValueField; listener = listener.Of[0] {
+				if listener.Name == "[]" {
+					return listener.Of[0].Kind == ir.ValueField
+				}
+			}
+			return false
+		})
 }
 
 // errorReported records that a message on an error path reports a failed write.

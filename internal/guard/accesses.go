@@ -272,8 +272,8 @@ func IsStateTransition(e *ir.Effect) bool {
 	s := store.StatementOf(e)
 	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
 		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
-			other := c.From == sqltext.FromLiteral && x.From == sqltext.FromLiteral && c.Literal != x.Literal
-			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.TransitionColumn.Matches(c.Name))
+			other := c.From == sqltext.FromLiteral && c.Literal != x.Literal || c.From == sqltext.FromNull && x.From != sqltext.FromNull
+			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.StateColumn.Matches(c.Name))
 		})
 	})
 }

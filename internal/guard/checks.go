@@ -149,7 +149,7 @@ func skipsWhenClaimed(g *Check, onYes bool) bool {
 	case ir.TestsErrorKind:
 		return onYes || g.Claims[0].Op == ir.KeyScript
 	case ir.TestsPresence: // a helper may return the first delivery's result
-		return !onYes || g.Node.Entry == nil && heuristic.StoredResultFunc.Matches(g.Node.Text)
+		return !onYes || g.Node.Entry == nil && heuristic.DedupeName.Matches(g.Node.Text)
 	case ir.TestsBool:
 		return !onYes || g.Node.KeyAccess == nil || g.Node.KeyAccess.Memory
 	}

@@ -126,7 +126,7 @@ func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
 	from := chain.Sources(o.ComparedWith(c))
 	at := columnIndex(o.Set, c.Name)
 	switch {
-	case c.Name == "" || heuristic.SoftDeleteColumn.Matches(c.Name):
+	case c.Name == "":
 		return false
 	case c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && c.Param == 0:
 		return heuristic.StateColumn.Matches(c.Name) || q.isVersion(c.Name) || at >= 0
@@ -255,7 +255,7 @@ func sameField(x, y string) bool {
 // testsNewValue reports whether branch f compares a field with the value that set
 // stores in it.
 func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Branch, set *valueflow.Assignment) bool {
-	if len(set.Consts) == 1 && set.Consts[0] == "true" && heuristic.FinalFlagColumn.Matches(set.Name) {
+	if slices.Equal(set.Consts, []string{"true"}) && heuristic.FinalState.Matches(set.Name) {
 		return false // testing a final flag also rejects every other outcome
 	}
 	consts := f.Consts
@@ -293,7 +293,7 @@ func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 func filtersByState(e *ir.Effect) bool {
 	if e.Statement != nil {
 		return slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool {
-			return heuristic.StateColumn.Matches(c.Name) && !heuristic.SoftDeleteColumn.Matches(c.Name)
+			return heuristic.StateColumn.Matches(c.Name)
 		})
 	}
 	for _, c := range e.Data.Clauses {

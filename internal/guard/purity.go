@@ -120,10 +120,7 @@ func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
 			}
 		}
 	}
-	if cs.HasEffectfulCallee(f, n) || CallsNext(n) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure) {
-		return false
-	}
-	return len(n.Effects) > 0 || n.Entry != nil || n.Static != "" || n.Iface == "" || !heuristic.EffectfulMethod.Matches(n.Method)
+	return !cs.HasEffectfulCallee(f, n) && !CallsNext(n) && !slices.ContainsFunc(n.Args, cs.isEffectfulClosure)
 }
 
 // HasEffectfulCallee reports whether a resolved callee of n may have a durable

@@ -39,25 +39,6 @@ func IsTelemetryFunc(f *ir.Func) bool {
 	return heuristic.TelemetryName.Matches(f.Name)
 }
 
-// EventLogReader finds a name that suggests that the chain is driven by the reader
-// of an event log, which delivers events in append order.
-func (fd *Finder) EventLogReader(chain *paths.Chain) heuristic.Match {
-	var names []string
-	for _, l := range chain.Path {
-		names = append(names, l.Func.Name)
-	}
-	for _, symbol := range fd.prog.Calls.Callers(chain.Path[0].Func.Symbol) {
-		caller := fd.prog.IR.Funcs[symbol]
-		names = append(names, caller.Name)
-		if caller.Synthetic { // a method value
-			for _, up := range fd.prog.Calls.Callers(symbol) {
-				names = append(names, fd.prog.IR.Funcs[up].Name)
-			}
-		}
-	}
-	return heuristic.EventLogRead.Find(names...)
-}
-
 // CannotReportError reports whether the reported function or one below it has no
 // result that could signal failure.
 func CannotReportError(w paths.Witness) bool {
@@ -91,10 +72,7 @@ func witnessNames(w paths.Witness) []string {
 // NotificationName finds a name at or below the reported call that suggests a
 // notification to a user or a chat.
 func NotificationName(w paths.Witness) heuristic.Match {
-	for i, l := range w.Path[w.Depth():] {
-		if m := heuristic.NotificationPackage.Find(lastElement(l.Func.Package)); i > 0 && m.OK() {
-			return m
-		}
+	for _, l := range w.Path[w.Depth():] {
 		names := []string{lastElement(l.Node.Text)}
 		for _, a := range l.Node.Args {
 			names = append(names, a.Type)

@@ -113,7 +113,7 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
 	named := heuristic.IsHandlerFuncName(baseName(g))
 	switch {
-	case n.Static != "" || heuristic.PredicateFunc.Matches(baseName(g)):
+	case n.Static != "":
 		return false
 	case d.root.Discovery == ByWebhook && (!named || d.p.summary.Reach(target)&durable == 0):
 		return false
@@ -131,7 +131,7 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 // decoder or lookup.
 func returnsOnlyStatus(f *ir.Func) bool {
 	for i, t := range f.Results {
-		if i != f.ErrResult && i != f.BoolResult && !heuristic.FailureResult.Matches(t) {
+		if i != f.ErrResult && i != f.BoolResult && !heuristic.ErrorType.Matches(t) {
 			return false
 		}
 	}

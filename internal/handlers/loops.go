@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -55,7 +54,7 @@ func takesDeliveries(f *ir.Func) bool {
 func (p *Set) ServesRequest(f *ir.Func) bool {
 	for depth := limit.ClosureNesting.Max(); f != nil && !p.prog.Limits.Exhausted(limit.ClosureNesting, depth, f.Symbol); depth-- {
 		if slices.ContainsFunc(f.Params, func(q ir.Param) bool {
-			return q.Request || q.Type == "ResponseWriter" || heuristic.StreamServerType.Matches(q.Type)
+			return q.Request || q.Type == "ResponseWriter"
 		}) {
 			return true
 		}

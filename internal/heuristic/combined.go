@@ -16,20 +16,12 @@ func HeartbeatUpdate(set []sqltext.Column) Match {
 	var first Match
 	for _, c := range set {
 		m := HeartbeatColumn.Find(c.Name)
-		if !m.OK() && !UpdateTimeColumn.Matches(c.Name) {
+		if !m.OK() && !WriteTimeColumn.Matches(c.Name) {
 			return Match{}
 		}
 		first = cmp.Or(first, m)
 	}
 	return first
-}
-
-// AttemptLog matches the columns of a table that has one row per attempt.
-func AttemptLog(columns []string) Match {
-	if m := ErrorColumn.Find(columns...); m.OK() && SentColumn.Find(columns...).OK() {
-		return m
-	}
-	return AttemptColumn.Find(columns...)
 }
 
 // ConditionPreventsRepeat reports whether the compared columns restrict an update
@@ -40,11 +32,11 @@ func ConditionPreventsRepeat(set, compared []sqltext.Column) bool {
 		changed := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From != sqltext.FromDelta })
 		added := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From == sqltext.FromDelta })
 		switch {
-		case changed || ProgressColumn.Matches(c.Name):
+		case changed:
 			return true
 		case added:
 		case c.From == sqltext.FromLiteral || c.From == sqltext.FromNull:
-			if GuardStateColumn.Matches(c.Name) {
+			if StateColumn.Matches(c.Name) && !strings.Contains(strings.ToLower(c.Name+c.Literal), "active") {
 				return true
 			}
 		case c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">=" || c.Op == "<>" || strings.HasPrefix(c.Op, "not") || strings.HasPrefix(c.Op, "is"):

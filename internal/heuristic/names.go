@@ -11,8 +11,6 @@ import (
 // order_id and OrderID are equal.
 func Normalize(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
 
-func withoutUnderscores(name string) string { return strings.ReplaceAll(name, "_", "") }
-
 // withoutAt turns a normalized timestamp name such as paidat into its state.
 func withoutAt(name string) string { return strings.TrimSuffix(name, "at") }
 

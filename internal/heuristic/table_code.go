@@ -44,13 +44,6 @@ var FatalFunc = define(Rule{
 	examples: "Fatalf", counterexamples: "IsFatal",
 })
 
-// PredicateFunc recognizes a predicate.
-var PredicateFunc = define(Rule{
-	ID: "predicate-func", Subject: Function, Label: "a predicate",
-	match:    patterns{byText("Is is Has has Should should Can can", startsPhrase)},
-	examples: "IsPaid shouldRetry", counterexamples: "Issue Cancel Is",
-})
-
 // EmptinessMethod recognizes a test for an absent value.
 var EmptinessMethod = define(Rule{
 	ID: "emptiness-method", Subject: Function, Label: "a test for an absent value",
@@ -70,13 +63,6 @@ var LookupFunc = define(Rule{
 	ID: "lookup-func", Subject: Function, Label: "a lookup",
 	match:    patterns{firstWord("get check retrieve fetch query describe inquire inquiry find lookup")},
 	examples: "CheckTransaction Get", counterexamples: "Checkout MustGet",
-})
-
-// EffectfulMethod recognizes a method with side effects.
-var EffectfulMethod = define(Rule{
-	ID: "effectful-method", Subject: Function, Label: "a method with side effects",
-	match:    patterns{prefix("Save Create Insert Update Delete Publish Send Process Handle Execute")},
-	examples: "SaveOrder", counterexamples: "GetOrder",
 })
 
 // CommonMethod recognizes a method that unrelated types share.

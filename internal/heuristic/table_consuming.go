@@ -35,9 +35,6 @@ var longName pattern = func(_, folded string) string {
 	return ""
 }
 
-// unfolded applies p to the name as it was written.
-func (p pattern) unfolded() pattern { return func(name, _ string) string { return p(name, name) } }
-
 // participle finds a word that ends in "ing".
 func participle(name, _ string) string {
 	for _, word := range Words(name) {
@@ -54,36 +51,6 @@ func IsProse(value string) bool {
 	last := value[strings.LastIndexByte(value, ' ')+1:]
 	return len(last) < len(value) && last != "" && strings.ToLower(last[:1]) == last[:1]
 }
-
-// CheckpointName recognizes a checkpoint of finished work.
-var CheckpointName = define(Rule{
-	ID: "checkpoint-name", Subject: Table, Label: "a checkpoint of finished work",
-	match: patterns{word(`cursor checkpoint watermark highwater* forcron crontable syncstate markprocessed
-		processedevent processedmessage`)},
-	examples: "sync_state", counterexamples: "orders precursors",
-})
-
-// RunTable recognizes a record of runs or offsets.
-var RunTable = define(Rule{
-	ID: "run-table", Subject: Table, Label: "a record of runs or offsets",
-	fold:     strings.ToLower,
-	match:    patterns{suffix("_runs _run _offsets")},
-	examples: "import_runs", counterexamples: "reruns",
-})
-
-// AckRecordFunc recognizes a record of an acknowledgement.
-var AckRecordFunc = define(Rule{
-	ID: "ack-record-func", Subject: Function, Label: "a record of an acknowledgement",
-	match:    patterns{word("acked acknowledged")},
-	examples: "MarkAcked", counterexamples: "Ack MarkPacked",
-})
-
-// DuplicateCheckName recognizes a check for duplicate messages.
-var DuplicateCheckName = define(Rule{
-	ID: "duplicate-check-name", Subject: Function, Label: "a check for duplicate messages",
-	match:    patterns{word("idempot* dedup* inbox* processedmessage processedevent"), substring("idempot dedup")},
-	examples: "processed_events", counterexamples: "Exists MainBox",
-})
 
 // RateLimitName recognizes a rate limit or replay protection.
 var RateLimitName = define(Rule{
@@ -135,29 +102,6 @@ var MetadataColumn = define(Rule{
 	examples: "id last_error", counterexamples: "price bids hashtag",
 })
 
-// ReferenceOrTimeColumn recognizes a reference or timestamp.
-var ReferenceOrTimeColumn = define(Rule{
-	ID: "reference-or-time-column", Subject: Column, Label: "a reference or timestamp",
-	fold:     Normalize,
-	match:    patterns{suffix("id time date"), suffix("At _at").unfolded().and(longName)},
-	examples: "user_id ShippedAt", counterexamples: "format",
-})
-
-// LatestTimeColumn recognizes the time of the latest of several events.
-var LatestTimeColumn = define(Rule{
-	ID: "latest-time-column", Subject: Column, Label: "the time of the latest of several events",
-	match:    patterns{anyWord("last latest").and(anyWord("at time date"))},
-	examples: "last_order_at LatestVisitTime", counterexamples: "last_name shipped_at",
-})
-
-// StateTimeColumn recognizes the time at which a state was reached.
-var StateTimeColumn = define(Rule{
-	ID: "state-time-column", Subject: Column, Label: "the time at which a state was reached",
-	fold:     NormalizeColumn,
-	match:    patterns{suffix("at")},
-	examples: "cancelled_at", counterexamples: "status",
-})
-
 // RecurringEvent recognizes an event that recurs for one entity.
 var RecurringEvent = define(Rule{
 	ID: "recurring-event", Subject: Topic, Label: "an event that recurs for one entity",
@@ -171,13 +115,6 @@ var CreationEvent = define(Rule{
 	ID: "creation-event", Subject: Topic, Label: "the creation of an entity",
 	match:    patterns{inflected("create register insert add placed opened signup signedup new")},
 	examples: "ItemAdded", counterexamples: "Address",
-})
-
-// OneTimeEvent recognizes an event that occurs once for an entity.
-var OneTimeEvent = define(Rule{
-	ID: "one-time-event", Subject: Topic, Label: "an event that occurs once for an entity",
-	match:    patterns{inflected("issued delete remove booked confirmed refunded printed closed finalized")},
-	examples: "TicketIssued", counterexamples: "Updated",
 })
 
 // MilestoneEvent recognizes a state that an entity usually reaches once.

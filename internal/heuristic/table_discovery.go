@@ -11,13 +11,6 @@ var BeginMethod = define(Rule{
 	examples: "BeginTx", counterexamples: "Beginner",
 })
 
-// FailureResult recognizes a result that only reports failure.
-var FailureResult = define(Rule{
-	ID: "failure-result", Subject: Type, Label: "a result that only reports failure",
-	match:    patterns{suffix("Error")},
-	examples: "AppError", counterexamples: "Order",
-})
-
 // ParseCall recognizes a call that only decodes a message.
 var ParseCall = define(Rule{
 	ID: "parse-call", Subject: Function, Label: "a call that only decodes a message",

@@ -1,15 +1,6 @@
 package heuristic
 
-import "strings"
-
 // This file holds the rules about guards, callbacks and goroutines.
-
-// TransitionColumn recognizes a state that a conditional update advances.
-var TransitionColumn = define(Rule{
-	ID: "transition-column", Subject: Column, Label: "a state that a conditional update advances",
-	match:    patterns{substring("status state _at phase")},
-	examples: "status sent_at", counterexamples: "owner",
-})
 
 // ReferenceColumn recognizes a reference to a row.
 var ReferenceColumn = define(Rule{
@@ -25,14 +16,6 @@ var PrimaryKeyColumn = define(Rule{
 	fold:     NormalizeColumn,
 	match:    patterns{exact("id")},
 	examples: "_id ID", counterexamples: "order_id",
-})
-
-// StoredResultFunc recognizes a claim that returns the result of the first delivery.
-var StoredResultFunc = define(Rule{
-	ID: "stored-result-func", Subject: Function, Label: "a claim that returns the result of the first delivery",
-	fold:     strings.ToLower,
-	match:    patterns{substring("idempot dedup duplicate")},
-	examples: "idempotency.Begin", counterexamples: "orders.Insert",
 })
 
 // WorkerPoolCall recognizes a call that passes work to a pool of goroutines.

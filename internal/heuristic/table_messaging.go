@@ -142,13 +142,6 @@ var NotificationName = define(Rule{
 	examples: "SendImageNotification SlackEvent", counterexamples: "ProcessNotifications StockItemsLacking",
 })
 
-// NotificationPackage recognizes a package that only notifies people.
-var NotificationPackage = define(Rule{
-	ID: "notification-package", Subject: Package, Label: "a package that only notifies people",
-	match:    patterns{exact("notification notifications")},
-	examples: "notifications", counterexamples: "orders",
-})
-
 // TelemetryName recognizes telemetry or cache invalidation.
 var TelemetryName = define(Rule{
 	ID: "telemetry-name", Subject: Function, Label: "telemetry or cache invalidation",
@@ -162,13 +155,6 @@ var LogName = define(Rule{
 	ID: "log-name", Subject: Function, Label: "a log or audit trail",
 	match:    patterns{logWord, auditRecord, lastWord("audit"), lastWord("audit auditor auditservice auditsvc auditrepo* auditstore").on(receiver)},
 	examples: "s.LogEvent SendLogs auditTrail (*AuditService).Record audit.Save", counterexamples: "Login Catalog BookAuditorium AuditEngagement.Save",
-})
-
-// StreamServerType recognizes the server side of a gRPC stream.
-var StreamServerType = define(Rule{
-	ID: "stream-server-type", Subject: Type, Label: "the server side of a gRPC stream",
-	match:    patterns{exact("ServerStreamingServer BidiStreamingServer"), suffix("Server").and(substring("_"))},
-	examples: "Orders_WatchServer", counterexamples: "OrdersServer",
 })
 
 // PaymentName recognizes a payment or payment provider.

@@ -37,34 +37,6 @@ var QueryFunc = define(Rule{
 	examples: "(*Repo).GetUser GetOrLoad", counterexamples: "FindOrCreate Save",
 })
 
-// DecisionFunc recognizes a yes-or-no decision.
-var DecisionFunc = define(Rule{
-	ID: "decision-func", Subject: Function, Label: "a yes-or-no decision",
-	match:    patterns{firstWord("is has can allow allowed exists validate").on(unqualified).unless(mutatingWord)},
-	examples: "AllowRequest", counterexamples: "ValidateAndSave",
-})
-
-// DispatchFunc recognizes a dispatcher of in-process events.
-var DispatchFunc = define(Rule{
-	ID: "dispatch-func", Subject: Function, Label: "a dispatcher of in-process events",
-	match:    patterns{firstWord("publish dispatch emit raise fire broadcast notify").on(unqualified)},
-	examples: "(*Bus).Emit", counterexamples: "Republish",
-})
-
-// ListenerMethod recognizes a method of an event listener.
-var ListenerMethod = define(Rule{
-	ID: "listener-method", Subject: Function, Label: "a method of an event listener",
-	match:    patterns{prefix("Handle Notify On Consume Process Receive")},
-	examples: "OnEvent", counterexamples: "Save",
-})
-
-// PublishCall recognizes a second copy of a message.
-var PublishCall = define(Rule{
-	ID: "publish-call", Subject: Function, Label: "a second copy of a message",
-	match:    patterns{firstWord("publish").on(unqualified)},
-	examples: "feed.PublishItem", counterexamples: "publisher.Save",
-})
-
 // MarkPublishedFunc recognizes a record that a message was published.
 var MarkPublishedFunc = define(Rule{
 	ID: "mark-published-func", Subject: Function, Label: "a record that a message was published",
@@ -83,22 +55,6 @@ var MarkPublishedColumn = define(Rule{
 	examples: "sent_at", counterexamples: "amount consent",
 })
 
-// WorkProgressName recognizes a record of the progress of a job.
-var WorkProgressName = define(Rule{
-	ID: "work-progress-name", Subject: Table, Label: "a record of the progress of a job",
-	match: patterns{word(`metadata progress cursor checkpoint offset attempt lease runtime schedule* heartbeat
-		queue* enqueue* span trace jobrun lastrun eventlog history`)},
-	examples: "SaveCursor", counterexamples: "orders CreateRelease",
-})
-
-// EventTable recognizes a list of events for display.
-var EventTable = define(Rule{
-	ID: "event-table", Subject: Table, Label: "a list of events for display",
-	fold:     strings.ToLower,
-	match:    patterns{exact("event events")},
-	examples: "Events", counterexamples: "order_events",
-})
-
 // RemovalName recognizes the removal of an entity.
 var RemovalName = define(Rule{
 	ID: "removal-name", Subject: Function, Label: "the removal of an entity",
@@ -114,34 +70,6 @@ var RequestedMail = define(Rule{
 		otpmail otpemail otpcode otpsms`),
 		word("reset").and(word("mail* email* link token request* sms"))},
 	examples: "ForgotPassword SendResetLink", counterexamples: "ResetCounter StoreSender PresetRequest",
-})
-
-// VerificationName recognizes the verification of an account.
-var VerificationName = define(Rule{
-	ID: "verification-name", Subject: Function, Label: "the verification of an account",
-	match:    patterns{word("verif* confirm* activat*")},
-	examples: "VerifyEmail", counterexamples: "Login Deactivate",
-})
-
-// InvitationName recognizes an invitation.
-var InvitationName = define(Rule{
-	ID: "invitation-name", Subject: Function, Label: "an invitation",
-	match:    patterns{word("invit*")},
-	examples: "SendInvite", counterexamples: "Login",
-})
-
-// LinkMessage recognizes a message with a link or code.
-var LinkMessage = define(Rule{
-	ID: "link-message", Subject: Function, Label: "a message with a link or code",
-	match:    patterns{word("mail* email* sms code link")},
-	examples: "SendSMS", counterexamples: "Publish Encode",
-})
-
-// ResendFunc recognizes a function that sends a message again.
-var ResendFunc = define(Rule{
-	ID: "resend-func", Subject: Function, Label: "a function that sends a message again",
-	match:    patterns{word("resend")},
-	examples: "ResendInvite", counterexamples: "SendInvite StoreSender",
 })
 
 // SeedPackage recognizes seed data or fixtures.
@@ -189,4 +117,11 @@ var RemoteCommand = define(Rule{
 	require:         patterns{lastWord("client api bot service uploader").on(receiver)},
 	examples:        "(*example.com/chat.BotAPI).Send (*example.com/blob.Client).PutObject",
 	counterexamples: "(*example.com/blob.Client).GetObject (*example.com/tree.Map).Insert",
+})
+
+// AccountMail recognizes a verification or invitation that is sent to a user.
+var AccountMail = define(Rule{
+	ID: "account-mail", Subject: Function, Label: "a verification or invitation",
+	match:    patterns{word("verif* confirm* activat* invit*").and(word("mail* email* sms code link"))},
+	examples: "sendVerificationEmail SendInviteLink", counterexamples: "ConfirmOrder SendDeactivationMail",
 })

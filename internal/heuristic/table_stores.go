@@ -56,14 +56,6 @@ var HeartbeatColumn = define(Rule{
 	examples: "last_seen_at retry_count retry_counter", counterexamples: "updated_at status",
 })
 
-// UpdateTimeColumn recognizes the time of the last update.
-var UpdateTimeColumn = define(Rule{
-	ID: "update-time-column", Subject: Column, Label: "the time of the last update",
-	fold:     withoutUnderscores,
-	match:    patterns{exact("updatedat modifiedat")},
-	examples: "updated_at", counterexamples: "created_at",
-})
-
 // AttemptColumn recognizes the number or response of one attempt.
 var AttemptColumn = define(Rule{
 	ID: "attempt-column", Subject: Column, Label: "the number or response of one attempt",
@@ -74,22 +66,6 @@ var AttemptColumn = define(Rule{
 		substring("responsestatus responsecode responsebody responseheader"),
 	},
 	examples: "attempt_no ResponseBody", counterexamples: "attempts status",
-})
-
-// ErrorColumn recognizes an error message.
-var ErrorColumn = define(Rule{
-	ID: "error-column", Subject: Column, Label: "an error message",
-	fold:     Normalize,
-	match:    patterns{exact("error errormessage errormsg errortext")},
-	examples: "error_message", counterexamples: "error_count",
-})
-
-// SentColumn recognizes whether or when a message was sent.
-var SentColumn = define(Rule{
-	ID: "sent-column", Subject: Column, Label: "whether or when a message was sent",
-	fold:     Normalize,
-	match:    patterns{exact("sent senton sentat success succeeded delivered")},
-	examples: "sent_at Success", counterexamples: "sender",
 })
 
 // CounterColumn recognizes a counter that is meant to grow with every attempt.
@@ -105,21 +81,6 @@ var DocumentColumn = define(Rule{
 	ID: "document-column", Subject: Column, Label: "a whole serialized entity",
 	match:    patterns{exact("payload data state document doc body json")},
 	examples: "payload", counterexamples: "payload_size",
-})
-
-// ProgressColumn recognizes a record of the last message applied.
-var ProgressColumn = define(Rule{
-	ID: "progress-column", Subject: Column, Label: "a record of the last message applied",
-	match:    patterns{word("event eventid message messageid msg seq* processed applied last")},
-	examples: "last_event_id seq", counterexamples: "owner_id prevented ballast_kg",
-})
-
-// GuardStateColumn recognizes a state that a write leaves.
-var GuardStateColumn = define(Rule{
-	ID: "guard-state-column", Subject: Column, Label: "a state that a write leaves",
-	match:    patterns{substring("status state _at done paid settled is_")},
-	except:   patterns{substring("delete active")},
-	examples: "status paid_at", counterexamples: "deleted_at is_active stock",
 })
 
 // IdentifierColumn recognizes an identifier.
@@ -150,14 +111,6 @@ var StateColumn = define(Rule{
 	examples: "order_status StatusID paid_at", counterexamples: "statement created_at",
 })
 
-// FinalFlagColumn recognizes a flag that marks a final state.
-var FinalFlagColumn = define(Rule{
-	ID: "final-flag-column", Subject: Column, Label: "a flag that marks a final state",
-	fold:     Normalize,
-	match:    patterns{suffix("finalized completed")},
-	examples: "o.is_completed", counterexamples: "completed_at",
-})
-
 // VersionColumn recognizes a version, sequence number or time that orders updates.
 var VersionColumn = define(Rule{
 	ID: "version-column", Subject: Column, Label: "a version, sequence number or time that orders updates",
@@ -166,14 +119,6 @@ var VersionColumn = define(Rule{
 			updatedat modifiedat occurredat eventtime eventat lastevent updatetime lastmodified lastupdated
 			etag nonce blocknumber height slot`)},
 	examples: "row_version OccurredAt", counterexamples: "created_at status",
-})
-
-// SoftDeleteColumn recognizes a soft-delete marker.
-var SoftDeleteColumn = define(Rule{
-	ID: "soft-delete-column", Subject: Column, Label: "a soft-delete marker",
-	fold:     Normalize,
-	match:    patterns{prefix("delet")},
-	examples: "deleted_at", counterexamples: "can_delete",
 })
 
 // WriteTimeColumn recognizes the time at which a row was written.

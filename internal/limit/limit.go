@@ -92,7 +92,6 @@ const (
 	DelegateDepth
 	MiddlewareDepth
 	PollDepth
-	EndpointDepth
 	Endpoints
 
 	// Recovery.
@@ -222,7 +221,6 @@ var table = [count]struct {
 	DelegateDepth:        {"delegate-depth", 2, NarrowsSearch, "calls between a handler and a function listed with it"},
 	MiddlewareDepth:      {"middleware-depth", 3, NarrowsSearch, "middleware calls around a registered handler"},
 	PollDepth:            {"poll-depth", 2, NarrowsSearch, "calls between a loop and the function that polls a broker"},
-	EndpointDepth:        {"endpoint-depth", 3, NarrowsSearch, "calls between an endpoint and its signature check"},
 	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
 	RelayQueryDepth:   {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},

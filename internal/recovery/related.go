@@ -46,17 +46,6 @@ func WritesOutboxInLoop(w *paths.Walker, x paths.Witness) bool {
 	})
 }
 
-// CallerStoresResult reports whether a caller of f writes the result of f to a
-// store.
-func CallerStoresResult(w *paths.Walker, f *ir.Func) bool {
-	return slices.ContainsFunc(w.Prog.Calls.Callers(f.Symbol), func(c string) bool {
-		g := w.Prog.IR.Funcs[c]
-		return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-			return n != nil && n.Kind == ir.NodeCall && slices.Contains(w.Prog.Calls.Resolve(n).Symbols, f.Symbol) && storesResultOf(w, g, n)
-		})
-	})
-}
-
 // storesResultOf reports whether g passes the result of call to another call that
 // writes.
 func storesResultOf(w *paths.Walker, g *ir.Func, call *ir.Node) bool {

@@ -164,11 +164,10 @@ func StatementOf(e *ir.Effect) *sqltext.Statement {
 	return s
 }
 
-// bookkeepingName finds a name that suggests that e writes a log, history, error
-// or metrics table, which is meant to record every attempt.
+// bookkeepingName finds a name that suggests that e writes a log or metrics table,
+// which is meant to record every attempt.
 func bookkeepingName(e *ir.Effect) heuristic.Match {
-	names := append([]string{e.Table}, e.Hints...)
-	return cmp.Or(heuristic.AuxiliaryTable.Find(names...), heuristic.HistoryTable.Find(names...))
+	return heuristic.AuxiliaryTable.Find(append([]string{e.Table}, e.Hints...)...)
 }
 
 // ConditionReason grades a condition that is taken to guard a write. It is safe if
@@ -182,8 +181,7 @@ func ConditionReason(set, compared []sqltext.Column) verdict.Reason {
 		}
 		names = append(names, c.Name)
 	}
-	m := cmp.Or(heuristic.VersionColumn.Find(names...), heuristic.StateColumn.Find(names...),
-		heuristic.ProgressColumn.Find(names...), heuristic.GuardStateColumn.Find(names...))
+	m := cmp.Or(heuristic.VersionColumn.Find(names...), heuristic.StateColumn.Find(names...))
 	return cmp.Or(m.Reason(verdict.GuardName), verdict.PossibleGuard.With("the condition on "+strings.Join(names, ", ")))
 }
 

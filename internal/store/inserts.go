@@ -71,7 +71,7 @@ func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 	if t == nil {
 		return nil, verdict.SchemaUnresolved.With(s.Table)
 	}
-	switch attempts := heuristic.AttemptLog(t.Columns); {
+	switch attempts := heuristic.AttemptColumn.Find(t.Columns...); {
 	case len(s.Compared) > 0 || len(s.Tables) > 1:
 		return nil, verdict.PossibleGuard.With("the query of the insert")
 	case attempts.OK():
@@ -215,9 +215,9 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 		return nil, verdict.SchemaUnresolved.With(e.Table)
 	}
 	keys := slices.Clone(e.Entity.Keys)
-	attempts := heuristic.AttemptLog(entityColumnNames(e.Entity))
+	attempts := heuristic.AttemptColumn.Find(entityColumnNames(e.Entity)...)
 	if t != nil {
-		attempts = cmp.Or(attempts, heuristic.AttemptLog(t.Columns))
+		attempts = cmp.Or(attempts, heuristic.AttemptColumn.Find(t.Columns...))
 		for _, k := range t.Keys {
 			keys = append(keys, entityFields(e.Entity, k))
 		}

@@ -50,7 +50,6 @@ const (
 	OutboxName
 	UnrelatedWrite
 	QueryName
-	EventLogName
 	NotificationName
 	BestEffort
 
@@ -198,8 +197,7 @@ var codes = [numCodes]struct {
 	CallerUnresolved:  {"caller-unresolved", Unknown, Source, "no caller of the publishing function was found", "add `//deliverylint:publish` to the function or field through which it is called, or " + review},
 	OutboxName:        {"outbox-name", Unknown, Name, "a table is named like an outbox, but no relay was found for it", "add `outbox: {tables: [SYMBOL]}` to the settings"},
 	UnrelatedWrite:    {"unrelated-write", Unknown, Source, "a write and a publish are not atomic, but the message may not describe that write", notify},
-	QueryName:         {"query-name", Unknown, Name, "a preceding call writes, but its name suggests a query or an in-process dispatcher", "add `//deliverylint:write` to the called function"},
-	EventLogName:      {"event-log-name", Unknown, Name, "a name suggests an event store, whose log is the state", rename},
+	QueryName:         {"query-name", Unknown, Name, "a preceding call writes, but its name suggests a query", "add `//deliverylint:write` to the called function"},
 	NotificationName:  {"notification-name", Unknown, Name, "a name suggests a notification that is optional or can be requested again", notify},
 	BestEffort:        {"best-effort", Unknown, Catalog, "the broker does not persist the message, so its loss may be acceptable", notify},
 
