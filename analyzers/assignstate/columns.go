@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -69,7 +70,7 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 		why = verdict.ValueUnresolved.With(set.Name)
 	case !fromMessage(set) && !state:
 		why = verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
-	case ev.frequency == creation, !state && ev.frequency == milestone:
+	case ev.frequency == creation && (!state || mayInsert || !ev.createsOtherThan(s.table)), !state && ev.frequency == milestone:
 		why = ev.name.Reason(verdict.StableValueName)
 	case mayInsert && (!fromMessage(set) || !state && ev.frequency != recurring):
 		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
@@ -211,6 +212,13 @@ const (
 type event struct {
 	frequency frequency
 	name      heuristic.Match
+}
+
+// createsOtherThan reports whether ev is named for a past creation, but not for that of
+// a row of table. ShipmentCreated is one of several events that change an order.
+func (ev event) createsOtherThan(table string) bool {
+	name := heuristic.Normalize(ev.name.Name[strings.LastIndexByte(ev.name.Name, ')')+1:])
+	return table != "" && strings.HasSuffix(name, "created") && !strings.Contains(name, heuristic.EntityName(table))
 }
 
 // eventOf classifies the messages of s by the event types that branches on the chain

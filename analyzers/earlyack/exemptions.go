@@ -7,12 +7,15 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/verdict"
@@ -99,7 +102,7 @@ func (r rule) localExemption(s *paths.Candidate) verdict.Reason {
 	case s.Category != beforeEffect && s.Category != autoAck:
 		return verdict.Reason{}
 	}
-	if m := loggingName(second); m.OK() || s.Category == autoAck {
+	if m := r.loggingName(second); m.OK() || s.Category == autoAck {
 		return m.Reason(verdict.TelemetryName)
 	}
 	switch f := s.ReportedFrame().Func; {
@@ -136,8 +139,8 @@ func (r rule) failureExemption(s *paths.Candidate) verdict.Reason {
 		return verdict.ErrorIgnored.Reason()
 	case end.Node().Response == ir.ResponseAccepted && !r.p.Handlers.RespondsToWebhook(end.Path[0].Func) && (e == nil || e.Kind != catalog.Publish || e.ByName):
 		return verdict.OptionalStep.With("the request is not a message")
-	case loggingName(failure).OK():
-		return loggingName(failure).Reason(verdict.TelemetryName)
+	case r.loggingName(failure).OK():
+		return r.loggingName(failure).Reason(verdict.TelemetryName)
 	case r.onlyMarksProcessed(failure):
 		return verdict.RecordFailure.Reason()
 	case e != nil && e.Kind == catalog.Read && !r.isRequiredRead(failure):
@@ -156,7 +159,10 @@ func (r rule) failureExemption(s *paths.Candidate) verdict.Reason {
 }
 
 // loggingName finds a name that suggests that the effect of w is a log or telemetry.
-func loggingName(w paths.Witness) heuristic.Match {
+func (r rule) loggingName(w paths.Witness) heuristic.Match {
+	if r.soleWork[w.Leaf()] {
+		return heuristic.Match{}
+	}
 	return cmp.Or(guard.AuditLogName(w.Path), guard.TelemetryName(w))
 }
 
@@ -261,4 +267,48 @@ func (r rule) isOnlyWork(w paths.Witness) bool {
 		}
 	}
 	return true
+}
+
+// isExpendable reports whether the loss of the effect of ev is acceptable.
+func (r rule) isExpendable(ev paths.Event) bool {
+	return lower.IsExpendable(ev.Effect) && !r.soleWork[ev.Node]
+}
+
+// findSoleWork returns the inserts with a log-like name that only handlers without any
+// other effect reach. For the consumer of an audit service, the log is the state.
+func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
+	isLog := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Write && e.Op == catalog.Insert && e.Auxiliary.Kind == ir.LabelByName && !heuristic.InboxTable.Matches(e.Table)
+	}
+	otherWork := pass.NewSearch(nil, func(at paths.Frame) verdict.Reason {
+		if guard.CallsNext(at.Node) && len(pass.Callees(at.Node)) == 0 || at.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&durableKinds != 0 && !isLog(e) }) {
+			return verdict.OptionalStep.Reason()
+		}
+		return verdict.Reason{}
+	})
+	roots := map[bool][]*ir.Func{} // by whether they only log
+	for _, symbol := range pass.Prog.IR.Order {
+		if h, ok := pass.Prog.Handlers.HandlerFor(symbol); ok {
+			f := pass.Prog.IR.Funcs[symbol]
+			onlyLogs := h.Discovery != handlers.ByWebhook && !otherWork.Within(f).IsValid()
+			roots[onlyLogs] = append(roots[onlyLogs], f)
+		}
+	}
+	callees := func(f *ir.Func) (out []*ir.Func) {
+		for _, n := range f.Nodes {
+			out = append(out, pass.Callees(n)...)
+		}
+		return out
+	}
+	sole := map[*ir.Node]bool{}
+	for _, onlyLogs := range []bool{true, false} {
+		for f := range cfg.Reachable(callees, roots[onlyLogs]...) {
+			for _, n := range f.Nodes {
+				if n != nil && n.HasEffect(isLog) {
+					sole[n] = onlyLogs
+				}
+			}
+		}
+	}
+	return sole
 }

@@ -46,6 +46,9 @@ func message(s *paths.Candidate) string {
 		}
 		return fmt.Sprintf("%s acks messages automatically before %s: a crash or a failure loses them", name, callAndLine(s, then))
 	case outOfOrder:
+		if s.First.Leaf().Delivery {
+			return fmt.Sprintf("%s runs in one of several workers: acking one message also acks earlier, unfinished ones", name)
+		}
 		return fmt.Sprintf("%s handles messages concurrently: acking one also acks earlier, unfinished ones", name)
 	}
 	switch {

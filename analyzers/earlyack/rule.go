@@ -54,6 +54,8 @@ const (
 	spawned
 	// buffered is the same for a list in memory.
 	buffered
+	// pooled means that one of several workers took the message from a shared channel.
+	pooled
 )
 
 // handedOff means that another part of the process holds the message.
@@ -80,6 +82,10 @@ type rule struct {
 	// skipped holds the effects that the walk disregards because of their names, and
 	// the unresolved callbacks that follow an ack.
 	skipped map[*ir.Node]verdict.Reason
+	// poolWorkers holds the handlers that compete for the messages of one channel.
+	poolWorkers map[*ir.Func]bool
+	// soleWork holds the inserts that are named like logs but are all that their handlers do.
+	soleWork map[*ir.Node]bool
 }
 
 func newRule(pass *check.Pass) rule {
@@ -90,9 +96,11 @@ func newRule(pass *check.Pass) rule {
 			early[h.Receive] = h.ModeCall
 		}
 	}
+	guards := guard.NewFinder(p.Program)
 	return rule{
-		pass: pass, p: p, tracer: valueflow.NewTracer(p.Values), checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program),
+		pass: pass, p: p, tracer: valueflow.NewTracer(p.Values), checks: guard.NewChecks(p.Program), guards: guards,
 		autoAckReceives: early, skipped: map[*ir.Node]verdict.Reason{},
+		poolWorkers: guards.PoolWorkers(), soleWork: findSoleWork(pass),
 	}
 }
 
@@ -133,7 +141,7 @@ func (r rule) Options() paths.Options {
 		Handoffs:       true,
 		Ignore:         guard.IsTelemetryFunc,
 		ClassifyErrors: true,
-		NotInherited:   ^(acked | applied | failed | swallowed | nacked | received | autoAcked | handedOff | stored),
+		NotInherited:   ^(acked | applied | failed | swallowed | nacked | received | autoAcked | handedOff | stored | pooled),
 		May:            handedOff,
 		Must:           stored,
 		Durable:        applied | nacked,
@@ -238,8 +246,11 @@ func ack(p *paths.Path, ev paths.Event) {
 		return
 	}
 	p.Mark(fmt.Sprintf("%s at %s:%d", effectBeforeAck, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
-	if ev.Async && (covers == catalog.CoversEarlier || covers == "" && ev.Effect.Broker == "kafka") {
-		p.Pair(outOfOrder, -1, spawned, false)
+	if covers == catalog.CoversEarlier || covers == "" && ev.Effect.Broker == "kafka" {
+		p.Pair(outOfOrder, -1, pooled, false)
+		if ev.Async {
+			p.Pair(outOfOrder, -1, spawned, false)
+		}
 	}
 	switch {
 	case p.Has(nacked | applied):
@@ -270,7 +281,7 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	if insert && ev.Tx < 0 && !p.Has(acked|autoAcked) {
 		p.Set(stored)
 	}
-	if lower.IsExpendable(ev.Effect) && !(ev.Effect.Republishes && p.Has(failed|swallowed)) {
+	if r.isExpendable(ev) && !(ev.Effect.Republishes && p.Has(failed|swallowed)) {
 		r.skip(p, ev)
 		return
 	}
@@ -314,7 +325,7 @@ func markApplied(p *paths.Path) {
 func (r rule) onFailed(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect, catalog.Read:
-		if !lower.IsExpendable(ev.Effect) {
+		if !r.isExpendable(ev) {
 			fail(p)
 		}
 	case catalog.Commit:
@@ -352,6 +363,9 @@ func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 func (r rule) onDequeued(p *paths.Path, f *ir.Func) {
 	p.MarkRecovered()
 	p.Clear(failed | swallowed | acked | applied | stored | handedOff)
+	if r.poolWorkers[f] {
+		p.Set(pooled)
+	}
 	if h, _ := r.p.Handlers.Root(f.Symbol); h.AcksEarly && h.Ack == ir.AckAuto && h.ModeCall.Node != nil && !p.Has(autoAcked) {
 		p.SetAt(autoAcked, paths.Frame(h.ModeCall))
 	}
@@ -429,9 +443,9 @@ func (rule) bitNames() map[paths.Bits]string {
 		sentToChannel: "a handoff to a channel",
 		spawned:       "a handoff to a goroutine",
 		buffered:      "a handoff to a buffer",
-		stored:        "a stored row",
-		txWrote:       "a write",
-		txAcked:       "an ack",
+		stored:        "a stored row", pooled: "a delivery to one of several workers",
+		txWrote: "a write",
+		txAcked: "an ack",
 	}
 }
 
@@ -450,7 +464,7 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 		return
 	}
 	if p.Local&failed != 0 && p.OnErrorPath() {
-		p.Adopt(failed, swallowed, isSignificant)
+		p.Adopt(failed, swallowed, r.isSignificant)
 	}
 	if err == ir.No || f.ErrResult < 0 {
 		p.ClearLocal(failed)
@@ -522,7 +536,7 @@ func (r rule) reportsErrorIndirectly(f *ir.Func) bool {
 }
 
 // isSignificant reports whether the effect of w is more than logging.
-func isSignificant(w paths.Witness) bool { return !loggingName(w).OK() }
+func (r rule) isSignificant(w paths.Witness) bool { return !r.loggingName(w).OK() }
 
 // onNextDelivery handles reading on after a failure. With cumulative acks that
 // drops the message, unless it was saved in a list.
@@ -531,7 +545,7 @@ func (r rule) onNextDelivery(p *paths.Path, f *ir.Func, broker string) {
 	cumulative := broker == "kafka" && root.Ack != ir.AckNone || root.Cumulative && root.Ack == ir.AckExplicit
 	if cumulative && !p.Has(nacked|applied|acked|autoAcked) && !p.ErrorExpected() && !p.Appended() {
 		if p.Local&failed != 0 && p.OnErrorPath() {
-			p.Adopt(failed, swallowed, isSignificant)
+			p.Adopt(failed, swallowed, r.isSignificant)
 		}
 		p.ReportEach(onFailure, swallowed, false)
 	}

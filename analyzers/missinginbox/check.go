@@ -73,7 +73,7 @@ type checker struct {
 	values *valueflow.Tracer
 }
 
-// A group holds the outcome of the call chains to a write that share a site.
+// A group holds the outcome of the call chains to a write that share a site and a handler.
 type group struct {
 	site check.Site
 	// violation is the chain to report, if any.
@@ -91,7 +91,9 @@ func (c *checker) checkWrite(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		}
 		s := &candidate{chain: chain, level: level}
 		site := check.Site{Kind: verdict.Write, At: s.site(), Calls: chain.Path}
-		i := slices.IndexFunc(groups, func(g *group) bool { return g.site.At.Node == site.At.Node })
+		i := slices.IndexFunc(groups, func(g *group) bool {
+			return g.site.At.Node == site.At.Node && g.site.Calls[0].Func == chain.Path[0].Func
+		})
 		if i < 0 {
 			i, groups = len(groups), append(groups, &group{site: site})
 		}

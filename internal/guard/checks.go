@@ -98,7 +98,11 @@ func (cs *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Ch
 		g.Skip = 0
 	}
 	writes := false
-	for _, t := range preferDurable(g.Node, cs.Accesses(f, g.Node)) {
+	accesses := preferDurable(g.Node, cs.Accesses(f, g.Node))
+	// A predicate that looks a key up and then sets it acts as a claim.
+	testsAndSets := a.Kind == ir.TestsBool && !g.Node.DataResult && len(accesses) > 1 && accesses[0].External && accesses[0].Op == ir.KeyGet &&
+		!slices.ContainsFunc(accesses, func(t Access) bool { return !t.SameStore(&accesses[0]) }) && !cs.HasEffectfulCallee(f, g.Node)
+	for _, t := range accesses {
 		switch t.Op {
 		case ir.KeyGet:
 			g.Lookups = append(g.Lookups, t)
@@ -107,7 +111,9 @@ func (cs *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Ch
 		case ir.KeyDelete:
 			writes = writes || !t.External // a cache lookup may evict expired entries
 		default:
-			writes = true
+			if writes = true; testsAndSets {
+				g.Claims = append(g.Claims, t)
+			}
 		}
 	}
 	skipsOnYes := a.OnTrue == onTrue

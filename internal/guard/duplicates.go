@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
@@ -101,11 +102,18 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 	if check := fd.CheckBefore(l, findsOwnRow); check != nil {
 		return atCall(verdict.StoredStateCheck, check.Node)
 	}
+	setsKey := func(c *Check) bool { return c.Keyed && len(c.Claims) > 0 && c.Claims[0].Op == ir.KeySet }
+	if check := fd.CheckBefore(l, setsKey); check != nil && !fd.safeOnly { // checkthenact assesses it
+		return atCall(verdict.PossibleGuard, check.Node)
+	}
 	if n := guardingDelete(g, at); n != nil {
 		return atCall(verdict.Claimed, n)
 	}
 	for _, n := range l.Func.Nodes {
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
+			continue
+		}
+		if fd.createsMissingRow(g, n, l.Node) {
 			continue
 		}
 		// A later claim only helps by rolling the write back.
@@ -118,6 +126,20 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 		}
 	}
 	return verdict.Reason{}
+}
+
+// createsMissingRow reports whether n inserts a row only if a lookup finds none, while
+// the call next, which may be nil, runs either way. A redelivery skips such an insert
+// instead of failing on it.
+func (fd *Finder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
+	if !summary.CallReaches(fd.prog.Summary, n, ir.Writes) {
+		return false
+	}
+	return slices.ContainsFunc(g.Func.Nodes, func(lookup *ir.Node) bool {
+		return lookup != nil && lookup != n && lookup.Kind == ir.NodeCall && summary.CallReaches(fd.prog.Summary, lookup, ir.Reads) &&
+			skipsIfFound(g, lookup, n) && (next == nil || !skipsIfFound(g, lookup, next)) &&
+			!slices.ContainsFunc(fd.checks.Accesses(g.Func, n), func(a Access) bool { return !a.Inserts() || !fd.looksUpRow(g.Func, lookup, a.Effect) })
+	})
 }
 
 // storedStateBranch returns a branch on stored state that skips block at when a
@@ -283,8 +305,9 @@ func (fd *Finder) findClaimIn(g *ir.Func, table string, depth int) verdict.Reaso
 		return got
 	}
 	fd.claims[key] = verdict.Reason{}
+	returnsRow := len(g.Results) > 1 && g.BoolResult < 0
 	for _, n := range g.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
+		if n == nil || n.Kind > ir.NodeDefer || returnsRow && fd.createsMissingRow(fd.graph(g), n, nil) {
 			continue
 		}
 		if why := fd.findClaim(g, n, table, depth); why.IsValid() {

@@ -1,10 +1,12 @@
 package guard
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -96,6 +98,40 @@ func (fd *Finder) runsConcurrently(f *ir.Func) bool {
 		}
 	}
 	return false
+}
+
+// PoolWorkers returns the handlers that run in several goroutines and take deliveries
+// from one channel. It omits packages that select a channel for each delivery, since
+// they may give each partition its own worker.
+func (fd *Finder) PoolWorkers() map[*ir.Func]bool {
+	feeds, selects := map[string]bool{}, map[string]bool{} // by package
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		for _, n := range f.Nodes {
+			if n != nil && n.Kind == ir.NodeSend && len(n.Sent) > 0 && (handlers.HasMessageArg(n) || n.Sent[0] != nil && n.Sent[0].Class == catalog.Message) {
+				feeds[f.Package] = true
+				selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, isSelected)
+			}
+		}
+	}
+	out := map[*ir.Func]bool{}
+	for _, known := range []iter.Seq2[string, handlers.Handler]{fd.prog.Handlers.AllRoots(), fd.prog.Handlers.AllDelegates()} {
+		for s, h := range known {
+			if f := fd.prog.IR.Funcs[s]; f != nil && h.Loop != nil && h.Loop.Delivery && feeds[f.Package] && !selects[f.Package] {
+				out[f] = slices.ContainsFunc(fd.allCallers(f), func(c paths.Frame) bool {
+					// A loop that also fills a collection gives each worker its own channel.
+					return c.Node.InLoop && isSpawn(c.Node) && !fd.hasOwnConsumer(c, f) && !c.Func.Blocks[c.Func.BlockOf(c.Node)].Appends
+				})
+			}
+		}
+	}
+	return out
+}
+
+// isSelected reports whether v is an element of a collection, the result of a call, or
+// a field of either.
+func isSelected(v *ir.Value) bool {
+	return v != nil && (v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, isSelected))
 }
 
 // allCallers returns the calls of f and, for a closure, the calls that it is passed

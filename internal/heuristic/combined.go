@@ -39,7 +39,7 @@ func ConditionPreventsRepeat(set, compared []sqltext.Column) bool {
 			if StateColumn.Matches(c.Name) && !strings.Contains(strings.ToLower(c.Name+c.Literal), "active") {
 				return true
 			}
-		case c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">=" || c.Op == "<>" || strings.HasPrefix(c.Op, "not") || strings.HasPrefix(c.Op, "is"):
+		case c.Op != "=" && VersionColumn.Matches(c.Name), c.Op == "<>" || strings.HasPrefix(c.Op, "not") || strings.HasPrefix(c.Op, "is"):
 			return true
 		}
 	}

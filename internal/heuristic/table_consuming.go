@@ -105,7 +105,7 @@ var MetadataColumn = define(Rule{
 // RecurringEvent recognizes an event that recurs for one entity.
 var RecurringEvent = define(Rule{
 	ID: "recurring-event", Subject: Topic, Label: "an event that recurs for one entity",
-	match: patterns{inflected(`update change rename rebrand modif edit sync moved replace adjust refresh status enable disable
+	match: patterns{inflected(`update upsert change rename rebrand modif edit sync moved replace adjust refresh status enable disable
 		connect`)},
 	examples: "PriceChanged", counterexamples: "Editor",
 })

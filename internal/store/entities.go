@@ -13,7 +13,7 @@ import (
 // documentOverwrite returns the overwrite performed by a $set update document, or
 // nil.
 func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
-	if !slices.Contains(e.Data.Operators, "$set") || slices.Contains(e.Data.Operators, "$inc") || slices.Contains(e.Data.Operators, "$push") {
+	if !slices.Contains(e.Data.Operators, "$set") {
 		return nil
 	}
 	from, consts := a.Sources(e.Data.Whole), a.Consts(e.Data.Whole)
@@ -29,6 +29,15 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		}
 	}
 	if len(out.Sets) > 0 {
+		return out
+	}
+	if slices.Contains(e.Data.Operators, "$inc") || slices.Contains(e.Data.Operators, "$push") {
+		// The names of all operators are merged, but a state is never incremented.
+		for _, name := range e.Data.Operators {
+			if heuristic.StateColumn.Matches(name) && value != e.Data.Whole && !slices.Contains(consts, name) {
+				out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: a.Sources(value)})
+			}
+		}
 		return out
 	}
 	for _, name := range e.Data.Operators {

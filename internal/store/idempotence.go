@@ -54,9 +54,11 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	if out == nil {
 		return nil, why
 	}
-	// A cache that is maintained by increments is a replica: no refill corrects it.
-	isReplica := out.Kind == RepeatAdd && heuristic.CacheType.Matches(e.Table)
-	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey && !isReplica {
+	if e.Auxiliary.Kind == ir.LabelAnnotated && out.Kind == RepeatInsert {
+		return nil, AuxiliaryReason(e)
+	}
+	// A total that is maintained by increments stays wrong, whatever its table is called.
+	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey && (out.Kind != RepeatAdd || heuristic.RateLimitName.Matches(e.Table)) {
 		return nil, m.Reason(verdict.AuxiliaryName)
 	}
 	out.Table = e.Table
@@ -188,8 +190,12 @@ func ConditionReason(set, compared []sqltext.Column) verdict.Reason {
 // updateRepeat classifies an update, which is not idempotent if it adds to a
 // column's old value without a guard.
 func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
-	if heuristic.ConditionPreventsRepeat(s.Set, s.Compared) {
-		if why := ConditionReason(s.Set, s.Compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
+	// An optimistic lock is no guard, because a redelivery reads the row again.
+	compared := slices.DeleteFunc(slices.Clone(s.Compared), func(c sqltext.Column) bool {
+		return e.Statement != nil && c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name) && a.Sources(e.LineageOf(c))&^ir.FromConst == ir.FromStored
+	})
+	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
+		if why := ConditionReason(s.Set, compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
 			return nil, why
 		}
 		return nil, verdict.Idempotent.Reason()
@@ -251,11 +257,8 @@ func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	default:
 		return saveRepeat(e, a)
 	}
-	if m := heuristic.CounterColumn.Find(ops...); m.OK() {
+	if m := heuristic.CounterColumn.Find(ops...); m.OK() && !a.Sources(e.Data.Whole.Field("$inc")).Has(ir.FromMessage) {
 		return nil, m.Reason(verdict.AuxiliaryName)
-	}
-	if slices.Contains(ops, "$setOnInsert") {
-		return nil, verdict.PossibleGuard.With("$setOnInsert")
 	}
 	return &Repeat{Kind: kind}, verdict.Reason{}
 }

@@ -186,7 +186,11 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 		}
 		return keyUnknown
 	case sqltext.FromParam:
-		return stabilityOfSources(a.Sources(e.LineageOf(c)))
+		from := a.Sources(e.LineageOf(c))
+		if e.Statement != nil && e.Statement.Returning && from.Has(ir.FromNondeterministic) {
+			from &^= ir.FromStored // the insert reads the value back into the same variable
+		}
+		return stabilityOfSources(from)
 	}
 	return keyUnknown
 }
