@@ -11,7 +11,7 @@ import (
 
 func TestAckBeforeCommandBus(t *testing.T) {
 	for route, want := range map[string]verdict.Code{
-		`_, err := db.Exec("UPDATE seats SET taken = taken + 1 WHERE id = $1", id); return err`: verdict.CalleeUnresolved,
+		`_, err := db.Exec("UPDATE seats SET taken = taken + 1 WHERE id = $1", id); return err`: verdict.Finding,
 		`return nil`: verdict.AckAfterEffects,
 	} {
 		pass := check.NewPass(earlyack.Name, enginetest.BuildWith(t, "", `

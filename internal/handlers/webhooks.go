@@ -146,6 +146,9 @@ func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
 		if serves(s) {
 			return nil
 		}
+		if parent := p.prog.Funcs[s].Parent; p.prog.Funcs[parent] != nil {
+			return []string{parent} // not every caller of the helper that runs the closure
+		}
 		return p.calls.Callers(s)
 	}
 	var out []*ir.Func

@@ -3,6 +3,7 @@ package lower
 import (
 	"go/constant"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -177,4 +178,30 @@ func (d *lineageBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
 		}
 	}
 	return &ir.Lineage{Sources: ir.FromUnknown}
+}
+
+// overwritingStore returns the assignment whose value a load of a scalar field yields,
+// or nil. It searches the block of the load back to the first other use of the struct.
+func overwritingStore(load *ssa.UnOp) *ssa.Store {
+	field, ok := load.X.(*ssa.FieldAddr)
+	if _, scalar := load.Type().Underlying().(*types.Basic); !ok || !scalar {
+		return nil
+	}
+	instrs := load.Block().Instrs
+	for _, instr := range slices.Backward(instrs[:slices.Index(instrs, ssa.Instruction(load))]) {
+		if _, selects := instr.(*ssa.FieldAddr); selects {
+			continue
+		}
+		for _, operand := range instr.Operands(nil) {
+			other, _ := (*operand).(*ssa.FieldAddr)
+			sameField := other != nil && other.X == field.X && other.Field == field.Field
+			if store, ok := instr.(*ssa.Store); ok && sameField && store.Addr == other {
+				return store
+			}
+			if _, reads := instr.(*ssa.UnOp); !reads && (sameField || *operand == field.X) {
+				return nil
+			}
+		}
+	}
+	return nil
 }

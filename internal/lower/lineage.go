@@ -147,6 +147,9 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		if v.Op == token.ARROW && d.types.isMessageChan(v.X.Type()) {
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
+		if store := overwritingStore(v); store != nil && !d.initializesField(store) {
+			return d.of(store.Val)
+		}
 		return d.of(v.X)
 	case *ssa.Next:
 		if r, ok := v.Iter.(*ssa.Range); ok {

@@ -46,6 +46,27 @@ func (p *Table) computeReach() {
 			p.relevant[s] = true
 		}
 	}
+	p.markDispatchers()
+}
+
+// markDispatchers makes relevant the functions that pass work on through a channel or a
+// table of functions, and their callers. Their own summaries show no effect.
+func (p *Table) markDispatchers() {
+	var work []string
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if !p.relevant[s] && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+			return n != nil && (n.Kind == ir.NodeSend && p.HasDurableReader(n) ||
+				n.Kind == ir.NodeCall && n.Static == "" && n.Dynamic != nil && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes))
+		}) {
+			work = append(work, s)
+		}
+	}
+	for i := 0; i < len(work); i++ {
+		if s := work[i]; !p.relevant[s] {
+			p.relevant[s], work = true, append(work, p.calls.Callers(s)...)
+		}
+	}
 }
 
 func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
