@@ -59,7 +59,7 @@ type checker struct {
 }
 
 func (c *checker) isExternal(at paths.Frame) bool {
-	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect }) || c.isGeneratedPost(at.Node)
+	return slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.SideEffect && !e.ByName }) || c.isGeneratedPost(at.Node)
 }
 
 // isGeneratedPost reports whether n is a POST of an OpenAPI client whose source was not read.
@@ -160,7 +160,7 @@ func (r inTransaction) Handle(p *paths.Path, ev paths.Event) {
 	case ev.Kind != paths.Applied:
 	case paths.IsWrite(ev.Effect) && ev.Tx >= 0:
 		p.SetTx(ev.Tx, wrote)
-	case ev.Effect.Kind == catalog.SideEffect && len(p.Txs) > 0 && !ev.Async && !r.skip[ev.Node]:
+	case ev.Effect.Kind == catalog.SideEffect && !ev.Effect.ByName && len(p.Txs) > 0 && !ev.Async && !r.skip[ev.Node]:
 		p.SetTx(len(p.Txs)-1, called)
 	}
 }
