@@ -35,7 +35,8 @@ func (p *Set) findWebhooks() {
 			case n.Entry != nil || n.PubSubPush:
 				add(g.Symbol, broker, false)
 			case isBrowserEndpoint(g):
-			case p.signsBody(g, f) || mentionsWebhook(f) || mentionsWebhook(g):
+			case p.signsBody(g, f) || mentionsWebhook(g) || heuristic.CallbackName.Matches(f.Name),
+				mentionsWebhook(f) && slices.Contains(p.calls.Callers(f.Symbol), g.Symbol):
 				add(g.Symbol, broker, false)
 
 			}
