@@ -82,6 +82,12 @@ func layers() map[string][]string {
 	}
 	table["internal/wire"] = append(stages(), "internal/atomicfile", "internal/catalog", "internal/fix", "internal/load", "internal/scaffold")
 	table["internal/driver"] = append(table["internal/driver"], "internal/wire")
+	table["internal/deployment"] = []string{"internal/textfile", "internal/yamlfile"}
+	table["internal/pointsto"] = append(stages(), "internal/catalog", "internal/deployment", "internal/limit")
+	table["internal/flowmap"] = slices.Concat(below, []string{"internal/deployment", "internal/pointsto", "internal/relpath"})
+	table["internal/mapreport"] = []string{"internal/flowmap"}
+	table["internal/runner"] = append(table["internal/runner"], "internal/flowmap")
+	table["internal/driver"] = append(table["internal/driver"], "internal/flowmap", "internal/mapreport")
 	return table
 }
 

@@ -28,6 +28,8 @@ type Result struct {
 	// Sites returns the declarations that can be annotated. It is nil unless the
 	// whole module was analyzed.
 	Sites func() []explain.Site
+	// Lowerer gives access to the SSA form. It is nil if Sites is.
+	Lowerer *lower.Lowerer
 }
 
 // Build analyzes a whole module. The map all holds every loaded package, with or
@@ -39,6 +41,7 @@ func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Packa
 	lowerer.Run(linker)
 	linker.LinkModule(all)
 	r := newResult(model.Build(lowerer.Program(), linker, summary.Options{}))
+	r.Lowerer = lowerer
 	r.Sites = sync.OnceValue(func() []explain.Site { return explain.Sites(lowerer, r.Program) })
 	return r, r.IR.Failures
 }

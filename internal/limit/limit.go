@@ -45,6 +45,11 @@ const (
 	TextAlternatives
 	TextBytes
 	TextSteps
+	PointsToSet
+	ContextRecursion
+	ContextWork
+	MessagingContextWork
+	ModuleContextWork
 	OutcomeDepth
 	ResultDepth
 	ErrorConstructorDepth
@@ -179,6 +184,11 @@ var table = [count]struct {
 	TextAlternatives:      {"text-alternatives", 32, NarrowsSearch, "possible values of a string"},
 	TextBytes:             {"text-bytes", 1 << 16, NarrowsSearch, "bytes in a computed or embedded string"},
 	TextSteps:             {"text-steps", 100, NarrowsSearch, "operations that build one string"},
+	PointsToSet:           {"points-to-set", 512, NarrowsSearch, "objects that the map tracks for one value"},
+	ContextRecursion:      {"context-recursion", 3, NarrowsSearch, "nested calls of one function that the map follows"},
+	ContextWork:           {"context-work", 4000, NarrowsSearch, "instructions in all calling contexts of a function"},
+	MessagingContextWork:  {"messaging-context-work", 50000, NarrowsSearch, "instructions in all calling contexts of a function that publishes or receives"},
+	ModuleContextWork:     {"module-context-work", 1500000, NarrowsSearch, "instructions in all calling contexts of a module"},
 	OutcomeDepth:          {"outcome-depth", 6, NarrowsSearch, "steps from an error or bool to the call that produced it"},
 	ResultDepth:           {"result-depth", 4, NarrowsSearch, "steps from a method call to the library result that it inspects"},
 	ErrorConstructorDepth: {"error-constructor-depth", 3, NarrowsSearch, "nested calls that construct an error"},

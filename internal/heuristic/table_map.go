@@ -1,0 +1,55 @@
+package heuristic
+
+// This file holds the rules of the delivery map.
+
+// DestinationName recognizes a column or field that says where a message goes.
+var DestinationName = define(Rule{
+	ID: "destination-name", Subject: Column, Label: "the destination of a message",
+	match:    patterns{lastWord("topic topicname subject routingkey destination queue queuename stream channel")},
+	examples: "topic routing_key QueueName", counterexamples: "topic_count queued",
+})
+
+// MessageTypeName recognizes a value that distinguishes the messages of one topic.
+var MessageTypeName = define(Rule{
+	ID: "message-type-name", Subject: Column, Label: "the type of a message",
+	fold: Normalize,
+	match: patterns{
+		exact("type typ kind event gettype"),
+		suffix("eventtype eventname messagetype messagename msgtype detailtype tasktype jobtype commandname"),
+	},
+	examples: "Type event_type GetEventName", counterexamples: "ContentType aggregate_type",
+})
+
+// ConfigType recognizes a struct that holds configuration.
+var ConfigType = define(Rule{
+	ID: "config-type", Subject: Type, Label: "configuration",
+	match:    patterns{lastWord("conf config configuration settings")},
+	examples: "AppConfig", counterexamples: "ConfigChanged",
+})
+
+var backlogWord = word("depth pending backlog size length len unpublished unsent unprocessed waiting")
+
+// OutboxDepthMetric recognizes a metric of the rows that wait in an outbox.
+var OutboxDepthMetric = define(Rule{
+	ID: "outbox-depth-metric", Subject: Text, Label: "the depth of an outbox",
+	match:    patterns{backlogWord, word("lag oldest")},
+	require:  patterns{word("outbox")},
+	except:   patterns{word("batch payload dead dlq")},
+	examples: "outbox_pending_events outbox.depth", counterexamples: "outbox_published_total outbox_batch_size",
+})
+
+// ConsumerLagMetric recognizes a metric of the messages that wait for a consumer.
+var ConsumerLagMetric = define(Rule{
+	ID: "consumer-lag-metric", Subject: Text, Label: "the lag of a consumer",
+	match:    patterns{word("lag"), backlogWord.and(word("queue consumer stream subscription"))},
+	except:   patterns{word("outbox dead deadletter dlq replica* batch message")},
+	examples: "kafka_consumer_lag queue_depth", counterexamples: "feature_flag replication_lag",
+})
+
+// DeadLetterDepthMetric recognizes a metric of the dead letters that are kept.
+var DeadLetterDepthMetric = define(Rule{
+	ID: "dead-letter-depth-metric", Subject: Text, Label: "the depth of a dead-letter queue",
+	match:    patterns{backlogWord, lastWord("message count letter")},
+	require:  patterns{word("dlq dead deadletter poison")},
+	examples: "dlq_depth dead_letter_messages", counterexamples: "dlq_errors_total deadline_count",
+})
