@@ -4,6 +4,7 @@
 // Usage:
 //
 //	deliverylint [lint] [flags] [packages|files]
+//	deliverylint map [-f text|json|markdown|html] [packages]
 //	deliverylint effects PKG|FILE:LINE
 //	deliverylint handlers [packages]
 //	deliverylint baseline [-o file] [-prune] [packages]
@@ -188,6 +189,13 @@
 // skips findings that other flags hide. The report and exit code describe the fixed
 // code. With -diff, a patch replaces the report, and the exit code describes the
 // unchanged code. See docs/fixes.md.
+//
+// # The delivery map
+//
+// The map command shows each flow from a producer through a topic to a handler, in
+// all modules below the patterns, and whether its messages can be lost, applied twice
+// or applied out of order. Its exit code does not depend on the answers. See
+// docs/map.md for the reasons and the JSON format.
 //
 // # Inspecting the analysis
 //

@@ -88,6 +88,7 @@ type command struct {
 func commands() []command {
 	return []command{
 		{"lint", "[packages]", "report findings; the default command", runLint},
+		{"map", "[packages]", "show each flow of messages and what can go wrong", runMap},
 		{"effects", "PKG|FILE:LINE", "show the effects and verdicts of code", runEffects},
 		{"handlers", "[packages]", "list message handlers and their ack modes", runHandlers},
 		{"declare", "[packages]", "generate annotations for go vet and golangci-lint", runDeclare},
@@ -125,7 +126,7 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	flags := args[:len(args)-set.NArg()]
 	c, ok := findCommand(set.Arg(0))
 	// A module may be named like a command; its path is a package pattern here.
-	if !ok || (len(flags) > 0 || c.name == "lint" || c.name == "cache" && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
+	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map") && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
 		return runLint(ctx, env, args)
 	}
 	if c.name == "help" || c.name == "explain" {

@@ -47,7 +47,9 @@ type Config struct {
 
 	// filesAsPackage loads file arguments without the rest of their package.
 	filesAsPackage bool
-	cache          *cache.Cache
+	// siblings holds the paths of the modules whose function bodies are always read.
+	siblings []string
+	cache    *cache.Cache
 }
 
 func (cfg Config) progress(status string) {

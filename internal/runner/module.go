@@ -18,14 +18,14 @@ import (
 )
 
 func loadConfig(cfg Config, j job, s *settings.Settings) load.Config {
-	return load.Config{
+	return cfg.withSiblings(load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, Overlay: cfg.Overlay,
 		Candidate: lower.MayNeedBodies(s.Catalog),
 		Bodies:    lower.NeedsBodies(s.Catalog),
 		BodiesKey: fmt.Sprint(s.Digest()),
 		Cache:     cfg.cache,
 		Progress:  func(done, total int) { cfg.progress(fmt.Sprintf("reading packages, %d of %d", done, total)) },
-	}
+	})
 }
 
 // loadPackages loads the packages of one module.

@@ -103,7 +103,12 @@ func (b *builder) markdown(name string, data []byte) (title string, body []byte,
 				title = words(n, data)
 			}
 		case *ast.Image:
-			return ast.WalkStop, fmt.Errorf("an image, %s: the site has none", n.Destination)
+			file := path.Join(path.Dir(name), string(n.Destination))
+			image, err := fs.ReadFile(b.source, file)
+			if err != nil {
+				return ast.WalkStop, err
+			}
+			b.files[file], n.Destination = image, []byte(relative(name, file))
 		case *ast.Link:
 			to, err := b.link(name, string(n.Destination))
 			if err != nil {

@@ -99,7 +99,7 @@ func glob(t *testing.T, patterns ...string) []string {
 // TestPlain: no page runs anything or fetches anything, and two builds are the same.
 func TestPlain(t *testing.T) {
 	files, again := built(t), built(t)
-	loads := regexp.MustCompile(`(?i)<(script|iframe|img|object|embed|video|audio)|<link[^>]* href="[a-z]+:|url\(|@import| on[a-z]+="`)
+	loads := regexp.MustCompile(`(?i)<(script|iframe|object|embed|video|audio)|<img[^>]* src="([a-z]+:|//)|<link[^>]* href="[a-z]+:|url\(|@import| on[a-z]+="`)
 	for name, data := range files {
 		if m := loads.Find(data); m != nil {
 			t.Errorf("%s has %s", name, m)
@@ -156,7 +156,7 @@ func TestBuildRejects(t *testing.T) {
 	for name, text := range map[string]string{
 		"a dead link":              "# demo\n\n[x](docs/none.md)\n",
 		"a link out of the source": "# demo\n\n[x](../other.md)\n",
-		"an image":                 "# demo\n\n![x](x.png)\n",
+		"a missing image":          "# demo\n\n![x](x.png)\n",
 		"no title":                 "demo\n",
 	} {
 		fsys := small()

@@ -1,0 +1,292 @@
+package flowmap
+
+import (
+	"cmp"
+	"go/types"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/pointsto"
+	"github.com/deliverylint/deliverylint/internal/ssax"
+)
+
+// This file finds the topics of library calls and compares them.
+
+// A topic is a topic, subject, queue or job type, or an AMQP exchange and routing key.
+type topic struct {
+	broker, exchange, name string
+	file                   string // the deployment file that names it
+	// guessed reports whether it is only one of several readings of the code.
+	guessed bool
+}
+
+func unresolved(broker string) topic { return topic{broker: broker, name: pointsto.Gap} }
+
+func (t topic) isResolved() bool { return strings.ContainsFunc(t.exchange+t.name, unicode.IsLetter) }
+
+func (t topic) String() string {
+	switch {
+	case !t.isResolved():
+		return ""
+	case t.exchange != "" && t.name != "":
+		return t.exchange + "/" + t.name
+	}
+	return t.exchange + t.name
+}
+
+// The names by which client libraries take a topic, beyond the arguments in the catalog.
+var (
+	topicParam = regexp.MustCompile(`(?i)^(topic(s|Name|ID|NameOrID)?|subj(ect)?|queue(Name|OrTopic)?|typename|channels)$`)
+	topicField = regexp.MustCompile(`^((Group)?Topics?|TopicPartition|TopicArn|(Filter)?Subjects?|Queue(Url|Name)|Streams?|StreamName|DetailType|Entries)$`)
+	// topicFunc matches the functions whose first string is the topic.
+	topicFunc = regexp.MustCompile(`^(Topic|Subscription|Subscriber|Open(Topic|Subscription|Queue)|DefaultProduceTopic|QueueDeclare(Passive)?)$`)
+	// subscribeMethod matches the methods that add topics to an existing consumer.
+	subscribeMethod = regexp.MustCompile(`^(Subscribe|SubscribeTopics|AddConsumeTopics)$`)
+)
+
+// A topicSearch follows the operands of a library call back to the calls that created them.
+type topicSearch struct {
+	publishing bool
+	seen       map[*pointsto.Call]bool
+	sets       map[*pointsto.Set]bool
+}
+
+func newTopicSearch(publishing bool) *topicSearch {
+	return &topicSearch{publishing, map[*pointsto.Call]bool{}, map[*pointsto.Set]bool{}}
+}
+
+func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
+	pkg, name := c.Callee()
+	if c.Entry != nil && c.Node.Iface != "" { // it may be an interface of the program
+		pkg = c.Entry.Symbol.Package
+	}
+	if s.seen[c] || c.Entry == nil && pkg != "" && isStandard(pkg) || s.publishing && (name == "ConsumeTopics" || isSubscription(c)) || !s.publishing && name == "DefaultProduceTopic" {
+		return nil
+	}
+	s.seen[c] = true
+	for i, arg := range c.Args {
+		param := c.Param(i)
+		if c.Entry != nil && i == c.Entry.Topic || holdsStrings(param.Type()) && (topicParam.MatchString(param.Name()) || topicFunc.MatchString(name)) {
+			if names := s.names(arg); len(names) > 0 {
+				return names
+			}
+		}
+	}
+	if name == "QueueDeclare" { // the broker chooses the name
+		return []pointsto.Text{{Value: anonymousQueue + c.Context()}}
+	}
+	var out []pointsto.Text
+	for _, method := range c.Methods {
+		if _, name := method.Callee(); !s.publishing && method.Entry == nil && subscribeMethod.MatchString(name) {
+			out = append(out, s.inCall(method)...)
+		}
+	}
+	for i, arg := range c.Args {
+		if len(out) == 0 && !holdsStrings(c.Param(i).Type()) {
+			out = s.inValue(arg, pkg)
+		}
+	}
+	if len(out) == 0 && c.Receiver != nil {
+		out = s.inValue(c.Receiver, pkg)
+	}
+	return out
+}
+
+// anonymousQueue starts the internal name of a queue that the program does not name.
+const anonymousQueue = "\x00"
+
+// inValue searches a message, configuration or client of the library pkg.
+func (s *topicSearch) inValue(v *pointsto.Set, pkg string) []pointsto.Text {
+	if s.sets[v] {
+		return nil
+	}
+	s.sets[v] = true
+	var out []pointsto.Text
+	for _, f := range v.Fields() {
+		if topicField.MatchString(f.Name()) && (pkg == "" || strings.HasPrefix(f.Pkg().Path(), pkg)) {
+			out = append(out, s.names(f.Value)...)
+		}
+	}
+	for _, o := range v.Objects() {
+		if o.Origin != nil {
+			out = append(out, s.inCall(o.Origin)...)
+		}
+	}
+	return out
+}
+
+// names returns the topics that v stands for. It may be the result of a library call
+// that looks up or declares the topic.
+func (s *topicSearch) names(v *pointsto.Set) []pointsto.Text {
+	indirect := s.inValue(v, "")
+	return append(slices.DeleteFunc(v.Texts(), func(t pointsto.Text) bool { return len(indirect) > 0 && t.Value == pointsto.Gap }), indirect...)
+}
+
+func isStandard(pkg string) bool {
+	host, _, _ := strings.Cut(pkg, "/")
+	return !strings.Contains(host, ".")
+}
+
+func holdsStrings(t types.Type) bool {
+	if list, ok := t.Underlying().(*types.Slice); ok {
+		t = list.Elem()
+	}
+	return t.Underlying() == types.Typ[types.String]
+}
+
+// topicsOf returns the topics of a publish or subscription. The result is never empty.
+func topicsOf(c *pointsto.Call, broker string, publishing bool) []topic {
+	var out []topic
+	switch e := c.Entry; {
+	case publishing && routesByType(c) && e.Payload != catalog.NoArg:
+		for _, o := range c.Args[e.Payload].Objects() {
+			if o.Type != nil {
+				out = append(out, topic{broker: broker, name: ssax.TypeName(o.Type)})
+			}
+		}
+	case publishing && e != nil && broker == "amqp" && e.Topic != catalog.NoArg && e.Key != catalog.NoArg:
+		out = routingKeys(c.Args[e.Topic], c.Args[e.Key])
+	default:
+		for _, t := range newTopicSearch(publishing).inCall(c) {
+			if strings.HasPrefix(t.Value, "arn:") || strings.HasPrefix(t.Value, "http") && broker == "sqs" {
+				t.Value = t.Value[strings.LastIndexAny(t.Value, ":/")+1:]
+			}
+			if broker != "redis" || !slices.Contains([]string{">", "$", "0"}, t.Value) { // stream positions
+				out = append(out, topic{broker: broker, name: t.Value, file: t.File})
+			}
+		}
+	}
+	for i, t := range out { // only one value of a setting applies to a publish
+		out[i].guessed = t.guessed || publishing && t.file != "" && len(out) > 1
+	}
+	if len(out) == 0 {
+		return []topic{unresolved(broker)}
+	}
+	return out
+}
+
+// routesByType reports whether the library of c selects a handler by the Go type of the message.
+func routesByType(c *pointsto.Call) bool {
+	return c.Entry != nil && (c.Entry.Broker == "river" || strings.HasSuffix(c.Entry.Symbol.Package, "/cqrs"))
+}
+
+// routingKeys returns the combinations of an AMQP exchange and key, either of which may be empty.
+func routingKeys(exchange, key *pointsto.Set) []topic {
+	values := func(s *pointsto.Set) []pointsto.Text {
+		if names := newTopicSearch(true).names(s); len(names) > 0 {
+			return names
+		}
+		if len(s.Objects()) == 0 {
+			return []pointsto.Text{{Value: pointsto.Gap}}
+		}
+		return []pointsto.Text{{}}
+	}
+	var out []topic
+	exchanges, keys := values(exchange), values(key)
+	for _, e := range exchanges {
+		for _, k := range keys {
+			if strings.HasPrefix(k.Value, anonymousQueue) {
+				k.Value = pointsto.Gap
+			}
+			out = append(out, topic{"amqp", e.Value, k.Value, cmp.Or(e.File, k.File), len(exchanges) > 1 && len(keys) > 1})
+		}
+	}
+	return out
+}
+
+// A binding routes the matching messages of an AMQP exchange to a queue. Without a queue,
+// it marks the exchange as one that ignores keys.
+type binding struct {
+	queue string
+	topic
+}
+
+func (m *module) addBindings() {
+	for _, c := range m.callsWhere(func(c *pointsto.Call) bool { return declaresRoute(c.Node) && len(c.Callees) == 0 && len(c.Args) >= 5 }) {
+		for _, name := range newTopicSearch(false).names(c.Args[0]) {
+			if strings.HasSuffix(c.Node.Text, "QueueBind") {
+				for _, t := range routingKeys(c.Args[2], c.Args[1]) {
+					m.bindings = append(m.bindings, binding{name.Value, t})
+				}
+			} else if kinds := c.Args[1].Texts(); len(kinds) == 1 && kinds[0].Value == "fanout" {
+				m.bindings = append(m.bindings, binding{topic: topic{exchange: name.Value}})
+			}
+		}
+	}
+}
+
+// bound returns the topics that reach the queue t: its bindings, and then t itself.
+func (b *Builder) bound(t topic) []topic {
+	var out []topic
+	for _, x := range b.bindings {
+		if t.broker == "amqp" && t.isResolved() && x.queue == t.name && x.isResolved() {
+			if slices.Contains(b.bindings, binding{topic: topic{exchange: x.exchange}}) {
+				x.name = "#"
+			}
+			out = append(out, x.topic)
+		}
+	}
+	if strings.HasPrefix(t.name, anonymousQueue) {
+		t = unresolved(t.broker)
+	}
+	return append(out, t)
+}
+
+// A match says whether a subscription receives a published topic.
+type match uint8
+
+const (
+	noMatch match = iota
+	possibleMatch
+	exactMatch
+)
+
+// portable lists the libraries that run on top of any broker.
+var portable = []string{"", "watermill", "gocloud", "go-micro", "dapr", "cloudevents", "outbox"}
+
+// wildcards translates the wildcards of a broker, once quoted, to a regular expression.
+var wildcards = map[string]*strings.Replacer{
+	"nats":  strings.NewReplacer(`\*`, `[^.]+`, `>`, `.+`),
+	"amqp":  strings.NewReplacer(`\*`, `[^.]+`, `\.#`, `(\..*)?`, `#\.`, `(.*\.)?`, `#`, `.*`),
+	"mqtt":  strings.NewReplacer(`\+`, `[^/]+`, `/#`, `(/.*)?`, `#`, `.*`),
+	"redis": strings.NewReplacer(`\*`, `.*`),
+}
+
+func (t topic) receives(published topic) match {
+	if !t.isResolved() || !published.isResolved() ||
+		t.broker != published.broker && !slices.Contains(portable, t.broker) && !slices.Contains(portable, published.broker) {
+		return noMatch
+	}
+	if (t.exchange == "") != (published.exchange == "") {
+		return noMatch
+	}
+	m := min(matchName(t.exchange, published.exchange, nil), matchName(t.name, published.name, wildcards[t.broker]))
+	if t.guessed || published.guessed {
+		return min(m, possibleMatch)
+	}
+	return m
+}
+
+func matchName(pattern, name string, wildcard *strings.Replacer) match {
+	matches := func(pattern, name string, wildcard *strings.Replacer) bool {
+		if !strings.ContainsAny(pattern, "*>#+?") {
+			return pattern == name
+		}
+		expr := regexp.QuoteMeta(pattern)
+		if wildcard != nil {
+			expr = wildcard.Replace(expr)
+		}
+		ok, _ := regexp.MatchString("(?s)^"+strings.ReplaceAll(expr, regexp.QuoteMeta(pointsto.Gap), ".*")+"$", name)
+		return ok
+	}
+	switch direct := matches(pattern, name, wildcard); {
+	case direct && pointsto.Text{Value: pattern}.IsConst():
+		return exactMatch
+	case direct || matches(name, pattern, nil):
+		return possibleMatch
+	}
+	return noMatch
+}
