@@ -28,6 +28,9 @@ inputs:
   cache:
     description: Whether to keep deliverylint's cache between workflow runs, true or false
     default: "true"
+  summary:
+    description: Whether to add the delivery map to the job summary, true or false
+    default: "true"
 runs:
   using: composite
   steps:
@@ -57,6 +60,7 @@ runs:
         ARGS: ${{ inputs.args }}
         SARIF: ${{ inputs.sarif }}
         FAIL: ${{ inputs.fail }}
+        SUMMARY: ${{ inputs.summary }}
       run: |
         case "$(tr -d '[:space:]' <<< "$FAIL" | tr '[:upper:]' '[:lower:]')" in
           true | yes | on | 1 | "") fail=true ;;
@@ -80,4 +84,17 @@ runs:
         code=0
         "$RUNNER_TEMP/deliverylint" "${flags[@]}" "${packages[@]}" || code=$?
         if [ "$code" -eq 1 ] && [ "$fail" = false ]; then code=0; fi
+        if [ -n "$GITHUB_STEP_SUMMARY" ] && [[ $SUMMARY != [Ff][Aa][Ll][Ss][Ee] ]]; then
+          # The map takes only the flags that select code and rules. It never fails the step.
+          shared='^--?(C|tags|config|enable|disable|cache|timeout)(=.*)?$'
+          map=(map -f markdown -timeout 5m)
+          for i in "${!flags[@]}"; do
+            if [[ ${flags[i]} =~ $shared ]]; then
+              map+=("${flags[i]}")
+              if [ -z "${BASH_REMATCH[2]}" ]; then map+=("${flags[i + 1]}"); fi
+            fi
+          done
+          "$RUNNER_TEMP/deliverylint" "${map[@]}" "${packages[@]}" 2> /dev/null >> "$GITHUB_STEP_SUMMARY" ||
+            echo "The delivery map is incomplete; run deliverylint map for the cause."
+        fi
         exit "$code"

@@ -2,6 +2,7 @@ package deliverylint_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -82,7 +83,7 @@ func (a action) step(t *testing.T, i int, temp string, with map[string]string) (
 	if err != nil {
 		t.Skip("bash is not installed")
 	}
-	env := append(os.Environ(), "RUNNER_TEMP="+temp, "DELIVERYLINT_CACHE=")
+	env := append(os.Environ(), "RUNNER_TEMP="+temp, "DELIVERYLINT_CACHE=", "GITHUB_STEP_SUMMARY="+filepath.Join(temp, "summary"))
 	for name, value := range a.Runs.Steps[i].Env {
 		value = input.ReplaceAllStringFunc(value, func(ref string) string {
 			key := input.FindStringSubmatch(ref)[1]
@@ -120,6 +121,9 @@ func TestActionLints(t *testing.T) {
 	if _, err := os.Stat(sarif); err != nil {
 		t.Error(err)
 	}
+	if summary, _ := os.ReadFile(filepath.Join(temp, "summary")); !strings.Contains(string(summary), "```mermaid") {
+		t.Errorf("the job summary has no graph: %s", summary)
+	}
 	restored := strings.Replace(a.Runs.Steps[cacheStep].With["path"], "${{ runner.temp }}", temp, 1)
 	if entries, _ := filepath.Glob(restored + "/*/*"); len(entries) == 0 {
 		t.Errorf("the run cached nothing in %s", restored)
@@ -133,7 +137,7 @@ func TestActionLints(t *testing.T) {
 // TestActionFlags: what a workflow sets arrives as it is.
 func TestActionFlags(t *testing.T) {
 	a, temp := readAction(t), t.TempDir()
-	script := "#!/bin/sh\nprintf '%s|' \"$@\"\nexit 2\n"
+	script := "#!/bin/sh\nprintf '%s|' \"$@\"\n[ $1 = map ] || exit 2\n"
 	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -152,6 +156,25 @@ func TestActionFlags(t *testing.T) {
 		out, code := a.step(t, lintStep, temp, test.with)
 		if got := strings.Split(strings.TrimSuffix(out, "|"), "|"); !slices.Equal(got, test.want) || code != 2 {
 			t.Errorf("%v: code %d, %q, want %q", test.with, code, got, test.want)
+		}
+	}
+}
+
+func TestActionSummaryKeepsExitCode(t *testing.T) {
+	const args = "-tier error\n-config a b.yml\n-strict\n-tags=x"
+	const mapped = "map|-f|markdown|-timeout|5m|-C|.|-config|a b.yml|-tags=x|./...|"
+	for _, test := range []struct {
+		lintCode, mapCode int
+		input, want       string
+	}{{0, 2, "true", mapped}, {1, 0, "true", mapped}, {0, 0, "False", ""}} {
+		temp := t.TempDir()
+		script := fmt.Sprintf("#!/bin/sh\n[ $1 = map ] || exit %d\nprintf '%%s|' \"$@\"\nexit %d\n", test.lintCode, test.mapCode)
+		if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		_, code := readAction(t).step(t, lintStep, temp, map[string]string{"args": args, "summary": test.input})
+		if got, _ := os.ReadFile(filepath.Join(temp, "summary")); code != test.lintCode || string(got) != test.want {
+			t.Errorf("%+v: exit code %d, summary %q", test, code, got)
 		}
 	}
 }
