@@ -29,6 +29,7 @@ type Module struct {
 
 	packageOf func(file string) *Package
 	paths     map[string]*Package
+	byMethod  map[string][]*types.TypeName
 	named     map[string][]types.Object
 }
 

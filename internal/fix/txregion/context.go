@@ -140,7 +140,8 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) 
 	}
 	e := f.edits(call)
 	if recv := fn.Signature().Recv(); recv != nil && types.IsInterface(recv.Type()) {
-		e.Before(call, f.addDispatcher(call, fn)+"("+f.context(call)+", ")
+		f.addPromoted(call, fn, callees)
+		e.Before(call, f.addDispatcher(e, call, fn)+"("+f.context(call)+", ")
 		e.Between(receiver(call).End(), call.Lparen+1, separator)
 	} else {
 		e.Between(call.Lparen, call.Lparen+1, suffix+"("+f.context(call)+separator)
@@ -218,27 +219,76 @@ func (f *frame) addVariant() {
 
 // addDispatcher declares, beside the interface of method, a function that prefers the
 // variant of method. The interface stays as it is, so that its mocks still implement it.
-// The result is the function's name at call.
-func (f *frame) addDispatcher(call *ast.CallExpr, method *types.Func) string {
+// The result is the function's name in the file of user.
+func (f *frame) addDispatcher(user *fix.Edits, call *ast.CallExpr, method *types.Func) string {
 	iface := fix.NameOf(method.Signature().Recv().Type())
-	filename := f.Fset.Position(method.Pos()).Filename
-	pkg := f.module.PackageOf(filename)
-	if iface == nil || pkg == nil || pkg.File(filename) == nil {
+	file := f.fileOf(method)
+	if iface == nil || file == nil {
 		f.fail(call, "has no context parameter, and its interface cannot be edited")
 		return ""
 	}
 	name := iface.Name() + strings.ToUpper(method.Name()[:1]) + method.Name()[1:] + suffix
-	if pkg.Types.Scope().Lookup(name) == nil {
-		file := pkg.File(filename)
+	if file.Types.Scope().Lookup(name) == nil {
 		e := f.change.In(file)
 		e.Between(file.Syntax.FileEnd, file.Syntax.FileEnd, dispatcher(e, name, iface, method))
 	}
-	return f.edits(call).Qualified(types.NewFunc(0, pkg.Types, name, nil))
+	return user.Qualified(types.NewFunc(0, file.Types, name, nil))
 }
 
-func dispatcher(e *fix.Edits, name string, iface *types.TypeName, method *types.Func) string {
-	sig, ctxType := method.Signature(), e.Import("context")+".Context"
-	var params, paramTypes, args string
+// addPromoted gives the variant of method to the implementations that get method from an
+// embedded interface. It fails if an implementation would inherit a variant that bypasses
+// its own method.
+func (f *frame) addPromoted(call *ast.CallExpr, method *types.Func, callees []*fix.Func) {
+	lookup := func(t types.Type, name string) (*types.Func, []int) {
+		obj, path, _ := types.LookupFieldOrMethod(t, true, method.Pkg(), name)
+		fn, _ := obj.(*types.Func)
+		return fn, path
+	}
+	getsVariant := func(t types.Type) bool {
+		fn, _ := lookup(t, method.Name())
+		return fn != nil && slices.ContainsFunc(callees, func(c *fix.Func) bool { return c.Node.(*ast.FuncDecl).Name.Pos() == fn.Pos() })
+	}
+	for _, t := range f.implementations(call) {
+		impl, path := lookup(t.Type(), method.Name())
+		variant, _ := lookup(t.Type(), method.Name()+suffix)
+		fields := fieldsOf(t.Type())
+		switch {
+		case getsVariant(t.Type()):
+		case slices.ContainsFunc(fields, func(v *types.Var) bool { return v.Embedded() && getsVariant(v.Type()) }):
+			f.fail(call, "needs a variant with a context, which would bypass the method of "+t.Name())
+		case variant == nil && len(path) == 2 && types.IsInterface(fields[path[0]].Type()):
+			file := f.fileOf(t)
+			if file == nil {
+				f.fail(call, "has no context parameter, and "+t.Name()+" cannot be edited")
+				return
+			}
+			e := f.change.In(file)
+			params, _, args, results := spell(e, impl.Signature())
+			body := f.addDispatcher(e, call, impl) + "(ctx, impl." + fields[path[0]].Name() + args + ")"
+			if results != "" {
+				body = "return " + body
+			}
+			recv := t.Name()
+			if !types.AssignableTo(t.Type(), f.Info.TypeOf(receiver(call))) {
+				recv = "*" + recv
+			}
+			e.Between(file.Syntax.FileEnd, file.Syntax.FileEnd, fmt.Sprintf("\n// %[1]s passes ctx on to the embedded implementation.\nfunc (impl %[2]s) %[1]s(ctx %[3]s.Context%[4]s)%[5]s {\n\t%[6]s\n}\n",
+				method.Name()+suffix, recv, e.Import("context"), params, results, body))
+		}
+	}
+}
+
+// fileOf returns the file that declares obj, or nil if it cannot be edited.
+func (f *frame) fileOf(obj types.Object) *fix.File {
+	name := f.Fset.Position(obj.Pos()).Filename
+	if pkg := f.module.PackageOf(name); pkg != nil {
+		return pkg.File(name)
+	}
+	return nil
+}
+
+// spell returns the parts of a signature as they follow a first parameter in the file of e.
+func spell(e *fix.Edits, sig *types.Signature) (params, paramTypes, args, results string) {
 	for i := range sig.Params().Len() {
 		v := sig.Params().At(i)
 		arg, typ := v.Name(), typeName(e, v.Type())
@@ -250,8 +300,12 @@ func dispatcher(e *fix.Edits, name string, iface *types.TypeName, method *types.
 		}
 		params, paramTypes = params+", "+arg+" "+typ, paramTypes+", "+typ
 	}
-	results := strings.TrimPrefix(typeName(e, types.NewSignatureType(nil, nil, nil, nil, sig.Results(), false)), "func()")
-	variant := method.Name() + suffix
+	return params, paramTypes, args, strings.TrimPrefix(typeName(e, types.NewSignatureType(nil, nil, nil, nil, sig.Results(), false)), "func()")
+}
+
+func dispatcher(e *fix.Edits, name string, iface *types.TypeName, method *types.Func) string {
+	params, paramTypes, args, results := spell(e, method.Signature())
+	variant, ctxType := method.Name()+suffix, e.Import("context")+".Context"
 	preferred, fallback := "impl."+variant+"(ctx"+args+")", "impl."+method.Name()+"("+strings.TrimPrefix(args, ", ")+")"
 	if results == "" {
 		preferred += "\n\t\treturn"

@@ -211,18 +211,15 @@ func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Ty
 		return
 	}
 	var adapters []token.Position
-	for _, p := range f.module.Packages {
-		for _, name := range p.Types.Scope().Names() {
-			obj, ok := p.Types.Scope().Lookup(name).(*types.TypeName)
-			if !ok || p.Types == f.dbtx || obj.IsAlias() || !types.Implements(types.NewPointer(obj.Type()), iface) || !f.holdsPool(obj.Type()) {
-				continue
-			}
-			impl, path, _ := types.LookupFieldOrMethod(obj.Type(), true, p.Types, method.Name())
-			if len(path) > 1 {
-				f.fail(call, "may run on the pool embedded in "+name+", which cannot join the transaction")
-			} else if !f.covers(impl) {
-				adapters = append(adapters, f.Fset.Position(impl.Pos()))
-			}
+	for _, obj := range f.module.Implementations(iface) {
+		if obj.Pkg() == f.dbtx || !f.holdsPool(obj.Type()) {
+			continue
+		}
+		impl, path, _ := types.LookupFieldOrMethod(obj.Type(), true, method.Pkg(), method.Name())
+		if len(path) > 1 {
+			f.fail(call, "may run on the pool embedded in "+obj.Name()+", which cannot join the transaction")
+		} else if !f.covers(impl) {
+			adapters = append(adapters, f.Fset.Position(impl.Pos()))
 		}
 	}
 	// The call itself shows whether it writes; an adapter runs any statement.

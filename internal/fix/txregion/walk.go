@@ -380,6 +380,7 @@ func (f *frame) call(call *ast.CallExpr) {
 		f.publish(call, info)
 	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
 	case len(info.Callees) > 0:
+		f.checkInProcess(call)
 		f.enter(call, fn, info.Callees)
 	default:
 		f.external(call, fn, info)
@@ -412,6 +413,52 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 		f.messages++
 		f.pass(wrapper.Args[0])
 	}
+}
+
+// checkInProcess fails if an interface call may hand its message to another goroutine. The
+// analysis prefers the implementations that reach a broker, but a program may be configured
+// with an in-memory queue, whose worker would not find the uncommitted rows.
+func (f *frame) checkInProcess(call *ast.CallExpr) {
+	method, _ := f.Method(call)
+	if !f.pending || f.goal&storeMessages == 0 || method == nil {
+		return
+	}
+	for _, t := range f.implementations(call) {
+		impl, _, _ := types.LookupFieldOrMethod(t.Type(), true, method.Pkg(), method.Name())
+		if f.sends(f.Fset.Position(impl.Pos()), map[token.Position]bool{}) && f.EffectsOf(call).Any(fix.Publishes) {
+			f.fail(call, "may use "+t.Name()+", which would notify another goroutine before the commit")
+		}
+	}
+}
+
+// implementations returns the module's types that the receiver of an interface call may have.
+func (f *frame) implementations(call *ast.CallExpr) []*types.TypeName {
+	if _, sel := f.Method(call); sel != nil {
+		if iface, ok := f.Info.TypeOf(sel.X).Underlying().(*types.Interface); ok {
+			return f.module.Implementations(iface)
+		}
+	}
+	return nil
+}
+
+// sends reports whether the function at pos or one of its callees sends on a channel.
+func (f *frame) sends(pos token.Position, seen map[token.Position]bool) bool {
+	fn := f.module.FuncAt(pos)
+	if fn == nil || seen[pos] {
+		return false
+	}
+	seen[pos] = true
+	for n := range ast.Preorder(fn.Node) {
+		switch n := n.(type) {
+		case *ast.SendStmt:
+			return true
+		case *ast.CallExpr:
+			if callee := typeutil.StaticCallee(fn.Info, n); callee != nil && !isPlumbing(callee, f.dbtx) && f.sends(f.Fset.Position(callee.Pos()), seen) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // external checks a call that neither has a body in the module nor can join the unit.
