@@ -112,7 +112,7 @@ func findings(t *testing.T, tool, dir string) map[string][]string {
 // and nothing any more of what it has mended.
 func TestReported(t *testing.T) {
 	tool := tool(t)
-	before, after := findings(t, tool, "."), findings(t, tool, fixed(t, tool))
+	before, after := findings(t, tool, copyServices(t)), findings(t, tool, fixed(t, tool))
 	for _, st := range stories() {
 		want := append([]string{st.rule}, st.also...)
 		slices.Sort(want)

@@ -64,6 +64,10 @@
 // For a duplicate, the first statement of the callback fails, which your code may log, and Do
 // returns nil. The code after Do, such as a publish or the ack, runs as it did before.
 //
+// The callback has a new context. In the tests of its package, -fix makes the gomock and
+// testify expectations for the methods that it calls accept any context. Tests that use a
+// database need the inbox table, and those that expect exact SQL need the new statements.
+//
 // The fix never guesses the ID. Name the field, getter or list of fields that is unique to a
 // message; the ID of an order is not, if an order can have two such messages:
 //

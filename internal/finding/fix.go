@@ -37,10 +37,16 @@ type Fix struct {
 	Assumptions []string
 	// Column is a column that the edits use and the schema lacks, or nil.
 	Column *NewColumn
+	// NewContexts lists the interface calls that get a derived context, which mocks in
+	// tests may compare with the original.
+	NewContexts []MethodCall
 	// Declined is set, and nothing else, in the result of a generator that offers
 	// no fix. It is nil in the fixes of a Finding.
 	Declined *NoFix
 }
+
+// A MethodCall is a call of a method in the package in a directory.
+type MethodCall struct{ Dir, Method string }
 
 // A NewColumn is a nullable column to add to a table.
 type NewColumn struct{ Table, Name, Type string }

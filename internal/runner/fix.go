@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"go/types"
 	"os"
@@ -143,7 +144,7 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 		}
 		bad := fix.Unhelpful(plan.Fixed, out.Findings, left.Findings)
 		if len(bad) == 0 {
-			return plan, left, addMigrations(plan)
+			return plan, left, errors.Join(addMigrations(plan), plan.UpdateMocks())
 		}
 		list = slices.Clone(list)
 		for i := range list {

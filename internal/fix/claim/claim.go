@@ -56,14 +56,22 @@ func Fix(r Request) []finding.Fix {
 	}
 	change := r.Write.Change()
 	assumptions := []string{"the inbox table exists in this transaction's database", "only one subscription runs this function for a message"}
+	var mocked []finding.MethodCall
 	for _, c := range p.claims {
+		if do, ok := c.(*doClaim); ok {
+			mocked = append(mocked, do.interfaceCalls()...)
+		}
 		more, declined := c.edit(change)
 		if declined != nil {
 			return declined
 		}
 		assumptions = append(assumptions, more...)
 	}
-	return change.Unsafe("claim the message in the inbox, in the transaction of its writes", assumptions...)
+	fixes := change.Unsafe("claim the message in the inbox, in the transaction of its writes", assumptions...)
+	if fixes[0].Declined == nil {
+		fixes[0].NewContexts = mocked
+	}
+	return fixes
 }
 
 // A placement is a claim at one place in the code.

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -93,6 +94,27 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 		assumptions = append(assumptions, "the callback's calls to other services may repeat, and do not need its writes to be committed")
 	}
 	return append(assumptions, c.id.assumptions()...), nil
+}
+
+// interfaceCalls returns the calls of interface methods that get the callback's context,
+// in the region and in the functions of its package that it calls.
+func (c *doClaim) interfaceCalls() []finding.MethodCall {
+	var calls []finding.MethodCall
+	s, work := c.site, slices.Clone(c.nodes)
+	for i := 0; i < len(work); i++ {
+		for n := range ast.Preorder(work[i]) {
+			call, ok := n.(*ast.CallExpr)
+			if !ok || len(call.Args) == 0 || !fix.IsContext(s.Info.TypeOf(call.Args[0])) {
+				continue
+			}
+			if method, sel := s.Method(call); method != nil && types.IsInterface(s.Info.TypeOf(sel.X)) {
+				calls = append(calls, finding.MethodCall{Dir: filepath.Dir(s.Name), Method: method.Name()})
+			} else if decl := s.Decl(call); decl != nil && !slices.Contains(work, ast.Node(decl)) {
+				work = append(work, decl)
+			}
+		}
+	}
+	return calls
 }
 
 // label tells the claim from others in its function. It names the first call of the
