@@ -44,7 +44,7 @@ func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool {
 // isLibraryPackage reports whether other modules may import pkg and no binary of
 // this module does.
 func (p *Graph) isLibraryPackage(pkg string) bool {
-	return p.binaries[pkg] == 0 && !strings.Contains(pkg+"/", "/internal/")
+	return p.binaries[pkg].IsEmpty() && !strings.Contains(pkg+"/", "/internal/")
 }
 
 // liveness computes the functions and types that the entry points refer to,
@@ -95,7 +95,7 @@ func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
 		}
 	}
 	for _, fn := range p.registered {
-		l.markLive(fn.Object())
+		l.markLive(fn)
 	}
 	if len(l.work) == 0 {
 		return nil

@@ -130,10 +130,4 @@ func HandlerKey(t catalog.HandlerType) string {
 
 // HandlerTypes returns the catalog's handler types for the libraries that the
 // program imports.
-func (p *Linker) HandlerTypes() []catalog.HandlerType {
-	var paths []string
-	for _, sp := range p.lowerer.SSA.AllPackages() {
-		paths = append(paths, sp.Pkg.Path())
-	}
-	return p.lowerer.Catalog.HandlersOf(paths)
-}
+func (p *Linker) HandlerTypes() []catalog.HandlerType { return p.handlerTypes }

@@ -54,7 +54,7 @@ type candidates struct {
 	// Converted is the set of types that are converted to an interface.
 	Converted map[types.Type]bool
 
-	implementers map[*types.Interface][]types.Type // cache of implementing
+	implementers map[types.Type][]types.Type // cache of implementing
 }
 
 // ConcreteTypes returns the types that are converted to an interface or declared in
@@ -67,7 +67,7 @@ func (p *Linker) ConcreteTypes() candidates {
 }
 
 func (p *Linker) indexTypes() candidates {
-	c := candidates{map[string][]types.Type{}, map[types.Type]bool{}, map[*types.Interface][]types.Type{}}
+	c := candidates{map[string][]types.Type{}, map[types.Type]bool{}, map[types.Type][]types.Type{}}
 	var all []types.Type
 	for _, t := range p.convertedTypes.Keys() {
 		if !types.IsInterface(t) {
@@ -105,24 +105,29 @@ func (p *Linker) indexTypes() candidates {
 	return c
 }
 
-// implementing returns the types that implement iface, except test doubles. It
-// checks only those that have the rarest of its methods.
-func (c candidates) implementing(iface *types.Interface) []types.Type {
-	list, ok := c.implementers[iface]
+// implementing returns the types that implement an interface and are linked into a
+// program with it, except test doubles. It checks only those that have the rarest of
+// its methods.
+func (p *Linker) implementing(c candidates, named types.Type) []types.Type {
+	iface := named.Underlying().(*types.Interface)
+	list, ok := c.implementers[named]
 	if !ok {
 		for i := range iface.NumMethods() {
 			if have := c.ByMethod[iface.Method(i).Name()]; i == 0 || len(have) < len(list) {
 				list = have
 			}
 		}
-		list = slices.DeleteFunc(slices.Clone(list), func(t types.Type) bool { return !types.Implements(t, iface) || ssax.IsTestDouble(t) })
-		c.implementers[iface] = list
+		programs := p.out.binariesOfType(named)
+		list = slices.DeleteFunc(slices.Clone(list), func(t types.Type) bool {
+			return !programs.Intersects(p.out.binariesOfType(t)) || !types.Implements(t, iface) || ssax.IsTestDouble(t)
+		})
+		c.implementers[named] = list
 	}
 	return list
 }
 
 func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
-	iface, ok := m.Typ.Underlying().(*types.Interface)
+	_, ok := m.Typ.Underlying().(*types.Interface)
 	if !ok || ssax.IsStdInterface(m.Typ) {
 		p.out.open[key] = true
 		return
@@ -131,7 +136,7 @@ func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
 		p.out.open[key] = true // a library's interface has implementers there
 	}
 	var live, declared []types.Type
-	for _, t := range c.implementing(iface) {
+	for _, t := range p.implementing(c, m.Typ) {
 		if c.Converted[t] {
 			live = append(live, t)
 		} else {

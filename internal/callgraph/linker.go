@@ -28,17 +28,23 @@ type Linker struct {
 	// routes holds the calls that may register a request handler with a router.
 	routes []*ssa.CallCommon
 	// registered lists the handler methods that a library finds by reflection.
-	registered []*ssa.Function
+	registered   []types.Object
+	handlerTypes []catalog.HandlerType
 }
 
 // NewLinker returns a linker for the program of l. Pass it to [lower.Lowerer.Run]
 // before calling [Linker.Link].
 func NewLinker(l *lower.Lowerer) *Linker {
+	var paths []string
+	for _, pkg := range l.SSA.AllPackages() {
+		paths = append(paths, pkg.Pkg.Path())
+	}
 	return &Linker{
-		lowerer:   l,
-		out:       newGraph(l.Program()),
-		flow:      newFlowGraph(),
-		ifaceArgs: map[string][]funcArgument{},
+		handlerTypes: l.Catalog.HandlersOf(paths),
+		lowerer:      l,
+		out:          newGraph(l.Program()),
+		flow:         newFlowGraph(),
+		ifaceArgs:    map[string][]funcArgument{},
 	}
 }
 
@@ -50,17 +56,20 @@ func (p *Linker) Register(key string, values ...ssa.Value) {
 	p.flow.merge(key, values...)
 	for _, v := range values {
 		if fn, ok := v.(*ssa.Function); ok && fn.Signature.Recv() != nil {
-			p.registered = append(p.registered, fn)
+			p.registered = append(p.registered, fn.Object())
 		}
 	}
 }
 
 // LinkModule is like [Linker.Link] for a whole module. It also determines which
-// executables contain each package and which functions are dead code.
+// executables contain each package and which functions are dead code. It then
+// releases the SSA form.
 func (p *Linker) LinkModule(all map[string]*types.Package) {
+	p.out.markBinaries(p.lowerer.Units)
 	p.Link()
 	p.linkReceivers()
-	p.out.markBinaries(p.lowerer.Units)
+	p.flow, p.ifaceArgs, p.routes, p.concrete = nil, nil, nil, candidates{}
+	p.lowerer.Release()
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
 }
 

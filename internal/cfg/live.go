@@ -91,8 +91,8 @@ func (l *liveness) index(b *ir.Block) {
 	if b.Cond != nil {
 		tested = l.keysIn(b.Cond.Value).with(b.Cond.Key)
 	}
-	if b.ConstTest != nil {
-		tested = tested.with(b.ConstTest.Key)
+	if b.Case != nil && len(b.Case.Others) > 0 {
+		tested = tested.with(b.Case.Key)
 	}
 	l.tested = append(l.tested, tested)
 	isLocal := func(k ir.Key) bool { return k.Kind != 'f' }

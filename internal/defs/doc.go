@@ -16,6 +16,9 @@
 // continues at every store to that field in the program. Globals work the same
 // way. From there on, a parameter stands for the arguments of all callers.
 //
+// [Slice] is the cheaper form for questions about one function. It has no access
+// paths or contexts, and its client chooses the kinds of edge to follow.
+//
 // # Soundness
 //
 // Memory is flow-insensitive, so a later store does not replace an earlier one. A

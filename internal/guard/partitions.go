@@ -76,7 +76,7 @@ func (fd *Finder) findBrokerCalls() []ir.Call {
 }
 
 func (fd *Finder) sameProgram(f, g *ir.Func) bool {
-	return fd.prog.Calls.BinariesOf(f.Package)&fd.prog.Calls.BinariesOf(g.Package) != 0
+	return fd.prog.Calls.BinariesOf(f.Package).Intersects(fd.prog.Calls.BinariesOf(g.Package))
 }
 
 // crossesGoroutine reports whether the chain starts a goroutine, which the next

@@ -105,8 +105,8 @@ func ownersOf(table string, set *valueflow.Assignment) []string {
 // opens or accesses a database.
 func (fd *Finder) SharesStore(a, b string) bool {
 	x, y := fd.prog.Calls.BinariesOf(a), fd.prog.Calls.BinariesOf(b)
-	return paths.SameService(a, b) && (x&y != 0 || slices.ContainsFunc(fd.storeUsers(), func(users callgraph.BinarySet) bool {
-		return users&x != 0 && users&y != 0
+	return paths.SameService(a, b) && (x.Intersects(y) || slices.ContainsFunc(fd.storeUsers(), func(users callgraph.BinarySet) bool {
+		return users.Intersects(x) && users.Intersects(y)
 	}))
 }
 

@@ -82,7 +82,7 @@ func (m *constructorSearch) kept(key string, depth int) {
 }
 
 func (m *constructorSearch) param(f *ir.Func, index, depth int) {
-	for _, c := range m.p.calls.Callers(f.Symbol) {
+	for _, c := range slices.Compact(slices.Clone(m.p.calls.Callers(f.Symbol))) {
 		g := m.p.prog.Funcs[c]
 		if g == nil || g.Test {
 			continue

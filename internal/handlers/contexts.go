@@ -30,12 +30,12 @@ func (p *Set) propagateContexts() {
 	in := map[string]map[Context]callgraph.BinarySet{}
 	var work []string
 	set := func(s string, c Context, programs callgraph.BinarySet) {
-		programs &= p.calls.BinariesOf(p.prog.Funcs[s].Package)
+		programs = programs.And(p.calls.BinariesOf(p.prog.Funcs[s].Package))
 		if in[s] == nil {
 			in[s] = map[Context]callgraph.BinarySet{}
 		}
-		if in[s][c]|programs != in[s][c] {
-			in[s][c] |= programs
+		if all := in[s][c].Or(programs); all != in[s][c] {
+			in[s][c] = all
 			p.contexts[s] |= c
 			work = append(work, s)
 		}
@@ -55,7 +55,7 @@ func (p *Set) propagateContexts() {
 			}
 		}
 		for _, c := range p.calleesWithDroppedError(s) {
-			set(c, OtherContext, in[s][RedeliveredOnError]|in[s][OtherContext])
+			set(c, OtherContext, in[s][RedeliveredOnError].Or(in[s][OtherContext]))
 		}
 	}
 }

@@ -1,5 +1,25 @@
 package ir
 
+// A Predicate describes a branch condition. Lowering reduces the condition to one test
+// of one value, and the fields relate that value to the rest of the function. Each is
+// zero if there is no such relation.
+type Predicate struct {
+	// Cond is the error, bool or handle that the value is.
+	Cond *Cond
+	// CallTests lists the calls whose results it is computed from.
+	CallTests []CallTest
+	// Branch is the data that it depends on.
+	Branch *Branch
+	// Case relates it to other tests of the same value.
+	Case *Case
+	// RecordsFailure reports whether the branch on which Cond indicates an error
+	// records the failure for later, for example by appending it to a slice.
+	RecordsFailure bool
+	// ContextDone reports whether the true side is the select case that receives from
+	// ctx.Done().
+	ContextDone bool
+}
+
 // TestKind is the property of a call's result that a branch tests.
 type TestKind byte
 
@@ -52,21 +72,17 @@ type Branch struct {
 	Pos    Position
 }
 
-// ConstTest is a comparison of a value with a constant. When it holds, comparisons
-// of the same value with other constants do not.
-type ConstTest struct {
-	// Key identifies the comparison, and Others the comparisons that it excludes.
+// A Case compares a value with a constant, or a parameter with a concrete type. When it
+// holds, the other cases of the same value do not.
+type Case struct {
+	// Key identifies the case, and Others the cases that it excludes.
 	Key    Key
 	Others []Key
-	// Side is the index of the successor on which the operands are equal.
+	// Side is the index of the successor on which the case holds.
 	Side int
-}
-
-// TypeTest is a branch on the dynamic type of a parameter. Values of that type take
-// the first successor.
-type TypeTest struct {
-	Param int
+	// Type is set for a test of the type of parameter Param.
 	Type  string
+	Param int
 }
 
 // Contradicts reports whether the given side cannot be taken if c.Key has outcome o.

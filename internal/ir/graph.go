@@ -114,31 +114,15 @@ func (f *Func) BlockOf(n *Node) int {
 	return slices.IndexFunc(f.Blocks, func(b Block) bool { return slices.Contains(b.Nodes, n.ID) })
 }
 
-// Block is a basic block. Cond, CallTests, Branch, ConstTest and Type describe
-// different aspects of its final condition.
+// Block is a basic block.
 type Block struct {
-	// RecordsFailure reports whether the branch on which Cond indicates an error
-	// records the failure for later, for example by appending it to a slice.
-	RecordsFailure bool
-	// ContextDone reports whether Succs[0] is the select case that receives from
-	// ctx.Done().
-	ContextDone bool
+	// Predicate selects Succs[0] if true and Succs[1] if false.
+	Predicate
 	// Appends reports whether the block adds to a map, or to a slice that outlives the
 	// loop iteration.
 	Appends bool
 	Nodes   []int
-	// Cond selects Succs[0] if true and Succs[1] if false. It is nil if the block does
-	// not branch or the condition is not modeled.
-	Cond *Cond
-	// CallTests lists the calls whose results the condition depends on.
-	CallTests []CallTest
-	Succs     []int
-	// Branch describes the data that the condition depends on, or is nil.
-	Branch *Branch
-	// ConstTest is set if the condition excludes other comparisons in the function.
-	ConstTest *ConstTest
-	// Type is set if the condition tests the dynamic type of a parameter.
-	Type *TypeTest
+	Succs   []int
 	// Phis lists the assignments made on entry. Each has one source per element of
 	// Preds.
 	Phis  []Phi

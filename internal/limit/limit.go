@@ -37,7 +37,6 @@ const (
 	LineageRefs
 	LineageReads
 	LineageConsts
-	OriginDepth
 	OriginSteps
 	DefinitionSteps
 	QueryVariants
@@ -50,20 +49,12 @@ const (
 	ContextWork
 	MessagingContextWork
 	ModuleContextWork
-	OutcomeDepth
-	ResultDepth
-	ErrorConstructorDepth
-	ConditionDepth
-	CallTestDepth
-	CallTestSteps
 	QueryChain
 	KeyCallers
 	KeyNesting
 	SquirrelNesting
 	DocumentDepth
 	TableHints
-	EnvelopeDepth
-	EnvelopeNesting
 	DDLBytes
 
 	// Precision of the IR. These apply uniformly to types and constants, so
@@ -81,7 +72,6 @@ const (
 	Implementations
 	IndirectCallees
 	FuncContainerDepth
-	Executables
 	ChannelGetterDepth
 
 	// Value flow.
@@ -170,40 +160,31 @@ var table = [count]struct {
 	impact Impact
 	unit   string
 }{
-	ValueSteps:            {"value-steps", 500, NarrowsSearch, "SSA values visited for one handle or function value"},
-	ValueChoices:          {"value-choices", 8, NarrowsSearch, "alternatives of a handle or function value"},
-	LineageSteps:          {"lineage-steps", 400, LosesValues, "SSA values visited for the data dependences of one value"},
-	LineageRefs:           {"lineage-refs", 32, LosesValues, "parameters and calls that one value depends on"},
-	LineageReads:          {"lineage-reads", 3, NarrowsSearch, "reads that one value depends on"},
-	LineageConsts:         {"lineage-consts", 4, NarrowsSearch, "constants that one value may be"},
-	OriginDepth:           {"origin-depth", 12, NarrowsSearch, "steps from an argument to its origins"},
-	OriginSteps:           {"origin-steps", 300, NarrowsSearch, "SSA values visited for the arguments of one call"},
-	DefinitionSteps:       {"definition-steps", 200, NarrowsSearch, "SSA values visited for the definitions of one value"},
-	QueryVariants:         {"query-variants", 128, LosesValues, "callers for which a query helper is analyzed"},
-	QueryHelperDepth:      {"query-helper-depth", 3, NarrowsSearch, "nested helpers that pass on a part of a query"},
-	TextAlternatives:      {"text-alternatives", 32, NarrowsSearch, "possible values of a string"},
-	TextBytes:             {"text-bytes", 1 << 16, NarrowsSearch, "bytes in a computed or embedded string"},
-	TextSteps:             {"text-steps", 100, NarrowsSearch, "operations that build one string"},
-	PointsToSet:           {"points-to-set", 512, NarrowsSearch, "objects that the map tracks for one value"},
-	ContextRecursion:      {"context-recursion", 3, NarrowsSearch, "nested calls of one function that the map follows"},
-	ContextWork:           {"context-work", 4000, NarrowsSearch, "instructions in all calling contexts of a function"},
-	MessagingContextWork:  {"messaging-context-work", 50000, NarrowsSearch, "instructions in all calling contexts of a function that publishes or receives"},
-	ModuleContextWork:     {"module-context-work", 1500000, NarrowsSearch, "instructions in all calling contexts of a module"},
-	OutcomeDepth:          {"outcome-depth", 6, NarrowsSearch, "steps from an error or bool to the call that produced it"},
-	ResultDepth:           {"result-depth", 4, NarrowsSearch, "steps from a method call to the library result that it inspects"},
-	ErrorConstructorDepth: {"error-constructor-depth", 3, NarrowsSearch, "nested calls that construct an error"},
-	ConditionDepth:        {"condition-depth", 4, NarrowsSearch, "negations or field selections in a condition"},
-	CallTestDepth:         {"call-test-depth", 9, NarrowsSearch, "steps from a condition to the calls that it tests"},
-	CallTestSteps:         {"call-test-steps", 80, NarrowsSearch, "SSA values visited for one condition"},
-	QueryChain:            {"query-chain", 64, LosesValues, "calls in a query-builder chain"},
-	KeyCallers:            {"key-callers", 400, NarrowsSearch, "calls examined for the ordering key of one publish"},
-	KeyNesting:            {"key-nesting", 10, NarrowsSearch, "operations between a random value and an ordering key"},
-	SquirrelNesting:       {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
-	DocumentDepth:         {"document-depth", 5, NarrowsSearch, "nested documents in a filter or update"},
-	TableHints:            {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},
-	EnvelopeDepth:         {"envelope-depth", 14, NarrowsSearch, "steps from a value sent on a channel to a message"},
-	EnvelopeNesting:       {"envelope-nesting", 3, NarrowsSearch, "passes over types that wrap messages"},
-	DDLBytes:              {"ddl-bytes", 1 << 20, NarrowsSearch, "bytes in a string literal that defines tables"},
+	ValueSteps:           {"value-steps", 500, NarrowsSearch, "SSA values visited for one handle or function value"},
+	ValueChoices:         {"value-choices", 8, NarrowsSearch, "alternatives of a handle or function value"},
+	LineageSteps:         {"lineage-steps", 400, LosesValues, "SSA values visited for the data dependences of one value"},
+	LineageRefs:          {"lineage-refs", 32, LosesValues, "parameters and calls that one value depends on"},
+	LineageReads:         {"lineage-reads", 3, NarrowsSearch, "reads that one value depends on"},
+	LineageConsts:        {"lineage-consts", 4, NarrowsSearch, "constants that one value may be"},
+	OriginSteps:          {"origin-steps", 300, NarrowsSearch, "SSA values visited for the arguments of one call"},
+	DefinitionSteps:      {"definition-steps", 200, NarrowsSearch, "SSA values visited for the definitions of one value"},
+	QueryVariants:        {"query-variants", 128, LosesValues, "callers for which a query helper is analyzed"},
+	QueryHelperDepth:     {"query-helper-depth", 3, NarrowsSearch, "nested helpers that pass on a part of a query"},
+	TextAlternatives:     {"text-alternatives", 32, NarrowsSearch, "possible values of a string"},
+	TextBytes:            {"text-bytes", 1 << 16, NarrowsSearch, "bytes in a computed or embedded string"},
+	TextSteps:            {"text-steps", 100, NarrowsSearch, "operations that build one string"},
+	PointsToSet:          {"points-to-set", 512, NarrowsSearch, "objects that the map tracks for one value"},
+	ContextRecursion:     {"context-recursion", 3, NarrowsSearch, "nested calls of one function that the map follows"},
+	ContextWork:          {"context-work", 4000, NarrowsSearch, "instructions in all calling contexts of a function"},
+	MessagingContextWork: {"messaging-context-work", 50000, NarrowsSearch, "instructions in all calling contexts of a function that publishes or receives"},
+	ModuleContextWork:    {"module-context-work", 1500000, NarrowsSearch, "instructions in all calling contexts of a module"},
+	QueryChain:           {"query-chain", 64, LosesValues, "calls in a query-builder chain"},
+	KeyCallers:           {"key-callers", 400, NarrowsSearch, "calls examined for the ordering key of one publish"},
+	KeyNesting:           {"key-nesting", 10, NarrowsSearch, "operations between a random value and an ordering key"},
+	SquirrelNesting:      {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
+	DocumentDepth:        {"document-depth", 5, NarrowsSearch, "nested documents in a filter or update"},
+	TableHints:           {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},
+	DDLBytes:             {"ddl-bytes", 1 << 20, NarrowsSearch, "bytes in a string literal that defines tables"},
 
 	TypeNesting:     {"type-nesting", 4, NarrowsSearch, "pointer, slice and array types around a named type"},
 	HandleNesting:   {"handle-nesting", 4, NarrowsSearch, "fields and elements between a type and a handle"},
@@ -217,7 +198,6 @@ var table = [count]struct {
 	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
 	FuncContainerDepth: {"func-container-depth", 4, NarrowsSearch, "nested slices and maps around a function value"},
-	Executables:        {"executables", 64, NarrowsSearch, "main packages in a module"},
 	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
 
 	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},

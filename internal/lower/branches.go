@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -20,51 +18,62 @@ type branchBuilder struct {
 	deps     *lineageBuilder
 	outcomes *outcomeBuilder
 	keys     *keyReader
+	// cases lists the distinct comparisons with constants, and bySubject groups their branches.
+	cases     []caseName
+	bySubject map[string][]*ir.Case
 }
 
-// branch describes the data that condition v depends on. It returns nil if there is
-// none, as in a loop bound.
-func (b *branchBuilder) branch(v ssa.Value, depth int) *ir.Branch {
-	if b.exhausted(limit.ConditionDepth, depth) {
+// branch describes the data that p depends on. It returns nil if there is none, as in
+// a loop bound.
+func (b *branchBuilder) branch(p predicate) *ir.Branch {
+	_, named := types.Unalias(p.x.Type()).(*types.Named)
+	switch list := lenOperand(p.x); {
+	case p.kind == ir.TestsBool:
+		return b.boolBranch(p)
+	case p.kind == ir.TestsSuccess:
+		return b.errorBranch(p.x, side(p.onTrue))
+	case p.kind == ir.TestsErrorKind:
+		return b.existenceBranch(p)
+	case list != nil && p.k != nil:
+		return b.newBranch(side(p.onTrue && p.testsZero() || !p.testsZero() && p.op != token.LSS && p.op != token.LEQ), false, list)
+	case list != nil, lenOperand(p.y) != nil:
 		return nil
+	case p.testsZero() && p.isEquality() && (!named || ssax.IsNil(p.y)): // the zero of an enumeration is a state
+		return b.newBranch(side(p.onTrue), false, p.x)
 	}
-	switch x := v.(type) {
-	case *ssa.Const:
-		return nil
-	case *ssa.UnOp:
-		if x.Op == token.NOT {
-			return negate(b.branch(x.X, depth-1))
+	out := b.newBranch(ir.SideEither, false, p.x, p.y)
+	if out != nil {
+		name, _ := ssax.LoadedField(p.x)
+		out.Op, out.Topic = p.op.String(), heuristic.TopicField.Matches(name)
+		if p.k != nil {
+			out.Consts = constLineage(p.k).Consts
 		}
-	case *ssa.BinOp:
-		return b.comparisonBranch(x)
-	case *ssa.Call:
-		if of, found := errorPredicate(x); of != nil {
-			return b.errorBranch(of, found)
-		} else if found != 0 {
-			return nil
-		}
-		out := b.newBranch(ir.SideEither, isOpaque(x), x)
+	}
+	return out
+}
+
+func (b *branchBuilder) boolBranch(p predicate) *ir.Branch {
+	source := p.x
+	if x, ok := source.(*ssa.Extract); ok {
+		source = x.Tuple
+	}
+	if c, ok := source.(*ssa.Call); ok {
+		out := b.newBranch(ir.SideEither, isOpaque(c), p.x)
 		if out != nil {
-			out.ComparesTimes = comparesTimes(x)
+			out.ComparesTimes = comparesTimes(c)
+			if c.Call.IsInvoke() {
+				out.Call = b.nodeID(c) + 1
+			}
 		}
-		return b.withInterfaceCall(out, x)
-	case *ssa.Extract:
-		switch t := x.Tuple.(type) {
-		case *ssa.Lookup:
-			return b.newBranch(ir.SideTrue, true, t.X, t.Index)
-		case *ssa.Call:
-			return b.withInterfaceCall(b.newBranch(ir.SideEither, isOpaque(t), x), t)
-		}
-		return nil
+		return out
 	}
-	return b.newBranch(ir.SideEither, false, v)
-}
-
-func (b *branchBuilder) withInterfaceCall(f *ir.Branch, c *ssa.Call) *ir.Branch {
-	if id, ok := b.ids[c]; ok && f != nil && f.Opaque && c.Call.IsInvoke() {
-		f.Call = id + 1
+	if source == p.x {
+		return b.newBranch(ir.SideEither, false, p.x)
 	}
-	return f
+	if lookup, ok := source.(*ssa.Lookup); ok {
+		return b.newBranch(side(p.onTrue), true, lookup.X, lookup.Index)
+	}
+	return nil
 }
 
 func comparesTimes(c *ssa.Call) bool {
@@ -76,14 +85,6 @@ func comparesTimes(c *ssa.Call) bool {
 func isOpaque(c *ssa.Call) bool {
 	fn := c.Call.StaticCallee()
 	return fn == nil || len(fn.Blocks) == 0
-}
-
-// negate swaps the sides of f, which may be nil, and returns it.
-func negate(f *ir.Branch) *ir.Branch {
-	if f != nil && f.Found != ir.SideEither {
-		f.Found = ir.SideTrue + ir.SideFalse - f.Found
-	}
-	return f
 }
 
 func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *ir.Branch {
@@ -101,53 +102,6 @@ func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *
 	return &ir.Branch{From: out, Found: found, Opaque: opaque}
 }
 
-func (b *branchBuilder) comparisonBranch(x *ssa.BinOp) *ir.Branch {
-	v, c := x.X, x.Y
-	op := x.Op
-	if _, ok := v.(*ssa.Const); ok {
-		v, c, op = c, v, swapComparison(op)
-	}
-	k, ok := c.(*ssa.Const)
-	switch {
-	case ssax.IsError(v.Type()) && ok && k.Value == nil:
-		return b.errorBranch(v, side(op == token.EQL))
-	case ssax.IsError(v.Type()):
-		found := sentinelSide(c)
-		if found == 0 {
-			return nil
-		}
-		if op == token.NEQ {
-			found = ir.SideTrue + ir.SideFalse - found
-		}
-		return b.errorBranch(v, found)
-	case ok && k.Value == nil:
-		return b.newBranch(side(op == token.NEQ), false, v)
-	}
-	if list := lenOperand(v); list != nil {
-		if !ok {
-			return nil
-		}
-		return b.newBranch(side(!testsEmpty(op, k)), false, list)
-	}
-	if lenOperand(c) != nil {
-		return nil
-	}
-	if ok && isZero(k) && (op == token.EQL || op == token.NEQ) {
-		if _, named := types.Unalias(v.Type()).(*types.Named); !named {
-			return b.newBranch(side(op == token.NEQ), false, v)
-		}
-	}
-	out := b.newBranch(ir.SideEither, false, v, c)
-	if out != nil {
-		name, _ := ssax.LoadedField(v)
-		out.Op, out.Topic = op.String(), heuristic.TopicField.Matches(name)
-		if ok {
-			out.Consts = constLineage(k).Consts
-		}
-	}
-	return out
-}
-
 func side(onTrue bool) ir.Side {
 	if onTrue {
 		return ir.SideTrue
@@ -161,29 +115,6 @@ func lenOperand(v ssa.Value) ssa.Value {
 		return c.Call.Args[0]
 	}
 	return nil
-}
-
-// testsEmpty reports whether comparing a length with k by op is true for an empty
-// collection, as in == 0 or < 1.
-func testsEmpty(op token.Token, k *ssa.Const) bool {
-	n, _ := constant.Int64Val(constant.ToInt(k.Value))
-	switch op {
-	case token.EQL:
-		return n == 0
-	case token.LSS, token.LEQ:
-		return true
-	}
-	return false
-}
-
-func isZero(k *ssa.Const) bool {
-	switch k.Value.Kind() {
-	case constant.String:
-		return constant.StringVal(k.Value) == ""
-	case constant.Int, constant.Float:
-		return constant.Sign(k.Value) == 0
-	}
-	return false
 }
 
 // errorBranch describes a branch on the error of a lookup, which reveals whether
@@ -209,120 +140,79 @@ func (b *branchBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Branch {
 	return nil
 }
 
-// errorPredicate recognizes errors.Is(err, ErrX) and similar predicates. It returns
-// the tested error and the side on which the item exists. It returns (nil,
-// SideEither) if the predicate is not about existence, and (nil, 0) if c is not an
-// error predicate.
-func errorPredicate(c *ssa.Call) (of ssa.Value, found ir.Side) {
-	args := c.Call.Args
-	if len(args) == 0 || !ssax.IsError(args[0].Type()) {
-		return nil, 0
+// existenceBranch describes a test for a kind of error, if the name of the sentinel or
+// function shows whether an item exists.
+func (b *branchBuilder) existenceBranch(p predicate) *ir.Branch {
+	var name string
+	if sentinel := ssax.LoadedGlobal(p.y); sentinel != nil {
+		name = sentinel.Name()
+	} else if p.y == nil {
+		name = ssax.CalleeName(&p.call.Call)
 	}
-	if len(args) > 1 {
-		found = sentinelSide(args[1])
-	} else if fn := c.Call.StaticCallee(); fn != nil {
-		found = existenceSide(fn.Name())
-	}
-	if found == 0 {
-		return nil, ir.SideEither
-	}
-	return args[0], found
-}
-
-func sentinelSide(v ssa.Value) ir.Side {
-	if g := ssax.LoadedGlobal(v); g != nil {
-		return existenceSide(g.Name())
-	}
-	return 0
-}
-
-// existenceSide returns the side on which an item exists, judging by the name of an
-// error or predicate, or 0.
-func existenceSide(name string) ir.Side {
 	switch {
 	case heuristic.NotFoundError.Matches(name):
-		return ir.SideFalse
+		return b.errorBranch(p.x, side(!p.onTrue))
 	case heuristic.DuplicateError.Matches(name):
-		return ir.SideTrue
+		return b.errorBranch(p.x, side(p.onTrue))
 	}
-	return 0
+	return nil
 }
 
-// constComparison identifies a comparison by the names of its operands.
-type constComparison struct{ value, constant string }
+// A caseName identifies a comparison by the names of its operands.
+type caseName struct{ subject, constant string }
 
-// markConstTests links the branches that compare one value with different
-// constants, so that infeasible paths can be pruned.
-func (b *branchBuilder) markConstTests(blocks []ir.Block) {
-	found := map[*ssa.BasicBlock]constComparison{}
-	var all []constComparison
-	for _, block := range b.fn.Blocks {
-		branch, ok := block.Instrs[len(block.Instrs)-1].(*ssa.If)
-		if !ok {
-			continue
-		}
-		if c, ok := b.comparedIn(branch.Cond); ok {
-			found[block] = c
-			if !slices.Contains(all, c) {
-				all = append(all, c)
-			}
+// switchCase recognizes a comparison with a constant, or a test of the concrete type
+// of a parameter, and links it to the other cases of the same value.
+func (b *branchBuilder) switchCase(p predicate) *ir.Case {
+	var name caseName
+	var c ir.Case
+	if p.isEquality() && p.k != nil && p.k.Value != nil {
+		name, c.Side = caseName{b.stableName(p.x), p.k.Value.ExactString()}, ir.Btoi(p.op == token.NEQ)
+	} else if t := assertionOf(p.x); t != nil && !types.IsInterface(t.AssertedType) {
+		if param, ok := t.X.(*ssa.Parameter); ok {
+			c = ir.Case{Side: ir.Btoi(!p.onTrue), Param: b.paramIndex(param), Type: types.TypeString(t.AssertedType, nil)}
+			name = caseName{param.Name() + ".(type)", c.Type}
 		}
 	}
-	for _, block := range b.fn.Blocks {
-		c, ok := found[block]
-		if !ok {
-			continue
-		}
-		m := &ir.ConstTest{Key: ir.Key{Kind: 'e', Index: slices.Index(all, c)}}
-		for i, o := range all {
-			if o.value == c.value && o != c {
-				m.Others = append(m.Others, ir.Key{Kind: 'e', Index: i})
-			}
-		}
-		if x, ok := block.Instrs[len(block.Instrs)-1].(*ssa.If).Cond.(*ssa.BinOp); ok && x.Op == token.NEQ {
-			m.Side = 1
-		}
-		if len(m.Others) > 0 {
-			blocks[block.Index].ConstTest = m
+	if name.subject == "" {
+		return nil
+	}
+	if !slices.Contains(b.cases, name) {
+		b.cases = append(b.cases, name)
+	}
+	out := new(c)
+	out.Key = ir.Key{Kind: 'e', Index: slices.Index(b.cases, name)}
+	for _, other := range b.bySubject[name.subject] {
+		if other.Key != out.Key {
+			other.Others, out.Others = append(other.Others, out.Key), append(out.Others, other.Key)
 		}
 	}
+	b.bySubject[name.subject] = append(b.bySubject[name.subject], out)
+	return out
 }
 
-// comparedIn recognizes a condition such as msg.Topic == "orders".
-func (b *branchBuilder) comparedIn(cond ssa.Value) (constComparison, bool) {
-	x, ok := cond.(*ssa.BinOp)
-	if !ok || x.Op != token.EQL && x.Op != token.NEQ {
-		return constComparison{}, false
+// assertionOf returns the type assertion whose ok result is v, or nil.
+func assertionOf(v ssa.Value) (t *ssa.TypeAssert) {
+	if e, ok := v.(*ssa.Extract); ok && e.Index == 1 {
+		t, _ = e.Tuple.(*ssa.TypeAssert)
 	}
-	v, c := x.X, x.Y
-	if _, ok := v.(*ssa.Const); ok {
-		v, c = c, v
-	}
-	k, ok := c.(*ssa.Const)
-	if !ok || k.Value == nil || ssax.IsBool(k.Type()) {
-		return constComparison{}, false
-	}
-	name := b.stableName(v, limit.ConditionDepth.Max())
-	return constComparison{name, k.Value.ExactString()}, name != ""
+	return t
 }
 
 // stableName returns a name that is equal for all reads of the same value, or "" if
 // the value may change.
-func (b *branchBuilder) stableName(v ssa.Value, depth int) string {
-	if b.exhausted(limit.ConditionDepth, depth) {
-		return ""
-	}
+func (b *branchBuilder) stableName(v ssa.Value) string {
 	switch x := v.(type) {
 	case *ssa.UnOp:
 		if f, ok := x.X.(*ssa.FieldAddr); ok && x.Op == token.MUL && !b.storesTo(f) {
-			if base := b.stableName(f.X, depth-1); base != "" {
+			if base := b.stableName(f.X); base != "" {
 				return base + "." + ssax.FieldName(f.X.Type(), f.Field)
 			}
 		}
 		return ""
 	case *ssa.Call:
 		if isKindGetter(&x.Call) {
-			if base := b.stableName(x.Call.Value, depth-1); base != "" {
+			if base := b.stableName(x.Call.Value); base != "" {
 				return base + "." + x.Call.Method.Name()
 			}
 		}
@@ -356,27 +246,4 @@ func (b *branchBuilder) storesTo(f *ssa.FieldAddr) bool {
 		}
 	}
 	return false
-}
-
-// typeTest recognizes a type switch case or comma-ok assertion of a parameter to a
-// concrete type. It returns nil for other conditions.
-func (b *branchBuilder) typeTest(cond ssa.Value) *ir.TypeTest {
-	e, ok := cond.(*ssa.Extract)
-	if !ok || e.Index != 1 {
-		return nil
-	}
-	t, ok := e.Tuple.(*ssa.TypeAssert)
-	if !ok || types.IsInterface(t.AssertedType) {
-		return nil
-	}
-	p, ok := t.X.(*ssa.Parameter)
-	if !ok {
-		return nil
-	}
-	for i, q := range b.fn.Params {
-		if q == p {
-			return &ir.TypeTest{Param: i, Type: types.TypeString(t.AssertedType, nil)}
-		}
-	}
-	return nil
 }

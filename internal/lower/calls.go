@@ -83,7 +83,7 @@ func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 	}
 	if fn := c.StaticCallee(); fn != nil {
 		b.p.Enqueue(fn)
-		n.Static = ssax.FuncSymbol(fn)
+		n.Static = b.symbols.Get(fn, ssax.FuncSymbol)
 		n.WaitsOnTimer = n.Static == "time.Sleep"
 		n.Recv = fn.Signature.Recv() != nil
 		n.MediatorRequest = mediatorRequestType(fn)

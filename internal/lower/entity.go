@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -199,7 +200,15 @@ func keyFields(fn *ssa.Function, key []string) []string {
 	if fn == nil || len(fn.Params) == 0 {
 		return nil
 	}
-	r := fieldCollector{of: fn.Params[0], seen: map[ssa.Value]bool{}}
+	var fields []string
+	collect := func(v ssa.Value) defs.Edges {
+		name, owner := ssax.LoadedField(v)
+		if defs.Find(owner, defs.Assignments, func(v ssa.Value) bool { return v == fn.Params[0] }) == nil {
+			return defs.AllEdges &^ defs.Writers
+		}
+		fields = append(fields, name)
+		return 0
+	}
 	for _, block := range fn.Blocks {
 		for _, i := range block.Instrs {
 			s, ok := i.(*ssa.Store)
@@ -207,72 +216,10 @@ func keyFields(fn *ssa.Function, key []string) []string {
 				continue
 			}
 			if a, ok := s.Addr.(*ssa.FieldAddr); ok && slices.Contains(key, ssax.FieldName(a.X.Type(), a.Field)) {
-				r.read(s.Val)
+				defs.Slice(collect, s.Val)
 			}
 		}
 	}
-	slices.Sort(r.fields)
-	return slices.Compact(r.fields)
-}
-
-// fieldCollector collects the receiver fields that values are computed from.
-type fieldCollector struct {
-	of     *ssa.Parameter
-	seen   map[ssa.Value]bool
-	fields []string
-}
-
-func (r *fieldCollector) read(v ssa.Value) {
-	if v == nil || r.seen[v] {
-		return
-	}
-	r.seen[v] = true
-	switch x := v.(type) {
-	case *ssa.FieldAddr:
-		if r.isReceiver(x.X) {
-			r.fields = append(r.fields, ssax.FieldName(x.X.Type(), x.Field))
-			return
-		}
-	case *ssa.Field:
-		if x.X == r.of {
-			r.fields = append(r.fields, ssax.FieldName(x.X.Type(), x.Field))
-			return
-		}
-	case *ssa.Alloc: // the list of a variadic call
-		for _, s := range storesAndElements(x) {
-			r.read(s)
-		}
-		return
-	}
-	if i, ok := v.(ssa.Instruction); ok {
-		for _, o := range i.Operands(nil) {
-			r.read(*o)
-		}
-	}
-}
-
-// isReceiver reports whether v is the receiver or a local copy of it.
-func (r *fieldCollector) isReceiver(v ssa.Value) bool {
-	a, ok := v.(*ssa.Alloc)
-	return v == r.of || ok && slices.Contains(storesAndElements(a), ssa.Value(r.of))
-}
-
-// storesAndElements returns the values stored in a or in its elements.
-func storesAndElements(a *ssa.Alloc) []ssa.Value {
-	var out []ssa.Value
-	for _, u := range *a.Referrers() {
-		switch x := u.(type) {
-		case *ssa.Store:
-			if x.Addr == a {
-				out = append(out, x.Val)
-			}
-		case *ssa.IndexAddr:
-			for _, w := range *x.Referrers() {
-				if s, ok := w.(*ssa.Store); ok && s.Addr == x {
-					out = append(out, s.Val)
-				}
-			}
-		}
-	}
-	return out
+	slices.Sort(fields)
+	return slices.Compact(fields)
 }

@@ -8,7 +8,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -32,16 +32,12 @@ func (p *Lowerer) findEnvelopes() {
 			}
 		}
 	}
-	for range limit.EnvelopeNesting.Max() {
-		known := len(p.types.envelopes)
+	for known := -1; known < len(p.types.envelopes); {
+		known = len(p.types.envelopes)
 		for _, fn := range fns {
 			p.findEnvelopesIn(fn)
 		}
-		if len(p.types.envelopes) == known {
-			return
-		}
 	}
-	p.out.Limits.Record(limit.EnvelopeNesting, "")
 }
 
 // WithClosures returns fn and all function literals nested in it.
@@ -84,15 +80,12 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 	if known != nil && slices.Contains(known.senders, ssax.FuncSymbol(fn)) {
 		return
 	}
-	m := &messageSearch{p: p, seen: map[ssa.Value]bool{}}
-	if !m.visit(v, limit.EnvelopeDepth.Max()) {
-		if m.truncated {
-			p.out.Limits.Record(limit.EnvelopeDepth, ssax.FuncSymbol(fn))
-		}
+	broker, found := p.messageIn(v)
+	if !found {
 		return
 	}
 	if known == nil {
-		known = &envelope{broker: m.broker}
+		known = &envelope{broker: broker}
 		p.types.envelopes[n.Origin()] = known
 	}
 	known.senders = append(known.senders, ssax.FuncSymbol(fn))
@@ -100,101 +93,21 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 	p.out.Feeders[key] = append(p.out.Feeders[key], ssax.FuncSymbol(fn))
 }
 
-// messageSearch searches the values that a value is computed from for a message,
-// within one function.
-type messageSearch struct {
-	p         *Lowerer
-	seen      map[ssa.Value]bool
-	broker    string
-	truncated bool // the search reached its depth limit
-}
-
-func (m *messageSearch) exhausted(depth int) bool {
-	m.truncated = m.truncated || depth <= 0
-	return depth <= 0
-}
-
-func (m *messageSearch) visit(v ssa.Value, depth int) bool {
-	if v == nil || m.seen[v] || m.exhausted(depth) {
-		return false
-	}
-	m.seen[v] = true
-	if m.isMessage(v.Type()) {
-		return true
-	}
-	switch x := v.(type) {
-	case *ssa.Const, *ssa.Function, *ssa.Global, *ssa.Parameter, *ssa.FreeVar, *ssa.Builtin:
-		return false
-	case *ssa.Call:
-		return m.visitCall(x, depth)
-	case *ssa.Alloc:
-		return m.visitStores(x, depth)
-	}
-	i, ok := v.(ssa.Instruction)
-	if !ok {
-		return false
-	}
-	for _, op := range i.Operands(nil) {
-		if m.visit(*op, depth-1) {
-			return true
+// messageIn reports whether v is computed from a message in its function, and
+// returns the broker of that message.
+func (p *Lowerer) messageIn(v ssa.Value) (broker string, found bool) {
+	defs.Slice(func(v ssa.Value) defs.Edges {
+		if found {
+			return 0
 		}
-	}
-	return false
-}
-
-// isMessage reports whether t is a message or envelope type, and records its
-// broker.
-func (m *messageSearch) isMessage(t types.Type) bool {
-	broker, ok := m.p.types.deliveryOf(t)
-	if ok {
-		m.broker = broker
-	}
-	return ok
-}
-
-// visitCall reports whether c receives a message, or is not in the catalog and
-// takes one.
-func (m *messageSearch) visitCall(c *ssa.Call, depth int) bool {
-	if e := m.p.entries.of(&c.Call); e != nil {
-		if e.Kind == catalog.Receive {
-			m.broker = e.Broker
-		}
-		return e.Kind == catalog.Receive
-	}
-	return m.visitAll(ssax.OperandsOf(&c.Call), depth-1)
-}
-
-func (m *messageSearch) visitAll(vs []ssa.Value, depth int) bool {
-	for _, v := range vs {
-		if m.visit(v, depth) {
-			return true
-		}
-	}
-	return false
-}
-
-// visitStores reports whether message data is stored in variable a or its fields,
-// directly or by a call such as json.Unmarshal.
-func (m *messageSearch) visitStores(a ssa.Value, depth int) bool {
-	for _, r := range *a.Referrers() {
-		switch x := r.(type) {
-		case *ssa.Store:
-			if x.Addr == a && m.visit(x.Val, depth-1) {
-				return true
-			}
-		case *ssa.FieldAddr:
-			if !m.exhausted(depth-1) && m.visitStores(x, depth-1) {
-				return true
-			}
-		case *ssa.MakeInterface:
-			if !m.exhausted(depth-1) && m.visitStores(x, depth-1) {
-				return true
-			}
-		case *ssa.Call:
-			if m.visitAll(ssax.OperandsOf(&x.Call), depth-1) {
-				return true
+		broker, found = p.types.deliveryOf(v.Type())
+		if call, ok := v.(*ssa.Call); ok && !found {
+			if e := p.entries.of(&call.Call); e != nil {
+				broker, found = e.Broker, e.Kind == catalog.Receive
+				return 0
 			}
 		}
-	}
-	return false
+		return defs.AllEdges
+	}, v)
+	return broker, found
 }

@@ -185,21 +185,9 @@ func nonZeroSucc(at *ssa.BasicBlock, counts []ssa.Value) *ssa.BasicBlock {
 // comparesWithZero reports whether v is true exactly if the counter is non-zero, or
 // exactly if it is zero.
 func comparesWithZero(v ssa.Value, counts []ssa.Value) (nonZero, zero bool) {
-	x, ok := v.(*ssa.BinOp)
-	if !ok || !slices.Contains(counts, x.X) {
-		return false, false
-	}
-	k, ok := x.Y.(*ssa.Const)
-	if !ok || k.Value == nil {
-		return false, false
-	}
-	switch k.Value.ExactString() {
-	case "0":
-		return x.Op == token.GTR || x.Op == token.NEQ, x.Op == token.EQL || x.Op == token.LEQ
-	case "1":
-		return x.Op == token.GEQ, x.Op == token.LSS
-	}
-	return false, false
+	p := parsePredicate(v)
+	ok := p.testsZero() && slices.Contains(counts, p.x)
+	return ok && p.onTrue, ok && !p.onTrue
 }
 
 // returnsSuccess reports whether the block returns success regardless of the

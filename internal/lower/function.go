@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -36,16 +35,15 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	b.out = b.header()
 	b.values = newValueBuilder(ix, p.Enqueue)
 	b.deps = newLineageBuilder(ix, b.out)
-	b.outcomes = &outcomeBuilder{ix, b.values, ssax.Nilness{Limits: ix.limits, Func: ix.symbol}}
+	b.outcomes = &outcomeBuilder{ix, b.values}
 	b.keys = &keyReader{ix, b.deps}
 	b.queries = &queryReader{ix, b.deps}
-	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys}
+	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys, nil, map[string][]*ir.Case{}}
 
 	for _, block := range fn.Blocks {
 		b.block(block)
 	}
 	b.joinReturns()
-	b.branches.markConstTests(b.out.Blocks)
 	b.deps.recordOutflows()
 	b.recordRetryOptions()
 	b.deps.resolveDeltas()
@@ -109,7 +107,7 @@ func (b *funcBuilder) header() *ir.Func {
 			out.HasErrorField = out.HasErrorField || ssax.HasErrorField(t)
 		}
 	}
-	out.Nodes = make([]*ir.Node, len(b.ids))
+	out.Nodes, out.Blocks = make([]*ir.Node, len(b.ids)), make([]ir.Block, 0, len(fn.Blocks))
 	return out
 }
 
@@ -132,14 +130,8 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 				out.Phis = append(out.Phis, b.outcomes.phi(i))
 			}
 		case *ssa.If:
-			if len(out.Succs) == 1 {
-				break
-			}
-			out.Cond = b.outcomes.cond(i.Cond, limit.OutcomeDepth.Max())
-			out.RecordsFailure = out.Cond != nil && b.recordsFailure(block, out.Cond)
-			out.ContextDone, out.CallTests, out.Type = ssax.IsContextDoneCase(i.Cond), b.branches.callTests(i.Cond), b.branches.typeTest(i.Cond)
-			if out.Branch = b.branches.branch(i.Cond, limit.ConditionDepth.Max()); out.Branch != nil {
-				out.Branch.Pos = b.syntax.position(i.Cond.Pos())
+			if len(out.Succs) != 1 {
+				out.Predicate = b.branches.predicate(block, i.Cond)
 			}
 		}
 		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
@@ -164,7 +156,7 @@ func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
 		if kind == ir.NodeBuffer {
 			return b.bufferNode(i)
 		}
-		return &ir.Node{Key: b.outcomes.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.outcomes.source(i.Val, limit.OutcomeDepth.Max())}
+		return &ir.Node{Key: b.outcomes.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.outcomes.source(i.Val)}
 	case *ssa.Send:
 		return b.sendNode(i)
 	case *ssa.Select:
@@ -191,10 +183,10 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 		n.Results = append(n.Results, b.values.of(v))
 		switch r {
 		case b.out.ErrResult:
-			n.Err = b.outcomes.source(v, limit.OutcomeDepth.Max())
+			n.Err = b.outcomes.source(v)
 			n.FinalError = b.finalError(returnedValue(i.Block(), v))
 		case b.out.BoolResult:
-			n.Bool = b.outcomes.source(v, limit.OutcomeDepth.Max())
+			n.Bool = b.outcomes.source(v)
 		}
 	}
 	return n

@@ -42,7 +42,7 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 	ix := &funcIndex{
 		programIndex: prog,
 		fn:           fn,
-		symbol:       ssax.FuncSymbol(fn),
+		symbol:       prog.symbols.Get(fn, ssax.FuncSymbol),
 		limits:       limits,
 		ids:          map[ssa.Instruction]int{},
 		phis:         map[*ssa.Phi]int{},

@@ -92,9 +92,15 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 	}
 	d.pending[v] = true
 	before := d.cycles
-	out := &ir.Lineage{}
-	out.Add(d.compute(v))
-	d.addMutations(v, out)
+	out := d.compute(v)
+	if out == nil {
+		out = &ir.Lineage{}
+	}
+	var stored ir.Lineage
+	if d.addMutations(v, &stored); !stored.IsEmpty() {
+		out = out.Clone()
+		out.Add(&stored)
+	}
 	delete(d.pending, v)
 	if d.cycles == before {
 		d.memo[v] = out

@@ -17,6 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -59,8 +60,12 @@ type programIndex struct {
 	entries *entryResolver
 	types   *typeInfo
 	inits   globalInits
-	defs    *defs.Index
-	wiring  *wiring
+	nilness *ssax.Nilness
+	symbols memo.Map[*ssa.Function, string]
+	// plainValues holds one Value for each constant and untraced type.
+	plainValues memo.Map[plainValue, *ir.Value]
+	defs        *defs.Index
+	wiring      *wiring
 }
 
 // An Observer collects facts from the SSA form while it is being lowered.
@@ -92,6 +97,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 			entries: newEntryResolver(cat),
 			types:   newTypeInfo(cat, units),
 			inits:   globalInits{},
+			nilness: ssax.NewNilness(),
 		},
 		seen: map[*ssa.Function]bool{},
 		out:  out,
@@ -262,3 +268,10 @@ func (p *Lowerer) ClassOf(t types.Type) catalog.Class { return p.types.Of(t) }
 
 // InTest reports whether pos is in a test file.
 func (p *Lowerer) InTest(pos token.Pos) bool { return p.syntax.inTest(pos) }
+
+// Release frees the SSA form and its indexes. Nothing can be lowered afterwards.
+func (p *Lowerer) Release() {
+	p.SSA, p.queue, p.seen, p.observer = nil, nil, nil, nil
+	*p.syntax = syntaxIndex{fset: p.syntax.fset}
+	p.programIndex = programIndex{syntax: p.syntax, types: p.types}
+}

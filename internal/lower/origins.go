@@ -5,164 +5,72 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
-	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // originsOf returns the values that vs derive from, ignoring services, handles,
 // contexts and constants.
 func (ix *funcIndex) originsOf(vs ...ssa.Value) []ir.Origin {
-	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: limit.OriginSteps.Max()}
-	w.all(vs, limit.OriginDepth.Max()+1)
-	return w.sorted()
-}
-
-// sorted returns the origins found, sorted and without duplicates.
-func (w *originWalk) sorted() []ir.Origin {
-	slices.SortFunc(w.out, func(x, y ir.Origin) int {
-		if x.Kind != y.Kind {
-			return int(x.Kind) - int(y.Kind)
+	var out []ir.Origin
+	budget := limit.OriginSteps.Max()
+	defs.Slice(func(v ssa.Value) defs.Edges {
+		if v.Parent() == nil || !ix.spend(limit.OriginSteps, &budget) {
+			return 0
 		}
-		return x.Index - y.Index
-	})
-	return slices.Compact(w.out)
-}
-
-type originWalk struct {
-	index  *funcIndex
-	seen   map[ssa.Value]bool
-	budget int
-	out    []ir.Origin
-}
-
-func (w *originWalk) add(kind byte, a int) { w.out = append(w.out, ir.Origin{Kind: kind, Index: a}) }
-
-func (w *originWalk) visit(v ssa.Value, depth int) {
-	if v == nil || w.seen[v] || w.index.exhausted(limit.OriginDepth, depth) || !w.index.spend(limit.OriginSteps, &w.budget) {
-		return
-	}
-	w.seen[v] = true
-	if !w.index.types.isData(v.Type()) {
-		switch v := v.(type) {
-		case *ssa.MakeClosure:
-			w.all(v.Bindings, depth)
-		case *ssa.Call: // a query under construction
-			w.all(ssax.OperandsOf(&v.Call), depth)
+		isData := ix.types.isData(v.Type())
+		if isData {
+			out = ix.addOrigin(out, v)
 		}
-		return
-	}
-	switch v := v.(type) {
-	case *ssa.Parameter:
-		w.add('a', w.index.paramIndex(v))
-	case *ssa.FreeVar:
-		w.add('f', w.index.freeIndex(v))
-	case *ssa.Call:
-		w.add('c', w.index.nodeID(v))
-		w.all(ssax.OperandsOf(&v.Call), depth)
-	case *ssa.Alloc:
-		w.alloc(v, depth)
-	case *ssa.MakeMap:
-		w.entries(v, depth)
-	case *ssa.Const, *ssa.Global, *ssa.Function, *ssa.Builtin:
-	case ssa.Instruction:
-		for _, o := range v.Operands(nil) {
-			w.visit(*o, depth-1)
+		switch v.(type) {
+		case *ssa.Call, *ssa.MakeClosure: // possibly a query under construction
+			return defs.Operands
+		case *ssa.FreeVar, *ssa.MakeMap:
+			return defs.Members
 		}
-	}
-}
-
-func (w *originWalk) entries(m *ssa.MakeMap, depth int) {
-	for _, r := range *m.Referrers() {
-		if u, ok := r.(*ssa.MapUpdate); ok {
-			w.visit(u.Key, depth-1)
-			w.visit(u.Value, depth-1)
+		if isData {
+			return defs.AllEdges
 		}
-	}
-}
-
-func (w *originWalk) all(vs []ssa.Value, depth int) {
-	for _, v := range vs {
-		w.visit(v, depth-1)
-	}
-}
-
-func (w *originWalk) alloc(a *ssa.Alloc, depth int) {
-	w.add('m', w.index.cellIndex(a))
-	w.all(w.index.stores[a], depth)
-	for _, f := range w.index.fieldStores[a] {
-		w.visit(f.value, depth-1)
-	}
-	for _, r := range *a.Referrers() {
-		if m, ok := r.(*ssa.MakeInterface); ok && m.Referrers() != nil {
-			w.outParam(*m.Referrers(), depth)
-		}
-	}
-	w.outParam(*a.Referrers(), depth)
-}
-
-// outParam visits the calls that receive the address of a variable. Like
-// json.Unmarshal, they may store their other arguments in it.
-func (w *originWalk) outParam(refs []ssa.Instruction, depth int) {
-	for _, r := range refs {
-		if c, ok := r.(*ssa.Call); ok {
-			w.visit(c, depth-1)
-			w.all(c.Call.Args, depth)
-		}
-	}
+		return 0
+	}, vs...)
+	return out
 }
 
 // directOriginsOf returns the parameters, variables and call results that vs are
 // copies or fields of. For a struct literal, it includes the values copied whole
 // into its fields.
 func (ix *funcIndex) directOriginsOf(vs []ssa.Value) []ir.Origin {
-	w := originWalk{index: ix, seen: map[ssa.Value]bool{}, budget: limit.OriginSteps.Max()}
-	for _, v := range vs {
-		if ix.types.isData(v.Type()) {
-			w.direct(v, true)
+	var out []ir.Origin
+	var variables []ssa.Value
+	follow := func(edges defs.Edges) func(ssa.Value) defs.Edges {
+		return func(v ssa.Value) defs.Edges {
+			if out = ix.addOrigin(out, v); len(ix.fieldStores[allocOf(v)]) > 0 {
+				variables = append(variables, v)
+			}
+			return defs.Copies | defs.Assignments | defs.Elements | edges
 		}
 	}
-	return w.sorted()
+	defs.Slice(follow(defs.Fields), slices.DeleteFunc(slices.Clone(vs), func(v ssa.Value) bool { return !ix.types.isData(v.Type()) })...)
+	defs.Slice(follow(defs.Members), variables...)
+	return out
 }
 
-func (w *originWalk) direct(v ssa.Value, fields bool) {
-	if w.seen[v] || !w.index.spend(limit.OriginSteps, &w.budget) {
-		return
-	}
-	w.seen[v] = true
+// addOrigin adds v to list if it is a parameter, variable or call.
+func (ix *funcIndex) addOrigin(list []ir.Origin, v ssa.Value) []ir.Origin {
+	var o ir.Origin
 	switch v := v.(type) {
 	case *ssa.Parameter:
-		w.add('a', w.index.paramIndex(v))
+		o = ir.Origin{Kind: 'a', Index: ix.paramIndex(v)}
 	case *ssa.FreeVar:
-		w.add('f', w.index.freeIndex(v))
+		o = ir.Origin{Kind: 'f', Index: ix.freeIndex(v)}
 	case *ssa.Call:
-		w.add('c', w.index.nodeID(v))
+		o = ir.Origin{Kind: 'c', Index: ix.nodeID(v)}
 	case *ssa.Alloc:
-		w.variable(v, fields)
-	case *ssa.FieldAddr:
-		if fields {
-			w.direct(v.X, fields)
-		}
-	case *ssa.Field:
-		if fields {
-			w.direct(v.X, fields)
-		}
-	case *ssa.UnOp, *ssa.MakeInterface, *ssa.ChangeType, *ssa.Convert, *ssa.Extract, *ssa.Slice, *ssa.IndexAddr, *ssa.Phi, *ssa.Next, *ssa.Range:
-		for _, o := range v.(ssa.Instruction).Operands(nil) {
-			if *o != nil {
-				w.direct(*o, fields)
-			}
-		}
+		o = ir.Origin{Kind: 'm', Index: ix.cellIndex(v)}
 	}
-}
-
-// variable records a and the values copied into it, its elements or its fields.
-func (w *originWalk) variable(a *ssa.Alloc, fields bool) {
-	w.add('m', w.index.cellIndex(a))
-	for _, s := range w.index.stores[a] {
-		w.direct(s, fields)
+	if o.Kind == 0 || slices.Contains(list, o) {
+		return list
 	}
-	for _, f := range w.index.fieldStores[a] {
-		w.direct(f.value, false)
-	}
+	return append(list, o)
 }

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/constant"
 	"go/token"
 	"go/types"
 	"slices"
@@ -9,9 +8,9 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -19,46 +18,42 @@ import (
 // so that a path can track which calls failed.
 type outcomeBuilder struct {
 	*funcIndex
-	values  *valueBuilder
-	nilness ssax.Nilness
+	values *valueBuilder
 }
 
 // key returns the key under which the outcome of v is tracked. An error extracted
 // from a call's result, as in res.Error or row.Scan(&x), is the outcome of that
 // call.
-func (b *outcomeBuilder) key(v ssa.Value, depth int) ir.Key {
-	if b.exhausted(limit.OutcomeDepth, depth) {
-		return ir.Key{}
-	}
+func (b *outcomeBuilder) key(v ssa.Value) ir.Key {
 	isBool := ssax.IsBool(v.Type())
 	switch v := v.(type) {
 	case *ssa.Extract:
 		if c, ok := v.Tuple.(*ssa.Call); ok {
-			return b.callKey(c, isBool, depth)
+			return b.callKey(c, isBool)
 		}
 	case *ssa.Call:
-		return b.callKey(v, isBool, depth)
+		return b.callKey(v, isBool)
 	case *ssa.Phi:
 		return ir.Key{Kind: 'p', Index: b.phis[v], Bool: isBool}
 	case *ssa.Parameter:
 		return ir.Key{Kind: 'a', Index: b.paramIndex(v), Bool: isBool}
 	case *ssa.MakeInterface, *ssa.ChangeInterface:
-		return b.key(firstOperand(v.(ssa.Instruction)), depth-1)
+		return b.key(firstOperand(v.(ssa.Instruction)))
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
-			return b.loadKey(v.X, isBool, depth)
+			return b.loadKey(v.X, isBool)
 		}
 	case *ssa.Field:
-		return b.resultKey(v.X, depth)
+		return b.resultKey(v.X)
 	}
 	return ir.Key{}
 }
 
 func firstOperand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
 
-func (b *outcomeBuilder) loadKey(x ssa.Value, isBool bool, depth int) ir.Key {
+func (b *outcomeBuilder) loadKey(x ssa.Value, isBool bool) ir.Key {
 	if f, ok := x.(*ssa.FieldAddr); ok {
-		return b.resultKey(f.X, depth)
+		return b.resultKey(f.X)
 	}
 	return b.addressKey(x, isBool)
 }
@@ -89,16 +84,16 @@ func addressPassed(a *ssa.Alloc) bool {
 // callKey returns the key for the outcome of c. A method on the result of a catalog
 // call, or an error wrapper, shares the key of its operand. A bool result such as
 // that of rows.Next has its own.
-func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool, depth int) ir.Key {
+func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool) ir.Key {
 	if isBool {
 		return ir.Key{Kind: 'c', Index: b.nodeID(c), Bool: true}
 	}
-	if k := b.resultMethodKey(c, depth); k.Kind != 0 {
+	if k := b.resultMethodKey(c); k.Kind != 0 {
 		k.Bool = isBool // cmd.Result() yields both a bool and an error
 		return k
 	}
 	if !c.Call.IsInvoke() {
-		if k := b.wrappedKey(c, depth); k.Kind != 0 {
+		if k := b.wrappedKey(c); k.Kind != 0 {
 			return k
 		}
 	}
@@ -107,24 +102,24 @@ func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool, depth int) ir.Key {
 
 // wrappedKey returns the key of err for a call such as errors.Wrap(err, "..."),
 // which is nil if err is.
-func (b *outcomeBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
+func (b *outcomeBuilder) wrappedKey(c *ssa.Call) ir.Key {
 	fn := c.Call.StaticCallee()
 	if fn == nil || b.entries.has(c) {
 		return ir.Key{}
 	}
 	if i, ok := b.nilness.WrappedParam(fn); ok {
-		return b.key(c.Call.Args[i], depth-1)
+		return b.key(c.Call.Args[i])
 	}
 	if fn.Blocks != nil && !heuristic.ErrorWrapperFunc.Matches(fn.Name()) {
 		return ir.Key{}
 	}
 	for _, a := range c.Call.Args {
 		if ssax.IsError(a.Type()) {
-			return b.key(a, depth-1)
+			return b.key(a)
 		}
 		if s, ok := a.(*ssa.Slice); ok { // errors.Join(err, err2)
 			if al, ok := s.X.(*ssa.Alloc); ok && len(b.stores[al]) > 0 && ssax.IsError(b.stores[al][0].Type()) {
-				return b.key(b.stores[al][0], depth-1)
+				return b.key(b.stores[al][0])
 			}
 		}
 	}
@@ -133,52 +128,37 @@ func (b *outcomeBuilder) wrappedKey(c *ssa.Call, depth int) ir.Key {
 
 // resultMethodKey returns the key of the catalog call whose result c inspects, as
 // cmd.Err() and future.Get(ctx) do.
-func (b *outcomeBuilder) resultMethodKey(c *ssa.Call, depth int) ir.Key {
+func (b *outcomeBuilder) resultMethodKey(c *ssa.Call) ir.Key {
 	recv, _ := ssax.ReceiverAndArgs(&c.Call)
 	if recv == nil || b.entries.has(c) {
 		return ir.Key{}
 	}
-	return b.resultKey(recv, depth)
+	return b.resultKey(recv)
 }
 
 // resultKey returns the key of the catalog call that produced v.
-func (b *outcomeBuilder) resultKey(v ssa.Value, depth int) ir.Key {
-	if b.exhausted(limit.OutcomeDepth, depth) { // x = x.Next() would recurse forever
-		return ir.Key{}
-	}
-	for range limit.ResultDepth.Max() {
-		switch x := v.(type) {
+func (b *outcomeBuilder) resultKey(v ssa.Value) (key ir.Key) {
+	defs.Slice(func(v ssa.Value) defs.Edges {
+		switch v := v.(type) {
 		case *ssa.Call:
-			if b.entries.has(x) {
-				return ir.Key{Kind: 'c', Index: b.nodeID(x)}
+			if !b.entries.has(v) {
+				return defs.Receivers
 			}
-			return b.resultMethodKey(x, depth-1)
-		case *ssa.Extract:
-			v = x.Tuple
-			continue
-		case *ssa.MakeInterface, *ssa.ChangeInterface, *ssa.ChangeType:
-			v = firstOperand(x.(ssa.Instruction))
-			continue
+			key = ir.Key{Kind: 'c', Index: b.nodeID(v)}
 		case *ssa.FieldAddr: // a method of an embedded type: cmd.baseCmd.Err()
-			if isEmbeddedField(x) {
-				v = x.X
-				continue
-			}
-		case *ssa.UnOp:
-			if a, ok := x.X.(*ssa.Alloc); ok && len(b.stores[a]) == 1 {
-				v = b.stores[a][0]
-				continue
+			if isEmbeddedField(v) {
+				return defs.Fields
 			}
 		case *ssa.Alloc:
-			if len(b.stores[x]) == 1 {
-				v = b.stores[x][0]
-				continue
+			if len(b.stores[v]) == 1 {
+				return defs.Assignments
 			}
+		case *ssa.TypeAssert, *ssa.Slice, *ssa.Convert:
+			return 0
 		}
-		return ir.Key{}
-	}
-	b.limits.Record(limit.ResultDepth, b.symbol)
-	return ir.Key{}
+		return defs.Copies
+	}, v)
+	return key
 }
 
 // isEmbeddedField reports whether x selects an embedded field.
@@ -188,10 +168,7 @@ func isEmbeddedField(x *ssa.FieldAddr) bool {
 }
 
 // source returns the outcome of v as a constant or key.
-func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
-	if b.exhausted(limit.OutcomeDepth, depth) {
-		return ir.OutcomeSource{}
-	}
+func (b *outcomeBuilder) source(v ssa.Value) ir.OutcomeSource {
 	switch x := v.(type) {
 	case *ssa.Const:
 		if x.Value == nil || x.Value.ExactString() == "false" {
@@ -201,7 +178,7 @@ func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 	case *ssa.MakeInterface, *ssa.Alloc:
 		return ir.OutcomeSource{Const: ir.Yes} // a concrete value, such as &AppError{...}, is a non-nil error
 	case *ssa.ChangeInterface:
-		return b.source(x.X, depth-1)
+		return b.source(x.X)
 	case *ssa.UnOp:
 		if ssax.LoadedGlobal(x) != nil && ssax.IsError(x.Type()) {
 			return ir.OutcomeSource{Const: ir.Yes} // a sentinel
@@ -211,149 +188,92 @@ func (b *outcomeBuilder) source(v ssa.Value, depth int) ir.OutcomeSource {
 			return ir.OutcomeSource{Const: ir.Yes}
 		}
 	case *ssa.BinOp:
-		if c := b.cond(x, depth-1); c != nil && c.Value == nil && c.OnTrue == ir.Yes && c.OnFalse == ir.No {
+		if c := b.cond(parsePredicate(x)); c != nil && c.Value == nil && c.OnTrue == ir.Yes && c.OnFalse == ir.No {
 			return ir.OutcomeSource{Key: c.Key}
 		}
 	}
-	return ir.OutcomeSource{Key: b.key(v, depth)}
+	return ir.OutcomeSource{Key: b.key(v)}
 }
 
-// cond returns the outcomes that each side of condition v implies, or nil.
-func (b *outcomeBuilder) cond(v ssa.Value, depth int) *ir.Cond {
-	if b.exhausted(limit.OutcomeDepth, depth) {
+// cond returns the outcomes that each side of p implies, or nil.
+func (b *outcomeBuilder) cond(p predicate) *ir.Cond {
+	c := ir.Cond{OnTrue: ir.Yes, OnFalse: ir.No}
+	switch list := lenOperand(p.x); {
+	case isErrorCollection(loopOperand(p)): // leaving the loop implies no outcome
+		c = ir.Cond{Key: b.key(loopOperand(p)), OnTrue: ir.Yes, Each: true}
+	case isErrorCollection(list) && p.testsZero():
+		c.Key = b.key(list)
+	case p.kind == ir.TestsSuccess:
+		c = ir.Cond{Key: b.key(p.x), OnTrue: ir.No, OnFalse: ir.Yes}
+	case p.kind == ir.TestsErrorKind:
+		c = ir.Cond{Key: b.key(p.x), OnTrue: ir.Yes}
+	case p.kind == ir.TestsBool:
+		c = b.boolCond(p.x)
+	case !p.isEquality() || p.k == nil:
+	case p.k.Value != nil: // status.Code(err) == codes.NotFound
+		c, p.onTrue = ir.Cond{Key: b.kindKey(p.x), OnTrue: ir.Yes, Kind: true}, p.op == token.EQL
+	case b.types.MayHoldHandle(p.x.Type()):
+		c.Value = b.values.of(p.x)
+	}
+	if c.Key.Kind == 0 && c.Value == nil {
 		return nil
 	}
-	switch x := v.(type) {
-	case *ssa.BinOp:
-		if c := b.errorCollectionCond(x, depth); c != nil {
-			return c
-		}
-		return b.compare(x, depth)
-	case *ssa.UnOp:
-		if x.Op == token.NOT {
-			c := b.cond(x.X, depth-1)
-			if c == nil {
-				return nil
-			}
-			return &ir.Cond{Key: c.Key, OnTrue: c.OnFalse, OnFalse: c.OnTrue, Value: c.Value, Kind: c.Kind, Text: c.Text}
-		}
-	case *ssa.Call:
-		if k, kind := b.predicateKey(x, depth); k.Kind != 0 {
-			return &ir.Cond{Key: k, OnTrue: ir.Yes, Kind: kind, Text: kind}
-		}
+	if !p.onTrue {
+		c.OnTrue, c.OnFalse = c.OnFalse, c.OnTrue
 	}
-	if c := b.assertionCond(v); c != nil {
-		return c
-	}
-	if c := b.errorCollectionCond(v, depth); c != nil {
-		return c
-	}
-	if k := b.key(v, depth); k.Kind != 0 {
-		return &ir.Cond{Key: k, OnTrue: ir.Yes, OnFalse: ir.No}
-	}
-	return nil
+	return new(c)
 }
 
-// assertionCond lowers a test of ok in tx, ok := ctx.Value(key).(*Tx).
-func (b *outcomeBuilder) assertionCond(v ssa.Value) *ir.Cond {
-	e, ok := v.(*ssa.Extract)
-	if !ok || e.Index != 1 {
-		return nil
+// boolCond returns the outcomes that the bool v implies.
+func (b *outcomeBuilder) boolCond(v ssa.Value) ir.Cond {
+	if c, ok := v.(*ssa.Call); ok && len(c.Call.Args) > 0 && ssax.PackageOf(c.Call.StaticCallee()) == "strings" {
+		if k := b.kindKey(c.Call.Args[0]); k.Kind != 0 {
+			return ir.Cond{Key: k, OnTrue: ir.Yes, Kind: true, Text: true}
+		}
 	}
-	a, ok := e.Tuple.(*ssa.TypeAssert)
-	if !ok || !b.types.MayHoldHandle(a.AssertedType) {
-		return nil
+	c := ir.Cond{Key: b.key(v), OnTrue: ir.Yes, OnFalse: ir.No}
+	if t := assertionOf(v); t != nil && b.types.MayHoldHandle(t.AssertedType) { // tx, ok := ctx.Value(key).(*Tx)
+		if x := b.values.of(t.X); x.Kind == ir.ValueCtxValue {
+			c.Value = x
+		}
 	}
-	x := b.values.of(a.X)
-	if x.Kind != ir.ValueCtxValue {
-		return nil
-	}
-	return &ir.Cond{Value: x, OnTrue: ir.Yes, OnFalse: ir.No}
-}
-
-// predicateKey returns the key of the error that a predicate such as errors.Is(err,
-// X) tests, and whether it tests the error's text.
-func (b *outcomeBuilder) predicateKey(c *ssa.Call, depth int) (k ir.Key, kind bool) {
-	if !ssax.IsBool(c.Type()) || c.Call.IsInvoke() || b.entries.has(c) {
-		return ir.Key{}, false
-	}
-	fn := c.Call.StaticCallee()
-	if fn == nil || len(c.Call.Args) == 0 {
-		return ir.Key{}, false
-	}
-	if x := c.Call.Args[0]; ssax.IsError(x.Type()) {
-		return b.key(x, depth-1), false
-	} else if fn.Pkg != nil && fn.Pkg.Pkg.Path() == "strings" {
-		return b.kindKey(x, depth-1), true
-	}
-	return ir.Key{}, false
+	return c
 }
 
 // kindKey returns the key of err in an expression such as err.Error() or
 // status.Code(err).
-func (b *outcomeBuilder) kindKey(v ssa.Value, depth int) ir.Key {
+func (b *outcomeBuilder) kindKey(v ssa.Value) ir.Key {
 	c, ok := v.(*ssa.Call)
 	if !ok {
 		return ir.Key{}
 	}
 	if c.Call.IsInvoke() {
 		if c.Call.Method.Name() == "Error" && ssax.IsError(c.Call.Value.Type()) {
-			return b.key(c.Call.Value, depth-1)
+			return b.key(c.Call.Value)
 		}
 		return ir.Key{}
 	}
 	if fn := c.Call.StaticCallee(); fn != nil && len(c.Call.Args) == 1 && ssax.IsError(c.Call.Args[0].Type()) && !ssax.IsError(c.Type()) {
-		return b.key(c.Call.Args[0], depth-1)
+		return b.key(c.Call.Args[0])
 	}
 	return ir.Key{}
-}
-
-func (b *outcomeBuilder) compare(x *ssa.BinOp, depth int) *ir.Cond {
-	if x.Op != token.EQL && x.Op != token.NEQ {
-		return nil
-	}
-	v, c := x.X, x.Y
-	if _, ok := v.(*ssa.Const); ok {
-		v, c = c, v
-	}
-	k, ok := c.(*ssa.Const)
-	out := &ir.Cond{OnTrue: ir.No, OnFalse: ir.Yes}
-	switch {
-	case ssax.IsError(v.Type()) && ok && k.Value == nil:
-		out.Key = b.key(v, depth-1)
-	case ssax.IsError(v.Type()): // err == sql.ErrNoRows
-		out.Key, out.OnTrue, out.OnFalse = b.key(v, depth-1), ir.Yes, ir.Unknown
-	case ok && k.Value != nil && !ssax.IsBool(v.Type()): // status.Code(err) == codes.NotFound
-		out.Key, out.OnTrue, out.OnFalse, out.Kind = b.kindKey(v, depth-1), ir.Yes, ir.Unknown, true
-	case ok && k.Value == nil && b.types.MayHoldHandle(v.Type()):
-		out.Value = b.values.of(v)
-	case ok && k.Value != nil && ssax.IsBool(v.Type()):
-		out.Key = b.key(v, depth-1)
-		if k.Value.ExactString() == "true" {
-			out.OnTrue, out.OnFalse = ir.Yes, ir.No
-		}
-	}
-	if out.Key.Kind == 0 && out.Value == nil {
-		return nil
-	}
-	if x.Op == token.NEQ {
-		out.OnTrue, out.OnFalse = out.OnFalse, out.OnTrue
-	}
-	return out
 }
 
 func (b *outcomeBuilder) phi(i *ssa.Phi) ir.Phi {
 	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
 	for _, e := range i.Edges {
-		out.From = append(out.From, b.source(e, limit.OutcomeDepth.Max()))
+		out.From = append(out.From, b.source(e))
 	}
 	return out
 }
 
-// isErrorCollection reports whether t is a slice or map of errors.
-func isErrorCollection(t types.Type) bool {
+// isErrorCollection reports whether v is a slice or map of errors.
+func isErrorCollection(v ssa.Value) bool {
+	if v == nil {
+		return false
+	}
 	var of types.Type
-	switch u := t.Underlying().(type) {
+	switch u := v.Type().Underlying().(type) {
 	case *types.Slice:
 		of = u.Elem()
 	case *types.Map:
@@ -365,64 +285,15 @@ func isErrorCollection(t types.Type) bool {
 	return ssax.IsError(of) || ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || ssax.HasErrorMethod(n))
 }
 
-// errorCollectionCond lowers a condition that tests the length of a collection of
-// errors or iterates over it. It returns nil for other conditions.
-func (b *outcomeBuilder) errorCollectionCond(v ssa.Value, depth int) *ir.Cond {
-	switch x := v.(type) {
-	case *ssa.Extract:
-		if next, ok := x.Tuple.(*ssa.Next); ok && x.Index == 0 {
-			if r, ok := next.Iter.(*ssa.Range); ok && isErrorCollection(r.X.Type()) {
-				return errorLoopCond(b.key(r.X, depth-1))
-			}
-		}
-	case *ssa.BinOp:
-		if list := errorCollectionOfLen(x.Y); list != nil && x.Op == token.LSS { // i < len(errs)
-			return errorLoopCond(b.key(list, depth-1))
-		}
-		list := errorCollectionOfLen(x.X)
-		c, ok := x.Y.(*ssa.Const)
-		if list == nil || !ok || c.Value == nil {
-			return nil
-		}
-		if least, ok := constant.Int64Val(c.Value); ok {
-			return errorCountCond(b.key(list, depth-1), x.Op, least)
+// loopOperand returns the map or slice over which p iterates, or nil.
+func loopOperand(p predicate) ssa.Value {
+	if ok, isExtract := p.x.(*ssa.Extract); isExtract && ok.Index == 0 {
+		if next, isNext := ok.Tuple.(*ssa.Next); isNext {
+			return next.Iter.(*ssa.Range).X
 		}
 	}
-	return nil
-}
-
-// errorCollectionOfLen returns errs if v is len(errs) for a collection of errors,
-// or nil.
-func errorCollectionOfLen(v ssa.Value) ssa.Value {
-	c, ok := v.(*ssa.Call)
-	if !ok {
-		return nil
-	}
-	if f, ok := c.Call.Value.(*ssa.Builtin); ok && f.Name() == "len" && isErrorCollection(c.Call.Args[0].Type()) {
-		return c.Call.Args[0]
-	}
-	return nil
-}
-
-// errorLoopCond returns the condition of a loop over errors. Leaving the loop
-// implies no outcome.
-func errorLoopCond(k ir.Key) *ir.Cond {
-	if k.Kind == 0 {
-		return nil
-	}
-	return &ir.Cond{Key: k, OnTrue: ir.Yes, Each: true}
-}
-
-// errorCountCond returns the condition for comparing the number of errors with n,
-// or nil unless that tests for emptiness.
-func errorCountCond(k ir.Key, op token.Token, n int64) *ir.Cond {
-	switch {
-	case k.Kind == 0:
-		return nil
-	case n == 0 && (op == token.GTR || op == token.NEQ), n == 1 && op == token.GEQ:
-		return &ir.Cond{Key: k, OnTrue: ir.Yes, OnFalse: ir.No}
-	case n == 0 && (op == token.EQL || op == token.LEQ), n == 1 && op == token.LSS:
-		return &ir.Cond{Key: k, OnTrue: ir.No, OnFalse: ir.Yes}
+	if p.op == token.LSS {
+		return lenOperand(p.y)
 	}
 	return nil
 }

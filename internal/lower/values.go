@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"go/token"
 	"go/types"
 	"slices"
@@ -71,26 +72,29 @@ func (b *valueBuilder) value(v ssa.Value) *ir.Value {
 
 // plain returns the symbolic value of v when its type cannot hold a handle.
 func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
-	out := &ir.Value{Type: ssax.TypeName(v.Type())}
-	if c, ok := v.(*ssa.Const); ok {
-		out = ssax.ConstValue(c)
-	}
-	if a, ok := v.(*ssa.Alloc); ok && !isStruct(a) { // captured outcome
-		out.Kind, out.Index, out.Of = ir.ValueCell, b.cellIndex(a), []*ir.Value{{}}
-		if p := b.stringParam(a); p != nil {
-			out.Of[0] = p
+	key := plainValue{typ: ssax.TypeName(v.Type())}
+	switch v := v.(type) {
+	case *ssa.Const:
+		c := ssax.ConstValue(v)
+		key = plainValue{kind: c.Kind, name: c.Name}
+	case *ssa.FreeVar:
+		return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(v), Type: key.typ}
+	case *ssa.Alloc:
+		if !isStruct(v) { // a captured outcome or statement
+			return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(v), Of: []*ir.Value{cmp.Or(b.stringParam(v), &ir.Value{})}, Type: key.typ}
 		}
 	}
 	if isString(v.Type()) {
 		if p := b.stringParam(v); p != nil {
-			out = p
+			return p
 		}
 	}
-	if f, ok := v.(*ssa.FreeVar); ok {
-		out.Kind, out.Index = ir.ValueFree, b.freeIndex(f)
-	}
-	b.memo[v] = out
-	return out
+	return b.plainValues.Get(key, func(k plainValue) *ir.Value { return &ir.Value{Kind: k.kind, Name: k.name, Type: k.typ} })
+}
+
+type plainValue struct {
+	kind      ir.ValueKind
+	name, typ string
 }
 
 func (b *valueBuilder) compute(v ssa.Value) *ir.Value {
@@ -126,19 +130,8 @@ func (b *valueBuilder) compute(v ssa.Value) *ir.Value {
 // derived returns the symbolic value of a conversion, load or selection.
 func (b *valueBuilder) derived(v ssa.Value) *ir.Value {
 	switch v := v.(type) {
-	case *ssa.ChangeType:
-		return b.copyOf(v.X)
-	case *ssa.Convert:
-		return b.copyOf(v.X)
-	case *ssa.ChangeInterface:
-		return b.copyOf(v.X)
-	case *ssa.MakeInterface:
-		out := *b.value(v.X)
-		return &out
-	case *ssa.TypeAssert:
-		return b.copyOf(v.X)
-	case *ssa.Slice:
-		return b.copyOf(v.X)
+	case *ssa.ChangeType, *ssa.Convert, *ssa.ChangeInterface, *ssa.MakeInterface, *ssa.TypeAssert, *ssa.Slice:
+		return b.copyOf(firstOperand(v.(ssa.Instruction)))
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
 			return b.load(v.X)
@@ -150,12 +143,8 @@ func (b *valueBuilder) derived(v ssa.Value) *ir.Value {
 		return b.field(v.X, v.Field)
 	case *ssa.Field:
 		return b.field(v.X, v.Field)
-	case *ssa.IndexAddr:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X)}}
-	case *ssa.Index:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X)}}
-	case *ssa.Lookup:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(v.X)}}
+	case *ssa.IndexAddr, *ssa.Index, *ssa.Lookup:
+		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(firstOperand(v.(ssa.Instruction)))}}
 	case *ssa.Next:
 		if r, ok := v.Iter.(*ssa.Range); ok {
 			return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(r.X)}}
@@ -166,10 +155,7 @@ func (b *valueBuilder) derived(v ssa.Value) *ir.Value {
 
 // copyOf returns a shallow copy of the value of x, which keeps the class of x if it
 // has one.
-func (b *valueBuilder) copyOf(x ssa.Value) *ir.Value {
-	out := *b.value(x)
-	return &out
-}
+func (b *valueBuilder) copyOf(x ssa.Value) *ir.Value { return new(*b.value(x)) }
 
 func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 	fn := v.Fn.(*ssa.Function)

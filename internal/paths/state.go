@@ -313,13 +313,13 @@ func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
 		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind == 'e' })
 	}
-	if b.ConstTest == nil || len(b.Succs) != 2 || succ != b.ConstTest.Side {
+	if b.Case == nil || len(b.Succs) != 2 || succ != b.Case.Side {
 		return true
 	}
-	if s.outcomeOf(b.ConstTest.Key) == ir.No {
+	if s.outcomeOf(b.Case.Key) == ir.No {
 		return false
 	}
-	for _, k := range b.ConstTest.Others {
+	for _, k := range b.Case.Others {
 		s.setOutcome(k, ir.No)
 	}
 	return true

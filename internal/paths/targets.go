@@ -251,13 +251,13 @@ func passesTypeTests(call *ir.Node, callee Frame) bool {
 	at := g.BlockOf(callee.Node)
 	for i := range callee.Func.Blocks {
 		b := &callee.Func.Blocks[i]
-		t := b.Type
-		if t == nil || len(b.Succs) != 2 || t.Param >= len(call.ArgTypes) || call.ArgTypes[t.Param] == "" {
+		t := b.Case
+		if t == nil || t.Type == "" || len(b.Succs) != 2 || t.Param >= len(call.ArgTypes) || call.ArgTypes[t.Param] == "" {
 			continue
 		}
-		side := 1
+		side := 1 - t.Side
 		if call.ArgTypes[t.Param] == t.Type {
-			side = 0
+			side = t.Side
 		}
 		if g.LeadsTo(i, 1-side, at) && !g.LeadsTo(i, side, at) {
 			return false

@@ -128,7 +128,7 @@ func (ix *Index) receivers(call ir.Call, name string) (clients []*ir.Client, tra
 }
 
 func (ix *Index) sameBinary(f, g *ir.Func) bool {
-	return f.Package == g.Package || ix.prog.Calls.BinariesOf(f.Package)&ix.prog.Calls.BinariesOf(g.Package) != 0
+	return f.Package == g.Package || ix.prog.Calls.BinariesOf(f.Package).Intersects(ix.prog.Calls.BinariesOf(g.Package))
 }
 
 // uses reports whether the program may apply one of the named options or methods to

@@ -34,7 +34,7 @@ func FindWiring(prog *ir.Program, calls *callgraph.Graph) Wiring {
 			if route := n.Arg(0); key.role == directive.RoleRoute && route != nil && route.Kind == ir.ValueConst {
 				key.route = route.Name
 			}
-			w.programs[key] |= binaries
+			w.programs[key] = w.programs[key].Or(binaries)
 		}
 	}
 	return w
@@ -44,7 +44,7 @@ func FindWiring(prog *ir.Program, calls *callgraph.Graph) Wiring {
 // intercepted call c and the package caller start its outbox and register its route.
 func (w Wiring) Relays(c ir.Call, caller string) (some, all bool) {
 	in := c.Node.Intercept
-	users := w.calls.BinariesOf(c.Func.Package) & w.calls.BinariesOf(caller)
-	relaying := users & w.programs[wiringKey{directive.RoleRelay, in.Package, ""}] & w.programs[wiringKey{directive.RoleRoute, in.Package, in.Route}]
-	return relaying != 0, relaying != 0 && relaying == users
+	users := w.calls.BinariesOf(c.Func.Package).And(w.calls.BinariesOf(caller))
+	relaying := users.And(w.programs[wiringKey{directive.RoleRelay, in.Package, ""}]).And(w.programs[wiringKey{directive.RoleRoute, in.Package, in.Route}])
+	return !relaying.IsEmpty(), !relaying.IsEmpty() && relaying == users
 }

@@ -121,7 +121,7 @@ func (p *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 	)
 	for _, o := range p.brokerOptions()[policy.Broker] {
 		applies := o.appliesTo(sub)
-		if applies == ir.Unknown && o.consumes && p.prog.Calls.BinariesOf(o.f.Package)&p.prog.Calls.BinariesOf(f.Package) == 0 {
+		if applies == ir.Unknown && o.consumes && !p.prog.Calls.BinariesOf(o.f.Package).Intersects(p.prog.Calls.BinariesOf(f.Package)) {
 			applies = ir.No // another program configures its own consumer
 		}
 		if o.Purpose == catalog.MessageExpiry && applies == ir.No && (o.queue == nil || o.queue.Const == "") {

@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // IsError reports whether a nil value of type t indicates success. Besides error,
@@ -46,30 +46,26 @@ func HasErrorMethod(t interface {
 	return false
 }
 
-// Nilness determines whether the errors that calls return can be nil. It records
-// the limits that it reaches in Limits, which may be nil, under the symbol Func.
+// Nilness determines whether the errors that calls return can be nil. It caches its
+// results and is not safe for concurrent use.
 type Nilness struct {
-	Limits *limit.Log
-	Func   string
+	results map[*ssa.Function]errorNilness
+	phis    map[*ssa.Phi]bool // whether each is constructed
 }
 
+// NewNilness returns a Nilness with an empty cache.
+func NewNilness() *Nilness { return &Nilness{map[*ssa.Function]errorNilness{}, map[*ssa.Phi]bool{}} }
+
 // NeverNil reports whether c is known to return a non-nil error.
-func (a Nilness) NeverNil(c *ssa.Call) bool {
-	return a.isConstructed(c, limit.ErrorConstructorDepth.Max()) || joinsNonNilError(c) || a.propagatesError(c, limit.OutcomeDepth.Max())
+func (a *Nilness) NeverNil(c *ssa.Call) bool {
+	return a.isConstructed(c) || joinsNonNilError(c) || a.propagatesError(c)
 }
 
 // WrappedParam reports whether fn returns a nil error only if one of its
 // parameters is nil, and returns the index of that parameter.
-func (a Nilness) WrappedParam(fn *ssa.Function) (index int, ok bool) {
-	nilness, index := a.resultNilness(fn, limit.ErrorConstructorDepth.Max())
+func (a *Nilness) WrappedParam(fn *ssa.Function) (index int, ok bool) {
+	nilness, index := a.resultNilness(fn)
 	return index, nilness == nilIfArgNil
-}
-
-func (a Nilness) exhausted(l limit.Limit, depth int) bool {
-	if depth <= 0 {
-		a.Limits.Record(l, a.Func)
-	}
-	return depth <= 0
 }
 
 // errorNilness describes when a function returns a nil error.
@@ -83,14 +79,19 @@ const (
 
 // resultNilness determines from the body of fn when its error result is nil. For a
 // wrapper it also returns the index of the wrapped argument.
-func (a Nilness) resultNilness(fn *ssa.Function, depth int) (errorNilness, int) {
+func (a *Nilness) resultNilness(fn *ssa.Function) (errorNilness, int) {
 	if fn == nil || len(fn.Blocks) == 0 || fn.Signature.Results().Len() != 1 || !IsError(fn.Signature.Results().At(0).Type()) {
 		return maybeNil, 0
 	}
-	if a.exhausted(limit.ErrorConstructorDepth, depth) {
-		return maybeNil, 0
-	}
 	param := slices.IndexFunc(fn.Params, func(p *ssa.Parameter) bool { return IsError(p.Type()) })
+	if _, ok := a.results[fn]; !ok {
+		a.results[fn] = maybeNil // in a recursive call
+		a.results[fn] = a.joinReturns(fn, param)
+	}
+	return a.results[fn], param
+}
+
+func (a *Nilness) joinReturns(fn *ssa.Function, param int) errorNilness {
 	passes, returns := false, false
 	for _, block := range fn.Blocks {
 		r, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return)
@@ -99,39 +100,43 @@ func (a Nilness) resultNilness(fn *ssa.Function, depth int) (errorNilness, int) 
 		}
 		returns = true
 		switch v := r.Results[0]; {
-		case a.isConstructed(v, depth):
+		case a.isConstructed(v):
 		case param >= 0 && (v == fn.Params[param] || IsNil(v) && isNilIn(block, fn.Params[param])):
 			passes = true
 		default:
-			return maybeNil, 0
+			return maybeNil
 		}
 	}
 	switch {
 	case !returns:
-		return maybeNil, 0
+		return maybeNil
 	case passes:
-		return nilIfArgNil, param
+		return nilIfArgNil
 	}
-	return neverNil, 0
+	return neverNil
 }
 
 // isConstructed reports whether v is a newly constructed error or a sentinel.
-func (a Nilness) isConstructed(v ssa.Value, depth int) bool {
+func (a *Nilness) isConstructed(v ssa.Value) bool {
 	switch x := v.(type) {
 	case *ssa.MakeInterface, *ssa.Alloc:
 		return true
 	case *ssa.ChangeInterface:
-		return a.isConstructed(x.X, depth)
+		return a.isConstructed(x.X)
 	case *ssa.UnOp:
 		return LoadedGlobal(x) != nil
 	case *ssa.Call:
 		if isErrorConstructor(x.Common()) {
 			return true
 		}
-		m, i := a.resultNilness(x.Call.StaticCallee(), depth-1)
-		return m == neverNil || m == nilIfArgNil && a.isConstructed(x.Call.Args[i], depth-1)
+		m, i := a.resultNilness(x.Call.StaticCallee())
+		return m == neverNil || m == nilIfArgNil && a.isConstructed(x.Call.Args[i])
 	case *ssa.Phi:
-		return !a.exhausted(limit.ErrorConstructorDepth, depth) && !slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return !a.isConstructed(e, depth-1) })
+		if _, ok := a.phis[x]; !ok {
+			a.phis[x] = false // in a loop
+			a.phis[x] = !slices.ContainsFunc(x.Edges, func(e ssa.Value) bool { return !a.isConstructed(e) })
+		}
+		return a.phis[x]
 	}
 	return false
 }
@@ -140,33 +145,28 @@ func (a Nilness) isConstructed(v ssa.Value, depth int) bool {
 // error, and so presumably returns one, as in logger.Errorf("pay: %v", err).Err().
 // Methods of a request context are excluded: their result reports whether the
 // response was written.
-func (a Nilness) propagatesError(c *ssa.Call, depth int) bool {
+func (a *Nilness) propagatesError(c *ssa.Call) bool {
 	if fn := c.Call.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || !IsError(c.Type()) {
 		return false
 	}
 	recv, _ := ReceiverAndArgs(&c.Call)
-	return recv != nil && !heuristic.RequestContextType.Matches(TypeName(recv.Type())) && a.derivesFromNonNil(c.Block(), c, depth)
+	return recv != nil && !heuristic.RequestContextType.Matches(TypeName(recv.Type())) && derivesFromNonNil(c.Block(), c)
 }
 
 // derivesFromNonNil reports whether v is computed from an error that is
 // non-nil in block.
-func (a Nilness) derivesFromNonNil(block *ssa.BasicBlock, v ssa.Value, depth int) bool {
-	if IsError(v.Type()) && dominatedByNilTest(block, v, token.NEQ) {
-		return true
-	}
-	if a.exhausted(limit.OutcomeDepth, depth) {
-		return false
-	}
-	switch x := v.(type) {
-	case *ssa.Call:
-		return slices.ContainsFunc(OperandsOf(x.Common()), func(op ssa.Value) bool { return a.derivesFromNonNil(block, op, depth-1) })
-	case *ssa.Slice:
-		elements, _ := VariadicArgs(x)
-		return slices.ContainsFunc(elements, func(e ssa.Value) bool { return a.derivesFromNonNil(block, e, depth) })
-	case *ssa.ChangeInterface:
-		return a.derivesFromNonNil(block, x.X, depth)
-	}
-	return false
+func derivesFromNonNil(block *ssa.BasicBlock, v ssa.Value) bool {
+	isNonNil := func(v ssa.Value) bool { return IsError(v.Type()) && dominatedByNilTest(block, v, token.NEQ) }
+	return cfg.Reaches(isNonNil, func(v ssa.Value) []ssa.Value {
+		switch x := v.(type) {
+		case *ssa.Call:
+			return OperandsOf(x.Common())
+		case *ssa.ChangeInterface:
+			return []ssa.Value{x.X}
+		}
+		elements, _ := VariadicArgs(v)
+		return elements
+	}, v)
 }
 
 // isErrorConstructor reports whether c calls a well-known function that creates an

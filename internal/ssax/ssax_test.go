@@ -11,7 +11,6 @@ import (
 	"golang.org/x/tools/go/ssa/ssautil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // build returns the SSA form of declarations that need no imports.
@@ -93,7 +92,7 @@ func maybe(ok bool) error { if ok { return nil }; return sentinel }
 func annotate(_ string, err error) error { if err == nil { return nil }; return &problem{err} }
 func f(err error) { construct(); known(); maybe(true); annotate("", err) }`)
 	calls := callsIn(pkg.Func("f"))
-	var a Nilness
+	a := NewNilness()
 	for name, want := range map[string]bool{"construct": true, "known": true, "maybe": false, "annotate": false} {
 		if got := a.NeverNil(calls[name]); got != want {
 			t.Errorf("NeverNil(%s) = %t, want %t", name, got, want)
@@ -104,19 +103,15 @@ func f(err error) { construct(); known(); maybe(true); annotate("", err) }`)
 	}
 }
 
-// The phi in pick uses the last of the depth before the recursive call is seen.
 func TestNilnessStopsAtRecursion(t *testing.T) {
 	pkg := build(t, "p", `
 func retry() error { return retry() }
 func pick(b bool) error { err := retry(); if b { err = retry() }; return err }
 func outer() error { return pick(true) }
 func f() { outer() }`)
-	a := Nilness{Limits: new(limit.Log), Func: "p.f"}
+	a := NewNilness()
 	if a.NeverNil(callsIn(pkg.Func("f"))["outer"]) {
 		t.Error("the result of a recursive function is taken to be non-nil")
-	}
-	if l, _ := a.Limits.Find("p.f", limit.NarrowsSearch); l != limit.ErrorConstructorDepth {
-		t.Errorf("recorded limits: %v", a.Limits.Hits())
 	}
 }
 

@@ -218,7 +218,7 @@ func (p *planner) checkOneBroker(constructors []ast.Expr) error {
 		list = append(list, p.addresses(x, "", map[*types.Var]bool{})...)
 	}
 	for i, a := range list {
-		if slices.ContainsFunc(list[:i], func(b address) bool { return a.text != b.text && a.programs&b.programs != 0 }) {
+		if slices.ContainsFunc(list[:i], func(b address) bool { return a.text != b.text && a.programs.Intersects(b.programs) }) {
 			return fmt.Errorf("the client at %s is built with several addresses, so the relay could choose the wrong broker", p.position(constructors[0]))
 		}
 	}
@@ -255,7 +255,7 @@ func (p *planner) addresses(x ast.Expr, field string, active map[*types.Var]bool
 		var longer []address
 		for _, b := range p.addresses(operand, "", active) {
 			for _, a := range list {
-				if both := (address{a.text + b.text, a.programs & b.programs}); both.programs != 0 && !slices.Contains(longer, both) {
+				if both := (address{a.text + b.text, a.programs.And(b.programs)}); !both.programs.IsEmpty() && !slices.Contains(longer, both) {
 					longer = append(longer, both)
 				}
 			}
@@ -318,12 +318,12 @@ func (p *planner) addressParts(x ast.Expr, field string) (text string, operands 
 func (p *planner) programs(n ast.Node) callgraph.BinarySet {
 	if fn := p.funcOf(n); fn != nil {
 		if f := p.prog.IR.Funcs[fn.FullName()]; f != nil && p.prog.Calls.IsUnreachable(f, true) {
-			return 0
+			return callgraph.BinarySet{}
 		}
 	}
 	programs := p.prog.Calls.BinariesOf(p.pkg(n).Types.Path())
 	if programs == callgraph.AllBinaries && len(p.mains) > 0 && p.prog.Calls.BinariesOf(p.pkg(p.mains[0]).Types.Path()) != programs {
-		return 0 // such as a package of test helpers
+		return callgraph.BinarySet{} // such as a package of test helpers
 	}
 	return programs
 }

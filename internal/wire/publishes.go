@@ -107,8 +107,8 @@ func (p *planner) newRoute(n *ir.Node, call *ast.CallExpr) (*route, error) {
 			return nil, fmt.Errorf("it needs %s %s or later", r.path, c.oldest)
 		}
 		t := p.traceClient(c, method)
-		maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x) == 0 })
-		if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return p.programs(x) != 0 }); i >= 0 {
+		maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x).IsEmpty() })
+		if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return !p.programs(x).IsEmpty() }); i >= 0 {
 			r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", p.position(t.unknown[i]))
 		} else if r.constructors = t.constructors; len(r.constructors) == 0 {
 			r.manual = errors.New("no program of the module is seen to build the client")

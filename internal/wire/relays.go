@@ -34,13 +34,13 @@ func (m *module) opensPool(x ast.Expr) bool {
 func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 	var programs callgraph.BinarySet
 	for _, call := range publishes {
-		programs |= p.programs(call)
+		programs = programs.Or(p.programs(call))
 	}
 	starts := p.outboxCalls("Start")
 	for _, start := range starts {
-		programs &^= p.programs(start)
+		programs = programs.AndNot(p.programs(start))
 	}
-	if programs == 0 && len(starts) > 0 {
+	if programs.IsEmpty() && len(starts) > 0 {
 		return
 	}
 	t := p.tracePools(calls)
@@ -101,7 +101,7 @@ func (p *planner) tracePools(calls []ir.Call) *trace {
 // If t found none, the only pool of the programs will do.
 func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr {
 	isOther := func(x ast.Expr) bool {
-		return !p.opensPool(x) || p.programs(x)&programs == 0 || p.plan.Driver != "" && p.driverOf(x) != p.plan.Driver
+		return !p.opensPool(x) || !p.programs(x).Intersects(programs) || p.plan.Driver != "" && p.driverOf(x) != p.plan.Driver
 	}
 	pools := slices.DeleteFunc(p.sorted(t.constructors), isOther)
 	if len(pools) == 0 {
@@ -173,7 +173,7 @@ func (p *planner) outermost(x ast.Expr, t *trace, programs callgraph.BinarySet, 
 	}
 	var sites []ast.Expr
 	for _, call := range p.callers[fn] {
-		if p.programs(call)&programs == 0 || t.seen[value{expr: x}] && !t.seen[value{expr: call}] {
+		if !p.programs(call).Intersects(programs) || t.seen[value{expr: x}] && !t.seen[value{expr: call}] {
 			continue
 		}
 		if p.driverOf(call) != p.driverOf(x) || !p.canFollow(call) {
@@ -198,7 +198,7 @@ func (p *planner) owners(site ast.Expr, programs callgraph.BinarySet) []*ast.Fun
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(p.mains), func(main *ast.FuncDecl) bool { return p.programs(main)&p.programs(site)&programs == 0 })
+	return slices.DeleteFunc(slices.Clone(p.mains), func(main *ast.FuncDecl) bool { return !p.programs(main).And(p.programs(site)).Intersects(programs) })
 }
 
 // deferredClose returns the operand that stmt closes if it is a defer statement, or nil.
