@@ -28,7 +28,7 @@ type violation struct {
 
 // walk finds the candidates behind g on the paths from roots.
 func (c *checker) walk(g *guard.Check, roots []string) *assessment {
-	r := &rule{checker: c, check: g, columns: c.guards.TestedColumns(g)}
+	r := &rule{checker: c, check: g, columns: c.guards.TestedColumns(g), distant: c.pass.Focus(g.Func, roots...)}
 	return &assessment{r, c.pass.NewWalker(r).WalkFunc(roots...), slices.Concat(g.Lookups, g.Claims)[0]}
 }
 

@@ -54,6 +54,8 @@ type rule struct {
 	check *guard.Check
 	// columns are those that decide the check.
 	columns []string
+	// distant selects the functions that the walk does not enter.
+	distant func(*ir.Func) bool
 	// hiddenTx is set if the store was used through a handle that may be a
 	// transaction which the walk does not see.
 	hiddenTx bool
@@ -61,7 +63,7 @@ type rule struct {
 
 // Options implements [paths.Rule].
 func (r *rule) Options() paths.Options {
-	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, May: attempted | lookedUp | changed | applied, Names: map[paths.Bits]string{
+	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Ignore: r.distant, May: attempted | lookedUp | changed | applied, Names: map[paths.Bits]string{
 		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect", changed: "a change",
 		recorded: "a record of the delivery", stateSet: "a state update", exclusive: "a lock or claim",
 	}}

@@ -20,7 +20,6 @@ type report struct {
 // if no step rests on a name, on a merely possible callee, or on a limit.
 func (p *Pass) Findings() []finding.Finding {
 	skipped := p.NewSearch(p.skippedCallee, p.OmittedCallees)
-	hiddenGuards := p.NewSearch(func(f *ir.Func) verdict.Reason { return p.limitOf(f, limit.HidesGuard) }, nil)
 	var out []finding.Finding
 	for _, r := range p.reports {
 		f, s := r.finding, r.site
@@ -29,7 +28,7 @@ func (p *Pass) Findings() []finding.Finding {
 		case f.Evidence == finding.ByName:
 		case p.restsOnPossibleCallee(calls):
 			f.Evidence = finding.Possible
-		case skipped.Within(calls[0].Func).IsValid(), s.Kind == verdict.Write && hiddenGuards.Within(calls[0].Func).IsValid():
+		case skipped.Within(calls[0].Func).IsValid():
 			f.Evidence = finding.Incomplete
 		}
 		if f.Evidence != finding.Proven && f.Evidence != finding.Declared {
@@ -79,7 +78,7 @@ func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
 // skippedCallee returns a reason if the walk treated a call of f as having no effect.
 // The other limits of the walk drop paths, which does not weaken a path that was found.
 func (p *Pass) skippedCallee(f *ir.Func) verdict.Reason {
-	for _, l := range []limit.Limit{limit.CallDepth, limit.FunctionContexts, limit.FunctionBlocks, limit.DeferredCalls} {
+	for _, l := range []limit.Limit{limit.CallDepth, limit.FunctionContexts, limit.FunctionBlocks, limit.DeferredCalls, limit.LargeCallees} {
 		if p.hasEffects(f) && p.Limits.Has(l, f.Symbol) {
 			return p.reached(l, f)
 		}

@@ -2,10 +2,13 @@ package check
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/memo"
+	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
@@ -16,13 +19,22 @@ import (
 type callIndex struct {
 	callees map[*ir.Node][]*ir.Func
 	callers map[*ir.Func][]paths.Frame
+
+	once     sync.Once
+	relevant memo.Map[*ir.Func, []*ir.Func]
+	large    memo.Map[*ir.Func, bool]
 }
 
 func (p *Pass) callIndex() *callIndex {
-	if p.calls != nil {
-		return p.calls
+	if p.calls == nil {
+		p.calls = model.Shared[callIndex](p.Prog.Program)
+		p.calls.once.Do(p.indexCalls)
 	}
-	p.calls = &callIndex{map[*ir.Node][]*ir.Func{}, map[*ir.Func][]paths.Frame{}}
+	return p.calls
+}
+
+func (p *Pass) indexCalls() {
+	p.calls.callees, p.calls.callers = map[*ir.Node][]*ir.Func{}, map[*ir.Func][]paths.Frame{}
 	graph := p.Prog.Calls
 	for _, symbol := range p.Prog.IR.Order {
 		f := p.Prog.IR.Funcs[symbol]
@@ -47,7 +59,6 @@ func (p *Pass) callIndex() *callIndex {
 			}
 		}
 	}
-	return p.calls
 }
 
 // CallsParameter reports whether n calls a parameter or captured variable.
@@ -108,38 +119,7 @@ type Search struct {
 	inFunc func(*ir.Func) verdict.Reason
 	atCall func(paths.Frame) verdict.Reason
 
-	within, above traversal
-}
-
-// A traversal memoizes a depth-first search over functions.
-type traversal struct {
-	known map[*ir.Func]verdict.Reason
-	// visited holds the functions without a result in the outermost search so far.
-	visited []*ir.Func
-}
-
-// visit returns search(f), computing it at most once per outermost call.
-func (t *traversal) visit(f *ir.Func, search func() verdict.Reason) verdict.Reason {
-	if r, ok := t.known[f]; ok {
-		return r
-	}
-	if t.known == nil {
-		t.known = map[*ir.Func]verdict.Reason{}
-	}
-	outermost := len(t.visited) == 0
-	t.known[f], t.visited = verdict.Reason{}, append(t.visited, f)
-	r := search()
-	t.known[f] = r
-	if outermost {
-		// After a match, an empty result may only be due to a cycle.
-		for _, g := range t.visited {
-			if r.IsValid() && !t.known[g].IsValid() {
-				delete(t.known, g)
-			}
-		}
-		t.visited = t.visited[:0]
-	}
-	return r
+	within, above memo.Search[*ir.Func, verdict.Reason]
 }
 
 // NewSearch returns a search for a function or call for which inFunc or atCall
@@ -157,7 +137,7 @@ func (p *Pass) NewSearch(inFunc func(*ir.Func) verdict.Reason, atCall func(paths
 
 // Within searches f and its transitive callees.
 func (s *Search) Within(f *ir.Func) verdict.Reason {
-	return s.within.visit(f, func() verdict.Reason { return s.nodes(f, f.Nodes) })
+	return s.within.Visit(f, func() verdict.Reason { return s.nodes(f, f.Nodes) })
 }
 
 // Before searches the functions of a call path and everything that may run before
@@ -172,7 +152,7 @@ func (s *Search) Before(path []paths.Frame) verdict.Reason {
 	if s.pass.IsEntry(f) {
 		return verdict.Reason{}
 	}
-	return s.above.visit(f, func() verdict.Reason {
+	return s.above.Visit(f, func() verdict.Reason {
 		return first(s.pass.callIndex().callers[f], func(c paths.Frame) verdict.Reason { return s.Before([]paths.Frame{c}) })
 	})
 }

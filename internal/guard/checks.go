@@ -1,12 +1,13 @@
 package guard
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -18,6 +19,7 @@ type Checks struct {
 	tracer     *valueflow.Tracer
 	accessMemo map[string][]Access
 	inProgress map[string]bool
+	effectful  memo.Search[*ir.Func, bool]
 	checkMemo  map[string][]Check
 }
 
@@ -187,24 +189,21 @@ func (cs *Checks) DependsOnMessage(f *ir.Func, o *ir.Lineage) bool {
 	if cs.prog.Handlers.Reaches(f.Symbol) {
 		return cs.tracer.Of(f, o).Has(ir.FromMessage)
 	}
-	return cs.dependsOnParams(f, o, limit.KeyDerivationDepth.Max())
+	return dependsOnParams(f, o)
 }
 
 // dependsOnParams reports whether o depends on a parameter or captured variable of
 // f.
-func (cs *Checks) dependsOnParams(f *ir.Func, o *ir.Lineage, depth int) bool {
-	if o == nil || cs.prog.IR.Limits.Exhausted(limit.KeyDerivationDepth, depth, f.Symbol) {
-		return false
-	}
-	return slices.ContainsFunc(o.Refs, func(r ir.LineageRef) bool {
-		switch r.Kind {
-		case ir.RefParam, ir.RefFree:
-			return true
-		case ir.RefCall:
-			return f.Nodes[r.Index] != nil && slices.ContainsFunc(f.Nodes[r.Index].ArgLineage, func(x *ir.Lineage) bool { return cs.dependsOnParams(f, x, depth-1) })
+func dependsOnParams(f *ir.Func, o *ir.Lineage) bool {
+	isParam := func(r ir.LineageRef) bool { return r.Kind == ir.RefParam || r.Kind == ir.RefFree }
+	return cfg.Reaches(isParam, func(r ir.LineageRef) (args []ir.LineageRef) {
+		if r.Kind == ir.RefCall && f.Nodes[r.Index] != nil {
+			for _, arg := range f.Nodes[r.Index].ArgLineage {
+				args = append(args, cmp.Or(arg, &ir.Lineage{}).Refs...)
+			}
 		}
-		return false
-	})
+		return args
+	}, o.Refs...)
 }
 
 // branchOutcome summarizes the paths that start at one side of a branch.

@@ -34,7 +34,5 @@
 // Guards are over-approximated, which trades missed bugs for fewer false alarms.
 // A guard on one path, or in one implementation of an interface, counts for all.
 // Stores are matched by table and column, not by row. Some guards are recognized
-// by name alone. Searches through callees and callers are bounded, and their
-// caches ignore the remaining depth, so callers must query in a deterministic
-// order.
+// by name alone. Searches follow callees and callers to any depth.
 package guard

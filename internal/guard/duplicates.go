@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -88,8 +87,7 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 	if branch := fd.storedStateBranch(&upper, g, at, q.changes); branch != nil {
 		code := verdict.StoredStateCheck
 		reads := upper.Reads(branch.From)
-		if !upper.Sources(branch.From).Has(ir.FromStored) ||
-			q.changes != nil && (q.changes.truncated || len(reads) > 0 && !slices.ContainsFunc(reads, q.changes.assigns)) {
+		if !upper.Sources(branch.From).Has(ir.FromStored) || q.changes != nil && len(reads) > 0 && !slices.ContainsFunc(reads, q.changes.assigns) {
 			code = verdict.PossibleGuard
 		}
 		if why := code.With("in " + l.Func.Name); fd.accepts(why) {
@@ -118,10 +116,10 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 		}
 		// A later claim only helps by rolling the write back.
 		tooLate := q.autocommit && !g.Before(n, l.Node)
-		if why := fd.findClaim(l.Func, n, q.table, limit.ClaimDepth.Max()); why.IsValid() && (!tooLate || why.Code == verdict.DedupeName) {
+		if why := fd.findClaim(l.Func, n, q.table); why.IsValid() && (!tooLate || why.Code == verdict.DedupeName) {
 			return why
 		}
-		if !fd.safeOnly && (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && fd.mayReject(l.Func, n, q.changes, limit.GuardDepth.Max()) {
+		if !fd.safeOnly && (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && fd.mayReject(l.Func, n, q.changes) {
 			return atCall(verdict.PossibleGuard, n)
 		}
 	}
@@ -205,30 +203,27 @@ func (fd *Finder) isPureCall(f *ir.Func, node int) bool {
 
 // mayReject reports whether a callee of n creates an error depending on stored
 // state that the handler changes.
-func (fd *Finder) mayReject(f *ir.Func, n *ir.Node, changes *footprint, depth int) bool {
+func (fd *Finder) mayReject(f *ir.Func, n *ir.Node, changes *footprint) bool {
 	if n.Entry != nil {
 		return false
 	}
-	return slices.ContainsFunc(fd.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool { return fd.mayRejectIn(g, changes, depth) })
+	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return fd.mayRejectIn(g, changes) })
 }
 
-func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint, depth int) bool {
-	memo := fd.rejecting
+func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
+	search := &fd.rejecting
 	if changes != nil {
-		memo = changes.rejecting
+		search = &changes.rejecting
 	}
-	if got, ok := memo[g.Symbol]; ok {
-		return got
-	}
-	memo[g.Symbol] = false
-	if fd.checks.IsEffectFreeFunc(g.Symbol) {
-		return false // it only decodes or validates its input
-	}
-	memo[g.Symbol] = slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
-		slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-			return n != nil && n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes, depth-1)
-		})
-	return memo[g.Symbol]
+	return search.Visit(g, func() bool {
+		if fd.checks.IsEffectFreeFunc(g.Symbol) {
+			return false // it only decodes or validates its input
+		}
+		return slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
+			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
+				return n != nil && n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes)
+			})
+	})
 }
 
 // rejectionReads returns the store reads behind each branch on which g creates an
@@ -273,7 +268,7 @@ func failsOnBranch(g *ir.Func, match func(*ir.Branch) bool) bool {
 
 // findClaim describes how n or its callees record or claim the delivery, or returns
 // no reason.
-func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) verdict.Reason {
+func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string) verdict.Reason {
 	if AtomicClaim([]paths.Frame{{Func: f, Node: n}}).IsValid() {
 		return verdict.Reason{} // it guards only its callback
 	}
@@ -291,31 +286,29 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string, depth int) ver
 	if n.Entry != nil && len(n.Effects) == 0 {
 		return verdict.Reason{}
 	}
-	for _, g := range fd.calleesWithin(limit.ClaimDepth, depth, f, n) {
-		if why := fd.findClaimIn(g, table, depth-1); why.IsValid() {
+	for _, g := range fd.Callees(f, n) {
+		if why := fd.findClaimIn(g, table); why.IsValid() {
 			return why
 		}
 	}
 	return verdict.Reason{}
 }
 
-func (fd *Finder) findClaimIn(g *ir.Func, table string, depth int) verdict.Reason {
-	key := g.Symbol + "#" + table
-	if got, ok := fd.claims[key]; ok {
-		return got
-	}
-	fd.claims[key] = verdict.Reason{}
-	returnsRow := len(g.Results) > 1 && g.BoolResult < 0
-	for _, n := range g.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer || returnsRow && fd.createsMissingRow(fd.graph(g), n, nil) {
-			continue
+type claimQuery struct {
+	f     *ir.Func
+	table string
+}
+
+func (fd *Finder) findClaimIn(g *ir.Func, table string) verdict.Reason {
+	return fd.claims.Visit(claimQuery{g, table}, func() (why verdict.Reason) {
+		returnsRow := len(g.Results) > 1 && g.BoolResult < 0
+		for _, n := range g.Nodes {
+			if n != nil && n.Kind <= ir.NodeDefer && !why.IsValid() && !(returnsRow && fd.createsMissingRow(fd.graph(g), n, nil)) {
+				why = fd.findClaim(g, n, table)
+			}
 		}
-		if why := fd.findClaim(g, n, table, depth); why.IsValid() {
-			fd.claims[key] = why
-			break
-		}
-	}
-	return fd.claims[key]
+		return why
+	})
 }
 
 // claim returns a reason if e fails or has no effect on a redelivery, or deletes

@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
@@ -28,12 +27,12 @@ type Finder struct {
 	checks             *Checks
 
 	// Memoized answers, by function.
-	graphs             map[*ir.Func]*cfg.Graph
-	rejecting, locking map[string]bool
-	claims             map[string]verdict.Reason
-	footprints         map[string]*footprint
-	rejections         map[string][][]valueflow.Read
-	ignoresPayload     map[string]bool
+	graphs                        map[*ir.Func]*cfg.Graph
+	rejecting, locking, consuming memo.Search[*ir.Func, bool]
+	claims                        memo.Search[claimQuery, verdict.Reason]
+	footprints                    map[string]*footprint
+	rejections                    map[string][][]valueflow.Read
+	ignoresPayload                map[string]bool
 
 	orderings memo.Map[string, *orderingSearches] // by table and columns
 
@@ -58,9 +57,6 @@ func NewFinder(p *model.Program) *Finder {
 		conditions:     valueflow.NewConditionTracer(p.Values),
 		checks:         NewChecks(p),
 		graphs:         map[*ir.Func]*cfg.Graph{},
-		rejecting:      map[string]bool{},
-		claims:         map[string]verdict.Reason{},
-		locking:        map[string]bool{},
 		footprints:     map[string]*footprint{},
 		rejections:     map[string][][]valueflow.Read{},
 		ignoresPayload: map[string]bool{},
@@ -102,27 +98,18 @@ func (fd *Finder) HandlerIgnoresPayload(f *ir.Func) bool {
 	return fd.ignoresPayload[f.Symbol]
 }
 
-// calleesWithin returns the callees of n for a search that may descend depth more
-// levels. If that leaves a callee unsearched, it records l and returns nil.
-func (fd *Finder) calleesWithin(l limit.Limit, depth int, f *ir.Func, n *ir.Node) []*ir.Func {
-	callees := fd.Callees(f, n)
-	if len(callees) == 0 || fd.prog.IR.Limits.Exhausted(l, depth, f.Symbol) {
-		return nil
-	}
-	return callees
-}
-
 // transitiveCallers yields the calls that lead to f, nearest first, each with its
-// callee. It expands at most l.Max() functions.
-func (fd *Finder) transitiveCallers(l limit.Limit, f *ir.Func, callers func(*ir.Func) []paths.Frame) iter.Seq2[paths.Frame, *ir.Func] {
+// callee.
+func (fd *Finder) transitiveCallers(f *ir.Func, callers func(*ir.Func) []paths.Frame) iter.Seq2[paths.Frame, *ir.Func] {
 	return func(yield func(paths.Frame, *ir.Func) bool) {
-		queue := []*ir.Func{f}
-		for i := 0; i < len(queue) && !fd.prog.IR.Limits.Exceeds(l, i+1, f.Symbol); i++ {
+		queue, seen := []*ir.Func{f}, map[*ir.Func]bool{f: true}
+		for i := 0; i < len(queue); i++ {
 			for _, call := range callers(queue[i]) {
 				if !yield(call, queue[i]) {
 					return
 				}
-				if !slices.Contains(queue, call.Func) {
+				if !seen[call.Func] {
+					seen[call.Func] = true
 					queue = append(queue, call.Func)
 				}
 			}
@@ -133,7 +120,7 @@ func (fd *Finder) transitiveCallers(l limit.Limit, f *ir.Func, callers func(*ir.
 // searchCallers applies search to each call above the chain's first function and
 // returns the first valid reason.
 func (fd *Finder) searchCallers(chain *paths.Chain, search func(*paths.Chain) verdict.Reason) verdict.Reason {
-	for call := range fd.transitiveCallers(limit.GuardCallers, chain.Path[0].Func, fd.HandlerCallers) {
+	for call := range fd.transitiveCallers(chain.Path[0].Func, fd.HandlerCallers) {
 		if why := search(&paths.Chain{Handler: chain.Handler, Path: []paths.Frame{call}, Tracer: chain.Tracer}); why.IsValid() {
 			return why
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -20,8 +20,8 @@ func (fd *Finder) footprintOf(f *ir.Func) *footprint {
 	if got, ok := fd.footprints[f.Symbol]; ok {
 		return got
 	}
-	t := &footprint{finder: fd, handler: f.Symbol, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}, rejecting: map[string]bool{}}
-	t.add(f, limit.FootprintDepth.Max())
+	t := &footprint{finder: fd, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}}
+	t.add(f)
 	t.readsOwnWrites = t.unknown
 	for name := range t.written {
 		t.readsOwnWrites = t.readsOwnWrites || t.read[name]
@@ -36,7 +36,7 @@ func (fd *Finder) footprintOf(f *ir.Func) *footprint {
 func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool {
 	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
 		if r.Field == "" {
-			return r.Statement == nil || r.Table == "" || t.truncated || t.written[""] || t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)})
+			return r.Statement == nil || r.Table == "" || t.written[""] || t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)})
 		}
 		return t.mayChange(r) && !(bound && t.accumulates(r.Field))
 	})
@@ -44,11 +44,14 @@ func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool 
 
 // accumulates reports whether the handler adds to a column that is not a version.
 func (t *footprint) accumulates(column string) bool {
+	seen := map[string]bool{}
 	for _, f := range t.adders {
 		for _, d := range f.Deltas {
 			t.totals = append(t.totals, d.Field)
 			for _, r := range t.finder.tracer.ReadsOf(f, d.Others) {
-				t.totals = append(t.totals, r.Field)
+				if !seen[r.Field] {
+					seen[r.Field], t.totals = true, append(t.totals, r.Field)
+				}
 			}
 		}
 	}
@@ -82,13 +85,10 @@ func (t *footprint) mayChange(r valueflow.Read) bool {
 // footprint is the set of tables and columns that a handler reads and writes.
 type footprint struct {
 	finder        *Finder
-	handler       string
 	seen          map[string]bool
 	read, written map[string]bool
 	// unknown reports whether some accesses could not be attributed to a table.
 	unknown bool
-	// truncated reports whether a limit was reached, so that any column may change.
-	truncated bool
 	// readsOwnWrites reports whether some table may be both read and written.
 	readsOwnWrites bool
 	// columns maps each assigned column to its tables. The key "" stands for unknown
@@ -99,19 +99,14 @@ type footprint struct {
 	totals []string
 	adders []*ir.Func
 	// rejecting caches which functions fail depending on state in this footprint.
-	rejecting map[string]bool
+	rejecting memo.Search[*ir.Func, bool]
 }
 
-func (t *footprint) add(f *ir.Func, depth int) {
+func (t *footprint) add(f *ir.Func) {
 	if t.seen[f.Symbol] {
 		return
 	}
 	t.seen[f.Symbol] = true
-	if log := t.finder.prog.IR.Limits; log.Exhausted(limit.FootprintDepth, depth, t.handler) || log.Exceeds(limit.FootprintFuncs, len(t.seen), t.handler) {
-		t.unknown, t.truncated = true, true
-		t.set("", "")
-		return
-	}
 	if len(f.Deltas) > 0 {
 		t.adders = append(t.adders, f)
 	}
@@ -129,7 +124,7 @@ func (t *footprint) add(f *ir.Func, depth int) {
 			t.effect(&n.Effects[i])
 		}
 		for _, g := range t.finder.Callees(f, n) {
-			t.add(g, depth-1)
+			t.add(g)
 		}
 	}
 }
@@ -178,7 +173,7 @@ func (t *footprint) set(column, table string) {
 // stands for a table whose name is unknown.
 func ReadsDisjointTables(p *model.Program, f *ir.Func) bool {
 	t := tableUse{p: p, read: map[string]bool{}, written: map[string]bool{}, known: true, seen: map[string]bool{}}
-	t.visit(f, limit.DisjointReadDepth.Max())
+	t.visit(f)
 	t.known = t.known && len(t.read) > 0
 	for name := range t.read {
 		t.known = t.known && !t.written[name]
@@ -195,12 +190,8 @@ type tableUse struct {
 }
 
 // visit adds f, its callees and its closures.
-func (t *tableUse) visit(f *ir.Func, depth int) {
+func (t *tableUse) visit(f *ir.Func) {
 	if f == nil || t.seen[f.Symbol] || !t.known || t.p.Summary.Reach(f.Symbol)&^(ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
-		return
-	}
-	if t.p.IR.Limits.Exhausted(limit.DisjointReadDepth, depth, f.Symbol) {
-		t.known = false
 		return
 	}
 	t.seen[f.Symbol] = true
@@ -211,12 +202,12 @@ func (t *tableUse) visit(f *ir.Func, depth int) {
 		}
 		for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
 			if v != nil && v.Kind == ir.ValueClosure {
-				t.visit(t.p.IR.Funcs[v.Name], depth-1)
+				t.visit(t.p.IR.Funcs[v.Name])
 			}
 		}
 		if n.Entry == nil {
 			for _, s := range t.p.Calls.Resolve(n).Symbols {
-				t.visit(t.p.IR.Funcs[s], depth-1)
+				t.visit(t.p.IR.Funcs[s])
 			}
 		}
 	}

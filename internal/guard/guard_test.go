@@ -8,10 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/enginetest"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
-	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // A consumer is a program with one call chain from a receive loop to a write.
@@ -140,20 +138,16 @@ func nest(depth int, body string) (decls string) {
 	return decls + fmt.Sprintf("func step%d(id string) error { %s; return nil }", depth, body)
 }
 
-func TestClaimDepthIsRecorded(t *testing.T) {
-	for depth, cutOff := range map[int]bool{limit.ClaimDepth.Max(): false, limit.ClaimDepth.Max() + 1: true} {
-		c := newConsumer(t, `step1(id)`, credit, nest(depth, claim))
-		found := c.finder.DuplicateGuard(c.chain).IsValid()
-		recorded := slices.ContainsFunc(c.IR.Limits.Hits(), func(h limit.Hit) bool { return h.Limit == limit.ClaimDepth })
-		if found == cutOff || recorded != cutOff {
-			t.Errorf("depth %d: guard found = %t, limit recorded = %t", depth, found, recorded)
-		}
+func TestDeepClaim(t *testing.T) {
+	c := newConsumer(t, `step1(id)`, credit, nest(30, `step1(id);`+claim))
+	if !c.finder.DuplicateGuard(c.chain).IsValid() {
+		t.Error("a claim below recursive helpers was not found")
 	}
 }
 
-func TestTruncatedFootprintProvesNoGuard(t *testing.T) {
-	c := newConsumer(t, `step1(id);`+skipIf("region", `v == "eu"`), credit, nest(limit.FootprintDepth.Max(), `db.Exec("DELETE FROM carts")`))
-	if got := c.finder.DuplicateGuard(c.chain); got.Code != verdict.PossibleGuard {
-		t.Errorf("got %v, want %v", got, verdict.PossibleGuard)
+func TestDeepFootprint(t *testing.T) {
+	c := newConsumer(t, `step1(id);`+skipIf("region", `v == "eu"`), credit, nest(30, `db.Exec("DELETE FROM carts")`))
+	if got := c.finder.DuplicateGuard(c.chain); got.IsValid() {
+		t.Errorf("a test of a column that no helper changes is a guard: %v", got)
 	}
 }

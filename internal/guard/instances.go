@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
@@ -27,9 +26,9 @@ func (fd *Finder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 			if n == nil || n.Kind > ir.NodeDefer || n.Pos.Line > c.Node.Pos.Line || n == c.Node && onPath {
 				continue
 			}
-			locks := n != c.Node && n.Kind == ir.NodeCall && (fd.takesLock(c.Func, n, limit.GuardDepth.Max()) || fd.renewsLease(c.Func, n))
+			locks := n != c.Node && n.Kind == ir.NodeCall && (fd.takesLock(c.Func, n) || fd.renewsLease(c.Func, n))
 			if n == c.Node && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueClosure }) {
-				locks = slices.ContainsFunc(fd.prog.Calls.Resolve(n).Symbols, func(s string) bool { return fd.takesLockIn(fd.prog.IR.Funcs[s], limit.GuardDepth.Max()) })
+				locks = slices.ContainsFunc(fd.prog.Calls.Resolve(n).Symbols, func(s string) bool { return fd.takesLockIn(fd.prog.IR.Funcs[s]) })
 			}
 			switch {
 			case locks && i == 0 && (n.BoolResult || n.Entry != nil) && !n.HasEffect(isPooled):

@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -27,7 +26,7 @@ func LocksRows(p *model.Program, fn *types.Func) bool {
 	seen := map[string]bool{}
 	for _, s := range p.IR.Order {
 		if f := p.IR.Funcs[s]; f.Symbol == top || isNestedIn(p, f, top) {
-			if reachesLockingRead(p, f, limit.RowLockDepth.Max(), seen) {
+			if reachesLockingRead(p, f, seen) {
 				return true
 			}
 		}
@@ -46,8 +45,8 @@ func isNestedIn(p *model.Program, f *ir.Func, top string) bool {
 	return false
 }
 
-func reachesLockingRead(p *model.Program, f *ir.Func, depth int, seen map[string]bool) bool {
-	if f == nil || seen[f.Symbol] || p.IR.Limits.Exhausted(limit.RowLockDepth, depth, f.Symbol) {
+func reachesLockingRead(p *model.Program, f *ir.Func, seen map[string]bool) bool {
+	if f == nil || seen[f.Symbol] {
 		return false
 	}
 	seen[f.Symbol] = true
@@ -56,7 +55,7 @@ func reachesLockingRead(p *model.Program, f *ir.Func, depth int, seen map[string
 			return false
 		}
 		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && isLockingRead(&e) }) ||
-			slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool { return reachesLockingRead(p, p.IR.Funcs[s], depth-1, seen) })
+			slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool { return reachesLockingRead(p, p.IR.Funcs[s], seen) })
 	})
 }
 
@@ -79,7 +78,7 @@ func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n, limit.GuardDepth.Max()) || fd.findClaim(l.Func, n, normalizeTable(e.Table), limit.ClaimDepth.Max()).IsValid() {
+			if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n) || fd.findClaim(l.Func, n, normalizeTable(e.Table)).IsValid() {
 				return paths.Frame{}, paths.Frame{}, false
 			}
 			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
@@ -131,7 +130,7 @@ func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 
 // takesLock reports whether n or its callees take a lock that excludes other
 // processes.
-func (fd *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
+func (fd *Finder) takesLock(f *ir.Func, n *ir.Node) bool {
 	if n.KeyAccess != nil && n.KeyAccess.Op == ir.KeySetIfAbsent && !n.KeyAccess.Memory {
 		return true
 	}
@@ -148,16 +147,13 @@ func (fd *Finder) takesLock(f *ir.Func, n *ir.Node, depth int) bool {
 	if n.Entry != nil {
 		return false
 	}
-	return slices.ContainsFunc(fd.calleesWithin(limit.GuardDepth, depth, f, n), func(g *ir.Func) bool { return fd.takesLockIn(g, depth-1) })
+	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return fd.takesLockIn(g) })
 }
 
-func (fd *Finder) takesLockIn(g *ir.Func, depth int) bool {
-	if got, ok := fd.locking[g.Symbol]; ok {
-		return got
-	}
-	fd.locking[g.Symbol] = false
-	fd.locking[g.Symbol] = slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && fd.takesLock(g, n, depth) })
-	return fd.locking[g.Symbol]
+func (fd *Finder) takesLockIn(g *ir.Func) bool {
+	return fd.locking.Visit(g, func() bool {
+		return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && fd.takesLock(g, n) })
+	})
 }
 
 // Serialization returns a reason why two deliveries may be unable to run the call at
@@ -180,8 +176,8 @@ func (fd *Finder) Serialization(at paths.Frame, distinct bool) verdict.Reason {
 				if n == nil || n.Kind > ir.NodeDefer || !fd.graph(l.Func).Before(n, l.Node) && (n != l.Node || !wraps) {
 					continue
 				}
-				if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n, limit.GuardDepth.Max()) ||
-					n != l.Node && fd.findClaim(l.Func, n, "", limit.ClaimDepth.Max()).IsSafe() {
+				if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n) ||
+					n != l.Node && fd.findClaim(l.Func, n, "").IsSafe() {
 					return atCall(verdict.PossibleGuard, n)
 				}
 			}
@@ -198,7 +194,7 @@ func (fd *Finder) MayRunInTransaction(f *ir.Func) bool {
 			return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
 		})
 	}
-	for call := range fd.transitiveCallers(limit.GuardCallers, f, fd.allCallers) {
+	for call := range fd.transitiveCallers(f, fd.allCallers) {
 		for _, n := range call.Func.Nodes {
 			if transacts(n) || n != nil && n.Kind == ir.NodeDefer && summary.CallReaches(fd.prog.Summary, n, ir.Transacts) {
 				return true

@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/verdict"
@@ -92,7 +91,7 @@ func isSpawn(n *ir.Node) bool {
 // runsConcurrently reports whether f runs in several goroutines that are started in
 // a loop and share a consumer.
 func (fd *Finder) runsConcurrently(f *ir.Func) bool {
-	for call, callee := range fd.transitiveCallers(limit.SpawnCallers, f, fd.allCallers) {
+	for call, callee := range fd.transitiveCallers(f, fd.allCallers) {
 		if call.Node.InLoop && isSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
 			return true
 		}
@@ -163,11 +162,11 @@ func (fd *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 			return true
 		}
 	}
-	return fd.createsConsumer(f, limit.WorkerConsumerDepth.Max())
+	return fd.createsConsumer(f)
 }
 
 // createsConsumer reports whether f or its callees create a consumer.
-func (fd *Finder) createsConsumer(f *ir.Func, depth int) bool {
+func (fd *Finder) createsConsumer(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		switch {
 		case n == nil || n.Kind > ir.NodeDefer:
@@ -175,7 +174,9 @@ func (fd *Finder) createsConsumer(f *ir.Func, depth int) bool {
 		case n.Entry != nil:
 			return n.Entry.Kind == catalog.Consumer
 		}
-		return slices.ContainsFunc(fd.calleesWithin(limit.WorkerConsumerDepth, depth, f, n), func(g *ir.Func) bool { return fd.createsConsumer(g, depth-1) })
+		return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
+			return fd.consuming.Visit(g, func() bool { return fd.createsConsumer(g) })
+		})
 	})
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
 )
@@ -17,28 +16,25 @@ import (
 // or log.
 func (cs *Checks) IsEffectFreeCall(f *ir.Func, n *ir.Node) bool {
 	callees := cs.prog.Calls.PossibleCallees(f, n)
-	return len(callees) > 0 && !slices.ContainsFunc(callees, func(s string) bool { return !cs.effectFree(s, limit.EffectFreeDepth.Max()) })
+	return len(callees) > 0 && !slices.ContainsFunc(callees, func(s string) bool { return !cs.IsEffectFreeFunc(s) })
 }
 
 // IsEffectFreeFunc reports whether a function and all its callees are known to have
 // no durable effect.
 func (cs *Checks) IsEffectFreeFunc(symbol string) bool {
-	return cs.effectFree(symbol, limit.EffectFreeDepth.Max())
-}
-
-func (cs *Checks) effectFree(symbol string, depth int) bool {
 	f := cs.prog.IR.Funcs[symbol]
 	if f == nil {
 		return isInertStdlib(symbol)
 	}
-	if cs.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 ||
-		cs.prog.IR.Limits.Exhausted(limit.EffectFreeDepth, depth, f.Symbol) {
+	if cs.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 {
 		return false
 	}
-	return !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !cs.effectFreeNode(f, n, depth) })
+	return !cs.effectful.Visit(f, func() bool {
+		return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !cs.effectFreeNode(f, n) })
+	})
 }
 
-func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node, depth int) bool {
+func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node) bool {
 	switch {
 	case n.Kind == ir.NodeSend, n.Kind == ir.NodeMap, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
 		return false
@@ -48,7 +44,7 @@ func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node, depth int) bool {
 		return cs.isReadOnly(f, n)
 	}
 	if callees := cs.prog.Calls.PossibleCallees(f, n); len(callees) > 0 {
-		return !slices.ContainsFunc(callees, func(s string) bool { return !cs.effectFree(s, depth-1) })
+		return !slices.ContainsFunc(callees, func(s string) bool { return !cs.IsEffectFreeFunc(s) })
 	}
 	return n.Static != "" && isInertStdlib(n.Static) || n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
 }

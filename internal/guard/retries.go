@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
@@ -43,7 +42,7 @@ func (fd *Finder) Retries(f *ir.Func) []Retry {
 			continue
 		}
 		if isRetriedOnAnyError(f, n) || isRetryLibraryCall(n) {
-			fd.writesBelow([]paths.Frame{{Func: f, Node: n}}, func(path []paths.Frame, e *ir.Effect) {
+			fd.writesBelow([]paths.Frame{{Func: f, Node: n}}, map[*ir.Func]bool{f: true}, func(path []paths.Frame, e *ir.Effect) {
 				out = append(out, Retry{path, e, fd})
 			})
 		}
@@ -51,13 +50,13 @@ func (fd *Finder) Retries(f *ir.Func) []Retry {
 	return out
 }
 
-func (fd *Finder) writesBelow(path []paths.Frame, do func([]paths.Frame, *ir.Effect)) {
+func (fd *Finder) writesBelow(path []paths.Frame, seen map[*ir.Func]bool, do func([]paths.Frame, *ir.Effect)) {
 	last := path[len(path)-1]
-	remaining := limit.RetryDepth.Max() - (len(path) - 1)
-	for _, g := range fd.calleesWithin(limit.RetryDepth, remaining, last.Func, last.Node) {
-		if paths.OnPath(path, g) {
+	for _, g := range fd.Callees(last.Func, last.Node) {
+		if seen[g] || fd.prog.Summary.Reach(g.Symbol)&(ir.Writes|ir.WritesOutbox) == 0 {
 			continue
 		}
+		seen[g] = true
 		for _, n := range g.Nodes {
 			if n == nil || n.Kind > ir.NodeDefer {
 				continue
@@ -69,7 +68,7 @@ func (fd *Finder) writesBelow(path []paths.Frame, do func([]paths.Frame, *ir.Eff
 				}
 			}
 			if n.Entry == nil {
-				fd.writesBelow(next, do)
+				fd.writesBelow(next, seen, do)
 			}
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // constructor of library lib in the same package.
 func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
 	m := &constructorSearch{p: p, lib: lib, seen: map[*ir.Value]bool{}}
-	m.find(f, v, limit.ConsumerSteps.Max())
+	m.find(f, v)
 	return m.out
 }
 
@@ -25,37 +25,37 @@ type constructorSearch struct {
 	out  []ir.Call
 }
 
-func (m *constructorSearch) find(f *ir.Func, v *ir.Value, depth int) {
+func (m *constructorSearch) find(f *ir.Func, v *ir.Value) {
 	if v == nil || f == nil || m.seen[v] {
 		return
 	}
-	if log := m.p.prog.Limits; log.Exhausted(limit.ConsumerSteps, depth, f.Symbol) || log.Exceeds(limit.ConsumerConstructors, len(m.out), f.Symbol) {
+	if log := m.p.prog.Limits; log.Exceeds(limit.ConsumerConstructors, len(m.out), f.Symbol) {
 		return
 	}
 	m.seen[v] = true
 	switch v.Kind {
 	case ir.ValueCall:
-		m.call(f, v, depth-1)
+		m.call(f, v)
 	case ir.ValueField:
 		if v.Name == "[]" || v.Name == "<-" {
-			m.find(f, v.Of[0], depth-1)
+			m.find(f, v.Of[0])
 			return
 		}
-		m.kept(v.Owner+"."+v.Name, depth-1)
+		m.kept(v.Owner + "." + v.Name)
 	case ir.ValueGlobal:
-		m.kept(v.Name, depth-1)
+		m.kept(v.Name)
 	case ir.ValueChoice, ir.ValueCell:
 		for _, x := range v.Of {
-			m.find(f, x, depth-1)
+			m.find(f, x)
 		}
 	case ir.ValueParam:
-		m.param(f, v.Index, depth-1)
+		m.param(f, v.Index)
 	case ir.ValueFree:
-		m.free(f, v.Index, depth-1)
+		m.free(f, v.Index)
 	}
 }
 
-func (m *constructorSearch) call(f *ir.Func, v *ir.Value, depth int) {
+func (m *constructorSearch) call(f *ir.Func, v *ir.Value) {
 	if v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
 		return
 	}
@@ -64,24 +64,24 @@ func (m *constructorSearch) call(f *ir.Func, v *ir.Value, depth int) {
 		if lower.TakesConsumerSettings(n.Entry) {
 			m.out = append(m.out, ir.Call{Func: f, Node: n})
 		} else if n.Recv {
-			m.find(f, n.Args[0], depth)
+			m.find(f, n.Args[0])
 		}
 		return
 	}
 	for _, s := range m.p.calls.Resolve(n).Symbols {
 		if g := m.p.prog.Funcs[s]; g != nil && v.Result < len(g.Returns) {
-			m.find(g, g.Returns[v.Result], depth)
+			m.find(g, g.Returns[v.Result])
 		}
 	}
 }
 
-func (m *constructorSearch) kept(key string, depth int) {
+func (m *constructorSearch) kept(key string) {
 	for _, k := range m.p.prog.Kept[key] {
-		m.find(m.p.prog.Funcs[k.Func], k.Value, depth)
+		m.find(m.p.prog.Funcs[k.Func], k.Value)
 	}
 }
 
-func (m *constructorSearch) param(f *ir.Func, index, depth int) {
+func (m *constructorSearch) param(f *ir.Func, index int) {
 	for _, c := range slices.Compact(slices.Clone(m.p.calls.Callers(f.Symbol))) {
 		g := m.p.prog.Funcs[c]
 		if g == nil || g.Test {
@@ -89,7 +89,7 @@ func (m *constructorSearch) param(f *ir.Func, index, depth int) {
 		}
 		for _, n := range g.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && index < len(n.Args) && m.p.calls.MayCall(g, n, f.Symbol) {
-				m.find(g, n.Args[index], depth)
+				m.find(g, n.Args[index])
 			}
 		}
 	}
@@ -117,7 +117,7 @@ func (m *constructorSearch) constructors(pkg string) {
 }
 
 // free finds the value that a closure captures, where it is called or passed on.
-func (m *constructorSearch) free(f *ir.Func, index, depth int) {
+func (m *constructorSearch) free(f *ir.Func, index int) {
 	parent := m.p.prog.Funcs[f.Parent]
 	if parent == nil {
 		return
@@ -128,7 +128,7 @@ func (m *constructorSearch) free(f *ir.Func, index, depth int) {
 		}
 		for _, v := range slices.Concat([]*ir.Value{n.Dynamic}, n.Args, n.Results) {
 			if v != nil && v.Kind == ir.ValueClosure && v.Name == f.Symbol && index < len(v.Of) {
-				m.find(parent, v.Of[index], depth)
+				m.find(parent, v.Of[index])
 				return
 			}
 		}

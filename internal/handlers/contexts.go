@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Context is the set of circumstances in which a function may run.
@@ -118,13 +117,14 @@ func (p *Set) calleesWithDroppedError(s string) []string {
 
 // hasNonTestCaller reports whether non-test code calls s or passes it to a wrapper.
 // A synthetic wrapper counts only if it is called itself.
-func (p *Set) hasNonTestCaller(s string) bool { return p.calledWithin(s, limit.WrapperDepth.Max()) }
-
-func (p *Set) calledWithin(s string, depth int) bool {
-	return !p.prog.Limits.Exhausted(limit.WrapperDepth, depth, s) && slices.ContainsFunc(p.calls.Callers(s), func(c string) bool {
-		f := p.prog.Funcs[c]
-		return c != s && !f.Test && (!f.Synthetic || p.calledWithin(c, depth-1))
-	})
+func (p *Set) hasNonTestCaller(s string) bool {
+	isSource := func(c string) bool { return c != s && !p.prog.Funcs[c].Test && !p.prog.Funcs[c].Synthetic }
+	return cfg.Reaches(isSource, func(c string) []string {
+		if c != s && p.prog.Funcs[c].Test {
+			return nil
+		}
+		return p.calls.Callers(c)
+	}, s)
 }
 
 // calleeMap returns the sorted callees of every function. Passing a method value

@@ -52,7 +52,7 @@ func takesDeliveries(f *ir.Func) bool {
 // ServesRequest reports whether f or an enclosing function responds to an HTTP or
 // gRPC request.
 func (p *Set) ServesRequest(f *ir.Func) bool {
-	for depth := limit.ClosureNesting.Max(); f != nil && !p.prog.Limits.Exhausted(limit.ClosureNesting, depth, f.Symbol); depth-- {
+	for f != nil {
 		if slices.ContainsFunc(f.Params, func(q ir.Param) bool {
 			return q.Request || q.Type == "ResponseWriter"
 		}) {

@@ -18,9 +18,6 @@ const (
 	// LosesValues means that the origin of a value is incomplete. A handler
 	// write in the function cannot be safe on the strength of its values.
 	LosesValues
-	// HidesGuard means that the search for a guard ended early. A finding in a
-	// handler that reaches the function is a warning.
-	HidesGuard
 	// NarrowsSearch means that another search, such as for a name or a fix, ended
 	// early. This never makes a site safe, so it is only listed by -stats.
 	NarrowsSearch
@@ -72,15 +69,12 @@ const (
 	Implementations
 	IndirectCallees
 	FuncContainerDepth
-	ChannelGetterDepth
 
 	// Value flow.
 	TraceSteps
-	AssignedFields
 
 	// Handler discovery.
 	AckDepth
-	ConsumerSteps
 	ConsumerConstructors
 	WrapperDepth
 	DispatchDepth
@@ -92,9 +86,7 @@ const (
 	// Recovery.
 	RelayQueryDepth
 	RefillQueryDepth
-	TimerDepth
 	OutboxWriterDepth
-	SubscriberDepth
 
 	// Annotations.
 	AnnotationDepth
@@ -120,7 +112,6 @@ const (
 	PathValueDepth
 	GetterBlocks
 	WorkerDepth
-	Witnesses
 	TracedSteps
 	TracedCalleeSteps
 
@@ -133,22 +124,12 @@ const (
 
 	// Guards.
 	StoreAccesses
-	ClaimDepth
-	GuardDepth
-	GuardCallers
-	SpawnCallers
-	WorkerConsumerDepth
-	FootprintDepth
-	FootprintFuncs
-	DisjointReadDepth
-	EffectFreeDepth
-	RowLockDepth
-	KeyDerivationDepth
 	ComparedColumns
-	RetryDepth
 
 	// Rules.
 	CheckRoots
+	SmallCallTree
+	LargeCallees
 	ClosureNesting
 
 	count
@@ -198,15 +179,12 @@ var table = [count]struct {
 	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
 	FuncContainerDepth: {"func-container-depth", 4, NarrowsSearch, "nested slices and maps around a function value"},
-	ChannelGetterDepth: {"channel-getter-depth", 4, NarrowsSearch, "nested calls that return a channel"},
 
-	TraceSteps:     {"trace-steps", 5000, LosesValues, "references resolved to trace a value across functions"},
-	AssignedFields: {"assigned-fields", 80, LosesValues, "assigned fields of a struct"},
+	TraceSteps: {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
 
 	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},
-	ConsumerSteps:        {"consumer-steps", 8, NarrowsSearch, "assignments between a consumer and its constructor"},
 	ConsumerConstructors: {"consumer-constructors", 8, NarrowsSearch, "constructors of a consumer"},
-	WrapperDepth:         {"wrapper-depth", 3, NarrowsSearch, "compiler-generated wrappers around a function"},
+	WrapperDepth:         {"wrapper-depth", 3, NarrowsSearch, "compiler-generated wrappers around a listed handler"},
 	DispatchDepth:        {"dispatch-depth", 5, NarrowsSearch, "calls between a handler and a dispatch target"},
 	DelegateDepth:        {"delegate-depth", 2, NarrowsSearch, "calls between a handler and a function listed with it"},
 	MiddlewareDepth:      {"middleware-depth", 3, NarrowsSearch, "middleware calls around a registered handler"},
@@ -215,9 +193,7 @@ var table = [count]struct {
 
 	RelayQueryDepth:   {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
 	RefillQueryDepth:  {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
-	TimerDepth:        {"timer-depth", 6, NarrowsSearch, "calls between a timer loop and a periodic function"},
 	OutboxWriterDepth: {"outbox-writer-depth", 4, NarrowsSearch, "calls between an outbox function and its statement"},
-	SubscriberDepth:   {"subscriber-depth", 4, NarrowsSearch, "calls below a display-only subscriber"},
 
 	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
@@ -240,7 +216,6 @@ var table = [count]struct {
 	PathValueDepth:    {"path-value-depth", 3, NarrowsSearch, "nested structs and closures tracked on a path"},
 	GetterBlocks:      {"getter-blocks", 16, NarrowsSearch, "basic blocks of a function walked only for its results"},
 	WorkerDepth:       {"worker-depth", 2, NarrowsSearch, "calls between a go statement and its worker loop"},
-	Witnesses:         {"witnesses", 64, SkipsCode, "effects remembered on a path"},
 	TracedSteps:       {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
 	TracedCalleeSteps: {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
 
@@ -250,21 +225,11 @@ var table = [count]struct {
 	ClosureAliasDepth: {"closure-alias-depth", 3, NarrowsSearch, "variables between a closure and the call that uses it"},
 	ClosureArgDepth:   {"closure-arg-depth", 4, NarrowsSearch, "nested values searched for the closure in which to report"},
 
-	StoreAccesses:       {"store-accesses", 60, NarrowsSearch, "store accesses below a call"},
-	ClaimDepth:          {"claim-depth", 5, HidesGuard, "calls between a call chain and a claim of the delivery"},
-	GuardDepth:          {"guard-depth", 4, HidesGuard, "calls between a call chain and a state check or lock"},
-	GuardCallers:        {"guard-callers", 40, HidesGuard, "callers of a handler searched for a guard"},
-	SpawnCallers:        {"spawn-callers", 40, LosesValues, "callers of a handler searched for a worker pool"},
-	WorkerConsumerDepth: {"worker-consumer-depth", 4, NarrowsSearch, "calls between a worker and the constructor of its consumer"},
-	FootprintDepth:      {"footprint-depth", 12, NarrowsSearch, "nested calls searched for the tables that a handler changes"},
-	FootprintFuncs:      {"footprint-funcs", 400, NarrowsSearch, "functions searched for the tables that a handler changes"},
-	DisjointReadDepth:   {"disjoint-read-depth", 7, NarrowsSearch, "nested calls searched for a read of a written table"},
-	EffectFreeDepth:     {"effect-free-depth", 5, NarrowsSearch, "nested calls shown to have no effect"},
-	RowLockDepth:        {"row-lock-depth", 5, NarrowsSearch, "calls between a function and a locking read"},
-	KeyDerivationDepth:  {"key-derivation-depth", 4, NarrowsSearch, "calls between a parameter and a key derived from it"},
-	ComparedColumns:     {"compared-columns", 3, NarrowsSearch, "columns behind a comparison of times"},
-	RetryDepth:          {"retry-depth", 4, NarrowsSearch, "calls between a retry loop and a write"},
+	StoreAccesses:   {"store-accesses", 60, NarrowsSearch, "store accesses below a call"},
+	ComparedColumns: {"compared-columns", 3, NarrowsSearch, "columns behind a comparison of times"},
 
+	SmallCallTree:  {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
+	LargeCallees:   {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
 	CheckRoots:     {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 	ClosureNesting: {"closure-nesting", 4, NarrowsSearch, "enclosing functions searched for a message parameter"},
 }

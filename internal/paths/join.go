@@ -84,7 +84,7 @@ func (w *Walker) mergeWith(states []*State, latest Bits) []*State {
 	set := stateSet{states[:0], make([]digest, 0, len(states))}
 	for _, s := range states {
 		if i, grown := set.add(s, 0, &w.opts); !grown {
-			set.states[i].witness.mergeLatest(s.witness, latest)
+			set.states[i].witness.mergeLatest(s.witness, latest&^w.opts.AllWitnesses)
 			set.states[i].witness.merge(s.witness, w.opts.AllWitnesses)
 		}
 	}

@@ -51,7 +51,7 @@ func (s *State) clearRetried(f *ir.Func, to, node int, bits Bits) {
 			continue
 		}
 		if !slices.ContainsFunc(s.witness, func(x bitWitness) bool {
-			return x.tx < 0 && x.bit&gone != 0 && x.call.Node.ID != node
+			return x.tx < 0 && x.bit&gone != 0 && (x.call.Node.ID != node || slices.ContainsFunc(x.all(), func(m *lazyWitness) bool { return m.call.Node.ID != node }))
 		}) {
 			s.ownLoops()[i].earlier &^= gone
 		}

@@ -122,9 +122,8 @@ func (p *Path) Appended() bool { return p.appends }
 // adopted them.
 func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 	var owned witnesses
-	for _, x := range p.witness {
-		if x.scopedBit == (scopedBit{-1, from}) && counts(x.get()) {
-			x := x.get()
+	for _, l := range p.witness.all(from) {
+		if x := l.get(); counts(x) {
 			if x.owner == 0 {
 				x.owner = len(x.Path) - x.syntheticPrefix()
 				if own := x.Path; len(own) > 1 && own[0].Node.Kind == ir.NodeDefer && own[1].Func.Parent == own[0].Func.Symbol {
@@ -168,9 +167,17 @@ func (w *Walker) reportEach(act *activation, s *State, p pending) {
 	if p.onlyOnError && !s.onErrorPath() || p.notOnError && s.onErrorPath() {
 		return
 	}
-	for _, x := range s.witness {
-		if x.scopedBit == (scopedBit{-1, p.bit}) && x.get().Leaf() != p.second.Leaf() {
-			w.report(act, p.category, x.get(), p.second, true, p.bits)
+	for _, l := range s.witness.all(p.bit) {
+		key := eachKey{p.category, l.site(), p.second.Node(), p.second.Leaf()}
+		if !w.reported[key] && l.get().Leaf() != key.leaf {
+			w.reported[key] = true
+			w.report(act, p.category, l.get(), p.second, true, p.bits)
 		}
 	}
+}
+
+// An eachKey identifies a pair that reportEach has recorded.
+type eachKey struct {
+	category            string
+	first, second, leaf *ir.Node
 }

@@ -166,11 +166,21 @@ func (s *State) clearOnSuccess(node int, bits Bits) {
 		if s.Local&bits&bit == 0 {
 			continue
 		}
-		s.witness = without(s.witness, func(x bitWitness) bool {
-			return x.scopedBit == scopedBit{-1, bit} && x.call.Node.ID == node
-		})
-		if _, ok := s.witness.get(scopedBit{-1, bit}); !ok {
+		all := s.witness.all(bit)
+		if len(all) > 0 && !slices.ContainsFunc(all, func(x *lazyWitness) bool { return x.call.Node.ID == node }) {
+			continue
+		}
+		var others *lazyWitness
+		for _, x := range all {
+			if x.call.Node.ID != node {
+				others = others.union(x)
+			}
+		}
+		if others != nil {
+			s.witness.put(scopedBit{-1, bit}, others, bit)
+		} else {
 			s.Local &^= bit
+			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{-1, bit} })
 		}
 	}
 }
@@ -193,7 +203,10 @@ func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
 	if tx >= 0 {
 		id = s.Txs[tx].id
 	}
-	return s.witness.get(scopedBit{id, b})
+	if l := s.witness.find(scopedBit{id, b}); l != nil {
+		return l.get(), true
+	}
+	return Witness{}, false
 }
 
 func (s *State) txIndex(id int) int {

@@ -26,6 +26,7 @@ type Walker struct {
 	tracer    *valueflow.Tracer // created on first use
 
 	candidates candidateSet
+	reported   map[eachKey]bool
 	roots      map[string][]exit // exits of each function walked as a root
 	observed   observationSet
 	trace      *Trace // nil unless recording
@@ -42,6 +43,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		summaries:  summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}},
 		cache:      model.Shared[codeCache](p),
 		candidates: candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+		reported:   map[eachKey]bool{},
 		roots:      map[string][]exit{},
 		observed:   observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
 	}
@@ -67,19 +69,19 @@ func (w *Walker) WalkAll() []Candidate {
 // WalkFunc walks the given functions as roots and returns the candidates found so far.
 // Captured variables are inferred from their types.
 func (w *Walker) WalkFunc(symbols ...string) []Candidate {
-for _, symbol := range symbols {
-f := w.Prog.IR.Funcs[symbol]
-if f == nil {
-continue
-}
-	free := make([]value, len(f.Free))
-	for i := range f.Free {
-		if f.Free[i].Class == catalog.Pool {
-			free[i] = value{kind: pool}
+	for _, symbol := range symbols {
+		f := w.Prog.IR.Funcs[symbol]
+		if f == nil {
+			continue
 		}
+		free := make([]value, len(f.Free))
+		for i := range f.Free {
+			if f.Free[i].Class == catalog.Pool {
+				free[i] = value{kind: pool}
+			}
+		}
+		w.walkRoot(f, free)
 	}
-	w.walkRoot(f, free)
-}
 	return w.candidates.sorted()
 }
 
@@ -259,9 +261,6 @@ func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r
 		}
 		for _, s := range next {
 			s.dropDead(act.live)
-			if len(s.witness) >= limit.Witnesses.Max() { // full, so merges drop witnesses
-				w.Limits.Record(limit.Witnesses, act.f.Symbol)
-			}
 		}
 		states = w.truncate(act, w.mergeStates(next))
 	}

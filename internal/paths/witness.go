@@ -146,31 +146,85 @@ type bitWitness struct {
 	*lazyWitness
 }
 
-// A lazyWitness is a call and the witness in its callee. Few witnesses are ever
-// read, so their paths are built on demand.
+// A lazyWitness is a non-empty set of witnesses: a single one, those of inner as seen
+// from call, or the union of inner and other. Few witnesses are ever read, so sets and
+// paths are built on demand.
 type lazyWitness struct {
-	call  Frame
-	inner *lazyWitness
-	built *Witness
+	call         Frame // the outermost call of the first member
+	inner, other *lazyWitness
+	built        *Witness        // cache of get
+	members      *[]*lazyWitness // cache of all
 }
 
 // lazy wraps w, whose path must not be empty.
 func lazy(w Witness) *lazyWitness { return &lazyWitness{call: w.Path[0], built: &w} }
 
+// get returns the first member of l.
 func (l *lazyWitness) get() Witness {
+	if l.other != nil {
+		return l.inner.get()
+	}
 	if l.built == nil {
 		l.built = new(l.inner.get().calledFrom(l.call))
 	}
 	return *l.built
 }
 
-func (ws witnesses) get(k scopedBit) (Witness, bool) {
-	for i := range ws {
-		if ws[i].scopedBit == k {
-			return ws[i].get(), true
+// union returns the members of l, which may be nil, and of other.
+func (l *lazyWitness) union(other *lazyWitness) *lazyWitness {
+	if l == nil || l == other || other.other != nil && other.inner == l {
+		return other
+	}
+	if l.other == other || l.other != nil && l.inner == other {
+		return l
+	}
+	return &lazyWitness{call: l.call, inner: l, other: other}
+}
+
+// all returns one member of l for each reported call.
+func (l *lazyWitness) all() []*lazyWitness {
+	if l.inner == nil {
+		return []*lazyWitness{l}
+	}
+	if l.members == nil {
+		var members []*lazyWitness
+		if l.other != nil {
+			members = slices.Concat(l.inner.all(), l.other.all())
+		} else {
+			for _, inner := range l.inner.all() {
+				members = append(members, &lazyWitness{call: l.call, inner: inner})
+			}
+		}
+		seen := map[*ir.Node]bool{}
+		l.members = new(slices.DeleteFunc(members, func(m *lazyWitness) bool {
+			at := m.site()
+			duplicate := seen[at]
+			seen[at] = true
+			return duplicate
+		}))
+	}
+	return *l.members
+}
+
+// site returns the reported call of the single witness l.
+func (l *lazyWitness) site() *ir.Node {
+	base := l
+	for base.built == nil {
+		base = base.inner
+	}
+	if base.built.owner == 0 { // callers decide
+		base = l
+	}
+	return base.get().ReportedFrame().Node
+}
+
+func (ws witnesses) find(k scopedBit) *lazyWitness {
+	for _, x := range ws {
+		if x.scopedBit == k {
+			return x.lazyWitness
 		}
 	}
-	return Witness{}, false
+	return nil
 }
 
 // put records w for k. An existing witness is replaced only if the bit is in
@@ -178,7 +232,7 @@ func (ws witnesses) get(k scopedBit) (Witness, bool) {
 func (ws *witnesses) put(k scopedBit, w *lazyWitness, latest Bits) {
 	for i := range *ws {
 		if (*ws)[i].scopedBit == k {
-			if k.bit&latest != 0 {
+			if k.bit&latest != 0 && (*ws)[i].lazyWitness != w {
 				*ws = slices.Clone(*ws)
 				(*ws)[i].lazyWitness = w
 			}
@@ -195,18 +249,17 @@ func (ws *witnesses) mergeLatest(other witnesses, latest Bits) {
 		if x.bit&latest == 0 {
 			continue
 		}
-		i := slices.IndexFunc(*ws, func(old bitWitness) bool { return old.scopedBit == x.scopedBit })
-		if i >= 0 && x.call.Node.ID > (*ws)[i].call.Node.ID {
+		if old := ws.find(x.scopedBit); old != nil && x.call.Node.ID > old.call.Node.ID {
 			ws.put(x.scopedBit, x.lazyWitness, latest)
 		}
 	}
 }
 
-// merge adds the distinct witnesses of bits from another path to the same state.
+// merge adds the witnesses of the given bits of the path from another path to the same state.
 func (ws *witnesses) merge(from witnesses, bits Bits) {
 	for _, x := range from {
-		if x.tx < 0 && x.bit&bits != 0 && !ws.has(x) && len(*ws) < limit.Witnesses.Max() {
-			*ws = append(slices.Clip(*ws), x)
+		if x.tx < 0 && x.bit&bits != 0 {
+			ws.put(x.scopedBit, ws.find(x.scopedBit).union(x.lazyWitness), bits)
 		}
 	}
 }
@@ -220,10 +273,12 @@ func (ws *witnesses) fill(other witnesses, bits Bits) {
 	}
 }
 
-func (ws witnesses) has(x bitWitness) bool {
-	return slices.ContainsFunc(ws, func(y bitWitness) bool {
-		return y.scopedBit == x.scopedBit && (y == x || y.get().ReportedFrame().Node == x.get().ReportedFrame().Node)
-	})
+// all returns the witnesses of a bit of the path.
+func (ws witnesses) all(bit Bits) []*lazyWitness {
+	if l := ws.find(scopedBit{-1, bit}); l != nil {
+		return l.all()
+	}
+	return nil
 }
 
 func (ws *witnesses) drop(gone func(scopedBit) bool) {

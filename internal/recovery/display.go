@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // IsDisplayOnly reports whether the module's auto-acknowledged subscribers to
@@ -118,14 +117,14 @@ func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
 		return false, true
 	}
 	sends := p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
-	keeps = !p.neverPersists(f, limit.SubscriberDepth.Max(), map[string]bool{}, &sends)
+	keeps = !p.neverPersists(f, map[string]bool{}, &sends)
 	return sends, keeps
 }
 
 // neverPersists reports whether f and its callees avoid all code that may persist
 // the message. It sets *sends if they write to a channel or websocket.
-func (p *Index) neverPersists(f *ir.Func, depth int, seen map[string]bool, sends *bool) bool {
-	if f == nil || seen[f.Symbol] || p.prog.IR.Limits.Exhausted(limit.SubscriberDepth, depth, f.Symbol) {
+func (p *Index) neverPersists(f *ir.Func, seen map[string]bool, sends *bool) bool {
+	if f == nil || seen[f.Symbol] {
 		return true
 	}
 	seen[f.Symbol] = true
@@ -145,7 +144,7 @@ func (p *Index) neverPersists(f *ir.Func, depth int, seen map[string]bool, sends
 			return false
 		}
 		for _, s := range below {
-			if !p.neverPersists(p.prog.IR.Funcs[s], depth-1, seen, sends) {
+			if !p.neverPersists(p.prog.IR.Funcs[s], seen, sends) {
 				return false
 			}
 		}

@@ -94,19 +94,10 @@ func hasRecordParam(f *ir.Func, rowType string) bool {
 // IsPeriodic reports whether a loop in the function or in its callers waits on a
 // timer.
 func (p *Index) IsPeriodic(symbol string) bool {
-	return p.hasTimerLoop(symbol, limit.TimerDepth.Max(), map[string]bool{})
-}
-
-func (p *Index) hasTimerLoop(symbol string, depth int, seen map[string]bool) bool {
-	f := p.prog.IR.Funcs[symbol]
-	if f == nil || seen[symbol] || p.prog.IR.Limits.Exhausted(limit.TimerDepth, depth, symbol) {
-		return false
-	}
-	seen[symbol] = true
-	if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop }) {
-		return true
-	}
-	return slices.ContainsFunc(p.prog.Calls.Callers(symbol), func(c string) bool { return p.hasTimerLoop(c, depth-1, seen) })
+	return cfg.Reaches(func(s string) bool {
+		f := p.prog.IR.Funcs[s]
+		return f != nil && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop })
+	}, p.prog.Calls.Callers, symbol)
 }
 
 // IsSwept reports whether the write of s leaves a row that a sweeper selects and

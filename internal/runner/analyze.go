@@ -3,7 +3,9 @@ package runner
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"runtime/debug"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -30,17 +32,32 @@ type Analysis struct {
 	Errors []load.Error
 }
 
-// runRules runs each rule once. If traceAt is not nil, it selects positions to trace.
+// maxParallelRules bounds memory: each running rule holds its own path summaries.
+const maxParallelRules = 4
+
+// runRules runs each rule once, a few at a time.
+// If traceAt is not nil, it selects positions to trace.
 func runRules(p *engine.Result, rules []analyzers.Rule, traceAt func(ir.Position) bool) *Analysis {
 	a := &Analysis{Traces: map[string]*paths.Trace{}}
 	var hits []limit.Hit
-	for _, r := range rules {
+	var running sync.WaitGroup
+	slots := make(chan struct{}, min(runtime.GOMAXPROCS(0), maxParallelRules))
+	passes, errs := make([]*check.Pass, len(rules)), make([]error, len(rules))
+	for i, r := range rules {
 		pass := check.NewPass(r.Name, p)
 		if traceAt != nil {
 			pass.Trace = &paths.Trace{At: traceAt}
 			a.Traces[r.Name] = pass.Trace
 		}
-		if err := runRule(r, pass); err != nil {
+		slots <- struct{}{}
+		running.Go(func() {
+			passes[i], errs[i] = pass, runRule(r, pass)
+			<-slots
+		})
+	}
+	running.Wait()
+	for i, pass := range passes {
+		if err := errs[i]; err != nil {
 			a.Errors = append(a.Errors, load.Error{Message: err.Error()})
 			continue
 		}

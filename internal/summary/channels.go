@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -34,7 +33,7 @@ func ChannelKey(v *ir.Value) string {
 func (p *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
 	if v != nil && v.Kind == ir.ValueCall && v.Index < len(f.Nodes) {
 		if n := f.Nodes[v.Index]; n != nil {
-			return p.returnsPublishChannel(n, limit.ChannelGetterDepth.Max())
+			return p.returnsPublishChannel(n, map[*ir.Node]bool{})
 		}
 	}
 	return p.channels[ChannelKey(v)]
@@ -59,17 +58,18 @@ func (p *Table) HasDurableReader(n *ir.Node) bool {
 	})
 }
 
-func (p *Table) returnsPublishChannel(n *ir.Node, depth int) bool {
+func (p *Table) returnsPublishChannel(n *ir.Node, seen map[*ir.Node]bool) bool {
 	if n.Entry != nil {
 		return n.Entry.Kind == catalog.PublishChannel
 	}
-	if p.prog.Limits.Exhausted(limit.ChannelGetterDepth, depth, n.Static) {
+	if seen[n] {
 		return false
 	}
+	seen[n] = true
 	for _, s := range p.calls.Resolve(n).Symbols {
 		f := p.prog.Funcs[s]
 		for _, r := range f.Returns {
-			if r.Kind == ir.ValueCall && r.Index < len(f.Nodes) && p.returnsPublishChannel(f.Nodes[r.Index], depth-1) {
+			if r.Kind == ir.ValueCall && r.Index < len(f.Nodes) && p.returnsPublishChannel(f.Nodes[r.Index], seen) {
 				return true
 			}
 			if k := ChannelKey(r); k != "" && p.channels[k] {

@@ -3,7 +3,6 @@ package valueflow
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
@@ -12,100 +11,6 @@ import (
 // are resolved along path, and over all callers above its first function.
 func (a *Tracer) At(path []ir.Call, o *ir.Lineage) ir.Sources {
 	return a.query(framesOf(path), o)
-}
-
-// DeltasAt returns the deltas of stored fields that o depends on at the end of
-// path.
-func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []ir.Delta {
-	return a.deltaLists.Get(a.trace(framesOf(path), o, allCallers), func(v *flow) []ir.Delta {
-		var out deltaSet
-		arguments := func(v *flow) (next []*flow) {
-			for _, p := range slices.Backward(v.parts) {
-				if p.c == nil && p.hasDelta {
-					next = append(next, p.flow)
-				}
-			}
-			return next
-		}
-		for argument := range cfg.Reachable(arguments, v) {
-			for _, d := range a.ownDeltas.Get(argument, a.deltasInSummaries) {
-				out.add(d)
-			}
-		}
-		return slices.Clip(out.list)
-	})
-}
-
-// A deltaSet holds the first delta of each field.
-type deltaSet struct {
-	list []ir.Delta
-	seen map[deltaKey]bool
-}
-
-type deltaKey struct {
-	table, field string
-	indirect     bool
-}
-
-func (s *deltaSet) add(d ir.Delta) {
-	if key := (deltaKey{d.Table, d.Field, d.Indirect}); !s.seen[key] {
-		if s.seen == nil {
-			s.seen = map[deltaKey]bool{}
-		}
-		s.seen[key], s.list = true, append(s.list, d)
-	}
-}
-
-// deltasInSummaries returns the deltas of stored fields in the summaries that v
-// includes. Each is examined once for every call of its function.
-func (a *Tracer) deltasInSummaries(v *flow) []ir.Delta {
-	type use struct {
-		v    *flow
-		call *ir.Node
-	}
-	var out deltaSet
-	seen := map[use]bool{}
-	var visit func(v *flow, base *frame)
-	visit = func(v *flow, base *frame) {
-		for _, p := range v.parts {
-			if p.c == nil || !p.hasDelta {
-				continue
-			}
-			inner := p.c.base.below(base)
-			if key := (use{p.flow, inner.node}); !seen[key] {
-				seen[key] = true
-				if p.delta != nil {
-					a.addStored(&out, p.c.below(base), p.delta)
-				}
-				visit(p.flow, inner)
-			}
-		}
-	}
-	visit(v, nil)
-	return out.list
-}
-
-// addStored adds d once for each of its operands that was read from a store.
-func (a *Tracer) addStored(out *deltaSet, c *frame, d *ir.Delta) {
-	if a.query(c, d.Base).Has(ir.FromStored) {
-		out.add(*d)
-	}
-	for _, read := range a.readsOf(c, d.Others) {
-		if read.Field != "" {
-			out.add(ir.Delta{Field: read.Field, Indirect: true, Table: read.Table, Pos: d.Pos})
-		}
-	}
-}
-
-// below returns c with its outermost frame replaced by base, unless that is nil.
-func (c *frame) below(base *frame) *frame {
-	switch {
-	case base == nil:
-		return c
-	case c.caller == nil:
-		return base
-	}
-	return &frame{f: c.f, node: c.node, caller: c.caller.below(base)}
 }
 
 // find returns the innermost frame of the named function among c and its callers, or nil.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 )
@@ -41,7 +40,7 @@ func (a *Tracer) constsOf(c *frame, o *ir.Lineage) []string {
 
 func (g *Graph) consts(v *flow) []string {
 	var out []string
-	g.visit(v, 0, func(part *flow) { out = append(out, part.consts...) })
+	g.visit(0, func(part *flow) { out = append(out, part.consts...) }, v)
 	slices.Sort(out)
 	return slices.Compact(out)
 }
@@ -64,21 +63,27 @@ func (a *Tracer) NondeterminismAt(path []ir.Call, o *ir.Lineage) []string {
 
 func (a *Tracer) generatorsOf(c *frame, o *ir.Lineage) []string {
 	var out []string
-	a.graph.visit(a.trace(c, o, allCallers), ir.FromNondeterministic, func(part *flow) { out = append(out, part.generators...) })
+	a.graph.visit(ir.FromNondeterministic, func(part *flow) { out = append(out, part.generators...) }, a.trace(c, o, allCallers))
 	return out
 }
 
 func (a *Tracer) readsOf(c *frame, o *ir.Lineage) []Read {
 	return a.readLists.Get(a.trace(c, o, allCallers), func(v *flow) (out []Read) {
-		a.graph.visit(v, ir.FromStored, func(part *flow) {
-			for _, read := range part.reads {
-				if read.mark != part.mark {
-					read.mark, out = part.mark, append(out, read.Read)
-				}
-			}
-		})
+		a.graph.eachRead(func(read *markedRead) { out = append(out, read.Read) }, v)
 		return slices.Clip(out)
 	})
+}
+
+// eachRead calls do once for each read that the flows depend on.
+func (g *Graph) eachRead(do func(*markedRead), flows ...*flow) {
+	g.visit(ir.FromStored, func(part *flow) {
+		for _, read := range part.reads {
+			if read.mark != part.mark {
+				read.mark = part.mark
+				do(read)
+			}
+		}
+	}, flows...)
 }
 
 // readOf describes a field of the data that n reads.
@@ -172,9 +177,7 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 	}
 	i := slices.IndexFunc(p.fields, func(x Assignment) bool { return x.Name == f.Name })
 	if i < 0 {
-		if !p.a.graph.prog.Limits.Exceeds(limit.AssignedFields, len(p.fields)+1, c.f.Symbol) {
-			p.fields = append(p.fields, part)
-		}
+		p.fields = append(p.fields, part)
 		return
 	}
 	old := &p.fields[i]

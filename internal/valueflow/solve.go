@@ -14,6 +14,7 @@ import (
 type flow struct {
 	sources  ir.Sources
 	hasDelta bool
+	reach    reach
 	// inputs holds the dependences that only a caller can resolve, sorted.
 	inputs []input
 	// parts holds the flows that this one includes, and leaves its own leaves. The
@@ -40,7 +41,8 @@ type leaves struct {
 
 type markedRead struct {
 	Read
-	mark int
+	mark   int
+	column *markedRead // the read with only Table and Field set
 }
 
 // An input is a parameter or captured variable of a function, or a field of one.
@@ -68,8 +70,8 @@ type summaryKey struct {
 	controlDeps bool
 }
 
-// visit calls do for v and, transitively, for the parts that have the wanted sources.
-func (g *Graph) visit(v *flow, want ir.Sources, do func(*flow)) {
+// visit calls do for roots and, transitively, for the parts that have the wanted sources.
+func (g *Graph) visit(want ir.Sources, do func(*flow), roots ...*flow) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.mark++
@@ -83,12 +85,17 @@ func (g *Graph) visit(v *flow, want ir.Sources, do func(*flow)) {
 			}
 		}
 	}
-	visit(v)
+	for _, v := range roots {
+		if v.mark != g.mark {
+			visit(v)
+		}
+	}
 }
 
 func (g *Graph) internRead(r Read) *markedRead {
 	if g.reads[r] == nil {
 		g.reads[r] = &markedRead{Read: r}
+		g.reads[r].column = g.internRead(Read{Table: r.Table, Field: r.Field})
 	}
 	return g.reads[r]
 }
@@ -169,7 +176,6 @@ type evaluation struct {
 	*Tracer
 	flow
 	target *flow
-	reach  reach
 	// isProvisional reports whether a part may still grow.
 	isProvisional bool
 	applied       []part               // the summaries included so far

@@ -20,10 +20,11 @@ type Tracer struct {
 // answers caches the results that, unlike summaries, depend on which handlers are
 // known. Graph.mu guards its plain maps.
 type answers struct {
-	resolved              map[framedInput]*flow
-	queries               map[query]*flow
-	readLists             memo.Map[*flow, []Read]
-	deltaLists, ownDeltas memo.Map[*flow, []ir.Delta]
+	resolved   map[framedInput]*flow
+	queries    map[query]*flow
+	readLists  memo.Map[*flow, []Read]
+	deltaLists memo.Map[*flow, []ir.Delta]
+	sums       memo.Map[*flow, sums]
 }
 
 func newAnswers() *answers {
