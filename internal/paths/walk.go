@@ -332,17 +332,18 @@ func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bo
 }
 
 // excludes reports whether the abstract value of handle v contradicts a nil test.
-// An open transaction or a pool passed by the caller is not nil. With no
-// transaction open, a function that falls back to a pool or a new transaction finds
-// none in its context.
+// An open transaction or a pool passed by the caller is not nil. A function that falls
+// back to a pool or a new transaction finds none in its context if none is open, and
+// one that would begin a transaction joins the open one.
 func (w *Walker) excludes(act *activation, s *State, v *ir.Value, want ir.Outcome) bool {
 	h := w.eval(act, s, v)
+	isLookup := !h.known() && (v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx)
 	switch want {
 	case ir.Yes:
-		isLookup := v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx
-		return h.kind == nilHandle || !h.known() && isLookup && len(s.Txs) == 0 && (usesPool(act.f) || beginsTx(act.f))
+		return h.kind == nilHandle || isLookup && len(s.Txs) == 0 && (usesPool(act.f) || beginsTx(act.f))
 	case ir.No:
-		return h.handle().kind == txHandle || h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !act.root
+		return h.handle().kind == txHandle || isLookup && v.Class == catalog.Tx && len(s.Txs) > 0 && beginsTx(act.f) ||
+			h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !act.root
 	}
 	return false
 }

@@ -17,6 +17,8 @@ func save() error { _, err := db.Exec("DELETE FROM orders"); return err }
 func saveIn(tx *sql.Tx) error { _, err := tx.Exec("DELETE FROM orders"); return err }
 func send() error { return ch.Publish("", "k", false, false, amqp.Publishing{}) }
 func run(fn func() error) error { return fn() }
+func current() *sql.Tx
+func joinOrBegin() { if tx := current(); tx != nil { saveIn(tx); return }; tx, _ := db.Begin(); saveIn(tx); tx.Commit() }
 func even(n int) bool { if n == 0 { return false }; return odd(n - 1) }
 func odd(n int) bool { if even(n - 1) { save() }; return true }
 ` + enginetest.EntClient
@@ -65,6 +67,8 @@ func TestWalk(t *testing.T) {
 		{name: "nested calls of one helper", body: `run(func() error { return run(func() error { return run(save) }) }); send()`, want: "run send"},
 		{name: "effect after recursion", body: `if even(n) { send() }`, want: "even send"},
 		{name: "backward goto", body: `if n > 0 { goto b }; a: send(); b: save(); goto a`, want: "save send"},
+		{name: "joined transaction", body: `tx, _ := db.Begin(); joinOrBegin(); tx.Rollback(); send()`},
+		{name: "own transaction", body: `joinOrBegin(); send()`, want: "joinOrBegin send"},
 		{name: "ent commit", body: `tx, _ := client.Tx(ctx); tx.P.Create().Save(ctx); tx.Commit(); send()`, want: "Save send"},
 		{name: "ent rollback", body: `tx, _ := client.Tx(ctx); tx.Client().P.Create().Save(ctx); tx.Rollback(); send()`},
 		{name: "ent beside a transaction", body: `tx, _ := client.Tx(ctx); client.P.Create().Save(ctx); tx.Rollback(); send()`, want: "Save send"},
