@@ -62,14 +62,13 @@ func (p *Linker) Register(key string, values ...ssa.Value) {
 }
 
 // LinkModule is like [Linker.Link] for a whole module. It also determines which
-// executables contain each package and which functions are dead code. It then
-// releases the SSA form.
+// executables contain each package and which functions are dead code. Afterwards p
+// holds no SSA values.
 func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.out.markBinaries(p.lowerer.Units)
 	p.Link()
 	p.linkReceivers()
 	p.flow, p.ifaceArgs, p.routes, p.concrete = nil, nil, nil, candidates{}
-	p.lowerer.Release()
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
 }
 

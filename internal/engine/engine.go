@@ -28,7 +28,7 @@ type Result struct {
 	// Sites returns the declarations that can be annotated. It is nil unless the
 	// whole module was analyzed.
 	Sites func() []explain.Site
-	// Lowerer gives access to the SSA form. It is nil if Sites is.
+	// Lowerer gives access to the SSA form until it is released. It is nil if Sites is.
 	Lowerer *lower.Lowerer
 }
 

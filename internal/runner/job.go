@@ -99,6 +99,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	loaded := time.Now()
 	cfg.progress("building the call graph")
 	program, failed := buildProgram(res, set.Catalog)
+	program.Lowerer.Release()
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
