@@ -89,6 +89,17 @@ func (c *checker) checkRelay(found *recovery.Relay) {
 	for _, read := range r.Reads {
 		r.checkLock(read)
 	}
+	if r.Work.Node != nil {
+		why := verdict.MarkAfterPublish.With("the result of " + r.Work.Node.Text + " decides the mark")
+		if len(r.claims) > 0 || slices.ContainsFunc(r.marks, func(m recovery.Statement) bool { return !m.Path[0].Node.UsesResultOf(r.Work.Node) }) {
+			why = verdict.RelayUnresolved.With("no publish was found")
+		}
+		site := siteOf(verdict.RelayStep, recovery.Query{Path: []ir.Call{r.Work}})
+		for _, m := range r.marks {
+			site.Calls = append(site.Calls, m.Frames()...)
+		}
+		c.pass.Add(site, why)
+	}
 	for _, send := range r.Sends() {
 		if !cfg.OnErrorPath(send.Path) { // not a dead letter
 			r.checkSend(send)

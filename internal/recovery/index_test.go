@@ -40,3 +40,36 @@ func start() { time.Sleep(1); once() }
 		t.Error("only the function called from the timer loop is periodic")
 	}
 }
+
+func TestPollerMarksThroughSharedHelpers(t *testing.T) {
+	p := enginetest.Build(t, `
+func set(id int, status string) { db.Exec("UPDATE jobs SET status = $1 WHERE id = $2", status, id) }
+func finish(id int) { set(id, "done") }
+func abort(id int) { set(id, "failed") }
+func cleanUp(id int) { abort(id); finish(id) }
+func run(id int) {
+	if ch.Publish("", "q", false, false, amqp.Publishing{}) != nil { cleanUp(id) }
+	finish(id)
+}
+func poll() {
+	rows, _ := db.Query("SELECT id FROM jobs WHERE status = 'new'")
+	for rows.Next() { var id int; rows.Scan(&id); run(id) }
+}`)
+	if got := len(p.Recovery.Pollers("jobs")); got != 1 {
+		t.Errorf("got %d pollers, want 1", got)
+	}
+}
+
+func TestPollerLoopInCaller(t *testing.T) {
+	p := enginetest.Build(t, `
+func next() {
+	var id int
+	db.QueryRow("SELECT id FROM jobs WHERE NOT done LIMIT 1 FOR UPDATE SKIP LOCKED").Scan(&id)
+	ch.Publish("", "q", false, false, amqp.Publishing{})
+	db.Exec("UPDATE jobs SET done = true WHERE id = $1", id)
+}
+func loop() { for range time.Tick(1) { next() } }`)
+	if got := p.Recovery.Pollers("jobs"); len(got) != 1 || got[0].Func.Name != "loop" {
+		t.Errorf("got %v, want the poller loop", got)
+	}
+}

@@ -52,11 +52,11 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 		return
 	}
 	under := func(s Statement, calls []*ir.Node) bool {
-		return slices.Contains(calls, s.Path[0].Node) && !p.prog.IR.Limits.Exceeds(limit.RelayQueryDepth, len(s.Path)-1, r.Func.Symbol)
+		return slices.Contains(calls, s.Path[0].Node)
 	}
 	reads := map[string][]Query{}
 	for _, s := range r.Reads {
-		if s.Many && under(s, outside) || s.Effect.SkipLocked && under(s, inside) {
+		if (s.Many && under(s, outside) || s.Effect.SkipLocked && under(s, inside)) && !p.prog.IR.Limits.Exceeds(limit.RelayQueryDepth, len(s.Path)-1, r.Func.Symbol) {
 			for _, t := range s.Effect.TableNames() {
 				reads[t] = append(reads[t], s.Query)
 			}

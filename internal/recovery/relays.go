@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -26,16 +27,20 @@ type Relay struct {
 	// Sends returns the publishes and external calls. It is empty if the rows are
 	// processed in some other way.
 	Sends func() []Query
+	// Work is, if there are no sends, the call that takes the rows and whose result decides
+	// how they are marked. Its Node is nil if there is none.
+	Work ir.Call
 	// Marks returns the updates and deletes of the table.
 	Marks func() []Statement
 
-	// publishes, sends and marks report whether Func has such a call.
+	// publishes, sends and marks report whether Func has such a call. The last two are
+	// false if it only drives another relay.
 	publishes, sends, marks bool
 }
 
 // findRelays returns the candidates from which outbox relays, forwarders and pollers are
 // selected. From each read it climbs the call graph and adds the functions that also
-// send or mark, up to the first that both publishes and marks.
+// send or mark, up to the first that both publishes and marks, and the loops around it.
 func (p *Index) findRelays() *tableIndex[*Relay] {
 	type key struct {
 		f     *ir.Func
@@ -56,21 +61,24 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 			marks[id] = p.marksOf(read.Table)
 		}
 		m, seen := marks[id], map[*ir.Func]bool{}
+		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
 		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
 			path := queue[0]
 			f := path[0].Func
-			marking := m.in(f)
-			if sends := g.sends.beside(path[0]); sends || m.beside(path[0]) || marking && len(path) == len(read.Path) {
+			// Above a complete relay, only the loop that drives it is of interest.
+			drives := len(path) > len(read.Path) && complete(path[1].Func)
+			sends, marking := !drives && g.sends.beside(path[0]), !drives && m.in(f)
+			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(path) <= limit.RelayQueryDepth.Max()+1 && len(loopHeads(f)) > 0 {
 				r := found[key{f, read.Table.Name}]
 				if r == nil {
 					r = p.newRelay(f, read.Table, m)
 					found[key{f, read.Table.Name}] = r
 					out.add(r.Table, r)
 				}
-				r.sends, r.marks = r.sends || sends, marking
+				r.sends, r.marks = r.sends || sends, r.marks || marking
 				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
 			}
-			if seen[f] || marking && g.publishes.in(f) {
+			if seen[f] || complete(f) && len(path) > limit.RelayQueryDepth.Max() {
 				continue
 			}
 			seen[f] = true
@@ -222,7 +230,7 @@ func startsService(path []ir.Call) bool {
 }
 
 // processesRows reports whether r, which has no visible send, works through the rows of an
-// outbox instead of claiming them for its caller.
+// outbox instead of claiming them for its caller. It sets r.Work.
 func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
 	read := r.Reads[0]
 	if !r.Table.IsOutbox && !heuristic.EventLogTable.Matches(r.Table.Name) || !p.IsPeriodic(r.Func.Symbol) && !read.Effect.Lock {
@@ -231,10 +239,16 @@ func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
 	returnsData := slices.ContainsFunc(p.prog.IR.Outermost(r.Func).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
 	return slices.ContainsFunc(r.Marks(), func(m Statement) bool {
 		mark := m.Path[0]
-		works := func(c ir.Call) bool {
-			return c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && usesRows(tracer, c, read)
+		if mark == read.Path[0] {
+			return false
 		}
-		return mark != read.Path[0] && (!returnsData && (mark.Node.InLoop || usesRows(tracer, mark, read)) || slices.ContainsFunc(callsOf(r.Func), works))
+		for _, c := range callsOf(r.Func) {
+			if c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && usesRows(tracer, c, read) {
+				r.Work = c
+				return true
+			}
+		}
+		return !returnsData && (mark.Node.InLoop || usesRows(tracer, mark, read))
 	})
 }
 

@@ -192,7 +192,10 @@ func (p *Index) buildGraph() *graph {
 			}
 		}
 		if len(c.Node.Effects) > 0 {
-			p.addStatements(g, []ir.Call{c})
+			resolved, _ := p.resolve(g, []ir.Call{c})
+			for _, queries := range resolved {
+				g.addStatements(queries)
+			}
 		}
 	}
 	g.publishes, g.external, g.sends = g.newTargets(publishes), g.newTargets(external), g.newTargets(slices.Concat(publishes, external))
@@ -247,19 +250,31 @@ func (p *Index) EffectsOf(c ir.Call) []ir.Effect {
 	return c.Node.Effects
 }
 
-// addStatements adds the statements of the last call of path, once for each caller if
-// they depend on it.
-func (p *Index) addStatements(g *graph, path []ir.Call) {
-	queries, callers := p.queriesAt(path), g.callers[path[0].Func]
+// resolve returns the queries of the last call of path: those of each caller if the callers
+// complete its statement. It reports whether the statement is complete.
+func (p *Index) resolve(g *graph, path []ir.Call) (queries [][]Query, complete bool) {
+	own := p.queriesAt(path)
 	variant, _ := ir.VariantOn(path)
-	open := variant == nil && len(path[len(path)-1].Node.Variants) > 0 ||
-		slices.ContainsFunc(queries, func(q Query) bool { return q.Effect.SQLParam != nil && sqlTable(q.Effect) == "" })
-	if open && len(callers) > 0 && len(path) <= limit.RelayQueryDepth.Max() {
-		for _, c := range callers {
-			p.addStatements(g, append([]ir.Call{c}, path...))
+	complete = !slices.ContainsFunc(own, func(q Query) bool {
+		if e := q.Effect; e.Statement != nil && sqlTable(e) != "" && !e.Statement.Partial {
+			return false
 		}
-		return
+		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants) > 0
+	})
+	if !complete && len(path) <= limit.RelayQueryDepth.Max() {
+		for _, c := range g.callers[path[0].Func] {
+			more, ok := p.resolve(g, append([]ir.Call{c}, path...))
+			queries, complete = append(queries, more...), complete || ok
+		}
+		if complete {
+			return queries, true
+		}
 	}
+	return [][]Query{own}, complete
+}
+
+// addStatements adds the statements among the queries of one call.
+func (g *graph) addStatements(queries []Query) {
 	for _, q := range queries {
 		// In WITH x AS (UPDATE ...) SELECT * FROM x, the update is a statement of its own.
 		s := q.Effect.Statement
