@@ -143,7 +143,7 @@ func (m *module) addConsumer(top *pointsto.Frame) {
 	if c.whole = m.newRoute(top, subscriptions, dispatch{}, ""); c.whole == nil {
 		return
 	}
-	if d := m.findDispatch(top); len(d.labels) > 0 {
+	if d := m.findDispatch(c, top); len(d.labels) > 0 {
 		c.rest = m.newRoute(top, subscriptions, d, "")
 		for _, label := range d.labels {
 			if r := m.newRoute(top, subscriptions, d, label); r != nil {
@@ -268,7 +268,7 @@ func excludes(labels []string, label string) bool {
 }
 
 // findDispatch returns the dispatch nearest to top.
-func (m *module) findDispatch(top *pointsto.Frame) dispatch {
+func (m *module) findDispatch(of *consumer, top *pointsto.Frame) dispatch {
 	d := dispatch{calls: map[*pointsto.Call][]string{}, frames: map[*pointsto.Frame][]string{}}
 	for queue := []*pointsto.Frame{top}; len(queue) > 0 && len(d.labels) == 0; queue = queue[1:] {
 		f, selector := queue[0], ""
@@ -283,6 +283,10 @@ func (m *module) findDispatch(top *pointsto.Frame) dispatch {
 					d.frames[callee], d.labels = labels, append(d.labels, labels...)
 				}
 			}
+		}
+		if len(d.frames) == 1 && of.subscribesTo(d.labels[0]) { // the only handler of the subscription
+			clear(d.frames)
+			d.labels = nil
 		}
 		queue = append(queue, callees(f)...)
 	}

@@ -52,7 +52,9 @@ func hasKind(n *ir.Node, kinds ir.Kinds) bool {
 
 func (m *module) writesOutbox(n *ir.Node) bool {
 	t := m.tableAt[n]
-	return t != nil && t.Relay != nil || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite })
+	return t != nil && t.Relay != nil || n.HasEffect(func(e *ir.Effect) bool {
+		return e.Kind == catalog.OutboxWrite && e.Op != catalog.Update && e.Op != catalog.Delete && !e.Lock
+	})
 }
 
 // sends reports whether c hands a message to a library or an outbox.

@@ -41,7 +41,7 @@ func (t topic) String() string {
 var (
 	topicParam = regexp.MustCompile(`(?i)^(topic(s|Name|ID|NameOrID)?|subj(ect)?|queue(Name|OrTopic)?|typename|channels)$`)
 	topicField = regexp.MustCompile(`^((Group)?Topics?|TopicPartition|TopicArn|(Filter)?Subjects?|Queue(Url|Name)|Streams?|StreamName|DetailType|Entries)$`)
-	// topicFunc matches the functions whose first string is the topic.
+	// topicFunc matches the functions that take the topic first, or after a context.
 	topicFunc = regexp.MustCompile(`^(Topic|Subscription|Subscriber|Open(Topic|Subscription|Queue)|DefaultProduceTopic|QueueDeclare(Passive)?)$`)
 	// subscribeMethod matches the methods that add topics to an existing consumer.
 	subscribeMethod = regexp.MustCompile(`^(Subscribe|SubscribeTopics|AddConsumeTopics)$`)
@@ -69,7 +69,7 @@ func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
 	s.seen[c] = true
 	for i, arg := range c.Args {
 		param := c.Param(i)
-		if c.Entry != nil && i == c.Entry.Topic || holdsStrings(param.Type()) && (topicParam.MatchString(param.Name()) || topicFunc.MatchString(name)) {
+		if c.Entry != nil && i == c.Entry.Topic || holdsStrings(param.Type()) && (topicParam.MatchString(param.Name()) || topicFunc.MatchString(name) && i < 2 && param.Type() == types.Typ[types.String]) {
 			if names := s.names(arg); len(names) > 0 {
 				return names
 			}

@@ -187,6 +187,8 @@ func (c *Call) guessCallees() {
 func (c *Call) dispatch(fn *ssa.Function, via *Object, receiver *Set) {
 	p := c.Frame.Program
 	switch {
+	case !p.module.hasBody(fn) && isAdapter(fn) && receiver != nil:
+		receiver.each(c.callObject)
 	case !p.module.hasBody(fn):
 		c.Incomplete = c.Incomplete || fn != nil && len(fn.Blocks) > 0
 		c.callLibrary()
@@ -205,6 +207,11 @@ func (c *Call) dispatch(fn *ssa.Function, via *Object, receiver *Set) {
 			}
 		})
 	}
+}
+
+// isAdapter reports whether fn is a method that calls its receiver, as that of http.HandlerFunc does.
+func isAdapter(fn *ssa.Function) bool {
+	return fn != nil && fn.Signature.Recv() != nil && types.Identical(fn.Signature.Recv().Type().Underlying(), fn.Signature)
 }
 
 func (c *Call) enter(fn *ssa.Function, via, receiver *Object, args []*Set) {

@@ -213,7 +213,7 @@ func (m *Module) hasBody(fn *ssa.Function) bool {
 		m.lowered[fn] = cmp.Or(m.prog.IR.Funcs[symbol], &ir.Func{Symbol: symbol, Synthetic: true})
 	}
 	f := m.lowered[fn]
-	return !f.Test && !f.Uninstantiated && !m.unrelated[f.Package]
+	return !f.Test && !f.Uninstantiated && (!m.unrelated[f.Package] || fn.Syntax() == nil && fn.Pkg == nil)
 }
 
 func (m *Module) isMessaging(fn *ssa.Function) bool {
@@ -422,7 +422,7 @@ func (p *Program) label(s *Set, t types.Type, key *Set) {
 	}
 }
 
-// addRow labels the functions in an element of a slice literal with its topic or message type.
+// addRow labels the functions in a struct literal with its topic or message type.
 func (p *Program) addRow(row *Object) {
 	t := structOf(row.Type)
 	for i := range t.NumFields() {

@@ -4,6 +4,7 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -57,7 +58,11 @@ func (f *Frame) define(s *Set, v ssa.Value) {
 		}
 		s.add(p.globals[v])
 	case *ssa.Alloc:
-		s.add(p.newVariable(deref(v.Type())))
+		o := p.newVariable(deref(v.Type()))
+		s.add(o)
+		if t := structOf(o.Type); t != nil && len(ssax.StoredValues(v)) == 0 && slices.ContainsFunc(slices.Collect(t.Fields()), func(f *types.Var) bool { return isFunc(f.Type()) }) {
+			p.addRow(o)
+		}
 	case *ssa.MakeMap, *ssa.MakeChan, *ssa.MakeSlice:
 		s.add(&Object{kind: aggregate})
 	case *ssa.Function:
