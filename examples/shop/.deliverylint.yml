@@ -1,3 +1,3 @@
-# Off unless asked for: on much other code what is written later is another matter than what was published.
+# This category is off by default, because a later write is often unrelated to the publish.
 rules:
   publishoutsidetx/before-write: warning

@@ -54,21 +54,21 @@ type section struct {
 // sections are the keys of a user's file, in the order of the manual.
 func sections() []section {
 	return []section{
-		{"functions", "What functions and methods mean, by their full names.",
+		{"functions", "The effects of functions and methods, by full name.",
 			func(p *problems, lib *library, _ *Config, v pair) { p.readFunctions(lib, v, ParseSymbol) }, functionsSchema},
-		{"types", "What the values of types are to a transaction or a broker.",
+		{"types", "The types that represent database handles, messages and producers.",
 			func(p *problems, lib *library, _ *Config, v pair) { p.readTypes(lib, v, parseQualifiedType) }, typesSchema},
 		{"handlers", "The methods that a library or framework calls with deliveries.",
 			func(p *problems, lib *library, _ *Config, v pair) { p.readHandlers(lib, v) }, handlersSchema},
-		{"rules", "Rules and categories that are off, or of another tier.",
+		{"rules", "The tier of each rule or category, or off.",
 			func(p *problems, _ *library, cfg *Config, v pair) { p.readRules(cfg, v) }, rulesSchema},
 		{"paths", "Which files are left out.",
 			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, cfg, pathFields()) },
 			func([]string) schema { return objectOf(pathFields()) }},
-		{"outbox", "What holds events until a relay publishes them.",
+		{"outbox", "The outbox, which stores events until a relay publishes them.",
 			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, &cfg.Outbox, nameFields()) },
 			func([]string) schema { return objectOf(nameFields()) }},
-		{"inbox", "What holds the IDs of deliveries that were handled.",
+		{"inbox", "The inbox, which stores the IDs of handled messages.",
 			func(p *problems, _ *library, cfg *Config, v pair) { readFields(p, v, &cfg.Inbox, nameFields()) },
 			func([]string) schema { return objectOf(nameFields()) }},
 		{"messages", "How messages are identified, by the full name of their Go type.",
@@ -132,7 +132,7 @@ func pathFields() []field[Config] {
 func nameFields() []field[Names] {
 	return []field[Names]{
 		{"tables", "The names of tables.", shape{form: formTexts}, func(p *problems, n *Names, v pair) { n.Tables = p.named(v) }},
-		{"functions", "Functions that write such a row, by their full names.", shape{form: formSymbols}, func(p *problems, n *Names, v pair) { n.Functions = p.symbols(v) }},
+		{"functions", "The full names of the functions that write its rows.", shape{form: formSymbols}, func(p *problems, n *Names, v pair) { n.Functions = p.symbols(v) }},
 	}
 }
 

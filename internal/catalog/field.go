@@ -82,30 +82,30 @@ func entryFields() []field[Entry] {
 		indexField("topic", "Which argument is the topic, queue, subject or exchange.", func(e *Entry) *int { return &e.Topic }),
 		indexField("key", "Which argument is the key.", func(e *Entry) *int { return &e.Key }),
 		indexField("payload", "Which argument is the message.", func(e *Entry) *int { return &e.Payload }),
-		indexField("text", "Which argument is the fragment of a statement that clause tells of.", func(e *Entry) *int { return &e.Text }),
-		indexField("expires", "Which argument is the topic whose messages the function lets expire: a buffer, no queue.", func(e *Entry) *int { return &e.Expires }),
-		indexField("requeue", "Which argument says whether the broker delivers again.", func(e *Entry) *int { return &e.Requeue }),
+		indexField("text", "Which argument holds the text of the clause.", func(e *Entry) *int { return &e.Text }),
+		indexField("expires", "Which argument is the topic on which the function sets an expiry, which marks it as a buffer.", func(e *Entry) *int { return &e.Expires }),
+		indexField("requeue", "Which argument requests redelivery.", func(e *Entry) *int { return &e.Requeue }),
 		indexField("tx-param", "Which parameter of the function is the transaction.", func(e *Entry) *int { return &e.TxParam }),
 		indexField("ctx-param", "Which parameter of the function is the context that carries the transaction.", func(e *Entry) *int { return &e.CtxParam }),
 		wordField("op", "How the write changes state.", ops(), func(e *Entry) *Op { return &e.Op }),
 		wordField("action", "What a side effect does, which decides whether it needs an idempotency key.", actions(), func(e *Entry) *Action { return &e.Action }),
-		truthField("autocommit", "The write is durable on return, whatever is open.", func(e *Entry) *bool { return &e.Autocommit }),
+		truthField("autocommit", "The write is durable on return, even if a transaction is open.", func(e *Entry) *bool { return &e.Autocommit }),
 		truthField("methods", "The handler may be a struct; each exported method is then a handler.", func(e *Entry) *bool { return &e.Methods }),
 		truthField("retries", "The function may run more than once.", func(e *Entry) *bool { return &e.Retries }),
-		wordField("confirm", "How a publish tells that the broker has the message: sync (the error does), async, none.", confirms(), func(e *Entry) *string { return &e.Confirm }),
-		truthField("transient", "The broker keeps the message for nobody: who isn't listening misses it.", func(e *Entry) *bool { return &e.Transient }),
-		textField("recipient", "The field of the payload that makes it a message to a person.", func(e *Entry) *string { return &e.Recipient }),
+		wordField("confirm", "How the broker confirms a publish: sync (through the returned error), async or none.", confirms(), func(e *Entry) *string { return &e.Confirm }),
+		truthField("transient", "The broker discards the message if no subscriber is connected.", func(e *Entry) *bool { return &e.Transient }),
+		textField("recipient", "The payload field that addresses the message to a person.", func(e *Entry) *string { return &e.Recipient }),
 		textField("broker", "kafka, amqp, nats and so on.", func(e *Entry) *string { return &e.Broker }),
-		wordField("clause", "Which part of the statement argument text is.", clauses(), func(e *Entry) *string { return &e.Clause }),
-		wordField("ack", "What settles a delivery: return (of a nil error), explicit (a call), auto (before the handler is done), offset, none.", acks(), func(e *Entry) *string { return &e.Ack }),
-		wordField("on-error", "What becomes of a delivery whose handler failed.", onErrors(), func(e *Entry) *string { return &e.OnError }),
+		wordField("clause", "Which clause of the statement the text argument supplies.", clauses(), func(e *Entry) *string { return &e.Clause }),
+		wordField("ack", "How a message is acknowledged: return (of a nil error), explicit (a call), auto (before the handler is done), offset, none.", acks(), func(e *Entry) *string { return &e.Ack }),
+		wordField("on-error", "What happens to a message if its handler fails.", onErrors(), func(e *Entry) *string { return &e.OnError }),
 	}
 }
 
 // typeFields are the keys of a type beside only and except.
 func typeFields() []field[TypeEntry] {
 	return []field[TypeEntry]{
-		wordField("class", "What its values are: a pool, a tx, either, a message or a producer.", classes(), func(t *TypeEntry) *Class { return &t.Class }),
+		wordField("class", "The role of the type: a pool, a tx, either, a message or a producer.", classes(), func(t *TypeEntry) *Class { return &t.Class }),
 		textField("broker", "kafka, amqp, nats and so on.", func(t *TypeEntry) *string { return &t.Broker }),
 	}
 }
@@ -117,7 +117,7 @@ func handlerFields() []field[HandlerType] {
 		textField("method", "The method.", func(h *HandlerType) *string { return &h.Method }),
 		textField("param", "A type of parameter that marks the method, as import/path.Type.", func(h *HandlerType) *string { return &h.Param }),
 		textField("broker", "kafka, amqp, nats and so on.", func(h *HandlerType) *string { return &h.Broker }),
-		wordField("ack", "What settles a delivery.", acks(), func(h *HandlerType) *string { return &h.Ack }),
-		wordField("on-error", "What becomes of a delivery whose handler failed.", onErrors(), func(h *HandlerType) *string { return &h.OnError }),
+		wordField("ack", "How a message is acknowledged.", acks(), func(h *HandlerType) *string { return &h.Ack }),
+		wordField("on-error", "What happens to a message if its handler fails.", onErrors(), func(h *HandlerType) *string { return &h.OnError }),
 	}
 }

@@ -93,7 +93,7 @@ func objectOf[T any](table []field[T]) schema {
 // functionSchema allows and wants what each kind does.
 func functionSchema() schema {
 	properties := propertiesOf(entryFields())
-	properties["kind"] = schema{"enum": kinds(), "description": "What the function means."}
+	properties["kind"] = schema{"enum": kinds(), "description": "The effect of the function."}
 	var rules []schema
 	for _, name := range kinds() {
 		allowed := append([]string{"kind"}, keysOf(Kind(name))...)
