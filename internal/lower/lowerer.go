@@ -153,7 +153,7 @@ func (p *Lowerer) Enqueue(fn *ssa.Function) {
 		return
 	}
 	p.seen[fn] = true
-	if p.wiring.role(fn) == directive.RoleClient {
+	if p.wiring.role(fn) == directive.RoleClient || p.wiring.role(fn.Parent()) == directive.RoleClient {
 		return // its calls are lowered as calls of the client
 	}
 	p.wiring.unwrap(fn)

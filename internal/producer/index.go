@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -65,14 +66,20 @@ func newIndex(prog *model.Program) *Index {
 		}
 	}
 	slices.SortFunc(ix.Clients, func(a, b *ir.Client) int { return cmp.Compare(a.ID, b.ID) })
+	routes := map[string]bool{}
 	for _, symbol := range prog.IR.Order {
 		f := prog.IR.Funcs[symbol]
 		for _, n := range f.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && !f.Test {
 				ix.add(ir.Call{Func: f, Node: n})
+				if directive.RoleOf(n.Annotations) == directive.RoleRoute {
+					routes[n.Static] = true
+				}
 			}
 		}
 	}
+	// The sender of a wired outbox repeats a wrapped call, whose key and client are judged there.
+	ix.Publishes = slices.DeleteFunc(ix.Publishes, func(p *Publish) bool { return routes[p.Func.Parent] })
 	return ix
 }
 
