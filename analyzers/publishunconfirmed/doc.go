@@ -89,7 +89,7 @@
 //
 //   - Core NATS, Redis Pub/Sub, MQTT with QoS 0 and other sends that cannot be confirmed.
 //   - Messages whose names suggest logs or telemetry, and lost errors of notifications.
-//   - A lost error after a write that a relay or poller publishes again.
+//   - A lost error after a write that a relay or poller publishes again, or in a loop on a timer.
 //   - A lost error of a dead letter, if the failure is also written to the database.
 //   - An error that is logged after a database write. That is left to publishoutsidetx.
 //

@@ -80,6 +80,8 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 		return verdict.NoConfirmation.Reason()
 	case guard.DeadLetterName(w).OK() && c.writesAround(r.path[i], follows):
 		return verdict.StoredCopy.With("the failure is also written to the database")
+	case r.path[i].Node.InLoop && slices.ContainsFunc(r.path[i].Func.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && n.WaitsOnTimer }):
+		return verdict.ErrorUnfollowed.With("a timer repeats the call")
 	case f == errorLogged && slices.ContainsFunc(r.path, func(at paths.Frame) bool { return c.writesAround(at, precedes) }):
 		return verdict.LoggedAfterWrite.Reason()
 	}
@@ -142,23 +144,23 @@ func (c *checker) reactionTo(f *ir.Func, n *ir.Node) reaction {
 	if len(cfg.RetryBlocks(f, n)) > 0 {
 		return handles
 	}
-	g, result, tested := cfg.NewGraph(f), logs, false
+	g, result, logged := cfg.NewGraph(f), logs, false
 	for test, block := range f.Blocks {
 		errorSide := cfg.ErrorSide(f, test)
 		if errorSide < 0 || block.Cond.Key != (ir.Key{Kind: 'c', Index: n.ID}) && !slices.ContainsFunc(block.CallTests, func(t ir.CallTest) bool { return t.Node == n.ID }) {
 			continue
 		}
-		tested = true
 		if block.RecordsFailure {
 			result = max(result, differs)
 		}
 		for b := range f.Blocks {
 			if side := g.RequiredSide(test, b); side >= 0 {
 				result = max(result, c.reactionIn(f, b, side == errorSide))
+				logged = logged || side == errorSide && cfg.HasNode(f, b, isOutput)
 			}
 		}
 	}
-	if !tested || len(f.Results) > ir.Btoi(f.ErrResult >= 0) && n.InLoop { // a result may count the failures
+	if !logged || len(f.Results) > ir.Btoi(f.ErrResult >= 0) && n.InLoop { // a result may count the failures
 		return max(result, differs)
 	}
 	return result
@@ -173,7 +175,7 @@ func (c *checker) reactionIn(f *ir.Func, block int, failed bool) reaction {
 			return handles
 		case n.Kind == ir.NodeStore, n.Kind == ir.NodeSend, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
 			result = differs
-		case !failed:
+		case !failed && (len(c.pass.Callees(n)) == 0 || c.effects(n) != 0): // any other call may note the success
 		case n.Kind == ir.NodeReturn && (len(n.Results) > ir.Btoi(f.ErrResult >= 0) || f.ErrResult >= 0 && n.Err.Const != ir.No):
 			result = differs
 		case n.Kind <= ir.NodeDefer && !isOutput(n):

@@ -89,7 +89,7 @@ func (c *checker) addSite(p *producer.Publish, key producer.Key) {
 	for _, path := range all {
 		calls := (&paths.Chain{Path: path}).Calls()
 		topics := c.tracer.TextsAt(calls, key.Topics)
-		writes := c.announcedWrites(path[0])
+		writes := c.announcedWrites(path)
 		for _, w := range writes {
 			if w.Table != "" && w.changesRow() {
 				c.changed[w.Table] = true

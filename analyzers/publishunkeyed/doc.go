@@ -57,8 +57,8 @@
 //   - It relays the events of an outbox.
 //   - The name of the topic or publishing function suggests a change, such as "updated".
 //
-// Other such publishes are unknown, as are dead letters, logs, telemetry, custom partitioners and
-// standard SQS queues. A constant key is safe, because it orders the whole topic.
+// Other such publishes are unknown, as are dead letters, notifications, logs, telemetry, custom
+// partitioners and standard SQS queues. A constant key is safe, because it orders the whole topic.
 // Publishes to brokers without ordering keys, such as RabbitMQ and NATS, have no verdict.
 //
 // # Limits

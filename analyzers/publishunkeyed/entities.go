@@ -42,10 +42,16 @@ func (r route) inserts() bool {
 	return slices.ContainsFunc(r.writes, func(w write) bool { return w.Op != catalog.Update && w.Op != catalog.Delete })
 }
 
-// announcedWrites returns the writes that always precede a publishing call and share
-// data with it.
-func (c *checker) announcedWrites(at paths.Frame) []write {
+// announcedWrites returns the writes that always precede the first call of path and share
+// data with it. There are none if a wrapper collects that data in a buffer, because one
+// message may then cover many rows.
+func (c *checker) announcedWrites(path []paths.Frame) []write {
+	buffers := func(n *ir.Node) bool { return n != nil && n.Kind == ir.NodeBuffer }
+	if slices.ContainsFunc(path[1:], func(at paths.Frame) bool { return slices.ContainsFunc(at.Func.Nodes, buffers) }) {
+		return nil
+	}
 	var out []write
+	at := path[0]
 	g := cfg.NewGraph(at.Func)
 	for _, n := range at.Func.Nodes {
 		if n == nil || n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || mayBypass(g, n, at.Node) {
@@ -89,8 +95,9 @@ func (r route) independent() verdict.Reason {
 	if r.intent.Ordered {
 		return verdict.Reason{}
 	}
-	deadLetter := cmp.Or(guard.DeadLetterName(paths.Witness{Path: r.path}), heuristic.DeadLetterName.Find(r.topicNames()...))
-	if why := cmp.Or(check.NonEvent(r.path, r.topics), deadLetter.Reason(verdict.TelemetryName)); why.IsValid() {
+	w := paths.Witness{Path: r.path}
+	name := cmp.Or(guard.NotificationName(w), guard.DeadLetterName(w), heuristic.DeadLetterName.Find(r.topicNames()...))
+	if why := cmp.Or(check.NonEvent(r.path, r.topics), name.Reason(verdict.TelemetryName)); why.IsValid() {
 		return verdict.OrderNotNeeded.With(why.Detail)
 	}
 	return verdict.Reason{}

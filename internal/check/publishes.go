@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/guard"
@@ -14,7 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// This file holds what the rules about producers share.
+// This file holds the call paths and reports that the rules about producers share.
 
 // PublishPaths extends path, which ends in a publish, through the callers of the
 // functions that only wrap it. There is at least one result. If there are too many,
@@ -29,6 +30,7 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 		for _, caller := range p.callIndex().callers[f] {
 			switch {
 			case !p.wrapsPublish(path[0]) || paths.OnPath(path, caller.Func):
+			case len(path) > 1 && passesOtherType(caller.Node, path[0].Node, path[1].Func):
 			case caller.Func.Synthetic && !p.HasCaller(caller.Func):
 			case f.ErrResult >= 0 && !caller.Node.ErrResult: // f is only registered here
 			case len(all)+len(queue) > limit.PublishPaths.Max():
@@ -43,6 +45,16 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 		}
 	}
 	return all, truncated
+}
+
+// passesOtherType reports whether call is a method call on a parameter to which outer
+// passes a type other than the receiver of method.
+func passesOtherType(outer, call *ir.Node, method *ir.Func) bool {
+	if call.Iface == "" || !method.Method || call.Args[0].Kind != ir.ValueParam || call.Args[0].Index >= len(outer.ArgTypes) {
+		return false
+	}
+	passed := ir.WithoutTypeArgs(outer.ArgTypes[call.Args[0].Index])
+	return passed != "" && !strings.HasSuffix(passed, "."+method.Params[0].Type)
 }
 
 // wrapsPublish reports whether the function of a publishing call acts on behalf of its
@@ -64,6 +76,9 @@ func NonEvent(path []paths.Frame, topics []ir.Text) verdict.Reason {
 		if m = cmp.Or(heuristic.TelemetryName.Find(t.String()), heuristic.LogName.Find(t.String())); !m.OK() {
 			break
 		}
+	}
+	for _, at := range path[1:] {
+		m = cmp.Or(m, heuristic.TelemetryName.Find(at.Func.Name))
 	}
 	return cmp.Or(m, guard.AuditLogName(path), guard.TelemetryName(paths.Witness{Path: path})).Reason(verdict.TelemetryName)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"net/http"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 )
@@ -119,5 +120,33 @@ func wrongWorker(b Bus) {
 		default:
 			log.Print(err)
 		}
+	}
+}
+
+func rightTally(b Bus, topics []string) {
+	failed := 0
+	for _, topic := range topics {
+		if b.Send(topic) != nil { // verdict error-unfollowed
+			failed++
+		}
+	}
+	fmt.Println(failed)
+}
+
+type syncer struct{ version, sent int }
+
+func (s *syncer) done() { s.sent = s.version }
+
+func (s *syncer) rightStaysPending(b Bus) {
+	if err := b.Send("state"); err != nil { // verdict error-unfollowed
+		log.Print(err)
+		return
+	}
+	s.done()
+}
+
+func rightPeriodic(b Bus) {
+	for range time.Tick(time.Minute) {
+		b.Send("state") // verdict error-unfollowed
 	}
 }

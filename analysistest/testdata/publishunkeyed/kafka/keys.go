@@ -144,3 +144,35 @@ func (s *Shop) rightEnvelopeID(id uuid.UUID, name string) {
 	s.store(id.String(), name)
 	s.sendEnvelope(envelope{id, name}) // verdict keyed
 }
+
+type (
+	sendable interface{ sendTo(*Shop) }
+	product  struct{ id string }
+	vote     struct{ id string }
+)
+
+func (p product) sendTo(s *Shop) { s.emit("products", nil, p.id) } // want no-key "sets no ordering key"
+
+func (v vote) sendTo(s *Shop) { s.emit("votes", nil, v.id) } // verdict order-not-needed
+
+func (s *Shop) dispatch(m sendable) { m.sendTo(s) }
+
+func (s *Shop) wrongProduct(id string) {
+	s.store(id, "")
+	s.dispatch(product{id})
+}
+
+func (s *Shop) rightVote(id string) { s.dispatch(vote{id}) }
+
+var dirty []string
+
+func (s *Shop) collect(id string) {
+	if dirty = append(dirty, id); len(dirty) == 100 {
+		s.emit("recompute", nil, fmt.Sprint(dirty)) // verdict order-not-needed
+	}
+}
+
+func (s *Shop) rightManyRows(id string) {
+	s.store(id, "")
+	s.collect(id)
+}
