@@ -22,6 +22,8 @@
 //	queryReader     which table, columns and conditions does this query have?
 //	branchBuilder   which data and calls does this condition test?
 //
+// A branch condition is first reduced to a normal form (predicate.go).
+//
 // Strings, options and query chains are read from their definitions, which package
 // defs finds anywhere in the program. If a part of a query is a parameter, the
 // query is read again for each caller; see [ir.Variant].
@@ -49,6 +51,6 @@
 //   - If a SQL text or query chain depends on a branch, one variant stands for all.
 //   - Some decisions rest on names; see package heuristic.
 //
-// Every backward walk is bounded. One that is cut short yields an unknown or
+// A backward walk that is cut short yields an unknown or
 // partial result and records its limit in [ir.Program.Limits].
 package lower

@@ -2,6 +2,7 @@ package paths
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -142,12 +143,27 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	}
 	args := make([]value, len(n.Args))
 	for i, a := range n.Args {
-		args[i] = w.eval(act, s, a)
+		if args[i] = w.eval(act, s, a); !args[i].known() {
+			args[i] = typedArgument(n, t.f, i)
+		}
 	}
 	if n.Iface != "" && len(args) > 0 && args[0].kind != record && args[0].kind != outboxPub && args[0].kind != txHandle {
 		args[0] = value{} // the receiver behind an interface is not known
 	}
 	return w.invoke(act, s, n, t, args)
+}
+
+// typedArgument returns an empty struct of the concrete type that n passes for an
+// interface parameter, so that callee runs only the methods of that type. It returns
+// an unknown value for other arguments.
+func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
+	if i >= min(len(n.ArgTypes), len(callee.Params)) || n.ArgTypes[i] == "" {
+		return value{}
+	}
+	if p := callee.Params[i]; p.Type == "" || p.Type == "Context" || p.Class != "" || n.Args[i].Class != "" {
+		return value{}
+	}
+	return newValue(record, strings.TrimPrefix(n.ArgTypes[i], "*"), nil, nil)
 }
 
 // invoke walks a callee with given arguments.
@@ -173,7 +189,7 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	w.liftObservations(act, s, n, t.f, r)
 	w.trace.lift(act, s, n, r)
 	out := make([]*State, 0, len(r.returns))
-for i := range r.returns {
+	for i := range r.returns {
 		out = append(out, w.applyExit(act, s, n, t, r, &r.returns[i]))
 	}
 	return out

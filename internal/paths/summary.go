@@ -7,12 +7,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// specialization adds the functions and SQL texts among values to d. The limit on
+// specialization adds the functions, types and SQL texts among values to d. The limit on
 // entry states applies to each specialization separately, because a transaction
 // helper is called with a different closure from every site.
 func specialization(d digest, values []value) digest {
 	for _, a := range values {
-		if a.kind == closure || a.kind == sqlText {
+		if a.kind == closure || a.kind == sqlText || a.kind == record {
 			d = d.string(a.name)
 		}
 		d = specialization(d, a.elems)

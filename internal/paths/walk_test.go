@@ -19,6 +19,10 @@ func send() error { return ch.Publish("", "k", false, false, amqp.Publishing{}) 
 func run(fn func() error) error { return fn() }
 func current() *sql.Tx
 func joinOrBegin() { if tx := current(); tx != nil { saveIn(tx); return }; tx, _ := db.Begin(); saveIn(tx); tx.Commit() }
+type ( step interface{ do() }; idle struct{}; saver struct{} )
+func (*idle) do() {}
+func (*saver) do() { save() }
+func apply(s step) { s.do() }
 func even(n int) bool { if n == 0 { return false }; return odd(n - 1) }
 func odd(n int) bool { if even(n - 1) { save() }; return true }
 ` + enginetest.EntClient
@@ -69,6 +73,8 @@ func TestWalk(t *testing.T) {
 		{name: "backward goto", body: `if n > 0 { goto b }; a: send(); b: save(); goto a`, want: "save send"},
 		{name: "joined transaction", body: `tx, _ := db.Begin(); joinOrBegin(); tx.Rollback(); send()`},
 		{name: "own transaction", body: `joinOrBegin(); send()`, want: "joinOrBegin send"},
+		{name: "argument type", body: `apply(&idle{}); send(); apply(&saver{})`},
+		{name: "other argument type", body: `apply(&saver{}); send(); apply(&idle{})`, want: "apply send"},
 		{name: "ent commit", body: `tx, _ := client.Tx(ctx); tx.P.Create().Save(ctx); tx.Commit(); send()`, want: "Save send"},
 		{name: "ent rollback", body: `tx, _ := client.Tx(ctx); tx.Client().P.Create().Save(ctx); tx.Rollback(); send()`},
 		{name: "ent beside a transaction", body: `tx, _ := client.Tx(ctx); client.P.Create().Save(ctx); tx.Rollback(); send()`, want: "Save send"},
