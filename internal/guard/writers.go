@@ -2,13 +2,15 @@ package guard
 
 import (
 	"slices"
-	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 	"github.com/deliverylint/deliverylint/internal/verdict"
@@ -19,10 +21,6 @@ type ColumnWrite struct {
 	Set valueflow.Assignment
 	// Chain leads from a handler to the write. It is nil for non-handler code.
 	Chain *paths.Chain
-	// owners are the table, and the type whose field is set; pkg is the package of the
-	// statement.
-	owners []string
-	pkg    string
 }
 
 // Differs reports whether x may store a constant that set does not.
@@ -43,25 +41,60 @@ func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite,
 
 // A writeIndex holds the writes of a module.
 type writeIndex struct {
-	all  []indexedWrite
-	rows map[string][]rowWrite // by entity name
+	all       []*indexedWrite
+	competing memo.Map[columnKey, []ColumnWrite]
+	rows      map[string][]rowWrite // by entity name
 }
 
 // An indexedWrite is one statement on one call chain.
 type indexedWrite struct {
 	// entity is the entity name of the statement's table, or "" if it has no statement.
-	entity string
-	// columns traces the written values on first use, which is expensive.
-	columns func() []ColumnWrite
+	entity         string
+	effect         *ir.Effect
+	data, delivery *paths.Chain
+	pkg            string
+	// overwrites caches the traced assignments, by column for a wide statement.
+	overwrites memo.Map[string, []valueflow.Assignment]
+}
+
+// A columnKey identifies a column of a table or type in the store of a package.
+type columnKey struct{ home, table, owner, column string }
+
+// wideStatement is the number of columns above which they are traced one at a time.
+const wideStatement = 8
+
+// assignments returns the assignments of w, or at least those to a normalized column.
+func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assignment {
+	if s := w.effect.Statement; s == nil || s.Verb != sqltext.VerbUpdate || len(s.Set) <= wideStatement {
+		column = ""
+	}
+	return w.overwrites.Get(column, func(string) []valueflow.Assignment {
+		e := *w.effect
+		if column != "" {
+			e.Statement = new(*e.Statement)
+			e.Statement.Set = slices.DeleteFunc(slices.Clone(e.Statement.Set), func(c sqltext.Column) bool {
+				return heuristic.NormalizeColumn(c.Name) != column && !heuristic.DocumentColumn.Matches(c.Name)
+			})
+		}
+		if o, _ := fd.Overwrite(&e, w.data); o != nil {
+			return o.Sets
+		}
+		return nil
+	})
 }
 
 func (fd *Finder) indexWrites() *writeIndex {
 	out := &writeIndex{rows: map[string][]rowWrite{}}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
 		for _, chain := range fd.To(f, n) {
 			fd.indexWrite(out, chain, e, &chain)
 			for _, other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
-				fd.indexWrite(out, other, e, nil)
+				nearest := other.Path[max(len(other.Path)-limit.CallChainContext.Max(), 0):]
+				if !slices.ContainsFunc(others, func(path []paths.Frame) bool { return slices.Equal(path, nearest) }) {
+					others = append(others, nearest)
+					fd.indexWrite(out, other, e, nil)
+				}
 			}
 		}
 	})
@@ -81,17 +114,11 @@ func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, de
 		if e.Statement == nil {
 			entity = ""
 		}
-		ix.all = append(ix.all, indexedWrite{entity, sync.OnceValue(func() (columns []ColumnWrite) {
-			if o, _ := fd.Overwrite(e, data); o != nil {
-				for _, set := range o.Sets {
-					columns = append(columns, ColumnWrite{set, delivery, ownersOf(e.Table, &set), chain.Path[level].Func.Package})
-				}
-			}
-			return columns
-		})})
+		ix.all = append(ix.all, &indexedWrite{entity: entity, effect: e, data: data, delivery: delivery, pkg: chain.Path[level].Func.Package})
 	}
 }
 
+// ownersOf returns the table, and the type whose field is set.
 func ownersOf(table string, set *valueflow.Assignment) []string {
 	out := []string{heuristic.EntityName(table)}
 	if set.At != nil && set.At.Owner != "" {
@@ -134,18 +161,19 @@ func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
 func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
 	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
 	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
-	var out []ColumnWrite
-	for _, w := range fd.writes().all {
-		if table != "" && w.entity != "" && !isOwner(w.entity) {
-			continue
-		}
-		for _, x := range w.columns() {
-			if slices.ContainsFunc(x.owners, isOwner) && heuristic.NormalizeColumn(x.Set.Name) == column && fd.SharesStore(home, x.pkg) {
-				out = append(out, x)
+	return fd.writes().competing.Get(columnKey{home, table, owners[len(owners)-1], column}, func(columnKey) (out []ColumnWrite) {
+		for _, w := range fd.writes().all {
+			if table != "" && w.entity != "" && !isOwner(w.entity) || !fd.SharesStore(home, w.pkg) {
+				continue
+			}
+			for _, x := range fd.assignments(w, column) {
+				if heuristic.NormalizeColumn(x.Name) == column && slices.ContainsFunc(ownersOf(w.effect.Table, &x), isOwner) {
+					out = append(out, ColumnWrite{x, w.delivery})
+				}
 			}
 		}
-	}
-	return out
+		return out
+	})
 }
 
 // OrderedByBroker explains why no older message can overwrite set: messages arrive

@@ -3,6 +3,7 @@ package paths
 import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/verdict"
+	"math/big"
 )
 
 // Path is a rule's view of the current path during an event.
@@ -130,7 +131,7 @@ func (p *Path) Adopt(from, to Bits, counts func(Witness) bool) {
 					x.owner-- // report inside the deferred closure
 				}
 			}
-			owned = append(owned, bitWitness{scopedBit{-1, to}, lazy(x)})
+			owned = append(owned, bitWitness{scopedBit{-1, to}, p.w.numbered(lazy(x))})
 		}
 	}
 	if len(owned) > 0 {
@@ -146,7 +147,8 @@ func (p *Path) ReportEach(category string, bit Bits, onlyOnError bool) {
 	p.reportEach(pending{category: category, bit: bit, onlyOnError: onlyOnError})
 }
 
-// ReportEachOnSuccess is like ReportEach but records nothing on an error path.
+// ReportEachOnSuccess is like ReportEach but records nothing on an error path, and pairs
+// each witness with only one event.
 func (p *Path) ReportEachOnSuccess(category string, bit Bits) {
 	p.reportEach(pending{category: category, bit: bit, notOnError: true})
 }
@@ -167,17 +169,48 @@ func (w *Walker) reportEach(act *activation, s *State, p pending) {
 	if p.onlyOnError && !s.onErrorPath() || p.notOnError && s.onErrorPath() {
 		return
 	}
-	for _, l := range s.witness.all(p.bit) {
-		key := eachKey{p.category, l.site(), p.second.Node(), p.second.Leaf()}
-		if !w.reported[key] && l.get().Leaf() != key.leaf {
-			w.reported[key] = true
+	set := s.witness.find(scopedBit{-1, p.bit})
+	if set == nil {
+		return
+	}
+	key := eachKey{p.category, p.second.Node(), p.second.Leaf()}
+	if p.notOnError {
+		key = eachKey{category: p.category}
+	}
+	if w.reported[key] == nil {
+		w.reported[key] = new(big.Int)
+	}
+	done := w.reported[key]
+	if set.sites != nil {
+		for _, l := range set.adopted(done, p.second.Leaf()) {
+			w.report(act, p.category, l.get(), p.second, true, p.bits)
+		}
+		return
+	}
+	for _, l := range set.all() {
+		if i := w.siteNumber(l.site()); done.Bit(i) == 0 && l.get().Leaf() != p.second.Leaf() {
+			done.SetBit(done, i, 1)
 			w.report(act, p.category, l.get(), p.second, true, p.bits)
 		}
 	}
 }
 
-// An eachKey identifies a pair that reportEach has recorded.
+// An eachKey identifies the second half of the pairs that reportEach records.
 type eachKey struct {
-	category            string
-	first, second, leaf *ir.Node
+	category   string
+	call, leaf *ir.Node
+}
+
+// siteNumber returns a small number that identifies a reported call.
+func (w *Walker) siteNumber(n *ir.Node) int {
+	if _, ok := w.siteNumbers[n]; !ok {
+		w.siteNumbers[n] = len(w.siteNumbers)
+	}
+	return w.siteNumbers[n]
+}
+
+// numbered sets the site of the adopted witness l and returns l.
+func (w *Walker) numbered(l *lazyWitness) *lazyWitness {
+	l.sites = new(big.Int).SetBit(new(big.Int), w.siteNumber(l.site()), 1)
+	return l
 }

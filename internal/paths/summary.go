@@ -147,7 +147,7 @@ func (e *exit) witnessesAt(call Frame) witnesses {
 	if e.liftedTo != call.Node {
 		e.lifted, e.liftedTo = slices.Clone(e.state.witness), call.Node
 		for i, x := range e.lifted {
-			e.lifted[i].lazyWitness = &lazyWitness{call: call, inner: x.lazyWitness}
+			e.lifted[i].lazyWitness = x.seenFrom(call)
 		}
 	}
 	return e.lifted

@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"math/big"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -25,11 +26,12 @@ type Walker struct {
 	cache     *codeCache
 	tracer    *valueflow.Tracer // created on first use
 
-	candidates candidateSet
-	reported   map[eachKey]bool
-	roots      map[string][]exit // exits of each function walked as a root
-	observed   observationSet
-	trace      *Trace // nil unless recording
+	candidates  candidateSet
+	reported    map[eachKey]*big.Int // the sites that reportEach has paired
+	siteNumbers map[*ir.Node]int
+	roots       map[string][]exit // exits of each function walked as a root
+	observed    observationSet
+	trace       *Trace // nil unless recording
 
 }
 
@@ -37,15 +39,16 @@ type Walker struct {
 func NewWalker(p *model.Program, r Rule) *Walker {
 	opts := r.Options()
 	return &Walker{
-		Prog:       p,
-		rule:       r,
-		opts:       opts,
-		summaries:  summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}},
-		cache:      model.Shared[codeCache](p),
-		candidates: candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
-		reported:   map[eachKey]bool{},
-		roots:      map[string][]exit{},
-		observed:   observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
+		Prog:        p,
+		rule:        r,
+		opts:        opts,
+		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}},
+		cache:       model.Shared[codeCache](p),
+		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+		reported:    map[eachKey]*big.Int{},
+		siteNumbers: map[*ir.Node]int{},
+		roots:       map[string][]exit{},
+		observed:    observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // DeltasAt returns the deltas of stored fields that o depends on at the end of path.
@@ -49,22 +50,23 @@ type sums struct {
 }
 
 // sumsIn examines the deltas in the summaries that v applies, once for every call of
-// their functions.
+// their functions. In deeply nested calls, the operands are traced over all callers.
 func (a *Tracer) sumsIn(v *flow) (out sums) {
 	type use struct {
 		v    *flow
 		call *ir.Node
 	}
 	seen := map[use]bool{}
-	var visit func(v *flow, base *frame)
-	visit = func(v *flow, base *frame) {
+	var visit func(v *flow, base *frame, depth int)
+	visit = func(v *flow, base *frame, depth int) {
 		for _, p := range v.parts {
 			if p.c == nil || !p.hasDelta {
 				continue
 			}
 			c, inner := p.c.scope, (*frame)(nil) // without inputs, callers do not matter
 			key := use{v: p.flow}
-			if len(p.inputs) > 0 {
+			depth := depth + ir.Btoi(p.c.base.caller != nil)
+			if len(p.inputs) > 0 && depth <= limit.CallChainContext.Max() {
 				c, inner = p.c.below(base), p.c.base.below(base)
 				key.call = inner.node
 			}
@@ -80,10 +82,10 @@ func (a *Tracer) sumsIn(v *flow) (out sums) {
 					out.operands = append(out.operands, a.trace(c, d.Others, allCallers))
 				}
 			}
-			visit(p.flow, inner)
+			visit(p.flow, inner, depth)
 		}
 	}
-	visit(v, nil)
+	visit(v, nil, 0)
 	return out
 }
 

@@ -1,0 +1,139 @@
+package paths
+
+import (
+	"math/big"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A lazyWitness is a non-empty set of witnesses: a single one, those of inner as seen
+// from call, or the union of inner and other. Few witnesses are ever read, so sets and
+// paths are built on demand.
+type lazyWitness struct {
+	call         Frame // the outermost call of the first member
+	inner, other *lazyWitness
+	built        *Witness        // cache of get
+	reported     *ir.Node        // cache of site
+	members      *[]*lazyWitness // cache of all
+	// sites holds the numbers of the reported calls if all members are adopted, or is nil.
+	// Such witnesses accumulate through callers, so their sets can be large.
+	sites *big.Int
+}
+
+// lazy wraps w, whose path must not be empty.
+func lazy(w Witness) *lazyWitness { return &lazyWitness{call: w.Path[0], built: &w} }
+
+// get returns the first member of l.
+func (l *lazyWitness) get() Witness {
+	if l.other != nil {
+		return l.inner.get()
+	}
+	if l.built == nil {
+		l.built = new(l.inner.get().calledFrom(l.call))
+	}
+	return *l.built
+}
+
+// union returns the members of l, which may be nil, and of other.
+func (l *lazyWitness) union(other *lazyWitness) *lazyWitness {
+	if l == nil || l == other || other.other != nil && other.inner == l {
+		return other
+	}
+	if l.other == other || l.other != nil && l.inner == other {
+		return l
+	}
+	var sites *big.Int
+	if l.sites != nil && other.sites != nil {
+		if isSubset(other.sites, l.sites) {
+			return l
+		}
+		if isSubset(l.sites, other.sites) {
+			return other
+		}
+		sites = new(big.Int).Or(l.sites, other.sites)
+	}
+	return &lazyWitness{call: l.call, inner: l, other: other, sites: sites}
+}
+
+func isSubset(a, b *big.Int) bool {
+	for i, word := range a.Bits() {
+		if i >= len(b.Bits()) || word&^b.Bits()[i] != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// seenFrom returns the members of l, prefixed with a call of their function.
+func (l *lazyWitness) seenFrom(call Frame) *lazyWitness {
+	return &lazyWitness{call: call, inner: l, sites: l.sites}
+}
+
+// adopted returns one member of l for each site that is not in done, and adds these
+// sites to done. It skips the members that end in the call except.
+func (l *lazyWitness) adopted(done *big.Int, except *ir.Node) []*lazyWitness {
+	if isSubset(l.sites, done) {
+		return nil
+	}
+	members := slices.DeleteFunc(l.collect(new(big.Int).Set(done)), func(m *lazyWitness) bool {
+		for m.inner != nil {
+			m = m.inner
+		}
+		return m.built.Leaf() == except
+	})
+	for _, m := range members {
+		done.Or(done, m.sites)
+	}
+	return members
+}
+
+func (l *lazyWitness) collect(seen *big.Int) []*lazyWitness {
+	switch {
+	case isSubset(l.sites, seen):
+		return nil
+	case l.other != nil:
+		return append(l.inner.collect(seen), l.other.collect(seen)...)
+	case l.inner == nil:
+		seen.Or(seen, l.sites)
+		return []*lazyWitness{l}
+	}
+	members := l.inner.collect(seen)
+	for i, m := range members {
+		members[i] = m.seenFrom(l.call)
+	}
+	return members
+}
+
+// all returns one member of l for each reported call.
+func (l *lazyWitness) all() []*lazyWitness {
+	if l.inner == nil {
+		return []*lazyWitness{l}
+	}
+	if l.members == nil {
+		var members []*lazyWitness
+		if l.other != nil {
+			members = slices.Concat(l.inner.all(), l.other.all())
+		} else {
+			for _, inner := range l.inner.all() {
+				members = append(members, inner.seenFrom(l.call))
+			}
+		}
+		seen := map[*ir.Node]bool{}
+		l.members = new(slices.DeleteFunc(members, func(m *lazyWitness) bool {
+			at := m.site()
+			duplicate := seen[at]
+			seen[at] = true
+			return duplicate
+		}))
+	}
+	return *l.members
+}
+
+// site returns the reported call of the single witness l.
+func (l *lazyWitness) site() *ir.Node {
+	if l.reported == nil {
+		l.reported = l.get().ReportedFrame().Node
+	}
+	return l.reported
+}
