@@ -47,6 +47,9 @@ func (q fixCalls) Call(end token.Position) fix.Call {
 			}
 		}
 		for i := range n.Effects {
+			if kind := n.Effects[i].Kind; out.Kind == "" && (kind == catalog.Commit || kind == catalog.Rollback) {
+				out.Kind = kind // through the module's own transaction interface
+			}
 			out.Effects |= q.classify(n, &n.Effects[i])
 			if n.Effects[i].SQLParam != nil {
 				out.Effects |= fix.WritesStore // a query may be an INSERT with a RETURNING clause

@@ -18,5 +18,5 @@
 // another service, or an unresolved call. Its errors are reasons for the user.
 //
 // Library functions that the catalog does not list are assumed to have no effect, unless
-// they take a context and return an error.
+// they return an error and either take a context or belong to a client held in a field.
 package txregion

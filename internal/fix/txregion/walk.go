@@ -486,9 +486,20 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun):
-	case f.mayFail(call) && (fn == nil || f.module.Declares(fn) || f.contextArg(call) != nil):
+	case f.mayFail(call) && (fn == nil || f.module.Declares(fn) || f.contextArg(call) != nil || f.isClientMethod(call, fn)):
 		f.fail(call, "has unknown effects and "+early)
 	}
+}
+
+// isClientMethod reports whether fn is a method of an unknown library's object that a field
+// refers to, as is usual for the client of a service.
+func (f *frame) isClientMethod(call *ast.CallExpr, fn *types.Func) bool {
+	holder, ok := receiver(call).(*ast.SelectorExpr)
+	if !ok || f.Info.Selections[holder] == nil || catalog.IsInertStdlib(fn.Pkg().Path()) || f.Program.Catalog().HasPackage(fn.Pkg().Path()) {
+		return false
+	}
+	_, isPointer := f.Info.TypeOf(holder).Underlying().(*types.Pointer)
+	return isPointer || types.IsInterface(f.Info.TypeOf(holder))
 }
 
 func (f *frame) mayFail(call *ast.CallExpr) bool {
