@@ -68,7 +68,16 @@
 //
 // # Fixes
 //
-// The fix stores the event in the transaction. The module must have one of these:
+// The fix stores the event in the transaction. In a module without an outbox, run:
+//
+//	deliverylint scaffold outbox -wire
+//	deliverylint -fix -unsafe-fixes ./...
+//
+// The write and the publish then share a transaction, which a context carries through
+// repositories and publishers. docs/fixes.md describes the edits, and docs/recipes.md has
+// outboxes for MongoDB and DynamoDB.
+//
+// Otherwise the fix replaces the publish, and the module must have one of these:
 //
 //   - An outbox function that only stores a row in the caller's transaction, and takes
 //     the same values as the publish. They are matched by type, or by parameters named
