@@ -139,6 +139,7 @@ var (
 	republishes     = gap{"publishes-again", "the handler publishes, so the answer depends on the next flow"}
 	sentTwice       = gap{"producer-duplicates", "the broker does not redeliver, but a producer that retries sends the message twice"}
 	orderUnproven   = gap{"order-unproven", "the handler relies on ordered delivery, but the messages are not known to be published in order"}
+	recoveryAssumed = gap{"recovery-assumed", "the message can be lost; a job reads the written row, but may not do the work of the handler"}
 	discarded       = gap{"retries-exhausted", "deliveries are limited, and no dead-letter queue was found"}
 )
 
@@ -170,6 +171,9 @@ func newAnswer(lists ...[]Reason) Answer {
 
 // answer sets the answers and the ordering scope of f.
 func (f *Flow) answer(e *evidence) {
+	for _, r := range find(e[loss], verdict.Polled, verdict.Swept) {
+		e.add(loss, recoveryAssumed.at(r.Place, ""))
+	}
 	f.Lost, f.Twice = newAnswer(e[loss]), newAnswer(e[duplicate])
 	if f.Twice.Verdict != Safe { // otherwise the duplicates of a second relay are harmless
 		f.Twice = newAnswer(f.Twice.Reasons, violations(e[locking]))

@@ -102,7 +102,6 @@ func testShop(p tab) {
 
 	p.click(`[data-view=table]`)
 	p.search("no-dedupe")
-	p.await(`location.hash.includes("no-dedupe")`)
 	p.click(`tbody button`)
 	p.await(`one("#details [open] > .source .here").checkVisibility() && one("#details [open] > .step")`)
 	p.click(`#details [open] > .fix > summary`)
@@ -180,7 +179,10 @@ func (p tab) press(keys string) {
 }
 
 // search uses the shortcut. Unlike a keyboard, chromedp also types a key that the page has handled.
-func (p tab) search(text string) { p.press("/" + kb.Backspace + text) }
+func (p tab) search(text string) {
+	p.press("/" + kb.Backspace + text)
+	p.await(fmt.Sprintf("location.hash.includes(%q)", text)) // the view is redrawn for the last time
+}
 
 func (p tab) holds(condition string) bool {
 	p.t.Helper()
