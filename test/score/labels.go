@@ -103,6 +103,8 @@ func (s scope) contains(file string) bool {
 type module struct {
 	scope
 	labels []label
+	// scored holds the analyzers for which some module of the corpus has a label.
+	scored map[string]bool
 }
 
 // readCorpus reads the labels in dir and in the file extra, if that is not
@@ -122,6 +124,10 @@ func readCorpus(dir, extra string) ([]*module, error) {
 		labels = append(labels, more...)
 	}
 
+	scored := map[string]bool{}
+	for _, l := range labels {
+		scored[l.Rule.analyzer()] = true
+	}
 	var modules []*module
 	byID := map[moduleID]*module{}
 	for _, s := range scopes {
@@ -129,7 +135,7 @@ func readCorpus(dir, extra string) ([]*module, error) {
 			m.Dirs, m.Files = append(m.Dirs, s.Dirs...), append(m.Files, s.Files...)
 			m.Exhaustive, m.Builds = m.Exhaustive && s.Exhaustive, m.Builds && s.Builds
 		} else {
-			byID[s.moduleID] = &module{scope: s}
+			byID[s.moduleID] = &module{scope: s, scored: scored}
 			modules = append(modules, byID[s.moduleID])
 		}
 	}

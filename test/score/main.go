@@ -4,6 +4,8 @@
 //
 //	go run ./test/score -labels corpus/unseen -repos ~/checkouts -list
 //
+// A rule for which the folder has no label at all is not scored.
+//
 // Results are saved and reused until the binary or the checkout changes. The go
 // command may update go.mod and go.sum in the checkouts.
 //

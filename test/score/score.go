@@ -68,6 +68,9 @@ func (s *score) addFindings(m *module, r *build.Report) {
 	type function struct{ analyzer, file, name string }
 	counted := map[function]bool{}
 	for _, f := range r.Findings {
+		if !m.scored[analyzerOf(f)] {
+			continue
+		}
 		matched := map[isBug]bool{}
 		for _, l := range m.labels {
 			if l.matches(f) {
