@@ -80,12 +80,18 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 		return verdict.NoConfirmation.Reason()
 	case guard.DeadLetterName(w).OK() && c.writesAround(r.path[i], follows):
 		return verdict.StoredCopy.With("the failure is also written to the database")
-	case r.path[i].Node.InLoop && slices.ContainsFunc(r.path[i].Func.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && n.WaitsOnTimer }):
+	case c.repeatsOnTimer(r.path[i]):
 		return verdict.ErrorUnfollowed.With("a timer repeats the call")
 	case f == errorLogged && slices.ContainsFunc(r.path, func(at paths.Frame) bool { return c.writesAround(at, precedes) }):
 		return verdict.LoggedAfterWrite.Reason()
 	}
 	return cmp.Or(c.storedCopies.Before(r.path), guard.NotificationName(w).Reason(verdict.NotificationName))
+}
+
+// repeatsOnTimer reports whether at is in a loop that a timer drives, rather than messages.
+func (c *checker) repeatsOnTimer(at paths.Frame) bool {
+	return at.Node.InLoop && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) &&
+		slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && n.WaitsOnTimer })
 }
 
 // storedCopy returns a reason if a call writes a row that a relay or poller publishes.

@@ -150,3 +150,15 @@ func rightPeriodic(b Bus) {
 		b.Send("state") // verdict error-unfollowed
 	}
 }
+
+func wrongWithBackoff(b Bus, c jetstream.Consumer) {
+	for {
+		m, err := c.Next()
+		if err != nil {
+			time.Sleep(time.Second)
+			continue
+		}
+		b.Send("paid") // want dropped-error "discarded"
+		m.Ack()
+	}
+}
