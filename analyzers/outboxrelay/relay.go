@@ -239,6 +239,8 @@ func (r *relay) checkSend(send recovery.Query) {
 		case !leadsTo(send, mark.Query):
 		case summary.CallReaches(r.pass.Prog.Summary, send.Path[i].Node, ir.Writes):
 			why = verdict.RelayUnresolved.With("the row requests a job, of which the send may be an optional part")
+		case isDetached(send.Path[i:]) && r.transitionOf(r.Reads[0], mark) != removed:
+			why = verdict.RelayUnresolved.With("the row is updated while it is being sent")
 		case isDetached(send.Path[i:]):
 			report(mark, "%s runs in a goroutine that %s (%s) does not wait for: a failed publish loses the event", check.Step(at, "is still running"), marking)
 		case r.ignoresFailure(send, mark, i):

@@ -24,9 +24,9 @@ var DeliveryIDHeader = define(Rule{
 var RequestReference = define(Rule{
 	ID: "request-reference", Subject: Column, Label: "a reference that identifies a request",
 	fold: NormalizeColumn,
-	match: patterns{exact(`id eventid messageid deliveryid requestid reference referenceid externalid transactionid
-		clienttoken outtradeno outrefundno`)},
-	examples: "Reference event_id", counterexamples: "TemplateID chat_id",
+	match: patterns{exact(`id requestid reference referenceid externalid transactionid
+		clienttoken outtradeno outrefundno`), suffix("eventid messageid deliveryid")},
+	examples: "Reference event_id ProviderEventID", counterexamples: "TemplateID chat_id",
 })
 
 // SetterFunc recognizes a function that sets a header or an option.
