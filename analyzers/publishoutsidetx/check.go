@@ -50,6 +50,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
 	c.forwarders = c.prog.Recovery.Forwarders()
 	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, forwarders: c.forwarders})
+	c.restoreTransactions()
 	for i := range c.candidates {
 		c.exemptions = append(c.exemptions, c.exemption(&c.candidates[i]))
 	}

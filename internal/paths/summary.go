@@ -33,9 +33,10 @@ type summaryKey struct {
 // of summaries are found as in Tarjan's algorithm, and each is walked again until
 // none of the values that it used in this way grows.
 type summaryTable struct {
-	memo     map[summaryKey]*summaryList
-	contexts map[summaryKey]int // number of entries, by specialization
-	visited  map[*ir.Func]bool
+	memo      map[summaryKey]*summaryList
+	contexts  map[summaryKey]int // number of entries, by specialization
+	visited   map[*ir.Func]bool
+	outsideTx map[*ir.Func]bool
 
 	depth    int             // walks in progress
 	unsolved []*summaryEntry // Tarjan's stack

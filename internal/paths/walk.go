@@ -42,7 +42,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		Prog:        p,
 		rule:        r,
 		opts:        opts,
-		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}},
+		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, outsideTx: map[*ir.Func]bool{}},
 		cache:       model.Shared[codeCache](p),
 		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
 		reported:    map[eachKey]*big.Int{},
@@ -137,6 +137,7 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bo
 	}
 	if e == nil {
 		t.visited[f] = true
+		t.outsideTx[f] = t.outsideTx[f] || len(s.Txs) == 0
 		specialized := summaryKey{f, specialization(specialization(0, params), free)}
 		if w.Limits.Exceeds(limit.CallDepth, t.depth, f.Symbol) ||
 			w.Limits.Exceeds(limit.FunctionContexts, t.contexts[specialized], f.Symbol) ||
