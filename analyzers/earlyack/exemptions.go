@@ -216,7 +216,25 @@ func mayRequeue(p *engine.Result, s *paths.Candidate) bool {
 		return true
 	}
 	return slices.ContainsFunc(path, func(l paths.Frame) bool { return l.Node.Dynamic != nil && mayRun(p, l, back) }) ||
-		slices.ContainsFunc(path[1:], func(l paths.Frame) bool { return hasEffect(l.Func, back) })
+		slices.ContainsFunc(path[1:], func(l paths.Frame) bool { return settles(p, l.Func, back) })
+}
+
+// settles reports whether f has a matching effect, directly or through wrappers of the
+// library that do nothing durable.
+func settles(p *engine.Result, f *ir.Func, which func(*ir.Effect) bool) bool {
+	return cfg.Reaches(func(g *ir.Func) bool { return hasEffect(g, which) }, func(g *ir.Func) (wrappers []*ir.Func) {
+		for _, n := range g.Nodes {
+			if n == nil || n.Kind > ir.NodeDefer {
+				continue
+			}
+			for _, s := range p.Calls.Resolve(n).Symbols {
+				if p.Summary.Reach(s)&(durableKinds|ir.Receives) == ir.Receives {
+					wrappers = append(wrappers, p.IR.Funcs[s])
+				}
+			}
+		}
+		return wrappers
+	}, f)
 }
 
 // mayRun reports whether a callee of the function value has a matching effect.

@@ -114,15 +114,15 @@ func (r rule) isSite(at paths.Frame) bool {
 // mayAcknowledge returns a test for the functions that may run during a delivery,
 // receive one, or accept a request for later processing.
 func (r rule) mayAcknowledge() func(*ir.Func) bool {
-accepts := r.pass.NewSearch(func(f *ir.Func) verdict.Reason {
-if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && (n.Delivery || n.Response == ir.ResponseAccepted) }) {
-return verdict.AckAfterEffects.Reason()
-}
-return verdict.Reason{}
-}, nil)
-return func(f *ir.Func) bool {
-return r.p.Handlers.Reaches(f.Symbol) || r.p.Summary.Reach(f.Symbol).Has(ir.Receives) || accepts.Within(f).IsValid()
-}
+	accepts := r.pass.NewSearch(func(f *ir.Func) verdict.Reason {
+		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && (n.Delivery || n.Response == ir.ResponseAccepted) }) {
+			return verdict.AckAfterEffects.Reason()
+		}
+		return verdict.Reason{}
+	}, nil)
+	return func(f *ir.Func) bool {
+		return r.p.Handlers.Reaches(f.Symbol) || r.p.Summary.Reach(f.Symbol).Has(ir.Receives) || accepts.Within(f).IsValid()
+	}
 }
 
 // skip records that the effect of ev is disregarded as auxiliary. That cannot hide a
@@ -150,8 +150,8 @@ func (r rule) Options() paths.Options {
 		PerIteration:   acked | nacked | handedOff | stored,
 		ClearOnSuccess: failed,
 		Rank:           r.rank,
-		IsRoot: r.mayAcknowledge(),
-IsSite: r.isSite,
+		IsRoot:         r.mayAcknowledge(),
+		IsSite:         r.isSite,
 		Names:          r.bitNames(),
 	}
 }
@@ -354,9 +354,18 @@ func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 	switch {
 	case reads && n.Kind == ir.NodeBuffer:
 		p.Set(buffered)
-	case reads:
+	case reads && !r.helperAwaitsReply(f, n):
 		p.Set(sentToChannel)
 	}
+}
+
+// helperAwaitsReply reports whether f follows the send with a call of a function that
+// receives from a channel. The walk does not enter such a function, which has no effect.
+func (r rule) helperAwaitsReply(f *ir.Func, send *ir.Node) bool {
+	receives := func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed) > 0 }
+	return slices.ContainsFunc(f.Nodes[send.ID+1:], func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(r.pass.Callees(n), func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, receives) })
+	})
 }
 
 // onDequeued starts a new delivery, which the library may have acknowledged.

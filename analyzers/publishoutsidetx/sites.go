@@ -164,7 +164,10 @@ func (c *checker) addUnanalyzedSites() {
 		if at.Node.Kind > ir.NodeDefer || c.pass.Covers(at.Node) {
 			continue
 		}
-		why := c.pass.OmittedCallees(at)
+		var why verdict.Reason
+		if c.prog.Summary.AnyReaches(c.prog.Calls.Omitted(at.Func, at.Node), ir.Publishes|ir.WritesOutbox) {
+			why = c.pass.OmittedCallees(at)
+		}
 		if why.IsValid() {
 			c.pass.Limits.Record(limit.Implementations, at.Func.Symbol)
 		}

@@ -72,7 +72,7 @@ func (q *orderingQuery) inSetters() verdict.Reason {
 		}
 		for c := range f.Blocks {
 			b := &f.Blocks[c]
-			if b.Branch != nil && len(b.Succs) == 2 && q.testsStateIn(f, b.Branch) && !q.testsNewValueIn(f, b.Branch) {
+			if b.Branch != nil && len(b.Succs) == 2 && cfg.ErrorSide(f, c) < 0 && q.testsStateIn(f, b.Branch) && !q.testsNewValueIn(f, b.Branch) {
 				return verdict.PossibleGuard.With("in " + f.Name).At(b.Branch.Pos.Start())
 			}
 		}

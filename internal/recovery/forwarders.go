@@ -163,9 +163,19 @@ func commonTables(a, b Query) []string {
 }
 
 func (ff *forwarderFilter) sendsStoredData(send Query) bool {
-	return slices.ContainsFunc(send.Path[0].Node.ArgLineage, func(arg *ir.Lineage) bool {
+	return slices.ContainsFunc(slices.Concat(send.Path[0].Node.ArgLineage, capturesOf(send.Path[0])), func(arg *ir.Lineage) bool {
 		return ff.tracer.SourcesWithin(send.Path[:1], arg).Has(ir.FromStored)
 	})
+}
+
+// capturesOf returns the variables captured by the closures that c calls or passes.
+func capturesOf(c ir.Call) (captures []*ir.Lineage) {
+	for _, closure := range c.Func.Closures {
+		if paths.UsesClosure(c.Node, closure.Symbol) {
+			captures = append(captures, closure.Captures...)
+		}
+	}
+	return captures
 }
 
 // storesData reports whether a write does more than set a flag, a time or a counter.

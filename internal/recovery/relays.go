@@ -263,11 +263,7 @@ func usesRows(tracer *valueflow.Tracer, c ir.Call, read Statement) bool {
 		return true
 	}
 	args := slices.Clone(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):])
-	for _, closure := range c.Func.Closures {
-		if paths.UsesClosure(c.Node, closure.Symbol) {
-			args = append(args, closure.Captures...)
-		}
-	}
+	args = append(args, capturesOf(c)...)
 	return slices.ContainsFunc(args, func(arg *ir.Lineage) bool {
 		return slices.ContainsFunc(tracer.ReadsOf(c.Func, arg), func(r valueflow.Read) bool {
 			return r.Table == read.Effect.Table || r.Table == "" && c.Node.UsesResultOf(read.Path[0].Node)
