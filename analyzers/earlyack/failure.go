@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
@@ -21,7 +22,7 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case c == nil:
 		return declineCheck(effect)
-	case ack != nil && slices.ContainsFunc([]string{"Term", "TermWithReason", "Reject", "Nack"}, func(method string) bool { return fix.Mentions(ack.Call.Fun, method) }):
+	case ack != nil && slices.ContainsFunc(catalog.RejectMethods(), func(method string) bool { return fix.Mentions(ack.Call.Fun, method) }):
 		return fix.Decline("the message is being rejected already, so the retry policy is the caller's", "reject it only if "+name+" succeeds")
 	case marks(effect):
 		return fix.Decline(name+" appears to record finished work, which a redelivery would repeat", "record it in the transaction of that work")

@@ -261,9 +261,7 @@ func conditionColumns(e *ir.Effect) []string {
 // the row excludes another that does the same. Relational databases need a lock for
 // that at their default isolation level; the other stores detect the conflict.
 func (t *Access) IsIsolated() bool {
-	return isLockingRead(t.Effect) || t.Node.Entry == nil || slices.ContainsFunc([]string{"mongo", "firestore", "datastore", "spanner", "bolt", "badger"}, func(store string) bool {
-		return strings.Contains(t.Node.Entry.Library, store)
-	})
+	return isLockingRead(t.Effect) || t.Node.Entry == nil || t.Node.Entry.DetectsWriteConflicts()
 }
 
 // IsStateTransition reports whether e is an update conditional on the state that it

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/memo"
@@ -309,7 +310,7 @@ func isSeparator(r rune) bool { return r != '_' && (r < 'a' || r > 'z') && (r < 
 // rejectsTransition reports whether a callee of n creates an error depending on the
 // stored state.
 func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
-	if isStateMachine(n.Static) {
+	if catalog.IsStateMachine(n.Static) {
 		return true
 	}
 	if n.Entry != nil || callsParameter(n) {
@@ -325,14 +326,8 @@ func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
 		return true
 	}
 	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && (n.ErrResult || isStateMachine(n.Static)) && q.rejectsTransition(g, n)
+		return n != nil && n.Kind == ir.NodeCall && (n.ErrResult || catalog.IsStateMachine(n.Static)) && q.rejectsTransition(g, n)
 	})
-}
-
-// isStateMachine reports whether symbol belongs to a state machine library, which
-// validates transitions.
-func isStateMachine(symbol string) bool {
-	return strings.Contains(symbol, "looplab/fsm.") || strings.Contains(symbol, "qmuntal/stateless.")
 }
 
 // callsParameter reports whether n calls a function parameter. The argument is

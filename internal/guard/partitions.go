@@ -3,7 +3,6 @@ package guard
 import (
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/handlers"
@@ -33,27 +32,17 @@ func (fd *Finder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 // Watermill, that must hold for every subscriber of the program.
 func (fd *Finder) usesPartitionedLog(chain *paths.Chain) bool {
 	if chain.Handler.Broker != "watermill" {
-		return slices.Contains([]string{"kafka", "kinesis", "eventhubs"}, chain.Handler.Broker)
+		return catalog.IsPartitionedLog(chain.Handler.Broker)
 	}
 	found := false
 	for _, c := range fd.brokerCalls() {
-		if transport := watermillTransport(c.Node); transport != "" && fd.sameProgram(c.Func, chain.Path[0].Func) {
+		if transport := catalog.WatermillTransport(c.Node.Static); transport != "" && fd.sameProgram(c.Func, chain.Path[0].Func) {
 			if found = transport == "kafka"; !found {
 				break
 			}
 		}
 	}
 	return found
-}
-
-// watermillTransport returns the broker for which n creates a Watermill subscriber, or "".
-func watermillTransport(n *ir.Node) string {
-	rest, ok := strings.CutPrefix(n.Static, "github.com/ThreeDotsLabs/watermill-")
-	if !ok || !strings.HasSuffix(rest, ".NewSubscriber") {
-		return ""
-	}
-	name, _, _ := strings.Cut(rest, "/")
-	return name
 }
 
 func isKafkaPublish(n *ir.Node) bool {
@@ -66,7 +55,7 @@ func (fd *Finder) findBrokerCalls() []ir.Call {
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
 		for _, n := range f.Nodes {
-			if n != nil && !f.Test && (isKafkaPublish(n) || watermillTransport(n) != "") {
+			if n != nil && !f.Test && (isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "") {
 				out = append(out, ir.Call{Func: f, Node: n})
 			}
 		}
