@@ -141,11 +141,10 @@
 //
 // These are skipped because of their names:
 //
-//   - Events that occur once (created, registered, deleted, refunded), unless they set
-//     one of several competing constants or make an upsert as described above.
-//   - Columns for keys, times, versions, attempts, errors and checksums. The time of the
-//     latest event, such as last_order_at, is reported.
-//   - Histories, logs, inboxes, outboxes, jobs and non-SQL caches. An update of a job
+//   - The creation of the row, and the data of milestones such as paid or shipped, unless
+//     they make an upsert as described above.
+//   - Columns for keys, versions, attempts, errors and checksums.
+//   - Logs, inboxes, outboxes, jobs and non-SQL caches. An update of a job
 //     table that copies message data and sets no state is reported.
 //   - Columns that are meant to hold an arrival time, such as updated_at or last_seen.
 //

@@ -45,7 +45,7 @@ func TestVerdicts(t *testing.T) {
 		"replacement":       {bodies: remove + "\n" + insert + " // want finding"},
 		"other key deleted": {bodies: `db.Exec("DELETE FROM t WHERE id = $1", v)` + "\n" + insert + " // want no-overwrite"},
 
-		"single time": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want auxiliary-name`},
+		"single time": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want finding`},
 		"latest time": {bodies: `db.Exec("UPDATE t SET last_dive_at = $2 WHERE id = $1", id, x) // want finding`},
 		"increasing elsewhere": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want finding
 			---

@@ -114,7 +114,7 @@ func (a *assessment) doubtPurpose(s *paths.Candidate, record paths.Witness) verd
 		return verdict.CallerTransaction.With(g.Node.Text)
 	case !a.recordsKey(record):
 		return verdict.CheckPurpose.With("the record may have another key")
-	case returnsData(g.Func) && !hasDedupeName(g) && (a.store.External || !isDatabaseEffect(effectOf(s).Effect)):
+	case returnsData(g.Func) && !a.isDedupe(g) && (a.store.External || !isDatabaseEffect(effectOf(s).Effect)):
 		return verdict.CheckPurpose.With("the store may be a cache")
 	case isIdempotentRequest(effectOf(s)):
 		return verdict.CheckPurpose.With("the effect may be idempotent")
@@ -144,7 +144,7 @@ func (a *assessment) recordsKey(w paths.Witness) bool {
 
 // isInbox reports whether the store appears to hold only processed messages.
 func (a *assessment) isInbox() bool {
-	return a.store.External || hasDedupeName(a.check) ||
+	return a.store.External || a.isDedupe(a.check) ||
 		slices.ContainsFunc(append(a.otherAccesses(a.check), a.check.Claims...), func(x guard.Access) bool { return x.Effect != nil && guard.InsertsOnlyKeys(x.Effect) })
 }
 

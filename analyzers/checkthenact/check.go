@@ -78,12 +78,12 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 	var outcome verdict.Result
 	switch limiter := heuristic.RateLimitName.Find(namesOf(g)...); {
 	case !g.Keyed:
-		if !c.p.Handlers.Reaches(g.Func.Symbol) || !hasDedupeName(g) {
+		if !c.p.Handlers.Reaches(g.Func.Symbol) || !c.isDedupe(g) {
 			return
 		}
 		outcome.Add(verdict.ValueUnresolved.With("the key of the check"))
 	case !isSingleStore(slices.Concat(g.Lookups, g.Claims)):
-		if hasDedupeName(g) {
+		if c.isDedupe(g) {
 			outcome.Add(verdict.CheckPurpose.With("it reads several stores"))
 		}
 	case len(g.Claims) == 0 && !c.hasAccess(g, ir.KeySet, ir.KeySetIfAbsent, ir.KeyScript):
@@ -120,9 +120,10 @@ func hasExternalClaim(g *guard.Check) bool {
 	return slices.ContainsFunc(g.Claims, func(t guard.Access) bool { return t.Op == ir.KeySetIfAbsent && t.External && !t.Memory })
 }
 
-// hasDedupeName reports whether a name suggests that g checks for duplicates.
-func hasDedupeName(g *guard.Check) bool {
-	return heuristic.DedupeName.Find(append(namesOf(g), strings.Split(g.Func.Package, "/")...)...).OK()
+// isDedupe reports whether a declaration or a name says that g checks for duplicates.
+func (c *checker) isDedupe(g *guard.Check) bool {
+	return guard.IsDeclaredDedupe(g.Node) || slices.ContainsFunc(namesOf(g), c.p.IR.Catalog.InboxTable) ||
+		heuristic.DedupeName.Find(append(namesOf(g), strings.Split(g.Func.Package, "/")...)...).OK()
 }
 
 // namesOf returns the names of the function, the call and the stores of g.

@@ -62,6 +62,9 @@ func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
 
 // isInboxInsert reports whether e only records that a message was processed.
 func (c *checker) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	if c.p.IR.Catalog.InboxTable(e.Table) {
+		return true
+	}
 	if !guard.InsertsOnlyKeys(e) {
 		return false
 	}

@@ -65,7 +65,7 @@ func (c *checker) handlers(symbol string) []string {
 
 // handlesMessages reports whether g is known or suggested to filter messages.
 func (c *checker) handlesMessages(g *guard.Check) bool {
-	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || hasExternalClaim(g) || hasDedupeName(g)
+	return c.p.Handlers.Reaches(g.Func.Symbol) || g.Func.Message >= 0 || hasExternalClaim(g) || c.isDedupe(g)
 }
 
 // runner returns the function that runs the closure f in a transaction, or else f.

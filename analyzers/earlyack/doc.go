@@ -134,7 +134,8 @@
 //   - An error that the code classifies, records in a variable, or may still answer with
 //     a redelivery. The conditions are not verified.
 //   - A failed step, if another effect of the same delivery succeeds.
-//   - Logs, telemetry, caches and progress records, judging by their names.
+//   - Logs, telemetry and caches, judging by their names, unless storing a log is all
+//     that the handler does.
 //   - An explicit reject or term, except as given-up or after a failed dead letter.
 //   - An early acknowledgement selected by an option (if opts.AutoAck), unless the handler
 //     runs concurrently and its result is lost.
@@ -150,7 +151,7 @@
 // shows the mode of each handler.
 //
 // A failed read counts only if an effect depends on it. A call whose error is never
-// tested is not reported, unless it publishes a dead letter.
+// tested is not reported, unless it publishes a dead letter or is the handler's only effect.
 //
 // Asynchronous producers other than kafka-go's, and its RequiredAcks option, are not
 // checked before an acknowledgement.
@@ -158,11 +159,13 @@
 // A row inserted before the acknowledgement is assumed to hold the message and to be
 // processed later.
 //
-// Workers that share a channel are not distinguished, so their out-of-order commits are
-// not seen. A handler's list of failed batch items is not checked.
+// Out-of-order commits of a worker pool are not seen if its package selects a channel for
+// each message. A handler's list of failed batch items is not checked.
 //
 // The category given-up applies only to queues that the module declares, and does not
 // see a broker policy outside the repository.
 //
-// Webhooks are recognized by a provider's library, a signature check or their name.
+// Webhooks are recognized by a provider's library, a signature check, or their name or route.
+// A client outside the catalog has an effect only if its method is named like a command,
+// such as Send or Upload. The finding is then a warning.
 package earlyack

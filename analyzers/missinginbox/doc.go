@@ -129,7 +129,7 @@
 //   - A write beside a claim or record. A claim does not count if its result is ignored,
 //     or if it follows a write outside a transaction. checkthenact decides whether an
 //     earlier one is atomic.
-//   - Logs, histories, metrics, dead letters and counters of attempts or views, judging
+//   - Inserts into logs and metrics tables, and counters of attempts or views, judging
 //     by their names.
 //   - Outbox rows, unless a webhook stores them.
 //   - Consumers without redelivery: core NATS, Redis channels and AMQP with autoAck.

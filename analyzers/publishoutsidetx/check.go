@@ -86,7 +86,7 @@ func (c *checker) reportCandidates() {
 		for _, s := range innermost {
 			if s.Category == category {
 				f := newFinding(&s)
-				if category == outsideTx && c.unconfirmedOutbox(s.Second.Path[len(s.Second.Path)-1]).IsValid() {
+				if category == outsideTx && c.prog.IR.Whole && c.unconfirmedOutbox(s.Second.Path[len(s.Second.Path)-1]).IsValid() {
 					f.Evidence = finding.ByName
 				}
 				f.Publisher, f.Topic = c.destination(&s)

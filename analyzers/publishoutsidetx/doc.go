@@ -162,11 +162,10 @@
 //   - A non-persistent message (Redis PUBLISH, core NATS) whose subscribers only
 //     display it, a Redis PUBLISH whose error is ignored, and a push to an expiring list.
 //   - A publish on the error path of another call, which usually announces the failure.
-//   - An append to an event store from whose result the tables are built.
 //   - Writes by in-process listeners of the event, and writes made before a worker
 //     loop was started.
-//   - For before-write: a write that shares no data with the message, only records
-//     progress, or has an error that is ignored or announced separately.
+//   - For before-write: a write that shares no data with the message, only marks it
+//     as sent, or has an error that is ignored or announced separately.
 //
 // # Limits
 //

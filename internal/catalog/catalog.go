@@ -15,6 +15,8 @@ type Catalog struct {
 	own   *book
 	// outbox names the user's.
 	outbox Names
+	// inboxes lists the tables under inbox.tables.
+	inboxes []Named
 }
 
 // Builtin returns the libraries that deliverylint knows. The file of a library
@@ -57,7 +59,7 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 		Tables:    slices.Concat(c.outbox.Tables, cfg.Outbox.Tables),
 		Functions: slices.Concat(c.outbox.Functions, cfg.Outbox.Functions),
 	}
-	return &Catalog{shelf: c.shelf, own: own.over(c.own), outbox: names}, cfg, nil
+	return &Catalog{shelf: c.shelf, own: own.over(c.own), outbox: names, inboxes: slices.Concat(c.inboxes, cfg.Inbox.Tables)}, cfg, nil
 }
 
 // outboxEntry is the meaning of a function that is named as one that stores events:
@@ -75,6 +77,23 @@ func (c *Catalog) Outbox() Names { return c.outbox }
 // as one of events to be sent; a schema before it and underscores don't count.
 func (c *Catalog) OutboxTable(name string) bool {
 	return name != "" && slices.ContainsFunc(c.outbox.Tables, func(t Named) bool { return bare(t.Name) == bare(name) })
+}
+
+// InboxTable reports whether the settings declare a table, or the type of its rows, as
+// a record of handled messages.
+func (c *Catalog) InboxTable(name string) bool {
+	return slices.ContainsFunc(c.inboxes, func(t Named) bool { return SameName(name, t.Name) })
+}
+
+// NamedTables returns the tables under tables and inbox.tables.
+func (c *Catalog) NamedTables() []Named {
+	all := slices.Clone(c.inboxes)
+	for _, t := range c.own.tables {
+		if t.Name != AnyTable {
+			all = append(all, Named{Name: t.Name, Source: t.Source})
+		}
+	}
+	return all
 }
 
 func bare(table string) string {

@@ -35,6 +35,8 @@ type Table struct {
 	// Role is the purpose of the table, or "". Reason explains it.
 	Role   Role
 	Reason string
+	// Source is the position of the entry.
+	Source string
 }
 
 // A Role is the declared purpose of a table.
@@ -179,7 +181,7 @@ func (p *problems) readTables(lib *library, section pair) {
 		if slices.ContainsFunc(lib.tables, func(t Table) bool { return SameName(t.Name, key.key) }) {
 			p.add(key.line, "tables: %q names the same table as an earlier entry", key.key)
 		}
-		t := Table{Name: key.key}
+		t := Table{Name: key.key, Source: p.source(key.line)}
 		before := len(p.errs)
 		readFields(p, key, &t, tableFields())
 		switch {

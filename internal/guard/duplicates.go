@@ -78,6 +78,9 @@ type duplicateQuery struct {
 // duplicateGuardAt searches frame i of the chain.
 func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) verdict.Reason {
 	l := chain.Path[i]
+	if IsDeclaredDedupe(l.Node) {
+		return atCall(verdict.DeclaredGuard, l.Node)
+	}
 	if why := heuristic.DedupeName.Find(l.Func.Name).Reason(verdict.DedupeName); fd.accepts(why) {
 		return why.At(l.Func.Pos.Start())
 	}
@@ -275,6 +278,9 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string) verdict.Reason
 	if slices.ContainsFunc(f.RetryOptions, func(o ir.RetryOption) bool { return o.Pos == n.Pos && !o.ByName }) {
 		return verdict.Reason{} // an idempotency key protects only its own request
 	}
+	if IsDeclaredDedupe(n) {
+		return atCall(verdict.DeclaredGuard, n)
+	}
 	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); fd.accepts(why) {
 		return why.At(n.Pos.Start())
 	}
@@ -323,6 +329,9 @@ func (fd *Finder) claim(f *ir.Func, n *ir.Node, e *ir.Effect, table string) verd
 	}
 	if e.Kind != catalog.Write {
 		return verdict.Reason{}
+	}
+	if e.Op != catalog.Delete && slices.ContainsFunc(e.TableNames(), fd.prog.IR.Catalog.InboxTable) {
+		return verdict.DeclaredGuard.With(e.Table)
 	}
 	if why := heuristic.DedupeName.Find(e.Table).Reason(verdict.DedupeName); fd.accepts(why) && e.Op != catalog.Delete {
 		return why

@@ -12,8 +12,8 @@
 // catalog lists for it. Finally the handler's error paths decide whether a
 // failed delivery is redelivered, skipped or dropped (failures.go).
 //
-// From the handlers, the package follows the message through dispatch tables and
-// interfaces, marks every function reachable during a delivery, and propagates
+// From the handlers, the package follows the message through dispatch tables, channels
+// and interfaces, marks every function reachable during a delivery, and propagates
 // each function's [Context] through the call graph to a fixpoint.
 //
 // # Soundness

@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
-	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"

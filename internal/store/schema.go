@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/migration"
 	"github.com/deliverylint/deliverylint/internal/textfile"
 )
@@ -81,4 +84,41 @@ func (p *Model) scriptsIndex() bool {
 		})
 	}
 	return found
+}
+
+// UnknownTables returns the tables of the settings that no statement, entity type or
+// migration mentions.
+func (p *Model) UnknownTables() []catalog.Named {
+	unknown := slices.DeleteFunc(p.prog.Catalog.NamedTables(), func(t catalog.Named) bool { return p.Schema().Table(t.Name) != nil })
+	drop := func(names ...string) {
+		unknown = slices.DeleteFunc(unknown, func(t catalog.Named) bool {
+			return slices.ContainsFunc(names, func(name string) bool { return catalog.SameName(name, t.Name) })
+		})
+	}
+	for _, f := range p.prog.Funcs {
+		if len(unknown) == 0 {
+			break
+		}
+		for _, a := range f.Assigns {
+			drop(a.Owner)
+		}
+		for _, n := range f.Nodes {
+			if n == nil {
+				continue
+			}
+			effects := slices.Clone(n.Effects)
+			for _, v := range n.Variants {
+				effects = append(effects, v.Effects...)
+			}
+			for _, arg := range n.Args {
+				if arg != nil && arg.Kind == ir.ValueSQL {
+					effects = append(effects, lower.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
+				}
+			}
+			for _, e := range effects {
+				drop(e.TableNames()...)
+			}
+		}
+	}
+	return unknown
 }

@@ -1,6 +1,8 @@
 package summary
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -20,6 +22,9 @@ func (p *Table) DeclaredTable(e *ir.Effect) catalog.Table {
 func (p *Table) ApplyRole(e *ir.Effect) {
 	if e.Kind != catalog.Write && e.Kind != catalog.Read {
 		return
+	}
+	if slices.ContainsFunc(e.TableNames(), p.prog.Catalog.InboxTable) {
+		e.Auxiliary = ir.Label{Kind: ir.LabelAnnotated, Reason: "inbox.tables"}
 	}
 	switch t := p.DeclaredTable(e); t.Role {
 	case catalog.RoleLog, catalog.RoleCache:

@@ -230,7 +230,7 @@ var codes = [numCodes]struct {
 	ConditionalWrite: {"conditional-write", Safe, Source, "the write is conditional on the stored version or state", ""},
 	StoredStateCheck: {"stored-state-check", Safe, Source, "a branch on stored state can skip the write", ""},
 	Claimed:          {"claimed", Safe, Source, "the handler records or claims the message", ""},
-	DeclaredGuard:    {"declared-guard", Safe, Annotation, "a comment declares that callers guard or order the messages", ""},
+	DeclaredGuard:    {"declared-guard", Safe, Annotation, "a comment or setting declares that the messages are deduplicated or ordered", ""},
 	NotRedelivered:   {"not-redelivered", Safe, Catalog, "the consumer never receives a message twice", ""},
 	AtomicCheck:      {"atomic-check", Safe, Source, "no path separates the duplicate check from a non-idempotent effect", ""},
 	AutoAckReplay:    {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and a consumer that acknowledges automatically may still see duplicates", review},

@@ -1,0 +1,100 @@
+package analyzers_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+)
+
+// consumer runs the function body in place of BODY for each delivery, and requeues the
+// delivery if that fails.
+const consumer = `
+const schema = "CREATE TABLE stock (id text PRIMARY KEY, n int); CREATE TABLE notes (id text, body text)"
+func Migrate() { db.Exec(schema) }
+func Run() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for m := range in {
+		if apply(m.MessageId, int(m.Body[0])) == nil { m.Ack(false) } else { m.Nack(false, true) }
+	}
+}
+func take(id string, n int) error { _, err := db.Exec("UPDATE stock SET n = n - $1 WHERE id = $2", n, id); return err }
+func apply(id string, n int) (err error) { BODY; return err }
+`
+
+func TestConsumers(t *testing.T) {
+	const (
+		read = `var have, rev int; db.QueryRow("SELECT n, version FROM stock WHERE id = $1", id).Scan(&have, &rev); `
+		note = `if _, err := db.Exec("INSERT INTO notes (id) VALUES ($1)", id); err != nil { return err }; `
+		pool = `type task struct { id string; n int; done chan error }
+			type Pool struct{ tasks chan task }
+			var pool *Pool
+			func (p *Pool) Work() { for t := range p.tasks { t.done <- take(t.id, t.n) } }
+			func (p *Pool) add(t task) { p.tasks <- t }
+			func (p *Pool) do(t task) error { p.tasks <- t; return <-t.done }
+			func (p *Pool) await(t task) error { p.tasks <- t; return reply(t.done) }
+			func reply(c chan error) error { return <-c }`
+		status = `(id string, n int) error { _, err := db.Exec("UPDATE orders SET status = $1 WHERE id = $2", n, id); return err }`
+		audit  = `if _, err := db.Exec("INSERT INTO audit_logs (id) VALUES ($1)", id); err != nil { return nil }`
+	)
+	for _, test := range []struct{ name, rule, settings, body, decls, want string }{
+		{name: "bound on a total", rule: "missinginbox", want: "no-dedupe", body: read + `if have < n { return nil }; err = take(id, n)`},
+		{name: "bound on a version", rule: "missinginbox",
+			body: read + `if rev >= n { return nil }; _, err = db.Exec("UPDATE stock SET n = n - 1, version = version + 1 WHERE id = $1", id)`},
+		{name: "bound in SQL", rule: "missinginbox", want: "no-dedupe",
+			body: `_, err = db.Exec("UPDATE stock SET held = held + $1 WHERE id = $2 AND n >= held + $1", n, id)`},
+		{name: "optimistic lock", rule: "missinginbox", want: "no-dedupe",
+			body: read + `_, err = db.Exec("UPDATE stock SET n = $1, version = $2 WHERE id = $3 AND version = $4", have-n, rev+1, id, rev)`},
+		{name: "version from the message", rule: "missinginbox",
+			body: read + `_, err = db.Exec("UPDATE stock SET n = $1, version = $2 WHERE id = $3 AND version = $4", have-1, n+1, id, n)`},
+		{name: "get or create", rule: "missinginbox", want: "no-dedupe",
+			body: `var have int
+				if db.QueryRow("SELECT n FROM stock WHERE id = $1", id).Scan(&have) != nil {
+					if _, err := db.Exec("INSERT INTO stock (id, n) VALUES ($1, 0)", id); err != nil { return err }
+				}
+				err = take(id, n)`},
+		{name: "total in a statistics table", rule: "missinginbox", want: "no-dedupe",
+			body: `_, err = db.Exec("UPDATE daily_stats SET revenue = revenue + $1", n)`},
+		{name: "undeclared inbox", rule: "missinginbox", want: "no-dedupe", body: note + `err = take(id, n)`},
+		{name: "declared inbox", rule: "missinginbox", settings: "inbox: {tables: [notes]}", body: note + `err = take(id, n)`},
+		{name: "declared log", rule: "missinginbox", settings: "tables: {notes: {role: log, reason: debugging}}", body: note},
+		{name: "undeclared check", rule: "missinginbox", want: "no-dedupe",
+			body: `if err = admit(id); err == nil { err = take(id, n) }`, decls: "func admit(string) error { return nil }"},
+		{name: "declared check", rule: "missinginbox",
+			body: `if err = admit(id); err == nil { err = take(id, n) }`, decls: "//deliverylint:dedupe\nfunc admit(string) error { return nil }"},
+		{name: "test and set", rule: "checkthenact", want: "volatile-store", body: `if again(id) { return nil }; err = take(id, n)`,
+			decls: `var ids map[string]bool; func again(id string) bool { if ids[id] { return true }; ids[id] = true; return false }`},
+		{name: "write in a worker", rule: "missinginbox", want: "no-dedupe", body: `err = pool.do(task{id, n, make(chan error)})`, decls: pool},
+		{name: "worker not awaited", rule: "earlyack", want: "before-effect", body: `pool.add(task{id: id})`, decls: pool},
+		{name: "worker awaited by a helper", rule: "earlyack", body: `err = pool.await(task{id, n, make(chan error)})`, decls: pool},
+		{name: "only error discarded", rule: "earlyack", want: "on-failure", body: `take(id, n)`},
+		{name: "only a log", rule: "earlyack", want: "on-failure", body: audit},
+		{name: "log after the work", rule: "earlyack", body: `if err := take(id, n); err != nil { return err }; ` + audit},
+		{name: "reference", rule: "assignstate", want: "unguarded", body: `_, err = db.Exec("UPDATE trips SET driver_id = $1 WHERE id = $2", n, id)`},
+		{name: "creation of the row", rule: "assignstate", body: `err = onOrderCreated(id, n)`, decls: "func onOrderCreated" + status},
+		{name: "creation of another entity", rule: "assignstate", want: "unguarded", body: `err = onParcelCreated(id, n)`, decls: "func onParcelCreated" + status},
+		{name: "assignment after a scan", rule: "assignstate", want: "unguarded",
+			body: `var row struct{ Price int }
+				db.QueryRow("SELECT price FROM stock WHERE id = $1", id).Scan(&row.Price)
+				row.Price = n
+				_, err = db.Exec("UPDATE stock SET price = $1 WHERE id = $2", row.Price, id)`},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			prog := enginetest.BuildWith(t, test.settings, strings.Replace(consumer, "BODY", test.body, 1)+test.decls)
+			rules := analyzers.All()
+			rule := rules[slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == test.rule })]
+			pass := check.NewPass(rule.Name, prog.Result)
+			rule.Run(pass)
+			var got []string
+			for _, f := range pass.Findings() {
+				got = append(got, f.Category)
+			}
+			if len(pass.Results()) == 0 || strings.Join(slices.Compact(got), " ") != test.want {
+				t.Errorf("got findings %q, want %q; sites: %v", got, test.want, pass.Results())
+			}
+		})
+	}
+}
