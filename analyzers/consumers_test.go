@@ -44,6 +44,9 @@ func TestConsumers(t *testing.T) {
 		{name: "bound on a total", rule: "missinginbox", want: "no-dedupe", body: read + `if have < n { return nil }; err = take(id, n)`},
 		{name: "bound on a version", rule: "missinginbox",
 			body: read + `if rev >= n { return nil }; _, err = db.Exec("UPDATE stock SET n = n - 1, version = version + 1 WHERE id = $1", id)`},
+		{name: "flag written back", rule: "missinginbox", want: "no-dedupe",
+			body: `var open bool; db.QueryRow("SELECT open FROM stock WHERE id = $1", id).Scan(&open); if !open { return nil }
+				_, err = db.Exec("UPDATE stock SET n = n + $1, open = $2 WHERE id = $3", n, open, id)`},
 		{name: "bound in SQL", rule: "missinginbox", want: "no-dedupe",
 			body: `_, err = db.Exec("UPDATE stock SET held = held + $1 WHERE id = $2 AND n >= held + $1", n, id)`},
 		{name: "optimistic lock", rule: "missinginbox", want: "no-dedupe",

@@ -32,7 +32,7 @@ func (c *checker) walk(g *guard.Check, roots []string) *assessment {
 	return &assessment{r, c.pass.NewWalker(r).WalkFunc(roots...), slices.Concat(g.Lookups, g.Claims)[0]}
 }
 
-// violations returns the first violation of each category and function, except that the last
+// violations returns the first violation of each category, except that the last
 // late record is the one reported. It adds the doubts about the others to outcome.
 func (a *assessment) violations(outcome *verdict.Result) []violation {
 	var out []violation
@@ -59,13 +59,13 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 			continue
 		}
 		v := violation{s, a.category(s)}
-		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category && a.reportedIn(o) == a.reportedIn(v) }); at < 0 {
+		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)
 		} else if v.category == recordOutside {
 			out[at] = v
 		}
 	}
-	if slices.ContainsFunc(out, func(v violation) bool { return v.category != checkOutside }) { // the transaction that closes the crash window also ends the race
+	if len(out) > 1 { // the transaction that closes the crash window also ends the race
 		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
 	}
 	return out
@@ -82,12 +82,6 @@ func (a *assessment) isClaimed(s *paths.Candidate) bool {
 		return true
 	}
 	return !a.store.External && !a.store.Memory && a.guards.AlwaysClaimed(paths.Frame{Func: a.check.Func, Node: a.check.Node})
-}
-
-// reportedIn returns the function that contains the finding for v. A shared helper has
-// one for each caller that passes it the effect.
-func (a *assessment) reportedIn(v violation) *ir.Func {
-	return site(a.p, a.check, v.Candidate, v.category).Func
 }
 
 // category returns the category under which s is reported.

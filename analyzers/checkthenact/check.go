@@ -91,7 +91,7 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 	case limiter.OK():
 		outcome.Add(limiter.Reason(verdict.RateLimitName))
 	default:
-		if roots := c.roots(g); len(roots) > 0 {
+		for roots := range c.rootGroups(g) {
 			outcome.Add(verdict.AtomicCheck.Reason())
 			for _, v := range c.walk(g, roots).violations(&outcome) {
 				outcome.Add(verdict.Finding.Reason())

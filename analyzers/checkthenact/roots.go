@@ -1,14 +1,26 @@
 package checkthenact
 
 import (
+	"iter"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
+
+// rootGroups yields the roots of g that can share a walk. A helper that takes the effect
+// as a parameter has a finding for each caller, which one walk would merge.
+func (c *checker) rootGroups(g *guard.Check) iter.Seq[[]string] {
+	roots := c.roots(g)
+	if g.Func.Parent == "" && !returnsData(g.Func) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.ErrResult && check.CallsParameter(n) }) {
+		return slices.Chunk(roots, 1)
+	}
+	return slices.Chunk(roots, max(len(roots), 1))
+}
 
 // roots returns the functions from which g is walked: the handlers that reach it,
 // or else its own function, and the callers that pass it the effect as a callback.

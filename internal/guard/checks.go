@@ -167,8 +167,11 @@ func skipsWhenClaimed(g *Check, onYes bool) bool {
 // CallUsesMessage reports whether a key or argument of n satisfies
 // DependsOnMessage.
 func (cs *Checks) CallUsesMessage(f *ir.Func, n *ir.Node) bool {
-	if n.KeyAccess != nil && n.KeyAccess.Key != nil {
-		return cs.DependsOnMessage(f, n.KeyAccess.Key)
+	if k := n.KeyAccess; k != nil && k.Key != nil {
+		// The other arguments of a lookup select a member of the set or hash under the key.
+		if keyed := cs.DependsOnMessage(f, k.Key); keyed || k.Op != ir.KeyGet {
+			return keyed
+		}
 	}
 	for i, o := range n.ArgLineage {
 		if !(n.Recv && i == 0) && o != nil && cs.DependsOnMessage(f, o) {

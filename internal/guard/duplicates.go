@@ -114,7 +114,7 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 		if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 			continue
 		}
-		if fd.createsMissingRow(g, n, l.Node) {
+		if fd.createsMissingRow(g, n, l.Node) || fd.isReleasedLock(l.Func, n) {
 			continue
 		}
 		// A later claim only helps by rolling the write back.
@@ -148,7 +148,8 @@ func (fd *Finder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
 func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Branch {
 	return g.SkippingBranch(at, func(f *ir.Branch) bool {
 		s := chain.Sources(f.From)
-		return fd.consultsStore(g.Func, f, s) && (changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(f.From), isBound(f)))
+		return fd.consultsStore(g.Func, f, s) && !fd.testsReleasedLock(g.Func, f) &&
+			(changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(f.From), isBound(f)))
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -121,7 +122,7 @@ func (t *footprint) add(f *ir.Func) {
 			t.unknown = t.unknown || isKeyValueOp(n.Entry.Kind)
 		}
 		for i := range n.Effects {
-			t.effect(&n.Effects[i])
+			t.effect(f, &n.Effects[i])
 		}
 		for _, g := range t.finder.Callees(f, n) {
 			t.add(g)
@@ -139,14 +140,14 @@ func isKeyValueOp(k catalog.Kind) bool {
 	return false
 }
 
-func (t *footprint) effect(e *ir.Effect) {
+func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
 	name := normalizeTable(e.Table)
 	switch e.Kind {
 	case catalog.Write:
 		t.unknown = t.unknown || name == ""
 		t.written[name] = true
 		t.totals = append(t.totals, store.IncrementedColumns(e)...)
-		names, all := e.Columns()
+		names, all := t.changedColumns(f, e)
 		for _, c := range names {
 			t.set(c, e.Table)
 		}
@@ -159,6 +160,26 @@ func (t *footprint) effect(e *ir.Effect) {
 		t.unknown = t.unknown || name == ""
 		t.read[name] = true
 	}
+}
+
+// changedColumns is like e.Columns but omits what e writes back as it was loaded. The
+// assignments to a loaded entity are recorded separately.
+func (t *footprint) changedColumns(f *ir.Func, e *ir.Effect) (names []string, all bool) {
+	names, all = e.Columns()
+	tracer := t.finder.tracer
+	if e.Statement == nil {
+		return names, all || e.Op == catalog.Save && e.Entity != nil && !e.Data.InRequest && tracer.Of(f, e.Data.Whole).Has(ir.FromStored)
+	}
+	for _, c := range e.Statement.Set {
+		if e.Op != catalog.Update || c.From != sqltext.FromParam || tracer.Of(f, e.LineageOf(c)) != ir.FromStored {
+			continue
+		}
+		if reads := tracer.ReadsOf(f, e.LineageOf(c)); len(reads) == 1 && reads[0].Table == e.Table && catalog.SameName(reads[0].Field, c.Name) &&
+			len(tracer.DeltasAt([]ir.Call{{Func: f}}, e.LineageOf(c))) == 0 {
+			names = slices.DeleteFunc(names, func(name string) bool { return name == c.Name })
+		}
+	}
+	return names, all
 }
 
 func (t *footprint) set(column, table string) {

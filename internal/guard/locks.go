@@ -203,3 +203,26 @@ func (fd *Finder) MayRunInTransaction(f *ir.Func) bool {
 	}
 	return !fd.prog.Handlers.Reaches(f.Symbol)
 }
+
+// isReleasedLock reports whether n only claims a key that f always deletes on return.
+// That excludes a concurrent delivery, but not a later one.
+func (fd *Finder) isReleasedLock(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(f.Nodes, func(release *ir.Node) bool {
+		if n == nil || release == nil || release.Kind != ir.NodeDefer || !release.SharesOrigin(n) ||
+			slices.ContainsFunc(fd.Callees(f, release), func(g *ir.Func) bool {
+				return g.Parent != "" || slices.ContainsFunc(g.Params, func(q ir.Param) bool { return q.Type == "error" })
+			}) {
+			return false // a closure, or a helper that gets the error, may release only on failure
+		}
+		claims, deletes := fd.checks.Accesses(f, n), fd.checks.Accesses(f, release)
+		return len(claims) == 1 && len(deletes) == 1 && claims[0].External && claims[0].SameStore(&deletes[0]) &&
+			claims[0].Op == ir.KeySetIfAbsent && (deletes[0].Op == ir.KeyDelete || deletes[0].Op == ir.KeyScript)
+	})
+}
+
+// testsReleasedLock reports whether branch tests a call that satisfies isReleasedLock.
+func (fd *Finder) testsReleasedLock(f *ir.Func, branch *ir.Branch) bool {
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return b.Branch == branch && slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return fd.isReleasedLock(f, f.Nodes[t.Node]) })
+	})
+}
