@@ -3,6 +3,7 @@ package guard
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
@@ -192,7 +193,19 @@ func guardingDelete(r *cfg.Graph, at int) *ir.Node {
 // consultsStore reports whether condition a depends on stored state or on a lookup
 // of the message in a map or call.
 func (fd *Finder) consultsStore(f *ir.Func, a *ir.Branch, s ir.Sources) bool {
-	return s.Has(ir.FromStored) || a.Opaque && s.Has(ir.FromMessage|ir.FromUnknown) && !fd.isPureCall(f, a.Call-1)
+	return s.Has(ir.FromStored) || a.Opaque && s.Has(ir.FromMessage|ir.FromUnknown) && !fd.isPureCall(f, a.Call-1) && !verifiesSignature(f, a)
+}
+
+// verifiesSignature reports whether a tests the result of a cryptographic comparison,
+// which a duplicate passes too.
+func verifiesSignature(f *ir.Func, a *ir.Branch) bool {
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		if b.Branch != a || len(b.Nodes) == 0 {
+			return false
+		}
+		last := f.Nodes[b.Nodes[len(b.Nodes)-1]]
+		return last != nil && strings.HasPrefix(last.Static, "crypto/")
+	})
 }
 
 // isPureCall reports whether the call at node is resolved and neither reads nor
