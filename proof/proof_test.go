@@ -30,6 +30,10 @@ var (
 // workers share the schedules of a service; most of their time they wait.
 const workers = 4
 
+// maxSlowdown bounds how far the timeouts are stretched for a machine that is too busy
+// to start a replica before a redelivery.
+const maxSlowdown = 9
+
 // TestMain has more tests run at once than there are processors: they wait.
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -101,6 +105,10 @@ func (l *lab) prove(t *testing.T, to *line) {
 	t.Cleanup(func() { fmt.Printf("%s: %v\n", st.name, time.Since(began).Round(time.Second)) })
 	w := l.world(t, st.name, st)
 	to.points, to.runs, to.before = w.everywhere(t, st, l.wrong)
+	for to.before.right() && w.slowdown < maxSlowdown {
+		w.slowdown *= 3
+		to.points, to.runs, to.before = w.everywhere(t, st, l.wrong)
+	}
 	if to.before.right() {
 		t.Errorf("nothing goes wrong")
 	}
@@ -132,7 +140,7 @@ func (l *lab) prove(t *testing.T, to *line) {
 // many something was wrong.
 func (w *world) everywhere(t *testing.T, st *story, program string) (points, runs int, sum outcome) {
 	t.Helper()
-	calm := schedule{messages: []int{0, 1}, wait: ackWait}
+	calm := schedule{messages: []int{0, 1}, wait: patience} // no redelivery without a fault
 	faults := []fault{kill, stall, cut}
 	switch st.takes {
 	case requests:
@@ -144,6 +152,7 @@ func (w *world) everywhere(t *testing.T, st *story, program string) (points, run
 	if !o.right() {
 		t.Errorf("with no fault: %v", o)
 	}
+	calm.wait = w.scaled(ackWait)
 	strike := func(f fault, requests []wire.Request, plan func(blows []blow) schedule) {
 		for at, q := range requests {
 			if f == cut && q.Kind == wire.Broker {

@@ -146,9 +146,9 @@ func (r *run) strike(b blow, q *wire.Request, name string, replica func(*process
 // settle waits until a process asks for nothing any more: it is done, or waits for
 // a lock.
 func (r *run) settle(p *process) error {
-	end := time.Now().Add(time.Second)
+	end := time.Now().Add(r.scaled(time.Second))
 	_, _, err := r.until(p, func() (bool, error) {
-		return p.gate.Idle() > quiet || time.Now().After(end), nil
+		return p.gate.Idle() > r.scaled(quiet) || time.Now().After(end), nil
 	})
 	return err
 }

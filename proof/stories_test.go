@@ -44,7 +44,7 @@ func stories() []story {
 		{name: "insidetx", rule: "publishoutsidetx/inside-tx", fix: enqueue},
 		{name: "insidetxjob", jobs: true, rule: "publishoutsidetx/inside-tx", fix: "-fix: `InsertTx`"},
 		{name: "beforewrite", rule: "publishoutsidetx/before-write"},
-		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", fix: rebound},
+		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", also: []string{"outboxrelay/no-relay"}, fix: rebound},
 
 		{name: "checkoutside", rule: "checkthenact/check-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "recordoutside", rule: "checkthenact/record-outside-tx", takes: jetStream, message: credit, applied: credited, fix: claimed},

@@ -35,6 +35,8 @@ const (
 // brokers.
 type world struct {
 	takes source
+	// slowdown multiplies the timeouts.
+	slowdown int
 	// wired is the program that contains the relay.
 	wired string
 	// jobs is set if it has a queue of jobs.
@@ -56,7 +58,7 @@ type world struct {
 
 func (l *lab) world(t *testing.T, name string, st *story) *world {
 	t.Helper()
-	w := &world{name: name, takes: st.takes, wired: l.fixed}
+	w := &world{name: name, takes: st.takes, wired: l.fixed, slowdown: 1}
 	w.connect(t, l.postgres, name, l.source)
 	w.startNATS(t)
 	if st.jobs {
@@ -70,6 +72,8 @@ func (l *lab) world(t *testing.T, name string, st *story) *world {
 	}
 	return w
 }
+
+func (w *world) scaled(d time.Duration) time.Duration { return d * time.Duration(w.slowdown) }
 
 // connect makes the schema.
 func (w *world) connect(t *testing.T, server, name, source string) {
