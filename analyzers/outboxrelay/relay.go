@@ -42,7 +42,7 @@ func (c *checker) newRelay(found *recovery.Relay) *relay {
 			r.claims = append(r.claims, m)
 		case recovery.Precedes(m.Query, read.Query):
 			// The update takes the rows, and the query finds them by their new owner.
-			if recovery.ComparesKey(read) || c.transitionOf(m, m) == leased || c.selectsByOwner(read, m) {
+			if recovery.ComparesKey(read) || c.selectsByOwner(read, m) {
 				r.claims = append(r.claims, m)
 			}
 		case follows, len(r.Sends()) == 0 && m.Path[0] != read.Path[0]:

@@ -46,8 +46,13 @@ func (fd *Finder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 func isPooled(e *ir.Effect) bool { return e.Class == catalog.Pool && e.Statement != nil }
 
 // renewsLease reports whether n or its callee moves an expiry forward if it has passed,
-// and uses the result.
+// and f branches on the result.
 func (fd *Finder) renewsLease(f *ir.Func, n *ir.Node) bool {
+	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind != ir.TestsSuccess })
+	}) {
+		return false
+	}
 	nodes := []*ir.Node{n}
 	for _, g := range fd.Callees(f, n) {
 		nodes = append(nodes, g.Nodes...)

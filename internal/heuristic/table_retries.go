@@ -66,7 +66,7 @@ var GeneratedPost = define(Rule{
 // AttemptCounter recognizes the number of attempts, or a limit on it.
 var AttemptCounter = define(Rule{
 	ID: "attempt-counter", Subject: Column, Label: "a count of attempts",
-	match:    patterns{word("attempt retries retrycount retrylimit maxretry xretry deliverycount maxdeliver*")},
+	match:    patterns{word("attempt retries retrycount* retrylimit maxretry xretry deliverycount maxdeliver*")},
 	examples: "x-retry-count MaxRetries Attempts", counterexamples: "RetryDelay Metrics",
 })
 

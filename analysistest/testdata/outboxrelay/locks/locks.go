@@ -267,3 +267,19 @@ func (r *Relay) Run(ctx context.Context) {
 		}
 	}
 }
+
+// WrongOnlyResets updates rows before its query, but does not claim them.
+func (r *Relay) WrongOnlyResets(ctx context.Context) error {
+	r.db.MustExec(`UPDATE reset_outbox SET status = 'new', changed_at = now() WHERE changed_at < now() - interval '1 hour'`)
+	var rows []row
+	if err := r.db.SelectContext(ctx, &rows, `SELECT id, body FROM reset_outbox WHERE status = 'new'`); err != nil { // want not-locked "no lock or claim"
+		return err
+	}
+	for _, e := range rows {
+		if err := r.w.WriteMessages(ctx, kafka.Message{Value: e.Body}); err != nil {
+			return err
+		}
+		r.db.MustExec(`DELETE FROM reset_outbox WHERE id = $1`, e.ID)
+	}
+	return nil
+}
