@@ -24,7 +24,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 	if why := r.ownProgress(s, o); why.IsValid() {
 		return nil, why
 	}
-	var flag, other, changing *valueflow.Assignment
+	var flag, since, other, changing, detail *valueflow.Assignment
 	var skipped verdict.Result
 	event := r.eventOf(s)
 	for i := range o.Sets {
@@ -43,18 +43,29 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			skipped.Add(why)
 		case overruled:
 			changing = cmp.Or(changing, set)
+		case !state && isTimeOrReference(set.Name):
+			detail = cmp.Or(detail, set)
 		case !state:
 			other = set
 		case slices.Equal(set.Consts, []string{"true"}):
 			flag = cmp.Or(flag, set)
+		case strings.HasSuffix(heuristic.NormalizeColumn(set.Name), "at"):
+			since = cmp.Or(since, set)
 		default:
 			return set, verdict.Reason{}
 		}
 	}
-	if set := cmp.Or(flag, other, changing); set != nil {
+	if set := cmp.Or(flag, since, other, changing, detail); set != nil {
 		return set, verdict.Reason{}
 	}
 	return nil, skipped.Reasons[0]
+}
+
+// isTimeOrReference ranks a column last among those of one write. It never decides
+// whether there is a finding, but the choice is part of the fingerprint.
+func isTimeOrReference(name string) bool {
+	words := heuristic.Words(name)
+	return heuristic.ReferenceColumn.Matches(name) || len(words) > 0 && slices.Contains([]string{"at", "time", "date"}, words[len(words)-1])
 }
 
 // columnExemption returns a reason if a late message is not expected to regress set.

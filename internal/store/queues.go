@@ -1,6 +1,9 @@
 package store
 
-import "strings"
+import (
+	"path/filepath"
+	"strings"
+)
 
 // queueConfig summarizes the AMQP queue declarations in the source tree.
 type queueConfig struct {
@@ -31,7 +34,11 @@ func (p *Model) readQueues() queueConfig {
 	if !q.declared || q.deadLetters {
 		return q
 	}
-	for _, root := range p.moduleRoots() {
+	roots := p.moduleRoots()
+	if dirs := p.moduleDirs(); len(dirs) == 1 && filepath.Base(dirs[0]) == "testdata" {
+		roots = dirs // the enclosing repository does not deploy its test data
+	}
+	for _, root := range roots {
 		p.readTree(root, brokerConfigFiles, read)
 	}
 	return q
