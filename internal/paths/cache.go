@@ -1,6 +1,8 @@
 package paths
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -13,8 +15,8 @@ import (
 type codeCache struct {
 	slices       memo.Map[sliceKey, funcSlice]
 	ignoresError memo.Map[*ir.Node, bool]
-	callees memo.Map[callInTree, []target]
-statements memo.Map[statementKey, []ir.Effect]
+	callees      memo.Map[callInTree, []target]
+	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]
 	chains       memo.Map[Frame, chainSet]
 }
@@ -60,7 +62,7 @@ func (w *Walker) isObservable(n *ir.Node) bool {
 		return heuristic.HandlerMethod.Matches(n.Method) || heuristic.WaitCall.Matches(n.Text) ||
 			heuristic.GoroutineCall.Matches(n.Text) || heuristic.CallbackRunner.Matches(n.Text)
 	}
-	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0))
+	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0)) || slices.ContainsFunc(callees.Symbols, w.Prog.Summary.IsRelevant)
 }
 
 // ChainFor returns a chain for tracing values at the end of path.
