@@ -29,12 +29,32 @@ func (c *checker) isStored(r route) bool {
 		return false
 	}
 	root := c.prog.IR.Outermost(r.path[0].Func)
+	if c.stores(root, r.Node) {
+		return true
+	}
+	// The function may get the transaction from each caller. A fix that adds the context
+	// parameter leaves a forwarding function behind, which counts only if it is called.
+	stored := false
+	for _, symbol := range c.prog.Calls.Callers(root.Symbol) {
+		caller := c.prog.IR.Funcs[symbol]
+		if caller == nil || (caller.Synthetic || symbol+"Context" == root.Symbol) && len(c.prog.Calls.Callers(symbol)) == 0 {
+			continue
+		}
+		if stored = c.stores(c.prog.IR.Outermost(caller), r.Node); !stored {
+			break
+		}
+	}
+	return stored
+}
+
+// stores reports whether the client call n stores its message on every path from root.
+func (c *checker) stores(root *ir.Func, n *ir.Node) bool {
 	if c.stored[root] == nil {
 		// A shared walker would reuse its summary of the publisher and skip the events.
 		c.stored[root] = storedCalls{}
 		c.pass.NewWalker(c.stored[root]).WalkFunc(root.Symbol)
 	}
-	return c.stored[root][r.Node]
+	return c.stored[root][n]
 }
 
 // isRelayed reports whether a relay sends its rows through r.
