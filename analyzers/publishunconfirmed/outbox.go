@@ -29,15 +29,17 @@ func (c *checker) isStored(r route) bool {
 		return false
 	}
 	root := c.prog.IR.Outermost(r.path[0].Func)
+	if len(r.path) > 1 && c.isUnusedForwarder(root, r.path[1].Func) {
+		root = r.path[1].Func
+	}
 	if c.stores(root, r.Node) {
 		return true
 	}
-	// The function may get the transaction from each caller. A fix that adds the context
-	// parameter leaves a forwarding function behind, which counts only if it is called.
+	// The function may get the transaction from each caller.
 	stored := false
 	for _, symbol := range c.prog.Calls.Callers(root.Symbol) {
 		caller := c.prog.IR.Funcs[symbol]
-		if caller == nil || (caller.Synthetic || symbol+"Context" == root.Symbol) && len(c.prog.Calls.Callers(symbol)) == 0 {
+		if caller == nil || c.isUnusedForwarder(caller, root) {
 			continue
 		}
 		if stored = c.stores(c.prog.IR.Outermost(caller), r.Node); !stored {
@@ -45,6 +47,12 @@ func (c *checker) isStored(r route) bool {
 		}
 	}
 	return stored
+}
+
+// isUnusedForwarder reports whether f has no callers and is a method wrapper, or what a fix
+// left behind when it gave variant a context parameter.
+func (c *checker) isUnusedForwarder(f, variant *ir.Func) bool {
+	return (f.Synthetic || f.Symbol+"Context" == variant.Symbol) && len(c.prog.Calls.Callers(f.Symbol)) == 0
 }
 
 // stores reports whether the client call n stores its message on every path from root.

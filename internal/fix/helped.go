@@ -22,7 +22,7 @@ func declaredFunc(f *finding.Finding) string {
 }
 
 // Unhelpful returns the fingerprints of the fixed findings that leave or cause a finding.
-// It blames the fixes in the function of that finding, or else those in a package from
+// It blames the fixes in or of the function of that finding, or else those in a package from
 // which the finding may have moved, or else all.
 func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	expected := map[story]int{}
@@ -52,9 +52,23 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	}
 	for s, n := range expected {
 		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f) == s.function }) &&
+			!blame(func(f *finding.Finding) bool { return addsVariant(f, s.function) }) &&
 			!blame(func(f *finding.Finding) bool { return vanished[story{rule: s.rule, pkg: f.Package}] }) {
 			blame(func(*finding.Finding) bool { return true })
 		}
 	}
 	return bad
+}
+
+// addsVariant reports whether the fix of f gives a function a variant with a context.
+func addsVariant(f *finding.Finding, function string) bool {
+	call := function[strings.LastIndexByte(function, '.')+1:] + "Context("
+	for _, fix := range f.Fixes {
+		for _, e := range fix.Edits {
+			if strings.Contains(e.NewText, call) {
+				return true
+			}
+		}
+	}
+	return false
 }
