@@ -218,7 +218,11 @@ func (r *run) publishOne(text string) error {
 // drained reports whether the broker has nothing more to deliver, and the process
 // nothing to do.
 func (r *run) drained() (bool, error) {
-	if idle := r.p.gate.Idle(); idle > 0 && idle < quiet/2 {
+	wait := quiet / 2
+	if r.plan.wait == patience { // the run without faults must not cut off work that follows an early ack
+		wait = time.Second
+	}
+	if idle := r.p.gate.Idle(); idle > 0 && idle < wait {
 		return false, nil
 	}
 	switch r.story.takes {
