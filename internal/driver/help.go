@@ -71,7 +71,7 @@ Packages:
   -all              also analyze functions that reach no supported library
 
 Rules:
-  -enable list      run only these rules or rule/category pairs
+  -enable list      run only these rules or rule/category pairs (rule/* for all)
   -disable list     skip these rules or rule/category pairs
   -tier tier        lowest tier to report: error or warning (default warning)
   -config file      settings file (default: the nearest .deliverylint.yml)

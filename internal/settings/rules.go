@@ -54,6 +54,17 @@ func Qualify(rules []analyzers.Rule, name string) string {
 
 func (s *Settings) checkName(name string) error { return CheckName(s.all, name) }
 
+// wildcard follows the name of a rule to include its optional categories.
+const wildcard = "/*"
+
+// cutWildcard returns the rule of rule/* and true, or any other name and false.
+func cutWildcard(name string) (string, bool) {
+	if rule := ruleOf(name); name == rule+wildcard {
+		return rule, true
+	}
+	return name, false
+}
+
 // ruleOf is the rule of rule/category.
 func ruleOf(name string) string {
 	rule, _, _ := strings.Cut(name, "/")

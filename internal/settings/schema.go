@@ -7,5 +7,9 @@ import (
 
 // Schema is the JSON Schema of the user's file.
 func Schema(rules []analyzers.Rule) ([]byte, error) {
-	return catalog.Schema(Names(rules))
+	names := Names(rules)
+	for _, r := range rules {
+		names = append(names, r.Name+wildcard)
+	}
+	return catalog.Schema(names)
 }

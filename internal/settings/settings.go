@@ -100,14 +100,15 @@ func (s *Settings) ReadModule(file string) error {
 
 func (s *Settings) apply(cfg *catalog.Config) error {
 	for _, r := range cfg.Rules {
-		if err := s.checkName(r.Rule); err != nil {
+		name, all := cutWildcard(r.Rule)
+		if err := s.checkName(name); err != nil {
 			return fmt.Errorf("%s: %w", r.Source, err)
 		}
 		if r.Value == "off" {
-			s.off[r.Rule] = true
+			s.off[name] = true
 		} else {
-			s.tier[r.Rule] = finding.Tier(r.Value)
-			s.turnOn(r.Rule)
+			s.tier[name] = finding.Tier(r.Value)
+			s.turnOn(name, all)
 		}
 	}
 	for _, e := range cfg.Exclude {
@@ -123,22 +124,23 @@ func (s *Settings) apply(cfg *catalog.Config) error {
 // notwithstanding.
 func (s *Settings) Enable(names []string) error {
 	for _, name := range names {
+		name, all := cutWildcard(name)
 		if err := s.checkName(name); err != nil {
 			return err
 		}
 		s.only[name] = true
-		s.turnOn(name)
+		s.turnOn(name, all)
 	}
 	return nil
 }
 
-// turnOn turns on a rule or category. An optional category must be named, unless its
-// rule has no other kind.
-func (s *Settings) turnOn(name string) {
+// turnOn turns on a rule or category. An optional category must be named, unless all
+// is set or its rule has no other kind.
+func (s *Settings) turnOn(name string, all bool) {
 	delete(s.off, name)
 	delete(s.optIn, name)
 	for _, r := range s.all {
-		if r.Name == name && isOptional(r) {
+		if r.Name == name && (all || isOptional(r)) {
 			for _, category := range r.Optional {
 				delete(s.optIn, name+"/"+category)
 			}
@@ -149,6 +151,7 @@ func (s *Settings) turnOn(name string) {
 // Disable leaves rules and categories out.
 func (s *Settings) Disable(names []string) error {
 	for _, name := range names {
+		name, _ := cutWildcard(name)
 		if err := s.checkName(name); err != nil {
 			return err
 		}

@@ -102,6 +102,39 @@ func TestOptionalRule(t *testing.T) {
 	}
 }
 
+func TestWildcard(t *testing.T) {
+	for _, test := range []struct {
+		file              string
+		enable, disable   []string
+		regular, optional bool
+	}{
+		{enable: []string{"r"}, regular: true},
+		{enable: []string{"r/*"}, regular: true, optional: true},
+		{file: "rules: {r/*: warning}", regular: true, optional: true},
+		{file: "rules: {r/o: off, r/*: warning}", regular: true},
+		{file: "rules: {r/*: warning, r/a: off}", optional: true},
+		{file: "rules: {r/*: off}"},
+		{file: "rules: {r/o: warning}", disable: []string{"r/*"}},
+	} {
+		s := newSettings(t)
+		readFile(t, s, test.file)
+		if err := s.Enable(test.enable); err != nil {
+			t.Fatal(err)
+		}
+		if err := s.Disable(test.disable); err != nil {
+			t.Fatal(err)
+		}
+		if s.Runs("r/a") != test.regular || s.Runs("r/o") != test.optional {
+			t.Errorf("%+v: regular %t, optional %t", test, s.Runs("r/a"), s.Runs("r/o"))
+		}
+	}
+	for _, name := range []string{"*", "/*", "missing/*", "r/a/*"} {
+		if newSettings(t).Enable([]string{name}) == nil {
+			t.Errorf("Enable accepts %s", name)
+		}
+	}
+}
+
 func readFile(t *testing.T, s *Settings, text string) {
 	t.Helper()
 	if text == "" {
