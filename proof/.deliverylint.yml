@@ -1,5 +1,10 @@
 # Each mistake is shown here, those too that are reported only if asked for.
 rules:
+  publishunconfirmed/*: warning
+  publishunkeyed/*: warning
+  outboxrelay/*: warning
+  effectunkeyed/*: warning
+  poisonretry/*: warning
   outboxrelay/no-prune: off # the services run for seconds
   earlyack/given-up: warning
   publishoutsidetx/before-write: warning

@@ -1,4 +1,9 @@
 # The cases cover the optional categories, so make snapshot compares them too.
 rules:
+  publishunconfirmed/*: warning
+  publishunkeyed/*: warning
+  outboxrelay/*: warning
+  effectunkeyed/*: warning
+  poisonretry/*: warning
   earlyack/given-up: warning
   publishoutsidetx/before-write: warning

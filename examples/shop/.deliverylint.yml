@@ -1,3 +1,8 @@
-# This category is off by default, because a later write is often unrelated to the publish.
+# Turn on categories that are off by default.
 rules:
+  publishunconfirmed/*: warning
+  publishunkeyed/*: warning
+  outboxrelay/*: warning
+  effectunkeyed/*: warning
+  poisonretry/*: warning
   publishoutsidetx/before-write: warning

@@ -37,7 +37,20 @@ func module(t *testing.T) string {
 		t.Fatal(err)
 	}
 	write(t, filepath.Join(dir, "go.sum"), string(sum))
+	enableOptional(t, dir)
 	return dir
+}
+
+// enableOptional turns on the optional categories that generated and fixed code must pass.
+func enableOptional(t *testing.T, dir string) {
+	t.Helper()
+	write(t, filepath.Join(dir, ".deliverylint.yml"), `rules:
+  publishunconfirmed/*: warning
+  publishunkeyed/*: warning
+  outboxrelay/*: warning
+  effectunkeyed/*: warning
+  poisonretry/*: warning
+`)
 }
 
 func write(t *testing.T, name, text string) {

@@ -33,6 +33,7 @@ func TestWiredClients(t *testing.T) {
 	}
 	queues := filepath.Join(dir, "queues.go")
 	write(t, queues, strings.Replace(read(t, queues), "// The printed line goes here.", lines[0], 1))
+	enableOptional(t, dir)
 	run(t, dir, nil, tool, "-strict", "./outbox", "./dbtx")
 
 	dsn := servers.Postgres(t)

@@ -9,3 +9,9 @@ tables:
   Trip: {version: occurred_at}
   entities: {version: occurred_at}
   tickets: {columns: {status: {transitions: {open: [paid], paid: [used]}}}}
+rules:
+  publishunconfirmed/*: warning
+  publishunkeyed/*: warning
+  outboxrelay/*: warning
+  effectunkeyed/*: warning
+  poisonretry/*: warning
