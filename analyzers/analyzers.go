@@ -66,6 +66,9 @@ func All() []Rule {
 				"no-confirms": finding.Warning, "unread-results": finding.Warning, "unawaited": finding.Warning,
 				"no-flush": finding.Warning, "partial-batch": finding.Warning, "buffer-full": finding.Warning,
 			},
+			Optional: []string{
+				"dropped-error", "logged-error", "no-confirms", "unread-results", "unawaited", "no-flush", "partial-batch", "buffer-full",
+			},
 		},
 		{
 			Name: publishunkeyed.Name, Doc: publishunkeyed.Doc,
@@ -74,6 +77,7 @@ func All() []Rule {
 			Tier: map[string]finding.Tier{
 				"no-key": finding.Warning, "per-message-key": finding.Warning, "key-ignored": finding.Warning,
 			},
+			Optional: []string{"no-key", "per-message-key", "key-ignored"},
 		},
 		{
 			Name: checkthenact.Name, Doc: checkthenact.Doc,
@@ -114,6 +118,7 @@ func All() []Rule {
 				"not-locked": finding.Warning, "mark-before-confirm": finding.Warning, "cursor-gap": finding.Warning,
 				"no-relay": finding.Warning, "no-prune": finding.Warning, "short-retention": finding.Warning,
 			},
+			Optional: []string{"not-locked", "mark-before-confirm", "cursor-gap", "no-relay", "short-retention"},
 		},
 		{
 			Name: effectunkeyed.Name, Doc: effectunkeyed.Doc,
@@ -123,6 +128,7 @@ func All() []Rule {
 				"no-idempotency-key": finding.Warning, "key-per-attempt": finding.Warning, "before-record": finding.Warning,
 				"before-commit": finding.Warning,
 			},
+			Optional: []string{"no-idempotency-key", "key-per-attempt", "before-record", "before-commit"},
 		},
 		{
 			Name: poisonretry.Name, Doc: poisonretry.Doc,
@@ -131,6 +137,7 @@ func All() []Rule {
 			Tier: map[string]finding.Tier{
 				"unbounded": finding.Warning, "loses-place": finding.Warning, "republish-not-atomic": finding.Warning,
 			},
+			Optional: []string{"unbounded", "loses-place", "republish-not-atomic"},
 		},
 	}
 }

@@ -5,6 +5,9 @@
 // nor a rollback covers it. Only the service can recognize the second attempt, and only
 // by a key that is the same as in the first.
 //
+// All categories are off by default. To turn them on, add
+// "effectunkeyed: warning" under rules in the settings.
+//
 // # Categories
 //
 // no-idempotency-key: a handler whose messages can be redelivered makes the call with no

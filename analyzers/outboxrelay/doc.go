@@ -7,6 +7,9 @@
 // A relay is a function that selects waiting rows, sends them and marks or deletes them.
 // Its table may have any name.
 //
+// Only no-prune is on by default. To turn on the others, add
+// "outboxrelay/*: warning" under rules in the settings.
+//
 // # Categories
 //
 // not-locked: no lock, lease or leader covers both the publish and the mark, so two

@@ -5,6 +5,9 @@
 // forever. Publishing a copy avoids that, but moves the message behind newer ones and
 // replaces one step by two.
 //
+// All categories are off by default. To turn them on, add
+// "poisonretry: warning" under rules in the settings.
+//
 // # Categories
 //
 // unbounded: a failure that the message itself can cause, such as a decoding error, is

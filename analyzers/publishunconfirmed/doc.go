@@ -4,6 +4,9 @@
 // Many clients return earlier, some by default. The program then acknowledges its input
 // or marks its outbox row although the message was lost.
 //
+// Only no-acks is on by default. To turn on the others, add
+// "publishunconfirmed/*: warning" under rules in the settings.
+//
 // # Categories
 //
 // dropped-error: the error of a publish, or of a function that only wraps one, is discarded.

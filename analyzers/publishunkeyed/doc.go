@@ -4,6 +4,9 @@
 // have the same key. Without one, two updates of an entity can reach different partitions,
 // and the older one can be applied last.
 //
+// All categories are off by default. To turn them on, add
+// "publishunkeyed: warning" under rules in the settings.
+//
 // # Categories
 //
 // no-key: an event about an entity has no partition key, message group or ordering key.
