@@ -27,7 +27,7 @@ demo: build
 	@bin/deliverylint -C examples/shop ./... || [ $$? -eq 1 ]
 
 # Measurements that run only on request, with a flag or an environment variable.
-MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$
+MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 
 # The determinism tests repeat each analysis, which is too slow for make test.
 REPEATED := ^TestSameBytes$$

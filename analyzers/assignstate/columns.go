@@ -229,7 +229,8 @@ type event struct {
 // a row of table. ShipmentCreated is one of several events that change an order.
 func (ev event) createsOtherThan(table string) bool {
 	name := heuristic.Normalize(ev.name.Name[strings.LastIndexByte(ev.name.Name, ')')+1:])
-	return table != "" && strings.HasSuffix(name, "created") && !strings.Contains(name, heuristic.EntityName(table))
+	entity, created := strings.CutSuffix(strings.TrimPrefix(strings.TrimPrefix(name, "on"), "handle"), "created")
+	return table != "" && created && entity != "" && !strings.Contains(name, heuristic.EntityName(table))
 }
 
 // eventOf classifies the messages of s by the event types that branches on the chain

@@ -148,7 +148,6 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	}
 	for _, f := range c.pass.Callees(n) {
 		durable = durable || c.keyWrites.Within(f).IsValid() || c.p.Summary.Reach(f.Symbol)&durableKinds != 0
-
 	}
 	rejects := func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
 	if durable && n.Kind == ir.NodeCall && n.ErrResult && c.walker.IgnoresError(at.Func, n) && (n.ErrIgnored || !at.MayFollowError(c.p.Program, rejects)) {
@@ -158,7 +157,8 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	for _, f := range c.pass.Callees(n) {
 		why = cmp.Or(why, c.hidden.Within(f))
 	}
-	if why.IsValid() && c.gatesAck(at) {
+	// A write behind an unresolved call has no site of its own, so the handler stays unknown.
+	if why.IsValid() && why.Code != verdict.CalleeUnresolved && c.gatesAck(at) {
 		return verdict.Reason{}
 	}
 	return why

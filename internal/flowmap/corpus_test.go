@@ -15,9 +15,9 @@ import (
 
 var repos = flag.String("repos", "", "absolute `directory` with the checkouts for corpus/flows")
 
-// TestCorpus counts the labelled flows whose producer, topic and handler are all on one
+// TestLabelledFlows counts the labelled flows whose producer, topic and handler are all on one
 // flow of the map. It logs the other complete flows and the safe answers for review.
-func TestCorpus(t *testing.T) {
+func TestLabelledFlows(t *testing.T) {
 	if *repos == "" {
 		t.Skip("-repos is not set")
 	}
