@@ -25,7 +25,7 @@ type Intent struct {
 	Ordered bool
 	// Unordered reports whether the settings state that order does not matter.
 	Unordered bool
-	Reason string
+	Reason    string
 }
 
 // ToleratesLoss reports whether a lost message does no lasting harm.
@@ -67,10 +67,10 @@ func intentFields() []field[Intent] {
 		wordField("delivery", "Whether a message is required, may be lost (best-effort), or is made up for elsewhere (repaired).",
 			[]string{string(Required), string(BestEffort), string(Repaired)}, func(i *Intent) *Delivery { return &i.Delivery }),
 		{"ordered", "If true, messages with the same key are handled in the order in which they were published. If false, their order does not matter.", shape{form: formTruth},
-func(p *problems, i *Intent, v pair) {
-i.Ordered = p.truth(v)
-i.Unordered = !i.Ordered
-}},
+			func(p *problems, i *Intent, v pair) {
+				i.Ordered = p.truth(v)
+				i.Unordered = !i.Ordered
+			}},
 		textField("reason", "Why this holds. It is shown with the verdict.", func(i *Intent) *string { return &i.Reason }),
 	}
 }

@@ -121,15 +121,15 @@ func (p *planner) reportedCalls(findings []token.Position) []ir.Call {
 // withLaterPublishes adds the publishing calls that follow each reported one in its
 // function. Some are reported only after the first has been fixed.
 func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
-calls := slices.Clone(reported)
-for _, first := range reported {
-for _, c := range callsOf(first.Func) {
-if c.Node.Pos.Line > first.Node.Pos.Line && !slices.Contains(calls, c) && slices.ContainsFunc(p.reachable([]ir.Call{c}), p.isPublish) {
-calls = append(calls, c)
-}
-}
-}
-return calls
+	calls := slices.Clone(reported)
+	for _, first := range reported {
+		for _, c := range callsOf(first.Func) {
+			if c.Node.Pos.Line > first.Node.Pos.Line && !slices.Contains(calls, c) && slices.ContainsFunc(p.reachable([]ir.Call{c}), p.isPublish) {
+				calls = append(calls, c)
+			}
+		}
+	}
+	return calls
 }
 
 // surroundings returns the calls that run in the same functions as those reported calls that
