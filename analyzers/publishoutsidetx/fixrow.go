@@ -84,6 +84,9 @@ func directRows(job *fix.Site) []*row {
 	var rows []*row
 	near := 0
 	for _, w := range job.Outbox().Writers {
+		if root, _, internal := strings.Cut(w.Package, "/internal/"); internal && !strings.HasPrefix(job.Types.Path()+"/", root+"/") {
+			continue // the outbox of another service
+		}
 		fn := job.Func(w)
 		if fn == nil {
 			continue
@@ -162,6 +165,9 @@ func writerRow(job *fix.Site, w fix.Writer, fn *types.Func) *row {
 func selfRows(job *fix.Site) []*row {
 	var rows []*row
 	for _, w := range job.Outbox().Writers {
+		if root, _, internal := strings.Cut(w.Package, "/internal/"); internal && !strings.HasPrefix(job.Types.Path()+"/", root+"/") {
+			continue // the outbox of another service
+		}
 		fn := job.Func(w)
 		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
 			continue

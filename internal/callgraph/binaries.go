@@ -101,3 +101,8 @@ func (p *Graph) binariesOfType(t types.Type) BinarySet {
 	}
 	return AllBinaries
 }
+
+// ShareBinary implements [lower.Observer].
+func (p *Linker) ShareBinary(a, b *types.Package) bool {
+	return p.out.BinariesOf(a.Path()).Intersects(p.out.BinariesOf(b.Path()))
+}

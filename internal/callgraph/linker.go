@@ -39,10 +39,14 @@ func NewLinker(l *lower.Lowerer) *Linker {
 	for _, pkg := range l.SSA.AllPackages() {
 		paths = append(paths, pkg.Pkg.Path())
 	}
+	graph := newGraph(l.Program())
+	if l.Program().Whole {
+		graph.markBinaries(l.Units)
+	}
 	return &Linker{
 		handlerTypes: l.Catalog.HandlersOf(paths),
 		lowerer:      l,
-		out:          newGraph(l.Program()),
+		out:          graph,
 		flow:         newFlowGraph(),
 		ifaceArgs:    map[string][]funcArgument{},
 	}
@@ -65,7 +69,6 @@ func (p *Linker) Register(key string, values ...ssa.Value) {
 // executables contain each package and which functions are dead code. Afterwards p
 // holds no SSA values.
 func (p *Linker) LinkModule(all map[string]*types.Package) {
-	p.out.markBinaries(p.lowerer.Units)
 	p.Link()
 	p.linkReceivers()
 	p.flow, p.ifaceArgs, p.routes, p.concrete = nil, nil, nil, candidates{}

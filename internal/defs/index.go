@@ -8,12 +8,15 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 )
 
 // An Index lists the uses of fields, globals and functions, which SSA does not.
 type Index struct {
 	isLibraryCall func(*ssa.CallCommon) bool
+	shareBinary   func(a, b *types.Package) bool
 	analyzed      map[*types.Package]bool
+	callers       memo.Map[*ssa.Function, []ssa.CallInstruction]
 
 	fields    map[field][]*ssa.FieldAddr // the addresses that may be written through
 	zeroed    map[field]bool             // omitted from some literal
@@ -46,9 +49,11 @@ func fieldOf(t types.Type, index int) field {
 
 // NewIndex indexes funcs, which belong to the analyzed packages, and the functions
 // that they refer to. Queries do not look into a call for which isLibraryCall holds.
-func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibraryCall func(*ssa.CallCommon) bool) *Index {
+// An interface call runs only the methods of packages with which it may share a binary.
+func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibraryCall func(*ssa.CallCommon) bool, shareBinary func(a, b *types.Package) bool) *Index {
 	ix := &Index{
 		isLibraryCall: isLibraryCall,
+		shareBinary:   shareBinary,
 		analyzed:      analyzed,
 		fields:        map[field][]*ssa.FieldAddr{},
 		zeroed:        map[field]bool{},
@@ -196,10 +201,17 @@ func (ix *Index) addReflected(t types.Type) {
 
 // Callers returns the static calls of fn and the interface calls that may run it.
 func (ix *Index) Callers(fn *ssa.Function) []ssa.CallInstruction {
+	return slices.Clone(ix.callers.Get(fn, ix.findCallers))
+}
+
+func (ix *Index) findCallers(fn *ssa.Function) []ssa.CallInstruction {
 	sites := slices.Clip(ix.calls[fn])
 	if recv := fn.Signature.Recv(); recv != nil && fn.Object() != nil {
 		t := types.NewPointer(typeutil.Dereference(recv.Type()))
 		for _, call := range ix.invokes[fn.Object().Name()] {
+			if from, to := call.Parent().Pkg, fn.Pkg; from != nil && to != nil && !ix.shareBinary(from.Pkg, to.Pkg) {
+				continue
+			}
 			if iface, ok := call.Common().Value.Type().Underlying().(*types.Interface); ok && types.Implements(t, iface) {
 				sites = append(sites, call)
 			}

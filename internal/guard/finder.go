@@ -45,6 +45,7 @@ type Finder struct {
 	// confirming is such a Finder, created on demand.
 	safeOnly   bool
 	confirming *Finder
+	topics     memo.Map[ir.Call, []ir.Text] // of each publish
 }
 
 // NewFinder returns a Finder for p.

@@ -181,7 +181,7 @@ func (fd *Finder) publicationOrder(handler *ir.Func) verdict.Reason {
 		if !isKafkaPublish(c.Node) {
 			continue
 		}
-		for _, t := range model.Topics(fd.tracer, []ir.Call{c}) {
+		for _, t := range fd.topics.Get(c, func(c ir.Call) []ir.Text { return model.Topics(fd.tracer, []ir.Call{c}) }) {
 			switch {
 			case !unresolved(t) && slices.ContainsFunc(consumed, func(u ir.Text) bool { return t.String() == u.String() }):
 				certain, shown[t.String()] = append(certain, fd.setsKey(c)), true

@@ -100,9 +100,9 @@ func (m *constructorSearch) param(f *ir.Func, index int) {
 
 // constructors adds the library calls whose results the functions of pkg return.
 func (m *constructorSearch) constructors(pkg string) {
-	for _, s := range m.p.prog.Order {
+	for _, s := range m.p.prog.InPackage(pkg) {
 		g := m.p.prog.Funcs[s]
-		if g.Package != pkg || g.Test {
+		if g.Test {
 			continue
 		}
 		for _, v := range g.Returns {

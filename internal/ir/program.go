@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -85,6 +86,13 @@ func (p *Program) Sort() {
 			strings.Compare(a.Symbol, b.Symbol),
 		)
 	})
+}
+
+// InPackage returns the part of p.Order that belongs to a package.
+func (p *Program) InPackage(path string) []string {
+	start := sort.Search(len(p.Order), func(i int) bool { return p.Funcs[p.Order[i]].Package >= path })
+	end := sort.Search(len(p.Order), func(i int) bool { return p.Funcs[p.Order[i]].Package > path })
+	return p.Order[start:end]
 }
 
 // A Failure records why a package could not be analyzed.

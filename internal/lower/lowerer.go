@@ -75,6 +75,8 @@ type Observer interface {
 	// Register is called with the values that a call passes to a library as
 	// message handlers. The key identifies the call.
 	Register(key string, values ...ssa.Value)
+	// ShareBinary reports whether two packages may be linked into one executable.
+	ShareBinary(a, b *types.Package) bool
 }
 
 // New builds the SSA form of units and returns a Lowerer for it. The map all
@@ -137,7 +139,7 @@ func (p *Lowerer) Run(o Observer) {
 	p.findEnvelopes()
 	p.enqueueAll()
 	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
-	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil })
+	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
 	p.Drain()
 }
 

@@ -75,7 +75,9 @@ func (p *Index) isDisplayed(broker string, topic topicPattern) bool {
 
 // PublishesOnlyForDisplay reports whether the module publishes, and every publish
 // is non-persistent and display-only.
-func (p *Index) PublishesOnlyForDisplay() bool {
+func (p *Index) PublishesOnlyForDisplay() bool { return p.displayOnly() }
+
+func (p *Index) findDisplayOnly() bool {
 	found, other := false, false
 	p.prog.Summary.EachEffect(func(e *ir.Effect) {
 		if e.Kind == catalog.Publish {

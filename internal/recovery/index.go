@@ -23,7 +23,10 @@ type Index struct {
 	// rows as a handler would.
 	swept map[string][]Query
 	// streams reports whether the module uses NATS streams, which retain messages.
-	streams func() bool
+	streams     func() bool
+	displayOnly func() bool
+	// pruningFiles holds the paths of the files that may delete rows of any table.
+	pruningFiles func() map[string]bool
 
 	producers     func() *producer.Index
 	brokerOptions func() map[string][]brokerOption // by broker
@@ -42,6 +45,8 @@ func Find(prog *model.Program) *Index {
 	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
 	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })
+	p.displayOnly = sync.OnceValue(p.findDisplayOnly)
+	p.pruningFiles = sync.OnceValue(p.findPruningFiles)
 	p.findSweepers()
 	return p
 }

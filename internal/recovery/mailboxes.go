@@ -107,7 +107,22 @@ func (p *Index) Pruning(m Mailbox) verdict.Reason {
 	name := m.Table.pattern()
 	deletes := regexp.MustCompile(`(delete\s+from|partition\s+of|retention_policy\(|create_parent\()\s*\S*` + name +
 		`|delete\w*\(.*` + name + `|` + name + `[^;]*(partition\s+by\s+range|ttl_expir)`)
-	return p.mentionedIn(func(f store.File) bool { return m.Table.mayOccurIn(f) && deletes.MatchString(f.Text) })
+	candidates := p.pruningFiles()
+	return p.mentionedIn(func(f store.File) bool {
+		return candidates[f.Path] && m.Table.mayOccurIn(f) && deletes.MatchString(f.Text)
+	})
+}
+
+func (p *Index) findPruningFiles() map[string]bool {
+	keywords := []string{"delete", "partition", "retention_policy", "create_parent", "ttl_expir"}
+	paths := map[string]bool{}
+	p.prog.Store.FindFile(func(f store.File) bool {
+		if slices.ContainsFunc(keywords, func(word string) bool { return strings.Contains(f.Text, word) }) {
+			paths[f.Path] = true
+		}
+		return false
+	})
+	return paths
 }
 
 // Draining explains how the rows of the outbox m are delivered, or why that is unknown.
