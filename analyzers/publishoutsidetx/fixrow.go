@@ -84,7 +84,7 @@ func directRows(job *fix.Site) []*row {
 	var rows []*row
 	near := 0
 	for _, w := range job.Outbox().Writers {
-		if root, _, internal := strings.Cut(w.Package, "/internal/"); internal && !strings.HasPrefix(job.Types.Path()+"/", root+"/") {
+		if job.IsHidden(w.Package) {
 			continue // the outbox of another service
 		}
 		fn := job.Func(w)
@@ -165,7 +165,7 @@ func writerRow(job *fix.Site, w fix.Writer, fn *types.Func) *row {
 func selfRows(job *fix.Site) []*row {
 	var rows []*row
 	for _, w := range job.Outbox().Writers {
-		if root, _, internal := strings.Cut(w.Package, "/internal/"); internal && !strings.HasPrefix(job.Types.Path()+"/", root+"/") {
+		if job.IsHidden(w.Package) {
 			continue // the outbox of another service
 		}
 		fn := job.Func(w)

@@ -90,8 +90,7 @@ func (p *Package) known(importPath string) *types.Package {
 // mayImport reports whether the package may import another: it is not internal to
 // others, and doesn't need this one itself.
 func (p *Package) mayImport(pkg *types.Package) bool {
-	root, _, internal := cutInternal(pkg.Path())
-	if internal && p.Types.Path() != root && !strings.HasPrefix(p.Types.Path(), root+"/") {
+	if p.IsHidden(pkg.Path()) {
 		return false
 	}
 	seen := map[*types.Package]bool{}
@@ -104,6 +103,12 @@ func (p *Package) mayImport(pkg *types.Package) bool {
 		return from.Path() == p.Types.Path() || slices.ContainsFunc(from.Imports(), needs)
 	}
 	return !needs(pkg)
+}
+
+// IsHidden reports whether importPath is internal to a tree that does not contain p.
+func (p *Package) IsHidden(importPath string) bool {
+	root, _, internal := cutInternal(importPath)
+	return internal && p.Types.Path() != root && !strings.HasPrefix(p.Types.Path(), root+"/")
 }
 
 // cutInternal cuts a path at its last element that is internal.

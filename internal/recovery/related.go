@@ -45,12 +45,3 @@ func WritesOutboxInLoop(w *paths.Walker, x paths.Witness) bool {
 		})
 	})
 }
-
-// storesResultOf reports whether g passes the result of call to another call that
-// writes.
-func storesResultOf(w *paths.Walker, g *ir.Func, call *ir.Node) bool {
-	from := ir.Origin{Kind: 'c', Index: call.ID}
-	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-		return n != nil && n != call && n.Kind <= ir.NodeDefer && slices.Contains(n.Origins, from) && summary.CallReaches(w.Prog.Summary, n, ir.Writes)
-	})
-}
