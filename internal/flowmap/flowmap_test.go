@@ -81,6 +81,11 @@ func TestFlows(t *testing.T) {
 	compare(t, build(t, cfg), want, route)
 }
 
+func TestPassingAClientIsNoPublish(t *testing.T) {
+	cfg, want := extract(t, "client.txtar")
+	compare(t, build(t, cfg), want, route)
+}
+
 func TestAnswers(t *testing.T) {
 	cfg, want := extract(t, "answers.txtar")
 	m := build(t, cfg)

@@ -30,12 +30,24 @@ func (m *module) addTables() {
 		for _, s := range index.StatementsOn(box.Table, func(recovery.Statement) bool { return true }) {
 			m.addTableSites(t, s.Query)
 		}
-		t.Pruning = m.fact(index.Pruning(box), "found", violations(t.evidence[pruning]))
+		t.Pruning = m.fact(m.pruningOf(box), "found", violations(t.evidence[pruning]))
 		if box.Table.IsOutbox {
 			m.addRelays(t, box)
 		}
 		m.tables = append(m.tables, t)
 	}
+}
+
+// pruningOf returns the evidence that box is pruned. In a module with programs, a delete
+// counts only if one of them contains it.
+func (m *module) pruningOf(box recovery.Mailbox) verdict.Reason {
+	index, prog := m.Program.Recovery, m.Program.IR
+	why := index.Pruning(box)
+	linked := index.StatementsOn(box.Table, func(s recovery.Statement) bool { return s.Deletes() && index.IsLinked(s.Leaf().Func) })
+	if why.Code == verdict.Pruned && len(linked) == 0 && slices.ContainsFunc(prog.Order, func(symbol string) bool { return index.IsLinked(prog.Funcs[symbol]) }) {
+		return verdict.PruneUncertain.With("no program imports the package").At(why.Pos)
+	}
+	return why
 }
 
 func (m *module) addRelays(t *table, box recovery.Mailbox) {

@@ -326,7 +326,9 @@ func (c *Call) escape(s *Set, t types.Type) {
 			c.escape(o.inner, t)
 		case o.kind == boxed && iface != nil:
 			for method := range iface.Methods() {
-				c.callBack(p.module.method(o.Type, method), o, o.inner)
+				if fn := p.module.method(o.Type, method); !p.module.isClientMethod(fn) {
+					c.callBack(fn, o, o.inner)
+				}
 			}
 		case o.Origin != nil && c.Entry != nil && c.Entry.Kind == catalog.Handler: // library middleware
 			for _, arg := range o.Origin.Args {
@@ -334,6 +336,20 @@ func (c *Call) escape(s *Set, t types.Type) {
 			}
 		}
 	})
+}
+
+// isClientMethod reports whether fn is a concrete method of a library in the catalog, or
+// the wrapper that promotes one. Passing a client to a library does not call all its methods.
+func (m *Module) isClientMethod(fn *ssa.Function) bool {
+	if fn == nil {
+		return false
+	}
+	method, ok := fn.Object().(*types.Func)
+	if !ok || method.Pkg() == nil || types.IsInterface(method.Signature().Recv().Type()) {
+		return false
+	}
+	path := method.Pkg().Path()
+	return !m.prog.IR.Own[path] && m.prog.IR.Catalog.HasPackage(path)
 }
 
 func (c *Call) callBack(fn *ssa.Function, via *Object, receiver *Set) {
