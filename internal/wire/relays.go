@@ -61,6 +61,9 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 	stopped := map[*ast.FuncDecl]bool{}
 	for _, site := range p.sorted(sites) {
 		p.follow(site, "db", func(db string) string { return fmt.Sprintf("%s.Start(%s)", p.outboxName(site), db) })
+		if p.inLoop(site) {
+			p.note(p.position(site), "a relay is started for each pool that this loop opens. Apply the outbox migration to each of their databases.")
+		}
 	}
 	for _, site := range p.sorted(sites) {
 		for _, owner := range p.owners(site, programs) {
@@ -187,18 +190,48 @@ func (p *planner) outermost(x ast.Expr, t *trace, programs callgraph.BinarySet, 
 	return sites
 }
 
-// owners returns the functions whose return ends the use of the pool that site opens: the
-// one that defers its Close, or else the main functions.
+// owners returns the functions whose return ends the use of the pool that site opens: in
+// each program the one that defers its Close, or else main.
 func (p *planner) owners(site ast.Expr, programs callgraph.BinarySet) []*ast.FuncDecl {
-	decl := enclosing[*ast.FuncDecl](p.cursor(site))
-	if assign, ok := p.parent(site).(*ast.AssignStmt); ok && decl != nil && decl.Name.Name != "init" {
-		for _, stmt := range decl.Body.List {
-			if closed := p.deferredClose(stmt); closed != nil && p.variable(closed) == p.variable(assign.Lhs[0]) {
-				return []*ast.FuncDecl{decl}
-			}
+	if decl := p.closer(site, callgraph.BinarySet{}); decl != nil {
+		return []*ast.FuncDecl{decl}
+	}
+	var owners []*ast.FuncDecl
+	for _, main := range p.mains {
+		if program := p.programs(main); program.And(p.programs(site)).Intersects(programs) {
+			owners = append(owners, cmp.Or(p.closer(site, program), main))
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(p.mains), func(main *ast.FuncDecl) bool { return !p.programs(main).And(p.programs(site)).Intersects(programs) })
+	return owners
+}
+
+// closer returns the function that defers closing the result of x, or nil. It follows the
+// result out of constructors that have one caller in program. Of several callers, one might
+// stop the relays of the others.
+func (p *planner) closer(x ast.Expr, program callgraph.BinarySet) *ast.FuncDecl {
+	for seen := map[ast.Expr]bool{}; !seen[x]; {
+		seen[x] = true
+		decl := enclosing[*ast.FuncDecl](p.cursor(x))
+		if assign, ok := p.parent(x).(*ast.AssignStmt); ok && decl != nil && decl.Name.Name != "init" {
+			result := p.variable(assign.Lhs[0])
+			for _, stmt := range decl.Body.List {
+				if closed := p.deferredClose(stmt); closed != nil && p.variable(closed) == result {
+					return decl
+				}
+			}
+		}
+		callers := slices.DeleteFunc(slices.Clone(p.callers[p.funcOf(x)]), func(call *ast.CallExpr) bool { return !p.programs(call).Intersects(program) })
+		if len(callers) != 1 || !p.mayOutlive(x) {
+			break
+		}
+		x = callers[0]
+	}
+	return nil
+}
+
+// inLoop reports whether x is inside a for statement.
+func (m *module) inLoop(x ast.Expr) bool {
+	return enclosing[*ast.ForStmt](m.cursor(x)) != nil || enclosing[*ast.RangeStmt](m.cursor(x)) != nil
 }
 
 // deferredClose returns the operand that stmt closes if it is a defer statement, or nil.

@@ -7,7 +7,7 @@
 //	outbox.WrapSarama(ctx, route, producer).SendMessage(m) // around the client call
 //	outbox.UseSarama(route, addrs, config)                 // after the client's constructor
 //	outbox.Start(db)                                       // after the pool's constructor
-//	defer outbox.Stop()                                    // in main
+//	defer outbox.Stop()                                    // where the pool is closed, or in main
 //
 // The pool and the client meet at run time in the generated package, so no function has
 // to see both, and no signature changes. A wrapped call behaves as before until a fix
