@@ -44,6 +44,7 @@ func newPatch(p *fix.Plan) *Patch {
 	return &Patch{
 		Fixed:   convert(p.Fixed, newFinding),
 		Dropped: convert(p.Dropped, func(d fix.Dropped) DroppedFix { return DroppedFix{newFinding(d.Finding), d.Why} }),
+		Hidden:  convert(p.Hidden, newFinding),
 		Old:     p.Old, New: p.New,
 	}
 }

@@ -144,6 +144,9 @@ type Patch struct {
 	// Fixed are the resolved findings, each with only the fix that was chosen.
 	Fixed   []Finding
 	Dropped []DroppedFix
+	// Hidden are the findings that were not fixed and may still apply, but are not
+	// reported for the patched code. Their positions refer to Old.
+	Hidden []Finding
 	// Old and New hold the contents of the changed files by name.
 	Old, New map[string][]byte
 	// After is the report on the patched code. It is nil if files change and

@@ -21,6 +21,7 @@ import (
 // printFixSummary prints how many findings can be fixed, and with which command.
 func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 	var safe, unsafe, none int
+	var scaffoldHint string
 	for _, f := range list {
 		switch {
 		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
@@ -29,6 +30,9 @@ func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 			unsafe++
 		case f.Rule != finding.DirectiveRule:
 			none++
+			if f.NoFix != nil && strings.Contains(f.NoFix.Next, "deliverylint scaffold") {
+				scaffoldHint = "; `deliverylint scaffold` writes an outbox or inbox"
+			}
 		}
 	}
 	if safe > 0 {
@@ -38,7 +42,7 @@ func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 		fmt.Fprintf(w, "%d with an unsafe fix: review with -fix -unsafe-fixes -diff\n", unsafe)
 	}
 	if none > 0 {
-		fmt.Fprintf(w, "%d without a fix: see `deliverylint explain RULE`; `deliverylint scaffold` writes an outbox or inbox\n", none)
+		fmt.Fprintf(w, "%d without a fix: see `deliverylint explain RULE`%s\n", none, scaffoldHint)
 	}
 }
 
@@ -62,6 +66,10 @@ func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report
 		f := d.Finding
 		fmt.Fprintf(env.Stderr, "%s:%d:%d: the fix for %s is left out: %s\n",
 			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), d.Reason)
+	}
+	for _, f := range patch.Hidden {
+		printWarnings(env.Stderr, []string{fmt.Sprintf("%s:%d:%d: %s was not fixed, but is no longer reported after the other fixes; check it by hand: %s",
+			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), f.Message)})
 	}
 	if opts.diff {
 		printWarnings(env.Stderr, out.Warnings)

@@ -1,9 +1,11 @@
 package fix
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // A story identifies a finding across the fixes of others. Those may change its callee and
@@ -11,13 +13,13 @@ import (
 type story struct{ rule, pkg, function string }
 
 func storyOf(f *finding.Finding) story {
-	return story{f.Rule, f.Package, declaredFunc(f)}
+	return story{f.Rule, f.Package, declaredFunc(f.Function)}
 }
 
-// declaredFunc returns the function of f without the number of a literal or the suffix
+// declaredFunc returns function without the number of a literal or the suffix
 // Context, since a fix may move code into a callback or a variant that takes a context.
-func declaredFunc(f *finding.Finding) string {
-	name, _, _ := strings.Cut(f.Function, "$")
+func declaredFunc(function string) string {
+	name, _, _ := strings.Cut(function, "$")
 	return strings.TrimSuffix(name, "Context")
 }
 
@@ -51,7 +53,7 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 		return found
 	}
 	for s, n := range expected {
-		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f) == s.function }) &&
+		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f.Function) == s.function }) &&
 			!blame(func(f *finding.Finding) bool { return addsVariant(f, s.function) }) &&
 			!blame(func(f *finding.Finding) bool { return vanished[story{rule: s.rule, pkg: f.Package}] }) {
 			blame(func(*finding.Finding) bool { return true })
@@ -71,4 +73,49 @@ func addsVariant(f *finding.Finding, function string) bool {
 		}
 	}
 	return false
+}
+
+// An Analysis holds the results for one version of the code.
+type Analysis struct {
+	Findings []finding.Finding
+	Sites    []verdict.Result
+}
+
+// Hidden returns the findings that were not fixed and are no longer reported. It omits one
+// whose site has become safe through a fix for the same rule in the same package.
+func Hidden(fixed []finding.Finding, before, after Analysis) []finding.Finding {
+	gone := slices.DeleteFunc(slices.Clone(before.Findings), func(f finding.Finding) bool {
+		return f.Rule == finding.DirectiveRule || slices.ContainsFunc(fixed, func(g finding.Finding) bool { return g.Fingerprint == f.Fingerprint })
+	})
+	// Pair each remaining finding with an earlier one, preferably of the same call.
+	left := slices.Clone(after.Findings)
+	for _, sameCall := range []bool{true, false} {
+		left = slices.DeleteFunc(left, func(f finding.Finding) bool {
+			i := slices.IndexFunc(gone, func(g finding.Finding) bool { return storyOf(&g) == storyOf(&f) && (!sameCall || g.Callee == f.Callee) })
+			if i >= 0 {
+				gone = slices.Delete(gone, i, i+1)
+			}
+			return i >= 0
+		})
+	}
+	return slices.DeleteFunc(gone, func(f finding.Finding) bool {
+		return becameSafe(&f, before.Sites, after.Sites) &&
+			slices.ContainsFunc(fixed, func(g finding.Finding) bool { return g.Rule == f.Rule && g.Package == f.Package })
+	})
+}
+
+// becameSafe reports whether the site of f still exists and is safe. Fixes move code, so
+// this must hold for all calls of that callee in the function.
+func becameSafe(f *finding.Finding, before, after []verdict.Result) bool {
+	i := slices.IndexFunc(before, func(r verdict.Result) bool { return r.Rule == f.Rule && r.Site == f.Pos })
+	if i < 0 {
+		return false
+	}
+	alike := func(sites []verdict.Result) []verdict.Result {
+		return slices.DeleteFunc(slices.Clone(sites), func(r verdict.Result) bool {
+			return r.Callee != before[i].Callee || story{r.Rule, r.Package, declaredFunc(r.Function)} != story{f.Rule, before[i].Package, declaredFunc(before[i].Function)}
+		})
+	}
+	now := alike(after)
+	return len(now) >= len(alike(before)) && verdict.Count(now).Safe == len(now)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 func TestUnhelpfulBlamesThePackageOfAMovedFinding(t *testing.T) {
@@ -16,5 +17,33 @@ func TestUnhelpfulBlamesThePackageOfAMovedFinding(t *testing.T) {
 	bad := Unhelpful(fixed, before, []finding.Finding{at("earlyack", "consumer")})
 	if len(bad) != 1 || !bad["spam"] {
 		t.Errorf("blamed %v, want only spam", bad)
+	}
+}
+
+func TestHidden(t *testing.T) {
+	const inbox, ack = "missinginbox", "earlyack"
+	at := func(rule, function, callee string) finding.Finding {
+		return finding.Finding{Rule: rule, Function: function, Callee: callee, Fingerprint: rule + callee}
+	}
+	site := func(rule, function string, v verdict.Verdict) []verdict.Result {
+		return []verdict.Result{{Rule: rule, Function: function, Callee: "Add", Verdict: v}}
+	}
+	for _, c := range []struct {
+		name, rule string
+		after      Analysis
+		hidden     bool
+	}{
+		{"still reported", ack, Analysis{Findings: []finding.Finding{at(ack, "Handle$1", "AddContext")}}, false},
+		{"safe", inbox, Analysis{Sites: site(inbox, "Handle$1", verdict.Safe)}, false},
+		{"unknown", inbox, Analysis{Sites: site(inbox, "Handle$1", verdict.Unknown)}, true},
+		{"no site", inbox, Analysis{Sites: site(inbox, "Other", verdict.Safe)}, true},
+		{"another rule", ack, Analysis{Sites: site(ack, "Handle", verdict.Safe)}, true},
+	} {
+		fixed, other := at(inbox, "Handle", "Insert"), at(c.rule, "Handle", "Add")
+		before := Analysis{[]finding.Finding{fixed, other}, site(c.rule, "Handle", verdict.Unsafe)}
+		got := Hidden([]finding.Finding{fixed}, before, c.after)
+		if (len(got) > 0) != c.hidden || c.hidden && got[0].Fingerprint != other.Fingerprint {
+			t.Errorf("%s: got %v, want hidden = %t", c.name, got, c.hidden)
+		}
 	}
 }

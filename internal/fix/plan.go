@@ -17,6 +17,8 @@ type Plan struct {
 	// Fixed are the findings whose fix is in, Dropped those whose fix is not.
 	Fixed   []finding.Finding
 	Dropped []Dropped
+	// Hidden is the result of [Hidden], once the edited code has been analyzed.
+	Hidden []finding.Finding
 	// Old and New are the bytes of the files that change.
 	Old, New map[string][]byte
 

@@ -144,6 +144,7 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 		}
 		bad := fix.Unhelpful(plan.Fixed, out.Findings, left.Findings)
 		if len(bad) == 0 {
+			plan.Hidden = fix.Hidden(plan.Fixed, fix.Analysis{Findings: out.Findings, Sites: out.Sites}, fix.Analysis{Findings: left.Findings, Sites: left.Sites})
 			return plan, left, errors.Join(addMigrations(plan), plan.UpdateMocks())
 		}
 		list = slices.Clone(list)
