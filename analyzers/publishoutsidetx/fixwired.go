@@ -1,6 +1,7 @@
 package publishoutsidetx
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -14,7 +15,26 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-const wireByHand = "remove the obstacle, or publish inside the transaction with outbox.WithTx; see docs/fixes.md"
+const wireByHand = "publish inside the transaction with outbox.WithTx; see `deliverylint explain publishoutsidetx`"
+
+// declineAfter declines with the step that would let the fix apply.
+func declineAfter(reason, step string) []finding.Fix {
+	return fix.Decline(reason, step+" and run the fix again, or "+wireByHand)
+}
+
+// declineRegion declines because of an error from package txregion.
+func declineRegion(err error) []finding.Fix {
+	var o *txregion.Obstacle
+	switch {
+	case !errors.As(err, &o):
+		return fix.Decline(err.Error(), wireByHand)
+	case o.NeedsCommit && o.InUnit:
+		return declineAfter(o.Error(), "move "+o.Subject+" out of "+o.InRegion+" to below the publish")
+	case o.NeedsCommit:
+		return declineAfter(o.Error(), "move "+o.InRegion+" below the publish")
+	}
+	return declineAfter(o.Error(), "change "+o.InRegion+" to avoid this")
+}
 
 // wiredOutbox returns the function WithTx of an outbox that intercepts client calls and
 // that file may import, or nil.
@@ -39,20 +59,20 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 	case inGoroutine(publish, write):
 		return fix.Decline("the publish runs in a goroutine, which cannot share the transaction", "publish synchronously, which the outbox makes cheap, and run the fix again")
 	case f.Category == beforeWrite:
-		return fix.Decline("the publish comes before the write", wireByHand)
+		return declineAfter("the publish comes before the write", "move the publish below the write")
 	case write == nil || write.Body() != publish.Body():
-		return fix.Decline("the change and the event are in different functions", wireByHand)
+		return declineAfter("the change and the event are in different functions", "move the publish into the function that writes")
 	case f.Category == insideTx:
 		if tx := txInScope(publish, withTx.Signature().Params().At(1).Type()); tx != nil {
 			return storeInOpenTx(publish, withTx, tx)
 		}
 	}
-	reason := "the write and the publish are not in one sequence of statements"
+	reason := errors.New("the write and the publish are not in one sequence of statements")
 	for i, stmts := range regions(write, publish) {
 		change := publish.Change()
 		assumptions, err := txregion.Enclose(change, publish.File, stmts, regionID(publish, stmts[0]))
 		if err != nil {
-			reason = err.Error()
+			reason = err
 			continue
 		}
 		if i > 0 {
@@ -60,7 +80,7 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 		}
 		return change.Unsafe("commit the change and its outbox message in one transaction", assumptions...)
 	}
-	return fix.Decline(reason, wireByHand)
+	return declineRegion(reason)
 }
 
 // pairedCall returns the write or commit that f pairs with its publish, or nil if that is
@@ -120,7 +140,7 @@ func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []findi
 	change := publish.Change()
 	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())
 	if err != nil {
-		return fix.Decline(err.Error(), wireByHand)
+		return declineRegion(err)
 	}
 	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
 }

@@ -37,7 +37,8 @@ for them. A notify annotation with a reason overrides the analysis:
 
     //deliverylint:notify the page reloads anyway
 
-docs/configuration.md lists the verbs and properties.
+The verbs and properties are listed at
+https://github.com/deliverylint/deliverylint/blob/main/docs/configuration.md
 `
 
 // declareOptions are the flags of declare.

@@ -122,7 +122,12 @@ func (o *options) registerReading(set *flag.FlagSet) {
 	set.StringVar(&o.SettingsFile, "config", "", "")
 	set.BoolVar(&o.All, "all", false, "")
 	set.StringVar(&o.cache, "cache", "on", "")
-	set.DurationVar(&o.timeout, "timeout", 0, "")
+	set.Func("timeout", "", func(text string) (err error) {
+		if o.timeout, err = time.ParseDuration(text); err != nil {
+			return errors.New("want a duration with a unit, such as 90s or 5m")
+		}
+		return nil
+	})
 	set.BoolVar(&o.Changed, "changed", false, "")
 }
 

@@ -111,7 +111,7 @@ func (m *module) newImports(files []File) []string {
 	var paths []string
 	for _, f := range files {
 		for _, path := range importsOf(string(f.Data)) {
-			if host, _, _ := strings.Cut(path, "/"); strings.Contains(host, ".") && m.requirement(path) == nil {
+			if host, _, _ := strings.Cut(path, "/"); strings.Contains(host, ".") && !within(path, m.file.Module.Mod.Path) && m.requirement(path) == nil {
 				paths = append(paths, path)
 			}
 		}

@@ -118,7 +118,7 @@ func (p *Plan) NextSteps() string {
 			p.module.file.Go.Version, strings.Join(added, "\n      "))
 	}
 	if !p.isUpgrade() {
-		steps = append(steps, "Apply "+cmp.Or(p.migration, s.Kind+".up.sql with your migrations")+".")
+		steps = append(steps, p.migrationStep())
 		steps = append(steps, p.usage()...)
 	}
 	test := "go test " + p.target.ImportPath
@@ -130,6 +130,18 @@ func (p *Plan) NextSteps() string {
 	}
 	steps = append(steps, "Run its tests: "+test)
 	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
+}
+
+// migrationStep returns the step that creates the table.
+func (p *Plan) migrationStep() string {
+	if p.migration != "" {
+		return "Apply " + p.migration + "."
+	}
+	step := "Add " + filepath.Join(p.target.Dir, p.spec.Kind+".up.sql") + " to your migrations before you deploy, or the repaired writes will fail."
+	if p.spec.hasUpgrade() {
+		step += "\n    A new table does not need " + p.spec.Kind + ".upgrade.sql."
+	}
+	return step
 }
 
 // usage returns the steps that put a new package to use.

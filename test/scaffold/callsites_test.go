@@ -78,14 +78,14 @@ func testCallSiteHazards(t *testing.T, tool string) {
 		Findings []struct {
 			File  string
 			Line  int
-			NoFix struct{ Reason string }
+			NoFix struct{ Reason, Next string }
 		}
 	}
 	must(t, json.Unmarshal(out, &report))
 	reasons := map[int]string{}
 	for _, f := range report.Findings {
 		if filepath.Base(f.File) == "hazards.go" {
-			reasons[f.Line] += f.NoFix.Reason
+			reasons[f.Line] += f.NoFix.Reason + "; " + f.NoFix.Next
 		}
 	}
 	for i, line := range strings.Split(read(t, filepath.Join(dir, "store", "hazards.go")), "\n") {

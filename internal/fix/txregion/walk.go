@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -137,8 +138,34 @@ func (w *walker) regionFrame(file *fix.File, extent ast.Node, ctx string) *frame
 	return &frame{walker: w, Func: &fix.Func{File: file}, extent: extent, isRegion: true, ctx: ctx}
 }
 
+// An Obstacle is the error for code that prevents the rewrite.
+type Obstacle struct {
+	// Subject names the code, and Problem completes the sentence.
+	Subject, Problem string
+	// InRegion names the call in the region that leads to Subject, or else Subject itself.
+	InRegion string
+	// NeedsCommit reports whether the code would be no obstacle after the commit.
+	NeedsCommit bool
+	// InUnit reports whether the call InRegion also writes or publishes, so that it cannot be moved.
+	InUnit bool
+}
+
+func (o *Obstacle) Error() string { return o.Subject + " " + o.Problem }
+
+const (
+	early    = "would run before the change is committed"
+	notifies = "would notify another goroutine before the commit"
+)
+
 // fail records that the node prevents the rewrite. The problem completes a sentence.
 func (f *frame) fail(n ast.Node, problem string) {
+	if f.err == nil {
+		f.err = &Obstacle{Subject: f.label(n), Problem: problem, InRegion: f.label(n), NeedsCommit: strings.HasSuffix(problem, early) || problem == notifies}
+	}
+}
+
+// label returns the name and position of n.
+func (f *frame) label(n ast.Node) string {
 	subject := "the statement"
 	switch n := n.(type) {
 	case *ast.CallExpr:
@@ -146,9 +173,8 @@ func (f *frame) fail(n ast.Node, problem string) {
 	case ast.Expr:
 		subject = shortName(n)
 	}
-	if pos := f.Fset.Position(n.Pos()); f.err == nil {
-		f.err = fmt.Errorf("%s (%s:%d) %s", subject, filepath.Base(pos.Filename), pos.Line, problem)
-	}
+	pos := f.Fset.Position(n.Pos())
+	return fmt.Sprintf("%s (%s:%d)", subject, filepath.Base(pos.Filename), pos.Line)
 }
 
 func shortName(x ast.Expr) string {
@@ -206,7 +232,7 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		return true
 	case *ast.SendStmt:
 		if f.pending {
-			f.fail(n, "would notify another goroutine before the commit")
+			f.fail(n, notifies)
 		}
 		return true
 	case *ast.AssignStmt:
@@ -381,7 +407,12 @@ func (f *frame) call(call *ast.CallExpr) {
 	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
 	case len(info.Callees) > 0:
 		f.checkInProcess(call)
+		failed := f.err != nil
 		f.enter(call, fn, info.Callees)
+		if o, ok := f.err.(*Obstacle); ok && !failed && f.isRegion {
+			o.InRegion = f.label(call)
+			o.InUnit = f.writes > writes || f.EffectsOf(call).Any(fix.Publishes)
+		}
 	default:
 		f.external(call, fn, info)
 	}
@@ -426,7 +457,7 @@ func (f *frame) checkInProcess(call *ast.CallExpr) {
 	for _, t := range f.implementations(call) {
 		impl, _, _ := types.LookupFieldOrMethod(t.Type(), true, method.Pkg(), method.Name())
 		if f.sends(f.Fset.Position(impl.Pos()), map[token.Position]bool{}) && f.EffectsOf(call).Any(fix.Publishes) {
-			f.fail(call, "may use "+t.Name()+", which would notify another goroutine before the commit")
+			f.fail(call, "may use "+t.Name()+", which "+notifies)
 		}
 	}
 }
@@ -463,7 +494,6 @@ func (f *frame) sends(pos token.Position, seen map[token.Position]bool) bool {
 
 // external checks a call that neither has a body in the module nor can join the unit.
 func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
-	const early = "would run before the change is committed"
 	switch {
 	case info.Kind == catalog.Receive && f.messages > 0:
 		f.fail(call, awaitsReply)
