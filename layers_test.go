@@ -37,7 +37,7 @@ func layers() map[string][]string {
 		"internal/changes":    {},
 		"internal/directive":  {},
 		"internal/baseline":   {"internal/yamlfile", "internal/finding"},
-		"internal/fix":        {"internal/atomicfile", "internal/catalog", "internal/sqltext", "internal/finding"},
+		"internal/fix":        {"internal/atomicfile", "internal/catalog", "internal/sqltext", "internal/finding", "internal/verdict"},
 		"internal/docgen":     {},
 		"internal/scaffold":   {"internal/atomicfile"},
 		"internal/report":     {".", "internal/relpath"},
