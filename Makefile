@@ -67,7 +67,7 @@ services:
 	.ci/services
 
 lint: build
-	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES)
+	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES) recipes
 	bin/deliverylint ./...
 
 # The differences between two builds on the test data and on the checkouts in

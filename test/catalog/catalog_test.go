@@ -78,6 +78,7 @@ func (s *suite) checkMessages(c *catalog.Catalog) {
 		if obj == nil {
 			continue
 		}
+		s.used[m.Package] = true
 		for _, name := range m.ID {
 			if field, _, _ := types.LookupFieldOrMethod(obj.Type(), true, pkg, name); field == nil {
 				s.Errorf("%s: %s.%s has no field %s", m.Source, m.Package, m.Name, name)
