@@ -86,9 +86,6 @@ func (c *checker) reportCandidates() {
 		for _, s := range innermost {
 			if s.Category == category {
 				f := newFinding(&s)
-				if category == outsideTx && c.prog.IR.Whole && c.unconfirmedOutbox(s.Second.Path[len(s.Second.Path)-1]).IsValid() {
-					f.Evidence = finding.ByName
-				}
 				f.Publisher, f.Topic = c.destination(&s)
 				f.Store = c.storeLibrary(&s)
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)
