@@ -15,7 +15,7 @@ type DB interface {
 // Claim records the message and tells whether it is new. It belongs in the
 // transaction of the effect: then both are there, or neither.
 func Claim(ctx context.Context, tx *sql.Tx, consumer, messageID string) (isNew bool, err error) {
-	res, err := tx.ExecContext(ctx, `INSERT INTO inbox (consumer, message_id) VALUES ($1, $2) ON CONFLICT DO NOTHING`, consumer, messageID)
+	res, err := tx.ExecContext(ctx, `INSERT INTO inbox (consumer, message_id) VALUES ($1, $2) ON CONFLICT DO NOTHING`, consumer, messageID) //deliverylint:ignore outboxrelay the example has no job that prunes the inbox
 	if err != nil {
 		return false, err
 	}
