@@ -42,21 +42,23 @@ func start() { time.Sleep(1); once() }
 }
 
 func TestPollerMarksThroughSharedHelpers(t *testing.T) {
-	p := enginetest.Build(t, `
+	for mark, want := range map[string]int{`set(id, "done")`: 1, "cleanUp(id)": 0} {
+		p := enginetest.Build(t, `
 func set(id int, status string) { db.Exec("UPDATE jobs SET status = $1 WHERE id = $2", status, id) }
 func finish(id int) { set(id, "done") }
 func abort(id int) { set(id, "failed") }
 func cleanUp(id int) { abort(id); finish(id) }
 func run(id int) {
 	if ch.Publish("", "q", false, false, amqp.Publishing{}) != nil { cleanUp(id) }
-	finish(id)
+	`+mark+`
 }
 func poll() {
 	rows, _ := db.Query("SELECT id FROM jobs WHERE status = 'new'")
 	for rows.Next() { var id int; rows.Scan(&id); run(id) }
 }`)
-	if got := len(p.Recovery.Pollers("jobs")); got != 1 {
-		t.Errorf("got %d pollers, want 1", got)
+		if got := len(p.Recovery.Pollers("jobs")); got != want {
+			t.Errorf("%s: got %d pollers, want %d", mark, got, want)
+		}
 	}
 }
 

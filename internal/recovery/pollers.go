@@ -64,14 +64,20 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	for t, found := range reads {
 		list := index.resent
-		if slices.ContainsFunc(r.Marks(), func(s Statement) bool {
-			return marksRows(s.Effect) && slices.Contains(s.Effect.TableNames(), t) &&
-				(under(s, inside[first:]) || under(s, nodesAfter(outside, inside)) && !store.OnlyIncrements(s.Effect) && p.IsPeriodic(r.Func.Symbol))
-		}) {
+		if p.marks(r.Func, inside[first:], t, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
+			p.marks(r.Func, nodesAfter(outside, inside), t, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
 			list = index.polled
 		}
 		list[t] = append(list[t], Poller{r.Func, found})
 	}
+}
+
+// marks reports whether nodes mark the rows of table. An update deep in their callees does
+// not count: it is more likely part of the work than a record that the work is done.
+func (p *Index) marks(f *ir.Func, nodes []*ir.Node, table string, isMark func(*ir.Effect) bool) (found bool) {
+	matches := func(_ *ir.Node, e *ir.Effect) bool { return isMark(e) && slices.Contains(e.TableNames(), table) }
+	p.visitEffects(f, nodes, matches, limit.RelayQueryDepth, func(Query) { found = true })
+	return found
 }
 
 // nodesAfter returns the nodes that follow all of others in the source.
