@@ -78,7 +78,7 @@ snapshot:
 	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
-LABELS ?= corpus/unseen
+LABELS ?= corpus/fresh
 score:
 	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
