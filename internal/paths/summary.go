@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // specialization adds the functions, types and SQL texts among values to d. The limit on
@@ -41,6 +42,9 @@ type summaryTable struct {
 	depth    int             // walks in progress
 	unsolved []*summaryEntry // Tarjan's stack
 	low      int             // the lowest index in unsolved that the current walk has used
+
+	recursiveWalks int               // counted since the outermost walk began
+	abandoned      map[*ir.Func]bool // functions for which no more summaries are computed
 }
 
 // A summaryList holds the summaries of one summaryKey for different entry states.
@@ -50,6 +54,7 @@ type summaryList struct {
 }
 
 type summaryEntry struct {
+	f      *ir.Func
 	input  *State
 	value  *funcSummary
 	solved bool
@@ -95,6 +100,8 @@ func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSum
 		t.depth++
 		r := walk()
 		t.depth--
+		// Recursion whose arguments keep changing forms no cycle, only a deep stack.
+		t.countWalk(t.low < index || e.reused || t.depth > limit.CallDepth.Max()/4)
 		r.used |= e.value.used
 		e.outdated = e.reused && (e.recordExits(r) || r.used != e.value.used)
 		e.value = r
@@ -112,6 +119,24 @@ func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSum
 		e.reused, t.low = true, min(t.low, e.index)
 	}
 	return e.value
+}
+
+// countWalk abandons the unsolved functions if their recursion takes too long to converge.
+func (t *summaryTable) countWalk(recursive bool) {
+	switch {
+	case t.recursiveWalks >= limit.RecursiveWalks.Max():
+		if t.abandoned == nil {
+			t.abandoned = map[*ir.Func]bool{}
+		}
+		for _, e := range t.unsolved {
+			t.abandoned[e.f] = true
+		}
+		t.recursiveWalks = 0
+	case recursive:
+		t.recursiveWalks++
+	case t.depth == 0:
+		t.recursiveWalks = 0
+	}
 }
 
 // funcSummary describes the behavior of a function for one entry state.

@@ -135,6 +135,10 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bo
 		s = list.inputs.states[i]
 		e = list.find(s)
 	}
+	if t.abandoned[f] && !root && (e == nil || !e.solved) {
+		w.Limits.Record(limit.RecursiveWalks, f.Symbol)
+		return &funcSummary{input: s, returns: []exit{{state: s}}}
+	}
 	if e == nil {
 		t.visited[f] = true
 		t.outsideTx[f] = t.outsideTx[f] || len(s.Txs) == 0
@@ -145,7 +149,7 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bo
 			return &funcSummary{input: s, returns: []exit{{state: s}}}
 		}
 		t.contexts[specialized]++
-		e = &summaryEntry{input: s, value: &funcSummary{}, index: -1}
+		e = &summaryEntry{f: f, input: s, value: &funcSummary{}, index: -1}
 		list.entries = append(list.entries, e)
 	}
 	return t.solve(e, func() *funcSummary {
