@@ -208,7 +208,7 @@ var table = [count]struct {
 
 	CallDepth:         {"call-depth", 200, SkipsCode, "nested calls on a path"},
 	PathStates:        {"path-states", 256, SkipsCode, "distinct path states at a basic block"},
-	RecursiveWalks:    {"recursive-walks", 5000, SkipsCode, "visits of mutually recursive functions"},
+	RecursiveWalks:    {"recursive-walks", 100000, SkipsCode, "visits of mutually recursive functions"},
 	FunctionSteps:     {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
 	FunctionContexts:  {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
 	FunctionBlocks:    {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},

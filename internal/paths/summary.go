@@ -132,6 +132,8 @@ func (t *summaryTable) countWalk(recursive bool) {
 			t.abandoned[e.f] = true
 		}
 		t.recursiveWalks = 0
+	case t.depth >= limit.CallDepth.Max():
+		t.recursiveWalks += 100 // give up sooner, since calls are already being skipped
 	case recursive:
 		t.recursiveWalks++
 	case t.depth == 0:
