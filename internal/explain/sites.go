@@ -9,7 +9,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/recovery"
@@ -253,7 +252,7 @@ func commonHandleArg(p *model.Program, from []string) int {
 	handle := directive.Receiver
 	for i, s := range from {
 		f := p.IR.Funcs[p.Handlers.UnwrapMethodValue(s)[0]]
-		at, _ := writeHandle(p, f, limit.AnnotationDepth.Max())
+		at, _ := writeHandle(p, f)
 		if f.Method {
 			at--
 		}
@@ -266,8 +265,8 @@ func commonHandleArg(p *model.Program, from []string) int {
 }
 
 // writeHandle returns the index of the parameter through which f writes.
-func writeHandle(p *model.Program, f *ir.Func, depth int) (param int, ok bool) {
-	if f == nil || p.IR.Limits.Exhausted(limit.AnnotationDepth, depth, f.Symbol) {
+func writeHandle(p *model.Program, f *ir.Func, callers ...*ir.Func) (param int, ok bool) {
+	if f == nil || slices.Contains(callers, f) {
 		return 0, false
 	}
 	for _, n := range f.Nodes {
@@ -276,7 +275,7 @@ func writeHandle(p *model.Program, f *ir.Func, depth int) (param int, ok bool) {
 		}
 		for i := range n.Effects {
 			if e := &n.Effects[i]; ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 {
-				at, ok := recovery.HandleParamOf(p.IR, f, e.Handle, depth)
+				at, ok := recovery.HandleParamOf(p.IR, f, e.Handle)
 				return at.Param, ok
 			}
 		}
@@ -284,11 +283,11 @@ func writeHandle(p *model.Program, f *ir.Func, depth int) (param int, ok bool) {
 			if p.Summary.Reach(s)&(ir.Writes|ir.WritesOutbox) == 0 {
 				continue
 			}
-			inner, ok := writeHandle(p, p.IR.Funcs[s], depth-1)
+			inner, ok := writeHandle(p, p.IR.Funcs[s], append(callers, f)...)
 			if !ok || inner >= len(n.Args) {
 				return 0, false
 			}
-			at, ok := recovery.HandleParamOf(p.IR, f, n.Args[inner], depth)
+			at, ok := recovery.HandleParamOf(p.IR, f, n.Args[inner])
 			return at.Param, ok
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -78,22 +77,22 @@ func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
 			out = append(out, cs.libraryAccesses(f, n, t.Entry)...)
 		}
 	}
-	return cs.uniqueAccesses(f, out)
+	return uniqueAccesses(out)
 }
 
 // uniqueAccesses removes accesses that were reached through more than one call
 // chain.
-func (cs *Checks) uniqueAccesses(f *ir.Func, ts []Access) []Access {
-	var out []Access
-	seen := map[*ir.Node]int{}
-	for _, t := range ts {
-		if i, ok := seen[t.Node]; ok && out[i].Effect == t.Effect || cs.prog.IR.Limits.Exceeds(limit.StoreAccesses, len(out)+1, f.Symbol) {
-			continue
-		}
-		seen[t.Node] = len(out)
-		out = append(out, t)
+func uniqueAccesses(accesses []Access) []Access {
+	type key struct {
+		node   *ir.Node
+		effect *ir.Effect
 	}
-	return out
+	seen := make(map[key]bool, len(accesses))
+	return slices.Clip(slices.DeleteFunc(accesses, func(t Access) bool {
+		duplicate := seen[key{t.Node, t.Effect}]
+		seen[key{t.Node, t.Effect}] = true
+		return duplicate
+	}))
 }
 
 // libraryAccesses returns the accesses of library method e, called through an
@@ -123,12 +122,12 @@ func (cs *Checks) funcAccesses(symbol string) []Access {
 	cs.inProgress[symbol] = true
 	var out []Access
 	for _, n := range f.Nodes {
-		if n != nil && (n.Kind <= ir.NodeDefer || n.Kind == ir.NodeMap) && !cs.prog.IR.Limits.Exceeds(limit.StoreAccesses, len(out)+1, symbol) {
+		if n != nil && (n.Kind <= ir.NodeDefer || n.Kind == ir.NodeMap) {
 			out = append(out, cs.Accesses(f, n)...)
 		}
 	}
 	delete(cs.inProgress, symbol)
-	out = cs.uniqueAccesses(f, out)
+	out = uniqueAccesses(out)
 	cs.accessMemo[symbol] = out
 	return out
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // ackInfo records whether a function acknowledges or rejects deliveries, and for
@@ -20,20 +20,18 @@ type ackInfo struct {
 // AcksIndividually reports whether f or its callees acknowledge or reject single
 // deliveries, so that returning without doing so causes a redelivery.
 func (p *Set) AcksIndividually(f *ir.Func) bool {
-	acks := p.findAcks(f, limit.AckDepth.Max())
+	acks := p.findAcks(f)
 	return acks.found && acks.broker != "kafka"
 }
 
-// findAcks searches f and its callees up to depth for acknowledgements. Other
-// handlers are skipped because they acknowledge their own deliveries.
-func (p *Set) findAcks(f *ir.Func, depth int) ackInfo {
-	out := ownAcks(f)
-	for _, n := range f.Nodes {
-		if !out.found && n != nil && n.Kind <= ir.NodeDefer {
-			out = p.findAcksInCallees(f, n, depth)
+// findAcks searches f and its callees for acknowledgements.
+func (p *Set) findAcks(f *ir.Func) ackInfo {
+	for g := range cfg.Reachable(p.ackingCallees, f) {
+		if acks := ownAcks(g); acks.found {
+			return acks
 		}
 	}
-	return out
+	return ackInfo{}
 }
 
 // ownAcks is like findAcks but does not search callees.
@@ -53,26 +51,23 @@ func ownAcks(f *ir.Func) ackInfo {
 	return out
 }
 
-func (p *Set) findAcksInCallees(f *ir.Func, n *ir.Node, depth int) ackInfo {
-	symbols := p.calls.Resolve(n).Symbols
-	for _, a := range append([]*ir.Value{n.Dynamic}, n.Args...) {
-		symbols = append(slices.Clone(symbols), p.calls.DirectFuncs(a, f.Symbol)...)
-	}
-	for _, s := range symbols {
-		if _, handler := p.roots[s]; handler || !p.summary.Reach(s).Has(ir.Receives) {
-			continue
+// ackingCallees returns the callees and callbacks that may acknowledge the deliveries
+// of f. Other handlers and receive loops acknowledge their own.
+func (p *Set) ackingCallees(f *ir.Func) []*ir.Func {
+	var out []*ir.Func
+	for n := range f.Calls() {
+		symbols := slices.Clip(p.calls.Resolve(n).Symbols)
+		for _, a := range append([]*ir.Value{n.Dynamic}, n.Args...) {
+			symbols = append(symbols, p.calls.DirectFuncs(a, f.Symbol)...)
 		}
-		if drainsDeliveryChannel(p.prog.Funcs[s]) {
-			continue // it acknowledges deliveries of its own
-		}
-		if p.prog.Limits.Exhausted(limit.AckDepth, depth, f.Symbol) {
-			break
-		}
-		if got := p.findAcks(p.prog.Funcs[s], depth-1); got.found {
-			return got
+		for _, s := range symbols {
+			if _, handler := p.roots[s]; !handler && p.summary.Reach(s).Has(ir.Receives) && !drainsDeliveryChannel(p.prog.Funcs[s]) {
+				out = append(out, p.prog.Funcs[s])
+			}
 		}
 	}
-	return ackInfo{}
+	slices.Reverse(out) // the last is searched first
+	return out
 }
 
 // drainsDeliveryChannel reports whether f receives deliveries from a channel in a

@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
@@ -30,7 +29,7 @@ func (p *Set) addAnnotatedHandlers() {
 			continue
 		}
 		h := Handler{Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError}
-		switch acks := p.findAcks(f, limit.AckDepth.Max()); {
+		switch acks := p.findAcks(f); {
 		case d.Ack != "":
 		case acks.found:
 			h.Broker, h.Ack, h.OnError = acks.broker, ir.AckExplicit, ir.Redeliver

@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -25,22 +24,22 @@ func (p *Set) findDispatchTargets() {
 	for _, s := range roots {
 		if h := p.roots[s]; h.Discovery != ByWebhook && h.Symbol != "" {
 			d := dispatchSearch{p: p, a: a, root: h, into: p.dispatched, seen: map[string]bool{}}
-			d.follow(s, nil, limit.DispatchDepth.Max())
+			d.follow(s, nil)
 		}
 	}
 	roots = slices.DeleteFunc(roots, func(s string) bool { return p.roots[s].Symbol == "" })
 	for _, s := range roots {
 		d := dispatchSearch{p: p, a: a, root: p.roots[s], into: p.delegates, seen: map[string]bool{}}
-		d.followDelegates(s, limit.DelegateDepth.Max())
+		d.followDelegates(s)
 		if d.root.Discovery == ByWebhook {
 			clear(d.seen)
-			d.follow(s, nil, limit.DispatchDepth.Max())
+			d.follow(s, nil)
 		}
 	}
 
 	for _, s := range slices.Sorted(maps.Keys(p.dispatched)) {
 		d := dispatchSearch{p: p, a: a, root: p.dispatched[s], into: p.delegates, seen: map[string]bool{}}
-		d.followDelegates(s, limit.DelegateDepth.Max()-1)
+		d.followDelegates(s)
 	}
 }
 
@@ -56,9 +55,9 @@ type dispatchSearch struct {
 }
 
 // follow searches the function that path leads to.
-func (d *dispatchSearch) follow(symbol string, path []ir.Call, depth int) {
+func (d *dispatchSearch) follow(symbol string, path []ir.Call) {
 	f := d.p.prog.Funcs[symbol]
-	if f == nil || d.seen[symbol] || d.p.prog.Limits.Exhausted(limit.DispatchDepth, depth, symbol) {
+	if f == nil || d.seen[symbol] {
 		return
 	}
 	d.seen[symbol] = true
@@ -66,26 +65,22 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, depth int) {
 		if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
 			continue
 		}
-		to := append(slices.Clone(path), ir.Call{Func: f, Node: n})
+		to := append(slices.Clip(path), ir.Call{Func: f, Node: n})
 		for _, t := range d.libraryCallbacks(f, n) {
-			d.follow(t, to, depth)
+			d.follow(t, to)
 		}
 		for _, t := range d.a.Callees(f, n) {
 			switch {
 			case d.dispatchesTo(f, n, t):
 				messages := d.messageArgs(to)
 				for _, own := range d.p.UnwrapMethodValue(t) {
-					if d.p.isAdapter(own) {
-						d.follow(own, to, depth)
-						continue
+					if !d.p.isAdapter(own) {
+						d.markWithParams(own, shiftForReceiver(messages, own != t))
 					}
-					d.markWithParams(own, shiftForReceiver(messages, own != t))
-					d.follow(own, to, depth-1)
+					d.follow(own, to)
 				}
-			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol:
-				d.follow(t, to, depth)
-			case n.Iface == "" || heuristic.HandlerMethod.Matches(n.Method):
-				d.follow(t, to, depth-1)
+			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol, n.Iface == "", heuristic.HandlerMethod.Matches(n.Method):
+				d.follow(t, to)
 			}
 		}
 	}
@@ -223,10 +218,10 @@ func (d *dispatchSearch) mark(symbol string) {
 }
 
 // followDelegates records the functions that a handler or its closures call to
-// handle the delivery, up to depth.
-func (d *dispatchSearch) followDelegates(symbol string, depth int) {
+// handle the delivery.
+func (d *dispatchSearch) followDelegates(symbol string) {
 	f := d.p.prog.Funcs[symbol]
-	if f == nil || d.seen[symbol] || d.p.prog.Limits.Exhausted(limit.DelegateDepth, depth, symbol) {
+	if f == nil || d.seen[symbol] {
 		return
 	}
 	d.seen[symbol] = true
@@ -237,12 +232,12 @@ func (d *dispatchSearch) followDelegates(symbol string, depth int) {
 		for _, t := range d.a.Callees(f, n) {
 			if d.delegatesTo(f, n, t) {
 				d.mark(t)
-				d.followDelegates(t, depth-1)
+				d.followDelegates(t)
 			}
 		}
 		for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
 			if v != nil && v.Kind == ir.ValueClosure && d.p.prog.Funcs[v.Name] != nil {
-				d.followDelegates(v.Name, depth)
+				d.followDelegates(v.Name)
 			}
 		}
 	}

@@ -8,14 +8,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // acksOnFailure reports whether f acknowledges a delivery even when handling it
 // fails, either on every error path or in a deferred call.
 func (p *Set) acksOnFailure(f *ir.Func) bool {
-	if p.mayNack(f, limit.AckDepth.Max()) {
+	if p.mayNack(f) {
 		return false
 	}
 	if hasNodeWithEffect(f, ir.NodeDefer, catalog.Ack) || p.acksInDeferredClosure(f) {
@@ -54,16 +53,20 @@ func (p *Set) acksInDeferredClosure(f *ir.Func) bool {
 }
 
 // mayNack reports whether f or its callees reject or requeue a delivery.
-func (p *Set) mayNack(f *ir.Func, depth int) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil || n.Kind > ir.NodeDefer {
-			return false
+func (p *Set) mayNack(f *ir.Func) bool {
+	nacks := func(n *ir.Node) bool {
+		return n != nil && (hasEffectKind(n, catalog.Nack) || hasEffectKind(n, catalog.Requeue))
+	}
+	return cfg.Reaches(func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, nacks) }, func(g *ir.Func) (callees []*ir.Func) {
+		for n := range g.Calls() {
+			for _, s := range p.calls.Resolve(n).Symbols {
+				if p.summary.Reach(s).Has(ir.Receives) {
+					callees = append(callees, p.prog.Funcs[s])
+				}
+			}
 		}
-		return hasEffectKind(n, catalog.Nack) || hasEffectKind(n, catalog.Requeue) ||
-			slices.ContainsFunc(p.calls.Resolve(n).Symbols, func(s string) bool {
-				return p.summary.Reach(s).Has(ir.Receives) && !p.prog.Limits.Exhausted(limit.AckDepth, depth, f.Symbol) && p.mayNack(p.prog.Funcs[s], depth-1)
-			})
-	})
+		return callees
+	}, f)
 }
 
 // hasNodeWithEffect reports whether f has a node of kind how with an effect of the

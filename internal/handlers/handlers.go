@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Discovery is the method by which a handler was found.
@@ -127,10 +126,11 @@ func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
 
 // registeredFuncs returns the functions that the registered value v may run. For a
 // middleware call, these are its arguments and results.
-func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value, depth int) []string {
-	if out := p.calls.PossibleFuncs(v, f.Symbol); len(out) > 0 || v == nil || p.prog.Limits.Exhausted(limit.MiddlewareDepth, depth, f.Symbol) {
+func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value, seen map[*ir.Value]bool) []string {
+	if out := p.calls.PossibleFuncs(v, f.Symbol); len(out) > 0 || v == nil || seen[v] {
 		return out
 	}
+	seen[v] = true
 	var out []string
 	switch v.Kind {
 	case ir.ValueCall:
@@ -139,7 +139,7 @@ func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value, depth int) []string {
 		}
 		n := f.Nodes[v.Index]
 		for _, a := range n.Args {
-			out = append(out, p.registeredFuncs(f, a, depth-1)...)
+			out = append(out, p.registeredFuncs(f, a, seen)...)
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
 			if g := p.prog.Funcs[s]; v.Result < len(g.Returns) {
@@ -148,11 +148,11 @@ func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value, depth int) []string {
 		}
 	case ir.ValueChoice, ir.ValueCell:
 		for _, x := range v.Of {
-			out = append(out, p.registeredFuncs(f, x, depth-1)...)
+			out = append(out, p.registeredFuncs(f, x, seen)...)
 		}
 	case ir.ValueField:
 		if v.Name == "[]" {
-			return p.registeredFuncs(f, v.Of[0], depth)
+			return p.registeredFuncs(f, v.Of[0], seen)
 		}
 	}
 	return out
@@ -187,7 +187,7 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 		h.Broker = f.MessageBroker
 	}
 	if h.Ack == "" && h.Discovery == ByRegistration {
-		if acks := p.findAcks(f, limit.AckDepth.Max()); acks.found && acks.broker != "kafka" {
+		if acks := p.findAcks(f); acks.found && acks.broker != "kafka" {
 			h.Ack, h.OnError = ir.AckExplicit, ir.Redeliver
 		}
 	}

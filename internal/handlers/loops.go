@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -71,7 +72,7 @@ func (p *Set) addAckingHandler(f *ir.Func) {
 		return // a helper that settles, or sends to a dead letter, for its callers
 	}
 	if !acks.found {
-		acks = p.findAcks(f, limit.AckDepth.Max())
+		acks = p.findAcks(f)
 		if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.Transacts) == 0 || !acks.found && !p.summary.Reach(f.Symbol).Has(ir.Receives) {
 			return
 		}
@@ -92,7 +93,7 @@ func (p *Set) addLoopHandler(f *ir.Func) {
 		p.roots[f.Symbol] = h
 		return
 	}
-	acks := p.findAcks(f, limit.AckDepth.Max())
+	acks := p.findAcks(f)
 	h := Handler{Discovery: ByLoop, Receive: from, Loop: at, Broker: f.MessageBroker}
 	p.configureFromReceive(&h, from, in, acks.found)
 	if to := p.propagateToLoopCallees(f, h); !acks.found && to != nil {
@@ -307,7 +308,7 @@ func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol, limit.PollDepth.Max()) {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) {
 				return m, p.prog.Funcs[s]
 			}
 		}
@@ -322,18 +323,24 @@ func (p *Set) returnsDelivery(f *ir.Func) bool {
 	})
 }
 
-// isCalledInLoop reports whether a function or one of its callers up to depth is
-// called in a loop.
-func (p *Set) isCalledInLoop(symbol string, depth int) bool {
-	return slices.ContainsFunc(p.calls.Callers(symbol), func(c string) bool {
-		f := p.prog.Funcs[c]
-		if f == nil || f.Test || c == symbol {
-			return false
-		}
-		return !p.prog.Limits.Exhausted(limit.PollDepth, depth, c) && p.isCalledInLoop(c, depth-1) || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && n.InLoop && n.Kind <= ir.NodeDefer && p.calls.MayCall(f, n, symbol)
+// isCalledInLoop reports whether a function is called in a loop, directly or through
+// its callers.
+func (p *Set) isCalledInLoop(symbol string) bool {
+	callers := func(callee string) []string {
+		return slices.DeleteFunc(slices.Clone(p.calls.Callers(callee)), func(c string) bool {
+			return p.prog.Funcs[c] == nil || p.prog.Funcs[c].Test || c == callee
 		})
-	})
+	}
+	for callee := range cfg.Reachable(callers, symbol) {
+		for _, c := range callers(callee) {
+			for n := range p.prog.Funcs[c].Calls() {
+				if n.InLoop && p.calls.MayCall(p.prog.Funcs[c], n, callee) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // inheritFromFeeder copies the broker and ack mode from the function that forwards

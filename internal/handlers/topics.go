@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -82,7 +81,7 @@ func (p *Set) findTopics() map[string][]ir.Text {
 
 // funcsRegisteredBy returns the functions that n registers with a library.
 func (p *Set) funcsRegisteredBy(f *ir.Func, n *ir.Node) []string {
-	return slices.Concat(p.registeredFuncs(f, n.Arg(n.Entry.Func), limit.MiddlewareDepth.Max()), p.calls.RegisteredFuncs(f, n))
+	return slices.Concat(p.registeredFuncs(f, n.Arg(n.Entry.Func), map[*ir.Value]bool{}), p.calls.RegisteredFuncs(f, n))
 }
 
 // RegistersEndpoint reports whether n registers a function that serves synchronous

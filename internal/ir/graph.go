@@ -2,6 +2,7 @@ package ir
 
 import (
 	"go/token"
+	"iter"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -320,4 +321,15 @@ func (n *Node) HasEffect(which func(*Effect) bool) bool {
 		}
 	}
 	return false
+}
+
+// Calls yields the calls of f, including go and defer statements.
+func (f *Func) Calls() iter.Seq[*Node] {
+	return func(yield func(*Node) bool) {
+		for _, n := range f.Nodes {
+			if n != nil && n.Kind <= NodeDefer && !yield(n) {
+				return
+			}
+		}
+	}
 }

@@ -74,19 +74,12 @@ const (
 	TraceSteps
 
 	// Handler discovery.
-	AckDepth
 	ConsumerConstructors
 	WrapperDepth
-	DispatchDepth
-	DelegateDepth
-	MiddlewareDepth
-	PollDepth
 	Endpoints
 
 	// Recovery.
-	RelayQueryDepth
-	RefillQueryDepth
-	OutboxWriterDepth
+	LoopHelpers
 
 	// Annotations.
 	AnnotationDepth
@@ -124,7 +117,6 @@ const (
 	ClosureArgDepth
 
 	// Guards.
-	StoreAccesses
 	ComparedColumns
 
 	// Rules.
@@ -183,18 +175,11 @@ var table = [count]struct {
 
 	TraceSteps: {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
 
-	AckDepth:             {"ack-depth", 2, NarrowsSearch, "calls between a handler and its acknowledgement"},
 	ConsumerConstructors: {"consumer-constructors", 8, NarrowsSearch, "constructors of a consumer"},
 	WrapperDepth:         {"wrapper-depth", 3, NarrowsSearch, "compiler-generated wrappers around a listed handler"},
-	DispatchDepth:        {"dispatch-depth", 5, NarrowsSearch, "calls between a handler and a dispatch target"},
-	DelegateDepth:        {"delegate-depth", 2, NarrowsSearch, "calls between a handler and a function listed with it"},
-	MiddlewareDepth:      {"middleware-depth", 3, NarrowsSearch, "middleware calls around a registered handler"},
-	PollDepth:            {"poll-depth", 2, NarrowsSearch, "calls between a loop and the function that polls a broker"},
 	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
-	RelayQueryDepth:   {"relay-query-depth", 2, NarrowsSearch, "calls between a relay loop and its statements"},
-	RefillQueryDepth:  {"refill-query-depth", 4, NarrowsSearch, "calls between a loop that refills a channel and its query"},
-	OutboxWriterDepth: {"outbox-writer-depth", 4, NarrowsSearch, "calls between an outbox function and its statement"},
+	LoopHelpers: {"loop-helpers", 1, NarrowsSearch, "functions with other effects between a poller and the function that marks its rows"},
 
 	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
@@ -227,7 +212,6 @@ var table = [count]struct {
 	ClosureAliasDepth: {"closure-alias-depth", 3, NarrowsSearch, "variables between a closure and the call that uses it"},
 	ClosureArgDepth:   {"closure-arg-depth", 4, NarrowsSearch, "nested values searched for the closure in which to report"},
 
-	StoreAccesses:   {"store-accesses", 60, NarrowsSearch, "store accesses below a call"},
 	ComparedColumns: {"compared-columns", 3, NarrowsSearch, "columns behind a comparison of times"},
 
 	SmallCallTree:  {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},

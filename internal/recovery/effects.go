@@ -57,35 +57,40 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 }
 
 // effectsOf yields the effects of the given calls of f, and of their callees and
-// callbacks to any depth. It enters each call once.
+// callbacks to any depth, nearest first. It enters each call once.
 func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
+	return p.effectsAlong(f, nodes, func([]ir.Call) bool { return true })
+}
+
+// effectsAlong is like effectsOf but takes only the paths that follow accepts.
+func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir.Call) bool) iter.Seq[Query] {
 	return func(yield func(Query) bool) {
+		var queue [][]ir.Call
 		entered := map[*ir.Node]bool{}
-		var visit func(above []ir.Call, f *ir.Func, nodes []*ir.Node) bool
-		visit = func(above []ir.Call, f *ir.Func, nodes []*ir.Node) bool {
+		push := func(above []ir.Call, f *ir.Func, nodes []*ir.Node) {
 			for _, n := range nodes {
-				if n == nil || n.Kind > ir.NodeDefer || entered[n] && len(n.Effects) == 0 {
+				if n == nil || n.Kind > ir.NodeDefer || len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
 					continue
 				}
-				path := append(slices.Clip(above), ir.Call{Func: f, Node: n})
-				for _, q := range p.queriesAt(path) {
-					if !yield(q) {
-						return false
-					}
-				}
-				if entered[n] {
-					continue
-				}
-				entered[n] = true
-				for _, g := range p.callees(n) {
-					if !visit(path, g, g.Nodes) {
-						return false
-					}
+				if path := append(slices.Clip(above), ir.Call{Func: f, Node: n}); follow(path) {
+					queue = append(queue, path)
 				}
 			}
-			return true
 		}
-		visit(nil, f, nodes)
+		for push(nil, f, nodes); len(queue) > 0; queue = queue[1:] {
+			path := queue[0]
+			for _, q := range p.queriesAt(path) {
+				if !yield(q) {
+					return
+				}
+			}
+			if n := path[len(path)-1].Node; !entered[n] {
+				entered[n] = true
+				for _, g := range p.callees(n) {
+					push(path, g, g.Nodes)
+				}
+			}
+		}
 	}
 }
 

@@ -1,25 +1,26 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // outboxWriter reads a function that stores rows of an outbox through one handle
 // that it is given, and does nothing else that lasts.
 func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
-	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f, limit.OutboxWriterDepth.Max()) {
+	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f) {
 		return fix.Writer{}, false
 	}
 	typ, name := typeAndName(f)
 	if strings.ContainsAny(f.Name, "[$") {
 		return fix.Writer{}, false
 	}
-	at, ok := p.outboxHandle(f, limit.OutboxWriterDepth.Max())
+	at, ok := p.outboxHandle(f)
 	if !ok {
 		return fix.Writer{}, false
 	}
@@ -34,31 +35,21 @@ func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
 }
 
 // hasOtherEffects reports whether f has a durable effect other than outbox writes.
-func (p *Index) hasOtherEffects(f *ir.Func, depth int) bool {
+func (p *Index) hasOtherEffects(f *ir.Func) bool {
 	const more = ir.Writes | ir.Publishes | ir.Receives | ir.CallsExternal
-	if p.prog.IR.Limits.Exhausted(limit.OutboxWriterDepth, depth, f.Symbol) {
-		return p.prog.Summary.Reach(f.Symbol)&more != 0
-	}
-	for _, n := range f.Nodes {
-		if n == nil {
-			continue
-		}
-		for i := range n.Effects {
-			if ir.KindOf(&n.Effects[i])&more != 0 {
-				return true
+	callees := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.Calls() {
+			if callee := p.prog.IR.Funcs[n.Static]; callee != nil && len(n.Effects) == 0 {
+				out = append(out, callee)
 			}
 		}
-		if len(n.Effects) > 0 {
-			continue
-		}
-		if callee := p.prog.IR.Funcs[n.Static]; callee != nil && p.hasOtherEffects(callee, depth-1) {
-			return true
-		}
-		if n.Iface != "" && p.prog.Summary.AnyReaches(p.prog.Calls.Implementations(n.Iface+"."+n.Method), more) {
-			return true
-		}
+		return out
 	}
-	return false
+	isOther := func(n *ir.Node) bool {
+		return n != nil && (n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&more != 0 }) ||
+			len(n.Effects) == 0 && n.Iface != "" && p.prog.Summary.AnyReaches(p.prog.Calls.Implementations(n.Iface+"."+n.Method), more))
+	}
+	return cfg.Reaches(func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, isOther) }, callees, f)
 }
 
 // handleParam identifies the parameter that is or carries a database handle.
@@ -69,15 +60,15 @@ type handleParam struct {
 
 // outboxHandle returns the parameter through which f makes all of its outbox
 // writes.
-func (p *Index) outboxHandle(f *ir.Func, depth int) (at handleParam, ok bool) {
-	if p.prog.IR.Limits.Exhausted(limit.OutboxWriterDepth, depth, f.Symbol) {
+func (p *Index) outboxHandle(f *ir.Func, callers ...*ir.Func) (at handleParam, ok bool) {
+	if slices.Contains(callers, f) {
 		return handleParam{}, false
 	}
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer {
 			continue
 		}
-		one, stores, known := p.outboxHandleOfCall(f, n, depth)
+		one, stores, known := p.outboxHandleOfCall(f, n, callers)
 		switch {
 		case !stores:
 		case !known || ok && one != at:
@@ -91,10 +82,10 @@ func (p *Index) outboxHandle(f *ir.Func, depth int) (at handleParam, ok bool) {
 
 // outboxHandleOfCall reports whether n writes to an outbox and, if known, through
 // which parameter of f.
-func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, depth int) (at handleParam, stores, known bool) {
+func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (at handleParam, stores, known bool) {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; e.Kind == catalog.OutboxWrite {
-			at, known = HandleParamOf(p.prog.IR, f, e.Handle, depth)
+			at, known = HandleParamOf(p.prog.IR, f, e.Handle)
 			return at, true, known && !e.ByName && !e.Autocommit
 		}
 	}
@@ -102,20 +93,21 @@ func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, depth int) (at handle
 	if callee == nil || p.prog.Summary.Reach(n.Static)&ir.WritesOutbox == 0 {
 		return handleParam{}, false, false
 	}
-	inner, ok := p.outboxHandle(callee, depth-1)
+	inner, ok := p.outboxHandle(callee, append(callers, f)...)
 	if !ok || inner.Param >= len(n.Args) {
 		return handleParam{}, true, false
 	}
-	at, known = HandleParamOf(p.prog.IR, f, n.Args[inner.Param], depth)
+	at, known = HandleParamOf(p.prog.IR, f, n.Args[inner.Param])
 	if inner.way == fix.ByContext {
 		at.way = fix.ByContext
 	}
 	return at, true, known
 }
 
-// HandleParamOf traces handle v to the parameter of f that supplies it.
-func HandleParamOf(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handleParam, bool) {
-	if v == nil || depth == 0 {
+// HandleParamOf traces handle v to the parameter of f that supplies it. active holds
+// the values whose tracing led to v.
+func HandleParamOf(prog *ir.Program, f *ir.Func, v *ir.Value, active ...*ir.Value) (handleParam, bool) {
+	if v == nil || slices.Contains(active, v) {
 		return handleParam{}, false
 	}
 	switch v.Kind {
@@ -130,17 +122,17 @@ func HandleParamOf(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handle
 			return handleParam{fix.ByContext, v.Of[0].Index}, true
 		}
 	case ir.ValueChoice:
-		return handleParamOfChoice(prog, f, v, depth)
+		return handleParamOfChoice(prog, f, v, append(active, v))
 	case ir.ValueCall:
-		return handleParamOfCall(prog, f, v, depth)
+		return handleParamOfCall(prog, f, v, append(active, v))
 	}
 	return handleParam{}, false
 }
 
 // handleParamOfChoice traces a handle that comes from the context with a fallback.
-func handleParamOfChoice(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handleParam, bool) {
+func handleParamOfChoice(prog *ir.Program, f *ir.Func, v *ir.Value, active []*ir.Value) (handleParam, bool) {
 	for _, o := range v.Of {
-		if at, ok := HandleParamOf(prog, f, o, depth-1); ok && at.way == fix.ByContext {
+		if at, ok := HandleParamOf(prog, f, o, active...); ok && at.way == fix.ByContext {
 			return at, true
 		}
 	}
@@ -149,23 +141,23 @@ func handleParamOfChoice(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (
 
 // handleParamOfCall traces a handle that a call derives from another handle or from
 // the context.
-func handleParamOfCall(prog *ir.Program, f *ir.Func, v *ir.Value, depth int) (handleParam, bool) {
+func handleParamOfCall(prog *ir.Program, f *ir.Func, v *ir.Value, active []*ir.Value) (handleParam, bool) {
 	if v.Index < 0 || v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
 		return handleParam{}, false
 	}
 	n := f.Nodes[v.Index]
 	if n.Entry != nil && n.Entry.Kind == catalog.Bind {
-		return HandleParamOf(prog, f, n.Arg(n.Entry.Handle.Arg), depth-1)
+		return HandleParamOf(prog, f, n.Arg(n.Entry.Handle.Arg), active...)
 	}
 	callee := prog.Funcs[n.Static]
 	if callee == nil || v.Result >= len(callee.Returns) {
 		return handleParam{}, false
 	}
-	inner, ok := HandleParamOf(prog, callee, callee.Returns[v.Result], depth-1)
+	inner, ok := HandleParamOf(prog, callee, callee.Returns[v.Result], active...)
 	if !ok || inner.way == fix.ByReceiver || inner.Param >= len(n.Args) {
 		return handleParam{}, false
 	}
-	at, ok := HandleParamOf(prog, f, n.Args[inner.Param], depth-1)
+	at, ok := HandleParamOf(prog, f, n.Args[inner.Param], active...)
 	if inner.way == fix.ByContext {
 		at.way = fix.ByContext
 	}

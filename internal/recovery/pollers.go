@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -56,7 +55,7 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	reads := map[string][]Query{}
 	for _, s := range r.Reads {
-		if (s.Many && under(s, outside) || s.Effect.SkipLocked && under(s, inside)) && !p.prog.IR.Limits.Exceeds(limit.RelayQueryDepth, len(s.Path)-1, r.Func.Symbol) {
+		if (s.Many && under(s, outside) || s.Effect.SkipLocked && under(s, inside)) && p.suppliesRows(s.Path[1:]) {
 			for _, t := range s.Effect.TableNames() {
 				reads[t] = append(reads[t], s.Query)
 			}
@@ -64,20 +63,12 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	for t, found := range reads {
 		list := index.resent
-		if p.marks(r.Func, inside[first:], t, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
-			p.marks(r.Func, nodesAfter(outside, inside), t, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
+		if p.marks(r, inside[first:], t, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
+			p.marks(r, nodesAfter(outside, inside), t, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
 			list = index.polled
 		}
 		list[t] = append(list[t], Poller{r.Func, found})
 	}
-}
-
-// marks reports whether nodes mark the rows of table. An update deep in their callees does
-// not count: it is more likely part of the work than a record that the work is done.
-func (p *Index) marks(f *ir.Func, nodes []*ir.Node, table string, isMark func(*ir.Effect) bool) (found bool) {
-	matches := func(_ *ir.Node, e *ir.Effect) bool { return isMark(e) && slices.Contains(e.TableNames(), table) }
-	p.visitEffects(f, nodes, matches, limit.RelayQueryDepth, func(Query) { found = true })
-	return found
 }
 
 // nodesAfter returns the nodes that follow all of others in the source.
@@ -141,28 +132,6 @@ func readsManyRows(n *ir.Node, e *ir.Effect) bool {
 // marksRows reports whether e updates or deletes existing rows.
 func marksRows(e *ir.Effect) bool {
 	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == lower.OutboxMark || e.Op == catalog.Conditional)
-}
-
-// visitEffects calls visit for the effects matching which, in nodes and their
-// callees up to depth.
-func (p *Index) visitEffects(f *ir.Func, nodes []*ir.Node, which func(*ir.Node, *ir.Effect) bool, depth limit.Limit, visit func(Query), above ...ir.Call) {
-	for _, n := range nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
-		path := append(slices.Clone(above), ir.Call{Func: f, Node: n})
-		for _, q := range p.queriesAt(path) {
-			if which(n, q.Effect) {
-				visit(q)
-			}
-		}
-		for _, c := range p.prog.Calls.Resolve(n).Symbols {
-			if p.prog.IR.Limits.Exceeds(depth, len(path), c) {
-				break
-			}
-			p.visitEffects(p.prog.IR.Funcs[c], p.prog.IR.Funcs[c].Nodes, which, depth, visit, path...)
-		}
-	}
 }
 
 // resolveSQLAlong resolves a statement whose text is passed down path. It also

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -20,10 +19,8 @@ func (p *Index) ChannelRefillers(channel string) []Poller {
 		if f.Test || !p.prog.Summary.Reach(s).Has(ir.Reads) || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && sendsOn(n, channel) }) {
 			continue
 		}
-		found := Poller{Func: f}
-		p.visitEffects(f, f.Nodes, readsManyRows, limit.RefillQueryDepth, func(q Query) { found.Reads = append(found.Reads, q) })
-		if len(found.Reads) > 0 {
-			out = append(out, found)
+		if reads := p.rowSources(f, f.Nodes); len(reads) > 0 {
+			out = append(out, Poller{f, reads})
 		}
 	}
 	return out

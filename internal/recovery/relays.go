@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -35,6 +34,8 @@ type Relay struct {
 	// publishes, sends and marks report whether Func has such a call. The last two are
 	// false if it only drives another relay.
 	publishes, sends, marks bool
+	// marking holds the calls that lead to an update or delete of the table.
+	marking targets
 }
 
 // findRelays returns the candidates from which outbox relays, forwarders and pollers are
@@ -67,7 +68,7 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 			// Above a complete relay, only the loop that drives it is of interest.
 			drives := len(path) > len(read.Path) && complete(path[1].Func)
 			sends, marking := !drives && g.sends.beside(path[0]), !drives && m.in(f)
-			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(path) <= limit.RelayQueryDepth.Max()+1 && len(loopHeads(f)) > 0 {
+			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(loopHeads(f)) > 0 && p.suppliesRows(path[1:]) {
 				r := found[key{f, read.Table.Name}]
 				if r == nil {
 					r = p.newRelay(f, read.Table, m)
@@ -77,7 +78,7 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 				r.sends, r.marks = r.sends || sends, r.marks || marking
 				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
 			}
-			if seen[f] || complete(f) && len(path) > limit.RelayQueryDepth.Max() {
+			if seen[f] || complete(f) && !p.suppliesRows(path) {
 				continue
 			}
 			seen[f] = true
@@ -100,7 +101,7 @@ func (p *Index) marksOf(t Table) targets {
 func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
 	g := p.graph()
 	return &Relay{
-		Func: f, Table: t, publishes: g.publishes.in(f),
+		Func: f, Table: t, publishes: g.publishes.in(f), marking: m,
 		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
 		Marks: sync.OnceValue(func() (marks []Statement) {
 			for _, q := range g.pathsFrom(f, m) {

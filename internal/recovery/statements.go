@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
@@ -192,7 +191,7 @@ func (p *Index) buildGraph() *graph {
 			}
 		}
 		if len(c.Node.Effects) > 0 {
-			resolved, _ := p.resolve(g, []ir.Call{c})
+			resolved, _ := p.resolve(g, []ir.Call{c}, map[[2]*ir.Node]bool{})
 			for _, queries := range resolved {
 				g.addStatements(queries)
 			}
@@ -252,7 +251,7 @@ func (p *Index) EffectsOf(c ir.Call) []ir.Effect {
 
 // resolve returns the queries of the last call of path: those of each caller if the callers
 // complete its statement. It reports whether the statement is complete.
-func (p *Index) resolve(g *graph, path []ir.Call) (queries [][]Query, complete bool) {
+func (p *Index) resolve(g *graph, path []ir.Call, seen map[[2]*ir.Node]bool) (queries [][]Query, complete bool) {
 	own := p.queriesAt(path)
 	variant, _ := ir.VariantOn(path)
 	complete = !slices.ContainsFunc(own, func(q Query) bool {
@@ -261,10 +260,13 @@ func (p *Index) resolve(g *graph, path []ir.Call) (queries [][]Query, complete b
 		}
 		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants) > 0
 	})
-	if !complete && len(path) <= limit.RelayQueryDepth.Max() {
+	if !complete {
 		for _, c := range g.callers[path[0].Func] {
-			more, ok := p.resolve(g, append([]ir.Call{c}, path...))
-			queries, complete = append(queries, more...), complete || ok
+			if edge := [2]*ir.Node{c.Node, path[0].Node}; !seen[edge] {
+				seen[edge] = true
+				more, ok := p.resolve(g, append([]ir.Call{c}, path...), seen)
+				queries, complete = append(queries, more...), complete || ok
+			}
 		}
 		if complete {
 			return queries, true

@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
 )
@@ -28,8 +27,7 @@ func (p *Index) findSweepers() {
 func (p *Index) findSweeperAt(f *ir.Func, head int) {
 	inside, before := splitCallsByLoop(f, head)
 	for _, n := range before {
-		var reads []Query
-		p.visitEffects(f, []*ir.Node{n}, readsManyRows, limit.RelayQueryDepth, func(q Query) { reads = append(reads, q) })
+		reads := p.rowSources(f, []*ir.Node{n})
 		if len(reads) == 0 || !p.IsPeriodic(f.Symbol) {
 			continue
 		}
