@@ -83,6 +83,18 @@ func (l *loader) check(n *node) {
 	for _, f := range n.files {
 		f.syntax = nil
 	}
+	for scope := range pkg.Scope().Children() {
+		emptyScope(scope)
+	}
+}
+
+// emptyScope frees the names in a file or function scope of a dependency. Nothing looks
+// them up after type checking, but each parameter keeps its scope alive.
+func emptyScope(s *types.Scope) {
+	for child := range s.Children() {
+		emptyScope(child)
+	}
+	*s = types.Scope{}
 }
 
 // runChecker type-checks files into pkg; errors go to report.

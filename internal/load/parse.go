@@ -135,7 +135,7 @@ func parseAt(base int, name string, src []byte, mode parser.Mode) *file {
 	}
 	syntax, err := parser.ParseFile(fset, name, src, mode)
 	f := &file{syntax: syntax, tokens: token.NewFileSet().AddFile(name, base, len(src))}
-	f.tokens.SetLines(fset.File(token.Pos(base)).Lines())
+	f.tokens.SetLines(slices.Clone(fset.File(token.Pos(base)).Lines())) // without spare capacity
 	if err != nil && !errors.As(err, &f.errors) {
 		f.errors = scanner.ErrorList{{Pos: token.Position{Filename: name}, Msg: err.Error()}}
 	}

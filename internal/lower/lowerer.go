@@ -275,5 +275,5 @@ func (p *Lowerer) InTest(pos token.Pos) bool { return p.syntax.inTest(pos) }
 func (p *Lowerer) Release() {
 	p.SSA, p.queue, p.seen, p.observer = nil, nil, nil, nil
 	*p.syntax = syntaxIndex{fset: p.syntax.fset}
-	p.programIndex = programIndex{syntax: p.syntax, types: p.types}
+	p.programIndex = programIndex{syntax: p.syntax}
 }

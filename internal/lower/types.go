@@ -17,7 +17,14 @@ type typeInfo struct {
 	cat       *catalog.Catalog
 	analyzed  map[*types.Package]bool
 	envelopes map[*types.Named]*envelope
-	data      map[types.Type]bool // cache of isData
+	data      map[typeKey]bool // cache of isData
+}
+
+// A typeKey stands for a type or for all pointers to it, of which SSA creates one for
+// each address.
+type typeKey struct {
+	base    types.Type
+	pointer bool
 }
 
 func newTypeInfo(cat *catalog.Catalog, units []*Unit) *typeInfo {
@@ -26,7 +33,7 @@ func newTypeInfo(cat *catalog.Catalog, units []*Unit) *typeInfo {
 		cat:        cat,
 		analyzed:   map[*types.Package]bool{},
 		envelopes:  map[*types.Named]*envelope{},
-		data:       map[types.Type]bool{},
+		data:       map[typeKey]bool{},
 	}
 	for _, u := range units {
 		ti.analyzed[u.Types] = true
@@ -123,11 +130,15 @@ func (ti *typeInfo) isMessageChan(t types.Type) bool {
 // isData reports whether t can be part of a message or row. Handles, contexts,
 // errors, bools, functions and services cannot.
 func (ti *typeInfo) isData(t types.Type) bool {
-	if got, ok := ti.data[t]; ok {
+	key := typeKey{base: t}
+	if p, ok := t.(*types.Pointer); ok {
+		key = typeKey{p.Elem(), true}
+	}
+	if got, ok := ti.data[key]; ok {
 		return got
 	}
 	got := ti.computeData(t)
-	ti.data[t] = got
+	ti.data[key] = got
 	return got
 }
 

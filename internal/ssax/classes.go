@@ -31,6 +31,9 @@ func (c *Classifier) Of(t types.Type) catalog.Class {
 	if t == nil {
 		return ""
 	}
+	if p, ok := types.Unalias(t).(*types.Pointer); ok {
+		return c.Of(p.Elem()) // not cached: SSA creates a pointer type for each address
+	}
 	if got, ok := c.memo[t]; ok {
 		return got
 	}
@@ -42,9 +45,6 @@ func (c *Classifier) Of(t types.Type) catalog.Class {
 
 func (c *Classifier) compute(t types.Type) catalog.Class {
 	t = types.Unalias(t)
-	if p, ok := t.(*types.Pointer); ok {
-		return c.Of(p.Elem())
-	}
 	if _, role := generated.EntType(t); role == generated.EntEntity {
 		return "" // it embeds a handle, but is data
 	} else if role == generated.EntTx {
@@ -190,6 +190,9 @@ func (c *Classifier) MayHoldHandle(t types.Type) bool {
 func (c *Classifier) mayHoldHandle(t types.Type, depth int) bool {
 	if t == nil || depth == 0 {
 		return false
+	}
+	if p, ok := t.(*types.Pointer); ok {
+		return c.mayHoldHandle(p.Elem(), depth)
 	}
 	if got, ok := c.holdsHandle[t]; ok {
 		return got
