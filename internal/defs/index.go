@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
+	xtypeutil "golang.org/x/tools/go/types/typeutil"
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -23,9 +24,25 @@ type Index struct {
 	reflected map[*types.Var]bool        // may be set by a decoder
 	globals   map[*ssa.Global][]ssa.Instruction
 	calls     map[*ssa.Function][]ssa.CallInstruction
-	invokes   map[string][]ssa.CallInstruction // by method name
-	escaped   map[*ssa.Function]bool           // used as a value
+	invokes   map[methodKey][]invocation
+	escaped   map[*ssa.Function]bool // used as a value
 	closures  map[*ssa.Function]*ssa.MakeClosure
+}
+
+// A methodKey is equal for an interface method and its implementations.
+type methodKey struct {
+	name      string
+	signature uint32
+}
+
+func keyOf(name string, sig *types.Signature) methodKey {
+	return methodKey{name, xtypeutil.Hasher{}.Hash(sig)}
+}
+
+// An invocation is an interface call and the package that contains it, if any.
+type invocation struct {
+	call ssa.CallInstruction
+	pkg  *ssa.Package
 }
 
 // A field identifies a struct field. Each instance of a generic type has its own.
@@ -60,7 +77,7 @@ func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibrary
 		reflected:     map[*types.Var]bool{},
 		globals:       map[*ssa.Global][]ssa.Instruction{},
 		calls:         map[*ssa.Function][]ssa.CallInstruction{},
-		invokes:       map[string][]ssa.CallInstruction{},
+		invokes:       map[methodKey][]invocation{},
 		escaped:       map[*ssa.Function]bool{},
 		closures:      map[*ssa.Function]*ssa.MakeClosure{},
 	}
@@ -115,7 +132,8 @@ func (ix *Index) add(instr ssa.Instruction) {
 		}
 	case ssa.CallInstruction:
 		if c := i.Common(); c.IsInvoke() {
-			ix.invokes[c.Method.Name()] = append(ix.invokes[c.Method.Name()], i)
+			key := keyOf(c.Method.Name(), c.Signature())
+			ix.invokes[key] = append(ix.invokes[key], invocation{i, i.Parent().Pkg})
 		} else if fn := c.StaticCallee(); fn != nil {
 			ix.calls[fn] = append(ix.calls[fn], i)
 		}
@@ -208,12 +226,12 @@ func (ix *Index) findCallers(fn *ssa.Function) []ssa.CallInstruction {
 	sites := slices.Clip(ix.calls[fn])
 	if recv := fn.Signature.Recv(); recv != nil && fn.Object() != nil {
 		t := types.NewPointer(typeutil.Dereference(recv.Type()))
-		for _, call := range ix.invokes[fn.Object().Name()] {
-			if from, to := call.Parent().Pkg, fn.Pkg; from != nil && to != nil && !ix.shareBinary(from.Pkg, to.Pkg) {
+		for _, in := range ix.invokes[keyOf(fn.Object().Name(), fn.Signature)] {
+			if in.pkg != nil && fn.Pkg != nil && !ix.shareBinary(in.pkg.Pkg, fn.Pkg.Pkg) {
 				continue
 			}
-			if iface, ok := call.Common().Value.Type().Underlying().(*types.Interface); ok && types.Implements(t, iface) {
-				sites = append(sites, call)
+			if iface, ok := in.call.Common().Value.Type().Underlying().(*types.Interface); ok && types.Implements(t, iface) {
+				sites = append(sites, in.call)
 			}
 		}
 	}

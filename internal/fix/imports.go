@@ -107,19 +107,14 @@ func (p *Package) mayImport(pkg *types.Package) bool {
 
 // IsHidden reports whether importPath is internal to a tree that does not contain p.
 func (p *Package) IsHidden(importPath string) bool {
-	root, _, internal := cutInternal(importPath)
-	return internal && p.Types.Path() != root && !strings.HasPrefix(p.Types.Path(), root+"/")
-}
-
-// cutInternal cuts a path at its last element that is internal.
-func cutInternal(importPath string) (before, after string, found bool) {
-	parts := strings.Split(importPath, "/")
-	for i := len(parts) - 1; i >= 0; i-- {
-		if parts[i] == "internal" {
-			return strings.Join(parts[:i], "/"), strings.Join(parts[i+1:], "/"), true
+	for rest := importPath; rest != ""; {
+		dir, name := path.Split(rest)
+		rest = strings.TrimSuffix(dir, "/")
+		if name == "internal" {
+			return dir == "" || p.Types.Path() != rest && !strings.HasPrefix(p.Types.Path(), dir)
 		}
 	}
-	return importPath, "", false
+	return false
 }
 
 var majorVersion = regexp.MustCompile(`^v[0-9]+$`)

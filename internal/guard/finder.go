@@ -37,15 +37,15 @@ type Finder struct {
 	orderings memo.Map[string, *orderingSearches] // by table and columns
 
 	// Indexes of the whole module, built on first use.
-	writes      func() *writeIndex
-	storeUsers  func() []callgraph.BinarySet
-	brokerCalls func() []ir.Call
+	writes         func() *writeIndex
+	storeUsers     func() []callgraph.BinarySet
+	brokerCalls    func() []ir.Call
+	kafkaPublishes func() []kafkaPublish
 
 	// safeOnly makes DuplicateGuard skip guards that are only suspected.
 	// confirming is such a Finder, created on demand.
 	safeOnly   bool
 	confirming *Finder
-	topics     memo.Map[ir.Call, []ir.Text] // of each publish
 }
 
 // NewFinder returns a Finder for p.
@@ -64,6 +64,7 @@ func NewFinder(p *model.Program) *Finder {
 	}
 	fd.writes = sync.OnceValue(fd.indexWrites)
 	fd.storeUsers = sync.OnceValue(fd.findStoreUsers)
+	fd.kafkaPublishes = sync.OnceValue(fd.findKafkaPublishes)
 	fd.brokerCalls = sync.OnceValue(fd.findBrokerCalls)
 	return fd
 }

@@ -177,17 +177,17 @@ func (fd *Finder) publicationOrder(handler *ir.Func) verdict.Reason {
 	consumed := fd.prog.Handlers.Topics(handler.Symbol)
 	unresolved := func(t ir.Text) bool { _, ok := t.Const(); return !ok }
 	shown := map[string]bool{}
-	for _, c := range fd.brokerCalls() {
-		if !isKafkaPublish(c.Node) {
-			continue
-		}
-		for _, t := range fd.topics.Get(c, func(c ir.Call) []ir.Text { return model.Topics(fd.tracer, []ir.Call{c}) }) {
-			switch {
-			case !unresolved(t) && slices.ContainsFunc(consumed, func(u ir.Text) bool { return t.String() == u.String() }):
-				certain, shown[t.String()] = append(certain, fd.setsKey(c)), true
-			case (unresolved(t) || slices.ContainsFunc(consumed, unresolved)) && fd.sameProgram(c.Func, handler):
-				possible = append(possible, fd.setsKey(c))
-			}
+	var names []string
+	for _, t := range consumed {
+		names = append(names, t.String())
+	}
+	anyTopic := slices.ContainsFunc(consumed, unresolved)
+	for _, p := range fd.kafkaPublishes() {
+		switch {
+		case p.resolved && slices.Contains(names, p.topic):
+			certain, shown[p.topic] = append(certain, p.keyed), true
+		case (!p.resolved || anyTopic) && fd.sameProgram(p.fn, handler):
+			possible = append(possible, p.keyed)
 		}
 	}
 	switch {
@@ -199,6 +199,26 @@ func (fd *Finder) publicationOrder(handler *ir.Func) verdict.Reason {
 	why := verdict.OrderAssumed.Reason()
 	why.Symbol = consumed[0].String()
 	return why
+}
+
+// A kafkaPublish is one possible topic of a Kafka publish in fn.
+type kafkaPublish struct {
+	fn              *ir.Func
+	topic           string
+	resolved, keyed bool
+}
+
+func (fd *Finder) findKafkaPublishes() (out []kafkaPublish) {
+	for _, c := range fd.brokerCalls() {
+		if !isKafkaPublish(c.Node) {
+			continue
+		}
+		for _, t := range model.Topics(fd.tracer, []ir.Call{c}) {
+			_, resolved := t.Const()
+			out = append(out, kafkaPublish{c.Func, t.String(), resolved, fd.setsKey(c)})
+		}
+	}
+	return out
 }
 
 // setsKey reports whether the publish c has a key that is neither fixed nor random.
