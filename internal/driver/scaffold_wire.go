@@ -56,7 +56,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context) (*scaffold.Plan, error)
 	if len(before) > 0 {
 		plan.Notes = append(plan.Notes, "Warning: code with errors is not wired: "+problemText(before[0]))
 	}
-	plan.Edits, plan.Notes = wiring.Files, append(plan.Notes, wiring.Notes...)
+	plan.Edits, plan.Notes = append(plan.Edits, wiring.Files...), append(plan.Notes, wiring.Notes...)
 	return plan, checkWired(ctx, cfg, plan, before)
 }
 

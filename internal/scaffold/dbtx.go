@@ -31,5 +31,8 @@ func (p *Plan) addDBTx() error {
 	for _, f := range files {
 		p.Files = append(p.Files, File{Name: filepath.Join(dir, f.Name), Data: f.Data})
 	}
+	if p.spec.pgx4 {
+		return p.requirePgx4Types()
+	}
 	return nil
 }

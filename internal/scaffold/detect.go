@@ -29,7 +29,7 @@ var (
 	}
 	driverSignature = signature{
 		"sql":  {"database/sql", "github.com/jackc/pgx/v5/stdlib"},
-		"pgx":  {"github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool"},
+		"pgx":  {pgx5, pgx5 + "/pgxpool", pgx4 + "/pgxpool"},
 		"sqlx": {"github.com/jmoiron/sqlx"},
 		"gorm": {"gorm.io/gorm"},
 		"bun":  {"github.com/uptrace/bun"},
@@ -108,6 +108,7 @@ func (p *Plan) detect() error {
 		delete(drivers, "sql") // pgx's adapter also serves sqlx, bun and migration tools
 	}
 	p.choose(&s.Driver, "-driver", drivers, "sql")
+	s.pgx4 = s.Driver == "pgx" && p.usesPgx4()
 	s.testDriver = m.sqlDriver(*s)
 	if s.Kind == "inbox" {
 		return nil
@@ -128,7 +129,7 @@ func (p *Plan) keepPrevious() {
 	case strings.Contains(queries, "now() - $1"):
 		db = "postgres"
 	}
-	imported := driverSignature.match(importsOf(p.previous))
+	imported := driverSignature.match(importsOf(strings.ReplaceAll(p.previous, pgx4, pgx5)))
 	for _, d := range Drivers() {
 		if d != "sql" && imported[d] != "" {
 			driver = d

@@ -102,7 +102,7 @@ func (v view) Tx() string {
 // TxImport is the quoted import path of the type Tx, or "" for database/sql.
 func (v view) TxImport() string {
 	return map[string]string{
-		"pgx": `"github.com/jackc/pgx/v5"`, "sqlx": `"github.com/jmoiron/sqlx"`, "gorm": `"gorm.io/gorm"`, "bun": `"github.com/uptrace/bun"`,
+		"pgx": strconv.Quote(v.PGXPath()), "sqlx": `"github.com/jmoiron/sqlx"`, "gorm": `"gorm.io/gorm"`, "bun": `"github.com/uptrace/bun"`,
 	}[v.Driver]
 }
 
@@ -163,7 +163,7 @@ func (v view) TestImports() []string {
 	var paths []string
 	switch {
 	case v.PGX():
-		paths = []string{v.TxImport(), `"github.com/jackc/pgx/v5/pgxpool"`}
+		paths = []string{v.TxImport(), strconv.Quote(v.PGXPath() + "/pgxpool")}
 	case v.MySQL():
 		paths = []string{`"github.com/go-sql-driver/mysql"`}
 	case v.Postgres() || !v.Gorm():

@@ -22,6 +22,8 @@ type Spec struct {
 
 	// testDriver is the driver of the generated tests, or zero for the default.
 	testDriver sqlDriver
+	// pgx4 selects version 4 of the driver pgx.
+	pgx4 bool
 	// client is set while the file of a wrapped client is rendered.
 	client Client
 }

@@ -18,10 +18,18 @@ import (
 // poolDrivers maps the types of database handles to the values of -driver.
 var poolDrivers = map[string]string{
 	"database/sql.DB": "sql", "github.com/jackc/pgx/v5/pgxpool.Pool": "pgx", "github.com/jmoiron/sqlx.DB": "sqlx",
-	"gorm.io/gorm.DB": "gorm", "github.com/uptrace/bun.DB": "bun",
+	"gorm.io/gorm.DB": "gorm", "github.com/uptrace/bun.DB": "bun", pgx4Pool: "pgx",
 }
 
-func (m *module) driverOf(x ast.Expr) string { return poolDrivers[typeName(m.typeOf(x))] }
+const pgx4Pool = "github.com/jackc/pgx/v4/pgxpool.Pool"
+
+func (m *module) driverOf(x ast.Expr) string {
+	name := typeName(m.typeOf(x))
+	if name == pgx4Pool && m.mentions([]string{"github.com/jackc/pgx/v5/pgxpool"}, "Pool", "New", "NewWithConfig") {
+		return "" // the outbox is generated for the newer version
+	}
+	return poolDrivers[name]
+}
 
 // opensPool reports whether x calls a library function that returns a database handle.
 func (m *module) opensPool(x ast.Expr) bool {
@@ -55,7 +63,7 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 		}
 	}
 	if len(sites) == 0 && len(starts) == 0 {
-		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because no pool of database/sql, pgx v5, sqlx, gorm or bun was found for this publish. "+
+		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because no pool of database/sql, pgx, sqlx, gorm or bun was found for this publish. "+
 			"Add these lines where the program opens it:\n    %[1]s.Start(db)\n    defer %[1]s.Stop()", p.outbox.Package))
 	}
 	stopped := map[*ast.FuncDecl]bool{}
