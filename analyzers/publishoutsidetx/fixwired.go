@@ -55,9 +55,8 @@ func wiredOutbox(file *fix.File) *types.Func {
 // transaction of the change, so that the outbox stores the message.
 func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []finding.Fix {
 	write := pairedCall(publish, f)
+	publish = spawningCall(publish, write)
 	switch {
-	case inGoroutine(publish, write):
-		return fix.Decline("the publish runs in a goroutine, which cannot share the transaction", "publish synchronously, which the outbox makes cheap, and run the fix again")
 	case f.Category == beforeWrite:
 		return declineAfter("the publish comes before the write", "move the publish below the write")
 	case write == nil || write.Body() != publish.Body():
@@ -70,7 +69,7 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 	reason := errors.New("the write and the publish are not in one sequence of statements")
 	for i, stmts := range regions(write, publish) {
 		change := publish.Change()
-		assumptions, err := txregion.Enclose(change, publish.File, stmts, regionID(publish, stmts[0]))
+		assumptions, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg(), regionID(publish, stmts[0]))
 		if err != nil {
 			reason = err
 			continue
@@ -95,11 +94,15 @@ func pairedCall(publish *fix.Site, f *finding.Finding) *fix.Site {
 	return nil
 }
 
-func inGoroutine(publish, write *fix.Site) bool {
-	return slices.ContainsFunc(publish.Around, func(n ast.Node) bool {
-		_, isGo := n.(*ast.GoStmt)
-		return isGo && (write == nil || !slices.Contains(write.Around, n))
-	})
+// spawningCall returns the call of the outermost go statement that contains publish but not
+// write, or else publish.
+func spawningCall(publish, write *fix.Site) *fix.Site {
+	for _, n := range slices.Backward(publish.Around) {
+		if spawn, ok := n.(*ast.GoStmt); ok && write != nil && !slices.Contains(write.Around, n) {
+			return publish.Enclosing(spawn.Call)
+		}
+	}
+	return publish
 }
 
 // txInScope returns the only transaction that the function of a publish uses and that is in

@@ -58,7 +58,7 @@ func renderWired(s Spec, clients []Client) ([]File, error) {
 	if len(clients) == 0 {
 		return nil, nil
 	}
-	files, err := render(s, "context.go", "routes.go", "start.go", "routes_test.go")
+	files, err := render(s, "context.go", "async.go", "routes.go", "start.go", "async_test.go", "routes_test.go")
 	if err != nil {
 		return nil, err
 	}

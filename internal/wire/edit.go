@@ -105,6 +105,10 @@ func (e *editor) insertAfter(n ast.Node, lines string) {
 	if rest := e.restOfLine(n, pos); strings.HasPrefix(strings.TrimSpace(rest), "//") {
 		pos += token.Pos(len(rest))
 	}
+	if rest, blank := strings.CutPrefix(lines, "\n"); blank {
+		e.insert(n, pos, "\n")
+		lines = rest
+	}
 	e.insert(n, pos, strings.ReplaceAll("\n"+lines, "\n", e.newline(n)))
 }
 
@@ -140,6 +144,8 @@ func (e *editor) addImport(file *ast.File, spec string, standard bool) {
 		e.insertAfter(file.Name, "\nimport "+spec)
 	case !decl.Lparen.IsValid() || len(decl.Specs) == 0:
 		e.insertAfter(decl, "import "+spec)
+	case standard && spec < decl.Specs[0].(*ast.ImportSpec).Path.Value:
+		e.insert(file, decl.Specs[0].Pos(), spec+e.newline(decl.Specs[0]))
 	case standard:
 		e.insertAfter(decl.Specs[0], spec)
 	default:

@@ -28,27 +28,30 @@ type shopOutcome struct{ failed, rows, messages string }
 func TestCallSiteFixes(t *testing.T) {
 	normal := shopOutcome{
 		failed:   "compensated",
-		rows:     "charged closure early hidden1 hidden2 inside legacy loop1 loop2 optional readback refunded repository scope swallowed twice1 twice2",
-		messages: "repository hidden legacy swallowed readback loop2 optional twice1 twice2 twice3 scope closure inside",
+		rows:     "background canceled charged closure continued early hidden1 hidden2 inside legacy loop1 loop2 optional readback refunded repository scope spawned swallowed twice1 twice2",
+		messages: "repository hidden legacy swallowed readback loop2 optional twice1 twice2 twice3 scope closure inside canceled spawned background continued resumed",
 	}
 	withoutTable := shopOutcome{
-		failed: "repository hidden legacy swallowed readback compensated twice scope closure inside",
+		failed: "repository hidden legacy swallowed readback compensated twice scope closure inside canceled spawned background continued",
 		rows:   "charged early loop1 refunded",
 	}
 	tool, postgres := build(t), servers.Postgres(t)
 	for _, c := range []struct {
-		db, driver, store string
-		replace           []string
+		name, db, driver, store string
+		replace                 []string
 	}{
-		{"postgres", "sql", "sql.go", nil},
-		{"postgres", "pgx", "pgx.go", nil},
-		{"postgres", "gorm", "gorm.go", nil},
-		{"mysql", "sqlx", "sql.go", []string{
+		{"sql", "postgres", "sql", "sql.go", nil},
+		{"pgx5", "postgres", "pgx", "pgx.go", nil},
+		{"pgx4", "postgres", "pgx", "pgx.go", []string{
+			"pgx/v5/pgconn", "pgconn", "pgx/v5", "pgx/v4", "pgxpool.New", "pgxpool.Connect", "pgx.BeginFunc(ctx, s.db,", "s.db.BeginFunc(ctx,",
+		}},
+		{"gorm", "postgres", "gorm", "gorm.go", nil},
+		{"sqlx", "mysql", "sqlx", "sql.go", []string{
 			"$1", "?", "*sql.DB", "*sqlx.DB", `sql.Open("pgx"`, `sqlx.Open("mysql"`,
 			`"github.com/jackc/pgx/v5/stdlib"`, "\"github.com/go-sql-driver/mysql\"\n\t\"github.com/jmoiron/sqlx\"",
 		}},
 	} {
-		t.Run(c.db+"/"+c.driver, func(t *testing.T) {
+		t.Run(c.name, func(t *testing.T) {
 			db, dsn := shopDatabase(t, c.db, postgres)
 			dir := shopModule(t, c.store, c.replace...)
 			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
@@ -59,6 +62,10 @@ func TestCallSiteFixes(t *testing.T) {
 			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
 			if c.driver == "sql" {
 				run(t, dir, nil, "go", "test", "-vet=off", "./shop")
+			}
+			if c.name == "pgx4" { // TestWritten covers the other drivers
+				run(t, dir, nil, tool, "scaffold", "inbox")
+				run(t, dir, []string{"TEST_DATABASE_URL=" + postgres}, "go", "test", "-vet=off", "./outbox", "./inbox")
 			}
 			runShop(t, dir, db, dsn, withoutTable)
 			_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
@@ -71,7 +78,10 @@ func TestCallSiteFixes(t *testing.T) {
 
 func testCallSiteHazards(t *testing.T, tool string) {
 	dir := shopModule(t, "sql.go")
-	install(t, filepath.Join(dir, "store"), "callsites/hazards.go")
+	files := []string{"hazards.go", "cache.go"}
+	for _, file := range files {
+		install(t, filepath.Join(dir, "store"), "callsites/"+file)
+	}
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", "postgres", "-driver", "sql")
 	out, _ := exec.Command(tool, "-C", dir, "-f", "json", "./...").Output() // findings set the exit code
 	var report struct {
@@ -82,26 +92,42 @@ func testCallSiteHazards(t *testing.T, tool string) {
 		}
 	}
 	must(t, json.Unmarshal(out, &report))
-	reasons := map[int]string{}
-	for _, f := range report.Findings {
-		if filepath.Base(f.File) == "hazards.go" {
-			reasons[f.Line] += f.NoFix.Reason + "; " + f.NoFix.Next
+	for _, file := range files {
+		reasons := map[int]string{}
+		for _, f := range report.Findings {
+			if filepath.Base(f.File) == file {
+				reasons[f.Line] += f.NoFix.Reason + "; " + f.NoFix.Next
+			}
+		}
+		for i, line := range strings.Split(read(t, filepath.Join(dir, "store", file)), "\n") {
+			if _, want, ok := strings.Cut(line, "// no fix: "); ok && !strings.Contains(reasons[i+1], want) {
+				t.Errorf("%s:%d: the reason is %q, want %q", file, i+1, reasons[i+1], want)
+			}
 		}
 	}
-	for i, line := range strings.Split(read(t, filepath.Join(dir, "store", "hazards.go")), "\n") {
-		if _, want, ok := strings.Cut(line, "// no fix: "); ok && !strings.Contains(reasons[i+1], want) {
-			t.Errorf("hazards.go:%d: the reason is %q, want %q", i+1, reasons[i+1], want)
-		}
+
+	diff := func(procs string) string {
+		cmd := exec.Command(tool, "-C", dir, "-cache=off", "-fix", "-unsafe-fixes", "-diff", "./...")
+		cmd.Env = append(cmd.Environ(), "GOMAXPROCS="+procs)
+		out, _ := cmd.CombinedOutput()
+		return string(out)
+	}
+	patch := diff("1")
+	if want := "+\toutbox.AfterCommit(txCtx, func() {\n+\t\tevict(ctx, id)\n"; strings.Count(patch, want) != 1 {
+		t.Errorf("want %q once in:\n%s", want, patch)
+	}
+	if again := diff("4"); again != patch {
+		t.Errorf("the fixes differ between runs:\n%s\nand:\n%s", patch, again)
 	}
 }
 
 func shopModule(t *testing.T, store string, replacements ...string) string {
 	dir := module(t)
-	for file, pkg := range map[string]string{"main.go": ".", "bus.go": "bus", "shop.go": "shop", "shop_test.go": "shop", store: "store"} {
+	for file, pkg := range map[string]string{"main.go": ".", "bus.go": "bus", "shop.go": "shop", "async.go": "shop", "shop_test.go": "shop", store: "store"} {
 		install(t, filepath.Join(dir, pkg), "callsites/"+file, replacements...)
 	}
 	if store == "pgx.go" {
-		install(t, filepath.Join(dir, "queries"), "callsites/queries.go")
+		install(t, filepath.Join(dir, "queries"), "callsites/queries.go", replacements...)
 	}
 	return dir
 }
@@ -154,7 +180,7 @@ func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome)
 	must(t, err)
 
 	var log strings.Builder
-	flows := strings.Fields("repository hidden legacy swallowed readback early compensated loop optional twice scope closure inside")
+	flows := strings.Fields("repository hidden legacy swallowed readback early compensated loop optional twice scope closure inside canceled spawned background continued")
 	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), flows...)
 	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url}, &log
 	stdin, err := cmd.StdinPipe()

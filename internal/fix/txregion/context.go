@@ -106,9 +106,9 @@ func (f *frame) isRelayedParam(v *types.Var, assumed []*types.Var) bool {
 // values of x.
 func (f *frame) pass(x ast.Expr) {
 	f.needsCtx = true
-	switch text := types.ExprString(x); {
+	switch {
 	case f.carries(x, nil):
-	case text == f.base && isVisible(f.File, x, f.extent.Pos(), ""), text == "context.TODO()" && !f.isRegion && f.carrier == nil:
+	case types.ExprString(x) == f.base && isVisible(f.File, x, f.extent.Pos(), ""):
 		f.edits(x).Replace(x, f.context(x))
 	default:
 		e := f.edits(x)
@@ -228,6 +228,9 @@ func (f *frame) addDispatcher(user *fix.Edits, call *ast.CallExpr, method *types
 		return ""
 	}
 	name := iface.Name() + strings.ToUpper(method.Name()[:1]) + method.Name()[1:] + suffix
+	if method.Exported() { // other packages may call it through an interface that embeds iface
+		name = strings.ToUpper(name[:1]) + name[1:]
+	}
 	if file.Types.Scope().Lookup(name) == nil {
 		e := f.change.In(file)
 		e.Between(file.Syntax.FileEnd, file.Syntax.FileEnd, dispatcher(e, name, iface, method))

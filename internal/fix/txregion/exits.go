@@ -24,7 +24,7 @@ func (x *exits) walkRegion() {
 		return
 	}
 	for _, s := range x.region {
-		x.walk(s)
+		x.step(s)
 	}
 	if last := x.region[len(x.region)-1]; x.inTx {
 		x.fail(last, "may leave a transaction open")
@@ -88,7 +88,7 @@ func (x *exits) leave(list []ast.Stmt) {
 		}
 	}
 	for _, s := range list[:end] {
-		x.walk(s)
+		x.step(s)
 	}
 	ret := finalReturn(list)
 	switch {
@@ -176,14 +176,7 @@ func (x *exits) commitInReturn(ret *ast.ReturnStmt) {
 	e.Behind(err, after+indent+"\t"+prefix+"err"+indent+"}"+indent+prefix+x.unit+".Commit()")
 }
 
-func hasCall(x ast.Expr) bool {
-	for n := range ast.Preorder(x) {
-		if _, ok := n.(*ast.CallExpr); ok {
-			return true
-		}
-	}
-	return false
-}
+func hasCall(x ast.Expr) bool { return contains[*ast.CallExpr](x) }
 
 // checkedCommit returns a commit to put beside the statement at. A failed commit is a
 // failed write, so it is handled like one where that code fits.
@@ -192,6 +185,7 @@ func (x *exits) checkedCommit(at ast.Stmt) string {
 		return "if " + err + " := " + x.unit + ".Commit(); " + err + " != nil " + fix.Braced(handler)
 	}
 	results := x.site.Results()
+	var model *ast.IfStmt
 	for i, s := range x.region {
 		check := errorCheck(x.File, s)
 		if check == nil || !x.isReusable(check, at) {
@@ -201,9 +195,17 @@ func (x *exits) checkedCommit(at ast.Stmt) string {
 		if tested == nil && i > 0 {
 			tested = x.region[i-1]
 		}
-		if !endsInError(results) || tested != nil && x.EffectsOf(tested).Any(fix.WritesStore) {
-			return commit(x.Source(testedError(x.File, check.Cond)), x.Unindented(check.Body.List...))
+		var effects fix.Effects
+		if tested != nil {
+			effects = x.EffectsOf(tested)
 		}
+		// After another check, a call that only controls the transaction is its commit.
+		if model == nil && (!endsInError(results) || effects.Any(fix.WritesStore)) || model != nil && effects == fix.Transacts {
+			model = check
+		}
+	}
+	if model != nil {
+		return commit(x.Source(testedError(x.File, model.Cond)), x.Unindented(model.Body.List...))
 	}
 	if !endsInError(results) {
 		x.fail(at, "is in a function that has no way to report a failed commit")

@@ -16,8 +16,8 @@ var errNoMessage = errors.New("the publish does not reach a client call that the
 
 // Enclose runs consecutive statements in a new unit, in which the outbox also stores their
 // messages. The names of the new variables end in id.
-func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, id string) (assumptions []string, err error) {
-	w := newWalker(c, file, joinStatements|storeMessages)
+func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package, id string) (assumptions []string, err error) {
+	w := newWalker(c, file, joinStatements|storeMessages, outbox)
 	if w.dbtx == nil {
 		return nil, errNoRuntime
 	}
@@ -36,22 +36,26 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, id string) (assump
 		return nil, errNoMessage
 	}
 	e := c.In(file)
-	e.InsertBefore(stmts[0], f.ctx+", "+f.exits.unit+" := "+e.Import(w.outbox)+".Begin("+f.base+")\ndefer "+f.exits.unit+".Rollback()")
+	e.InsertBefore(stmts[0], f.ctx+", "+f.exits.unit+" := "+e.Import(outbox.Path())+".Begin("+f.base+")\ndefer "+f.exits.unit+".Rollback()")
 	return w.assumptions, nil
 }
 
 // StoreIn makes the outbox store the messages of a call in the open transaction tx.
 // withTx is the outbox's function that adds a transaction to a context.
 func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assumptions []string, err error) {
-	w := newWalker(c, call.File, storeMessages)
+	w := newWalker(c, call.File, storeMessages, withTx.Pkg())
 	if w.dbtx == nil {
 		return nil, errNoRuntime
 	}
 	f := w.regionFrame(call.File, call.Call, "")
 	f.base = f.baseContext([]ast.Stmt{&ast.ExprStmt{X: call.Call}})
 	f.ctx = c.In(call.File).Qualified(withTx) + "(" + f.base + ", " + tx + ")"
-	f.walk(call.Call)
-	if w.err == nil && w.outbox != withTx.Pkg().Path() {
+	if spawn, ok := call.Around[1].(*ast.GoStmt); ok {
+		f.walk(spawn)
+	} else {
+		f.walk(call.Call)
+	}
+	if w.err == nil && w.messages == 0 {
 		return nil, errNoMessage
 	}
 	return w.assumptions, w.err

@@ -25,7 +25,7 @@ const (
 // variable ctx carries. The caller declares that variable around the nodes, and judges
 // their publishes and requests to other services.
 func Join(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
-	w := newWalker(c, file, joinStatements)
+	w := newWalker(c, file, joinStatements, nil)
 	if w.dbtx == nil {
 		return nil, errNoRuntime
 	}
@@ -84,15 +84,20 @@ type walker struct {
 	derived map[ast.Expr]bool
 	// writes and messages count the operations moved into the transaction so far.
 	writes, messages int
-	// outbox is the import path of the outbox that stores the messages.
-	outbox      string
+	// outbox stores the messages. It is nil unless that is a goal.
+	outbox *types.Package
+	// spawner is the package of the go statement whose goroutine is being inlined, or nil.
+	spawner     *types.Package
+	cache       cacheState
 	assumptions []string
 	err         error
 }
 
 type visit struct {
-	fn    ast.Node
-	entry state
+	fn      ast.Node
+	entry   state
+	spawner *types.Package
+	cache   cacheState
 }
 
 // A summary is the result of walking a callee.
@@ -102,8 +107,8 @@ type summary struct {
 	exit             state
 }
 
-func newWalker(c *fix.Change, file *fix.File, g goal) *walker {
-	return &walker{goal: g, change: c, module: file.Module, home: file.Types.Path(), dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
+func newWalker(c *fix.Change, file *fix.File, g goal, outbox *types.Package) *walker {
+	return &walker{goal: g, outbox: outbox, change: c, module: file.Module, home: file.Types.Path(), dbtx: runtimeFor(file), visits: map[visit]*summary{}, derived: map[ast.Expr]bool{}}
 }
 
 func (w *walker) assume(text string) {
@@ -173,8 +178,13 @@ func (f *frame) label(n ast.Node) string {
 	case ast.Expr:
 		subject = shortName(n)
 	}
+	return subject + " (" + f.place(n) + ")"
+}
+
+// place returns the file name and line of n.
+func (f *frame) place(n ast.Node) string {
 	pos := f.Fset.Position(n.Pos())
-	return fmt.Sprintf("%s (%s:%d)", subject, filepath.Base(pos.Filename), pos.Line)
+	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
 }
 
 func shortName(x ast.Expr) string {
@@ -201,6 +211,9 @@ func (f *frame) walk(root ast.Node) {
 }
 
 func (f *frame) visit(n ast.Node) (descend bool) {
+	if f.spawner != nil {
+		f.checkBlocking(n)
+	}
 	switch n := n.(type) {
 	case *ast.CallExpr:
 		f.call(n)
@@ -221,10 +234,12 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 	case *ast.DeferStmt:
 		f.deferStmt(n)
 	case *ast.GoStmt:
-		// A goroutine that only reports a failure is independent of the transaction.
-		if reports := f.failing && !f.mentionsContext(n); !reports && (f.pending || f.EffectsOf(n).Any(unitEffects)) {
-			f.fail(n, "starts a goroutine, which cannot share the transaction")
+		f.goStmt(n)
+	case *ast.TypeAssertExpr:
+		if !f.isRegion && f.goal&storeMessages != 0 && f.carries(n.X, nil) && fix.IsContext(f.Info.TypeOf(n.X)) {
+			f.fail(n, "depends on the type of the context, which the transaction would wrap")
 		}
+		return true
 	case *ast.UnaryExpr:
 		if n.Op == token.ARROW && f.messages > 0 && f.mayBeReply(f.Info.TypeOf(n.X)) {
 			f.fail(n, awaitsReply)
@@ -390,6 +405,9 @@ func (f *frame) deferStmt(s *ast.DeferStmt) {
 }
 
 func (f *frame) call(call *ast.CallExpr) {
+	if f.rescheduled(call) {
+		return
+	}
 	f.walk(call.Fun)
 	for _, arg := range call.Args {
 		f.walk(arg)
@@ -430,7 +448,7 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 	switch {
 	case info.Outbox == "" || !wrapped:
 		f.fail(call, "does not go through the outbox")
-	case f.outbox != "" && f.outbox != info.Outbox:
+	case f.outbox.Path() != info.Outbox:
 		f.fail(call, "goes through a second outbox")
 	default:
 		if some, all := info.Relayed(f.home); !some && !f.Program.Catalog().OutboxTable("outbox") {
@@ -440,9 +458,12 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 		}
 		f.assume("the outbox table is in the database of the change")
 		f.assume("messages that are still published directly may overtake this one")
-		f.outbox = info.Outbox
 		f.messages++
-		f.pass(wrapper.Args[0])
+		if ctx := wrapper.Args[0]; types.ExprString(ctx) == "context.TODO()" { // a placeholder from wiring
+			f.edits(ctx).Replace(ctx, f.context(ctx))
+		} else {
+			f.pass(ctx)
+		}
 	}
 }
 
@@ -497,6 +518,16 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 	switch {
 	case info.Kind == catalog.Receive && f.messages > 0:
 		f.fail(call, awaitsReply)
+	case f.goal&storeMessages != 0 && (f.spawner != nil || f.pending && !f.failing) && f.delays(call, fn):
+		f.fail(call, "would keep the transaction open while it sleeps")
+	case info.KeyValue && f.cache == cacheStale:
+		f.fail(call, "may depend on a cache update that "+early)
+	case info.KeyValue && f.cache >= cacheProbing:
+		if info.Effects.Any(fix.WritesStore) {
+			f.cache = cacheUpdated
+		}
+	case f.spawner != nil && !f.failing && info.Effects.Any(fix.CallsOut):
+		f.fail(call, early)
 	case f.goal&joinStatements == 0:
 		if info.Kind == catalog.Commit {
 			f.fail(call, "may end the transaction before the message is stored")
@@ -512,13 +543,33 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		if f.pending || info.Effects.Any(fix.WritesStore|fix.Transacts) {
 			f.fail(call, "uses a store or driver that cannot join the transaction")
 		}
-	case !f.pending || f.failing || f.goal&storeMessages == 0:
+	case f.failing || f.goal&storeMessages == 0:
+	case !f.pending:
+		if f.begun && !f.inTx && info.Effects.Any(fix.CallsOut) {
+			f.assume("the transaction may hold its connection during " + f.label(call))
+		}
 	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun):
 	case f.mayFail(call) && (fn == nil || f.module.Declares(fn) || f.contextArg(call) != nil || f.isClientMethod(call, fn)):
 		f.fail(call, "has unknown effects and "+early)
 	}
+}
+
+// delays reports whether call sleeps, other than between the attempts of a loop that ends
+// on success.
+func (f *frame) delays(call *ast.CallExpr, fn *types.Func) bool {
+	if fn == nil || fn.FullName() != "time.Sleep" {
+		return false
+	}
+	loop, ok := f.Enclosing(call).Innermost().(ast.Stmt)
+	if !ok || loopBody(loop) == nil || !fix.Encloses(f.extent, loop) {
+		return true
+	}
+	return !f.failing && !slices.ContainsFunc(loopBody(loop).List, func(s ast.Stmt) bool {
+		check, ok := s.(*ast.IfStmt)
+		return ok && f.MentionsError(check.Cond) && testedError(f.File, check.Cond) == nil
+	})
 }
 
 // isClientMethod reports whether fn is a method of an unknown library's object that a field
@@ -621,7 +672,7 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 
 // function walks a callee and reports whether it needs the context.
 func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
-	key := visit{callee.Node, f.state}
+	key := visit{callee.Node, f.state, f.spawner, f.cache}
 	sum := f.visits[key]
 	if sum != nil {
 		if !sum.done && callee.EffectsOf(callee.Node).Any(unitEffects) {
