@@ -231,7 +231,9 @@ var addressKey = names(`(?i)addrs?|address|brokers|url|"bootstrap.servers"`)
 func (p *planner) addresses(x ast.Expr, field string, active map[*types.Var]bool) []address {
 	here := p.programs(x)
 	text, operands := p.addressParts(x, field)
-	if sel, ok := x.(*ast.SelectorExpr); ok && len(operands) > 0 {
+	if sel, ok := x.(*ast.SelectorExpr); ok && field != "" && p.isInjected(sel) {
+		operands = nil // follow the field's value below
+	} else if ok && len(operands) > 0 {
 		return p.addresses(sel.X, strings.TrimSuffix(sel.Sel.Name+"."+field, "."), active)
 	}
 	if v := p.variable(x); v != nil && !active[v] && len(p.assigned[v]) > 0 && len(operands) == 0 {
@@ -263,6 +265,12 @@ func (p *planner) addresses(x ast.Expr, field string, active map[*types.Var]bool
 		list = longer
 	}
 	return list
+}
+
+// isInjected reports whether sel is a field of a method's receiver that is set in one place.
+func (m *module) isInjected(sel *ast.SelectorExpr) bool {
+	owner := m.variable(sel.X)
+	return owner != nil && owner.Kind() == types.RecvVar && len(m.assigned[m.variable(sel)]) == 1
 }
 
 // addressParts splits x into a text of its own and the operands that may hold an address.

@@ -95,7 +95,7 @@ func redis(t *testing.T) string {
 // occur in the command's output or in the wired source; one after "!" must not be in the source.
 func TestWiring(t *testing.T) {
 	tool := build(t)
-	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "injected": "\r\n", "refused": "\n", "manual": "\n"} {
+	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "settings": "\n", "injected": "\r\n", "refused": "\n", "manual": "\n"} {
 		t.Run(name, func(t *testing.T) {
 			dir := module(t)
 			file := filepath.Join(dir, name, "main.go")
