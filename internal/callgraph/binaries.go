@@ -1,6 +1,7 @@
 package callgraph
 
 import (
+	"bytes"
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
@@ -13,8 +14,13 @@ import (
 // runs in one process only if their sets intersect.
 // The zero value is empty, and equal sets compare equal.
 type BinarySet struct {
-	bits string // without trailing bytes that equal rest
-	rest byte   // the value of all further bytes
+	bits  string // without trailing bytes that equal rest
+	rest  byte   // the value of all further bytes
+	first int    // the number of leading zero bytes in bits
+}
+
+func newBinarySet(bits []byte, rest byte) BinarySet {
+	return BinarySet{string(bits), rest, len(bits) - len(bytes.TrimLeft(bits, "\x00"))}
 }
 
 // AllBinaries contains every main package, and stands for unknown ones too.
@@ -25,7 +31,7 @@ func (s BinarySet) IsEmpty() bool { return s == BinarySet{} }
 
 // Intersects reports whether s and t have a common member.
 func (s BinarySet) Intersects(t BinarySet) bool {
-	for i := min(len(s.bits), len(t.bits)) - 1; i >= 0; i-- {
+	for i := min(len(s.bits), len(t.bits)) - 1; i >= max(s.first, t.first); i-- {
 		if s.bits[i]&t.bits[i] != 0 {
 			return true
 		}
@@ -55,7 +61,7 @@ func (s BinarySet) combine(t BinarySet, op func(x, y byte) byte) BinarySet {
 			end = i + 1
 		}
 	}
-	return BinarySet{string(bits[:end]), rest}
+	return newBinarySet(bits[:end], rest)
 }
 
 func (s BinarySet) at(i int) byte {
@@ -81,7 +87,7 @@ func (p *Graph) markBinaries(units []*lower.Unit) {
 		count++
 	}
 	for path, bits := range sets {
-		p.binaries[path] = BinarySet{bits: string(bits)}
+		p.binaries[path] = newBinarySet(bits, 0)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // IsUnreachable reports whether no binary of the module can run f. If found is set,
@@ -63,8 +64,9 @@ type liveness struct {
 // interfaceDecl is an interface that keeps methods alive. A generic one is matched
 // by method name only.
 type interfaceDecl struct {
-	of      *types.Interface
-	generic bool
+	of        *types.Interface
+	generic   bool
+	signature uint32 // the hash of the indexed method
 }
 
 // declaration is the syntax of a function or type with its type information.
@@ -157,7 +159,7 @@ func (l *liveness) visit(o types.Object) {
 	if t, ok := o.(*types.TypeName); ok {
 		if n, ok := types.Unalias(t.Type()).(*types.Named); ok && n.Obj() == t {
 			for m := range n.Methods() {
-				if l.reflects && m.Exported() || l.implements(n, m.Name()) {
+				if l.reflects && m.Exported() || l.implements(n, m) {
 					l.markLive(m)
 				}
 			}
@@ -214,9 +216,10 @@ func usesMethodReflection(f *types.Func) bool {
 
 // implements reports whether t implements an interface that declares the method. If
 // either is generic, the name is enough.
-func (l *liveness) implements(t *types.Named, method string) bool {
-	return slices.ContainsFunc(l.methods[method], func(w interfaceDecl) bool {
-		return w.generic || t.TypeParams() != nil || types.Implements(types.NewPointer(t), w.of)
+func (l *liveness) implements(t *types.Named, method *types.Func) bool {
+	signature := ssax.HashSignature(method.Signature())
+	return slices.ContainsFunc(l.methods[method.Name()], func(w interfaceDecl) bool {
+		return w.generic || t.TypeParams() != nil || w.signature == signature && types.Implements(types.NewPointer(t), w.of)
 	})
 }
 
@@ -247,7 +250,7 @@ func (l *liveness) addInterfaceLiterals(u *lower.Unit, f *ast.File) {
 func (l *liveness) addInterface(t types.Type, generic bool) {
 	if i, ok := t.(*types.Interface); ok {
 		for m := range i.Methods() {
-			l.methods[m.Name()] = append(l.methods[m.Name()], interfaceDecl{i, generic})
+			l.methods[m.Name()] = append(l.methods[m.Name()], interfaceDecl{i, generic, ssax.HashSignature(m.Signature())})
 		}
 	}
 }

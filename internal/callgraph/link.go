@@ -54,6 +54,7 @@ type candidates struct {
 	// Converted is the set of types that are converted to an interface.
 	Converted map[types.Type]bool
 
+	binaries     map[string][]BinarySet      // of each type in ByMethod
 	implementers map[types.Type][]types.Type // cache of implementing
 }
 
@@ -67,7 +68,7 @@ func (p *Linker) ConcreteTypes() candidates {
 }
 
 func (p *Linker) indexTypes() candidates {
-	c := candidates{map[string][]types.Type{}, map[types.Type]bool{}, map[types.Type][]types.Type{}}
+	c := candidates{map[string][]types.Type{}, map[types.Type]bool{}, map[string][]BinarySet{}, map[types.Type][]types.Type{}}
 	var all []types.Type
 	for _, t := range p.convertedTypes.Keys() {
 		if !types.IsInterface(t) {
@@ -100,6 +101,7 @@ func (p *Linker) indexTypes() candidates {
 		for i := range set.Len() {
 			name := set.At(i).Obj().Name()
 			c.ByMethod[name] = append(c.ByMethod[name], t)
+			c.binaries[name] = append(c.binaries[name], p.out.binariesOfType(t))
 		}
 	}
 	return c
@@ -112,15 +114,18 @@ func (p *Linker) implementing(c candidates, named types.Type) []types.Type {
 	iface := named.Underlying().(*types.Interface)
 	list, ok := c.implementers[named]
 	if !ok {
-		for i := range iface.NumMethods() {
-			if have := c.ByMethod[iface.Method(i).Name()]; i == 0 || len(have) < len(list) {
-				list = have
+		rarest := ""
+		for m := range iface.Methods() {
+			if rarest == "" || len(c.ByMethod[m.Name()]) < len(c.ByMethod[rarest]) {
+				rarest = m.Name()
 			}
 		}
-		programs := p.out.binariesOfType(named)
-		list = slices.DeleteFunc(slices.Clone(list), func(t types.Type) bool {
-			return !programs.Intersects(p.out.binariesOfType(t)) || !types.Implements(t, iface) || ssax.IsTestDouble(t)
-		})
+		programs, binaries := p.out.binariesOfType(named), c.binaries[rarest]
+		for i, t := range c.ByMethod[rarest] {
+			if programs.Intersects(binaries[i]) && types.Implements(t, iface) && !ssax.IsTestDouble(t) {
+				list = append(list, t)
+			}
+		}
 		c.implementers[named] = list
 	}
 	return list

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
-	xtypeutil "golang.org/x/tools/go/types/typeutil"
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/memo"
+	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 // An Index lists the uses of fields, globals and functions, which SSA does not.
@@ -36,7 +36,7 @@ type methodKey struct {
 }
 
 func keyOf(name string, sig *types.Signature) methodKey {
-	return methodKey{name, xtypeutil.Hasher{}.Hash(sig)}
+	return methodKey{name, ssax.HashSignature(sig)}
 }
 
 // An invocation is an interface call and the package that contains it, if any.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	xtypeutil "golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -116,3 +117,7 @@ func IsUninstantiated(fn *ssa.Function) bool {
 	}
 	return fn.TypeParams().Len() > 0 && len(fn.TypeArgs()) == 0 || strings.HasPrefix(fn.Synthetic, "instantiation wrapper")
 }
+
+// HashSignature returns a hash that is equal for an interface method and its
+// implementations. Comparing it first avoids most calls of [types.Implements].
+func HashSignature(sig *types.Signature) uint32 { return xtypeutil.Hasher{}.Hash(sig) }
