@@ -42,7 +42,7 @@ func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 		if chain.Path[level].Node != s.chain.Path[at].Node {
 			continue
 		}
-		out.Shared = out.Shared || !s.atField() && len(r.guards.NonHandlerChains(chain, level)) > 0
+		out.Shared = out.Shared || !s.atField() && r.guards.IsShared(chain, level)
 		for _, set := range s.assignments(chain) {
 			fromClock := set.From.Has(ir.FromNondeterministic)
 			if !fromClock && !slices.Contains(out.Sets, set.Name) {

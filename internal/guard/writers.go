@@ -89,11 +89,14 @@ func (fd *Finder) indexWrites() *writeIndex {
 		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
 		for _, chain := range fd.To(f, n) {
 			fd.indexWrite(out, chain, e, &chain)
-			for _, other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
+			for other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
 				nearest := other.Path[max(len(other.Path)-limit.CallChainContext.Max(), 0):]
 				if !slices.ContainsFunc(others, func(path []paths.Frame) bool { return slices.Equal(path, nearest) }) {
 					others = append(others, nearest)
 					fd.indexWrite(out, other, e, nil)
+				}
+				if len(nearest) < len(other.Path) {
+					break // the remaining chains end in the same calls
 				}
 			}
 		}

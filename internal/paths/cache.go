@@ -18,6 +18,7 @@ type codeCache struct {
 	callees      memo.Map[callInTree, []target]
 	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]
+	otherCallers memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
 	chains       memo.Map[Frame, chainSet]
 }
 

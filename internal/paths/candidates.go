@@ -152,7 +152,7 @@ func (w *Walker) report(act *activation, category string, first, second Witness,
 // through an error branch are ignored.
 func (w *Walker) MaySucceedWith(symbol string, all, none Bits, plain bool) bool {
 	for _, e := range w.roots[symbol] {
-		if e.err != ir.Yes && !(plain && e.failed) && !e.expected && e.state.Local&all == all && e.state.Local&none == 0 {
+		if e.err != ir.Yes && !(plain && e.failed) && !e.expected && e.local&all == all && e.local&none == 0 {
 			return true
 		}
 	}
@@ -163,8 +163,8 @@ func (w *Walker) MaySucceedWith(symbol string, all, none Bits, plain bool) bool 
 // every bit of all set. Any return counts if it has no error result.
 func (w *Walker) MayFailWith(symbol string, all Bits) bool {
 	f := w.Prog.IR.Funcs[symbol]
-	return slices.ContainsFunc(w.roots[symbol], func(e exit) bool {
-		return e.state.Local&all == all && (e.err == ir.Yes || f != nil && f.ErrResult < 0)
+	return slices.ContainsFunc(w.roots[symbol], func(e ending) bool {
+		return e.local&all == all && (e.err == ir.Yes || f != nil && f.ErrResult < 0)
 	})
 }
 
@@ -176,5 +176,5 @@ func (w *Walker) MayReturnWith(symbol string, bits Bits) bool {
 
 // MayReturnWithout is like MayReturnWith, but no bit of none may be set.
 func (w *Walker) MayReturnWithout(symbol string, bits, none Bits) bool {
-	return slices.ContainsFunc(w.roots[symbol], func(e exit) bool { return e.state.Local&bits != 0 && e.state.Local&none == 0 })
+	return slices.ContainsFunc(w.roots[symbol], func(e ending) bool { return e.local&bits != 0 && e.local&none == 0 })
 }

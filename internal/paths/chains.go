@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -76,22 +77,30 @@ func (w *Chain) TextLevel(e *ir.Effect) int {
 	return len(w.Path) - 1
 }
 
-// NonHandlerChains returns chains to the same effect that start in non-handler code
-// and join the given chain at or above level.
-func (w *Chains) NonHandlerChains(chain *Chain, level int) []Chain {
-	var out []Chain
-	for i := level; i > 0; i-- {
-		f := chain.Path[i].Func
-		if f.Parent == chain.Path[i-1].Func.Symbol {
-			continue
-		}
-		for _, c := range w.From.NonHandlerCallers(f) {
-			if !OnPath(chain.Path[i:], c.Func) {
-				out = append(out, Chain{chain.Handler, append([]Frame{Frame(c)}, chain.Path[i:]...), w.From})
+// NonHandlerChains yields the chains to the same effect that start in non-handler code
+// and join the given chain at or above level, shortest first.
+func (w *Chains) NonHandlerChains(chain *Chain, level int) iter.Seq[Chain] {
+	return func(yield func(Chain) bool) {
+		for i := level; i > 0; i-- {
+			f := chain.Path[i].Func
+			if f.Parent == chain.Path[i-1].Func.Symbol {
+				continue
+			}
+			for _, c := range w.cache.otherCallers.Get(f, w.From.NonHandlerCallers) {
+				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]Frame{Frame(c)}, chain.Path[i:]...), w.From}) {
+					return
+				}
 			}
 		}
 	}
-	return out
+}
+
+// IsShared reports whether [Chains.NonHandlerChains] yields a chain.
+func (w *Chains) IsShared(chain *Chain, level int) bool {
+	for range w.NonHandlerChains(chain, level) {
+		return true
+	}
+	return false
 }
 
 // sqlText returns the SQL text of e and the index of the frame that supplies it, or
@@ -186,9 +195,12 @@ func (w *Chain) enclosingFunc(i int) int {
 	return i
 }
 
-func (w *Chain) Calls() []ir.Call {
-	out := make([]ir.Call, len(w.Path))
-	for i, l := range w.Path {
+// Calls returns the frames of the chain as calls.
+func (w *Chain) Calls() []ir.Call { return callsOf(w.Path) }
+
+func callsOf(path []Frame) []ir.Call {
+	out := make([]ir.Call, len(path))
+	for i, l := range path {
 		out[i] = ir.Call{Func: l.Func, Node: l.Node}
 	}
 	return out
@@ -276,31 +288,42 @@ type chainSet struct {
 // share their last [limit.CallChainContext] calls, it visits each function once.
 func (w *Chains) search(to Frame) (set chainSet) {
 	type partial struct {
-		path []Frame
-		seen map[*ir.Func]bool
+		call   Frame
+		callee int    // the index in work of the rest of the path, or -1
+		tree   string // the innermost internalTree on the path
+		seen   map[*ir.Func]bool
 	}
-	for work := []partial{{path: []Frame{to}}}; len(work) > 0; work = work[1:] {
-		path, seen := work[0].path, work[0].seen
+	work := []partial{{call: to, callee: -1, tree: internalTree(to.Func.Package)}}
+	extended := []Frame{{}} // a caller, followed by the current path
+	for i := 0; i < len(work); i++ {
+		extended = extended[:1]
+		for at := i; at >= 0; at = work[at].callee {
+			extended = append(extended, work[at].call)
+		}
+		path, seen := extended[1:], work[i].seen
 		if _, ok := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol); ok {
 			if len(set.paths) == limit.CallChains.Max() {
 				return chainSet{exceeded: limit.CallChains}
 			}
-			set.paths = append(set.paths, slices.Clip(path))
+			set.paths = append(set.paths, slices.Clip(slices.Clone(path)))
 			continue
 		}
 		if len(path) == limit.CallChainContext.Max() {
 			seen = map[*ir.Func]bool{}
 		}
 		for _, c := range w.HandlerCallers(path[0].Func) {
-			if seen[c.Func] || OnPath(path, c.Func) || !sameTree(path, c.Func) || !passesTypeTests(c.Node, path[0]) {
+			if seen[c.Func] || OnPath(path, c.Func) {
 				continue
 			}
-			if next := append([]Frame{c}, path...); w.passesCallbacks(next) {
-				if seen != nil {
-					seen[c.Func] = true
-				}
-				work = append(work, partial{next, seen})
+			extended[0] = c
+			tree := internalTree(c.Func.Package)
+			if disjointTrees(tree, work[i].tree) || !passesTypeTests(c.Node, path[0]) || !w.passesCallbacks(extended) {
+				continue
 			}
+			if seen != nil {
+				seen[c.Func] = true
+			}
+			work = append(work, partial{c, i, max(tree, work[i].tree), seen})
 		}
 	}
 	return set
@@ -309,25 +332,16 @@ func (w *Chains) search(to Frame) (set chainSet) {
 // passesCallbacks reports whether each function value called on path can be the
 // next function of path. A shared helper runs only the callback of its own caller.
 func (w *Chains) passesCallbacks(path []Frame) bool {
-	var calls []ir.Call
 	for i, frame := range path[:len(path)-1] {
 		next := path[i+1].Func
 		if next.Parent == frame.Func.Symbol {
 			break // the call may only pass the closure on, so its arguments are not those of next
 		}
-		calls = append(calls, ir.Call(frame))
-		if frame.Node.Dynamic != nil && frame.Node.Static == "" && !slices.Contains(w.From.CalleesAt(calls), next.Symbol) {
+		if frame.Node.Dynamic != nil && frame.Node.Static == "" && !slices.Contains(w.From.CalleesAt(callsOf(path[:i+1])), next.Symbol) {
 			return false
 		}
 	}
 	return true
-}
-
-// sameTree reports whether f may belong to the same service as every function on
-// path.
-func sameTree(path []Frame, f *ir.Func) bool {
-	tree := internalTree(f.Package)
-	return !slices.ContainsFunc(path, func(l Frame) bool { return disjointTrees(tree, internalTree(l.Func.Package)) })
 }
 
 // OnPath reports whether path has a frame in f.

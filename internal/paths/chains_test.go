@@ -43,7 +43,7 @@ func exec(query string) { db.Exec(query) }`)
 	finder := paths.NewChains(p.Program)
 	chains := finder.To(call.Func, call.Node)
 	check(chains, "[Run exec] orders", "[Run purge exec] carts")
-	check(finder.NonHandlerChains(&chains[0], 1), "[Admin exec] users")
+	check(slices.Collect(finder.NonHandlerChains(&chains[0], 1)), "[Admin exec] users")
 }
 
 func TestSameService(t *testing.T) {

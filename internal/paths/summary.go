@@ -143,12 +143,23 @@ func (t *summaryTable) countWalk(recursive bool) {
 
 // funcSummary describes the behavior of a function for one entry state.
 type funcSummary struct {
-	input        *State
-	exits        []exit
-	returns      []exit // see exitsForCallers
+	input   *State
+	exits   []exit // nil once the walk is complete
+	returns []exit // see exitsForCallers
+	endings []ending
+	// skipsLatest reports whether a successful exit has none of the bits whose latest
+	// witness is kept.
+	skipsLatest  bool
 	pendings     []pending
 	observations []Observation
 	used         Bits // see activation.used
+}
+
+// An ending is the part of an exit that rules can query after the walk.
+type ending struct {
+	local            Bits
+	err              ir.Outcome
+	failed, expected bool
 }
 
 // exit is one abstract state in which a function returns.
@@ -374,19 +385,20 @@ func returnCells(out *State, cells []*ir.Value, in *State) {
 // privateBits returns the bits that the rule hides from the callers of f.
 func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
 	if w.opts.Private != nil {
-		return w.opts.Private(f, local, w.alwaysSetsLatest(r))
+		return w.opts.Private(f, local, !r.skipsLatest)
 	}
 	return 0
 }
 
-// alwaysSetsLatest reports whether every successful exit of r has one of the bits
-// whose latest witness is kept.
-func (w *Walker) alwaysSetsLatest(r *funcSummary) bool {
-	return !slices.ContainsFunc(r.exits, func(e exit) bool {
+// summarizeExits replaces the exits of r with the smaller forms that outlive its walk.
+func (w *Walker) summarizeExits(f *ir.Func, r *funcSummary) {
+	for _, e := range r.exits {
 		bits := e.state.Local
 		for _, t := range e.state.Txs {
 			bits |= t.Local
 		}
-		return e.err != ir.Yes && !e.failed && bits&w.opts.LatestWitness == 0
-	})
+		r.skipsLatest = r.skipsLatest || e.err != ir.Yes && !e.failed && bits&w.opts.LatestWitness == 0
+		r.endings = append(r.endings, ending{e.state.Local, e.err, e.failed, e.expected})
+	}
+	r.returns, r.exits = w.exitsForCallers(f, r), nil
 }

@@ -155,7 +155,7 @@ func inTree(ts []target, tree string) []target {
 // disjointTrees reports whether both internal trees are known and neither contains
 // the other.
 func disjointTrees(a, b string) bool {
-	return a != "" && b != "" && !strings.HasPrefix(a+"/", b+"/") && !strings.HasPrefix(b+"/", a+"/")
+	return a != "" && b != "" && a != b && !strings.HasPrefix(a+"/", b+"/") && !strings.HasPrefix(b+"/", a+"/")
 }
 
 func (w *Walker) symbolTargets(symbols []string) []target {

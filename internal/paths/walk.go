@@ -29,7 +29,7 @@ type Walker struct {
 	candidates  candidateSet
 	reported    map[eachKey]*big.Int // the sites that reportEach has paired
 	siteNumbers map[*ir.Node]int
-	roots       map[string][]exit // exits of each function walked as a root
+	roots       map[string][]ending // of each function walked as a root
 	observed    observationSet
 	trace       *Trace // nil unless recording
 
@@ -47,7 +47,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
 		reported:    map[eachKey]*big.Int{},
 		siteNumbers: map[*ir.Node]int{},
-		roots:       map[string][]exit{},
+		roots:       map[string][]ending{},
 		observed:    observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
 	}
 }
@@ -117,7 +117,7 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 		}
 	}
 	r := w.walk(f, s, params, free, true, false, internalTree(f.Package))
-	w.roots[f.Symbol] = r.exits
+	w.roots[f.Symbol] = r.endings
 	w.observed.addRoot(f, r)
 }
 
@@ -159,7 +159,7 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bo
 		}
 		r := w.blocks(act, s)
 		resolveHandleGetter(f, r)
-		r.returns = w.exitsForCallers(f, r)
+		w.summarizeExits(f, r)
 		r.pendings, r.observations, r.used = act.unresolved(), act.observations.forCallers, act.used
 		w.trace.leave(act, r)
 		return r

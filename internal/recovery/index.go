@@ -13,7 +13,8 @@ import (
 type Index struct {
 	prog *model.Program
 
-	graph func() *graph
+	graph    func() *graph
+	periodic func() map[string]bool // see IsPeriodic
 	// relays, forwarders and pollers are selected from candidates.
 	candidates func() *tableIndex[*Relay]
 	relays     func() []*Relay
@@ -37,6 +38,7 @@ type Index struct {
 func Find(prog *model.Program) *Index {
 	p := &Index{prog: prog, swept: map[string][]Query{}}
 	p.graph = sync.OnceValue(p.buildGraph)
+	p.periodic = sync.OnceValue(p.findPeriodic)
 	p.candidates = sync.OnceValue(p.findRelays)
 	p.relays = sync.OnceValue(p.selectRelays)
 	p.forwarders = sync.OnceValue(p.selectForwarders)

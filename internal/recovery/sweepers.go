@@ -91,11 +91,24 @@ func hasRecordParam(f *ir.Func, rowType string) bool {
 
 // IsPeriodic reports whether a loop in the function or in its callers waits on a
 // timer.
-func (p *Index) IsPeriodic(symbol string) bool {
-	return cfg.Reaches(func(s string) bool {
-		f := p.prog.IR.Funcs[s]
-		return f != nil && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop })
-	}, p.prog.Calls.Callers, symbol)
+func (p *Index) IsPeriodic(symbol string) bool { return p.periodic()[symbol] }
+
+func (p *Index) findPeriodic() map[string]bool {
+	var timers []string
+	callees := map[string][]string{}
+	for symbol, f := range p.prog.IR.Funcs {
+		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop }) {
+			timers = append(timers, symbol)
+		}
+		for _, caller := range p.prog.Calls.Callers(symbol) {
+			callees[caller] = append(callees[caller], symbol)
+		}
+	}
+	periodic := map[string]bool{}
+	for symbol := range cfg.Reachable(func(caller string) []string { return callees[caller] }, timers...) {
+		periodic[symbol] = true
+	}
+	return periodic
 }
 
 // IsSwept reports whether the write of s leaves a row that a sweeper selects and
