@@ -76,7 +76,7 @@ func TestProportion(t *testing.T) {
 
 // TestCorpus checks that the labels of the repository are all scorable.
 func TestCorpus(t *testing.T) {
-	for _, name := range []string{"development", "unseen"} {
+	for _, name := range []string{"development", "fresh", "heldout", "unseen"} {
 		modules, err := readCorpus(filepath.Join("../../corpus", name), "")
 		if err != nil || len(modules) == 0 {
 			t.Fatalf("%s: %d modules, error %v", name, len(modules), err)
