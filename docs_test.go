@@ -135,6 +135,32 @@ func TestDocumentedCommands(t *testing.T) {
 	}
 }
 
+func TestDocumentedMakeTargets(t *testing.T) {
+	makefile, err := os.ReadFile("Makefile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	command := regexp.MustCompile("(?m)(?:^ {4}|`)make ([\\w-]+)([^`#\n]*)")
+	variable := regexp.MustCompile(` ([A-Z]+)=`)
+	checked := 0
+	for name, text := range pages(t) {
+		for _, m := range command.FindAllStringSubmatch(text, -1) {
+			checked++
+			if !strings.Contains(string(makefile), "\n"+m[1]+":") {
+				t.Errorf("%s: the Makefile has no target %s", name, m[1])
+			}
+			for _, v := range variable.FindAllStringSubmatch(m[2], -1) {
+				if !strings.Contains(string(makefile), "$("+v[1]+")") {
+					t.Errorf("%s: the Makefile does not use %s", name, v[1])
+				}
+			}
+		}
+	}
+	if checked == 0 {
+		t.Error("no commands found")
+	}
+}
+
 // TestDocumentedFlags checks that each command accepts the flags in its help, that the
 // manual lists those of lint, and that the pages mention no others.
 func TestDocumentedFlags(t *testing.T) {
