@@ -3,6 +3,7 @@ package handlers
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -11,7 +12,7 @@ import (
 
 // constructorCalls returns the library calls that may have created the consumer or
 // delivery channel v. A parameter without callers is assumed to come from a
-// constructor of library lib in the same package.
+// constructor of library lib by dependency injection, as is a field that is never assigned.
 func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
 	m := &constructorSearch{p: p, lib: lib, seen: map[*ir.Value]bool{}}
 	m.find(f, v)
@@ -41,7 +42,10 @@ func (m *constructorSearch) find(f *ir.Func, v *ir.Value) {
 			m.find(f, v.Of[0])
 			return
 		}
-		m.kept(v.Owner + "." + v.Name)
+		m.kept(v.FieldKey())
+		if len(m.p.prog.Kept[v.FieldKey()]) == 0 && m.lib != "" && m.p.prog.Whole {
+			m.inject(f)
+		}
 	case ir.ValueGlobal:
 		m.kept(v.Name)
 	case ir.ValueChoice, ir.ValueCell:
@@ -82,6 +86,7 @@ func (m *constructorSearch) kept(key string) {
 }
 
 func (m *constructorSearch) param(f *ir.Func, index int) {
+called := false
 	for _, c := range slices.Compact(slices.Clone(m.p.calls.Callers(f.Symbol))) {
 		g := m.p.prog.Funcs[c]
 		if g == nil || g.Test {
@@ -89,31 +94,50 @@ func (m *constructorSearch) param(f *ir.Func, index int) {
 		}
 		for _, n := range g.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && index < len(n.Args) && m.p.calls.MayCall(g, n, f.Symbol) {
-				m.find(g, n.Args[index])
+				called = true
+m.find(g, n.Args[index])
 			}
 		}
 	}
-	if len(m.p.calls.Callers(f.Symbol)) == 0 && m.lib != "" {
-		m.constructors(f.Package)
+	if !called && m.lib != "" {
+		m.inject(f)
 	}
 }
 
-// constructors adds the library calls whose results the functions of pkg return.
-func (m *constructorSearch) constructors(pkg string) {
-	for _, s := range m.p.prog.InPackage(pkg) {
-		g := m.p.prog.Funcs[s]
-		if g.Test {
-			continue
+// inject adds the constructors that may provide a consumer to f: those of its package, or
+// else those of its programs if they all select one ack mode.
+func (m *constructorSearch) inject(f *ir.Func) {
+	found := m.providers(m.p.prog.InPackage(f.Package))
+	if len(found) == 0 && m.p.prog.Whole {
+		found = slices.DeleteFunc(m.providers(m.p.prog.Order), func(c ir.Call) bool {
+			from, to := m.p.calls.BinariesOf(c.Func.Package), m.p.calls.BinariesOf(f.Package)
+			return from == callgraph.AllBinaries || to == callgraph.AllBinaries || !from.Intersects(to)
+		})
+		if slices.ContainsFunc(found, func(c ir.Call) bool { return c.Node.Mode().Ack != found[0].Node.Mode().Ack }) {
+			return
 		}
+	}
+	m.out = append(m.out, found...)
+}
+
+// providers returns the library calls whose results the given functions return.
+func (m *constructorSearch) providers(symbols []string) []ir.Call {
+	var out []ir.Call
+	for _, s := range symbols {
+		g := m.p.prog.Funcs[s]
 		for _, v := range g.Returns {
-			if v == nil || v.Kind != ir.ValueCall || v.Index >= len(g.Nodes) || g.Nodes[v.Index] == nil {
+			for v != nil && v.Kind == ir.ValueCell && len(v.Of) > 0 { // a shutdown hook captures it
+				v = v.Of[0]
+			}
+			if g.Test || v == nil || v.Kind != ir.ValueCall || v.Index >= len(g.Nodes) || g.Nodes[v.Index] == nil {
 				continue
 			}
 			if n := g.Nodes[v.Index]; n.Entry != nil && lower.TakesConsumerSettings(n.Entry) && n.Entry.Symbol.Package == m.lib {
-				m.out = append(m.out, ir.Call{Func: g, Node: n})
+				out = append(out, ir.Call{Func: g, Node: n})
 			}
 		}
 	}
+	return out
 }
 
 // free finds the value that a closure captures, where it is called or passed on.

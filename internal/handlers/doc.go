@@ -5,7 +5,8 @@
 //
 // Discovery runs in a fixed order, and the first method to find a function wins:
 // registration with a catalogued library, implementation of a library's handler
-// interface, a receive loop, a webhook endpoint, and an annotation.
+// interface, a receive loop, a webhook endpoint, an annotation, and a worker that
+// takes jobs from a table (jobs.go).
 //
 // The ack mode starts as the catalog's default. The consumer is then traced to
 // its constructor, whose options may select another of the modes that the

@@ -18,6 +18,7 @@ const (
 	ByInterface    Discovery = "interface"    // it is a method that a library calls
 	ByLoop         Discovery = "loop"         // it reads deliveries in a loop
 	ByWebhook      Discovery = "webhook"      // it serves a provider's request
+	ByJobTable     Discovery = "job-table"    // a worker passes it the rows of a queue table
 	ByDirective    Discovery = "directive"    // it is annotated
 )
 
@@ -78,6 +79,7 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 	p.findReceiveLoops()
 	p.findWebhooks()
 	p.addAnnotatedHandlers()
+	p.findJobHandlers()
 	for s, h := range p.roots {
 		p.completeHandler(s, &h)
 		p.roots[s] = h

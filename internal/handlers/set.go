@@ -27,6 +27,9 @@ type Set struct {
 	delegates  map[string]Handler
 	viewers    map[string]Handler
 
+	// webhookNames holds the endpoints whose name or route suggests a webhook.
+	webhookNames map[string]bool
+
 	reached  map[string]bool
 	contexts map[string]Context
 	topics   func() map[string][]ir.Text
@@ -36,16 +39,17 @@ type Set struct {
 // the libraries that the program imports.
 func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, types []catalog.HandlerType) *Set {
 	p := &Set{
-		prog:       prog,
-		calls:      calls,
-		summary:    effects,
-		roots:      map[string]Handler{},
-		dispatched: map[string]Handler{},
-		declared:   map[string]Handler{},
-		delegates:  map[string]Handler{},
-		viewers:    map[string]Handler{},
-		reached:    map[string]bool{},
-		contexts:   map[string]Context{},
+		prog:         prog,
+		calls:        calls,
+		summary:      effects,
+		roots:        map[string]Handler{},
+		dispatched:   map[string]Handler{},
+		declared:     map[string]Handler{},
+		delegates:    map[string]Handler{},
+		viewers:      map[string]Handler{},
+		webhookNames: map[string]bool{},
+		reached:      map[string]bool{},
+		contexts:     map[string]Context{},
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
 	p.topics = sync.OnceValue(p.findTopics)
@@ -118,3 +122,9 @@ func (p *Set) IsStoredParam(f *ir.Func, index int) bool {
 
 // Values returns the value-flow graph, in which deliveries enter at the handlers of p.
 func (p *Set) Values() *valueflow.Graph { return p.values }
+
+// WrapsReceive reports whether f receives one delivery and leaves it to its caller.
+func (p *Set) WrapsReceive(f *ir.Func) bool {
+	_, handles := p.roots[f.Symbol]
+	return !handles && p.wrappedReceive(f) != nil
+}

@@ -44,6 +44,7 @@ func (p *Set) findWebhooks() {
 	}
 	for _, f := range p.namedWebhooks() {
 		add(f.Symbol, "http", true)
+		p.webhookNames[f.Symbol] = true
 	}
 }
 
@@ -192,15 +193,15 @@ func (p *Set) namedWebhooks() []*ir.Func {
 	})
 }
 
-// addRoutes records the URL paths under which f registers functions. It omits paths
-// with parameters, which address stored resources.
+// addRoutes records the URL paths under which f registers functions. It omits those
+// of stored resources.
 func (p *Set) addRoutes(routes map[string][]string, f *ir.Func) {
 	for _, n := range f.Nodes {
 		if n == nil || n.Kind != ir.NodeCall {
 			continue
 		}
 		route := n.Arg(0)
-		if route == nil || route.Kind != ir.ValueConst || !strings.Contains(route.Name, "/") || strings.ContainsAny(route.Name, ":{") {
+		if route == nil || route.Kind != ir.ValueConst || !strings.Contains(route.Name, "/") || addressesResource(route.Name) {
 			continue
 		}
 		for _, fn := range p.calls.PossibleFuncs(n.Args[len(n.Args)-1], f.Symbol) {
@@ -209,6 +210,14 @@ func (p *Set) addRoutes(routes map[string][]string, f *ir.Func) {
 			}
 		}
 	}
+}
+
+// addressesResource reports whether a URL path has a parameter other than the sender of
+// the request, as /webhooks/{id} has and /webhooks/{provider} has not.
+func addressesResource(route string) bool {
+	return slices.ContainsFunc(strings.Split(route, "/"), func(segment string) bool {
+		return strings.ContainsAny(segment, ":{") && !heuristic.SenderParameter.Matches(strings.Trim(segment, `:{}"`))
+	})
 }
 
 // readsBody reports whether f, or a helper that it passes the request to, appears to
@@ -232,7 +241,7 @@ func (p *Set) readsBody(f *ir.Func) bool {
 // requests too.
 func (p *Set) RespondsToWebhook(f *ir.Func) bool {
 	h, ok := p.roots[f.Symbol]
-	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || h.ByName || heuristic.CallbackName.Matches(f.Symbol))
+	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || p.webhookNames[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol))
 }
 
 // calleeName returns the callee of n as written, without its qualifier.

@@ -75,6 +75,13 @@ var ManagementEndpoint = define(Rule{
 	examples: "HandleCreateWebhook", counterexamples: "HandleWebhook",
 })
 
+// SenderParameter recognizes a route parameter that names the sender of a webhook.
+var SenderParameter = define(Rule{
+	ID: "sender-parameter", Subject: Text, Label: "the sender of a webhook",
+	match:    patterns{exact("provider gateway platform source vendor psp")},
+	examples: "provider", counterexamples: "id",
+})
+
 // BodyReader recognizes a call that reads a request body.
 var BodyReader = define(Rule{
 	ID: "body-reader", Subject: Function, Label: "a call that reads a request body",
