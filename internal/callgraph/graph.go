@@ -19,6 +19,7 @@ type Graph struct {
 	impls       map[string][]string
 	implEntries map[string]*catalog.Entry
 	open        map[string]bool
+	unread      map[string][]string
 
 	// Keyed by location: a field, variable, parameter or captured variable.
 	funcsIn       map[string][]string
@@ -52,6 +53,7 @@ func newGraph(prog *ir.Program) *Graph {
 		implEntries:     map[string]*catalog.Entry{},
 		omitted:         map[string][]string{},
 		open:            map[string]bool{},
+		unread:          map[string][]string{},
 		funcsIn:         map[string][]string{},
 		indirectFuncs:   map[string][]string{},
 		receiverMethods: map[*ir.Node][]string{},
@@ -74,6 +76,10 @@ func (p *Graph) AllImplementations() iter.Seq2[string, []string] { return maps.A
 // LibraryMethod returns the catalog entry of a library method that implements
 // the interface method, or nil.
 func (p *Graph) LibraryMethod(method string) *catalog.Entry { return p.implEntries[method] }
+
+// UnreadImplementations returns the library methods without a body that implement the
+// interface method.
+func (p *Graph) UnreadImplementations(method string) []string { return p.unread[method] }
 
 // IsOpen reports whether the interface method may have implementations other
 // than those returned by [Graph.Implementations].

@@ -181,6 +181,9 @@ func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map
 		return
 	}
 	if obj, ok := sel.Obj().(*types.Func); ok {
+		if obj.Pkg() != nil && !p.lowerer.IsAnalyzed(obj.Pkg()) {
+			p.out.unread[key] = append(p.out.unread[key], obj.FullName())
+		}
 		for _, s := range ssax.CatalogSymbols(obj, t) {
 			if e, ok := p.lowerer.Catalog.Function(s); ok && p.out.implEntries[key] == nil {
 				p.out.implEntries[key] = &e

@@ -76,12 +76,25 @@ func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 	method := n.Iface + "." + n.Method
 	switch {
 	case n.Iface != "" && (graph.IsOpen(method) || graph.LibraryMethod(method) != nil):
+	case p.callsInertLibrary(n):
 	case n.Iface == "" && (n.Dynamic == nil || n.Dynamic.Kind == ir.ValueCall): // a cleanup function, typically
 	case CallsParameter(n) && p.HasCaller(p.Prog.IR.Outermost(at.Func)):
 	default:
 		return verdict.CalleeUnresolved.With(n.Text)
 	}
 	return verdict.Reason{}
+}
+
+// callsInertLibrary reports whether the indirect call n leads to library functions that
+// would not be suspected of an effect if they were called directly.
+func (p *Pass) callsInertLibrary(n *ir.Node) bool {
+	names := p.Prog.Calls.UnreadImplementations(n.Iface + "." + n.Method)
+	if v := n.Dynamic; v != nil && v.Kind == ir.ValueGlobal && p.Prog.IR.Whole {
+		if symbol, err := catalog.ParseSymbol(v.Name); err == nil && !p.Prog.IR.Own[symbol.Package] {
+			names = []string{v.Name}
+		}
+	}
+	return len(names) > 0 && !heuristic.LibraryWrite.Find(names...).OK() && !heuristic.LibraryPublish.Find(names...).OK() && !heuristic.RemoteCommand.Find(names...).OK()
 }
 
 // hasMeaning reports whether the catalog, an annotation or a name defines what n does.
