@@ -127,7 +127,7 @@ func Judged(p *engine.Result) Apart {
 	for i, s := range c.candidates {
 		owner := p.IR.Outermost(s.Func)
 		switch why := c.exemptions[i]; {
-		case why.Code == verdict.Polled, why.Code == verdict.DeclaredPolled:
+		case why.Code == verdict.Polled, why.Code == verdict.PollerUnresolved, why.Code == verdict.DeclaredPolled:
 			out.Mended[owner.Symbol] = append(out.Mended[owner.Symbol], tablesPolledElsewhere(p, &s, owner.Package)...)
 		case why.Code == verdict.Swept && out.Mended[owner.Symbol] == nil:
 			out.Mended[owner.Symbol] = []string{}

@@ -150,7 +150,8 @@
 //   - A flow that only reads before it publishes.
 //   - A relay, and a publish that only wakes it after an outbox row was stored.
 //   - A write whose row a poller publishes again, or a sweeper processes on a timer.
-//     The state that it selects must match the state written, if both are constants.
+//     The state that it selects must match the state written. If either is not
+//     resolved, a poller's site is unknown.
 //   - A stored value sent on a channel that other code refills from the table.
 //
 // These are assumed to be intended:

@@ -157,8 +157,9 @@ func (c *checker) repeatableMail(s *paths.Candidate) heuristic.Match {
 
 // recovery returns a reason if other code makes up for a failure between the two effects.
 func (c *checker) recovery(s *paths.Candidate) verdict.Reason {
-	switch polled := c.polled(s); {
-	case polled.IsValid():
+	polled := c.polled(s)
+	switch {
+	case polled.IsSafe():
 		return polled
 	case c.isSwept(s):
 		return verdict.Swept.Reason()
@@ -167,7 +168,7 @@ func (c *checker) recovery(s *paths.Candidate) verdict.Reason {
 	case c.isRedelivered(s):
 		return verdict.Redelivered.Reason()
 	}
-	return verdict.Reason{}
+	return polled
 }
 
 // polled returns a reason if a poller finds the written row.
@@ -179,8 +180,8 @@ func (c *checker) polled(s *paths.Candidate) verdict.Reason {
 	case e.Op == catalog.Delete:
 	case c.prog.Summary.IsAnnotatedPolled(s.Func, e.TableNames()):
 		return verdict.DeclaredPolled.With(e.Table)
-	case c.prog.Recovery.IsPolled(c.walker, s.Other()):
-		return verdict.Polled.With(e.Table)
+	default:
+		return c.prog.Recovery.Polling(c.walker, s.Other())
 	}
 	return verdict.Reason{}
 }

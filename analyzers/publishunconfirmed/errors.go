@@ -38,6 +38,8 @@ func (c *checker) checkError(r route) verdict.Reason {
 		switch reaction := c.reactionTo(f, n); {
 		case reaction == handles:
 			return verdict.Confirmed.Reason()
+		case c.isRelayed(r) && leavesRowPending(f, n):
+			return verdict.Relay.Reason()
 		case reaction == logs && !n.ErrEscapes:
 			return c.reportError(r, i, errorLogged)
 		case n.ErrEscapes && c.isRelayed(r): // outboxrelay checks what becomes of the row
@@ -108,7 +110,7 @@ func (c *checker) storedCopy(at paths.Frame) verdict.Reason {
 // known, there is no evidence for that.
 func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
 	path := []paths.Frame{at}
-	return c.prog.Recovery.IsPolled(c.walker, paths.Witness{Path: path, Effect: write}) &&
+	return c.prog.Recovery.Polling(c.walker, paths.Witness{Path: path, Effect: write}).IsValid() &&
 		(write.Statement != nil || len(store.AssignedColumns(write, c.walker.ChainFor(path))) > 0)
 }
 

@@ -1,12 +1,14 @@
 package publishunconfirmed_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/finding"
 )
 
 func TestInterceptedPublish(t *testing.T) {
@@ -37,6 +39,28 @@ func Pay(ctx context.Context, id string) error {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("send(%s): got %v, want %s", ctx, got, want)
+		}
+	}
+}
+
+func TestRelayThatLogs(t *testing.T) {
+	for reaction, want := range map[string]bool{"println(err); continue": false, "println(err)": true} {
+		p := enginetest.Build(t, `
+func Relay() {
+	rows, _ := db.Query("SELECT id, body FROM outbox WHERE sent_at IS NULL")
+	var sent []string
+	for rows.Next() {
+		var id string
+		var body []byte
+		rows.Scan(&id, &body)
+		if err := ch.Publish("", "q", false, false, amqp.Publishing{Body: body}); err != nil { `+reaction+` }
+		sent = append(sent, id)
+	}
+	db.Exec("UPDATE outbox SET sent_at = now() WHERE id = ANY($1)", sent)
+}`)
+		found := publishunconfirmed.Check(p.Result, nil)
+		if got := slices.ContainsFunc(found, func(f finding.Finding) bool { return f.Category == "logged-error" }); got != want {
+			t.Errorf("%s: logged-error is %v, want %v", reaction, got, want)
 		}
 	}
 }

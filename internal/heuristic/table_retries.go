@@ -114,3 +114,18 @@ var LeaderText = define(Rule{
 	match:    patterns{substring("isleader leaderelect leadership redsync redislock advisory_lock get_lock distributedlock")},
 	examples: "pg_try_advisory_lock", counterexamples: "leaderboard",
 })
+
+// PruneText recognizes the lower-case text of a file that may remove old rows.
+var PruneText = define(Rule{
+	ID: "prune-text", Subject: Text, Label: "a file that may remove old rows",
+	match:    patterns{substring("delete partition retention_policy create_parent ttl_expir")},
+	examples: "add_retention_policy", counterexamples: "insert",
+})
+
+// CaptureText recognizes the lower-case text of a file that sets up change data capture.
+var CaptureText = define(Rule{
+	ID: "capture-text", Subject: Text, Label: "a file that sets up change data capture",
+	fold:     func(text string) string { return strings.ReplaceAll(text, "create ", "create+") },
+	match:    patterns{substring("debezium create+publication pglogrepl wal_level create+changefeed go-mysql/canal")},
+	examples: "wal_level=logical", counterexamples: "publication",
+})

@@ -28,7 +28,7 @@
 // # Soundness
 //
 // Recovery is over-approximated within the analyzed code. Tables are matched by
-// name, an unresolved condition is assumed to select the row, and an unresolved
-// topic is assumed to match.
+// name, and an unresolved topic is assumed to match. An unresolved condition makes the
+// answer unknown for a poller; that of a sweeper or refiller is assumed to select the row.
 // Recovery in another module, or by change data capture, is not seen.
 package recovery

@@ -114,10 +114,9 @@ func (p *Index) Pruning(m Mailbox) verdict.Reason {
 }
 
 func (p *Index) findPruningFiles() map[string]bool {
-	keywords := []string{"delete", "partition", "retention_policy", "create_parent", "ttl_expir"}
 	paths := map[string]bool{}
 	p.prog.Store.FindFile(func(f store.File) bool {
-		if slices.ContainsFunc(keywords, func(word string) bool { return strings.Contains(f.Text, word) }) {
+		if heuristic.PruneText.Matches(f.Text) {
 			paths[f.Path] = true
 		}
 		return false
@@ -156,7 +155,7 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 	reads := regexp.MustCompile(`\bfrom\s+\S*` + m.Table.pattern())
 	return p.mentionedIn(func(f store.File) bool {
 		switch {
-		case slices.ContainsFunc(captureKeywords, func(word string) bool { return strings.Contains(f.Text, word) }):
+		case heuristic.CaptureText.Matches(f.Text):
 			return true
 		case !m.Table.mayOccurIn(f):
 			return false
@@ -166,9 +165,6 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 		return name.MatchString(f.Text)
 	})
 }
-
-// captureKeywords indicate change data capture, which needs no query.
-var captureKeywords = []string{"debezium", "create publication", "pglogrepl", "wal_level", "create changefeed", "go-mysql/canal"}
 
 func (p *Index) mentionedIn(match func(store.File) bool) verdict.Reason {
 	if file := p.prog.Store.FindFile(match); file != "" {

@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -12,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // Poller is a loop that processes the rows of a table.
@@ -151,22 +153,48 @@ func resolveSQLAlong(path []ir.Call, e ir.Effect) ([]ir.Effect, int) {
 	return []ir.Effect{e}, len(path)
 }
 
-// IsPolled reports whether a poller may find the row that write leaves. Its filter
-// must not contradict the written values. A poller that marks nothing must select
-// exactly the pending state that was written.
-func (p *Index) IsPolled(w *paths.Walker, write paths.Witness) bool {
-	var sets []valueflow.Assignment
-	asked := false
-	finds := func(r Query, waiting bool) bool {
-		if !asked {
-			sets, asked = store.AssignedColumns(write.Effect, w.ChainFor(write.Path)), true
+// Polling returns a reason if a poller may find the row that write leaves. The reason is
+// safe only if its filter is known to select the row. A poller that marks nothing must
+// select exactly the pending state that was written.
+func (p *Index) Polling(w *paths.Walker, write paths.Witness) verdict.Reason {
+	var why verdict.Reason
+	e := write.Effect
+	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, w.ChainFor(write.Path)) })
+	selects := func(r Query) bool {
+		found, in := matchRow(w, r, sets())
+		if found {
+			why = verdict.PollerUnresolved.With(e.Table).At(r.Leaf().Node.Pos.Start())
 		}
-		found, in := matchRow(w, r, sets)
-		return found && (!waiting || slices.ContainsFunc(in, heuristic.WaitingState.Matches))
+		return found && (len(in) > 0 || selectsUnmarked(r, e, sets()))
 	}
-	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
-		return anyQuery(p.pollers().polled[t], func(r Query) bool { return finds(r, false) }) ||
-			anyQuery(p.pollers().resent[t], func(r Query) bool { return finds(r, true) })
+	resends := func(r Query) bool {
+		_, in := matchRow(w, r, sets())
+		return slices.ContainsFunc(in, heuristic.WaitingState.Matches)
+	}
+	for _, t := range e.TableNames() {
+		if anyQuery(p.pollers().polled[t], selects) || anyQuery(p.pollers().resent[t], resends) {
+			return verdict.Polled.With(e.Table)
+		}
+	}
+	return why
+}
+
+// selectsUnmarked reports whether the filter of r is known, and requires no state other
+// than the defaults of a row that write inserts, or a NULL that it assigns.
+func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) bool {
+	conditions, _ := store.Conditions(r.Effect)
+	if s := r.Effect.Statement; s == nil && len(conditions) == 0 || s != nil && s.Partial {
+		return false
+	}
+	_, complete := write.Columns()
+	return !slices.ContainsFunc(conditions, func(c sqltext.Column) bool {
+		switch i := slices.IndexFunc(sets, func(a valueflow.Assignment) bool { return store.SameColumn(a.Name, c.Name) }); {
+		case c.Op == "<" || c.Op == "<=": // a due time or a limit on attempts
+			return false
+		case i >= 0:
+			return c.From != sqltext.FromNull || sets[i].From != ir.FromConst
+		}
+		return write.Op != catalog.Insert || !complete
 	})
 }
 
