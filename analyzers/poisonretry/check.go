@@ -28,7 +28,7 @@ const (
 
 // Run gives a verdict to every requeue, retry loop and republished message in a handler.
 func Run(pass *check.Pass) {
-	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program)}
+	c := &checker{pass: pass, prog: pass.Prog, guards: guard.NewFinder(pass.Prog.Program), terminations: pass.NewSearch(nil, termination)}
 	for _, symbol := range c.prog.IR.Order {
 		f := c.prog.IR.Funcs[symbol]
 		if f.Test || !c.prog.Handlers.Reaches(symbol) && f.Message < 0 {
@@ -53,6 +53,8 @@ type checker struct {
 	pass   *check.Pass
 	prog   *engine.Result
 	guards *guard.Finder
+	// terminations finds the calls that reject a message for good.
+	terminations *check.Search
 }
 
 // eachChain visits the chains from handlers to at, or at alone if there are none.
@@ -117,15 +119,15 @@ func (c *checker) checkBound(chain *paths.Chain, t trigger, limit verdict.Reason
 	default:
 		failure, at := "fails", site.At.Node
 		if undecodable {
-			failure = cannotDecode
+			failure = "cannot decode the message"
 		}
-		c.pass.Warn(site, unbounded, fmt.Sprintf("%s %s the message whenever %s fails (%s), with no limit or dead letter: a bad message is retried forever",
+		f := c.pass.Warn(site, unbounded, fmt.Sprintf("%s %s the message whenever %s fails (%s), with no limit or dead letter: a bad message is retried forever",
 			cmp.Or(at.Text, "return"), verb, failed.Text, check.Place(site.At.Func, failed.Pos)), check.Step(failed, failure), check.Step(at, verb+" the message"))
+		if f != nil {
+			f.Undecodable = undecodable
+		}
 	}
 }
-
-// cannotDecode is the step by which Fix recognizes a failure that no retry can overcome.
-const cannotDecode = "cannot decode the message"
 
 // checkLoop checks a loop that repeats the call at until it succeeds.
 func (c *checker) checkLoop(at paths.Frame) {

@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -20,7 +19,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	const byHand = "set a delivery limit and a dead-letter queue"
 	s := p.Site(f.Pos)
-	if s == nil || len(f.Flow) == 0 || !strings.HasSuffix(f.Flow[0].Message, cannotDecode) {
+	if s == nil || !f.Undecodable {
 		return fix.Decline("the failure may be temporary, so the number of attempts is your choice", byHand)
 	}
 	method, selector := s.Method(s.Call)

@@ -32,3 +32,26 @@ func Consume() {
 		}
 	}
 }
+
+func TestHelperRejects(t *testing.T) {
+	for reaction, want := range map[string]int{"println(err)": 1, "discard(d)": 0} {
+		p := enginetest.Build(t, `
+func decode(body []byte) error
+func discard(d amqp.Delivery) { d.Nack(false, false) }
+func handle(d amqp.Delivery) error {
+	if err := decode(d.Body); err != nil { `+reaction+`; return err }
+	return nil
+}
+func Consume() {
+	ch.QueueDeclare("q", true, false, false, false, nil)
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries {
+		if err := handle(d); err != nil { d.Nack(false, true); continue }
+		d.Ack(false)
+	}
+}`)
+		if got := poisonretry.Check(p.Result, nil); len(got) != want {
+			t.Errorf("%s: got %v, want %d findings", reaction, got, want)
+		}
+	}
+}

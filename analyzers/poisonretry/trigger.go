@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // A trigger describes the conditions under which a retry happens.
@@ -93,7 +94,7 @@ func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool
 	propagated := func(at paths.Frame) (next []paths.Frame) {
 		for _, g := range c.guards.Callees(at.Func, at.Node) {
 			for _, n := range g.Nodes {
-				if n != nil && cfg.PropagatesError(g, n) {
+				if n != nil && cfg.PropagatesError(g, n) && !cfg.MayFollowError(g, n, c.terminates) {
 					next = append(next, paths.Frame{Func: g, Node: n})
 				}
 			}
@@ -108,6 +109,19 @@ func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool
 		}
 	}
 	return nil, false
+}
+
+// terminates reports whether n or its callees may end the redeliveries of a message.
+func (c *checker) terminates(n *ir.Node) bool {
+	return termination(paths.Frame{Node: n}).IsValid() ||
+		slices.ContainsFunc(c.pass.Callees(n), func(f *ir.Func) bool { return c.terminations.Within(f).IsValid() })
+}
+
+func termination(at paths.Frame) verdict.Reason {
+	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Nack }) && !requeues(at) {
+		return verdict.Rejected.Reason()
+	}
+	return verdict.Reason{}
 }
 
 func (c *checker) decodesMessage(at paths.Frame) bool {

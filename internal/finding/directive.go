@@ -36,7 +36,8 @@ func (d *directive) silences(f *Finding) string {
 		return ""
 	}
 	for _, name := range d.names {
-		if name == DirectiveRule || name == f.Rule || name == f.Name() {
+		// An unknown site has no category, so any category of its rule accepts it.
+		if name == DirectiveRule || name == f.Rule || name == f.Name() || f.Category == "" && strings.HasPrefix(name, f.Rule+"/") {
 			return name
 		}
 	}

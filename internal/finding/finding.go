@@ -112,6 +112,8 @@ type Finding struct {
 	Check *DuplicateCheck
 	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
 	Retried bool
+	// Undecodable reports whether the message is retried because it cannot be decoded.
+	Undecodable bool
 	// Option is the setting that the finding is about, if a fix can change it.
 	Option *Option
 	// Publisher is the function that sends the message and Topic its destination, as

@@ -127,3 +127,18 @@ func TestIgnoreWholeFile(t *testing.T) {
 		t.Errorf("left: %+v", left)
 	}
 }
+
+func TestCategoryAcceptsUnknownSite(t *testing.T) {
+	fset := token.NewFileSet()
+	file, err := parser.ParseFile(fset, "p.go", "package p\nfunc f() {\nx.Publish() //deliverylint:ignore publishoutsidetx/dual-write readers poll\n}", parser.ParseComments)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ig := NewIgnores([]string{"publishoutsidetx/dual-write"})
+	ig.Read(fset, "p", []*ast.File{file})
+	sites := published(fset, file)
+	sites[0].Category = ""
+	if left := append(ig.Filter(sites), ig.Complaints(func(string, string) bool { return true })...); len(left) > 0 {
+		t.Errorf("got %v, want nothing", left)
+	}
+}
