@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -92,7 +93,7 @@ func (c *checker) addExplicitAcks() {
 	for _, o := range observed {
 		why := verdict.NoHandler.Reason()
 		if f := o.Path[0].Func; c.p.Handlers.Reaches(f.Symbol) {
-			why = cmp.Or(c.declaredLoss(f), c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path), c.unchecked.Within(f), c.unchecked.Before(o.Path), o.Reason)
+			why = cmp.Or(c.declaredLoss(f), c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path), c.unchecked.Within(f), c.unchecked.Before(o.Path), c.untracedHandoff(o.Path[0]), o.Reason)
 		}
 		c.pass.Add(check.Site{Kind: verdict.Ack, At: o.ReportedFrame(), Calls: o.Path}, why)
 	}
@@ -129,6 +130,17 @@ func (c *checker) addImplicitAcks() {
 	}
 }
 
+// untracedHandoff returns a reason if an ack follows a send of the message on a channel
+// whose readers are unknown.
+func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
+	for _, n := range ack.Func.Nodes {
+		if n != nil && len(n.Sent) > 0 && summary.ChannelKey(n.Args[0]) == "" && c.passesMessage(ack.Func, n) && cfg.NewGraph(ack.Func).Before(n, ack.Node) {
+			return verdict.OptionalStep.With("the handler passes work to another goroutine")
+		}
+	}
+	return verdict.Reason{}
+}
+
 // handsOff reports whether n sends on a channel whose reader has a durable effect.
 func (c *checker) handsOff(n *ir.Node) bool {
 	return n != nil && n.Kind == ir.NodeSend && c.p.Summary.HasDurableReader(n)
@@ -142,15 +154,14 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	n := at.Node
 	durable := check.SetsDurableKey(n) || check.CallsParameter(n) && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
 	for i := range n.Effects {
-		if e := &n.Effects[i]; ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
+		if e := &n.Effects[i]; e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
 			durable = true
 		}
 	}
 	for _, f := range c.pass.Callees(n) {
 		durable = durable || c.keyWrites.Within(f).IsValid() || c.p.Summary.Reach(f.Symbol)&durableKinds != 0
 	}
-	rejects := func(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
-	if durable && n.Kind == ir.NodeCall && n.ErrResult && c.walker.IgnoresError(at.Func, n) && (n.ErrIgnored || !at.MayFollowError(c.p.Program, rejects)) {
+	if durable && c.hidesError(at) {
 		return verdict.ErrorIgnored.With(n.Text)
 	}
 	why := c.hiddenEffect(at)
@@ -164,6 +175,29 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	return why
 }
 
+// hidesError reports whether a function continues or returns normally after a call fails,
+// without asking for a redelivery.
+func (c *checker) hidesError(at paths.Frame) bool {
+	f, n := at.Func, at.Node
+	switch {
+	case n.Kind != ir.NodeCall:
+		return false
+	case n.ErrIgnored:
+		return true
+	case !n.ErrResult || cfg.PropagatesError(f, n) || at.MayFollowError(c.p.Program, rejects):
+		return false
+	case c.walker.IgnoresError(f, n):
+		return true
+	case n.ErrEscapes || f.BoolResult >= 0 || c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
+		return false
+	}
+	return !cfg.MayFollowError(f, n, func(m *ir.Node) bool {
+		return m.Kind == ir.NodeReturn && f.ErrResult >= 0 && m.Err.Const != ir.No || c.mayRefuse(m) || m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m})
+	})
+}
+
+func rejects(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
+
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.
 func (c *checker) hiddenEffect(at paths.Frame) verdict.Reason {
 	for _, f := range c.pass.Callees(at.Node) {
@@ -175,14 +209,15 @@ func (c *checker) hiddenEffect(at paths.Frame) verdict.Reason {
 }
 
 // gatesAck reports whether a call precedes every acknowledgement in its function and
-// the function returns its error. The effects of the call then need not be known.
+// its error is returned or requeues the message. The effects of the call then need not be known.
 func (c *checker) gatesAck(at paths.Frame) bool {
 	f, n := at.Func, at.Node
 	acks := func(m *ir.Node) bool {
 		return m != nil && m != n && m.Kind <= ir.NodeDefer && (m.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack }) ||
 			c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives))
 	}
-	return n.Kind == ir.NodeCall && cfg.PropagatesError(f, n) && !cfg.MayFollowError(f, n, acks) &&
+	requeues := func(e *ir.Effect) bool { return rejects(e) && !e.Drops }
+	return n.Kind == ir.NodeCall && (cfg.PropagatesError(f, n) || at.MayFollowError(c.p.Program, requeues)) && !cfg.MayFollowError(f, n, acks) &&
 		!slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return acks(m) && cfg.NewGraph(f).Before(m, n) })
 }
 
@@ -190,7 +225,8 @@ func (c *checker) gatesAck(at paths.Frame) bool {
 // bus, may have a durable effect that the summary of its caller lacks.
 func (c *checker) unfollowedCall(at paths.Frame) verdict.Reason {
 	n := at.Node
-	if n.Dynamic == nil || n.Static != "" || check.CallsParameter(n) || c.p.Summary.Reach(at.Func.Symbol)&durableKinds != 0 ||
+	if n.Dynamic == nil || n.Static != "" || check.CallsParameter(n) || paths.IsHandlerCallback(c.p.Program, at.Func, n) && c.passesMessage(at.Func, n) ||
+		c.p.Summary.Reach(at.Func.Symbol)&durableKinds != 0 ||
 		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds) {
 		return verdict.Reason{}
 	}

@@ -33,7 +33,7 @@
 //	session.MarkMessage(msg, "")
 //
 // Other forms are returning nil to a framework, acknowledging a batch that had failures,
-// ignoring a failed dead-letter publish, answering a webhook with 2xx, and answering 201
+// ignoring a failed retry or dead letter, answering a webhook with 2xx, and answering 201
 // or 202 when a request's only message was not published. Kafka offsets and AMQP's
 // Ack(true) are cumulative, so skipping one acknowledgement and reading on also loses
 // the message.
@@ -133,7 +133,8 @@
 //
 //   - An error that the code classifies, records in a variable, or may still answer with
 //     a redelivery. The conditions are not verified.
-//   - A failed step, if another effect of the same delivery succeeds.
+//   - A failed step, if another effect of the same delivery succeeds. Recording the
+//     message ID does not count. A helper is checked at any depth if it does all the work.
 //   - Logs, telemetry and caches, judging by their names, unless storing a log is all
 //     that the handler does.
 //   - An explicit reject or term, except as given-up or after a failed dead letter.
@@ -151,7 +152,8 @@
 // shows the mode of each handler.
 //
 // A failed read counts only if an effect depends on it. A call whose error is never
-// tested is not reported, unless it publishes a dead letter or is the handler's only effect.
+// tested is not reported, unless it publishes a retry or dead letter, or the handler
+// checks no other effect.
 //
 // Asynchronous producers other than kafka-go's, and its RequiredAcks option, are not
 // checked before an acknowledgement.

@@ -35,7 +35,9 @@ func collectFacts(candidates []paths.Candidate) pathFacts {
 	for _, s := range candidates {
 		switch {
 		case s.Category == compensated:
-			facts.compensated[s.ReportedFrame().Node] = true
+			if !s.First.Dropped || !s.Second.Dropped || republishes(s.First) {
+				facts.compensated[s.ReportedFrame().Node] = true
+			}
 		case isEffectBeforeAck(&s):
 			facts.afterEffect[s.Second.Leaf()] = true
 		}
@@ -112,7 +114,8 @@ func (r rule) localExemption(s *paths.Candidate) verdict.Reason {
 		return verdict.OptionalStep.With("the code that flushes the buffer acknowledges the message")
 	case kind == ir.NodeGo && r.p.Summary.Reach(first.Leaf().Static)&(ir.Reads|durableKinds|ir.CallsParam|ir.AccessesDurableKeys) == ir.Reads:
 		return verdict.OptionalStep.With("the goroutine only reads")
-	case kind == ir.NodeGo && !isResponsible(r.p, first, len(first.Path)-1):
+	case kind == ir.NodeGo && (!r.isResponsible(first, len(first.Path)-1) ||
+		!r.passesMessage(first.Path[len(first.Path)-1].Func, first.Leaf()) && !slices.ContainsFunc(first.Path, r.passesWork)):
 		return verdict.OptionalStep.With("a helper runs it in the background")
 	}
 	return verdict.Reason{}
@@ -135,20 +138,22 @@ func (r rule) failureExemption(s *paths.Candidate) verdict.Reason {
 	failure, end, at := s.First, s.Second, s.ReportedFrame()
 	e := failure.Effect
 	switch {
-	case failure.Dropped && !guard.DeadLetterName(failure).OK() && !r.isOnlyWork(failure):
+	case failure.Dropped && !guard.DeadLetterName(failure).OK() && !r.isOnlyWork(failure) && !republishes(failure):
 		return verdict.ErrorIgnored.Reason()
-	case end.Node().Response == ir.ResponseAccepted && !r.p.Handlers.RespondsToWebhook(end.Path[0].Func) && (e == nil || e.Kind != catalog.Publish || e.ByName):
+	case end.Node().Response == ir.ResponseAccepted && !r.answersWebhook(end.Path[0].Func) && (e == nil || e.Kind != catalog.Publish || e.ByName):
 		return verdict.OptionalStep.With("the request is not a message")
 	case r.loggingName(failure).OK():
 		return r.loggingName(failure).Reason(verdict.TelemetryName)
 	case r.onlyMarksProcessed(failure):
 		return verdict.RecordFailure.Reason()
 	case e != nil && e.Kind == catalog.Read && !r.isRequiredRead(failure):
-		return verdict.OptionalStep.With("the read's error is classified, or no effect depends on it")
-	case !mustPropagate(r.p, failure):
+		return verdict.OptionalStep.With("no effect depends on the read")
+	case !guard.DeadLetterName(failure).OK() && !r.isResponsible(failure, failure.Depth()):
 		return verdict.OptionalStep.With("a helper does not return the error")
 	case e != nil && e.Op == catalog.Update && r.checks.HandlesTerminalError(at.Func, at.Node):
 		return verdict.OptionalStep.With("the write records a terminal error")
+	case failsUnlessCanceled(at):
+		return verdict.OptionalStep.With("the error is returned unless the context is done")
 	case mayRequeue(r.p, s):
 		return verdict.OptionalStep.With("another path requeues the message")
 	case isNack(end) && end.Effect.Broker == "amqp" && !r.p.Store.LosesRejected(),
@@ -187,22 +192,66 @@ func (r rule) onlyMarksProcessed(failed paths.Witness) bool {
 	})
 }
 
-// mustPropagate reports whether the function that hides a failure is responsible
-// for the delivery. Deeper helpers without an error result are taken to be
-// optional, unless they write a dead letter.
-func mustPropagate(p *engine.Result, failed paths.Witness) bool {
-	return guard.DeadLetterName(failed).OK() || isResponsible(p, failed, failed.Depth())
+// republishes reports whether w is a publish that answers the failure of another call.
+func republishes(w paths.Witness) bool {
+	return w.Effect != nil && w.Effect.Kind == catalog.Publish && !w.Effect.Transient && slices.ContainsFunc(w.Path, onErrorPath)
 }
 
+func onErrorPath(at paths.Frame) bool { return cfg.OnErrorPath([]ir.Call{ir.Call(at)}) }
+
 // isResponsible reports whether the function at the given depth of the path is a
-// handler or is called by one.
-func isResponsible(p *engine.Result, failed paths.Witness, at int) bool {
-	if at == 0 {
-		return true
+// handler, is called by one, or does all the work of such a function. Other helpers are
+// taken to be optional.
+func (r rule) isResponsible(w paths.Witness, depth int) bool {
+	for own := w.Path[depth]; depth > 1; depth-- {
+		f, call := w.Path[depth].Func, w.Path[depth-1]
+		if takesMessage(r.p, f) || f.ErrResult >= 0 && (r.p.Handlers.IsDelegate(call.Func.Symbol) || takesMessage(r.p, call.Func)) {
+			break
+		}
+		if onErrorPath(call) || r.hasCheckedWork(call, (*cfg.Graph).OnSamePath) || r.hasCheckedWork(own, (*cfg.Graph).Before) {
+			return false
+		}
 	}
-	f, above := failed.Path[at].Func, failed.Path[at-1].Func
-	passed := p.Handlers.IsDelegate(above.Symbol)
-	return at == 1 || takesMessage(p, f) || f.ErrResult >= 0 && (passed || takesMessage(p, above))
+	return true
+}
+
+// hasCheckedWork reports whether a call in the given relation to at does work and returns an
+// error that is used. That call may be the purpose of the function.
+func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
+	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+		other := paths.Frame{Func: at.Func, Node: n}
+		return n != nil && n != at.Node && n.Kind == ir.NodeCall && !n.ErrIgnored && r.doesWork(other) &&
+			related(cfg.NewGraph(at.Func), n, at.Node) && !onErrorPath(other)
+	})
+}
+
+func (r rule) doesWork(at paths.Frame) bool {
+	return requestedEffect(at).IsValid() || paths.IsHandlerCallback(r.p.Program, at.Func, at.Node) && at.Node.ErrResult ||
+		slices.ContainsFunc(r.pass.Callees(at.Node), func(f *ir.Func) bool { return r.work.Within(f).IsValid() })
+}
+
+// requestedEffect returns a reason if a call has a durable effect other than a log or cache.
+func requestedEffect(at paths.Frame) verdict.Reason {
+	if at.Node.HTTPMethod != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
+		return ir.KindOf(e)&durableKinds != 0 && !lower.IsExpendable(e) && !recordsMessageID(e)
+	}) {
+		return verdict.OptionalStep.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// failsUnlessCanceled reports whether the error of a call is returned if a test of the
+// context is negative, as in err != nil && !canceled(ctx).
+func failsUnlessCanceled(at paths.Frame) bool {
+	f := at.Func
+	testsContext := func(n *ir.Node) bool {
+		return len(n.Args) == 1 && n.Args[0] != nil && n.Args[0].Type == "Context" && n.ID > at.Node.ID
+	}
+	return cfg.MayFollowError(f, at.Node, func(n *ir.Node) bool {
+		return n.Kind == ir.NodeReturn && slices.Contains(cfg.Sources(f, n.Err.Key), at.Node) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(n), func(d cfg.Decision) bool {
+			return d.Cond != nil && d.Outcome() == ir.No && slices.ContainsFunc(cfg.Sources(f, d.Cond.Key), testsContext)
+		})
+	})
 }
 
 // mayRequeue reports whether another path after the failure returns the message to
@@ -246,12 +295,17 @@ func hasEffect(f *ir.Func, which func(*ir.Effect) bool) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(which) })
 }
 
-// isRequiredRead reports whether an effect depends on the read, and the code does
-// not distinguish a missing row from a failure.
+// isRequiredRead reports whether an effect depends on the read.
 func (r rule) isRequiredRead(read paths.Witness) bool {
 	at := read.Depth()
-	return !r.checks.TestsErrorKind(read.Path[at].Func, read.Path[at].Node) &&
-		slices.ContainsFunc(read.Path[at:], func(l paths.Frame) bool { return r.checks.HasEffectAfter(l.Func, l.Node) })
+	if f, n := read.Path[at].Func, read.Path[at].Node; r.checks.TestsErrorKind(f, n) && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+		return m != nil && r.doesWork(paths.Frame{Func: f, Node: m}) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(m), func(d cfg.Decision) bool {
+			return d.RequiresError() && slices.Contains(cfg.Sources(f, d.Cond.Key), n)
+		})
+	}) {
+		return false // a missing row has handling of its own, which may be what failed
+	}
+	return slices.ContainsFunc(read.Path[at:], func(l paths.Frame) bool { return r.checks.HasEffectAfter(l.Func, l.Node) })
 }
 
 // takesMessage reports whether f or an enclosing function receives a message.
@@ -271,13 +325,11 @@ func takesMessage(p *engine.Result, f *ir.Func) bool {
 	return false
 }
 
-// isOnlyWork reports whether w is all that its handler does. Discarding its error then
-// cannot mean that the step is optional.
+// isOnlyWork reports whether the handler of w checks no other work. Discarding the error of
+// w then cannot mean that the step is optional.
 func (r rule) isOnlyWork(w paths.Witness) bool {
 	for _, at := range w.Path {
-		if slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
-			return n != nil && n != at.Node && n.Kind <= ir.NodeDefer && r.checks.MayDoWork(at.Func, n) && cfg.NewGraph(at.Func).OnSamePath(n, at.Node)
-		}) {
+		if r.hasCheckedWork(at, (*cfg.Graph).OnSamePath) || onErrorPath(at) {
 			return false
 		}
 		if at.Node.ErrIgnored {
@@ -285,6 +337,13 @@ func (r rule) isOnlyWork(w paths.Witness) bool {
 		}
 	}
 	return true
+}
+
+// recordsMessageID reports whether e only claims a message, which is not the work that
+// the message requests.
+func recordsMessageID(e *ir.Effect) bool {
+	columns, _ := e.Columns()
+	return e.Kind == catalog.Write && guard.IsClaimingInsert(e) && guard.InsertsOnlyKeys(e) && slices.ContainsFunc(columns, heuristic.MessageIDColumn.Matches)
 }
 
 // isExpendable reports whether the loss of the effect of ev is acceptable.

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 	"github.com/deliverylint/deliverylint/internal/verdict"
@@ -56,6 +57,8 @@ const (
 	buffered
 	// pooled means that one of several workers took the message from a shared channel.
 	pooled
+	// answered means that a webhook got a 2xx status, which a later response cannot change.
+	answered
 )
 
 // handedOff means that another part of the process holds the message.
@@ -86,6 +89,8 @@ type rule struct {
 	poolWorkers map[*ir.Func]bool
 	// soleWork holds the inserts that are named like logs but are all that their handlers do.
 	soleWork map[*ir.Node]bool
+	// work finds the effects that a message may request.
+	work *check.Search
 }
 
 func newRule(pass *check.Pass) rule {
@@ -101,6 +106,7 @@ func newRule(pass *check.Pass) rule {
 		pass: pass, p: p, tracer: valueflow.NewTracer(p.Values), checks: guard.NewChecks(p.Program), guards: guards,
 		autoAckReceives: early, skipped: map[*ir.Node]verdict.Reason{},
 		poolWorkers: guards.PoolWorkers(), soleWork: findSoleWork(pass),
+		work: pass.NewSearch(nil, requestedEffect),
 	}
 }
 
@@ -141,7 +147,7 @@ func (r rule) Options() paths.Options {
 		Handoffs:       true,
 		Ignore:         guard.IsTelemetryFunc,
 		ClassifyErrors: true,
-		NotInherited:   ^(acked | applied | failed | swallowed | nacked | received | autoAcked | handedOff | stored | pooled),
+		NotInherited:   ^(acked | applied | failed | swallowed | nacked | received | autoAcked | handedOff | stored | pooled | answered),
 		May:            handedOff,
 		Must:           stored,
 		Durable:        applied | nacked,
@@ -152,6 +158,7 @@ func (r rule) Options() paths.Options {
 		Rank:           r.rank,
 		IsRoot:         r.mayAcknowledge(),
 		IsSite:         r.isSite,
+		Dispatches:     func(at paths.Frame) bool { return !check.CallsParameter(at.Node) && r.passesMessage(at.Func, at.Node) },
 		Names:          r.bitNames(),
 	}
 }
@@ -285,8 +292,8 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 		r.skip(p, ev)
 		return
 	}
-	if ev.Node.ErrIgnored && ev.Node.ErrResult && ev.Node.Kind == ir.NodeCall {
-		p.Note(verdict.ErrorIgnored.Reason())
+	if ev.Node.ErrIgnored && ev.Node.Kind == ir.NodeCall && (ev.Node.ErrResult || ev.Tx < 0) {
+		r.onUnchecked(p, ev)
 		return
 	}
 	if ev.Tx >= 0 && ev.Effect.Kind != catalog.Publish {
@@ -295,12 +302,29 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	}
 	if ev.Effect.Kind != catalog.Publish || ev.Effect.Confirm != "none" {
 		r.pairWithAck(p)
+	} else if ev.Effect.Broker != "" && !recovery.IsNonPersistent(ev.Effect) {
+		p.Pair(autoAck, -1, autoAcked, true)
+	}
+	if recordsMessageID(ev.Effect) {
+		return
 	}
 	if ev.Node.Mode().Buffers && !p.Has(applied|failed|swallowed) {
 		p.Set(sentToChannel) // the client's own queue
 		return
 	}
 	markApplied(p)
+}
+
+// onUnchecked handles an effect whose error is discarded, and which may therefore have failed.
+func (r rule) onUnchecked(p *paths.Path, ev paths.Event) {
+	p.Note(verdict.ErrorIgnored.Reason())
+	if ev.Effect.Kind != catalog.Write || ev.Tx >= 0 || p.Has(applied|failed) || p.OnErrorPath() || r.hasCheckedWork(paths.Frame{Func: ev.Func, Node: ev.Node}, (*cfg.Graph).OnSamePath) {
+		return
+	}
+	r.pairWithAck(p)
+	fail(p)
+	p.Adopt(failed, swallowed, r.isSignificant)
+	p.ClearLocal(failed)
 }
 
 // pairWithAck pairs a durable effect with an earlier acknowledgement.
@@ -325,9 +349,13 @@ func markApplied(p *paths.Path) {
 func (r rule) onFailed(p *paths.Path, ev paths.Event) {
 	switch ev.Effect.Kind {
 	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect, catalog.Read:
-		if !r.isExpendable(ev) {
-			fail(p)
+		if r.isExpendable(ev) {
+			return
 		}
+		if ev.Effect.Kind == catalog.Publish && p.OnErrorPath() {
+			p.ClearLocal(failed) // the retry or dead letter was the last chance
+		}
+		fail(p)
 	case catalog.Commit:
 		if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote) {
 			fail(p)
@@ -382,7 +410,9 @@ func (r rule) onDequeued(p *paths.Path, f *ir.Func) {
 
 // onSpawned handles a goroutine that takes the message.
 func (r rule) onSpawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
-	if !r.passesMessage(f, n) || kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal) == 0 && guard.UpdatesCache(r.p.Program, f, n) {
+	takesWork := func(c ir.Call) bool { return r.passesWork(paths.Frame(c)) }
+	if !r.passesMessage(f, n) && !slices.ContainsFunc(r.tracer.Callers(f), takesWork) ||
+		kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal) == 0 && guard.UpdatesCache(r.p.Program, f, n) {
 		return
 	}
 	if kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 {
@@ -425,6 +455,14 @@ func (r rule) passesMessage(f *ir.Func, n *ir.Node) bool {
 	return r.tracer.OfArgs(f, n).Has(ir.FromMessage)
 }
 
+// passesWork reports whether a call passes a closure that does work with the message to a
+// helper that does none itself, such as one that starts a goroutine and recovers its panic.
+func (r rule) passesWork(at paths.Frame) bool {
+	callees := r.pass.Callees(at.Node)
+	return len(callees) == 2 && callees[1].Parent == at.Func.Symbol && !at.Node.ErrResult &&
+		!r.work.Within(callees[0]).IsValid() && r.work.Within(callees[1]).IsValid() && r.passesMessage(at.Func, at.Node)
+}
+
 // onCommit makes the writes and the ack of a transaction durable.
 func (r rule) onCommit(p *paths.Path, tx int) {
 	if p.Txs[tx].Has(txWrote) {
@@ -453,8 +491,9 @@ func (rule) bitNames() map[paths.Bits]string {
 		spawned:       "a handoff to a goroutine",
 		buffered:      "a handoff to a buffer",
 		stored:        "a stored row", pooled: "a delivery to one of several workers",
-		txWrote: "a write",
-		txAcked: "an ack",
+		answered: "a 2xx response",
+		txWrote:  "a write",
+		txAcked:  "an ack",
 	}
 }
 
@@ -463,7 +502,7 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if p.ErrorExpected() {
 		p.ClearLocal(failed | swallowed)
 	}
-	if p.Local&received != 0 { // the delivery ends with the function that received it
+	if p.Local&received != 0 && !r.p.Handlers.WrapsReceive(f) { // the delivery ends with the function that received it
 		p.Clear(received | acked | nacked | autoAcked | handedOff | stored)
 	}
 	if err == ir.Yes || err == ir.Unknown && f.ErrResult >= 0 {
@@ -497,33 +536,6 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if r.p.Handlers.AcksIndividually(f) {
 		p.Clear(swallowed) // it has not acked
 	}
-}
-
-// onResponded treats a successful webhook response, or any 202, as an
-// acknowledgement.
-func (r rule) onResponded(p *paths.Path, f *ir.Func, n *ir.Node) {
-	if !r.p.Handlers.RespondsToWebhook(f) {
-		if n.Response == ir.ResponseAccepted && !p.Has(nacked|applied|stored) && !p.ErrorExpected() {
-			p.ReportEach(onFailure, failed, true)
-		}
-		if !lower.IsSuccess(n.Response) { // only the first response is sent
-			p.Clear(failed)
-		}
-		return
-	}
-	if p.Has(nacked) {
-		return
-	}
-	if !lower.IsSuccess(n.Response) {
-		p.Clear(failed | swallowed)
-		p.Set(nacked)
-		return
-	}
-	if !p.ErrorExpected() && !p.Has(applied) {
-		p.ReportEach(onFailure, failed, true)
-		p.ReportEach(onFailure, swallowed, false)
-	}
-	p.Clear(failed | swallowed)
 }
 
 // reportsErrorIndirectly reports whether f can signal failure without an error

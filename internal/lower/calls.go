@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -51,6 +52,9 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.KeyAccess = b.keys.keyAccess(n, c)
 	if n.Entry != nil {
 		b.setEffects(n, c)
+		if v := i.Value(); v != nil && n.DataResult && n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Writes }) {
+			n.ErrIgnored = n.ErrIgnored || len(*v.Referrers()) == 0 && n.Entry.Handle.Arg == catalog.ReceiverArg // the result holds the error
+		}
 		n.Topics = b.topics(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {

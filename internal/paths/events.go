@@ -91,13 +91,21 @@ func (w *Walker) keyAccess(act *activation, s *State, n *ir.Node) []*State {
 
 // callback interprets a call of an unresolved handler callback.
 func (w *Walker) callback(act *activation, s *State, n *ir.Node) []*State {
+	var entered []*State
+	if w.opts.Dispatches != nil && w.opts.Dispatches(Frame{act.f, n}) {
+		for _, t := range inTree(w.symbolTargets(w.Prog.Calls.PossibleCallees(act.f, n)), act.tree) {
+			if w.relevant(t.f) {
+				entered = append(entered, w.enter(act, s, n, t)...)
+			}
+		}
+	}
 	states := []*State{s}
 	if n.ErrResult {
 		states = w.splitOnError(act, s, n)
 	}
 	w.emit(act, states[0], n, Event{Kind: CallbackReturned})
 	w.emitAll(act, states[1:], n, CallbackFailed)
-	return states
+	return append(states, entered...)
 }
 
 // emitSend emits the events of a send, a select or an append to a shared list.

@@ -30,6 +30,9 @@ type Options struct {
 	IsRoot func(*ir.Func) bool
 	// Ignore selects callees that are treated as having no effect.
 	Ignore func(*ir.Func) bool
+	// Dispatches selects the handler callbacks whose possible callees are walked too, such
+	// as the entries of a registry. It requires Handoffs.
+	Dispatches func(Frame) bool
 
 	// ClassifyErrors treats an error as expected if the code matches its text or
 	// code, records it, or is shutting down; by default only sentinels are. It

@@ -49,14 +49,15 @@ func (p *Table) computeReach() {
 	p.markDispatchers()
 }
 
-// markDispatchers makes relevant the functions that pass work on through a channel or a
-// table of functions, and their callers. Their own summaries show no effect.
+// markDispatchers makes relevant the functions that pass work on through a channel, a goroutine
+// or a table of functions, and their callers. Their own summaries show no effect.
 func (p *Table) markDispatchers() {
 	var work []string
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		if !p.relevant[s] && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 			return n != nil && (n.Kind == ir.NodeSend && p.HasDurableReader(n) ||
+				n.Kind == ir.NodeGo && p.runsDurableCallback(n.Static) ||
 				n.Kind == ir.NodeCall && n.Static == "" && n.Dynamic != nil && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes))
 		}) {
 			work = append(work, s)
@@ -67,6 +68,14 @@ func (p *Table) markDispatchers() {
 			p.relevant[s], work = true, append(work, p.calls.Callers(s)...)
 		}
 	}
+}
+
+// runsDurableCallback reports whether fn calls a supplied function that may write or publish.
+func (p *Table) runsDurableCallback(fn string) bool {
+	f := p.prog.Funcs[fn]
+	return p.reach[fn].Has(ir.CallsParam) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.CallsFuncValue() && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes)
+	})
 }
 
 func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {

@@ -1,0 +1,65 @@
+package earlyack
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// onResponded treats a successful webhook response, or any 202, as an acknowledgement.
+func (r rule) onResponded(p *paths.Path, f *ir.Func, n *ir.Node) {
+	switch success := lower.IsSuccess(n.Response); {
+	case !r.answersWebhook(f):
+		if n.Response == ir.ResponseAccepted && !p.Has(nacked|applied|stored) && !p.ErrorExpected() {
+			p.ReportEach(onFailure, failed, true)
+		}
+		if !success { // only the first response is sent
+			p.Clear(failed)
+		}
+	case p.Has(nacked):
+	case success:
+		if !p.ErrorExpected() && !p.Has(applied) {
+			p.ReportEach(onFailure, failed, true)
+			p.ReportEach(onFailure, swallowed, false)
+		}
+		p.Clear(failed | swallowed)
+		if n.Iface == "net/http.ResponseWriter" { // frameworks may buffer the status
+			p.Set(answered)
+		}
+	case p.Has(answered):
+	case n.Response == ir.ResponseError, p.Has(failed|swallowed|handedOff) && r.mayRefuse(n):
+		p.Clear(failed | swallowed)
+		p.Set(nacked)
+	}
+}
+
+// answersWebhook reports whether f is a webhook endpoint, or a function to which only
+// such endpoints pass their response writer.
+func (r rule) answersWebhook(f *ir.Func) bool {
+	webhook := func(s string) bool { return r.p.Handlers.RespondsToWebhook(r.p.IR.Funcs[s]) }
+	return !cfg.Reaches(func(s string) bool {
+		return !webhook(s) && (!lower.CanRespond(r.p.IR.Funcs[s]) || len(r.p.Calls.DirectCallers(s)) == 0)
+	}, func(s string) []string {
+		if webhook(s) {
+			return nil
+		}
+		return r.p.Calls.DirectCallers(s)
+	}, f.Symbol)
+}
+
+// mayRefuse reports whether n may send an error status that the walk has not seen.
+func (r rule) mayRefuse(n *ir.Node) bool {
+	return cfg.Reaches(func(n *ir.Node) bool {
+		return n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown && len(r.pass.Callees(n)) == 0
+	}, func(n *ir.Node) (inner []*ir.Node) {
+		for _, f := range r.pass.Callees(n) {
+			if walked := r.work.Within(f).IsValid() && r.answersWebhook(f); n.Response == ir.ResponseUnknown && !walked {
+				inner = append(inner, f.Nodes...)
+			}
+		}
+		return slices.DeleteFunc(inner, func(n *ir.Node) bool { return n == nil })
+	}, n)
+}
