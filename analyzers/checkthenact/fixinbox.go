@@ -90,7 +90,7 @@ func callsBesideCheck(p *fix.Package, f *finding.Finding) (write *fix.Site, step
 		if fn == nil && at != nil {
 			fn = at.Function()
 		}
-		switch at = callIn(fn, at, maxLift); {
+		switch at = callIn(fn, at, map[*ast.CallExpr]bool{}); {
 		case at == nil:
 			return nil, nil
 		case step.Pos == f.Check.Effect && len(steps) > 0 && at.Call != nil:
@@ -102,21 +102,19 @@ func callsBesideCheck(p *fix.Package, f *finding.Finding) (write *fix.Site, step
 	return write, steps
 }
 
-// maxLift bounds the number of calls between a check and its effect.
-const maxLift = 4
-
 // callIn returns s if it is in fn, or else the only call in fn that leads to it, or nil.
-func callIn(fn ast.Node, s *fix.Site, depth int) *fix.Site {
+func callIn(fn ast.Node, s *fix.Site, seen map[*ast.CallExpr]bool) *fix.Site {
 	switch {
 	case s == nil || s.Function() == fn:
 		return s
-	case s.Call == nil || depth == 0:
+	case s.Call == nil || seen[s.Call]:
 		return nil
 	}
+	seen[s.Call] = true
 	var found *fix.Site
 	callers, _ := s.HandlerCalls()
 	for _, caller := range callers {
-		call := callIn(fn, caller, depth-1)
+		call := callIn(fn, caller, seen)
 		if call != nil && found != nil && call.Call != found.Call {
 			return nil
 		}

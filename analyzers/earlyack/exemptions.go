@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -310,17 +309,10 @@ func (r rule) isRequiredRead(read paths.Witness) bool {
 
 // takesMessage reports whether f or an enclosing function receives a message.
 func takesMessage(p *engine.Result, f *ir.Func) bool {
-	for range limit.ClosureNesting.Max() {
-		if f == nil {
-			return false
-		}
+	for ; f != nil; f = p.IR.Funcs[f.Parent] {
 		if _, ok := p.Handlers.HandlerFor(f.Symbol); ok || f.Message >= 0 {
 			return true
 		}
-		f = p.IR.Funcs[f.Parent]
-	}
-	if f != nil {
-		p.IR.Limits.Record(limit.ClosureNesting, f.Symbol)
 	}
 	return false
 }

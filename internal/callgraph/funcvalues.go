@@ -55,7 +55,7 @@ func (p *Linker) lowerAll(fns []*ssa.Function) []string {
 // PossibleFuncs is like [Graph.DirectFuncs] but also follows captures, shared
 // maps and channels, interface calls and call results. An empty result means unknown.
 func (p *Graph) PossibleFuncs(v *ir.Value, owner string) []string {
-	inner, _ := v.Unwrap(limit.ValueNesting.Max())
+	inner := v.Unwrap()
 	if inner != nil && inner.Kind == ir.ValueCall {
 		return p.returnedFuncs(inner, owner)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // A Graph resolves the calls of a program. Functions are identified by symbol.
@@ -151,6 +150,6 @@ func (p *Graph) Omitted(f *ir.Func, n *ir.Node) []string {
 	if n.Iface != "" {
 		return p.omitted[n.Iface+"."+n.Method]
 	}
-	v, _ := n.Dynamic.Unwrap(limit.ValueNesting.Max())
+	v := n.Dynamic.Unwrap()
 	return p.omitted[v.LocationKey(f.Symbol)]
 }

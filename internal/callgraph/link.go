@@ -223,12 +223,7 @@ func (p *Graph) Resolve(n *ir.Node) Callees {
 // owner is the symbol of the function that contains v. An empty result means
 // unknown.
 func (p *Graph) DirectFuncs(v *ir.Value, owner string) []string {
-	return p.directFuncs(v, owner, limit.ValueNesting.Max())
-}
-
-func (p *Graph) directFuncs(v *ir.Value, owner string, depth int) []string {
-	v, depth = v.Unwrap(depth)
-	if v == nil {
+	if v = v.Unwrap(); v == nil {
 		return nil
 	}
 	switch v.Kind {
@@ -240,7 +235,7 @@ func (p *Graph) directFuncs(v *ir.Value, owner string, depth int) []string {
 	case ir.ValueChoice:
 		var out []string
 		for _, c := range v.Of {
-			out = append(out, p.directFuncs(c, owner, depth)...)
+			out = append(out, p.DirectFuncs(c, owner)...)
 		}
 		return out
 	}

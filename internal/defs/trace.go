@@ -326,16 +326,17 @@ func (w *walk) inCallee(v Value, call ssa.CallInstruction, x ssa.Value) Value {
 func (w *walk) argument(v Value, param *ssa.Parameter) (Value, bool) {
 	for f := v.frame; f != nil; f = f.caller {
 		if f.call.Common().StaticCallee() == param.Parent() {
-			return Value{argumentOf(f.call, param), f.caller, v.Shared}, true
+			return Value{ArgumentOf(f.call, param), f.caller, v.Shared}, true
 		}
 	}
 	if call := w.Bindings[param.Parent()]; call != nil && !v.Shared {
-		return Local(argumentOf(call, param)), true
+		return Local(ArgumentOf(call, param)), true
 	}
 	return Value{}, false
 }
 
-func argumentOf(call ssa.CallInstruction, param *ssa.Parameter) ssa.Value {
+// ArgumentOf returns the value that call passes for a parameter of its callee.
+func ArgumentOf(call ssa.CallInstruction, param *ssa.Parameter) ssa.Value {
 	return ssax.OperandsOf(call.Common())[slices.Index(param.Parent().Params, param)]
 }
 
@@ -352,7 +353,7 @@ func (w *walk) parameter(v Value, param *ssa.Parameter, p *path) {
 	callers := w.index.Callers(param.Parent())
 	w.Incomplete = w.Incomplete || len(callers) == 0 || w.index.escaped[param.Parent()]
 	for _, call := range callers {
-		w.visit(InAnyCall(argumentOf(call, param)), p)
+		w.visit(InAnyCall(ArgumentOf(call, param)), p)
 	}
 }
 

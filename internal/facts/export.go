@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -131,7 +130,7 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 // carry a transaction to an intercepted call.
 func derivesContext(f *ir.Func, n *ir.Node) bool {
 	isResult := func(v *ir.Value) bool {
-		return v != nil && v.Type == "Context" && v.HoldsCall(n.ID, limit.ResultNesting.Max())
+		return v != nil && v.Type == "Context" && v.HoldsCall(n.ID)
 	}
 	return n.DataResult && slices.ContainsFunc(f.Nodes, func(use *ir.Node) bool {
 		return use != nil && (slices.ContainsFunc(use.Args, isResult) || use.Intercept != nil && isResult(use.Intercept.Context))
@@ -174,21 +173,14 @@ func (x *exporter) isRelevant(n *ir.Node) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return mayBeFunc(v, limit.ResultNesting.Max()) })
+	return slices.ContainsFunc(n.Args, mayBeFunc)
 }
 
 // mayBeFunc reports whether v may be or contain a function.
-func mayBeFunc(v *ir.Value, depth int) bool {
-	if v == nil || depth == 0 {
-		return false
-	}
-	switch v.Kind {
-	case ir.ValueFunc, ir.ValueClosure:
-		return true
-	case ir.ValueParam, ir.ValueFree:
-		return v.Class == "" && v.Type == ""
-	}
-	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return mayBeFunc(x, depth-1) })
+func mayBeFunc(v *ir.Value) bool {
+	return v.Contains(func(x *ir.Value) bool {
+		return x.Kind == ir.ValueFunc || x.Kind == ir.ValueClosure || (x.Kind == ir.ValueParam || x.Kind == ir.ValueFree) && x.Class == "" && x.Type == ""
+	})
 }
 
 // header returns the linking information of the package.

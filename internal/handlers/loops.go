@@ -7,7 +7,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -245,7 +244,7 @@ func drains(m *ir.Node, id int) bool {
 	if m.Kind == ir.NodeReceive {
 		from = m.Args[:1]
 	}
-	return slices.ContainsFunc(from, func(v *ir.Value) bool { return v.HoldsCall(id, limit.ResultNesting.Max()) })
+	return slices.ContainsFunc(from, func(v *ir.Value) bool { return v.HoldsCall(id) })
 }
 
 func isLibraryReceive(n *ir.Node) bool {

@@ -146,24 +146,12 @@ func (o *Lineage) AddConst(c string) {
 	}
 }
 
-// numReads returns the number of RefRead references.
-func (o *Lineage) numReads() int {
-	n := 0
-	for _, r := range o.Refs {
-		if r.Kind == RefRead {
-			n++
-		}
-	}
-	return n
-}
-
-// AddRef adds a reference. Beyond the limit, reads are dropped and other references
+// AddRef adds a reference. Beyond the limit, references other than reads
 // become FromUnknown.
 func (o *Lineage) AddRef(r LineageRef) {
 	switch {
 	case slices.Contains(o.Refs, r):
-	case r.Kind == RefRead && o.numReads() >= limit.LineageReads.Max():
-	case len(o.Refs)-o.numReads() >= limit.LineageRefs.Max() && r.Kind != RefRead:
+	case len(o.Refs) >= limit.LineageRefs.Max() && r.Kind != RefRead:
 		o.Sources |= FromUnknown
 	default:
 		o.Refs = append(o.Refs, r)
@@ -174,12 +162,8 @@ func (o *Lineage) AddRef(r LineageRef) {
 // if there were any, have been dropped.
 func (o *Lineage) Saturated() []limit.Limit {
 	var reached []limit.Limit
-	reads := o.numReads()
-	if len(o.Refs)-reads >= limit.LineageRefs.Max() && o.Sources.Has(FromUnknown) {
+	if len(o.Refs) >= limit.LineageRefs.Max() && o.Sources.Has(FromUnknown) {
 		reached = append(reached, limit.LineageRefs)
-	}
-	if reads >= limit.LineageReads.Max() {
-		reached = append(reached, limit.LineageReads)
 	}
 	if len(o.Consts) >= limit.LineageConsts.Max() {
 		reached = append(reached, limit.LineageConsts)
@@ -232,7 +216,7 @@ func (o *Lineage) IsConstant() bool {
 
 // Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
-	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clone(o.Consts)}
+	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts)}
 }
 
 // Flatten returns the lineage of the value as a whole, with its fields merged in.
@@ -240,7 +224,7 @@ func (o *Lineage) Flatten() *Lineage {
 	if o == nil || len(o.Fields) == 0 {
 		return o
 	}
-	out := &Lineage{Sources: o.Sources, Refs: slices.Clone(o.Refs), Consts: slices.Clone(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Refs: slices.Clone(o.Refs), Consts: slices.Clip(o.Consts)}
 	for _, f := range o.Fields {
 		out.Add(f.Of)
 	}
@@ -253,7 +237,7 @@ func (o *Lineage) Field(name string) *Lineage {
 	if o == nil {
 		return nil
 	}
-	out := &Lineage{Sources: o.Sources, Consts: slices.Clone(o.Consts)}
+	out := &Lineage{Sources: o.Sources, Consts: slices.Clip(o.Consts)}
 	for _, r := range o.Refs {
 		r.Field = truncatePath(JoinNonEmpty(r.Field, name, "."))
 		out.AddRef(r)

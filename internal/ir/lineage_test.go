@@ -52,7 +52,7 @@ func TestExcessReferencesBecomeUnknown(t *testing.T) {
 		o.AddRef(LineageRef{Kind: RefCall, Index: i})
 	}
 	o.AddRef(LineageRef{Kind: RefCall}) // a duplicate
-	o.AddRef(LineageRef{Kind: RefRead}) // counted separately
+	o.AddRef(LineageRef{Kind: RefRead}) // always kept
 	if o.Sources != 0 || o.Saturated() != nil {
 		t.Fatalf("at the limit: sources %v, saturated %v", o.Sources, o.Saturated())
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Call is one frame of a call chain: the call Node in Func.
@@ -48,13 +47,13 @@ func (n *Node) IsBuiltin() bool {
 // IsCalledOnResult reports whether n is a method call on the result of node id, as
 // Scan is on QueryRow.
 func (n *Node) IsCalledOnResult(id int) bool {
-	return n != nil && n.Recv && len(n.Args) > 0 && n.Args[0].HoldsCall(id, limit.ReceiverNesting.Max())
+	return n != nil && n.Recv && len(n.Args) > 0 && n.Args[0].HoldsCall(id)
 }
 
 // CallsFuncValue reports whether n calls a function held in a parameter, captured
 // variable or field.
 func (n *Node) CallsFuncValue() bool {
-	v, _ := n.Dynamic.Unwrap(limit.ValueNesting.Max())
+	v := n.Dynamic.Unwrap()
 	return n.Static == "" && v != nil && (v.Kind == ValueParam || v.Kind == ValueFree || v.Kind == ValueField)
 }
 

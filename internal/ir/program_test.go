@@ -29,10 +29,10 @@ func TestWithoutTypeArgs(t *testing.T) {
 func TestUnwrap(t *testing.T) {
 	field := &Value{Kind: ValueField, Owner: "p.Bus", Name: "handlers"}
 	cell := &Value{Kind: ValueCell, Of: []*Value{{Kind: ValueField, Name: "[]", Of: []*Value{field}}}}
-	if v, _ := cell.Unwrap(3); v.LocationKey("") != "p.Bus.handlers" {
-		t.Errorf("Unwrap(3) = %+v, want the field", v)
+	if v := cell.Unwrap(); v.LocationKey("") != "p.Bus.handlers" {
+		t.Errorf("Unwrap() = %+v, want the field", v)
 	}
-	if v, _ := cell.Unwrap(2); v != nil {
-		t.Errorf("Unwrap(2) = %+v, want nil", v)
+	if v := (*Value)(nil).Unwrap(); v != nil {
+		t.Errorf("Unwrap of nil = %+v, want nil", v)
 	}
 }

@@ -32,7 +32,7 @@ const (
 )
 
 // Value is a symbolic expression for a handle, function or channel. Ordinary data
-// is described by a Lineage instead.
+// is described by a Lineage instead. It is a tree of bounded size, so clients may recurse on it.
 type Value struct {
 	Kind ValueKind
 	// Index identifies the parameter, captured variable, call node or cell. Result
@@ -58,16 +58,12 @@ type Value struct {
 // UnitLibrary is the library name in the catalog entries of the generated package dbtx.
 const UnitLibrary = "dbtx"
 
-// Unwrap strips variable cells, element selections and channel receives from v. It
-// returns the remaining depth, or a nil value if depth is exhausted.
-func (v *Value) Unwrap(depth int) (*Value, int) {
-	for ; v != nil && depth > 0; depth-- {
-		if v.Kind != ValueCell && (v.Kind != ValueField || v.Name != "[]" && v.Name != "<-") {
-			return v, depth - 1
-		}
+// Unwrap strips variable cells, element selections and channel receives from v.
+func (v *Value) Unwrap() *Value {
+	for v != nil && (v.Kind == ValueCell || v.Kind == ValueField && (v.Name == "[]" || v.Name == "<-")) {
 		v = v.Of[0]
 	}
-	return nil, 0
+	return v
 }
 
 // LocationKey returns the key of the field, global, parameter or captured variable
@@ -90,15 +86,14 @@ func (v *Value) LocationKey(owner string) string {
 	return ""
 }
 
-// HoldsCall reports whether the top depth levels of v contain a result of node id.
-func (v *Value) HoldsCall(id, depth int) bool {
-	if v == nil || depth == 0 {
-		return false
-	}
-	if v.Kind == ValueCall && v.Index == id {
-		return true
-	}
-	return slices.ContainsFunc(v.Of, func(x *Value) bool { return x.HoldsCall(id, depth-1) })
+// Contains reports whether v or one of its parts satisfies match.
+func (v *Value) Contains(match func(*Value) bool) bool {
+	return v != nil && (match(v) || slices.ContainsFunc(v.Of, func(x *Value) bool { return x.Contains(match) }) || v.Unit.Contains(match))
+}
+
+// HoldsCall reports whether v contains a result of node id.
+func (v *Value) HoldsCall(id int) bool {
+	return v.Contains(func(x *Value) bool { return x.Kind == ValueCall && x.Index == id })
 }
 
 // FieldKey returns the location key of the field that v is read from, or "".

@@ -28,11 +28,9 @@ const (
 	_ Limit = iota
 
 	// Lowering.
-	ValueSteps
-	ValueChoices
+	ValueSize
 	LineageSteps
 	LineageRefs
-	LineageReads
 	LineageConsts
 	OriginSteps
 	DefinitionSteps
@@ -48,7 +46,6 @@ const (
 	ModuleContextWork
 	QueryChain
 	KeyCallers
-	KeyNesting
 	SquirrelNesting
 	DocumentDepth
 	TableHints
@@ -86,9 +83,6 @@ const (
 	AnnotatedStatements
 
 	// Bounds on the shape of a value or type.
-	ValueNesting
-	ResultNesting
-	ReceiverNesting
 	SignatureNesting
 	PrintedValueNesting
 	FixFieldDepth
@@ -102,10 +96,8 @@ const (
 	FunctionBlocks
 	DeferredCalls
 	OpenTransactions
-	EvalDepth
 	PathValueDepth
-	GetterBlocks
-	WorkerDepth
+	RecursiveValueDepth
 	TracedSteps
 	TracedCalleeSteps
 
@@ -113,8 +105,6 @@ const (
 	CallChains
 	CallChainContext
 	PublishPaths
-	ClosureAliasDepth
-	ClosureArgDepth
 
 	// Guards.
 	ComparedColumns
@@ -123,7 +113,6 @@ const (
 	CheckRoots
 	SmallCallTree
 	LargeCallees
-	ClosureNesting
 
 	count
 )
@@ -134,13 +123,11 @@ var table = [count]struct {
 	impact Impact
 	unit   string
 }{
-	ValueSteps:           {"value-steps", 500, NarrowsSearch, "SSA values visited for one handle or function value"},
-	ValueChoices:         {"value-choices", 8, NarrowsSearch, "alternatives of a handle or function value"},
-	LineageSteps:         {"lineage-steps", 400, LosesValues, "SSA values visited for the data dependences of one value"},
-	LineageRefs:          {"lineage-refs", 32, LosesValues, "parameters and calls that one value depends on"},
-	LineageReads:         {"lineage-reads", 3, NarrowsSearch, "reads that one value depends on"},
-	LineageConsts:        {"lineage-consts", 4, NarrowsSearch, "constants that one value may be"},
-	OriginSteps:          {"origin-steps", 300, NarrowsSearch, "SSA values visited for the arguments of one call"},
+	ValueSize:            {"value-size", 2000, NarrowsSearch, "terms in the expression for one handle or function value"},
+	LineageSteps:         {"lineage-steps", 1000, LosesValues, "SSA values visited for the data dependences of one value"},
+	LineageRefs:          {"lineage-refs", 128, LosesValues, "parameters and calls that one value depends on"},
+	LineageConsts:        {"lineage-consts", 64, NarrowsSearch, "constants that one value may be"},
+	OriginSteps:          {"origin-steps", 1000, NarrowsSearch, "SSA values visited for the arguments of one call"},
 	DefinitionSteps:      {"definition-steps", 200, NarrowsSearch, "SSA values visited for the definitions of one value"},
 	QueryVariants:        {"query-variants", 128, LosesValues, "callers for which a query helper is analyzed"},
 	QueryHelperDepth:     {"query-helper-depth", 3, NarrowsSearch, "nested helpers that pass on a part of a query"},
@@ -154,7 +141,6 @@ var table = [count]struct {
 	ModuleContextWork:    {"module-context-work", 1500000, NarrowsSearch, "instructions in all calling contexts of a module"},
 	QueryChain:           {"query-chain", 64, LosesValues, "calls in a query-builder chain"},
 	KeyCallers:           {"key-callers", 400, NarrowsSearch, "calls examined for the ordering key of one publish"},
-	KeyNesting:           {"key-nesting", 10, NarrowsSearch, "operations between a random value and an ordering key"},
 	SquirrelNesting:      {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
 	DocumentDepth:        {"document-depth", 5, NarrowsSearch, "nested documents in a filter or update"},
 	TableHints:           {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},
@@ -179,45 +165,37 @@ var table = [count]struct {
 	WrapperDepth:         {"wrapper-depth", 3, NarrowsSearch, "compiler-generated wrappers around a listed handler"},
 	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
-	LoopHelpers: {"loop-helpers", 1, NarrowsSearch, "functions with other effects between a poller and the function that marks its rows"},
+	LoopHelpers: {"loop-helpers", 1, NarrowsSearch, "functions with other effects between a loop and a statement that is always its own"},
 
 	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
 
-	ValueNesting:        {"value-nesting", 5, NarrowsSearch, "variables and containers around a function value"},
-	ResultNesting:       {"result-nesting", 4, NarrowsSearch, "variables and containers around the result of a call"},
-	ReceiverNesting:     {"receiver-nesting", 2, NarrowsSearch, "variables and containers around a receiver"},
 	SignatureNesting:    {"signature-nesting", 8, NarrowsSearch, "nested types in the hash of a method signature"},
 	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
 
-	CallDepth:         {"call-depth", 200, SkipsCode, "nested calls on a path"},
-	PathStates:        {"path-states", 256, SkipsCode, "distinct path states at a basic block"},
-	RecursiveWalks:    {"recursive-walks", 100000, SkipsCode, "visits of mutually recursive functions"},
-	FunctionSteps:     {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
-	FunctionContexts:  {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
-	FunctionBlocks:    {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
-	DeferredCalls:     {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
-	OpenTransactions:  {"open-transactions", 4, SkipsCode, "open transactions on a path"},
-	EvalDepth:         {"eval-depth", 7, NarrowsSearch, "nested expressions around a handle, function or SQL text"},
-	PathValueDepth:    {"path-value-depth", 3, NarrowsSearch, "nested structs and closures tracked on a path"},
-	GetterBlocks:      {"getter-blocks", 16, NarrowsSearch, "basic blocks of a function walked only for its results"},
-	WorkerDepth:       {"worker-depth", 2, NarrowsSearch, "calls between a go statement and its worker loop"},
-	TracedSteps:       {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
-	TracedCalleeSteps: {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
+	CallDepth:           {"call-depth", 200, SkipsCode, "nested calls on a path"},
+	PathStates:          {"path-states", 256, SkipsCode, "distinct path states at a basic block"},
+	RecursiveWalks:      {"recursive-walks", 100000, SkipsCode, "visits of mutually recursive functions"},
+	FunctionSteps:       {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
+	FunctionContexts:    {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
+	FunctionBlocks:      {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
+	DeferredCalls:       {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
+	OpenTransactions:    {"open-transactions", 4, SkipsCode, "open transactions on a path"},
+	PathValueDepth:      {"path-value-depth", 6, NarrowsSearch, "nested structs and closures tracked on a path"},
+	RecursiveValueDepth: {"recursive-value-depth", 3, NarrowsSearch, "nested structs and closures in a recursive value"},
+	TracedSteps:         {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
+	TracedCalleeSteps:   {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
 
-	CallChains:        {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
-	CallChainContext:  {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
-	PublishPaths:      {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
-	ClosureAliasDepth: {"closure-alias-depth", 3, NarrowsSearch, "variables between a closure and the call that uses it"},
-	ClosureArgDepth:   {"closure-arg-depth", 4, NarrowsSearch, "nested values searched for the closure in which to report"},
+	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
+	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
+	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 
 	ComparedColumns: {"compared-columns", 3, NarrowsSearch, "columns behind a comparison of times"},
 
-	SmallCallTree:  {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
-	LargeCallees:   {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
-	CheckRoots:     {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
-	ClosureNesting: {"closure-nesting", 4, NarrowsSearch, "enclosing functions searched for a message parameter"},
+	SmallCallTree: {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
+	LargeCallees:  {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
+	CheckRoots:    {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 }
 
 // All returns every limit, in the order of declaration.

@@ -22,8 +22,8 @@ func TestLog(t *testing.T) {
 	}
 	log.Record(CallDepth, "b")
 	log.Record(CallDepth, "b")
-	log.Record(ClosureNesting, "a")
-	want := []Hit{{ClosureNesting, "a"}, {CallDepth, "b"}, {PathStates, "b"}}
+	log.Record(SmallCallTree, "a")
+	want := []Hit{{SmallCallTree, "a"}, {CallDepth, "b"}, {PathStates, "b"}}
 	if got := log.Hits(); !slices.Equal(got, want) {
 		t.Errorf("Hits() = %v, want %v", got, want)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -101,7 +102,7 @@ func (d *lineageBuilder) initializesField(i ssa.Instruction) bool {
 		return false
 	}
 	a, ok := f.X.(*ssa.Alloc)
-	return ok && len(d.stores[a]) == 0 && !d.isReadTarget(a) && !isScannedBefore(a, s.Pos())
+	return ok && len(defs.Assigned(a)) == 0 && !d.isReadTarget(a) && !isScannedBefore(a, s.Pos())
 }
 
 // isScannedBefore reports whether a field of the struct a is passed as a destination

@@ -15,7 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -45,7 +44,7 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 		Constructor: catalog.Symbol{Package: creator.Pkg().Path(), Name: creator.Name()},
 		Text:        creator.Pkg().Name() + "." + creator.Name(),
 	}
-	r := clientReader{b, c, instr.Block(), creator.Pkg()}
+	r := clientReader{b, c, instr.Block(), creator.Pkg(), map[defs.Value]bool{}}
 	switch x := v.(type) {
 	case *ssa.Alloc:
 		if !isLiteral(x) {
@@ -61,7 +60,7 @@ func (b *funcBuilder) recordClient(instr ssa.Instruction) {
 		c.Constructor.Name = ""
 		r.add(ssax.FieldName(x.X.Type(), x.Field), "?", x)
 	case *ssa.Call:
-		r.arguments(defs.InAnyCall(x), limit.TypeNesting.Max())
+		r.arguments(defs.InAnyCall(x))
 	}
 	b.p.out.Clients = append(b.p.out.Clients, c)
 }
@@ -139,6 +138,7 @@ type clientReader struct {
 	client  *ir.Client
 	use     *ssa.BasicBlock // where the client is created
 	library *types.Package
+	seen    map[defs.Value]bool // the nested constructors read so far
 }
 
 // add records an option that is set by the instruction at. One that is set on only
@@ -164,11 +164,11 @@ func (ix *funcIndex) mayBypass(block, use *ssa.BasicBlock) bool {
 
 // arguments reads the configuration that is passed to a constructor, which is the last
 // argument whose type belongs to the library.
-func (r clientReader) arguments(call defs.Value, depth int) {
+func (r clientReader) arguments(call defs.Value) {
 	_, args := ssax.ReceiverAndArgs(call.SSA.(*ssa.Call).Common())
 	for _, a := range slices.Backward(args) {
 		if n := ssax.NamedOf(a.Type()); n != nil && n.Obj().Pkg() == r.library || isFuncList(a.Type()) {
-			r.configuration(call.With(a), depth)
+			r.configuration(call.With(a))
 			return
 		}
 	}
@@ -183,15 +183,16 @@ func isFuncList(t types.Type) bool {
 }
 
 // configuration reads a struct, a map or a list of functional options.
-func (r clientReader) configuration(v defs.Value, depth int) {
+func (r clientReader) configuration(v defs.Value) {
 	contents := r.tracer.Contents(v)
 	r.client.Incomplete = r.client.Incomplete || contents.Incomplete
 	for _, def := range contents.Defs {
 		switch x := def.SSA.(type) {
 		case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const, *ssa.Function:
 		default:
-			if _, call := x.(*ssa.Call); call && r.libraryName(x) != "" && depth > 0 {
-				r.arguments(def, depth-1)
+			if _, call := x.(*ssa.Call); call && r.libraryName(x) != "" && !r.seen[def] {
+				r.seen[def] = true
+				r.arguments(def)
 			} else {
 				r.client.Incomplete = true
 			}

@@ -10,7 +10,7 @@
 // through an [Observer] and enqueues the implementations that it discovers.
 //
 // Each function is lowered once. A first pass
-// (funcIndex) numbers the nodes and lists the stores to each local variable. A
+// (funcIndex) numbers the nodes and variables. A
 // second pass (funcBuilder) emits blocks and nodes. It describes their operands by
 // walking use-def edges backwards, with one component for each question:
 //

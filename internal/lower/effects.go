@@ -82,7 +82,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	case catalog.Begin, catalog.RunInTx:
 		base.Lock = b.queries.mayIsolate(c) || e.Library == "crdb"
 	case catalog.Publish:
-		base.Republishes = b.holdsDelivered(argAt(c, e.Payload), bodyFields, map[ssa.Value]bool{})
+		base.Republishes = b.passedParts(argAt(c, e.Payload)) != 0
 		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify
 		}
@@ -294,45 +294,36 @@ var bodyFields = []string{"Body", "Data", "Payload", "Value"}
 var sourceFields = []string{"Topic", "TopicPartition", "Subject", "Exchange"}
 
 // passedParts computes Node.Passes.
-func (ix *funcIndex) passedParts(c *ssa.CallCommon) ir.MessageParts {
-	holds := func(part ir.MessageParts, fields ...string) ir.MessageParts {
-		seen := map[ssa.Value]bool{}
-		if slices.ContainsFunc(c.Args, func(v ssa.Value) bool { return ix.holdsDelivered(v, fields, seen) }) {
-			return part
+func (ix *funcIndex) passedParts(args ...ssa.Value) (parts ir.MessageParts) {
+	defs.Slice(func(v ssa.Value) defs.Edges {
+		var owner ssa.Value
+		var name string
+		switch v := v.(type) {
+		case *ssa.FieldAddr:
+			owner, name = v.X, ssax.FieldName(v.X.Type(), v.Field)
+		case *ssa.Field:
+			owner, name = v.X, ssax.FieldName(v.X.Type(), v.Field)
+		case *ssa.Call:
+			owner, _ = ssax.ReceiverAndArgs(&v.Call)
+			name = ssax.CalleeName(&v.Call)
+		case *ssa.Alloc:
+			return defs.Assignments | defs.Members
 		}
+		switch {
+		case owner == nil || ix.types.Of(owner.Type()) != catalog.Message:
+		case slices.Contains(bodyFields, name):
+			parts |= ir.MessageBody
+		case slices.Contains(sourceFields, name):
+			parts |= ir.MessageTopic
+		case name == "Key" || name == "OrderingKey":
+			parts |= ir.MessageKey
+		}
+		return defs.Copies
+	}, args...)
+	if parts&ir.MessageBody == 0 {
 		return 0
 	}
-	if holds(ir.MessageBody, bodyFields...) == 0 {
-		return 0
-	}
-	return ir.MessageBody | holds(ir.MessageTopic, sourceFields...) | holds(ir.MessageKey, "Key", "OrderingKey")
-}
-
-// holdsDelivered reports whether v is one of the given fields of a message, or a literal
-// that contains it.
-func (ix *funcIndex) holdsDelivered(v ssa.Value, fields []string, seen map[ssa.Value]bool) bool {
-	if seen[v] {
-		return false
-	}
-	seen[v] = true
-	holds := func(x ssa.Value) bool { return ix.holdsDelivered(x, fields, seen) }
-	isField := func(owner ssa.Value, name string) bool {
-		return owner != nil && slices.Contains(fields, name) && ix.types.Of(owner.Type()) == catalog.Message
-	}
-	switch v := v.(type) {
-	case *ssa.UnOp, *ssa.Slice, *ssa.Convert, *ssa.ChangeType, *ssa.MakeInterface:
-		return holds(firstOperand(v.(ssa.Instruction)))
-	case *ssa.Alloc:
-		return slices.ContainsFunc(ix.stores[v], holds) || slices.ContainsFunc(ix.fieldStores[v], func(s fieldStore) bool { return holds(s.value) })
-	case *ssa.FieldAddr:
-		return isField(v.X, ssax.FieldName(v.X.Type(), v.Field))
-	case *ssa.Field:
-		return isField(v.X, ssax.FieldName(v.X.Type(), v.Field))
-	case *ssa.Call:
-		recv, _ := ssax.ReceiverAndArgs(&v.Call)
-		return isField(recv, ssax.CalleeName(&v.Call))
-	}
-	return false
+	return parts
 }
 
 // setsField reports whether v contains a struct literal that sets the field.

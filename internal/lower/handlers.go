@@ -8,6 +8,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
@@ -29,7 +30,7 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 			v = x.X
 			continue
 		case *ssa.UnOp:
-			if a, ok := x.X.(*ssa.Alloc); ok && isStruct(a) {
+			if a, ok := x.X.(*ssa.Alloc); ok && defs.IsStruct(a) {
 				v = a
 			}
 		}
@@ -44,7 +45,7 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 		}
 		return
 	}
-	if a, ok := v.(*ssa.Alloc); ok && isStruct(a) {
+	if a, ok := v.(*ssa.Alloc); ok && defs.IsStruct(a) {
 		b.p.observer.Register(key, handlerOptions(a)...)
 		return
 	}

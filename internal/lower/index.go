@@ -14,7 +14,7 @@ import (
 )
 
 // A funcIndex numbers the nodes and variables of one SSA function and lists the
-// values stored in each variable. All components of a funcBuilder share it.
+// values stored in their fields. All components of a funcBuilder share it.
 type funcIndex struct {
 	*programIndex
 	fn     *ssa.Function
@@ -28,7 +28,6 @@ type funcIndex struct {
 	ids         map[ssa.Instruction]int // node IDs
 	phis        map[*ssa.Phi]int
 	cells       map[*ssa.Alloc]int
-	stores      map[*ssa.Alloc][]ssa.Value
 	fieldStores map[*ssa.Alloc][]fieldStore
 	loops       map[*ssa.BasicBlock][]int // headers of the enclosing loops
 }
@@ -47,7 +46,6 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 		ids:          map[ssa.Instruction]int{},
 		phis:         map[*ssa.Phi]int{},
 		cells:        map[*ssa.Alloc]int{},
-		stores:       map[*ssa.Alloc][]ssa.Value{},
 		fieldStores:  map[*ssa.Alloc][]fieldStore{},
 		loops:        ssax.LoopHeaders(fn),
 	}
@@ -71,16 +69,9 @@ func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *func
 }
 
 func (ix *funcIndex) indexStore(i *ssa.Store) {
-	switch a := i.Addr.(type) {
-	case *ssa.Alloc:
-		ix.stores[a] = append(ix.stores[a], i.Val)
-	case *ssa.FieldAddr:
+	if a, ok := i.Addr.(*ssa.FieldAddr); ok {
 		if base := baseAlloc(a.X); base != nil {
 			ix.fieldStores[base] = append(ix.fieldStores[base], fieldStore{ssax.FieldName(a.X.Type(), a.Field), i.Val})
-		}
-	case *ssa.IndexAddr: // the elements of an array stand for the array
-		if base := allocOf(a.X); base != nil {
-			ix.stores[base] = append(ix.stores[base], i.Val)
 		}
 	}
 }
@@ -176,19 +167,9 @@ func (ix *funcIndex) paramIndex(v *ssa.Parameter) int { return slices.Index(ix.f
 
 func (ix *funcIndex) freeIndex(v *ssa.FreeVar) int { return slices.Index(ix.fn.FreeVars, v) }
 
-// exhausted reports whether none of limit l remains, and if so records that the
-// function reached it. Call it only where there is more work to do.
-func (ix *funcIndex) exhausted(l limit.Limit, remaining int) bool {
-	if remaining > 0 {
-		return false
-	}
-	ix.limits.Record(l, ix.symbol)
-	return true
-}
-
 // spend takes one step from a budget for limit l and reports whether one was left.
 func (ix *funcIndex) spend(l limit.Limit, budget *int) bool {
-	if ix.exhausted(l, *budget) {
+	if ix.limits.Exhausted(l, *budget, ix.symbol) {
 		return false
 	}
 	*budget--

@@ -144,5 +144,5 @@ func (b *valueBuilder) outboxContext(c *ssa.CallCommon) *ir.Value {
 	if len(c.Args) != 2 || b.wiring.role(c.StaticCallee()) != directive.RoleTx {
 		return nil
 	}
-	return &ir.Value{Kind: ir.ValueWithValue, Name: ir.OutboxContext, Of: []*ir.Value{b.value(c.Args[0]), b.value(c.Args[1])}}
+	return &ir.Value{Kind: ir.ValueWithValue, Name: ir.OutboxContext, Of: []*ir.Value{b.of(c.Args[0]), b.of(c.Args[1])}}
 }

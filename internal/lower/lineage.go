@@ -9,6 +9,7 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -257,8 +258,9 @@ func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
 // alloc returns the lineage of the contents of a local variable.
 func (d *lineageBuilder) alloc(a *ssa.Alloc) *ir.Lineage {
 	out := &ir.Lineage{}
-	for _, v := range d.stores[a] {
-		if c, ok := v.(*ssa.Const); ok && c.Value == nil && len(d.stores[a]) > 1 {
+	stored := defs.Assigned(a)
+	for _, v := range stored {
+		if c, ok := v.(*ssa.Const); ok && c.Value == nil && len(stored) > 1 {
 			continue
 		}
 		out.Add(d.of(v))

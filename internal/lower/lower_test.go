@@ -145,7 +145,7 @@ func TestLimitsAreRecorded(t *testing.T) {
 		limit.TextSteps:    "db.Exec(s" + strings.Repeat("+s", limit.TextSteps.Max()+2) + ")",
 		limit.LineageRefs:  "println(g()" + strings.Repeat("+g()", limit.LineageRefs.Max()) + ")",
 		limit.LineageSteps: "println(s" + strings.Repeat("+s", limit.LineageSteps.Max()) + ")",
-		limit.ValueSteps:   "n" + strings.Repeat(".next", limit.ValueSteps.Max()) + ".tx.Commit()",
+		limit.ValueSize:    "n" + strings.Repeat(".next", limit.ValueSize.Max()) + ".tx.Commit()",
 	} {
 		p := enginetest.Build(t, `
 type node struct{ tx *sql.Tx; next *node }

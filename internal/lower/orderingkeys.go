@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -71,14 +72,14 @@ func (r *orderingReader) key() ir.OrderingKey {
 		return r.classify(defs.Local(arg), false)
 	}
 	if payload := argAt(r.call, r.entry.Payload); payload != nil {
-		return r.keyOf(defs.Local(payload), limit.TypeNesting.Max())
+		return r.keyOf(defs.Local(payload))
 	}
 	return ir.OrderingKey{Kind: ir.OrderingUnknown}
 }
 
 // keyOf returns the strongest key that is assigned to a message, or the weakest one
 // among the messages of a batch.
-func (r *orderingReader) keyOf(message defs.Value, depth int) ir.OrderingKey {
+func (r *orderingReader) keyOf(message defs.Value, enclosing ...defs.Value) ir.OrderingKey {
 	spec, contents := r.entry.Client, r.tracer.Contents(message)
 	r.unbound = r.unbound || contents.Unbound
 	var assigned, batch []ir.OrderingKey
@@ -87,8 +88,8 @@ func (r *orderingReader) keyOf(message defs.Value, depth int) ir.OrderingKey {
 		switch {
 		case slices.Contains(spec.Key, m.Field):
 			assigned = append(assigned, r.classify(m.Value, isString(m.Value.SSA.Type()) || r.mayBypass(m.Block, r.block)))
-		case (m.Field == "" || m.Field == spec.Batch) && depth > 0:
-			batch = append(batch, r.keyOf(m.Value, depth-1))
+		case (m.Field == "" || m.Field == spec.Batch) && !slices.Contains(enclosing, m.Value):
+			batch = append(batch, r.keyOf(m.Value, append(enclosing, message)...))
 		case r.isAnyPartition(m, spec.Partition):
 			anyPartition = true
 		}
@@ -135,7 +136,6 @@ func (r *orderingReader) classify(v defs.Value, omitsEmpty bool) ir.OrderingKey 
 		key.Text = texts[0]
 	}
 	isNil := !traced.Incomplete && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool { return !ssax.IsNil(def.SSA) })
-	depth := limit.KeyNesting.Max()
 	switch text, constant := key.Text.Const(); {
 	case len(traced.Defs) == 0 && !traced.Incomplete && !(traced.Zero && omitsEmpty):
 		key.Kind = ir.OrderingUnknown
@@ -145,35 +145,42 @@ func (r *orderingReader) classify(v defs.Value, omitsEmpty bool) ir.OrderingKey 
 		key.Kind = ir.OrderingUnknown
 	case constant:
 		key.Kind = ir.OrderingConstant
-	case r.isThrowaway(v.SSA, depth):
+	case r.isThrowaway(v.SSA):
 		key.Kind = ir.OrderingPerMessage
-	case r.isGenerated(v, depth):
+	case r.isGenerated(v, map[defs.Value]bool{}):
 		key.Kind = ir.OrderingGenerated
 	}
 	return key
 }
 
 // isGenerated reports whether v contains a random value or time from the current call chain.
-func (r *orderingReader) isGenerated(v defs.Value, depth int) bool {
+func (r *orderingReader) isGenerated(v defs.Value, memo map[defs.Value]bool) bool {
+	if generated, ok := memo[v]; ok {
+		return generated
+	}
+	memo[v] = false
 	traced := r.tracer.Trace(v)
 	r.unbound = r.unbound || traced.Unbound
-	return depth > 0 && len(traced.Defs) > 0 && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool {
-		generated := func(x ssa.Value) bool { return r.isGenerated(def.With(x), depth-1) }
+	memo[v] = len(traced.Defs) > 0 && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool {
+		generated := func(x ssa.Value) bool { return r.isGenerated(def.With(x), memo) }
 		return def.Shared || !isGenerator(def.SSA) && !slices.ContainsFunc(keyParts(def.SSA), generated)
 	})
+	return memo[v]
 }
 
 // isThrowaway reports whether v contains a random value or time that has no other use, and
 // so cannot identify an entity.
-func (r *orderingReader) isThrowaway(v ssa.Value, depth int) bool {
-	if depth == 0 || v.Referrers() == nil || len(*v.Referrers()) > 1 {
-		return false
-	}
-	if param, ok := v.(*ssa.Parameter); ok {
-		call := r.tracer.Bindings[param.Parent()]
-		return call != nil && r.isThrowaway(ssax.OperandsOf(call.Common())[slices.Index(param.Parent().Params, param)], depth-1)
-	}
-	return isGenerator(v) || slices.ContainsFunc(keyParts(v), func(x ssa.Value) bool { return r.isThrowaway(x, depth-1) })
+func (r *orderingReader) isThrowaway(v ssa.Value) bool {
+	isUsedOnce := func(v ssa.Value) bool { return v.Referrers() != nil && len(*v.Referrers()) <= 1 }
+	return cfg.Reaches(func(v ssa.Value) bool { return isUsedOnce(v) && isGenerator(v) }, func(v ssa.Value) []ssa.Value {
+		if !isUsedOnce(v) {
+			return nil
+		}
+		if param, ok := v.(*ssa.Parameter); ok && r.tracer.Bindings[v.Parent()] != nil {
+			return []ssa.Value{defs.ArgumentOf(r.tracer.Bindings[v.Parent()], param)}
+		}
+		return keyParts(v)
+	}, v)
 }
 
 // libraryCallee returns the function without a body that v calls, or nil.

@@ -62,7 +62,7 @@ func (b *outcomeBuilder) loadKey(x ssa.Value, isBool bool) ir.Key {
 func (b *outcomeBuilder) addressKey(x ssa.Value, isBool bool) ir.Key {
 	switch a := x.(type) {
 	case *ssa.Alloc:
-		if isBool && len(b.stores[a]) > 0 && addressPassed(a) {
+		if isBool && len(defs.Assigned(a)) > 0 && addressPassed(a) {
 			return ir.Key{} // a callee may change a bool; an error is usually only inspected
 		}
 		return ir.Key{Kind: 'm', Index: b.cellIndex(a), Bool: isBool}
@@ -118,8 +118,8 @@ func (b *outcomeBuilder) wrappedKey(c *ssa.Call) ir.Key {
 			return b.key(a)
 		}
 		if s, ok := a.(*ssa.Slice); ok { // errors.Join(err, err2)
-			if al, ok := s.X.(*ssa.Alloc); ok && len(b.stores[al]) > 0 && ssax.IsError(b.stores[al][0].Type()) {
-				return b.key(b.stores[al][0])
+			if al, ok := s.X.(*ssa.Alloc); ok && len(defs.Assigned(al)) > 0 && ssax.IsError(defs.Assigned(al)[0].Type()) {
+				return b.key(defs.Assigned(al)[0])
 			}
 		}
 	}
@@ -150,7 +150,7 @@ func (b *outcomeBuilder) resultKey(v ssa.Value) (key ir.Key) {
 				return defs.Fields
 			}
 		case *ssa.Alloc:
-			if len(b.stores[v]) == 1 {
+			if len(defs.Assigned(v)) == 1 {
 				return defs.Assignments
 			}
 		case *ssa.TypeAssert, *ssa.Slice, *ssa.Convert:

@@ -176,11 +176,19 @@ func (ix *funcIndex) chain(c *ssa.CallCommon) []link {
 	return ix.chainFrom(link{call: c, entry: ix.entries.of(c)})
 }
 
+// startsChain reports whether the receiver of l cannot be a query under construction: it
+// is a struct nested in one of the module, or an interface that is given the whole statement.
+func (ix *funcIndex) startsChain(l link, recv ssa.Value) bool {
+	_, nested := recv.(*ssa.FieldAddr)
+	return nested && ix.types.isRecord(recv.Type()) ||
+		l.call.IsInvoke() && l.entry != nil && l.entry.Kind == catalog.SQL && argAt(l.call, l.entry.SQL) != nil
+}
+
 func (ix *funcIndex) chainFrom(last link) []link {
 	links := []link{last}
 	for {
 		recv, _ := ssax.ReceiverAndArgs(last.call)
-		if recv == nil {
+		if recv == nil || ix.startsChain(last, recv) {
 			return links
 		}
 		r := ix.tracer.Trace(last.at.With(recv))
@@ -266,7 +274,7 @@ func (ix *funcIndex) readsModel(i ssa.CallInstruction, e *catalog.Entry) ssa.Cal
 	}
 	for depth := limit.QueryChain.Max(); ; depth-- {
 		next := nextInChain(link)
-		if next == nil || ix.exhausted(limit.QueryChain, depth) {
+		if next == nil || ix.limits.Exhausted(limit.QueryChain, depth, ix.symbol) {
 			return nil
 		}
 		switch x := ix.entries.of(next.Common()); {

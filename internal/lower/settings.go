@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -156,13 +155,15 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 		return nil
 	}
 	var out []ir.Text
-	var add func(v defs.Value, isTopic bool, depth int)
-	add = func(v defs.Value, isTopic bool, depth int) {
+	seen := map[defs.Value]bool{}
+	var add func(v defs.Value, isTopic bool)
+	add = func(v defs.Value, isTopic bool) {
 		if t := v.SSA.Type(); isTopic && isString(typeutil.Dereference(t)) {
 			for _, text := range ix.texts(v) {
 				out = ir.AddText(out, text)
 			}
-		} else if depth > 0 && (isTopic || ix.types.isLibraryType(t)) {
+		} else if !seen[v] && (isTopic || ix.types.isLibraryType(t)) {
+			seen[v] = true
 			contents := ix.tracer.Contents(v)
 			if contents.Unbound {
 				contents = ix.tracer.Contents(defs.InAnyCall(v.SSA))
@@ -170,7 +171,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 			before := len(out)
 			for _, m := range contents.Members {
 				if named := slices.Contains(topicFields, m.Field); named || m.Field == "" || slices.Contains(topicFields, m.Field+".Topic") {
-					add(m.Value, named || isTopic, depth-1)
+					add(m.Value, named || isTopic)
 				}
 			}
 			if contents.Incomplete && len(out) > before {
@@ -179,7 +180,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 		}
 	}
 	if topic := argAt(c, e.Topic); topic != nil {
-		add(defs.Local(topic), true, limit.TypeNesting.Max())
+		add(defs.Local(topic), true)
 	}
 	if key := argAt(c, e.Key); e.Broker == "amqp" && len(out) == 1 && key != nil && isString(key.Type()) {
 		exchange := out[0].Concat(ir.ConstText("/"))
@@ -190,7 +191,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	}
 	for _, operand := range slices.Backward(ssax.OperandsOf(c)) {
 		if len(out) == 0 {
-			add(defs.Local(operand), false, limit.TypeNesting.Max())
+			add(defs.Local(operand), false)
 		}
 	}
 	return out

@@ -175,7 +175,7 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, depth int) clau
 	}
 	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}
 	op := squirrelOperator(inner.Type())
-	if list, ok := sliceLiteral(inner); ok && op == "" && !s.reader.exhausted(limit.SquirrelNesting, depth) {
+	if list, ok := sliceLiteral(inner); ok && op == "" && !s.reader.limits.Exhausted(limit.SquirrelNesting, depth, s.reader.symbol) {
 		out := clausePart{}
 		for _, x := range list {
 			out = out.and(s.condition(x, nil, depth-1))

@@ -68,7 +68,7 @@ func (ix *funcIndex) knownText(v defs.Value) string {
 
 func (ev *textEvaluator) alternatives(r defs.Result) []ir.Text {
 	gap := ir.Text{{Unknown: true, Location: r.Location}}
-	if len(r.Defs) == 0 || ev.limits.Exceeds(limit.TextAlternatives, len(r.Defs), ev.symbol) {
+	if len(r.Defs) == 0 {
 		return []ir.Text{gap}
 	}
 	var out []ir.Text
@@ -77,7 +77,9 @@ func (ev *textEvaluator) alternatives(r defs.Result) []ir.Text {
 		if slices.Equal(t, ir.UnknownText()) {
 			t = gap
 		}
-		out = ir.AddText(out, t)
+		if out = ir.AddText(out, t); ev.limits.Exceeds(limit.TextAlternatives, len(out), ev.symbol) {
+			return []ir.Text{gap}
+		}
 		if c, ok := def.SSA.(*ssa.Const); ok && r.Zero && !isString(c.Type()) && !ssax.IsZero(c) {
 			r.Incomplete = true
 		}

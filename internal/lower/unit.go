@@ -59,9 +59,9 @@ func (b *valueBuilder) unitValue(c *ssa.CallCommon) *ir.Value {
 	case "Carry":
 		return b.choice(c.Args)
 	case "SQL", "Sqlx", "Gorm", "Pgx", "Join", "Route":
-		handle := b.copyOf(c.Args[len(c.Args)-1])
+		handle := new(*b.of(c.Args[len(c.Args)-1]))
 		if handle.Unit = new(ir.Value); len(c.Args) > 1 {
-			handle.Unit = b.value(c.Args[0])
+			handle.Unit = b.of(c.Args[0])
 		}
 		return handle
 	}

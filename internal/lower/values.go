@@ -10,64 +10,105 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// A valueBuilder translates handles, functions and channels to symbolic values.
+// A valueBuilder translates the definitions of handles, functions and channels, which
+// package defs finds, to symbolic values.
 type valueBuilder struct {
 	*funcIndex
 	// enqueue is called for each function that is used as a value.
 	enqueue func(*ssa.Function)
+	// memo holds the translated definitions, and nil for those in progress. The ones in
+	// partial lack a part of a cycle, and are dropped after the outermost definition.
 	memo    map[ssa.Value]*ir.Value
-	pending map[ssa.Value]bool
-	// budget bounds one query. Assignments in loops make the tree grow
-	// exponentially with its depth.
-	budget int
-	// cycles counts the cyclic definitions met. A part of a cycle is not cached.
-	cycles int
+	partial []ssa.Value
+	depth   int
 }
 
 func newValueBuilder(ix *funcIndex, enqueue func(*ssa.Function)) *valueBuilder {
-	return &valueBuilder{funcIndex: ix, enqueue: enqueue, memo: map[ssa.Value]*ir.Value{}, pending: map[ssa.Value]bool{}}
+	return &valueBuilder{funcIndex: ix, enqueue: enqueue, memo: map[ssa.Value]*ir.Value{}}
 }
 
 // of returns the symbolic value of v. Memory is treated flow-insensitively: a
 // variable is a choice among all values stored in it.
 func (b *valueBuilder) of(v ssa.Value) *ir.Value {
-	b.budget = limit.ValueSteps.Max()
-	return b.value(v)
-}
-
-func (b *valueBuilder) value(v ssa.Value) *ir.Value {
-	if got, ok := b.memo[v]; ok {
-		return got
-	}
-	if v == nil || b.pending[v] {
-		b.cycles++
+	if v == nil {
 		return &ir.Value{}
 	}
+	if len(b.sources(v)) == 0 {
+		return b.definition(v)
+	}
+	return b.choice([]ssa.Value{v})
+}
+
+// sources extends [defs.CopiedFrom] by the calls that derive a handle or context from another.
+func (b *valueBuilder) sources(v ssa.Value) []ssa.Value {
+	if !b.types.MayHoldHandle(v.Type()) {
+		return nil
+	}
+	if parent := cmp.Or(entParent(v), parentContext(v)); parent != nil {
+		return []ssa.Value{parent}
+	}
+	return defs.CopiedFrom(v)
+}
+
+// definition returns the symbolic value of v, which is not a copy.
+func (b *valueBuilder) definition(v ssa.Value) *ir.Value {
 	if !b.types.MayHoldHandle(v.Type()) {
 		return b.plain(v)
 	}
-	if !b.spend(limit.ValueSteps, &b.budget) {
+	if out, ok := b.memo[v]; out != nil {
+		return out
+	} else if ok {
+		b.partial = append(b.partial, v)
 		return &ir.Value{}
 	}
-	cycles := b.cycles
-	b.pending[v] = true
-	out := b.compute(v)
-	delete(b.pending, v)
-	if out.Class == "" {
-		out.Class = b.types.Of(v.Type())
+	b.memo[v] = nil
+	b.depth++
+	out := b.typed(b.bounded(b.translate(v)), v)
+	if b.depth--; b.depth == 0 {
+		for _, x := range b.partial {
+			delete(b.memo, x)
+		}
+		b.partial = nil
+	} else if b.partial != nil {
+		b.partial = append(b.partial, v)
 	}
-	if out.Type == "" {
-		out.Type = ssax.TypeName(v.Type())
-	}
-	if len(b.pending) == 0 || b.cycles == cycles && b.budget > 0 {
-		b.memo[v] = out
-	}
+	b.memo[v] = out
 	return out
+}
+
+// bounded returns v, or an unknown value if v is too large. Since parts are shared, the
+// size can be exponential in that of the function.
+func (b *valueBuilder) bounded(v *ir.Value) *ir.Value {
+	size := 0
+	if v.Contains(func(*ir.Value) bool {
+		size++
+		return b.limits.Exceeds(limit.ValueSize, size, b.symbol)
+	}) {
+		return &ir.Value{}
+	}
+	return v
+}
+
+// typed returns v with a missing class or type name taken from the nearest copy in chain
+// that has one.
+func (b *valueBuilder) typed(v *ir.Value, chain ...ssa.Value) *ir.Value {
+	class, name := v.Class, v.Type
+	for _, x := range slices.Backward(chain) {
+		if b.types.MayHoldHandle(x.Type()) {
+			class, name = cmp.Or(class, b.types.Of(x.Type())), cmp.Or(name, ssax.TypeName(x.Type()))
+		}
+	}
+	if class != v.Class || name != v.Type {
+		v = new(*v)
+		v.Class, v.Type = class, name
+	}
+	return v
 }
 
 // plain returns the symbolic value of v when its type cannot hold a handle.
@@ -80,7 +121,7 @@ func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
 	case *ssa.FreeVar:
 		return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(v), Type: key.typ}
 	case *ssa.Alloc:
-		if !isStruct(v) { // a captured outcome or statement
+		if !defs.IsStruct(v) { // a captured outcome or statement
 			return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(v), Of: []*ir.Value{cmp.Or(b.stringParam(v), &ir.Value{})}, Type: key.typ}
 		}
 	}
@@ -97,10 +138,7 @@ type plainValue struct {
 	name, typ string
 }
 
-func (b *valueBuilder) compute(v ssa.Value) *ir.Value {
-	if parent := entParent(v); parent != nil {
-		return b.copyOf(parent)
-	}
+func (b *valueBuilder) translate(v ssa.Value) *ir.Value {
 	switch v := v.(type) {
 	case *ssa.Parameter:
 		return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(v)}
@@ -118,51 +156,40 @@ func (b *valueBuilder) compute(v ssa.Value) *ir.Value {
 	case *ssa.Call:
 		return b.callValue(v)
 	case *ssa.Extract:
-		return b.extract(v)
-	case *ssa.Alloc:
-		return b.alloc(v)
-	case *ssa.Phi:
-		return b.choice(v.Edges)
-	}
-	return b.derived(v)
-}
-
-// derived returns the symbolic value of a conversion, load or selection.
-func (b *valueBuilder) derived(v ssa.Value) *ir.Value {
-	switch v := v.(type) {
-	case *ssa.ChangeType, *ssa.Convert, *ssa.ChangeInterface, *ssa.MakeInterface, *ssa.TypeAssert, *ssa.Slice:
-		return b.copyOf(firstOperand(v.(ssa.Instruction)))
-	case *ssa.UnOp:
-		if v.Op == token.MUL {
-			return b.load(v.X)
+		if call, ok := v.Tuple.(*ssa.Call); ok && contextFunc(call) == "" {
+			return &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(call), Result: v.Index}
+		} else if next, ok := v.Tuple.(*ssa.Next); ok && v.Index == 2 {
+			return b.element("[]", next.Iter.(*ssa.Range).X)
 		}
+	case *ssa.Alloc:
+		if stored := defs.Assigned(v); !defs.IsStruct(v) && (len(stored) > 0 || len(b.fieldStores[v]) == 0) {
+			return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(v), Of: []*ir.Value{b.choice(stored)}}
+		}
+		return b.structValue(v)
+	case *ssa.UnOp:
 		if v.Op == token.ARROW {
-			return &ir.Value{Kind: ir.ValueField, Name: "<-", Of: []*ir.Value{b.value(v.X)}}
+			return b.element("<-", v.X)
 		}
 	case *ssa.FieldAddr:
 		return b.field(v.X, v.Field)
 	case *ssa.Field:
 		return b.field(v.X, v.Field)
 	case *ssa.IndexAddr, *ssa.Index, *ssa.Lookup:
-		return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(firstOperand(v.(ssa.Instruction)))}}
-	case *ssa.Next:
-		if r, ok := v.Iter.(*ssa.Range); ok {
-			return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.value(r.X)}}
-		}
+		return b.element("[]", firstOperand(v.(ssa.Instruction)))
 	}
 	return &ir.Value{}
 }
 
-// copyOf returns a shallow copy of the value of x, which keeps the class of x if it
-// has one.
-func (b *valueBuilder) copyOf(x ssa.Value) *ir.Value { return new(*b.value(x)) }
+func (b *valueBuilder) element(selector string, container ssa.Value) *ir.Value {
+	return &ir.Value{Kind: ir.ValueField, Name: selector, Of: []*ir.Value{b.of(container)}}
+}
 
 func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 	fn := v.Fn.(*ssa.Function)
 	b.enqueue(fn)
 	out := &ir.Value{Kind: ir.ValueClosure, Name: ssax.FuncSymbol(fn), Params: len(fn.Params)}
 	for _, x := range v.Bindings {
-		out.Of = append(out.Of, b.value(x))
+		out.Of = append(out.Of, b.of(x))
 	}
 	return out
 }
@@ -170,140 +197,72 @@ func (b *valueBuilder) closure(v *ssa.MakeClosure) *ir.Value {
 // field returns a field of x, or the value stored in it if x is a struct literal.
 func (b *valueBuilder) field(x ssa.Value, index int) *ir.Value {
 	name := ssax.FieldName(x.Type(), index)
-	base := b.value(x)
-	if base.Kind == ir.ValueStruct {
-		for i, n := range base.Names {
-			if n == name {
-				out := *base.Of[i]
-				return &out
-			}
-		}
+	base := b.of(x)
+	if i := slices.Index(base.Names, name); i >= 0 {
+		return base.Of[i]
 	}
 	return &ir.Value{Kind: ir.ValueField, Name: name, Owner: ssax.QualifiedName(x.Type()), Of: []*ir.Value{base}}
 }
 
-// load reads through a pointer.
-func (b *valueBuilder) load(x ssa.Value) *ir.Value {
-	if a, ok := x.(*ssa.Alloc); ok && !isStruct(a) {
-		return b.choice(b.stores[a])
-	}
-	return b.copyOf(x)
-}
-
-// alloc returns the value of a struct literal or the cell of a variable.
-func (b *valueBuilder) alloc(a *ssa.Alloc) *ir.Value {
-	if !isStruct(a) {
-		if len(b.fieldStores[a]) > 0 && len(b.stores[a]) == 0 {
-			return b.structValue(a)
-		}
-		content := b.choice(b.stores[a])
-		return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(a), Of: []*ir.Value{content}}
-	}
-	if whole := b.stores[a]; len(whole) == 1 { // x := y copies a struct
-		if c, ok := whole[0].(*ssa.Const); !ok || c.Value != nil {
-			return b.copyOf(whole[0])
-		}
-	}
-	return b.structValue(a)
-}
-
-func isStruct(a *ssa.Alloc) bool {
-	_, ok := typeutil.Dereference(a.Type()).Underlying().(*types.Struct)
-	return ok
-}
-
 // choice returns a value that may be any of vs.
 func (b *valueBuilder) choice(vs []ssa.Value) *ir.Value {
-	out := &ir.Value{Kind: ir.ValueChoice}
-	seen := map[ssa.Value]bool{}
-	for _, v := range vs {
-		if seen[v] {
-			continue
-		}
-		seen[v] = true
-		switch x := b.value(v); x.Kind {
-		case ir.ValueNil, ir.ValueUnknown:
-			if x.Class != "" {
-				out.Of = append(out.Of, x)
-			}
-		case ir.ValueChoice:
-			out.Of = append(out.Of, x.Of...)
-		default:
-			out.Of = append(out.Of, x)
+	chains := defs.CopyChains(b.sources, vs...)
+	if len(chains) == 0 {
+		return &ir.Value{}
+	}
+	common := chains[0] // the copies that all definitions pass through
+	for _, chain := range chains {
+		for len(common) > len(chain) || !slices.Equal(common, chain[:len(common)]) {
+			common = common[:len(common)-1]
 		}
 	}
-	out.Of = distinct(out.Of)
-	switch len(out.Of) {
+	var alternatives []*ir.Value
+	for _, chain := range chains {
+		switch x := b.typed(b.definition(chain[len(chain)-1]), chain[len(common):]...); {
+		case len(chains) == 1:
+			return b.typed(x, common...)
+		case x.Kind == ir.ValueChoice:
+			alternatives = append(alternatives, x.Of...)
+		case x.Class != "" || x.Kind != ir.ValueNil && x.Kind != ir.ValueUnknown:
+			alternatives = append(alternatives, x)
+		}
+	}
+	out := b.bounded(&ir.Value{Kind: ir.ValueChoice, Of: alternatives})
+	switch out.Of = distinct(out.Of); len(out.Of) {
 	case 0:
-		return &ir.Value{}
+		out = &ir.Value{}
 	case 1:
-		one := *out.Of[0]
-		return &one
+		out = out.Of[0]
 	}
-	if b.limits.Exceeds(limit.ValueChoices, len(out.Of), b.symbol) {
-		return &ir.Value{}
-	}
-	return out
-}
-
-func (b *valueBuilder) extract(v *ssa.Extract) *ir.Value {
-	switch t := v.Tuple.(type) {
-	case *ssa.Call:
-		if out := b.contextCall(t); out != nil {
-			if v.Index == 0 || IsContext(v.Type()) {
-				return out
-			}
-			return &ir.Value{}
-		}
-		return &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(t), Result: v.Index}
-	case *ssa.TypeAssert, *ssa.Lookup, *ssa.UnOp, *ssa.Next:
-		last := v.Tuple.Type().(*types.Tuple).Len() - 1
-		if n, ok := t.(*ssa.Next); ok && v.Index == 2 {
-			return b.copyOf(n)
-		}
-		if v.Index == last && v.Index > 0 {
-			return &ir.Value{}
-		}
-		return b.copyOf(v.Tuple)
-	}
-	return &ir.Value{}
+	return b.typed(out, common...)
 }
 
 func (b *valueBuilder) callValue(v *ssa.Call) *ir.Value {
-	if out := b.contextCall(v); out != nil {
-		return out
+	c := &v.Call
+	switch {
+	case c.IsInvoke() && c.Method.Name() == "Value" && IsContext(c.Value.Type()):
+		return &ir.Value{Kind: ir.ValueCtxValue, Of: []*ir.Value{b.of(c.Value)}}
+	case contextFunc(v) == "WithValue":
+		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.of(c.Args[0]), b.of(c.Args[2])}}
 	}
-	if out := b.unitValue(&v.Call); out != nil {
-		return out
-	}
-	if out := b.outboxContext(&v.Call); out != nil {
-		return out
-	}
-	if ssax.BuiltinName(&v.Call) == "append" {
-		return b.choice(v.Call.Args)
-	}
-	return &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(v)}
+	return cmp.Or(b.unitValue(c), b.outboxContext(c), &ir.Value{Kind: ir.ValueCall, Index: b.nodeID(v)})
 }
 
-// contextCall models package context: WithValue and Value carry a handle, and the
-// other With functions return their argument.
-func (b *valueBuilder) contextCall(v *ssa.Call) *ir.Value {
-	c := v.Call
-	if c.IsInvoke() {
-		if c.Method.Name() == "Value" && IsContext(c.Value.Type()) {
-			return &ir.Value{Kind: ir.ValueCtxValue, Of: []*ir.Value{b.value(c.Value)}}
-		}
-		return nil
+// contextFunc returns the name of the function of package context that v calls, or "".
+func contextFunc(v *ssa.Call) string {
+	if fn := v.Call.StaticCallee(); fn != nil && fn.Pkg != nil && fn.Pkg.Pkg.Path() == "context" && fn.Signature.Recv() == nil {
+		return fn.Name()
 	}
-	fn := c.StaticCallee()
-	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "context" || len(c.Args) == 0 || fn.Signature.Recv() != nil {
-		return nil
+	return ""
+}
+
+// parentContext returns the context from which v is derived without adding a value, or nil.
+func parentContext(v ssa.Value) ssa.Value {
+	if x, ok := v.(*ssa.Extract); ok && x.Index == 0 {
+		v = x.Tuple
 	}
-	if fn.Name() == "WithValue" && len(c.Args) == 3 {
-		return &ir.Value{Kind: ir.ValueWithValue, Of: []*ir.Value{b.value(c.Args[0]), b.value(c.Args[2])}}
-	}
-	if strings.HasPrefix(fn.Name(), "With") {
-		return b.copyOf(c.Args[0])
+	if call, ok := v.(*ssa.Call); ok && strings.HasPrefix(contextFunc(call), "With") && contextFunc(call) != "WithValue" {
+		return call.Call.Args[0]
 	}
 	return nil
 }
@@ -318,7 +277,7 @@ func (b *valueBuilder) structValue(a *ssa.Alloc) *ir.Value {
 	out := &ir.Value{Kind: ir.ValueStruct, Owner: ssax.QualifiedName(a.Type())}
 	for _, f := range b.fieldStores[a] {
 		out.Names = append(out.Names, f.name)
-		out.Of = append(out.Of, b.value(f.value))
+		out.Of = append(out.Of, b.of(f.value))
 	}
 	return out
 }

@@ -255,7 +255,7 @@ func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 			if a.Kind == ir.ValueClosure {
 				t.cells = a.Of
 			}
-			if w.isWorker(t.f, limit.WorkerDepth.Max()) {
+			if w.isWorker(t.f) {
 				w.spawnWorker(act, s, n, t)
 				continue
 			}

@@ -396,17 +396,17 @@ func (w *Chains) isCallbackRunner(f *ir.Func, helpers map[string]bool) bool {
 // UsesClosure reports whether n calls the function with the given symbol or passes
 // it as an argument.
 func UsesClosure(n *ir.Node, symbol string) bool {
-	is := func(v *ir.Value) bool { return refersToFunc(v, symbol, limit.ClosureAliasDepth.Max()) }
+	is := func(v *ir.Value) bool { return refersToFunc(v, symbol) }
 	return is(n.Dynamic) || n.Static == symbol || slices.ContainsFunc(n.Args, is) ||
 		slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return is(e.Func) })
 }
 
-func refersToFunc(v *ir.Value, symbol string, depth int) bool {
-	if v == nil || depth == 0 {
+func refersToFunc(v *ir.Value, symbol string) bool {
+	if v == nil {
 		return false
 	}
 	return (v.Kind == ir.ValueClosure || v.Kind == ir.ValueFunc) && v.Name == symbol ||
-		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol, depth-1) })
+		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol) })
 }
 
 // Redelivered reports whether h may receive a message twice: it acknowledges after

@@ -30,6 +30,8 @@ type activation struct {
 	observations localObservations
 	// iterations holds the joined states of each loop; see widen.
 	iterations map[digest]*State
+	// deriving holds the calls that the current derivedContext query has visited.
+	deriving []*ir.Node
 }
 
 type pendingKey struct {
@@ -71,25 +73,26 @@ func (act *activation) unresolved() []pending {
 	return out
 }
 
-// eval returns the abstract value of v in state s.
-func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
-	return w.evalWithin(act, s, v, limit.EvalDepth.Max())
-}
-
-// bounded limits the nesting of a, which keeps the set of abstract values finite.
+// bounded limits the nesting of a, which keeps the set of abstract values finite. A value
+// that nests another of its kind comes from recursion, and is cut sooner.
 func (w *Walker) bounded(act *activation, a value) value {
-	if w.Limits.Exceeds(limit.PathValueDepth, a.depth, act.f.Symbol) {
-		return a.trim(limit.PathValueDepth.Max())
+	bound := limit.PathValueDepth
+	if a.depth > limit.RecursiveValueDepth.Max() && a.nests(a.name) {
+		bound = limit.RecursiveValueDepth
+	}
+	if w.Limits.Exceeds(bound, a.depth, act.f.Symbol) {
+		return a.trim(bound.Max())
 	}
 	return a
 }
 
-func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) value {
-	if v == nil || w.Limits.Exhausted(limit.EvalDepth, depth, act.f.Symbol) {
+// eval returns the abstract value of v in state s.
+func (w *Walker) eval(act *activation, s *State, v *ir.Value) value {
+	if v == nil {
 		return value{}
 	}
 	if v.Unit != nil {
-		return w.evalJoined(act, s, v, depth)
+		return w.evalJoined(act, s, v)
 	}
 	switch v.Kind {
 	case ir.ValueParam:
@@ -101,12 +104,12 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 			return orClass(act.free[v.Index], v.Class, true)
 		}
 	case ir.ValueCall:
-		if c := w.derivedContext(act, s, v, depth-1); c.known() {
+		if c := w.derivedContext(act, s, v); c.known() {
 			return c
 		}
 		return orClass(s.val(v.Index, v.Result), v.Class, false)
 	case ir.ValueField:
-		return w.evalField(act, s, v, depth-1)
+		return w.evalField(act, s, v)
 	case ir.ValueGlobal:
 		return orClass(value{}, v.Class, true)
 	case ir.ValueNil:
@@ -119,21 +122,21 @@ func (w *Walker) evalWithin(act *activation, s *State, v *ir.Value, depth int) v
 	case ir.ValueFunc:
 		return newValue(closure, v.Name, nil, nil)
 	case ir.ValueClosure:
-		return w.evalClosure(act, s, v, depth-1)
+		return w.evalClosure(act, s, v)
 	case ir.ValueChoice:
-		return w.evalChoice(act, s, v, depth-1)
+		return w.evalChoice(act, s, v)
 	case ir.ValueStruct:
-		return w.evalStruct(act, s, v, depth-1)
+		return w.evalStruct(act, s, v)
 	case ir.ValueCell:
-		return w.evalWithin(act, s, v.Of[0], depth-1)
+		return w.eval(act, s, v.Of[0])
 	case ir.ValueCtxValue:
-		if c := w.evalWithin(act, s, v.Of[0], depth-1); c.kind == ctxOf {
+		if c := w.eval(act, s, v.Of[0]); c.kind == ctxOf {
 			return c.elems[0]
 		} else if !c.known() && v.Class == catalog.Tx && len(s.Txs) > 0 {
 			return value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
 		}
 	case ir.ValueWithValue:
-		return w.evalWithValue(act, s, v, depth-1)
+		return w.evalWithValue(act, s, v)
 	}
 	return value{}
 }
@@ -158,13 +161,13 @@ func orClass(a value, c catalog.Class, kept bool) value {
 	return value{}
 }
 
-func (w *Walker) evalField(act *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalField(act *activation, s *State, v *ir.Value) value {
 	if v.Name == "<-" {
 		if got := act.received(v.Of[0]); got.known() {
 			return got
 		}
 	}
-	base := w.evalWithin(act, s, v.Of[0], depth)
+	base := w.eval(act, s, v.Of[0])
 	switch base.kind {
 	case record:
 		if v.Name == "[]" { // a slice is represented by its elements
@@ -197,11 +200,11 @@ func (w *Walker) evalField(act *activation, s *State, v *ir.Value, depth int) va
 	return orClass(value{}, v.Class, true)
 }
 
-func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value) value {
 	var of []value
 	known := false
 	for _, x := range v.Of {
-		a := w.evalWithin(act, s, x, depth)
+		a := w.eval(act, s, x)
 		if a.kind == pool {
 			a = value{} // implied by its type; omitting it lets more summaries be shared
 		}
@@ -214,12 +217,12 @@ func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value, depth int) 
 	return w.bounded(act, newValue(closure, v.Name, nil, of))
 }
 
-func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
 	best := value{}
 	var fns []value
 	open := false
 	for _, x := range v.Of {
-		a := w.evalWithin(act, s, x, depth)
+		a := w.eval(act, s, x)
 		open = open || !a.known() && (x.Kind == ir.ValueCtxValue || x.Kind == ir.ValueCall || x.Class == catalog.Tx)
 		if a.kind == closure {
 			fns = append(fns, a)
@@ -237,11 +240,11 @@ func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value, depth int) v
 	return best
 }
 
-func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value) value {
 	var names []string
 	var of []value
 	for i, n := range v.Names {
-		if a := w.evalWithin(act, s, v.Of[i], depth); a.known() && a.kind != pool {
+		if a := w.eval(act, s, v.Of[i]); a.known() && a.kind != pool {
 			names = append(names, n)
 			of = append(of, a)
 		} else if a.kind == pool && len(v.Names) == 1 && v.Of[i].Class == catalog.Either {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // resolveHandleGetter simplifies the summary of a function that returns the
@@ -70,11 +69,11 @@ func (w *Walker) evalReturns(act *activation, s *State, n *ir.Node, t target, ar
 	return []*State{s}
 }
 
-// isGetter reports whether f is small and returns the result of another call, such
+// isGetter reports whether f returns the result of another call, such
 // as q.WithTx(tx). It must then be walked for its results even if it has no
 // effects.
 func (w *Walker) isGetter(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Returns, returnsCall) && !w.Limits.Exceeds(limit.GetterBlocks, len(f.Blocks), f.Symbol)
+	return slices.ContainsFunc(f.Returns, returnsCall) && (w.opts.Ignore == nil || !w.opts.Ignore(f))
 }
 
 func returnsCall(v *ir.Value) bool {

@@ -5,14 +5,13 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
 // goCall walks a goroutine from a copy of s. Its effects do not change the spawning
 // path.
 func (w *Walker) goCall(act *activation, s *State, n *ir.Node) {
-	worker := w.callsWorker(n, limit.WorkerDepth.Max())
+	worker := w.callsWorker(n)
 	if !worker {
 		w.emitSpawn(act, s, n)
 	}
@@ -53,24 +52,42 @@ func (s *State) resetAll() {
 
 // callsWorker reports whether n calls a worker loop, whose effects are unrelated to
 // what preceded its start.
-func (w *Walker) callsWorker(n *ir.Node, depth int) bool {
-	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(c string) bool { return w.isWorker(w.Prog.IR.Funcs[c], depth) })
+func (w *Walker) callsWorker(n *ir.Node) bool {
+	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(c string) bool { return w.isWorker(w.Prog.IR.Funcs[c]) })
 }
 
 // passesWorker reports whether an argument of n is a worker loop.
 func (w *Walker) passesWorker(act *activation, s *State, n *ir.Node) bool {
 	return slices.ContainsFunc(n.Args, func(a *ir.Value) bool {
-		return slices.ContainsFunc(w.funcTargets(w.eval(act, s, a)), func(t target) bool { return w.isWorker(t.f, limit.WorkerDepth.Max()) })
+		return slices.ContainsFunc(w.funcTargets(w.eval(act, s, a)), func(t target) bool { return w.isWorker(t.f) })
 	})
 }
 
-// isWorker reports whether f receives from a channel in a loop or sleeps in an
-// infinite loop.
-func (w *Walker) isWorker(f *ir.Func, depth int) bool {
-	if depth < 0 {
-		w.Limits.Record(limit.WorkerDepth, f.Symbol)
-		return false
+// isWorker reports whether the goroutine function f runs a worker loop. Below the callees
+// of f, a call that passes data handles one item, so its loops do not count.
+func (w *Walker) isWorker(f *ir.Func) bool {
+	callees := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.Calls() {
+			if n.Kind != ir.NodeDefer && (g == f || g.Synthetic || !passesData(n)) {
+				for _, s := range w.Prog.Calls.Resolve(n).Symbols {
+					out = append(out, w.Prog.IR.Funcs[s])
+				}
+			}
+		}
+		return out
 	}
+	return w.cache.workers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(hasWorkerLoop, callees, f) })
+}
+
+// passesData reports whether the arguments of n derive from more than its receiver.
+func passesData(n *ir.Node) bool {
+	return len(n.Origins) > 0 && len(n.ArgLineage) > 0 &&
+		slices.ContainsFunc(n.ArgLineage[ir.Btoi(n.Recv):], func(o *ir.Lineage) bool { return !o.IsEmpty() && !o.IsConstant() })
+}
+
+// hasWorkerLoop reports whether f receives from a channel in a loop or sleeps in an
+// infinite loop.
+func hasWorkerLoop(f *ir.Func) bool {
 	for b := range f.Blocks {
 		for _, id := range f.Blocks[b].Nodes {
 			m := f.Nodes[id]
@@ -79,8 +96,6 @@ func (w *Walker) isWorker(f *ir.Func, depth int) bool {
 			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
 				return true
 			case m.Static == "time.Sleep" && cfg.InInfiniteLoop(f, b):
-				return true
-			case (m.Kind == ir.NodeCall || m.Kind == ir.NodeGo) && w.callsWorker(m, depth-1):
 				return true
 			}
 		}

@@ -1,6 +1,8 @@
 package paths
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -15,8 +17,8 @@ func outboxContext(handle, tx value) value {
 func (a value) isOutboxContext() bool { return a.kind == ctxOf && a.name == ir.OutboxContext }
 
 // evalWithValue returns the context that v extends by one value.
-func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value, depth int) value {
-	parent, x := w.evalWithin(act, s, v.Of[0], depth), w.evalWithin(act, s, v.Of[1], depth)
+func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
+	parent, x := w.eval(act, s, v.Of[0]), w.eval(act, s, v.Of[1])
 	h := x.handle()
 	if v.Name == ir.OutboxContext && !h.known() && v.Of[1].Class == catalog.Tx && len(s.Txs) > 0 {
 		h = value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
@@ -35,17 +37,20 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value, depth int
 // derivedContext returns the outbox context that the call result v inherits, if any. A
 // library function that takes and returns a context, such as a tracer's Start, is assumed
 // to keep its values.
-func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value, depth int) value {
-	if v.Type != "Context" || v.Index < 0 || v.Index >= len(act.f.Nodes) {
+func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value) value {
+	if len(s.Txs) == 0 || v.Type != "Context" || v.Index < 0 || v.Index >= len(act.f.Nodes) {
 		return value{}
 	}
 	n := act.f.Nodes[v.Index]
-	if n == nil || len(w.Prog.Calls.Resolve(n).Symbols) > 0 {
+	if n == nil || len(w.Prog.Calls.Resolve(n).Symbols) > 0 || slices.Contains(act.deriving, n) {
 		return value{}
 	}
+	if act.deriving = append(act.deriving, n); len(act.deriving) == 1 {
+		defer func() { act.deriving = act.deriving[:0] }()
+	}
 	for _, arg := range n.Args {
-		if arg.Type == "Context" && !arg.HoldsCall(n.ID, depth) && depth > 2 {
-			if c := w.evalWithin(act, s, arg, depth); c.isOutboxContext() {
+		if arg.Type == "Context" {
+			if c := w.eval(act, s, arg); c.isOutboxContext() {
 				return c
 			}
 		}

@@ -81,6 +81,9 @@ func (w *Walker) mergeWith(states []*State, latest Bits) []*State {
 	if len(states) < 2 {
 		return states
 	}
+	if len(states) > exactStates {
+		shareResults(states)
+	}
 	set := stateSet{states[:0], make([]digest, 0, len(states))}
 	for _, s := range states {
 		if i, grown := set.add(s, 0, &w.opts); !grown {
@@ -116,4 +119,34 @@ func (w *Walker) exitsForCallers(f *ir.Func, r *funcSummary) []exit {
 		}
 	}
 	return out
+}
+
+// shareResults copies the results of a call to the states that have none for it, unless
+// the states disagree or the results hold a transaction that is not their only open one.
+// Otherwise each optional clause of a query would double the number of states.
+func shareResults(states []*State) {
+	results := map[int][]value{}
+	for _, s := range states {
+		for _, v := range s.vals {
+			if old, ok := results[v.node]; !ok {
+				results[v.node] = v.of
+			} else if digest(0).values(old) != digest(0).values(v.of) {
+				results[v.node] = nil
+			}
+		}
+	}
+	if len(results) < 3 {
+		return // too few to account for the states
+	}
+	for node, values := range results {
+		txs := map[int]bool{}
+		for _, a := range values {
+			a.collectTxs(txs)
+		}
+		for _, s := range states {
+			if values != nil && (len(txs) == 0 || len(s.Txs) == 1 && txs[s.Txs[0].id]) && !slices.ContainsFunc(s.vals, func(v nodeVals) bool { return v.node == node }) {
+				s.setVals(node, values)
+			}
+		}
+	}
 }

@@ -42,7 +42,7 @@ func withOuterContexts(act *activation, t target) []value {
 	free := make([]value, max(len(t.free), len(t.cells)))
 	copy(free, t.free)
 	for i, cell := range t.cells {
-		v, _ := cell.Unwrap(limit.ValueNesting.Max())
+		v := cell.Unwrap()
 		if v == nil || v.Kind != ir.ValueParam || v.Index >= len(act.params) || act.params[v.Index].known() {
 			continue
 		}

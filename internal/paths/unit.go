@@ -10,11 +10,11 @@ import (
 // outbox context carries, and a wrapped pool stands for the transaction of its context.
 
 // evalJoined returns the value of a wrapped handle.
-func (w *Walker) evalJoined(act *activation, s *State, v *ir.Value, depth int) value {
+func (w *Walker) evalJoined(act *activation, s *State, v *ir.Value) value {
 	plain := *v
 	plain.Unit = nil
-	h := w.evalWithin(act, s, &plain, depth)
-	if ctx := w.evalWithin(act, s, v.Unit, depth); h.handle().kind != txHandle && unitOf(s, ctx) >= 0 {
+	h := w.eval(act, s, &plain)
+	if ctx := w.eval(act, s, v.Unit); h.handle().kind != txHandle && unitOf(s, ctx) >= 0 {
 		return ctx.elems[1]
 	}
 	return h

@@ -1,5 +1,7 @@
 package paths
 
+import "slices"
+
 // valueKind classifies an abstract value.
 type valueKind byte
 
@@ -153,4 +155,9 @@ func (a value) trim(depth int) value {
 		of[i] = x.trim(depth - 1)
 	}
 	return newValue(a.kind, a.name, a.names, of)
+}
+
+// nests reports whether a value with the given name occurs inside a.
+func (a value) nests(name string) bool {
+	return slices.ContainsFunc(a.elems, func(x value) bool { return x.name == name || x.nests(name) })
 }

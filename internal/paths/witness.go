@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // Frame is one call on a call path, with the function that contains it.
@@ -94,11 +93,11 @@ func mayRunClosure(n *ir.Node, literal string) bool {
 	if n.Recv && len(args) > 0 {
 		args = args[1:]
 	}
-	return n.Dynamic != nil || slices.ContainsFunc(args, func(v *ir.Value) bool { return mayBeClosure(v, literal, limit.ClosureArgDepth.Max()) })
+	return n.Dynamic != nil || slices.ContainsFunc(args, func(v *ir.Value) bool { return mayBeClosure(v, literal) })
 }
 
-func mayBeClosure(v *ir.Value, literal string, depth int) bool {
-	if v == nil || depth == 0 {
+func mayBeClosure(v *ir.Value, literal string) bool {
+	if v == nil {
 		return false
 	}
 	switch {
@@ -107,7 +106,7 @@ func mayBeClosure(v *ir.Value, literal string, depth int) bool {
 	case v.Kind == ir.ValueCell || v.Kind == ir.ValueUnknown || v.Kind == ir.ValueCall:
 		return true // an opaque value may hold the closure
 	}
-	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return mayBeClosure(x, literal, depth-1) })
+	return slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return mayBeClosure(x, literal) })
 }
 
 // ReportedFrame returns the call that a finding about w points at.

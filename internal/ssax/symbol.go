@@ -8,7 +8,6 @@ import (
 	xtypeutil "golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // FuncSymbol returns the name that identifies fn within the program. The symbol of
@@ -50,7 +49,7 @@ func TypeName(t types.Type) string {
 // NamedOf returns the named type behind any pointers, slices, arrays and aliases,
 // or nil.
 func NamedOf(t types.Type) *types.Named {
-	for range limit.TypeNesting.Max() {
+	for {
 		switch u := types.Unalias(t).(type) {
 		case *types.Named:
 			return u
@@ -64,7 +63,6 @@ func NamedOf(t types.Type) *types.Named {
 			return nil
 		}
 	}
-	return nil
 }
 
 // CatalogSymbols returns the symbols under which the catalog may list f: first with

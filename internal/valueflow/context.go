@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // At returns the sources of o, a lineage in the last function of path. Parameters
@@ -81,7 +80,7 @@ func (a *Tracer) calleesIn(c *frame, n *ir.Node) []string {
 
 // funcOf returns the function that v is bound to in frame c, or "".
 func (c *frame) funcOf(v *ir.Value) string {
-	switch v, _ = v.Unwrap(limit.ValueNesting.Max()); {
+	switch v = v.Unwrap(); {
 	case v == nil:
 	case v.Kind == ir.ValueFunc, v.Kind == ir.ValueClosure:
 		return v.Name
