@@ -145,37 +145,40 @@ func isIdempotentMethod(method string) bool {
 	return method != "" && method != "POST" && method != "PATCH"
 }
 
-// method returns the HTTP method of the request, or "". It is given where the request is
-// sent or built, or by a caller.
+// method returns the HTTP method of the request, or "". Lowering finds it where the request
+// is sent or passed on, unless the function that builds it is known only from facts.
 func (x *call) method() string {
 	for _, l := range slices.Backward(x.Path) {
 		if l.Node.HTTPMethod != "" {
 			return l.Node.HTTPMethod
 		}
 		var methods []string
-		for _, n := range l.Func.Nodes {
-			if n == nil || !n.DataResult || n.Pos.Line > l.Node.Pos.Line || n == l.Node || x.callsOut(n) {
+		for n := range l.Func.Calls() {
+			if !l.Node.UsesResultOf(n) || x.callsOut(n) {
 				continue
 			}
 			methods = append(methods, n.HTTPMethod)
-			if builder := x.prog.IR.Funcs[n.Static]; builder != nil {
-				for helper := range cfg.Reachable(x.prog.Recovery.Helpers, builder) {
-					for _, m := range helper.Nodes {
-						if m != nil {
-							methods = append(methods, m.HTTPMethod)
-						}
-					}
+			for _, helper := range x.helpers(l.Func, n) {
+				for m := range helper.Calls() {
+					methods = append(methods, m.HTTPMethod)
 				}
 			}
 		}
-		if methods = slices.Compact(slices.DeleteFunc(methods, func(m string) bool { return m == "" })); len(methods) > 0 {
-			if len(methods) > 1 {
-				break
-			}
+		if methods = slices.Compact(slices.DeleteFunc(methods, func(m string) bool { return m == "" })); len(methods) == 1 {
 			return methods[0]
+		} else if len(methods) > 1 {
+			break
 		}
 	}
 	return ""
+}
+
+// helpers returns the functions without effects that the call n in f runs.
+func (c *checker) helpers(f *ir.Func, n *ir.Node) []*ir.Func {
+	if callee := c.prog.IR.Funcs[n.Static]; slices.Contains(c.prog.Recovery.Helpers(f), callee) {
+		return slices.Collect(cfg.Reachable(c.prog.Recovery.Helpers, callee))
+	}
+	return nil
 }
 
 // usesResponse reports whether the site obtains data from the request.
@@ -194,9 +197,9 @@ func (x *call) usesResponse() bool {
 func (x *call) reference(calls []string) verdict.Reason {
 	var fields []string
 	for i, l := range x.Path[x.level:] {
-		inClient := i > 0 || l.Node == x.leaf()
+		g, inClient := cfg.NewGraph(l.Func), i > 0 || l.Node == x.leaf()
 		for _, n := range l.Func.Nodes {
-			if n != nil && (n == l.Node || inClient && n.DataResult && n.ErrResult && n.Pos.Line < l.Node.Pos.Line) {
+			if n != nil && (n == l.Node || inClient && n.DataResult && n.ErrResult && g.Before(n, l.Node)) {
 				for _, arg := range n.ArgLineage {
 					fields = append(fields, arg.FieldNames()...)
 				}
@@ -222,17 +225,17 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 	for i, l := range slices.Backward(x.Path) {
 		for _, key := range l.Func.RetryOptions {
 			if key.Purpose == catalog.IdempotencyKey && (i > x.level || belongsTo(key, l, x.callsOut)) {
-				// Above the client, only a key in an argument is certain to reach it.
-				key.ByName = key.ByName || i < x.level
+				// Outside the client, only a key in an argument of the site is certain to reach it.
+				key.ByName = key.ByName || i < x.level || i == x.level && !slices.Contains(key.CarriedBy, l.Node.ID)
 				return &key, calls[:i+1]
 			}
 		}
-		for _, n := range l.Func.Nodes {
-			if n == nil || i < x.level || n == l.Node || !slices.Contains(x.prog.Recovery.Helpers(l.Func), x.prog.IR.Funcs[n.Static]) ||
-				i == x.level && !l.Node.UsesResultOf(n) && !l.Node.UsesArgOf(n) || n.Pos.Line > max(l.Node.Pos.Line, l.Node.Pos.EndLine) {
+		g := cfg.NewGraph(l.Func)
+		for n := range l.Func.Calls() {
+			if i < x.level || !g.Before(n, l.Node) || i == x.level && !l.Node.UsesResultOf(n) && !l.Node.UsesArgOf(n) {
 				continue
 			}
-			for helper := range cfg.Reachable(x.prog.Recovery.Helpers, x.prog.IR.Funcs[n.Static]) {
+			for _, helper := range x.helpers(l.Func, n) {
 				for _, key := range helper.RetryOptions {
 					if key.Purpose == catalog.IdempotencyKey {
 						return &key, append(calls[:i:i], ir.Call{Func: l.Func, Node: n}, ir.Call{Func: helper})
@@ -244,16 +247,12 @@ func (x *call) findKey(entry *catalog.Entry) (*ir.RetryOption, []ir.Call) {
 	return nil, nil
 }
 
-// belongsTo reports whether the call at is the first of its kind to follow key in the source.
+// belongsTo reports whether the call at carries key, or may do so because it follows key
+// and no call of its kind is known to carry it.
 func belongsTo(key ir.RetryOption, at paths.Frame, sameKind func(*ir.Node) bool) bool {
-	follows := func(n *ir.Node) bool { return max(n.Pos.Line, n.Pos.EndLine) >= key.Pos.Line }
-	return follows(at.Node) && !slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
-		// Another attempt with the same request shares its key.
-		return n != nil && n.Kind <= ir.NodeDefer && n.Pos.Line < at.Node.Pos.Line && follows(n) && sameKind(n) && lastArg(n) != lastArg(at.Node)
-	})
+	return slices.Contains(key.CarriedBy, at.Node.ID) || slices.Contains(key.Before, at.Node.ID) &&
+		!slices.ContainsFunc(key.CarriedBy, func(id int) bool { return at.Func.Nodes[id] != nil && sameKind(at.Func.Nodes[id]) })
 }
-
-func lastArg(n *ir.Node) *ir.Value { return n.Arg(len(n.Args) - 1 - ir.Btoi(n.Recv)) }
 
 // opaqueGuard returns a reason if the answer of an unresolved call can skip the external call.
 func (x *call) opaqueGuard() verdict.Reason {

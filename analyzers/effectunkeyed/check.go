@@ -82,7 +82,7 @@ func (c *checker) eachChain(at paths.Frame, visit func(*paths.Chain)) {
 func (c *checker) checkHandler(chain *paths.Chain) {
 	x := c.newCall(chain, 0)
 	why, key := x.protection()
-	if !why.IsSafe() && !paths.Redelivered(&chain.Handler) {
+	if !why.IsSafe() && !isRedelivered(&chain.Handler) {
 		why = withoutRedelivery(chain)
 	}
 	if why.IsValid() {
@@ -106,6 +106,11 @@ func (c *checker) checkHandler(chain *paths.Chain) {
 	}
 }
 
+// isRedelivered reports whether h may receive a message again after it has started on it.
+func isRedelivered(h *handlers.Handler) bool {
+	return paths.Redelivered(h) && !h.ModeCall.Node.Mode().CommitsFirst
+}
+
 func withoutRedelivery(chain *paths.Chain) verdict.Reason {
 	if h := chain.Handler; h.Ack == ir.AckNone || h.Ack == ir.AckAuto && h.OnError == ir.Drop {
 		return verdict.NotRedelivered.With(h.Broker)
@@ -124,7 +129,7 @@ func (c *checker) checkCommand(chain *paths.Chain) {
 		inMessage := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool {
 			return slices.Contains(arg.FieldNames(), key.Name) && isGenerated(chain.Sources(arg.Field(key.Name)))
 		})
-		if key.Purpose != catalog.IdempotencyKey || !inMessage || !belongsTo(key, at, func(n *ir.Node) bool { return summary.CallReaches(c.prog.Summary, n, ir.Publishes) }) || !paths.Redelivered(&chain.Handler) {
+		if key.Purpose != catalog.IdempotencyKey || !inMessage || !belongsTo(key, at, func(n *ir.Node) bool { return summary.CallReaches(c.prog.Summary, n, ir.Publishes) }) || !isRedelivered(&chain.Handler) {
 			continue
 		}
 		x := &call{checker: c, Chain: chain, level: level, site: check.Site{Kind: verdict.ExternalCall, At: at, Calls: chain.Path}, action: "publishes a command"}

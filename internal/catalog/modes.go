@@ -18,6 +18,8 @@ type Mode struct {
 	Fallback bool
 	// Early reports whether messages are acknowledged before their handler finishes.
 	Early bool
+	// CommitsFirst reports whether an early commit completes before the handler starts.
+	CommitsFirst bool
 	// ReportHere places the finding for Early at this call instead of the receive.
 	ReportHere bool
 	// Covers is the set of messages that one acknowledgement settles.
@@ -89,6 +91,7 @@ func modeFields() []field[Mode] {
 		wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),
 		truthField("fallback", "", func(m *Mode) *bool { return &m.Fallback }),
 		truthField("early", "", func(m *Mode) *bool { return &m.Early }),
+		truthField("commits-first", "", func(m *Mode) *bool { return &m.CommitsFirst }),
 		truthField("report-here", "", func(m *Mode) *bool { return &m.ReportHere }),
 		wordField("covers", "", []string{string(CoversMessage), string(CoversEarlier), string(CoversMarked)}, func(m *Mode) *Coverage { return &m.Covers }),
 		truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),

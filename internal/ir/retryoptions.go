@@ -14,7 +14,10 @@ type RetryOption struct {
 	Const string
 	// Value is the lineage of an idempotency key.
 	Value *Lineage
-	Pos   Position
+	// Before lists the call nodes that may run after an idempotency key is set, and
+	// CarriedBy those among them whose operands contain it.
+	Before, CarriedBy []int
+	Pos               Position
 }
 
 // MessageParts is a set of the parts of a delivered message.

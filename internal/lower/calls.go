@@ -41,7 +41,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
 	n.Response = response(c)
 	n.Passes = b.passedParts(c.Args...)
-	n.HTTPMethod, n.PubSubPush = ssax.RequestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
+	n.HTTPMethod, n.PubSubPush = b.requestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
 	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Intercept = b.values.intercept(c)
 	n.Periodic = ssax.IsPeriodic(i.Block())

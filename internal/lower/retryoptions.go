@@ -18,7 +18,7 @@ import (
 )
 
 // recordRetryOptions sets Func.RetryOptions. Options are found by the field, key or
-// function that sets them, without following them to the call that they configure.
+// function that sets them. Only idempotency keys are followed to the calls that use them.
 func (b *funcBuilder) recordRetryOptions() {
 	for _, block := range b.fn.Blocks {
 		for _, instr := range block.Instrs {
@@ -108,6 +108,7 @@ func (b *funcBuilder) setOption(name catalog.Symbol, value ssa.Value, instr ssa.
 	use := ir.RetryOption{Purpose: o.Purpose, Broker: o.Broker, Name: name.Name, ByName: !known, Pos: b.syntax.position(instr.Pos())}
 	if o.Purpose == catalog.IdempotencyKey {
 		use.Value = b.deps.lineage(value)
+		b.linkKey(&use, instr)
 	} else if value != nil {
 		use.Const, _ = b.constant(defs.InAnyCall(ssax.Unbox(value)))
 	}

@@ -11,43 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
-// RequestMethod returns the HTTP method of the request that c sends, or "". It is
-// taken from a constant argument, a request built in the same function, or the name
-// of a net/http helper.
-func RequestMethod(c *ssa.CallCommon) string {
-	for _, a := range c.Args {
-		switch x := a.(type) {
-		case *ssa.Const:
-			if isHTTPMethod(ConstValue(x).Name) {
-				return ConstValue(x).Name
-			}
-		case *ssa.Extract:
-			if call, ok := x.Tuple.(*ssa.Call); ok && IsRequest(x.Type()) {
-				return RequestMethod(call.Common())
-			}
-		}
-	}
-	fn := c.StaticCallee()
-	if fn == nil || fn.Pkg == nil || fn.Pkg.Pkg.Path() != "net/http" {
-		return ""
-	}
-	switch fn.Name() {
-	case "Post", "PostForm":
-		return "POST"
-	case "Get", "Head":
-		return "GET"
-	}
-	return ""
-}
-
-func isHTTPMethod(s string) bool {
-	switch s {
-	case "GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE":
-		return true
-	}
-	return false
-}
-
 // IsReplyAddress reports whether one of the values is the reply address of a
 // message, such as d.ReplyTo. Publishing to it completes a request that the other
 // side retries, so it is not an event.

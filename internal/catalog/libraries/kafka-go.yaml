@@ -35,6 +35,8 @@ modes:
     - {ack: unknown, on-error: unknown}
   NewReader:
     - {when: [GroupID=], ack: none, on-error: skip}
+    - {when: [GroupID, "!CommitInterval"], fallback: true, ack: auto, on-error: skip, early: true, commits-first: true}
+    - {when: [GroupID, CommitInterval=0], fallback: true, ack: auto, on-error: skip, early: true, commits-first: true}
     - {when: [GroupID], fallback: true, ack: auto, on-error: skip, early: true}
   # A Completion callback may wait for the broker.
   Writer.WriteMessages:
