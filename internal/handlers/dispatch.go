@@ -79,11 +79,25 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call) {
 					}
 					d.follow(own, to)
 				}
-			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol, n.Iface == "", heuristic.HandlerMethod.Matches(n.Method):
+			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol,
+				(n.Iface == "" || heuristic.HandlerMethod.Matches(n.Method)) && d.mayForward(to):
 				d.follow(t, to)
 			}
 		}
 	}
+}
+
+// mayForward reports whether the last call of path may bring the delivery closer to its
+// handler. Below the root, a call that is given stored data and no delivery is already
+// a part of the work.
+func (d *dispatchSearch) mayForward(path []ir.Call) bool {
+	at := path[len(path)-1]
+	if len(path) == 1 || len(at.Node.ArgLineage) == 0 || HasMessageArg(at.Node) {
+		return true
+	}
+	return !slices.ContainsFunc(at.Node.ArgLineage[ir.Btoi(at.Node.Recv):], func(o *ir.Lineage) bool {
+		return d.a.Local(at.Func, o).Has(ir.FromStored)
+	})
 }
 
 // libraryCallbacks returns the closures of f that n passes to an unanalyzed

@@ -38,23 +38,20 @@ func returnsResultOf(c ir.Call) bool {
 }
 
 // marks reports whether nodes mark the rows of table. An update below several layers of
-// other work does not count: it is more likely part of the work than a record that the
-// work is done.
+// work counts only if it is their sole write. Otherwise it is more likely part of the work
+// than a record that the work is done.
 func (p *Index) marks(r *Relay, nodes []*ir.Node, table string, isMark func(*ir.Effect) bool) bool {
-	distant := false
-	for q := range p.effectsAlong(r.Func, nodes, func(path []ir.Call) bool {
-		return r.marking.leading[path[len(path)-1].Node] || p.helpersOn(path[1:]) <= limit.LoopHelpers.Max()
-	}) {
+	marked, writes := false, 0
+	isNear := func(path []ir.Call) bool { return p.helpersOn(path[1:]) <= limit.LoopHelpers.Max() }
+	for q := range p.effectsAlong(r.Func, nodes, func(path []ir.Call) bool { return writes < 2 || isNear(path) }) {
+		writes += ir.Btoi(ir.KindOf(q.Effect) == ir.Writes)
 		if isMark(q.Effect) && slices.Contains(q.Effect.TableNames(), table) {
-			if distant = p.helpersOn(q.Path[1:]) > limit.LoopHelpers.Max(); !distant {
+			if marked = true; isNear(q.Path) {
 				return true
 			}
 		}
 	}
-	if distant {
-		p.prog.IR.Limits.Record(limit.LoopHelpers, r.Func.Symbol)
-	}
-	return false
+	return marked && writes == 1
 }
 
 // helpersOn counts the functions on path, except the last, that have effects besides

@@ -34,8 +34,6 @@ type Relay struct {
 	// publishes, sends and marks report whether Func has such a call. The last two are
 	// false if it only drives another relay.
 	publishes, sends, marks bool
-	// marking holds the calls that lead to an update or delete of the table.
-	marking targets
 }
 
 // findRelays returns the candidates from which outbox relays, forwarders and pollers are
@@ -101,7 +99,7 @@ func (p *Index) marksOf(t Table) targets {
 func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
 	g := p.graph()
 	return &Relay{
-		Func: f, Table: t, publishes: g.publishes.in(f), marking: m,
+		Func: f, Table: t, publishes: g.publishes.in(f),
 		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
 		Marks: sync.OnceValue(func() (marks []Statement) {
 			for _, q := range g.pathsFrom(f, m) {
