@@ -144,13 +144,14 @@ func TestStatesAreMerged(t *testing.T) {
 		limited, setsAll bool
 	}{
 		"dead handles": {step: "if c[0] { if pool() == nil { return } };"},
+		"live handles": {step: "if c[0] { h = pool() }; h.Query(`SELECT 1`);"},
 		"dead errors":  {step: "if _, err := db.Exec(`DELETE FROM t`); err != nil { println() };"},
 		"idle defers":  {step: "if c[0] { defer println() };"},
 		"exact bits":   {step: write, limited: true, setsAll: true},
 		"May":          {step: write, opts: paths.Options{May: all}, setsAll: true},
 		"Must":         {step: write, opts: paths.Options{Must: all}},
 	} {
-		p := enginetest.Build(t, "func pool() *sql.DB { return db }; func f(c []bool) { for range c {"+strings.Repeat(test.step, 20)+"} }")
+		p := enginetest.Build(t, "func pool() *sql.DB { return db }; func f(c []bool, h *sql.DB) { for range c {"+strings.Repeat(test.step, 20)+"} }")
 		w := paths.NewWalker(p.Program, bitPerLine(test.opts))
 		w.Limits = new(limit.Log)
 		w.WalkFunc("p.f")
