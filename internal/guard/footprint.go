@@ -48,16 +48,26 @@ func (t *footprint) accumulates(column string) bool {
 	seen := map[string]bool{}
 	for _, f := range t.adders {
 		for _, d := range f.Deltas {
-			t.totals = append(t.totals, d.Field)
+			t.addTotals(d.Field)
 			for _, r := range t.finder.tracer.ReadsOf(f, d.Others) {
 				if !seen[r.Field] {
-					seen[r.Field], t.totals = true, append(t.totals, r.Field)
+					seen[r.Field] = true
+					t.addTotals(r.Field)
 				}
 			}
 		}
 	}
 	t.adders = nil
-	return !heuristic.VersionColumn.Matches(column) && slices.ContainsFunc(t.totals, func(c string) bool { return catalog.SameName(c, column) })
+	return column != "" && slices.Contains(t.totals, heuristic.NormalizeColumn(column)) && !heuristic.VersionColumn.Matches(column)
+}
+
+// addTotals adds columns to t.totals, normalized and without duplicates.
+func (t *footprint) addTotals(columns ...string) {
+	for _, c := range columns {
+		if i, found := slices.BinarySearch(t.totals, heuristic.NormalizeColumn(c)); !found {
+			t.totals = slices.Insert(t.totals, i, heuristic.NormalizeColumn(c))
+		}
+	}
 }
 
 // assigns reports whether the handler is known to change what r reads.
@@ -146,7 +156,7 @@ func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
 	case catalog.Write:
 		t.unknown = t.unknown || name == ""
 		t.written[name] = true
-		t.totals = append(t.totals, store.IncrementedColumns(e)...)
+		t.addTotals(store.IncrementedColumns(e)...)
 		names, all := t.changedColumns(f, e)
 		for _, c := range names {
 			t.set(c, e.Table)
