@@ -24,7 +24,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 	if why := r.ownProgress(s, o); why.IsValid() {
 		return nil, why
 	}
-	var flag, since, other, changing, detail *valueflow.Assignment
+	var flag, since, other, changing, detail, constant *valueflow.Assignment
 	var skipped verdict.Result
 	event := r.eventOf(s)
 	for i := range o.Sets {
@@ -43,6 +43,8 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			skipped.Add(why)
 		case overruled:
 			changing = cmp.Or(changing, set)
+		case !state && !fromMessage(set):
+			constant = cmp.Or(constant, set)
 		case !state && isTimeOrReference(set.Name):
 			detail = cmp.Or(detail, set)
 		case !state:
@@ -55,8 +57,11 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			return set, verdict.Reason{}
 		}
 	}
-	if set := cmp.Or(flag, since, other, changing, detail); set != nil {
+	if set := cmp.Or(flag, since, other, changing, detail, constant); set != nil {
 		return set, verdict.Reason{}
+	}
+	if code := skipped.Reasons[0].Code; o.Loaded && len(o.Set) > len(o.Sets) && (code == verdict.NoOverwrite || code == verdict.OnlyValue) {
+		return nil, verdict.ReadModifyWrite.With(s.table) // the other columns are written back
 	}
 	return nil, skipped.Reasons[0]
 }
@@ -77,24 +82,54 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 		return verdict.DeclaredOrder.With(set.Consts[0] + " is final")
 	case !fromMessage(set) && !state && set.From&^ir.FromConst == ir.FromNondeterministic:
 		return verdict.NoOverwrite.Reason() // a clock or random value; see arrivals
+	case set.Unchanged: // it may undo a concurrent change
+		return verdict.ReadModifyWrite.With(set.Name)
+	case set.From&^ir.FromConst == ir.FromRemote: // current however late the message is
+		return verdict.NoOverwrite.Reason()
 	case !fromMessage(set) && !state && set.From != ir.FromConst:
-		why = verdict.ValueUnresolved.With(set.Name)
+		why = unresolved(set)
 	case !fromMessage(set) && !state:
-		why = verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
+		why = r.plainConstantExemption(s, set)
 	case ev.frequency == creation && (!state || mayInsert || !ev.createsOtherThan(s.table)), !state && ev.frequency == milestone:
 		why = ev.name.Reason(verdict.StableValueName)
-	case mayInsert && (!fromMessage(set) || !state && ev.frequency != recurring):
+	case mayInsert && (!fromMessage(set) && (len(o.Set) == 0 || s.replaces) || !state && ev.frequency != recurring):
 		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
 	case !fromMessage(set):
 		why = r.constantExemption(s, set)
 	}
-	if slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool { return c.Name == set.Name && c.Op == "=" }) {
+	if slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool {
+		return c.Name == set.Name && c.Op == "=" && (!state || !o.IsKey(c, &s.chain))
+	}) {
 		return verdict.ConditionalWrite.With(set.Name)
 	}
 	if set.At != nil && set.At.Conditional {
 		why = cmp.Or(why, verdict.PossibleGuard.With("the assignment to "+set.Name))
 	}
 	return cmp.Or(why, metadataName(set).Reason(verdict.AuxiliaryName))
+}
+
+// unresolved returns the reason for a value that the message may or may not determine.
+func unresolved(set *valueflow.Assignment) verdict.Reason {
+	return verdict.ValueUnresolved.With(fmt.Sprintf("%s (%s)", set.Name, set.From))
+}
+
+// plainConstantExemption assesses a constant in a column that is not named like a state.
+// The column acts as one if another message stores a different constant.
+func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
+	why := verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
+	if len(set.Consts) != 1 || s.table == "" {
+		return why
+	}
+	writes := r.guards.CompetingWrites(s.home(), s.table, set)
+	if !slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool { return !w.Set.Unchanged && !slices.Equal(w.Set.Consts, set.Consts) }) {
+		return cmp.Or(r.constantExemption(s, set), why)
+	}
+	if !heuristic.IsProse(set.Consts[0]) && slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool {
+		return w.Chain != nil && w.Differs(set) && !guard.SameDelivery(w.Chain, &s.chain)
+	}) {
+		return verdict.Reason{}
+	}
+	return why
 }
 
 // metadataName finds a name that suggests a key, version, timestamp or diagnostic.
@@ -107,7 +142,7 @@ func metadataName(set *valueflow.Assignment) heuristic.Match {
 func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
 	switch {
 	case set.From != ir.FromConst || len(set.Consts) == 0:
-		return verdict.ValueUnresolved.With(set.Name)
+		return unresolved(set)
 	case slices.ContainsFunc(set.Consts, heuristic.IsProse):
 		return verdict.StableValueName.With(set.Name + " is set to a phrase rather than a state")
 	case len(set.Consts) > 1 && r.selectedByMessage(s, set):
@@ -130,7 +165,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	variable := false // whether other code stores a value that is not a constant
 	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {
 		others = append(others, slices.DeleteFunc(slices.Clone(w.Set.Consts), func(c string) bool { return c == value })...)
-		variable = variable || len(w.Set.Consts) == 0
+		variable = variable || len(w.Set.Consts) == 0 && !w.Set.Unchanged
 	}
 	others = slices.DeleteFunc(others, func(c string) bool { return isFalse(c) && isFalse(value) })
 	switch {
@@ -138,6 +173,8 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 		return verdict.Reason{}
 	case len(others) > 0:
 		return supersedingName(value, others).Reason(verdict.StableValueName)
+	case variable && !heuristic.FinalState.Matches(value):
+		return verdict.Reason{}
 	case variable:
 		return verdict.ValueUnresolved.With("other writes of " + set.Name)
 	}

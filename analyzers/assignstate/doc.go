@@ -48,6 +48,8 @@
 //
 //   - FOR UPDATE or an optimistic lock alone. The late message loads the latest row too.
 //   - A comparison with the value about to be written (WHERE status <> $2).
+//   - A comparison with the value that was just loaded.
+//   - A check of the state of another table that the handler does not change.
 //   - A check that the row exists, or that the message is valid or not a duplicate.
 //
 // # Fixes
@@ -128,7 +130,8 @@
 // # Not reported
 //
 //   - A write guarded by a stored state, version, sequence or time, whether in the query,
-//     the handler, a caller or a method of the entity.
+//     the handler, a caller or a method of the entity. A check in Go code without a lock
+//     has the verdict unknown.
 //   - A column that only one ordered subscription sets, unless goroutines share its
 //     messages. A topic is ordered if it is declared so, or if the module publishes it to
 //     Kafka with keys. Without a visible publisher, the verdict for Kafka, Kinesis and
@@ -145,7 +148,8 @@
 //     they make an upsert as described above.
 //   - Columns for keys, versions, attempts, errors and checksums.
 //   - Logs, inboxes, outboxes, jobs and non-SQL caches. An update of a job
-//     table that copies message data and sets no state is reported.
+//     table that copies message data and sets no state is reported, and so is a status
+//     that the message reports for a job or notification.
 //   - Columns that are meant to hold an arrival time, such as updated_at or last_seen.
 //
 // # Limits

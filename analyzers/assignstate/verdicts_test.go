@@ -32,6 +32,7 @@ func TestVerdicts(t *testing.T) {
 		setStatus = `db.Exec("UPDATE t SET status = $2 WHERE id = $1", id, x)`
 		insert    = `db.Exec("INSERT INTO t (id, status) VALUES ($1, $2)", id, x)`
 		tryInsert = `r, err := db.Exec("INSERT INTO t (id) VALUES ($1) ON CONFLICT DO NOTHING", id); if err != nil { return err };`
+		load      = `var s string; db.QueryRow("SELECT status FROM t WHERE id = $1", id).Scan(&s);`
 		remove    = `db.Exec("DELETE FROM t WHERE id = $1", id)`
 		ordered   = "topics: {q0: {ordered: true, reason: single consumer}}"
 	)
@@ -77,7 +78,32 @@ func TestVerdicts(t *testing.T) {
 		"state of another table": {bodies: `var s string
 			db.QueryRow("SELECT status FROM u WHERE id = $1", id).Scan(&s)
 			if s != "open" { return nil }
+			` + setStatus + " // want finding"},
+		"changed state of another table": {bodies: `var s string
+			db.QueryRow("SELECT status FROM u WHERE id = $1", id).Scan(&s)
+			if s != "open" { return nil }
+			db.Exec("UPDATE u SET status = 'closed' WHERE id = $1", id)
 			` + setStatus + " // want possible-guard"},
+		"locked check": {bodies: `var s string; db, _ := db.Begin()
+			db.QueryRow("SELECT status FROM t WHERE id = $1 FOR UPDATE", id).Scan(&s)
+			if s != "open" { return nil }
+			` + setStatus + " // want stored-state-check"},
+		"swap with the loaded state": {bodies: load + `db.Exec("UPDATE t SET status = $2 WHERE id = $1 AND status = $3", id, x, s) // want finding`},
+		"loaded state as a default":  {bodies: load + `if x == "" { x = s };` + setStatus + " // want finding"},
+		"state written back":         {bodies: load + "x = s;" + setStatus + " // want read-modify-write"},
+		"key among the columns":      {bodies: `db.Exec("UPDATE t SET id = $1, status = $2 WHERE id = $1", id, x) // want finding`},
+		"set while null":             {bodies: `db.Exec("UPDATE t SET c = COALESCE(c, $2) WHERE id = $1", id, x) // want no-overwrite`},
+		"optional in an upsert":      {bodies: `db.Exec("INSERT INTO t (id, status) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET status = COALESCE(EXCLUDED.status, t.status)", id, x) // want finding`},
+		"one constant":               {bodies: `db.Exec("UPDATE t SET c = 'a' WHERE id = $1", id) // want only-value`},
+		"competing constants": {bodies: `db.Exec("UPDATE t SET c = 'a' WHERE id = $1", id) // want finding
+			---
+			db.Exec("UPDATE t SET c = 'b' WHERE id = $1", id) // want finding`},
+		"entity mapped from a row": {decls: `type T struct{ id, status string }
+			func get(id string) *T { ` + load + ` return &T{id: id, status: s} }
+			func save(t *T) { db.Exec("UPDATE t SET status = $2 WHERE id = $1", t.id, t.status) }`, bodies: `
+			t := get(id)
+			t.status = x // want finding
+			save(t)`},
 
 		"ordered topic":       {settings: ordered, bodies: setStatus + " // want declared-order"},
 		"ordered, goroutine":  {settings: ordered, bodies: "go func() { " + setStatus + " }() // want finding"},
@@ -86,7 +112,7 @@ func TestVerdicts(t *testing.T) {
 		"declared version compared": {settings: "tables: {t: {version: n}}", bodies: `var n string
 			db.QueryRow("SELECT n FROM t WHERE id = $1", id).Scan(&n)
 			if v < n { return nil }
-			` + setStatus + " // want stored-state-check"},
+			` + setStatus + " // want unlocked-guard"},
 		"declared final state": {settings: "tables: {t: {columns: {c: {final: [z]}}}}", bodies: `
 			db.Exec("UPDATE t SET c = 'z' WHERE id = $1", id) // want declared-order
 			---
@@ -105,7 +131,7 @@ func TestVerdicts(t *testing.T) {
 			u.Exec(ctx) // want guard-name
 			---
 			if row, _ := client.P.Query().Where(ID(id)).Only(ctx); v < row.Version { return nil }
-			client.P.UpdateOneID(id).SetStatus(x).Exec(ctx) // want stored-state-check
+			client.P.UpdateOneID(id).SetStatus(x).Exec(ctx) // want unlocked-guard
 			---
 			if _, err := client.P.Query().Where(ID(id), StatusEQ("open")).Only(ctx); err != nil { return err }
 			client.P.UpdateOneID(id).SetStatus(x).Exec(ctx) // want possible-guard`},

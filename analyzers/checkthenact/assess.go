@@ -46,6 +46,8 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 			doubt = cmp.Or(a.doubtPurpose(s, s.Second), a.doubtLateRecord(s))
 		case stateBefore:
 			doubt = a.doubtState(s)
+		case soleGuard:
+			doubt = cmp.Or(a.doubtPurpose(s, s.First), a.doubtSoleGuard(s))
 		case checkOutside, racyUpdate:
 			doubt = a.doubtRace(s)
 		default:
@@ -61,7 +63,7 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		v := violation{s, a.category(s)}
 		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)
-		} else if v.category == recordOutside {
+		} else if v.category == recordOutside || out[at].Category == soleGuard {
 			out[at] = v
 		}
 	}
@@ -110,7 +112,7 @@ func (a *assessment) doubtPurpose(s *paths.Candidate, record paths.Witness) verd
 		return verdict.CheckPurpose.With("the record may have another key")
 	case returnsData(g.Func) && !a.isDedupe(g) && (a.store.External || !isDatabaseEffect(effectOf(s).Effect)):
 		return verdict.CheckPurpose.With("the store may be a cache")
-	case isIdempotentRequest(effectOf(s)):
+	case isIdempotentRequest(effectOf(s)), g.Continues && !isDatabaseEffect(effectOf(s).Effect):
 		return verdict.CheckPurpose.With("the effect may be idempotent")
 	case a.store.Memory && a.hasAccess(g, ir.KeyDelete):
 		return verdict.CheckPurpose.With("the map appears to track messages in flight")
@@ -152,7 +154,8 @@ func (a *assessment) doubtMark(s *paths.Candidate) verdict.Reason {
 	case a.store.Memory:
 	case a.store.External && len(g.Claims) == 0 && a.has(recordOutside, anyCandidate):
 		return verdict.CheckPurpose.With("the later write appears to be the record")
-	case !a.isInbox() && (!isDatabaseEffect(s.Second.Effect) || !s.Second.PropagatesError()):
+	case !a.isInbox() && (g.Continues || g.Form == ir.TestsSuccess && len(g.Claims) > 0),
+		!a.isInbox() && (!isDatabaseEffect(s.Second.Effect) && !a.awaitsResult(s) || !s.Second.PropagatesError()):
 		return verdict.CheckPurpose.With("the row is business data, and the later effect may be optional")
 	case a.has(released, anyCandidate), a.hasAccess(g, ir.KeyScript):
 		return verdict.CheckPurpose.With("the mark appears to be a lock")
@@ -164,24 +167,57 @@ func (a *assessment) doubtMark(s *paths.Candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// mayResume reports whether the record is updated later and some code reads it, and
-// so can tell an unfinished record from a finished one.
+// awaitsResult reports whether the effect of s is an external call and the record is
+// updated later, as a payment is inserted before the charge and completed after it.
+func (a *assessment) awaitsResult(s *paths.Candidate) bool {
+	return s.Second.Effect != nil && s.Second.Effect.Kind == catalog.SideEffect && a.hasAccess(a.check, ir.KeySet)
+}
+
+// mayResume reports whether the record is updated later and some code can tell an
+// unfinished record from a finished one, or removes records.
 func (a *assessment) mayResume() bool {
-	isUpdate := func(x guard.Access) bool {
-		return x.Op != ir.KeyGet && x.Op != ir.KeyDelete && x.Effect.Op != catalog.Insert && !guard.IsClaimingInsert(x.Effect)
+	var updates []*ir.Effect
+	for _, x := range a.otherAccesses(a.check) {
+		if x.Op != ir.KeyGet && x.Op != ir.KeyDelete && x.Effect.Op != catalog.Insert && !guard.IsClaimingInsert(x.Effect) {
+			updates = append(updates, x.Effect)
+		}
 	}
-	if !slices.ContainsFunc(a.otherAccesses(a.check), isUpdate) {
+	if len(updates) == 0 {
 		return false
+	}
+	isUpdated := func(column string) bool {
+		return column != "" && slices.ContainsFunc(updates, func(e *ir.Effect) bool { return mayAssign(e, []string{column}) })
+	}
+	if len(a.check.Claims) > 0 && len(a.check.Lookups) > 0 || a.guards.BranchesOnColumn(a.check.Func, isUpdated) {
+		return true
 	}
 	for at := range a.pass.Nodes() {
 		if at.Node.HasEffect(func(e *ir.Effect) bool {
 			x, ok := guard.TableAccess(at.Func, at.Node, e)
-			return ok && (x.Op == ir.KeyGet || x.Op == ir.KeyDelete) && a.check.Uses(&x)
+			return ok && a.check.Uses(&x) && (x.Op == ir.KeyDelete ||
+				x.Op == ir.KeyGet && (e.Statement != nil && e.Statement.Partial || slices.ContainsFunc(guard.ConditionColumns(e), isUpdated)))
 		}) {
 			return true
 		}
 	}
 	return false
+}
+
+// doubtSoleGuard returns a reason to doubt that a mark before a non-idempotent write is
+// a fault. The purpose of the mark hardly matters here: if it stops a redelivery, the
+// write can be lost, and otherwise it can be repeated. missinginbox reports the latter
+// where the mark is known not to stop it.
+func (a *assessment) doubtSoleGuard(s *paths.Candidate) verdict.Reason {
+	g := a.check
+	switch mark := s.First.Effect; {
+	case !a.p.Handlers.Reaches(g.Func.Symbol), a.store.Memory, a.has(released, anyCandidate), a.store.External && a.hasAccess(g, ir.KeyScript, ir.KeySet):
+		return verdict.CheckPurpose.With("the mark appears to be a lock")
+	case mark != nil && mark.Op != catalog.Insert && !a.mayBlockRedelivery(s.First):
+		return verdict.CheckPurpose.With("the state that is set may not block a redelivery")
+	case (mark == nil || mark.Op == catalog.Insert) && !a.store.External && a.mayResume():
+		return verdict.CheckPurpose.With("an unfinished record may be resumed")
+	}
+	return cmp.Or(guard.AuditLogName(s.Second.Path).Reason(verdict.AuxiliaryName), a.ownCheck(s.Second))
 }
 
 // isLease reports whether a claim in a key-value store expires soon. An unknown
@@ -216,8 +252,12 @@ func (a *assessment) doubtLateRecord(s *paths.Candidate) verdict.Reason {
 	if !a.isInbox() && !a.entityIsRecord(s) {
 		return verdict.CheckPurpose.With("the store may hold more than processed messages")
 	}
-	for _, at := range s.First.Path {
-		// The effect may have a duplicate check of its own.
+	return a.ownCheck(s.First)
+}
+
+// ownCheck returns a reason if an effect has a duplicate check of its own.
+func (a *assessment) ownCheck(effect paths.Witness) verdict.Reason {
+	for _, at := range effect.Path {
 		if other := a.guards.CheckBefore(at, func(g *guard.Check) bool {
 			return g.Keyed && !g.Uses(&a.store) && len(g.Claims)+len(a.otherAccesses(g)) > 0 && !slices.Concat(g.Lookups, g.Claims)[0].External
 		}); other != nil {
@@ -231,7 +271,7 @@ func (a *assessment) doubtLateRecord(s *paths.Candidate) verdict.Reason {
 // message. It does if it is flagged after another write, is inserted independently
 // of the effect's result, or stores the result whose presence is checked.
 func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
-	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && a.setsFlag(s.Second) {
+	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && a.mayBlockRedelivery(s.Second) {
 		return true
 	}
 	storesResult := slices.Contains(s.Second.Node().Origins, ir.Origin{Kind: 'c', Index: s.First.Node().ID})
@@ -250,7 +290,7 @@ func (a *assessment) doubtRace(s *paths.Candidate) verdict.Reason {
 			// opens a transaction shows that atomicity is intended.
 			return !paths.IsWrite(s.Second.Effect) && a.setsOutcome(r.Second)
 		}
-		return a.setsFlag(r.Second) || guard.IsClaimingInsert(r.Second.Effect) && !a.pass.Covers(r.Second.Leaf())
+		return a.mayBlockRedelivery(r.Second) || guard.IsClaimingInsert(r.Second.Effect) && !a.pass.Covers(r.Second.Leaf())
 	}
 	switch {
 	case a.hiddenTx:

@@ -26,8 +26,8 @@ func Run(pass *check.Pass) {
 			continue
 		}
 		c.checkClaims(f)
-		for _, g := range c.checks.WithRejections(f) {
-			if !g.Rejects || p.Handlers.Reaches(symbol) && !slices.Concat(g.Lookups, g.Claims)[0].Memory {
+		for _, g := range c.checks.WithTentative(f) {
+			if !g.Tentative || p.Handlers.Reaches(symbol) && !slices.Concat(g.Lookups, g.Claims)[0].Memory {
 				c.analyzeCheck(&g)
 			}
 		}
@@ -76,13 +76,14 @@ type checker struct {
 func (c *checker) analyzeCheck(g *guard.Check) {
 	at := paths.Frame{Func: g.Func, Node: g.Node}
 	var outcome verdict.Result
+	single := isSingleStore(slices.Concat(g.Lookups, g.Claims)) || g.Keyed && c.narrowToRecord(g)
 	switch limiter := heuristic.RateLimitName.Find(namesOf(g)...); {
 	case !g.Keyed:
 		if !c.p.Handlers.Reaches(g.Func.Symbol) || !c.isDedupe(g) {
 			return
 		}
 		outcome.Add(verdict.ValueUnresolved.With("the key of the check"))
-	case !isSingleStore(slices.Concat(g.Lookups, g.Claims)):
+	case !single:
 		if c.isDedupe(g) {
 			outcome.Add(verdict.CheckPurpose.With("it reads several stores"))
 		}
@@ -100,7 +101,7 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 		}
 	}
 	switch {
-	case g.Rejects: // without a violation, it may be mere validation
+	case g.Tentative: // without a violation, it may be mere validation
 	case outcome.Verdict == verdict.Safe:
 		c.atomic = append(c.atomic, at)
 	case outcome.Verdict == verdict.Unknown && c.handlesMessages(g):
@@ -108,6 +109,20 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 			c.pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
 		}
 	}
+}
+
+// narrowToRecord drops the lookups of g in stores that its function never writes, and in
+// a cache in front of the database. It reports whether one store remains.
+func (c *checker) narrowToRecord(g *guard.Check) bool {
+	records := slices.DeleteFunc(append(c.otherAccesses(g), g.Claims...), func(x guard.Access) bool { return x.Op == ir.KeyGet || x.External })
+	lookups := slices.DeleteFunc(slices.Clone(g.Lookups), func(x guard.Access) bool {
+		return !slices.ContainsFunc(records, func(r guard.Access) bool { return r.SameStore(&x) })
+	})
+	if len(records) == 0 || !isSingleStore(slices.Concat(lookups, g.Claims)) || !c.p.Handlers.Reaches(g.Func.Symbol) {
+		return false
+	}
+	g.Lookups, g.Tentative = lookups, g.Tentative || !c.isDedupe(g)
+	return true
 }
 
 // isSingleStore reports whether all accesses are to one store.

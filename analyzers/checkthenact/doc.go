@@ -5,9 +5,9 @@
 // it. Unless the three steps are atomic, a crash or a concurrent delivery makes it
 // apply the message twice, or never.
 //
-// A check is a lookup after which the function returns without an effect if it finds
-// something. A record is a write that changes the result of that lookup.
-// A claim does both in one step.
+// A check is a lookup whose result decides whether the handler writes, directly or through
+// a predicate or validation method. A record is a write that changes the result of that
+// lookup. A claim does both in one step, as an insert with a unique key does.
 //
 // # Categories
 //
@@ -43,6 +43,9 @@
 //		return err
 //	}
 //	return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
+//
+// Before an increment or an insert without a unique key, any write that may stop the
+// redelivery is reported as a warning: the effect is either lost or repeated.
 //
 // A status that makes the handler skip the row is also a mark:
 //
@@ -147,7 +150,7 @@
 //     of the effect.
 //   - A check under a lock, or at an isolation level above read committed.
 //   - A mark that acts as a lock: it is also deleted after success, or expires within
-//     15 minutes.
+//     15 minutes and is not the only protection of a non-idempotent write.
 //   - A status from which a redelivery resumes, or that a sweeper selects.
 //   - Mail sent before its record, since mail cannot be sent exactly once, and an
 //     external call after a final status, which may be meant to run at most once.
@@ -162,8 +165,8 @@
 // A record inserted in the transaction of the effect is assumed to have a unique key.
 // A lookup followed by an insert is reported only if all keys of the table are known.
 //
-// A write to a business row counts as a record only if it inserts the row, sets a flag
-// beside another change, or stores a result of the effect that the check tests for.
+// A write to a business row counts as a record only if it inserts the row, sets the
+// tested column beside another change, or stores a result that the check tests for.
 //
 // The isolation level is assumed to be read committed unless the Go code sets it.
 //

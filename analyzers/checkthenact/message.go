@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/engine"
 	"github.com/deliverylint/deliverylint/internal/finding"
@@ -26,8 +27,15 @@ func (c *checker) report(g *guard.Check, v violation) {
 		f.Evidence = finding.ByName // only a name suggests that g filters messages
 	}
 	f.Check = c.describeCheck(g, v)
-	if v.Category == racyUpdate {
-		f.Tier = finding.Warning
+	if v.Category == racyUpdate || v.Category == soleGuard || g.Continues {
+		// The row may be business data, whose key does not identify a message.
+		f.Tier, f.Check.Table = finding.Warning, ""
+	}
+	if v.Category == soleGuard {
+		f.Check.MarksFirst = true
+		if mark := v.First.Effect; g.Form == ir.TestsState || mark != nil && mark.Op != catalog.Insert {
+			f.Check.Record = finding.Status
+		}
 	}
 	calls := slices.Concat([]paths.Frame{{Func: g.Func, Node: g.Node}}, v.First.Path, v.Second.Path)
 	c.pass.Report(check.Site{Kind: verdict.DuplicateCheck, At: at, Calls: calls}, f)

@@ -26,6 +26,7 @@ const (
 const (
 	stateBefore = markBefore + "/state"    // a state update precedes an effect
 	stateAfter  = markBefore + "/replaced" // a state update precedes another
+	soleGuard   = markBefore + "/sole"     // a record or state update precedes a non-idempotent write
 	released    = markBefore + "/released" // a record is deleted without an error
 	racyUpdate  = checkOutside + "/update" // two deliveries can both update the state
 	racyRecord  = checkOutside + "/record" // a record that would not stop a duplicate
@@ -33,18 +34,20 @@ const (
 
 // The bits of a path and of its transactions.
 const (
-	checking  paths.Bits = 1 << iota // the call of the check is running
-	checked                          // it has returned
-	attempted                        // a later call has tried to apply the message
-	unguarded                        // the function of the check has returned
-	lookedUp                         // the check read its store
-	claimed                          // the check wrote to its store
-	passed                           // the check is complete and holds no transaction
-	applied                          // a non-idempotent effect occurred
-	changed                          // any effect occurred
-	recorded                         // a row or key was added to the store
-	stateSet                         // a column that the check tests was assigned
-	exclusive                        // only one of two concurrent deliveries gets through the transaction
+	checking    paths.Bits = 1 << iota // the call of the check is running
+	checked                            // it has returned
+	attempted                          // a later call has tried to apply the message
+	unguarded                          // the function of the check has returned
+	bypassed                           // the current call also runs for a duplicate
+	lookedUp                           // the check read its store
+	claimed                            // the check wrote to its store
+	passed                             // the check is complete and holds no transaction
+	applied                            // a non-idempotent effect occurred
+	accumulated                        // the transaction has a write that is known to be non-idempotent
+	changed                            // any effect occurred
+	recorded                           // a row or key was added to the store
+	stateSet                           // a column that the check tests was assigned
+	exclusive                          // only one of two concurrent deliveries gets through the transaction
 )
 
 // rule is the state machine that follows one duplicate check, the effects behind it
@@ -63,7 +66,7 @@ type rule struct {
 
 // Options implements [paths.Rule].
 func (r *rule) Options() paths.Options {
-	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Ignore: r.distant, May: attempted | lookedUp | changed | applied, Names: map[paths.Bits]string{
+	return paths.Options{Control: true, KeyAccesses: true, Watch: r.check.Func, Ignore: r.distant, May: attempted | lookedUp | changed | applied | accumulated, Names: map[paths.Bits]string{
 		lookedUp: "a lookup", claimed: "a claim", passed: "a delivery that is new", applied: "an effect", changed: "a change",
 		recorded: "a record of the delivery", stateSet: "a state update", exclusive: "a lock or claim",
 	}}
@@ -113,6 +116,9 @@ func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
 		}
 		// A guarded increment matters whatever its table is called.
 		if repeats := r.repeats(ev); !e.IsAuxiliary() || e.Kind == catalog.OutboxWrite || repeats && e.Op != catalog.Insert {
+			if repeats && e.Kind == catalog.Write && r.alwaysRepeats(ev) {
+				accumulate(p, ev.Tx)
+			}
 			act(p, ev.Tx, repeats)
 		}
 	case e.Kind == catalog.SideEffect:
@@ -165,7 +171,7 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 	switch {
 	case a.External || a.Inserts() && r.check.Form != ir.TestsState:
 		bit = recorded
-	case r.mayAssignState(a.Effect):
+	case len(r.columns) == 0, mayAssign(a.Effect, r.columns):
 		bit = stateSet
 	default:
 		if !a.Inserts() && r.repeats(ev) {
@@ -197,22 +203,22 @@ func (r *rule) onWrite(p *paths.Path, ev paths.Event, a *guard.Access) {
 	}
 }
 
-// mayAssignState reports whether e may assign a column that the check tests.
-func (r *rule) mayAssignState(e *ir.Effect) bool {
-	columns, complete := e.Columns()
+// mayAssign reports whether e may assign one of the columns.
+func mayAssign(e *ir.Effect, columns []string) bool {
+	assigned, complete := e.Columns()
 	// The fields of a request or an update document are not columns.
 	complete = complete && (e.Statement != nil || e.Op == catalog.Update && !e.Data.InRequest && len(e.Data.Operators) == 0)
-	return !complete || len(columns) == 0 || len(r.columns) == 0 || slices.ContainsFunc(columns, r.tests)
+	return !complete || len(assigned) == 0 || slices.ContainsFunc(assigned, func(c string) bool { return hasColumn(columns, c) })
 }
 
-func (r *rule) tests(column string) bool {
-	return slices.ContainsFunc(r.columns, func(c string) bool { return store.SameColumn(column, c) })
+func hasColumn(columns []string, column string) bool {
+	return slices.ContainsFunc(columns, func(c string) bool { return store.SameColumn(column, c) })
 }
 
 // act handles an effect of the message.
 func act(p *paths.Path, tx int, repeats bool) {
 	switch {
-	case p.Has(unguarded): // a duplicate has this effect too
+	case p.Has(unguarded | bypassed): // a duplicate has this effect too
 	case tx >= 0 && repeats:
 		p.SetTx(tx, applied|changed)
 	case tx >= 0:
@@ -222,6 +228,18 @@ func act(p *paths.Path, tx int, repeats bool) {
 		if repeats {
 			p.Set(applied)
 		}
+	}
+}
+
+// accumulate handles a write that is known to be non-idempotent.
+func accumulate(p *paths.Path, tx int) {
+	switch {
+	case p.Has(unguarded | bypassed):
+	case tx >= 0:
+		p.SetTx(tx, accumulated)
+	case tx == paths.InPool && p.Has(passed):
+		p.Pair(soleGuard, -1, recorded, true)
+		p.Pair(soleGuard, -1, stateSet, true)
 	}
 }
 
@@ -269,12 +287,20 @@ func (r *rule) onCommit(p *paths.Path, tx int) {
 		pairWithMark(p)
 		if !t.Has(exclusive) || t.Has(lookedUp) { // a claim stops a redelivery; a lock does not
 			p.Move(tx, applied, applied)
+			if t.Has(accumulated) {
+				accumulate(p, paths.InPool)
+			}
 		}
 	}
 }
 
 // beforeCall resets the state at the check.
 func (r *rule) beforeCall(p *paths.Path, n *ir.Node) {
+	if r.check.Continues {
+		if p.Clear(bypassed); !r.guards.Guards(r.check, n) {
+			p.Set(bypassed)
+		}
+	}
 	if n == r.check.Node {
 		p.Clear(^paths.Bits(0))
 		p.Set(checking)
@@ -307,7 +333,13 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 // repeats reports whether a redelivery may apply the write of ev again.
 func (r *rule) repeats(ev paths.Event) bool {
 	repeat, why := r.p.Store.RepeatOf(ev.Effect, r.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
-	return repeat != nil || !why.IsSafe() && isNonIdempotent(ev.Effect) && (ev.Effect.Op == catalog.Insert || why.Code != verdict.AuxiliaryName)
+	return repeat != nil || !r.check.Continues && !why.IsSafe() && isNonIdempotent(ev.Effect) && (ev.Effect.Op == catalog.Insert || why.Code != verdict.AuxiliaryName)
+}
+
+// alwaysRepeats is like repeats but requires that the keys and operands are known.
+func (r *rule) alwaysRepeats(ev paths.Event) bool {
+	repeat, _ := r.p.Store.RepeatOf(ev.Effect, r.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+	return repeat != nil
 }
 
 // alsoRecords reports whether the statement of ev also writes to the dedupe store.

@@ -23,6 +23,14 @@ var rows getter
 var store = &repo{db}
 func add(c conn, id string) error { _, err := c.Exec("UPDATE t2 SET c2 = c2 + 1 WHERE id = $1", id); return err }
 func ensure(id string) error { if store.has(id) { return nil }; return store.put(id) }
+const schema = "CREATE TABLE t4 (c1 text PRIMARY KEY, c2 int, c3 text)"
+func migrate() { db.Exec(schema) }
+func absent(id string) bool { return !store.has(id) }
+func refuse(id string) error { if store.has(id) { return rejected{} }; return nil }
+type row struct{ c3 string }
+func load(id string) *row { var r row; db.QueryRow("SELECT c3 FROM t3 WHERE id = $1", id).Scan(&r.c3); return &r }
+func (r *row) check() error { if r.c3 != "k1" { return rejected{} }; return nil }
+func is(s string) bool { return s == "k2" }
 func Run() {
 	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
 	for m := range msgs {
@@ -53,6 +61,15 @@ var steps = map[string]string{
 	"release":      `defer c.Exec("DELETE FROM t1 WHERE c1 = $1", id)`,
 	"test":         `var s string; c.QueryRow("SELECT c3 FROM t3 WHERE id = $1", id).Scan(&s); if s != "k1" { return nil }`,
 	"testLocked":   `var s string; c.QueryRow("SELECT c3 FROM t3 WHERE id = $1 FOR UPDATE", id).Scan(&s); if s != "k1" { return nil }`,
+	"absent":       `if !absent(id) { return nil }`,
+	"refuse":       `if err := refuse(id); err != nil { return err }`,
+	"noRows":       `var s string; if err := c.QueryRow("SELECT c1 FROM t1 WHERE c1 = $1", id).Scan(&s); err != sql.ErrNoRows { return err }`,
+	"validate":     `if err := load(id).check(); err != nil { return err }`,
+	"predicate":    `if is(load(id).c3) { return nil }`,
+	"testOther":    `if load(id).c3 == "k3" { return nil }`,
+	"nested":       `if load(id).c3 == "k1" { c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id); add(c, id) }`,
+	"nestedSet":    `if load(id).c3 == "k1" { c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id) }`,
+	"create":       `if _, err := c.Exec("INSERT INTO t4 (c1, c2, c3) VALUES ($1, 0, $2)", id, value); err != nil { return err }`,
 	"set":          `c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id)`,
 	"setOther":     `c.Exec("UPDATE t3 SET c4 = 'k2' WHERE id = $1", id)`,
 	"setValue":     `c.Exec("UPDATE t3 SET c3 = $2 WHERE id = $1", id, value)`,
@@ -68,6 +85,20 @@ func TestOrderOfSteps(t *testing.T) {
 		"require add put":                    "",
 		"get add put":                        "record-outside-tx",
 		"ensure add":                         "",
+		"absent add put":                     "record-outside-tx",
+		"refuse add put":                     "record-outside-tx",
+		"noRows add put":                     "record-outside-tx",
+		"validate set add":                   "mark-before-effect",
+		"predicate set add":                  "mark-before-effect",
+		"test setValue add":                  "mark-before-effect",
+		"test add setValue":                  "record-outside-tx",
+		"testOther add set":                  "",
+		"testOther set add":                  "",
+		"nested setOther":                    "mark-before-effect",
+		"nestedSet add":                      "",
+		"create add":                         "mark-before-effect",
+		"create setOther":                    "",
+		"begin create add commit":            "",
 		"has begin add insert commit":        "",
 		"has begin add insertIgnore commit":  "check-outside-tx",
 		"has begin insertIgnore add commit":  "claim-ignored",

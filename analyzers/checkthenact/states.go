@@ -43,7 +43,7 @@ func (a *assessment) blocksRedelivery(mark paths.Witness) bool {
 		})
 	}
 	return slices.ContainsFunc(a.states(mark), func(set valueflow.Assignment) bool {
-		return a.guards.SkipsInState(g, set.Name, set.Consts[0]) && !a.guards.IsStateScanned(mark.Effect.Table, set.Name, set.Consts[0])
+		return a.guards.SkipsInState(g, set.Name, set.Consts[0]) == ir.Yes && !a.guards.IsStateScanned(mark.Effect.Table, set.Name, set.Consts[0])
 	})
 }
 
@@ -67,13 +67,19 @@ func (a *assessment) assignments(w paths.Witness) []valueflow.Assignment {
 	if o == nil {
 		return nil
 	}
-	return slices.DeleteFunc(o.Sets, func(set valueflow.Assignment) bool { return !a.tests(set.Name) })
+	return slices.DeleteFunc(o.Sets, func(set valueflow.Assignment) bool { return !hasColumn(a.columns, set.Name) })
 }
 
-// setsFlag reports whether w sets a tested column to a constant or the current time.
-func (a *assessment) setsFlag(w paths.Witness) bool {
-	return len(a.states(w)) > 0 || slices.ContainsFunc(a.assignments(w), func(set valueflow.Assignment) bool {
-		return set.From == ir.FromConst || set.From == ir.FromNondeterministic && a.check.Form != ir.TestsState
+// mayBlockRedelivery reports whether w sets a tested column to a constant, a value from
+// the message or the current time, and the check is not known to pass afterwards.
+func (a *assessment) mayBlockRedelivery(w paths.Witness) bool {
+	if states := a.states(w); len(states) > 0 {
+		return slices.ContainsFunc(states, func(set valueflow.Assignment) bool {
+			return a.guards.SkipsInState(a.check, set.Name, set.Consts[0]) != ir.No
+		})
+	}
+	return slices.ContainsFunc(a.assignments(w), func(set valueflow.Assignment) bool {
+		return set.From != 0 && set.From&^(ir.FromConst|ir.FromMessage) == 0 || set.From == ir.FromNondeterministic && a.check.Form != ir.TestsState
 	})
 }
 

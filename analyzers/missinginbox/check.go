@@ -56,7 +56,7 @@ func (s *candidate) effect() paths.Frame { return s.chain.Path[len(s.chain.Path)
 // Run gives a verdict to every write that a handler reaches, and reports inserts
 // whose key changes in a retry loop.
 func Run(pass *check.Pass) {
-	c := &checker{pass: pass, guards: guard.NewFinder(pass.Prog.Program), values: valueflow.NewTracer(pass.Prog.Values)}
+	c := &checker{pass: pass, guards: guard.NewFinder(pass.Prog.Program)}
 	c.guards.EachWrite(c.checkWrite)
 	for _, symbol := range pass.Prog.IR.Order {
 		if f := pass.Prog.IR.Funcs[symbol]; !f.Test {
@@ -68,9 +68,6 @@ func Run(pass *check.Pass) {
 type checker struct {
 	pass   *check.Pass
 	guards *guard.Finder
-	// values answers the queries that cannot lead to a finding. A tracer's results
-	// depend on its earlier queries, so these do not use the tracer of guards.
-	values *valueflow.Tracer
 }
 
 // A group holds the outcome of the call chains to a write that share a site and a handler.
@@ -124,12 +121,12 @@ func (c *checker) checkChain(g *group, s *candidate, effects []ir.Effect) verdic
 	if repeat == nil {
 		return c.guards.ConfirmDuplicateGuard(s.chain, why)
 	}
-	if why := c.guards.DuplicateGuard(&s.chain); why.IsValid() {
+	if why := c.guards.AtomicDuplicateGuard(&s.chain); why.IsValid() {
 		g.guarded = true
 		if g.violation != nil && !c.guards.IsCertain(&g.violation.chain) {
 			g.violation = nil
 		}
-		return c.guards.ConfirmDuplicateGuard(s.chain, why)
+		return why
 	}
 	g.unguarded = true
 	if g.violation == nil && (!g.guarded || c.guards.IsCertain(&s.chain)) {
@@ -144,7 +141,6 @@ func (c *checker) withoutRedelivery(chain paths.Chain, effects []ir.Effect) verd
 	if h.OnError == ir.Drop && !h.Cumulative {
 		return verdict.NotRedelivered.With(h.Broker)
 	}
-	chain.Tracer = c.values
 	repeat, why := c.firstRepeat(&chain, effects)
 	if repeat != nil {
 		why = verdict.AutoAckReplay.With(h.Broker)
@@ -174,20 +170,28 @@ func (c *checker) firstRepeat(chain *paths.Chain, effects []ir.Effect) (*store.R
 		}
 		all.Add(why)
 		if why.Code == verdict.Idempotent {
-			all.Add(c.readModifyWrite(*chain, e))
+			all.Add(readModifyWrite(chain, e))
 		}
 	}
 	return nil, all.Reasons[0]
 }
 
-// readModifyWrite returns a reason if e sets a column from a read of its own table.
-func (c *checker) readModifyWrite(chain paths.Chain, e *ir.Effect) verdict.Reason {
+// readModifyWrite returns a reason if e computes a column from one that it also changes.
+func readModifyWrite(chain *paths.Chain, e *ir.Effect) verdict.Reason {
 	if e.Statement == nil {
 		return verdict.Reason{}
 	}
-	chain.Tracer = c.values
+	isChanged := func(r valueflow.Read) bool {
+		return r.Table == e.Table && (r.Field == "" || slices.ContainsFunc(e.Statement.Set, func(c sqltext.Column) bool { return store.SameColumn(r.Field, c.Name) }))
+	}
 	for _, column := range e.Statement.Set {
-		if column.From == sqltext.FromParam && slices.ContainsFunc(chain.Reads(e.LineageOf(column)), func(r valueflow.Read) bool { return r.Table == e.Table }) {
+		value := e.LineageOf(column)
+		if column.From != sqltext.FromParam || !slices.ContainsFunc(chain.Reads(value), isChanged) {
+			continue
+		}
+		// A loaded entity is harmless if none of its fields is assigned a stored value.
+		fields, _ := chain.Parts(value)
+		if len(fields) == 0 && !store.IsUnchanged(column.Name, value, chain) || slices.ContainsFunc(fields, func(x valueflow.Assignment) bool { return x.From.Has(ir.FromStored) }) {
 			return verdict.ReadModifyWrite.With(column.Name)
 		}
 	}

@@ -125,10 +125,11 @@
 //   - Absolute values, deletes, conditional updates, and appends that test membership.
 //   - An insert with a unique key from the message, whether or not the conflict is handled.
 //   - A write guarded by stored state that the handler itself changes. Other state, such
-//     as an expiry time, looks the same to a redelivery and is no guard.
+//     as an expiry time, looks the same to a redelivery and is no guard. Neither is a
+//     test for a status that the handler never sets.
 //   - A write beside a claim or record. A claim does not count if its result is ignored,
-//     or if it follows a write outside a transaction. checkthenact decides whether an
-//     earlier one is atomic.
+//     or if it follows a write outside a transaction. The verdict is safe only if the
+//     claim, or a check under a lock, is in the transaction of the write.
 //   - Inserts into logs and metrics tables, and counters of attempts or views, judging
 //     by their names.
 //   - Outbox rows, unless a webhook stores them.

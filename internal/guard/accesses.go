@@ -230,7 +230,7 @@ func (t *Access) IsExclusive(columns []string) bool {
 	if e.Op == catalog.Insert || e.Op == catalog.Conditional || e.Data.InRequest || e.Statement != nil && e.Statement.Partial {
 		return true
 	}
-	names := conditionColumns(e)
+	names := ConditionColumns(e)
 	if e.Entity != nil && slices.ContainsFunc(e.Entity.Columns, func(c ir.EntityColumn) bool { return heuristic.Normalize(c.Column) == "version" }) {
 		return true // the ORM may add an optimistic lock
 	}
@@ -241,8 +241,8 @@ func (t *Access) IsExclusive(columns []string) bool {
 	})
 }
 
-// conditionColumns returns the names in the condition of e.
-func conditionColumns(e *ir.Effect) []string {
+// ConditionColumns returns the names in the condition of e.
+func ConditionColumns(e *ir.Effect) []string {
 	var names []string
 	compared, _ := store.Conditions(e)
 	for _, c := range compared {

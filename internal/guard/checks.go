@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
@@ -41,8 +44,12 @@ type Check struct {
 	Lookups, Claims []Access
 	// Keyed reports whether an argument of the call depends on the message.
 	Keyed bool
-	// Rejects reports whether the skipping branch returns an error instead.
-	Rejects bool
+	// Tentative reports whether the skipping branch returns an error or has effects of
+	// its own. Most such branches are ordinary logic, so they matter only if they are the
+	// sole protection of a write.
+	Tentative bool
+	// Continues reports whether the skipping branch has effects.
+	Continues bool
 }
 
 // Uses reports whether a accesses the store of the check.
@@ -53,12 +60,11 @@ func (g *Check) Uses(a *Access) bool {
 
 // In returns the duplicate checks in f, in block order.
 func (cs *Checks) In(f *ir.Func) []Check {
-	return slices.DeleteFunc(slices.Clone(cs.WithRejections(f)), func(g Check) bool { return g.Rejects })
+	return slices.DeleteFunc(slices.Clone(cs.WithTentative(f)), func(g Check) bool { return g.Tentative })
 }
 
-// WithRejections is like In but includes the checks that return an error for a
-// duplicate. Many of those only validate a request.
-func (cs *Checks) WithRejections(f *ir.Func) []Check {
+// WithTentative is like In but includes the tentative checks.
+func (cs *Checks) WithTentative(f *ir.Func) []Check {
 	if got, ok := cs.checkMemo[f.Symbol]; ok {
 		return got
 	}
@@ -68,22 +74,11 @@ func (cs *Checks) WithRejections(f *ir.Func) []Check {
 		if len(b.Succs) != 2 || len(b.CallTests) == 0 || slices.Contains(b.Loops, i) {
 			continue // a loop condition is not a check
 		}
-		only := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
-		for _, a := range b.CallTests {
-			if f.Nodes[a.Node] == nil { // package facts omit calls without effects
-				continue
-			}
-			onTrue, ok := cs.skippingSide(f, a, only)
-			rejects := !ok
-			if rejects {
-				side := slices.Index(only[:], branchOutcome{rejects: true})
-				if side < 0 || !only[1-side].hasEffect {
-					continue
-				}
-				onTrue = side == 0
-			}
-			if g, ok := cs.checkAt(f, i, a, onTrue); ok {
-				g.Rejects = rejects
+		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
+		for _, test := range cs.storeTests(f, b) {
+			g := Check{Func: f, Node: f.Nodes[test.Node], Form: test.Kind, Block: i}
+			if cs.findSkip(&g, test, on) && cs.classify(&g, test.OnTrue == (g.Skip == 0)) {
+				g.Keyed = cs.CallUsesMessage(f, g.Node)
 				out = append(out, g)
 			}
 		}
@@ -92,17 +87,66 @@ func (cs *Checks) WithRejections(f *ir.Func) []Check {
 	return out
 }
 
-// checkAt returns the duplicate check formed by predicate a of block, whose onTrue
-// branch skips the work.
-func (cs *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Check, bool) {
-	g := Check{Func: f, Node: f.Nodes[a.Node], Form: a.Kind, Block: block, Skip: 1}
-	if onTrue {
-		g.Skip = 0
+// storeTests returns the tests in b of calls that access a store. A predicate or
+// validator, as in order.Pay() != nil, tests the state of the rows that it is given.
+func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
+	var out []ir.CallTest
+	for _, test := range b.CallTests {
+		n := f.Nodes[test.Node]
+		if len(cs.Accesses(f, n)) > 0 {
+			out = append(out, test)
+		} else if len(b.CallTests) == 1 && n != nil && cs.prog.Handlers.Reaches(f.Symbol) && (test.Kind == ir.TestsBool || test.Kind == ir.TestsSuccess && cs.rejectsState(f, n)) {
+			for _, o := range n.DirectOrigins {
+				if o.Kind == 'c' && o.Index >= 0 && len(cs.Accesses(f, f.Nodes[o.Index])) > 0 {
+					out = append(out, ir.CallTest{Node: o.Index, Kind: ir.TestsState})
+				}
+			}
+		}
 	}
+	return out
+}
+
+// rejectsState reports whether the static callee of n fails if a stored value does or
+// does not equal a constant.
+func (cs *Checks) rejectsState(f *ir.Func, n *ir.Node) bool {
+	g := cs.prog.IR.Funcs[n.Static]
+	return g != nil && failsOnBranch(g, func(b *ir.Branch) bool {
+		return len(b.Consts) > 0 && !isBound(b) && cs.tracer.At([]ir.Call{{Func: f, Node: n}, {Func: g}}, b.From).Has(ir.FromStored)
+	})
+}
+
+// findSkip determines which side of the branch of g skips the work, and reports
+// whether one does.
+func (cs *Checks) findSkip(g *Check, test ir.CallTest, on [2]branchOutcome) bool {
+	if onTrue, ok := cs.skippingSide(g.Func, test, on); ok {
+		g.Skip = ir.Btoi(!onTrue)
+		return true
+	}
+	g.Tentative, g.Continues = true, on[0].hasEffect && on[1].hasEffect
+	works := [2]bool{on[0].hasEffect, on[1].hasEffect}
+	if g.Continues && cs.prog.Handlers.Reaches(g.Func.Symbol) {
+		works = [2]bool{}
+		graph := cfg.NewGraph(g.Func)
+		for _, n := range g.Func.Nodes {
+			if n != nil && n.Kind == ir.NodeCall && (summary.CallReaches(cs.prog.Summary, n, ir.Writes) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure)) {
+				if side := graph.RequiredSide(g.Block, graph.BlockOf(n)); side >= 0 {
+					works[side] = true
+				}
+			}
+		}
+	}
+	g.Skip = ir.Btoi(works[0])
+	return works[0] != works[1]
+}
+
+// classify records the accesses of g and reports whether it skips the work for a
+// duplicate. skipsOnYes states whether the tested property holds on the skipping side.
+func (cs *Checks) classify(g *Check, skipsOnYes bool) bool {
+	f := g.Func
 	writes := false
 	accesses := preferDurable(g.Node, cs.Accesses(f, g.Node))
 	// A predicate that looks a key up and then sets it acts as a claim.
-	testsAndSets := a.Kind == ir.TestsBool && !g.Node.DataResult && len(accesses) > 1 && accesses[0].External && accesses[0].Op == ir.KeyGet &&
+	testsAndSets := g.Form == ir.TestsBool && !g.Node.DataResult && len(accesses) > 1 && accesses[0].External && accesses[0].Op == ir.KeyGet &&
 		!slices.ContainsFunc(accesses, func(t Access) bool { return !t.SameStore(&accesses[0]) }) && !cs.HasEffectfulCallee(f, g.Node)
 	for _, t := range accesses {
 		switch t.Op {
@@ -118,15 +162,29 @@ func (cs *Checks) checkAt(f *ir.Func, block int, a ir.CallTest, onTrue bool) (Ch
 			}
 		}
 	}
-	skipsOnYes := a.OnTrue == onTrue
 	switch {
-	case len(g.Claims) > 0 && skipsWhenClaimed(&g, skipsOnYes):
-	case len(g.Claims) == 0 && !writes && len(g.Lookups) > 0 && skipsWhenFound(&g, skipsOnYes):
-	default:
-		return g, false
+	case len(g.Claims) == 0:
+		return !writes && len(g.Lookups) > 0 && cs.skipsWhenFound(g, skipsOnYes)
+	case g.Form == ir.TestsSuccess:
+		g.Tentative = true
+		return !skipsOnYes && len(accesses) == 1 && cs.prog.Handlers.Reaches(f.Symbol) && !cs.TestsErrorKind(f, g.Node) && cs.failsForDuplicate(g, &g.Claims[0])
 	}
-	g.Keyed = cs.CallUsesMessage(f, g.Node)
-	return g, true
+	return skipsWhenClaimed(g, skipsOnYes)
+}
+
+// failsForDuplicate reports whether the access x of g is an insert that violates a
+// unique key when it is repeated.
+func (cs *Checks) failsForDuplicate(g *Check, x *Access) bool {
+	e := x.Effect
+	if e == nil || e.Op != catalog.Insert || IsClaimingInsert(e) || e.Data.OnConflict {
+		return false
+	}
+	if x.Node != g.Node && (!slices.Contains(cs.tracer.Callees(g.Func, g.Node), x.Func.Symbol) || mayTolerateConflict(paths.Frame{Func: x.Func, Node: x.Node})) {
+		return false
+	}
+	// After a lookup, a duplicate does not reach the insert.
+	return !slices.ContainsFunc(cs.funcAccesses(g.Func.Symbol), func(y Access) bool { return y.Op == ir.KeyGet && y.SameStore(x) }) &&
+		cs.prog.Store.UniqueViolation(e, anyCaller{cs.tracer, x.Func}).IsSafe()
 }
 
 // preferDurable drops in-memory accesses if the interface call n also has a durable
@@ -139,14 +197,37 @@ func preferDurable(n *ir.Node, ts []Access) []Access {
 }
 
 // skipsWhenFound reports whether g skips the work when its lookup finds a record.
-func skipsWhenFound(g *Check, onYes bool) bool {
-	switch g.Form {
-	case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:
+func (cs *Checks) skipsWhenFound(g *Check, onYes bool) bool {
+	switch b := &g.Func.Blocks[g.Block]; g.Form {
+	case ir.TestsSuccess:
+		return onYes || !cs.TestsErrorKind(g.Func, g.Node) && cs.failsIfFound(g)
+	case ir.TestsErrorKind:
+		if onYes {
+			return cs.failsIfFound(g)
+		}
+		// In "if err != ErrNoRows { return err }", the error is nil for a duplicate.
+		return b.Cond != nil && cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.Cond.Key] == ir.Unknown &&
+			(b.Branch == nil && g.Node.Entry != nil || b.Branch != nil && cfg.MayBeFoundSide(b.Branch, g.Skip))
+	case ir.TestsBool: // a helper may report that the message is new
+		return onYes || !g.Tentative && g.Node.Entry == nil && slices.ContainsFunc(cs.funcAccesses(g.Func.Symbol), func(x Access) bool {
+			return x.Inserts() && g.Uses(&x) && InsertsOnlyKeys(x.Effect)
+		})
+	case ir.TestsPresence:
 		return onYes
-	case ir.TestsState:
-		return true
 	}
-	return false
+	return true
+}
+
+// failsIfFound reports whether g calls a helper that turns an existing record into an error.
+func (cs *Checks) failsIfFound(g *Check) bool {
+	return !g.Node.DataResult && slices.ContainsFunc(cs.tracer.Callees(g.Func, g.Node), func(symbol string) bool {
+		f := cs.prog.IR.Funcs[symbol]
+		return f != nil && slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			return len(b.Succs) == 2 && slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool {
+				return t.Kind != ir.TestsErrorKind && t.Kind != ir.TestsState && cfg.ReturnsNewError(f, b.Succs[ir.Btoi(!t.OnTrue)]) && len(cs.Accesses(f, f.Nodes[t.Node])) > 0
+			})
+		})
+	})
 }
 
 // skipsWhenClaimed reports whether g skips the work when another delivery holds the
@@ -216,8 +297,6 @@ type branchOutcome struct {
 	skips bool
 	// hasEffect reports whether some path reaches an effect.
 	hasEffect bool
-	// rejects reports whether some path returns a new error with no effect.
-	rejects bool
 }
 
 // skippingSide returns the side of a branch that skips the work: it has no effect
@@ -258,8 +337,7 @@ func (cs *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
 			out.hasEffect = true
 		case cfg.HasNode(f, b, succeeds):
 			out.skips = true
-		case cfg.ReturnsNewError(f, b):
-			out.rejects = true
+
 		}
 	}
 	return out

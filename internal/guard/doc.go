@@ -26,6 +26,9 @@
 //   - A partitioned log (partitions.go) orders messages if the column has no
 //     competing writer (writers.go).
 //
+// A guard prevents a finding, but makes a site safe only together with a transaction or
+// lock (atomic.go).
+//
 // To recognize a new kind of guard, add a case to duplicateGuardAt or to
 // orderingQuery.at.
 //

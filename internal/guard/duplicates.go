@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -30,8 +31,19 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 	q := duplicateQuery{changes: fd.footprintOf(chain.Path[0].Func)}
 	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
 		if paths.IsWrite(&e) {
-			q.table, q.autocommit = normalizeTable(e.Table), e.Class == catalog.Pool && e.Statement != nil
+			q.table, q.autocommit = normalizeTable(e.Table), isPooled(&e) || fd.hasNoTransaction(chain)
+			q.condition, _ = store.Conditions(&e)
 			break
+		}
+	}
+	if fd.safeOnly {
+		q.atomic = !q.autocommit && fd.inTransaction(chain)
+		q.locked = q.atomic && fd.holdsLock(chain)
+	}
+	for _, c := range q.condition {
+		// Another statement of the handler may leave the state that the write requires.
+		if !fd.safeOnly && (c.From == sqltext.FromLiteral || c.From == sqltext.FromNull) && q.changes.mayChange(valueflow.Read{Table: q.table, Field: c.Name}) && !q.changes.accumulates(c.Name) {
+			return verdict.PossibleGuard.With("the condition on " + c.Name)
 		}
 	}
 	for i := range chain.Path {
@@ -42,18 +54,30 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 	return fd.middlewareGuard(chain, q)
 }
 
-// ConfirmDuplicateGuard returns a guard on the chain that is evident from the
-// behavior of the code, or else the given reason.
+// ConfirmDuplicateGuard returns a guard on the chain that is evident from the behavior
+// of the code and atomic with the write, or else the given reason.
 func (fd *Finder) ConfirmDuplicateGuard(chain paths.Chain, suspected verdict.Reason) verdict.Reason {
 	if suspected.IsSafe() {
 		return suspected
 	}
-	chain.Tracer = fd.confirmer().tracer
 	return cmp.Or(fd.confirmer().DuplicateGuard(&chain), suspected)
 }
 
+// AtomicDuplicateGuard is like DuplicateGuard, but its result is safe only if the guard
+// also holds after a crash and between concurrent deliveries.
+func (fd *Finder) AtomicDuplicateGuard(chain *paths.Chain) verdict.Reason {
+	why := fd.DuplicateGuard(chain)
+	if !why.IsValid() {
+		return why
+	}
+	if why.IsSafe() {
+		why.Code = verdict.UnlockedGuard
+	}
+	return fd.ConfirmDuplicateGuard(*chain, why)
+}
+
 // confirmer returns the Finder for searches that cannot lead to a finding. It is
-// separate because memoized answers depend on the mode and on earlier queries.
+// separate because memoized answers depend on the mode.
 func (fd *Finder) confirmer() *Finder {
 	if fd.confirming == nil {
 		fd.confirming = NewFinder(fd.prog)
@@ -74,6 +98,11 @@ type duplicateQuery struct {
 	changes *footprint
 	// autocommit reports whether the write is known to run outside a transaction.
 	autocommit bool
+	// condition holds the comparisons of the write itself.
+	condition []sqltext.Column
+	// atomic reports whether the write runs in a transaction, and locked whether that also
+	// holds a lock. They are set only in a search for a safe guard.
+	atomic, locked bool
 }
 
 // duplicateGuardAt searches frame i of the chain.
@@ -87,8 +116,8 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 	}
 	g := fd.graph(l.Func)
 	at := g.BlockOf(l.Node)
-	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
-	if branch := fd.storedStateBranch(&upper, g, at, q.changes); branch != nil {
+	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: fd.conditions}
+	if branch := fd.storedStateBranch(&upper, g, at, q.changes); branch != nil && (q.locked || !fd.safeOnly) {
 		code := verdict.StoredStateCheck
 		reads := upper.Reads(branch.From)
 		if !upper.Sources(branch.From).Has(ir.FromStored) || q.changes != nil && len(reads) > 0 && !slices.ContainsFunc(reads, q.changes.assigns) {
@@ -101,14 +130,14 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 	findsOwnRow := func(c *Check) bool {
 		return c.Form != ir.TestsState && c.Form != ir.TestsBool && slices.ContainsFunc(slices.Concat(c.Lookups, c.Claims), q.changes.writes)
 	}
-	if check := fd.CheckBefore(l, findsOwnRow); check != nil {
+	if check := fd.CheckBefore(l, findsOwnRow); check != nil && (!fd.safeOnly || q.locked || q.atomic && len(check.Claims) > 0 && fd.beginsBefore(&upper, check.Node)) {
 		return atCall(verdict.StoredStateCheck, check.Node)
 	}
 	setsKey := func(c *Check) bool { return c.Keyed && len(c.Claims) > 0 && c.Claims[0].Op == ir.KeySet }
 	if check := fd.CheckBefore(l, setsKey); check != nil && !fd.safeOnly { // checkthenact assesses it
 		return atCall(verdict.PossibleGuard, check.Node)
 	}
-	if n := guardingDelete(g, at); n != nil {
+	if n := guardingDelete(g, at); n != nil && (q.atomic || !fd.safeOnly) {
 		return atCall(verdict.Claimed, n)
 	}
 	for _, n := range l.Func.Nodes {
@@ -120,7 +149,10 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 		}
 		// A later claim only helps by rolling the write back.
 		tooLate := q.autocommit && !g.Before(n, l.Node)
-		if why := fd.findClaim(l.Func, n, q.table); why.IsValid() && (!tooLate || why.Code == verdict.DedupeName) {
+		switch why := fd.findClaim(l.Func, n, q.table); {
+		case !why.IsValid(), tooLate && why.Code != verdict.DedupeName:
+		case q.autocommit && why.Code == verdict.UniqueKey && n.ErrIgnored && (n.ResultsIgnored || !n.BoolResult && !n.DataResult):
+		case !fd.safeOnly, why.Code == verdict.DeclaredGuard, q.atomic && fd.beginsBefore(&upper, n):
 			return why
 		}
 		if !fd.safeOnly && (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && fd.mayReject(l.Func, n, q.changes) {
@@ -149,7 +181,7 @@ func (fd *Finder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
 func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Branch {
 	return g.SkippingBranch(at, func(f *ir.Branch) bool {
 		s := chain.Sources(f.From)
-		return fd.consultsStore(g.Func, f, s) && !fd.testsReleasedLock(g.Func, f) &&
+		return fd.consultsStore(g.Func, f, s) && !fd.testsReleasedLock(g.Func, f) && !changes.stillPasses(g, at, f, chain.Reads(f.From)) &&
 			(changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(f.From), isBound(f)))
 	})
 }
@@ -160,9 +192,8 @@ func isBound(b *ir.Branch) bool { return b.Found == ir.SideEither && b.Op != "==
 // CheckBefore returns a duplicate check that satisfies match and skips the call l,
 // or nil.
 func (fd *Finder) CheckBefore(l paths.Frame, match func(*Check) bool) *Check {
-	g := fd.graph(l.Func)
 	for _, check := range fd.checks.In(l.Func) {
-		if check.Node != l.Node && g.RequiredSide(check.Block, g.BlockOf(l.Node)) == 1-check.Skip && match(&check) {
+		if check.Node != l.Node && fd.Guards(&check, l.Node) && match(&check) {
 			return &check
 		}
 	}
@@ -233,8 +264,8 @@ func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 		search = &changes.rejecting
 	}
 	return search.Visit(g, func() bool {
-		if fd.checks.IsEffectFreeFunc(g.Symbol) {
-			return false // it only decodes or validates its input
+		if fd.checks.IsEffectFreeFunc(g.Symbol) { // it may only decode or validate its input
+			return slices.ContainsFunc(slices.Concat(fd.rejectionReads(g)...), changes.setsConstant)
 		}
 		return slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
 			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
@@ -334,7 +365,7 @@ func (fd *Finder) findClaimIn(g *ir.Func, table string) verdict.Reason {
 // claim returns a reason if e fails or has no effect on a redelivery, or deletes
 // the rows of table that the handler inserts again.
 func (fd *Finder) claim(f *ir.Func, n *ir.Node, e *ir.Effect, table string) verdict.Reason {
-	if e.Kind == catalog.Dedupe {
+	if e.Kind == catalog.Dedupe && (n.KeyAccess == nil || !fd.safeOnly) { // no transaction covers a key-value store
 		return verdict.Claimed.Reason()
 	}
 	if e.Kind == catalog.Ack && e.Class == catalog.Tx {

@@ -30,6 +30,7 @@ type Finder struct {
 	graphs                        map[*ir.Func]*cfg.Graph
 	rejecting, locking, consuming memo.Search[*ir.Func, bool]
 	claims                        memo.Search[claimQuery, verdict.Reason]
+	transactional                 memo.Map[*ir.Func, bool]
 	footprints                    map[string]*footprint
 	rejections                    map[string][][]valueflow.Read
 	ignoresPayload                map[string]bool

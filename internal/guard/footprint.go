@@ -6,10 +6,12 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
 	"github.com/deliverylint/deliverylint/internal/summary"
@@ -37,10 +39,71 @@ func (fd *Finder) footprintOf(f *ir.Func) *footprint {
 func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool {
 	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
 		if r.Field == "" {
-			return r.Statement == nil || r.Table == "" || t.written[""] || t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)})
+			return r.Statement == nil || r.Table == "" || t.written[""] ||
+				t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)}) && !(bound && r.Statement.Verb == sqltext.VerbSelect && len(r.Statement.Tables) == 1 && t.onlyAccumulates(r.Table))
 		}
 		return t.mayChange(r) && !(bound && t.accumulates(r.Field))
 	})
+}
+
+// onlyAccumulates reports whether the handler changes table only by increments.
+func (t *footprint) onlyAccumulates(table string) bool {
+	assigns := func(e *ir.Effect) bool {
+		return paths.IsWrite(e) && maySameTable(e.Table, table) && !store.OnlyIncrements(e)
+	}
+	return !slices.ContainsFunc(t.statements, func(at paths.Frame) bool { return at.Node.HasEffect(assigns) })
+}
+
+// stillPasses reports whether branch compares a column with a constant, and no value
+// that the handler stores there makes it skip block at. A handler that refuses cancelled
+// orders and marks them as paid still applies a duplicate.
+func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Branch, reads []valueflow.Read) bool {
+	if t == nil || len(reads) != 1 || reads[0].Field == "" || len(branch.Consts) != 1 || isBound(branch) {
+		return false
+	}
+	block := slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.Branch == branch })
+	skipsIfEqual := (g.RequiredSide(block, at) == 1) == (branch.Op == "==")
+	values := t.values(reads[0])
+	return len(values) > 0 && !slices.ContainsFunc(values, func(set valueflow.Assignment) bool {
+		return !set.Unchanged && (set.From != ir.FromConst || len(set.Consts) == 0 ||
+			slices.ContainsFunc(set.Consts, func(c string) bool { return (c == branch.Consts[0]) == skipsIfEqual }))
+	})
+}
+
+// values returns what the handler may store in the column of r. An assignment without
+// sources stands for a write that is not understood.
+func (t *footprint) values(r valueflow.Read) []valueflow.Assignment {
+	return t.stored.Get(r, func(r valueflow.Read) (out []valueflow.Assignment) {
+		for _, at := range t.statements {
+			for _, e := range EffectsOf(at.Node) {
+				if !paths.IsWrite(&e) || !maySameTable(e.Table, cmp.Or(r.Table, r.Entity)) {
+					continue
+				}
+				o := store.AnyOverwrite(&e, t.finder.FromFrames([]paths.Frame{at}))
+				isColumn := func(name string) bool { return name == "" || sameField(name, r.Field) }
+				before := len(out)
+				if o != nil {
+					out = append(out, slices.DeleteFunc(o.Sets, func(set valueflow.Assignment) bool { return !isColumn(set.Name) })...)
+				}
+				if names, all := e.Columns(); len(out) == before && (!all || slices.ContainsFunc(names, isColumn)) {
+					out = append(out, valueflow.Assignment{})
+				}
+			}
+		}
+		return out
+	})
+}
+
+// setsConstant reports whether the handler stores a constant in the column of r.
+func (t *footprint) setsConstant(r valueflow.Read) bool {
+	return t != nil && r.Field != "" && slices.ContainsFunc(t.values(r), func(set valueflow.Assignment) bool { return len(set.Consts) > 0 })
+}
+
+// maySameTable reports whether two table or type names, either of which may be unknown,
+// can denote one table.
+func maySameTable(a, b string) bool {
+	a, b = heuristic.EntityName(a), heuristic.EntityName(b)
+	return strings.Contains(a, b) || strings.Contains(b, a)
 }
 
 // accumulates reports whether the handler adds to a column that is not a version.
@@ -109,6 +172,9 @@ type footprint struct {
 	// whose arithmetic is yet to be traced for it.
 	totals []string
 	adders []*ir.Func
+	// statements lists the calls that write, and stored caches the result of values.
+	statements []paths.Frame
+	stored     memo.Map[valueflow.Read, []valueflow.Assignment]
 	// rejecting caches which functions fail depending on state in this footprint.
 	rejecting memo.Search[*ir.Func, bool]
 }
@@ -133,6 +199,9 @@ func (t *footprint) add(f *ir.Func) {
 		}
 		for i := range n.Effects {
 			t.effect(f, &n.Effects[i])
+		}
+		if n.HasEffect(paths.IsWrite) {
+			t.statements = append(t.statements, paths.Frame{Func: f, Node: n})
 		}
 		for _, g := range t.finder.Callees(f, n) {
 			t.add(g)

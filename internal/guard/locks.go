@@ -97,7 +97,8 @@ func (fd *Finder) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 		if t.Op != ir.KeyGet {
 			return false
 		}
-		reads = reads || t.Effect != nil && (normalizeTable(t.Effect.Table) == normalizeTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
+		reads = reads || t.Effect != nil && (t.Effect.Table == "" && t.SameStore(&Access{Names: e.TableNames()}) ||
+			normalizeTable(t.Effect.Table) == normalizeTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
 	}
 	return reads && fd.checks.CallUsesMessage(f, n)
 }

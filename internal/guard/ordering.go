@@ -56,8 +56,7 @@ func (fd *Finder) ConfirmOrderingGuard(chain paths.Chain, o *store.Overwrite, ta
 	if suspected.IsSafe() {
 		return suspected
 	}
-	chain.Tracer = fd.confirmer().tracer
-	if why := fd.confirmer().OrderingGuard(&chain, o, table); why.IsSafe() {
+	if why := fd.OrderingGuard(&chain, o, table); why.IsSafe() {
 		return why
 	}
 	return suspected
@@ -105,7 +104,8 @@ func (q *orderingQuery) writeCondition() verdict.Reason {
 	}
 	for _, k := range o.Keys {
 		if !heuristic.ReferenceColumn.Matches(k) && slices.ContainsFunc(o.Sets, func(s valueflow.Assignment) bool {
-			return s.Name != "" && heuristic.NormalizeColumn(s.Name) == heuristic.NormalizeColumn(k)
+			// A filter on a field that is copied from the message is the key of the document.
+			return s.Name != "" && heuristic.NormalizeColumn(s.Name) == heuristic.NormalizeColumn(k) && (!s.From.Has(ir.FromMessage) || q.isState(k) || q.isVersion(k))
 		}) {
 			return verdict.ConditionalWrite.With(k)
 		}
@@ -127,7 +127,7 @@ func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
 	from := chain.Sources(o.ComparedWith(c))
 	at := columnIndex(o.Set, c.Name)
 	switch {
-	case c.Name == "":
+	case c.Name == "", o.IsKey(c, chain):
 		return false
 	case c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && c.Param == 0:
 		return heuristic.StateColumn.Matches(c.Name) || q.isVersion(c.Name) || at >= 0
@@ -181,10 +181,13 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 	g := q.finder.graph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
-	if branch := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) }); branch != nil {
+	if branch := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) && !q.testsKey(l.Func, f) }); branch != nil {
 		code := verdict.PossibleGuard // the state of another table may or may not order this one
 		if slices.ContainsFunc(q.finder.conditions.ReadsAt(upper.Calls(), branch.From), q.mayReadTable) {
-			code = verdict.StoredStateCheck
+			code = verdict.UnlockedGuard
+			if q.isSerialized() {
+				code = verdict.StoredStateCheck
+			}
 		}
 		return code.With("in " + l.Func.Name).At(branch.Pos.Start())
 	}
@@ -197,6 +200,32 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
+}
+
+// isSerialized reports whether no other message can change the row between a check and
+// the write, because of a lock, an optimistic lock or the order of a partition.
+func (q *orderingQuery) isSerialized() bool {
+	return q.finder.holdsLock(q.chain) || q.finder.DeliveryOrder(q.chain).IsSafe() || slices.ContainsFunc(q.o.Compared, func(c sqltext.Column) bool {
+		return columnIndex(q.o.Set, c.Name) >= 0
+	})
+}
+
+// isUnrelated reports whether r reads another table whose state cannot order the writes:
+// the handler never changes it, or it only records deliveries.
+func (q *orderingQuery) isUnrelated(r valueflow.Read) bool {
+	return !maySameTable(r.Table, q.table) && (r.Statement == nil || len(r.Statement.Tables) < 2) &&
+		(heuristic.DeliveryTable.Matches(r.Table) || !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r))
+}
+
+// testsKey reports whether branch only tests that a key exists in a key-value store,
+// which filters duplicates but not late messages.
+func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Branch) bool {
+	return slices.ContainsFunc(q.finder.checks.WithTentative(f), func(g Check) bool {
+		return f.Blocks[g.Block].Branch == branch && g.Form != ir.TestsState && !branch.ComparesTimes && !slices.ContainsFunc(slices.Concat(g.Lookups, g.Claims), func(x Access) bool {
+			// A helper that fetches the value may compare versions.
+			return !x.External || x.Op == ir.KeyScript || x.Op != ir.KeySetIfAbsent && x.Func != f && g.Form == ir.TestsBool && q.finder.conditions.Of(f, branch.From).Has(ir.FromMessage)
+		})
+	})
 }
 
 func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
@@ -214,7 +243,7 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Branch) bool {
 	for _, r := range chain.Reads(f.From) {
 		set := q.assignmentTo(r.Field)
 		switch {
-		case set != nil && q.testsNewValue(chain, f, set):
+		case set != nil && q.testsNewValue(chain, f, set), !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r):
 		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
 			return true
 		case set != nil, r.Field == "" && q.mayReadTable(r) && !testsExistence(f, &r):
@@ -239,7 +268,7 @@ func testsExistence(f *ir.Branch, r *valueflow.Read) bool {
 
 func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {
 	for i := range q.o.Sets {
-		if field != "" && sameField(q.o.Sets[i].Name, field) {
+		if field != "" && !q.o.Sets[i].Unchanged && sameField(q.o.Sets[i].Name, field) {
 			return &q.o.Sets[i]
 		}
 	}

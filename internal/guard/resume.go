@@ -22,8 +22,8 @@ func (fd *Finder) FromFrames(path []paths.Frame) *paths.Chain {
 // reads, and those that its statements compare with a constant.
 func (fd *Finder) TestedColumns(g *Check) []string {
 	var columns []string
-	if b := g.Func.Blocks[g.Block].Branch; b != nil && g.Form != ir.TestsSuccess && g.Form != ir.TestsErrorKind {
-		for _, r := range fd.conditions.ReadsOf(g.Func, b.From) {
+	if g.Form != ir.TestsSuccess && g.Form != ir.TestsErrorKind {
+		for _, r := range fd.decidingReads(g.Func, &g.Func.Blocks[g.Block]) {
 			if r.Field != "" {
 				columns = append(columns, lastElement(r.Field))
 			}
@@ -43,41 +43,102 @@ func (fd *Finder) TestedColumns(g *Check) []string {
 	return columns
 }
 
+// decidingReads returns the reads that decide the branch of b. For the error of a
+// validator, these are the reads on which it fails.
+func (fd *Finder) decidingReads(f *ir.Func, b *ir.Block) []valueflow.Read {
+	if g := fd.testedCallee(f, b); g != nil && !b.Cond.Key.Bool {
+		return slices.Concat(fd.rejectionReads(g)...)
+	}
+	if b.Branch == nil {
+		return nil
+	}
+	return fd.conditions.ReadsOf(f, b.Branch.From)
+}
+
+// testedCallee returns the function whose error or bool result b tests, or nil if there
+// is not exactly one.
+func (fd *Finder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
+	if c := b.Cond; c != nil && c.Key.Kind == 'c' && f.Nodes[c.Key.Index] != nil {
+		if callees := fd.Callees(f, f.Nodes[c.Key.Index]); len(callees) == 1 {
+			return callees[0]
+		}
+	}
+	return nil
+}
+
+// BranchesOnColumn reports whether a branch of f depends on a stored column that satisfies match.
+func (fd *Finder) BranchesOnColumn(f *ir.Func, match func(string) bool) bool {
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.ContainsFunc(fd.decidingReads(f, &b), func(r valueflow.Read) bool { return match(r.Field) })
+	})
+}
+
 // SkipsInState reports whether the work behind g is unreachable when column has the
-// given value in the row that it reads.
-func (fd *Finder) SkipsInState(g *Check, column, value string) bool {
-	f := g.Func
-	work := f.Blocks[g.Block].Succs[1-g.Skip]
-	return !cfg.Reaches(func(b int) bool { return b == work }, func(i int) []int {
+// given value in the row that it reads. The outcome is unknown if the state
+// does not decide that.
+func (fd *Finder) SkipsInState(g *Check, column, value string) ir.Outcome {
+	state := rowState{finder: fd, column: column, value: value}
+	switch b := &g.Func.Blocks[g.Block]; {
+	case !state.reaches(g.Func, func(i int) bool { return i == b.Succs[1-g.Skip] }):
+		return ir.Yes
+	case state.successor(g.Func, b) == 1-g.Skip:
+		return ir.No
+	}
+	return ir.Unknown
+}
+
+// A rowState evaluates branches on the assumption that a stored column has a value.
+type rowState struct {
+	finder        *Finder
+	column, value string
+	active        []*ir.Func // the callees that are being evaluated
+}
+
+// reaches reports whether f may run a block that satisfies goal.
+func (s rowState) reaches(f *ir.Func, goal func(int) bool) bool {
+	return cfg.Reaches(goal, func(i int) []int {
 		b := &f.Blocks[i]
-		if side := fd.successorInState(f, b, column, value); side >= 0 {
+		if side := s.successor(f, b); side >= 0 {
 			return b.Succs[side : side+1]
 		}
 		return b.Succs
 	}, 0)
 }
 
-// successorInState returns the index of the successor of b taken when column has
-// the given value, or -1 if b does not test it.
-func (fd *Finder) successorInState(f *ir.Func, b *ir.Block, column, value string) int {
-	if b.Branch == nil || len(b.Succs) != 2 || !slices.ContainsFunc(fd.tracer.ReadsOf(f, b.Branch.From), func(r valueflow.Read) bool {
-		return r.Field != "" && sameField(r.Field, column)
-	}) {
+// successor returns the index of the successor that b takes, or -1 if the state does
+// not decide it.
+func (s rowState) successor(f *ir.Func, b *ir.Block) int {
+	if len(b.Succs) != 2 || !slices.ContainsFunc(s.finder.decidingReads(f, b), func(r valueflow.Read) bool { return r.Field != "" && sameField(r.Field, s.column) }) {
 		return -1
 	}
-	holds := value == "true"
-	switch {
-	case len(b.Branch.Consts) == 1 && b.Branch.Op == "==":
-		holds = b.Branch.Consts[0] == value
-	case len(b.Branch.Consts) == 1 && b.Branch.Op == "!=":
-		holds = b.Branch.Consts[0] != value
-	case b.Branch.Op != "" || value != "true" && value != "false":
-		return -1
+	if g := s.finder.testedCallee(f, b); g != nil && !slices.Contains(s.active, g) {
+		s.active = append(s.active, g)
+		for side := range 2 {
+			mayTake := func(n *ir.Node) bool {
+				return n.Kind == ir.NodeReturn && !b.Cond.Contradicts(side, [2]ir.Outcome{n.Err.Const, n.Bool.Const}[ir.Btoi(b.Cond.Key.Bool)])
+			}
+			if !s.reaches(g, func(i int) bool { return cfg.HasNode(g, i, mayTake) }) {
+				return 1 - side
+			}
+		}
+		if !b.Cond.Key.Bool {
+			return -1
+		}
 	}
-	if holds {
-		return 0
+	switch branch := b.Branch; {
+	case branch == nil:
+	case len(branch.Consts) == 1 && (branch.Op == "==" || branch.Op == "!="):
+		return ir.Btoi((branch.Consts[0] == s.value) != (branch.Op == "=="))
+	case branch.Op == "" && (s.value == "true" || s.value == "false"):
+		return ir.Btoi(s.value == "false")
 	}
-	return 1
+	return -1
+}
+
+// Guards reports whether the call n runs only if the check g passes.
+func (fd *Finder) Guards(g *Check, n *ir.Node) bool {
+	graph := fd.graph(g.Func)
+	return graph.RequiredSide(g.Block, graph.BlockOf(n)) == 1-g.Skip
 }
 
 // IsStateScanned reports whether some statement selects all rows of table whose

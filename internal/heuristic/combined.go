@@ -34,11 +34,7 @@ func ConditionPreventsRepeat(set, compared []sqltext.Column) bool {
 		switch {
 		case changed:
 			return true
-		case added:
-		case c.From == sqltext.FromLiteral || c.From == sqltext.FromNull:
-			if StateColumn.Matches(c.Name) && !strings.Contains(strings.ToLower(c.Name+c.Literal), "active") {
-				return true
-			}
+		case added, c.From == sqltext.FromLiteral, c.From == sqltext.FromNull:
 		case c.Op != "=" && VersionColumn.Matches(c.Name), c.Op == "<>" || strings.HasPrefix(c.Op, "not") || strings.HasPrefix(c.Op, "is"):
 			return true
 		}

@@ -95,10 +95,11 @@ func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
 	return t, found
 }
 
+// stem maps the singular and the plural of a name to the same string.
 func stem(name string) string {
 	name = strings.ReplaceAll(strings.ToLower(name), "_", "")
-	for _, suffix := range []string{"model", "entity", "es", "s"} {
+	for _, suffix := range []string{"model", "entity"} {
 		name = strings.TrimSuffix(name, suffix)
 	}
-	return name
+	return strings.TrimRight(name, "iesy")
 }

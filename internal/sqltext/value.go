@@ -36,12 +36,24 @@ func (r *reader) value(s span, own string) Column {
 	}
 	if c.From == FromExpr && c.Ref == "" {
 		c.Ref = r.maker(s)
-	}
+if own != "" && r.coalesces(s) && r.own(s, own) {
+c.Ref = FillsNull
+}
+}
 	return c
 }
 
+// FillsNull is the Ref of COALESCE(column, x), which sets the column only while it is null.
+const FillsNull = "fill"
+
+// SelectsOperand reports whether c is an expression whose result is one of its operands,
+// so that assigning it again changes nothing.
+func (c Column) SelectsOperand() bool {
+	return c.From == FromExpr && (c.Ref == "coalesce" || c.Ref == FillsNull || c.Ref == "greatest" || c.Ref == "least")
+}
+
 // fallback reads COALESCE of a placeholder and something that is no column: the
-// placeholder is what counts.
+// placeholder is what counts. So does a proposed value of an upsert, whatever follows it.
 func (r *reader) fallback(s span) (Column, bool) {
 	if !r.coalesces(s) {
 		return Column{}, false
@@ -51,6 +63,9 @@ func (r *reader) fallback(s span) (Column, bool) {
 		return Column{}, false
 	}
 	c := r.plainValue(args[0], 1)
+	if c.From == FromExcluded {
+		return c, true
+	}
 	if c.From != FromParam {
 		return Column{}, false
 	}

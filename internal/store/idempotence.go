@@ -225,7 +225,7 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 
 // isComputed reports whether the database may compute c from its old value.
 func isComputed(c sqltext.Column) bool {
-	return c.From == sqltext.FromDelta || c.From == sqltext.FromExpr || c.From == sqltext.FromUnknown
+	return c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && !c.SelectsOperand() || c.From == sqltext.FromUnknown
 }
 
 // sumRepeat returns a Repeat if Go code computes the value of c from its old value.

@@ -117,6 +117,13 @@ func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 			return &Repeat{Kind: RepeatAdd, Column: c.Name}, verdict.Reason{}
 		}
 	}
+	for _, c := range upsertColumns(s) {
+		if c.From == sqltext.FromParam && len(s.ConflictCompared) == 0 && !heuristic.CounterColumn.Matches(c.Name) {
+			if sum := sumRepeat(e, c, a); sum != nil {
+				return sum, verdict.Reason{}
+			}
+		}
+	}
 	t := p.Schema().Table(s.Table)
 	keys := [][]string{s.ConflictColumns}
 	if len(s.ConflictColumns) == 0 {

@@ -21,6 +21,7 @@ type FieldResolver interface {
 	Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources)
 	Consts(o *ir.Lineage) []string
 	Fresh(o *ir.Lineage) []string
+	Reads(o *ir.Lineage) []valueflow.Read
 }
 
 // Overwrite describes how a write changes a row that may already exist.
@@ -45,8 +46,8 @@ func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineag
 // is nil, the reason says whether e overwrites nothing or was not understood.
 func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) {
 	auxiliary := auxiliaryData(e)
-	if !auxiliary.IsValid() || !e.IsAuxiliary() && heuristic.JobTable.Find(e.Table).OK() {
-		if o := AnyOverwrite(e, a); o != nil && (!auxiliary.IsValid() || o.onlyCopiesData()) {
+	if !auxiliary.IsValid() || !e.IsAuxiliary() && heuristic.DeliveryTable.Matches(e.Table) {
+		if o := AnyOverwrite(e, a); o != nil && (!auxiliary.IsValid() || o.copiesState() || heuristic.JobTable.Matches(e.Table) && o.onlyCopiesData()) {
 			return o, verdict.Reason{}
 		}
 	}
@@ -57,6 +58,23 @@ func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) 
 		return nil, verdict.SQLUnresolved.Reason()
 	}
 	return nil, cmp.Or(opaqueWrite(e), auxiliary, verdict.ValueUnresolved.With(e.Table))
+}
+
+// copiesState reports whether o updates a state with one that the message reports,
+// as a delivery receipt does. A handler records its own progress with constants.
+func (o *Overwrite) copiesState() bool {
+	return (!o.Upsert || o.Loaded) && slices.ContainsFunc(o.Sets, func(x valueflow.Assignment) bool {
+		return x.From&^ir.FromConst == ir.FromMessage && heuristic.StateColumn.Matches(x.Name)
+	})
+}
+
+// IsKey reports whether the condition c only selects the row: it requires the value that
+// o stores in the column, or the one that was just loaded from it.
+func (o *Overwrite) IsKey(c sqltext.Column, a FieldResolver) bool {
+	if c.Op != "=" || c.From != sqltext.FromParam {
+		return false
+	}
+	return a.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored || c.Param > 0 && slices.ContainsFunc(o.Set, func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param })
 }
 
 // onlyCopiesData reports whether o copies values from the message and sets no state,
@@ -77,7 +95,8 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 	}
 	assigns := func(c sqltext.Column) bool {
 		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d ir.Delta) bool { return addsToColumn(d, e, c.Name) })
-		return !sum && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
+		commutes := c.SelectsOperand() && c.Ref != "coalesce"
+return !sum && !commutes && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
 	}
 	switch {
 	case s.Partial:
@@ -245,7 +264,7 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 	case sqltext.FromNow:
 		set.From = ir.FromNondeterministic
 	case sqltext.FromExpr:
-		if c.Param == 0 || slices.Contains([]string{"greatest", "least", "max", "min", "case"}, c.Ref) {
+		if c.Param == 0 || slices.Contains([]string{"greatest", "least", "max", "min", "case", sqltext.FillsNull}, c.Ref) {
 			return nil // the order makes no difference, or the row decides
 		}
 		fallthrough
@@ -255,13 +274,29 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 		case set.From == ir.FromConst:
 			set.Consts = a.Consts(o)
 		case set.From.Has(ir.FromNondeterministic):
-			set.Fresh = a.Fresh(o)
+set.Fresh = a.Fresh(o)
+		case set.From.Has(ir.FromMessage|ir.FromStored) && readsOnly(c.Name, o, a):
+			set.From &^= ir.FromStored // the old value is a default for what the message omits
+		default:
+			set.Unchanged = IsUnchanged(c.Name, o, a)
 		}
 		if len(a.Sums(o)) > 0 {
 			return nil
 		}
 	}
 	return set
+}
+
+// IsUnchanged reports whether the only source of o is the stored value of column.
+func IsUnchanged(column string, o *ir.Lineage, a FieldResolver) bool {
+	from := a.Sources(o)
+	return from&^ir.FromConst == ir.FromStored && readsOnly(column, o, a) && len(a.Sums(o)) == 0 && (from == ir.FromStored || len(a.Consts(o)) == 0)
+}
+
+// readsOnly reports whether column is the only stored data that o depends on.
+func readsOnly(column string, o *ir.Lineage, a FieldResolver) bool {
+	reads := a.Reads(o)
+	return len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return !SameColumn(r.Field, column) })
 }
 
 // AssignedColumns returns the columns that e sets in a new or existing row.

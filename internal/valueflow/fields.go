@@ -113,7 +113,7 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 	}
 	p.whole |= o.Sources
 	for _, f := range o.Fields {
-		if f.Name == want && p.addCopied(c, f) {
+		if (want == "" || f.Name == want) && p.addCopied(c, f) {
 			continue
 		}
 		if want == "" || f.Name == want || strings.HasPrefix(f.Name, want+".") {
@@ -147,7 +147,7 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 // addCopied handles a field that is initialized from a field of a loaded entity, as
 // in a struct of sqlc parameters. The assignments to the entity then count instead.
 func (p *fieldWalk) addCopied(c *frame, f ir.FieldLineage) bool {
-	if f.At == 0 || f.At > len(c.f.Assigns) || !c.f.Assigns[f.At-1].Initializes {
+	if f.At == 0 || f.At > len(c.f.Assigns) || !c.f.Assigns[f.At-1].Initializes || !p.a.query(c, f.Of).Has(ir.FromStored) {
 		return false
 	}
 	entity := &fieldWalk{a: p.a, seen: maps.Clone(p.seen)}
@@ -181,6 +181,12 @@ func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
 		return
 	}
 	old := &p.fields[i]
+	if part.replacesLoaded(old) || old.replacesLoaded(&part) {
+		if p.whole |= ir.FromStored; old.From.Has(ir.FromStored) {
+			*old = part
+		}
+		return
+	}
 	old.From |= part.From
 	old.Consts = append(old.Consts, part.Consts...)
 	if old.At == nil || old.At.Initializes {
@@ -202,6 +208,8 @@ type Assignment struct {
 	From ir.Sources
 	// Consts holds the possible values if all of them are constants.
 	Consts []string
+	// Unchanged reports whether the value is written back as it was loaded.
+	Unchanged bool
 	// Func and At locate the assignment to an entity field. They are nil if the write
 	// itself supplies the value.
 	Func *ir.Func
@@ -209,4 +217,11 @@ type Assignment struct {
 	// Fresh lists the functions that generate the value nondeterministically, nearest
 	// to the write first.
 	Fresh []string
+}
+
+// replacesLoaded reports whether x changes a field that another function filled from a
+// stored row when it built the entity.
+func (x *Assignment) replacesLoaded(load *Assignment) bool {
+	return x.At != nil && load.At != nil && !x.At.Initializes && load.At.Initializes && x.Func != load.Func &&
+		load.From.Has(ir.FromStored) && !x.From.Has(ir.FromStored)
 }

@@ -98,6 +98,7 @@ const (
 	DedupeName
 	GuardName
 	PossibleGuard
+	UnlockedGuard
 	CheckPurpose
 	RateLimitName
 
@@ -244,6 +245,7 @@ var codes = [numCodes]struct {
 	DedupeName:       {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that claims the message with `kind: dedupe` under `functions` in the settings"},
 	GuardName:        {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
 	PossibleGuard:    {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
+	UnlockedGuard:    {"unlocked-guard", Unknown, Source, "a check or claim precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock or claim the row in its transaction"},
 	CheckPurpose:     {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
 	RateLimitName:    {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
 

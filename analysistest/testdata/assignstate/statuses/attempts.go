@@ -151,16 +151,16 @@ func (a *Attempts) wrongDelivered(ctx context.Context, t *asynq.Task) error {
 	return err
 }
 
-// rightSent: the row says how its own sending went.
-func (a *Attempts) rightSent(ctx context.Context, t *asynq.Task) error {
+// wrongReceipt stores the state that a provider reports, so a late "sent" replaces "read".
+func (a *Attempts) wrongReceipt(ctx context.Context, t *asynq.Task) error {
 	var e Answered
 	if err := json.Unmarshal(t.Payload(), &e); err != nil {
 		return err
 	}
-	if _, err := a.db.ExecContext(ctx, "UPDATE notifications SET status = $2 WHERE id = $1", e.ID, e.Answer); err != nil {
+	if _, err := a.db.ExecContext(ctx, "UPDATE notifications SET status = $2 WHERE id = $1", e.ID, e.Answer); err != nil { // want unguarded
 		return err
 	}
-	_, err := a.db.ExecContext(ctx, "UPDATE message_deliveries SET status = $2 WHERE id = $1", e.ID, e.Answer)
+	_, err := a.db.ExecContext(ctx, "UPDATE message_deliveries SET status = $2 WHERE id = $1", e.ID, e.Answer) // want unguarded
 	return err
 }
 
@@ -176,6 +176,6 @@ func AttemptMux(a *Attempts) *asynq.ServeMux {
 	m.HandleFunc("cancelled", a.wrongCancelled)
 	m.HandleFunc("declined", a.wrongDeclined)
 	m.HandleFunc("delivered", a.wrongDelivered)
-	m.HandleFunc("sent", a.rightSent)
+	m.HandleFunc("sent", a.wrongReceipt)
 	return m
 }

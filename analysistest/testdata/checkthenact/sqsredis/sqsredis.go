@@ -40,7 +40,7 @@ func (w *worker) poll(ctx context.Context, handle func(ctx context.Context, m ty
 func (w *worker) Run(ctx context.Context) error {
 	for {
 		for _, h := range []func(context.Context, types.Message) error{
-			w.wrongGetSet, w.wrongSetNX, w.wrongRelease, w.rightLease, w.rightKeyed, w.rightSettings,
+			w.wrongGetSet, w.wrongSetNX, w.wrongRelease, w.wrongLease, w.rightKeyed, w.rightSettings,
 		} {
 			if err := w.poll(ctx, h); err != nil {
 				return err
@@ -94,9 +94,9 @@ func (w *worker) wrongRelease(ctx context.Context, m types.Message) error {
 	return nil
 }
 
-// rightLease claims the work for a minute.
-func (w *worker) rightLease(ctx context.Context, m types.Message) error {
-	fresh, err := w.rdb.SetNX(ctx, "busy:"+aws.ToString(m.MessageId), 1, time.Minute).Result()
+// wrongLease drops a redelivery within the minute, and books a later one again.
+func (w *worker) wrongLease(ctx context.Context, m types.Message) error {
+	fresh, err := w.rdb.SetNX(ctx, "busy:"+aws.ToString(m.MessageId), 1, time.Minute).Result() // want mark-before-effect
 	if err != nil || !fresh {
 		return err
 	}

@@ -1,0 +1,58 @@
+package missinginbox_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/verdict"
+)
+
+const receiver = `
+func Run() {
+	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for m := range msgs {
+		if apply(m.MessageId, len(m.Body)) == nil { m.Ack(false) } else { m.Nack(false, true) }
+	}
+}`
+
+func TestGuardVerdicts(t *testing.T) {
+	const (
+		begin = `db, _ := db.Begin(); defer db.Commit();`
+		load  = `var s string; db.QueryRow("SELECT c FROM t WHERE id = $1", id).Scan(&s);`
+		set   = `db.Exec("UPDATE t SET c = 'b' WHERE id = $1", id);`
+		skip  = `if s == "b" { return nil };`
+		claim = `r, _ := db.Exec("INSERT INTO v (id) VALUES ($1) ON CONFLICT DO NOTHING", id); if k, _ := r.RowsAffected(); k == 0 { return nil };`
+		add   = "UPDATE u SET n = n + $2 WHERE id = $1"
+	)
+	locked := strings.Replace(load, "$1", "$1 FOR UPDATE", 1)
+	for name, test := range map[string]struct {
+		before, statement string
+		want              verdict.Code
+	}{
+		"locked check":                 {begin + locked + skip + set, add, verdict.StoredStateCheck},
+		"check without a lock":         {begin + load + skip + set, add, verdict.UnlockedGuard},
+		"lock without a transaction":   {locked + skip + set, add, verdict.UnlockedGuard},
+		"claim in the transaction":     {begin + claim, add, verdict.Claimed},
+		"claim before the transaction": {claim + begin, add, verdict.UnlockedGuard},
+		"state that is never set":      {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
+		"row exists":                   {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},
+		"condition that stays true":    {"", add + " AND status = 'open'", verdict.Finding},
+		"condition that is changed":    {`defer db.Exec("UPDATE u SET c = 'b' WHERE id = $1", id)`, add + " AND c = 'a'", verdict.PossibleGuard},
+		"sum in an upsert":             {`var old int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&old); n += old`, "INSERT INTO u (id, n) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n", verdict.Finding},
+		"default value":                {"", "UPDATE u SET n = COALESCE($2, n) WHERE id = $1", verdict.Idempotent},
+		"sum in a case":                {"", "UPDATE u SET n = CASE WHEN $2 > 0 THEN n + 1 ELSE n END WHERE id = $1", verdict.ValueUnresolved},
+	} {
+		t.Run(name, func(t *testing.T) {
+			src := "func apply(id string, n int) error { " + test.before + "\n_, err := db.Exec(`" + test.statement + "`, id, n); return err }" + receiver
+			pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
+			missinginbox.Run(pass)
+			results := pass.Results()
+			if got := results[len(results)-1].Reasons[0]; got.Code != test.want {
+				t.Errorf("got %v, want %v", got, test.want)
+			}
+		})
+	}
+}
