@@ -3,7 +3,6 @@ package assignstate
 import (
 	"go/ast"
 	"go/types"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,7 +87,7 @@ func (s *sqlLiteral) compare(name string, condition func(stored, value string) s
 		case c.Name != name:
 		case c.From == sqltext.FromExcluded && c.Ref == name:
 			value = "EXCLUDED." + name
-		case c.From == sqltext.FromParam && c.Param > 0 && s.nextPlaceholder() == "?" && assignmentOf(name, `\?`).MatchString(s.text):
+		case c.From == sqltext.FromParam && c.Param > 0 && s.nextPlaceholder() == "?" && sqltext.Placeholder(s.text, name) == "?":
 			if arg := s.args[c.Param-1]; arg.expr == nil || fix.Plain(arg.expr) || arg.text != s.site.Source(arg.expr) {
 				value, s.args = "?", append(s.args, argument{text: arg.text})
 			}
@@ -108,14 +107,10 @@ func (s *sqlLiteral) compare(name string, condition func(stored, value string) s
 // placeholder returns the numbered or named placeholder that an UPDATE assigns to a
 // column unchanged, or "".
 func (s *sqlLiteral) placeholder(column string) string {
-	if m := assignmentOf(column, `[$:@]\w+(?:::\w+)?`).FindStringSubmatch(s.text); m != nil {
-		return m[1]
+	if p := sqltext.Placeholder(s.text, column); p != "" && strings.ContainsAny(p[:1], "$:@") {
+		return p
 	}
 	return ""
-}
-
-func assignmentOf(column, value string) *regexp.Regexp {
-	return regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(column) + `\s*=\s*(` + value + `)\s*(?:,|WHERE\b)`)
 }
 
 func (s *sqlLiteral) amend(in sqltext.Insertion, message string) []finding.Fix {

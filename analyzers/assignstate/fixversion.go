@@ -3,7 +3,6 @@ package assignstate
 import (
 	"go/ast"
 	"go/types"
-	"regexp"
 	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
@@ -83,8 +82,8 @@ func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fi
 	}
 	placeholder := sql.nextPlaceholder()
 	text, before, ok := sqltext.Assign(sql.text, name, placeholder)
-	target := targetPattern.FindStringSubmatch(sql.text)
-	if !ok || placeholder == "" || target == nil {
+	target := sqltext.Target(sql.text)
+	if !ok || placeholder == "" || target == "" {
 		return declineStatement()
 	}
 	if placeholder != "?" {
@@ -98,7 +97,7 @@ func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fi
 	if exists {
 		return fix.Assuming(fixes, name+" holds only values of "+value.Text)
 	}
-	column := finding.NewColumn{Table: target[1], Name: name, Type: "bigint"}
+	column := finding.NewColumn{Table: target, Name: name, Type: "bigint"}
 	switch {
 	case !isTime(value.Type):
 	case placeholder == "?":
@@ -111,9 +110,6 @@ func addVersion(sql *sqlLiteral, o *finding.Overwrite, name string) []finding.Fi
 	}
 	return fix.Assuming(fixes, "the column exists before this code runs, and no SELECT * fails on it: "+column.Add())
 }
-
-// targetPattern matches the table of a statement as it is spelled.
-var targetPattern = regexp.MustCompile("(?i)^\\s*(?:UPDATE(?:\\s+ONLY)?|INSERT\\s+INTO)\\s+([\\w.\"`]+)[\\s(]")
 
 // messageVersion returns the declared version, or else the event time, of the message
 // that is in scope.
@@ -192,10 +188,9 @@ func (s *sqlLiteral) replaceClock(column, value string) bool {
 		}
 		arg.text = s.site.Rewritten(arg.expr, func(e *fix.Edits) { e.Replace(now, value) })
 	}
-	clock := regexp.MustCompile(`(?i)(\b` + regexp.QuoteMeta(column) + `\s*[<=]+\s*)(?:now\(\)|current_timestamp)(\s*(?:[,;)]|WHERE\b|AND\b|$))`)
-	if placeholder := s.nextPlaceholder(); placeholder != "" && placeholder != "?" && clock.MatchString(s.text) {
-		s.text = clock.ReplaceAllString(s.text, "${1}$"+placeholder+"${2}")
-		s.args = append(s.args, argument{text: value})
+	placeholder := s.nextPlaceholder()
+	if text := sqltext.ReplaceClock(s.text, column, placeholder); placeholder != "" && placeholder != "?" && text != s.text {
+		s.text, s.args = text, append(s.args, argument{text: value})
 	} else if len(own) == 0 {
 		return false
 	}
