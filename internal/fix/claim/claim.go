@@ -33,9 +33,6 @@ type Request struct {
 	Releases []token.Position
 }
 
-// maxDepth bounds the number of calls between a claim and its write.
-const maxDepth = 12
-
 // Fix returns the fix for a request, or the result of [fix.Decline].
 func Fix(r Request) []finding.Fix {
 	inboxes := r.Write.Inbox
@@ -47,8 +44,8 @@ func Fix(r Request) []finding.Fix {
 	case len(inboxes) > 1:
 		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+inboxes[0].FullName()+"]}`")
 	}
-	p := &planner{once: inboxes[0]}
-	if !p.place(r, maxDepth) {
+	p := &planner{once: inboxes[0], visited: map[*ast.CallExpr]bool{}}
+	if !p.place(r) {
 		if p.declined == nil {
 			return fix.Decline("no message with a known ID is in scope", fix.MessageHint(p.candidate, "id", "is unique to each message"))
 		}
@@ -84,6 +81,8 @@ type placement interface {
 type planner struct {
 	once   *types.Func
 	claims []placement
+	// visited holds the calls examined so far, and whether claims cover them.
+	visited map[*ast.CallExpr]bool
 	// declined is the obstacle in the outermost function that has an ID.
 	declined []finding.Fix
 	// candidate is the outermost type that may be a message.
@@ -92,8 +91,13 @@ type planner struct {
 
 // place plans a claim in the function of r.Write or in each of its callers, and reports
 // whether it could.
-func (p *planner) place(r Request, depth int) bool {
+func (p *planner) place(r Request) (covered bool) {
 	s := r.Write
+	if covered, seen := p.visited[s.Call]; seen {
+		return covered
+	}
+	p.visited[s.Call] = false // in case of recursion
+	defer func() { p.visited[s.Call] = covered }()
 	if slices.ContainsFunc(p.claims, func(c placement) bool { return fix.Encloses(c, s.Call) }) {
 		return true
 	}
@@ -109,7 +113,7 @@ func (p *planner) place(r Request, depth int) bool {
 	}
 	callers, exclusive := s.HandlerCalls()
 	callers = slices.DeleteFunc(callers, func(c *fix.Site) bool { return c.Callers().AtMostOnce() })
-	if !exclusive || len(callers) == 0 || depth == 0 || len(r.Exclude) > 0 {
+	if !exclusive || len(callers) == 0 || len(r.Exclude) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(callers, func(caller *fix.Site) bool {
@@ -117,7 +121,7 @@ func (p *planner) place(r Request, depth int) bool {
 		if len(r.Include) > 0 {
 			up.Include = []ast.Node{caller.Call}
 		}
-		return !p.place(up, depth-1)
+		return !p.place(up)
 	})
 }
 

@@ -31,7 +31,7 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 	if !declares(s.Function(), id.message) {
 		return nil, fix.Decline("the write is in a callback that may run more than once for a message", nextExtract)
 	}
-	if inCallerTransaction(s, maxDepth) {
+	if inCallerTransaction(s, map[ast.Node]bool{}) {
 		return nil, fix.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
 	}
 	region, declined := chooseRegion(r, id)
@@ -43,10 +43,14 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 
 // inCallerTransaction reports whether a transaction may be open when the function of s
 // is called.
-func inCallerTransaction(s *fix.Site, depth int) bool {
+func inCallerTransaction(s *fix.Site, seen map[ast.Node]bool) bool {
+	if seen[s.Function()] {
+		return false
+	}
+	seen[s.Function()] = true
 	callers, _ := s.HandlerCalls()
-	return depth == 0 || slices.ContainsFunc(callers, func(c *fix.Site) bool {
-		return fix.Encloses(c.Call, s.Call) && c.EffectsOf(c.Call).Any(fix.Transacts) || inOwnTransaction(c, c.Call) || inCallerTransaction(c, depth-1)
+	return slices.ContainsFunc(callers, func(c *fix.Site) bool {
+		return fix.Encloses(c.Call, s.Call) && c.EffectsOf(c.Call).Any(fix.Transacts) || inOwnTransaction(c, c.Call) || inCallerTransaction(c, seen)
 	})
 }
 
