@@ -6,13 +6,16 @@ STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOTESTSUM   ?= gotest.tools/gotestsum@v1.13.0
 
 # Side modules have requirements that the linter itself must not have.
-MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard proof/go.mod test/*/go.mod examples/*/go.mod)))
+MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard proof/go.mod recipes/go.mod test/*/go.mod examples/*/go.mod)))
 
 # Measured by make bench, beside staticcheck.
 TREE ?= examples/shop
 
 # Keeps the tests out of the user's cache.
 export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
+
+# Where make services puts the servers that Debian lacks.
+export PATH := $(CURDIR)/bin/servers:$(PATH)
 
 .PHONY: all build test test-all test-slow services lint snapshot score demo bench bench-scale relay recipes proof docs site release clean
 
@@ -67,7 +70,7 @@ services:
 	.ci/services
 
 lint: build
-	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES) recipes
+	GO=$(GO) STATICCHECK=$(STATICCHECK) .ci/lint . $(MODULES)
 	bin/deliverylint ./...
 
 # The differences between two builds on the test data and on the checkouts in
@@ -98,7 +101,7 @@ bench-scale: build
 relay:
 	cd test/scaffold && $(GO) test -count=1 -v -run TestThroughput . -throughput
 
-# Tests the MongoDB and DynamoDB recipes. mongod and moto_server must be in PATH.
+# Tests the MongoDB and DynamoDB recipes. mongod and moto_server come from make services or PATH.
 recipes:
 	cd recipes && $(GO) test -count=1 ./...
 
