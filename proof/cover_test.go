@@ -11,7 +11,8 @@ import (
 
 var heading = regexp.MustCompile(`(?m)^### (\S+)$`)
 
-// TestEveryCategory: each category that the rules' pages list has a story.
+// TestEveryCategory checks that each documented category has a story. Except in earlyack,
+// the story of a default category must include its fix.
 func TestEveryCategory(t *testing.T) {
 	pages, err := filepath.Glob("../docs/rules/*.md")
 	if err != nil || len(pages) == 0 {
@@ -26,10 +27,16 @@ func TestEveryCategory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, m := range heading.FindAllStringSubmatch(string(text), -1) {
+		sections := heading.Split(string(text), -1)[1:]
+		for i, m := range heading.FindAllStringSubmatch(string(text), -1) {
 			rule := prefix + m[1]
 			if !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule }) {
 				t.Errorf("%s has no story", rule)
+			}
+			summary, _, _ := strings.Cut(strings.TrimSpace(sections[i]), "\n")
+			needsFix := prefix != "earlyack/" && !strings.Contains(summary, "off by default")
+			if needsFix && !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule && s.fix != "" }) {
+				t.Errorf("%s has no story with a fix", rule)
 			}
 		}
 	}
