@@ -81,7 +81,13 @@ func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted
 	if declined != nil {
 		return declined
 	}
-	return fix.Assuming(sql.offer(transitionMessage), "the declared states are valid values of "+o.Column+", and a late message needs no other column of the write")
+	fixes := sql.offer(transitionMessage)
+	for _, value := range o.Values {
+		if !slices.Contains(c.States(), value) && !slices.Contains(c.Final, value) {
+			fixes = fix.Assuming(fixes, sqlValue(value)+", which the code writes but the settings do not list, may replace any state that is not final")
+		}
+	}
+	return fix.Assuming(fixes, "the declared states are valid values of "+o.Column+", and a late message needs no other column of the write")
 }
 
 // stateCheck returns the opening of a branch that is taken if the declared states rule

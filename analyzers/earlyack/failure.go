@@ -39,6 +39,9 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if effect.Callers().BackOff() {
 		return fixResult(effect, c)
 	}
+	if ack != nil && ack.Function() != effect.Function() && givesError(effect) {
+		return fix.Decline("a caller settles the message, and may not delay or limit its retries", "return the error, and check that the caller then has the message redelivered or dead-lettered")
+	}
 	r, d := newRewrite(effect), delivery{}
 	cleanup, canLeave := "", false
 	if ack != nil && ack.Function() == effect.Function() {
