@@ -131,7 +131,12 @@ func (f *frame) statement(call *ast.CallExpr, fn *types.Func, info fix.Call) boo
 	joined := false
 	for i, arg := range call.Args {
 		if params := sig.Params(); isLibrary || i < params.Len() && f.isEager(params.At(i).Type()) {
-			joined = f.join(arg) || joined
+			if f.join(arg) {
+				joined = true
+				if isLibrary && i < params.Len() {
+					f.enterArgumentAdapters(call, params.At(i).Type(), f.Info.TypeOf(arg))
+				}
+			}
 		} else if f.Calls.Class(f.Info.TypeOf(arg)) == catalog.Pool {
 			f.notePool(arg) // the callee knows it only as a parameter
 		}
@@ -226,6 +231,18 @@ func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Ty
 	saved, writes := f.state, f.writes
 	f.enter(call, method, adapters)
 	f.state, f.writes = saved, writes
+}
+
+// enterArgumentAdapters is like enterAdapters for a handle of type t that a library takes as
+// an interface. The library may call any method of that interface.
+func (f *frame) enterArgumentAdapters(call *ast.CallExpr, param, t types.Type) {
+	if iface, ok := param.Underlying().(*types.Interface); ok {
+		for method := range iface.Methods() {
+			if params := method.Signature().Params(); params.Len() > 0 && fix.IsContext(params.At(0).Type()) {
+				f.enterAdapters(call, method, t)
+			}
+		}
+	}
 }
 
 func (f *frame) holdsPool(t types.Type) bool {

@@ -25,7 +25,19 @@ const (
 // variable ctx carries. The caller declares that variable around the nodes, and judges
 // their publishes and requests to other services.
 func Join(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
-	w := newWalker(c, file, joinStatements, nil)
+	return newWalker(c, file, joinStatements, nil).joinRegion(file, nodes, ctx)
+}
+
+// JoinWithMessages is like [Join], but a wired outbox also stores the nodes' messages in the unit.
+func JoinWithMessages(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
+	w := newWalker(c, file, joinStatements|storeMessages)
+	if assumptions, err = w.joinRegion(file, nodes, ctx); err == nil && w.messages == 0 {
+		return nil, errNoMessage
+	}
+	return assumptions, err
+}
+
+func (w *walker) joinRegion(file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
 	if w.dbtx == nil {
 		return nil, errNoRuntime
 	}
@@ -618,6 +630,9 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			}
 		case fn != nil && !f.module.Declares(fn) && info.Kind == "" && !f.mayFail(call) && f.EffectsOf(lit).Any(unitEffects):
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
+		case transacts && !entry.inTx && f.exits == nil && f.ignoresTx(lit):
+			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
+			f.literal(lit)
 		case transacts && !entry.inTx:
 			f.pending, f.inTx, f.txWrote = entry.pending, true, false
 			f.literal(lit)
@@ -626,6 +641,12 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			f.literal(lit)
 		}
 	}
+}
+
+// ignoresTx reports whether the only parameter of a callback is a transaction that it never uses.
+func (f *frame) ignoresTx(lit *ast.FuncLit) bool {
+	params := f.Info.TypeOf(lit).(*types.Signature).Params()
+	return params.Len() == 1 && f.Calls.Class(params.At(0).Type()) == catalog.Tx && f.module.Uses(params.At(0)) == 0
 }
 
 func (f *frame) literal(lit *ast.FuncLit) {
