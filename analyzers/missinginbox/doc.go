@@ -75,19 +75,26 @@
 //	  example.com/ledger/events.Deposited: {id: EventID}
 //
 // Without such an entry, the fix uses the ID of a library's message and assumes that it is
-// unique: for example MessageId of AMQP, UUID of Watermill, ID of a Stripe event, or Kafka's
-// topic, partition and offset. A message with an empty ID is not deduplicated.
+// unique: for example MessageId of AMQP and SQS, UUID of Watermill, ID of a Stripe event, or the
+// position in a Kafka partition or JetStream stream. An ID that the broker assigns stops
+// redeliveries, but not an event that is published twice. A message with an empty ID is not
+// deduplicated.
 //
 // The claim goes into the function nearest to the write that has the ID and runs once for each
 // message. Handlers that share a function each get a claim of their own. The consumer name is
 // the full name of that function, and for Do also of its first writing call. Keep the string
 // when you rename them, or earlier messages count as new. The fix assumes that only one
-// subscription runs the function.
+// subscription runs the function. Behind a shared dispatcher, the ID must be declared, and the
+// handler must be constructed and registered once.
+//
+// After scaffold outbox -wire, a publish that needs the result of the writes moves into Do with
+// them. The outbox stores it in the same transaction, so a duplicate sends nothing.
 //
 // There is no fix if:
 //
-//   - a publish or ack cannot be separated from the writes, or uses a value that they store
-//   - an error path writes, calls another service or ends the process
+//   - an ack, or a publish without an outbox, cannot be separated from the writes or uses a
+//     value that they store
+//   - an error path writes, publishes, calls another service or ends the process
 //   - a loop collects errors and goes on, since one item would roll back the others
 //   - a retry loop generates the key
 //

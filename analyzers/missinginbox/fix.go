@@ -19,5 +19,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if fixes := fixAppend(write); fixes != nil {
 		return fixes
 	}
+	// The finding is at the call of a repository, which may itself decode the message.
+	if statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos); statement != nil && claim.HasDeclaredID(statement) && !claim.HasDeclaredID(write) {
+		write = statement
+	}
 	return claim.Fix(claim.Request{Write: write})
 }

@@ -113,12 +113,61 @@ func (s *Site) RunsOnce(message types.Type) (declined []finding.Fix) {
 		if home := s.Holding(pos.Filename); home != nil {
 			call = home.At(pos)
 		}
+		if call != nil && call.isRetried() {
+			if call = call.Enclosing(call.Innermost()); call.Innermost() == call.Function() {
+				continue
+			}
+		}
 		if call == nil || call.Function() != s.Function() && !call.loopsOverMessages(message) && !call.loopsOverHandlers() {
 			return Decline("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first",
 				"use one transaction around the loop and check for duplicates at its start")
 		}
 	}
 	return nil
+}
+
+// isRetried reports whether the innermost loop repeats the call with the same arguments,
+// and ends as soon as it succeeds.
+func (s *Site) isRetried() bool {
+	loop := s.Innermost()
+	assign, ok := s.Around[1].(*ast.AssignStmt)
+	list, i := s.Block()
+	if !ok || list == nil || s.Call == nil || loop == s.Function() || s.Enclosing(list[i]).Around[2] != loop {
+		return false
+	}
+	for n := range ast.Preorder(s.Call) {
+		id, _ := n.(*ast.Ident)
+		if v, ok := s.Info.Uses[id].(*types.Var); ok && !v.IsField() && !IsContext(v.Type()) &&
+			(s.Object(id.Name, loop.Pos()) != v || !s.Keeps([]ast.Stmt{loop.(ast.Stmt)}, id)) {
+			return false
+		}
+	}
+	if list[i] == assign && i+1 < len(list) {
+		i++
+	}
+	leaves := func(list []ast.Stmt) bool {
+		if len(list) == 0 || slices.ContainsFunc(list, hasContinue) {
+			return false
+		}
+		_, returns := list[len(list)-1].(*ast.ReturnStmt)
+		return returns || s.Source(list[len(list)-1]) == "break"
+	}
+	err := assign.Lhs[len(assign.Lhs)-1]
+	check, ok := list[i].(*ast.IfStmt)
+	if !ok || check.Else != nil || check.Init != nil && check.Init != assign || !IsError(s.Info.TypeOf(err)) {
+		return false
+	}
+	cond := s.Source(check.Cond)
+	return cond == s.Source(err)+" == nil" && leaves(check.Body.List) || cond == s.Source(err)+" != nil" && leaves(list[i+1:])
+}
+
+func hasContinue(stmt ast.Stmt) bool {
+	for n := range ast.Preorder(stmt) {
+		if branch, ok := n.(*ast.BranchStmt); ok && branch.Tok == token.CONTINUE {
+			return true
+		}
+	}
+	return false
 }
 
 // loopsOverMessages reports whether each iteration of the innermost loop has its own

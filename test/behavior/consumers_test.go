@@ -116,7 +116,12 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxoffset", kafkaBroker, unsafe, []scenario{distinct}},
 		{"inboxlist", jetStream, unsafe, []scenario{unchanged("no fault", tickets, `["a", "b"]`, a1, b3), expect("duplicate", tickets, `["a", "a"]`, `["a"]`, a1, a1)}},
 		{"inboxshared", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1), expect("duplicate", accounts, "a=4/0", "a=2/0", a1, a1)}},
-		{"inboxentity", jetStream, declined, []scenario{distinct}},
+		{"inboxentity", jetStream, unsafe, []scenario{distinct}},
+		{"inboxsequence", jetStream, unsafe, []scenario{expect("redelivery and equal payload", accounts, "a=3/0", "a=2/0", a1, a1)}},
+		{"inboxidle", jetStream, unsafe, duplicates},
+		{"inboxretry", jetStream, unsafe, duplicates},
+		{"inboxdispatch", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
+		{"inboxresubscribe", jetStream, declined, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
 		{"inboxlines", jetStream, unsafe, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1), expect("duplicate", accounts, "a=2/0 b=2/0", "a=1/0 b=1/0", a1, a1)}},
 		{"inboxrepository", jetStream, unsafe, append(duplicates, expect("long ID", accounts, "a=2/0", "a=1/0", long, long))},
 		{"inboxrollback", jetStream, unsafe, duplicates},
@@ -161,6 +166,30 @@ func TestConsumerFixes(t *testing.T) {
 		})
 	}
 	wg.Wait()
+}
+
+// TestClaimWithOutbox covers a handler that publishes the result of its write.
+func TestClaimWithOutbox(t *testing.T) {
+	postgres := servers.Postgres(t, "fsync=off")
+	if postgres == "" {
+		t.Skip("PostgreSQL is not installed")
+	}
+	s := buildSuite(t, "wired", "scaffold outbox -wire -dir outbox", "scaffold inbox -dir inbox")
+	s.checkFix(t, "ledger", unsafe)
+	var ddl string
+	for _, file := range []string{"schema.sql", "inbox/inbox.up.sql", "outbox/outbox.up.sql"} {
+		ddl += readFile(t, filepath.Join(s.dir, file))
+	}
+	jetStream := jetStreamBroker(t)
+	a1, a2, b3 := credit("1", "a"), credit("2", "a"), credit("3", "b")
+	for _, sc := range []scenario{
+		unchanged("no fault", documents, "a=1 a=2 b=1", a1, a2, b3),
+		expect("duplicate", documents, "a=1 a=2 b=1", "a=1 b=1", a1, a1, b3),
+	} {
+		run := consumerRun{postgres, ddl, "ledger", jetStream, sc}
+		t.Run(sc.name+"/before", func(t *testing.T) { run.check(t, s.before, sc.before) })
+		t.Run(sc.name+"/after", func(t *testing.T) { run.check(t, s.after, sc.after) })
+	}
 }
 
 // A consumerRun plays a scenario to a service, in a new schema and queue.

@@ -80,7 +80,7 @@ func (s *suite) checkMessages(c *catalog.Catalog) {
 		}
 		s.used[m.Package] = true
 		for _, name := range m.ID {
-			if field, _, _ := types.LookupFieldOrMethod(obj.Type(), true, pkg, name); field == nil {
+			if !hasPath(obj.Type(), name) {
 				s.Errorf("%s: %s.%s has no field %s", m.Source, m.Package, m.Name, name)
 			}
 		}
@@ -90,6 +90,21 @@ func (s *suite) checkMessages(c *catalog.Catalog) {
 			s.Errorf("%s: no package of the library has this type", source)
 		}
 	}
+}
+
+// hasPath reports whether a path of exported fields and getters exists in t.
+func hasPath(t types.Type, path string) bool {
+	for name := range strings.SplitSeq(path, ".") {
+		obj, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
+		if obj == nil {
+			return false
+		}
+		t = obj.Type()
+		if getter, ok := t.(*types.Signature); ok && getter.Results().Len() > 0 {
+			t = getter.Results().At(0).Type()
+		}
+	}
+	return true
 }
 
 // checkFinalErrors checks that each error variable or constructor exists.

@@ -8,6 +8,8 @@ types:
   SQS: {class: producer, only: [github.com/aws/aws-sdk-go/service/sqs]}
   SQSAPI: {class: producer, only: [github.com/aws/aws-sdk-go/service/sqs/sqsiface]}
   Message: {class: message, only: [github.com/aws/aws-sdk-go/service/sqs]}
+messages:
+  Message: {id: MessageId}
 functions:
   # A nil error of a batch call does not say that every entry got through.
   SQS.SendMessage: {kind: publish, confirm: sync, payload: 0, only: [github.com/aws/aws-sdk-go/service/sqs]}

@@ -11,6 +11,8 @@ broker: kafka
 types:
   Producer: {class: producer}
   Message: {class: message}
+messages:
+  Message: {id: [TopicPartition.Topic, TopicPartition.Partition, TopicPartition.Offset]}
 functions:
   NewConsumer: {kind: consumer}
   # The returned error is about the local queue; the delivery channel or

@@ -6,6 +6,9 @@ types:
   JetStream: {class: producer}
   Publisher: {class: producer}
   Msg: {class: message}
+messages:
+  # The time tells apart the messages of a stream that was deleted and created again.
+  Msg: {id: [Metadata.Stream, Metadata.Sequence.Stream, Metadata.Timestamp.UnixNano]}
 functions:
   # The AckPolicy of the configuration decides.
   StreamConsumerManager.CreateOrUpdateConsumer: {kind: consumer}

@@ -8,6 +8,9 @@ types:
   JetStreamContext: {class: producer}
   JetStream: {class: producer}
   Msg: {class: message}
+messages:
+  # The time tells apart the messages of a stream that was deleted and created again.
+  Msg: {id: [Metadata.Stream, Metadata.Sequence.Stream, Metadata.Timestamp.UnixNano]}
 functions:
   JetStream.PullSubscribe: {kind: consumer, topic: 0}
   JetStream.SubscribeSync: {kind: consumer, topic: 0}

@@ -12,10 +12,12 @@
 package claim
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -31,6 +33,8 @@ type Request struct {
 	Key []ast.Expr
 	// Releases are the statements that delete the record. A rollback may replace them.
 	Releases []token.Position
+	// storesMessages allows publishes in the transaction, if a wired outbox stores them.
+	storesMessages bool
 }
 
 // Fix returns the fix for a request, or the result of [fix.Decline].
@@ -108,8 +112,8 @@ func (p *planner) place(r Request) (covered bool) {
 		return true
 	case declined != nil:
 		p.declined = declined
-	case s.MessageCandidate() != "":
-		p.candidate = s.MessageCandidate()
+	default:
+		p.candidate = cmp.Or(decodedType(s), s.MessageCandidate(), p.candidate)
 	}
 	callers, exclusive := s.HandlerCalls()
 	callers = slices.DeleteFunc(callers, func(c *fix.Site) bool { return c.Callers().AtMostOnce() })
@@ -132,7 +136,7 @@ func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
 	if id == nil {
 		return nil, declined
 	}
-	if declined := s.RunsOnce(id.message.Type()); declined != nil {
+	if declined := s.RunsOnce(id.message.Type()); declined != nil && !(id.source == settings && isRegisteredOnce(s)) {
 		return nil, declined
 	}
 	var inTx []finding.Fix
@@ -172,4 +176,13 @@ func contextFor(s *fix.Site, at ast.Node) string {
 		}
 	}
 	return arg
+}
+
+// insertBefore inserts statements before stmt, which need not start its line.
+func insertBefore(e *fix.Edits, s *fix.Site, stmt ast.Stmt, text string) {
+	if strings.TrimSpace(s.Line(stmt.Pos())) == "" {
+		e.InsertBefore(stmt, text)
+	} else {
+		e.Before(stmt, "\n"+text+"\n")
+	}
 }

@@ -35,10 +35,17 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 		return nil, fix.Decline("a caller's transaction is already open here", "decode the message before that transaction, and call "+inbox.Name()+".Once at its start")
 	}
 	region, declined := chooseRegion(r, id)
-	if declined != nil {
-		return nil, declined
+	if declined == nil {
+		return &doClaim{region, s, inbox, id}, nil
 	}
-	return &doClaim{region, s, inbox, id}, nil
+	r.storesMessages = true
+	if region, obstacle := chooseRegion(r, id); obstacle == nil {
+		c := &doClaim{region, s, inbox, id}
+		if _, obstacle := c.edit(s.Change()); obstacle == nil {
+			return c, nil
+		}
+	}
+	return nil, declined
 }
 
 // inCallerTransaction reports whether a transaction may be open when the function of s
@@ -77,25 +84,33 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	if outer == "" {
 		outer = e.Import("context") + ".Background()"
 	}
-	scope := c.inbox.Scope()
+	list, i := s.Enclosing(c.nodes[0]).Block()
+	if list == nil {
+		return nil, fix.Decline("the write is in the header of a case", nextExtract)
+	}
+	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
 	open := fmt.Sprintf("%s(%s, %q, %s, func(%s %s.Context) error {\n\t",
-		e.Qualified(scope.Lookup("Do")), outer, consumerName(s, c.label()), c.id.expr(e, scope.Lookup("ID")), inner, e.Import("context"))
+		e.Qualified(scope.Lookup("Do")), outer, consumerName(s, c.label()), id.expr(e, scope.Lookup("ID")), inner, e.Import("context"))
 	if c.blanks != nil {
 		e.Replace(c.blanks, "")
 	}
 	line := s.Line(c.Pos())
 	indented := strings.NewReplacer("\n", "\n"+line[:len(line)-len(strings.TrimLeft(line, " \t"))]).Replace
 	e.Before(c, indented(c.before+open+c.first))
-	assumptions, err := txregion.Join(change, s.File, c.nodes, inner)
+	join := txregion.Join
+	if s.EffectsOf(c).Any(fix.Publishes) {
+		join = txregion.JoinWithMessages
+	}
+	assumptions, err := join(change, s.File, c.nodes, inner)
 	if err != nil {
 		return nil, fix.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
 	}
 	e.Behind(c, indented(c.last+"\n})"+c.after))
 	assumptions = append(assumptions,
-		"no write of the callback has to stay when it returns an error",
-		"for a duplicate, the callback may run until its first statement fails, and the code after it may run again")
+		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
+		"a duplicate may repeat everything but the SQL statements in "+c.inbox.Name()+".Do, which fail with an error that Do discards")
 	if s.EffectsOf(c).Any(fix.CallsOut) {
-		assumptions = append(assumptions, "the callback's calls to other services may repeat, and do not need its writes to be committed")
+		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}
 	return append(assumptions, c.id.assumptions()...), nil
 }

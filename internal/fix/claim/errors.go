@@ -31,7 +31,7 @@ func (c *errorCheck) check(f *fix.File, n ast.Node) []finding.Fix {
 			continue
 		}
 		name, effects := f.CalleeName(call), f.EffectsOf(call)
-		if (effects.Any(fix.CallsOut) || endsProcess(name)) && slices.ContainsFunc(branches, func(b *ast.BlockStmt) bool { return fix.Encloses(b, call) }) {
+		if (effects.Any(fix.CallsOut|fix.Publishes) || endsProcess(name)) && slices.ContainsFunc(branches, func(b *ast.BlockStmt) bool { return fix.Encloses(b, call) }) {
 			return fix.Decline(name+" runs after an error, and would also run for a duplicate", "return the error, and handle it in the caller")
 		}
 		if effects == 0 && !slices.ContainsFunc(call.Args, f.MentionsError) {

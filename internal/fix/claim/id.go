@@ -19,9 +19,23 @@ import (
 type messageID struct {
 	message *types.Var
 	parts   []fix.Operand
-	// declared reports whether the settings vouch for the ID.
-	declared bool
+	source  idSource
+	// getter is a call that can fail, or "". The parts refer to its result as metadataVar.
+	getter string
+	// pointers must not be nil when the parts are read.
+	pointers []string
 }
+
+const metadataVar = "meta"
+
+// An idSource says how an ID is known.
+type idSource uint8
+
+const (
+	ownCheck idSource = iota
+	settings
+	library
+)
 
 // findID returns the ID that is in scope at s, or nil. It prefers the key of the code's own
 // duplicate check, then an ID from the settings, then one from a library's metadata.
@@ -49,9 +63,12 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 		return nil, fix.Decline("both "+found[0].Name()+" and "+found[1].Name()+" have a message ID", "")
 	}
 	entry, _ := s.MessageType(found[0].Type())
-	id := &messageID{message: found[0], declared: entry.Library == ""}
+	id := &messageID{message: found[0], source: library}
+	if entry.Library == "" {
+		id.source = settings
+	}
 	for _, path := range entry.ID {
-		part, ok := s.Select(id.message, path)
+		part, ok := id.selectPart(s, path)
 		if !ok {
 			return nil, fix.Decline(entry.Name+" has no accessible field "+path, "correct the id at "+entry.Source)
 		}
@@ -61,6 +78,60 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 		id.parts = append(id.parts, part)
 	}
 	return id, nil
+}
+
+// HasDeclaredID reports whether a message whose ID the settings declare is in scope at s.
+func HasDeclaredID(s *fix.Site) bool {
+	id, _ := findID(s, nil)
+	return id != nil && id.source == settings
+}
+
+// selectPart returns the value at a path in the message. The path may start with a getter
+// that can fail, and end in a pointer.
+func (id *messageID) selectPart(s *fix.Site, path string) (fix.Operand, bool) {
+	from := id.message
+	name, rest, _ := strings.Cut(path, ".")
+	obj, _, _ := types.LookupFieldOrMethod(from.Type(), true, s.Types, name)
+	if fn, ok := obj.(*types.Func); ok && fn.Signature().Results().Len() == 2 {
+		getter, result := from.Name()+"."+name+"()", fn.Signature().Results().At(0).Type()
+		if id.getter != "" && id.getter != getter {
+			return fix.Operand{}, false
+		}
+		if _, isPointer := result.(*types.Pointer); isPointer && id.getter == "" {
+			id.pointers = append(id.pointers, metadataVar)
+		}
+		id.getter, from, path = getter, types.NewVar(token.NoPos, s.Types, metadataVar, result), rest
+	}
+	part, ok := s.Select(from, path)
+	if pointer, isPointer := part.Type.(*types.Pointer); isPointer {
+		id.pointers = append(id.pointers, part.Text)
+		part = fix.Operand{Text: "*" + part.Text, Type: pointer.Elem()}
+	}
+	return part, ok
+}
+
+// decodedType returns the name of a struct type of the module that the function fills
+// through a pointer before it uses a store, or "". It serves as a hint.
+func decodedType(s *fix.Site) string {
+	for _, stmt := range s.Body().List {
+		if s.EffectsOf(stmt).Any(fix.ReadsStore | fix.WritesStore) {
+			break
+		}
+		for _, v := range outputs(s, stmt) {
+			name := fix.NameOf(v.Type())
+			_, isStruct := v.Type().Underlying().(*types.Struct)
+			if isStruct && name != nil && s.Module != nil && s.Module.Declares(name) && isFilled(s.Module, v) {
+				return name.Pkg().Path() + "." + name.Name()
+			}
+		}
+	}
+	return ""
+}
+
+// isFilled reports whether obj gets its first value from a call that takes its address.
+func isFilled(m *fix.Module, obj types.Object) bool {
+	v, ok := obj.(*types.Var)
+	return ok && len(m.Assignments(v)) > 0 && m.Assignments(v)[0].Out
 }
 
 // keyID returns the ID made of key, or nil unless all its parts are variables or fields.
@@ -132,10 +203,42 @@ func (id *messageID) String() string {
 }
 
 func (id *messageID) assumptions() []string {
-	if id.declared {
+	if id.source == settings {
 		return nil
 	}
-	return []string{"no two messages have the same " + id.String()}
+	list := []string{"no two messages have the same " + id.String()}
+	if id.source == library {
+		list = append(list, "an event that is published again keeps that ID; if not, declare an ID in its payload under `messages`")
+	}
+	return list
+}
+
+// load returns the ID in a form that can be used in stmt. An ID that a message may lack is
+// first read into a variable, which is then empty.
+func (id *messageID) load(e *fix.Edits, s *fix.Site, stmt ast.Stmt) *messageID {
+	var conditions []string
+	if id.getter != "" {
+		conditions = append(conditions, metadataVar+", err := "+id.getter+"; err == nil")
+	}
+	for _, pointer := range id.pointers {
+		conditions = append(conditions, pointer+" != nil")
+	}
+	if len(conditions) == 0 {
+		return id
+	}
+	// Each earlier write in the block may get such a variable from another fix.
+	name, n := "messageID", 1
+	for _, earlier := range fix.Statements(s.Enclosing(stmt).Around[1]) {
+		if earlier.Pos() < stmt.Pos() && s.EffectsOf(earlier).Any(fix.WritesStore) {
+			n++
+			name = "messageID" + strconv.Itoa(n)
+		}
+	}
+	for fix.Mentions(s.Function(), name) {
+		name = "inbox" + strings.ToUpper(name[:1]) + name[1:]
+	}
+	insertBefore(e, s, stmt, "var "+name+" string\nif "+strings.Join(conditions, " && ")+" "+fix.Braced(name+" = "+id.expr(e, nil)))
+	return &messageID{parts: []fix.Operand{{Text: name, Type: types.Typ[types.String]}}}
 }
 
 // expr returns the ID as an expression of type string. A single value is converted by

@@ -52,17 +52,14 @@ func (c *onceClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	if ctx == "" {
 		ctx = e.Import("context") + ".Background()"
 	}
+	id := c.id.load(e, c.site, c.at)
 	text := fmt.Sprintf("if first, err := %s(%s, %s, %q, %s); err != nil %s else if !first %s",
-		e.Qualified(c.once), ctx, c.tx.Name(), consumerName(c.site, ""), c.id.expr(e, nil), c.onError, fix.Braced(c.skip.Text))
+		e.Qualified(c.once), ctx, c.tx.Name(), consumerName(c.site, ""), id.expr(e, nil), c.onError, fix.Braced(c.skip.Text))
 	// Messages without an ID are not duplicates of each other; they are handled as before.
-	if isSet := c.id.isSet(); isSet != "" {
+	if isSet := id.isSet(); isSet != "" {
 		text = "if " + isSet + " " + fix.Braced(text)
 	}
-	if strings.TrimSpace(c.site.Line(c.at.Pos())) == "" {
-		e.InsertBefore(c.at, text)
-	} else { // a function on one line
-		e.Before(c.at, "\n"+text+"\n")
-	}
+	insertBefore(e, c.site, c.at, text)
 	return slices.Concat(c.skip.Assumptions, c.id.assumptions()), nil
 }
 

@@ -50,7 +50,7 @@ func chooseRegion(r Request, id *messageID) (*region, []finding.Fix) {
 	if loop := s.Innermost(); loop != s.Function() && !declares(loop, id.message) || isCompensated(s) {
 		call = nil
 	}
-	obstacle := checkEffects(s, s.Call)
+	obstacle := r.checkEffects(s.Call)
 	if call != nil {
 		if obstacle = call.check(r, id); obstacle != nil {
 			call = nil
@@ -243,7 +243,7 @@ func (g *region) check(r Request, id *messageID) []finding.Fix {
 	case inOwnTransaction(s, g):
 		return fix.Decline("the function's transaction begins before the message is known", "decode the message before the transaction")
 	}
-	if declined := checkEffects(r.Write, g); declined != nil {
+	if declined := r.checkEffects(g); declined != nil {
 		return declined
 	}
 	errors := errorCheck{releases: r.Releases, seen: map[ast.Node]bool{}}
@@ -276,12 +276,12 @@ func sharedValue(s *fix.Site, n ast.Node, end token.Pos, id *messageID) *types.V
 	return nil
 }
 
-func checkEffects(s *fix.Site, n ast.Node) []finding.Fix {
-	switch effects := s.EffectsOf(n); {
+func (r Request) checkEffects(n ast.Node) []finding.Fix {
+	switch effects := r.Write.EffectsOf(n); {
 	case effects.Any(fix.Settles):
 		return fix.Decline("the message would be settled before the commit", nextExtract)
-	case effects.Any(fix.Publishes):
-		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox; see `deliverylint scaffold outbox`")
+	case effects.Any(fix.Publishes) && !r.storesMessages:
+		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox; see `deliverylint scaffold outbox -wire`")
 	}
 	return nil
 }

@@ -25,14 +25,19 @@ import (
 	"example.com/services/gormfinal"
 	"example.com/services/gormversion"
 	"example.com/services/inboxack"
+	"example.com/services/inboxdispatch"
 	"example.com/services/inboxentity"
 	"example.com/services/inboxfatal"
+	"example.com/services/inboxidle"
 	"example.com/services/inboxlines"
 	"example.com/services/inboxlist"
 	"example.com/services/inboxoffset"
 	"example.com/services/inboxpublish"
 	"example.com/services/inboxrepository"
+	"example.com/services/inboxresubscribe"
+	"example.com/services/inboxretry"
 	"example.com/services/inboxrollback"
+	"example.com/services/inboxsequence"
 	"example.com/services/inboxshared"
 	"example.com/services/inboxtwo"
 	"example.com/services/inboxundo"
@@ -56,48 +61,53 @@ import (
 
 func main() {
 	services := map[string]func(context.Context, *sql.DB) error{
-		"amqpauto":        amqpauto.Run,
-		"amqpdeadline":    amqpdeadline.Run,
-		"amqpfailure":     amqpfailure.Run,
-		"amqpfirst":       amqpfirst.Run,
-		"claimack":        claimack.Run,
-		"claimfirst":      claimfirst.Run,
-		"claimrequeue":    claimrequeue.Run,
-		"claimtwo":        claimtwo.Run,
-		"claimviolation":  claimviolation.Run,
-		"gormclock":       gormclock.Run,
-		"gormfinal":       gormfinal.Run,
-		"gormversion":     gormversion.Run,
-		"inboxack":        inboxack.Run,
-		"inboxentity":     inboxentity.Run,
-		"inboxlines":      inboxlines.Run,
-		"inboxlist":       inboxlist.Run,
-		"inboxoffset":     inboxoffset.Run,
-		"claimpools":      claimpools.Run,
-		"inboxpublish":    inboxpublish.Run,
-		"inboxshared":     inboxshared.Run,
-		"inboxtwo":        inboxtwo.Run,
-		"jobfailure":      jobfailure.Run,
-		"kafkaread":       kafkaread.Run,
-		"kafkaskip":       kafkaskip.Run,
-		"natsfailure":     natsfailure.Run,
-		"natsfirst":       natsfirst.Run,
-		"natstwice":       natstwice.Run,
-		"pubsubfailure":   pubsubfailure.Run,
-		"saramanewest":    saramanewest.Run,
-		"statefinal":      statefinal.Run,
-		"statefirmware":   statefirmware.Run,
-		"statelatest":     statelatest.Run,
-		"stateread":       stateread.Run,
-		"statestep":       statestep.Run,
-		"statetime":       statetime.Run,
-		"checkrecord":     checkrecord.Run,
-		"inboxrepository": inboxrepository.Run,
-		"inboxundo":       inboxundo.Run,
-		"inboxfatal":      inboxfatal.Run,
-		"inboxrollback":   inboxrollback.Run,
-		"stateenum":       stateenum.Run,
-		"stateupsert":     stateupsert.Run,
+		"amqpauto":         amqpauto.Run,
+		"amqpdeadline":     amqpdeadline.Run,
+		"amqpfailure":      amqpfailure.Run,
+		"amqpfirst":        amqpfirst.Run,
+		"claimack":         claimack.Run,
+		"claimfirst":       claimfirst.Run,
+		"claimrequeue":     claimrequeue.Run,
+		"claimtwo":         claimtwo.Run,
+		"claimviolation":   claimviolation.Run,
+		"gormclock":        gormclock.Run,
+		"gormfinal":        gormfinal.Run,
+		"gormversion":      gormversion.Run,
+		"inboxack":         inboxack.Run,
+		"inboxentity":      inboxentity.Run,
+		"inboxlines":       inboxlines.Run,
+		"inboxlist":        inboxlist.Run,
+		"inboxoffset":      inboxoffset.Run,
+		"claimpools":       claimpools.Run,
+		"inboxpublish":     inboxpublish.Run,
+		"inboxsequence":    inboxsequence.Run,
+		"inboxidle":        inboxidle.Run,
+		"inboxretry":       inboxretry.Run,
+		"inboxdispatch":    inboxdispatch.Run,
+		"inboxresubscribe": inboxresubscribe.Run,
+		"inboxshared":      inboxshared.Run,
+		"inboxtwo":         inboxtwo.Run,
+		"jobfailure":       jobfailure.Run,
+		"kafkaread":        kafkaread.Run,
+		"kafkaskip":        kafkaskip.Run,
+		"natsfailure":      natsfailure.Run,
+		"natsfirst":        natsfirst.Run,
+		"natstwice":        natstwice.Run,
+		"pubsubfailure":    pubsubfailure.Run,
+		"saramanewest":     saramanewest.Run,
+		"statefinal":       statefinal.Run,
+		"statefirmware":    statefirmware.Run,
+		"statelatest":      statelatest.Run,
+		"stateread":        stateread.Run,
+		"statestep":        statestep.Run,
+		"statetime":        statetime.Run,
+		"checkrecord":      checkrecord.Run,
+		"inboxrepository":  inboxrepository.Run,
+		"inboxundo":        inboxundo.Run,
+		"inboxfatal":       inboxfatal.Run,
+		"inboxrollback":    inboxrollback.Run,
+		"stateenum":        stateenum.Run,
+		"stateupsert":      stateupsert.Run,
 	}
 	db := env.Must(sql.Open("pgx", os.Getenv("DATABASE_URL")))
 	if err := services[os.Args[1]](context.Background(), db); err != nil {

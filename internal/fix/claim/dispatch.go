@@ -1,0 +1,116 @@
+package claim
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// isRegisteredOnce reports whether s runs once in each call of a handler method that a
+// dispatcher calls, and the module passes the only value of its type to one place.
+//
+// The call graph connects such a method to every subscription that uses the dispatcher.
+// But the method gets nothing except the message, so a second call with the same ID can
+// only repeat the first.
+func isRegisteredOnce(s *fix.Site) bool {
+	handler := receiverType(s)
+	if handler == nil || s.Module == nil || !s.Module.Complete {
+		return false
+	}
+	for seen := map[ast.Node]bool{}; !seen[s.Function()]; {
+		seen[s.Function()] = true
+		callers, exclusive := s.HandlerCalls()
+		switch {
+		case receiverType(s) != handler || !takesOneValue(s.Signature()):
+			return false
+		case !exclusive:
+			return !slices.ContainsFunc(callers, func(c *fix.Site) bool { return receiverType(c) == handler }) &&
+				isUsedOnce(onlyValue(s.Module, handler), map[ast.Node]bool{})
+		case len(callers) != 1 || callers[0].Innermost() != callers[0].Function():
+			return false
+		}
+		s = callers[0]
+	}
+	return false
+}
+
+// receiverType returns the type whose method contains s, or nil.
+func receiverType(s *fix.Site) *types.TypeName {
+	if sig := s.Signature(); sig != nil && sig.Recv() != nil {
+		return fix.NameOf(sig.Recv().Type())
+	}
+	return nil
+}
+
+// takesOneValue reports whether sig has one parameter apart from a context.
+func takesOneValue(sig *types.Signature) bool {
+	params := sig.Params()
+	return params.Len() == 1 || params.Len() == 2 && fix.IsContext(params.At(0).Type())
+}
+
+// onlyValue returns the module's only composite literal or new of type t, or nil.
+func onlyValue(m *fix.Module, t *types.TypeName) *fix.Site {
+	var found []*fix.Site
+	for _, p := range m.Packages {
+		for x, tv := range p.Info.Types {
+			_, isLiteral := x.(*ast.CompositeLit)
+			call, _ := x.(*ast.CallExpr)
+			if (isLiteral || call != nil && p.Info.Types[call.Fun].IsBuiltin()) && fix.NameOf(tv.Type) == t {
+				found = append(found, siteOf(p, x))
+			}
+		}
+	}
+	if len(found) != 1 {
+		return nil
+	}
+	return found[0]
+}
+
+// siteOf returns the site of n, or nil if its file cannot be edited.
+func siteOf(p *fix.Package, n ast.Node) *fix.Site {
+	if file := p.File(p.Fset.Position(n.Pos()).Filename); file != nil {
+		return file.Enclosing(n)
+	}
+	return nil
+}
+
+// isUsedOnce follows the value at s, and any value that wraps it, through results and local
+// variables. It reports whether that leads to a single call, which presumably registers it.
+func isUsedOnce(s *fix.Site, seen map[ast.Node]bool) bool {
+	if s == nil || seen[s.Around[0]] || s.Innermost() != s.Function() {
+		return false
+	}
+	seen[s.Around[0]] = true
+	decl, ok := s.Function().(*ast.FuncDecl)
+	if !ok || s.Module.Uses(s.Info.Defs[decl.Name]) > 1 {
+		return false
+	}
+	for _, n := range s.Around {
+		switch n := n.(type) {
+		case *ast.ExprStmt:
+			return true
+		case *ast.ReturnStmt:
+			calls := s.Module.CallsOf(s.Info.Defs[decl.Name].(*types.Func))
+			return s.ReturnsError() || len(calls) == 1 && isUsedOnce(siteOf(calls[0].Pkg, calls[0].Expr), seen)
+		case *ast.AssignStmt:
+			name, _ := n.Lhs[0].(*ast.Ident)
+			v, _ := s.Info.ObjectOf(name).(*types.Var)
+			return len(n.Rhs) == 1 && v != nil && (fix.IsError(v.Type()) || isUsedOnce(onlyUse(s, v), seen))
+		case ast.Stmt:
+			return false
+		}
+	}
+	return false
+}
+
+// onlyUse returns the only use of v, or nil unless that is in the function of s.
+func onlyUse(s *fix.Site, v *types.Var) *fix.Site {
+	for n := range ast.Preorder(s.Body()) {
+		if id, ok := n.(*ast.Ident); ok && s.Info.Uses[id] == v && s.Module.Uses(v) == 1 {
+			return s.Enclosing(id)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,47 @@
+// Package inboxsequence has no ID in its payload, and gets its first message twice.
+package inboxsequence
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"log"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"example.com/services/env"
+)
+
+func Run(ctx context.Context, db *sql.DB) error {
+	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+		var e credit
+		if err := json.Unmarshal(m.Data(), &e); err != nil {
+			_ = m.Term()
+			return
+		}
+		if err := apply(ctx, db, e); err != nil {
+			log.Print(err)
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		if deliveries++; deliveries == 1 {
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		_ = m.Ack()
+	})
+	return err
+}
+
+type credit struct {
+	ID     string
+	Amount int
+}
+
+var deliveries int
+
+func apply(ctx context.Context, db *sql.DB, e credit) error {
+	_, err := db.ExecContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1", e.ID, e.Amount)
+	return err
+}

@@ -1,0 +1,2 @@
+messages:
+  example.com/services/ledger.credit: {id: EventID}
