@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/explain"
+	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -152,6 +153,9 @@ const durableKinds = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.CallsExtern
 // does not detect.
 func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	n := at.Node
+	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
+		return verdict.Reason{}
+	}
 	durable := check.SetsDurableKey(n) || check.CallsParameter(n) && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
 	for i := range n.Effects {
 		if e := &n.Effects[i]; e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {

@@ -202,6 +202,9 @@ func onErrorPath(at paths.Frame) bool { return cfg.OnErrorPath([]ir.Call{ir.Call
 // handler, is called by one, or does all the work of such a function. Other helpers are
 // taken to be optional.
 func (r rule) isResponsible(w paths.Witness, depth int) bool {
+	if depth > 1 && guard.IsInboxDo(w.Path[1].Func) { // its callback is part of the handler
+		w.Path, depth = w.Path[2:], depth-2
+	}
 	for own := w.Path[depth]; depth > 1; depth-- {
 		f, call := w.Path[depth].Func, w.Path[depth-1]
 		if takesMessage(r.p, f) || f.ErrResult >= 0 && (r.p.Handlers.IsDelegate(call.Func.Symbol) || takesMessage(r.p, call.Func)) {
@@ -217,7 +220,7 @@ func (r rule) isResponsible(w paths.Witness, depth int) bool {
 // hasCheckedWork reports whether a call in the given relation to at does work and returns an
 // error that is used. That call may be the purpose of the function.
 func (r rule) hasCheckedWork(at paths.Frame, related func(g *cfg.Graph, other, at *ir.Node) bool) bool {
-	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+	return !guard.IsInboxDo(at.Func) && slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
 		other := paths.Frame{Func: at.Func, Node: n}
 		return n != nil && n != at.Node && n.Kind == ir.NodeCall && !n.ErrIgnored && r.doesWork(other) &&
 			related(cfg.NewGraph(at.Func), n, at.Node) && !onErrorPath(other)

@@ -171,6 +171,9 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 	case paths.Failed:
 		r.onFailed(p, ev)
 	case paths.Committed:
+		if guard.IsUnitCall(ev.Node) && p.Txs[ev.Tx].Has(txWrote) {
+			p.Clear(failed | swallowed) // in a unit, only a later statement compensates for a failed one
+		}
 		r.onCommit(p, ev.Tx)
 	case paths.RolledBack:
 		r.onRollback(p, ev.Tx)
@@ -298,6 +301,7 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	}
 	if ev.Tx >= 0 && ev.Effect.Kind != catalog.Publish {
 		p.SetTx(ev.Tx, txWrote)
+		reportCompensated(p)
 		return
 	}
 	if ev.Effect.Kind != catalog.Publish || ev.Effect.Confirm != "none" {
@@ -338,9 +342,13 @@ func (r rule) pairWithAck(p *paths.Path) {
 	}
 }
 
-func markApplied(p *paths.Path) {
+func reportCompensated(p *paths.Path) {
 	p.ReportEach(compensated, failed, true)
 	p.ReportEachOnSuccess(compensated, swallowed) // handling another error does not compensate for a swallowed one
+}
+
+func markApplied(p *paths.Path) {
+	reportCompensated(p)
 	p.Clear(failed | swallowed)
 	p.Set(applied)
 }

@@ -25,7 +25,7 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 	if chain.Handler.Guarded {
 		return verdict.DeclaredGuard.Reason()
 	}
-	if why := AtomicClaim(chain.Path); why.IsValid() {
+	if why := AtomicClaim(chain.Path); why.IsValid() && !fd.bypassesUnit(chain.Path) {
 		return why
 	}
 	q := duplicateQuery{changes: fd.footprintOf(chain.Path[0].Func)}

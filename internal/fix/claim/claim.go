@@ -19,6 +19,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
@@ -104,6 +106,10 @@ func (p *planner) place(r Request) (covered bool) {
 	defer func() { p.visited[s.Call] = covered }()
 	if slices.ContainsFunc(p.claims, func(c placement) bool { return fix.Encloses(c, s.Call) }) {
 		return true
+	}
+	if do := p.once.Pkg().Scope().Lookup("Do"); do != nil && typeutil.Callee(s.Info, s.Call) == do {
+		p.declined = fix.Decline("the write is inside "+s.CalleeName(s.Call)+", but not in its transaction", "wrap the write's pool with package dbtx, and pass it the callback's context")
+		return false
 	}
 	c, declined := p.placeHere(r)
 	switch {
