@@ -51,18 +51,18 @@ func stories() []story {
 		{name: "markbefore", rule: "checkthenact/mark-before-effect", takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "volatilestore", rule: "checkthenact/volatile-store", also: []string{"missinginbox/no-dedupe"},
 			takes: jetStream, message: credit, applied: credited, fix: claimed},
-		{name: "claimignored", rule: "checkthenact/claim-ignored", takes: jetStream, message: credit, applied: credited, fix: "-fix: the answer is read"},
+		{name: "claimignored", rule: "checkthenact/claim-ignored", takes: jetStream, message: credit, applied: credited, fix: "-fix: return if the claim inserts no row"},
 
 		{name: "nodedupe", rule: "missinginbox/no-dedupe", takes: jetStream, message: credit, applied: credited, fix: claimed},
 		{name: "unstablekey", rule: "missinginbox/unstable-key", takes: jetStream, message: credit,
 			applied: "SELECT account, count(*) FROM payments GROUP BY account", fix: claimed},
 
-		{name: "unguarded", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT version FROM shipments", fix: "-fix: an older version returns"},
+		{name: "unguarded", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT version FROM shipments", fix: "-fix: skip an older version"},
 		{name: "unversioned", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM bookings", fix: "-fix: a version column and its migration"},
 		{name: "transitions", rule: "assignstate/unguarded", takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
 		{name: "arrivaltime", rule: "assignstate/arrival-time", takes: jetStream, message: reading, newest: "SELECT reading FROM meters", fix: "-fix: the time of the event"},
 
-		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: the ack last"},
+		{name: "ackbefore", rule: "earlyack/before-effect", takes: jetStream, message: parcel, applied: kept, fix: "-fix: acknowledge after the work"},
 		{name: "autoack", rule: "earlyack/auto-ack", takes: rabbitMQ, message: parcel, applied: kept, replaysRejected: true, fix: "-fix: manual acks"},
 		{name: "onfailure", rule: "earlyack/on-failure", takes: jetStream, message: parcel, applied: kept, fix: "-fix: a delayed nack"},
 		{name: "givenup", rule: "earlyack/given-up", takes: rabbitMQ, message: parcel, applied: kept},

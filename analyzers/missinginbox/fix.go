@@ -19,7 +19,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if fixes := fixAppend(write); fixes != nil {
 		return fixes
 	}
-	// The finding is at the call of a repository, which may itself decode the message.
+	// The finding may be at the call of a function that itself decodes or handles the message.
 	if statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos); statement != nil && claim.HasDeclaredID(statement) && !claim.HasDeclaredID(write) {
 		write = statement
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 )
 
 const (
@@ -28,7 +29,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		if recipe := recipeFor(f.Store); recipe != nil && !hasRows {
 			return recipe
 		}
-		if withTx := wiredOutbox(job.File); withTx != nil {
+		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
 			if results := fixWired(job, f, withTx); !hasRows || len(fix.Offered(results)) > 0 {
 				return byEvidence(f, results)
 			}

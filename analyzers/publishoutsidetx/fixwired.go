@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
 const wireByHand = "publish inside the transaction with outbox.WithTx; see `deliverylint explain publishoutsidetx`"
@@ -34,21 +33,6 @@ func declineRegion(err error) []finding.Fix {
 		return declineAfter(o.Error(), "move "+o.InRegion+" below the publish")
 	}
 	return declineAfter(o.Error(), "change "+o.InRegion+" to avoid this")
-}
-
-// wiredOutbox returns the function WithTx of an outbox that intercepts client calls and
-// that file may import, or nil.
-func wiredOutbox(file *fix.File) *types.Func {
-	if file.Module == nil || !file.Program.IsWhole() {
-		return nil
-	}
-	for _, obj := range file.Module.Lookup("WithTx") {
-		begin, _ := obj.Pkg().Scope().Lookup("Begin").(*types.Func)
-		if withTx, ok := obj.(*types.Func); ok && ssax.BeginsUnit(begin) && file.Edits().Import(obj.Pkg().Path()) != "" {
-			return withTx
-		}
-	}
-	return nil
 }
 
 // fixWired leaves the publish where it is and gives it a context that carries the

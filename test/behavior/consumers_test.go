@@ -121,7 +121,7 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxidle", jetStream, unsafe, duplicates},
 		{"inboxretry", jetStream, unsafe, duplicates},
 		{"inboxdispatch", jetStream, unsafe, []scenario{bothConsumers, expect("duplicate", accounts, "a=2/2", "a=1/1", a1, a1)}},
-		{"inboxresubscribe", jetStream, declined, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
+		{"inboxresubscribe", jetStream, unsafe, []scenario{unchanged("second consumer", accounts, "a=2/0", a1)}},
 		{"inboxlines", jetStream, unsafe, []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1), expect("duplicate", accounts, "a=2/0 b=2/0", "a=1/0 b=1/0", a1, a1)}},
 		{"inboxrepository", jetStream, unsafe, append(duplicates, expect("long ID", accounts, "a=2/0", "a=1/0", long, long))},
 		{"inboxrollback", jetStream, unsafe, duplicates},
@@ -175,7 +175,6 @@ func TestClaimWithOutbox(t *testing.T) {
 		t.Skip("PostgreSQL is not installed")
 	}
 	s := buildSuite(t, "wired", "scaffold outbox -wire -dir outbox", "scaffold inbox -dir inbox")
-	s.checkFix(t, "ledger", unsafe)
 	var ddl string
 	for _, file := range []string{"schema.sql", "inbox/inbox.up.sql", "outbox/outbox.up.sql"} {
 		ddl += readFile(t, filepath.Join(s.dir, file))

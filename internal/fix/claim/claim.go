@@ -142,7 +142,7 @@ func (p *planner) placeHere(r Request) (placement, []finding.Fix) {
 	if id == nil {
 		return nil, declined
 	}
-	if declined := s.RunsOnce(id.message.Type()); declined != nil && !(id.source == settings && isRegisteredOnce(s)) {
+	if declined := checkUnshared(s, id); declined != nil {
 		return nil, declined
 	}
 	var inTx []finding.Fix

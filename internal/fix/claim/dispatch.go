@@ -5,8 +5,66 @@ import (
 	"go/types"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
+
+// checkUnshared declines if a claim at s would run more than once for a message, or for
+// several consumers, which would then skip each other's work.
+func checkUnshared(s *fix.Site, id *messageID) []finding.Fix {
+	const next = "claim the message in each handler, with a consumer name for each"
+	if dispatches(s, id) {
+		return fix.Decline(s.CalleeName(s.Call)+" passes the message to several handlers, which cannot share a claim", next)
+	}
+	if fn := sharedSubscriber(s); fn != nil {
+		return fix.Decline(fn.Name()+" runs this code for several subscriptions, which cannot share a claim", next)
+	}
+	declined := s.RunsOnce(id.message.Type())
+	if declined != nil && id.source == settings && isRegisteredOnce(s) {
+		return nil
+	}
+	return declined
+}
+
+// dispatches reports whether the call passes the message to one of several functions that write.
+func dispatches(s *fix.Site, id *messageID) bool {
+	if s.Module == nil || !s.UsedBehind(s.Call, id.message, s.Call.Lparen) {
+		return false
+	}
+	writers := map[ast.Node]bool{}
+	for _, pos := range s.Describe(s.Call).Callees {
+		if callee := s.Module.FuncAt(pos); callee != nil && callee.EffectsOf(callee.Node).Any(fix.WritesStore) {
+			writers[callee.Node] = true
+		}
+	}
+	isMessage := func(arg ast.Expr) bool { return fix.NameOf(s.Info.TypeOf(arg)) == fix.NameOf(id.message.Type()) }
+	return len(writers) > 1 && (id.source == library || slices.ContainsFunc(s.Call.Args, isMessage))
+}
+
+// sharedSubscriber returns the function that receives the messages of s if it is called with
+// different arguments and always leads to s. Otherwise it returns nil.
+func sharedSubscriber(s *fix.Site) *types.Func {
+	for seen := map[ast.Node]bool{}; ; {
+		callers, exclusive := s.HandlerCalls()
+		if !exclusive || len(callers) > 1 || seen[s.Function()] {
+			return nil
+		}
+		if len(callers) == 0 {
+			break
+		}
+		seen[s.Function()], s = true, callers[0]
+	}
+	decl, ok := s.Around[len(s.Around)-2].(*ast.FuncDecl)
+	if !ok || s.Module == nil {
+		return nil
+	}
+	fn := s.Info.Defs[decl.Name].(*types.Func)
+	calls := s.Module.CallsOf(fn)
+	if len(calls) > 1 && slices.ContainsFunc(calls, calls[0].Distinct) {
+		return fn
+	}
+	return nil
+}
 
 // isRegisteredOnce reports whether s runs once in each call of a handler method that a
 // dispatcher calls, and the module passes the only value of its type to one place.

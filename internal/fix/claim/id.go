@@ -80,10 +80,11 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 	return id, nil
 }
 
-// HasDeclaredID reports whether a message whose ID the settings declare is in scope at s.
+// HasDeclaredID reports whether a message whose ID the settings declare is in scope at s,
+// and s does not merely dispatch it.
 func HasDeclaredID(s *fix.Site) bool {
 	id, _ := findID(s, nil)
-	return id != nil && id.source == settings
+	return id != nil && id.source == settings && !dispatches(s, id)
 }
 
 // selectPart returns the value at a path in the message. The path may start with a getter

@@ -14,6 +14,21 @@ import (
 
 var errNoMessage = errors.New("the publish does not reach a client call that the outbox intercepts")
 
+// WiredOutbox returns the function WithTx of an outbox that intercepts client calls and
+// that file may import, or nil.
+func WiredOutbox(file *fix.File) *types.Func {
+	if file.Module == nil || !file.Program.IsWhole() {
+		return nil
+	}
+	for _, obj := range file.Module.Lookup("WithTx") {
+		begin, _ := obj.Pkg().Scope().Lookup("Begin").(*types.Func)
+		if withTx, ok := obj.(*types.Func); ok && ssax.BeginsUnit(begin) && file.Edits().Import(obj.Pkg().Path()) != "" {
+			return withTx
+		}
+	}
+	return nil
+}
+
 // Enclose runs consecutive statements in a new unit, in which the outbox also stores their
 // messages. The names of the new variables end in id.
 func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Package, id string) (assumptions []string, err error) {

@@ -30,7 +30,11 @@ func Join(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumpti
 
 // JoinWithMessages is like [Join], but a wired outbox also stores the nodes' messages in the unit.
 func JoinWithMessages(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
-	w := newWalker(c, file, joinStatements|storeMessages)
+	withTx := WiredOutbox(file)
+	if withTx == nil {
+		return nil, errNoMessage
+	}
+	w := newWalker(c, file, joinStatements|storeMessages, withTx.Pkg())
 	if assumptions, err = w.joinRegion(file, nodes, ctx); err == nil && w.messages == 0 {
 		return nil, errNoMessage
 	}
