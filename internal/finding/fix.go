@@ -1,5 +1,7 @@
 package finding
 
+import "go/token"
+
 // Edit replaces the bytes Start to End (0-based offsets in the file as it is on
 // disk) by NewText.
 type Edit struct {
@@ -40,9 +42,22 @@ type Fix struct {
 	// NewContexts lists the interface calls that get a derived context, which mocks in
 	// tests may compare with the original.
 	NewContexts []MethodCall
+	// Repairs lists the code in which the fix also repairs the findings of another rule.
+	Repairs []Scope
 	// Declined is set, and nothing else, in the result of a generator that offers
 	// no fix. It is nil in the fixes of a Finding.
 	Declined *NoFix
+}
+
+// A Scope selects the findings of a rule in a source range.
+type Scope struct {
+	Rule     string
+	From, To token.Position
+}
+
+// Contains reports whether f belongs to the rule and is reported in the range.
+func (s Scope) Contains(f *Finding) bool {
+	return f.Rule == s.Rule && f.Pos.Filename == s.From.Filename && s.From.Line <= f.Pos.Line && f.Pos.Line <= s.To.Line
 }
 
 // A MethodCall is a call of a method in the package in a directory.

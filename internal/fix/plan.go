@@ -40,10 +40,29 @@ func NewPlan(pkgs []*Package, list []finding.Finding) *Plan {
 		Old: map[string][]byte{}, New: map[string][]byte{},
 		packageOf: ByFile(pkgs), included: map[string]bool{}, edits: map[string][]finding.Edit{},
 	}
-	p.add(slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool {
+	p.add(slices.DeleteFunc(shareFixes(list), func(f finding.Finding) bool {
 		return len(f.Fixes) == 0 || len(f.Fixes[0].Edits) == 0
 	}))
 	return p
+}
+
+// shareFixes returns a copy of list in which a finding that the fix of another one repairs
+// has that fix instead of its own.
+func shareFixes(list []finding.Finding) []finding.Finding {
+	out := slices.Clone(list)
+	for _, f := range list {
+		if len(f.Fixes) == 0 {
+			continue
+		}
+		for _, scope := range f.Fixes[0].Repairs {
+			for i := range out {
+				if scope.Contains(&out[i]) {
+					out[i].Fixes = f.Fixes
+				}
+			}
+		}
+	}
+	return out
 }
 
 // add adds the fixes of list. They nearly always fit together, so it validates them

@@ -175,6 +175,7 @@ func TestClaimWithOutbox(t *testing.T) {
 		t.Skip("PostgreSQL is not installed")
 	}
 	s := buildSuite(t, "wired", "scaffold outbox -wire -dir outbox", "scaffold inbox -dir inbox")
+	s.checkFix(t, "ledger", unsafe)
 	var ddl string
 	for _, file := range []string{"schema.sql", "inbox/inbox.up.sql", "outbox/outbox.up.sql"} {
 		ddl += readFile(t, filepath.Join(s.dir, file))

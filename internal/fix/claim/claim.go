@@ -60,9 +60,13 @@ func Fix(r Request) []finding.Fix {
 	change := r.Write.Change()
 	assumptions := []string{"the inbox table exists in this transaction's database", "only one subscription runs this function for a message"}
 	var mocked []finding.MethodCall
+	var repairs []finding.Scope
 	for _, c := range p.claims {
 		if do, ok := c.(*doClaim); ok {
 			mocked = append(mocked, do.interfaceCalls()...)
+			if s := do.site; s.EffectsOf(do).Any(fix.Publishes) {
+				repairs = append(repairs, finding.Scope{Rule: "publishoutsidetx", From: s.Fset.Position(do.Pos()), To: s.Fset.Position(do.End())})
+			}
 		}
 		more, declined := c.edit(change)
 		if declined != nil {
@@ -72,7 +76,7 @@ func Fix(r Request) []finding.Fix {
 	}
 	fixes := change.Unsafe("claim the message in the inbox, in the transaction of its writes", assumptions...)
 	if fixes[0].Declined == nil {
-		fixes[0].NewContexts = mocked
+		fixes[0].NewContexts, fixes[0].Repairs = mocked, repairs
 	}
 	return fixes
 }

@@ -1,4 +1,5 @@
-// Package ledger publishes the balance that its write returns.
+// Package ledger publishes the balance that its write returns. It only logs a failed
+// publish, so that two rules offer a fix for the same lines.
 package ledger
 
 import (
@@ -6,6 +7,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"log"
 
 	"github.com/nats-io/nats.go/jetstream"
 )
@@ -32,7 +34,10 @@ func (l *Ledger) Credit(ctx context.Context, body []byte) error {
 	if err := l.db.QueryRowContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1 RETURNING balance", e.ID, e.Amount).Scan(&balance); err != nil {
 		return err
 	}
-	return l.announce(ctx, e.ID, balance)
+	if err := l.announce(ctx, e.ID, balance); err != nil {
+		log.Print(err)
+	}
+	return nil
 }
 
 func (l *Ledger) announce(ctx context.Context, id string, balance int) error {
