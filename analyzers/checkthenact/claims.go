@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -68,10 +69,11 @@ func (c *checker) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	if !guard.InsertsOnlyKeys(e) {
 		return false
 	}
-	// Creating a row that the function then updates is not a claim.
+	// Creating a row after other writes, or one that the function then updates, is not a claim.
 	return heuristic.InboxTable.Matches(e.Table) ||
 		c.p.Handlers.Reaches(f.Symbol) && c.checks.CallUsesMessage(f, n) && !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-			return m != nil && m != n && m.HasEffect(func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update })
+			return m != nil && m != n && (m.HasEffect(func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }) ||
+				m.Kind == ir.NodeCall && m.Pos.Line < n.Pos.Line && summary.CallReaches(c.p.Summary, m, ir.Writes))
 		})
 }
 

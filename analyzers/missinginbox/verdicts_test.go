@@ -32,18 +32,19 @@ func TestGuardVerdicts(t *testing.T) {
 		before, statement string
 		want              verdict.Code
 	}{
-		"locked check":                 {begin + locked + skip + set, add, verdict.StoredStateCheck},
-		"check without a lock":         {begin + load + skip + set, add, verdict.UnlockedGuard},
-		"lock without a transaction":   {locked + skip + set, add, verdict.UnlockedGuard},
-		"claim in the transaction":     {begin + claim, add, verdict.Claimed},
-		"claim before the transaction": {claim + begin, add, verdict.UnlockedGuard},
-		"state that is never set":      {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
-		"row exists":                   {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},
-		"condition that stays true":    {"", add + " AND status = 'open'", verdict.Finding},
-		"condition that is changed":    {`defer db.Exec("UPDATE u SET c = 'b' WHERE id = $1", id)`, add + " AND c = 'a'", verdict.PossibleGuard},
-		"sum in an upsert":             {`var old int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&old); n += old`, "INSERT INTO u (id, n) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n", verdict.Finding},
-		"default value":                {"", "UPDATE u SET n = COALESCE($2, n) WHERE id = $1", verdict.Idempotent},
-		"sum in a case":                {"", "UPDATE u SET n = CASE WHEN $2 > 0 THEN n + 1 ELSE n END WHERE id = $1", verdict.ValueUnresolved},
+		"locked check":                   {begin + locked + skip + set, add, verdict.StoredStateCheck},
+		"check without a lock":           {begin + load + skip + set, add, verdict.UnlockedGuard},
+		"lock without a transaction":     {locked + skip + set, add, verdict.UnlockedGuard},
+		"claim in the transaction":       {begin + claim, add, verdict.Claimed},
+		"claim before the transaction":   {claim + begin, add, verdict.UnlockedGuard},
+		"state that is never set":        {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
+		"row exists":                     {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},
+		"condition that stays true":      {"", add + " AND status = 'open'", verdict.Finding},
+		"condition that is changed":      {`defer db.Exec("UPDATE u SET c = 'b' WHERE id = $1", id)`, add + " AND c = 'a'", verdict.PossibleGuard},
+		"sum in an upsert":               {`var old int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&old); n += old`, "INSERT INTO u (id, n) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n", verdict.Finding},
+		"lookup named for deduplication": {`isProcessed := func() { db.QueryRow("SELECT 1 FROM v WHERE id = $1", id) }; isProcessed()`, add, verdict.Finding},
+		"default value":                  {"", "UPDATE u SET n = COALESCE($2, n) WHERE id = $1", verdict.Idempotent},
+		"sum in a case":                  {"", "UPDATE u SET n = CASE WHEN $2 > 0 THEN n + 1 ELSE n END WHERE id = $1", verdict.ValueUnresolved},
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := "func apply(id string, n int) error { " + test.before + "\n_, err := db.Exec(`" + test.statement + "`, id, n); return err }" + receiver

@@ -224,18 +224,22 @@ func guardingDelete(r *cfg.Graph, at int) *ir.Node {
 // consultsStore reports whether condition a depends on stored state or on a lookup
 // of the message in a map or call.
 func (fd *Finder) consultsStore(f *ir.Func, a *ir.Branch, s ir.Sources) bool {
-	return s.Has(ir.FromStored) || a.Opaque && s.Has(ir.FromMessage|ir.FromUnknown) && !fd.isPureCall(f, a.Call-1) && !verifiesSignature(f, a)
+	return s.Has(ir.FromStored) || a.Opaque && s.Has(ir.FromMessage|ir.FromUnknown) && !fd.isPureCall(f, a.Call-1) && !fd.computesOnMessage(f, a)
 }
 
-// verifiesSignature reports whether a tests the result of a cryptographic comparison,
-// which a duplicate passes too.
-func verifiesSignature(f *ir.Func, a *ir.Branch) bool {
+// computesOnMessage reports whether a tests the result of a library function that has no
+// store to consult: a signature check, or a function of a value from the message.
+// A duplicate gets the same result.
+func (fd *Finder) computesOnMessage(f *ir.Func, a *ir.Branch) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		if b.Branch != a || len(b.Nodes) == 0 {
+		if b.Branch != a || len(b.Nodes) == 0 || slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return len(fd.checks.Accesses(f, f.Nodes[t.Node])) > 0 }) {
 			return false
 		}
-		last := f.Nodes[b.Nodes[len(b.Nodes)-1]]
-		return last != nil && strings.HasPrefix(last.Static, "crypto/")
+		n := f.Nodes[b.Nodes[len(b.Nodes)-1]]
+		if n == nil || n.Static == "" || n.Entry != nil || fd.prog.IR.Funcs[n.Static] != nil {
+			return false
+		}
+		return strings.HasPrefix(n.Static, "crypto/") || len(n.ArgLineage) > 0 && fd.tracer.Of(f, n.ArgLineage[0]).Has(ir.FromMessage) && n.Args[0] != nil && n.Args[0].Type != "Context"
 	})
 }
 
@@ -326,7 +330,7 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string) verdict.Reason
 	if IsDeclaredDedupe(n) {
 		return atCall(verdict.DeclaredGuard, n)
 	}
-	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); fd.accepts(why) {
+	if why := heuristic.DedupeName.Find(n.Text, n.Static).Reason(verdict.DedupeName); fd.accepts(why) && !fd.onlyQueries(f, n) {
 		return why.At(n.Pos.Start())
 	}
 	for _, e := range EffectsOf(n) {
@@ -343,6 +347,13 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string) verdict.Reason
 		}
 	}
 	return verdict.Reason{}
+}
+
+// onlyQueries reports whether n reads tables and accesses no other store. Whatever its
+// name, such a call guards only what a branch on its result skips.
+func (fd *Finder) onlyQueries(f *ir.Func, n *ir.Node) bool {
+	accesses := fd.checks.Accesses(f, n)
+	return len(accesses) > 0 && !slices.ContainsFunc(accesses, func(x Access) bool { return x.External || x.Op != ir.KeyGet })
 }
 
 type claimQuery struct {
