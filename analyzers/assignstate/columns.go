@@ -45,7 +45,7 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 			changing = cmp.Or(changing, set)
 		case !state && !fromMessage(set):
 			constant = cmp.Or(constant, set)
-		case !state && isTimeOrReference(set.Name):
+		case !state && heuristic.DetailColumn.Matches(set.Name): // the rank is part of the fingerprint
 			detail = cmp.Or(detail, set)
 		case !state:
 			other = set
@@ -66,13 +66,6 @@ func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignme
 	return nil, skipped.Reasons[0]
 }
 
-// isTimeOrReference ranks a column last among those of one write. It never decides
-// whether there is a finding, but the choice is part of the fingerprint.
-func isTimeOrReference(name string) bool {
-	words := heuristic.Words(name)
-	return heuristic.ReferenceColumn.Matches(name) || len(words) > 0 && slices.Contains([]string{"at", "time", "date"}, words[len(words)-1])
-}
-
 // columnExemption returns a reason if a late message is not expected to regress set.
 func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.Assignment, ev event) verdict.Reason {
 	var why verdict.Reason
@@ -90,7 +83,7 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 		why = unresolved(set)
 	case !fromMessage(set) && !state:
 		why = r.plainConstantExemption(s, set)
-	case ev.frequency == creation && (!state || mayInsert || !ev.createsOtherThan(s.table)), !state && ev.frequency == milestone:
+	case ev.frequency == creation && (!state || mayInsert || !heuristic.CreatesOtherThan(ev.name.Name, s.table)), !state && ev.frequency == milestone:
 		why = ev.name.Reason(verdict.StableValueName)
 	case mayInsert && (!fromMessage(set) && (len(o.Set) == 0 || s.replaces) || !state && ev.frequency != recurring):
 		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
@@ -260,14 +253,6 @@ const (
 type event struct {
 	frequency frequency
 	name      heuristic.Match
-}
-
-// createsOtherThan reports whether ev is named for a past creation, but not for that of
-// a row of table. ShipmentCreated is one of several events that change an order.
-func (ev event) createsOtherThan(table string) bool {
-	name := heuristic.Normalize(ev.name.Name[strings.LastIndexByte(ev.name.Name, ')')+1:])
-	entity, created := strings.CutSuffix(strings.TrimPrefix(strings.TrimPrefix(name, "on"), "handle"), "created")
-	return table != "" && created && entity != "" && !strings.Contains(name, heuristic.EntityName(table))
 }
 
 // eventOf classifies the messages of s by the event types that branches on the chain

@@ -53,3 +53,11 @@ func MayPersist(symbol string) bool {
 	host, _, hasPath := strings.Cut(symbol, "/")
 	return hasPath && strings.Contains(host, ".") && !StatelessLibrary.Matches(symbol)
 }
+
+// CreatesOtherThan reports whether event is named for a past creation, but not for that of
+// a row of table. ShipmentCreated is one of several events that change an order.
+func CreatesOtherThan(event, table string) bool {
+	name := Normalize(event[strings.LastIndexByte(event, ')')+1:])
+	entity, created := strings.CutSuffix(strings.TrimPrefix(strings.TrimPrefix(name, "on"), "handle"), "created")
+	return table != "" && created && entity != "" && !strings.Contains(name, EntityName(table))
+}

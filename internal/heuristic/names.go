@@ -25,6 +25,12 @@ func receiver(name string) string {
 // lastElement returns the part of name after the last slash.
 func lastElement(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
 
+// finalWord returns the last of the [Words] of name, if any.
+func finalWord(name string) []string {
+	words := Words(name)
+	return words[max(len(words)-1, 0):]
+}
+
 // singularParts splits a snake-case name into lower-case words without a plural s.
 func singularParts(name string) []string {
 	parts := strings.Split(strings.ToLower(name), "_")

@@ -93,6 +93,15 @@ var DomainTimeColumn = define(Rule{
 	examples: "paidat", counterexamples: "seat lastseenat deletedat",
 })
 
+// DetailColumn recognizes a time or reference, which describes a write less well than
+// its other columns.
+var DetailColumn = define(Rule{
+	ID: "detail-column", Subject: Column, Label: "a time or reference",
+	fold:     NormalizeColumn,
+	match:    patterns{suffix("id"), byParts("at time date", finalWord)},
+	examples: "paid_at OrderID", counterexamples: "seat date_format",
+})
+
 // MetadataColumn recognizes a key or diagnostic rather than state.
 var MetadataColumn = define(Rule{
 	ID: "metadata-column", Subject: Column, Label: "a key or diagnostic rather than state",

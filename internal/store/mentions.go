@@ -1,13 +1,12 @@
 package store
 
 import (
-	"bytes"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/textfile"
 )
 
@@ -82,12 +81,10 @@ func (p *Model) UsesOnlySQLite() bool {
 	sqlite := false
 	for _, dir := range p.moduleDirs() {
 		data, _ := p.prog.Files.ReadFile(filepath.Join(dir, "go.mod"), textfile.MiB) // if unreadable, it names no driver
-		if serverDriver.Match(data) {
+		if catalog.RequiresDatabaseServer(data) {
 			return false
 		}
-		sqlite = sqlite || bytes.Contains(data, []byte("sqlite"))
+		sqlite = sqlite || catalog.RequiresSQLite(data)
 	}
 	return sqlite
 }
-
-var serverDriver = regexp.MustCompile(`/(pgx|pq|pgdriver|postgres|mysql|go-mssqldb)\b`)
