@@ -11,14 +11,6 @@ var ErrorType = define(Rule{
 	examples: "AppError RestErr", counterexamples: "ErrorHandler",
 })
 
-// ErrorWrapperFunc recognizes a function that wraps an error.
-var ErrorWrapperFunc = define(Rule{
-	ID: "error-wrapper-func", Subject: Function, Label: "a function that wraps an error",
-	fold:     strings.ToLower,
-	match:    patterns{substring("wrap")},
-	examples: "Wrapf", counterexamples: "translate",
-})
-
 // NotFoundError recognizes an error for a missing item.
 var NotFoundError = define(Rule{
 	ID: "not-found-error", Subject: Variable, Label: "an error for a missing item",
@@ -70,13 +62,6 @@ var CommonMethod = define(Rule{
 	ID: "common-method", Subject: Function, Label: "a method that unrelated types share",
 	match:    patterns{exact("Close Get Set Value Error Err String Do Scan Next Delete With")},
 	examples: "Close", counterexamples: "Publish",
-})
-
-// ConstructorFunc recognizes a constructor.
-var ConstructorFunc = define(Rule{
-	ID: "constructor-func", Subject: Function, Label: "a constructor",
-	match:    patterns{camelPrefix("New new")},
-	examples: "NewPool", counterexamples: "Newsletter",
 })
 
 // DecodeFunc recognizes a function that decodes into its argument.

@@ -90,14 +90,6 @@ var BodyReader = define(Rule{
 	examples: "ShouldBindJSON ReadAll", counterexamples: "Query",
 })
 
-// SocketLibrary recognizes a library that pushes messages to browsers.
-var SocketLibrary = define(Rule{
-	ID: "socket-library", Subject: Package, Label: "a library that pushes messages to browsers",
-	fold:     strings.ToLower,
-	match:    patterns{substring("websocket melody socketio socket.io")},
-	examples: "github.com/gorilla/websocket", counterexamples: "net/http",
-})
-
 // SingleRowRead recognizes a read of one row or a scalar.
 var SingleRowRead = define(Rule{
 	ID: "single-row-read", Subject: Function, Label: "a read of one row or a scalar",

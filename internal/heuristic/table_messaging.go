@@ -95,13 +95,6 @@ var TopicField = define(Rule{
 	examples: "Topic", counterexamples: "Key",
 })
 
-// KindGetter recognizes a getter for the kind of a message.
-var KindGetter = define(Rule{
-	ID: "kind-getter", Subject: Function, Label: "a getter for the kind of a message",
-	match:    patterns{suffix("Type"), exact("Kind Topic")},
-	examples: "EventType", counterexamples: "Next",
-})
-
 // PublisherInterface recognizes an interface or field that holds a publisher.
 var PublisherInterface = define(Rule{
 	ID: "publisher-interface", Subject: Type, Label: "an interface or field that holds a publisher",

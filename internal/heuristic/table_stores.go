@@ -90,14 +90,6 @@ var IdentifierColumn = define(Rule{
 	examples: "order_id invoice_number", counterexamples: "amount",
 })
 
-// DedupeKeyColumn recognizes a key on which a duplicate insert conflicts.
-var DedupeKeyColumn = define(Rule{
-	ID: "dedupe-key-column", Subject: Column, Label: "a key on which a duplicate insert conflicts",
-	fold:     strings.ToLower,
-	match:    patterns{exact("id uuid message_id event_id delivery_id msg_id request_id"), substring("idempot dedup")},
-	examples: "ID idempotency_key", counterexamples: "user_id",
-})
-
 // StateColumn recognizes a lifecycle state, or the time at which one was reached.
 var StateColumn = define(Rule{
 	ID: "state-column", Subject: Column, Label: "a lifecycle state, or the time at which one was reached",
@@ -167,13 +159,6 @@ var WriteMethod = define(Rule{
 	examples: "Save AddItem", counterexamples: "Address Settle",
 })
 
-// EnqueueMethod recognizes a write to an outbox.
-var EnqueueMethod = define(Rule{
-	ID: "enqueue-method", Subject: Function, Label: "a write to an outbox",
-	match:    patterns{camelPrefix("Enqueue Outbox")},
-	examples: "EnqueueEvent", counterexamples: "Enqueued",
-})
-
 // OutboxMarkMethod recognizes a relay's update of an outbox row.
 var OutboxMarkMethod = define(Rule{
 	ID: "outbox-mark-method", Subject: Function, Label: "a relay's update of an outbox row",
@@ -233,13 +218,6 @@ var LockFunc = define(Rule{
 	fold:     unqualified,
 	match:    patterns{substring("Lock Mutex"), prefix("lock")},
 	examples: "mu.TryLock lockOrder", counterexamples: "Unlock Locker.Close",
-})
-
-// RandomSQLFunc recognizes a SQL function that returns a random value.
-var RandomSQLFunc = define(Rule{
-	ID: "random-sql-func", Subject: Function, Label: "a SQL function that returns a random value",
-	match:    patterns{substring("uuid"), exact("random")},
-	examples: "gen_random_uuid random", counterexamples: "lower",
 })
 
 // QueryHelperType recognizes a handle or option rather than an entity.

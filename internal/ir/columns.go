@@ -75,7 +75,7 @@ func (e *Effect) LineageOf(c sqltext.Column) *Lineage {
 	case sqltext.FromNow:
 		return &Lineage{Sources: FromNondeterministic}
 	case sqltext.FromExpr:
-		if heuristic.RandomSQLFunc.Matches(c.Ref) {
+		if c.IsRandom() {
 			return &Lineage{Sources: FromNondeterministic}
 		}
 	case sqltext.FromColumnRef:

@@ -229,8 +229,7 @@ func isKindGetter(c *ssa.CallCommon) bool {
 		return false
 	}
 	t, ok := c.Signature().Results().At(0).Type().Underlying().(*types.Basic)
-	name := c.Method.Name()
-	return ok && t.Info()&types.IsString != 0 && heuristic.KindGetter.Matches(name)
+	return ok && t.Info()&types.IsString != 0
 }
 
 // storesTo reports whether the function assigns field f of any value of the same

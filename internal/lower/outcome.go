@@ -110,7 +110,7 @@ func (b *outcomeBuilder) wrappedKey(c *ssa.Call) ir.Key {
 	if i, ok := b.nilness.WrappedParam(fn); ok {
 		return b.key(c.Call.Args[i])
 	}
-	if fn.Blocks != nil && !heuristic.ErrorWrapperFunc.Matches(fn.Name()) {
+	if fn.Blocks != nil {
 		return ir.Key{}
 	}
 	for _, a := range c.Call.Args {

@@ -124,7 +124,7 @@ func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
 }
 
 // neverPersists reports whether f and its callees avoid all code that may persist
-// the message. It sets *sends if they write to a channel or websocket.
+// the message. It sets *sends if they write to a channel.
 func (p *Index) neverPersists(f *ir.Func, seen map[string]bool, sends *bool) bool {
 	if f == nil || seen[f.Symbol] {
 		return true
@@ -137,7 +137,7 @@ func (p *Index) neverPersists(f *ir.Func, seen map[string]bool, sends *bool) boo
 		if (n.Kind == ir.NodeSend || len(n.Sent) > 0) && p.prog.Summary.HasDurableReader(n) {
 			return false
 		}
-		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0 || heuristic.SocketLibrary.Matches(n.Static)
+		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0
 		if n.Kind > ir.NodeDefer || n.Entry != nil {
 			continue
 		}

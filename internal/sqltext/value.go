@@ -36,11 +36,16 @@ func (r *reader) value(s span, own string) Column {
 	}
 	if c.From == FromExpr && c.Ref == "" {
 		c.Ref = r.maker(s)
-if own != "" && r.coalesces(s) && r.own(s, own) {
-c.Ref = FillsNull
-}
-}
+		if own != "" && r.coalesces(s) && r.own(s, own) {
+			c.Ref = FillsNull
+		}
+	}
 	return c
+}
+
+// IsRandom reports whether c calls a function that generates a UUID or a random number.
+func (c Column) IsRandom() bool {
+	return c.From == FromExpr && (strings.Contains(c.Ref, "uuid") || c.Ref == "random")
 }
 
 // FillsNull is the Ref of COALESCE(column, x), which sets the column only while it is null.

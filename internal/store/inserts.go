@@ -188,7 +188,7 @@ func stabilityOfColumn(e *ir.Effect, c sqltext.Column, a Resolver) keyStability 
 	case sqltext.FromNull:
 		return keyMissing
 	case sqltext.FromExpr:
-		if strings.Contains(c.Ref, "uuid") {
+		if c.IsRandom() {
 			return keyFresh
 		}
 		return keyUnknown
@@ -341,7 +341,8 @@ func (p *Model) RegeneratedKey(a *valueflow.Tracer, path []ir.Call, e *ir.Effect
 	}
 	column := ""
 	for _, c := range s.Set {
-		if heuristic.DedupeKeyColumn.Matches(c.Name) && isGeneratedWithin(a, path, e.LineageOf(c)) {
+		isKey := heuristic.PrimaryKeyColumn.Matches(c.Name) || heuristic.MessageIDColumn.Matches(c.Name) || heuristic.DedupeName.Matches(c.Name)
+		if isKey && isGeneratedWithin(a, path, e.LineageOf(c)) {
 			column = c.Name
 		}
 	}

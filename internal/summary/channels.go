@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
@@ -138,7 +137,7 @@ func (p *Table) dropTokenChannels() {
 		for s := range gives[k] {
 			if takes[k][s] {
 				back++
-			} else if !heuristic.ConstructorFunc.Matches(p.prog.Funcs[s].Name) {
+			} else if f := p.prog.Funcs[s]; f.Method || !slices.ContainsFunc(f.Results, func(t string) bool { return t != "error" }) { // not a constructor
 				back = -len(gives[k])
 			}
 		}

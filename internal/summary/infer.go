@@ -66,8 +66,6 @@ func EffectByName(n *ir.Node) *ir.Effect {
 		e := &ir.Effect{Kind: catalog.RunInTx, Handle: recv, Func: funcArg(n), TxParam: catalog.NoArg, CtxParam: catalog.NoArg}
 		setCallbackParams(e)
 		return e
-	case heuristic.StoreInterface.Matches(owner) && heuristic.EnqueueMethod.Matches(verb):
-		return &ir.Effect{Kind: catalog.OutboxWrite, Handle: recv, Class: recv.Class}
 	case heuristic.PublisherInterface.Matches(owner) &&
 		heuristic.PublishMethod.Matches(verb):
 		return &ir.Effect{Kind: catalog.Publish, Handle: recv}
