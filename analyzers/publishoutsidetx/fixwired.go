@@ -61,9 +61,37 @@ func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []findi
 		if i > 0 {
 			assumptions = append(assumptions, "the event is not needed for the earlier writes, which still commit separately")
 		}
+		if later := trailingWrites(publish.File, stmts[len(stmts)-1]); later != nil {
+			line := strconv.Itoa(publish.Fset.Position(later[0].Pos()).Line)
+			assumptions = append(assumptions, "the event does not announce the write on line "+line+", which still commits after it")
+		}
 		return change.Unsafe("commit the change and its outbox message in one transaction", assumptions...)
 	}
 	return declineRegion(reason)
+}
+
+// trailingWrites returns the statements below last that write, unless a publish follows too.
+func trailingWrites(f *fix.File, last ast.Stmt) (writes []ast.Stmt) {
+	list, i := f.Enclosing(last).Block()
+	for _, s := range list[min(i+1, len(list)):] {
+		effects := mainEffects(f, s)
+		if effects.Any(fix.Publishes) {
+			return nil
+		}
+		if effects.Any(fix.WritesStore) {
+			writes = append(writes, s)
+		}
+	}
+	return writes
+}
+
+// announces reports whether publish seems to be about a later write: it passes a variable
+// that the later write uses and the earlier one does not.
+func announces(publish *fix.Site, earlier, later ast.Stmt) bool {
+	return slices.ContainsFunc(publish.Call.Args, func(arg ast.Expr) bool {
+		v, ok := publish.Info.Uses[fix.Root(arg)].(*types.Var)
+		return ok && !fix.IsContext(v.Type()) && fix.Mentions(later, v.Name()) && !fix.Mentions(earlier, v.Name())
+	})
 }
 
 // pairedCall returns the write or commit that f pairs with its publish, or nil if that is
@@ -156,7 +184,8 @@ func mayHaveEnded(publish *fix.Site, tx *types.Var) bool {
 
 // regions returns the runs of statements that can share a transaction, longest first.
 // Each ends with the last publish before the next write, so that the findings for one
-// change have the same fix. They differ in how many earlier writes they include.
+// change have the same fix, or with the last write that the publish announces. They differ
+// in how many earlier writes they include.
 func regions(write, publish *fix.Site) [][]ast.Stmt {
 	from, to := transactionSpan(write)
 	list, first, last := commonBlock(publish, from, max(to, publish.Call.Pos()))
@@ -170,6 +199,14 @@ func regions(write, publish *fix.Site) [][]ast.Stmt {
 		}
 		if effects.Any(fix.Publishes) || i == last+1 && consumesError(publish.File, list[i]) {
 			last = i
+		}
+	}
+	paired := slices.IndexFunc(list, func(s ast.Stmt) bool { return to < s.End() })
+	for _, later := range trailingWrites(publish.File, list[last]) {
+		if announces(publish, &ast.BlockStmt{List: list[first : paired+1]}, later) {
+			if last = slices.Index(list, later); last+1 < len(list) && consumesError(publish.File, list[last+1]) {
+				last++
+			}
 		}
 	}
 	out := [][]ast.Stmt{list[first : last+1]}

@@ -40,15 +40,15 @@ func (m *module) opensPool(x ast.Expr) bool {
 // startRelays starts a relay on the pools that calls write to, in the programs that
 // contain the publishes.
 func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
-	var programs callgraph.BinarySet
+	var programs, started callgraph.BinarySet
 	for _, call := range publishes {
 		programs = programs.Or(p.programs(call))
 	}
 	starts := p.outboxCalls("Start")
 	for _, start := range starts {
-		programs = programs.AndNot(p.programs(start))
+		started = started.Or(p.programs(start))
 	}
-	if programs.IsEmpty() && len(starts) > 0 {
+	if programs = programs.AndNot(started); programs.IsEmpty() && len(starts) > 0 {
 		return
 	}
 	t := p.tracePools(calls)
@@ -57,7 +57,7 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 	p.plan.DB = databaseOf(pools)
 	for _, pool := range pools {
 		for _, site := range p.outermost(pool, t, programs, map[*types.Func]bool{}) {
-			if p.canFollow(site) && !p.isReplica(site) {
+			if p.canFollow(site) && !p.isReplica(site) && !p.programs(site).Intersects(started) {
 				sites[site] = true
 			}
 		}

@@ -113,8 +113,14 @@ func testCallSiteHazards(t *testing.T, tool string) {
 		return string(out)
 	}
 	patch := diff("1")
-	if want := "+\toutbox.AfterCommit(txCtx, func() {\n+\t\tevict(ctx, id)\n"; strings.Count(patch, want) != 1 {
-		t.Errorf("want %q once in:\n%s", want, patch)
+	for _, want := range []string{
+		"+\toutbox.AfterCommit(txCtx, func() {\n+\t\tevict(ctx, id)\n",
+		"h.Insert(txCtx, announced)",
+		"does not announce the write on line",
+	} {
+		if strings.Count(patch, want) != 1 {
+			t.Errorf("want %q once in:\n%s", want, patch)
+		}
 	}
 	if again := diff("4"); again != patch {
 		t.Errorf("the fixes differ between runs:\n%s\nand:\n%s", patch, again)

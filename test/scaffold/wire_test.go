@@ -138,3 +138,31 @@ func TestWiringWritesNothing(t *testing.T) {
 		}
 	}
 }
+
+// TestWiringSharedPool wires two programs that open their pools with one function. Only one
+// publishes, and a second run must not start a relay for the other.
+func TestWiringSharedPool(t *testing.T) {
+	tool, dir := build(t), module(t)
+	for file, pkg := range map[string]string{"bus.go": "bus", "sql.go": "store"} {
+		install(t, filepath.Join(dir, pkg), "callsites/"+file, "func Open(dsn string) (*Store, error)",
+			"func New(db *sql.DB) *Store { return &Store{db} }\n\nfunc Open(dsn string) (*sql.DB, error)", "&Store{db: db}", "db")
+	}
+	for name, use := range map[string]string{"api": "store.New(db).Scope(nil, events)", "probe": "println(db, events)"} {
+		write(t, filepath.Join(dir, name, "main.go"), `package main
+import (
+	"example.com/written/bus"
+	"example.com/written/store"
+)
+func main() {
+	db, _ := store.Open("")
+	events, _ := bus.Connect("")
+	`+use+"\n}\n")
+	}
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	if source := read(t, filepath.Join(dir, "api", "main.go")); !strings.Contains(source, "outbox.Start(") {
+		t.Errorf("the relay is not started in:\n%s", source)
+	}
+	if out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire"); !strings.HasSuffix(out, "Nothing to change.\n") {
+		t.Errorf("second run:\n%s", out)
+	}
+}

@@ -83,7 +83,7 @@ func (x *exits) leave(list []ast.Stmt) {
 	end := 0
 	for i, s := range list {
 		effects := x.EffectsOf(s)
-		if check := errorCheck(x.File, s); effects.Any(fix.Publishes|fix.Transacts) || x.inTx && effects.Any(storeEffects) || i > 0 && i == end && check != nil && check.Init == nil {
+		if check := errorCheck(x.File, s); effects.Any(fix.Publishes|fix.Transacts) || (x.inTx || list[0] == x.region[0]) && effects.Any(storeEffects) || i > 0 && i == end && check != nil && check.Init == nil {
 			end = i + 1
 		}
 	}
