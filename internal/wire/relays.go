@@ -52,6 +52,9 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 		return
 	}
 	t := p.tracePools(calls)
+	if len(t.constructors) == 0 && p.startHeld(t, programs) {
+		return
+	}
 	sites := map[ast.Expr]bool{}
 	pools := p.choosePools(t, programs)
 	p.plan.DB = databaseOf(pools)
@@ -66,14 +69,19 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 		p.note(p.position(publishes[0]), fmt.Sprintf("the relay is not started, because no pool of database/sql, pgx, sqlx, gorm or bun was found for this publish. "+
 			"Add these lines where the program opens it:\n    %[1]s.Start(db)\n    defer %[1]s.Stop()", p.outbox.Package))
 	}
-	stopped := map[*ast.FuncDecl]bool{}
 	for _, site := range p.sorted(sites) {
 		p.follow(site, "db", func(db string) string { return fmt.Sprintf("%s.Start(%s)", p.outboxName(site), db) })
 		if p.inLoop(site) {
 			p.note(p.position(site), "a relay is started for each pool that this loop opens. Apply the outbox migration to each of their databases.")
 		}
 	}
-	for _, site := range p.sorted(sites) {
+	p.stopRelays(p.sorted(sites), programs)
+}
+
+// stopRelays defers Stop in the owners of the pools that sites open.
+func (p *planner) stopRelays(sites []ast.Expr, programs callgraph.BinarySet) {
+	stopped := map[*ast.FuncDecl]bool{}
+	for _, site := range sites {
 		for _, owner := range p.owners(site, programs) {
 			if !stopped[owner] && owner.Body != nil && p.file(owner) != nil {
 				stopped[owner] = true
@@ -142,7 +150,12 @@ func (p *planner) choosePools(t *trace, programs callgraph.BinarySet) []ast.Expr
 // unlike one for migrations.
 func (m *module) mayOutlive(x ast.Expr) bool {
 	fn := m.funcOf(x)
-	return fn != nil && (fn.Name() == "main" || fn.Signature().Results().Len() > 0 && !fix.IsError(fn.Signature().Results().At(0).Type()))
+	if fn == nil || fn.Signature().Results().Len() == 0 {
+		return fn != nil && fn.Name() == "main"
+	}
+	result := fn.Signature().Results().At(0).Type()
+	_, isStatus := result.Underlying().(*types.Basic)
+	return !isStatus && !fix.IsError(result)
 }
 
 var dialects = map[string]*regexp.Regexp{"postgres": names(".*(postgres|pgx|pgdialect).*"), "mysql": names(".*mysql.*"), "sqlite": names(".*sqlite.*")}

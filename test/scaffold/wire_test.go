@@ -166,3 +166,20 @@ func main() {
 		t.Errorf("second run:\n%s", out)
 	}
 }
+
+// TestWiringHeldPool wires a program whose pool is opened by another module. The only pool that
+// the program opens itself is for migrations, and must not get the relay.
+func TestWiringHeldPool(t *testing.T) {
+	tool, dir := build(t), module(t)
+	install(t, dir, "held/main.go")
+	install(t, filepath.Join(dir, "bus"), "callsites/bus.go")
+	install(t, filepath.Join(dir, "platform"), "held/platform.go")
+	write(t, filepath.Join(dir, "platform", "go.mod"), "module example.com/platform\n")
+	run(t, dir, nil, "go", "mod", "edit", "-require=example.com/platform@v0.0.0", "-replace=example.com/platform=./platform")
+	out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	source := strings.Join(strings.Fields(read(t, filepath.Join(dir, "main.go"))), " ")
+	want := "store.Wait() if pool := store.Pools().Writer.DB; pool != nil { outbox.Start(pool) } defer outbox.Stop()"
+	if !strings.Contains(source, want) || strings.Count(source, "outbox.Start") != 1 {
+		t.Errorf("want only %s in:\n%s\n%s", want, source, out)
+	}
+}
