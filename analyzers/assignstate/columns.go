@@ -205,7 +205,7 @@ func fromMessage(set *valueflow.Assignment) bool {
 // on the message, rather than only on stored data or a running total.
 func (r *rule) selectedByMessage(s *candidate, set *valueflow.Assignment) bool {
 	f := set.Func
-	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil }) {
+	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.DataTest() != nil }) {
 		f = s.call().Func
 	}
 	return !r.guards.BranchesOnTotal(&s.chain, f) && (r.guards.BranchesOn(&s.chain, f, ir.FromMessage) || !r.guards.BranchesOn(&s.chain, f, ir.FromStored))

@@ -87,7 +87,7 @@ func (a *assessment) mayBlockRedelivery(w paths.Witness) bool {
 // a value from the message, so that only the first message is meant to count.
 func (a *assessment) setsOutcome(w paths.Witness) bool {
 	g := a.check
-	b := g.Func.Blocks[g.Block].Branch
+	b := g.Func.Blocks[g.Block].DataTest()
 	return b != nil && len(b.Consts) == 1 && b.Op == [2]string{"!=", "=="}[g.Skip] &&
 		slices.ContainsFunc(a.assignments(w), func(set valueflow.Assignment) bool { return set.From&^ir.FromConst == ir.FromMessage })
 }

@@ -251,7 +251,7 @@ func failsUnlessCanceled(at paths.Frame) bool {
 	}
 	return cfg.MayFollowError(f, at.Node, func(n *ir.Node) bool {
 		return n.Kind == ir.NodeReturn && slices.Contains(cfg.Sources(f, n.Err.Key), at.Node) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(n), func(d cfg.Decision) bool {
-			return d.Cond != nil && d.Outcome() == ir.No && slices.ContainsFunc(cfg.Sources(f, d.Cond.Key), testsContext)
+			return d.Outcome() == ir.No && slices.ContainsFunc(cfg.Sources(f, d.If.Key), testsContext)
 		})
 	})
 }
@@ -302,7 +302,7 @@ func (r rule) isRequiredRead(read paths.Witness) bool {
 	at := read.Depth()
 	if f, n := read.Path[at].Func, read.Path[at].Node; r.checks.TestsErrorKind(f, n) && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
 		return m != nil && r.doesWork(paths.Frame{Func: f, Node: m}) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(m), func(d cfg.Decision) bool {
-			return d.RequiresError() && slices.Contains(cfg.Sources(f, d.Cond.Key), n)
+			return d.RequiresError() && slices.Contains(cfg.Sources(f, d.If.Key), n)
 		})
 	}) {
 		return false // a missing row has handling of its own, which may be what failed

@@ -258,10 +258,10 @@ func belongsTo(key ir.RetryOption, at paths.Frame, sameKind func(*ir.Node) bool)
 func (x *call) opaqueGuard() verdict.Reason {
 	for _, l := range x.Path {
 		for _, d := range cfg.NewGraph(l.Func).Decisions(l.Node) {
-			if d.Cond == nil || !d.Cond.Key.Bool {
+			if d.If == nil || !d.If.Key.Bool {
 				continue
 			}
-			for _, n := range cfg.Sources(l.Func, d.Cond.Key) {
+			for _, n := range cfg.Sources(l.Func, d.If.Key) {
 				if x.pass.Unresolved(paths.Frame{Func: l.Func, Node: n}).IsValid() {
 					return verdict.PossibleGuard.With(n.Text).At(n.Pos.Start())
 				}

@@ -144,7 +144,7 @@ func (c *checker) checkLoop(at paths.Frame) {
 			// A select without a default ends in a block that only panics.
 			return !cfg.InLoop(f, to, head) && len(f.Blocks[to].Succs)+len(f.Blocks[to].Nodes) > 0
 		})
-		onSuccess := b.Cond != nil && b.Cond.Key == ir.Key{Kind: 'c', Index: at.Node.ID} && !classifiesError(&b)
+		onSuccess := b.If.TestsErrorOf(at.Node) && !classifiesError(&b)
 		if exits && !onSuccess && !testsShutdown(f, &b) {
 			return // the loop can give up
 		}

@@ -32,27 +32,27 @@ func (c *checker) triggerOf(chain *paths.Chain) trigger {
 	for level, l := range slices.Backward(chain.Path) {
 		var failed []paths.Frame
 		for _, d := range cfg.NewGraph(l.Func).Decisions(l.Node) {
-			switch isError := d.Cond != nil && d.Cond.Key.Kind != 0 && !d.Cond.Key.Bool; {
+			switch isError := d.If.TestsError(); {
 			case testsShutdown(l.Func, d.Block):
-				t.onShutdown = t.onShutdown || d.ContextDone && d.Side == 0 || d.Outcome() == ir.Yes
-			case isError && slices.ContainsFunc(cfg.Sources(l.Func, d.Cond.Key), isReceive): // there is no message yet
+				t.onShutdown = t.onShutdown || d.If.Is(ir.TestsContextDone) && d.Side == 0 || d.Outcome() == ir.Yes
+			case isError && slices.ContainsFunc(cfg.Sources(l.Func, d.If.Key), isReceive): // there is no message yet
 			case classifiesError(d.Block):
 				t.conditional, t.onFailure = true, t.onFailure || d.RequiresError()
 			case d.RequiresError():
 				// After a second failure, such as that of a dead letter, a requeue is the last resort.
 				t.conditional, t.onFailure, failed = t.conditional || len(failed) > 0, true, nil
-				for _, n := range cfg.Sources(l.Func, d.Cond.Key) {
+				for _, n := range cfg.Sources(l.Func, d.If.Key) {
 					failed = append(failed, paths.Frame{Func: l.Func, Node: n})
 				}
 			case isError:
 			default:
 				// Any further choice after a failure may separate permanent errors.
 				t.conditional = t.conditional || len(failed) > 0 || level > 0 && slices.ContainsFunc(l.Func.Params, func(p ir.Param) bool { return p.Type == "error" })
-				if b := d.Branch; b != nil && b.Op != "==" && b.Op != "!=" && b.Found == ir.SideEither {
+				if b := d.DataTest(); b != nil && b.Op != "==" && b.Op != "!=" && b.Found == ir.SideEither {
 					t.conditional = t.conditional || b.Op != ""
 					t.onMessage = t.onMessage || chain.UpTo(l.Func).Sources(b.From).Has(ir.FromMessage)
 				} else if b != nil && b.Op == "==" && d.Side == 1 { // the default of a switch
-					for _, test := range d.CallTests {
+					for _, test := range d.CallTests() {
 						if n := l.Func.Nodes[test.Node]; n != nil && n.CallsFuncValue() {
 							results = append(results, paths.Frame{Func: l.Func, Node: n})
 						}
@@ -78,14 +78,13 @@ func isReceive(n *ir.Node) bool {
 
 // classifiesError reports whether b tests for a particular error.
 func classifiesError(b *ir.Block) bool {
-	c := b.Cond
-	return slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return t.Kind == ir.TestsErrorKind }) ||
-		c != nil && c.Key.Kind != 0 && !c.Key.Bool && (c.Kind || c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
+	return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Kind == ir.TestsErrorKind }) ||
+		b.If.TestsError() && b.If.SideWith(ir.No) < 0
 }
 
 // testsShutdown reports whether b tests if a context is done.
 func testsShutdown(f *ir.Func, b *ir.Block) bool {
-	return b.ContextDone || b.Cond != nil && slices.ContainsFunc(cfg.Sources(f, b.Cond.Key), func(n *ir.Node) bool { return n.Iface == "context.Context" })
+	return b.If.Is(ir.TestsContextDone) || b.If != nil && slices.ContainsFunc(cfg.Sources(f, b.If.Key), func(n *ir.Node) bool { return n.Iface == "context.Context" })
 }
 
 // permanentFailure returns a cause of t that can fail in every attempt, or nil: it decodes the

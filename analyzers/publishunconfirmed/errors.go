@@ -155,10 +155,10 @@ func (c *checker) reactionTo(f *ir.Func, n *ir.Node) reaction {
 	g, result, logged := cfg.NewGraph(f), logs, false
 	for test, block := range f.Blocks {
 		errorSide := cfg.ErrorSide(f, test)
-		if errorSide < 0 || block.Cond.Key != (ir.Key{Kind: 'c', Index: n.ID}) && !slices.ContainsFunc(block.CallTests, func(t ir.CallTest) bool { return t.Node == n.ID }) {
+		if errorSide < 0 || !block.If.TestsErrorOf(n) && !slices.ContainsFunc(block.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID }) {
 			continue
 		}
-		if block.RecordsFailure {
+		if block.If.RecordsFailure {
 			result = max(result, differs)
 		}
 		for b := range f.Blocks {

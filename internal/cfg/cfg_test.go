@@ -104,7 +104,7 @@ func TestSolverMatchesSearch(t *testing.T) {
 		f := &ir.Func{Blocks: make([]ir.Block, 1+random.IntN(150))}
 		for i := range f.Blocks {
 			f.Nodes = append(f.Nodes, &ir.Node{ID: i})
-			f.Blocks[i] = ir.Block{Nodes: []int{i}, Predicate: ir.Predicate{Cond: &ir.Cond{Key: ir.Key{Kind: 'a', Index: i}}}}
+			f.Blocks[i] = ir.Block{Nodes: []int{i}, If: &ir.Predicate{Key: ir.Key{Kind: 'a', Index: i}}}
 			for range random.IntN(4) {
 				f.Blocks[i].Succs = append(f.Blocks[i].Succs, random.IntN(len(f.Blocks)))
 			}
@@ -117,7 +117,7 @@ func TestSolverMatchesSearch(t *testing.T) {
 				if from != to && g.Before(f.Nodes[from], f.Nodes[to]) != want {
 					t.Fatalf("Before(%d, %d) = %t", from, to, !want)
 				}
-				if live[from].In.Has(f.Blocks[to].Cond.Key) != want {
+				if live[from].In.Has(f.Blocks[to].If.Key) != want {
 					t.Fatalf("liveness in block %d of the key read in block %d = %t", from, to, !want)
 				}
 			}

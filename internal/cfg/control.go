@@ -28,15 +28,15 @@ func (g *Graph) Decisions(n *ir.Node) []Decision {
 
 // Outcome returns the state of the tested error or bool on the required side.
 func (d Decision) Outcome() ir.Outcome {
-	if d.Cond == nil || d.Cond.Value != nil {
+	if d.If == nil || d.If.Handle != nil {
 		return ir.Unknown
 	}
-	return [2]ir.Outcome{d.Cond.OnTrue, d.Cond.OnFalse}[d.Side]
+	return d.If.Outcome(d.Side)
 }
 
 // RequiresError reports whether the node runs only if the tested error is not nil.
 func (d Decision) RequiresError() bool {
-	return d.Dominates && d.Outcome() == ir.Yes && d.Cond.Key.Kind != 0 && !d.Cond.Key.Bool
+	return d.Dominates && d.Outcome() == ir.Yes && d.If.TestsError()
 }
 
 // OnErrorPath reports whether one of the calls runs only after an error in its function.
@@ -44,7 +44,7 @@ func (d Decision) RequiresError() bool {
 func OnErrorPath(calls []ir.Call) bool {
 	return slices.ContainsFunc(calls, func(c ir.Call) bool {
 		return slices.ContainsFunc(NewGraph(c.Func).Decisions(c.Node), func(d Decision) bool {
-			return d.RequiresError() && (d.Cond.OnTrue == ir.No || d.Cond.OnFalse == ir.No)
+			return d.RequiresError() && d.If.SideWith(ir.No) >= 0
 		})
 	})
 }

@@ -16,7 +16,7 @@ func MustSucceed(f *ir.Func, n *ir.Node) bool {
 func MustCall(f *ir.Func, n *ir.Node) bool {
 	return !maySucceedWithout(f, n, func(block int) []int {
 		b := &f.Blocks[block]
-		returnsTested := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Key == b.Cond.Key }
+		returnsTested := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Key == b.If.Key }
 		if side := ErrorSide(f, block); side >= 0 && HasNode(f, b.Succs[side], returnsTested) {
 			return []int{b.Succs[1-side]} // skip "if err != nil { return err }"
 		}
@@ -60,10 +60,7 @@ func returnsNewError(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.
 // error of n lead to a common call within the current loop iteration.
 func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
 	home := f.BlockOf(n)
-	test := slices.IndexFunc(f.Blocks, func(b ir.Block) bool {
-		c := b.Cond
-		return c != nil && c.Key == ir.Key{Kind: 'c', Index: n.ID} && len(b.Succs) == 2 && c.OnTrue != ir.Unknown && c.OnFalse != ir.Unknown
-	})
+	test := slices.IndexFunc(f.Blocks, func(b ir.Block) bool { return b.If.TestsErrorOf(n) && b.If.SideWith(ir.No) >= 0 })
 	if home < 0 || test < 0 {
 		return false
 	}
@@ -113,7 +110,7 @@ func StopsRedelivery(f *ir.Func, n *ir.Node) bool {
 func errorBlocks(f *ir.Func, n *ir.Node) []int {
 	var out []int
 	for i := range f.Blocks {
-		for _, a := range f.Blocks[i].CallTests {
+		for _, a := range f.Blocks[i].CallTests() {
 			if a.Node != n.ID && !f.Nodes[a.Node].IsCalledOnResult(n.ID) || len(f.Blocks[i].Succs) != 2 {
 				continue
 			}
@@ -134,15 +131,8 @@ func errorBlocks(f *ir.Func, n *ir.Node) []int {
 // ErrorSide returns the side of block on which an error is non-nil, or -1 if the
 // block has no such test.
 func ErrorSide(f *ir.Func, block int) int {
-	b := &f.Blocks[block]
-	if b.Cond == nil || len(b.Succs) != 2 || b.Cond.Key.Kind == 0 || b.Cond.Key.Bool || b.Cond.Kind || b.Cond.Text {
-		return -1
-	}
-	switch {
-	case b.Cond.OnTrue == ir.Yes:
-		return 0
-	case b.Cond.OnFalse == ir.Yes:
-		return 1
+	if p := f.Blocks[block].If; p.TestsError() && !p.Is(ir.TestsErrorCode, ir.TestsErrorText) {
+		return p.SideWith(ir.Yes)
 	}
 	return -1
 }
@@ -153,8 +143,8 @@ func OutcomesOnEdge(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
 	known := map[ir.Key]ir.Outcome{}
 	for at, i := from, succ; ; {
 		b := &f.Blocks[at]
-		if c := b.Cond; c != nil && c.Key.Kind != 0 && len(b.Succs) == 2 {
-			if o := [2]ir.Outcome{c.OnTrue, c.OnFalse}[i]; o != ir.Unknown && known[c.Key] == ir.Unknown {
+		if c := b.If; c != nil && c.Key.Kind != 0 {
+			if o := c.Outcome(i); o != ir.Unknown && known[c.Key] == ir.Unknown {
 				known[c.Key] = o
 			}
 		}

@@ -113,9 +113,9 @@ func (g *Graph) RequiredSide(branch, to int) int {
 
 // SkippingBranch returns the first branch that satisfies match and bypasses block
 // at when the record that it tests is found, or nil.
-func (g *Graph) SkippingBranch(at int, match func(*ir.Branch) bool) *ir.Branch {
+func (g *Graph) SkippingBranch(at int, match func(*ir.Predicate) bool) *ir.Predicate {
 	for i := range g.Func.Blocks {
-		b := g.Func.Blocks[i].Branch
+		b := g.Func.Blocks[i].DataTest()
 		if b == nil {
 			continue
 		}
@@ -128,7 +128,7 @@ func (g *Graph) SkippingBranch(at int, match func(*ir.Branch) bool) *ir.Branch {
 
 // MayBeFoundSide reports whether b may take the given side because the record
 // that it tests exists.
-func MayBeFoundSide(b *ir.Branch, side int) bool {
+func MayBeFoundSide(b *ir.Predicate, side int) bool {
 	return b.Found == ir.SideEither || b.Found == ir.SideTrue && side == 0 || b.Found == ir.SideFalse && side == 1
 }
 

@@ -88,11 +88,11 @@ type liveness struct {
 // index records the keys that b reads. Blocks must be indexed in order.
 func (l *liveness) index(b *ir.Block) {
 	var tested KeySet
-	if b.Cond != nil {
-		tested = l.keysIn(b.Cond.Value).with(b.Cond.Key)
+	if b.If != nil {
+		tested = l.keysIn(b.If.Handle).with(b.If.Key)
 	}
-	if b.Case != nil && len(b.Case.Others) > 0 {
-		tested = tested.with(b.Case.Key)
+	if b.If != nil && len(b.If.Excludes) > 0 {
+		tested = tested.with(b.If.Case)
 	}
 	l.tested = append(l.tested, tested)
 	isLocal := func(k ir.Key) bool { return k.Kind != 'f' }

@@ -20,18 +20,11 @@ func RetryBlocks(f *ir.Func, n *ir.Node) []int {
 	head := InnermostLoop(f, at)
 	for i := range f.Blocks {
 		b := &f.Blocks[i]
-		c := b.Cond
-		if c == nil || c.Kind || len(b.Succs) != 2 || c.Key != (ir.Key{Kind: 'c', Index: n.ID}) {
+		side := b.If.SideWith(ir.No)
+		if !b.If.TestsErrorOf(n) || side < 0 { // a test for one specific error has no such side
 			continue
 		}
-		good, bad := b.Succs[0], b.Succs[1]
-		switch ir.No {
-		case c.OnTrue:
-		case c.OnFalse:
-			good, bad = bad, good
-		default:
-			continue // a test for one specific error
-		}
+		good, bad := b.Succs[side], b.Succs[1-side]
 		if !slices.Contains(f.Blocks[good].Loops, head) && slices.Contains(f.Blocks[bad].Loops, head) {
 			out = append(out, bad)
 		}
@@ -56,12 +49,12 @@ func InLoop(f *ir.Func, block, head int) bool { return slices.Contains(f.Blocks[
 // condition variable to false.
 func EndsLoop(f *ir.Func, head, from int) bool {
 	b := &f.Blocks[head]
-	if b.Cond == nil || b.Cond.Key.Kind != 'p' || b.Cond.OnTrue != ir.Yes {
+	if b.If == nil || b.If.Key.Kind != 'p' || b.If.Outcome(0) != ir.Yes {
 		return false
 	}
 	i := slices.Index(b.Preds, from)
 	for _, phi := range b.Phis {
-		if phi.Key == b.Cond.Key && i >= 0 && i < len(phi.From) {
+		if phi.Key == b.If.Key && i >= 0 && i < len(phi.From) {
 			return phi.From[i].Key.Kind == 0 && phi.From[i].Const == ir.No
 		}
 	}

@@ -91,11 +91,7 @@ func (s errorSet) afterPhis(b *ir.Block, pred int) errorSet {
 
 // allowsEdge reports whether the condition of b can lead to block to.
 func (s errorSet) allowsEdge(b *ir.Block, to int) bool {
-	c := b.Cond
-	if c == nil || len(b.Succs) != 2 || c.Value != nil || !s[c.Key] {
-		return true
-	}
-	return b.Succs[0] == to && c.OnTrue != ir.No || b.Succs[1] == to && c.OnFalse != ir.No
+	return b.If.SideWith(ir.No) < 0 || !s[b.If.Key] || b.Succs[b.If.SideWith(ir.Yes)] == to
 }
 
 // errorLattice merges errorSets by intersection.

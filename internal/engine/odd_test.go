@@ -75,7 +75,7 @@ func Walk(db *sql.DB) error {
 // TestPrunedCall: the graphs of other packages keep no calls that do nothing, and a branch
 // may ask what such a call has returned.
 func TestPrunedCall(t *testing.T) {
-	f := &ir.Func{Symbol: "p.F", Nodes: []*ir.Node{nil}, Blocks: []ir.Block{{Succs: []int{1, 2}, Predicate: ir.Predicate{CallTests: []ir.CallTest{{Node: 0}}}}, {}, {}}}
+	f := &ir.Func{Symbol: "p.F", Nodes: []*ir.Node{nil}, Blocks: []ir.Block{{Succs: []int{1, 2}, If: &ir.Predicate{Calls: []ir.CallTest{{Node: 0}}}}, {}, {}}}
 	p := newStack(t).run("example.com/m/pruned", "package pruned\n")
 	if gates := guard.NewChecks(p.Program).In(f); len(gates) > 0 {
 		t.Errorf("%d gates", len(gates))

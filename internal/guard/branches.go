@@ -16,7 +16,7 @@ func (fd *Finder) EventTypes(chain *paths.Chain, level int) []string {
 	g, at := fd.graph(l.Func), chain.UpTo(l.Func)
 	n := g.BlockOf(l.Node)
 	match := func(b *ir.Block) bool {
-		return b.Branch != nil && b.Branch.Op == "==" && len(b.Branch.Consts) == 1 && at.Sources(b.Branch.From).Has(ir.FromMessage)
+		return b.DataTest() != nil && b.If.Op == "==" && len(b.If.Consts) == 1 && at.Sources(b.If.From).Has(ir.FromMessage)
 	}
 	var out []string
 	for c := range l.Func.Blocks {
@@ -25,8 +25,8 @@ func (fd *Finder) EventTypes(chain *paths.Chain, level int) []string {
 			continue
 		}
 		for i := range l.Func.Blocks { // case "a", "b":
-			if x := &l.Func.Blocks[i]; len(x.Succs) == 2 && x.Succs[0] == b.Succs[0] && match(x) && !slices.Contains(out, x.Branch.Consts[0]) {
-				out = append(out, x.Branch.Consts[0])
+			if x := &l.Func.Blocks[i]; len(x.Succs) == 2 && x.Succs[0] == b.Succs[0] && match(x) && !slices.Contains(out, x.If.Consts[0]) {
+				out = append(out, x.If.Consts[0])
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func SameTopic(a, b *paths.Chain) bool {
 		}
 		if x.Node != y.Node {
 			g := cfg.NewGraph(x.Func)
-			return !separatedBy(g, g.BlockOf(x.Node), g.BlockOf(y.Node), func(c int) bool { f := x.Func.Blocks[c].Branch; return f != nil && f.Topic })
+			return !separatedBy(g, g.BlockOf(x.Node), g.BlockOf(y.Node), func(c int) bool { f := x.Func.Blocks[c].DataTest(); return f != nil && f.Topic })
 		}
 	}
 	return true
@@ -74,7 +74,7 @@ func (fd *Finder) RecordsFailure(chain *paths.Chain) bool {
 		g := fd.graph(l.Func)
 		at := g.BlockOf(l.Node)
 		for c := range l.Func.Blocks {
-			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && fd.isWorkOutcome(l.Func, l.Func.Blocks[c].Cond.Key) {
+			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && fd.isWorkOutcome(l.Func, l.Func.Blocks[c].If.Key) {
 				return true
 			}
 		}
@@ -91,10 +91,10 @@ func (fd *Finder) BranchesOnRemoteState(chain *paths.Chain) bool {
 		n := g.BlockOf(l.Node)
 		for c := range l.Func.Blocks {
 			b := &l.Func.Blocks[c]
-			if b.Branch == nil || g.RequiredSide(c, n) < 0 {
+			if b.DataTest() == nil || g.RequiredSide(c, n) < 0 {
 				continue
 			}
-			if at.Sources(b.Branch.From).Has(ir.FromRemote) && len(b.Branch.Consts) > 0 {
+			if at.Sources(b.If.From).Has(ir.FromRemote) && len(b.If.Consts) > 0 {
 				return true
 			}
 		}
@@ -143,12 +143,12 @@ func separatedBy(r *cfg.Graph, x, y int, match func(block int) bool) bool {
 func (fd *Finder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
 	at := chain.UpTo(f)
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.Branch != nil && len(at.Sums(b.Branch.From)) > 0
+		return b.DataTest() != nil && len(at.Sums(b.If.From)) > 0
 	})
 }
 
 // BranchesOn reports whether f branches on a value from any of the given sources.
 func (fd *Finder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources) bool {
 	at := chain.UpTo(f)
-	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.Branch != nil && at.Sources(b.Branch.From)&of != 0 })
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.DataTest() != nil && at.Sources(b.If.From)&of != 0 })
 }

@@ -71,7 +71,7 @@ func (cs *Checks) WithTentative(f *ir.Func) []Check {
 	var out []Check
 	for i := range f.Blocks {
 		b := &f.Blocks[i]
-		if len(b.Succs) != 2 || len(b.CallTests) == 0 || slices.Contains(b.Loops, i) {
+		if len(b.Succs) != 2 || len(b.CallTests()) == 0 || slices.Contains(b.Loops, i) {
 			continue // a loop condition is not a check
 		}
 		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
@@ -91,11 +91,11 @@ func (cs *Checks) WithTentative(f *ir.Func) []Check {
 // validator, as in order.Pay() != nil, tests the state of the rows that it is given.
 func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
 	var out []ir.CallTest
-	for _, test := range b.CallTests {
+	for _, test := range b.CallTests() {
 		n := f.Nodes[test.Node]
 		if len(cs.Accesses(f, n)) > 0 {
 			out = append(out, test)
-		} else if len(b.CallTests) == 1 && n != nil && cs.prog.Handlers.Reaches(f.Symbol) && (test.Kind == ir.TestsBool || test.Kind == ir.TestsSuccess && cs.rejectsState(f, n)) {
+		} else if len(b.CallTests()) == 1 && n != nil && cs.prog.Handlers.Reaches(f.Symbol) && (test.Kind == ir.TestsBool || test.Kind == ir.TestsSuccess && cs.rejectsState(f, n)) {
 			for _, o := range n.DirectOrigins {
 				if o.Kind == 'c' && o.Index >= 0 && len(cs.Accesses(f, f.Nodes[o.Index])) > 0 {
 					out = append(out, ir.CallTest{Node: o.Index, Kind: ir.TestsState})
@@ -110,7 +110,7 @@ func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
 // does not equal a constant.
 func (cs *Checks) rejectsState(f *ir.Func, n *ir.Node) bool {
 	g := cs.prog.IR.Funcs[n.Static]
-	return g != nil && failsOnBranch(g, func(b *ir.Branch) bool {
+	return g != nil && failsOnBranch(g, func(b *ir.Predicate) bool {
 		return len(b.Consts) > 0 && !isBound(b) && cs.tracer.At([]ir.Call{{Func: f, Node: n}, {Func: g}}, b.From).Has(ir.FromStored)
 	})
 }
@@ -206,8 +206,8 @@ func (cs *Checks) skipsWhenFound(g *Check, onYes bool) bool {
 			return cs.failsIfFound(g)
 		}
 		// In "if err != ErrNoRows { return err }", the error is nil for a duplicate.
-		return b.Cond != nil && cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.Cond.Key] == ir.Unknown &&
-			(b.Branch == nil && g.Node.Entry != nil || b.Branch != nil && cfg.MayBeFoundSide(b.Branch, g.Skip))
+		return b.If.Key.Kind != 0 && cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] == ir.Unknown &&
+			(b.DataTest() == nil && g.Node.Entry != nil || b.DataTest() != nil && cfg.MayBeFoundSide(b.DataTest(), g.Skip))
 	case ir.TestsBool: // a helper may report that the message is new
 		return onYes || !g.Tentative && g.Node.Entry == nil && slices.ContainsFunc(cs.funcAccesses(g.Func.Symbol), func(x Access) bool {
 			return x.Inserts() && g.Uses(&x) && InsertsOnlyKeys(x.Effect)
@@ -223,7 +223,7 @@ func (cs *Checks) failsIfFound(g *Check) bool {
 	return !g.Node.DataResult && slices.ContainsFunc(cs.tracer.Callees(g.Func, g.Node), func(symbol string) bool {
 		f := cs.prog.IR.Funcs[symbol]
 		return f != nil && slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-			return len(b.Succs) == 2 && slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool {
+			return len(b.Succs) == 2 && slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool {
 				return t.Kind != ir.TestsErrorKind && t.Kind != ir.TestsState && cfg.ReturnsNewError(f, b.Succs[ir.Btoi(!t.OnTrue)]) && len(cs.Accesses(f, f.Nodes[t.Node])) > 0
 			})
 		})
@@ -369,11 +369,8 @@ func (cs *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Out
 // given call.
 func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
 	for i := range f.Blocks {
-		c := f.Blocks[i].Cond
-		if c == nil || c.Key.Kind != 'c' || c.Key.Index != node || len(f.Blocks[i].Succs) != 2 {
-			continue
-		}
-		if c.OnTrue == ir.No && cs.outcomeOf(f, i, 0).hasEffect || c.OnFalse == ir.No && cs.outcomeOf(f, i, 1).hasEffect {
+		c := f.Blocks[i].If
+		if side := c.SideWith(ir.No); side >= 0 && c.Key.Kind == 'c' && c.Key.Index == node && cs.outcomeOf(f, i, side).hasEffect {
 			return true
 		}
 	}
@@ -386,7 +383,7 @@ func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
 func (cs *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
 	for at := f.BlockOf(n); at >= 0 && len(f.Blocks[at].Preds) == 1; {
 		from := f.Blocks[at].Preds[0]
-		for _, a := range f.Blocks[from].CallTests {
+		for _, a := range f.Blocks[from].CallTests() {
 			if a.Kind == ir.TestsErrorKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.OnTrue)] == at && cs.HasEffectAfter(f, f.Nodes[a.Node]) {
 				return true
 			}
@@ -402,7 +399,7 @@ func (cs *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
 // its result, returns no error.
 func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 	for i := range f.Blocks {
-		for _, a := range f.Blocks[i].CallTests {
+		for _, a := range f.Blocks[i].CallTests() {
 			if (a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)) && a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2 && cs.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
 				return true
 			}
@@ -414,6 +411,6 @@ func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
 // TestsErrorKind reports whether f tests the error of n for a specific kind.
 func (cs *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return slices.ContainsFunc(b.CallTests, func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
+		return slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
 	})
 }

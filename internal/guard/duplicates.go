@@ -178,8 +178,8 @@ func (fd *Finder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
 
 // storedStateBranch returns a branch on stored state that skips block at when a
 // record is found, or nil.
-func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Branch {
-	return g.SkippingBranch(at, func(f *ir.Branch) bool {
+func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Predicate {
+	return g.SkippingBranch(at, func(f *ir.Predicate) bool {
 		s := chain.Sources(f.From)
 		return fd.consultsStore(g.Func, f, s) && !fd.testsReleasedLock(g.Func, f) && !changes.stillPasses(g, at, f, chain.Reads(f.From)) &&
 			(changes == nil || !s.Has(ir.FromStored) || changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(f.From), isBound(f)))
@@ -187,7 +187,7 @@ func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, ch
 }
 
 // isBound reports whether b may compare amounts, rather than test equality or existence.
-func isBound(b *ir.Branch) bool { return b.Found == ir.SideEither && b.Op != "==" && b.Op != "!=" }
+func isBound(b *ir.Predicate) bool { return b.Found == ir.SideEither && b.Op != "==" && b.Op != "!=" }
 
 // CheckBefore returns a duplicate check that satisfies match and skips the call l,
 // or nil.
@@ -211,7 +211,7 @@ func (fd *Finder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 func guardingDelete(r *cfg.Graph, at int) *ir.Node {
 	deletes := func(e *ir.Effect) bool { return e.Op == catalog.Delete }
 	for i := range r.Func.Blocks {
-		for _, test := range r.Func.Blocks[i].CallTests {
+		for _, test := range r.Func.Blocks[i].CallTests() {
 			n := r.Func.Nodes[test.Node]
 			if n != nil && test.Kind == ir.TestsPresence && n.HasEffect(deletes) && r.RequiredSide(i, at) == ir.Btoi(!test.OnTrue) {
 				return n
@@ -223,16 +223,16 @@ func guardingDelete(r *cfg.Graph, at int) *ir.Node {
 
 // consultsStore reports whether condition a depends on stored state or on a lookup
 // of the message in a map or call.
-func (fd *Finder) consultsStore(f *ir.Func, a *ir.Branch, s ir.Sources) bool {
+func (fd *Finder) consultsStore(f *ir.Func, a *ir.Predicate, s ir.Sources) bool {
 	return s.Has(ir.FromStored) || a.Opaque && s.Has(ir.FromMessage|ir.FromUnknown) && !fd.isPureCall(f, a.Call-1) && !fd.computesOnMessage(f, a)
 }
 
 // computesOnMessage reports whether a tests the result of a library function that has no
 // store to consult: a signature check, or a function of a value from the message.
 // A duplicate gets the same result.
-func (fd *Finder) computesOnMessage(f *ir.Func, a *ir.Branch) bool {
+func (fd *Finder) computesOnMessage(f *ir.Func, a *ir.Predicate) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		if b.Branch != a || len(b.Nodes) == 0 || slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return len(fd.checks.Accesses(f, f.Nodes[t.Node])) > 0 }) {
+		if b.DataTest() != a || len(b.Nodes) == 0 || slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return len(fd.checks.Accesses(f, f.Nodes[t.Node])) > 0 }) {
 			return false
 		}
 		n := f.Nodes[b.Nodes[len(b.Nodes)-1]]
@@ -283,7 +283,7 @@ func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 func (fd *Finder) rejectionReads(g *ir.Func) [][]valueflow.Read {
 	got, ok := fd.rejections[g.Symbol]
 	if !ok {
-		failsOnBranch(g, func(f *ir.Branch) bool {
+		failsOnBranch(g, func(f *ir.Predicate) bool {
 			if s := fd.tracer.Of(g, f.From); fd.consultsStore(g, f, s) && !isExpiryCheck(f, s) {
 				got = append(got, fd.tracer.ReadsOf(g, f.From))
 			}
@@ -296,21 +296,21 @@ func (fd *Finder) rejectionReads(g *ir.Func) [][]valueflow.Read {
 
 // isExpiryCheck reports whether a compares a value with the clock, which does not
 // distinguish a redelivery.
-func isExpiryCheck(a *ir.Branch, s ir.Sources) bool {
+func isExpiryCheck(a *ir.Predicate, s ir.Sources) bool {
 	return a.ComparesTimes && s.Has(ir.FromNondeterministic)
 }
 
 // failsOnBranch reports whether g creates an error on the found side of a branch
 // that satisfies match.
-func failsOnBranch(g *ir.Func, match func(*ir.Branch) bool) bool {
+func failsOnBranch(g *ir.Func, match func(*ir.Predicate) bool) bool {
 	onlyFails := len(g.Results) == 1 && g.ErrResult == 0 && !slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 })
 	for i := range g.Blocks {
 		b := &g.Blocks[i]
-		if b.Branch == nil || len(b.Succs) != 2 {
+		if b.DataTest() == nil || len(b.Succs) != 2 {
 			continue
 		}
 		for side, to := range b.Succs {
-			if cfg.MayBeFoundSide(b.Branch, side) && (cfg.ReturnsNewError(g, to) || onlyFails && cfg.MayReturnNewError(g, to) && !cfg.MayReturnNewError(g, b.Succs[1-side])) && match(b.Branch) {
+			if cfg.MayBeFoundSide(b.DataTest(), side) && (cfg.ReturnsNewError(g, to) || onlyFails && cfg.MayReturnNewError(g, to) && !cfg.MayReturnNewError(g, b.Succs[1-side])) && match(b.DataTest()) {
 				return true
 			}
 		}

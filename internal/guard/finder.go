@@ -96,7 +96,7 @@ func (fd *Finder) HandlerIgnoresPayload(f *ir.Func) bool {
 	fd.ignoresPayload[f.Symbol] = !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && fd.tracer.OfArgs(f, n).Has(ir.FromMessage)
 	}) && !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.Branch != nil && fd.tracer.Of(f, b.Branch.From).Has(ir.FromMessage)
+		return b.DataTest() != nil && fd.tracer.Of(f, b.If.From).Has(ir.FromMessage)
 	})
 	return fd.ignoresPayload[f.Symbol]
 }

@@ -57,11 +57,11 @@ func (t *footprint) onlyAccumulates(table string) bool {
 // stillPasses reports whether branch compares a column with a constant, and no value
 // that the handler stores there makes it skip block at. A handler that refuses cancelled
 // orders and marks them as paid still applies a duplicate.
-func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Branch, reads []valueflow.Read) bool {
+func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Predicate, reads []valueflow.Read) bool {
 	if t == nil || len(reads) != 1 || reads[0].Field == "" || len(branch.Consts) != 1 || isBound(branch) {
 		return false
 	}
-	block := slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.Branch == branch })
+	block := slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.DataTest() == branch })
 	skipsIfEqual := (g.RequiredSide(block, at) == 1) == (branch.Op == "==")
 	values := t.values(reads[0])
 	return len(values) > 0 && !slices.ContainsFunc(values, func(set valueflow.Assignment) bool {

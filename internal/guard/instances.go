@@ -49,7 +49,7 @@ func isPooled(e *ir.Effect) bool { return e.Class == catalog.Pool && e.Statement
 // and f branches on the result.
 func (fd *Finder) renewsLease(f *ir.Func, n *ir.Node) bool {
 	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind != ir.TestsSuccess })
+		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind != ir.TestsSuccess })
 	}) {
 		return false
 	}

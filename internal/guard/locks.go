@@ -114,7 +114,7 @@ func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
 			continue
 		}
 		onTrue := side == 0
-		if slices.ContainsFunc(b.CallTests, func(a ir.CallTest) bool {
+		if slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool {
 			switch a.Kind {
 			case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:
 				return a.Node == on.ID && a.OnTrue != onTrue
@@ -222,8 +222,8 @@ func (fd *Finder) isReleasedLock(f *ir.Func, n *ir.Node) bool {
 }
 
 // testsReleasedLock reports whether branch tests a call that satisfies isReleasedLock.
-func (fd *Finder) testsReleasedLock(f *ir.Func, branch *ir.Branch) bool {
+func (fd *Finder) testsReleasedLock(f *ir.Func, branch *ir.Predicate) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-		return b.Branch == branch && slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return fd.isReleasedLock(f, f.Nodes[t.Node]) })
+		return b.DataTest() == branch && slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return fd.isReleasedLock(f, f.Nodes[t.Node]) })
 	})
 }

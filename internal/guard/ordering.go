@@ -72,8 +72,8 @@ func (q *orderingQuery) inSetters() verdict.Reason {
 		}
 		for c := range f.Blocks {
 			b := &f.Blocks[c]
-			if b.Branch != nil && len(b.Succs) == 2 && cfg.ErrorSide(f, c) < 0 && q.testsStateIn(f, b.Branch) && !q.testsNewValueIn(f, b.Branch) {
-				return verdict.PossibleGuard.With("in " + f.Name).At(b.Branch.Pos.Start())
+			if b.DataTest() != nil && len(b.Succs) == 2 && cfg.ErrorSide(f, c) < 0 && q.testsStateIn(f, b.DataTest()) && !q.testsNewValueIn(f, b.DataTest()) {
+				return verdict.PossibleGuard.With("in " + f.Name).At(b.If.Pos.Start())
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func (q *orderingQuery) inSetters() verdict.Reason {
 
 // testsNewValueIn reports whether a branch of f compares a field with the value
 // about to be stored in it.
-func (q *orderingQuery) testsNewValueIn(f *ir.Func, branch *ir.Branch) bool {
+func (q *orderingQuery) testsNewValueIn(f *ir.Func, branch *ir.Predicate) bool {
 	at := q.chain.UpTo(f)
 	return slices.ContainsFunc(at.Reads(branch.From), func(r valueflow.Read) bool {
 		set := q.assignmentTo(r.Field)
@@ -181,7 +181,7 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 	g := q.finder.graph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
-	if branch := g.SkippingBranch(at, func(f *ir.Branch) bool { return q.testsState(&upper, f) && !q.testsKey(l.Func, f) }); branch != nil {
+	if branch := g.SkippingBranch(at, func(f *ir.Predicate) bool { return q.testsState(&upper, f) && !q.testsKey(l.Func, f) }); branch != nil {
 		code := verdict.PossibleGuard // the state of another table may or may not order this one
 		if slices.ContainsFunc(q.finder.conditions.ReadsAt(upper.Calls(), branch.From), q.mayReadTable) {
 			code = verdict.UnlockedGuard
@@ -219,9 +219,9 @@ func (q *orderingQuery) isUnrelated(r valueflow.Read) bool {
 
 // testsKey reports whether branch only tests that a key exists in a key-value store,
 // which filters duplicates but not late messages.
-func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Branch) bool {
+func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Predicate) bool {
 	return slices.ContainsFunc(q.finder.checks.WithTentative(f), func(g Check) bool {
-		return f.Blocks[g.Block].Branch == branch && g.Form != ir.TestsState && !branch.ComparesTimes && !slices.ContainsFunc(slices.Concat(g.Lookups, g.Claims), func(x Access) bool {
+		return f.Blocks[g.Block].DataTest() == branch && g.Form != ir.TestsState && !branch.ComparesTimes && !slices.ContainsFunc(slices.Concat(g.Lookups, g.Claims), func(x Access) bool {
 			// A helper that fetches the value may compare versions.
 			return !x.External || x.Op == ir.KeyScript || x.Op != ir.KeySetIfAbsent && x.Func != f && g.Form == ir.TestsBool && q.finder.conditions.Of(f, branch.From).Has(ir.FromMessage)
 		})
@@ -234,7 +234,7 @@ func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
 
 // testsState reports whether branch f tests the stored state or version. A
 // comparison with the value about to be stored does not count.
-func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Branch) bool {
+func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
 	chain = &paths.Chain{Handler: chain.Handler, Path: chain.Path, Tracer: q.finder.conditions}
 	from := chain.Sources(f.From)
 	if !from.Has(ir.FromStored) {
@@ -255,7 +255,7 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Branch) bool {
 
 // testsExistence reports whether branch f only tests that a row exists, which
 // implies nothing about its age.
-func testsExistence(f *ir.Branch, r *valueflow.Read) bool {
+func testsExistence(f *ir.Predicate, r *valueflow.Read) bool {
 	if f.Op == "" && f.Found != ir.SideEither {
 		return true
 	}
@@ -284,7 +284,7 @@ func sameField(x, y string) bool {
 
 // testsNewValue reports whether branch f compares a field with the value that set
 // stores in it.
-func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Branch, set *valueflow.Assignment) bool {
+func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *valueflow.Assignment) bool {
 	if slices.Equal(set.Consts, []string{"true"}) && heuristic.FinalState.Matches(set.Name) {
 		return false // testing a final flag also rejects every other outcome
 	}
@@ -351,7 +351,7 @@ func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
 }
 
 func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
-	if failsOnBranch(g, func(f *ir.Branch) bool { return q.testsStateIn(g, f) }) {
+	if failsOnBranch(g, func(f *ir.Predicate) bool { return q.testsStateIn(g, f) }) {
 		return true
 	}
 	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
@@ -366,7 +366,7 @@ func callsParameter(n *ir.Node) bool {
 }
 
 // testsStateIn reports whether branch f of g tests stored state for any caller.
-func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Branch) bool {
+func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 	from := q.finder.conditions.Of(g, f.From)
 	if !from.Has(ir.FromStored) {
 		return f.ComparesTimes && from.Has(ir.FromMessage)

@@ -43,7 +43,7 @@ func (fd *Finder) ComparedColumns(home string) OrderColumns {
 			continue
 		}
 		for i := range f.Blocks {
-			if branch := f.Blocks[i].Branch; branch != nil && branch.ComparesTimes {
+			if branch := f.Blocks[i].DataTest(); branch != nil && branch.ComparesTimes {
 				reads := fd.tracer.ReadsOf(f, branch.From)
 				if fd.prog.IR.Limits.Exceeds(limit.ComparedColumns, len(reads), f.Symbol) {
 					continue // the operand depends on a whole row

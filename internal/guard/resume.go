@@ -46,19 +46,19 @@ func (fd *Finder) TestedColumns(g *Check) []string {
 // decidingReads returns the reads that decide the branch of b. For the error of a
 // validator, these are the reads on which it fails.
 func (fd *Finder) decidingReads(f *ir.Func, b *ir.Block) []valueflow.Read {
-	if g := fd.testedCallee(f, b); g != nil && !b.Cond.Key.Bool {
+	if g := fd.testedCallee(f, b); g != nil && !b.If.Key.Bool {
 		return slices.Concat(fd.rejectionReads(g)...)
 	}
-	if b.Branch == nil {
+	if b.DataTest() == nil {
 		return nil
 	}
-	return fd.conditions.ReadsOf(f, b.Branch.From)
+	return fd.conditions.ReadsOf(f, b.If.From)
 }
 
 // testedCallee returns the function whose error or bool result b tests, or nil if there
 // is not exactly one.
 func (fd *Finder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
-	if c := b.Cond; c != nil && c.Key.Kind == 'c' && f.Nodes[c.Key.Index] != nil {
+	if c := b.If; c != nil && c.Key.Kind == 'c' && f.Nodes[c.Key.Index] != nil {
 		if callees := fd.Callees(f, f.Nodes[c.Key.Index]); len(callees) == 1 {
 			return callees[0]
 		}
@@ -115,17 +115,17 @@ func (s rowState) successor(f *ir.Func, b *ir.Block) int {
 		s.active = append(s.active, g)
 		for side := range 2 {
 			mayTake := func(n *ir.Node) bool {
-				return n.Kind == ir.NodeReturn && !b.Cond.Contradicts(side, [2]ir.Outcome{n.Err.Const, n.Bool.Const}[ir.Btoi(b.Cond.Key.Bool)])
+				return n.Kind == ir.NodeReturn && !b.If.Contradicts(side, [2]ir.Outcome{n.Err.Const, n.Bool.Const}[ir.Btoi(b.If.Key.Bool)])
 			}
 			if !s.reaches(g, func(i int) bool { return cfg.HasNode(g, i, mayTake) }) {
 				return 1 - side
 			}
 		}
-		if !b.Cond.Key.Bool {
+		if !b.If.Key.Bool {
 			return -1
 		}
 	}
-	switch branch := b.Branch; {
+	switch branch := b.DataTest(); {
 	case branch == nil:
 	case len(branch.Consts) == 1 && (branch.Op == "==" || branch.Op == "!="):
 		return ir.Btoi((branch.Consts[0] == s.value) != (branch.Op == "=="))

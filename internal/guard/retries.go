@@ -86,7 +86,7 @@ func isRetriedOnAnyError(f *ir.Func, n *ir.Node) bool {
 func distinguishesErrors(f *ir.Func, block, head int) bool {
 	for block != head {
 		b := &f.Blocks[block]
-		if b.Cond != nil && b.Cond.Kind || b.Branch != nil || len(b.CallTests) > 0 {
+		if b.If.Is(ir.TestsErrorCode, ir.TestsErrorText) || b.DataTest() != nil || len(b.CallTests()) > 0 {
 			return true
 		}
 		if len(b.Succs) != 1 {

@@ -79,7 +79,7 @@ func (fd *Finder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table
 
 func mayTolerateConflict(at paths.Frame) bool {
 	return at.Node.ErrIgnored || slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool {
-		return slices.ContainsFunc(b.CallTests, func(t ir.CallTest) bool { return t.Kind != ir.TestsSuccess || t.Node != at.Node.ID })
+		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Kind != ir.TestsSuccess || t.Node != at.Node.ID })
 	})
 }
 
@@ -89,7 +89,7 @@ func (fd *Finder) requiresResult(at paths.Frame, n *ir.Node, kinds ...ir.TestKin
 	goal := fd.graph(at.Func).BlockOf(at.Node)
 	return !cfg.Reaches(func(i int) bool { return i == goal }, func(i int) []int {
 		b := &at.Func.Blocks[i]
-		for _, t := range b.CallTests {
+		for _, t := range b.CallTests() {
 			if t.Node == n.ID && len(b.Succs) == 2 && slices.Contains(kinds, t.Kind) {
 				return []int{b.Succs[ir.Btoi(t.OnTrue)]} // the side on which the test fails
 			}

@@ -84,15 +84,12 @@ func hasEffectKind(n *ir.Node, kind catalog.Kind) bool {
 func acksAfterError(f *ir.Func, n *ir.Node, at int) (acks, known bool) {
 	acks = true
 	for i := range f.Blocks {
-		c := f.Blocks[i].Cond
-		if c == nil || c.Key != (ir.Key{Kind: 'c', Index: n.ID}) || len(f.Blocks[i].Succs) != 2 || c.OnTrue == c.OnFalse {
+		c := f.Blocks[i].If
+		if !c.TestsErrorOf(n) {
 			continue
 		}
 		known = true
-		succ := f.Blocks[i].Succs[0]
-		if c.OnFalse == ir.Yes {
-			succ = f.Blocks[i].Succs[1]
-		}
+		succ := f.Blocks[i].Succs[c.SideWith(ir.Yes)]
 		acks = acks && !mayExitUnacked(f, succ, f.Blocks[at].Loops)
 	}
 	if !known && n.ErrIgnored {
@@ -185,14 +182,11 @@ func callFailureBehavior(f *ir.Func, n *ir.Node, head int) (goes, stops bool) {
 		return !n.BoolResult, false
 	}
 	for i := range f.Blocks {
-		c := f.Blocks[i].Cond
-		if c == nil || c.Key != (ir.Key{Kind: 'c', Index: n.ID}) || len(f.Blocks[i].Succs) != 2 {
+		c := f.Blocks[i].If
+		if !c.TestsErrorOf(n) {
 			continue
 		}
-		succ := f.Blocks[i].Succs[0]
-		if c.OnFalse == ir.Yes {
-			succ = f.Blocks[i].Succs[1]
-		}
+		succ := f.Blocks[i].Succs[c.SideWith(ir.Yes)]
 		g, s := continuesOrStops(f, succ, head)
 		goes, stops = goes || g, stops || s
 	}

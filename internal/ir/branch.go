@@ -1,26 +1,102 @@
 package ir
 
-// A Predicate describes a branch condition. Lowering reduces the condition to one test
-// of one value, and the fields relate that value to the rest of the function. Each is
-// zero if there is no such relation.
+import "slices"
+
+// A Predicate is a branch condition in normal form: one test of one value, its subject.
+// Sides are numbered like the successors of a block. The methods accept nil, which tests
+// nothing.
 type Predicate struct {
-	// Cond is the error, bool or handle that the value is.
-	Cond *Cond
-	// CallTests lists the calls whose results it is computed from.
-	CallTests []CallTest
-	// Branch is the data that it depends on.
-	Branch *Branch
-	// Case relates it to other tests of the same value.
-	Case *Case
-	// RecordsFailure reports whether the branch on which Cond indicates an error
-	// records the failure for later, for example by appending it to a slice.
+	// Kind is the tested property, and OnTrue reports whether it holds on side 0.
+	Kind   TestKind
+	OnTrue bool
+	// Op and Consts are the operator and the constant of a comparison of data, other than
+	// a test for its presence.
+	Op     string
+	Consts []string
+
+	// Key is the subject if that is an error or bool, and Handle if it is a handle.
+	Key    Key
+	Handle *Value
+	// Calls lists the calls whose results the subject is computed from.
+	Calls []CallTest
+	// From is the data that the subject depends on, or nil. Pos is set along with it.
+	From *Lineage
+	Pos  Position
+	// Opaque reports whether the subject comes from a map lookup or a call with no
+	// visible body. For an interface call, which may be resolved later, Call is the
+	// node ID plus one.
+	Call   int
+	Opaque bool
+	// ComparesTimes reports whether the subject is a call of Time.Before or Time.After,
+	// and Topic whether it is the topic of a message.
+	ComparesTimes, Topic bool
+
+	// Found is the side taken when the data that was looked up exists.
+	Found Side
+	// RecordsFailure reports whether the side on which the subject is an error records
+	// the failure for later, for example by appending it to a slice.
 	RecordsFailure bool
-	// ContextDone reports whether the true side is the select case that receives from
-	// ctx.Done().
-	ContextDone bool
+
+	// Case identifies a comparison with a constant, or of parameter Param with the concrete
+	// Type. It holds on CaseSide, where the other cases of the subject, Excludes, do not.
+	Case            Key
+	Excludes        []Key
+	CaseSide, Param int
+	Type            string
 }
 
-// TestKind is the property of a call's result that a branch tests.
+// Is reports whether p tests one of the given properties.
+func (p *Predicate) Is(kinds ...TestKind) bool { return p != nil && slices.Contains(kinds, p.Kind) }
+
+// TestsError reports whether the subject is a tracked error.
+func (p *Predicate) TestsError() bool { return p != nil && p.Key.Kind != 0 && !p.Key.Bool }
+
+// TestsErrorOf reports whether the subject is the error that n returns.
+func (p *Predicate) TestsErrorOf(n *Node) bool {
+	return p != nil && p.Key == Key{Kind: 'c', Index: n.ID}
+}
+
+// Outcome returns the state of p.Key or p.Handle on a side. A handle is Yes if it is present.
+func (p *Predicate) Outcome(side int) Outcome {
+	if p == nil || p.Key.Kind == 0 && p.Handle == nil {
+		return Unknown
+	}
+	switch holds := p.OnTrue == (side == 0); {
+	case holds != (p.Kind == TestsSuccess):
+		return Yes
+	case p.Is(TestsErrorKind, TestsErrorCode, TestsErrorText, TestsNextError):
+		return Unknown // there may be another error
+	}
+	return No
+}
+
+// SideWith returns the side on which the subject has the outcome Yes or No, or -1.
+func (p *Predicate) SideWith(o Outcome) int {
+	return slices.Index([]Outcome{p.Outcome(0), p.Outcome(1)}, o)
+}
+
+// Contradicts reports whether a side cannot be taken if the subject has outcome o.
+func (p *Predicate) Contradicts(side int, o Outcome) bool {
+	return o != Unknown && p.Outcome(side) != Unknown && o != p.Outcome(side)
+}
+
+// DataTest returns b.If if it depends on data, or nil.
+func (b *Block) DataTest() *Predicate {
+	if b.If == nil || b.If.From == nil {
+		return nil
+	}
+	return b.If
+}
+
+// CallTests returns the calls whose results b.If tests.
+func (b *Block) CallTests() []CallTest {
+	if b.If == nil {
+		return nil
+	}
+	return b.If.Calls
+}
+
+// TestKind is the property of a value that a branch tests.
 type TestKind byte
 
 // The kinds of test, with the property that each one checks.
@@ -30,6 +106,12 @@ const (
 	TestsPresence  TestKind = 'n' // a value or row exists, or a count is non-zero
 	TestsBool      TestKind = 'b' // the bool result is true
 	TestsState     TestKind = 's' // the result is in a particular state
+
+	// These do not occur in a CallTest.
+	TestsErrorCode   TestKind = 'c' // the code or message of the error equals a constant
+	TestsErrorText   TestKind = 't' // the message of the error contains a text
+	TestsNextError   TestKind = 'l' // a loop over errors has another element
+	TestsContextDone TestKind = 'd' // a select has received from ctx.Done()
 )
 
 // CallTest records that a branch tests the result of a call or map lookup. A
@@ -51,42 +133,3 @@ const (
 	SideFalse
 	SideEither
 )
-
-// Branch describes the data that a branch condition depends on.
-type Branch struct {
-	From *Lineage
-	// Found is the side taken when the value that was looked up exists.
-	Found Side
-	// Opaque reports whether the condition comes from a map lookup or a call with no
-	// visible body. For an interface call, which may be resolved later, Call is the
-	// node ID plus one.
-	Opaque bool
-	Call   int
-	// ComparesTimes reports whether the condition calls Time.Before or Time.After.
-	ComparesTimes bool
-	// Topic reports whether the condition compares the topic of a message.
-	Topic bool
-	// Op is the operator of a comparison, Consts the constant compared with.
-	Op     string
-	Consts []string
-	Pos    Position
-}
-
-// A Case compares a value with a constant, or a parameter with a concrete type. When it
-// holds, the other cases of the same value do not.
-type Case struct {
-	// Key identifies the case, and Others the cases that it excludes.
-	Key    Key
-	Others []Key
-	// Side is the index of the successor on which the case holds.
-	Side int
-	// Type is set for a test of the type of parameter Param.
-	Type  string
-	Param int
-}
-
-// Contradicts reports whether the given side cannot be taken if c.Key has outcome o.
-func (c *Cond) Contradicts(side int, o Outcome) bool {
-	want := [2]Outcome{c.OnTrue, c.OnFalse}[side]
-	return o != Unknown && want != Unknown && o != want
-}

@@ -117,8 +117,9 @@ func (f *Func) BlockOf(n *Node) int {
 
 // Block is a basic block.
 type Block struct {
-	// Predicate selects Succs[0] if true and Succs[1] if false.
-	Predicate
+	// If selects Succs[0] if true and Succs[1] if false. It is nil unless the block has
+	// two successors.
+	If *Predicate
 	// Appends reports whether the block adds to a map, or to a slice that outlives the
 	// loop iteration.
 	Appends bool
@@ -153,20 +154,6 @@ const (
 	No
 	Yes
 )
-
-// Cond describes the Outcome that each side of a branch implies for a value.
-type Cond struct {
-	Key             Key
-	OnTrue, OnFalse Outcome
-	// Kind reports whether the condition classifies an error by its code or message.
-	// Text is also set in the latter case.
-	Kind, Text bool
-	// Each reports whether the condition is that of a loop over a collection of errors.
-	Each bool
-	// Value is set instead of Key if the condition tests a handle by nil comparison or
-	// type assertion. Yes means that the handle is present.
-	Value *Value
-}
 
 // OutcomeSource is either a constant Outcome or the Key to copy one from.
 type OutcomeSource struct {

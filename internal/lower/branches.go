@@ -20,12 +20,12 @@ type branchBuilder struct {
 	keys     *keyReader
 	// cases lists the distinct comparisons with constants, and bySubject groups their branches.
 	cases     []caseName
-	bySubject map[string][]*ir.Case
+	bySubject map[string][]*ir.Predicate
 }
 
 // branch describes the data that p depends on. It returns nil if there is none, as in
 // a loop bound.
-func (b *branchBuilder) branch(p predicate) *ir.Branch {
+func (b *branchBuilder) branch(p predicate) *ir.Predicate {
 	_, named := types.Unalias(p.x.Type()).(*types.Named)
 	switch list := lenOperand(p.x); {
 	case p.kind == ir.TestsBool:
@@ -52,7 +52,7 @@ func (b *branchBuilder) branch(p predicate) *ir.Branch {
 	return out
 }
 
-func (b *branchBuilder) boolBranch(p predicate) *ir.Branch {
+func (b *branchBuilder) boolBranch(p predicate) *ir.Predicate {
 	source := p.x
 	if x, ok := source.(*ssa.Extract); ok {
 		source = x.Tuple
@@ -87,7 +87,7 @@ func isOpaque(c *ssa.Call) bool {
 	return fn == nil || len(fn.Blocks) == 0
 }
 
-func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *ir.Branch {
+func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *ir.Predicate {
 	out := &ir.Lineage{}
 	for _, v := range vs {
 		out.Add(b.deps.lineage(v).Flatten())
@@ -99,7 +99,7 @@ func (b *branchBuilder) newBranch(found ir.Side, opaque bool, vs ...ssa.Value) *
 	if out.IsEmpty() {
 		return nil
 	}
-	return &ir.Branch{From: out, Found: found, Opaque: opaque}
+	return &ir.Predicate{From: out, Found: found, Opaque: opaque}
 }
 
 func side(onTrue bool) ir.Side {
@@ -119,14 +119,14 @@ func lenOperand(v ssa.Value) ssa.Value {
 
 // errorBranch describes a branch on the error of a lookup, which reveals whether
 // the item exists.
-func (b *branchBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Branch {
+func (b *branchBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Predicate {
 	if e, ok := err.(*ssa.Extract); ok {
 		if c, ok := e.Tuple.(*ssa.Call); ok && e.Index > 0 {
 			out := b.deps.call(c, 0).Flatten()
 			if out.IsEmpty() {
 				return nil
 			}
-			return &ir.Branch{From: out, Found: found, Opaque: isOpaque(c)}
+			return &ir.Predicate{From: out, Found: found, Opaque: isOpaque(c)}
 		}
 	}
 	if u, ok := err.(*ssa.UnOp); ok { // tx.First(&x).Error
@@ -142,7 +142,7 @@ func (b *branchBuilder) errorBranch(err ssa.Value, found ir.Side) *ir.Branch {
 
 // existenceBranch describes a test for a kind of error, if the name of the sentinel or
 // function shows whether an item exists.
-func (b *branchBuilder) existenceBranch(p predicate) *ir.Branch {
+func (b *branchBuilder) existenceBranch(p predicate) *ir.Predicate {
 	var name string
 	if sentinel := ssax.LoadedGlobal(p.y); sentinel != nil {
 		name = sentinel.Name()
@@ -161,34 +161,31 @@ func (b *branchBuilder) existenceBranch(p predicate) *ir.Branch {
 // A caseName identifies a comparison by the names of its operands.
 type caseName struct{ subject, constant string }
 
-// switchCase recognizes a comparison with a constant, or a test of the concrete type
+// setCase recognizes a comparison with a constant, or a test of the concrete type
 // of a parameter, and links it to the other cases of the same value.
-func (b *branchBuilder) switchCase(p predicate) *ir.Case {
+func (b *branchBuilder) setCase(out *ir.Predicate, p predicate) {
 	var name caseName
-	var c ir.Case
 	if p.isEquality() && p.k != nil && p.k.Value != nil {
-		name, c.Side = caseName{b.stableName(p.x), p.k.Value.ExactString()}, ir.Btoi(p.op == token.NEQ)
+		name, out.CaseSide = caseName{b.stableName(p.x), p.k.Value.ExactString()}, ir.Btoi(p.op == token.NEQ)
 	} else if t := assertionOf(p.x); t != nil && !types.IsInterface(t.AssertedType) {
 		if param, ok := t.X.(*ssa.Parameter); ok {
-			c = ir.Case{Side: ir.Btoi(!p.onTrue), Param: b.paramIndex(param), Type: types.TypeString(t.AssertedType, nil)}
-			name = caseName{param.Name() + ".(type)", c.Type}
+			out.CaseSide, out.Param, out.Type = ir.Btoi(!p.onTrue), b.paramIndex(param), types.TypeString(t.AssertedType, nil)
+			name = caseName{param.Name() + ".(type)", out.Type}
 		}
 	}
 	if name.subject == "" {
-		return nil
+		return
 	}
 	if !slices.Contains(b.cases, name) {
 		b.cases = append(b.cases, name)
 	}
-	out := new(c)
-	out.Key = ir.Key{Kind: 'e', Index: slices.Index(b.cases, name)}
+	out.Case = ir.Key{Kind: 'e', Index: slices.Index(b.cases, name)}
 	for _, other := range b.bySubject[name.subject] {
-		if other.Key != out.Key {
-			other.Others, out.Others = append(other.Others, out.Key), append(out.Others, other.Key)
+		if other.Case != out.Case {
+			other.Excludes, out.Excludes = append(other.Excludes, out.Case), append(out.Excludes, other.Case)
 		}
 	}
 	b.bySubject[name.subject] = append(b.bySubject[name.subject], out)
-	return out
 }
 
 // assertionOf returns the type assertion whose ok result is v, or nil.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -55,23 +54,14 @@ func (ix *funcIndex) outlives(v ssa.Value, head int, seen map[ssa.Value]bool) bo
 	return true
 }
 
-// recordsFailure reports whether the error branch of block records the failure for
+// recordsFailure reports whether the error branch at head records the failure for
 // later code to act on, as in errs = append(errs, err) or s.broken = true. A
 // counter qualifies only if it decides the result.
-func (ix *funcIndex) recordsFailure(block *ssa.BasicBlock, c *ir.Cond) bool {
-	failed := -1
-	switch {
-	case c.Key.Bool || c.Value != nil:
-	case c.OnTrue == ir.Yes:
-		failed = 0
-	case c.OnFalse == ir.Yes:
-		failed = 1
-	}
-	if failed < 0 || failed >= len(block.Succs) || len(block.Succs[failed].Preds) != 1 {
+func (ix *funcIndex) recordsFailure(head *ssa.BasicBlock) bool {
+	if len(head.Preds) != 1 {
 		return false
 	}
-	head := block.Succs[failed]
-	for _, x := range block.Parent().Blocks {
+	for _, x := range head.Parent().Blocks {
 		if !head.Dominates(x) {
 			continue
 		}

@@ -38,7 +38,7 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	b.outcomes = &outcomeBuilder{ix, b.values}
 	b.keys = &keyReader{ix, b.deps}
 	b.queries = &queryReader{ix, b.deps}
-	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys, nil, map[string][]*ir.Case{}}
+	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys, nil, map[string][]*ir.Predicate{}}
 
 	for _, block := range fn.Blocks {
 		b.block(block)
@@ -130,8 +130,8 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 				out.Phis = append(out.Phis, b.outcomes.phi(i))
 			}
 		case *ssa.If:
-			if len(out.Succs) != 1 {
-				out.Predicate = b.branches.predicate(block, i.Cond)
+			if len(out.Succs) == 2 {
+				out.If = b.branches.predicate(block, i.Cond)
 			}
 		}
 		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)

@@ -110,8 +110,8 @@ func TestErrorBranches(t *testing.T) {
 	} {
 		p := enginetest.Build(t, `func f(n *int) { if db.QueryRow("SELECT n FROM t").Scan(n) `+comparison+` { println() } }`)
 		query := p.Call("p.f", "QueryRow")
-		c := query.Func.Blocks[0].Cond
-		if c == nil || c.Key.Index != query.Node.ID || [2]ir.Outcome{c.OnTrue, c.OnFalse} != want {
+		c := query.Func.Blocks[0].If
+		if c == nil || c.Key.Index != query.Node.ID || [2]ir.Outcome{c.Outcome(0), c.Outcome(1)} != want {
 			t.Errorf("%s: condition %+v, want outcomes %v of the query", comparison, c, want)
 		}
 	}

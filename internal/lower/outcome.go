@@ -188,56 +188,49 @@ func (b *outcomeBuilder) source(v ssa.Value) ir.OutcomeSource {
 			return ir.OutcomeSource{Const: ir.Yes}
 		}
 	case *ssa.BinOp:
-		if c := b.cond(parsePredicate(x)); c != nil && c.Value == nil && c.OnTrue == ir.Yes && c.OnFalse == ir.No {
+		var c ir.Predicate
+		if b.setSubject(&c, parsePredicate(x)); c.Handle == nil && c.Outcome(1) == ir.No {
 			return ir.OutcomeSource{Key: c.Key}
 		}
 	}
 	return ir.OutcomeSource{Key: b.key(v)}
 }
 
-// cond returns the outcomes that each side of p implies, or nil.
-func (b *outcomeBuilder) cond(p predicate) *ir.Cond {
-	c := ir.Cond{OnTrue: ir.Yes, OnFalse: ir.No}
+// setSubject sets the test of out, and the error, bool or handle that p applies it to.
+func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
+	out.Kind, out.OnTrue = p.kind, p.onTrue
 	switch list := lenOperand(p.x); {
-	case isErrorCollection(loopOperand(p)): // leaving the loop implies no outcome
-		c = ir.Cond{Key: b.key(loopOperand(p)), OnTrue: ir.Yes, Each: true}
+	case isErrorCollection(loopOperand(p)):
+		out.Kind, out.Key = ir.TestsNextError, b.key(loopOperand(p))
 	case isErrorCollection(list) && p.testsZero():
-		c.Key = b.key(list)
-	case p.kind == ir.TestsSuccess:
-		c = ir.Cond{Key: b.key(p.x), OnTrue: ir.No, OnFalse: ir.Yes}
-	case p.kind == ir.TestsErrorKind:
-		c = ir.Cond{Key: b.key(p.x), OnTrue: ir.Yes}
+		out.Key = b.key(list)
+	case p.kind == ir.TestsSuccess, p.kind == ir.TestsErrorKind:
+		out.Key = b.key(p.x)
 	case p.kind == ir.TestsBool:
-		c = b.boolCond(p.x)
+		b.setBoolSubject(out, p.x)
 	case !p.isEquality() || p.k == nil:
 	case p.k.Value != nil: // status.Code(err) == codes.NotFound
-		c, p.onTrue = ir.Cond{Key: b.kindKey(p.x), OnTrue: ir.Yes, Kind: true}, p.op == token.EQL
+		if out.Key = b.kindKey(p.x); out.Key.Kind != 0 {
+			out.Kind, out.OnTrue = ir.TestsErrorCode, p.op == token.EQL
+		}
 	case b.types.MayHoldHandle(p.x.Type()):
-		c.Value = b.values.of(p.x)
+		out.Handle = b.values.of(p.x)
 	}
-	if c.Key.Kind == 0 && c.Value == nil {
-		return nil
-	}
-	if !p.onTrue {
-		c.OnTrue, c.OnFalse = c.OnFalse, c.OnTrue
-	}
-	return new(c)
 }
 
-// boolCond returns the outcomes that the bool v implies.
-func (b *outcomeBuilder) boolCond(v ssa.Value) ir.Cond {
+// setBoolSubject sets the subject of a test of the bool v.
+func (b *outcomeBuilder) setBoolSubject(out *ir.Predicate, v ssa.Value) {
+	out.Key = b.key(v)
 	if c, ok := v.(*ssa.Call); ok && len(c.Call.Args) > 0 && ssax.PackageOf(c.Call.StaticCallee()) == "strings" {
 		if k := b.kindKey(c.Call.Args[0]); k.Kind != 0 {
-			return ir.Cond{Key: k, OnTrue: ir.Yes, Kind: true, Text: true}
+			out.Kind, out.Key = ir.TestsErrorText, k
 		}
 	}
-	c := ir.Cond{Key: b.key(v), OnTrue: ir.Yes, OnFalse: ir.No}
 	if t := assertionOf(v); t != nil && b.types.MayHoldHandle(t.AssertedType) { // tx, ok := ctx.Value(key).(*Tx)
 		if x := b.values.of(t.X); x.Kind == ir.ValueCtxValue {
-			c.Value = x
+			out.Handle = x
 		}
 	}
-	return c
 }
 
 // kindKey returns the key of err in an expression such as err.Error() or

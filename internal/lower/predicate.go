@@ -94,15 +94,20 @@ func (p predicate) testsZero() bool {
 }
 
 // predicate lowers the condition that ends block.
-func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) ir.Predicate {
+func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Predicate {
 	p := parsePredicate(cond)
-	out := ir.Predicate{
-		Cond: b.outcomes.cond(p), CallTests: b.callTests(p), Branch: b.branch(p), Case: b.switchCase(p),
-		ContextDone: ssax.IsContextDoneCase(cond),
+	out := b.branch(p)
+	if out == nil {
+		out = new(ir.Predicate)
+	} else {
+		out.Pos = b.syntax.position(cond.Pos())
 	}
-	out.RecordsFailure = out.Cond != nil && b.recordsFailure(block, out.Cond)
-	if out.Branch != nil {
-		out.Branch.Pos = b.syntax.position(cond.Pos())
+	b.outcomes.setSubject(out, p)
+	b.setCase(out, p)
+	out.Calls = b.callTests(p)
+	out.RecordsFailure = out.TestsError() && b.recordsFailure(block.Succs[out.SideWith(ir.Yes)])
+	if ssax.IsContextDoneCase(cond) {
+		out.Kind, out.OnTrue = ir.TestsContextDone, true
 	}
 	return out
 }

@@ -1,7 +1,6 @@
 package lower_test
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -17,17 +16,17 @@ func TestEquivalentConditions(t *testing.T) {
 		{Kind: ir.TestsSuccess}:                 {"err != nil", "nil != err", "x := !(err == nil); x"},
 		{Kind: ir.TestsErrorKind, OnTrue: true}: {"err == sql.ErrNoRows", "sql.ErrNoRows == err", "is(err, sql.ErrNoRows)", "is(err, sql.ErrNoRows) != false"},
 	} {
-		var first ir.Predicate
+		var first *ir.Predicate
 		for i, cond := range spellings {
 			got := enginetest.Build(t, `
 func is(err, target error) bool
 func count() (int, error) { return 0, nil }
-func f() { n, err := count(); if `+cond+` { println(n, err) } }`).Func("p.f").Blocks[0].Predicate
+func f() { n, err := count(); if `+cond+` { println(n, err) } }`).Func("p.f").Blocks[0].If
 			if i == 0 {
 				first = got
 			}
-			if !slices.Equal(got.CallTests, []ir.CallTest{want}) || !reflect.DeepEqual(got.Cond, first.Cond) {
-				t.Errorf("%s: got %v and %v, want %v and %v", cond, got.CallTests, got.Cond, want, first.Cond)
+			if !slices.Equal(got.Calls, []ir.CallTest{want}) || got.Key != first.Key || got.Kind != want.Kind || got.OnTrue != want.OnTrue {
+				t.Errorf("%s: got %v and %v, want %v and %v", cond, got.Calls, got, want, first)
 			}
 		}
 	}

@@ -326,13 +326,13 @@ func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
 		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind == 'e' })
 	}
-	if b.Case == nil || len(b.Succs) != 2 || succ != b.Case.Side {
+	if b.If == nil || len(b.If.Excludes) == 0 || succ != b.If.CaseSide {
 		return true
 	}
-	if s.outcomeOf(b.Case.Key) == ir.No {
+	if s.outcomeOf(b.If.Case) == ir.No {
 		return false
 	}
-	for _, k := range b.Case.Others {
+	for _, k := range b.If.Excludes {
 		s.setOutcome(k, ir.No)
 	}
 	return true

@@ -250,14 +250,13 @@ func passesTypeTests(call *ir.Node, callee Frame) bool {
 	g := cfg.NewGraph(callee.Func)
 	at := g.BlockOf(callee.Node)
 	for i := range callee.Func.Blocks {
-		b := &callee.Func.Blocks[i]
-		t := b.Case
-		if t == nil || t.Type == "" || len(b.Succs) != 2 || t.Param >= len(call.ArgTypes) || call.ArgTypes[t.Param] == "" {
+		t := callee.Func.Blocks[i].If
+		if t == nil || t.Type == "" || t.Param >= len(call.ArgTypes) || call.ArgTypes[t.Param] == "" {
 			continue
 		}
-		side := 1 - t.Side
+		side := 1 - t.CaseSide
 		if call.ArgTypes[t.Param] == t.Type {
-			side = t.Side
+			side = t.CaseSide
 		}
 		if g.LeadsTo(i, 1-side, at) && !g.LeadsTo(i, side, at) {
 			return false

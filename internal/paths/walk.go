@@ -279,7 +279,7 @@ func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r
 // the edge is infeasible. Side 0 modifies s, so it must be followed last.
 func (w *Walker) edge(act *activation, s *State, from, side int) *State {
 	b := &act.f.Blocks[from]
-	if c := b.Cond; c != nil && c.Contradicts(side, s.outcomeOf(c.Key)) {
+	if c := b.If; c != nil && c.Contradicts(side, s.outcomeOf(c.Key)) {
 		return nil
 	}
 	if side > 0 {
@@ -288,7 +288,7 @@ func (w *Walker) edge(act *activation, s *State, from, side int) *State {
 	if !w.assumeCond(act, s, b, side) || !s.assumeMatch(b, side) {
 		return nil
 	}
-	if b.ContextDone && side == 0 && w.opts.ClassifyErrors {
+	if b.If.Is(ir.TestsContextDone) && side == 0 && w.opts.ClassifyErrors {
 		s.expected = true // shutting down: no later commit can skip the failed delivery
 	}
 	to := b.Succs[side]
@@ -303,17 +303,14 @@ func (w *Walker) edge(act *activation, s *State, from, side int) *State {
 // assumeCond records in s the outcome that the given side of b implies. It
 // returns false if a handle in s contradicts that outcome.
 func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bool {
-	c := b.Cond
-	if c == nil || len(b.Succs) != 2 {
+	c := b.If
+	if c == nil {
 		return true
 	}
-	want, have := c.OnTrue, s.outcomeOf(c.Key)
-	if side == 1 {
-		want = c.OnFalse
-	}
+	want, have := c.Outcome(side), s.outcomeOf(c.Key)
 	switch {
-	case c.Value != nil:
-		return !w.excludes(act, s, c.Value, want)
+	case c.Handle != nil:
+		return !w.excludes(act, s, c.Handle, want)
 	case want == ir.Unknown:
 		return true
 	}
@@ -321,14 +318,13 @@ func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bo
 	switch {
 	case c.Key.Bool:
 	case want == ir.Yes:
-		// The latest error classifies the path. A test for a specific error
-		// implies an outcome on only one side.
-		specific := !c.Each && (c.OnTrue == ir.Unknown || c.OnFalse == ir.Unknown)
+		// The latest error classifies the path.
+		specific := c.Is(ir.TestsErrorKind, ir.TestsErrorCode, ir.TestsErrorText)
 		if w.opts.ClassifyErrors {
-			s.failed, s.expected = true, specific || b.RecordsFailure
+			s.failed, s.expected = true, specific || c.RecordsFailure
 		} else {
 			// An error matched by its text is used as a result, not as a failure.
-			s.failed, s.expected = !specific || !c.Text, specific && !c.Kind
+			s.failed, s.expected = !c.Is(ir.TestsErrorText), c.Is(ir.TestsErrorKind)
 		}
 	case c.Key.Kind == 'c': // a call succeeded
 		if have == ir.Unknown {

@@ -243,7 +243,7 @@ func (a *Tracer) branchInputs(c *frame) []framedLineage {
 	}
 	var out []framedLineage
 	for i := range c.f.Blocks {
-		if fork := c.f.Blocks[i].Branch; fork != nil && fork.Found == ir.SideEither {
+		if fork := c.f.Blocks[i].DataTest(); fork != nil && fork.Found == ir.SideEither {
 			out = append(out, framedLineage{c, fork.From})
 		}
 	}
