@@ -4,7 +4,6 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/guard"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -16,7 +15,7 @@ import (
 // as a parameter has a finding for each caller, which one walk would merge.
 func (c *checker) rootGroups(g *guard.Check) iter.Seq[[]string] {
 	roots := c.roots(g)
-	if g.Func.Parent == "" && !returnsData(g.Func) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.ErrResult && check.CallsParameter(n) }) {
+	if g.Func.Parent == "" && !returnsData(g.Func) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.ErrResult && n.CallsParameter() }) {
 		return slices.Chunk(roots, 1)
 	}
 	return slices.Chunk(roots, max(len(roots), 1))

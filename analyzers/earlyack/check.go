@@ -156,7 +156,7 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
 		return verdict.Reason{}
 	}
-	durable := check.SetsDurableKey(n) || check.CallsParameter(n) && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
+	durable := check.SetsDurableKey(n) || n.CallsParameter() && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
 	for i := range n.Effects {
 		if e := &n.Effects[i]; e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
 			durable = true
@@ -229,7 +229,7 @@ func (c *checker) gatesAck(at paths.Frame) bool {
 // bus, may have a durable effect that the summary of its caller lacks.
 func (c *checker) unfollowedCall(at paths.Frame) verdict.Reason {
 	n := at.Node
-	if n.Dynamic == nil || n.Static != "" || check.CallsParameter(n) || paths.IsHandlerCallback(c.p.Program, at.Func, n) && c.passesMessage(at.Func, n) ||
+	if n.Dynamic == nil || n.Static != "" || n.CallsParameter() || paths.IsHandlerCallback(c.p.Program, at.Func, n) && c.passesMessage(at.Func, n) ||
 		c.p.Summary.Reach(at.Func.Symbol)&durableKinds != 0 ||
 		!c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds) {
 		return verdict.Reason{}

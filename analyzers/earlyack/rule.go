@@ -158,7 +158,7 @@ func (r rule) Options() paths.Options {
 		Rank:           r.rank,
 		IsRoot:         r.mayAcknowledge(),
 		IsSite:         r.isSite,
-		Dispatches:     func(at paths.Frame) bool { return !check.CallsParameter(at.Node) && r.passesMessage(at.Func, at.Node) },
+		Dispatches:     func(at paths.Frame) bool { return !at.Node.CallsParameter() && r.passesMessage(at.Func, at.Node) },
 		Names:          r.bitNames(),
 	}
 }

@@ -22,7 +22,7 @@ import (
 // isSite reports whether a call that publishes is a site. It is not if its function
 // merely wraps the publisher, in which case each caller has its own site.
 func (c *checker) isSite(at paths.Frame) bool {
-	return !check.CallsParameter(at.Node) && !c.isWrapper(at.Func)
+	return !at.Node.CallsParameter() && !c.isWrapper(at.Func)
 }
 
 func (c *checker) isWrapper(f *ir.Func) bool {

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -40,6 +41,9 @@ type Graph struct {
 	callers       map[string][]string  // by callee
 	directCallers map[string][]string  // by callee
 	binaries      map[string]BinarySet // by package
+
+	edges     Edges
+	edgesOnce sync.Once
 
 	// live returns the functions and types reachable from an entry point.
 	live func() map[string]bool

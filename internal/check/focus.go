@@ -6,6 +6,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
+	"github.com/deliverylint/deliverylint/internal/model"
 )
 
 // Focus returns a value for paths.Options.Ignore that confines a walk from roots to
@@ -26,7 +28,7 @@ func (p *Pass) Focus(f *ir.Func, roots ...string) func(*ir.Func) bool {
 	}
 	toward := map[*ir.Func]*ir.Func{f: nil}
 	for queue := []*ir.Func{f}; len(queue) > 0; queue = queue[1:] {
-		for _, call := range p.callIndex().callers[queue[0]] {
+		for _, call := range p.Prog.Calls.Edges().Callers[queue[0]] {
 			if _, seen := toward[call.Func]; !seen {
 				toward[call.Func], queue = queue[0], append(queue, call.Func)
 			}
@@ -40,9 +42,15 @@ func (p *Pass) Focus(f *ir.Func, roots ...string) func(*ir.Func) bool {
 	return func(g *ir.Func) bool { return !entered[g] && g.Parent == "" && p.isLarge(g) }
 }
 
+// callTrees caches the results of isLarge and relevantCallees for all rules.
+type callTrees struct {
+	large    memo.Map[*ir.Func, bool]
+	relevant memo.Map[*ir.Func, []*ir.Func]
+}
+
 // isLarge reports whether the call tree of f exceeds limit.SmallCallTree.
 func (p *Pass) isLarge(f *ir.Func) bool {
-	return p.callIndex().large.Get(f, func(f *ir.Func) bool {
+	return model.Shared[callTrees](p.Prog.Program).large.Get(f, func(f *ir.Func) bool {
 		count := 0
 		return cfg.Reaches(func(*ir.Func) bool {
 			count++
@@ -52,7 +60,7 @@ func (p *Pass) isLarge(f *ir.Func) bool {
 }
 
 func (p *Pass) relevantCallees(f *ir.Func) []*ir.Func {
-	return p.callIndex().relevant.Get(f, func(f *ir.Func) (callees []*ir.Func) {
+	return model.Shared[callTrees](p.Prog.Program).relevant.Get(f, func(f *ir.Func) (callees []*ir.Func) {
 		for _, n := range f.Nodes {
 			callees = append(callees, p.Callees(n)...)
 		}

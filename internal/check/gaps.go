@@ -60,7 +60,7 @@ func (p *Pass) LimitWithin(f *ir.Func) verdict.Reason { return p.limited.Within(
 // of them writes or publishes. A parameter is resolved by the walk instead.
 func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
 	n := at.Node
-	if len(n.Effects) > 0 || CallsParameter(n) || !p.Prog.Summary.AnyReaches(p.Prog.Calls.Omitted(at.Func, n), ir.Writes|ir.Publishes|ir.WritesOutbox) {
+	if len(n.Effects) > 0 || n.CallsParameter() || !p.Prog.Summary.AnyReaches(p.Prog.Calls.Omitted(at.Func, n), ir.Writes|ir.Publishes|ir.WritesOutbox) {
 		return verdict.Reason{}
 	}
 	return verdict.Reached(limit.Implementations, n.Text)
@@ -78,7 +78,7 @@ func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 	case n.Iface != "" && (graph.IsOpen(method) || graph.LibraryMethod(method) != nil):
 	case p.callsInertLibrary(n):
 	case n.Iface == "" && (n.Dynamic == nil || n.Dynamic.Kind == ir.ValueCall): // a cleanup function, typically
-	case CallsParameter(n) && p.HasCaller(p.Prog.IR.Outermost(at.Func)):
+	case n.CallsParameter() && p.HasCaller(p.Prog.IR.Outermost(at.Func)):
 	default:
 		return verdict.CalleeUnresolved.With(n.Text)
 	}

@@ -32,7 +32,6 @@ type Pass struct {
 	// covered holds the calls on the paths of recorded sites.
 	covered map[ir.Position]bool
 
-	calls   *callIndex // created on demand
 	limited *Search
 }
 

@@ -27,7 +27,7 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 	}
 	for queue := [][]paths.Frame{start}; len(queue) > 0; queue = queue[1:] {
 		path, f, before := queue[0], queue[0][0].Func, len(queue)
-		for _, caller := range p.callIndex().callers[f] {
+		for _, caller := range p.Prog.Calls.Edges().Callers[f] {
 			switch {
 			case !p.wrapsPublish(path[0]) || paths.OnPath(path, caller.Func):
 			case len(path) > 1 && passesOtherType(caller.Node, path[0].Node, path[1].Func):
@@ -37,7 +37,7 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 				p.Limits.Record(limit.PublishPaths, f.Symbol)
 				truncated = p.reached(limit.PublishPaths, start[0].Func)
 			default:
-				queue = append(queue, append([]paths.Frame{caller}, path...))
+				queue = append(queue, append([]paths.Frame{paths.Frame(caller)}, path...))
 			}
 		}
 		if len(queue) == before {

@@ -2,76 +2,16 @@ package check
 
 import (
 	"slices"
-	"sync"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/memo"
-	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
-// callIndex is the call graph that a Search follows. It includes every possible
-// callee. A callback belongs to the call that passes it; otherwise a shared
-// transaction helper would connect all of its callers.
-type callIndex struct {
-	callees map[*ir.Node][]*ir.Func
-	callers map[*ir.Func][]paths.Frame
-
-	once     sync.Once
-	relevant memo.Map[*ir.Func, []*ir.Func]
-	large    memo.Map[*ir.Func, bool]
-}
-
-func (p *Pass) callIndex() *callIndex {
-	if p.calls == nil {
-		p.calls = model.Shared[callIndex](p.Prog.Program)
-		p.calls.once.Do(p.indexCalls)
-	}
-	return p.calls
-}
-
-func (p *Pass) indexCalls() {
-	p.calls.callees, p.calls.callers = map[*ir.Node][]*ir.Func{}, map[*ir.Func][]paths.Frame{}
-	graph := p.Prog.Calls
-	for _, symbol := range p.Prog.IR.Order {
-		f := p.Prog.IR.Funcs[symbol]
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || f.Test {
-				continue
-			}
-			var symbols []string
-			if !CallsParameter(n) {
-				symbols = slices.Concat(graph.PossibleCallees(f, n), graph.Omitted(f, n))
-			}
-			for _, arg := range n.Args {
-				if arg != nil && (arg.Kind == ir.ValueClosure || arg.Kind == ir.ValueFunc) && (n.Entry == nil || n.Entry.Kind != catalog.Handler) {
-					symbols = append(symbols, arg.Name)
-				}
-			}
-			for _, s := range symbols {
-				if g := p.Prog.IR.Funcs[s]; g != nil && !g.Test && g != f {
-					p.calls.callees[n] = append(p.calls.callees[n], g)
-					p.calls.callers[g] = append(p.calls.callers[g], paths.Frame{Func: f, Node: n})
-				}
-			}
-		}
-	}
-}
-
-// CallsParameter reports whether n calls a parameter or captured variable.
-func CallsParameter(n *ir.Node) bool {
-	v := n.Dynamic
-	for v != nil && v.Kind == ir.ValueCell && len(v.Of) > 0 {
-		v = v.Of[0]
-	}
-	return n.Static == "" && v != nil && (v.Kind == ir.ValueParam || v.Kind == ir.ValueFree)
-}
-
 // Callees returns the functions that n may run, including callbacks passed to it.
-func (p *Pass) Callees(n *ir.Node) []*ir.Func { return p.callIndex().callees[n] }
+func (p *Pass) Callees(n *ir.Node) []*ir.Func { return p.Prog.Calls.Edges().Callees[n] }
 
 // HasCaller reports whether source code outside tests calls f or passes it to a call.
 func (p *Pass) HasCaller(f *ir.Func) bool {
@@ -85,7 +25,7 @@ func (p *Pass) handlerReaches(f *ir.Func) bool {
 		_, ok := p.Prog.Handlers.HandlerFor(g.Symbol)
 		return ok
 	}, func(g *ir.Func) (callers []*ir.Func) {
-		for _, c := range p.callIndex().callers[g] {
+		for _, c := range p.Prog.Calls.Edges().Callers[g] {
 			if paths.SameService(f.Package, c.Func.Package) {
 				callers = append(callers, c.Func)
 			}
@@ -96,7 +36,7 @@ func (p *Pass) handlerReaches(f *ir.Func) bool {
 
 func (p *Pass) anyCaller(f *ir.Func, seen map[*ir.Func]bool, match func(*ir.Func) bool) bool {
 	seen[f] = true
-	return slices.ContainsFunc(p.callIndex().callers[f], func(c paths.Frame) bool {
+	return slices.ContainsFunc(p.Prog.Calls.Edges().Callers[f], func(c ir.Call) bool {
 		return !seen[c.Func] && (match(c.Func) || p.anyCaller(c.Func, seen, match))
 	})
 }
@@ -104,8 +44,8 @@ func (p *Pass) anyCaller(f *ir.Func, seen map[*ir.Func]bool, match func(*ir.Func
 // IsEntry reports whether f starts a unit of work: it handles a message or a request,
 // or only generated code, such as an RPC stub, calls it.
 func (p *Pass) IsEntry(f *ir.Func) bool {
-	handwritten := func(c paths.Frame) bool { return !p.Prog.IR.Generated[c.Func.Pos.File] }
-	if callers := p.callIndex().callers[f]; len(callers) > 0 && !p.Prog.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
+	handwritten := func(c ir.Call) bool { return !p.Prog.IR.Generated[c.Func.Pos.File] }
+	if callers := p.Prog.Calls.Edges().Callers[f]; len(callers) > 0 && !p.Prog.IR.Generated[f.Pos.File] && !slices.ContainsFunc(callers, handwritten) {
 		return true
 	}
 	_, handler := p.Prog.Handlers.HandlerFor(f.Symbol)
@@ -153,7 +93,7 @@ func (s *Search) Before(path []paths.Frame) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return s.above.Visit(f, func() verdict.Reason {
-		return first(s.pass.callIndex().callers[f], func(c paths.Frame) verdict.Reason { return s.Before([]paths.Frame{c}) })
+		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]paths.Frame{paths.Frame(c)}) })
 	})
 }
 
@@ -174,7 +114,7 @@ func (s *Search) nodes(f *ir.Func, nodes []*ir.Node) verdict.Reason {
 }
 
 // first returns the first valid reason for an element of list.
-func first[E *ir.Node | *ir.Func | paths.Frame](list []E, reason func(E) verdict.Reason) verdict.Reason {
+func first[E *ir.Node | *ir.Func | ir.Call | paths.Frame](list []E, reason func(E) verdict.Reason) verdict.Reason {
 	for _, e := range list {
 		if r := reason(e); r.IsValid() {
 			return r

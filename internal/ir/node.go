@@ -57,6 +57,15 @@ func (n *Node) CallsFuncValue() bool {
 	return n.Static == "" && v != nil && (v.Kind == ValueParam || v.Kind == ValueFree || v.Kind == ValueField)
 }
 
+// CallsParameter reports whether n calls a parameter or captured variable.
+func (n *Node) CallsParameter() bool {
+	v := n.Dynamic
+	for v != nil && v.Kind == ValueCell {
+		v = v.Of[0]
+	}
+	return n.Static == "" && v != nil && (v.Kind == ValueParam || v.Kind == ValueFree)
+}
+
 // IsStoreMethod reports whether the receiver of f is named like a repository or
 // store.
 func (f *Func) IsStoreMethod() bool {

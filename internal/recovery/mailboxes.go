@@ -222,7 +222,7 @@ func (p *Index) Retention(tracer *valueflow.Tracer, s Statement) time.Duration {
 	}
 	// Otherwise the function or its caller computes the bound from a Duration.
 	var ages []string
-	for _, use := range append([]ir.Call{at}, p.graph().callers[at.Func]...) {
+	for _, use := range append([]ir.Call{at}, p.graph().Callers[at.Func]...) {
 		for _, c := range callsOf(use.Func) {
 			n := c.Node
 			if n.Static != "(time.Time).Add" && n.Static != "(time.Duration).Seconds" || len(n.ArgLineage) == 0 || !use.Node.UsesResultOf(n) {

@@ -99,7 +99,7 @@ func (p *Index) publisherAt(pos token.Position) fix.Publisher {
 	if !ok {
 		return fix.Publisher{}
 	}
-	inner := g.below(g.callees[c.Node]...)
+	inner := g.below(g.Callees[c.Node]...)
 	return fix.Publisher{
 		PublishCall: p.publishCall(c), Brokers: p.brokers(append(inner, c)),
 		ReadsContext: slices.ContainsFunc(inner, p.mayReadContext), Linked: p.IsLinked(c.Func),

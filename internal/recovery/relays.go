@@ -80,7 +80,7 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 				continue
 			}
 			seen[f] = true
-			for _, c := range g.callers[f] {
+			for _, c := range g.Callers[f] {
 				queue = append(queue, append([]ir.Call{c}, path...))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
@@ -161,9 +162,8 @@ func (s Statement) returnsRows() bool {
 
 // A graph holds the calls, statements and sends of a program, excluding test code.
 type graph struct {
-	prog    *model.Program
-	callees map[*ir.Node][]*ir.Func
-	callers map[*ir.Func][]ir.Call
+	prog *model.Program
+	callgraph.Edges
 
 	statements tableIndex[Statement]
 	// sends holds both the publishes and the external calls.
@@ -173,13 +173,10 @@ type graph struct {
 }
 
 func (p *Index) buildGraph() *graph {
-	g := &graph{prog: p.prog, callees: map[*ir.Node][]*ir.Func{}, callers: map[*ir.Func][]ir.Call{}}
+	g := &graph{prog: p.prog, Edges: p.prog.Calls.Edges()}
 	var calls []ir.Call
 	for _, symbol := range p.prog.IR.Order {
-		for _, c := range callsOf(p.prog.IR.Funcs[symbol]) {
-			calls = append(calls, c)
-			g.link(c)
-		}
+		calls = append(calls, callsOf(p.prog.IR.Funcs[symbol])...)
 	}
 	var publishes, external []Query
 	for _, c := range calls {
@@ -217,25 +214,6 @@ func callsOf(f *ir.Func) []ir.Call {
 	return out
 }
 
-// link records the functions that c may run. A callback belongs to the call that passes
-// it; otherwise a shared transaction helper would reach those of all its callers.
-func (g *graph) link(c ir.Call) {
-	var symbols []string
-	if d := c.Node.Dynamic; d == nil || d.Kind != ir.ValueParam {
-		symbols = slices.Clone(g.prog.Calls.PossibleCallees(c.Func, c.Node))
-	}
-	for _, arg := range c.Node.Args {
-		if arg != nil && arg.Kind != ir.ValueParam {
-			symbols = append(symbols, g.prog.Calls.DirectFuncs(arg, c.Func.Symbol)...)
-		}
-	}
-	for _, symbol := range symbols {
-		if f := g.prog.IR.Funcs[symbol]; f != nil && !f.Test && !slices.Contains(g.callees[c.Node], f) {
-			g.callees[c.Node], g.callers[f] = append(g.callees[c.Node], f), append(g.callers[f], c)
-		}
-	}
-}
-
 // EffectsOf returns the direct effects of a call, including that of a library client
 // behind an interface.
 func (p *Index) EffectsOf(c ir.Call) []ir.Effect {
@@ -261,7 +239,7 @@ func (p *Index) resolve(g *graph, path []ir.Call, seen map[[2]*ir.Node]bool) (qu
 		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants) > 0
 	})
 	if !complete {
-		for _, c := range g.callers[path[0].Func] {
+		for _, c := range g.Callers[path[0].Func] {
 			if edge := [2]*ir.Node{c.Node, path[0].Node}; !seen[edge] {
 				seen[edge] = true
 				more, ok := p.resolve(g, append([]ir.Call{c}, path...), seen)
@@ -296,7 +274,7 @@ func (g *graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
 			return nil
 		}
 		seen[c.Func] = true
-		return g.callers[c.Func]
+		return g.Callers[c.Func]
 	}, calls...)
 }
 
@@ -305,7 +283,7 @@ func (g *graph) below(funcs ...*ir.Func) []ir.Call {
 	var out []ir.Call
 	for f := range cfg.Reachable(func(f *ir.Func) (next []*ir.Func) {
 		for _, n := range f.Nodes {
-			next = append(next, g.callees[n]...)
+			next = append(next, g.Callees[n]...)
 		}
 		return next
 	}, funcs...) {
@@ -365,7 +343,7 @@ func (g *graph) pathsFrom(f *ir.Func, to targets) []Query {
 				continue
 			}
 			entered[n] = true
-			for _, callee := range g.callees[n] {
+			for _, callee := range g.Callees[n] {
 				if callee != f {
 					visit(append(slices.Clip(above), ir.Call{Func: in, Node: n}), callee)
 				}
@@ -386,7 +364,7 @@ func (p *Index) StatementsOn(t Table, match func(Statement) bool) []Statement {
 
 // Callers returns the calls that lead to f, directly or not.
 func (p *Index) Callers(f *ir.Func) []ir.Call {
-	return slices.Collect(p.graph().above(p.graph().callers[f]...))
+	return slices.Collect(p.graph().above(p.graph().Callers[f]...))
 }
 
 // CallsExternal reports whether n may call another service, directly or through callees.
