@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/directive"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -23,7 +22,7 @@ func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (dire
 	if _, takes := p.Handlers.HandlerFor(f.Symbol); takes || p.Summary.Reach(f.Symbol)&durableKinds == 0 || f.IsStoreMethod() || !p.Handlers.Reaches(f.Symbol) || len(p.Summary.SQLParams(f.Symbol)) > 0 {
 		return d, false
 	}
-	calls := handlerCallsOf(p, from, f, limit.WrapperDepth.Max()+1)
+	calls := handlerCallsOf(p, from, f)
 	for _, c := range calls {
 		if c.Func.Package == f.Package && !isExternalCallback(p, c.Func) {
 			return d, false
@@ -49,13 +48,13 @@ func entryAnnotation(p *model.Program, from *valueflow.Tracer, f *ir.Func) (dire
 
 // handlerCallsOf returns the calls of f that run during a delivery, looking through
 // synthetic wrappers.
-func handlerCallsOf(p *model.Program, from *valueflow.Tracer, f *ir.Func, depth int) []ir.Call {
+func handlerCallsOf(p *model.Program, from *valueflow.Tracer, f *ir.Func, callees ...*ir.Func) []ir.Call {
 	var out []ir.Call
 	for _, c := range from.Callers(f) {
 		switch {
 		case !p.Handlers.Reaches(c.Func.Symbol) || c.Func.Test:
-		case c.Func.Synthetic && !p.IR.Limits.Exhausted(limit.WrapperDepth, depth, f.Symbol):
-			out = append(out, handlerCallsOf(p, from, c.Func, depth-1)...)
+		case c.Func.Synthetic && !slices.Contains(callees, c.Func):
+			out = append(out, handlerCallsOf(p, from, c.Func, append(callees, f)...)...)
 		case !c.Func.Synthetic:
 			out = append(out, c)
 		}

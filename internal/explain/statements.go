@@ -40,7 +40,7 @@ type describer struct {
 }
 
 func (d *describer) visit(path []paths.Frame, f *ir.Func) {
-	if f == nil || d.seen[f.Symbol] || d.w.Prog.IR.Limits.Exceeds(limit.AnnotationDepth, len(path), f.Symbol) {
+	if f == nil || d.seen[f.Symbol] {
 		return
 	}
 	d.seen[f.Symbol] = true

@@ -6,7 +6,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/lower"
 )
 
@@ -28,9 +27,6 @@ type constructorSearch struct {
 
 func (m *constructorSearch) find(f *ir.Func, v *ir.Value) {
 	if v == nil || f == nil || m.seen[v] {
-		return
-	}
-	if log := m.p.prog.Limits; log.Exceeds(limit.ConsumerConstructors, len(m.out), f.Symbol) {
 		return
 	}
 	m.seen[v] = true
@@ -86,7 +82,7 @@ func (m *constructorSearch) kept(key string) {
 }
 
 func (m *constructorSearch) param(f *ir.Func, index int) {
-called := false
+	called := false
 	for _, c := range slices.Compact(slices.Clone(m.p.calls.Callers(f.Symbol))) {
 		g := m.p.prog.Funcs[c]
 		if g == nil || g.Test {
@@ -95,7 +91,7 @@ called := false
 		for _, n := range g.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && index < len(n.Args) && m.p.calls.MayCall(g, n, f.Symbol) {
 				called = true
-m.find(g, n.Args[index])
+				m.find(g, n.Args[index])
 			}
 		}
 	}

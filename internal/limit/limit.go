@@ -71,15 +71,12 @@ const (
 	TraceSteps
 
 	// Handler discovery.
-	ConsumerConstructors
-	WrapperDepth
 	Endpoints
 
 	// Recovery.
 	LoopHelpers
 
 	// Annotations.
-	AnnotationDepth
 	AnnotatedStatements
 
 	// Bounds on the shape of a value or type.
@@ -161,13 +158,10 @@ var table = [count]struct {
 
 	TraceSteps: {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
 
-	ConsumerConstructors: {"consumer-constructors", 8, NarrowsSearch, "constructors of a consumer"},
-	WrapperDepth:         {"wrapper-depth", 3, NarrowsSearch, "compiler-generated wrappers around a listed handler"},
-	Endpoints:            {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
+	Endpoints: {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
 	LoopHelpers: {"loop-helpers", 1, NarrowsSearch, "functions with other effects between a loop and a statement that is always its own"},
 
-	AnnotationDepth:     {"annotation-depth", 5, NarrowsSearch, "calls below a method that an annotation describes"},
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
 
 	SignatureNesting:    {"signature-nesting", 8, NarrowsSearch, "nested types in the hash of a method signature"},

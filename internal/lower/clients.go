@@ -113,18 +113,13 @@ func (ix *funcIndex) clientID(v ssa.Value) string {
 // settingRange returns the range of the literal, element, assignment or call at pos.
 func (b *funcBuilder) settingRange(pos token.Pos) ir.Position {
 	out := b.syntax.position(pos)
-	for _, u := range b.p.Units {
-		for _, file := range u.Files {
-			if pos < file.FileStart || pos >= file.FileEnd {
-				continue
-			}
-			path, _ := astutil.PathEnclosingInterval(file, pos, pos)
-			for _, n := range path {
-				switch n.(type) {
-				case *ast.CompositeLit, *ast.KeyValueExpr, *ast.AssignStmt, *ast.CallExpr, *ast.ValueSpec:
-					start, end := b.syntax.fset.Position(n.Pos()), b.syntax.fset.Position(n.End())
-					return ir.Position{File: out.File, Line: start.Line, Col: start.Column, EndLine: end.Line, EndCol: end.Column}
-				}
+	if file := b.syntax.trees[b.syntax.fset.File(pos)]; file != nil {
+		path, _ := astutil.PathEnclosingInterval(file, pos, pos)
+		for _, n := range path {
+			switch n.(type) {
+			case *ast.CompositeLit, *ast.KeyValueExpr, *ast.AssignStmt, *ast.CallExpr, *ast.ValueSpec:
+				start, end := b.syntax.fset.Position(n.Pos()), b.syntax.fset.Position(n.End())
+				return ir.Position{File: out.File, Line: start.Line, Col: start.Column, EndLine: end.Line, EndCol: end.Column}
 			}
 		}
 	}

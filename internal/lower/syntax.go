@@ -22,6 +22,7 @@ type syntaxIndex struct {
 	autoAckCalls map[token.Pos]bool   // calls guarded by an auto-ack option
 	embeds       map[token.Pos]string // the //go:embed patterns of variables
 	unwrapped    map[token.Pos]string // the callee text of intercepted calls
+	trees        map[*token.File]*ast.File
 	files        *textfile.Reader
 }
 
@@ -33,6 +34,7 @@ func newSyntaxIndex(fset *token.FileSet, files *textfile.Reader) *syntaxIndex {
 		autoAckCalls: map[token.Pos]bool{},
 		unwrapped:    map[token.Pos]string{},
 		embeds:       map[token.Pos]string{},
+		trees:        map[*token.File]*ast.File{},
 		files:        files,
 	}
 }
@@ -40,6 +42,8 @@ func newSyntaxIndex(fset *token.FileSet, files *textfile.Reader) *syntaxIndex {
 // add indexes n, but not its children.
 func (ix *syntaxIndex) add(n ast.Node) {
 	switch n := n.(type) {
+	case *ast.File:
+		ix.trees[ix.fset.File(n.FileStart)] = n
 	case *ast.GenDecl:
 		ix.recordEmbeds(n)
 	case *ast.IfStmt:
