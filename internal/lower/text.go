@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -192,40 +191,27 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 	return ir.UnknownText()
 }
 
-// formatVerb matches a fmt verb with its flags, width and argument index.
-var formatVerb = regexp.MustCompile(`%[-+# 0]*(?:\[\d+\])?\d*(?:\.\d+)?(?:\[\d+\])?[a-zA-Z%]`)
-
 // format substitutes the arguments of the %s and %v verbs. Other verbs become gaps.
 func (ev *textEvaluator) format(at defs.Value, format, list ssa.Value) ir.Text {
 	args, _ := ssax.VariadicArgs(list)
 	var out ir.Text
-	next := 0
 	for _, part := range ev.text(at.With(format)) {
 		if part.Unknown {
 			out, args = append(out, part), nil // the gap may hold further verbs
 			continue
 		}
-		end := 0
-		for _, span := range formatVerb.FindAllStringIndex(part.Value, -1) {
-			verb := part.Value[span[0]:span[1]]
-			if verb == "%%" {
-				continue
-			}
-			if _, index, ok := strings.Cut(verb, "["); ok {
-				n, _ := strconv.Atoi(index[:strings.IndexByte(index, ']')])
-				next = n - 1
-			}
+		verbs, rest := ssax.SplitFormat(part.Value)
+		for _, verb := range verbs {
 			arg := ir.UnknownText()
-			if 0 <= next && next < len(args) && strings.ContainsAny(verb, "sv") && !hasStringMethod(ssax.Unbox(args[next]).Type()) {
-				arg = slices.Clone(ev.text(at.With(args[next])))
+			if verb.Operand < len(args) && strings.ContainsAny(verb.Text, "sv") && !hasStringMethod(ssax.Unbox(args[verb.Operand]).Type()) {
+				arg = slices.Clone(ev.text(at.With(args[verb.Operand])))
 			}
 			if len(arg) == 1 && arg[0].Unknown {
-				arg[0].Value = verb
+				arg[0].Value = verb.Text
 			}
-			out = out.Concat(ir.ConstText(part.Value[end:span[0]])).Concat(arg)
-			next, end = next+1, span[1]
+			out = out.Concat(ir.ConstText(verb.Before)).Concat(arg)
 		}
-		out = out.Concat(ir.ConstText(part.Value[end:]))
+		out = out.Concat(ir.ConstText(rest))
 	}
 	return out
 }

@@ -135,22 +135,20 @@ func (c *Call) evaluate(s *Set) bool {
 	return true
 }
 
-var formatVerb = regexp.MustCompile(`%[^a-zA-Z%]*[a-zA-Z]`)
-
 // format returns the result of the Sprintf call c.
 func (c *Call) format(format string) *Set {
 	p := c.Frame.Program
 	args, _ := ssax.VariadicArgs(c.common.Args[1])
-	literals := formatVerb.Split(format, -1)
-	out := p.constant(literals[0])
-	for i, verb := range formatVerb.FindAllString(format, -1) {
+	verbs, rest := ssax.SplitFormat(format)
+	out := p.constant("")
+	for _, verb := range verbs {
 		arg := p.constant(Gap)
-		if i < len(args) && (verb == "%s" || verb == "%v") && isString(ssax.Unbox(args[i]).Type()) {
+		if i := verb.Operand; i < len(args) && strings.ContainsAny(verb.Text, "sv") && isString(ssax.Unbox(args[i]).Type()) {
 			arg = c.Frame.Value(ssax.Unbox(args[i]))
 		}
-		out = p.concat(p.concat(out, arg), p.constant(literals[i+1]))
+		out = p.concat(p.concat(out, p.constant(verb.Before)), arg)
 	}
-	return out
+	return p.concat(out, p.constant(rest))
 }
 
 var (
