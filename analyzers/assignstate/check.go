@@ -162,6 +162,10 @@ func (r *rule) checkWrite(write *written) {
 					seen = append(seen, columnWrite{s, set, setsFinalState(o)})
 				}
 				why = r.checkOverwrite(&sites, s, o)
+			} else if why.Code == verdict.AuxiliaryName { // a guard is better evidence than the name
+				if o := store.AnyOverwrite(e, data); o != nil {
+					why = r.guards.ConfirmOrderingGuard(chain, o, s.table, why)
+				}
 			}
 			if why.IsValid() && effects[i].Kind == catalog.Write {
 				r.pass.Add(s.site(), why)

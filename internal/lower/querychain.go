@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
@@ -40,7 +41,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		}
 		if x := argAt(c, e.Entity); x != nil && e.Entity >= 0 {
 			v.Whole = q.deps.lineage(x)
-			_, v.Many = x.Type().Underlying().(*types.Slice)
+			_, v.Many = typeutil.Dereference(ssax.Unbox(x).Type()).Underlying().(*types.Slice)
 			v.InRequest = strings.HasPrefix(e.Library, "dynamodb") && (e.Op == catalog.Save || e.Op == catalog.Update)
 		} else if e.Clause == "" {
 			_, v.Whole = q.params(links[0], 0)

@@ -261,7 +261,8 @@ func stabilityOfEntityKey(e *ir.Effect, key []string, a Resolver) keyStability {
 			return keyFresh
 		case s == 0 && !e.Entity.Put && len(key) == 1 && slices.Equal(key, e.Entity.Primary):
 			return keyMissing
-		case s == 0 || stabilityOfSources(s) == keyUnknown:
+		case s == 0 || stabilityOfSources(s) == keyUnknown,
+			e.Data.Many && len(key) == 1 && slices.Equal(key, e.Entity.Primary): // the fields of elements are not traced separately
 			out = keyUnknown
 		}
 	}
