@@ -24,6 +24,8 @@ type assessment struct {
 type violation struct {
 	*paths.Candidate
 	category string
+	// intermediate reports whether the mark is a status that the handler later replaces.
+	intermediate bool
 }
 
 // walk finds the candidates behind g on the paths from roots.
@@ -60,7 +62,7 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 		if a.isClaimed(s) {
 			continue
 		}
-		v := violation{s, a.category(s)}
+		v := violation{s, a.category(s), s.Category == stateBefore && a.isIntermediate(s.First)}
 		if at := slices.IndexFunc(out, func(o violation) bool { return o.category == v.category }); at < 0 {
 			out = append(out, v)
 		} else if v.category == recordOutside || out[at].Category == soleGuard {

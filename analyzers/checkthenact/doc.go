@@ -113,6 +113,9 @@
 // or deletes such rows. Otherwise the ID is found as for missinginbox, whose page also
 // describes Do.
 //
+// A status or a unique row that is written before the effect moves into the same transaction,
+// unless the status also guards a call to another service.
+//
 // There is no fix for an effect outside the database, an intermediate status, a mark in a cache
 // before the effect, or an insert that lacks a unique key. An early mark is not moved if the
 // handler requeues failures without delay.

@@ -25,8 +25,10 @@ func (c *checker) describeCheck(g *guard.Check, v violation) *finding.DuplicateC
 	switch {
 	case accesses[0].External || accesses[0].Memory:
 		d.Record = finding.CacheEntry
-	case v.Category == stateBefore || v.Category == racyUpdate:
+	case v.intermediate || v.Category == racyUpdate:
 		d.Record = finding.Status
+	case v.Category == stateBefore:
+		d.Record = finding.Outcome
 	case g.Form != ir.TestsState && !slices.ContainsFunc(accesses, func(a guard.Access) bool { return !usesOnlyKey(a) }):
 		d.Table = accesses[0].Effect.Table
 	}
@@ -57,6 +59,8 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 	switch {
 	case write == nil:
 		return fix.Decline("the function of the check does not reach the effect and the record through one call each", nextClaim)
+	case d.Record == finding.Outcome && write.EffectsOf(fix.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(fix.CallsOut):
+		return fix.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
 	case d.Record == finding.CacheEntry:
 		r.Exclude = steps
 		return claim.Fix(r)

@@ -77,7 +77,8 @@ type RecordKind uint8
 // The kinds of record.
 const (
 	Row        RecordKind = iota // a row or a flag in a database
-	Status                       // a column with several states
+	Status                       // a state that the handler or another message replaces
+	Outcome                      // a state in which the handler leaves the row
 	CacheEntry                   // a key in memory or in a key-value store
 )
 

@@ -76,6 +76,10 @@ func TestConsumerFixes(t *testing.T) {
 	}
 	handledEarlier := unchanged("handled before the fix", accounts, "b=1/0", credit("earlier", "a"), b3)
 	bothConsumers := unchanged("second consumer", accounts, "a=1/1", a1)
+	lostAfterMark := expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)
+	stuckAfterMark := lostAfterMark
+	stuckAfterMark.pending = true
+	statusMarks := []scenario{unchanged("no fault", accounts, "a=1/0 b=1/0", a1, a2, b3), deduplicated, lostAfterMark}
 
 	inOrder := unchanged("no fault", status, "new", change("old", 1), change("new", 2))
 	versions := []scenario{
@@ -130,11 +134,14 @@ func TestConsumerFixes(t *testing.T) {
 		{"inboxpublish", jetStream, unsafe, []scenario{unchanged("failed publish", accounts, "b=1/0", fmt.Sprintf(`{"EventID": "1", "Text": %q}`, b3))}},
 
 		{"claimack", rabbitMQ, unsafe, duplicates},
-		{"claimfirst", riverBroker, safe, []scenario{distinct, deduplicated, poisonCredit, expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)}},
+		{"claimfirst", riverBroker, safe, []scenario{distinct, deduplicated, poisonCredit, lostAfterMark}},
 		{"claimpools", riverBroker, declined, []scenario{deduplicated}},
 		{"claimtwo", jetStream, declined, []scenario{bothConsumers}},
 		{"claimrequeue", jetStream, declined, []scenario{poisonCredit}},
-		{"claimviolation", jetStream, unsafe, []scenario{distinct, deduplicated, handledEarlier, expect("transient", accounts, "b=1/0", "b=1/0 flaky=1/0", credit("1", "flaky"), b3)}},
+		{"claimviolation", jetStream, unsafe, []scenario{distinct, deduplicated, handledEarlier, lostAfterMark}},
+		{"markstatus", jetStream, unsafe, statusMarks},
+		{"markswap", jetStream, unsafe, statusMarks},
+		{"markrow", jetStream, unsafe, []scenario{distinct, stuckAfterMark}},
 		{"checkrecord", jetStream, unsafe, []scenario{distinct, deduplicated, handledEarlier, expect("failed record", accounts, "a=2/0", "a=1/0", credit("flaky", "a"))}},
 
 		{"statetime", jetStream, safe, versions},

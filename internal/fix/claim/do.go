@@ -108,6 +108,7 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	e.Behind(c, indented(c.last+"\n})"+c.after))
 	assumptions = append(assumptions,
 		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
+		"the message is retried if the commit fails, whose error is that of the driver",
 		"a duplicate may repeat everything but the SQL statements in "+c.inbox.Name()+".Do, which fail with an error that Do discards")
 	if s.EffectsOf(c).Any(fix.CallsOut) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")

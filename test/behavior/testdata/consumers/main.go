@@ -44,6 +44,9 @@ import (
 	"example.com/services/jobfailure"
 	"example.com/services/kafkaread"
 	"example.com/services/kafkaskip"
+	"example.com/services/markrow"
+	"example.com/services/markstatus"
+	"example.com/services/markswap"
 	"example.com/services/natsfailure"
 	"example.com/services/natsfirst"
 	"example.com/services/natstwice"
@@ -90,6 +93,9 @@ func main() {
 		"jobfailure":       jobfailure.Run,
 		"kafkaread":        kafkaread.Run,
 		"kafkaskip":        kafkaskip.Run,
+		"markstatus":       markstatus.Run,
+		"markswap":         markswap.Run,
+		"markrow":          markrow.Run,
 		"natsfailure":      natsfailure.Run,
 		"natsfirst":        natsfirst.Run,
 		"natstwice":        natstwice.Run,

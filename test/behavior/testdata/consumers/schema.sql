@@ -38,3 +38,7 @@ CREATE VIEW trips AS SELECT * FROM entities;
 CREATE TYPE ticket_status AS ENUM ('open', 'paid', 'used');
 CREATE TABLE tickets (id text PRIMARY KEY, status ticket_status);
 INSERT INTO tickets VALUES ('a', 'open');
+
+CREATE TABLE invoices (id text PRIMARY KEY, status text DEFAULT 'open');
+INSERT INTO invoices (id) VALUES ('a'), ('b'), ('flaky');
+CREATE TABLE receipts (id text PRIMARY KEY, account text, amount int);

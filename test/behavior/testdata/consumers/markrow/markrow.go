@@ -1,0 +1,39 @@
+// Package markrow relies on the unique key of a row that it inserts before its effect.
+package markrow
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"log"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"example.com/services/env"
+)
+
+func Run(ctx context.Context, db *sql.DB) error {
+	_, err := env.Consumer(ctx, "service").Consume(func(m jetstream.Msg) {
+		var e env.Payload
+		if err := json.Unmarshal(m.Data(), &e); err != nil {
+			_ = m.Term()
+			return
+		}
+		if err := apply(ctx, db, e); err != nil {
+			log.Print(err)
+			_ = m.NakWithDelay(10 * time.Millisecond)
+			return
+		}
+		_ = m.Ack()
+	})
+	return err
+}
+
+func apply(ctx context.Context, db *sql.DB, e env.Payload) error {
+	if _, err := db.ExecContext(ctx, "INSERT INTO receipts (id, account, amount) VALUES ($1, $2, $3)", e.EventID, e.ID, e.Amount); err != nil {
+		return err
+	}
+	_, err := db.ExecContext(ctx, "UPDATE accounts SET balance = balance + $2 WHERE id = $1", e.ID, e.Amount)
+	return err
+}
