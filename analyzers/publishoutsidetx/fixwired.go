@@ -157,7 +157,58 @@ func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []findi
 	if err != nil {
 		return declineRegion(err)
 	}
+	for _, other := range alternatives(publish) {
+		// A failed attempt leaves edits behind, so try it on a scratch change first.
+		if _, err := txregion.StoreIn(other.Change(), other, withTx, tx.Name()); err == nil && other.Object(tx.Name(), other.Call.Pos()) == tx && !mayHaveEnded(other, tx) {
+			more, _ := txregion.StoreIn(change, other, withTx, tx.Name())
+			assumptions = append(assumptions, more...)
+		}
+	}
 	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
+}
+
+// alternatives returns the publishes in the other cases of the switch around publish. If the
+// write follows the switch, only one case is reported at a time. Cases that leave the switch
+// early or handle an error may announce a rollback, and are left out.
+func alternatives(publish *fix.Site) (others []*fix.Site) {
+	i := slices.IndexFunc(publish.Around, func(n ast.Node) bool { _, ok := n.(*ast.CaseClause); return ok })
+	if i < 0 || !fix.Encloses(publish.Body(), publish.Around[i]) {
+		return nil
+	}
+	var visit func(ast.Node) bool
+	visit = func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.CaseClause:
+			if n == publish.Around[i] || slices.ContainsFunc(n.List, publish.MentionsError) {
+				return false
+			}
+		case *ast.IfStmt:
+			if publish.MentionsError(n.Cond) {
+				if n.Init != nil {
+					ast.Inspect(n.Init, visit)
+				}
+				return false
+			}
+		case *ast.FuncLit:
+			return false
+		case *ast.CallExpr:
+			if publish.EffectsOf(n).Any(fix.Publishes) {
+				others = append(others, publish.Enclosing(n))
+			}
+			return false
+		}
+		return !slices.ContainsFunc(fix.Statements(n), isJump)
+	}
+	ast.Inspect(publish.Around[i+1], visit)
+	return others
+}
+
+func isJump(s ast.Stmt) bool {
+	switch s.(type) {
+	case *ast.ReturnStmt, *ast.BranchStmt:
+		return true
+	}
+	return false
 }
 
 // mayHaveEnded reports whether a commit or rollback can run between the declaration of tx

@@ -115,6 +115,10 @@ func testCallSiteHazards(t *testing.T, tool string) {
 	patch := diff("1")
 	for _, want := range []string{
 		"+\toutbox.AfterCommit(txCtx, func() {\n+\t\tevict(ctx, id)\n",
+		"+\toutbox.AfterCommit(ctx, func() {\n+\t\tcache.Set(",
+		`WithTx(ctx, tx), "first")`,
+		`WithTx(ctx, tx), "second")`,
+		" \t\th.Events.Publish(ctx, \"rejected\")",
 		"h.Insert(txCtx, announced)",
 		"does not announce the write on line",
 	} {

@@ -18,7 +18,7 @@
 // another service, or an unresolved call. Its errors are reasons for the user.
 //
 // Two obstacles are rescheduled instead: a goroutine that publishes runs in the unit, and a
-// statement of the region that only updates a cache runs after the commit.
+// statement that only updates a cache runs after the commit.
 //
 // Library functions that the catalog does not list are assumed to have no effect, unless
 // they return an error and either take a context or belong to a client held in a field.

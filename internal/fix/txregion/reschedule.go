@@ -217,15 +217,16 @@ func (f *frame) requireUnit(postponed ast.Node) {
 	}
 }
 
-// step walks a statement of the region, or postpones it if it only updates a cache.
-func (x *exits) step(s ast.Stmt) {
-	if !x.pending || x.inTx || x.failing || !x.canReschedule() || !x.onlyUpdatesCache(s) {
-		x.walk(s)
+// step walks a top-level statement of the region or of a callee that writes, or postpones it if
+// it only updates a cache.
+func (f *frame) step(s ast.Stmt) {
+	if !f.pending || f.inTx || f.failing || f.cache >= cacheProbing || !f.canReschedule() || !f.onlyUpdatesCache(s) {
+		f.walk(s)
 		return
 	}
-	x.postpone(afterCommitFunc, []ast.Stmt{s})
-	x.cache = cacheStale
-	x.assume("neither the message nor its consumers depend on the cache update at " + x.place(s) + ", which now follows the commit")
+	f.postpone(afterCommitFunc, []ast.Stmt{s})
+	f.cache = cacheStale
+	f.assume("neither the message nor its consumers depend on the cache update at " + f.place(s) + ", which now follows the commit")
 }
 
 // A cacheState tells how a walk treats key-value stores.
@@ -240,17 +241,20 @@ const (
 
 // onlyUpdatesCache reports whether s writes to a key-value store, and has no other effect
 // on the code that follows it.
-func (x *exits) onlyUpdatesCache(s ast.Stmt) bool {
+func (f *frame) onlyUpdatesCache(s ast.Stmt) bool {
 	switch s.(type) {
 	case *ast.ExprStmt, *ast.IfStmt, *ast.RangeStmt:
 	default:
 		return false
 	}
-	if contains[*ast.ReturnStmt](s) || contains[*ast.BranchStmt](s) || contains[*ast.DeferStmt](s) || x.EffectsOf(s).Any(fix.Publishes) || !x.isStable(s) {
+	if contains[*ast.ReturnStmt](s) || contains[*ast.BranchStmt](s) || contains[*ast.DeferStmt](s) || f.EffectsOf(s).Any(fix.Publishes) || !f.isStable(s) {
 		return false
 	}
-	probe := newWalker(x.Change(), x.File, x.goal, x.outbox).regionFrame(x.File, s, x.ctx)
-	probe.state, probe.cache = x.state, cacheProbing
+	if !f.isRegion && f.mentionsContext(s) { // it may be canceled when the callee returns
+		return false
+	}
+	probe := newWalker(f.Change(), f.File, f.goal, f.outbox).regionFrame(f.File, s, f.ctx)
+	probe.state, probe.cache = f.state, cacheProbing
 	probe.walk(s)
 	return probe.err == nil && probe.cache == cacheUpdated && !probe.needsCtx
 }
@@ -264,6 +268,7 @@ func (f *frame) rescheduled(call *ast.CallExpr) bool {
 	f.pass(call.Args[0])
 	if fn.Name() != goFunc {
 		f.requireUnit(call)
+		f.cache = max(f.cache, cacheStale)
 	} else if lit, ok := call.Args[1].(*ast.FuncLit); ok {
 		f.synchronously(call, lit, func() { f.literal(lit) })
 	} else {

@@ -710,8 +710,12 @@ func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
 	f.visits[key] = sum
 	writes, messages := f.writes, f.messages
 	g := f.calleeFrame(callee)
-	if _, body := signatureAndBody(callee.Node); body != nil {
+	if _, body := signatureAndBody(callee.Node); body != nil && f.pending {
 		g.walk(body)
+	} else if body != nil {
+		for _, s := range body.List {
+			g.step(s)
+		}
 	}
 	f.state = f.union(g.returned)
 	if f.inTx && !key.entry.inTx && !f.yieldsHandle(call) {
