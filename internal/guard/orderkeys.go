@@ -2,11 +2,13 @@ package guard
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // OrderColumns is a set of columns and fields that the program compares by order.
@@ -33,6 +35,25 @@ func (o OrderColumns) add(table, column string) {
 	}
 }
 
+// comparedReads returns the columns that are the operands of a comparison of times. If it
+// depends on more columns than it has operands, as on a whole row, the fields that it
+// selects identify them.
+func (fd *Finder) comparedReads(f *ir.Func, p *ir.Predicate) []valueflow.Read {
+	const operands = 2
+	reads, columns := fd.tracer.ReadsOf(f, p.From), map[string]bool{}
+	for _, r := range reads {
+		if columns[r.Field] = true; len(columns) > operands {
+			return slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool {
+				// A path is a field of another column, which the operand only depends on.
+				return strings.Contains(r.Field, ".") || !slices.ContainsFunc(p.From.Refs, func(ref ir.LineageRef) bool {
+					return ref.Kind != ir.RefRead && catalog.SameName(ref.Field, r.Field)
+				})
+			})
+		}
+	}
+	return reads
+}
+
 // ComparedColumns returns the columns that a statement or branch compares by order,
 // such as with < or time.Time.Before, in the store of package home.
 func (fd *Finder) ComparedColumns(home string) OrderColumns {
@@ -44,11 +65,7 @@ func (fd *Finder) ComparedColumns(home string) OrderColumns {
 		}
 		for i := range f.Blocks {
 			if branch := f.Blocks[i].DataTest(); branch != nil && branch.ComparesTimes {
-				reads := fd.tracer.ReadsOf(f, branch.From)
-				if fd.prog.IR.Limits.Exceeds(limit.ComparedColumns, len(reads), f.Symbol) {
-					continue // the operand depends on a whole row
-				}
-				for _, r := range reads {
+				for _, r := range fd.comparedReads(f, branch) {
 					out.add(r.Table, r.Field)
 				}
 			}

@@ -103,9 +103,6 @@ const (
 	CallChainContext
 	PublishPaths
 
-	// Guards.
-	ComparedColumns
-
 	// Rules.
 	CheckRoots
 	SmallCallTree
@@ -184,8 +181,6 @@ var table = [count]struct {
 	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
-
-	ComparedColumns: {"compared-columns", 3, NarrowsSearch, "columns behind a comparison of times"},
 
 	SmallCallTree: {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
 	LargeCallees:  {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
