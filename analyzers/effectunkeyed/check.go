@@ -38,10 +38,7 @@ func Run(pass *check.Pass) {
 		if f.Test || !c.prog.Handlers.Reaches(symbol) {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			if at := (paths.Frame{Func: f, Node: n}); c.isExternal(at) {
 				c.eachChain(at, c.checkHandler)
 			} else if len(f.RetryOptions) > 0 && summary.CallReaches(c.prog.Summary, n, ir.Publishes) {

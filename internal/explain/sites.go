@@ -269,10 +269,7 @@ func writeHandle(p *model.Program, f *ir.Func, callers ...*ir.Func) (param int, 
 	if f == nil || slices.Contains(callers, f) {
 		return 0, false
 	}
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
+	for n := range f.Calls() {
 		for i := range n.Effects {
 			if e := &n.Effects[i]; ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 {
 				at, ok := recovery.HandleParamOf(p.IR, f, e.Handle)

@@ -44,10 +44,7 @@ func (d *describer) visit(path []paths.Frame, f *ir.Func) {
 		return
 	}
 	d.seen[f.Symbol] = true
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
+	for n := range f.Calls() {
 		way := paths.Chain{Path: append(slices.Clone(path), paths.Frame{Func: f, Node: n}), Tracer: d.w.From}
 		for i := range n.Effects {
 			d.effect(&way, &n.Effects[i])

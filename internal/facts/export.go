@@ -79,7 +79,7 @@ func buildsRequest(n *ir.Node) bool { return n != nil && n.HTTPMethod != "" && n
 
 // hasClass reports whether a value or a part of it is known to be a handle.
 func hasClass(v *ir.Value) bool {
-	return v != nil && (v.Class != "" && v.Class != catalog.Message || slices.ContainsFunc(v.Of, hasClass))
+	return v.Contains(func(x *ir.Value) bool { return x.Class != "" && x.Class != catalog.Message })
 }
 
 // carriesHandle reports whether the result v may identify a handle or function.

@@ -190,10 +190,7 @@ func (t *footprint) add(f *ir.Func) {
 	for _, a := range f.Assigns {
 		t.set(a.Field, a.Owner)
 	}
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
+	for n := range f.Calls() {
 		if n.Entry != nil {
 			t.unknown = t.unknown || isKeyValueOp(n.Entry.Kind)
 		}
@@ -296,10 +293,7 @@ func (t *tableUse) visit(f *ir.Func) {
 	}
 	t.seen[f.Symbol] = true
 	t.add(f)
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
+	for n := range f.Calls() {
 		for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
 			if v != nil && v.Kind == ir.ValueClosure {
 				t.visit(t.p.IR.Funcs[v.Name])

@@ -70,10 +70,7 @@ func (fd *Finder) ComparedColumns(home string) OrderColumns {
 				}
 			}
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			for i := range n.Effects {
 				addOrderComparisons(&n.Effects[i], out)
 			}

@@ -57,10 +57,7 @@ func (fd *Finder) writesBelow(path []paths.Frame, seen map[*ir.Func]bool, do fun
 			continue
 		}
 		seen[g] = true
-		for _, n := range g.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range g.Calls() {
 			next := append(slices.Clone(path), paths.Frame{Func: g, Node: n})
 			for i := range n.Effects {
 				if paths.IsWrite(&n.Effects[i]) {

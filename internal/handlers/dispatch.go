@@ -151,10 +151,7 @@ func returnsOnlyStatus(f *ir.Func) bool {
 func (p *Set) isAdapter(symbol string) bool {
 	var calls int
 	f := p.prog.Funcs[symbol]
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
+	for n := range f.Calls() {
 		if calls++; !n.CallsFuncValue() {
 			return false
 		}

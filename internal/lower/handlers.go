@@ -21,20 +21,9 @@ func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) 
 		return
 	}
 	key := ir.RegisteredKey(b.out.Symbol, id)
-	for {
-		switch x := v.(type) {
-		case *ssa.MakeInterface:
-			v = x.X
-			continue
-		case *ssa.ChangeType:
-			v = x.X
-			continue
-		case *ssa.UnOp:
-			if a, ok := x.X.(*ssa.Alloc); ok && defs.IsStruct(a) {
-				v = a
-			}
-		}
-		break
+	v = stripConversions(v)
+	if load, ok := v.(*ssa.UnOp); ok && allocOf(load.X) != nil && defs.IsStruct(allocOf(load.X)) {
+		v = load.X
 	}
 	if _, ok := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); ok && e.Methods {
 		for sel := range b.fn.Prog.MethodSets.MethodSet(v.Type()).Methods() {

@@ -150,10 +150,6 @@ func (ev *textEvaluator) definition(def defs.Value) ir.Text {
 		t = ev.syntax.embedded(x, "")
 	case *ssa.Call:
 		t = ev.call(def, &x.Call)
-	case *ssa.Extract:
-		if call, ok := x.Tuple.(*ssa.Call); ok && x.Index == 0 {
-			t = ev.call(def, &call.Call)
-		}
 	}
 	if ev.limits.Exceeds(limit.TextBytes, len(t.String()), ev.symbol) {
 		t = ir.UnknownText()

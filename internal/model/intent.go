@@ -113,10 +113,7 @@ func (p *Program) findOrderedTopics() map[string]string {
 		if f == nil || f.Test || !p.Summary.Reach(f.Symbol).Has(ir.Publishes) {
 			return
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			path := append(slices.Clip(path), ir.Call{Func: f, Node: n})
 			switch intent := p.publisherIntent(path); {
 			case !intent.Ordered:

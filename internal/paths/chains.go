@@ -241,10 +241,7 @@ func (w *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *i
 		if w.Prog.Handlers.Reaches(s) != handling || f.Test {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			for i := range n.Effects {
 				if e := &n.Effects[i]; IsWrite(e) || e.SQLParam != nil {
 					do(f, n, e)

@@ -39,10 +39,7 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 				}
 			}
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			for i := range n.Effects {
 				if e := &n.Effects[i]; e.Kind == catalog.Write {
 					out.update(a, f, e)

@@ -58,10 +58,7 @@ func (p *Table) EachEffect(visit func(*ir.Effect)) {
 		if f.Test {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			for i := range n.Effects {
 				visit(&n.Effects[i])
 			}

@@ -57,10 +57,7 @@ func (g *Graph) indexSites() map[string][]ir.Call {
 	sites := map[string][]ir.Call{}
 	for _, symbol := range g.prog.Order {
 		f := g.prog.Funcs[symbol]
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer {
-				continue
-			}
+		for n := range f.Calls() {
 			for _, callee := range g.calls.PossibleCallees(f, n) {
 				sites[callee] = append(sites[callee], ir.Call{Func: f, Node: n})
 			}
