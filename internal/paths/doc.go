@@ -10,9 +10,9 @@
 // is pruned. Blocks are swept in reverse postorder until none sees a new state.
 //
 // Three things keep the states few. Liveness drops the calls, outcomes and values
-// that nothing reads. Bits that a rule declares joinable stop separating states once
-// there are many, as in property simulation (Das, Lerner and Seigle, 2002). Later
-// iterations of a loop start from the union of the earlier ones.
+// that nothing reads. Joinable bits and the results of optional calls stop separating
+// states once there are many, as in property simulation (Das, Lerner and Seigle, 2002).
+// Later iterations of a loop start from the union of the earlier ones.
 //
 // A callee is walked once for each distinct entry state and abstract arguments,
 // disregarding the inherited bits that it never reads. Its summary is the set of exit
