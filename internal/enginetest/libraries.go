@@ -18,6 +18,7 @@ type Driver interface{ Dialect() string }`,
 type Time struct{ wall uint64 }
 type Duration int64
 func Now() Time
+func (Time) After(u Time) bool
 func Sleep(d Duration)
 func Tick(d Duration) <-chan Time`,
 

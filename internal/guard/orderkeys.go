@@ -36,22 +36,33 @@ func (o OrderColumns) add(table, column string) {
 }
 
 // comparedReads returns the columns that are the operands of a comparison of times. If it
-// depends on more columns than it has operands, as on a whole row, the fields that it
-// selects identify them.
+// depends on more columns than it has operands, as on a whole row, the field that it
+// selects identifies the column, provided that the other operand is neither a second
+// column nor the clock.
 func (fd *Finder) comparedReads(f *ir.Func, p *ir.Predicate) []valueflow.Read {
 	const operands = 2
-	reads, columns := fd.tracer.ReadsOf(f, p.From), map[string]bool{}
-	for _, r := range reads {
-		if columns[r.Field] = true; len(columns) > operands {
-			return slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool {
-				// A path is a field of another column, which the operand only depends on.
-				return strings.Contains(r.Field, ".") || !slices.ContainsFunc(p.From.Refs, func(ref ir.LineageRef) bool {
-					return ref.Kind != ir.RefRead && catalog.SameName(ref.Field, r.Field)
-				})
-			})
-		}
+	reads := fd.tracer.ReadsOf(f, p.From)
+	if countColumns(reads) <= operands {
+		return reads
 	}
-	return reads
+	selected := slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool {
+		// A path is a field of another column, which the operand only depends on.
+		return strings.Contains(r.Field, ".") || !slices.ContainsFunc(p.From.Refs, func(ref ir.LineageRef) bool {
+			return ref.Kind != ir.RefRead && catalog.SameName(ref.Field, r.Field)
+		})
+	})
+	if countColumns(selected) > 1 || p.From.Sources.Has(ir.FromNondeterministic) {
+		return nil
+	}
+	return selected
+}
+
+func countColumns(reads []valueflow.Read) int {
+	columns := map[string]bool{}
+	for _, r := range reads {
+		columns[r.Field] = true
+	}
+	return len(columns)
 }
 
 // ComparedColumns returns the columns that a statement or branch compares by order,
