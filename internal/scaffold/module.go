@@ -41,6 +41,9 @@ func inspect(t Target) (*module, error) {
 			return err
 		case d.IsDir() && (path == t.Dir || isExcludedDir(path)):
 			return fs.SkipDir
+		case d.IsDir() && isScaffolded(path):
+			// Generated code uses database/sql beside gorm and sqlx, which would make the driver ambiguous.
+			return fs.SkipDir
 		case !d.Type().IsRegular():
 		case strings.HasSuffix(rel, ".sql") && !slices.Contains(m.sqlDirs, filepath.Dir(path)):
 			m.sqlDirs = append(m.sqlDirs, filepath.Dir(path))
@@ -57,6 +60,11 @@ func isExcludedDir(dir string) bool {
 	name := filepath.Base(dir)
 	return name[0] == '.' || name[0] == '_' || name == "vendor" || name == "testdata" || name == "node_modules" ||
 		readText(filepath.Join(dir, "go.mod")) != ""
+}
+
+// isScaffolded reports whether dir holds a generated outbox, inbox or dbtx.
+func isScaffolded(dir string) bool {
+	return generatedSource(dir, "outbox") != "" || generatedSource(dir, "inbox") != "" || readText(filepath.Join(dir, "dbtx_sql.go")) != ""
 }
 
 func (m *module) addImports(source string) {

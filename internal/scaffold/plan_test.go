@@ -59,6 +59,9 @@ func TestDetect(t *testing.T) {
 			"a.go": importing(mysql, nats), "a_test.go": importing(sqlite), "vendor/a.go": importing(sqlite),
 			"sub/go.mod": goMod, "sub/a.go": importing(sarama), "broken.go": "pack",
 		}, Spec{}, "mysql sql nats"},
+		"generated code": {tree{
+			"a.go": importing(sqlx, mysql, nats), "inbox/inbox.go": importing("database/sql") + "var _ *sql.Tx\nconst insertRecord = ``",
+		}, Spec{}, "mysql sqlx nats"},
 		"flags win":         {tree{"a.go": importing(pool, nats)}, Spec{DB: "mysql", Broker: "custom"}, "mysql sql custom"},
 		"old client":        {tree{"go.mod": "require " + nats + " v1.11.0\n"}, Spec{}, "postgres sql custom"},
 		"second client":     {tree{"a.go": importing(sarama)}, Spec{Broker: "kafka"}, "consider -broker custom"},
