@@ -172,7 +172,7 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 		r.onFailed(p, ev)
 	case paths.Committed:
 		if guard.IsUnitCall(ev.Node) && p.Txs[ev.Tx].Has(txWrote) {
-			p.Clear(failed | swallowed) // in a unit, only a later statement compensates for a failed one
+			p.Clear(failed | swallowed) // the commit of a unit is no effect of its own
 		}
 		r.onCommit(p, ev.Tx)
 	case paths.RolledBack:
@@ -300,8 +300,10 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 		return
 	}
 	if ev.Tx >= 0 && ev.Effect.Kind != catalog.Publish {
+		if !p.Txs[ev.Tx].Has(txWrote) {
+			reportCompensated(p)
+		}
 		p.SetTx(ev.Tx, txWrote)
-		reportCompensated(p)
 		return
 	}
 	if ev.Effect.Kind != catalog.Publish || ev.Effect.Confirm != "none" {
@@ -355,6 +357,9 @@ func markApplied(p *paths.Path) {
 
 // onFailed handles an effect that failed.
 func (r rule) onFailed(p *paths.Path, ev paths.Event) {
+	if ev.Tx >= 0 && p.Txs[ev.Tx].Has(txWrote) && guard.JoinsUnit(ev.Effect) {
+		return // as on the pool, the earlier writes of a unit outlast a failed statement
+	}
 	switch ev.Effect.Kind {
 	case catalog.Write, catalog.OutboxWrite, catalog.Publish, catalog.SideEffect, catalog.Read:
 		if r.isExpendable(ev) {

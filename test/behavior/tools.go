@@ -7,6 +7,7 @@ import (
 	_ "cloud.google.com/go/pubsub/v2"
 	_ "github.com/IBM/sarama"
 	_ "github.com/ThreeDotsLabs/watermill/message"
+	_ "github.com/jmoiron/sqlx"
 	_ "github.com/riverqueue/river"
 	_ "github.com/riverqueue/river/riverdriver/riverpgxv5"
 	_ "github.com/segmentio/kafka-go"

@@ -3,12 +3,12 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"log"
 	"os"
 	"time"
 
 	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/jmoiron/sqlx"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -17,7 +17,7 @@ import (
 
 func main() {
 	ctx, queue := context.Background(), os.Getenv("QUEUE")
-	db, err := sql.Open("pgx", os.Getenv("DATABASE_URL"))
+	db, err := sqlx.Open("pgx", os.Getenv("DATABASE_URL"))
 	if err != nil {
 		log.Fatal(err)
 	}
