@@ -81,11 +81,11 @@ func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.
 		return verdict.NoOverwrite.Reason()
 	case !fromMessage(set) && !state && set.From != ir.FromConst:
 		why = unresolved(set)
-	case !fromMessage(set) && !state:
+	case !fromMessage(set) && !state && !mayInsert:
 		why = r.plainConstantExemption(s, set)
 	case ev.frequency == creation && (!state || mayInsert || !heuristic.CreatesOtherThan(ev.name.Name, s.table)), !state && ev.frequency == milestone:
 		why = ev.name.Reason(verdict.StableValueName)
-	case mayInsert && (!fromMessage(set) && (len(o.Set) == 0 || s.replaces) || !state && ev.frequency != recurring):
+	case mayInsert && (!fromMessage(set) && (!state || len(o.Set) == 0 || s.replaces) || !state && ev.frequency != recurring):
 		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
 	case !fromMessage(set):
 		why = r.constantExemption(s, set)

@@ -54,12 +54,13 @@ func TestVerdicts(t *testing.T) {
 		"jobs": {bodies: `db.Exec("UPDATE jobs SET title = $2 WHERE id = $1", id, x) // want finding
 			db.Exec("UPDATE jobs SET status = 'done', output = $2 WHERE id = $1", id, x) // want auxiliary-name`},
 
-		"guarded job":      {bodies: `db.Exec("UPDATE jobs SET status = 'done' WHERE id = $1 AND status = 'running'", id) // want conditional-write`},
-		"own insert":       {bodies: "if _, err := " + insert + "; err != nil { return err }\n" + setStatus + " // want own-row"},
-		"failed insert":    {bodies: "if _, err := " + insert + "; err == nil { return nil }\n" + setStatus + " // want finding"},
-		"optional insert":  {bodies: `if v == "a" { if _, err := ` + insert + "; err != nil { return err } }\n" + setStatus + " // want finding"},
-		"counted insert":   {bodies: tryInsert + "if n, _ := r.RowsAffected(); n == 0 { return nil }\n" + setStatus + " // want own-row"},
-		"uncounted insert": {bodies: tryInsert + "_ = r\n" + setStatus + " // want finding"},
+		"guarded job":          {bodies: `db.Exec("UPDATE jobs SET status = 'done' WHERE id = $1 AND status = 'running'", id) // want conditional-write`},
+		"constants in upserts": {bodies: `x = "a";` + upsert + " // want stable-value-name\n---\n" + `x = "b";` + upsert},
+		"own insert":           {bodies: "if _, err := " + insert + "; err != nil { return err }\n" + setStatus + " // want own-row"},
+		"failed insert":        {bodies: "if _, err := " + insert + "; err == nil { return nil }\n" + setStatus + " // want finding"},
+		"optional insert":      {bodies: `if v == "a" { if _, err := ` + insert + "; err != nil { return err } }\n" + setStatus + " // want finding"},
+		"counted insert":       {bodies: tryInsert + "if n, _ := r.RowsAffected(); n == 0 { return nil }\n" + setStatus + " // want own-row"},
+		"uncounted insert":     {bodies: tryInsert + "_ = r\n" + setStatus + " // want finding"},
 
 		"one caller guarded": {decls: "func put(id, x string) { " + setStatus + " }", bodies: `
 			var s string

@@ -114,6 +114,9 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 // narrowToRecord drops the lookups of g in stores that its function never writes, and in
 // a cache in front of the database. It reports whether one store remains.
 func (c *checker) narrowToRecord(g *guard.Check) bool {
+	if len(g.Claims) > 0 && !c.isDedupe(g) {
+		return false // a call that reads some tables and fills another does the work itself
+	}
 	records := slices.DeleteFunc(append(c.otherAccesses(g), g.Claims...), func(x guard.Access) bool { return x.Op == ir.KeyGet || x.External })
 	lookups := slices.DeleteFunc(slices.Clone(g.Lookups), func(x guard.Access) bool {
 		return !slices.ContainsFunc(records, func(r guard.Access) bool { return r.SameStore(&x) })

@@ -30,6 +30,7 @@ func refuse(id string) error { if store.has(id) { return rejected{} }; return ni
 type row struct{ c3 string }
 func load(id string) *row { var r row; db.QueryRow("SELECT c3 FROM t3 WHERE id = $1", id).Scan(&r.c3); return &r }
 func (r *row) check() error { if r.c3 != "k1" { return rejected{} }; return nil }
+func fill(id string) int64 { r, _ := db.Exec("INSERT INTO t1 (c1) VALUES ($1) ON CONFLICT DO NOTHING", load(id).c3); n, _ := r.RowsAffected(); return n }
 func is(s string) bool { return s == "k2" }
 func Run() {
 	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
@@ -70,6 +71,7 @@ var steps = map[string]string{
 	"nested":       `if load(id).c3 == "k1" { c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id); add(c, id) }`,
 	"nestedSet":    `if load(id).c3 == "k1" { c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id) }`,
 	"create":       `if _, err := c.Exec("INSERT INTO t4 (c1, c2, c3) VALUES ($1, 0, $2)", id, value); err != nil { return err }`,
+	"fill":         `if fill(id) == 0 { return nil }`,
 	"set":          `c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1", id)`,
 	"setOther":     `c.Exec("UPDATE t3 SET c4 = 'k2' WHERE id = $1", id)`,
 	"setValue":     `c.Exec("UPDATE t3 SET c3 = $2 WHERE id = $1", id, value)`,
@@ -85,6 +87,7 @@ func TestOrderOfSteps(t *testing.T) {
 		"require add put":                        "",
 		"get add put":                            "record-outside-tx",
 		"begin setOther insertIgnore add commit": "",
+		"fill setOther":                          "",
 		"ensure add":                             "",
 		"absent add put":                         "record-outside-tx",
 		"refuse add put":                         "record-outside-tx",

@@ -376,6 +376,9 @@ func (fd *Finder) findClaimIn(g *ir.Func, table string) verdict.Reason {
 // claim returns a reason if e fails or has no effect on a redelivery, or deletes
 // the rows of table that the handler inserts again.
 func (fd *Finder) claim(f *ir.Func, n *ir.Node, e *ir.Effect, table string) verdict.Reason {
+	if e.Kind == catalog.Dedupe && n.Entry != nil && n.Entry.Library == "" {
+		return verdict.DeclaredGuard.Reason()
+	}
 	if e.Kind == catalog.Dedupe && (n.KeyAccess == nil || !fd.safeOnly) { // no transaction covers a key-value store
 		return verdict.Claimed.Reason()
 	}
