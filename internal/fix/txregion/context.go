@@ -169,15 +169,11 @@ func existingVariant(fn *fix.Func) *fix.Func {
 // the receiver or a parameter has no name.
 func forwarding(decl *ast.FuncDecl, contextPkg string) (string, bool) {
 	var names []string
-	fields := decl.Type.Params.List
-	if decl.Recv != nil {
-		fields = slices.Concat(decl.Recv.List, fields)
-	}
-	for _, field := range fields {
+	for _, field := range inputs(decl) {
 		for _, name := range field.Names {
-			names = append(names, name.Name)
+			names = append(names, forwardedName(name, len(names)))
 		}
-		if len(field.Names) == 0 || slices.Contains(names, "_") {
+		if len(field.Names) == 0 {
 			return "", false
 		}
 		if _, variadic := field.Type.(*ast.Ellipsis); variadic {
@@ -194,6 +190,22 @@ func forwarding(decl *ast.FuncDecl, contextPkg string) (string, bool) {
 	return callee + "(" + strings.Join(slices.Insert(names, 0, contextPkg+".Background()"), ", ") + ")", true
 }
 
+// inputs returns the receiver and the parameters of decl.
+func inputs(decl *ast.FuncDecl) []*ast.Field {
+	if decl.Recv == nil {
+		return decl.Type.Params.List
+	}
+	return slices.Concat(decl.Recv.List, decl.Type.Params.List)
+}
+
+// forwardedName returns the name of the ith input in a forwarding function, where none is blank.
+func forwardedName(input *ast.Ident, i int) string {
+	if input.Name == "_" {
+		return fmt.Sprint("arg", i)
+	}
+	return input.Name
+}
+
 // addVariant turns the frame's function F into FContext, and declares an F that calls it.
 func (f *frame) addVariant() {
 	decl := f.Node.(*ast.FuncDecl)
@@ -206,7 +218,15 @@ func (f *frame) addVariant() {
 	if f.err != nil {
 		return
 	}
-	header := f.Source(fix.Span{From: decl.Pos(), To: decl.Body.Lbrace})
+	header := f.Rewritten(fix.Span{From: decl.Pos(), To: decl.Body.Lbrace}, func(e *fix.Edits) {
+		i := 0
+		for _, field := range inputs(decl) {
+			for _, input := range field.Names {
+				e.Replace(input, forwardedName(input, i))
+				i++
+			}
+		}
+	})
 	e.Before(decl, fmt.Sprintf("%s{\n\t%s\n}\n\n// %s is like %s, but uses the transaction of %s, if any.\n", header, forward, name+suffix, name, f.ctx))
 	e.Behind(decl.Name, suffix)
 	param := f.ctx + " " + pkg + ".Context"
