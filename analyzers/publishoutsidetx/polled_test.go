@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -35,5 +36,26 @@ func Poll(state string) {
 		if !slices.ContainsFunc(pass.Results(), func(r verdict.Result) bool { return r.Function == "Pay" && r.Reasons[0].Code == want }) {
 			t.Errorf("%s: got %v, want %v", filter, pass.Results(), want)
 		}
+	}
+}
+
+func TestLoopOverOperations(t *testing.T) {
+	p := enginetest.Build(t, `
+func send(topic string) error { return ch.Publish("", topic, false, false, amqp.Publishing{}) }
+func Pay(id string) error {
+	if _, err := db.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", id); err != nil { return err }
+	return send("paid")
+}
+func ship(id string) {
+	db.QueryRow("SELECT id FROM orders WHERE id = $1", id).Scan(&id)
+	db.Exec("UPDATE orders SET state = 'shipped' WHERE id = $1", id)
+	send("shipped")
+}
+func ShipAll() {
+	rows, _ := db.Query("SELECT id FROM orders WHERE state = 'paid'")
+	for rows.Next() { var id string; rows.Scan(&id); ship(id) }
+}`)
+	if got := publishoutsidetx.Check(p.Result, nil); !slices.ContainsFunc(got, func(f finding.Finding) bool { return f.Function == "Pay" }) {
+		t.Errorf("got %v, want a finding in Pay", got)
 	}
 }

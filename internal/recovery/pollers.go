@@ -162,7 +162,7 @@ func (p *Index) Polling(w *paths.Walker, write paths.Witness) verdict.Reason {
 	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, w.ChainFor(write.Path)) })
 	selects := func(r Query) bool {
 		found, in := matchRow(w, r, sets())
-		if found {
+		if found && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) { // a lookup by ID finds no forgotten row
 			why = verdict.PollerUnresolved.With(e.Table).At(r.Leaf().Node.Pos.Start())
 		}
 		return found && (len(in) > 0 || selectsUnmarked(r, e, sets()))
@@ -172,11 +172,29 @@ func (p *Index) Polling(w *paths.Walker, write paths.Witness) verdict.Reason {
 		return slices.ContainsFunc(in, heuristic.WaitingState.Matches)
 	}
 	for _, t := range e.TableNames() {
-		if anyQuery(p.pollers().polled[t], selects) || anyQuery(p.pollers().resent[t], resends) {
+		pollers := slices.DeleteFunc(slices.Clone(p.pollers().polled[t]), func(x Poller) bool { return !p.recoversMessages(x) })
+		if anyQuery(pollers, selects) || anyQuery(p.pollers().resent[t], resends) {
 			return verdict.Polled.With(e.Table)
 		}
 	}
 	return why
+}
+
+// recoversMessages reports whether x drains a queue, or publishes outside any operation that
+// reads and changes state. Such an operation announces its own change, not a lost one.
+func (p *Index) recoversMessages(x Poller) bool {
+	isOperation := func(c ir.Call) bool {
+		before := func(kind ir.Kinds) bool {
+			return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
+				return n != nil && n.Pos.Line < c.Node.Pos.Line && (p.reaches(kind)(n) ||
+					slices.ContainsFunc(p.callees(n), func(f *ir.Func) bool { return p.prog.Summary.Reach(f.Symbol).Has(kind) }))
+			})
+		}
+		return p.prog.IR.Outermost(c.Func) != p.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
+	}
+	sends := p.graph().pathsFrom(x.Func, p.graph().publishes)
+	return slices.ContainsFunc(x.Reads, func(r Query) bool { return r.Effect.SkipLocked }) ||
+		!slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
 }
 
 // selectsUnmarked reports whether the filter of r is known, and requires no state other
