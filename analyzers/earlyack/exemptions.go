@@ -147,7 +147,8 @@ func (r rule) failureExemption(s *paths.Candidate) verdict.Reason {
 		return verdict.RecordFailure.Reason()
 	case e != nil && e.Kind == catalog.Read && !r.isRequiredRead(failure):
 		return verdict.OptionalStep.With("no effect depends on the read")
-	case !guard.DeadLetterName(failure).OK() && !r.isResponsible(failure, failure.Depth()):
+	case !guard.DeadLetterName(failure).OK() && !r.isResponsible(failure, failure.Depth()),
+		end.Node().Kind == ir.NodeReturn && end.Node().FinalError == "" && cfg.PropagatesError(at.Func, at.Node) && !failure.StopsRedelivery():
 		return verdict.OptionalStep.With("a helper does not return the error")
 	case e != nil && e.Op == catalog.Update && r.checks.HandlesTerminalError(at.Func, at.Node):
 		return verdict.OptionalStep.With("the write records a terminal error")

@@ -536,9 +536,11 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	alwaysAcks := len(f.Results) == 0 && h.Broker == "nats"
 	handles = handles && h.Ack == ir.AckReturn && (plain || alwaysAcks) || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
 	if handles && !p.Has(nacked|acked) {
-		p.ReportEach(beforeEffect, sentToChannel, false)
-		p.ReportEach(beforeEffect, buffered, false)
-		p.ReportEach(beforeEffect, spawned, false)
+		for _, handoff := range []paths.Bits{sentToChannel, buffered, spawned} {
+			if p.Local&handoff != 0 { // that of a caller concerns another message
+				p.ReportEach(beforeEffect, handoff, false)
+			}
+		}
 	}
 	if p.Local&swallowed == 0 || p.Has(nacked|applied|acked) {
 		return

@@ -138,13 +138,22 @@ func (q *jobQueue) visit(f *ir.Func) {
 			case len(rows) == 0 || commitsAfter(f, n) || cfg.OnErrorPath([]ir.Call{{Func: f, Node: n}}):
 			case q.updates[symbol] && !registered:
 				q.visit(g)
-			case n.ErrResult && !n.ErrIgnored:
+			case n.ErrResult && !n.ErrIgnored && (registered || !q.isShared(symbol, f)):
 				for _, own := range q.UnwrapMethodValue(symbol) {
 					q.addHandler(own, Handler{Discovery: ByJobTable, Broker: summary.JobTableBroker, Ack: ir.AckReturn, Messages: shiftForReceiver(rows, own != symbol)})
 				}
 			}
 		}
 	}
+}
+
+// isShared reports whether fn is a general service, which other packages than that of the
+// worker call too.
+func (p *Set) isShared(fn string, worker *ir.Func) bool {
+	return slices.ContainsFunc(p.calls.DirectCallers(fn), func(s string) bool {
+		caller := p.prog.Funcs[s]
+		return !caller.Test && !caller.Synthetic && caller.Package != worker.Package
+	})
 }
 
 // isTxCallback reports whether f passes the closure to a function that runs a transaction.
