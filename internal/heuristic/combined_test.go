@@ -9,7 +9,7 @@ import (
 func TestConditionPreventsRepeat(t *testing.T) {
 	for where, want := range map[string]bool{
 		"last_event <> $2":   true,
-		"status = 'open'": false,
+		"status = 'open'":    false,
 		"status = 'ACTIVE'":  false,
 		"stock >= $1":        false,
 		"owner = $2":         false,

@@ -96,7 +96,7 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 	assigns := func(c sqltext.Column) bool {
 		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d ir.Delta) bool { return addsToColumn(d, e, c.Name) })
 		commutes := c.SelectsOperand() && c.Ref != "coalesce"
-return !sum && !commutes && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
+		return !sum && !commutes && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
 	}
 	switch {
 	case s.Partial:
@@ -274,7 +274,7 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 		case set.From == ir.FromConst:
 			set.Consts = a.Consts(o)
 		case set.From.Has(ir.FromNondeterministic):
-set.Fresh = a.Fresh(o)
+			set.Fresh = a.Fresh(o)
 		case set.From.Has(ir.FromMessage|ir.FromStored) && readsOnly(c.Name, o, a):
 			set.From &^= ir.FromStored // the old value is a default for what the message omits
 		default:
