@@ -21,6 +21,9 @@ func (fd *Finder) FromFrames(path []paths.Frame) *paths.Chain {
 // TestedColumns returns the columns whose values decide g: those that its branch
 // reads, and those that its statements compare with a constant.
 func (fd *Finder) TestedColumns(g *Check) []string {
+	if !slices.ContainsFunc(slices.Concat(g.Lookups, g.Claims), func(a Access) bool { return !a.Memory }) {
+		return nil // a map has no columns, and tracing its contents is expensive
+	}
 	var columns []string
 	if g.Form != ir.TestsSuccess && g.Form != ir.TestsErrorKind {
 		for _, r := range fd.decidingReads(g.Func, &g.Func.Blocks[g.Block]) {
