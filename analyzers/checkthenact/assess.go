@@ -327,8 +327,8 @@ func isIdempotentRequest(w paths.Witness) bool {
 		return false
 	}
 	for _, l := range slices.Backward(w.Path) {
-		if l.Node.HTTPMethod != "" {
-			return l.Node.HTTPMethod != "POST" && l.Node.HTTPMethod != "PATCH"
+		if l.Node.HTTPMethod() != "" {
+			return l.Node.HTTPMethod() != "POST" && l.Node.HTTPMethod() != "PATCH"
 		}
 	}
 	return false

@@ -99,7 +99,7 @@ func (r *rule) Handle(p *paths.Path, ev paths.Event) {
 }
 
 func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
-	if effects := guard.EffectsOf(ev.Node); len(ev.Node.Variants) == 1 && len(effects) == 1 {
+	if effects := guard.EffectsOf(ev.Node); len(ev.Node.Variants()) == 1 && len(effects) == 1 {
 		ev.Effect = &effects[0]
 	}
 	e := ev.Effect

@@ -135,7 +135,7 @@ func (c *checker) addImplicitAcks() {
 // whose readers are unknown.
 func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
 	for _, n := range ack.Func.Nodes {
-		if n != nil && len(n.Sent) > 0 && summary.ChannelKey(n.Args[0]) == "" && c.passesMessage(ack.Func, n) && cfg.NewGraph(ack.Func).Before(n, ack.Node) {
+		if n != nil && len(n.Sent()) > 0 && summary.ChannelKey(n.Args[0]) == "" && c.passesMessage(ack.Func, n) && cfg.NewGraph(ack.Func).Before(n, ack.Node) {
 			return verdict.OptionalStep.With("the handler passes work to another goroutine")
 		}
 	}

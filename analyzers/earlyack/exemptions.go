@@ -148,7 +148,7 @@ func (r rule) failureExemption(s *paths.Candidate) verdict.Reason {
 	case e != nil && e.Kind == catalog.Read && !r.isRequiredRead(failure):
 		return verdict.OptionalStep.With("no effect depends on the read")
 	case !guard.DeadLetterName(failure).OK() && !r.isResponsible(failure, failure.Depth()),
-		end.Node().Kind == ir.NodeReturn && end.Node().FinalError == "" && cfg.PropagatesError(at.Func, at.Node) && !failure.StopsRedelivery():
+		end.Node().Kind == ir.NodeReturn && end.Node().FinalError() == "" && cfg.PropagatesError(at.Func, at.Node) && !failure.StopsRedelivery():
 		return verdict.OptionalStep.With("a helper does not return the error")
 	case e != nil && e.Op == catalog.Update && r.checks.HandlesTerminalError(at.Func, at.Node):
 		return verdict.OptionalStep.With("the write records a terminal error")
@@ -235,7 +235,7 @@ func (r rule) doesWork(at paths.Frame) bool {
 
 // requestedEffect returns a reason if a call has a durable effect other than a log or cache.
 func requestedEffect(at paths.Frame) verdict.Reason {
-	if at.Node.HTTPMethod != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
+	if at.Node.HTTPMethod() != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
 		return ir.KindOf(e)&durableKinds != 0 && !lower.IsExpendable(e) && !recordsMessageID(e)
 	}) {
 		return verdict.OptionalStep.Reason()

@@ -62,7 +62,7 @@ func message(s *paths.Candidate) string {
 		return fmt.Sprintf("%s may fail, and %s still discards the message: it is lost", name, callAndLine(s, then))
 	case then.Effect != nil && then.Effect.Kind == catalog.Ack:
 		return fmt.Sprintf("%s may fail, and %s still acks: the message is lost", name, callAndLine(s, then))
-	case then.Node().FinalError != "":
+	case then.Node().FinalError() != "":
 		return fmt.Sprintf("%s may fail, and the handler returns an error that discards the message: it is lost", name)
 	case then.Node().Kind == ir.NodeReturn:
 		return fmt.Sprintf("%s may fail, and the handler returns no error: the message is acked and lost", name)

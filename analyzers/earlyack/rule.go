@@ -180,7 +180,7 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 	case paths.Entered:
 		r.onEntered(p, ev.Func)
 	case paths.Returned:
-		if ev.Node.FinalError == catalog.Ack {
+		if ev.Node.FinalError() == catalog.Ack {
 			ev.Err = ir.No
 		}
 		r.onReturned(p, ev.Func, ev.Err)
@@ -387,7 +387,7 @@ func fail(p *paths.Path) {
 // onSent handles a message put in a channel or list, where a crash loses it.
 func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 	reads := r.p.Summary.HasDurableReader(n)
-	if n.Kind == ir.NodeBuffer && (!reads || r.tracer.Of(f, n.BufferOwner).Has(ir.FromMessage)) || !r.passesMessage(f, n) {
+	if n.Kind == ir.NodeBuffer && (!reads || r.tracer.Of(f, n.BufferOwner()).Has(ir.FromMessage)) || !r.passesMessage(f, n) {
 		return
 	}
 	p.Pair(beforeEffect, -1, acked, true)
@@ -403,7 +403,7 @@ func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 // helperAwaitsReply reports whether f follows the send with a call of a function that
 // receives from a channel. The walk does not enter such a function, which has no effect.
 func (r rule) helperAwaitsReply(f *ir.Func, send *ir.Node) bool {
-	receives := func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed) > 0 }
+	receives := func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed()) > 0 }
 	return slices.ContainsFunc(f.Nodes[send.ID+1:], func(n *ir.Node) bool {
 		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(r.pass.Callees(n), func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, receives) })
 	})

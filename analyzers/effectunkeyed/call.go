@@ -149,18 +149,18 @@ func isIdempotentMethod(method string) bool {
 // is sent or passed on, unless the function that builds it is known only from facts.
 func (x *call) method() string {
 	for _, l := range slices.Backward(x.Path) {
-		if l.Node.HTTPMethod != "" {
-			return l.Node.HTTPMethod
+		if l.Node.HTTPMethod() != "" {
+			return l.Node.HTTPMethod()
 		}
 		var methods []string
 		for n := range l.Func.Calls() {
 			if !l.Node.UsesResultOf(n) || x.callsOut(n) {
 				continue
 			}
-			methods = append(methods, n.HTTPMethod)
+			methods = append(methods, n.HTTPMethod())
 			for _, helper := range x.helpers(l.Func, n) {
 				for m := range helper.Calls() {
-					methods = append(methods, m.HTTPMethod)
+					methods = append(methods, m.HTTPMethod())
 				}
 			}
 		}

@@ -276,7 +276,7 @@ func isDetached(path []ir.Call) bool {
 func waitsAfter(c ir.Call) bool {
 	return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
 		return n != nil && (n.Pos.Line >= c.Node.Pos.Line || n.Kind == ir.NodeDefer || n.Pos.Line == 0) &&
-			(n.Kind == ir.NodeReceive || len(n.Received) > 0 || heuristic.WaitCall.Matches(n.Text))
+			(n.Kind == ir.NodeReceive || len(n.Received()) > 0 || heuristic.WaitCall.Matches(n.Text))
 	})
 }
 

@@ -43,7 +43,7 @@ func (c *checker) publishes(n *ir.Node) bool {
 // sendsSame reports whether two calls agree in callee, topic, argument types and strings.
 func sendsSame(a, b *ir.Node) bool {
 	sameTexts := func(x, y []ir.Text) bool { return slices.EqualFunc(x, y, slices.Equal) }
-	return a.Text == b.Text && sameTexts(a.Topics, b.Topics) && slices.Equal(a.ArgTypes, b.ArgTypes) && slices.EqualFunc(a.ArgTexts, b.ArgTexts, sameTexts)
+	return a.Text == b.Text && sameTexts(a.Topics(), b.Topics()) && slices.Equal(a.ArgTypes(), b.ArgTypes()) && slices.EqualFunc(a.ArgTexts(), b.ArgTexts(), sameTexts)
 }
 
 // detectsDuplicates reports whether an insert before the publish of s reveals an

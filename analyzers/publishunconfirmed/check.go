@@ -96,7 +96,7 @@ func (c *checker) checkPublish(p *producer.Publish) {
 
 // queuesForPublisher reports whether at sends on a channel that leads to a publish elsewhere.
 func (c *checker) queuesForPublisher(at paths.Frame, index *producer.Index) bool {
-	return at.Node.Kind == ir.NodeSend && slices.ContainsFunc(at.Node.Args[:len(at.Node.Sent)], func(ch *ir.Value) bool {
+	return at.Node.Kind == ir.NodeSend && slices.ContainsFunc(at.Node.Args[:len(at.Node.Sent())], func(ch *ir.Value) bool {
 		return c.prog.Summary.ChannelPublishes(at.Func, ch) && (ch.Kind != ir.ValueCall || index.At(at.Func.Nodes[ch.Index]) == nil)
 	})
 }

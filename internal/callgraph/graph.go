@@ -139,8 +139,8 @@ func (p *Graph) MayCall(f *ir.Func, n *ir.Node, symbol string) bool {
 // PossibleCallees returns the functions that n may call, including those reached
 // through mediators and indirect function values.
 func (p *Graph) PossibleCallees(f *ir.Func, n *ir.Node) []string {
-	if n.MediatorRequest != "" {
-		return p.mediated[n.MediatorRequest]
+	if n.MediatorRequest() != "" {
+		return p.mediated[n.MediatorRequest()]
 	}
 	if n.Dynamic != nil && n.Static == "" {
 		return p.PossibleFuncs(n.Dynamic, f.Symbol)

@@ -203,7 +203,7 @@ type Callees struct {
 // unknown, or if an annotation or the catalog entry of a static callee already
 // describes the effects.
 func (p *Graph) Resolve(n *ir.Node) Callees {
-	if n.Entry == nil && len(n.Annotations) > 0 && len(n.Effects) > 0 {
+	if n.Entry == nil && len(n.Annotations()) > 0 && len(n.Effects) > 0 {
 		return Callees{} // the annotation describes the call
 	}
 	if n.Static != "" {

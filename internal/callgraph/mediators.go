@@ -14,8 +14,8 @@ func (p *Linker) linkMediators() {
 	asked := map[string]bool{}
 	for _, f := range p.out.prog.Funcs {
 		for _, n := range f.Nodes {
-			if n != nil && n.MediatorRequest != "" {
-				asked[n.MediatorRequest] = true
+			if n != nil && n.MediatorRequest() != "" {
+				asked[n.MediatorRequest()] = true
 			}
 		}
 	}

@@ -100,7 +100,7 @@ func MayFollowError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
 // StopsRedelivery reports whether f answers every failure of call n with an error
 // that tells the library not to retry.
 func StopsRedelivery(f *ir.Func, n *ir.Node) bool {
-	final := func(m *ir.Node) bool { return m != nil && m.FinalError != "" }
+	final := func(m *ir.Node) bool { return m != nil && m.FinalError() != "" }
 	return n.ErrResult && slices.ContainsFunc(f.Nodes, final) && MayFollowError(f, n, final) &&
 		!MayFollowError(f, n, func(m *ir.Node) bool { return m.Kind == ir.NodeReturn && !final(m) })
 }

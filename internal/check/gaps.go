@@ -99,14 +99,14 @@ func (p *Pass) callsInertLibrary(n *ir.Node) bool {
 
 // hasMeaning reports whether the catalog, an annotation or a name defines what n does.
 func hasMeaning(n *ir.Node) bool {
-	return n.Entry != nil || len(n.Annotations) > 0 ||
+	return n.Entry != nil || len(n.Annotations()) > 0 ||
 		n.HasEffect(func(e *ir.Effect) bool { return e.Kind != catalog.SideEffect || !e.ByName })
 }
 
 // Unread returns a reason with the given code if n calls a library that is neither
 // in the catalog nor analyzed, and rule matches the symbol of the callee.
 func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdict.Reason {
-	if n.Kind > ir.NodeDefer || hasMeaning(n) || n.MediatorRequest != "" || !n.Recv && n.DataResult && !n.ErrResult { // the last is a constructor
+	if n.Kind > ir.NodeDefer || hasMeaning(n) || n.MediatorRequest() != "" || !n.Recv && n.DataResult && !n.ErrResult { // the last is a constructor
 		return verdict.Reason{}
 	}
 	name := n.Static

@@ -50,10 +50,10 @@ func (p *Pass) PublishPaths(path ...ir.Call) (all [][]paths.Frame, truncated ver
 // passesOtherType reports whether call is a method call on a parameter to which outer
 // passes a type other than the receiver of method.
 func passesOtherType(outer, call *ir.Node, method *ir.Func) bool {
-	if call.Iface == "" || !method.Method || call.Args[0].Kind != ir.ValueParam || call.Args[0].Index >= len(outer.ArgTypes) {
+	if call.Iface == "" || !method.Method || call.Args[0].Kind != ir.ValueParam || call.Args[0].Index >= len(outer.ArgTypes()) {
 		return false
 	}
-	passed := ir.WithoutTypeArgs(outer.ArgTypes[call.Args[0].Index])
+	passed := ir.WithoutTypeArgs(outer.ArgTypes()[call.Args[0].Index])
 	return passed != "" && !strings.HasSuffix(passed, "."+method.Params[0].Type)
 }
 
@@ -64,7 +64,7 @@ func (p *Pass) wrapsPublish(at paths.Frame) bool {
 	if f.Synthetic || !p.Prog.IR.Own[f.Package] {
 		return true
 	}
-	isWorker := at.Node.InLoop && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && len(n.Consumed) > 0 && n.ID < at.Node.ID })
+	isWorker := at.Node.InLoop && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && len(n.Consumed()) > 0 && n.ID < at.Node.ID })
 	return p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Receives) == 0 && !isWorker && !p.IsEntry(f)
 }
 

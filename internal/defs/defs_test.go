@@ -36,7 +36,7 @@ func TestStrings(t *testing.T) {
 			p := enginetest.Build(t, "type T struct{ S string; next *T }; func sink(string) {}; "+test.src)
 			call := p.Call("p.f", "sink")
 			var got []string
-			for _, text := range valueflow.NewTracer(p.Values).TextsAt([]ir.Call{call}, call.Node.ArgTexts[0]) {
+			for _, text := range valueflow.NewTracer(p.Values).TextsAt([]ir.Call{call}, call.Node.ArgTexts()[0]) {
 				got = append(got, text.String())
 			}
 			slices.Sort(got)

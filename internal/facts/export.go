@@ -75,7 +75,7 @@ func (x *exporter) selectFuncs() {
 	}
 }
 
-func buildsRequest(n *ir.Node) bool { return n != nil && n.HTTPMethod != "" && n.ErrResult }
+func buildsRequest(n *ir.Node) bool { return n != nil && n.HTTPMethod() != "" && n.ErrResult }
 
 // hasClass reports whether a value or a part of it is known to be a handle.
 func hasClass(v *ir.Value) bool {
@@ -164,7 +164,7 @@ func (x *exporter) isRelevant(n *ir.Node) bool {
 	if n.Kind > ir.NodeDefer || n.Entry != nil || len(n.Effects) > 0 {
 		return true
 	}
-	if n.Dynamic != nil || x.kept[n.Static] || len(n.Annotations) > 0 {
+	if n.Dynamic != nil || x.kept[n.Static] || len(n.Annotations()) > 0 {
 		return true
 	}
 	if n.Iface != "" {

@@ -117,7 +117,7 @@ func (w *routeWalk) visitNode(f *ir.Func, n *ir.Node, incomplete bool) {
 	if !w.seen[n] {
 		w.seen[n], w.nodes = true, append(w.nodes, paths.Frame{Func: f, Node: n})
 	}
-	if n.Kind > ir.NodeDefer || !incomplete && n.MediatorRequest == "" {
+	if n.Kind > ir.NodeDefer || !incomplete && n.MediatorRequest() == "" {
 		return
 	}
 	callees := slices.Clone(w.pass.Callees(n))

@@ -39,8 +39,8 @@ func (t *Access) SameStore(o *Access) bool {
 // EffectsOf returns the effects of n, with the query fragments from its callers if
 // they all pass the same.
 func EffectsOf(n *ir.Node) []ir.Effect {
-	if len(n.Variants) == 1 {
-		return n.Variants[0].Effects
+	if len(n.Variants()) == 1 {
+		return n.Variants()[0].Effects
 	}
 	return n.Effects
 }

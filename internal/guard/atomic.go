@@ -15,7 +15,7 @@ import (
 // run its callback in one transaction, as Do of a generated inbox is.
 func AtomicClaim(calls []paths.Frame) verdict.Reason {
 	for _, call := range calls {
-		if call.Node != nil && slices.ContainsFunc(call.Node.Annotations, func(d directive.Directive) bool { return d.Atomic }) {
+		if call.Node != nil && slices.ContainsFunc(call.Node.Annotations(), func(d directive.Directive) bool { return d.Atomic }) {
 			return atCall(verdict.Claimed, call.Node)
 		}
 	}
@@ -31,7 +31,7 @@ func (fd *Finder) AlwaysClaimed(call paths.Frame) bool {
 // IsDeclaredDedupe reports whether an annotation states that the callee of n checks or
 // records the message. An [AtomicClaim] does not count, since it covers only its callback.
 func IsDeclaredDedupe(n *ir.Node) bool {
-	return slices.ContainsFunc(n.Annotations, func(d directive.Directive) bool { return d.Verb == directive.Dedupe && !d.Atomic })
+	return slices.ContainsFunc(n.Annotations(), func(d directive.Directive) bool { return d.Verb == directive.Dedupe && !d.Atomic })
 }
 
 // inTransaction reports whether the last call of the chain appears to run in a transaction.

@@ -96,7 +96,7 @@ func (fd *Finder) PoolWorkers() map[*ir.Func]bool {
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
 		for _, n := range f.Nodes {
-			if n != nil && n.Kind == ir.NodeSend && len(n.Sent) > 0 && (handlers.HasMessageArg(n) || n.Sent[0] != nil && n.Sent[0].Class == catalog.Message) {
+			if n != nil && n.Kind == ir.NodeSend && len(n.Sent()) > 0 && (handlers.HasMessageArg(n) || n.Sent()[0] != nil && n.Sent()[0].Class == catalog.Message) {
 				feeds[f.Package] = true
 				selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, isSelected)
 			}

@@ -111,7 +111,7 @@ func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
 		case catalog.Publish, catalog.OutboxWrite, catalog.Begin, catalog.RunInTx:
 			return false
 		case catalog.SideEffect:
-			if n.HTTPMethod != "GET" {
+			if n.HTTPMethod() != "GET" {
 				return false
 			}
 		}

@@ -172,7 +172,7 @@ func (p *Set) consumerConfigCalls(f *ir.Func, n *ir.Node) []ir.Call {
 	if len(n.Args) > 0 {
 		out = append(out, p.constructorCalls(f, n.Args[0], lib)...)
 	}
-	for _, c := range n.Received {
+	for _, c := range n.Received() {
 		out = append(out, p.constructorCalls(f, c, lib)...)
 	}
 	return out

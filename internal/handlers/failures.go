@@ -262,7 +262,7 @@ func (p *Set) refineOnError(f *ir.Func, h *Handler) {
 // or nil.
 func drainingReceive(f *ir.Func, call *ir.Node) *ir.Node {
 	for _, n := range f.Nodes {
-		if n != nil && n.InLoop && (n.Kind == ir.NodeReceive || len(n.Received) > 0) && drains(n, call.ID) {
+		if n != nil && n.InLoop && (n.Kind == ir.NodeReceive || len(n.Received()) > 0) && drains(n, call.ID) {
 			return n
 		}
 	}

@@ -274,8 +274,8 @@ func (p *Set) DynamicCallees(f *ir.Func) []string {
 		if n != nil && n.Kind <= ir.NodeDefer && n.Dynamic != nil && n.Static == "" {
 			out = append(out, p.calls.PossibleFuncs(n.Dynamic, f.Symbol)...)
 		}
-		if n != nil && n.MediatorRequest != "" {
-			out = append(out, p.calls.MediatorHandlers(n.MediatorRequest)...)
+		if n != nil && n.MediatorRequest() != "" {
+			out = append(out, p.calls.MediatorHandlers(n.MediatorRequest())...)
 		}
 	}
 	return out

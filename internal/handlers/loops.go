@@ -148,8 +148,8 @@ func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 // configureFromReceive sets the broker and ack mode of h from a receive. acks
 // reports whether the loop itself acknowledges.
 func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, acks bool) {
-	if from.Broker != "" {
-		h.Broker = from.Broker
+	if from.Broker() != "" {
+		h.Broker = from.Broker()
 	}
 	makers := p.consumerConfigCalls(owner, from)
 	for _, c := range makers {
@@ -159,8 +159,8 @@ func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, ac
 		}
 	}
 	h.configureAckMode(makers)
-	if h.Ack == "" && from.Envelope != "" {
-		p.inheritFromFeeder(h, from.Envelope, acks)
+	if h.Ack == "" && from.Envelope() != "" {
+		p.inheritFromFeeder(h, from.Envelope(), acks)
 	}
 }
 
@@ -230,7 +230,7 @@ func singlePoll(f *ir.Func) *ir.Node {
 func (p *Set) streamReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 	for _, n := range f.Nodes {
 		if n != nil && isLibraryReceive(n) && n.ReturnsChan && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-			return m != nil && m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && drains(m, n.ID)
+			return m != nil && m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && drains(m, n.ID)
 		}) {
 			return n, f
 		}
@@ -240,7 +240,7 @@ func (p *Set) streamReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 
 // drains reports whether a receive takes from the result of a call.
 func drains(m *ir.Node, id int) bool {
-	from := m.Received
+	from := m.Received()
 	if m.Kind == ir.NodeReceive {
 		from = m.Args[:1]
 	}
@@ -352,7 +352,7 @@ func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
 		if f == nil {
 			continue
 		}
-		if from, in, _ := p.findReceive(f); !known && from != nil && from.Envelope != carrier {
+		if from, in, _ := p.findReceive(f); !known && from != nil && from.Envelope() != carrier {
 			p.configureFromReceive(&x, from, in, false)
 		}
 		if x.Ack == "" {

@@ -36,7 +36,7 @@ func (p *Set) findTopics() map[string][]ir.Text {
 	add := func(config []ir.Call, funcs ...string) {
 		var topics []ir.Text
 		for _, c := range config {
-			topics = append(topics, tracer.TextsAt([]ir.Call{c}, c.Node.Topics)...)
+			topics = append(topics, tracer.TextsAt([]ir.Call{c}, c.Node.Topics())...)
 		}
 		if len(topics) == 0 {
 			topics = []ir.Text{ir.UnknownText()}
@@ -65,7 +65,7 @@ func (p *Set) findTopics() map[string][]ir.Text {
 				for _, c := range config { // a channel may come from a subscription that has the topic
 					config = append(config, p.consumerConfigCalls(c.Func, c.Node)...)
 				}
-				if slices.ContainsFunc(config, func(c ir.Call) bool { return len(c.Node.Topics) > 0 }) {
+				if slices.ContainsFunc(config, func(c ir.Call) bool { return len(c.Node.Topics()) > 0 }) {
 					add(config, loops[n]...)
 				}
 			}

@@ -32,7 +32,7 @@ func (p *Set) findChannelWorkers() {
 				continue
 			}
 			h.Receive, h.Loop = nil, nil
-			h.Awaited = slices.ContainsFunc(f.Nodes[send.ID+1:], func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed) > 0 })
+			h.Awaited = slices.ContainsFunc(f.Nodes[send.ID+1:], func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed()) > 0 })
 			if !h.Awaited {
 				h.Ack = ir.AckAuto
 			}

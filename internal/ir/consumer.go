@@ -39,7 +39,7 @@ const UnknownSettings = "?"
 // SettingOf returns the value of the named option. The result is known if the
 // option is set to a constant or is certainly absent.
 func (n *Node) SettingOf(name string) (value string, known bool) {
-	for _, s := range n.Settings {
+	for _, s := range n.Settings() {
 		if s.Name == name {
 			return s.Value, s.Value != "?"
 		}
@@ -49,7 +49,7 @@ func (n *Node) SettingOf(name string) (value string, known bool) {
 
 // HasSetting reports whether the call sets the named option.
 func (n *Node) HasSetting(name string) bool {
-	return slices.ContainsFunc(n.Settings, func(s Setting) bool { return s.Name == name })
+	return slices.ContainsFunc(n.Settings(), func(s Setting) bool { return s.Name == name })
 }
 
 // SettingsComplete reports whether all options of the call are visible.

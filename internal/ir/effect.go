@@ -227,7 +227,7 @@ type CallSite struct {
 // and the index of the outermost frame that contributes to it. It returns nil if
 // there is none, or if the answer depends on callers above the path.
 func VariantOn(path []Call) (variant *Variant, level int) {
-	variants := path[len(path)-1].Node.Variants
+	variants := path[len(path)-1].Node.Variants()
 	for i := range variants {
 		if at, ok := variants[i].match(path); ok {
 			if variant != nil {

@@ -139,10 +139,10 @@ type Key struct {
 	// variable), 'a' (parameter) or 'e' (comparison with a constant). It is 0 for an
 	// untracked value.
 	Kind byte
-	// Index numbers the value among those of its kind.
-	Index int
 	// Bool distinguishes the bool result of a call from its error.
 	Bool bool
+	// Index numbers the value among those of its kind.
+	Index int
 }
 
 // Outcome is the known state of an error or bool value.
@@ -199,9 +199,6 @@ type Node struct {
 	Static string
 	// Iface and Method name the interface method called.
 	Iface, Method string
-	// MediatorRequest is the type of the request that the call passes to a mediator
-	// library, or "".
-	MediatorRequest string
 	// Dynamic is the callee if the call is through a function value.
 	Dynamic *Value
 	// Args holds the receiver and arguments of a call, or the operands of a channel
@@ -213,48 +210,22 @@ type Node struct {
 	DirectOrigins []Origin
 	// ArgLineage holds the lineage of each element of Args, or is nil if none has one.
 	ArgLineage []*Lineage
-	// BufferOwner is the lineage of the struct parameter to whose field a NodeBuffer
-	// appends, or nil.
-	BufferOwner *Lineage
-	// SQLArgs holds the lineage of the variadic arguments that accompany a SQL text. It
-	// is nil unless the call lists them individually.
-	SQLArgs []*Lineage
-	// Recv reports whether Args[0] is the receiver.
-	Recv bool
-	// ErrResult, BoolResult and DataResult report whether the call returns an error, a
-	// bool or any other type.
-	ErrResult, BoolResult, DataResult bool
-	// Annotations holds the //deliverylint: comments on the callee.
-	Annotations []directive.Directive
 	// Effects lists the effects of the call itself, excluding those in the body of the
 	// callee.
 	Effects []Effect
 	// Intercept is set if an outbox wraps the call.
 	Intercept *Intercept
-	// Variants holds the effects for particular callers, if the query depends on a
-	// parameter of the function.
-	Variants []Variant
-	// ArgTexts holds the possible values of each string in Args, if the callee may be
-	// analyzed code.
-	ArgTexts [][]Text
-	// Topics holds the possible topics, subjects or queues of a library call.
-	Topics []Text
 	// KeyAccess describes an access to a key-value store, or is nil.
 	KeyAccess *KeyAccess
-	// ArgTypes holds the concrete type of each argument that is converted to an
-	// interface, and "" for the others. It is nil if there is none or the callee has no
-	// body.
-	ArgTypes []string
-	// Settings lists the library options passed to the call, sorted by name.
-	Settings []Setting
 	// Client describes a call of a producer, or is nil.
 	Client *ClientCall
-	// Delivery reports whether a channel receive yields a delivered message. Broker
-	// names the broker if the type identifies one.
+	// Recv reports whether Args[0] is the receiver.
+	Recv bool
+	// ErrResult, BoolResult and DataResult report whether the call returns an error, a
+	// bool or any other type.
+	ErrResult, BoolResult, DataResult bool
+	// Delivery reports whether a channel receive yields a delivered message.
 	Delivery bool
-	Broker   string
-	// Envelope names the user-defined type that wraps the received message, if any.
-	Envelope string
 	// Passes holds the parts of a delivered message that the arguments contain unchanged.
 	// It is empty unless they contain the body.
 	Passes MessageParts
@@ -279,16 +250,8 @@ type Node struct {
 	UnderAutoAck bool
 	// Response classifies the HTTP status that the call sends.
 	Response Response
-	// HTTPMethod is the method of the outgoing HTTP request, or "" if unknown.
-	HTTPMethod string
 	// InLoop reports whether the node is inside a loop.
 	InLoop bool
-	// Received are the channels that a select receives from.
-	Received []*Value
-	// Sent holds the values sent on the corresponding channels in Args.
-	Sent []*Value
-	// Consumed lists the channels whose received values are used.
-	Consumed []*Value
 	// Key is the variable that a NodeStore assigns, and Err is the assigned outcome.
 	Key Key
 	Err OutcomeSource
@@ -296,8 +259,8 @@ type Node struct {
 	// outcomes.
 	Results []*Value
 	Bool    OutcomeSource
-	// FinalError is the kind of the [catalog.FinalError] that a NodeReturn returns, or "".
-	FinalError catalog.Kind
+	// Details is nil for most nodes. Read it through the methods named like its fields.
+	Details *Details
 }
 
 // HasEffect reports whether an effect of n satisfies the predicate.

@@ -294,7 +294,7 @@ func (n *Node) ArgumentLineage(r LineageRef) *Lineage {
 		return n.ArgLineage[r.Index]
 	}
 	if r.Index == len(n.ArgLineage)-1 {
-		for i, element := range n.SQLArgs {
+		for i, element := range n.SQLArgs() {
 			if r.Field == ElementField(i) {
 				return element
 			}

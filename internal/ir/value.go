@@ -109,9 +109,9 @@ func (v *Value) FieldKey() string {
 func (v *Value) VariableKey(isBool bool) Key {
 	switch v.Kind {
 	case ValueCell:
-		return Key{'m', v.Index, isBool}
+		return Key{'m', isBool, v.Index}
 	case ValueFree:
-		return Key{'f', v.Index, isBool}
+		return Key{'f', isBool, v.Index}
 	}
 	return Key{}
 }

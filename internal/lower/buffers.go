@@ -31,7 +31,7 @@ func (b *funcBuilder) bufferNode(i *ssa.Store) *ir.Node {
 	key := ssax.LocationKey(i.Addr)
 	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, ArgLineage: b.deps.lineages(vs)}
 	if f, ok := i.Addr.(*ssa.FieldAddr); ok && b.isNonReceiverParam(f.X) {
-		n.BufferOwner = b.deps.lineage(f.X).Flatten()
+		n.Edit().BufferOwner = b.deps.lineage(f.X).Flatten()
 	}
 	return n
 }

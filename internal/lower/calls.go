@@ -26,7 +26,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.Origins = b.originsOf(ssax.OperandsOf(c)...)
 	n.DirectOrigins = b.directOriginsOf(ssax.OperandsOf(c))
 	n.ArgLineage = b.deps.lineages(ssax.OperandsOf(c))
-	if n.MediatorRequest != "" {
+	if n.MediatorRequest() != "" {
 		alignMediatorArgs(n)
 	}
 	results := c.Signature().Results()
@@ -41,12 +41,12 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
 	n.Response = response(c)
 	n.Passes = b.passedParts(c.Args...)
-	n.HTTPMethod, n.PubSubPush = b.requestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
-	n.Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
+	n.Edit().HTTPMethod, n.PubSubPush = b.requestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
+	n.Edit().Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Intercept = b.values.intercept(c)
 	n.Periodic = ssax.IsPeriodic(i.Block())
 	if n.Entry = b.entries.of(c); n.Entry != nil {
-		n.Settings = b.settings(n.Entry, i)
+		n.Edit().Settings = b.settings(n.Entry, i)
 		n.SpecializeEntry()
 	}
 	n.KeyAccess = b.keys.keyAccess(n, c)
@@ -55,12 +55,12 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		if v := i.Value(); v != nil && n.DataResult && n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Writes }) {
 			n.ErrIgnored = n.ErrIgnored || len(*v.Referrers()) == 0 && n.Entry.Handle.Arg == catalog.ReceiverArg // the result holds the error
 		}
-		n.Topics = b.topics(n.Entry, c)
+		n.Edit().Topics = b.topics(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {
 		b.recordTextArgs(n, c)
-		n.ArgTypes = argTypes(c)
-		n.SQLArgs = b.sqlArgLineage(n, c)
+		n.Edit().ArgTypes = argTypes(c)
+		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
 	}
 	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
@@ -90,7 +90,7 @@ func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 		n.Static = b.symbols.Get(fn, ssax.FuncSymbol)
 		n.WaitsOnTimer = n.Static == "time.Sleep"
 		n.Recv = fn.Signature.Recv() != nil
-		n.MediatorRequest = mediatorRequestType(fn)
+		n.Edit().MediatorRequest = mediatorRequestType(fn)
 		if m, ok := c.Value.(*ssa.MakeClosure); ok {
 			n.Dynamic = b.values.of(m)
 		}

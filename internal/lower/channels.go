@@ -14,7 +14,7 @@ func (b *funcBuilder) sendNode(i *ssa.Send) *ir.Node {
 	if !isSignalChan(i.Chan) {
 		n.Args = []*ir.Value{b.values.of(i.Chan), b.values.of(i.X)}
 		n.ArgLineage = b.deps.lineages([]ssa.Value{i.Chan, i.X})
-		n.Sent = n.Args[1:]
+		n.Edit().Sent = n.Args[1:]
 	}
 	return n
 }
@@ -29,15 +29,15 @@ func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
 			if !isSignalChan(s.Chan) {
 				n.Args = append(n.Args, b.values.of(s.Chan))
 				n.ArgLineage = append(n.ArgLineage, b.deps.lineages([]ssa.Value{s.Send})...)
-				n.Sent = append(n.Sent, b.values.of(s.Send))
+				n.Edit().Sent = append(n.Sent(), b.values.of(s.Send))
 			}
 			continue
 		}
 		c := b.values.of(s.Chan)
-		n.Received = append(n.Received, c)
+		n.Edit().Received = append(n.Received(), c)
 		b.markReceive(n, s.Chan.Type())
 		if isResultUsed(i, received+2) { // after the index and ok
-			n.Consumed = append(n.Consumed, c)
+			n.Edit().Consumed = append(n.Consumed(), c)
 		}
 		received++
 	}
@@ -48,7 +48,7 @@ func (b *funcBuilder) receiveNode(i *ssa.UnOp) *ir.Node {
 	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Args: []*ir.Value{b.values.of(i.X)}}
 	b.markReceive(n, i.X.Type())
 	if isResultUsed(i, 0) {
-		n.Consumed = n.Args
+		n.Edit().Consumed = n.Args
 	}
 	return n
 }
@@ -84,9 +84,9 @@ func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
 	if b.types.isMessageChan(t) {
 		n.Delivery = true
 		elem := t.Underlying().(*types.Chan).Elem()
-		n.Broker, _ = b.types.deliveryOf(elem)
+		n.Edit().Broker, _ = b.types.deliveryOf(elem)
 		if b.types.envelopeOf(elem) != nil {
-			n.Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
+			n.Edit().Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
 		}
 	}
 	if c, ok := t.Underlying().(*types.Chan); ok && ssax.IsTime(c.Elem()) {

@@ -141,6 +141,7 @@ func (b *funcBuilder) block(block *ssa.BasicBlock) {
 			id := b.ids[instr]
 			n := b.node(instr, ir.NodeKind(kind))
 			n.ID, n.Kind, n.InLoop = id, ir.NodeKind(kind), len(b.loops[block]) > 0
+			n.Compact()
 			b.out.Nodes[id] = n
 			out.Nodes = append(out.Nodes, id)
 		}
@@ -184,7 +185,7 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 		switch r {
 		case b.out.ErrResult:
 			n.Err = b.outcomes.source(v)
-			n.FinalError = b.finalError(returnedValue(i.Block(), v))
+			n.Edit().FinalError = b.finalError(returnedValue(i.Block(), v))
 		case b.out.BoolResult:
 			n.Bool = b.outcomes.source(v)
 		}

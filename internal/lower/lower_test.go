@@ -124,7 +124,7 @@ type tick struct{ n int }
 func feed(d amqp.Delivery, a chan task, b chan tick) { a <- task{d.Body}; b <- tick{1} }
 func work(a chan task, b chan tick) { <-a; <-b }`)
 	nodes := p.Func("p.work").Nodes
-	if !nodes[0].Delivery || nodes[0].Envelope != "p.task" || nodes[1].Delivery {
+	if !nodes[0].Delivery || nodes[0].Envelope() != "p.task" || nodes[1].Delivery {
 		t.Errorf("only the task should be a delivery:\n%+v\n%+v", nodes[0], nodes[1])
 	}
 }

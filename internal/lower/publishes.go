@@ -72,8 +72,8 @@ func (b *funcBuilder) describePublish(n *ir.Node, e catalog.Entry, i ssa.CallIns
 			c.Args, n.Client.NonBlocking = append(slices.Clip(c.Args), sent), nonBlocking
 		}
 	}
-	if n.Topics == nil {
-		n.Topics = b.topics(&e, &c)
+	if n.Topics() == nil {
+		n.Edit().Topics = b.topics(&e, &c)
 	}
 	if callback := argAt(&c, spec.Callback); callback != nil {
 		n.Client.Result = b.callbackUse(callback)

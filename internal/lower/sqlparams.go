@@ -95,8 +95,8 @@ func (b *funcBuilder) recordTextArgs(n *ir.Node, c *ssa.CallCommon) {
 		if !isString(a.Type()) {
 			continue
 		}
-		if n.ArgTexts == nil {
-			n.ArgTexts = make([][]ir.Text, len(n.Args))
+		if n.ArgTexts() == nil {
+			n.Edit().ArgTexts = make([][]ir.Text, len(n.Args))
 		}
 		texts := b.texts(defs.Local(a))
 		if _, field := ssax.LoadedField(a); field == nil || looksLikeSQL(texts[0].SQL()) {
@@ -105,7 +105,7 @@ func (b *funcBuilder) recordTextArgs(n *ir.Node, c *ssa.CallCommon) {
 				continue
 			}
 		}
-		n.ArgTexts[first+i] = texts
+		n.Edit().ArgTexts[first+i] = texts
 	}
 }
 
@@ -182,7 +182,7 @@ func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
 // sqlArgLineage returns the lineage of the variadic arguments of a call that may
 // pass a SQL text or fragment with the values of its placeholders.
 func (b *funcBuilder) sqlArgLineage(n *ir.Node, c *ssa.CallCommon) []*ir.Lineage {
-	if !c.Signature().Variadic() || n.ArgTexts == nil && n.ArgTypes == nil && !c.IsInvoke() {
+	if !c.Signature().Variadic() || n.ArgTexts() == nil && n.ArgTypes() == nil && !c.IsInvoke() {
 		return nil
 	}
 	elements, _ := ssax.VariadicArgs(c.Args[len(c.Args)-1])
@@ -210,23 +210,23 @@ func (b *funcBuilder) setEffects(n *ir.Node, c *ssa.CallCommon) {
 			return
 		}
 		defer delete(b.tracer.Bindings, fn)
-		start := len(n.Variants)
+		start := len(n.Variants())
 		for _, call := range callers {
 			if !b.spend(limit.QueryVariants, &budget) {
 				break
 			}
 			b.tracer.Bindings[fn] = call
 			site := ir.CallSite{Func: ssax.FuncSymbol(call.Parent()), Line: b.syntax.position(call.Pos()).Line}
-			v, before := ir.Variant{Via: append(slices.Clip(via), site), Effects: read()}, len(n.Variants)
+			v, before := ir.Variant{Via: append(slices.Clip(via), site), Effects: read()}, len(n.Variants())
 			if b.needsCaller {
 				specialize(call.Parent(), v.Via, v.Effects)
 			}
-			if len(n.Variants) == before {
-				n.Variants = append(n.Variants, v)
+			if len(n.Variants()) == before {
+				n.Edit().Variants = append(n.Variants(), v)
 			}
 		}
-		if !slices.ContainsFunc(n.Variants[start:], func(v ir.Variant) bool { return !reflect.DeepEqual(v.Effects, general) }) {
-			n.Variants = n.Variants[:start] // these callers add no information
+		if !slices.ContainsFunc(n.Variants()[start:], func(v ir.Variant) bool { return !reflect.DeepEqual(v.Effects, general) }) {
+			n.Edit().Variants = n.Variants()[:start] // these callers add no information
 		}
 	}
 	if b.needsCaller && len(n.Effects) == 1 {

@@ -15,7 +15,7 @@ import (
 // empty; an unresolved topic is a gap.
 func Topics(tracer *valueflow.Tracer, path []ir.Call) []ir.Text {
 	n := path[len(path)-1].Node
-	topics := tracer.TextsAt(path, n.Topics)
+	topics := tracer.TextsAt(path, n.Topics())
 	if len(topics) == 0 {
 		return []ir.Text{ir.UnknownText()}
 	}

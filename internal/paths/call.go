@@ -157,13 +157,13 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 // interface parameter, so that callee runs only the methods of that type. It returns
 // an unknown value for other arguments.
 func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
-	if i >= min(len(n.ArgTypes), len(callee.Params)) || n.ArgTypes[i] == "" {
+	if i >= min(len(n.ArgTypes()), len(callee.Params)) || n.ArgTypes()[i] == "" {
 		return value{}
 	}
 	if p := callee.Params[i]; p.Type == "" || p.Type == "Context" || p.Class != "" || n.Args[i].Class != "" {
 		return value{}
 	}
-	return newValue(record, strings.TrimPrefix(n.ArgTypes[i], "*"), nil, nil)
+	return newValue(record, strings.TrimPrefix(n.ArgTypes()[i], "*"), nil, nil)
 }
 
 // invoke walks a callee with given arguments.

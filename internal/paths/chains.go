@@ -59,11 +59,11 @@ func (w *Chain) Reads(o *ir.Lineage) []valueflow.Read { return w.Tracer.ReadsAt(
 func (w *Chain) Statements(e *ir.Effect) (es []ir.Effect, level int, data *Chain) {
 	es, level = w.Effects(e)
 	_, at := w.sqlText(e)
-	if at < 0 || at == len(w.Path)-1 || len(w.Path[at].Node.SQLArgs) == 0 {
+	if at < 0 || at == len(w.Path)-1 || len(w.Path[at].Node.SQLArgs()) == 0 {
 		return es, level, w
 	}
 	for i := range es {
-		es[i].Data.Params, es[i].Data.Whole = w.Path[at].Node.SQLArgs, nil
+		es[i].Data.Params, es[i].Data.Whole = w.Path[at].Node.SQLArgs(), nil
 	}
 	return es, level, &Chain{w.Handler, w.Path[:at+1], w.Tracer}
 }

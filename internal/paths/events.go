@@ -113,7 +113,7 @@ func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
 	if !w.opts.Handoffs {
 		return
 	}
-	if n.Delivery || len(n.Consumed) > 0 { // a select that also receives
+	if n.Delivery || len(n.Consumed()) > 0 { // a select that also receives
 		w.emitReceive(act, s, n)
 	}
 	if len(n.ArgLineage) > 0 && slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect) {

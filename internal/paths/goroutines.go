@@ -93,7 +93,7 @@ func hasWorkerLoop(f *ir.Func) bool {
 			m := f.Nodes[id]
 			switch {
 			case m == nil:
-			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
+			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
 				return true
 			case m.Static == "time.Sleep" && cfg.InInfiniteLoop(f, b):
 				return true
@@ -118,7 +118,7 @@ func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
 	if act.root || !receivesAfter(act.f, n) {
 		return nil
 	}
-	for i, v := range n.Sent {
+	for i, v := range n.Sent() {
 		key := summary.ChannelKey(n.Args[i])
 		takers := w.Prog.Summary.Receivers(key)
 		if key == "" || len(takers) == 0 {
@@ -145,7 +145,7 @@ func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
 // receivesAfter reports whether f receives from a channel after n.
 func receivesAfter(f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-		return m != nil && m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received) > 0)
+		return m != nil && m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received()) > 0)
 	})
 }
 

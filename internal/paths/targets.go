@@ -244,18 +244,18 @@ func IsHandlerCallback(p *model.Program, f *ir.Func, n *ir.Node) bool {
 // argument types at call. It is not if it lies in the type switch case of another
 // type.
 func passesTypeTests(call *ir.Node, callee Frame) bool {
-	if len(call.ArgTypes) == 0 {
+	if len(call.ArgTypes()) == 0 {
 		return true
 	}
 	g := cfg.NewGraph(callee.Func)
 	at := g.BlockOf(callee.Node)
 	for i := range callee.Func.Blocks {
 		t := callee.Func.Blocks[i].If
-		if t == nil || t.Type == "" || t.Param >= len(call.ArgTypes) || call.ArgTypes[t.Param] == "" {
+		if t == nil || t.Type == "" || t.Param >= len(call.ArgTypes()) || call.ArgTypes()[t.Param] == "" {
 			continue
 		}
 		side := 1 - t.CaseSide
-		if call.ArgTypes[t.Param] == t.Type {
+		if call.ArgTypes()[t.Param] == t.Type {
 			side = t.CaseSide
 		}
 		if g.LeadsTo(i, 1-side, at) && !g.LeadsTo(i, side, at) {

@@ -100,7 +100,7 @@ func (p *Publish) resultConfirmation() Confirmation {
 	case result == ir.ResultPassed:
 		return Deferred
 	case p.uses(spec.Results):
-		if len(spec.Enable) > 0 && p.precedes(func(n *ir.Node) bool { return len(n.Consumed) > 0 }) {
+		if len(spec.Enable) > 0 && p.precedes(func(n *ir.Node) bool { return len(n.Consumed()) > 0 }) {
 			return Confirmed
 		}
 		return Deferred
@@ -141,13 +141,13 @@ func (p *Publish) settlesInBackground(n *ir.Node) bool {
 	return n.Kind == ir.NodeGo && slices.ContainsFunc(prog.Calls.PossibleCallees(p.Func, n), func(symbol string) bool {
 		g := prog.IR.Funcs[symbol]
 		return g == nil || prog.Summary.Reach(symbol)&(ir.Writes|ir.WritesOutbox|ir.Receives|ir.CallsParam) != 0 ||
-			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Sent) > 0 })
+			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Sent()) > 0 })
 	})
 }
 
 // Waits reports whether n may block until another goroutine or a timer acts.
 func Waits(n *ir.Node) bool {
-	return n != nil && (n.Kind == ir.NodeReceive || len(n.Received) > 0 || n.WaitsOnTimer || heuristic.WaitCall.Matches(n.Text))
+	return n != nil && (n.Kind == ir.NodeReceive || len(n.Received()) > 0 || n.WaitsOnTimer || heuristic.WaitCall.Matches(n.Text))
 }
 
 // IsNeverFlushed reports whether p leaves its message in the buffer of a client that

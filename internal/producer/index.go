@@ -72,7 +72,7 @@ func newIndex(prog *model.Program) *Index {
 		for _, n := range f.Nodes {
 			if n != nil && n.Kind <= ir.NodeDefer && !f.Test {
 				ix.add(ir.Call{Func: f, Node: n})
-				if directive.RoleOf(n.Annotations) == directive.RoleRoute {
+				if directive.RoleOf(n.Annotations()) == directive.RoleRoute {
 					routes[n.Static] = true
 				}
 			}

@@ -18,7 +18,7 @@ type Key struct {
 // effect if the client has the trait [catalog.IgnoresKey].
 func (p *Publish) Keys() []Key {
 	only := func(kind ir.OrderingKind) []Key {
-		return []Key{{ir.OrderingKey{Kind: kind, Topics: p.Node.Topics}, []ir.Call{p.Call}}}
+		return []Key{{ir.OrderingKey{Kind: kind, Topics: p.Node.Topics()}, []ir.Call{p.Call}}}
 	}
 	switch {
 	case p.Has(catalog.OmitsKey):

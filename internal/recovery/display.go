@@ -134,10 +134,10 @@ func (p *Index) neverPersists(f *ir.Func, seen map[string]bool, sends *bool) boo
 		if n == nil {
 			continue
 		}
-		if (n.Kind == ir.NodeSend || len(n.Sent) > 0) && p.prog.Summary.HasDurableReader(n) {
+		if (n.Kind == ir.NodeSend || len(n.Sent()) > 0) && p.prog.Summary.HasDurableReader(n) {
 			return false
 		}
-		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent) > 0
+		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent()) > 0
 		if n.Kind > ir.NodeDefer || n.Entry != nil {
 			continue
 		}

@@ -23,14 +23,14 @@ func FindWiring(prog *ir.Program, calls *callgraph.Graph) Wiring {
 	w := Wiring{calls, map[wiringKey]callgraph.BinarySet{}}
 	for _, f := range prog.Funcs {
 		for _, n := range f.Nodes {
-			if n == nil || directive.RoleOf(n.Annotations) == "" || f.Test {
+			if n == nil || directive.RoleOf(n.Annotations()) == "" || f.Test {
 				continue
 			}
 			callee, binaries := prog.Funcs[n.Static], calls.BinariesOf(f.Package)
 			if callee == nil || binaries == callgraph.AllBinaries || calls.IsUnreachable(f, false) {
 				continue
 			}
-			key := wiringKey{role: directive.RoleOf(n.Annotations), outbox: callee.Package}
+			key := wiringKey{role: directive.RoleOf(n.Annotations()), outbox: callee.Package}
 			if route := n.Arg(0); key.role == directive.RoleRoute && route != nil && route.Kind == ir.ValueConst {
 				key.route = route.Name
 			}

@@ -146,7 +146,7 @@ func resolveSQLAlong(path []ir.Call, e ir.Effect) ([]ir.Effect, int) {
 			break
 		}
 		if text = caller.Args[text.Index]; text != nil && text.Kind == ir.ValueSQL {
-			e.Data = ir.Operands{Params: caller.SQLArgs}
+			e.Data = ir.Operands{Params: caller.SQLArgs()}
 			return lower.EffectsOfSQL(path[len(path)-1].Node, &e, text.Name), i + 1
 		}
 	}

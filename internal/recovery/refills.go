@@ -34,7 +34,7 @@ func sendsOn(n *ir.Node, channel string) bool {
 // that n sends on.
 func SendChannels(n *ir.Node) []string {
 	var out []string
-	for i := range n.Sent {
+	for i := range n.Sent() {
 		if k := summary.ChannelKey(n.Args[i]); k != "" {
 			out = append(out, k)
 		}

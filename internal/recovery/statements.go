@@ -236,7 +236,7 @@ func (p *Index) resolve(g *graph, path []ir.Call, seen map[[2]*ir.Node]bool) (qu
 		if e := q.Effect; e.Statement != nil && sqlTable(e) != "" && !e.Statement.Partial {
 			return false
 		}
-		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants) > 0
+		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants()) > 0
 	})
 	if !complete {
 		for _, c := range g.Callers[path[0].Func] {

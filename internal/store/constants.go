@@ -46,10 +46,10 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 				}
 			}
 			for _, v := range n.Args {
-				if v == nil || v.Kind != ir.ValueSQL || n.SQLArgs == nil {
+				if v == nil || v.Kind != ir.ValueSQL || n.SQLArgs() == nil {
 					continue
 				}
-				es := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs}}, v.Name)
+				es := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
 				for i := range es {
 					out.update(a, f, &es[i])
 				}

@@ -107,7 +107,7 @@ func (p *Model) UnknownTables() []catalog.Named {
 				continue
 			}
 			effects := slices.Clone(n.Effects)
-			for _, v := range n.Variants {
+			for _, v := range n.Variants() {
 				effects = append(effects, v.Effects...)
 			}
 			for _, arg := range n.Args {

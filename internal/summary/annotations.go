@@ -74,7 +74,7 @@ func (p *Table) applyUnconfirmedAnnotations() (any bool) {
 func (p *Table) eachAnnotatedCall(visit func(*ir.Node)) {
 	for _, s := range p.prog.Order {
 		for _, n := range p.prog.Funcs[s].Nodes {
-			if n != nil && len(n.Annotations) > 0 && n.Entry == nil && len(n.Effects) == 0 {
+			if n != nil && len(n.Annotations()) > 0 && n.Entry == nil && len(n.Effects) == 0 {
 				visit(n)
 			}
 		}
@@ -84,7 +84,7 @@ func (p *Table) eachAnnotatedCall(visit func(*ir.Node)) {
 // annotationOverrides reports whether an annotation takes precedence over the code:
 // it is on the static callee, or is a notify annotation with a reason.
 func annotationOverrides(n *ir.Node) bool {
-	return n.Static != "" || slices.ContainsFunc(n.Annotations, func(d directive.Directive) bool {
+	return n.Static != "" || slices.ContainsFunc(n.Annotations(), func(d directive.Directive) bool {
 		return d.Verb == directive.Notify && d.Reasoned
 	})
 }
@@ -92,13 +92,13 @@ func annotationOverrides(n *ir.Node) bool {
 // isAnnotatedMixed reports whether an annotation states that the method does more
 // than its name suggests.
 func isAnnotatedMixed(n *ir.Node) bool {
-	return slices.ContainsFunc(n.Annotations, func(d directive.Directive) bool { return d.Verb == directive.Mixed })
+	return slices.ContainsFunc(n.Annotations(), func(d directive.Directive) bool { return d.Verb == directive.Mixed })
 }
 
 // annotatedEffects returns the effects that annotations declare for n.
 func annotatedEffects(n *ir.Node) []ir.Effect {
 	var out []ir.Effect
-	for _, d := range n.Annotations {
+	for _, d := range n.Annotations() {
 		e := ir.Effect{Annotated: true, Handle: annotatedHandle(n, d), Autocommit: d.Autocommit, TxParam: catalog.NoArg, CtxParam: catalog.NoArg}
 		if e.Handle != nil {
 			e.Class = e.Handle.Class

@@ -96,7 +96,7 @@ func (p *Table) markChannels() {
 			if n == nil {
 				continue
 			}
-			for _, c := range n.Consumed {
+			for _, c := range n.Consumed() {
 				if k := ChannelKey(c); k != "" {
 					p.channels[k] = true
 				}
@@ -124,10 +124,10 @@ func (p *Table) dropTokenChannels() {
 			if n == nil || f.Test {
 				continue
 			}
-			for _, c := range n.Consumed {
+			for _, c := range n.Consumed() {
 				note(takes, c, f)
 			}
-			for i := range n.Sent {
+			for i := range n.Sent() {
 				note(gives, n.Args[i], f)
 			}
 		}
@@ -156,7 +156,7 @@ func (p *Table) recordReaders(f *ir.Func) {
 		if n == nil {
 			continue
 		}
-		for _, c := range n.Consumed {
+		for _, c := range n.Consumed() {
 			if k := ChannelKey(c); k != "" && !slices.Contains(p.receivers[k], f.Symbol) {
 				p.receivers[k] = append(p.receivers[k], f.Symbol)
 			}

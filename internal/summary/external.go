@@ -24,7 +24,7 @@ func (p *Table) inferExternalCalls() {
 }
 
 func (p *Table) changesRemoteService(n *ir.Node) bool {
-	if !n.Recv || !n.ErrResult || n.Entry != nil || len(n.Effects)+len(n.Annotations) > 0 || funcArg(n) != nil {
+	if !n.Recv || !n.ErrResult || n.Entry != nil || len(n.Effects)+len(n.Annotations()) > 0 || funcArg(n) != nil {
 		return false
 	}
 	name := n.Static

@@ -21,7 +21,7 @@ func (p *Table) addStubs(linker *callgraph.Linker) {
 	stubs := map[string]*ir.Func{}
 	for _, f := range p.prog.Funcs {
 		for _, n := range f.Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil || !slices.ContainsFunc(n.Annotations, directive.Directive.Detailed) {
+			if n == nil || n.Iface == "" || n.Entry != nil || !slices.ContainsFunc(n.Annotations(), directive.Directive.Detailed) {
 				continue
 			}
 			key := n.Iface + "." + n.Method
@@ -65,7 +65,7 @@ func newStub(n *ir.Node) *ir.Func {
 		return m
 	}
 	ret := &ir.Node{Kind: ir.NodeReturn}
-	for _, d := range n.Annotations {
+	for _, d := range n.Annotations() {
 		if !d.Detailed() {
 			continue
 		}

@@ -69,7 +69,7 @@ func (a *Tracer) bindPart(c *frame, part ir.TextPart, active []ir.TextPart) []ir
 	var out []ir.Text
 	for _, call := range calls {
 		values := unknown
-		if args := call.node.ArgTexts; part.Param < len(args) && len(args[part.Param]) > 0 {
+		if args := call.node.ArgTexts(); part.Param < len(args) && len(args[part.Param]) > 0 {
 			values = a.bindTexts(call.caller, args[part.Param], append(active, part))
 		}
 		for _, t := range values {

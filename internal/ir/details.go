@@ -1,0 +1,95 @@
+package ir
+
+import (
+	"reflect"
+
+	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/directive"
+)
+
+// Details holds the properties that few nodes have. Keeping them apart halves the
+// size of the other nodes.
+type Details struct {
+	// MediatorRequest is the type of the request that the call passes to a mediator
+	// library, or "".
+	MediatorRequest string
+	// BufferOwner is the lineage of the struct parameter to whose field a NodeBuffer
+	// appends, or nil.
+	BufferOwner *Lineage
+	// SQLArgs holds the lineage of the variadic arguments that accompany a SQL text. It
+	// is nil unless the call lists them individually.
+	SQLArgs []*Lineage
+	// Annotations holds the //deliverylint: comments on the callee.
+	Annotations []directive.Directive
+	// Variants holds the effects for particular callers, if the query depends on a
+	// parameter of the function.
+	Variants []Variant
+	// ArgTexts holds the possible values of each string in Args, if the callee may be
+	// analyzed code.
+	ArgTexts [][]Text
+	// Topics holds the possible topics, subjects or queues of a library call.
+	Topics []Text
+	// ArgTypes holds the concrete type of each argument that is converted to an
+	// interface, and "" for the others. It is nil if there is none or the callee has no
+	// body.
+	ArgTypes []string
+	// Settings lists the library options passed to the call, sorted by name.
+	Settings []Setting
+	// Broker names the broker of a delivery if its type identifies one.
+	Broker string
+	// Envelope names the user-defined type that wraps the received message, if any.
+	Envelope string
+	// HTTPMethod is the method of the outgoing HTTP request, or "" if unknown.
+	HTTPMethod string
+	// Received are the channels that a select receives from.
+	Received []*Value
+	// Sent holds the values sent on the corresponding channels in Args.
+	Sent []*Value
+	// Consumed lists the channels whose received values are used.
+	Consumed []*Value
+	// FinalError is the kind of the [catalog.FinalError] that a NodeReturn returns, or "".
+	FinalError catalog.Kind
+}
+
+// Edit returns the details of n for modification, and allocates them if necessary.
+func (n *Node) Edit() *Details {
+	if n.Details == nil {
+		n.Details = new(Details)
+	}
+	return n.Details
+}
+
+// Compact frees the details of n if they are empty.
+func (n *Node) Compact() {
+	if n.Details != nil && reflect.ValueOf(n.Details).Elem().IsZero() {
+		n.Details = nil
+	}
+}
+
+var noDetails Details
+
+func (n *Node) details() *Details {
+	if n.Details == nil {
+		return &noDetails
+	}
+	return n.Details
+}
+
+// These methods return the field of [Details] with the same name.
+
+func (n *Node) MediatorRequest() string            { return n.details().MediatorRequest }
+func (n *Node) BufferOwner() *Lineage              { return n.details().BufferOwner }
+func (n *Node) SQLArgs() []*Lineage                { return n.details().SQLArgs }
+func (n *Node) Annotations() []directive.Directive { return n.details().Annotations }
+func (n *Node) Variants() []Variant                { return n.details().Variants }
+func (n *Node) ArgTexts() [][]Text                 { return n.details().ArgTexts }
+func (n *Node) Topics() []Text                     { return n.details().Topics }
+func (n *Node) ArgTypes() []string                 { return n.details().ArgTypes }
+func (n *Node) Settings() []Setting                { return n.details().Settings }
+func (n *Node) Broker() string                     { return n.details().Broker }
+func (n *Node) Envelope() string                   { return n.details().Envelope }
+func (n *Node) HTTPMethod() string                 { return n.details().HTTPMethod }
+func (n *Node) Received() []*Value                 { return n.details().Received }
+func (n *Node) Sent() []*Value                     { return n.details().Sent }
+func (n *Node) Consumed() []*Value                 { return n.details().Consumed }
+func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
