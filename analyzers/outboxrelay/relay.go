@@ -181,7 +181,7 @@ func (r *relay) exclusion(read recovery.Statement) verdict.Reason {
 		return verdict.PossibleLock.With("an SQLite database usually belongs to one process")
 	}
 	if !r.pass.Prog.IR.Whole && !locks { // an importer may elect a leader
-		if file := r.pass.Prog.Store.FindFile(mayElectLeader); file != "" {
+		if file := r.pass.Prog.Store.Repository().Find(mayElectLeader); file != "" {
 			return verdict.NeedsModule.With(file)
 		}
 	}

@@ -42,14 +42,27 @@ func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite,
 // A writeIndex holds the writes of a module.
 type writeIndex struct {
 	all       []*indexedWrite
+	byEntity  map[string][]int // indices into all; "" for writes without a statement
 	competing memo.Map[columnKey, []ColumnWrite]
 	rows      map[string][]rowWrite // by entity name
 }
 
+// to returns the writes that may change one of the entities, in their original order.
+func (ix *writeIndex) to(entities []string) []*indexedWrite {
+	indices := slices.Clone(ix.byEntity[""])
+	for _, entity := range entities {
+		indices = append(indices, ix.byEntity[entity]...)
+	}
+	slices.Sort(indices)
+	var out []*indexedWrite
+	for _, i := range slices.Compact(indices) {
+		out = append(out, ix.all[i])
+	}
+	return out
+}
+
 // An indexedWrite is one statement on one call chain.
 type indexedWrite struct {
-	// entity is the entity name of the statement's table, or "" if it has no statement.
-	entity         string
 	effect         *ir.Effect
 	data, delivery *paths.Chain
 	pkg            string
@@ -84,7 +97,7 @@ func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assign
 }
 
 func (fd *Finder) indexWrites() *writeIndex {
-	out := &writeIndex{rows: map[string][]rowWrite{}}
+	out := &writeIndex{byEntity: map[string][]int{}, rows: map[string][]rowWrite{}}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
 		for _, chain := range fd.To(f, n) {
@@ -117,7 +130,8 @@ func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, de
 		if e.Statement == nil {
 			entity = ""
 		}
-		ix.all = append(ix.all, &indexedWrite{entity: entity, effect: e, data: data, delivery: delivery, pkg: chain.Path[level].Func.Package})
+		ix.byEntity[entity] = append(ix.byEntity[entity], len(ix.all))
+		ix.all = append(ix.all, &indexedWrite{effect: e, data: data, delivery: delivery, pkg: chain.Path[level].Func.Package})
 	}
 }
 
@@ -165,8 +179,12 @@ func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment)
 	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
 	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
 	return fd.writes().competing.Get(columnKey{home, table, owners[len(owners)-1], column}, func(columnKey) (out []ColumnWrite) {
-		for _, w := range fd.writes().all {
-			if table != "" && w.entity != "" && !isOwner(w.entity) || !fd.SharesStore(home, w.pkg) {
+		writes := fd.writes().all
+		if table != "" {
+			writes = fd.writes().to(owners)
+		}
+		for _, w := range writes {
+			if !fd.SharesStore(home, w.pkg) {
 				continue
 			}
 			for _, x := range fd.assignments(w, column) {

@@ -105,7 +105,8 @@ func (m *constructorSearch) param(f *ir.Func, index int) {
 func (m *constructorSearch) inject(f *ir.Func) {
 	found := m.providers(m.p.prog.InPackage(f.Package))
 	if len(found) == 0 && m.p.prog.Whole {
-		found = slices.DeleteFunc(m.providers(m.p.prog.Order), func(c ir.Call) bool {
+		all := m.p.providers.Get(m.lib, func(string) []ir.Call { return m.providers(m.p.prog.Order) })
+		found = slices.DeleteFunc(slices.Clone(all), func(c ir.Call) bool {
 			from, to := m.p.calls.BinariesOf(c.Func.Package), m.p.calls.BinariesOf(f.Package)
 			return from == callgraph.AllBinaries || to == callgraph.AllBinaries || !from.Intersects(to)
 		})

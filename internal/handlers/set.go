@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
@@ -33,6 +34,8 @@ type Set struct {
 	reached  map[string]bool
 	contexts map[string]Context
 	topics   func() map[string][]ir.Text
+	// providers holds the consumer constructors whose results are returned, by library.
+	providers memo.Map[string, []ir.Call]
 }
 
 // Find discovers the handlers of prog. The types are the handler interfaces of

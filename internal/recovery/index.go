@@ -26,8 +26,7 @@ type Index struct {
 	// streams reports whether the module uses NATS streams, which retain messages.
 	streams     func() bool
 	displayOnly func() bool
-	// pruningFiles holds the paths of the files that may delete rows of any table.
-	pruningFiles func() map[string]bool
+	pruners     func() possiblePruners
 
 	producers     func() *producer.Index
 	brokerOptions func() map[string][]brokerOption // by broker
@@ -48,7 +47,7 @@ func Find(prog *model.Program) *Index {
 	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
 	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })
 	p.displayOnly = sync.OnceValue(p.findDisplayOnly)
-	p.pruningFiles = sync.OnceValue(p.findPruningFiles)
+	p.pruners = sync.OnceValue(p.findPruners)
 	p.findSweepers()
 	return p
 }

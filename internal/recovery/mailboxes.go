@@ -96,32 +96,41 @@ func (p *Index) Pruning(m Mailbox) verdict.Reason {
 	case !p.prog.IR.Whole:
 		return verdict.NeedsModule.Reason()
 	}
-	for _, s := range p.Statements() {
-		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
-			return verdict.PruneUncertain.With(name)
-		}
-		if e := s.Effect.Entity; e != nil && (e.Document || e.Put) && s.Table.Is(m.Table) {
-			return verdict.PruneUncertain.With("the store can expire documents")
-		}
+	pruners := p.pruners()
+	if pruners.unnamed != "" {
+		return verdict.PruneUncertain.With(pruners.unnamed)
 	}
-	name := m.Table.pattern()
+	if len(p.StatementsOn(m.Table, Statement.usesDocuments)) > 0 {
+		return verdict.PruneUncertain.With("the store can expire documents")
+	}
+	name, mayOccur := m.Table.pattern(), m.Table.mayOccur()
 	deletes := regexp.MustCompile(`(delete\s+from|partition\s+of|retention_policy\(|create_parent\()\s*\S*` + name +
 		`|delete\w*\(.*` + name + `|` + name + `[^;]*(partition\s+by\s+range|ttl_expir)`)
-	candidates := p.pruningFiles()
-	return p.mentionedIn(func(f store.File) bool {
-		return candidates[f.Path] && m.Table.mayOccurIn(f) && deletes.MatchString(f.Text)
-	})
+	return mentionedIn(pruners.files, func(f store.File) bool { return mayOccur(f) && deletes.MatchString(f.Text) })
 }
 
-func (p *Index) findPruningFiles() map[string]bool {
-	paths := map[string]bool{}
-	p.prog.Store.FindFile(func(f store.File) bool {
-		if heuristic.PruneText.Matches(f.Text) {
-			paths[f.Path] = true
+// usesDocuments reports whether s accesses a document store.
+func (s Statement) usesDocuments() bool {
+	e := s.Effect.Entity
+	return e != nil && (e.Document || e.Put)
+}
+
+// possiblePruners holds the code that may delete rows of any table.
+type possiblePruners struct {
+	// unnamed is a function whose name suggests pruning and whose table is unknown, or "".
+	unnamed string
+	files   store.Repository
+}
+
+func (p *Index) findPruners() possiblePruners {
+	out := possiblePruners{files: p.prog.Store.Repository().Filter(func(f store.File) bool { return heuristic.PruneText.Matches(f.Text) })}
+	for _, s := range p.Statements() {
+		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
+			out.unnamed = name
+			break
 		}
-		return false
-	})
-	return paths
+	}
+	return out
 }
 
 // Draining explains how the rows of the outbox m are delivered, or why that is unknown.
@@ -146,18 +155,17 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 		}
 	}
 	if !slices.ContainsFunc(m.Inserts, func(s Statement) bool {
-		e := s.Effect.Entity // document stores have change streams
-		return p.IsLinked(s.Leaf().Func) && (e == nil || !e.Document && !e.Put)
+		return p.IsLinked(s.Leaf().Func) && !s.usesDocuments() // document stores have change streams
 	}) {
 		return verdict.RelayUnresolved.With("another program may read the table")
 	}
-	name := regexp.MustCompile(m.Table.pattern())
+	name, mayOccur := regexp.MustCompile(m.Table.pattern()), m.Table.mayOccur()
 	reads := regexp.MustCompile(`\bfrom\s+\S*` + m.Table.pattern())
-	return p.mentionedIn(func(f store.File) bool {
+	return mentionedIn(p.prog.Store.Repository(), func(f store.File) bool {
 		switch {
 		case heuristic.CaptureText.Matches(f.Text):
 			return true
-		case !m.Table.mayOccurIn(f):
+		case !mayOccur(f):
 			return false
 		case f.Analyzed || strings.HasSuffix(f.Path, ".sql"):
 			return len(m.Relays) == 0 && reads.MatchString(f.Text)
@@ -166,8 +174,8 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 	})
 }
 
-func (p *Index) mentionedIn(match func(store.File) bool) verdict.Reason {
-	if file := p.prog.Store.FindFile(match); file != "" {
+func mentionedIn(files store.Repository, match func(store.File) bool) verdict.Reason {
+	if file := files.Find(match); file != "" {
 		return verdict.OutsideProgram.With(file)
 	}
 	return verdict.Reason{}
@@ -186,8 +194,12 @@ func (t Table) words() []string {
 // pattern returns a regular expression for the name of t in lower-case SQL or Go.
 func (t Table) pattern() string { return strings.Join(t.words(), `[_\d]*`) }
 
-func (t Table) mayOccurIn(f store.File) bool {
-	return !slices.ContainsFunc(t.words(), func(w string) bool { return !strings.Contains(f.Text, w) })
+// mayOccur returns a cheap test that holds for every file that matches the pattern of t.
+func (t Table) mayOccur() func(store.File) bool {
+	words := t.words()
+	return func(f store.File) bool {
+		return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(f.Text, w) })
+	}
 }
 
 // ComparesKey reports whether the condition of s requires an identifier to equal a parameter.

@@ -178,7 +178,7 @@ func (p *Index) defaultLimit(name string, declared bool) verdict.Reason {
 	case broker.Default != catalog.RetryUnlimited || !declared:
 		return verdict.BrokerSettings.With(name)
 	}
-	return p.mentionedIn(func(f store.File) bool {
+	return mentionedIn(p.prog.Store.Repository(), func(f store.File) bool {
 		return !f.Analyzed && (f.InModule || !f.IsGo()) &&
 			slices.ContainsFunc(broker.Keywords, func(word string) bool { return strings.Contains(f.Text, strings.ToLower(word)) })
 	})

@@ -23,25 +23,33 @@ type File struct {
 // IsGo reports whether f is a Go source file.
 func (f File) IsGo() bool { return filepath.Ext(f.Path) == ".go" }
 
-// repository holds the files in which a claim about the whole system can be refuted.
-type repository struct {
+// A Repository holds the files in which a claim about the whole system can be refuted.
+type Repository struct {
 	files []File
 	// unread is the path of a file or directory that had to be skipped, or "".
 	unread string
 }
 
-// FindFile returns the base name of a file of the repository that satisfies match, or
+// Repository returns the files of the repositories that contain the program.
+func (p *Model) Repository() Repository { return p.repository() }
+
+// Filter returns r with only the files that satisfy keep.
+func (r Repository) Filter(keep func(File) bool) Repository {
+	r.files = slices.DeleteFunc(slices.Clone(r.files), func(f File) bool { return !keep(f) })
+	return r
+}
+
+// Find returns the base name of a file that satisfies match, or
 // that might but could not be read. It returns "" if there is none. Rules call it
 // before they report that something is absent from the program.
-func (p *Model) FindFile(match func(File) bool) string {
-	r := p.repository()
+func (r Repository) Find(match func(File) bool) string {
 	if i := slices.IndexFunc(r.files, match); i >= 0 {
 		return filepath.Base(r.files[i].Path)
 	}
 	return r.unread
 }
 
-func (p *Model) readRepository() repository {
+func (p *Model) readRepository() Repository {
 	analyzed := map[string]bool{}
 	for _, f := range p.prog.Funcs {
 		analyzed[filepath.Clean(f.Pos.File)] = true
@@ -60,7 +68,7 @@ func (p *Model) readRepository() repository {
 		Exclude:  []string{"*_test.go", "*.pb.go", "*.min.js", "*-lock.*", "*.down.sql", ".deliverylint*"},
 		FileSize: 4 * textfile.MiB, TotalSize: 128 * textfile.MiB, Files: 20000, Dirs: 20000,
 	}
-	var r repository
+	var r Repository
 	for _, root := range slices.Sorted(maps.Keys(roots)) {
 		skipped := p.prog.Files.Walk(root, search, func(path, text string) {
 			inModule := slices.ContainsFunc(modules, func(dir string) bool { return strings.HasPrefix(path, dir+string(filepath.Separator)) })

@@ -14,7 +14,7 @@ type Model struct {
 
 	schema     func() *migration.Schema
 	queues     func() queueConfig
-	repository func() repository
+	repository func() Repository
 	// indexesDocuments reports whether a document store has a unique index.
 	indexesDocuments func() bool
 	// makesTables reports whether an ORM creates tables from struct tags.
