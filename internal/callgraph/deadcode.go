@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	xtypeutil "golang.org/x/tools/go/types/typeutil"
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -52,21 +53,27 @@ func (p *Graph) isLibraryPackage(pkg string) bool {
 // transitively.
 type liveness struct {
 	decls map[types.Object]declaration
-	// methods indexes interfaces by method name.
-	methods map[string][]interfaceDecl
-	work    []types.Object
-	live    map[string]bool
+	// interfaces holds each distinct interface under the name and signature of its methods.
+	interfaces map[methodKey][]*types.Interface
+	indexed    xtypeutil.Map
+	// isGeneric has the name of every interface method, and reports whether a generic
+	// interface declares it.
+	isGeneric map[string]bool
+	work      []types.Object
+	live      map[string]bool
 	// reflects reports whether reachable code may call any exported method by
 	// reflection.
 	reflects bool
 }
 
-// interfaceDecl is an interface that keeps methods alive. A generic one is matched
-// by method name only.
-type interfaceDecl struct {
-	of        *types.Interface
-	generic   bool
-	signature uint32 // the hash of the indexed method
+// A methodKey is equal for an interface method and its implementations.
+type methodKey struct {
+	name      string
+	signature uint32
+}
+
+func keyOfMethod(m *types.Func) methodKey {
+	return methodKey{m.Name(), ssax.HashSignature(m.Signature())}
 }
 
 // declaration is the syntax of a function or type with its type information.
@@ -78,7 +85,12 @@ type declaration struct {
 // findLive returns the symbols of the reachable functions and types, or nil if the
 // module has no entry point.
 func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
-	l := &liveness{map[types.Object]declaration{}, map[string][]interfaceDecl{}, nil, map[string]bool{}, false}
+	l := &liveness{
+		decls:      map[types.Object]declaration{},
+		interfaces: map[methodKey][]*types.Interface{},
+		isGeneric:  map[string]bool{},
+		live:       map[string]bool{},
+	}
 	l.addNamedInterfaces(all)
 	dropped := map[string]bool{} // by what could not be read
 	for _, u := range p.lowerer.Units {
@@ -217,10 +229,10 @@ func usesMethodReflection(f *types.Func) bool {
 // implements reports whether t implements an interface that declares the method. If
 // either is generic, the name is enough.
 func (l *liveness) implements(t *types.Named, method *types.Func) bool {
-	signature := ssax.HashSignature(method.Signature())
-	return slices.ContainsFunc(l.methods[method.Name()], func(w interfaceDecl) bool {
-		return w.generic || t.TypeParams() != nil || w.signature == signature && types.Implements(types.NewPointer(t), w.of)
-	})
+	if generic, declared := l.isGeneric[method.Name()]; !declared || generic || t.TypeParams() != nil {
+		return declared
+	}
+	return slices.ContainsFunc(l.interfaces[keyOfMethod(method)], func(i *types.Interface) bool { return types.Implements(types.NewPointer(t), i) })
 }
 
 // addNamedInterfaces indexes the interfaces that the packages declare.
@@ -249,8 +261,12 @@ func (l *liveness) addInterfaceLiterals(u *lower.Unit, f *ast.File) {
 
 func (l *liveness) addInterface(t types.Type, generic bool) {
 	if i, ok := t.(*types.Interface); ok {
+		isNew := l.indexed.Set(i, true) == nil
 		for m := range i.Methods() {
-			l.methods[m.Name()] = append(l.methods[m.Name()], interfaceDecl{i, generic, ssax.HashSignature(m.Signature())})
+			l.isGeneric[m.Name()] = l.isGeneric[m.Name()] || generic
+			if key := keyOfMethod(m); isNew {
+				l.interfaces[key] = append(l.interfaces[key], i)
+			}
 		}
 	}
 }
