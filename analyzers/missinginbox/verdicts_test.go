@@ -57,3 +57,50 @@ func TestGuardVerdicts(t *testing.T) {
 		})
 	}
 }
+
+func TestCommandBusRunsOneHandler(t *testing.T) {
+	const bus = `
+type Command interface{ Kind() int }
+type Pay struct{ ID string }
+type Refund struct{ ID string }
+type Alias = Pay
+func (Pay) Kind() int { return 1 }
+func (Refund) Kind() int { return 2 }
+type Handler interface{ Handle(Command) error }
+type Bus struct{ routes map[int]Handler }
+func (b Bus) Dispatch(c Command) error { return b.routes[c.Kind()].Handle(c) }
+type Sender interface{ Dispatch(Command) error }
+var sender Sender = &Bus{map[int]Handler{1: payer{}, 2: &refunder{}}}
+type payer struct{}
+type refunder struct{}
+func decode(id string) Command { if id == "" { return Pay{id} }; return Refund{id} }
+`
+	for _, test := range []string{
+		`c, ok := command.(TYPE); if !ok { return nil }; WRITE`,
+		`c := command.(TYPE); WRITE`,
+		`switch c := command.(type) { case TYPE: WRITE }; return nil`,
+	} {
+		handler := func(receiver, command string) string {
+			body := strings.Replace(test, "WRITE", `_, err := db.Exec("UPDATE u SET n = n + 1 WHERE id = $1", c.ID); return err`, 1)
+			return "func (" + receiver + ") Handle(command Command) error { " + strings.Replace(body, "TYPE", command, 1) + " }\n"
+		}
+		for body, want := range map[string]int{
+			`return sender.Dispatch(Pay{id})`:                                                  1,
+			`return sender.Dispatch(Alias{id})`:                                                1,
+			`return sender.Dispatch(Refund{id})`:                                               1,
+			`return sender.Dispatch(decode(id))`:                                               2,
+			`if n > 0 { return sender.Dispatch(Pay{id}) }; return sender.Dispatch(Refund{id})`: 2,
+		} {
+			src := bus + handler("payer", "Pay") + handler("refunder", "Refund") + "func apply(id string, n int) error { " + body + " }" + receiver
+			pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
+			missinginbox.Run(pass)
+			lines := map[int]bool{}
+			for _, f := range pass.Findings() {
+				lines[f.Pos.Line] = true
+			}
+			if len(lines) != want {
+				t.Errorf("%s\n%s\ngot %v, want %d findings", test, body, pass.Results(), want)
+			}
+		}
+	}
+}

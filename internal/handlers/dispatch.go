@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/valueflow"
@@ -24,7 +25,7 @@ func (p *Set) findDispatchTargets() {
 	for _, s := range roots {
 		if h := p.roots[s]; h.Discovery != ByWebhook && h.Symbol != "" {
 			d := dispatchSearch{p: p, a: a, root: h, into: p.dispatched, seen: map[string]bool{}}
-			d.follow(s, nil)
+			d.follow(s, nil, nil)
 		}
 	}
 	roots = slices.DeleteFunc(roots, func(s string) bool { return p.roots[s].Symbol == "" })
@@ -33,7 +34,7 @@ func (p *Set) findDispatchTargets() {
 		d.followDelegates(s)
 		if d.root.Discovery == ByWebhook {
 			clear(d.seen)
-			d.follow(s, nil)
+			d.follow(s, nil, nil)
 		}
 	}
 
@@ -54,37 +55,63 @@ type dispatchSearch struct {
 	seen map[string]bool
 }
 
-// follow searches the function that path leads to.
-func (d *dispatchSearch) follow(symbol string, path []ir.Call) {
-	f := d.p.prog.Funcs[symbol]
-	if f == nil || d.seen[symbol] {
+// follow searches the function that path leads to. params holds the known concrete types
+// of its parameters.
+func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []string) {
+	f, key := d.p.prog.Funcs[symbol], strings.Join(append([]string{symbol}, params...), "\n")
+	if f == nil || d.seen[symbol] || d.seen[key] {
 		return
 	}
-	d.seen[symbol] = true
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
+	d.seen[key] = true
+	for n := range f.Calls() {
+		if n.Entry != nil || !cfg.MayRunWith(f, n, params) {
 			continue
 		}
-		to := append(slices.Clip(path), ir.Call{Func: f, Node: n})
+		to, args := append(slices.Clip(path), ir.Call{Func: f, Node: n}), n.ArgTypesGiven(params)
 		for _, t := range d.libraryCallbacks(f, n) {
-			d.follow(t, to)
+			d.follow(t, to, nil)
 		}
 		for _, t := range d.a.Callees(f, n) {
 			switch {
+			case d.p.rejectsTypes(t, args):
 			case d.dispatchesTo(f, n, t):
 				messages := d.messageArgs(to)
 				for _, own := range d.p.UnwrapMethodValue(t) {
 					if !d.p.isAdapter(own) {
 						d.markWithParams(own, shiftForReceiver(messages, own != t))
 					}
-					d.follow(own, to)
+					if own == t {
+						d.follow(own, to, args)
+					} else {
+						d.follow(own, to, nil)
+					}
 				}
 			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol,
 				(n.Iface == "" || heuristic.HandlerMethod.Matches(n.Method)) && d.mayForward(to):
-				d.follow(t, to)
+				d.follow(t, to, args)
 			}
 		}
 	}
+}
+
+// rejectsTypes reports whether type tests keep a function from doing any work for
+// parameters of the given concrete types. The handlers of a command bus do this.
+func (p *Set) rejectsTypes(symbol string, params []string) bool {
+	if len(params) == 0 {
+		return false
+	}
+	f, excluded := p.prog.Funcs[symbol], false
+	for n := range f.Calls() {
+		switch {
+		case f.Synthetic && p.prog.Funcs[n.Static] != nil:
+			return p.rejectsTypes(n.Static, n.ArgTypesGiven(params))
+		case !cfg.MayRunWith(f, n, params):
+			excluded = true
+		case len(n.Effects) > 0 || n.CallsFuncValue() || slices.ContainsFunc(p.calls.PossibleCallees(f, n), p.summary.IsRelevant):
+			return false
+		}
+	}
+	return excluded
 }
 
 // mayForward reports whether the last call of path may bring the delivery closer to its

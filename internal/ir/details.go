@@ -30,8 +30,8 @@ type Details struct {
 	// Topics holds the possible topics, subjects or queues of a library call.
 	Topics []Text
 	// ArgTypes holds the concrete type of each argument that is converted to an
-	// interface, and "" for the others. It is nil if there is none or the callee has no
-	// body.
+	// interface, and "" for the others. It is nil if there is none or a static callee has
+	// no body.
 	ArgTypes []string
 	// Settings lists the library options passed to the call, sorted by name.
 	Settings []Setting

@@ -94,6 +94,8 @@ type Param struct {
 	Name  string
 	Type  string
 	Class catalog.Class
+	// Asserted is the concrete type without which the function panics on entry, or "".
+	Asserted string
 	// Request reports whether the parameter is an incoming server request.
 	Request bool
 	// Interface reports whether the parameter has an interface type.

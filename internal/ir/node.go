@@ -80,3 +80,18 @@ func (f *Func) Receiver() string {
 	}
 	return strings.TrimRight(t, ")")
 }
+
+// ArgTypesGiven is like [Node.ArgTypes], but also knows the arguments that pass on a
+// parameter. params holds the concrete types of the parameters of the function that
+// contains n. An unknown type is "" or missing.
+func (n *Node) ArgTypesGiven(params []string) []string {
+	out := n.ArgTypes()
+	for i, v := range n.Args {
+		if v != nil && v.Kind == ValueParam && v.Index < len(params) && params[v.Index] != "" {
+			known := make([]string, len(n.Args))
+			copy(known, out)
+			known[i], out = params[v.Index], known
+		}
+	}
+	return out
+}

@@ -169,7 +169,7 @@ func (b *branchBuilder) setCase(out *ir.Predicate, p predicate) {
 		name, out.CaseSide = caseName{b.stableName(p.x), p.k.Value.ExactString()}, ir.Btoi(p.op == token.NEQ)
 	} else if t := assertionOf(p.x); t != nil && !types.IsInterface(t.AssertedType) {
 		if param, ok := t.X.(*ssa.Parameter); ok {
-			out.CaseSide, out.Param, out.Type = ir.Btoi(!p.onTrue), b.paramIndex(param), types.TypeString(t.AssertedType, nil)
+			out.CaseSide, out.Param, out.Type = ir.Btoi(!p.onTrue), b.paramIndex(param), concreteName(t.AssertedType)
 			name = caseName{param.Name() + ".(type)", out.Type}
 		}
 	}

@@ -146,18 +146,26 @@ func argAt(c *ssa.CallCommon, i int) ssa.Value {
 
 // argTypes computes Node.ArgTypes.
 func argTypes(c *ssa.CallCommon) []string {
-	fn := c.StaticCallee()
-	if fn == nil || len(fn.Blocks) == 0 {
+	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) == 0 || ssax.BuiltinName(c) != "" || c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		return nil
 	}
 	var out []string
+	first := ir.Btoi(c.IsInvoke())
 	for i, a := range c.Args {
 		if m, ok := a.(*ssa.MakeInterface); ok && !ssax.IsError(m.Type()) {
 			if out == nil {
-				out = make([]string, len(c.Args))
+				out = make([]string, first+len(c.Args))
 			}
-			out[i] = types.TypeString(m.X.Type(), nil)
+			out[first+i] = concreteName(m.X.Type())
 		}
 	}
 	return out
+}
+
+// concreteName returns the name under which the dynamic type t is compared.
+func concreteName(t types.Type) string {
+	if ptr, ok := types.Unalias(t).(*types.Pointer); ok {
+		return "*" + concreteName(ptr.Elem())
+	}
+	return types.TypeString(types.Unalias(t), nil)
 }

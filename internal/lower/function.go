@@ -85,6 +85,7 @@ func (b *funcBuilder) header() *ir.Func {
 	out.Test = strings.HasSuffix(out.Pos.File, "_test.go")
 	for i, v := range fn.Params {
 		out.Params = append(out.Params, b.param(v.Name(), v.Type()))
+		out.Params[i].Asserted = assertedType(v)
 		if broker, ok := b.types.holdsMessages(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
 			out.Params[i].HoldsMessages, out.MessageBroker = true, broker
 		}
@@ -113,6 +114,16 @@ func (b *funcBuilder) header() *ir.Func {
 
 func (b *funcBuilder) param(name string, t types.Type) ir.Param {
 	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.types.Of(t), Request: ssax.IsRequest(t), Interface: types.IsInterface(t), Record: b.types.isRecord(t)}
+}
+
+// assertedType computes Param.Asserted.
+func assertedType(param *ssa.Parameter) string {
+	for _, use := range *param.Referrers() {
+		if t, ok := use.(*ssa.TypeAssert); ok && !t.CommaOk && t.Block().Index == 0 && !types.IsInterface(t.AssertedType) {
+			return concreteName(t.AssertedType)
+		}
+	}
+	return ""
 }
 
 func (b *funcBuilder) block(block *ssa.BasicBlock) {

@@ -153,11 +153,11 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	return w.invoke(act, s, n, t, args)
 }
 
-// typedArgument returns an empty struct of the concrete type that n passes for an
-// interface parameter, so that callee runs only the methods of that type. It returns
+// typedArgument returns an empty struct of the concrete type that the static call n passes
+// for an interface parameter, so that callee runs only the methods of that type. It returns
 // an unknown value for other arguments.
 func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
-	if i >= min(len(n.ArgTypes()), len(callee.Params)) || n.ArgTypes()[i] == "" {
+	if n.Static == "" || i >= min(len(n.ArgTypes()), len(callee.Params)) || n.ArgTypes()[i] == "" {
 		return value{}
 	}
 	if p := callee.Params[i]; p.Type == "" || p.Type == "Context" || p.Class != "" || n.Args[i].Class != "" {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/handlers"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -314,7 +315,7 @@ func (w *Chains) search(to Frame) (set chainSet) {
 			}
 			extended[0] = c
 			tree := internalTree(c.Func.Package)
-			if disjointTrees(tree, work[i].tree) || !passesTypeTests(c.Node, path[0]) || !w.passesCallbacks(extended) {
+			if disjointTrees(tree, work[i].tree) || !passesTypeTests(extended) || !w.passesCallbacks(extended) {
 				continue
 			}
 			if seen != nil {
@@ -324,6 +325,22 @@ func (w *Chains) search(to Frame) (set chainSet) {
 		}
 	}
 	return set
+}
+
+// passesTypeTests reports whether the concrete types that the first call of path supplies
+// can reach its end. A command bus runs only the handler that accepts the command.
+func passesTypeTests(path []Frame) bool {
+	params := path[0].Node.ArgTypes()
+	for i, at := range path[1:] {
+		if len(params) == 0 || at.Func.Parent == path[i].Func.Symbol && path[i].Node.Static != at.Func.Symbol {
+			break // a closure that is passed on gets other arguments
+		}
+		if !cfg.MayRunWith(at.Func, at.Node, params) {
+			return false
+		}
+		params = at.Node.ArgTypesGiven(params)
+	}
+	return true
 }
 
 // passesCallbacks reports whether each function value called on path can be the

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/model"
@@ -238,29 +237,4 @@ func IsHandlerCallback(p *model.Program, f *ir.Func, n *ir.Node) bool {
 	}
 	runs := p.Calls.PossibleCallees(f, n)
 	return len(runs) == 0 || p.Summary.AnyReaches(runs, ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts|ir.CallsExternal|ir.CallsParam)
-}
-
-// passesTypeTests reports whether callee.Node is reachable given the concrete
-// argument types at call. It is not if it lies in the type switch case of another
-// type.
-func passesTypeTests(call *ir.Node, callee Frame) bool {
-	if len(call.ArgTypes()) == 0 {
-		return true
-	}
-	g := cfg.NewGraph(callee.Func)
-	at := g.BlockOf(callee.Node)
-	for i := range callee.Func.Blocks {
-		t := callee.Func.Blocks[i].If
-		if t == nil || t.Type == "" || t.Param >= len(call.ArgTypes()) || call.ArgTypes()[t.Param] == "" {
-			continue
-		}
-		side := 1 - t.CaseSide
-		if call.ArgTypes()[t.Param] == t.Type {
-			side = t.CaseSide
-		}
-		if g.LeadsTo(i, 1-side, at) && !g.LeadsTo(i, side, at) {
-			return false
-		}
-	}
-	return true
 }
