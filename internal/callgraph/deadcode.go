@@ -54,7 +54,7 @@ func (p *Graph) isLibraryPackage(pkg string) bool {
 type liveness struct {
 	decls map[types.Object]declaration
 	// interfaces holds each distinct interface under the name and signature of its methods.
-	interfaces map[methodKey][]*types.Interface
+	interfaces map[ssax.MethodKey][]*types.Interface
 	indexed    xtypeutil.Map
 	// isGeneric has the name of every interface method, and reports whether a generic
 	// interface declares it.
@@ -64,16 +64,6 @@ type liveness struct {
 	// reflects reports whether reachable code may call any exported method by
 	// reflection.
 	reflects bool
-}
-
-// A methodKey is equal for an interface method and its implementations.
-type methodKey struct {
-	name      string
-	signature uint32
-}
-
-func keyOfMethod(m *types.Func) methodKey {
-	return methodKey{m.Name(), ssax.HashSignature(m.Signature())}
 }
 
 // declaration is the syntax of a function or type with its type information.
@@ -87,7 +77,7 @@ type declaration struct {
 func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
 	l := &liveness{
 		decls:      map[types.Object]declaration{},
-		interfaces: map[methodKey][]*types.Interface{},
+		interfaces: map[ssax.MethodKey][]*types.Interface{},
 		isGeneric:  map[string]bool{},
 		live:       map[string]bool{},
 	}
@@ -232,7 +222,7 @@ func (l *liveness) implements(t *types.Named, method *types.Func) bool {
 	if generic, declared := l.isGeneric[method.Name()]; !declared || generic || t.TypeParams() != nil {
 		return declared
 	}
-	return slices.ContainsFunc(l.interfaces[keyOfMethod(method)], func(i *types.Interface) bool { return types.Implements(types.NewPointer(t), i) })
+	return slices.ContainsFunc(l.interfaces[ssax.KeyOfMethod(method.Name(), method.Signature())], func(i *types.Interface) bool { return types.Implements(types.NewPointer(t), i) })
 }
 
 // addNamedInterfaces indexes the interfaces that the packages declare.
@@ -264,7 +254,7 @@ func (l *liveness) addInterface(t types.Type, generic bool) {
 		isNew := l.indexed.Set(i, true) == nil
 		for m := range i.Methods() {
 			l.isGeneric[m.Name()] = l.isGeneric[m.Name()] || generic
-			if key := keyOfMethod(m); isNew {
+			if key := ssax.KeyOfMethod(m.Name(), m.Signature()); isNew {
 				l.interfaces[key] = append(l.interfaces[key], i)
 			}
 		}

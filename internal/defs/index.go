@@ -24,19 +24,9 @@ type Index struct {
 	reflected map[*types.Var]bool        // may be set by a decoder
 	globals   map[*ssa.Global][]ssa.Instruction
 	calls     map[*ssa.Function][]ssa.CallInstruction
-	invokes   map[methodKey][]invocation
+	invokes   map[ssax.MethodKey][]invocation
 	escaped   map[*ssa.Function]bool // used as a value
 	closures  map[*ssa.Function]*ssa.MakeClosure
-}
-
-// A methodKey is equal for an interface method and its implementations.
-type methodKey struct {
-	name      string
-	signature uint32
-}
-
-func keyOf(name string, sig *types.Signature) methodKey {
-	return methodKey{name, ssax.HashSignature(sig)}
 }
 
 // An invocation is an interface call and the package that contains it, if any.
@@ -77,7 +67,7 @@ func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibrary
 		reflected:     map[*types.Var]bool{},
 		globals:       map[*ssa.Global][]ssa.Instruction{},
 		calls:         map[*ssa.Function][]ssa.CallInstruction{},
-		invokes:       map[methodKey][]invocation{},
+		invokes:       map[ssax.MethodKey][]invocation{},
 		escaped:       map[*ssa.Function]bool{},
 		closures:      map[*ssa.Function]*ssa.MakeClosure{},
 	}
@@ -132,7 +122,7 @@ func (ix *Index) add(instr ssa.Instruction) {
 		}
 	case ssa.CallInstruction:
 		if c := i.Common(); c.IsInvoke() {
-			key := keyOf(c.Method.Name(), c.Signature())
+			key := ssax.KeyOfMethod(c.Method.Name(), c.Signature())
 			ix.invokes[key] = append(ix.invokes[key], invocation{i, i.Parent().Pkg})
 		} else if fn := c.StaticCallee(); fn != nil {
 			ix.calls[fn] = append(ix.calls[fn], i)
@@ -226,7 +216,7 @@ func (ix *Index) findCallers(fn *ssa.Function) []ssa.CallInstruction {
 	sites := slices.Clip(ix.calls[fn])
 	if recv := fn.Signature.Recv(); recv != nil && fn.Object() != nil {
 		t := types.NewPointer(typeutil.Dereference(recv.Type()))
-		for _, in := range ix.invokes[keyOf(fn.Object().Name(), fn.Signature)] {
+		for _, in := range ix.invokes[ssax.KeyOfMethod(fn.Object().Name(), fn.Signature)] {
 			if in.pkg != nil && fn.Pkg != nil && !ix.shareBinary(in.pkg.Pkg, fn.Pkg.Pkg) {
 				continue
 			}

@@ -116,6 +116,14 @@ func IsUninstantiated(fn *ssa.Function) bool {
 	return fn.TypeParams().Len() > 0 && len(fn.TypeArgs()) == 0 || strings.HasPrefix(fn.Synthetic, "instantiation wrapper")
 }
 
-// HashSignature returns a hash that is equal for an interface method and its
-// implementations. Comparing it first avoids most calls of [types.Implements].
-func HashSignature(sig *types.Signature) uint32 { return xtypeutil.Hasher{}.Hash(sig) }
+// A MethodKey is equal for an interface method and its implementations. Comparing it
+// first avoids most calls of [types.Implements].
+type MethodKey struct {
+	name      string
+	signature uint32
+}
+
+// KeyOfMethod returns the key of the methods with the given name and signature.
+func KeyOfMethod(name string, sig *types.Signature) MethodKey {
+	return MethodKey{name, xtypeutil.Hasher{}.Hash(sig)}
+}
