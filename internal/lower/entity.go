@@ -15,7 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
-// entityOf describes the struct passed to an ORM. It returns nil if no key can be
+// entityOf describes the struct passed to an ORM. It returns nil if its keys cannot be
 // derived from the type.
 func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	x := argAt(c, e.Entity)
@@ -27,6 +27,10 @@ func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
+	generatesID := tag == "bson" && e.Op == catalog.Insert // unless the document has one
+	if generatesID && omitsID(ssax.Unbox(x)) {
+		return &ir.Entity{Document: true}
+	}
 	if t == nil {
 		return nil
 	}
@@ -42,10 +46,31 @@ func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	for _, name := range r.order {
 		r.out.Keys = append(r.out.Keys, r.named[name])
 	}
-	if len(r.out.Keys) == 0 {
+	if len(r.out.Keys) == 0 && !(generatesID && q.isPlainStruct(ssax.Unbox(x).Type())) {
 		return nil
 	}
 	return r.out
+}
+
+// omitsID reports whether doc is a local map whose keys are constants other than _id.
+func omitsID(doc ssa.Value) bool {
+	m, ok := doc.(*ssa.MakeMap)
+	return ok && !slices.ContainsFunc(*m.Referrers(), func(use ssa.Instruction) bool {
+		switch use := use.(type) {
+		case *ssa.MapUpdate:
+			key, ok := use.Key.(*ssa.Const)
+			return !ok || key.Value == nil || key.Value.ExactString() == `"_id"`
+		case *ssa.MakeInterface:
+			return len(*use.Referrers()) > 1
+		}
+		return true
+	})
+}
+
+// isPlainStruct reports whether t is a struct of the analyzed code, or holds such structs,
+// whose tags determine its document.
+func (q *queryReader) isPlainStruct(t types.Type) bool {
+	return q.types.isRecord(t) && q.fn.Prog.MethodSets.MethodSet(t).Lookup(nil, "MarshalBSON") == nil
 }
 
 // structTagKey returns the struct tag key that a library reads, or "".

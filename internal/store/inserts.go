@@ -321,7 +321,7 @@ func (p *Model) UniqueViolation(e *ir.Effect, a Resolver) verdict.Reason {
 			from := a.Sources(e.LineageOf(c)) &^ ir.FromConst
 			return from == 0 || stabilityOfSources(from) == keySame && from.Has(ir.FromMessage)
 		})
-	case e.Entity == nil:
+	case e.Entity == nil, len(e.Entity.Keys) == 0:
 		suspected = e.Data.Whole != nil && a.Sources(e.Data.Whole).Has(ir.FromMessage)
 	case !e.Entity.Put:
 		return entityKeyConflict(e, e.Entity.Keys, a)

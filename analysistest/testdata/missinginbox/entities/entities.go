@@ -81,6 +81,12 @@ func (c *Consumer) handle(ctx context.Context, kind string, e Event) error {
 		return c.doc(ctx, e)
 	case "fresh":
 		return c.fresh(ctx, e)
+	case "anonymous":
+		return c.anonymous(ctx, e)
+	case "map":
+		return c.fromMap(ctx, e)
+	case "keyed map":
+		return c.fromKeyedMap(ctx, e)
 	case "count":
 		return c.count(ctx, e)
 	case "raise":
@@ -143,4 +149,20 @@ type Count struct {
 	EventID string `gorm:"uniqueIndex"`
 	Text    string
 	N       int
+}
+
+// The server generates the _id of a document that has none.
+func (c *Consumer) anonymous(ctx context.Context, e Event) error {
+	_, err := c.docs.InsertOne(ctx, e) // want no-dedupe "inserts"
+	return err
+}
+
+func (c *Consumer) fromMap(ctx context.Context, e Event) error {
+	_, err := c.docs.InsertOne(ctx, bson.M{"text": e.Text}) // want no-dedupe "inserts"
+	return err
+}
+
+func (c *Consumer) fromKeyedMap(ctx context.Context, e Event) error {
+	_, err := c.docs.InsertOne(ctx, bson.M{"_id": e.ID, "text": e.Text})
+	return err
 }
