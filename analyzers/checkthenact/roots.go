@@ -60,7 +60,7 @@ func (c *checker) handlers(symbol string) []string {
 		}
 		seen[s] = true
 		if h, ok := c.p.Handlers.Root(s); ok && c.p.IR.Funcs[s] != nil && !c.p.IR.Funcs[s].Test {
-			if h.OnError != ir.Drop { // otherwise there is no redelivery
+			if h.OnError != ir.Drop || h.AcksFailures { // otherwise there is no redelivery
 				out = append(out, s)
 			}
 			continue

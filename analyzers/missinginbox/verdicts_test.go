@@ -104,3 +104,21 @@ func decode(id string) Command { if id == "" { return Pay{id} }; return Refund{i
 		}
 	}
 }
+
+func TestCrashBeforeUnconditionalAck(t *testing.T) {
+	for autoAck, want := range map[string]verdict.Code{"false": verdict.Finding, "true": verdict.NotRedelivered} {
+		pass := check.NewPass(missinginbox.Name, enginetest.Build(t, `
+func add(id string) error { _, err := db.Exec("UPDATE u SET n = n + 1 WHERE id = $1", id); return err }
+func Run() {
+	msgs, _ := ch.Consume("q", "", `+autoAck+`, false, false, false, nil)
+	for m := range msgs {
+		if err := add(m.MessageId); err != nil { println(err) }
+		if !`+autoAck+` { m.Ack(false) }
+	}
+}`).Result)
+		missinginbox.Run(pass)
+		if got := pass.Results(); len(got) != 1 || got[0].Reasons[0].Code != want {
+			t.Errorf("autoAck %s: got %v, want %v", autoAck, got, want)
+		}
+	}
+}

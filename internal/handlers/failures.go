@@ -238,7 +238,7 @@ func (p *Set) refineOnError(f *ir.Func, h *Handler) {
 	switch {
 	case h.Ack == ir.AckExplicit && h.Broker != "kafka" && h.OnError == ir.Redeliver:
 		if p.acksOnFailure(f) {
-			h.OnError = ir.Drop
+			h.OnError, h.AcksFailures = ir.Drop, true
 		}
 		return
 	case h.Broker != "kafka" || h.Ack != ir.AckOffset:

@@ -36,6 +36,9 @@ type Handler struct {
 	// AcksEarly reports whether the consumer is configured to acknowledge before the
 	// handler finishes.
 	AcksEarly bool
+	// AcksFailures reports whether OnError is [ir.Drop] only because the handler also
+	// acknowledges after an error. A crash before the acknowledgement still redelivers.
+	AcksFailures bool
 	// ModeCall is the call that configures early acknowledgement, if known.
 	ModeCall ir.Call
 	// Cumulative reports whether acknowledging a delivery also acknowledges all earlier

@@ -428,7 +428,7 @@ func refersToFunc(v *ir.Value, symbol string) bool {
 func Redelivered(h *handlers.Handler) bool {
 	switch h.Ack {
 	case ir.AckReturn, ir.AckExplicit, ir.AckOffset, ir.AckResponse:
-		return h.OnError != ir.Drop
+		return h.OnError != ir.Drop || h.AcksFailures
 	case ir.AckAuto:
 		return h.Cumulative
 	}
