@@ -69,6 +69,9 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 			out[at] = v
 		}
 	}
+	if a.store.External && a.unclassified.IsValid() { // no transaction covers the record and that write
+		outcome.Add(a.unclassified)
+	}
 	if len(out) > 1 { // the transaction that closes the crash window also ends the race
 		out = slices.DeleteFunc(out, func(v violation) bool { return v.category == checkOutside })
 	}

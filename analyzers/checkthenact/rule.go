@@ -1,6 +1,7 @@
 package checkthenact
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
@@ -62,6 +63,8 @@ type rule struct {
 	// hiddenTx is set if the store was used through a handle that may be a
 	// transaction which the walk does not see.
 	hiddenTx bool
+	// unclassified explains why a write behind the check may not be idempotent.
+	unclassified verdict.Reason
 }
 
 // Options implements [paths.Rule].
@@ -333,6 +336,9 @@ func (r *rule) afterCall(p *paths.Path, n *ir.Node) {
 // repeats reports whether a redelivery may apply the write of ev again.
 func (r *rule) repeats(ev paths.Event) bool {
 	repeat, why := r.p.Store.RepeatOf(ev.Effect, r.guards.FromFrames([]paths.Frame{{Func: ev.Func, Node: ev.Node}}))
+	if !why.IsSafe() {
+		r.unclassified = cmp.Or(r.unclassified, why)
+	}
 	return repeat != nil || !r.check.Continues && !why.IsSafe() && isNonIdempotent(ev.Effect) && (ev.Effect.Op == catalog.Insert || why.Code != verdict.AuxiliaryName)
 }
 
