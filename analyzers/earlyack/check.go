@@ -30,7 +30,7 @@ func Run(pass *check.Pass) {
 	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewSearch(nil, func(at paths.Frame) verdict.Reason {
-		if check.SetsDurableKey(at.Node) {
+		if check.SetsDurableKey(at.Node) || claimsKey(at.Node) {
 			return verdict.OptionalStep.Reason()
 		}
 		return verdict.Reason{}
@@ -158,14 +158,14 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	}
 	durable := check.SetsDurableKey(n) || n.CallsParameter() && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
 	for i := range n.Effects {
-		if e := &n.Effects[i]; e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
+		if e := &n.Effects[i]; e.Kind == catalog.Begin || e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
 			durable = true
 		}
 	}
 	for _, f := range c.pass.Callees(n) {
 		durable = durable || c.keyWrites.Within(f).IsValid() || c.p.Summary.Reach(f.Symbol)&durableKinds != 0
 	}
-	if durable && c.hidesError(at) {
+	if (durable || c.collectsError(at)) && c.hidesError(at) {
 		return verdict.ErrorIgnored.With(n.Text)
 	}
 	why := c.hiddenEffect(at)
@@ -179,24 +179,39 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	return why
 }
 
+// collectsError reports whether a call returns the error of earlier work: that of the
+// goroutines which it waits for, or of the claim on whose result it is called.
+func (c *checker) collectsError(at paths.Frame) bool {
+	f, n := at.Func, at.Node
+	reach := c.p.Summary.Reach(f.Symbol)
+	return n.ErrResult && (reach&durableKinds != 0 && !n.ErrIgnored && heuristic.WaitCall.Matches(n.Text) ||
+		slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && claimsKey(m) && n.IsCalledOnResult(m.ID) }))
+}
+
+// claimsKey reports whether n claims a key outside the process. A handler that takes a
+// failed claim for a duplicate drops the message.
+func claimsKey(n *ir.Node) bool {
+	return n.KeyAccess != nil && !n.KeyAccess.Memory && n.KeyAccess.Op == ir.KeySetIfAbsent
+}
+
 // hidesError reports whether a function continues or returns normally after a call fails,
 // without asking for a redelivery.
 func (c *checker) hidesError(at paths.Frame) bool {
 	f, n := at.Func, at.Node
 	switch {
 	case n.Kind != ir.NodeCall:
-		return false
+		return n.Kind == ir.NodeDefer && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Commit })
 	case n.ErrIgnored:
 		return true
-	case !n.ErrResult || cfg.PropagatesError(f, n) || at.MayFollowError(c.p.Program, rejects):
+	case !n.ErrResult && !n.BoolResult || cfg.PropagatesError(f, n) || at.MayFollowError(c.p.Program, rejects):
 		return false
-	case c.walker.IgnoresError(f, n):
+	case c.walker.IgnoresError(f, n), cfg.OverwritesError(f, n):
 		return true
 	case n.ErrEscapes || f.BoolResult >= 0 || c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		return false
 	}
 	return !cfg.MayFollowError(f, n, func(m *ir.Node) bool {
-		return m.Kind == ir.NodeReturn && f.ErrResult >= 0 && m.Err.Const != ir.No || c.mayRefuse(m) || m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m})
+		return m.Kind == ir.NodeReturn && f.ErrResult >= 0 && m.Err.Const != ir.No || c.mayRefuse(m) || m != n && m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m})
 	})
 }
 

@@ -131,8 +131,8 @@
 //
 // These are assumed to be intended:
 //
-//   - An error that the code classifies, records in a variable, or may still answer with
-//     a redelivery. The conditions are not verified.
+//   - An error that the code classifies, records in a variable or result, or may still
+//     answer with a redelivery. The conditions are not verified.
 //   - A failed step, if another effect of the same delivery succeeds. Recording the
 //     message ID does not count. A helper is checked at any depth if it does all the work.
 //   - Logs, telemetry and caches, judging by their names, unless storing a log is all

@@ -48,6 +48,7 @@ func again(id string) error { return ch.Publish("", "in", false, false, amqp.Pub
 func outer(id string) { inner(id) }
 func inner(id string) { if err := save(id); err != nil { println(err) } }
 func done(ctx context.Context) bool { return ctx.Err() != nil }
+func try(id string) bool { return save(id) == nil }
 func background(f func()) { go func() { f() }() }
 var routes = map[int]func(string){}
 func register(h func(string)) { routes[1] = h }
@@ -61,7 +62,19 @@ func Consume(ctx context.Context) {
 }
 func handle(ctx context.Context, id string) error { `
 	const lookup = `err := db.QueryRow("SELECT id FROM refs WHERE ref = $1", id).Scan(&id); if err == sql.ErrNoRows { return nil }; `
+	const remove = `if _, err := tx.Exec("DELETE FROM carts WHERE id = $1", id); err != nil { return err }`
 	for body, want := range map[string]verdict.Verdict{
+		`tx, err := db.Begin(); if err != nil { return err }; ` + remove + `; return tx.Commit()`: verdict.Safe,
+		`tx, err := db.Begin(); if err != nil { return nil }; ` + remove + `; return tx.Commit()`: verdict.Unknown,
+		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Commit(); ` + remove:       verdict.Unknown,
+		`var err error; for i := range id { err = save(id[i:]) }; return err`:                     verdict.Unknown,
+		`var err error; for range 3 { if err = save(id); err == nil { break } }; return err`:      verdict.Safe,
+
+		`outer(id); _, err := db.Exec("INSERT INTO processed (id) VALUES ($1)", id); return err`: verdict.Unsafe,
+
+		`println(save(id))`:                                           verdict.Unknown,
+		`if !try(id) { println(id) }`:                                 verdict.Unknown,
+		`if !try(id) { return sql.ErrNoRows }`:                        verdict.Safe,
 		`background(func() { inner(id) })`:                            verdict.Unsafe,
 		`background(func() { println(id) })`:                          verdict.Safe,
 		`outer(id)`:                                                   verdict.Unsafe,
@@ -108,6 +121,32 @@ func Consume(out chan []byte) {
 		earlyack.Run(pass)
 		if got := pass.Results(); len(got) != 1 || got[0].Reasons[0].Code != test.want {
 			t.Errorf("%s\ngot %v, want %v", test.body, got, test.want)
+		}
+	}
+}
+
+func TestResultSelectsAcknowledgement(t *testing.T) {
+	for _, settle := range []string{
+		`switch handle(m.MessageId) { case done: m.Ack(false); case retry: m.Nack(false, true) }`,
+		`if handle(m.MessageId) == retry { continue }; m.Ack(false)`,
+	} {
+		for body, want := range map[string]int{
+			`if err != nil { return retry }; return done`: 0,
+			`if err == nil { return done }; return retry`: 0,
+			`if err != nil { return done }; return done`:  1,
+		} {
+			pass := check.NewPass(earlyack.Name, enginetest.Build(t, `
+type action int
+const (done action = iota; retry)
+func handle(id string) action { _, err := db.Exec("DELETE FROM carts WHERE id = $1", id); `+body+` }
+func Consume() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for m := range in { `+settle+` }
+}`).Result)
+			earlyack.Run(pass)
+			if got := pass.Findings(); len(got) != want {
+				t.Errorf("%s\n%s\ngot %v, want %d findings", settle, body, pass.Results(), want)
+			}
 		}
 	}
 }

@@ -77,6 +77,23 @@ func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {
 	return false
 }
 
+// OverwritesError reports whether n is in a loop that keeps only the error of its last
+// iteration. A loop that retries n does not count.
+func OverwritesError(f *ir.Func, n *ir.Node) bool {
+	if !n.InLoop || len(RetryBlocks(f, n)) > 0 {
+		return false
+	}
+	head := InnermostLoop(f, f.BlockOf(n))
+	return head >= 0 && slices.ContainsFunc(f.Blocks[head].Phis, func(phi ir.Phi) bool {
+		for i, pred := range f.Blocks[head].Preds {
+			if InLoop(f, pred, head) && phi.From[i].Key != (ir.Key{Kind: 'c', Index: n.ID}) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
 // MayFollowError reports whether a node that satisfies match may run after call n
 // fails. Code after an enclosing loop counts, but its later iterations do not.
 func MayFollowError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
@@ -111,7 +128,7 @@ func errorBlocks(f *ir.Func, n *ir.Node) []int {
 	var out []int
 	for i := range f.Blocks {
 		for _, a := range f.Blocks[i].CallTests() {
-			if a.Node != n.ID && !f.Nodes[a.Node].IsCalledOnResult(n.ID) || len(f.Blocks[i].Succs) != 2 {
+			if m := f.Nodes[a.Node]; m != n && !holdsErrorFor(n, m) && !holdsErrorFor(m, n) || len(f.Blocks[i].Succs) != 2 {
 				continue
 			}
 			switch a.Kind {
@@ -122,10 +139,24 @@ func errorBlocks(f *ir.Func, n *ir.Node) []int {
 			}
 		}
 	}
+	if len(out) > 0 {
+		return out
+	}
+	for _, b := range f.Blocks { // CallTests holds only the calls that may look something up
+		if b.If.TestsErrorOf(n) && b.If.SideWith(ir.Yes) >= 0 {
+			out = append(out, b.Succs[b.If.SideWith(ir.Yes)])
+		}
+	}
 	if len(out) == 0 {
 		out = append(out, f.BlockOf(n))
 	}
 	return out
+}
+
+// holdsErrorFor reports whether call returns its error inside its result, from which
+// accessor takes it, as in rdb.Get(key).Err().
+func holdsErrorFor(call, accessor *ir.Node) bool {
+	return call != nil && !call.ErrResult && accessor.IsCalledOnResult(call.ID)
 }
 
 // ErrorSide returns the side of block on which an error is non-nil, or -1 if the
