@@ -2,6 +2,7 @@ package handlers
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -55,10 +56,12 @@ type dispatchSearch struct {
 	seen map[string]bool
 }
 
-// follow searches the function that path leads to. params holds the known concrete types
-// of its parameters.
-func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []string) {
-	f, key := d.p.prog.Funcs[symbol], strings.Join(append([]string{symbol}, params...), "\n")
+// follow searches the function that path leads to. params describes its arguments.
+func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []ir.Argument) {
+	f, key := d.p.prog.Funcs[symbol], symbol
+	if len(params) > 0 {
+		key += fmt.Sprint(params)
+	}
 	if f == nil || d.seen[symbol] || d.seen[key] {
 		return
 	}
@@ -67,13 +70,13 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []string) 
 		if n.Entry != nil || !cfg.MayRunWith(f, n, params) {
 			continue
 		}
-		to, args := append(slices.Clip(path), ir.Call{Func: f, Node: n}), n.ArgTypesGiven(params)
+		to, args := append(slices.Clip(path), ir.Call{Func: f, Node: n}), n.Arguments(params)
 		for _, t := range d.libraryCallbacks(f, n) {
 			d.follow(t, to, nil)
 		}
 		for _, t := range d.a.Callees(f, n) {
 			switch {
-			case d.p.rejectsTypes(t, args):
+			case d.p.rejects(t, args):
 			case d.dispatchesTo(f, n, t):
 				messages := d.messageArgs(to)
 				for _, own := range d.p.UnwrapMethodValue(t) {
@@ -94,9 +97,9 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []string) 
 	}
 }
 
-// rejectsTypes reports whether type tests keep a function from doing any work for
-// parameters of the given concrete types. The handlers of a command bus do this.
-func (p *Set) rejectsTypes(symbol string, params []string) bool {
+// rejects reports whether a function skips all of its work for the given arguments, as the
+// handlers of a command bus do for other commands.
+func (p *Set) rejects(symbol string, params []ir.Argument) bool {
 	if len(params) == 0 {
 		return false
 	}
@@ -104,7 +107,7 @@ func (p *Set) rejectsTypes(symbol string, params []string) bool {
 	for n := range f.Calls() {
 		switch {
 		case f.Synthetic && p.prog.Funcs[n.Static] != nil:
-			return p.rejectsTypes(n.Static, n.ArgTypesGiven(params))
+			return p.rejects(n.Static, n.Arguments(params))
 		case !cfg.MayRunWith(f, n, params):
 			excluded = true
 		case len(n.Effects) > 0 || n.CallsFuncValue() || slices.ContainsFunc(p.calls.PossibleCallees(f, n), p.summary.IsRelevant):

@@ -37,12 +37,13 @@ type Predicate struct {
 	// the failure for later, for example by appending it to a slice.
 	RecordsFailure bool
 
-	// Case identifies a comparison with a constant, or of parameter Param with the concrete
-	// Type. It holds on CaseSide, where the other cases of the subject, Excludes, do not.
+	// Case identifies a comparison with a constant or a concrete type. It holds on CaseSide,
+	// where the other cases of the subject, Excludes, do not. If the subject is parameter
+	// Param, Equals is that constant or type.
 	Case            Key
 	Excludes        []Key
 	CaseSide, Param int
-	Type            string
+	Equals          *Argument
 }
 
 // Is reports whether p tests one of the given properties.
@@ -78,6 +79,17 @@ func (p *Predicate) SideWith(o Outcome) int {
 // Contradicts reports whether a side cannot be taken if the subject has outcome o.
 func (p *Predicate) Contradicts(side int, o Outcome) bool {
 	return o != Unknown && p.Outcome(side) != Unknown && o != p.Outcome(side)
+}
+
+// SideFor returns the side that is taken for the given parameters, or -1 if they do not decide.
+func (p *Predicate) SideFor(params []Argument) int {
+	if p == nil || p.Equals == nil || p.Param >= len(params) {
+		return -1
+	}
+	if arg := params[p.Param]; arg != (Argument{}) && arg.IsConst == p.Equals.IsConst {
+		return p.CaseSide ^ Btoi(arg != *p.Equals)
+	}
+	return -1
 }
 
 // DataTest returns b.If if it depends on data, or nil.

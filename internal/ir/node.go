@@ -81,16 +81,35 @@ func (f *Func) Receiver() string {
 	return strings.TrimRight(t, ")")
 }
 
-// ArgTypesGiven is like [Node.ArgTypes], but also knows the arguments that pass on a
-// parameter. params holds the concrete types of the parameters of the function that
-// contains n. An unknown type is "" or missing.
-func (n *Node) ArgTypesGiven(params []string) []string {
-	out := n.ArgTypes()
+// An Argument holds what is known about the value of a parameter in one call. The zero
+// value means unknown.
+type Argument struct {
+	// Type is the concrete type of an interface value.
+	Type string
+	// Const is the value, if IsConst is set.
+	Const   string
+	IsConst bool
+}
+
+// Arguments returns what is known about Args, or nil if nothing is. params describes the
+// parameters of the function that contains n.
+func (n *Node) Arguments(params []Argument) []Argument {
+	var out []Argument
 	for i, v := range n.Args {
-		if v != nil && v.Kind == ValueParam && v.Index < len(params) && params[v.Index] != "" {
-			known := make([]string, len(n.Args))
-			copy(known, out)
-			known[i], out = params[v.Index], known
+		var arg Argument
+		switch {
+		case i < len(n.ArgTypes()) && n.ArgTypes()[i] != "":
+			arg.Type = n.ArgTypes()[i]
+		case v != nil && v.Kind == ValueConst:
+			arg.Const, arg.IsConst = v.Name, true
+		case v != nil && v.Kind == ValueParam && v.Index < len(params):
+			arg.Type = params[v.Index].Type // a string may have been edited
+		}
+		if arg != (Argument{}) {
+			if out == nil {
+				out = make([]Argument, len(n.Args))
+			}
+			out[i] = arg
 		}
 	}
 	return out

@@ -165,12 +165,18 @@ type caseName struct{ subject, constant string }
 // of a parameter, and links it to the other cases of the same value.
 func (b *branchBuilder) setCase(out *ir.Predicate, p predicate) {
 	var name caseName
-	if p.isEquality() && p.k != nil && p.k.Value != nil {
+	param, isParam := p.x.(*ssa.Parameter)
+	if isParam && p.kind == ir.TestsBool {
+		out.CaseSide, out.Param, out.Equals = ir.Btoi(!p.onTrue), b.paramIndex(param), &ir.Argument{Const: "true", IsConst: true}
+	} else if p.isEquality() && p.k != nil && p.k.Value != nil {
 		name, out.CaseSide = caseName{b.stableName(p.x), p.k.Value.ExactString()}, ir.Btoi(p.op == token.NEQ)
+		if isParam {
+			out.Param, out.Equals = b.paramIndex(param), &ir.Argument{Const: ssax.ConstValue(p.k).Name, IsConst: true}
+		}
 	} else if t := assertionOf(p.x); t != nil && !types.IsInterface(t.AssertedType) {
 		if param, ok := t.X.(*ssa.Parameter); ok {
-			out.CaseSide, out.Param, out.Type = ir.Btoi(!p.onTrue), b.paramIndex(param), concreteName(t.AssertedType)
-			name = caseName{param.Name() + ".(type)", out.Type}
+			out.CaseSide, out.Param, out.Equals = ir.Btoi(!p.onTrue), b.paramIndex(param), &ir.Argument{Type: concreteName(t.AssertedType)}
+			name = caseName{param.Name() + ".(type)", out.Equals.Type}
 		}
 	}
 	if name.subject == "" {

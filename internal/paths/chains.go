@@ -315,7 +315,7 @@ func (w *Chains) search(to Frame) (set chainSet) {
 			}
 			extended[0] = c
 			tree := internalTree(c.Func.Package)
-			if disjointTrees(tree, work[i].tree) || !passesTypeTests(extended) || !w.passesCallbacks(extended) {
+			if disjointTrees(tree, work[i].tree) || !acceptsArguments(extended) || !w.passesCallbacks(extended) {
 				continue
 			}
 			if seen != nil {
@@ -327,10 +327,10 @@ func (w *Chains) search(to Frame) (set chainSet) {
 	return set
 }
 
-// passesTypeTests reports whether the concrete types that the first call of path supplies
-// can reach its end. A command bus runs only the handler that accepts the command.
-func passesTypeTests(path []Frame) bool {
-	params := path[0].Node.ArgTypes()
+// acceptsArguments reports whether the constants and concrete types that the first call
+// of path supplies can reach its end.
+func acceptsArguments(path []Frame) bool {
+	params := path[0].Node.Arguments(nil)
 	for i, at := range path[1:] {
 		if len(params) == 0 || at.Func.Parent == path[i].Func.Symbol && path[i].Node.Static != at.Func.Symbol {
 			break // a closure that is passed on gets other arguments
@@ -338,7 +338,7 @@ func passesTypeTests(path []Frame) bool {
 		if !cfg.MayRunWith(at.Func, at.Node, params) {
 			return false
 		}
-		params = at.Node.ArgTypesGiven(params)
+		params = at.Node.Arguments(params)
 	}
 	return true
 }
