@@ -259,30 +259,6 @@ func failsUnlessCanceled(at paths.Frame) bool {
 	})
 }
 
-// signalsFailure reports whether a function answers the failure of s with a value that
-// it does not return on success, and that value may decide about the acknowledgement:
-//
-//	switch handle(m) { case Done: m.Ack(); case Retry: m.Nack() }
-func signalsFailure(s *paths.Candidate) bool {
-	at, call, ack := s.ReportedFrame(), s.First.Node(), s.Second.Node()
-	if at.Node == call || !call.DataResult || at.Func.ErrResult >= 0 || len(at.Func.Results) == 0 {
-		return false
-	}
-	isResult := func(ref ir.LineageRef) bool { return ref.Kind == ir.RefCall && ref.Index == call.ID }
-	decides := ack.UsesResultOf(call) || slices.ContainsFunc(cfg.NewGraph(s.Func).Decisions(ack), func(d cfg.Decision) bool {
-		return d.If.From != nil && slices.ContainsFunc(d.If.From.Flatten().Refs, isResult)
-	})
-	var success *ir.Node // the last return statement
-	for _, n := range at.Func.Nodes {
-		if n != nil && n.Kind == ir.NodeReturn && (success == nil || cmp.Or(n.Pos.Line-success.Pos.Line, n.Pos.Col-success.Pos.Col) > 0) {
-			success = n
-		}
-	}
-	return decides && cfg.MayFollowError(at.Func, at.Node, func(n *ir.Node) bool {
-		return n.Kind == ir.NodeReturn && (n == success || n.Results[0].Kind != ir.ValueConst || n.Results[0].Name != success.Results[0].Name)
-	})
-}
-
 // mayRequeue reports whether another path after the failure returns the message to
 // the broker.
 func mayRequeue(p *engine.Result, s *paths.Candidate) bool {

@@ -150,3 +150,42 @@ func Consume() {
 		}
 	}
 }
+
+// Each handler turns a failure into a value. It loses the message only if it ignores that value.
+func TestFailureReportedAsData(t *testing.T) {
+	const program = `
+type tally struct{ n int }
+func (t *tally) add(error) { t.n++ }
+type reply struct{ ok bool }
+func save(id string) error { _, err := db.Exec("DELETE FROM carts WHERE id = $1", id); return err }
+func problem(id string) *reply { if save(id) != nil { return new(reply) }; return nil }
+func respond(id string) (*reply, error) { if save(id) != nil { return &reply{}, nil }; return &reply{true}, nil }
+func all(id string) []error { if err := save(id); err != nil { return []error{err} }; return nil }
+func Consume() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for m := range in { if handle(m.MessageId) == nil { m.Ack(false) } }
+}
+func handle(id string) error { `
+	for _, test := range []struct {
+		work, failed string
+		ignored      int // the findings without a test of the value
+	}{
+		{`v := problem(id)`, `v != nil`, 1},
+		{`v, err := respond(id); if err != nil { return err }`, `!v.ok`, 1},
+		{`v := "ok"; if save(id) != nil { v = "failed" }`, `v != "ok"`, 1},
+		{`v := ""; if err := save(id); err != nil { v = err.Error() }`, `v != ""`, 1},
+		{`var v tally; if save(id) != nil { v.n++ }`, `v.n > 0`, 1},
+		{`v := 0; for i := range id { if save(id[i:]) != nil { continue }; v++ }`, `v != len(id)`, 1},
+		{`v := all(id)`, `len(v) > 0`, 0},
+		{`var v tally; if err := save(id); err != nil { v.add(err) }`, `v.n > 0`, 0},
+		{`v := make(chan error, 1); if err := save(id); err != nil { v <- err }`, `len(v) > 0`, 0},
+	} {
+		for use, want := range map[string]int{"if " + test.failed + " { return sql.ErrNoRows }": 0, "_ = v": test.ignored} {
+			pass := check.NewPass(earlyack.Name, enginetest.Build(t, program+test.work+"; "+use+"; return nil }").Result)
+			earlyack.Run(pass)
+			if len(pass.Findings()) != want {
+				t.Errorf("%s; %s\ngot %v, want %d findings", test.work, use, pass.Results(), want)
+			}
+		}
+	}
+}

@@ -48,7 +48,8 @@ type Func struct {
 	// ErrResult and BoolResult are the indices of the last error and bool results, or
 	// -1.
 	ErrResult, BoolResult int
-	// HasErrorField reports whether a result is a struct with an error field.
+	// HasErrorField reports whether a result is a struct with an error field, or a slice
+	// of errors.
 	HasErrorField bool
 	// BuffersRead lists the location keys of the slices in fields and globals that the
 	// function reads.

@@ -66,12 +66,72 @@ func (ix *funcIndex) recordsFailure(head *ssa.BasicBlock) bool {
 			continue
 		}
 		for _, i := range x.Instrs {
-			if addsElement(i) || storesNonLocal(i) || ix.countsFailure(i) {
+			if addsElement(i) || storesNonLocal(i) || collectsError(i) || ix.countsFailure(i) {
 				return true
 			}
 		}
+		if setsStatus(x) {
+			return true
+		}
 	}
 	return false
+}
+
+// collectsError reports whether i hands an error to a channel or struct that its own
+// function has created.
+func collectsError(i ssa.Instruction) bool {
+	isError := func(v ssa.Value) bool { return ssax.IsError(v.Type()) }
+	switch i := i.(type) {
+	case *ssa.Send:
+		_, local := i.Chan.(*ssa.MakeChan)
+		return local && isError(i.X)
+	case *ssa.Call:
+		recv, args := ssax.ReceiverAndArgs(&i.Call)
+		_, local := recv.(*ssa.Alloc)
+		return local && hasBody(i) && slices.ContainsFunc(args, isError)
+	}
+	return false
+}
+
+// countsSuccess reports whether the branch at head increments a counter that is compared
+// with the length of a list, as in if done < len(items) { return err }.
+func countsSuccess(head *ssa.BasicBlock) bool {
+	comparesWithLength := func(use ssa.Instruction) bool {
+		test, ok := use.(*ssa.BinOp)
+		return ok && ssax.IsBool(test.Type()) && !test.Block().Dominates(head) && (lenOperand(test.X) != nil || lenOperand(test.Y) != nil)
+	}
+	return len(head.Preds) == 1 && slices.ContainsFunc(head.Instrs, func(i ssa.Instruction) bool {
+		sum, ok := i.(*ssa.BinOp)
+		return ok && ssax.IsIncrement(sum) && slices.ContainsFunc(counterValues(sum), func(count ssa.Value) bool {
+			return slices.ContainsFunc(*count.Referrers(), comparesWithLength)
+		})
+	})
+}
+
+// setsStatus reports whether a block assigns a non-zero constant or a text to a variable on
+// which the code then branches, as in result = retry. The walk itself tracks bools.
+func setsStatus(from *ssa.BasicBlock) bool {
+	if len(from.Succs) != 1 {
+		return false
+	}
+	join := from.Succs[0]
+	return !join.Dominates(from) && slices.ContainsFunc(join.Instrs, func(i ssa.Instruction) bool {
+		phi, ok := i.(*ssa.Phi)
+		if !ok || isOutcomeType(phi.Type()) {
+			return false
+		}
+		switch status := phi.Edges[slices.Index(join.Preds, from)].(type) {
+		case *ssa.Const:
+			ok = !ssax.IsZero(status)
+		default:
+			call, isCall := status.(*ssa.Call)
+			ok = isCall && call.Block() == from && isString(call.Type())
+		}
+		return ok && slices.ContainsFunc(*phi.Referrers(), func(use ssa.Instruction) bool {
+			test, ok := use.(*ssa.BinOp)
+			return ok && parsePredicate(test).isEquality()
+		})
+	})
 }
 
 // storesNonLocal reports whether i stores a value other than a sum in memory that
@@ -138,6 +198,12 @@ func counterValues(sum *ssa.BinOp) []ssa.Value {
 			case *ssa.Store:
 				if cell, ok := r.Addr.(*ssa.Alloc); ok && r.Val == out[i] {
 					out = append(out, loadsOf(cell, out)...)
+				} else if field, ok := r.Addr.(*ssa.FieldAddr); ok && field.X.Referrers() != nil {
+					for _, use := range *field.X.Referrers() {
+						if same, ok := use.(*ssa.FieldAddr); ok && same.Field == field.Field {
+							out = append(out, loadsOf(same, out)...)
+						}
+					}
 				}
 			}
 		}
@@ -146,7 +212,7 @@ func counterValues(sum *ssa.BinOp) []ssa.Value {
 }
 
 // loadsOf returns the loads of cell that are not in known.
-func loadsOf(cell *ssa.Alloc, known []ssa.Value) []ssa.Value {
+func loadsOf(cell ssa.Value, known []ssa.Value) []ssa.Value {
 	var out []ssa.Value
 	for _, r := range *cell.Referrers() {
 		if load, ok := r.(*ssa.UnOp); ok && load.Op == token.MUL && !slices.Contains(known, ssa.Value(load)) {

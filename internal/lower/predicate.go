@@ -105,7 +105,9 @@ func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Pre
 	b.outcomes.setSubject(out, p)
 	b.setCase(out, p)
 	out.Calls = b.callTests(p)
-	out.RecordsFailure = out.TestsError() && b.recordsFailure(block.Succs[out.SideWith(ir.Yes)])
+	if side := out.SideWith(ir.Yes); out.TestsError() {
+		out.RecordsFailure = b.recordsFailure(block.Succs[side]) || countsSuccess(block.Succs[1-side])
+	}
 	if ssax.IsContextDoneCase(cond) {
 		out.Kind, out.OnTrue = ir.TestsContextDone, true
 	}

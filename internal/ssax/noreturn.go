@@ -89,8 +89,11 @@ func removeSuccs(fn *ssa.Function, block *ssa.BasicBlock) {
 }
 
 // HasErrorField reports whether t is a struct, or a pointer to one, with an error
-// field.
+// field, or a slice of errors.
 func HasErrorField(t types.Type) bool {
+	if list, ok := t.Underlying().(*types.Slice); ok {
+		return IsError(list.Elem())
+	}
 	s, ok := typeutil.Dereference(t).Underlying().(*types.Struct)
 	if !ok {
 		return false

@@ -1,0 +1,61 @@
+package earlyack
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/paths"
+)
+
+// signalsFailure reports whether a function answers the failure of s with a value that
+// it does not return on success, and a caller acts on that value. The walk tracks only
+// errors and bools, so it cannot tell whether the message is then acknowledged:
+//
+//	switch handle(m) { case Done: m.Ack(); case Retry: m.Nack() }
+func signalsFailure(s *paths.Candidate) bool {
+	depth := slices.Index(s.First.Path, s.ReportedFrame())
+	if depth <= 0 || !changesResult(s.First.Path[depth]) {
+		return false
+	}
+	ack := s.Second.Node()
+	for _, at := range slices.Backward(s.First.Path[:depth]) {
+		if !at.Node.DataResult {
+			break
+		}
+		if slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+			fails := n != nil && n.Kind == ir.NodeReturn && at.Func.ErrResult >= 0 && n.Err.Const != ir.No && n.Err.Key.Kind != 'c'
+			return (n == ack || fails) && dependsOnResult(at, n)
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// changesResult reports whether the failure of a call may lead to other data results than
+// those of the last return statement, which is taken to report success.
+func changesResult(at paths.Frame) bool {
+	var success *ir.Node
+	for _, n := range at.Func.Nodes {
+		if n != nil && n.Kind == ir.NodeReturn && (success == nil || cmp.Or(n.Pos.Line-success.Pos.Line, n.Pos.Col-success.Pos.Col) > 0) {
+			success = n
+		}
+	}
+	isEqual := func(a, b *ir.Value) bool {
+		return a.Kind == b.Kind && (a.Kind == ir.ValueNil || a.Kind == ir.ValueConst && a.Name == b.Name)
+	}
+	return cfg.MayFollowError(at.Func, at.Node, func(n *ir.Node) bool {
+		return n.Kind == ir.NodeReturn && (n == success || !slices.EqualFunc(n.Results, success.Results, isEqual))
+	})
+}
+
+// dependsOnResult reports whether the data that a call returns is passed to n, or decides
+// whether n runs.
+func dependsOnResult(call paths.Frame, n *ir.Node) bool {
+	isResult := func(ref ir.LineageRef) bool { return ref.Kind == ir.RefCall && ref.Index == call.Node.ID }
+	return n.UsesResultOf(call.Node) || slices.ContainsFunc(cfg.NewGraph(call.Func).Decisions(n), func(d cfg.Decision) bool {
+		return !d.If.TestsError() && d.DataTest() != nil && slices.ContainsFunc(d.If.From.Flatten().Refs, isResult)
+	})
+}
