@@ -323,13 +323,18 @@ func returnsData(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Results, func(t string) bool { return t != "error" })
 }
 
-// isIdempotentRequest reports whether w is an HTTP request with an idempotent
-// method.
+// isIdempotentRequest reports whether w is a request with an idempotent HTTP method or
+// an idempotency key.
 func isIdempotentRequest(w paths.Witness) bool {
 	if w.Effect == nil || w.Effect.Kind != catalog.SideEffect {
 		return false
 	}
 	for _, l := range slices.Backward(w.Path) {
+		if slices.ContainsFunc(l.Func.RetryOptions, func(o ir.RetryOption) bool {
+			return o.Purpose == catalog.IdempotencyKey && slices.Contains(o.CarriedBy, l.Node.ID) && o.Value != nil && !o.Value.Sources.Has(ir.FromNondeterministic)
+		}) {
+			return true
+		}
 		if l.Node.HTTPMethod() != "" {
 			return l.Node.HTTPMethod() != "POST" && l.Node.HTTPMethod() != "PATCH"
 		}

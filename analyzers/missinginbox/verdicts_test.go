@@ -26,25 +26,42 @@ func TestGuardVerdicts(t *testing.T) {
 		skip  = `if s == "b" { return nil };`
 		claim = `r, _ := db.Exec("INSERT INTO v (id) VALUES ($1) ON CONFLICT DO NOTHING", id); if k, _ := r.RowsAffected(); k == 0 { return nil };`
 		add   = "UPDATE u SET n = n + $2 WHERE id = $1"
+
+		transition = "UPDATE t SET c = 'b' WHERE id = $1 AND c = 'a'"
+		amount     = `db.QueryRow("SELECT m FROM t WHERE id = $1 AND c = 'a'", id).Scan(&n);`
+		take       = amount + set
 	)
 	locked := strings.Replace(load, "$1", "$1 FOR UPDATE", 1)
 	for name, test := range map[string]struct {
 		before, statement string
 		want              verdict.Code
 	}{
-		"locked check":                   {begin + locked + skip + set, add, verdict.StoredStateCheck},
-		"check without a lock":           {begin + load + skip + set, add, verdict.UnlockedGuard},
-		"lock without a transaction":     {locked + skip + set, add, verdict.UnlockedGuard},
-		"claim in the transaction":       {begin + claim, add, verdict.Claimed},
-		"claim before the transaction":   {claim + begin, add, verdict.UnlockedGuard},
-		"state that is never set":        {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
-		"row exists":                     {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},
-		"condition that stays true":      {"", add + " AND status = 'open'", verdict.Finding},
-		"condition that is changed":      {`defer db.Exec("UPDATE u SET c = 'b' WHERE id = $1", id)`, add + " AND c = 'a'", verdict.PossibleGuard},
-		"sum in an upsert":               {`var old int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&old); n += old`, "INSERT INTO u (id, n) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n", verdict.Finding},
-		"lookup named for deduplication": {`isProcessed := func() { db.QueryRow("SELECT 1 FROM v WHERE id = $1", id) }; isProcessed()`, add, verdict.Finding},
-		"default value":                  {"", "UPDATE u SET n = COALESCE($2, n) WHERE id = $1", verdict.Idempotent},
-		"sum in a case":                  {"", "UPDATE u SET n = CASE WHEN $2 > 0 THEN n + 1 ELSE n END WHERE id = $1", verdict.ValueUnresolved},
+		"locked check":                          {begin + locked + skip + set, add, verdict.StoredStateCheck},
+		"check without a lock":                  {begin + load + skip + set, add, verdict.UnlockedGuard},
+		"lock without a transaction":            {locked + skip + set, add, verdict.UnlockedGuard},
+		"claim in the transaction":              {begin + claim, add, verdict.Claimed},
+		"claim before the transaction":          {claim + begin, add, verdict.UnlockedGuard},
+		"state that is never set":               {begin + locked + `if s == "z" { return nil };` + set, add, verdict.Finding},
+		"row exists":                            {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM u WHERE id = $1)", id).Scan(&ok); if !ok { return nil }`, add, verdict.Finding},
+		"condition that stays true":             {"", add + " AND status = 'open'", verdict.Finding},
+		"condition that is changed":             {`defer db.Exec("UPDATE u SET c = 'b' WHERE id = $1", id)`, add + " AND c = 'a'", verdict.PossibleGuard},
+		"sum in an upsert":                      {`var old int; db.QueryRow("SELECT n FROM u WHERE id = $1", id).Scan(&old); n += old`, "INSERT INTO u (id, n) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n", verdict.Finding},
+		"lookup named for deduplication":        {`isProcessed := func() { db.QueryRow("SELECT 1 FROM v WHERE id = $1", id) }; isProcessed()`, add, verdict.Finding},
+		"transition that returns a row":         {begin + `if db.QueryRow("` + transition + ` RETURNING c", id).Scan(new(string)) != nil { return nil }`, add, verdict.PossibleGuard},
+		"transition without a check":            {begin + `if _, err := db.Exec("` + transition + `", id); err != nil { return err }`, add, verdict.Finding},
+		"consumed rows":                         {begin + take, add, verdict.PossibleGuard},
+		"rows consumed without a transaction":   {take, add, verdict.Finding},
+		"rows that stay":                        {begin + amount, add, verdict.Finding},
+		"difference to the stored value":        {begin + `var old int;` + strings.Replace(amount, "&n", "&old", 1) + `db.Exec("UPDATE t SET m = $2 WHERE id = $1", id, n); n -= old`, add, verdict.PossibleGuard},
+		"join with consumed rows":               {begin + `db.Exec("DELETE FROM t WHERE id = $1", id)`, add + " AND EXISTS (SELECT 1 FROM t WHERE t.id = $1)", verdict.PossibleGuard},
+		"upsert that tells whether it inserted": {begin + `var fresh bool; db.QueryRow("INSERT INTO t (id) VALUES ($1) ON CONFLICT (id) DO UPDATE SET id = $1 RETURNING xmax = 0", id).Scan(&fresh); if !fresh { return nil }`, add, verdict.PossibleGuard},
+		"claim in the statement":                {"", "WITH c AS (INSERT INTO v (id) VALUES ($1) ON CONFLICT DO NOTHING RETURNING id) " + add + " AND EXISTS (SELECT 1 FROM c)", verdict.PossibleGuard},
+		"version from the message":              {"", "UPDATE u SET n = n + 1, version = version + 1 WHERE id = $1 AND version = $2", verdict.PossibleGuard},
+		"list of applied messages":              {"", "UPDATE u SET n = n + $2, l = array_append(l, $1) WHERE NOT ($1 = ANY(l))", verdict.PossibleGuard},
+		"operand that is reset":                 {"", "UPDATE u SET n = n + held, held = 0 WHERE id = $1", verdict.PossibleGuard},
+
+		"default value": {"", "UPDATE u SET n = COALESCE($2, n) WHERE id = $1", verdict.Idempotent},
+		"sum in a case": {"", "UPDATE u SET n = CASE WHEN $2 > 0 THEN n + 1 ELSE n END WHERE id = $1", verdict.ValueUnresolved},
 	} {
 		t.Run(name, func(t *testing.T) {
 			src := "func apply(id string, n int) error { " + test.before + "\n_, err := db.Exec(`" + test.statement + "`, id, n); return err }" + receiver
@@ -119,6 +136,22 @@ func Run() {
 		missinginbox.Run(pass)
 		if got := pass.Results(); len(got) != 1 || got[0].Reasons[0].Code != want {
 			t.Errorf("autoAck %s: got %v, want %v", autoAck, got, want)
+		}
+	}
+}
+
+func TestConstantArgumentSelectsBranch(t *testing.T) {
+	for args, want := range map[string]int{`true, "add"`: 1, `n > 0, id`: 1, `false, "add"`: 0, `true, "drop"`: 0} {
+		pass := check.NewPass(missinginbox.Name, enginetest.Build(t, `
+func change(id string, enabled bool, mode string) (err error) {
+	if !enabled { return nil }
+	switch mode { case "add": _, err = db.Exec("UPDATE u SET n = n + 1 WHERE id = $1", id) }
+	return err
+}
+func apply(id string, n int) error { return change(id, `+args+`) }`+receiver).Result)
+		missinginbox.Run(pass)
+		if len(pass.Findings()) != want {
+			t.Errorf("%s: got %v, want %d findings", args, pass.Results(), want)
 		}
 	}
 }

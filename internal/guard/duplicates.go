@@ -46,12 +46,21 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 			return verdict.PossibleGuard.With("the condition on " + c.Name)
 		}
 	}
+	if n := chain.Path[len(chain.Path)-1].Node; !fd.safeOnly && len(n.Effects) > 1 && n.HasEffect(returnsClaim) {
+		return verdict.PossibleGuard.With("a claim in the same statement")
+	}
 	for i := range chain.Path {
 		if why := fd.duplicateGuardAt(chain, i, q); why.IsValid() {
 			return why
 		}
 	}
 	return fd.middlewareGuard(chain, q)
+}
+
+// returnsClaim reports whether e returns a row only for the first delivery. The other parts
+// of a WITH query can depend on that row.
+func returnsClaim(e *ir.Effect) bool {
+	return e.Statement != nil && e.Statement.Returning && (IsClaimingInsert(e) || e.Op == catalog.Delete || store.IsSelfGuarding(e))
 }
 
 // ConfirmDuplicateGuard returns a guard on the chain that is evident from the behavior
@@ -68,7 +77,7 @@ func (fd *Finder) ConfirmDuplicateGuard(chain paths.Chain, suspected verdict.Rea
 func (fd *Finder) AtomicDuplicateGuard(chain *paths.Chain) verdict.Reason {
 	why := fd.DuplicateGuard(chain)
 	if !why.IsValid() {
-		return why
+		return fd.indirectGuard(chain)
 	}
 	if why.IsSafe() {
 		why.Code = verdict.UnlockedGuard

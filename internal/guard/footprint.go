@@ -175,6 +175,9 @@ type footprint struct {
 	// statements lists the calls that write, and stored caches the result of values.
 	statements []paths.Frame
 	stored     memo.Map[valueflow.Read, []valueflow.Assignment]
+	// filtered lists the reads and deletes, and consumed caches the result of consumes.
+	filtered []*ir.Effect
+	consumed memo.Map[string, bool]
 	// rejecting caches which functions fail depending on state in this footprint.
 	rejecting memo.Search[*ir.Func, bool]
 }
@@ -218,6 +221,9 @@ func isKeyValueOp(k catalog.Kind) bool {
 
 func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
 	name := normalizeTable(e.Table)
+	if e.Kind == catalog.Read || e.Op == catalog.Delete {
+		t.filtered = append(t.filtered, e)
+	}
 	switch e.Kind {
 	case catalog.Write:
 		t.unknown = t.unknown || name == ""

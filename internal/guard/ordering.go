@@ -44,7 +44,7 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 			return why
 		}
 	}
-	if why := q.inSetters(); why.IsValid() {
+	if why := cmp.Or(q.inSetters(), q.atAssignments(), q.inMerge(), fd.decidingWrite(chain, advancesWatermark)); why.IsValid() {
 		return why
 	}
 	return fd.searchCallers(chain, func(upper *paths.Chain) verdict.Reason { return q.at(upper, 0) })
@@ -75,6 +75,54 @@ func (q *orderingQuery) inSetters() verdict.Reason {
 			if b.DataTest() != nil && len(b.Succs) == 2 && cfg.ErrorSide(f, c) < 0 && q.testsStateIn(f, b.DataTest()) && !q.testsNewValueIn(f, b.DataTest()) {
 				return verdict.PossibleGuard.With("in " + f.Name).At(b.If.Pos.Start())
 			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// atAssignments searches for branches on the chain that skip the assignments to an entity,
+// but not the write that saves it. They must cover all states and values from the message.
+func (q *orderingQuery) atAssignments() (why verdict.Reason) {
+	for _, set := range q.o.Sets {
+		var branch *ir.Predicate
+		if set.At != nil && paths.OnPath(q.chain.Path, set.Func) {
+			upper := q.chain.UpTo(set.Func)
+			branch = q.finder.graph(set.Func).SkippingBranch(set.At.Block, func(f *ir.Predicate) bool { return q.testsState(upper, f) })
+		}
+		if branch != nil {
+			why = verdict.PossibleGuard.With("in " + set.Func.Name).At(branch.Pos.Start())
+		} else if !set.Unchanged && (q.isState(set.Name) || set.From.Has(ir.FromMessage) && set.At != nil) {
+			return verdict.Reason{}
+		}
+	}
+	return why
+}
+
+// inMerge searches for code that chooses between the old and the new value of a column by
+// examining the old one, as in max(old, new).
+func (q *orderingQuery) inMerge() verdict.Reason {
+	isOld := func(f *ir.Func, value *ir.Lineage) bool {
+		return slices.ContainsFunc(q.finder.conditions.ReadsOf(f, value), func(r valueflow.Read) bool {
+			set := q.assignmentTo(r.Field)
+			return set != nil && set.MayKeep
+		})
+	}
+	examines := func(f *ir.Func) bool {
+		return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			return b.DataTest() != nil && !b.If.TestsError() && isOld(f, b.If.From) && !q.testsNewValueIn(f, b.If)
+		})
+	}
+	if !slices.ContainsFunc(q.o.Sets, func(set valueflow.Assignment) bool { return set.MayKeep }) {
+		return verdict.Reason{}
+	}
+	for _, at := range q.chain.Path {
+		found := examines(at.Func)
+		for n := range at.Func.Calls() {
+			found = found || slices.ContainsFunc(n.ArgLineage, func(arg *ir.Lineage) bool { return isOld(at.Func, arg) }) &&
+				(n.Text == "max" || n.Text == "min" || slices.ContainsFunc(q.finder.Callees(at.Func, n), examines))
+		}
+		if found {
+			return verdict.PossibleGuard.With("in " + at.Func.Name)
 		}
 	}
 	return verdict.Reason{}

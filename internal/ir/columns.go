@@ -39,8 +39,8 @@ type Operands struct {
 	// Clauses lists the clauses of a query-builder chain, last call first.
 	Clauses []Clause
 	// Operators lists the operators of a MongoDB update document, such as $set, and the
-	// fields that they apply to.
-	Operators []string
+	// fields that they apply to. Assigned holds the part below $set.
+	Operators, Assigned []string
 	// OnConflict reports whether the query specifies how to handle an existing row.
 	OnConflict bool
 	// FromArgs reports whether Whole is the union of the call's arguments rather than
@@ -50,8 +50,9 @@ type Operands struct {
 	InRequest bool
 	// Many reports whether Whole is a slice of entities.
 	Many bool
-	// Only restricts the write to these columns of Whole. Nil means all columns.
-	Only []string
+	// Only restricts the write to these columns of Whole. Nil means all columns but
+	// those in Except.
+	Only, Except []string
 	// Overwrites reports whether an existing row is overwritten unconditionally.
 	Overwrites bool
 }

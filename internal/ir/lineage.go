@@ -108,6 +108,8 @@ type Assign struct {
 	Conditional bool
 	// Const is the constant that is assigned, "" for any other value.
 	Const string
+	// Block is the index of the basic block.
+	Block int
 	Pos   Position
 }
 

@@ -43,7 +43,7 @@ func (d *lineageBuilder) recordAssign(i ssa.Instruction, owner, field string, va
 	if !pos.IsValid() {
 		pos = value.Pos()
 	}
-	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: d.initializesField(i), Conditional: isConditionalAssign(i), Pos: d.syntax.position(pos)}
+	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: d.initializesField(i), Conditional: isConditionalAssign(i), Block: i.Block().Index, Pos: d.syntax.position(pos)}
 	if c, ok := value.(*ssa.Const); ok {
 		if o := constLineage(c); len(o.Consts) > 0 {
 			x.Const = o.Consts[0]

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -122,6 +123,12 @@ func ignoresResults(i ssa.CallInstruction) bool {
 	v, ok := i.(*ssa.Call)
 	if !ok {
 		return true
+	}
+	if ssax.HasErrorField(v.Type()) && ssax.NamedOf(v.Type()) != nil && !hasBody(v) && !v.Call.IsInvoke() { // db.Create(x).Error
+		return !slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
+			field, ok := use.(*ssa.FieldAddr)
+			return !ok || !ssax.IsError(typeutil.Dereference(field.Type()))
+		})
 	}
 	t, ok := v.Type().(*types.Tuple)
 	if !ok || t.Len() < 2 {

@@ -17,15 +17,20 @@ import (
 )
 
 // operators returns the sorted string constants of a MongoDB document: its
-// operators, such as $set, and field names.
-func (q *queryReader) operators(doc defs.Value) []string {
-	var out []string
+// operators, such as $set, and field names. assigned holds those below $set.
+func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
+	operator, outermost := "", 0 // the current top-level operator and its depth
 	var visit func(v defs.Value, isKey bool, depth int)
 	visit = func(v defs.Value, isKey bool, depth int) {
 		v.SSA = ssax.Unbox(v.SSA)
 		if _, literal := v.SSA.(*ssa.Const); literal || isKey {
 			if s := q.knownText(v); s != "" && len(s) <= limit.NameLength.Max() {
 				out = append(out, s)
+				if strings.HasPrefix(s, "$") && (operator == "" || depth <= outermost) {
+					operator, outermost = s, depth
+				} else if operator == "$set" {
+					assigned = append(assigned, s)
+				}
 			}
 		} else if q.isDocument(v.SSA, depth) && !q.limits.Exceeds(limit.DocumentDepth, depth, q.symbol) {
 			for _, m := range q.members(v) {
@@ -38,7 +43,8 @@ func (q *queryReader) operators(doc defs.Value) []string {
 	}
 	visit(doc, false, 0)
 	slices.Sort(out)
-	return slices.Compact(out)
+	slices.Sort(assigned)
+	return slices.Compact(out), slices.Compact(assigned)
 }
 
 // isDocument reports whether v, at the given depth of a query, may be part of the
@@ -101,6 +107,9 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 		conditional = conditional || field == "Where"
 		if call, ok := m.Value.SSA.(*ssa.Call); ok && field == "DoUpdates" && len(call.Call.Args) == 1 {
 			v.Clauses = append(v.Clauses, q.expressionsIn(ConflictUpdate, m.Value.With(call.Call.Args[0]))...)
+			if ssax.CalleeName(&call.Call) == "AssignmentColumns" {
+				v.Only = append(v.Only, columnList(call.Call.Args)...)
+			}
 		}
 	}
 	v.OnConflict, v.Overwrites = true, updates && !conditional
@@ -182,7 +191,7 @@ func (q *queryReader) expression(kind string, name, value defs.Value) []ir.Claus
 
 // keysOf returns the names in a structured condition such as bson.M{"_id": id}.
 func (q *queryReader) keysOf(v defs.Value) []string {
-	out := q.operators(v)
+	out, _ := q.operators(v)
 	if o := q.lineage(v); o != nil {
 		for _, f := range o.Fields {
 			out = append(out, f.Name)

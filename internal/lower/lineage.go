@@ -290,7 +290,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 		case catalog.Receive, catalog.Verify:
 			return &ir.Lineage{Sources: ir.FromMessage}
 		}
-		return d.withRemote(e.Kind == catalog.SideEffect, d.union(c.Args).Flatten())
+		return d.withRemote(e.Kind == catalog.SideEffect || returnsResponse(c), d.union(c.Args).Flatten())
 	}
 	fn := c.StaticCallee()
 	if fn != nil {
@@ -402,6 +402,12 @@ func (d *lineageBuilder) withRemote(remote bool, o *ir.Lineage) *ir.Lineage {
 	out := &ir.Lineage{Sources: ir.FromRemote}
 	out.Add(o)
 	return out
+}
+
+// returnsResponse reports whether c returns the response to an HTTP request.
+func returnsResponse(c *ssa.CallCommon) bool {
+	results := c.Signature().Results()
+	return results.Len() > 0 && ssax.QualifiedName(results.At(0).Type()) == "net/http.Response"
 }
 
 // isRemoteCall reports whether c appears to call another service: it takes gRPC

@@ -51,14 +51,18 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		return v
 	}
 	q.clauses(links, &v)
+	for _, nested := range q.nestedChains(links) {
+		q.clauses(nested, &v)
+	}
 	if x, ok := model(links); ok && v.FromArgs && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
 		v.Whole, v.FromArgs = q.lineage(x), false
 	}
 	if e.Kind == catalog.Write {
 		v.Clauses = append(q.expressions(e, c), v.Clauses...)
 		q.conflictHandling(links, &v)
+		selectColumns(links, &v)
 		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
-			v.Operators = q.operators(defs.Local(x))
+			v.Operators, v.Assigned = q.operators(defs.Local(x))
 		}
 	}
 	return v

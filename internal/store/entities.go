@@ -31,16 +31,21 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	if len(out.Sets) > 0 {
 		return out
 	}
+	if slices.ContainsFunc(e.Data.Operators, func(name string) bool { return strings.HasPrefix(name, "$") && name != "$set" }) {
+		if value == e.Data.Whole {
+			return out // the values of all operators are merged
+		}
+		from = a.Sources(value)
+	}
 	if slices.Contains(e.Data.Operators, "$inc") || slices.Contains(e.Data.Operators, "$push") {
-		// The names of all operators are merged, but a state is never incremented.
-		for _, name := range e.Data.Operators {
-			if heuristic.StateColumn.Matches(name) && value != e.Data.Whole && !slices.Contains(consts, name) {
-				out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: a.Sources(value)})
+		for _, name := range e.Data.Assigned {
+			if heuristic.StateColumn.Matches(name) && !slices.Contains(consts, name) {
+				out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: from})
 			}
 		}
 		return out
 	}
-	for _, name := range e.Data.Operators {
+	for _, name := range e.Data.Assigned {
 		if !strings.HasPrefix(name, "$") && !strings.ContainsAny(name, " /:") && !slices.Contains(consts, name) {
 			out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: from})
 		}
@@ -79,7 +84,10 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 		if e.SetsExpression(x.Name) || strings.HasPrefix(x.Name, "R.") {
 			continue // R holds related rows of sqlboiler's, which have updates of their own
 		}
-		if len(e.Data.Only) > 0 && !slices.ContainsFunc(e.Data.Only, func(c string) bool { return heuristic.FieldMatchesColumn(x.Name, c) }) {
+		holdsField := func(column string) bool {
+			return heuristic.FieldMatchesColumn(x.Name, column) || e.Entity != nil && entityFields(e.Entity, []string{column})[0] == x.Name
+		}
+		if len(e.Data.Only) > 0 && !slices.ContainsFunc(e.Data.Only, holdsField) || slices.ContainsFunc(e.Data.Except, holdsField) {
 			continue
 		}
 		out.Sets = append(out.Sets, x)

@@ -277,6 +277,7 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 			set.Fresh = a.Fresh(o)
 		case set.From.Has(ir.FromMessage|ir.FromStored) && readsOnly(c.Name, o, a):
 			set.From &^= ir.FromStored // the old value is a default for what the message omits
+			set.MayKeep = true
 		default:
 			set.Unchanged = IsUnchanged(c.Name, o, a)
 		}

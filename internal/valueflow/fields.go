@@ -210,6 +210,8 @@ type Assignment struct {
 	Consts []string
 	// Unchanged reports whether the value is written back as it was loaded.
 	Unchanged bool
+	// MayKeep reports whether the value is either the stored one or comes from the message.
+	MayKeep bool
 	// Func and At locate the assignment to an entity field. They are nil if the write
 	// itself supplies the value.
 	Func *ir.Func
