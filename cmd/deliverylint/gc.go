@@ -16,11 +16,15 @@ func tuneGC() {
 	}
 	const (
 		headroom    = 128 << 20
-		growPercent = 35
+		largeHeap   = 1 << 30
 		minimumHeap = 4 << 20 // the runtime scales this by the percentage
 	)
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
+	growPercent := 35
+	if live[0].Value.Uint64() > largeHeap {
+		growPercent = 25
+	}
 	debug.SetGCPercent(growPercent + int(100*headroom/max(live[0].Value.Uint64(), minimumHeap)))
 	// Run again after the next collection.
 	runtime.AddCleanup(new(*int), func(struct{}) { tuneGC() }, struct{}{})
