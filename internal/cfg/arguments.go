@@ -1,10 +1,19 @@
 package cfg
 
-import (
-	"slices"
+import "github.com/deliverylint/deliverylint/internal/ir"
 
-	"github.com/deliverylint/deliverylint/internal/ir"
-)
+// An Edge is one side of the branch that ends a block.
+type Edge struct{ Block, Side int }
+
+// ExcludedEdges returns the edges that f cannot take when it is called with the given arguments.
+func ExcludedEdges(f *ir.Func, params []ir.Argument) (edges []Edge) {
+	for i := range f.Blocks {
+		if side := f.Blocks[i].If.SideFor(params); side >= 0 {
+			edges = append(edges, Edge{i, 1 - side})
+		}
+	}
+	return edges
+}
 
 // MayRunWith reports whether f may reach n when it is called with the given arguments.
 // It does not if a branch or type assertion requires another constant or type.
@@ -14,7 +23,7 @@ func MayRunWith(f *ir.Func, n *ir.Node, params []ir.Argument) bool {
 			return false
 		}
 	}
-	if len(params) == 0 || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.If.SideFor(params) >= 0 }) {
+	if len(params) == 0 || ExcludedEdges(f, params) == nil {
 		return true
 	}
 	home := f.BlockOf(n)

@@ -17,6 +17,7 @@ type codeCache struct {
 	workers      memo.Map[*ir.Func, bool]
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]
+	excluded     memo.Map[Frame, []cfg.Edge] // by callee and call
 	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]
 	otherCallers memo.Map[*ir.Func, []ir.Call] // those that no handler reaches

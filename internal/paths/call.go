@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/limit"
@@ -150,6 +151,9 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	if n.Iface != "" && len(args) > 0 && args[0].kind != record && args[0].kind != outboxPub && args[0].kind != txHandle {
 		args[0] = value{} // the receiver behind an interface is not known
 	}
+	if known := n.Arguments(nil); known != nil {
+		t.excluded = w.cache.excluded.Get(Frame{t.f, n}, func(Frame) []cfg.Edge { return cfg.ExcludedEdges(t.f, known) })
+	}
 	return w.invoke(act, s, n, t, args)
 }
 
@@ -183,7 +187,7 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 	for i, c := range t.cells {
 		bindCell(s, entry, c, i)
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
+	r := w.walk(t, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
 	act.used |= r.used
 	w.resolvePending(act, s, n, t, r)
 	w.liftObservations(act, s, n, t.f, r)

@@ -14,6 +14,8 @@ type activation struct {
 	free   []value
 	root   bool
 	async  bool
+	// excluded lists the edges that the arguments rule out.
+	excluded []cfg.Edge
 	// entryTxs counts the transactions that were open at entry.
 	entryTxs int
 	// tree is the internal tree that the root of the path is in.

@@ -91,7 +91,7 @@ func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, arg
 		ids[tx.id], back[i] = i, tx.id
 		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer})
 	}
-	r := w.walk(t.f, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
+	r := w.walk(t, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
 	var out []*State
 	for _, e := range r.returns {
 		o := s.clone()

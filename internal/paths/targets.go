@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/model"
@@ -20,6 +21,8 @@ type target struct {
 	cells []*ir.Value
 	// effect stands for a library method behind an interface of the module.
 	effect *ir.Effect
+	// excluded lists the edges of f that the arguments of the call rule out.
+	excluded []cfg.Edge
 }
 
 func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {

@@ -116,15 +116,18 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 			params[i] = value{kind: txHandle, tx: outer}
 		}
 	}
-	r := w.walk(f, s, params, free, true, false, internalTree(f.Package))
+	r := w.walk(target{f: f}, s, params, free, true, false, internalTree(f.Package))
 	w.roots[f.Symbol] = r.endings
 	w.observed.addRoot(f, r)
 }
 
 // walk runs a function for one entry state; bits in the state are inherited.
-func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bool, tree string) *funcSummary {
-	t := &w.summaries
-	key := summaryKey{f, digest(0).values(params).values(free).flags(async).string(tree)}
+func (w *Walker) walk(callee target, s *State, params, free []value, root, async bool, tree string) *funcSummary {
+	t, f, variant := &w.summaries, callee.f, digest(0)
+	for _, e := range callee.excluded {
+		variant = variant.int(e.Block).int(e.Side + 1)
+	}
+	key := summaryKey{f, variant.values(params).values(free).flags(async).string(tree)}
 	if t.memo[key] == nil {
 		t.memo[key] = new(summaryList)
 	}
@@ -142,7 +145,7 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bo
 	if e == nil {
 		t.visited[f] = true
 		t.outsideTx[f] = t.outsideTx[f] || len(s.Txs) == 0
-		specialized := summaryKey{f, specialization(specialization(0, params), free)}
+		specialized := summaryKey{f, specialization(specialization(variant, params), free)}
 		if w.Limits.Exceeds(limit.CallDepth, t.depth, f.Symbol) ||
 			w.Limits.Exceeds(limit.FunctionContexts, t.contexts[specialized], f.Symbol) ||
 			w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
@@ -153,7 +156,7 @@ func (w *Walker) walk(f *ir.Func, s *State, params, free []value, root, async bo
 		list.entries = append(list.entries, e)
 	}
 	return t.solve(e, func() *funcSummary {
-		act := &activation{f: f, params: params, free: free, root: root, async: async, entryTxs: len(s.Txs), tree: tree}
+		act := &activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, entryTxs: len(s.Txs), tree: tree}
 		if w.trace != nil {
 			act.used = allBits // a step shows them all
 		}
@@ -279,7 +282,7 @@ func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r
 // the edge is infeasible. Side 0 modifies s, so it must be followed last.
 func (w *Walker) edge(act *activation, s *State, from, side int) *State {
 	b := &act.f.Blocks[from]
-	if c := b.If; c != nil && c.Contradicts(side, s.outcomeOf(c.Key)) {
+	if c := b.If; c != nil && c.Contradicts(side, s.outcomeOf(c.Key)) || slices.Contains(act.excluded, cfg.Edge{Block: from, Side: side}) {
 		return nil
 	}
 	if side > 0 {

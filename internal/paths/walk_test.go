@@ -23,6 +23,8 @@ type ( step interface{ do() }; idle struct{}; saver struct{} )
 func (*idle) do() {}
 func (*saver) do() { save() }
 func apply(s step) { s.do() }
+func sendIf(on bool) { if on { send() } }
+func sendFor(s step) { if _, ok := s.(*saver); ok { send() } }
 func even(n int) bool { if n == 0 { return false }; return odd(n - 1) }
 func odd(n int) bool { if even(n - 1) { save() }; return true }
 ` + enginetest.EntClient
@@ -57,6 +59,10 @@ func TestWalk(t *testing.T) {
 		{name: "sequence", body: `save(); send()`, want: "save send"},
 		{name: "reverse order", body: `send(); save()`},
 		{name: "exclusive branches", body: `if n > 0 { save() } else { send() }`},
+		{name: "flag that is off", body: `sendIf(true); save(); sendIf(false)`},
+		{name: "flag that is on", body: `sendIf(false); save(); sendIf(true)`, want: "save sendIf"},
+		{name: "other type", body: `save(); sendFor(new(idle))`},
+		{name: "tested type", body: `save(); sendFor(new(saver))`, want: "save sendFor"},
 		{name: "success branch", body: `if save() == nil { send() }`, want: "save send"},
 		{name: "error branch", body: `if save() != nil { send() }`},
 		{name: "commit", body: `tx, _ := db.Begin(); saveIn(tx); tx.Commit(); send()`, want: "saveIn send"},
