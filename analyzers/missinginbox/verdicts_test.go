@@ -49,6 +49,9 @@ func TestGuardVerdicts(t *testing.T) {
 		"lookup named for deduplication":        {`isProcessed := func() { db.QueryRow("SELECT 1 FROM v WHERE id = $1", id) }; isProcessed()`, add, verdict.Finding},
 		"transition that returns a row":         {begin + `if db.QueryRow("` + transition + ` RETURNING c", id).Scan(new(string)) != nil { return nil }`, add, verdict.PossibleGuard},
 		"transition without a check":            {begin + `if _, err := db.Exec("` + transition + `", id); err != nil { return err }`, add, verdict.Finding},
+		"transition that is only logged":        {begin + `r, _ := db.Exec("` + transition + `", id); k, _ := r.RowsAffected(); println(k)`, add, verdict.Finding},
+		"lookup of a deleted row":               {begin + `if db.QueryRow("SELECT 1 FROM t WHERE id = $1", id).Scan(new(int)) != nil { return nil }; db.Exec("DELETE FROM t WHERE id = $1", id)`, add, verdict.PossibleGuard},
+		"delete in a helper":                    {begin + `remove := func() bool { r, _ := db.Exec("DELETE FROM t WHERE id = $1", id); k, _ := r.RowsAffected(); return k > 0 }; if !remove() { return nil }`, add, verdict.PossibleGuard},
 		"consumed rows":                         {begin + take, add, verdict.PossibleGuard},
 		"rows consumed without a transaction":   {take, add, verdict.Finding},
 		"rows that stay":                        {begin + amount, add, verdict.Finding},
@@ -152,6 +155,24 @@ func apply(id string, n int) error { return change(id, `+args+`) }`+receiver).Re
 		missinginbox.Run(pass)
 		if len(pass.Findings()) != want {
 			t.Errorf("%s: got %v, want %d findings", args, pass.Results(), want)
+		}
+	}
+}
+
+func TestClaimThroughQueryHelper(t *testing.T) {
+	for first, want := range map[string]int{"INSERT INTO v (id) VALUES ($1)": 0, "UPDATE v SET c = 'a' WHERE id = $1": 1} {
+		pass := check.NewPass(missinginbox.Name, enginetest.Build(t, `
+const schema = "CREATE TABLE v (id text PRIMARY KEY, c text)"
+func exec(tx *sql.Tx, query string, args ...any) error { _, err := tx.Exec(query, args...); return err }
+func apply(id string, n int) error {
+	tx, _ := db.Begin()
+	if err := exec(tx, "`+first+`", id); err != nil { return err }
+	exec(tx, "UPDATE u SET n = n + $1", n)
+	return tx.Commit()
+}`+receiver).Result)
+		missinginbox.Run(pass)
+		if len(pass.Findings()) != want {
+			t.Errorf("%s: got %v, want %d findings", first, pass.Results(), want)
 		}
 	}
 }

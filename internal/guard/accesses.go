@@ -267,6 +267,13 @@ func (t *Access) IsIsolated() bool {
 // replaces, so that only the first of several attempts takes effect.
 func IsStateTransition(e *ir.Effect) bool {
 	s := store.StatementOf(e)
+	if s == nil && e.Op == catalog.Update { // the assignments are a map or struct
+		compared, _ := store.Conditions(e)
+		return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+			return (c.Op == "=" || c.Op == "in") && heuristic.StateColumn.Matches(c.Name) &&
+				slices.ContainsFunc(e.Data.Whole.FieldNames(), func(field string) bool { return store.SameColumn(field, c.Name) })
+		})
+	}
 	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
 		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
 			other := c.From == sqltext.FromLiteral && c.Literal != x.Literal || c.From == sqltext.FromNull && x.From != sqltext.FromNull

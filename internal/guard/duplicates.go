@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -350,12 +351,27 @@ func (fd *Finder) findClaim(f *ir.Func, n *ir.Node, table string) verdict.Reason
 	if n.Entry != nil && len(n.Effects) == 0 {
 		return verdict.Reason{}
 	}
+	if !fd.safeOnly && fd.passesClaim(f, n, table) {
+		return atCall(verdict.PossibleGuard, n)
+	}
 	for _, g := range fd.Callees(f, n) {
 		if why := fd.findClaimIn(g, table); why.IsValid() {
 			return why
 		}
 	}
 	return verdict.Reason{}
+}
+
+// passesClaim reports whether n passes the text of a claiming statement to a helper. What
+// the helper does with the row count is not known.
+func (fd *Finder) passesClaim(f *ir.Func, n *ir.Node, table string) bool {
+	return len(n.Effects) == 0 && slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
+		if v == nil || v.Kind != ir.ValueSQL {
+			return false
+		}
+		effects := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
+		return slices.ContainsFunc(effects, func(e ir.Effect) bool { return fd.claim(f, n, &e, table).IsSafe() })
+	})
 }
 
 // onlyQueries reports whether n reads tables and accesses no other store. Whatever its

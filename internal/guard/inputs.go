@@ -20,6 +20,40 @@ import (
 // This file finds the writes that a redelivery runs with other inputs, or not at all,
 // although no branch tests for a duplicate. Whether that makes them idempotent is unknown.
 
+// indirectGuard returns a reason if a redelivery may skip or alter the write at the end of
+// the chain.
+func (fd *Finder) indirectGuard(chain *paths.Chain) verdict.Reason {
+	t := fd.footprintOf(chain.Path[0].Func)
+	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
+		atomic := fd.mayRollBack(chain, &e)
+		revealsDuplicate := func(x Access) bool {
+			if x.Op == ir.KeyGet {
+				return atomic && t.consumes(tableOf(x.Effect))
+			}
+			return hasOtherOutcome(x) || x.Effect.Op == catalog.Update && e.Op == catalog.Insert && sameEntity(x.Effect.Table, e.Table)
+		}
+		if why := cmp.Or(fd.precondition(chain, atomic, revealsDuplicate), fd.conditionalSum(chain, &e), fd.changedInput(chain, &e)); why.IsValid() {
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// hasOtherOutcome reports whether the write x may tell its second run from its first.
+func hasOtherOutcome(x Access) bool {
+	switch e := x.Effect; {
+	case !x.Node.DataResult:
+		return false
+	case e.Op == catalog.Upsert: // by a row count, or by returning whether it inserted
+		return e.Statement == nil || !e.Statement.Returning || isTested(x.Func, x.Node, ir.TestsBool)
+	default:
+		return e.Op == catalog.Delete || e.Op == catalog.Update && changesOwnCondition(e)
+	}
+}
+
+// tableOf returns the table of e, or else the type of its rows.
+func tableOf(e *ir.Effect) string { return cmp.Or(e.Table, lower.EntityName(e.Hints)) }
+
 // changedInput returns a reason if the write at the end of the chain depends on rows that
 // the handler changes together with it:
 //
@@ -79,17 +113,17 @@ func (fd *Finder) conditionalSum(chain *paths.Chain, e *ir.Effect) verdict.Reaso
 	return verdict.Reason{}
 }
 
-// checkedTransition returns a reason if the chain also runs an update that matches a row only
-// once, and uses its outcome. A later update counts only if it can roll e back.
-func (fd *Finder) checkedTransition(chain *paths.Chain, e *ir.Effect) verdict.Reason {
+// precondition returns a reason if the chain makes another call that accesses a table as
+// match requires, and uses its outcome. A later call counts only if rollsBack is set.
+func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Access) bool) verdict.Reason {
 	isChecked := func(x Access) bool {
-		return x.Effect != nil && !x.Node.ResultsIgnored && x.Effect.Op == catalog.Update && changesOwnCondition(x.Effect)
+		return x.Effect != nil && (x.Op == ir.KeyGet || !x.Node.ResultsIgnored) && match(x)
 	}
 	for _, at := range chain.Path {
 		g := fd.graph(at.Func)
 		for n := range at.Func.Calls() {
-			if n != at.Node && g.OnSamePath(n, at.Node) && slices.ContainsFunc(fd.checks.Accesses(at.Func, n), isChecked) &&
-				(g.Before(n, at.Node) || fd.mayRollBack(chain, e)) && affectsCaller(at.Func, n) {
+			if n != at.Node && (g.Before(n, at.Node) || rollsBack && g.Before(at.Node, n)) &&
+				slices.ContainsFunc(fd.checks.Accesses(at.Func, n), isChecked) && affectsCaller(at.Func, n) {
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}
@@ -99,7 +133,20 @@ func (fd *Finder) checkedTransition(chain *paths.Chain, e *ir.Effect) verdict.Re
 
 // affectsCaller reports whether the outcome of n may change what f does next.
 func affectsCaller(f *ir.Func, n *ir.Node) bool {
-	return !n.ResultsIgnored && (n.DataResult || n.BoolResult) || n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
+	if n.Entry == nil {
+		return !n.ResultsIgnored && (n.DataResult || n.BoolResult) || n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
+	}
+	// A library call that has a row count does not fail when that is zero.
+	return !n.ErrResult || !n.DataResult || isTested(f, n, ir.TestsPresence, ir.TestsState, ir.TestsBool) || slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+		return m != nil && m.ErrResult && m.UsesResultOf(n) && !m.IsCalledOnResult(n.ID) && m.Method == ""
+	})
+}
+
+// isTested reports whether a branch of f makes one of the given tests on a result of n.
+func isTested(f *ir.Func, n *ir.Node, kinds ...ir.TestKind) bool {
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID && slices.Contains(kinds, t.Kind) })
+	})
 }
 
 // changesOwnCondition reports whether the update e assigns a column that selects its rows.
@@ -124,7 +171,7 @@ func (fd *Finder) mayRollBack(chain *paths.Chain, e *ir.Effect) bool {
 func (t *footprint) consumes(table string) bool {
 	return t.consumed.Get(table, func(table string) bool {
 		return slices.ContainsFunc(t.filtered, func(e *ir.Effect) bool {
-			return sameEntity(table, cmp.Or(e.Table, lower.EntityName(e.Hints))) &&
+			return sameEntity(table, tableOf(e)) &&
 				(e.Op == catalog.Delete || slices.ContainsFunc(ConditionColumns(e), func(column string) bool {
 					return t.setsConstant(valueflow.Read{Table: table, Field: column})
 				}))
@@ -144,42 +191,9 @@ func sameEntity(a, b string) bool {
 	return a != "" && heuristic.EntityName(a) == heuristic.EntityName(b)
 }
 
-// decidingWrite returns a reason if the end of the chain runs only for some outcomes, such
-// as row counts, of an earlier write that satisfies match.
-func (fd *Finder) decidingWrite(chain *paths.Chain, match func(*ir.Effect, ir.TestKind) bool) verdict.Reason {
-	for _, at := range chain.Path {
-		for _, d := range fd.graph(at.Func).Decisions(at.Node) {
-			for _, test := range d.CallTests() {
-				n := at.Func.Nodes[test.Node]
-				if n != nil && test.Kind != ir.TestsSuccess && slices.ContainsFunc(fd.checks.Accesses(at.Func, n), func(x Access) bool {
-					return x.Effect != nil && paths.IsWrite(x.Effect) && match(x.Effect, test.Kind)
-				}) {
-					return atCall(verdict.PossibleGuard, n)
-				}
-			}
-		}
-	}
-	return verdict.Reason{}
-}
-
-// indirectGuard returns a reason if a redelivery may skip or alter the write at the end of
-// the chain.
-func (fd *Finder) indirectGuard(chain *paths.Chain) verdict.Reason {
-	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
-		revealsDuplicate := func(first *ir.Effect, test ir.TestKind) bool {
-			return first.Op == catalog.Upsert && test == ir.TestsBool || // it tells whether it inserted
-				first.Op == catalog.Update && e.Op == catalog.Insert && sameEntity(first.Table, e.Table)
-		}
-		if why := cmp.Or(fd.checkedTransition(chain, &e), fd.decidingWrite(chain, revealsDuplicate), fd.conditionalSum(chain, &e), fd.changedInput(chain, &e)); why.IsValid() {
-			return why
-		}
-	}
-	return verdict.Reason{}
-}
-
-// advancesWatermark reports whether e replaces a column only with a greater or smaller value.
-func advancesWatermark(e *ir.Effect, _ ir.TestKind) bool {
-	s := store.StatementOf(e)
+// advancesWatermark reports whether x replaces a column only with a greater or smaller value.
+func advancesWatermark(x Access) bool {
+	s := store.StatementOf(x.Effect)
 	return s != nil && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
 		at := columnIndex(s.Set, c.Name)
 		return at >= 0 && s.Set[at].From == sqltext.FromParam && c.Op != "<>" && strings.ContainsAny(c.Op, "<>")

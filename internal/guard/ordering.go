@@ -44,7 +44,7 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table st
 			return why
 		}
 	}
-	if why := cmp.Or(q.inSetters(), q.atAssignments(), q.inMerge(), fd.decidingWrite(chain, advancesWatermark)); why.IsValid() {
+	if why := cmp.Or(q.inSetters(), q.atAssignments(), q.inMerge(), fd.precondition(chain, false, advancesWatermark)); why.IsValid() {
 		return why
 	}
 	return fd.searchCallers(chain, func(upper *paths.Chain) verdict.Reason { return q.at(upper, 0) })
@@ -291,6 +291,8 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
 	for _, r := range chain.Reads(f.From) {
 		set := q.assignmentTo(r.Field)
 		switch {
+		case r.Field == "" && f.Op != "" && isBound(f) && from.Has(ir.FromMessage) && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)]:
+			return true // an aggregate, such as the greatest sequence number that was applied
 		case set != nil && q.testsNewValue(chain, f, set), !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r):
 		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
 			return true
