@@ -131,7 +131,7 @@
 //
 //   - A write guarded by a stored state, version, sequence or time, whether in the query,
 //     the handler, a caller or a method of the entity. A check in Go code without a lock
-//     has the verdict unknown.
+//     has the verdict unknown, as has a version that is advanced in another table.
 //   - A column that only one ordered subscription sets, unless goroutines share its
 //     messages. A topic is ordered if it is declared so, or if the module publishes it to
 //     Kafka with keys. Without a visible publisher, the verdict for Kafka, Kinesis and
@@ -167,6 +167,8 @@
 // that opens or accesses a database.
 //
 // A Kafka key is assumed to identify the row. Late deletes are never reported.
+//
+// A condition that only a subquery on another table expresses is not a guard.
 //
 // An ent update is checked if one function builds and runs it. ent's upserts are not checked.
 //

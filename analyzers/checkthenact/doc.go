@@ -148,7 +148,7 @@
 // # Not reported
 //
 //   - A repeat of an idempotent effect, such as an update to absolute values, an insert
-//     with its own unique key, or an HTTP PUT.
+//     with its own unique key, an HTTP PUT, or a request with an idempotency key.
 //   - A check that only saves work, because the record is inserted in the transaction
 //     of the effect.
 //   - A check under a lock, or at an isolation level above read committed.

@@ -137,12 +137,15 @@
 //   - A write beside a claim or record. A claim does not count if its result is ignored,
 //     or if it follows a write outside a transaction. The verdict is safe only if the
 //     claim, or a check under a lock, is in the transaction of the write.
+//   - A write that depends on something that a second run finds changed: the row count of a
+//     state transition or delete, rows that its transaction consumes, or a branch around
+//     the addition to a field. The verdict is unknown.
 //   - Inserts into logs and metrics tables, and counters of attempts or views, judging
 //     by their names.
 //   - Outbox rows, unless a webhook stores them.
 //   - Consumers without redelivery: core NATS, Redis channels and AMQP with autoAck.
 //     Kafka with auto-commit is reported, because a crash replays the messages since
-//     the last commit.
+//     the last commit. So is a handler that acknowledges even after a failure.
 //   - Login callbacks, which verify a token but are not webhooks.
 //   - A loop that retries only specific errors, which are assumed to store nothing.
 //
@@ -154,6 +157,9 @@
 //
 // If one call chain to a write is guarded, another is reported only if each of its calls
 // has a single target. A value that cannot be traced produces no finding.
+//
+// A duplicate check that asks another service, tests the broker's redelivery flag, or filters
+// a list before the loop that writes is not recognized, so the write is reported.
 //
 // Files and calls to other services are not checked. Neither are Redis counters, which
 // mostly hold rate limits and metrics.

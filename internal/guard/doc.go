@@ -18,6 +18,8 @@
 //   - A duplicate guard (duplicates.go) claims the delivery or tests stored state
 //     that the handler itself changes. Other state would look the same to a
 //     redelivery.
+//   - An indirect guard (inputs.go) changes what a second run finds, without testing
+//     for a duplicate. It never makes a site safe.
 //   - An ordering guard (ordering.go) compares the stored version, time or state.
 //     An optimistic lock is not one, nor is a comparison with the value about to
 //     be written.
