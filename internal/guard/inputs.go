@@ -136,10 +136,14 @@ func affectsCaller(f *ir.Func, n *ir.Node) bool {
 	if n.Entry == nil {
 		return !n.ResultsIgnored && (n.DataResult || n.BoolResult) || n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
 	}
-	// A library call that has a row count does not fail when that is zero.
-	return !n.ErrResult || !n.DataResult || isTested(f, n, ir.TestsPresence, ir.TestsState, ir.TestsBool) || slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-		return m != nil && m.ErrResult && m.UsesResultOf(n) && !m.IsCalledOnResult(n.ID) && m.Method == ""
-	})
+	if !n.ErrResult || !n.DataResult {
+		return true
+	}
+	// A row count of zero is no error, so f or a helper must examine it.
+	examines := func(m *ir.Node) bool {
+		return m != nil && m.ErrResult && m.Method == "" && m.UsesResultOf(n) && !m.IsCalledOnResult(n.ID)
+	}
+	return isTested(f, n, ir.TestsPresence, ir.TestsState, ir.TestsBool) || slices.ContainsFunc(f.Nodes, examines)
 }
 
 // isTested reports whether a branch of f makes one of the given tests on a result of n.

@@ -175,8 +175,10 @@ func (b *branchBuilder) setCase(out *ir.Predicate, p predicate) {
 		}
 	} else if t := assertionOf(p.x); t != nil && !types.IsInterface(t.AssertedType) {
 		if param, ok := t.X.(*ssa.Parameter); ok {
-			out.CaseSide, out.Param, out.Equals = ir.Btoi(!p.onTrue), b.paramIndex(param), &ir.Argument{Type: concreteName(t.AssertedType)}
-			name = caseName{param.Name() + ".(type)", out.Equals.Type}
+			name, out.CaseSide = caseName{param.Name() + ".(type)", concreteName(t.AssertedType)}, ir.Btoi(!p.onTrue)
+			if hasOneName(t.AssertedType) {
+				out.Param, out.Equals = b.paramIndex(param), &ir.Argument{Type: name.constant}
+			}
 		}
 	}
 	if name.subject == "" {

@@ -60,7 +60,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {
 		b.recordTextArgs(n, c)
-		n.Edit().ArgTypes = argTypes(c)
+		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
 	}
 	b.setClientCall(n, i)
@@ -152,16 +152,16 @@ func argAt(c *ssa.CallCommon, i int) ssa.Value {
 }
 
 // argTypes computes Node.ArgTypes.
-func argTypes(c *ssa.CallCommon) []string {
+func argTypes(n *ir.Node, c *ssa.CallCommon) []string {
 	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) == 0 || ssax.BuiltinName(c) != "" || c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		return nil
 	}
 	var out []string
-	first := ir.Btoi(c.IsInvoke())
+	first := len(n.Args) - len(c.Args)
 	for i, a := range c.Args {
 		if m, ok := a.(*ssa.MakeInterface); ok && !ssax.IsError(m.Type()) {
 			if out == nil {
-				out = make([]string, first+len(c.Args))
+				out = make([]string, len(n.Args))
 			}
 			out[first+i] = concreteName(m.X.Type())
 		}
@@ -175,4 +175,11 @@ func concreteName(t types.Type) string {
 		return "*" + concreteName(ptr.Elem())
 	}
 	return types.TypeString(types.Unalias(t), nil)
+}
+
+// hasOneName reports whether t is a concrete type whose name is the same however it is
+// written. That of []byte is not, since it is also []uint8.
+func hasOneName(t types.Type) bool {
+	named, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named)
+	return ok && named.TypeArgs() == nil && !types.IsInterface(t)
 }

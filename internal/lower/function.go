@@ -119,7 +119,7 @@ func (b *funcBuilder) param(name string, t types.Type) ir.Param {
 // assertedType computes Param.Asserted.
 func assertedType(param *ssa.Parameter) string {
 	for _, use := range *param.Referrers() {
-		if t, ok := use.(*ssa.TypeAssert); ok && !t.CommaOk && t.Block().Index == 0 && !types.IsInterface(t.AssertedType) {
+		if t, ok := use.(*ssa.TypeAssert); ok && !t.CommaOk && t.Block().Index == 0 && hasOneName(t.AssertedType) {
 			return concreteName(t.AssertedType)
 		}
 	}

@@ -25,6 +25,7 @@ func (*saver) do() { save() }
 func apply(s step) { s.do() }
 func sendIf(on bool) { if on { send() } }
 func sendFor(s step) { if _, ok := s.(*saver); ok { send() } }
+func sendBytes(v any) { if _, ok := v.([]byte); ok { send() } }
 func even(n int) bool { if n == 0 { return false }; return odd(n - 1) }
 func odd(n int) bool { if even(n - 1) { save() }; return true }
 ` + enginetest.EntClient
@@ -63,6 +64,7 @@ func TestWalk(t *testing.T) {
 		{name: "flag that is on", body: `sendIf(false); save(); sendIf(true)`, want: "save sendIf"},
 		{name: "other type", body: `save(); sendFor(new(idle))`},
 		{name: "tested type", body: `save(); sendFor(new(saver))`, want: "save sendFor"},
+		{name: "type with two names", body: `save(); sendBytes([]uint8{})`, want: "save sendBytes"},
 		{name: "success branch", body: `if save() == nil { send() }`, want: "save send"},
 		{name: "error branch", body: `if save() != nil { send() }`},
 		{name: "commit", body: `tx, _ := db.Begin(); saveIn(tx); tx.Commit(); send()`, want: "saveIn send"},
