@@ -189,3 +189,19 @@ func handle(id string) error { `
 		}
 	}
 }
+
+func TestAckBeforeWrappedHandler(t *testing.T) {
+	pass := check.NewPass(earlyack.Name, enginetest.Build(t, `
+func save(id string) error { _, err := db.Exec("DELETE FROM carts WHERE id = $1", id); return err }
+func decoding(next func(string) error) func([]byte) error { return func(b []byte) error { return next(string(b)) } }
+var handlers = map[string]func([]byte) error{}
+func Setup() { handlers["a"] = decoding(save) }
+func Consume() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for m := range in { m.Ack(false); println(handlers[m.MessageId](m.Body)) }
+}`).Result)
+	earlyack.Run(pass)
+	if len(pass.Findings()) != 1 {
+		t.Errorf("got %v, want one finding", pass.Results())
+	}
+}
