@@ -122,7 +122,10 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 	for _, at := range chain.Path {
 		g := fd.graph(at.Func)
 		for n := range at.Func.Calls() {
-			if n != at.Node && (g.Before(n, at.Node) || rollsBack && g.Before(at.Node, n)) &&
+			if n == at.Node || AtomicClaim([]paths.Frame{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
+				continue
+			}
+			if (g.Before(n, at.Node) || rollsBack && g.Before(at.Node, n)) &&
 				slices.ContainsFunc(fd.checks.Accesses(at.Func, n), isChecked) && affectsCaller(at.Func, n) {
 				return atCall(verdict.PossibleGuard, n)
 			}
