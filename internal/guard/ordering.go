@@ -153,7 +153,8 @@ func (q *orderingQuery) writeCondition() verdict.Reason {
 	for _, k := range o.Keys {
 		if !heuristic.ReferenceColumn.Matches(k) && slices.ContainsFunc(o.Sets, func(s valueflow.Assignment) bool {
 			// A filter on a field that is copied from the message is the key of the document.
-			return s.Name != "" && heuristic.NormalizeColumn(s.Name) == heuristic.NormalizeColumn(k) && (!s.From.Has(ir.FromMessage) || q.isState(k) || q.isVersion(k))
+			return s.Name != "" && heuristic.NormalizeColumn(s.Name) == heuristic.NormalizeColumn(k) &&
+				(!s.From.Has(ir.FromMessage) || slices.Contains(o.Fixed, k) || q.isState(k) || q.isVersion(k))
 		}) {
 			return verdict.ConditionalWrite.With(k)
 		}

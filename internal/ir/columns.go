@@ -63,8 +63,8 @@ type Clause struct {
 	Kind, Text string
 	Params     []*Lineage
 	// Keys lists the names in a structured condition: map keys, struct fields and the
-	// string constants of a document.
-	Keys []string
+	// string constants of a document. Fixed lists those that it compares with constants.
+	Keys, Fixed []string
 }
 
 // LineageOf returns the lineage of the value that column c is set to or compared

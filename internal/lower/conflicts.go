@@ -204,3 +204,34 @@ func (q *queryReader) keysOf(v defs.Value) []string {
 // ConflictUpdate is the kind of a clause that updates the row with which an insert
 // conflicts.
 const ConflictUpdate = "raise"
+
+// fixedKeys returns the fields that a structured condition compares with a constant or
+// with a list of values. Such a field holds a state rather than the key of the row.
+func (q *queryReader) fixedKeys(v defs.Value) (fields []string) {
+	if v.SSA = ssax.Unbox(v.SSA); !q.isDocument(v.SSA, 0) {
+		return nil
+	}
+	var members []defs.Member
+	for _, m := range q.members(v) {
+		if m.Field == "" && m.Key.SSA == nil {
+			members = append(members, q.members(m.Value)...)
+		} else {
+			members = append(members, m)
+		}
+	}
+	var key defs.Value
+	for _, m := range members {
+		if m.Field == "Key" { // an element of bson.D, whose value follows
+			key = m.Value
+			continue
+		}
+		if m.Field != "Value" {
+			key = m.Key
+		}
+		_, isConst := ssax.Unbox(m.Value.SSA).(*ssa.Const)
+		if names, _ := q.operators(m.Value); key.SSA != nil && (isConst || slices.Contains(names, "$in")) {
+			fields = append(fields, q.knownText(key))
+		}
+	}
+	return fields
+}

@@ -129,7 +129,7 @@ func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
 	}
 	cl := ir.Clause{Kind: l.entry.Clause, Text: q.knownText(text), Params: params}
 	if cl.Text == "" {
-		cl.Keys = q.keysOf(text)
+		cl.Keys, cl.Fixed = q.keysOf(text), q.fixedKeys(text)
 	}
 	return []ir.Clause{cl}
 }

@@ -28,9 +28,9 @@ type FieldResolver interface {
 type Overwrite struct {
 	Sets []valueflow.Assignment
 	// Compared and Set are the columns in the statement's condition and assignments.
-	// Keys are the names in a non-SQL condition.
+	// Keys are the names in a non-SQL condition, and Fixed those compared with constants.
 	Compared, Set []sqltext.Column
-	Keys          []string
+	Keys, Fixed   []string
 	// Loaded reports whether an entity is read, modified and written back.
 	Loaded bool
 	// Upsert reports whether a missing row is inserted.
@@ -131,6 +131,11 @@ func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	}
 	if out == nil || len(out.Sets) == 0 {
 		return nil
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "where" {
+			out.Fixed = append(out.Fixed, c.Fixed...)
+		}
 	}
 	return out
 }

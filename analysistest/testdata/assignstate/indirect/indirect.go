@@ -55,6 +55,8 @@ func (s *Service) Start(ctx context.Context, ch *amqp.Channel) {
 	go consume(ctx, ch, s.fetched)
 	go consume(ctx, ch, s.initial)
 	go consume(ctx, ch, s.assigned)
+	go consume(ctx, ch, s.fixedInMap)
+	go consume(ctx, ch, s.fixedInList)
 }
 
 func (s *Service) versionScope(_ context.Context, e Event) error {
@@ -147,6 +149,17 @@ func (s *Service) initial(ctx context.Context, e Event) error {
 
 func (s *Service) assigned(ctx context.Context, e Event) error {
 	_, err := s.docs.UpdateByID(ctx, e.ID, bson.M{"$set": bson.M{"status": e.Status}, "$setOnInsert": bson.M{"at": time.Now()}}) // want unguarded "tatus"
+	return err
+}
+
+func (s *Service) fixedInMap(ctx context.Context, e Event) error {
+	_, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID, "leg": "first"}, bson.M{"$set": bson.M{"leg": e.Status}})
+	return err
+}
+
+func (s *Service) fixedInList(ctx context.Context, e Event) error {
+	filter := bson.D{{Key: "_id", Value: e.ID}, {Key: "leg", Value: bson.M{"$in": bson.A{"first", "second"}}}}
+	_, err := s.docs.UpdateOne(ctx, filter, bson.M{"$set": bson.M{"leg": e.Status}})
 	return err
 }
 
