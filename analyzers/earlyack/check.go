@@ -158,7 +158,7 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	}
 	durable := check.SetsDurableKey(n) || n.CallsParameter() && (c.passesMessage(at.Func, n) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(at.Func, n), durableKinds))
 	for i := range n.Effects {
-		if e := &n.Effects[i]; e.Kind == catalog.Begin || e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
+		if e := &n.Effects[i]; e.Kind == catalog.Begin && !n.ErrIgnored || e.Kind == catalog.Commit || ir.KindOf(e)&durableKinds != 0 && !store.AuxiliaryReason(e).IsSafe() {
 			durable = true
 		}
 	}
