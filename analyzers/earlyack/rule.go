@@ -469,6 +469,9 @@ func (r rule) mayWrite(f *ir.Func, n *ir.Node) bool {
 	writes := func(symbol string) bool { return r.p.Summary.Reach(symbol)&(ir.Writes|ir.WritesOutbox) != 0 }
 	return cfg.Reaches(writes, func(symbol string) (wrapped []string) {
 		g := r.p.IR.Funcs[symbol]
+		if g == nil {
+			return nil
+		}
 		for call := range g.Calls() {
 			if call.CallsFuncValue() {
 				wrapped = append(wrapped, r.p.Calls.PossibleCallees(g, call)...)

@@ -50,3 +50,21 @@ func consume(next func(amqp.Delivery) error) {
 		t.Errorf("target = %+v, want an automatically acknowledged handler of parameter 0", h)
 	}
 }
+
+func TestDispatchPastExcludedBranch(t *testing.T) {
+	p := enginetest.Build(t, `
+func retry(func() error) error
+var routes = map[string]func(amqp.Delivery) error{"a": target}
+func target(d amqp.Delivery) error { _, err := db.Exec("DELETE FROM orders WHERE id = $1", d.MessageId); return err }
+func route(d amqp.Delivery, slow bool) error {
+	if slow { time.Sleep(1) }
+	return retry(func() error { return routes[d.MessageId](d) })
+}
+func consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { if route(d, false) == nil { d.Ack(false) } }
+}`)
+	if _, ok := p.Handlers.Dispatched("p.target"); !ok {
+		t.Error("target is not a handler")
+	}
+}
