@@ -103,7 +103,7 @@ func (n *Node) Arguments(params []Argument) []Argument {
 		case v != nil && v.Kind == ValueConst:
 			arg.Const, arg.IsConst = v.Name, true
 		case v != nil && v.Kind == ValueParam && v.Index < len(params):
-			arg.Type = params[v.Index].Type // a string may have been edited
+			arg.Type = params[v.Index].Type // not the constant, since ValueParam also stands for a trimmed string
 		}
 		if arg != (Argument{}) {
 			if out == nil {

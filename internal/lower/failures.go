@@ -123,9 +123,10 @@ func setsStatus(from *ssa.BasicBlock) bool {
 		switch status := phi.Edges[slices.Index(join.Preds, from)].(type) {
 		case *ssa.Const:
 			ok = !ssax.IsZero(status)
+		case *ssa.Call:
+			ok = status.Block() == from && isString(status.Type())
 		default:
-			call, isCall := status.(*ssa.Call)
-			ok = isCall && call.Block() == from && isString(call.Type())
+			return false
 		}
 		return ok && slices.ContainsFunc(*phi.Referrers(), func(use ssa.Instruction) bool {
 			test, ok := use.(*ssa.BinOp)

@@ -17,7 +17,7 @@ type codeCache struct {
 	workers      memo.Map[*ir.Func, bool]
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]
-	excluded     memo.Map[Frame, []cfg.Edge] // by callee and call
+	excluded     memo.Map[callEdge, []cfg.Edge]
 	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]
 	otherCallers memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
@@ -74,4 +74,10 @@ func (w *Walker) ChainFor(path []Frame) *Chain {
 		w.tracer = valueflow.NewTracer(w.Prog.Values)
 	}
 	return &Chain{Path: path, Tracer: w.tracer}
+}
+
+// A callEdge is a call and one of its callees.
+type callEdge struct {
+	call   *ir.Node
+	callee *ir.Func
 }

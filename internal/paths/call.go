@@ -152,7 +152,7 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 		args[0] = value{} // the receiver behind an interface is not known
 	}
 	if known := n.Arguments(nil); known != nil {
-		t.excluded = w.cache.excluded.Get(Frame{t.f, n}, func(Frame) []cfg.Edge { return cfg.ExcludedEdges(t.f, known) })
+		t.excluded = w.cache.excluded.Get(callEdge{n, t.f}, func(callEdge) []cfg.Edge { return cfg.ExcludedEdges(t.f, known) })
 	}
 	return w.invoke(act, s, n, t, args)
 }
