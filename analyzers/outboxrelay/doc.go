@@ -7,8 +7,8 @@
 // A relay is a function that selects waiting rows, sends them and marks or deletes them.
 // Its table may have any name.
 //
-// Only no-prune is on by default. To turn on the others, add
-// "outboxrelay/*: warning" under rules in the settings.
+// All categories are off by default. To turn them on, add
+// "outboxrelay: warning" under rules in the settings.
 //
 // # Categories
 //
