@@ -133,6 +133,10 @@ func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
 			out = append(out, w.enter(act, s, n, t)...)
 		}
 	}
+	if len(out) == 0 && n.Iface != "" && slices.ContainsFunc(targets, func(t target) bool { return t.f == act.f }) {
+		// A decorator does not wrap itself forever: the innermost implementation is out of sight.
+		return w.unknownCall(act, s, n)
+	}
 	return out
 }
 

@@ -26,6 +26,9 @@ func apply(s step) { s.do() }
 func sendIf(on bool) { if on { send() } }
 func sendFor(s step) { if _, ok := s.(*saver); ok { send() } }
 func sendBytes(v any) { if _, ok := v.([]byte); ok { send() } }
+type ( ender interface{ end() }; decorator struct{ inner ender } )
+func (d *decorator) end() { save(); d.inner.end() }
+func decorate(e ender) ender { return &decorator{e} }
 func even(n int) bool { if n == 0 { return false }; return odd(n - 1) }
 func odd(n int) bool { if even(n - 1) { save() }; return true }
 ` + enginetest.EntClient
@@ -65,6 +68,7 @@ func TestWalk(t *testing.T) {
 		{name: "other type", body: `save(); sendFor(new(idle))`},
 		{name: "tested type", body: `save(); sendFor(new(saver))`, want: "save sendFor"},
 		{name: "type with two names", body: `save(); sendBytes([]uint8{})`, want: "save sendBytes"},
+		{name: "decorator of an unseen implementation", body: `e := decorate(nil); e.end(); send()`, want: "e.end send"},
 		{name: "success branch", body: `if save() == nil { send() }`, want: "save send"},
 		{name: "error branch", body: `if save() != nil { send() }`},
 		{name: "commit", body: `tx, _ := db.Begin(); saveIn(tx); tx.Commit(); send()`, want: "saveIn send"},
