@@ -58,7 +58,7 @@ func (w *Walker) WalkAll() []Candidate {
 	for _, closures := range []bool{false, true} {
 		for _, s := range w.Prog.IR.Order {
 			f := w.Prog.IR.Funcs[s]
-			if !w.Prog.Summary.IsRelevant(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[f] && closures {
+			if !w.Prog.Summary.IsRoot(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[f] && closures {
 				continue
 			}
 			if w.opts.IsRoot == nil || w.opts.IsRoot(f) {

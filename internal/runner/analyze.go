@@ -80,7 +80,7 @@ func size(res *load.Result, p *engine.Result) Stats {
 	stats := Stats{Read: len(p.IR.Funcs)}
 	packages := map[string]bool{}
 	for symbol, f := range p.IR.Funcs {
-		if p.Summary.IsRelevant(symbol) && !f.Test {
+		if p.Summary.IsRoot(symbol) && !f.Test {
 			stats.Functions++
 			packages[f.Package] = true
 		}

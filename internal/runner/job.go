@@ -104,7 +104,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		return nil, err
 	}
 	if cfg.All {
-		program.Summary = program.Summary.WithAllRelevant()
+		program.Summary = program.Summary.WithAllRoots()
 	}
 	cfg.progress("running the rules")
 	a := runRules(program, set.Rules(), nil)

@@ -14,8 +14,9 @@ type Table struct {
 	prog  *ir.Program
 	calls *callgraph.Graph
 
-	reach     map[string]ir.Kinds     // by function
-	relevant  map[string]bool         // by function
+	reach     map[string]ir.Kinds // by function
+	relevant  map[string]bool     // by function
+	allRoots  bool
 	sqlParams map[string]map[int]bool // by function
 
 	channels    map[string]bool     // channels whose receivers publish
@@ -88,13 +89,14 @@ func (p *Table) Reach(fn string) ir.Kinds { return p.reach[fn] }
 // IsRelevant reports whether fn may have an effect that makes it worth walking.
 func (p *Table) IsRelevant(fn string) bool { return p.relevant[fn] }
 
-// WithAllRelevant returns a copy of p in which every function is relevant.
-func (p *Table) WithAllRelevant() *Table {
+// IsRoot reports whether a walk of the whole program starts at fn.
+func (p *Table) IsRoot(fn string) bool { return p.allRoots || p.relevant[fn] }
+
+// WithAllRoots returns a copy of p in which every function is a root. The walk still skips
+// the calls of functions without effects, so the other functions keep their results.
+func (p *Table) WithAllRoots() *Table {
 	all := *p
-	all.relevant = map[string]bool{}
-	for fn := range p.prog.Funcs {
-		all.relevant[fn] = true
-	}
+	all.allRoots = true
 	return &all
 }
 

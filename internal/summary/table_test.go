@@ -44,8 +44,8 @@ func annotated(r Remote) { r.Do() }
 			t.Errorf("Reach(%s) = %b, want %b", fn, got, want)
 		}
 	}
-	if !p.Summary.WithAllRelevant().IsRelevant("p.pure") || p.Summary.IsRelevant("p.pure") {
-		t.Error("WithAllRelevant must change the copy and not the original")
+	if all := p.Summary.WithAllRoots(); !all.IsRoot("p.pure") || all.IsRelevant("p.pure") || p.Summary.IsRoot("p.pure") {
+		t.Error("WithAllRoots must change only the roots, and only in the copy")
 	}
 }
 
