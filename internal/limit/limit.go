@@ -95,6 +95,7 @@ const (
 	OpenTransactions
 	PathValueDepth
 	RecursiveValueDepth
+	ResultShapes
 	TracedSteps
 	TracedCalleeSteps
 
@@ -175,6 +176,7 @@ var table = [count]struct {
 	OpenTransactions:    {"open-transactions", 4, SkipsCode, "open transactions on a path"},
 	PathValueDepth:      {"path-value-depth", 6, NarrowsSearch, "nested structs and closures tracked on a path"},
 	RecursiveValueDepth: {"recursive-value-depth", 3, NarrowsSearch, "nested structs and closures in a recursive value"},
+	ResultShapes:        {"result-shapes", 8, NarrowsSearch, "distinct nested structs without a handle that one call returns"},
 	TracedSteps:         {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
 	TracedCalleeSteps:   {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
 

@@ -32,6 +32,8 @@ type activation struct {
 	observations localObservations
 	// iterations holds the joined states of each loop; see widen.
 	iterations map[digest]*State
+	// shapes holds the digests of the nested structs returned so far; see widenResult.
+	shapes []digest
 	// deriving holds the calls that the current derivedContext query has visited.
 	deriving []*ir.Node
 }

@@ -38,6 +38,8 @@ type summaryTable struct {
 	contexts  map[summaryKey]int // number of entries, by specialization
 	visited   map[*ir.Func]bool
 	outsideTx map[*ir.Func]bool
+	// buildsTrees holds the functions that have exceeded [limit.ResultShapes].
+	buildsTrees map[*ir.Func]bool
 
 	depth    int             // walks in progress
 	unsolved []*summaryEntry // Tarjan's stack
@@ -192,6 +194,22 @@ func (e *exit) witnessesAt(call Frame) witnesses {
 	return e.lifted
 }
 
+// widenResult returns the result a, or an unknown value if its function returns nested
+// structs of many shapes. A recursive parser would otherwise have an exit for every tree.
+func (w *Walker) widenResult(act *activation, a value) value {
+	if a.kind != record || a.depth < 2 || a.holdsTx || a.handle().known() {
+		return a
+	}
+	if !w.summaries.buildsTrees[act.f] && !slices.Contains(act.shapes, a.digest) {
+		act.shapes = append(act.shapes, a.digest)
+		w.summaries.buildsTrees[act.f] = w.Limits.Exceeds(limit.ResultShapes, len(act.shapes), act.f.Symbol)
+	}
+	if w.summaries.buildsTrees[act.f] {
+		return value{}
+	}
+	return a
+}
+
 // exit adds the state at return node n to r, merging it with an equal exit.
 func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, seen *stateSet) {
 	if w.opts.Control {
@@ -200,7 +218,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	e := exit{state: s, err: s.source(n.Err), bool: s.source(n.Bool), failed: s.failed, expected: s.expected}
 	e.state.failed, e.state.expected, e.state.appends = false, false, false
 	for _, v := range n.Results {
-		e.vals = append(e.vals, w.eval(act, s, v))
+		e.vals = append(e.vals, w.widenResult(act, w.eval(act, s, v)))
 	}
 	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
 	w.closeLeaks(act, &e)

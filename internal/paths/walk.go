@@ -42,7 +42,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		Prog:        p,
 		rule:        r,
 		opts:        opts,
-		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, outsideTx: map[*ir.Func]bool{}},
+		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, outsideTx: map[*ir.Func]bool{}, buildsTrees: map[*ir.Func]bool{}},
 		cache:       model.Shared[codeCache](p),
 		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
 		reported:    map[eachKey]*big.Int{},

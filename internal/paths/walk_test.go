@@ -175,3 +175,28 @@ func TestStatesAreMerged(t *testing.T) {
 		}
 	}
 }
+
+func TestRecursiveConstructorHasFewExits(t *testing.T) {
+	p := enginetest.Build(t, helpers+`
+type node interface{ kind() }
+type ( leaf struct{ report func() error }; sum struct{ l, r node }; product struct{ l, r node } )
+func (*leaf) kind() {}
+func (*sum) kind() {}
+func (*product) kind() {}
+func parse(n int) node {
+	switch save(); n % 3 {
+	case 1: return &sum{parse(n - 1), parse(n - 2)}
+	case 2: return &product{parse(n - 1), parse(n - 2)}
+	}
+	return &leaf{send}
+}
+func f(n int) { parse(n); send() }`)
+	w := paths.NewWalker(p.Program, dualWrite{})
+	w.Limits = new(limit.Log)
+	if got := w.WalkFunc("p.f"); len(got) != 1 {
+		t.Errorf("got %d candidates, want 1", len(got))
+	}
+	if !w.Limits.Has(limit.ResultShapes, "p.parse") || w.Limits.Has(limit.PathStates, "p.parse") {
+		t.Errorf("limits = %v, want result-shapes and not path-states", w.Limits.Hits())
+	}
+}
