@@ -81,7 +81,7 @@ snapshot:
 	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
-LABELS ?= corpus/fresh
+LABELS ?= corpus/heldout
 score:
 	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
