@@ -168,7 +168,7 @@
 //
 // A Kafka key is assumed to identify the row. Late deletes are never reported.
 //
-// A condition that only a subquery on another table expresses is not a guard.
+// A guard in a subquery on another table is not recognized.
 //
 // An ent update is checked if one function builds and runs it. ent's upserts are not checked.
 //

@@ -54,8 +54,7 @@ func changesResult(at paths.Frame) bool {
 // dependsOnResult reports whether the data that a call returns is passed to n, or decides
 // whether n runs.
 func dependsOnResult(call paths.Frame, n *ir.Node) bool {
-	isResult := func(ref ir.LineageRef) bool { return ref.Kind == ir.RefCall && ref.Index == call.Node.ID }
 	return n.UsesResultOf(call.Node) || slices.ContainsFunc(cfg.NewGraph(call.Func).Decisions(n), func(d cfg.Decision) bool {
-		return !d.If.TestsError() && d.DataTest() != nil && slices.ContainsFunc(d.If.From.Flatten().Refs, isResult)
+		return !d.If.TestsError() && d.DataTest() != nil && d.If.From.DependsOnCall(call.Node.ID)
 	})
 }

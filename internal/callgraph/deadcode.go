@@ -254,7 +254,8 @@ func (l *liveness) addInterface(t types.Type, generic bool) {
 		isNew := l.indexed.Set(i, true) == nil
 		for m := range i.Methods() {
 			l.isGeneric[m.Name()] = l.isGeneric[m.Name()] || generic
-			if key := ssax.KeyOfMethod(m.Name(), m.Signature()); isNew {
+			if isNew {
+				key := ssax.KeyOfMethod(m.Name(), m.Signature())
 				l.interfaces[key] = append(l.interfaces[key], i)
 			}
 		}

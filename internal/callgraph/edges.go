@@ -36,7 +36,7 @@ func (p *Graph) addEdges(f *ir.Func, n *ir.Node) {
 		symbols = slices.Concat(p.PossibleCallees(f, n), p.Omitted(f, n))
 	}
 	for _, arg := range n.Args {
-		if arg != nil && (arg.Kind == ir.ValueClosure || arg.Kind == ir.ValueFunc) && (n.Entry == nil || n.Entry.Kind != catalog.Handler) {
+		if arg.IsFunc() && (n.Entry == nil || n.Entry.Kind != catalog.Handler) {
 			symbols = append(symbols, arg.Name)
 		}
 	}

@@ -179,7 +179,7 @@ func (x *exporter) isRelevant(n *ir.Node) bool {
 // mayBeFunc reports whether v may be or contain a function.
 func mayBeFunc(v *ir.Value) bool {
 	return v.Contains(func(x *ir.Value) bool {
-		return x.Kind == ir.ValueFunc || x.Kind == ir.ValueClosure || (x.Kind == ir.ValueParam || x.Kind == ir.ValueFree) && x.Class == "" && x.Type == ""
+		return x.IsFunc() || (x.Kind == ir.ValueParam || x.Kind == ir.ValueFree) && x.Class == "" && x.Type == ""
 	})
 }
 

@@ -32,7 +32,7 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 	q := duplicateQuery{changes: fd.footprintOf(chain.Path[0].Func)}
 	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
 		if paths.IsWrite(&e) {
-			q.table, q.autocommit = normalizeTable(e.Table), isPooled(&e) || fd.hasNoTransaction(chain)
+			q.table, q.autocommit = normalizeTable(e.Table), !fd.mayRollBack(chain, &e)
 			q.condition, _ = store.Conditions(&e)
 			break
 		}

@@ -104,14 +104,13 @@ func (p *Set) rejects(symbol string, params []ir.Argument) bool {
 		return false
 	}
 	f, excluded := p.prog.Funcs[symbol], false
-	isFunc := func(v *ir.Value) bool { return v != nil && (v.Kind == ir.ValueClosure || v.Kind == ir.ValueFunc) }
 	for n := range f.Calls() {
 		switch {
 		case f.Synthetic && p.prog.Funcs[n.Static] != nil:
 			return p.rejects(n.Static, n.Arguments(params))
 		case !cfg.MayRunWith(f, n, params):
 			excluded = true
-		case len(n.Effects) > 0, n.CallsFuncValue(), slices.ContainsFunc(n.Args, isFunc),
+		case len(n.Effects) > 0, n.CallsFuncValue(), slices.ContainsFunc(n.Args, (*ir.Value).IsFunc),
 			slices.ContainsFunc(p.calls.PossibleCallees(f, n), p.summary.IsRelevant):
 			return false
 		}

@@ -216,6 +216,12 @@ func (o *Lineage) IsConstant() bool {
 	return o != nil && o.Sources == FromConst && len(o.Refs) == 0 && len(o.Fields) == 0
 }
 
+// DependsOnCall reports whether the value or one of its fields derives from the call
+// with the given node ID.
+func (o *Lineage) DependsOnCall(id int) bool {
+	return o != nil && slices.ContainsFunc(o.Flatten().Refs, func(r LineageRef) bool { return r.Kind == RefCall && r.Index == id })
+}
+
 // Clone returns a copy of o that can be extended independently.
 func (o *Lineage) Clone() *Lineage {
 	return &Lineage{o.Sources, slices.Clone(o.Refs), slices.Clone(o.Fields), slices.Clip(o.Consts)}

@@ -91,6 +91,11 @@ func (v *Value) Contains(match func(*Value) bool) bool {
 	return v != nil && (match(v) || slices.ContainsFunc(v.Of, func(x *Value) bool { return x.Contains(match) }) || v.Unit.Contains(match))
 }
 
+// IsFunc reports whether v is a named function or a closure.
+func (v *Value) IsFunc() bool {
+	return v != nil && (v.Kind == ValueFunc || v.Kind == ValueClosure)
+}
+
 // HoldsCall reports whether v contains a result of node id.
 func (v *Value) HoldsCall(id int) bool {
 	return v.Contains(func(x *Value) bool { return x.Kind == ValueCall && x.Index == id })

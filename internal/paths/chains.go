@@ -419,7 +419,7 @@ func refersToFunc(v *ir.Value, symbol string) bool {
 	if v == nil {
 		return false
 	}
-	return (v.Kind == ir.ValueClosure || v.Kind == ir.ValueFunc) && v.Name == symbol ||
+	return v.IsFunc() && v.Name == symbol ||
 		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol) })
 }
 

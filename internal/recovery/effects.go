@@ -111,7 +111,7 @@ func (p *Index) callees(n *ir.Node) []*ir.Func {
 		}
 	}
 	for _, arg := range n.Args {
-		if arg != nil && (arg.Kind == ir.ValueClosure || arg.Kind == ir.ValueFunc) {
+		if arg.IsFunc() {
 			add(arg.Name)
 		}
 	}

@@ -30,7 +30,7 @@ func (p *Index) suppliesRows(path []ir.Call) bool {
 // returnsResultOf reports whether the data that the function of c returns depends on c.
 func returnsResultOf(c ir.Call) bool {
 	for i, o := range c.Func.ResultLineage {
-		if o != nil && i != c.Func.ErrResult && slices.ContainsFunc(o.Flatten().Refs, func(r ir.LineageRef) bool { return r.Kind == ir.RefCall && r.Index == c.Node.ID }) {
+		if i != c.Func.ErrResult && o.DependsOnCall(c.Node.ID) {
 			return true
 		}
 	}

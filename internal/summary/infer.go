@@ -97,7 +97,7 @@ func funcArg(n *ir.Node) *ir.Value {
 		if i == 0 && n.Recv {
 			continue
 		}
-		if a.Kind == ir.ValueClosure || a.Kind == ir.ValueFunc {
+		if a.IsFunc() {
 			return a
 		}
 	}
