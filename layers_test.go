@@ -96,7 +96,7 @@ func layers() map[string][]string {
 func stages() []string {
 	return []string{
 		"internal/heuristic", "internal/ir", "internal/cfg", "internal/ssax", "internal/defs", "internal/lower",
-		"internal/callgraph", "internal/summary", "internal/valueflow", "internal/handlers", "internal/store",
+		"internal/callgraph", "internal/valueflow", "internal/summary", "internal/handlers", "internal/store",
 		"internal/model", "internal/producer", "internal/paths", "internal/guard", "internal/recovery", "internal/facts",
 		"internal/explain", "internal/engine", "internal/check",
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
 // A Graph is the interprocedural view of a program on which value queries run.
@@ -13,7 +12,7 @@ import (
 type Graph struct {
 	prog     *ir.Program
 	calls    *callgraph.Graph
-	summary  *summary.Table
+	summary  Effects
 	handlers Handlers
 	// sites returns the call sites of each function.
 	sites func() map[string][]ir.Call
@@ -27,6 +26,14 @@ type Graph struct {
 	// unsolved holds the flows that may still grow, and stale those among them that
 	// must be evaluated again.
 	unsolved, stale []*flow
+}
+
+// Effects describes what the functions of the program do.
+type Effects interface {
+	// Reach returns the kinds of effect that fn may have, directly or through its callees.
+	Reach(fn string) ir.Kinds
+	// ApplyRole applies the declared role of its table to e.
+	ApplyRole(e *ir.Effect)
 }
 
 // Handlers describes where deliveries enter the program.
@@ -43,7 +50,7 @@ type Handlers interface {
 }
 
 // NewGraph returns the value-flow graph of prog.
-func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, handlers Handlers) *Graph {
+func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects Effects, handlers Handlers) *Graph {
 	g := &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers, reads: map[Read]*markedRead{}, frames: map[frame]*frame{}, summaries: map[summaryKey]*flow{}}
 	g.sites = sync.OnceValue(g.indexSites)
 	return g
@@ -67,4 +74,4 @@ func (g *Graph) indexSites() map[string][]ir.Call {
 }
 
 // Summary returns the effect summaries of the traced program.
-func (a *Tracer) Summary() *summary.Table { return a.graph.summary }
+func (a *Tracer) Summary() Effects { return a.graph.summary }
