@@ -272,7 +272,7 @@ func writeHandle(p *model.Program, f *ir.Func, callers ...*ir.Func) (param int, 
 	for n := range f.Calls() {
 		for i := range n.Effects {
 			if e := &n.Effects[i]; ir.KindOf(e)&(ir.Writes|ir.WritesOutbox) != 0 {
-				at, ok := recovery.HandleParamOf(p.IR, f, e.Handle)
+				at, ok := recovery.HandleParamOf(p.Values, f, e.Handle)
 				return at.Param, ok
 			}
 		}
@@ -284,7 +284,7 @@ func writeHandle(p *model.Program, f *ir.Func, callers ...*ir.Func) (param int, 
 			if !ok || inner >= len(n.Args) {
 				return 0, false
 			}
-			at, ok := recovery.HandleParamOf(p.IR, f, n.Args[inner])
+			at, ok := recovery.HandleParamOf(p.Values, f, n.Args[inner])
 			return at.Param, ok
 		}
 	}

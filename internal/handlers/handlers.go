@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // Discovery is the method by which a handler was found.
@@ -129,36 +130,21 @@ func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
 	}
 }
 
-// registeredFuncs returns the functions that the registered value v may run. For a
-// middleware call, these are its arguments and results.
-func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value, seen map[*ir.Value]bool) []string {
-	if out := p.calls.PossibleFuncs(v, f.Symbol); len(out) > 0 || v == nil || seen[v] {
+// registeredFuncs returns the functions that the registered value v may run. A middleware
+// that returns no known function stands for its arguments.
+func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value) []string {
+	out := p.calls.PossibleFuncs(v, f.Symbol)
+	if len(out) > 0 {
 		return out
 	}
-	seen[v] = true
-	var out []string
-	switch v.Kind {
-	case ir.ValueCall:
-		if v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
+	wrapped := func(result valueflow.Definition) []*ir.Value {
+		if len(p.calls.PossibleFuncs(result.Value, result.Func.Symbol)) > 0 {
 			return nil
 		}
-		n := f.Nodes[v.Index]
-		for _, a := range n.Args {
-			out = append(out, p.registeredFuncs(f, a, seen)...)
-		}
-		for _, s := range p.calls.Resolve(n).Symbols {
-			if g := p.prog.Funcs[s]; v.Result < len(g.Returns) {
-				out = append(out, p.calls.PossibleFuncs(g.Returns[v.Result], g.Symbol)...)
-			}
-		}
-	case ir.ValueChoice, ir.ValueCell:
-		for _, x := range v.Of {
-			out = append(out, p.registeredFuncs(f, x, seen)...)
-		}
-	case ir.ValueField:
-		if v.Name == "[]" {
-			return p.registeredFuncs(f, v.Of[0], seen)
-		}
+		return result.Call().Node.Args
+	}
+	for _, d := range p.values.DefinitionsIn(f, v, valueflow.Search{Through: wrapped}) {
+		out = append(out, p.calls.PossibleFuncs(d.Value, d.Func.Symbol)...)
 	}
 	return out
 }

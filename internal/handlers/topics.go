@@ -81,7 +81,7 @@ func (p *Set) findTopics() map[string][]ir.Text {
 
 // funcsRegisteredBy returns the functions that n registers with a library.
 func (p *Set) funcsRegisteredBy(f *ir.Func, n *ir.Node) []string {
-	return slices.Concat(p.registeredFuncs(f, n.Arg(n.Entry.Func), map[*ir.Value]bool{}), p.calls.RegisteredFuncs(f, n))
+	return slices.Concat(p.registeredFuncs(f, n.Arg(n.Entry.Func)), p.calls.RegisteredFuncs(f, n))
 }
 
 // RegistersEndpoint reports whether n registers a function that serves synchronous

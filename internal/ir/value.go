@@ -58,9 +58,12 @@ type Value struct {
 // UnitLibrary is the library name in the catalog entries of the generated package dbtx.
 const UnitLibrary = "dbtx"
 
+// IsElement reports whether v is an element of the container Of[0], or received from it.
+func (v *Value) IsElement() bool { return v.Kind == ValueField && (v.Name == "[]" || v.Name == "<-") }
+
 // Unwrap strips variable cells, element selections and channel receives from v.
 func (v *Value) Unwrap() *Value {
-	for v != nil && (v.Kind == ValueCell || v.Kind == ValueField && (v.Name == "[]" || v.Name == "<-")) {
+	for v != nil && (v.Kind == ValueCell || v.IsElement()) {
 		v = v.Of[0]
 	}
 	return v

@@ -106,22 +106,7 @@ func (w *Chains) IsShared(chain *Chain, level int) bool {
 
 // sqlText returns the SQL text of e and the index of the frame that supplies it, or
 // -1 if unknown.
-func (w *Chain) sqlText(e *ir.Effect) (string, int) {
-	v, i := e.SQLParam, len(w.Path)-1
-	for v != nil && i >= 0 {
-		switch v.Kind {
-		case ir.ValueSQL:
-			return v.Name, i
-		case ir.ValueParam:
-			v, i = w.argument(i, v.Index)
-		case ir.ValueFree:
-			v, i = w.captured(i, v.Index)
-		default:
-			return "", -1
-		}
-	}
-	return "", -1
-}
+func (w *Chain) sqlText(e *ir.Effect) (string, int) { return w.Tracer.Resolver().SQLText(w.Calls(), e) }
 
 // Effects resolves e in the context of the chain, since its SQL text may come from
 // a caller. It also returns the index of the function that contains the text.
@@ -149,33 +134,6 @@ func (w *Chain) withRoles(es []ir.Effect) []ir.Effect {
 		w.Tracer.Summary().ApplyRole(&es[i])
 	}
 	return es
-}
-
-// argument returns the argument for a parameter of frame i and the caller's frame
-// index. The value is nil if unknown.
-func (w *Chain) argument(i, index int) (*ir.Value, int) {
-	if i == 0 || w.Path[i].Func.Parent == w.Path[i-1].Func.Symbol || index >= len(w.Path[i-1].Node.Args) {
-		return nil, i
-	}
-	return w.Path[i-1].Node.Args[index], i - 1
-}
-
-// captured returns the binding of a captured variable of frame i and the parent's
-// frame index. The value is nil if unknown.
-func (w *Chain) captured(i, index int) (*ir.Value, int) {
-	if i == 0 || w.Path[i].Func.Parent != w.Path[i-1].Func.Symbol {
-		return nil, i
-	}
-	for _, v := range w.Path[i-1].Node.Args {
-		if v != nil && v.Kind == ir.ValueClosure && v.Name == w.Path[i].Func.Symbol && index < len(v.Of) {
-			v = v.Of[index]
-			if v.Kind == ir.ValueCell && len(v.Of) > 0 {
-				v = v.Of[0]
-			}
-			return v, i - 1
-		}
-	}
-	return nil, i
 }
 
 // InnermostClosure returns the index of the innermost closure nested in the

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
 )
 
@@ -47,10 +48,14 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 		effects = v.Effects
 	}
 	for _, e := range effects {
-		resolved, at := resolveSQLAlong(path, e)
+		resolved, at := []ir.Effect{e}, len(path)-1
+		if text, level := p.prog.Values.SQLText(path, &e); level >= 0 {
+			e.Data = ir.Operands{Params: path[level].Node.SQLArgs()}
+			resolved, at = lower.EffectsOfSQL(path[at].Node, &e, text), level
+		}
 		for i := range resolved {
 			p.prog.Summary.ApplyRole(&resolved[i])
-			out = append(out, Query{path[:at], &resolved[i], path[len(path)-1].Node})
+			out = append(out, Query{path[:at+1], &resolved[i], path[len(path)-1].Node})
 		}
 	}
 	return out

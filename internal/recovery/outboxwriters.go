@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // outboxWriter reads a function that stores rows of an outbox through one handle
@@ -85,7 +86,7 @@ func (p *Index) outboxHandle(f *ir.Func, callers ...*ir.Func) (at handleParam, o
 func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (at handleParam, stores, known bool) {
 	for i := range n.Effects {
 		if e := &n.Effects[i]; e.Kind == catalog.OutboxWrite {
-			at, known = HandleParamOf(p.prog.IR, f, e.Handle)
+			at, known = HandleParamOf(p.prog.Values, f, e.Handle)
 			return at, true, known && !e.ByName && !e.Autocommit
 		}
 	}
@@ -97,69 +98,33 @@ func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (
 	if !ok || inner.Param >= len(n.Args) {
 		return handleParam{}, true, false
 	}
-	at, known = HandleParamOf(p.prog.IR, f, n.Args[inner.Param])
+	at, known = HandleParamOf(p.prog.Values, f, n.Args[inner.Param])
 	if inner.way == fix.ByContext {
 		at.way = fix.ByContext
 	}
 	return at, true, known
 }
 
-// HandleParamOf traces handle v to the parameter of f that supplies it. active holds
-// the values whose tracing led to v.
-func HandleParamOf(prog *ir.Program, f *ir.Func, v *ir.Value, active ...*ir.Value) (handleParam, bool) {
-	if v == nil || slices.Contains(active, v) {
-		return handleParam{}, false
-	}
-	switch v.Kind {
-	case ir.ValueParam:
-		return handleParam{fix.ByParam, v.Index}, true
-	case ir.ValueField:
-		if len(v.Of) == 1 && v.Of[0] != nil && v.Of[0].Kind == ir.ValueParam && v.Of[0].Index == 0 && f.Method {
+// HandleParamOf returns the parameter of f that supplies the handle v. A handle from a
+// context may have a fallback.
+func HandleParamOf(values *valueflow.Graph, f *ir.Func, v *ir.Value) (handleParam, bool) {
+	defs := values.DefinitionsIn(f, v, valueflow.Search{Through: func(d valueflow.Definition) []*ir.Value {
+		if n := d.Call().Node; n.Entry != nil && n.Entry.Kind == catalog.Bind {
+			return []*ir.Value{n.Arg(n.Entry.Handle.Arg)}
+		}
+		return nil
+	}})
+	for _, d := range defs {
+		switch {
+		case d.Level != 0:
+		case d.Kind == ir.ValueParam && d.InContext:
+			return handleParam{fix.ByContext, d.Index}, true
+		case len(defs) > 1 || d.InContext:
+		case d.Kind == ir.ValueParam:
+			return handleParam{fix.ByParam, d.Index}, true
+		case d.Kind == ir.ValueField && f.Method && d.Of[0].Kind == ir.ValueParam && d.Of[0].Index == 0:
 			return handleParam{fix.ByReceiver, 0}, true
 		}
-	case ir.ValueCtxValue:
-		if len(v.Of) == 1 && v.Of[0] != nil && v.Of[0].Kind == ir.ValueParam {
-			return handleParam{fix.ByContext, v.Of[0].Index}, true
-		}
-	case ir.ValueChoice:
-		return handleParamOfChoice(prog, f, v, append(active, v))
-	case ir.ValueCall:
-		return handleParamOfCall(prog, f, v, append(active, v))
 	}
 	return handleParam{}, false
-}
-
-// handleParamOfChoice traces a handle that comes from the context with a fallback.
-func handleParamOfChoice(prog *ir.Program, f *ir.Func, v *ir.Value, active []*ir.Value) (handleParam, bool) {
-	for _, o := range v.Of {
-		if at, ok := HandleParamOf(prog, f, o, active...); ok && at.way == fix.ByContext {
-			return at, true
-		}
-	}
-	return handleParam{}, false
-}
-
-// handleParamOfCall traces a handle that a call derives from another handle or from
-// the context.
-func handleParamOfCall(prog *ir.Program, f *ir.Func, v *ir.Value, active []*ir.Value) (handleParam, bool) {
-	if v.Index < 0 || v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
-		return handleParam{}, false
-	}
-	n := f.Nodes[v.Index]
-	if n.Entry != nil && n.Entry.Kind == catalog.Bind {
-		return HandleParamOf(prog, f, n.Arg(n.Entry.Handle.Arg), active...)
-	}
-	callee := prog.Funcs[n.Static]
-	if callee == nil || v.Result >= len(callee.Returns) {
-		return handleParam{}, false
-	}
-	inner, ok := HandleParamOf(prog, callee, callee.Returns[v.Result], active...)
-	if !ok || inner.way == fix.ByReceiver || inner.Param >= len(n.Args) {
-		return handleParam{}, false
-	}
-	at, ok := HandleParamOf(prog, f, n.Args[inner.Param], active...)
-	if inner.way == fix.ByContext {
-		at.way = fix.ByContext
-	}
-	return at, ok
 }

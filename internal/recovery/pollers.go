@@ -136,23 +136,6 @@ func marksRows(e *ir.Effect) bool {
 	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == lower.OutboxMark || e.Op == catalog.Conditional)
 }
 
-// resolveSQLAlong resolves a statement whose text is passed down path. It also
-// returns the length of the prefix that ends at the call supplying the text.
-func resolveSQLAlong(path []ir.Call, e ir.Effect) ([]ir.Effect, int) {
-	text := e.SQLParam
-	for i := len(path) - 2; i >= 0 && text != nil && text.Kind == ir.ValueParam; i-- {
-		caller := path[i].Node
-		if text.Index >= len(caller.Args) {
-			break
-		}
-		if text = caller.Args[text.Index]; text != nil && text.Kind == ir.ValueSQL {
-			e.Data = ir.Operands{Params: caller.SQLArgs()}
-			return lower.EffectsOfSQL(path[len(path)-1].Node, &e, text.Name), i + 1
-		}
-	}
-	return []ir.Effect{e}, len(path)
-}
-
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
 // safe only if its filter is known to select the row. A poller that marks nothing must
 // select exactly the pending state that was written.

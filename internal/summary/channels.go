@@ -6,36 +6,25 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // ChannelKey returns the location key of the field or global that holds the channel
 // v, or "".
 func ChannelKey(v *ir.Value) string {
-	for v != nil {
-		switch v.Kind {
-		case ir.ValueGlobal:
-			return v.Name
-		case ir.ValueField:
-			if v.Name == "[]" || v.Name == "<-" {
-				v = v.Of[0]
-				continue
-			}
-			return v.Owner + "." + v.Name
-		}
+	if v = v.Unwrap(); v == nil || v.Kind != ir.ValueGlobal && v.Kind != ir.ValueField {
 		return ""
 	}
-	return ""
+	return v.LocationKey("")
 }
 
 // ChannelPublishes reports whether values sent on channel v reach a broker, because
 // it belongs to a client or one of its receivers publishes.
 func (p *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
-	if v != nil && v.Kind == ir.ValueCall && v.Index < len(f.Nodes) {
-		if n := f.Nodes[v.Index]; n != nil {
-			return p.returnsPublishChannel(n, map[*ir.Node]bool{})
-		}
-	}
-	return p.channels[ChannelKey(v)]
+	return slices.ContainsFunc(p.values.DefinitionsIn(f, v, valueflow.Search{}), func(d valueflow.Definition) bool {
+		n := d.Call().Node
+		return n != nil && n.Entry != nil && n.Entry.Kind == catalog.PublishChannel || !d.InContext && p.channels[ChannelKey(d.Value)]
+	})
 }
 
 // ChannelHasNoEffect reports whether channel v has known receivers and none of them
@@ -55,28 +44,6 @@ func (p *Table) HasDurableReader(n *ir.Node) bool {
 	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
 		return p.AnyReaches(readers[ChannelKey(v)], ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts)
 	})
-}
-
-func (p *Table) returnsPublishChannel(n *ir.Node, seen map[*ir.Node]bool) bool {
-	if n.Entry != nil {
-		return n.Entry.Kind == catalog.PublishChannel
-	}
-	if seen[n] {
-		return false
-	}
-	seen[n] = true
-	for _, s := range p.calls.Resolve(n).Symbols {
-		f := p.prog.Funcs[s]
-		for _, r := range f.Returns {
-			if r.Kind == ir.ValueCall && r.Index < len(f.Nodes) && p.returnsPublishChannel(f.Nodes[r.Index], seen) {
-				return true
-			}
-			if k := ChannelKey(r); k != "" && p.channels[k] {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // markChannels records the receivers of each channel and finds the channels whose

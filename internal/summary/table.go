@@ -6,13 +6,15 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/valueflow"
 )
 
 // A Table holds the transitive effects of each function of a program.
 // It is read-only.
 type Table struct {
-	prog  *ir.Program
-	calls *callgraph.Graph
+	prog   *ir.Program
+	calls  *callgraph.Graph
+	values *valueflow.Resolver
 
 	reach     map[string]ir.Kinds // by function
 	relevant  map[string]bool     // by function
@@ -43,6 +45,7 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	p := &Table{
 		prog:        prog,
 		calls:       linker.Graph(),
+		values:      valueflow.NewResolver(prog, linker.Graph()),
 		reach:       map[string]ir.Kinds{},
 		relevant:    map[string]bool{},
 		sqlParams:   map[string]map[int]bool{},

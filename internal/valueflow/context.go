@@ -1,8 +1,6 @@
 package valueflow
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -104,21 +102,7 @@ func (c *frame) binding(v *ir.Value) (*ir.Value, *frame) {
 	if up == nil {
 		return nil, nil
 	}
-	isClosure := func(x *ir.Value) bool {
-		return x != nil && x.Kind == ir.ValueClosure && x.Name == c.f.Symbol && v.Index < len(x.Of)
-	}
-	for _, n := range up.f.Nodes {
-		if n == nil {
-			continue
-		}
-		if isClosure(n.Dynamic) {
-			return n.Dynamic.Of[v.Index], up
-		}
-		if i := slices.IndexFunc(n.Args, isClosure); i >= 0 {
-			return n.Args[i].Of[v.Index], up
-		}
-	}
-	return nil, nil
+	return capturedValue(up.f, c.f, v.Index), up
 }
 
 // framedLineage is a lineage together with the frame that it belongs to.

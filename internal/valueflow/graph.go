@@ -10,12 +10,9 @@ import (
 // A Graph is the interprocedural view of a program on which value queries run.
 // It holds the summaries that all tracers share, and is safe for concurrent use.
 type Graph struct {
-	prog     *ir.Program
-	calls    *callgraph.Graph
+	*Resolver
 	summary  Effects
 	handlers Handlers
-	// sites returns the call sites of each function.
-	sites func() map[string][]ir.Call
 
 	mu        sync.Mutex // guards the following fields
 	frames    map[frame]*frame
@@ -51,27 +48,15 @@ type Handlers interface {
 
 // NewGraph returns the value-flow graph of prog.
 func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects Effects, handlers Handlers) *Graph {
-	g := &Graph{prog: prog, calls: calls, summary: effects, handlers: handlers, reads: map[Read]*markedRead{}, frames: map[frame]*frame{}, summaries: map[summaryKey]*flow{}}
-	g.sites = sync.OnceValue(g.indexSites)
-	return g
+	return &Graph{Resolver: NewResolver(prog, calls), summary: effects, handlers: handlers, reads: map[Read]*markedRead{}, frames: map[frame]*frame{}, summaries: map[summaryKey]*flow{}}
 }
 
 // Seal declares that all handlers are known, so that the tracers created from now on
 // can share all of their results.
 func (g *Graph) Seal() { g.answers = map[bool]*answers{false: newAnswers(), true: newAnswers()} }
 
-func (g *Graph) indexSites() map[string][]ir.Call {
-	sites := map[string][]ir.Call{}
-	for _, symbol := range g.prog.Order {
-		f := g.prog.Funcs[symbol]
-		for n := range f.Calls() {
-			for _, callee := range g.calls.PossibleCallees(f, n) {
-				sites[callee] = append(sites[callee], ir.Call{Func: f, Node: n})
-			}
-		}
-	}
-	return sites
-}
-
 // Summary returns the effect summaries of the traced program.
 func (a *Tracer) Summary() Effects { return a.graph.summary }
+
+// Resolver returns the resolver of the traced program.
+func (a *Tracer) Resolver() *Resolver { return a.graph.Resolver }
