@@ -12,6 +12,11 @@
 // walk enters a callee for its results and returns to the same call for its
 // parameters. It ends at constants, allocations, operators and library calls.
 //
+// The callees of a function value or interface method are found by a nested query for
+// that value. The parameters of a function literal are found by following the literal
+// forwards to its calls. If either search is incomplete, the call or parameter is a
+// definition.
+//
 // Where the struct that holds a field is out of sight, as a receiver is, the walk
 // continues at every store to that field in the program. Globals work the same
 // way. From there on, a parameter stands for the arguments of all callers.

@@ -27,6 +27,8 @@ type Index struct {
 	invokes   map[ssax.MethodKey][]invocation
 	escaped   map[*ssa.Function]bool // used as a value
 	closures  map[*ssa.Function]*ssa.MakeClosure
+	// literalUses holds the uses of each function literal that captures nothing.
+	literalUses map[*ssa.Function][]ssa.Instruction
 }
 
 // An invocation is an interface call and the package that contains it, if any.
@@ -70,6 +72,7 @@ func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibrary
 		invokes:       map[ssax.MethodKey][]invocation{},
 		escaped:       map[*ssa.Function]bool{},
 		closures:      map[*ssa.Function]*ssa.MakeClosure{},
+		literalUses:   map[*ssa.Function][]ssa.Instruction{},
 	}
 	seen := map[*ssa.Function]bool{}
 	var operands []*ssa.Value
@@ -89,6 +92,9 @@ func NewIndex(funcs []*ssa.Function, analyzed map[*types.Package]bool, isLibrary
 					case *ssa.Function:
 						queue = append(queue, v)
 						ix.escaped[v] = ix.escaped[v] || escapes(v, instr)
+						if v.Parent() != nil && len(v.FreeVars) == 0 {
+							ix.literalUses[v] = append(ix.literalUses[v], instr)
+						}
 					}
 				}
 			}
@@ -145,6 +151,11 @@ func mayBeWritten(addr ssa.Value) bool {
 		}
 		return true
 	})
+}
+
+func isSlice(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Slice)
+	return ok
 }
 
 func isReference(t types.Type) bool {

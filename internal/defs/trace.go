@@ -5,6 +5,7 @@ import (
 	"go/types"
 	"maps"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
@@ -25,7 +26,8 @@ type Value struct {
 }
 
 type frame struct {
-	call   ssa.CallInstruction
+	call ssa.CallInstruction
+	callee
 	caller *frame
 }
 
@@ -103,7 +105,7 @@ func (t *Tracer) TraceTo(v Value, fn *ssa.Function) Result { return t.run(v, nil
 func (t *Tracer) Contents(v Value) Result { return t.run(v, everyMember, nil) }
 
 func (t *Tracer) run(v Value, p *path, stop *ssa.Function) Result {
-	w := walk{Tracer: t, stop: stop, seen: map[state]bool{}}
+	w := walk{Tracer: t, stop: stop, seen: map[state]bool{}, steps: new(0), calleeSteps: new(0)}
 	w.visit(v, p)
 	return w.Result
 }
@@ -130,6 +132,11 @@ type walk struct {
 	Result
 	stop *ssa.Function
 	seen map[state]bool
+	// steps counts the values that the walk has visited, and calleeSteps those that it has
+	// visited to resolve calls.
+	steps, calleeSteps *int
+	// findsTypes reports whether a conversion to an interface is a definition.
+	findsTypes bool
 }
 
 type state struct {
@@ -143,15 +150,20 @@ func (w *walk) enter(s state) bool {
 	if w.seen[s] {
 		return false
 	}
-	if len(w.seen) >= limit.DefinitionSteps.Max() {
-		if !w.Incomplete {
-			w.onLimit()
-		}
+	if !w.spend(w.steps) {
 		w.Incomplete = true
 		return false
 	}
 	w.seen[s] = true
 	return true
+}
+
+// spend counts a step and reports whether it is within the limit.
+func (w *walk) spend(steps *int) bool {
+	if *steps++; *steps == limit.DefinitionSteps.Max()+1 {
+		w.onLimit()
+	}
+	return *steps <= limit.DefinitionSteps.Max()
 }
 
 // visit collects the definitions of the part of v that p selects.
@@ -164,7 +176,9 @@ func (w *walk) visit(v Value, p *path) {
 		return
 	}
 	switch x := v.SSA.(type) {
-	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.MakeInterface, *ssa.Convert, *ssa.TypeAssert:
+	case *ssa.MakeInterface:
+		w.visitIf(!w.findsTypes || p != nil, v, x.X, p)
+	case *ssa.ChangeType, *ssa.ChangeInterface, *ssa.Convert, *ssa.TypeAssert:
 		w.visit(v.With(*x.(ssa.Instruction).Operands(nil)[0]), p)
 	case *ssa.Phi:
 		for _, edge := range x.Edges {
@@ -191,8 +205,8 @@ func (w *walk) visit(v Value, p *path) {
 	case *ssa.Parameter:
 		w.parameter(v, x, p)
 	case *ssa.FreeVar:
-		if m := w.index.closures[x.Parent()]; m != nil {
-			w.visit(v.With(m.Bindings[slices.Index(x.Parent().FreeVars, x)]), p)
+		if m, ok := w.closure(v, x.Parent()); ok {
+			w.visit(m.With(m.SSA.(*ssa.MakeClosure).Bindings[slices.Index(x.Parent().FreeVars, x)]), p)
 		} else {
 			w.define(v, p)
 		}
@@ -204,7 +218,7 @@ func (w *walk) visit(v Value, p *path) {
 	case *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
 		if p == nil || p == everyMember {
 			w.define(v, p)
-		} else if _, zero := x.(*ssa.Const); zero {
+		} else if _, zero := x.(*ssa.Const); zero && !isSlice(x.Type()) { // a nil slice has no element to read
 			w.Zero = true
 		}
 	default:
@@ -295,17 +309,22 @@ func (w *walk) result(v Value, call *ssa.Call, index int, p *path) {
 		}
 		return
 	}
-	fn := w.index.body(&call.Call)
-	if fn == nil || v.entered(call) { // recursion is not followed
+	var callees []callee
+	if !v.entered(call) { // recursion is not followed
+		v, callees = w.calleesInAnyCall(v, &call.Call)
+	}
+	if len(callees) == 0 {
 		if index == 0 {
 			v.SSA = call
 		}
 		w.define(v, p)
 		return
 	}
-	for _, block := range fn.Blocks {
-		if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && !isPlaceholder(ret, index) {
-			w.visit(w.inCallee(v, call, ret.Results[index]), p)
+	for _, c := range callees {
+		for _, block := range c.fn.Blocks {
+			if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && !isPlaceholder(ret, index) {
+				w.visit(w.inCallee(v, call, c, ret.Results[index]), p)
+			}
 		}
 	}
 }
@@ -317,15 +336,26 @@ func isPlaceholder(ret *ssa.Return, index int) bool {
 	return ok && ssax.IsZero(c) && ssax.IsError(err.Type()) && !ssax.IsNil(err)
 }
 
-// inCallee returns x in the context of call, which is made in the context of v.
-func (w *walk) inCallee(v Value, call ssa.CallInstruction, x ssa.Value) Value {
-	return Value{x, intern(w.frames, frame{call, v.frame}), v.Shared}
+// inCallee returns x, a value of c, in the context of call, which is made in the context of v.
+func (w *walk) inCallee(v Value, call ssa.CallInstruction, c callee, x ssa.Value) Value {
+	return Value{x, intern(w.frames, frame{call, c, v.frame}), v.Shared}
+}
+
+// closure returns the expression that binds the captured variables of fn in the context of v.
+func (w *walk) closure(v Value, fn *ssa.Function) (Value, bool) {
+	for f := v.frame; f != nil; f = f.caller {
+		if f.fn == fn && f.closure.SSA != nil {
+			return f.closure, true
+		}
+	}
+	m := w.index.closures[fn]
+	return v.With(m), m != nil
 }
 
 // argument returns the argument for param if the context of v determines the call.
 func (w *walk) argument(v Value, param *ssa.Parameter) (Value, bool) {
 	for f := v.frame; f != nil; f = f.caller {
-		if f.call.Common().StaticCallee() == param.Parent() {
+		if f.fn == param.Parent() {
 			return Value{ArgumentOf(f.call, param), f.caller, v.Shared}, true
 		}
 	}
@@ -345,8 +375,14 @@ func (w *walk) parameter(v Value, param *ssa.Parameter, p *path) {
 		w.visit(arg, p)
 		return
 	}
+	if calls := w.callbackCalls(v, param.Parent()); len(calls) > 0 {
+		for _, c := range calls {
+			w.visit(c.at.With(ArgumentOf(c.call, param)), p)
+		}
+		return
+	}
 	w.Unbound = w.Unbound || !v.Shared
-	if !v.Shared || p != nil && w.index.owns(p.field) {
+	if !v.Shared && (p == nil || p == everyMember) || p != nil && w.index.owns(p.field) {
 		w.define(v, p)
 		return
 	}
@@ -400,7 +436,7 @@ func (w *walk) global(g *ssa.Global, p *path) {
 	assigned, initialized := false, false
 	for _, use := range w.index.globals[g] {
 		if s, ok := use.(*ssa.Store); ok && s.Addr == g {
-			assigned, initialized = true, initialized || s.Parent().Name() == "init"
+			assigned, initialized = true, initialized || runsAtStartup(s)
 		}
 	}
 	if !assigned { // embedded, set by the linker, built in place or declared elsewhere
@@ -408,6 +444,13 @@ func (w *walk) global(g *ssa.Global, p *path) {
 	}
 	w.Zero = w.Zero || assigned && !initialized
 	w.stores(InAnyCall(g), p)
+}
+
+// runsAtStartup reports whether instr is in the initializer of a variable, or at the start of
+// an init function.
+func runsAtStartup(instr ssa.Instruction) bool {
+	name := instr.Parent().Name()
+	return name == "init" || strings.HasPrefix(name, "init#") && instr.Block().Index == 0
 }
 
 // stores follows the reference v forwards, and visits the values that are stored in
@@ -469,7 +512,7 @@ func (w *walk) calleeStores(v Value, call ssa.CallInstruction, p *path) {
 	}
 	c := call.Common()
 	if fn, i := w.index.body(c), slices.Index(c.Args, v.SSA); fn != nil && i >= 0 {
-		if param := w.inCallee(v, call, fn.Params[i]); !v.entered(call) && w.enter(state{param, p, true}) {
+		if param := w.inCallee(v, call, callee{fn: fn}, fn.Params[i]); !v.entered(call) && w.enter(state{param, p, true}) {
 			w.stores(param, p)
 		}
 		return

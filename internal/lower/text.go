@@ -146,6 +146,9 @@ func (ev *textEvaluator) definition(def defs.Value) ir.Text {
 		}
 	case *ssa.Parameter:
 		t = ir.Text{{Unknown: true, Func: ssax.FuncSymbol(x.Parent()), Param: slices.Index(x.Parent().Params, x)}}
+		if _, basic := x.Type().Underlying().(*types.Basic); !basic { // a pointer or an interface, for which callers record no text
+			t = ev.text(defs.InAnyCall(x))
+		}
 	case *ssa.Global:
 		t = ev.syntax.embedded(x, "")
 	case *ssa.Call:
