@@ -50,6 +50,8 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 		case *ssa.Store:
 			if r.Val == v {
 				d.addVariadicMutations(r, out)
+			} else if _, param := v.(*ssa.Parameter); param {
+				out.Add(d.of(r.Val))
 			}
 		case *ssa.MakeClosure:
 			d.addClosureMutations(r, v, out)

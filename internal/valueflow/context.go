@@ -158,10 +158,23 @@ func (a *Tracer) bind(c *frame, in input) (framedLineage, bool) {
 		if parent := c.find(in.f.Parent); parent != nil {
 			return captured(parent, in), true
 		}
+		if in.f == c.f && c.caller != nil && c.caller.bindsOnce(in.f) {
+			return captured(c.caller, in), true
+		}
 	} else if in.f == c.f {
 		return a.argument(c, in.ref)
 	}
 	return framedLineage{}, false
+}
+
+// bindsOnce reports whether c has exactly one expression for the method value f, which
+// has no enclosing function.
+func (c *frame) bindsOnce(f *ir.Func) bool {
+	count := 0
+	for _, closure := range c.f.Closures {
+		count += ir.Btoi(closure.Symbol == f.Symbol)
+	}
+	return count == 1
 }
 
 // captured returns the value that parent binds to a captured variable of its closure.
