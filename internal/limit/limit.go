@@ -73,9 +73,6 @@ const (
 	// Handler discovery.
 	Endpoints
 
-	// Recovery.
-	LoopHelpers
-
 	// Annotations.
 	AnnotatedStatements
 
@@ -157,8 +154,6 @@ var table = [count]struct {
 	TraceSteps: {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
 
 	Endpoints: {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
-
-	LoopHelpers: {"loop-helpers", 1, NarrowsSearch, "functions with other effects between a loop and a statement that is always its own"},
 
 	AnnotatedStatements: {"annotated-statements", 4, NarrowsSearch, "statements that annotations describe for a method"},
 

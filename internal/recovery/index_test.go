@@ -42,14 +42,16 @@ func start() { time.Sleep(1); once() }
 }
 
 func TestPollerMarksThroughSharedHelpers(t *testing.T) {
-	for mark, want := range map[string]int{`set(id, "done")`: 1, "cleanUp(id)": 0} {
+	for mark, want := range map[string]int{"setNote(id)": 1, "finish(id)": 1, "annotate(id)": 0} {
 		p := enginetest.Build(t, `
-func set(id int, status string) { db.Exec("UPDATE jobs SET status = $1 WHERE id = $2", status, id) }
-func finish(id int) { set(id, "done") }
-func abort(id int) { set(id, "failed") }
-func cleanUp(id int) { abort(id); finish(id) }
+func setStatus(id int) { db.Exec("UPDATE jobs SET status = 'done' WHERE id = $1", id) }
+func setNote(id int) { db.Exec("UPDATE jobs SET note = 'seen' WHERE id = $1", id) }
+func bill(id int) { db.Exec("INSERT INTO invoices (job) VALUES ($1)", id) }
+func annotate(id int) { bill(id); setNote(id) }
+func settle(id int) { bill(id); setStatus(id) }
+func finish(id int) { bill(id); settle(id) }
 func run(id int) {
-	if ch.Publish("", "q", false, false, amqp.Publishing{}) != nil { cleanUp(id) }
+	ch.Publish("", "q", false, false, amqp.Publishing{})
 	`+mark+`
 }
 func poll() {
@@ -62,6 +64,31 @@ func poll() {
 	}
 }
 
+func TestPollerReadsThroughHelpers(t *testing.T) {
+	for fetch, want := range map[string]int{"fill(&ids)": 1, "check()": 0} {
+		p := enginetest.Build(t, `
+func touch() { db.Exec("UPDATE workers SET seen = now()") }
+func list() (ids []int) {
+	rows, _ := db.Query("SELECT id FROM jobs WHERE NOT done")
+	for rows.Next() { var id int; rows.Scan(&id); ids = append(ids, id) }
+	return ids
+}
+func load() []int { touch(); return list() }
+func fill(ids *[]int) { touch(); *ids = load() }
+func check() { touch(); println(len(list())) }
+func poll(ids []int) {
+	`+fetch+`
+	for _, id := range ids {
+		ch.Publish("", "q", false, false, amqp.Publishing{})
+		db.Exec("UPDATE jobs SET done = true WHERE id = $1", id)
+	}
+}`)
+		if got := len(p.Recovery.Pollers("jobs")); got != want {
+			t.Errorf("%s: got %d pollers, want %d", fetch, got, want)
+		}
+	}
+}
+
 func TestPollerLoopInCaller(t *testing.T) {
 	p := enginetest.Build(t, `
 func next() {
@@ -70,7 +97,8 @@ func next() {
 	ch.Publish("", "q", false, false, amqp.Publishing{})
 	db.Exec("UPDATE jobs SET done = true WHERE id = $1", id)
 }
-func loop() { for range time.Tick(1) { next() } }`)
+func tick() { db.Exec("UPDATE workers SET seen = now()"); next() }
+func loop() { for range time.Tick(1) { tick() } }`)
 	if got := p.Recovery.Pollers("jobs"); len(got) != 1 || got[0].Func.Name != "loop" {
 		t.Errorf("got %v, want the poller loop", got)
 	}

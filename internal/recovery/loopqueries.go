@@ -3,8 +3,11 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/store"
 )
 
 // rowSources returns the multi-row reads that supply rows to the given calls of f.
@@ -18,35 +21,48 @@ func (p *Index) rowSources(f *ir.Func, nodes []*ir.Node) []Query {
 	return reads
 }
 
-// suppliesRows reports whether a loop that calls the first function of path works on
-// the rows that the last call reads: the read is in a helper of the loop, or every
-// function in between returns the result of its callee.
+// suppliesRows reports whether the caller of the first function of path gets the rows that
+// the last call reads. Each function in between must hand them back, or be a mere wrapper.
 func (p *Index) suppliesRows(path []ir.Call) bool {
-	return p.helpersOn(path) <= limit.LoopHelpers.Max() || !slices.ContainsFunc(path[:len(path)-1], func(c ir.Call) bool {
-		return p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) || !returnsResultOf(c)
+	return !slices.ContainsFunc(path[:max(len(path)-1, 0)], func(c ir.Call) bool {
+		return !p.isWrapper(c) && (p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) || !handsBack(c))
 	})
 }
 
-// returnsResultOf reports whether the data that the function of c returns depends on c.
-func returnsResultOf(c ir.Call) bool {
-	for i, o := range c.Func.ResultLineage {
-		if i != c.Func.ErrResult && o.DependsOnCall(c.Node.ID) {
+// runsOnce reports whether no call of path is in a loop or starts a goroutine, so that a
+// loop around the first function is the one that repeats the last call.
+func runsOnce(path []ir.Call) bool {
+	return !slices.ContainsFunc(path, func(c ir.Call) bool { return c.Node.InLoop || c.Node.Kind == ir.NodeGo })
+}
+
+// handsBack reports whether the output of c leaves its function in a result, or through a
+// parameter or captured variable.
+func handsBack(c ir.Call) bool {
+	isOutput := func(r ir.LineageRef) bool {
+		if r.Kind == ir.RefCapture {
+			return paths.UsesClosure(c.Node, c.Func.Closures[r.Index].Symbol)
+		}
+		return r.Index == c.Node.ID && (r.Kind == ir.RefCall || r.Kind == ir.RefMutation)
+	}
+	for i, o := range slices.Concat(c.Func.ResultLineage, c.Func.ParamWrites, c.Func.FreeWrites) {
+		isError := i == c.Func.ErrResult && i < len(c.Func.ResultLineage)
+		if o != nil && !isError && slices.ContainsFunc(o.Flatten().Refs, isOutput) {
 			return true
 		}
 	}
 	return false
 }
 
-// marks reports whether nodes mark the rows of table. An update below several layers of
-// work counts only if it is their sole write. Otherwise it is more likely part of the work
-// than a record that the work is done.
-func (p *Index) marks(r *Relay, nodes []*ir.Node, table string, isMark func(*ir.Effect) bool) bool {
+// marks reports whether nodes mark the rows that reads select from table. An update inside
+// another operation is more likely part of the work than a record that the work is done. It
+// counts only if it is the sole write, or changes which rows are selected.
+func (p *Index) marks(r *Relay, nodes []*ir.Node, table string, reads []Query, isMark func(*ir.Effect) bool) bool {
+	isOperation := func(c ir.Call) bool { return !p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) && !p.isWrapper(c) }
 	marked, writes := false, 0
-	isNear := func(path []ir.Call) bool { return p.helpersOn(path[1:]) <= limit.LoopHelpers.Max() }
-	for q := range p.effectsAlong(r.Func, nodes, func(path []ir.Call) bool { return writes < 2 || isNear(path) }) {
+	for q := range p.effectsOf(r.Func, nodes...) {
 		writes += ir.Btoi(ir.KindOf(q.Effect) == ir.Writes)
 		if isMark(q.Effect) && slices.Contains(q.Effect.TableNames(), table) {
-			if marked = true; isNear(q.Path) {
+			if marked = true; !slices.ContainsFunc(q.Path[:len(q.Path)-1], isOperation) || changesFilter(q.Effect, reads) {
 				return true
 			}
 		}
@@ -54,13 +70,19 @@ func (p *Index) marks(r *Relay, nodes []*ir.Node, table string, isMark func(*ir.
 	return marked && writes == 1
 }
 
-// helpersOn counts the functions on path, except the last, that have effects besides
-// their call on it. The others are only wrappers.
-func (p *Index) helpersOn(path []ir.Call) int {
-	count := 0
+// changesFilter reports whether write deletes rows, or sets a column that one of reads tests.
+func changesFilter(write *ir.Effect, reads []Query) bool {
+	set, _ := write.Columns()
+	return write.Op == catalog.Delete || slices.ContainsFunc(reads, func(r Query) bool {
+		tested, _ := store.Conditions(r.Effect)
+		return slices.ContainsFunc(tested, func(c sqltext.Column) bool {
+			return slices.ContainsFunc(set, func(name string) bool { return store.SameColumn(name, c.Name) })
+		})
+	})
+}
+
+// isWrapper reports whether c is the only call of its function that has an effect.
+func (p *Index) isWrapper(c ir.Call) bool {
 	hasEffects := p.reaches(ir.Reads | ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal)
-	for _, c := range path[:max(len(path)-1, 0)] {
-		count += ir.Btoi(slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool { return n != c.Node && hasEffects(n) }))
-	}
-	return count
+	return !slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool { return n != c.Node && hasEffects(n) })
 }

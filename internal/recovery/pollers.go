@@ -57,7 +57,7 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	reads := map[string][]Query{}
 	for _, s := range r.Reads {
-		if (s.Many && under(s, outside) || s.Effect.SkipLocked && under(s, inside)) && p.suppliesRows(s.Path[1:]) {
+		if s.Many && under(s, outside) && p.suppliesRows(s.Path[1:]) || s.Effect.SkipLocked && under(s, inside) && runsOnce(s.Path[1:]) {
 			for _, t := range s.Effect.TableNames() {
 				reads[t] = append(reads[t], s.Query)
 			}
@@ -65,8 +65,8 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	for t, found := range reads {
 		list := index.resent
-		if p.marks(r, inside[first:], t, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
-			p.marks(r, nodesAfter(outside, inside), t, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
+		if p.marks(r, inside[first:], t, found, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
+			p.marks(r, nodesAfter(outside, inside), t, found, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
 			list = index.polled
 		}
 		list[t] = append(list[t], Poller{r.Func, found})

@@ -60,13 +60,14 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 		}
 		m, seen := marks[id], map[*ir.Func]bool{}
 		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
+		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || read.Effect.SkipLocked && runsOnce(path) }
 		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
 			path := queue[0]
 			f := path[0].Func
 			// Above a complete relay, only the loop that drives it is of interest.
 			drives := len(path) > len(read.Path) && complete(path[1].Func)
 			sends, marking := !drives && g.sends.beside(path[0]), !drives && m.in(f)
-			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(loopHeads(f)) > 0 && p.suppliesRows(path[1:]) {
+			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(loopHeads(f)) > 0 && feeds(path[1:]) {
 				r := found[key{f, read.Table.Name}]
 				if r == nil {
 					r = p.newRelay(f, read.Table, m)
@@ -76,7 +77,7 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 				r.sends, r.marks = r.sends || sends, r.marks || marking
 				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
 			}
-			if seen[f] || complete(f) && !p.suppliesRows(path) {
+			if seen[f] || complete(f) && !feeds(path) {
 				continue
 			}
 			seen[f] = true
