@@ -103,3 +103,18 @@ func loop() { for range time.Tick(1) { tick() } }`)
 		t.Errorf("got %v, want the poller loop", got)
 	}
 }
+
+func TestFirstRunBeforeTimerLoop(t *testing.T) {
+	p := enginetest.Build(t, `
+func expire() {
+	var id int
+	rows, _ := db.Query("SELECT id FROM jobs WHERE NOT done")
+	rows.Scan(&id)
+	ch.Publish("", "q", false, false, amqp.Publishing{})
+	db.Exec("UPDATE jobs SET done = true WHERE id = $1", id)
+}
+func loop() { expire(); for range time.Tick(1) { expire() } }`)
+	if got := p.Recovery.Pollers("jobs"); len(got) != 0 {
+		t.Errorf("got %v, but the loop does not process the rows of the first run", got)
+	}
+}

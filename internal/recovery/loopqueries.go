@@ -22,11 +22,15 @@ func (p *Index) rowSources(f *ir.Func, nodes []*ir.Node) []Query {
 }
 
 // suppliesRows reports whether the caller of the first function of path gets the rows that
-// the last call reads. Each function in between must hand them back, or be a mere wrapper.
+// the last call reads. Each function in between must hand them back or be a mere wrapper.
+// One that publishes works on the rows itself.
 func (p *Index) suppliesRows(path []ir.Call) bool {
-	return !slices.ContainsFunc(path[:max(len(path)-1, 0)], func(c ir.Call) bool {
-		return !p.isWrapper(c) && (p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) || !handsBack(c))
-	})
+	for i, c := range path {
+		if p.prog.Summary.Reach(c.Func.Symbol).Has(ir.Publishes) || i+1 < len(path) && !p.isWrapper(c) && !handsBack(c) {
+			return false
+		}
+	}
+	return true
 }
 
 // runsOnce reports whether no call of path is in a loop or starts a goroutine, so that a
