@@ -7,7 +7,6 @@ import (
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -90,21 +89,12 @@ func (p *Linker) scanAdapter(v ssa.Value) {
 func AdapterKey(pkg, method string) string { return "adapted " + pkg + "." + method }
 
 // holdsFunc reports whether t is a function type or a slice or map of functions.
-// The search is bounded because types can be recursive.
 func holdsFunc(t types.Type) bool {
-	for range limit.FuncContainerDepth.Max() {
-		switch u := t.Underlying().(type) {
-		case *types.Signature:
-			return true
-		case *types.Slice:
-			t = u.Elem()
-		case *types.Map:
-			t = u.Elem()
-		default:
-			return false
-		}
+	if isContainer(t) {
+		t = ssax.ElementType(t)
 	}
-	return false
+	_, ok := t.Underlying().(*types.Signature)
+	return ok
 }
 
 // isCallable reports whether the values of type t decide the callees of some

@@ -7,7 +7,6 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -153,6 +152,14 @@ func mayBeWritten(addr ssa.Value) bool {
 	})
 }
 
+func isScalar(t types.Type) bool {
+	switch t.Underlying().(type) {
+	case *types.Basic, *types.Signature:
+		return true
+	}
+	return false
+}
+
 func isSlice(t types.Type) bool {
 	_, ok := t.Underlying().(*types.Slice)
 	return ok
@@ -203,12 +210,7 @@ func exposesToReflection(m *ssa.MakeInterface) bool {
 
 // addReflected marks the exported fields that are reachable from t.
 func (ix *Index) addReflected(t types.Type) {
-	for range limit.TypeNesting.Max() {
-		if container, ok := t.Underlying().(interface{ Elem() types.Type }); ok {
-			t = container.Elem()
-		}
-	}
-	if s, ok := t.Underlying().(*types.Struct); ok {
+	if s, ok := ssax.ElementType(t).Underlying().(*types.Struct); ok {
 		for f := range s.Fields() {
 			if (f.Exported() || f.Embedded()) && !ix.reflected[f.Origin()] {
 				ix.reflected[f.Origin()] = true

@@ -249,7 +249,7 @@ func namedStrings(path []*pointsto.Call, rule *heuristic.Rule) []string {
 		eachColumn(c, func(name string, v *pointsto.Set) { visit(name, v, 0) })
 		for i, arg := range c.Args {
 			if len(out) == 0 {
-				visit(c.Param(i).Name(), arg, limit.EmbeddingDepth.Max())
+				visit(c.Param(i).Name(), arg, limit.PayloadDepth.Max())
 			}
 		}
 		if len(out) > 0 {

@@ -35,7 +35,6 @@ const (
 	OriginSteps
 	DefinitionSteps
 	QueryVariants
-	QueryHelperDepth
 	TextAlternatives
 	TextBytes
 	TextSteps
@@ -46,16 +45,11 @@ const (
 	ModuleContextWork
 	QueryChain
 	KeyCallers
-	SquirrelNesting
-	DocumentDepth
 	TableHints
 	DDLBytes
 
 	// Precision of the IR. These apply uniformly to types and constants, so
 	// lowering does not record them.
-	TypeNesting
-	HandleNesting
-	EmbeddingDepth
 	HandleMethods
 	FieldDepth
 	ConstLength
@@ -65,7 +59,6 @@ const (
 	// Call graph.
 	Implementations
 	IndirectCallees
-	FuncContainerDepth
 
 	// Value flow.
 	TraceSteps
@@ -80,6 +73,8 @@ const (
 	SignatureNesting
 	PrintedValueNesting
 	FixFieldDepth
+	SettingPath
+	PayloadDepth
 
 	// Path walk.
 	CallDepth
@@ -122,7 +117,6 @@ var table = [count]struct {
 	OriginSteps:          {"origin-steps", 1000, NarrowsSearch, "SSA values visited for the arguments of one call"},
 	DefinitionSteps:      {"definition-steps", 200, NarrowsSearch, "SSA values visited for the definitions of one value"},
 	QueryVariants:        {"query-variants", 128, LosesValues, "callers for which a query helper is analyzed"},
-	QueryHelperDepth:     {"query-helper-depth", 3, NarrowsSearch, "nested helpers that pass on a part of a query"},
 	TextAlternatives:     {"text-alternatives", 32, NarrowsSearch, "possible values of a string"},
 	TextBytes:            {"text-bytes", 1 << 16, NarrowsSearch, "bytes in a computed or embedded string"},
 	TextSteps:            {"text-steps", 100, NarrowsSearch, "operations that build one string"},
@@ -133,23 +127,17 @@ var table = [count]struct {
 	ModuleContextWork:    {"module-context-work", 1500000, NarrowsSearch, "instructions in all calling contexts of a module"},
 	QueryChain:           {"query-chain", 64, LosesValues, "calls in a query-builder chain"},
 	KeyCallers:           {"key-callers", 400, NarrowsSearch, "calls examined for the ordering key of one publish"},
-	SquirrelNesting:      {"squirrel-nesting", 4, LosesValues, "nested squirrel conditions"},
-	DocumentDepth:        {"document-depth", 5, NarrowsSearch, "nested documents in a filter or update"},
 	TableHints:           {"table-hints", 12, NarrowsSearch, "candidate table names of a call"},
 	DDLBytes:             {"ddl-bytes", 1 << 20, NarrowsSearch, "bytes in a string literal that defines tables"},
 
-	TypeNesting:     {"type-nesting", 4, NarrowsSearch, "pointer, slice and array types around a named type"},
-	HandleNesting:   {"handle-nesting", 4, NarrowsSearch, "fields and elements between a type and a handle"},
-	EmbeddingDepth:  {"embedding-depth", 3, NarrowsSearch, "embedded structs in an entity or request type"},
 	HandleMethods:   {"handle-methods", 80, NarrowsSearch, "methods of an interface that stands for a database handle"},
 	FieldDepth:      {"field-depth", 3, NarrowsSearch, "nested fields whose dependences are kept apart"},
 	ConstLength:     {"const-length", 80, NarrowsSearch, "bytes in a retained string constant"},
 	NameLength:      {"name-length", 59, NarrowsSearch, "bytes in a string that may name a table or field"},
 	ExpressionSteps: {"expression-steps", 8, NarrowsSearch, "steps in an expression that a message quotes"},
 
-	Implementations:    {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
-	IndirectCallees:    {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
-	FuncContainerDepth: {"func-container-depth", 4, NarrowsSearch, "nested slices and maps around a function value"},
+	Implementations: {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
+	IndirectCallees: {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
 
 	TraceSteps: {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
 
@@ -160,6 +148,8 @@ var table = [count]struct {
 	SignatureNesting:    {"signature-nesting", 8, NarrowsSearch, "nested types in the hash of a method signature"},
 	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
+	SettingPath:         {"setting-path", 4, NarrowsSearch, "nested fields in a setting that the map looks up"},
+	PayloadDepth:        {"payload-depth", 3, NarrowsSearch, "nested fields that the map searches for the type of an event"},
 
 	CallDepth:           {"call-depth", 200, SkipsCode, "nested calls on a path"},
 	PathStates:          {"path-states", 256, SkipsCode, "distinct path states at a basic block"},

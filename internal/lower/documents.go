@@ -18,6 +18,11 @@ import (
 // operators, such as $set, and field names. assigned holds those below $set.
 func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
 	operator, outermost := "", 0 // the current top-level operator and its depth
+	type part struct {
+		v        defs.Value
+		operator string
+	}
+	seen := map[part]bool{}
 	var visit func(v defs.Value, isKey bool, depth int)
 	visit = func(v defs.Value, isKey bool, depth int) {
 		v.SSA = ssax.Unbox(v.SSA)
@@ -30,7 +35,8 @@ func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
 					assigned = append(assigned, s)
 				}
 			}
-		} else if q.isDocument(v.SSA, depth) && !q.limits.Exceeds(limit.DocumentDepth, depth, q.symbol) {
+		} else if q.isDocument(v.SSA, depth) && !seen[part{v, operator}] {
+			seen[part{v, operator}] = true
 			for _, m := range q.members(v) {
 				if m.Key.SSA != nil {
 					visit(m.Key, true, depth)

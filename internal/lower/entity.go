@@ -11,7 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
 
@@ -35,7 +34,7 @@ func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 		return nil
 	}
 	r := entityReader{tag: tag, out: &ir.Entity{}, named: map[string][]string{}}
-	r.read(t, limit.EmbeddingDepth.Max())
+	r.read(t)
 	if r.primary == nil && tag == "gorm" && r.hasID {
 		r.primary = []string{"ID"}
 	}
@@ -91,19 +90,8 @@ func structTagKey(library string) string {
 // entityType returns the struct type behind any pointers, slices and interface
 // conversion, or nil.
 func entityType(v ssa.Value) *types.Struct {
-	v = ssax.Unbox(v)
-	t := v.Type()
-	for range limit.TypeNesting.Max() {
-		switch u := t.Underlying().(type) {
-		case *types.Pointer:
-			t = u.Elem()
-		case *types.Slice:
-			t = u.Elem()
-		case *types.Struct:
-			return u
-		}
-	}
-	return nil
+	s, _ := ssax.ElementType(ssax.Unbox(v).Type()).Underlying().(*types.Struct)
+	return s
 }
 
 type entityReader struct {
@@ -115,15 +103,15 @@ type entityReader struct {
 	order   []string
 }
 
-func (r *entityReader) read(t *types.Struct, depth int) {
+func (r *entityReader) read(t *types.Struct) {
 	for i := range t.NumFields() {
 		f := t.Field(i)
 		tag := reflect.StructTag(t.Tag(i)).Get(r.tag)
 		if tag == "-" {
 			continue
 		}
-		if s, ok := f.Type().Underlying().(*types.Struct); ok && depth > 0 && (f.Embedded() || strings.Contains(tag, "embedded") || strings.Contains(tag, "inline")) {
-			r.read(s, depth-1)
+		if s, ok := f.Type().Underlying().(*types.Struct); ok && (f.Embedded() || strings.Contains(tag, "embedded") || strings.Contains(tag, "inline")) {
+			r.read(s)
 			continue
 		}
 		r.hasID = r.hasID || f.Name() == "ID"

@@ -206,7 +206,7 @@ func (b *funcBuilder) setEffects(n *ir.Node, c *ssa.CallCommon) {
 			fn = fn.Parent()
 		}
 		callers := b.defs.Callers(fn)
-		if wholeText && len(callers) > 1 || b.tracer.Bindings[fn] != nil || b.limits.Exceeds(limit.QueryHelperDepth, len(via)+1, b.symbol) {
+		if wholeText && len(callers) > 1 || b.tracer.Bindings[fn] != nil {
 			return
 		}
 		defer delete(b.tracer.Bindings, fn)

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -97,7 +96,7 @@ func (s *squirrelQuery) add(name string, args []ssa.Value) {
 	case "SetMap":
 		s.setMap(args[0])
 	case "Where":
-		s.where = append(s.where, s.condition(args[0], args[1:], limit.SquirrelNesting.Max()))
+		s.where = append(s.where, s.condition(args[0], args[1:]))
 	case "Suffix":
 		s.suffixes = append(s.suffixes, s.clause(args[0], args[1:]))
 	case "Prefix", "PrefixExpr", "SuffixExpr", "Options":
@@ -168,17 +167,17 @@ func (s *squirrelQuery) clause(text ssa.Value, args []ssa.Value) clausePart {
 
 // condition translates the argument of Where: a string, a map such as sq.Eq{"id":
 // id}, or a list of conditions.
-func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, depth int) clausePart {
+func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, enclosing ...ssa.Value) clausePart {
 	inner := stripConversions(v)
 	if isString(inner.Type()) {
 		return s.clause(v, args)
 	}
 	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}
 	op := squirrelOperator(inner.Type())
-	if list, ok := sliceLiteral(inner); ok && op == "" && !s.reader.limits.Exhausted(limit.SquirrelNesting, depth, s.reader.symbol) {
+	if list, ok := sliceLiteral(inner); ok && op == "" && !slices.Contains(enclosing, inner) {
 		out := clausePart{}
 		for _, x := range list {
-			out = out.and(s.condition(x, nil, depth-1))
+			out = out.and(s.condition(x, nil, append(enclosing, inner)...))
 		}
 		return out
 	}

@@ -186,7 +186,7 @@ func (c *Call) decodeSettings() {
 
 // addSetting adds to s the part of the configuration that sel selects from parent.
 func (p *Program) addSetting(s *Set, parent *Object, sel selector) {
-	if sel.name == "" || sel.typ == nil || len(parent.key.Path) > limit.TypeNesting.Max() {
+	if sel.name == "" || sel.typ == nil || len(parent.key.Path) > limit.SettingPath.Max() {
 		s.add(p.unknown)
 		return
 	}

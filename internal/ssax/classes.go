@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/generated"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/limit"
+	"github.com/deliverylint/deliverylint/internal/memo"
 )
 
 // Classifier assigns catalog classes, such as transaction, pool or message, to
@@ -18,12 +19,12 @@ import (
 type Classifier struct {
 	cat         *catalog.Catalog
 	memo        map[types.Type]catalog.Class
-	holdsHandle map[types.Type]bool // cache of MayHoldHandle
+	holdsHandle memo.Search[types.Type, bool] // cache of MayHoldHandle
 }
 
 // NewClassifier returns a classifier for the types in cat.
 func NewClassifier(cat *catalog.Catalog) *Classifier {
-	return &Classifier{cat: cat, memo: map[types.Type]catalog.Class{}, holdsHandle: map[types.Type]bool{}}
+	return &Classifier{cat: cat, memo: map[types.Type]catalog.Class{}}
 }
 
 // Of returns the class of t, or "" if it has none.
@@ -184,32 +185,15 @@ func IsTime(t types.Type) bool {
 // MayHoldHandle reports whether a value of type t can be or contain a handle,
 // channel or function.
 func (c *Classifier) MayHoldHandle(t types.Type) bool {
-	return c.mayHoldHandle(t, limit.HandleNesting.Max())
+	if p, ok := t.(*types.Pointer); ok { // pointer types are too many to cache
+		return c.MayHoldHandle(p.Elem())
+	}
+	return t != nil && c.holdsHandle.Visit(t, func() bool { return c.computeMayHoldHandle(t) })
 }
 
-func (c *Classifier) mayHoldHandle(t types.Type, depth int) bool {
-	if t == nil || depth == 0 {
-		return false
-	}
-	if p, ok := t.(*types.Pointer); ok {
-		return c.mayHoldHandle(p.Elem(), depth)
-	}
-	if got, ok := c.holdsHandle[t]; ok {
-		return got
-	}
-	c.holdsHandle[t] = false // cuts recursion
-	got := c.computeMayHoldHandle(t, depth)
-	if got || depth == limit.HandleNesting.Max() {
-		c.holdsHandle[t] = got
-	} else {
-		delete(c.holdsHandle, t)
-	}
-	return got
-}
-
-func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
+func (c *Classifier) computeMayHoldHandle(t types.Type) bool {
 	if t, ok := t.(*types.Tuple); ok { // a comma-ok result
-		return t.Len() > 0 && c.mayHoldHandle(t.At(0).Type(), depth)
+		return t.Len() > 0 && c.MayHoldHandle(t.At(0).Type())
 	}
 	if cl := c.Of(t); cl != "" && cl != catalog.Message {
 		return true
@@ -221,18 +205,12 @@ func (c *Classifier) computeMayHoldHandle(t types.Type, depth int) bool {
 	case *types.Signature, *types.Chan:
 		return true
 	case *types.Interface:
-		return !IsError(t) && (u.NumMethods() > 0 || depth == limit.HandleNesting.Max())
-	case *types.Pointer:
-		return c.mayHoldHandle(u.Elem(), depth)
-	case *types.Slice:
-		return c.mayHoldHandle(u.Elem(), depth-1)
-	case *types.Array:
-		return c.mayHoldHandle(u.Elem(), depth-1)
-	case *types.Map:
-		return c.mayHoldHandle(u.Elem(), depth-1)
+		return !IsError(t)
+	case interface{ Elem() types.Type }:
+		return c.MayHoldHandle(u.Elem())
 	case *types.Struct:
 		for f := range u.Fields() {
-			if c.mayHoldHandle(f.Type(), depth-1) {
+			if c.MayHoldHandle(f.Type()) {
 				return true
 			}
 		}

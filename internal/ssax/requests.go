@@ -8,7 +8,6 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/heuristic"
-	"github.com/deliverylint/deliverylint/internal/limit"
 )
 
 // IsReplyAddress reports whether one of the values is the reply address of a
@@ -27,16 +26,16 @@ func IsReplyAddress(to ...ssa.Value) bool {
 }
 
 // IsRequest reports whether values of a type are a request to a server, or embed one.
-func IsRequest(t types.Type) bool { return embedsRequest(t, limit.EmbeddingDepth.Max()) }
+func IsRequest(t types.Type) bool { return embedsRequest(t, nil) }
 
-func embedsRequest(t types.Type, depth int) bool {
+func embedsRequest(t types.Type, outer []*types.Named) bool {
 	n := NamedOf(t)
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
 	}
-	if s, ok := n.Underlying().(*types.Struct); ok && depth > 0 {
+	if s, ok := n.Underlying().(*types.Struct); ok && !slices.Contains(outer, n.Origin()) {
 		for f := range s.Fields() {
-			if f.Embedded() && embedsRequest(f.Type(), depth-1) {
+			if f.Embedded() && embedsRequest(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
 		}

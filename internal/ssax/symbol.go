@@ -2,6 +2,7 @@ package ssax
 
 import (
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -44,6 +45,20 @@ func TypeName(t types.Type) string {
 		return n.Obj().Name()
 	}
 	return ""
+}
+
+// ElementType returns the type behind the pointers, slices, arrays, maps and channels of t.
+// For a type that contains itself, it returns one of these containers.
+func ElementType(t types.Type) types.Type {
+	var outer []types.Type
+	for !slices.Contains(outer, t.Underlying()) {
+		container, ok := t.Underlying().(interface{ Elem() types.Type })
+		if !ok {
+			break
+		}
+		outer, t = append(outer, t.Underlying()), container.Elem()
+	}
+	return t
 }
 
 // NamedOf returns the named type behind any pointers, slices, arrays and aliases,
