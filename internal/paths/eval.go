@@ -209,8 +209,8 @@ func (w *Walker) evalClosure(act *activation, s *State, v *ir.Value) value {
 	known := false
 	for _, x := range v.Of {
 		a := w.eval(act, s, x)
-		if a.kind == pool {
-			a = value{} // implied by its type; omitting it lets more summaries be shared
+		if a.kind == pool && (a.name == assumedPool || len(s.Txs) == 0) {
+			a = value{} // it bypasses no transaction, and omitting it lets more summaries be shared
 		}
 		known = known || a.known()
 		of = append(of, a)
