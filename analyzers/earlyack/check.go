@@ -94,7 +94,7 @@ func (c *checker) addExplicitAcks() {
 	for _, o := range observed {
 		why := verdict.NoHandler.Reason()
 		if f := o.Path[0].Func; c.p.Handlers.Reaches(f.Symbol) {
-			why = cmp.Or(c.declaredLoss(f), c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path), c.unchecked.Within(f), c.unchecked.Before(o.Path), c.untracedHandoff(o.Path[0]), o.Reason)
+			why = cmp.Or(c.declaredLoss(f), c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path), c.unchecked.Within(f), c.unchecked.Before(o.Path), c.untracedHandoff(o.Path[0]), c.unresolvedMode(f), o.Reason)
 		}
 		c.pass.Add(check.Site{Kind: verdict.Ack, At: o.ReportedFrame(), Calls: o.Path}, why)
 	}
@@ -129,6 +129,14 @@ func (c *checker) addImplicitAcks() {
 		decl := paths.Frame{Func: f, Node: &ir.Node{Pos: f.Pos, Text: explain.Title(c.p.Program, f)}}
 		c.pass.Add(check.Site{Kind: verdict.Ack, At: decl}, cmp.Or(c.declaredLoss(f), why, verdict.AckAfterEffects.Reason()))
 	}
+}
+
+// unresolvedMode returns a reason if the library may acknowledge before the handler f does.
+func (c *checker) unresolvedMode(f *ir.Func) verdict.Reason {
+	if h, _ := c.p.Handlers.HandlerFor(f.Symbol); h.MayAckEarly {
+		return verdict.AckModeUnresolved.Reason()
+	}
+	return verdict.Reason{}
 }
 
 // untracedHandoff returns a reason if an ack follows a send of the message on a channel

@@ -25,6 +25,7 @@ func (h *Handler) configureAckMode(calls []ir.Call) {
 		}
 		h.Ack, h.OnError = override(h.Ack, m.Ack), override(h.OnError, m.OnError)
 		h.AcksEarly = h.Ack == ir.AckAuto && (h.AcksEarly || m.Early)
+		h.MayAckEarly = h.Ack == "" && (h.MayAckEarly || m.Ack == catalog.Undetermined && slices.ContainsFunc(c.Node.Entry.Modes, func(m catalog.Mode) bool { return m.Early }))
 		if h.AcksEarly && h.ModeCall.Node == nil {
 			h.ModeCall = c
 		}
