@@ -1,13 +1,8 @@
 package analyzers_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
 )
 
 // consumer runs the function body in place of BODY for each delivery, and requeues the
@@ -86,16 +81,8 @@ func TestConsumers(t *testing.T) {
 				_, err = db.Exec("UPDATE stock SET price = $1 WHERE id = $2", row.Price, id)`},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			prog := enginetest.BuildWith(t, test.settings, strings.Replace(consumer, "BODY", test.body, 1)+test.decls)
-			rules := analyzers.All()
-			rule := rules[slices.IndexFunc(rules, func(r analyzers.Rule) bool { return r.Name == test.rule })]
-			pass := check.NewPass(rule.Name, prog.Result)
-			rule.Run(pass)
-			var got []string
-			for _, f := range pass.Findings() {
-				got = append(got, f.Category)
-			}
-			if len(pass.Results()) == 0 || strings.Join(slices.Compact(got), " ") != test.want {
+			got, pass := categories(t, test.rule, test.settings, strings.Replace(consumer, "BODY", test.body, 1)+test.decls)
+			if len(pass.Results()) == 0 || got != test.want {
 				t.Errorf("got findings %q, want %q; sites: %v", got, test.want, pass.Results())
 			}
 		})

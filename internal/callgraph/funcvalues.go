@@ -41,6 +41,37 @@ func (p *Linker) linkFuncs() {
 	p.lowerer.Drain()
 }
 
+type calledValue struct {
+	v       ssa.Value
+	lowered *ir.Value
+}
+
+// CallValue implements [lower.Observer].
+func (p *Linker) CallValue(v ssa.Value, lowered *ir.Value) {
+	if p.out.prog.Whole { // otherwise an importer may supply another function
+		p.calledValues = append(p.calledValues, calledValue{v, lowered})
+	}
+}
+
+// linkSoleFuncs resolves the remaining calls whose value has one definition, however it
+// gets there. Such an edge cannot join unrelated callers.
+func (p *Linker) linkSoleFuncs() {
+	for _, c := range p.calledValues {
+		if c.v.Parent() == nil || len(p.out.DirectFuncs(c.lowered, ssax.FuncSymbol(c.v.Parent()))) > 0 {
+			continue
+		}
+		if fn := p.lowerer.SoleFunc(c.v); fn != nil {
+			p.lowerer.Enqueue(fn)
+			p.out.soleFuncs[c.lowered] = ssax.FuncSymbol(fn)
+		}
+	}
+	p.lowerer.Drain()
+}
+
+// SoleFunc returns the only function that the called value v can be, if
+// [Graph.DirectFuncs] finds none. Otherwise it returns nil.
+func (p *Graph) SoleFunc(v *ir.Value) *ir.Func { return p.prog.Funcs[p.soleFuncs[v]] }
+
 // lowerAll enqueues fns for lowering and returns their sorted symbols.
 func (p *Linker) lowerAll(fns []*ssa.Function) []string {
 	symbols := make([]string, len(fns))
@@ -55,6 +86,9 @@ func (p *Linker) lowerAll(fns []*ssa.Function) []string {
 // PossibleFuncs is like [Graph.DirectFuncs] but also follows captures, shared
 // maps and channels, interface calls and call results. An empty result means unknown.
 func (p *Graph) PossibleFuncs(v *ir.Value, owner string) []string {
+	if sole := p.SoleFunc(v); sole != nil {
+		return []string{sole.Symbol}
+	}
 	inner := v.Unwrap()
 	if inner != nil && inner.Kind == ir.ValueCall {
 		return p.returnedFuncs(inner, owner)

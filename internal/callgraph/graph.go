@@ -25,6 +25,10 @@ type Graph struct {
 	funcsIn       map[string][]string
 	indirectFuncs map[string][]string
 
+	// soleFuncs holds the callee of each called value that has one definition and no
+	// entry in funcsIn.
+	soleFuncs map[*ir.Value]string
+
 	// receiverMethods holds the callees of the interface calls whose receiver
 	// types are all known.
 	receiverMethods map[*ir.Node][]string
@@ -59,6 +63,7 @@ func newGraph(prog *ir.Program) *Graph {
 		unread:          map[string][]string{},
 		funcsIn:         map[string][]string{},
 		indirectFuncs:   map[string][]string{},
+		soleFuncs:       map[*ir.Value]string{},
 		receiverMethods: map[*ir.Node][]string{},
 		handlerMethods:  map[string][]string{},
 		handlerLike:     map[string][]string{},

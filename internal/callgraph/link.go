@@ -24,6 +24,7 @@ func (p *Linker) Link() {
 	p.linkInterfaces(done) // of generic handlers, which only a library calls
 	p.linkRoutes()
 	p.linkFuncs()
+	p.linkSoleFuncs()
 	p.linkInterfaces(done)
 }
 

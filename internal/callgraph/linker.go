@@ -25,6 +25,8 @@ type Linker struct {
 	flow           *flowGraph
 	// ifaceArgs holds the function arguments of interface calls, by interface method.
 	ifaceArgs map[string][]funcArgument
+	// calledValues holds the function values that are called.
+	calledValues []calledValue
 	// routes holds the calls that may register a request handler with a router.
 	routes []*ssa.CallCommon
 	// registered lists the handler methods that a library finds by reflection.
@@ -71,7 +73,7 @@ func (p *Linker) Register(key string, values ...ssa.Value) {
 func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.Link()
 	p.linkReceivers()
-	p.flow, p.ifaceArgs, p.routes, p.concrete = nil, nil, nil, candidates{}
+	p.flow, p.ifaceArgs, p.calledValues, p.routes, p.concrete = nil, nil, nil, nil, candidates{}
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
 }
 

@@ -2,7 +2,6 @@ package defs
 
 import (
 	"go/token"
-	"go/types"
 	"maps"
 	"slices"
 	"strings"
@@ -396,8 +395,7 @@ func (w *walk) parameter(v Value, param *ssa.Parameter, p *path) {
 func (w *walk) variable(v Value, a *ssa.Alloc, p *path) {
 	w.stores(v, p)
 	if p == nil || p == everyMember {
-		_, scalar := typeutil.Dereference(a.Type()).Underlying().(*types.Basic)
-		if !scalar && len(ssax.StoredValues(a)) == 0 {
+		if !isScalar(typeutil.Dereference(a.Type())) && len(ssax.StoredValues(a)) == 0 {
 			w.define(v, p)
 		} else if !isInitialized(a, field{}) {
 			w.Zero = true

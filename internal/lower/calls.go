@@ -98,6 +98,9 @@ func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
 		return
 	}
 	n.Dynamic = b.values.of(c.Value)
+	if ssax.BuiltinName(c) == "" {
+		b.p.observer.CallValue(c.Value, n.Dynamic)
+	}
 }
 
 // ignoresError reports whether the error result of i is unused.

@@ -56,14 +56,17 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 func (b *funcBuilder) recordStores() {
 	for _, block := range b.fn.Blocks {
 		for _, instr := range block.Instrs {
-			s, ok := instr.(*ssa.Store)
-			if !ok {
-				continue
+			switch s := instr.(type) {
+			case *ssa.Store:
+				if c := b.types.Of(s.Val.Type()); (c == catalog.Tx || c == catalog.Either) && allocOf(s.Addr) == nil {
+					b.out.StoresTx = true
+				}
+				b.recordStore(s.Addr, s.Val)
+			case *ssa.MapUpdate:
+				if load, ok := s.Map.(*ssa.UnOp); ok {
+					b.recordStore(load.X, s.Value)
+				}
 			}
-			if c := b.types.Of(s.Val.Type()); (c == catalog.Tx || c == catalog.Either) && allocOf(s.Addr) == nil {
-				b.out.StoresTx = true
-			}
-			b.recordStore(s)
 		}
 	}
 }

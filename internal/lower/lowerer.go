@@ -75,6 +75,8 @@ type Observer interface {
 	// Register is called with the values that a call passes to a library as
 	// message handlers. The key identifies the call.
 	Register(key string, values ...ssa.Value)
+	// CallValue is called with each function value that is called, and its translation.
+	CallValue(v ssa.Value, lowered *ir.Value)
 	// ShareBinary reports whether two packages may be linked into one executable.
 	ShareBinary(a, b *types.Package) bool
 }
@@ -260,6 +262,11 @@ func (p *Lowerer) methods(t types.Type) []*ssa.Function {
 		}
 	}
 	return out
+}
+
+// SoleFunc returns the only function that v can be in any call of its function, or nil.
+func (p *Lowerer) SoleFunc(v ssa.Value) *ssa.Function {
+	return p.defs.NewTracer(func() {}).SoleFunc(defs.InAnyCall(v))
 }
 
 // IsAnalyzed reports whether pkg is one of the units.

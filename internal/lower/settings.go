@@ -197,14 +197,14 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 	return out
 }
 
-// recordStore records library values stored in fields and
-// variables. They connect a consumer's configuration to its receive loop.
-func (b *funcBuilder) recordStore(s *ssa.Store) {
-	key := ssax.LocationKey(s.Addr)
-	if key == "" || !b.types.isLibraryType(s.Val.Type()) {
+// recordStore records library values, and containers of them, that are stored in fields
+// and globals. They connect a consumer's configuration to its receive loop.
+func (b *funcBuilder) recordStore(addr, value ssa.Value) {
+	key := ssax.LocationKey(addr)
+	if key == "" || !b.types.isLibraryType(value.Type()) && !b.types.isLibraryType(ssax.ElementType(value.Type())) {
 		return
 	}
-	if v := b.values.of(s.Val); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
+	if v := b.values.of(value); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
 		b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.StoredRef{Func: b.out.Symbol, Value: v})
 	}
 }

@@ -166,6 +166,8 @@ func (b *valueBuilder) translate(v ssa.Value) *ir.Value {
 			return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(v), Of: []*ir.Value{b.choice(stored)}}
 		}
 		return b.structValue(v)
+	case *ssa.MakeMap:
+		return b.choice(mapValues(v, nil))
 	case *ssa.UnOp:
 		if v.Op == token.ARROW {
 			return b.element("<-", v.X)
@@ -174,10 +176,28 @@ func (b *valueBuilder) translate(v ssa.Value) *ir.Value {
 		return b.field(v.X, v.Field)
 	case *ssa.Field:
 		return b.field(v.X, v.Field)
-	case *ssa.IndexAddr, *ssa.Index, *ssa.Lookup:
+	case *ssa.Lookup:
+		if m, ok := v.X.(*ssa.MakeMap); ok {
+			return &ir.Value{Kind: ir.ValueField, Name: "[]", Of: []*ir.Value{b.choice(mapValues(m, v.Index))}}
+		}
+		return b.element("[]", v.X)
+	case *ssa.IndexAddr, *ssa.Index:
 		return b.element("[]", firstOperand(v.(ssa.Instruction)))
 	}
 	return &ir.Value{}
+}
+
+// mapValues returns the values that the function of m may store under key, which may be nil.
+func mapValues(m *ssa.MakeMap, key ssa.Value) (values []ssa.Value) {
+	wanted, _ := key.(*ssa.Const)
+	for _, use := range *m.Referrers() {
+		if u, ok := use.(*ssa.MapUpdate); ok && u.Map == m {
+			if k, ok := u.Key.(*ssa.Const); !ok || wanted == nil || ssax.ConstValue(k).Name == ssax.ConstValue(wanted).Name {
+				values = append(values, u.Value)
+			}
+		}
+	}
+	return values
 }
 
 func (b *valueBuilder) element(selector string, container ssa.Value) *ir.Value {

@@ -36,6 +36,9 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		if t := w.funcTargets(w.eval(act, s, n.Dynamic)); len(t) > 0 {
 			return t
 		}
+		if f := w.Prog.Calls.SoleFunc(n.Dynamic); f != nil && !w.isDispatch(f) {
+			return []target{{f: f}}
+		}
 		return inTree(w.symbolTargets(w.Prog.Calls.DirectFuncs(n.Dynamic, act.f.Symbol)), act.tree)
 	}
 	out := w.cache.callees.Get(callInTree{Frame{act.f, n}, act.tree}, w.declaredTargets)
@@ -47,6 +50,14 @@ func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {
 		}
 	}
 	return out
+}
+
+// isDispatch reports whether a call of f passes a delivery to a handler, which is walked on its own.
+func (w *Walker) isDispatch(f *ir.Func) bool {
+	return slices.ContainsFunc(w.Prog.Handlers.UnwrapMethodValue(f.Symbol), func(symbol string) bool {
+		_, ok := w.Prog.Handlers.HandlerFor(symbol)
+		return ok
+	})
 }
 
 type callInTree struct {

@@ -25,6 +25,7 @@ func (p *Table) computeReach() {
 		}
 		p.reach[s] = k
 	}
+	p.markCallbackWrappers()
 	p.propagate()
 	p.markChannels()
 	for _, s := range p.prog.Order {
@@ -47,6 +48,28 @@ func (p *Table) computeReach() {
 		}
 	}
 	p.markDispatchers()
+}
+
+// markCallbackWrappers gives [ir.CallsParam] to the functions that run a closure, or have a
+// helper run it, if the closure calls a function that they were given.
+func (p *Table) markCallbackWrappers() {
+	callsGiven := func(v *ir.Value) bool {
+		return v != nil && v.Kind == ir.ValueClosure && p.reach[v.Name].Has(ir.CallsParam) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool {
+			x = x.Unwrap()
+			return x != nil && (x.Kind == ir.ValueParam || x.Kind == ir.ValueFree)
+		})
+	}
+	for changed := true; changed; {
+		changed = false
+		for _, s := range slices.Backward(p.prog.Order) { // closures first
+			for n := range p.prog.Funcs[s].Calls() {
+				if !p.reach[s].Has(ir.CallsParam) && n.Kind != ir.NodeGo &&
+					(callsGiven(n.Dynamic) || slices.ContainsFunc(n.Args, callsGiven) && p.AnyReaches(p.calls.Resolve(n).Symbols, ir.CallsParam)) {
+					p.reach[s], changed = p.reach[s]|ir.CallsParam, true
+				}
+			}
+		}
+	}
 }
 
 // markDispatchers makes relevant the functions that pass work on through a channel, a goroutine
