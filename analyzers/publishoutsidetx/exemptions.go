@@ -165,10 +165,28 @@ func (c *checker) recovery(s *paths.Candidate) verdict.Reason {
 		return verdict.Swept.Reason()
 	case mayLoseMessage(s) && c.prog.Recovery.IsRequeuedFromStore(c.walker, s.Other(), s.Site()):
 		return verdict.Resent.Reason()
-	case c.isRedelivered(s):
+	case !c.isRedelivered(s):
+	case !c.rejectsOnFailure(s):
 		return verdict.Redelivered.Reason()
+	case c.mayDeadLetter(s):
+		return verdict.Rejected.With(s.Site().Node().Text)
 	}
 	return polled
+}
+
+// rejectsOnFailure reports whether the function of s answers a failed publish by rejecting
+// the delivery, and never by requeueing it.
+func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
+	requeues := func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || e.Kind == catalog.Nack && !e.Drops }
+	at := s.Site().Path[0]
+	return mayLoseMessage(s) && !at.MayFollowError(c.prog.Program, requeues) &&
+		at.MayFollowError(c.prog.Program, func(e *ir.Effect) bool { return e.Drops })
+}
+
+// mayDeadLetter reports whether a delivery that the function of s rejects may be kept by
+// an AMQP dead letter exchange.
+func (c *checker) mayDeadLetter(s *paths.Candidate) bool {
+	return s.Site().Path[0].MayFollowError(c.prog.Program, func(e *ir.Effect) bool { return e.Drops && e.Broker == "amqp" }) && !c.prog.Store.LosesRejected()
 }
 
 // polled returns a reason if a poller finds the written row.

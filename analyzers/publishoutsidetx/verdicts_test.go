@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/enginetest"
 	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 func run(t *testing.T, settings, src string) *check.Pass {
@@ -193,4 +194,26 @@ func Do(id string) {
 }`
 	expect(t, settings, src, "unrelated-write")
 	expect(t, settings, strings.Replace(src, "if len(id) > 1", "", 1), "outbox-wake-up outbox-wake-up")
+}
+
+func TestRejectedAfterFailedPublish(t *testing.T) {
+	for answer, want := range map[string]verdict.Code{
+		`m.Nack(false, true)`:  verdict.Redelivered,
+		`m.Nack(false, false)`: verdict.Rejected,
+		`if len(m.Body) > 9 { m.Nack(false, false) } else { m.Nack(false, true) }`: verdict.Redelivered,
+	} {
+		pass := check.NewPass(publishoutsidetx.Name, enginetest.Build(t, `
+func Run() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for m := range in {
+		if _, err := db.Exec("UPDATE orders SET paid = true WHERE id = $1", m.MessageId); err != nil { m.Nack(false, true); continue }
+		if err := ch.Publish("", "paid", false, false, amqp.Publishing{}); err != nil { `+answer+`; continue }
+		m.Ack(false)
+	}
+}`).Result)
+		publishoutsidetx.Run(pass)
+		if got := pass.Results(); len(got) != 1 || got[0].Reasons[0].Code != want {
+			t.Errorf("%s: got %v, want %v", answer, got, want)
+		}
+	}
 }
