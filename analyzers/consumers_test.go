@@ -54,6 +54,18 @@ func TestConsumers(t *testing.T) {
 					if _, err := db.Exec("INSERT INTO stock (id, n) VALUES ($1, 0)", id); err != nil { return err }
 				}
 				err = take(id, n)`},
+		{name: "subquery on a table of the handler", rule: "missinginbox",
+			body: `db.Exec("UPDATE stock SET n = n + $1 WHERE NOT EXISTS (SELECT 1 FROM moves WHERE ref = $2)", n, id)
+				_, err = db.Exec("INSERT INTO moves (ref) VALUES ($1) ON CONFLICT DO NOTHING", id)`},
+		{name: "subquery on another table", rule: "missinginbox", want: "no-dedupe",
+			body: `_, err = db.Exec("UPDATE stock SET n = n + $1 WHERE id = $2 AND EXISTS (SELECT 1 FROM shops WHERE open)", n, id)`},
+		{name: "version in a subquery", rule: "assignstate",
+			body: `_, err = db.Exec("UPDATE orders SET status = $1 WHERE id = $2 AND $1 >= (SELECT max(seq) FROM changes WHERE ref = $2)", n, id)`},
+		{name: "key in a subquery", rule: "assignstate", want: "unguarded",
+			body: `_, err = db.Exec("UPDATE orders SET status = $1 WHERE id = (SELECT order_id FROM parcels WHERE id = $2)", n, id)`},
+		{name: "procedure", rule: "missinginbox", body: `_, err = db.Exec("CALL credit($1, $2)", id, n)`},
+		{name: "failed procedure", rule: "earlyack", want: "on-failure", body: `if _, err := db.Exec("CALL credit($1, $2)", id, n); err != nil { return nil }`},
+		{name: "failed function", rule: "earlyack", want: "on-failure", body: `if _, err := db.Exec("SELECT credit($1, $2)", id, n); err != nil { return nil }`},
 		{name: "total in a statistics table", rule: "missinginbox", want: "no-dedupe",
 			body: `_, err = db.Exec("UPDATE daily_stats SET revenue = revenue + $1", n)`},
 		{name: "undeclared inbox", rule: "missinginbox", want: "no-dedupe", body: note + `err = take(id, n)`},

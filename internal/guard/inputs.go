@@ -62,9 +62,9 @@ func tableOf(e *ir.Effect) string { return cmp.Or(e.Table, lower.EntityName(e.Hi
 //	UPDATE holds SET state = 'closed'
 func (fd *Finder) changedInput(chain *paths.Chain, e *ir.Effect) verdict.Reason {
 	t, atomic := fd.footprintOf(chain.Path[0].Func), fd.mayRollBack(chain, e)
-	if e.Statement != nil && atomic {
+	if e.Statement != nil {
 		for _, table := range e.Statement.Tables {
-			if table != e.Table && t.written[normalizeTable(table)] {
+			if table != e.Table && t.written[normalizeTable(table)] && (atomic || slices.Contains(e.Statement.Consulted, table)) {
 				return verdict.PossibleGuard.With("the rows of " + table)
 			}
 		}

@@ -165,6 +165,9 @@ func (q *orderingQuery) writeCondition() verdict.Reason {
 			return verdict.ConditionalWrite.With(k)
 		}
 	}
+	if o.OrdersBySubquery {
+		return verdict.PossibleGuard.With("a subquery")
+	}
 	return verdict.Reason{}
 }
 

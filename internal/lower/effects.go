@@ -135,6 +135,9 @@ func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 
 // applyStatement fills in e from s and reports whether the statement is relevant.
 func applyStatement(e *ir.Effect, s *sqltext.Statement, method string) bool {
+	if s.Routine {
+		s = &sqltext.Statement{Verb: sqltext.VerbUnknown}
+	}
 	e.Statement, e.Table = s, s.Table
 	labelByName(e, heuristic.AuxiliaryTable.Find(s.Table))
 	e.Hints = append([]string{s.Table}, e.Hints...)

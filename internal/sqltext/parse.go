@@ -73,6 +73,7 @@ func (t *text) statement(g int) Statement {
 	i := r.verbAt()
 	r.verb(i)
 	r.clauses()
+	r.st.Routine = r.callsRoutine(i)
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
 	}

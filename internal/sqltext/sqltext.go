@@ -129,6 +129,10 @@ type Statement struct {
 	Compared []Column
 	// Alternatives holds the comparisons of each operand if WHERE is a disjunction.
 	Alternatives [][]Column
+	// Consulted lists the other tables that subqueries in WHERE read. OrdersByConsulted
+	// reports whether a condition that contains such a subquery also has a < or >.
+	Consulted         []string
+	OrdersByConsulted bool
 
 	Conflict         Conflict
 	ConflictColumns  []string // the key, where it is named
@@ -142,6 +146,9 @@ type Statement struct {
 	LogicalMessage bool // it calls pg_logical_emit_message
 	NotifyCall     bool // it calls pg_notify, or is NOTIFY
 	Writes         bool // it changes rows, itself or in a CTE
+	// Routine reports whether the statement only runs a stored procedure or a user's
+	// function, whose effects are not visible.
+	Routine bool
 	// Partial: a gap may hide a clause, so absent clauses say nothing. A gap that
 	// is only a name, a number or a value in a list hides none.
 	Partial bool

@@ -1,5 +1,7 @@
 package sqltext
 
+import "slices"
+
 // where reads the conditions of the statement: those of its own WHERE, and of
 // queries inside it that read the same table.
 func (r *reader) where() {
@@ -23,6 +25,7 @@ func (r *reader) where() {
 		found := r.compared(s)
 		if g == r.paren {
 			r.st.Alternatives = r.alternatives(s)
+			r.consult(s)
 		}
 		if i == r.conflict {
 			r.st.ConflictCompared = found
@@ -32,6 +35,15 @@ func (r *reader) where() {
 		}
 		r.st.Compared = append(r.st.Compared, found...)
 	}
+}
+
+// consult records the other tables that the condition s reads.
+func (r *reader) consult(s span) {
+	others := slices.DeleteFunc(r.named(s), func(table string) bool { return table == r.st.Table })
+	r.st.Consulted = append(r.st.Consulted, others...)
+	r.st.OrdersByConsulted = r.st.OrdersByConsulted || len(others) > 0 && slices.ContainsFunc(r.toks[s.lo:s.hi], func(t token) bool {
+		return t.up == "<" || t.up == "<=" || t.up == ">" || t.up == ">="
+	})
 }
 
 // sameTable tells whether the query in a group reads the statement's table.

@@ -35,6 +35,8 @@ type Overwrite struct {
 	Loaded bool
 	// Upsert reports whether a missing row is inserted.
 	Upsert bool
+	// OrdersBySubquery reports whether the condition has a subquery and a < or >.
+	OrdersBySubquery bool
 	// lineage returns the operand that a column is compared with.
 	lineage func(c sqltext.Column) *ir.Lineage
 }
@@ -190,7 +192,7 @@ func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
 
 // statementOverwrite returns the overwrite performed by SQL statement s, or nil.
 func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *Overwrite {
-	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), lineage: lineage}
+	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), OrdersBySubquery: s.OrdersByConsulted, lineage: lineage}
 	switch {
 	case s.Verb == sqltext.VerbUpdate:
 	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictUpdate:
