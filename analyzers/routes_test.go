@@ -117,8 +117,9 @@ const (
 	afterWrite = `func Do(id string, n int) (err error) {
 		if _, err = db.Exec("UPDATE stock SET n = $1 WHERE id = $2", n, id); err != nil { return err }
 		ROUTE; return err }`
-	publish = `ch.Publish("", "out", false, false, amqp.Publishing{})`
-	receive = `for m := range in { if _, err := db.Exec("INSERT INTO notes (id) VALUES ($1)", m.MessageId); err != nil { m.Nack(false, true); continue }; m.Ack(false) }`
+	beforePublish = `func Do(id string, n int) (err error) { ROUTE; if err != nil { return err }; return ` + publish + ` }`
+	publish       = `ch.Publish("", "out", false, false, amqp.Publishing{})`
+	receive       = `for m := range in { if _, err := db.Exec("INSERT INTO notes (id) VALUES ($1)", m.MessageId); err != nil { m.Nack(false, true); continue }; m.Ack(false) }`
 )
 
 var cargoes = []cargo{
@@ -127,7 +128,7 @@ var cargoes = []cargo{
 	{name: "part of a statement", rule: "missinginbox", category: "no-dedupe", program: handler, typ: "string",
 		wrong: `"n = n + $1"`, right: `"n = $1"`, use: `_, err = db.Exec("UPDATE stock SET " + v + " WHERE id = $2", n, id)`},
 	{name: "statement of a producer", rule: "publishoutsidetx", category: "dual-write", typ: "string",
-		program: `func Do(id string, n int) (err error) { ROUTE; if err != nil { return err }; return ` + publish + ` }`,
+		program: beforePublish,
 		wrong:   `"UPDATE stock SET n = $1 WHERE id = $2"`, right: `"SELECT n FROM stock WHERE n = $1 AND id = $2"`, use: `_, err = db.Exec(v, n, id)`},
 	{name: "ack option", rule: "earlyack", category: "auto-ack", program: function, typ: "bool",
 		wrong: `true`, right: `false`, use: `in, _ := ch.Consume("in", "", v, false, false, false, nil); ` + receive},
@@ -180,18 +181,25 @@ func TestRoutes(t *testing.T) {
 				for source, want := range map[string]string{c.wrong: c.category, c.right: ""} {
 					src := strings.Replace(c.program, "ROUTE", r.body, 1) + "\ntype T = " + c.typ + "\n" + r.decls
 					src = strings.NewReplacer("SRC", source, "USE", c.use).Replace(src)
-					got, pass := categories(t, c.rule, c.settings, src)
-					if want != "" && slices.Contains(undecided[c.name], r.name) {
-						if want = ""; verdict.Count(pass.Results()).Unknown == 0 {
-							t.Errorf("with %s: no site is unknown: %v", source, pass.Results())
-						}
-					}
-					if got != want {
-						t.Errorf("with %s: got findings %q, want %q; sites: %v", source, got, want, pass.Results())
-					}
+					expect(t, c.rule, c.settings, src, want, slices.Contains(undecided[c.name], r.name))
 				}
 			})
 		}
+	}
+}
+
+// expect checks that the findings of a rule in src have the category want, or that there
+// are none if it is empty. An undecided bug must have an unknown site instead.
+func expect(t *testing.T, rule, settings, src, want string, undecided bool) {
+	t.Helper()
+	got, pass := categories(t, rule, settings, src)
+	if want != "" && undecided {
+		if want = ""; verdict.Count(pass.Results()).Unknown == 0 {
+			t.Errorf("no site is unknown: %v", pass.Results())
+		}
+	}
+	if got != want {
+		t.Errorf("got findings %q, want %q; sites: %v", got, want, pass.Results())
 	}
 }
 

@@ -215,11 +215,20 @@ func (c *checker) hidesError(at paths.Frame) bool {
 		return false
 	case c.walker.IgnoresError(f, n), cfg.OverwritesError(f, n):
 		return true
+	case n.ErrEscapes && sendsError(f):
+		return true // the walk does not see whether the receiver tests it
 	case n.ErrEscapes || f.BoolResult >= 0 || c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		return false
 	}
 	return !cfg.MayFollowError(f, n, func(m *ir.Node) bool {
-		return m.Kind == ir.NodeReturn && f.ErrResult >= 0 && m.Err.Const != ir.No || c.mayRefuse(m) || m != n && m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m})
+		return cfg.MayReturnError(f, m) || c.mayRefuse(m) || m != n && m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m})
+	})
+}
+
+// sendsError reports whether f sends an error on a channel instead of returning one.
+func sendsError(f *ir.Func) bool {
+	return f.ErrResult < 0 && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && slices.ContainsFunc(n.Sent(), func(v *ir.Value) bool { return v.Type == "error" })
 	})
 }
 

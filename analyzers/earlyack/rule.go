@@ -539,7 +539,7 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if err == ir.Yes || err == ir.Unknown && f.ErrResult >= 0 {
 		return
 	}
-	if f.ErrResult < 0 && r.reportsErrorIndirectly(f) {
+	if f.ErrResult < 0 && (r.reportsErrorIndirectly(f) || !p.OnErrorPath() && capturesError(f)) {
 		return
 	}
 	if p.Local&failed != 0 && p.OnErrorPath() {
@@ -587,6 +587,11 @@ func (r rule) reportsErrorIndirectly(f *ir.Func) bool {
 		return true
 	}
 	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Type == "error" })
+}
+
+// capturesError reports whether the closure f can leave an error for its caller to test.
+func capturesError(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Free, func(q ir.Param) bool { return q.Type == "error" })
 }
 
 // isSignificant reports whether the effect of w is more than logging.

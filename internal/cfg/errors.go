@@ -56,6 +56,21 @@ func ReturnsNewError(f *ir.Func, block int) bool {
 
 func returnsNewError(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const == ir.Yes }
 
+// MayReturnError reports whether n is a return statement of f whose error is not the
+// constant nil. In a function that defers calls, the operand is stored first.
+func MayReturnError(f *ir.Func, n *ir.Node) bool {
+	if n.Kind != ir.NodeReturn || f.ErrResult < 0 {
+		return false
+	}
+	err := n.Err
+	for _, id := range f.Blocks[f.BlockOf(n)].Nodes {
+		if m := f.Nodes[id]; m != nil && m.Kind == ir.NodeStore && m.Key.Kind != 0 && m.Key == n.Err.Key {
+			err = m.Err
+		}
+	}
+	return err.Const != ir.No
+}
+
 // ContinuesAfterError reports whether both sides of the first nil test of the
 // error of n lead to a common call within the current loop iteration.
 func ContinuesAfterError(f *ir.Func, n *ir.Node) bool {

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/memo"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/summary"
 	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
@@ -123,8 +124,8 @@ func first[E *ir.Node | *ir.Func | ir.Call | paths.Frame](list []E, reason func(
 	return verdict.Reason{}
 }
 
-// predecessors returns the calls that may run before at in its function. Earlier
-// iterations of the loops around at do not count.
+// predecessors returns the calls that may run before at in its function, including
+// goroutines that it may have awaited. Earlier iterations of the loops around at do not count.
 func predecessors(at paths.Frame) []*ir.Node {
 	f := at.Func
 	home := f.BlockOf(at.Node)
@@ -146,10 +147,18 @@ func predecessors(at paths.Frame) []*ir.Node {
 	var out []*ir.Node
 	for b := range cfg.Reachable(func(b int) []int { return preds[b] }, start...) {
 		for _, id := range f.Blocks[b].Nodes {
-			if n := f.Nodes[id]; n.Kind == ir.NodeCall && (deferred || b != home || id < at.Node.ID) {
-				out = append(out, n)
+			if deferred || b != home || id < at.Node.ID {
+				out = append(out, f.Nodes[id])
 			}
 		}
 	}
-	return out
+	joins := slices.ContainsFunc(out, awaits)
+	return slices.DeleteFunc(out, func(n *ir.Node) bool { return n.Kind != ir.NodeCall && !(n.Kind == ir.NodeGo && joins) })
+}
+
+// awaits reports whether n may wait for a goroutine that its function has started.
+func awaits(n *ir.Node) bool {
+	isLocal := func(channel *ir.Value) bool { return summary.ChannelKey(channel) == "" && channel.Kind != ir.ValueCall }
+	return n.Static == "(*sync.WaitGroup).Wait" || !n.Delivery && !n.WaitsOnTimer &&
+		(n.Kind == ir.NodeReceive && isLocal(n.Args[0]) || slices.ContainsFunc(n.Received(), isLocal))
 }

@@ -78,12 +78,12 @@ func (p *Table) markDispatchers() {
 	var work []string
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		if !p.relevant[s] && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		if (!p.relevant[s] || p.reach[s] == ir.CallsParam) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 			return n != nil && (n.Kind == ir.NodeSend && p.HasDurableReader(n) ||
 				n.Kind == ir.NodeGo && p.runsDurableCallback(n.Static) ||
 				n.Kind == ir.NodeCall && n.Static == "" && n.Dynamic != nil && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes))
 		}) {
-			work = append(work, s)
+			p.relevant[s], work = true, append(work, p.calls.Callers(s)...)
 		}
 	}
 	for i := 0; i < len(work); i++ {
