@@ -179,8 +179,10 @@ func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
 	from := chain.Sources(o.ComparedWith(c))
 	at := columnIndex(o.Set, c.Name)
 	switch {
-	case c.Name == "", o.IsKey(c, chain):
+	case c.Name == "", o.IsKey(c, chain), c.Op == "is not" && c.From == sqltext.FromNull:
 		return false
+	case q.isVersion(c.Name) && (c.Op == "<>" || c.From == sqltext.FromLiteral && strings.HasPrefix(c.Op, ">")):
+		return false // an older message passes too
 	case c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && c.Param == 0:
 		return heuristic.StateColumn.Matches(c.Name) || q.isVersion(c.Name) || at >= 0
 	case q.isVersion(c.Name):

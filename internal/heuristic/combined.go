@@ -28,7 +28,7 @@ func HeartbeatUpdate(set []sqltext.Column) Match {
 // to a state that it leaves, or to rows without a newer change. Bounds such as
 // stock >= n and ownership tests do not count.
 func ConditionPreventsRepeat(set, compared []sqltext.Column) bool {
-	for _, c := range compared {
+	for _, c := range sqltext.MayReject(set, compared) {
 		changed := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From != sqltext.FromDelta })
 		added := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From == sqltext.FromDelta })
 		switch {

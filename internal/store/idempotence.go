@@ -194,6 +194,7 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	compared := slices.DeleteFunc(slices.Clone(s.Compared), func(c sqltext.Column) bool {
 		return e.Statement != nil && c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name) && a.Sources(e.LineageOf(c))&^ir.FromConst == ir.FromStored
 	})
+	compared = sqltext.MayReject(s.Set, compared)
 	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
 		if why := ConditionReason(s.Set, compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
 			return nil, why

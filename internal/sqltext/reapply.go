@@ -1,0 +1,42 @@
+package sqltext
+
+import "slices"
+
+// MayReject returns the comparisons that may fail for a row that set has just changed. The
+// others cannot keep a statement from applying twice.
+func MayReject(set, compared []Column) []Column {
+	return slices.DeleteFunc(slices.Clone(compared), func(c Column) bool {
+		i := slices.IndexFunc(set, func(x Column) bool { return x.Name == c.Name })
+		return i >= 0 && holdsFor(c, set[i], compared)
+	})
+}
+
+// holdsFor reports whether c, one of all, is known to accept the assigned value.
+func holdsFor(c, value Column, all []Column) bool {
+	switch value.From {
+	case FromParam:
+		same := c.From == FromParam && c.Param == value.Param && c.ParamName == value.ParamName && (c.Param > 0 || c.ParamName != "")
+		return same && (c.Op == "=" || c.Op == "<=" || c.Op == ">=")
+	case FromLiteral:
+		if c.Op == "<>" || c.Op == "not in" || c.Op == "is not" {
+			return c.From == FromNull || c.From == FromLiteral && spelling(c.Literal) != spelling(value.Literal)
+		}
+		return c.isEquality() && slices.ContainsFunc(all, func(x Column) bool {
+			return x.Name == c.Name && x.isEquality() && x.From == FromLiteral && x.Literal == value.Literal
+		})
+	}
+	return false
+}
+
+func (c Column) isEquality() bool { return c.Op == "=" || c.Op == "in" }
+
+// spelling returns one form for the literals that a database may regard as equal.
+func spelling(literal string) string {
+	switch literal = lower(literal); literal {
+	case "t", "true":
+		return "1"
+	case "f", "false":
+		return "0"
+	}
+	return literal
+}
