@@ -236,7 +236,7 @@ func (c *checker) isRedelivered(s *paths.Candidate) bool {
 	if s.Bits&acked != 0 || s.Bits&inserted != 0 && !c.republishesDuplicates(s) {
 		return false // the repeated insert fails before the publish, or there is no redelivery
 	}
-	if site := s.Site(); site.Dropped || site.Async() || site.StopsRedelivery() {
+	if site := s.Site(); site.Dropped || site.Async() || site.StopsRedelivery() || c.skipsRepeat(s) {
 		return false
 	}
 	for f := s.Func; f != nil; f = c.prog.IR.Funcs[f.Parent] {

@@ -5,9 +5,12 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/recovery"
 	"github.com/deliverylint/deliverylint/internal/summary"
 )
 
@@ -34,6 +37,42 @@ func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 		}
 	}
 	return c.detectsDuplicates(s)
+}
+
+// skipsRepeat reports whether the publish of s runs only if an earlier write has changed a
+// row, which on a redelivery it has not.
+func (c *checker) skipsRepeat(s *paths.Candidate) bool {
+	graph := cfg.NewGraph(s.Func)
+	publishesOtherwise := func(d cfg.Decision) bool {
+		return slices.ContainsFunc(s.Func.Nodes, func(n *ir.Node) bool { return c.publishes(n) && graph.LeadsTo(d.Index, 1-d.Side, graph.BlockOf(n)) })
+	}
+	for q := range c.prog.Recovery.EffectsBefore(s) {
+		if !guard.AppliesOnce(q.Effect) || q.Effect.IsAuxiliary() || q.Leaf().Node.ResultsIgnored {
+			continue
+		}
+		call, fails := q.Path[0].Node, failsWithoutRow(q)
+		decisions := slices.DeleteFunc(graph.Decisions(s.Site().Node()), func(d cfg.Decision) bool {
+			if d.If.TestsError() {
+				return !fails || !slices.Contains(cfg.Sources(s.Func, d.If.Key), call) && !guard.TestsResult(d.Block, call)
+			}
+			return !guard.TestsResult(d.Block, call)
+		})
+		if len(decisions) > 0 && !slices.ContainsFunc(decisions, publishesOtherwise) {
+			return true
+		}
+	}
+	return false
+}
+
+// failsWithoutRow reports whether the first call of q returns an error if its write changes no row.
+func failsWithoutRow(q recovery.Query) bool {
+	propagate := func(calls []ir.Call) bool {
+		return !slices.ContainsFunc(calls, func(at ir.Call) bool { return !cfg.PropagatesError(at.Func, at.Node) })
+	}
+	if s := q.Effect.Statement; s != nil && s.Returning && q.Library.Entry != nil && heuristic.SingleRowRead.Matches(q.Library.Entry.Symbol.Name) {
+		return propagate(q.Path[1:])
+	}
+	return len(q.Path) > 1 && guard.FailsOnResult(q.Leaf().Func, q.Leaf().Node) && propagate(q.Path[1:len(q.Path)-1])
 }
 
 func (c *checker) publishes(n *ir.Node) bool {

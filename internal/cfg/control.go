@@ -9,7 +9,8 @@ import (
 // A Decision is a conditional branch and the side of it that a node requires.
 type Decision struct {
 	*ir.Block
-	Side int
+	// Index is that of the block.
+	Index, Side int
 	// Dominates reports whether every path to the node passes the branch.
 	Dominates bool
 }
@@ -19,11 +20,15 @@ func (g *Graph) Decisions(n *ir.Node) []Decision {
 	var out []Decision
 	for i := range g.Func.Blocks {
 		if side := g.RequiredSide(i, g.BlockOf(n)); side >= 0 {
-			bypassed := i != 0 && Reaches(func(b int) bool { return b == g.BlockOf(n) }, func(b int) []int { return without(g.Func.Blocks[b].Succs, i) }, 0)
-			out = append(out, Decision{&g.Func.Blocks[i], side, !bypassed})
+			out = append(out, Decision{&g.Func.Blocks[i], i, side, g.Dominates(i, g.BlockOf(n))})
 		}
 	}
 	return out
+}
+
+// Dominates reports whether every path from the entry to block b passes block a.
+func (g *Graph) Dominates(a, b int) bool {
+	return a == 0 || !Reaches(func(x int) bool { return x == b }, func(x int) []int { return without(g.Func.Blocks[x].Succs, a) }, 0)
 }
 
 // Outcome returns the state of the tested error or bool on the required side.

@@ -137,10 +137,13 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 			return why.At(branch.Pos.Start())
 		}
 	}
+	bypasses := func(guard *ir.Node) bool { return g.Before(guard, l.Node) && !g.Dominates(g.BlockOf(guard), at) }
+	hasStableKey := func(x Access) bool { return x.Effect == nil || !fd.hasNoStableOperand(x.Func, x.Effect) }
 	findsOwnRow := func(c *Check) bool {
 		return c.Form != ir.TestsState && c.Form != ir.TestsBool && slices.ContainsFunc(slices.Concat(c.Lookups, c.Claims), q.changes.writes)
 	}
-	if check := fd.CheckBefore(l, findsOwnRow); check != nil && (!fd.safeOnly || q.locked || q.atomic && len(check.Claims) > 0 && fd.beginsBefore(&upper, check.Node)) {
+	if check := fd.CheckBefore(l, findsOwnRow); check != nil && (!fd.safeOnly || !bypasses(check.Node) &&
+		(q.locked || q.atomic && slices.ContainsFunc(check.Claims, hasStableKey) && fd.beginsBefore(&upper, check.Node))) {
 		return atCall(verdict.StoredStateCheck, check.Node)
 	}
 	setsKey := func(c *Check) bool { return c.Keyed && len(c.Claims) > 0 && c.Claims[0].Op == ir.KeySet }
@@ -162,7 +165,7 @@ func (fd *Finder) duplicateGuardAt(chain *paths.Chain, i int, q duplicateQuery) 
 		switch why := fd.findClaim(l.Func, n, q.table); {
 		case !why.IsValid(), tooLate && why.Code != verdict.DedupeName:
 		case q.autocommit && why.Code == verdict.UniqueKey && n.ErrIgnored && (n.ResultsIgnored || !n.BoolResult && !n.DataResult):
-		case !fd.safeOnly, why.Code == verdict.DeclaredGuard, q.atomic && fd.beginsBefore(&upper, n):
+		case !fd.safeOnly, why.Code == verdict.DeclaredGuard, q.atomic && !bypasses(n) && fd.beginsBefore(&upper, n):
 			return why
 		}
 		if !fd.safeOnly && (q.changes == nil || q.changes.readsOwnWrites) && g.Before(n, l.Node) && fd.mayReject(l.Func, n, q.changes) {
@@ -425,6 +428,7 @@ func (fd *Finder) claim(f *ir.Func, n *ir.Node, e *ir.Effect, table string) verd
 		if !same && InsertsOnlyKeys(e) { // checkthenact reports the ignored result
 			return verdict.PossibleGuard.With(e.Table)
 		}
+	case fd.safeOnly && IsClaimingInsert(e) && (fd.onlyLogsResult(f, n) || fd.hasNoStableOperand(f, e)):
 	case e.Op == catalog.Delete && same,
 		e.Op == catalog.Conditional && !same && (e.Statement == nil || store.IsSelfGuarding(e)),
 		IsClaimingInsert(e):
