@@ -111,6 +111,12 @@ func (g *Graph) RequiredSide(branch, to int) int {
 	return ir.Btoi(onFalse)
 }
 
+// SkipsIfEqual reports whether branch, an == or != test, bypasses block at when its operands are equal.
+func (g *Graph) SkipsIfEqual(branch *ir.Predicate, at int) bool {
+	block := slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.If == branch })
+	return (g.RequiredSide(block, at) == 1) == (branch.Op == "==")
+}
+
 // SkippingBranch returns the first branch that satisfies match and bypasses block
 // at when the record that it tests is found, or nil.
 func (g *Graph) SkippingBranch(at int, match func(*ir.Predicate) bool) *ir.Predicate {

@@ -61,8 +61,7 @@ func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Predicate, read
 	if t == nil || len(reads) != 1 || reads[0].Field == "" || len(branch.Consts) != 1 || isBound(branch) {
 		return false
 	}
-	block := slices.IndexFunc(g.Func.Blocks, func(b ir.Block) bool { return b.DataTest() == branch })
-	skipsIfEqual := (g.RequiredSide(block, at) == 1) == (branch.Op == "==")
+	skipsIfEqual := g.SkipsIfEqual(branch, at)
 	values := t.values(reads[0])
 	return len(values) > 0 && !slices.ContainsFunc(values, func(set valueflow.Assignment) bool {
 		return !set.Unchanged && (set.From != ir.FromConst || len(set.Consts) == 0 ||

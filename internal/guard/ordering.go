@@ -235,7 +235,10 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 	g := q.finder.graph(l.Func)
 	at := g.BlockOf(l.Node)
 	upper := paths.Chain{Handler: chain.Handler, Path: chain.Path[:i+1], Tracer: chain.Tracer}
-	if branch := g.SkippingBranch(at, func(f *ir.Predicate) bool { return q.testsState(&upper, f) && !q.testsKey(l.Func, f) }); branch != nil {
+	isGuard := func(f *ir.Predicate) bool {
+		return q.testsState(&upper, f) && !q.testsKey(l.Func, f) && !q.skipsOnlyEqualVersion(&upper, g, at, f)
+	}
+	if branch := g.SkippingBranch(at, isGuard); branch != nil {
 		code := verdict.PossibleGuard // the state of another table may or may not order this one
 		if slices.ContainsFunc(q.finder.conditions.ReadsAt(upper.Calls(), branch.From), q.mayReadTable) {
 			code = verdict.UnlockedGuard
@@ -254,6 +257,16 @@ func (q *orderingQuery) at(chain *paths.Chain, i int) verdict.Reason {
 		}
 	}
 	return verdict.Reason{}
+}
+
+// skipsOnlyEqualVersion reports whether branch skips block at if the stored version equals
+// that of the message. It filters duplicates, but an older version differs too.
+func (q *orderingQuery) skipsOnlyEqualVersion(chain *paths.Chain, g *cfg.Graph, at int, branch *ir.Predicate) bool {
+	if branch.Op != "==" && branch.Op != "!=" || len(branch.Consts) > 0 || !chain.Sources(branch.From).Has(ir.FromMessage) {
+		return false
+	}
+	reads := chain.Reads(branch.From)
+	return g.SkipsIfEqual(branch, at) && len(reads) == 1 && q.isVersion(reads[0].Field) && q.assignmentTo(reads[0].Field) != nil
 }
 
 // isSerialized reports whether no other message can change the row between a check and
