@@ -36,8 +36,8 @@ type checker struct {
 	withoutOutbox map[*ir.Node]verdict.Reason
 
 	// Searches that confirm a safe verdict.
-	reads, writes, callerTxs, unconfirmedOutboxes *check.Search
-	hasRelay                                      func(*ir.Effect) bool
+	reads, writes, inserts, callerTxs, unconfirmedOutboxes *check.Search
+	hasRelay                                               func(*ir.Effect) bool
 }
 
 // newChecker walks the program and assesses the candidates.
@@ -46,6 +46,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.withoutOutbox = map[*ir.Node]verdict.Reason{}
 	c.reads = pass.NewSearch(nil, readsRows)
 	c.writes = pass.NewSearch(nil, c.possibleWrite)
+	c.inserts = pass.NewSearch(nil, insertsRow)
 	c.callerTxs = pass.NewSearch(c.callerTransaction, nil)
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
 	c.forwarders = c.prog.Recovery.Forwarders()

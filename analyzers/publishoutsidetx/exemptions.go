@@ -199,7 +199,7 @@ func (c *checker) polled(s *paths.Candidate) verdict.Reason {
 	case c.prog.Summary.IsAnnotatedPolled(s.Func, e.TableNames()):
 		return verdict.DeclaredPolled.With(e.Table)
 	default:
-		return c.prog.Recovery.Polling(c.walker, s.Other())
+		return c.prog.Recovery.Polling(c.walker, s.Other(), c.topics(s.Site().Path)...)
 	}
 	return verdict.Reason{}
 }

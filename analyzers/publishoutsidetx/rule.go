@@ -90,6 +90,8 @@ const (
 	// txAttempted means that a write failed or marked locked rows; an event may report
 	// that.
 	txAttempted
+	// txMarked means that locked rows were set to constants.
+	txMarked
 )
 
 // rule is the state machine that pairs writes with publishes.
@@ -209,6 +211,7 @@ func write(p *paths.Path, ev paths.Event) {
 	switch {
 	case ev.Tx >= 0 && mark && p.Txs[ev.Tx].Has(txLocked):
 		p.SetTx(ev.Tx, txAttempted)
+		p.SetTx(ev.Tx, txMarked)
 		p.Note(verdict.Relay.Reason())
 		return
 	case ev.Tx >= 0:
@@ -396,7 +399,7 @@ func (rule) onCommit(p *paths.Path, tx int) {
 	if t.Has(txOutboxed) {
 		p.Set(outboxed)
 	}
-	if t.Has(txWrote) {
+	if t.Has(txWrote) || t.Has(txMarked) && (p.Local|p.EarlierIterations())&sent == 0 { // a relay would have published by now
 		p.Set(committed)
 	}
 }
@@ -471,6 +474,7 @@ func (rule) bitNames() map[paths.Bits]string {
 		txPublished:       "a publish",
 		txOutboxed:        "an outbox row",
 		txLocked:          "locked rows",
+		txMarked:          "a change of locked rows",
 		txBypassed:        "a bypassing write through the pool",
 		read:              "a read",
 		inserted:          "an insert that a redelivery would repeat",

@@ -65,6 +65,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 		if !c.reads.Before(o.Path).IsValid() {
 			doubt = c.writes.Before(o.Path)
 		}
+		doubt = cmp.Or(doubt, c.inserts.Earlier(o.Path))
 	case verdict.NoPriorWrite:
 		doubt = cmp.Or(c.callerTxs.Before(o.Path), c.writes.Before(o.Path), c.unresolvedCaller(o.Path[0].Func))
 		if o.InTx && !doubt.IsValid() { // a later write can still be rolled back
@@ -88,6 +89,15 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 func readsRows(at paths.Frame) verdict.Reason {
 	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Read || e.Statement != nil && e.Statement.Returning }) {
 		return verdict.Relay.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// insertsRow returns a reason if a call creates a row, which a relay has no need to do
+// before it publishes.
+func insertsRow(at paths.Frame) verdict.Reason {
+	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert && !e.IsAuxiliary() }) {
+		return verdict.UnrelatedWrite.With(at.Node.Text)
 	}
 	return verdict.Reason{}
 }

@@ -84,18 +84,23 @@ func (s *Search) Within(f *ir.Func) verdict.Reason {
 // Before searches the functions of a call path and everything that may run before
 // its last call, back to the start of the enclosing handler or request.
 func (s *Search) Before(path []paths.Frame) verdict.Reason {
+	f := path[0].Func
+	if r := s.Earlier(path); r.IsValid() || s.pass.IsEntry(f) {
+		return r
+	}
+	return s.above.Visit(f, func() verdict.Reason {
+		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]paths.Frame{paths.Frame(c)}) })
+	})
+}
+
+// Earlier is like Before but does not search the callers of the path.
+func (s *Search) Earlier(path []paths.Frame) verdict.Reason {
 	for _, at := range slices.Backward(path) {
 		if r := s.nodes(at.Func, predecessors(at)); r.IsValid() {
 			return r
 		}
 	}
-	f := path[0].Func
-	if s.pass.IsEntry(f) {
-		return verdict.Reason{}
-	}
-	return s.above.Visit(f, func() verdict.Reason {
-		return first(s.pass.Prog.Calls.Edges().Callers[f], func(c ir.Call) verdict.Reason { return s.Before([]paths.Frame{paths.Frame(c)}) })
-	})
+	return verdict.Reason{}
 }
 
 // nodes searches f itself, the given nodes of f and their callees.

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/lower"
+	"github.com/deliverylint/deliverylint/internal/model"
 	"github.com/deliverylint/deliverylint/internal/paths"
 	"github.com/deliverylint/deliverylint/internal/sqltext"
 	"github.com/deliverylint/deliverylint/internal/store"
@@ -138,8 +139,9 @@ func marksRows(e *ir.Effect) bool {
 
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
 // safe only if its filter is known to select the row. A poller that marks nothing must
-// select exactly the pending state that was written.
-func (p *Index) Polling(w *paths.Walker, write paths.Witness) verdict.Reason {
+// select exactly the pending state that was written. If topics, those of the lost message, are
+// known, a poller that publishes only to others is not safe either.
+func (p *Index) Polling(w *paths.Walker, write paths.Witness, topics ...ir.Text) verdict.Reason {
 	var why verdict.Reason
 	e := write.Effect
 	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, w.ChainFor(write.Path)) })
@@ -156,8 +158,11 @@ func (p *Index) Polling(w *paths.Walker, write paths.Witness) verdict.Reason {
 	}
 	for _, t := range e.TableNames() {
 		pollers := slices.DeleteFunc(slices.Clone(p.pollers().polled[t]), func(x Poller) bool { return !p.recoversMessages(x) })
-		if anyQuery(pollers, selects) || anyQuery(p.pollers().resent[t], resends) {
-			return verdict.Polled.With(e.Table)
+		for _, x := range append(filterPollers(pollers, selects), filterPollers(p.pollers().resent[t], resends)...) {
+			if p.mayPublishTo(x.Func, topics) {
+				return verdict.Polled.With(e.Table)
+			}
+			why = verdict.PollerUnresolved.With(e.Table).At(x.Func.Pos.Start())
 		}
 	}
 	return why
@@ -199,8 +204,23 @@ func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) boo
 	})
 }
 
-func anyQuery(pollers []Poller, is func(Query) bool) bool {
-	return slices.ContainsFunc(pollers, func(p Poller) bool { return slices.ContainsFunc(p.Reads, is) })
+// filterPollers returns the pollers that have a matching query.
+func filterPollers(pollers []Poller, match func(Query) bool) []Poller {
+	return slices.DeleteFunc(slices.Clone(pollers), func(p Poller) bool { return !slices.ContainsFunc(p.Reads, match) })
+}
+
+// mayPublishTo reports whether f may publish to one of topics, or the topics are unknown.
+func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
+	isUnknown := func(t ir.Text) bool { _, known := t.Const(); return !known }
+	if len(topics) == 0 || slices.ContainsFunc(topics, isUnknown) {
+		return true
+	}
+	tracer := valueflow.NewTracer(p.prog.Values)
+	return slices.ContainsFunc(p.graph().pathsFrom(f, p.graph().publishes), func(q Query) bool {
+		return slices.ContainsFunc(model.Topics(tracer, q.Path), func(sent ir.Text) bool {
+			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return slices.Equal(t, sent) })
+		})
+	})
 }
 
 // IsPollerWrite reports whether write is made by a called poller on the table that

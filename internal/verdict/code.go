@@ -189,7 +189,7 @@ var codes = [numCodes]struct {
 	OutboxWakeUp:      {"outbox-wake-up", Safe, Source, "the event is already in an outbox, so the publish only wakes the relay", ""},
 	Relay:             {"relay", Safe, Source, "the code relays rows that it has read or claimed", ""},
 	Polled:            {"polled", Safe, Source, "a poller finds the written row and recovers a lost message", ""},
-	PollerUnresolved:  {"poller-unresolved", Unknown, Source, "a poller reads the table, but its filter may not select the written row", review},
+	PollerUnresolved:  {"poller-unresolved", Unknown, Source, "a poller reads the table, but may not select the written row or send the same message", review},
 	Swept:             {"swept", Safe, Source, "a periodic job finds the written row and does the work that the message requests", ""},
 	Resent:            {"resent", Safe, Source, "the stored row is read and published again", ""},
 	DeclaredPolled:    {"declared-polled", Safe, Annotation, "a comment declares that a poller finds the written row", ""},
