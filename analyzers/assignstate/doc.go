@@ -47,7 +47,8 @@
 // These do not protect against late messages:
 //
 //   - FOR UPDATE or an optimistic lock alone. The late message loads the latest row too.
-//   - A comparison with the value about to be written (WHERE status <> $2).
+//   - A comparison with the value about to be written (WHERE status <> $2), even a
+//     version.
 //   - A comparison with the value that was just loaded.
 //   - A check of the state of another table that the handler does not change.
 //   - A check that the row exists, or that the message is valid or not a duplicate.
@@ -168,7 +169,7 @@
 //
 // A Kafka key is assumed to identify the row. Late deletes are never reported.
 //
-// A guard in a subquery on another table is not recognized.
+// A condition with < or > and a subquery on another table may be a guard; the site is unknown.
 //
 // An ent update is checked if one function builds and runs it. ent's upserts are not checked.
 //

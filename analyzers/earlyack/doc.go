@@ -148,8 +148,11 @@
 // # Limits
 //
 // The acknowledgement mode is known only if the consumer's options can be traced to
-// constants. Otherwise only explicit calls count. The command "deliverylint handlers"
-// shows the mode of each handler.
+// constants. Otherwise only explicit calls count, and their sites are unknown if an option
+// may select automatic acknowledgement. The command "deliverylint handlers" shows the mode
+// of each handler.
+//
+// An error that is sent on a channel is not followed, so the handler is unknown.
 //
 // A failed read counts only if an effect depends on it. A call whose error is never
 // tested is not reported, unless it publishes a retry or dead letter, or the handler

@@ -129,17 +129,21 @@
 //
 // # Not reported
 //
-//   - Absolute values, deletes, conditional updates, and appends that test membership.
+//   - Absolute values, deletes, and appends that test membership.
+//   - An update whose condition excludes the updated row, as version < $1 does and
+//     version <= $1 does not.
 //   - An insert with a unique key from the message, whether or not the conflict is handled.
 //   - A write guarded by stored state that the handler itself changes. Other state, such
 //     as an expiry time, looks the same to a redelivery and is no guard. Neither is a
 //     test for a status that the handler never sets.
 //   - A write beside a claim or record. A claim does not count if its result is ignored,
 //     or if it follows a write outside a transaction. The verdict is safe only if the
-//     claim, or a check under a lock, is in the transaction of the write.
+//     claim, or a check under a lock, is in the transaction of the write and on every
+//     path to it.
 //   - A write that depends on something that a second run finds changed: the row count of a
-//     state transition or delete, rows that its transaction consumes, or a branch around
-//     the addition to a field. The verdict is unknown.
+//     state transition or delete, rows that its transaction consumes, a subquery on a table
+//     that the handler writes, or a branch around the addition to a field. The verdict is
+//     unknown.
 //   - Inserts into logs and metrics tables, and counters of attempts or views, judging
 //     by their names.
 //   - Outbox rows, unless a webhook stores them.

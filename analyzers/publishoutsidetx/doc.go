@@ -133,8 +133,11 @@
 //   - its error is dropped, or it runs in a goroutine;
 //   - the message is acknowledged before it or despite its failure, including by a
 //     later Kafka offset;
-//   - the redelivery would stop early, on a conflicting insert or on a check of state
-//     that the first delivery changed, without publishing the message again;
+//   - its failure is answered only by a reject or term. The site is unknown if an AMQP
+//     dead-letter exchange may keep the message;
+//   - the redelivery would stop early without publishing the message again: on a
+//     conflicting insert, on a check of state that the first delivery changed, or
+//     because a delete or state transition finds no row;
 //   - the broker drops failed messages, or the same program also runs the function
 //     outside a handler.
 //
@@ -151,7 +154,7 @@
 //   - A relay, and a publish that only wakes it after an outbox row was stored.
 //   - A write whose row a poller publishes again, or a sweeper processes on a timer.
 //     The state that it selects must match the state written. If either is not
-//     resolved, a poller's site is unknown.
+//     resolved, or the poller publishes to other topics, the site is unknown.
 //   - A stored value sent on a channel that other code refills from the table.
 //
 // These are assumed to be intended:
@@ -176,6 +179,9 @@
 // Pollers and relays are found only in the same module. A table counts as an outbox if
 // it is declared or named as one, or if a timer loop sends and marks its rows while other
 // code only inserts or deletes them. Fixes need the declaration or the name.
+//
+// A write in a goroutine that the function waits for is not paired with a later publish;
+// the site is unknown.
 //
 // An unresolved topic is assumed to match any subscriber.
 //

@@ -21,7 +21,8 @@
 // Function values have two resolutions. [Graph.DirectFuncs] follows stores,
 // arguments and results. [Graph.PossibleFuncs] also follows captures and shared
 // registries; it merges too many callers to pair a write with a publish, but
-// suffices to find the code that handles a delivery.
+// suffices to find the code that handles a delivery. If a call has no direct callee,
+// package defs is asked whether it has exactly one; see [Graph.SoleFunc].
 //
 // For a whole module, the linker also computes which executables contain each
 // package, and which functions no entry point refers to.

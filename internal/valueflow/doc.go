@@ -1,5 +1,6 @@
 // Package valueflow determines where a value comes from: the message, stored
-// state, a constant, or a nondeterministic source such as the clock.
+// state, a constant, or a nondeterministic source such as the clock. It also finds
+// the definitions of handles, channels, functions and SQL texts.
 //
 // # Algorithm
 //
@@ -18,6 +19,9 @@
 // slicing algorithm of Horwitz, Reps and Binkley (1990). Only a call that passes a
 // known function gets summaries of its own. Recursive summaries are iterated to a
 // fixpoint, so there is no limit and no answer depends on the order of queries.
+//
+// A [Resolver] answers the stronger question of which values an [ir.Value] is a copy
+// of. It crosses the same edges, and summarizes each result within one query.
 //
 // # Soundness
 //
