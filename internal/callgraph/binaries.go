@@ -5,7 +5,6 @@ import (
 	"go/types"
 
 	"github.com/deliverylint/deliverylint/internal/cfg"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/lower"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -71,11 +70,11 @@ func (s BinarySet) at(i int) byte {
 	return s.rest
 }
 
-// markBinaries records which main packages import each package, ignoring examples.
+// markBinaries records which main packages import each package.
 func (p *Graph) markBinaries(units []*lower.Unit) {
 	sets, count := map[string][]byte{}, 0
 	for _, u := range units {
-		if !u.Own && !u.Target || u.Types.Name() != "main" || heuristic.ExamplePackage.Matches(u.Path) {
+		if !u.Own && !u.Target || u.Types.Name() != "main" {
 			continue
 		}
 		for pkg := range cfg.Reachable((*types.Package).Imports, u.Types) {

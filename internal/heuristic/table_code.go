@@ -36,13 +36,6 @@ var FatalFunc = define(Rule{
 	examples: "Fatalf", counterexamples: "IsFatal",
 })
 
-// EmptinessMethod recognizes a test for an absent value.
-var EmptinessMethod = define(Rule{
-	ID: "emptiness-method", Subject: Function, Label: "a test for an absent value",
-	match:    patterns{exact("IsZero IsNil Empty IsEmpty")},
-	examples: "IsZero", counterexamples: "IsPaid",
-})
-
 // MembershipFunc recognizes a membership test.
 var MembershipFunc = define(Rule{
 	ID: "membership-func", Subject: Function, Label: "a membership test",
@@ -84,13 +77,6 @@ var RandomFunc = define(Rule{
 	ID: "random-func", Subject: Function, Label: "a random value",
 	match:    patterns{substring("Random")},
 	examples: "RandomString", counterexamples: "Hash",
-})
-
-// LoggerType recognizes a logger.
-var LoggerType = define(Rule{
-	ID: "logger-type", Subject: Type, Label: "a logger",
-	match:    patterns{suffix("Logger")},
-	examples: "SugaredLogger", counterexamples: "LogEntry",
 })
 
 // ValidatorPackage recognizes a validation library.
@@ -140,11 +126,4 @@ var TestSupportFile = define(Rule{
 	ID: "test-support-file", Subject: Package, Label: "test support code",
 	match:    patterns{byParts("testing testutil testutils testhelper testhelpers", fileParts)},
 	examples: "app/testing.go app/testutil/queue.go db_testhelper.go", counterexamples: "app/abtesting.go testutil/app/queue.go",
-})
-
-// ExamplePackage recognizes example code.
-var ExamplePackage = define(Rule{
-	ID: "example-package", Subject: Package, Label: "example code",
-	match:    patterns{substring("/example /_example")},
-	examples: "app/examples/basic", counterexamples: "example.com/app",
 })

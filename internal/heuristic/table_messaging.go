@@ -170,13 +170,6 @@ var SignatureCheckFunc = define(Rule{
 	examples: "h.Verify checkSignature", counterexamples: "VerifyEmail signature.Check",
 })
 
-// RequestContextType recognizes the request context of a web framework.
-var RequestContextType = define(Rule{
-	ID: "request-context-type", Subject: Type, Label: "the request context of a web framework",
-	match:    patterns{exact("Context Ctx")},
-	examples: "Ctx", counterexamples: "Logger",
-})
-
 // StatusMethod recognizes a method that sets the HTTP status.
 var StatusMethod = define(Rule{
 	ID: "status-method", Subject: Function, Label: "a method that sets the HTTP status",

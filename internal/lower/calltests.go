@@ -5,7 +5,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
 	"github.com/deliverylint/deliverylint/internal/defs"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ssax"
 )
@@ -34,12 +33,8 @@ func (a *callTestFinder) test(p predicate) {
 			}
 		}
 	case *ssa.Call:
-		switch recv, args := ssax.ReceiverAndArgs(&x.Call); {
-		case p.kind != ir.TestsBool || recv == nil || a.entries.has(x):
-		case heuristic.EmptinessMethod.Matches(ssax.CalleeName(&x.Call)): // t.IsZero()
-			a.trace(recv, ir.TestsPresence, !p.onTrue)
-			return
-		case len(args) == 0 && !a.types.mayBeStore(recv.Type()): // order.Paid()
+		recv, args := ssax.ReceiverAndArgs(&x.Call)
+		if p.kind == ir.TestsBool && recv != nil && len(args) == 0 && !a.entries.has(x) && !a.types.mayBeStore(recv.Type()) { // order.Paid()
 			a.trace(recv, ir.TestsState, p.onTrue)
 		}
 	}

@@ -150,7 +150,7 @@ func (a *Nilness) propagatesError(c *ssa.Call) bool {
 		return false
 	}
 	recv, _ := ReceiverAndArgs(&c.Call)
-	return recv != nil && !heuristic.RequestContextType.Matches(TypeName(recv.Type())) && derivesFromNonNil(c.Block(), c)
+	return recv != nil && !IsRequest(recv.Type()) && derivesFromNonNil(c.Block(), c)
 }
 
 // derivesFromNonNil reports whether v is computed from an error that is
