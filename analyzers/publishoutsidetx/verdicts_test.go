@@ -217,3 +217,15 @@ func Run() {
 		}
 	}
 }
+
+func TestLongScript(t *testing.T) {
+	script := strings.Repeat("INSERT INTO plans (id) VALUES (1); ", 64)
+	p := enginetest.Build(t, `
+func Do() error {
+	if _, err := db.Exec("`+script+`"); err != nil { return err }
+	return ch.Publish("", "plans", false, false, amqp.Publishing{})
+}`)
+	if got := publishoutsidetx.Check(p.Result, nil); len(got) != 1 {
+		t.Errorf("got %v, want one finding", got)
+	}
+}
