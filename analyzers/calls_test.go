@@ -32,6 +32,9 @@ var callRoutes = []struct{ name, body, decls string }{
 	{"middleware", `err = wrap(step)(id, n)`, `type F = func(string, int) error; func wrap(next F) F { return func(id string, n int) error { return next(id, n) } }`},
 	{"stored middleware", `err = wrapped(id, n)`,
 		`type F = func(string, int) error; var wrapped = wrap(step); func wrap(next F) F { return func(id string, n int) error { return next(id, n) } }`},
+	{"shared middleware", `err = wrapped(id, n)`, `type F = func(string, int) error
+		var wrapped, Other = wrap(step), wrap(func(string, int) error { return nil })
+		func wrap(next F) F { return func(id string, n int) error { return next(id, n) } }`},
 	{"interface", `err = w.do(id, n)`, impl + `var w doer = impl{}`},
 	{"decorator", `err = w.do(id, n)`, impl + `type around struct{ next doer }
 		func (a around) do(id string, n int) error { return a.next.do(id, n) }
@@ -56,7 +59,8 @@ const impl = `type doer interface{ do(string, int) error }; type impl struct{}; 
 
 // undecidedCalls lists the routes on which a bug is not found, so that its site is unknown.
 var undecidedCalls = map[string][]string{
-	"write":           {"awaited goroutine"},
+	"write":           {"shared middleware", "awaited goroutine"},
+	"publish":         {"shared middleware"},
 	"swallowed error": {"retry", "iterator", "awaited goroutine"},
 }
 

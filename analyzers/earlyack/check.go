@@ -173,6 +173,7 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	for _, f := range c.pass.Callees(n) {
 		durable = durable || c.keyWrites.Within(f).IsValid() || c.p.Summary.Reach(f.Symbol)&durableKinds != 0
 	}
+	durable = durable || c.pass.WrapsWrite(at)
 	if (durable || c.collectsError(at)) && c.hidesError(at) {
 		return verdict.ErrorIgnored.With(n.Text)
 	}

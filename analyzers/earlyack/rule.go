@@ -454,31 +454,13 @@ func (r rule) onCallback(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
 		if p.Has(acked) {
 			r.skipped[n] = verdict.CalleeUnresolved.With(n.Text)
 			// If nothing was done before the ack, a registered handler that writes does the work.
-			if !p.Has(applied) && r.mayWrite(f, n) {
+			if !p.Has(applied) && r.pass.CallbackMayWrite(f, n) {
 				p.Pair(beforeEffect, -1, acked, true)
 			}
 		}
 		p.Pair(autoAck, -1, autoAcked, true)
 		markApplied(p)
 	}
-}
-
-// mayWrite reports whether the callback n writes, itself or through the function values that
-// it wraps.
-func (r rule) mayWrite(f *ir.Func, n *ir.Node) bool {
-	writes := func(symbol string) bool { return r.p.Summary.Reach(symbol)&(ir.Writes|ir.WritesOutbox) != 0 }
-	return cfg.Reaches(writes, func(symbol string) (wrapped []string) {
-		g := r.p.IR.Funcs[symbol]
-		if g == nil {
-			return nil
-		}
-		for call := range g.Calls() {
-			if call.CallsFuncValue() {
-				wrapped = append(wrapped, r.p.Calls.PossibleCallees(g, call)...)
-			}
-		}
-		return wrapped
-	}, r.p.Calls.PossibleCallees(f, n)...)
 }
 
 // passesMessage reports whether an argument of n depends on the message.

@@ -124,6 +124,9 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 	if check.SetsDurableKey(n) {
 		return verdict.UnrelatedWrite.With(n.Text)
 	}
+	if c.pass.WrapsWrite(at) {
+		return verdict.CalleeUnresolved.With(n.Text)
+	}
 	return c.pass.UnknownWrite(at)
 }
 

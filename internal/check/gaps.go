@@ -2,9 +2,11 @@ package check
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/cfg"
 	"github.com/deliverylint/deliverylint/internal/explain"
 	"github.com/deliverylint/deliverylint/internal/heuristic"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -144,6 +146,33 @@ func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return cmp.Or(p.Unresolved(at), p.Unread(n, heuristic.LibraryWrite, verdict.UnreadWrite))
+}
+
+// CallbackMayWrite reports whether the callback n writes, itself or through the function
+// values that it wraps.
+func (p *Pass) CallbackMayWrite(f *ir.Func, n *ir.Node) bool {
+	writes := func(symbol string) bool { return p.Prog.Summary.Reach(symbol)&(ir.Writes|ir.WritesOutbox) != 0 }
+	return cfg.Reaches(writes, func(symbol string) (wrapped []string) {
+		g := p.Prog.IR.Funcs[symbol]
+		if g == nil {
+			return nil
+		}
+		for call := range g.Calls() {
+			if call.CallsFuncValue() {
+				wrapped = append(wrapped, p.Prog.Calls.PossibleCallees(g, call)...)
+			}
+		}
+		return wrapped
+	}, p.Prog.Calls.PossibleCallees(f, n)...)
+}
+
+// WrapsWrite reports whether a call runs a stored function or an adapter that writes only
+// through a function that it wraps, as middleware does. The walk may not know which one.
+func (p *Pass) WrapsWrite(at paths.Frame) bool {
+	n := at.Node
+	isAdapter := func(symbol string) bool { return len(p.Prog.Calls.IndirectFuncsIn(ir.ParamKey(symbol, 0))) > 0 }
+	return n.Static == "" && !n.CallsParameter() && (n.Dynamic != nil || slices.ContainsFunc(p.Prog.Calls.Resolve(n).Symbols, isAdapter)) &&
+		!p.Prog.Summary.AnyReaches(p.Prog.Calls.PossibleCallees(at.Func, n), ir.Writes|ir.WritesOutbox) && p.CallbackMayWrite(at.Func, n)
 }
 
 // AddUnvisited records every call with an effect of the given kind that no site
