@@ -151,7 +151,7 @@ var table = [count]struct {
 	SettingPath:         {"setting-path", 4, NarrowsSearch, "nested fields in a setting that the map looks up"},
 	PayloadDepth:        {"payload-depth", 3, NarrowsSearch, "nested fields that the map searches for the type of an event"},
 
-	CallDepth:           {"call-depth", 200, SkipsCode, "nested calls on a path"},
+	CallDepth:           {"call-depth", 400, SkipsCode, "nested calls on a path"},
 	PathStates:          {"path-states", 256, SkipsCode, "distinct path states at a basic block"},
 	RecursiveWalks:      {"recursive-walks", 100000, SkipsCode, "visits of mutually recursive functions"},
 	FunctionSteps:       {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
