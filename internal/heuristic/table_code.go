@@ -79,6 +79,13 @@ var RandomFunc = define(Rule{
 	examples: "RandomString", counterexamples: "Hash",
 })
 
+// LoggerType recognizes a logger.
+var LoggerType = define(Rule{
+	ID: "logger-type", Subject: Type, Label: "a logger",
+	match:    patterns{suffix("Logger")},
+	examples: "SugaredLogger", counterexamples: "LogEntry",
+})
+
 // ValidatorPackage recognizes a validation library.
 var ValidatorPackage = define(Rule{
 	ID: "validator-package", Subject: Package, Label: "a validation library",

@@ -339,8 +339,8 @@ func (d *lineageBuilder) recordOutflows() {
 				at := d.closureIndex(i)
 				from := d.lineages(i.Bindings)
 				for k, v := range i.Bindings {
-					if k < len(from) && ssax.IsError(typeutil.Dereference(v.Type())) {
-						from[k] = nil // errors carry no data
+					if t := typeutil.Dereference(v.Type()); k < len(from) && (ssax.IsError(t) || heuristic.LoggerType.Matches(ssax.TypeName(t))) {
+						from[k] = nil // errors and loggers carry no data
 					}
 				}
 				d.out.Closures[at].Captures = from
