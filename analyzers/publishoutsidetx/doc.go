@@ -186,5 +186,5 @@
 // An unresolved topic is assumed to match any subscriber.
 //
 // A handler's response to a failed publish is judged by its returned error and its
-// acknowledgements. A reject that drops the message is not seen.
+// acknowledgements.
 package publishoutsidetx
