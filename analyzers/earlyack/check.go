@@ -131,7 +131,8 @@ func (c *checker) addImplicitAcks() {
 	}
 }
 
-// unresolvedMode returns a reason if the library may acknowledge before the handler f does.
+// unresolvedMode returns a reason if the library may acknowledge a message before
+// the handler f does, depending on an option whose value is unknown.
 func (c *checker) unresolvedMode(f *ir.Func) verdict.Reason {
 	if h, _ := c.p.Handlers.HandlerFor(f.Symbol); h.MayAckEarly {
 		return verdict.AckModeUnresolved.Reason()

@@ -399,7 +399,9 @@ func (rule) onCommit(p *paths.Path, tx int) {
 	if t.Has(txOutboxed) {
 		p.Set(outboxed)
 	}
-	if t.Has(txWrote) || t.Has(txMarked) && (p.Local|p.EarlierIterations())&sent == 0 { // a relay would have published by now
+	// A relay publishes before it commits its marks. Without such a publish, a change
+	// of locked rows is an ordinary write.
+	if t.Has(txWrote) || t.Has(txMarked) && (p.Local|p.EarlierIterations())&sent == 0 {
 		p.Set(committed)
 	}
 }

@@ -93,7 +93,7 @@ func readsRows(at paths.Frame) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// insertsRow returns a reason if a call creates a row, which a relay has no need to do
+// insertsRow returns a reason if a call inserts a row. A relay does not insert rows
 // before it publishes.
 func insertsRow(at paths.Frame) verdict.Reason {
 	if at.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert && !e.IsAuxiliary() }) {

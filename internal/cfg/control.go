@@ -9,8 +9,9 @@ import (
 // A Decision is a conditional branch and the side of it that a node requires.
 type Decision struct {
 	*ir.Block
-	// Index is that of the block.
-	Index, Side int
+	// Index is the index of the block in its function.
+	Index int
+	Side  int
 	// Dominates reports whether every path to the node passes the branch.
 	Dominates bool
 }

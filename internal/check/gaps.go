@@ -171,8 +171,14 @@ func (p *Pass) CallbackMayWrite(f *ir.Func, n *ir.Node) bool {
 func (p *Pass) WrapsWrite(at paths.Frame) bool {
 	n := at.Node
 	isAdapter := func(symbol string) bool { return len(p.Prog.Calls.IndirectFuncsIn(ir.ParamKey(symbol, 0))) > 0 }
-	return n.Static == "" && !n.CallsParameter() && (n.Dynamic != nil || slices.ContainsFunc(p.Prog.Calls.Resolve(n).Symbols, isAdapter)) &&
-		!p.Prog.Summary.AnyReaches(p.Prog.Calls.PossibleCallees(at.Func, n), ir.Writes|ir.WritesOutbox) && p.CallbackMayWrite(at.Func, n)
+	if n.Static != "" || n.CallsParameter() {
+		return false
+	}
+	if n.Dynamic == nil && !slices.ContainsFunc(p.Prog.Calls.Resolve(n).Symbols, isAdapter) {
+		return false
+	}
+	writesDirectly := p.Prog.Summary.AnyReaches(p.Prog.Calls.PossibleCallees(at.Func, n), ir.Writes|ir.WritesOutbox)
+	return !writesDirectly && p.CallbackMayWrite(at.Func, n)
 }
 
 // AddUnvisited records every call with an effect of the given kind that no site

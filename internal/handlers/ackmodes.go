@@ -25,7 +25,8 @@ func (h *Handler) configureAckMode(calls []ir.Call) {
 		}
 		h.Ack, h.OnError = override(h.Ack, m.Ack), override(h.OnError, m.OnError)
 		h.AcksEarly = h.Ack == ir.AckAuto && (h.AcksEarly || m.Early)
-		h.MayAckEarly = h.Ack == "" && (h.MayAckEarly || m.Ack == catalog.Undetermined && slices.ContainsFunc(c.Node.Entry.Modes, func(m catalog.Mode) bool { return m.Early }))
+		unresolved := m.Ack == catalog.Undetermined && slices.ContainsFunc(c.Node.Entry.Modes, func(mode catalog.Mode) bool { return mode.Early })
+		h.MayAckEarly = h.Ack == "" && (h.MayAckEarly || unresolved)
 		if h.AcksEarly && h.ModeCall.Node == nil {
 			h.ModeCall = c
 		}

@@ -37,7 +37,8 @@ type Handler struct {
 	// AcksEarly reports whether the consumer is configured to acknowledge before the
 	// handler finishes.
 	AcksEarly bool
-	// MayAckEarly reports whether the option that would do so could not be resolved.
+	// MayAckEarly reports whether an option that can select early acknowledgement has
+	// an unknown value.
 	MayAckEarly bool
 	// AcksFailures reports whether OnError is [ir.Drop] only because the handler also
 	// acknowledges after an error. A crash before the acknowledgement still redelivers.

@@ -15,8 +15,10 @@ func (w *Walker) effects(act *activation, s *State, n *ir.Node, es []ir.Effect) 
 		for _, s := range states {
 			next = append(next, w.effect(act, s, n, &es[i])...)
 		}
-		if states = next; i+1 < len(es) { // each statement of a script would double the states
-			states = w.mergeStates(next)
+		states = next
+		if i+1 < len(es) {
+			// Without merging, each statement of a script would double the states.
+			states = w.mergeStates(states)
 		}
 	}
 	return states

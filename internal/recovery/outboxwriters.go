@@ -105,8 +105,8 @@ func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (
 	return at, true, known
 }
 
-// HandleParamOf returns the parameter of f that supplies the handle v. A handle from a
-// context may have a fallback.
+// HandleParamOf returns the parameter of f that supplies the handle v. If v may come from
+// a context parameter, its other definitions are ignored.
 func HandleParamOf(values *valueflow.Graph, f *ir.Func, v *ir.Value) (handleParam, bool) {
 	defs := values.DefinitionsIn(f, v, valueflow.Search{Through: func(d valueflow.Definition) []*ir.Value {
 		if n := d.Call().Node; n.Entry != nil && n.Entry.Kind == catalog.Bind {

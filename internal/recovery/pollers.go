@@ -139,8 +139,8 @@ func marksRows(e *ir.Effect) bool {
 
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
 // safe only if its filter is known to select the row. A poller that marks nothing must
-// select exactly the pending state that was written. If topics, those of the lost message, are
-// known, a poller that publishes only to others is not safe either.
+// select exactly the pending state that was written. The topics are those of the lost message.
+// If they are known, the reason is safe only if the poller may publish to one of them.
 func (p *Index) Polling(w *paths.Walker, write paths.Witness, topics ...ir.Text) verdict.Reason {
 	var why verdict.Reason
 	e := write.Effect

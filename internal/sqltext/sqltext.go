@@ -129,10 +129,11 @@ type Statement struct {
 	Compared []Column
 	// Alternatives holds the comparisons of each operand if WHERE is a disjunction.
 	Alternatives [][]Column
-	// Consulted lists the other tables that subqueries in WHERE read. OrdersByConsulted
-	// reports whether a condition that contains such a subquery also has a < or >.
-	Consulted         []string
-	OrdersByConsulted bool
+	// Consulted lists the other tables that subqueries in WHERE read.
+	Consulted []string
+	// OrdersBySubquery reports whether a condition has both such a subquery and an
+	// ordering comparison: <, <=, > or >=.
+	OrdersBySubquery bool
 
 	Conflict         Conflict
 	ConflictColumns  []string // the key, where it is named
@@ -146,7 +147,7 @@ type Statement struct {
 	LogicalMessage bool // it calls pg_logical_emit_message
 	NotifyCall     bool // it calls pg_notify, or is NOTIFY
 	Writes         bool // it changes rows, itself or in a CTE
-	// Routine reports whether the statement only runs a stored procedure or a user's
+	// Routine reports whether the statement only runs a stored procedure or a user-defined
 	// function, whose effects are not visible.
 	Routine bool
 	// Partial: a gap may hide a clause, so absent clauses say nothing. A gap that

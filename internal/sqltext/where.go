@@ -41,7 +41,7 @@ func (r *reader) where() {
 func (r *reader) consult(s span) {
 	others := slices.DeleteFunc(r.named(s), func(table string) bool { return table == r.st.Table })
 	r.st.Consulted = append(r.st.Consulted, others...)
-	r.st.OrdersByConsulted = r.st.OrdersByConsulted || len(others) > 0 && slices.ContainsFunc(r.toks[s.lo:s.hi], func(t token) bool {
+	r.st.OrdersBySubquery = r.st.OrdersBySubquery || len(others) > 0 && slices.ContainsFunc(r.toks[s.lo:s.hi], func(t token) bool {
 		return t.up == "<" || t.up == "<=" || t.up == ">" || t.up == ">="
 	})
 }

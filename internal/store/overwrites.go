@@ -35,7 +35,8 @@ type Overwrite struct {
 	Loaded bool
 	// Upsert reports whether a missing row is inserted.
 	Upsert bool
-	// OrdersBySubquery reports whether the condition has a subquery and a < or >.
+	// OrdersBySubquery reports whether the condition has a subquery on another table
+	// and an ordering comparison.
 	OrdersBySubquery bool
 	// lineage returns the operand that a column is compared with.
 	lineage func(c sqltext.Column) *ir.Lineage
@@ -192,7 +193,7 @@ func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
 
 // statementOverwrite returns the overwrite performed by SQL statement s, or nil.
 func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *Overwrite {
-	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), OrdersBySubquery: s.OrdersByConsulted, lineage: lineage}
+	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage}
 	switch {
 	case s.Verb == sqltext.VerbUpdate:
 	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictUpdate:

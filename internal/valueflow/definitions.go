@@ -101,8 +101,8 @@ type activationKey struct {
 
 type activation struct {
 	activationKey
-	// params holds the parameters that flow to the result, and calls the calls that use it.
-	params, calls []framedValue
+	params []framedValue // parameters that flow to the result
+	calls  []framedValue // calls that use the result
 }
 
 type framedValue struct {
