@@ -18,7 +18,7 @@ import (
 
 const service = "testdata/v1/service"
 
-// TestCommand runs each script in a copy of the service.
+// TestCommand runs the scripts of each release in a copy of its fixtures.
 func TestCommand(t *testing.T) {
 	bin := t.TempDir()
 	goCommand(t, "build", "-buildvcs=false", "-o", bin, "github.com/deliverylint/deliverylint/cmd/deliverylint")
@@ -27,11 +27,17 @@ func TestCommand(t *testing.T) {
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED"} {
 		vars = append(vars, name+"="+goCommand(t, "env", name))
 	}
+	t.Run("v1", func(t *testing.T) { runScripts(t, "testdata/v1", service, vars) })
+	t.Run("v2", func(t *testing.T) { runScripts(t, "testdata/v2", "testdata/v2", vars) })
+}
+
+// runScripts runs each script of dir in a copy of the folder files.
+func runScripts(t *testing.T, dir, files string, vars []string) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/v1",
+		Dir: dir,
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, vars...)
-			return os.CopyFS(env.WorkDir, os.DirFS(service))
+			return os.CopyFS(env.WorkDir, os.DirFS(files))
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			// exits CODE ARGS... runs deliverylint and checks its exit code.
@@ -55,8 +61,11 @@ func TestCommand(t *testing.T) {
 }
 
 func TestActionAndHooks(t *testing.T) {
-	for fixture, current := range map[string]string{"action.yml": "action.yml", "hooks.yml": ".pre-commit-hooks.yaml"} {
-		want, errWant := os.ReadFile(filepath.Join("testdata/v1", fixture))
+	for fixture, current := range map[string]string{
+		"v1/action.yml": "action.yml", "v1/hooks.yml": ".pre-commit-hooks.yaml",
+		"v2/action.yml": "action.yml", "v2/hooks.yml": ".pre-commit-hooks.yaml",
+	} {
+		want, errWant := os.ReadFile(filepath.Join("testdata", fixture))
 		got, errGot := os.ReadFile(filepath.Join("../..", current))
 		if err := errors.Join(errWant, errGot, extends(got, want)); err != nil {
 			t.Errorf("%s: %v", current, err)

@@ -14,7 +14,17 @@
 //	initial.yml           deliverylint config init
 //	payments/payments.go  deliverylint declare -w
 //
-// action.yml and hooks.yml are the interfaces of its GitHub action and its
+// The fixtures in testdata/v2 belong to commit 2b3f980. Its service has files of
+// the same names, and:
+//
+//	sites.json  deliverylint -f json -sites, with two optional rules
+//	map.json    deliverylint map -f json
+//
+// testdata/v2/wired is that service after scaffold outbox -wire, scaffold inbox
+// and -fix -unsafe-fixes, without the generated tests. api.txt lists the
+// declarations of the public packages.
+//
+// action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
 // tested in test/scaffold.
 package compat

@@ -1,0 +1,81 @@
+package compat
+
+import (
+	"fmt"
+	"go/types"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+)
+
+const module = "github.com/deliverylint/deliverylint"
+
+// TestDeclarations checks that the public packages still have each declaration
+// of testdata/v2/api.txt, with the same type.
+func TestDeclarations(t *testing.T) {
+	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
+		module, module+"/analyzers/...", module+"/analysistest", module+"/plugin")
+	if err != nil || packages.PrintErrors(pkgs) > 0 {
+		t.Fatalf("loading the public packages: %v", err)
+	}
+	var got []string
+	for _, pkg := range pkgs {
+		got = append(got, declarations(pkg.Types)...)
+	}
+	want, err := os.ReadFile("testdata/v2/api.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(want)) {
+		if line = strings.TrimSuffix(line, "\n"); !slices.Contains(got, line) {
+			t.Errorf("missing or changed: %s", line)
+		}
+	}
+}
+
+// declarations returns a line for each exported name, field and method of pkg.
+// Types are qualified by package name, because internal packages may move.
+func declarations(pkg *types.Package) []string {
+	var lines []string
+	add := func(prefix string, obj types.Object) {
+		if obj.Exported() {
+			typ := types.TypeString(withoutNames(obj.Type()), (*types.Package).Name)
+			lines = append(lines, fmt.Sprintf("%s.%s %s", prefix, obj.Name(), typ))
+		}
+	}
+	for _, name := range pkg.Scope().Names() {
+		obj := pkg.Scope().Lookup(name)
+		add(pkg.Name(), obj)
+		if _, isType := obj.(*types.TypeName); !isType || !obj.Exported() {
+			continue
+		}
+		if fields, ok := obj.Type().Underlying().(*types.Struct); ok {
+			for field := range fields.Fields() {
+				add(pkg.Name()+"."+name, field)
+			}
+		}
+		for method := range types.NewMethodSet(types.NewPointer(obj.Type())).Methods() {
+			add(pkg.Name()+"."+name, method.Obj())
+		}
+	}
+	return lines
+}
+
+// withoutNames removes the names of parameters and results from a function type.
+func withoutNames(t types.Type) types.Type {
+	sig, ok := t.(*types.Signature)
+	if !ok {
+		return t
+	}
+	strip := func(tuple *types.Tuple) *types.Tuple {
+		var vars []*types.Var
+		for v := range tuple.Variables() {
+			vars = append(vars, types.NewParam(v.Pos(), nil, "", v.Type()))
+		}
+		return types.NewTuple(vars...)
+	}
+	return types.NewSignatureType(nil, nil, nil, strip(sig.Params()), strip(sig.Results()), sig.Variadic())
+}

@@ -1,0 +1,10 @@
+- id: deliverylint
+  entry: deliverylint -changed
+  language: golang
+  exclude: '(^|/)(vendor|testdata)/'
+  require_serial: true
+- id: deliverylint-fix
+  entry: deliverylint -changed -fix
+  language: golang
+  exclude: '(^|/)(vendor|testdata)/'
+  require_serial: true

@@ -1,0 +1,52 @@
+## Settings of deliverylint. "deliverylint config check" validates this file,
+## "deliverylint config print" shows the effective settings, and
+## "deliverylint config schema" writes a JSON Schema for editors.
+
+## The effects of functions that the analysis cannot infer.
+# functions:
+#   (example.com/shop/events.Bus).Publish: {kind: publish}
+#   example.com/shop/metrics.Count: {kind: notify}
+
+## Types that are database handles, producers or messages.
+# types:
+#   example.com/shop/store.DB: {class: pool}
+
+## The methods that a framework of yours calls with deliveries.
+# handlers:
+#   - {interface: example.com/shop/events.Handler, method: Handle, ack: return, on-error: redeliver}
+
+## The tables that a relay publishes from, and the functions that write to them.
+# outbox:
+#   tables: [outbox]
+#   functions: [example.com/shop/outbox.Add]
+
+## The function that records a handled message. The inbox fix calls it.
+# inbox:
+#   functions: [example.com/shop/inbox.Once]
+
+## The field that identifies a message. The inbox fix uses it as the key.
+# messages:
+#   example.com/shop/events.OrderPaid: {id: EventID}
+
+## What orders the changes of a row. The assignstate fixes build their guards from it.
+# tables:
+#   products: {version: revision}
+#   orders:
+#     columns:
+#       status: {final: [cancelled, refunded]}
+#   page_views: {role: log, reason: only used for statistics}
+
+## Messages that may be lost, are repaired elsewhere, or arrive in order.
+# topics:
+#   presence.*: {delivery: best-effort, reason: clients poll every minute}
+#   prices: {ordered: true, reason: partitioned by product}
+# publishers:
+#   (example.com/shop/search.Feed).Send: {delivery: repaired, reason: nightly reindex}
+
+## Rules and categories: off, error or warning.
+# rules:
+#   earlyack/on-failure: "off"
+
+## Paths to skip. ** matches any number of directories.
+# paths:
+#   exclude: [internal/legacy, "**/gen"]
