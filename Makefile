@@ -36,7 +36,7 @@ MANUAL := ^TestTree$$|^TestRepositories$$|^TestThroughput$$|^TestLabelledFlows$$
 REPEATED := ^TestSameBytes$$
 
 # The packages that start goroutines or are called from several.
-CONCURRENT := . ./internal/atomicfile ./internal/cache ./internal/catalog ./internal/load ./internal/runner ./plugin
+CONCURRENT := . ./internal/base/atomicfile ./internal/base/cache ./internal/know/catalog ./internal/front/load ./internal/cli/runner ./plugin
 
 # $(call gotest,DIR,LOG) is go test in DIR. It lists the skipped tests with their
 # reasons, and writes the results and durations to bin/test/LOG.jsonl.
@@ -114,8 +114,8 @@ proof:
 
 # Regenerates the rule pages, the library list, the reason codes and the JSON Schema.
 docs:
-	$(GO) test ./internal/docgen ./internal/verdict -update
-	$(GO) test ./internal/settings -run Schema -update
+	$(GO) test ./internal/cli/docgen ./internal/base/verdict -update
+	$(GO) test ./internal/cli/settings -run Schema -update
 
 # The README and docs as plain HTML below site/: open site/index.html.
 site:

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
-	"github.com/deliverylint/deliverylint/internal/runner"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
 )
 
 // Config specifies a run. The zero value analyzes ./... in the working directory

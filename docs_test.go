@@ -18,9 +18,9 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/driver"
-	"github.com/deliverylint/deliverylint/internal/settings"
+	"github.com/deliverylint/deliverylint/internal/cli/driver"
+	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // pages returns the Markdown pages by file name.
@@ -223,13 +223,13 @@ func TestDocumentedFinding(t *testing.T) {
 // TestKindsAreDocumented holds the table of kinds to the catalog's own list.
 func TestKindsAreDocumented(t *testing.T) {
 	page := pages(t)["docs/adding-a-library.md"]
-	for _, kind := range constants(t, "internal/catalog/model.go", "Kind") {
+	for _, kind := range constants(t, "internal/know/catalog/model.go", "Kind") {
 		row := regexp.MustCompile(`(?m)^\| ([a-z-]+, )*` + regexp.QuoteMeta(kind) + `(, [a-z-]+)* \|`)
 		if !row.MatchString(page) {
 			t.Errorf("docs/adding-a-library.md doesn't tell of kind %s", kind)
 		}
 	}
-	for _, class := range constants(t, "internal/catalog/model.go", "Class") {
+	for _, class := range constants(t, "internal/know/catalog/model.go", "Class") {
 		if !strings.Contains(page, "`"+class+"`") {
 			t.Errorf("docs/adding-a-library.md doesn't tell of class %s", class)
 		}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/verdict"
 )
 
 // A Report is the result of [Run]. It is plain data that holds no syntax or type

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
 // TestGates: which calls tell a delivery that was handled from a new one, what of

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/valueflow"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 var handlerCases = sync.OnceValues(func() (*linked, error) {

@@ -15,10 +15,10 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
 	"github.com/deliverylint/deliverylint/analyzers/publishunkeyed"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A Rule describes one analyzer to the drivers.

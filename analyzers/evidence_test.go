@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 // TestSafeNeedsEvidence pairs each protection of a handler with similar code that does not

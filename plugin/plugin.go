@@ -45,8 +45,8 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/settings"
+	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // golangci-lint finds module plugins by what their init functions register.

@@ -7,7 +7,7 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // A state is a value of a column.

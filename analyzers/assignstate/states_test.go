@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 func TestFinalStates(t *testing.T) {

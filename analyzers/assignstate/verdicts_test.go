@@ -7,7 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers/assignstate"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 // consumer declares a handler with the given number and body.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 const nextClaim = "start the effect's transaction with INSERT ... ON CONFLICT DO NOTHING, and return if it affects no row"

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/guard"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
-	"github.com/deliverylint/deliverylint/internal/paths"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
-	"github.com/deliverylint/deliverylint/internal/store"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // The categories.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 const consumer = `

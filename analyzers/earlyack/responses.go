@@ -3,10 +3,10 @@ package earlyack
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
-	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // onResponded treats a successful webhook response, or any 202, as an acknowledgement.

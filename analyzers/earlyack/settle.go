@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 const nextDeadLetter = "retry a limited number of times, then publish the message to a dead-letter queue before the ack"

@@ -6,8 +6,8 @@ import (
 	"go/types"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // fixTwice leaves out an ack that runs beside the work, where the same one follows when that

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/earlyack"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 func TestAckBeforeCommandBus(t *testing.T) {

@@ -5,17 +5,17 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/guard"
-	"github.com/deliverylint/deliverylint/internal/handlers"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/paths"
-	"github.com/deliverylint/deliverylint/internal/recovery"
-	"github.com/deliverylint/deliverylint/internal/summary"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // Name is the rule's name.

@@ -1,9 +1,9 @@
 package missinginbox
 
 import (
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/claim"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Fix claims the message in the module's inbox, in one transaction with the write. If

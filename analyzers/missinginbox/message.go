@@ -3,9 +3,9 @@ package missinginbox
 import (
 	"fmt"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/store"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 )
 
 // message describes s in one sentence.

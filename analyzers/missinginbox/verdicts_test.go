@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 const receiver = `

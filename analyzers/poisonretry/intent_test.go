@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/poisonretry"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 func TestDeclaredIntent(t *testing.T) {

@@ -1,10 +1,10 @@
 package publishoutsidetx
 
 import (
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/paths"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // restoreTransactions reclassifies the dual writes in the callback of a transaction

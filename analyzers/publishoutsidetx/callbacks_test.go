@@ -5,7 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
 func TestCallbackOfUntracedTransaction(t *testing.T) {

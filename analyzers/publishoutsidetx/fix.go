@@ -5,9 +5,9 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 const (

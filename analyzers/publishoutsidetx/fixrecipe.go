@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 const recipes = "https://github.com/deliverylint/deliverylint/blob/main/docs/recipes.md"

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 const startRelay = "start the relay first, from main; if it runs elsewhere, name the table under outbox.tables in .deliverylint.yml"

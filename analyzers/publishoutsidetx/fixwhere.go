@@ -5,8 +5,8 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // inPlace stores the row where the publish stands, with the transaction that is open

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 const wireByHand = "publish inside the transaction with outbox.WithTx; see `deliverylint explain publishoutsidetx`"

@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A message has at most maxWords words and names at most maxVia helpers.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/paths"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // TestMessages looks at every sentence that the rule can say.

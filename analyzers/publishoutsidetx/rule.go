@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/lower"
-	"github.com/deliverylint/deliverylint/internal/paths"
-	"github.com/deliverylint/deliverylint/internal/recovery"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
-	"github.com/deliverylint/deliverylint/internal/store"
-	"github.com/deliverylint/deliverylint/internal/summary"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // Name is the rule's name.

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/publishoutsidetx"
-	"github.com/deliverylint/deliverylint/internal/baseline"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
-	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/cli/baseline"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 func run(t *testing.T, settings, src string) *check.Pass {

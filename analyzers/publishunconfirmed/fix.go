@@ -1,8 +1,8 @@
 package publishunconfirmed
 
 import (
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 var nextSteps = map[string]string{

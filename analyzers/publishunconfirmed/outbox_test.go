@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers/publishunconfirmed"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/enginetest"
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 func TestInterceptedPublish(t *testing.T) {

@@ -1,8 +1,8 @@
 package publishunkeyed
 
 import (
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Fix makes a producer choose the partition by the hash of the key.

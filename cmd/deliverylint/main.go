@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/deliverylint/deliverylint/internal/driver"
+	"github.com/deliverylint/deliverylint/internal/cli/driver"
 )
 
 func main() {

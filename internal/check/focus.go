@@ -3,11 +3,11 @@ package check
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/cfg"
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/limit"
-	"github.com/deliverylint/deliverylint/internal/memo"
-	"github.com/deliverylint/deliverylint/internal/model"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/model"
 )
 
 // Focus returns a value for paths.Options.Ignore that confines a walk from roots to

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // A Change collects the edits of a fix that may span files and packages. Repeating an

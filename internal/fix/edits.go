@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Edits collects the edits of one fix. One that can't be made spoils the fix.

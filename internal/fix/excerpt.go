@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // validInExcerpt reports whether sorted edits can be shown to be well formatted and well

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 const source = `package p

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 func TestUnhelpfulBlamesThePackageOfAMovedFinding(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/tools/go/ast/astutil"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Import is the name by which the file may use a package: the one that it has, or

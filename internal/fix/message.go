@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // An Operand is the source text of an expression and its type.

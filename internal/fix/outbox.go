@@ -5,7 +5,7 @@ import (
 	"go/types"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // Outbox describes the outboxes of a program.

@@ -8,8 +8,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/atomicfile"
-	"github.com/deliverylint/deliverylint/internal/finding"
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Plan is what the fixes of some findings make of the files together.

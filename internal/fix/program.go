@@ -5,8 +5,8 @@ import (
 	"go/token"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // Program gives fixers access to the results of the analysis, by source position.

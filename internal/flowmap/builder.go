@@ -12,16 +12,16 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/deployment"
-	"github.com/deliverylint/deliverylint/internal/engine"
-	"github.com/deliverylint/deliverylint/internal/explain"
-	"github.com/deliverylint/deliverylint/internal/finding"
-	"github.com/deliverylint/deliverylint/internal/handlers"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/flowmap/deployment"
+	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/pointsto"
-	"github.com/deliverylint/deliverylint/internal/relpath"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
 // Input is an analyzed module or workspace.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 // This file assigns the verdicts of the rules to the questions, and answers these.

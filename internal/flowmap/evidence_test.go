@@ -3,7 +3,7 @@ package flowmap
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 func TestInferredRecoveryIsNotSafe(t *testing.T) {

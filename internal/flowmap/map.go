@@ -13,7 +13,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
 // A Map is the result. Its JSON encoding is documented in docs/map.md.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/heuristic"
+	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/pointsto"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 var metricKinds = []struct {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/pointsto"
-	"github.com/deliverylint/deliverylint/internal/recovery"
-	"github.com/deliverylint/deliverylint/internal/verdict"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // A table is an outbox or inbox with the verdicts on the code that maintains it.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/pointsto"
-	"github.com/deliverylint/deliverylint/internal/ssax"
+	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file finds the topics of library calls and compares them.

@@ -3,8 +3,8 @@ package ir
 import (
 	"reflect"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/directive"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
 
 // Details holds the properties that few nodes have. Keeping them apart halves the

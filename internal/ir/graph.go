@@ -5,8 +5,8 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
-	"github.com/deliverylint/deliverylint/internal/directive"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
 
 // Position is a range in a source file. Lines and columns are 1-based, and columns

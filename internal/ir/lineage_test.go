@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/limit"
-	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 func order() *Lineage {

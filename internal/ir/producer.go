@@ -1,6 +1,6 @@
 package ir
 
-import "github.com/deliverylint/deliverylint/internal/catalog"
+import "github.com/deliverylint/deliverylint/internal/know/catalog"
 
 // A Client is a literal or constructor call that creates a producer.
 type Client struct {

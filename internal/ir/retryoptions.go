@@ -1,6 +1,6 @@
 package ir
 
-import "github.com/deliverylint/deliverylint/internal/catalog"
+import "github.com/deliverylint/deliverylint/internal/know/catalog"
 
 // A RetryOption is a use of a [catalog.RetryOption]: an attempt count that is tested,
 // or any other option that is set.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/sqltext"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // A Text is a string, or the spelling of a bool or number, of which some parts may

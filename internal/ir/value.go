@@ -3,7 +3,7 @@ package ir
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // ValueKind is the kind of a Value.

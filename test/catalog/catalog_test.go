@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // suite checks what the catalog says against the loaded packages.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 var identifier = regexp.MustCompile(`\w+`)

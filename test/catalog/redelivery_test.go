@@ -4,7 +4,7 @@ import (
 	"errors"
 	"go/types"
 
-	"github.com/deliverylint/deliverylint/internal/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // checkRetryOptions checks that each field, function and type exists.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	generator "github.com/deliverylint/deliverylint/internal/scaffold"
+	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 

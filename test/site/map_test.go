@@ -148,7 +148,7 @@ func testMarkdown(p tab) {
 
 func TestEmbeddedDagreIsTheRelease(t *testing.T) {
 	for _, name := range []string{"dist/dagre.min.js", "LICENSE"} {
-		if !bytes.Equal(npmFile(t, "@dagrejs/dagre/"+name), readFile(t, root+"/internal/mapreport/dagre/"+filepath.Base(name))) {
+		if !bytes.Equal(npmFile(t, "@dagrejs/dagre/"+name), readFile(t, root+"/internal/flowmap/mapreport/dagre/"+filepath.Base(name))) {
 			t.Errorf("%s differs from the version in package.json", name)
 		}
 	}

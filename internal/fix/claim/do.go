@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // A doClaim moves a region into a callback of Do.

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/finding"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // A messageID is the ID of the message that a variable holds.

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/ssax"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 var errNoMessage = errors.New("the publish does not reach a client call that the outbox intercepts")

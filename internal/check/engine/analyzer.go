@@ -1,0 +1,141 @@
+package engine
+
+import (
+	"go/ast"
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/check/facts"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// Analyzer makes the effect graphs of a package for the rules, on the catalog as
+// it is.
+var Analyzer = New(sync.OnceValues(catalog.Builtin))
+
+// New is the same on a catalog of the caller's. The result is a *Program of the
+// package's functions and of those below that they may reach; the fact of a
+// package, a *Summary, carries the graphs to the packages that import it.
+func New(cat func() (*catalog.Catalog, error)) *analysis.Analyzer {
+	return &analysis.Analyzer{
+		Name:       "deliveryeffects",
+		Doc:        "summarise what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
+		Run:        func(pass *analysis.Pass) (any, error) { return run(pass, cat) },
+		FactTypes:  []analysis.Fact{(*facts.Fact)(nil)},
+		ResultType: reflect.TypeFor[*Result](),
+	}
+}
+
+func run(pass *analysis.Pass, load func() (*catalog.Catalog, error)) (*Result, error) {
+	cat, err := load()
+	if err != nil {
+		return nil, err
+	}
+	if isStandard(pass) || cat.HasPackage(pass.Pkg.Path()) || onlyTests(pass) {
+		return emptyResult(cat), nil
+	}
+	below := &facts.Fact{}
+	for _, imp := range pass.Pkg.Imports() {
+		var s facts.Fact
+		if pass.ImportPackageFact(imp, &s) {
+			below.Merge(&s)
+		}
+	}
+	if below.Len() == 0 && !touchesLibrary(pass, cat) && !summary.HasDirective(pass.Files) {
+		return emptyResult(cat), nil
+	}
+	program := buildPackage(pass, cat, below)
+	if below.Len() > 0 && pass.Pkg.Name() != "main" {
+		pass.ExportPackageFact(below)
+	}
+	return program, nil
+}
+
+func onlyTests(pass *analysis.Pass) bool {
+	return !slices.ContainsFunc(pass.Files, func(f *ast.File) bool {
+		return !lower.IsTestFile(pass.Fset.PositionFor(f.FileStart, false).Filename)
+	})
+}
+
+func moduleOf(pass *analysis.Pass) string {
+	if pass.Module == nil {
+		return ""
+	}
+	return pass.Module.Path
+}
+
+// isOwn reports whether the package is in one of the user's modules.
+func isOwn(pass *analysis.Pass) bool { return pass.Module == nil || pass.Module.Version == "" }
+
+// touchesLibrary reports whether the package calls a function that the catalog
+// knows, or, in the user's own modules, calls through an interface of which the
+// name may tell something.
+func touchesLibrary(pass *analysis.Pass, cat *catalog.Catalog) bool {
+	if len(cat.Declared()) > 0 {
+		return true
+	}
+	users := isOwn(pass)
+	known := map[*types.Package]bool{}
+	for _, obj := range pass.TypesInfo.Uses {
+		f, ok := obj.(*types.Func)
+		if !ok || f.Pkg() == nil {
+			continue
+		}
+		is, ok := known[f.Pkg()]
+		if !ok {
+			is = cat.HasPackage(f.Pkg().Path())
+			known[f.Pkg()] = is
+		}
+		if is && hasMeaning(f, cat, facts.ExportedKinds(users)) || users && f.Pkg() == pass.Pkg && isInterfaceMethod(f) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasMeaning reports whether a library's function is one that graphs are made
+// for. Of the standard library's only some are.
+func hasMeaning(f *types.Func, cat *catalog.Catalog, kinds ir.Kinds) bool {
+	if first, _, _ := strings.Cut(f.Pkg().Path(), "/"); !standardRoot(first) {
+		return true
+	}
+	for _, s := range ssax.CatalogSymbols(f, nil) {
+		if e, ok := cat.Function(s); ok && (e.Kind == catalog.SQL || ir.KindOf(&ir.Effect{Kind: e.Kind})&kinds != 0) {
+			return true
+		}
+	}
+	return false
+}
+
+func isInterfaceMethod(f *types.Func) bool {
+	recv := f.Signature().Recv()
+	return recv != nil && types.IsInterface(recv.Type())
+}
+
+// isStandard reports whether the package is of the standard library, which says
+// nothing of delivery beyond what the catalog does.
+func isStandard(pass *analysis.Pass) bool {
+	first, _, _ := strings.Cut(pass.Pkg.Path(), "/")
+	return moduleOf(pass) == "" && !strings.Contains(first, ".") && standardRoot(first)
+}
+
+func standardRoot(name string) bool {
+	switch name {
+	case "archive", "bufio", "bytes", "cmp", "compress", "container", "context", "crypto", "database", "debug", "embed",
+		"encoding", "errors", "expvar", "flag", "fmt", "go", "hash", "html", "image", "index", "internal", "io", "iter",
+		"log", "maps", "math", "mime", "net", "os", "path", "plugin", "reflect", "regexp", "runtime", "slices", "sort",
+		"strconv", "strings", "structs", "sync", "syscall", "testing", "text", "time", "unicode", "unique", "unsafe",
+		"vendor", "weak":
+		return true
+	}
+	return false
+}

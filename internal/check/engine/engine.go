@@ -1,0 +1,91 @@
+package engine
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"sync"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/check/facts"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// A Result holds the output of every stage. Rules only read it.
+type Result struct {
+	*model.Program
+	Recovery *recovery.Index
+	// Sites returns the declarations that can be annotated. It is nil unless the
+	// whole module was analyzed.
+	Sites func() []explain.Site
+	// Lowerer gives access to the SSA form until it is released. It is nil if Sites is.
+	Lowerer *lower.Lowerer
+}
+
+// Build analyzes a whole module. The map all holds every loaded package, with or
+// without function bodies. Packages that could not be analyzed are left out and
+// returned as failures.
+func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, cat *catalog.Catalog) (*Result, []ir.Failure) {
+	lowerer := lower.New(fset, units, all, cat)
+	linker := callgraph.NewLinker(lowerer)
+	lowerer.Run(linker)
+	linker.LinkModule(all)
+	r := newResult(model.Build(lowerer.Program(), linker, summary.Options{}))
+	r.Lowerer = lowerer
+	r.Sites = sync.OnceValue(func() []explain.Site { return explain.Sites(lowerer, r.Program) })
+	return r, r.IR.Failures
+}
+
+// buildPackage analyzes the package of pass together with the facts of its
+// imports, and adds the package's own facts to them. A panic is recorded as a
+// failure of the package.
+func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *facts.Fact) (r *Result) {
+	unit := &lower.Unit{Path: pass.Pkg.Path(), Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Target: true, Generated: map[string]bool{}}
+	defer func() {
+		if x := recover(); x != nil {
+			r = emptyResult(cat, ir.Failure{Package: unit.Path, Message: fmt.Sprint(x)})
+		}
+	}()
+	for _, f := range pass.Files {
+		if ast.IsGenerated(f) {
+			unit.Generated[filepath.ToSlash(pass.Fset.Position(f.Package).Filename)] = true
+		}
+	}
+	lowerer := lower.New(pass.Fset, []*lower.Unit{unit}, nil, cat)
+	if failures := lowerer.Program().Failures; len(failures) > 0 {
+		return emptyResult(cat, failures...)
+	}
+	linker := callgraph.NewLinker(lowerer)
+	pkg := facts.Import(lowerer, linker, imported, moduleOf(pass))
+	lowerer.Run(linker)
+	pkg.Link()
+	r = newResult(model.Build(lowerer.Program(), linker, summary.Options{PublishingChannels: pkg.ImportedChannels()}))
+	if pass.Pkg.Name() != "main" {
+		if err := pkg.Export(imported, r.Summary, facts.ExportedKinds(isOwn(pass))); err != nil {
+			r.IR.Failures = append(r.IR.Failures, ir.Failure{Package: unit.Path, Message: err.Error()})
+		}
+	}
+	return r
+}
+
+// emptyResult returns the result for a package that was not analyzed.
+func emptyResult(cat *catalog.Catalog, failures ...ir.Failure) *Result {
+	lowerer := lower.New(token.NewFileSet(), nil, nil, cat)
+	r := newResult(model.Build(lowerer.Program(), callgraph.NewLinker(lowerer), summary.Options{}))
+	r.IR.Failures = failures
+	return r
+}
+
+func newResult(p *model.Program) *Result {
+	return &Result{Program: p, Recovery: recovery.Find(p)}
+}

@@ -1,0 +1,322 @@
+package facts
+
+import (
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// Package links one package against the summaries of its dependencies.
+type Package struct {
+	lowerer *lower.Lowerer
+	linker  *callgraph.Linker
+	prog    *ir.Program
+	calls   *callgraph.Graph
+	imports *importIndex
+	// module is the path of the package's module, "" if it is not known.
+	module string
+	// sets holds the method sets of this package (own) and its dependencies. The live
+	// ones are converted to an interface.
+	sets    []*methodSet
+	ownSets []*methodSet
+	live    map[string]bool
+	// built is the set of functions lowered from this package. The funcs and converted
+	// fields likewise exclude dependencies.
+	built     map[string]bool
+	funcs     map[string][]string
+	scanned   map[string]bool
+	linked    map[string]bool
+	worklist  []string
+	converted []string
+}
+
+// Import makes the annotations of the imported packages visible to lowerer, and
+// returns the package to link once lowerer has run. The module is the path of
+// the package's module, or "" if it is unknown.
+func Import(lowerer *lower.Lowerer, linker *callgraph.Linker, imported *Fact, module string) *Package {
+	tables := newImportIndex(imported)
+	maps.Copy(lowerer.Annotations.Callees, tables.annotations)
+	return &Package{
+		lowerer: lowerer, linker: linker, prog: lowerer.Program(), calls: linker.Graph(),
+		imports: tables, module: module,
+		live: map[string]bool{}, built: map[string]bool{},
+		scanned: map[string]bool{}, linked: map[string]bool{},
+	}
+}
+
+// ImportedChannels returns the channels that imported packages forward to a broker.
+func (l *Package) ImportedChannels() []string { return l.imports.channels }
+
+// Link resolves static and interface calls within the package and into its
+// dependencies.
+func (l *Package) Link() {
+	l.linker.Link()
+	l.collectMethodSets()
+	l.lowerer.Drain()
+	l.funcs = maps.Collect(l.calls.AllFuncsIn())
+	for s := range l.prog.Funcs {
+		l.built[s] = true
+	}
+	l.sets = append(slices.Clone(l.ownSets), l.imports.types...)
+	maps.Copy(l.live, l.imports.live)
+	l.worklist = slices.Sorted(maps.Keys(l.prog.Funcs))
+	for len(l.worklist) > 0 {
+		s := l.worklist[0]
+		l.worklist = l.worklist[1:]
+		l.scanGraph(s)
+	}
+}
+
+// collectMethodSets records the method sets of the types that the package declares
+// or converts to an interface.
+func (l *Package) collectMethodSets() {
+	seen := map[string]bool{}
+	all := l.linker.ConcreteTypes()
+	var list []types.Type
+	for _, ts := range all.ByMethod {
+		list = append(list, ts...)
+	}
+	names := map[types.Type]string{}
+	for _, t := range list {
+		names[t] = types.TypeString(t, nil)
+	}
+	slices.SortFunc(list, func(a, b types.Type) int { return strings.Compare(names[a], names[b]) })
+	for _, t := range list {
+		if all.Converted[t] && !l.live[names[t]] {
+			l.live[names[t]] = true
+			l.converted = append(l.converted, names[t])
+		}
+		if !seen[names[t]] && !ssax.IsTestDouble(t) && !l.declaredInTest(t) {
+			seen[names[t]] = true
+			l.ownSets = append(l.ownSets, l.methodSetOf(t, names[t]))
+		}
+	}
+}
+
+func (l *Package) declaredInTest(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	return n != nil && n.Obj().Pkg() == l.lowerer.Units[0].Types && l.lowerer.InTest(n.Obj().Pos())
+}
+
+func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
+	out := &methodSet{Name: name}
+	set := l.lowerer.SSA.MethodSets.MethodSet(t)
+	for sel := range set.Methods() {
+		obj, ok := sel.Obj().(*types.Func)
+		sig, ok2 := sel.Type().(*types.Signature)
+		if !ok || !ok2 {
+			continue
+		}
+		h := methodHash(obj, sig)
+		out.Hashes = append(out.Hashes, h)
+		ref := methodRef{Hash: h, Library: l.libraryMethod(obj, t)}
+		if fn := l.methodValue(sel); fn != nil {
+			l.lowerer.Enqueue(fn)
+			ref.Symbol = ssax.FuncSymbol(fn)
+		}
+		if ref.Symbol != "" || ref.Library.Name != "" {
+			out.Methods = append(out.Methods, ref)
+		}
+	}
+	slices.Sort(out.Hashes)
+	return out
+}
+
+func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
+	if lower.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
+		return nil
+	}
+	return fn
+}
+
+// libraryMethod returns the catalog symbol of a method, or the zero symbol.
+func (l *Package) libraryMethod(obj *types.Func, t types.Type) catalog.Symbol {
+	for _, s := range ssax.CatalogSymbols(obj, t) {
+		if _, ok := l.lowerer.Catalog.Function(s); ok {
+			return s
+		}
+	}
+	return catalog.Symbol{}
+}
+
+// importFunc adds the function with the given symbol to the program if necessary,
+// and reports whether it exists.
+func (l *Package) importFunc(symbol string) bool {
+	if l.prog.Funcs[symbol] != nil {
+		return true
+	}
+	f := l.imports.graph(symbol, l.lowerer.Catalog)
+	if f == nil {
+		return false
+	}
+	l.prog.Funcs[symbol] = f
+	l.worklist = append(l.worklist, symbol)
+	return true
+}
+
+// scanGraph imports the functions that a function calls or refers to.
+func (l *Package) scanGraph(symbol string) {
+	f := l.prog.Funcs[symbol]
+	if l.scanned[symbol] || f == nil {
+		return
+	}
+	l.scanned[symbol] = true
+	for _, n := range f.Nodes {
+		if n != nil {
+			l.scanNode(f, n)
+		}
+	}
+	for _, v := range f.Returns {
+		l.scanValue(f, v)
+	}
+}
+
+func (l *Package) scanNode(f *ir.Func, n *ir.Node) {
+	if n.Static != "" && n.Entry == nil {
+		l.importFunc(n.Static)
+	}
+	if n.Iface != "" && n.Entry == nil {
+		l.linkCall(n)
+	}
+	l.scanValue(f, n.Dynamic)
+	for _, v := range slices.Concat(n.Args, n.Results) {
+		l.scanValue(f, v)
+	}
+}
+
+func (l *Package) scanValue(f *ir.Func, v *ir.Value) {
+	if v == nil {
+		return
+	}
+	switch v.Kind {
+	case ir.ValueFunc, ir.ValueClosure:
+		l.importFunc(v.Name)
+	case ir.ValueGlobal:
+		l.importFuncsAt(v.Name)
+	case ir.ValueField:
+		l.importFuncsAt(v.Owner + "." + v.Name)
+	case ir.ValueParam:
+		l.importFuncsAt(ir.ParamKey(f.Symbol, v.Index))
+	}
+	for _, x := range v.Of {
+		l.scanValue(f, x)
+	}
+}
+
+// importFuncsAt imports the functions that dependencies store at a location.
+func (l *Package) importFuncsAt(key string) {
+	if l.linked["func "+key] {
+		return
+	}
+	l.linked["func "+key] = true
+	found := map[string]bool{}
+	for _, s := range slices.Concat(l.calls.FuncsIn(key), l.imports.funcs[key]) {
+		if l.importFunc(s) {
+			found[s] = true
+		}
+	}
+	l.linker.SetFuncsIn(key, nil)
+	if len(found) > 0 && len(found) <= limit.Implementations.Max() {
+		l.linker.SetFuncsIn(key, slices.Sorted(maps.Keys(found)))
+	}
+}
+
+// linkCall resolves an interface call to the implementing types that are converted
+// to an interface or, if there are none, to all implementing types.
+func (l *Package) linkCall(n *ir.Node) {
+	key := n.Iface + "." + n.Method
+	if l.linked[key] {
+		return
+	}
+	l.linked[key] = true
+	l.linker.SetImplementations(key, nil)
+	l.linker.SetLibraryMethod(key, nil)
+	hashes, method, foreign := l.interfaceMethod(n)
+	l.linker.SetOpen(key, foreign)
+	if len(hashes) == 0 {
+		return
+	}
+	live, declared := l.implementers(hashes)
+	if len(live) == 0 {
+		live = declared
+	}
+	targets := map[string]bool{}
+	for _, t := range live {
+		m := t.method(method)
+		switch {
+		case m == nil:
+		case m.Symbol != "" && l.importFunc(m.Symbol):
+			targets[m.Symbol] = true
+		case m.Library.Name != "" && l.calls.LibraryMethod(key) == nil:
+			if e, ok := l.lowerer.Catalog.Function(m.Library); ok {
+				l.linker.SetLibraryMethod(key, &e)
+			}
+		}
+	}
+	if len(targets) > limit.Implementations.Max() {
+		l.linker.SetOpen(key, true)
+		return
+	}
+	if len(targets) > 0 {
+		l.linker.SetImplementations(key, slices.Sorted(maps.Keys(targets)))
+	}
+}
+
+// interfaceMethod returns the method hashes of the interface that n calls through,
+// the hash of the called method, and whether the interface may be implemented
+// outside the module.
+func (l *Package) interfaceMethod(n *ir.Node) (hashes []uint64, method uint64, foreign bool) {
+	if m, ok := l.lowerer.Ifaces[n.Iface+"."+n.Method]; ok {
+		iface, ok := m.Typ.Underlying().(*types.Interface)
+		if !ok || ssax.IsStdInterface(m.Typ) {
+			return nil, 0, true
+		}
+		return hashesOf(iface), methodHash(m.Method, m.Method.Signature()), !l.inModule(m.Typ)
+	}
+	set := l.imports.ifaces[n.Iface]
+	if set == nil {
+		return nil, 0, true
+	}
+	for _, m := range set.Methods {
+		hashes = append(hashes, m.Hash)
+		if m.Name == n.Method {
+			method = m.Hash
+		}
+	}
+	slices.Sort(hashes)
+	return hashes, method, set.Foreign
+}
+
+// inModule reports whether t is unnamed or declared in the package's module.
+func (l *Package) inModule(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil || l.lowerer.IsAnalyzed(n.Obj().Pkg()) {
+		return true
+	}
+	path := n.Obj().Pkg().Path()
+	return l.module != "" && (path == l.module || strings.HasPrefix(path, l.module+"/"))
+}
+
+func (l *Package) implementers(hashes []uint64) (live, declared []*methodSet) {
+	for _, t := range l.sets {
+		if !t.implements(hashes) {
+			continue
+		}
+		if l.live[t.Name] {
+			live = append(live, t)
+		} else {
+			declared = append(declared, t)
+		}
+	}
+	return live, declared
+}

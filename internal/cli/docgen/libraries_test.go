@@ -1,0 +1,147 @@
+package docgen
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+const librariesIntro = "<!-- Generated from internal/know/catalog/libraries by `make docs`. Do not edit. -->" + `
+
+# Supported libraries
+
+deliverylint recognizes calls into these libraries, directly or through wrappers and generated code such as sqlc's.
+A major version newer than those listed is assumed to behave like its predecessor. For any other library, see
+[Adding a library](adding-a-library.md). The [generated outbox](scaffold.md#flags) supports a shorter list.
+`
+
+// A section of docs/libraries.md lists the libraries that have one of its features
+// and none of an earlier section.
+type section struct {
+	title    string
+	features []feature
+}
+
+type feature struct {
+	name  string
+	kinds []catalog.Kind
+}
+
+var sections = []section{
+	{"Brokers, job queues and outboxes", []feature{
+		{"publishing", []catalog.Kind{catalog.Publish, catalog.PublishChannel}},
+		{"consuming", []catalog.Kind{catalog.Receive, catalog.Handler, catalog.Ack}},
+		{"transactional enqueue", []catalog.Kind{catalog.OutboxWrite, catalog.OutboxPublisher}},
+	}},
+	{"Databases, ORMs and other stores", []feature{
+		{"transactions", []catalog.Kind{catalog.Begin, catalog.Commit, catalog.RunInTx}},
+		{"queries", []catalog.Kind{catalog.SQL, catalog.Read, catalog.Write}},
+		{"keys", []catalog.Kind{catalog.Dedupe, catalog.Recall, catalog.Remember}},
+	}},
+	{"Webhooks and external services", []feature{
+		{"webhooks", []catalog.Kind{catalog.Verify}},
+		{"external calls", []catalog.Kind{catalog.SideEffect}},
+	}},
+	{title: "Other"},
+}
+
+// A library is one row of the page. Several catalog files can contribute to it.
+type library struct {
+	name    string
+	modules []string
+	kinds   []catalog.Kind
+}
+
+func (l library) has(kind catalog.Kind) bool { return slices.Contains(l.kinds, kind) }
+
+func readLibraries(t *testing.T) map[string]library {
+	names, err := filepath.Glob("../../know/catalog/libraries/*.yaml")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no catalog files: %v", err)
+	}
+	libraries := map[string]library{}
+	for _, name := range names {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var file struct {
+			Library           string
+			Modules, Packages []string
+			Functions         map[string]struct{ Kind catalog.Kind }
+			Handlers          []struct{ Method string }
+		}
+		if err := yaml.Unmarshal(data, &file); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if len(file.Modules) == 0 { // the standard library
+			file.Modules = file.Packages
+		}
+		l := libraries[file.Library]
+		l.name, l.modules = file.Library, append(l.modules, file.Modules...)
+		for _, f := range file.Functions {
+			l.kinds = append(l.kinds, f.Kind)
+		}
+		if len(file.Handlers) > 0 {
+			l.kinds = append(l.kinds, catalog.Handler)
+		}
+		libraries[l.name] = l
+	}
+	return libraries
+}
+
+// row returns the index of the library's section and its table row.
+func (l library) row() (int, string) {
+	index := len(sections) - 1
+	var names []string
+	for i, s := range sections {
+		for _, f := range s.features {
+			if slices.ContainsFunc(f.kinds, l.has) {
+				index, names = min(index, i), append(names, f.name)
+			}
+		}
+	}
+	if len(names) == 0 {
+		names = []string{"helpers"}
+	}
+	return index, fmt.Sprintf("| %s | %s | %s |\n", l.name, strings.Join(names, ", "), joinModules(l.modules))
+}
+
+// joinModules lists module paths, shortening further major versions to their suffix.
+func joinModules(paths []string) string {
+	var list []string
+	previous := ""
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
+		base, versioned := strings.CutSuffix(strings.TrimRight(path, "0123456789"), "/v")
+		if !versioned {
+			base = path
+		} else if base == previous {
+			path = strings.TrimPrefix(path, base)
+		}
+		list, previous = append(list, "`"+path+"`"), base
+	}
+	return strings.Join(list, ", ")
+}
+
+// TestLibrariesPageIsFresh compares docs/libraries.md with the catalog; -update writes it.
+func TestLibrariesPageIsFresh(t *testing.T) {
+	rows := make([][]string, len(sections))
+	for _, lib := range readLibraries(t) {
+		i, row := lib.row()
+		rows[i] = append(rows[i], row)
+	}
+	page := bytes.NewBufferString(librariesIntro)
+	for i, s := range sections {
+		slices.Sort(rows[i])
+		fmt.Fprintf(page, "\n## %s\n\n| Library | Recognized | Modules |\n|---|---|---|\n%s", s.title, strings.Join(rows[i], ""))
+	}
+	compare(t, "../../../docs/libraries.md", page.Bytes())
+}

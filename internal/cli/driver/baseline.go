@@ -1,0 +1,106 @@
+package driver
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"io/fs"
+
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/cli/baseline"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+)
+
+// baselineUsage prints the help text of baseline.
+func baselineUsage(w io.Writer) {
+	fmt.Fprintf(w, `deliverylint baseline records the current findings in a file, so that
+deliverylint -baseline FILE reports only new ones.
+
+Usage:
+  deliverylint baseline [flags] [packages]
+
+Flags:
+  -o file           the baseline file (default %s)
+  -prune            remove stale entries and add none
+  -C, -tags, -test, -all, -enable, -disable, -config: see deliverylint -h
+
+Entries do not depend on line numbers. Their state is todo, or accepted with a
+reason. Rewriting the file keeps states, reasons and the entries of other packages.
+`, baseline.FileName)
+}
+
+// baselineRun is one run of the command.
+type baselineRun struct {
+	options
+	file  string
+	prune bool
+}
+
+func runBaseline(ctx context.Context, env Env, args []string) (int, error) {
+	var b baselineRun
+	set := flag.NewFlagSet("deliverylint baseline", flag.ContinueOnError)
+	b.registerReading(set)
+	set.StringVar(&b.file, "o", baseline.FileName, "")
+	set.BoolVar(&b.prune, "prune", false, "")
+	if err := b.parse(env, set, args, baselineUsage); err != nil {
+		return exitFailed, err
+	}
+	old, err := b.read()
+	if err != nil {
+		return exitFailed, err
+	}
+	if len(old.Entries) > 0 {
+		b.Baseline = b.file // its entries decide how file arguments are loaded
+	}
+	out, err := runner.Analyze(ctx, b.Config)
+	if err != nil {
+		return exitFailed, err
+	}
+	printWarnings(env.Stderr, out.Warnings)
+	if err := b.write(env, old, out); err != nil {
+		return exitFailed, err
+	}
+	return complain(env, b.options, out.Problems), nil
+}
+
+// read reads the file as it is, an empty one where there is none, and tries
+// whether it can be written.
+func (b *baselineRun) read() (*baseline.File, error) {
+	if err := runner.CheckDir(b.Dir); err != nil {
+		return nil, err
+	}
+	old, err := b.ReadBaseline(b.file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && b.prune:
+		return nil, fmt.Errorf("-prune: no file %s", b.file)
+	case errors.Is(err, fs.ErrNotExist):
+		old = &baseline.File{}
+	case err != nil:
+		return nil, err
+	}
+	if err := atomicfile.Check(b.Abs(b.file)); err != nil {
+		return nil, fmt.Errorf("-o %s: %w", b.file, err)
+	}
+	return old, nil
+}
+
+func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) error {
+	_, met := old.Split(out.Findings)
+	gone := old.Stale(met, out.Covers)
+	next := old.Without(gone)
+	if !b.prune {
+		next = next.With(out.Findings)
+	}
+	text, err := next.Bytes()
+	if err != nil {
+		return err
+	}
+	if err := atomicfile.WriteFile(b.Abs(b.file), text); err != nil {
+		return fmt.Errorf("-o %s: %w", b.file, err)
+	}
+	added := len(next.Entries) - (len(old.Entries) - len(gone))
+	fmt.Fprintf(env.Stderr, "%s: %s (%d new, %d gone)\n", b.file, count(len(next.Entries), "finding"), added, len(gone))
+	return nil
+}

@@ -1,0 +1,62 @@
+package driver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+)
+
+const cacheVariable = "DELIVERYLINT_CACHE"
+
+// cacheDir returns the cache directory for a value of -cache, or "" for no cache.
+func (e Env) cacheDir(flag string) (string, error) {
+	switch dir := runner.Getenv(e.Environ, cacheVariable); {
+	case flag != "on" && flag != "off" && flag != "":
+		return "", fmt.Errorf("-cache must be on or off; %s sets the directory", cacheVariable)
+	case flag == "off", dir == "off", dir == "" && e.UserCacheDir == "":
+		return "", nil
+	case dir == "":
+		return filepath.Join(e.UserCacheDir, "deliverylint"), nil
+	case filepath.IsAbs(dir):
+		return dir, nil
+	}
+	return "", fmt.Errorf("%s must be an absolute path or off", cacheVariable)
+}
+
+const cacheUsage = `Usage:
+  deliverylint cache info     print the directory and size of the cache
+  deliverylint cache clean    remove all entries
+
+The cache is in the user's cache directory. Set ` + cacheVariable + ` to an
+absolute path to move it, or to off to disable it.
+`
+
+func runCache(_ context.Context, env Env, args []string) (int, error) {
+	if slices.ContainsFunc(args, isHelpFlag) {
+		fmt.Fprint(env.Stdout, cacheUsage)
+		return exitClean, nil
+	}
+	if len(args) != 1 || args[0] != "info" && args[0] != "clean" {
+		return exitFailed, errors.New("cache takes one argument: info or clean")
+	}
+	dir, err := env.cacheDir("on")
+	switch {
+	case err != nil:
+		return exitFailed, err
+	case dir == "":
+		fmt.Fprintln(env.Stdout, "the cache is off")
+	case args[0] == "clean":
+		return exitClean, cache.Trim(dir, 0)
+	default:
+		entries, size := cache.Usage(dir)
+		fmt.Fprintf(env.Stdout, "directory: %s\nentries:   %d\nsize:      %.1f of %d MiB\n",
+			report.Printable(dir), entries, float64(size)/(1<<20), cache.MaxSize>>20)
+	}
+	return exitClean, nil
+}

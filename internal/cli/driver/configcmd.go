@@ -1,0 +1,136 @@
+package driver
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/cli/settings"
+)
+
+// configUsage prints the help text of config.
+func configUsage(w io.Writer) {
+	fmt.Fprintf(w, `deliverylint config manages the settings in %s.
+
+Usage:
+  deliverylint config init               write a template at the module root
+  deliverylint config check [packages]   validate the settings against the code
+  deliverylint config print              print the settings in effect
+  deliverylint config schema             print a JSON Schema for editors
+
+Flags: -C, -tags, -test, -enable, -disable, -config: see deliverylint -h
+
+A module uses the first file found from its root up to the repository root.
+`, settings.FileName)
+}
+
+func runConfig(ctx context.Context, env Env, args []string) (int, error) {
+	var o options
+	set := flag.NewFlagSet("deliverylint config", flag.ContinueOnError)
+	o.registerReading(set)
+	if err := o.parse(env, set, args, configUsage); err != nil {
+		return exitFailed, err
+	}
+	verb := ""
+	if len(o.Patterns) > 0 {
+		verb, o.Patterns = o.Patterns[0], o.Patterns[1:]
+	}
+	if len(o.Patterns) > 0 && verb != "check" {
+		return exitFailed, fmt.Errorf("config %s takes no packages", verb)
+	}
+	if err := runner.CheckDir(o.Dir); err != nil {
+		return exitFailed, err
+	}
+	switch verb {
+	case "init":
+		return o.initConfig(env)
+	case "check":
+		return o.checkConfig(ctx, env)
+	case "print":
+		return o.printConfig(env)
+	case "schema":
+		return printSchema(env)
+	}
+	return exitFailed, errors.New("config takes one of init, check, print, schema (deliverylint config -h tells more)")
+}
+
+// initConfig writes a settings file where there is none.
+func (o *options) initConfig(env Env) (int, error) {
+	file := o.Abs(o.SettingsFile)
+	if o.SettingsFile == "" {
+		file = filepath.Join(runner.ModuleRoot(o.Dir), settings.FileName)
+		if existing := settings.Find(o.Dir); filepath.Dir(existing) == filepath.Dir(file) {
+			file = existing
+		}
+	}
+	shown := o.Paths().Show(file)
+	if _, err := os.Lstat(file); err == nil {
+		return exitFailed, fmt.Errorf("%s is there already", shown)
+	}
+	if err := atomicfile.WriteFile(file, []byte(settings.Template)); err != nil {
+		return exitFailed, fmt.Errorf("%s: %w", shown, err)
+	}
+	fmt.Fprintln(env.Stdout, shown)
+	return exitClean, nil
+}
+
+// printConfig prints what holds in the working directory.
+func (o *options) printConfig(env Env) (int, error) {
+	s, err := o.Settings()
+	if err != nil {
+		return exitFailed, err
+	}
+	var data []byte
+	if file := o.SettingsPath(o.Dir); file != "" {
+		if data, err = os.ReadFile(file); err != nil {
+			return exitFailed, err
+		}
+	}
+	text, err := s.Print(data)
+	if err != nil {
+		return exitFailed, err
+	}
+	_, err = io.WriteString(env.Stdout, text)
+	return exitClean, err
+}
+
+func printSchema(env Env) (int, error) {
+	text, err := settings.Schema(analyzers.All())
+	if err != nil {
+		return exitFailed, err
+	}
+	_, err = env.Stdout.Write(text)
+	return exitClean, err
+}
+
+// checkConfig validates the settings of all modules that the patterns reach.
+func (o *options) checkConfig(ctx context.Context, env Env) (int, error) {
+	files, notes, err := runner.CheckSettings(ctx, o.Config)
+	for _, note := range notes {
+		fmt.Fprintln(env.Stderr, report.Printable(note))
+	}
+	if err != nil {
+		return exitFailed, err
+	}
+	for _, file := range files {
+		switch {
+		case file == "":
+			fmt.Fprintln(env.Stdout, "no "+settings.FileName+": the defaults hold")
+		case slices.ContainsFunc(notes, func(note string) bool { return strings.HasPrefix(note, file+":") }):
+			fmt.Fprintln(env.Stdout, file+" is fine apart from the warnings")
+		default:
+			fmt.Fprintln(env.Stdout, file+" is fine")
+		}
+	}
+	return exitClean, nil
+}

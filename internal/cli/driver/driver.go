@@ -1,0 +1,142 @@
+// Package driver is the command line of deliverylint: it parses the arguments,
+// starts the analysis and prints the results.
+package driver
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+)
+
+// The exit codes. A run that could not analyse everything still reports what it
+// found, in every format.
+const (
+	exitClean    = 0
+	exitFindings = 1
+	exitFailed   = 2
+)
+
+// Env is what a run takes from its process. Tests bring their own.
+type Env struct {
+	// Dir is the directory that -C and the patterns are relative to.
+	Dir            string
+	Stdout, Stderr io.Writer
+	// Environ is the environment, for the go command and for NO_COLOR and TERM.
+	Environ []string
+	// StdoutTerminal and StderrTerminal say whether a person reads along.
+	StdoutTerminal, StderrTerminal bool
+	// Program is how the command was called; -vettool needs no more.
+	Program string
+	// Now tells the time, for -stats and the progress line.
+	Now func() time.Time
+	// UserCacheDir is the parent of the default cache directory, or "" for none.
+	UserCacheDir string
+
+	cancel context.CancelCauseFunc // stops the command
+}
+
+// Process is the environment of this process.
+func Process() (Env, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return Env{}, fmt.Errorf("finding the working directory: %w", err)
+	}
+	userCache, _ := os.UserCacheDir() // without one, nothing is cached
+	return Env{
+		Dir: dir, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(),
+		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr),
+		Program: os.Args[0], Now: time.Now, UserCacheDir: userCache,
+	}, nil
+}
+
+// Main runs the command line without the program's name and returns the exit
+// code.
+func Main(ctx context.Context, env Env, args []string) int {
+	ctx, env.cancel = context.WithCancelCause(ctx)
+	defer env.cancel(nil)
+	code, err := dispatch(ctx, env, args)
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	switch {
+	case errors.Is(err, flag.ErrHelp):
+		return exitClean
+	case err != nil:
+		fmt.Fprintf(env.Stderr, "deliverylint: %s\n", report.Printable(runner.OneLine(err)))
+		return exitFailed
+	}
+	return code
+}
+
+// command is a subcommand: its name, its one-line help and what it does.
+type command struct {
+	name, args, help string
+	run              func(context.Context, Env, []string) (int, error)
+}
+
+func commands() []command {
+	return []command{
+		{"lint", "[packages]", "report findings; the default command", runLint},
+		{"map", "[packages]", "show each flow of messages and what can go wrong", runMap},
+		{"effects", "PKG|FILE:LINE", "show the effects and verdicts of code", runEffects},
+		{"handlers", "[packages]", "list message handlers and their ack modes", runHandlers},
+		{"declare", "[packages]", "generate annotations for go vet and golangci-lint", runDeclare},
+		{"scaffold", "outbox|inbox", "generate an outbox or inbox package", runScaffold},
+		{"baseline", "[packages]", "record the current findings for -baseline", runBaseline},
+		{"config", "init|check|print|schema", "create, validate or print the settings", runConfig},
+		{"cache", "info|clean", "describe or empty the cache", runCache},
+		{"explain", "[RULE]", "describe a rule, or list the rules", runExplain},
+		{"help", "[COMMAND|RULE]", "print help for a command or rule", runHelp},
+		{"version", "", "print the version", runVersion},
+	}
+}
+
+func findCommand(name string) (command, bool) {
+	for _, c := range commands() {
+		if c.name == name {
+			return c, true
+		}
+	}
+	return command{}, false
+}
+
+// dispatch runs the command named by the first argument that is not a flag.
+func dispatch(ctx context.Context, env Env, args []string) (int, error) {
+	if isVet(args) {
+		return vet(env, args)
+	}
+	var o options
+	set := flag.NewFlagSet("deliverylint", flag.ContinueOnError)
+	set.SetOutput(io.Discard)
+	o.register(set)
+	if set.Parse(args) != nil || o.Changed {
+		return runLint(ctx, env, args)
+	}
+	flags := args[:len(args)-set.NArg()]
+	c, ok := findCommand(set.Arg(0))
+	// A module may be named like a command; its path is a package pattern here.
+	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map") && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
+		return runLint(ctx, env, args)
+	}
+	if c.name == "help" || c.name == "explain" {
+		flags = nil
+	}
+	return c.run(ctx, env, slices.Concat(flags, set.Args()[1:]))
+}
+
+// modulePath returns the path of the module that contains dir, or "".
+func modulePath(dir string) string {
+	data, _ := os.ReadFile(filepath.Join(runner.ModuleRoot(dir), "go.mod"))
+	return modfile.ModulePath(data)
+}

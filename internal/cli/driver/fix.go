@@ -1,0 +1,140 @@
+package driver
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// printFixSummary prints how many findings can be fixed, and with which command.
+func printFixSummary(w io.Writer, list []deliverylint.Finding) {
+	var safe, unsafe, none int
+	var scaffoldHint string
+	for _, f := range list {
+		switch {
+		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
+			safe++
+		case len(f.Fixes) > 0:
+			unsafe++
+		case f.Rule != finding.DirectiveRule:
+			none++
+			if f.NoFix != nil && strings.Contains(f.NoFix.Next, "deliverylint scaffold") {
+				scaffoldHint = "; `deliverylint scaffold` writes an outbox or inbox"
+			}
+		}
+	}
+	if safe > 0 {
+		fmt.Fprintf(w, "%d with a safe fix: apply with -fix\n", safe)
+	}
+	if unsafe > 0 {
+		fmt.Fprintf(w, "%d with an unsafe fix: review with -fix -unsafe-fixes -diff\n", unsafe)
+	}
+	if none > 0 {
+		fmt.Fprintf(w, "%d without a fix: see `deliverylint explain RULE`%s\n", none, scaffoldHint)
+	}
+}
+
+// printFixNotes prints the assumptions of the findings that have only unsafe fixes, and
+// the reasons of those that have none.
+func printFixNotes(w io.Writer, paths relpath.Paths, list []deliverylint.Finding) {
+	for _, f := range list {
+		if len(f.FixesOf(deliverylint.ApplicabilitySafe)) == 0 {
+			fmt.Fprintf(w, "%s:%d:%d: %s: %s\n", paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column,
+				f.Name(), strings.Join(report.FixNotes(&f), "\n    "))
+		}
+	}
+}
+
+// runFix applies the fixes of what was found, or prints them, and reports what is
+// left.
+func runFix(ctx context.Context, env Env, opts options, out *deliverylint.Report) (int, error) {
+	patch := out.Patch
+	paths := opts.Paths()
+	for _, d := range patch.Dropped {
+		f := d.Finding
+		fmt.Fprintf(env.Stderr, "%s:%d:%d: the fix for %s is left out: %s\n",
+			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), d.Reason)
+	}
+	for _, f := range patch.Hidden {
+		printWarnings(env.Stderr, []string{fmt.Sprintf("%s:%d:%d: %s was not fixed, but is no longer reported after the other fixes; check it by hand: %s",
+			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), f.Message)})
+	}
+	if opts.diff {
+		printWarnings(env.Stderr, out.Warnings)
+		for _, p := range out.Errors {
+			fmt.Fprintf(env.Stderr, "%s:%d: %s (not analysed)\n", paths.Show(p.File), p.Line, p.Message)
+		}
+		printFixNotes(env.Stderr, paths, out.Findings)
+		if !opts.unsafeFixes {
+			printFixSummary(env.Stderr, out.Findings)
+		}
+		return exitCode(opts, out), printDiff(env, paths, patch)
+	}
+	if err := patch.Write(); err != nil {
+		return exitFailed, fmt.Errorf("the fixes were not applied: %w", err)
+	}
+	printFixNotes(env.Stderr, paths, patch.Fixed)
+	if n := len(patch.Fixed); n > 0 {
+		fmt.Fprintf(env.Stderr, "%s fixed in %s\n", count(n, "finding"), count(len(patch.New), "file"))
+	}
+	if patch.After != nil {
+		return printResult(env, opts, patch.After)
+	}
+	opts.fix = false
+	after, err := deliverylint.Run(ctx, opts.lintConfig())
+	if err != nil {
+		return exitFailed, err
+	}
+	return printResult(env, opts, &after)
+}
+
+// printDiff prints what would change, as patch reads it.
+func printDiff(env Env, paths relpath.Paths, patch *deliverylint.Patch) error {
+	for _, name := range slices.Sorted(maps.Keys(patch.New)) {
+		shown := filepath.ToSlash(paths.Show(name))
+		from := diffName("a/" + shown)
+		if patch.Old[name] == nil {
+			from = "/dev/null"
+		}
+		text := diff.Diff(from, patch.Old[name], diffName("b/"+shown), patch.New[name])
+		if _, line, ok := bytes.Cut(text, []byte("\n")); ok && bytes.HasPrefix(text, []byte("diff ")) {
+			text = line
+		}
+		if _, err := env.Stdout.Write(text); err != nil {
+			return fmt.Errorf("writing the diff: %w", err)
+		}
+	}
+	return nil
+}
+
+// diffName formats a file name for a diff header as git does: C-quoted if it contains
+// special characters, and followed by a tab if it contains a space.
+func diffName(name string) string {
+	var quoted strings.Builder
+	for _, c := range []byte(name) {
+		if c < ' ' || c == 0x7f || c == '"' || c == '\\' {
+			fmt.Fprintf(&quoted, `\%03o`, c)
+		} else {
+			quoted.WriteByte(c)
+		}
+	}
+	switch {
+	case quoted.Len() > len(name):
+		return `"` + quoted.String() + `"`
+	case strings.Contains(name, " "):
+		return name + "\t"
+	}
+	return name
+}

@@ -1,0 +1,137 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+)
+
+// handler is one row of the handlers command.
+type handler struct {
+	File     string `json:"file"`
+	Line     int    `json:"line"`
+	Function string `json:"function"`
+	Package  string `json:"package"`
+	Broker   string `json:"broker"`
+	Ack      string `json:"ack"`
+	OnError  string `json:"onError"`
+	// Found is the discovery method: registration, interface, loop, webhook, directive, or
+	// dispatch by another handler.
+	Found string `json:"found"`
+	// Cumulative reports whether an ack covers all earlier deliveries.
+	Cumulative bool `json:"cumulative"`
+	// Does lists the effects of the handler and its callees.
+	Does string `json:"does"`
+	// Verdicts counts the sites whose call chains include the handler.
+	Verdicts verdict.Totals `json:"verdicts"`
+}
+
+func runHandlers(ctx context.Context, env Env, args []string) (int, error) {
+	opts, err := parseView(env, "deliverylint handlers", args, "text", "json")
+	if err != nil {
+		return exitFailed, err
+	}
+	list := []handler{}
+	problems, err := views(ctx, opts, opts.Dir, func(v *view) { list = append(list, v.handlers()...) })
+	if err != nil {
+		return exitFailed, err
+	}
+	slices.SortFunc(list, func(a, b handler) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Function, b.Function),
+			cmp.Compare(b.Does, a.Does), cmp.Compare(a.Found, b.Found), cmp.Compare(a.OnError, b.OnError),
+			cmp.Compare(b.Verdicts.String(), a.Verdicts.String()))
+	})
+	// List a generic function once.
+	list = slices.CompactFunc(list, func(a, b handler) bool { return a.File == b.File && a.Line == b.Line && a.Function == b.Function })
+	if opts.format == "json" {
+		err = writeHandlers(env.Stdout, list)
+	} else {
+		printHandlers(env, list)
+	}
+	if err != nil {
+		return exitFailed, err
+	}
+	return complain(env, opts, problems), nil
+}
+
+// handlers describes the handlers of the target packages.
+func (v *view) handlers() []handler {
+	sites := map[string][]verdict.Result{}
+	for _, r := range v.analyze(nil).Sites {
+		for _, symbol := range r.Handlers {
+			sites[symbol] = append(sites[symbol], r)
+		}
+	}
+	var list []handler
+	for _, h := range runner.Handlers(v.program) {
+		f, ack, found := h.Func, h.Ack, string(h.Discovery)
+		if h.PartialBatch {
+			ack += ", by item"
+		}
+		if h.Dispatched {
+			found = "dispatch"
+		}
+		list = append(list, handler{
+			File: v.opts.Paths().Show(filepath.FromSlash(f.Pos.File)), Line: f.Pos.Line,
+			Function: explain.Title(v.program.Program, f), Package: f.Package, Broker: h.Broker, Ack: ack, OnError: h.OnError,
+			Found: found, Cumulative: h.Cumulative, Does: explain.FormatKinds(explain.OwnEffects(v.program.Program, f.Symbol)),
+			Verdicts: verdict.Count(sites[f.Symbol]),
+		})
+	}
+	return list
+}
+
+func printHandlers(env Env, list []handler) {
+	if len(list) == 0 {
+		fmt.Fprintln(env.Stderr, "no handlers")
+		return
+	}
+	tab := tabwriter.NewWriter(env.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(tab, "position\thandler\tbroker\tack mode\ton error\tfound by\teffects\tsites")
+	for _, h := range list {
+		fmt.Fprintf(tab, "%s:%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n",
+			h.File, h.Line, h.Function, dash(h.Broker), dash(h.Ack), dash(h.OnError), h.Found, dash(h.Does), h.Verdicts)
+	}
+	tab.Flush()
+}
+
+func dash(text string) string { return cmp.Or(text, "-") }
+
+func writeHandlers(w io.Writer, list []handler) error {
+	out := json.NewEncoder(w)
+	out.SetEscapeHTML(false)
+	out.SetIndent("", " ")
+	return out.Encode(struct {
+		Version  int       `json:"version"`
+		Handlers []handler `json:"handlers"`
+	}{1, list})
+}
+
+// complain prints the problems of a run and returns the exit code.
+func complain(env Env, opts options, problems []runner.Problem) int {
+	paths := opts.Paths()
+	for _, p := range problems {
+		text := p.Message
+		if p.File != "" {
+			place := paths.Show(p.File)
+			if p.Line > 0 {
+				place += fmt.Sprintf(":%d", p.Line)
+			}
+			text = place + ": " + text
+		}
+		fmt.Fprintf(env.Stderr, "%s (not analysed)\n", text)
+	}
+	if len(problems) > 0 {
+		return exitFailed
+	}
+	return exitClean
+}

@@ -1,0 +1,119 @@
+package driver
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/cli/baseline"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+)
+
+func runLint(ctx context.Context, env Env, args []string) (int, error) {
+	opts, err := parseOptions(env, "deliverylint", args, usage)
+	if err != nil {
+		return exitFailed, err
+	}
+	if opts.version {
+		return runVersion(ctx, env, nil)
+	}
+	if err := runner.CheckDir(opts.Dir); err != nil {
+		return exitFailed, err
+	}
+	if err := opts.outputs.writable(opts.Dir); err != nil {
+		return exitFailed, err
+	}
+	out, err := deliverylint.Run(ctx, opts.lintConfig())
+	if err != nil {
+		return exitFailed, err
+	}
+	if _, err := os.Stat(opts.Abs(baseline.FileName)); err == nil && opts.Baseline == "" && len(out.Findings) > 0 {
+		fmt.Fprintf(env.Stderr, "note: add -baseline %s to hide the findings listed there\n", baseline.FileName)
+	}
+	if opts.fix {
+		return runFix(ctx, env, opts, &out)
+	}
+	return printResult(env, opts, &out)
+}
+
+// lintConfig translates the flags for the public API.
+func (o *options) lintConfig() deliverylint.Config {
+	cfg := deliverylint.Config{
+		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
+		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
+		Baseline: o.Baseline, NewFrom: o.NewFrom, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
+		CacheDir: o.CacheDir,
+	}
+	switch {
+	case o.fix && o.unsafeFixes:
+		cfg.Fix = deliverylint.FixUnsafe
+	case o.fix:
+		cfg.Fix = deliverylint.FixSafe
+	}
+	return cfg
+}
+
+func printWarnings(w io.Writer, warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintln(w, "warning:", report.Printable(warning))
+	}
+}
+
+func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
+	if err := writeOutputs(env, opts, out); err != nil {
+		return exitFailed, err
+	}
+	if format := opts.outputs.standard(); format == "text" || format == "" {
+		fmt.Fprintln(env.Stderr, summary(out))
+		printFixSummary(env.Stderr, out.Findings)
+	}
+	printVerdicts(env.Stderr, opts, out)
+	if opts.stats {
+		printStats(env.Stderr, out.Stats, out.Sites)
+	}
+	return exitCode(opts, out), nil
+}
+
+func exitCode(opts options, out *deliverylint.Report) int {
+	switch {
+	case len(out.Errors) > 0:
+		return exitFailed
+	case len(out.Findings) > 0, opts.strict && unresolved(out.Sites) > 0:
+		return exitFindings
+	}
+	return exitClean
+}
+
+func summary(out *deliverylint.Report) string {
+	text := "no findings"
+	if n := len(out.Findings); n > 0 {
+		failures := 0
+		for _, f := range out.Findings {
+			if f.Tier == deliverylint.TierError {
+				failures++
+			}
+		}
+		text = fmt.Sprintf("%s (%s, %s)", count(n, "finding"), count(failures, "error"), count(n-failures, "warning"))
+	}
+	text += " in " + count(out.Packages, "package")
+	if out.Baselined > 0 {
+		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
+	}
+	if out.Unchanged > 0 {
+		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
+	}
+	if n := len(out.Errors); n > 0 {
+		text += fmt.Sprintf("; %s that kept code from being analysed", count(n, "problem"))
+	}
+	return text
+}
+
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

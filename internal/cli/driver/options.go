@@ -1,0 +1,167 @@
+package driver
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// options are the flags of a run.
+type options struct {
+	runner.Config
+	format      string
+	formatGiven bool
+	outputs     outputs
+	tier        string
+	context     int
+	stats       bool
+	unknown     bool
+	sites       bool
+	strict      bool
+	fix, diff   bool
+	unsafeFixes bool
+	version     bool
+	timeout     time.Duration
+	cache       string
+}
+
+// parseOptions reads flags and patterns.
+func parseOptions(env Env, name string, args []string, usage func(io.Writer)) (options, error) {
+	var o options
+	set := flag.NewFlagSet(name, flag.ContinueOnError)
+	o.register(set)
+	if err := o.parse(env, set, args, usage); err != nil {
+		return o, err
+	}
+	set.Visit(func(f *flag.Flag) { o.formatGiven = o.formatGiven || f.Name == "f" })
+	return o, o.check()
+}
+
+// parseView reads the flags of a command that shows what is in the code: what is read,
+// and the format of what it prints.
+func parseView(env Env, name string, args []string, formats ...string) (options, error) {
+	var o options
+	set := flag.NewFlagSet(name, flag.ContinueOnError)
+	o.registerReading(set)
+	set.StringVar(&o.format, "f", "text", "")
+	if err := o.parse(env, set, args, usage); err != nil {
+		return o, err
+	}
+	if !slices.Contains(formats, o.format) {
+		return o, fmt.Errorf("%s prints %s only", strings.TrimPrefix(name, "deliverylint "), strings.Join(formats, " and "))
+	}
+	return o, nil
+}
+
+// parse reads the flags of a set and patterns. Flags may stand behind patterns
+// too.
+func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io.Writer)) error {
+	o.Env, o.Progress = env.Environ, newProgress(env).show
+	set.SetOutput(io.Discard)
+	for len(args) > 0 {
+		err := set.Parse(args)
+		if err == flag.ErrHelp {
+			usage(env.Stdout)
+		}
+		if err != nil {
+			return flagError(err)
+		}
+		args = set.Args()
+		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
+			o.Patterns, args = append(o.Patterns, args[0]), args[1:]
+		}
+	}
+	if !filepath.IsAbs(o.Dir) {
+		o.Dir = filepath.Join(env.Dir, o.Dir)
+	}
+	if o.timeout < 0 {
+		return errors.New("-timeout must not be negative")
+	}
+	if o.timeout > 0 {
+		time.AfterFunc(o.timeout, func() { env.cancel(fmt.Errorf("timed out after %s", o.timeout)) })
+	}
+	var err error
+	o.CacheDir, err = env.cacheDir(o.cache)
+	return err
+}
+
+// register adds all flags of a run.
+func (o *options) register(set *flag.FlagSet) {
+	o.registerReading(set)
+	set.StringVar(&o.format, "f", "text", "")
+	set.Var(&o.outputs, "o", "")
+	set.StringVar(&o.tier, "tier", string(finding.Warning), "")
+	set.StringVar(&o.NewFrom, "new-from", "", "")
+	set.StringVar(&o.Baseline, "baseline", "", "")
+	set.IntVar(&o.context, "c", 0, "")
+	set.BoolVar(&o.unknown, "unknown", false, "")
+	set.BoolVar(&o.sites, "sites", false, "")
+	set.BoolVar(&o.strict, "strict", false, "")
+	set.BoolVar(&o.stats, "stats", false, "")
+	set.BoolVar(&o.fix, "fix", false, "")
+	set.BoolVar(&o.unsafeFixes, "unsafe-fixes", false, "")
+	set.BoolVar(&o.diff, "diff", false, "")
+	set.BoolVar(&o.version, "version", false, "")
+}
+
+// registerReading adds the flags that say what is read and which rules run.
+func (o *options) registerReading(set *flag.FlagSet) {
+	set.StringVar(&o.Dir, "C", ".", "")
+	set.StringVar(&o.Tags, "tags", "", "")
+	set.BoolVar(&o.Tests, "test", false, "")
+	set.Func("enable", "", func(list string) error { o.Enable = split(list); return nil })
+	set.Func("disable", "", func(list string) error { o.Disable = split(list); return nil })
+	set.StringVar(&o.SettingsFile, "config", "", "")
+	set.BoolVar(&o.All, "all", false, "")
+	set.StringVar(&o.cache, "cache", "on", "")
+	set.Func("timeout", "", func(text string) (err error) {
+		if o.timeout, err = time.ParseDuration(text); err != nil {
+			return errors.New("want a duration with a unit, such as 90s or 5m")
+		}
+		return nil
+	})
+	set.BoolVar(&o.Changed, "changed", false, "")
+}
+
+func (o *options) check() error {
+	if o.tier != string(finding.Error) && o.tier != string(finding.Warning) {
+		return fmt.Errorf("unknown tier %q (known: error, warning)", o.tier)
+	}
+	if o.unsafeFixes && !o.fix {
+		return errors.New("-unsafe-fixes needs -fix")
+	}
+	if o.diff && !o.fix {
+		return errors.New("-diff shows what -fix would change: give both")
+	}
+	if o.diff && len(o.outputs) > 0 {
+		return errors.New("-diff prints the changes in the place of a report: leave -o out")
+	}
+	if o.formatGiven || len(o.outputs) == 0 {
+		o.outputs = append(outputs{{o.format, standard}}, o.outputs...)
+	}
+	if (o.unknown || o.sites) && !slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" }) {
+		return errors.New("-unknown and -sites need a text or json report")
+	}
+	return o.outputs.check(o.Dir)
+}
+
+// flagError adds where to look to what the flag package says.
+func flagError(err error) error {
+	if err == flag.ErrHelp {
+		return err
+	}
+	return fmt.Errorf("%w (deliverylint -h lists the flags)", err)
+}
+
+// split reads a comma-separated list.
+func split(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
+}

@@ -1,0 +1,186 @@
+package driver
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+)
+
+// scaffoldUsage prints the help text of scaffold.
+func scaffoldUsage(w io.Writer) {
+	words := func(list []string) string { return strings.Join(list, ", ") }
+	fmt.Fprintf(w, `deliverylint scaffold writes an outbox or an inbox package into your module.
+
+Usage:
+  deliverylint scaffold outbox|inbox [flags]
+
+Flags that are detected from the module if omitted:
+  -db db               %s (default postgres)
+  -driver driver       source of transactions: %s (default sql)
+  -broker broker       %s (your own publisher)
+  -migrations tool     %s
+  -migrations-dir dir  directory to add the migration to
+
+Other flags:
+  -wire                put the outbox behind your publisher and start its relay
+  -tags list           build tags for -wire
+  -dir dir             package directory (default ./outbox or ./inbox)
+  -dry-run             list the files, print the edits and write nothing
+  -force               replace existing files, as when upgrading
+  -C dir               change to dir first
+
+pgx requires postgres; bun requires postgres or sqlite. The code for mysql is
+tested on MariaDB.
+
+-wire wraps these client methods:
+  sarama     SendMessage, SendMessages     JetStream  Publish, PublishMsg
+  kafka-go   Writer.WriteMessages          SQS, SNS   SendMessage, Publish (SDK v2)
+  franz-go   ProduceSync, Produce          Pub/Sub    Publish
+  Confluent  Produce                       Watermill  Publisher.Publish
+  AMQP       Publish, PublishWithContext   asynq      Enqueue, EnqueueContext
+`, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
+}
+
+// scaffoldOptions are the flags of a scaffold.
+type scaffoldOptions struct {
+	scaffold.Options
+	base, tags          string
+	force, dryRun, wire bool
+}
+
+func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
+	o, err := parseScaffold(env, args)
+	if err != nil {
+		return exitFailed, err
+	}
+	if err := o.run(ctx, env); err != nil {
+		return exitFailed, errors.New(o.shorten(err.Error()))
+	}
+	return exitClean, nil
+}
+
+func (o *scaffoldOptions) plan(ctx context.Context) (*scaffold.Plan, error) {
+	o.Now = time.Now()
+	if o.wire {
+		return o.planWired(ctx)
+	}
+	return scaffold.NewPlan(o.Options)
+}
+
+func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
+	plan, err := o.plan(ctx)
+	if err != nil {
+		return err
+	}
+	for _, note := range plan.Notes {
+		fmt.Fprintln(env.Stderr, o.shorten(note))
+	}
+	if o.dryRun {
+		existing, err := scaffold.Existing(plan.Files)
+		if err != nil {
+			return err
+		}
+		o.print(env.Stdout, plan.Files, existing)
+		return o.printEdits(env, plan.Edits)
+	}
+	if len(plan.Files)+len(plan.Edits) == 0 {
+		fmt.Fprintln(env.Stderr, "Nothing to change.")
+		return nil
+	}
+	if err := scaffold.Write(plan.Files, o.force, plan.Edits...); err != nil {
+		return err
+	}
+	o.print(env.Stdout, plan.Files, nil)
+	for _, f := range plan.Edits {
+		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
+	}
+	fmt.Fprint(env.Stderr, o.shorten(plan.NextSteps()))
+	return nil
+}
+
+func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
+	var o scaffoldOptions
+	set := flag.NewFlagSet("deliverylint scaffold", flag.ContinueOnError)
+	set.SetOutput(io.Discard)
+	set.StringVar(&o.DB, "db", "", "")
+	set.StringVar(&o.Driver, "driver", "", "")
+	set.StringVar(&o.Broker, "broker", "", "")
+	set.StringVar(&o.Dir, "dir", "", "")
+	set.StringVar((*string)(&o.Migrations), "migrations", "", "")
+	set.StringVar(&o.MigrationsDir, "migrations-dir", "", "")
+	set.BoolVar(&o.wire, "wire", false, "")
+	set.StringVar(&o.tags, "tags", "", "")
+	set.BoolVar(&o.force, "force", false, "")
+	set.BoolVar(&o.dryRun, "dry-run", false, "")
+	set.StringVar(&o.base, "C", ".", "")
+	var kinds []string
+	for len(args) > 0 {
+		err := set.Parse(args)
+		if err == flag.ErrHelp {
+			scaffoldUsage(env.Stdout)
+			return o, err
+		}
+		if err != nil {
+			return o, fmt.Errorf("%w (deliverylint scaffold -h lists the flags)", err)
+		}
+		args = set.Args()
+		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
+			kinds, args = append(kinds, args[0]), args[1:]
+		}
+	}
+	if len(kinds) != 1 {
+		return o, errors.New("scaffold takes one of outbox, inbox (deliverylint scaffold -h tells more)")
+	}
+	o.Kind = kinds[0]
+	o.place(env)
+	return o, nil
+}
+
+// place makes the folders absolute.
+func (o *scaffoldOptions) place(env Env) {
+	if !filepath.IsAbs(o.base) {
+		o.base = filepath.Join(env.Dir, o.base)
+	}
+	if o.Dir == "" {
+		o.Dir = o.Kind
+	}
+	if !filepath.IsAbs(o.Dir) {
+		o.Dir = filepath.Join(o.base, o.Dir)
+	}
+	o.Dir = filepath.Clean(o.Dir)
+	if o.MigrationsDir != "" && !filepath.IsAbs(o.MigrationsDir) {
+		o.MigrationsDir = filepath.Join(o.base, o.MigrationsDir)
+	}
+}
+
+// print lists files, and which of them are there already.
+func (o *scaffoldOptions) print(w io.Writer, files []scaffold.File, there []string) {
+	for _, f := range files {
+		name := filepath.ToSlash(o.rel(f.Name))
+		if slices.Contains(there, f.Name) {
+			name += " (there already)"
+		}
+		fmt.Fprintln(w, name)
+	}
+}
+
+// rel is how a path is printed.
+func (o *scaffoldOptions) rel(path string) string {
+	if rel, err := filepath.Rel(o.base, path); err == nil {
+		return rel
+	}
+	return path
+}
+
+// shorten makes the paths in text relative.
+func (o *scaffoldOptions) shorten(text string) string {
+	return strings.ReplaceAll(text, o.base+string(filepath.Separator), "")
+}

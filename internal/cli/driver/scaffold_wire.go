@@ -1,0 +1,96 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/fix/wire"
+)
+
+// planWired returns the package and the edits of scaffold outbox -wire. The module
+// type-checks with them.
+func (o *scaffoldOptions) planWired(ctx context.Context) (*scaffold.Plan, error) {
+	if o.Kind != "outbox" {
+		return nil, errors.New("-wire applies only to scaffold outbox")
+	}
+	target, err := scaffold.Locate(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	in := wire.Input{Outbox: target, Driver: cmp.Or(o.Driver, target.ExistingDriver())}
+	cfg := runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
+	before, err := runner.Inspect(ctx, cfg, target.Root, func(m *runner.Module) {
+		in.Loaded, in.Program = m.Loaded, m.Program.Program
+		for _, f := range m.Analyze(nil).Findings {
+			if f.Rule == "publishoutsidetx" {
+				in.Findings = append(in.Findings, f.Pos)
+			}
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	wiring, err := wire.NewPlan(in)
+	if err != nil {
+		return nil, err
+	}
+	o.Driver, o.Clients = wiring.Driver, wiring.Clients
+	if target.ExistingDriver() == "" {
+		o.DB, o.Broker = cmp.Or(o.DB, wiring.DB), cmp.Or(o.Broker, "custom")
+	}
+	plan, err := scaffold.NewPlan(o.Options)
+	if err != nil {
+		return nil, err
+	}
+	if !o.force {
+		plan.KeepExisting()
+	}
+	if len(before) > 0 {
+		plan.Notes = append(plan.Notes, "Warning: code with errors is not wired: "+problemText(before[0]))
+	}
+	plan.Edits, plan.Notes = append(plan.Edits, wiring.Files...), append(plan.Notes, wiring.Notes...)
+	return plan, checkWired(ctx, cfg, plan, before)
+}
+
+// checkWired fails if plan adds to the errors of the module.
+func checkWired(ctx context.Context, cfg runner.Config, plan *scaffold.Plan, before []runner.Problem) error {
+	if len(plan.Edits) == 0 {
+		return nil
+	}
+	cfg.Overlay = map[string][]byte{}
+	for _, f := range plan.Files {
+		cfg.Overlay[f.Name] = f.Data
+	}
+	for _, f := range plan.Edits {
+		cfg.Overlay[f.Name] = f.Data
+	}
+	after, err := runner.Inspect(ctx, cfg, cfg.Dir, func(*runner.Module) {})
+	for _, p := range after {
+		if !slices.ContainsFunc(before, func(old runner.Problem) bool { return old.File == p.File && old.Message == p.Message }) {
+			return fmt.Errorf("nothing was written, because the wired code would not compile: %s", problemText(p))
+		}
+	}
+	return err
+}
+
+func problemText(p runner.Problem) string {
+	return fmt.Sprintf("%s: %s", token.Position{Filename: p.File, Line: p.Line, Column: p.Column}, p.Message)
+}
+
+// printEdits prints the changes to existing files as a patch.
+func (o *scaffoldOptions) printEdits(env Env, edits []atomicfile.File) error {
+	patch := &deliverylint.Patch{Old: map[string][]byte{}, New: map[string][]byte{}}
+	for _, f := range edits {
+		patch.Old[f.Name], patch.New[f.Name] = f.Old, f.Data
+	}
+	cfg := runner.Config{Dir: o.base}
+	return printDiff(env, cfg.Paths(), patch)
+}

@@ -1,0 +1,74 @@
+package driver
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// view is one module, loaded and linked, for the commands that show what is
+// known of it.
+type view struct {
+	opts    options
+	module  *runner.Module
+	set     *settings.Settings
+	res     *load.Result
+	program *engine.Result
+	// targets are the import paths that the patterns name.
+	targets map[string]bool
+	// crashes are the failures of rules.
+	crashes []runner.Problem
+}
+
+// views calls show for each module that the patterns, relative to at, reach.
+func views(ctx context.Context, opts options, at string, show func(*view)) ([]runner.Problem, error) {
+	var crashes []runner.Problem
+	problems, err := runner.Inspect(ctx, opts.Config, at, func(m *runner.Module) {
+		v := &view{opts: opts, module: m, set: m.Settings, res: m.Loaded, program: m.Program, targets: map[string]bool{}}
+		for _, p := range m.Loaded.Packages {
+			if p.Target {
+				v.targets[p.Path] = true
+			}
+		}
+		show(v)
+		crashes = append(crashes, v.crashes...)
+	})
+	return append(problems, crashes...), err
+}
+
+// functions are those that stand in the source, in its order, instances of one
+// generic function once.
+func (v *view) functions(want func(*ir.Func) bool) []*ir.Func {
+	var list []*ir.Func
+	seen := map[ir.Position]bool{}
+	for _, s := range v.program.IR.Order {
+		f := v.program.IR.Funcs[s]
+		if f.Synthetic || f.Pos.Line == 0 || seen[f.Pos] || !want(f) {
+			continue
+		}
+		seen[f.Pos] = true
+		list = append(list, f)
+	}
+	return list
+}
+
+// place is file:line as it is printed.
+func (v *view) place(pos ir.Position) string {
+	paths := v.opts.Paths()
+	return fmt.Sprintf("%s:%d", paths.Show(filepath.FromSlash(pos.File)), pos.Line)
+}
+
+// analyze runs the rules, tracing the selected positions if traceAt is not nil.
+func (v *view) analyze(traceAt func(ir.Position) bool) *runner.Analysis {
+	a := v.module.Analyze(traceAt)
+	for _, e := range a.Errors {
+		v.crashes = append(v.crashes, runner.Problem{Message: e.Message})
+	}
+	return a
+}

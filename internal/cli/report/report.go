@@ -1,0 +1,80 @@
+// Package report writes what a run found. Each format is one Writer in one file.
+package report
+
+import (
+	"fmt"
+	"io"
+	"sort"
+	"strings"
+
+	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+)
+
+// Writer writes a report in one format.
+type Writer interface {
+	Write(w io.Writer, r *deliverylint.Report) error
+}
+
+// Options are what the formats need to know of a run.
+type Options struct {
+	Paths relpath.Paths
+	// Repo prints names relative to the repository's root instead, for the formats
+	// that a code host reads.
+	Repo relpath.Paths
+	// Version is the linter's own.
+	Version string
+	// Rules are all that a finding may be of, in display order.
+	Rules []Rule
+	// Color turns terminal colours on.
+	Color bool
+	// Context is the number of source lines shown around each step; below
+	// zero, no source is shown.
+	Context int
+	// Unknown lists the unknown sites by cause, and Sites lists all sites. Only the
+	// text and JSON formats support them.
+	Unknown, Sites bool
+	// ReadFile reads a source file.
+	ReadFile func(name string) ([]byte, error)
+}
+
+// Rule is what a report says of a category of findings.
+type Rule struct {
+	// Name is rule and category: publishoutsidetx/after-commit.
+	Name string
+	Tier deliverylint.Tier
+	// Summary is one sentence; Text and Markdown tell all, as docs/rules do.
+	Summary, Text, Markdown string
+}
+
+// New returns the writer of a format.
+func New(format string, opts Options) (Writer, error) {
+	make, ok := formats()[format]
+	if !ok {
+		return nil, fmt.Errorf("unknown format %q (known: %s)", format, strings.Join(Formats(), ", "))
+	}
+	return make(opts), nil
+}
+
+// Formats lists the names of the formats.
+func Formats() []string {
+	var names []string
+	for name := range formats() {
+		names = append(names, name)
+	}
+	sort.Strings(names)
+	return names
+}
+
+func formats() map[string]func(Options) Writer {
+	return map[string]func(Options) Writer{
+		"checkstyle": func(o Options) Writer { return checkstyleWriter{o} },
+		"github":     func(o Options) Writer { return githubWriter{o} },
+		"gitlab":     func(o Options) Writer { return gitlabWriter{o} },
+		"json":       func(o Options) Writer { return jsonWriter{o} },
+		"junit":      func(o Options) Writer { return junitWriter{o} },
+		"rdjson":     func(o Options) Writer { return rdjsonWriter{o} },
+		"sarif":      func(o Options) Writer { return newSarif(o) },
+		"text":       func(o Options) Writer { return textWriter{o} },
+	}
+}

@@ -1,0 +1,133 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// An Analysis holds the results of all enabled rules for one program.
+type Analysis struct {
+	Findings []finding.Finding
+	Sites    []verdict.Result
+	Limits   []LimitHit
+	// Traces holds the trace of each rule by name, if tracing was requested.
+	Traces map[string]*paths.Trace
+	// Errors describe the rules that crashed. The other rules are unaffected.
+	Errors []load.Error
+}
+
+// maxParallelRules bounds memory: each running rule holds its own path summaries.
+const maxParallelRules = 4
+
+// runRules runs each rule once, a few at a time.
+// If traceAt is not nil, it selects positions to trace.
+func runRules(p *engine.Result, rules []analyzers.Rule, traceAt func(ir.Position) bool) *Analysis {
+	a := &Analysis{Traces: map[string]*paths.Trace{}}
+	var hits []limit.Hit
+	var running sync.WaitGroup
+	slots := make(chan struct{}, min(runtime.GOMAXPROCS(0), maxParallelRules))
+	passes, errs := make([]*check.Pass, len(rules)), make([]error, len(rules))
+	for i, r := range rules {
+		pass := check.NewPass(r.Name, p)
+		if traceAt != nil {
+			pass.Trace = &paths.Trace{At: traceAt}
+			a.Traces[r.Name] = pass.Trace
+		}
+		slots <- struct{}{}
+		running.Go(func() {
+			passes[i], errs[i] = pass, runRule(r, pass)
+			<-slots
+		})
+	}
+	running.Wait()
+	for i, pass := range passes {
+		if err := errs[i]; err != nil {
+			a.Errors = append(a.Errors, load.Error{Message: err.Error()})
+			continue
+		}
+		a.Findings = append(a.Findings, pass.Findings()...)
+		a.Sites = append(a.Sites, pass.Results()...)
+		hits = append(hits, pass.Limits.Hits()...)
+	}
+	for _, hit := range append(hits, p.IR.Limits.Hits()...) {
+		name := cmp.Or(hit.Func, "the program")
+		if f := p.IR.Funcs[hit.Func]; f != nil {
+			name = explain.QualifiedTitle(p.Program, new(ir.Func), f)
+		}
+		a.Limits = append(a.Limits, LimitHit{hit.Limit, name})
+	}
+	return a
+}
+
+// size counts the analyzed and skipped packages and functions.
+func size(res *load.Result, p *engine.Result) Stats {
+	stats := Stats{Read: len(p.IR.Funcs)}
+	packages := map[string]bool{}
+	for symbol, f := range p.IR.Funcs {
+		if p.Summary.IsRoot(symbol) && !f.Test {
+			stats.Functions++
+			packages[f.Package] = true
+		}
+	}
+	read := map[string]bool{}
+	for _, pkg := range res.Packages {
+		read[pkg.Path] = true
+	}
+	for path := range read {
+		if packages[path] {
+			stats.Packages++
+		} else {
+			stats.Skipped++
+		}
+	}
+	return stats
+}
+
+func buildProgram(res *load.Result, cat *catalog.Catalog) (*engine.Result, []load.Error) {
+	program, failures := engine.Build(res.Fset, units(res), res.Types, cat)
+	var errs []load.Error
+	for _, f := range failures {
+		errs = append(errs, load.Error{Package: f.Package, Message: "analysis failed: " + f.Message})
+	}
+	return program, errs
+}
+
+func units(res *load.Result) []*lower.Unit {
+	var out []*lower.Unit
+	for _, p := range res.Packages {
+		if p.Types == nil || p.Info == nil {
+			continue
+		}
+		out = append(out, &lower.Unit{
+			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Generated: p.Generated, Dropped: p.Dropped,
+		})
+	}
+	return out
+}
+
+// runRule converts a panic of the rule into an error.
+func runRule(r analyzers.Rule, pass *check.Pass) (err error) {
+	defer func() {
+		if x := recover(); x != nil {
+			err = fmt.Errorf("%s failed: %v\n%s", r.Name, x, debug.Stack())
+		}
+	}()
+	r.Run(pass)
+	return nil
+}

@@ -1,0 +1,161 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/types"
+	"os"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// fixable returns the packages that fixes may edit: the well-typed, non-test targets
+// of the main module.
+func fixable(res *load.Result, program *engine.Result, set *settings.Settings, overlay map[string][]byte) []*fix.Package {
+	read := func(name string) ([]byte, error) {
+		if text, ok := overlay[name]; ok {
+			return text, nil
+		}
+		return os.ReadFile(name)
+	}
+	known := func(path string) *types.Package {
+		if res.Partial[path] {
+			return nil
+		}
+		return res.Types[path]
+	}
+	facts, inbox := program.FixFacts(), inboxes(res, set)
+	var out []*fix.Package
+	module := &fix.Module{Complete: true}
+	for _, p := range res.Packages {
+		if !p.Main || p.ForTest != "" {
+			continue
+		}
+		if p.Types == nil || p.Info == nil || len(p.Broken) > 0 {
+			module.Complete = false
+			continue
+		}
+		pkg := &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: read, Known: known, Facts: facts, Inbox: inbox, Module: module}
+		module.Packages = append(module.Packages, pkg)
+		if p.Target {
+			out = append(out, pkg)
+		}
+	}
+	beside := fix.ByFile(out)
+	for _, p := range out {
+		p.Beside = beside
+	}
+	return out
+}
+
+// inboxes returns the inbox functions named in the settings, or else those declared in
+// the module.
+func inboxes(res *load.Result, set *settings.Settings) []*types.Func {
+	var out []*types.Func
+	if set.Config != nil {
+		for _, f := range set.Config.Inbox.Functions {
+			pkg := res.Types[f.Symbol.Package]
+			if pkg == nil || f.Symbol.Type != "" {
+				continue
+			}
+			if fn, ok := pkg.Scope().Lookup(f.Symbol.Name).(*types.Func); ok && fix.IsInbox(fn) {
+				out = append(out, fn)
+			}
+		}
+	}
+	if len(out) > 0 {
+		return out
+	}
+	var main []*types.Package
+	for _, p := range res.Packages {
+		if p.Main && p.ForTest == "" && p.Types != nil {
+			main = append(main, p.Types)
+		}
+	}
+	return fix.Inboxes(main)
+}
+
+// suggestFixes gives each finding its fixes, or the reason why it has none. The crash
+// of a fix generator does not fail the run: the findings are still complete.
+func suggestFixes(pkgs []*fix.Package, list []finding.Finding) (crashes []error) {
+	byFile := fix.ByFile(pkgs)
+	rules := map[string]analyzers.Rule{}
+	for _, r := range analyzers.All() {
+		rules[r.Name] = r
+	}
+	for i := range list {
+		f := &list[i]
+		switch p, fixer := byFile(f.Pos.Filename), rules[f.Rule].Fix; {
+		case f.Rule == finding.DirectiveRule:
+			f.NoFix = &finding.NoFix{Reason: "-fix does not edit comments", Next: "correct or remove the comment"}
+		case fixer == nil:
+			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.ByHand(f)}
+		case p == nil:
+			f.NoFix = &finding.NoFix{Reason: "only non-test code of the main module is edited, in packages without errors", Next: fix.ByHand(f)}
+		default:
+			if err := p.Suggest(fixer, f); err != nil {
+				crashes = append(crashes, fmt.Errorf("%s: %w", f.Pos, err))
+			}
+		}
+	}
+	return crashes
+}
+
+// selectFixes returns a copy of list in which each finding has at most the one fix that
+// the run may apply. A safe fix is preferred.
+func selectFixes(list []finding.Finding, unsafe bool) []finding.Finding {
+	list = slices.Clone(list)
+	for i := range list {
+		fixes := list[i].FixesOf(finding.Safe)
+		if unsafe {
+			fixes = append(fixes, list[i].FixesOf(finding.Unsafe)...)
+		}
+		list[i].Fixes = fixes[:min(len(fixes), 1)]
+	}
+	return list
+}
+
+// rounds bounds how often PlanFixes retries without the fixes that failed.
+const rounds = 3
+
+// PlanFixes combines the fixes of list and analyzes the edited code. It drops a fix
+// that leaves its finding or causes a new one. The returned result describes the
+// edited code.
+func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Finding, unsafe bool) (*fix.Plan, *Result, error) {
+	list = selectFixes(list, unsafe)
+	var failed []fix.Dropped
+	for range rounds {
+		plan := fix.NewPlan(out.sources, list)
+		plan.Dropped = append(plan.Dropped, failed...)
+		if len(plan.Fixed) == 0 {
+			return plan, out, nil
+		}
+		cfg.Overlay = plan.New
+		left, err := Analyze(ctx, cfg)
+		if err != nil {
+			return nil, nil, err
+		}
+		bad := fix.Unhelpful(plan.Fixed, out.Findings, left.Findings)
+		if len(bad) == 0 {
+			plan.Hidden = fix.Hidden(plan.Fixed, fix.Analysis{Findings: out.Findings, Sites: out.Sites}, fix.Analysis{Findings: left.Findings, Sites: left.Sites})
+			return plan, left, errors.Join(addMigrations(plan), plan.UpdateMocks())
+		}
+		list = slices.Clone(list)
+		for i := range list {
+			if bad[list[i].Fingerprint] {
+				failed = append(failed, fix.Dropped{Finding: list[i], Why: "after it there would be a finding still"})
+				list[i].Fixes = nil
+			}
+		}
+	}
+	plan := fix.NewPlan(nil, nil)
+	plan.Dropped = failed
+	return plan, out, nil
+}

@@ -1,0 +1,147 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// An outcome is the result of one job, in a form that can be cached.
+type outcome struct {
+	Findings           []finding.Finding
+	Problems           []Problem
+	Sites              []verdict.Result
+	Warnings           []string
+	Packages, Handlers int
+	UsesBroker         bool
+	Scope              scope
+	Stats              Stats
+	// Accesses are the inputs that were discovered during the analysis, and so
+	// cannot be part of the cache key.
+	Accesses []textfile.Access
+}
+
+// runJob adds the outcome of j to out.
+func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.Settings) error {
+	defer cfg.progress("")
+	o, err := out.outcomeOf(ctx, cfg, j, set)
+	if err != nil {
+		return err
+	}
+	out.Findings = append(out.Findings, o.Findings...)
+	out.Problems = append(out.Problems, o.Problems...)
+	out.Sites = append(out.Sites, o.Sites...)
+	out.warn(settingsWarnings(cfg, j, set)...)
+	out.warn(o.Warnings...)
+	out.Packages += o.Packages
+	out.Handlers += o.Handlers
+	out.usesBroker = out.usesBroker || o.UsesBroker
+	out.covered = append(out.covered, coverage{set, o.Scope})
+	out.Stats.add(o.Stats)
+	return nil
+}
+
+// outcomeOf returns the cached outcome of j, or computes it.
+func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settings.Settings) (*outcome, error) {
+	start := time.Now()
+	// File arguments may be loaded outside the import graph that the key describes.
+	if cfg.cache == nil || cfg.KeepSources || j.files != nil {
+		res, err := loadPackages(ctx, cfg, j, set)
+		if err != nil {
+			return nil, err
+		}
+		return out.analyzeJob(ctx, cfg, j, set, res, start)
+	}
+	graph, err := listPackages(ctx, cfg, j, set)
+	if err != nil {
+		return nil, err
+	}
+	key := cacheKey(cfg, j, set, graph)
+	if o := cache.Get[outcome](cfg.cache, key); o != nil && !slices.ContainsFunc(o.Accesses, textfile.Access.IsStale) {
+		o.Stats.Phases = []Phase{{"cached result", time.Since(start)}}
+		return o, nil
+	}
+	res, err := j.load(ctx, cfg, graph)
+	if err != nil {
+		return nil, err
+	}
+	o, err := out.analyzeJob(ctx, cfg, j, set, res, start)
+	// The key differs if a file was edited during the run.
+	if err == nil && key == cacheKey(cfg, j, set, graph) {
+		cache.Put(cfg.cache, key, o)
+	}
+	return o, err
+}
+
+// cacheKey describes the inputs of a job that are known before it runs.
+func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) string {
+	// Any field of cfg counts unless it is cleared here. The environment and the overlay
+	// act through the graph, and the filters are applied to the cached outcome.
+	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
+	cfg.Baseline, cfg.NewFrom, cfg.ErrorsOnly = "", "", false
+	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
+	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), cfg.SettingsPath(j.configDir()), set.Digest(), graph.Digest())
+}
+
+// analyzeJob analyzes the packages of j, whose loading began at start.
+func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *settings.Settings, res *load.Result, start time.Time) (*outcome, error) {
+	if err := set.Resolve(res.Types); err != nil {
+		return nil, err
+	}
+	loaded := time.Now()
+	cfg.progress("building the call graph")
+	program, failed := buildProgram(res, set.Catalog)
+	program.Lowerer.Release()
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if cfg.All {
+		program.Summary = program.Summary.WithAllRoots()
+	}
+	cfg.progress("running the rules")
+	a := runRules(program, set.Rules(), nil)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	failed = append(failed, a.Errors...)
+	a.suppress(set, j, res, failed)
+
+	affected := j.affected(res)
+	o := &outcome{
+		Findings: slices.DeleteFunc(onlyIn(affected, a.Findings), func(f finding.Finding) bool { return !j.reportsOn(f.Pos.Filename) }),
+		Warnings: inputWarnings(cfg, j, set, res, program),
+		Packages: targets(res),
+		Scope:    newScope(j, res, affected),
+		Stats:    size(res, program),
+	}
+	if affected != nil {
+		o.Packages = len(affected)
+	}
+	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
+	if len(o.Findings) > 0 {
+		cfg.progress("looking for fixes")
+		sources := fixable(res, program, set, cfg.Overlay)
+		for _, crash := range suggestFixes(sources, o.Findings) {
+			o.Warnings = append(o.Warnings, OneLine(crash))
+		}
+		if cfg.KeepSources {
+			out.sources = append(out.sources, sources...)
+		}
+	}
+	for _, e := range slices.Concat(res.Errors, failed) {
+		if !set.Excludes(e.Pos.Filename, j.moduleOf(res, e.Package)) && (affected == nil || e.Package == "" || affected[e.Package]) {
+			o.Problems = append(o.Problems, problem(e))
+		}
+	}
+	o.Stats.Limits, o.Stats.Phases = a.Limits, []Phase{{"load", loaded.Sub(start)}, {"analyse", time.Since(loaded)}}
+	o.Accesses = program.IR.Files.Accesses()
+	return o, ctx.Err()
+}

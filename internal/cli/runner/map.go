@@ -1,0 +1,190 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/ast"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/flowmap"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// Map returns the delivery map of the modules that the patterns reach, including nested
+// ones, and the problems of the code that is missing from it.
+func Map(ctx context.Context, cfg Config) (*flowmap.Map, []Problem, error) {
+	cfg.Tests = false // tests have no flows
+	builder := flowmap.NewBuilder(cfg.RepoPaths().Root, cfg.Paths())
+	problems, err := interruptible(ctx, cfg, func(cfg Config) ([]Problem, error) { return addModules(ctx, cfg, builder) })
+	if err != nil {
+		return nil, nil, err
+	}
+	m := builder.Map()
+	for _, p := range problems {
+		text, _, _ := strings.Cut(p.Message, "\n")
+		if p.File != "" {
+			text = fmt.Sprintf("%s:%d: %s", cfg.show(p.File), max(p.Line, 1), text)
+		}
+		m.Warnings = append(m.Warnings, text)
+	}
+	return m, problems, nil
+}
+
+func addModules(ctx context.Context, cfg Config, builder *flowmap.Builder) ([]Problem, error) {
+	cfg.cache = cache.Open(cfg.CacheDir)
+	defer cfg.cache.Close()
+	if err := CheckDir(cfg.Dir); err != nil {
+		return nil, err
+	}
+	list, errs, err := jobs(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	cat, err := builtinCatalog()
+	if err != nil {
+		return nil, err
+	}
+	cfg.siblings = modulePaths(cfg.RepoPaths().Root)
+	var failures []error
+	out := new(Result)
+	for i := 0; i < len(list) && ctx.Err() == nil; i++ {
+		j, inner := list[i], cfg
+		set, err := configure(cat, cfg, j.configDir())
+		if err != nil {
+			return nil, err
+		}
+		for _, dir := range j.nested(cfg) {
+			if !slices.ContainsFunc(list, func(k job) bool { return k.dir == dir }) && !set.Excludes(filepath.Join(dir, "go.mod"), ModuleRoot(j.dir)) {
+				list = append(list, job{dir: dir, patterns: []string{everything}, whole: true})
+			}
+		}
+		if work := workFile(j.dir, cfg.Env); work != "" && j.dir != cfg.Dir && j.dir != filepath.Dir(work) && !usesModule(work, j.dir) {
+			inner.Env = append(slices.Clip(cfg.Env), "GOWORK=off")
+		}
+		m, failed, err := buildModule(ctx, inner, j, cat)
+		if err == nil {
+			errs = slices.Concat(errs, slices.DeleteFunc(failed, func(e load.Error) bool { return m.excludes(e.Pos.Filename) }), m.addTo(builder, cfg))
+			continue
+		}
+		failures = append(failures, patternHint(cfg, err))
+		if !errors.Is(err, load.ErrNoPackages) {
+			out.Problems = append(out.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+		}
+	}
+	if len(list) > 0 && len(failures) == len(list) {
+		return nil, failures[0]
+	}
+	for _, e := range errs {
+		out.Problems = append(out.Problems, problem(e))
+	}
+	out.finish()
+	return out.Problems, ctx.Err()
+}
+
+// modulePaths returns the paths of the modules at and below dir.
+func modulePaths(dir string) []string {
+	var paths []string
+	for _, module := range append(load.ModulesBelow(dir), dir) {
+		if data, err := os.ReadFile(filepath.Join(module, "go.mod")); err == nil {
+			paths = append(paths, modfile.ModulePath(data))
+		}
+	}
+	return paths
+}
+
+// withSiblings makes c read all of the repository's shared modules. A flow may pass through
+// a package that calls no client itself, such as one that names the topics.
+func (cfg Config) withSiblings(c load.Config) load.Config {
+	if len(cfg.siblings) < 2 {
+		return c
+	}
+	isSibling := func(path string) bool {
+		return slices.ContainsFunc(cfg.siblings, func(module string) bool { return strings.HasPrefix(path+"/", module+"/") })
+	}
+	candidate, bodies := c.Candidate, c.Bodies
+	c.Candidate = func(path string, imports []string) bool { return isSibling(path) || candidate(path, imports) }
+	c.Bodies = func(path string, imports []string, files []*ast.File) bool {
+		return isSibling(path) || bodies(path, imports, files)
+	}
+	c.BodiesKey += fmt.Sprint(cfg.siblings)
+	return c
+}
+
+// nested returns the modules below the directory trees of j that j does not load.
+func (j job) nested(cfg Config) []string {
+	patterns := j.patterns
+	if j.dir == cfg.Dir { // a workspace job lists only the modules in use
+		if patterns = cfg.Patterns; len(patterns) == 0 {
+			patterns = []string{everything}
+		}
+	}
+	var dirs []string
+	for _, pattern := range patterns {
+		if tree, ok := strings.CutSuffix(pattern, "/..."); ok && (isLocal(pattern) || filepath.IsAbs(pattern)) {
+			tree = Config{Dir: j.dir}.Abs(tree)
+			if tree != j.dir && root(tree, "go.mod") == tree {
+				dirs = append(dirs, tree)
+			}
+			dirs = append(dirs, load.ModulesBelow(tree)...)
+		}
+	}
+	return slices.DeleteFunc(dirs, func(dir string) bool { return usesModule(workFile(j.dir, cfg.Env), dir) })
+}
+
+func usesModule(work, dir string) bool {
+	used, _ := usedModules(work) // the go command reports an invalid file
+	return slices.Contains(used, dir)
+}
+
+func (m *Module) excludes(file string) bool {
+	return file != "" && (!m.job.reportsOn(file) || m.Settings.Excludes(file, ModuleRoot(filepath.Dir(file))))
+}
+
+// addTo analyzes m and adds it to the map. It returns the failures of the analysis.
+func (m *Module) addTo(builder *flowmap.Builder, cfg Config) []load.Error {
+	defer cfg.progress("")
+	cfg.progress("running the rules")
+	a := runRules(m.Program, analyzers.All(), nil)
+	all := slices.Clone(a.Findings)
+	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
+	excluded := map[string]bool{}
+	in := flowmap.Input{Dir: ModuleRoot(m.job.dir), Program: m.Program, Sites: a.Sites, Findings: a.Findings, Excludes: func(file string) bool {
+		if _, ok := excluded[file]; !ok {
+			excluded[file] = m.excludes(file)
+		}
+		return excluded[file]
+	}}
+	for _, rule := range analyzers.All() {
+		failed := slices.ContainsFunc(a.Errors, func(e load.Error) bool { return strings.HasPrefix(e.Message, rule.Name+" failed") })
+		if failed || !slices.ContainsFunc(m.Settings.Rules(), func(r analyzers.Rule) bool { return r.Name == rule.Name }) {
+			in.Disabled = append(in.Disabled, rule.Name)
+		}
+	}
+	for _, site := range a.Sites {
+		if site.Reasons[0].Code == verdict.CategoryOff && !site.Suppressed {
+			if i := slices.IndexFunc(all, func(f finding.Finding) bool { return f.Rule == site.Rule && f.Pos == site.Site }); i >= 0 {
+				in.OptIn = append(in.OptIn, all[i])
+			}
+		}
+	}
+	cfg.progress("looking for fixes")
+	sources := fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay)
+	suggestFixes(sources, in.Findings) // a generator that fails leaves its finding without a fix
+	suggestFixes(sources, in.OptIn)
+	cfg.progress("tracing topics")
+	if failure := lower.Try(func() { builder.Add(in) }); failure != "" {
+		a.Errors = append(a.Errors, load.Error{Message: "mapping " + cfg.show(in.Dir) + " failed: " + failure})
+	}
+	return a.Errors
+}

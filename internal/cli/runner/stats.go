@@ -1,0 +1,81 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+)
+
+// Stats describes the work of a run. Only -stats prints it, so that timings do not
+// affect reports.
+type Stats struct {
+	// Packages and Functions count those that reach a known library. Read counts all
+	// functions with bodies, and Skipped the remaining packages.
+	Packages, Functions, Read, Skipped int
+	// Limits lists the limits that were reached, sorted by limit and function.
+	Limits []LimitHit
+	// Phases are the parts of the work, in order.
+	Phases []Phase
+}
+
+// A LimitHit is a limit that was reached in the named function.
+type LimitHit struct {
+	Limit    limit.Limit
+	Function string
+}
+
+// Reached returns the functions in which l was reached.
+func (s *Stats) Reached(l limit.Limit) []string {
+	var names []string
+	for _, hit := range s.Limits {
+		if hit.Limit == l {
+			names = append(names, hit.Function)
+		}
+	}
+	return names
+}
+
+// Abbreviate joins the first few names and counts the rest.
+func Abbreviate(names []string) string {
+	const shown = 3
+	if len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}
+
+// Phase is one part of the work and how long it took.
+type Phase struct {
+	Name string
+	Took time.Duration
+}
+
+// add sums up the runs of several modules.
+func (s *Stats) add(o Stats) {
+	s.Packages += o.Packages
+	s.Functions += o.Functions
+	s.Read += o.Read
+	s.Skipped += o.Skipped
+	s.Limits = append(s.Limits, o.Limits...)
+	slices.SortFunc(s.Limits, func(a, b LimitHit) int {
+		return cmp.Or(cmp.Compare(a.Limit, b.Limit), cmp.Compare(a.Function, b.Function))
+	})
+	s.Limits = slices.Compact(s.Limits)
+	for _, p := range o.Phases {
+		s.addPhase(p)
+	}
+}
+
+func (s *Stats) addPhase(p Phase) {
+	for i := range s.Phases {
+		if s.Phases[i].Name == p.Name {
+			s.Phases[i].Took += p.Took
+			return
+		}
+	}
+	s.Phases = append(s.Phases, p)
+}

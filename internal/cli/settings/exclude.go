@@ -1,0 +1,87 @@
+package settings
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A pathPattern is an entry of paths.exclude.
+type pathPattern struct {
+	catalog.Named
+	elements []string
+}
+
+// newPathPattern accepts globs and the directory patterns of the go command,
+// such as ./pay/... .
+func newPathPattern(entry catalog.Named) pathPattern {
+	p := pathPattern{Named: entry}
+	for element := range strings.SplitSeq(path.Clean(strings.Trim(entry.Name, "/")), "/") {
+		p.elements = append(p.elements, strings.ReplaceAll(element, "...", "**"))
+	}
+	p.elements = slices.CompactFunc(p.elements, func(a, b string) bool { return a == "**" && b == "**" })
+	return p
+}
+
+// matches reports whether p matches file relative to one of the roots.
+func (p pathPattern) matches(file string, roots ...string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool {
+		rel, err := filepath.Rel(root, file)
+		return root != "" && err == nil && rel != "." && matchPath(p.elements, strings.Split(filepath.ToSlash(rel), "/"))
+	})
+}
+
+// Excludes reports whether a file is excluded. Patterns are relative to the
+// directory of the settings file or to the root of the file's module.
+func (s *Settings) Excludes(file, module string) bool {
+	return slices.ContainsFunc(s.exclude, func(p pathPattern) bool { return p.matches(file, s.root, module) })
+}
+
+// UnusedExcludes returns the patterns that match nothing on disk below the module
+// or workspace root dir, nor in other modules that share the settings file.
+func (s *Settings) UnusedExcludes(dir string) []catalog.Named {
+	if rel, err := filepath.Rel(s.root, dir); err == nil && filepath.IsLocal(rel) {
+		dir = s.root
+	}
+	unused := slices.Clone(s.exclude)
+	var walk func(dir, module string)
+	walk = func(dir, module string) {
+		entries, _ := os.ReadDir(dir) // an unreadable directory matches nothing
+		if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == "go.mod" }) {
+			module = dir
+		}
+		for _, e := range entries {
+			file := filepath.Join(dir, e.Name())
+			unused = slices.DeleteFunc(unused, func(p pathPattern) bool { return p.matches(file, s.root, module) })
+			if len(unused) > 0 && e.IsDir() && e.Name() != "node_modules" && !strings.HasPrefix(e.Name(), ".") {
+				walk(file, module)
+			}
+		}
+	}
+	walk(dir, "")
+	var entries []catalog.Named
+	for _, p := range unused {
+		entries = append(entries, p.Named)
+	}
+	return entries
+}
+
+// matchPath matches a pattern against a path or one of the folders above it; **
+// stands for any folders.
+func matchPath(pattern, name []string) bool {
+	switch {
+	case len(pattern) == 0:
+		return true
+	case pattern[0] == "**":
+		return matchPath(pattern[1:], name) || len(name) > 0 && matchPath(pattern, name[1:])
+	case len(name) == 0:
+		return false
+	}
+	ok, err := path.Match(pattern[0], name[0])
+	return err == nil && ok && matchPath(pattern[1:], name[1:])
+}

@@ -1,0 +1,76 @@
+package settings
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// Print is what holds, as a file that means the same: each category with its tier,
+// and the other sections of the user's file. data is that file.
+func (s *Settings) Print(data []byte) (string, error) {
+	var b strings.Builder
+	if s.Config == nil {
+		b.WriteString("# no " + FileName + ": what holds without one\n")
+	} else {
+		b.WriteString("# from " + s.Config.File + "\n")
+	}
+	b.WriteString("rules:\n")
+	for _, name := range s.categories() {
+		f := finding.Finding{Tier: s.builtin(name)}
+		f.Rule, f.Category, _ = strings.Cut(name, "/")
+		s.Retier(&f)
+		value := string(f.Tier)
+		if !s.Runs(name) {
+			value = `"off"`
+		}
+		fmt.Fprintf(&b, "  %s: %s\n", name, value)
+	}
+	bodies, err := yamlfile.Parse(data)
+	if err != nil {
+		return "", err
+	}
+	for _, body := range bodies {
+		var sections yaml.MapSlice
+		if err := yaml.NodeToValue(body, &sections, yaml.UseOrderedMap()); err != nil {
+			return "", err
+		}
+		sections = slices.DeleteFunc(sections, func(item yaml.MapItem) bool { return item.Key == "rules" })
+		if len(sections) > 0 {
+			text, err := yaml.MarshalWithOptions(sections, yamlfile.ExactStrings())
+			if err != nil {
+				return "", err
+			}
+			b.Write(text)
+		}
+	}
+	return b.String(), nil
+}
+
+// categories are all that a finding may be of, in display order.
+func (s *Settings) categories() []string {
+	var names []string
+	for _, r := range s.all {
+		for _, category := range slices.Sorted(maps.Keys(r.Tier)) {
+			names = append(names, r.Name+"/"+category)
+		}
+	}
+	return append(names, finding.DirectiveName, finding.BaselineName)
+}
+
+// builtin is the tier of a category without settings.
+func (s *Settings) builtin(name string) finding.Tier {
+	rule, category, _ := strings.Cut(name, "/")
+	for _, r := range s.all {
+		if r.Name == rule {
+			return r.Tier[category]
+		}
+	}
+	return finding.Warning
+}

@@ -1,0 +1,161 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"go/version"
+	"path"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+)
+
+// Options are the arguments of the scaffold command. Empty fields other than Kind and
+// Dir are detected from the module. Directories are absolute.
+type Options struct {
+	Spec
+	Dir           string
+	Migrations    MigrationTool
+	MigrationsDir string
+	// Clients are the broker clients that an outbox wraps.
+	Clients []Client
+	// Now is the version of a migration whose predecessors have timestamps.
+	Now time.Time
+}
+
+// A Plan is what the scaffold command will write.
+type Plan struct {
+	// Files have absolute names.
+	Files []File
+	// Edits are the changes to the module's own files.
+	Edits []atomicfile.File
+	// Notes explain the choices that were made.
+	Notes []string
+
+	spec   Spec
+	target Target
+	module *module
+	// previous is the main source file of the generated package being replaced, or "".
+	previous string
+	// guessedDB is set if neither a flag nor the module determined the database.
+	guessedDB bool
+	// wired is set if the package wraps the module's clients.
+	wired bool
+	// migration names the SQL to apply. It is empty if only the package contains it.
+	migration string
+}
+
+// NewPlan fits o to its module and renders the files. It writes nothing.
+func NewPlan(o Options) (*Plan, error) {
+	err := cmp.Or(o.checkValues(), optional("-migrations ", string(o.Migrations), MigrationTools()))
+	if err != nil {
+		return nil, err
+	}
+	p := &Plan{spec: o.Spec}
+	if p.target, err = Locate(o.Dir); err != nil {
+		return nil, err
+	}
+	if p.module, err = inspect(p.target); err != nil {
+		return nil, err
+	}
+	p.spec.Package, p.previous = p.target.Package, generatedSource(o.Dir, o.Kind)
+	if len(o.Clients) > 0 {
+		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
+	}
+	if err := p.detect(); err != nil {
+		return nil, err
+	}
+	if p.Files, err = Render(p.spec); err != nil {
+		return nil, err
+	}
+	wired, err := renderWired(p.spec, o.Clients)
+	if err != nil {
+		return nil, err
+	}
+	p.Files, p.wired = append(p.Files, wired...), len(wired) > 0
+	for i, f := range p.Files {
+		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
+	}
+	if err := p.addDo(); err != nil {
+		return nil, err
+	}
+	if err := p.addMigration(o); err != nil {
+		return nil, err
+	}
+	if p.wired {
+		if err := p.addDBTx(); err != nil {
+			return nil, err
+		}
+	}
+	p.noteUpgrade()
+	p.constrainVersion()
+	return p, nil
+}
+
+// constrainVersion lets the files use a newer language version than the module's go line.
+func (p *Plan) constrainVersion() {
+	if version.Compare("go"+p.module.file.Go.Version, minGo) >= 0 {
+		return
+	}
+	p.note("The go line is unchanged, but the generated files need a " + minGo + " toolchain or later.")
+	for i, f := range p.Files {
+		if filepath.Ext(f.Name) == ".go" {
+			p.Files[i].Data = append([]byte("//go:build "+minGo+"\n\n"), f.Data...)
+		}
+	}
+}
+
+func (p *Plan) note(text string) { p.Notes = append(p.Notes, text) }
+
+// NextSteps returns what the user has to do after the files are written.
+func (p *Plan) NextSteps() string {
+	s := p.spec
+	steps := []string{"Run go mod tidy."}
+	if added := p.module.newImports(p.Files); len(added) > 0 {
+		steps[0] = fmt.Sprintf("Run go mod tidy -go=%s, which fails rather than raise your go line. New imports:\n      %s",
+			p.module.file.Go.Version, strings.Join(added, "\n      "))
+	}
+	if !p.isUpgrade() {
+		steps = append(steps, p.migrationStep())
+		steps = append(steps, p.usage()...)
+	}
+	test := "go test " + p.target.ImportPath
+	if s.DB != "sqlite" {
+		test = s.TestEnv() + "=... " + test
+	}
+	if env := map[string]string{"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "amqp": "AMQP_URL"}[s.Broker]; env != "" && s.Kind == "outbox" {
+		test = env + "=... " + test
+	}
+	steps = append(steps, "Run its tests: "+test)
+	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
+}
+
+// migrationStep returns the step that creates the table.
+func (p *Plan) migrationStep() string {
+	if p.migration != "" {
+		return "Apply " + p.migration + "."
+	}
+	step := "Add " + filepath.Join(p.target.Dir, p.spec.Kind+".up.sql") + " to your migrations before you deploy, or the repaired writes will fail."
+	if p.spec.hasUpgrade() {
+		step += "\n    A new table does not need " + p.spec.Kind + ".upgrade.sql."
+	}
+	return step
+}
+
+// usage returns the steps that put a new package to use.
+func (p *Plan) usage() []string {
+	if p.wired {
+		return []string{"Move the publishes into their transactions: deliverylint -fix -unsafe-fixes ./..."}
+	}
+	s := p.spec
+	if s.Kind == "inbox" {
+		return []string{"Call Once first in each handler's transaction, or run deliverylint -fix -unsafe-fixes.", "Run PruneEvery with a window longer than the broker's retention."}
+	}
+	steps := []string{"Call Enqueue in the transaction of each change.", "Run a Relay and monitor its Stats."}
+	if s.Broker == "custom" || s.Broker == "watermill" {
+		steps = append(steps, "Make sure that your publisher waits for the broker's confirmation: see publisher_"+s.Broker+".go.")
+	}
+	return steps
+}

@@ -1,0 +1,167 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// tree maps the file names of a module to their content.
+type tree map[string]string
+
+const goMod = "module example.com/shop\ngo 1.22\n"
+
+func importing(paths ...string) string {
+	return "package shop\nimport (\n\"" + strings.Join(paths, "\"\n\"") + "\"\n)\n"
+}
+
+// options writes the module and returns o with directories inside it.
+func (tr tree) options(t *testing.T, o Options) Options {
+	t.Helper()
+	root := t.TempDir()
+	tr["go.mod"] = goMod + tr["go.mod"]
+	for name, text := range tr {
+		if err := Write([]File{{filepath.Join(root, name), []byte(text)}}, false); err != nil {
+			t.Fatal(err)
+		}
+	}
+	o.Kind = cmp.Or(o.Kind, "outbox")
+	o.Dir, o.Now = filepath.Join(root, o.Kind), time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
+	if o.MigrationsDir != "" {
+		o.MigrationsDir = filepath.Join(root, o.MigrationsDir)
+	}
+	return o
+}
+
+func TestDetect(t *testing.T) {
+	const (
+		pgx, pool = "github.com/jackc/pgx/v5", "github.com/jackc/pgx/v5/pgxpool"
+		mysql     = "github.com/go-sql-driver/mysql"
+		sqlite    = "github.com/mattn/go-sqlite3"
+		sqlx      = "github.com/jmoiron/sqlx"
+		nats      = "github.com/nats-io/nats.go"
+		sarama    = "github.com/IBM/sarama"
+	)
+	for name, c := range map[string]struct {
+		files tree
+		flags Spec
+		want  string // part of the error, or of the result and its notes
+	}{
+		"imports":                {tree{"a.go": importing(pool, pgx+"/stdlib", nats, "database/sql")}, Spec{}, "postgres pgx nats"},
+		"requirements":           {tree{"go.mod": "require (\n" + mysql + " v1.8.0\n" + sqlx + " v1.4.0\n" + sarama + " v1.43.0\n" + nats + " v1.40.0 // indirect\n)\n"}, Spec{}, "mysql sqlx custom"},
+		"pgx under database/sql": {tree{"a.go": importing(pgx, pgx+"/stdlib", nats), "go.mod": "require " + pgx + " v5.5.0\n"}, Spec{}, "postgres sql nats"},
+		"goose in Go":            {tree{"a.go": importing(pool, nats), "m.go": importing("database/sql", "github.com/pressly/goose/v3") + "var _ *sql.Tx"}, Spec{}, "postgres pgx nats"},
+		"other code": {tree{
+			"a.go": importing(mysql, nats), "a_test.go": importing(sqlite), "vendor/a.go": importing(sqlite),
+			"sub/go.mod": goMod, "sub/a.go": importing(sarama), "broken.go": "pack",
+		}, Spec{}, "mysql sql nats"},
+		"generated code": {tree{
+			"a.go": importing(sqlx, mysql, nats), "inbox/inbox.go": importing("database/sql") + "var _ *sql.Tx\nconst insertRecord = ``",
+		}, Spec{}, "mysql sqlx nats"},
+		"flags win":         {tree{"a.go": importing(pool, nats)}, Spec{DB: "mysql", Broker: "custom"}, "mysql sql custom"},
+		"old client":        {tree{"go.mod": "require " + nats + " v1.11.0\n"}, Spec{}, "postgres sql custom"},
+		"second client":     {tree{"a.go": importing(sarama)}, Spec{Broker: "kafka"}, "consider -broker custom"},
+		"unknown database":  {tree{"a.go": importing(nats), "db/1_a.up.sql": ""}, Spec{}, "No migration is added: confirm the database with -db"},
+		"no broker":         {tree{}, Spec{}, "needs -broker"},
+		"two brokers":       {tree{"a.go": importing(nats, sarama)}, Spec{}, "choose one with -broker"},
+		"two databases":     {tree{"a.go": importing(mysql, sqlite, nats)}, Spec{}, "choose one with -db"},
+		"two drivers":       {tree{"a.go": importing(pool, sqlx, nats)}, Spec{}, "choose one with -driver"},
+		"both transactions": {tree{"a.go": importing(pool, nats, "database/sql") + "var _ *sql.Tx"}, Spec{}, "or sql (database/sql): choose one with -driver. Using the default, sql."},
+	} {
+		p, err := NewPlan(c.files.options(t, Options{Spec: c.flags}))
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = fmt.Sprintln(p.spec.DB, p.spec.Driver, p.spec.Broker, p.Notes)
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestRegenerationKeepsSettings(t *testing.T) {
+	for _, s := range all() {
+		if s.Broker != "amqp" {
+			continue
+		}
+		o := tree{"a.go": importing("gorm.io/gorm", "gorm.io/driver/mysql", "github.com/IBM/sarama"), "db/1_a.up.sql": ""}.options(t, Options{Spec: s})
+		first, err := NewPlan(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := Write(first.Files, false); err != nil {
+			t.Fatal(err)
+		}
+		o.Spec = Spec{Kind: s.Kind}
+		second, err := NewPlan(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		existing, err := Existing(second.Files)
+		if err != nil || len(existing) != len(second.Files) || second.spec.DB != s.DB || second.spec.Driver != s.Driver || len(second.Notes) > 1 {
+			t.Errorf("%+v became %+v with %d new files, %q, %v", s, second.spec, len(second.Files)-len(existing), second.Notes, err)
+		}
+	}
+}
+
+func TestNoNewRequirements(t *testing.T) {
+	for _, modules := range [][]string{
+		{"github.com/lib/pq v1.10.0"}, {"github.com/jackc/pgx/v4 v4.18.0"}, {"github.com/jackc/pgx/v5 v5.5.0"},
+		{"github.com/mattn/go-sqlite3 v1.14.0"}, {"gorm.io/gorm v1.25.0", "gorm.io/driver/sqlite v1.5.0"},
+		{"github.com/go-sql-driver/mysql v1.8.0"},
+	} {
+		p, err := NewPlan(tree{"go.mod": "require (\ngithub.com/hibiken/asynq v0.24.0\n" + strings.Join(modules, "\n") + "\n)\n"}.options(t, Options{}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if added := p.module.newImports(p.Files); len(added) > 0 {
+			t.Errorf("%s: adds %s", modules, added)
+		}
+	}
+}
+
+func TestMigration(t *testing.T) {
+	v1, err := os.ReadFile("../../../test/scaffold/testdata/v1/postgres/outbox/outbox.up.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		files tree
+		flags Options
+		added int
+		want  string // part of the error, the notes, or an added file's name and content
+	}{
+		{tree{"db/009_a.sql": "-- +goose Up", "db/010_b.go": ""}, Options{}, 1, "db/011_create_outbox.sql -- +goose Up\n"},
+		{tree{"db/9_a.up.sql": "", "db/10_b.up.sql": "", "queries/q.sql": ""}, Options{}, 2, "db/11_create_outbox.down.sql"},
+		{tree{"db/20240101000000_a.sql": "-- migrate:up"}, Options{}, 1, "db/20300102030405_create_outbox.sql -- migrate:up\n"},
+		{tree{"db/20400101000059_a.sql": "-- migrate:up"}, Options{}, 1, "db/20400101000100_create"},
+		{tree{"db/V1.9__a.sql": "", "db/V1.10__b.sql": ""}, Options{}, 1, "db/V1.11__create_outbox.sql"},
+		{tree{"db/1_a.up.sql": string(v1)}, Options{}, 2, "db/2_upgrade_outbox.up.sql -- Upgrades"},
+		{tree{"db/1_a.up.sql": string(v1)}, Options{}, 2, "DROP COLUMN parked_at;"},
+		{tree{"db/1_a.up.sql": string(v1), "db/2_b.up.sql": "ALTER TABLE outbox\nADD COLUMN parked_at date;"}, Options{}, 0, ""},
+		{tree{"db/1_a.up.sql": `create table if not exists public."outbox"(id int);`}, Options{}, 0, "a different table named outbox"},
+		{tree{"db/1_a.up.sql": "CREATE TABLE outbox_events (id int);"}, Options{}, 2, "db/2_create"},
+		{tree{"db/1_a.up.sql": ""}, Options{Migrations: noTool}, 0, ""},
+		{tree{"a/1_a.up.sql": "", "b/1_a.up.sql": ""}, Options{}, 0, "with -migrations-dir"},
+		{tree{"a/1_a.up.sql": "", "b/1_a.up.sql": ""}, Options{MigrationsDir: "b"}, 2, "b/2_create"},
+		{tree{}, Options{Migrations: goose, MigrationsDir: "db"}, 1, "db/00001_create_outbox.sql"},
+		{tree{}, Options{Migrations: goose}, 0, "name the directory with -migrations-dir"},
+		{tree{}, Options{MigrationsDir: "db"}, 0, "name it with -migrations"},
+		{tree{}, Options{Migrations: "atlas"}, 0, `unknown -migrations "atlas"`},
+	} {
+		c.flags.DB, c.flags.Broker = "postgres", "custom"
+		p, err := NewPlan(c.files.options(t, c.flags))
+		got, added := fmt.Sprint(err), []File(nil)
+		if err == nil {
+			added = p.Files[len(fileNames(p.spec)):]
+			got = filepath.ToSlash(fmt.Sprintf("%s %s", p.Notes, added))
+		}
+		if len(added) != c.added || !strings.Contains(got, c.want) {
+			t.Errorf("got %d files, want %d and %q:\n%s", len(added), c.added, c.want, got)
+		}
+	}
+}

@@ -1,0 +1,296 @@
+package wire
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/format"
+	"go/token"
+	"go/types"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// An editor collects edits of the module's files. Unlike those of a fix, they import a
+// package that may not exist yet, so the caller must type-check the result.
+type editor struct {
+	m     *module
+	files map[*ast.File]*editedFile
+	// followed holds the statement after which follow has added one, for each expression.
+	followed map[ast.Expr]ast.Stmt
+}
+
+type editedFile struct {
+	syntax *ast.File
+	tokens *token.File
+	old    []byte
+	edits  []edit
+	// imports holds the names of the added imports by path.
+	imports map[string]string
+	// locals holds the names of the added variables.
+	locals map[string]bool
+}
+
+type edit struct {
+	start, end int
+	text       string
+}
+
+func newEditor(m *module) *editor {
+	return &editor{m: m, files: map[*ast.File]*editedFile{}, followed: map[ast.Expr]ast.Stmt{}}
+}
+
+func (e *editor) edited(n ast.Node) *editedFile {
+	file := e.m.file(n)
+	if e.files[file.Syntax] == nil {
+		old, _ := file.Read(file.Name) // cached since the file was opened
+		e.files[file.Syntax] = &editedFile{syntax: file.Syntax, tokens: e.m.fset.File(n.Pos()), old: old, imports: map[string]string{}, locals: map[string]bool{}}
+	}
+	return e.files[file.Syntax]
+}
+
+// cachedReader returns a function that reads each file once.
+func cachedReader() func(string) ([]byte, error) {
+	cache := map[string][]byte{}
+	return func(name string) (data []byte, err error) {
+		if cache[name] == nil {
+			cache[name], err = os.ReadFile(name)
+		}
+		return cache[name], err
+	}
+}
+
+// insert adds text at pos, in the file of n.
+func (e *editor) insert(n ast.Node, pos token.Pos, text string) {
+	f := e.edited(n)
+	f.edits = append(f.edits, edit{f.tokens.Offset(pos), f.tokens.Offset(pos), text})
+}
+
+func (e *editor) replace(n ast.Node, text string) {
+	f := e.edited(n)
+	f.edits = append(f.edits, edit{f.tokens.Offset(n.Pos()), f.tokens.Offset(n.End()), text})
+}
+
+// restOfLine returns the text from pos to the line ending, in the file of n.
+func (e *editor) restOfLine(n ast.Node, pos token.Pos) string {
+	f := e.edited(n)
+	rest, _, _ := bytes.Cut(f.old[f.tokens.Offset(pos):], []byte("\n"))
+	return strings.TrimSuffix(string(rest), "\r")
+}
+
+// separator returns a line break if there is text between pos and the end of its line.
+func (e *editor) separator(n ast.Node, pos token.Pos) string {
+	if strings.TrimSpace(e.restOfLine(n, pos)) == "" {
+		return ""
+	}
+	return "\n"
+}
+
+// newline returns a line break and the indentation of n.
+func (e *editor) newline(n ast.Node) string {
+	line := e.m.file(n).Line(n.Pos())
+	return "\n" + line[:len(line)-len(strings.TrimLeft(line, " \t"))]
+}
+
+// insertAfter adds lines below n and its trailing comment.
+func (e *editor) insertAfter(n ast.Node, lines string) {
+	pos := n.End()
+	if rest := e.restOfLine(n, pos); strings.HasPrefix(strings.TrimSpace(rest), "//") {
+		pos += token.Pos(len(rest))
+	}
+	if rest, blank := strings.CutPrefix(lines, "\n"); blank {
+		e.insert(n, pos, "\n")
+		lines = rest
+	}
+	e.insert(n, pos, strings.ReplaceAll("\n"+lines, "\n", e.newline(n)))
+}
+
+func (e *editor) outboxName(n ast.Node) string { return e.importName(n, e.m.outbox.ImportPath) }
+
+// importName returns the name of a package in the file of n, and imports it if necessary.
+func (e *editor) importName(n ast.Node, importPath string) string {
+	f, pkg := e.edited(n), e.m.pkg(n)
+	for _, spec := range f.syntax.Imports {
+		if name := pkg.Info.PkgNameOf(spec); name != nil && name.Imported().Path() == importPath && e.m.file(n).Object(name.Name(), n.Pos()) == name {
+			return name.Name()
+		}
+	}
+	if f.imports[importPath] == "" {
+		name := unusedName(path.Base(importPath), func(name string) bool {
+			return fix.Mentions(f.syntax, name) || pkg.Types.Scope().Lookup(name) != nil
+		})
+		f.imports[importPath] = name
+		spec := strconv.Quote(importPath)
+		if name != path.Base(importPath) {
+			spec = name + " " + spec
+		}
+		e.addImport(f.syntax, spec, importPath != e.m.outbox.ImportPath)
+	}
+	return f.imports[importPath]
+}
+
+// addImport adds spec to the first group of imports if it is standard, and else to the last.
+func (e *editor) addImport(file *ast.File, spec string, standard bool) {
+	decl, ok := file.Decls[0].(*ast.GenDecl)
+	switch {
+	case !ok || decl.Tok != token.IMPORT:
+		e.insertAfter(file.Name, "\nimport "+spec)
+	case !decl.Lparen.IsValid() || len(decl.Specs) == 0:
+		e.insertAfter(decl, "import "+spec)
+	case standard && spec < decl.Specs[0].(*ast.ImportSpec).Path.Value:
+		e.insert(file, decl.Specs[0].Pos(), spec+e.newline(decl.Specs[0]))
+	case standard:
+		e.insertAfter(decl.Specs[0], spec)
+	default:
+		last := decl.Specs[len(decl.Specs)-1].(*ast.ImportSpec)
+		if name := e.m.pkg(file).Info.PkgNameOf(last); name == nil || !e.m.owns(name.Imported()) {
+			spec = "\n" + spec
+		}
+		e.insertAfter(last, spec)
+	}
+}
+
+func (m *module) owns(pkg *types.Package) bool {
+	names := pkg.Scope().Names()
+	return len(names) > 0 && m.declares(pkg.Scope().Lookup(names[0]))
+}
+
+func unusedName(base string, used func(string) bool) string {
+	name := base
+	for i := 2; used(name); i++ {
+		name = base + strconv.Itoa(i)
+	}
+	return name
+}
+
+// host returns the statement of a block that evaluates x exactly once, or nil.
+func (m *module) host(x ast.Expr) ast.Stmt {
+	stmt := enclosing[ast.Stmt](m.cursor(x))
+	switch stmt.(type) {
+	case *ast.AssignStmt, *ast.ReturnStmt, *ast.ExprStmt, *ast.DeclStmt:
+	default:
+		return nil
+	}
+	if branch, ok := m.parent(stmt).(*ast.IfStmt); ok {
+		stmt = branch
+	}
+	switch m.parent(stmt).(type) {
+	case *ast.BlockStmt, *ast.CaseClause, *ast.CommClause:
+		return stmt
+	}
+	return nil
+}
+
+// canFollow reports whether follow supports x.
+func (e *editor) canFollow(x ast.Expr) bool {
+	results, several := e.m.pkg(x).Info.TypeOf(x).(*types.Tuple)
+	return e.m.file(x) != nil && e.m.host(x) != nil && (!several || results.Len() == 2 && fix.IsError(results.At(1).Type()))
+}
+
+// follow adds a statement that runs when the constructor x has succeeded. The function
+// statement receives the variable that holds the result; a new one is named after base.
+func (e *editor) follow(x ast.Expr, base string, statement func(variable string) string) {
+	m, host := e.m, e.m.host(x)
+	assign, ok := host.(*ast.AssignStmt)
+	if !ok || len(assign.Rhs) != 1 || assign.Rhs[0] != x || !types.Identical(m.typeOf(assign.Lhs[0]), m.typeOf(x)) ||
+		slices.ContainsFunc(assign.Lhs, func(lhs ast.Expr) bool { return types.ExprString(lhs) == "_" }) {
+		e.hoist(x, base, statement)
+		return
+	}
+	variable := m.file(x).Source(assign.Lhs[0])
+	text, last := statement(variable), m.cursor(host)
+	if len(assign.Lhs) == 2 {
+		err := m.file(x).Source(assign.Lhs[1])
+		if next, ok := last.NextSibling(); ok && leavesOnError(next.Node(), err) {
+			last = next
+		} else {
+			text = ifNil(err, text)
+		}
+	} else {
+		// The fields of a kafka.Writer may be set after its literal.
+		for next, ok := last.NextSibling(); ok; next, ok = next.NextSibling() {
+			for later := range all[*ast.AssignStmt](next) {
+				if strings.HasPrefix(types.ExprString(later.Lhs[0]), variable+".") {
+					last = next
+				}
+			}
+		}
+	}
+	e.followed[x] = last.Node().(ast.Stmt)
+	e.insertAfter(last.Node(), text)
+}
+
+// hoist moves x into new variables above its statement.
+func (e *editor) hoist(x ast.Expr, base string, statement func(variable string) string) {
+	f, host, function := e.edited(x), e.m.host(x), enclosing[ast.Decl](e.m.cursor(x))
+	variable := unusedName(base, func(name string) bool {
+		return f.locals[name] || fix.Mentions(function, name) || fix.Mentions(function, name+"Err")
+	})
+	f.locals[variable] = true
+	results, text := variable, statement(variable)
+	if _, fallible := e.m.pkg(x).Info.TypeOf(x).(*types.Tuple); fallible {
+		results, text = variable+", "+variable+"Err", ifNil(variable+"Err", text)
+	}
+	e.insert(x, host.Pos(), results+" := "+e.m.file(x).Source(x)+strings.ReplaceAll("\n"+text+"\n", "\n", e.newline(host)))
+	e.replace(x, results)
+}
+
+func ifNil(err, statement string) string {
+	return fmt.Sprintf("if %s == nil {\n\t%s\n}", err, statement)
+}
+
+var fatalCall = names(`(?is)(.*\.)?(panic|fatal|exit)\w*\(.*`)
+
+// leavesOnError reports whether n is "if err != nil" with a body that does not fall through.
+func leavesOnError(n ast.Node, err string) bool {
+	branch, ok := n.(*ast.IfStmt)
+	if !ok || branch.Init != nil || branch.Else != nil || len(branch.Body.List) == 0 || types.ExprString(branch.Cond) != err+" != nil" {
+		return false
+	}
+	switch last := branch.Body.List[len(branch.Body.List)-1].(type) {
+	case *ast.ReturnStmt, *ast.BranchStmt:
+		return true
+	case *ast.ExprStmt:
+		return fatalCall.MatchString(types.ExprString(last.X))
+	}
+	return false
+}
+
+// changedFiles returns the edited files by name.
+func (e *editor) changedFiles() []atomicfile.File {
+	var files []atomicfile.File
+	for _, f := range e.files {
+		files = append(files, atomicfile.File{Name: f.tokens.Name(), Old: f.old, Data: f.apply()})
+	}
+	slices.SortFunc(files, func(a, b atomicfile.File) int { return cmp.Compare(a.Name, b.Name) })
+	return files
+}
+
+// apply returns the new content. It keeps the line endings, and formats only a file that
+// was formatted.
+func (f *editedFile) apply() []byte {
+	slices.SortStableFunc(f.edits, func(a, b edit) int { return cmp.Or(a.start-b.start, a.end-b.end) })
+	var data []byte
+	done := 0
+	for _, e := range f.edits {
+		if bytes.Contains(f.old, []byte("\r\n")) {
+			e.text = strings.ReplaceAll(e.text, "\n", "\r\n")
+		}
+		data = append(append(data, f.old[done:max(done, e.start)]...), e.text...)
+		done = max(done, e.end)
+	}
+	data = append(data, f.old[done:]...)
+	if clean, _ := format.Source(f.old); bytes.Equal(clean, f.old) {
+		if formatted, err := format.Source(data); err == nil {
+			return formatted
+		}
+	}
+	return data
+}

@@ -1,0 +1,210 @@
+package wire
+
+import (
+	"cmp"
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"iter"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/tools/go/ast/inspector"
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A module indexes the non-test syntax of the user's packages, without the outbox.
+type module struct {
+	fset     *token.FileSet
+	outbox   scaffold.Target
+	root     inspector.Cursor
+	packages map[*token.File]*fix.Package
+	mains    []*ast.FuncDecl
+	// funcs holds the declared functions and methods by name.
+	funcs   map[string][]*types.Func
+	callers map[*types.Func][]*ast.CallExpr
+	// byEnd holds each call under the position of its end, without an offset.
+	byEnd map[token.Position]*ast.CallExpr
+	// assigned holds the values of each variable, field, parameter and result.
+	assigned map[*types.Var][]value
+	// providers are the functions that are used as values, as by dependency injection.
+	providers []*types.Func
+}
+
+func newModule(res *load.Result, outbox scaffold.Target) *module {
+	m := &module{
+		fset: res.Fset, outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
+		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Position]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
+	}
+	var files []*ast.File
+	for _, p := range res.Packages {
+		if !p.Target || p.Info == nil || p.Path == outbox.ImportPath {
+			continue
+		}
+		pkg := &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: cachedReader()}
+		for _, f := range p.Files {
+			m.packages[m.fset.File(f.FileStart)], files = pkg, append(files, f)
+		}
+	}
+	slices.SortFunc(files, func(a, b *ast.File) int { return cmp.Compare(m.position(a).Filename, m.position(b).Filename) })
+	m.root = inspector.New(files).Root()
+	for decl := range all[*ast.FuncDecl](m.root) {
+		if fn := m.funcOf(decl); fn != nil {
+			m.funcs[fn.Name()] = append(m.funcs[fn.Name()], fn)
+			if fn.Name() == "main" && fn.Pkg().Name() == "main" && decl.Recv == nil {
+				m.mains = append(m.mains, decl)
+			}
+		}
+	}
+	for call := range all[*ast.CallExpr](m.root) {
+		end := m.fset.Position(call.End())
+		end.Filename, end.Offset = filepath.ToSlash(end.Filename), 0
+		m.byEnd[end] = call
+	}
+	m.indexAssignments()
+	return m
+}
+
+// all yields the nodes of type N below c.
+func all[N ast.Node](c inspector.Cursor) iter.Seq[N] {
+	return func(yield func(N) bool) {
+		for at := range c.Preorder() {
+			if n, ok := at.Node().(N); ok && !yield(n) {
+				return
+			}
+		}
+	}
+}
+
+// enclosing returns the innermost node of type N around c, or nil.
+func enclosing[N ast.Node](c inspector.Cursor) (none N) {
+	for at := range c.Enclosing() {
+		if n, ok := at.Node().(N); ok {
+			return n
+		}
+	}
+	return none
+}
+
+func (m *module) cursor(n ast.Node) inspector.Cursor {
+	c, _ := m.root.FindNode(n)
+	return c
+}
+
+func (m *module) parent(n ast.Node) ast.Node         { return m.cursor(n).Parent().Node() }
+func (m *module) position(n ast.Node) token.Position { return m.fset.Position(n.Pos()) }
+func (m *module) pkg(n ast.Node) *fix.Package        { return m.packages[m.fset.File(n.Pos())] }
+func (m *module) declares(obj types.Object) bool     { return m.packages[m.fset.File(obj.Pos())] != nil }
+
+// file returns the file of n, or nil if it may not be edited.
+func (m *module) file(n ast.Node) *fix.File { return m.pkg(n).File(m.fset.File(n.Pos()).Name()) }
+
+// syntaxOf returns the expression of a call, or nil if it is not in the module.
+func (m *module) syntaxOf(n *ir.Node) *ast.CallExpr {
+	return m.byEnd[token.Position{Filename: n.Pos.File, Line: n.Pos.EndLine, Column: n.Pos.EndCol}]
+}
+
+// funcOf returns the declared function that is or contains n, or nil.
+func (m *module) funcOf(n ast.Node) *types.Func {
+	decl, ok := n.(*ast.FuncDecl)
+	if !ok {
+		if decl = enclosing[*ast.FuncDecl](m.cursor(n)); decl == nil {
+			return nil
+		}
+	}
+	fn, _ := m.pkg(n).Info.Defs[decl.Name].(*types.Func)
+	return fn
+}
+
+// signatures yields the signatures of the functions around c, innermost first.
+func (m *module) signatures(c inspector.Cursor) iter.Seq[*types.Signature] {
+	return func(yield func(*types.Signature) bool) {
+		for at := range c.Enclosing((*ast.FuncDecl)(nil), (*ast.FuncLit)(nil)) {
+			x, ok := at.Node().(ast.Expr)
+			if !ok {
+				x = at.Node().(*ast.FuncDecl).Name
+			}
+			if sig, ok := m.typeOf(x).(*types.Signature); !ok || !yield(sig) {
+				return
+			}
+		}
+	}
+}
+
+// typeOf returns the type of x, or of its first result. It is never nil.
+func (m *module) typeOf(x ast.Expr) types.Type {
+	t := m.pkg(x).Info.TypeOf(x)
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		t = tuple.At(0).Type()
+	}
+	if t == nil {
+		return types.Typ[types.Invalid]
+	}
+	return t
+}
+
+// typeName returns the import path and name of the type that t is or points to, or "".
+func typeName(t types.Type) string {
+	if p, ok := types.Unalias(t).(*types.Pointer); ok {
+		t = p.Elem()
+	}
+	if n, ok := types.Unalias(t).(*types.Named); ok && n.Obj().Pkg() != nil {
+		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
+	}
+	return ""
+}
+
+// callee returns the function or interface method that x calls, or nil.
+func (m *module) callee(x ast.Expr) *types.Func {
+	if call, ok := x.(*ast.CallExpr); ok {
+		if fn, ok := typeutil.Callee(m.pkg(x).Info, call).(*types.Func); ok && fn.Pkg() != nil {
+			return fn.Origin()
+		}
+	}
+	return nil
+}
+
+// callees returns the functions of the module that call may run.
+func (m *module) callees(call *ast.CallExpr) []*types.Func {
+	fn := m.callee(call)
+	if fn == nil || !m.declares(fn) {
+		return nil
+	}
+	recv := fn.Signature().Recv()
+	if recv == nil || !types.IsInterface(recv.Type()) {
+		return []*types.Func{fn}
+	}
+	return slices.DeleteFunc(slices.Clone(m.funcs[fn.Name()]), func(method *types.Func) bool {
+		r := method.Signature().Recv()
+		return r == nil || !types.AssignableTo(r.Type(), recv.Type()) && !types.AssignableTo(types.NewPointer(r.Type()), recv.Type())
+	})
+}
+
+// outboxCalls returns the calls of a function of the outbox.
+func (m *module) outboxCalls(name string) []*ast.CallExpr {
+	var calls []*ast.CallExpr
+	for call := range all[*ast.CallExpr](m.root) {
+		if fn := m.callee(call); fn != nil && fn.Name() == name && fn.Pkg().Path() == m.outbox.ImportPath {
+			calls = append(calls, call)
+		}
+	}
+	return calls
+}
+
+// constant returns the value of x without quotes, or "" if x is not constant.
+func (m *module) constant(x ast.Expr) string {
+	switch v := m.pkg(x).Info.Types[x].Value; {
+	case v == nil:
+		return ""
+	case v.Kind() == constant.String:
+		return constant.StringVal(v)
+	default:
+		return v.String()
+	}
+}

@@ -1,0 +1,277 @@
+package wire
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/types"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A route is a set of client calls and the constructors of their receivers.
+type route struct {
+	client *client
+	// path is the import path of the client.
+	path         string
+	calls        []*ast.CallExpr
+	constructors map[ast.Expr]bool
+	// manual, if not nil, is the reason why the user must register the client.
+	manual error
+}
+
+func (p *planner) isPublish(c ir.Call) bool {
+	if entry := p.prog.Calls.Resolve(c.Node).Entry; entry != nil && entry.Kind == catalog.Publish {
+		return true
+	}
+	return c.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Publishes })
+}
+
+// wirePublishes wraps the client calls among calls and registers their clients. It returns
+// the calls that are wrapped afterwards.
+func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
+	var routes []*route
+	// publishing holds the calls that run as part of a publish.
+	publishing := map[*ast.CallExpr]bool{}
+	for _, c := range calls {
+		call := p.syntaxOf(c.Node)
+		repeated := call != nil && publishing[call] // in another instance of a generic function
+		publishing[call] = true
+		if repeated || !p.isPublish(c) || p.hasTxVariant(call) {
+			continue
+		}
+		if c.Node.Intercept != nil && call != nil {
+			wrapped = append(wrapped, call)
+		} else if r, err := p.newRoute(c.Node, call); err != nil {
+			p.note(c.Node.Pos.Start(), fmt.Sprintf("%s is not wired: %v.", c.Node.Text, err))
+		} else {
+			routes = merge(routes, r)
+		}
+	}
+	taken := map[string]bool{}
+	for _, r := range routes {
+		if err := p.checkRoute(r, publishing); err != nil {
+			p.note(p.position(r.calls[0]), fmt.Sprintf("%s is not wired: %v.", p.callee(r.calls[0]).Name(), err))
+			continue
+		}
+		name := p.routeName(r, taken)
+		for _, call := range r.calls {
+			p.wrap(r.client, name, call)
+		}
+		p.register(r, name)
+		wrapped = append(wrapped, r.calls...)
+	}
+	return wrapped
+}
+
+// hasTxVariant reports whether call enqueues a job in the database through a client that can
+// do so in a transaction, as River's InsertTx does. Such a call needs no outbox.
+func (m *module) hasTxVariant(call *ast.CallExpr) bool {
+	if call == nil {
+		return false
+	}
+	fn := m.callee(call)
+	if fn == nil || fn.Signature().Recv() == nil {
+		return false
+	}
+	variant, _, _ := types.LookupFieldOrMethod(fn.Signature().Recv().Type(), true, nil, fn.Name()+"Tx")
+	return variant != nil
+}
+
+// newRoute returns the route of one client call.
+func (p *planner) newRoute(n *ir.Node, call *ast.CallExpr) (*route, error) {
+	if n.Entry != nil && (n.Entry.Transient || strings.HasPrefix(n.Static, "(*github.com/nats-io/nats.go.Conn)")) {
+		return nil, errors.New("the broker does not confirm the message; publish to a stream instead")
+	}
+	if call == nil || p.file(call) == nil {
+		return nil, errors.New("the call is in another module, or in a file that cannot be edited")
+	}
+	method, _ := call.Fun.(*ast.SelectorExpr)
+	for _, c := range clients {
+		if method == nil || p.callee(call) == nil || c.wrappers[method.Sel.Name] == "" {
+			continue
+		}
+		r := &route{client: c, path: c.pathIn(p.typeOf(method)), calls: []*ast.CallExpr{call}}
+		if r.path == "" {
+			continue
+		}
+		if !p.outbox.Client(c.template, r.path).AtLeast(c.oldest) {
+			return nil, fmt.Errorf("it needs %s %s or later", r.path, c.oldest)
+		}
+		t := p.traceClient(c, method)
+		maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x).IsEmpty() })
+		if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return !p.programs(x).IsEmpty() }); i >= 0 {
+			r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", p.position(t.unknown[i]))
+		} else if r.constructors = t.constructors; len(r.constructors) == 0 {
+			r.manual = errors.New("no program of the module is seen to build the client")
+		}
+		return r, cmp.Or(p.checkSettings(c, n), p.checkCall(c, call))
+	}
+	return nil, errors.New("it is not one of the confirming client methods that `deliverylint scaffold -h` lists")
+}
+
+// merge adds r to routes, combined with those that share a constructor with it.
+func merge(routes []*route, r *route) []*route {
+	return append(slices.DeleteFunc(routes, func(other *route) bool {
+		for x := range other.constructors {
+			if r.constructors[x] {
+				maps.Copy(r.constructors, other.constructors)
+				r.calls = append(other.calls, r.calls...)
+				return true
+			}
+		}
+		return false
+	}), r)
+}
+
+// checkRoute returns an error if r must not be wired, and may set r.manual.
+func (p *planner) checkRoute(r *route, publishing map[*ast.CallExpr]bool) error {
+	constructors := p.sorted(r.constructors)
+	if !r.client.global {
+		if err := p.checkOneBroker(constructors); err != nil {
+			return err
+		}
+	}
+	for _, x := range constructors {
+		if err := p.checkConfirms(r.client, x); err != nil {
+			return err
+		}
+		if !p.canFollow(x) {
+			r.manual = fmt.Errorf("no statement can be added after the constructor at %s", p.position(x))
+		}
+	}
+	atStartup := func(x ast.Expr) bool { return p.runsApart(p.funcOf(x), publishing, map[*types.Func]bool{}) }
+	if r.manual == nil && !slices.ContainsFunc(constructors, atStartup) {
+		r.manual = fmt.Errorf("the client at %s is built only when a message is published, so the relay would have none after a restart", p.position(constructors[0]))
+	}
+	return p.addClient(r.client, r.path)
+}
+
+// runsApart reports whether fn may run other than through the given calls.
+func (m *module) runsApart(fn *types.Func, calls map[*ast.CallExpr]bool, seen map[*types.Func]bool) bool {
+	if seen[fn] {
+		return false
+	}
+	seen[fn] = true
+	return len(m.callers[fn]) == 0 || slices.ContainsFunc(m.callers[fn], func(call *ast.CallExpr) bool {
+		return !calls[call] && m.runsApart(m.funcOf(call), calls, seen)
+	})
+}
+
+func (p *planner) addClient(c *client, importPath string) error {
+	i := slices.IndexFunc(p.plan.Clients, func(have scaffold.Client) bool { return have.Name == c.template })
+	if i < 0 {
+		p.plan.Clients = append(p.plan.Clients, p.outbox.Client(c.template, importPath))
+	} else if have := p.plan.Clients[i].Path; have != importPath && slices.Contains(c.paths, have) {
+		return fmt.Errorf("the outbox already wraps %s", have)
+	}
+	return nil
+}
+
+// routeName returns the name under which r is registered, or else a new one.
+func (p *planner) routeName(r *route, taken map[string]bool) string {
+	at := append(p.sorted(r.constructors), r.calls[0])
+	for _, x := range at[:len(at)-1] {
+		if use := p.registration(r.client, x); use != nil {
+			return p.constant(use.Args[0])
+		}
+	}
+	for _, c := range clients {
+		for _, use := range p.outboxCalls(c.use) {
+			taken[p.constant(use.Args[0])] = true
+		}
+	}
+	base := path.Base(p.pkg(at[0]).Types.Path())
+	if fn := p.funcOf(at[0]); fn != nil {
+		base += "." + fn.Name()
+	}
+	name := unusedName(base, func(name string) bool { return taken[name] })
+	taken[name] = true
+	return name
+}
+
+// registration returns the call that already registers the result of a constructor, or nil.
+func (m *module) registration(c *client, constructor ast.Expr) *ast.CallExpr {
+	uses := m.outboxCalls(c.use)
+	for x := range all[ast.Expr](m.cursor(enclosing[ast.Decl](m.cursor(constructor)))) {
+		if x.Pos() < constructor.End() {
+			continue
+		}
+		if call, ok := x.(*ast.CallExpr); ok && slices.Contains(uses, call) {
+			return call
+		}
+		if m.constructs(c, x) {
+			break
+		}
+	}
+	return nil
+}
+
+// wrap puts the wrapper around the receiver of call.
+func (p *planner) wrap(c *client, route string, call *ast.CallExpr) {
+	method := call.Fun.(*ast.SelectorExpr)
+	receiver, fields := p.typeOf(method.X), ""
+	for _, field := range p.embeddedFields(method) {
+		receiver, fields = field.Type(), fields+"."+field.Name()
+	}
+	p.insert(method.X, method.X.Pos(), fmt.Sprintf("%s.%s(%s, %q, %s", p.outboxName(call), c.wrappers[method.Sel.Name], p.context(call), route, addressOf(receiver)))
+	p.insert(method.X, method.X.End(), fields+")")
+}
+
+// addressOf returns the operator that makes a client of type t a pointer, if it needs one.
+func addressOf(t types.Type) string {
+	if _, ok := t.Underlying().(*types.Struct); ok {
+		return "&"
+	}
+	return ""
+}
+
+// context returns the context parameter that is in scope at call, or a placeholder.
+func (p *planner) context(call *ast.CallExpr) string {
+	for sig := range p.signatures(p.cursor(call)) {
+		for param := range sig.Params().Variables() {
+			if visible := p.file(call).Object(param.Name(), call.Pos()); visible != nil && fix.IsContext(visible.Type()) {
+				return param.Name()
+			}
+		}
+	}
+	return p.importName(call, "context") + ".TODO()"
+}
+
+// register gives the relay the client of r, or tells the user to.
+func (p *planner) register(r *route, name string) {
+	c := r.client
+	if r.manual != nil {
+		args := map[form]string{constructorArgs: "addrs, config", constructorFunc: "func() (*amqp.Connection, error) { return amqp.Dial(url) }"}[c.form]
+		p.note(p.position(r.calls[0]), fmt.Sprintf("%v. Add this line to the program's startup:\n    %s.%s(%q, %s)",
+			r.manual, p.outbox.Package, c.use, name, cmp.Or(args, "client")))
+		return
+	}
+	for _, x := range p.sorted(r.constructors) {
+		if p.registration(c, x) != nil {
+			continue
+		}
+		p.follow(x, "client", func(variable string) string {
+			args := []string{fmt.Sprintf("%q", name)}
+			switch c.form {
+			case constructorArgs:
+				for _, arg := range x.(*ast.CallExpr).Args {
+					args = append(args, p.file(x).Source(arg))
+				}
+			case constructorFunc:
+				args = append(args, fmt.Sprintf("func() (*%s.Connection, error) { return %s }", p.importName(x, r.path), p.file(x).Source(x)))
+			default:
+				args = append(args, addressOf(p.typeOf(x))+variable)
+			}
+			return fmt.Sprintf("%s.%s(%s)", p.outboxName(x), c.use, strings.Join(args, ", "))
+		})
+	}
+}

@@ -1,0 +1,272 @@
+package callgraph
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+	"strings"
+
+	xtypeutil "golang.org/x/tools/go/types/typeutil"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// IsUnreachable reports whether no binary of the module can run f. If found is set,
+// a library may call f by reflection, so a method is reachable whenever its type
+// is.
+func (p *Graph) IsUnreachable(f *ir.Func, found bool) bool {
+	for p.prog.Funcs[f.Parent] != nil {
+		f = p.prog.Funcs[f.Parent]
+	}
+	symbol, _, _ := strings.Cut(f.Symbol, "$") // of a method's value, and of a package-level one's literal
+	name, _, _ := strings.Cut(symbol, "#")     // of several init functions
+	if !p.prog.Whole || strings.ContainsRune(symbol, '[') || name == f.Package+".init" || p.isLibraryPackage(f.Package) || len(f.Annotations) > 0 {
+		return false
+	}
+	live := p.live()
+	if live == nil {
+		return false
+	}
+	if recv, _, ok := strings.Cut(strings.TrimPrefix(symbol, "("), ")."); ok {
+		if !live[strings.TrimPrefix(recv, "*")] {
+			return true
+		}
+		if found {
+			return false
+		}
+	}
+	return !live[symbol]
+}
+
+// isLibraryPackage reports whether other modules may import pkg and no binary of
+// this module does.
+func (p *Graph) isLibraryPackage(pkg string) bool {
+	return p.binaries[pkg].IsEmpty() && !strings.Contains(pkg+"/", "/internal/")
+}
+
+// liveness computes the functions and types that the entry points refer to,
+// transitively.
+type liveness struct {
+	decls map[types.Object]declaration
+	// interfaces holds each distinct interface under the name and signature of its methods.
+	interfaces map[ssax.MethodKey][]*types.Interface
+	indexed    xtypeutil.Map
+	// isGeneric has the name of every interface method, and reports whether a generic
+	// interface declares it.
+	isGeneric map[string]bool
+	work      []types.Object
+	live      map[string]bool
+	// reflects reports whether reachable code may call any exported method by
+	// reflection.
+	reflects bool
+}
+
+// declaration is the syntax of a function or type with its type information.
+type declaration struct {
+	node ast.Node
+	info *types.Info
+}
+
+// findLive returns the symbols of the reachable functions and types, or nil if the
+// module has no entry point.
+func (p *Linker) findLive(all map[string]*types.Package) map[string]bool {
+	l := &liveness{
+		decls:      map[types.Object]declaration{},
+		interfaces: map[ssax.MethodKey][]*types.Interface{},
+		isGeneric:  map[string]bool{},
+		live:       map[string]bool{},
+	}
+	l.addNamedInterfaces(all)
+	dropped := map[string]bool{} // by what could not be read
+	for _, u := range p.lowerer.Units {
+		maps.Copy(dropped, u.Dropped)
+	}
+	for _, u := range p.lowerer.Units {
+		every := !u.Own && !u.Target || p.out.isLibraryPackage(u.Path)
+		for _, f := range u.Files {
+			if p.lowerer.InTest(f.FileStart) {
+				continue
+			}
+			l.addInterfaceLiterals(u, f)
+			for _, d := range f.Decls {
+				l.declare(u, d, func(name string) bool { return every || dropped[name] })
+			}
+		}
+	}
+	for _, fn := range p.registered {
+		l.markLive(fn)
+	}
+	if len(l.work) == 0 {
+		return nil
+	}
+	l.propagate()
+	if l.reflects {
+		for o := range l.decls {
+			if t, ok := o.(*types.TypeName); ok && l.live[typeSymbol(t)] {
+				l.work = append(l.work, t)
+			}
+		}
+		l.propagate()
+	}
+	return l.live
+}
+
+// declare indexes d and marks it live if it is an entry point.
+func (l *liveness) declare(u *lower.Unit, d ast.Decl, wanted func(name string) bool) {
+	add := func(id *ast.Ident, node ast.Node, runs bool) {
+		if o := u.Info.Defs[id]; o != nil {
+			l.decls[o] = declaration{node, u.Info}
+			if runs || wanted(id.Name) {
+				l.markLive(o)
+			}
+		}
+	}
+	switch d := d.(type) {
+	case *ast.FuncDecl:
+		add(d.Name, d, d.Recv == nil && d.Name.Name == "main" && u.Types.Name() == "main" || hasToolDirective(d))
+		if d.Recv == nil && d.Name.Name == "init" {
+			l.markUses(declaration{d, u.Info}) // several have the name
+		}
+	case *ast.GenDecl:
+		for _, spec := range d.Specs {
+			switch spec := spec.(type) {
+			case *ast.TypeSpec:
+				add(spec.Name, spec, false)
+			case *ast.ValueSpec:
+				if d.Tok == token.VAR && spec.Names[0].Name != "_" {
+					l.markUses(declaration{spec, u.Info})
+				}
+			}
+		}
+	}
+}
+
+func (l *liveness) propagate() {
+	for len(l.work) > 0 {
+		o := l.work[len(l.work)-1]
+		l.work = l.work[:len(l.work)-1]
+		l.visit(o)
+	}
+}
+
+// visit marks the objects that the declaration of o refers to and, for a type, the
+// methods that may be called dynamically.
+func (l *liveness) visit(o types.Object) {
+	l.markUses(l.decls[o])
+	if t, ok := o.(*types.TypeName); ok {
+		if n, ok := types.Unalias(t.Type()).(*types.Named); ok && n.Obj() == t {
+			for m := range n.Methods() {
+				if l.reflects && m.Exported() || l.implements(n, m) {
+					l.markLive(m)
+				}
+			}
+		}
+	}
+}
+
+// markUses marks the functions and types that d refers to.
+func (l *liveness) markUses(d declaration) {
+	if d.node == nil {
+		return
+	}
+	ast.Inspect(d.node, func(n ast.Node) bool {
+		if id, ok := n.(*ast.Ident); ok {
+			l.markLive(d.info.Uses[id])
+		}
+		return true
+	})
+}
+
+func (l *liveness) markLive(o types.Object) {
+	symbol := ""
+	switch x := o.(type) {
+	case *types.Func:
+		l.reflects = l.reflects || usesMethodReflection(x)
+		x = x.Origin()
+		o, symbol = x, typeutil.FuncName(x)
+	case *types.TypeName:
+		if x.Pkg() == nil {
+			return
+		}
+		symbol = typeSymbol(x)
+	default:
+		return
+	}
+	if !l.live[symbol] {
+		l.live[symbol] = true
+		l.work = append(l.work, o)
+	}
+}
+
+func typeSymbol(t *types.TypeName) string { return t.Pkg().Path() + "." + t.Name() }
+
+// usesMethodReflection reports whether f looks up methods by reflection or belongs
+// to a framework that does.
+func usesMethodReflection(f *types.Func) bool {
+	if f.Pkg() == nil {
+		return false
+	}
+	path := f.Pkg().Path()
+	return path == "reflect" && slices.Contains([]string{"Method", "MethodByName", "NumMethod"}, f.Name()) || path == "net/rpc" ||
+		slices.ContainsFunc([]string{"/beego", "/rpcx", "/gogf/"}, func(w string) bool { return strings.Contains(path, w) })
+}
+
+// implements reports whether t implements an interface that declares the method. If
+// either is generic, the name is enough.
+func (l *liveness) implements(t *types.Named, method *types.Func) bool {
+	if generic, declared := l.isGeneric[method.Name()]; !declared || generic || t.TypeParams() != nil {
+		return declared
+	}
+	return slices.ContainsFunc(l.interfaces[ssax.KeyOfMethod(method.Name(), method.Signature())], func(i *types.Interface) bool { return types.Implements(types.NewPointer(t), i) })
+}
+
+// addNamedInterfaces indexes the interfaces that the packages declare.
+func (l *liveness) addNamedInterfaces(all map[string]*types.Package) {
+	for _, t := range all {
+		if t == nil {
+			continue
+		}
+		for _, name := range t.Scope().Names() {
+			if n, ok := t.Scope().Lookup(name).Type().(*types.Named); ok {
+				l.addInterface(n.Underlying(), n.TypeParams() != nil)
+			}
+		}
+	}
+}
+
+// addInterfaceLiterals indexes the interface types written out in f.
+func (l *liveness) addInterfaceLiterals(u *lower.Unit, f *ast.File) {
+	ast.Inspect(f, func(n ast.Node) bool {
+		if x, ok := n.(*ast.InterfaceType); ok && x.Methods.NumFields() > 0 {
+			l.addInterface(u.Info.TypeOf(x), false)
+		}
+		return true
+	})
+}
+
+func (l *liveness) addInterface(t types.Type, generic bool) {
+	if i, ok := t.(*types.Interface); ok {
+		isNew := l.indexed.Set(i, true) == nil
+		for m := range i.Methods() {
+			l.isGeneric[m.Name()] = l.isGeneric[m.Name()] || generic
+			if isNew {
+				key := ssax.KeyOfMethod(m.Name(), m.Signature())
+				l.interfaces[key] = append(l.interfaces[key], i)
+			}
+		}
+	}
+}
+
+// hasToolDirective reports whether d has a directive such as //export or
+// //encore:api, through which a tool may call it.
+func hasToolDirective(d *ast.FuncDecl) bool {
+	return d.Doc != nil && slices.ContainsFunc(d.Doc.List, func(c *ast.Comment) bool {
+		tool, _, ok := strings.Cut(strings.TrimPrefix(c.Text, "//"), ":")
+		return strings.HasPrefix(c.Text, "//export ") || ok && tool != "" && strings.Trim(tool, "abcdefghijklmnopqrstuvwxyz") == ""
+	})
+}

@@ -1,0 +1,49 @@
+package callgraph
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// Edges connects each call outside test code with every function that it may run. A
+// callback belongs to the call that passes it; otherwise a shared transaction helper would
+// connect all of its callers. Registering a handler does not run it.
+type Edges struct {
+	Callees map[*ir.Node][]*ir.Func
+	Callers map[*ir.Func][]ir.Call
+}
+
+// Edges returns the edges of the program, which must be completely linked.
+func (p *Graph) Edges() Edges {
+	p.edgesOnce.Do(func() {
+		p.edges = Edges{map[*ir.Node][]*ir.Func{}, map[*ir.Func][]ir.Call{}}
+		for _, symbol := range p.prog.Order {
+			if f := p.prog.Funcs[symbol]; !f.Test {
+				for n := range f.Calls() {
+					p.addEdges(f, n)
+				}
+			}
+		}
+	})
+	return p.edges
+}
+
+func (p *Graph) addEdges(f *ir.Func, n *ir.Node) {
+	var symbols []string
+	if !n.CallsParameter() {
+		symbols = slices.Concat(p.PossibleCallees(f, n), p.Omitted(f, n))
+	}
+	for _, arg := range n.Args {
+		if arg.IsFunc() && (n.Entry == nil || n.Entry.Kind != catalog.Handler) {
+			symbols = append(symbols, arg.Name)
+		}
+	}
+	for _, s := range symbols {
+		if g := p.prog.Funcs[s]; g != nil && !g.Test && g != f && !slices.Contains(p.edges.Callees[n], g) {
+			p.edges.Callees[n] = append(p.edges.Callees[n], g)
+			p.edges.Callers[g] = append(p.edges.Callers[g], ir.Call{Func: f, Node: n})
+		}
+	}
+}

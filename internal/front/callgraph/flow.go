@@ -1,0 +1,209 @@
+package callgraph
+
+import (
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A flowGraph records the function and interface values assigned to each
+// location. A container is identified with its elements, and a variable with
+// its address.
+type flowGraph struct {
+	// assigned holds stores and the arguments of static calls.
+	assigned map[string][]ssa.Value
+	// merged holds the assignments that typically join unrelated callers:
+	// captures, insertions into shared maps and channels, and the arguments of
+	// interface calls.
+	merged map[string][]ssa.Value
+	// escaped is the set of locations whose address is passed on.
+	escaped map[string]bool
+	// addressTaken is the set of functions that are used as values.
+	addressTaken map[*ssa.Function]bool
+}
+
+func newFlowGraph() *flowGraph {
+	return &flowGraph{
+		assigned:     map[string][]ssa.Value{},
+		merged:       map[string][]ssa.Value{},
+		escaped:      map[string]bool{},
+		addressTaken: map[*ssa.Function]bool{},
+	}
+}
+
+func (g *flowGraph) assign(location string, values ...ssa.Value) {
+	if location != "" {
+		g.assigned[location] = append(g.assigned[location], values...)
+	}
+}
+
+func (g *flowGraph) merge(location string, values ...ssa.Value) {
+	if location != "" {
+		g.merged[location] = append(g.merged[location], values...)
+	}
+}
+
+// locations returns the sorted keys of all locations with an assignment.
+func (g *flowGraph) locations() []string {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(g.assigned)), maps.Keys(g.merged))
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// holdsReceiver reports whether a location is assigned interface values whose
+// methods are called, as opposed to functions.
+func (g *flowGraph) holdsReceiver(location string) bool {
+	values := g.assigned[location]
+	return len(values) > 0 && types.IsInterface(values[0].Type()) && !ssax.IsHTTPHandler(values[0].Type())
+}
+
+// A flowMode selects the edges that a search follows.
+type flowMode uint8
+
+const (
+	assignedOnly flowMode = iota
+	allEdges
+)
+
+// A flowSearch walks a flowGraph backwards to the places where functions and
+// interface values are created. It visits each value once, so it needs no
+// depth limit.
+type flowSearch struct {
+	graph         *flowGraph
+	mode          flowMode
+	seen          map[ssa.Value]bool
+	seenLocations map[string]bool
+
+	funcs []*ssa.Function
+	// types holds the concrete types of interface values.
+	types []types.Type
+	// open reports whether values may also arrive from code that is not visible.
+	open bool
+}
+
+func (g *flowGraph) search(mode flowMode) *flowSearch {
+	return &flowSearch{graph: g, mode: mode, seen: map[ssa.Value]bool{}, seenLocations: map[string]bool{}}
+}
+
+// location visits the values assigned to a location and returns s.
+func (s *flowSearch) location(key string) *flowSearch {
+	if s.seenLocations[key] {
+		return s
+	}
+	s.seenLocations[key] = true
+	assigned, merged := s.graph.assigned[key], s.graph.merged[key]
+	s.open = s.open || len(assigned)+len(merged) == 0 || s.graph.escaped[key]
+	s.values(assigned...)
+	if s.mode == allEdges {
+		s.values(merged...)
+	}
+	return s
+}
+
+// values visits the given values and returns s.
+func (s *flowSearch) values(values ...ssa.Value) *flowSearch {
+	for _, v := range values {
+		if !s.seen[v] {
+			s.seen[v] = true
+			s.visit(v)
+		}
+	}
+	return s
+}
+
+func (s *flowSearch) visit(v ssa.Value) {
+	switch v := v.(type) {
+	case *ssa.Const:
+	case *ssa.Function:
+		if len(v.Blocks) > 0 {
+			s.funcs = append(s.funcs, v)
+		}
+	case *ssa.MakeClosure:
+		s.values(v.Fn)
+	case *ssa.MakeInterface:
+		s.types = append(s.types, v.X.Type())
+		if holdsFunc(v.X.Type()) {
+			s.values(v.X)
+		}
+	case *ssa.ChangeType:
+		s.values(v.X)
+	case *ssa.ChangeInterface:
+		s.values(v.X)
+	case *ssa.UnOp: // a load or receive
+		s.open = s.open || v.Op == token.ARROW
+		s.values(v.X)
+	case *ssa.Phi:
+		s.values(v.Edges...)
+	case *ssa.FieldAddr, *ssa.Global:
+		s.location(ssax.LocationKey(v))
+	case *ssa.Field:
+		s.location(ssax.QualifiedName(v.X.Type()) + "." + ssax.FieldName(v.X.Type(), v.Field))
+	case *ssa.Parameter:
+		// Methods and function values have callers that are not recorded.
+		fn := v.Parent()
+		s.open = s.open || fn.Signature.Recv() != nil || s.graph.addressTaken[fn]
+		s.location(ir.ParamKey(ssax.FuncSymbol(fn), slices.Index(fn.Params, v)))
+	case *ssa.FreeVar:
+		s.location(ir.FreeKey(ssax.FuncSymbol(v.Parent()), slices.Index(v.Parent().FreeVars, v)))
+	case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice:
+		s.contents(v)
+	case *ssa.Call:
+		s.result(v, 0)
+	case *ssa.Extract:
+		if call, ok := v.Tuple.(*ssa.Call); ok {
+			s.result(call, v.Index)
+		} else {
+			s.values(v.Tuple)
+		}
+	case *ssa.Slice, *ssa.IndexAddr, *ssa.Index, *ssa.Lookup, *ssa.Next, *ssa.Range:
+		// The first operand is the container, which may be modified through an alias.
+		s.open = true
+		s.values(*v.(ssa.Instruction).Operands(nil)[0])
+	default:
+		s.open = true
+	}
+}
+
+// contents visits the values stored in a local variable or container.
+func (s *flowSearch) contents(v ssa.Value) {
+	for _, use := range *v.Referrers() {
+		switch use := use.(type) {
+		case *ssa.UnOp, *ssa.DebugRef:
+		case *ssa.Store:
+			s.open = s.open || use.Addr != v
+			s.values(use.Val)
+		case *ssa.MapUpdate:
+			s.values(use.Value)
+		case *ssa.IndexAddr:
+			s.contents(use)
+		case *ssa.MakeClosure:
+			s.contents(use.Fn.(*ssa.Function).FreeVars[slices.Index(use.Bindings, v)])
+		default:
+			s.open = true
+		}
+	}
+}
+
+// result visits the operands of append, or a result of a static callee.
+func (s *flowSearch) result(call *ssa.Call, index int) {
+	if ssax.BuiltinName(&call.Call) == "append" {
+		s.values(call.Call.Args...)
+		return
+	}
+	fn := call.Call.StaticCallee()
+	if fn == nil || len(fn.Blocks) == 0 {
+		s.open = true
+		return
+	}
+	for _, block := range fn.Blocks {
+		if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok {
+			s.values(ret.Results[index])
+		}
+	}
+}

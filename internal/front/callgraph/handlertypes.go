@@ -1,0 +1,133 @@
+package callgraph
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// linkHandlers finds the methods that implement the catalog's handler types: by
+// interface, or by the type of a parameter.
+func (p *Linker) linkHandlers() {
+	c := p.ConcreteTypes()
+	for _, h := range p.HandlerTypes() {
+		iface, generic := p.interfaceOf(h.Package, h.Interface)
+		if h.Interface != "" && iface == nil && !generic {
+			continue
+		}
+		seen := map[string]bool{}
+		for _, t := range c.ByMethod[h.Method] {
+			sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, h.Method)
+			if sel == nil || ssax.IsTestDouble(t) {
+				continue
+			}
+			obj, ok := sel.Obj().(*types.Func)
+			if !ok || generic && !hasParamFrom(obj, h.Package) || !generic && !implementsHandler(t, obj, iface, h.Param) {
+				continue
+			}
+			if fn := p.lowerer.SSA.MethodValue(sel); fn != nil && len(fn.Blocks) > 0 && !seen[ssax.FuncSymbol(fn)] {
+				p.lowerer.Enqueue(fn)
+				seen[ssax.FuncSymbol(fn)] = true
+				k := HandlerKey(h)
+				p.out.handlerMethods[k] = append(p.out.handlerMethods[k], ssax.FuncSymbol(fn), typeutil.FuncName(obj))
+			}
+		}
+		p.linkBySignature(h, iface)
+	}
+	p.lowerer.Drain()
+}
+
+// linkBySignature finds the functions that take a message and have the signature of
+// a handler type's method. A module may register them through its own helpers.
+func (p *Linker) linkBySignature(h catalog.HandlerType, iface *types.Interface) {
+	if iface == nil || iface.NumMethods() != 1 {
+		return
+	}
+	want := iface.Method(0).Signature()
+	if !slices.ContainsFunc(slices.Collect(want.Params().Variables()), func(v *types.Var) bool { return p.lowerer.ClassOf(v.Type()) == catalog.Message }) {
+		return
+	}
+	k := HandlerKey(h)
+	for _, u := range p.lowerer.Units {
+		pkg := p.lowerer.SSA.Package(u.Types)
+		if pkg == nil {
+			continue
+		}
+		for _, declared := range p.lowerer.DeclaredIn(pkg) {
+			for _, fn := range lower.WithClosures(declared) {
+				if sig := fn.Signature; types.Identical(sig.Params(), want.Params()) && types.Identical(sig.Results(), want.Results()) {
+					p.lowerer.Enqueue(fn)
+					p.out.handlerLike[k] = append(p.out.handlerLike[k], ssax.FuncSymbol(fn))
+				}
+			}
+		}
+	}
+}
+
+func implementsHandler(t types.Type, m *types.Func, iface *types.Interface, param string) bool {
+	if iface != nil && !types.Implements(t, iface) {
+		return false
+	}
+	if param == "" {
+		return iface != nil
+	}
+	for v := range m.Signature().Params().Variables() {
+		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && n.Obj().Pkg().Path()+"."+n.Obj().Name() == param {
+			return true
+		}
+	}
+	return false
+}
+
+// hasParamFrom reports whether m has a parameter whose type is declared in or below
+// pkg. This identifies implementations of a generic interface such as Worker[T].
+func hasParamFrom(m *types.Func, pkg string) bool {
+	for v := range m.Signature().Params().Variables() {
+		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && strings.HasPrefix(n.Obj().Pkg().Path(), pkg) {
+			return true
+		}
+	}
+	return false
+}
+
+// interfaceOf looks up an interface of a library. For a generic interface, which
+// types.Implements cannot check, it returns nil and true.
+func (p *Linker) interfaceOf(pkg, name string) (i *types.Interface, generic bool) {
+	for _, sp := range p.lowerer.SSA.AllPackages() {
+		if sp.Pkg.Path() != pkg {
+			continue
+		}
+		if tn, ok := sp.Pkg.Scope().Lookup(name).(*types.TypeName); ok {
+			if i, ok := tn.Type().Underlying().(*types.Interface); ok && i.NumMethods() > 0 {
+				n, ok := tn.Type().(*types.Named)
+				if generic = ok && n.TypeParams().Len() > 0; generic {
+					return nil, true
+				}
+				return i, false
+			}
+		}
+	}
+	return nil, false
+}
+
+// RegisteredFuncs returns the functions that n registers as handlers, including
+// those in collections and options.
+func (p *Graph) RegisteredFuncs(f *ir.Func, n *ir.Node) []string {
+	return p.indirectFuncs[ir.RegisteredKey(f.Symbol, n.ID)]
+}
+
+// HandlerKey names a handler type of the catalog.
+func HandlerKey(t catalog.HandlerType) string {
+	return t.Package + "." + t.Interface + "#" + t.Method + "#" + t.Param
+}
+
+// HandlerTypes returns the catalog's handler types for the libraries that the
+// program imports.
+func (p *Linker) HandlerTypes() []catalog.HandlerType { return p.handlerTypes }

@@ -1,0 +1,244 @@
+package callgraph
+
+import (
+	"go/types"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// Link resolves interface calls and function values across the program. It lowers
+// the implementations that it finds, which may reveal further calls.
+func (p *Linker) Link() {
+	done := map[string]bool{}
+	p.linkInterfaces(done)
+	p.linkMediators()
+	p.linkHandlers()
+	p.linkInterfaces(done) // of generic handlers, which only a library calls
+	p.linkRoutes()
+	p.linkFuncs()
+	p.linkSoleFuncs()
+	p.linkInterfaces(done)
+}
+
+func (p *Linker) linkInterfaces(done map[string]bool) {
+	for {
+		var keys []string
+		for k := range p.lowerer.Ifaces {
+			if !done[k] {
+				keys = append(keys, k)
+			}
+		}
+		if len(keys) == 0 {
+			return
+		}
+		sort.Strings(keys)
+		types := p.ConcreteTypes()
+		for _, k := range keys {
+			done[k] = true
+			p.linkMethod(k, p.lowerer.Ifaces[k], types)
+		}
+		p.lowerer.Drain()
+	}
+}
+
+// candidates indexes concrete types by method name.
+type candidates struct {
+	ByMethod map[string][]types.Type
+	// Converted is the set of types that are converted to an interface.
+	Converted map[types.Type]bool
+
+	binaries     map[string][]BinarySet      // of each type in ByMethod
+	implementers map[types.Type][]types.Type // cache of implementing
+}
+
+// ConcreteTypes returns the types that are converted to an interface or declared in
+// the units.
+func (p *Linker) ConcreteTypes() candidates {
+	if p.concrete.ByMethod == nil {
+		p.concrete = p.indexTypes()
+	}
+	return p.concrete
+}
+
+func (p *Linker) indexTypes() candidates {
+	c := candidates{map[string][]types.Type{}, map[types.Type]bool{}, map[string][]BinarySet{}, map[types.Type][]types.Type{}}
+	var all []types.Type
+	for _, t := range p.convertedTypes.Keys() {
+		if !types.IsInterface(t) {
+			all = append(all, t)
+			c.Converted[t] = true
+		}
+	}
+	for _, u := range p.lowerer.Units {
+		if ssax.IsUnitPackage(u.Types) {
+			continue // dbtx is modelled as a library
+		}
+		scope := u.Types.Scope()
+		for _, name := range scope.Names() {
+			tn, ok := scope.Lookup(name).(*types.TypeName)
+			if !ok || tn.IsAlias() || types.IsInterface(tn.Type()) {
+				continue
+			}
+			if n, ok := tn.Type().(*types.Named); ok && n.TypeParams().Len() == 0 && p.convertedTypes.At(types.NewPointer(n)) == nil {
+				all = append(all, types.NewPointer(n))
+			}
+		}
+	}
+	names := make(map[types.Type]string, len(all))
+	for _, t := range all {
+		names[t] = types.TypeString(t, nil)
+	}
+	slices.SortStableFunc(all, func(x, y types.Type) int { return strings.Compare(names[x], names[y]) })
+	for _, t := range all {
+		set := p.lowerer.SSA.MethodSets.MethodSet(t)
+		for i := range set.Len() {
+			name := set.At(i).Obj().Name()
+			c.ByMethod[name] = append(c.ByMethod[name], t)
+			c.binaries[name] = append(c.binaries[name], p.out.binariesOfType(t))
+		}
+	}
+	return c
+}
+
+// implementing returns the types that implement an interface and are linked into a
+// program with it, except test doubles. It checks only those that have the rarest of
+// its methods.
+func (p *Linker) implementing(c candidates, named types.Type) []types.Type {
+	iface := named.Underlying().(*types.Interface)
+	list, ok := c.implementers[named]
+	if !ok {
+		rarest := ""
+		for m := range iface.Methods() {
+			if rarest == "" || len(c.ByMethod[m.Name()]) < len(c.ByMethod[rarest]) {
+				rarest = m.Name()
+			}
+		}
+		programs, binaries := p.out.binariesOfType(named), c.binaries[rarest]
+		for i, t := range c.ByMethod[rarest] {
+			if programs.Intersects(binaries[i]) && types.Implements(t, iface) && !ssax.IsTestDouble(t) {
+				list = append(list, t)
+			}
+		}
+		c.implementers[named] = list
+	}
+	return list
+}
+
+func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
+	_, ok := m.Typ.Underlying().(*types.Interface)
+	if !ok || ssax.IsStdInterface(m.Typ) {
+		p.out.open[key] = true
+		return
+	}
+	if n := ssax.NamedOf(m.Typ); n != nil && n.Obj().Pkg() != nil && !p.lowerer.IsAnalyzed(n.Obj().Pkg()) {
+		p.out.open[key] = true // a library's interface has implementers there
+	}
+	var live, declared []types.Type
+	for _, t := range p.implementing(c, m.Typ) {
+		if c.Converted[t] {
+			live = append(live, t)
+		} else {
+			declared = append(declared, t)
+		}
+	}
+	if len(live) == 0 {
+		live = declared
+	}
+	targets := map[string]bool{}
+	for _, t := range live {
+		p.linkTarget(key, m.Method, t, targets)
+	}
+	if len(targets) > limit.Implementations.Max() {
+		p.out.omitted[key] = slices.Sorted(maps.Keys(targets))
+		p.out.open[key] = true
+		return
+	}
+	for s := range targets {
+		p.out.impls[key] = append(p.out.impls[key], s)
+	}
+	sort.Strings(p.out.impls[key])
+}
+
+func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map[string]bool) {
+	sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(m.Pkg(), m.Name())
+	if sel == nil || ssax.IsUnitPackage(sel.Obj().Pkg()) { // dbtx is not lowered
+		return
+	}
+	fn := p.lowerer.SSA.MethodValue(sel)
+	if fn == nil {
+		return
+	}
+	if len(fn.Blocks) > 0 {
+		p.lowerer.Enqueue(fn)
+		targets[ssax.FuncSymbol(fn)] = true
+		return
+	}
+	if obj, ok := sel.Obj().(*types.Func); ok {
+		if obj.Pkg() != nil && !p.lowerer.IsAnalyzed(obj.Pkg()) {
+			p.out.unread[key] = append(p.out.unread[key], obj.FullName())
+		}
+		for _, s := range ssax.CatalogSymbols(obj, t) {
+			if e, ok := p.lowerer.Catalog.Function(s); ok && p.out.implEntries[key] == nil {
+				p.out.implEntries[key] = &e
+			}
+		}
+	}
+}
+
+// Callees holds the possible callees of a call: functions with effect graphs, and
+// at most one catalog entry.
+type Callees struct {
+	Symbols []string
+	Entry   *catalog.Entry
+}
+
+// Resolve returns the possible callees of n. The result is empty if they are
+// unknown, or if an annotation or the catalog entry of a static callee already
+// describes the effects.
+func (p *Graph) Resolve(n *ir.Node) Callees {
+	if n.Entry == nil && len(n.Annotations()) > 0 && len(n.Effects) > 0 {
+		return Callees{} // the annotation describes the call
+	}
+	if n.Static != "" {
+		if p.prog.Funcs[n.Static] != nil && (n.Entry == nil || len(n.Effects) == 0) {
+			return Callees{Symbols: []string{n.Static}}
+		}
+		return Callees{}
+	}
+	if n.Iface != "" {
+		key := n.Iface + "." + n.Method
+		return Callees{Symbols: p.narrowByReceiver(n, p.impls[key]), Entry: p.implEntries[key]}
+	}
+	return Callees{Symbols: p.DirectFuncs(n.Dynamic, "")}
+}
+
+// DirectFuncs returns the functions that v may refer to by direct assignment. The
+// owner is the symbol of the function that contains v. An empty result means
+// unknown.
+func (p *Graph) DirectFuncs(v *ir.Value, owner string) []string {
+	if v = v.Unwrap(); v == nil {
+		return nil
+	}
+	switch v.Kind {
+	case ir.ValueFunc, ir.ValueClosure:
+		if p.prog.Funcs[v.Name] != nil {
+			return []string{v.Name}
+		}
+		return nil
+	case ir.ValueChoice:
+		var out []string
+		for _, c := range v.Of {
+			out = append(out, p.DirectFuncs(c, owner)...)
+		}
+		return out
+	}
+	return p.funcsIn[v.LocationKey(owner)]
+}

@@ -1,0 +1,141 @@
+package callgraph
+
+import (
+	"go/types"
+	"slices"
+	"sync"
+
+	"golang.org/x/tools/go/ssa"
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A Linker builds a [Graph]. It observes lowering to learn where functions and
+// concrete types flow, and has the callees that it discovers lowered in turn.
+type Linker struct {
+	lowerer *lower.Lowerer
+	out     *Graph
+
+	// convertedTypes is the set of types that are converted to an interface.
+	convertedTypes typeutil.Map
+	concrete       candidates // cache of ConcreteTypes
+	flow           *flowGraph
+	// ifaceArgs holds the function arguments of interface calls, by interface method.
+	ifaceArgs map[string][]funcArgument
+	// calledValues holds the function values that are called.
+	calledValues []calledValue
+	// routes holds the calls that may register a request handler with a router.
+	routes []*ssa.CallCommon
+	// registered lists the handler methods that a library finds by reflection.
+	registered   []types.Object
+	handlerTypes []catalog.HandlerType
+}
+
+// NewLinker returns a linker for the program of l. Pass it to [lower.Lowerer.Run]
+// before calling [Linker.Link].
+func NewLinker(l *lower.Lowerer) *Linker {
+	var paths []string
+	for _, pkg := range l.SSA.AllPackages() {
+		paths = append(paths, pkg.Pkg.Path())
+	}
+	graph := newGraph(l.Program())
+	if l.Program().Whole {
+		graph.markBinaries(l.Units)
+	}
+	return &Linker{
+		handlerTypes: l.Catalog.HandlersOf(paths),
+		lowerer:      l,
+		out:          graph,
+		flow:         newFlowGraph(),
+		ifaceArgs:    map[string][]funcArgument{},
+	}
+}
+
+// Graph returns the graph that p builds.
+func (p *Linker) Graph() *Graph { return p.out }
+
+// Register implements [lower.Observer].
+func (p *Linker) Register(key string, values ...ssa.Value) {
+	p.flow.merge(key, values...)
+	for _, v := range values {
+		if fn, ok := v.(*ssa.Function); ok && fn.Signature.Recv() != nil {
+			p.registered = append(p.registered, fn.Object())
+		}
+	}
+}
+
+// LinkModule is like [Linker.Link] for a whole module. It also determines which
+// executables contain each package and which functions are dead code. Afterwards p
+// holds no SSA values.
+func (p *Linker) LinkModule(all map[string]*types.Package) {
+	p.Link()
+	p.linkReceivers()
+	p.flow, p.ifaceArgs, p.calledValues, p.routes, p.concrete = nil, nil, nil, nil, candidates{}
+	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
+}
+
+// Finish fixes the set of functions and their order. No function may be added afterwards.
+func (p *Linker) Finish() {
+	p.out.dropUninstantiated()
+	p.out.prog.Sort()
+}
+
+// SetImplementations replaces the implementations of an interface method.
+func (p *Linker) SetImplementations(method string, fns []string) { p.out.impls[method] = fns }
+
+// Admit adds to the graph the implementations of each interface method that
+// exceeds [limit.Implementations], if they matter. It reports whether any did.
+func (p *Linker) Admit(matter func(fns []string) bool) (changed bool) {
+	for method, fns := range p.out.omitted {
+		if _, isMethod := p.lowerer.Ifaces[method]; isMethod && matter(fns) {
+			p.out.impls[method] = slices.DeleteFunc(fns, func(fn string) bool { return p.out.prog.Funcs[fn] == nil })
+			delete(p.out.omitted, method)
+			changed = true
+		}
+	}
+	return changed
+}
+
+// SetLibraryMethod replaces the library implementation of an interface method.
+func (p *Linker) SetLibraryMethod(method string, e *catalog.Entry) { p.out.implEntries[method] = e }
+
+// SetOpen records whether an interface method may have unknown implementations.
+func (p *Linker) SetOpen(method string, open bool) { p.out.open[method] = open }
+
+// SetFuncsIn replaces the functions that a location may hold.
+func (p *Linker) SetFuncsIn(location string, fns []string) { p.out.funcsIn[location] = fns }
+
+// IndexCallers recomputes the reverse edges of the graph. It must be called
+// after any change that affects how calls resolve.
+func (p *Linker) IndexCallers() {
+	g := p.out
+	clear(g.callers)
+	clear(g.directCallers)
+	for _, caller := range g.prog.Order {
+		f := g.prog.Funcs[caller]
+		for _, n := range f.Nodes {
+			if n == nil {
+				continue
+			}
+			// A function passed as an argument counts as called.
+			for _, a := range n.Args {
+				for _, fn := range g.DirectFuncs(a, caller) {
+					g.callers[fn] = append(g.callers[fn], caller)
+				}
+			}
+			if n.Kind > ir.NodeDefer {
+				continue
+			}
+			for _, fn := range g.ResolveIn(f, n).Symbols {
+				g.callers[fn] = append(g.callers[fn], caller)
+				g.directCallers[fn] = append(g.directCallers[fn], caller)
+			}
+		}
+	}
+	for _, callers := range g.callers {
+		slices.Sort(callers)
+	}
+}

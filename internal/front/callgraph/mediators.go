@@ -1,0 +1,45 @@
+package callgraph
+
+import (
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+)
+
+// linkMediators finds the Handle method for each request type sent through a
+// mediator.
+func (p *Linker) linkMediators() {
+	asked := map[string]bool{}
+	for _, f := range p.out.prog.Funcs {
+		for _, n := range f.Nodes {
+			if n != nil && n.MediatorRequest() != "" {
+				asked[n.MediatorRequest()] = true
+			}
+		}
+	}
+	if len(asked) == 0 {
+		return
+	}
+	for _, t := range p.ConcreteTypes().ByMethod["Handle"] {
+		sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(nil, "Handle")
+		if sel == nil || ssax.IsTestDouble(t) {
+			continue
+		}
+		params := sel.Obj().(*types.Func).Signature().Params()
+		if params.Len() != 2 || !lower.IsContext(params.At(0).Type()) {
+			continue
+		}
+		request := types.TypeString(params.At(1).Type(), nil)
+		fn := p.lowerer.SSA.MethodValue(sel)
+		if !asked[request] || fn == nil || len(fn.Blocks) == 0 {
+			continue
+		}
+		p.lowerer.Enqueue(fn)
+		if s := ssax.FuncSymbol(fn); !slices.Contains(p.out.mediated[request], s) {
+			p.out.mediated[request] = append(p.out.mediated[request], s)
+		}
+	}
+	p.lowerer.Drain()
+}

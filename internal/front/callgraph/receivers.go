@@ -1,0 +1,89 @@
+package callgraph
+
+import (
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// linkReceivers finds the methods that a call through a field or global of
+// interface type may run. It skips locations that may hold a value from unseen
+// code, such as a dependency injection container.
+func (p *Linker) linkReceivers() {
+	memo := map[receiver][]string{}
+	for _, f := range p.out.prog.Funcs {
+		for _, n := range f.Nodes {
+			if n == nil || n.Iface == "" {
+				continue
+			}
+			method, key := n.Iface+"."+n.Method, receiverOf(n)
+			all := slices.Concat(p.out.impls[method], p.out.omitted[method])
+			if len(all) < 2 || key.location == "" {
+				continue
+			}
+			if _, done := memo[key]; !done {
+				memo[key] = p.methodsAt(key.location, p.lowerer.Ifaces[method].Method)
+			}
+			p.out.receiverMethods[n] = slices.DeleteFunc(all, func(fn string) bool { return !slices.Contains(memo[key], fn) })
+		}
+	}
+}
+
+// methodsAt returns the implementations of m by the types that a location may
+// hold, or nil if these are not all known.
+func (p *Linker) methodsAt(location string, m *types.Func) []string {
+	search := p.flow.search(allEdges).location(location)
+	if search.open {
+		return nil
+	}
+	var symbols []string
+	for _, t := range search.types {
+		sel := p.lowerer.SSA.MethodSets.MethodSet(t).Lookup(m.Pkg(), m.Name())
+		if sel == nil {
+			continue
+		}
+		fn := p.lowerer.SSA.MethodValue(sel)
+		// An adapter type says nothing about the function behind it.
+		if fn == nil || ssax.IsUninstantiated(fn) || holdsFunc(t) {
+			return nil
+		}
+		symbols = append(symbols, ssax.FuncSymbol(fn))
+	}
+	return symbols
+}
+
+// A receiver identifies the calls of one method through one field or global.
+type receiver struct{ location, method string }
+
+// receiverOf returns the receiver of the interface call n, or the zero value if
+// it is not a field or global.
+func receiverOf(n *ir.Node) receiver {
+	if len(n.Args) == 0 || n.Args[0] == nil || n.Args[0].Kind != ir.ValueField && n.Args[0].Kind != ir.ValueGlobal {
+		return receiver{}
+	}
+	return receiver{n.Args[0].LocationKey(""), n.Method}
+}
+
+// narrowByReceiver restricts the callees of n to the types that its receiver may
+// hold. It returns all if those are unknown.
+func (p *Graph) narrowByReceiver(n *ir.Node, all []string) []string {
+	known := p.receiverMethods[n]
+	if len(known) == 0 {
+		return all
+	}
+	if !slices.ContainsFunc(known, func(s string) bool { return !slices.Contains(all, s) }) {
+		return slices.Clip(known)
+	}
+	var out []string
+	for _, s := range all {
+		if slices.Contains(known, s) {
+			out = append(out, s)
+		}
+	}
+	if len(out) == 0 { // the receiver holds only implementations without effects
+		return known
+	}
+	return out
+}

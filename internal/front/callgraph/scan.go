@@ -1,0 +1,158 @@
+package callgraph
+
+import (
+	"go/types"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// Scan collects the inputs of call resolution from fn: conversions to interfaces,
+// and function and interface values that are stored, captured or passed.
+func (p *Linker) Scan(fn *ssa.Function) {
+	var buf [8]*ssa.Value
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			// The cases remove the operands that do not escape.
+			operands := instr.Operands(buf[:0])
+			switch i := instr.(type) {
+			case *ssa.UnOp:
+				operands = nil
+			case *ssa.MakeInterface:
+				if p.convertedTypes.Set(i.X.Type(), true) == nil {
+					p.concrete = candidates{}
+				}
+				p.scanAdapter(i.X)
+			case *ssa.Store:
+				operands = operands[1:]
+				if isCallable(i.Val.Type()) {
+					p.flow.assign(ssax.LocationKey(i.Addr), i.Val)
+				}
+			case *ssa.MapUpdate:
+				p.scanInsertion(i.Map, i.Value)
+			case *ssa.Send:
+				p.scanInsertion(i.Chan, i.X)
+			case *ssa.MakeClosure:
+				p.scanClosure(i)
+			case ssa.CallInstruction:
+				operands = operands[1:]
+				p.scanCall(i.Common())
+			}
+			for _, v := range operands {
+				p.scanEscape(*v)
+			}
+		}
+	}
+}
+
+// scanEscape records that v is used as a value, if it is a function or the
+// address of a location.
+func (p *Linker) scanEscape(v ssa.Value) {
+	switch v := v.(type) {
+	case *ssa.Function:
+		p.flow.addressTaken[v] = true
+	case *ssa.FieldAddr, *ssa.Global:
+		if isCallable(typeutil.Dereference(v.Type())) {
+			p.flow.escaped[ssax.LocationKey(v)] = true
+		}
+	}
+}
+
+// scanAdapter records a function converted to an adapter type such as HandlerFunc
+// as the receiver of that type's methods. A library's adapter has no body, so it is
+// recorded by package and method name.
+func (p *Linker) scanAdapter(v ssa.Value) {
+	if _, ok := v.Type().Underlying().(*types.Signature); !ok {
+		return
+	}
+	set := p.lowerer.SSA.MethodSets.MethodSet(v.Type())
+	for i := range set.Len() {
+		fn := p.lowerer.SSA.MethodValue(set.At(i))
+		if fn == nil {
+			continue
+		}
+		key := ir.ParamKey(ssax.FuncSymbol(fn), 0)
+		if pkg := set.At(i).Obj().Pkg(); len(fn.Blocks) == 0 && pkg != nil {
+			if key = AdapterKey(pkg.Path(), fn.Name()); pkg.Path() == "net/http" {
+				continue
+			}
+		}
+		p.flow.merge(key, v)
+	}
+}
+
+// AdapterKey returns the location key of the functions converted to a library's
+// adapter type.
+func AdapterKey(pkg, method string) string { return "adapted " + pkg + "." + method }
+
+// holdsFunc reports whether t is a function type or a slice or map of functions.
+func holdsFunc(t types.Type) bool {
+	if isContainer(t) {
+		t = ssax.ElementType(t)
+	}
+	_, ok := t.Underlying().(*types.Signature)
+	return ok
+}
+
+// isCallable reports whether the values of type t decide the callees of some
+// call. Ubiquitous standard interfaces such as error are not followed.
+func isCallable(t types.Type) bool {
+	if iface, ok := t.Underlying().(*types.Interface); ok {
+		return iface.NumMethods() > 0 && (!ssax.IsStdInterface(t) || ssax.IsHTTPHandler(t))
+	}
+	return holdsFunc(t)
+}
+
+// scanInsertion records a function added to a map or channel that a field or
+// global holds.
+func (p *Linker) scanInsertion(container, v ssa.Value) {
+	if load, ok := container.(*ssa.UnOp); ok && holdsFunc(v.Type()) {
+		p.flow.merge(ssax.LocationKey(load.X), v)
+	}
+}
+
+// scanClosure records the values that a closure captures.
+func (p *Linker) scanClosure(i *ssa.MakeClosure) {
+	fn, record := i.Fn.(*ssa.Function), p.flow.merge
+	if isEndpoint(fn) && isMiddleware(fn.Parent()) {
+		record = p.flow.assign // the wrapper runs together with each endpoint that it wraps
+	}
+	for at, v := range i.Bindings {
+		if isCallable(typeutil.Dereference(v.Type())) {
+			record(ir.FreeKey(ssax.FuncSymbol(fn), at), v)
+		}
+	}
+}
+
+// scanCall records the arguments of c. Those of an interface call are bound to
+// parameters once the call is resolved.
+func (p *Linker) scanCall(c *ssa.CallCommon) {
+	fn := c.StaticCallee()
+	if mayRegisterRoute(c) {
+		p.routes = append(p.routes, c)
+	}
+	for i, a := range c.Args {
+		switch {
+		case c.IsInvoke() && holdsFunc(a.Type()):
+			key := p.lowerer.RecordInterfaceCall(c.Value.Type(), c.Method) + "." + c.Method.Name()
+			p.ifaceArgs[key] = append(p.ifaceArgs[key], funcArgument{i + 1, a})
+		case fn == nil || !isCallable(a.Type()):
+		case isContainer(a.Type()):
+			p.flow.merge(ir.ParamKey(ssax.FuncSymbol(fn), i), a)
+		default:
+			p.flow.assign(ir.ParamKey(ssax.FuncSymbol(fn), i), a)
+		}
+	}
+}
+
+// isContainer reports whether t is a slice or map, such as a list of options.
+func isContainer(t types.Type) bool {
+	switch t.Underlying().(type) {
+	case *types.Slice, *types.Map:
+		return true
+	}
+	return false
+}

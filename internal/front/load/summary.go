@@ -1,0 +1,58 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+)
+
+// A summary is the cached form of a dependency whose bodies are not needed. It
+// is source text, so a cached and an uncached run type-check the same syntax.
+type summary struct {
+	Files [][]byte // the declarations in each of the package's sources
+}
+
+// parseDependency parses the declarations of n, and its bodies if Config.Bodies
+// asks for them.
+func (l *loader) parseDependency(n *node) {
+	key := l.summaryKey(n)
+	if s := cache.Get[summary](l.cfg.Cache, key); s != nil {
+		for i, src := range s.Files {
+			n.addFile(n.sources[i], src, 0)
+		}
+		return
+	}
+	var s summary
+	ask := l.mayHaveBodies(n)
+	l.readSources(n, func(name string, src []byte) {
+		decls := declarations(src)
+		s.Files = append(s.Files, decls)
+		if !ask {
+			src = decls
+		}
+		n.addFile(name, src, 0)
+	})
+	if ask && !n.importsC() {
+		n.bodies = l.cfg.Bodies(n.meta.PkgPath, sortedImports(n), n.syntax())
+	}
+	failed := len(n.errors) > 0 || slices.ContainsFunc(n.files, func(f *file) bool { return len(f.errors) > 0 })
+	// The key differs if a file was edited while it was read.
+	if !n.bodies && !failed && key == l.summaryKey(n) {
+		cache.Put(l.cfg.Cache, key, &s)
+	}
+}
+
+func (l *loader) summaryKey(n *node) string {
+	if l.cfg.Cache == nil {
+		return ""
+	}
+	var key strings.Builder
+	fmt.Fprintln(&key, l.env.GOVERSION, n.meta.PkgPath, len(n.sources))
+	if l.mayHaveBodies(n) {
+		fmt.Fprintf(&key, "bodies %q\n", l.cfg.BodiesKey)
+	}
+	l.hashSources(&key, n)
+	return key.String()
+}

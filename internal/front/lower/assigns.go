@@ -1,0 +1,208 @@
+package lower
+
+import (
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// constLineage returns the lineage of c. It retains the value of integers, booleans
+// and short non-empty strings.
+func constLineage(c *ssa.Const) *ir.Lineage {
+	out := &ir.Lineage{Sources: ir.FromConst}
+	if c.Value == nil {
+		return out
+	}
+	switch c.Value.Kind() {
+	case constant.String:
+		if s := constant.StringVal(c.Value); s != "" && len(s) <= limit.ConstLength.Max() {
+			out.Consts = []string{s}
+		}
+	case constant.Int, constant.Bool:
+		out.Consts = []string{c.Value.ExactString()}
+	}
+	return out
+}
+
+// recordAssign records a field assignment and returns its 1-based index in
+// Func.Assigns.
+func (d *lineageBuilder) recordAssign(i ssa.Instruction, owner, field string, value ssa.Value) int {
+	if at, ok := d.assigns[i]; ok {
+		return at
+	}
+	pos := i.Pos()
+	if !pos.IsValid() {
+		pos = value.Pos()
+	}
+	x := ir.Assign{Owner: owner, Field: field[strings.LastIndexByte(field, '.')+1:], Value: sourceText(value), Type: ssax.TypeName(value.Type()), Initializes: d.initializesField(i), Conditional: isConditionalAssign(i), Block: i.Block().Index, Pos: d.syntax.position(pos)}
+	if c, ok := value.(*ssa.Const); ok {
+		if o := constLineage(c); len(o.Consts) > 0 {
+			x.Const = o.Consts[0]
+		}
+	}
+	d.out.Assigns = append(d.out.Assigns, x)
+	d.assigns[i] = len(d.out.Assigns)
+	return len(d.out.Assigns)
+}
+
+// isConditionalAssign reports whether i assigns a field only if it has a known
+// value, as in if x.Name == "" { x.Name = name }.
+func isConditionalAssign(i ssa.Instruction) bool {
+	s, ok := i.(*ssa.Store)
+	if !ok {
+		return false
+	}
+	f, ok := s.Addr.(*ssa.FieldAddr)
+	for from := i.Block().Idom(); ok && from != nil; from = from.Idom() {
+		branch, isIf := from.Instrs[len(from.Instrs)-1].(*ssa.If)
+		if isIf && comparesFieldToConst(branch.Cond, f) && len(from.Succs[0].Preds) == 1 && from.Succs[0].Dominates(i.Block()) {
+			return true
+		}
+	}
+	return false
+}
+
+// comparesFieldToConst reports whether cond tests field f, or its length, for
+// equality with a constant.
+func comparesFieldToConst(cond ssa.Value, f *ssa.FieldAddr) bool {
+	x, ok := cond.(*ssa.BinOp)
+	if !ok || x.Op != token.EQL {
+		return false
+	}
+	v := x.X
+	if c, ok := v.(*ssa.Call); ok && ssax.BuiltinName(&c.Call) == "len" {
+		v = c.Call.Args[0]
+	}
+	load, ok := v.(*ssa.UnOp)
+	if _, known := x.Y.(*ssa.Const); !ok || !known {
+		return false
+	}
+	of, ok := load.X.(*ssa.FieldAddr)
+	return ok && of.Field == f.Field && of.X == f.X
+}
+
+// initializesField reports whether i assigns to a struct or map that the function
+// created itself.
+func (d *lineageBuilder) initializesField(i ssa.Instruction) bool {
+	s, ok := i.(*ssa.Store)
+	if !ok {
+		return true
+	}
+	f, ok := s.Addr.(*ssa.FieldAddr)
+	if !ok {
+		return false
+	}
+	a, ok := f.X.(*ssa.Alloc)
+	return ok && len(defs.Assigned(a)) == 0 && !d.isReadTarget(a) && !isScannedBefore(a, s.Pos())
+}
+
+// isScannedBefore reports whether a field of the struct a is passed as a destination
+// before pos, as in row.Scan(&a.ID).
+func isScannedBefore(a *ssa.Alloc, pos token.Pos) bool {
+	return slices.ContainsFunc(*a.Referrers(), func(use ssa.Instruction) bool {
+		field, ok := use.(*ssa.FieldAddr)
+		return ok && field.Pos() < pos && slices.ContainsFunc(*field.Referrers(), func(use ssa.Instruction) bool {
+			_, boxed := use.(*ssa.MakeInterface)
+			return boxed
+		})
+	})
+}
+
+// isReadTarget reports whether a call reads or decodes data into v.
+func (d *lineageBuilder) isReadTarget(v ssa.Value) bool {
+	return slices.ContainsFunc(*v.Referrers(), func(r ssa.Instruction) bool {
+		switch r := r.(type) {
+		case *ssa.MakeInterface:
+			return d.isReadTarget(r)
+		case ssa.CallInstruction:
+			e := d.entries.of(r.Common())
+			return e != nil && (OutputSources(e).Has(ir.FromStored) || d.readsModel(r, e) != nil) || isDecodeCall(r.Common())
+		}
+		return false
+	})
+}
+
+// sourceText returns the source form of v if it is a variable or a field selection,
+// or "".
+func sourceText(v ssa.Value) string {
+	name := ""
+	for range limit.ExpressionSteps.Max() {
+		switch x := v.(type) {
+		case *ssa.Convert:
+			v = x.X
+		case *ssa.ChangeType:
+			v = x.X
+		case *ssa.MakeInterface:
+			v = x.X
+		case *ssa.UnOp:
+			if x.Op != token.MUL {
+				return ""
+			}
+			v = x.X
+		case *ssa.FieldAddr:
+			name = "." + ssax.FieldName(x.X.Type(), x.Field) + name
+			v = x.X
+		case *ssa.Field:
+			name = "." + ssax.FieldName(x.X.Type(), x.Field) + name
+			v = x.X
+		case *ssa.Parameter:
+			return x.Name() + name
+		case *ssa.FreeVar:
+			return x.Name() + name
+		case *ssa.Alloc:
+			if !token.IsIdentifier(x.Comment) || x.Comment == "complit" || x.Comment == "varargs" || x.Comment == "slicelit" || x.Comment == "new" {
+				return ""
+			}
+			return x.Comment + name
+		default:
+			return ""
+		}
+	}
+	return ""
+}
+
+// globalLineage returns the lineage of g. A global that is initialized to a
+// constant is treated as that constant.
+func (d *lineageBuilder) globalLineage(g *ssa.Global) *ir.Lineage {
+	if vs := d.inits[g]; len(vs) == 1 {
+		if c, ok := vs[0].(*ssa.Const); ok && len(constLineage(c).Consts) > 0 {
+			return constLineage(c)
+		}
+	}
+	return &ir.Lineage{Sources: ir.FromUnknown}
+}
+
+// overwritingStore returns the assignment whose value a load of a scalar field yields,
+// or nil. It searches the block of the load back to the first other use of the struct.
+func overwritingStore(load *ssa.UnOp) *ssa.Store {
+	field, ok := load.X.(*ssa.FieldAddr)
+	if _, scalar := load.Type().Underlying().(*types.Basic); !ok || !scalar {
+		return nil
+	}
+	instrs := load.Block().Instrs
+	for _, instr := range slices.Backward(instrs[:slices.Index(instrs, ssa.Instruction(load))]) {
+		if _, selects := instr.(*ssa.FieldAddr); selects {
+			continue
+		}
+		for _, operand := range instr.Operands(nil) {
+			other, _ := (*operand).(*ssa.FieldAddr)
+			sameField := other != nil && other.X == field.X && other.Field == field.Field
+			if store, ok := instr.(*ssa.Store); ok && sameField && store.Addr == other {
+				return store
+			}
+			if _, reads := instr.(*ssa.UnOp); !reads && (sameField || *operand == field.X) {
+				return nil
+			}
+		}
+	}
+	return nil
+}

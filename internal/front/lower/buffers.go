@@ -1,0 +1,75 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// bufferedValues returns the values that i appends to a slice in a field or global,
+// as in b.items = append(b.items, x).
+func bufferedValues(i *ssa.Store) ([]ssa.Value, bool) {
+	c, ok := i.Val.(*ssa.Call)
+	if !ok || ssax.LocationKey(i.Addr) == "" || ssax.BuiltinName(&c.Call) != "append" || len(c.Call.Args) != 2 {
+		return nil, false
+	}
+	if f, ok := i.Addr.(*ssa.FieldAddr); ok && allocOf(f.X) != nil {
+		return nil, false // a local struct
+	}
+	vs, known := ssax.VariadicArgs(c.Call.Args[1])
+	return vs, known && len(vs) > 0
+}
+
+func (b *funcBuilder) bufferNode(i *ssa.Store) *ir.Node {
+	vs, _ := bufferedValues(i)
+	key := ssax.LocationKey(i.Addr)
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: shortKey(key), Args: []*ir.Value{{Kind: ir.ValueGlobal, Name: key}}, ArgLineage: b.deps.lineages(vs)}
+	if f, ok := i.Addr.(*ssa.FieldAddr); ok && b.isNonReceiverParam(f.X) {
+		n.Edit().BufferOwner = b.deps.lineage(f.X).Flatten()
+	}
+	return n
+}
+
+// isNonReceiverParam reports whether v is a parameter other than the receiver.
+func (ix *funcIndex) isNonReceiverParam(v ssa.Value) bool {
+	p, ok := v.(*ssa.Parameter)
+	return ok && (ix.fn.Signature.Recv() == nil || p != ix.fn.Params[0])
+}
+
+// shortKey returns the unqualified field or variable name of a location key.
+func shortKey(key string) string { return key[strings.LastIndexAny(key, "./")+1:] }
+
+// recordBufferRead records a load of a slice in a field or global whose elements
+// are used.
+func (b *funcBuilder) recordBufferRead(instr ssa.Instruction) {
+	u, ok := instr.(*ssa.UnOp)
+	if !ok || u.Op != token.MUL {
+		return
+	}
+	if _, list := u.Type().Underlying().(*types.Slice); !list {
+		return
+	}
+	key := ssax.LocationKey(u.X)
+	if key == "" || slices.Contains(b.out.BuffersRead, key) || !slices.ContainsFunc(*u.Referrers(), usesElements) {
+		return
+	}
+	b.out.BuffersRead = append(b.out.BuffersRead, key)
+}
+
+// usesElements reports whether i does more with a slice than append to it, measure
+// it or reslice it.
+func usesElements(i ssa.Instruction) bool {
+	switch i := i.(type) {
+	case *ssa.Call:
+		return !slices.Contains([]string{"append", "len", "cap"}, ssax.BuiltinName(&i.Call))
+	case *ssa.Slice, *ssa.DebugRef:
+		return false
+	}
+	return true
+}

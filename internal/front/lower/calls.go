@@ -1,0 +1,188 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// call lowers a call, go or defer instruction.
+func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
+	c := i.Common()
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.calleeText(i.Pos(), c)}
+	b.setCallee(n, c)
+	if c.IsInvoke() {
+		n.Recv = true
+		n.Args = append(n.Args, b.values.of(c.Value))
+	}
+	for _, a := range c.Args {
+		n.Args = append(n.Args, b.values.of(a))
+	}
+	n.Origins = b.originsOf(ssax.OperandsOf(c)...)
+	n.DirectOrigins = b.directOriginsOf(ssax.OperandsOf(c))
+	n.ArgLineage = b.deps.lineages(ssax.OperandsOf(c))
+	if n.MediatorRequest() != "" {
+		alignMediatorArgs(n)
+	}
+	results := c.Signature().Results()
+	for v := range results.Variables() {
+		n.ErrResult = n.ErrResult || ssax.IsError(v.Type())
+		n.BoolResult = n.BoolResult || ssax.IsBool(v.Type())
+		n.DataResult = n.DataResult || !isOutcomeType(v.Type())
+		_, channel := v.Type().Underlying().(*types.Chan)
+		n.ReturnsChan = n.ReturnsChan || channel
+	}
+	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i), ignoresResults(i)
+	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
+	n.Response = response(c)
+	n.Passes = b.passedParts(c.Args...)
+	n.Edit().HTTPMethod, n.PubSubPush = b.requestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
+	n.Edit().Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
+	n.Intercept = b.values.intercept(c)
+	n.Periodic = ssax.IsPeriodic(i.Block())
+	if n.Entry = b.entries.of(c); n.Entry != nil {
+		n.Edit().Settings = b.settings(n.Entry, i)
+		n.SpecializeEntry()
+	}
+	n.KeyAccess = b.keys.keyAccess(n, c)
+	if n.Entry != nil {
+		b.setEffects(n, c)
+		if v := i.Value(); v != nil && n.DataResult && n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Writes }) {
+			n.ErrIgnored = n.ErrIgnored || len(*v.Referrers()) == 0 && n.Entry.Handle.Arg == catalog.ReceiverArg // the result holds the error
+		}
+		n.Edit().Topics = b.topics(n.Entry, c)
+		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
+	} else {
+		b.recordTextArgs(n, c)
+		n.Edit().ArgTypes = argTypes(n, c)
+		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
+	}
+	b.setClientCall(n, i)
+	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
+		asFuncCall(n)
+	}
+	return n
+}
+
+// asFuncCall turns the call h.ServeHTTP(w, r) into h(w, r), which is what
+// http.HandlerFunc does.
+func asFuncCall(n *ir.Node) {
+	n.Dynamic, n.Args = n.Args[0], n.Args[1:]
+	n.Iface, n.Method, n.Recv = "", "", false
+	if len(n.ArgLineage) > 0 {
+		n.ArgLineage = n.ArgLineage[1:]
+	}
+}
+
+// setCallee records the callee in n, as far as it is known without a call graph.
+func (b *funcBuilder) setCallee(n *ir.Node, c *ssa.CallCommon) {
+	if c.IsInvoke() {
+		n.Iface, n.Method = b.p.RecordInterfaceCall(c.Value.Type(), c.Method), c.Method.Name()
+		return
+	}
+	if fn := c.StaticCallee(); fn != nil {
+		b.p.Enqueue(fn)
+		n.Static = b.symbols.Get(fn, ssax.FuncSymbol)
+		n.WaitsOnTimer = n.Static == "time.Sleep"
+		n.Recv = fn.Signature.Recv() != nil
+		n.Edit().MediatorRequest = mediatorRequestType(fn)
+		if m, ok := c.Value.(*ssa.MakeClosure); ok {
+			n.Dynamic = b.values.of(m)
+		}
+		return
+	}
+	n.Dynamic = b.values.of(c.Value)
+	if ssax.BuiltinName(c) == "" {
+		b.p.observer.CallValue(c.Value, n.Dynamic)
+	}
+}
+
+// ignoresError reports whether the error result of i is unused.
+func ignoresError(i ssa.CallInstruction) bool {
+	v, ok := i.(*ssa.Call)
+	if !ok {
+		return true // go and defer
+	}
+	if ssax.IsError(v.Type()) {
+		return v.Referrers() == nil || len(*v.Referrers()) == 0
+	}
+	for _, r := range *v.Referrers() {
+		if e, ok := r.(*ssa.Extract); ok && ssax.IsError(e.Type()) {
+			return len(*e.Referrers()) == 0
+		}
+	}
+	return true
+}
+
+// ignoresResults reports whether i is a go or defer, or has several results and
+// uses at most the error.
+func ignoresResults(i ssa.CallInstruction) bool {
+	v, ok := i.(*ssa.Call)
+	if !ok {
+		return true
+	}
+	if ssax.HasErrorField(v.Type()) && ssax.NamedOf(v.Type()) != nil && !hasBody(v) && !v.Call.IsInvoke() { // db.Create(x).Error
+		return !slices.ContainsFunc(*v.Referrers(), func(use ssa.Instruction) bool {
+			field, ok := use.(*ssa.FieldAddr)
+			return !ok || !ssax.IsError(typeutil.Dereference(field.Type()))
+		})
+	}
+	t, ok := v.Type().(*types.Tuple)
+	if !ok || t.Len() < 2 {
+		return false
+	}
+	for _, r := range *v.Referrers() {
+		if e, ok := r.(*ssa.Extract); !ok || !ssax.IsError(e.Type()) && len(*e.Referrers()) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// argAt returns the argument at a catalog index, which does not count the receiver,
+// or nil.
+func argAt(c *ssa.CallCommon, i int) ssa.Value {
+	if _, args := ssax.ReceiverAndArgs(c); i >= 0 && i < len(args) {
+		return args[i]
+	}
+	return nil
+}
+
+// argTypes computes Node.ArgTypes.
+func argTypes(n *ir.Node, c *ssa.CallCommon) []string {
+	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) == 0 || ssax.BuiltinName(c) != "" || c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
+		return nil
+	}
+	var out []string
+	first := len(n.Args) - len(c.Args)
+	for i, a := range c.Args {
+		if m, ok := a.(*ssa.MakeInterface); ok && !ssax.IsError(m.Type()) {
+			if out == nil {
+				out = make([]string, len(n.Args))
+			}
+			out[first+i] = concreteName(m.X.Type())
+		}
+	}
+	return out
+}
+
+// concreteName returns the name under which the dynamic type t is compared.
+func concreteName(t types.Type) string {
+	if ptr, ok := types.Unalias(t).(*types.Pointer); ok {
+		return "*" + concreteName(ptr.Elem())
+	}
+	return types.TypeString(types.Unalias(t), nil)
+}
+
+// hasOneName reports whether t is a concrete type whose name is the same however it is
+// written. That of []byte is not, since it is also []uint8.
+func hasOneName(t types.Type) bool {
+	named, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named)
+	return ok && named.TypeArgs() == nil && !types.IsInterface(t)
+}

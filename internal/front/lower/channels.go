@@ -1,0 +1,95 @@
+package lower
+
+import (
+	"go/types"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+func (b *funcBuilder) sendNode(i *ssa.Send) *ir.Node {
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: b.syntax.sendText(i.Pos()), Origins: b.originsOf(i.X)}
+	if !isSignalChan(i.Chan) {
+		n.Args = []*ir.Value{b.values.of(i.Chan), b.values.of(i.X)}
+		n.ArgLineage = b.deps.lineages([]ssa.Value{i.Chan, i.X})
+		n.Edit().Sent = n.Args[1:]
+	}
+	return n
+}
+
+// selectNode lowers a select statement to one node that covers all of its cases.
+func (b *funcBuilder) selectNode(i *ssa.Select) *ir.Node {
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Text: "select"}
+	received := 0
+	for _, s := range i.States {
+		if s.Dir == types.SendOnly {
+			n.Pos, n.Text = b.syntax.position(s.Pos), b.syntax.sendText(s.Pos)
+			if !isSignalChan(s.Chan) {
+				n.Args = append(n.Args, b.values.of(s.Chan))
+				n.ArgLineage = append(n.ArgLineage, b.deps.lineages([]ssa.Value{s.Send})...)
+				n.Edit().Sent = append(n.Sent(), b.values.of(s.Send))
+			}
+			continue
+		}
+		c := b.values.of(s.Chan)
+		n.Edit().Received = append(n.Received(), c)
+		b.markReceive(n, s.Chan.Type())
+		if isResultUsed(i, received+2) { // after the index and ok
+			n.Edit().Consumed = append(n.Consumed(), c)
+		}
+		received++
+	}
+	return n
+}
+
+func (b *funcBuilder) receiveNode(i *ssa.UnOp) *ir.Node {
+	n := &ir.Node{Pos: b.syntax.position(i.Pos()), Args: []*ir.Value{b.values.of(i.X)}}
+	b.markReceive(n, i.X.Type())
+	if isResultUsed(i, 0) {
+		n.Edit().Consumed = n.Args
+	}
+	return n
+}
+
+// isSignalChan reports whether ch is a channel of struct{} or bool, which wakes its
+// receiver but carries no data.
+func isSignalChan(ch ssa.Value) bool {
+	c, ok := ch.Type().Underlying().(*types.Chan)
+	if !ok {
+		return false
+	}
+	s, empty := c.Elem().Underlying().(*types.Struct)
+	return empty && s.NumFields() == 0 || ssax.IsBool(c.Elem())
+}
+
+// isResultUsed reports whether v is used or, if v is a tuple, its element at index.
+func isResultUsed(v ssa.Value, index int) bool {
+	if v.Referrers() == nil {
+		return false
+	}
+	_, tuple := v.Type().(*types.Tuple)
+	for _, r := range *v.Referrers() {
+		if e, ok := r.(*ssa.Extract); !tuple || ok && e.Index == index && e.Referrers() != nil && len(*e.Referrers()) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// markReceive records in n whether the channel type t yields messages or timer
+// ticks.
+func (b *funcBuilder) markReceive(n *ir.Node, t types.Type) {
+	if b.types.isMessageChan(t) {
+		n.Delivery = true
+		elem := t.Underlying().(*types.Chan).Elem()
+		n.Edit().Broker, _ = b.types.deliveryOf(elem)
+		if b.types.envelopeOf(elem) != nil {
+			n.Edit().Envelope = types.TypeString(ssax.NamedOf(elem).Origin(), nil)
+		}
+	}
+	if c, ok := t.Underlying().(*types.Chan); ok && ssax.IsTime(c.Elem()) {
+		n.WaitsOnTimer = true
+	}
+}

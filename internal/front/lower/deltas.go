@@ -1,0 +1,147 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// pendingDelta is a delta whose operands are traced after the function has been
+// lowered.
+type pendingDelta struct {
+	base          ssa.Value
+	others, parts []ssa.Value
+}
+
+// delta records the sum v as a delta and returns a reference to it. It returns nil
+// if no operand can be a value that was read from a store.
+func (d *lineageBuilder) delta(v ssa.Value, pos token.Pos, parts ...ssa.Value) *ir.Lineage {
+	if _, ok := d.deltas[v]; !ok {
+		delta, pending := ir.Delta{}, pendingDelta{parts: parts}
+		for _, p := range parts {
+			_, constant := p.(*ssa.Const)
+			_, phi := p.(*ssa.Phi)
+			switch name, base := ssax.LoadedField(p); {
+			case constant, isResetBefore(p), phi && len(d.loops[p.(*ssa.Phi).Block()]) > 0 && ssax.IsIncrement(v):
+			case base != nil && pending.base == nil:
+				delta.Field, pending.base = name, base
+			default:
+				pending.others = append(pending.others, p)
+			}
+		}
+		if _, list := v.Type().Underlying().(*types.Slice); list {
+			pending.others = nil // most appends only collect the rows of a query
+		}
+		if pending.base == nil && pending.others == nil {
+			return nil
+		}
+		delta.Pos = d.syntax.position(pos)
+		d.deltas[v] = len(d.out.Deltas)
+		d.out.Deltas, d.pendingDeltas = append(d.out.Deltas, delta), append(d.pendingDeltas, pending)
+	}
+	return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefDelta, Index: d.deltas[v]}}}
+}
+
+// resolveDeltas computes the lineage of the operands of all deltas.
+func (d *lineageBuilder) resolveDeltas() {
+	for i := 0; i < len(d.pendingDeltas); i++ { // tracing one delta may add others
+		p := d.pendingDeltas[i]
+		base := d.lineage(p.base) // also renews the budget
+		others, all := d.union(p.others).Flatten(), d.union(p.parts).Flatten()
+		delta := &d.out.Deltas[i]
+		delta.Base, delta.Others, delta.All = base, others, all
+	}
+}
+
+// isResetBefore reports whether the field that v loads is overwritten on every path
+// to the load, as in x.Fee = a; x.Fee += b.
+func isResetBefore(v ssa.Value) bool {
+	load, ok := v.(*ssa.UnOp)
+	if !ok {
+		return false
+	}
+	field, ok := load.X.(*ssa.FieldAddr)
+	if !ok || field.X.Referrers() == nil {
+		return false
+	}
+	for _, r := range *field.X.Referrers() {
+		same, ok := r.(*ssa.FieldAddr)
+		if !ok || same.Field != field.Field {
+			continue
+		}
+		for _, r := range *same.Referrers() {
+			store, ok := r.(*ssa.Store)
+			if !ok || store.Addr != same || store.Block() != load.Block() && !store.Block().Dominates(load.Block()) || store.Block() == load.Block() && store.Pos() >= load.Pos() {
+				continue
+			}
+			switch store.Val.(type) {
+			case *ssa.BinOp, *ssa.Call: // may itself be a delta
+			default:
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// arithmeticDelta recognizes x.Count + n and x.Count - n.
+func (d *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
+	basic, ok := v.Type().Underlying().(*types.Basic)
+	if !ok || basic.Info()&types.IsNumeric == 0 || v.Op != token.ADD && v.Op != token.SUB {
+		return nil
+	}
+	return d.delta(v, v.Pos(), v.X, v.Y)
+}
+
+// callDelta recognizes append(x.Items, item) and x.Balance.Add(amount) on a
+// library's number type.
+func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
+	c := v.Common()
+	if f, ok := c.Value.(*ssa.Builtin); ok {
+		if f.Name() == "append" && len(c.Args) == 2 && !appendsIfAbsent(v) {
+			return d.delta(v, v.Pos(), c.Args[0], c.Args[1])
+		}
+		return nil
+	}
+	fn := c.StaticCallee()
+	if fn == nil || len(fn.Blocks) > 0 || fn.Signature.Recv() == nil || len(c.Args) != 2 {
+		return nil
+	}
+	if name := fn.Name(); name != "Add" && name != "Sub" || ssax.TypeName(c.Args[0].Type()) == "Time" {
+		return nil
+	}
+	return d.delta(v, v.Pos(), c.Args[0], c.Args[1])
+}
+
+// appendsIfAbsent reports whether the append v is guarded by a membership test such
+// as slices.Contains, which makes it idempotent.
+func appendsIfAbsent(v *ssa.Call) bool {
+	list, base := ssax.LoadedField(v.Common().Args[0])
+	if base == nil {
+		return false
+	}
+	for b := v.Block(); b != nil && b.Idom() != nil; b = b.Idom() {
+		branch, ok := b.Idom().Instrs[len(b.Idom().Instrs)-1].(*ssa.If)
+		if !ok || len(b.Preds) != 1 {
+			continue
+		}
+		cond := branch.Cond
+		if not, ok := cond.(*ssa.UnOp); ok && not.Op == token.NOT {
+			cond = not.X
+		}
+		test, ok := cond.(*ssa.Call)
+		if !ok || len(test.Common().Args) == 0 {
+			continue
+		}
+		fn := test.Common().StaticCallee()
+		if name, _ := ssax.LoadedField(test.Common().Args[0]); name == list && fn != nil && heuristic.MembershipFunc.Matches(fn.Name()) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,128 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+)
+
+// This file reads the filters and updates that are written as maps, structs or BSON documents.
+
+// operators returns the sorted string constants of a MongoDB document: its
+// operators, such as $set, and field names. assigned holds those below $set.
+func (q *queryReader) operators(doc defs.Value) (out, assigned []string) {
+	operator, outermost := "", 0 // the current top-level operator and its depth
+	type part struct {
+		v        defs.Value
+		operator string
+	}
+	seen := map[part]bool{}
+	var visit func(v defs.Value, isKey bool, depth int)
+	visit = func(v defs.Value, isKey bool, depth int) {
+		v.SSA = ssax.Unbox(v.SSA)
+		if _, literal := v.SSA.(*ssa.Const); literal || isKey {
+			if s := q.knownText(v); s != "" && len(s) <= limit.NameLength.Max() {
+				out = append(out, s)
+				if strings.HasPrefix(s, "$") && (operator == "" || depth <= outermost) {
+					operator, outermost = s, depth
+				} else if operator == "$set" {
+					assigned = append(assigned, s)
+				}
+			}
+		} else if q.isDocument(v.SSA, depth) && !seen[part{v, operator}] {
+			seen[part{v, operator}] = true
+			for _, m := range q.members(v) {
+				if m.Key.SSA != nil {
+					visit(m.Key, true, depth)
+				}
+				visit(m.Value, m.Field == "Key", depth+1)
+			}
+		}
+	}
+	visit(doc, false, 0)
+	slices.Sort(out)
+	slices.Sort(assigned)
+	return slices.Compact(out), slices.Compact(assigned)
+}
+
+// isDocument reports whether v, at the given depth of a query, may be part of the
+// query's structure rather than data.
+func (q *queryReader) isDocument(v ssa.Value, depth int) bool {
+	switch v.Type().Underlying().(type) {
+	case *types.Basic:
+		return false
+	case *types.Map, *types.Interface:
+		return depth <= 1 || !types.IsInterface(v.Type())
+	}
+	if load, ok := v.(*ssa.UnOp); ok {
+		v = load.X
+	}
+	_, literal := sliceLiteral(v)
+	return literal || allocOf(v) != nil || strings.HasPrefix(ssax.QualifiedName(v.Type()), "go.mongodb.org/") && ssax.TypeName(v.Type()) != "ObjectID"
+}
+
+// members returns the members of v, a part of a query. Those of a value from a field
+// or global count only if it has a single definition.
+func (q *queryReader) members(v defs.Value) []defs.Member {
+	r := q.tracer.Contents(v)
+	q.needsCaller = q.needsCaller || r.Unbound
+	return slices.DeleteFunc(r.Members, func(m defs.Member) bool { return m.Value.Shared && (r.Incomplete || len(r.Defs) > 1) })
+}
+
+// mapEntries returns the entries of v if it may be a map.
+func (q *queryReader) mapEntries(v defs.Value) []defs.Member {
+	switch ssax.Unbox(v.SSA).Type().Underlying().(type) {
+	case *types.Map, *types.Interface:
+		return slices.DeleteFunc(q.members(v), func(m defs.Member) bool { return m.Key.SSA == nil })
+	}
+	return nil
+}
+
+// keysOf returns the names in a structured condition such as bson.M{"_id": id}.
+func (q *queryReader) keysOf(v defs.Value) []string {
+	out, _ := q.operators(v)
+	if o := q.lineage(v); o != nil {
+		for _, f := range o.Fields {
+			out = append(out, f.Name)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// fixedKeys returns the fields that a structured condition compares with a constant or
+// with a list of values. Such a field holds a state rather than the key of the row.
+func (q *queryReader) fixedKeys(v defs.Value) (fields []string) {
+	if v.SSA = ssax.Unbox(v.SSA); !q.isDocument(v.SSA, 0) {
+		return nil
+	}
+	var members []defs.Member
+	for _, m := range q.members(v) {
+		if m.Field == "" && m.Key.SSA == nil {
+			members = append(members, q.members(m.Value)...)
+		} else {
+			members = append(members, m)
+		}
+	}
+	var key defs.Value
+	for _, m := range members {
+		if m.Field == "Key" { // an element of bson.D, whose value follows
+			key = m.Value
+			continue
+		}
+		if m.Field != "Value" {
+			key = m.Key
+		}
+		_, isConst := ssax.Unbox(m.Value.SSA).(*ssa.Const)
+		if names, _ := q.operators(m.Value); key.SSA != nil && (isConst || slices.Contains(names, "$in")) {
+			fields = append(fields, q.knownText(key))
+		}
+	}
+	return fields
+}

@@ -1,0 +1,318 @@
+package lower
+
+import (
+	"go/constant"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file models the code that ent generates at its API. The calls on a builder
+// determine its statement:
+//
+//	client.Order.UpdateOneID(id).Where(order.VersionLT(v)).SetStatus(s).Exec(ctx)
+
+// entLibrary marks the entries of the methods that execute an ent builder.
+const entLibrary = "ent-builders"
+
+// entMethod returns the catalog entry for a method that ent generates, or nil if
+// the method does not access the database.
+func (r *entryResolver) entMethod(m *types.Func) *catalog.Entry {
+	recv, params := m.Signature().Recv(), m.Signature().Params()
+	if recv == nil {
+		return nil
+	}
+	entity, role := generated.EntType(recv.Type())
+	switch name := m.Name(); {
+	case role < generated.EntClient:
+		return nil
+	case role == generated.EntTx && (name == "Commit" || name == "Rollback"):
+		return r.driverMethod("entgo.io/ent/dialect/sql.Tx", name)
+	case name == "Tx" || name == "BeginTx":
+		return r.driverMethod("entgo.io/ent/dialect/sql.Driver", name)
+	case name == "ExecContext" || name == "QueryContext":
+		return r.driverMethod("entgo.io/ent/dialect/sql.ExecQuerier", name)
+	case params.Len() == 0 || !IsContext(params.At(0).Type()), entity == "" && role != generated.EntQuery && name != "Mutate":
+		return nil
+	}
+	e := catalog.NewEntry(catalog.Symbol{Package: m.Pkg().Path(), Type: ssax.TypeName(recv.Type()), Name: m.Name()})
+	e.Kind, e.Library, e.Handle.Arg, e.Result = catalog.Write, entLibrary, catalog.ReceiverArg, catalog.NoArg
+	if entVerbs[role] == sqltext.VerbSelect && m.Name() != "Mutate" {
+		e.Kind = catalog.Read
+	}
+	return &e
+}
+
+var entVerbs = map[generated.EntRole]sqltext.Verb{
+	generated.EntClient: sqltext.VerbSelect,
+	generated.EntQuery:  sqltext.VerbSelect,
+	generated.EntCreate: sqltext.VerbInsert,
+	generated.EntUpsert: sqltext.VerbInsert,
+	generated.EntUpdate: sqltext.VerbUpdate,
+	generated.EntDelete: sqltext.VerbDelete,
+}
+
+func entRole(v ssa.Value) generated.EntRole {
+	_, role := generated.EntType(v.Type())
+	return role
+}
+
+// entParent returns the ent handle whose connection the handle v shares, or nil. For
+// tx.Order.Create() that is tx.Order, and for tx.Order it is tx.
+func entParent(v ssa.Value) ssa.Value {
+	var parent ssa.Value
+	t := v.Type()
+	switch v := v.(type) {
+	case *ssa.FieldAddr:
+		parent, t = v.X, typeutil.Dereference(t)
+	case *ssa.Call:
+		parent, _ = ssax.ReceiverAndArgs(&v.Call)
+	}
+	if parent == nil || entRole(parent) < generated.EntClient {
+		return nil
+	}
+	if _, role := generated.EntType(t); role < generated.EntClient {
+		return nil
+	}
+	return parent
+}
+
+// entTable returns the table of an entity, which the package of its predicates declares.
+func entTable(client *types.Package, entity string) string {
+	for _, pkg := range client.Imports() {
+		if table, ok := pkg.Scope().Lookup("Table").(*types.Const); ok && strings.EqualFold(pkg.Name(), entity) && isString(types.Default(table.Type())) {
+			return strings.ToLower(constant.StringVal(table.Val()))
+		}
+	}
+	return snakeCase(entity) + "s"
+}
+
+func snakeCase(name string) string {
+	if snake := strings.Join(heuristic.Words(name), "_"); catalog.SameName(snake, name) {
+		return snake
+	}
+	return strings.ToLower(name) // Words drops digits
+}
+
+// entEffect returns the effect of executing a builder. The statement is partial if
+// not all of its clauses are visible in the function.
+func (q *queryReader) entEffect(e ir.Effect, c *ssa.CallCommon) ir.Effect {
+	recv, args := ssax.ReceiverAndArgs(c)
+	if recv == nil { // a method value
+		return e
+	}
+	if embedded, ok := recv.(*ssa.FieldAddr); ok && entParent(embedded) != nil {
+		recv = embedded.X
+	}
+	entity, role := generated.EntType(recv.Type())
+	if entity == "" {
+		return e
+	}
+	table := entTable(ssax.NamedOf(recv.Type()).Obj().Pkg(), entity)
+	s := &sqltext.Statement{Verb: entVerbs[role], Table: table, Tables: []string{table}, Writes: e.Kind == catalog.Write}
+	if role == generated.EntUpsert {
+		s.Conflict = sqltext.ConflictUpdate
+	}
+	r := entReader{q: q, entity: entity, s: s, seen: map[ssa.Value]bool{}}
+	if role == generated.EntClient {
+		s.Compared = append(s.Compared, r.column("ID", "=", args[1:]))
+	} else if r.builder(recv); s.Partial && s.Writes {
+		s.Set, s.ConflictSet = nil, nil // a missing clause may guard them
+	}
+	e.Hints, e.Data = []string{entity}, ir.Operands{Params: r.params}
+	applyStatement(&e, s, "")
+	return e
+}
+
+// An entReader collects the clauses of one builder. Its methods that return a bool
+// report whether they understood all that they read.
+type entReader struct {
+	q      *queryReader
+	entity string
+	s      *sqltext.Statement
+	params []*ir.Lineage
+	seen   map[ssa.Value]bool
+}
+
+// builder reads the definition and the uses of v. A builder's methods modify and
+// return their receiver, so all connected values are aliases.
+func (r *entReader) builder(v ssa.Value) {
+	if r.seen[v] {
+		return
+	}
+	r.seen[v] = true
+	if !r.definition(v) {
+		r.s.Partial = true
+		return
+	}
+	for _, use := range *v.Referrers() {
+		switch use := use.(type) {
+		case *ssa.FieldAddr:
+		case *ssa.Phi:
+			r.builder(use)
+		case *ssa.Call:
+			if types.Identical(use.Type(), v.Type()) {
+				r.builder(use)
+			} else if recv, _ := ssax.ReceiverAndArgs(&use.Call); recv != v || ssax.CalleeName(&use.Call) == "Mutation" {
+				r.s.Partial = true
+			}
+		default:
+			r.s.Partial = true
+		}
+	}
+}
+
+func (r *entReader) definition(v ssa.Value) bool {
+	switch v := v.(type) {
+	case *ssa.Phi:
+		for _, edge := range v.Edges {
+			r.builder(edge)
+		}
+		return true
+	case *ssa.Call:
+		recv, args := ssax.ReceiverAndArgs(&v.Call)
+		if recv == nil {
+			return false
+		}
+		name := ssax.CalleeName(&v.Call)
+		switch entity, role := generated.EntType(recv.Type()); {
+		case entity != r.entity: // a helper, or the traversal of an edge
+			return false
+		case role >= generated.EntQuery:
+			r.builder(recv)
+			if entRole(v) == generated.EntUpsert {
+				return r.conflictClause(name, args)
+			}
+			return r.clause(name, args)
+		case role == generated.EntEntity:
+			args = []ssa.Value{recv}
+		case strings.HasSuffix(name, "Bulk"):
+			return false
+		}
+		if len(args) > 0 {
+			r.s.Compared = append(r.s.Compared, r.column("ID", "=", args))
+		}
+		return true
+	}
+	return false
+}
+
+func (r *entReader) clause(method string, args []ssa.Value) bool {
+	switch method {
+	case "Where":
+		return r.predicates(args)
+	case "ForUpdate", "ForShare":
+		r.s.Lock = sqltext.LockUpdate
+		if method == "ForShare" {
+			r.s.Lock = sqltext.LockShare
+		}
+		r.s.SkipLocked = len(args) == 1 && slices.Contains(r.q.deps.lineage(args[0]).Constants(), "SKIP LOCKED")
+	}
+	return r.s.Verb == sqltext.VerbSelect || r.assignment(&r.s.Set, method, args)
+}
+
+// assignment adds the column that a setter assigns to list.
+func (r *entReader) assignment(list *[]sqltext.Column, method string, args []ssa.Value) bool {
+	for _, prefix := range []string{"SetNillable", "SetOrClear", "Set", "Clear", "Add", "Append", "Remove"} {
+		if field, ok := strings.CutPrefix(method, prefix); ok {
+			c := r.column(field, "", args)
+			if len(args) > 0 && !strings.HasPrefix(prefix, "Set") {
+				c.From = sqltext.FromDelta
+			}
+			*list = append(*list, c)
+			return true
+		}
+	}
+	return false
+}
+
+// conflictClause reads a method of an upsert builder or an option of OnConflict.
+func (r *entReader) conflictClause(name string, args []ssa.Value) bool {
+	list, listed := []ssa.Value(nil), false
+	if len(args) == 1 {
+		list, listed = ssax.VariadicArgs(args[0])
+	}
+	switch name {
+	case "OnConflict":
+		return listed && !slices.ContainsFunc(list, func(option ssa.Value) bool {
+			c, ok := option.(*ssa.Call)
+			return !ok || !r.conflictClause(ssax.CalleeName(&c.Call), c.Call.Args)
+		})
+	case "OnConflictColumns", "ConflictColumns":
+		for _, column := range list {
+			r.s.ConflictColumns = append(r.s.ConflictColumns, columnName(column))
+		}
+		return listed
+	case "DoNothing", "Ignore", "ResolveWithIgnore":
+		r.s.Conflict = sqltext.ConflictNothing
+		return true
+	}
+	field, copies := strings.CutPrefix(name, "Update")
+	all := strings.HasSuffix(name, "NewValues")
+	if len(args) > 0 || !copies && !all {
+		return r.assignment(&r.s.ConflictSet, name, args)
+	}
+	for _, c := range r.s.Set {
+		if c.Name == snakeCase(field) || all && c.Name != "id" && !slices.Contains(r.s.ConflictColumns, c.Name) {
+			r.s.ConflictSet = append(r.s.ConflictSet, c)
+		}
+	}
+	return true
+}
+
+// entOperators lists the suffixes of generated predicates. The first match applies.
+var entOperators = []struct{ suffix, op string }{
+	{"NEQ", "<>"}, {"EQ", "="}, {"LTE", "<="}, {"GTE", ">="}, {"LT", "<"}, {"GT", ">"},
+	{"NotIn", "not in"}, {"In", "in"}, {"IsNil", "is"}, {"NotNil", "is not"}, {"", "="},
+}
+
+// predicates reads the variadic argument of Where, And or Or.
+func (r *entReader) predicates(args []ssa.Value) bool {
+	if len(args) != 1 {
+		return false
+	}
+	list, ok := ssax.VariadicArgs(args[0])
+	return ok && !slices.ContainsFunc(list, func(p ssa.Value) bool { return !r.predicate(p) })
+}
+
+func (r *entReader) predicate(v ssa.Value) bool {
+	call, ok := v.(*ssa.Call)
+	if !ok {
+		return false
+	}
+	// The generated predicates of an entity are in a package of its name.
+	fn := call.Call.StaticCallee()
+	if fn == nil || fn.Name() == "Not" || !strings.EqualFold(PathBase(ssax.PackageOf(fn)), r.entity) {
+		return false
+	}
+	if fn.Name() == "And" || fn.Name() == "Or" {
+		return r.predicates(call.Call.Args)
+	}
+	for _, o := range entOperators {
+		if field, ok := strings.CutSuffix(fn.Name(), o.suffix); ok {
+			r.s.Compared = append(r.s.Compared, r.column(field, o.op, call.Call.Args))
+			break
+		}
+	}
+	return true
+}
+
+// column returns the column of a field with the first of args, or NULL, as its operand.
+func (r *entReader) column(field, op string, args []ssa.Value) sqltext.Column {
+	c := sqltext.Column{Name: snakeCase(field), Op: op, From: sqltext.FromNull}
+	if len(args) > 0 {
+		r.params = append(r.params, r.q.deps.lineage(args[0]))
+		c.From, c.Param = sqltext.FromParam, len(r.params)
+	}
+	return c
+}

@@ -1,0 +1,238 @@
+package lower
+
+import (
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// entityOf describes the struct passed to an ORM. It returns nil if its keys cannot be
+// derived from the type.
+func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
+	x := argAt(c, e.Entity)
+	tag := structTagKey(e.Library)
+	if e.Entity < 0 || x == nil {
+		return nil
+	}
+	if tag == "" {
+		return q.entityFromKeyMethod(e.Library, x)
+	}
+	t := entityType(x)
+	generatesID := tag == "bson" && e.Op == catalog.Insert // unless the document has one
+	if generatesID && omitsID(ssax.Unbox(x)) {
+		return &ir.Entity{Document: true}
+	}
+	if t == nil {
+		return nil
+	}
+	r := entityReader{tag: tag, out: &ir.Entity{}, named: map[string][]string{}}
+	r.read(t)
+	if r.primary == nil && tag == "gorm" && r.hasID {
+		r.primary = []string{"ID"}
+	}
+	if r.primary != nil {
+		r.out.Keys, r.out.Primary = append(r.out.Keys, r.primary), r.primary
+	}
+	r.out.Document = tag == "bson"
+	for _, name := range r.order {
+		r.out.Keys = append(r.out.Keys, r.named[name])
+	}
+	if len(r.out.Keys) == 0 && !(generatesID && q.isPlainStruct(ssax.Unbox(x).Type())) {
+		return nil
+	}
+	return r.out
+}
+
+// omitsID reports whether doc is a local map whose keys are constants other than _id.
+func omitsID(doc ssa.Value) bool {
+	m, ok := doc.(*ssa.MakeMap)
+	return ok && !slices.ContainsFunc(*m.Referrers(), func(use ssa.Instruction) bool {
+		switch use := use.(type) {
+		case *ssa.MapUpdate:
+			key, ok := use.Key.(*ssa.Const)
+			return !ok || key.Value == nil || key.Value.ExactString() == `"_id"`
+		case *ssa.MakeInterface:
+			return len(*use.Referrers()) > 1
+		}
+		return true
+	})
+}
+
+// isPlainStruct reports whether t is a struct of the analyzed code, or holds such structs,
+// whose tags determine its document.
+func (q *queryReader) isPlainStruct(t types.Type) bool {
+	return q.types.isRecord(t) && q.fn.Prog.MethodSets.MethodSet(t).Lookup(nil, "MarshalBSON") == nil
+}
+
+// structTagKey returns the struct tag key that a library reads, or "".
+func structTagKey(library string) string {
+	switch library {
+	case "gorm", "gorm-gen":
+		return "gorm"
+	case "mongo-driver":
+		return "bson"
+	case "bun":
+		return "bun"
+	case "xorm":
+		return "xorm"
+	}
+	return ""
+}
+
+// entityType returns the struct type behind any pointers, slices and interface
+// conversion, or nil.
+func entityType(v ssa.Value) *types.Struct {
+	s, _ := ssax.ElementType(ssax.Unbox(v).Type()).Underlying().(*types.Struct)
+	return s
+}
+
+type entityReader struct {
+	tag     string
+	out     *ir.Entity
+	primary []string
+	hasID   bool
+	named   map[string][]string
+	order   []string
+}
+
+func (r *entityReader) read(t *types.Struct) {
+	for i := range t.NumFields() {
+		f := t.Field(i)
+		tag := reflect.StructTag(t.Tag(i)).Get(r.tag)
+		if tag == "-" {
+			continue
+		}
+		if s, ok := f.Type().Underlying().(*types.Struct); ok && (f.Embedded() || strings.Contains(tag, "embedded") || strings.Contains(tag, "inline")) {
+			r.read(s)
+			continue
+		}
+		r.hasID = r.hasID || f.Name() == "ID"
+		r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: f.Name(), Field: f.Name()})
+		switch r.tag {
+		case "gorm":
+			r.parseGormTag(f.Name(), tag)
+		case "bson":
+			if name, _, _ := strings.Cut(tag, ","); name == "_id" {
+				r.primary = []string{f.Name()}
+			}
+		default:
+			r.parseWordTag(f.Name(), tag)
+		}
+	}
+}
+
+// parseGormTag handles primaryKey, unique, uniqueIndex[:name], index:name,unique
+// and column:name.
+func (r *entityReader) parseGormTag(field, tag string) {
+	for _, part := range strings.Split(tag, ";") {
+		key, value, _ := strings.Cut(strings.TrimSpace(part), ":")
+		name, options, _ := strings.Cut(value, ",")
+		switch k := strings.ToLower(key); {
+		case k == "primarykey" || k == "primary_key":
+			r.primary = append(r.primary, field)
+		case k == "unique":
+			r.out.Keys = append(r.out.Keys, []string{field})
+		case k == "uniqueindex" || k == "unique_index" || k == "index" && strings.Contains(strings.ToLower(options), "unique"):
+			r.addUnique(name, field)
+		case k == "column":
+			r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: value, Field: field})
+		}
+	}
+}
+
+// parseWordTag handles tags such as bun's "id,pk,unique" and xorm's "pk autoincr
+// unique(name)".
+func (r *entityReader) parseWordTag(field, tag string) {
+	for _, w := range strings.FieldsFunc(tag, func(c rune) bool { return c == ',' || c == ' ' }) {
+		switch w := strings.ToLower(w); {
+		case w == "pk":
+			r.primary = append(r.primary, field)
+		case w == "unique":
+			r.out.Keys = append(r.out.Keys, []string{field})
+		case strings.HasPrefix(w, "unique:") || strings.HasPrefix(w, "unique("):
+			r.addUnique(strings.Trim(w[len("unique"):], ":()"), field)
+		}
+	}
+}
+
+// addUnique adds field to the named unique index, or to an index of its own if name
+// is empty.
+func (r *entityReader) addUnique(name, field string) {
+	if name == "" {
+		r.out.Keys = append(r.out.Keys, []string{field})
+		return
+	}
+	if !slices.Contains(r.order, name) {
+		r.order = append(r.order, name)
+	}
+	r.named[name] = append(r.named[name], field)
+}
+
+// keyMethod returns the method by which items of a library compute their key, and
+// the key fields of its result.
+func keyMethod(library string) (method string, key []string) {
+	if library == "ddb" {
+		return "DDBKeys", []string{"PK", "SK"}
+	}
+	return "", nil
+}
+
+// entityFromKeyMethod derives the key of x from its key method. It returns nil if
+// the concrete type is unknown.
+func (q *queryReader) entityFromKeyMethod(library string, x ssa.Value) *ir.Entity {
+	method, key := keyMethod(library)
+	m, ok := x.(*ssa.MakeInterface)
+	if !ok || method == "" {
+		return nil
+	}
+	sel := q.fn.Prog.MethodSets.MethodSet(m.X.Type()).Lookup(nil, method)
+	if sel == nil {
+		return nil
+	}
+	f, ok := sel.Obj().(*types.Func)
+	if !ok {
+		return nil
+	}
+	fields := keyFields(q.fn.Prog.FuncValue(f), key)
+	if len(fields) == 0 {
+		return nil
+	}
+	return &ir.Entity{Keys: [][]string{fields}, Primary: fields, Document: true, Put: true}
+}
+
+// keyFields returns the receiver fields from which fn computes the key.
+func keyFields(fn *ssa.Function, key []string) []string {
+	if fn == nil || len(fn.Params) == 0 {
+		return nil
+	}
+	var fields []string
+	collect := func(v ssa.Value) defs.Edges {
+		name, owner := ssax.LoadedField(v)
+		if defs.Find(owner, defs.Assignments, func(v ssa.Value) bool { return v == fn.Params[0] }) == nil {
+			return defs.AllEdges &^ defs.Writers
+		}
+		fields = append(fields, name)
+		return 0
+	}
+	for _, block := range fn.Blocks {
+		for _, i := range block.Instrs {
+			s, ok := i.(*ssa.Store)
+			if !ok {
+				continue
+			}
+			if a, ok := s.Addr.(*ssa.FieldAddr); ok && slices.Contains(key, ssax.FieldName(a.X.Type(), a.Field)) {
+				defs.Slice(collect, s.Val)
+			}
+		}
+	}
+	slices.Sort(fields)
+	return slices.Compact(fields)
+}

@@ -1,0 +1,170 @@
+package lower
+
+import (
+	"cmp"
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// An entryResolver finds the catalog entry that describes a call.
+type entryResolver struct {
+	cat *catalog.Catalog
+	// clientMethods caches the entries of interface methods that mirror a client method.
+	clientMethods map[*types.Func]*catalog.Entry
+	// clients caches the producers of each package.
+	clients map[*types.Package][]*catalog.Client
+	// static caches the entries of static callees.
+	static map[staticCallee]*catalog.Entry
+}
+
+// A staticCallee is a function with the type through which it is selected, if any.
+type staticCallee struct {
+	fn   *types.Func
+	recv *types.Named
+}
+
+func newEntryResolver(cat *catalog.Catalog) *entryResolver {
+	return &entryResolver{
+		cat:           cat,
+		clientMethods: map[*types.Func]*catalog.Entry{},
+		clients:       map[*types.Package][]*catalog.Client{},
+		static:        map[staticCallee]*catalog.Entry{},
+	}
+}
+
+// of returns the catalog entry of the callee, or nil. A user-defined interface
+// that mirrors a driver, such as DBTX, resolves to that driver.
+func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
+	if c.IsInvoke() {
+		if e := r.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
+			return e
+		}
+		if driver := ssax.DriverByResult(c.Signature()); driver != "" {
+			if e := r.driverMethod(driver, c.Method.Name()); e != nil || driver != "database/sql.DB" {
+				return e
+			}
+			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name()) // sqlx returns the types of database/sql
+		}
+		if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
+			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
+		}
+		return r.clientMethod(c.Method)
+	}
+	fn := c.StaticCallee()
+	if fn == nil {
+		return r.funcTypeEntry(c.Value.Type())
+	}
+	if obj := unitFunc(fn); obj != nil {
+		return r.unitEntry(obj)
+	}
+	return r.ofFunc(fn, c)
+}
+
+// scansIntoDest reports whether sig is that of sqlx's GetContext and SelectContext,
+// which mention no type of a driver.
+func scansIntoDest(sig *types.Signature) bool {
+	p := sig.Params()
+	return sig.Variadic() && p.Len() == 4 && IsContext(p.At(0).Type()) && types.IsInterface(p.At(1).Type()) && isString(p.At(2).Type()) &&
+		sig.Results().Len() == 1 && ssax.IsError(sig.Results().At(0).Type())
+}
+
+func (r *entryResolver) has(c *ssa.Call) bool {
+	e := r.of(c.Common())
+	return e != nil
+}
+
+// funcTypeEntry returns the catalog entry for calling a value of the named function
+// type t, or nil.
+func (r *entryResolver) funcTypeEntry(t types.Type) *catalog.Entry {
+	n, ok := types.Unalias(t).(*types.Named)
+	if !ok || n.Obj().Pkg() == nil {
+		return nil
+	}
+	return r.lookup([]catalog.Symbol{{Package: n.Obj().Pkg().Path(), Type: n.Obj().Name(), Name: "call"}})
+}
+
+func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Entry {
+	obj, _ := fn.Object().(*types.Func)
+	if obj == nil && fn.Origin() != nil {
+		obj, _ = fn.Origin().Object().(*types.Func)
+	}
+	if obj == nil {
+		return nil
+	}
+	var static types.Type
+	if fn.Signature.Recv() != nil && len(c.Args) > 0 {
+		static = c.Args[0].Type()
+		if f, ok := c.Args[0].(*ssa.UnOp); ok { // promoted through an embedded pointer
+			if a, ok := f.X.(*ssa.FieldAddr); ok {
+				static = a.X.Type()
+			}
+		} else if a, ok := c.Args[0].(*ssa.FieldAddr); ok {
+			static = a.X.Type()
+		}
+	}
+	key := staticCallee{obj, ssax.NamedOf(static)}
+	e, ok := r.static[key]
+	if !ok {
+		e = cmp.Or(r.lookup(ssax.CatalogSymbols(obj, static)), r.entMethod(obj), modelMethod(obj))
+		r.static[key] = e
+	}
+	return e
+}
+
+func (r *entryResolver) lookup(syms []catalog.Symbol) *catalog.Entry {
+	for _, s := range syms {
+		if e, ok := r.cat.Function(s); ok {
+			return new(e)
+		}
+	}
+	return nil
+}
+
+// driverMethod returns the catalog entry for a method of the driver type with the
+// given qualified name, or nil.
+func (r *entryResolver) driverMethod(driver, method string) *catalog.Entry {
+	i := strings.LastIndexByte(driver, '.')
+	if e, ok := r.cat.Function(catalog.Symbol{Package: driver[:i], Type: driver[i+1:], Name: method}); ok {
+		return new(e)
+	}
+	return nil
+}
+
+// clientMethod returns the catalog entry of the SDK client method that the
+// interface method m mirrors, or nil. Such a method M takes an MInput from the
+// client's package. It must be recognized before the call graph exists so that its
+// arguments are lowered.
+func (r *entryResolver) clientMethod(m *types.Func) *catalog.Entry {
+	if e, ok := r.clientMethods[m]; ok {
+		return e
+	}
+	var out *catalog.Entry
+	for v := range m.Signature().Params().Variables() {
+		if n := ssax.NamedOf(v.Type()); n != nil && n.Obj().Pkg() != nil && n.Obj().Name() == m.Name()+"Input" {
+			out = r.clientIn(n.Obj().Pkg(), m)
+		}
+	}
+	r.clientMethods[m] = out
+	return out
+}
+
+// clientIn returns the entry of a method in pkg with the same name and parameters
+// as m, or nil.
+func (r *entryResolver) clientIn(pkg *types.Package, m *types.Func) *catalog.Entry {
+	for _, name := range pkg.Scope().Names() {
+		e, ok := r.cat.Function(catalog.Symbol{Package: pkg.Path(), Type: name, Name: m.Name()})
+		if !ok {
+			continue
+		}
+		obj, _, _ := types.LookupFieldOrMethod(types.NewPointer(pkg.Scope().Lookup(name).Type()), true, pkg, m.Name())
+		if f, ok := obj.(*types.Func); ok && types.Identical(f.Signature().Params(), m.Signature().Params()) {
+			return new(e)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,113 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// An envelope is a user-defined struct that carries messages through a channel,
+// such as a task for a worker pool. A value received from a channel of this type
+// counts as a delivered message. Because the type decides, the analysis does not
+// need to know where the channel is created or stored.
+type envelope struct {
+	broker  string
+	senders []string // symbols of the functions that send the type
+}
+
+// findEnvelopes finds the structs that are built from messages and sent on
+// channels. It iterates because one envelope may wrap another.
+func (p *Lowerer) findEnvelopes() {
+	var fns []*ssa.Function
+	for _, u := range p.Units {
+		if pkg := p.SSA.Package(u.Types); pkg != nil {
+			for _, fn := range p.DeclaredIn(pkg) {
+				fns = append(fns, WithClosures(fn)...)
+			}
+		}
+	}
+	for known := -1; known < len(p.types.envelopes); {
+		known = len(p.types.envelopes)
+		for _, fn := range fns {
+			p.findEnvelopesIn(fn)
+		}
+	}
+}
+
+// WithClosures returns fn and all function literals nested in it.
+func WithClosures(fn *ssa.Function) []*ssa.Function {
+	out := []*ssa.Function{fn}
+	for _, a := range fn.AnonFuncs {
+		out = append(out, WithClosures(a)...)
+	}
+	return out
+}
+
+func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			switch i := instr.(type) {
+			case *ssa.Send:
+				p.recordEnvelope(fn, i.X)
+			case *ssa.Select:
+				for _, s := range i.States {
+					if s.Dir == types.SendOnly {
+						p.recordEnvelope(fn, s.Send)
+					}
+				}
+			}
+		}
+	}
+}
+
+// recordEnvelope records the type of the sent value v if it is a user-defined
+// struct built from a message.
+func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
+	n, ok := types.Unalias(typeutil.Dereference(v.Type())).(*types.Named)
+	if !ok || n.Obj().Pkg() == nil || p.Catalog.HasPackage(n.Obj().Pkg().Path()) || p.types.Of(n) != "" {
+		return
+	}
+	if _, ok := n.Underlying().(*types.Struct); !ok {
+		return
+	}
+	known := p.types.envelopes[n.Origin()]
+	if known != nil && slices.Contains(known.senders, ssax.FuncSymbol(fn)) {
+		return
+	}
+	broker, found := p.messageIn(v)
+	if !found {
+		return
+	}
+	if known == nil {
+		known = &envelope{broker: broker}
+		p.types.envelopes[n.Origin()] = known
+	}
+	known.senders = append(known.senders, ssax.FuncSymbol(fn))
+	key := types.TypeString(n.Origin(), nil)
+	p.out.Feeders[key] = append(p.out.Feeders[key], ssax.FuncSymbol(fn))
+}
+
+// messageIn reports whether v is computed from a message in its function, and
+// returns the broker of that message.
+func (p *Lowerer) messageIn(v ssa.Value) (broker string, found bool) {
+	defs.Slice(func(v ssa.Value) defs.Edges {
+		if found {
+			return 0
+		}
+		broker, found = p.types.deliveryOf(v.Type())
+		if call, ok := v.(*ssa.Call); ok && !found {
+			if e := p.entries.of(&call.Call); e != nil {
+				broker, found = e.Broker, e.Kind == catalog.Receive
+				return 0
+			}
+		}
+		return defs.AllEdges
+	}, v)
+	return broker, found
+}

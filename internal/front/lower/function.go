@@ -1,0 +1,231 @@
+package lower
+
+import (
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A funcBuilder assembles the effect graph of one SSA function from the answers
+// of its components. Each component owns its caches and budgets, and depends only
+// on those listed before it.
+type funcBuilder struct {
+	*funcIndex
+	values   *valueBuilder
+	deps     *lineageBuilder
+	outcomes *outcomeBuilder
+	keys     *keyReader
+	queries  *queryReader
+	branches *branchBuilder
+
+	p   *Lowerer
+	out *ir.Func
+}
+
+// function lowers fn and enqueues the functions that it refers to.
+func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
+	ssax.TruncateAtFatal(fn)
+	ix := newFuncIndex(&p.programIndex, fn, p.out.Limits)
+	b := &funcBuilder{funcIndex: ix, p: p}
+	b.out = b.header()
+	b.values = newValueBuilder(ix, p.Enqueue)
+	b.deps = newLineageBuilder(ix, b.out)
+	b.outcomes = &outcomeBuilder{ix, b.values}
+	b.keys = &keyReader{ix, b.deps}
+	b.queries = &queryReader{ix, b.deps}
+	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys, nil, map[string][]*ir.Predicate{}}
+
+	for _, block := range fn.Blocks {
+		b.block(block)
+	}
+	b.joinReturns()
+	b.deps.recordOutflows()
+	b.recordRetryOptions()
+	b.deps.resolveDeltas()
+	b.recordStores()
+	return b.out
+}
+
+// recordStores records the transactions and clients that the function
+// stores outside its local variables.
+func (b *funcBuilder) recordStores() {
+	for _, block := range b.fn.Blocks {
+		for _, instr := range block.Instrs {
+			switch s := instr.(type) {
+			case *ssa.Store:
+				if c := b.types.Of(s.Val.Type()); (c == catalog.Tx || c == catalog.Either) && allocOf(s.Addr) == nil {
+					b.out.StoresTx = true
+				}
+				b.recordStore(s.Addr, s.Val)
+			case *ssa.MapUpdate:
+				if load, ok := s.Map.(*ssa.UnOp); ok {
+					b.recordStore(load.X, s.Value)
+				}
+			}
+		}
+	}
+}
+
+// header returns the function without its body.
+func (b *funcBuilder) header() *ir.Func {
+	fn := b.fn
+	out := &ir.Func{
+		Symbol: b.symbol, Name: ssax.DisplayName(fn), Package: ssax.PackageOf(fn),
+		Pos: b.syntax.position(fn.Pos()), ErrResult: -1, BoolResult: -1, Message: -1,
+		Method: fn.Signature.Recv() != nil, Synthetic: fn.Synthetic != "" && fn.Origin() == nil,
+	}
+	out.Uninstantiated = ssax.IsUninstantiated(fn)
+	if fn.Parent() != nil {
+		out.Parent = ssax.FuncSymbol(fn.Parent())
+	}
+	out.ORMHook = isGormHook(fn)
+	out.Annotations = b.p.Annotations.byFunc[fn.Pos()]
+	out.Test = strings.HasSuffix(out.Pos.File, "_test.go")
+	for i, v := range fn.Params {
+		out.Params = append(out.Params, b.param(v.Name(), v.Type()))
+		out.Params[i].Asserted = assertedType(v)
+		if broker, ok := b.types.holdsMessages(v.Type()); ok && !(out.Method && i == 0) && !fn.Signature.Variadic() {
+			out.Params[i].HoldsMessages, out.MessageBroker = true, broker
+		}
+		if b.types.Of(v.Type()) == catalog.Message && out.Message < 0 {
+			out.Message = i
+			out.MessageBroker = b.types.brokerOf(v.Type())
+		}
+	}
+	for _, v := range fn.FreeVars {
+		out.Free = append(out.Free, b.param(v.Name(), v.Type()))
+	}
+	for i := range fn.Signature.Results().Len() {
+		out.Results = append(out.Results, ssax.TypeName(fn.Signature.Results().At(i).Type()))
+		switch t := fn.Signature.Results().At(i).Type(); {
+		case ssax.IsError(t):
+			out.ErrResult = i
+		case ssax.IsBool(t):
+			out.BoolResult = i
+		default:
+			out.HasErrorField = out.HasErrorField || ssax.HasErrorField(t)
+		}
+	}
+	out.Nodes, out.Blocks = make([]*ir.Node, len(b.ids)), make([]ir.Block, 0, len(fn.Blocks))
+	return out
+}
+
+func (b *funcBuilder) param(name string, t types.Type) ir.Param {
+	return ir.Param{Name: name, Type: ssax.TypeName(t), Class: b.types.Of(t), Request: ssax.IsRequest(t), Interface: types.IsInterface(t), Record: b.types.isRecord(t)}
+}
+
+// assertedType computes Param.Asserted.
+func assertedType(param *ssa.Parameter) string {
+	for _, use := range *param.Referrers() {
+		if t, ok := use.(*ssa.TypeAssert); ok && !t.CommaOk && t.Block().Index == 0 && hasOneName(t.AssertedType) {
+			return concreteName(t.AssertedType)
+		}
+	}
+	return ""
+}
+
+func (b *funcBuilder) block(block *ssa.BasicBlock) {
+	out := ir.Block{Loops: b.loops[block]}
+	for _, s := range ssax.NormalSuccs(block) {
+		out.Succs = append(out.Succs, s.Index)
+	}
+	for _, p := range block.Preds {
+		out.Preds = append(out.Preds, p.Index)
+	}
+	for _, instr := range block.Instrs {
+		switch i := instr.(type) {
+		case *ssa.Phi:
+			if isOutcomeType(i.Type()) {
+				out.Phis = append(out.Phis, b.outcomes.phi(i))
+			}
+		case *ssa.If:
+			if len(out.Succs) == 2 {
+				out.If = b.branches.predicate(block, i.Cond)
+			}
+		}
+		out.Appends = out.Appends || addsElement(instr) && b.accumulates(instr)
+		b.recordBufferRead(instr)
+		b.recordClient(instr)
+		if kind := b.nodeKindOf(instr); kind >= 0 {
+			id := b.ids[instr]
+			n := b.node(instr, ir.NodeKind(kind))
+			n.ID, n.Kind, n.InLoop = id, ir.NodeKind(kind), len(b.loops[block]) > 0
+			n.Compact()
+			b.out.Nodes[id] = n
+			out.Nodes = append(out.Nodes, id)
+		}
+	}
+	b.out.Blocks = append(b.out.Blocks, out)
+}
+
+func (b *funcBuilder) node(instr ssa.Instruction, kind ir.NodeKind) *ir.Node {
+	switch i := instr.(type) {
+	case ssa.CallInstruction:
+		return b.call(i)
+	case *ssa.Store:
+		if kind == ir.NodeBuffer {
+			return b.bufferNode(i)
+		}
+		return &ir.Node{Key: b.outcomes.addressKey(i.Addr, ssax.IsBool(i.Val.Type())), Err: b.outcomes.source(i.Val)}
+	case *ssa.Send:
+		return b.sendNode(i)
+	case *ssa.Select:
+		return b.selectNode(i)
+	case *ssa.UnOp:
+		return b.receiveNode(i)
+	case *ssa.Return:
+		return b.returnNode(i)
+	case *ssa.Lookup:
+		return b.keys.mapNode(i.Pos(), ir.KeyGet, i.X, i.Index)
+	case *ssa.MapUpdate:
+		return b.keys.mapNode(i.Pos(), ir.KeySet, i.Map, i.Key)
+	}
+	return &ir.Node{}
+}
+
+func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
+	pos := i.Pos()
+	if syntax := b.fn.Syntax(); !pos.IsValid() && syntax != nil {
+		pos = syntax.End() - 1 // the function ends without a return
+	}
+	n := &ir.Node{Pos: b.syntax.position(pos)}
+	for r, v := range i.Results {
+		n.Results = append(n.Results, b.values.of(v))
+		switch r {
+		case b.out.ErrResult:
+			n.Err = b.outcomes.source(v)
+			n.Edit().FinalError = b.finalError(returnedValue(i.Block(), v))
+		case b.out.BoolResult:
+			n.Bool = b.outcomes.source(v)
+		}
+	}
+	return n
+}
+
+// joinReturns sets Func.Returns to the union of the operands of all return
+// statements.
+func (b *funcBuilder) joinReturns() {
+	var all [][]*ir.Value
+	for _, n := range b.out.Nodes {
+		if n != nil && n.Kind == ir.NodeReturn {
+			all = append(all, n.Results)
+		}
+	}
+	for r := range b.fn.Signature.Results().Len() {
+		choice := &ir.Value{Kind: ir.ValueChoice}
+		for _, results := range all {
+			if r < len(results) && results[r].Kind != ir.ValueNil && results[r].Kind != ir.ValueUnknown {
+				choice.Of = append(choice.Of, results[r])
+			}
+		}
+		if len(choice.Of) == 1 {
+			choice = choice.Of[0]
+		}
+		b.out.Returns = append(b.out.Returns, choice)
+	}
+}

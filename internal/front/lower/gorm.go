@@ -1,0 +1,100 @@
+package lower
+
+import (
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// This file reads the parts of a GORM query that catalog clauses cannot express.
+
+// nestedChains returns the chains whose conditions become part of links, as in
+// Scopes(pending) and Where(db.Where(a).Or(b)).
+func (q *queryReader) nestedChains(links []link) (chains [][]link) {
+	for _, l := range inCatalog(links[1:]) {
+		if !isGorm(l) || l.arg(0).SSA == nil {
+			continue
+		}
+		if group, ok := ssax.Unbox(l.arg(0).SSA).(*ssa.Call); ok && l.entry.Clause == "where" {
+			chains = append(chains, q.chainEndingIn(l.at.With(group)))
+		}
+		args, _ := ssax.VariadicArgs(l.arg(0).SSA)
+		for _, arg := range args {
+			if _, isFunc := arg.Type().Underlying().(*types.Signature); isFunc {
+				for _, def := range q.tracer.Trace(l.at.With(arg)).Defs {
+					chains = append(chains, q.returnedChains(def)...)
+				}
+			}
+		}
+	}
+	return chains
+}
+
+// returnedChains returns the chains that end in a result of the function or closure v.
+func (q *queryReader) returnedChains(v defs.Value) (chains [][]link) {
+	if closure, ok := v.SSA.(*ssa.MakeClosure); ok {
+		v.SSA = closure.Fn
+	}
+	fn, ok := v.SSA.(*ssa.Function)
+	if !ok {
+		return nil
+	}
+	for _, block := range fn.Blocks {
+		if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && len(ret.Results) == 1 {
+			for _, def := range q.tracer.Trace(v.With(ret.Results[0])).Defs {
+				chains = append(chains, q.chainEndingIn(def))
+			}
+		}
+	}
+	return chains
+}
+
+// chainEndingIn returns the chain whose last call is v, or nil if v is no call.
+func (q *queryReader) chainEndingIn(v defs.Value) []link {
+	call, ok := v.SSA.(*ssa.Call)
+	if !ok {
+		return nil
+	}
+	return q.chainFrom(link{call: &call.Call, entry: q.entries.of(&call.Call), at: v})
+}
+
+func isGorm(l link) bool { return structTagKey(l.entry.Library) == "gorm" }
+
+// selectColumns records in v the columns that Select and Omit choose for a write.
+func selectColumns(links []link, v *ir.Operands) {
+	for _, l := range inCatalog(links[1:]) {
+		_, args := ssax.ReceiverAndArgs(l.call)
+		switch name := l.entry.Symbol.Name; {
+		case !isGorm(l) || l.optional:
+		case name == "Select":
+			v.Only = append(v.Only, columnList(args)...)
+		case name == "Omit":
+			v.Except = append(v.Except, columnList(args)...)
+		}
+	}
+}
+
+// columnList returns the columns that strings and slice literals name, or nil if some are
+// not known.
+func columnList(args []ssa.Value) (names []string) {
+	for _, arg := range args {
+		list, ok := sliceLiteral(ssax.Unbox(arg))
+		if !ok {
+			list = []ssa.Value{arg}
+		}
+		for _, x := range list {
+			_, isConst := ssax.Unbox(x).(*ssa.Const)
+			name := columnName(ssax.Unbox(x))
+			if !isConst || name == "" || strings.ContainsAny(name, "*, ") {
+				return nil
+			}
+			names = append(names, name)
+		}
+	}
+	return names
+}

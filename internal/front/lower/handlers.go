@@ -1,0 +1,154 @@
+package lower
+
+import (
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// recordRegistration records the handlers that a call registers with a library: a
+// function, a collection of functions, an options struct or the methods of a struct.
+func (b *funcBuilder) recordRegistration(e *catalog.Entry, id int, v ssa.Value) {
+	if e.Kind != catalog.Handler || v == nil {
+		return
+	}
+	key := ir.RegisteredKey(b.out.Symbol, id)
+	v = stripConversions(v)
+	if load, ok := v.(*ssa.UnOp); ok && allocOf(load.X) != nil && defs.IsStruct(allocOf(load.X)) {
+		v = load.X
+	}
+	if _, ok := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); ok && e.Methods {
+		for sel := range b.fn.Prog.MethodSets.MethodSet(v.Type()).Methods() {
+			if fn := b.fn.Prog.FuncValue(sel.Obj().(*types.Func)); fn != nil && sel.Obj().Exported() && len(fn.Blocks) > 0 {
+				b.p.Enqueue(fn)
+				b.p.observer.Register(key, fn)
+			}
+		}
+		return
+	}
+	if a, ok := v.(*ssa.Alloc); ok && defs.IsStruct(a) {
+		b.p.observer.Register(key, handlerOptions(a)...)
+		return
+	}
+	b.p.observer.Register(key, v)
+}
+
+// handlerOptions returns the values stored in those fields of an options struct
+// that are named like handlers.
+func handlerOptions(a *ssa.Alloc) []ssa.Value {
+	var out []ssa.Value
+	for _, r := range *a.Referrers() {
+		f, ok := r.(*ssa.FieldAddr)
+		if !ok || !heuristic.HandlerOption.Matches(ssax.FieldName(a.Type(), f.Field)) {
+			continue
+		}
+		switch typeutil.Dereference(f.Type()).Underlying().(type) {
+		case *types.Signature, *types.Interface:
+			out = append(out, ssax.StoredValues(f)...)
+		}
+	}
+	return out
+}
+
+// finalError returns the kind of the [catalog.FinalError] that the expression v is
+// or wraps, or "".
+func (ix *funcIndex) finalError(v ssa.Value) catalog.Kind {
+	var obj types.Object
+	switch v := v.(type) {
+	case *ssa.ChangeInterface:
+		return ix.finalError(v.X)
+	case *ssa.UnOp:
+		if g, ok := v.X.(*ssa.Global); ok {
+			obj = g.Object()
+		}
+	case *ssa.Call:
+		if fn := v.Call.StaticCallee(); fn != nil {
+			obj = fn.Object()
+		}
+		for _, inner := range wrappedErrors(&v.Call) {
+			if kind := ix.finalError(inner); kind != "" {
+				return kind
+			}
+		}
+	}
+	if obj != nil && obj.Pkg() != nil {
+		for _, e := range ix.types.cat.FinalErrors(obj.Pkg().Path()) {
+			if e.Symbol.Name == obj.Name() {
+				return e.Kind
+			}
+		}
+	}
+	return ""
+}
+
+// wrappedErrors returns the operands that a call of errors.Join or fmt.Errorf may wrap.
+func wrappedErrors(c *ssa.CallCommon) (operands []ssa.Value) {
+	fn := c.StaticCallee()
+	if fn == nil {
+		return nil
+	}
+	switch ssax.PackageOf(fn) + "." + fn.Name() {
+	case "errors.Join":
+		operands, _ = ssax.VariadicArgs(c.Args[0])
+	case "fmt.Errorf":
+		if format, ok := c.Args[0].(*ssa.Const); ok && strings.Contains(format.Value.ExactString(), "%w") {
+			operands, _ = ssax.VariadicArgs(c.Args[1])
+		}
+	}
+	return operands
+}
+
+// isPushEnvelope reports whether v points to a struct with the Message and
+// Subscription fields of a Pub/Sub push request.
+func isPushEnvelope(v ssa.Value) bool {
+	v = ssax.Unbox(v)
+	ptr, ok := v.Type().Underlying().(*types.Pointer)
+	if !ok {
+		return false
+	}
+	s, ok := ptr.Elem().Underlying().(*types.Struct)
+	if !ok || s.NumFields() > 4 {
+		return false
+	}
+	message, subscription := false, false
+	for f := range s.Fields() {
+		message = message || f.Name() == "Message"
+		subscription = subscription || f.Name() == "Subscription" && isString(f.Type())
+	}
+	return message && subscription
+}
+
+// A mediator passes a request to the handler registered for its type:
+// mediatr.Send[*CreateProduct, *Created](ctx, command) runs the Handle method that
+// takes a *CreateProduct. Like other indirect calls, these are used only to follow
+// messages from handlers.
+
+// mediatorRequestType returns the request type if fn is the Send or Publish
+// function of a mediator library, or "".
+func mediatorRequestType(fn *ssa.Function) string {
+	origin := fn.Origin()
+	if origin == nil || origin.Pkg == nil || len(fn.TypeArgs()) == 0 || fn.Signature.Params().Len() != 2 {
+		return ""
+	}
+	if !heuristic.MediatorFunc.Matches(fn.Name()) || !heuristic.MediatorPackage.Matches(origin.Pkg.Pkg.Path()) {
+		return ""
+	}
+	return types.TypeString(fn.TypeArgs()[0], nil)
+}
+
+// alignMediatorArgs inserts a placeholder receiver so that the arguments line up
+// with the parameters of the handler method.
+func alignMediatorArgs(n *ir.Node) {
+	n.Args = append([]*ir.Value{{}}, n.Args...)
+	if n.ArgLineage != nil {
+		n.ArgLineage = append([]*ir.Lineage{nil}, n.ArgLineage...)
+	}
+}

@@ -1,0 +1,86 @@
+package lower
+
+import (
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// hints returns the names that may identify the table of a query: the argument types and
+// string constants along its query chain.
+func (q *queryReader) hints(links []link) []string {
+	var out []string
+	add := func(s string) {
+		if len(s) > 1 && len(s) <= limit.NameLength.Max() && !heuristic.QueryRequestType.Matches(s) && !q.limits.Exceeds(limit.TableHints, len(out)+1, q.symbol) { // one-letter names are types such as bson.M
+			out = append(out, s)
+		}
+	}
+	for i, l := range inCatalog(links) {
+		recv, args := ssax.ReceiverAndArgs(l.call)
+		local := i == 0 || l.at.In(q.fn)
+		for j, a := range args {
+			switch {
+			case l.entry.Clause == "set": // a column and its value do not name the table
+			case j == l.entry.Entity && isString(a.Type()):
+				name, _ := q.constant(l.at.With(a))
+				add(name)
+			case local || j == l.entry.Entity:
+				argHint(a, add)
+			}
+		}
+		if name, _ := ssax.LoadedField(recv); heuristic.OutboxTable.Matches(name) {
+			add(name)
+		}
+	}
+	return out
+}
+
+func argHint(a ssa.Value, add func(string)) {
+	for {
+		switch x := a.(type) {
+		case *ssa.MakeInterface:
+			a = x.X
+			continue
+		case *ssa.Const:
+			if v := ssax.ConstValue(x); v.Kind == ir.ValueConst && x.Type().String() == "string" {
+				add(v.Name)
+			}
+			return
+		case *ssa.UnOp:
+			if !IsContext(x.Type()) {
+				add(ssax.TypeName(x.Type()))
+			}
+			return
+		case *ssa.Slice: // variadic arguments
+			if al, ok := x.X.(*ssa.Alloc); ok && al.Comment == "varargs" {
+				return
+			}
+		}
+		break
+	}
+	if IsContext(a.Type()) {
+		return
+	}
+	add(ssax.TypeName(a.Type()))
+}
+
+// EntityName returns the first hint that is not a SQL fragment, or "".
+func EntityName(hints []string) string {
+	for _, h := range hints {
+		if !strings.ContainsAny(h, " ?=") {
+			return h
+		}
+	}
+	return ""
+}
+
+// TargetsOutbox reports whether the table of e is configured as an outbox or named
+// like one.
+func TargetsOutbox(e *ir.Effect) bool {
+	return e.Outbox || heuristic.OutboxTable.Matches(e.Table) || heuristic.OutboxTable.Find(e.Hints...).OK()
+}

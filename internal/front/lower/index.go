@@ -1,0 +1,177 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A funcIndex numbers the nodes and variables of one SSA function and lists the
+// values stored in their fields. All components of a funcBuilder share it.
+type funcIndex struct {
+	*programIndex
+	fn     *ssa.Function
+	symbol string
+	limits *limit.Log
+
+	tracer *defs.Tracer
+	// needsCaller is set when a part of a query turns out to be a parameter.
+	needsCaller bool
+
+	ids         map[ssa.Instruction]int // node IDs
+	phis        map[*ssa.Phi]int
+	cells       map[*ssa.Alloc]int
+	fieldStores map[*ssa.Alloc][]fieldStore
+	loops       map[*ssa.BasicBlock][]int // headers of the enclosing loops
+}
+
+type fieldStore struct {
+	name  string
+	value ssa.Value
+}
+
+func newFuncIndex(prog *programIndex, fn *ssa.Function, limits *limit.Log) *funcIndex {
+	ix := &funcIndex{
+		programIndex: prog,
+		fn:           fn,
+		symbol:       prog.symbols.Get(fn, ssax.FuncSymbol),
+		limits:       limits,
+		ids:          map[ssa.Instruction]int{},
+		phis:         map[*ssa.Phi]int{},
+		cells:        map[*ssa.Alloc]int{},
+		fieldStores:  map[*ssa.Alloc][]fieldStore{},
+		loops:        ssax.LoopHeaders(fn),
+	}
+	ix.tracer = prog.defs.NewTracer(func() { limits.Record(limit.DefinitionSteps, ix.symbol) })
+	for _, block := range ix.fn.Blocks {
+		for _, instr := range block.Instrs {
+			switch i := instr.(type) {
+			case *ssa.Store:
+				ix.indexStore(i)
+			case *ssa.Phi:
+				ix.phis[i] = len(ix.phis)
+			case *ssa.Alloc:
+				ix.cellIndex(i)
+			}
+			if ix.nodeKindOf(instr) >= 0 {
+				ix.ids[instr] = len(ix.ids)
+			}
+		}
+	}
+	return ix
+}
+
+func (ix *funcIndex) indexStore(i *ssa.Store) {
+	if a, ok := i.Addr.(*ssa.FieldAddr); ok {
+		if base := baseAlloc(a.X); base != nil {
+			ix.fieldStores[base] = append(ix.fieldStores[base], fieldStore{ssax.FieldName(a.X.Type(), a.Field), i.Val})
+		}
+	}
+}
+
+// baseAlloc returns the local variable that v is, or is an element of, or nil.
+func baseAlloc(v ssa.Value) *ssa.Alloc {
+	if i, ok := v.(*ssa.IndexAddr); ok {
+		v = i.X
+	}
+	return allocOf(v)
+}
+
+// allocOf returns v if it is a local variable, or nil.
+func allocOf(v ssa.Value) *ssa.Alloc {
+	a, _ := v.(*ssa.Alloc)
+	return a
+}
+
+func (ix *funcIndex) nodeKindOf(instr ssa.Instruction) int {
+	switch i := instr.(type) {
+	case *ssa.Call:
+		return int(ir.NodeCall)
+	case *ssa.Go:
+		return int(ir.NodeGo)
+	case *ssa.Defer:
+		return int(ir.NodeDefer)
+	case *ssa.RunDefers:
+		return int(ir.NodeRunDefers)
+	case *ssa.Send:
+		return int(ir.NodeSend)
+	case *ssa.Return:
+		return int(ir.NodeReturn)
+	case *ssa.Select:
+		return int(ir.NodeSend)
+	case *ssa.UnOp:
+		if i.Op == token.ARROW {
+			return int(ir.NodeReceive)
+		}
+	case *ssa.Store:
+		if isOutcomeType(i.Val.Type()) {
+			return int(ir.NodeStore)
+		}
+		if _, ok := bufferedValues(i); ok {
+			return int(ir.NodeBuffer)
+		}
+	case *ssa.Lookup:
+		if ix.types.sharedMap(i.X) != "" {
+			return int(ir.NodeMap)
+		}
+	case *ssa.MapUpdate:
+		if ix.types.sharedMap(i.Map) != "" {
+			return int(ir.NodeMap)
+		}
+	}
+	return -1
+}
+
+func isOutcomeType(t types.Type) bool { return ssax.IsError(t) || ssax.IsBool(t) }
+
+func (ix *funcIndex) nodeID(i ssa.Instruction) int { return ix.ids[i] }
+
+func (ix *funcIndex) cellIndex(a *ssa.Alloc) int {
+	if n, ok := ix.cells[a]; ok {
+		return n
+	}
+	n := len(ix.cells)
+	ix.cells[a] = n
+	return n
+}
+
+// declaredName returns the name of the enclosing declared function.
+func (ix *funcIndex) declaredName() string {
+	fn := ix.fn
+	for fn.Parent() != nil {
+		fn = fn.Parent()
+	}
+	return fn.Name()
+}
+
+// recvName returns the receiver type name of the enclosing declared method, or "".
+func (ix *funcIndex) recvName() string {
+	fn := ix.fn
+	for fn.Parent() != nil {
+		fn = fn.Parent()
+	}
+	if r := fn.Signature.Recv(); r != nil {
+		return ssax.TypeName(r.Type())
+	}
+	return ""
+}
+
+func (ix *funcIndex) paramIndex(v *ssa.Parameter) int { return slices.Index(ix.fn.Params, v) }
+
+func (ix *funcIndex) freeIndex(v *ssa.FreeVar) int { return slices.Index(ix.fn.FreeVars, v) }
+
+// spend takes one step from a budget for limit l and reports whether one was left.
+func (ix *funcIndex) spend(l limit.Limit, budget *int) bool {
+	if ix.limits.Exhausted(l, *budget, ix.symbol) {
+		return false
+	}
+	*budget--
+	return true
+}

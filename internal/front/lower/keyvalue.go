@@ -1,0 +1,135 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A keyReader describes accesses to maps, caches and other key-value stores.
+type keyReader struct {
+	*funcIndex
+	deps *lineageBuilder
+}
+
+// keyAccess returns the key-value access that c performs, or nil.
+func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
+	if n.Entry != nil {
+		op := KeyOpOf(n.Entry.Kind)
+		if op == 0 {
+			return nil
+		}
+		k := &ir.KeyAccess{Op: op, Store: n.Entry.Library, Memory: n.Entry.Broker == "memory"}
+		if x := argAt(c, n.Entry.Key); x != nil {
+			k.Key = r.deps.lineage(x)
+		}
+		k.TTL = r.expiry(c)
+		return k
+	}
+	if fn, ok := c.Value.(*ssa.Builtin); ok {
+		if store := r.deletedMap(fn, c); store != "" {
+			return &ir.KeyAccess{Op: ir.KeyDelete, Store: store, Memory: true, Key: r.deps.lineage(c.Args[1])}
+		}
+		return nil
+	}
+	return r.syncMap(c)
+}
+
+// KeyOpOf returns the key-value operation for a catalog kind, or 0.
+func KeyOpOf(k catalog.Kind) ir.KeyOp {
+	switch k {
+	case catalog.Dedupe:
+		return ir.KeySetIfAbsent
+	case catalog.Recall:
+		return ir.KeyGet
+	case catalog.Remember:
+		return ir.KeySet
+	case catalog.Forget:
+		return ir.KeyDelete
+	case catalog.Script:
+		return ir.KeyScript
+	}
+	return 0
+}
+
+func (r *keyReader) deletedMap(fn *ssa.Builtin, c *ssa.CallCommon) string {
+	if fn.Name() != "delete" || len(c.Args) != 2 {
+		return ""
+	}
+	return r.types.sharedMap(c.Args[0])
+}
+
+// syncMap returns the access that a sync.Map method performs, or nil. The type is
+// not in the catalog, because every dependency that uses sync would then be loaded
+// from source.
+func (r *keyReader) syncMap(c *ssa.CallCommon) *ir.KeyAccess {
+	fn := c.StaticCallee()
+	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) < 2 {
+		return nil
+	}
+	if !typeutil.IsPointerToTypeWithName(fn.Signature.Recv().Type(), "sync.Map") {
+		return nil
+	}
+	store := ssax.LocationKey(c.Args[0])
+	if store == "" {
+		return nil
+	}
+	k := &ir.KeyAccess{Store: store, Memory: true, Key: r.deps.lineage(c.Args[1])}
+	switch fn.Name() {
+	case "Load":
+		k.Op = ir.KeyGet
+	case "Store", "Swap":
+		k.Op = ir.KeySet
+	case "LoadOrStore", "CompareAndSwap":
+		k.Op = ir.KeySetIfAbsent
+	case "Delete", "LoadAndDelete":
+		k.Op = ir.KeyDelete
+	default:
+		return nil
+	}
+	return k
+}
+
+// sharedMap returns the location key of a map held in a global or in a field of an
+// analyzed type, or "".
+func (ti *typeInfo) sharedMap(v ssa.Value) string {
+	if _, ok := v.Type().Underlying().(*types.Map); !ok {
+		return ""
+	}
+	u, ok := v.(*ssa.UnOp)
+	if !ok || u.Op != token.MUL {
+		return ""
+	}
+	if a, ok := u.X.(*ssa.FieldAddr); ok && !ti.isAnalyzedType(a.X.Type()) {
+		return ""
+	}
+	return ssax.LocationKey(u.X)
+}
+
+// mapNode lowers a lookup in or update of a shared map.
+func (r *keyReader) mapNode(pos token.Pos, op ir.KeyOp, m, key ssa.Value) *ir.Node {
+	store := r.types.sharedMap(m)
+	return &ir.Node{
+		Pos: r.syntax.position(pos), Text: shortKey(store),
+		KeyAccess: &ir.KeyAccess{Op: op, Store: store, Memory: true, Key: r.deps.lineage(key)},
+	}
+}
+
+// expiry returns the lineage of the time to live passed to c, or nil.
+func (r *keyReader) expiry(c *ssa.CallCommon) *ir.Lineage {
+	for _, arg := range c.Args {
+		switch ssax.TypeName(arg.Type()) {
+		case "Duration":
+			return r.deps.lineage(arg)
+		case "SetArgs":
+			return r.deps.lineage(arg).Field("TTL")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,447 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// lineageBuilder computes the lineage of the values of one function. It treats
+// memory flow-insensitively and gives each query a budget.
+type lineageBuilder struct {
+	*funcIndex
+
+	memo    map[ssa.Value]*ir.Lineage
+	pending map[ssa.Value]bool
+	// cycles counts the cyclic dependences encountered. A result that involves one is
+	// not cached.
+	cycles, budget int
+
+	// out receives the closures, deltas and assignments that lineages refer to.
+	// The maps hold their indices.
+	out           *ir.Func
+	closures      map[*ssa.MakeClosure]int
+	deltas        map[ssa.Value]int
+	assigns       map[ssa.Instruction]int
+	pendingDeltas []pendingDelta
+
+	columns map[*ssa.Call][]string // cache of selectedColumns
+}
+
+func newLineageBuilder(ix *funcIndex, out *ir.Func) *lineageBuilder {
+	return &lineageBuilder{
+		funcIndex: ix,
+		memo:      map[ssa.Value]*ir.Lineage{},
+		pending:   map[ssa.Value]bool{},
+		out:       out,
+		closures:  map[*ssa.MakeClosure]int{},
+		deltas:    map[ssa.Value]int{},
+		assigns:   map[ssa.Instruction]int{},
+		columns:   map[*ssa.Call][]string{},
+	}
+}
+
+// lineage returns the lineage of v, or nil if v carries no data.
+func (d *lineageBuilder) lineage(v ssa.Value) *ir.Lineage {
+	d.budget = limit.LineageSteps.Max()
+	if o := d.of(v); !o.IsEmpty() {
+		d.memo[v] = o
+		for _, l := range o.Saturated() {
+			d.limits.Record(l, d.symbol)
+		}
+		return o
+	}
+	return nil
+}
+
+func (d *lineageBuilder) lineages(vs []ssa.Value) []*ir.Lineage {
+	out := make([]*ir.Lineage, len(vs))
+	known := false
+	for i, v := range vs {
+		out[i] = d.lineage(v)
+		known = known || out[i] != nil
+	}
+	if !known {
+		return nil
+	}
+	return out
+}
+
+func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
+	if v == nil || d.types.hasNoLineage(v.Type()) {
+		return nil
+	}
+	if got, ok := d.memo[v]; ok {
+		return got
+	}
+	if !d.spend(limit.LineageSteps, &d.budget) {
+		return &ir.Lineage{Sources: ir.FromUnknown}
+	}
+	if d.pending[v] {
+		d.cycles++
+		return nil
+	}
+	d.pending[v] = true
+	before := d.cycles
+	out := d.compute(v)
+	if out == nil {
+		out = &ir.Lineage{}
+	}
+	var stored ir.Lineage
+	if d.addMutations(v, &stored); !stored.IsEmpty() {
+		out = out.Clone()
+		out.Add(&stored)
+	}
+	delete(d.pending, v)
+	if d.cycles == before {
+		d.memo[v] = out
+	}
+	return out
+}
+
+func (d *lineageBuilder) compute(v ssa.Value) *ir.Lineage {
+	switch v := v.(type) {
+	case *ssa.Const:
+		return constLineage(v)
+	case *ssa.Parameter:
+		return d.paramLineage(v)
+	case *ssa.FreeVar:
+		return &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefFree, Index: d.freeIndex(v)}}}
+	case *ssa.Global:
+		return d.globalLineage(v)
+	case *ssa.Call:
+		return d.call(v, 0)
+	case *ssa.Extract:
+		if c, ok := v.Tuple.(*ssa.Call); ok {
+			return d.call(c, v.Index)
+		}
+		if n, ok := v.Tuple.(*ssa.Next); ok {
+			return d.of(n)
+		}
+		return d.of(v.Tuple)
+	case *ssa.Alloc:
+		return d.alloc(v)
+	case *ssa.Phi:
+		return d.union(v.Edges)
+	}
+	return d.derived(v)
+}
+
+// derived returns the lineage of a value that is selected, converted or computed
+// from others.
+func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
+	switch v := v.(type) {
+	case *ssa.FieldAddr:
+		return d.field(v.X, ssax.FieldName(v.X.Type(), v.Field))
+	case *ssa.Field:
+		return d.field(v.X, ssax.FieldName(v.X.Type(), v.Field))
+	case *ssa.BinOp:
+		if o := d.arithmeticDelta(v); o != nil {
+			return o
+		}
+		return d.withComparedConsts(v, d.union([]ssa.Value{v.X, v.Y}).Flatten())
+	case *ssa.UnOp:
+		if v.Op == token.ARROW && d.types.isMessageChan(v.X.Type()) {
+			return &ir.Lineage{Sources: ir.FromMessage}
+		}
+		if store := overwritingStore(v); store != nil && !d.initializesField(store) {
+			return d.of(store.Val)
+		}
+		return d.of(v.X)
+	case *ssa.Next:
+		if r, ok := v.Iter.(*ssa.Range); ok {
+			return d.of(r.X)
+		}
+	case *ssa.MakeMap:
+		return d.mapLiteral(v)
+	case *ssa.Lookup:
+		if isGlobalMap(v.X) {
+			return d.union([]ssa.Value{v.X, v.Index}).Flatten()
+		}
+		return d.of(v.X).Flatten() // the key selects the value but does not flow into it
+	case *ssa.Select:
+		return d.selectResult(v)
+	case *ssa.MakeClosure, *ssa.MakeChan, *ssa.MakeSlice, *ssa.Builtin, *ssa.Function:
+		return nil
+	}
+	if i, ok := v.(ssa.Instruction); ok {
+		if x := firstOperand(i); x != nil {
+			return d.of(x)
+		}
+	}
+	return nil
+}
+
+func (d *lineageBuilder) field(x ssa.Value, name string) *ir.Lineage {
+	return d.of(x).Field(name)
+}
+
+func (d *lineageBuilder) union(vs []ssa.Value) *ir.Lineage {
+	out := &ir.Lineage{}
+	for _, v := range vs {
+		out.Add(d.of(v))
+	}
+	if len(out.Refs) > 0 || out.Sources&^ir.FromConst != 0 {
+		out.Sources &^= ir.FromConst
+		out.Consts = nil
+	}
+	return out
+}
+
+// isGlobalMap reports whether the map v is loaded from a global. Such a lookup
+// table acts as a function of its key.
+func isGlobalMap(v ssa.Value) bool {
+	u, ok := v.(*ssa.UnOp)
+	if !ok {
+		return false
+	}
+	_, ok = u.X.(*ssa.Global)
+	return ok
+}
+
+// withComparedConsts returns o extended by the constant operands of an equality
+// test.
+func (d *lineageBuilder) withComparedConsts(v *ssa.BinOp, o *ir.Lineage) *ir.Lineage {
+	if v.Op != token.EQL && v.Op != token.NEQ {
+		return o
+	}
+	for _, x := range []ssa.Value{v.X, v.Y} {
+		if c, ok := x.(*ssa.Const); ok {
+			o = o.Clone()
+			for _, s := range constLineage(c).Consts {
+				o.AddConst(s)
+			}
+		}
+	}
+	return o
+}
+
+func (d *lineageBuilder) mapLiteral(v *ssa.MakeMap) *ir.Lineage {
+	out := &ir.Lineage{}
+	for _, r := range *v.Referrers() {
+		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == v {
+			if c, ok := u.Key.(*ssa.Const); ok && !strings.ContainsAny(ssax.ConstValue(c).Name, " {};=.:") {
+				out.AddField(ssax.ConstValue(c).Name, d.of(u.Value), d.recordAssign(u, "", ssax.ConstValue(c).Name, u.Value))
+			} else {
+				out.Add(d.of(u.Value).Flatten())
+			}
+		}
+	}
+	return out
+}
+
+func (d *lineageBuilder) selectResult(v *ssa.Select) *ir.Lineage {
+	out := &ir.Lineage{}
+	for _, s := range v.States {
+		if s.Dir == types.SendOnly {
+			continue
+		}
+		if d.types.isMessageChan(s.Chan.Type()) {
+			out.Sources |= ir.FromMessage
+		} else {
+			out.Add(d.of(s.Chan))
+		}
+	}
+	return out
+}
+
+// alloc returns the lineage of the contents of a local variable.
+func (d *lineageBuilder) alloc(a *ssa.Alloc) *ir.Lineage {
+	out := &ir.Lineage{}
+	stored := defs.Assigned(a)
+	for _, v := range stored {
+		if c, ok := v.(*ssa.Const); ok && c.Value == nil && len(stored) > 1 {
+			continue
+		}
+		out.Add(d.of(v))
+	}
+	return out
+}
+
+// call returns the lineage of one result of a call.
+func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
+	c := v.Common()
+	if o := d.callDelta(v); o != nil {
+		return o
+	}
+	if _, ok := c.Value.(*ssa.Builtin); ok {
+		return d.union(c.Args)
+	}
+	if e := d.entries.of(c); e != nil {
+		kind := e.Kind
+		if e.Library == entLibrary {
+			kind = catalog.Read // a write returns the stored row
+		}
+		switch kind {
+		case catalog.Read, catalog.SQL, catalog.Dedupe, catalog.Recall, catalog.Script:
+			out := &ir.Lineage{Sources: ir.FromStored}
+			d.addRead(v, ir.FromStored, out)
+			return out
+		case catalog.Receive, catalog.Verify:
+			return &ir.Lineage{Sources: ir.FromMessage}
+		}
+		return d.withRemote(e.Kind == catalog.SideEffect || returnsResponse(c), d.union(c.Args).Flatten())
+	}
+	fn := c.StaticCallee()
+	if fn != nil {
+		if obj, ok := fn.Object().(*types.Func); ok && ssax.IsNondeterministic(obj) {
+			return &ir.Lineage{Sources: ir.FromNondeterministic}
+		}
+	}
+	if fn != nil && len(fn.Blocks) == 0 {
+		if heuristic.MarshalFunc.Matches(fn.Name()) && len(c.Args) > 0 {
+			return d.union(c.Args) // serialization preserves the fields
+		}
+		return d.withRemote(isRemoteCall(c), d.union(c.Args).Flatten())
+	}
+	return d.withRemote(isRemoteCall(c), &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefCall, Index: d.nodeID(v), Result: result}}})
+}
+
+// paramLineage returns the lineage of v. A parameter of a message type always
+// derives from the message.
+func (d *lineageBuilder) paramLineage(v *ssa.Parameter) *ir.Lineage {
+	i := d.paramIndex(v)
+	out := &ir.Lineage{Refs: []ir.LineageRef{{Kind: ir.RefParam, Index: i}}}
+	if d.types.Of(v.Type()) == catalog.Message {
+		out.Sources = ir.FromMessage
+	}
+	return out
+}
+
+// closureIndex returns the index of m in Func.Closures, adding it if necessary.
+func (d *lineageBuilder) closureIndex(m *ssa.MakeClosure) int {
+	i, ok := d.closures[m]
+	if !ok {
+		i = len(d.out.Closures)
+		d.closures[m] = i
+		d.out.Closures = append(d.out.Closures, ir.Closure{Symbol: ssax.FuncSymbol(m.Fn.(*ssa.Function))})
+	}
+	return i
+}
+
+// recordOutflows records the data that leaves the function through results,
+// parameters, captured variables and closures.
+func (d *lineageBuilder) recordOutflows() {
+	for _, block := range d.fn.Blocks {
+		for _, instr := range block.Instrs {
+			switch i := instr.(type) {
+			case *ssa.MakeClosure:
+				at := d.closureIndex(i)
+				from := d.lineages(i.Bindings)
+				for k, v := range i.Bindings {
+					if t := typeutil.Dereference(v.Type()); k < len(from) && (ssax.IsError(t) || heuristic.LoggerType.Matches(ssax.TypeName(t))) {
+						from[k] = nil // errors and loggers carry no data
+					}
+				}
+				d.out.Closures[at].Captures = from
+			case *ssa.Return:
+				d.returnFlow(i.Results)
+			}
+		}
+	}
+	d.out.ParamWrites = d.paramWrites(d.fn.Params)
+	for i, v := range d.fn.FreeVars {
+		out := &ir.Lineage{}
+		for _, x := range ssax.StoredValues(v) {
+			out.Add(d.lineage(x))
+		}
+		d.addMutations(v, out)
+		d.out.FreeWrites = setLineage(d.out.FreeWrites, i, out)
+	}
+}
+
+func (d *lineageBuilder) returnFlow(results []ssa.Value) {
+	for i, o := range d.lineages(results) {
+		if o != nil && i < len(d.out.ResultLineage) && d.out.ResultLineage[i] != nil {
+			both := d.out.ResultLineage[i].Clone()
+			both.Add(o)
+			o = both
+		}
+		d.out.ResultLineage = setLineage(d.out.ResultLineage, i, o)
+	}
+}
+
+func (d *lineageBuilder) paramWrites(params []*ssa.Parameter) []*ir.Lineage {
+	var list []*ir.Lineage
+	for i, v := range params {
+		out := &ir.Lineage{}
+		d.lineage(v)
+		d.addMutations(v, out)
+		list = setLineage(list, i, out)
+	}
+	return list
+}
+
+// setLineage sets list[i] to o, growing the list as needed, unless o is empty.
+func setLineage(list []*ir.Lineage, i int, o *ir.Lineage) []*ir.Lineage {
+	if o.IsEmpty() {
+		return list
+	}
+	for len(list) <= i {
+		list = append(list, nil)
+	}
+	list[i] = o
+	return list
+}
+
+// withRemote returns o, extended by FromRemote if the flag is set.
+func (d *lineageBuilder) withRemote(remote bool, o *ir.Lineage) *ir.Lineage {
+	if !remote {
+		return o
+	}
+	out := &ir.Lineage{Sources: ir.FromRemote}
+	out.Add(o)
+	return out
+}
+
+// returnsResponse reports whether c returns the response to an HTTP request.
+func returnsResponse(c *ssa.CallCommon) bool {
+	results := c.Signature().Results()
+	return results.Len() > 0 && ssax.QualifiedName(results.At(0).Type()) == "net/http.Response"
+}
+
+// isRemoteCall reports whether c appears to call another service: it takes gRPC
+// call options, or is a third-party function that returns a value and an error and
+// is either a method that takes a context or named like a lookup.
+func isRemoteCall(c *ssa.CallCommon) bool {
+	params, results := c.Signature().Params(), c.Signature().Results()
+	if c.Signature().Variadic() && strings.HasSuffix(params.At(params.Len()-1).Type().String(), "google.golang.org/grpc.CallOption") {
+		return true
+	}
+	fn := c.StaticCallee()
+	if fn == nil || len(fn.Blocks) != 0 || !strings.Contains(ssax.PackageOf(fn), ".") || params.Len() == 0 || results.Len() < 2 || !ssax.IsError(results.At(results.Len()-1).Type()) {
+		return false
+	}
+	return fn.Signature.Recv() != nil && IsContext(params.At(0).Type()) || isLookupByID(fn.Name(), params.At(0).Type(), results.At(0).Type())
+}
+
+// isLookupByID reports whether a function's name and types suggest that it fetches
+// an object by ID, as in subscription.Get(id, nil).
+func isLookupByID(name string, by, found types.Type) bool {
+	b, ok := by.Underlying().(*types.Basic)
+	if !ok || b.Kind() != types.String {
+		return false
+	}
+	p, ok := found.(*types.Pointer)
+	if !ok || ssax.NamedOf(p) == nil {
+		return false
+	}
+	return heuristic.LookupFunc.Matches(name)
+}
+
+// addRead adds a reference to call i if it reads from a store.
+func (d *lineageBuilder) addRead(i ssa.CallInstruction, bits ir.Sources, out *ir.Lineage) {
+	if id, ok := d.ids[i]; ok && bits.Has(ir.FromStored) {
+		out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: id})
+	}
+}

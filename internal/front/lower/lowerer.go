@@ -1,0 +1,286 @@
+package lower
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
+)
+
+// Unit is one type-checked package with its syntax.
+type Unit struct {
+	Path  string
+	Files []*ast.File
+	Types *types.Package
+	Info  *types.Info
+	// Target reports whether findings are reported for the package. Own reports whether
+	// it belongs to the module being analyzed.
+	Target, Own bool
+	// Generated is the set of generated files.
+	Generated map[string]bool
+	// Dropped is the set of identifiers used by code that the loader had to discard.
+	Dropped map[string]bool
+}
+
+// A Lowerer translates SSA functions to the IR on demand: linking enqueues further
+// functions as it discovers them. It is not safe for concurrent use.
+type Lowerer struct {
+	Catalog     *catalog.Catalog
+	SSA         *ssa.Program
+	Units       []*Unit
+	Annotations *Annotations
+	// Ifaces holds the interface methods called so far, keyed by "interface.method".
+	Ifaces map[string]IfaceMethod
+
+	programIndex
+	queue    []*ssa.Function
+	seen     map[*ssa.Function]bool
+	observer Observer
+	out      *ir.Program
+}
+
+// A programIndex answers the questions that do not depend on the function being
+// lowered. Apart from its caches, it does not change once lowering has begun.
+type programIndex struct {
+	syntax  *syntaxIndex
+	entries *entryResolver
+	types   *typeInfo
+	inits   globalInits
+	nilness *ssax.Nilness
+	symbols memo.Map[*ssa.Function, string]
+	// plainValues holds one Value for each constant and untraced type.
+	plainValues memo.Map[plainValue, *ir.Value]
+	defs        *defs.Index
+	wiring      *wiring
+}
+
+// An Observer collects facts from the SSA form while it is being lowered.
+type Observer interface {
+	// Scan is called for each function just before it is lowered.
+	Scan(fn *ssa.Function)
+	// Register is called with the values that a call passes to a library as
+	// message handlers. The key identifies the call.
+	Register(key string, values ...ssa.Value)
+	// CallValue is called with each function value that is called, and its translation.
+	CallValue(v ssa.Value, lowered *ir.Value)
+	// ShareBinary reports whether two packages may be linked into one executable.
+	ShareBinary(a, b *types.Package) bool
+}
+
+// New builds the SSA form of units and returns a Lowerer for it. The map all
+// holds every loaded package, with or without function bodies; it is nil when
+// a driver analyzes one package at a time.
+//
+// A unit on which the SSA builder panics is left out and recorded in the
+// program's Failures. Building then starts over, because a panic leaves the
+// SSA program unusable.
+func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat *catalog.Catalog) *Lowerer {
+	out := ir.NewProgram()
+	syntax := newSyntaxIndex(fset, out.Files)
+	p := &Lowerer{
+		Catalog:     cat,
+		Units:       units,
+		Annotations: newAnnotations(syntax),
+		Ifaces:      map[string]IfaceMethod{},
+		programIndex: programIndex{
+			syntax:  syntax,
+			entries: newEntryResolver(cat),
+			types:   newTypeInfo(cat, units),
+			inits:   globalInits{},
+			nilness: ssax.NewNilness(),
+		},
+		seen: map[*ssa.Function]bool{},
+		out:  out,
+	}
+	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
+	p.out.Catalog = cat
+	p.out.Whole = all != nil
+	p.out.OutboxFuncs = configuredOutboxWriters(cat)
+	skip := map[*Unit]bool{}
+	for bad, msg := p.create(all, skip); bad != nil; bad, msg = p.create(all, skip) {
+		skip[bad] = true
+		p.out.Failures = append(p.out.Failures, ir.Failure{Package: bad.Path, Message: msg})
+	}
+	for _, u := range units {
+		p.indexSyntax(u)
+		if u.Target {
+			p.out.Targets[u.Path] = true
+		}
+		if u.Target || u.Own {
+			p.out.Own[u.Path] = true
+		}
+		maps.Copy(p.out.Generated, u.Generated)
+	}
+	return p
+}
+
+// Program returns the program that p builds.
+func (p *Lowerer) Program() *ir.Program { return p.out }
+
+// Run lowers the functions declared in the units and all that they reach
+// statically. The observer also sees functions enqueued after Run returns.
+func (p *Lowerer) Run(o Observer) {
+	p.observer = o
+	if !p.out.Whole {
+		p.skipTests()
+	}
+	p.findEnvelopes()
+	p.enqueueAll()
+	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
+	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
+	p.Drain()
+}
+
+// An IfaceMethod is a method and the interface type through which it is called.
+type IfaceMethod struct {
+	Typ    types.Type
+	Method *types.Func
+}
+
+// Enqueue schedules fn for lowering, unless it has no body or is already scheduled.
+func (p *Lowerer) Enqueue(fn *ssa.Function) {
+	if fn == nil || p.seen[fn] || len(fn.Blocks) == 0 || unitFunc(fn) != nil {
+		return
+	}
+	p.seen[fn] = true
+	if p.wiring.role(fn) == directive.RoleClient || p.wiring.role(fn.Parent()) == directive.RoleClient {
+		return // its calls are lowered as calls of the client
+	}
+	p.wiring.unwrap(fn)
+	p.queue = append(p.queue, fn)
+}
+
+// Drain lowers the scheduled functions and those that they refer to.
+func (p *Lowerer) Drain() {
+	for len(p.queue) > 0 {
+		fn := p.queue[0]
+		p.queue = p.queue[1:]
+		p.observer.Scan(fn)
+		f := p.function(fn)
+		p.out.Add(f)
+	}
+}
+
+// indexSyntax records the information about u that SSA does not retain: call
+// syntax, annotations and DDL literals.
+func (p *Lowerer) indexSyntax(u *Unit) {
+	p.Annotations.read(u)
+	for _, f := range u.Files {
+		ast.Inspect(f, func(n ast.Node) bool {
+			if lit, ok := n.(*ast.BasicLit); ok {
+				p.recordDDL(lit)
+			}
+			p.syntax.add(n)
+			return true
+		})
+	}
+}
+
+// recordDDL records l if it creates or alters a table or unique index.
+func (p *Lowerer) recordDDL(l *ast.BasicLit) {
+	if l.Kind != token.STRING || len(l.Value) < len("create table a") {
+		return
+	}
+	upper := strings.ToUpper(l.Value)
+	if !strings.Contains(upper, "CREATE TABLE") && !strings.Contains(upper, "UNIQUE INDEX") && !strings.Contains(upper, "ALTER TABLE") {
+		return
+	}
+	if text, err := strconv.Unquote(l.Value); err == nil && !p.out.Limits.Exceeds(limit.DDLBytes, len(l.Value), "") {
+		p.out.DDL = append(p.out.DDL, text)
+	}
+}
+
+// RecordInterfaceCall records that method m is called through interface t and
+// returns the name of t.
+func (p *Lowerer) RecordInterfaceCall(t types.Type, m *types.Func) string {
+	key := types.TypeString(types.Unalias(t), nil)
+	if _, ok := p.Ifaces[key+"."+m.Name()]; !ok {
+		p.Ifaces[key+"."+m.Name()] = IfaceMethod{t, m}
+	}
+	return key
+}
+
+// enqueueAll schedules every function of the units, in source order.
+func (p *Lowerer) enqueueAll() {
+	for _, u := range p.Units {
+		pkg := p.SSA.Package(u.Types)
+		if pkg == nil {
+			continue
+		}
+		p.inits.collect(pkg)
+		for _, fn := range p.DeclaredIn(pkg) {
+			for _, f := range WithClosures(fn) {
+				p.Enqueue(f)
+			}
+		}
+	}
+}
+
+// DeclaredIn returns the functions and methods that pkg declares, in source order.
+func (p *Lowerer) DeclaredIn(pkg *ssa.Package) []*ssa.Function {
+	var fns []*ssa.Function
+	for _, m := range pkg.Members {
+		switch m := m.(type) {
+		case *ssa.Function:
+			fns = append(fns, m)
+		case *ssa.Type:
+			fns = append(fns, p.methods(m.Type())...)
+		}
+	}
+	sort.Slice(fns, func(i, j int) bool {
+		if fns[i].Pos() != fns[j].Pos() {
+			return fns[i].Pos() < fns[j].Pos()
+		}
+		return ssax.FuncSymbol(fns[i]) < ssax.FuncSymbol(fns[j])
+	})
+	return fns
+}
+
+func (p *Lowerer) methods(t types.Type) []*ssa.Function {
+	n, ok := types.Unalias(t).(*types.Named)
+	if !ok {
+		return nil
+	}
+	var out []*ssa.Function
+	for m := range n.Methods() {
+		if fn := p.SSA.FuncValue(m); fn != nil {
+			out = append(out, fn)
+		}
+	}
+	return out
+}
+
+// SoleFunc returns the only function that v can be in any call of its function, or nil.
+func (p *Lowerer) SoleFunc(v ssa.Value) *ssa.Function {
+	return p.defs.NewTracer(func() {}).SoleFunc(defs.InAnyCall(v))
+}
+
+// IsAnalyzed reports whether pkg is one of the units.
+func (p *Lowerer) IsAnalyzed(pkg *types.Package) bool { return p.types.analyzed[pkg] }
+
+// ClassOf returns the catalog class of t, or "" if it has none.
+func (p *Lowerer) ClassOf(t types.Type) catalog.Class { return p.types.Of(t) }
+
+// InTest reports whether pos is in a test file.
+func (p *Lowerer) InTest(pos token.Pos) bool { return p.syntax.inTest(pos) }
+
+// Release frees the SSA form and its indexes. Nothing can be lowered afterwards.
+func (p *Lowerer) Release() {
+	p.SSA, p.queue, p.seen, p.observer = nil, nil, nil, nil
+	*p.syntax = syntaxIndex{fset: p.syntax.fset}
+	p.programIndex = programIndex{syntax: p.syntax}
+}

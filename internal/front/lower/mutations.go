@@ -1,0 +1,381 @@
+package lower
+
+import (
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// addMutations adds to out the data stored through the pointer v by assignments,
+// calls and closures.
+func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
+	refs := v.Referrers()
+	if refs != nil && isAny(v.Type()) && !isMutable(v) {
+		d.addDecoded(*refs, v, out)
+	}
+	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // writing a response does not change the request's data
+		return
+	}
+	for _, r := range *refs {
+		switch r := r.(type) {
+		case *ssa.FieldAddr:
+			if r.X == v {
+				d.addFieldMutations(r, ssax.FieldName(v.Type(), r.Field), out)
+			}
+		case *ssa.IndexAddr:
+			for _, x := range ssax.StoredValues(r) {
+				out.Add(d.of(x).Flatten())
+			}
+		case ssa.CallInstruction:
+			if _, list := v.Type().Underlying().(*types.Slice); !list || hasBody(r) {
+				d.addCallMutations(r, v, out)
+			}
+		case *ssa.MakeInterface:
+			d.addMutations(r, out)
+		case *ssa.UnOp:
+			if r.Op == token.MUL { // a pointer that is kept in the variable
+				d.addMutations(r, out)
+			}
+		case *ssa.Store:
+			if r.Val == v {
+				d.addVariadicMutations(r, out)
+			} else if _, param := v.(*ssa.Parameter); param {
+				out.Add(d.of(r.Val))
+			}
+		case *ssa.MakeClosure:
+			d.addClosureMutations(r, v, out)
+		}
+	}
+}
+
+// addDecoded adds the data that a decoding call, or one that takes bytes, may store
+// through the interface value v.
+func (d *lineageBuilder) addDecoded(refs []ssa.Instruction, v ssa.Value, out *ir.Lineage) {
+	for _, r := range refs {
+		if s, ok := r.(*ssa.Store); ok && s.Val == v {
+			d.addSpilledMutations(s, out)
+		}
+		c, ok := r.(ssa.CallInstruction)
+		if !ok {
+			continue
+		}
+		if isDecodeCall(c.Common()) || slices.ContainsFunc(c.Common().Args, func(a ssa.Value) bool { return isBytes(a.Type()) }) {
+			d.addCallMutations(c, v, out)
+		}
+	}
+}
+
+// isDecodeCall reports whether the name of the callee suggests that it decodes into
+// an argument.
+func isDecodeCall(c *ssa.CallCommon) bool {
+	fn := c.StaticCallee()
+	return fn != nil && heuristic.DecodeFunc.Matches(fn.Name())
+}
+
+func isAny(t types.Type) bool {
+	i, ok := t.Underlying().(*types.Interface)
+	return ok && i.NumMethods() == 0
+}
+
+func isBytes(t types.Type) bool {
+	s, ok := t.Underlying().(*types.Slice)
+	if !ok {
+		return false
+	}
+	b, ok := s.Elem().Underlying().(*types.Basic)
+	return ok && b.Kind() == types.Byte
+}
+
+// isMutable reports whether v is a pointer or slice, possibly converted to an
+// interface.
+func isMutable(v ssa.Value) bool {
+	if m, ok := v.(*ssa.MakeInterface); ok {
+		return isMutable(m.X)
+	}
+	switch v.Type().Underlying().(type) {
+	case *types.Pointer, *types.Slice:
+		return true
+	}
+	return false
+}
+
+func (d *lineageBuilder) addFieldMutations(f *ssa.FieldAddr, name string, out *ir.Lineage) {
+	for _, r := range *f.Referrers() {
+		switch r := r.(type) {
+		case *ssa.Store:
+			if r.Addr == f {
+				out.AddField(name, d.of(r.Val), d.recordAssign(r, ssax.TypeName(f.X.Type()), name, r.Val))
+			}
+		case *ssa.FieldAddr:
+			d.addFieldMutations(r, fieldPath(f, name, ssax.FieldName(f.Type(), r.Field)), out)
+		case *ssa.UnOp:
+			d.addPointeeMutations(r, f, name, out)
+		case ssa.CallInstruction:
+			inner := &ir.Lineage{}
+			d.addCallMutations(r, f, inner)
+			if !inner.IsEmpty() {
+				out.AddField(name, inner, 0)
+			}
+		case *ssa.MakeInterface:
+			inner := &ir.Lineage{}
+			d.addMutations(r, inner)
+			if !inner.IsEmpty() {
+				out.AddField(name, inner, 0)
+			}
+		}
+	}
+}
+
+// addPointeeMutations adds the data stored in the struct that field f points to.
+func (d *lineageBuilder) addPointeeMutations(v *ssa.UnOp, f *ssa.FieldAddr, name string, out *ir.Lineage) {
+	if _, ok := v.Type().Underlying().(*types.Pointer); !ok || v.Op != token.MUL || strings.Count(name, ".") >= limit.FieldDepth.Max() {
+		return
+	}
+	for _, r := range *v.Referrers() {
+		if inner, ok := r.(*ssa.FieldAddr); ok {
+			d.addFieldMutations(inner, fieldPath(f, name, ssax.FieldName(inner.X.Type(), inner.Field)), out)
+		}
+	}
+}
+
+// fieldPath returns the dotted path of a nested field. Embedded structs do not
+// appear in the path.
+func fieldPath(outer *ssa.FieldAddr, name, inner string) string {
+	if isEmbeddedField(outer) {
+		return inner
+	}
+	return name + "." + inner
+}
+
+// addClosureMutations adds the data that closure m stores in the captured variable
+// v.
+func (d *lineageBuilder) addClosureMutations(m *ssa.MakeClosure, v ssa.Value, out *ir.Lineage) {
+	fn := m.Fn.(*ssa.Function)
+	for i, x := range m.Bindings {
+		if x == v && i < len(fn.FreeVars) && mayBeMutated(fn.FreeVars[i]) {
+			out.AddRef(ir.LineageRef{Kind: ir.RefCapture, Index: d.closureIndex(m), Result: i})
+		}
+	}
+}
+
+// mayBeMutated reports whether a closure may modify the captured variable v or its
+// referent.
+func mayBeMutated(v *ssa.FreeVar) bool {
+	return slices.ContainsFunc(*v.Referrers(), func(r ssa.Instruction) bool {
+		u, ok := r.(*ssa.UnOp)
+		return !ok || u.Op != token.MUL || isMutable(u)
+	})
+}
+
+// addSpilledMutations follows an interface parameter into the variable that holds
+// it when its address is taken.
+func (d *lineageBuilder) addSpilledMutations(s *ssa.Store, out *ir.Lineage) {
+	a, variable := s.Addr.(*ssa.Alloc)
+	if _, param := s.Val.(*ssa.Parameter); param && variable {
+		d.addMutations(a, out)
+	}
+}
+
+// addVariadicMutations follows a pointer that s stores in the variadic arguments of
+// a call.
+func (d *lineageBuilder) addVariadicMutations(s *ssa.Store, out *ir.Lineage) {
+	x, ok := s.Addr.(*ssa.IndexAddr)
+	if !ok {
+		return
+	}
+	list, ok := x.X.(*ssa.Alloc)
+	if !ok {
+		return
+	}
+	for _, r := range *list.Referrers() {
+		slice, ok := r.(*ssa.Slice)
+		if !ok {
+			continue
+		}
+		for _, r := range *slice.Referrers() {
+			if c, ok := r.(ssa.CallInstruction); ok && !d.addScannedColumn(c, x, out) && !d.addInterfaceScan(c, s.Val, out) {
+				d.addCallMutations(c, slice, out)
+			}
+		}
+	}
+}
+
+// addCallMutations adds the data that call i stores through its argument v. A
+// function without a body may store any other argument there.
+func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, out *ir.Lineage) {
+	c := i.Common()
+	if _, ok := c.Value.(*ssa.Builtin); ok {
+		return
+	}
+	if e := d.entries.of(c); e != nil {
+		if isPlaceholderArg(e, c, v) {
+			return
+		}
+		if read := d.readsModel(i, e); read != nil {
+			out.Sources |= ir.FromStored
+			d.addRead(read, ir.FromStored, out)
+			return
+		}
+		if bits := OutputSources(e); bits != 0 {
+			out.Sources |= bits
+			d.addRead(i, bits, out)
+		}
+		return
+	}
+	at := argumentIndex(c, v)
+	if at < 0 {
+		return
+	}
+	if fn := c.StaticCallee(); fn == nil || len(fn.Blocks) > 0 {
+		out.AddRef(ir.LineageRef{Kind: ir.RefMutation, Index: d.ids[i], Result: at})
+		return
+	}
+	if isValidator(c.StaticCallee()) {
+		return
+	}
+	for _, a := range c.Args {
+		if a != v {
+			out.Add(d.of(a).Flatten())
+		}
+	}
+	d.addEncoded(i, out)
+}
+
+// addEncoded adds the value written to a buffer by
+// json.NewEncoder(&buf).Encode(order) and the like.
+func (d *lineageBuilder) addEncoded(i ssa.CallInstruction, out *ir.Lineage) {
+	maker, ok := i.(*ssa.Call)
+	if !ok || maker.Call.StaticCallee() == nil || maker.Call.StaticCallee().Name() != "NewEncoder" {
+		return
+	}
+	if next := nextInChain(maker); next != nil {
+		_, args := ssax.ReceiverAndArgs(next.Common())
+		out.Add(d.union(args).Flatten())
+	}
+}
+
+// isPlaceholderArg reports whether v is bound to a SQL placeholder and is therefore
+// only read.
+func isPlaceholderArg(e *catalog.Entry, c *ssa.CallCommon, v ssa.Value) bool {
+	at := argumentIndex(c, v)
+	if c.IsInvoke() || c.Signature().Recv() != nil {
+		at--
+	}
+	return e.Kind == catalog.SQL && at > e.SQL
+}
+
+// isValidator reports whether fn belongs to a validation package, which takes
+// pointers without writing through them.
+func isValidator(fn *ssa.Function) bool {
+	return fn.Pkg != nil && heuristic.ValidatorPackage.Matches(fn.Pkg.Pkg.Path())
+}
+
+// hasBody reports whether i has a static callee whose body is loaded.
+func hasBody(i ssa.CallInstruction) bool {
+	fn := i.Common().StaticCallee()
+	return fn != nil && len(fn.Blocks) > 0
+}
+
+// OutputSources returns the source of the data that a catalog function stores
+// through its arguments.
+func OutputSources(e *catalog.Entry) ir.Sources {
+	switch e.Kind {
+	case catalog.Read, catalog.SQL:
+		return ir.FromStored
+	case catalog.Receive, catalog.Verify:
+		return ir.FromMessage
+	}
+	return 0
+}
+
+// argumentIndex returns the index of v in Node.Args, or -1.
+func argumentIndex(c *ssa.CallCommon, v ssa.Value) int {
+	at := slices.Index(c.Args, v)
+	if at >= 0 && c.IsInvoke() {
+		at++
+	}
+	if at < 0 && c.IsInvoke() && c.Value == v {
+		return 0
+	}
+	return at
+}
+
+// addScannedColumn adds the column that a Scan call stores through one argument. It
+// reports whether the column is known.
+func (d *lineageBuilder) addScannedColumn(i ssa.CallInstruction, at *ssa.IndexAddr, out *ir.Lineage) bool {
+	c := i.Common()
+	name := ssax.CalleeName(c)
+	k, ok := at.Index.(*ssa.Const)
+	if name != "Scan" || !ok {
+		return false
+	}
+	recv, _ := ssax.ReceiverAndArgs(c)
+	if x, ok := recv.(*ssa.Extract); ok {
+		recv = x.Tuple
+	}
+	query, ok := recv.(*ssa.Call)
+	if !ok {
+		return false
+	}
+	n, _ := constant.Int64Val(constant.ToInt(k.Value))
+	columns := d.selectedColumns(query)
+	if int(n) >= len(columns) {
+		return false
+	}
+	out.Sources |= ir.FromStored
+	out.AddRef(ir.LineageRef{Kind: ir.RefRead, Index: d.ids[query], Field: columns[n]})
+	return true
+}
+
+// addInterfaceScan handles Scan(...any) error called through an interface, and
+// reports whether i is such a call. The column is assumed to be named like its
+// destination.
+func (d *lineageBuilder) addInterfaceScan(i ssa.CallInstruction, into ssa.Value, out *ir.Lineage) bool {
+	c := i.Common()
+	if !c.IsInvoke() || c.Method.Name() != "Scan" {
+		return false
+	}
+	sig := c.Method.Signature()
+	if !sig.Variadic() || sig.Params().Len() != 1 || sig.Results().Len() != 1 || !ssax.IsError(sig.Results().At(0).Type()) {
+		return false
+	}
+	into = ssax.Unbox(into)
+	name := ""
+	switch x := into.(type) {
+	case *ssa.FieldAddr:
+		name = ssax.FieldName(x.X.Type(), x.Field)
+	case *ssa.Alloc:
+		name = x.Comment
+	}
+	out.Sources |= ir.FromStored
+	for _, r := range d.of(c.Value).Flatten().Refs {
+		if r.Field == "" {
+			r.Field = name
+		}
+		out.AddRef(r)
+	}
+	return true
+}
+
+// selectedColumns returns the result columns of a query.
+func (d *lineageBuilder) selectedColumns(query *ssa.Call) []string {
+	columns, ok := d.columns[query]
+	if !ok {
+		if l, ok := statementLink(d.chain(&query.Call)); ok {
+			columns = sqltext.Parse(d.sqlText(l.at.With(sqlArg(l.call, l.entry.SQL)))...)[0].Selected
+		}
+		d.columns[query] = columns
+	}
+	return columns
+}

@@ -1,0 +1,292 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// An outcomeBuilder relates error and bool values to the calls that produced them,
+// so that a path can track which calls failed.
+type outcomeBuilder struct {
+	*funcIndex
+	values *valueBuilder
+}
+
+// key returns the key under which the outcome of v is tracked. An error extracted
+// from a call's result, as in res.Error or row.Scan(&x), is the outcome of that
+// call.
+func (b *outcomeBuilder) key(v ssa.Value) ir.Key {
+	isBool := ssax.IsBool(v.Type())
+	switch v := v.(type) {
+	case *ssa.Extract:
+		if c, ok := v.Tuple.(*ssa.Call); ok {
+			return b.callKey(c, isBool)
+		}
+	case *ssa.Call:
+		return b.callKey(v, isBool)
+	case *ssa.Phi:
+		return ir.Key{Kind: 'p', Index: b.phis[v], Bool: isBool}
+	case *ssa.Parameter:
+		return ir.Key{Kind: 'a', Index: b.paramIndex(v), Bool: isBool}
+	case *ssa.MakeInterface, *ssa.ChangeInterface:
+		return b.key(firstOperand(v.(ssa.Instruction)))
+	case *ssa.UnOp:
+		if v.Op == token.MUL {
+			return b.loadKey(v.X, isBool)
+		}
+	case *ssa.Field:
+		return b.resultKey(v.X)
+	}
+	return ir.Key{}
+}
+
+func firstOperand(i ssa.Instruction) ssa.Value { return *i.Operands(nil)[0] }
+
+func (b *outcomeBuilder) loadKey(x ssa.Value, isBool bool) ir.Key {
+	if f, ok := x.(*ssa.FieldAddr); ok {
+		return b.resultKey(f.X)
+	}
+	return b.addressKey(x, isBool)
+}
+
+// addressKey returns the key of the variable at address x.
+func (b *outcomeBuilder) addressKey(x ssa.Value, isBool bool) ir.Key {
+	switch a := x.(type) {
+	case *ssa.Alloc:
+		if isBool && len(defs.Assigned(a)) > 0 && addressPassed(a) {
+			return ir.Key{} // a callee may change a bool; an error is usually only inspected
+		}
+		return ir.Key{Kind: 'm', Index: b.cellIndex(a), Bool: isBool}
+	case *ssa.FreeVar:
+		return ir.Key{Kind: 'f', Index: b.freeIndex(a), Bool: isBool}
+	}
+	return ir.Key{}
+}
+
+// addressPassed reports whether a call receives the address of a and may thus
+// modify it.
+func addressPassed(a *ssa.Alloc) bool {
+	return slices.ContainsFunc(*a.Referrers(), func(r ssa.Instruction) bool {
+		c, ok := r.(ssa.CallInstruction)
+		return ok && slices.Contains(c.Common().Args, ssa.Value(a))
+	})
+}
+
+// callKey returns the key for the outcome of c. A method on the result of a catalog
+// call, or an error wrapper, shares the key of its operand. A bool result such as
+// that of rows.Next has its own.
+func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool) ir.Key {
+	if isBool {
+		return ir.Key{Kind: 'c', Index: b.nodeID(c), Bool: true}
+	}
+	if k := b.resultMethodKey(c); k.Kind != 0 {
+		k.Bool = isBool // cmd.Result() yields both a bool and an error
+		return k
+	}
+	if !c.Call.IsInvoke() {
+		if k := b.wrappedKey(c); k.Kind != 0 {
+			return k
+		}
+	}
+	return ir.Key{Kind: 'c', Index: b.nodeID(c)}
+}
+
+// wrappedKey returns the key of err for a call such as errors.Wrap(err, "..."),
+// which is nil if err is.
+func (b *outcomeBuilder) wrappedKey(c *ssa.Call) ir.Key {
+	fn := c.Call.StaticCallee()
+	if fn == nil || b.entries.has(c) {
+		return ir.Key{}
+	}
+	if i, ok := b.nilness.WrappedParam(fn); ok {
+		return b.key(c.Call.Args[i])
+	}
+	if fn.Blocks != nil {
+		return ir.Key{}
+	}
+	for _, a := range c.Call.Args {
+		if ssax.IsError(a.Type()) {
+			return b.key(a)
+		}
+		if s, ok := a.(*ssa.Slice); ok { // errors.Join(err, err2)
+			if al, ok := s.X.(*ssa.Alloc); ok && len(defs.Assigned(al)) > 0 && ssax.IsError(defs.Assigned(al)[0].Type()) {
+				return b.key(defs.Assigned(al)[0])
+			}
+		}
+	}
+	return ir.Key{}
+}
+
+// resultMethodKey returns the key of the catalog call whose result c inspects, as
+// cmd.Err() and future.Get(ctx) do.
+func (b *outcomeBuilder) resultMethodKey(c *ssa.Call) ir.Key {
+	recv, _ := ssax.ReceiverAndArgs(&c.Call)
+	if recv == nil || b.entries.has(c) {
+		return ir.Key{}
+	}
+	return b.resultKey(recv)
+}
+
+// resultKey returns the key of the catalog call that produced v.
+func (b *outcomeBuilder) resultKey(v ssa.Value) (key ir.Key) {
+	defs.Slice(func(v ssa.Value) defs.Edges {
+		switch v := v.(type) {
+		case *ssa.Call:
+			if !b.entries.has(v) {
+				return defs.Receivers
+			}
+			key = ir.Key{Kind: 'c', Index: b.nodeID(v)}
+		case *ssa.FieldAddr: // a method of an embedded type: cmd.baseCmd.Err()
+			if isEmbeddedField(v) {
+				return defs.Fields
+			}
+		case *ssa.Alloc:
+			if len(defs.Assigned(v)) == 1 {
+				return defs.Assignments
+			}
+		case *ssa.TypeAssert, *ssa.Slice, *ssa.Convert:
+			return 0
+		}
+		return defs.Copies
+	}, v)
+	return key
+}
+
+// isEmbeddedField reports whether x selects an embedded field.
+func isEmbeddedField(x *ssa.FieldAddr) bool {
+	st, ok := typeutil.Dereference(x.X.Type()).Underlying().(*types.Struct)
+	return ok && st.Field(x.Field).Embedded()
+}
+
+// source returns the outcome of v as a constant or key.
+func (b *outcomeBuilder) source(v ssa.Value) ir.OutcomeSource {
+	switch x := v.(type) {
+	case *ssa.Const:
+		if x.Value == nil || x.Value.ExactString() == "false" {
+			return ir.OutcomeSource{Const: ir.No}
+		}
+		return ir.OutcomeSource{Const: ir.Yes}
+	case *ssa.MakeInterface, *ssa.Alloc:
+		return ir.OutcomeSource{Const: ir.Yes} // a concrete value, such as &AppError{...}, is a non-nil error
+	case *ssa.ChangeInterface:
+		return b.source(x.X)
+	case *ssa.UnOp:
+		if ssax.LoadedGlobal(x) != nil && ssax.IsError(x.Type()) {
+			return ir.OutcomeSource{Const: ir.Yes} // a sentinel
+		}
+	case *ssa.Call:
+		if b.nilness.NeverNil(x) {
+			return ir.OutcomeSource{Const: ir.Yes}
+		}
+	case *ssa.BinOp:
+		var c ir.Predicate
+		if b.setSubject(&c, parsePredicate(x)); c.Handle == nil && c.Outcome(1) == ir.No {
+			return ir.OutcomeSource{Key: c.Key}
+		}
+	}
+	return ir.OutcomeSource{Key: b.key(v)}
+}
+
+// setSubject sets the test of out, and the error, bool or handle that p applies it to.
+func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
+	out.Kind, out.OnTrue = p.kind, p.onTrue
+	switch list := lenOperand(p.x); {
+	case isErrorCollection(loopOperand(p)):
+		out.Kind, out.Key = ir.TestsNextError, b.key(loopOperand(p))
+	case isErrorCollection(list) && p.testsZero():
+		out.Key = b.key(list)
+	case p.kind == ir.TestsSuccess, p.kind == ir.TestsErrorKind:
+		out.Key = b.key(p.x)
+	case p.kind == ir.TestsBool:
+		b.setBoolSubject(out, p.x)
+	case !p.isEquality() || p.k == nil:
+	case p.k.Value != nil: // status.Code(err) == codes.NotFound
+		if out.Key = b.kindKey(p.x); out.Key.Kind != 0 {
+			out.Kind, out.OnTrue = ir.TestsErrorCode, p.op == token.EQL
+		}
+	case b.types.MayHoldHandle(p.x.Type()):
+		out.Handle = b.values.of(p.x)
+	}
+}
+
+// setBoolSubject sets the subject of a test of the bool v.
+func (b *outcomeBuilder) setBoolSubject(out *ir.Predicate, v ssa.Value) {
+	out.Key = b.key(v)
+	if c, ok := v.(*ssa.Call); ok && len(c.Call.Args) > 0 && ssax.PackageOf(c.Call.StaticCallee()) == "strings" {
+		if k := b.kindKey(c.Call.Args[0]); k.Kind != 0 {
+			out.Kind, out.Key = ir.TestsErrorText, k
+		}
+	}
+	if t := assertionOf(v); t != nil && b.types.MayHoldHandle(t.AssertedType) { // tx, ok := ctx.Value(key).(*Tx)
+		if x := b.values.of(t.X); x.Kind == ir.ValueCtxValue {
+			out.Handle = x
+		}
+	}
+}
+
+// kindKey returns the key of err in an expression such as err.Error() or
+// status.Code(err).
+func (b *outcomeBuilder) kindKey(v ssa.Value) ir.Key {
+	c, ok := v.(*ssa.Call)
+	if !ok {
+		return ir.Key{}
+	}
+	if c.Call.IsInvoke() {
+		if c.Call.Method.Name() == "Error" && ssax.IsError(c.Call.Value.Type()) {
+			return b.key(c.Call.Value)
+		}
+		return ir.Key{}
+	}
+	if fn := c.Call.StaticCallee(); fn != nil && len(c.Call.Args) == 1 && ssax.IsError(c.Call.Args[0].Type()) && !ssax.IsError(c.Type()) {
+		return b.key(c.Call.Args[0])
+	}
+	return ir.Key{}
+}
+
+func (b *outcomeBuilder) phi(i *ssa.Phi) ir.Phi {
+	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
+	for _, e := range i.Edges {
+		out.From = append(out.From, b.source(e))
+	}
+	return out
+}
+
+// isErrorCollection reports whether v is a slice or map of errors.
+func isErrorCollection(v ssa.Value) bool {
+	if v == nil {
+		return false
+	}
+	var of types.Type
+	switch u := v.Type().Underlying().(type) {
+	case *types.Slice:
+		of = u.Elem()
+	case *types.Map:
+		of = u.Elem()
+	default:
+		return false
+	}
+	n, ok := types.Unalias(of).(*types.Named)
+	return ssax.IsError(of) || ok && (heuristic.ErrorType.Matches(n.Obj().Name()) || ssax.HasErrorMethod(n))
+}
+
+// loopOperand returns the map or slice over which p iterates, or nil.
+func loopOperand(p predicate) ssa.Value {
+	if ok, isExtract := p.x.(*ssa.Extract); isExtract && ok.Index == 0 {
+		if next, isNext := ok.Tuple.(*ssa.Next); isNext {
+			return next.Iter.(*ssa.Range).X
+		}
+	}
+	if p.op == token.LSS {
+		return lenOperand(p.y)
+	}
+	return nil
+}

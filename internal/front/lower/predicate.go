@@ -1,0 +1,115 @@
+package lower
+
+import (
+	"go/token"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A predicate is a branch condition in normal form: a test of the value x. Every part
+// of an [ir.Predicate] is derived from it, so equivalent spellings of a condition,
+// such as n > 0, 0 != n and !(n < 1), have one meaning.
+type predicate struct {
+	kind ir.TestKind
+	x    ssa.Value
+	// onTrue reports whether the property that kind names holds on the true side.
+	onTrue bool
+	// If the condition is a comparison, then x op y holds on the true side, and k is y
+	// if that is a constant. For errors.Is(x, y) and the like, call is set instead of op.
+	op   token.Token
+	y    ssa.Value
+	k    *ssa.Const
+	call *ssa.Call
+}
+
+// comparisons maps each comparison operator to its negation, and to its form with
+// swapped operands.
+var comparisons = map[token.Token]struct{ negated, swapped token.Token }{
+	token.EQL: {token.NEQ, token.EQL}, token.NEQ: {token.EQL, token.NEQ},
+	token.LSS: {token.GEQ, token.GTR}, token.GEQ: {token.LSS, token.LEQ},
+	token.GTR: {token.LEQ, token.LSS}, token.LEQ: {token.GTR, token.GEQ},
+}
+
+func parsePredicate(cond ssa.Value) predicate {
+	switch v := cond.(type) {
+	case *ssa.UnOp:
+		if v.Op == token.NOT {
+			return parsePredicate(v.X).holdsIf(false)
+		}
+	case *ssa.BinOp:
+		if _, ok := comparisons[v.Op]; ok {
+			return parseComparison(v)
+		}
+	case *ssa.Call:
+		if args := v.Call.Args; len(args) > 0 && ssax.IsError(args[0].Type()) && !v.Call.IsInvoke() {
+			p := predicate{kind: ir.TestsErrorKind, x: args[0], onTrue: true, call: v}
+			if len(args) > 1 {
+				p.y = args[1]
+			}
+			return p
+		}
+	}
+	return predicate{kind: ir.TestsBool, x: cond, onTrue: true}
+}
+
+func parseComparison(v *ssa.BinOp) predicate {
+	p := predicate{kind: ir.TestsState, x: v.X, op: v.Op, y: v.Y, onTrue: v.Op != token.NEQ}
+	if _, ok := p.x.(*ssa.Const); ok || ssax.IsError(p.x.Type()) && ssax.LoadedGlobal(p.x) != nil && !ssax.IsNil(p.y) {
+		p.x, p.op, p.y = p.y, comparisons[p.op].swapped, p.x
+	}
+	p.k, _ = p.y.(*ssa.Const)
+	switch {
+	case ssax.IsError(p.x.Type()) && ssax.IsNil(p.y):
+		p.kind = ir.TestsSuccess
+	case ssax.IsError(p.x.Type()):
+		p.kind = ir.TestsErrorKind
+	case p.k == nil:
+	case ssax.IsBool(p.x.Type()):
+		return parsePredicate(p.x).holdsIf(p.onTrue != ssax.IsZero(p.k))
+	case ssax.IsZero(p.k) && p.op != token.LSS && p.op != token.GEQ:
+		p.kind, p.onTrue = ir.TestsPresence, p.op == token.NEQ || p.op == token.GTR
+	case ssax.ConstValue(p.k).Name == "1" && p.op != token.GTR && p.op != token.LEQ:
+		p.kind, p.onTrue = ir.TestsPresence, p.op == token.EQL || p.op == token.GEQ
+	}
+	return p
+}
+
+// holdsIf returns p for true and its negation for false.
+func (p predicate) holdsIf(same bool) predicate {
+	if !same {
+		p.onTrue, p.op = !p.onTrue, comparisons[p.op].negated
+	}
+	return p
+}
+
+func (p predicate) isEquality() bool { return p.op == token.EQL || p.op == token.NEQ }
+
+// testsZero reports whether p separates the zero value from all others. A test for
+// exactly one row is also a test of presence, but does not.
+func (p predicate) testsZero() bool {
+	return p.kind == ir.TestsPresence && (ssax.IsZero(p.k) || !p.isEquality())
+}
+
+// predicate lowers the condition that ends block.
+func (b *branchBuilder) predicate(block *ssa.BasicBlock, cond ssa.Value) *ir.Predicate {
+	p := parsePredicate(cond)
+	out := b.branch(p)
+	if out == nil {
+		out = new(ir.Predicate)
+	} else {
+		out.Pos = b.syntax.position(cond.Pos())
+	}
+	b.outcomes.setSubject(out, p)
+	b.setCase(out, p)
+	out.Calls = b.callTests(p)
+	if side := out.SideWith(ir.Yes); out.TestsError() {
+		out.RecordsFailure = b.recordsFailure(block.Succs[side]) || countsSuccess(block.Succs[1-side])
+	}
+	if ssax.IsContextDoneCase(cond) {
+		out.Kind, out.OnTrue = ir.TestsContextDone, true
+	}
+	return out
+}

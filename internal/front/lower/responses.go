@@ -1,0 +1,93 @@
+package lower
+
+import (
+	"go/constant"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// response classifies the HTTP status that c sends, using a constant passed to or
+// along with a response writer.
+func response(c *ssa.CallCommon) ir.Response {
+	recv, args := ssax.ReceiverAndArgs(c)
+	through := recv != nil && isResponder(recv.Type())
+	if !through && !slices.ContainsFunc(args, isResponderArg) {
+		return ir.NoResponse
+	}
+	for _, a := range args {
+		if status, ok := statusOf(a); ok && (status == 201 || status == 202) {
+			return ir.ResponseAccepted
+		} else if ok && status < 300 {
+			return ir.ResponseOK
+		} else if ok && status < 600 {
+			return ir.ResponseError
+		}
+	}
+	name := ssax.CalleeName(c)
+	if through {
+		if heuristic.StatusMethod.Matches(name) {
+			return ir.ResponseUnknown
+		}
+		return ir.NoResponse
+	}
+	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || heuristic.ErrorResponseFunc.Matches(name) {
+		return ir.ResponseUnknown // the helper may set any status
+	}
+	return ir.NoResponse
+}
+
+// isResponderArg reports whether v is a response writer, possibly converted to
+// another interface.
+func isResponderArg(v ssa.Value) bool {
+	switch x := v.(type) {
+	case *ssa.MakeInterface:
+		v = x.X
+	case *ssa.ChangeInterface:
+		v = x.X
+	}
+	return isResponder(v.Type())
+}
+
+// isResponder reports whether a value of type t can send an HTTP response.
+func isResponder(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil || n.Obj().Name() == "Request" || strings.HasSuffix(n.Obj().Name(), "ProxyRequest") {
+		return false
+	}
+	return n.Obj().Name() == "ResponseWriter" || ssax.IsRequest(t)
+}
+
+// statusOf returns the HTTP status that v is, or is constructed from.
+func statusOf(v ssa.Value) (int64, bool) {
+	v = ssax.Unbox(v)
+	if made, ok := v.(*ssa.Call); ok {
+		for _, a := range made.Call.Args {
+			if c, ok := a.(*ssa.Const); ok {
+				if status, ok := statusOf(c); ok && status < 600 {
+					return status, true
+				}
+			}
+		}
+	}
+	c, ok := v.(*ssa.Const)
+	if !ok || c.Value == nil || c.Value.Kind() != constant.Int {
+		return 0, false
+	}
+	status, exact := constant.Int64Val(c.Value)
+	return status, exact && status >= 100
+}
+
+// IsSuccess reports whether r is a 2xx status.
+func IsSuccess(r ir.Response) bool { return r == ir.ResponseOK || r == ir.ResponseAccepted }
+
+// CanRespond reports whether f takes a response writer or server request.
+func CanRespond(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Type == "ResponseWriter" || q.Request })
+}

@@ -1,0 +1,210 @@
+package lower
+
+import (
+	"cmp"
+	"go/types"
+	"maps"
+	"slices"
+	"strconv"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// TakesConsumerSettings reports whether the arguments of e may configure how
+// messages are acknowledged.
+func TakesConsumerSettings(e *catalog.Entry) bool {
+	return e.Kind == catalog.Consumer || e.Kind == catalog.Receive || e.Kind == catalog.Handler
+}
+
+// settings returns the options of a call of e, sorted by name. The options of a
+// publish are those of its receiver.
+func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
+	if !TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
+		return nil
+	}
+	r := settingReader{ix, call.Block(), map[string]string{}}
+	recv, args := ssax.ReceiverAndArgs(call.Common())
+	if e.Kind == catalog.Publish && recv != nil {
+		args = []ssa.Value{recv}
+	}
+	for i, a := range args {
+		t := ssax.Unbox(a).Type()
+		if _, basic := t.Underlying().(*types.Basic); basic || ssax.IsNil(a) {
+			r.set("#"+strconv.Itoa(i), defs.InAnyCall(a))
+		} else if _, function := t.Underlying().(*types.Signature); !function && !types.IsInterface(t) && !ix.types.isRecord(t) {
+			for _, option := range r.read(defs.InAnyCall(a)) {
+				r.read(option)
+			}
+		}
+	}
+	var out []ir.Setting
+	for _, name := range slices.Sorted(maps.Keys(r.values)) {
+		out = append(out, ir.Setting{Name: name, Value: r.values[name]})
+	}
+	return out
+}
+
+type settingReader struct {
+	*funcIndex
+	use    *ssa.BasicBlock // the block of the call
+	values map[string]string
+}
+
+// isOptional reports whether the call may be reached without running block, because
+// block is on a branch that merges with another.
+func (r settingReader) isOptional(block *ssa.BasicBlock) bool {
+	if block.Parent() == r.fn {
+		return !block.Dominates(r.use)
+	}
+	return slices.ContainsFunc(block.Parent().Blocks, func(b *ssa.BasicBlock) bool {
+		return !block.Dominates(b) && !b.Dominates(block) && slices.ContainsFunc(b.Preds, block.Dominates)
+	})
+}
+
+// set records an option. One that has several possible values is unknown.
+func (r settingReader) set(name string, v defs.Value) {
+	value, known := r.constant(v)
+	if old, ok := r.values[name]; !known || ok && old != value {
+		value = "?"
+	}
+	r.values[name] = value
+}
+
+func (r settingReader) setKey(key, v defs.Value) {
+	if name, known := r.constant(key); known {
+		r.set(name, v)
+	} else {
+		r.values[ir.UnknownSettings] = "?"
+	}
+}
+
+// read records the options in a struct, map or functional option, and returns the
+// elements of a slice.
+func (r settingReader) read(v defs.Value) (elements []defs.Value) {
+	contents := r.tracer.Contents(v)
+	_, list := v.SSA.Type().Underlying().(*types.Slice)
+	complete := !contents.Incomplete && (list || len(contents.Defs) == 1)
+	for _, def := range contents.Defs {
+		switch x := def.SSA.(type) {
+		case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
+		case *ssa.Function:
+			if r.types.cat.HasPackage(ssax.PackageOf(x)) {
+				r.values[x.Name()] = ""
+			} else {
+				complete = false
+			}
+		case *ssa.Call:
+			if fn := x.Call.StaticCallee(); fn == nil || !r.types.cat.HasPackage(ssax.PackageOf(fn)) {
+				complete = false
+			} else if len(x.Call.Args) == 1 {
+				r.set(fn.Name(), def.With(x.Call.Args[0]))
+				if r.types.Of(x.Type()) == catalog.Producer {
+					elements = append(elements, def.With(x.Call.Args[0])) // its configuration
+				}
+			} else {
+				r.values[fn.Name()] = ""
+			}
+		default:
+			complete = false
+		}
+	}
+	for _, m := range contents.Members {
+		switch optional := r.isOptional(m.Block); {
+		case optional && m.Field != "":
+			r.values[m.Field] = "?"
+		case optional && m.Key.SSA != nil:
+			name, _ := r.constant(m.Key)
+			r.values[cmp.Or(name, ir.UnknownSettings)] = "?"
+		case optional && !isString(m.Value.SSA.Type()):
+			complete = false
+		case m.Field != "":
+			r.set(m.Field, m.Value)
+		case m.Key.SSA != nil:
+			r.setKey(m.Key, m.Value)
+		case !isString(m.Value.SSA.Type()):
+			elements = append(elements, m.Value)
+		}
+	}
+	for _, m := range contents.Methods {
+		if c := m.SSA.(*ssa.Call).Common(); ssax.CalleeName(c) == "SetKey" && len(c.Args) == 3 {
+			r.setKey(m.With(c.Args[1]), m.With(c.Args[2]))
+		} else if ssax.CalleeName(c) == "Set" {
+			complete = false
+		}
+	}
+	if !complete {
+		r.values[ir.UnknownSettings] = "?"
+	}
+	return elements
+}
+
+// topicFields are the fields in which client libraries take a destination.
+var topicFields = []string{"Topic", "TopicPartition.Topic", "GroupTopics", "Subject", "FilterSubject", "QueueUrl", "TopicArn", "Stream"}
+
+// topics returns the topics that a call publishes or subscribes to: its topic
+// argument, or else a field of a message, a configuration or the client. An AMQP
+// publish has the topic exchange/key.
+func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
+	if e.Kind != catalog.Publish && !TakesConsumerSettings(e) {
+		return nil
+	}
+	var out []ir.Text
+	seen := map[defs.Value]bool{}
+	var add func(v defs.Value, isTopic bool)
+	add = func(v defs.Value, isTopic bool) {
+		if t := v.SSA.Type(); isTopic && isString(typeutil.Dereference(t)) {
+			for _, text := range ix.texts(v) {
+				out = ir.AddText(out, text)
+			}
+		} else if !seen[v] && (isTopic || ix.types.isLibraryType(t)) {
+			seen[v] = true
+			contents := ix.tracer.Contents(v)
+			if contents.Unbound {
+				contents = ix.tracer.Contents(defs.InAnyCall(v.SSA))
+			}
+			before := len(out)
+			for _, m := range contents.Members {
+				if named := slices.Contains(topicFields, m.Field); named || m.Field == "" || slices.Contains(topicFields, m.Field+".Topic") {
+					add(m.Value, named || isTopic)
+				}
+			}
+			if contents.Incomplete && len(out) > before {
+				out = ir.AddText(out, ir.UnknownText())
+			}
+		}
+	}
+	if topic := argAt(c, e.Topic); topic != nil {
+		add(defs.Local(topic), true)
+	}
+	if key := argAt(c, e.Key); e.Broker == "amqp" && len(out) == 1 && key != nil && isString(key.Type()) {
+		exchange := out[0].Concat(ir.ConstText("/"))
+		out = nil
+		for _, routingKey := range ix.texts(defs.Local(key)) {
+			out = append(out, exchange.Concat(routingKey))
+		}
+	}
+	for _, operand := range slices.Backward(ssax.OperandsOf(c)) {
+		if len(out) == 0 {
+			add(defs.Local(operand), false)
+		}
+	}
+	return out
+}
+
+// recordStore records library values, and containers of them, that are stored in fields
+// and globals. They connect a consumer's configuration to its receive loop.
+func (b *funcBuilder) recordStore(addr, value ssa.Value) {
+	key := ssax.LocationKey(addr)
+	if key == "" || !b.types.isLibraryType(value.Type()) && !b.types.isLibraryType(ssax.ElementType(value.Type())) {
+		return
+	}
+	if v := b.values.of(value); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {
+		b.p.out.Kept[key] = append(b.p.out.Kept[key], ir.StoredRef{Func: b.out.Symbol, Value: v})
+	}
+}

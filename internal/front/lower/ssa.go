@@ -1,0 +1,110 @@
+package lower
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"maps"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+)
+
+// create builds a new SSA program from the units that are not in skip. If the
+// builder panics, create returns the unit and the panic message.
+func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (bad *Unit, msg string) {
+	p.SSA = ssa.NewProgram(p.syntax.fset, ssa.InstantiateGenerics)
+	p.SSA.SetNoReturn(ssax.NoReturn)
+	own := map[*types.Package]bool{}
+	for _, u := range p.Units {
+		if !skip[u] {
+			own[u.Types] = true
+		}
+	}
+	for _, path := range slices.Sorted(maps.Keys(all)) {
+		if t := all[path]; t != nil && !own[t] && p.SSA.Package(t) == nil {
+			p.SSA.CreatePackage(t, nil, nil, true)
+		}
+	}
+	if p.SSA.Package(types.Unsafe) == nil {
+		p.SSA.CreatePackage(types.Unsafe, nil, nil, true)
+	}
+	for _, u := range p.Units {
+		p.createMissing(u.Types, own)
+		if !own[u.Types] {
+			continue
+		}
+		files := make([]*ast.File, len(u.Files))
+		for i, f := range u.Files {
+			files[i] = generated.Trim(f)
+		}
+		if msg := Try(func() { p.SSA.CreatePackage(u.Types, files, u.Info, false) }); msg != "" {
+			return u, msg
+		}
+	}
+	for _, u := range p.Units {
+		if !own[u.Types] {
+			continue
+		}
+		if msg := Try(p.SSA.Package(u.Types).Build); msg != "" {
+			return u, msg
+		}
+	}
+	return nil, ""
+}
+
+// createMissing declares the imports of t that have no SSA package yet, such as test
+// variants.
+func (p *Lowerer) createMissing(t *types.Package, own map[*types.Package]bool) {
+	for _, imp := range t.Imports() {
+		if !own[imp] && p.SSA.Package(imp) == nil {
+			p.SSA.CreatePackage(imp, nil, nil, true)
+			p.createMissing(imp, own)
+		}
+	}
+}
+
+// Try calls f and returns the message of its panic, or "" if it returns normally.
+func Try(f func()) (msg string) {
+	defer func() {
+		if r := recover(); r != nil {
+			msg = fmt.Sprint(r)
+		}
+	}()
+	f()
+	return ""
+}
+
+// skipTests excludes the functions of test files from lowering, so that their
+// calls and test doubles do not affect the analysis of production code.
+func (p *Lowerer) skipTests() {
+	for _, fn := range p.DeclaredIn(p.SSA.Package(p.Units[0].Types)) {
+		if p.InTest(fn.Pos()) {
+			for _, f := range WithClosures(fn) {
+				p.seen[f] = true
+			}
+		}
+	}
+}
+
+// globalInits holds the values that package initialization assigns to each global.
+type globalInits map[*ssa.Global][]ssa.Value
+
+func (inits globalInits) collect(pkg *ssa.Package) {
+	fn := pkg.Func("init")
+	if fn == nil {
+		return
+	}
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			if s, ok := instr.(*ssa.Store); ok {
+				if g, ok := s.Addr.(*ssa.Global); ok {
+					inits[g] = append(inits[g], s.Val)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,210 @@
+package lower
+
+import (
+	"go/types"
+
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A typeInfo extends the catalog's classification of types with what is known
+// about the types of the analyzed code.
+type typeInfo struct {
+	*ssax.Classifier
+	cat       *catalog.Catalog
+	analyzed  map[*types.Package]bool
+	envelopes map[*types.Named]*envelope
+	data      map[typeKey]bool // cache of isData
+}
+
+// A typeKey stands for a type or for all pointers to it, of which SSA creates one for
+// each address.
+type typeKey struct {
+	base    types.Type
+	pointer bool
+}
+
+func newTypeInfo(cat *catalog.Catalog, units []*Unit) *typeInfo {
+	ti := &typeInfo{
+		Classifier: ssax.NewClassifier(cat),
+		cat:        cat,
+		analyzed:   map[*types.Package]bool{},
+		envelopes:  map[*types.Named]*envelope{},
+		data:       map[typeKey]bool{},
+	}
+	for _, u := range units {
+		ti.analyzed[u.Types] = true
+	}
+	return ti
+}
+
+// isAnalyzedType reports whether t is declared in the analyzed code.
+func (ti *typeInfo) isAnalyzedType(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	return n != nil && n.Obj().Pkg() != nil && ti.analyzed[n.Obj().Pkg()]
+}
+
+// isLibraryType reports whether t is a type from a catalogued package or a channel
+// of one.
+func (ti *typeInfo) isLibraryType(t types.Type) bool {
+	if c, ok := t.Underlying().(*types.Chan); ok {
+		t = c.Elem()
+	}
+	n := ssax.NamedOf(t)
+	return n != nil && n.Obj().Pkg() != nil && ti.cat.HasPackage(n.Obj().Pkg().Path())
+}
+
+// isRecord reports whether t is a struct declared in the analyzed code, or a
+// pointer to or slice of one.
+func (ti *typeInfo) isRecord(t types.Type) bool {
+	n := ssax.NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil || !ti.analyzed[n.Obj().Pkg()] {
+		return false
+	}
+	_, ok := n.Underlying().(*types.Struct)
+	return ok
+}
+
+// deliveryOf reports whether t is a message or envelope type, and returns its
+// broker if known.
+func (ti *typeInfo) deliveryOf(t types.Type) (broker string, ok bool) {
+	if ti.Of(t) == catalog.Message {
+		return ti.brokerOf(t), true
+	}
+	if k := ti.envelopeOf(t); k != nil {
+		return k.broker, true
+	}
+	return "", false
+}
+
+// envelopeOf returns the envelope that t is or points to, or nil.
+func (ti *typeInfo) envelopeOf(t types.Type) *envelope {
+	if n, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named); ok {
+		return ti.envelopes[n.Origin()]
+	}
+	return nil
+}
+
+// brokerOf returns the broker that the catalog lists for t, or "".
+func (ti *typeInfo) brokerOf(t types.Type) string {
+	n := ssax.NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil {
+		return ""
+	}
+	e, _ := ti.cat.Type(n.Obj().Pkg().Path(), n.Obj().Name())
+	return e.Broker
+}
+
+// holdsMessages reports whether t is a slice of messages or a user-defined struct
+// with a message field, and returns their broker.
+func (ti *typeInfo) holdsMessages(t types.Type) (broker string, ok bool) {
+	if s, ok := t.Underlying().(*types.Slice); ok {
+		return ti.brokerOf(s.Elem()), ti.Of(s.Elem()) == catalog.Message
+	}
+	n, ok := types.Unalias(typeutil.Dereference(t)).(*types.Named)
+	if !ok || n.Obj().Pkg() == nil || !ti.analyzed[n.Obj().Pkg()] {
+		return "", false
+	}
+	if s, ok := n.Underlying().(*types.Struct); ok {
+		for f := range s.Fields() {
+			if ti.Of(f.Type()) == catalog.Message {
+				return ti.brokerOf(f.Type()), true
+			}
+		}
+	}
+	return "", false
+}
+
+// isMessageChan reports whether t is a channel of messages or envelopes.
+func (ti *typeInfo) isMessageChan(t types.Type) bool {
+	c, ok := t.Underlying().(*types.Chan)
+	if ok {
+		_, ok = ti.deliveryOf(c.Elem())
+	}
+	return ok
+}
+
+// isData reports whether t can be part of a message or row. Handles, contexts,
+// errors, bools, functions and services cannot.
+func (ti *typeInfo) isData(t types.Type) bool {
+	key := typeKey{base: t}
+	if p, ok := t.(*types.Pointer); ok {
+		key = typeKey{p.Elem(), true}
+	}
+	if got, ok := ti.data[key]; ok {
+		return got
+	}
+	got := ti.computeData(t)
+	ti.data[key] = got
+	return got
+}
+
+func (ti *typeInfo) computeData(t types.Type) bool {
+	if IsContext(t) || ssax.IsError(t) || ssax.IsBool(t) {
+		return false
+	}
+	if c := ti.Of(t); c != "" && c != catalog.Message {
+		return false
+	}
+	if p, ok := t.Underlying().(*types.Pointer); ok {
+		t = p.Elem()
+		if _, ok := t.Underlying().(*types.Pointer); ok {
+			return ti.isData(t)
+		}
+	}
+	if _, role := generated.EntType(t); role == generated.EntEntity {
+		return true
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Signature, *types.Chan:
+		return false
+	case *types.Struct:
+		for f := range u.Fields() {
+			if ti.isService(f.Type()) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// isService reports whether a field of type t makes its struct a service rather
+// than data.
+func (ti *typeInfo) isService(t types.Type) bool {
+	if c := ti.Of(t); c != "" && c != catalog.Message {
+		return true
+	}
+	if ssax.IsError(t) {
+		return false
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Signature, *types.Chan:
+		return true
+	case *types.Interface:
+		return u.NumMethods() > 0
+	}
+	return false
+}
+
+// hasNoLineage reports whether t is a context, error, handle or function type, none
+// of which carries data.
+func (ti *typeInfo) hasNoLineage(t types.Type) bool {
+	if IsContext(t) || ssax.IsError(t) {
+		return true
+	}
+	switch ti.Of(t) {
+	case catalog.Pool, catalog.Tx, catalog.Either, catalog.Producer:
+		return true
+	}
+	_, ok := t.Underlying().(*types.Signature)
+	return ok
+}
+
+// mayBeStore reports whether a method of t may query a store rather than inspect
+// its receiver.
+func (ti *typeInfo) mayBeStore(t types.Type) bool {
+	return types.IsInterface(t) || ti.Of(t) != ""
+}

@@ -1,0 +1,225 @@
+package ssax
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/generated"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// Classifier assigns catalog classes, such as transaction, pool or message, to
+// types. It caches its results and is not safe for concurrent use.
+type Classifier struct {
+	cat         *catalog.Catalog
+	memo        map[types.Type]catalog.Class
+	holdsHandle memo.Search[types.Type, bool] // cache of MayHoldHandle
+}
+
+// NewClassifier returns a classifier for the types in cat.
+func NewClassifier(cat *catalog.Catalog) *Classifier {
+	return &Classifier{cat: cat, memo: map[types.Type]catalog.Class{}}
+}
+
+// Of returns the class of t, or "" if it has none.
+func (c *Classifier) Of(t types.Type) catalog.Class {
+	if t == nil {
+		return ""
+	}
+	if p, ok := types.Unalias(t).(*types.Pointer); ok {
+		return c.Of(p.Elem()) // not cached: SSA creates a pointer type for each address
+	}
+	if got, ok := c.memo[t]; ok {
+		return got
+	}
+	c.memo[t] = "" // cuts recursion through embedded pointers
+	got := c.compute(t)
+	c.memo[t] = got
+	return got
+}
+
+func (c *Classifier) compute(t types.Type) catalog.Class {
+	t = types.Unalias(t)
+	if _, role := generated.EntType(t); role == generated.EntEntity {
+		return "" // it embeds a handle, but is data
+	} else if role == generated.EntTx {
+		return catalog.Tx
+	} else if role != generated.NotEnt {
+		return catalog.Either
+	}
+	n, ok := t.(*types.Named)
+	if ok && n.Obj().Name() == "Unit" && IsUnitPackage(n.Obj().Pkg()) {
+		return catalog.Tx
+	}
+	if ok && hasAckMethods(n) {
+		return catalog.Message
+	}
+	if ok && n.Obj().Pkg() != nil {
+		if e, ok := c.cat.Type(n.Obj().Pkg().Path(), n.Obj().Name()); ok {
+			return e.Class
+		}
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Struct:
+		if ok {
+			return c.ofEmbedded(u)
+		}
+	case *types.Interface:
+		return c.ofInterface(u)
+	}
+	return ""
+}
+
+// hasAckMethods reports whether n looks like a delivered message: it has methods to
+// acknowledge and to reject, but none to publish or subscribe.
+//
+// The types that embed n are listed in outer, because embedding can be cyclic.
+func hasAckMethods(n *types.Named, outer ...*types.Named) bool {
+	if slices.Contains(outer, n) {
+		return false
+	}
+	ack, refuse, source := false, false, false
+	see := func(name string) {
+		ack = ack || heuristic.AckMethod.Matches(name)
+		refuse = refuse || heuristic.RejectMethod.Matches(name)
+		source = source || heuristic.BrokerClientMethod.Matches(name)
+	}
+	for m := range n.Methods() {
+		see(m.Name())
+	}
+	if s, ok := n.Underlying().(*types.Struct); ok { // promoted methods
+		for f := range s.Fields() {
+			if e := NamedOf(f.Type()); f.Embedded() && e != nil && hasAckMethods(e, append(outer, n)...) {
+				return true
+			}
+		}
+	}
+	if i, ok := n.Underlying().(*types.Interface); ok {
+		for m := range i.Methods() {
+			see(m.Name())
+		}
+	}
+	return ack && refuse && !source
+}
+
+// ofEmbedded returns the class of the database handle that s embeds, as in struct{
+// *sql.Tx }.
+func (c *Classifier) ofEmbedded(s *types.Struct) catalog.Class {
+	for f := range s.Fields() {
+		if !f.Embedded() {
+			continue
+		}
+		if got := c.Of(f.Type()); got == catalog.Tx || got == catalog.Pool || got == catalog.Either {
+			return got
+		}
+	}
+	return ""
+}
+
+// ofInterface classifies a user-defined interface such as DBTX by the driver
+// methods that it declares.
+func (c *Classifier) ofInterface(i *types.Interface) catalog.Class {
+	if i.NumMethods() == 0 || i.NumMethods() > limit.HandleMethods.Max() {
+		return ""
+	}
+	sql, commit, rollback, begin := false, false, false, false
+	for m := range i.Methods() {
+		switch m.Name() {
+		case "Exec", "ExecContext", "Query", "QueryContext", "QueryRow", "QueryRowContext":
+			sql = sql || DriverByResult(m.Signature()) != ""
+		case "Commit":
+			commit = true
+		case "Rollback":
+			rollback = true
+		case "Begin", "BeginTx":
+			begin = true
+		}
+	}
+	switch {
+	case sql && commit && rollback:
+		return catalog.Tx
+	case sql && begin:
+		return catalog.Pool
+	case sql:
+		return catalog.Either
+	}
+	return ""
+}
+
+// DriverByResult returns the qualified name of the driver handle whose result types
+// appear in sig, or "".
+func DriverByResult(sig *types.Signature) string {
+	for v := range sig.Results().Variables() {
+		n := NamedOf(v.Type())
+		if n == nil || n.Obj().Pkg() == nil {
+			continue
+		}
+		switch n.Obj().Pkg().Path() + "." + n.Obj().Name() {
+		case "database/sql.Result", "database/sql.Rows", "database/sql.Row":
+			return "database/sql.DB"
+		case "github.com/jmoiron/sqlx.Rows", "github.com/jmoiron/sqlx.Row":
+			return "github.com/jmoiron/sqlx.DB"
+		case "github.com/jackc/pgconn.CommandTag":
+			return "github.com/jackc/pgx/v4/pgxpool.Pool"
+		}
+		module := strings.TrimSuffix(n.Obj().Pkg().Path(), "/pgconn")
+		if strings.TrimRight(module, "0123456789") == "github.com/jackc/pgx/v" && slices.Contains([]string{"CommandTag", "Rows", "Row"}, n.Obj().Name()) {
+			return module + "/pgxpool.Pool"
+		}
+	}
+	return ""
+}
+
+// IsTime reports whether the named type behind t is time.Time.
+func IsTime(t types.Type) bool {
+	n := NamedOf(t)
+	return n != nil && typeutil.IsTypeWithName(n, "time.Time")
+}
+
+// MayHoldHandle reports whether a value of type t can be or contain a handle,
+// channel or function.
+func (c *Classifier) MayHoldHandle(t types.Type) bool {
+	if p, ok := t.(*types.Pointer); ok { // pointer types are too many to cache
+		return c.MayHoldHandle(p.Elem())
+	}
+	return t != nil && c.holdsHandle.Visit(t, func() bool { return c.computeMayHoldHandle(t) })
+}
+
+func (c *Classifier) computeMayHoldHandle(t types.Type) bool {
+	if t, ok := t.(*types.Tuple); ok { // a comma-ok result
+		return t.Len() > 0 && c.MayHoldHandle(t.At(0).Type())
+	}
+	if cl := c.Of(t); cl != "" && cl != catalog.Message {
+		return true
+	}
+	if n, ok := types.Unalias(t).(*types.Named); ok && n.Obj().Pkg() != nil && c.cat.HasPackage(n.Obj().Pkg().Path()) {
+		return c.Of(t) != catalog.Message
+	}
+	switch u := t.Underlying().(type) {
+	case *types.Signature, *types.Chan:
+		return true
+	case *types.Interface:
+		return !IsError(t)
+	case interface{ Elem() types.Type }:
+		return c.MayHoldHandle(u.Elem())
+	case *types.Struct:
+		for f := range u.Fields() {
+			if c.MayHoldHandle(f.Type()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// IsBool reports whether the underlying type of t is bool.
+func IsBool(t types.Type) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Kind() == types.Bool
+}

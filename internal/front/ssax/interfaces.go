@@ -1,0 +1,41 @@
+package ssax
+
+import (
+	"go/types"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// IsStdInterface reports whether t is error or a type from a common standard
+// package. Calls through such interfaces are not resolved.
+func IsStdInterface(t types.Type) bool {
+	n, ok := types.Unalias(t).(*types.Named)
+	if !ok {
+		return false
+	}
+	if n.Obj().Pkg() == nil {
+		return true // error
+	}
+	path := n.Obj().Pkg().Path()
+	first, _, _ := strings.Cut(path, "/")
+	return !strings.Contains(first, ".") && isCommonStdRoot(first)
+}
+
+func isCommonStdRoot(first string) bool {
+	switch first {
+	case "io", "fmt", "context", "net", "sort", "hash", "crypto", "encoding", "reflect", "log", "os", "sync", "time", "errors", "database", "flag", "bufio", "image", "text", "html", "expvar", "testing":
+		return true
+	}
+	return false
+}
+
+// IsTestDouble reports whether the name or package of t suggests a mock, fake, stub
+// or spy.
+func IsTestDouble(t types.Type) bool {
+	n := NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil {
+		return false
+	}
+	return heuristic.TestDoubleType.Matches(n.Obj().Name()) || heuristic.TestDoublePackage.Matches(n.Obj().Pkg().Path())
+}

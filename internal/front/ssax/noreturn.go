@@ -1,0 +1,154 @@
+package ssax
+
+import (
+	"go/token"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// TruncateAtFatal removes the control flow after chained fatal log calls such as
+// log.Fatal().Err(err).Msg("..."). The SSA builder cannot do so, because the last
+// method of the chain returns at other log levels. It modifies fn.
+func TruncateAtFatal(fn *ssa.Function) {
+	for _, block := range fn.Blocks {
+		for i, instr := range block.Instrs {
+			if call, ok := instr.(*ssa.Call); ok && isFatalLog(call) {
+				block.Instrs = block.Instrs[:i+1]
+				removeSuccs(fn, block)
+				break
+			}
+		}
+	}
+}
+
+// isFatalLog reports whether call emits a log entry that was started at the fatal
+// or panic level.
+func isFatalLog(call *ssa.Call) bool {
+	callee := call.Call.StaticCallee()
+	if callee == nil || !isLogEntryMethod(callee) || callee.Signature.Results().Len() > 0 {
+		return false
+	}
+	for {
+		next, ok := firstArg(call).(*ssa.Call)
+		if !ok {
+			return false
+		}
+		if callee := next.Call.StaticCallee(); callee == nil || !isLogEntryMethod(callee) {
+			return slices.Contains([]string{"Fatal", "Panic"}, CalleeName(&next.Call)) && isLogEntry(next.Type())
+		}
+		call = next
+	}
+}
+
+// firstArg returns the receiver of a static method call, or nil if the call has no
+// arguments.
+func firstArg(call *ssa.Call) ssa.Value {
+	if len(call.Call.Args) == 0 {
+		return nil
+	}
+	return call.Call.Args[0]
+}
+
+// isLogEntryMethod reports whether fn is a method of a chained log entry.
+func isLogEntryMethod(fn *ssa.Function) bool {
+	recv := fn.Signature.Recv()
+	return recv != nil && isLogEntry(recv.Type())
+}
+
+// isLogEntry reports whether t is the entry type of a chaining logger.
+func isLogEntry(t types.Type) bool {
+	t = typeutil.Dereference(t)
+	return typeutil.IsTypeWithName(t, "github.com/rs/zerolog.Event") || typeutil.IsTypeWithName(t, "github.com/phuslu/log.Entry")
+}
+
+// removeSuccs removes the outgoing edges of block and of the blocks that lose their
+// last predecessor as a result.
+func removeSuccs(fn *ssa.Function, block *ssa.BasicBlock) {
+	succs := block.Succs
+	block.Succs = nil
+	for _, s := range succs {
+		i := slices.Index(s.Preds, block)
+		if i < 0 {
+			continue
+		}
+		s.Preds = slices.Delete(s.Preds, i, i+1)
+		for _, instr := range s.Instrs {
+			if phi, ok := instr.(*ssa.Phi); ok {
+				phi.Edges = slices.Delete(phi.Edges, i, i+1)
+			}
+		}
+		if len(s.Preds) == 0 && s != fn.Blocks[0] && s != fn.Recover {
+			removeSuccs(fn, s)
+		}
+	}
+}
+
+// HasErrorField reports whether t is a struct, or a pointer to one, with an error
+// field, or a slice of errors.
+func HasErrorField(t types.Type) bool {
+	if list, ok := t.Underlying().(*types.Slice); ok {
+		return IsError(list.Elem())
+	}
+	s, ok := typeutil.Dereference(t).Underlying().(*types.Struct)
+	if !ok {
+		return false
+	}
+	for f := range s.Fields() {
+		if IsError(f.Type()) {
+			return true
+		}
+	}
+	return false
+}
+
+// NormalSuccs returns the successors of block, omitting a branch that is taken only
+// after recovering from a panic.
+func NormalSuccs(block *ssa.BasicBlock) []*ssa.BasicBlock {
+	if len(block.Succs) != 2 {
+		return block.Succs
+	}
+	branch, ok := block.Instrs[len(block.Instrs)-1].(*ssa.If)
+	if !ok {
+		return block.Succs
+	}
+	x, ok := branch.Cond.(*ssa.BinOp)
+	if !ok || !IsNil(x.Y) {
+		return block.Succs
+	}
+	if c, ok := x.X.(*ssa.Call); !ok || BuiltinName(&c.Call) != "recover" {
+		return block.Succs
+	}
+	if x.Op == token.NEQ {
+		return block.Succs[1:]
+	}
+	return block.Succs[:1]
+}
+
+// NoReturn reports whether f terminates the program or goroutine, judging by its
+// package and name.
+func NoReturn(f *types.Func) bool {
+	if f.Pkg() == nil {
+		return false
+	}
+	switch f.Pkg().Path() + "." + f.Name() {
+	case "os.Exit", "log.Panic", "log.Panicf", "log.Panicln", "runtime.Goexit", "syscall.Exit":
+		return true
+	}
+	sig, ok := f.Type().(*types.Signature)
+	if !ok || sig.Results().Len() > 0 {
+		return false
+	}
+	switch f.Name() {
+	case "Panic", "Panicf", "Panicln", "Panicw":
+		switch f.Pkg().Path() {
+		case "log", "go.uber.org/zap", "github.com/sirupsen/logrus", "github.com/golang/glog", "k8s.io/klog", "k8s.io/klog/v2":
+			return true
+		}
+	}
+	return heuristic.FatalFunc.Matches(f.Name())
+}

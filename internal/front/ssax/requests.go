@@ -1,0 +1,66 @@
+package ssax
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// IsReplyAddress reports whether one of the values is the reply address of a
+// message, such as d.ReplyTo. Publishing to it completes a request that the other
+// side retries, so it is not an event.
+func IsReplyAddress(to ...ssa.Value) bool {
+	for _, v := range to {
+		if v == nil {
+			continue
+		}
+		if name, _ := LoadedField(v); heuristic.ReplyAddressField.Matches(name) {
+			return true
+		}
+	}
+	return false
+}
+
+// IsRequest reports whether values of a type are a request to a server, or embed one.
+func IsRequest(t types.Type) bool { return embedsRequest(t, nil) }
+
+func embedsRequest(t types.Type, outer []*types.Named) bool {
+	n := NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil {
+		return false
+	}
+	if s, ok := n.Underlying().(*types.Struct); ok && !slices.Contains(outer, n.Origin()) {
+		for f := range s.Fields() {
+			if f.Embedded() && embedsRequest(f.Type(), append(outer, n.Origin())) {
+				return true
+			}
+		}
+	}
+	path, name := n.Obj().Pkg().Path(), n.Obj().Name()
+	switch name {
+	case "Request":
+		return path == "net/http" || strings.Contains(path, "go-restful")
+	case "Context":
+		return path != "context" && slices.ContainsFunc([]string{"/gin", "/echo", "/iris", "/fiber", "/beego", "/goframe", "/ghttp"},
+			func(w string) bool { return strings.Contains(path, w) })
+	case "Ctx":
+		return strings.Contains(path, "/fiber")
+	case "RequestCtx":
+		return strings.HasSuffix(path, "/fasthttp")
+	case "RequestContext":
+		return strings.Contains(path, "/hertz")
+	case "APIGatewayProxyRequest", "APIGatewayV2HTTPRequest", "APIGatewayWebsocketProxyRequest", "ALBTargetGroupRequest", "LambdaFunctionURLRequest":
+		return strings.HasSuffix(path, "aws-lambda-go/events")
+	}
+	return false
+}
+
+// IsHTTPHandler reports whether t is the interface http.Handler.
+func IsHTTPHandler(t types.Type) bool {
+	n := NamedOf(t)
+	return n != nil && n.Obj().Name() == "Handler" && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "net/http"
+}

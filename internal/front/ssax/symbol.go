@@ -1,0 +1,144 @@
+package ssax
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+	xtypeutil "golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// FuncSymbol returns the name that identifies fn within the program. The symbol of
+// a generic instance includes its type arguments.
+func FuncSymbol(fn *ssa.Function) string {
+	if fn.Parent() != nil {
+		return FuncSymbol(fn.Parent()) + "$" + strings.TrimPrefix(fn.Name(), fn.Parent().Name()+"$")
+	}
+	return fn.String()
+}
+
+// DisplayName returns the name of fn without its package, such as (*Service).Pay.
+func DisplayName(fn *ssa.Function) string {
+	if fn.Parent() != nil {
+		return DisplayName(fn.Parent()) + "$" + strings.TrimPrefix(fn.Name(), fn.Parent().Name()+"$")
+	}
+	recv := fn.Signature.Recv()
+	if recv == nil {
+		if fn.Origin() != nil {
+			return fn.Origin().Name()
+		}
+		return fn.Name()
+	}
+	name := fn.Name()
+	if _, ok := recv.Type().(*types.Pointer); ok {
+		return "(*" + TypeName(recv.Type()) + ")." + name
+	}
+	return TypeName(recv.Type()) + "." + name
+}
+
+// TypeName returns the unqualified name of the named type behind t, or "".
+func TypeName(t types.Type) string {
+	if n := NamedOf(t); n != nil {
+		return n.Obj().Name()
+	}
+	return ""
+}
+
+// ElementType returns the type behind the pointers, slices, arrays, maps and channels of t.
+// For a type that contains itself, it returns one of these containers.
+func ElementType(t types.Type) types.Type {
+	var outer []types.Type
+	for !slices.Contains(outer, t.Underlying()) {
+		container, ok := t.Underlying().(interface{ Elem() types.Type })
+		if !ok {
+			break
+		}
+		outer, t = append(outer, t.Underlying()), container.Elem()
+	}
+	return t
+}
+
+// NamedOf returns the named type behind any pointers, slices, arrays and aliases,
+// or nil.
+func NamedOf(t types.Type) *types.Named {
+	for {
+		switch u := types.Unalias(t).(type) {
+		case *types.Named:
+			return u
+		case *types.Pointer:
+			t = u.Elem()
+		case *types.Slice:
+			t = u.Elem()
+		case *types.Array:
+			t = u.Elem()
+		default:
+			return nil
+		}
+	}
+}
+
+// CatalogSymbols returns the symbols under which the catalog may list f: first with
+// its declared receiver type, then with the static receiver type at the call.
+func CatalogSymbols(f *types.Func, static types.Type) []catalog.Symbol {
+	f = f.Origin()
+	if f.Pkg() == nil {
+		return nil
+	}
+	recv := f.Signature().Recv()
+	if recv == nil {
+		return []catalog.Symbol{{Package: f.Pkg().Path(), Name: f.Name()}}
+	}
+	var out []catalog.Symbol
+	if n := NamedOf(recv.Type()); n != nil && n.Obj().Pkg() != nil {
+		out = append(out, catalog.Symbol{Package: n.Obj().Pkg().Path(), Type: n.Obj().Name(), Name: f.Name()})
+	}
+	if static != nil {
+		if n := NamedOf(static); n != nil && n.Obj().Pkg() != nil {
+			s := catalog.Symbol{Package: n.Obj().Pkg().Path(), Type: n.Obj().Name(), Name: f.Name()}
+			if len(out) == 0 || out[0] != s {
+				out = append(out, s)
+			}
+		}
+	}
+	return out
+}
+
+// PackageOf returns the import path of the package that declares fn, or "".
+func PackageOf(fn *ssa.Function) string {
+	for f := fn; f != nil; f = f.Parent() {
+		if f.Pkg != nil {
+			return f.Pkg.Pkg.Path()
+		}
+		if o := f.Origin(); o != nil && o.Pkg != nil {
+			return o.Pkg.Pkg.Path()
+		}
+		if obj := f.Object(); obj != nil && obj.Pkg() != nil {
+			return obj.Pkg().Path()
+		}
+	}
+	return ""
+}
+
+// IsUninstantiated reports whether fn, or the function that encloses it, is generic
+// and has no concrete type arguments.
+func IsUninstantiated(fn *ssa.Function) bool {
+	for fn.Parent() != nil {
+		fn = fn.Parent()
+	}
+	return fn.TypeParams().Len() > 0 && len(fn.TypeArgs()) == 0 || strings.HasPrefix(fn.Synthetic, "instantiation wrapper")
+}
+
+// A MethodKey is equal for an interface method and its implementations. Comparing it
+// first avoids most calls of [types.Implements].
+type MethodKey struct {
+	name      string
+	signature uint32
+}
+
+// KeyOfMethod returns the key of the methods with the given name and signature.
+func KeyOfMethod(name string, sig *types.Signature) MethodKey {
+	return MethodKey{name, xtypeutil.Hasher{}.Hash(sig)}
+}

@@ -1,0 +1,63 @@
+package heuristic
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file holds the heuristics that combine several rules or several names.
+
+// HeartbeatUpdate matches an update that sets a heartbeat time or attempt counter
+// and, apart from the time of the update, no other column.
+func HeartbeatUpdate(set []sqltext.Column) Match {
+	var first Match
+	for _, c := range set {
+		m := HeartbeatColumn.Find(c.Name)
+		if !m.OK() && !WriteTimeColumn.Matches(c.Name) {
+			return Match{}
+		}
+		first = cmp.Or(first, m)
+	}
+	return first
+}
+
+// ConditionPreventsRepeat reports whether the compared columns restrict an update
+// to a state that it leaves, or to rows without a newer change. Bounds such as
+// stock >= n and ownership tests do not count.
+func ConditionPreventsRepeat(set, compared []sqltext.Column) bool {
+	for _, c := range sqltext.MayReject(set, compared) {
+		changed := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From != sqltext.FromDelta })
+		added := slices.ContainsFunc(set, func(x sqltext.Column) bool { return x.Name == c.Name && x.From == sqltext.FromDelta })
+		switch {
+		case changed:
+			return true
+		case added, c.From == sqltext.FromLiteral, c.From == sqltext.FromNull:
+		case c.Op != "=" && VersionColumn.Matches(c.Name), c.Op == "<>" || strings.HasPrefix(c.Op, "not") || strings.HasPrefix(c.Op, "is"):
+			return true
+		}
+	}
+	return false
+}
+
+// IsHandlerFuncName reports whether a function is named like a message handler.
+func IsHandlerFuncName(name string) bool {
+	return HandlerMethod.Matches(name) || ProcessorFunc.Matches(name)
+}
+
+// MayPersist reports whether symbol is in a third-party library that is not known
+// to only log, encode or serve.
+func MayPersist(symbol string) bool {
+	host, _, hasPath := strings.Cut(symbol, "/")
+	return hasPath && strings.Contains(host, ".") && !StatelessLibrary.Matches(symbol)
+}
+
+// CreatesOtherThan reports whether event is named for a past creation, but not for that of
+// a row of table. ShipmentCreated is one of several events that change an order.
+func CreatesOtherThan(event, table string) bool {
+	name := Normalize(event[strings.LastIndexByte(event, ')')+1:])
+	entity, created := strings.CutSuffix(strings.TrimPrefix(strings.TrimPrefix(name, "on"), "handle"), "created")
+	return table != "" && created && entity != "" && !strings.Contains(name, EntityName(table))
+}

@@ -1,0 +1,128 @@
+package migration
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+const (
+	create = "CREATE TABLE t (a int, b int);\n"
+	add    = "CREATE UNIQUE INDEX u ON t (a);\n"
+	drop   = "DROP INDEX u;\n"
+	rename = "ALTER TABLE t RENAME COLUMN a TO c;\n"
+)
+
+type tree map[string]string
+
+func (files tree) write(t *testing.T) string {
+	t.Helper()
+	root := t.TempDir()
+	for name, text := range files {
+		path := filepath.Join(root, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
+}
+
+func toUTF16(order binary.AppendByteOrder, text string) string {
+	var data []byte
+	for _, unit := range utf16.Encode([]rune(text)) {
+		data = order.AppendUint16(data, unit)
+	}
+	return string(data)
+}
+
+var layouts = []struct {
+	name  string
+	files tree
+	keys  string
+}{
+	{"golang-migrate", tree{"1_a.up.sql": create, "9_b.up.sql": add, "10_c.up.sql": drop, "10_c.down.sql": add}, "[]"},
+	{"goose", tree{"1_a.sql": "-- +goose Up\n" + create + add + "-- +goose Down\n" + drop}, "[[a]]"},
+	{"sql-migrate", tree{"1_a.sql": "-- +migrate Down\n" + add + "-- +migrate Up notransaction\n" + create}, "[]"},
+	{"dbmate", tree{"10_a.sql": "-- migrate:up\n" + create + add, "9_b.sql": "-- migrate:up\n" + drop + "-- migrate:down\n" + add}, "[]"},
+	{"tern", tree{"001_a.sql": create + add + "---- create above / drop below ----\n" + drop}, "[[a]]"},
+	{"Flyway", tree{"V1__a.sql": create, "V1_9__b.sql": add, "1.10/V1.10__c.sql": drop, "U1.10__c.sql": add}, "[]"},
+	{"Flyway repeatable", tree{"V1__a.sql": create + add, "R__b.sql": rename}, "[[c]]"},
+	{"directory per migration", tree{"1_a/up.sql": create + add, "2_b/up.sql": drop, "2_b/down.sql": add}, "[]"},
+	{"down suffix", tree{"1_a_up.sql": create, "1_a_down.sql": add}, "[]"},
+	{"down as a word", tree{"1_a.sql": create, "2_cool_down.sql": add}, "[[a]]"},
+	{"unversioned script", tree{"1_a.sql": create + add, "reset.sql": drop + "DROP TABLE t"}, "[[a]]"},
+	{"two services", tree{"x/1_a.sql": create + add, "y/2_a.sql": create + add + drop}, "[[a]]"},
+	{"rename in another history", tree{"schema.sql": create + add, "db/1_a.sql": rename}, "[[a] [c]]"},
+	{"UTF-8 BOM", tree{"1_a.sql": "\ufeff" + create, "2_b.sql": "\ufeff" + add}, "[[a]]"},
+	{"UTF-16", tree{"1_a.sql": toUTF16(binary.LittleEndian, "\ufeff"+create), "2_b.sql": toUTF16(binary.BigEndian, "\ufeff"+add)}, "[[a]]"},
+	{"UTF-16 without BOM", tree{"1_a.sql": toUTF16(binary.LittleEndian, create), "2_b.sql": toUTF16(binary.BigEndian, add)}, "[[a]]"},
+	{"CR and Latin-1", tree{"1_a.sql": "-- caf\xe9\r" + create + add}, "[[a]]"},
+	{"no-break spaces", tree{"1_a.sql": create + strings.ReplaceAll(add, " ", "\u00a0")}, "[[a]]"},
+	{"AppleDouble file", tree{"1_a.sql": create, "._1_a.sql": "\x00\x05\x16\x07\x00\x00"}, "[]"},
+}
+
+func TestLayouts(t *testing.T) {
+	for _, c := range layouts {
+		t.Run(c.name, func(t *testing.T) {
+			if got := New(nil, []string{c.files.write(t)}, nil).Table("t"); got == nil || fmt.Sprint(got.Keys) != c.keys {
+				t.Errorf("table = %+v, want keys %s", got, c.keys)
+			}
+		})
+	}
+}
+
+func TestLargeFile(t *testing.T) {
+	root := tree{"dump.sql": create + strings.Repeat("INSERT INTO t VALUES (1, 'text');\n", 100000) + add}.write(t)
+	if got := New(nil, []string{root}, nil).Table("t"); got == nil || len(got.Keys) != 1 {
+		t.Errorf("table = %+v, want one key", got)
+	}
+}
+
+func TestSkippedFilesMakeKeysUnknown(t *testing.T) {
+	root := tree{"1.sql": create, "2.sql": "PGDMP\x00", "3.sql": ""}.write(t)
+	if err := os.Truncate(filepath.Join(root, "3.sql"), sqlFiles.FileSize+1); err != nil {
+		t.Fatal(err)
+	}
+	s := New(nil, []string{root}, nil)
+	if got := s.Table("t"); got != nil {
+		t.Errorf("table = %+v, want nil", got)
+	}
+	want := []textfile.Skipped{
+		{Path: filepath.Join(root, "2.sql"), Reason: "not UTF-8 or UTF-16 text"},
+		{Path: filepath.Join(root, "3.sql"), Reason: "file is larger than the limit of 32 MiB"},
+	}
+	if got := s.Skipped(); !reflect.DeepEqual(got, want) {
+		t.Errorf("skipped = %v, want %v", got, want)
+	}
+}
+
+// FuzzMigration checks that no file can remove a key from another history.
+func FuzzMigration(f *testing.F) {
+	for _, c := range layouts {
+		for name, text := range c.files {
+			f.Add(name, []byte(text))
+		}
+	}
+	f.Add("1.sql", []byte("DO $$ BEGIN EXECUTE 'ALTER TABLE t ADD CONSTRAINT c UNIQUE (a), DROP b'; END $$; EXEC sp_rename 't.a', 'b'"))
+	f.Fuzz(func(t *testing.T, name string, data []byte) {
+		text, err := textfile.Decode(data)
+		if err != nil {
+			return
+		}
+		all := append([][]string{{create, add}}, histories(tree{name: text})...)
+		if got := sqltext.Schema(all...)["t"]; got == nil || len(got.Keys) == 0 || fmt.Sprint(got.Keys[0]) != "[a]" {
+			t.Errorf("table = %+v, want the key [a]", got)
+		}
+	})
+}

@@ -1,0 +1,105 @@
+// Package migration derives the tables and unique keys of a repository's
+// databases from its SQL files.
+//
+// The versioned files of one directory form a history, whose up migrations are
+// applied in order. Every other SQL file and every DDL string in Go code is a
+// history of its own, since its place in the order is unknown.
+//
+// Which history describes the database behind a given connection is unknown too,
+// so the results are merged: a table has every key that any history leaves it
+// with. Keys are thus over-approximated, which can hide a duplicate insert but
+// does not report a guarded one.
+package migration
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+var sqlFiles = textfile.Search{
+	Include:  []string{"*.sql", "*.pgsql", "*.psql"},
+	Exclude:  []string{".*"}, // such as editor locks
+	FileSize: 32 * textfile.MiB, TotalSize: 128 * textfile.MiB, Files: 20000, Dirs: 100000,
+}
+
+// A Schema holds the tables of a repository. It reads the files on the first
+// lookup, and is safe for concurrent use.
+type Schema struct {
+	files         *textfile.Reader
+	roots, inline []string
+
+	mu      sync.Mutex
+	tables  map[string]*sqltext.Table // nil before the first lookup
+	skipped []textfile.Skipped
+}
+
+// New returns the schema defined by the SQL files below roots and by the inline scripts.
+func New(files *textfile.Reader, roots, inline []string) *Schema {
+	return &Schema{files: files, roots: roots, inline: inline}
+}
+
+func (s *Schema) load() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.tables != nil {
+		return
+	}
+	files := map[string]string{}
+	for _, root := range s.roots {
+		s.skipped = append(s.skipped, s.files.Walk(root, sqlFiles, func(path, text string) { files[path] = text })...)
+	}
+	all := histories(files)
+	for _, script := range s.inline {
+		all = append(all, []string{upSections(script)})
+	}
+	s.tables = sqltext.Schema(all...)
+}
+
+// Skipped returns the files that could not be read. It is empty before the first
+// lookup, when no result depends on them.
+func (s *Schema) Skipped() []textfile.Skipped {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.skipped
+}
+
+// Table returns the named table if all its keys are known, and nil otherwise.
+// A skipped file could add a key to any table, so it makes all of them unknown.
+func (s *Schema) Table(name string) *sqltext.Table {
+	s.load()
+	t := s.tables[strings.ToLower(name)]
+	if t == nil || !t.Created || t.Open || len(s.skipped) > 0 {
+		return nil
+	}
+	return t
+}
+
+// Of returns the table in which an ORM stores an entity: order_lines for OrderLine.
+// If the table exists but its keys are unknown, the results are nil and true.
+func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
+	s.load()
+	want := stem(entity)
+	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
+		if stem(name) != want {
+			continue
+		}
+		if t, found = s.Table(name), true; t != nil {
+			break
+		}
+	}
+	return t, found
+}
+
+// stem maps the singular and the plural of a name to the same string.
+func stem(name string) string {
+	name = strings.ReplaceAll(strings.ToLower(name), "_", "")
+	for _, suffix := range []string{"model", "entity"} {
+		name = strings.TrimSuffix(name, suffix)
+	}
+	return strings.TrimRight(name, "iesy")
+}

@@ -1,0 +1,67 @@
+package handlers
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// configureAckMode applies the catalog modes of the calls that configure the
+// consumer of h, in order.
+func (h *Handler) configureAckMode(calls []ir.Call) {
+	override := func(old, value string) string {
+		if value == catalog.Undetermined {
+			return ""
+		}
+		return cmp.Or(value, old)
+	}
+	for _, c := range calls {
+		m := c.Node.Mode()
+		h.Cumulative = h.Cumulative || m.Covers == catalog.CoversEarlier
+		if m.Fallback && h.Ack != "" {
+			continue
+		}
+		h.Ack, h.OnError = override(h.Ack, m.Ack), override(h.OnError, m.OnError)
+		h.AcksEarly = h.Ack == ir.AckAuto && (h.AcksEarly || m.Early)
+		unresolved := m.Ack == catalog.Undetermined && slices.ContainsFunc(c.Node.Entry.Modes, func(mode catalog.Mode) bool { return mode.Early })
+		h.MayAckEarly = h.Ack == "" && (h.MayAckEarly || unresolved)
+		if h.AcksEarly && h.ModeCall.Node == nil {
+			h.ModeCall = c
+		}
+	}
+}
+
+// findModeSetters returns the method calls that change the ack mode of an existing
+// consumer, such as adding a middleware to a router.
+func (p *Set) findModeSetters() []ir.Call {
+	var out []ir.Call
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		for _, n := range f.Nodes {
+			if !f.Test && n != nil && n.Entry != nil && n.Entry.Kind == catalog.Consumer && n.Recv && !n.DataResult && n.Mode().Ack != "" {
+				out = append(out, ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return out
+}
+
+// settersOf selects the setters that are called on the receiver or the result of
+// the registration n in f.
+func (p *Set) settersOf(f *ir.Func, n *ir.Node, setters []ir.Call) []ir.Call {
+	if !n.Recv || len(setters) == 0 {
+		return nil
+	}
+	key, origins := n.Args[0].LocationKey(f.Symbol), append(p.constructorCalls(f, n.Args[0], ""), ir.Call{Func: f, Node: n})
+	var out []ir.Call
+	for _, c := range setters {
+		recv := c.Node.Args[0]
+		if key != "" && key == recv.LocationKey(c.Func.Symbol) ||
+			slices.ContainsFunc(p.constructorCalls(c.Func, recv, ""), func(o ir.Call) bool { return slices.Contains(origins, o) }) {
+			out = append(out, c)
+		}
+	}
+	return out
+}

@@ -1,0 +1,98 @@
+package handlers
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// addAnnotatedHandlers adds the functions annotated as handlers. An annotation with
+// an ack mode is ignored if a discovered handler already reaches the function.
+func (p *Set) addAnnotatedHandlers() {
+	var declared []string
+	for _, s := range p.prog.Order {
+		if summary.Annotation(p.prog.Funcs[s], directive.Handler) != nil {
+			declared = append(declared, s)
+		}
+	}
+	if len(declared) == 0 {
+		return
+	}
+	read := p.funcPositions(p.transitiveCallees(slices.Collect(maps.Keys(p.roots))))
+	for _, s := range declared {
+		f := p.prog.Funcs[s]
+		d := summary.Annotation(f, directive.Handler)
+		if _, ok := p.roots[s]; !ok && read[f.Pos] && d.Ack != "" {
+			continue
+		}
+		h := Handler{Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError}
+		switch acks := p.findAcks(f); {
+		case d.Ack != "":
+		case acks.found:
+			h.Broker, h.Ack, h.OnError = acks.broker, ir.AckExplicit, ir.Redeliver
+			if acks.broker == "kafka" {
+				h.Ack = ir.AckOffset
+			}
+		case f.ErrResult >= 0:
+			h.Ack, h.OnError = ir.AckReturn, ir.Redeliver
+		}
+		h.Messages = shiftForReceiver(d.Message, f.Method)
+		p.addHandler(s, h)
+	}
+}
+
+// funcPositions returns the positions of the given functions. Instances of a
+// generic function share one.
+func (p *Set) funcPositions(symbols map[string]bool) map[ir.Position]bool {
+	out := map[ir.Position]bool{}
+	for s := range symbols {
+		if f := p.prog.Funcs[s]; f != nil {
+			out[f.Pos] = true
+		}
+	}
+	return out
+}
+
+// addAnnotatedEntries adds the functions annotated as called by handlers, unless a
+// discovered handler reaches them. In whole-module mode the annotation must give a
+// reason.
+func (p *Set) addAnnotatedEntries() {
+	var found []string
+	handled := p.funcPositions(p.reached)
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		d := summary.Annotation(f, directive.Handling)
+		if _, taken := p.HandlerFor(s); d == nil || taken || handled[f.Pos] || p.prog.Whole && !d.Reasoned {
+			continue
+		}
+		found = append(found, s)
+	}
+	for _, s := range found {
+		f := p.prog.Funcs[s]
+		d := summary.Annotation(f, directive.Handling)
+		h := Handler{Symbol: s, Discovery: ByDirective, Broker: d.Broker, Ack: d.Ack, OnError: d.OnError, Alone: d.Alone, Guarded: d.Guarded, Ordered: d.Ordered}
+		h.Messages, h.Stored = shiftForReceiver(d.Message, f.Method), shiftForReceiver(d.Stored, f.Method)
+		p.declared[s] = h
+	}
+	p.markReachableFrom(found)
+}
+
+// transitiveCallees returns the functions reachable by calls from those in work.
+func (p *Set) transitiveCallees(work []string) map[string]bool {
+	callees := p.calleeMap()
+	seen := map[string]bool{}
+	for len(work) > 0 {
+		s := work[len(work)-1]
+		work = work[:len(work)-1]
+		for _, c := range callees[s] {
+			if !seen[c] {
+				seen[c] = true
+				work = append(work, c)
+			}
+		}
+	}
+	return seen
+}

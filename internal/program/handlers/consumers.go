@@ -1,0 +1,96 @@
+package handlers
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// constructorCalls returns the library calls that may have created the consumer or
+// delivery channel v. A parameter without callers is assumed to come from a
+// constructor of library lib by dependency injection, as is a field that is never assigned.
+func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
+	var out []ir.Call
+	for _, d := range p.values.DefinitionsIn(f, v, valueflow.Search{Through: derivedFrom, Everywhere: true}) {
+		switch c := d.Call(); {
+		case d.InContext:
+		case isConstructor(c.Node):
+			out = append(out, c)
+		case lib != "" && (d.Kind == ir.ValueParam || d.Kind == ir.ValueField && p.prog.Whole):
+			out = append(out, p.injected(d.Func, lib)...)
+		}
+	}
+	return out
+}
+
+func isConstructor(n *ir.Node) bool {
+	return n != nil && n.Entry != nil && lower.TakesConsumerSettings(n.Entry)
+}
+
+// derivedFrom returns the receiver of a library method that has no consumer settings of its own.
+func derivedFrom(result valueflow.Definition) []*ir.Value {
+	if n := result.Call().Node; n.Entry != nil && n.Recv && !isConstructor(n) {
+		return n.Args[:1]
+	}
+	return nil
+}
+
+// injected returns the constructors of lib that may provide a consumer to f: those of its
+// package, or else those of its programs if they all select one ack mode.
+func (p *Set) injected(f *ir.Func, lib string) []ir.Call {
+	all := p.providers.Get(lib, p.findProviders)
+	found := slices.DeleteFunc(slices.Clone(all), func(c ir.Call) bool { return c.Func.Package != f.Package })
+	if len(found) > 0 || !p.prog.Whole {
+		return found
+	}
+	found = slices.DeleteFunc(slices.Clone(all), func(c ir.Call) bool {
+		from, to := p.calls.BinariesOf(c.Func.Package), p.calls.BinariesOf(f.Package)
+		return from == callgraph.AllBinaries || to == callgraph.AllBinaries || !from.Intersects(to)
+	})
+	if slices.ContainsFunc(found, func(c ir.Call) bool { return c.Node.Mode().Ack != found[0].Node.Mode().Ack }) {
+		return nil
+	}
+	return found
+}
+
+// findProviders returns the constructor calls of lib whose results their functions return.
+func (p *Set) findProviders(lib string) []ir.Call {
+	var out []ir.Call
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		for _, n := range f.Nodes {
+			isResult := func(v *ir.Value) bool { v = v.Unwrap(); return v != nil && v.Kind == ir.ValueCall && v.Index == n.ID }
+			if !f.Test && isConstructor(n) && n.Entry.Symbol.Package == lib && slices.ContainsFunc(f.Returns, isResult) {
+				out = append(out, ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return out
+}
+
+// consumerConfigCalls returns the calls that configure the consumer used by n: n
+// itself and the constructors of its receiver or channel.
+func (p *Set) consumerConfigCalls(f *ir.Func, n *ir.Node) []ir.Call {
+	var out []ir.Call
+	if n.Entry != nil && lower.TakesConsumerSettings(n.Entry) {
+		out = append(out, ir.Call{Func: f, Node: n})
+	}
+	if n.Entry != nil && n.Entry.Kind == catalog.Handler && !n.Recv {
+		return out
+	}
+	lib := ""
+	if n.Entry != nil {
+		lib = n.Entry.Symbol.Package
+	}
+	if len(n.Args) > 0 {
+		out = append(out, p.constructorCalls(f, n.Args[0], lib)...)
+	}
+	for _, c := range n.Received() {
+		out = append(out, p.constructorCalls(f, c, lib)...)
+	}
+	return out
+}

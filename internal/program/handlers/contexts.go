@@ -1,0 +1,166 @@
+package handlers
+
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+)
+
+// Context is the set of circumstances in which a function may run.
+type Context byte
+
+// The contexts.
+const (
+	// RedeliveredOnError means that the function runs in a handler whose failure causes
+	// a redelivery.
+	RedeliveredOnError Context = 1 << iota
+	// OtherContext covers all other callers, including unknown ones.
+	OtherContext
+)
+
+// propagateContexts propagates contexts from entry points to their callees within
+// each binary. A handler does not inherit the context of its callers.
+func (p *Set) propagateContexts() {
+	callees := p.calleeMap()
+	in := map[string]map[Context]callgraph.BinarySet{}
+	var work []string
+	set := func(s string, c Context, programs callgraph.BinarySet) {
+		programs = programs.And(p.calls.BinariesOf(p.prog.Funcs[s].Package))
+		if in[s] == nil {
+			in[s] = map[Context]callgraph.BinarySet{}
+		}
+		if all := in[s][c].Or(programs); all != in[s][c] {
+			in[s][c] = all
+			p.contexts[s] |= c
+			work = append(work, s)
+		}
+	}
+	for _, s := range p.prog.Order {
+		if c := p.entryContext(s); c != 0 {
+			set(s, c, callgraph.AllBinaries)
+		}
+	}
+	for len(work) > 0 {
+		s := work[0]
+		work = work[1:]
+		for _, c := range callees[s] {
+			if _, ok := p.roots[c]; !ok {
+				set(c, RedeliveredOnError, in[s][RedeliveredOnError])
+				set(c, OtherContext, in[s][OtherContext])
+			}
+		}
+		for _, c := range p.calleesWithDroppedError(s) {
+			set(c, OtherContext, in[s][RedeliveredOnError].Or(in[s][OtherContext]))
+		}
+	}
+}
+
+// entryContext returns the context of a handler or uncalled function, and 0 for
+// other functions.
+func (p *Set) entryContext(s string) Context {
+	if h, ok := p.roots[s]; ok {
+		switch {
+		case h.OnError == ir.Redeliver && h.Discovery != ByWebhook:
+			return RedeliveredOnError
+		case p.hasRedeliveringSibling(s):
+			return 0
+		}
+		return OtherContext
+	}
+	if h, ok := p.declared[s]; ok && h.Alone {
+		return RedeliveredOnError
+	}
+	if !p.prog.Funcs[s].Synthetic && !p.hasNonTestCaller(s) {
+		return OtherContext
+	}
+	return 0
+}
+
+// hasRedeliveringSibling reports whether closure s is a configurable alternative to
+// another handler of the same parent that is redelivered on error.
+func (p *Set) hasRedeliveringSibling(s string) bool {
+	parent := p.prog.Funcs[s].Parent
+	if parent == "" || len(p.prog.Funcs[s].Free) == 0 {
+		return false
+	}
+	for other, h := range p.roots {
+		f := p.prog.Funcs[other]
+		if f != nil && f.Parent == parent && h.OnError == ir.Redeliver && h.Discovery != ByWebhook && slices.ContainsFunc(f.Free, func(q ir.Param) bool {
+			return slices.ContainsFunc(p.prog.Funcs[s].Free, func(r ir.Param) bool { return r.Name == q.Name && r.Type == q.Type })
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// calleesWithDroppedError returns the callees of s whose error is discarded, so
+// that their failure causes no redelivery.
+func (p *Set) calleesWithDroppedError(s string) []string {
+	var out []string
+	for _, n := range p.prog.Funcs[s].Nodes {
+		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil || !n.ErrIgnored && !cfg.StopsRedelivery(p.prog.Funcs[s], n) {
+			continue
+		}
+		for _, c := range p.calls.Resolve(n).Symbols {
+			if _, ok := p.roots[c]; !ok {
+				out = append(out, c)
+			}
+		}
+	}
+	return out
+}
+
+// hasNonTestCaller reports whether non-test code calls s or passes it to a wrapper.
+// A synthetic wrapper counts only if it is called itself.
+func (p *Set) hasNonTestCaller(s string) bool {
+	isSource := func(c string) bool { return c != s && !p.prog.Funcs[c].Test && !p.prog.Funcs[c].Synthetic }
+	return cfg.Reaches(isSource, func(c string) []string {
+		if c != s && p.prog.Funcs[c].Test {
+			return nil
+		}
+		return p.calls.Callers(c)
+	}, s)
+}
+
+// calleeMap returns the sorted callees of every function. Passing a method value
+// does not count as a call if its real callers are known. Passing a closure does,
+// since it may have unknown callers.
+func (p *Set) calleeMap() map[string][]string {
+	callees, wide := map[string][]string{}, p.indirectCallers()
+	for c, callers := range p.calls.AllCallers() {
+		if called := p.calls.DirectCallers(c); len(called) > 0 && strings.HasSuffix(c, "$bound") {
+			callers = called
+		} else if len(called) == 0 && len(wide[c]) > 0 {
+			callers = wide[c]
+		}
+		for _, s := range callers {
+			callees[s] = append(callees[s], c)
+		}
+	}
+	for s := range callees {
+		sort.Strings(callees[s])
+	}
+	return callees
+}
+
+// indirectCallers maps each function to those that may call it through a function
+// value.
+func (p *Set) indirectCallers() map[string][]string {
+	out := map[string][]string{}
+	for _, s := range p.prog.Order {
+		if p.prog.Funcs[s].Test {
+			continue
+		}
+		for _, c := range p.DynamicCallees(p.prog.Funcs[s]) {
+			if c != s && !slices.Contains(out[c], s) {
+				out[c] = append(out[c], s)
+			}
+		}
+	}
+	return out
+}

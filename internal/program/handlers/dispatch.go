@@ -1,0 +1,305 @@
+package handlers
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// findDispatchTargets finds the functions to which handlers dispatch a delivery
+// through a table, field or interface. A target must take the delivery itself or be
+// named like a handler.
+func (p *Set) findDispatchTargets() {
+	a := valueflow.NewTracer(p.values)
+	roots := slices.Sorted(maps.Keys(p.roots))
+	slices.SortStableFunc(roots, func(s, t string) int { // prefer a receive loop to its wrapper
+		return cmp.Or(ir.Btoi(p.roots[s].Discovery == ByDirective)-ir.Btoi(p.roots[t].Discovery == ByDirective),
+			ir.Btoi(p.roots[t].Receive != nil)-ir.Btoi(p.roots[s].Receive != nil))
+	})
+	for _, s := range roots {
+		if h := p.roots[s]; h.Discovery != ByWebhook && h.Symbol != "" {
+			d := dispatchSearch{p: p, a: a, root: h, into: p.dispatched, seen: map[string]bool{}}
+			d.follow(s, nil, nil)
+		}
+	}
+	roots = slices.DeleteFunc(roots, func(s string) bool { return p.roots[s].Symbol == "" })
+	for _, s := range roots {
+		d := dispatchSearch{p: p, a: a, root: p.roots[s], into: p.delegates, seen: map[string]bool{}}
+		d.followDelegates(s)
+		if d.root.Discovery == ByWebhook {
+			clear(d.seen)
+			d.follow(s, nil, nil)
+		}
+	}
+
+	for _, s := range slices.Sorted(maps.Keys(p.dispatched)) {
+		d := dispatchSearch{p: p, a: a, root: p.dispatched[s], into: p.delegates, seen: map[string]bool{}}
+		d.followDelegates(s)
+	}
+}
+
+// dispatchSearch finds the dispatch targets of one handler.
+type dispatchSearch struct {
+	// into receives the targets found.
+	into map[string]Handler
+
+	p    *Set
+	a    *valueflow.Tracer
+	root Handler
+	seen map[string]bool
+}
+
+// follow searches the function that path leads to. params describes its arguments.
+func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []ir.Argument) {
+	f, key := d.p.prog.Funcs[symbol], symbol
+	if len(params) > 0 {
+		key += fmt.Sprint(params)
+	}
+	if f == nil || d.seen[symbol] || d.seen[key] {
+		return
+	}
+	d.seen[key] = true
+	for n := range f.Calls() {
+		if n.Entry != nil || !cfg.MayRunWith(f, n, params) {
+			continue
+		}
+		to, args := append(slices.Clip(path), ir.Call{Func: f, Node: n}), n.Arguments(params)
+		for _, t := range d.libraryCallbacks(f, n) {
+			d.follow(t, to, nil)
+		}
+		for _, t := range d.a.Callees(f, n) {
+			switch {
+			case d.p.rejects(t, args):
+			case d.dispatchesTo(f, n, t):
+				messages := d.messageArgs(to)
+				for _, own := range d.p.UnwrapMethodValue(t) {
+					if !d.p.isAdapter(own) {
+						d.markWithParams(own, shiftForReceiver(messages, own != t))
+					}
+					if own == t {
+						d.follow(own, to, args)
+					} else {
+						d.follow(own, to, nil)
+					}
+				}
+			case d.p.prog.Funcs[t].Synthetic, d.p.prog.Funcs[t].Parent == symbol,
+				(n.Iface == "" || heuristic.HandlerMethod.Matches(n.Method)) && d.mayForward(to):
+				d.follow(t, to, args)
+			}
+		}
+	}
+}
+
+// rejects reports whether a function skips all of its work for the given arguments, as the
+// handlers of a command bus do for other commands.
+func (p *Set) rejects(symbol string, params []ir.Argument) bool {
+	if len(params) == 0 {
+		return false
+	}
+	f, excluded := p.prog.Funcs[symbol], false
+	for n := range f.Calls() {
+		switch {
+		case f.Synthetic && p.prog.Funcs[n.Static] != nil:
+			return p.rejects(n.Static, n.Arguments(params))
+		case !cfg.MayRunWith(f, n, params):
+			excluded = true
+		case len(n.Effects) > 0, n.CallsFuncValue(), slices.ContainsFunc(n.Args, (*ir.Value).IsFunc),
+			slices.ContainsFunc(p.calls.PossibleCallees(f, n), p.summary.IsRelevant):
+			return false
+		}
+	}
+	return excluded && !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Sent()) > 0 })
+}
+
+// mayForward reports whether the last call of path may bring the delivery closer to its
+// handler. Below the root, a call that is given stored data and no delivery is already
+// a part of the work.
+func (d *dispatchSearch) mayForward(path []ir.Call) bool {
+	at := path[len(path)-1]
+	if len(path) == 1 || len(at.Node.ArgLineage) == 0 || HasMessageArg(at.Node) {
+		return true
+	}
+	return !slices.ContainsFunc(at.Node.ArgLineage[ir.Btoi(at.Node.Recv):], func(o *ir.Lineage) bool {
+		return d.a.Local(at.Func, o).Has(ir.FromStored)
+	})
+}
+
+// libraryCallbacks returns the closures of f that n passes to an unanalyzed
+// function, such as a retry helper. They are assumed to run immediately.
+func (d *dispatchSearch) libraryCallbacks(f *ir.Func, n *ir.Node) []string {
+	if n.Static == "" || d.p.prog.Funcs[n.Static] != nil {
+		return nil
+	}
+	var out []string
+	for _, v := range n.Args {
+		if v != nil && v.Kind == ir.ValueClosure && d.p.prog.Funcs[v.Name] != nil && d.p.prog.Funcs[v.Name].Parent == f.Symbol {
+			out = append(out, v.Name)
+		}
+	}
+	return out
+}
+
+// dispatchesTo reports whether the indirect call n passes the delivery to target
+// for handling.
+func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) bool {
+	g := d.p.prog.Funcs[target]
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
+	named := heuristic.IsHandlerFuncName(baseName(g))
+	switch {
+	case n.Static != "":
+		return false
+	case d.root.Discovery == ByWebhook && (!named || d.p.summary.Reach(target)&durable == 0):
+		return false
+	case n.Iface == "" && !named && !returnsOnlyStatus(g) && !takesDeliveries(g):
+		return false // a decoder or lookup
+	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(n.Method)):
+		return false
+	case g.Parent != "" && !takesDeliveries(g):
+		return false
+	}
+	return d.passesMessage(f, n)
+}
+
+// returnsOnlyStatus reports whether f returns only errors or a bool, unlike a
+// decoder or lookup.
+func returnsOnlyStatus(f *ir.Func) bool {
+	for i, t := range f.Results {
+		if i != f.ErrResult && i != f.BoolResult && !heuristic.ErrorType.Matches(t) {
+			return false
+		}
+	}
+	return true
+}
+
+// isAdapter reports whether a function's only call is to a supplied function value.
+func (p *Set) isAdapter(symbol string) bool {
+	var calls int
+	f := p.prog.Funcs[symbol]
+	for n := range f.Calls() {
+		if calls++; !n.CallsFuncValue() {
+			return false
+		}
+	}
+	return calls == 1
+}
+
+// UnwrapMethodValue returns the methods behind a method value or method expression
+// wrapper, or else symbol itself.
+func (p *Set) UnwrapMethodValue(symbol string) []string {
+	if !strings.HasSuffix(symbol, "$bound") && !strings.HasSuffix(symbol, "$thunk") {
+		return []string{symbol}
+	}
+	var out []string
+	for _, n := range p.prog.Funcs[symbol].Nodes {
+		if n != nil && n.Kind <= ir.NodeDefer {
+			out = append(out, p.calls.Resolve(n).Symbols...)
+		}
+	}
+	return out
+}
+
+// passesMessage reports whether an argument of n depends on the message.
+func (d *dispatchSearch) passesMessage(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return d.a.Of(f, o).Has(ir.FromMessage) })
+}
+
+// messageArgs returns the indices of the last call's arguments that depend on the
+// message and not on stored state.
+func (d *dispatchSearch) messageArgs(path []ir.Call) []int {
+	var out []int
+	for i, o := range path[len(path)-1].Node.ArgLineage {
+		if from := d.a.At(path, o); from.Has(ir.FromMessage) && !from.Has(ir.FromStored) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// shiftForReceiver returns a copy of the parameter indices in list, incremented if
+// bound is set.
+func shiftForReceiver(list []int, bound bool) []int {
+	out := slices.Clone(list)
+	for i := range out {
+		if bound {
+			out[i]++
+		}
+	}
+	return out
+}
+
+// markWithParams records a target and the parameters that carry its delivery.
+func (d *dispatchSearch) markWithParams(symbol string, messages []int) {
+	_, before := d.into[symbol]
+	d.mark(symbol)
+	if h, ok := d.into[symbol]; ok && !before {
+		h.Messages = messages
+		d.into[symbol] = h
+	}
+}
+
+func (d *dispatchSearch) mark(symbol string) {
+	if h, ok := d.p.roots[symbol]; ok {
+		if h.Discovery != ByDirective || d.root.Discovery == ByDirective {
+			return
+		}
+		delete(d.p.roots, symbol) // the source takes precedence over the annotation
+	}
+	_, dispatched := d.p.dispatched[symbol]
+	if _, ok := d.into[symbol]; !ok && !dispatched {
+		h := d.root
+		h.Symbol, h.Receive, h.Loop = symbol, nil, nil
+		d.into[symbol] = h
+	}
+}
+
+// followDelegates records the functions that a handler or its closures call to
+// handle the delivery.
+func (d *dispatchSearch) followDelegates(symbol string) {
+	f := d.p.prog.Funcs[symbol]
+	if f == nil || d.seen[symbol] {
+		return
+	}
+	d.seen[symbol] = true
+	for _, n := range f.Nodes {
+		if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
+			continue
+		}
+		for _, t := range d.a.Callees(f, n) {
+			if d.delegatesTo(f, n, t) {
+				d.mark(t)
+				d.followDelegates(t)
+			}
+		}
+		for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
+			if v != nil && v.Kind == ir.ValueClosure && d.p.prog.Funcs[v.Name] != nil {
+				d.followDelegates(v.Name)
+			}
+		}
+	}
+}
+
+// delegatesTo reports whether target handles the delivery passed by n: it takes the
+// delivery itself and has a durable effect, or is named like a handler.
+func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool {
+	g := d.p.prog.Funcs[target]
+	if g == nil || g.Synthetic || g.Parent != "" || g.Test || d.p.isAdapter(target) {
+		return false
+	}
+	name := baseName(g)
+	if heuristic.FailureHandlerFunc.Matches(name) {
+		return false
+	}
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
+	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&durable != 0
+	return (whole || heuristic.IsHandlerFuncName(name)) && d.passesMessage(f, n)
+}
+
+// baseName returns the name of f without its receiver.
+func baseName(f *ir.Func) string { return f.Name[strings.LastIndexByte(f.Name, '.')+1:] }

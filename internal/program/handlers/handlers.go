@@ -1,0 +1,282 @@
+package handlers
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// Discovery is the method by which a handler was found.
+type Discovery string
+
+// The discovery methods.
+const (
+	ByRegistration Discovery = "registration" // it is registered with a library
+	ByInterface    Discovery = "interface"    // it is a method that a library calls
+	ByLoop         Discovery = "loop"         // it reads deliveries in a loop
+	ByWebhook      Discovery = "webhook"      // it serves a provider's request
+	ByJobTable     Discovery = "job-table"    // a worker passes it the rows of a queue table
+	ByDirective    Discovery = "directive"    // it is annotated
+)
+
+// Handler describes a function that handles deliveries, and how they are
+// acknowledged.
+type Handler struct {
+	Symbol    string
+	Discovery Discovery
+	// ByName reports whether only a name suggests that the function is a handler.
+	ByName bool
+	// From is the package that registers it.
+	From string
+	// Broker, Ack and OnError are "" where they are not known.
+	Broker, Ack, OnError string
+	// AcksEarly reports whether the consumer is configured to acknowledge before the
+	// handler finishes.
+	AcksEarly bool
+	// MayAckEarly reports whether an option that can select early acknowledgement has
+	// an unknown value.
+	MayAckEarly bool
+	// AcksFailures reports whether OnError is [ir.Drop] only because the handler also
+	// acknowledges after an error. A crash before the acknowledgement still redelivers.
+	AcksFailures bool
+	// ModeCall is the call that configures early acknowledgement, if known.
+	ModeCall ir.Call
+	// Cumulative reports whether acknowledging a delivery also acknowledges all earlier
+	// ones.
+	Cumulative bool
+	// PartialBatch reports whether the handler returns the failed deliveries of a
+	// batch.
+	PartialBatch bool
+	// Awaited reports whether the function runs in a worker goroutine while the
+	// receiver of the delivery waits for it.
+	Awaited bool
+	// Messages holds the indices of the parameters that carry the delivery. Stored
+	// holds those annotated as read from a store.
+	Messages, Stored []int
+	// Alone, Guarded and Ordered come from annotations. They state that only handlers
+	// call the function, that its callers guard it, and that messages arrive in order.
+	Alone, Guarded, Ordered bool
+	// Receive is the call or receive that takes the delivery in the handler's
+	// own loop, nil where the delivery is a parameter.
+	Receive *ir.Node
+	// Loop is the node in the handler's loop that obtains the delivery: Receive or the
+	// call that leads to it.
+	Loop *ir.Node
+}
+
+// markHandlers finds the functions that a library calls with deliveries, and
+// those that read deliveries in a loop.
+func (p *Set) markHandlers(types []catalog.HandlerType) {
+	setters := p.findModeSetters()
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		for _, n := range f.Nodes {
+			if n != nil && n.Entry != nil && n.Entry.Kind == catalog.Handler {
+				p.addRegisteredHandlers(f, n, setters)
+			}
+		}
+	}
+	for _, t := range types {
+		p.addInterfaceHandlers(t)
+	}
+	p.findReceiveLoops()
+	p.findWebhooks()
+	p.addAnnotatedHandlers()
+	p.findJobHandlers()
+	for s, h := range p.roots {
+		p.completeHandler(s, &h)
+		p.roots[s] = h
+	}
+	for s, h := range p.delegates { // loops
+		if to := p.propagateToLoopCallees(p.prog.Funcs[s], h); to != nil {
+			h.Ack, h.OnError, h.Cumulative = to.Ack, to.OnError, to.Cumulative
+			p.delegates[s] = h
+		}
+	}
+	p.markHandlerReachable()
+	p.findDispatchTargets()
+	p.findChannelWorkers()
+	p.addAnnotatedEntries()
+}
+
+// addInterfaceHandlers adds the implementations of handler interface t, uncalled
+// methods with a matching signature, and functions converted by an adapter.
+func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
+	h := Handler{Discovery: ByInterface, Broker: t.Broker, Ack: t.Ack, OnError: t.OnError}
+	for _, s := range p.calls.HandlerMethods(callgraph.HandlerKey(t)) {
+		p.addHandler(s, h)
+	}
+	for _, s := range p.calls.HandlerLikeFuncs(callgraph.HandlerKey(t)) {
+		if f := p.prog.Funcs[s]; f != nil && !f.Test && !p.hasNonTestCaller(s) {
+			p.addHandler(s, h)
+		}
+	}
+	if h.Discovery = ByRegistration; t.Package != "" {
+		for _, s := range p.calls.IndirectFuncsIn(callgraph.AdapterKey(t.Package, t.Method)) {
+			p.addHandler(s, h)
+		}
+	}
+}
+
+// addRegisteredHandlers adds the functions that n registers with a library.
+func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
+	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
+	h.configureAckMode(append(p.consumerConfigCalls(f, n), p.settersOf(f, n, setters)...))
+	for _, t := range p.funcsRegisteredBy(f, n) {
+		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
+			p.addHandler(t, h)
+		}
+	}
+}
+
+// registeredFuncs returns the functions that the registered value v may run. A middleware
+// that returns no known function stands for its arguments.
+func (p *Set) registeredFuncs(f *ir.Func, v *ir.Value) []string {
+	out := p.calls.PossibleFuncs(v, f.Symbol)
+	if len(out) > 0 {
+		return out
+	}
+	wrapped := func(result valueflow.Definition) []*ir.Value {
+		if len(p.calls.PossibleFuncs(result.Value, result.Func.Symbol)) > 0 {
+			return nil
+		}
+		return result.Call().Node.Args
+	}
+	for _, d := range p.values.DefinitionsIn(f, v, valueflow.Search{Through: wrapped}) {
+		out = append(out, p.calls.PossibleFuncs(d.Value, d.Func.Symbol)...)
+	}
+	return out
+}
+
+func (p *Set) addHandler(symbol string, h Handler) {
+	if f := p.prog.Funcs[symbol]; f != nil && p.calls.IsUnreachable(f, h.Discovery == ByInterface) {
+		return
+	}
+	h.Symbol = symbol
+	if _, ok := p.roots[symbol]; !ok {
+		p.roots[symbol] = h
+	}
+	if p.prog.Funcs[symbol] == nil {
+		return
+	}
+	for _, t := range p.UnwrapMethodValue(symbol) {
+		if t != symbol {
+			p.addHandler(t, h)
+		}
+	}
+}
+
+// completeHandler fills in the attributes of h that follow from the function's
+// signature and body.
+func (p *Set) completeHandler(symbol string, h *Handler) {
+	f := p.prog.Funcs[symbol]
+	if f == nil {
+		return
+	}
+	if h.Broker == "" {
+		h.Broker = f.MessageBroker
+	}
+	if h.Ack == "" && h.Discovery == ByRegistration {
+		if acks := p.findAcks(f); acks.found && acks.broker != "kafka" {
+			h.Ack, h.OnError = ir.AckExplicit, ir.Redeliver
+		}
+	}
+	h.Cumulative = h.Cumulative || h.Ack == ir.AckOffset || h.Ack == ir.AckAuto && h.Broker == "kafka"
+	if len(h.Messages) == 0 {
+		h.Messages = messageParams(f, h.Discovery)
+	}
+	p.refineOnError(f, h)
+	h.PartialBatch = h.Broker == "lambda" && slices.ContainsFunc(f.Results, func(t string) bool {
+		return t == "SQSEventResponse" || t == "KinesisEventResponse" || t == "DynamoDBEventResponse"
+	})
+}
+
+// messageParams returns the indices of the parameters of a message type or, if
+// there are none, those that are neither a context nor a handle.
+func messageParams(f *ir.Func, way Discovery) []int {
+	var typed, plain []int
+	for i, q := range f.Params {
+		switch {
+		case f.Method && i == 0:
+		case q.Class == catalog.Message, q.HoldsMessages:
+			typed = append(typed, i)
+		case way == ByWebhook:
+			if q.Request {
+				plain = append(plain, i)
+			}
+		case way != ByLoop && q.Class == "" && q.Type != "Context" && q.Type != "ResponseWriter":
+			plain = append(plain, i)
+		}
+	}
+	if len(typed) > 0 {
+		return typed
+	}
+	return plain
+}
+
+// HandlerFor returns the handler description of a function that receives deliveries
+// directly, by dispatch or according to an annotation.
+func (p *Set) HandlerFor(symbol string) (Handler, bool) {
+	if h, ok := p.roots[symbol]; ok {
+		return h, true
+	}
+	if h, ok := p.dispatched[symbol]; ok {
+		return h, true
+	}
+	h, ok := p.declared[symbol]
+	return h, ok
+}
+
+// IsMessageParam reports whether the parameter of f at index carries a delivery.
+func (p *Set) IsMessageParam(f *ir.Func, index int) bool {
+	h, ok := p.HandlerFor(f.Symbol)
+	return ok && slices.Contains(h.Messages, index)
+}
+
+// markHandlerReachable marks every function reachable from a handler.
+func (p *Set) markHandlerReachable() { p.markReachableFrom(slices.Collect(maps.Keys(p.roots))) }
+
+// markReachableFrom marks the functions reachable from work as running during a
+// delivery.
+func (p *Set) markReachableFrom(work []string) {
+	callees := p.calleeMap()
+	for len(work) > 0 {
+		s := work[len(work)-1]
+		work = work[:len(work)-1]
+		if p.reached[s] {
+			continue
+		}
+		p.reached[s] = true
+		work = append(work, callees[s]...)
+		if f := p.prog.Funcs[s]; f != nil {
+			work = append(work, p.DynamicCallees(f)...)
+		}
+	}
+}
+
+// DynamicCallees returns the functions that f may call through function values or a
+// mediator.
+func (p *Set) DynamicCallees(f *ir.Func) []string {
+	var out []string
+	for _, n := range f.Nodes {
+		if n != nil && n.Kind <= ir.NodeDefer && n.Dynamic != nil && n.Static == "" {
+			out = append(out, p.calls.PossibleFuncs(n.Dynamic, f.Symbol)...)
+		}
+		if n != nil && n.MediatorRequest() != "" {
+			out = append(out, p.calls.MediatorHandlers(n.MediatorRequest())...)
+		}
+	}
+	return out
+}
+
+// IsDeadCode reports whether f is unreachable from main, from package
+// initialization and from packages that other modules may import. A method is
+// reachable if its type is and implements an interface that declares the method.
+func (p *Set) IsDeadCode(f *ir.Func) bool {
+	_, handler := p.roots[f.Symbol]
+	return p.calls.IsUnreachable(f, handler || f.ORMHook)
+}

@@ -1,0 +1,371 @@
+package handlers
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// findReceiveLoops adds the functions that process deliveries in a loop and those
+// that take a delivery and acknowledge it. A loop that only forwards deliveries is
+// not a handler.
+func (p *Set) findReceiveLoops() {
+	var loops []*ir.Func
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if f.Test || f.Synthetic {
+			continue
+		}
+		from, _, _ := p.findReceive(f)
+		_, known := p.roots[s]
+		switch {
+		case from != nil:
+			loops = append(loops, f)
+		case known || !takesDeliveries(f) || f.Parent != "":
+		default:
+			p.addAckingHandler(f)
+		}
+	}
+	for _, f := range loops {
+		p.addLoopHandler(f)
+	}
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if f.Test || f.Synthetic || !takesDeliveries(f) || f.Parent == "" {
+			continue
+		}
+		if _, up := p.roots[f.Parent]; !up && ownAcks(f).found {
+			p.addAckingHandler(f)
+		}
+	}
+}
+
+// takesDeliveries reports whether a parameter of f is or contains a delivery.
+func takesDeliveries(f *ir.Func) bool {
+	return f.Message >= 0 || slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.HoldsMessages })
+}
+
+// ServesRequest reports whether f or an enclosing function responds to an HTTP or
+// gRPC request.
+func (p *Set) ServesRequest(f *ir.Func) bool {
+	for f != nil {
+		if slices.ContainsFunc(f.Params, func(q ir.Param) bool {
+			return q.Request || q.Type == "ResponseWriter"
+		}) {
+			return true
+		}
+		f = p.prog.Funcs[f.Parent]
+	}
+	return false
+}
+
+// addAckingHandler adds f, which takes a delivery, if it acknowledges it or has
+// effects and a callee that does.
+func (p *Set) addAckingHandler(f *ir.Func) {
+	acks := ownAcks(f)
+	if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts|ir.WritesOutbox) == 0 && !p.callsFuncValueWithData(f) && (f.Parent != "" || p.hasNonTestCaller(f.Symbol)) {
+		return // a helper that settles, or sends to a dead letter, for its callers
+	}
+	if !acks.found {
+		acks = p.findAcks(f)
+		if p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.Transacts) == 0 || !acks.found && !p.summary.Reach(f.Symbol).Has(ir.Receives) {
+			return
+		}
+	}
+	h := Handler{Discovery: ByLoop, Broker: f.MessageBroker}
+	if acks.broker != "" {
+		h.Broker = acks.broker
+	}
+	acks.found = true
+	h.inferAckMode(f, acks)
+	p.addHandler(f.Symbol, h)
+}
+
+func (p *Set) addLoopHandler(f *ir.Func) {
+	from, in, at := p.findReceive(f)
+	if h, ok := p.roots[f.Symbol]; ok {
+		h.Receive, h.Loop = from, at
+		p.roots[f.Symbol] = h
+		return
+	}
+	acks := p.findAcks(f)
+	h := Handler{Discovery: ByLoop, Receive: from, Loop: at, Broker: f.MessageBroker}
+	p.configureFromReceive(&h, from, in, acks.found)
+	if to := p.propagateToLoopCallees(f, h); !acks.found && to != nil {
+		if h.Ack == "" {
+			h.Broker, h.Ack, h.OnError = to.Broker, to.Ack, to.OnError
+		}
+		h.Symbol, p.delegates[f.Symbol] = f.Symbol, h
+		return
+	}
+	if !acks.found && p.ServesRequest(f) || !p.processesDeliveries(f, acks) {
+		p.viewers[f.Symbol] = h
+		return
+	}
+	if acks.broker != "" {
+		h.Broker = acks.broker
+	}
+	h.inferAckMode(f, acks)
+	p.addHandler(f.Symbol, h)
+}
+
+// HasMessageArg reports whether an argument of n depends on a message received in
+// the same function.
+func HasMessageArg(n *ir.Node) bool {
+	return slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) })
+}
+
+// propagateToLoopCallees copies the loop's broker and ack mode to the handlers that
+// f calls in a loop. It returns the last of them, or nil.
+func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
+	var found *Handler
+	for _, n := range f.Nodes {
+		if n == nil || !n.InLoop || n.Kind > ir.NodeDefer || n.Entry != nil {
+			continue
+		}
+		for _, s := range p.calls.Resolve(n).Symbols {
+			h, ok := p.roots[s]
+			if !ok || h.Discovery != ByLoop {
+				continue
+			}
+			if h.Broker == "" {
+				h.Broker = from.Broker
+			}
+			if from.Ack == ir.AckAuto {
+				h.Ack, h.OnError = from.Ack, from.OnError
+			}
+			h.Receive = from.Receive
+			p.roots[s], found = h, &h
+		}
+	}
+	return found
+}
+
+// configureFromReceive sets the broker and ack mode of h from a receive. acks
+// reports whether the loop itself acknowledges.
+func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, acks bool) {
+	if from.Broker() != "" {
+		h.Broker = from.Broker()
+	}
+	makers := p.consumerConfigCalls(owner, from)
+	for _, c := range makers {
+		if e := c.Node.Entry; e.Kind == catalog.Receive {
+			h.Broker, h.Ack, h.OnError = e.Broker, e.Ack, e.OnError
+			break
+		}
+	}
+	h.configureAckMode(makers)
+	if h.Ack == "" && from.Envelope() != "" {
+		p.inheritFromFeeder(h, from.Envelope(), acks)
+	}
+}
+
+// findReceive returns the node from that receives the deliveries of f, the function
+// in that contains it, and the node at in the loop of f that leads to it. from is
+// nil if f receives nothing, and at is nil if the receive is outside the loop.
+func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) {
+	for _, n := range f.Nodes {
+		if n == nil || !n.InLoop {
+			continue
+		}
+		if n.Delivery || isLibraryReceive(n) && !n.ReturnsChan {
+			return n, f, n
+		}
+	}
+	for _, n := range f.Nodes {
+		if n == nil || !n.InLoop || n.Kind != ir.NodeCall || n.Entry != nil {
+			continue
+		}
+		for _, s := range p.calls.Resolve(n).Symbols {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil {
+				return m, p.prog.Funcs[s], n
+			}
+		}
+	}
+	if n, in := p.streamReceive(f); n != nil {
+		return n, in, nil
+	}
+	if n := singlePoll(f); n != nil {
+		return n, f, nil
+	}
+	from, in = p.polledReceive(f)
+	return from, in, nil
+}
+
+// IsBatchLoop reports whether the loop with the given head iterates over the
+// deliveries of one preceding poll.
+func (p *Set) IsBatchLoop(f *ir.Func, head int) bool {
+	h, ok := p.roots[f.Symbol]
+	if !ok || h.Receive == nil || h.Receive.Entry == nil || !strings.HasPrefix(h.Receive.Entry.Symbol.Name, "Poll") {
+		return false
+	}
+	at := f.BlockOf(h.Receive)
+	if at < 0 {
+		return false
+	}
+	inner, outer := f.Blocks[head].Loops, f.Blocks[at].Loops
+	return len(inner) == len(outer)+1 && !slices.Contains(outer, head)
+}
+
+// singlePoll returns a library receive in f if f also passes a delivery to another
+// call, or nil.
+func singlePoll(f *ir.Func) *ir.Node {
+	uses := slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind <= ir.NodeDefer && HasMessageArg(n)
+	})
+	for _, n := range f.Nodes {
+		if uses && n != nil && isLibraryReceive(n) && !n.ReturnsChan {
+			return n
+		}
+	}
+	return nil
+}
+
+// streamReceive returns a library call in f whose result channel f drains in a
+// loop, or nil.
+func (p *Set) streamReceive(f *ir.Func) (*ir.Node, *ir.Func) {
+	for _, n := range f.Nodes {
+		if n != nil && isLibraryReceive(n) && n.ReturnsChan && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+			return m != nil && m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && drains(m, n.ID)
+		}) {
+			return n, f
+		}
+	}
+	return nil, nil
+}
+
+// drains reports whether a receive takes from the result of a call.
+func drains(m *ir.Node, id int) bool {
+	from := m.Received()
+	if m.Kind == ir.NodeReceive {
+		from = m.Args[:1]
+	}
+	return slices.ContainsFunc(from, func(v *ir.Value) bool { return v.HoldsCall(id) })
+}
+
+func isLibraryReceive(n *ir.Node) bool {
+	return n.Kind == ir.NodeCall && n.Entry != nil && n.Entry.Kind == catalog.Receive
+}
+
+func flatBits(o *ir.Lineage) ir.Sources {
+	if o == nil {
+		return 0
+	}
+	return o.Flatten().Sources
+}
+
+// processesDeliveries reports whether f acknowledges deliveries, has an effect, or
+// passes them to other code of the module.
+func (p *Set) processesDeliveries(f *ir.Func, acks ackInfo) bool {
+	const effects = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
+	return acks.found || p.summary.Reach(f.Symbol)&effects != 0 || p.callsFuncValueWithData(f) || p.passesDeliveries(f)
+}
+
+func (p *Set) passesDeliveries(f *ir.Func) bool {
+	once := singlePoll(f) != nil && p.wrappedReceive(f) == nil
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && (n.InLoop || once) && n.Kind <= ir.NodeDefer && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0 &&
+			HasMessageArg(n)
+	})
+}
+
+// callsFuncValueWithData reports whether f passes data to a function value, which
+// may be a caller's handler.
+func (p *Set) callsFuncValueWithData(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && n.Dynamic != nil && n.Static == "" && !n.IsBuiltin() &&
+			slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return !o.IsEmpty() })
+	})
+}
+
+// wrappedReceive returns the receive of a function that receives once and returns
+// the delivery, or nil.
+func (p *Set) wrappedReceive(f *ir.Func) *ir.Node {
+	if f == nil || len(f.ResultLineage) == 0 {
+		return nil
+	}
+	if !slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) }) {
+		return nil
+	}
+	for _, n := range f.Nodes {
+		if n != nil && !n.InLoop && (isLibraryReceive(n) && !n.ReturnsChan || n.Delivery) {
+			return n
+		}
+	}
+	return nil
+}
+
+// polledReceive returns the receive and the wrapper through which f fetches a
+// delivery, if f is called in a loop and does not return the delivery.
+func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
+	for _, n := range f.Nodes {
+		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
+			continue
+		}
+		for _, s := range p.calls.Resolve(n).Symbols {
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) {
+				return m, p.prog.Funcs[s]
+			}
+		}
+	}
+	return nil, nil
+}
+
+func (p *Set) returnsDelivery(f *ir.Func) bool {
+	a := valueflow.NewTracer(p.values)
+	return slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool {
+		return a.Local(f, o).Has(ir.FromMessage)
+	})
+}
+
+// isCalledInLoop reports whether a function is called in a loop, directly or through
+// its callers.
+func (p *Set) isCalledInLoop(symbol string) bool {
+	callers := func(callee string) []string {
+		return slices.DeleteFunc(slices.Clone(p.calls.Callers(callee)), func(c string) bool {
+			return p.prog.Funcs[c] == nil || p.prog.Funcs[c].Test || c == callee
+		})
+	}
+	for callee := range cfg.Reachable(callers, symbol) {
+		for _, c := range callers(callee) {
+			for n := range p.prog.Funcs[c].Calls() {
+				if n.InLoop && p.calls.MayCall(p.prog.Funcs[c], n, callee) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// inheritFromFeeder copies the broker and ack mode from the function that forwards
+// deliveries in the carrier type. If only the feeder acknowledges, the mode is
+// automatic.
+func (p *Set) inheritFromFeeder(h *Handler, carrier string, own bool) {
+	for _, s := range p.prog.Feeders[carrier] {
+		f := p.prog.Funcs[s]
+		x, known := p.roots[s]
+		if f == nil {
+			continue
+		}
+		if from, in, _ := p.findReceive(f); !known && from != nil && from.Envelope() != carrier {
+			p.configureFromReceive(&x, from, in, false)
+		}
+		if x.Ack == "" {
+			continue
+		}
+		h.Broker, h.Ack, h.OnError = x.Broker, x.Ack, x.OnError
+		if acks := ownAcks(f); own {
+			return // the feeder acknowledges only the deliveries that it drops
+		} else if acks.found && acks.broker == "kafka" {
+			h.Ack, h.OnError = ir.AckAuto, ir.Skip
+		} else if acks.found {
+			h.Ack, h.OnError = ir.AckAuto, ir.Drop
+		}
+		return
+	}
+}

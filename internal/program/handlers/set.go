@@ -1,0 +1,133 @@
+package handlers
+
+import (
+	"iter"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// A Set holds the message handlers of a program, by function symbol.
+// It is read-only.
+type Set struct {
+	prog    *ir.Program
+	calls   *callgraph.Graph
+	summary *summary.Table
+	values  *valueflow.Graph
+
+	roots      map[string]Handler
+	dispatched map[string]Handler
+	declared   map[string]Handler
+	delegates  map[string]Handler
+	viewers    map[string]Handler
+
+	// webhookNames holds the endpoints whose name or route suggests a webhook.
+	webhookNames map[string]bool
+
+	reached  map[string]bool
+	contexts map[string]Context
+	topics   func() map[string][]ir.Text
+	// providers holds the consumer constructors whose results are returned, by library.
+	providers memo.Map[string, []ir.Call]
+}
+
+// Find discovers the handlers of prog. The types are the handler interfaces of
+// the libraries that the program imports.
+func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, types []catalog.HandlerType) *Set {
+	p := &Set{
+		prog:         prog,
+		calls:        calls,
+		summary:      effects,
+		roots:        map[string]Handler{},
+		dispatched:   map[string]Handler{},
+		declared:     map[string]Handler{},
+		delegates:    map[string]Handler{},
+		viewers:      map[string]Handler{},
+		webhookNames: map[string]bool{},
+		reached:      map[string]bool{},
+		contexts:     map[string]Context{},
+	}
+	p.values = valueflow.NewGraph(prog, calls, effects, p)
+	p.topics = sync.OnceValue(p.findTopics)
+	p.markHandlers(types)
+	p.propagateContexts()
+	return p
+}
+
+// Root returns the handler for fn if a library calls fn with deliveries, or
+// fn receives them in a loop.
+func (p *Set) Root(fn string) (Handler, bool) {
+	h, ok := p.roots[fn]
+	return h, ok
+}
+
+// Dispatched returns the handler for fn if another handler dispatches deliveries
+// to it through a function value or an interface. It is acknowledged like its caller.
+func (p *Set) Dispatched(fn string) (Handler, bool) {
+	h, ok := p.dispatched[fn]
+	return h, ok
+}
+
+// Declared returns the handler for fn if an annotation says that handlers in
+// packages that were not read call it.
+func (p *Set) Declared(fn string) (Handler, bool) {
+	h, ok := p.declared[fn]
+	return h, ok
+}
+
+// IsDelegate reports whether fn is among the functions of [Set.AllDelegates].
+func (p *Set) IsDelegate(fn string) bool {
+	_, ok := p.delegates[fn]
+	return ok
+}
+
+// AllRoots yields the handlers of [Set.Root], sorted by symbol.
+func (p *Set) AllRoots() iter.Seq2[string, Handler] { return sorted(p.roots) }
+
+// AllDispatched yields the handlers of [Set.Dispatched], sorted by symbol.
+func (p *Set) AllDispatched() iter.Seq2[string, Handler] { return sorted(p.dispatched) }
+
+// AllDelegates yields the other functions that handlers call with a delivery,
+// sorted by symbol. They are listed for users; rules treat them as ordinary callees.
+func (p *Set) AllDelegates() iter.Seq2[string, Handler] { return sorted(p.delegates) }
+
+// AllViewers yields the receive loops with no known durable effect, such as
+// those that stream messages to a client, sorted by symbol.
+func (p *Set) AllViewers() iter.Seq2[string, Handler] { return sorted(p.viewers) }
+
+func sorted(m map[string]Handler) iter.Seq2[string, Handler] {
+	return func(yield func(string, Handler) bool) {
+		for _, fn := range slices.Sorted(maps.Keys(m)) {
+			if !yield(fn, m[fn]) {
+				return
+			}
+		}
+	}
+}
+
+// Reaches reports whether fn may run while a delivery is being handled.
+func (p *Set) Reaches(fn string) bool { return p.reached[fn] }
+
+// Context returns the kinds of entry point from which fn is run.
+func (p *Set) Context(fn string) Context { return p.contexts[fn] }
+
+// IsStoredParam implements [valueflow.Handlers].
+func (p *Set) IsStoredParam(f *ir.Func, index int) bool {
+	return slices.Contains(p.declared[f.Symbol].Stored, index)
+}
+
+// Values returns the value-flow graph, in which deliveries enter at the handlers of p.
+func (p *Set) Values() *valueflow.Graph { return p.values }
+
+// WrapsReceive reports whether f receives one delivery and leaves it to its caller.
+func (p *Set) WrapsReceive(f *ir.Func) bool {
+	_, handles := p.roots[f.Symbol]
+	return !handles && p.wrappedReceive(f) != nil
+}

@@ -1,0 +1,248 @@
+package handlers
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// takesRequest reports whether f has a server request parameter.
+func takesRequest(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Request })
+}
+
+// findWebhooks adds the endpoints whose sender retries a request until it gets a 2xx
+// status: those that verify a signature, decode a Pub/Sub push, or are named as webhooks.
+func (p *Set) findWebhooks() {
+	add := func(symbol, broker string, byName bool) {
+		p.addHandler(symbol, Handler{Discovery: ByWebhook, ByName: byName, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver})
+	}
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		n, broker := senderCheck(f)
+		if f.Test || n == nil {
+			continue
+		}
+		for _, g := range p.enclosingEndpoints(f) {
+			switch {
+			case isMiddleware(g):
+			case n.Entry != nil || n.PubSubPush:
+				add(g.Symbol, broker, false)
+			case isBrowserEndpoint(g):
+			case p.signsBody(g, f) || mentionsWebhook(g) || heuristic.CallbackName.Matches(f.Name),
+				mentionsWebhook(f) && slices.Contains(p.calls.Callers(f.Symbol), g.Symbol):
+				add(g.Symbol, broker, false)
+
+			}
+		}
+	}
+	for _, f := range p.namedWebhooks() {
+		add(f.Symbol, "http", true)
+		p.webhookNames[f.Symbol] = true
+	}
+}
+
+// senderCheck returns the node of f that verifies a request signature or decodes a
+// push envelope, and the provider. The node is nil if there is none.
+func senderCheck(f *ir.Func) (n *ir.Node, broker string) {
+	for _, n := range f.Nodes {
+		switch {
+		case n == nil:
+		case n.PubSubPush:
+			return n, "pubsub"
+		case n.Entry != nil && n.Entry.Kind == catalog.Verify:
+			return n, n.Entry.Broker
+		case n.Static == "crypto/hmac.Equal", n.Static == "crypto/subtle.ConstantTimeCompare":
+			return n, "http"
+		case n.Kind == ir.NodeCall && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || heuristic.SignatureName.Matches(n.Text)):
+			return n, "http"
+		case readsSecretHeader(n):
+			return n, "http"
+		}
+	}
+	return nil, ""
+}
+
+func computesHMAC(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Static == "crypto/hmac.New" })
+}
+
+// signsBody reports whether verifier computes an HMAC and endpoint, which may be
+// the same function, feeds it the bytes that it read from the request.
+func (p *Set) signsBody(endpoint, verifier *ir.Func) bool {
+	if !computesHMAC(verifier) {
+		return false
+	}
+	isBody := func(o ir.Origin) bool {
+		if o.Kind != 'c' || endpoint.Nodes[o.Index] == nil {
+			return false
+		}
+		read := endpoint.Nodes[o.Index].Static
+		return read == "io.ReadAll" || read == "io/ioutil.ReadAll"
+	}
+	return slices.ContainsFunc(endpoint.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(n.DirectOrigins, isBody) &&
+			(n.Iface == "hash.Hash" || p.calls.MayCall(endpoint, n, verifier.Symbol))
+	})
+}
+
+// readsSecretHeader reports whether n reads a shared-secret header such as
+// X-Gitlab-Token, as opposed to a user's credentials.
+func readsSecretHeader(n *ir.Node) bool {
+	if n.Kind != ir.NodeCall || !strings.HasSuffix(n.Text, "Header.Get") && !strings.HasSuffix(n.Text, "GetHeader") {
+		return false
+	}
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
+		return v != nil && v.Kind == ir.ValueConst && heuristic.SecretHeader.Matches(strings.Trim(v.Name, `"`))
+	})
+}
+
+// mentionsWebhook reports whether f refers to a webhook or signature header. A
+// constant-time comparison alone is not enough evidence.
+func mentionsWebhook(f *ir.Func) bool {
+	if heuristic.CallbackName.Find(f.Name, path.Base(f.Package)).OK() {
+		return true
+	}
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
+			return v != nil && v.Kind == ir.ValueConst && len(v.Name) < 60 && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
+		})
+	})
+}
+
+// isBrowserEndpoint reports whether f redirects or starts a session, as a login
+// callback does. Browsers do not retry such requests.
+func isBrowserEndpoint(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		if n == nil || n.Kind > ir.NodeDefer {
+			return false
+		}
+		name := calleeName(n)
+		return heuristic.SessionCall.Matches(name) || name == "SetCookie" || strings.HasPrefix(n.Static, "golang.org/x/oauth2.")
+	})
+}
+
+// isMiddleware reports whether f passes the request to a next handler.
+func isMiddleware(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && heuristic.NextHandler.Matches(calleeName(n))
+	})
+}
+
+// enclosingEndpoints returns the nearest functions among f and its callers that serve
+// a request. A helper without durable effects that returns a result only inspects it.
+func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
+	serves := func(s string) bool {
+		g := p.prog.Funcs[s]
+		inspects := len(g.Results) > 0 && p.summary.Reach(s)&(ir.Writes|ir.Publishes|ir.WritesOutbox) == 0 && !isMiddleware(g) &&
+			slices.ContainsFunc(p.calls.DirectCallers(s), func(c string) bool { return !p.prog.Funcs[c].Synthetic && takesRequest(p.prog.Funcs[c]) })
+		return takesRequest(g) && !inspects
+	}
+	callers := func(s string) []string {
+		if serves(s) {
+			return nil
+		}
+		if parent := p.prog.Funcs[s].Parent; p.prog.Funcs[parent] != nil {
+			return []string{parent} // not every caller of the helper that runs the closure
+		}
+		return p.calls.Callers(s)
+	}
+	var out []*ir.Func
+	for s := range cfg.Reachable(callers, f.Symbol) {
+		if g := p.prog.Funcs[s]; !g.Test && serves(s) && !p.prog.Limits.Exceeds(limit.Endpoints, len(out)+1, f.Symbol) {
+			out = append(out, g)
+		}
+	}
+	return out
+}
+
+// namedWebhooks returns the endpoints that read a request body and whose name or route
+// suggests a webhook. A type or package of that name counts too, unless it has
+// endpoints that manage webhooks.
+func (p *Set) namedWebhooks() []*ir.Func {
+	var endpoints []*ir.Func
+	manages, routes := map[string]bool{}, map[string][]string{}
+	owner := func(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if f.Test || f.Synthetic {
+			continue
+		}
+		p.addRoutes(routes, f)
+		switch {
+		case !takesRequest(f):
+		case heuristic.ManagementEndpoint.Matches(baseName(f)):
+			manages[owner(f)] = true
+		case p.readsBody(f) && !isBrowserEndpoint(f) && !isMiddleware(f):
+			endpoints = append(endpoints, f)
+		}
+	}
+	return slices.DeleteFunc(endpoints, func(f *ir.Func) bool {
+		names := append(routes[f.Symbol], baseName(f))
+		if !manages[owner(f)] {
+			names = append(names, owner(f))
+		}
+		payment := heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, owner(f))...).OK()
+		return !payment && !heuristic.WebhookName.Find(names...).OK() || !slices.Contains(p.enclosingEndpoints(f), f)
+	})
+}
+
+// addRoutes records the URL paths under which f registers functions. It omits those
+// of stored resources.
+func (p *Set) addRoutes(routes map[string][]string, f *ir.Func) {
+	for _, n := range f.Nodes {
+		if n == nil || n.Kind != ir.NodeCall {
+			continue
+		}
+		route := n.Arg(0)
+		if route == nil || route.Kind != ir.ValueConst || !strings.Contains(route.Name, "/") || addressesResource(route.Name) {
+			continue
+		}
+		for _, fn := range p.calls.PossibleFuncs(n.Args[len(n.Args)-1], f.Symbol) {
+			for _, s := range p.UnwrapMethodValue(fn) {
+				routes[s] = append(routes[s], route.Name)
+			}
+		}
+	}
+}
+
+// addressesResource reports whether a URL path has a parameter other than the sender of
+// the request, as /webhooks/{id} has and /webhooks/{provider} has not.
+func addressesResource(route string) bool {
+	return slices.ContainsFunc(strings.Split(route, "/"), func(segment string) bool {
+		return strings.ContainsAny(segment, ":{") && !heuristic.SenderParameter.Matches(strings.Trim(segment, `:{}"`))
+	})
+}
+
+// readsBody reports whether f, or a helper that it passes the request to, appears to
+// read or decode the body.
+func (p *Set) readsBody(f *ir.Func) bool {
+	reads := func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && heuristic.BodyReader.Matches(calleeName(n))
+	}
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		if n == nil {
+			return false
+		}
+		g := p.prog.Funcs[n.Static]
+		return reads(n) || g != nil && takesRequest(g) && !p.summary.Reach(g.Symbol).Has(ir.Writes) && slices.ContainsFunc(g.Nodes, reads)
+	})
+}
+
+// RespondsToWebhook reports whether f responds to a provider that resends
+// unaccepted requests: a provider's library verifies them, or f is named like a
+// webhook. A signature check alone is not enough, since internal services sign
+// requests too.
+func (p *Set) RespondsToWebhook(f *ir.Func) bool {
+	h, ok := p.roots[f.Symbol]
+	return ok && h.Discovery == ByWebhook && h.Ack == ir.AckResponse && (h.Broker != "http" || p.webhookNames[f.Symbol] || heuristic.CallbackName.Matches(f.Symbol))
+}
+
+// calleeName returns the callee of n as written, without its qualifier.
+func calleeName(n *ir.Node) string { return n.Text[strings.LastIndexByte(n.Text, '.')+1:] }

@@ -1,0 +1,138 @@
+package model
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// This file matches publishes and handlers with the topics and publishers settings.
+
+// Topics returns the topics of the publish at the end of path. The result is never
+// empty; an unresolved topic is a gap.
+func Topics(tracer *valueflow.Tracer, path []ir.Call) []ir.Text {
+	n := path[len(path)-1].Node
+	topics := tracer.TextsAt(path, n.Topics())
+	if len(topics) == 0 {
+		return []ir.Text{ir.UnknownText()}
+	}
+	for i, t := range topics {
+		// The default exchange routes to the queue that the key names.
+		if len(t) > 0 && !t[0].Unknown && n.Entry != nil && n.Entry.Broker == "amqp" {
+			topics[i] = ir.ConstText(strings.TrimPrefix(t[0].Value, "/")).Concat(t[1:])
+		}
+	}
+	return topics
+}
+
+// PublishIntent returns the settings that give the delivery of the publish at the end
+// of path. Those of its topics take precedence over those of a publisher on the path.
+func (p *Program) PublishIntent(tracer *valueflow.Tracer, path []ir.Call) catalog.Intent {
+	if !p.IR.Catalog.HasIntents() {
+		return catalog.Intent{}
+	}
+	var intent catalog.Intent
+	for _, t := range Topics(tracer, path) {
+		if intent = p.IR.Catalog.Topic(t.String()); intent.Delivery == "" {
+			intent = p.publisherIntent(path)
+		}
+		if !intent.ToleratesLoss() {
+			break
+		}
+	}
+	return intent
+}
+
+// OrderIntent returns the settings that say whether the publish at the end of path, which
+// has the given topics, is ordered. It is unordered only if all its topics are.
+func (p *Program) OrderIntent(path []ir.Call, topics []ir.Text) catalog.Intent {
+	if !p.IR.Catalog.HasIntents() {
+		return catalog.Intent{}
+	}
+	publisher := p.publisherIntent(path)
+	all := publisher
+	for i, t := range topics {
+		intent := p.IR.Catalog.Topic(t.String())
+		if !intent.Ordered && !intent.Unordered {
+			intent = publisher
+		}
+		if i == 0 || all.Unordered || intent.Ordered {
+			all = intent
+		}
+	}
+	return all
+}
+
+// publisherIntent returns the settings of the outermost declared publisher on path.
+func (p *Program) publisherIntent(path []ir.Call) catalog.Intent {
+	for _, c := range path {
+		for _, name := range []string{p.IR.Outermost(c.Func).Symbol, c.Node.Static, "(" + c.Node.Iface + ")." + c.Node.Method} {
+			for _, publisher := range p.IR.Catalog.Publishers() {
+				if sym, err := catalog.ParseSymbol(ir.WithoutTypeArgs(name)); err == nil && sym == publisher.Symbol {
+					return publisher.Intent
+				}
+			}
+		}
+	}
+	return catalog.Intent{}
+}
+
+// HandlerIntent returns the settings that hold for all topics whose messages reach
+// the function fn.
+func (p *Program) HandlerIntent(fn string) catalog.Intent {
+	if !p.IR.Catalog.HasIntents() {
+		return catalog.Intent{}
+	}
+	var all catalog.Intent
+	for i, t := range p.Handlers.Topics(fn) {
+		intent := p.IR.Catalog.Topic(t.String())
+		if reason, ok := p.orderedTopics()[t.String()]; ok && intent.Reason == "" {
+			intent = catalog.Intent{Ordered: true, Reason: reason}
+		}
+		if i == 0 {
+			all = intent
+		}
+		all.Ordered, all.Unordered = all.Ordered && intent.Ordered, all.Unordered && intent.Unordered
+		if !intent.ToleratesLoss() {
+			all.Delivery = intent.Delivery
+		}
+	}
+	return all
+}
+
+// findOrderedTopics maps each resolved topic of an ordered publisher to the reason
+// for that setting.
+func (p *Program) findOrderedTopics() map[string]string {
+	out := map[string]string{}
+	tracer := valueflow.NewTracer(p.Values)
+	var visit func(path []ir.Call, f *ir.Func, seen map[*ir.Node]bool)
+	visit = func(path []ir.Call, f *ir.Func, seen map[*ir.Node]bool) {
+		if f == nil || f.Test || !p.Summary.Reach(f.Symbol).Has(ir.Publishes) {
+			return
+		}
+		for n := range f.Calls() {
+			path := append(slices.Clip(path), ir.Call{Func: f, Node: n})
+			switch intent := p.publisherIntent(path); {
+			case !intent.Ordered:
+			case n.Entry != nil && n.Entry.Kind == catalog.Publish:
+				for _, t := range Topics(tracer, path) {
+					if !slices.ContainsFunc(t, func(part ir.TextPart) bool { return part.Unknown && part.Location == "" }) {
+						out[t.String()] = intent.Reason
+					}
+				}
+			case !seen[n]:
+				seen[n] = true
+				for _, callee := range p.Calls.PossibleCallees(f, n) {
+					visit(path, p.IR.Funcs[callee], seen)
+				}
+			}
+		}
+	}
+	for _, symbol := range p.IR.Order {
+		visit(nil, p.IR.Funcs[symbol], map[*ir.Node]bool{})
+	}
+	return out
+}

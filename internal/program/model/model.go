@@ -1,0 +1,50 @@
+// Package model groups the results of the flow-insensitive stages of the
+// analysis. They are the common input of the path walker, the guard finder and
+// the rules.
+package model
+
+import (
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// A Program holds one read-only result for each stage.
+type Program struct {
+	IR       *ir.Program
+	Calls    *callgraph.Graph
+	Summary  *summary.Table
+	Handlers *handlers.Set
+	Values   *valueflow.Graph
+	Store    *store.Model
+
+	orderedTopics func() map[string]string
+	shared        sync.Map // see Shared
+}
+
+// Build runs the stages that follow linking.
+func Build(prog *ir.Program, linker *callgraph.Linker, opts summary.Options) *Program {
+	p := &Program{IR: prog, Calls: linker.Graph()}
+	p.Summary = summary.Compute(prog, linker, opts)
+	p.Handlers = handlers.Find(prog, p.Calls, p.Summary, linker.HandlerTypes())
+	p.Values = p.Handlers.Values()
+	p.Values.Seal()
+	p.Store = store.NewModel(prog)
+	p.orderedTopics = sync.OnceValue(p.findOrderedTopics)
+	return p
+}
+
+// Shared returns the one value of type T that belongs to p, initially zero. Later
+// stages keep in it what all rules can reuse, so it must be safe for concurrent use.
+func Shared[T any](p *Program) *T {
+	value, ok := p.shared.Load((*T)(nil))
+	if !ok {
+		value, _ = p.shared.LoadOrStore((*T)(nil), new(T))
+	}
+	return value.(*T)
+}

@@ -1,0 +1,140 @@
+package store
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// StoredValues indexes the constants that a program assigns to the columns and
+// fields of existing entities.
+type StoredValues struct {
+	of map[string][]storedValue
+	// flags are the fields of a type that each function sets to true.
+	flags map[string]map[*ir.Func][]string
+}
+
+type storedValue struct{ table, value, pkg string }
+
+// CollectStoredValues returns the constants that the program assigns to existing
+// rows and entities.
+func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
+	out := &StoredValues{of: map[string][]storedValue{}, flags: map[string]map[*ir.Func][]string{}}
+	for _, s := range prog.Order {
+		f := prog.Funcs[s]
+		if f.Test {
+			continue
+		}
+		for _, x := range f.Assigns {
+			if !x.Initializes && x.Const != "" {
+				out.add(f, x.Owner, x.Field, x.Const)
+				if x.Const == "true" {
+					out.flag(x.Owner, f, x.Field)
+				}
+			}
+		}
+		for n := range f.Calls() {
+			for i := range n.Effects {
+				if e := &n.Effects[i]; e.Kind == catalog.Write {
+					out.update(a, f, e)
+				}
+			}
+			for _, v := range n.Args {
+				if v == nil || v.Kind != ir.ValueSQL || n.SQLArgs() == nil {
+					continue
+				}
+				es := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
+				for i := range es {
+					out.update(a, f, &es[i])
+				}
+			}
+		}
+	}
+	return out
+}
+
+func (v *StoredValues) update(a *valueflow.Tracer, f *ir.Func, e *ir.Effect) {
+	if e.Statement == nil || e.Statement.Verb != sqltext.VerbUpdate {
+		return
+	}
+	for _, c := range e.Statement.Set {
+		switch c.From {
+		case sqltext.FromLiteral:
+			v.add(f, e.Table, c.Name, c.Literal)
+		case sqltext.FromParam:
+			for _, x := range a.ConstsAt([]ir.Call{{Func: f}}, e.LineageOf(c)) {
+				v.add(f, e.Table, c.Name, x)
+			}
+		}
+	}
+}
+
+func (v *StoredValues) add(f *ir.Func, table, column, value string) {
+	key, x := heuristic.Normalize(column), storedValue{heuristic.Normalize(table), value, f.Package}
+	if !slices.Contains(v.of[key], x) {
+		v.of[key] = append(v.of[key], x)
+	}
+}
+
+// Others returns the constants other than consts that the packages selected by in
+// store in column. A table and a type are the same entity if one name contains
+// the other.
+func (v *StoredValues) Others(table, column string, consts []string, in func(pkg string) bool) []string {
+	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
+	var out []string
+	for _, x := range v.of[heuristic.Normalize(column)] {
+		of := strings.TrimSuffix(x.table, "s")
+		if name != "" && of != "" && !strings.Contains(of, name) && !strings.Contains(name, of) {
+			continue
+		}
+		if in(x.pkg) && !slices.Contains(consts, x.value) {
+			out = append(out, x.value)
+		}
+	}
+	return out
+}
+
+// In returns the constants that the packages selected by of store in column of
+// table, or in the matching field of its row type.
+func (v *StoredValues) In(table, column string, of func(pkg string) bool) []string {
+	name := strings.TrimSuffix(heuristic.Normalize(table), "s")
+	var out []string
+	for _, x := range v.of[heuristic.Normalize(column)] {
+		if name != "" && strings.TrimSuffix(x.table, "s") == name && of(x.pkg) && !slices.Contains(out, x.value) {
+			out = append(out, x.value)
+		}
+	}
+	return out
+}
+
+func (v *StoredValues) flag(owner string, f *ir.Func, field string) {
+	if v.flags[owner] == nil {
+		v.flags[owner] = map[*ir.Func][]string{}
+	}
+	list := append(v.flags[owner][f], field)
+	slices.Sort(list)
+	v.flags[owner][f] = slices.Compact(list)
+}
+
+// Contradicted reports whether another function sets an overlapping but different
+// set of the state flags that f sets on type owner. For example, both set Finished
+// but only one sets Failed. Disjoint flags commute. isState selects the state
+// flags, and in the packages to search.
+func (v *StoredValues) Contradicted(owner string, f *ir.Func, isState, in func(string) bool) bool {
+	only := func(list []string) []string {
+		return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return !isState(s) })
+	}
+	mine := only(v.flags[owner][f])
+	for g, list := range v.flags[owner] {
+		if other := only(list); g != f && in(g.Package) && !slices.Equal(mine, other) && slices.ContainsFunc(other, func(s string) bool { return slices.Contains(mine, s) }) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,54 @@
+package store
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// addsToColumn reports whether d is computed from the column of the table that e writes.
+func addsToColumn(d ir.Delta, e *ir.Effect, column string) bool {
+	sameTable := d.Table == "" || e.Table == "" || heuristic.EntityName(d.Table) == heuristic.EntityName(e.Table)
+	return sameTable && heuristic.Normalize(d.Field) == heuristic.Normalize(column)
+}
+
+// storedDeltas returns the deltas that an ORM or document write stores back into
+// the fields that they were computed from.
+func storedDeltas(e *ir.Effect, a Resolver) []ir.Delta {
+	out := slices.DeleteFunc(a.Sums(e.Data.Whole), func(d ir.Delta) bool { return d.Indirect || len(e.Data.Operators) > 0 })
+	add := func(column string, value *ir.Lineage) {
+		out = append(out, slices.DeleteFunc(a.Sums(value), func(d ir.Delta) bool { return !addsToColumn(d, e, column) })...)
+	}
+	for _, field := range e.Data.Whole.FieldNames() {
+		add(field, e.Data.Whole.Field(field))
+	}
+	for _, name := range e.Data.Operators {
+		add(name, e.Data.Whole)
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "set" && len(c.Params) == 1 {
+			add(strings.TrimRight(c.Text, " =?"), c.Params[0])
+		}
+	}
+	return out
+}
+
+// IncrementedColumns returns the columns to which the database adds when it runs e.
+// For an update document with $inc, these are all of its names.
+func IncrementedColumns(e *ir.Effect) []string {
+	if slices.Contains(e.Data.Operators, "$inc") {
+		return e.Data.Operators
+	}
+	var out []string
+	if s := StatementOf(e); s != nil {
+		for _, c := range slices.Concat(s.Set, s.ConflictSet) {
+			if c.From == sqltext.FromDelta {
+				out = append(out, c.Name)
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,173 @@
+package store
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// documentOverwrite returns the overwrite performed by a $set update document, or
+// nil.
+func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
+	if !slices.Contains(e.Data.Operators, "$set") {
+		return nil
+	}
+	from, consts := a.Sources(e.Data.Whole), a.Consts(e.Data.Whole)
+	out := &Overwrite{Keys: conditionKeys(e), lineage: e.LineageOf}
+	value := e.Data.Whole
+	if slices.ContainsFunc(value.FieldNames(), func(s string) bool { return s == "$set" }) {
+		value = value.Field("$set")
+	}
+	parts, _ := a.Parts(value)
+	for _, x := range parts {
+		if x.Name != "Key" && x.Name != "Value" && !strings.HasPrefix(x.Name, "$") {
+			out.Sets = append(out.Sets, x)
+		}
+	}
+	if len(out.Sets) > 0 {
+		return out
+	}
+	if slices.ContainsFunc(e.Data.Operators, func(name string) bool { return strings.HasPrefix(name, "$") && name != "$set" }) {
+		if value == e.Data.Whole {
+			return out // the values of all operators are merged
+		}
+		from = a.Sources(value)
+	}
+	if slices.Contains(e.Data.Operators, "$inc") || slices.Contains(e.Data.Operators, "$push") {
+		for _, name := range e.Data.Assigned {
+			if heuristic.StateColumn.Matches(name) && !slices.Contains(consts, name) {
+				out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: from})
+			}
+		}
+		return out
+	}
+	for _, name := range e.Data.Assigned {
+		if !strings.HasPrefix(name, "$") && !strings.ContainsAny(name, " /:") && !slices.Contains(consts, name) {
+			out.Sets = append(out.Sets, valueflow.Assignment{Name: name, From: from})
+		}
+	}
+	if len(out.Sets) == 0 {
+		out.Sets = []valueflow.Assignment{{From: from}}
+	}
+	return out
+}
+
+// entityOverwrite returns the overwrite performed by saving a struct or map, or
+// nil.
+func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
+	keys := conditionKeys(e)
+	value := e.Data.Whole
+	if e.Data.InRequest && e.Op == catalog.Update {
+		return updateExpressionOverwrite(a, value)
+	}
+	if e.Data.InRequest {
+		keys = requestConditions(a, value)
+		value = value.Field("Item")
+	}
+	parts, whole := a.Parts(value)
+	if slices.ContainsFunc(parts, func(x valueflow.Assignment) bool { return strings.HasPrefix(x.Name, "$") }) {
+		return nil // a document of operators that are not known one by one
+	}
+	if savesNewRow(e, parts, whole) {
+		return nil
+	}
+	out := &Overwrite{Keys: keys, lineage: e.LineageOf, Loaded: whole.Has(ir.FromStored), Upsert: e.Op != catalog.Update}
+	sums := a.Sums(value)
+	for _, x := range parts {
+		if slices.ContainsFunc(sums, func(s ir.Delta) bool { return s.Field == x.Name }) || e.Data.Many && (x.At == nil || x.At.Initializes) {
+			continue // of several, only those that were there are told apart
+		}
+		if e.SetsExpression(x.Name) || strings.HasPrefix(x.Name, "R.") {
+			continue // R holds related rows of sqlboiler's, which have updates of their own
+		}
+		holdsField := func(column string) bool {
+			return heuristic.FieldMatchesColumn(x.Name, column) || e.Entity != nil && entityFields(e.Entity, []string{column})[0] == x.Name
+		}
+		if len(e.Data.Only) > 0 && !slices.ContainsFunc(e.Data.Only, holdsField) || slices.ContainsFunc(e.Data.Except, holdsField) {
+			continue
+		}
+		out.Sets = append(out.Sets, x)
+	}
+	if len(parts) == 0 && whole&(ir.FromMessage|ir.FromStored) == ir.FromMessage {
+		out.Sets = []valueflow.Assignment{{From: whole}}
+	}
+	for _, cl := range e.Data.Clauses {
+		if cl.Kind == "set" && !strings.Contains(cl.Text, "=") && len(cl.Params) == 1 && cl.Text != "" && !e.SetsExpression(cl.Text) {
+			out.Sets = append(out.Sets, valueflow.Assignment{Name: cl.Text, From: a.Sources(cl.Params[0]), Consts: a.Consts(cl.Params[0])})
+		}
+	}
+	if s, lineage := e.BuilderStatement(); s != nil {
+		out.Compared, out.lineage = s.Compared, lineage
+	}
+	return out
+}
+
+// savesNewRow reports whether e saves a struct whose primary key is unset,
+// generated, or unrelated to the message and stored rows.
+func savesNewRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) bool {
+	if e.Entity == nil || e.Data.OnConflict || e.Entity.Put || e.Entity.Document || len(e.Entity.Primary) == 0 || whole&(ir.FromStored|ir.FromMessage|ir.FromUnknown) != 0 || e.Op != catalog.Save {
+		return false
+	}
+	known := false
+	for _, x := range parts {
+		if !slices.ContainsFunc(e.Entity.Primary, func(k string) bool { return k == x.Name || strings.HasSuffix(x.Name, "."+k) }) {
+			continue
+		}
+		if x.From&^ir.FromConst == ir.FromNondeterministic {
+			return true
+		}
+		known = known || x.From&(ir.FromStored|ir.FromMessage) != 0
+	}
+	return !known
+}
+
+// updateExpressionOverwrite returns the overwrite performed by a constant DynamoDB
+// update expression such as "SET a = :a", or nil.
+func updateExpressionOverwrite(a FieldResolver, request *ir.Lineage) *Overwrite {
+	texts := a.Consts(request.Field("UpdateExpression"))
+	if len(texts) != 1 || !strings.HasPrefix(strings.ToUpper(texts[0]), "SET ") {
+		return nil
+	}
+	out := &Overwrite{Keys: requestConditions(a, request)}
+	from := a.Sources(request.Field("ExpressionAttributeValues"))
+	for _, part := range strings.Split(texts[0][len("SET "):], ",") {
+		name, value, ok := strings.Cut(part, "=")
+		if !ok || strings.ContainsAny(value, "+-(") {
+			return nil
+		}
+		out.Sets = append(out.Sets, valueflow.Assignment{Name: strings.TrimLeft(strings.TrimSpace(name), "#"), From: from})
+	}
+	return out
+}
+
+// requestConditions returns the key "condition" for each constant condition
+// expression of a DynamoDB request. An optimistic version check is skipped.
+func requestConditions(a FieldResolver, request *ir.Lineage) []string {
+	o := request.Field("ConditionExpression")
+	if a.Sources(o)&^ir.FromConst == 0 && len(a.Consts(o)) == 0 {
+		return nil
+	}
+	var out []string
+	for _, c := range a.Consts(o) {
+		left, right, ok := strings.Cut(c, "=")
+		if ok && !strings.ContainsAny(left+right, "<>=") && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version") {
+			continue
+		}
+		out = append(out, "condition")
+	}
+	return out
+}
+
+func conditionKeys(e *ir.Effect) []string {
+	var out []string
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "where" {
+			out = append(out, c.Keys...)
+		}
+	}
+	return out
+}

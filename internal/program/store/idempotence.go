@@ -1,0 +1,335 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// Resolver traces the values that an effect uses to their sources.
+type Resolver interface {
+	Sources(o *ir.Lineage) ir.Sources
+	Sums(o *ir.Lineage) []ir.Delta
+}
+
+// RepeatKind classifies the result of applying a write twice.
+type RepeatKind string
+
+// The kinds of repeats.
+const (
+	RepeatAdd    RepeatKind = "adds"
+	RepeatAppend RepeatKind = "appends"
+	RepeatInsert RepeatKind = "inserts"
+	// RepeatKey means that a unique key would reject the second insert, but each
+	// attempt generates a new key.
+	RepeatKey RepeatKind = "key"
+)
+
+// Repeat describes how a non-idempotent write changes state when it is applied
+// again.
+type Repeat struct {
+	Kind RepeatKind
+	// Table is the table or entity. Column is the incremented column or the key.
+	Table, Column string
+}
+
+// RepeatOf returns the result of applying e twice. If that is nil, the reason says
+// whether e is idempotent or could not be classified. Absolute updates, deletes,
+// conditional updates and inserts with a stable unique key are idempotent.
+func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+	if e.Kind != catalog.Write && e.Kind != catalog.OutboxWrite {
+		return nil, verdict.Idempotent.Reason()
+	}
+	if why := opaqueWrite(e); why.IsValid() {
+		return nil, why
+	}
+	out, why := p.classifyRepeat(e, a)
+	if out == nil {
+		return nil, why
+	}
+	if e.Auxiliary.Kind == ir.LabelAnnotated && out.Kind == RepeatInsert {
+		return nil, AuxiliaryReason(e)
+	}
+	// A total that is maintained by increments stays wrong, whatever its table is called.
+	if m := bookkeepingName(e); m.OK() && out.Kind != RepeatKey && (out.Kind != RepeatAdd || heuristic.RateLimitName.Matches(e.Table)) {
+		return nil, m.Reason(verdict.AuxiliaryName)
+	}
+	out.Table = e.Table
+	return out, verdict.Reason{}
+}
+
+// opaqueWrite returns a reason if e is known only from a name or from an
+// annotation without columns.
+func opaqueWrite(e *ir.Effect) verdict.Reason {
+	switch {
+	case e.ByName:
+		return verdict.EffectByName.With(e.Table)
+	case e.Annotated && !summary.HasOperands(e):
+		return verdict.SQLUnresolved.Reason()
+	}
+	return verdict.Reason{}
+}
+
+func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+	if s := parsedStatement(e); s != nil {
+		if s.Partial && e.Statement != nil && s.Verb != sqltext.VerbUpdate {
+			return nil, verdict.SQLUnresolved.Reason()
+		}
+		switch s.Verb {
+		case sqltext.VerbUpdate:
+			return updateRepeat(e, s, a)
+		case sqltext.VerbInsert:
+			return p.insertRepeat(e, s, a)
+		case sqltext.VerbDelete, sqltext.VerbTruncate:
+			return nil, verdict.Idempotent.Reason()
+		}
+		return nil, verdict.SQLUnresolved.Reason()
+	}
+	if r := conflictIncrement(e); r != nil {
+		return r, verdict.Reason{}
+	}
+	switch {
+	case len(e.Data.Operators) > 0:
+		return documentRepeat(e, a)
+	case (insertsEntity(e) || savesWithoutKey(e, a)) && !e.Data.OnConflict:
+		return p.entityInsertRepeat(e, a)
+	case e.Op == catalog.Save || e.Op == catalog.Update:
+		return saveRepeat(e, a)
+	case e.Op == catalog.Delete || e.Op == catalog.Upsert || e.Op == catalog.Index || e.Data.OnConflict:
+		return nil, verdict.Idempotent.Reason()
+	case e.Op == catalog.Conditional:
+		return nil, verdict.ConditionalWrite.Reason()
+	}
+	return nil, verdict.SQLUnresolved.Reason()
+}
+
+// insertsEntity reports whether e inserts a struct or puts an item under its own
+// key.
+func insertsEntity(e *ir.Effect) bool {
+	return e.Entity != nil && (e.Op == catalog.Insert || e.Op == catalog.Save && e.Entity.Put)
+}
+
+// savesWithoutKey reports whether e saves a struct whose primary key is unset or
+// newly generated, which inserts a row.
+func savesWithoutKey(e *ir.Effect, a Resolver) bool {
+	if e.Op != catalog.Save || e.Entity == nil || e.Entity.Document || len(e.Entity.Primary) == 0 || e.Data.Whole == nil || a.Sources(e.Data.Whole).Has(ir.FromStored) {
+		return false
+	}
+	k := stabilityOfEntityKey(e, e.Entity.Primary, a)
+	return k == keyMissing || k == keyFresh
+}
+
+// parsedStatement returns the SQL statement of e or the update formed by its
+// builder expressions, or nil.
+func parsedStatement(e *ir.Effect) *sqltext.Statement {
+	if e.Statement != nil {
+		return e.Statement
+	}
+	set, where := "", ""
+	for _, c := range e.Data.Clauses {
+		switch c.Kind {
+		case "set":
+			if strings.Contains(c.Text, "=") {
+				set = ir.JoinNonEmpty(set, c.Text, ", ")
+			}
+		case "where":
+			where = ir.JoinNonEmpty(where, c.Text, " AND ")
+		}
+	}
+	if e.Op != catalog.Update || set == "" {
+		return nil
+	}
+	if where != "" {
+		where = " WHERE " + where
+	}
+	s := sqltext.ParseText("UPDATE t SET " + set + where)
+	return &s[0]
+}
+
+// StatementOf returns the statement that e runs, from SQL text or builder clauses,
+// or nil if it has none.
+func StatementOf(e *ir.Effect) *sqltext.Statement {
+	if s := parsedStatement(e); s != nil {
+		return s
+	}
+	if e.Data.Whole != nil {
+		return nil
+	}
+	s, _ := e.BuilderStatement()
+	return s
+}
+
+// bookkeepingName finds a name that suggests that e writes a log or metrics table,
+// which is meant to record every attempt.
+func bookkeepingName(e *ir.Effect) heuristic.Match {
+	return heuristic.AuxiliaryTable.Find(append([]string{e.Table}, e.Hints...)...)
+}
+
+// ConditionReason grades a condition that is taken to guard a write. It is safe if
+// it tests a column that the write assigns. Otherwise it rests
+// on the names of the columns.
+func ConditionReason(set, compared []sqltext.Column) verdict.Reason {
+	var names []string
+	for _, c := range compared {
+		if slices.ContainsFunc(set, func(s sqltext.Column) bool { return s.Name == c.Name && s.From != sqltext.FromDelta }) {
+			return verdict.ConditionalWrite.With(c.Name)
+		}
+		names = append(names, c.Name)
+	}
+	m := cmp.Or(heuristic.VersionColumn.Find(names...), heuristic.StateColumn.Find(names...))
+	return cmp.Or(m.Reason(verdict.GuardName), verdict.PossibleGuard.With("the condition on "+strings.Join(names, ", ")))
+}
+
+// updateRepeat classifies an update, which is not idempotent if it adds to a
+// column's old value without a guard.
+func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verdict.Reason) {
+	// An optimistic lock is no guard, because a redelivery reads the row again.
+	compared := slices.DeleteFunc(slices.Clone(s.Compared), func(c sqltext.Column) bool {
+		return e.Statement != nil && c.Op == "=" && c.From == sqltext.FromParam && !heuristic.StateColumn.Matches(c.Name) && a.Sources(e.LineageOf(c))&^ir.FromConst == ir.FromStored
+	})
+	compared = sqltext.MayReject(s.Set, compared)
+	if heuristic.ConditionPreventsRepeat(s.Set, compared) {
+		if why := ConditionReason(s.Set, compared); why.IsSafe() || slices.ContainsFunc(s.Set, isComputed) {
+			return nil, why
+		}
+		return nil, verdict.Idempotent.Reason()
+	}
+	if column := changedOperand(e, s, a); column != "" {
+		return nil, verdict.PossibleGuard.With("the change of " + column)
+	}
+	why := verdict.Idempotent.Reason()
+	if s.Partial || len(s.Set) == 0 {
+		why = verdict.SQLUnresolved.Reason()
+	}
+	for _, c := range s.Set {
+		switch counter := heuristic.CounterColumn.Find(c.Name); {
+		case counter.OK():
+			if isComputed(c) {
+				why = counter.Reason(verdict.AuxiliaryName)
+			}
+		case c.From == sqltext.FromDelta:
+			return &Repeat{Kind: RepeatAdd, Column: c.Name}, verdict.Reason{}
+		case c.From == sqltext.FromParam:
+			if sum := sumRepeat(e, c, a); sum != nil {
+				return sum, verdict.Reason{}
+			}
+		case isComputed(c):
+			why = verdict.ValueUnresolved.With(c.Name)
+		}
+	}
+	return nil, why
+}
+
+// changedOperand returns a column that an increment may depend on and that the same update
+// changes, so that a second run may add nothing. It returns "" if there is none.
+func changedOperand(e *ir.Effect, s *sqltext.Statement, a Resolver) string {
+	increments := slices.DeleteFunc(slices.Clone(s.Set), func(c sqltext.Column) bool { return c.From != sqltext.FromDelta })
+	if len(increments) == 0 {
+		return ""
+	}
+	for _, c := range s.Compared {
+		if e.Statement == nil && !e.SetsExpression(c.Name) && slices.Contains(e.Data.Whole.FieldNames(), c.Name) {
+			return c.Name // a plain value in a map of assignments
+		}
+		counts := slices.ContainsFunc(increments, func(x sqltext.Column) bool { return x.Name == c.Name })
+		if counts && c.Op == "not in" {
+			return c.Name // a list of the messages that were applied
+		}
+		if counts && c.Op == "=" && e.Statement != nil && !a.Sources(e.LineageOf(c)).Has(ir.FromStored) {
+			return c.Name // the message names the version that it applies to
+		}
+	}
+	if slices.ContainsFunc(increments, func(c sqltext.Column) bool { return c.Param > 0 || c.ParamName != "" || c.Literal != "" }) {
+		return ""
+	}
+	for _, c := range s.Set {
+		if c.From == sqltext.FromLiteral && c.Literal == "0" {
+			return c.Name // total = total + held, held = 0
+		}
+	}
+	return ""
+}
+
+// isComputed reports whether the database may compute c from its old value.
+func isComputed(c sqltext.Column) bool {
+	return c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && !c.SelectsOperand() || c.From == sqltext.FromUnknown
+}
+
+// sumRepeat returns a Repeat if Go code computes the value of c from its old value.
+func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
+	for _, s := range a.Sums(e.LineageOf(c)) {
+		if addsToColumn(s, e, c.Name) || !s.Indirect && heuristic.DocumentColumn.Matches(c.Name) && !heuristic.CounterColumn.Matches(s.Field) {
+			return &Repeat{Kind: RepeatAdd, Column: c.Name}
+		}
+	}
+	return nil
+}
+
+// IsSelfGuarding reports whether the condition of the statement of e excludes rows
+// that it has already changed.
+func IsSelfGuarding(e *ir.Effect) bool {
+	return heuristic.ConditionPreventsRepeat(e.Statement.Set, e.Statement.Compared)
+}
+
+// documentRepeat classifies a document update. The $inc and $push operators are not
+// idempotent.
+func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+	ops := e.Data.Operators
+	var kind RepeatKind
+	switch {
+	case slices.Contains(ops, "$inc"):
+		kind = RepeatAdd
+	case slices.Contains(ops, "$push"):
+		kind = RepeatAppend
+	default:
+		return saveRepeat(e, a)
+	}
+	if field := GuardedField(e); field != "" {
+		return nil, verdict.PossibleGuard.With("the condition on " + field)
+	}
+	if m := heuristic.CounterColumn.Find(ops...); m.OK() && !a.Sources(e.Data.Whole.Field("$inc")).Has(ir.FromMessage) {
+		return nil, m.Reason(verdict.AuxiliaryName)
+	}
+	return &Repeat{Kind: kind}, verdict.Reason{}
+}
+
+// GuardedField returns a field that the filter of a document update tests and the update
+// changes, or "". A lower bound, as on a stock, does not count, nor does a key.
+func GuardedField(e *ir.Effect) string {
+	keys, ops := conditionKeys(e), e.Data.Operators
+	negated := slices.ContainsFunc(keys, func(k string) bool { return k == "$ne" || k == "$nin" || k == "$not" })
+	for _, key := range keys {
+		list, _, _ := strings.Cut(key, ".")
+		switch {
+		case strings.HasPrefix(key, "$"):
+		case slices.Contains(e.Data.Assigned, key) && (negated || !heuristic.IdentifierColumn.Matches(key)),
+			negated && slices.Contains(ops, list) && (slices.Contains(ops, "$push") || slices.Contains(ops, "$addToSet")):
+			return key
+		}
+	}
+	return ""
+}
+
+// saveRepeat returns a Repeat if a saved entity has a field computed from its old
+// value.
+func saveRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
+	why := verdict.Idempotent.Reason()
+	if e.Data.Whole == nil && StatementOf(e) == nil {
+		why = verdict.SQLUnresolved.Reason()
+	}
+	for _, s := range storedDeltas(e, a) {
+		m := heuristic.CounterColumn.Find(s.Field)
+		if !m.OK() {
+			return &Repeat{Kind: RepeatAdd, Column: s.Field}, verdict.Reason{}
+		}
+		why = m.Reason(verdict.AuxiliaryName)
+	}
+	return nil, why
+}

@@ -1,0 +1,33 @@
+package store
+
+import (
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
+)
+
+// A Model describes the tables and queues that a program uses. Each part is
+// computed on first use. A Model is safe for concurrent use.
+type Model struct {
+	prog *ir.Program
+
+	schema     func() *migration.Schema
+	queues     func() queueConfig
+	repository func() Repository
+	// indexesDocuments reports whether a document store has a unique index.
+	indexesDocuments func() bool
+	// makesTables reports whether an ORM creates tables from struct tags.
+	makesTables func() bool
+}
+
+// NewModel returns the model of prog.
+func NewModel(prog *ir.Program) *Model {
+	p := &Model{prog: prog}
+	p.schema = sync.OnceValue(p.readSchema)
+	p.repository = sync.OnceValue(p.readRepository)
+	p.queues = sync.OnceValue(p.readQueues)
+	p.indexesDocuments = sync.OnceValue(func() bool { return p.hasCallNamed("SetUnique") || p.scriptsIndex() })
+	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed("AutoMigrate") })
+	return p
+}

@@ -1,0 +1,391 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// FieldResolver is a Resolver that also traces struct fields and constants.
+type FieldResolver interface {
+	Resolver
+	Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources)
+	Consts(o *ir.Lineage) []string
+	Fresh(o *ir.Lineage) []string
+	Reads(o *ir.Lineage) []valueflow.Read
+}
+
+// Overwrite describes how a write changes a row that may already exist.
+type Overwrite struct {
+	Sets []valueflow.Assignment
+	// Compared and Set are the columns in the statement's condition and assignments.
+	// Keys are the names in a non-SQL condition, and Fixed those compared with constants.
+	Compared, Set []sqltext.Column
+	Keys, Fixed   []string
+	// Loaded reports whether an entity is read, modified and written back.
+	Loaded bool
+	// Upsert reports whether a missing row is inserted.
+	Upsert bool
+	// OrdersBySubquery reports whether the condition has a subquery on another table
+	// and an ordering comparison.
+	OrdersBySubquery bool
+	// lineage returns the operand that a column is compared with.
+	lineage func(c sqltext.Column) *ir.Lineage
+}
+
+// ComparedWith returns the operand that column c is compared with.
+func (o *Overwrite) ComparedWith(c sqltext.Column) *ir.Lineage { return o.lineage(c) }
+
+// StateOverwrite is like AnyOverwrite but ignores auxiliary data. If the result
+// is nil, the reason says whether e overwrites nothing or was not understood.
+func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) {
+	auxiliary := auxiliaryData(e)
+	if !auxiliary.IsValid() || !e.IsAuxiliary() && heuristic.DeliveryTable.Matches(e.Table) {
+		if o := AnyOverwrite(e, a); o != nil && (!auxiliary.IsValid() || o.copiesState() || heuristic.JobTable.Matches(e.Table) && o.onlyCopiesData()) {
+			return o, verdict.Reason{}
+		}
+	}
+	if cannotOverwrite(e, a) {
+		return nil, verdict.NoOverwrite.Reason()
+	}
+	if s := e.Statement; s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown) {
+		return nil, verdict.SQLUnresolved.Reason()
+	}
+	return nil, cmp.Or(opaqueWrite(e), auxiliary, verdict.ValueUnresolved.With(e.Table))
+}
+
+// copiesState reports whether o updates a state with one that the message reports,
+// as a delivery receipt does. A handler records its own progress with constants.
+func (o *Overwrite) copiesState() bool {
+	return (!o.Upsert || o.Loaded) && slices.ContainsFunc(o.Sets, func(x valueflow.Assignment) bool {
+		return x.From&^ir.FromConst == ir.FromMessage && heuristic.StateColumn.Matches(x.Name)
+	})
+}
+
+// IsKey reports whether the condition c only selects the row: it requires the value that
+// o stores in the column, or the one that was just loaded from it.
+func (o *Overwrite) IsKey(c sqltext.Column, a FieldResolver) bool {
+	if c.Op != "=" || c.From != sqltext.FromParam {
+		return false
+	}
+	return a.Sources(o.ComparedWith(c))&^ir.FromConst == ir.FromStored || c.Param > 0 && slices.ContainsFunc(o.Set, func(x sqltext.Column) bool { return x.Name == c.Name && x.Param == c.Param })
+}
+
+// onlyCopiesData reports whether o copies values from the message and sets no state,
+// unlike an update of a job queue.
+func (o *Overwrite) onlyCopiesData() bool {
+	return slices.ContainsFunc(o.Sets, func(x valueflow.Assignment) bool { return x.From.Has(ir.FromMessage) }) &&
+		!slices.ContainsFunc(o.Sets, func(x valueflow.Assignment) bool { return heuristic.StateColumn.Matches(x.Name) })
+}
+
+// cannotOverwrite reports whether e is known to only insert, delete or increment.
+func cannotOverwrite(e *ir.Effect, a Resolver) bool {
+	s := StatementOf(e)
+	if e.Kind != catalog.Write || e.Op == catalog.Delete {
+		return true
+	}
+	if s == nil {
+		return !e.Data.Overwrites && (e.Op == catalog.Insert || e.Data.OnConflict)
+	}
+	assigns := func(c sqltext.Column) bool {
+		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d ir.Delta) bool { return addsToColumn(d, e, c.Name) })
+		commutes := c.SelectsOperand() && c.Ref != "coalesce"
+		return !sum && !commutes && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
+	}
+	switch {
+	case s.Partial:
+	case s.Verb == sqltext.VerbInsert:
+		return s.Conflict != sqltext.ConflictReplace && !slices.ContainsFunc(s.ConflictSet, assigns)
+	case s.Verb == sqltext.VerbUpdate:
+		return len(s.Set) > 0 && !slices.ContainsFunc(s.Set, assigns)
+	}
+	return false
+}
+
+// AuxiliaryReason returns the reason for the auxiliary label of e, if it has one.
+func AuxiliaryReason(e *ir.Effect) verdict.Reason {
+	switch e.Auxiliary.Kind {
+	case ir.LabelAnnotated:
+		return verdict.DeclaredCache.With(e.Auxiliary.Reason)
+	case ir.LabelSearchIndex:
+		return verdict.SearchIndex.Reason()
+	}
+	return e.Auxiliary.Match.Reason(verdict.AuxiliaryName)
+}
+
+// AnyOverwrite returns the columns that e sets in an existing row. It returns nil
+// if e only inserts, increments or deletes, or if the columns are unknown.
+func AnyOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
+	if e.Kind != catalog.Write || e.ByName || e.Annotated && !summary.HasOperands(e) {
+		return nil
+	}
+	out := overwriteOf(e, a)
+	if out != nil && out.Loaded { // got or created: what is made is new
+		out.Sets = slices.DeleteFunc(out.Sets, func(x valueflow.Assignment) bool { return x.At != nil && x.At.Initializes })
+	}
+	if out == nil || len(out.Sets) == 0 {
+		return nil
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "where" {
+			out.Fixed = append(out.Fixed, c.Fixed...)
+		}
+	}
+	return out
+}
+
+// auxiliaryData returns a reason if e writes a cache, log, heartbeat or delivery
+// record. A SQL table that replicates another service's rows is state even if it is
+// named like a cache.
+func auxiliaryData(e *ir.Effect) verdict.Reason {
+	if e.Op == catalog.Index {
+		return verdict.Reason{}
+	}
+	if e.Auxiliary.Kind == ir.LabelAnnotated {
+		return AuxiliaryReason(e)
+	}
+	s := e.Statement
+	if s == nil {
+		s, _ = e.BuilderStatement()
+	}
+	if s == nil || s.Verb == sqltext.VerbUnknown {
+		return cmp.Or(AuxiliaryReason(e), heuristic.DeliveryTable.Find(e.Table).Reason(verdict.AuxiliaryName))
+	}
+	table := strings.TrimSuffix(strings.TrimSuffix(strings.Join(heuristic.Words(e.Table), "_"), "s"), "cache")
+	m := cmp.Or(heuristic.AuxiliaryTable.Find(table), heuristic.DeliveryTable.Find(e.Table))
+	if s.Verb == sqltext.VerbUpdate {
+		m = cmp.Or(m, heuristic.HeartbeatUpdate(s.Set))
+	}
+	return m.Reason(verdict.AuxiliaryName)
+}
+
+func overwriteOf(e *ir.Effect, a FieldResolver) *Overwrite {
+	s, lineage := e.Statement, e.LineageOf
+	if s == nil && (e.Data.Whole == nil || e.Data.FromArgs) {
+		s, lineage = e.BuilderStatement()
+	}
+	if s != nil && s.Verb != sqltext.VerbUnknown {
+		return statementOverwrite(e, s, lineage, a)
+	}
+	switch {
+	case e.Statement != nil:
+		return nil
+	case e.Op == catalog.Index:
+		return indexOverwrite(e, a)
+	case e.Op == catalog.Update && len(e.Data.Operators) > 0:
+		return documentOverwrite(e, a)
+	case e.Op == catalog.Upsert && e.Data.OnConflict && !e.Data.Overwrites:
+		return nil // a row that is there stays as it is
+	case e.Op == catalog.Save, e.Op == catalog.Update, e.Op == catalog.Upsert && !e.Data.FromArgs, (e.Op == catalog.Insert || e.Op == catalog.Conditional) && e.Data.Overwrites:
+		return entityOverwrite(e, a)
+	}
+	return nil
+}
+
+// statementOverwrite returns the overwrite performed by SQL statement s, or nil.
+func statementOverwrite(e *ir.Effect, s *sqltext.Statement, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *Overwrite {
+	out := &Overwrite{Compared: s.Compared, Set: s.Set, Keys: conditionKeys(e), OrdersBySubquery: s.OrdersBySubquery, lineage: lineage}
+	switch {
+	case s.Verb == sqltext.VerbUpdate:
+	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictUpdate:
+		out.Set, out.Compared, out.Upsert = upsertColumns(s), s.ConflictCompared, true
+	case s.Verb == sqltext.VerbInsert && s.Conflict == sqltext.ConflictReplace:
+		out.Compared, out.Upsert = nil, true
+	default:
+		return nil
+	}
+	for _, c := range out.Set {
+		set := columnAssignment(c, lineage, a)
+		if set == nil {
+			continue
+		}
+		if parts := assignedFields(c, lineage, a); len(parts) > 0 {
+			out.Sets, out.Loaded = append(out.Sets, parts...), out.Loaded || set.From.Has(ir.FromStored)
+			continue
+		}
+		out.Sets = append(out.Sets, *set)
+	}
+	return out
+}
+
+// upsertColumns returns the columns that an upsert sets on conflict, with
+// EXCLUDED.x replaced by the inserted value of x.
+func upsertColumns(s *sqltext.Statement) []sqltext.Column {
+	out := slices.Clone(s.ConflictSet)
+	for i, c := range out {
+		if c.From != sqltext.FromExcluded {
+			continue
+		}
+		for _, x := range s.Set {
+			if x.Name == c.Ref {
+				x.Name = c.Name
+				out[i] = x
+			}
+		}
+	}
+	return out
+}
+
+// assignedFields returns the fields assigned in a loaded entity or message that are
+// written to column c, individually or as a document.
+func assignedFields(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) []valueflow.Assignment {
+	if c.From != sqltext.FromParam {
+		return nil
+	}
+	parts, whole := a.Parts(lineage(c))
+	if whole&(ir.FromStored|ir.FromMessage) == 0 {
+		return nil
+	}
+	var out []valueflow.Assignment
+	for _, x := range parts {
+		if !heuristic.DocumentColumn.Matches(c.Name) {
+			if !heuristic.FieldMatchesColumn(x.Name, c.Name) {
+				continue
+			}
+			x.Name = c.Name
+		}
+		out = append(out, x)
+	}
+	return out
+}
+
+// columnAssignment describes the value assigned to c. It returns nil if the value
+// is unknown or depends on the column's old value.
+func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage, a FieldResolver) *valueflow.Assignment {
+	set := &valueflow.Assignment{Name: c.Name}
+	switch c.From {
+	case sqltext.FromDelta, sqltext.FromColumnRef, sqltext.FromUnknown:
+		return nil
+	case sqltext.FromLiteral:
+		set.From, set.Consts = ir.FromConst, []string{c.Literal}
+	case sqltext.FromNull:
+		set.From, set.Consts = ir.FromConst, []string{"null"}
+	case sqltext.FromNow:
+		set.From = ir.FromNondeterministic
+	case sqltext.FromExpr:
+		if c.Param == 0 || slices.Contains([]string{"greatest", "least", "max", "min", "case", sqltext.FillsNull}, c.Ref) {
+			return nil // the order makes no difference, or the row decides
+		}
+		fallthrough
+	default:
+		o := lineage(c)
+		switch set.From = a.Sources(o); {
+		case set.From == ir.FromConst:
+			set.Consts = a.Consts(o)
+		case set.From.Has(ir.FromNondeterministic):
+			set.Fresh = a.Fresh(o)
+		case set.From.Has(ir.FromMessage|ir.FromStored) && readsOnly(c.Name, o, a):
+			set.From &^= ir.FromStored // the old value is a default for what the message omits
+			set.MayKeep = true
+		default:
+			set.Unchanged = IsUnchanged(c.Name, o, a)
+		}
+		if len(a.Sums(o)) > 0 {
+			return nil
+		}
+	}
+	return set
+}
+
+// IsUnchanged reports whether the only source of o is the stored value of column.
+func IsUnchanged(column string, o *ir.Lineage, a FieldResolver) bool {
+	from := a.Sources(o)
+	return from&^ir.FromConst == ir.FromStored && readsOnly(column, o, a) && len(a.Sums(o)) == 0 && (from == ir.FromStored || len(a.Consts(o)) == 0)
+}
+
+// readsOnly reports whether column is the only stored data that o depends on.
+func readsOnly(column string, o *ir.Lineage, a FieldResolver) bool {
+	reads := a.Reads(o)
+	return len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool { return !SameColumn(r.Field, column) })
+}
+
+// AssignedColumns returns the columns that e sets in a new or existing row.
+func AssignedColumns(e *ir.Effect, a FieldResolver) []valueflow.Assignment {
+	if s := e.Statement; s != nil && s.Verb == sqltext.VerbInsert {
+		var out []valueflow.Assignment
+		for _, c := range s.Set {
+			if x := columnAssignment(c, e.LineageOf, a); x != nil {
+				out = append(out, *x)
+			}
+		}
+		return out
+	}
+	if e.Statement == nil && (e.Op == catalog.Insert || e.Op == catalog.Upsert) && e.Data.Whole != nil {
+		parts, _ := a.Parts(e.Data.Whole)
+		return parts
+	}
+	if o, _ := StateOverwrite(e, a); o != nil {
+		return o.Sets
+	}
+	return nil
+}
+
+// Conditions returns the columns in the condition of e and a function that resolves
+// their operands.
+func Conditions(e *ir.Effect) ([]sqltext.Column, func(sqltext.Column) *ir.Lineage) {
+	s, lineage := e.Statement, e.LineageOf
+	if s == nil {
+		update := *e // whose conditions are written like a query's
+		update.Op = catalog.Update
+		s, lineage = update.BuilderStatement()
+	}
+	if s == nil {
+		return nil, nil
+	}
+	return s.Compared, lineage
+}
+
+// SameColumn reports whether both names are non-empty and field appears to be
+// stored in column.
+func SameColumn(field, column string) bool {
+	return column != "" && field != "" && heuristic.FieldMatchesColumn(field, column)
+}
+
+// OnlyIncrements reports whether e is an update that only adds to columns.
+func OnlyIncrements(e *ir.Effect) bool {
+	s := e.Statement
+	if s == nil {
+		s, _ = e.BuilderStatement()
+	}
+	return s != nil && s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && !slices.ContainsFunc(s.Set, func(c sqltext.Column) bool { return c.From != sqltext.FromDelta })
+}
+
+// indexOverwrite describes a write to a search index, which replaces the document
+// with the same ID unless the request carries a version.
+func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
+	doc, keys := e.Data.Whole, conditionKeys(e)
+	if e.Data.InRequest {
+		for _, name := range []string{"Version", "IfSeqNo"} {
+			if a.Sources(doc.Field(name))&^ir.FromConst != 0 {
+				keys = append(keys, "version")
+			}
+		}
+		doc = doc.Field("Body")
+	}
+	return &Overwrite{Sets: []valueflow.Assignment{{From: a.Sources(doc)}}, Keys: keys, lineage: e.LineageOf}
+}
+
+// conflictIncrement returns the column that an upsert increments in an existing
+// row, or nil.
+func conflictIncrement(e *ir.Effect) *Repeat {
+	for _, c := range e.Data.Clauses {
+		if c.Kind != lower.ConflictUpdate && (c.Kind != "set" || !e.Data.OnConflict) {
+			continue
+		}
+		for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {
+			if set.From == sqltext.FromDelta && !heuristic.CounterColumn.Matches(set.Name) {
+				return &Repeat{Kind: RepeatAdd, Column: set.Name}
+			}
+		}
+	}
+	return nil
+}

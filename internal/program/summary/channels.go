@@ -1,0 +1,155 @@
+package summary
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// ChannelKey returns the location key of the field or global that holds the channel
+// v, or "".
+func ChannelKey(v *ir.Value) string {
+	if v = v.Unwrap(); v == nil || v.Kind != ir.ValueGlobal && v.Kind != ir.ValueField {
+		return ""
+	}
+	return v.LocationKey("")
+}
+
+// ChannelPublishes reports whether values sent on channel v reach a broker, because
+// it belongs to a client or one of its receivers publishes.
+func (p *Table) ChannelPublishes(f *ir.Func, v *ir.Value) bool {
+	return slices.ContainsFunc(p.values.DefinitionsIn(f, v, valueflow.Search{}), func(d valueflow.Definition) bool {
+		n := d.Call().Node
+		return n != nil && n.Entry != nil && n.Entry.Kind == catalog.PublishChannel || !d.InContext && p.channels[ChannelKey(d.Value)]
+	})
+}
+
+// ChannelHasNoEffect reports whether channel v has known receivers and none of them
+// has a durable or external effect.
+func (p *Table) ChannelHasNoEffect(v *ir.Value) bool {
+	takers := p.receivers[ChannelKey(v)]
+	return len(takers) > 0 && !p.AnyReaches(takers, ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts|ir.CallsExternal)
+}
+
+// HasDurableReader reports whether a function with a durable effect reads the
+// channel or buffer that n adds to.
+func (p *Table) HasDurableReader(n *ir.Node) bool {
+	readers := p.receivers
+	if n.Kind == ir.NodeBuffer {
+		readers = p.listReaders
+	}
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
+		return p.AnyReaches(readers[ChannelKey(v)], ir.Writes|ir.Publishes|ir.WritesOutbox|ir.Transacts)
+	})
+}
+
+// markChannels records the receivers of each channel and finds the channels whose
+// receivers publish. A receiver that ignores the value does not count.
+func (p *Table) markChannels() {
+	clear(p.receivers)
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if f.Test {
+			continue
+		}
+		p.recordReaders(f)
+		if !p.reach[s].Has(ir.Publishes) {
+			continue
+		}
+		for _, n := range f.Nodes {
+			if n == nil {
+				continue
+			}
+			for _, c := range n.Consumed() {
+				if k := ChannelKey(c); k != "" {
+					p.channels[k] = true
+				}
+			}
+		}
+	}
+	p.dropTokenChannels()
+}
+
+// dropTokenChannels unmarks the channels that act as a pool or lock rather than a
+// queue: apart from constructors, every sender also receives.
+func (p *Table) dropTokenChannels() {
+	takes, gives := map[string]map[string]bool{}, map[string]map[string]bool{}
+	note := func(to map[string]map[string]bool, c *ir.Value, f *ir.Func) {
+		if k := ChannelKey(c); k != "" && p.channels[k] {
+			if to[k] == nil {
+				to[k] = map[string]bool{}
+			}
+			to[k][p.prog.Outermost(f).Symbol] = true
+		}
+	}
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		for _, n := range f.Nodes {
+			if n == nil || f.Test {
+				continue
+			}
+			for _, c := range n.Consumed() {
+				note(takes, c, f)
+			}
+			for i := range n.Sent() {
+				note(gives, n.Args[i], f)
+			}
+		}
+	}
+	for k := range p.channels {
+		back := 0
+		for s := range gives[k] {
+			if takes[k][s] {
+				back++
+			} else if f := p.prog.Funcs[s]; f.Method || !slices.ContainsFunc(f.Results, func(t string) bool { return t != "error" }) { // not a constructor
+				back = -len(gives[k])
+			}
+		}
+		if back > 0 {
+			delete(p.channels, k)
+		}
+	}
+}
+
+// recordReaders records the channels and buffers that f reads.
+func (p *Table) recordReaders(f *ir.Func) {
+	for _, k := range f.BuffersRead {
+		p.listReaders[k] = append(p.listReaders[k], f.Symbol)
+	}
+	for _, n := range f.Nodes {
+		if n == nil {
+			continue
+		}
+		for _, c := range n.Consumed() {
+			if k := ChannelKey(c); k != "" && !slices.Contains(p.receivers[k], f.Symbol) {
+				p.receivers[k] = append(p.receivers[k], f.Symbol)
+			}
+		}
+	}
+}
+
+// EffectAs returns the effect that the interface call n in f has if it dispatches
+// to the library method e, or nil.
+func EffectAs(n *ir.Node, e *catalog.Entry, f *ir.Func) *ir.Effect {
+	out := &ir.Effect{
+		Kind: e.Kind, Op: e.Op, Autocommit: e.Autocommit, Broker: e.Broker, Confirm: e.Confirm, Transient: e.Transient,
+		Handle: n.Arg(e.Handle.Arg), Func: n.Arg(e.Func), TxParam: e.TxParam, CtxParam: e.CtxParam, Result: e.Result,
+	}
+	if out.Handle != nil {
+		out.Class = out.Handle.Class
+	}
+	switch e.Kind {
+	case catalog.Ignore, catalog.Consumer, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
+		return nil
+	case catalog.SQL:
+		if !lower.ClassifyByMethod(out, e.Symbol.Name, "") {
+			return nil
+		}
+	case catalog.Publish:
+		out.Kind = lower.PublishKind(n, e, f)
+	}
+	return out
+}

@@ -1,0 +1,41 @@
+package summary
+
+import (
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// inferExternalCalls marks as side effects the calls that appear to change a remote
+// service through a client library outside the catalog. A handler that only sends a
+// chat message or uploads a file would otherwise have nothing to lose.
+func (p *Table) inferExternalCalls() {
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if !p.prog.Own[f.Package] {
+			continue
+		}
+		for _, n := range f.Nodes {
+			if n != nil && p.changesRemoteService(n) {
+				n.Effects = []ir.Effect{{Kind: catalog.SideEffect, ByName: true}}
+			}
+		}
+	}
+}
+
+func (p *Table) changesRemoteService(n *ir.Node) bool {
+	if !n.Recv || !n.ErrResult || n.Entry != nil || len(n.Effects)+len(n.Annotations()) > 0 || funcArg(n) != nil {
+		return false
+	}
+	name := n.Static
+	if n.Iface != "" {
+		name = "(" + n.Iface + ")." + n.Method
+	}
+	if !heuristic.RemoteCommand.Matches(name) || !heuristic.MayPersist(name) {
+		return false
+	}
+	symbol, err := catalog.ParseSymbol(ir.WithoutTypeArgs(name))
+	callees := p.calls.Resolve(n)
+	return err == nil && len(callees.Symbols) == 0 && callees.Entry == nil && p.prog.Whole &&
+		!p.prog.Own[symbol.Package] && !p.prog.Catalog.HasPackage(symbol.Package)
+}

@@ -1,0 +1,67 @@
+package summary
+
+import (
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// JobTableBroker is the broker name of a job queue that the program keeps in its
+// own table.
+const JobTableBroker = "jobs"
+
+// markJobTables finds the tables that are named like job queues and read with SKIP
+// LOCKED. An insert into such a table, or into a related one such as
+// task_dependencies, requests work as a message does.
+func (p *Table) markJobTables() {
+	note := func(e *ir.Effect) {
+		if word := heuristic.JobTable.Find(e.Table).Word; word != "" && e.SkipLocked {
+			p.jobs[word] = true
+		}
+	}
+	p.EachEffect(note)
+	for _, f := range p.prog.Funcs { // and what is given to functions that run statements
+		for _, n := range f.Nodes {
+			if n == nil || n.Entry != nil || f.Test {
+				continue
+			}
+			for _, a := range n.Args {
+				if a != nil && a.Kind == ir.ValueSQL && strings.Contains(strings.ToUpper(a.Name), "SKIP LOCKED") {
+					es := lower.EffectsOfSQL(n, &ir.Effect{}, a.Name)
+					for i := range es {
+						note(&es[i])
+					}
+				}
+			}
+		}
+	}
+	if len(p.jobs) > 0 {
+		p.EachEffect(p.ClassifyJobInsert)
+	}
+}
+
+// ClassifyJobInsert turns e into an outbox write if it inserts into a job table.
+func (p *Table) ClassifyJobInsert(e *ir.Effect) {
+	if e.Kind == catalog.Write && e.Op == catalog.Insert && p.IsJobTable(e.Table) {
+		e.Kind, e.Broker = catalog.OutboxWrite, JobTableBroker
+	}
+}
+
+// IsJobTable reports whether table is a job queue or is related to one by name.
+func (p *Table) IsJobTable(table string) bool { return p.jobs[heuristic.JobTable.Find(table).Word] }
+
+func (p *Table) EachEffect(visit func(*ir.Effect)) {
+	for _, f := range p.prog.Funcs {
+		if f.Test {
+			continue
+		}
+		for n := range f.Calls() {
+			for i := range n.Effects {
+				visit(&n.Effects[i])
+			}
+		}
+	}
+}

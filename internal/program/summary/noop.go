@@ -1,0 +1,67 @@
+package summary
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// dropNoOpImpls removes implementations such as in-memory stores from the callees
+// of interface calls, and reports whether it removed any. A type is removed if its
+// name suggests a no-op and it has no effect while another implementation does.
+// Otherwise one path could write to one implementation and read from the other.
+func (p *Table) dropNoOpImpls(linker *callgraph.Linker) bool {
+	does := p.effectfulImpls()
+	found := false
+	for key, symbols := range p.calls.AllImplementations() {
+		iface := key[:strings.LastIndexByte(key, '.')]
+		kept := slices.DeleteFunc(slices.Clone(symbols), func(s string) bool {
+			t := ReceiverOfSymbol(s)
+			return heuristic.NoOpType.Matches(t) && !does[iface][t] && len(does[iface]) > 0
+		})
+		if len(kept) > 0 && len(kept) < len(symbols) {
+			linker.SetImplementations(key, kept)
+			found = true
+		}
+	}
+	return found
+}
+
+// effectfulImpls returns for each interface the implementing types that have a
+// method with an effect.
+func (p *Table) effectfulImpls() map[string]map[string]bool {
+	does := map[string]map[string]bool{}
+	for key, symbols := range p.calls.AllImplementations() {
+		iface := key[:strings.LastIndexByte(key, '.')]
+		for _, s := range symbols {
+			if p.reach[s]&^(ir.CallsParam|ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
+				continue
+			}
+			if does[iface] == nil {
+				does[iface] = map[string]bool{}
+			}
+			does[iface][ReceiverOfSymbol(s)] = true
+		}
+	}
+	return does
+}
+
+// ReceiverOfSymbol returns the qualified receiver type in a method symbol, or ""
+// for a function.
+func ReceiverOfSymbol(symbol string) string {
+	t, _, ok := strings.Cut(strings.TrimPrefix(symbol, "("), ").")
+	if !ok {
+		return ""
+	}
+	return strings.TrimPrefix(t, "*")
+}
+
+// IsNoOpMethod reports whether the receiver of f is named like an in-memory or
+// no-op implementation.
+func IsNoOpMethod(f *ir.Func) bool {
+	t := ReceiverOfSymbol(f.Symbol)
+	return t != "" && heuristic.NoOpType.Matches(t)
+}

@@ -1,0 +1,84 @@
+package summary
+
+import (
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// sqlArgKinds returns the kinds of effect that the SQL arguments of n have if they
+// are executed.
+func sqlArgKinds(n *ir.Node) ir.Kinds {
+	k := ir.Kinds(0)
+	for _, a := range n.Args {
+		if a == nil || a.Kind != ir.ValueSQL {
+			continue
+		}
+		for _, e := range lower.EffectsOfSQL(n, &ir.Effect{}, a.Name) {
+			k |= ir.KindOf(&e)
+		}
+	}
+	return k
+}
+
+// findSQLParams finds the parameters that are executed as SQL, directly or by a
+// callee.
+func (p *Table) findSQLParams() {
+	for changed := true; changed; {
+		changed = false
+		for _, s := range p.prog.Order {
+			f := p.prog.Funcs[s]
+			for _, n := range f.Nodes {
+				if n != nil && n.Kind <= ir.NodeDefer && p.propagateSQLParams(f, n) {
+					changed = true
+				}
+			}
+		}
+	}
+}
+
+func (p *Table) propagateSQLParams(f *ir.Func, n *ir.Node) (changed bool) {
+	for i := range n.Effects {
+		if t := n.Effects[i].SQLParam; t != nil {
+			changed = p.markSQLValue(f, t) || changed
+		}
+	}
+	for i, a := range n.Args {
+		if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != lower.StringType {
+			continue
+		}
+		for _, c := range p.calls.Resolve(n).Symbols {
+			if p.sqlParams[c][i] {
+				changed = p.markSQLValue(f, a) || changed
+			}
+		}
+	}
+	return changed
+}
+
+// markSQLValue marks v as executed SQL and reports whether that is new. A captured
+// variable marks every parameter of the enclosing function.
+func (p *Table) markSQLValue(f *ir.Func, v *ir.Value) bool {
+	if v.Kind == ir.ValueParam {
+		return p.markSQLParam(f.Symbol, v.Index)
+	}
+	outer := p.prog.Funcs[f.Parent]
+	if outer == nil {
+		return false
+	}
+	changed := false
+	for i := range outer.Params {
+		changed = p.markSQLParam(outer.Symbol, i) || changed
+	}
+	return changed
+}
+
+func (p *Table) markSQLParam(symbol string, i int) bool {
+	if p.sqlParams[symbol][i] {
+		return false
+	}
+	if p.sqlParams[symbol] == nil {
+		p.sqlParams[symbol] = map[int]bool{}
+	}
+	p.sqlParams[symbol][i] = true
+	return true
+}

@@ -1,0 +1,101 @@
+package valueflow
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// DeltasAt returns the deltas of stored fields that o depends on at the end of path.
+func (a *Tracer) DeltasAt(path []ir.Call, o *ir.Lineage) []ir.Delta {
+	v := a.trace(framesOf(path), o, allCallers)
+	if !v.hasDelta || !v.sources.Has(ir.FromStored) {
+		return nil
+	}
+	return slices.Clone(a.deltaLists.Get(v, a.deltasOf))
+}
+
+func (a *Tracer) deltasOf(v *flow) []ir.Delta {
+	var resolved, operands []*flow
+	a.graph.visit(ir.FromStored, func(part *flow) {
+		if part.hasDelta && part.reach == allCallers {
+			resolved = append(resolved, part)
+		}
+	}, v)
+	var out []ir.Delta
+	seen := map[*ir.Delta]bool{}
+	for _, part := range resolved {
+		s := a.sums.Get(part, a.sumsIn)
+		operands = append(operands, s.operands...)
+		for _, d := range s.ofStored {
+			if !seen[d] {
+				seen[d], out = true, append(out, *d)
+			}
+		}
+	}
+	a.graph.eachRead(func(read *markedRead) {
+		if read.Field != "" && (read.column == read || read.column.mark != read.mark) {
+			read.column.mark = read.mark
+			out = append(out, ir.Delta{Field: read.Field, Indirect: true, Table: read.Table})
+		}
+	}, operands...)
+	return out
+}
+
+// sums holds the deltas whose base is stored, and the other operands of all deltas.
+type sums struct {
+	ofStored []*ir.Delta
+	operands []*flow
+}
+
+// sumsIn examines the deltas in the summaries that v applies, once for every call of
+// their functions. In deeply nested calls, the operands are traced over all callers.
+func (a *Tracer) sumsIn(v *flow) (out sums) {
+	type use struct {
+		v    *flow
+		call *ir.Node
+	}
+	seen := map[use]bool{}
+	var visit func(v *flow, base *frame, depth int)
+	visit = func(v *flow, base *frame, depth int) {
+		for _, p := range v.parts {
+			if p.c == nil || !p.hasDelta {
+				continue
+			}
+			c, inner := p.c.scope, (*frame)(nil) // without inputs, callers do not matter
+			key := use{v: p.flow}
+			depth := depth + ir.Btoi(p.c.base.caller != nil)
+			if len(p.inputs) > 0 && depth <= limit.CallChainContext.Max() {
+				c, inner = p.c.below(base), p.c.base.below(base)
+				key.call = inner.node
+			}
+			if seen[key] {
+				continue
+			}
+			seen[key] = true
+			if d := p.delta; d != nil {
+				if d.Base != nil && !slices.Contains(out.ofStored, d) && a.query(c, d.Base).Has(ir.FromStored) {
+					out.ofStored = append(out.ofStored, d)
+				}
+				if !d.Others.IsEmpty() {
+					out.operands = append(out.operands, a.trace(c, d.Others, allCallers))
+				}
+			}
+			visit(p.flow, inner, depth)
+		}
+	}
+	visit(v, nil, 0)
+	return out
+}
+
+// below returns c with its outermost frame replaced by base, unless that is nil.
+func (c *frame) below(base *frame) *frame {
+	switch {
+	case base == nil:
+		return c
+	case c.caller == nil:
+		return base
+	}
+	return &frame{f: c.f, node: c.node, caller: c.caller.below(base)}
+}

@@ -1,0 +1,229 @@
+package valueflow
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// Read identifies the table and field that a value was read from. Unknown parts are
+// empty.
+type Read struct {
+	Table, Field string
+	// Entity is the row type, which identifies the table if Table is empty.
+	Entity string
+	// Statement is the query, or nil if unknown.
+	Statement *sqltext.Statement
+}
+
+// FieldsAt returns the individually assigned fields of the struct o at the end of
+// path, and the sources of the rest of it.
+func (a *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
+	p := &fieldWalk{a: a, seen: map[activeRef]bool{}}
+	p.visit(framesOf(path), o, "")
+	return p.fields, p.whole
+}
+
+// ConstsAt returns the constants that o may be at the end of path.
+func (a *Tracer) ConstsAt(path []ir.Call, o *ir.Lineage) []string {
+	return a.constsOf(framesOf(path), o)
+}
+
+func (a *Tracer) constsOf(c *frame, o *ir.Lineage) []string {
+	return a.graph.consts(a.trace(c, o, allCallers))
+}
+
+func (g *Graph) consts(v *flow) []string {
+	var out []string
+	g.visit(0, func(part *flow) { out = append(out, part.consts...) }, v)
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// ReadsAt returns the reads that o depends on at the end of path.
+func (a *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
+	return a.readsOf(framesOf(path), o)
+}
+
+// ReadsOf returns the reads that o depends on in f, over all callers.
+func (a *Tracer) ReadsOf(f *ir.Func, o *ir.Lineage) []Read {
+	return a.ReadsAt([]ir.Call{{Func: f}}, o)
+}
+
+// NondeterminismAt returns the symbols of the functions that generate the
+// nondeterministic inputs of o.
+func (a *Tracer) NondeterminismAt(path []ir.Call, o *ir.Lineage) []string {
+	return a.generatorsOf(framesOf(path), o)
+}
+
+func (a *Tracer) generatorsOf(c *frame, o *ir.Lineage) []string {
+	var out []string
+	a.graph.visit(ir.FromNondeterministic, func(part *flow) { out = append(out, part.generators...) }, a.trace(c, o, allCallers))
+	return out
+}
+
+func (a *Tracer) readsOf(c *frame, o *ir.Lineage) []Read {
+	return a.readLists.Get(a.trace(c, o, allCallers), func(v *flow) (out []Read) {
+		a.graph.eachRead(func(read *markedRead) { out = append(out, read.Read) }, v)
+		return slices.Clip(out)
+	})
+}
+
+// eachRead calls do once for each read that the flows depend on.
+func (g *Graph) eachRead(do func(*markedRead), flows ...*flow) {
+	g.visit(ir.FromStored, func(part *flow) {
+		for _, read := range part.reads {
+			if read.mark != part.mark {
+				read.mark = part.mark
+				do(read)
+			}
+		}
+	}, flows...)
+}
+
+// readOf describes a field of the data that n reads.
+func readOf(n *ir.Node, field string) Read {
+	x := Read{Field: field}
+	for i := range n.Effects {
+		if e := &n.Effects[i]; x.Table == "" {
+			x.Table, x.Statement, x.Entity = e.Table, e.Statement, lower.EntityName(e.Hints)
+		}
+	}
+	return x
+}
+
+// fieldWalk follows a struct to the assignments of its fields.
+type fieldWalk struct {
+	a      *Tracer
+	fields []Assignment
+	whole  ir.Sources
+	seen   map[activeRef]bool
+}
+
+// visit collects the assignments to the field want, or to all fields if want is
+// empty.
+func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
+	if o == nil || c == nil || c.f == nil {
+		return
+	}
+	p.whole |= o.Sources
+	for _, f := range o.Fields {
+		if (want == "" || f.Name == want) && p.addCopied(c, f) {
+			continue
+		}
+		if want == "" || f.Name == want || strings.HasPrefix(f.Name, want+".") {
+			p.add(c, f)
+		}
+	}
+	for _, r := range o.Refs {
+		key := activeRef{c.f, c.node, r}
+		if p.seen[key] {
+			continue
+		}
+		p.seen[key] = true
+		field := r.Field
+		base := r
+		if _, err := strconv.Atoi(field); err == nil && r.Kind == ir.RefParam {
+			field = "" // an element of a variadic parameter is an argument of its own
+		} else {
+			base.Field = ""
+		}
+		next := p.a.resolveRef(c, base)
+		if field != "" && want != "" || len(next) == 0 {
+			p.whole |= p.a.queryRef(c, r)
+			continue
+		}
+		for _, x := range next {
+			p.visit(x.c, x.o, field+want)
+		}
+	}
+}
+
+// addCopied handles a field that is initialized from a field of a loaded entity, as
+// in a struct of sqlc parameters. The assignments to the entity then count instead.
+func (p *fieldWalk) addCopied(c *frame, f ir.FieldLineage) bool {
+	if f.At == 0 || f.At > len(c.f.Assigns) || !c.f.Assigns[f.At-1].Initializes || !p.a.query(c, f.Of).Has(ir.FromStored) {
+		return false
+	}
+	entity := &fieldWalk{a: p.a, seen: maps.Clone(p.seen)}
+	entity.visit(c, f.Of, "")
+	if !entity.whole.Has(ir.FromStored) || len(entity.fields) != 1 {
+		return false
+	}
+	entity.fields[0].Name = f.Name
+	p.fields, p.whole = append(p.fields, entity.fields[0]), p.whole|entity.whole
+	return true
+}
+
+func (p *fieldWalk) add(c *frame, f ir.FieldLineage) {
+	part := Assignment{Name: f.Name, From: p.a.query(c, f.Of)}
+	if f.At == 0 && part.From.Has(ir.FromStored) {
+		p.whole |= ir.FromStored // it was read into field by field
+		return
+	}
+	if part.From == ir.FromConst {
+		part.Consts = p.a.constsOf(c, f.Of)
+	}
+	if part.From.Has(ir.FromNondeterministic) {
+		part.Fresh = p.a.generatorsOf(c, f.Of)
+	}
+	if f.At > 0 && f.At <= len(c.f.Assigns) {
+		part.Func, part.At = c.f, &c.f.Assigns[f.At-1]
+	}
+	i := slices.IndexFunc(p.fields, func(x Assignment) bool { return x.Name == f.Name })
+	if i < 0 {
+		p.fields = append(p.fields, part)
+		return
+	}
+	old := &p.fields[i]
+	if part.replacesLoaded(old) || old.replacesLoaded(&part) {
+		if p.whole |= ir.FromStored; old.From.Has(ir.FromStored) {
+			*old = part
+		}
+		return
+	}
+	old.From |= part.From
+	old.Consts = append(old.Consts, part.Consts...)
+	if old.At == nil || old.At.Initializes {
+		old.Func, old.At = part.Func, part.At
+	}
+}
+
+// query returns the sources of o in frame c.
+func (a *Tracer) query(c *frame, o *ir.Lineage) ir.Sources { return a.trace(c, o, allCallers).sources }
+
+func (a *Tracer) queryRef(c *frame, r ir.LineageRef) ir.Sources {
+	return a.query(c, &ir.Lineage{Refs: []ir.LineageRef{r}})
+}
+
+// Assignment describes the value assigned to a column or field.
+type Assignment struct {
+	Name string
+	// From holds the sources of this value, excluding the rest of its struct.
+	From ir.Sources
+	// Consts holds the possible values if all of them are constants.
+	Consts []string
+	// Unchanged reports whether the value is written back as it was loaded.
+	Unchanged bool
+	// MayKeep reports whether the value is either the stored one or comes from the message.
+	MayKeep bool
+	// Func and At locate the assignment to an entity field. They are nil if the write
+	// itself supplies the value.
+	Func *ir.Func
+	At   *ir.Assign
+	// Fresh lists the functions that generate the value nondeterministically, nearest
+	// to the write first.
+	Fresh []string
+}
+
+// replacesLoaded reports whether x changes a field that another function filled from a
+// stored row when it built the entity.
+func (x *Assignment) replacesLoaded(load *Assignment) bool {
+	return x.At != nil && load.At != nil && !x.At.Initializes && load.At.Initializes && x.Func != load.Func &&
+		load.From.Has(ir.FromStored) && !x.From.Has(ir.FromStored)
+}

@@ -1,0 +1,62 @@
+package valueflow
+
+import (
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A Graph is the interprocedural view of a program on which value queries run.
+// It holds the summaries that all tracers share, and is safe for concurrent use.
+type Graph struct {
+	*Resolver
+	summary  Effects
+	handlers Handlers
+
+	mu        sync.Mutex // guards the following fields
+	frames    map[frame]*frame
+	summaries map[summaryKey]*flow
+	reads     map[Read]*markedRead
+	mark      int               // counts the calls of visit
+	answers   map[bool]*answers // by Tracer.controlDeps; nil until Seal
+	// unsolved holds the flows that may still grow, and stale those among them that
+	// must be evaluated again.
+	unsolved, stale []*flow
+}
+
+// Effects describes what the functions of the program do.
+type Effects interface {
+	// Reach returns the kinds of effect that fn may have, directly or through its callees.
+	Reach(fn string) ir.Kinds
+	// ApplyRole applies the declared role of its table to e.
+	ApplyRole(e *ir.Effect)
+}
+
+// Handlers describes where deliveries enter the program.
+//
+// Handler discovery itself traces values, so the answers may grow while it runs.
+type Handlers interface {
+	// IsMessageParam reports whether parameter index of f holds a delivery.
+	IsMessageParam(f *ir.Func, index int) bool
+	// IsStoredParam reports whether an annotation declares that parameter index
+	// of f was read from a store.
+	IsStoredParam(f *ir.Func, index int) bool
+	// Reaches reports whether fn may run while a delivery is being handled.
+	Reaches(fn string) bool
+}
+
+// NewGraph returns the value-flow graph of prog.
+func NewGraph(prog *ir.Program, calls *callgraph.Graph, effects Effects, handlers Handlers) *Graph {
+	return &Graph{Resolver: NewResolver(prog, calls), summary: effects, handlers: handlers, reads: map[Read]*markedRead{}, frames: map[frame]*frame{}, summaries: map[summaryKey]*flow{}}
+}
+
+// Seal declares that all handlers are known, so that the tracers created from now on
+// can share all of their results.
+func (g *Graph) Seal() { g.answers = map[bool]*answers{false: newAnswers(), true: newAnswers()} }
+
+// Summary returns the effect summaries of the traced program.
+func (a *Tracer) Summary() Effects { return a.graph.summary }
+
+// Resolver returns the resolver of the traced program.
+func (a *Tracer) Resolver() *Resolver { return a.graph.Resolver }

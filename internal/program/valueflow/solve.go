@@ -1,0 +1,388 @@
+package valueflow
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// A flow describes what a value depends on. The flows of a program form a system of
+// monotone equations, whose least solution is computed on demand.
+type flow struct {
+	sources  ir.Sources
+	hasDelta bool
+	reach    reach
+	// inputs holds the dependences that only a caller can resolve, sorted.
+	inputs []input
+	// parts holds the flows that this one includes, and leaves its own leaves. The
+	// leaves of parts are not copied; see [Graph.visit].
+	parts []part
+	leaves
+
+	mark      int // see Graph.visit
+	*equation     // nil once the flow is final
+}
+
+type equation struct {
+	evaluate func(*evaluation)
+	users    []*flow
+	isStale  bool
+}
+
+type leaves struct {
+	consts     []string
+	reads      []*markedRead
+	generators []string // functions that generate a nondeterministic value
+	delta      *ir.Delta
+}
+
+type markedRead struct {
+	Read
+	mark   int
+	column *markedRead // the read with only Table and Field set
+}
+
+// An input is a parameter or captured variable of a function, or a field of one.
+type input struct {
+	f   *ir.Func
+	ref ir.LineageRef
+}
+
+func compareInputs(x, y input) int {
+	if x.f != y.f {
+		return strings.Compare(x.f.Symbol, y.f.Symbol)
+	}
+	return cmp.Or(cmp.Compare(x.ref.Kind, y.ref.Kind), x.ref.Index-y.ref.Index, strings.Compare(x.ref.Field, y.ref.Field))
+}
+
+// A part is a summary that was applied in frame c, or the flow into an input if c is nil.
+type part struct {
+	c *frame
+	*flow
+}
+
+type summaryKey struct {
+	scope       *frame
+	ref         ir.LineageRef
+	controlDeps bool
+}
+
+// visit calls do for roots and, transitively, for the parts that have the wanted sources.
+func (g *Graph) visit(want ir.Sources, do func(*flow), roots ...*flow) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.mark++
+	var visit func(*flow)
+	visit = func(v *flow) {
+		v.mark = g.mark
+		do(v)
+		for _, p := range v.parts {
+			if p.mark != g.mark && p.sources.Has(want) {
+				visit(p.flow)
+			}
+		}
+	}
+	for _, v := range roots {
+		if v.mark != g.mark {
+			visit(v)
+		}
+	}
+}
+
+func (g *Graph) internRead(r Read) *markedRead {
+	if g.reads[r] == nil {
+		g.reads[r] = &markedRead{Read: r}
+		g.reads[r].column = g.internRead(Read{Table: r.Table, Field: r.Field})
+	}
+	return g.reads[r]
+}
+
+// A query is a lineage in a canonical frame.
+type query struct {
+	c     *frame
+	o     *ir.Lineage
+	reach reach
+}
+
+// A reach selects what a query does with the inputs of its outermost frame.
+type reach uint8
+
+const (
+	withinChain reach = iota // they remain in flow.inputs
+	allCallers
+)
+
+// trace returns the flow into o, a lineage in frame c.
+func (a *Tracer) trace(c *frame, o *ir.Lineage, r reach) *flow {
+	g := a.graph
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	q := query{g.intern(c), o, r}
+	if v := a.queries[q]; v != nil {
+		return v
+	}
+	v := g.newFlow(func(e *evaluation) {
+		e.reach = r
+		e.lineage(q.c, o)
+	})
+	a.queries[q] = v
+	a.update(v)
+	for i := 0; i < len(g.stale); i++ {
+		a.update(g.stale[i])
+	}
+	for _, solved := range g.unsolved {
+		solved.equation = nil
+	}
+	g.unsolved, g.stale = g.unsolved[:0], g.stale[:0]
+	return v
+}
+
+func (g *Graph) newFlow(evaluate func(*evaluation)) *flow {
+	v := &flow{equation: &equation{evaluate: evaluate}}
+	g.unsolved = append(g.unsolved, v)
+	return v
+}
+
+// update evaluates the equation of v and, if v grows, marks its users as stale.
+func (a *Tracer) update(v *flow) {
+	if v.equation == nil {
+		return
+	}
+	v.isStale = false
+	e := &evaluation{Tracer: a, target: v, flow: flow{equation: v.equation}}
+	v.evaluate(e)
+	slices.SortFunc(e.inputs, compareInputs)
+	e.inputs = slices.Compact(e.inputs)
+	if e.sources != v.sources || e.hasDelta != v.hasDelta || len(e.inputs) != len(v.inputs) {
+		for _, user := range v.users {
+			if user.equation != nil && !user.isStale {
+				user.isStale = true
+				a.graph.stale = append(a.graph.stale, user)
+			}
+		}
+		v.users = nil // they register again
+	}
+	if !e.isProvisional {
+		e.equation = nil
+	}
+	*v = e.flow
+}
+
+// An evaluation computes the next value of the flow target.
+type evaluation struct {
+	*Tracer
+	flow
+	target *flow
+	// isProvisional reports whether a part may still grow.
+	isProvisional bool
+	applied       []part               // the summaries included so far
+	seen          map[framedInput]bool // the inputs of parts
+}
+
+type framedInput struct {
+	c *frame
+	input
+}
+
+func (e *evaluation) lineage(c *frame, o *ir.Lineage) {
+	if o == nil || c.f == nil {
+		return
+	}
+	e.sources |= o.Sources
+	e.consts = append(e.consts, o.Consts...)
+	if o.Sources.Has(ir.FromNondeterministic) {
+		e.generators = append(e.generators, c.f.Symbol)
+	}
+	for _, r := range o.Refs {
+		e.ref(c, input{c.f, r})
+	}
+	for _, f := range o.Fields {
+		if f.Name == "Valid" && f.Of != nil && f.Of.Sources == ir.FromConst { // sql.NullString and its like
+			e.sources |= ir.FromConst
+		} else {
+			e.lineage(c, f.Of)
+		}
+	}
+}
+
+// ref adds a reference of frame c, or an input that its callees left unresolved.
+func (e *evaluation) ref(c *frame, in input) {
+	switch r := in.ref; r.Kind {
+	case ir.RefRead:
+		e.sources |= ir.FromStored
+		if n := c.nodeOf(r); n != nil {
+			e.reads = append(e.reads, e.graph.internRead(readOf(n, r.Field)))
+		}
+	case ir.RefParam, ir.RefFree:
+		if e.reach == allCallers {
+			e.include(part{nil, e.fromCallers(framedInput{c, in})})
+		} else if x, ok := e.bind(c, in); ok {
+			e.lineage(x.c, x.o)
+		} else {
+			e.inputs = append(e.inputs, in)
+		}
+	default:
+		if p := (part{c, e.summary(c, r)}); len(p.inputs) == 0 || !slices.Contains(e.applied, p) {
+			e.applied = append(e.applied, p)
+			e.include(p)
+		}
+	}
+}
+
+func (e *evaluation) include(p part) {
+	if p.equation != nil {
+		p.users, e.isProvisional = append(p.users, e.target), true
+	}
+	if len(p.parts)+len(p.consts)+len(p.reads)+len(p.generators) > 0 || p.hasDelta || p.equation != nil {
+		e.parts = append(e.parts, p)
+	}
+	e.sources |= p.sources
+	e.hasDelta = e.hasDelta || p.hasDelta
+	for _, in := range p.inputs {
+		if e.seen == nil {
+			e.seen = map[framedInput]bool{}
+		}
+		if key := (framedInput{p.c.base, in}); !e.seen[key] {
+			e.seen[key] = true
+			e.ref(key.c, in)
+		}
+	}
+}
+
+// summary returns the flow into r in terms of the inputs of c.base.
+func (a *Tracer) summary(c *frame, r ir.LineageRef) *flow {
+	g := a.graph
+	g.setScope(c)
+	key := summaryKey{c.scope, r, a.controlDeps}
+	v := g.summaries[key]
+	if v == nil {
+		v = g.newFlow(func(e *evaluation) { e.definition(key.scope, r) })
+		g.summaries[key] = v
+		a.update(v)
+	}
+	return v
+}
+
+// fromCallers returns the flow into an input along the call chain of its frame, and
+// from all callers above that.
+func (a *Tracer) fromCallers(in framedInput) *flow {
+	in.c = a.graph.intern(in.c)
+	v := a.resolved[in]
+	if v == nil {
+		v = a.graph.newFlow(func(e *evaluation) { e.arguments(in) })
+		a.resolved[in] = v
+		a.update(v)
+	}
+	return v
+}
+
+// intern returns the canonical frame with the call chain of c.
+func (g *Graph) intern(c *frame) *frame {
+	if c == nil {
+		return nil
+	}
+	if c.canonical == nil {
+		key := frame{f: c.f, node: c.node, caller: g.intern(c.caller)}
+		if c.canonical = g.frames[key]; c.canonical == nil {
+			c.canonical = new(key)
+			c.canonical.canonical, g.frames[key] = c.canonical, c.canonical
+		}
+	}
+	return c.canonical
+}
+
+// arguments adds the values that callers supply for in.
+func (e *evaluation) arguments(in framedInput) {
+	e.reach = allCallers
+	x, bound := e.bind(in.c, in.input)
+	switch isParam := in.ref.Kind == ir.RefParam; {
+	case bound:
+		e.lineage(x.c, x.o)
+	case in.c.caller != nil || in.c.f != in.f:
+		e.ref(&frame{f: in.f}, in.input)
+	case isParam && e.graph.handlers.IsMessageParam(in.f, in.ref.Index):
+		e.sources = ir.FromMessage
+	case isParam && e.graph.handlers.IsStoredParam(in.f, in.ref.Index):
+		e.sources = ir.FromStored
+	case !e.resolve(in.c, in.ref):
+		e.sources = ir.FromUnknown
+	}
+}
+
+// resolve adds the lineages that r refers to, and reports whether there are any.
+func (e *evaluation) resolve(c *frame, r ir.LineageRef) bool {
+	targets := e.resolveRef(c, r)
+	for _, x := range targets {
+		e.lineage(x.c, x.o)
+	}
+	return len(targets) > 0
+}
+
+// definition adds the delta, or the output of a call or closure, that r refers to.
+func (e *evaluation) definition(c *frame, r ir.LineageRef) {
+	switch {
+	case r.Kind == ir.RefDelta && r.Index < len(c.f.Deltas):
+		e.delta, e.hasDelta = &c.f.Deltas[r.Index], true
+		e.lineage(c, e.delta.All)
+	case e.resolve(c, r):
+	case (r.Kind == ir.RefCall || r.Kind == ir.RefMutation) && c.nodeOf(r) != nil:
+		e.unknownCall(c, r)
+	default:
+		e.sources = ir.FromUnknown
+	}
+}
+
+// unknownCall adds the output of a callee without a body, which may pass on any
+// other argument. Constant arguments count only if there are no others.
+func (e *evaluation) unknownCall(c *frame, r ir.LineageRef) {
+	n := c.nodeOf(r)
+	if entry := e.graph.calls.Resolve(n).Entry; entry != nil && lower.OutputSources(entry) != 0 {
+		e.sources = lower.OutputSources(entry)
+		return
+	}
+	var constant, variable []*ir.Lineage
+	for i, o := range n.ArgLineage {
+		switch {
+		case o.IsEmpty(), r.Kind == ir.RefMutation && i == r.Result:
+		case o.IsConstant():
+			constant = append(constant, o)
+		default:
+			variable = append(variable, o)
+		}
+	}
+	if len(variable) == 0 {
+		variable = constant
+	}
+	for _, o := range variable {
+		e.lineage(c, o)
+	}
+	if len(variable) == 0 && r.Kind == ir.RefCall {
+		e.sources = ir.FromUnknown
+	}
+}
+
+// setScope sets c.scope and c.base. The summaries of a function are shared by all
+// of its calls, except those that supply a function for it to call.
+func (g *Graph) setScope(c *frame) {
+	if c.scope != nil {
+		return
+	}
+	key := frame{f: c.f}
+	c.base = c
+	if c.caller != nil {
+		g.setScope(c.caller)
+		if up := c.caller.scope; up.find(c.f.Symbol) == nil && c.takesFuncFrom(up) {
+			key.node, key.caller, c.base = c.node, up, c.caller.base
+		}
+	}
+	c.scope = g.intern(&key)
+}
+
+// takesFuncFrom reports whether c may capture or be passed a function known in caller.
+func (c *frame) takesFuncFrom(caller *frame) bool {
+	return len(c.f.Free) > 0 && caller.find(c.f.Parent) != nil ||
+		c.node != nil && slices.ContainsFunc(c.node.Args, func(v *ir.Value) bool { return caller.funcOf(v) != "" })
+}

@@ -1,0 +1,135 @@
+package valueflow
+
+import (
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// Tracer resolves lineages across function boundaries. Its answers do not depend on
+// earlier queries. It is not safe for concurrent use.
+type Tracer struct {
+	graph *Graph
+	*answers
+	// controlDeps reports whether a bool result also depends on the branch conditions
+	// of its function.
+	controlDeps bool
+	// steps counts the parameters that TextsAt has resolved.
+	steps int
+}
+
+// answers caches the results that, unlike summaries, depend on which handlers are
+// known. Graph.mu guards its plain maps.
+type answers struct {
+	resolved   map[framedInput]*flow
+	queries    map[query]*flow
+	readLists  memo.Map[*flow, []Read]
+	deltaLists memo.Map[*flow, []ir.Delta]
+	sums       memo.Map[*flow, sums]
+}
+
+func newAnswers() *answers {
+	return &answers{resolved: map[framedInput]*flow{}, queries: map[query]*flow{}}
+}
+
+type activeRef struct {
+	f    *ir.Func
+	node *ir.Node
+	ref  ir.LineageRef
+}
+
+// NewTracer returns a Tracer that follows data dependences.
+func NewTracer(p *Graph) *Tracer { return p.newTracer(false) }
+
+// NewConditionTracer returns a Tracer in which a bool result also depends on the
+// conditions that select it.
+func NewConditionTracer(p *Graph) *Tracer { return p.newTracer(true) }
+
+func (g *Graph) newTracer(controlDeps bool) *Tracer {
+	a := &Tracer{graph: g, controlDeps: controlDeps, answers: g.answers[controlDeps]}
+	if a.answers == nil {
+		a.answers = newAnswers()
+	}
+	return a
+}
+
+// Of returns the sources of o, a lineage in f, over the call sites that Callers
+// returns.
+func (a *Tracer) Of(f *ir.Func, o *ir.Lineage) ir.Sources {
+	return a.query(&frame{f: f}, o)
+}
+
+// Local returns the sources of o in f without consulting the callers of f.
+func (a *Tracer) Local(f *ir.Func, o *ir.Lineage) ir.Sources {
+	return a.SourcesWithin([]ir.Call{{Func: f}}, o)
+}
+
+// OfArgs returns the sources of the arguments of n, including the variables that
+// closures among them capture.
+func (a *Tracer) OfArgs(f *ir.Func, n *ir.Node) ir.Sources {
+	out := ir.Sources(0)
+	for _, o := range n.ArgLineage {
+		out |= a.Of(f, o)
+	}
+	for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
+		if v == nil || v.Kind != ir.ValueClosure {
+			continue
+		}
+		for _, b := range f.Closures {
+			if b.Symbol != v.Name {
+				continue
+			}
+			for _, o := range b.Captures {
+				out |= a.Of(f, o)
+			}
+		}
+	}
+	return out
+}
+
+// frame is a function together with the call that entered it, if known.
+type frame struct {
+	f      *ir.Func
+	node   *ir.Node
+	caller *frame
+	// scope is the canonical frame for the part of the call chain that summaries
+	// depend on, and base is the outermost frame of that part. See [Graph.setScope].
+	scope, base *frame
+	canonical   *frame // cache of Graph.intern
+}
+
+// selectRef returns the element of list, or the field of it, that r refers to.
+func selectRef(list []*ir.Lineage, r ir.LineageRef) *ir.Lineage {
+	if r.Result >= len(list) {
+		return nil
+	}
+	o := list[r.Result]
+	if r.Field != "" {
+		return o.Field(r.Field)
+	}
+	return o
+}
+
+// Callers returns the non-test calls of f, restricted to those reachable from a
+// handler if there are any.
+func (a *Tracer) Callers(f *ir.Func) []ir.Call {
+	if handled := a.callers(f, true); len(handled) > 0 {
+		return handled
+	}
+	return a.callers(f, false)
+}
+
+// NonHandlerCallers returns the non-test calls of f that no handler reaches.
+func (a *Tracer) NonHandlerCallers(f *ir.Func) []ir.Call { return a.callers(f, false) }
+
+func (a *Tracer) callers(f *ir.Func, handled bool) []ir.Call {
+	var out []ir.Call
+	for _, call := range a.graph.sites()[f.Symbol] {
+		if !call.Func.Test && a.graph.handlers.Reaches(call.Func.Symbol) == handled {
+			out = append(out, call)
+		}
+	}
+	return out
+}
+
+// Callees returns the functions that n may call.
+func (a *Tracer) Callees(f *ir.Func, n *ir.Node) []string { return a.graph.calls.PossibleCallees(f, n) }

@@ -1,0 +1,283 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// Access is one store operation that a call performs, directly or through its
+// callees.
+type Access struct {
+	Op ir.KeyOp
+	// Names identifies the store by its tables, entities, map or cache.
+	Names []string
+	// External reports whether the store is other than the database, and Memory whether
+	// it is in the process.
+	External, Memory bool
+	// Func and Node locate the library call. Effect is its database effect, if any.
+	Func   *ir.Func
+	Node   *ir.Node
+	Effect *ir.Effect
+}
+
+// SameStore reports whether t and o access the same store.
+func (t *Access) SameStore(o *Access) bool {
+	if t.External != o.External {
+		return false
+	}
+	return slices.ContainsFunc(t.Names, func(n string) bool { return slices.Contains(o.Names, n) })
+}
+
+// EffectsOf returns the effects of n, with the query fragments from its callers if
+// they all pass the same.
+func EffectsOf(n *ir.Node) []ir.Effect {
+	if len(n.Variants()) == 1 {
+		return n.Variants()[0].Effects
+	}
+	return n.Effects
+}
+
+// Accesses returns the store accesses of n and its callees.
+func (cs *Checks) Accesses(f *ir.Func, n *ir.Node) []Access {
+	if n == nil {
+		return nil
+	}
+	if n.KeyAccess != nil {
+		return []Access{KeyValueAccess(f, n)}
+	}
+	var out []Access
+	effects := EffectsOf(n)
+	for i := range effects {
+		if t, ok := TableAccess(f, n, &effects[i]); ok {
+			out = append(out, t)
+		}
+	}
+	if len(effects) == 0 { // otherwise the callees only wrap the library
+		for _, s := range cs.prog.Calls.PossibleCallees(f, n) {
+			out = append(out, cs.funcAccesses(s)...)
+		}
+	}
+	if n.Entry != nil {
+		for _, a := range n.Args { // functions that a library runs
+			for _, s := range cs.prog.Calls.DirectFuncs(a, f.Symbol) {
+				out = append(out, cs.funcAccesses(s)...)
+			}
+		}
+	}
+	if len(n.Effects) == 0 && n.Iface != "" {
+		if t := cs.prog.Calls.Resolve(n); t.Entry != nil {
+			out = append(out, cs.libraryAccesses(f, n, t.Entry)...)
+		}
+	}
+	return uniqueAccesses(out)
+}
+
+// uniqueAccesses removes accesses that were reached through more than one call
+// chain.
+func uniqueAccesses(accesses []Access) []Access {
+	type key struct {
+		node   *ir.Node
+		effect *ir.Effect
+	}
+	seen := make(map[key]bool, len(accesses))
+	return slices.Clip(slices.DeleteFunc(accesses, func(t Access) bool {
+		duplicate := seen[key{t.Node, t.Effect}]
+		seen[key{t.Node, t.Effect}] = true
+		return duplicate
+	}))
+}
+
+// libraryAccesses returns the accesses of library method e, called through an
+// interface of the module.
+func (cs *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) []Access {
+	if op := lower.KeyOpOf(e.Kind); op != 0 {
+		return []Access{{Op: op, Names: []string{e.Library}, External: true, Memory: e.Broker == "memory", Func: f, Node: n}}
+	}
+	if x := summary.EffectAs(n, e, f); x != nil {
+		if t, ok := TableAccess(f, n, x); ok {
+			return []Access{t}
+		}
+	}
+	return nil
+}
+
+// funcAccesses returns the store accesses of a function. Recursive calls contribute
+// none.
+func (cs *Checks) funcAccesses(symbol string) []Access {
+	if got, ok := cs.accessMemo[symbol]; ok {
+		return got
+	}
+	f := cs.prog.IR.Funcs[symbol]
+	if f == nil || f.Test || cs.inProgress[symbol] {
+		return nil
+	}
+	cs.inProgress[symbol] = true
+	var out []Access
+	for _, n := range f.Nodes {
+		if n != nil && (n.Kind <= ir.NodeDefer || n.Kind == ir.NodeMap) {
+			out = append(out, cs.Accesses(f, n)...)
+		}
+	}
+	delete(cs.inProgress, symbol)
+	out = uniqueAccesses(out)
+	cs.accessMemo[symbol] = out
+	return out
+}
+
+// KeyValueAccess returns the access that n makes to a map, cache or key-value
+// store.
+func KeyValueAccess(f *ir.Func, n *ir.Node) Access {
+	k := n.KeyAccess
+	return Access{Op: k.Op, Names: []string{k.Store}, External: true, Memory: k.Memory, Func: f, Node: n}
+}
+
+// TableAccess returns the table access of e, if any. A read is a lookup, and an
+// insert is a claim.
+func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
+	t := Access{Names: e.TableNames(), Func: f, Node: n, Effect: e}
+	switch e.Kind {
+	case catalog.Read:
+		t.Op = ir.KeyGet
+	case catalog.Write:
+		switch e.Op {
+		case catalog.Insert:
+			t.Op = ir.KeySetIfAbsent
+		case catalog.Upsert:
+			t.Op = ir.KeySet
+			if IsClaimingInsert(e) {
+				t.Op = ir.KeySetIfAbsent
+			}
+		case catalog.Delete:
+			t.Op = ir.KeyDelete
+		case catalog.Index: // a search index does not record which messages were handled
+			return t, false
+		default:
+			t.Op = ir.KeySet
+			if IsStateTransition(e) || IsClaimingInsert(e) {
+				t.Op = ir.KeySetIfAbsent
+			}
+		}
+	default:
+		return t, false
+	}
+	if len(t.Names) == 0 { // the store type stands for the unknown table
+		t.Names = []string{receiverOrPackage(f)}
+	}
+	return t, true
+}
+
+// receiverOrPackage returns the receiver type of f, or its package if it is not a
+// method.
+func receiverOrPackage(f *ir.Func) string {
+	if t := summary.ReceiverOfSymbol(f.Symbol); t != "" {
+		return t
+	}
+	return f.Package
+}
+
+// IsClaimingInsert reports whether e is an insert that succeeds for a duplicate but
+// only takes effect for the first of several attempts.
+func IsClaimingInsert(e *ir.Effect) bool {
+	if s := e.Statement; s != nil {
+		return s.Verb == sqltext.VerbInsert && (s.Conflict == sqltext.ConflictNothing || len(s.ConflictCompared) > 0)
+	}
+	if ops := e.Data.Operators; slices.Contains(ops, "$setOnInsert") {
+		return !slices.ContainsFunc(ops, func(op string) bool { return strings.HasPrefix(op, "$") && op != "$setOnInsert" })
+	}
+	return lower.IgnoresDuplicates(e) || e.Data.OnConflict && !e.Data.Overwrites && !slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind != "where" })
+}
+
+// InsertsOnlyKeys reports whether e inserts a row without business data: a single
+// value, or only IDs and timestamps.
+func InsertsOnlyKeys(e *ir.Effect) bool {
+	var columns []string
+	switch s := e.Statement; {
+	case s != nil && s.Verb == sqltext.VerbInsert && !s.Partial:
+		for _, c := range s.Set {
+			if c.From != sqltext.FromNow {
+				columns = append(columns, c.Name)
+			}
+		}
+	case s == nil && e.Op == catalog.Insert && e.Entity != nil:
+		for _, c := range e.Entity.Columns {
+			columns = append(columns, strings.Join(heuristic.Words(c.Field), "_"))
+		}
+		columns = slices.Compact(columns) // a tagged field is listed twice
+	}
+	return len(columns) == 1 || len(columns) > 0 && len(columns) <= 5 && !slices.ContainsFunc(columns, func(c string) bool { return !heuristic.InboxColumn.Matches(c) })
+}
+
+// Inserts reports whether t may add a row to a table.
+func (t *Access) Inserts() bool {
+	return t.Effect != nil && (t.Effect.Op == catalog.Insert || t.Effect.Op == catalog.Upsert || IsClaimingInsert(t.Effect))
+}
+
+// IsExclusive reports whether the table write t may fail, or report that it changed
+// nothing, if a concurrent delivery has changed one of the given columns.
+func (t *Access) IsExclusive(columns []string) bool {
+	e := t.Effect
+	if IsClaimingInsert(e) {
+		return !t.Node.ResultsIgnored
+	}
+	if e.Op == catalog.Insert || e.Op == catalog.Conditional || e.Data.InRequest || e.Statement != nil && e.Statement.Partial {
+		return true
+	}
+	names := ConditionColumns(e)
+	if e.Entity != nil && slices.ContainsFunc(e.Entity.Columns, func(c ir.EntityColumn) bool { return heuristic.Normalize(c.Column) == "version" }) {
+		return true // the ORM may add an optimistic lock
+	}
+	assigned, _ := e.Columns()
+	return slices.ContainsFunc(names, func(name string) bool {
+		same := func(c string) bool { return store.SameColumn(c, name) }
+		return heuristic.VersionColumn.Matches(name) || slices.ContainsFunc(columns, same) || slices.ContainsFunc(assigned, same)
+	})
+}
+
+// ConditionColumns returns the names in the condition of e.
+func ConditionColumns(e *ir.Effect) []string {
+	var names []string
+	compared, _ := store.Conditions(e)
+	for _, c := range compared {
+		names = append(names, c.Name)
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "where" {
+			names = append(names, c.Keys...)
+		}
+	}
+	return names
+}
+
+// IsIsolated reports whether a transaction that makes the read t and then updates
+// the row excludes another that does the same. Relational databases need a lock for
+// that at their default isolation level; the other stores detect the conflict.
+func (t *Access) IsIsolated() bool {
+	return isLockingRead(t.Effect) || t.Node.Entry == nil || t.Node.Entry.DetectsWriteConflicts()
+}
+
+// IsStateTransition reports whether e is an update conditional on the state that it
+// replaces, so that only the first of several attempts takes effect.
+func IsStateTransition(e *ir.Effect) bool {
+	s := store.StatementOf(e)
+	if s == nil && e.Op == catalog.Update { // the assignments are a map or struct
+		compared, _ := store.Conditions(e)
+		return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+			return (c.Op == "=" || c.Op == "in") && heuristic.StateColumn.Matches(c.Name) &&
+				slices.ContainsFunc(e.Data.Whole.FieldNames(), func(field string) bool { return store.SameColumn(field, c.Name) })
+		})
+	}
+	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
+		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
+			other := c.From == sqltext.FromLiteral && c.Literal != x.Literal || c.From == sqltext.FromNull && x.From != sqltext.FromNull
+			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.StateColumn.Matches(c.Name))
+		})
+	})
+}

@@ -1,0 +1,93 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// AtomicClaim returns a reason if one of the calls is declared to claim the message and
+// run its callback in one transaction, as Do of a generated inbox is.
+func AtomicClaim(calls []paths.Frame) verdict.Reason {
+	for _, call := range calls {
+		if call.Node != nil && slices.ContainsFunc(call.Node.Annotations(), func(d directive.Directive) bool { return d.Atomic }) {
+			return atCall(verdict.Claimed, call.Node)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// AlwaysClaimed reports whether handlers reach a call only through an [AtomicClaim].
+func (fd *Finder) AlwaysClaimed(call paths.Frame) bool {
+	chains := fd.confirmer().To(call.Func, call.Node)
+	return len(chains) > 0 && !slices.ContainsFunc(chains, func(c paths.Chain) bool { return !AtomicClaim(c.Path).IsValid() })
+}
+
+// IsDeclaredDedupe reports whether an annotation states that the callee of n checks or
+// records the message. An [AtomicClaim] does not count, since it covers only its callback.
+func IsDeclaredDedupe(n *ir.Node) bool {
+	return slices.ContainsFunc(n.Annotations(), func(d directive.Directive) bool { return d.Verb == directive.Dedupe && !d.Atomic })
+}
+
+// inTransaction reports whether the last call of the chain appears to run in a transaction.
+func (fd *Finder) inTransaction(chain *paths.Chain) bool {
+	return fd.beginsBefore(chain, chain.Path[len(chain.Path)-1].Node)
+}
+
+// hasNoTransaction reports whether neither the chain nor any caller begins a transaction.
+func (fd *Finder) hasNoTransaction(chain *paths.Chain) bool {
+	_, declared := fd.prog.Handlers.Declared(chain.Path[0].Func.Symbol) // its callers are out of sight
+	return !declared && !fd.inTransaction(chain) && !fd.transactional.Get(chain.Path[len(chain.Path)-1].Func, fd.MayRunInTransaction)
+}
+
+// beginsBefore reports whether a transaction is open at n, a call in the last function
+// of the chain: n uses one, or a function on the chain has begun one or runs in one.
+func (fd *Finder) beginsBefore(chain *paths.Chain, n *ir.Node) bool {
+	if n.HasEffect(isPooled) {
+		return false
+	}
+	for i, l := range chain.Path {
+		if i == len(chain.Path)-1 {
+			l.Node = n
+		} else if chain.Path[i+1].Func.Parent == l.Func.Symbol && summary.CallReaches(fd.prog.Summary, l.Node, ir.Transacts) {
+			return true
+		}
+		if slices.ContainsFunc(l.Node.Args, func(v *ir.Value) bool { return v != nil && v.Class == catalog.Tx }) || fd.follows(l, fd.begins) {
+			return true
+		}
+	}
+	return false
+}
+
+// begins reports whether n begins a transaction, itself or as a helper that returns one.
+func (fd *Finder) begins(f *ir.Func, n *ir.Node) bool {
+	isBegin := func(n *ir.Node) bool {
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin })
+	}
+	return isBegin(n) || n.DataResult && slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
+		return fd.prog.Summary.Reach(g.Symbol)&(ir.Writes|ir.CallsParam) == 0 && slices.ContainsFunc(g.Nodes, isBegin)
+	})
+}
+
+// holdsLock reports whether a lock or an isolated transaction precedes the end of the chain.
+func (fd *Finder) holdsLock(chain *paths.Chain) bool {
+	for i, l := range chain.Path {
+		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == l.Func.Symbol
+		if wraps && fd.takesLock(l.Func, l.Node) || fd.follows(l, fd.takesLock) {
+			return true
+		}
+	}
+	return false
+}
+
+// follows reports whether a call that satisfies match may precede the call at.
+func (fd *Finder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) bool) bool {
+	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+		return n != nil && n != at.Node && n.Kind == ir.NodeCall && fd.graph(at.Func).Before(n, at.Node) && match(at.Func, n)
+	})
+}

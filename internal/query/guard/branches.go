@@ -1,0 +1,154 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// EventTypes returns the constants that the message must equal for the call at
+// level to run, such as the cases of a switch on the event type.
+func (fd *Finder) EventTypes(chain *paths.Chain, level int) []string {
+	l := chain.Path[level]
+	g, at := fd.graph(l.Func), chain.UpTo(l.Func)
+	n := g.BlockOf(l.Node)
+	match := func(b *ir.Block) bool {
+		return b.DataTest() != nil && b.If.Op == "==" && len(b.If.Consts) == 1 && at.Sources(b.If.From).Has(ir.FromMessage)
+	}
+	var out []string
+	for c := range l.Func.Blocks {
+		b := &l.Func.Blocks[c]
+		if len(b.Succs) != 2 || !g.LeadsTo(c, 0, n) || g.LeadsTo(c, 1, n) || !match(b) {
+			continue
+		}
+		for i := range l.Func.Blocks { // case "a", "b":
+			if x := &l.Func.Blocks[i]; len(x.Succs) == 2 && x.Succs[0] == b.Succs[0] && match(x) && !slices.Contains(out, x.If.Consts[0]) {
+				out = append(out, x.If.Consts[0])
+			}
+		}
+	}
+	return out
+}
+
+// SameDelivery reports whether one delivery may reach the ends of both chains,
+// because they lie on one path or only the outcome of a call separates them.
+func SameDelivery(a, b *paths.Chain) bool {
+	for i := range min(len(a.Path), len(b.Path)) {
+		x, y := a.Path[i], b.Path[i]
+		switch {
+		case x.Func != y.Func:
+			return false
+		case x.Node != y.Node:
+			g := cfg.NewGraph(x.Func)
+			return g.OnSamePath(x.Node, y.Node) || separatedByError(g, g.BlockOf(x.Node), g.BlockOf(y.Node))
+		}
+	}
+	return true
+}
+
+// SameTopic reports whether both chains appear to handle one message stream. They
+// do not if they differ in their handler or callee, or a branch on the topic
+// separates them.
+func SameTopic(a, b *paths.Chain) bool {
+	for i := range min(len(a.Path), len(b.Path)) {
+		x, y := a.Path[i], b.Path[i]
+		if x.Func != y.Func {
+			return false
+		}
+		if x.Node != y.Node {
+			g := cfg.NewGraph(x.Func)
+			return !separatedBy(g, g.BlockOf(x.Node), g.BlockOf(y.Node), func(c int) bool { f := x.Func.Blocks[c].DataTest(); return f != nil && f.Topic })
+		}
+	}
+	return true
+}
+
+// RecordsFailure reports whether the chain passes through the error branch of a
+// call that does more than read. A write there records the outcome of the handler's
+// own attempt.
+func (fd *Finder) RecordsFailure(chain *paths.Chain) bool {
+	for _, l := range chain.Path {
+		g := fd.graph(l.Func)
+		at := g.BlockOf(l.Node)
+		for c := range l.Func.Blocks {
+			if side := cfg.ErrorSide(g.Func, c); side >= 0 && g.RequiredSide(c, at) == side && fd.isWorkOutcome(l.Func, l.Func.Blocks[c].If.Key) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// BranchesOnRemoteState reports whether the chain depends on a branch on another
+// service's response. The state written there is current however late the message
+// is.
+func (fd *Finder) BranchesOnRemoteState(chain *paths.Chain) bool {
+	for _, l := range chain.Path {
+		g, at := fd.graph(l.Func), chain.UpTo(l.Func)
+		n := g.BlockOf(l.Node)
+		for c := range l.Func.Blocks {
+			b := &l.Func.Blocks[c]
+			if b.DataTest() == nil || g.RequiredSide(c, n) < 0 {
+				continue
+			}
+			if at.Sources(b.If.From).Has(ir.FromRemote) && len(b.If.Consts) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isWorkOutcome reports whether k may be the outcome of a call that does more than
+// read.
+func (fd *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
+	const work = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
+	if k.Kind != 'c' || k.Index >= len(f.Nodes) || f.Nodes[k.Index] == nil {
+		return true
+	}
+	n := f.Nodes[k.Index]
+	if len(n.Effects) > 0 {
+		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind != catalog.Read })
+	}
+	callees := fd.Callees(f, n)
+	return len(callees) == 0 || slices.ContainsFunc(callees, func(g *ir.Func) bool { return fd.prog.Summary.Reach(g.Symbol)&work != 0 })
+}
+
+// separatedByError reports whether an error check selects between blocks x and y.
+func separatedByError(r *cfg.Graph, x, y int) bool {
+	return separatedBy(r, x, y, func(c int) bool { return cfg.ErrorSide(r.Func, c) >= 0 })
+}
+
+// separatedBy reports whether a branch that satisfies match leads to x on one side
+// and to y only on the other.
+func separatedBy(r *cfg.Graph, x, y int, match func(block int) bool) bool {
+	for c := range r.Func.Blocks {
+		if len(r.Func.Blocks[c].Succs) != 2 || !match(c) {
+			continue
+		}
+		for side := range 2 {
+			if r.LeadsTo(c, side, x) && r.LeadsTo(c, 1-side, y) && !r.LeadsTo(c, side, y) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// BranchesOnTotal reports whether f branches on a running total, which is
+// independent of message order.
+func (fd *Finder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
+	at := chain.UpTo(f)
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return b.DataTest() != nil && len(at.Sums(b.If.From)) > 0
+	})
+}
+
+// BranchesOn reports whether f branches on a value from any of the given sources.
+func (fd *Finder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources) bool {
+	at := chain.UpTo(f)
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.DataTest() != nil && at.Sources(b.If.From)&of != 0 })
+}

@@ -1,0 +1,416 @@
+package guard
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Checks finds duplicate checks by their behavior: a function queries a store and,
+// on one outcome, returns without an effect.
+type Checks struct {
+	prog       *model.Program
+	tracer     *valueflow.Tracer
+	accessMemo map[string][]Access
+	inProgress map[string]bool
+	effectful  memo.Search[*ir.Func, bool]
+	checkMemo  map[string][]Check
+}
+
+// NewChecks returns a duplicate check finder for p.
+func NewChecks(p *model.Program) *Checks {
+	return &Checks{prog: p, tracer: valueflow.NewTracer(p.Values), accessMemo: map[string][]Access{}, inProgress: map[string]bool{}, checkMemo: map[string][]Check{}}
+}
+
+// Check is a duplicate check: a call whose result selects a branch that returns
+// successfully without any effect.
+type Check struct {
+	Func *ir.Func
+	Node *ir.Node
+	Form ir.TestKind
+	// Block is the branching block, and Skip the index of the successor that skips the
+	// work.
+	Block, Skip int
+	// Lookups and Claims are the reads and the atomic claims that the call performs.
+	Lookups, Claims []Access
+	// Keyed reports whether an argument of the call depends on the message.
+	Keyed bool
+	// Tentative reports whether the skipping branch returns an error or has effects of
+	// its own. Most such branches are ordinary logic, so they matter only if they are the
+	// sole protection of a write.
+	Tentative bool
+	// Continues reports whether the skipping branch has effects.
+	Continues bool
+}
+
+// Uses reports whether a accesses the store of the check.
+func (g *Check) Uses(a *Access) bool {
+	same := func(own Access) bool { return own.SameStore(a) }
+	return slices.ContainsFunc(g.Lookups, same) || slices.ContainsFunc(g.Claims, same)
+}
+
+// In returns the duplicate checks in f, in block order.
+func (cs *Checks) In(f *ir.Func) []Check {
+	return slices.DeleteFunc(slices.Clone(cs.WithTentative(f)), func(g Check) bool { return g.Tentative })
+}
+
+// WithTentative is like In but includes the tentative checks.
+func (cs *Checks) WithTentative(f *ir.Func) []Check {
+	if got, ok := cs.checkMemo[f.Symbol]; ok {
+		return got
+	}
+	var out []Check
+	for i := range f.Blocks {
+		b := &f.Blocks[i]
+		if len(b.Succs) != 2 || len(b.CallTests()) == 0 || slices.Contains(b.Loops, i) {
+			continue // a loop condition is not a check
+		}
+		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
+		for _, test := range cs.storeTests(f, b) {
+			g := Check{Func: f, Node: f.Nodes[test.Node], Form: test.Kind, Block: i}
+			if cs.findSkip(&g, test, on) && cs.classify(&g, test.OnTrue == (g.Skip == 0)) {
+				g.Keyed = cs.CallUsesMessage(f, g.Node)
+				out = append(out, g)
+			}
+		}
+	}
+	cs.checkMemo[f.Symbol] = out
+	return out
+}
+
+// storeTests returns the tests in b of calls that access a store. A predicate or
+// validator, as in order.Pay() != nil, tests the state of the rows that it is given.
+func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
+	var out []ir.CallTest
+	for _, test := range b.CallTests() {
+		n := f.Nodes[test.Node]
+		if len(cs.Accesses(f, n)) > 0 {
+			out = append(out, test)
+		} else if len(b.CallTests()) == 1 && n != nil && cs.prog.Handlers.Reaches(f.Symbol) && (test.Kind == ir.TestsBool || test.Kind == ir.TestsSuccess && cs.rejectsState(f, n)) {
+			for _, o := range n.DirectOrigins {
+				if o.Kind == 'c' && o.Index >= 0 && len(cs.Accesses(f, f.Nodes[o.Index])) > 0 {
+					out = append(out, ir.CallTest{Node: o.Index, Kind: ir.TestsState})
+				}
+			}
+		}
+	}
+	return out
+}
+
+// rejectsState reports whether the static callee of n fails if a stored value does or
+// does not equal a constant.
+func (cs *Checks) rejectsState(f *ir.Func, n *ir.Node) bool {
+	g := cs.prog.IR.Funcs[n.Static]
+	return g != nil && failsOnBranch(g, func(b *ir.Predicate) bool {
+		return len(b.Consts) > 0 && !isBound(b) && cs.tracer.At([]ir.Call{{Func: f, Node: n}, {Func: g}}, b.From).Has(ir.FromStored)
+	})
+}
+
+// findSkip determines which side of the branch of g skips the work, and reports
+// whether one does.
+func (cs *Checks) findSkip(g *Check, test ir.CallTest, on [2]branchOutcome) bool {
+	if onTrue, ok := cs.skippingSide(g.Func, test, on); ok {
+		g.Skip = ir.Btoi(!onTrue)
+		return true
+	}
+	g.Tentative, g.Continues = true, on[0].hasEffect && on[1].hasEffect
+	works := [2]bool{on[0].hasEffect, on[1].hasEffect}
+	if g.Continues && cs.prog.Handlers.Reaches(g.Func.Symbol) {
+		works = [2]bool{}
+		graph := cfg.NewGraph(g.Func)
+		for _, n := range g.Func.Nodes {
+			if n != nil && n.Kind == ir.NodeCall && (summary.CallReaches(cs.prog.Summary, n, ir.Writes) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure)) {
+				if side := graph.RequiredSide(g.Block, graph.BlockOf(n)); side >= 0 {
+					works[side] = true
+				}
+			}
+		}
+	}
+	g.Skip = ir.Btoi(works[0])
+	return works[0] != works[1]
+}
+
+// classify records the accesses of g and reports whether it skips the work for a
+// duplicate. skipsOnYes states whether the tested property holds on the skipping side.
+func (cs *Checks) classify(g *Check, skipsOnYes bool) bool {
+	f := g.Func
+	writes := false
+	accesses := preferDurable(g.Node, cs.Accesses(f, g.Node))
+	// A predicate that looks a key up and then sets it acts as a claim.
+	testsAndSets := g.Form == ir.TestsBool && !g.Node.DataResult && len(accesses) > 1 && accesses[0].External && accesses[0].Op == ir.KeyGet &&
+		!slices.ContainsFunc(accesses, func(t Access) bool { return !t.SameStore(&accesses[0]) }) && !cs.HasEffectfulCallee(f, g.Node)
+	for _, t := range accesses {
+		switch t.Op {
+		case ir.KeyGet:
+			g.Lookups = append(g.Lookups, t)
+		case ir.KeySetIfAbsent, ir.KeyScript:
+			g.Claims = append(g.Claims, t)
+		case ir.KeyDelete:
+			writes = writes || !t.External // a cache lookup may evict expired entries
+		default:
+			if writes = true; testsAndSets {
+				g.Claims = append(g.Claims, t)
+			}
+		}
+	}
+	switch {
+	case len(g.Claims) == 0:
+		return !writes && len(g.Lookups) > 0 && cs.skipsWhenFound(g, skipsOnYes)
+	case g.Form == ir.TestsSuccess:
+		g.Tentative = true
+		return !skipsOnYes && len(accesses) == 1 && cs.prog.Handlers.Reaches(f.Symbol) && !cs.TestsErrorKind(f, g.Node) && cs.failsForDuplicate(g, &g.Claims[0])
+	}
+	return skipsWhenClaimed(g, skipsOnYes)
+}
+
+// failsForDuplicate reports whether the access x of g is an insert that violates a
+// unique key when it is repeated.
+func (cs *Checks) failsForDuplicate(g *Check, x *Access) bool {
+	e := x.Effect
+	if e == nil || e.Op != catalog.Insert || IsClaimingInsert(e) || e.Data.OnConflict {
+		return false
+	}
+	if x.Node != g.Node && (!slices.Contains(cs.tracer.Callees(g.Func, g.Node), x.Func.Symbol) || mayTolerateConflict(paths.Frame{Func: x.Func, Node: x.Node})) {
+		return false
+	}
+	// After a lookup, a duplicate does not reach the insert.
+	return !slices.ContainsFunc(cs.funcAccesses(g.Func.Symbol), func(y Access) bool { return y.Op == ir.KeyGet && y.SameStore(x) }) &&
+		cs.prog.Store.UniqueViolation(e, anyCaller{cs.tracer, x.Func}).IsSafe()
+}
+
+// preferDurable drops in-memory accesses if the interface call n also has a durable
+// implementation, which is assumed to be the one used in production.
+func preferDurable(n *ir.Node, ts []Access) []Access {
+	if n.Iface == "" || !slices.ContainsFunc(ts, func(t Access) bool { return !t.Memory }) {
+		return ts
+	}
+	return slices.DeleteFunc(slices.Clone(ts), func(t Access) bool { return t.Memory })
+}
+
+// skipsWhenFound reports whether g skips the work when its lookup finds a record.
+func (cs *Checks) skipsWhenFound(g *Check, onYes bool) bool {
+	switch b := &g.Func.Blocks[g.Block]; g.Form {
+	case ir.TestsSuccess:
+		return onYes || !cs.TestsErrorKind(g.Func, g.Node) && cs.failsIfFound(g)
+	case ir.TestsErrorKind:
+		if onYes {
+			return cs.failsIfFound(g)
+		}
+		// In "if err != ErrNoRows { return err }", the error is nil for a duplicate.
+		return b.If.Key.Kind != 0 && cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] == ir.Unknown &&
+			(b.DataTest() == nil && g.Node.Entry != nil || b.DataTest() != nil && cfg.MayBeFoundSide(b.DataTest(), g.Skip))
+	case ir.TestsBool: // a helper may report that the message is new
+		return onYes || !g.Tentative && g.Node.Entry == nil && slices.ContainsFunc(cs.funcAccesses(g.Func.Symbol), func(x Access) bool {
+			return x.Inserts() && g.Uses(&x) && InsertsOnlyKeys(x.Effect)
+		})
+	case ir.TestsPresence:
+		return onYes
+	}
+	return true
+}
+
+// failsIfFound reports whether g calls a helper that turns an existing record into an error.
+func (cs *Checks) failsIfFound(g *Check) bool {
+	return !g.Node.DataResult && slices.ContainsFunc(cs.tracer.Callees(g.Func, g.Node), func(symbol string) bool {
+		f := cs.prog.IR.Funcs[symbol]
+		return f != nil && slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+			return len(b.Succs) == 2 && slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool {
+				return t.Kind != ir.TestsErrorKind && t.Kind != ir.TestsState && cfg.ReturnsNewError(f, b.Succs[ir.Btoi(!t.OnTrue)]) && len(cs.Accesses(f, f.Nodes[t.Node])) > 0
+			})
+		})
+	})
+}
+
+// skipsWhenClaimed reports whether g skips the work when another delivery holds the
+// claim. The meaning of a helper's boolean result is unknown, so either branch
+// qualifies.
+func skipsWhenClaimed(g *Check, onYes bool) bool {
+	switch g.Form {
+	case ir.TestsErrorKind:
+		return onYes || g.Claims[0].Op == ir.KeyScript
+	case ir.TestsPresence: // a helper may return the first delivery's result
+		return !onYes || g.Node.Entry == nil && heuristic.DedupeName.Matches(g.Node.Text)
+	case ir.TestsBool:
+		return !onYes || g.Node.KeyAccess == nil || g.Node.KeyAccess.Memory
+	}
+	return false
+}
+
+// CallUsesMessage reports whether a key or argument of n satisfies
+// DependsOnMessage.
+func (cs *Checks) CallUsesMessage(f *ir.Func, n *ir.Node) bool {
+	if k := n.KeyAccess; k != nil && k.Key != nil {
+		// The other arguments of a lookup select a member of the set or hash under the key.
+		if keyed := cs.DependsOnMessage(f, k.Key); keyed || k.Op != ir.KeyGet {
+			return keyed
+		}
+	}
+	for i, o := range n.ArgLineage {
+		if !(n.Recv && i == 0) && o != nil && cs.DependsOnMessage(f, o) {
+			return true
+		}
+	}
+	return len(n.Effects) > 0 && slices.ContainsFunc(n.Effects[0].Data.Clauses, func(c ir.Clause) bool {
+		return slices.ContainsFunc(c.Params, func(o *ir.Lineage) bool { return cs.DependsOnMessage(f, o) })
+	})
+}
+
+// DependsOnMessage reports whether o depends on the message or, if no handler
+// reaches f, on the parameters of f.
+func (cs *Checks) DependsOnMessage(f *ir.Func, o *ir.Lineage) bool {
+	if o == nil {
+		return false
+	}
+	if cs.prog.Handlers.Reaches(f.Symbol) {
+		return cs.tracer.Of(f, o).Has(ir.FromMessage)
+	}
+	return dependsOnParams(f, o)
+}
+
+// dependsOnParams reports whether o depends on a parameter or captured variable of
+// f.
+func dependsOnParams(f *ir.Func, o *ir.Lineage) bool {
+	isParam := func(r ir.LineageRef) bool { return r.Kind == ir.RefParam || r.Kind == ir.RefFree }
+	return cfg.Reaches(isParam, func(r ir.LineageRef) (args []ir.LineageRef) {
+		if r.Kind == ir.RefCall && f.Nodes[r.Index] != nil {
+			for _, arg := range f.Nodes[r.Index].ArgLineage {
+				args = append(args, cmp.Or(arg, &ir.Lineage{}).Refs...)
+			}
+		}
+		return args
+	}, o.Refs...)
+}
+
+// branchOutcome summarizes the paths that start at one side of a branch.
+type branchOutcome struct {
+	// skips reports whether some path reaches a return or the next iteration with no
+	// effect and no error.
+	skips bool
+	// hasEffect reports whether some path reaches an effect.
+	hasEffect bool
+}
+
+// skippingSide returns the side of a branch that skips the work: it has no effect
+// on any path, while the other side has one. After a claim, one effect-free path
+// suffices if the other side has none.
+func (cs *Checks) skippingSide(f *ir.Func, a ir.CallTest, on [2]branchOutcome) (onTrue, ok bool) {
+	leaves := [2]bool{on[0].skips && !on[0].hasEffect, on[1].skips && !on[1].hasEffect}
+	if leaves[0] != leaves[1] {
+		other := on[1]
+		if leaves[1] {
+			other = on[0]
+		}
+		return leaves[0], other.hasEffect || a.Kind == ir.TestsErrorKind && cs.effectFollows(f, a.Node)
+	}
+	if on[0].skips != on[1].skips && on[0].hasEffect && on[1].hasEffect {
+		return on[0].skips, slices.ContainsFunc(cs.Accesses(f, f.Nodes[a.Node]), func(t Access) bool { return t.Op == ir.KeySetIfAbsent || t.Op == ir.KeyScript })
+	}
+	return false, false
+}
+
+// outcomeOf summarizes the paths from successor succ of block from.
+func (cs *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
+	known := cfg.OutcomesOnEdge(f, from, succ)
+	succeeds := func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && !cs.returnsError(f, n, known) }
+	hasEffect := func(b int) bool { return cfg.HasNode(f, b, func(n *ir.Node) bool { return !cs.isReadOnly(f, n) }) }
+	next := func(b int) []int {
+		if cfg.InLoop(f, from, b) || hasEffect(b) {
+			return nil
+		}
+		return f.Blocks[b].Succs
+	}
+	var out branchOutcome
+	for b := range cfg.Reachable(next, f.Blocks[from].Succs[succ]) {
+		switch {
+		case cfg.InLoop(f, from, b): // the next iteration
+			out.skips = true
+		case hasEffect(b):
+			out.hasEffect = true
+		case cfg.HasNode(f, b, succeeds):
+			out.skips = true
+
+		}
+	}
+	return out
+}
+
+// returnsError reports whether ret certainly returns an error, either one in known
+// or the result of a function that always fails.
+func (cs *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bool {
+	k := ret.Err.Key
+	if ret.Err.Const == ir.Yes || k.Kind != 0 && known[k] == ir.Yes {
+		return true
+	}
+	if k.Kind != 'c' || k.Bool || f.Nodes[k.Index] == nil {
+		return false
+	}
+	g := cs.prog.IR.Funcs[f.Nodes[k.Index].Static]
+	if g == nil || g.ErrResult < 0 {
+		return false
+	}
+	for _, n := range g.Nodes {
+		if n != nil && n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes {
+			return false
+		}
+	}
+	return true
+}
+
+// effectFollows reports whether an effect is reachable from a success branch of the
+// given call.
+func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
+	for i := range f.Blocks {
+		c := f.Blocks[i].If
+		if side := c.SideWith(ir.No); side >= 0 && c.Key.Kind == 'c' && c.Key.Index == node && cs.outcomeOf(f, i, side).hasEffect {
+			return true
+		}
+	}
+	return false
+}
+
+// HandlesTerminalError reports whether n lies on the branch for a specific error of
+// a call whose success leads to further effects. Such an error, like a duplicate
+// key, ends the work deliberately.
+func (cs *Checks) HandlesTerminalError(f *ir.Func, n *ir.Node) bool {
+	for at := f.BlockOf(n); at >= 0 && len(f.Blocks[at].Preds) == 1; {
+		from := f.Blocks[at].Preds[0]
+		for _, a := range f.Blocks[from].CallTests() {
+			if a.Kind == ir.TestsErrorKind && len(f.Blocks[from].Succs) == 2 && f.Blocks[from].Succs[ir.Btoi(!a.OnTrue)] == at && cs.HasEffectAfter(f, f.Nodes[a.Node]) {
+				return true
+			}
+		}
+		if at = from; at == 0 {
+			break
+		}
+	}
+	return false
+}
+
+// HasEffectAfter reports whether an effect follows when n, or a method called on
+// its result, returns no error.
+func (cs *Checks) HasEffectAfter(f *ir.Func, n *ir.Node) bool {
+	for i := range f.Blocks {
+		for _, a := range f.Blocks[i].CallTests() {
+			if (a.Node == n.ID || f.Nodes[a.Node].IsCalledOnResult(n.ID)) && a.Kind == ir.TestsSuccess && len(f.Blocks[i].Succs) == 2 && cs.outcomeOf(f, i, ir.Btoi(!a.OnTrue)).hasEffect {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// TestsErrorKind reports whether f tests the error of n for a specific kind.
+func (cs *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
+	})
+}

@@ -1,0 +1,340 @@
+package guard
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// footprintOf returns the tables and columns that f and its callees read and write.
+func (fd *Finder) footprintOf(f *ir.Func) *footprint {
+	if got, ok := fd.footprints[f.Symbol]; ok {
+		return got
+	}
+	t := &footprint{finder: fd, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}}
+	t.add(f)
+	t.readsOwnWrites = t.unknown
+	for name := range t.written {
+		t.readsOwnWrites = t.readsOwnWrites || t.read[name]
+	}
+	fd.footprints[f.Symbol] = t
+	return t
+}
+
+// cannotDetectRepeat reports whether a test of reads says nothing about an earlier
+// delivery, because the handler changes none of the values. If the test is a bound,
+// such as stock < quantity, a running total does not count as changed.
+func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool {
+	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
+		if r.Field == "" {
+			return r.Statement == nil || r.Table == "" || t.written[""] ||
+				t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)}) && !(bound && r.Statement.Verb == sqltext.VerbSelect && len(r.Statement.Tables) == 1 && t.onlyAccumulates(r.Table))
+		}
+		return t.mayChange(r) && !(bound && t.accumulates(r.Field))
+	})
+}
+
+// onlyAccumulates reports whether the handler changes table only by increments.
+func (t *footprint) onlyAccumulates(table string) bool {
+	assigns := func(e *ir.Effect) bool {
+		return paths.IsWrite(e) && maySameTable(e.Table, table) && !store.OnlyIncrements(e)
+	}
+	return !slices.ContainsFunc(t.statements, func(at paths.Frame) bool { return at.Node.HasEffect(assigns) })
+}
+
+// stillPasses reports whether branch compares a column with a constant, and no value
+// that the handler stores there makes it skip block at. A handler that refuses cancelled
+// orders and marks them as paid still applies a duplicate.
+func (t *footprint) stillPasses(g *cfg.Graph, at int, branch *ir.Predicate, reads []valueflow.Read) bool {
+	if t == nil || len(reads) != 1 || reads[0].Field == "" || len(branch.Consts) != 1 || isBound(branch) {
+		return false
+	}
+	skipsIfEqual := g.SkipsIfEqual(branch, at)
+	values := t.values(reads[0])
+	return len(values) > 0 && !slices.ContainsFunc(values, func(set valueflow.Assignment) bool {
+		return !set.Unchanged && (set.From != ir.FromConst || len(set.Consts) == 0 ||
+			slices.ContainsFunc(set.Consts, func(c string) bool { return (c == branch.Consts[0]) == skipsIfEqual }))
+	})
+}
+
+// values returns what the handler may store in the column of r. An assignment without
+// sources stands for a write that is not understood.
+func (t *footprint) values(r valueflow.Read) []valueflow.Assignment {
+	return t.stored.Get(r, func(r valueflow.Read) (out []valueflow.Assignment) {
+		for _, at := range t.statements {
+			for _, e := range EffectsOf(at.Node) {
+				if !paths.IsWrite(&e) || !maySameTable(e.Table, cmp.Or(r.Table, r.Entity)) {
+					continue
+				}
+				o := store.AnyOverwrite(&e, t.finder.FromFrames([]paths.Frame{at}))
+				isColumn := func(name string) bool { return name == "" || sameField(name, r.Field) }
+				before := len(out)
+				if o != nil {
+					out = append(out, slices.DeleteFunc(o.Sets, func(set valueflow.Assignment) bool { return !isColumn(set.Name) })...)
+				}
+				if names, all := e.Columns(); len(out) == before && (!all || slices.ContainsFunc(names, isColumn)) {
+					out = append(out, valueflow.Assignment{})
+				}
+			}
+		}
+		return out
+	})
+}
+
+// setsConstant reports whether the handler stores a constant in the column of r.
+func (t *footprint) setsConstant(r valueflow.Read) bool {
+	return t != nil && r.Field != "" && slices.ContainsFunc(t.values(r), func(set valueflow.Assignment) bool { return len(set.Consts) > 0 })
+}
+
+// maySameTable reports whether two table or type names, either of which may be unknown,
+// can denote one table.
+func maySameTable(a, b string) bool {
+	a, b = heuristic.EntityName(a), heuristic.EntityName(b)
+	return strings.Contains(a, b) || strings.Contains(b, a)
+}
+
+// accumulates reports whether the handler adds to a column that is not a version.
+func (t *footprint) accumulates(column string) bool {
+	seen := map[string]bool{}
+	for _, f := range t.adders {
+		for _, d := range f.Deltas {
+			t.addTotals(d.Field)
+			for _, r := range t.finder.tracer.ReadsOf(f, d.Others) {
+				if !seen[r.Field] {
+					seen[r.Field] = true
+					t.addTotals(r.Field)
+				}
+			}
+		}
+	}
+	t.adders = nil
+	return column != "" && slices.Contains(t.totals, heuristic.NormalizeColumn(column)) && !heuristic.VersionColumn.Matches(column)
+}
+
+// addTotals adds columns to t.totals, normalized and without duplicates.
+func (t *footprint) addTotals(columns ...string) {
+	for _, c := range columns {
+		if i, found := slices.BinarySearch(t.totals, heuristic.NormalizeColumn(c)); !found {
+			t.totals = slices.Insert(t.totals, i, heuristic.NormalizeColumn(c))
+		}
+	}
+}
+
+// assigns reports whether the handler is known to change what r reads.
+func (t *footprint) assigns(r valueflow.Read) bool {
+	return r.Field == "" || len(t.columns[heuristic.NormalizeColumn(r.Field)]) > 0 || t.written[normalizeTable(cmp.Or(r.Table, r.Entity))] && !strings.Contains(r.Field, ".")
+}
+
+// writes reports whether the handler writes a table that x accesses.
+func (t *footprint) writes(x Access) bool {
+	return t != nil && slices.ContainsFunc(x.Names, func(name string) bool { return t.written[normalizeTable(name)] })
+}
+
+// mayChange reports whether the handler sets the column of r or unknown columns of
+// its table.
+func (t *footprint) mayChange(r valueflow.Read) bool {
+	table := cmp.Or(r.Table, r.Entity)
+	if i := strings.LastIndexByte(r.Field, '.'); i >= 0 { // a field of an associated row
+		table = r.Field[:i]
+	}
+	table = normalizeTable(table[strings.LastIndexByte(table, '.')+1:])
+	return slices.ContainsFunc(append(t.columns[heuristic.NormalizeColumn(r.Field)], t.columns[""]...), func(name string) bool {
+		return name == "" || table == "" || strings.Contains(name, table) || strings.Contains(table, name)
+	})
+}
+
+// footprint is the set of tables and columns that a handler reads and writes.
+type footprint struct {
+	finder        *Finder
+	seen          map[string]bool
+	read, written map[string]bool
+	// unknown reports whether some accesses could not be attributed to a table.
+	unknown bool
+	// readsOwnWrites reports whether some table may be both read and written.
+	readsOwnWrites bool
+	// columns maps each assigned column to its tables. The key "" stands for unknown
+	// columns.
+	columns map[string][]string
+	// totals lists the columns that the handler adds to. adders holds the functions
+	// whose arithmetic is yet to be traced for it.
+	totals []string
+	adders []*ir.Func
+	// statements lists the calls that write, and stored caches the result of values.
+	statements []paths.Frame
+	stored     memo.Map[valueflow.Read, []valueflow.Assignment]
+	// filtered lists the reads and deletes, and consumed caches the result of consumes.
+	filtered []*ir.Effect
+	consumed memo.Map[string, bool]
+	// rejecting caches which functions fail depending on state in this footprint.
+	rejecting memo.Search[*ir.Func, bool]
+}
+
+func (t *footprint) add(f *ir.Func) {
+	if t.seen[f.Symbol] {
+		return
+	}
+	t.seen[f.Symbol] = true
+	if len(f.Deltas) > 0 {
+		t.adders = append(t.adders, f)
+	}
+	for _, a := range f.Assigns {
+		t.set(a.Field, a.Owner)
+	}
+	for n := range f.Calls() {
+		if n.Entry != nil {
+			t.unknown = t.unknown || isKeyValueOp(n.Entry.Kind)
+		}
+		for i := range n.Effects {
+			t.effect(f, &n.Effects[i])
+		}
+		if n.HasEffect(paths.IsWrite) {
+			t.statements = append(t.statements, paths.Frame{Func: f, Node: n})
+		}
+		for _, g := range t.finder.Callees(f, n) {
+			t.add(g)
+		}
+	}
+}
+
+// isKeyValueOp reports whether k accesses a non-SQL store, which may also record a
+// handler's progress.
+func isKeyValueOp(k catalog.Kind) bool {
+	switch k {
+	case catalog.Dedupe, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
+		return true
+	}
+	return false
+}
+
+func (t *footprint) effect(f *ir.Func, e *ir.Effect) {
+	name := normalizeTable(e.Table)
+	if e.Kind == catalog.Read || e.Op == catalog.Delete {
+		t.filtered = append(t.filtered, e)
+	}
+	switch e.Kind {
+	case catalog.Write:
+		t.unknown = t.unknown || name == ""
+		t.written[name] = true
+		t.addTotals(store.IncrementedColumns(e)...)
+		names, all := t.changedColumns(f, e)
+		for _, c := range names {
+			t.set(c, e.Table)
+		}
+		if !all {
+			t.set("", e.Table)
+		}
+	case catalog.OutboxWrite:
+		t.written[name] = true
+	case catalog.Read:
+		t.unknown = t.unknown || name == ""
+		t.read[name] = true
+	}
+}
+
+// changedColumns is like e.Columns but omits what e writes back as it was loaded. The
+// assignments to a loaded entity are recorded separately.
+func (t *footprint) changedColumns(f *ir.Func, e *ir.Effect) (names []string, all bool) {
+	names, all = e.Columns()
+	tracer := t.finder.tracer
+	if e.Statement == nil {
+		return names, all || e.Op == catalog.Save && e.Entity != nil && !e.Data.InRequest && tracer.Of(f, e.Data.Whole).Has(ir.FromStored)
+	}
+	for _, c := range e.Statement.Set {
+		if e.Op != catalog.Update || c.From != sqltext.FromParam || tracer.Of(f, e.LineageOf(c)) != ir.FromStored {
+			continue
+		}
+		if reads := tracer.ReadsOf(f, e.LineageOf(c)); len(reads) == 1 && reads[0].Table == e.Table && catalog.SameName(reads[0].Field, c.Name) &&
+			len(tracer.DeltasAt([]ir.Call{{Func: f}}, e.LineageOf(c))) == 0 {
+			names = slices.DeleteFunc(names, func(name string) bool { return name == c.Name })
+		}
+	}
+	return names, all
+}
+
+func (t *footprint) set(column, table string) {
+	column, table = heuristic.NormalizeColumn(column), normalizeTable(table)
+	if !slices.Contains(t.columns[column], table) {
+		t.columns[column] = append(t.columns[column], table)
+	}
+}
+
+// ReadsDisjointTables reports whether f and its callees read only tables that they
+// do not write. Their reads then cannot detect an earlier run. The receiver type
+// stands for a table whose name is unknown.
+func ReadsDisjointTables(p *model.Program, f *ir.Func) bool {
+	t := tableUse{p: p, read: map[string]bool{}, written: map[string]bool{}, known: true, seen: map[string]bool{}}
+	t.visit(f)
+	t.known = t.known && len(t.read) > 0
+	for name := range t.read {
+		t.known = t.known && !t.written[name]
+	}
+	return t.known
+}
+
+// tableUse collects the tables, or the store types, that functions read and write.
+type tableUse struct {
+	p             *model.Program
+	read, written map[string]bool
+	known         bool
+	seen          map[string]bool
+}
+
+// visit adds f, its callees and its closures.
+func (t *tableUse) visit(f *ir.Func) {
+	if f == nil || t.seen[f.Symbol] || !t.known || t.p.Summary.Reach(f.Symbol)&^(ir.AccessesKeys|ir.AccessesDurableKeys) == 0 {
+		return
+	}
+	t.seen[f.Symbol] = true
+	t.add(f)
+	for n := range f.Calls() {
+		for _, v := range append([]*ir.Value{n.Dynamic}, n.Args...) {
+			if v != nil && v.Kind == ir.ValueClosure {
+				t.visit(t.p.IR.Funcs[v.Name])
+			}
+		}
+		if n.Entry == nil {
+			for _, s := range t.p.Calls.Resolve(n).Symbols {
+				t.visit(t.p.IR.Funcs[s])
+			}
+		}
+	}
+}
+
+func (t *tableUse) add(f *ir.Func) {
+	owner := summary.ReceiverOfSymbol(f.Symbol)
+	for _, n := range f.Nodes {
+		if n == nil {
+			continue
+		}
+		for i := range n.Effects {
+			e := &n.Effects[i]
+			names := e.TableNames()
+			switch e.Kind {
+			case catalog.Write:
+				for _, name := range append(names, owner) {
+					t.written[name] = true
+				}
+			case catalog.Read:
+				if len(names) == 0 {
+					names = []string{owner}
+				}
+				for _, name := range names {
+					t.read[name] = true
+				}
+				t.known = t.known && names[0] != ""
+			}
+		}
+	}
+}

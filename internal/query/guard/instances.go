@@ -1,0 +1,82 @@
+package guard
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// InstanceLock returns a reason if a lock, a lease or leader election may keep other
+// processes from running the last call of path at the same time. The callers are those
+// of the path's first function. A mutex within the process does not count.
+func (fd *Finder) InstanceLock(path, callers []ir.Call) verdict.Reason {
+	var possible verdict.Reason
+	for i, c := range slices.Concat(path, callers) {
+		onPath := i < len(path)
+		if _, scheduled := fd.prog.Handlers.HandlerFor(c.Func.Symbol); scheduled {
+			possible = cmp.Or(possible, verdict.PossibleLock.With(c.Func.Name+" runs as a job"))
+		}
+		for _, n := range c.Func.Nodes {
+			if n == nil || n.Kind > ir.NodeDefer || n.Pos.Line > c.Node.Pos.Line || n == c.Node && onPath {
+				continue
+			}
+			locks := n != c.Node && n.Kind == ir.NodeCall && (fd.takesLock(c.Func, n) || fd.renewsLease(c.Func, n))
+			if n == c.Node && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueClosure }) {
+				locks = slices.ContainsFunc(fd.prog.Calls.Resolve(n).Symbols, func(s string) bool { return fd.takesLockIn(fd.prog.IR.Funcs[s]) })
+			}
+			switch {
+			case locks && i == 0 && (n.BoolResult || n.Entry != nil) && !n.HasEffect(isPooled):
+				return atCall(verdict.RelayLocked, n)
+			case locks && c.Func.Symbol != c.Func.Package+".main", heuristic.LeaderName.Matches(n.Text),
+				heuristic.LockFunc.Matches(n.Text) && !strings.HasPrefix(n.Static, "(*sync."):
+				possible = cmp.Or(possible, atCall(verdict.PossibleLock, n))
+			}
+		}
+	}
+	return possible
+}
+
+// isPooled reports whether e runs on a connection that it does not keep.
+func isPooled(e *ir.Effect) bool { return e.Class == catalog.Pool && e.Statement != nil }
+
+// renewsLease reports whether n or its callee moves an expiry forward if it has passed,
+// and f branches on the result.
+func (fd *Finder) renewsLease(f *ir.Func, n *ir.Node) bool {
+	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind != ir.TestsSuccess })
+	}) {
+		return false
+	}
+	nodes := []*ir.Node{n}
+	for _, g := range fd.Callees(f, n) {
+		nodes = append(nodes, g.Nodes...)
+	}
+	return slices.ContainsFunc(nodes, func(n *ir.Node) bool {
+		return n != nil && !n.ResultsIgnored && n.HasEffect(func(e *ir.Effect) bool {
+			return e.Statement != nil && slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool {
+				return strings.HasPrefix(c.Op, "<") && c.Op != "<>" &&
+					slices.ContainsFunc(e.Statement.Set, func(set sqltext.Column) bool { return set.Name == c.Name && set.From != sqltext.FromNull })
+			})
+		})
+	})
+}
+
+// ElectionLibrary returns a reason if the program calls a library that appears to elect a
+// leader. Such a library runs its callbacks out of sight.
+func (fd *Finder) ElectionLibrary() verdict.Reason {
+	for _, symbol := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[symbol]
+		for _, n := range f.Nodes {
+			if n != nil && !f.Test && n.Pos.Line > 0 && n.Entry == nil && fd.prog.IR.Funcs[n.Static] == nil && heuristic.LeaderName.Matches(n.Static) {
+				return atCall(verdict.PossibleLock, n)
+			}
+		}
+	}
+	return verdict.Reason{}
+}

@@ -1,0 +1,110 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// OrderColumns is a set of columns and fields that the program compares by order.
+// Keys are normalized table and column names; the table is empty if unknown.
+type OrderColumns map[string]bool
+
+// Has reports whether the set contains column for table or for an unknown table.
+func (o OrderColumns) Has(table, column string) bool {
+	c := "." + heuristic.NormalizeColumn(column)
+	return o[c] || o[normalizeTable(table)+c] || table == "" && o["*"+c]
+}
+
+// Increases reports whether some write keeps the greater of the old and new values
+// of column.
+func (o OrderColumns) Increases(table, column string) bool { return o[increasingKey(table, column)] }
+
+func increasingKey(table, column string) string {
+	return ">" + normalizeTable(table) + "." + heuristic.NormalizeColumn(column)
+}
+
+func (o OrderColumns) add(table, column string) {
+	if c := heuristic.NormalizeColumn(column); c != "" {
+		o[normalizeTable(table)+"."+c], o["*."+c] = true, true
+	}
+}
+
+// comparedReads returns the columns that are the operands of a comparison of times. If it
+// depends on more columns than it has operands, as on a whole row, the field that it
+// selects identifies the column, provided that the other operand is neither a second
+// column nor the clock.
+func (fd *Finder) comparedReads(f *ir.Func, p *ir.Predicate) []valueflow.Read {
+	const operands = 2
+	reads := fd.tracer.ReadsOf(f, p.From)
+	if countColumns(reads) <= operands {
+		return reads
+	}
+	selected := slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool {
+		// A path is a field of another column, which the operand only depends on.
+		return strings.Contains(r.Field, ".") || !slices.ContainsFunc(p.From.Refs, func(ref ir.LineageRef) bool {
+			return ref.Kind != ir.RefRead && catalog.SameName(ref.Field, r.Field)
+		})
+	})
+	if countColumns(selected) > 1 || p.From.Sources.Has(ir.FromNondeterministic) {
+		return nil
+	}
+	return selected
+}
+
+func countColumns(reads []valueflow.Read) int {
+	columns := map[string]bool{}
+	for _, r := range reads {
+		columns[r.Field] = true
+	}
+	return len(columns)
+}
+
+// ComparedColumns returns the columns that a statement or branch compares by order,
+// such as with < or time.Time.Before, in the store of package home.
+func (fd *Finder) ComparedColumns(home string) OrderColumns {
+	out := OrderColumns{}
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		if f.Test || !fd.SharesStore(home, f.Package) {
+			continue
+		}
+		for i := range f.Blocks {
+			if branch := f.Blocks[i].DataTest(); branch != nil && branch.ComparesTimes {
+				for _, r := range fd.comparedReads(f, branch) {
+					out.add(r.Table, r.Field)
+				}
+			}
+		}
+		for n := range f.Calls() {
+			for i := range n.Effects {
+				addOrderComparisons(&n.Effects[i], out)
+			}
+		}
+	}
+	return out
+}
+
+func addOrderComparisons(e *ir.Effect, out OrderColumns) {
+	if e.Statement == nil {
+		return
+	}
+	for _, c := range slices.Concat(e.Statement.Set, e.Statement.ConflictSet) {
+		if c.From == sqltext.FromExpr && (c.Ref == "greatest" || c.Ref == "max") {
+			out[increasingKey(e.Table, c.Name)] = true
+		}
+	}
+	for _, c := range e.Statement.Compared {
+		switch c.Op {
+		case "<", ">", "<=", ">=":
+			for _, t := range append([]string{e.Statement.Table}, e.Statement.Tables...) {
+				out.add(t, c.Name)
+			}
+		}
+	}
+}

@@ -1,0 +1,29 @@
+package guard_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+)
+
+func TestComparedColumnOfWholeRow(t *testing.T) {
+	for other, want := range map[string]bool{"sent": true, "r.Due": false, "time.Now()": false} {
+		p := enginetest.Build(t, `
+type row struct { ID, Name string; Seen, Due time.Time }
+func load() *row {
+	var r row
+	db.QueryRow("SELECT id, name, seen, due FROM t").Scan(&r.ID, &r.Name, &r.Seen, &r.Due)
+	return &r
+}
+func normalize(r *row, id, name string)
+func f(sent time.Time) {
+	r, old := load(), load()
+	normalize(r, old.ID, old.Name)
+	if r.Seen.After(`+other+`) { println() }
+}`)
+		if got := guard.NewFinder(p.Program).ComparedColumns("p"); got.Has("t", "seen") != want || got.Has("t", "name") {
+			t.Errorf("compared with %s: got %v, want seen: %t", other, got, want)
+		}
+	}
+}

@@ -1,0 +1,229 @@
+package guard
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// DeliveryOrder explains why messages about one entity reach the end of the chain in
+// publication order, or returns no reason if they may not. A partitioned log keeps
+// the order of a key, even on replay, unless goroutines share a partition.
+func (fd *Finder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
+	handler := chain.Path[0].Func
+	intent := fd.prog.HandlerIntent(handler.Symbol)
+	switch {
+	case !intent.Ordered && !fd.usesPartitionedLog(chain), crossesGoroutine(chain), !chain.Handler.Awaited && fd.runsConcurrently(handler):
+		return verdict.Reason{}
+	case intent.Ordered:
+		return verdict.DeclaredOrder.With(intent.Reason)
+	}
+	return fd.publicationOrder(handler)
+}
+
+// usesPartitionedLog reports whether the chain's broker is a partitioned log. For
+// Watermill, that must hold for every subscriber of the program.
+func (fd *Finder) usesPartitionedLog(chain *paths.Chain) bool {
+	if chain.Handler.Broker != "watermill" {
+		return catalog.IsPartitionedLog(chain.Handler.Broker)
+	}
+	found := false
+	for _, c := range fd.brokerCalls() {
+		if transport := catalog.WatermillTransport(c.Node.Static); transport != "" && fd.sameProgram(c.Func, chain.Path[0].Func) {
+			if found = transport == "kafka"; !found {
+				break
+			}
+		}
+	}
+	return found
+}
+
+func isKafkaPublish(n *ir.Node) bool {
+	return n.Entry != nil && n.Entry.Kind == catalog.Publish && n.Entry.Broker == "kafka"
+}
+
+// findBrokerCalls returns the calls that publish to Kafka or create a Watermill subscriber.
+func (fd *Finder) findBrokerCalls() []ir.Call {
+	var out []ir.Call
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		for _, n := range f.Nodes {
+			if n != nil && !f.Test && (isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "") {
+				out = append(out, ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return out
+}
+
+func (fd *Finder) sameProgram(f, g *ir.Func) bool {
+	return fd.prog.Calls.BinariesOf(f.Package).Intersects(fd.prog.Calls.BinariesOf(g.Package))
+}
+
+// crossesGoroutine reports whether the chain starts a goroutine, which the next
+// message does not wait for.
+func crossesGoroutine(chain *paths.Chain) bool {
+	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool { return isSpawn(l.Node) })
+}
+
+func isSpawn(n *ir.Node) bool {
+	return n.Kind == ir.NodeGo || n.Kind == ir.NodeCall && n.Entry == nil && heuristic.WorkerPoolCall.Matches(n.Text)
+}
+
+// runsConcurrently reports whether f runs in several goroutines that are started in
+// a loop and share a consumer.
+func (fd *Finder) runsConcurrently(f *ir.Func) bool {
+	for call, callee := range fd.transitiveCallers(f, fd.allCallers) {
+		if call.Node.InLoop && isSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
+			return true
+		}
+	}
+	return false
+}
+
+// PoolWorkers returns the handlers that run in several goroutines and take deliveries
+// from one channel. It omits packages that select a channel for each delivery, since
+// they may give each partition its own worker.
+func (fd *Finder) PoolWorkers() map[*ir.Func]bool {
+	feeds, selects := map[string]bool{}, map[string]bool{} // by package
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		for _, n := range f.Nodes {
+			if n != nil && n.Kind == ir.NodeSend && len(n.Sent()) > 0 && (handlers.HasMessageArg(n) || n.Sent()[0] != nil && n.Sent()[0].Class == catalog.Message) {
+				feeds[f.Package] = true
+				selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, isSelected)
+			}
+		}
+	}
+	out := map[*ir.Func]bool{}
+	for _, known := range []iter.Seq2[string, handlers.Handler]{fd.prog.Handlers.AllRoots(), fd.prog.Handlers.AllDelegates()} {
+		for s, h := range known {
+			if f := fd.prog.IR.Funcs[s]; f != nil && h.Loop != nil && h.Loop.Delivery && feeds[f.Package] && !selects[f.Package] {
+				out[f] = slices.ContainsFunc(fd.allCallers(f), func(c paths.Frame) bool {
+					// A loop that also fills a collection gives each worker its own channel.
+					return c.Node.InLoop && isSpawn(c.Node) && !fd.hasOwnConsumer(c, f) && !c.Func.Blocks[c.Func.BlockOf(c.Node)].Appends
+				})
+			}
+		}
+	}
+	return out
+}
+
+// isSelected reports whether v is an element of a collection, the result of a call, or
+// a field of either.
+func isSelected(v *ir.Value) bool {
+	return v != nil && (v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, isSelected))
+}
+
+// allCallers returns the calls of f and, for a closure, the calls that it is passed
+// to.
+func (fd *Finder) allCallers(f *ir.Func) []paths.Frame {
+	var out []paths.Frame
+	if parent := fd.prog.IR.Funcs[f.Parent]; parent != nil {
+		for _, n := range parent.Nodes {
+			if n != nil && n.Kind <= ir.NodeDefer && paths.UsesClosure(n, f.Symbol) {
+				out = append(out, paths.Frame{Func: parent, Node: n})
+			}
+		}
+	}
+	for _, c := range append(fd.tracer.Callers(f), fd.tracer.NonHandlerCallers(f)...) {
+		out = append(out, paths.Frame(c))
+	}
+	return out
+}
+
+// hasOwnConsumer reports whether each goroutine started by c receives or creates
+// its own consumer.
+func (fd *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
+	createdInLoop := func(v *ir.Value) bool {
+		return v != nil && v.Kind == ir.ValueCall && v.Class != catalog.Message && v.Type != "Context" &&
+			v.Index < len(c.Func.Nodes) && c.Func.Nodes[v.Index] != nil && c.Func.Nodes[v.Index].InLoop
+	}
+	for _, a := range c.Node.Args {
+		if createdInLoop(a) || a != nil && a.Kind == ir.ValueClosure && slices.ContainsFunc(a.Of, createdInLoop) {
+			return true
+		}
+	}
+	return fd.createsConsumer(f)
+}
+
+// createsConsumer reports whether f or its callees create a consumer.
+func (fd *Finder) createsConsumer(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		switch {
+		case n == nil || n.Kind > ir.NodeDefer:
+			return false
+		case n.Entry != nil:
+			return n.Entry.Kind == catalog.Consumer
+		}
+		return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
+			return fd.consuming.Visit(g, func() bool { return fd.createsConsumer(g) })
+		})
+	})
+}
+
+// publicationOrder returns no reason if the handler's messages are published without
+// a key that identifies an entity. The publishers of its topics decide. If there
+// are none, those of its program with an unresolved topic can only refute the order.
+func (fd *Finder) publicationOrder(handler *ir.Func) verdict.Reason {
+	var certain, possible []bool // whether each publisher sets a key
+	consumed := fd.prog.Handlers.Topics(handler.Symbol)
+	unresolved := func(t ir.Text) bool { _, ok := t.Const(); return !ok }
+	shown := map[string]bool{}
+	var names []string
+	for _, t := range consumed {
+		names = append(names, t.String())
+	}
+	anyTopic := slices.ContainsFunc(consumed, unresolved)
+	for _, p := range fd.kafkaPublishes() {
+		switch {
+		case p.resolved && slices.Contains(names, p.topic):
+			certain, shown[p.topic] = append(certain, p.keyed), true
+		case (!p.resolved || anyTopic) && fd.sameProgram(p.fn, handler):
+			possible = append(possible, p.keyed)
+		}
+	}
+	switch {
+	case slices.Contains(certain, false), len(certain) == 0 && len(possible) > 0 && !slices.Contains(possible, true):
+		return verdict.Reason{}
+	case len(shown) == len(consumed):
+		return verdict.OrderedDelivery.Reason()
+	}
+	why := verdict.OrderAssumed.Reason()
+	why.Symbol = consumed[0].String()
+	return why
+}
+
+// A kafkaPublish is one possible topic of a Kafka publish in fn.
+type kafkaPublish struct {
+	fn              *ir.Func
+	topic           string
+	resolved, keyed bool
+}
+
+func (fd *Finder) findKafkaPublishes() (out []kafkaPublish) {
+	for _, c := range fd.brokerCalls() {
+		if !isKafkaPublish(c.Node) {
+			continue
+		}
+		for _, t := range model.Topics(fd.tracer, []ir.Call{c}) {
+			_, resolved := t.Const()
+			out = append(out, kafkaPublish{c.Func, t.String(), resolved, fd.setsKey(c)})
+		}
+	}
+	return out
+}
+
+// setsKey reports whether the publish c has a key that is neither fixed nor random.
+func (fd *Finder) setsKey(c ir.Call) bool {
+	return slices.ContainsFunc(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):], func(o *ir.Lineage) bool {
+		return fd.tracer.Of(c.Func, o.Field("Key"))&^(ir.FromConst|ir.FromNondeterministic) != 0
+	})
+}

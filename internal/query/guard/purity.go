@@ -1,0 +1,147 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+)
+
+// IsEffectFreeCall reports whether n is resolved and its callees only read, decode
+// or log.
+func (cs *Checks) IsEffectFreeCall(f *ir.Func, n *ir.Node) bool {
+	callees := cs.prog.Calls.PossibleCallees(f, n)
+	return len(callees) > 0 && !slices.ContainsFunc(callees, func(s string) bool { return !cs.IsEffectFreeFunc(s) })
+}
+
+// IsEffectFreeFunc reports whether a function and all its callees are known to have
+// no durable effect.
+func (cs *Checks) IsEffectFreeFunc(symbol string) bool {
+	f := cs.prog.IR.Funcs[symbol]
+	if f == nil {
+		return isInertStdlib(symbol)
+	}
+	if cs.prog.Summary.Reach(symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.Transacts) != 0 {
+		return false
+	}
+	return !cs.effectful.Visit(f, func() bool {
+		return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !cs.effectFreeNode(f, n) })
+	})
+}
+
+func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node) bool {
+	switch {
+	case n.Kind == ir.NodeSend, n.Kind == ir.NodeMap, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
+		return false
+	case n.Kind > ir.NodeDefer, n.IsBuiltin():
+		return true
+	case len(n.Effects) > 0 || n.Entry != nil:
+		return cs.isReadOnly(f, n)
+	}
+	if callees := cs.prog.Calls.PossibleCallees(f, n); len(callees) > 0 {
+		return !slices.ContainsFunc(callees, func(s string) bool { return !cs.IsEffectFreeFunc(s) })
+	}
+	return n.Static != "" && isInertStdlib(n.Static) || n.Iface == "error" || n.Iface != "" && isInertStdlib(n.Iface+".")
+}
+
+// isInertStdlib reports whether symbol is in a standard library package that has no
+// durable effects.
+func isInertStdlib(symbol string) bool {
+	path, _, _ := strings.Cut(strings.TrimLeft(symbol, "(*"), ".")
+	return catalog.IsInertStdlib(path) || path == "sync" // a lock is visible, but not durable
+}
+
+// OnlyMarksProcessed reports whether n only records the delivery in the store that
+// a duplicate check of f reads, and no effect follows. It returns false if f does
+// no other work, since the record is then the work itself.
+func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
+	accesses := slices.DeleteFunc(cs.Accesses(f, n), func(t Access) bool { return t.Op == ir.KeyGet })
+	if len(accesses) == 0 || cs.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && cs.MayDoWork(f, m) }) {
+		return false
+	}
+	return slices.ContainsFunc(cs.In(f), func(g Check) bool {
+		return g.Keyed && g.Node != n && g.Form != ir.TestsState && len(g.Lookups) > 0 && !slices.ContainsFunc(accesses, func(t Access) bool {
+			return (t.Op != ir.KeySet && t.Op != ir.KeySetIfAbsent) || !slices.ContainsFunc(g.Lookups, func(l Access) bool { return l.SameStore(&t) })
+		})
+	})
+}
+
+// MayDoWork reports whether n has a durable effect, or is an unanalyzed call that
+// takes the message and may fail.
+func (cs *Checks) MayDoWork(f *ir.Func, n *ir.Node) bool {
+	if n.Kind > ir.NodeDefer {
+		return false
+	}
+	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && cs.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
+	return !cs.isReadOnly(f, n) || unread && n.ErrResult && handlers.HasMessageArg(n)
+}
+
+// UpdatesCache reports whether the first resolved call in a callee of n has a
+// cache-like name. Losing such an update is harmless.
+func UpdatesCache(p *model.Program, f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool {
+		for _, m := range p.IR.Funcs[s].Nodes {
+			if m != nil && m.Kind == ir.NodeCall && len(p.Calls.PossibleCallees(p.IR.Funcs[s], m)) > 0 {
+				return slices.ContainsFunc(p.Calls.PossibleCallees(p.IR.Funcs[s], m), func(t string) bool {
+					return heuristic.CacheType.Matches(p.IR.Funcs[t].Name)
+				})
+			}
+		}
+		return false
+	})
+}
+
+// isReadOnly reports whether n has no durable effect. It may still read, log,
+// acknowledge or respond.
+func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
+	if n.Kind > ir.NodeDefer || n.KeyAccess != nil {
+		return n.Kind != ir.NodeSend
+	}
+	for i := range n.Effects {
+		switch n.Effects[i].Kind {
+		case catalog.Write:
+			if !lower.IsExpendable(&n.Effects[i]) {
+				return false
+			}
+		case catalog.Publish, catalog.OutboxWrite, catalog.Begin, catalog.RunInTx:
+			return false
+		case catalog.SideEffect:
+			if n.HTTPMethod() != "GET" {
+				return false
+			}
+		}
+	}
+	return !cs.HasEffectfulCallee(f, n) && !CallsNext(n) && !slices.ContainsFunc(n.Args, cs.isEffectfulClosure)
+}
+
+// HasEffectfulCallee reports whether a resolved callee of n may have a durable
+// effect.
+func (cs *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
+	return cs.prog.Summary.AnyReaches(cs.prog.Calls.PossibleCallees(f, n), ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal)
+}
+
+// CallsNext reports whether n calls the next HTTP handler or a supplied function
+// that returns an error.
+func CallsNext(n *ir.Node) bool {
+	switch {
+	case n.Static == "(*github.com/gin-gonic/gin.Context).Next", n.Iface == "net/http.Handler" && n.Method == "ServeHTTP":
+		return true
+	}
+	return n.CallsFuncValue() && n.ErrResult
+}
+
+// CallsWrappedHandler reports whether n passes control to a wrapped handler, as
+// middleware does.
+func CallsWrappedHandler(n *ir.Node) bool {
+	return CallsNext(n) || n.Iface != "" && n.Recv && heuristic.HandlerMethod.Matches(n.Method) && n.Args[0] != nil && (n.Args[0].Kind == ir.ValueParam || n.Args[0].Kind == ir.ValueFree)
+}
+
+// isEffectfulClosure reports whether v is a closure that writes or publishes.
+func (cs *Checks) isEffectfulClosure(v *ir.Value) bool {
+	return v != nil && v.Kind == ir.ValueClosure && cs.prog.Summary.Reach(v.Name)&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0
+}

@@ -1,0 +1,133 @@
+package guard
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file relates a write to the inserts and deletes that handlers make in its table.
+
+// A rowWrite is a write on one chain from a handler.
+type rowWrite struct {
+	chain  *paths.Chain
+	effect *ir.Effect
+}
+
+// rowWrites returns the writes with one of the given operations that handlers make
+// in the table that chain writes.
+func (fd *Finder) rowWrites(chain *paths.Chain, table string, ops ...catalog.Op) []rowWrite {
+	var out []rowWrite
+	for _, w := range fd.writes().rows[heuristic.EntityName(table)] {
+		if table != "" && slices.Contains(ops, w.effect.Op) && fd.SharesStore(chain.Path[0].Func.Package, w.chain.Path[0].Func.Package) {
+			out = append(out, w)
+		}
+	}
+	return out
+}
+
+// OtherMessageWrites reports whether a different delivery than that of chain applies
+// one of the operations to table.
+func (fd *Finder) OtherMessageWrites(chain *paths.Chain, table string, ops ...catalog.Op) bool {
+	return slices.ContainsFunc(fd.rowWrites(chain, table, ops...), func(w rowWrite) bool { return !SameDelivery(w.chain, chain) })
+}
+
+// AsReplacement returns the equivalent upsert if e inserts rows under a key that the
+// delivery has just deleted. Otherwise it returns e.
+func (fd *Finder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effect {
+	if e.Statement == nil || e.Statement.Verb != sqltext.VerbInsert || len(e.Statement.ConflictSet) > 0 {
+		return e
+	}
+	for _, w := range fd.rowWrites(chain, e.Table, catalog.Delete) {
+		key, operand := store.Conditions(w.effect)
+		if fd.precedes(w.chain, chain) < 0 || !(rowWrite{chain, e}).insertsKey(w.chain, key, operand) {
+			continue
+		}
+		upsert, s := *e, *e.Statement
+		s.Conflict, upsert.Statement = sqltext.ConflictUpdate, &s
+		s.ConflictSet = slices.DeleteFunc(slices.Clone(s.Set), func(c sqltext.Column) bool { return columnIndex(key, c.Name) >= 0 })
+		return &upsert
+	}
+	return e
+}
+
+// followsOwnInsert reports whether o runs only after the delivery has inserted the
+// row that it updates.
+func (fd *Finder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
+	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert, catalog.Upsert, catalog.Conditional), func(w rowWrite) bool {
+		level := fd.precedes(w.chain, chain)
+		if level < 0 || !w.insertsKey(chain, o.Compared, o.ComparedWith) {
+			return false
+		}
+		insert, update := w.chain.Path[level].Node, chain.Path[level]
+		switch w.effect.Statement.Conflict {
+		case sqltext.ConflictNone: // a helper that inspects a row or an error may tolerate an existing row
+			return fd.requiresResult(update, insert, ir.TestsSuccess) && !slices.ContainsFunc(w.chain.Path[level+1:], mayTolerateConflict)
+		case sqltext.ConflictNothing:
+			return fd.requiresResult(update, insert, ir.TestsPresence, ir.TestsBool)
+		}
+		return false
+	})
+}
+
+func mayTolerateConflict(at paths.Frame) bool {
+	return at.Node.ErrIgnored || slices.ContainsFunc(at.Func.Blocks, func(b ir.Block) bool {
+		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Kind != ir.TestsSuccess || t.Node != at.Node.ID })
+	})
+}
+
+// requiresResult reports whether every path to the call at passes a test of one of
+// the given kinds on the result of n.
+func (fd *Finder) requiresResult(at paths.Frame, n *ir.Node, kinds ...ir.TestKind) bool {
+	goal := fd.graph(at.Func).BlockOf(at.Node)
+	return !cfg.Reaches(func(i int) bool { return i == goal }, func(i int) []int {
+		b := &at.Func.Blocks[i]
+		for _, t := range b.CallTests() {
+			if t.Node == n.ID && len(b.Succs) == 2 && slices.Contains(kinds, t.Kind) {
+				return []int{b.Succs[ir.Btoi(t.OnTrue)]} // the side on which the test fails
+			}
+		}
+		return b.Succs
+	}, 0)
+}
+
+// insertsKey reports whether the insert w stores the values that a statement on
+// another chain selects by equality. Across functions, only their sources are compared.
+func (w rowWrite) insertsKey(other *paths.Chain, key []sqltext.Column, operand func(sqltext.Column) *ir.Lineage) bool {
+	s := w.effect.Statement
+	local := w.chain.Path[len(w.chain.Path)-1].Func == other.Path[len(other.Path)-1].Func
+	return s != nil && len(key) > 0 && !slices.ContainsFunc(key, func(c sqltext.Column) bool {
+		i := columnIndex(s.Set, c.Name)
+		if i < 0 || c.Op != "=" {
+			return true
+		}
+		stored, selected := w.effect.LineageOf(s.Set[i]), operand(c)
+		return local && !reflect.DeepEqual(stored, selected) || w.chain.Sources(stored) != other.Sources(selected)
+	})
+}
+
+func columnIndex(columns []sqltext.Column, name string) int {
+	return slices.IndexFunc(columns, func(c sqltext.Column) bool { return c.Name == name })
+}
+
+// precedes returns the index of the frame in which chain a makes an earlier call
+// than chain b, or -1 if one delivery cannot run them in that order.
+func (fd *Finder) precedes(a, b *paths.Chain) int {
+	for i := range min(len(a.Path), len(b.Path)) {
+		switch x, y := a.Path[i], b.Path[i]; {
+		case x == y:
+		case x.Func == y.Func && x.Node.Kind == ir.NodeCall && fd.graph(x.Func).Before(x.Node, y.Node):
+			return i
+		default:
+			return -1
+		}
+	}
+	return -1
+}

@@ -1,0 +1,45 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// IsUnitCall reports whether n calls the generated package dbtx.
+func IsUnitCall(n *ir.Node) bool {
+	return n != nil && n.Entry != nil && n.Entry.Library == ir.UnitLibrary
+}
+
+// IsInboxDo reports whether f is Do of a generated inbox, which makes its claim when a
+// dbtx unit begins.
+func IsInboxDo(f *ir.Func) bool {
+	return f != nil && f.Name == "Do" && slices.ContainsFunc(f.Nodes, IsUnitCall)
+}
+
+// bypassesUnit reports whether the calls lead through Do of a generated inbox to a write
+// on a pool that dbtx does not wrap. The claim does not cover such a write.
+func (fd *Finder) bypassesUnit(calls []paths.Frame) bool {
+	return slices.ContainsFunc(calls, func(at paths.Frame) bool { return IsInboxDo(fd.prog.IR.Funcs[at.Node.Static]) }) &&
+		calls[len(calls)-1].Node.HasEffect(func(e *ir.Effect) bool {
+			h := outerHandle(e)
+			return paths.IsWrite(e) && e.Class == catalog.Pool && h != nil && h.Unit == nil && (h.Kind == ir.ValueField || h.Kind == ir.ValueGlobal)
+		})
+}
+
+// JoinsUnit reports whether e runs on a pool that dbtx wraps.
+func JoinsUnit(e *ir.Effect) bool {
+	h := outerHandle(e)
+	return h != nil && h.Unit != nil
+}
+
+// outerHandle returns the handle of e or the pool that embeds it, as that of sqlx does.
+func outerHandle(e *ir.Effect) *ir.Value {
+	h := e.Handle
+	if h != nil && h.Unit == nil && h.Kind == ir.ValueField && len(h.Of) > 0 && h.Of[0] != nil && h.Of[0].Class == catalog.Pool {
+		return h.Of[0]
+	}
+	return h
+}

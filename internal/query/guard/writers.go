@@ -1,0 +1,240 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// ColumnWrite is an assignment to a column of an existing row.
+type ColumnWrite struct {
+	Set valueflow.Assignment
+	// Chain leads from a handler to the write. It is nil for non-handler code.
+	Chain *paths.Chain
+}
+
+// Differs reports whether x may store a constant that set does not.
+func (x *ColumnWrite) Differs(set *valueflow.Assignment) bool {
+	return slices.ContainsFunc(x.Set.Consts, func(c string) bool { return !slices.Contains(set.Consts, c) })
+}
+
+// Overwrite is like [store.StateOverwrite], but a declared role overrides the name
+// of the table.
+func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite, verdict.Reason) {
+	if role := fd.prog.Summary.DeclaredTable(e).Role; role == catalog.RoleState || role == catalog.RoleCDC {
+		if o := store.AnyOverwrite(e, chain); o != nil {
+			return o, verdict.Reason{}
+		}
+	}
+	return store.StateOverwrite(e, chain)
+}
+
+// A writeIndex holds the writes of a module.
+type writeIndex struct {
+	all       []*indexedWrite
+	byEntity  map[string][]int // indices into all; "" for writes without a statement
+	competing memo.Map[columnKey, []ColumnWrite]
+	rows      map[string][]rowWrite // by entity name
+}
+
+// to returns the writes that may change one of the entities, in their original order.
+func (ix *writeIndex) to(entities []string) []*indexedWrite {
+	indices := slices.Clone(ix.byEntity[""])
+	for _, entity := range entities {
+		indices = append(indices, ix.byEntity[entity]...)
+	}
+	slices.Sort(indices)
+	var out []*indexedWrite
+	for _, i := range slices.Compact(indices) {
+		out = append(out, ix.all[i])
+	}
+	return out
+}
+
+// An indexedWrite is one statement on one call chain.
+type indexedWrite struct {
+	effect         *ir.Effect
+	data, delivery *paths.Chain
+	pkg            string
+	// overwrites caches the traced assignments, by column for a wide statement.
+	overwrites memo.Map[string, []valueflow.Assignment]
+}
+
+// A columnKey identifies a column of a table or type in the store of a package.
+type columnKey struct{ home, table, owner, column string }
+
+// wideStatement is the number of columns above which they are traced one at a time.
+const wideStatement = 8
+
+// assignments returns the assignments of w, or at least those to a normalized column.
+func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assignment {
+	if s := w.effect.Statement; s == nil || s.Verb != sqltext.VerbUpdate || len(s.Set) <= wideStatement {
+		column = ""
+	}
+	return w.overwrites.Get(column, func(string) []valueflow.Assignment {
+		e := *w.effect
+		if column != "" {
+			e.Statement = new(*e.Statement)
+			e.Statement.Set = slices.DeleteFunc(slices.Clone(e.Statement.Set), func(c sqltext.Column) bool {
+				return heuristic.NormalizeColumn(c.Name) != column && !heuristic.DocumentColumn.Matches(c.Name)
+			})
+		}
+		if o, _ := fd.Overwrite(&e, w.data); o != nil {
+			return o.Sets
+		}
+		return nil
+	})
+}
+
+func (fd *Finder) indexWrites() *writeIndex {
+	out := &writeIndex{byEntity: map[string][]int{}, rows: map[string][]rowWrite{}}
+	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
+		for _, chain := range fd.To(f, n) {
+			fd.indexWrite(out, chain, e, &chain)
+			for other := range fd.NonHandlerChains(&chain, len(chain.Path)-1) {
+				nearest := other.Path[max(len(other.Path)-limit.CallChainContext.Max(), 0):]
+				if !slices.ContainsFunc(others, func(path []paths.Frame) bool { return slices.Equal(path, nearest) }) {
+					others = append(others, nearest)
+					fd.indexWrite(out, other, e, nil)
+				}
+				if len(nearest) < len(other.Path) {
+					break // the remaining chains end in the same calls
+				}
+			}
+		}
+	})
+	fd.VisitWrites(false, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
+		fd.indexWrite(out, paths.Chain{Path: []paths.Frame{{Func: f, Node: n}}, Tracer: fd.tracer}, e, nil)
+	})
+	return out
+}
+
+func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, delivery *paths.Chain) {
+	es, level, data := chain.Statements(e)
+	for i := range es {
+		e, entity := &es[i], heuristic.EntityName(es[i].Table)
+		if delivery != nil {
+			ix.rows[entity] = append(ix.rows[entity], rowWrite{data, e})
+		}
+		if e.Statement == nil {
+			entity = ""
+		}
+		ix.byEntity[entity] = append(ix.byEntity[entity], len(ix.all))
+		ix.all = append(ix.all, &indexedWrite{effect: e, data: data, delivery: delivery, pkg: chain.Path[level].Func.Package})
+	}
+}
+
+// ownersOf returns the table, and the type whose field is set.
+func ownersOf(table string, set *valueflow.Assignment) []string {
+	out := []string{heuristic.EntityName(table)}
+	if set.At != nil && set.At.Owner != "" {
+		out = append(out, heuristic.EntityName(set.At.Owner))
+	}
+	return out
+}
+
+// SharesStore reports whether a table name may denote the same table in packages a
+// and b: they are linked into one program, or their programs share a package that
+// opens or accesses a database.
+func (fd *Finder) SharesStore(a, b string) bool {
+	x, y := fd.prog.Calls.BinariesOf(a), fd.prog.Calls.BinariesOf(b)
+	return paths.SameService(a, b) && (x.Intersects(y) || slices.ContainsFunc(fd.storeUsers(), func(users callgraph.BinarySet) bool {
+		return users.Intersects(x) && users.Intersects(y)
+	}))
+}
+
+// findStoreUsers returns the sets of programs that link a database package of the module.
+func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
+	var out []callgraph.BinarySet
+	isPool := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Pool }
+	for _, s := range fd.prog.IR.Order {
+		f := fd.prog.IR.Funcs[s]
+		users := fd.prog.Calls.BinariesOf(f.Package)
+		if f.Test || !fd.prog.IR.Own[f.Package] || users == callgraph.AllBinaries || slices.Contains(out, users) {
+			continue
+		}
+		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+			return n != nil && (n.HasEffect(paths.IsWrite) || slices.ContainsFunc(n.Args, isPool) || slices.ContainsFunc(n.Results, isPool))
+		}) {
+			out = append(out, users)
+		}
+	}
+	return out
+}
+
+// CompetingWrites returns all writes to the same column and entity as set,
+// including set itself, in the store of package home.
+func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
+	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
+	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
+	return fd.writes().competing.Get(columnKey{home, table, owners[len(owners)-1], column}, func(columnKey) (out []ColumnWrite) {
+		writes := fd.writes().all
+		if table != "" {
+			writes = fd.writes().to(owners)
+		}
+		for _, w := range writes {
+			if !fd.SharesStore(home, w.pkg) {
+				continue
+			}
+			for _, x := range fd.assignments(w, column) {
+				if heuristic.NormalizeColumn(x.Name) == column && slices.ContainsFunc(ownersOf(w.effect.Table, &x), isOwner) {
+					out = append(out, ColumnWrite{x, w.delivery})
+				}
+			}
+		}
+		return out
+	})
+}
+
+// OrderedByBroker explains why no older message can overwrite set: messages arrive
+// in order and no other code writes the column. It returns no reason otherwise.
+func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
+	if _, ok := fd.prog.Handlers.Declared(chain.Handler.Symbol); ok { // per-package analysis cannot see other writers
+		if chain.Handler.Ordered {
+			return verdict.DeclaredGuard.Reason()
+		}
+		return verdict.Reason{}
+	}
+	constant := set.From == ir.FromConst && len(set.Consts) > 0
+	order := fd.DeliveryOrder(chain)
+	if !order.IsValid() || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
+		return (x.Chain == nil || !SameTopic(x.Chain, chain)) && (!constant || x.Differs(set))
+	}) {
+		return verdict.Reason{}
+	}
+	return order
+}
+
+// AllWritesOrdered reports whether f overwrites state for a delivery and every such
+// write satisfies OrderedByBroker.
+func (fd *Finder) AllWritesOrdered(f *ir.Func) bool {
+	some, all := false, true
+	fd.VisitWrites(true, func(g *ir.Func, n *ir.Node, e *ir.Effect) {
+		for _, chain := range fd.To(g, n) {
+			if !all || !paths.OnPath(chain.Path, f) {
+				continue
+			}
+			es, level, data := chain.Statements(e)
+			for i := range es {
+				if o, _ := fd.Overwrite(&es[i], data); o != nil {
+					some = true
+					all = all && !slices.ContainsFunc(o.Sets, func(set valueflow.Assignment) bool {
+						return !fd.OrderedByBroker(&chain, chain.Path[level].Func.Package, es[i].Table, &set).IsValid()
+					})
+				}
+			}
+		}
+	})
+	return some && all
+}

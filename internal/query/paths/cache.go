@@ -1,0 +1,83 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// A codeCache memoizes properties of the code that depend on neither a path nor a
+// rule. All walkers and chain searches of a program share one.
+type codeCache struct {
+	slices       memo.Map[sliceKey, funcSlice]
+	workers      memo.Map[*ir.Func, bool]
+	ignoresError memo.Map[*ir.Node, bool]
+	callees      memo.Map[callInTree, []target]
+	excluded     memo.Map[callEdge, []cfg.Edge]
+	statements   memo.Map[statementKey, []ir.Effect]
+	callers      memo.Map[*ir.Func, []Frame]
+	otherCallers memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
+	chains       memo.Map[Frame, chainSet]
+}
+
+// A funcSlice holds the parts of a function that a walk visits.
+type funcSlice struct {
+	blocks []cfg.LiveBlock
+	order  []int // see cfg.Order
+}
+
+type sliceKey struct {
+	f       *ir.Func
+	watched bool
+}
+
+// slice returns the blocks of f without the calls that cannot change a state.
+func (w *Walker) slice(f *ir.Func) funcSlice {
+	return w.cache.slices.Get(sliceKey{f, f == w.opts.Watch}, func(key sliceKey) funcSlice {
+		observable := make([]bool, len(f.Nodes))
+		for i, n := range f.Nodes {
+			observable[i] = n != nil && (key.watched || w.isObservable(n))
+		}
+		blocks := cfg.Liveness(f, func(n cfg.LiveNode) bool {
+			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(ir.Key{Kind: 'c', Index: n.ID})
+			return observable[n.ID] || isUsed && len(w.Prog.Calls.Resolve(n.Node).Symbols) > 0
+		})
+		return funcSlice{blocks, cfg.Order(f)}
+	})
+}
+
+// isObservable reports whether n may produce an event under some options.
+func (w *Walker) isObservable(n *ir.Node) bool {
+	switch {
+	case n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer, n.KeyAccess != nil, n.Intercept != nil, len(n.Effects) > 0, n.Response != ir.NoResponse:
+		return true
+	case n.Entry != nil:
+		return false
+	case n.Dynamic != nil:
+		return !n.IsBuiltin()
+	}
+	callees := w.Prog.Calls.Resolve(n)
+	if len(callees.Symbols) == 0 && callees.Entry == nil {
+		return heuristic.HandlerMethod.Matches(n.Method) || heuristic.WaitCall.Matches(n.Text) ||
+			heuristic.GoroutineCall.Matches(n.Text) || heuristic.CallbackRunner.Matches(n.Text)
+	}
+	return callees.Entry != nil || w.Prog.Summary.AnyReaches(callees.Symbols, ^ir.Kinds(0)) || slices.ContainsFunc(callees.Symbols, w.Prog.Summary.IsRelevant)
+}
+
+// ChainFor returns a chain for tracing values at the end of path.
+func (w *Walker) ChainFor(path []Frame) *Chain {
+	if w.tracer == nil {
+		w.tracer = valueflow.NewTracer(w.Prog.Values)
+	}
+	return &Chain{Path: path, Tracer: w.tracer}
+}
+
+// A callEdge is a call and one of its callees.
+type callEdge struct {
+	call   *ir.Node
+	callee *ir.Func
+}

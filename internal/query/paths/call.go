@@ -1,0 +1,282 @@
+package paths
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// node runs one node on a state.
+func (w *Walker) node(act *activation, s *State, n *ir.Node) []*State {
+	switch n.Kind {
+	case ir.NodeCall, ir.NodeMap:
+		return w.callWithEvents(act, s, n)
+	case ir.NodeGo:
+		w.goCall(act, s, n)
+	case ir.NodeDefer:
+		if i := deferIndex(act.f, n); !w.Limits.Exceeds(limit.DeferredCalls, i+1, act.f.Symbol) {
+			s.defers |= 1 << i
+		}
+	case ir.NodeRunDefers:
+		return w.runDefers(act, s, n)
+	case ir.NodeStore:
+		s.setOutcome(n.Key, s.source(n.Err))
+	case ir.NodeBuffer:
+		w.emitSend(act, s, n)
+	case ir.NodeReceive:
+		w.emitReceive(act, s, n)
+	case ir.NodeSend:
+		return w.send(act, s, n)
+	}
+	return []*State{s}
+}
+
+func deferIndex(f *ir.Func, n *ir.Node) int {
+	i := 0
+	for _, m := range f.Nodes[:n.ID] {
+		if m != nil && m.Kind == ir.NodeDefer {
+			i++
+		}
+	}
+	return i
+}
+
+// runDefers runs the calls deferred on this path in reverse order.
+func (w *Walker) runDefers(act *activation, s *State, run *ir.Node) []*State {
+	if ret := returnAfter(act.f, run); w.opts.ClassifyErrors && ret != nil && s.source(ret.Err) == ir.Yes && !s.failed {
+		s.failed, s.expected = true, false // the function is returning an error
+	}
+	states := []*State{s}
+	for id := len(act.f.Nodes) - 1; id >= 0; id-- {
+		n := act.f.Nodes[id]
+		if n == nil || n.Kind != ir.NodeDefer {
+			continue
+		}
+		i := deferIndex(act.f, n)
+		if i >= limit.DeferredCalls.Max() {
+			continue
+		}
+		var next []*State
+		for _, s := range states {
+			if s.defers&(1<<i) == 0 {
+				next = append(next, s)
+				continue
+			}
+			s.defers &^= 1 << i
+			next = append(next, w.call(act, s, n)...)
+		}
+		states = w.mergeStates(next)
+	}
+	return states
+}
+
+// returnAfter returns the return node that ends the block of run, or nil.
+func returnAfter(f *ir.Func, run *ir.Node) *ir.Node {
+	at := f.BlockOf(run)
+	if at < 0 {
+		return nil
+	}
+	nodes := f.Blocks[at].Nodes
+	if last := f.Nodes[nodes[len(nodes)-1]]; last.Kind == ir.NodeReturn {
+		return last
+	}
+	return nil
+}
+
+// send interprets a channel send. It counts as a publish if the channel's readers
+// publish, unless the value is a function that they run.
+func (w *Walker) send(act *activation, s *State, n *ir.Node) []*State {
+	w.emitSend(act, s, n)
+	if done := w.delegate(act, s, n); done != nil {
+		return done
+	}
+	for _, c := range n.Args {
+		if !w.Prog.Summary.ChannelPublishes(act.f, c) {
+			continue
+		}
+		e := &ir.Effect{Kind: catalog.Publish, Confirm: "none"}
+		w.emit(act, s, n, Event{Kind: Applied, Effect: e, Tx: InPool, Certain: true})
+		break
+	}
+	return []*State{s}
+}
+
+// call interprets a call using its catalog effects, or else the summaries of its
+// callees.
+func (w *Walker) call(act *activation, s *State, n *ir.Node) []*State {
+	switch {
+	case n.KeyAccess != nil && w.opts.KeyAccesses:
+		return w.keyAccess(act, s, n)
+	case len(n.Effects) > 0:
+		return w.effects(act, s, n, n.Effects)
+	case n.Entry != nil:
+		return []*State{s}
+	}
+	targets := w.targets(act, s, n)
+	if len(targets) == 0 {
+		if w.opts.Handoffs && len(n.ArgLineage) > 0 && IsHandlerCallback(w.Prog, act.f, n) {
+			return w.callback(act, s, n)
+		}
+		if w.opts.Handoffs && heuristic.WaitCall.Matches(n.Text) {
+			w.emit(act, s, n, Event{Kind: Waited})
+		}
+		return w.unknownCall(act, s, n)
+	}
+	var out []*State
+	for _, t := range targets {
+		if !w.isFallback(act, n, t) {
+			out = append(out, w.enter(act, s, n, t)...)
+		}
+	}
+	if len(out) == 0 && n.Iface != "" && slices.ContainsFunc(targets, func(t target) bool { return t.f == act.f }) {
+		// A decorator does not wrap itself forever: the innermost implementation is out of sight.
+		return w.unknownCall(act, s, n)
+	}
+	return out
+}
+
+// enter evaluates the arguments of n, walks t and returns the caller's state for
+// each exit.
+func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State {
+	if t.effect != nil {
+		return w.effect(act, s.clone(), n, t.effect)
+	}
+	args := make([]value, len(n.Args))
+	for i, a := range n.Args {
+		if args[i] = w.eval(act, s, a); !args[i].known() {
+			args[i] = typedArgument(n, t.f, i)
+		}
+	}
+	if n.Iface != "" && len(args) > 0 && args[0].kind != record && args[0].kind != outboxPub && args[0].kind != txHandle {
+		args[0] = value{} // the receiver behind an interface is not known
+	}
+	if known := n.Arguments(nil); known != nil {
+		t.excluded = w.cache.excluded.Get(callEdge{n, t.f}, func(callEdge) []cfg.Edge { return cfg.ExcludedEdges(t.f, known) })
+	}
+	return w.invoke(act, s, n, t, args)
+}
+
+// typedArgument returns an empty struct of the concrete type that the static call n passes
+// for an interface parameter, so that callee runs only the methods of that type. It returns
+// an unknown value for other arguments.
+func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
+	if n.Static == "" || i >= min(len(n.ArgTypes()), len(callee.Params)) || n.ArgTypes()[i] == "" {
+		return value{}
+	}
+	if p := callee.Params[i]; p.Type == "" || p.Type == "Context" || p.Class != "" || n.Args[i].Class != "" {
+		return value{}
+	}
+	return newValue(record, strings.TrimPrefix(n.ArgTypes()[i], "*"), nil, nil)
+}
+
+// invoke walks a callee with given arguments.
+func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
+	if !w.relevant(t.f) {
+		if w.isGetter(t.f) {
+			return w.walkGetter(act, s, n, t, args)
+		}
+		return w.evalReturns(act, s, n, t, args)
+	}
+	ids := map[int]int{}
+	entry := &State{Inherited: (s.Local | s.Inherited) &^ w.opts.NotInherited}
+	for i, tx := range s.Txs {
+		ids[tx.id] = i
+		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer, nested: s.txIndex(tx.nested-1) + 1, implicit: tx.implicit, Inherited: tx.Local | tx.Inherited})
+	}
+	for i, c := range t.cells {
+		bindCell(s, entry, c, i)
+	}
+	r := w.walk(t, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
+	act.used |= r.used
+	w.resolvePending(act, s, n, t, r)
+	w.liftObservations(act, s, n, t.f, r)
+	w.trace.lift(act, s, n, r)
+	out := make([]*State, 0, len(r.returns))
+	for i := range r.returns {
+		out = append(out, w.applyExit(act, s, n, t, r, &r.returns[i]))
+	}
+	return out
+}
+
+func bindCell(s, entry *State, c *ir.Value, i int) {
+	for _, isBool := range []bool{false, true} {
+		entry.setOutcome(ir.Key{Kind: 'f', Index: i, Bool: isBool}, s.outcomeOf(c.VariableKey(isBool)))
+	}
+}
+
+func renameAll(in []value, ids map[int]int) []value {
+	if !slices.ContainsFunc(in, func(a value) bool { return a.kind == txHandle || a.holdsTx }) {
+		return in
+	}
+	out := make([]value, len(in))
+	for i, a := range in {
+		out[i] = a.rename(ids)
+	}
+	return out
+}
+
+// params binds args to the parameters of f, renumbering transactions according to
+// ids.
+func (w *Walker) params(f *ir.Func, args []value, ids map[int]int) []value {
+	out := make([]value, len(f.Params))
+	for i := range out {
+		if i < len(args) {
+			out[i] = args[i].rename(ids)
+		}
+		if out[i].kind == sqlText && !w.Prog.Summary.SQLParams(f.Symbol)[i] {
+			out[i] = value{}
+		}
+		if !out[i].known() && f.Params[i].Class == catalog.Pool {
+			out[i] = value{kind: pool}
+		}
+	}
+	return out
+}
+
+// unknownCall interprets a call to a function whose body is unavailable. Functions
+// such as retry.Do and sync.Once.Do are assumed to call their function argument and
+// return its error. Other callbacks, such as HTTP routes, run later and are walked
+// as roots.
+func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
+	if w.opts.Handoffs && !act.async && n.Kind == ir.NodeCall && heuristic.GoroutineCall.Matches(n.Text) && !w.passesWorker(act, s, n) {
+		w.goCall(act, s, n) // such as errgroup.Group.Go
+		return []*State{s}
+	}
+	if !heuristic.CallbackRunner.Matches(n.Text) && !(act.async && heuristic.GoroutineCall.Matches(n.Text)) {
+		return []*State{s}
+	}
+	for _, a := range n.Args {
+		ts := w.funcTargets(w.eval(act, s, a))
+		if len(ts) == 0 {
+			continue
+		}
+		out := []*State{}
+		for _, t := range ts {
+			if !w.relevant(t.f) {
+				continue
+			}
+			if a.Kind == ir.ValueClosure {
+				t.cells = a.Of
+			}
+			if w.isWorker(t.f) {
+				w.spawnWorker(act, s, n, t)
+				continue
+			}
+			for _, x := range w.invoke(act, s, n, t, make([]value, len(t.f.Params))) {
+				// Drop failures that n cannot return; errgroup reports them from Wait.
+				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(ir.Key{Kind: 'c', Index: n.ID}) != ir.Yes {
+					out = append(out, x)
+				}
+			}
+		}
+		if len(out) > 0 {
+			return w.mergeStates(out)
+		}
+	}
+	return []*State{s}
+}

@@ -1,0 +1,453 @@
+package paths
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// Chain is a call chain from a handler to a library call. Chains over-approximate:
+// an interface call yields one for each implementation.
+type Chain struct {
+	Handler handlers.Handler
+	Path    []Frame
+	Tracer  *valueflow.Tracer
+}
+
+// Sources returns the sources of o, a value in the last frame, in the context of
+// the chain.
+func (w *Chain) Sources(o *ir.Lineage) ir.Sources { return w.Tracer.At(w.Calls(), o) }
+
+// Sums returns the read-modify-write sums that o is or contains.
+func (w *Chain) Sums(o *ir.Lineage) []ir.Delta { return w.Tracer.DeltasAt(w.Calls(), o) }
+
+// UpTo returns the prefix of the chain that ends in f, or a chain of f alone if f
+// is not on it.
+func (w *Chain) UpTo(f *ir.Func) *Chain {
+	if i := slices.IndexFunc(w.Path, func(l Frame) bool { return l.Func == f }); i >= 0 {
+		return &Chain{w.Handler, w.Path[:i+1], w.Tracer}
+	}
+	return &Chain{w.Handler, []Frame{{Func: f}}, w.Tracer}
+}
+
+// Parts returns the individually assigned fields of struct o and the sources of the
+// remainder.
+func (w *Chain) Parts(o *ir.Lineage) ([]valueflow.Assignment, ir.Sources) {
+	return w.Tracer.FieldsAt(w.Calls(), o)
+}
+
+// Consts returns the constants that o may equal.
+func (w *Chain) Consts(o *ir.Lineage) []string { return w.Tracer.ConstsAt(w.Calls(), o) }
+
+// Fresh returns the functions that generate a nondeterministic input of o.
+func (w *Chain) Fresh(o *ir.Lineage) []string { return w.Tracer.NondeterminismAt(w.Calls(), o) }
+
+// Reads returns the store reads that o depends on.
+func (w *Chain) Reads(o *ir.Lineage) []valueflow.Read { return w.Tracer.ReadsAt(w.Calls(), o) }
+
+// Statements is like Effects but also binds the SQL parameters that a caller passes
+// along with the text. Those must be traced on the returned chain.
+func (w *Chain) Statements(e *ir.Effect) (es []ir.Effect, level int, data *Chain) {
+	es, level = w.Effects(e)
+	_, at := w.sqlText(e)
+	if at < 0 || at == len(w.Path)-1 || len(w.Path[at].Node.SQLArgs()) == 0 {
+		return es, level, w
+	}
+	for i := range es {
+		es[i].Data.Params, es[i].Data.Whole = w.Path[at].Node.SQLArgs(), nil
+	}
+	return es, level, &Chain{w.Handler, w.Path[:at+1], w.Tracer}
+}
+
+// TextLevel returns the index of the frame that supplies the SQL text of e, or the
+// last index if unknown.
+func (w *Chain) TextLevel(e *ir.Effect) int {
+	if _, at := w.sqlText(e); at >= 0 {
+		return at
+	}
+	return len(w.Path) - 1
+}
+
+// NonHandlerChains yields the chains to the same effect that start in non-handler code
+// and join the given chain at or above level, shortest first.
+func (w *Chains) NonHandlerChains(chain *Chain, level int) iter.Seq[Chain] {
+	return func(yield func(Chain) bool) {
+		for i := level; i > 0; i-- {
+			f := chain.Path[i].Func
+			if f.Parent == chain.Path[i-1].Func.Symbol {
+				continue
+			}
+			for _, c := range w.cache.otherCallers.Get(f, w.From.NonHandlerCallers) {
+				if !OnPath(chain.Path[i:], c.Func) && !yield(Chain{chain.Handler, append([]Frame{Frame(c)}, chain.Path[i:]...), w.From}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// IsShared reports whether [Chains.NonHandlerChains] yields a chain.
+func (w *Chains) IsShared(chain *Chain, level int) bool {
+	for range w.NonHandlerChains(chain, level) {
+		return true
+	}
+	return false
+}
+
+// sqlText returns the SQL text of e and the index of the frame that supplies it, or
+// -1 if unknown.
+func (w *Chain) sqlText(e *ir.Effect) (string, int) { return w.Tracer.Resolver().SQLText(w.Calls(), e) }
+
+// Effects resolves e in the context of the chain, since its SQL text may come from
+// a caller. It also returns the index of the function that contains the text.
+func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
+	last := len(w.Path) - 1
+	text, at := w.sqlText(e)
+	if v, level := ir.VariantOn(w.Calls()); v != nil && at < 0 {
+		if columns, _ := e.Columns(); len(columns) > 0 || e.Statement == nil && (len(e.Data.Operators) > 0 || len(v.Effects) == 0 || len(v.Effects[0].Data.Operators) == 0) {
+			level = last // the caller only refines a write that the helper describes
+		}
+		return w.withRoles(slices.Clone(v.Effects)), w.enclosingFunc(level)
+	}
+	if e.SQLParam == nil || e.Statement == nil || e.Statement.Verb != sqltext.VerbUnknown {
+		return []ir.Effect{*e}, w.enclosingFunc(last)
+	}
+	if at < 0 {
+		return nil, last
+	}
+	return w.withRoles(lower.EffectsOfSQL(w.Path[last].Node, e, text)), w.enclosingFunc(at)
+}
+
+// withRoles applies the declared table roles to newly resolved effects.
+func (w *Chain) withRoles(es []ir.Effect) []ir.Effect {
+	for i := range es {
+		w.Tracer.Summary().ApplyRole(&es[i])
+	}
+	return es
+}
+
+// InnermostClosure returns the index of the innermost closure nested in the
+// function of frame i, or i.
+func (w *Chain) InnermostClosure(i int) int {
+	for i+1 < len(w.Path) && w.Path[i+1].Func.Parent == w.Path[i].Func.Symbol {
+		i++
+	}
+	return i
+}
+
+// enclosingFunc returns the index of the outermost function that lexically encloses
+// frame i.
+func (w *Chain) enclosingFunc(i int) int {
+	for i > 0 && w.Path[i].Func.Parent == w.Path[i-1].Func.Symbol {
+		i--
+	}
+	return i
+}
+
+// Calls returns the frames of the chain as calls.
+func (w *Chain) Calls() []ir.Call { return callsOf(w.Path) }
+
+func callsOf(path []Frame) []ir.Call {
+	out := make([]ir.Call, len(path))
+	for i, l := range path {
+		out[i] = ir.Call{Func: l.Func, Node: l.Node}
+	}
+	return out
+}
+
+// Chains finds the call chains from handlers to effects.
+type Chains struct {
+	Prog *model.Program
+	From *valueflow.Tracer
+
+	cache *codeCache
+}
+
+// NewChains returns the call chains of p.
+func NewChains(p *model.Program) *Chains {
+	return &Chains{Prog: p, From: valueflow.NewTracer(p.Values), cache: model.Shared[codeCache](p)}
+}
+
+// IsCertain reports whether every call of the chain has exactly one possible
+// callee.
+func (w *Chains) IsCertain(chain *Chain) bool {
+	return !slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(l Frame) bool {
+		return l.Node.Kind > ir.NodeDefer || l.Node.Static == "" && len(w.Prog.Calls.Resolve(l.Node).Symbols) != 1
+	})
+}
+
+// EachWrite calls do for every write reachable from a handler, including statements
+// whose text is a parameter.
+func (w *Chains) EachWrite(do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
+	w.VisitWrites(true, do)
+}
+
+// VisitWrites calls do for the writes in functions that handlers reach, or in all
+// other functions if handling is false.
+func (w *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
+	for _, s := range w.Prog.IR.Order {
+		f := w.Prog.IR.Funcs[s]
+		if w.Prog.Handlers.Reaches(s) != handling || f.Test {
+			continue
+		}
+		for n := range f.Calls() {
+			for i := range n.Effects {
+				if e := &n.Effects[i]; IsWrite(e) || e.SQLParam != nil {
+					do(f, n, e)
+				}
+			}
+		}
+	}
+}
+
+// StoredValues returns the constants that the program assigns to existing rows and
+// entities.
+func (w *Chains) StoredValues() *store.StoredValues {
+	return store.CollectStoredValues(w.Prog.IR, w.From)
+}
+
+// To returns the chains from handlers to n, shortest first. Middleware above a
+// handler is not included. The result is nil if a limit is exceeded.
+func (w *Chains) To(f *ir.Func, n *ir.Node) []Chain {
+	chains, _ := w.Search(f, n)
+	return chains
+}
+
+// Search is like To but also returns the limit that was exceeded, if any.
+func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
+	set := w.cache.chains.Get(Frame{f, n}, w.search)
+	var out []Chain
+	for _, path := range set.paths {
+		h, _ := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol)
+		out = append(out, Chain{h, path, w.From})
+	}
+	return out, set.exceeded
+}
+
+// A chainSet holds the call paths from handlers to one call.
+type chainSet struct {
+	paths    [][]Frame
+	exceeded limit.Limit
+}
+
+// search runs a breadth-first search over the callers of to. Among the paths that
+// share their last [limit.CallChainContext] calls, it visits each function once.
+func (w *Chains) search(to Frame) (set chainSet) {
+	type partial struct {
+		call   Frame
+		callee int    // the index in work of the rest of the path, or -1
+		tree   string // the innermost internalTree on the path
+		seen   map[*ir.Func]bool
+	}
+	work := []partial{{call: to, callee: -1, tree: internalTree(to.Func.Package)}}
+	extended := []Frame{{}} // a caller, followed by the current path
+	for i := 0; i < len(work); i++ {
+		extended = extended[:1]
+		for at := i; at >= 0; at = work[at].callee {
+			extended = append(extended, work[at].call)
+		}
+		path, seen := extended[1:], work[i].seen
+		if _, ok := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol); ok {
+			if len(set.paths) == limit.CallChains.Max() {
+				return chainSet{exceeded: limit.CallChains}
+			}
+			set.paths = append(set.paths, slices.Clip(slices.Clone(path)))
+			continue
+		}
+		if len(path) == limit.CallChainContext.Max() {
+			seen = map[*ir.Func]bool{}
+		}
+		for _, c := range w.HandlerCallers(path[0].Func) {
+			if seen[c.Func] || OnPath(path, c.Func) {
+				continue
+			}
+			extended[0] = c
+			tree := internalTree(c.Func.Package)
+			if disjointTrees(tree, work[i].tree) || !acceptsArguments(extended) || !w.passesCallbacks(extended) {
+				continue
+			}
+			if seen != nil {
+				seen[c.Func] = true
+			}
+			work = append(work, partial{c, i, max(tree, work[i].tree), seen})
+		}
+	}
+	return set
+}
+
+// acceptsArguments reports whether the constants and concrete types that the first call
+// of path supplies can reach its end.
+func acceptsArguments(path []Frame) bool {
+	params := path[0].Node.Arguments(nil)
+	for i, at := range path[1:] {
+		if len(params) == 0 || at.Func.Parent == path[i].Func.Symbol && path[i].Node.Static != at.Func.Symbol {
+			break // a closure that is passed on gets other arguments
+		}
+		if !cfg.MayRunWith(at.Func, at.Node, params) {
+			return false
+		}
+		params = at.Node.Arguments(params)
+	}
+	return true
+}
+
+// passesCallbacks reports whether each function value called on path can be the
+// next function of path. A shared helper runs only the callback of its own caller.
+func (w *Chains) passesCallbacks(path []Frame) bool {
+	for i, frame := range path[:len(path)-1] {
+		next := path[i+1].Func
+		if next.Parent == frame.Func.Symbol {
+			break // the call may only pass the closure on, so its arguments are not those of next
+		}
+		if frame.Node.Dynamic != nil && frame.Node.Static == "" && !slices.Contains(w.From.CalleesAt(callsOf(path[:i+1])), next.Symbol) {
+			return false
+		}
+	}
+	return true
+}
+
+// OnPath reports whether path has a frame in f.
+func OnPath(path []Frame, f *ir.Func) bool {
+	return slices.ContainsFunc(path, func(l Frame) bool { return l.Func == f })
+}
+
+// HandlerCallers returns the calls through which handlers reach f. A closure
+// created while handling a delivery is attributed to the call that receives it.
+// The result must not be modified.
+func (w *Chains) HandlerCallers(f *ir.Func) []Frame {
+	return slices.Clip(w.cache.callers.Get(f, w.handlerCallers))
+}
+
+func (w *Chains) handlerCallers(f *ir.Func) []Frame {
+	var out []Frame
+	helpers := map[string]bool{}
+	if parent := w.Prog.IR.Funcs[f.Parent]; parent != nil {
+		for _, n := range parent.Nodes {
+			if n == nil || n.Kind > ir.NodeDefer || !UsesClosure(n, f.Symbol) {
+				continue
+			}
+			if w.Prog.Handlers.Reaches(f.Parent) {
+				out = append(out, Frame{parent, n})
+			}
+			for _, g := range w.From.Callees(parent, n) {
+				helpers[g] = true
+			}
+		}
+		if len(out) > 0 {
+			return out
+		}
+	}
+	for _, c := range w.From.Callers(f) {
+		if w.Prog.Handlers.Reaches(c.Func.Symbol) && !w.isCallbackRunner(c.Func, helpers) {
+			out = append(out, Frame(c))
+		}
+	}
+	return out
+}
+
+// isCallbackRunner reports whether f is, or is a closure of, one of helpers, which
+// run a callback on behalf of their caller. Handlers are excluded because they run
+// it for their own deliveries.
+func (w *Chains) isCallbackRunner(f *ir.Func, helpers map[string]bool) bool {
+	if _, ok := w.Prog.Handlers.HandlerFor(f.Symbol); ok {
+		return false
+	}
+	return helpers[f.Symbol] || f.Parent != "" && helpers[f.Parent]
+}
+
+// UsesClosure reports whether n calls the function with the given symbol or passes
+// it as an argument.
+func UsesClosure(n *ir.Node, symbol string) bool {
+	is := func(v *ir.Value) bool { return refersToFunc(v, symbol) }
+	return is(n.Dynamic) || n.Static == symbol || slices.ContainsFunc(n.Args, is) ||
+		slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return is(e.Func) })
+}
+
+func refersToFunc(v *ir.Value, symbol string) bool {
+	if v == nil {
+		return false
+	}
+	return v.IsFunc() && v.Name == symbol ||
+		(v.Kind == ir.ValueCell || v.Kind == ir.ValueChoice) && slices.ContainsFunc(v.Of, func(x *ir.Value) bool { return refersToFunc(x, symbol) })
+}
+
+// Redelivered reports whether h may receive a message twice: it acknowledges after
+// its work, or a crash replays the messages since the last automatic commit.
+func Redelivered(h *handlers.Handler) bool {
+	switch h.Ack {
+	case ir.AckReturn, ir.AckExplicit, ir.AckOffset, ir.AckResponse:
+		return h.OnError != ir.Drop || h.AcksFailures
+	case ir.AckAuto:
+		return h.Cumulative
+	}
+	return false
+}
+
+// Callees returns the non-test functions that n may run, including closures passed
+// to it.
+func (w *Chains) Callees(f *ir.Func, n *ir.Node) []*ir.Func {
+	var out []*ir.Func
+	add := func(symbols []string) {
+		for _, s := range symbols {
+			if g := w.Prog.IR.Funcs[s]; g != nil && !g.Test {
+				out = append(out, g)
+			}
+		}
+	}
+	add(w.From.Callees(f, n))
+	for i := range n.Effects {
+		if fn := n.Effects[i].Func; fn != nil {
+			add(w.Prog.Calls.PossibleFuncs(fn, f.Symbol))
+		}
+	}
+	for _, a := range n.Args {
+		if a != nil && a.Kind == ir.ValueClosure {
+			add([]string{a.Name})
+		}
+	}
+	return out
+}
+
+// IsWrite reports whether e writes to a table, including an outbox table.
+func IsWrite(e *ir.Effect) bool {
+	return e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite
+}
+
+// Site returns the call to report for a statement issued at the given level. That
+// is the call of the store method, or the statement itself if it is in the
+// handler's own code.
+func (w *Chain) Site(level int) Frame {
+	at := level - 1
+	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wrapsStore(at, level)) { // skip synthetic and store wrappers
+		at--
+	}
+	for at > 0 && sameOwner(w.Path[at].Func, w.Path[level].Func) && w.Path[level].Func.IsStoreMethod() { // skip the store's own helpers
+		at--
+	}
+	if at < 0 || sameOwner(w.Path[at].Func, w.Path[level].Func) {
+		return w.Path[w.InnermostClosure(level)]
+	}
+	return w.Path[at]
+}
+
+// wrapsStore reports whether frame at belongs to a store that wraps the store of
+// another package at level.
+func (w *Chain) wrapsStore(at, level int) bool {
+	f := w.Path[at].Func
+	return f.Package != w.Path[level].Func.Package && f.IsStoreMethod() && w.Path[level].Func.IsStoreMethod()
+}
+
+// sameOwner reports whether f and g have the same package and receiver type.
+func sameOwner(f, g *ir.Func) bool {
+	return f.Package == g.Package && f.Receiver() == g.Receiver()
+}

@@ -1,0 +1,193 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// emit sends the rule an event at node n, filling in its location.
+func (w *Walker) emit(act *activation, s *State, n *ir.Node, ev Event) {
+	ev.Func, ev.Node, ev.Async = act.f, n, act.async
+	if ev.Effect == nil {
+		ev.Tx = InPool
+	}
+	p := &Path{State: s, w: w, act: act, now: Witness{Path: []Frame{{act.f, n}}, Effect: ev.Effect, Dropped: n.ErrIgnored}}
+	if ev.Kind == Sent {
+		p.now.owner = 1 // report at the send, not at its callers
+	}
+	if kind, ok := ev.tracedAs(); ok && w.trace != nil {
+		w.trace.step(p, kind, ev.Tx, func() { w.rule.Handle(p, ev) })
+		return
+	}
+	w.rule.Handle(p, ev)
+}
+
+// tracedAs returns the kind of step that a Trace records for ev, if any.
+func (ev Event) tracedAs() (catalog.Kind, bool) {
+	switch ev.Kind {
+	case Applied:
+		return ev.Effect.Kind, true
+	case Committed:
+		return catalog.Commit, true
+	case RolledBack:
+		return catalog.Rollback, true
+	}
+	return "", false
+}
+
+// emitAll sends the same event on each of states.
+func (w *Walker) emitAll(act *activation, states []*State, n *ir.Node, kind EventKind) {
+	for _, s := range states {
+		w.emit(act, s, n, Event{Kind: kind})
+	}
+}
+
+// relevant reports whether f may produce an event that the rule observes.
+func (w *Walker) relevant(f *ir.Func) bool {
+	if w.opts.Ignore != nil && w.opts.Ignore(f) {
+		return false
+	}
+	return f == w.opts.Watch || w.Prog.Summary.IsRelevant(f.Symbol) ||
+		w.opts.KeyAccesses && w.Prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
+}
+
+// callWithEvents interprets a call or map operation and emits the events around it.
+func (w *Walker) callWithEvents(act *activation, s *State, n *ir.Node) []*State {
+	watched := act.f == w.opts.Watch
+	if watched {
+		w.emit(act, s, n, Event{Kind: BeforeCall})
+	}
+	var states []*State
+	if n.Kind == ir.NodeCall {
+		states = w.call(act, s, n)
+	} else {
+		states = w.keyAccess(act, s, n)
+	}
+	if w.opts.Control && n.Response != ir.NoResponse {
+		w.emitAll(act, states, n, Responded)
+	}
+	if watched {
+		w.emitAll(act, states, n, AfterCall)
+	}
+	return states
+}
+
+// keyAccess interprets an access to a map, cache or key-value store.
+func (w *Walker) keyAccess(act *activation, s *State, n *ir.Node) []*State {
+	if !w.opts.KeyAccesses || n.KeyAccess == nil {
+		return []*State{s}
+	}
+	states := w.splitOnError(act, s, n)
+	w.emit(act, states[0], n, Event{Kind: KeyAccessed, Certain: true})
+	if len(states) > 1 {
+		w.emit(act, states[1], n, Event{Kind: KeyAccessFailed, Certain: true})
+	}
+	return states
+}
+
+// callback interprets a call of an unresolved handler callback.
+func (w *Walker) callback(act *activation, s *State, n *ir.Node) []*State {
+	var entered []*State
+	if w.opts.Dispatches != nil && w.opts.Dispatches(Frame{act.f, n}) {
+		for _, t := range inTree(w.symbolTargets(w.Prog.Calls.PossibleCallees(act.f, n)), act.tree) {
+			if w.relevant(t.f) {
+				entered = append(entered, w.enter(act, s, n, t)...)
+			}
+		}
+	}
+	states := []*State{s}
+	if n.ErrResult {
+		states = w.splitOnError(act, s, n)
+	}
+	w.emit(act, states[0], n, Event{Kind: CallbackReturned})
+	w.emitAll(act, states[1:], n, CallbackFailed)
+	return append(states, entered...)
+}
+
+// emitSend emits the events of a send, a select or an append to a shared list.
+func (w *Walker) emitSend(act *activation, s *State, n *ir.Node) {
+	if !w.opts.Handoffs {
+		return
+	}
+	if n.Delivery || len(n.Consumed()) > 0 { // a select that also receives
+		w.emitReceive(act, s, n)
+	}
+	if len(n.ArgLineage) > 0 && slices.ContainsFunc(n.Args, isSharedChannel) && !slices.ContainsFunc(n.Args, w.Prog.Summary.ChannelHasNoEffect) {
+		w.emit(act, s, n, Event{Kind: Sent})
+	}
+}
+
+// isSharedChannel reports whether v is a channel stored in a field or variable,
+// which outlives the call.
+func isSharedChannel(v *ir.Value) bool { return summary.ChannelKey(v) != "" }
+
+func (w *Walker) emitReceive(act *activation, s *State, n *ir.Node) {
+	switch {
+	case !w.opts.Handoffs:
+	case n.Delivery:
+		w.emit(act, s, n, Event{Kind: Dequeued})
+	default:
+		w.emit(act, s, n, Event{Kind: Waited})
+	}
+}
+
+func (w *Walker) emitSpawn(act *activation, s *State, n *ir.Node) {
+	if !w.opts.Handoffs {
+		return
+	}
+	ev := Event{Kind: Spawned}
+	for _, t := range w.targets(act, s, n) {
+		if t.f != nil {
+			ev.Reach |= w.Prog.Summary.Reach(t.f.Symbol)
+		}
+	}
+	w.emit(act, s, n, ev)
+}
+
+// emitNextDelivery notifies the rule if the edge is the back edge of a receive loop.
+func (w *Walker) emitNextDelivery(act *activation, s *State, from, to int) {
+	if !w.opts.Control || !slices.Contains(act.f.Blocks[from].Loops, to) || cfg.EndsLoop(act.f, to, from) {
+		return
+	}
+	if n, broker := w.loopReceive(act.f, to); n != nil {
+		w.emit(act, s, n, Event{Kind: NextDelivery, Broker: broker})
+	}
+}
+
+// loopReceive returns the node at which the loop with the given head receives a
+// delivery, and the broker if known. The node is nil for other loops.
+func (w *Walker) loopReceive(f *ir.Func, head int) (node *ir.Node, broker string) {
+	for i := range f.Blocks {
+		if !slices.Contains(f.Blocks[i].Loops, head) {
+			continue
+		}
+		for _, id := range f.Blocks[i].Nodes {
+			n := f.Nodes[id]
+			for j := range n.Effects {
+				if n.Effects[j].Kind == catalog.Receive {
+					return n, n.Effects[j].Broker
+				}
+			}
+			if (n.Kind == ir.NodeReceive || n.Delivery) && node == nil {
+				node = n
+			}
+		}
+	}
+	h, _ := w.Prog.Handlers.Root(f.Symbol)
+	if node == nil && h.Loop != nil && slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return slices.Contains(b.Loops, head) && slices.Contains(b.Nodes, h.Loop.ID)
+	}) {
+		node = h.Loop // a wrapper of the library's call
+	}
+	if node == nil && w.Prog.Handlers.IsBatchLoop(f, head) {
+		node = h.Receive
+	}
+	if node != nil {
+		broker = h.Broker
+	}
+	return node, broker
+}

@@ -1,0 +1,107 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// resolveHandleGetter simplifies the summary of a function that returns the
+// context's transaction or else the pool. If some exit returns a transaction, the
+// pool exits are dropped. If some exit returns an unknown handle, the pool results
+// become unknown too, so that the caller's state decides.
+func resolveHandleGetter(f *ir.Func, r *funcSummary) {
+	for i, v := range f.Returns {
+		if v.Class != catalog.Either && v.Class != catalog.Tx && v.Class != catalog.Pool && v.Kind != ir.ValueChoice {
+			continue
+		}
+		tx, pooled, open := false, false, false
+		for _, e := range r.exits {
+			if i >= len(e.vals) || e.err == ir.Yes {
+				continue
+			}
+			switch e.vals[i].handle().kind {
+			case txHandle:
+				tx = true
+			case pool:
+				pooled = true
+			case unknown:
+				open = true
+			}
+		}
+		if !pooled || !tx && !open {
+			continue
+		}
+		discardPoolResults(r, i, tx)
+	}
+}
+
+// discardPoolResults removes the exits whose result i is the pool if tx is set, and
+// otherwise makes that result unknown.
+func discardPoolResults(r *funcSummary, i int, tx bool) {
+	kept := r.exits[:0:0]
+	for _, e := range r.exits {
+		if i < len(e.vals) && e.vals[i].kind == pool {
+			if tx {
+				continue
+			}
+			vals := append([]value(nil), e.vals...)
+			vals[i] = value{}
+			e.vals = vals
+		}
+		kept = append(kept, e)
+	}
+	r.exits = kept
+}
+
+// evalReturns evaluates the results of a callee without effects, which may still
+// return a handle.
+func (w *Walker) evalReturns(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
+	inner := &activation{f: t.f, params: args, free: t.free}
+	empty := &State{Txs: s.Txs}
+	vals := make([]value, len(t.f.Returns))
+	for i, v := range t.f.Returns {
+		vals[i] = w.eval(inner, empty, v)
+	}
+	s = s.clone() // other callees of n start from s too
+	s.setVals(n.ID, vals)
+	return []*State{s}
+}
+
+// isGetter reports whether f returns the result of another call, such
+// as q.WithTx(tx). It must then be walked for its results even if it has no
+// effects.
+func (w *Walker) isGetter(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Returns, returnsCall) && (w.opts.Ignore == nil || !w.opts.Ignore(f))
+}
+
+func returnsCall(v *ir.Value) bool {
+	if v == nil {
+		return false
+	}
+	return v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice && slices.ContainsFunc(v.Of, returnsCall)
+}
+
+// walkGetter walks a function without effects for the values that it returns.
+func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
+	ids, back := map[int]int{}, map[int]int{}
+	entry := &State{}
+	for i, tx := range s.Txs {
+		ids[tx.id], back[i] = i, tx.id
+		entry.Txs = append(entry.Txs, Tx{id: i, Outer: tx.Outer})
+	}
+	r := w.walk(t, entry, w.params(t.f, args, ids), renameAll(t.free, ids), false, act.async, narrowTree(act.tree, t.f.Package))
+	var out []*State
+	for _, e := range r.returns {
+		o := s.clone()
+		o.setVals(n.ID, renameAll(e.vals, back))
+		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
+		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
+		out = append(out, o)
+	}
+	if len(out) == 0 { // it never returns, or calls itself
+		return w.evalReturns(act, s, n, t, args)
+	}
+	return w.mergeStates(out)
+}

@@ -1,0 +1,179 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// goCall walks a goroutine from a copy of s. Its effects do not change the spawning
+// path.
+func (w *Walker) goCall(act *activation, s *State, n *ir.Node) {
+	worker := w.callsWorker(n)
+	if !worker {
+		w.emitSpawn(act, s, n)
+	}
+	was := act.async
+	act.async = true
+	s = s.clone()
+	if worker {
+		s.resetAll()
+	}
+	w.call(act, s, n)
+	act.async = was
+}
+
+// spawnWorker walks a worker loop that is passed to a function such as
+// sync.WaitGroup.Go, starting with no bits set.
+func (w *Walker) spawnWorker(act *activation, s *State, n *ir.Node, t target) {
+	was := act.async
+	act.async = true
+	s = s.clone()
+	s.resetAll()
+	w.invoke(act, s, n, t, make([]value, len(t.f.Params)))
+	act.async = was
+}
+
+// resetAll clears the bits and witnesses of the path and of all its transactions.
+func (s *State) resetAll() {
+	s.resetPath()
+	for i := range s.Txs {
+		s.Txs[i].Local, s.Txs[i].Inherited = 0, 0
+	}
+	s.witness.drop(func(scopedBit) bool { return true })
+	for i := range s.ownLoops() {
+		for k := range s.loops[i].txs {
+			s.loops[i].txs[k].before, s.loops[i].txs[k].earlier = 0, 0
+		}
+	}
+}
+
+// callsWorker reports whether n calls a worker loop, whose effects are unrelated to
+// what preceded its start.
+func (w *Walker) callsWorker(n *ir.Node) bool {
+	return slices.ContainsFunc(w.Prog.Calls.Resolve(n).Symbols, func(c string) bool { return w.isWorker(w.Prog.IR.Funcs[c]) })
+}
+
+// passesWorker reports whether an argument of n is a worker loop.
+func (w *Walker) passesWorker(act *activation, s *State, n *ir.Node) bool {
+	return slices.ContainsFunc(n.Args, func(a *ir.Value) bool {
+		return slices.ContainsFunc(w.funcTargets(w.eval(act, s, a)), func(t target) bool { return w.isWorker(t.f) })
+	})
+}
+
+// isWorker reports whether the goroutine function f runs a worker loop. Below the callees
+// of f, a call that passes data handles one item, so its loops do not count.
+func (w *Walker) isWorker(f *ir.Func) bool {
+	callees := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.Calls() {
+			if n.Kind != ir.NodeDefer && (g == f || g.Synthetic || !passesData(n)) {
+				for _, s := range w.Prog.Calls.Resolve(n).Symbols {
+					out = append(out, w.Prog.IR.Funcs[s])
+				}
+			}
+		}
+		return out
+	}
+	return w.cache.workers.Get(f, func(f *ir.Func) bool { return cfg.Reaches(hasWorkerLoop, callees, f) })
+}
+
+// passesData reports whether the arguments of n derive from more than its receiver.
+func passesData(n *ir.Node) bool {
+	return len(n.Origins) > 0 && len(n.ArgLineage) > 0 &&
+		slices.ContainsFunc(n.ArgLineage[ir.Btoi(n.Recv):], func(o *ir.Lineage) bool { return !o.IsEmpty() && !o.IsConstant() })
+}
+
+// hasWorkerLoop reports whether f receives from a channel in a loop or sleeps in an
+// infinite loop.
+func hasWorkerLoop(f *ir.Func) bool {
+	for b := range f.Blocks {
+		for _, id := range f.Blocks[b].Nodes {
+			m := f.Nodes[id]
+			switch {
+			case m == nil:
+			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
+				return true
+			case m.Static == "time.Sleep" && cfg.InInfiniteLoop(f, b):
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isRetryDelay reports whether block belongs to a retry loop, in which a timer is
+// only a backoff.
+func isRetryDelay(f *ir.Func, block int) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && len(cfg.RetryBlocks(f, n)) > 0 && cfg.InnermostLoop(f, f.BlockOf(n)) == cfg.InnermostLoop(f, block)
+	})
+}
+
+// delegate interprets sending a function to a worker goroutine and waiting for the
+// reply, as single-writer stores do. The worker is walked as if it were called at
+// n. The result is nil if n is not such a send.
+func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
+	if act.root || !receivesAfter(act.f, n) {
+		return nil
+	}
+	for i, v := range n.Sent() {
+		key := summary.ChannelKey(n.Args[i])
+		takers := w.Prog.Summary.Receivers(key)
+		if key == "" || len(takers) == 0 {
+			continue
+		}
+		sent := w.eval(act, s, v)
+		if !sent.holdsFunc() {
+			continue
+		}
+		var out []*State
+		for _, t := range w.symbolTargets(takers) {
+			if w.Prog.Summary.IsRelevant(t.f.Symbol) && t.f != act.f {
+				t.free = append(make([]value, len(t.f.Free)), newValue(record, key, nil, []value{sent}))
+				out = append(out, w.invoke(act, s, n, t, make([]value, len(t.f.Params)))...)
+			}
+		}
+		if out = changedStates(s, out); len(out) > 0 {
+			return w.mergeStates(out)
+		}
+	}
+	return nil
+}
+
+// receivesAfter reports whether f receives from a channel after n.
+func receivesAfter(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+		return m != nil && m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received()) > 0)
+	})
+}
+
+// changedStates drops the states whose bits equal those of before, in which the
+// worker loop did no work.
+func changedStates(before *State, after []*State) []*State {
+	return slices.DeleteFunc(after, func(s *State) bool {
+		same := s.Local == before.Local && len(s.Txs) == len(before.Txs)
+		for i := range s.Txs {
+			same = same && s.Txs[i].Local == before.Txs[i].Local
+		}
+		return same
+	})
+}
+
+// holdsFunc reports whether a is or contains a function.
+func (a value) holdsFunc() bool {
+	return a.kind == closure || a.kind == oneOf || a.kind == record && slices.ContainsFunc(a.elems, value.holdsFunc)
+}
+
+// received returns the value that delegate sent on channel. It is stored after the
+// captured variables.
+func (act *activation) received(channel *ir.Value) value {
+	if len(act.free) <= len(act.f.Free) {
+		return value{}
+	}
+	if got := act.free[len(act.f.Free)]; got.name == summary.ChannelKey(channel) {
+		return got.elems[0]
+	}
+	return value{}
+}

@@ -1,0 +1,71 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// outboxContext returns a context in which lookups find handle and intercepted client
+// calls find tx. Context keys are not tracked, but the outbox's must be told apart: it
+// does not see a transaction that the program stores under a key of its own.
+func outboxContext(handle, tx value) value {
+	return newValue(ctxOf, ir.OutboxContext, nil, []value{handle, tx})
+}
+
+func (a value) isOutboxContext() bool { return a.kind == ctxOf && a.name == ir.OutboxContext }
+
+// evalWithValue returns the context that v extends by one value.
+func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
+	parent, x := w.eval(act, s, v.Of[0]), w.eval(act, s, v.Of[1])
+	h := x.handle()
+	if v.Name == ir.OutboxContext && !h.known() && v.Of[1].Class == catalog.Tx && len(s.Txs) > 0 {
+		h = value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
+	}
+	switch {
+	case h.kind != txHandle:
+		return parent
+	case v.Name == ir.OutboxContext:
+		return outboxContext(x, h)
+	case parent.isOutboxContext():
+		return outboxContext(x, parent.elems[1])
+	}
+	return newValue(ctxOf, "", nil, []value{x})
+}
+
+// derivedContext returns the outbox context that the call result v inherits, if any. A
+// library function that takes and returns a context, such as a tracer's Start, is assumed
+// to keep its values.
+func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value) value {
+	if len(s.Txs) == 0 || v.Type != "Context" || v.Index < 0 || v.Index >= len(act.f.Nodes) {
+		return value{}
+	}
+	n := act.f.Nodes[v.Index]
+	if n == nil || len(w.Prog.Calls.Resolve(n).Symbols) > 0 || slices.Contains(act.deriving, n) {
+		return value{}
+	}
+	if act.deriving = append(act.deriving, n); len(act.deriving) == 1 {
+		defer func() { act.deriving = act.deriving[:0] }()
+	}
+	for _, arg := range n.Args {
+		if arg.Type == "Context" {
+			if c := w.eval(act, s, arg); c.isOutboxContext() {
+				return c
+			}
+		}
+	}
+	return value{}
+}
+
+// interceptedTx returns the index of the open transaction in which the client call n
+// stores its message, or -1 if n publishes it.
+func (w *Walker) interceptedTx(act *activation, s *State, n *ir.Node) int {
+	if n.Intercept == nil {
+		return -1
+	}
+	if c := w.eval(act, s, n.Intercept.Context); c.isOutboxContext() && c.elems[1].kind == txHandle {
+		return s.txIndex(c.elems[1].tx)
+	}
+	return -1
+}

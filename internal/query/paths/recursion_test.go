@@ -1,0 +1,31 @@
+package paths
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+func TestLargeRecursionIsAbandoned(t *testing.T) {
+	for _, recursive := range []bool{false, true} {
+		var table summaryTable
+		f := new(ir.Func)
+		entry := func() *summaryEntry { return &summaryEntry{f: f, value: new(funcSummary), index: -1} }
+		root := entry()
+		table.solve(root, func() *funcSummary {
+			for range limit.RecursiveWalks.Max() + 1 {
+				table.solve(entry(), func() *funcSummary {
+					if recursive {
+						table.solve(root, nil)
+					}
+					return new(funcSummary)
+				})
+			}
+			return new(funcSummary)
+		})
+		if table.abandoned[f] != recursive {
+			t.Errorf("recursive = %v, abandoned = %v", recursive, table.abandoned[f])
+		}
+	}
+}

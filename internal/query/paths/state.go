@@ -1,0 +1,361 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+)
+
+// Bits is a set of typestate flags whose meaning a rule defines.
+type Bits uint32
+
+const allBits = ^Bits(0)
+
+// Tx is a transaction that is open on a path. Local bits were set in this
+// function or its callees, Inherited ones before it was entered.
+type Tx struct {
+	id int
+	// Outer reports whether the transaction was begun by a caller of the root function.
+	Outer            bool
+	Local, Inherited Bits
+	// nested is the id of the transaction that this one is a savepoint of, plus
+	// one; 0 for none.
+	nested int
+	// implicit reports whether the transaction has no handle of its own, as with a
+	// BEGIN statement.
+	implicit bool
+}
+
+// Has reports whether any of the bits is set.
+func (t *Tx) Has(b Bits) bool { return (t.Local|t.Inherited)&b != 0 }
+
+type scopedBit struct {
+	tx  int // id, -1 for the path itself
+	bit Bits
+}
+
+type outcome struct {
+	key ir.Key
+	out ir.Outcome
+}
+
+// State is the abstract state of one path through a function. Local bits were set
+// in the function or its callees, and Inherited bits before it was entered.
+//
+// Copies of a state share all slices but Txs, so these are copied before a change.
+type State struct {
+	Local, Inherited Bits
+	Txs              []Tx
+	outcomes         []outcome
+	defers           uint64
+	vals             []nodeVals
+	loops            []loop
+	// failed reports whether the path follows the error branch of a call.
+	failed bool
+	// expected reports whether the code tested for that specific error.
+	expected bool
+	// appends reports whether the current loop iteration has appended to a slice or
+	// map.
+	appends bool
+	witness witnesses
+}
+
+// loop holds the bits set before an enclosing loop and those set by its earlier
+// iterations. Iterations handle different items, so their effects are not paired.
+type loop struct {
+	head            int
+	before, earlier Bits
+	txs             []txLoop
+}
+
+// txLoop is the loop state of one transaction.
+type txLoop struct {
+	id              int
+	before, earlier Bits
+}
+
+type nodeVals struct {
+	node int
+	of   []value
+}
+
+// local returns the local bits of the transaction at index tx, or of the path if tx
+// is negative.
+func (s *State) local(tx int) Bits {
+	if tx >= 0 {
+		return s.Txs[tx].Local
+	}
+	return s.Local
+}
+
+// inherits is like [State.local] but reports whether a caller set one of the bits.
+func (act *activation) inherits(s *State, tx int, b Bits) bool {
+	if tx >= 0 {
+		return s.Txs[tx].Inherited&b != 0
+	}
+	act.used |= b
+	return s.Inherited&b != 0
+}
+
+func (s *State) clone() *State {
+	c := *s
+	c.Txs = slices.Clone(s.Txs)
+	return &c
+}
+
+// without is like [slices.DeleteFunc] but does not modify list.
+func without[S ~[]E, E outcome | nodeVals | bitWitness](list S, match func(E) bool) S {
+	i := slices.IndexFunc(list, match)
+	if i < 0 {
+		return list
+	}
+	kept := list[:i:i]
+	for _, x := range list[i+1:] {
+		if !match(x) {
+			kept = append(kept, x)
+		}
+	}
+	return kept
+}
+
+// set sets a bit of the path (tx -1) or of the transaction at an index.
+func (s *State) set(tx int, b Bits, w Witness, latest Bits) {
+	id, have := -1, &s.Local
+	if tx >= 0 {
+		id, have = s.Txs[tx].id, &s.Txs[tx].Local
+	}
+	for bit := Bits(1); bit != 0 && bit <= b; bit <<= 1 {
+		if b&bit == 0 {
+			continue
+		}
+		if *have&bit == 0 { // discard the witness of an earlier iteration
+			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{id, bit} })
+		}
+		s.witness.put(scopedBit{id, bit}, lazy(w), latest)
+	}
+	*have |= b
+}
+
+// clear clears b on the path, whether local or inherited.
+func (act *activation) clear(s *State, b Bits) {
+	act.used |= b
+	s.Local &^= b
+	s.Inherited &^= b
+	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&b != 0 })
+}
+
+// ClearLocal clears b where it was set by this function or its callees.
+func (s *State) ClearLocal(b Bits) {
+	s.Local &^= b
+	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&b&^s.Inherited != 0 })
+}
+
+// dropStaleWitnesses drops the witnesses of those of bits that are no longer set.
+func (s *State) dropStaleWitnesses(bits Bits) {
+	if gone := bits &^ (s.Local | s.Inherited | s.EarlierIterations()); gone != 0 {
+		s.witness.drop(func(k scopedBit) bool { return k.tx < 0 && k.bit&gone != 0 })
+	}
+}
+
+// clearOnSuccess removes the call at node as a witness of bits because it
+// succeeded, and clears the bits that have no other witness.
+func (s *State) clearOnSuccess(node int, bits Bits) {
+	for bit := Bits(1); bit != 0 && bit <= bits; bit <<= 1 {
+		if s.Local&bits&bit == 0 {
+			continue
+		}
+		all := s.witness.all(bit)
+		if len(all) > 0 && !slices.ContainsFunc(all, func(x *lazyWitness) bool { return x.call.Node.ID == node }) {
+			continue
+		}
+		var others *lazyWitness
+		for _, x := range all {
+			if x.call.Node.ID != node {
+				others = others.union(x)
+			}
+		}
+		if others != nil {
+			s.witness.put(scopedBit{-1, bit}, others, bit)
+		} else {
+			s.Local &^= bit
+			s.witness.drop(func(k scopedBit) bool { return k == scopedBit{-1, bit} })
+		}
+	}
+}
+
+// onErrorPath reports whether the path follows a failed call with no durable effect
+// since. Errors that the code tests for, such as sql.ErrNoRows, do not count.
+func (s *State) onErrorPath() bool { return s.failed && !s.expected }
+
+// resetPath clears the path's bits but not those of its transactions.
+func (s *State) resetPath() {
+	s.Local, s.Inherited = 0, 0
+	s.witness.drop(func(k scopedBit) bool { return k.tx < 0 })
+	for i := range s.ownLoops() {
+		s.loops[i].before, s.loops[i].earlier = 0, 0
+	}
+}
+
+func (s *State) witnessOf(tx int, b Bits) (Witness, bool) {
+	id := -1
+	if tx >= 0 {
+		id = s.Txs[tx].id
+	}
+	if l := s.witness.find(scopedBit{id, b}); l != nil {
+		return l.get(), true
+	}
+	return Witness{}, false
+}
+
+func (s *State) txIndex(id int) int {
+	for i := range s.Txs {
+		if s.Txs[i].id == id {
+			return i
+		}
+	}
+	return -1
+}
+
+// open adds a transaction and returns its index. The oldest is forgotten when
+// too many are open, which happens only on paths that leak them.
+func (s *State) open(outer bool) int {
+	if len(s.Txs) >= limit.OpenTransactions.Max() {
+		s.close(0)
+	}
+	id := 0
+	for s.txIndex(id) >= 0 {
+		id++
+	}
+	s.forgetClosedTxs()
+	s.Txs = append(s.Txs, Tx{id: id, Outer: outer})
+	return len(s.Txs) - 1
+}
+
+// forgetClosedTxs makes the handles of closed transactions unknown, so that their
+// IDs can be reused.
+func (s *State) forgetClosedTxs() {
+	ids := map[int]int{}
+	for _, t := range s.Txs {
+		ids[t.id] = t.id
+	}
+	for _, v := range s.vals {
+		s.setVals(v.node, renameAll(v.of, ids))
+	}
+}
+
+func (s *State) close(tx int) {
+	id := s.Txs[tx].id
+	s.Txs = append(append([]Tx(nil), s.Txs[:tx]...), s.Txs[tx+1:]...)
+	s.witness.drop(func(k scopedBit) bool { return k.tx == id })
+}
+
+func (s *State) outcomeOf(k ir.Key) ir.Outcome {
+	for _, o := range s.outcomes {
+		if o.key == k {
+			return o.out
+		}
+	}
+	return ir.Unknown
+}
+
+func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
+	if k.Kind == 0 || s.outcomeOf(k) == o {
+		return
+	}
+	s.outcomes = without(s.outcomes, func(x outcome) bool { return x.key == k })
+	if o != ir.Unknown {
+		i, _ := slices.BinarySearchFunc(s.outcomes, k, func(x outcome, k ir.Key) int { return keyCode(x.key) - keyCode(k) })
+		s.outcomes = slices.Insert(slices.Clip(s.outcomes), i, outcome{k, o})
+	}
+}
+
+// dropDead drops the outcomes and call results that are not live.
+func (s *State) dropDead(live cfg.KeySet) {
+	s.outcomes = without(s.outcomes, func(o outcome) bool { return !live.Has(o.key) })
+	s.vals = without(s.vals, func(v nodeVals) bool { return !live.Has(cfg.ResultsKey(v.node)) })
+}
+
+func (s *State) val(node, result int) value {
+	for _, v := range s.vals {
+		if v.node == node && result < len(v.of) {
+			return v.of[result]
+		}
+	}
+	return value{}
+}
+
+func (s *State) setVals(node int, of []value) {
+	s.vals = without(s.vals, func(v nodeVals) bool { return v.node == node })
+	if slices.ContainsFunc(of, value.known) {
+		i, _ := slices.BinarySearchFunc(s.vals, node, func(v nodeVals, node int) int { return v.node - node })
+		s.vals = slices.Insert(slices.Clip(s.vals), i, nodeVals{node, of})
+	}
+}
+
+// keyCode returns a number that identifies k.
+func keyCode(k ir.Key) int { return k.Index<<9 | int(k.Kind)<<1 | ir.Btoi(k.Bool) }
+
+// key returns the digest of s without its witnesses and the ignored bits.
+func (s *State) key(ignored Bits) digest {
+	d := digest(0).bits(s.Local&^ignored, s.Inherited&^ignored).add(s.defers).flags(s.failed, s.expected, s.appends)
+	d = d.int(len(s.Txs)<<16 | len(s.loops)<<8 | len(s.vals))
+	for _, t := range s.Txs {
+		d = d.int(t.id).int(t.nested).flags(t.Outer, t.implicit).bits(t.Local&^ignored, t.Inherited&^ignored)
+	}
+	for _, l := range s.loops {
+		d = d.int(l.head).bits(l.before&^ignored, l.earlier&^ignored).int(len(l.txs))
+		for _, t := range l.txs {
+			d = d.int(t.id).bits(t.before&^ignored, t.earlier&^ignored)
+		}
+	}
+	for _, v := range s.vals {
+		d = d.int(v.node).values(v.of)
+	}
+	for _, o := range s.outcomes {
+		d = d.int(keyCode(o.key)<<2 | int(o.out))
+	}
+	return d
+}
+
+// assumeMatch records the comparison with a constant implied by successor succ of
+// b. It returns false if an earlier comparison of the same value contradicts it.
+// Comparisons are forgotten on back edges.
+func (s *State) assumeMatch(b *ir.Block, succ int) bool {
+	if slices.Contains(b.Loops, b.Succs[succ]) {
+		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind == 'e' })
+	}
+	if b.If == nil || len(b.If.Excludes) == 0 || succ != b.If.CaseSide {
+		return true
+	}
+	if s.outcomeOf(b.If.Case) == ir.No {
+		return false
+	}
+	for _, k := range b.If.Excludes {
+		s.setOutcome(k, ir.No)
+	}
+	return true
+}
+
+func (s *State) source(src ir.OutcomeSource) ir.Outcome {
+	if src.Const != ir.Unknown {
+		return src.Const
+	}
+	return s.outcomeOf(src.Key)
+}
+
+// assignPhis performs the phi assignments of b, in parallel, for the edge from pred.
+func (s *State) assignPhis(b *ir.Block, pred int) {
+	edge := slices.Index(b.Preds, pred)
+	if edge < 0 {
+		return
+	}
+	outcomes := make([]ir.Outcome, len(b.Phis))
+	for i, phi := range b.Phis {
+		outcomes[i] = s.source(phi.From[edge])
+	}
+	for i, phi := range b.Phis {
+		s.setOutcome(phi.Key, outcomes[i])
+	}
+}

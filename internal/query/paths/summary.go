@@ -1,0 +1,422 @@
+package paths
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+)
+
+// specialization adds the functions, types and SQL texts among values to d. The limit on
+// entry states applies to each specialization separately, because a transaction
+// helper is called with a different closure from every site.
+func specialization(d digest, values []value) digest {
+	for _, a := range values {
+		if a.kind == closure || a.kind == sqlText || a.kind == record {
+			d = d.string(a.name)
+		}
+		d = specialization(d, a.elems)
+	}
+	return d
+}
+
+// A summaryKey identifies a function with its abstract arguments.
+type summaryKey struct {
+	f       *ir.Func
+	context digest
+}
+
+// A summaryTable memoizes function summaries.
+//
+// Recursive functions are solved by iteration. A call of a summary in progress uses
+// its previous value, initially one without exits. The strongly connected components
+// of summaries are found as in Tarjan's algorithm, and each is walked again until
+// none of the values that it used in this way grows.
+type summaryTable struct {
+	memo      map[summaryKey]*summaryList
+	contexts  map[summaryKey]int // number of entries, by specialization
+	visited   map[*ir.Func]bool
+	outsideTx map[*ir.Func]bool
+	// buildsTrees holds the functions that have exceeded [limit.ResultShapes].
+	buildsTrees map[*ir.Func]bool
+
+	depth    int             // walks in progress
+	unsolved []*summaryEntry // Tarjan's stack
+	low      int             // the lowest index in unsolved that the current walk has used
+
+	recursiveWalks int               // counted since the outermost walk began
+	abandoned      map[*ir.Func]bool // functions for which no more summaries are computed
+}
+
+// A summaryList holds the summaries of one summaryKey for different entry states.
+type summaryList struct {
+	inputs  stateSet
+	entries []*summaryEntry
+}
+
+type summaryEntry struct {
+	f      *ir.Func
+	input  *State
+	value  *funcSummary
+	solved bool
+	index  int // in summaryTable.unsolved, or -1
+	// reused reports whether value was read since its walk began, and outdated
+	// whether that walk then extended it.
+	reused, outdated bool
+	// known identifies the exits of all earlier values that were reused.
+	known []digest
+}
+
+// recordExits reports whether r has an exit that no earlier value of e had.
+func (e *summaryEntry) recordExits(r *funcSummary) (grown bool) {
+	for _, x := range r.returns {
+		if key := x.state.key(0).add(uint64(x.results())); !slices.Contains(e.known, key) {
+			e.known, grown = append(e.known, key), true
+		}
+	}
+	return grown
+}
+
+// find returns an entry whose input agrees with s, except in inherited bits that the
+// function does not use, or nil.
+func (l *summaryList) find(s *State) *summaryEntry {
+	for _, e := range l.entries {
+		in, used := e.input, allBits
+		if e.solved {
+			used = e.value.used
+		}
+		if (in.Inherited^s.Inherited)&used == 0 && in.Local == s.Local && slices.Equal(in.Txs, s.Txs) && slices.Equal(in.outcomes, s.outcomes) {
+			return e
+		}
+	}
+	return nil
+}
+
+// solve returns the value of e, calling walk as often as necessary.
+func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSummary {
+	for !e.solved && e.index < 0 {
+		outer, index := t.low, len(t.unsolved)
+		t.unsolved, t.low = append(t.unsolved, e), index
+		e.index, e.reused = index, false
+		t.depth++
+		r := walk()
+		t.depth--
+		// Recursion whose arguments keep changing forms no cycle, only a deep stack.
+		t.countWalk(t.low < index || e.reused || t.depth > limit.CallDepth.Max()/8)
+		r.used |= e.value.used
+		e.outdated = e.reused && (e.recordExits(r) || r.used != e.value.used)
+		e.value = r
+		if t.low == index {
+			component := t.unsolved[index:]
+			solved := !slices.ContainsFunc(component, func(e *summaryEntry) bool { return e.outdated })
+			for _, member := range component {
+				member.solved, member.index = solved, -1
+			}
+			t.unsolved = t.unsolved[:index]
+		}
+		t.low = min(t.low, outer)
+	}
+	if !e.solved {
+		e.reused, t.low = true, min(t.low, e.index)
+	}
+	return e.value
+}
+
+// countWalk abandons the unsolved functions if their recursion takes too long to converge.
+func (t *summaryTable) countWalk(recursive bool) {
+	switch {
+	case t.recursiveWalks >= limit.RecursiveWalks.Max():
+		if t.abandoned == nil {
+			t.abandoned = map[*ir.Func]bool{}
+		}
+		for _, e := range t.unsolved {
+			t.abandoned[e.f] = true
+		}
+		t.recursiveWalks = 0
+	case t.depth >= limit.CallDepth.Max():
+		t.recursiveWalks += 100 // give up sooner, since calls are already being skipped
+	case recursive:
+		t.recursiveWalks++
+	case t.depth == 0:
+		t.recursiveWalks = 0
+	}
+}
+
+// funcSummary describes the behavior of a function for one entry state.
+type funcSummary struct {
+	input   *State
+	exits   []exit // nil once the walk is complete
+	returns []exit // see exitsForCallers
+	endings []ending
+	// skipsLatest reports whether a successful exit has none of the bits whose latest
+	// witness is kept.
+	skipsLatest  bool
+	pendings     []pending
+	observations []Observation
+	used         Bits // see activation.used
+}
+
+// An ending is the part of an exit that rules can query after the walk.
+type ending struct {
+	local            Bits
+	err              ir.Outcome
+	failed, expected bool
+}
+
+// exit is one abstract state in which a function returns.
+type exit struct {
+	state     *State
+	err, bool ir.Outcome
+	vals      []value
+	// failed reports whether the path followed the error branch of a call.
+	failed bool
+	// expected reports whether the code tested for that specific error, such as
+	// sql.ErrNoRows.
+	expected bool
+	// private holds the bits that the rule hides from callers.
+	private Bits
+	// lifted caches the witnesses of state as seen from the call liftedTo.
+	lifted   witnesses
+	liftedTo *ir.Node
+}
+
+func (e *exit) results() digest { return digest(0).int(int(e.err)).int(int(e.bool)).values(e.vals) }
+
+// witnessesAt returns the witnesses of e, prefixed with a call of its function.
+func (e *exit) witnessesAt(call Frame) witnesses {
+	if e.liftedTo != call.Node {
+		e.lifted, e.liftedTo = slices.Clone(e.state.witness), call.Node
+		for i, x := range e.lifted {
+			e.lifted[i].lazyWitness = x.seenFrom(call)
+		}
+	}
+	return e.lifted
+}
+
+// widenResult returns the result a, or an unknown value if its function returns nested
+// structs of many shapes. A recursive parser would otherwise have an exit for every tree.
+func (w *Walker) widenResult(act *activation, a value) value {
+	if a.kind != record || a.depth < 2 || a.holdsTx || a.handle().known() {
+		return a
+	}
+	if !w.summaries.buildsTrees[act.f] && !slices.Contains(act.shapes, a.digest) {
+		act.shapes = append(act.shapes, a.digest)
+		w.summaries.buildsTrees[act.f] = w.Limits.Exceeds(limit.ResultShapes, len(act.shapes), act.f.Symbol)
+	}
+	if w.summaries.buildsTrees[act.f] {
+		return value{}
+	}
+	return a
+}
+
+// exit adds the state at return node n to r, merging it with an equal exit.
+func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, seen *stateSet) {
+	if w.opts.Control {
+		w.emit(act, s, n, Event{Kind: Returned, Err: s.source(n.Err)})
+	}
+	e := exit{state: s, err: s.source(n.Err), bool: s.source(n.Bool), failed: s.failed, expected: s.expected}
+	e.state.failed, e.state.expected, e.state.appends = false, false, false
+	for _, v := range n.Results {
+		e.vals = append(e.vals, w.widenResult(act, w.eval(act, s, v)))
+	}
+	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
+	w.closeLeaks(act, &e)
+	// The function that created a closure reads its captured variables.
+	s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind != 'f' })
+	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
+	case !grown:
+		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
+	case i < len(r.exits):
+		r.exits[i] = e
+	default:
+		r.exits = append(r.exits, e)
+	}
+}
+
+// closeLeaks drops transactions that the function began but neither ended nor
+// returned. They indicate a path that was modeled imprecisely.
+func (w *Walker) closeLeaks(act *activation, e *exit) {
+	if act.f.StoresTx {
+		return
+	}
+	kept := map[int]bool{}
+	for _, v := range e.vals {
+		v.collectTxs(kept)
+	}
+	for i := len(e.state.Txs) - 1; i >= 0; i-- {
+		t := e.state.Txs[i]
+		if t.id >= act.entryTxs && !t.Outer && !kept[t.id] {
+			e.state.close(i)
+		}
+	}
+}
+
+// resolvePending pairs the callee's pending events with the caller's witnesses, or
+// passes them further up.
+func (w *Walker) resolvePending(act *activation, s *State, n *ir.Node, t target, r *funcSummary) {
+	for _, p := range r.pendings {
+		if p.each {
+			w.resolveEach(act, s, n, p)
+			continue
+		}
+		if s.onErrorPath() {
+			continue
+		}
+		if n.Kind == ir.NodeGo && p.atFirst && !w.opts.Handoffs {
+			continue // the goroutine's later effects do not belong to this path
+		}
+		if p.atFirst && w.privateBits(t.f, 0, r)&w.opts.Durable != 0 {
+			continue // the write is private to the callee
+		}
+		tx := p.tx
+		if tx >= len(s.Txs) {
+			continue
+		}
+		second := p.second.calledFrom(Frame{act.f, n})
+		switch {
+		case s.local(tx)&p.bit != 0:
+			first, _ := s.witnessOf(tx, p.bit)
+			w.report(act, p.category, first, second, p.atFirst, p.bits|s.Local)
+		case act.inherits(s, tx, p.bit) && (w.opts.Absorb == nil || !w.opts.Absorb(p.category, s.Local)):
+			act.addPending(pending{category: p.category, tx: tx, bit: p.bit, atFirst: p.atFirst, second: second, bits: p.bits | s.Local})
+		}
+	}
+}
+
+// resolveEach resolves a pending pair that was created by ReportEach.
+func (w *Walker) resolveEach(act *activation, s *State, n *ir.Node, p pending) {
+	p.second = p.second.calledFrom(Frame{act.f, n})
+	p.bits |= s.Local
+	if p.notOnError && s.onErrorPath() {
+		return
+	}
+	if s.Local&p.bit != 0 {
+		w.reportEach(act, s, p)
+	}
+	if act.inherits(s, -1, p.bit) {
+		act.addPending(p)
+	}
+}
+
+// applyExit returns the caller's state after exit e of the callee.
+func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *funcSummary, e *exit) *State {
+	out := s.clone()
+	kept := e.private
+	if s.onErrorPath() {
+		kept |= w.opts.ErrorReport
+	}
+	cleared := r.input.Inherited &^ e.state.Inherited
+	out.Local, out.Inherited = s.Local&^cleared, s.Inherited&^cleared
+	if w.opts.ClassifyErrors && n.ErrIgnored && e.err == ir.Yes { // the failure is unhandled
+		out.failed, out.expected = true, false
+	}
+	out.dropStaleWitnesses(w.opts.AllWitnesses)
+	out.Local |= e.state.Local &^ kept
+	if w.opts.ErrorReported != nil && s.onErrorPath() && e.state.Local&w.opts.ErrorReport != 0 {
+		out.Local |= w.opts.ErrorReported(s.Local)
+	}
+	if e.state.Local&^kept&w.opts.Durable != 0 {
+		out.failed = false
+	}
+	w.importWitnesses(out, act, n, -1, -1, e, s.Local, kept)
+	back := map[int]int{}
+	for i, tx := range s.Txs {
+		j := e.state.txIndex(i)
+		k := out.txIndex(tx.id)
+		if j < 0 {
+			out.close(k)
+			continue
+		}
+		in := e.state.Txs[j]
+		lost := r.input.Txs[i].Inherited &^ in.Inherited
+		out.Txs[k].Local, out.Txs[k].Inherited = tx.Local&^lost|in.Local&^kept, tx.Inherited&^lost
+		back[i] = tx.id
+		w.importWitnesses(out, act, n, tx.id, i, e, tx.Local, kept)
+	}
+	for _, in := range e.state.Txs {
+		if in.id < len(s.Txs) {
+			continue
+		}
+		k := w.openTx(act, out, in.Outer)
+		out.Txs[k].Local, out.Txs[k].implicit = in.Local, in.implicit
+		if parent, ok := back[in.nested-1]; ok {
+			out.Txs[k].nested = parent + 1
+		}
+		back[in.id] = out.Txs[k].id
+		w.importWitnesses(out, act, n, out.Txs[k].id, in.id, e, 0, 0)
+	}
+	if act.live.Has(cfg.ResultsKey(n.ID)) {
+		out.setVals(n.ID, renameAll(e.vals, back))
+	}
+	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
+	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
+	returnCells(out, t.cells, e.state)
+	return out
+}
+
+// importWitnesses copies the callee's witnesses to out, except those of the bits in
+// kept. Bits that the caller already had keep their witness unless the rule asks
+// for the latest.
+func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, innerID int, e *exit, had, kept Bits) {
+	var offered, merged Bits
+	for _, x := range e.state.witness {
+		if x.tx == innerID {
+			offered |= x.bit &^ kept
+		}
+	}
+	if id < 0 {
+		merged = offered & w.opts.AllWitnesses
+	}
+	replaced := offered &^ merged
+	for _, old := range out.witness {
+		if old.tx == id && old.bit&had&replaced != 0 && (old.bit&w.opts.LatestWitness == 0 || w.latestAt(act.f, n) == 0) {
+			replaced &^= old.bit
+		}
+	}
+	if replaced|merged == 0 {
+		return
+	}
+	inner := e.witnessesAt(Frame{act.f, n})
+	list := append(make(witnesses, 0, len(out.witness)+len(inner)), out.witness...)
+	list = slices.DeleteFunc(list, func(old bitWitness) bool { return old.tx == id && old.bit&replaced != 0 })
+	for _, x := range inner {
+		if x.tx == innerID && x.bit&replaced != 0 {
+			x.tx, replaced = id, replaced&^x.bit
+			list = append(list, x)
+		}
+	}
+	list.merge(inner, merged)
+	out.witness = list
+}
+
+// returnCells carries what a closure assigned to captured variables back.
+func returnCells(out *State, cells []*ir.Value, in *State) {
+	for i, c := range cells {
+		for _, isBool := range []bool{false, true} {
+			o := in.outcomeOf(ir.Key{Kind: 'f', Index: i, Bool: isBool})
+			out.setOutcome(c.VariableKey(isBool), o)
+		}
+	}
+}
+
+// privateBits returns the bits that the rule hides from the callers of f.
+func (w *Walker) privateBits(f *ir.Func, local Bits, r *funcSummary) Bits {
+	if w.opts.Private != nil {
+		return w.opts.Private(f, local, !r.skipsLatest)
+	}
+	return 0
+}
+
+// summarizeExits replaces the exits of r with the smaller forms that outlive its walk.
+func (w *Walker) summarizeExits(f *ir.Func, r *funcSummary) {
+	for _, e := range r.exits {
+		bits := e.state.Local
+		for _, t := range e.state.Txs {
+			bits |= t.Local
+		}
+		r.skipsLatest = r.skipsLatest || e.err != ir.Yes && !e.failed && bits&w.opts.LatestWitness == 0
+		r.endings = append(r.endings, ending{e.state.Local, e.err, e.failed, e.expected})
+	}
+	r.returns, r.exits = w.exitsForCallers(f, r), nil
+}

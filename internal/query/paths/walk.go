@@ -1,0 +1,356 @@
+package paths
+
+import (
+	"math/big"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// A Walker runs one rule over the paths of a program. It is not safe for
+// concurrent use.
+type Walker struct {
+	Prog *model.Program
+	// Limits records where the walk stopped at a limit. It may be nil.
+	Limits *limit.Log
+
+	rule Rule
+	opts Options
+
+	summaries summaryTable
+	cache     *codeCache
+	tracer    *valueflow.Tracer // created on first use
+
+	candidates  candidateSet
+	reported    map[eachKey]*big.Int // the sites that reportEach has paired
+	siteNumbers map[*ir.Node]int
+	roots       map[string][]ending // of each function walked as a root
+	observed    observationSet
+	trace       *Trace // nil unless recording
+
+}
+
+// NewWalker returns a walker that runs r over p.
+func NewWalker(p *model.Program, r Rule) *Walker {
+	opts := r.Options()
+	return &Walker{
+		Prog:        p,
+		rule:        r,
+		opts:        opts,
+		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, outsideTx: map[*ir.Func]bool{}, buildsTrees: map[*ir.Func]bool{}},
+		cache:       model.Shared[codeCache](p),
+		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
+		reported:    map[eachKey]*big.Int{},
+		siteNumbers: map[*ir.Node]int{},
+		roots:       map[string][]ending{},
+		observed:    observationSet{callers: map[*ir.Func]map[*ir.Func]bool{}},
+	}
+}
+
+// WalkAll walks every function that may have an effect and returns the candidates
+// in source order.
+func (w *Walker) WalkAll() []Candidate {
+	for _, closures := range []bool{false, true} {
+		for _, s := range w.Prog.IR.Order {
+			f := w.Prog.IR.Funcs[s]
+			if !w.Prog.Summary.IsRoot(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[f] && closures {
+				continue
+			}
+			if w.opts.IsRoot == nil || w.opts.IsRoot(f) {
+				w.walkRoot(f, nil)
+			}
+		}
+	}
+	return w.candidates.sorted()
+}
+
+// WalkFunc walks the given functions as roots and returns the candidates found so far.
+// Captured variables are inferred from their types.
+func (w *Walker) WalkFunc(symbols ...string) []Candidate {
+	for _, symbol := range symbols {
+		f := w.Prog.IR.Funcs[symbol]
+		if f == nil {
+			continue
+		}
+		free := make([]value, len(f.Free))
+		for i := range f.Free {
+			if f.Free[i].Class == catalog.Pool {
+				free[i] = value{kind: pool}
+			}
+		}
+		w.walkRoot(f, free)
+	}
+	return w.candidates.sorted()
+}
+
+// walkRoot walks f without a caller. Its handles are inferred from their types.
+func (w *Walker) walkRoot(f *ir.Func, free []value) {
+	s := &State{}
+	entry := &ir.Node{Pos: f.Pos, Text: f.Name}
+	if f.ORMHook && w.opts.HookTx != 0 {
+		s.set(s.open(true), w.opts.HookTx, Witness{Path: []Frame{{f, entry}}}, w.opts.LatestWitness)
+	}
+	if w.opts.Control {
+		w.emit(&activation{f: f, root: true}, s, entry, Event{Kind: Entered})
+	}
+	params := make([]value, len(f.Params))
+	outer := -1
+	for i, p := range f.Params {
+		switch p.Class {
+		case catalog.Pool:
+			params[i] = value{kind: pool}
+		case catalog.Either:
+			params[i] = value{kind: param}
+			if f.Method && i == 0 {
+				params[i] = value{}
+			}
+		case catalog.Tx:
+			if outer < 0 {
+				outer = s.Txs[s.open(true)].id
+			}
+			params[i] = value{kind: txHandle, tx: outer}
+		}
+	}
+	r := w.walk(target{f: f}, s, params, free, true, false, internalTree(f.Package))
+	w.roots[f.Symbol] = r.endings
+	w.observed.addRoot(f, r)
+}
+
+// walk runs a function for one entry state; bits in the state are inherited.
+func (w *Walker) walk(callee target, s *State, params, free []value, root, async bool, tree string) *funcSummary {
+	t, f, variant := &w.summaries, callee.f, digest(0)
+	for _, e := range callee.excluded {
+		variant = variant.int(e.Block).int(e.Side + 1)
+	}
+	key := summaryKey{f, variant.values(params).values(free).flags(async).string(tree)}
+	if t.memo[key] == nil {
+		t.memo[key] = new(summaryList)
+	}
+	list := t.memo[key]
+	e := list.find(s)
+	if e == nil && !root {
+		i, _ := list.inputs.add(s, 0, &w.opts)
+		s = list.inputs.states[i]
+		e = list.find(s)
+	}
+	if t.abandoned[f] && !root && (e == nil || !e.solved) {
+		w.Limits.Record(limit.RecursiveWalks, f.Symbol)
+		return &funcSummary{input: s, returns: []exit{{state: s}}}
+	}
+	if e == nil {
+		t.visited[f] = true
+		t.outsideTx[f] = t.outsideTx[f] || len(s.Txs) == 0
+		specialized := summaryKey{f, specialization(specialization(variant, params), free)}
+		if w.Limits.Exceeds(limit.CallDepth, t.depth, f.Symbol) ||
+			w.Limits.Exceeds(limit.FunctionContexts, t.contexts[specialized], f.Symbol) ||
+			w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
+			return &funcSummary{input: s, returns: []exit{{state: s}}}
+		}
+		t.contexts[specialized]++
+		e = &summaryEntry{f: f, input: s, value: &funcSummary{}, index: -1}
+		list.entries = append(list.entries, e)
+	}
+	return t.solve(e, func() *funcSummary {
+		act := &activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, entryTxs: len(s.Txs), tree: tree}
+		if w.trace != nil {
+			act.used = allBits // a step shows them all
+		}
+		r := w.blocks(act, s)
+		resolveHandleGetter(f, r)
+		w.summarizeExits(f, r)
+		r.pendings, r.observations, r.used = act.unresolved(), act.observations.forCallers, act.used
+		w.trace.leave(act, r)
+		return r
+	})
+}
+
+// A blockQueue holds the states that wait at a block.
+type blockQueue struct {
+	// bySide is indexed by the side of the branch that they come from. Of equal
+	// states, one from the true side supplies the witnesses.
+	bySide  [2][]*State
+	visited bool
+	seen    stateSet // only where paths meet in a loop
+}
+
+func (q *blockQueue) isEmpty() bool { return len(q.bySide[0])+len(q.bySide[1]) == 0 }
+
+// blocks propagates s through the function's blocks until no new state appears. It
+// sweeps them in order and repeats each loop before leaving it, so that a block
+// usually sees all of its states at once.
+func (w *Walker) blocks(act *activation, s *State) *funcSummary {
+	f, r := act.f, &funcSummary{input: s}
+	if len(f.Blocks) == 0 {
+		r.exits = []exit{{state: s}}
+		return r
+	}
+	code := w.slice(f)
+	queues, exits := make([]blockQueue, len(f.Blocks)), new(stateSet)
+	queues[0].bySide[0] = []*State{s.clone()}
+	isWaiting := func(block int) bool { return !queues[block].isEmpty() }
+	for i, steps := 0, 1; i >= 0 && !w.Limits.Exceeds(limit.FunctionSteps, steps, f.Symbol); steps++ {
+		at := code.order[i]
+		states := w.block(act, w.dequeue(act, at, &queues[at]), code.blocks[at].Nodes, r, exits)
+		for side, to := range slices.Backward(f.Blocks[at].Succs) {
+			next := &queues[to].bySide[side]
+			for _, s := range states {
+				if s = w.edge(act, s, at, side); s != nil {
+					s.dropDead(code.blocks[to].In)
+					*next = append(*next, s)
+				}
+			}
+			if cfg.InnermostLoop(f, to) == at {
+				act.widen(*next)
+			}
+		}
+		for i++; i < len(code.order) && !isWaiting(code.order[i]); i++ {
+		}
+		for _, head := range slices.Backward(f.Blocks[at].Loops) {
+			if isWaiting(head) && (i == len(code.order) || !cfg.InLoop(f, code.order[i], head)) {
+				i = slices.Index(code.order, head)
+			}
+		}
+		if i == len(code.order) { // a goto may have led backwards
+			i = slices.IndexFunc(code.order, isWaiting)
+		}
+	}
+	return r
+}
+
+// dequeue removes the states that wait at a block and returns those that are new.
+func (w *Walker) dequeue(act *activation, block int, q *blockQueue) []*State {
+	b := &act.f.Blocks[block]
+	states := q.bySide[1]
+	if len(q.bySide[0]) > 0 {
+		states = append(q.bySide[0], states...)
+	}
+	q.bySide = [2][]*State{}
+	for _, s := range states {
+		s.appends = w.opts.AllWitnesses != 0 && (s.appends || b.Appends)
+	}
+	states = w.mergeWith(states, 0)
+	if cfg.InLoop(act.f, block, block) || q.visited && len(b.Preds) > 1 {
+		fresh := states[:0]
+		for _, s := range states {
+			if _, grown := q.seen.add(s, 0, &w.opts); grown {
+				fresh = append(fresh, s.clone())
+			}
+		}
+		states = fresh
+	}
+	q.visited = true
+	return w.truncate(act, states)
+}
+
+// truncate drops the states beyond the limit.
+func (w *Walker) truncate(act *activation, states []*State) []*State {
+	if w.Limits.Exceeds(limit.PathStates, len(states), act.f.Symbol) {
+		return states[:limit.PathStates.Max()]
+	}
+	return states
+}
+
+// block runs states through the nodes of a block and returns the states at its end.
+func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r *funcSummary, exits *stateSet) []*State {
+	for _, node := range nodes {
+		n := node.Node
+		act.live = node.Out
+		if n.Kind == ir.NodeReturn {
+			for _, s := range states {
+				w.exit(act, s, n, r, exits)
+			}
+			return nil
+		}
+		var next []*State
+		for _, s := range states {
+			next = append(next, w.node(act, s, n)...)
+		}
+		for _, s := range next {
+			s.dropDead(act.live)
+		}
+		states = w.truncate(act, w.mergeStates(next))
+	}
+	return states
+}
+
+// edge returns the state after following the given side of block from, or nil if
+// the edge is infeasible. Side 0 modifies s, so it must be followed last.
+func (w *Walker) edge(act *activation, s *State, from, side int) *State {
+	b := &act.f.Blocks[from]
+	if c := b.If; c != nil && c.Contradicts(side, s.outcomeOf(c.Key)) || slices.Contains(act.excluded, cfg.Edge{Block: from, Side: side}) {
+		return nil
+	}
+	if side > 0 {
+		s = s.clone()
+	}
+	if !w.assumeCond(act, s, b, side) || !s.assumeMatch(b, side) {
+		return nil
+	}
+	if b.If.Is(ir.TestsContextDone) && side == 0 && w.opts.ClassifyErrors {
+		s.expected = true // shutting down: no later commit can skip the failed delivery
+	}
+	to := b.Succs[side]
+	s.exitLoops(act.f, to)
+	w.emitNextDelivery(act, s, from, to)
+	w.dropSkippedItem(act, s, from, to)
+	s.advanceLoops(act.f, from, to, w.opts.PerIteration)
+	s.assignPhis(&act.f.Blocks[to], from)
+	return s
+}
+
+// assumeCond records in s the outcome that the given side of b implies. It
+// returns false if a handle in s contradicts that outcome.
+func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bool {
+	c := b.If
+	if c == nil {
+		return true
+	}
+	want, have := c.Outcome(side), s.outcomeOf(c.Key)
+	switch {
+	case c.Handle != nil:
+		return !w.excludes(act, s, c.Handle, want)
+	case want == ir.Unknown:
+		return true
+	}
+	s.setOutcome(c.Key, want)
+	switch {
+	case c.Key.Bool:
+	case want == ir.Yes:
+		// The latest error classifies the path.
+		specific := c.Is(ir.TestsErrorKind, ir.TestsErrorCode, ir.TestsErrorText)
+		if w.opts.ClassifyErrors {
+			s.failed, s.expected = true, specific || c.RecordsFailure
+		} else {
+			// An error matched by its text is used as a result, not as a failure.
+			s.failed, s.expected = !c.Is(ir.TestsErrorText), c.Is(ir.TestsErrorKind)
+		}
+	case c.Key.Kind == 'c': // a call succeeded
+		if have == ir.Unknown {
+			s.clearOnSuccess(c.Key.Index, w.opts.ClearOnSuccess)
+		}
+		s.clearRetried(act.f, b.Succs[side], c.Key.Index, w.opts.ClearOnSuccess|w.opts.ClearOnRetry)
+	}
+	return true
+}
+
+// excludes reports whether the abstract value of handle v contradicts a nil test.
+// An open transaction or a pool passed by the caller is not nil. A function that falls
+// back to a pool or a new transaction finds none in its context if none is open, and
+// one that would begin a transaction joins the open one.
+func (w *Walker) excludes(act *activation, s *State, v *ir.Value, want ir.Outcome) bool {
+	h := w.eval(act, s, v)
+	isLookup := !h.known() && (v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx)
+	switch want {
+	case ir.Yes:
+		return h.kind == nilHandle || isLookup && len(s.Txs) == 0 && (usesPool(act.f) || beginsTx(act.f))
+	case ir.No:
+		return h.handle().kind == txHandle || isLookup && v.Class == catalog.Tx && len(s.Txs) > 0 && beginsTx(act.f) ||
+			h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !act.root
+	}
+	return false
+}

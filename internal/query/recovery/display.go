@@ -1,0 +1,155 @@
+package recovery
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+)
+
+// IsDisplayOnly reports whether the module's auto-acknowledged subscribers to
+// broker only forward messages to clients or update in-memory state. At least one
+// such subscriber must exist. If topics are given, this must hold for each of them.
+func (p *Index) IsDisplayOnly(broker string, topics ...ir.Text) bool {
+	if len(topics) == 0 {
+		topics = []ir.Text{ir.UnknownText()}
+	}
+	return !slices.ContainsFunc(topics, func(t ir.Text) bool { return !p.isDisplayed(broker, patternOf(t)) })
+}
+
+// A topicPattern holds the text of a topic before its first and after its last
+// wildcard or gap. If it has none, both are the whole topic.
+type topicPattern struct {
+	prefix, suffix string
+	exact          bool
+}
+
+func patternOf(t ir.Text) topicPattern {
+	const wildcards = "*>?[]{}" // those of NATS and Redis, and the braces around a gap
+	s := t.String()
+	first := strings.IndexAny(s, wildcards)
+	if first < 0 {
+		return topicPattern{s, s, s != ""}
+	}
+	return topicPattern{prefix: s[:first], suffix: s[strings.LastIndexAny(s, wildcards)+1:]}
+}
+
+// overlaps reports whether some topic may match both a and b.
+func (a topicPattern) overlaps(b topicPattern) bool {
+	return a == b ||
+		(!b.exact && strings.HasPrefix(a.prefix, b.prefix) || !a.exact && strings.HasPrefix(b.prefix, a.prefix)) &&
+			(!b.exact && strings.HasSuffix(a.suffix, b.suffix) || !a.exact && strings.HasSuffix(b.suffix, a.suffix))
+}
+
+// isDisplayed implements IsDisplayOnly for one topic. A subscriber to an unknown topic
+// counts only if no subscriber of the broker persists messages.
+func (p *Index) isDisplayed(broker string, topic topicPattern) bool {
+	var shown, maybeShown, othersKept bool
+	for _, known := range []iter.Seq2[string, handlers.Handler]{p.prog.Handlers.AllRoots(), p.prog.Handlers.AllDispatched(), p.prog.Handlers.AllDelegates(), p.prog.Handlers.AllViewers()} {
+		for s, h := range known {
+			f := p.prog.IR.Funcs[s]
+			if h.Broker != broker || h.Ack != "" && h.Ack != ir.AckAuto || f == nil || f.Test {
+				continue
+			}
+			shows, keeps := p.classifySubscriber(f)
+			for _, t := range p.prog.Handlers.Topics(s) {
+				switch subscribed := patternOf(t); {
+				case !subscribed.overlaps(topic):
+					othersKept = othersKept || keeps
+				case keeps:
+					return false
+				case subscribed == topicPattern{}:
+					maybeShown = maybeShown || shows
+				default:
+					shown = shown || shows
+				}
+			}
+		}
+	}
+	return shown || maybeShown && !othersKept
+}
+
+// PublishesOnlyForDisplay reports whether the module publishes, and every publish
+// is non-persistent and display-only.
+func (p *Index) PublishesOnlyForDisplay() bool { return p.displayOnly() }
+
+func (p *Index) findDisplayOnly() bool {
+	found, other := false, false
+	p.prog.Summary.EachEffect(func(e *ir.Effect) {
+		if e.Kind == catalog.Publish {
+			found = true
+			other = other || !IsNonPersistent(e) || !p.IsDisplayOnly(e.Broker)
+		}
+	})
+	return found && !other
+}
+
+// IsNonPersistent reports whether the broker discards the message when no
+// subscriber is connected, as core NATS does.
+func IsNonPersistent(e *ir.Effect) bool {
+	return e.Transient || e.Broker == "nats" && e.Confirm == "none"
+}
+
+// BrokerDiscards reports whether the message published by e is non-persistent and
+// no JetStream stream in the module may capture it.
+func (p *Index) BrokerDiscards(e *ir.Effect) bool {
+	return e.Transient || IsNonPersistent(e) && !p.streams()
+}
+
+func (p *Index) usesJetStream() bool {
+	for _, f := range p.prog.IR.Funcs {
+		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+			return n != nil && strings.Contains(n.Static, "nats-io/nats.go") && strings.Contains(strings.ToLower(n.Static), "jetstream")
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// classifySubscriber reports whether f forwards messages or updates in-memory
+// state, and whether it may persist them.
+func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
+	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.AccessesDurableKeys
+	if p.prog.Summary.Reach(f.Symbol)&durable != 0 || p.prog.Summary.AnyReaches(p.prog.Handlers.DynamicCallees(f), durable) {
+		return false, true
+	}
+	sends := p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
+	keeps = !p.neverPersists(f, map[string]bool{}, &sends)
+	return sends, keeps
+}
+
+// neverPersists reports whether f and its callees avoid all code that may persist
+// the message. It sets *sends if they write to a channel.
+func (p *Index) neverPersists(f *ir.Func, seen map[string]bool, sends *bool) bool {
+	if f == nil || seen[f.Symbol] {
+		return true
+	}
+	seen[f.Symbol] = true
+	for _, n := range f.Nodes {
+		if n == nil {
+			continue
+		}
+		if (n.Kind == ir.NodeSend || len(n.Sent()) > 0) && p.prog.Summary.HasDurableReader(n) {
+			return false
+		}
+		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent()) > 0
+		if n.Kind > ir.NodeDefer || n.Entry != nil {
+			continue
+		}
+		below := p.prog.Calls.PossibleCallees(f, n)
+		if len(below) == 0 && heuristic.MayPersist(n.Static) {
+			return false
+		}
+		for _, s := range below {
+			if !p.neverPersists(p.prog.IR.Funcs[s], seen, sends) {
+				return false
+			}
+		}
+	}
+	return true
+}

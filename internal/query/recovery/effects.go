@@ -1,0 +1,138 @@
+package recovery
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Query is an effect with the calls that lead to it.
+type Query struct {
+	Path   []ir.Call
+	Effect *ir.Effect
+	// Library is the library call. It lies below Path if a caller supplies the SQL text.
+	Library *ir.Node
+}
+
+// Leaf returns the last call of the path.
+func (q Query) Leaf() ir.Call { return q.Path[len(q.Path)-1] }
+
+// Tables returns the names that may identify the table of q.
+func (q Query) Tables() []string {
+	if table := sqlTable(q.Effect); table != "" {
+		return []string{table}
+	}
+	return q.Effect.TableNames()
+}
+
+// Frames returns the path of q.
+func (q Query) Frames() []paths.Frame {
+	out := make([]paths.Frame, len(q.Path))
+	for i, c := range q.Path {
+		out[i] = paths.Frame(c)
+	}
+	return out
+}
+
+// queriesAt returns the effects of the last call of path, with any SQL text or
+// filter that its callers supply.
+func (p *Index) queriesAt(path []ir.Call) []Query {
+	var out []Query
+	effects := path[len(path)-1].Node.Effects
+	if v, _ := ir.VariantOn(path); v != nil && len(effects) > 0 && effects[0].SQLParam == nil {
+		effects = v.Effects
+	}
+	for _, e := range effects {
+		resolved, at := []ir.Effect{e}, len(path)-1
+		if text, level := p.prog.Values.SQLText(path, &e); level >= 0 {
+			e.Data = ir.Operands{Params: path[level].Node.SQLArgs()}
+			resolved, at = lower.EffectsOfSQL(path[at].Node, &e, text), level
+		}
+		for i := range resolved {
+			p.prog.Summary.ApplyRole(&resolved[i])
+			out = append(out, Query{path[:at+1], &resolved[i], path[len(path)-1].Node})
+		}
+	}
+	return out
+}
+
+// effectsOf yields the effects of the given calls of f, and of their callees and
+// callbacks to any depth, nearest first. It enters each call once.
+func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
+	return p.effectsAlong(f, nodes, func([]ir.Call) bool { return true })
+}
+
+// effectsAlong is like effectsOf but takes only the paths that follow accepts.
+func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir.Call) bool) iter.Seq[Query] {
+	return func(yield func(Query) bool) {
+		var queue [][]ir.Call
+		entered := map[*ir.Node]bool{}
+		push := func(above []ir.Call, f *ir.Func, nodes []*ir.Node) {
+			for _, n := range nodes {
+				if n == nil || n.Kind > ir.NodeDefer || len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
+					continue
+				}
+				if path := append(slices.Clip(above), ir.Call{Func: f, Node: n}); follow(path) {
+					queue = append(queue, path)
+				}
+			}
+		}
+		for push(nil, f, nodes); len(queue) > 0; queue = queue[1:] {
+			path := queue[0]
+			for _, q := range p.queriesAt(path) {
+				if !yield(q) {
+					return
+				}
+			}
+			if n := path[len(path)-1].Node; !entered[n] {
+				entered[n] = true
+				for _, g := range p.callees(n) {
+					push(path, g, g.Nodes)
+				}
+			}
+		}
+	}
+}
+
+// callees returns the functions with effects that n calls or passes as closures.
+func (p *Index) callees(n *ir.Node) []*ir.Func {
+	if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil && n.Entry.Kind == catalog.Handler {
+		return nil
+	}
+	var out []*ir.Func
+	add := func(symbol string) {
+		if g := p.prog.IR.Funcs[symbol]; g != nil && !g.Test && p.prog.Summary.IsRelevant(symbol) {
+			out = append(out, g)
+		}
+	}
+	if d := n.Dynamic; d == nil || d.Kind != ir.ValueParam && d.Kind != ir.ValueFree {
+		for _, symbol := range p.prog.Calls.Resolve(n).Symbols {
+			add(symbol)
+		}
+	}
+	for _, arg := range n.Args {
+		if arg.IsFunc() {
+			add(arg.Name)
+		}
+	}
+	return out
+}
+
+// EffectsBefore yields the effects that the function of s may have up to its first
+// event, and before its second.
+func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
+	graph, first, second := cfg.NewGraph(s.Func), s.First.Node(), s.Second.Node()
+	var calls []*ir.Node
+	for _, n := range s.Func.Nodes {
+		// The graph has no back edges, so it does not lead out of an earlier loop.
+		if n != nil && (n == first || graph.Before(n, first) || graph.Before(n, second) || n.InLoop && n.Pos.Line < second.Pos.Line) {
+			calls = append(calls, n)
+		}
+	}
+	return p.effectsOf(s.Func, calls...)
+}

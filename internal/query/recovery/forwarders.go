@@ -1,0 +1,213 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Forwarders holds the relays and outboxes that are recognized without names.
+//
+// A forwarder scans a table, sends what it has read to a broker or another service,
+// and then marks or deletes the rows. It changes no other state. If the rest of the
+// program only appends to the table and prunes it, the table is an outbox.
+type Forwarders struct {
+	// pairs holds the calls that send and then mark, in the function that makes both.
+	pairs [][2]*ir.Node
+	// outboxes maps each outbox table to whether its rows go to a broker.
+	outboxes map[string]bool
+	members  map[*Relay]bool
+}
+
+func (fw *Forwarders) isOutbox(q Query) bool {
+	return slices.ContainsFunc(q.Tables(), func(table string) bool { _, ok := fw.outboxes[table]; return ok })
+}
+
+// externalQueue is the broker of an outbox whose rows are sent to another service.
+// Like a job, such a row does not make up for a lost publish.
+const externalQueue = "external"
+
+const sendKinds = ir.Publishes | ir.CallsExternal
+
+// IsSendAndMark reports whether the publish and the write of s are those of a forwarder.
+func (fw *Forwarders) IsSendAndMark(s *paths.Candidate) bool {
+	passes := func(w paths.Witness, n *ir.Node) bool {
+		return slices.ContainsFunc(w.Path, func(at paths.Frame) bool { return at.Node == n })
+	}
+	return slices.ContainsFunc(fw.pairs, func(pair [2]*ir.Node) bool { return passes(s.Site(), pair[0]) && passes(s.Other(), pair[1]) })
+}
+
+// AsOutboxWrite returns e as an outbox write if it inserts into an outbox, and
+// otherwise e itself.
+func (fw *Forwarders) AsOutboxWrite(e *ir.Effect) *ir.Effect {
+	if len(fw.outboxes) == 0 || !appends(e) {
+		return e
+	}
+	for _, table := range (Query{Effect: e}).Tables() {
+		if toBroker, ok := fw.outboxes[table]; ok {
+			row := *e
+			row.Kind = catalog.OutboxWrite
+			if !toBroker {
+				row.Broker = externalQueue
+			}
+			return &row
+		}
+	}
+	return e
+}
+
+func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || lower.IgnoresDuplicates(e) }
+
+type forwarderFilter struct {
+	*Index
+	Forwarders
+	tracer *valueflow.Tracer
+	// own holds the calls that belong to a forwarder.
+	own map[*ir.Node]bool
+}
+
+func (p *Index) selectForwarders() *Forwarders {
+	ff := &forwarderFilter{p, Forwarders{outboxes: map[string]bool{}, members: map[*Relay]bool{}}, valueflow.NewTracer(p.prog.Values), map[*ir.Node]bool{}}
+	for _, r := range p.candidates().values {
+		for _, s := range r.Reads {
+			if r.sends && !p.reaches(sendKinds)(s.Path[0].Node) && ff.isScan(s.Query) && ff.isFirstStatement(s.Query) {
+				ff.follow(r, s.Query)
+			}
+		}
+	}
+	ff.dropSharedTables()
+	return &ff.Forwarders
+}
+
+// isFirstStatement reports whether q is the first statement of its outermost call. Later
+// ones load details of the rows that it selects.
+func (ff *forwarderFilter) isFirstStatement(q Query) bool {
+	for first := range ff.effectsOf(q.Path[0].Func, q.Path[0].Node) {
+		if ir.KindOf(first.Effect)&(ir.Reads|ir.Writes) != 0 {
+			return first.Leaf() == q.Leaf()
+		}
+	}
+	return false
+}
+
+// isScan reports whether q looks for waiting rows, as opposed to the rows that a
+// request or message identifies.
+func (ff *forwarderFilter) isScan(q Query) bool {
+	if e := q.Effect; e.Kind != catalog.Read || e.SkipLocked {
+		return e.SkipLocked
+	}
+	var keys []*ir.Lineage
+	if columns, valueOf := store.Conditions(q.Effect); q.Effect.Statement != nil {
+		for _, c := range columns {
+			if c.Op == "=" || c.Op == "in" {
+				keys = append(keys, valueOf(c))
+			}
+		}
+	} else {
+		if !readsManyRows(q.Path[len(q.Path)-1].Node, q.Effect) {
+			return false
+		}
+		for _, c := range q.Effect.Data.Clauses {
+			keys = append(keys, c.Params...)
+		}
+	}
+	return ff.IsPeriodic(q.Path[0].Func.Symbol) && !slices.ContainsFunc(keys, func(key *ir.Lineage) bool { return isData(ff.tracer.SourcesWithin(q.Path, key)) })
+}
+
+// isData reports whether a value depends on more than constants and the clock.
+func isData(from ir.Sources) bool { return from&^(ir.FromConst|ir.FromNondeterministic) != 0 }
+
+// follow records a forwarder if the calls after scan send its rows and mark them.
+func (ff *forwarderFilter) follow(r *Relay, scan Query) {
+	f := scan.Path[0].Func
+	graph := cfg.NewGraph(f)
+	after := slices.DeleteFunc(slices.Clone(f.Nodes), func(n *ir.Node) bool { return n == nil || !graph.Before(scan.Path[0].Node, n) })
+	var sends, marks []Query
+	for q := range ff.effectsOf(f, after...) {
+		switch e := q.Effect; {
+		case ir.KindOf(e)&sendKinds != 0:
+			sends = append(sends, q)
+		case marksRows(e) && (len(commonTables(scan, q)) > 0 || len(q.Tables()) == 0):
+			marks = append(marks, q)
+		case e.Kind == catalog.Write && !e.IsAuxiliary():
+			return
+		}
+	}
+	for _, send := range sends {
+		for _, mark := range marks {
+			if !Precedes(send, mark) || !ff.sendsStoredData(send) || ff.storesData(mark) {
+				continue
+			}
+			i := Fork(send, mark)
+			ff.pairs, ff.members[r] = append(ff.pairs, [2]*ir.Node{send.Path[i].Node, mark.Path[i].Node}), true
+			for _, table := range commonTables(scan, mark) {
+				ff.outboxes[table] = ff.outboxes[table] || send.Effect.Kind != catalog.SideEffect
+			}
+			for _, q := range append([]Query{scan}, marks...) {
+				for _, c := range q.Path {
+					ff.own[c.Node] = true
+				}
+			}
+		}
+	}
+}
+
+func commonTables(a, b Query) []string {
+	return slices.DeleteFunc(a.Tables(), func(t string) bool { return !slices.Contains(b.Tables(), t) })
+}
+
+func (ff *forwarderFilter) sendsStoredData(send Query) bool {
+	return slices.ContainsFunc(slices.Concat(send.Path[0].Node.ArgLineage, capturesOf(send.Path[0])), func(arg *ir.Lineage) bool {
+		return ff.tracer.SourcesWithin(send.Path[:1], arg).Has(ir.FromStored)
+	})
+}
+
+// capturesOf returns the variables captured by the closures that c calls or passes.
+func capturesOf(c ir.Call) (captures []*ir.Lineage) {
+	for _, closure := range c.Func.Closures {
+		if paths.UsesClosure(c.Node, closure.Symbol) {
+			captures = append(captures, closure.Captures...)
+		}
+	}
+	return captures
+}
+
+// storesData reports whether a write does more than set a flag, a time or a counter.
+func (ff *forwarderFilter) storesData(mark Query) bool {
+	o := store.AnyOverwrite(mark.Effect, &paths.Chain{Path: mark.Frames(), Tracer: ff.tracer})
+	return o != nil && slices.ContainsFunc(o.Sets, func(a valueflow.Assignment) bool { return isData(a.From) })
+}
+
+// dropSharedTables removes from the outboxes the tables that other code reads or
+// updates. Their rows are business state.
+func (ff *forwarderFilter) dropSharedTables() {
+	for _, f := range ff.prog.IR.Funcs {
+		for _, n := range f.Nodes {
+			if len(ff.outboxes) == 0 {
+				return
+			}
+			if n == nil || f.Test || ff.own[n] {
+				continue
+			}
+			effects := slices.Clone(n.Effects)
+			for _, arg := range n.Args {
+				if arg != nil && arg.Kind == ir.ValueSQL && n.Entry == nil {
+					effects = append(effects, lower.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
+				}
+			}
+			for _, e := range effects {
+				if e.Kind == catalog.Read || e.Kind == catalog.Write && !appends(&e) && e.Op != catalog.Delete {
+					for _, table := range e.TableNames() {
+						delete(ff.outboxes, table)
+					}
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package recovery
+
+import (
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/producer"
+)
+
+// An Index answers queries about the code that makes up for a lost or failed message.
+// Most parts are computed on first use. It is safe for concurrent use.
+type Index struct {
+	prog *model.Program
+
+	graph    func() *graph
+	periodic func() map[string]bool // see IsPeriodic
+	// relays, forwarders and pollers are selected from candidates.
+	candidates func() *tableIndex[*Relay]
+	relays     func() []*Relay
+	forwarders func() *Forwarders
+	pollers    func() pollerIndex
+	// swept maps a row type to the queries of the timer loops that process such
+	// rows as a handler would.
+	swept map[string][]Query
+	// streams reports whether the module uses NATS streams, which retain messages.
+	streams     func() bool
+	displayOnly func() bool
+	pruners     func() possiblePruners
+
+	producers     func() *producer.Index
+	brokerOptions func() map[string][]brokerOption // by broker
+	subscriptions func() map[string][]ir.Call      // by handler
+}
+
+// Find returns the index of prog.
+func Find(prog *model.Program) *Index {
+	p := &Index{prog: prog, swept: map[string][]Query{}}
+	p.graph = sync.OnceValue(p.buildGraph)
+	p.periodic = sync.OnceValue(p.findPeriodic)
+	p.candidates = sync.OnceValue(p.findRelays)
+	p.relays = sync.OnceValue(p.selectRelays)
+	p.forwarders = sync.OnceValue(p.selectForwarders)
+	p.pollers = sync.OnceValue(p.selectPollers)
+	p.streams = sync.OnceValue(p.usesJetStream)
+	p.brokerOptions = sync.OnceValue(p.findBrokerOptions)
+	p.subscriptions = sync.OnceValue(prog.Handlers.Subscriptions)
+	p.producers = sync.OnceValue(func() *producer.Index { return producer.Find(prog) })
+	p.displayOnly = sync.OnceValue(p.findDisplayOnly)
+	p.pruners = sync.OnceValue(p.findPruners)
+	p.findSweepers()
+	return p
+}
+
+// HasSweepers reports whether a timer loop reprocesses the rows of any table.
+func (p *Index) HasSweepers() bool { return len(p.swept) > 0 }
+
+// Pollers returns the loops that read, publish and mark the rows of table.
+func (p *Index) Pollers(table string) []Poller { return p.pollers().polled[table] }
+
+// Forwarders returns the forwarders of the program.
+func (p *Index) Forwarders() *Forwarders { return p.forwarders() }
+
+// Confirmation returns how the broker confirms the library call n, which is a publish.
+func (p *Index) Confirmation(n *ir.Node) producer.Confirmation {
+	if publish := p.producers().At(n); publish != nil {
+		return publish.Confirmation()
+	}
+	return producer.Unresolved
+}

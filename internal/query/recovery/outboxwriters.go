@@ -1,0 +1,130 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// outboxWriter reads a function that stores rows of an outbox through one handle
+// that it is given, and does nothing else that lasts.
+func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
+	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f) {
+		return fix.Writer{}, false
+	}
+	typ, name := typeAndName(f)
+	if strings.ContainsAny(f.Name, "[$") {
+		return fix.Writer{}, false
+	}
+	at, ok := p.outboxHandle(f)
+	if !ok {
+		return fix.Writer{}, false
+	}
+	w := fix.Writer{Package: f.Package, Type: typ, Name: name, Way: at.way, Tx: at.Param}
+	if f.Method {
+		w.Tx--
+	}
+	if f.Method && at.Param == 0 {
+		w.Way = fix.ByReceiver
+	}
+	return w, true
+}
+
+// hasOtherEffects reports whether f has a durable effect other than outbox writes.
+func (p *Index) hasOtherEffects(f *ir.Func) bool {
+	const more = ir.Writes | ir.Publishes | ir.Receives | ir.CallsExternal
+	callees := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.Calls() {
+			if callee := p.prog.IR.Funcs[n.Static]; callee != nil && len(n.Effects) == 0 {
+				out = append(out, callee)
+			}
+		}
+		return out
+	}
+	isOther := func(n *ir.Node) bool {
+		return n != nil && (n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&more != 0 }) ||
+			len(n.Effects) == 0 && n.Iface != "" && p.prog.Summary.AnyReaches(p.prog.Calls.Implementations(n.Iface+"."+n.Method), more))
+	}
+	return cfg.Reaches(func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, isOther) }, callees, f)
+}
+
+// handleParam identifies the parameter that is or carries a database handle.
+type handleParam struct {
+	way   fix.Way
+	Param int
+}
+
+// outboxHandle returns the parameter through which f makes all of its outbox
+// writes.
+func (p *Index) outboxHandle(f *ir.Func, callers ...*ir.Func) (at handleParam, ok bool) {
+	if slices.Contains(callers, f) {
+		return handleParam{}, false
+	}
+	for _, n := range f.Nodes {
+		if n == nil || n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer {
+			continue
+		}
+		one, stores, known := p.outboxHandleOfCall(f, n, callers)
+		switch {
+		case !stores:
+		case !known || ok && one != at:
+			return handleParam{}, false
+		default:
+			at, ok = one, true
+		}
+	}
+	return at, ok
+}
+
+// outboxHandleOfCall reports whether n writes to an outbox and, if known, through
+// which parameter of f.
+func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (at handleParam, stores, known bool) {
+	for i := range n.Effects {
+		if e := &n.Effects[i]; e.Kind == catalog.OutboxWrite {
+			at, known = HandleParamOf(p.prog.Values, f, e.Handle)
+			return at, true, known && !e.ByName && !e.Autocommit
+		}
+	}
+	callee := p.prog.IR.Funcs[n.Static]
+	if callee == nil || p.prog.Summary.Reach(n.Static)&ir.WritesOutbox == 0 {
+		return handleParam{}, false, false
+	}
+	inner, ok := p.outboxHandle(callee, append(callers, f)...)
+	if !ok || inner.Param >= len(n.Args) {
+		return handleParam{}, true, false
+	}
+	at, known = HandleParamOf(p.prog.Values, f, n.Args[inner.Param])
+	if inner.way == fix.ByContext {
+		at.way = fix.ByContext
+	}
+	return at, true, known
+}
+
+// HandleParamOf returns the parameter of f that supplies the handle v. If v may come from
+// a context parameter, its other definitions are ignored.
+func HandleParamOf(values *valueflow.Graph, f *ir.Func, v *ir.Value) (handleParam, bool) {
+	defs := values.DefinitionsIn(f, v, valueflow.Search{Through: func(d valueflow.Definition) []*ir.Value {
+		if n := d.Call().Node; n.Entry != nil && n.Entry.Kind == catalog.Bind {
+			return []*ir.Value{n.Arg(n.Entry.Handle.Arg)}
+		}
+		return nil
+	}})
+	for _, d := range defs {
+		switch {
+		case d.Level != 0:
+		case d.Kind == ir.ValueParam && d.InContext:
+			return handleParam{fix.ByContext, d.Index}, true
+		case len(defs) > 1 || d.InContext:
+		case d.Kind == ir.ValueParam:
+			return handleParam{fix.ByParam, d.Index}, true
+		case d.Kind == ir.ValueField && f.Method && d.Of[0].Kind == ir.ValueParam && d.Of[0].Index == 0:
+			return handleParam{fix.ByReceiver, 0}, true
+		}
+	}
+	return handleParam{}, false
+}

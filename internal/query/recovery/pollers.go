@@ -1,0 +1,283 @@
+package recovery
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// Poller is a loop that processes the rows of a table.
+type Poller struct {
+	// Func is the function that the loop is in.
+	Func *ir.Func
+	// Reads are the queries that find the rows.
+	Reads []Query
+}
+
+// pollerIndex holds the pollers of each table. Those in resent do not mark their rows.
+type pollerIndex struct{ polled, resent map[string][]Poller }
+
+// selectPollers selects the loops that publish the rows of a multi-row read and then mark
+// or delete them, which recovers a lost publish. A timer-driven loop may mark all
+// rows at the end.
+//
+// Receive loops do not count, because no later delivery reads the row again. Loops
+// that mark nothing after the publish are recorded separately, since they recover a
+// row only while it stays in a pending state.
+func (p *Index) selectPollers() pollerIndex {
+	index := pollerIndex{map[string][]Poller{}, map[string][]Poller{}}
+	for _, r := range p.candidates().values {
+		if r.publishes {
+			for _, head := range loopHeads(r.Func) {
+				p.addPoller(index, r, head)
+			}
+		}
+	}
+	return index
+}
+
+func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
+	inside, outside := splitCallsByLoop(r.Func, head)
+	first := slices.IndexFunc(inside, p.reaches(ir.Publishes))
+	if first < 0 || slices.ContainsFunc(inside, p.reaches(ir.Receives)) {
+		return
+	}
+	under := func(s Statement, calls []*ir.Node) bool {
+		return slices.Contains(calls, s.Path[0].Node)
+	}
+	reads := map[string][]Query{}
+	for _, s := range r.Reads {
+		if s.Many && under(s, outside) && p.suppliesRows(s.Path[1:]) || s.Effect.SkipLocked && under(s, inside) && runsOnce(s.Path[1:]) {
+			for _, t := range s.Effect.TableNames() {
+				reads[t] = append(reads[t], s.Query)
+			}
+		}
+	}
+	for t, found := range reads {
+		list := index.resent
+		if p.marks(r, inside[first:], t, found, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
+			p.marks(r, nodesAfter(outside, inside), t, found, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
+			list = index.polled
+		}
+		list[t] = append(list[t], Poller{r.Func, found})
+	}
+}
+
+// nodesAfter returns the nodes that follow all of others in the source.
+func nodesAfter(nodes, others []*ir.Node) []*ir.Node {
+	last := 0
+	for _, n := range others {
+		last = max(last, n.Pos.Line)
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *ir.Node) bool { return n.Pos.Line <= last })
+}
+
+// loopHeads returns the head blocks of the loops of f.
+func loopHeads(f *ir.Func) []int {
+	var out []int
+	for i := range f.Blocks {
+		if slices.Contains(f.Blocks[i].Loops, i) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// splitCallsByLoop returns the calls of f inside and outside the loop with the
+// given head, in block order.
+func splitCallsByLoop(f *ir.Func, head int) (inside, before []*ir.Node) {
+	for i := range f.Blocks {
+		for _, id := range f.Blocks[i].Nodes {
+			n := f.Nodes[id]
+			switch {
+			case n == nil || n.Kind > ir.NodeDefer:
+			case slices.Contains(f.Blocks[i].Loops, head):
+				inside = append(inside, n)
+			default:
+				before = append(before, n)
+			}
+		}
+	}
+	return inside, before
+}
+
+// reaches returns a test for calls that have an effect of one of the kinds.
+func (p *Index) reaches(kinds ir.Kinds) func(*ir.Node) bool {
+	return func(n *ir.Node) bool {
+		return n != nil && n.Kind <= ir.NodeDefer &&
+			(n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.prog.Summary.AnyReaches(p.prog.Calls.Resolve(n).Symbols, kinds))
+	}
+}
+
+// readsManyRows reports whether e may read several rows, judging by the library
+// method.
+func readsManyRows(n *ir.Node, e *ir.Effect) bool {
+	if e.SkipLocked {
+		return true
+	}
+	if e.Kind != catalog.Read || n.Entry == nil {
+		return false
+	}
+	return !heuristic.SingleRowRead.Matches(n.Entry.Symbol.Name)
+}
+
+// marksRows reports whether e updates or deletes existing rows.
+func marksRows(e *ir.Effect) bool {
+	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == lower.OutboxMark || e.Op == catalog.Conditional)
+}
+
+// Polling returns a reason if a poller may find the row that write leaves. The reason is
+// safe only if its filter is known to select the row. A poller that marks nothing must
+// select exactly the pending state that was written. The topics are those of the lost message.
+// If they are known, the reason is safe only if the poller may publish to one of them.
+func (p *Index) Polling(w *paths.Walker, write paths.Witness, topics ...ir.Text) verdict.Reason {
+	var why verdict.Reason
+	e := write.Effect
+	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, w.ChainFor(write.Path)) })
+	selects := func(r Query) bool {
+		found, in := matchRow(w, r, sets())
+		if found && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) { // a lookup by ID finds no forgotten row
+			why = verdict.PollerUnresolved.With(e.Table).At(r.Leaf().Node.Pos.Start())
+		}
+		return found && (len(in) > 0 || selectsUnmarked(r, e, sets()))
+	}
+	resends := func(r Query) bool {
+		_, in := matchRow(w, r, sets())
+		return slices.ContainsFunc(in, heuristic.WaitingState.Matches)
+	}
+	for _, t := range e.TableNames() {
+		pollers := slices.DeleteFunc(slices.Clone(p.pollers().polled[t]), func(x Poller) bool { return !p.recoversMessages(x) })
+		for _, x := range append(filterPollers(pollers, selects), filterPollers(p.pollers().resent[t], resends)...) {
+			if p.mayPublishTo(x.Func, topics) {
+				return verdict.Polled.With(e.Table)
+			}
+			why = verdict.PollerUnresolved.With(e.Table).At(x.Func.Pos.Start())
+		}
+	}
+	return why
+}
+
+// recoversMessages reports whether x drains a queue, or publishes outside any operation that
+// reads and changes state. Such an operation announces its own change, not a lost one.
+func (p *Index) recoversMessages(x Poller) bool {
+	isOperation := func(c ir.Call) bool {
+		before := func(kind ir.Kinds) bool {
+			return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
+				return n != nil && n.Pos.Line < c.Node.Pos.Line && (p.reaches(kind)(n) ||
+					slices.ContainsFunc(p.callees(n), func(f *ir.Func) bool { return p.prog.Summary.Reach(f.Symbol).Has(kind) }))
+			})
+		}
+		return p.prog.IR.Outermost(c.Func) != p.prog.IR.Outermost(x.Func) && before(ir.Reads) && before(ir.Writes)
+	}
+	sends := p.graph().pathsFrom(x.Func, p.graph().publishes)
+	return slices.ContainsFunc(x.Reads, func(r Query) bool { return r.Effect.SkipLocked }) ||
+		!slices.ContainsFunc(sends, func(q Query) bool { return slices.ContainsFunc(q.Path, isOperation) })
+}
+
+// selectsUnmarked reports whether the filter of r is known, and requires no state other
+// than the defaults of a row that write inserts, or a NULL that it assigns.
+func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) bool {
+	conditions, _ := store.Conditions(r.Effect)
+	if s := r.Effect.Statement; s == nil && len(conditions) == 0 || s != nil && s.Partial {
+		return false
+	}
+	_, complete := write.Columns()
+	return !slices.ContainsFunc(conditions, func(c sqltext.Column) bool {
+		switch i := slices.IndexFunc(sets, func(a valueflow.Assignment) bool { return store.SameColumn(a.Name, c.Name) }); {
+		case c.Op == "<" || c.Op == "<=": // a due time or a limit on attempts
+			return false
+		case i >= 0:
+			return c.From != sqltext.FromNull || sets[i].From != ir.FromConst
+		}
+		return write.Op != catalog.Insert || !complete
+	})
+}
+
+// filterPollers returns the pollers that have a matching query.
+func filterPollers(pollers []Poller, match func(Query) bool) []Poller {
+	return slices.DeleteFunc(slices.Clone(pollers), func(p Poller) bool { return !slices.ContainsFunc(p.Reads, match) })
+}
+
+// mayPublishTo reports whether f may publish to one of topics, or the topics are unknown.
+func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
+	isUnknown := func(t ir.Text) bool { _, known := t.Const(); return !known }
+	if len(topics) == 0 || slices.ContainsFunc(topics, isUnknown) {
+		return true
+	}
+	tracer := valueflow.NewTracer(p.prog.Values)
+	return slices.ContainsFunc(p.graph().pathsFrom(f, p.graph().publishes), func(q Query) bool {
+		return slices.ContainsFunc(model.Topics(tracer, q.Path), func(sent ir.Text) bool {
+			return isUnknown(sent) || slices.ContainsFunc(topics, func(t ir.Text) bool { return slices.Equal(t, sent) })
+		})
+	})
+}
+
+// IsPollerWrite reports whether write is made by a called poller on the table that
+// it polls.
+func (p *Index) IsPollerWrite(w *paths.Walker, write paths.Witness) bool {
+	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
+		return slices.ContainsFunc(p.pollers().polled[t], func(p Poller) bool {
+			return slices.ContainsFunc(write.Path[1:], func(l paths.Frame) bool { return l.Func == p.Func })
+		})
+	})
+}
+
+// matchRow reports whether r may return a row with the given assignments, and which
+// of the assigned constants it selects.
+func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool, in []string) {
+	way := w.ChainFor(r.Frames())
+	columns, of := store.Conditions(r.Effect)
+	for _, s := range sets {
+		var asked []string
+		known := true
+		for _, c := range columns {
+			if !store.SameColumn(s.Name, c.Name) {
+				continue
+			}
+			values := comparedConstants(way, c, of)
+			switch {
+			case c.Op == "is" && c.From == sqltext.FromNull && s.From.Has(ir.FromNondeterministic):
+				return false, nil
+			case c.Op != "=" && c.Op != "in" || len(values) == 0:
+				known = false
+			}
+			asked = append(asked, values...)
+		}
+		if !known || len(asked) == 0 || s.From != ir.FromConst || len(s.Consts) == 0 {
+			continue
+		}
+		same := slices.DeleteFunc(slices.Clone(s.Consts), func(v string) bool { return !hasFold(asked, v) })
+		if len(same) == 0 {
+			return false, nil
+		}
+		in = append(in, same...)
+	}
+	return true, in
+}
+
+// comparedConstants returns the constants that column c is compared with, or nil if
+// they are unknown.
+func comparedConstants(way *paths.Chain, c sqltext.Column, of func(sqltext.Column) *ir.Lineage) []string {
+	if c.From == sqltext.FromLiteral {
+		return []string{c.Literal}
+	}
+	if o := of(c); c.From == sqltext.FromParam && way.Sources(o) == ir.FromConst {
+		return way.Consts(o)
+	}
+	return nil
+}
+
+func hasFold(list []string, s string) bool {
+	return slices.ContainsFunc(list, func(x string) bool { return strings.EqualFold(x, s) })
+}

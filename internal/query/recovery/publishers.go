@@ -1,0 +1,117 @@
+package recovery
+
+import (
+	"cmp"
+	"go/token"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file describes outbox writers, relays and publishers for fixes.
+
+// describe adds the insert and the relays to the writer w of the function f.
+func (p *Index) describe(w *fix.Writer, f *ir.Func) {
+	var tables []string
+	for _, c := range p.graph().below(f) {
+		for _, e := range p.EffectsOf(c) {
+			if e.Kind == catalog.OutboxWrite || e.Op == catalog.Insert {
+				w.Insert, w.Declared = c.Node.Pos.Start(), w.Declared || e.Outbox
+				tables = append(tables, sqlTable(&e))
+			}
+		}
+	}
+	if len(tables) != 1 {
+		w.Insert = token.Position{}
+	}
+	table := cmp.Or(tables...)
+	for _, r := range p.drainers(outboxNamed(table)) {
+		w.Relays = append(w.Relays, p.describeRelay(r))
+	}
+	w.Table = func() *sqltext.Table { return p.prog.Store.Schema().Table(table) }
+}
+
+func (p *Index) describeRelay(r *Relay) fix.Relay {
+	calls := p.graph().below(r.Func)
+	name, _, _ := strings.Cut(r.Func.Name, "$")
+	relay := fix.Relay{Name: name, Start: p.start(r.Func), Brokers: p.brokers(calls)}
+	for _, c := range calls {
+		if slices.ContainsFunc(r.Reads, func(s Statement) bool { return s.Library == c.Node }) {
+			relay.Reads = append(relay.Reads, c.Node.Pos.Start())
+		}
+		if p.graph().publishes.leading[c.Node] {
+			relay.Calls = append(relay.Calls, p.publishCall(c))
+		}
+	}
+	return relay
+}
+
+// IsLinked reports whether a main package of the module imports the package of f.
+func (p *Index) IsLinked(f *ir.Func) bool {
+	return p.prog.Calls.BinariesOf(f.Package) != callgraph.AllBinaries
+}
+
+func (p *Index) start(f *ir.Func) fix.Start {
+	switch {
+	case p.prog.Handlers.IsDeadCode(f):
+		return fix.NeverStarted
+	case p.prog.IR.Whole && !p.IsLinked(f):
+		return fix.NotLinked
+	case isMain(f), slices.ContainsFunc(p.Callers(f), func(c ir.Call) bool { return isMain(c.Func) }):
+		return fix.Started
+	}
+	return fix.MaybeStarted
+}
+
+// brokers returns the known brokers that the calls publish to directly, sorted.
+func (p *Index) brokers(calls []ir.Call) []string {
+	set := map[string]bool{}
+	for _, c := range calls {
+		for _, e := range p.EffectsOf(c) {
+			if ir.KindOf(&e) == ir.Publishes && e.Broker != "" {
+				set[e.Broker] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(set))
+}
+
+func (p *Index) publishCall(c ir.Call) fix.PublishCall {
+	callees := slices.Clone(p.prog.Calls.PossibleCallees(c.Func, c.Node))
+	if c.Node.Iface != "" {
+		callees = append(callees, "("+c.Node.Iface+")."+c.Node.Method)
+	} else if len(callees) == 0 && c.Node.Static != "" {
+		callees = []string{c.Node.Static}
+	}
+	return fix.PublishCall{Pos: c.Node.Pos.Start(), Callees: callees}
+}
+
+func (p *Index) publisherAt(pos token.Position) fix.Publisher {
+	pos.Offset = 0
+	g := p.graph()
+	c, ok := g.publishAt[pos]
+	if !ok {
+		return fix.Publisher{}
+	}
+	inner := g.below(g.Callees[c.Node]...)
+	return fix.Publisher{
+		PublishCall: p.publishCall(c), Brokers: p.brokers(append(inner, c)),
+		ReadsContext: slices.ContainsFunc(inner, p.mayReadContext), Linked: p.IsLinked(c.Func),
+	}
+}
+
+// mayReadContext reports whether a call reads a context value or passes a context to
+// library code other than the broker client.
+func (p *Index) mayReadContext(c ir.Call) bool {
+	n := c.Node
+	if n.Iface == "context.Context" {
+		return n.Method == "Value"
+	}
+	return len(n.Effects) == 0 && p.prog.IR.Funcs[n.Static] == nil && !strings.HasPrefix(n.Static, "context.") && !p.graph().publishes.leading[n] && takesContext(n)
+}

@@ -1,0 +1,45 @@
+package recovery_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+func TestRetryPolicy(t *testing.T) {
+	if _, err := catalog.RetryOptions(); err != nil {
+		t.Fatal(err)
+	}
+	type policy struct {
+		limit, deadLetter verdict.Code
+		deliveries        int
+		window            time.Duration
+	}
+	const declare = `ch.QueueDeclare(%q, true, false, false, false, amqp.Table{%s});`
+	plain := fmt.Sprintf(declare, "q", "")
+	for setup, want := range map[string]policy{
+		"":    {limit: verdict.BrokerSettings},
+		plain: {},
+		fmt.Sprintf(declare, "q", `"x-delivery-limit": 5`):                    {limit: verdict.DeliveryLimit, deliveries: 5},
+		fmt.Sprintf(declare, "q", `"x-queue-type": "quorum"`):                 {limit: verdict.BrokerSettings},
+		fmt.Sprintf(declare, "q", `"x-queue-type": "classic"`):                {},
+		fmt.Sprintf(declare, "q", `"x-dead-letter-exchange": "d"`):            {deadLetter: verdict.DeadLettered},
+		fmt.Sprintf(declare, "q", `"x-message-ttl": 60000`):                   {limit: verdict.BrokerSettings, window: time.Minute},
+		fmt.Sprintf(declare, "other", `"x-delivery-limit": 5`) + "\n" + plain: {},
+	} {
+		p := enginetest.Build(t, `
+func Setup() {`+setup+`}
+func Consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { db.Exec("DELETE FROM carts WHERE id = $1", d.Body); d.Ack(false) }
+}`)
+		r := p.Recovery.RetryPolicy(p.Func("p.Consume"))
+		if got := (policy{r.Limit.Code, r.DeadLetter.Code, r.MaxDeliveries, r.Window}); got != want {
+			t.Errorf("%s\ngot %+v, want %+v", setup, got, want)
+		}
+	}
+}

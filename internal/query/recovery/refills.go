@@ -1,0 +1,85 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// ChannelRefillers returns the functions that read many rows and send on channel in
+// a loop.
+func (p *Index) ChannelRefillers(channel string) []Poller {
+	var out []Poller
+	for _, s := range p.prog.IR.Order {
+		f := p.prog.IR.Funcs[s]
+		if f.Test || !p.prog.Summary.Reach(s).Has(ir.Reads) || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && sendsOn(n, channel) }) {
+			continue
+		}
+		if reads := p.rowSources(f, f.Nodes); len(reads) > 0 {
+			out = append(out, Poller{f, reads})
+		}
+	}
+	return out
+}
+
+func sendsOn(n *ir.Node, channel string) bool {
+	return n.Kind == ir.NodeSend && slices.ContainsFunc(SendChannels(n), func(k string) bool { return k == channel })
+}
+
+// SendChannels returns the keys of the fields and variables holding the channels
+// that n sends on.
+func SendChannels(n *ir.Node) []string {
+	var out []string
+	for i := range n.Sent() {
+		if k := summary.ChannelKey(n.Args[i]); k != "" {
+			out = append(out, k)
+		}
+	}
+	return out
+}
+
+// SameReceiver reports whether n and o are called on the same field or variable.
+func SameReceiver(n *ir.Node, o *ir.Node) bool {
+	return len(n.Args) > 0 && len(o.Args) > 0 && summary.ChannelKey(n.Args[0]) != "" && summary.ChannelKey(n.Args[0]) == summary.ChannelKey(o.Args[0])
+}
+
+// IsRequeuedFromStore reports whether some function reads the rows of write and
+// sends on the same in-process channel as send, which recovers a lost send.
+func (p *Index) IsRequeuedFromStore(w *paths.Walker, write, send paths.Witness) bool {
+	if write.Effect == nil || send.Leaf().Kind != ir.NodeSend {
+		return false
+	}
+	var sets []valueflow.Assignment
+	for _, channel := range SendChannels(send.Leaf()) {
+		for _, p := range p.ChannelRefillers(channel) {
+			if sets == nil {
+				sets = store.AssignedColumns(write.Effect, w.ChainFor(write.Path))
+			}
+			if slices.ContainsFunc(p.Reads, func(r Query) bool { return readsBack(r, write) && mayReturnRow(w, r, sets) }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func mayReturnRow(w *paths.Walker, r Query, sets []valueflow.Assignment) bool {
+	found, _ := matchRow(w, r, sets)
+	return found
+}
+
+// readsBack reports whether r reads the table of write, or uses the same store
+// value if a table is unknown.
+func readsBack(r Query, write paths.Witness) bool {
+	tables := write.Effect.TableNames()
+	if len(tables) > 0 && len(r.Effect.TableNames()) > 0 {
+		return slices.ContainsFunc(r.Effect.TableNames(), func(t string) bool { return slices.Contains(tables, t) })
+	}
+	return slices.ContainsFunc(r.Path, func(c ir.Call) bool {
+		return slices.ContainsFunc(write.Path, func(l paths.Frame) bool { return SameReceiver(l.Node, c.Node) })
+	})
+}

@@ -1,0 +1,308 @@
+package recovery
+
+import (
+	"cmp"
+	"go/types"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+)
+
+// A Relay is a function that reads rows of a table, and sends or marks them. The paths
+// of its queries start in Func.
+type Relay struct {
+	Func  *ir.Func
+	Table Table
+	Reads []Statement
+	// Sends returns the publishes and external calls. It is empty if the rows are
+	// processed in some other way.
+	Sends func() []Query
+	// Work is, if there are no sends, the call that takes the rows and whose result decides
+	// how they are marked. Its Node is nil if there is none.
+	Work ir.Call
+	// Marks returns the updates and deletes of the table.
+	Marks func() []Statement
+
+	// publishes, sends and marks report whether Func has such a call. The last two are
+	// false if it only drives another relay.
+	publishes, sends, marks bool
+}
+
+// findRelays returns the candidates from which outbox relays, forwarders and pollers are
+// selected. From each read it climbs the call graph and adds the functions that also
+// send or mark, up to the first that both publishes and marks, and the loops around it.
+func (p *Index) findRelays() *tableIndex[*Relay] {
+	type key struct {
+		f     *ir.Func
+		table string
+	}
+	var (
+		g     = p.graph()
+		out   = new(tableIndex[*Relay])
+		found = map[key]*Relay{}
+		marks = map[[2]string]targets{}
+	)
+	for _, read := range g.statements.values {
+		if !read.returnsRows() || read.Table.Name == "" && len(read.Tables()) == 0 {
+			continue
+		}
+		id := [2]string{read.Table.Name, cmp.Or(strings.Join(read.Table.stems, " "), read.Table.owner)}
+		if _, ok := marks[id]; !ok {
+			marks[id] = p.marksOf(read.Table)
+		}
+		m, seen := marks[id], map[*ir.Func]bool{}
+		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
+		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || read.Effect.SkipLocked && runsOnce(path) }
+		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
+			path := queue[0]
+			f := path[0].Func
+			// Above a complete relay, only the loop that drives it is of interest.
+			drives := len(path) > len(read.Path) && complete(path[1].Func)
+			sends, marking := !drives && g.sends.beside(path[0]), !drives && m.in(f)
+			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(loopHeads(f)) > 0 && feeds(path[1:]) {
+				r := found[key{f, read.Table.Name}]
+				if r == nil {
+					r = p.newRelay(f, read.Table, m)
+					found[key{f, read.Table.Name}] = r
+					out.add(r.Table, r)
+				}
+				r.sends, r.marks = r.sends || sends, r.marks || marking
+				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
+			}
+			if seen[f] || complete(f) && !feeds(path) {
+				continue
+			}
+			seen[f] = true
+			for _, c := range g.Callers[f] {
+				queue = append(queue, append([]ir.Call{c}, path...))
+			}
+		}
+	}
+	return out
+}
+
+func (p *Index) marksOf(t Table) targets {
+	var queries []Query
+	for _, s := range p.StatementsOn(t, Statement.Changes) {
+		queries = append(queries, s.Query)
+	}
+	return p.graph().newTargets(queries)
+}
+
+func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
+	g := p.graph()
+	return &Relay{
+		Func: f, Table: t, publishes: g.publishes.in(f),
+		Sends: sync.OnceValue(func() []Query { return g.pathsFrom(f, g.sends) }),
+		Marks: sync.OnceValue(func() (marks []Statement) {
+			for _, q := range g.pathsFrom(f, m) {
+				marks = append(marks, Statement{Query: q, Table: t})
+			}
+			return marks
+		}),
+	}
+}
+
+// drainers returns the innermost functions that read t, mark its rows and publish. If
+// there are none, those that only read and mark are taken to use an unknown library.
+// Functions that name t take precedence over those that may use another outbox.
+func (p *Index) drainers(t Table) []*Relay {
+	for _, byName := range []bool{true, false} {
+		var publishing, others []*Relay
+		for _, r := range p.candidates().find(t) {
+			switch {
+			case !r.marks || byName && r.Table.Name != t.Name:
+			case r.publishes && !isMain(r.Func): // main reaches every publish of its program
+				publishing = append(publishing, r)
+			default:
+				others = append(others, r)
+			}
+		}
+		if len(publishing) > 0 {
+			return p.innermost(publishing)
+		}
+		if len(others) > 0 {
+			return p.innermost(others)
+		}
+	}
+	return nil
+}
+
+// innermost returns the relays that call no other relay of the same table.
+func (p *Index) innermost(relays []*Relay) []*Relay {
+	outer, in := map[*Relay]bool{}, map[*ir.Func][]*Relay{}
+	for _, r := range relays {
+		in[r.Func] = append(in[r.Func], r)
+	}
+	for _, inner := range relays {
+		for _, c := range p.Callers(inner.Func) {
+			for _, r := range in[c.Func] {
+				outer[r] = outer[r] || r.Func != inner.Func && r.Table.Is(inner.Table)
+			}
+		}
+	}
+	return slices.DeleteFunc(relays, func(r *Relay) bool { return outer[r] })
+}
+
+func isMain(f *ir.Func) bool { return f.Symbol == f.Package+".main" }
+
+// HasRelay reports whether the program has a relay for the table of an outbox write.
+func (p *Index) HasRelay(e *ir.Effect) bool { return len(p.drainers(outboxNamed(sqlTable(e)))) > 0 }
+
+// outboxNamed returns the outbox table with the given SQL name, which may be unknown.
+func outboxNamed(name string) Table {
+	return Table{Name: name, exact: name != "", IsOutbox: true, stems: []string{stem(name)}}
+}
+
+// Relays returns the functions that deliver the waiting rows of an outbox, or of a table
+// that is used like one, and mark them. Their Reads are only those that select the rows.
+func (p *Index) Relays() []*Relay { return p.relays() }
+
+func (p *Index) selectRelays() []*Relay {
+	tracer, forwarders := valueflow.NewTracer(p.prog.Values), p.Forwarders()
+	var sending, others []*Relay
+	for _, candidate := range p.candidates().values {
+		if !candidate.marks {
+			continue
+		}
+		r := *candidate
+		r.Table.IsOutbox = r.Table.IsOutbox || forwarders.isOutbox(r.Reads[0].Query)
+		drainsQueue := r.Reads[0].Effect.SkipLocked && (r.publishes || heuristic.EventLogTable.Matches(r.Table.Name))
+		if !r.Table.IsOutbox && !forwarders.members[candidate] && !drainsQueue {
+			continue
+		}
+		r.Reads = slices.DeleteFunc(slices.Clone(r.Reads), func(s Statement) bool { return !selectsRows(s) || startsService(s.Path) })
+		if len(r.Reads) == 0 {
+			continue
+		}
+		read := r.Reads[0].Path[0]
+		sends := slices.DeleteFunc(slices.Clone(r.Sends()), func(q Query) bool {
+			return r.publishes && q.Effect.Kind == catalog.SideEffect || !Precedes(r.Reads[0].Query, q) ||
+				q.Path[0] != read && !usesRows(tracer, q.Path[0], r.Reads[0])
+		})
+		r.Sends = func() []Query { return sends }
+		if len(sends) > 0 {
+			sending = append(sending, &r)
+		} else if p.processesRows(tracer, &r) {
+			others = append(others, &r)
+		}
+	}
+	others = slices.DeleteFunc(others, func(r *Relay) bool {
+		return slices.ContainsFunc(sending, func(s *Relay) bool { return s.Table.Is(r.Table) })
+	})
+	return p.innermost(append(sending, others...))
+}
+
+// selectsRows reports whether s looks for rows to process, as opposed to counting them,
+// locking a marker row or loading one by its ID.
+func selectsRows(s Statement) bool {
+	columns, _ := store.Conditions(s.Effect)
+	if !s.Effect.SkipLocked && slices.ContainsFunc(columns, func(c sqltext.Column) bool {
+		return heuristic.PrimaryKeyColumn.Matches(c.Name) && c.Op == "=" && c.From == sqltext.FromParam
+	}) {
+		return false
+	}
+	if sql := s.Effect.Statement; sql != nil && !sql.Writes && !s.Many {
+		return len(sql.Selected) > 1 && !slices.Contains(sql.Selected, "")
+	}
+	return s.Many || s.Changes()
+}
+
+func servesRequest(path []ir.Call) bool {
+	return slices.ContainsFunc(path, func(c ir.Call) bool {
+		return slices.ContainsFunc(c.Func.Params, func(p ir.Param) bool { return p.Request })
+	})
+}
+
+// startsService reports whether path leaves its first function for a goroutine or a request
+// handler, whose results do not come back.
+func startsService(path []ir.Call) bool {
+	return servesRequest(path) || slices.ContainsFunc(path, func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo })
+}
+
+// processesRows reports whether r, which has no visible send, works through the rows of an
+// outbox instead of claiming them for its caller. It sets r.Work.
+func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
+	read := r.Reads[0]
+	if !r.Table.IsOutbox && !heuristic.EventLogTable.Matches(r.Table.Name) || !p.IsPeriodic(r.Func.Symbol) && !read.Effect.Lock {
+		return false
+	}
+	returnsData := slices.ContainsFunc(p.prog.IR.Outermost(r.Func).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })
+	return slices.ContainsFunc(r.Marks(), func(m Statement) bool {
+		mark := m.Path[0]
+		if mark == read.Path[0] {
+			return false
+		}
+		for _, c := range callsOf(r.Func) {
+			if c != read.Path[0] && c != mark && mark.Node.UsesResultOf(c.Node) && takesContext(c.Node) && usesRows(tracer, c, read) {
+				r.Work = c
+				return true
+			}
+		}
+		return !returnsData && (mark.Node.InLoop || usesRows(tracer, mark, read))
+	})
+}
+
+func takesContext(n *ir.Node) bool {
+	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Context" })
+}
+
+// usesRows reports whether the call c may receive the rows of read, which starts in the
+// same function.
+func usesRows(tracer *valueflow.Tracer, c ir.Call, read Statement) bool {
+	if c.Node.InLoop && (c.Node.UsesResultOf(read.Path[0].Node) || tracer.OfArgs(c.Func, c.Node).Has(ir.FromStored)) {
+		return true
+	}
+	args := slices.Clone(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):])
+	args = append(args, capturesOf(c)...)
+	return slices.ContainsFunc(args, func(arg *ir.Lineage) bool {
+		return slices.ContainsFunc(tracer.ReadsOf(c.Func, arg), func(r valueflow.Read) bool {
+			return r.Table == read.Effect.Table || r.Table == "" && c.Node.UsesResultOf(read.Path[0].Node)
+		})
+	})
+}
+
+// Fork returns the index of the first call in which the paths of a and b differ, or -1
+// if these calls are not in one function.
+func Fork(a, b Query) int {
+	for i := range min(len(a.Path), len(b.Path)) {
+		if x, y := a.Path[i], b.Path[i]; x.Func != y.Func {
+			break
+		} else if x != y {
+			return i
+		}
+	}
+	return -1
+}
+
+// Precedes reports whether a runs before b if both run in one iteration. Their paths
+// must start in the same function.
+func Precedes(a, b Query) bool {
+	i := Fork(a, b)
+	if i < 0 {
+		return false
+	}
+	x, y := a.Path[i].Node, b.Path[i].Node
+	if x.Kind == ir.NodeDefer || y.Kind == ir.NodeDefer {
+		return x.Kind != ir.NodeDefer
+	}
+	return x.Pos.Line <= y.Pos.Line && !cfg.NewGraph(a.Path[i].Func).Before(y, x)
+}
+
+// SendsRows reports whether some function publishes what the statement has read.
+func (p *Index) SendsRows(tracer *valueflow.Tracer, s Statement) bool {
+	return slices.ContainsFunc(p.candidates().find(s.Table), func(r *Relay) bool {
+		i := slices.IndexFunc(r.Reads, func(read Statement) bool { return read.Is(s) })
+		return i >= 0 && r.sends && slices.ContainsFunc(callsOf(r.Func), func(c ir.Call) bool {
+			return p.graph().publishes.leading[c.Node] && c != r.Reads[i].Path[0] && usesRows(tracer, c, r.Reads[i])
+		})
+	})
+}

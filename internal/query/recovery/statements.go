@@ -1,0 +1,371 @@
+package recovery
+
+import (
+	"cmp"
+	"go/token"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+)
+
+// A Table identifies the table, collection or entity of a statement.
+type Table struct {
+	// Name is the name in the SQL text, or else that of the entity or of the store's type.
+	Name string
+	// IsOutbox reports whether the table is declared as an outbox or named like one.
+	IsOutbox bool
+
+	exact bool     // Name comes from SQL text
+	stems []string // the names that may identify the table, normalized
+	owner string   // the type whose method runs the statement
+}
+
+func tableOf(q Query) Table {
+	e, f := q.Effect, q.Leaf().Func
+	t := Table{Name: sqlTable(e), exact: sqlTable(e) != "", IsOutbox: lower.TargetsOutbox(e) || e.Op == lower.OutboxMark}
+	if f.Receiver() != "" {
+		t.owner = f.Package + "." + f.Receiver()
+	}
+	if t.exact {
+		t.IsOutbox = e.Outbox || heuristic.OutboxTable.Matches(t.Name)
+	} else if e.Statement == nil {
+		t.Name = cmp.Or(heuristic.OutboxTable.Find(e.Hints...).Name, e.Table, lower.EntityName(e.Hints))
+	}
+	if t.Name == "" || strings.Contains(t.Name, " ") {
+		t.Name, t.IsOutbox = f.Receiver(), t.IsOutbox || heuristic.OutboxTable.Matches(f.Receiver())
+		return t
+	}
+	for _, name := range q.Tables() {
+		t.stems = append(t.stems, stem(name))
+	}
+	return t
+}
+
+// Is reports whether t and u may be the same table. A table without a name is
+// identified by its store, and outboxes differ only if SQL text names both.
+func (t Table) Is(u Table) bool {
+	switch {
+	case t.exact && u.exact:
+		return t.Name == u.Name
+	case t.IsOutbox && u.IsOutbox:
+		return true
+	case len(t.stems) == 0 && len(u.stems) == 0:
+		return t.owner != "" && t.owner == u.owner
+	}
+	return slices.ContainsFunc(t.stems, func(s string) bool { return slices.Contains(u.stems, s) })
+}
+
+// A tableIndex finds values by their table, without comparing all tables.
+type tableIndex[V Statement | *Relay] struct {
+	values []V
+	tables []Table
+	byKey  map[string][]int
+}
+
+// keys returns the keys under which t is stored, or under which its matches are found.
+func (t Table) keys(lookup bool) []string {
+	keys := slices.Clone(t.stems)
+	if len(keys) == 0 {
+		keys = append(keys, t.owner)
+	}
+	if t.IsOutbox && t.exact != lookup {
+		keys = append(keys, "named outbox")
+	}
+	if t.IsOutbox && (lookup || !t.exact) {
+		keys = append(keys, "other outbox")
+	}
+	return keys
+}
+
+func (x *tableIndex[V]) add(t Table, v V) {
+	if x.byKey == nil {
+		x.byKey = map[string][]int{}
+	}
+	for _, key := range t.keys(false) {
+		x.byKey[key] = append(x.byKey[key], len(x.values))
+	}
+	x.values, x.tables = append(x.values, v), append(x.tables, t)
+}
+
+// find returns the values whose table may be t, in the order in which they were added.
+func (x *tableIndex[V]) find(t Table) []V {
+	var indices []int
+	for _, key := range t.keys(true) {
+		indices = append(indices, x.byKey[key]...)
+	}
+	slices.Sort(indices)
+	var out []V
+	for _, i := range slices.Compact(indices) {
+		if x.tables[i].Is(t) {
+			out = append(out, x.values[i])
+		}
+	}
+	return out
+}
+
+func stem(name string) string { return strings.TrimSuffix(heuristic.NormalizeColumn(name), "s") }
+
+// sqlTable returns the table that the SQL text of an effect names, or "". The table of an
+// ORM call is only guessed from its entity.
+func sqlTable(e *ir.Effect) string {
+	if e.Statement == nil {
+		return ""
+	}
+	return e.Statement.Table
+}
+
+// A Statement is a read or write of a table. Its path ends at the call that supplies
+// the SQL text.
+type Statement struct {
+	Query
+	Table Table
+	// Many reports whether it may return several rows.
+	Many bool
+}
+
+// Is reports whether s and t are the same statement, by whatever path they are reached.
+func (s Statement) Is(t Statement) bool {
+	return s.Leaf() == t.Leaf() && s.Effect.Kind == t.Effect.Kind
+}
+
+// Inserts reports whether s adds a row.
+func (s Statement) Inserts() bool {
+	e := s.Effect
+	return e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Kind == catalog.OutboxWrite && e.Op == ""
+}
+
+// Deletes reports whether s removes rows.
+func (s Statement) Deletes() bool {
+	sql := s.Effect.Statement
+	return s.Effect.Op == catalog.Delete || sql != nil && (sql.Verb == sqltext.VerbDelete || sql.Verb == sqltext.VerbTruncate) ||
+		s.Library.Entry != nil && s.Library.Entry.Op == catalog.Delete
+}
+
+// Changes reports whether s may update or delete existing rows.
+func (s Statement) Changes() bool { return s.Effect.Kind != catalog.Read && !s.Inserts() }
+
+// returnsRows reports whether s is a read, or a claim that returns the claimed rows.
+func (s Statement) returnsRows() bool {
+	e := s.Effect
+	return e.Kind == catalog.Read || e.SkipLocked || s.Changes() && e.Statement != nil && e.Statement.Returning
+}
+
+// A graph holds the calls, statements and sends of a program, excluding test code.
+type graph struct {
+	prog *model.Program
+	callgraph.Edges
+
+	statements tableIndex[Statement]
+	// sends holds both the publishes and the external calls.
+	publishes, external, sends targets
+	// publishAt holds the calls that lead to a publish.
+	publishAt map[token.Position]ir.Call
+}
+
+func (p *Index) buildGraph() *graph {
+	g := &graph{prog: p.prog, Edges: p.prog.Calls.Edges()}
+	var calls []ir.Call
+	for _, symbol := range p.prog.IR.Order {
+		calls = append(calls, callsOf(p.prog.IR.Funcs[symbol])...)
+	}
+	var publishes, external []Query
+	for _, c := range calls {
+		for _, e := range p.EffectsOf(c) {
+			if q := (Query{[]ir.Call{c}, &e, c.Node}); ir.KindOf(&e) == ir.Publishes {
+				publishes = append(publishes, q)
+			} else if ir.KindOf(&e) == ir.CallsExternal {
+				external = append(external, q)
+			}
+		}
+		if len(c.Node.Effects) > 0 {
+			resolved, _ := p.resolve(g, []ir.Call{c}, map[[2]*ir.Node]bool{})
+			for _, queries := range resolved {
+				g.addStatements(queries)
+			}
+		}
+	}
+	g.publishes, g.external, g.sends = g.newTargets(publishes), g.newTargets(external), g.newTargets(slices.Concat(publishes, external))
+	g.publishAt = map[token.Position]ir.Call{}
+	for _, c := range calls {
+		if g.publishes.leading[c.Node] {
+			g.publishAt[c.Node.Pos.Start()] = c
+		}
+	}
+	return g
+}
+
+func callsOf(f *ir.Func) []ir.Call {
+	var out []ir.Call
+	for _, n := range f.Nodes {
+		if n != nil && n.Kind <= ir.NodeDefer && !f.Test {
+			out = append(out, ir.Call{Func: f, Node: n})
+		}
+	}
+	return out
+}
+
+// EffectsOf returns the direct effects of a call, including that of a library client
+// behind an interface.
+func (p *Index) EffectsOf(c ir.Call) []ir.Effect {
+	if len(c.Node.Effects) == 0 && c.Node.Iface != "" {
+		if entry := p.prog.Calls.Resolve(c.Node).Entry; entry != nil {
+			if e := summary.EffectAs(c.Node, entry, c.Func); e != nil {
+				return []ir.Effect{*e}
+			}
+		}
+	}
+	return c.Node.Effects
+}
+
+// resolve returns the queries of the last call of path: those of each caller if the callers
+// complete its statement. It reports whether the statement is complete.
+func (p *Index) resolve(g *graph, path []ir.Call, seen map[[2]*ir.Node]bool) (queries [][]Query, complete bool) {
+	own := p.queriesAt(path)
+	variant, _ := ir.VariantOn(path)
+	complete = !slices.ContainsFunc(own, func(q Query) bool {
+		if e := q.Effect; e.Statement != nil && sqlTable(e) != "" && !e.Statement.Partial {
+			return false
+		}
+		return q.Effect.SQLParam != nil || variant == nil && len(q.Library.Variants()) > 0
+	})
+	if !complete {
+		for _, c := range g.Callers[path[0].Func] {
+			if edge := [2]*ir.Node{c.Node, path[0].Node}; !seen[edge] {
+				seen[edge] = true
+				more, ok := p.resolve(g, append([]ir.Call{c}, path...), seen)
+				queries, complete = append(queries, more...), complete || ok
+			}
+		}
+		if complete {
+			return queries, true
+		}
+	}
+	return [][]Query{own}, complete
+}
+
+// addStatements adds the statements among the queries of one call.
+func (g *graph) addStatements(queries []Query) {
+	for _, q := range queries {
+		// In WITH x AS (UPDATE ...) SELECT * FROM x, the update is a statement of its own.
+		s := q.Effect.Statement
+		wraps := s != nil && s.Verb == sqltext.VerbSelect && s.Writes && len(queries) > 1
+		if !wraps && ir.KindOf(q.Effect)&(ir.Reads|ir.Writes|ir.WritesOutbox) != 0 {
+			t := tableOf(q)
+			g.statements.add(t, Statement{q, t, readsManyRows(q.Library, q.Effect)})
+		}
+	}
+}
+
+// above yields the given calls and all calls that lead to them.
+func (g *graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
+	seen := map[*ir.Func]bool{}
+	return cfg.Reachable(func(c ir.Call) []ir.Call {
+		if seen[c.Func] {
+			return nil
+		}
+		seen[c.Func] = true
+		return g.Callers[c.Func]
+	}, calls...)
+}
+
+// below returns the calls of the given functions and of all that they reach.
+func (g *graph) below(funcs ...*ir.Func) []ir.Call {
+	var out []ir.Call
+	for f := range cfg.Reachable(func(f *ir.Func) (next []*ir.Func) {
+		for _, n := range f.Nodes {
+			next = append(next, g.Callees[n]...)
+		}
+		return next
+	}, funcs...) {
+		out = append(out, callsOf(f)...)
+	}
+	slices.SortStableFunc(out, func(a, b ir.Call) int { return cmp.Compare(a.Func.Symbol, b.Func.Symbol) })
+	return out
+}
+
+// targets is a set of queries, with the calls that run them directly or through callees.
+type targets struct {
+	at      map[*ir.Node][]Query // by their first call
+	leading map[*ir.Node]bool
+	count   map[*ir.Func]int // of the leading calls in each function
+}
+
+func (g *graph) newTargets(queries []Query) targets {
+	t := targets{map[*ir.Node][]Query{}, map[*ir.Node]bool{}, map[*ir.Func]int{}}
+	var start []ir.Call
+	for _, q := range queries {
+		start, t.at[q.Path[0].Node] = append(start, q.Path[0]), append(t.at[q.Path[0].Node], q)
+	}
+	for c := range g.above(start...) {
+		t.leading[c.Node] = true
+		t.count[c.Func]++
+	}
+	return t
+}
+
+// in reports whether f leads to a target.
+func (t targets) in(f *ir.Func) bool { return t.count[f] > 0 }
+
+// beside reports whether another call in the function of c leads to a target.
+func (t targets) beside(c ir.Call) bool { return t.count[c.Func] > ir.Btoi(t.leading[c.Node]) }
+
+// pathsFrom returns the targets with the paths by which f reaches them. Below each call
+// of f, it enters every call once.
+func (g *graph) pathsFrom(f *ir.Func, to targets) []Query {
+	var (
+		out     []Query
+		entered map[*ir.Node]bool
+		visit   func(above []ir.Call, in *ir.Func)
+	)
+	visit = func(above []ir.Call, in *ir.Func) {
+		for _, n := range in.Nodes {
+			if !to.leading[n] {
+				continue
+			}
+			if above == nil {
+				entered = map[*ir.Node]bool{}
+			}
+			for _, q := range to.at[n] {
+				q.Path = slices.Concat(above, q.Path)
+				out = append(out, q)
+			}
+			if entered[n] {
+				continue
+			}
+			entered[n] = true
+			for _, callee := range g.Callees[n] {
+				if callee != f {
+					visit(append(slices.Clip(above), ir.Call{Func: in, Node: n}), callee)
+				}
+			}
+		}
+	}
+	visit(nil, f)
+	return out
+}
+
+// Statements returns all reads and writes of tables, in source order.
+func (p *Index) Statements() []Statement { return p.graph().statements.values }
+
+// StatementsOn returns the reads and writes of t that satisfy match.
+func (p *Index) StatementsOn(t Table, match func(Statement) bool) []Statement {
+	return slices.DeleteFunc(p.graph().statements.find(t), func(s Statement) bool { return !match(s) })
+}
+
+// Callers returns the calls that lead to f, directly or not.
+func (p *Index) Callers(f *ir.Func) []ir.Call {
+	return slices.Collect(p.graph().above(p.graph().Callers[f]...))
+}
+
+// CallsExternal reports whether n may call another service, directly or through callees.
+func (p *Index) CallsExternal(n *ir.Node) bool { return p.graph().external.leading[n] }

@@ -1,0 +1,136 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// findSweepers finds timer-driven loops that read many rows and pass each to code
+// that handlers also run. Such a loop does the work of a lost message.
+func (p *Index) findSweepers() {
+	for _, s := range p.prog.IR.Order {
+		f := p.prog.IR.Funcs[s]
+		if f.Test || p.prog.Handlers.Reaches(s) || !p.prog.Summary.Reach(s).Has(ir.Reads) || p.prog.Summary.Reach(s)&(ir.Writes|ir.Transacts) == 0 {
+			continue
+		}
+		for _, head := range loopHeads(f) {
+			p.findSweeperAt(f, head)
+		}
+	}
+}
+
+func (p *Index) findSweeperAt(f *ir.Func, head int) {
+	inside, before := splitCallsByLoop(f, head)
+	for _, n := range before {
+		reads := p.rowSources(f, []*ir.Node{n})
+		if len(reads) == 0 || !p.IsPeriodic(f.Symbol) {
+			continue
+		}
+		for _, t := range p.calleeResultTypes(n) {
+			if slices.ContainsFunc(inside, func(m *ir.Node) bool { return hasArgOfType(m, t) && p.reachesHandlerCode(m, t) }) {
+				p.swept[t] = append(p.swept[t], reads...)
+			}
+		}
+	}
+}
+
+// calleeResultTypes returns the distinct result types of the callees of n.
+func (p *Index) calleeResultTypes(n *ir.Node) []string {
+	var out []string
+	for _, s := range p.prog.Calls.Resolve(n).Symbols {
+		for _, t := range p.prog.IR.Funcs[s].Results {
+			if t != "" && !slices.Contains(out, t) {
+				out = append(out, t)
+			}
+		}
+	}
+	return out
+}
+
+// hasArgOfType reports whether n has a non-receiver argument of type rowType.
+func hasArgOfType(n *ir.Node, rowType string) bool {
+	for i, a := range n.Args {
+		if (i > 0 || !n.Recv) && a != nil && a.Class == "" && a.Type == rowType {
+			return true
+		}
+	}
+	return false
+}
+
+// reachesHandlerCode reports whether n reaches a function that takes a rowType,
+// changes state and is also run by handlers.
+func (p *Index) reachesHandlerCode(n *ir.Node, rowType string) bool {
+	shared := func(f *ir.Func) bool {
+		return p.prog.Handlers.Reaches(f.Symbol) && p.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Transacts) != 0 && hasRecordParam(f, rowType)
+	}
+	return cfg.Reaches(shared, func(f *ir.Func) (next []*ir.Func) {
+		if !p.prog.Handlers.Reaches(f.Symbol) {
+			for _, call := range f.Nodes {
+				next = append(next, p.callees(call)...)
+			}
+		}
+		return next
+	}, p.callees(n)...)
+}
+
+// hasRecordParam reports whether f has a struct parameter of type rowType. Scalar
+// IDs are too common to identify a row.
+func hasRecordParam(f *ir.Func, rowType string) bool {
+	for i, q := range f.Params {
+		if q.Type == rowType && q.Record && q.Class == "" && (i > 0 || !f.Method) {
+			return true
+		}
+	}
+	return false
+}
+
+// IsPeriodic reports whether a loop in the function or in its callers waits on a
+// timer.
+func (p *Index) IsPeriodic(symbol string) bool { return p.periodic()[symbol] }
+
+func (p *Index) findPeriodic() map[string]bool {
+	var timers []string
+	callees := map[string][]string{}
+	for symbol, f := range p.prog.IR.Funcs {
+		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop }) {
+			timers = append(timers, symbol)
+		}
+		for _, caller := range p.prog.Calls.Callers(symbol) {
+			callees[caller] = append(callees[caller], symbol)
+		}
+	}
+	periodic := map[string]bool{}
+	for symbol := range cfg.Reachable(func(caller string) []string { return callees[caller] }, timers...) {
+		periodic[symbol] = true
+	}
+	return periodic
+}
+
+// IsSwept reports whether the write of s leaves a row that a sweeper selects and
+// processes as one of the given types.
+func (p *Index) IsSwept(w *paths.Walker, s *paths.Candidate, types []string) bool {
+	var reads []Query
+	for _, t := range types {
+		reads = append(reads, p.swept[t]...)
+	}
+	if len(reads) == 0 {
+		return false
+	}
+	writes := p.effectsOf(s.Func, s.Other().Node())
+	if e := s.Other().Effect; e == nil || e.Kind != catalog.Write { // a commit
+		writes = p.EffectsBefore(s)
+	}
+	for q := range writes {
+		if q.Effect.Kind == catalog.Write && q.Effect.Op != catalog.Delete && slices.ContainsFunc(reads, func(r Query) bool {
+			return len(commonTables(r, q)) > 0 && mayReturnRow(w, r, store.AssignedColumns(q.Effect, w.ChainFor(q.Frames())))
+		}) {
+			return true
+		}
+	}
+	return false
+}
