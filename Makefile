@@ -6,7 +6,7 @@ STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOTESTSUM   ?= gotest.tools/gotestsum@v1.13.0
 
 # Side modules have requirements that the linter itself must not have.
-MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard proof/go.mod recipes/go.mod test/*/go.mod examples/*/go.mod)))
+MODULES := $(patsubst %/go.mod,%,$(sort $(wildcard recipes/go.mod test/*/go.mod examples/*/go.mod)))
 
 # Measured by make bench, beside staticcheck.
 TREE ?= examples/shop
@@ -81,13 +81,13 @@ snapshot:
 	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
-LABELS ?= corpus/heldout
+LABELS ?= test/corpus/heldout
 score:
 	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
 # CPU time and peak memory beside staticcheck: make bench TREE='path/to/module ...'.
 # ARGS=-h lists the flags.
-BENCH = $(GO) -C test/bench run . -deliverylint $(abspath bin/deliverylint) $(ARGS)
+BENCH = $(GO) -C test/tools run ./bench -deliverylint $(abspath bin/deliverylint) $(ARGS)
 bench: build
 	GOBIN=$(abspath bin) $(GO) install $(STATICCHECK)
 	$(BENCH) -staticcheck $(abspath bin/staticcheck) $(abspath $(TREE))
@@ -110,7 +110,7 @@ recipes:
 # schedules.
 SCHEDULES ?= 1000
 proof:
-	cd proof && $(GO) test -count=1 -timeout 120m -run TestProof -schedules $(SCHEDULES)
+	cd test/proof && $(GO) test -count=1 -timeout 120m -run TestProof -schedules $(SCHEDULES)
 
 # Regenerates the rule pages, the library list, the reason codes and the JSON Schema.
 docs:

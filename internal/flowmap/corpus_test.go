@@ -13,7 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 )
 
-var repos = flag.String("repos", "", "absolute `directory` with the checkouts for corpus/flows")
+var repos = flag.String("repos", "", "absolute `directory` with the checkouts for test/corpus/flows")
 
 // TestLabelledFlows counts the labelled flows whose producer, topic and handler are all on one
 // flow of the map. It logs the other complete flows and the safe answers for review.
@@ -21,7 +21,7 @@ func TestLabelledFlows(t *testing.T) {
 	if *repos == "" {
 		t.Skip("-repos is not set")
 	}
-	data, err := os.ReadFile("../../corpus/flows/flows.jsonl")
+	data, err := os.ReadFile("../../test/corpus/flows/flows.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}

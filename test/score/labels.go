@@ -17,7 +17,7 @@ import (
 // A moduleID names a module of a repository. Module is its folder.
 type moduleID struct{ Repo, Module string }
 
-// A label is a line of sites.jsonl; corpus/README.md describes the fields.
+// A label is a line of sites.jsonl; test/corpus/README.md describes the fields.
 type label struct {
 	moduleID
 	build.Position

@@ -2,7 +2,7 @@
 // repositories, and attributes each missed bug to a reason code. The method is
 // described in docs/accuracy.md. Run it from the root of the repository:
 //
-//	go run ./test/score -labels corpus/unseen -repos ~/checkouts -list
+//	go run ./test/score -labels test/corpus/unseen -repos ~/checkouts -list
 //
 // A rule for which the folder has no label at all is not scored.
 //
@@ -38,7 +38,7 @@ func run(args []string, w io.Writer) error {
 	flags := flag.NewFlagSet("score", flag.ExitOnError)
 	var (
 		spec   = flags.String("build", ".", "the `build` to score: "+build.Forms)
-		labels = flags.String("labels", "corpus/fresh", "`folder` of sites.jsonl and sites.scopes.jsonl")
+		labels = flags.String("labels", "test/corpus/fresh", "`folder` of sites.jsonl and sites.scopes.jsonl")
 		extra  = flags.String("extra", "", "`file` of additional sites")
 		repos  = flags.String("repos", "", "`folder` of checkouts named owner+name; not needed for saved results")
 		only   = flags.String("only", "", "score only the repositories whose name contains `text`")

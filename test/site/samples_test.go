@@ -31,7 +31,7 @@ var sampleParsers = map[string]sampleParser{
 	"starlark":   {parseStarlark, "nogo(name = )\n"},
 }
 
-// otherLanguages are not configuration, or are tested by the root package, test/editors or
+// otherLanguages are not configuration, or are tested by test/project, test/tools/editors or
 // test/scaffold.
 var otherLanguages = []string{"console", "diff", "go", "json", "lua", "text", "vim", "yaml", "yml"}
 

@@ -1,8 +1,0 @@
-messages:
-  github.com/deliverylint/deliverylint/proof.cancellation: {id: ID}
-rules:
-  publishunconfirmed/*: warning
-  publishunkeyed/*: warning
-  outboxrelay/*: warning
-  effectunkeyed/*: warning
-  poisonretry/*: warning

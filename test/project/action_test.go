@@ -1,0 +1,226 @@
+package project
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+)
+
+// action is what the tests read of action.yml.
+type action struct {
+	Inputs map[string]struct{ Description, Default string }
+	Runs   struct {
+		Using string
+		Steps []struct {
+			Shell, Run, Uses, If string
+			Env, With            map[string]string
+		}
+	}
+}
+
+const (
+	buildStep = iota
+	cacheStep
+	lintStep
+)
+
+func readAction(t *testing.T) action {
+	t.Helper()
+	data, err := os.ReadFile("action.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var a action
+	if err := yaml.Unmarshal(data, &a); err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+var input = regexp.MustCompile(`\$\{\{ inputs\.([a-z-]+) \}\}`)
+
+// TestActionInputs: each input is described and used, and reaches the scripts as a
+// variable only, so that its text is never run.
+func TestActionInputs(t *testing.T) {
+	a := readAction(t)
+	used := map[string]bool{}
+	for _, step := range a.Runs.Steps {
+		if m := regexp.MustCompile(`inputs\.([a-z-]+)`).FindStringSubmatch(step.If); m != nil {
+			used[m[1]] = true
+		}
+		if strings.Contains(step.Run, "${{") || step.Uses == "" && step.Shell != "bash" {
+			t.Errorf("a step with an expression in its script, or without bash:\n%s", step.Run)
+		}
+		for _, value := range step.Env {
+			for _, m := range input.FindAllStringSubmatch(value, -1) {
+				used[m[1]] = true
+			}
+		}
+	}
+	for name, in := range a.Inputs {
+		if in.Description == "" || !used[name] {
+			t.Errorf("input %s is not described or not used", name)
+		}
+		delete(used, name)
+	}
+	if len(used) > 0 {
+		t.Errorf("used, but no inputs: %v", used)
+	}
+}
+
+// step runs a step of the action as the runner does.
+func (a action) step(t *testing.T, i int, temp string, with map[string]string) (string, int) {
+	t.Helper()
+	bash, err := exec.LookPath("bash")
+	if err != nil {
+		t.Skip("bash is not installed")
+	}
+	env := append(os.Environ(), "RUNNER_TEMP="+temp, "DELIVERYLINT_CACHE=", "GITHUB_STEP_SUMMARY="+filepath.Join(temp, "summary"))
+	for name, value := range a.Runs.Steps[i].Env {
+		value = input.ReplaceAllStringFunc(value, func(ref string) string {
+			key := input.FindStringSubmatch(ref)[1]
+			if text, ok := with[key]; ok {
+				return text
+			}
+			return a.Inputs[key].Default
+		})
+		env = append(env, name+"="+strings.ReplaceAll(value, "${{ github.action_path }}", "."))
+	}
+	cmd := exec.Command(bash, "--noprofile", "--norc", "-eo", "pipefail", "-c", a.Runs.Steps[i].Run)
+	cmd.Env = env
+	out, err := cmd.CombinedOutput()
+	code := 0
+	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
+		code = exit.ExitCode()
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	return string(out), code
+}
+
+// TestActionLints builds the command and lints the example as a workflow would.
+func TestActionLints(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	if out, code := a.step(t, buildStep, temp, nil); code != 0 {
+		t.Fatalf("building: %s", out)
+	}
+	sarif := filepath.Join(temp, "out.sarif")
+	with := map[string]string{"working-directory": "examples/shop", "sarif": sarif}
+	out, code := a.step(t, lintStep, temp, with)
+	if code != 1 || !strings.Contains(out, "\n::error file=examples/shop/") {
+		t.Errorf("code %d: %s", code, out)
+	}
+	if _, err := os.Stat(sarif); err != nil {
+		t.Error(err)
+	}
+	if summary, _ := os.ReadFile(filepath.Join(temp, "summary")); !strings.Contains(string(summary), "```mermaid") {
+		t.Errorf("the job summary has no graph: %s", summary)
+	}
+	restored := strings.Replace(a.Runs.Steps[cacheStep].With["path"], "${{ runner.temp }}", temp, 1)
+	if entries, _ := filepath.Glob(restored + "/*/*"); len(entries) == 0 {
+		t.Errorf("the run cached nothing in %s", restored)
+	}
+	with["fail"] = "false"
+	if _, code := a.step(t, lintStep, temp, with); code != 0 {
+		t.Errorf("code %d though findings don't fail", code)
+	}
+}
+
+// TestActionFlags: what a workflow sets arrives as it is.
+func TestActionFlags(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	script := "#!/bin/sh\nprintf '%s|' \"$@\"\n[ $1 = map ] || exit 2\n"
+	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		with map[string]string
+		want []string
+	}{
+		{map[string]string{"packages": "./a/...\r\n\t./b *\n", "args": " -tier error \r\n-test -config a b.yml\n-tags=a b"},
+			[]string{"-C", ".", "-o", "github=-", "-tier", "error", "-test", "-config", "a b.yml", "-tags=a b", "./a/...", "./b", "*"}},
+		{nil, []string{"-C", ".", "-o", "github=-", "./..."}},
+		{map[string]string{"packages": "./a ./b/...", "new-from": "merge-base", "baseline": "b c.yml", "fail": "false"},
+			[]string{"-C", ".", "-o", "github=-", "-new-from", "merge-base", "-baseline", "b c.yml", "./a", "./b/..."}},
+		{map[string]string{"working-directory": "a b", "args": "-tier\nerror\n-tags\n$(touch x) *\n", "sarif": "o.sarif"},
+			[]string{"-C", "a b", "-o", "github=-", "-o", "sarif=o.sarif", "-tier", "error", "-tags", "$(touch x) *", "./..."}},
+	} {
+		out, code := a.step(t, lintStep, temp, test.with)
+		if got := strings.Split(strings.TrimSuffix(out, "|"), "|"); !slices.Equal(got, test.want) || code != 2 {
+			t.Errorf("%v: code %d, %q, want %q", test.with, code, got, test.want)
+		}
+	}
+}
+
+func TestActionSummaryKeepsExitCode(t *testing.T) {
+	const args = "-tier error\n-config a b.yml\n-strict\n-tags=x"
+	const mapped = "map|-f|markdown|-timeout|5m|-C|.|-config|a b.yml|-tags=x|./...|"
+	for _, test := range []struct {
+		lintCode, mapCode int
+		input, want       string
+	}{{0, 2, "true", mapped}, {1, 0, "true", mapped}, {0, 0, "False", ""}} {
+		temp := t.TempDir()
+		script := fmt.Sprintf("#!/bin/sh\n[ $1 = map ] || exit %d\nprintf '%%s|' \"$@\"\nexit %d\n", test.lintCode, test.mapCode)
+		if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		_, code := readAction(t).step(t, lintStep, temp, map[string]string{"args": args, "summary": test.input})
+		if got, _ := os.ReadFile(filepath.Join(temp, "summary")); code != test.lintCode || string(got) != test.want {
+			t.Errorf("%+v: exit code %d, summary %q", test, code, got)
+		}
+	}
+}
+
+func TestActionFailInput(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte("#!/bin/sh\nexit 1\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for value, want := range map[string]int{"true": 1, "True": 1, "yes": 1, "": 1, "false": 0, "FALSE\n": 0, "no": 0, "ture": 2} {
+		if out, code := a.step(t, lintStep, temp, map[string]string{"fail": value}); code != want {
+			t.Errorf("fail: %q: exit code %d, want %d\n%s", value, code, want, out)
+		}
+	}
+}
+
+func TestActionBuildMaySwitchToolchain(t *testing.T) {
+	a, temp := readAction(t), t.TempDir()
+	if err := os.WriteFile(filepath.Join(temp, "go"), []byte("#!/bin/sh\necho $GOTOOLCHAIN\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", temp+string(os.PathListSeparator)+os.Getenv("PATH"))
+	t.Setenv("GOTOOLCHAIN", "local")
+	if out, _ := a.step(t, buildStep, temp, nil); out != "auto\n" {
+		t.Errorf("the build runs with GOTOOLCHAIN=%s", out)
+	}
+}
+
+// TestCIRecipes checks the documented recipes for settings that hide findings or cause warnings.
+func TestCIRecipes(t *testing.T) {
+	pages, err := filepath.Glob("docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	discouraged := regexp.MustCompile(`upload-sarif@v[1-3]\b|//nolint:publishoutsidetx //`)
+	for _, name := range append(pages, "README.md", "plugin/plugin.go", "cmd/deliverylint/doc.go") {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := string(data)
+		if found := discouraged.FindString(text); found != "" {
+			t.Errorf("%s recommends %s", name, found)
+		}
+		if strings.Contains(text, "max-same-issues") && !strings.Contains(text, "uniq-by-line: false") {
+			t.Errorf("%s configures golangci-lint without uniq-by-line: false", name)
+		}
+	}
+}

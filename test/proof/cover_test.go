@@ -1,0 +1,43 @@
+package proof_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var heading = regexp.MustCompile(`(?m)^### (\S+)$`)
+
+// TestEveryCategory checks that each documented category has a story. Except in earlyack,
+// the story of a default category must include its fix.
+func TestEveryCategory(t *testing.T) {
+	pages, err := filepath.Glob("../../docs/rules/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatal(pages, err)
+	}
+	for _, page := range pages {
+		prefix := strings.TrimSuffix(filepath.Base(page), ".md") + "/"
+		if slices.ContainsFunc(slices.Concat(producerStories, retryStories), func(name string) bool { return strings.HasPrefix(name, prefix) }) {
+			continue // one story stands for the rule
+		}
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sections := heading.Split(string(text), -1)[1:]
+		for i, m := range heading.FindAllStringSubmatch(string(text), -1) {
+			rule := prefix + m[1]
+			if !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule }) {
+				t.Errorf("%s has no story", rule)
+			}
+			summary, _, _ := strings.Cut(strings.TrimSpace(sections[i]), "\n")
+			needsFix := prefix != "earlyack/" && !strings.Contains(summary, "off by default")
+			if needsFix && !slices.ContainsFunc(stories(), func(s story) bool { return s.rule == rule && s.fix != "" }) {
+				t.Errorf("%s has no story with a fix", rule)
+			}
+		}
+	}
+}

@@ -1,3 +1,0 @@
-module github.com/deliverylint/deliverylint/test/release
-
-go 1.26.0

@@ -1,0 +1,3 @@
+module github.com/deliverylint/deliverylint/test/tools
+
+go 1.26.0
