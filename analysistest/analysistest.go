@@ -34,7 +34,6 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -99,7 +98,7 @@ func Load(rule string) (*Cases, error) {
 func (c *Cases) config() load.Config {
 	return load.Config{
 		Dir: c.dir, Patterns: []string{"./" + c.rule.Name + "/..."}, Env: []string{"GOFLAGS=", "GOWORK=off"},
-		Bodies: lower.NeedsBodies(c.cat), Overlay: c.overlay,
+		Bodies: engine.NeedsBodies(c.cat), Overlay: c.overlay,
 	}
 }
 
@@ -178,13 +177,13 @@ func (c *Cases) Findings() ([]finding.Finding, error) {
 	return found, errors.Join(errs...)
 }
 
-func units(res *load.Result) []*lower.Unit {
-	var out []*lower.Unit
+func units(res *load.Result) []*engine.Unit {
+	var out []*engine.Unit
 	for _, p := range res.Packages {
 		if p.Types == nil || p.Info == nil {
 			continue
 		}
-		out = append(out, &lower.Unit{
+		out = append(out, &engine.Unit{
 			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Generated: p.Generated,
 		})
 	}

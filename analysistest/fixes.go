@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -65,7 +66,7 @@ func (c *Cases) Fixes(t *testing.T) {
 
 // offer gives findings the fixes of the rule, and returns what they are made on.
 func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
-	facts := c.program.FixFacts()
+	facts := fixfacts.Of(c.program)
 	var main []*types.Package
 	for _, p := range c.res.Packages {
 		if p.Target {

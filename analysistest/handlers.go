@@ -11,7 +11,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -38,7 +37,7 @@ func link(dir string, patterns ...string) (*linked, error) {
 		return nil, err
 	}
 	res, err := load.Load(context.Background(), load.Config{
-		Dir: dir, Patterns: patterns, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: lower.NeedsBodies(cat),
+		Dir: dir, Patterns: patterns, Env: []string{"GOFLAGS=", "GOWORK=off"}, Bodies: engine.NeedsBodies(cat),
 	})
 	if err != nil {
 		return nil, err

@@ -5,8 +5,11 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/analyzers/internal/perpackage"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/assignstatefix"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -21,7 +24,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return engine.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nThe handler stores a value from the message without comparing versions, times or states.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find message handlers that let an older message overwrite newer state\n\nThe handler stores a value from the message without comparing versions, times or states.", effects, Check, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called
@@ -32,3 +35,6 @@ func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
 
 // Trace calls [Run] with tracing enabled.
 func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }
+
+// Fix suggests fixes for a finding of the rule.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix { return assignstatefix.Fix(p, f) }

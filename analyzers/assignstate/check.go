@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -23,8 +24,8 @@ const Name = "assignstate"
 
 // The categories.
 const (
-	unguarded   = "unguarded"
-	arrivalTime = "arrival-time"
+	unguarded   = category.Unguarded
+	arrivalTime = category.ArrivalTime
 )
 
 // candidate is a write on one call chain that a late message may apply over newer

@@ -8,8 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -54,7 +54,7 @@ func Run(pass *check.Pass) {
 // as an effect. An insert into such a table is usually the record of the message.
 func disregardedWrite(at paths.Frame) verdict.Reason {
 	for _, e := range at.Node.Effects {
-		if e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == lower.OutboxMark) {
+		if e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == classify.OutboxMark) {
 			return cmp.Or(e.Auxiliary.Match, heuristic.OutboxTable.Find(e.Table)).Reason(verdict.AuxiliaryName)
 		}
 	}

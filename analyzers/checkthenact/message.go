@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -151,3 +152,30 @@ func claimFinding(s *paths.Candidate) finding.Finding {
 	}
 	return f
 }
+
+// describeCheck returns what the fix for a violation of g needs to know.
+func (c *checker) describeCheck(g *guard.Check, v violation) *finding.DuplicateCheck {
+	accesses, effect := slices.Concat(g.Lookups, g.Claims), effectOf(v.Candidate)
+	d := &finding.DuplicateCheck{
+		Effect:       effect.ReportedFrame().Node.Pos.Start(),
+		StoredEffect: isDatabaseEffect(effect.Effect),
+		MarksFirst:   v.Category == markBefore || v.Category == stateBefore,
+	}
+	switch {
+	case accesses[0].External || accesses[0].Memory:
+		d.Record = finding.CacheEntry
+	case v.intermediate || v.Category == racyUpdate:
+		d.Record = finding.Status
+	case v.Category == stateBefore:
+		d.Record = finding.Outcome
+	case g.Form != ir.TestsState && !slices.ContainsFunc(accesses, func(a guard.Access) bool { return !usesOnlyKey(a) }):
+		d.Table = accesses[0].Effect.Table
+	}
+	return d
+}
+// usesOnlyKey reports whether a is a SQL statement that finds a row by equality alone.
+func usesOnlyKey(a guard.Access) bool {
+	return a.Effect != nil && a.Effect.Statement != nil && !a.Effect.Statement.Partial &&
+		!slices.ContainsFunc(a.Effect.Statement.Compared, func(c sqltext.Column) bool { return c.Op != "=" || c.From != sqltext.FromParam })
+}
+

@@ -5,9 +5,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
@@ -16,11 +17,11 @@ import (
 
 // The categories.
 const (
-	checkOutside  = "check-outside-tx"
-	recordOutside = "record-outside-tx"
-	markBefore    = "mark-before-effect"
-	volatile      = "volatile-store"
-	claimIgnored  = "claim-ignored"
+	checkOutside  = category.CheckOutsideTx
+	recordOutside = category.RecordOutsideTx
+	markBefore    = category.MarkBeforeEffect
+	volatile      = category.VolatileStore
+	claimIgnored  = category.ClaimIgnored
 )
 
 // Candidates that are reported under another category, or only serve as evidence.
@@ -112,7 +113,7 @@ func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
 		return
 	}
 	switch {
-	case !p.Has(checked) || e.Op == lower.OutboxMark || r.alsoRecords(ev):
+	case !p.Has(checked) || e.Op == classify.OutboxMark || r.alsoRecords(ev):
 	case paths.IsWrite(e):
 		if ev.Tx >= 0 && r.guards.StopsDuplicate(ev.Func, ev.Node, e) {
 			p.SetTx(ev.Tx, exclusive)

@@ -9,9 +9,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -238,7 +238,7 @@ func (r rule) doesWork(at paths.Frame) bool {
 // requestedEffect returns a reason if a call has a durable effect other than a log or cache.
 func requestedEffect(at paths.Frame) verdict.Reason {
 	if at.Node.HTTPMethod() != "GET" && at.Node.HasEffect(func(e *ir.Effect) bool {
-		return ir.KindOf(e)&durableKinds != 0 && !lower.IsExpendable(e) && !recordsMessageID(e)
+		return ir.KindOf(e)&durableKinds != 0 && !classify.IsExpendable(e) && !recordsMessageID(e)
 	}) {
 		return verdict.OptionalStep.Reason()
 	}
@@ -347,7 +347,7 @@ func recordsMessageID(e *ir.Effect) bool {
 
 // isExpendable reports whether the loss of the effect of ev is acceptable.
 func (r rule) isExpendable(ev paths.Event) bool {
-	return lower.IsExpendable(ev.Effect) && !r.soleWork[ev.Node]
+	return classify.IsExpendable(ev.Effect) && !r.soleWork[ev.Node]
 }
 
 // findSoleWork returns the inserts with a log-like name that only handlers without any

@@ -3,8 +3,8 @@ package earlyack
 import (
 	"fmt"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -54,7 +54,7 @@ func message(s *paths.Candidate) string {
 	switch {
 	case then.Node().Response == ir.ResponseAccepted:
 		return fmt.Sprintf("%s may fail, and the request is still accepted: the message is lost", name)
-	case then.Node().Response == ir.ResponseOK || then.Node().Kind == ir.NodeReturn && lower.CanRespond(then.Path[0].Func):
+	case then.Node().Response == ir.ResponseOK || then.Node().Kind == ir.NodeReturn && classify.CanRespond(then.Path[0].Func):
 		return fmt.Sprintf("%s may fail, and the webhook is still answered with a 2xx: the message is lost", name)
 	case s.Category == givenUp:
 		return fmt.Sprintf("%s may fail, and %s discards the message: no queue has a dead letter exchange", name, callAndLine(s, then))

@@ -3,15 +3,15 @@ package earlyack
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // onResponded treats a successful webhook response, or any 202, as an acknowledgement.
 func (r rule) onResponded(p *paths.Path, f *ir.Func, n *ir.Node) {
-	switch success := lower.IsSuccess(n.Response); {
+	switch success := classify.IsSuccess(n.Response); {
 	case !r.answersWebhook(f):
 		if n.Response == ir.ResponseAccepted && !p.Has(nacked|applied|stored) && !p.ErrorExpected() {
 			p.ReportEach(onFailure, failed, true)
@@ -41,7 +41,7 @@ func (r rule) onResponded(p *paths.Path, f *ir.Func, n *ir.Node) {
 func (r rule) answersWebhook(f *ir.Func) bool {
 	webhook := func(s string) bool { return r.p.Handlers.RespondsToWebhook(r.p.IR.Funcs[s]) }
 	return !cfg.Reaches(func(s string) bool {
-		return !webhook(s) && (!lower.CanRespond(r.p.IR.Funcs[s]) || len(r.p.Calls.DirectCallers(s)) == 0)
+		return !webhook(s) && (!classify.CanRespond(r.p.IR.Funcs[s]) || len(r.p.Calls.DirectCallers(s)) == 0)
 	}, func(s string) []string {
 		if webhook(s) {
 			return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -20,11 +21,11 @@ import (
 
 // The categories.
 const (
-	beforeEffect = "before-effect"
-	autoAck      = "auto-ack"
-	onFailure    = "on-failure"
-	givenUp      = "given-up"
-	outOfOrder   = "out-of-order"
+	beforeEffect = category.BeforeEffect
+	autoAck      = category.AutoAck
+	onFailure    = category.OnFailure
+	givenUp      = category.GivenUp
+	outOfOrder   = category.OutOfOrder
 	// compensated is not reported. It records that an effect follows a failure.
 	compensated = "compensated"
 	// effectBeforeAck is not reported. It records that an effect precedes a given ack.

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -23,10 +24,10 @@ const Name = "effectunkeyed"
 
 // The categories.
 const (
-	noKey         = "no-idempotency-key"
-	keyPerAttempt = "key-per-attempt"
-	beforeRecord  = "before-record"
-	beforeCommit  = "before-commit"
+	noKey         = category.NoIdempotencyKey
+	keyPerAttempt = category.KeyPerAttempt
+	beforeRecord  = category.BeforeRecord
+	beforeCommit  = category.BeforeCommit
 )
 
 // Run gives a verdict to every external call that a handler or a transaction may repeat.

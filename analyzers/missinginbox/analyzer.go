@@ -5,8 +5,11 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/analyzers/internal/perpackage"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/missinginboxfix"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -21,7 +24,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return engine.NewRule(Name, "find message handlers that apply an effect twice when a message comes twice\n\nThe handler does not record processed messages, or generates a new idempotency key for each attempt.", effects, Check, Fix)
+	return perpackage.NewRule(Name, "find message handlers that apply an effect twice when a message comes twice\n\nThe handler does not record processed messages, or generates a new idempotency key for each attempt.", effects, Check, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called
@@ -32,3 +35,6 @@ func Check(p *engine.Result, limited func(symbol string)) []finding.Finding {
 
 // Trace calls [Run] with tracing enabled.
 func Trace(p *engine.Result, t *paths.Trace) { check.Trace(Name, Run, p, t) }
+
+// Fix suggests fixes for a finding of the rule.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix { return missinginboxfix.Fix(p, f) }

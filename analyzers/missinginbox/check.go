@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -20,8 +21,8 @@ const Name = "missinginbox"
 
 // The categories.
 const (
-	noDedupe    = "no-dedupe"
-	unstableKey = "unstable-key"
+	noDedupe    = category.NoDedupe
+	unstableKey = category.UnstableKey
 )
 
 // candidate is a write on one call chain that a redelivery may repeat.

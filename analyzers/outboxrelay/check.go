@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -20,12 +21,12 @@ const Name = "outboxrelay"
 
 // The categories.
 const (
-	notLocked         = "not-locked"
-	markBeforeConfirm = "mark-before-confirm"
-	cursorGap         = "cursor-gap"
-	noRelay           = "no-relay"
-	noPrune           = "no-prune"
-	shortRetention    = "short-retention"
+	notLocked         = category.NotLocked
+	markBeforeConfirm = category.MarkBeforeConfirm
+	cursorGap         = category.CursorGap
+	noRelay           = category.NoRelay
+	noPrune           = category.NoPrune
+	shortRetention    = category.ShortRetention
 )
 
 // Run gives a verdict to the query and the publishes of every relay, to every query that

@@ -107,9 +107,6 @@ func (c *checker) checkRelay(found *recovery.Relay) {
 	}
 }
 
-// unlockedInTx is the step by which Fix recognizes that a row lock would suffice.
-const unlockedInTx = "selects the rows in the transaction that marks them, but does not lock them"
-
 func (r *relay) checkLock(read recovery.Statement) {
 	site := siteOf(verdict.RelayStep, read.Query)
 	if why := r.exclusion(read); why.IsValid() {
@@ -130,7 +127,7 @@ func (r *relay) checkLock(read recovery.Statement) {
 	case locksRows(read):
 		problem, step = "locks rows of %s, but the lock ends before %s (%s)", "locks the rows only until its transaction ends"
 	case t.holdsSends() && t.holds(r.marks...) && !t.markOutside && !r.pass.Prog.Store.UsesOnlySQLite():
-		step = unlockedInTx
+		step = finding.UnlockedInTx
 	}
 	r.pass.Warn(site, notLocked, site.At.Node.Text+" "+fmt.Sprintf(problem, r.Table.Name, at.Text, check.Place(site.At.Func, at.Pos))+": two instances deliver the same rows",
 		check.Step(read.Leaf().Node, step), check.Step(at, "runs in every instance that has selected them"))

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -21,9 +22,9 @@ const Name = "poisonretry"
 
 // The categories.
 const (
-	unbounded  = "unbounded"
-	losesPlace = "loses-place"
-	notAtomic  = "republish-not-atomic"
+	unbounded  = category.Unbounded
+	losesPlace = category.LosesPlace
+	notAtomic  = category.RepublishNotAtomic
 )
 
 // Run gives a verdict to every requeue, retry loop and republished message in a handler.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -76,7 +76,7 @@ func (c *checker) unrelatedLaterWrite(s *paths.Candidate) verdict.Reason {
 		return unrelated
 	}
 	switch {
-	case lower.IgnoresDuplicates(write.Effect), // the row records the publish
+	case classify.IgnoresDuplicates(write.Effect), // the row records the publish
 		len(write.Path) > 1 && !wn.ErrResult && !wn.BoolResult,
 		wn.ErrResult && !write.Dropped && c.walker.IgnoresError(s.Func, wn),
 		write.Effect.Op == catalog.Insert && !pn.UsesArgOf(wn),

@@ -1,6 +1,7 @@
 package publishoutsidetx
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strings"
@@ -133,4 +134,14 @@ func byName(s *paths.Candidate) bool {
 		}
 	}
 	return false
+}
+
+// storeLibrary returns the catalog library that makes the change of s, or "".
+func (c *checker) storeLibrary(s *paths.Candidate) string {
+	path := s.Other().Path
+	write := path[len(path)-1].Node
+	if entry := cmp.Or(write.Entry, c.prog.Calls.Resolve(write).Entry); entry != nil {
+		return entry.Library
+	}
+	return ""
 }

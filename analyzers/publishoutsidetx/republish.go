@@ -3,9 +3,9 @@ package publishoutsidetx
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -114,7 +114,7 @@ func (c *checker) survivesError(at ir.Call) bool {
 
 // testsInsert reports whether n inserts a row only if it is absent, and uses the result.
 func testsInsert(n *ir.Node, e *ir.Effect) bool {
-	return lower.IgnoresDuplicates(e) && !n.ResultsIgnored
+	return classify.IgnoresDuplicates(e) && !n.ResultsIgnored
 }
 
 // isDuplicateBranch reports whether the publish of s follows an insert that ignores

@@ -5,9 +5,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
@@ -21,11 +22,11 @@ const Name = "publishoutsidetx"
 
 // The categories.
 const (
-	afterCommit = "after-commit"
-	dualWrite   = "dual-write"
-	insideTx    = "inside-tx"
-	beforeWrite = "before-write"
-	outsideTx   = "outbox-outside-tx"
+	afterCommit = category.AfterCommit
+	dualWrite   = category.DualWrite
+	insideTx    = category.InsideTx
+	beforeWrite = category.BeforeWrite
+	outsideTx   = category.OutboxOutsideTx
 )
 
 // The bits of a path.
@@ -180,7 +181,7 @@ func receive(p *paths.Path, ev paths.Event) {
 
 func load(p *paths.Path, ev paths.Event) {
 	p.Set(read)
-	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && lower.TargetsOutbox(ev.Effect) {
+	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && classify.TargetsOutbox(ev.Effect) {
 		p.Set(relaying)
 	}
 	if ev.Tx >= 0 && ev.Effect.Lock && !p.Txs[ev.Tx].Has(txWrote) {
@@ -196,7 +197,7 @@ func write(p *paths.Path, ev paths.Event) {
 		p.Note(store.AuxiliaryReason(ev.Effect))
 		return
 	}
-	if ev.Effect.Op == lower.OutboxMark {
+	if ev.Effect.Op == classify.OutboxMark {
 		p.Note(verdict.Relay.Reason())
 		p.Set(relaying)
 		p.Clear(published)

@@ -8,8 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -110,7 +110,7 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 		switch e := &n.Effects[i]; {
 		case e.Kind == catalog.Read && e.SQLParam == nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown:
 			return verdict.SQLUnresolved.With(n.Text)
-		case e.Kind == catalog.Write && (e.Op != lower.OutboxMark || !e.Outbox && !c.hasRelay(e)) && !store.AuxiliaryReason(e).IsSafe():
+		case e.Kind == catalog.Write && (e.Op != classify.OutboxMark || !e.Outbox && !c.hasRelay(e)) && !store.AuxiliaryReason(e).IsSafe():
 			return cmp.Or(store.AuxiliaryReason(e), verdict.UnrelatedWrite.With(n.Text))
 		}
 	}

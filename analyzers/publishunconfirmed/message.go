@@ -2,6 +2,7 @@ package publishunconfirmed
 
 import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -9,15 +10,15 @@ import (
 
 // The categories.
 const (
-	droppedError  = "dropped-error"
-	loggedError   = "logged-error"
-	noAcks        = "no-acks"
-	noConfirms    = "no-confirms"
-	unreadResults = "unread-results"
-	unawaited     = "unawaited"
-	noFlush       = "no-flush"
-	partialBatch  = "partial-batch"
-	bufferFull    = "buffer-full"
+	droppedError  = category.DroppedError
+	loggedError   = category.LoggedError
+	noAcks        = category.NoAcks
+	noConfirms    = category.NoConfirms
+	unreadResults = category.UnreadResults
+	unawaited     = category.Unawaited
+	noFlush       = category.NoFlush
+	partialBatch  = category.PartialBatch
+	bufferFull    = category.BufferFull
 )
 
 // A fault is a way in which a call loses messages. Its text follows the name of the callee.

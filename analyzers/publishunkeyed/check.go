@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
@@ -18,9 +19,9 @@ import (
 
 // The categories.
 const (
-	noKey         = "no-key"
-	perMessageKey = "per-message-key"
-	keyIgnored    = "key-ignored"
+	noKey         = category.NoKey
+	perMessageKey = category.PerMessageKey
+	keyIgnored    = category.KeyIgnored
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -155,7 +155,7 @@ func (c *checker) changesEntity(s *site, r route) evidence {
 // marksOutbox reports whether f or its callees mark outbox rows as sent.
 func (c *checker) marksOutbox(f *ir.Func) bool {
 	marks := func(n *ir.Node) bool {
-		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Op == lower.OutboxMark })
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Op == classify.OutboxMark })
 	}
 	return cfg.Reaches(marks, c.callsInWriters, f.Nodes...)
 }

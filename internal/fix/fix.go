@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // Package is a type-checked package without errors, as it is on disk.
@@ -49,7 +50,7 @@ type Facts struct {
 	Calls   Calls
 	// Outbox describes the outboxes of the program; Quiet reports whether a
 	// function of the program does nothing that anybody else could see.
-	Outbox func() Outbox
+	Outbox func() outboxes.Outbox
 	Quiet  func(fn *types.Func) bool
 	// Locks reports whether a function, or what it calls, reads rows that it locks.
 	Locks func(fn *types.Func) bool

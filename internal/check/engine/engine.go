@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -88,4 +89,13 @@ func emptyResult(cat *catalog.Catalog, failures ...ir.Failure) *Result {
 
 func newResult(p *model.Program) *Result {
 	return &Result{Program: p, Recovery: recovery.Find(p)}
+}
+
+// Err joins the failures of the packages whose analysis did not finish.
+func (p *Result) Err() error {
+	var errs []error
+	for _, f := range p.IR.Failures {
+		errs = append(errs, fmt.Errorf("%s: analysis failed: %s", f.Package, f.Message))
+	}
+	return errors.Join(errs...)
 }

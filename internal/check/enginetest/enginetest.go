@@ -18,7 +18,6 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/engine"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -61,7 +60,7 @@ func BuildWith(t testing.TB, settings, src string) *Program {
 		t.Fatal(err)
 	}
 	unit.Target = true
-	result, failures := engine.Build(l.fset, []*lower.Unit{unit}, l.packages, cat)
+	result, failures := engine.Build(l.fset, []*engine.Unit{unit}, l.packages, cat)
 	if len(failures) > 0 {
 		t.Fatal(failures)
 	}
@@ -104,12 +103,12 @@ func (l *loader) Import(path string) (*types.Package, error) {
 	return l.packages[path], nil
 }
 
-func (l *loader) check(path, src string) (*lower.Unit, error) {
+func (l *loader) check(path, src string) (*engine.Unit, error) {
 	file, err := parser.ParseFile(l.fset, "/enginetest/"+path+"/source.go", src, parser.ParseComments)
 	if err != nil {
 		return nil, err
 	}
-	unit := &lower.Unit{Path: path, Files: []*ast.File{file}, Info: &types.Info{
+	unit := &engine.Unit{Path: path, Files: []*ast.File{file}, Info: &types.Info{
 		Types:        map[ast.Expr]types.TypeAndValue{},
 		Defs:         map[*ast.Ident]types.Object{},
 		Uses:         map[*ast.Ident]types.Object{},

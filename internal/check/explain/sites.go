@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
@@ -131,7 +132,7 @@ func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered ma
 				continue
 			}
 			if m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]; ok {
-				key := lower.FuncKey(m.Method)
+				key := ssax.FuncKey(m.Method)
 				calls[key] = append(calls[key], n.Pos)
 				delivered[key] = delivered[key] || p.prog.Handlers.Reaches(symbol)
 			}
@@ -155,7 +156,7 @@ func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[str
 				continue
 			}
 			calls[field] = append(calls[field], n.Pos)
-			if key := lower.FuncKey(m.Method); !slices.Contains(out[field], key) {
+			if key := ssax.FuncKey(m.Method); !slices.Contains(out[field], key) {
 				out[field] = append(out[field], key)
 			}
 		}
@@ -168,7 +169,7 @@ func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[str
 func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[string]*catalog.Entry, nodes map[string]*ir.Node) {
 	targets, entries, nodes = map[string][]string{}, map[string]*catalog.Entry{}, map[string]*ir.Node{}
 	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Ifaces)) {
-		site := lower.FuncKey(p.lowerer.Ifaces[key].Method)
+		site := ssax.FuncKey(p.lowerer.Ifaces[key].Method)
 		targets[site] = append(targets[site], p.prog.Calls.Implementations(key)...)
 		slices.Sort(targets[site])
 		targets[site] = slices.Compact(targets[site])
@@ -181,8 +182,8 @@ func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[str
 			if n == nil || n.Iface == "" {
 				continue
 			}
-			if m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]; ok && nodes[lower.FuncKey(m.Method)] == nil {
-				nodes[lower.FuncKey(m.Method)] = n
+			if m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]; ok && nodes[ssax.FuncKey(m.Method)] == nil {
+				nodes[ssax.FuncKey(m.Method)] = n
 			}
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
@@ -89,7 +89,7 @@ func carriesHandle(v *ir.Value) bool {
 	}
 	switch v.Kind {
 	case ir.ValueFunc, ir.ValueClosure, ir.ValueParam, ir.ValueFree, ir.ValueCtxValue, ir.ValueWithValue:
-		return v.Type != lower.StringType
+		return v.Type != classify.StringType
 	case ir.ValueUnknown, ir.ValueNil, ir.ValueConst:
 		return false
 	}

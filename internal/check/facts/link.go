@@ -133,7 +133,7 @@ func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
 }
 
 func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
-	if lower.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
+	if ssax.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
 		return nil
 	}
 	return fn

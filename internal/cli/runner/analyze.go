@@ -14,7 +14,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -108,13 +107,13 @@ func buildProgram(res *load.Result, cat *catalog.Catalog) (*engine.Result, []loa
 	return program, errs
 }
 
-func units(res *load.Result) []*lower.Unit {
-	var out []*lower.Unit
+func units(res *load.Result) []*engine.Unit {
+	var out []*engine.Unit
 	for _, p := range res.Packages {
 		if p.Types == nil || p.Info == nil {
 			continue
 		}
-		out = append(out, &lower.Unit{
+		out = append(out, &engine.Unit{
 			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Generated: p.Generated, Dropped: p.Dropped,
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -31,7 +32,7 @@ func fixable(res *load.Result, program *engine.Result, set *settings.Settings, o
 		}
 		return res.Types[path]
 	}
-	facts, inbox := program.FixFacts(), inboxes(res, set)
+	facts, inbox := fixfacts.Of(program), inboxes(res, set)
 	var out []*fix.Package
 	module := &fix.Module{Complete: true}
 	for _, p := range res.Packages {

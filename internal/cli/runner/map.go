@@ -17,7 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
@@ -183,7 +183,7 @@ func (m *Module) addTo(builder *flowmap.Builder, cfg Config) []load.Error {
 	suggestFixes(sources, in.Findings) // a generator that fails leaves its finding without a fix
 	suggestFixes(sources, in.OptIn)
 	cfg.progress("tracing topics")
-	if failure := lower.Try(func() { builder.Add(in) }); failure != "" {
+	if failure := ssax.Try(func() { builder.Add(in) }); failure != "" {
 		a.Errors = append(a.Errors, load.Error{Message: "mapping " + cfg.show(in.Dir) + " failed: " + failure})
 	}
 	return a.Errors

@@ -12,7 +12,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/front/load"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -20,8 +19,8 @@ import (
 func loadConfig(cfg Config, j job, s *settings.Settings) load.Config {
 	return cfg.withSiblings(load.Config{
 		Dir: j.dir, Patterns: j.patterns, Whole: true, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, Overlay: cfg.Overlay,
-		Candidate: lower.MayNeedBodies(s.Catalog),
-		Bodies:    lower.NeedsBodies(s.Catalog),
+		Candidate: engine.MayNeedBodies(s.Catalog),
+		Bodies:    engine.NeedsBodies(s.Catalog),
 		BodiesKey: fmt.Sprint(s.Digest()),
 		Cache:     cfg.cache,
 		Progress:  func(done, total int) { cfg.progress(fmt.Sprintf("reading packages, %d of %d", done, total)) },

@@ -65,7 +65,7 @@ func (a *Annotations) read(u *Unit) {
 }
 
 func (a *Annotations) readFunc(u *Unit, d *ast.FuncDecl) {
-	found := ParseAnnotations(d.Doc)
+	found := directive.ParseGroup(d.Doc)
 	for _, s := range found {
 		if describesInvocation(s) {
 			a.byFunc[d.Name.Pos()] = append(a.byFunc[d.Name.Pos()], s)
@@ -73,7 +73,7 @@ func (a *Annotations) readFunc(u *Unit, d *ast.FuncDecl) {
 	}
 	found = slices.DeleteFunc(found, describesInvocation)
 	if obj, ok := u.Info.Defs[d.Name].(*types.Func); ok {
-		a.annotate(FuncKey(obj), found)
+		a.annotate(ssax.FuncKey(obj), found)
 	}
 }
 
@@ -103,7 +103,7 @@ func (a *Annotations) readMembers(u *Unit, t *ast.TypeSpec) {
 		}
 		for _, name := range f.Names {
 			key := u.Path + "." + t.Name.Name + "." + name.Name
-			found := append(ParseAnnotations(f.Doc), ParseAnnotations(f.Comment)...)
+			found := append(directive.ParseGroup(f.Doc), directive.ParseGroup(f.Comment)...)
 			a.annotate(key, found)
 			if u.Own && len(f.Names) == 1 {
 				a.Members = append(a.Members, Member{Key: key, Name: t.Name.Name + "." + name.Name, Package: u.Path, Pos: a.syntax.position(name.Pos()), Annotations: found})
@@ -118,21 +118,6 @@ func (a *Annotations) annotate(key string, found []directive.Directive) {
 	}
 }
 
-// ParseAnnotations returns the well-formed directives in doc. Package finding
-// reports the malformed ones.
-func ParseAnnotations(doc *ast.CommentGroup) []directive.Directive {
-	if doc == nil {
-		return nil
-	}
-	var out []directive.Directive
-	for _, c := range doc.List {
-		if d, flaw, ok := directive.Parse(c.Text); ok && flaw == "" {
-			out = append(out, d)
-		}
-	}
-	return out
-}
-
 // ofCallee returns the annotations on the callee of c.
 func (a *Annotations) ofCallee(n *ir.Node, c *ssa.CallCommon) []directive.Directive {
 	if len(a.Callees) == 0 {
@@ -143,7 +128,7 @@ func (a *Annotations) ofCallee(n *ir.Node, c *ssa.CallCommon) []directive.Direct
 		if found := a.Callees[n.Args[0].FieldKey()]; found != nil {
 			return found
 		}
-		if found := a.Callees[FuncKey(c.Method)]; found != nil {
+		if found := a.Callees[ssax.FuncKey(c.Method)]; found != nil {
 			return found
 		}
 		if t := ssax.NamedOf(c.Value.Type()); t != nil && t.Obj().Pkg() != nil { // the method may come from an embedded interface
@@ -151,23 +136,10 @@ func (a *Annotations) ofCallee(n *ir.Node, c *ssa.CallCommon) []directive.Direct
 		}
 	case fn != nil:
 		if obj, ok := fn.Object().(*types.Func); ok {
-			return a.Callees[FuncKey(obj)]
+			return a.Callees[ssax.FuncKey(obj)]
 		}
 	case n.Dynamic != nil && n.Dynamic.Kind == ir.ValueField:
 		return a.Callees[n.Dynamic.LocationKey("")]
 	}
 	return nil
-}
-
-// FuncKey returns the annotation key of f: pkg.Func or pkg.Type.Method.
-func FuncKey(f *types.Func) string {
-	symbols := ssax.CatalogSymbols(f, nil)
-	if len(symbols) == 0 {
-		return ""
-	}
-	s := symbols[0]
-	if s.Type == "" {
-		return s.Package + "." + s.Name
-	}
-	return s.Package + "." + s.Type + "." + s.Name
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
 
 // constLineage returns the lineage of c. It retains the value of integers, booleans
@@ -125,7 +126,7 @@ func (d *lineageBuilder) isReadTarget(v ssa.Value) bool {
 			return d.isReadTarget(r)
 		case ssa.CallInstruction:
 			e := d.entries.of(r.Common())
-			return e != nil && (OutputSources(e).Has(ir.FromStored) || d.readsModel(r, e) != nil) || isDecodeCall(r.Common())
+			return e != nil && (classify.OutputSources(e).Has(ir.FromStored) || d.readsModel(r, e) != nil) || isDecodeCall(r.Common())
 		}
 		return false
 	})

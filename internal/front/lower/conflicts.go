@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -41,7 +42,7 @@ func (q *queryReader) conflictClause(clause defs.Value, v *ir.Operands) {
 		updates = updates || field == "UpdateAll" || field == "DoUpdates"
 		conditional = conditional || field == "Where"
 		if call, ok := m.Value.SSA.(*ssa.Call); ok && field == "DoUpdates" && len(call.Call.Args) == 1 {
-			v.Clauses = append(v.Clauses, q.expressionsIn(ConflictUpdate, m.Value.With(call.Call.Args[0]))...)
+			v.Clauses = append(v.Clauses, q.expressionsIn(classify.ConflictUpdate, m.Value.With(call.Call.Args[0]))...)
 			if ssax.CalleeName(&call.Call) == "AssignmentColumns" {
 				v.Only = append(v.Only, columnList(call.Call.Args)...)
 			}
@@ -123,7 +124,3 @@ func (q *queryReader) expression(kind string, name, value defs.Value) []ir.Claus
 	}
 	return nil
 }
-
-// ConflictUpdate is the kind of a clause that updates the row with which an insert
-// conflicts.
-const ConflictUpdate = "raise"

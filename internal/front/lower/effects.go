@@ -12,13 +12,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
-
-// OutboxMark is the operation of a relay that marks or deletes an outbox row.
-const OutboxMark catalog.Op = "outbox-mark"
 
 // effects returns the effects of a call that has a catalog entry.
 func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
@@ -68,7 +66,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			break
 		}
 		base.Entity = b.queries.entityOf(e, c)
-		base.Table = EntityName(base.Hints)
+		base.Table = classify.EntityName(base.Hints)
 		switch {
 		case e.Library == modelLibrary:
 			base.Table = strings.TrimSuffix(e.Symbol.Type, "Query")
@@ -83,7 +81,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		base.Lock = b.queries.mayIsolate(c) || e.Library == "crdb"
 	case catalog.Publish:
 		base.Republishes = b.passedParts(argAt(c, e.Payload)) != 0
-		if base.Kind = PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
+		if base.Kind = classify.PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
 			base.Kind = catalog.Notify
 		}
 	case catalog.Ignore, catalog.Consumer, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
@@ -108,9 +106,9 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 	var out []ir.Effect
 	for i := range statements {
 		e := base
-		if applyStatement(&e, &statements[i], n.Entry.Symbol.Name) {
+		if classify.Statement(&e, &statements[i], n.Entry.Symbol.Name) {
 			if e.Kind == catalog.Write && e.Table == "" && heuristic.OutboxTable.Find(q.recvName(), PathBase(ssax.PackageOf(q.fn))).OK() {
-				classifyOutboxWrite(&e, q.declaredName())
+				classify.OutboxWrite(&e, q.declaredName())
 			}
 			out = append(out, e)
 		}
@@ -133,96 +131,6 @@ func sqlArg(c *ssa.CallCommon, i int) ssa.Value {
 	return v
 }
 
-// applyStatement fills in e from s and reports whether the statement is relevant.
-func applyStatement(e *ir.Effect, s *sqltext.Statement, method string) bool {
-	if s.Routine {
-		s = &sqltext.Statement{Verb: sqltext.VerbUnknown}
-	}
-	e.Statement, e.Table = s, s.Table
-	labelByName(e, heuristic.AuxiliaryTable.Find(s.Table))
-	e.Hints = append([]string{s.Table}, e.Hints...)
-	e.Lock, e.SkipLocked = s.Lock != "" && s.Lock != sqltext.LockAdvisory, s.SkipLocked
-	switch s.Verb {
-	case sqltext.VerbInsert, sqltext.VerbUpdate, sqltext.VerbDelete, sqltext.VerbMerge, sqltext.VerbTruncate:
-		applyWrite(e, s)
-	case sqltext.VerbSelect:
-		e.Kind = catalog.Read
-		if s.Writes {
-			applyWrite(e, s)
-		}
-	case sqltext.VerbBegin:
-		e.Kind = catalog.Begin
-		e.Result = -1
-	case sqltext.VerbCommit:
-		e.Kind = catalog.Commit
-	case sqltext.VerbRollback:
-		e.Kind = catalog.Rollback
-	case sqltext.VerbNotify:
-		e.Kind = catalog.Notify
-	case sqltext.VerbUnknown, sqltext.VerbOther:
-		return ClassifyByMethod(e, method, s.Verb)
-	default:
-		return false
-	}
-	if s.NotifyCall && e.Kind == catalog.Read {
-		e.Kind = catalog.Notify
-	}
-	if s.LogicalMessage {
-		e.Kind = catalog.OutboxWrite
-	}
-	return true
-}
-
-func applyWrite(e *ir.Effect, s *sqltext.Statement) {
-	e.Kind = catalog.Write
-	switch s.Verb {
-	case sqltext.VerbInsert:
-		e.Op = catalog.Insert
-		if s.Conflict != "" {
-			e.Op = catalog.Upsert
-		}
-	case sqltext.VerbUpdate:
-		e.Op = catalog.Update
-	case sqltext.VerbDelete, sqltext.VerbTruncate:
-		e.Op = catalog.Delete
-	case sqltext.VerbMerge:
-		e.Op = catalog.Upsert
-	}
-	e.Conditional = s.Conflict == sqltext.ConflictNothing || len(s.Compared) > 1 || len(s.ConflictCompared) > 0
-	e.SetsConstants = s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && len(s.Set) <= 4
-	for _, c := range s.Set {
-		if c.From == sqltext.FromParam || c.From == sqltext.FromUnknown {
-			e.SetsConstants = false
-		}
-	}
-	if s.Verb == sqltext.VerbUpdate {
-		labelByName(e, heuristic.HeartbeatUpdate(s.Set))
-	}
-	if heuristic.OutboxTable.Matches(s.Table) {
-		classifyOutboxWrite(e, "")
-	}
-}
-
-// IgnoresDuplicates reports whether an insert leaves an existing row unchanged, as
-// with ON CONFLICT DO NOTHING.
-func IgnoresDuplicates(e *ir.Effect) bool {
-	return e.Statement != nil && e.Statement.Conflict == sqltext.ConflictNothing ||
-		slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool {
-			return c.Kind == "conflict" && strings.Contains(strings.ToLower(c.Text), "nothing")
-		})
-}
-
-// classifyOutboxWrite classifies a write to an outbox table: an insert stores an
-// event, and any other write is a relay's mark. If the operation is unknown, the
-// name of the enclosing method decides.
-func classifyOutboxWrite(e *ir.Effect, method string) {
-	if e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Op == "" && !heuristic.OutboxMarkMethod.Matches(method) {
-		e.Kind = catalog.OutboxWrite
-	} else {
-		e.Op = OutboxMark
-	}
-}
-
 // PathBase returns the last element of an import path.
 func PathBase(pkg string) string { return pkg[strings.LastIndexByte(pkg, '/')+1:] }
 
@@ -241,11 +149,6 @@ func (b *funcBuilder) auxiliaryLabel(e *catalog.Entry, hints []string) ir.Label 
 	))
 }
 
-// labelByName labels e as auxiliary if m is a match and e has no label yet.
-func labelByName(e *ir.Effect, m heuristic.Match) {
-	e.Auxiliary = cmp.Or(e.Auxiliary, ir.NameLabel(m))
-}
-
 // constantUpdate reports whether c sets a column to a constant, as in
 // Update("state", "sent").
 func constantUpdate(c *ssa.CallCommon) bool {
@@ -260,33 +163,6 @@ func constantUpdate(c *ssa.CallCommon) bool {
 		}
 	}
 	return true
-}
-
-// ClassifyByMethod classifies a statement with unknown text by the driver method
-// that runs it, and reports whether it is relevant.
-func ClassifyByMethod(e *ir.Effect, method string, verb sqltext.Verb) bool {
-	if verb == sqltext.VerbOther {
-		return false
-	}
-	e.Kind = catalog.Read
-	if heuristic.ExecMethod.Matches(method) {
-		e.Kind = catalog.Write
-	}
-	return true
-}
-
-// PublishKind refines the kind of a publish. A message addressed to a person is a
-// side effect. A non-persistent message from a function that cannot report failure
-// is a best-effort notification.
-func PublishKind(n *ir.Node, e *catalog.Entry, f *ir.Func) catalog.Kind {
-	switch {
-	case e.Kind != catalog.Publish:
-	case e.Recipient != "" && setsField(n.Arg(e.Payload), e.Recipient):
-		return catalog.SideEffect
-	case e.Transient && !CanReportFailure(f):
-		return catalog.Notify
-	}
-	return e.Kind
 }
 
 // bodyFields are the fields and getters through which client libraries expose the
@@ -327,20 +203,6 @@ func (ix *funcIndex) passedParts(args ...ssa.Value) (parts ir.MessageParts) {
 		return 0
 	}
 	return parts
-}
-
-// setsField reports whether v contains a struct literal that sets the field.
-func setsField(v *ir.Value, field string) bool {
-	if v == nil {
-		return false
-	}
-	return v.Kind == ir.ValueStruct && slices.Contains(v.Names, field) ||
-		v.Kind != ir.ValueStruct && slices.ContainsFunc(v.Of, func(o *ir.Value) bool { return setsField(o, field) })
-}
-
-// CanReportFailure reports whether f returns an error or serves a request.
-func CanReportFailure(f *ir.Func) bool {
-	return f.ErrResult >= 0 || slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Request })
 }
 
 // setsExpiry reports whether the function sets an expiry on the key topic. An
@@ -384,6 +246,6 @@ func labelHeartbeat(e *ir.Effect) {
 		return
 	}
 	if s, _ := e.BuilderStatement(); s != nil {
-		labelByName(e, heuristic.HeartbeatUpdate(s.Set))
+		classify.LabelByName(e, heuristic.HeartbeatUpdate(s.Set))
 	}
 }

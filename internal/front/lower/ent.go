@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -130,7 +131,7 @@ func (q *queryReader) entEffect(e ir.Effect, c *ssa.CallCommon) ir.Effect {
 		s.Set, s.ConflictSet = nil, nil // a missing clause may guard them
 	}
 	e.Hints, e.Data = []string{entity}, ir.Operands{Params: r.params}
-	applyStatement(&e, s, "")
+	classify.Statement(&e, s, "")
 	return e
 }
 

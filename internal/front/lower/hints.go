@@ -1,8 +1,6 @@
 package lower
 
 import (
-	"strings"
-
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -67,20 +65,4 @@ func argHint(a ssa.Value, add func(string)) {
 		return
 	}
 	add(ssax.TypeName(a.Type()))
-}
-
-// EntityName returns the first hint that is not a SQL fragment, or "".
-func EntityName(hints []string) string {
-	for _, h := range hints {
-		if !strings.ContainsAny(h, " ?=") {
-			return h
-		}
-	}
-	return ""
-}
-
-// TargetsOutbox reports whether the table of e is configured as an outbox or named
-// like one.
-func TargetsOutbox(e *ir.Effect) bool {
-	return e.Outbox || heuristic.OutboxTable.Matches(e.Table) || heuristic.OutboxTable.Find(e.Hints...).OK()
 }

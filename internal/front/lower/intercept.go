@@ -33,7 +33,7 @@ func (w *wiring) role(fn *ssa.Function) directive.Role {
 	if !ok {
 		return ""
 	}
-	return directive.RoleOf(w.annotations.Callees[FuncKey(obj)])
+	return directive.RoleOf(w.annotations.Callees[ssax.FuncKey(obj)])
 }
 
 // unwrap rewrites the wrapped client calls of fn.

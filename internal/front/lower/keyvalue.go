@@ -9,7 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
 
 // A keyReader describes accesses to maps, caches and other key-value stores.
@@ -21,7 +21,7 @@ type keyReader struct {
 // keyAccess returns the key-value access that c performs, or nil.
 func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 	if n.Entry != nil {
-		op := KeyOpOf(n.Entry.Kind)
+		op := classify.KeyOpOf(n.Entry.Kind)
 		if op == 0 {
 			return nil
 		}
@@ -39,23 +39,6 @@ func (r *keyReader) keyAccess(n *ir.Node, c *ssa.CallCommon) *ir.KeyAccess {
 		return nil
 	}
 	return r.syncMap(c)
-}
-
-// KeyOpOf returns the key-value operation for a catalog kind, or 0.
-func KeyOpOf(k catalog.Kind) ir.KeyOp {
-	switch k {
-	case catalog.Dedupe:
-		return ir.KeySetIfAbsent
-	case catalog.Recall:
-		return ir.KeyGet
-	case catalog.Remember:
-		return ir.KeySet
-	case catalog.Forget:
-		return ir.KeyDelete
-	case catalog.Script:
-		return ir.KeyScript
-	}
-	return 0
 }
 
 func (r *keyReader) deletedMap(fn *ssa.Builtin, c *ssa.CallCommon) string {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -51,7 +51,7 @@ func f(tx *sql.Tx) { run(tx, "INSERT INTO orders (id) VALUES (1)") }`)
 		t.Fatalf("effect of the helper: %+v", e)
 	}
 	text := p.Call("p.f", "run").Node.Args[e.SQLParam.Index].Name
-	got := lower.EffectsOfSQL(p.Call("p.run", "Exec").Node, e, text)
+	got := classify.EffectsOfSQL(p.Call("p.run", "Exec").Node, e, text)
 	if len(got) != 1 || got[0].Op != catalog.Insert || got[0].Table != "orders" {
 		t.Errorf("effects for the caller: %+v", got)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -227,7 +228,7 @@ func (d *lineageBuilder) addCallMutations(i ssa.CallInstruction, v ssa.Value, ou
 			d.addRead(read, ir.FromStored, out)
 			return
 		}
-		if bits := OutputSources(e); bits != 0 {
+		if bits := classify.OutputSources(e); bits != 0 {
 			out.Sources |= bits
 			d.addRead(i, bits, out)
 		}
@@ -285,18 +286,6 @@ func isValidator(fn *ssa.Function) bool {
 func hasBody(i ssa.CallInstruction) bool {
 	fn := i.Common().StaticCallee()
 	return fn != nil && len(fn.Blocks) > 0
-}
-
-// OutputSources returns the source of the data that a catalog function stores
-// through its arguments.
-func OutputSources(e *catalog.Entry) ir.Sources {
-	switch e.Kind {
-	case catalog.Read, catalog.SQL:
-		return ir.FromStored
-	case catalog.Receive, catalog.Verify:
-		return ir.FromMessage
-	}
-	return 0
 }
 
 // argumentIndex returns the index of v in Node.Args, or -1.

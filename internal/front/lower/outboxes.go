@@ -7,6 +7,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -18,7 +19,7 @@ func (b *funcBuilder) applyOutboxSettings(n *ir.Node, c *ssa.CallCommon, list []
 		if b.p.Catalog.OutboxTable(e.Table) || slices.ContainsFunc(e.Hints, b.p.Catalog.OutboxTable) {
 			e.Outbox = true
 			if e.Kind == catalog.Write {
-				classifyOutboxWrite(e, b.declaredName())
+				classify.OutboxWrite(e, b.declaredName())
 			}
 		}
 		if e.Kind == catalog.OutboxWrite && n.Entry.Handle.Arg == catalog.NoArg {

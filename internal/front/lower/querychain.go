@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -349,7 +350,7 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 		if s.Verb == sqltext.VerbUnknown {
 			x.Statement = s
 			out = append(out, x)
-		} else if applyStatement(&x, s, e.Symbol.Name) {
+		} else if classify.Statement(&x, s, e.Symbol.Name) {
 			x.Conditional = x.Conditional || e.Op == catalog.Conditional
 			out = append(out, x)
 		}

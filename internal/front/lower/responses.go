@@ -83,11 +83,3 @@ func statusOf(v ssa.Value) (int64, bool) {
 	status, exact := constant.Int64Val(c.Value)
 	return status, exact && status >= 100
 }
-
-// IsSuccess reports whether r is a 2xx status.
-func IsSuccess(r ir.Response) bool { return r == ir.ResponseOK || r == ir.ResponseAccepted }
-
-// CanRespond reports whether f takes a response writer or server request.
-func CanRespond(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Type == "ResponseWriter" || q.Request })
-}

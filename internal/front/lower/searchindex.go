@@ -8,7 +8,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -45,7 +44,3 @@ func isVersionOption(option ssa.Value) bool {
 	c, ok := option.(*ssa.Call)
 	return ok && c.Call.StaticCallee() != nil && heuristic.VersionOption.Matches(c.Call.StaticCallee().Name())
 }
-
-// IsExpendable reports whether losing the write is harmless, as with a cache. A
-// search document is also a copy, but it is not rebuilt on demand.
-func IsExpendable(e *ir.Effect) bool { return e.IsAuxiliary() && e.Op != catalog.Index }

@@ -13,19 +13,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
-
-// TakesConsumerSettings reports whether the arguments of e may configure how
-// messages are acknowledged.
-func TakesConsumerSettings(e *catalog.Entry) bool {
-	return e.Kind == catalog.Consumer || e.Kind == catalog.Receive || e.Kind == catalog.Handler
-}
 
 // settings returns the options of a call of e, sorted by name. The options of a
 // publish are those of its receiver.
 func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
-	if !TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
+	if !classify.TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
 		return nil
 	}
 	r := settingReader{ix, call.Block(), map[string]string{}}
@@ -151,7 +146,7 @@ var topicFields = []string{"Topic", "TopicPartition.Topic", "GroupTopics", "Subj
 // argument, or else a field of a message, a configuration or the client. An AMQP
 // publish has the topic exchange/key.
 func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
-	if e.Kind != catalog.Publish && !TakesConsumerSettings(e) {
+	if e.Kind != catalog.Publish && !classify.TakesConsumerSettings(e) {
 		return nil
 	}
 	var out []ir.Text

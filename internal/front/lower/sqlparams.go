@@ -12,15 +12,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // A repository often runs all statements through one helper, such as exec(ctx,
 // query, args...). The helper's effect then refers to its parameter, and is
 // completed at each call from the SQL text that the caller passes.
-
-// StringType is the Value.Type of a string that may hold SQL.
-const StringType = "string"
 
 // stringParam returns the string parameter that v refers to, directly or through a
 // capture, or nil.
@@ -36,11 +34,11 @@ func (ix *funcIndex) stringParam(v ssa.Value) *ir.Value {
 	switch x := v.(type) {
 	case *ssa.Parameter:
 		if isString(x.Type()) {
-			return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(x), Type: StringType}
+			return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(x), Type: classify.StringType}
 		}
 	case *ssa.FreeVar:
 		if r := ix.tracer.Trace(defs.Local(x)); len(r.Defs) == 1 && isSoleStringParam([]ssa.Value{r.Defs[0].SSA}) {
-			return &ir.Value{Kind: ir.ValueFree, Index: ix.freeIndex(x), Type: StringType}
+			return &ir.Value{Kind: ir.ValueFree, Index: ix.freeIndex(x), Type: classify.StringType}
 		}
 	case *ssa.Alloc:
 		if stores := ssax.StoredValues(x); isSoleStringParam(stores) {
@@ -62,7 +60,7 @@ func (ix *funcIndex) preparedText() *ir.Value {
 		case isString(p.Type()) && text != nil:
 			return nil
 		case isString(p.Type()):
-			text = &ir.Value{Kind: ir.ValueParam, Index: i, Type: StringType}
+			text = &ir.Value{Kind: ir.ValueParam, Index: i, Type: classify.StringType}
 		}
 	}
 	if !prepared {
@@ -101,7 +99,7 @@ func (b *funcBuilder) recordTextArgs(n *ir.Node, c *ssa.CallCommon) {
 		texts := b.texts(defs.Local(a))
 		if _, field := ssax.LoadedField(a); field == nil || looksLikeSQL(texts[0].SQL()) {
 			if parts := b.sqlText(defs.Local(a)); looksLikeSQL(parts) {
-				n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: joinParts(parts)}
+				n.Args[first+i] = &ir.Value{Kind: ir.ValueSQL, Name: classify.JoinSQL(parts)}
 				continue
 			}
 		}
@@ -131,52 +129,6 @@ func looksLikeSQL(parts []sqltext.Part) bool {
 		return more && (rest != "" || len(parts) > 1)
 	}
 	return false
-}
-
-const hole = "\x00"
-
-func joinParts(parts []sqltext.Part) string {
-	var b strings.Builder
-	for _, p := range parts {
-		if p.Known {
-			b.WriteString(p.Text)
-		} else {
-			b.WriteString(hole)
-		}
-	}
-	return b.String()
-}
-
-func splitParts(text string) []sqltext.Part {
-	var out []sqltext.Part
-	for i, s := range strings.Split(text, hole) {
-		if i > 0 {
-			out = append(out, sqltext.Hole())
-		}
-		if s != "" {
-			out = append(out, sqltext.Text(s))
-		}
-	}
-	return out
-}
-
-// EffectsOfSQL returns the effects of e, an effect of n, when the caller supplies
-// the given SQL text.
-func EffectsOfSQL(n *ir.Node, e *ir.Effect, text string) []ir.Effect {
-	method := ""
-	if n.Entry != nil {
-		method = n.Entry.Symbol.Name
-	}
-	statements := sqltext.Parse(splitParts(text)...)
-	var out []ir.Effect
-	for i := range statements {
-		resolved := *e
-		resolved.SQLParam = nil
-		if applyStatement(&resolved, &statements[i], method) {
-			out = append(out, resolved)
-		}
-	}
-	return out
 }
 
 // sqlArgLineage returns the lineage of the variadic arguments of a call that may

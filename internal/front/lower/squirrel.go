@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -329,7 +330,7 @@ func squirrelEffects(base ir.Effect, s *squirrelQuery, method string) []ir.Effec
 	base.Data = ir.Operands{Params: params}
 	var out []ir.Effect
 	for _, st := range sqltext.Parse(text...) {
-		if e := base; applyStatement(&e, &st, method) {
+		if e := base; classify.Statement(&e, &st, method) {
 			out = append(out, e)
 		}
 	}

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"fmt"
 	"go/ast"
 	"go/types"
 	"maps"
@@ -41,7 +40,7 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 		for i, f := range u.Files {
 			files[i] = generated.Trim(f)
 		}
-		if msg := Try(func() { p.SSA.CreatePackage(u.Types, files, u.Info, false) }); msg != "" {
+		if msg := ssax.Try(func() { p.SSA.CreatePackage(u.Types, files, u.Info, false) }); msg != "" {
 			return u, msg
 		}
 	}
@@ -49,7 +48,7 @@ func (p *Lowerer) create(all map[string]*types.Package, skip map[*Unit]bool) (ba
 		if !own[u.Types] {
 			continue
 		}
-		if msg := Try(p.SSA.Package(u.Types).Build); msg != "" {
+		if msg := ssax.Try(p.SSA.Package(u.Types).Build); msg != "" {
 			return u, msg
 		}
 	}
@@ -65,17 +64,6 @@ func (p *Lowerer) createMissing(t *types.Package, own map[*types.Package]bool) {
 			p.createMissing(imp, own)
 		}
 	}
-}
-
-// Try calls f and returns the message of its panic, or "" if it returns normally.
-func Try(f func()) (msg string) {
-	defer func() {
-		if r := recover(); r != nil {
-			msg = fmt.Sprint(r)
-		}
-	}()
-	f()
-	return ""
 }
 
 // skipTests excludes the functions of test files from lowering, so that their

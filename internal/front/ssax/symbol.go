@@ -1,6 +1,7 @@
 package ssax
 
 import (
+	"fmt"
 	"go/types"
 	"slices"
 	"strings"
@@ -141,4 +142,28 @@ type MethodKey struct {
 // KeyOfMethod returns the key of the methods with the given name and signature.
 func KeyOfMethod(name string, sig *types.Signature) MethodKey {
 	return MethodKey{name, xtypeutil.Hasher{}.Hash(sig)}
+}
+
+// FuncKey returns the annotation key of f: pkg.Func or pkg.Type.Method.
+func FuncKey(f *types.Func) string {
+	symbols := CatalogSymbols(f, nil)
+	if len(symbols) == 0 {
+		return ""
+	}
+	s := symbols[0]
+	if s.Type == "" {
+		return s.Package + "." + s.Name
+	}
+	return s.Package + "." + s.Type + "." + s.Name
+}
+
+// Try calls f and returns the message of its panic, or "" if it returns normally.
+func Try(f func()) (msg string) {
+	defer func() {
+		if r := recover(); r != nil {
+			msg = fmt.Sprint(r)
+		}
+	}()
+	f()
+	return ""
 }

@@ -4,6 +4,7 @@ package directive
 
 import (
 	"fmt"
+	"go/ast"
 	"slices"
 	"strconv"
 	"strings"
@@ -286,4 +287,19 @@ func (d Directive) Table() string {
 		return ""
 	}
 	return d.Tables[0]
+}
+
+// ParseGroup returns the well-formed directives in doc. Package finding
+// reports the malformed ones.
+func ParseGroup(doc *ast.CommentGroup) []Directive {
+	if doc == nil {
+		return nil
+	}
+	var out []Directive
+	for _, c := range doc.List {
+		if d, flaw, ok := Parse(c.Text); ok && flaw == "" {
+			out = append(out, d)
+		}
+	}
+	return out
 }

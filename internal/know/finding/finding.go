@@ -146,3 +146,6 @@ const (
 	BaselineCategory = "baseline"
 	BaselineName     = DirectiveRule + "/" + BaselineCategory
 )
+
+// UnlockedInTx is the step by which the fix of outboxrelay recognizes that a row lock would suffice.
+const UnlockedInTx = "selects the rows in the transaction that marks them, but does not lock them"

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -28,7 +28,7 @@ func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
 }
 
 func isConstructor(n *ir.Node) bool {
-	return n != nil && n.Entry != nil && lower.TakesConsumerSettings(n.Entry)
+	return n != nil && n.Entry != nil && classify.TakesConsumerSettings(n.Entry)
 }
 
 // derivedFrom returns the receiver of a library method that has no consumer settings of its own.
@@ -76,7 +76,7 @@ func (p *Set) findProviders(lib string) []ir.Call {
 // itself and the constructors of its receiver or channel.
 func (p *Set) consumerConfigCalls(f *ir.Func, n *ir.Node) []ir.Call {
 	var out []ir.Call
-	if n.Entry != nil && lower.TakesConsumerSettings(n.Entry) {
+	if n.Entry != nil && classify.TakesConsumerSettings(n.Entry) {
 		out = append(out, ir.Call{Func: f, Node: n})
 	}
 	if n.Entry != nil && n.Entry.Kind == catalog.Handler && !n.Recv {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -49,7 +49,7 @@ func CollectStoredValues(prog *ir.Program, a *valueflow.Tracer) *StoredValues {
 				if v == nil || v.Kind != ir.ValueSQL || n.SQLArgs() == nil {
 					continue
 				}
-				es := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
+				es := classify.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
 				for i := range es {
 					out.update(a, f, &es[i])
 				}

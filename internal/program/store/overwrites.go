@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -378,7 +378,7 @@ func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 // row, or nil.
 func conflictIncrement(e *ir.Effect) *Repeat {
 	for _, c := range e.Data.Clauses {
-		if c.Kind != lower.ConflictUpdate && (c.Kind != "set" || !e.Data.OnConflict) {
+		if c.Kind != classify.ConflictUpdate && (c.Kind != "set" || !e.Data.OnConflict) {
 			continue
 		}
 		for _, set := range sqltext.ParseText("UPDATE t SET " + c.Text)[0].Set {

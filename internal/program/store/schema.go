@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 )
@@ -112,7 +112,7 @@ func (p *Model) UnknownTables() []catalog.Named {
 			}
 			for _, arg := range n.Args {
 				if arg != nil && arg.Kind == ir.ValueSQL {
-					effects = append(effects, lower.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
+					effects = append(effects, classify.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
 				}
 			}
 			for _, e := range effects {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
@@ -27,7 +26,7 @@ type AnnotatedName struct {
 func HasDirective(files []*ast.File) bool {
 	for _, f := range files {
 		for _, g := range f.Comments {
-			if len(lower.ParseAnnotations(g)) > 0 {
+			if len(directive.ParseGroup(g)) > 0 {
 				return true
 			}
 		}

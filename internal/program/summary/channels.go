@@ -3,8 +3,8 @@ package summary
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
@@ -145,11 +145,11 @@ func EffectAs(n *ir.Node, e *catalog.Entry, f *ir.Func) *ir.Effect {
 	case catalog.Ignore, catalog.Consumer, catalog.Recall, catalog.Remember, catalog.Forget, catalog.Script:
 		return nil
 	case catalog.SQL:
-		if !lower.ClassifyByMethod(out, e.Symbol.Name, "") {
+		if !classify.ByMethod(out, e.Symbol.Name, "") {
 			return nil
 		}
 	case catalog.Publish:
-		out.Kind = lower.PublishKind(n, e, f)
+		out.Kind = classify.PublishKind(n, e, f)
 	}
 	return out
 }

@@ -3,8 +3,8 @@ package summary
 import (
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -30,7 +30,7 @@ func (p *Table) markJobTables() {
 			}
 			for _, a := range n.Args {
 				if a != nil && a.Kind == ir.ValueSQL && strings.Contains(strings.ToUpper(a.Name), "SKIP LOCKED") {
-					es := lower.EffectsOfSQL(n, &ir.Effect{}, a.Name)
+					es := classify.EffectsOfSQL(n, &ir.Effect{}, a.Name)
 					for i := range es {
 						note(&es[i])
 					}

@@ -3,8 +3,8 @@ package summary
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -129,7 +129,7 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 	}
 	if t.Entry != nil && n.Entry == nil {
 		k |= ir.KindOf(&ir.Effect{Kind: t.Entry.Kind})
-		if lower.KeyOpOf(t.Entry.Kind) != 0 {
+		if classify.KeyOpOf(t.Entry.Kind) != 0 {
 			k |= ir.AccessesKeys | ir.AccessesDurableKeys
 		}
 		if t.Entry.Kind == catalog.SQL {

@@ -1,8 +1,8 @@
 package summary
 
 import (
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
 
 // sqlArgKinds returns the kinds of effect that the SQL arguments of n have if they
@@ -13,7 +13,7 @@ func sqlArgKinds(n *ir.Node) ir.Kinds {
 		if a == nil || a.Kind != ir.ValueSQL {
 			continue
 		}
-		for _, e := range lower.EffectsOfSQL(n, &ir.Effect{}, a.Name) {
+		for _, e := range classify.EffectsOfSQL(n, &ir.Effect{}, a.Name) {
 			k |= ir.KindOf(&e)
 		}
 	}
@@ -43,7 +43,7 @@ func (p *Table) propagateSQLParams(f *ir.Func, n *ir.Node) (changed bool) {
 		}
 	}
 	for i, a := range n.Args {
-		if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != lower.StringType {
+		if a == nil || a.Kind != ir.ValueParam && a.Kind != ir.ValueFree || a.Type != classify.StringType {
 			continue
 		}
 		for _, c := range p.calls.Resolve(n).Symbols {

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -91,7 +91,7 @@ func readOf(n *ir.Node, field string) Read {
 	x := Read{Field: field}
 	for i := range n.Effects {
 		if e := &n.Effects[i]; x.Table == "" {
-			x.Table, x.Statement, x.Entity = e.Table, e.Statement, lower.EntityName(e.Hints)
+			x.Table, x.Statement, x.Entity = e.Table, e.Statement, classify.EntityName(e.Hints)
 		}
 	}
 	return x

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
 
 // A flow describes what a value depends on. The flows of a program form a system of
@@ -339,8 +339,8 @@ func (e *evaluation) definition(c *frame, r ir.LineageRef) {
 // other argument. Constant arguments count only if there are no others.
 func (e *evaluation) unknownCall(c *frame, r ir.LineageRef) {
 	n := c.nodeOf(r)
-	if entry := e.graph.calls.Resolve(n).Entry; entry != nil && lower.OutputSources(entry) != 0 {
-		e.sources = lower.OutputSources(entry)
+	if entry := e.graph.calls.Resolve(n).Entry; entry != nil && classify.OutputSources(entry) != 0 {
+		e.sources = classify.OutputSources(entry)
 		return
 	}
 	var constant, variable []*ir.Lineage

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -98,7 +98,7 @@ func uniqueAccesses(accesses []Access) []Access {
 // libraryAccesses returns the accesses of library method e, called through an
 // interface of the module.
 func (cs *Checks) libraryAccesses(f *ir.Func, n *ir.Node, e *catalog.Entry) []Access {
-	if op := lower.KeyOpOf(e.Kind); op != 0 {
+	if op := classify.KeyOpOf(e.Kind); op != 0 {
 		return []Access{{Op: op, Names: []string{e.Library}, External: true, Memory: e.Broker == "memory", Func: f, Node: n}}
 	}
 	if x := summary.EffectAs(n, e, f); x != nil {
@@ -192,7 +192,7 @@ func IsClaimingInsert(e *ir.Effect) bool {
 	if ops := e.Data.Operators; slices.Contains(ops, "$setOnInsert") {
 		return !slices.ContainsFunc(ops, func(op string) bool { return strings.HasPrefix(op, "$") && op != "$setOnInsert" })
 	}
-	return lower.IgnoresDuplicates(e) || e.Data.OnConflict && !e.Data.Overwrites && !slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind != "where" })
+	return classify.IgnoresDuplicates(e) || e.Data.OnConflict && !e.Data.Overwrites && !slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind != "where" })
 }
 
 // InsertsOnlyKeys reports whether e inserts a row without business data: a single

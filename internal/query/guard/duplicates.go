@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -372,7 +372,7 @@ func (fd *Finder) passesClaim(f *ir.Func, n *ir.Node, table string) bool {
 		if v == nil || v.Kind != ir.ValueSQL {
 			return false
 		}
-		effects := lower.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
+		effects := classify.EffectsOfSQL(n, &ir.Effect{Data: ir.Operands{Params: n.SQLArgs()}}, v.Name)
 		return slices.ContainsFunc(effects, func(e ir.Effect) bool { return fd.claim(f, n, &e, table).IsSafe() })
 	})
 }

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -52,7 +52,7 @@ func hasOtherOutcome(x Access) bool {
 }
 
 // tableOf returns the table of e, or else the type of its rows.
-func tableOf(e *ir.Effect) string { return cmp.Or(e.Table, lower.EntityName(e.Hints)) }
+func tableOf(e *ir.Effect) string { return cmp.Or(e.Table, classify.EntityName(e.Hints)) }
 
 // changedInput returns a reason if the write at the end of the chain depends on rows that
 // the handler changes together with it:

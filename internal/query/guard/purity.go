@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -105,7 +105,7 @@ func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
 	for i := range n.Effects {
 		switch n.Effects[i].Kind {
 		case catalog.Write:
-			if !lower.IsExpendable(&n.Effects[i]) {
+			if !classify.IsExpendable(&n.Effects[i]) {
 				return false
 			}
 		case catalog.Publish, catalog.OutboxWrite, catalog.Begin, catalog.RunInTx:

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -42,7 +42,7 @@ func IsTelemetryFunc(f *ir.Func) bool {
 // CannotReportError reports whether the reported function or one below it has no
 // result that could signal failure.
 func CannotReportError(w paths.Witness) bool {
-	return slices.ContainsFunc(w.Path[w.Depth():], func(l paths.Frame) bool { return !lower.CanReportFailure(l.Func) })
+	return slices.ContainsFunc(w.Path[w.Depth():], func(l paths.Frame) bool { return !classify.CanReportFailure(l.Func) })
 }
 
 // DeadLetterName finds a name on the call path that suggests a dead letter.

@@ -3,9 +3,9 @@ package guard
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -13,7 +13,7 @@ import (
 
 // AppliesOnce reports whether a second run of e changes no row.
 func AppliesOnce(e *ir.Effect) bool {
-	return e.Kind == catalog.Write && (e.Op == catalog.Delete || lower.IgnoresDuplicates(e) || IsStateTransition(e))
+	return e.Kind == catalog.Write && (e.Op == catalog.Delete || classify.IgnoresDuplicates(e) || IsStateTransition(e))
 }
 
 // TestsResult reports whether the branch of b examines more of the results of n than

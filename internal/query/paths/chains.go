@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -125,7 +125,7 @@ func (w *Chain) Effects(e *ir.Effect) ([]ir.Effect, int) {
 	if at < 0 {
 		return nil, last
 	}
-	return w.withRoles(lower.EffectsOfSQL(w.Path[last].Node, e, text)), w.enclosingFunc(at)
+	return w.withRoles(classify.EffectsOfSQL(w.Path[last].Node, e, text)), w.enclosingFunc(at)
 }
 
 // withRoles applies the declared table roles to newly resolved effects.

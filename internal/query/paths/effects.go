@@ -1,8 +1,8 @@
 package paths
 
 import (
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
@@ -69,7 +69,7 @@ func (w *Walker) parameterSQL(act *activation, s *State, n *ir.Node, e *ir.Effec
 	switch {
 	case text.kind == sqlText:
 		es := w.cache.statements.Get(statementKey{e, text.name}, func(statementKey) []ir.Effect {
-			es := lower.EffectsOfSQL(n, e, text.name)
+			es := classify.EffectsOfSQL(n, e, text.name)
 			for i := range es {
 				w.Prog.Summary.ApplyRole(&es[i])
 				w.Prog.Summary.ClassifyJobInsert(&es[i])

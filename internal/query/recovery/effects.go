@@ -4,9 +4,9 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -51,7 +51,7 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 		resolved, at := []ir.Effect{e}, len(path)-1
 		if text, level := p.prog.Values.SQLText(path, &e); level >= 0 {
 			e.Data = ir.Operands{Params: path[level].Node.SQLArgs()}
-			resolved, at = lower.EffectsOfSQL(path[at].Node, &e, text), level
+			resolved, at = classify.EffectsOfSQL(path[at].Node, &e, text), level
 		}
 		for i := range resolved {
 			p.prog.Summary.ApplyRole(&resolved[i])

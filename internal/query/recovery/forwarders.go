@@ -3,9 +3,9 @@ package recovery
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -62,7 +62,7 @@ func (fw *Forwarders) AsOutboxWrite(e *ir.Effect) *ir.Effect {
 	return e
 }
 
-func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || lower.IgnoresDuplicates(e) }
+func appends(e *ir.Effect) bool { return e.Op == catalog.Insert || classify.IgnoresDuplicates(e) }
 
 type forwarderFilter struct {
 	*Index
@@ -198,7 +198,7 @@ func (ff *forwarderFilter) dropSharedTables() {
 			effects := slices.Clone(n.Effects)
 			for _, arg := range n.Args {
 				if arg != nil && arg.Kind == ir.ValueSQL && n.Entry == nil {
-					effects = append(effects, lower.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
+					effects = append(effects, classify.EffectsOfSQL(n, &ir.Effect{}, arg.Name)...)
 				}
 			}
 			for _, e := range effects {

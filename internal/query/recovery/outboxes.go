@@ -7,15 +7,15 @@ import (
 
 	"honnef.co/go/tools/go/types/typeutil"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // Outbox returns the functions that store events, each with the relays of its table. A
 // program that is read package by package sees only those among its imports.
-func (p *Index) Outbox() fix.Outbox {
-	out := fix.Outbox{PublisherAt: p.publisherAt}
+func (p *Index) Outbox() outboxes.Outbox {
+	out := outboxes.Outbox{PublisherAt: p.publisherAt}
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
 		declared := p.prog.IR.OutboxFuncs[catalogSymbol(f)]
@@ -40,16 +40,16 @@ func catalogSymbol(f *ir.Func) catalog.Symbol {
 
 // writerAt is a function that the user's file says stores events, and what it is given
 // them through.
-func writerAt(f *ir.Func, e *catalog.Entry) (fix.Writer, bool) {
+func writerAt(f *ir.Func, e *catalog.Entry) (outboxes.Writer, bool) {
 	if e == nil || f.Test || f.Parent != "" || f.Synthetic {
-		return fix.Writer{}, false
+		return outboxes.Writer{}, false
 	}
 	first := 0
 	if f.Method {
 		first = 1
 	}
 	typ, name := typeAndName(f)
-	w := fix.Writer{Package: f.Package, Type: typ, Name: name, Way: fix.ByReceiver, Tx: -1}
+	w := outboxes.Writer{Package: f.Package, Type: typ, Name: name, Way: outboxes.ByReceiver, Tx: -1}
 	if e.Handle.Arg >= 0 {
 		w.Tx = e.Handle.Arg
 	} else if e.Handle.Arg == catalog.NoArg {
@@ -63,11 +63,11 @@ func writerAt(f *ir.Func, e *catalog.Entry) (fix.Writer, bool) {
 	}
 	switch {
 	case w.Tx >= len(f.Params)-first:
-		return fix.Writer{}, false
+		return outboxes.Writer{}, false
 	case w.Tx >= 0 && f.Params[first+w.Tx].Type == "Context":
-		w.Way = fix.ByContext
+		w.Way = outboxes.ByContext
 	case w.Tx >= 0:
-		w.Way = fix.ByParam
+		w.Way = outboxes.ByParam
 	}
 	return w, true
 }

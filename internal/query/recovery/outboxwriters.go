@@ -4,33 +4,33 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // outboxWriter reads a function that stores rows of an outbox through one handle
 // that it is given, and does nothing else that lasts.
-func (p *Index) outboxWriter(f *ir.Func) (fix.Writer, bool) {
+func (p *Index) outboxWriter(f *ir.Func) (outboxes.Writer, bool) {
 	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f) {
-		return fix.Writer{}, false
+		return outboxes.Writer{}, false
 	}
 	typ, name := typeAndName(f)
 	if strings.ContainsAny(f.Name, "[$") {
-		return fix.Writer{}, false
+		return outboxes.Writer{}, false
 	}
 	at, ok := p.outboxHandle(f)
 	if !ok {
-		return fix.Writer{}, false
+		return outboxes.Writer{}, false
 	}
-	w := fix.Writer{Package: f.Package, Type: typ, Name: name, Way: at.way, Tx: at.Param}
+	w := outboxes.Writer{Package: f.Package, Type: typ, Name: name, Way: at.way, Tx: at.Param}
 	if f.Method {
 		w.Tx--
 	}
 	if f.Method && at.Param == 0 {
-		w.Way = fix.ByReceiver
+		w.Way = outboxes.ByReceiver
 	}
 	return w, true
 }
@@ -55,7 +55,7 @@ func (p *Index) hasOtherEffects(f *ir.Func) bool {
 
 // handleParam identifies the parameter that is or carries a database handle.
 type handleParam struct {
-	way   fix.Way
+	way   outboxes.Way
 	Param int
 }
 
@@ -99,8 +99,8 @@ func (p *Index) outboxHandleOfCall(f *ir.Func, n *ir.Node, callers []*ir.Func) (
 		return handleParam{}, true, false
 	}
 	at, known = HandleParamOf(p.prog.Values, f, n.Args[inner.Param])
-	if inner.way == fix.ByContext {
-		at.way = fix.ByContext
+	if inner.way == outboxes.ByContext {
+		at.way = outboxes.ByContext
 	}
 	return at, true, known
 }
@@ -118,12 +118,12 @@ func HandleParamOf(values *valueflow.Graph, f *ir.Func, v *ir.Value) (handlePara
 		switch {
 		case d.Level != 0:
 		case d.Kind == ir.ValueParam && d.InContext:
-			return handleParam{fix.ByContext, d.Index}, true
+			return handleParam{outboxes.ByContext, d.Index}, true
 		case len(defs) > 1 || d.InContext:
 		case d.Kind == ir.ValueParam:
-			return handleParam{fix.ByParam, d.Index}, true
+			return handleParam{outboxes.ByParam, d.Index}, true
 		case d.Kind == ir.ValueField && f.Method && d.Of[0].Kind == ir.ValueParam && d.Of[0].Index == 0:
-			return handleParam{fix.ByReceiver, 0}, true
+			return handleParam{outboxes.ByReceiver, 0}, true
 		}
 	}
 	return handleParam{}, false

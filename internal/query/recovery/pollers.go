@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -134,7 +134,7 @@ func readsManyRows(n *ir.Node, e *ir.Effect) bool {
 
 // marksRows reports whether e updates or deletes existing rows.
 func marksRows(e *ir.Effect) bool {
-	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == lower.OutboxMark || e.Op == catalog.Conditional)
+	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == classify.OutboxMark || e.Op == catalog.Conditional)
 }
 
 // Polling returns a reason if a poller may find the row that write leaves. The reason is

@@ -7,17 +7,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 // This file describes outbox writers, relays and publishers for fixes.
 
 // describe adds the insert and the relays to the writer w of the function f.
-func (p *Index) describe(w *fix.Writer, f *ir.Func) {
+func (p *Index) describe(w *outboxes.Writer, f *ir.Func) {
 	var tables []string
 	for _, c := range p.graph().below(f) {
 		for _, e := range p.EffectsOf(c) {
@@ -37,10 +37,10 @@ func (p *Index) describe(w *fix.Writer, f *ir.Func) {
 	w.Table = func() *sqltext.Table { return p.prog.Store.Schema().Table(table) }
 }
 
-func (p *Index) describeRelay(r *Relay) fix.Relay {
+func (p *Index) describeRelay(r *Relay) outboxes.Relay {
 	calls := p.graph().below(r.Func)
 	name, _, _ := strings.Cut(r.Func.Name, "$")
-	relay := fix.Relay{Name: name, Start: p.start(r.Func), Brokers: p.brokers(calls)}
+	relay := outboxes.Relay{Name: name, Start: p.start(r.Func), Brokers: p.brokers(calls)}
 	for _, c := range calls {
 		if slices.ContainsFunc(r.Reads, func(s Statement) bool { return s.Library == c.Node }) {
 			relay.Reads = append(relay.Reads, c.Node.Pos.Start())
@@ -57,16 +57,16 @@ func (p *Index) IsLinked(f *ir.Func) bool {
 	return p.prog.Calls.BinariesOf(f.Package) != callgraph.AllBinaries
 }
 
-func (p *Index) start(f *ir.Func) fix.Start {
+func (p *Index) start(f *ir.Func) outboxes.Start {
 	switch {
 	case p.prog.Handlers.IsDeadCode(f):
-		return fix.NeverStarted
+		return outboxes.NeverStarted
 	case p.prog.IR.Whole && !p.IsLinked(f):
-		return fix.NotLinked
+		return outboxes.NotLinked
 	case isMain(f), slices.ContainsFunc(p.Callers(f), func(c ir.Call) bool { return isMain(c.Func) }):
-		return fix.Started
+		return outboxes.Started
 	}
-	return fix.MaybeStarted
+	return outboxes.MaybeStarted
 }
 
 // brokers returns the known brokers that the calls publish to directly, sorted.
@@ -82,25 +82,25 @@ func (p *Index) brokers(calls []ir.Call) []string {
 	return slices.Sorted(maps.Keys(set))
 }
 
-func (p *Index) publishCall(c ir.Call) fix.PublishCall {
+func (p *Index) publishCall(c ir.Call) outboxes.PublishCall {
 	callees := slices.Clone(p.prog.Calls.PossibleCallees(c.Func, c.Node))
 	if c.Node.Iface != "" {
 		callees = append(callees, "("+c.Node.Iface+")."+c.Node.Method)
 	} else if len(callees) == 0 && c.Node.Static != "" {
 		callees = []string{c.Node.Static}
 	}
-	return fix.PublishCall{Pos: c.Node.Pos.Start(), Callees: callees}
+	return outboxes.PublishCall{Pos: c.Node.Pos.Start(), Callees: callees}
 }
 
-func (p *Index) publisherAt(pos token.Position) fix.Publisher {
+func (p *Index) publisherAt(pos token.Position) outboxes.Publisher {
 	pos.Offset = 0
 	g := p.graph()
 	c, ok := g.publishAt[pos]
 	if !ok {
-		return fix.Publisher{}
+		return outboxes.Publisher{}
 	}
 	inner := g.below(g.Callees[c.Node]...)
-	return fix.Publisher{
+	return outboxes.Publisher{
 		PublishCall: p.publishCall(c), Brokers: p.brokers(append(inner, c)),
 		ReadsContext: slices.ContainsFunc(inner, p.mayReadContext), Linked: p.IsLinked(c.Func),
 	}

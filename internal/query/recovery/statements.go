@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -32,14 +32,14 @@ type Table struct {
 
 func tableOf(q Query) Table {
 	e, f := q.Effect, q.Leaf().Func
-	t := Table{Name: sqlTable(e), exact: sqlTable(e) != "", IsOutbox: lower.TargetsOutbox(e) || e.Op == lower.OutboxMark}
+	t := Table{Name: sqlTable(e), exact: sqlTable(e) != "", IsOutbox: classify.TargetsOutbox(e) || e.Op == classify.OutboxMark}
 	if f.Receiver() != "" {
 		t.owner = f.Package + "." + f.Receiver()
 	}
 	if t.exact {
 		t.IsOutbox = e.Outbox || heuristic.OutboxTable.Matches(t.Name)
 	} else if e.Statement == nil {
-		t.Name = cmp.Or(heuristic.OutboxTable.Find(e.Hints...).Name, e.Table, lower.EntityName(e.Hints))
+		t.Name = cmp.Or(heuristic.OutboxTable.Find(e.Hints...).Name, e.Table, classify.EntityName(e.Hints))
 	}
 	if t.Name == "" || strings.Contains(t.Name, " ") {
 		t.Name, t.IsOutbox = f.Receiver(), t.IsOutbox || heuristic.OutboxTable.Matches(f.Receiver())

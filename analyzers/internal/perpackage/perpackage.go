@@ -1,0 +1,52 @@
+// Package perpackage adapts rules to drivers that analyze one package at a time.
+package perpackage
+
+import (
+	"fmt"
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// Checker finds a rule's stories in a program, and tells of the functions that it
+// gave up on.
+type Checker = func(p *engine.Result, capped func(symbol string)) []finding.Finding
+
+// NewRule makes the analyzer of a rule for the drivers that go package by package:
+// it checks what the summary analyzer effects has made of the package.
+func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes fix.Fixer) *analysis.Analyzer {
+	return &analysis.Analyzer{
+		Name:     name,
+		Doc:      doc,
+		Requires: []*analysis.Analyzer{effects},
+		Run: func(pass *analysis.Pass) (any, error) {
+			p, ok := pass.ResultOf[effects].(*engine.Result)
+			if !ok {
+				return nil, fmt.Errorf("%s: no summaries", name)
+			}
+			if err := p.Err(); err != nil {
+				return nil, err
+			}
+			found := check(p, nil)
+			if fixes != nil && len(found) > 0 {
+				sources := fix.Package{Fset: pass.Fset, Files: pass.Files, Types: pass.Pkg, Info: pass.TypesInfo, Read: pass.ReadFile, Facts: fixfacts.Of(p), Inbox: fix.Inboxes(slices.Concat(pass.Pkg.Imports(), []*types.Package{pass.Pkg}))}
+				sources.Module = &fix.Module{Packages: []*fix.Package{&sources}}
+				for i := range found {
+					if err := sources.Suggest(fixes, &found[i]); err != nil {
+						// Returning the error would discard the package's findings.
+						found[i].Message += "; " + err.Error()
+					}
+				}
+				fix.Apart(found)
+			}
+			finding.Report(pass, found)
+			return nil, nil
+		},
+	}
+}

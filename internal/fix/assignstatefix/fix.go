@@ -1,0 +1,362 @@
+// Package assignstatefix repairs the findings of assignstate.
+package assignstatefix
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// Fix guards a write against late messages. The guard compares the version column or
+// the states that the settings declare for the table.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	o := f.Overwrite
+	if f.Category == category.ArrivalTime && (o == nil || len(o.Calls) == 0) {
+		return fix.Decline("the time is not stored by a SQL statement", "store the event's own time from the message")
+	}
+	if o == nil {
+		return nil
+	}
+	table := p.Program.Catalog().Table(o.Table)
+	if column := table.Column(o.Column); f.Category == category.Unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
+		name := cmp.Or(o.Table, strconv.Quote(catalog.AnyTable))
+		return fix.Decline("neither a version column nor state transitions are declared for "+cmp.Or(o.Table, "the table"),
+			fmt.Sprintf("add `tables: {%s: {version: <column>}}` or `tables: {%[1]s: {columns: {%s: {transitions: {<state>: [<next state>]}}}}}` to .deliverylint.yml", name, unqualified(o.Column)))
+	}
+	if len(o.Calls) > 0 {
+		return fixStatement(p, f, table)
+	}
+	if set := p.At(f.Pos); set != nil {
+		return fixField(set, f, table)
+	}
+	return nil
+}
+
+func declineShared() []finding.Fix {
+	return fix.Decline("code that handles no message makes the same write, and a guard would block it too", "give the handlers their own write")
+}
+
+func declineNothingProtected(o *finding.Overwrite) []finding.Fix {
+	return fix.Decline("the declared states of "+o.Column+" allow this write in every state", "declare a version column, or more final states or transitions")
+}
+
+// checkVersion returns the write's name for the declared version column. It declines
+// unless the column holds only values from messages.
+func checkVersion(p *fix.Package, o *finding.Overwrite, declared string) (string, []finding.Fix) {
+	i := slices.IndexFunc(o.Copied, func(name string) bool { return catalog.SameName(name, declared) })
+	if i < 0 {
+		return "", fix.Decline("the write does not set "+declared+" from the message", "store the message's version in it")
+	}
+	return o.Copied[i], checkWriters(p, o, declared)
+}
+
+// checkWriters declines if a statement generates values for the version column.
+func checkWriters(p *fix.Package, o *finding.Overwrite, declared string) []finding.Fix {
+	for _, w := range p.Program.Writes(o.Table) {
+		for _, c := range slices.Concat(w.Set, w.ConflictSet) {
+			if catalog.SameName(c.Name, declared) && (c.From == sqltext.FromNow || c.From == sqltext.FromDelta) {
+				return declineLocalVersion("another statement", declared)
+			}
+		}
+	}
+	return nil
+}
+
+func declineLocalVersion(writer, column string) []finding.Fix {
+	return fix.Decline(writer+" sets "+column+" from the local clock or a counter, so new messages could look outdated", "keep the message's version in a column of its own")
+}
+
+// fixField returns before a loaded entity is changed if the message is older than the
+// entity or the entity is in a final state.
+func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.Fix {
+	o := f.Overwrite
+	list, i := set.Block()
+	if list == nil || entityOf(list[i]) == nil || !isLoaded(set, fix.Root(entityOf(list[i]))) {
+		return fix.Decline("the entity is not loaded in the function that changes it", "compare its version or state after loading it")
+	}
+	entity := entityOf(list[i])
+	if set.Program.Callers(set.Fset.Position(set.Body().Pos()), set.Fset.Position(set.Body().End())).Others {
+		return declineShared()
+	}
+	e := set.Edits()
+	if !o.Optimistic && !locks(set) && !locked(e, set, fix.Root(entity)) && !serialized(set.Package, f) {
+		return fix.Decline("the row is read without a lock, so a check could use a stale value", "read it with FOR UPDATE in the transaction of the write")
+	}
+	first := slices.Index(list, firstSet(set, list, entity))
+	message, guard := "leave what is newer than the message alone", ""
+	declined := fix.Decline("an increasing column is guarded only in SQL statements", nextGuard)
+	if table.Version != "" {
+		guard, declined = olderCheck(set, list[first:], entity, o, table.Version)
+	}
+	if column := table.Column(o.Column); declined != nil && column.HasStates() {
+		message = stateMessage(column)
+		guard, declined = stateCheck(e, set, list[first], list[i].(*ast.AssignStmt), o, column)
+	}
+	if declined != nil {
+		return declined
+	}
+	rest := slices.Concat(list[first:i+1], set.Behind())
+	ret, declined := set.ReturnEarly(rest, fix.Root(entity))
+	if declined != nil {
+		return declined
+	}
+	if len(ret.Skipped) > 1 || len(ret.Skipped) == 1 && set.EffectsOf(ret.Skipped[0]).Any(fix.Publishes|fix.CallsOut) || slices.ContainsFunc(rest, accumulates) {
+		return fix.Decline("an early return would skip other effects of the message too", "put only the assignments behind a check of the version or state")
+	}
+	e.InsertBefore(list[first], guard+strings.TrimPrefix(fix.Braced(ret.Text), "{"))
+	return e.Unsafe(message, "a late message needs none of its changes to "+set.Source(entity)+", and the row cannot change between the read and the write", ret.Assumptions...)
+}
+
+// accumulates reports whether a statement makes a relative update such as x.Total += n.
+func accumulates(stmt ast.Stmt) bool {
+	assign, ok := stmt.(*ast.AssignStmt)
+	return ok && (assign.Tok != token.ASSIGN && assign.Tok != token.DEFINE || fix.Mentions(assign, "append"))
+}
+
+// finalCheck returns the opening of a branch that is taken if field is in a final state.
+func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrite, final []string) (string, []finding.Fix) {
+	t := set.Info.TypeOf(field)
+	if types.Identical(t.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
+		return "if " + set.Source(field) + " {", nil
+	}
+	names, declined := goValues(e, set, field, finalStates(o, final, listOf(set.Fset, t)))
+	if declined != nil {
+		return "", declined
+	}
+	switch len(names) {
+	case 0:
+		return "", declineNothingProtected(o)
+	case 1:
+		return "if " + set.Source(field) + " == " + names[0] + " {", nil
+	}
+	return "switch " + set.Source(field) + " {\ncase " + strings.Join(names, ", ") + ":", nil
+}
+
+// goValues returns states as expressions that field can be compared with.
+func goValues(e *fix.Edits, set *fix.Site, field ast.Expr, states []state) ([]string, []finding.Fix) {
+	t := set.Info.TypeOf(field)
+	var names []string
+	for _, s := range states {
+		switch _, err := strconv.Atoi(s.value); {
+		case s.constant != nil:
+			names = append(names, e.Qualified(s.constant))
+		case isText(t):
+			names = append(names, strconv.Quote(s.value))
+		case isInteger(t) && err == nil:
+			names = append(names, s.value)
+		default:
+			return nil, fix.Decline("the state "+strconv.Quote(s.value)+" is not a value of "+set.Source(field), "declare the values as they are stored")
+		}
+	}
+	return names, nil
+}
+
+// olderCheck returns the opening of a branch that is taken if the version that the
+// statements assign to the entity is older than its current one.
+func olderCheck(s *fix.Site, list []ast.Stmt, entity ast.Expr, o *finding.Overwrite, version string) (string, []finding.Fix) {
+	for _, stmt := range list {
+		if e := entityOf(stmt); e == nil || s.Source(e) != s.Source(entity) {
+			continue
+		}
+		assign := stmt.(*ast.AssignStmt)
+		to, from := assign.Lhs[0].(*ast.SelectorExpr), assign.Rhs[0]
+		if !catalog.SameName(to.Sel.Name, version) || !s.Sees(from, list[0].Pos()) {
+			continue
+		}
+		if isAutoUpdated(s, to, o.Table) {
+			return "", declineLocalVersion("the ORM", to.Sel.Name)
+		}
+		if _, declined := checkVersion(s.Package, o, version); declined != nil {
+			return "", declined
+		}
+		switch t := s.Info.TypeOf(to); {
+		case isTime(t):
+			return "if " + s.Source(from) + ".Before(" + s.Source(to) + ") {", nil
+		case isInteger(t):
+			return "if " + s.Source(from) + " < " + s.Source(to) + " {", nil
+		}
+	}
+	return "", fix.Decline("the block does not copy an integer or a time from the message to "+version, "store the message's version in it")
+}
+
+// isAutoUpdated reports whether an ORM replaces a field when it saves the entity. gorm,
+// pop and sqlboiler do so for UpdatedAt, and gorm and xorm for tagged fields.
+func isAutoUpdated(s *fix.Site, field *ast.SelectorExpr, table string) bool {
+	var tag reflect.StructTag
+	if name := fix.NameOf(s.Info.TypeOf(field.X)); name != nil {
+		if fields, ok := name.Type().Underlying().(*types.Struct); ok {
+			for i := range fields.NumFields() {
+				if fields.Field(i).Name() == field.Sel.Name {
+					tag = reflect.StructTag(strings.ToLower(fields.Tag(i)))
+				}
+			}
+		}
+	}
+	gorm, xorm := tag.Get("gorm"), strings.Fields(tag.Get("xorm"))
+	switch {
+	case strings.Contains(gorm, "autoupdatetime"):
+		return !strings.Contains(gorm, "autoupdatetime:false")
+	case slices.Contains(xorm, "updated"), slices.Contains(xorm, "version"):
+		return true
+	}
+	return field.Sel.Name == "UpdatedAt" && !slices.ContainsFunc(s.Program.Writes(table), func(w fix.Write) bool {
+		return slices.Contains(updatedColumns(w.Statement), "updated_at")
+	})
+}
+
+// firstSet is the first statement of a list that sets a field of an entity.
+func firstSet(s *fix.Site, list []ast.Stmt, entity ast.Expr) ast.Stmt {
+	for _, stmt := range list {
+		if assign, ok := stmt.(*ast.AssignStmt); ok && sets(s, assign, fix.Root(entity)) {
+			return stmt
+		}
+	}
+	return nil
+}
+
+// locks: the function that the place is in reads with a lock.
+func locks(s *fix.Site) bool {
+	for _, n := range s.Around {
+		if decl, ok := n.(*ast.FuncDecl); ok {
+			fn, ok := s.Info.Defs[decl.Name].(*types.Func)
+			return ok && s.Locks != nil && s.Locks(fn)
+		}
+	}
+	return false
+}
+
+// locked makes the read of a variable one that locks, if it is none: by gorm, through the transaction that a
+// literal is given which runs in it.
+func locked(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
+	lit, ok := s.Function().(*ast.FuncLit)
+	if !ok {
+		return false
+	}
+	found := false
+	ast.Inspect(lit.Body, func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || found || call.Pos() > s.Around[0].Pos() || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || !loads(s, call, entity) {
+			return !found
+		}
+		chain := chainOf(call)
+		if found = fix.Mentions(call, "Locking"); found {
+			return false // it does so already
+		}
+		root, ok := chain[len(chain)-1].sel.X.(*ast.Ident)
+		if ok && !linked(chain, "Clauses") && isGiven(s, lit, root) {
+			e.Behind(root, ".Clauses("+e.Import("gorm.io/gorm/clause")+`.Locking{Strength: "UPDATE"})`)
+			found = true
+		}
+		return !found
+	})
+	return found
+}
+
+// loads: a call is given the address of a variable.
+func loads(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
+	for _, a := range call.Args {
+		if at, ok := a.(*ast.UnaryExpr); ok && at.Op == token.AND {
+			if id, ok := at.X.(*ast.Ident); ok && s.Info.ObjectOf(id) == s.Info.ObjectOf(entity) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isGiven: a name is that of the parameter of a literal that gorm runs in a transaction.
+func isGiven(s *fix.Site, lit *ast.FuncLit, root *ast.Ident) bool {
+	obj := s.Info.ObjectOf(root)
+	if obj == nil || obj.Pos() < lit.Type.Pos() || obj.Pos() > lit.Type.End() {
+		return false
+	}
+	for _, n := range s.Around {
+		if call, ok := n.(*ast.CallExpr); ok && len(call.Args) > 0 && call.Args[0] == ast.Expr(lit) {
+			return s.Is(call, "gorm.io/gorm", "DB", "Transaction")
+		}
+	}
+	return false
+}
+
+// entityOf is what an assignment of one value sets a field of.
+func entityOf(s ast.Stmt) ast.Expr {
+	assign, ok := s.(*ast.AssignStmt)
+	if !ok || assign.Tok != token.ASSIGN || len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
+		return nil
+	}
+	to, ok := assign.Lhs[0].(*ast.SelectorExpr)
+	if !ok || !fix.Plain(to) {
+		return nil
+	}
+	return to.X
+}
+
+// isLoaded: a variable gets its value from a call that may fail, which returns it or
+// is given its address, and from no other; or it is what a literal is given to change.
+func isLoaded(s *fix.Site, entity *ast.Ident) bool {
+	obj, loads, others, at := s.Info.ObjectOf(entity), 0, 0, s.Around[0].Pos()
+	if lit, ok := s.Function().(*ast.FuncLit); ok && obj != nil && lit.Type.Pos() <= obj.Pos() && obj.Pos() < lit.Type.End() {
+		return true
+	}
+	is := func(x ast.Expr) bool {
+		id, ok := x.(*ast.Ident)
+		return ok && s.Info.ObjectOf(id) == obj
+	}
+	ast.Inspect(s.Body(), func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.UnaryExpr:
+			if n.Op == token.AND && is(n.X) && n.Pos() < at {
+				loads++
+			}
+		case *ast.AssignStmt:
+			for _, x := range n.Lhs {
+				_, call := n.Rhs[0].(*ast.CallExpr)
+				_, empty := n.Rhs[0].(*ast.CompositeLit)
+				switch {
+				case !is(x):
+				case call && len(n.Lhs) == 2 && len(n.Rhs) == 1:
+					loads++
+				case !empty || n.Tok != token.DEFINE:
+					others++
+				}
+			}
+		}
+		return true
+	})
+	return loads == 1 && others == 0
+}
+
+func sets(s *fix.Site, assign *ast.AssignStmt, entity *ast.Ident) bool {
+	for _, x := range assign.Lhs {
+		sel, ok := x.(*ast.SelectorExpr)
+		if !ok {
+			continue
+		}
+		if root := fix.Root(sel); root != nil && s.Info.ObjectOf(root) == s.Info.ObjectOf(entity) {
+			return true
+		}
+	}
+	return false
+}
+
+func isTime(t types.Type) bool {
+	named, ok := types.Unalias(t).(*types.Named)
+	return ok && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == "time" && named.Obj().Name() == "Time"
+}
+
+func isInteger(t types.Type) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Info()&types.IsInteger != 0
+}

@@ -1,0 +1,368 @@
+package assignstatefix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+const (
+	keptMessage = "leave a row alone that is in a final state"
+	nextGuard   = "add a condition on the stored version or state to the write"
+)
+
+// fixStatement adds a guard to the statement or filter of a write.
+func fixStatement(p *fix.Package, f *finding.Finding, table catalog.Table) []finding.Fix {
+	o := f.Overwrite
+	var site *fix.Site
+	if home := p.Holding(o.Calls[0].Filename); home != nil {
+		site = callAt(home, o.Calls[0])
+	}
+	if site == nil || site.Call == nil || site.Body() == nil {
+		return fix.Decline("the statement is in generated code or outside the analyzed packages", nextGuard)
+	}
+	if f.Category == category.ArrivalTime {
+		return fixArrival(site, o)
+	}
+	fixes := guardStatement(site, o, table)
+	if !catalog.SameName(table.Name, o.Table) {
+		fixes = fix.Assuming(fixes, "the default table settings apply to this table")
+	}
+	return fixes
+}
+
+func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) []finding.Fix {
+	column := table.Column(o.Column)
+	if column.Increasing {
+		return keepGreater(site, o.Column)
+	}
+	if o.Shared {
+		return declineShared()
+	}
+	counted := counts(site.Package, o.Calls) || usesResult(site)
+	var fixes []finding.Fix
+	if table.Version != "" {
+		fixes = guardVersion(site, o, table.Version, counted)
+	}
+	if len(fix.Offered(fixes)) == 0 && column.HasStates() {
+		fixes = guardStates(site, o, column, counted)
+	}
+	if !site.Program.IsWhole() {
+		return fix.Assuming(fixes, "other packages run the statement only to handle messages")
+	}
+	return fixes
+}
+
+// usesResult reports whether the code keeps a result of the call other than its error.
+func usesResult(s *fix.Site) bool {
+	switch parent := s.Around[1].(type) {
+	case *ast.ExprStmt:
+		return false
+	case *ast.SelectorExpr:
+		return !fix.IsError(s.Info.TypeOf(parent))
+	case *ast.AssignStmt:
+		if s.Source(parent.Lhs[0]) == "_" {
+			return false
+		}
+	}
+	return !fix.IsError(s.Info.TypeOf(s.Call))
+}
+
+func declineCounted() []finding.Fix {
+	return fix.Decline("the code uses the number of changed rows, so a late message would look like a missing row", nextGuard+", and tell the two cases apart")
+}
+
+// orNull extends a condition on a column to rows where the column is NULL.
+func orNull(column, condition string) string {
+	return "(" + column + " IS NULL OR " + column + condition + ")"
+}
+
+// plainState matches values that need no escaping in SQL, Go or a format string.
+var plainState = regexp.MustCompile(`^[\pL\pN_ ./-]+$`)
+
+// guardFinal makes a write skip rows in a final state.
+func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bool) []finding.Fix {
+	keep := finalStates(o, final, listed(site, o))
+	if len(keep) == 0 {
+		return declineNothingProtected(o)
+	}
+	var assumptions []string
+	if len(o.Sets) > 1 {
+		assumptions = append(assumptions, "no other column of the write needs to change once "+o.Column+" is final")
+	}
+	for _, s := range keep {
+		if !plainState.MatchString(s.value) {
+			return fix.Decline("the final state "+strconv.Quote(s.value)+" would need escaping", nextGuard)
+		}
+		if s.constant == nil && !slices.Contains(o.Known, s.value) {
+			assumptions = append(assumptions, strconv.Quote(s.value)+" is a valid value of "+o.Column)
+		}
+	}
+	sql, list := literalSetting(site, o.Column), quoted(keep)
+	switch {
+	// Other databases than PostgreSQL may count only the rows that change.
+	case counted && (sql == nil || !strings.Contains(sql.text, "$1")):
+		return declineCounted()
+	case sql == nil:
+		return fix.Assuming(inChain(site, o.Column, keep), assumptions...)
+	}
+	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, o.Column), list.not) })
+	if counted {
+		if in, ok = sqltext.KeepWhere(sql.text, o.Column, o.Column+list.is); !ok {
+			return declineCounted()
+		}
+	}
+	if !ok {
+		return declineStatement()
+	}
+	return fix.Assuming(sql.amend(in, keptMessage), assumptions...)
+}
+
+// isOrderedArgument reports whether a column is set from an integer or a time.Time.
+func isOrderedArgument(site *fix.Site, s *sqltext.Statement, column string) bool {
+	args := site.Call.Args
+	text := slices.IndexFunc(args, func(x ast.Expr) bool { return isText(site.Info.TypeOf(x)) })
+	return slices.ContainsFunc(s.Set, func(c sqltext.Column) bool {
+		if c.Name != column || c.Param == 0 || text+c.Param >= len(args) {
+			return false
+		}
+		t := site.Info.TypeOf(args[text+c.Param])
+		return isTime(t) || isInteger(t)
+	})
+}
+
+// updatesOf returns the assignments that a statement makes to an existing row.
+func updatesOf(s *sqltext.Statement) []sqltext.Column {
+	if s.Verb == sqltext.VerbInsert {
+		return s.ConflictSet
+	}
+	return s.Set
+}
+
+func updatedColumns(s *sqltext.Statement) []string {
+	var names []string
+	for _, c := range updatesOf(s) {
+		names = append(names, c.Name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// keepGreater makes a statement keep a stored value that is greater than the new one.
+func keepGreater(site *fix.Site, column string) []finding.Fix {
+	if sql := literalSetting(site, column); sql != nil && sql.placeholder(column) != "" {
+		if in, ok := sqltext.KeepWhere(sql.text, column, column+" > "+sql.placeholder(column)); ok {
+			return sql.amend(in, "keep the greater value")
+		}
+	}
+	return fix.Decline("the write is not an UPDATE that sets only "+column+", from a numbered or named placeholder", nextGuard)
+}
+
+// listed are the states of the one type that a value which the call is given has.
+func listed(site *fix.Site, o *finding.Overwrite) []*types.Const {
+	var found []*types.Const
+	var of types.Type
+	several := false
+	ast.Inspect(site.Call, func(n ast.Node) bool {
+		x, ok := n.(ast.Expr)
+		if !ok {
+			return true
+		}
+		t := site.Info.TypeOf(x)
+		if t == nil || of != nil && types.Identical(t, of) {
+			return true
+		}
+		if list := listOf(site.Fset, t); list != nil && holds(list, o.Values) {
+			several = several || of != nil
+			found, of = list, t
+		}
+		return true
+	})
+	if several {
+		return nil
+	}
+	return found
+}
+
+// holds: all values are among those of constants.
+func holds(list []*types.Const, values []string) bool {
+	all := statesOf(list)
+	return !slices.ContainsFunc(values, func(v string) bool {
+		return !slices.ContainsFunc(all, func(s state) bool { return s.value == v })
+	})
+}
+
+// updates: the text is one statement that sets the column.
+func updates(text, column string) bool {
+	all := sqltext.ParseText(text)
+	if len(all) != 1 {
+		return false
+	}
+	for _, c := range append(all[0].Set, all[0].ConflictSet...) {
+		if c.Name == strings.ToLower(column) {
+			return true
+		}
+	}
+	return false
+}
+
+func column(table, name string) string {
+	if table == "" {
+		return name
+	}
+	return table + "." + name
+}
+
+// among are the conditions that a column is, or is not, one of several values.
+type among struct{ is, not string }
+
+// quoted returns the SQL conditions for a list of states. Databases convert a quoted
+// number to the type of the column.
+func quoted(keep []state) among {
+	var list []string
+	for _, s := range keep {
+		list = append(list, sqlValue(s.value))
+	}
+	if len(list) == 1 {
+		return among{" = " + list[0], " <> " + list[0]}
+	}
+	text := " IN (" + strings.Join(list, ", ") + ")"
+	return among{text, " NOT" + text}
+}
+
+func sqlValue(state string) string {
+	if state == "true" || state == "false" {
+		return state
+	}
+	return "'" + state + "'"
+}
+
+// callAt is the call at a position: one of a chain over several lines is where its name is.
+func callAt(p *fix.Package, pos token.Position) *fix.Site {
+	s := p.At(pos)
+	if s == nil || s.Call != nil || len(s.Around) < 3 {
+		return s
+	}
+	sel, ok := s.Around[1].(*ast.SelectorExpr)
+	call, called := s.Around[2].(*ast.CallExpr)
+	if !ok || !called || call.Fun != ast.Expr(sel) {
+		return nil
+	}
+	return &fix.Site{File: s.File, Call: call, Around: s.Around[2:]}
+}
+
+// textOf is the literal of the statement that a call is given: an argument, or what one is
+// made of, or the constant or variable that is one; nil where there are several or none.
+func textOf(s *fix.Site) *ast.BasicLit {
+	var found *ast.BasicLit
+	several := false
+	add := func(lit *ast.BasicLit) {
+		if lit != nil && lit.Kind == token.STRING && strings.ContainsAny(lit.Value, " \n") {
+			several = several || found != nil && found != lit
+			found = lit
+		}
+	}
+	for _, a := range s.Call.Args {
+		if t := s.Info.TypeOf(a); t == nil || !isText(t) {
+			continue
+		}
+		if call, ok := ast.Unparen(a).(*ast.CallExpr); ok {
+			for _, inner := range call.Args {
+				add(literalOf(s, inner))
+			}
+			continue
+		}
+		add(literalOf(s, a))
+	}
+	if several {
+		return nil
+	}
+	return found
+}
+
+func isText(t types.Type) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Info()&types.IsString != 0
+}
+
+// literalOf is the literal that an expression is, or that a name stands for which nothing
+// else uses.
+func literalOf(s *fix.Site, x ast.Expr) *ast.BasicLit {
+	switch x := ast.Unparen(x).(type) {
+	case *ast.BasicLit:
+		return x
+	case *ast.Ident:
+		obj := s.Info.Uses[x]
+		if obj == nil || obj.Exported() || usedTwice(s, obj) {
+			return nil
+		}
+		return declared(s, obj)
+	}
+	return nil
+}
+
+// usedTwice: something is named in more than one place but its declaration.
+func usedTwice(s *fix.Site, obj types.Object) bool {
+	n := 0
+	for _, other := range s.Info.Uses {
+		if other == obj {
+			n++
+		}
+	}
+	return n != 1
+}
+
+// declared is the literal that something in the same file is declared with.
+func declared(s *fix.Site, obj types.Object) *ast.BasicLit {
+	var found *ast.BasicLit
+	ast.Inspect(s.Syntax, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ValueSpec:
+			for i, name := range n.Names {
+				if s.Info.Defs[name] == obj && len(n.Values) == len(n.Names) {
+					found, _ = n.Values[i].(*ast.BasicLit)
+				}
+			}
+		case *ast.AssignStmt:
+			if len(n.Lhs) == 1 && len(n.Rhs) == 1 && n.Tok == token.DEFINE {
+				if id, ok := n.Lhs[0].(*ast.Ident); ok && s.Info.Defs[id] == obj {
+					found, _ = n.Rhs[0].(*ast.BasicLit)
+				}
+			}
+		}
+		return found == nil
+	})
+	return found
+}
+
+// counts reports whether a function on the way to the library asks how many rows were
+// changed, or whether there was one.
+func counts(p *fix.Package, calls []token.Position) bool {
+	for _, pos := range calls {
+		home := p.Holding(pos.Filename)
+		if home == nil {
+			return true
+		}
+		site := callAt(home, pos)
+		if site == nil || site.Body() == nil {
+			return true
+		}
+		for _, name := range []string{"RowsAffected", "MatchedCount", "ModifiedCount", "ErrNoRows", "ErrNoDocuments"} {
+			if fix.Mentions(site.Body(), name) {
+				return true
+			}
+		}
+	}
+	return false
+}
+func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }

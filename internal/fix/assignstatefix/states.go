@@ -1,0 +1,80 @@
+package assignstatefix
+
+import (
+	"cmp"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// A state is a value of a column.
+type state struct {
+	value string
+	// constant is that, where the value is one of a type that lists its states.
+	constant *types.Const
+}
+
+// finalStates returns the declared final states that a write must not replace, with
+// their constants if all are among listed. A write of a single constant may repeat it.
+func finalStates(o *finding.Overwrite, final []string, listed []*types.Const) []state {
+	var known, out []state
+	if holds(listed, final) {
+		known = statesOf(listed)
+	}
+	for _, value := range final {
+		if !o.Open && slices.Equal(o.Values, []string{value}) {
+			continue
+		}
+		s := state{value: value}
+		if i := slices.IndexFunc(known, func(k state) bool { return k.value == value }); i >= 0 {
+			s = known[i]
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// statesOf are those of constants.
+func statesOf(listed []*types.Const) []state {
+	var out []state
+	for _, c := range listed {
+		s := state{value: c.Val().ExactString(), constant: c}
+		if c.Val().Kind() == constant.String {
+			s.value = constant.StringVal(c.Val())
+		}
+		if !slices.ContainsFunc(out, func(x state) bool { return x.value == s.value }) {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// listOf are the constants of a named type, in their order, file by file; none where it has
+// less than three: then it lists no states.
+func listOf(fset *token.FileSet, t types.Type) []*types.Const {
+	named, ok := types.Unalias(t).(*types.Named)
+	if !ok || named.Obj().Pkg() == nil {
+		return nil
+	}
+	if b, ok := named.Underlying().(*types.Basic); !ok || b.Info()&(types.IsString|types.IsInteger) == 0 {
+		return nil
+	}
+	var out []*types.Const
+	scope := named.Obj().Pkg().Scope()
+	for _, name := range scope.Names() {
+		if c, ok := scope.Lookup(name).(*types.Const); ok && types.Identical(c.Type(), named) {
+			out = append(out, c)
+		}
+	}
+	if len(out) < 3 {
+		return nil
+	}
+	slices.SortFunc(out, func(a, b *types.Const) int {
+		x, y := fset.Position(a.Pos()), fset.Position(b.Pos())
+		return cmp.Or(cmp.Compare(x.Filename, y.Filename), cmp.Compare(x.Offset, y.Offset))
+	})
+	return out
+}

@@ -1,0 +1,120 @@
+package assignstatefix
+
+import (
+	"go/ast"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+const transitionMessage = "write a state only if the stored one leads to it"
+
+// protectedStates returns the stored states that the write must keep. It reports false
+// if they depend on the message.
+func protectedStates(o *finding.Overwrite, c catalog.Column) ([]string, bool) {
+	switch {
+	case len(c.Transitions) == 0:
+		return c.Final, true
+	case !o.Open && len(o.Values) == 1:
+		return c.Protected(o.Values[0]), true
+	}
+	return nil, false
+}
+
+func stateMessage(c catalog.Column) string {
+	if len(c.Transitions) > 0 {
+		return transitionMessage
+	}
+	return keptMessage
+}
+
+// restrictedStates returns the new states that some stored state rules out.
+func restrictedStates(c catalog.Column) []string {
+	return slices.DeleteFunc(c.States(), func(value string) bool { return len(c.Protected(value)) == 0 })
+}
+
+func literalStates(values ...string) []state {
+	var out []state
+	for _, value := range values {
+		out = append(out, state{value: value})
+	}
+	return out
+}
+
+// guardStates makes a write follow the declared final states and transitions.
+func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted bool) []finding.Fix {
+	if keep, ok := protectedStates(o, c); ok {
+		fixes := guardFinal(site, o, keep, counted)
+		if len(fix.Offered(fixes)) > 0 {
+			fixes[0].Message = stateMessage(c)
+		}
+		return fixes
+	}
+	sql, restricted := literalSetting(site, o.Column), restrictedStates(c)
+	switch {
+	case len(restricted) == 0:
+		return declineNothingProtected(o)
+	case sql == nil:
+		return declineStatement()
+	case counted:
+		return declineCounted()
+	case slices.ContainsFunc(append(c.States(), c.Final...), func(s string) bool { return !plainState.MatchString(s) }):
+		return fix.Decline("a declared state of "+o.Column+" would need escaping", nextGuard)
+	}
+	declined := sql.compare(o.Column, func(stored, value string) string {
+		text := "(" + stored + " IS NULL OR "
+		if value != "?" { // gives the parameter the column's type in PostgreSQL
+			text += stored + " = " + value + " OR "
+		}
+		text += "CASE " + value
+		for _, s := range restricted {
+			text += " WHEN " + sqlValue(s) + " THEN " + stored + quoted(literalStates(c.Protected(s)...)).not
+		}
+		if len(c.Final) > 0 {
+			return text + " ELSE " + stored + quoted(literalStates(c.Final...)).not + " END)"
+		}
+		return text + " ELSE TRUE END)"
+	})
+	if declined != nil {
+		return declined
+	}
+	fixes := sql.offer(transitionMessage)
+	for _, value := range o.Values {
+		if !slices.Contains(c.States(), value) && !slices.Contains(c.Final, value) {
+			fixes = fix.Assuming(fixes, sqlValue(value)+", which the code writes but the settings do not list, may replace any state that is not final")
+		}
+	}
+	return fix.Assuming(fixes, "the declared states are valid values of "+o.Column+", and a late message needs no other column of the write")
+}
+
+// stateCheck returns the opening of a branch that is taken if the declared states rule
+// out an assignment. The branch precedes the statement first.
+func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, assign *ast.AssignStmt, o *finding.Overwrite, c catalog.Column) (string, []finding.Fix) {
+	field, value := assign.Lhs[0], assign.Rhs[0]
+	if keep, ok := protectedStates(o, c); ok {
+		return finalCheck(e, set, field, o, keep)
+	}
+	if !set.Sees(value, first.Pos()) {
+		return "", fix.Decline("the new state is not in a variable or field before the entity is changed", nextGuard)
+	}
+	var cases []string
+	for _, s := range restrictedStates(c) {
+		names, declined := goValues(e, set, field, finalStates(o, append([]string{s}, c.Protected(s)...), listOf(set.Fset, set.Info.TypeOf(field))))
+		if declined != nil {
+			return "", declined
+		}
+		is := set.Source(field) + " == "
+		stored := is + strings.Join(names[1:], " || "+is)
+		if len(names) > 2 {
+			stored = "(" + stored + ")"
+		}
+		cases = append(cases, set.Source(value)+" == "+names[0]+" && "+stored)
+	}
+	if len(cases) == 0 {
+		return "", declineNothingProtected(o)
+	}
+	return "if " + strings.Join(cases, " ||\n\t") + " {", nil
+}

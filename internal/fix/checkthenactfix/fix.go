@@ -1,0 +1,367 @@
+// Package checkthenactfix repairs the findings of checkthenact.
+package checkthenactfix
+
+import (
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+const nextClaim = "start the effect's transaction with INSERT ... ON CONFLICT DO NOTHING, and return if it affects no row"
+
+// Fix repairs the code's own claim if it can, and otherwise adds a claim in the inbox.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Category == category.ClaimIgnored {
+		return fixOwnClaim(p, f)
+	}
+	if f.Category == category.MarkBeforeEffect {
+		if fixes := fix.Offered(fixOwnClaim(p, f)); len(fixes) > 0 {
+			return fixes
+		}
+	}
+	return fixWithInbox(p, f)
+}
+
+// fixOwnClaim checks the result of a claim that is ignored, or moves a claim into the
+// transaction that follows it.
+func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if len(f.Flow) > 0 && f.Flow[0].Pos != f.Pos {
+		return fix.Decline("only a unique key keeps two messages from inserting the same row", "remove the existing duplicates, add the key, and insert with ON CONFLICT DO NOTHING")
+	}
+	claim := p.Site(f.Pos)
+	if claim == nil || len(f.Flow) < 2 {
+		return nil
+	}
+	insert, keys := insertOf(claim)
+	switch {
+	case insert == nil:
+		return fix.Decline("the claim is not a constant SQL INSERT in this function", nextClaim)
+	case insert.Conflict != sqltext.ConflictNothing:
+		return fix.Decline("the claim has no ON CONFLICT DO NOTHING, and a unique violation would abort the transaction", nextClaim)
+	case !claim.ReturnsError():
+		return fix.Decline("the function's results for a duplicate are unknown", "move the transaction into a function that returns only an error")
+	case f.Category == category.ClaimIgnored:
+		return fixIgnored(claim, insert, keys)
+	}
+	if act := p.Site(f.Flow[len(f.Flow)-1].Pos); act != nil {
+		return fixMark(claim, act)
+	}
+	return fix.Decline("the effect is in another package", nextClaim)
+}
+
+// insertOf returns the INSERT that a call runs, or nil, and its arguments.
+func insertOf(s *fix.Site) (*sqltext.Statement, []ast.Expr) {
+	for i, arg := range s.Call.Args {
+		if v := s.Info.Types[arg].Value; v != nil && v.Kind() == constant.String {
+			if all := sqltext.ParseText(constant.StringVal(v)); len(all) == 1 && all[0].Verb == sqltext.VerbInsert {
+				return &all[0], s.Call.Args[i+1:]
+			}
+		}
+	}
+	return nil, nil
+}
+
+// sharesKey reports whether another statement claims the same constants and message
+// fields in the same table. Only one of the two would then handle a message.
+func sharesKey(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) bool {
+	return slices.ContainsFunc(claim.Program.Writes(insert.Table), func(w fix.Write) bool {
+		home := claim.Holding(w.Pos.Filename)
+		if home == nil || !slices.Equal(w.Set, insert.Set) {
+			return false
+		}
+		other := home.Site(w.Pos)
+		if other == nil || other.Call == claim.Call {
+			return false
+		}
+		_, otherKeys := insertOf(other)
+		return slices.EqualFunc(keys, otherKeys, func(a, b ast.Expr) bool {
+			if x, y := claim.Info.Types[a].Value, other.Info.Types[b].Value; x != nil && y != nil {
+				return x.ExactString() == y.ExactString()
+			}
+			x, ok := a.(*ast.SelectorExpr)
+			y, both := b.(*ast.SelectorExpr)
+			return ok && both && claim.Info.Uses[x.Sel] == other.Info.Uses[y.Sel]
+		})
+	})
+}
+
+// fixIgnored returns early if the claim inserts no row.
+func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []finding.Fix {
+	_, sel := claim.Method(claim.Call)
+	failure := claim.Failure()
+	if sel == nil || failure == nil || failure.If.Else != nil || !failure.Returns() || len(failure.Made.Lhs) != 2 || claim.Source(failure.Made.Lhs[0]) != "_" {
+		return fix.Decline("the claim is not followed by a simple error check that returns", nextClaim)
+	}
+	tx := fix.Root(sel.X)
+	if tx == nil || !isTx(claim.Info.TypeOf(sel.X)) || usedBefore(claim, tx) {
+		return fix.Decline("the claim is not the first statement of a transaction", nextClaim)
+	}
+	if sharesKey(claim, insert, keys) {
+		return fix.Decline("another function claims the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
+	}
+	var message types.Type
+	hasID := ""
+	for _, key := range keys {
+		if field, ok := key.(*ast.SelectorExpr); ok && fix.Plain(field) {
+			entry, _ := claim.MessageType(claim.Info.TypeOf(field.X))
+			message = claim.Info.TypeOf(fix.Root(field))
+			// Messages without an ID are not duplicates of each other.
+			if (len(keys) == 1 || slices.Contains(entry.ID, field.Sel.Name)) && types.Identical(claim.Info.TypeOf(key).Underlying(), types.Typ[types.String]) {
+				hasID = " && " + claim.Source(key) + ` != ""`
+			}
+		}
+	}
+	rest := slices.DeleteFunc(claim.Behind(), func(s ast.Stmt) bool { return s == failure.If })
+	ret, declined := claim.SkipDuplicate(rest, message)
+	if declined != nil {
+		return declined
+	}
+	name, answer := duplicateCheck(claim, failure, hasID, ret.Text)
+	if name == "" || claim.Object(name, failure.If.Pos()) != nil {
+		return fix.Decline("the claim's row count cannot be read into a new variable", nextClaim)
+	}
+	e := claim.Edits()
+	e.Replace(failure.Made.Lhs[0], name)
+	switch err := claim.Object(failure.Err.Name, failure.If.Pos()); {
+	case failure.If.Init != nil:
+		e.Behind(failure.If, " else "+strings.ReplaceAll(answer, "\n", "\n"+claim.Line(failure.If.Pos())))
+	case failure.Made.Tok == token.DEFINE:
+		e.InsertAfter(failure.If, answer)
+	case err != nil && err.Parent() == claim.Types.Scope().Innermost(failure.Made.Pos()):
+		e.Replace(fix.Span{From: failure.Made.TokPos, To: failure.Made.TokPos + 1}, ":=")
+		e.InsertAfter(failure.If, answer)
+	default:
+		return nil
+	}
+	return e.Unsafe("return where the message was handled before", "the key of "+insert.Table+" is unique to one message and one consumer", ret.Assumptions...)
+}
+
+// duplicateCheck returns a name for the claim's result and the code that runs
+// onDuplicate if the claim inserted no row. The text hasID extends that condition.
+func duplicateCheck(claim *fix.Site, failure *fix.Failure, hasID, onDuplicate string) (name, check string) {
+	results, ok := claim.Info.TypeOf(claim.Call).(*types.Tuple)
+	if !ok || results.Len() != 2 {
+		return "", ""
+	}
+	obj, _, _ := types.LookupFieldOrMethod(results.At(0).Type(), true, claim.Types, "RowsAffected")
+	rows, ok := obj.(*types.Func)
+	if !ok {
+		return "", ""
+	}
+	if rows.Signature().Results().Len() == 1 {
+		return "tag", "if tag.RowsAffected() == 0" + hasID + " " + fix.Braced(onDuplicate)
+	}
+	err, onError := failure.Err.Name, claim.Unindented(failure.If.Body.List...)
+	return "res", "if n, " + err + " := res.RowsAffected(); " + err + " != nil " + fix.Braced(onError) + " else if n == 0" + hasID + " " + fix.Braced(onDuplicate)
+}
+
+// isTx tells a transaction by the name of its type.
+func isTx(t types.Type) bool {
+	n := fix.NameOf(t)
+	return n != nil && strings.HasSuffix(n.Name(), "Tx")
+}
+
+// usedBefore reports whether something is done with a transaction before a claim, other
+// than to make sure that it ends.
+func usedBefore(claim *fix.Site, tx *ast.Ident) bool {
+	obj, used := claim.Info.ObjectOf(tx), false
+	for _, s := range claim.Body().List {
+		if s.End() > claim.Call.Pos() {
+			break
+		}
+		if _, ends := s.(*ast.DeferStmt); ends {
+			continue
+		}
+		ast.Inspect(s, func(n ast.Node) bool {
+			id, ok := n.(*ast.Ident)
+			used = used || ok && claim.Info.Uses[id] == obj
+			return !used
+		})
+	}
+	return used
+}
+
+// fixMark makes the claim the first thing that the transaction does.
+func fixMark(claim, act *fix.Site) []finding.Fix {
+	notAdjacent := fix.Decline("the claim and its checks are not directly followed by the return of a transaction callback", nextClaim)
+	_, sel := claim.Method(claim.Call)
+	list, i := claim.Block()
+	if sel == nil || list == nil || len(list) < 2 {
+		return notAdjacent
+	}
+	ret, ok := list[len(list)-1].(*ast.ReturnStmt)
+	if !ok || len(ret.Results) != 1 || len(list)-i > 4 || ret.Pos() > act.Call.Pos() || act.Call.End() > ret.End() {
+		return notAdjacent
+	}
+	run, tx := transaction(claim, ret.Results[0])
+	if run == nil || len(run.Body.List) == 0 || !onlyChecks(claim, list[i+1:len(list)-1]) {
+		return notAdjacent
+	}
+	assumptions, declined := checkMove(claim, sel.X, ret, run)
+	if declined != nil {
+		return declined
+	}
+	moved := claim.Rewritten(fix.Span{From: list[i].Pos(), To: list[len(list)-2].End()}, func(e *fix.Edits) { e.Replace(sel.X, tx) })
+	inner := claim.Rewritten(run.Body, func(e *fix.Edits) {
+		text := "\n\t" + strings.ReplaceAll(moved, "\n", "\n\t")
+		first, last := run.Body.List[0], run.Body.List[len(run.Body.List)-1]
+		space := claim.Line(list[i].Pos())
+		ownLine := strings.TrimSpace(claim.Line(first.Pos())) == ""
+		if ownLine {
+			e.Before(first, strings.TrimPrefix(text, "\n\t")+"\n"+space+"\t")
+		} else {
+			e.Before(first, "\n"+space+strings.TrimPrefix(text, "\n")+"\n"+space+"\t")
+		}
+		reuseVariables(e, claim, list[i], run.Body)
+		if !ownLine {
+			e.Behind(last, "\n"+space)
+		}
+	})
+	if moved == "" || inner == "" {
+		return nil
+	}
+	e := claim.Edits()
+	for _, s := range list[i : len(list)-1] {
+		e.Remove(s)
+	}
+	e.Replace(run.Body, trimOneLine(inner))
+	return fix.Assuming(e.Safe("claim the message in the transaction of its effect"), assumptions...)
+}
+
+// reuseVariables turns := into = where a statement of body declares only variables
+// that the moved claim now declares.
+func reuseVariables(e *fix.Edits, s *fix.Site, claim ast.Stmt, body *ast.BlockStmt) {
+	moved, ok := claim.(*ast.AssignStmt)
+	if !ok || moved.Tok != token.DEFINE {
+		return
+	}
+	isNew := func(x ast.Expr) bool {
+		return s.Source(x) != "_" && !slices.ContainsFunc(moved.Lhs, func(y ast.Expr) bool { return s.Source(y) == s.Source(x) })
+	}
+	for _, stmt := range body.List {
+		if assign, ok := stmt.(*ast.AssignStmt); ok && assign.Tok == token.DEFINE && !slices.ContainsFunc(assign.Lhs, isNew) {
+			e.Between(assign.TokPos, assign.TokPos+2, "=")
+		}
+	}
+}
+
+// checkMove returns the assumptions under which a claim through pool can move into
+// the callback run, which is an argument of the call that ret returns.
+func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.FuncLit) (assumptions []string, declined []finding.Fix) {
+	runner := ast.Unparen(ret.Results[0]).(*ast.CallExpr)
+	if claim.EffectsOf(fix.Span{From: claim.Call.End(), To: ret.Pos()}) != 0 {
+		return nil, fix.Decline("the checks of the claim have effects that must stay outside the transaction", nextClaim)
+	}
+	samePool := false
+	for n := range ast.Preorder(runner) {
+		if x, ok := n.(ast.Expr); ok && !fix.Encloses(run, x) && claim.Info.Types[x].IsValue() && types.Identical(claim.Info.TypeOf(x), claim.Info.TypeOf(pool)) {
+			if samePool = claim.Source(x) == claim.Source(pool); !samePool {
+				return nil, fix.Decline("the claim uses "+types.ExprString(pool)+" but the transaction uses "+types.ExprString(x), "keep the claims in the database of the effect")
+			}
+		}
+	}
+	if !samePool || !claim.EffectsOf(runner).Any(fix.Transacts) {
+		assumptions = append(assumptions, claim.CalleeName(runner)+" runs a transaction in the database of "+types.ExprString(pool))
+	}
+	more, declined := checkRetries(claim)
+	if declined != nil {
+		return nil, declined
+	}
+	assumptions = append(assumptions, more...)
+	switch effects := claim.EffectsOf(runner); {
+	case effects.Any(fix.Publishes | fix.CallsOut | fix.PartialDelta):
+		return nil, fix.Decline("the transaction has effects that a rollback does not undo, and each redelivery would repeat them", "store them in an outbox first")
+	case !onlyTxCalls(claim, run):
+		assumptions = append(assumptions, "a rollback undoes everything that the callback does")
+	}
+	return assumptions, nil
+}
+
+// checkRetries examines the consumer of an early claim. That claim ends the retries of a
+// failed message; once it is rolled back, only the consumer's own policy does.
+func checkRetries(claim *fix.Site) (assumptions []string, declined []finding.Fix) {
+	callers := claim.Callers()
+	for _, h := range callers.Handlers {
+		if h.Redelivery == fix.Immediate {
+			return nil, fix.Decline("the handler in "+h.Name+" requeues failures without delay, so a message that always fails would loop once its claim is rolled back",
+				"delay and limit redeliveries, then move the claim into the transaction")
+		}
+	}
+	if !callers.BackOff() {
+		assumptions = append(assumptions, "the consumer limits the redeliveries of a message that always fails")
+	}
+	return assumptions, nil
+}
+
+// onlyTxCalls reports whether a callback only logs, builds errors, and calls methods
+// of its transaction.
+func onlyTxCalls(s *fix.Site, run *ast.FuncLit) bool {
+	only := true
+	ast.Inspect(run.Body, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ExprStmt:
+			return !s.Tells(n)
+		case *ast.SendStmt:
+			only = false
+		case *ast.CallExpr:
+			_, sel := s.Method(n)
+			only = only && (sel != nil && isTx(s.Info.TypeOf(sel.X)) || s.Info.Types[n.Fun].IsType() || s.CalleeName(n) == "fmt.Errorf")
+		}
+		return only
+	})
+	return only
+}
+
+// trimOneLine mends the space that a body on one line has inside its braces.
+func trimOneLine(body string) string {
+	body = strings.Replace(body, "{ \n", "{\n", 1)
+	if rest, ok := strings.CutSuffix(body, " }"); ok {
+		body = rest + "}"
+	}
+	return body
+}
+
+// transaction is the function that a call runs in a transaction, with the name of that.
+func transaction(f *fix.Site, x ast.Expr) (*ast.FuncLit, string) {
+	call, ok := ast.Unparen(x).(*ast.CallExpr)
+	if !ok {
+		return nil, ""
+	}
+	for _, arg := range call.Args {
+		lit, ok := arg.(*ast.FuncLit)
+		if !ok {
+			continue
+		}
+		for _, param := range lit.Type.Params.List {
+			if len(param.Names) == 1 && isTx(f.Info.TypeOf(param.Type)) && param.Names[0].Name != "_" {
+				return lit, param.Names[0].Name
+			}
+		}
+	}
+	return nil, ""
+}
+
+// onlyChecks reports whether statements do nothing but return.
+func onlyChecks(f *fix.Site, list []ast.Stmt) bool {
+	for _, s := range list {
+		check, ok := s.(*ast.IfStmt)
+		if !ok || check.Else != nil || len(check.Body.List) == 0 {
+			return false
+		}
+		for j, inside := range check.Body.List {
+			_, ret := inside.(*ast.ReturnStmt)
+			if ret != (j == len(check.Body.List)-1) || !ret && !f.Tells(inside) {
+				return false
+			}
+		}
+	}
+	return len(list) > 0
+}

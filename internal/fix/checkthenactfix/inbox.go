@@ -1,0 +1,141 @@
+package checkthenactfix
+
+import (
+	"cmp"
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/claim"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// fixWithInbox runs the check, the effect and the record in one transaction that first
+// claims the message in the inbox. The existing check stays, because only it knows the
+// messages that were handled before the fix. A cache stays outside the transaction.
+func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
+	d := f.Check
+	switch {
+	case !d.StoredEffect:
+		return fix.Decline("the effect is outside the database, so no transaction can cover it", "give the effect an idempotency key that comes from the message")
+	case d.Record == finding.Status:
+		return fix.Decline("the record is a status that other code may read or change", "change the status with a conditional UPDATE, and let an intermediate status expire")
+	case d.Record == finding.CacheEntry && d.MarksFirst:
+		return fix.Decline("the mark is outside the database, so a rollback would not remove it", "set it after the effect, and run -fix again")
+	}
+	write, steps := callsBesideCheck(p, f)
+	r := claim.Request{Write: write}
+	switch {
+	case write == nil:
+		return fix.Decline("the function of the check does not reach the effect and the record through one call each", nextClaim)
+	case d.Record == finding.Outcome && write.EffectsOf(fix.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(fix.CallsOut):
+		return fix.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
+	case d.Record == finding.CacheEntry:
+		r.Exclude = steps
+		return claim.Fix(r)
+	}
+	r.Include, r.Key = steps, permanentKey(r.Write, d, steps)
+	var assumptions []string
+	if r.Key == nil {
+		assumptions = append(assumptions, "two different messages never pass the check for the same row at once")
+	}
+	if d.MarksFirst {
+		for _, w := range p.Program.Writes(d.Table) {
+			if w.Verb == sqltext.VerbDelete {
+				r.Releases = append(r.Releases, w.Pos)
+			}
+		}
+		more, declined := checkRetries(r.Write)
+		if declined != nil {
+			return declined
+		}
+		assumptions = append(assumptions, more...)
+	}
+	return fix.Assuming(claim.Fix(r), assumptions...)
+}
+
+// callsBesideCheck returns the call in the check's function that leads to the effect, or
+// nil. The steps are the check and the code there that leads to the record.
+func callsBesideCheck(p *fix.Package, f *finding.Finding) (write *fix.Site, steps []ast.Node) {
+	var fn ast.Node
+	for _, step := range f.Flow {
+		at := cmp.Or(p.CallAt(step.Pos), p.At(step.Pos))
+		if fn == nil && at != nil {
+			fn = at.Function()
+		}
+		switch at = callIn(fn, at, map[*ast.CallExpr]bool{}); {
+		case at == nil:
+			return nil, nil
+		case step.Pos == f.Check.Effect && len(steps) > 0 && at.Call != nil:
+			write = at
+		default:
+			steps = append(steps, at.Around[0])
+		}
+	}
+	return write, steps
+}
+
+// callIn returns s if it is in fn, or else the only call in fn that leads to it, or nil.
+func callIn(fn ast.Node, s *fix.Site, seen map[*ast.CallExpr]bool) *fix.Site {
+	switch {
+	case s == nil || s.Function() == fn:
+		return s
+	case s.Call == nil || seen[s.Call]:
+		return nil
+	}
+	seen[s.Call] = true
+	var found *fix.Site
+	callers, _ := s.HandlerCalls()
+	for _, caller := range callers {
+		call := callIn(fn, caller, seen)
+		if call != nil && found != nil && call.Call != found.Call {
+			return nil
+		}
+		found = cmp.Or(found, call)
+	}
+	return found
+}
+
+// permanentKey returns the arguments of the check if the code already skips every later
+// message that has the same ones: success always inserts the record, and nothing
+// changes or deletes it. Otherwise it returns nil.
+func permanentKey(s *fix.Site, d *finding.DuplicateCheck, steps []ast.Node) []ast.Expr {
+	check, record := steps[0], steps[len(steps)-1]
+	if d.Table == "" || check == record && !d.MarksFirst || record == ast.Node(s.Call) || !alwaysRecords(s, check, record) ||
+		slices.ContainsFunc(s.Program.Writes(d.Table), func(w fix.Write) bool { return w.Verb != sqltext.VerbInsert || len(w.ConflictSet) > 0 }) {
+		return nil
+	}
+	var key []ast.Expr
+	for n := range ast.Preorder(check) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		for _, arg := range call.Args {
+			address, _ := arg.(*ast.UnaryExpr)
+			if tv := s.Info.Types[arg]; tv.Value == nil && !fix.IsContext(tv.Type) && (address == nil || address.Op != token.AND || s.CalleeName(call) != "Scan") {
+				key = append(key, arg)
+			}
+		}
+	}
+	return key
+}
+
+// alwaysRecords reports whether the check and the record are unconditional, and only
+// failures and one branch for duplicates return between them.
+func alwaysRecords(s *fix.Site, check, record ast.Node) bool {
+	exits := 0
+	for _, stmt := range s.Body().List {
+		for n := range ast.Preorder(stmt) {
+			if _, nested := n.(*ast.BlockStmt); nested && (fix.Encloses(n, check) || fix.Encloses(n, record)) {
+				return false
+			}
+		}
+		if stmt.End() > check.Pos() && stmt.End() < record.Pos() {
+			exits += s.SuccessfulReturns(stmt)
+		}
+	}
+	return exits <= 1
+}

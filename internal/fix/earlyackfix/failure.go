@@ -1,0 +1,207 @@
+package earlyackfix
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// fixFailure has the broker redeliver a message whose effect failed.
+func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
+	effect := p.Site(f.Flow[0].Pos)
+	if effect == nil {
+		return nil
+	}
+	c, name := effect.FailureThatEnds(), effect.CalleeName(effect.Call)
+	ack := p.Site(f.Flow[1].Pos)
+	switch {
+	case c == nil:
+		return declineCheck(effect)
+	case ack != nil && slices.ContainsFunc(catalog.RejectMethods(), func(method string) bool { return fix.Mentions(ack.Call.Fun, method) }):
+		return fix.Decline("the message is being rejected already, so the retry policy is the caller's", "reject it only if "+name+" succeeds")
+	case marks(effect):
+		return fix.Decline(name+" appears to record finished work, which a redelivery would repeat", "record it in the transaction of that work")
+	case tellsMore(effect, c):
+		return fix.Decline(name+" also returns a bool, which may say whether to retry", "")
+	case seenTo(effect, c):
+		return fix.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
+	case maySettle(effect):
+		return fix.Decline(name+" takes the delivery and may settle it", "settle each delivery in one place")
+	}
+	if declined := checkRepeatable(effect.EffectsOf(effect.Call)); declined != nil {
+		return declined
+	}
+	if effect.Callers().BackOff() {
+		return fixResult(effect, c)
+	}
+	if ack != nil && ack.Function() != effect.Function() && givesError(effect) {
+		return fix.Decline("a caller settles the message, and may not delay or limit its retries", "return the error, and check that the caller then has the message redelivered or dead-lettered")
+	}
+	r, d := newRewrite(effect), delivery{}
+	cleanup, canLeave := "", false
+	if ack != nil && ack.Function() == effect.Function() {
+		d = deliveryOf(ack)
+		cleanup, canLeave = skippedCleanup(effect, ack, c)
+		canLeave = canLeave || d.client == sqsClient && collectsAcks(effect, ack, c)
+		canLeave = canLeave && !defersAck(effect)
+	}
+	if declined := d.checkRedelivery(effect, canLeave); declined != nil {
+		return declined
+	}
+	r.leave(effect, c.Check, cleanup+r.redeliver(d))
+	return r.offer("have the message redelivered when it could not be handled")
+}
+
+func declineCheck(s *fix.Site) []finding.Fix {
+	return fix.Decline("the error of "+s.CalleeName(s.Call)+" is not handled by a simple check that only logs it", nextDeadLetter)
+}
+
+// fixResult returns the error to a library that redelivers with backoff.
+func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
+	const next = "return the error from the handler"
+	r := newRewrite(s)
+	switch ret, _ := c.End.(*ast.ReturnStmt); {
+	case !givesError(s) || hidden(s):
+		return fix.Decline("an error returned here would not reach the library", next)
+	case slices.ContainsFunc(s.Syntax.Comments, func(g *ast.CommentGroup) bool {
+		return fix.Encloses(fix.Span{From: c.If.Body.List[0].Pos(), To: c.If.Body.Rbrace}, g)
+	}):
+		return fix.Decline("a comment explains how the error is handled", next+", or add `//deliverylint:ignore earlyack <reason>`")
+	case ret != nil && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !replies(ret):
+		r.Replace(ret.Results[len(ret.Results)-1], c.Err.Name)
+	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !goesOn(s, c.If):
+		r.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return "+c.Err.Name)
+	default:
+		return declineRest(s)
+	}
+	r.assume("every error of " + s.CalleeName(s.Call) + " is worth a retry; none reports an expected outcome")
+	return r.offer("return the error, so that the message is delivered again")
+}
+
+// skippedCleanup returns the calls between the check and the end of its block that
+// end a span or release a lock. It reports false unless the rest of the block holds
+// only such calls, logging and the ack, so that the check can leave early.
+func skippedCleanup(effect, ack *fix.Site, c *fix.Failure) (text string, ok bool) {
+	list, i := ack.Block()
+	if c.End != nil || len(c.Ends) > 0 || list == nil || list[0] != c.List[0] || i <= c.At || effect.EffectsOf(fix.Span{From: c.If.End(), To: effect.Innermost().End()}) != fix.Settles {
+		return "", false
+	}
+	for j := c.At + 1; j < len(list); j++ {
+		s := list[j]
+		_, ret := s.(*ast.ReturnStmt)
+		check := ack.CheckAt(list, j)
+		switch {
+		case j == i || ret || effect.Tells(s) || check != nil && check.Call == ack.Call:
+		case fix.Ends(s):
+			text += effect.Source(s) + "\n"
+		default:
+			return "", false
+		}
+	}
+	return text, true
+}
+
+// collectsAcks reports whether the rest of the iteration only logs and appends the
+// message to a batch that is acked after the loop.
+func collectsAcks(effect, ack *fix.Site, c *fix.Failure) bool {
+	if c.End != nil || ack.Call.Pos() < effect.Innermost().End() {
+		return false
+	}
+	rest := slices.DeleteFunc(slices.Clone(c.List[c.At+1:]), effect.Tells)
+	if len(rest) != 1 {
+		return false
+	}
+	assign, ok := rest[0].(*ast.AssignStmt)
+	return ok && strings.HasPrefix(effect.Source(assign.Rhs[0]), "append(") && fix.Mentions(ack.Call, effect.Source(assign.Lhs[0]))
+}
+
+func defersAck(s *fix.Site) bool {
+	for n := range ast.Preorder(s.Body()) {
+		if _, ok := n.(*ast.DeferStmt); ok && s.EffectsOf(n).Any(fix.Settles) {
+			return true
+		}
+	}
+	return false
+}
+
+// marks: the effect notes that the message was handled. What it is noted of is done by then,
+// and would be done again.
+func marks(s *fix.Site) bool {
+	sel, ok := ast.Unparen(s.Call.Fun).(*ast.SelectorExpr)
+	return ok && (strings.HasPrefix(sel.Sel.Name, "Mark") || strings.HasPrefix(sel.Sel.Name, "mark"))
+}
+
+// hidden reports whether a function of the package calls that of the effect and only tells of
+// its error: nobody would hear of one that it returned.
+func hidden(s *fix.Site) bool {
+	decl, ok := s.Function().(*ast.FuncDecl)
+	if !ok {
+		return false
+	}
+	for id, obj := range s.Info.Uses {
+		if obj != s.Info.Defs[decl.Name] {
+			continue
+		}
+		at := s.Package.At(s.Fset.Position(id.Pos()))
+		if at == nil {
+			continue
+		}
+		for i, n := range at.Around {
+			if call, ok := n.(*ast.CallExpr); ok {
+				caller := fix.Site{File: at.File, Call: call, Around: at.Around[i:]}
+				if c := caller.Failure(); c != nil && !c.Returns() {
+					return true
+				}
+				break
+			}
+		}
+	}
+	return false
+}
+
+// maySettle reports whether the effect is given something that acks, a delivery or who
+// reads them: a failure that it returns may be settled then. A function of the package
+// that reads only fields doesn't ack; a record of franz-go is acked on its own in share
+// groups alone, which commit no offsets.
+func maySettle(s *fix.Site) bool {
+	for i, arg := range s.Call.Args {
+		t := s.Info.TypeOf(arg)
+		if isNamed(t, "github.com/twmb/franz-go/pkg/kgo", "Record") {
+			continue
+		}
+		acks := slices.ContainsFunc(ackMethods(), func(name string) bool {
+			obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, name)
+			return obj != nil
+		})
+		if acks && !takesFields(s.Package, s.Call, i, depth) {
+			return true
+		}
+	}
+	return false
+}
+
+// isNamed: the type, or what it points to, is one of a package.
+func isNamed(t types.Type, pkg, name string) bool {
+	n := fix.NameOf(t)
+	return n != nil && n.Pkg() != nil && n.Pkg().Path() == pkg && n.Name() == name
+}
+
+func givesError(s *fix.Site) bool {
+	r := s.Results()
+	return r != nil && r.Len() > 0 && fix.IsError(r.At(r.Len()-1).Type()) && r.At(0).Name() == ""
+}
+
+// goesOn reports whether there is more behind the check than a log and the end.
+func goesOn(s *fix.Site, check *ast.IfStmt) bool {
+	return slices.ContainsFunc(s.Behind(), func(stmt ast.Stmt) bool {
+		if ret, ok := stmt.(*ast.ReturnStmt); ok {
+			return !returnsNil(s, ret)
+		}
+		return stmt != check && !s.Tells(stmt)
+	})
+}

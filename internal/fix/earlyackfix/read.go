@@ -1,0 +1,106 @@
+package earlyackfix
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// fixRead replaces ReadMessage of kafka-go by FetchMessage, and commits the message
+// at the end of the iteration.
+func fixRead(read, effect *fix.Site) []finding.Fix {
+	const next = "call FetchMessage instead, and CommitMessages after the message is handled"
+	_, sel := read.Method(read.Call)
+	list, i := read.Block()
+	if loop, _ := read.Round(); loop == nil || len(read.Call.Args) != 1 || i+2 >= len(list) {
+		return fix.Decline("the message is not handled in the loop that reads it", next)
+	}
+	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]
+	guard := leavesOnError(read, list[i], list[i+1])
+	rest := list[i+2:]
+	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || within(rest, 0, effect) < 0 {
+		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
+	}
+	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
+		if !read.Keeps(list[i+1:], id) {
+			return fix.Decline(id.Name+" may change before the end of the iteration", next)
+		}
+	}
+	r := newRewrite(read)
+	r.Replace(sel.Sel, "FetchMessage")
+	commit := fmt.Sprintf("%s.CommitMessages(%s, %s)", read.Source(sel.X), read.Source(ctx), msg.Name)
+	if declined := r.settleFailures(effect, rest, delivery{skip: "_ = " + commit, drop: "_ = " + commit}); declined != nil {
+		return declined
+	}
+	r.InsertAfter(list[len(list)-1], committed(read, guard, commit))
+	return r.offer("fetch the message, and commit it when it is handled")
+}
+
+// leavesOnError is the check of a read's error, if it ends the round or the loop.
+func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
+	s, ok := check.(*ast.IfStmt)
+	assign, isAssign := made.(*ast.AssignStmt)
+	if !ok || !isAssign || s.Init != nil || s.Else != nil || len(s.Body.List) == 0 {
+		return nil
+	}
+	cond, ok := s.Cond.(*ast.BinaryExpr)
+	if !ok || cond.Op != token.NEQ || read.Source(cond.X) != read.Source(assign.Lhs[len(assign.Lhs)-1]) || read.Source(cond.Y) != "nil" {
+		return nil
+	}
+	switch s.Body.List[len(s.Body.List)-1].(type) {
+	case *ast.ReturnStmt, *ast.BranchStmt:
+		return s
+	}
+	return nil
+}
+
+// committed is the commit with what is done about its error: the same as for that of
+// the read, as far as that is a return or a log.
+func committed(read *fix.Site, guard *ast.IfStmt, commit string) string {
+	if read.ReturnsError() {
+		return "if err := " + commit + "; err != nil {\n\treturn err\n}"
+	}
+	cond, _ := guard.Cond.(*ast.BinaryExpr)
+	for _, stmt := range guard.Body.List {
+		if text, ok := relogged(read, stmt, read.Source(cond.X)); ok {
+			return "if " + read.Source(cond.X) + " := " + commit + "; " + read.Source(cond.X) + " != nil {\n\t" + text + "\n}"
+		}
+	}
+	return "_ = " + commit
+}
+
+// relogged is a log of an error with other words: the one text in it, which is printed
+// with nothing but the error.
+func relogged(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
+	x, ok := stmt.(*ast.ExprStmt)
+	if !ok || !s.Tells(stmt) {
+		return "", false
+	}
+	call, ok := x.X.(*ast.CallExpr)
+	if !ok || len(call.Args) == 0 || strings.Contains(s.Source(call), "\n") {
+		return "", false
+	}
+	for i, arg := range call.Args {
+		lit, ok := arg.(*ast.BasicLit)
+		if !ok || lit.Kind != token.STRING || i > 1 {
+			continue
+		}
+		text, unquoted := strconv.Unquote(lit.Value)
+		verbs := strings.Count(text, "%")
+		last := s.Source(call.Args[len(call.Args)-1])
+		if unquoted != nil || verbs > 1 || verbs == 1 && (last != err || i+2 != len(call.Args)) || !strings.Contains(s.Source(call), err) {
+			return "", false
+		}
+		now := "commit"
+		if verbs == 1 {
+			now += ": " + text[strings.Index(text, "%"):][:2] + strings.Repeat("\n", strings.Count(text, "\n"))
+		}
+		return s.Rewritten(call, func(e *fix.Edits) { e.Replace(lit, strconv.Quote(now)) }), true
+	}
+	return "", false
+}

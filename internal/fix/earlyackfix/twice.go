@@ -1,0 +1,111 @@
+package earlyackfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// fixTwice leaves out an ack that runs beside the work, where the same one follows when that
+// has answered.
+func fixTwice(ack *fix.Site) []finding.Fix {
+	if ack == nil {
+		return nil
+	}
+	fn, _ := ack.Method(ack.Call)
+	list, first, last, check := ack.Checked()
+	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) || check != nil && !ack.TellsOnly(check) {
+		return nil
+	}
+	if check == nil {
+		last = first
+	}
+	r := newRewrite(ack)
+	out := list[first : last+1]
+	if branch := onlyIn(ack, list, out); branch != nil {
+		out = []ast.Stmt{branch}
+		r.assume("no subscriber relies on the early ack when " + types.ExprString(branch.Cond))
+	}
+	again := repeated(ack, out[len(out)-1])
+	if again == nil {
+		return nil
+	}
+	for _, s := range out {
+		r.Remove(s)
+	}
+	between := fix.Span{From: out[len(out)-1].End(), To: again.Pos()}
+	for n := range ast.Preorder(ack.Body()) {
+		switch n.(type) {
+		case *ast.ReturnStmt, *ast.BranchStmt:
+			if fix.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
+				return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", nextDeadLetter)
+			}
+		}
+	}
+	return r.offer("ack the message only when it is handled")
+}
+
+// settleExit has the message redelivered after a delay when the code leaves at exit.
+// It replaces an immediate requeue, which had no effect after the ack, and reports
+// whether the exit settles the message.
+func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
+	d := deliveryOf(ack)
+	list, i := exit.Block()
+	if d.client == otherClient || list == nil || exit.Innermost() != ack.Innermost() {
+		return false
+	}
+	effects := exit.EffectsOf(fix.Span{From: list[0].Pos(), To: list[i].End()})
+	switch {
+	case effects.Any(fix.Requeues):
+		if i == 0 || exit.EffectsOf(list[i-1]) != fix.Settles|fix.Requeues {
+			return false
+		}
+		r.Remove(list[i-1])
+	case effects.Any(fix.Settles):
+		return true
+	}
+	r.InsertBefore(list[i], r.redeliver(d))
+	return true
+}
+
+// onlyIn is the branch that holds statements and nothing else.
+func onlyIn(ack *fix.Site, list, out []ast.Stmt) *ast.IfStmt {
+	if len(list) != len(out) {
+		return nil
+	}
+	for _, n := range ack.Around {
+		if branch, ok := n.(*ast.IfStmt); ok && branch.Body.Pos() < out[0].Pos() && len(branch.Body.List) > 0 && branch.Body.List[0] == out[0] {
+			if branch.Init != nil || branch.Else != nil {
+				return nil
+			}
+			return branch
+		}
+	}
+	return nil
+}
+
+// repeated returns the same ack after s and after a channel receive, or nil.
+func repeated(ack *fix.Site, s ast.Stmt) (again *ast.CallExpr) {
+	waits := false
+	ast.Inspect(ack.Body(), func(n ast.Node) bool {
+		if n == nil || n.End() <= s.End() {
+			return false // it stands above
+		}
+		switch n := n.(type) {
+		case *ast.FuncLit:
+			return false
+		case *ast.UnaryExpr:
+			waits = waits || n.Pos() > s.End() && n.Op == token.ARROW
+		case *ast.CallExpr:
+			if waits && n.Pos() > s.End() && ack.Source(n) == ack.Source(ack.Call) {
+				again = n
+			}
+		}
+		return true
+	})
+	return again
+}

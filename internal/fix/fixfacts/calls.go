@@ -1,0 +1,93 @@
+package fixfacts
+
+import (
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// fixCalls implements fix.Calls.
+type fixCalls struct {
+	*fixQueries
+	classes *ssax.Classifier
+	wiring  func() recovery.Wiring
+}
+
+func newFixCalls(q *fixQueries) fixCalls {
+	wiring := sync.OnceValue(func() recovery.Wiring { return recovery.FindWiring(q.prog.IR, q.prog.Calls) })
+	return fixCalls{q, ssax.NewClassifier(q.Catalog()), wiring}
+}
+
+func (q fixCalls) Class(t types.Type) catalog.Class { return q.classes.Of(t) }
+
+func (q fixCalls) Call(end token.Position) fix.Call {
+	var out fix.Call
+	// A generic function has one node for each instance.
+	for _, c := range q.callsIn(token.Position{Filename: filepath.ToSlash(end.Filename)}, end) {
+		n := c.Node
+		if n.Pos.EndLine != end.Line || n.Pos.EndCol != end.Column {
+			continue
+		}
+		entry := n.Entry
+		if entry == nil {
+			entry = q.prog.Calls.Resolve(n).Entry
+		}
+		if entry != nil {
+			out.Kind = entry.Kind
+			if len(n.Effects) == 0 {
+				out.Effects |= q.classify(n, &ir.Effect{Kind: entry.Kind})
+			}
+		}
+		for i := range n.Effects {
+			if kind := n.Effects[i].Kind; out.Kind == "" && (kind == catalog.Commit || kind == catalog.Rollback) {
+				out.Kind = kind // through the module's own transaction interface
+			}
+			out.Effects |= q.classify(n, &n.Effects[i])
+			if n.Effects[i].SQLParam != nil {
+				out.Effects |= fix.WritesStore // a query may be an INSERT with a RETURNING clause
+			}
+		}
+		if access := n.KeyAccess; access != nil && !access.Memory {
+			if out.KeyValue = true; access.Op != ir.KeyGet {
+				out.Effects |= fix.WritesStore
+			}
+		}
+		out.Responds = n.Response != ir.NoResponse
+		if n.Intercept != nil {
+			out.Outbox = n.Intercept.Package
+			out.Relayed = func(caller string) (some, all bool) { return q.wiring().Relays(c, caller) }
+		}
+		q.addCallees(&out, c, map[string]bool{})
+	}
+	return out
+}
+
+// addCallees adds the functions that c may run, looking through method wrappers.
+func (q fixCalls) addCallees(out *fix.Call, c ir.Call, seen map[string]bool) {
+	for _, symbol := range slices.Concat(q.from.Callees(c.Func, c.Node), q.prog.Calls.Omitted(c.Func, c.Node)) {
+		f := q.prog.IR.Funcs[symbol]
+		if f == nil || f.Test || seen[symbol] {
+			continue
+		}
+		seen[symbol] = true
+		if f.Synthetic {
+			for _, inner := range q.callsOf(f) {
+				q.addCallees(out, inner, seen)
+			}
+			continue
+		}
+		pos := f.Pos.Start()
+		pos.Filename = filepath.FromSlash(pos.Filename)
+		if !slices.Contains(out.Callees, pos) {
+			out.Callees = append(out.Callees, pos)
+		}
+	}
+}

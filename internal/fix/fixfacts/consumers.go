@@ -1,0 +1,43 @@
+package fixfacts
+
+import (
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file implements fix.ConsumerQueries.
+
+func (q *fixQueries) Table(name string) *sqltext.Table { return q.prog.Store.Schema().Table(name) }
+
+func (q *fixQueries) HandlerCalls(from, to token.Position) (calls []token.Position, exclusive bool) {
+	inside := q.callsIn(from, to)
+	if len(inside) == 0 {
+		return nil, false
+	}
+	exclusive = true
+	funcs := []*ir.Func{inside[0].Func}
+	for i := 0; i < len(funcs); i++ {
+		if _, isHandler := q.prog.Handlers.Root(funcs[i].Symbol); isHandler {
+			continue
+		}
+		callers := q.passing(funcs[i])
+		passed := len(callers) > 0
+		if !passed {
+			callers = q.from.Callers(funcs[i])
+		}
+		for _, c := range callers {
+			switch {
+			case c.Func.Test || !q.prog.Handlers.Reaches(c.Func.Symbol):
+			case c.Node.Pos.Line > 0:
+				calls = append(calls, c.Node.Pos.Start())
+				exclusive = exclusive && (passed || c.Node.Static != "" || c.Node.Iface != "" && len(q.from.Callees(c.Func, c.Node)) == 1)
+			case !slices.Contains(funcs, c.Func): // a synthetic wrapper
+				funcs = append(funcs, c.Func)
+			}
+		}
+	}
+	return calls, exclusive
+}

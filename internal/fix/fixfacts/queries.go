@@ -1,0 +1,218 @@
+package fixfacts
+
+import (
+	"cmp"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// fixQueries implements fix.Program. It is not safe for concurrent use.
+type fixQueries struct {
+	prog *engine.Result
+	from *valueflow.Tracer
+	// byFile indexes the calls outside test code. It is built on first use.
+	byFile map[string][]ir.Call
+}
+
+func newFixQueries(p *engine.Result) *fixQueries {
+	return &fixQueries{prog: p, from: valueflow.NewTracer(p.Values)}
+}
+
+func (q *fixQueries) Catalog() *catalog.Catalog { return q.prog.IR.Catalog }
+
+func (q *fixQueries) IsWhole() bool { return q.prog.IR.Whole }
+
+// callsOf returns the calls that f makes, or nil for test code.
+func (*fixQueries) callsOf(f *ir.Func) []ir.Call {
+	if f == nil || f.Test {
+		return nil
+	}
+	var out []ir.Call
+	for _, n := range f.Nodes {
+		if n != nil && n.Kind <= ir.NodeDefer {
+			out = append(out, ir.Call{Func: f, Node: n})
+		}
+	}
+	return out
+}
+
+// callsIn returns the calls in a source range, those of enclosing functions first.
+func (q *fixQueries) callsIn(from, to token.Position) []ir.Call {
+	if q.byFile == nil {
+		q.byFile = map[string][]ir.Call{}
+		for _, symbol := range q.prog.IR.Order {
+			for _, c := range q.callsOf(q.prog.IR.Funcs[symbol]) {
+				q.byFile[c.Node.Pos.File] = append(q.byFile[c.Node.Pos.File], c)
+			}
+		}
+	}
+	var out []ir.Call
+	for _, c := range q.byFile[from.Filename] {
+		at := c.Node.Pos
+		if cmp.Or(at.Line-from.Line, at.Col-from.Column) >= 0 && cmp.Or(at.Line-to.Line, at.Col-to.Column) < 0 {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+func (q *fixQueries) Effects(from, to token.Position) fix.Effects {
+	return q.reachable(q.callsIn(from, to))
+}
+
+// reachable returns the effects of the calls and of everything that they call.
+func (q *fixQueries) reachable(work []ir.Call) fix.Effects {
+	var out fix.Effects
+	seen, delta, operations := map[*ir.Node]bool{}, false, 0
+	for ; len(work) > 0; work = work[1:] {
+		f, n := work[0].Func, work[0].Node
+		if seen[n] {
+			continue
+		}
+		seen[n] = true
+		effects := n.Effects
+		if entry := q.prog.Calls.Resolve(n).Entry; entry != nil && len(effects) == 0 {
+			effects = []ir.Effect{{Kind: entry.Kind}}
+		}
+		for i := range effects {
+			e := &effects[i]
+			kind := q.classify(n, e)
+			out |= kind
+			if kind.Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
+				operations++
+			}
+			delta = delta || e.Class == catalog.Pool && e.Statement != nil &&
+				slices.ContainsFunc(slices.Concat(e.Statement.Set, e.Statement.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta })
+		}
+		if n.KeyAccess != nil && !n.KeyAccess.Memory {
+			out |= fix.WritesStore
+		}
+		var callees []string
+		// A callback is reached from the call that passes it, not from the helper that
+		// runs it, which would add the callbacks of all other callers.
+		if n.Dynamic == nil || n.Dynamic.Kind != ir.ValueParam {
+			callees = slices.Clone(q.from.Callees(f, n))
+		}
+		for _, arg := range n.Args {
+			callees = append(callees, q.prog.Calls.DirectFuncs(arg, f.Symbol)...)
+		}
+		for _, symbol := range callees {
+			work = append(work, q.callsOf(q.prog.IR.Funcs[symbol])...)
+		}
+	}
+	if delta && operations > 1 {
+		out |= fix.PartialDelta
+	}
+	return out
+}
+
+func (*fixQueries) classify(n *ir.Node, e *ir.Effect) fix.Effects {
+	switch e.Kind {
+	case catalog.Read:
+		return fix.ReadsStore
+	case catalog.Write, catalog.OutboxWrite, catalog.SQL:
+		return fix.WritesStore
+	case catalog.Begin, catalog.Commit, catalog.Rollback, catalog.RunInTx:
+		return fix.Transacts
+	case catalog.Publish, catalog.PublishChannel:
+		return fix.Publishes
+	case catalog.SideEffect:
+		return fix.CallsOut
+	case catalog.Ack:
+		return fix.Settles
+	case catalog.Nack, catalog.Requeue:
+		if !e.Drops && !strings.HasSuffix(n.Text, "WithDelay") && catalog.RedeliveryOf(e.Broker).AfterNack == catalog.NoDelay {
+			return fix.Settles | fix.Requeues
+		}
+		return fix.Settles
+	}
+	return 0
+}
+
+func (q *fixQueries) Callers(from, to token.Position) fix.Callers {
+	var out fix.Callers
+	// Each call is visited at most twice, which is enough to tell one chain from several.
+	visits := map[*ir.Node]int{}
+	var visit func(c ir.Call)
+	visit = func(c ir.Call) {
+		if visits[c.Node]++; visits[c.Node] > 2 {
+			return
+		}
+		h, isHandler := q.prog.Handlers.Root(c.Func.Symbol)
+		if q.loopDepth(c.Func, c.Node) > q.loopDepth(c.Func, h.Loop) {
+			out.InLoops = append(out.InLoops, c.Node.Pos.Start())
+		}
+		if isHandler {
+			name, _, _ := strings.Cut(c.Func.Name, "$")
+			out.Handlers = append(out.Handlers, fix.Handler{Name: name, Redelivery: q.redelivery(c.Func, &h), AtMostOnce: h.Ack != "" && !paths.Redelivered(&h)})
+			return
+		}
+		callers := q.passing(c.Func)
+		if len(callers) == 0 {
+			callers = q.from.Callers(c.Func)
+			out.Others = out.Others || slices.ContainsFunc(q.from.NonHandlerCallers(c.Func), func(o ir.Call) bool { return !o.Func.Synthetic })
+		}
+		for _, caller := range callers {
+			if q.prog.Handlers.Reaches(caller.Func.Symbol) {
+				visit(caller)
+			}
+		}
+	}
+	if calls := q.callsIn(from, to); len(calls) > 0 {
+		visit(calls[0])
+	}
+	return out
+}
+
+// passing returns the calls that take the closure f as an argument while a message
+// is being handled.
+func (q *fixQueries) passing(f *ir.Func) []ir.Call {
+	if !q.prog.Handlers.Reaches(f.Parent) {
+		return nil
+	}
+	return slices.DeleteFunc(q.callsOf(q.prog.IR.Funcs[f.Parent]), func(c ir.Call) bool {
+		return !slices.ContainsFunc(c.Node.Args, func(v *ir.Value) bool { return slices.Contains(q.prog.Calls.DirectFuncs(v, f.Parent), f.Symbol) })
+	})
+}
+
+func (*fixQueries) loopDepth(f *ir.Func, n *ir.Node) int {
+	if b := f.BlockOf(n); b >= 0 {
+		return len(f.Blocks[b].Loops)
+	}
+	return 0
+}
+
+func (q *fixQueries) redelivery(f *ir.Func, h *handlers.Handler) fix.Redelivery {
+	delay := catalog.RedeliveryOf(h.Broker).AfterError
+	switch {
+	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && delay == catalog.Backoff:
+		return fix.Backoff
+	case h.Ack == ir.AckReturn && delay == catalog.NoDelay, q.reachable(q.callsOf(f)).Any(fix.Requeues):
+		return fix.Immediate
+	}
+	return fix.UnknownRedelivery
+}
+
+func (q *fixQueries) Writes(table string) []fix.Write {
+	var out []fix.Write
+	for _, symbol := range q.prog.IR.Order {
+		for _, c := range q.callsOf(q.prog.IR.Funcs[symbol]) {
+			for i := range c.Node.Effects {
+				if s := c.Node.Effects[i].Statement; s != nil && s.Writes && catalog.SameName(s.Table, table) {
+					out = append(out, fix.Write{Pos: c.Node.Pos.Start(), Statement: s})
+				}
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,75 @@
+package missinginboxfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// fixAppend adds an ID to a list only if it isn't in there, where that is all that a literal
+// adds which changes what was loaded.
+func fixAppend(effect *fix.Site) []finding.Fix {
+	var sums []*ast.AssignStmt
+	for _, arg := range effect.Call.Args {
+		if lit, ok := arg.(*ast.FuncLit); ok {
+			sums = append(sums, sumsIn(effect, lit)...)
+		}
+	}
+	if len(sums) != 1 {
+		return nil
+	}
+	s := sums[0]
+	list, id := appended(effect, s)
+	if id == nil || !isID(effect, id) || strings.TrimSpace(effect.Line(s.Pos())) != "" {
+		return nil
+	}
+	e := effect.Edits()
+	space := effect.Line(s.Pos())
+	e.Replace(s, "if !"+e.Import("slices")+".Contains("+effect.Source(list)+", "+effect.Source(id)+") {\n"+space+"\t"+effect.Source(s)+"\n"+space+"}")
+	return e.Unsafe("add the ID only if it is not in the list", effect.Source(list)+" is a set: two different messages never append the same "+effect.Source(id))
+}
+
+// sumsIn are the assignments of a literal that add something to what is there, or may.
+func sumsIn(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
+	ast.Inspect(lit.Body, func(n ast.Node) bool {
+		assign, ok := n.(*ast.AssignStmt)
+		if !ok || len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
+			return true
+		}
+		to, ok := assign.Lhs[0].(*ast.SelectorExpr)
+		if ok && (assign.Tok != token.ASSIGN || strings.Contains(s.Source(assign.Rhs[0]), s.Source(to))) {
+			sums = append(sums, assign)
+		}
+		return true
+	})
+	return sums
+}
+
+// appended is the list that an assignment appends one value to, and that value.
+func appended(s *fix.Site, assign *ast.AssignStmt) (list, value ast.Expr) {
+	call, ok := assign.Rhs[0].(*ast.CallExpr)
+	if !ok || !s.Info.Types[call.Fun].IsBuiltin() || s.Source(call.Fun) != "append" || len(call.Args) != 2 || call.Ellipsis.IsValid() {
+		return nil, nil
+	}
+	if s.Source(call.Args[0]) != s.Source(assign.Lhs[0]) || !fix.Plain(call.Args[0]) || !fix.Plain(call.Args[1]) {
+		return nil, nil
+	}
+	return call.Args[0], call.Args[1]
+}
+
+// isID: a value that says which one something is, by its name or its type.
+func isID(s *fix.Site, x ast.Expr) bool {
+	t := s.Info.TypeOf(x)
+	if t == nil || !types.Comparable(t) {
+		return false
+	}
+	if named := fix.NameOf(t); named != nil && (named.Name() == "UUID" || strings.HasSuffix(named.Name(), "ID")) {
+		return true
+	}
+	name := s.Source(x)
+	return strings.HasSuffix(name, "ID") || strings.HasSuffix(name, "Id") || name == "id"
+}

@@ -1,0 +1,28 @@
+// Package missinginboxfix repairs the findings of missinginbox.
+package missinginboxfix
+
+import (
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/claim"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// Fix claims the message in the module's inbox, in one transaction with the write. If
+// the write only appends an ID to a list, Fix skips an ID that is already there.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	write := p.CallAt(f.Pos)
+	switch {
+	case f.Retried:
+		return fix.Decline("a retry loop generates the key again, and an inbox does not cover that", "create the key once, before the first attempt")
+	case write == nil:
+		return nil
+	}
+	if fixes := fixAppend(write); fixes != nil {
+		return fixes
+	}
+	// The finding may be at the call of a function that itself decodes or handles the message.
+	if statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos); statement != nil && claim.HasDeclaredID(statement) && !claim.HasDeclaredID(write) {
+		write = statement
+	}
+	return claim.Fix(claim.Request{Write: write})
+}

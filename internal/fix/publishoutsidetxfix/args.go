@@ -1,0 +1,183 @@
+package publishoutsidetxfix
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// args are the arguments of a writer: those of the publish, the context and the
+// transaction.
+func (r *row) args(at *place, sig *types.Signature, skip int, have []int) (string, bool) {
+	var args []string
+	for i := range sig.Params().Len() {
+		switch {
+		case i == skip:
+			args = append(args, fmt.Sprintf(r.wrap, at.tx))
+		case fix.IsContext(sig.Params().At(i).Type()):
+			if at.ctx == "" {
+				return "", false
+			}
+			args = append(args, at.ctx)
+		default:
+			for _, a := range r.given(have[0]) {
+				args = append(args, r.Source(a))
+			}
+			have = have[1:]
+		}
+	}
+	text := strings.Join(args, ", ")
+	if r.Call.Ellipsis.IsValid() {
+		text += "..."
+	}
+	return text, true
+}
+
+// given are the arguments of the publish for a parameter of it: of the last that
+// takes many, all.
+func (r *row) given(i int) []ast.Expr {
+	sig, ok := r.Info.TypeOf(r.Call.Fun).(*types.Signature)
+	if ok && sig.Variadic() && i == sig.Params().Len()-1 {
+		return r.Call.Args[i:]
+	}
+	return r.Call.Args[i : i+1]
+}
+
+// besides are the indices of the parameters that are neither a context nor skipped.
+func besides(sig *types.Signature, skip int) (list []int) {
+	for i := range sig.Params().Len() {
+		if i != skip && !fix.IsContext(sig.Params().At(i).Type()) {
+			list = append(list, i)
+		}
+	}
+	return list
+}
+
+// alike reports whether two lists of parameters take the same.
+func alike(a, b *types.Signature, of, as []int) bool {
+	if len(of) == 0 || len(of) != len(as) || a.Variadic() != b.Variadic() {
+		return false
+	}
+	for i := range of {
+		x, y := a.Params().At(of[i]), b.Params().At(as[i])
+		if !types.Identical(x.Type(), y.Type()) {
+			return false
+		}
+		if !telling(x.Type()) && (x.Name() == "" || role(x.Name()) != role(y.Name())) {
+			return false
+		}
+	}
+	return true
+}
+
+// telling reports whether a type says what a value is for: a named one of a program.
+func telling(t types.Type) bool {
+	switch t := types.Unalias(t).(type) {
+	case *types.Pointer:
+		return telling(t.Elem())
+	case *types.Slice:
+		return telling(t.Elem())
+	case *types.Named:
+		return t.Obj().Pkg() != nil && strings.Contains(t.Obj().Pkg().Path(), ".") && t.String() != "encoding/json.RawMessage"
+	}
+	return false
+}
+
+// role is what a parameter is for, by its name.
+func role(name string) string {
+	l := strings.ToLower(name)
+	for role, words := range map[string][]string{
+		"topic":   {"topic", "topicname", "subject", "subj", "channel", "queue", "stream", "routingkey", "destination"},
+		"key":     {"key", "partitionkey", "aggregateid", "entityid", "messagekey"},
+		"payload": {"payload", "data", "body", "value", "message", "msg", "event", "evt"},
+	} {
+		for _, w := range words {
+			if l == w {
+				return role
+			}
+		}
+	}
+	return l
+}
+
+// byRole finds among the arguments of a publish what each parameter of a writer is for, by
+// their names: the topic, the key, the payload. The row may also want the ID of what the event
+// is about, which is the key before it was made a string.
+func (r *row) byRole(sig, from *types.Signature, want, have []int) (map[int]ast.Expr, bool) {
+	if sig.Variadic() || from.Variadic() || len(have) != len(r.Call.Args)-contexts(from) {
+		return nil, false
+	}
+	args := map[string]ast.Expr{}
+	for _, i := range have {
+		args[role(from.Params().At(i).Name())] = r.Call.Args[i]
+	}
+	given, used := map[int]ast.Expr{}, map[string]bool{}
+	for _, i := range want {
+		p := sig.Params().At(i)
+		name := role(p.Name())
+		arg := args[name]
+		if arg == nil || name == "" {
+			return nil, false
+		}
+		if given[i] = r.fitting(arg, p.Type(), from, name); given[i] == nil {
+			return nil, false
+		}
+		used[name] = true
+	}
+	return given, len(used) == len(have) && used["topic"] && used["payload"]
+}
+
+func contexts(sig *types.Signature) (n int) {
+	for v := range sig.Params().Variables() {
+		if fix.IsContext(v.Type()) {
+			n++
+		}
+	}
+	return n
+}
+
+// fitting is what a parameter of a type may be given of an argument: itself, or what it is the
+// String of. A payload has to be taken as the publish takes it, for what is any is encoded.
+func (r *row) fitting(arg ast.Expr, want types.Type, from *types.Signature, role string) ast.Expr {
+	if role == "payload" {
+		for i, a := range r.Call.Args {
+			if a == arg && types.Identical(from.Params().At(i).Type(), want) {
+				return arg
+			}
+		}
+		return nil
+	}
+	if types.AssignableTo(r.Info.TypeOf(arg), want) {
+		return arg
+	}
+	call, ok := ast.Unparen(arg).(*ast.CallExpr)
+	if !ok || len(call.Args) > 0 {
+		return nil
+	}
+	sel, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok || sel.Sel.Name != "String" || !types.AssignableTo(r.Info.TypeOf(sel.X), want) {
+		return nil
+	}
+	return sel.X
+}
+
+// with are the arguments of a writer, of which some are known by their place.
+func (r *row) with(at *place, sig *types.Signature, skip int, given map[int]ast.Expr) (string, bool) {
+	var args []string
+	for i := range sig.Params().Len() {
+		switch {
+		case i == skip:
+			args = append(args, fmt.Sprintf(r.wrap, at.tx))
+		case given[i] != nil:
+			args = append(args, r.Source(given[i]))
+		case at.ctx == "":
+			return "", false
+		default:
+			args = append(args, at.ctx)
+		}
+	}
+	return strings.Join(args, ", "), true
+}

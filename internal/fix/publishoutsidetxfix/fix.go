@@ -1,0 +1,154 @@
+// Package publishoutsidetxfix repairs the findings of publishoutsidetx.
+package publishoutsidetxfix
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+const (
+	storeByHand = "store the event in the transaction of the change by hand"
+	passTx      = "pass one transaction to both the write and the outbox"
+)
+
+// Fix stores the event or job in the transaction of the change.
+//
+// With an outbox that intercepts the client, see fixWired. With the module's own outbox,
+// it first finds the calls that can replace the publish (see row), then a place for the
+// call: where the publish stands, above the commit, at the end of the transaction's
+// function literal, or in a new transaction. Both steps add what they cannot prove to a
+// review, which decides whether the fix is safe, unsafe or declined.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	job, half := p.Site(f.Pos), otherHalf(p, f)
+	if job != nil && f.Category != category.OutboxOutsideTx {
+		hasRows := len(rowsOf(job)) > 0
+		if recipe := recipeFor(f.Store); recipe != nil && !hasRows {
+			return recipe
+		}
+		if withTx := txregion.WiredOutbox(job.File); withTx != nil {
+			if results := fixWired(job, f, withTx); !hasRows || len(fix.Offered(results)) > 0 {
+				return byEvidence(f, results)
+			}
+		}
+	}
+	var rows []*row
+	switch {
+	case job == nil:
+	case f.Category == category.OutboxOutsideTx:
+		rows = selfRows(job)
+	default:
+		rows = rowsOf(job)
+	}
+	var results []finding.Fix
+	for _, r := range rows {
+		results = append(results, r.offer(f.Category, half)...)
+	}
+	if len(fix.Offered(results)) == 0 && f.Category == category.OutboxOutsideTx && len(f.Flow) == 2 {
+		results = slices.Concat(results, throughTx(job), throughTx(half))
+	}
+	switch {
+	case len(fix.Offered(results)) > 1:
+		return fix.Decline("several rewrites fit, and the code does not show which is intended", storeByHand)
+	case len(results) > 0:
+		return byEvidence(f, results)
+	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
+		return fix.Decline("no transaction that can store the event is available here", passTx)
+	case len(p.Outbox().Writers) == 0:
+		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox -wire`, or name yours under outbox.functions in .deliverylint.yml")
+	}
+	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand+", or run `deliverylint scaffold outbox -wire`")
+}
+
+// byEvidence adds an assumption to the fixes of a finding that rests on names.
+func byEvidence(f *finding.Finding, fixes []finding.Fix) []finding.Fix {
+	if f.Evidence == finding.ByName {
+		return fix.Assuming(fixes, "the calls recognized only by name do write and publish")
+	}
+	return fixes
+}
+
+// otherHalf returns the write or commit that a finding pairs with its site, or nil if
+// that is not a call in the same file.
+func otherHalf(p *fix.Package, f *finding.Finding) *fix.Site {
+	if len(f.Flow) != 2 || f.Flow[0].Pos.Filename != f.Flow[1].Pos.Filename {
+		return nil
+	}
+	if samePlace(f.Flow[0].Pos, f.Pos) {
+		return p.Site(f.Flow[1].Pos)
+	}
+	return p.Site(f.Flow[0].Pos)
+}
+
+// offer returns the fix that stores r together with the change half. It returns nil if
+// there is no transaction that r accepts.
+func (r *row) offer(kind string, half *fix.Site) []finding.Fix {
+	switch {
+	case half == nil || r.Body() != half.Body():
+		return fix.Decline("the change and the event are in different functions", passTx)
+	case formOf(r.Site) == nil:
+		return fix.Decline("the result of the call is used for more than an error check", storeByHand)
+	}
+	run := literalOf(half.Call)
+	switch {
+	case kind == category.AfterCommit && run != nil, kind == category.OutboxOutsideTx && run != nil && half.Call.End() < r.Call.Pos():
+		return r.inLiteral(half, run)
+	case kind == category.AfterCommit:
+		return r.aboveCommit(half)
+	case kind == category.OutboxOutsideTx:
+		if commit := commitBetween(half, r.Site); commit != nil {
+			return r.aboveCommit(commit)
+		}
+		if poolOf(half) != nil {
+			return append(r.inPlace(half), r.together(half)...)
+		}
+		return r.inPlace(half)
+	case kind == category.InsideTx:
+		return r.inPlace(half)
+	case kind == category.DualWrite:
+		return r.together(half)
+	}
+	return fix.Decline("the publish comes before the write", storeByHand)
+}
+
+// commitBetween is the commit, of the transaction that the function ends, that stands
+// between a change and what follows it: the change itself may be one.
+func commitBetween(half, job *fix.Site) *fix.Site {
+	var found *fix.Site
+	ast.Inspect(job.Body(), func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok || call.Pos() < half.Call.Pos() || call.Pos() > job.Call.Pos() {
+			return true
+		}
+		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "Commit" {
+			found = job.Package.Site(job.Fset.Position(call.Pos()))
+		}
+		return true
+	})
+	return found
+}
+
+func samePlace(a, b token.Position) bool {
+	return a.Filename == b.Filename && a.Line == b.Line && a.Column == b.Column
+}
+
+// literalOf is the one function literal that a call is given.
+func literalOf(call *ast.CallExpr) *ast.FuncLit {
+	var found *ast.FuncLit
+	for _, a := range call.Args {
+		lit, ok := a.(*ast.FuncLit)
+		switch {
+		case !ok:
+		case found != nil:
+			return nil
+		default:
+			found = lit
+		}
+	}
+	return found
+}

@@ -1,0 +1,141 @@
+package publishoutsidetxfix
+
+import (
+	"cmp"
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// throughTx makes a call of a pool one of the transaction that is open where it stands: the
+// one that a literal is given to run in, or the one that the function has begun.
+func throughTx(s *fix.Site) []finding.Fix {
+	if s == nil {
+		return nil
+	}
+	fn, sel := s.Method(s.Call)
+	if fn == nil || !fix.Plain(sel.X) || !begins(s.Info.TypeOf(sel.X)) {
+		return nil
+	}
+	for _, n := range s.Around {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			return throughNamed(s, sel, openTx(s, sel))
+		case *ast.FuncLit:
+			return throughNamed(s, sel, cmp.Or(givenTx(s, n, sel), openTx(s, sel)))
+		case *ast.GoStmt, *ast.DeferStmt:
+			return fix.Decline("the call may run after the transaction has ended", storeByHand)
+		}
+	}
+	return nil
+}
+
+func throughNamed(s *fix.Site, sel *ast.SelectorExpr, tx string) []finding.Fix {
+	if tx == "" {
+		return nil
+	}
+	e := s.Edits()
+	e.Replace(sel.X, tx)
+	var v review
+	v.sameDatabase("the table", databaseOf(s.Package, sel.X), poolBehind(s.Module, s.Module.OriginOf(s.Object(tx, s.Call.Pos()))))
+	v.joinsTx(s)
+	if f := formOf(s); f == nil || f.returned == nil && (f.check == nil || !f.check.Returns()) {
+		v.assume("a failure of this statement may abort the transaction")
+	}
+	if !strings.Contains(sel.Sel.Name, "Exec") {
+		v.assume("the statement's results are read before the transaction is used again")
+	}
+	v.untilCommit(s, tx)
+	return v.offer(e, "use the transaction that is open here")
+}
+
+// untilCommit checks the code after a write that used to be visible and durable at once
+// and now waits for the commit of tx.
+func (v *review) untilCommit(s *fix.Site, tx string) {
+	commits := fix.Mentions(s.Body(), "Commit")
+	for n := range ast.Preorder(s.Body()) {
+		if n.Pos() < s.Call.End() {
+			continue
+		}
+		switch n := n.(type) {
+		case *ast.ReturnStmt:
+			if commits && (len(n.Results) == 0 || isNilLit(n.Results[len(n.Results)-1])) {
+				v.assume("the write may be rolled back when the function returns without committing")
+			}
+		case *ast.CallExpr:
+			if types.ExprString(n.Fun) == tx+".Commit" {
+				return
+			}
+			if !fix.Mentions(n, tx) && s.EffectsOf(n).Any(fix.ReadsStore|fix.WritesStore|fix.CallsOut) {
+				v.assume("later calls outside the transaction do not read or lock the uncommitted row")
+			}
+		}
+	}
+}
+
+// openTx is the one transaction that the function ends, if it is begun above the call and
+// committed only below it.
+func openTx(s *fix.Site, sel *ast.SelectorExpr) string {
+	below := true
+	tx := oneOf(s, s.Body(), func(n ast.Node) (id *ast.Ident, deeper bool) {
+		if end, ok := n.(*ast.SelectorExpr); ok && end.Sel.Name == "Commit" {
+			id, _ = end.X.(*ast.Ident)
+			below = below && (id == nil || id.Pos() > s.Call.End())
+		}
+		return id, true
+	}, func(v *types.Var) bool { return hasMethod(v.Type(), "Rollback") && sameCall(s, v.Type(), sel) })
+	if tx == nil || !below || !seen(s.File, s.Body(), tx, s.Call.Pos()) || s.Info.Uses[tx].Pos() > s.Call.Pos() {
+		return ""
+	}
+	return tx.Name
+}
+
+// sameCall reports whether a type has the method that is called, which takes and gives the same.
+func sameCall(s *fix.Site, t types.Type, sel *ast.SelectorExpr) bool {
+	obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, sel.Sel.Name)
+	fn, ok := obj.(*types.Func)
+	return ok && types.Identical(bare(fn.Type()), bare(s.Info.TypeOf(sel)))
+}
+
+// begins reports whether a type has a method that begins transactions, and none that ends
+// them.
+func begins(t types.Type) bool {
+	return t != nil && isPool(t) && (hasMethod(t, "Begin") || hasMethod(t, "BeginTx")) && !hasMethod(t, "Rollback")
+}
+
+func hasMethod(t types.Type, name string) bool {
+	obj, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
+	_, ok := obj.(*types.Func)
+	return ok
+}
+
+// givenTx is the one transaction among the parameters of a literal, if it has the method
+// that is called.
+func givenTx(s *fix.Site, lit *ast.FuncLit, sel *ast.SelectorExpr) string {
+	found := ""
+	for _, field := range lit.Type.Params.List {
+		for _, name := range field.Names {
+			v, ok := s.Info.Defs[name].(*types.Var)
+			if !ok || name.Name == "_" || !hasMethod(v.Type(), "Rollback") || s.Object(name.Name, s.Call.Pos()) != types.Object(v) {
+				continue
+			}
+			if found != "" || !sameCall(s, v.Type(), sel) {
+				return ""
+			}
+			found = name.Name
+		}
+	}
+	return found
+}
+
+// bare is a signature without its receiver.
+func bare(t types.Type) types.Type {
+	sig, ok := t.(*types.Signature)
+	if !ok {
+		return t
+	}
+	return types.NewSignatureType(nil, nil, nil, sig.Params(), sig.Results(), sig.Variadic())
+}

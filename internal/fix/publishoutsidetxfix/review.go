@@ -1,0 +1,234 @@
+package publishoutsidetxfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// A review collects the preconditions of a fix that were not proved. Those that may hold
+// are assumptions; one that is violated declines the fix. The zero review means safe.
+type review struct {
+	assumptions []string
+	declined    []finding.Fix
+}
+
+func (v *review) assume(text string) { v.assumptions = append(v.assumptions, text) }
+
+func (v *review) decline(reason, next string) {
+	v.declined = append(v.declined, fix.Decline(reason, next)...)
+}
+
+func (v *review) add(other review) {
+	v.assumptions = append(v.assumptions, other.assumptions...)
+	v.declined = append(v.declined, other.declined...)
+}
+
+func (v review) better(other review) bool {
+	if len(v.declined) != len(other.declined) {
+		return len(v.declined) < len(other.declined)
+	}
+	return len(v.assumptions) < len(other.assumptions)
+}
+
+// offer returns the edits as a safe or an unsafe fix, or the reasons to decline.
+func (v review) offer(e *fix.Edits, message string) []finding.Fix {
+	if len(v.declined) > 0 {
+		return v.declined
+	}
+	if fixes := e.Safe(message); fixes != nil {
+		return fix.Assuming(fixes, v.assumptions...)
+	}
+	return fix.Decline("the rewritten code would not compile or would need reformatting", storeByHand)
+}
+
+// sameDatabase checks that a store, which uses the pool own, can be written through a
+// transaction of the pool db.
+func (v *review) sameDatabase(store string, own, db fix.Origin) {
+	switch {
+	case own.Distinct(db):
+		v.decline(store+" and the transaction use different connection pools", "use one pool if they share a database; otherwise add an outbox to the transaction's database")
+	case !own.Same(db):
+		v.assume(store + " is in the database of the transaction")
+	}
+}
+
+// databaseOf returns the origin of the pool behind a pool, transaction or queue client.
+func databaseOf(p *fix.Package, x ast.Expr) fix.Origin {
+	return poolBehind(p.Module, p.Module.Origin(p, x))
+}
+
+func poolBehind(m *fix.Module, o fix.Origin) fix.Origin {
+	for seen := map[fix.Origin]bool{}; !seen[o]; {
+		seen[o] = true
+		from := o
+		if o.Param != nil {
+			from = m.PassedTo(o)
+		}
+		if call, fn := from.Call(); fn != nil && fn.Pkg() != nil && !from.Out {
+			if x := wrappedHandle(call, fn); x != nil {
+				o = m.Origin(from.Pkg, x)
+			}
+		}
+	}
+	return o
+}
+
+// wrappedHandle returns the operand from which a library call derives a transaction or
+// client on the same database, or nil.
+func wrappedHandle(call *ast.CallExpr, fn *types.Func) ast.Expr {
+	path := fn.Pkg().Path()
+	named := func(names ...string) bool { return slices.Contains(names, fn.Name()) }
+	if recv := fn.Signature().Recv(); recv != nil {
+		if _, pool := beginnerOf(recv.Type()); pool && named("Begin", "Beginx", "BeginTx", "BeginTxx", "WithContext", "Transaction", "RunInTx") {
+			return operandOf(call)
+		}
+		return nil
+	}
+	switch {
+	case strings.HasPrefix(path, "github.com/jackc/pgx/") && named("BeginFunc", "BeginTxFunc") && len(call.Args) > 1:
+		return call.Args[1]
+	case (strings.HasPrefix(path, riverPath) || strings.HasPrefix(path, guePrefix)) && named("NewClient", "New", "NewConnPool") && len(call.Args) > 0:
+		return call.Args[0]
+	}
+	return nil
+}
+
+// operandOf returns x for a call x.f(), or nil.
+func operandOf(call *ast.CallExpr) ast.Expr {
+	if sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr); ok {
+		return sel.X
+	}
+	return nil
+}
+
+// joinsTx checks that a call can run in the open transaction where it stands.
+func (v *review) joinsTx(s *fix.Site) {
+	for _, n := range s.Around {
+		var list []ast.Stmt
+		switch n := n.(type) {
+		case *ast.ForStmt:
+			if call, ok := n.Cond.(*ast.CallExpr); ok && operandOf(call) != nil && hasMethod(s.Info.TypeOf(operandOf(call)), "Scan") {
+				v.decline("the call runs while query results are being read, which keeps the connection busy", "read all rows into a slice first")
+			}
+		case *ast.BlockStmt:
+			list = n.List
+		case *ast.CaseClause:
+			list = n.Body
+		case *ast.CommClause:
+			list = n.Body
+		}
+		if n == s.Body() {
+			break
+		}
+		if len(list) > 0 && leaves(list[len(list)-1]) && list[len(list)-1].Pos() > s.Call.End() {
+			v.assume("the transaction is committed on the branch that contains this call")
+		}
+	}
+	for _, rows := range s.Vars(s.Call.Pos()) {
+		if hasMethod(rows.Type(), "Close") && (hasMethod(rows.Type(), "Scan") || hasMethod(rows.Type(), "QueryRow") && !isPool(rows.Type())) {
+			v.assume(rows.Name() + " no longer keeps the transaction's connection busy")
+		}
+	}
+}
+
+// errorBranch checks a branch that will run inside the transaction and must abort it.
+func (v *review) errorBranch(r *row, c *fix.Check) {
+	if c == nil {
+		return
+	}
+	if !r.quiet(c.If.Body, nil) {
+		v.assume("the error handling of " + types.ExprString(c.Call.Fun) + " is still right when the change is rolled back")
+	}
+	if ret, ok := c.End.(*ast.ReturnStmt); ok && len(ret.Results) > 0 {
+		if err := ret.Results[len(ret.Results)-1]; !isNilLit(err) && !isFailure(r.File, err, c.If) {
+			v.assume(types.ExprString(err) + " is never nil")
+		}
+	}
+}
+
+// isFailure reports whether an error returned directly in the body of guard, which may be
+// nil, is known to be non-nil.
+func isFailure(f *fix.File, err ast.Expr, guard *ast.IfStmt) bool {
+	switch err := ast.Unparen(err).(type) {
+	case *ast.UnaryExpr:
+		return err.Op == token.AND
+	case *ast.CompositeLit:
+		return true
+	case *ast.CallExpr:
+		fn := typeutil.StaticCallee(f.Info, err)
+		if fn != nil && strings.HasPrefix(fn.FullName(), "github.com/pkg/errors.W") { // Wrap, WithStack, ...
+			return isFailure(f, err.Args[0], guard)
+		}
+		return fn != nil && slices.Contains([]string{"fmt.Errorf", "errors.New"}, fn.FullName())
+	case *ast.SelectorExpr:
+		if isFailure(f, err.Sel, nil) {
+			return true
+		}
+	case *ast.Ident:
+		if v, ok := f.Info.Uses[err].(*types.Var); ok && v.Parent() == v.Pkg().Scope() {
+			return true // a sentinel
+		}
+	}
+	if guard == nil || !f.Keeps(guard.Body.List, fix.Root(err)) {
+		return false
+	}
+	cond, ok := guard.Cond.(*ast.BinaryExpr)
+	for ok && cond.Op == token.LAND {
+		cond, ok = cond.X.(*ast.BinaryExpr)
+	}
+	return ok && types.ExprString(cond) == types.ExprString(err)+" != nil"
+}
+
+// earlyReturns checks that a transaction's function literal succeeds only at its last
+// statement, where the event is stored.
+func (v *review) earlyReturns(r *row, lit *ast.FuncLit, last *ast.ReturnStmt) {
+	ast.PreorderStack(lit.Body, []ast.Node{lit}, func(n ast.Node, stack []ast.Node) bool {
+		ret, ok := n.(*ast.ReturnStmt)
+		if !ok || ret == last {
+			_, nested := n.(*ast.FuncLit)
+			return !nested
+		}
+		guard, _ := stack[len(stack)-2].(*ast.IfStmt)
+		if guard != nil && guard.Body != stack[len(stack)-1] {
+			guard = nil
+		}
+		switch {
+		case len(ret.Results) == 1 && isFailure(r.File, ret.Results[0], guard):
+		case len(ret.Results) == 1 && !fix.Plain(ret.Results[0]) && r.quiet(ret, nil):
+			v.assume(types.ExprString(ret.Results[0]) + " is never nil")
+		default:
+			v.decline("the transaction can succeed at an early return, which would skip the event", "store the event before each successful return")
+		}
+		return false
+	})
+}
+
+// reorders checks that the statements of a move can run before the commit and before the
+// statements that stay.
+func (v *review) reorders(m *move) {
+	for _, s := range m.stays {
+		if !m.r.onlyLogs(s) {
+			v.assume("the statements between the change and the publish do not affect the event and need not finish before it is sent")
+		}
+	}
+	for i := range m.stmts {
+		c := m.r.CheckAt(m.stmts, i)
+		v.errorBranch(m.r, c)
+		if c != nil && c.Returns() {
+			if results := c.End.(*ast.ReturnStmt).Results; len(results) == 0 || isNilLit(results[len(results)-1]) {
+				v.assume("an error of " + types.ExprString(c.Call.Fun) + ", ignored so far, should roll back the change")
+			}
+		}
+	}
+	if slices.ContainsFunc(slices.Concat(m.stmts, m.list[m.top:m.end+1]), m.r.mayMutate) {
+		v.assume("building the event has no side effect that must wait for the commit")
+	}
+}

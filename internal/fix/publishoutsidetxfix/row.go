@@ -1,0 +1,238 @@
+package publishoutsidetxfix
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
+)
+
+// row is the call that stores an event, or a job, in a transaction, in the place of
+// one that publishes it.
+type row struct {
+	*fix.Site
+	message string
+	// tx is the type of the transaction that it takes, nil where that comes with the
+	// context or the receiver; wrap is how it is handed over.
+	tx   types.Type
+	wrap string
+	way  outboxes.Way
+	// blanks counts its results before the error, -1 where they are those of the
+	// publish.
+	blanks int
+	// call is its text at a place; false if something that it needs is not at hand.
+	call func(e *fix.Edits, at *place) (string, bool)
+	// also is what else changes, nil for nothing.
+	also func(e *fix.Edits)
+	// review checks that the row is delivered if it is stored in the database db.
+	review func(db fix.Origin) review
+}
+
+// offered completes the edits and the review of the fix that stores the row at a place.
+func (r *row) offered(e *fix.Edits, at *place, where string) []finding.Fix {
+	if r.also != nil {
+		r.also(e)
+	}
+	if at.db == (fix.Origin{}) {
+		at.db = poolBehind(r.Module, r.Module.OriginOf(at.Object(at.tx, at.pos)))
+	}
+	v := r.review(at.db)
+	if r.way != outboxes.ByParam {
+		v.assume("the outbox function finds this transaction in its context or receiver")
+	}
+	v.errorBranch(r, formOf(r.Site).check)
+	v.add(at.review)
+	return v.offer(e, r.message+where)
+}
+
+// place is where a row is stored: names are looked up at pos, tx and ctx are the
+// names to use there.
+type place struct {
+	*fix.File
+	pos     token.Pos
+	tx, ctx string
+	// params are those of the literal that runs in the transaction: what is made on it
+	// comes from there.
+	params []*types.Var
+	// db is the pool of the transaction.
+	db fix.Origin
+	// review holds what was not proved about storing the row here.
+	review review
+}
+
+// rowsOf are the calls that may take the place of a publish, which may be in a function
+// of its own.
+func rowsOf(job *fix.Site) []*row {
+	if rows := directRows(job); len(rows) > 0 {
+		return rows
+	}
+	return helperRows(job)
+}
+
+// directRows are the calls that may take the place of a publish. Of several writers
+// those count that are nearest to the package.
+func directRows(job *fix.Site) []*row {
+	if r := twinRow(job); r != nil {
+		return []*row{r}
+	}
+	var rows []*row
+	near := 0
+	for _, w := range job.Outbox().Writers {
+		if job.IsHidden(w.Package) {
+			continue // the outbox of another service
+		}
+		fn := job.Func(w)
+		if fn == nil {
+			continue
+		}
+		r := writerRow(job, w, fn)
+		if r == nil {
+			continue
+		}
+		n := shared(job.Types.Path(), w.Package)
+		if n > near {
+			rows, near = nil, n
+		}
+		if n == near {
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// shared counts the first elements that two paths have in common.
+func shared(a, b string) int {
+	x, y := strings.Split(a, "/"), strings.Split(b, "/")
+	n := 0
+	for n < len(x) && n < len(y) && x[n] == y[n] {
+		n++
+	}
+	return n
+}
+
+// writerRow is a call of a writer with what a publish is given: the same values in
+// the same order, of the same names where their types tell nothing.
+func writerRow(job *fix.Site, w outboxes.Writer, fn *types.Func) *row {
+	sig := fn.Signature()
+	from, ok := job.Info.TypeOf(job.Call.Fun).(*types.Signature)
+	if !ok || sig.TypeParams().Len() > 0 || sig.RecvTypeParams().Len() > 0 || !onlyError(sig.Results()) || spreadsTuple(job) {
+		return nil
+	}
+	r := &row{Site: job, message: "store the event in the transaction: " + fn.Name(), wrap: "%s", way: w.Way}
+	skip := -1
+	if w.Way == outboxes.ByParam {
+		skip, r.tx = w.Tx, sig.Params().At(w.Tx).Type()
+	}
+	want, have := besides(sig, skip), besides(from, -1)
+	args := func(at *place) (string, bool) { return r.args(at, sig, skip, have) }
+	params := map[int]int{}
+	r.review = replacement{job, w, fn, params}.review
+	if alike(sig, from, want, have) {
+		for i := range have {
+			params[have[i]] = want[i]
+		}
+	} else {
+		given, ok := r.byRole(sig, from, want, have)
+		if !ok {
+			return nil
+		}
+		for _, param := range want {
+			if i := slices.Index(job.Call.Args, given[param]); i >= 0 {
+				params[i] = param
+			}
+		}
+		args = func(at *place) (string, bool) { return r.with(at, sig, skip, given) }
+	}
+	r.call = func(e *fix.Edits, at *place) (string, bool) {
+		callee, ok := r.callee(e, at, w, fn)
+		if !ok {
+			return "", false
+		}
+		text, ok := args(at)
+		return callee + "(" + text + ")", ok
+	}
+	return r
+}
+
+// selfRows are the calls of the writer that stores a row already, with the transaction
+// for what it is given now.
+func selfRows(job *fix.Site) []*row {
+	var rows []*row
+	for _, w := range job.Outbox().Writers {
+		if job.IsHidden(w.Package) {
+			continue // the outbox of another service
+		}
+		fn := job.Func(w)
+		if fn == nil || w.Tx >= len(job.Call.Args) || !calls(job, fn) || spreadsTuple(job) {
+			continue
+		}
+		r := &row{Site: job, message: "store the event in the transaction of the change", wrap: "%s", way: w.Way}
+		if w.Way != outboxes.ByParam {
+			if r = writerRow(job, w, fn); r != nil {
+				r.review = storedThrough(job, "the outbox", nil)
+				rows = append(rows, r)
+			}
+			continue
+		}
+		r.tx = fn.Signature().Params().At(w.Tx).Type()
+		r.review = storedThrough(job, "the outbox", job.Call.Args[w.Tx])
+		r.call = func(_ *fix.Edits, at *place) (string, bool) {
+			text := job.Rewritten(job.Call, func(e *fix.Edits) {
+				for i, a := range job.Call.Args {
+					if i == w.Tx {
+						e.Replace(a, at.tx)
+					} else if fix.IsContext(job.Info.TypeOf(a)) && at.ctx != "" {
+						e.Replace(a, at.ctx)
+					}
+				}
+			})
+			return text, text != ""
+		}
+		rows = append(rows, r)
+	}
+	return rows
+}
+
+// storedThrough returns the review of a row that job already writes to a store, through
+// handle. A nil handle is unknown.
+func storedThrough(job *fix.Site, store string, handle ast.Expr) func(fix.Origin) review {
+	return func(db fix.Origin) (v review) {
+		v.sameDatabase(store, databaseOf(job.Package, handle), db)
+		return v
+	}
+}
+
+// spreadsTuple reports whether a call has the form f(g()), where g has several results.
+func spreadsTuple(s *fix.Site) bool {
+	return slices.ContainsFunc(s.Call.Args, func(arg ast.Expr) bool {
+		_, ok := s.Info.TypeOf(arg).(*types.Tuple)
+		return ok
+	})
+}
+
+// calls reports whether a call is one of a function, or of the method of an interface
+// that it implements.
+func calls(job *fix.Site, fn *types.Func) bool {
+	callee, ok := typeutil.Callee(job.Info, job.Call).(*types.Func)
+	if !ok {
+		return false
+	}
+	if callee.Origin() == fn {
+		return true
+	}
+	recv := callee.Signature().Recv()
+	if recv == nil || fn.Signature().Recv() == nil || callee.Name() != fn.Name() {
+		return false
+	}
+	i, ok := recv.Type().Underlying().(*types.Interface)
+	return ok && types.Implements(fn.Signature().Recv().Type(), i)
+}
+
+func onlyError(t *types.Tuple) bool { return t.Len() == 1 && fix.IsError(t.At(0).Type()) }

@@ -1,0 +1,356 @@
+package publishoutsidetxfix
+
+import (
+	"errors"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strconv"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+const wireByHand = "publish inside the transaction with outbox.WithTx; see `deliverylint explain publishoutsidetx`"
+
+// declineAfter declines with the step that would let the fix apply.
+func declineAfter(reason, step string) []finding.Fix {
+	return fix.Decline(reason, step+" and run the fix again, or "+wireByHand)
+}
+
+// declineRegion declines because of an error from package txregion.
+func declineRegion(err error) []finding.Fix {
+	var o *txregion.Obstacle
+	switch {
+	case !errors.As(err, &o):
+		return fix.Decline(err.Error(), wireByHand)
+	case o.NeedsCommit && o.InUnit:
+		return declineAfter(o.Error(), "move "+o.Subject+" out of "+o.InRegion+" to below the publish")
+	case o.NeedsCommit:
+		return declineAfter(o.Error(), "move "+o.InRegion+" below the publish")
+	}
+	return declineAfter(o.Error(), "change "+o.InRegion+" to avoid this")
+}
+
+// fixWired leaves the publish where it is and gives it a context that carries the
+// transaction of the change, so that the outbox stores the message.
+func fixWired(publish *fix.Site, f *finding.Finding, withTx *types.Func) []finding.Fix {
+	write := pairedCall(publish, f)
+	publish = spawningCall(publish, write)
+	switch {
+	case f.Category == category.BeforeWrite:
+		return declineAfter("the publish comes before the write", "move the publish below the write")
+	case write == nil || write.Body() != publish.Body():
+		return declineAfter("the change and the event are in different functions", "move the publish into the function that writes")
+	case f.Category == category.InsideTx:
+		if tx := txInScope(publish, withTx.Signature().Params().At(1).Type()); tx != nil {
+			return storeInOpenTx(publish, withTx, tx)
+		}
+	}
+	reason := errors.New("the write and the publish are not in one sequence of statements")
+	for i, stmts := range regions(write, publish) {
+		change := publish.Change()
+		assumptions, err := txregion.Enclose(change, publish.File, stmts, withTx.Pkg(), regionID(publish, stmts[0]))
+		if err != nil {
+			reason = err
+			continue
+		}
+		if i > 0 {
+			assumptions = append(assumptions, "the event is not needed for the earlier writes, which still commit separately")
+		}
+		if later := trailingWrites(publish.File, stmts[len(stmts)-1]); later != nil {
+			line := strconv.Itoa(publish.Fset.Position(later[0].Pos()).Line)
+			assumptions = append(assumptions, "the event does not announce the write on line "+line+", which still commits after it")
+		}
+		return change.Unsafe("commit the change and its outbox message in one transaction", assumptions...)
+	}
+	return declineRegion(reason)
+}
+
+// trailingWrites returns the statements below last that write, unless a publish follows too.
+func trailingWrites(f *fix.File, last ast.Stmt) (writes []ast.Stmt) {
+	list, i := f.Enclosing(last).Block()
+	for _, s := range list[min(i+1, len(list)):] {
+		effects := mainEffects(f, s)
+		if effects.Any(fix.Publishes) {
+			return nil
+		}
+		if effects.Any(fix.WritesStore) {
+			writes = append(writes, s)
+		}
+	}
+	return writes
+}
+
+// announces reports whether publish seems to be about a later write: it passes a variable
+// that the later write uses and the earlier one does not.
+func announces(publish *fix.Site, earlier, later ast.Stmt) bool {
+	return slices.ContainsFunc(publish.Call.Args, func(arg ast.Expr) bool {
+		v, ok := publish.Info.Uses[fix.Root(arg)].(*types.Var)
+		return ok && !fix.IsContext(v.Type()) && fix.Mentions(later, v.Name()) && !fix.Mentions(earlier, v.Name())
+	})
+}
+
+// pairedCall returns the write or commit that f pairs with its publish, or nil if that is
+// not a call in the same declaration.
+func pairedCall(publish *fix.Site, f *finding.Finding) *fix.Site {
+	decl := publish.Around[len(publish.Around)-2]
+	for _, step := range f.Flow {
+		if s := publish.Package.At(step.Pos); s != nil && !samePlace(step.Pos, f.Pos) && fix.Encloses(decl, s.Around[0]) {
+			return s
+		}
+	}
+	return nil
+}
+
+// spawningCall returns the call of the outermost go statement that contains publish but not
+// write, or else publish.
+func spawningCall(publish, write *fix.Site) *fix.Site {
+	for _, n := range slices.Backward(publish.Around) {
+		if spawn, ok := n.(*ast.GoStmt); ok && write != nil && !slices.Contains(write.Around, n) {
+			return publish.Enclosing(spawn.Call)
+		}
+	}
+	return publish
+}
+
+// txInScope returns the only transaction that the function of a publish uses and that is in
+// scope there, or nil.
+func txInScope(publish *fix.Site, txType types.Type) *types.Var {
+	var found *types.Var
+	for n := range ast.Preorder(publish.Body()) {
+		id, _ := n.(*ast.Ident)
+		v, ok := publish.Info.Uses[id].(*types.Var)
+		if !ok || v == found || !types.AssignableTo(v.Type(), txType) || publish.Object(v.Name(), publish.Call.Pos()) != v || !isAlwaysTx(publish.Package, v) {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = v
+	}
+	return found
+}
+
+// isAlwaysTx reports whether v holds a transaction, by its type or else by its origin.
+func isAlwaysTx(p *fix.Package, v *types.Var) bool {
+	if p.Calls.Class(v.Type()) == catalog.Tx {
+		return true
+	}
+	origin := p.Module.OriginOf(v)
+	if origin.Param != nil {
+		origin = p.Module.PassedTo(origin)
+	}
+	call, _ := origin.Call()
+	return call != nil && origin.Pkg.EffectsOf(call).Any(fix.Transacts)
+}
+
+func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []finding.Fix {
+	if mayHaveEnded(publish, tx) {
+		return fix.Decline("the transaction may have ended before the publish", wireByHand)
+	}
+	change := publish.Change()
+	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())
+	if err != nil {
+		return declineRegion(err)
+	}
+	for _, other := range alternatives(publish) {
+		// A failed attempt leaves edits behind, so try it on a scratch change first.
+		if _, err := txregion.StoreIn(other.Change(), other, withTx, tx.Name()); err == nil && other.Object(tx.Name(), other.Call.Pos()) == tx && !mayHaveEnded(other, tx) {
+			more, _ := txregion.StoreIn(change, other, withTx, tx.Name())
+			assumptions = append(assumptions, more...)
+		}
+	}
+	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
+}
+
+// alternatives returns the publishes in the other cases of the switch around publish. If the
+// write follows the switch, only one case is reported at a time. Cases that leave the switch
+// early or handle an error may announce a rollback, and are left out.
+func alternatives(publish *fix.Site) (others []*fix.Site) {
+	i := slices.IndexFunc(publish.Around, func(n ast.Node) bool { _, ok := n.(*ast.CaseClause); return ok })
+	if i < 0 || !fix.Encloses(publish.Body(), publish.Around[i]) {
+		return nil
+	}
+	var visit func(ast.Node) bool
+	visit = func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.CaseClause:
+			if n == publish.Around[i] || slices.ContainsFunc(n.List, publish.MentionsError) {
+				return false
+			}
+		case *ast.IfStmt:
+			if publish.MentionsError(n.Cond) {
+				if n.Init != nil {
+					ast.Inspect(n.Init, visit)
+				}
+				return false
+			}
+		case *ast.FuncLit:
+			return false
+		case *ast.CallExpr:
+			if publish.EffectsOf(n).Any(fix.Publishes) {
+				others = append(others, publish.Enclosing(n))
+			}
+			return false
+		}
+		return !slices.ContainsFunc(fix.Statements(n), isJump)
+	}
+	ast.Inspect(publish.Around[i+1], visit)
+	return others
+}
+
+func isJump(s ast.Stmt) bool {
+	switch s.(type) {
+	case *ast.ReturnStmt, *ast.BranchStmt:
+		return true
+	}
+	return false
+}
+
+// mayHaveEnded reports whether a commit or rollback can run between the declaration of tx
+// and the publish.
+func mayHaveEnded(publish *fix.Site, tx *types.Var) bool {
+	ended := false
+	ast.Inspect(publish.Body(), func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.DeferStmt:
+			ended = ended || fix.Encloses(n, publish.Call)
+			return false
+		case *ast.BlockStmt:
+			return fix.Encloses(n, publish.Call) || !slices.ContainsFunc(n.List, func(s ast.Stmt) bool { _, ok := s.(*ast.ReturnStmt); return ok })
+		case *ast.CallExpr:
+			if tx.Pos() < n.Pos() && n.End() < publish.Call.Pos() {
+				kind := publish.Describe(n).Kind
+				ended = ended || kind == catalog.Commit || kind == catalog.Rollback
+			}
+		}
+		return true
+	})
+	return ended
+}
+
+// regions returns the runs of statements that can share a transaction, longest first.
+// Each ends with the last publish before the next write, so that the findings for one
+// change have the same fix, or with the last write that the publish announces. They differ
+// in how many earlier writes they include.
+func regions(write, publish *fix.Site) [][]ast.Stmt {
+	from, to := transactionSpan(write)
+	list, first, last := commonBlock(publish, from, max(to, publish.Call.Pos()))
+	if list == nil || first == last && !isInIfHeader(list[first], from) {
+		return nil
+	}
+	for i := last + 1; i < len(list); i++ {
+		effects := mainEffects(publish.File, list[i])
+		if effects.Any(fix.WritesStore) {
+			break
+		}
+		if effects.Any(fix.Publishes) || i == last+1 && consumesError(publish.File, list[i]) {
+			last = i
+		}
+	}
+	paired := slices.IndexFunc(list, func(s ast.Stmt) bool { return to < s.End() })
+	for _, later := range trailingWrites(publish.File, list[last]) {
+		if announces(publish, &ast.BlockStmt{List: list[first : paired+1]}, later) {
+			if last = slices.Index(list, later); last+1 < len(list) && consumesError(publish.File, list[last+1]) {
+				last++
+			}
+		}
+	}
+	out := [][]ast.Stmt{list[first : last+1]}
+	for i := first - 1; i >= 0 && !mainEffects(publish.File, list[i]).Any(fix.Publishes); i-- {
+		if mainEffects(publish.File, list[i]).Any(fix.WritesStore) {
+			out = append(out, list[i:last+1])
+		}
+	}
+	slices.Reverse(out)
+	return out
+}
+
+func isInIfHeader(s ast.Stmt, pos token.Pos) bool {
+	check, ok := s.(*ast.IfStmt)
+	return ok && pos < check.Body.Pos()
+}
+
+// transactionSpan returns where the function of write begins the transaction of write,
+// and where it last uses it. Without such a transaction, both are the position of write.
+func transactionSpan(write *fix.Site) (from, to token.Pos) {
+	at := write.Around[0].Pos()
+	from, to = at, at
+	for n := range ast.Preorder(write.Body()) {
+		id, _ := n.(*ast.Ident)
+		v, ok := write.Info.Uses[id].(*types.Var)
+		if !ok || id.Pos() < at || v.Kind() != types.LocalVar || write.Calls.Class(v.Type()) == "" {
+			continue
+		}
+		for _, value := range write.Module.Assignments(v) {
+			if call, _ := value.Call(); call != nil && call.Pos() < at && write.EffectsOf(call).Any(fix.Transacts) {
+				from, to = min(from, call.Pos()), id.Pos()
+			}
+		}
+	}
+	return from, to
+}
+
+// commonBlock returns the innermost statement list around a site that contains two
+// positions, and their indices. The list is nil if the site's function has none.
+func commonBlock(s *fix.Site, from, to token.Pos) (list []ast.Stmt, first, last int) {
+	for up := range slices.Index(s.Around, ast.Node(s.Body())) {
+		list, _ = (&fix.Site{File: s.File, Around: s.Around[up:]}).Block()
+		index := func(pos token.Pos) int {
+			return slices.IndexFunc(list, func(s ast.Stmt) bool { return s.Pos() <= pos && pos < s.End() })
+		}
+		if first, last = index(from), index(to); first >= 0 && last >= 0 {
+			return list, first, last
+		}
+	}
+	return nil, 0, 0
+}
+
+// mainEffects returns the effects of s without those of its error handling.
+func mainEffects(f *fix.File, s ast.Stmt) fix.Effects {
+	if check, ok := s.(*ast.IfStmt); ok && f.MentionsError(check.Cond) && check.Else == nil {
+		return f.EffectsOf(fix.Span{From: s.Pos(), To: check.Body.Pos()})
+	}
+	return f.EffectsOf(s)
+}
+
+// consumesError reports whether s tests or returns the error of the preceding statement.
+func consumesError(f *fix.File, s ast.Stmt) bool {
+	switch s := s.(type) {
+	case *ast.IfStmt:
+		return s.Init == nil && f.MentionsError(s.Cond)
+	case *ast.ReturnStmt:
+		return len(s.Results) > 0 && f.MentionsError(s.Results[len(s.Results)-1])
+	}
+	return false
+}
+
+// regionID returns a suffix for the variables of the region that starts at first. Regions
+// of one function get different names, so that adjacent ones compile and overlapping ones
+// conflict.
+func regionID(publish *fix.Site, first ast.Stmt) string {
+	earlier, publishes := 0, 0
+	ast.Inspect(publish.Body(), func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			return true
+		}
+		effects := publish.EffectsOf(call)
+		if effects.Any(fix.Publishes) {
+			publishes++
+		}
+		if call.Pos() < first.Pos() && effects.Any(fix.WritesStore|fix.Transacts) {
+			earlier++
+		}
+		return false
+	})
+	if earlier == 0 || publishes == 1 {
+		return ""
+	}
+	return strconv.Itoa(earlier + 1)
+}

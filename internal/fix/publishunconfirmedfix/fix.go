@@ -1,0 +1,35 @@
+// Package publishunconfirmedfix repairs the findings of publishunconfirmed.
+package publishunconfirmedfix
+
+import (
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+var nextSteps = map[string]string{
+	category.DroppedError:  "return the error, or store the message in an outbox",
+	category.LoggedError:   "return the error, or store the message in an outbox",
+	category.NoConfirms:    "enable publisher confirms and wait for each one",
+	category.UnreadResults: "publish synchronously, or read the delivery results",
+	category.Unawaited:     "wait for the result and return its error",
+	category.NoFlush:       "flush the client and check the error before returning",
+	category.PartialBatch:  "retry the failed entries, or return an error if there are any",
+	category.BufferFull:    "remove the default case, or return an error from it",
+}
+
+// Fix makes a Kafka producer wait for all in-sync replicas.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Category != category.NoAcks {
+		return fix.Decline("the code does not show how a failed publish is to be handled", nextSteps[f.Category])
+	}
+	const message = "wait for all in-sync replicas"
+	switch edits := p.SetOption(f, fix.Last); {
+	case edits == nil:
+		return fix.Decline("the producer is not configured by a literal or a single assignment", "require acknowledgements from all in-sync replicas")
+	case f.Option.Default:
+		return edits.Safe(message)
+	default:
+		return edits.Unsafe(message, "acknowledgements were not turned off to meet a latency target")
+	}
+}

@@ -1,0 +1,20 @@
+// Package publishunkeyedfix repairs the findings of publishunkeyed.
+package publishunkeyedfix
+
+import (
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// Fix makes a producer choose the partition by the hash of the key.
+func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
+	if f.Category != category.KeyIgnored {
+		return fix.Decline("the code does not show which value identifies the entity", "use the entity's ID, and nothing else, as the key")
+	}
+	edits := p.SetOption(f, fix.First)
+	if edits == nil {
+		return fix.Decline("the producer is not configured by a literal or a single assignment", "give it a balancer that hashes the key")
+	}
+	return edits.Unsafe("partition by the hash of the key", "no key has more traffic than one partition can take", "other producers of the topic use the same hash function")
+}

@@ -1,0 +1,86 @@
+// Package category names the categories of findings, which rules and their fixes share.
+package category
+
+// The categories of assignstate.
+const (
+	Unguarded   = "unguarded"
+	ArrivalTime = "arrival-time"
+)
+
+// The categories of checkthenact.
+const (
+	CheckOutsideTx   = "check-outside-tx"
+	RecordOutsideTx  = "record-outside-tx"
+	MarkBeforeEffect = "mark-before-effect"
+	VolatileStore    = "volatile-store"
+	ClaimIgnored     = "claim-ignored"
+)
+
+// The categories of earlyack.
+const (
+	BeforeEffect = "before-effect"
+	AutoAck      = "auto-ack"
+	OnFailure    = "on-failure"
+	GivenUp      = "given-up"
+	OutOfOrder   = "out-of-order"
+)
+
+// The categories of effectunkeyed.
+const (
+	NoIdempotencyKey = "no-idempotency-key"
+	KeyPerAttempt    = "key-per-attempt"
+	BeforeRecord     = "before-record"
+	BeforeCommit     = "before-commit"
+)
+
+// The categories of missinginbox.
+const (
+	NoDedupe    = "no-dedupe"
+	UnstableKey = "unstable-key"
+)
+
+// The categories of outboxrelay.
+const (
+	NotLocked         = "not-locked"
+	MarkBeforeConfirm = "mark-before-confirm"
+	CursorGap         = "cursor-gap"
+	NoRelay           = "no-relay"
+	NoPrune           = "no-prune"
+	ShortRetention    = "short-retention"
+)
+
+// The categories of poisonretry.
+const (
+	Unbounded          = "unbounded"
+	LosesPlace         = "loses-place"
+	RepublishNotAtomic = "republish-not-atomic"
+)
+
+// The categories of publishoutsidetx.
+const (
+	AfterCommit     = "after-commit"
+	DualWrite       = "dual-write"
+	InsideTx        = "inside-tx"
+	BeforeWrite     = "before-write"
+	OutboxOutsideTx = "outbox-outside-tx"
+)
+
+// The categories of publishunconfirmed.
+const (
+	DroppedError  = "dropped-error"
+	LoggedError   = "logged-error"
+	NoAcks        = "no-acks"
+	NoConfirms    = "no-confirms"
+	UnreadResults = "unread-results"
+	Unawaited     = "unawaited"
+	NoFlush       = "no-flush"
+	PartialBatch  = "partial-batch"
+	BufferFull    = "buffer-full"
+)
+
+// The categories of publishunkeyed.
+const (
+	NoKey         = "no-key"
+	PerMessageKey = "per-message-key"
+	KeyIgnored    = "key-ignored"
+)
