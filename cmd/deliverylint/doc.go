@@ -214,6 +214,9 @@
 //	    after a stored outbox row (outbox.Add, line 57)
 //	  safe at orders.go:60 [outbox-wake-up]: the event is already in an outbox, so the publish only wakes the relay
 //
+// A line "case: guard.claimingInsert" below a verdict names the function of
+// deliverylint that recognized the reason. Quote it when you report a wrong verdict.
+//
 // The handlers command lists handlers, the loops that feed them and the functions
 // they dispatch to. A dash marks an unknown value. The acknowledgement modes are:
 //

@@ -79,6 +79,9 @@ type Reason struct {
 	// Symbol is the function or table that the advice refers to, spelled as in
 	// the settings file.
 	Symbol string
+	// Case is the name of the [Case] that gave the reason, if any. Only the
+	// effects command shows it, and it may change in any release.
+	Case string
 }
 
 // Reached returns the reason for a search that stopped at l in the named function.

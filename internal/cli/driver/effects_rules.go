@@ -72,6 +72,9 @@ func printSite(w io.Writer, v *view, r verdict.Result) {
 			text += " (" + v.place(lineOf(why.Pos)) + ")"
 		}
 		fmt.Fprintf(w, "  %s at %s [%s]: %s\n", label, v.place(lineOf(r.Site)), why.ID(), report.Printable(text))
+		if why.Case != "" {
+			fmt.Fprintf(w, "    case: %s\n", why.Case)
+		}
 		if advice := why.Advice(r.Rule); advice != "" {
 			fmt.Fprintf(w, "    to resolve: %s\n", report.Printable(advice))
 		}
