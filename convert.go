@@ -29,8 +29,15 @@ func newFinding(f finding.Finding) Finding {
 		Pos: f.Pos, End: f.End, Package: f.Package, Function: f.Function, Message: f.Message,
 		Flow:  convert(f.Flow, func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
 		Fixes: convert(f.Fixes, newFix), NoFix: (*NoFix)(f.NoFix), Fingerprint: f.Fingerprint,
-		Publisher: f.Publisher, Topic: f.Topic,
+		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(f.Plan),
 	}
+}
+
+func newPlan(p *finding.Plan) *Plan {
+	if p == nil {
+		return nil
+	}
+	return &Plan{Steps: convert(p.Steps, func(s finding.PlanStep) PlanStep { return PlanStep(s) }), Command: p.Command, Expect: p.Expect}
 }
 
 func newFix(f finding.Fix) Fix {

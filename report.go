@@ -65,6 +65,9 @@ type Finding struct {
 	// Fixes are alternatives. If there are none, NoFix says why.
 	Fixes []Fix
 	NoFix *NoFix
+	// Plan is the manual repair. It is nil if there are fixes, and for a finding about a
+	// comment or a baseline entry.
+	Plan *Plan
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string
@@ -136,6 +139,24 @@ type Edit struct {
 // NoFix says why a finding has no fix, and what to do next.
 type NoFix struct {
 	Reason, Next string
+}
+
+// A Plan lists the changes that repair a finding without a fix.
+type Plan struct {
+	Steps []PlanStep
+	// Command checks the result when run in the module's directory, and Expect describes
+	// its output after a correct repair.
+	Command, Expect string
+}
+
+// A PlanStep is one change of a plan.
+type PlanStep struct {
+	// Pos refers to the code before any step. It is invalid if the step adds a file or
+	// runs a command.
+	Pos  token.Position
+	Text string
+	// Code is Go, SQL or a shell command, or "". It has not been compiled.
+	Code string
 }
 
 // A Patch is a set of fixes that compile together, resolve their findings and

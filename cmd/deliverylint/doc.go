@@ -57,6 +57,7 @@
 //	-fix              apply the safe fixes and report the remaining findings
 //	-unsafe-fixes     with -fix: also apply unsafe fixes and print their assumptions
 //	-diff             with -fix: print a patch instead of changing files
+//	-plan             print a repair plan for each finding that has no fix
 //
 // Running:
 //
@@ -120,8 +121,8 @@
 // Paths are relative to the working directory and use forward slashes. Lines and
 // columns start at 1 and offsets at 0; columns and offsets count bytes. Lists are
 // never null. Fields may be added without a change of version. See docs/fixes.md for
-// unsafeFixes and noFix, docs/verdicts.md for sites and unknown, and docs/intent.md
-// for publisher and topic.
+// unsafeFixes and noFix, docs/plans.md for plan, docs/verdicts.md for sites and
+// unknown, and docs/intent.md for publisher and topic.
 //
 // By default a finding is a warning unless its evidence is "proven". The other values are:
 //

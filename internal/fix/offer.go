@@ -59,10 +59,8 @@ func Offered(results []finding.Fix) []finding.Fix {
 	return out
 }
 
-// ByHand returns the next step for a finding that must be fixed manually.
-func ByHand(f *finding.Finding) string {
-	return fmt.Sprintf("fix it by hand; see `deliverylint explain %s`", f.Name())
-}
+// FollowPlan is the next step for a finding that must be repaired manually.
+const FollowPlan = "follow the steps that -plan prints"
 
 // Suggest runs a fixer and sets either f.Fixes or f.NoFix. If the fixer declines
 // more than once, the first reason is kept. If it panics, the finding stays valid,
@@ -72,7 +70,7 @@ func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the fix for %s: %v", f.Name(), r)
-			f.NoFix = &finding.NoFix{Reason: err.Error(), Next: "report this bug and " + ByHand(f)}
+			f.NoFix = &finding.NoFix{Reason: err.Error(), Next: "report this bug and " + FollowPlan}
 		}
 	}()
 	results := by(p, f)
@@ -85,6 +83,6 @@ func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 	} else if len(results) > 0 {
 		*f.NoFix = *results[0].Declined
 	}
-	f.NoFix.Next = cmp.Or(f.NoFix.Next, ByHand(f))
+	f.NoFix.Next = cmp.Or(f.NoFix.Next, FollowPlan)
 	return nil
 }

@@ -21,7 +21,6 @@ import (
 // printFixSummary prints how many findings can be fixed, and with which command.
 func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 	var safe, unsafe, none int
-	var scaffoldHint string
 	for _, f := range list {
 		switch {
 		case len(f.FixesOf(deliverylint.ApplicabilitySafe)) > 0:
@@ -30,9 +29,6 @@ func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 			unsafe++
 		case f.Rule != finding.DirectiveRule:
 			none++
-			if f.NoFix != nil && strings.Contains(f.NoFix.Next, "deliverylint scaffold") {
-				scaffoldHint = "; `deliverylint scaffold` writes an outbox or inbox"
-			}
 		}
 	}
 	if safe > 0 {
@@ -42,7 +38,7 @@ func printFixSummary(w io.Writer, list []deliverylint.Finding) {
 		fmt.Fprintf(w, "%d with an unsafe fix: review with -fix -unsafe-fixes -diff\n", unsafe)
 	}
 	if none > 0 {
-		fmt.Fprintf(w, "%d without a fix: see `deliverylint explain RULE`%s\n", none, scaffoldHint)
+		fmt.Fprintf(w, "%d without a fix: -plan prints how to repair them\n", none)
 	}
 }
 

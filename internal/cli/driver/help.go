@@ -90,6 +90,7 @@ Fixes:
   -fix              apply the safe fixes and report the remaining findings
   -unsafe-fixes     with -fix: also apply unsafe fixes and print their assumptions
   -diff             with -fix: print a patch instead of changing files
+  -plan             print a repair plan for each finding that has no fix
 
 Running:
   -cache on|off     reuse the results of earlier runs (default on)

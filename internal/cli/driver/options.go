@@ -28,6 +28,7 @@ type options struct {
 	strict      bool
 	fix, diff   bool
 	unsafeFixes bool
+	plan        bool
 	version     bool
 	timeout     time.Duration
 	cache       string
@@ -108,6 +109,7 @@ func (o *options) register(set *flag.FlagSet) {
 	set.BoolVar(&o.stats, "stats", false, "")
 	set.BoolVar(&o.fix, "fix", false, "")
 	set.BoolVar(&o.unsafeFixes, "unsafe-fixes", false, "")
+	set.BoolVar(&o.plan, "plan", false, "")
 	set.BoolVar(&o.diff, "diff", false, "")
 	set.BoolVar(&o.version, "version", false, "")
 }
@@ -149,6 +151,9 @@ func (o *options) check() error {
 	}
 	if (o.unknown || o.sites) && !slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" }) {
 		return errors.New("-unknown and -sites need a text or json report")
+	}
+	if o.plan && (o.diff || !slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" })) {
+		return errors.New("-plan needs a text or json report")
 	}
 	return o.outputs.check(o.Dir)
 }

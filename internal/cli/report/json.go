@@ -34,6 +34,7 @@ type jsonFinding struct {
 	Fixes       []jsonFix  `json:"fixes"` // safe fixes only: readers apply these without review
 	UnsafeFixes []jsonFix  `json:"unsafeFixes"`
 	NoFix       *jsonNoFix `json:"noFix,omitempty"`
+	Plan        *jsonPlan  `json:"plan,omitempty"`
 	Fingerprint string     `json:"fingerprint"`
 	Publisher   string     `json:"publisher,omitempty"`
 	Topic       string     `json:"topic,omitempty"`
@@ -88,7 +89,7 @@ func (j jsonWriter) finding(f *deliverylint.Finding) jsonFinding {
 		File: j.opts.Paths.Show(f.Pos.Filename), Line: f.Pos.Line, Column: f.Pos.Column,
 		EndLine: f.End.Line, EndColumn: f.End.Column,
 		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint, Publisher: f.Publisher, Topic: f.Topic,
-		Flow: []jsonStep{}, Fixes: []jsonFix{}, UnsafeFixes: []jsonFix{},
+		Flow: []jsonStep{}, Fixes: []jsonFix{}, UnsafeFixes: []jsonFix{}, Plan: j.plan(f.Plan),
 	}
 	if !f.End.IsValid() {
 		out.EndLine, out.EndColumn = f.Pos.Line, f.Pos.Column

@@ -34,6 +34,8 @@ type Options struct {
 	// Unknown lists the unknown sites by cause, and Sites lists all sites. Only the
 	// text and JSON formats support them.
 	Unknown, Sites bool
+	// Plans adds the repair plans to the text format.
+	Plans bool
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
 }

@@ -30,6 +30,7 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		f := &r.Findings[i]
 		if t.opts.Context < 0 {
 			heading(f)
+			notes(t.planLines(f))
 			continue
 		}
 		group := groups[destinationOf(f)]
@@ -41,12 +42,14 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		s.layOut(f.Pos.Filename, steps(f))
 		s.print(buf, paint)
 		notes(FixNotes(f))
+		notes(t.planLines(f))
 		if group != nil {
 			for _, other := range group[1:] {
 				heading(other)
 				if len(other.Fixes) > 0 || !slices.Equal(FixNotes(other), FixNotes(f)) {
 					notes(FixNotes(other))
 				}
+				notes(t.planLines(other))
 			}
 			notes(destinationOf(f).advice(len(group)))
 		}

@@ -7,12 +7,14 @@ import (
 	"go/types"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
+	"github.com/deliverylint/deliverylint/internal/fix/repair"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -83,30 +85,55 @@ func inboxes(res *load.Result, set *settings.Settings) []*types.Func {
 	return fix.Inboxes(main)
 }
 
-// suggestFixes gives each finding its fixes, or the reason why it has none. The crash
-// of a fix generator does not fail the run: the findings are still complete.
-func suggestFixes(pkgs []*fix.Package, list []finding.Finding) (crashes []error) {
-	byFile := fix.ByFile(pkgs)
+// suggestFixes gives each finding its fixes, or else the reason why it has none and a plan.
+// A crash in doing so does not fail the run: the findings are still complete.
+func suggestFixes(res *load.Result, pkgs []*fix.Package, list []finding.Finding) (crashes []error) {
+	byFile, module := fix.ByFile(pkgs), new(fix.Module)
+	if len(pkgs) > 0 {
+		module = pkgs[0].Module
+	}
 	rules := map[string]analyzers.Rule{}
 	for _, r := range analyzers.All() {
 		rules[r.Name] = r
 	}
 	for i := range list {
 		f := &list[i]
+		var err error
 		switch p, fixer := byFile(f.Pos.Filename), rules[f.Rule].Fix; {
 		case f.Rule == finding.DirectiveRule:
 			f.NoFix = &finding.NoFix{Reason: "-fix does not edit comments", Next: "correct or remove the comment"}
+			continue
 		case fixer == nil:
-			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.ByHand(f)}
+			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.FollowPlan}
 		case p == nil:
-			f.NoFix = &finding.NoFix{Reason: "only non-test code of the main module is edited, in packages without errors", Next: fix.ByHand(f)}
+			f.NoFix = whyNotEditable(res, f)
 		default:
-			if err := p.Suggest(fixer, f); err != nil {
-				crashes = append(crashes, fmt.Errorf("%s: %w", f.Pos, err))
-			}
+			err = p.Suggest(fixer, f)
+		}
+		if len(f.Fixes) == 0 {
+			err = errors.Join(err, repair.AddPlan(module, f, slices.Contains(rules[f.Rule].Optional, f.Category)))
+		}
+		if err != nil {
+			crashes = append(crashes, fmt.Errorf("%s: %w", f.Pos, err))
 		}
 	}
 	return crashes
+}
+
+// whyNotEditable explains why f is in none of the packages that [fixable] returns.
+func whyNotEditable(res *load.Result, f *finding.Finding) *finding.NoFix {
+	i := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Path == f.Package && p.ForTest == "" })
+	switch {
+	case i < 0, strings.HasSuffix(f.Pos.Filename, "_test.go"):
+		return &finding.NoFix{Reason: "test code is not edited", Next: fix.FollowPlan}
+	case !res.Packages[i].Main:
+		return &finding.NoFix{Reason: "package " + f.Package + " is not in the main module", Next: "run deliverylint in its module"}
+	case len(res.Packages[i].Broken) > 0:
+		return &finding.NoFix{Reason: "package " + f.Package + " does not compile", Next: "correct its errors and run again"}
+	case !res.Packages[i].Target:
+		return &finding.NoFix{Reason: "package " + f.Package + " is not among the packages to lint", Next: "add it to the command line"}
+	}
+	return &finding.NoFix{Reason: "the file is preprocessed by cgo or has a //line directive", Next: fix.FollowPlan}
 }
 
 // selectFixes returns a copy of list in which each finding has at most the one fix that

@@ -129,7 +129,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	if len(o.Findings) > 0 {
 		cfg.progress("looking for fixes")
 		sources := fixable(res, program, set, cfg.Overlay)
-		for _, crash := range suggestFixes(sources, o.Findings) {
+		for _, crash := range suggestFixes(res, sources, o.Findings) {
 			o.Warnings = append(o.Warnings, OneLine(crash))
 		}
 		if cfg.KeepSources {

@@ -106,6 +106,10 @@ type Finding struct {
 	Fixes                     []Fix
 	// NoFix explains why Fixes is empty.
 	NoFix *NoFix
+	// Plan is the manual repair of a finding without fixes.
+	Plan *Plan
+	// Chains are the call chains that lead to the effects of the finding.
+	Chains [][]Call
 	// Overwrite is what a fix has to know of a write and no place of the code tells; nil
 	// where there is nothing.
 	Overwrite *Overwrite

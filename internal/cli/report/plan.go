@@ -1,0 +1,59 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/deliverylint/deliverylint"
+)
+
+// planLines returns the repair plan of f as text, if the options ask for plans.
+func (t textWriter) planLines(f *deliverylint.Finding) []string {
+	if !t.opts.Plans || f.Plan == nil {
+		return nil
+	}
+	lines := []string{"plan:"}
+	add := func(n int, text, code string) {
+		lines = append(lines, fmt.Sprintf("%3d. %s", n, text))
+		for line := range strings.Lines(code) {
+			lines = append(lines, strings.TrimRight("         "+strings.ReplaceAll(line, "\t", "    "), " \n"))
+		}
+	}
+	for i, step := range f.Plan.Steps {
+		text := step.Text
+		if step.Pos.IsValid() {
+			text = t.place(step.Pos.Filename, step.Pos.Line, 0) + ": " + text
+		}
+		add(i+1, text, step.Code)
+	}
+	add(len(f.Plan.Steps)+1, "Confirm the repair. "+f.Plan.Expect, f.Plan.Command)
+	return lines
+}
+
+type jsonPlan struct {
+	Steps   []jsonPlanStep `json:"steps"`
+	Command string         `json:"command"`
+	Expect  string         `json:"expect"`
+}
+
+type jsonPlanStep struct {
+	File string `json:"file,omitempty"`
+	Line int    `json:"line,omitempty"`
+	Text string `json:"text"`
+	Code string `json:"code,omitempty"`
+}
+
+func (j jsonWriter) plan(p *deliverylint.Plan) *jsonPlan {
+	if p == nil {
+		return nil
+	}
+	out := &jsonPlan{Steps: []jsonPlanStep{}, Command: p.Command, Expect: p.Expect}
+	for _, s := range p.Steps {
+		step := jsonPlanStep{Text: s.Text, Code: s.Code}
+		if s.Pos.IsValid() {
+			step.File, step.Line = j.opts.Paths.Show(s.Pos.Filename), s.Pos.Line
+		}
+		out.Steps = append(out.Steps, step)
+	}
+	return out
+}
