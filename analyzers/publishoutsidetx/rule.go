@@ -432,7 +432,7 @@ func incidentalWriter(f *ir.Func, always bool) heuristic.Match {
 // isDispatcher reports whether f passes a parameter to each element of a list of
 // listeners and has no effect of its own. Their writes react to an event.
 func isDispatcher(f *ir.Func) bool {
-	isParam := func(o ir.Origin) bool { return o.Kind == 'a' && (!f.Method || o.Index > 0) }
+	isParam := func(o ir.Origin) bool { return o.Kind == ir.OriginParam && (!f.Method || o.Index > 0) }
 	return f.Method && !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }) &&
 		slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 			if n == nil || n.Kind > ir.NodeDefer || !n.InLoop || n.Static != "" || n.DataResult || !slices.ContainsFunc(n.DirectOrigins, isParam) {

@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -164,6 +165,6 @@ func predecessors(at paths.Frame) []*ir.Node {
 // awaits reports whether n may wait for a goroutine that its function has started.
 func awaits(n *ir.Node) bool {
 	isLocal := func(channel *ir.Value) bool { return summary.ChannelKey(channel) == "" && channel.Kind != ir.ValueCall }
-	return n.Static == "(*sync.WaitGroup).Wait" || !n.Delivery && !n.WaitsOnTimer &&
+	return catalog.WaitsForGoroutines(n.Static) || !n.Delivery && !n.WaitsOnTimer &&
 		(n.Kind == ir.NodeReceive && isLocal(n.Args[0]) || slices.ContainsFunc(n.Received(), isLocal))
 }

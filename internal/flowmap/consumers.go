@@ -45,12 +45,8 @@ func receives(e *catalog.Entry) bool {
 	return e != nil && (e.Kind == catalog.Receive || e.Kind == catalog.Handler)
 }
 
-func declaresRoute(n *ir.Node) bool {
-	return strings.HasSuffix(n.Text, ".QueueBind") || strings.HasSuffix(n.Text, ".ExchangeDeclare")
-}
-
 func subscribes(f *ir.Func) bool {
-	return hasNode(f, func(n *ir.Node) bool { return receives(n.Entry) || declaresRoute(n) })
+	return hasNode(f, func(n *ir.Node) bool { return receives(n.Entry) || catalog.DeclaresRoute(n.Text) })
 }
 
 func (m *module) findHandlers() {

@@ -1,12 +1,12 @@
 package flowmap
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -19,11 +19,8 @@ var metricKinds = []struct {
 	{"dead-letter depth", heuristic.DeadLetterDepthMetric},
 }
 
-// gaugeFunc matches the functions of metrics libraries that create or set a value that can fall.
-var gaugeFunc = regexp.MustCompile(`^expvar\.(New|Publish)|(prometheus|metric|statsd|tally).*\.\w*(Gauge|UpDownCounter|Histogram|NewDesc|BuildFQName)\w*$`)
-
 func (m *module) createsGauge(n *ir.Node) bool {
-	return n.Kind == ir.NodeCall && m.Program.IR.Funcs[n.Static] == nil && (gaugeFunc.MatchString(n.Static) || gaugeFunc.MatchString(n.Iface+"."+n.Method))
+	return n.Kind == ir.NodeCall && m.Program.IR.Funcs[n.Static] == nil && (catalog.IsGaugeFunc(n.Static) || catalog.IsGaugeFunc(n.Iface+"."+n.Method))
 }
 
 // addMetrics classifies the gauges of the module by their names.
@@ -56,7 +53,7 @@ func metricName(c *pointsto.Call) string {
 		parts = slices.Clone(c.Args)
 	}
 	for _, f := range c.Args[0].Fields() {
-		if slices.Contains([]string{"Namespace", "Subsystem", "Name"}, f.Name()) {
+		if catalog.IsMetricNamePart(f.Name()) {
 			parts = append(parts, f.Value)
 		}
 	}

@@ -28,12 +28,9 @@ type producer struct {
 	intercepted bool
 }
 
-// scheduledTask is the function that makes asynq publish a task periodically. The rules ignore it.
-const scheduledTask = "(*github.com/hibiken/asynq.Scheduler).Register"
-
 func (m *module) produces(f *ir.Func) bool {
 	return m.relayOf[f] != nil || hasNode(f, func(n *ir.Node) bool {
-		return m.publishSite(n) != nil || m.writesOutbox(n) || n.Static == scheduledTask
+		return m.publishSite(n) != nil || m.writesOutbox(n) || catalog.SchedulesTask(n.Static)
 	})
 }
 
@@ -62,7 +59,7 @@ func (m *module) sends(c *pointsto.Call) bool {
 	if c.Entry != nil && c.Entry.Kind == catalog.PublishChannel {
 		return false // the send on the channel follows
 	}
-	return m.writesOutbox(c.Node) || hasKind(c.Node, ir.Publishes) || c.Entry != nil && c.Entry.Kind == catalog.Publish || c.Node.Static == scheduledTask
+	return m.writesOutbox(c.Node) || hasKind(c.Node, ir.Publishes) || c.Entry != nil && c.Entry.Kind == catalog.Publish || catalog.SchedulesTask(c.Node.Static)
 }
 
 func (m *module) addProducers() {

@@ -2,12 +2,12 @@ package flowmap
 
 import (
 	"go/types"
-	"regexp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/flowmap/pointsto"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -225,8 +225,5 @@ func (m *module) isRemote(f *ir.Func, n *ir.Node) bool {
 	if params := common.Signature().Params(); params.Len() > 0 && types.TypeString(params.At(0).Type(), nil) == "context.Context" {
 		return pkg != "context"
 	}
-	return !isStandard(pkg) && !m.Program.IR.Catalog.HasPackage(pkg) && !localFunc.MatchString(name)
+	return !isStandard(pkg) && !m.Program.IR.Catalog.HasPackage(pkg) && !heuristic.LocalLibraryFunc.Matches(name)
 }
-
-// localFunc matches the library functions that convert or check values, or build errors.
-var localFunc = regexp.MustCompile(`^(Marshal|Unmarshal|Encode|Decode|Parse|From|New|Valid|Struct|Wrap|With|Err|Scan|Close|(Should)?Bind|JSON)`)

@@ -37,16 +37,6 @@ func (t topic) String() string {
 	return t.exchange + t.name
 }
 
-// The names by which client libraries take a topic, beyond the arguments in the catalog.
-var (
-	topicParam = regexp.MustCompile(`(?i)^(topic(s|Name|ID|NameOrID)?|subj(ect)?|queue(Name|OrTopic)?|typename|channels)$`)
-	topicField = regexp.MustCompile(`^((Group)?Topics?|TopicPartition|TopicArn|(Filter)?Subjects?|Queue(Url|Name)|Streams?|StreamName|DetailType|Entries)$`)
-	// topicFunc matches the functions that take the topic first, or after a context.
-	topicFunc = regexp.MustCompile(`^(Topic|Subscription|Subscriber|Open(Topic|Subscription|Queue)|DefaultProduceTopic|QueueDeclare(Passive)?)$`)
-	// subscribeMethod matches the methods that add topics to an existing consumer.
-	subscribeMethod = regexp.MustCompile(`^(Subscribe|SubscribeTopics|AddConsumeTopics)$`)
-)
-
 // A topicSearch follows the operands of a library call back to the calls that created them.
 type topicSearch struct {
 	publishing bool
@@ -69,7 +59,7 @@ func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
 	s.seen[c] = true
 	for i, arg := range c.Args {
 		param := c.Param(i)
-		if c.Entry != nil && i == c.Entry.Topic || holdsStrings(param.Type()) && (topicParam.MatchString(param.Name()) || topicFunc.MatchString(name) && i < 2 && param.Type() == types.Typ[types.String]) {
+		if c.Entry != nil && i == c.Entry.Topic || holdsStrings(param.Type()) && (catalog.IsTopicParam(param.Name()) || catalog.TakesTopicFirst(name) && i < 2 && param.Type() == types.Typ[types.String]) {
 			if names := s.names(arg); len(names) > 0 {
 				return names
 			}
@@ -80,7 +70,7 @@ func (s *topicSearch) inCall(c *pointsto.Call) []pointsto.Text {
 	}
 	var out []pointsto.Text
 	for _, method := range c.Methods {
-		if _, name := method.Callee(); !s.publishing && method.Entry == nil && subscribeMethod.MatchString(name) {
+		if _, name := method.Callee(); !s.publishing && method.Entry == nil && catalog.AddsTopics(name) {
 			out = append(out, s.inCall(method)...)
 		}
 	}
@@ -106,7 +96,7 @@ func (s *topicSearch) inValue(v *pointsto.Set, pkg string) []pointsto.Text {
 	s.sets[v] = true
 	var out []pointsto.Text
 	for _, f := range v.Fields() {
-		if topicField.MatchString(f.Name()) && (pkg == "" || strings.HasPrefix(f.Pkg().Path(), pkg)) {
+		if catalog.HoldsTopic(f.Name()) && (pkg == "" || strings.HasPrefix(f.Pkg().Path(), pkg)) {
 			out = append(out, s.names(f.Value)...)
 		}
 	}
@@ -170,7 +160,7 @@ func topicsOf(c *pointsto.Call, broker string, publishing bool) []topic {
 
 // routesByType reports whether the library of c selects a handler by the Go type of the message.
 func routesByType(c *pointsto.Call) bool {
-	return c.Entry != nil && (c.Entry.Broker == "river" || strings.HasSuffix(c.Entry.Symbol.Package, "/cqrs"))
+	return c.Entry != nil && c.Entry.RoutesByType()
 }
 
 // routingKeys returns the combinations of an AMQP exchange and key, either of which may be empty.
@@ -205,7 +195,9 @@ type binding struct {
 }
 
 func (m *module) addBindings() {
-	for _, c := range m.callsWhere(func(c *pointsto.Call) bool { return declaresRoute(c.Node) && len(c.Callees) == 0 && len(c.Args) >= 5 }) {
+	for _, c := range m.callsWhere(func(c *pointsto.Call) bool {
+		return catalog.DeclaresRoute(c.Node.Text) && len(c.Callees) == 0 && len(c.Args) >= 5
+	}) {
 		for _, name := range newTopicSearch(false).names(c.Args[0]) {
 			if strings.HasSuffix(c.Node.Text, "QueueBind") {
 				for _, t := range routingKeys(c.Args[2], c.Args[1]) {
@@ -244,9 +236,6 @@ const (
 	exactMatch
 )
 
-// portable lists the libraries that run on top of any broker.
-var portable = []string{"", "watermill", "gocloud", "go-micro", "dapr", "cloudevents", "outbox"}
-
 // wildcards translates the wildcards of a broker, once quoted, to a regular expression.
 var wildcards = map[string]*strings.Replacer{
 	"nats":  strings.NewReplacer(`\*`, `[^.]+`, `>`, `.+`),
@@ -257,7 +246,7 @@ var wildcards = map[string]*strings.Replacer{
 
 func (t topic) receives(published topic) match {
 	if !t.isResolved() || !published.isResolved() ||
-		t.broker != published.broker && !slices.Contains(portable, t.broker) && !slices.Contains(portable, published.broker) {
+		t.broker != published.broker && !catalog.IsPortable(t.broker) && !catalog.IsPortable(published.broker) {
 		return noMatch
 	}
 	if (t.exchange == "") != (published.exchange == "") {

@@ -56,6 +56,15 @@ const (
 	NameLength
 	ExpressionSteps
 
+	// SQL text. The reader has no function in which to record these.
+	SQLNesting
+	ConditionNesting
+	ExpressionColumns
+	ScriptNesting
+	TableKeys
+	TableColumns
+	MarkColumns
+
 	// Call graph.
 	Implementations
 	IndirectCallees
@@ -135,6 +144,14 @@ var table = [count]struct {
 	ConstLength:     {"const-length", 80, NarrowsSearch, "bytes in a retained string constant"},
 	NameLength:      {"name-length", 59, NarrowsSearch, "bytes in a string that may name a table or field"},
 	ExpressionSteps: {"expression-steps", 8, NarrowsSearch, "steps in an expression that a message quotes"},
+
+	SQLNesting:        {"sql-nesting", 8, NarrowsSearch, "nested statements, table expressions or functions in SQL"},
+	ConditionNesting:  {"condition-nesting", 100, NarrowsSearch, "nested parentheses in a condition"},
+	ExpressionColumns: {"expression-columns", 4, NarrowsSearch, "columns recorded for one SQL expression"},
+	ScriptNesting:     {"script-nesting", 8, NarrowsSearch, "nested blocks, routine calls and dynamic SQL in a migration"},
+	TableKeys:         {"table-keys", 256, NarrowsSearch, "unique keys of a table whose definition is complete"},
+	TableColumns:      {"table-columns", 4096, NarrowsSearch, "columns of a table whose definition is complete"},
+	MarkColumns:       {"mark-columns", 4, NarrowsSearch, "columns of an update that only marks a row"},
 
 	Implementations: {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees: {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},

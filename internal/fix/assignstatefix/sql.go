@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -118,7 +119,7 @@ func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bo
 	}
 	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, o.Column), list.not) })
 	if counted {
-		if in, ok = sqltext.KeepWhere(sql.text, o.Column, o.Column+list.is); !ok {
+		if in, ok = sqltext.KeepWhere(sql.text, o.Column, o.Column+list.is, heuristic.ModificationTime.Matches); !ok {
 			return declineCounted()
 		}
 	}
@@ -161,7 +162,7 @@ func updatedColumns(s *sqltext.Statement) []string {
 // keepGreater makes a statement keep a stored value that is greater than the new one.
 func keepGreater(site *fix.Site, column string) []finding.Fix {
 	if sql := literalSetting(site, column); sql != nil && sql.placeholder(column) != "" {
-		if in, ok := sqltext.KeepWhere(sql.text, column, column+" > "+sql.placeholder(column)); ok {
+		if in, ok := sqltext.KeepWhere(sql.text, column, column+" > "+sql.placeholder(column), heuristic.ModificationTime.Matches); ok {
 			return sql.amend(in, "keep the greater value")
 		}
 	}

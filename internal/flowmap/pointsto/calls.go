@@ -287,8 +287,8 @@ func (c *Call) callLibrary() {
 			}
 		})
 	}
-	if pkg == "github.com/google/wire" {
-		return // it only generates code that calls the providers
+	if catalog.OnlyGeneratesCalls(pkg) {
+		return
 	}
 	c.decodeSettings()
 	c.scanRow()

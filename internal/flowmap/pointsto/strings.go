@@ -5,7 +5,6 @@ import (
 	"go/constant"
 	"go/types"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/flowmap/deployment"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -90,7 +90,7 @@ func (p *Program) concat(x, y *Set) *Set {
 func (c *Call) evaluate(s *Set) bool {
 	p := s.program
 	pkg, name := c.Callee()
-	if t := c.common.Signature().Results().At(0).Type(); settingsLibrary.MatchString(pkg) && structOf(t) != nil && p.module.declares(t) {
+	if t := c.common.Signature().Results().At(0).Type(); catalog.ReadsSettings(pkg) && structOf(t) != nil && p.module.declares(t) {
 		s.add(&Object{kind: setting, Type: t}) // a generic decoder
 		return true
 	}
@@ -121,7 +121,7 @@ func (c *Call) evaluate(s *Set) bool {
 		c.Args[0].each(func(list *Object) { s.include(p.member(list, selector{})) })
 	case (pkg == "flag" || strings.HasSuffix(pkg, "/pflag")) && name == "String" && len(c.Args) > 1:
 		s.include(c.Args[1])
-	case symbol == "os.Getenv", symbol == "os.LookupEnv", settingsLibrary.MatchString(pkg) && strings.Contains(name, "String"):
+	case symbol == "os.Getenv", symbol == "os.LookupEnv", catalog.ReadsSettings(pkg) && strings.Contains(name, "String"):
 		c.Args[0].eachOrUnknown(func(key *Object) {
 			if key.Text().IsConst() {
 				p.addValues(s, deployment.Key{Path: []string{key.text.Value}}, "", !isString(c.common.Signature().Results().At(0).Type()))
@@ -151,17 +151,11 @@ func (c *Call) format(format string) *Set {
 	return p.concat(out, p.constant(rest))
 }
 
-var (
-	// settingsLibrary matches the import paths of libraries that read configuration.
-	settingsLibrary = regexp.MustCompile(`(conf|config|configor|env|envdecode|viper|koanf|yaml|toml|kong|go-flags)([./]v\d+)?$`)
-	decoderFunc     = regexp.MustCompile(`^(Must)?(Unmarshal|Decode|Load|Read|Process|Parse|Scan)`)
-)
-
 // decodeSettings links the structs that c fills to the configuration.
 func (c *Call) decodeSettings() {
 	p := c.Frame.Program
 	pkg, name := c.Callee()
-	if !decoderFunc.MatchString(name) {
+	if !heuristic.SettingsDecoder.Matches(name) {
 		return
 	}
 	for _, arg := range c.Args {
@@ -169,7 +163,7 @@ func (c *Call) decodeSettings() {
 			if o.kind != boxed || structOf(deref(o.Type)) == nil {
 				return
 			}
-			if !settingsLibrary.MatchString(pkg) && (pkg != "encoding/json" || !heuristic.ConfigType.Matches(ssax.TypeName(deref(o.Type)))) {
+			if !catalog.ReadsSettings(pkg) && (pkg != "encoding/json" || !heuristic.ConfigType.Matches(ssax.TypeName(deref(o.Type)))) {
 				return
 			}
 			root := &Object{kind: setting, Type: deref(o.Type)}

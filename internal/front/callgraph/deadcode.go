@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // IsUnreachable reports whether no binary of the module can run f. If found is set,
@@ -211,9 +212,7 @@ func usesMethodReflection(f *types.Func) bool {
 	if f.Pkg() == nil {
 		return false
 	}
-	path := f.Pkg().Path()
-	return path == "reflect" && slices.Contains([]string{"Method", "MethodByName", "NumMethod"}, f.Name()) || path == "net/rpc" ||
-		slices.ContainsFunc([]string{"/beego", "/rpcx", "/gogf/"}, func(w string) bool { return strings.Contains(path, w) })
+	return catalog.ReflectsOnMethods(f.Pkg().Path(), f.Name())
 }
 
 // implements reports whether t implements an interface that declares the method. If

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // This file reads the filters and updates that are written as maps, structs or BSON documents.
@@ -64,7 +65,7 @@ func (q *queryReader) isDocument(v ssa.Value, depth int) bool {
 		v = load.X
 	}
 	_, literal := sliceLiteral(v)
-	return literal || allocOf(v) != nil || strings.HasPrefix(ssax.QualifiedName(v.Type()), "go.mongodb.org/") && ssax.TypeName(v.Type()) != "ObjectID"
+	return literal || allocOf(v) != nil || catalog.IsDocumentType(ssax.QualifiedName(v.Type()))
 }
 
 // members returns the members of v, a part of a query. Those of a value from a field

@@ -78,7 +78,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		}
 		labelHeartbeat(&base)
 	case catalog.Begin, catalog.RunInTx:
-		base.Lock = b.queries.mayIsolate(c) || e.Library == "crdb"
+		base.Lock = b.queries.mayIsolate(c) || e.IsSerializable()
 	case catalog.Publish:
 		base.Republishes = b.passedParts(argAt(c, e.Payload)) != 0
 		if base.Kind = classify.PublishKind(n, e, b.out); b.setsExpiry(argAt(c, e.Topic)) || ssax.IsReplyAddress(argAt(c, e.Topic), argAt(c, e.Key)) {
@@ -165,13 +165,6 @@ func constantUpdate(c *ssa.CallCommon) bool {
 	return true
 }
 
-// bodyFields are the fields and getters through which client libraries expose the
-// body of a message.
-var bodyFields = []string{"Body", "Data", "Payload", "Value"}
-
-// sourceFields are those that name the topic or exchange on which a message arrived.
-var sourceFields = []string{"Topic", "TopicPartition", "Subject", "Exchange"}
-
 // passedParts computes Node.Passes.
 func (ix *funcIndex) passedParts(args ...ssa.Value) (parts ir.MessageParts) {
 	defs.Slice(func(v ssa.Value) defs.Edges {
@@ -190,9 +183,9 @@ func (ix *funcIndex) passedParts(args ...ssa.Value) (parts ir.MessageParts) {
 		}
 		switch {
 		case owner == nil || ix.types.Of(owner.Type()) != catalog.Message:
-		case slices.Contains(bodyFields, name):
+		case catalog.IsBodyField(name):
 			parts |= ir.MessageBody
-		case slices.Contains(sourceFields, name):
+		case catalog.IsSourceField(name):
 			parts |= ir.MessageTopic
 		case name == "Key" || name == "OrderingKey":
 			parts |= ir.MessageKey

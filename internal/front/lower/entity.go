@@ -18,7 +18,7 @@ import (
 // derived from the type.
 func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	x := argAt(c, e.Entity)
-	tag := structTagKey(e.Library)
+	tag := e.StructTag()
 	if e.Entity < 0 || x == nil {
 		return nil
 	}
@@ -70,21 +70,6 @@ func omitsID(doc ssa.Value) bool {
 // whose tags determine its document.
 func (q *queryReader) isPlainStruct(t types.Type) bool {
 	return q.types.isRecord(t) && q.fn.Prog.MethodSets.MethodSet(t).Lookup(nil, "MarshalBSON") == nil
-}
-
-// structTagKey returns the struct tag key that a library reads, or "".
-func structTagKey(library string) string {
-	switch library {
-	case "gorm", "gorm-gen":
-		return "gorm"
-	case "mongo-driver":
-		return "bson"
-	case "bun":
-		return "bun"
-	case "xorm":
-		return "xorm"
-	}
-	return ""
 }
 
 // entityType returns the struct type behind any pointers, slices and interface

@@ -11,17 +11,20 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// This file reads the parts of a GORM query that catalog clauses cannot express.
+// This file reads the clauses whose arguments are column lists or other queries, as in GORM.
 
 // nestedChains returns the chains whose conditions become part of links, as in
 // Scopes(pending) and Where(db.Where(a).Or(b)).
 func (q *queryReader) nestedChains(links []link) (chains [][]link) {
 	for _, l := range inCatalog(links[1:]) {
-		if !isGorm(l) || l.arg(0).SSA == nil {
+		if l.arg(0).SSA == nil {
 			continue
 		}
-		if group, ok := ssax.Unbox(l.arg(0).SSA).(*ssa.Call); ok && l.entry.Clause == "where" {
+		if group, ok := ssax.Unbox(l.arg(0).SSA).(*ssa.Call); ok && l.entry.GroupsConditions() {
 			chains = append(chains, q.chainEndingIn(l.at.With(group)))
+		}
+		if l.entry.Clause != "scope" {
+			continue
 		}
 		args, _ := ssax.VariadicArgs(l.arg(0).SSA)
 		for _, arg := range args {
@@ -63,17 +66,15 @@ func (q *queryReader) chainEndingIn(v defs.Value) []link {
 	return q.chainFrom(link{call: &call.Call, entry: q.entries.of(&call.Call), at: v})
 }
 
-func isGorm(l link) bool { return structTagKey(l.entry.Library) == "gorm" }
-
-// selectColumns records in v the columns that Select and Omit choose for a write.
+// selectColumns records in v the columns that select and omit clauses choose for a write.
 func selectColumns(links []link, v *ir.Operands) {
 	for _, l := range inCatalog(links[1:]) {
 		_, args := ssax.ReceiverAndArgs(l.call)
-		switch name := l.entry.Symbol.Name; {
-		case !isGorm(l) || l.optional:
-		case name == "Select":
+		switch {
+		case l.optional:
+		case l.entry.Clause == "select":
 			v.Only = append(v.Only, columnList(args)...)
-		case name == "Omit":
+		case l.entry.Clause == "omit":
 			v.Except = append(v.Except, columnList(args)...)
 		}
 	}

@@ -415,7 +415,7 @@ func returnsResponse(c *ssa.CallCommon) bool {
 // is either a method that takes a context or named like a lookup.
 func isRemoteCall(c *ssa.CallCommon) bool {
 	params, results := c.Signature().Params(), c.Signature().Results()
-	if c.Signature().Variadic() && strings.HasSuffix(params.At(params.Len()-1).Type().String(), "google.golang.org/grpc.CallOption") {
+	if c.Signature().Variadic() && catalog.IsRPCOption(params.At(params.Len()-1).Type().String()) {
 		return true
 	}
 	fn := c.StaticCallee()

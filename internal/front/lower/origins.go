@@ -61,13 +61,13 @@ func (ix *funcIndex) addOrigin(list []ir.Origin, v ssa.Value) []ir.Origin {
 	var o ir.Origin
 	switch v := v.(type) {
 	case *ssa.Parameter:
-		o = ir.Origin{Kind: 'a', Index: ix.paramIndex(v)}
+		o = ir.Origin{Kind: ir.OriginParam, Index: ix.paramIndex(v)}
 	case *ssa.FreeVar:
-		o = ir.Origin{Kind: 'f', Index: ix.freeIndex(v)}
+		o = ir.Origin{Kind: ir.OriginFree, Index: ix.freeIndex(v)}
 	case *ssa.Call:
-		o = ir.Origin{Kind: 'c', Index: ix.nodeID(v)}
+		o = ir.Origin{Kind: ir.OriginCall, Index: ix.nodeID(v)}
 	case *ssa.Alloc:
-		o = ir.Origin{Kind: 'm', Index: ix.cellIndex(v)}
+		o = ir.Origin{Kind: ir.OriginLocal, Index: ix.cellIndex(v)}
 	}
 	if o.Kind == 0 || slices.Contains(list, o) {
 		return list

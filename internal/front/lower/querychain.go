@@ -43,7 +43,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		if x := argAt(c, e.Entity); x != nil && e.Entity >= 0 {
 			v.Whole = q.deps.lineage(x)
 			_, v.Many = typeutil.Dereference(ssax.Unbox(x).Type()).Underlying().(*types.Slice)
-			v.InRequest = strings.HasPrefix(e.Library, "dynamodb") && (e.Op == catalog.Save || e.Op == catalog.Update)
+			v.InRequest = e.TakesItemInRequest()
 		} else if e.Clause == "" {
 			_, v.Whole = q.params(links[0], 0)
 			v.FromArgs = true
@@ -62,7 +62,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		v.Clauses = append(q.expressions(e, c), v.Clauses...)
 		q.conflictHandling(links, &v)
 		selectColumns(links, &v)
-		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.Library == "mongo-driver" && e.Op == catalog.Update {
+		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.TakesUpdateOperators() {
 			v.Operators, v.Assigned = q.operators(defs.Local(x))
 		}
 	}
@@ -391,5 +391,5 @@ func (q *queryReader) sendsOnlyReads(c *ssa.CallCommon) bool {
 // locksRows reports whether l adds a locking clause such as FOR UPDATE.
 func locksRows(l link) bool {
 	clauses, _ := ssax.VariadicArgs(l.arg(0).SSA)
-	return l.entry.Clause == "lock" || slices.ContainsFunc(clauses, func(v ssa.Value) bool { return ssax.TypeName(ssax.Unbox(v).Type()) == "Locking" })
+	return l.entry.Clause == "lock" || slices.ContainsFunc(clauses, func(v ssa.Value) bool { return catalog.IsLockingClause(ssax.TypeName(ssax.Unbox(v).Type())) })
 }

@@ -139,9 +139,6 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 	return elements
 }
 
-// topicFields are the fields in which client libraries take a destination.
-var topicFields = []string{"Topic", "TopicPartition.Topic", "GroupTopics", "Subject", "FilterSubject", "QueueUrl", "TopicArn", "Stream"}
-
 // topics returns the topics that a call publishes or subscribes to: its topic
 // argument, or else a field of a message, a configuration or the client. An AMQP
 // publish has the topic exchange/key.
@@ -165,7 +162,7 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 			}
 			before := len(out)
 			for _, m := range contents.Members {
-				if named := slices.Contains(topicFields, m.Field); named || m.Field == "" || slices.Contains(topicFields, m.Field+".Topic") {
+				if named := catalog.IsTopicOption(m.Field); named || m.Field == "" || catalog.IsTopicOption(m.Field+".Topic") {
 					add(m.Value, named || isTopic)
 				}
 			}

@@ -3,7 +3,6 @@ package ssax
 import (
 	"go/types"
 	"slices"
-	"strings"
 
 	"honnef.co/go/tools/go/types/typeutil"
 
@@ -160,17 +159,8 @@ func DriverByResult(sig *types.Signature) string {
 		if n == nil || n.Obj().Pkg() == nil {
 			continue
 		}
-		switch n.Obj().Pkg().Path() + "." + n.Obj().Name() {
-		case "database/sql.Result", "database/sql.Rows", "database/sql.Row":
-			return "database/sql.DB"
-		case "github.com/jmoiron/sqlx.Rows", "github.com/jmoiron/sqlx.Row":
-			return "github.com/jmoiron/sqlx.DB"
-		case "github.com/jackc/pgconn.CommandTag":
-			return "github.com/jackc/pgx/v4/pgxpool.Pool"
-		}
-		module := strings.TrimSuffix(n.Obj().Pkg().Path(), "/pgconn")
-		if strings.TrimRight(module, "0123456789") == "github.com/jackc/pgx/v" && slices.Contains([]string{"CommandTag", "Rows", "Row"}, n.Obj().Name()) {
-			return module + "/pgxpool.Pool"
+		if driver := catalog.DriverReturning(n.Obj().Pkg().Path(), n.Obj().Name()); driver != "" {
+			return driver
 		}
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -176,17 +177,7 @@ func isErrorConstructor(c *ssa.CallCommon) bool {
 	if fn == nil || fn.Pkg == nil || fn.Signature.Recv() != nil {
 		return false
 	}
-	switch fn.Pkg.Pkg.Path() {
-	case "errors":
-		return fn.Name() == "New"
-	case "fmt":
-		return fn.Name() == "Errorf"
-	case "github.com/pkg/errors":
-		return fn.Name() == "New" || fn.Name() == "Errorf"
-	case "google.golang.org/grpc/status":
-		return fn.Name() == "Error" || fn.Name() == "Errorf"
-	}
-	return false
+	return catalog.CreatesError(fn.Pkg.Pkg.Path(), fn.Name())
 }
 
 // IsNil reports whether v is the constant nil or the zero value of an aggregate

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -39,7 +40,7 @@ func isFatalLog(call *ssa.Call) bool {
 			return false
 		}
 		if callee := next.Call.StaticCallee(); callee == nil || !isLogEntryMethod(callee) {
-			return slices.Contains([]string{"Fatal", "Panic"}, CalleeName(&next.Call)) && isLogEntry(next.Type())
+			return catalog.StartsFatalEntry(CalleeName(&next.Call)) && isLogEntry(next.Type())
 		}
 		call = next
 	}
@@ -61,10 +62,7 @@ func isLogEntryMethod(fn *ssa.Function) bool {
 }
 
 // isLogEntry reports whether t is the entry type of a chaining logger.
-func isLogEntry(t types.Type) bool {
-	t = typeutil.Dereference(t)
-	return typeutil.IsTypeWithName(t, "github.com/rs/zerolog.Event") || typeutil.IsTypeWithName(t, "github.com/phuslu/log.Entry")
-}
+func isLogEntry(t types.Type) bool { return catalog.IsLogEntry(QualifiedName(t)) }
 
 // removeSuccs removes the outgoing edges of block and of the blocks that lose their
 // last predecessor as a result.
@@ -143,12 +141,5 @@ func NoReturn(f *types.Func) bool {
 	if !ok || sig.Results().Len() > 0 {
 		return false
 	}
-	switch f.Name() {
-	case "Panic", "Panicf", "Panicln", "Panicw":
-		switch f.Pkg().Path() {
-		case "log", "go.uber.org/zap", "github.com/sirupsen/logrus", "github.com/golang/glog", "k8s.io/klog", "k8s.io/klog/v2":
-			return true
-		}
-	}
-	return heuristic.FatalFunc.Matches(f.Name())
+	return catalog.LogsAndPanics(f.Pkg().Path(), f.Name()) || heuristic.FatalFunc.Matches(f.Name())
 }

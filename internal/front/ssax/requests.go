@@ -3,10 +3,10 @@ package ssax
 import (
 	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
@@ -40,23 +40,7 @@ func embedsRequest(t types.Type, outer []*types.Named) bool {
 			}
 		}
 	}
-	path, name := n.Obj().Pkg().Path(), n.Obj().Name()
-	switch name {
-	case "Request":
-		return path == "net/http" || strings.Contains(path, "go-restful")
-	case "Context":
-		return path != "context" && slices.ContainsFunc([]string{"/gin", "/echo", "/iris", "/fiber", "/beego", "/goframe", "/ghttp"},
-			func(w string) bool { return strings.Contains(path, w) })
-	case "Ctx":
-		return strings.Contains(path, "/fiber")
-	case "RequestCtx":
-		return strings.HasSuffix(path, "/fasthttp")
-	case "RequestContext":
-		return strings.Contains(path, "/hertz")
-	case "APIGatewayProxyRequest", "APIGatewayV2HTTPRequest", "APIGatewayWebsocketProxyRequest", "ALBTargetGroupRequest", "LambdaFunctionURLRequest":
-		return strings.HasSuffix(path, "aws-lambda-go/events")
-	}
-	return false
+	return catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name())
 }
 
 // IsHTTPHandler reports whether t is the interface http.Handler.

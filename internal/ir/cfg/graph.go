@@ -152,3 +152,11 @@ func (g *Graph) Before(a, b *ir.Node) bool {
 	}
 	return g.reaches(x, y)
 }
+
+// Precedes is like [Graph.Before], but a node in a loop also precedes the code after the
+// loop. Before misses that code if the only path to it takes the back edge.
+func (g *Graph) Precedes(a, b *ir.Node) bool {
+	to := g.BlockOf(b)
+	leadsOut := func(head int) bool { return !InLoop(g.Func, to, head) && g.reaches(head, to) }
+	return g.Before(a, b) || slices.ContainsFunc(g.Func.Blocks[g.BlockOf(a)].Loops, leadsOut)
+}

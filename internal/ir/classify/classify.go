@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -76,7 +77,7 @@ func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 		e.Op = catalog.Upsert
 	}
 	e.Conditional = s.Conflict == sqltext.ConflictNothing || len(s.Compared) > 1 || len(s.ConflictCompared) > 0
-	e.SetsConstants = s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && len(s.Set) <= 4
+	e.SetsConstants = s.Verb == sqltext.VerbUpdate && len(s.Set) > 0 && len(s.Set) <= limit.MarkColumns.Max()
 	for _, c := range s.Set {
 		if c.From == sqltext.FromParam || c.From == sqltext.FromUnknown {
 			e.SetsConstants = false

@@ -109,4 +109,6 @@ func acks() []string { return []string{"return", "explicit", "auto", "offset", "
 
 func onErrors() []string { return []string{"redeliver", "drop", "skip"} }
 
-func clauses() []string { return []string{"where", "set", "conflict", "lock", "suffix"} }
+func clauses() []string {
+	return []string{"where", "set", "conflict", "lock", "suffix", "select", "omit", "scope"}
+}

@@ -159,6 +159,9 @@ type Entry struct {
 	// statement that is being built, and which: "where" (a condition), "set"
 	// (an assignment or a column's name), "conflict" (what to do about a
 	// duplicate), "lock" (FOR UPDATE), "suffix" (anything at the end).
+	// Three clauses have no Text: the arguments of "select" and "omit" name the
+	// columns that a write includes or leaves out, and those of "scope" are
+	// functions that extend the query.
 	Clause string
 	Text   int
 	// Action is what a side effect does.

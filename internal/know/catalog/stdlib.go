@@ -12,3 +12,20 @@ func IsInertStdlib(importPath string) bool {
 	}
 	return importPath == "net/mail" || importPath == "net/url"
 }
+
+// WaitsForGoroutines reports whether the function blocks until a group of goroutines is done.
+func WaitsForGoroutines(symbol string) bool { return symbol == "(*sync.WaitGroup).Wait" }
+
+// ComparesSecrets reports whether the function compares two values in constant time.
+func ComparesSecrets(symbol string) bool {
+	return oneOf(symbol, "crypto/hmac.Equal", "crypto/subtle.ConstantTimeCompare")
+}
+
+// ComputesHMAC reports whether the function starts the computation of a signature.
+func ComputesHMAC(symbol string) bool { return symbol == "crypto/hmac.New" }
+
+// AppliesDuration reports whether the last operand of the function is a duration from
+// which it computes a time or a number.
+func AppliesDuration(symbol string) bool {
+	return oneOf(symbol, "(time.Time).Add", "(time.Duration).Seconds")
+}

@@ -104,3 +104,12 @@ func FieldMatchesColumn(field, column string) bool {
 	f, c := NormalizeColumn(field), Normalize(column)
 	return strings.HasSuffix(f, c) || strings.HasSuffix(c, f)
 }
+
+// TableStem maps an entity and the table that an ORM derives from it to the same string.
+func TableStem(name string) string {
+	name = Normalize(name)
+	for _, suffix := range []string{"model", "entity"} {
+		name = strings.TrimSuffix(name, suffix)
+	}
+	return strings.TrimRight(name, "iesy")
+}

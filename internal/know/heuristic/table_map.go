@@ -1,5 +1,7 @@
 package heuristic
 
+import "strings"
+
 // This file holds the rules of the delivery map.
 
 // DestinationName recognizes a column or field that says where a message goes.
@@ -52,4 +54,20 @@ var DeadLetterDepthMetric = define(Rule{
 	match:    patterns{backlogWord, lastWord("message count letter")},
 	require:  patterns{word("dlq dead deadletter poison")},
 	examples: "dlq_depth dead_letter_messages", counterexamples: "dlq_errors_total deadline_count",
+})
+
+// SettingsDecoder recognizes a library function that fills a struct from configuration.
+var SettingsDecoder = define(Rule{
+	ID: "settings-decoder", Subject: Function, Label: "a decoder of settings",
+	fold:     func(name string) string { return strings.TrimPrefix(name, "Must") },
+	match:    patterns{prefix("Unmarshal Decode Load Read Process Parse Scan")},
+	examples: "UnmarshalKey MustLoad", counterexamples: "Marshal MustGet",
+})
+
+// LocalLibraryFunc recognizes a library function that converts or checks values, or builds
+// errors, and so calls no other service.
+var LocalLibraryFunc = define(Rule{
+	ID: "local-library-func", Subject: Function, Label: "a function that stays in the process",
+	match:    patterns{prefix("Marshal Unmarshal Encode Decode Parse From New Valid Struct Wrap With Err Scan Close Bind ShouldBind JSON")},
+	examples: "Validate ShouldBindJSON", counterexamples: "Charge SendMail",
 })

@@ -115,13 +115,6 @@ var LeaderText = define(Rule{
 	examples: "pg_try_advisory_lock", counterexamples: "leaderboard",
 })
 
-// PruneText recognizes the lower-case text of a file that may remove old rows.
-var PruneText = define(Rule{
-	ID: "prune-text", Subject: Text, Label: "a file that may remove old rows",
-	match:    patterns{substring("delete partition retention_policy create_parent ttl_expir")},
-	examples: "add_retention_policy", counterexamples: "insert",
-})
-
 // CaptureText recognizes the lower-case text of a file that sets up change data capture.
 var CaptureText = define(Rule{
 	ID: "capture-text", Subject: Text, Label: "a file that sets up change data capture",

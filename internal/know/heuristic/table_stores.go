@@ -233,3 +233,10 @@ var QueryRequestType = define(Rule{
 	match:    patterns{suffix("ItemInput ItemsInput"), exact("Eq NotEq Lt LtOrEq Gt GtOrEq And Or ILike Expr")},
 	examples: "PutItemInput Eq", counterexamples: "Order",
 })
+
+// ModificationTime recognizes a column that records when its row was last changed.
+var ModificationTime = define(Rule{
+	ID: "modification-time", Subject: Column, Label: "the time of the last change",
+	match:    patterns{substring("updated modified")},
+	examples: "updated_at lastmodified", counterexamples: "created_at",
+})

@@ -18,6 +18,7 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
@@ -83,9 +84,9 @@ func (s *Schema) Table(name string) *sqltext.Table {
 // If the table exists but its keys are unknown, the results are nil and true.
 func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
 	s.load()
-	want := stem(entity)
+	want := heuristic.TableStem(entity)
 	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
-		if stem(name) != want {
+		if heuristic.TableStem(name) != want {
 			continue
 		}
 		if t, found = s.Table(name), true; t != nil {
@@ -93,13 +94,4 @@ func (s *Schema) Of(entity string) (t *sqltext.Table, found bool) {
 		}
 	}
 	return t, found
-}
-
-// stem maps the singular and the plural of a name to the same string.
-func stem(name string) string {
-	name = strings.ReplaceAll(strings.ToLower(name), "_", "")
-	for _, suffix := range []string{"model", "entity"} {
-		name = strings.TrimSuffix(name, suffix)
-	}
-	return strings.TrimRight(name, "iesy")
 }

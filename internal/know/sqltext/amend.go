@@ -33,14 +33,14 @@ func AndWhere(s string, condition func(table string) string) (Insertion, bool) {
 // KeepWhere makes an UPDATE leave a column as it is where a condition holds: the row is
 // found, and counts, all the same. False where it sets more than that and when the row was
 // changed.
-func KeepWhere(s, column, condition string) (Insertion, bool) {
+func KeepWhere(s, column, condition string, isTimestamp func(column string) bool) (Insertion, bool) {
 	a, ok := amended(s)
 	if !ok || a.upsert >= 0 || a.has("FROM") || a.last("WHERE") < 0 {
 		return Insertion{}, false
 	}
 	sets := ParseText(s)[0].Set
 	for _, c := range sets {
-		if c.Name != column && c.From != FromNow && !strings.Contains(c.Name, "updated") && !strings.Contains(c.Name, "modified") {
+		if c.Name != column && c.From != FromNow && !isTimestamp(c.Name) {
 			return Insertion{}, false
 		}
 	}

@@ -43,7 +43,7 @@ func TestKeepWhere(t *testing.T) {
 		{`UPDATE orders SET status = $1`, ``},
 		{`UPDATE orders SET status = $1 || 'x' WHERE id = $2`, ``},
 	} {
-		got, ok := KeepWhere(c[0], "status", "status = 'done'")
+		got, ok := KeepWhere(c[0], "status", "status = 'done'", func(c string) bool { return c == "updated_at" })
 		if !ok && c[1] != "" || ok && got.in(c[0]) != c[1] {
 			t.Errorf("%s\n got %+v %v", c[0], got, ok)
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
 // A ddlReader consumes the tokens of DDL statements and applies them to a database.
@@ -370,7 +372,7 @@ func (r *ddlReader) column(t *tableDef) {
 	if name == "" || len(r.toks) == 0 {
 		return
 	}
-	if len(t.columns) >= maxColumns {
+	if len(t.columns) >= limit.TableColumns.Max() {
 		t.open = true
 		return
 	}

@@ -3,6 +3,8 @@ package sqltext
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
 // leaves is what an expression is made from.
@@ -151,7 +153,7 @@ func (r *reader) columnLeaf(l *leaves, i int) int {
 	}
 	if p.name == "" {
 		l.gap = true
-	} else if !slices.Contains(l.cols, p) && len(l.cols) < 4 {
+	} else if !slices.Contains(l.cols, p) && len(l.cols) < limit.ExpressionColumns.Max() {
 		l.cols = append(l.cols, p)
 	}
 	return end

@@ -1,6 +1,10 @@
 package sqltext
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+)
 
 // Parse tells what the statements of a text do, in their order; there is at
 // least one. A statement inside another one that changes rows (in a CTE) shows
@@ -18,16 +22,13 @@ func Parse(parts ...Part) []Statement {
 	return out
 }
 
-// deepest is how many statements inside each other are read.
-const deepest = 8
-
 // parse reads one statement and those inside it.
 func parse(toks []token) []Statement {
 	t := nest(toks)
 	t.tables()
 	out := []Statement{t.statement(-1)}
 	for i := range toks {
-		if t.data[i] == i && t.depth(i) <= deepest {
+		if t.data[i] == i && t.depth(i) <= limit.SQLNesting.Max() {
 			inner := t.statement(i)
 			out[0].Writes = out[0].Writes || inner.Writes && out[0].Verb == VerbSelect
 			out = append(out, inner)
@@ -39,7 +40,7 @@ func parse(toks []token) []Statement {
 // depth counts the statements that change rows around the group at i.
 func (t *text) depth(i int) int {
 	n := 0
-	for ; i >= 0 && n <= deepest; n++ {
+	for ; i >= 0 && n <= limit.SQLNesting.Max(); n++ {
 		if i = t.parent[i]; i >= 0 {
 			i = t.data[i]
 		}

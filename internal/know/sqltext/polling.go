@@ -1,7 +1,7 @@
 package sqltext
 
 import (
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -23,29 +23,77 @@ func (r *reader) alternatives(s span) [][]Column {
 	return out
 }
 
-var agePattern = regexp.MustCompile(`(?i)(?:-\s*interval\s*'?|,\s*interval\s+|'-)(\d+)'?\s*(second|minute|hour|day|week)s?\s*(?:['),;]|$|limit|and)`)
-
 // Age returns the constant interval that a statement subtracts from a time, as in
 // now() - interval '7 days'. It returns 0 unless there is exactly one.
-func Age(text string) time.Duration {
-	found := agePattern.FindAllStringSubmatch(text, 2)
-	if len(found) != 1 || strings.Contains(text, "*") {
+func Age(s string) time.Duration {
+	t := nest(lex(s))
+	var ages []time.Duration
+	for i, tok := range t.toks {
+		if tok.up == "*" { // the interval may be scaled
+			return 0
+		}
+		if age := t.subtractedInterval(i); age > 0 {
+			ages = append(ages, age)
+		}
+	}
+	if len(ages) != 1 {
 		return 0
 	}
-	n, err := strconv.ParseInt(found[0][1], 10, 32)
+	return ages[0]
+}
+
+// subtractedInterval returns the length of the interval that starts at i and is
+// subtracted from a time, or 0.
+func (t *text) subtractedInterval(i int) time.Duration {
+	if modifier, ok := strings.CutPrefix(t.at(i).text, "-"); ok && t.at(i).kind == isString {
+		return parseInterval(modifier) // SQLite: datetime('now', '-5 minutes')
+	}
+	if !t.is(i, "-", "INTERVAL") && !t.is(i, ",", "INTERVAL") { // the latter in DATE_SUB
+		return 0
+	}
+	amount := t.at(i + 2)
+	if amount.kind != isString && amount.kind != isNumber {
+		return 0
+	}
+	if age := parseInterval(amount.text); age > 0 { // '7 days'
+		return age
+	}
+	if next := t.at(i + 4); next.kind == isOp || next.up == "TO" { // more terms or fields follow
+		return 0
+	}
+	return parseInterval(amount.text + t.at(i+3).up) // 7 DAY
+}
+
+// parseInterval returns the length of a number of one unit, such as "7 days", or 0.
+func parseInterval(s string) time.Duration {
+	const day = 24 * time.Hour
+	units := map[string]time.Duration{"second": time.Second, "minute": time.Minute, "hour": time.Hour, "day": day, "week": 7 * day}
+	unit := strings.TrimLeft(s, "0123456789")
+	n, err := strconv.ParseInt(s[:len(s)-len(unit)], 10, 32)
 	if err != nil {
 		return 0
 	}
-	const day = 24 * time.Hour
-	units := map[string]time.Duration{"second": time.Second, "minute": time.Minute, "hour": time.Hour, "day": day, "week": 7 * day}
-	return time.Duration(n) * units[strings.ToLower(found[0][2])]
+	return time.Duration(n) * units[strings.TrimSuffix(strings.ToLower(strings.TrimSpace(unit)), "s")]
 }
-
-var unlockablePattern = regexp.MustCompile(`(?i)\b(distinct|group|having|union|intersect|except|over|join|top|fetch|with)\b|--|[;#]`)
 
 // IsLockable reports whether FOR UPDATE can be appended to text: it is a plain SELECT
 // from one table, with no comment or terminator.
 func IsLockable(text string) bool {
+	if strings.Contains(text, "--") || strings.ContainsAny(text, ";#") {
+		return false
+	}
 	s := ParseText(text)
-	return len(s) == 1 && s[0].Verb == VerbSelect && s[0].Lock == LockNone && len(s[0].Tables) == 1 && !unlockablePattern.MatchString(text)
+	if len(s) != 1 || s[0].Verb != VerbSelect {
+		return false
+	}
+	return s[0].Lock == LockNone && len(s[0].Tables) == 1 && !slices.ContainsFunc(lex(text), preventsRowLock)
+}
+
+// preventsRowLock reports whether t is a keyword with which some database rejects FOR UPDATE.
+func preventsRowLock(t token) bool {
+	switch t.up {
+	case "DISTINCT", "GROUP", "HAVING", "UNION", "INTERSECT", "EXCEPT", "OVER", "JOIN", "TOP", "FETCH", "WITH":
+		return true
+	}
+	return false
 }

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
 // A Table describes the columns and unique keys of a database table.
@@ -65,7 +67,7 @@ func (t *Table) merge(def *tableDef) {
 func (t *Table) addKey(columns []string) {
 	switch {
 	case slices.ContainsFunc(t.Keys, func(k []string) bool { return slices.Equal(k, columns) }):
-	case len(t.Keys) >= maxKeys:
+	case len(t.Keys) >= limit.TableKeys.Max():
 		t.Open = true
 	default:
 		t.Keys = append(t.Keys, columns)
@@ -86,12 +88,6 @@ func (t *Table) addRenamed(renames []rename) {
 		}
 	}
 }
-
-// A table with more keys or columns than these is treated as open.
-const (
-	maxKeys    = 256
-	maxColumns = 4096
-)
 
 // A database is the state that one history builds.
 type database struct {
@@ -214,7 +210,7 @@ const (
 )
 
 func (t *tableDef) addKey(kind keyKind, name string, columns []string) {
-	if len(columns) == 0 || slices.ContainsFunc(columns, hasGap) || len(t.keys) >= maxKeys {
+	if len(columns) == 0 || slices.ContainsFunc(columns, hasGap) || len(t.keys) >= limit.TableKeys.Max() {
 		t.open = true
 		return
 	}

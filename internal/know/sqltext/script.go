@@ -6,10 +6,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-)
 
-// maxScriptDepth bounds the nesting of blocks, routine calls and dynamic SQL.
-const maxScriptDepth = 8
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+)
 
 var (
 	// substitution matches template actions, Flyway placeholders and the verbs of format().
@@ -100,7 +99,7 @@ func lexScript(src string) []token {
 // run applies the DDL in a statement or block. Conditions are assumed to hold,
 // since in migrations they test whether the change was already made.
 func (db *database) run(toks []token, depth int) {
-	if depth > maxScriptDepth {
+	if depth > limit.ScriptNesting.Max() {
 		return
 	}
 	r := &ddlReader{db: db, toks: toks}

@@ -3,6 +3,8 @@ package sqltext
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
 // ref is a table named in a text.
@@ -267,7 +269,7 @@ func (t *text) in(s span) []ref {
 // first gives the table that a list of tables begins with, looking through CTEs
 // and nested queries.
 func (t *text) first(s span) ref {
-	for range 8 {
+	for range limit.SQLNesting.Max() {
 		refs := t.in(s)
 		if len(refs) == 0 {
 			break

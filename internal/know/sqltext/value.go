@@ -1,6 +1,10 @@
 package sqltext
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+)
 
 // value tells where a value comes from. own is the column that it is for, ""
 // if that doesn't matter.
@@ -31,7 +35,7 @@ func (r *reader) value(s span, own string) Column {
 	}
 	l := r.leaves(s)
 	c := l.source()
-	if own != "" && r.grows(s, own, deepest) {
+	if own != "" && r.grows(s, own, limit.SQLNesting.Max()) {
 		return Column{From: FromDelta, Param: c.Param, ParamName: c.ParamName}
 	}
 	if c.From == FromExpr && c.Ref == "" {

@@ -1,6 +1,10 @@
 package sqltext
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+)
 
 // where reads the conditions of the statement: those of its own WHERE, and of
 // queries inside it that read the same table.
@@ -14,7 +18,7 @@ func (r *reader) where() {
 		if r.toks[i].up != "WHERE" || i == r.skipped || i+1 >= r.s.hi {
 			continue
 		}
-		if g != r.paren && (g < 0 || r.level[i] > deepest || r.data[g] != data || !r.sameTable(g)) {
+		if g != r.paren && (g < 0 || r.level[i] > limit.SQLNesting.Max() || r.data[g] != data || !r.sameTable(g)) {
 			continue
 		}
 		s := span{i + 1, r.s.hi}
@@ -68,12 +72,9 @@ type conditions struct {
 	out []Column
 }
 
-// tooDeep is how many parentheses around conditions are looked through.
-const tooDeep = 100
-
 // terms reads what AND and OR join. not: the whole is negated.
 func (c *conditions) terms(s span, not bool, depth int) {
-	if depth > tooDeep {
+	if depth > limit.ConditionNesting.Max() {
 		return
 	}
 	lo, between := s.lo, 0

@@ -58,7 +58,7 @@ func senderCheck(f *ir.Func) (n *ir.Node, broker string) {
 			return n, "pubsub"
 		case n.Entry != nil && n.Entry.Kind == catalog.Verify:
 			return n, n.Entry.Broker
-		case n.Static == "crypto/hmac.Equal", n.Static == "crypto/subtle.ConstantTimeCompare":
+		case catalog.ComparesSecrets(n.Static):
 			return n, "http"
 		case n.Kind == ir.NodeCall && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || heuristic.SignatureName.Matches(n.Text)):
 			return n, "http"
@@ -70,7 +70,7 @@ func senderCheck(f *ir.Func) (n *ir.Node, broker string) {
 }
 
 func computesHMAC(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Static == "crypto/hmac.New" })
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && catalog.ComputesHMAC(n.Static) })
 }
 
 // signsBody reports whether verifier computes an HMAC and endpoint, which may be
@@ -80,7 +80,7 @@ func (p *Set) signsBody(endpoint, verifier *ir.Func) bool {
 		return false
 	}
 	isBody := func(o ir.Origin) bool {
-		if o.Kind != 'c' || endpoint.Nodes[o.Index] == nil {
+		if o.Kind != ir.OriginCall || endpoint.Nodes[o.Index] == nil {
 			return false
 		}
 		read := endpoint.Nodes[o.Index].Static
@@ -111,7 +111,7 @@ func mentionsWebhook(f *ir.Func) bool {
 	}
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-			return v != nil && v.Kind == ir.ValueConst && len(v.Name) < 60 && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
+			return v != nil && v.Kind == ir.ValueConst && len(v.Name) <= limit.NameLength.Max() && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
 		})
 	})
 }
@@ -124,7 +124,7 @@ func isBrowserEndpoint(f *ir.Func) bool {
 			return false
 		}
 		name := calleeName(n)
-		return heuristic.SessionCall.Matches(name) || name == "SetCookie" || strings.HasPrefix(n.Static, "golang.org/x/oauth2.")
+		return heuristic.SessionCall.Matches(name) || name == "SetCookie" || catalog.IsOAuthFunc(n.Static)
 	})
 }
 

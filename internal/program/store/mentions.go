@@ -33,11 +33,11 @@ type Repository struct {
 // Repository returns the files of the repositories that contain the program.
 func (p *Model) Repository() Repository { return p.repository() }
 
-// Filter returns r with only the files that satisfy keep.
-func (r Repository) Filter(keep func(File) bool) Repository {
-	r.files = slices.DeleteFunc(slices.Clone(r.files), func(f File) bool { return !keep(f) })
-	return r
-}
+// Files returns the files of r. The caller must not modify the slice.
+func (r Repository) Files() []File { return r.files }
+
+// Unread returns the base name of a file that could not be read, or "".
+func (r Repository) Unread() string { return r.unread }
 
 // Find returns the base name of a file that satisfies match, or
 // that might but could not be read. It returns "" if there is none. Rules call it

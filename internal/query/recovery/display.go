@@ -103,7 +103,7 @@ func (p *Index) BrokerDiscards(e *ir.Effect) bool {
 func (p *Index) usesJetStream() bool {
 	for _, f := range p.prog.IR.Funcs {
 		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && strings.Contains(n.Static, "nats-io/nats.go") && strings.Contains(strings.ToLower(n.Static), "jetstream")
+			return n != nil && catalog.IsJetStreamFunc(n.Static)
 		}) {
 			return true
 		}

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -103,10 +104,7 @@ func (p *Index) Pruning(m Mailbox) verdict.Reason {
 	if len(p.StatementsOn(m.Table, Statement.usesDocuments)) > 0 {
 		return verdict.PruneUncertain.With("the store can expire documents")
 	}
-	name, mayOccur := m.Table.pattern(), m.Table.mayOccur()
-	deletes := regexp.MustCompile(`(delete\s+from|partition\s+of|retention_policy\(|create_parent\()\s*\S*` + name +
-		`|delete\w*\(.*` + name + `|` + name + `[^;]*(partition\s+by\s+range|ttl_expir)`)
-	return mentionedIn(pruners.files, func(f store.File) bool { return mayOccur(f) && deletes.MatchString(f.Text) })
+	return outsideProgram(cmp.Or(pruners.mentions.find(m.Table), p.prog.Store.Repository().Unread()))
 }
 
 // usesDocuments reports whether s accesses a document store.
@@ -119,11 +117,12 @@ func (s Statement) usesDocuments() bool {
 type possiblePruners struct {
 	// unnamed is a function whose name suggests pruning and whose table is unknown, or "".
 	unnamed string
-	files   store.Repository
+	// mentions holds what the files of the repository delete or let expire.
+	mentions *mentionIndex
 }
 
 func (p *Index) findPruners() possiblePruners {
-	out := possiblePruners{files: p.prog.Store.Repository().Filter(func(f store.File) bool { return heuristic.PruneText.Matches(f.Text) })}
+	out := possiblePruners{mentions: newMentionIndex(p.prog.Store.Repository().Files(), heuristic.PruningTargets)}
 	for _, s := range p.Statements() {
 		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
 			out.unnamed = name
@@ -160,7 +159,6 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 		return verdict.RelayUnresolved.With("another program may read the table")
 	}
 	name, mayOccur := regexp.MustCompile(m.Table.pattern()), m.Table.mayOccur()
-	reads := regexp.MustCompile(`\bfrom\s+\S*` + m.Table.pattern())
 	return mentionedIn(p.prog.Store.Repository(), func(f store.File) bool {
 		switch {
 		case heuristic.CaptureText.Matches(f.Text):
@@ -168,17 +166,22 @@ func (p *Index) Draining(m Mailbox) verdict.Reason {
 		case !mayOccur(f):
 			return false
 		case f.Analyzed || strings.HasSuffix(f.Path, ".sql"):
-			return len(m.Relays) == 0 && reads.MatchString(f.Text)
+			return len(m.Relays) == 0 && slices.ContainsFunc(heuristic.ReadTargets(f.Text), name.MatchString)
 		}
 		return name.MatchString(f.Text)
 	})
 }
 
 func mentionedIn(files store.Repository, match func(store.File) bool) verdict.Reason {
-	if file := files.Find(match); file != "" {
-		return verdict.OutsideProgram.With(file)
+	return outsideProgram(files.Find(match))
+}
+
+// outsideProgram returns a reason that names file, unless it is "".
+func outsideProgram(file string) verdict.Reason {
+	if file == "" {
+		return verdict.Reason{}
 	}
-	return verdict.Reason{}
+	return verdict.OutsideProgram.With(file)
 }
 
 // words returns the words of the table's name in the singular. For an entity or a store,
@@ -237,7 +240,7 @@ func (p *Index) Retention(tracer *valueflow.Tracer, s Statement) time.Duration {
 	for _, use := range append([]ir.Call{at}, p.graph().Callers[at.Func]...) {
 		for _, c := range callsOf(use.Func) {
 			n := c.Node
-			if n.Static != "(time.Time).Add" && n.Static != "(time.Duration).Seconds" || len(n.ArgLineage) == 0 || !use.Node.UsesResultOf(n) {
+			if !catalog.AppliesDuration(n.Static) || len(n.ArgLineage) == 0 || !use.Node.UsesResultOf(n) {
 				continue
 			}
 			age := n.ArgLineage[len(n.ArgLineage)-1]

@@ -31,13 +31,13 @@ functions:
   DB.NewScope: {kind: bind}
   DB.Not: {kind: bind, clause: where, text: 0}
   DB.Offset: {kind: bind}
-  DB.Omit: {kind: bind}
+  DB.Omit: {kind: bind, clause: omit}
   DB.Or: {kind: bind, clause: where, text: 0}
   DB.Order: {kind: bind}
   DB.Preload: {kind: bind}
   DB.Raw: {kind: bind, sql: 0}
-  DB.Scopes: {kind: bind}
-  DB.Select: {kind: bind}
+  DB.Scopes: {kind: bind, clause: scope}
+  DB.Select: {kind: bind, clause: select}
   DB.Set: {kind: bind}
   DB.SetNowFuncOverride: {kind: bind}
   DB.Table: {kind: bind, entity: 0}

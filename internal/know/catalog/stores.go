@@ -1,0 +1,61 @@
+package catalog
+
+import "strings"
+
+// This file holds what is true of a database library as a whole, which the entries of
+// single functions do not express.
+
+// StructTag returns the key of the struct tags that the library of e reads, or "".
+func (e *Entry) StructTag() string {
+	switch e.Library {
+	case "gorm", "gorm-gen":
+		return "gorm"
+	case "mongo-driver":
+		return "bson"
+	case "bun", "xorm":
+		return e.Library
+	}
+	return ""
+}
+
+// GroupsConditions reports whether e takes another query as a condition, as in
+// Where(db.Where(a).Or(b)).
+func (e *Entry) GroupsConditions() bool { return e.Clause == "where" && e.StructTag() == "gorm" }
+
+// TakesItemInRequest reports whether the entity of e is a request that contains the item.
+func (e *Entry) TakesItemInRequest() bool {
+	return strings.HasPrefix(e.Library, "dynamodb") && (e.Op == Save || e.Op == Update)
+}
+
+// TakesUpdateOperators reports whether the entity of e holds operators such as $set and $inc.
+func (e *Entry) TakesUpdateOperators() bool { return e.Library == "mongo-driver" && e.Op == Update }
+
+// IsSerializable reports whether the transactions that e starts are always serializable.
+func (e *Entry) IsSerializable() bool { return e.Library == "crdb" }
+
+// IsLockingClause reports whether a query clause of the named type stands for FOR UPDATE.
+func IsLockingClause(typeName string) bool { return typeName == "Locking" }
+
+// IsDocumentType reports whether the type with the qualified name is a MongoDB document
+// or filter, rather than a scalar.
+func IsDocumentType(qualified string) bool {
+	return strings.HasPrefix(qualified, "go.mongodb.org/") && !strings.HasSuffix(qualified, ".ObjectID")
+}
+
+// DriverReturning returns the qualified name of the SQL handle whose methods return the
+// named type, or "".
+func DriverReturning(importPath, typeName string) string {
+	switch importPath + "." + typeName {
+	case "database/sql.Result", "database/sql.Rows", "database/sql.Row":
+		return "database/sql.DB"
+	case "github.com/jmoiron/sqlx.Rows", "github.com/jmoiron/sqlx.Row":
+		return "github.com/jmoiron/sqlx.DB"
+	case "github.com/jackc/pgconn.CommandTag":
+		return "github.com/jackc/pgx/v4/pgxpool.Pool"
+	}
+	module := strings.TrimSuffix(importPath, "/pgconn")
+	if strings.TrimRight(module, "0123456789") == "github.com/jackc/pgx/v" && oneOf(typeName, "CommandTag", "Rows", "Row") {
+		return module + "/pgxpool.Pool"
+	}
+	return ""
+}
