@@ -52,8 +52,6 @@ func TestImportsFollowThePipeline(t *testing.T) {
 func TestIRIsTheBoundary(t *testing.T) {
 	needsSSA := []string{
 		"internal/check/engine",     // runs the front end
-		"internal/check/facts",      // links imported IR to the types of a package
-		"internal/check/explain",    // finds the declarations that declare annotates
 		"internal/flowmap/pointsto", // traces objects on SSA
 	}
 	for pkg, imports := range packages(t) {

@@ -43,7 +43,7 @@ func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Packa
 	linker.LinkModule(all)
 	r := newResult(model.Build(lowerer.Program(), linker, summary.Options{}))
 	r.Lowerer = lowerer
-	r.Sites = sync.OnceValue(func() []explain.Site { return explain.Sites(lowerer, r.Program) })
+	r.Sites = sync.OnceValue(func() []explain.Site { return explain.Sites(declarationsOf(lowerer), r.Program) })
 	return r, r.IR.Failures
 }
 
@@ -67,7 +67,7 @@ func buildPackage(pass *analysis.Pass, cat *catalog.Catalog, imported *facts.Fac
 		return emptyResult(cat, failures...)
 	}
 	linker := callgraph.NewLinker(lowerer)
-	pkg := facts.Import(lowerer, linker, imported, moduleOf(pass))
+	pkg := facts.Import(sourceOf(lowerer), linker, imported, moduleOf(pass))
 	lowerer.Run(linker)
 	pkg.Link()
 	r = newResult(model.Build(lowerer.Program(), linker, summary.Options{PublishingChannels: pkg.ImportedChannels()}))

@@ -1,6 +1,12 @@
 package engine
 
-import "github.com/deliverylint/deliverylint/internal/front/lower"
+import (
+	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/check/facts"
+	"github.com/deliverylint/deliverylint/internal/front/lower"
+)
 
 // A Unit is a type-checked package that [Build] analyzes.
 type Unit = lower.Unit
@@ -10,3 +16,23 @@ var (
 	MayNeedBodies = lower.MayNeedBodies
 	NeedsBodies   = lower.NeedsBodies
 )
+
+// declarationsOf returns what [explain.Sites] needs of a lowered module.
+func declarationsOf(l *lower.Lowerer) explain.Declarations {
+	decls := explain.Declarations{Packages: map[string]*types.Package{}, Ifaces: l.Ifaces}
+	for _, u := range l.Units {
+		decls.Packages[u.Path] = u.Types
+	}
+	for _, m := range l.Annotations.Members {
+		decls.Members = append(decls.Members, explain.Site{Key: m.Key, Name: m.Name, Package: m.Package, Pos: m.Pos, Declared: m.Annotations})
+	}
+	return decls
+}
+
+// sourceOf returns what [facts.Import] needs of the single package that l lowers.
+func sourceOf(l *lower.Lowerer) facts.Source {
+	return facts.Source{
+		Types: l.Units[0].Types, SSA: l.SSA, IR: l.Program(), Catalog: l.Catalog,
+		Annotations: l.Annotations.Callees, Ifaces: l.Ifaces, Lowering: l,
+	}
+}

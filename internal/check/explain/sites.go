@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -38,21 +37,28 @@ type Site struct {
 	PublishMethods []string
 }
 
-// Sites returns the declarations of the module that can be annotated, each with
-// the annotations that would describe it.
-func Sites(lowerer *lower.Lowerer, prog *model.Program) []Site {
-	p := &siteFinder{lowerer: lowerer, prog: prog}
-	for _, m := range lowerer.Annotations.Members {
-		p.sites = append(p.sites, Site{Key: m.Key, Name: m.Name, Package: m.Package, Pos: m.Pos, Declared: m.Annotations})
-	}
+// Declarations describes the source of a module to [Sites].
+type Declarations struct {
+	// Members are the interface methods and fields that can be annotated, with the
+	// annotations that they have.
+	Members []Site
+	// Packages are the analyzed packages, by import path.
+	Packages map[string]*types.Package
+	// Ifaces holds the interface methods that are called, keyed by "interface.method".
+	Ifaces map[string]ssax.IfaceMethod
+}
+
+// Sites returns the members of decls, each with the annotations that would describe it.
+func Sites(decls Declarations, prog *model.Program) []Site {
+	p := &siteFinder{decls: decls, prog: prog, sites: slices.Clone(decls.Members)}
 	p.inferSites()
 	return p.sites
 }
 
 type siteFinder struct {
-	lowerer *lower.Lowerer
-	prog    *model.Program
-	sites   []Site
+	decls Declarations
+	prog  *model.Program
+	sites []Site
 }
 
 // inferSites infers the annotations of every site from the call graph.
@@ -99,10 +105,7 @@ func visibleThroughImports(p *model.Program, from []string, wants []directive.Di
 // importClosures returns a memoized function that maps a package to itself and its
 // transitive imports.
 func (p *siteFinder) importClosures() func(path string) map[string]bool {
-	units, memo := map[string]*types.Package{}, map[string]map[string]bool{}
-	for _, u := range p.lowerer.Units {
-		units[u.Path] = u.Types
-	}
+	units, memo := p.decls.Packages, map[string]map[string]bool{}
 	return func(path string) map[string]bool {
 		if memo[path] != nil || units[path] == nil {
 			return memo[path]
@@ -131,7 +134,7 @@ func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered ma
 			if n == nil || n.Iface == "" {
 				continue
 			}
-			if m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]; ok {
+			if m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]; ok {
 				key := ssax.FuncKey(m.Method)
 				calls[key] = append(calls[key], n.Pos)
 				delivered[key] = delivered[key] || p.prog.Handlers.Reaches(symbol)
@@ -150,7 +153,7 @@ func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[str
 			if n == nil || n.Iface == "" || n.Entry != nil {
 				continue
 			}
-			m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]
+			m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]
 			field := n.Args[0].FieldKey()
 			if e := summary.EffectByName(n); !ok || field == "" || e == nil || ir.KindOf(e) != ir.Publishes {
 				continue
@@ -168,8 +171,8 @@ func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[str
 // interface method.
 func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[string]*catalog.Entry, nodes map[string]*ir.Node) {
 	targets, entries, nodes = map[string][]string{}, map[string]*catalog.Entry{}, map[string]*ir.Node{}
-	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Ifaces)) {
-		site := ssax.FuncKey(p.lowerer.Ifaces[key].Method)
+	for _, key := range slices.Sorted(maps.Keys(p.decls.Ifaces)) {
+		site := ssax.FuncKey(p.decls.Ifaces[key].Method)
 		targets[site] = append(targets[site], p.prog.Calls.Implementations(key)...)
 		slices.Sort(targets[site])
 		targets[site] = slices.Compact(targets[site])
@@ -182,7 +185,7 @@ func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[str
 			if n == nil || n.Iface == "" {
 				continue
 			}
-			if m, ok := p.lowerer.Ifaces[n.Iface+"."+n.Method]; ok && nodes[ssax.FuncKey(m.Method)] == nil {
+			if m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]; ok && nodes[ssax.FuncKey(m.Method)] == nil {
 				nodes[ssax.FuncKey(m.Method)] = n
 			}
 		}

@@ -47,7 +47,7 @@ func (l *Package) Export(to *Fact, effects *summary.Table, kinds ir.Kinds) error
 	if len(funcs) == 0 && len(h.Types) == 0 && len(h.Funcs) == 0 && len(h.Live) == 0 && len(h.Channels) == 0 && len(h.Annotations) == 0 {
 		return nil
 	}
-	t, err := pack(l.lowerer.Units[0].Path, h, funcs)
+	t, err := pack(l.source.Types.Path(), h, funcs)
 	if err != nil {
 		return err
 	}
@@ -251,8 +251,8 @@ func (x *exporter) iface(name string) *ifaceSet {
 	if x.imports.ifaces[name] != nil {
 		return nil
 	}
-	for _, key := range slices.Sorted(maps.Keys(x.lowerer.Ifaces)) {
-		m := x.lowerer.Ifaces[key]
+	for _, key := range slices.Sorted(maps.Keys(x.source.Ifaces)) {
+		m := x.source.Ifaces[key]
 		if key != name+"."+m.Method.Name() {
 			continue
 		}
@@ -274,9 +274,9 @@ func (x *exporter) iface(name string) *ifaceSet {
 // imported, sorted by key.
 func (p *Package) ownAnnotations(below *importIndex) []summary.AnnotatedName {
 	var out []summary.AnnotatedName
-	for _, key := range slices.Sorted(maps.Keys(p.lowerer.Annotations.Callees)) {
+	for _, key := range slices.Sorted(maps.Keys(p.source.Annotations)) {
 		if below.annotations[key] == nil {
-			out = append(out, summary.AnnotatedName{Key: key, Annotations: p.lowerer.Annotations.Callees[key]})
+			out = append(out, summary.AnnotatedName{Key: key, Annotations: p.source.Annotations[key]})
 		}
 	}
 	return out

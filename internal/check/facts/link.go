@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"go/token"
 	"go/types"
 	"maps"
 	"slices"
@@ -10,15 +11,39 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/directive"
 )
+
+// A Source is the package under analysis, as the front end has translated it so far.
+type Source struct {
+	Types   *types.Package
+	SSA     *ssa.Program
+	IR      *ir.Program
+	Catalog *catalog.Catalog
+	// Annotations holds the effect annotations by key. [Import] adds those of the imports.
+	Annotations map[string][]directive.Directive
+	// Ifaces holds the interface methods called so far, keyed by "interface.method".
+	Ifaces map[string]ssax.IfaceMethod
+	Lowering
+}
+
+// Lowering translates the further functions that linking discovers.
+type Lowering interface {
+	// Enqueue schedules fn, and Drain translates all scheduled functions.
+	Enqueue(fn *ssa.Function)
+	Drain()
+	// InTest reports whether pos is in a test file.
+	InTest(pos token.Pos) bool
+	// IsAnalyzed reports whether the function bodies of pkg are available.
+	IsAnalyzed(pkg *types.Package) bool
+}
 
 // Package links one package against the summaries of its dependencies.
 type Package struct {
-	lowerer *lower.Lowerer
+	source  Source
 	linker  *callgraph.Linker
 	prog    *ir.Program
 	calls   *callgraph.Graph
@@ -40,14 +65,14 @@ type Package struct {
 	converted []string
 }
 
-// Import makes the annotations of the imported packages visible to lowerer, and
-// returns the package to link once lowerer has run. The module is the path of
+// Import makes the annotations of the imported packages visible in source, and
+// returns the package to link once source is lowered. The module is the path of
 // the package's module, or "" if it is unknown.
-func Import(lowerer *lower.Lowerer, linker *callgraph.Linker, imported *Fact, module string) *Package {
+func Import(source Source, linker *callgraph.Linker, imported *Fact, module string) *Package {
 	tables := newImportIndex(imported)
-	maps.Copy(lowerer.Annotations.Callees, tables.annotations)
+	maps.Copy(source.Annotations, tables.annotations)
 	return &Package{
-		lowerer: lowerer, linker: linker, prog: lowerer.Program(), calls: linker.Graph(),
+		source: source, linker: linker, prog: source.IR, calls: linker.Graph(),
 		imports: tables, module: module,
 		live: map[string]bool{}, built: map[string]bool{},
 		scanned: map[string]bool{}, linked: map[string]bool{},
@@ -62,7 +87,7 @@ func (l *Package) ImportedChannels() []string { return l.imports.channels }
 func (l *Package) Link() {
 	l.linker.Link()
 	l.collectMethodSets()
-	l.lowerer.Drain()
+	l.source.Drain()
 	l.funcs = maps.Collect(l.calls.AllFuncsIn())
 	for s := range l.prog.Funcs {
 		l.built[s] = true
@@ -105,12 +130,12 @@ func (l *Package) collectMethodSets() {
 
 func (l *Package) declaredInTest(t types.Type) bool {
 	n := ssax.NamedOf(t)
-	return n != nil && n.Obj().Pkg() == l.lowerer.Units[0].Types && l.lowerer.InTest(n.Obj().Pos())
+	return n != nil && n.Obj().Pkg() == l.source.Types && l.source.InTest(n.Obj().Pos())
 }
 
 func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
 	out := &methodSet{Name: name}
-	set := l.lowerer.SSA.MethodSets.MethodSet(t)
+	set := l.source.SSA.MethodSets.MethodSet(t)
 	for sel := range set.Methods() {
 		obj, ok := sel.Obj().(*types.Func)
 		sig, ok2 := sel.Type().(*types.Signature)
@@ -121,7 +146,7 @@ func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
 		out.Hashes = append(out.Hashes, h)
 		ref := methodRef{Hash: h, Library: l.libraryMethod(obj, t)}
 		if fn := l.methodValue(sel); fn != nil {
-			l.lowerer.Enqueue(fn)
+			l.source.Enqueue(fn)
 			ref.Symbol = ssax.FuncSymbol(fn)
 		}
 		if ref.Symbol != "" || ref.Library.Name != "" {
@@ -133,7 +158,7 @@ func (l *Package) methodSetOf(t types.Type, name string) *methodSet {
 }
 
 func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
-	if ssax.Try(func() { fn = l.lowerer.SSA.MethodValue(sel) }) != "" {
+	if ssax.Try(func() { fn = l.source.SSA.MethodValue(sel) }) != "" {
 		return nil
 	}
 	return fn
@@ -142,7 +167,7 @@ func (l *Package) methodValue(sel *types.Selection) (fn *ssa.Function) {
 // libraryMethod returns the catalog symbol of a method, or the zero symbol.
 func (l *Package) libraryMethod(obj *types.Func, t types.Type) catalog.Symbol {
 	for _, s := range ssax.CatalogSymbols(obj, t) {
-		if _, ok := l.lowerer.Catalog.Function(s); ok {
+		if _, ok := l.source.Catalog.Function(s); ok {
 			return s
 		}
 	}
@@ -155,7 +180,7 @@ func (l *Package) importFunc(symbol string) bool {
 	if l.prog.Funcs[symbol] != nil {
 		return true
 	}
-	f := l.imports.graph(symbol, l.lowerer.Catalog)
+	f := l.imports.graph(symbol, l.source.Catalog)
 	if f == nil {
 		return false
 	}
@@ -258,7 +283,7 @@ func (l *Package) linkCall(n *ir.Node) {
 		case m.Symbol != "" && l.importFunc(m.Symbol):
 			targets[m.Symbol] = true
 		case m.Library.Name != "" && l.calls.LibraryMethod(key) == nil:
-			if e, ok := l.lowerer.Catalog.Function(m.Library); ok {
+			if e, ok := l.source.Catalog.Function(m.Library); ok {
 				l.linker.SetLibraryMethod(key, &e)
 			}
 		}
@@ -276,7 +301,7 @@ func (l *Package) linkCall(n *ir.Node) {
 // the hash of the called method, and whether the interface may be implemented
 // outside the module.
 func (l *Package) interfaceMethod(n *ir.Node) (hashes []uint64, method uint64, foreign bool) {
-	if m, ok := l.lowerer.Ifaces[n.Iface+"."+n.Method]; ok {
+	if m, ok := l.source.Ifaces[n.Iface+"."+n.Method]; ok {
 		iface, ok := m.Typ.Underlying().(*types.Interface)
 		if !ok || ssax.IsStdInterface(m.Typ) {
 			return nil, 0, true
@@ -300,7 +325,7 @@ func (l *Package) interfaceMethod(n *ir.Node) (hashes []uint64, method uint64, f
 // inModule reports whether t is unnamed or declared in the package's module.
 func (l *Package) inModule(t types.Type) bool {
 	n := ssax.NamedOf(t)
-	if n == nil || n.Obj().Pkg() == nil || l.lowerer.IsAnalyzed(n.Obj().Pkg()) {
+	if n == nil || n.Obj().Pkg() == nil || l.source.IsAnalyzed(n.Obj().Pkg()) {
 		return true
 	}
 	path := n.Obj().Pkg().Path()

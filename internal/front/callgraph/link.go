@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
-	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -132,7 +131,7 @@ func (p *Linker) implementing(c candidates, named types.Type) []types.Type {
 	return list
 }
 
-func (p *Linker) linkMethod(key string, m lower.IfaceMethod, c candidates) {
+func (p *Linker) linkMethod(key string, m ssax.IfaceMethod, c candidates) {
 	_, ok := m.Typ.Underlying().(*types.Interface)
 	if !ok || ssax.IsStdInterface(m.Typ) {
 		p.out.open[key] = true

@@ -44,7 +44,7 @@ type Lowerer struct {
 	Units       []*Unit
 	Annotations *Annotations
 	// Ifaces holds the interface methods called so far, keyed by "interface.method".
-	Ifaces map[string]IfaceMethod
+	Ifaces map[string]ssax.IfaceMethod
 
 	programIndex
 	queue    []*ssa.Function
@@ -95,7 +95,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		Catalog:     cat,
 		Units:       units,
 		Annotations: newAnnotations(syntax),
-		Ifaces:      map[string]IfaceMethod{},
+		Ifaces:      map[string]ssax.IfaceMethod{},
 		programIndex: programIndex{
 			syntax:  syntax,
 			entries: newEntryResolver(cat),
@@ -143,12 +143,6 @@ func (p *Lowerer) Run(o Observer) {
 	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
 	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
 	p.Drain()
-}
-
-// An IfaceMethod is a method and the interface type through which it is called.
-type IfaceMethod struct {
-	Typ    types.Type
-	Method *types.Func
 }
 
 // Enqueue schedules fn for lowering, unless it has no body or is already scheduled.
@@ -209,7 +203,7 @@ func (p *Lowerer) recordDDL(l *ast.BasicLit) {
 func (p *Lowerer) RecordInterfaceCall(t types.Type, m *types.Func) string {
 	key := types.TypeString(types.Unalias(t), nil)
 	if _, ok := p.Ifaces[key+"."+m.Name()]; !ok {
-		p.Ifaces[key+"."+m.Name()] = IfaceMethod{t, m}
+		p.Ifaces[key+"."+m.Name()] = ssax.IfaceMethod{Typ: t, Method: m}
 	}
 	return key
 }

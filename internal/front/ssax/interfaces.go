@@ -39,3 +39,9 @@ func IsTestDouble(t types.Type) bool {
 	}
 	return heuristic.TestDoubleType.Matches(n.Obj().Name()) || heuristic.TestDoublePackage.Matches(n.Obj().Pkg().Path())
 }
+
+// An IfaceMethod is a method and the interface type through which it is called.
+type IfaceMethod struct {
+	Typ    types.Type
+	Method *types.Func
+}
