@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// checkBodies type-checks a package with bodies. Where functions have errors
-// it does so again without their bodies, so that what is left is well-typed.
+// checkBodies type-checks a package with its function bodies. If some have errors, it
+// drops those and checks again, so that the result is well-typed.
 func (l *loader) checkBodies(n *node) {
 	p := l.newPackage(n)
 	n.pkg = p
@@ -26,7 +26,7 @@ func (l *loader) checkBodies(n *node) {
 		} else if slices.ContainsFunc(n.files, func(f *file) bool { return f.trimmed && f.syntax.FileStart <= te.Pos && te.Pos <= f.syntax.FileEnd }) {
 			return // an import that only the removed bodies used
 		}
-		endless = endless || isCycle(err)
+		endless = endless || isInstantiationCycle(err)
 		if n.usesC(te.Pos) {
 			return // what the types of C would make of it isn't known
 		}
@@ -40,15 +40,15 @@ func (l *loader) checkBodies(n *node) {
 		}
 	}
 	if dropBodies(p, hard) {
-		l.checkInto(n, p, func(err error) { endless = endless || isCycle(err) })
+		l.checkInto(n, p, func(err error) { endless = endless || isInstantiationCycle(err) })
 	}
 	if endless { // SSA would be built for ever, here and where the package is used
-		n.note(errors.New("an instantiation cycle"))
+		n.recordError(errors.New("an instantiation cycle"))
 		n.pkg, n.types = nil, nil
 		return
 	}
 	if pos := dropIllTyped(p, hard); pos.IsValid() && len(hard) == 0 {
-		l.explain(n, pos)
+		l.addRootCause(n, pos)
 	}
 	if len(hard) > 0 {
 		dropUndeclared(p)
@@ -57,9 +57,9 @@ func (l *loader) checkBodies(n *node) {
 	n.types = p.Types
 }
 
-// isCycle tells the error about generic code that has no end of instances. The
-// type checker reports one of them.
-func isCycle(err error) bool {
+// isInstantiationCycle reports whether err is about generic code with infinitely many instances. The
+// type checker reports only one such cycle.
+func isInstantiationCycle(err error) bool {
 	var te types.Error
 	return errors.As(err, &te) && strings.HasPrefix(te.Msg, "instantiation cycle")
 }
@@ -74,9 +74,9 @@ func (n *node) usesC(pos token.Pos) bool {
 	return false
 }
 
-// explain adds an error where the cause of ill-typed code is elsewhere.
-func (l *loader) explain(n *node, pos token.Pos) {
-	if err := n.reason(map[*node]bool{}); err != nil {
+// addRootCause adds an error for ill-typed code whose cause is elsewhere.
+func (l *loader) addRootCause(n *node, pos token.Pos) {
+	if err := n.dependencyError(map[*node]bool{}); err != nil {
 		n.errors = append(n.errors, Error{
 			Pos:     l.res.Fset.Position(pos),
 			Package: n.meta.PkgPath,
@@ -139,7 +139,7 @@ func dropBodies(p *Package, errs []token.Pos) bool {
 	}
 	dropped := false
 	eachFunc(p, func(decl *ast.FuncDecl) {
-		if holds(decl, errs) {
+		if containsAny(decl, errs) {
 			p.drop(decl)
 			dropped = true
 		}
@@ -147,7 +147,7 @@ func dropBodies(p *Package, errs []token.Pos) bool {
 	return dropped
 }
 
-// drop drops the body of a function, but for the names in it.
+// drop removes the body of a function, and records the identifiers that it used.
 func (p *Package) drop(decl *ast.FuncDecl) {
 	p.Broken[decl] = true
 	if decl.Body != nil {
@@ -162,7 +162,7 @@ func (p *Package) drop(decl *ast.FuncDecl) {
 }
 
 // dropIllTyped drops the functions and package-level values in which some
-// expression has no type, and returns the first such place. Not all of those
+// expression has no type, and returns the first such positionPrefix. Not all of those
 // are reported as errors.
 func dropIllTyped(p *Package, errs []token.Pos) (first token.Pos) {
 	finder := invalidFinder{p.Info, map[types.Type]bool{}}
@@ -185,7 +185,7 @@ func dropIllTyped(p *Package, errs []token.Pos) (first token.Pos) {
 			note(pos)
 		case slices.ContainsFunc(init.Lhs, func(v *types.Var) bool { return finder.object(v) }):
 			note(init.Rhs.Pos())
-		case !holds(init.Rhs, errs):
+		case !containsAny(init.Rhs, errs):
 			kept = append(kept, init)
 		}
 	}
@@ -203,7 +203,7 @@ func eachFunc(p *Package, do func(*ast.FuncDecl)) {
 	}
 }
 
-func holds(n ast.Node, positions []token.Pos) bool {
+func containsAny(n ast.Node, positions []token.Pos) bool {
 	for _, pos := range positions {
 		if n.Pos() <= pos && pos <= n.End() {
 			return true

@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// numbersOfC are the Go types of C's own types, as they are on 64-bit systems.
-func numbersOfC() map[string]string {
+// cNumericTypes maps the numeric types of C to those of Go, for 64-bit systems.
+func cNumericTypes() map[string]string {
 	return map[string]string{
 		"char": "int8", "schar": "int8", "uchar": "uint8", "short": "int16", "ushort": "uint16", "int": "int32", "uint": "uint32",
 		"long": "int64", "ulong": "uint64", "longlong": "int64", "ulonglong": "uint64", "float": "float32", "double": "float64",
@@ -16,15 +16,14 @@ func numbersOfC() map[string]string {
 	}
 }
 
-// standInForC puts literals in the place of C constants in constant
-// declarations and array lengths, and Go's numbers in that of C's where a type is
-// declared as one, so that what depends on them has a type. The values differ from
-// each other, and from the real ones.
-func standInForC(f *ast.File) {
+// replaceCNames makes declarations that depend on C well-typed without running cgo. It
+// replaces C constants in constant declarations and array lengths by distinct literals,
+// and numeric C types in type declarations by Go types.
+func replaceCNames(f *ast.File) {
 	if !importsC(f) {
 		return
 	}
-	c := &standIn{}
+	c := &cReplacer{}
 	for _, decl := range f.Decls {
 		decl, ok := decl.(*ast.GenDecl)
 		if !ok {
@@ -39,7 +38,7 @@ func standInForC(f *ast.File) {
 					}
 				}
 			case *ast.TypeSpec:
-				if number := numbersOfC()[nameInC(spec.Type)]; number != "" {
+				if number := cNumericTypes()[cName(spec.Type)]; number != "" {
 					spec.Type = &ast.Ident{NamePos: spec.Type.Pos(), Name: number}
 				}
 			}
@@ -53,16 +52,16 @@ func standInForC(f *ast.File) {
 	}
 }
 
-// standIn counts the literals made for one file.
-type standIn struct {
+// cReplacer counts the literals made for one file.
+type cReplacer struct {
 	made int
 }
 
-// replace puts literals for the C names in a constant expression.
-func (c *standIn) replace(e *ast.Expr) {
+// replace substitutes literals for the C names in a constant expression.
+func (c *cReplacer) replace(e *ast.Expr) {
 	switch x := (*e).(type) {
 	case *ast.SelectorExpr:
-		if nameInC(x) != "" {
+		if cName(x) != "" {
 			c.made++
 			*e = &ast.BasicLit{ValuePos: x.Pos(), Kind: token.INT, Value: strconv.Itoa(c.made)}
 		}
@@ -80,8 +79,8 @@ func (c *standIn) replace(e *ast.Expr) {
 	}
 }
 
-// nameInC is the name that an expression selects in C, "" if it is no such one.
-func nameInC(e ast.Expr) string {
+// cName returns x if e is C.x, and otherwise "".
+func cName(e ast.Expr) string {
 	if x, ok := e.(*ast.SelectorExpr); ok {
 		if id, ok := x.X.(*ast.Ident); ok && id.Name == "C" {
 			return x.Sel.Name

@@ -47,7 +47,7 @@ func (l *loader) checkAll(ctx context.Context) error {
 	})
 }
 
-// progress returns a function that counts one package more.
+// progress returns a function to call after each checked package.
 func (l *loader) progress(total int) func() {
 	var mu sync.Mutex
 	done := 0
@@ -69,7 +69,7 @@ func (l *loader) check(n *node) {
 		n.types = types.Unsafe
 		return
 	}
-	n.noteSyntax()
+	n.recordSyntaxError()
 	if len(n.files) == 0 {
 		return
 	}
@@ -78,7 +78,7 @@ func (l *loader) check(n *node) {
 		return
 	}
 	pkg := types.NewPackage(n.meta.PkgPath, n.meta.Name)
-	l.runChecker(n, pkg, n.syntax(), nil, n.note)
+	l.runChecker(n, pkg, n.syntax(), nil, n.recordError)
 	n.types = pkg
 	for _, f := range n.files {
 		f.syntax = nil
@@ -143,18 +143,18 @@ func (n *node) Import(path string) (*types.Package, error) {
 	return nil, errors.New("import cycle, or the package could not be read")
 }
 
-// noteSyntax keeps the first syntax error.
-func (n *node) noteSyntax() {
+// recordSyntaxError records the first syntax error.
+func (n *node) recordSyntaxError() {
 	for _, f := range n.files {
 		if len(f.errors) > 0 {
-			n.note(f.errors[0])
+			n.recordError(f.errors[0])
 		}
 	}
 }
 
-// reason returns why something that n depends on, outside the main module,
-// could not be type-checked, nil if all could.
-func (n *node) reason(seen map[*node]bool) error {
+// dependencyError returns the first type error in a dependency of n outside the main
+// module, or nil.
+func (n *node) dependencyError(seen map[*node]bool) error {
 	if seen[n] {
 		return nil
 	}
@@ -163,15 +163,15 @@ func (n *node) reason(seen map[*node]bool) error {
 		return n.failed
 	}
 	for _, dep := range n.sortedDeps() {
-		if err := dep.reason(seen); err != nil {
+		if err := dep.dependencyError(seen); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// note keeps the first error, for packages that depend on this one.
-func (n *node) note(err error) {
+// recordError records the first error, which is reported for the importers of n.
+func (n *node) recordError(err error) {
 	if n.failed == nil {
 		n.failed = err
 	}

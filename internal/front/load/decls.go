@@ -55,8 +55,8 @@ func (d *decls) followAliases() {
 	}
 }
 
-// aliased returns the name of the type of this package that an alias stands
-// for, after at most so many steps.
+// aliased returns the name of the local type that an alias denotes, following at most the
+// given number of aliases.
 func (d *decls) aliased(name string, steps int) string {
 	for ; steps > 0; steps-- {
 		units := d.byName[name]
@@ -89,7 +89,7 @@ func (d *decls) addFunc(f *file, fn *ast.FuncDecl) {
 
 func (d *decls) addSpecs(f *file, gen *ast.GenDecl) {
 	var group *decl
-	if gen.Tok == token.CONST && counts(gen) {
+	if gen.Tok == token.CONST && usesIota(gen) {
 		group = &decl{file: f}
 	}
 	for _, spec := range gen.Specs {
@@ -115,8 +115,8 @@ func (d *decls) add(unit *decl, names ...*ast.Ident) {
 	}
 }
 
-// counts tells a group of constants whose values depend on their place in it.
-func counts(gen *ast.GenDecl) bool {
+// usesIota reports whether the values in a group of constants depend on their positions.
+func usesIota(gen *ast.GenDecl) bool {
 	found := false
 	for _, spec := range gen.Specs {
 		spec, ok := spec.(*ast.ValueSpec)
@@ -154,9 +154,9 @@ func receiverBase(e ast.Expr) string {
 	}
 }
 
-// keep keeps the declarations of the names, or of all exported names, and what
-// they refer to in turn. What they refer to in other packages goes to need,
-// with no name if it may be anything.
+// keep marks the named declarations, or all exported ones, and those that they refer to.
+// It calls need for each reference to another package, with an empty name if the reference
+// may be to any of its names.
 func (d *decls) keep(all bool, names []string, need func(dep *node, name string)) {
 	if all {
 		for name := range d.byName {
@@ -257,12 +257,12 @@ func eachReference(n ast.Node, report func(qualifier, name string)) {
 	})
 }
 
-// dropRest leaves only what was kept in the files.
-func (d *decls) dropRest() {
+// dropUnkept removes the unmarked declarations from the files.
+func (d *decls) dropUnkept() {
 	for _, f := range d.node.files {
 		decls := f.syntax.Decls[:0]
 		for _, decl := range f.syntax.Decls {
-			if d.keeps(decl) {
+			if d.trimToKept(decl) {
 				decls = append(decls, decl)
 			}
 		}
@@ -277,8 +277,8 @@ func (d *decls) dropRest() {
 	}
 }
 
-// keeps tells whether something of a declaration is left, and drops the rest.
-func (d *decls) keeps(decl ast.Decl) bool {
+// trimToKept removes the unmarked parts of decl and reports whether any remain.
+func (d *decls) trimToKept(decl ast.Decl) bool {
 	gen, ok := decl.(*ast.GenDecl)
 	if !ok {
 		return d.kept[decl]

@@ -36,18 +36,18 @@ func (d *demand) take() (all bool, names []string, ok bool) {
 	return all, names, d.waiting
 }
 
-// parseAll parses the packages with bodies and then, until nothing more is
-// asked for, what the declarations kept so far refer to. What packages with
-// bodies import is asked for whole, the rest by name.
+// parseAll parses the packages with bodies, and then the declarations that they need, to a
+// fixpoint. A direct import of a package with bodies is needed entirely; of other
+// packages, only the names that are referred to.
 func (l *loader) parseAll(ctx context.Context) error {
 	l.reservePositions()
-	l.readBeside()
+	l.markSiblingBodies()
 	q := newQueue()
 	for _, n := range l.nodes {
 		if n.bodies && n.demand.ask(true) {
 			q.add(n)
 		}
-		if !n.bodies && l.isKin(n) && l.mayHaveBodies(n) && n.demand.ask(false, "_") {
+		if !n.bodies && l.hasMainOwner(n) && l.mayHaveBodies(n) && n.demand.ask(false, "_") {
 			q.add(n) // reached by wiring alone, which the declarations don't show
 		}
 	}
@@ -57,7 +57,7 @@ func (l *loader) parseAll(ctx context.Context) error {
 			if !ok {
 				return
 			}
-			l.supply(n, all, names, q)
+			l.satisfyDemand(n, all, names, q)
 		}
 	})
 	if err != nil {
@@ -66,15 +66,16 @@ func (l *loader) parseAll(ctx context.Context) error {
 	l.order()
 	for _, n := range l.needed {
 		if n.decls != nil {
-			n.decls.dropRest()
+			n.decls.dropUnkept()
 			n.decls = nil
 		}
 	}
 	return nil
 }
 
-// supply keeps what is asked of a package and passes on what that needs.
-func (l *loader) supply(n *node, all bool, names []string, q *queue) {
+// satisfyDemand keeps the requested declarations of n and requests those that they refer
+// to.
+func (l *loader) satisfyDemand(n *node, all bool, names []string, q *queue) {
 	defer n.recoverTo("parsing")
 	if !n.parsed {
 		n.parsed = true

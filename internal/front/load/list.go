@@ -33,7 +33,7 @@ type loader struct {
 	needed  []*node // those parsed, dependencies first
 	buffers sync.Pool
 	res     *Result
-	owners  map[string]bool // hosts and organisations of the main packages
+	owners  map[string]bool // hosts and organizations of the main packages
 	targets map[string]bool // import paths that the patterns name, nil for all roots
 }
 
@@ -131,12 +131,12 @@ func readGoEnv(ctx context.Context, cfg Config) (goEnv, error) {
 	return env, nil
 }
 
-// ErrNoPackages says that the patterns match no package that has files: there are
-// none, or only tests, or only files that build tags leave out.
+// ErrNoPackages is returned if the patterns match no package with Go files, not counting
+// tests and files that build tags exclude.
 var ErrNoPackages = errors.New("no packages match")
 
-// nothingLoaded returns an error if no package named by the patterns has files.
-func nothingLoaded(cfg Config, roots []*packages.Package) error {
+// checkNonEmpty returns an error if no package named by the patterns has files.
+func checkNonEmpty(cfg Config, roots []*packages.Package) error {
 	var first error
 	for _, p := range roots {
 		if len(sources(p)) > 0 {
@@ -152,7 +152,7 @@ func nothingLoaded(cfg Config, roots []*packages.Package) error {
 	return first
 }
 
-// oneLine makes one clear line of what the go command said.
+// oneLine reduces an error of the go command to one line.
 func oneLine(err error) error {
 	if ctxErr := (*exec.Error)(nil); errors.As(err, &ctxErr) {
 		return err
@@ -212,7 +212,8 @@ func sources(p *packages.Package) []string {
 	return names
 }
 
-// isTestMain tells the main package that the go command makes for a test.
+// isTestMain reports whether p is the main package that the go command generates for a
+// test.
 func isTestMain(p *packages.Package) bool {
 	return p.Name == "main" && strings.HasSuffix(p.ID, ".test") && p.PkgPath == p.ID
 }

@@ -32,12 +32,12 @@ type Config struct {
 	Overlay map[string][]byte
 	// Env is appended to the process's environment.
 	Env []string
-	// Bodies tells whether a package outside the main module and the standard
+	// Bodies reports whether a package outside the main module and the standard
 	// library is read with function bodies. imports are its direct imports, files
-	// its parsed files without comments. Calls may be concurrent. Nil: none.
+	// its parsed files without comments. Calls may be concurrent. If nil, none is.
 	Bodies func(importPath string, imports []string, files []*ast.File) bool
-	// Candidate tells from the path and the direct imports alone whether Bodies
-	// is asked at all: finding that out early is cheaper. Nil: always.
+	// Candidate is a cheap filter that needs no syntax. If it is not nil, Bodies
+	// is called only for the packages that it accepts.
 	Candidate func(importPath string, imports []string) bool
 	// Cache, if not nil, holds the summaries of dependencies. BodiesKey must differ
 	// between runs whose Bodies functions do.
@@ -70,14 +70,14 @@ type Package struct {
 	// variant that is not an external test package also holds the files of the
 	// plain package, which is a target of its own.
 	ForTest string
-	// Target tells whether the patterns name the package.
+	// Target reports whether the patterns name the package.
 	Target bool
-	// Main tells whether the package is part of the main module or workspace.
+	// Main reports whether the package is part of the main module or workspace.
 	Main bool
-	// Broken holds the functions that have type errors, touch what has, or use C;
-	// their bodies are nil, so what is left is well-typed.
+	// Broken holds the functions that have type errors, refer to ill-typed code, or
+	// use C. Their bodies are nil, so that the rest is well-typed.
 	Broken map[*ast.FuncDecl]bool
-	// Dropped are the names in the bodies of these.
+	// Dropped holds the identifiers in those bodies.
 	Dropped map[string]bool
 	// Generated holds the names of the files that have the header of generated code.
 	Generated map[string]bool
@@ -87,7 +87,7 @@ type Package struct {
 type Error struct {
 	// Pos is where it is; the file name is empty if that is not known.
 	Pos token.Position
-	// Package is the import path of the package it was met in.
+	// Package is the import path of the package in which it occurred.
 	Package string
 	// Message says what is wrong.
 	Message string
@@ -105,7 +105,7 @@ type Result struct {
 	// test of another package is listed by its ID. Test variants of the targets are
 	// in Packages only.
 	Types map[string]*types.Package
-	// Partial tells which of Types declare only what other packages need: those
+	// Partial holds those of Types that declare only what other packages need: those
 	// that no package with bodies imports.
 	Partial map[string]bool
 	// Errors are sorted by position and free of duplicates.

@@ -14,10 +14,10 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// Modules lists the roots of the modules and workspaces at or below dir. A
-// module that a go.work above it uses is covered by the workspace's root.
-// Directories that the go command ignores are left out, and vendor. What can't
-// be read is an error of its own and keeps nothing else from being found.
+// Modules returns the roots of the modules and workspaces at or below dir. A workspace
+// stands for the modules that it uses. Vendor directories and those that the go command
+// ignores are skipped. An unreadable directory yields an error but does not end the
+// search.
 func Modules(dir string) ([]string, []Error) {
 	var roots []string
 	var errs []Error

@@ -43,7 +43,7 @@ func (l *loader) reservePositions() {
 	}
 }
 
-// parse reads a package's files and asks whether its bodies are wanted.
+// parse reads the files of a package and decides whether its bodies are needed.
 func (l *loader) parse(n *node) {
 	if n.bodies {
 		l.readSources(n, func(name string, src []byte) { n.addFile(name, src, parser.ParseComments) })
@@ -81,11 +81,11 @@ func (n *node) addFile(name string, src []byte, mode parser.Mode) {
 		f.syntax, f.trimmed = trimmed, true
 		trimmed.Comments = slices.DeleteFunc(trimmed.Comments, func(c *ast.CommentGroup) bool { return c.Pos() > trimmed.Package })
 	}
-	standInForC(f.syntax)
+	replaceCNames(f.syntax)
 	n.files = append(n.files, f)
 }
 
-// mayHaveBodies tells whether a dependency's bodies have to be parsed.
+// mayHaveBodies reports whether a dependency's bodies have to be parsed.
 func (l *loader) mayHaveBodies(n *node) bool {
 	if l.cfg.Bodies == nil || n.std || n.main {
 		return false
@@ -125,9 +125,8 @@ func (l *loader) readFile(buf *bytes.Buffer, name string, max int) error {
 	return nil
 }
 
-// parseAt parses a file whose positions begin at base. They are places in the file
-// itself, whatever its //line comments say: nothing is read from elsewhere, and
-// comments and edits are about this file.
+// parseAt parses a file whose positions begin at base. It ignores //line comments, because
+// ignore comments and edits refer to the file itself.
 func parseAt(base int, name string, src []byte, mode parser.Mode) *file {
 	fset := token.NewFileSet()
 	if base > 1 {
@@ -211,7 +210,7 @@ func (n *node) sortedDeps() []*node {
 func (n *node) recoverTo(doing string) {
 	if r := recover(); r != nil {
 		err := fmt.Errorf("internal error while %s %s: %v", doing, n.meta.PkgPath, r)
-		n.note(err)
+		n.recordError(err)
 		n.files, n.decls, n.pkg = nil, nil, nil
 		n.errors = append(n.errors, Error{Package: n.meta.PkgPath, Message: err.Error()})
 	}

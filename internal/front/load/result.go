@@ -40,19 +40,19 @@ func (l *loader) result() *Result {
 			res.Partial[n.meta.ID] = !n.whole
 		}
 	}
-	concerned := l.concerned()
+	concerned := l.reportedPackages()
 	for _, n := range l.nodes {
 		if concerned[n] && (n.main || n.target) {
 			res.Errors = append(res.Errors, n.allErrors(l.cfg.Dir)...)
 		}
 	}
-	res.Errors = sortErrors(append(res.Errors, l.tooNew()...))
+	res.Errors = sortErrors(append(res.Errors, l.versionErrors()...))
 	return res
 }
 
-// tooNew returns an error for each module of ours that is written in a newer Go
-// than this program knows.
-func (l *loader) tooNew() []Error {
+// versionErrors returns an error for each analyzed module that needs a newer Go than this
+// program was built with.
+func (l *loader) versionErrors() []Error {
 	if !version.IsValid(runtime.Version()) {
 		return nil
 	}
@@ -70,9 +70,9 @@ func (l *loader) tooNew() []Error {
 	return errs
 }
 
-// allErrors returns what the go command, the parser and the type checker said. Of
-// a file with syntax errors only the first is given, and of its package no type
-// errors: they mostly follow from it. At one line the go command has the word.
+// allErrors returns the errors of the go command, the parser and the type checker. A file
+// contributes only its first syntax error, which also hides the type errors of its
+// package. On one line, an error of the go command takes precedence.
 func (n *node) allErrors(dir string) []Error {
 	var all []Error
 	malformed := map[string]bool{}
@@ -88,7 +88,7 @@ func (n *node) allErrors(dir string) []Error {
 	}
 	told := map[line]bool{}
 	for _, e := range n.meta.Errors {
-		if e := n.said(dir, e); !malformed[e.Pos.Filename] {
+		if e := n.listError(dir, e); !malformed[e.Pos.Filename] {
 			told[line{e.Pos.Filename, e.Pos.Line}] = true
 			all = append(all, e)
 		}
@@ -102,14 +102,14 @@ func (n *node) allErrors(dir string) []Error {
 	return all
 }
 
-// place is a position before a message.
-var place = regexp.MustCompile(`^([^\s:]+:\d+(:\d+)?): `)
+// positionPrefix matches a position at the start of a message.
+var positionPrefix = regexp.MustCompile(`^([^\s:]+:\d+(:\d+)?): `)
 
-// said is an error of the go command, which has its place in the message at
-// times.
-func (n *node) said(dir string, e packages.Error) Error {
+// listError converts an error of the go command, whose position may be part of its
+// message.
+func (n *node) listError(dir string, e packages.Error) Error {
 	pos, message := e.Pos, oneLine(errors.New(e.Msg)).Error()
-	if m := place.FindStringSubmatch(message); m != nil && (pos == "" || pos == "-") {
+	if m := positionPrefix.FindStringSubmatch(message); m != nil && (pos == "" || pos == "-") {
 		pos, message = m[1], message[len(m[0]):]
 	}
 	return Error{Pos: parsePosition(dir, pos), Package: n.meta.PkgPath, Message: clean(dir, message)}
@@ -157,7 +157,7 @@ func parsePosition(dir, s string) token.Position {
 	return pos
 }
 
-// sortErrors sorts by position and drops what says the same at the same line.
+// sortErrors sorts errs by position and removes repeated messages on one line.
 func sortErrors(errs []Error) []Error {
 	sort.SliceStable(errs, func(i, j int) bool {
 		a, b := errs[i], errs[j]

@@ -54,7 +54,8 @@ func (q *queue) done() {
 	}
 }
 
-// run works the queue off. After ctx is done, items are dropped undone.
+// run processes the queue until it is empty. Once ctx is done, it discards the remaining
+// items.
 func (q *queue) run(ctx context.Context, work func(*node)) error {
 	var wg sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {

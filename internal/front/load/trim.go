@@ -46,7 +46,7 @@ func trimValue(value ast.Expr) {
 	if unary, ok := outer.(*ast.UnaryExpr); ok {
 		outer = unary.X
 	}
-	if lit, ok := outer.(*ast.CompositeLit); ok && !counted(lit) {
+	if lit, ok := outer.(*ast.CompositeLit); ok && !hasImplicitLength(lit) {
 		lit.Elts = nil
 	}
 	ast.Inspect(value, func(n ast.Node) bool {
@@ -57,8 +57,8 @@ func trimValue(value ast.Expr) {
 	})
 }
 
-// counted tells a literal of an array as long as its elements.
-func counted(lit *ast.CompositeLit) bool {
+// hasImplicitLength reports whether lit is an array literal of the form [...]T{}.
+func hasImplicitLength(lit *ast.CompositeLit) bool {
 	array, ok := lit.Type.(*ast.ArrayType)
 	if !ok {
 		return false

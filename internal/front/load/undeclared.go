@@ -12,7 +12,7 @@ func dropUndeclared(p *Package) {
 	for _, f := range p.Files {
 		decls := f.Decls[:0]
 		for _, decl := range f.Decls {
-			if declared(p.Info, decl) {
+			if trimUndeclared(p.Info, decl) {
 				decls = append(decls, decl)
 			}
 		}
@@ -25,9 +25,9 @@ func dropUndeclared(p *Package) {
 	})
 }
 
-// declared tells whether something of a declaration has an object, and drops
-// the specifications and names that have none.
-func declared(info *types.Info, decl ast.Decl) bool {
+// trimUndeclared removes the specs and names of decl that have no object, and reports
+// whether any remain.
+func trimUndeclared(info *types.Info, decl ast.Decl) bool {
 	switch decl := decl.(type) {
 	case *ast.FuncDecl:
 		return hasObject(info, decl.Name)
@@ -55,7 +55,7 @@ func specDeclared(info *types.Info, spec ast.Spec) bool {
 	return true
 }
 
-// hasObject tells whether a declared name has an object with a type.
+// hasObject reports whether a declared name has an object with a type.
 func hasObject(info *types.Info, name *ast.Ident) bool {
 	obj := info.Defs[name]
 	return obj != nil && obj.Type() != nil

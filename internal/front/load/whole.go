@@ -10,10 +10,9 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// roots asks the go command for the packages that the patterns name and what
-// they depend on. With Config.Whole those of the rest of the module come too,
-// unless something is wrong with the patterns, about which the go command says
-// more if it is asked for nothing else.
+// roots lists the packages that the patterns match, with their dependencies. With
+// Config.Whole it adds the rest of their modules, unless the patterns are invalid: the go
+// command explains that better when it is given nothing else.
 func (l *loader) roots(ctx context.Context) ([]*packages.Package, error) {
 	if l.cfg.Whole {
 		if roots := l.wholeRoots(ctx); roots != nil {
@@ -25,11 +24,11 @@ func (l *loader) roots(ctx context.Context) ([]*packages.Package, error) {
 	if err != nil {
 		return nil, oneLine(err)
 	}
-	return roots, nothingLoaded(l.cfg, roots)
+	return roots, checkNonEmpty(l.cfg, roots)
 }
 
-// wholeRoots loads the modules around the patterns. It returns nil if the
-// patterns name all of them or not everything they name is there.
+// wholeRoots loads the modules that contain the patterns. It returns nil if the patterns
+// already cover them, or match a package that is missing.
 func (l *loader) wholeRoots(ctx context.Context) []*packages.Package {
 	patterns := l.cfg.patterns()
 	more := l.cfg.modulePatterns()
@@ -57,8 +56,8 @@ func (l *loader) wholeRoots(ctx context.Context) []*packages.Package {
 	return roots
 }
 
-// modulePatterns name all packages of the modules that the patterns lie in,
-// none if the patterns do that themselves or name files.
+// modulePatterns returns patterns for all packages of the modules that contain the
+// patterns of cfg. It returns none if those already cover the modules, or name files.
 func (cfg Config) modulePatterns() []string {
 	dir, err := filepath.Abs(cfg.Dir)
 	if err != nil {
@@ -134,9 +133,9 @@ func (l *loader) isTarget(p *packages.Package) bool {
 	return l.targets == nil || l.targets[p.ForTest] || l.targets[p.PkgPath] && p.ForTest == ""
 }
 
-// concerned are the packages whose errors are told: the targets, and what they
-// depend on.
-func (l *loader) concerned() map[*node]bool {
+// reportedPackages returns the packages whose errors are reported: the targets and their
+// dependencies.
+func (l *loader) reportedPackages() map[*node]bool {
 	seen := map[*node]bool{}
 	var visit func(n *node)
 	visit = func(n *node) {

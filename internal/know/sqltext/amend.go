@@ -2,39 +2,37 @@ package sqltext
 
 import "strings"
 
-// Insertion is a piece of text and the byte of a statement's text that it goes before, in
-// the place of as many bytes.
+// An Insertion replaces Instead bytes at offset At of a statement by Text.
 type Insertion struct {
 	At, Instead int
 	Text        string
 }
 
-// AndWhere adds a condition to the WHERE of an UPDATE, or to the update of an upsert, where
-// it may be without one. False where the statement has no such place, asks for one of
-// several conditions, reads other tables or hands rows back: who reads them would miss one.
-// The condition names the column with what on gives for the table's name, "" for none.
+// AndWhere adds a condition to the WHERE clause of an UPDATE, or to the update of an
+// upsert, which need not have one. It reports false if s has no such clause, is an UPDATE
+// with OR or FROM, or returns rows, since its caller would then miss one. The argument of
+// condition is the qualifier for the column, or "".
 func AndWhere(s string, condition func(table string) string) (Insertion, bool) {
-	a, ok := amended(s)
+	a, ok := parseAmendable(s)
 	if !ok || a.has("RETURNING") {
 		return Insertion{}, false
 	}
 	switch where := a.last("WHERE"); {
 	case a.upsert >= 0:
 		if where > a.upsert {
-			return a.behind(" AND ", condition(a.table))
+			return a.appendCondition(" AND ", condition(a.table))
 		}
-		return a.behind(" WHERE ", condition(a.table))
+		return a.appendCondition(" WHERE ", condition(a.table))
 	case where >= 0 && !a.has("FROM"):
-		return a.behind(" AND ", condition(""))
+		return a.appendCondition(" AND ", condition(""))
 	}
 	return Insertion{}, false
 }
 
-// KeepWhere makes an UPDATE leave a column as it is where a condition holds: the row is
-// found, and counts, all the same. False where it sets more than that and when the row was
-// changed.
+// KeepWhere makes an UPDATE keep the value of a column where a condition holds. The row
+// still counts as affected. It reports false if s also sets columns other than timestamps.
 func KeepWhere(s, column, condition string, isTimestamp func(column string) bool) (Insertion, bool) {
-	a, ok := amended(s)
+	a, ok := parseAmendable(s)
 	if !ok || a.upsert >= 0 || a.has("FROM") || a.last("WHERE") < 0 {
 		return Insertion{}, false
 	}
@@ -63,13 +61,13 @@ func KeepWhere(s, column, condition string, isTimestamp func(column string) bool
 type amendable struct {
 	*text
 	s string
-	// upsert is the place of the DO UPDATE, -1 in an UPDATE; table the name there.
+	// upsert is the index of DO UPDATE, or -1 in an UPDATE. table is the qualifier there.
 	upsert int
 	table  string
 }
 
-// amended reads one UPDATE, or one INSERT that updates on a conflict.
-func amended(s string) (*amendable, bool) {
+// parseAmendable parses a single UPDATE, or an INSERT that updates on a conflict.
+func parseAmendable(s string) (*amendable, bool) {
 	toks := lex(s)
 	if n := len(toks); n > 0 && toks[n-1].up == ";" {
 		toks = toks[:n-1]
@@ -120,7 +118,7 @@ func (a *amendable) top(i int) bool { return a.parent[i] < 0 }
 
 func (a *amendable) has(word string) bool { return a.first(word) >= 0 }
 
-// first is the place of the first word at the top, -1 for none.
+// first returns the index of the first top-level occurrence of word, or -1.
 func (a *amendable) first(word string) int {
 	for i, t := range a.toks {
 		if t.up == word && a.top(i) {
@@ -139,9 +137,9 @@ func (a *amendable) last(word string) int {
 	return -1
 }
 
-// behind puts a condition behind the statement: on a line of its own where the last one
-// stands on such.
-func (a *amendable) behind(glue, condition string) (Insertion, bool) {
+// appendCondition appends a condition to the statement, on a new line if that matches its
+// layout.
+func (a *amendable) appendCondition(glue, condition string) (Insertion, bool) {
 	tail := a.s[a.toks[len(a.toks)-1].off:]
 	tail = strings.TrimRight(strings.TrimSuffix(strings.TrimRight(tail, " \t\r\n"), ";"), " \t\r\n")
 	if strings.Contains(tail, "--") || strings.Contains(tail, "/*") || strings.Contains(tail, "#") {

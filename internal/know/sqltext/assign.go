@@ -7,7 +7,7 @@ import "strings"
 // The value precedes the WHERE clause of the UPDATE, or ends the row of the upsert;
 // before is the number of placeholders in front of it.
 func Assign(s, column, value string) (out string, before int, ok bool) {
-	a, ok := amended(s)
+	a, ok := parseAmendable(s)
 	if !ok || a.has("FROM") || a.has("RETURNING") || strings.Contains(s, "--") || strings.Contains(s, "#") {
 		return "", 0, false
 	}

@@ -54,7 +54,7 @@ func (r *reader) assignments(s span) []Column {
 	return out
 }
 
-// assignOp gives the place of the sign that assigns.
+// assignOp returns the index of the assignment operator.
 func (r *reader) assignOp(s span) int {
 	return r.find(s, "=", "+=", "-=", "*=", "/=", ":=", "|=", "%=")
 }
@@ -111,7 +111,7 @@ func (r *reader) merge(i int) {
 	}
 }
 
-// sourceAlias reads what USING calls its rows.
+// sourceAlias returns the alias of the USING clause.
 func (r *reader) sourceAlias(i int) string {
 	if r.at(i).up == "(" {
 		alias, _ := r.aliasAt(r.next(i))

@@ -4,7 +4,7 @@ import "strings"
 
 func lower(s string) string { return strings.ToLower(s) }
 
-// negated gives the operator of NOT (a op b).
+// negated returns the operator of NOT (a op b).
 func negated(op string) string {
 	switch op {
 	case "=":
@@ -30,7 +30,7 @@ func negated(op string) string {
 	return "not " + op
 }
 
-// flipped gives the operator of b op a.
+// flipped returns the operator of b op a.
 func flipped(op string) string {
 	switch op {
 	case "<":
@@ -60,7 +60,7 @@ func (c *conditions) pair(left, right span, op string, not bool) {
 	}
 	lc, lok := c.column(left)
 	rc, rok := c.column(right)
-	if rok && (!lok || c.foreign(lc.qualifier) && !c.foreign(rc.qualifier)) {
+	if rok && (!lok || c.isForeign(lc.qualifier) && !c.isForeign(rc.qualifier)) {
 		left, right, op = right, left, flipped(op)
 		lc, lok = rc, true
 	}
@@ -72,7 +72,7 @@ func (c *conditions) pair(left, right span, op string, not bool) {
 	c.out = append(c.out, v)
 }
 
-// rowOf gives the values of (a, b).
+// rowOf returns the values of (a, b).
 func (c *conditions) rowOf(s span) []span {
 	if c.at(s.lo).up == "ROW" {
 		s.lo++
@@ -103,7 +103,7 @@ func (c *conditions) inList(left, right span, not bool) {
 	}
 }
 
-// leftColumns gives the columns of (a, b) IN ..., or the one.
+// leftColumns returns the columns of (a, b) IN ..., or the one.
 func (c *conditions) leftColumns(s span) []span {
 	if items := c.rowOf(s); items != nil {
 		return items
@@ -148,10 +148,10 @@ func (c *conditions) isTest(left, right span, not bool) {
 	c.test(left, c.value(right, ""), "is", not)
 }
 
-// truth reads a column that stands for itself: WHERE NOT processed.
-func (c *conditions) truth(s span, not bool) {
+// booleanColumn reads a column that is itself a condition, as in WHERE NOT processed.
+func (c *conditions) booleanColumn(s span, not bool) {
 	s = c.trim(s)
-	if _, end := c.path(s.lo); end != s.hi || c.at(s.lo).kind == isWord && reserved(c.at(s.lo).up) {
+	if _, end := c.path(s.lo); end != s.hi || c.at(s.lo).kind == isWord && isReserved(c.at(s.lo).up) {
 		return
 	}
 	v := Column{From: FromLiteral, Literal: "true"}
@@ -161,7 +161,7 @@ func (c *conditions) truth(s span, not bool) {
 	c.test(s, v, "=", false)
 }
 
-// test adds a comparison with a value that is no side of its own.
+// test records a comparison with an implicit operand, such as NULL or TRUE.
 func (c *conditions) test(left span, v Column, op string, not bool) {
 	p, ok := c.column(left)
 	if !ok || c.excluded(p.qualifier) {

@@ -8,7 +8,7 @@ type cte struct {
 	recursive bool
 }
 
-// with reads the CTEs of the WITH at i, and gives what follows them.
+// with reads the CTEs of the WITH at i, and returns what follows them.
 func (t *text) with(i int) (list []cte, end int) {
 	recursive := t.at(i+1).up == "RECURSIVE"
 	if i++; recursive {
@@ -42,7 +42,7 @@ func (t *text) with(i int) (list []cte, end int) {
 	return list, i
 }
 
-// resolve finds what the names stand for: CTEs, and aliases of tables.
+// resolve binds the names of CTEs and the aliases of tables.
 func (t *text) resolve() {
 	ctes := map[string]int{}
 	for k := len(t.ctes) - 1; k >= 0; k-- {
@@ -70,8 +70,8 @@ func (t *text) resolve() {
 	}
 }
 
-// visible tells whether a CTE's name means the CTE at a place. Inside one that
-// doesn't refer to itself, its name is a table's.
+// visible reports whether c is in scope at the given index. Inside a non-recursive CTE,
+// its name refers to a table.
 func (t *text) visible(c cte, at int) bool {
 	return c.recursive || at < c.open || at > t.match[c.open]
 }

@@ -6,18 +6,18 @@ import (
 	sqllexer "github.com/DataDog/go-sqllexer"
 )
 
-// dialect is what a text shows of the database that it is written for. Where
-// it shows nothing, the rules of Postgres hold, which are the standard's.
+// A dialect holds the lexical rules that a text appears to follow. The default is
+// PostgreSQL.
 type dialect struct {
 	dbms  sqllexer.DBMSType
 	mysql bool // "x" is a string, # begins a comment, \ escapes
 }
 
-func sniff(src string) dialect {
-	if strings.Contains(src, "`") || mysqlOnly(strings.ToUpper(src)) {
+func detectDialect(src string) dialect {
+	if strings.Contains(src, "`") || isMySQLOnly(strings.ToUpper(src)) {
 		return dialect{mysql: true}
 	}
-	if brackets(src) {
+	if quotesWithBrackets(src) {
 		return dialect{dbms: sqllexer.DBMSSQLServer}
 	}
 	if strings.Contains(src, `\'`) && !strings.Contains(src, `'\'`) {
@@ -26,7 +26,7 @@ func sniff(src string) dialect {
 	return dialect{dbms: sqllexer.DBMSPostgres}
 }
 
-func mysqlOnly(up string) bool {
+func isMySQLOnly(up string) bool {
 	for _, s := range []string{"ON DUPLICATE KEY", "INSERT IGNORE", "UNIX_TIMESTAMP(", "LAST_INSERT_ID(", "STRAIGHT_JOIN", "UTC_TIMESTAMP("} {
 		if strings.Contains(up, s) {
 			return true
@@ -35,9 +35,9 @@ func mysqlOnly(up string) bool {
 	return false
 }
 
-// brackets tells whether the text quotes a name in brackets. A bracket that
-// follows a value is an index, and ARRAY[...] has more than a name in it.
-func brackets(src string) bool {
+// quotesWithBrackets reports whether src quotes names in brackets, as opposed to using
+// them for a subscript or ARRAY[...].
+func quotesWithBrackets(src string) bool {
 	for i := 0; i < len(src); i++ {
 		if src[i] != '[' || i > 0 && (nameByte(src[i-1]) || strings.IndexByte(")]'\"", src[i-1]) >= 0) {
 			continue

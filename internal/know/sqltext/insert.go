@@ -18,7 +18,7 @@ func (r *reader) insert(i int) {
 	r.onConflict(end)
 }
 
-// insertBody tells whether what follows a table can be the rest of an INSERT.
+// insertBody reports whether what follows a table can be the rest of an INSERT.
 func (r *reader) insertBody(i int) bool {
 	switch r.at(i).up {
 	case "(", "VALUES", "SELECT", "SET", "DEFAULT", "WITH", "EXEC":
@@ -27,7 +27,7 @@ func (r *reader) insertBody(i int) bool {
 	return hasGap(r.at(i).text)
 }
 
-// insertColumns reads the list of columns at i, and gives what follows it.
+// insertColumns reads the list of columns at i, and returns what follows it.
 func (r *reader) insertColumns(i int) (cols []string, body int) {
 	if r.at(i).up == "PARTITION" {
 		if i++; r.at(i).up == "(" {
@@ -40,8 +40,8 @@ func (r *reader) insertColumns(i int) (cols []string, body int) {
 	return nil, i
 }
 
-// values reads what an INSERT stores: its first row, its assignments or what
-// its query gives.
+// values returns the columns that an INSERT stores, from its first row, its SET clause or
+// its query.
 func (r *reader) values(cols []string, i int) []Column {
 	at := min(i, r.s.hi)
 	for at < r.s.hi && !r.insertBody(at) && r.at(at).up != "ON" {
@@ -67,7 +67,7 @@ func (r *reader) values(cols []string, i int) []Column {
 	return r.zip(cols, items)
 }
 
-// row gives the values of the first row behind VALUES.
+// row returns the values of the first row after VALUES.
 func (t *text) row(i int) []span {
 	if t.at(i).up == "ROW" {
 		i++
@@ -85,8 +85,7 @@ func (r *reader) rowAlias(i int) {
 	}
 }
 
-// zip gives each column its value. A column without one has an unknown value:
-// the list of values has a gap.
+// zip pairs columns with values. If the values have a gap, the remaining ones are unknown.
 func (r *reader) zip(cols []string, items []span) []Column {
 	var out []Column
 	if cols == nil {
@@ -109,7 +108,7 @@ func (r *reader) zip(cols []string, items []span) []Column {
 	return out
 }
 
-// conflictVerb reads what the words before INTO say of conflicts.
+// conflictVerb reads the conflict handling before INTO, such as IGNORE or OR REPLACE.
 func (r *reader) conflictVerb(i int) {
 	switch r.toks[i].up {
 	case "REPLACE":
@@ -131,7 +130,7 @@ func (r *reader) conflictVerb(i int) {
 	}
 }
 
-// upsert says that each column of the row that is there becomes the new one's.
+// upsert records that a conflict replaces every column of the existing row.
 func (r *reader) upsert() {
 	r.st.Conflict = ConflictUpdate
 	for _, c := range r.st.Set {
@@ -139,7 +138,7 @@ func (r *reader) upsert() {
 	}
 }
 
-// onConflict reads the conflict clauses behind the table.
+// onConflict reads the conflict clauses after the table.
 func (r *reader) onConflict(i int) {
 	for ; i < r.s.hi; i = r.next(i) {
 		switch {

@@ -14,7 +14,7 @@ const (
 	gaps     = "ꙮꙀ"
 )
 
-// hasGap tells whether some of a token's text is unknown.
+// hasGap reports whether some of a token's text is unknown.
 func hasGap(s string) bool { return strings.ContainsAny(s, gaps) }
 
 // join makes one text of the parts, with a gap for what is unknown: holes,
@@ -28,10 +28,10 @@ func join(parts []Part) string {
 			b.WriteRune(openGap)
 		}
 	}
-	return openTemplates(openVerbs(b.String()))
+	return replaceActions(replaceVerbs(b.String()))
 }
 
-// clean drops what would end the lexer early or be taken for a gap.
+// clean removes the characters that would end the lexer early or be mistaken for a gap.
 func clean(s string) string {
 	if strings.ContainsAny(s, gaps+"\x00") {
 		s = strings.Map(func(r rune) rune {
@@ -47,8 +47,8 @@ func clean(s string) string {
 	return strings.ToValidUTF8(s, " ")
 }
 
-// openVerbs replaces Sprintf verbs by gaps.
-func openVerbs(s string) string {
+// replaceVerbs replaces Sprintf verbs by gaps.
+func replaceVerbs(s string) string {
 	if strings.Contains(s, "%Y") && !strings.Contains(s, "%%Y") {
 		return s // a date's format, which Sprintf would spoil
 	}
@@ -74,8 +74,8 @@ func openVerbs(s string) string {
 	return strings.ReplaceAll(b.String(), "%%", "%")
 }
 
-// verb measures the Sprintf verb at a percent sign, and gives 0 if it is none
-// but a modulo, a pattern of LIKE or an escaped sign.
+// verb returns the length of the Sprintf verb at a percent sign. It is 0 for a modulo
+// operator, a LIKE pattern or an escaped sign.
 func verb(s string, at int) (length int, gap rune) {
 	i := at + 1
 	for i < len(s) && strings.IndexByte("+-#.*[]0123456789", s[i]) >= 0 {
@@ -102,8 +102,8 @@ func verb(s string, at int) (length int, gap rune) {
 	return i - at, gap
 }
 
-// openTemplates replaces the actions of text/template by gaps.
-func openTemplates(s string) string {
+// replaceActions replaces the actions of text/template by gaps.
+func replaceActions(s string) string {
 	if !strings.Contains(s, "{{") {
 		return s
 	}

@@ -27,7 +27,7 @@ func (r *reader) leaves(s span) leaves {
 	return l
 }
 
-// leaf reads the token at i, and gives the next one that matters.
+// leaf reads the token at i, and returns the next one that matters.
 func (r *reader) leaf(l *leaves, i int) int {
 	switch tok := r.at(i); {
 	case tok.kind == isParam:
@@ -69,13 +69,13 @@ func (r *reader) wordLeaf(l *leaves, i int) int {
 		return min(r.match[r.parent[i]], len(r.toks))
 	case after.up == "=>":
 		return i + 2 // the name of an argument
-	case after.kind == isString && !reserved(tok.up):
+	case after.kind == isString && !isReserved(tok.up):
 		return i + 1 // the type of a literal
-	case clockWord(tok.up) && after.up != "." && r.at(i-1).up != ".":
+	case isClockWord(tok.up) && after.up != "." && r.at(i-1).up != ".":
 		l.now = true
-	case after.up == "(" && !reserved(tok.up):
+	case after.up == "(" && !isReserved(tok.up):
 		return r.callLeaf(l, i)
-	case !reserved(tok.up):
+	case !isReserved(tok.up):
 		return r.columnLeaf(l, i)
 	}
 	return i + 1
@@ -84,7 +84,7 @@ func (r *reader) wordLeaf(l *leaves, i int) int {
 // interval reads what follows INTERVAL: an amount, and a unit that is no column.
 func (r *reader) interval(l *leaves, i int) int {
 	i = max(r.leaf(l, i), i+1)
-	if r.at(i).kind == isWord && !reserved(r.at(i).up) {
+	if r.at(i).kind == isWord && !isReserved(r.at(i).up) {
 		i++
 	}
 	return i
@@ -94,11 +94,11 @@ func (r *reader) interval(l *leaves, i int) int {
 func (r *reader) callLeaf(l *leaves, i int) int {
 	name, arg := r.at(i).up, r.at(i+2)
 	switch {
-	case r.at(i-1).up == ".", !clockCall(name) && !clockFormat(name) && !conversion(name):
+	case r.at(i-1).up == ".", !isClockFunc(name) && !isTimeFunc(name) && !isConversion(name):
 		if l.impure == "" {
 			l.impure = strings.ToLower(name)
 		}
-	case clockCall(name), clockFormat(name) && r.readsClock(i+1):
+	case isClockFunc(name), isTimeFunc(name) && r.readsClock(i+1):
 		l.now = true
 	}
 	switch name {
@@ -112,7 +112,7 @@ func (r *reader) callLeaf(l *leaves, i int) int {
 	return i + 2
 }
 
-// readsClock tells whether the arguments of datetime('now') and the like leave
+// readsClock reports whether the arguments of datetime('now') and the like leave
 // it to the clock.
 func (r *reader) readsClock(open int) bool {
 	args := r.commas(r.group(open))
@@ -159,7 +159,7 @@ func (r *reader) columnLeaf(l *leaves, i int) int {
 	return end
 }
 
-// only gives the one literal that there is.
+// only returns the sole literal of the expression.
 func (l leaves) only() string {
 	if len(l.literals) != 1 || len(l.params) > 0 {
 		return ""
@@ -167,8 +167,7 @@ func (l leaves) only() string {
 	return l.literals[0]
 }
 
-// source tells where an expression's value comes from. What is converted keeps
-// its source.
+// source classifies the origin of an expression's value. Conversions do not change it.
 func (l leaves) source() Column {
 	c := Column{From: FromExpr}
 	if len(l.params) == 1 {

@@ -33,10 +33,10 @@ type token struct {
 
 func (t token) name() bool { return t.kind == isWord || t.kind == isQuoted }
 
-// lexer splits a text into tokens. The library finds strings, comments, numbers
-// and words in all dialects; its words and operators run on (`a.b`, `x!`, `=:`,
-// `=/*`), so they are split here, and what depends on the dialect too much
-// ($, #, backticks) is read here.
+// A lexer splits a text into tokens. It uses a library for strings, comments, numbers and
+// words. That library joins adjacent words and operators (`a.b`, `x!`, `=:`, `=/*`), so
+// the lexer splits them again. It also reads $, # and backticks, which depend on the
+// dialect.
 type lexer struct {
 	src     string
 	pos     int
@@ -47,7 +47,7 @@ type lexer struct {
 }
 
 func lex(src string) []token {
-	l := &lexer{src: src, dialect: sniff(src)}
+	l := &lexer{src: src, dialect: detectDialect(src)}
 	for l.pos < len(src) {
 		l.step()
 	}
@@ -110,8 +110,8 @@ func (l *lexer) dollar(rest string) {
 	}
 }
 
-// hashComment tells a comment of MySQL from an operator of Postgres (#>) and a
-// temporary table of SQL Server.
+// hashComment reports whether # starts a MySQL comment, rather than a PostgreSQL operator
+// (#>) or a temporary table of SQL Server.
 func (l *lexer) hashComment(rest string) bool {
 	before := strings.TrimRight(l.src[max(0, l.pos-80):l.pos], " \t")
 	switch {
@@ -123,7 +123,7 @@ func (l *lexer) hashComment(rest string) bool {
 	return l.dialect.mysql || rest[1] == ' '
 }
 
-// scan takes one token of the library's.
+// scan consumes one token of the library.
 func (l *lexer) scan() {
 	if l.lib == nil || l.libPos != l.pos {
 		l.lib, l.libPos = sqllexer.New(l.src[l.pos:], sqllexer.WithDBMS(l.dialect.dbms)), l.pos

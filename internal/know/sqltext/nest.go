@@ -28,7 +28,7 @@ type span struct{ lo, hi int }
 
 func (s span) empty() bool { return s.lo >= s.hi }
 
-// nest finds what closes what.
+// nest matches the opening and closing tokens.
 func nest(toks []token) *text {
 	n := len(toks)
 	t := &text{toks: toks, match: make([]int, n), parent: make([]int, n), data: make([]int, n), level: make([]int, n)}
@@ -59,18 +59,18 @@ func nest(toks []token) *text {
 	return t
 }
 
-// opened looks at what an opener begins.
+// opened records the kind of group that starts at i.
 func (t *text) opened(i int) {
 	if t.toks[i].up != "(" || !t.query(i+1) {
 		return
 	}
 	t.level[i]++
-	if dataVerb(t.at(i+1).up) && t.at(i+2).up != "(" {
+	if isWriteVerb(t.at(i+1).up) && t.at(i+2).up != "(" {
 		t.data[i] = i
 	}
 }
 
-// opens gives the opener that a token is.
+// opens returns the kind of group that t opens, or "".
 func opens(t token) string {
 	switch t.up {
 	case "(", "[", "{":
@@ -81,7 +81,7 @@ func opens(t token) string {
 	return ""
 }
 
-// closer gives the opener that a token closes.
+// closer returns the kind of group that a token closes, or "".
 func closer(up string) string {
 	switch up {
 	case ")":
@@ -96,7 +96,7 @@ func closer(up string) string {
 	return ""
 }
 
-// at gives the token at i, and an empty one outside the text.
+// at returns the token at i, and an empty one outside the text.
 func (t *text) at(i int) token {
 	if i < 0 || i >= len(t.toks) {
 		return token{}
@@ -104,7 +104,7 @@ func (t *text) at(i int) token {
 	return t.toks[i]
 }
 
-// is tells whether the tokens at i are these words.
+// is reports whether the tokens at i are these words.
 func (t *text) is(i int, words ...string) bool {
 	for k, w := range words {
 		if t.at(i+k).up != w {
@@ -117,15 +117,15 @@ func (t *text) is(i int, words ...string) bool {
 // next steps over a token, and over all of a group.
 func (t *text) next(i int) int { return t.match[i] + 1 }
 
-// group gives what stands inside the opener at i.
+// group returns what stands inside the opener at i.
 func (t *text) group(i int) span { return span{i + 1, min(t.match[i], len(t.toks))} }
 
-// whole tells whether a span is one pair of parentheses.
+// whole reports whether a span is one pair of parentheses.
 func (t *text) whole(s span) bool {
 	return s.hi-s.lo >= 2 && t.toks[s.lo].up == "(" && t.match[s.lo] >= s.hi-1
 }
 
-// bare takes the parentheses around a span away.
+// bare removes the parentheses around a span.
 func (t *text) bare(s span) span {
 	for t.whole(s) {
 		hi := s.hi
@@ -137,7 +137,7 @@ func (t *text) bare(s span) span {
 	return s
 }
 
-// find gives the first token of a span, outside of groups, that is one of the
+// find returns the first token of a span, outside of groups, that is one of the
 // words, or s.hi.
 func (t *text) find(s span, words ...string) int {
 	for i := s.lo; i < s.hi; i = t.next(i) {
@@ -150,7 +150,7 @@ func (t *text) find(s span, words ...string) int {
 	return s.hi
 }
 
-// until gives the end of the clause whose body begins at lo.
+// until returns the end of the clause whose body begins at lo.
 func (t *text) until(s span) int {
 	for i := s.lo; i < s.hi; i = t.next(i) {
 		if t.ends(i) {
@@ -160,7 +160,7 @@ func (t *text) until(s span) int {
 	return s.hi
 }
 
-// ends tells whether a clause begins at i. A keyword that is compared, assigned
+// ends reports whether a clause begins at i. A keyword that is compared, assigned
 // or qualified is a column: offset = ?.
 func (t *text) ends(i int) bool {
 	tok, after := t.toks[i], t.at(i+1)
@@ -178,7 +178,7 @@ func (t *text) ends(i int) bool {
 	case "LOCK":
 		return after.up == "IN"
 	}
-	return clause(tok.up)
+	return startsClause(tok.up)
 }
 
 // commas splits a span at its commas outside of groups.

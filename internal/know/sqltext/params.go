@@ -23,9 +23,8 @@ func (l *lexer) param(sign byte, name string, n int) {
 	l.pos += n
 }
 
-// countParams gives each ? its ordinal, and makes operators of those that test
-// a JSON key. ?0 is what go-pg calls the first argument; where there is none,
-// ?1 is SQLite's name of it.
+// countParams numbers each ?, except for those that test a JSON key. Explicit numbers
+// start at 0 if ?0 occurs, as in go-pg, and otherwise at 1, as in SQLite.
 func countParams(toks []token) {
 	base := 0
 	dollars := false
@@ -42,7 +41,7 @@ func countParams(toks []token) {
 		t := &toks[i]
 		switch {
 		case t.kind == isWord && strings.ContainsRune(t.text, openGap):
-			sure = sure && hidesNoParam(toks, i)
+			sure = sure && isNameGap(toks, i)
 		case t.kind != isParam || t.up != "?":
 		case t.text != "":
 			numbered(t, base)
@@ -63,18 +62,18 @@ func numbered(t *token, base int) {
 	}
 }
 
-// testsKey tells whether a question mark is the operator of `data ? 'key'`.
+// testsKey reports whether a question mark is the operator of `data ? 'key'`.
 func testsKey(toks []token, i int) bool {
 	if i == 0 || i+1 >= len(toks) || toks[i+1].kind != isString {
 		return false
 	}
 	p := toks[i-1]
-	return p.name() && !reserved(p.up) || p.kind == isString || p.up == ")"
+	return p.name() && !isReserved(p.up) || p.kind == isString || p.up == ")"
 }
 
-// hidesNoParam tells whether the gap stands where a name or a list of columns
-// goes, so that the question marks behind it can still be counted.
-func hidesNoParam(toks []token, i int) bool {
+// isNameGap reports whether the gap at i stands for a name or a list of columns, so
+// that later placeholders can still be numbered.
+func isNameGap(toks []token, i int) bool {
 	if i == 0 {
 		return false
 	}
@@ -90,7 +89,7 @@ func hidesNoParam(toks []token, i int) bool {
 	return len(toks[i].text) > len(string(openGap)) // a part of a name
 }
 
-// nameArgs makes a placeholder of sqlc.arg(name) and its kin.
+// nameArgs turns sqlc.arg(name) and similar macros into named placeholders.
 func nameArgs(toks []token) []token {
 	out := toks[:0]
 	for i := 0; i < len(toks); i++ {

@@ -6,14 +6,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
-// Parse tells what the statements of a text do, in their order; there is at
-// least one. A statement inside another one that changes rows (in a CTE) shows
-// in the outer one's Writes, and follows it as one of its own.
-//
-// The ordinals of placeholders count through all of the text, as drivers do.
+// Parse describes the statements of a text in order; there is at least one. A write inside
+// a CTE sets Writes in the outer statement, and also follows it in the result.
+// Placeholders are numbered across the whole text, as drivers do.
 func Parse(parts ...Part) []Statement {
 	var out []Statement
-	for _, toks := range peel(cut(lex(join(parts)))) {
+	for _, toks := range stripControlFlow(splitStatements(lex(join(parts)))) {
 		out = append(out, parse(toks)...)
 	}
 	if len(out) == 0 {
@@ -81,8 +79,8 @@ func (t *text) statement(g int) Statement {
 	return r.st
 }
 
-// verbAt gives the place of the verb, behind WITH, parentheses and the IF NOT
-// EXISTS of SQL Server.
+// verbAt returns the index of the verb. It skips WITH, parentheses and the IF NOT EXISTS
+// of SQL Server.
 func (r *reader) verbAt() int {
 	condition := r.at(r.s.lo).up == "IF"
 	for i := r.s.lo; i < r.s.hi; {
@@ -130,7 +128,7 @@ func (r *reader) verb(i int) {
 	case "COPY", "LOAD":
 		r.copyInto(i)
 	default:
-		r.st.Verb = r.plain(i)
+		r.st.Verb = r.nonDataVerb(i)
 	}
 	switch r.st.Verb {
 	case VerbInsert, VerbUpdate, VerbDelete, VerbMerge, VerbTruncate:
@@ -146,12 +144,12 @@ func (r *reader) setTarget(to ref) {
 	r.st.Table, r.st.Schema = to.name, to.schema
 }
 
-// reject says that the words only look like SQL.
+// reject marks the text as not being SQL.
 func (r *reader) reject() {
 	r.st = Statement{Verb: VerbOther, Partial: r.st.Partial}
 }
 
-// selects gives the table that the SELECT at i reads; without a FROM of its own,
+// selects returns the table that the SELECT at i reads; without a FROM of its own,
 // that of the queries in its list: SELECT EXISTS (SELECT ...).
 func (r *reader) selects(i int) ref {
 	if _, ok := r.from[r.parent[i]]; ok {
@@ -160,7 +158,7 @@ func (r *reader) selects(i int) ref {
 	return r.first(r.selectList(i))
 }
 
-// tableAt reads the target that stands behind the verb at i, and gives what
+// tableAt reads the target that stands after the verb at i, and returns what
 // follows its name and alias.
 func (r *reader) tableAt(i int) (end int, ok bool) {
 	i = r.skipModifiers(i + 1)

@@ -2,18 +2,18 @@ package sqltext
 
 import "strings"
 
-// partial tells whether a gap may hide a clause. One that only a name, a number
-// or some values fit in hides none.
+// partial reports whether a gap may hide a clause. A gap in place of a name, a number or
+// values does not.
 func (r *reader) partial() bool {
 	for i := r.s.lo; i < r.s.hi; i++ {
-		if tok := r.toks[i]; tok.kind == isWord && strings.ContainsRune(tok.text, openGap) && r.mayHide(i) {
+		if tok := r.toks[i]; tok.kind == isWord && strings.ContainsRune(tok.text, openGap) && r.mayHideClause(i) {
 			return true
 		}
 	}
 	return false
 }
 
-func (r *reader) mayHide(i int) bool {
+func (r *reader) mayHideClause(i int) bool {
 	before, after := r.at(i-1), r.at(i+1)
 	if len(r.toks[i].text) > len(string(openGap)) || after.up == "." {
 		return false // a part of a name
@@ -35,7 +35,7 @@ func (r *reader) mayHide(i int) bool {
 	case "VALUES":
 		return after.up != "ON"
 	case "=", "<>", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/":
-		return after.up != "AND" && after.up != "OR" && after.up != "," && !arithmetic(after.up) && !r.clauseAt(i+1)
+		return after.up != "AND" && after.up != "OR" && after.up != "," && !isArithmetic(after.up) && !r.clauseAt(i+1)
 	case ",":
 		return after.up != "," && after.up != "FROM" && after.up != "=" && !r.listed(i)
 	}
@@ -44,7 +44,7 @@ func (r *reader) mayHide(i int) bool {
 
 func (r *reader) clauseAt(i int) bool { return i < r.s.hi && r.ends(i) }
 
-// listed tells whether i stands in a list of values or columns.
+// listed reports whether i stands in a list of values or columns.
 func (r *reader) listed(i int) bool {
 	g := r.parent[i]
 	if g < 0 || r.toks[g].up != "(" || r.query(g+1) {
@@ -55,7 +55,7 @@ func (r *reader) listed(i int) bool {
 	case "IN", "VALUES", ",", "ANY", "ALL":
 		return true
 	}
-	return before.name() && !reserved(before.up)
+	return before.name() && !isReserved(before.up)
 }
 
-func arithmetic(up string) bool { return up == "+" || up == "-" || up == "*" || up == "/" }
+func isArithmetic(up string) bool { return up == "+" || up == "-" || up == "*" || up == "/" }

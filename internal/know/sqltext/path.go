@@ -15,7 +15,7 @@ func (p path) full() string {
 	return p.qualifier + "." + p.name
 }
 
-// path reads the column at i, and gives what stands behind it; the name is ""
+// path reads the column at i, and returns the index after it; the name is ""
 // if some of it is a gap.
 func (t *text) path(i int) (path, int) {
 	if !t.at(i).name() {
@@ -39,7 +39,7 @@ func (t *text) path(i int) (path, int) {
 	return p, end
 }
 
-// documentKey gives the key of ->> 'a', #>> '{a,b}' and ->> '$.a'.
+// documentKey returns the key of ->> 'a', #>> '{a,b}' and ->> '$.a'.
 func documentKey(key token) string {
 	if key.kind == isNumber {
 		return ""
@@ -48,8 +48,8 @@ func documentKey(key token) string {
 	return "." + strings.ToLower(strings.ReplaceAll(k, ",", "."))
 }
 
-// foreign tells whether a qualifier names something other than the target.
-func (r *reader) foreign(qualifier string) bool {
+// foreign reports whether a qualifier names something other than the target.
+func (r *reader) isForeign(qualifier string) bool {
 	if qualifier == "" || qualifier == r.target.name || qualifier == r.target.alias {
 		return false
 	}
@@ -60,7 +60,7 @@ func (r *reader) foreign(qualifier string) bool {
 	return r.foreigners[qualifier]
 }
 
-// names collects what tables and derived tables are called.
+// names collects the names and aliases of tables and derived tables.
 func (r *reader) names() {
 	if r.foreigners != nil {
 		return
@@ -87,7 +87,7 @@ func (r *reader) column(s span) (path, bool) {
 	first := r.at(s.lo)
 	if end == s.hi {
 		word := first.kind == isWord && s.hi-s.lo == 1
-		return p, p.name != "" && !(word && (clockWord(first.up) || constant(first.up)))
+		return p, p.name != "" && !(word && (isClockWord(first.up) || constant(first.up)))
 	}
 	l := r.leaves(s)
 	if len(l.cols) != 1 || l.query || len(l.params) > 0 {

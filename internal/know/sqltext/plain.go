@@ -2,8 +2,8 @@ package sqltext
 
 import "strings"
 
-// plain gives the verb of a statement that stores nothing itself, at i.
-func (r *reader) plain(i int) Verb {
+// nonDataVerb returns the verb at i of a statement that changes no rows itself.
+func (r *reader) nonDataVerb(i int) Verb {
 	tok, after := r.at(i), r.at(i+1)
 	if tok.kind != isWord || hasGap(tok.text) {
 		return VerbUnknown
@@ -25,7 +25,7 @@ func (r *reader) plain(i int) Verb {
 	case "IF", "DECLARE", "VALUES", "TABLE", "EXPLAIN", "DESCRIBE", "SHOW", "PRAGMA", "USE", "VACUUM", "ANALYZE", "LOCK", "UNLOCK",
 		"FETCH", "CLOSE", "OPEN", "PREPARE", "DEALLOCATE", "UNLISTEN", "DISCARD", "CHECKPOINT", "REFRESH", "APPLY", "XA", "OPTIMIZE",
 		"FLUSH", "KILL", "ATTACH", "DETACH", "RETURN", "PRINT", "THROW", "RAISERROR", "WAITFOR", "HANDLER", "CLUSTER", "SECURITY",
-		// what a standby and a reader of the log ask PostgreSQL for
+		// commands of the replication protocol of PostgreSQL
 		"IDENTIFY_SYSTEM", "CREATE_REPLICATION_SLOT", "ALTER_REPLICATION_SLOT", "DROP_REPLICATION_SLOT", "READ_REPLICATION_SLOT",
 		"START_REPLICATION", "TIMELINE_HISTORY", "BASE_BACKUP":
 		return VerbOther
@@ -33,8 +33,8 @@ func (r *reader) plain(i int) Verb {
 	return VerbUnknown
 }
 
-// transaction reads what begins and ends a transaction. The words are words of
-// error messages too, so what follows has to fit.
+// transaction reads a statement that begins or ends a transaction. The same words start
+// error messages, so it checks the rest of the text too.
 func (r *reader) transaction(i int) Verb {
 	k := i + 1
 	after := r.at(k).up
@@ -80,10 +80,10 @@ func (r *reader) define(i int) Verb {
 		return VerbOther
 	}
 	at := r.find(span{i, r.s.hi}, "TABLE")
-	if r.indexes() {
+	if r.definesOnTable() {
 		at = r.find(span{i, r.s.hi}, "ON")
 	}
-	if at < r.s.hi && at < i+6 || r.indexes() {
+	if at < r.s.hi && at < i+6 || r.definesOnTable() {
 		r.tableAt(at)
 	}
 	return VerbDDL
@@ -134,7 +134,7 @@ func (r *reader) copyInto(i int) {
 }
 
 // clauses reads what may stand anywhere in a statement: locks, calls, and
-// whether it hands rows back.
+// whether it returns rows.
 func (r *reader) clauses() {
 	for i := r.s.lo; i < r.s.hi; i++ {
 		tok := r.toks[i]
@@ -146,7 +146,7 @@ func (r *reader) clauses() {
 			r.st.LogicalMessage = true
 		case tok.up == "PG_NOTIFY" && call:
 			r.st.NotifyCall = true
-		case advisory(tok.up) && (call || tok.up == "SP_GETAPPLOCK"):
+		case isAdvisoryLock(tok.up) && (call || tok.up == "SP_GETAPPLOCK"):
 			r.lock(LockAdvisory)
 		case r.st.Verb != VerbDDL:
 			r.rowLock(i)

@@ -19,7 +19,7 @@ func (r *reader) callsRoutine(i int) bool {
 		start = from + 1
 	}
 	_, name, end := r.qualified(start)
-	return r.at(start).name() && !reserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
+	return r.at(start).name() && !isReserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
 }
 
 // builtins lists the functions with arguments that programs commonly select without a table.

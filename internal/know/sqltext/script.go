@@ -19,7 +19,7 @@ var (
 
 func (db *database) runScript(script string, depth int) {
 	for _, batch := range batches(script) {
-		for _, statement := range cut(lexScript(batch)) {
+		for _, statement := range splitStatements(lexScript(batch)) {
 			db.run(statement, depth)
 		}
 	}
@@ -69,9 +69,9 @@ func batches(script string) []string {
 // up most of a large script.
 func lexScript(src string) []token {
 	if strings.ContainsAny(src, "{%") {
-		src = openVerbs(substitution.ReplaceAllString(src, string(openGap)))
+		src = replaceVerbs(substitution.ReplaceAllString(src, string(openGap)))
 	}
-	l := &lexer{src: src, dialect: sniff(src)}
+	l := &lexer{src: src, dialect: detectDialect(src)}
 	var toks []token
 	inRows := false
 	for l.pos < len(src) {

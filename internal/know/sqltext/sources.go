@@ -102,7 +102,7 @@ func (t *text) aliasAt(i int) (alias string, cols []string) {
 	return alias, cols
 }
 
-// selectList gives the list of the SELECT at i.
+// selectList returns the list of the SELECT at i.
 func (t *text) selectList(i int) span {
 	end := len(t.toks)
 	if g := t.parent[i]; g >= 0 {
@@ -119,7 +119,7 @@ func (t *text) selectList(i int) span {
 	return span{i, t.until(span{i, end})}
 }
 
-// items gives the values of the SELECT at i and what they are called.
+// items returns the expressions and column names of the SELECT at i.
 func (t *text) items(i int) (vals []span, names []string) {
 	for _, item := range t.commas(t.selectList(i)) {
 		name := ""
@@ -139,23 +139,23 @@ func (t *text) items(i int) (vals []span, names []string) {
 	return vals, names
 }
 
-// implicitAlias tells whether a value is followed by an alias without AS.
+// implicitAlias reports whether a value is followed by an alias without AS.
 func (t *text) implicitAlias(s span) bool {
-	if s.hi-s.lo < 2 || !t.at(s.hi-1).name() || reserved(t.at(s.hi-1).up) {
+	if s.hi-s.lo < 2 || !t.at(s.hi-1).name() || isReserved(t.at(s.hi-1).up) {
 		return false
 	}
 	switch before := t.at(s.hi - 2); before.kind {
 	case isParam, isString, isNumber, isQuoted:
 		return true
 	case isWord:
-		return !reserved(before.up)
+		return !isReserved(before.up)
 	default:
 		return before.up == ")"
 	}
 }
 
-// selected gives the values of the SELECT at i. A star stands for what a derived
-// table without a real one beside it holds, which is expected to have width columns.
+// selected returns the expressions of the SELECT at i. If it reads only a derived table
+// with width columns, a star expands to them.
 func (t *text) selected(i, width int) []span {
 	vals, _ := t.items(i)
 	if len(vals) != 1 || t.at(vals[0].hi-1).up != "*" || vals[0].hi-vals[0].lo > 3 {
@@ -180,8 +180,8 @@ func (t *text) selected(i, width int) []span {
 	return nil
 }
 
-// lookup finds what a column of a derived table holds. One without a qualifier
-// is looked for only where there is no other table that it can be in.
+// lookup returns the expression for a column of a derived table. An unqualified column is
+// resolved only if no other table can contain it.
 func (r *reader) lookup(p path) (span, bool) {
 	r.derive()
 	alias := p.qualifier
@@ -210,7 +210,7 @@ func (r *reader) lookup(p path) (span, bool) {
 	return s.vals[k], true
 }
 
-// otherTables tells whether a table other than an INSERT's target is read.
+// otherTables reports whether a table other than an INSERT's target is read.
 func (r *reader) otherTables() bool {
 	if r.st.Verb != VerbInsert {
 		return true

@@ -11,7 +11,7 @@ import (
 // Target returns the table that s writes, with its schema and quotes. It returns "" if
 // the name is not constant or [AndWhere] does not support the statement's form.
 func Target(s string) string {
-	a, ok := amended(s)
+	a, ok := parseAmendable(s)
 	if !ok {
 		return ""
 	}

@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// word splits a run of the library's that begins with a letter: names, dots,
-// and the operators and placeholders that it takes for letters of a name.
+// word splits a library token that begins with a letter into names, dots, operators and
+// placeholders.
 func (l *lexer) word(v string) {
 	start, end := l.pos, l.pos+len(v)
 	for l.pos < end {
@@ -21,8 +21,8 @@ func (l *lexer) word(v string) {
 	}
 }
 
-// inWord reads one piece that is no name; it declines what may go on behind
-// the run, unless that is all of it.
+// inWord reads a part of such a token that is not a name. It declines a part that may
+// continue after the token, unless it is the first.
 func (l *lexer) inWord(rest string, first bool) bool {
 	switch rest[0] {
 	case '.':
@@ -59,7 +59,7 @@ func (l *lexer) names(v string) {
 	case i > 0 && v[i-1] != '_' && i+size == len(v):
 		l.add(isWord, v[:i], i)
 		v = v[i:]
-	case i == 0 && reserved(strings.ToUpper(v[size:])): // where + `AND a = ?`
+	case i == 0 && isReserved(strings.ToUpper(v[size:])): // where + `AND a = ?`
 		l.add(isWord, v[:size], size)
 		v = v[size:]
 	}
@@ -87,7 +87,7 @@ func (l *lexer) operators(v string) {
 }
 
 // placeholder reads ?, ?0, ?name, :name and @name, and the operators on JSON
-// that begin with a question mark. The name stands behind the run of signs.
+// that begin with a question mark. The name stands after the run of signs.
 func (l *lexer) placeholder(rest string) bool {
 	after := l.src[l.pos+1:]
 	n := nameLen(after)
@@ -117,7 +117,7 @@ func (l *lexer) jsonOp(after string) bool {
 	return after[0] == '&' || after[0] == '?' || after[0] == '|' && !strings.HasPrefix(after, "||")
 }
 
-// inSlice tells whether a colon follows a value without a space, as in a[1:2].
+// inSlice reports whether a colon follows a value without a space, as in a[1:2].
 func (l *lexer) inSlice() bool {
 	if len(l.out) == 0 || l.pos == 0 || !nameByte(l.src[l.pos-1]) {
 		return false

@@ -1,13 +1,13 @@
-// Package sqltext tells what a SQL text does: which table it writes, which
-// columns it sets and from what, what it compares, how it treats a conflict
-// and what it locks. The text may have gaps, pieces that are not constant.
+// Package sqltext describes SQL statements: the table that each writes, the
+// columns that it sets and compares, its conflict handling and its locks. The text
+// may have gaps, which stand for parts that are not constant.
 //
-// It reads a text the way a reviewer does, across dialects, and checks no
-// grammar: what it doesn't understand it leaves out.
+// The reader is tolerant and accepts all common dialects. It checks no grammar, and
+// omits what it does not understand.
 //
 // A query builder's fragments are read as what they complete: a condition as
-// Parse(Text("SELECT FROM t WHERE "), condition), assignments behind "UPDATE t
-// SET ", a suffix behind "INSERT INTO t (a) VALUES (?) ".
+// Parse(Text("SELECT FROM t WHERE "), condition), assignments after "UPDATE t
+// SET ", a suffix after "INSERT INTO t (a) VALUES (?) ".
 package sqltext
 
 // Part is one piece of a statement's text. The text of a piece that is not
@@ -27,7 +27,7 @@ func Hole() Part { return Part{} }
 type Verb string
 
 // The verbs. A statement whose verb stands in a hole, and a text that is no
-// SQL, is VerbUnknown; SQL that matters to nobody here is VerbOther.
+// SQL, is VerbUnknown; SQL without relevant effects is VerbOther.
 const (
 	VerbSelect    Verb = "select"
 	VerbInsert    Verb = "insert" // also REPLACE, UPSERT and COPY ... FROM
@@ -119,7 +119,7 @@ type Statement struct {
 	Schema string   // the target's schema, if it is named
 	Tables []string // every table named, sorted, each once
 
-	// Selected are the columns that a SELECT hands back, as they are called; "" for one
+	// Selected are the columns that a SELECT returns, by name; "" for one
 	// without a name.
 	Selected []string
 
@@ -143,17 +143,17 @@ type Statement struct {
 	Lock               Lock
 	SkipLocked, NoWait bool
 
-	Returning      bool // it hands rows back
+	Returning      bool // it returns rows
 	LogicalMessage bool // it calls pg_logical_emit_message
 	NotifyCall     bool // it calls pg_notify, or is NOTIFY
 	Writes         bool // it changes rows, itself or in a CTE
 	// Routine reports whether the statement only runs a stored procedure or a user-defined
 	// function, whose effects are not visible.
 	Routine bool
-	// Partial: a gap may hide a clause, so absent clauses say nothing. A gap that
-	// is only a name, a number or a value in a list hides none.
+	// Partial reports whether a gap may hide a clause, so that its absence proves
+	// nothing. A gap in place of a name, a number or a list element hides none.
 	Partial bool
 }
 
-// ParseText tells what the statements of a text do.
+// ParseText is like [Parse] for a text without gaps.
 func ParseText(s string) []Statement { return Parse(Text(s)) }

@@ -4,7 +4,7 @@ import "slices"
 
 // cut splits tokens into statements. A semicolon inside a routine's body doesn't
 // end it.
-func cut(toks []token) [][]token {
+func splitStatements(toks []token) [][]token {
 	var out [][]token
 	lo, depth, blocks := 0, 0, 0
 	for i, tok := range toks {
@@ -14,11 +14,11 @@ func cut(toks []token) [][]token {
 		case ")":
 			depth--
 		case "BEGIN", "CASE":
-			if routine(toks[lo:i]) {
+			if definesRoutine(toks[lo:i]) {
 				blocks++
 			}
 		case "END":
-			if blocks > 0 && !control(toks, i+1) {
+			if blocks > 0 && !endsControlFlow(toks, i+1) {
 				blocks--
 			}
 		case ";":
@@ -36,9 +36,9 @@ func cut(toks []token) [][]token {
 	return append(out, toks[lo:])
 }
 
-// routine tells whether a statement makes a trigger, a function or a procedure.
-func routine(toks []token) bool {
-	if len(toks) == 0 || !ddlVerb(toks[0].up) {
+// routine reports whether a statement makes a trigger, a function or a procedure.
+func definesRoutine(toks []token) bool {
+	if len(toks) == 0 || !isDDLVerb(toks[0].up) {
 		return false
 	}
 	for _, t := range toks[:min(len(toks), 8)] {
@@ -50,8 +50,9 @@ func routine(toks []token) bool {
 	return false
 }
 
-// control tells whether the END before i ends something that isn't counted.
-func control(toks []token, i int) bool {
+// endsControlFlow reports whether the END before i closes a construct whose start is not
+// counted.
+func endsControlFlow(toks []token, i int) bool {
 	if i >= len(toks) {
 		return false
 	}
@@ -62,7 +63,7 @@ func control(toks []token, i int) bool {
 	return false
 }
 
-// condition tells whether the IF before i is one of SQL Server's, which begins a
+// condition reports whether the IF before i is one of SQL Server's, which begins a
 // statement without a semicolon before it.
 func condition(toks []token, i int) bool {
 	if i < len(toks) && toks[i].up == "NOT" {
@@ -71,9 +72,8 @@ func condition(toks []token, i int) bool {
 	return i+1 < len(toks) && (toks[i].up == "@@ROWCOUNT" || toks[i].up == "EXISTS" && toks[i+1].up == "(")
 }
 
-// peel takes the control flow around statements away: IF, ELSE, BEGIN ... END
-// and batches.
-func peel(segments [][]token) [][]token {
+// stripControlFlow removes IF, ELSE, BEGIN ... END and batch separators around statements.
+func stripControlFlow(segments [][]token) [][]token {
 	var out [][]token
 	slices.Reverse(segments)
 	blocks := 0
@@ -109,7 +109,7 @@ func peel(segments [][]token) [][]token {
 	return out
 }
 
-// endLen measures the end of a block.
+// endLen returns the number of tokens that end a block.
 func endLen(s []token) int {
 	if len(s) > 1 && (s[1].up == "TRY" || s[1].up == "CATCH") {
 		return 2
@@ -117,7 +117,8 @@ func endLen(s []token) int {
 	return 1
 }
 
-// block measures a BEGIN that begins no transaction.
+// block returns the number of tokens in a BEGIN that starts a block rather than a
+// transaction.
 func block(s []token) int {
 	if len(s) < 2 {
 		return 0
@@ -130,14 +131,14 @@ func block(s []token) int {
 	case "SELECT", "SET", "DECLARE", "IF", "EXEC", "EXECUTE":
 		return 1
 	default:
-		if dataVerb(up) {
+		if isWriteVerb(up) {
 			return 1
 		}
 	}
 	return 0
 }
 
-// body gives the index of the statement that an IF guards.
+// body returns the index of the statement that an IF guards.
 func body(s []token) int {
 	depth := 0
 	for i, t := range s {
@@ -155,7 +156,7 @@ func body(s []token) int {
 				return i
 			}
 		default:
-			if depth == 0 && i > 0 && dataVerb(t.up) {
+			if depth == 0 && i > 0 && isWriteVerb(t.up) {
 				return i
 			}
 		}

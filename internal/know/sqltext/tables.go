@@ -31,7 +31,7 @@ func (t *text) tables() {
 		case tok.up == "WITH":
 			list, _ := t.with(i)
 			t.ctes = append(t.ctes, list...)
-		case t.introduces(i):
+		case t.precedesTable(i):
 			if _, known := t.from[g]; tok.up == "FROM" && !known {
 				t.from[g] = i
 			}
@@ -44,12 +44,12 @@ func (t *text) tables() {
 	t.resolve()
 }
 
-// strict tells whether what follows a table in parentheses is a list of columns,
+// strict reports whether what follows a table in parentheses is a list of columns,
 // and not the arguments of a function.
 func strict(up string) bool { return up != "FROM" && up != "JOIN" && up != "USING" }
 
-// introduces tells whether the word at i stands before a table.
-func (t *text) introduces(i int) bool {
+// introduces reports whether the word at i stands before a table.
+func (t *text) precedesTable(i int) bool {
 	before, after := t.at(i-1).up, t.at(i+1).up
 	switch t.toks[i].up {
 	case "FROM":
@@ -67,13 +67,13 @@ func (t *text) introduces(i int) bool {
 	case "TABLE":
 		return t.at(i-1).kind == isWord && before != "RETURNS" && before != "AS"
 	case "ON":
-		return t.parent[i] < 0 && t.indexes()
+		return t.parent[i] < 0 && t.definesOnTable()
 	}
 	return false
 }
 
-// storesInto tells the INTO of a statement that stores rows, by the word before
-// it, from one that names a variable.
+// storesInto reports whether an INTO after the given word names a table rather than a
+// variable.
 func storesInto(before string) bool {
 	switch before {
 	case "INSERT", "MERGE", "REPLACE", "UPSERT", "IGNORE", "DELAYED", "LOW_PRIORITY", "HIGH_PRIORITY", "OVERWRITE",
@@ -83,7 +83,7 @@ func storesInto(before string) bool {
 	return false
 }
 
-// begins tells whether the verb at i begins a statement: it is the first word of
+// begins reports whether the verb at i begins a statement: it is the first word of
 // the text or of a group, or follows a CTE.
 func (t *text) begins(i int) bool {
 	switch t.at(i - 1).up {
@@ -93,22 +93,23 @@ func (t *text) begins(i int) bool {
 	return i == 0
 }
 
-// indexes tells whether a text makes something on a table.
-func (t *text) indexes() bool {
+// definesOnTable reports whether the text defines an index, trigger, policy or rule.
+func (t *text) definesOnTable() bool {
 	for i := 1; i < 6; i++ {
 		switch t.at(i).up {
 		case "INDEX", "TRIGGER", "POLICY", "RULE":
-			return ddlVerb(t.at(0).up)
+			return isDDLVerb(t.at(0).up)
 		}
 	}
 	return false
 }
 
-func ddlVerb(up string) bool {
+func isDDLVerb(up string) bool {
 	return up == "CREATE" || up == "ALTER" || up == "DROP"
 }
 
-// fromTable tells the FROM of a statement from that of an expression.
+// fromTable reports whether the FROM at i belongs to a statement rather than to an
+// expression.
 func (t *text) fromTable(i int) bool {
 	if t.at(i-1).up == "DISTINCT" && (t.at(i-2).up == "IS" || t.at(i-2).up == "NOT") {
 		return false
@@ -126,15 +127,16 @@ func (t *text) fromTable(i int) bool {
 	return true
 }
 
-// usingTable tells the USING of DELETE and MERGE from that of a join and others.
+// usingTable reports whether the USING at i belongs to DELETE or MERGE rather than to a
+// join.
 func (t *text) usingTable(i int) bool {
 	if up := t.at(i + 1).up; up == "(" && !t.query(i+2) || up == "TTL" || up == "TIMESTAMP" {
 		return false
 	}
 	if g := t.parent[i]; g >= 0 {
-		return dataVerb(t.at(g + 1).up)
+		return isWriteVerb(t.at(g + 1).up)
 	}
-	return !ddlVerb(t.at(0).up) && t.at(0).up != "SELECT"
+	return !isDDLVerb(t.at(0).up) && t.at(0).up != "SELECT"
 }
 
 // table reads the table at i, if one stands there.
@@ -151,7 +153,7 @@ func (t *text) table(i int, strict bool) {
 	case tok.up == "(":
 		t.places = append(t.places, i)
 		return
-	case !tok.name() && tok.kind != isString, tok.kind == isWord && reserved(tok.up):
+	case !tok.name() && tok.kind != isString, tok.kind == isWord && isReserved(tok.up):
 		return
 	default:
 		r.schema, r.name, i = t.qualified(i)
@@ -164,13 +166,13 @@ func (t *text) table(i int, strict bool) {
 	t.refs = append(t.refs, r)
 }
 
-// query tells whether the group that begins at i is a statement.
+// query reports whether the group that begins at i is a statement.
 func (t *text) query(i int) bool {
 	up := t.at(i).up
-	return up == "SELECT" || up == "WITH" || up == "VALUES" || dataVerb(up)
+	return up == "SELECT" || up == "WITH" || up == "VALUES" || isWriteVerb(up)
 }
 
-// hints tells whether the group at i holds hints of SQL Server.
+// hints reports whether the group at i holds hints of SQL Server.
 func (t *text) hints(i int) bool {
 	switch t.at(i + 1).up {
 	case "NOLOCK", "UPDLOCK", "ROWLOCK", "HOLDLOCK", "READPAST", "XLOCK", "TABLOCK", "TABLOCKX":
@@ -200,7 +202,7 @@ func (t *text) skipModifiers(i int) int {
 	}
 }
 
-// qualified reads the name at i, and gives what stands behind it. Some of the
+// qualified reads the name at i, and returns the index after it. Some of the
 // name may be a gap.
 func (t *text) qualified(i int) (schema, name string, end int) {
 	name = t.ident(i)
@@ -217,7 +219,7 @@ func (t *text) qualified(i int) (schema, name string, end int) {
 	return schema, name, i + 1
 }
 
-// ident gives the name at i, lower-case, and "" for one with a gap.
+// ident returns the name at i, lower-case, and "" for one with a gap.
 func (t *text) ident(i int) string {
 	tok := t.at(i)
 	if !tok.name() && tok.kind != isString || hasGap(tok.text) {
@@ -226,7 +228,7 @@ func (t *text) ident(i int) string {
 	return strings.ToLower(tok.text)
 }
 
-// idents gives the names of a list, each without its qualifier.
+// idents returns the names of a list, each without its qualifier.
 func (t *text) idents(s span) []string {
 	var out []string
 	for _, item := range t.commas(s) {
@@ -236,18 +238,18 @@ func (t *text) idents(s span) []string {
 	return out
 }
 
-// alias reads the alias behind a table's name.
+// alias reads the alias after a table's name.
 func (t *text) alias(i int) string {
 	if t.at(i).up == "AS" {
 		return t.ident(i + 1)
 	}
-	if tok := t.at(i); tok.kind == isQuoted || tok.kind == isWord && !reserved(tok.up) {
+	if tok := t.at(i); tok.kind == isQuoted || tok.kind == isWord && !isReserved(tok.up) {
 		return t.ident(i)
 	}
 	return ""
 }
 
-// named gives the tables of a span that have a known name, sorted.
+// named returns the tables of a span that have a known name, sorted.
 func (t *text) named(s span) []string {
 	var out []string
 	for _, r := range t.in(s) {
@@ -259,14 +261,14 @@ func (t *text) named(s span) []string {
 	return slices.Compact(out)
 }
 
-// in gives the tables that a span names, CTEs too.
+// in returns the tables that a span names, CTEs too.
 func (t *text) in(s span) []ref {
 	lo, _ := slices.BinarySearchFunc(t.refs, s.lo, func(r ref, at int) int { return r.at - at })
 	hi, _ := slices.BinarySearchFunc(t.refs, s.hi, func(r ref, at int) int { return r.at - at })
 	return t.refs[lo:max(lo, hi)]
 }
 
-// first gives the table that a list of tables begins with, looking through CTEs
+// first returns the table that a list of tables begins with, looking through CTEs
 // and nested queries.
 func (t *text) first(s span) ref {
 	for range limit.SQLNesting.Max() {
@@ -282,7 +284,7 @@ func (t *text) first(s span) ref {
 	return ref{}
 }
 
-// read gives the table that the SELECT of a group reads; -1 is the top.
+// read returns the table that the SELECT of a group reads; -1 is the top.
 func (t *text) read(g int) ref {
 	if r, ok := t.reads[g]; ok {
 		return r

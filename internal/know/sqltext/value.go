@@ -6,8 +6,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 )
 
-// value tells where a value comes from. own is the column that it is for, ""
-// if that doesn't matter.
+// value classifies the origin of a value. own is the column that it is assigned to, or "".
 func (r *reader) value(s span, own string) Column {
 	s = r.trim(s)
 	if s.empty() {
@@ -35,11 +34,11 @@ func (r *reader) value(s span, own string) Column {
 	}
 	l := r.leaves(s)
 	c := l.source()
-	if own != "" && r.grows(s, own, limit.SQLNesting.Max()) {
+	if own != "" && r.addsToColumn(s, own, limit.SQLNesting.Max()) {
 		return Column{From: FromDelta, Param: c.Param, ParamName: c.ParamName}
 	}
 	if c.From == FromExpr && c.Ref == "" {
-		c.Ref = r.maker(s)
+		c.Ref = r.outerOperation(s)
 		if own != "" && r.coalesces(s) && r.own(s, own) {
 			c.Ref = FillsNull
 		}
@@ -61,8 +60,8 @@ func (c Column) SelectsOperand() bool {
 	return c.From == FromExpr && (c.Ref == "coalesce" || c.Ref == FillsNull || c.Ref == "greatest" || c.Ref == "least")
 }
 
-// fallback reads COALESCE of a placeholder and something that is no column: the
-// placeholder is what counts. So does a proposed value of an upsert, whatever follows it.
+// fallback reads a COALESCE as its first operand if that is a placeholder followed by no
+// column, or the proposed value of an upsert.
 func (r *reader) fallback(s span) (Column, bool) {
 	if !r.coalesces(s) {
 		return Column{}, false
@@ -90,8 +89,8 @@ func (t *text) coalesces(s span) bool {
 	return false
 }
 
-// maker names what an expression is made by.
-func (r *reader) maker(s span) string {
+// outerOperation returns the function or keyword that computes an expression.
+func (r *reader) outerOperation(s span) string {
 	switch first := r.at(s.lo); {
 	case first.up == "CASE":
 		return "case"
@@ -121,7 +120,7 @@ func (r *reader) atom(s span) (Column, bool) {
 		return Column{From: FromLiteral, Literal: strings.ToLower(tok.up)}, true
 	case tok.up == "NULL":
 		return Column{From: FromNull}, true
-	case clockWord(tok.up):
+	case isClockWord(tok.up):
 		return Column{From: FromNow}, true
 	case tok.up == "DEFAULT":
 		return Column{From: FromExpr, Ref: "default"}, true
@@ -129,8 +128,8 @@ func (r *reader) atom(s span) (Column, bool) {
 	return Column{}, false
 }
 
-// reference reads a column as a value. One of a derived table stands for what
-// that holds, up to some steps.
+// reference reads a column as a value. It follows columns of derived tables for at most
+// the given number of steps.
 func (r *reader) reference(p path, steps int) Column {
 	if p.name == "" {
 		return Column{From: FromUnknown}
@@ -166,8 +165,8 @@ func (r *reader) excluded(qualifier string) bool {
 	return qualifier == "excluded" || qualifier != "" && qualifier == r.proposed
 }
 
-// trim takes away what leaves a value as it is: parentheses, casts, the type
-// before a literal, and a gap behind a whole value.
+// trim removes the parts that do not change a value: parentheses, casts, the type before a
+// literal, and a gap after a complete value.
 func (r *reader) trim(s span) span {
 	for {
 		before := s
@@ -192,7 +191,7 @@ func (r *reader) trim(s span) span {
 	}
 }
 
-// castCall tells whether a span is CAST(x AS type).
+// castCall reports whether a span is CAST(x AS type).
 func (r *reader) castCall(s span) bool {
 	switch r.at(s.lo).up {
 	case "CAST", "TRY_CAST", "SAFE_CAST":
@@ -201,7 +200,7 @@ func (r *reader) castCall(s span) bool {
 	return false
 }
 
-// primary gives the end of the name, call, group or single token at i.
+// primary returns the end of the name, call, group or single token at i.
 func (t *text) primary(i int) int {
 	tok := t.at(i)
 	if tok.kind == isEnd {
@@ -217,7 +216,7 @@ func (t *text) primary(i int) int {
 	return end
 }
 
-// castEnd gives the end of the casts that begin at i.
+// castEnd returns the end of the casts that begin at i.
 func (t *text) castEnd(i int) int {
 	for t.at(i).up == "::" {
 		_, i = t.path(i + 1)
@@ -234,8 +233,7 @@ func (t *text) castEnd(i int) int {
 	return i
 }
 
-// delta tells whether a value is a column's own one with something added, and
-// gives what is added.
+// delta reports whether s adds something to the column own, and returns that operand.
 func (r *reader) delta(s span, own string) (rest span, ok bool) {
 	if own == "" {
 		return s, false
@@ -257,13 +255,13 @@ func (r *reader) delta(s span, own string) (rest span, ok bool) {
 	}
 }
 
-// key tells whether a span is a string that is no number: document - 'key'.
+// key reports whether s is a non-numeric string, as in document - 'key'.
 func (t *text) key(s span) bool {
 	tok := t.at(s.lo)
 	return s.hi-s.lo == 1 && tok.kind == isString && strings.Trim(tok.text, "0123456789.-") != ""
 }
 
-// own tells whether an operand is the column itself, or zero where it is null.
+// own reports whether an operand is the column itself, or zero where it is null.
 func (r *reader) own(s span, own string) bool {
 	s = r.trim(s)
 	if r.coalesces(s) {
@@ -271,5 +269,5 @@ func (r *reader) own(s span, own string) bool {
 		s = r.trim(span{g.lo, r.find(g, ",")})
 	}
 	p, end := r.path(s.lo)
-	return end == s.hi && (p.name == own || strings.HasPrefix(p.name, own+".")) && !r.foreign(p.qualifier)
+	return end == s.hi && (p.name == own || strings.HasPrefix(p.name, own+".")) && !r.isForeign(p.qualifier)
 }

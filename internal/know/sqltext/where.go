@@ -50,7 +50,7 @@ func (r *reader) consult(s span) {
 	})
 }
 
-// sameTable tells whether the query in a group reads the statement's table.
+// sameTable reports whether the query in a group reads the statement's table.
 func (r *reader) sameTable(g int) bool {
 	if up := r.at(g + 1).up; up != "SELECT" && up != "WITH" {
 		return false
@@ -72,7 +72,7 @@ type conditions struct {
 	out []Column
 }
 
-// terms reads what AND and OR join. not: the whole is negated.
+// terms reads the operands of AND and OR. not reports whether the condition is negated.
 func (c *conditions) terms(s span, not bool, depth int) {
 	if depth > limit.ConditionNesting.Max() {
 		return
@@ -120,7 +120,7 @@ func (c *conditions) term(s span, not bool, depth int) {
 	}
 }
 
-// comparisonIsBetween tells whether the first AND of a span belongs to BETWEEN
+// comparisonIsBetween reports whether the first AND of a span belongs to BETWEEN
 // and is the only one.
 func (c *conditions) comparisonIsBetween(s span) bool {
 	between := c.find(s, "BETWEEN")
@@ -138,7 +138,7 @@ func (c *conditions) comparison(s span, not bool) {
 	right := span{min(i+1, s.hi), s.hi}
 	switch op {
 	case "":
-		c.truth(s, not)
+		c.booleanColumn(s, not)
 	case "is":
 		c.isTest(left, right, not)
 	case "between":
@@ -156,8 +156,8 @@ func (c *conditions) comparison(s span, not bool) {
 	}
 }
 
-// operator finds what compares: its place and what it is called; "" if nothing
-// does.
+// operator returns the index and name of the comparison operator in s. The name is "" if
+// there is none.
 func (c *conditions) operator(s span) (at int, op string) {
 	for i := s.lo; i < s.hi; i = c.next(i) {
 		word := c.toks[i].up

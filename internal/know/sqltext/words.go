@@ -2,9 +2,9 @@ package sqltext
 
 import "strings"
 
-// reserved tells the keywords that end a name, an alias or a value: what can't
-// be a column or a table without quotes.
-func reserved(up string) bool {
+// isReserved reports whether a keyword cannot be an unquoted name, and so ends a name,
+// alias or value.
+func isReserved(up string) bool {
 	switch up {
 	case "ALL", "AND", "ANY", "AS", "ASC", "AT", "BETWEEN", "BY", "CASE", "COLLATE", "CONFLICT", "CROSS", "DEFAULT",
 		"DELETE", "DESC", "DISTINCT", "DO", "DUPLICATE", "ELSE", "END", "EXCEPT", "EXISTS", "FETCH", "FOR", "FORCE", "FROM", "FULL",
@@ -18,8 +18,8 @@ func reserved(up string) bool {
 	return false
 }
 
-// dataVerb tells the words that begin a statement which changes rows.
-func dataVerb(up string) bool {
+// isWriteVerb reports whether a keyword starts a statement that changes rows.
+func isWriteVerb(up string) bool {
 	switch up {
 	case "INSERT", "UPDATE", "DELETE", "MERGE", "REPLACE", "UPSERT":
 		return true
@@ -27,8 +27,9 @@ func dataVerb(up string) bool {
 	return false
 }
 
-// clause tells the words that end a WHERE, a SET or a list of tables.
-func clause(up string) bool {
+// startsClause reports whether a keyword ends a WHERE clause, a SET clause or a list of
+// tables.
+func startsClause(up string) bool {
 	switch up {
 	case "WHERE", "SET", "GROUP", "ORDER", "HAVING", "LIMIT", "OFFSET", "FETCH", "FOR", "LOCK", "UNION", "INTERSECT",
 		"EXCEPT", "MINUS", "WINDOW", "RETURNING", "OUTPUT", "SELECT", "ON", "OPTION", "WHEN", "DO", "QUALIFY", "ALLOW", "BYPASS", "USING":
@@ -37,9 +38,8 @@ func clause(up string) bool {
 	return false
 }
 
-// clockWord tells the names of the database's clock that take no parentheses,
-// or may go without.
-func clockWord(up string) bool {
+// isClockWord reports whether a keyword yields the current time without parentheses.
+func isClockWord(up string) bool {
 	switch up {
 	case "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "LOCALTIMESTAMP", "LOCALTIME", "SYSDATE", "SYSTIMESTAMP",
 		"UTC_TIMESTAMP", "UTC_DATE", "UTC_TIME":
@@ -48,20 +48,20 @@ func clockWord(up string) bool {
 	return false
 }
 
-// clockCall tells the functions that read the database's clock.
-func clockCall(up string) bool {
+// isClockFunc reports whether a function returns the current time.
+func isClockFunc(up string) bool {
 	switch up {
 	case "NOW", "CLOCK_TIMESTAMP", "STATEMENT_TIMESTAMP", "TRANSACTION_TIMESTAMP", "GETDATE", "GETUTCDATE", "SYSDATETIME",
 		"SYSUTCDATETIME", "SYSDATETIMEOFFSET", "CURDATE", "CURTIME", "NOW64", "TODAY", "TIMEOFDAY",
 		"PENDING_COMMIT_TIMESTAMP", "CLUSTER_LOGICAL_TIMESTAMP", "CURRENT_DATETIME":
 		return true
 	}
-	return clockWord(up)
+	return isClockWord(up)
 }
 
-// clockFormat tells the functions that read the clock when their argument is
-// 'now' or missing.
-func clockFormat(up string) bool {
+// isTimeFunc reports whether a function returns the current time if its argument is 'now'
+// or missing.
+func isTimeFunc(up string) bool {
 	switch up {
 	case "DATETIME", "DATE", "TIME", "JULIANDAY", "STRFTIME", "UNIXEPOCH", "UNIX_TIMESTAMP":
 		return true
@@ -69,8 +69,8 @@ func clockFormat(up string) bool {
 	return false
 }
 
-// conversion tells the functions that hand their argument on in another form.
-func conversion(up string) bool {
+// isConversion reports whether a function returns its argument in another form.
+func isConversion(up string) bool {
 	switch up {
 	case "CAST", "TRY_CAST", "SAFE_CAST", "CONVERT", "LOWER", "UPPER", "TRIM", "LTRIM", "RTRIM", "BTRIM", "NULLIF", "COALESCE", "IFNULL", "ISNULL", "NVL",
 		"TO_TIMESTAMP", "TO_DATE", "TO_CHAR", "TO_NUMBER", "TO_JSON", "TO_JSONB", "FROM_UNIXTIME", "STR_TO_DATE",
@@ -84,8 +84,8 @@ func conversion(up string) bool {
 	return false
 }
 
-// advisory tells the functions that take a lock on a number or a name.
-func advisory(up string) bool {
+// isAdvisoryLock reports whether a function locks a number or a name.
+func isAdvisoryLock(up string) bool {
 	switch {
 	case strings.HasPrefix(up, "PG_ADVISORY_"), strings.HasPrefix(up, "PG_TRY_ADVISORY_"):
 		return !strings.Contains(up, "UNLOCK")

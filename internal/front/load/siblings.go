@@ -1,0 +1,51 @@
+package load
+
+import "strings"
+
+// markSiblingBodies requests bodies for the packages that import, or are imported by, a broker
+// wrapper in a dependency of the same owner. They hold its interfaces and middleware.
+func (l *loader) markSiblingBodies() {
+	for _, n := range l.nodes {
+		for _, dep := range n.imports {
+			if dep == nil || !l.sharesModule(n, dep) {
+				continue
+			}
+			if l.mayHaveBodies(n) {
+				dep.bodies = true
+			}
+			if l.mayHaveBodies(dep) {
+				n.bodies = true
+			}
+		}
+	}
+}
+
+// sharesModule reports whether a and b belong to one dependency that has the owner of a
+// main package.
+func (l *loader) sharesModule(a, b *node) bool {
+	return !a.main && !b.main && a.meta.Module != nil && b.meta.Module != nil && a.meta.Module.Path == b.meta.Module.Path && l.hasMainOwner(a)
+}
+
+// hasMainOwner reports whether a package belongs to the owner of a main package: the
+// same host and organization, as a company's shared library does.
+func (l *loader) hasMainOwner(n *node) bool {
+	if l.owners == nil {
+		l.owners = map[string]bool{}
+		for _, m := range l.nodes {
+			if m.main {
+				l.owners[owner(m.meta.PkgPath)] = true
+			}
+		}
+	}
+	o := owner(n.meta.PkgPath)
+	return !n.std && o != "" && l.owners[o]
+}
+
+// owner is the host and organization of an import path, "" if it has none.
+func owner(path string) string {
+	parts := strings.SplitN(path, "/", 3)
+	if len(parts) < 3 || !strings.Contains(parts[0], ".") {
+		return ""
+	}
+	return parts[0] + "/" + parts[1]
+}
