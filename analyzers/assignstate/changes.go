@@ -60,7 +60,10 @@ func (r *rule) changes(s *candidate, o *store.Overwrite, set *valueflow.Assignme
 	// An upsert may only serve to make a creation idempotent. Together with a delete it
 	// maintains a replica, except over HTTP, where that is also the shape of a plain API.
 	replica := s.chain.Handler.Discovery != handlers.ByWebhook && r.guards.OtherMessageWrites(&s.chain, s.table, catalog.Delete)
-	return r.updatedByOtherMessage(s, set) || ev.frequency == unknownFrequency && (replica || slices.ContainsFunc(o.Sets, isMessageVersion))
+	if r.updatedByOtherMessage(s, set) {
+		return true
+	}
+	return ev.frequency == unknownFrequency && (replica || slices.ContainsFunc(o.Sets, isMessageVersion))
 }
 
 func isMessageVersion(set valueflow.Assignment) bool {
@@ -81,4 +84,17 @@ func (r *rule) updatedByOtherMessage(s *candidate, set *valueflow.Assignment) bo
 		}
 		return s.table != "" && (frequency == recurring || frequency == unknownFrequency)
 	})
+}
+
+// ordered returns the columns that some code orders by in the store of package home.
+func (r *rule) ordered(home string) guard.OrderColumns {
+	if r.compared[home] == nil {
+		r.compared[home] = r.guards.ComparedColumns(home)
+	}
+	return r.compared[home]
+}
+
+// sharesStore returns a filter for the packages that use the store of package home.
+func (r *rule) sharesStore(home string) func(pkg string) bool {
+	return func(pkg string) bool { return r.guards.SharesStore(home, pkg) }
 }

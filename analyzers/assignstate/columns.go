@@ -4,101 +4,234 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/guard"
 )
 
 // This file decides which column of a write a late message could regress.
 
-// pickColumn returns the assignment to report. It prefers a state, then a flag, then
-// any other value from the message. If there is none, it
-// returns the reason.
+// A column is one assignment of an overwrite.
+type column struct {
+	*candidate
+	o     *store.Overwrite
+	set   *valueflow.Assignment
+	event event
+	// state reports whether the column is named like a state, and copied whether its
+	// value comes from the message.
+	state, copied bool
+}
+
+// mayInsert reports whether the write is an upsert that may only be meant to create the row.
+func (c *column) mayInsert() bool { return c.o.Upsert && !c.o.Loaded }
+
+// isPlainUpdate reports whether an update stores a value of the handler's own in a column
+// that is not named like a state.
+func (c *column) isPlainUpdate() bool { return !c.copied && !c.state && !c.mayInsert() }
+
+// pickColumn returns the assignment to report. If there is none, it returns the reason.
+// The order of preference is part of the fingerprint.
 func (r *rule) pickColumn(s *candidate, o *store.Overwrite) (*valueflow.Assignment, verdict.Reason) {
-	if why := r.ownProgress(s, o); why.IsValid() {
-		return nil, why
-	}
 	var flag, since, other, changing, detail, constant *valueflow.Assignment
 	var skipped verdict.Result
 	event := r.eventOf(s)
 	for i := range o.Sets {
 		set := &o.Sets[i]
-		state := isState(set)
-		if !state && other != nil {
+		c := &column{s, o, set, event, isState(set), fromMessage(set)}
+		if !c.state && other != nil {
 			continue
 		}
-		why := r.columnExemption(s, o, set, event)
-		overruled := why.IsValid() && why.Code != verdict.ConditionalWrite && why.Code != verdict.DeclaredOrder && r.changes(s, o, set, event)
+		why := r.columnExemption(c)
+		// Evidence that the column changes overrules everything but a condition or setting.
+		firm := why.Code == verdict.ConditionalWrite || why.Code == verdict.DeclaredOrder
+		overruled := why.IsValid() && !firm && r.changes(s, o, set, event)
 		if overruled || !why.IsValid() {
-			why = r.guards.OrderedByBroker(&s.chain, s.home(), s.table, set)
+			why = verdict.FirstCase(c, r.orderedByBroker)
 		}
 		switch {
 		case why.IsValid():
 			skipped.Add(why)
 		case overruled:
 			changing = cmp.Or(changing, set)
-		case !state && !fromMessage(set):
+		case !c.state && !c.copied:
 			constant = cmp.Or(constant, set)
-		case !state && heuristic.DetailColumn.Matches(set.Name): // the rank is part of the fingerprint
+		case !c.state && heuristic.DetailColumn.Matches(set.Name):
 			detail = cmp.Or(detail, set)
-		case !state:
+		case !c.state:
 			other = set
 		case slices.Equal(set.Consts, []string{"true"}):
 			flag = cmp.Or(flag, set)
-		case strings.HasSuffix(heuristic.NormalizeColumn(set.Name), "at"):
+		case heuristic.StateTimeColumn.Matches(set.Name):
 			since = cmp.Or(since, set)
-		default:
+		default: // a state
 			return set, verdict.Reason{}
 		}
 	}
 	if set := cmp.Or(flag, since, other, changing, detail, constant); set != nil {
 		return set, verdict.Reason{}
 	}
-	if code := skipped.Reasons[0].Code; o.Loaded && len(o.Set) > len(o.Sets) && (code == verdict.NoOverwrite || code == verdict.OnlyValue) {
-		return nil, verdict.ReadModifyWrite.With(s.table) // the other columns are written back
+	why := skipped.Reasons[0]
+	writesOthersBack := o.Loaded && len(o.Set) > len(o.Sets)
+	if writesOthersBack && (why.Code == verdict.NoOverwrite || why.Code == verdict.OnlyValue) {
+		return nil, verdict.ReadModifyWrite.With(s.table)
 	}
-	return nil, skipped.Reasons[0]
+	return nil, why
 }
 
-// columnExemption returns a reason if a late message is not expected to regress set.
-func (r *rule) columnExemption(s *candidate, o *store.Overwrite, set *valueflow.Assignment, ev event) verdict.Reason {
-	var why verdict.Reason
-	state, mayInsert := isState(set), o.Upsert && !o.Loaded
+// columnExemption returns a reason if a late message is not expected to regress c.
+func (r *rule) columnExemption(c *column) verdict.Reason {
+	return verdict.FirstCase(c,
+		r.declaredFinalState,
+		generatedValue,
+		writtenBack,
+		remoteValue,
+		requiredOldValue,
+		untracedValue,
+		r.plainConstant,
+		oneTimeEvent,
+		creatingUpsert,
+		r.uncontestedState,
+		conditionalAssignment,
+		metadataColumn,
+	)
+}
+
+// declaredFinalState recognizes the one state that the settings declare to supersede all
+// others, as with final: [cancelled]. It is as sound as the declaration.
+func (r *rule) declaredFinalState(c *column) verdict.Reason {
+	if !r.setsOnlyFinalState(c.candidate, c.set) {
+		return verdict.Reason{}
+	}
+	return verdict.DeclaredOrder.With(c.set.Consts[0] + " is final")
+}
+
+// generatedValue recognizes a clock or random value, as in touched = now(). It is sound
+// because a late message stores no older value; arrivals checks the clocks.
+func generatedValue(c *column) verdict.Reason {
+	if c.state || c.set.From&^ir.FromConst != ir.FromNondeterministic {
+		return verdict.Reason{}
+	}
+	return verdict.NoOverwrite.Reason()
+}
+
+// writtenBack recognizes a column that is stored as it was loaded. The message does not
+// determine it, but the write may undo a concurrent change.
+func writtenBack(c *column) verdict.Reason {
+	if !c.set.Unchanged {
+		return verdict.Reason{}
+	}
+	return verdict.ReadModifyWrite.With(c.set.Name)
+}
+
+// remoteValue recognizes the answer of another service, such as a status that is fetched
+// by ID. It is sound because the answer is current however late the message is.
+func remoteValue(c *column) verdict.Reason {
+	if c.set.From&^ir.FromConst != ir.FromRemote {
+		return verdict.Reason{}
+	}
+	return verdict.NoOverwrite.Reason()
+}
+
+// requiredOldValue recognizes a column that the write also compares:
+//
+//	UPDATE orders SET owner = $2 WHERE id = $1 AND owner = ''
+//
+// It is sound because the write replaces only that value. A state that is compared with
+// what was just loaded does not count, since a late message loads the current one.
+func requiredOldValue(c *column) verdict.Reason {
+	for _, test := range c.o.Compared {
+		if test.Name == c.set.Name && test.Op == "=" && (!c.state || !c.o.IsKey(test, &c.chain)) {
+			return verdict.ConditionalWrite.With(c.set.Name)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// untracedValue recognizes a value that is neither constant nor known to come from the
+// message, such as one from another table. The message may or may not determine it.
+func untracedValue(c *column) verdict.Reason {
+	if c.copied || c.state || c.set.From == ir.FromConst {
+		return verdict.Reason{}
+	}
+	return unresolved(c.set)
+}
+
+// plainConstant recognizes a constant in a column that is not named like a state, as in
+// source = 'import'. It is sound if no code stores anything else there, and likely if no
+// other message stores another constant.
+func (r *rule) plainConstant(c *column) verdict.Reason {
+	if !c.isPlainUpdate() {
+		return verdict.Reason{}
+	}
+	return r.plainConstantExemption(c.candidate, c.set)
+}
+
+// oneTimeEvent recognizes the data of an event such as OrderCreated or OrderShipped, which
+// is likely to arrive once. A state still counts, unless the event creates its row.
+func oneTimeEvent(c *column) verdict.Reason {
+	once := false
 	switch {
-	case r.setsOnlyFinalState(s, set):
-		return verdict.DeclaredOrder.With(set.Consts[0] + " is final")
-	case !fromMessage(set) && !state && set.From&^ir.FromConst == ir.FromNondeterministic:
-		return verdict.NoOverwrite.Reason() // a clock or random value; see arrivals
-	case set.Unchanged: // it may undo a concurrent change
-		return verdict.ReadModifyWrite.With(set.Name)
-	case set.From&^ir.FromConst == ir.FromRemote: // current however late the message is
-		return verdict.NoOverwrite.Reason()
-	case !fromMessage(set) && !state && set.From != ir.FromConst:
-		why = unresolved(set)
-	case !fromMessage(set) && !state && !mayInsert:
-		why = r.plainConstantExemption(s, set)
-	case ev.frequency == creation && (!state || mayInsert || !heuristic.CreatesOtherThan(ev.name.Name, s.table)), !state && ev.frequency == milestone:
-		why = ev.name.Reason(verdict.StableValueName)
-	case mayInsert && (!fromMessage(set) && (!state || len(o.Set) == 0 || s.replaces) || !state && ev.frequency != recurring):
-		why = verdict.StableValueName.With("no name suggests that the upsert changes " + set.Name)
-	case !fromMessage(set):
-		why = r.constantExemption(s, set)
+	case c.isPlainUpdate(): // the other writes of the column decide
+	case c.event.frequency == milestone:
+		once = !c.state
+	case c.event.frequency == creation:
+		once = !c.state || c.mayInsert() || !heuristic.CreatesOtherThan(c.event.name.Name, c.table)
 	}
-	if slices.ContainsFunc(o.Compared, func(c sqltext.Column) bool {
-		return c.Name == set.Name && c.Op == "=" && (!state || !o.IsKey(c, &s.chain))
-	}) {
-		return verdict.ConditionalWrite.With(set.Name)
+	if !once {
+		return verdict.Reason{}
 	}
-	if set.At != nil && set.At.Conditional {
-		why = cmp.Or(why, verdict.PossibleGuard.With("the assignment to "+set.Name))
+	return c.event.name.Reason(verdict.StableValueName)
+}
+
+// creatingUpsert recognizes an upsert that is likely to serve only to make a creation
+// idempotent:
+//
+//	INSERT INTO users (id, email) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET email = $2
+func creatingUpsert(c *column) verdict.Reason {
+	// A state that is set by the handler is an initial one, unless ON CONFLICT names it.
+	initialValue := !c.copied && (!c.state || len(c.o.Set) == 0 || c.replaces)
+	arrivesOnce := !c.state && c.event.frequency != recurring
+	if !c.mayInsert() || !(initialValue || arrivesOnce) {
+		return verdict.Reason{}
 	}
-	return cmp.Or(why, metadataName(set).Reason(verdict.AuxiliaryName))
+	return verdict.StableValueName.With("no name suggests that the upsert changes " + c.set.Name)
+}
+
+// uncontestedState recognizes a state that the handler chooses and that no other value
+// should replace, as in status = 'cancelled'. It is sound if the program stores no other
+// value, and likely if the name suggests a final state.
+func (r *rule) uncontestedState(c *column) verdict.Reason {
+	if c.copied || c.isPlainUpdate() {
+		return verdict.Reason{}
+	}
+	return r.constantExemption(c.candidate, c.set)
+}
+
+// conditionalAssignment recognizes a field that is assigned depending on its own value:
+//
+//	if order.Owner == "" { order.Owner = e.Owner }
+//
+// It is only likely, because nothing shows that the row is locked.
+func conditionalAssignment(c *column) verdict.Reason {
+	if c.set.At == nil || !c.set.At.Conditional {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With("the assignment to " + c.set.Name)
+}
+
+// metadataColumn recognizes a column such as last_error or updated_at, in which an older
+// value is likely to do no harm.
+func metadataColumn(c *column) verdict.Reason {
+	return metadataName(c.set).Reason(verdict.AuxiliaryName)
+}
+
+// orderedByBroker recognizes a column that only the messages of one ordered topic set. It
+// is sound if their key identifies the row.
+func (r *rule) orderedByBroker(c *column) verdict.Reason {
+	return r.guards.OrderedByBroker(&c.chain, c.home(), c.table, c.set)
 }
 
 // unresolved returns the reason for a value that the message may or may not determine.
@@ -106,85 +239,9 @@ func unresolved(set *valueflow.Assignment) verdict.Reason {
 	return verdict.ValueUnresolved.With(fmt.Sprintf("%s (%s)", set.Name, set.From))
 }
 
-// plainConstantExemption assesses a constant in a column that is not named like a state.
-// The column acts as one if another message stores a different constant.
-func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
-	why := verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
-	if len(set.Consts) != 1 || s.table == "" {
-		return why
-	}
-	writes := r.guards.CompetingWrites(s.home(), s.table, set)
-	if !slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool { return !w.Set.Unchanged && !slices.Equal(w.Set.Consts, set.Consts) }) {
-		return cmp.Or(r.constantExemption(s, set), why)
-	}
-	if !heuristic.IsProse(set.Consts[0]) && slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool {
-		return w.Chain != nil && w.Differs(set) && !guard.SameDelivery(w.Chain, &s.chain)
-	}) {
-		return verdict.Reason{}
-	}
-	return why
-}
-
 // metadataName finds a name that suggests a key, version, timestamp or diagnostic.
 func metadataName(set *valueflow.Assignment) heuristic.Match {
 	return cmp.Or(heuristic.MetadataColumn.Find(set.Name), heuristic.VersionColumn.Find(set.Name), heuristic.WriteTimeColumn.Find(set.Name))
-}
-
-// constantExemption returns a reason unless a state is set to a constant that the
-// message selects, or that competes with constants stored by other code.
-func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
-	switch {
-	case set.From != ir.FromConst || len(set.Consts) == 0:
-		return unresolved(set)
-	case slices.ContainsFunc(set.Consts, heuristic.IsProse):
-		return verdict.StableValueName.With(set.Name + " is set to a phrase rather than a state")
-	case len(set.Consts) > 1 && r.selectedByMessage(s, set):
-		return verdict.Reason{}
-	case len(set.Consts) > 1:
-		return verdict.PossibleGuard.With("stored data selects the value of " + set.Name)
-	}
-	owner := s.table
-	if set.At != nil && set.At.Owner != "" {
-		owner = set.At.Owner
-	}
-	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home())) {
-		return verdict.Reason{}
-	}
-	value := set.Consts[0]
-	var others []string
-	if value != "true" { // an aggregate's flag may be cleared although that of its copy is not
-		others = r.values().Others(owner, unqualified(set.Name), set.Consts, r.sharesStore(s.home()))
-	}
-	variable := false // whether other code stores a value that is not a constant
-	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {
-		others = append(others, slices.DeleteFunc(slices.Clone(w.Set.Consts), func(c string) bool { return c == value })...)
-		variable = variable || len(w.Set.Consts) == 0 && !w.Set.Unchanged
-	}
-	others = slices.DeleteFunc(others, func(c string) bool { return isFalse(c) && isFalse(value) })
-	switch {
-	case value == "true" && (variable || len(others) > 0):
-		return verdict.Reason{}
-	case len(others) > 0:
-		return supersedingName(value, others).Reason(verdict.StableValueName)
-	case variable && !heuristic.FinalState.Matches(value):
-		return verdict.Reason{}
-	case variable:
-		return verdict.ValueUnresolved.With("other writes of " + set.Name)
-	}
-	return verdict.OnlyValue.With(set.Name)
-}
-
-// supersedingName finds a word that suggests that value is never older than any of
-// the other states. A failure does not supersede a success: the event of a failed
-// attempt may arrive after that of the successful one.
-func supersedingName(value string, others []string) heuristic.Match {
-	if m := heuristic.ReversedState.Find(value); m.OK() {
-		return m
-	}
-	if heuristic.FinalState.Find(others...).OK() || heuristic.FailureState.Matches(value) && heuristic.SuccessState.Find(others...).OK() {
-		return heuristic.Match{}
-	}
-	return heuristic.FinalState.Find(value)
 }
 
 // isState reports whether the column, field or field type is named like a state.
@@ -192,104 +249,8 @@ func isState(set *valueflow.Assignment) bool {
 	return heuristic.StateColumn.Matches(set.Name) || set.At != nil && heuristic.StateColumn.Matches(set.At.Type)
 }
 
-// isFalse accepts both of PostgreSQL's spellings.
-func isFalse(value string) bool { return value == "false" || value == "f" }
-
 // fromMessage reports whether the value comes from the message, and not from a
 // store or a remote call.
 func fromMessage(set *valueflow.Assignment) bool {
 	return set.From.Has(ir.FromMessage) && set.From&(ir.FromStored|ir.FromRemote) == 0
-}
-
-// selectedByMessage reports whether the choice among several constants may depend
-// on the message, rather than only on stored data or a running total.
-func (r *rule) selectedByMessage(s *candidate, set *valueflow.Assignment) bool {
-	f := set.Func
-	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.DataTest() != nil }) {
-		f = s.call().Func
-	}
-	return !r.guards.BranchesOnTotal(&s.chain, f) && (r.guards.BranchesOn(&s.chain, f, ir.FromMessage) || !r.guards.BranchesOn(&s.chain, f, ir.FromStored))
-}
-
-// ownProgress returns a reason if the write records how the handling of this message
-// went, so that no other message competes for the row.
-func (r *rule) ownProgress(s *candidate, o *store.Overwrite) verdict.Reason {
-	for _, c := range o.Compared {
-		if m := heuristic.MessageIDColumn.Find(c.Name); m.OK() && c.Op == "=" {
-			return m.Reason(verdict.StableValueName)
-		}
-	}
-	for i := range o.Sets {
-		set := &o.Sets[i]
-		if set.From != ir.FromConst || len(set.Consts) == 0 || !isState(set) {
-			continue
-		}
-		if r.guards.RecordsFailure(&s.chain) {
-			return verdict.OwnProgress.With("it follows a failure")
-		}
-		if r.guards.BranchesOnRemoteState(&s.chain) {
-			return verdict.OwnProgress.With("it depends on a remote call")
-		}
-		if slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.table, set), func(x guard.ColumnWrite) bool {
-			return x.Chain != nil && x.Differs(set) && guard.SameDelivery(x.Chain, &s.chain)
-		}) {
-			return verdict.OwnProgress.With("one delivery sets " + set.Name + " several times")
-		}
-	}
-	return verdict.Reason{}
-}
-
-// A frequency is how often an event occurs in the life of an entity.
-type frequency uint8
-
-const (
-	unknownFrequency frequency = iota
-	creation
-	milestone // a state that is usually reached once; its other data arrives once
-	recurring
-)
-
-// An event is the frequency of a handler's messages and the name that suggests it.
-type event struct {
-	frequency frequency
-	name      heuristic.Match
-}
-
-// eventOf classifies the messages of s by the event types that branches on the chain
-// select, or else by the names of its functions, innermost first. A store method such
-// as Update describes the row rather than the event, so its callers take precedence.
-func (r *rule) eventOf(s *candidate) event {
-	var best event
-	for i := range slices.Backward(s.chain.Path) {
-		for _, name := range r.guards.EventTypes(&s.chain, i) {
-			if ev := eventNamed(name); ev.frequency > best.frequency {
-				best = ev
-			}
-		}
-		if best.frequency != unknownFrequency {
-			return best
-		}
-	}
-	for _, at := range slices.Backward(s.chain.Path) {
-		switch ev := eventNamed(at.Func.Name); {
-		case ev.frequency == recurring && at.Func.IsStoreMethod():
-			best = ev
-		case ev.frequency != unknownFrequency:
-			return ev
-		}
-	}
-	return best
-}
-
-func eventNamed(name string) event {
-	for _, ev := range []event{
-		{recurring, heuristic.RecurringEvent.Find(name)},
-		{creation, heuristic.CreationEvent.Find(name)},
-		{milestone, heuristic.MilestoneEvent.Find(name)},
-	} {
-		if ev.name.OK() {
-			return ev
-		}
-	}
-	return event{}
 }

@@ -12,21 +12,21 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// written is an effect with the ways on which deliveries come to it.
+// written is an effect with the call chains from handlers to it.
 type written struct {
-	e    *ir.Effect
-	ways []paths.Chain
+	e      *ir.Effect
+	chains []paths.Chain
 }
 
-// overwrite describes the write of a story for its fix, over all call chains that
-// reach it. It returns nil if the story has no such write.
+// overwrite describes the write of s for its fix, over all call chains that
+// reach it. It returns nil if s has no such write.
 func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 	if s.replaces || s.write == nil {
 		return nil
 	}
 	out := &finding.Overwrite{Table: s.table, Column: s.set.Name, Optimistic: s.optimistic}
 	at := s.chain.TextLevel(s.write.e)
-	owner, home, chains := s.table, s.chain.Path[at].Func.Package, s.write.ways
+	owner, home, chains := s.table, s.chain.Path[at].Func.Package, s.write.chains
 	if s.atField() {
 		owner, home, chains = s.set.At.Owner, s.set.Func.Package, []paths.Chain{s.chain}
 		out.Table, out.Column = cmp.Or(s.table, owner), s.set.At.Field
@@ -68,10 +68,10 @@ func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 
 func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
-// assignments are those of the statement on a way.
-func (s *candidate) assignments(way *paths.Chain) []valueflow.Assignment {
+// assignments returns what the statement of s assigns on the given chain.
+func (s *candidate) assignments(chain *paths.Chain) []valueflow.Assignment {
 	var out []valueflow.Assignment
-	es, _, data := way.Statements(s.write.e)
+	es, _, data := chain.Statements(s.write.e)
 	for i := range es {
 		if o := store.AnyOverwrite(&es[i], data); o != nil && es[i].Table == s.table {
 			out = append(out, o.Sets...)

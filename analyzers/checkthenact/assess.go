@@ -1,7 +1,6 @@
 package checkthenact
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,19 +39,8 @@ func (a *assessment) violations(outcome *verdict.Result) []violation {
 	var out []violation
 	for i := range a.candidates {
 		s := &a.candidates[i]
-		var doubt verdict.Reason
-		switch s.Category {
-		case markBefore:
-			doubt = cmp.Or(a.doubtPurpose(s, s.First), a.doubtMark(s))
-		case recordOutside:
-			doubt = cmp.Or(a.doubtPurpose(s, s.Second), a.doubtLateRecord(s))
-		case stateBefore:
-			doubt = a.doubtState(s)
-		case soleGuard:
-			doubt = cmp.Or(a.doubtPurpose(s, s.First), a.doubtSoleGuard(s))
-		case checkOutside, racyUpdate:
-			doubt = a.doubtRace(s)
-		default:
+		doubt, ok := a.doubt(s)
+		if !ok {
 			continue
 		}
 		if doubt.IsValid() {
@@ -93,7 +81,8 @@ func (a *assessment) isClaimed(s *paths.Candidate) bool {
 
 // category returns the category under which s is reported.
 func (a *assessment) category(s *paths.Candidate) string {
-	if a.store.Memory || a.store.External && s.Category == recordOutside && isDatabaseEffect(s.First.Effect) && s.Second.Effect == nil {
+	recordsInCache := a.store.External && s.Category == recordOutside && s.Second.Effect == nil
+	if a.store.Memory || (recordsInCache && isDatabaseEffect(s.First.Effect)) {
 		return volatile
 	}
 	category, _, _ := strings.Cut(s.Category, "/")
@@ -106,24 +95,6 @@ func (a *assessment) has(category string, match func(*paths.Candidate) bool) boo
 }
 
 func anyCandidate(*paths.Candidate) bool { return true }
-
-// doubtPurpose returns a reason to doubt that the check and record deduplicate the
-// effect of s outside its transaction.
-func (a *assessment) doubtPurpose(s *paths.Candidate, record paths.Witness) verdict.Reason {
-	switch g := a.check; {
-	case a.hiddenTx:
-		return verdict.CallerTransaction.With(g.Node.Text)
-	case !a.recordsKey(record):
-		return verdict.CheckPurpose.With("the record may have another key")
-	case returnsData(g.Func) && !a.isDedupe(g) && (a.store.External || !isDatabaseEffect(effectOf(s).Effect)):
-		return verdict.CheckPurpose.With("the store may be a cache")
-	case isIdempotentRequest(effectOf(s)), g.Continues && !isDatabaseEffect(effectOf(s).Effect):
-		return verdict.CheckPurpose.With("the effect may be idempotent")
-	case a.store.Memory && a.hasAccess(g, ir.KeyDelete):
-		return verdict.CheckPurpose.With("the map appears to track messages in flight")
-	}
-	return verdict.Reason{}
-}
 
 // recordsKey reports whether w appears to write the key that was checked.
 func (a *assessment) recordsKey(w paths.Witness) bool {
@@ -139,37 +110,19 @@ func (a *assessment) recordsKey(w paths.Witness) bool {
 	}
 	// One Redis holds unrelated keys, so the call must do nothing else.
 	writesElsewhere := func(x guard.Access) bool { return x.Op != ir.KeyGet && x.Op != ir.KeyDelete && !g.Uses(&x) }
-	return !slices.ContainsFunc(a.checks.Accesses(at.Func, at.Node), writesElsewhere) &&
-		(at.Func == g.Func && at.Node.SharesOrigin(g.Node) || a.p.Handlers.Reaches(at.Func.Symbol) && a.checks.CallUsesMessage(at.Func, at.Node))
+	switch {
+	case slices.ContainsFunc(a.checks.Accesses(at.Func, at.Node), writesElsewhere):
+		return false
+	case at.Func == g.Func && at.Node.SharesOrigin(g.Node): // both calls get the same value
+		return true
+	}
+	return a.p.Handlers.Reaches(at.Func.Symbol) && a.checks.CallUsesMessage(at.Func, at.Node)
 }
 
 // isInbox reports whether the store appears to hold only processed messages.
 func (a *assessment) isInbox() bool {
 	return a.store.External || a.isDedupe(a.check) ||
 		slices.ContainsFunc(append(a.otherAccesses(a.check), a.check.Claims...), func(x guard.Access) bool { return x.Effect != nil && guard.InsertsOnlyKeys(x.Effect) })
-}
-
-// doubtMark returns a reason to doubt that a crash after the record loses the effect.
-func (a *assessment) doubtMark(s *paths.Candidate) verdict.Reason {
-	g := a.check
-	takesOver := func(x guard.Access) bool {
-		return x.Effect != nil && (!x.Inserts() || x.Effect.Statement != nil && len(x.Effect.Statement.ConflictCompared) > 0)
-	}
-	switch {
-	case a.store.Memory:
-	case a.store.External && len(g.Claims) == 0 && a.has(recordOutside, anyCandidate):
-		return verdict.CheckPurpose.With("the later write appears to be the record")
-	case !a.isInbox() && (g.Continues || g.Form == ir.TestsSuccess && len(g.Claims) > 0),
-		!a.isInbox() && (!isDatabaseEffect(s.Second.Effect) && !a.awaitsResult(s) || !s.Second.PropagatesError()):
-		return verdict.CheckPurpose.With("the row is business data, and the later effect may be optional")
-	case a.has(released, anyCandidate), a.hasAccess(g, ir.KeyScript):
-		return verdict.CheckPurpose.With("the mark appears to be a lock")
-	case a.isLease(), slices.ContainsFunc(g.Claims, takesOver):
-		return verdict.CheckPurpose.With("the mark may expire")
-	case !a.store.External && a.mayResume():
-		return verdict.CheckPurpose.With("an unfinished record may be resumed")
-	}
-	return verdict.Reason{}
 }
 
 // awaitsResult reports whether the effect of s is an external call and the record is
@@ -193,36 +146,24 @@ func (a *assessment) mayResume() bool {
 	isUpdated := func(column string) bool {
 		return column != "" && slices.ContainsFunc(updates, func(e *ir.Effect) bool { return mayAssign(e, []string{column}) })
 	}
-	if len(a.check.Claims) > 0 && len(a.check.Lookups) > 0 || a.guards.BranchesOnColumn(a.check.Func, isUpdated) {
+	if (len(a.check.Claims) > 0 && len(a.check.Lookups) > 0) || a.guards.BranchesOnColumn(a.check.Func, isUpdated) {
 		return true
 	}
 	for at := range a.pass.Nodes() {
 		if at.Node.HasEffect(func(e *ir.Effect) bool {
 			x, ok := guard.TableAccess(at.Func, at.Node, e)
-			return ok && a.check.Uses(&x) && (x.Op == ir.KeyDelete ||
-				x.Op == ir.KeyGet && (e.Statement != nil && e.Statement.Partial || slices.ContainsFunc(guard.ConditionColumns(e), isUpdated)))
+			switch {
+			case !ok || !a.check.Uses(&x):
+				return false
+			case x.Op == ir.KeyGet: // it may select the unfinished records
+				return (e.Statement != nil && e.Statement.Partial) || slices.ContainsFunc(guard.ConditionColumns(e), isUpdated)
+			}
+			return x.Op == ir.KeyDelete
 		}) {
 			return true
 		}
 	}
 	return false
-}
-
-// doubtSoleGuard returns a reason to doubt that a mark before a non-idempotent write is
-// a fault. The purpose of the mark hardly matters here: if it stops a redelivery, the
-// write can be lost, and otherwise it can be repeated. missinginbox reports the latter
-// where the mark is known not to stop it.
-func (a *assessment) doubtSoleGuard(s *paths.Candidate) verdict.Reason {
-	g := a.check
-	switch mark := s.First.Effect; {
-	case !a.p.Handlers.Reaches(g.Func.Symbol), a.store.Memory, a.has(released, anyCandidate), a.store.External && a.hasAccess(g, ir.KeyScript, ir.KeySet):
-		return verdict.CheckPurpose.With("the mark appears to be a lock")
-	case mark != nil && mark.Op != catalog.Insert && !a.mayBlockRedelivery(s.First):
-		return verdict.CheckPurpose.With("the state that is set may not block a redelivery")
-	case (mark == nil || mark.Op == catalog.Insert) && !a.store.External && a.mayResume():
-		return verdict.CheckPurpose.With("an unfinished record may be resumed")
-	}
-	return cmp.Or(guard.AuditLogName(s.Second.Path).Reason(verdict.AuxiliaryName), a.ownCheck(s.Second))
 }
 
 // isLease reports whether a claim in a key-value store expires soon. An unknown
@@ -248,30 +189,6 @@ func (a *assessment) isLease() bool {
 	})
 }
 
-// doubtLateRecord returns a reason to doubt that a crash before the record repeats
-// the effect.
-func (a *assessment) doubtLateRecord(s *paths.Candidate) verdict.Reason {
-	if m := guard.MailName(s.First); m.OK() {
-		return m.Reason(verdict.CheckPurpose)
-	}
-	if !a.isInbox() && !a.entityIsRecord(s) {
-		return verdict.CheckPurpose.With("the store may hold more than processed messages")
-	}
-	return a.ownCheck(s.First)
-}
-
-// ownCheck returns a reason if an effect has a duplicate check of its own.
-func (a *assessment) ownCheck(effect paths.Witness) verdict.Reason {
-	for _, at := range effect.Path {
-		if other := a.guards.CheckBefore(at, func(g *guard.Check) bool {
-			return g.Keyed && !g.Uses(&a.store) && len(g.Claims)+len(a.otherAccesses(g)) > 0 && !slices.Concat(g.Lookups, g.Claims)[0].External
-		}); other != nil {
-			return verdict.PossibleGuard.With(other.Node.Text)
-		}
-	}
-	return verdict.Reason{}
-}
-
 // entityIsRecord reports whether a business row serves as the record of the
 // message. It does if it is flagged after another write, is inserted independently
 // of the effect's result, or stores the result whose presence is checked.
@@ -284,26 +201,6 @@ func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
 		return a.check.Form != ir.TestsState && !storesResult
 	}
 	return a.check.Form == ir.TestsPresence && storesResult
-}
-
-// doubtRace returns a reason to doubt that two concurrent deliveries both pass the
-// check and do harm.
-func (a *assessment) doubtRace(s *paths.Candidate) verdict.Reason {
-	harmful := func(r *paths.Candidate) bool {
-		if s.Category == racyUpdate {
-			// A plain check and update is the usual ordering guard. Only one that
-			// opens a transaction shows that atomicity is intended.
-			return !paths.IsWrite(s.Second.Effect) && a.setsOutcome(r.Second)
-		}
-		return a.mayBlockRedelivery(r.Second) || guard.IsClaimingInsert(r.Second.Effect) && !a.pass.Covers(r.Second.Leaf())
-	}
-	switch {
-	case a.hiddenTx:
-		return verdict.CallerTransaction.With(a.check.Node.Text)
-	case a.has(racyRecord, harmful):
-		return a.guards.Serialization(paths.Frame{Func: a.check.Func, Node: a.check.Node}, s.Category == racyUpdate)
-	}
-	return verdict.CheckPurpose.With("concurrent deliveries may store the same result")
 }
 
 // callInCheckFunc returns the call of w in the function of g or an enclosing one,

@@ -2,11 +2,11 @@ package checkthenact
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -40,9 +40,9 @@ func (c *checker) checkClaims(f *ir.Func) {
 			continue
 		}
 		switch e := &n.Effects[0]; {
-		case e.Kind == catalog.Write && guard.IsClaimingInsert(e) && n.ResultsIgnored && c.isInboxInsert(f, n, e) && !readsAfter(f, n, e.Table):
+		case c.isIgnoredClaim(f, n, e):
 			r.claims[n] = true
-		case isPostgres(n) && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n):
+		case n.Entry != nil && n.Entry.AbortsTxOnError() && e.Op == catalog.Insert && c.checks.TestsErrorKind(f, n):
 			r.inserts[n] = true
 		}
 	}
@@ -54,33 +54,43 @@ func (c *checker) checkClaims(f *ir.Func) {
 	}
 }
 
+// isIgnoredClaim reports whether e, the effect of n, claims the message and f never learns
+// whether it succeeded.
+func (c *checker) isIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	if e.Kind != catalog.Write || !guard.IsClaimingInsert(e) || !n.ResultsIgnored {
+		return false
+	}
+	return c.isInboxInsert(f, n, e) && !readsAfter(f, n, e.Table)
+}
+
 // readsAfter reports whether f reads the table again after the claim.
 func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.ID > claim.ID && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table })
-	})
+	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.ID > claim.ID && n.HasEffect(reads) })
 }
 
 // isInboxInsert reports whether e only records that a message was processed.
 func (c *checker) isInboxInsert(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
-	if c.p.IR.Catalog.InboxTable(e.Table) {
+	switch {
+	case c.p.IR.Catalog.InboxTable(e.Table):
 		return true
-	}
-	if !guard.InsertsOnlyKeys(e) {
+	case !guard.InsertsOnlyKeys(e):
+		return false
+	case heuristic.InboxTable.Matches(e.Table):
+		return true
+	case !c.p.Handlers.Reaches(f.Symbol) || !c.checks.CallUsesMessage(f, n):
 		return false
 	}
 	// Creating a row after other writes, or one that the function then updates, is not a claim.
-	return heuristic.InboxTable.Matches(e.Table) ||
-		c.p.Handlers.Reaches(f.Symbol) && c.checks.CallUsesMessage(f, n) && !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-			return m != nil && m != n && (m.HasEffect(func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }) ||
-				m.Kind == ir.NodeCall && m.Pos.Line < n.Pos.Line && summary.CallReaches(c.p.Summary, m, ir.Writes))
-		})
-}
-
-// isPostgres reports whether n uses a PostgreSQL driver, where a failed statement
-// aborts the transaction.
-func isPostgres(n *ir.Node) bool {
-	return n.Entry != nil && (strings.HasPrefix(n.Entry.Library, "pgx") || n.Entry.Library == "pgconn" || n.Entry.Library == "go-pg")
+	g := cfg.NewGraph(f)
+	updatesRow := func(x *ir.Effect) bool { return x.Table == e.Table && x.Op == catalog.Update }
+	for m := range f.Calls() {
+		writesEarlier := m.Kind == ir.NodeCall && g.Before(m, n) && summary.CallReaches(c.p.Summary, m, ir.Writes)
+		if m != n && (writesEarlier || m.HasEffect(updatesRow)) {
+			return false
+		}
+	}
+	return true
 }
 
 // onApplied handles an effect that succeeded.

@@ -173,9 +173,9 @@ func (c *checker) describeCheck(g *guard.Check, v violation) *finding.DuplicateC
 	}
 	return d
 }
+
 // usesOnlyKey reports whether a is a SQL statement that finds a row by equality alone.
 func usesOnlyKey(a guard.Access) bool {
 	return a.Effect != nil && a.Effect.Statement != nil && !a.Effect.Statement.Partial &&
 		!slices.ContainsFunc(a.Effect.Statement.Compared, func(c sqltext.Column) bool { return c.Op != "=" || c.From != sqltext.FromParam })
 }
-

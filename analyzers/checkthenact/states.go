@@ -3,31 +3,13 @@ package checkthenact
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
-
-// doubtState returns a reason to doubt that a crash after the state update in s
-// loses the effect. A lost publish is left to publishoutsidetx.
-func (a *assessment) doubtState(s *paths.Candidate) verdict.Reason {
-	effect := s.Second.Effect
-	switch {
-	case effect != nil && effect.Kind == catalog.Publish, !a.p.Handlers.Reaches(a.check.Func.Symbol), !a.blocksRedelivery(s.First):
-		return verdict.CheckPurpose.With("the state that is set may not block a redelivery")
-	case a.isIntermediate(s.First):
-	case a.hiddenTx:
-		return verdict.CallerTransaction.With(a.check.Node.Text)
-	case !isDatabaseEffect(effect), s.First.Effect == nil && !s.Second.PropagatesError():
-		return verdict.CheckPurpose.With("at-most-once processing may be intended")
-	}
-	return verdict.Reason{}
-}
 
 // blocksRedelivery reports whether mark sets a state that makes the check skip a
 // redelivery, and no other code resumes such rows.
@@ -37,7 +19,7 @@ func (a *assessment) blocksRedelivery(mark paths.Witness) bool {
 	if at.Node == g.Node { // the check itself moves the row to the state
 		return len(g.Claims) > 0 && !slices.ContainsFunc(g.Claims, func(x guard.Access) bool {
 			claim := paths.Witness{Path: []paths.Frame{{Func: x.Func, Node: x.Node}}, Effect: x.Effect}
-			return x.Effect == nil || !guard.IsStateTransition(x.Effect) || slices.ContainsFunc(a.states(claim), func(set valueflow.Assignment) bool {
+			return x.Effect == nil || !store.IsStateTransition(x.Effect) || slices.ContainsFunc(a.states(claim), func(set valueflow.Assignment) bool {
 				return a.guards.IsStateScanned(x.Effect.Table, set.Name, set.Consts[0])
 			})
 		})

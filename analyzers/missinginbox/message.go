@@ -11,7 +11,7 @@ import (
 // message describes s in one sentence.
 func message(s *candidate) string {
 	name := s.site().Node.Text
-	r := &s.repeat
+	r := s.repeat
 	switch {
 	case s.retried:
 		return fmt.Sprintf("%s inserts by the key %s, which each retry of %s regenerates: if a response is lost, the row is inserted twice", name, r.Column, s.chain.Path[0].Node.Text)
@@ -66,14 +66,14 @@ func steps(s *candidate) []finding.Step {
 	first := s.chain.Path[0]
 	if s.retried {
 		add(first.Node, first.Node.Text+" is retried when it fails")
-		add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+", which differs on each retry")
+		add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(s.repeat)+", which differs on each retry")
 		out[len(out)-1].Crash = true
 		return out
 	}
 	add(first.Node, first.Func.Name+" handles a delivery")
 	add(s.site().Node, s.site().Node.Text+" passes it on")
-	add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(&s.repeat)+": a redelivery applies it twice")
-	out[len(out)-1].Message = s.effect().Node.Text + " " + describeRepeat(&s.repeat) + ": a redelivery applies it twice"
+	add(s.effect().Node, s.effect().Node.Text+" "+describeRepeat(s.repeat)+": a redelivery applies it twice")
+	out[len(out)-1].Message = s.effect().Node.Text + " " + describeRepeat(s.repeat) + ": a redelivery applies it twice"
 	out[len(out)-1].Crash = true
 	return out
 }

@@ -15,7 +15,7 @@ func TestMessages(t *testing.T) {
 		for _, table := range []string{"", "accounts"} {
 			for _, column := range []string{"", "balance"} {
 				for depth := 1; depth <= 3; depth++ {
-					s := &candidate{chain: way(depth), repeat: store.Repeat{Kind: kind, Table: table, Column: column}, level: depth - 1}
+					s := &candidate{chain: way(depth), repeat: &store.Repeat{Kind: kind, Table: table, Column: column}, level: depth - 1}
 					if err := finding.Check(message(s)); err != nil {
 						t.Errorf("%s: %v", kind, err)
 					}

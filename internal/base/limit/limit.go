@@ -107,6 +107,7 @@ const (
 
 	// Rules.
 	CheckRoots
+	WideStatement
 	SmallCallTree
 	LargeCallees
 
@@ -188,6 +189,7 @@ var table = [count]struct {
 
 	SmallCallTree: {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
 	LargeCallees:  {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
+	WideStatement: {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
 	CheckRoots:    {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 }
 

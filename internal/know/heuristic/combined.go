@@ -61,3 +61,13 @@ func CreatesOtherThan(event, table string) bool {
 	entity, created := strings.CutSuffix(strings.TrimPrefix(strings.TrimPrefix(name, "on"), "handle"), "created")
 	return table != "" && created && entity != "" && !strings.Contains(name, EntityName(table))
 }
+
+// IsInboxRecord reports whether a row with the given columns appears to hold no business
+// data: a single value, or a few IDs and timestamps.
+func IsInboxRecord(columns []string) bool {
+	const widest = 5 // as in consumer, topic, partition, offset and time
+	if len(columns) == 0 || len(columns) > widest {
+		return false
+	}
+	return len(columns) == 1 || !slices.ContainsFunc(columns, func(c string) bool { return !InboxColumn.Matches(c) })
+}

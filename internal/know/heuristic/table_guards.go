@@ -47,3 +47,12 @@ var CallbackRunner = define(Rule{
 		Invoke Trace Measure Walk Range Poll Wait`)},
 	examples: "retry.Do WithLock", counterexamples: "router.Post",
 })
+
+// StateTimeColumn recognizes, among the columns that are named like a state, the time at
+// which the state was reached.
+var StateTimeColumn = define(Rule{
+	ID: "state-time-column", Subject: Column, Label: "the time at which a state was reached",
+	fold:     NormalizeColumn,
+	match:    patterns{suffix("at")},
+	examples: "paid_at ClosedAt", counterexamples: "status",
+})

@@ -1,6 +1,9 @@
 package sqltext
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // MayReject returns the comparisons that may fail for a row that set has just changed. The
 // others cannot keep a statement from applying twice.
@@ -39,4 +42,20 @@ func spelling(literal string) string {
 		return "0"
 	}
 	return literal
+}
+
+// LetsRowDecide reports whether c is an expression such as GREATEST or CASE, in which the
+// stored row decides whether the new value is kept.
+func (c Column) LetsRowDecide() bool {
+	return c.From == FromExpr && slices.Contains([]string{"greatest", "least", "max", "min", "case", FillsNull}, c.Ref)
+}
+
+// Commutes reports whether c keeps the greatest, the least or the first of the
+// values that it is given, so that such assignments commute.
+func (c Column) Commutes() bool { return c.SelectsOperand() && c.Ref != "coalesce" }
+
+// MentionsSerializable reports whether a statement or constant names the isolation level
+// SERIALIZABLE.
+func MentionsSerializable(text string) bool {
+	return strings.Contains(strings.ToLower(text), "serializable")
 }

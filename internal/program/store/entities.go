@@ -144,7 +144,10 @@ func updateExpressionOverwrite(a FieldResolver, request *ir.Lineage) *Overwrite 
 	return out
 }
 
-// requestConditions returns the key "condition" for each constant condition
+// RequestCondition stands for a condition expression among the Keys of an [Overwrite].
+const RequestCondition = "condition"
+
+// requestConditions returns RequestCondition for each constant condition
 // expression of a DynamoDB request. An optimistic version check is skipped.
 func requestConditions(a FieldResolver, request *ir.Lineage) []string {
 	o := request.Field("ConditionExpression")
@@ -157,7 +160,7 @@ func requestConditions(a FieldResolver, request *ir.Lineage) []string {
 		if ok && !strings.ContainsAny(left+right, "<>=") && strings.HasSuffix(heuristic.Normalize(strings.TrimSpace(left)), "version") {
 			continue
 		}
-		out = append(out, "condition")
+		out = append(out, RequestCondition)
 	}
 	return out
 }

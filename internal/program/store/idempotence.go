@@ -201,7 +201,7 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 		}
 		return nil, verdict.Idempotent.Reason()
 	}
-	if column := changedOperand(e, s, a); column != "" {
+	if column := changedIncrementInput(e, s, a); column != "" {
 		return nil, verdict.PossibleGuard.With("the change of " + column)
 	}
 	why := verdict.Idempotent.Reason()
@@ -227,36 +227,6 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 	return nil, why
 }
 
-// changedOperand returns a column that an increment may depend on and that the same update
-// changes, so that a second run may add nothing. It returns "" if there is none.
-func changedOperand(e *ir.Effect, s *sqltext.Statement, a Resolver) string {
-	increments := slices.DeleteFunc(slices.Clone(s.Set), func(c sqltext.Column) bool { return c.From != sqltext.FromDelta })
-	if len(increments) == 0 {
-		return ""
-	}
-	for _, c := range s.Compared {
-		if e.Statement == nil && !e.SetsExpression(c.Name) && slices.Contains(e.Data.Whole.FieldNames(), c.Name) {
-			return c.Name // a plain value in a map of assignments
-		}
-		counts := slices.ContainsFunc(increments, func(x sqltext.Column) bool { return x.Name == c.Name })
-		if counts && c.Op == "not in" {
-			return c.Name // a list of the messages that were applied
-		}
-		if counts && c.Op == "=" && e.Statement != nil && !a.Sources(e.LineageOf(c)).Has(ir.FromStored) {
-			return c.Name // the message names the version that it applies to
-		}
-	}
-	if slices.ContainsFunc(increments, func(c sqltext.Column) bool { return c.Param > 0 || c.ParamName != "" || c.Literal != "" }) {
-		return ""
-	}
-	for _, c := range s.Set {
-		if c.From == sqltext.FromLiteral && c.Literal == "0" {
-			return c.Name // total = total + held, held = 0
-		}
-	}
-	return ""
-}
-
 // isComputed reports whether the database may compute c from its old value.
 func isComputed(c sqltext.Column) bool {
 	return c.From == sqltext.FromDelta || c.From == sqltext.FromExpr && !c.SelectsOperand() || c.From == sqltext.FromUnknown
@@ -272,12 +242,6 @@ func sumRepeat(e *ir.Effect, c sqltext.Column, a Resolver) *Repeat {
 	return nil
 }
 
-// IsSelfGuarding reports whether the condition of the statement of e excludes rows
-// that it has already changed.
-func IsSelfGuarding(e *ir.Effect) bool {
-	return heuristic.ConditionPreventsRepeat(e.Statement.Set, e.Statement.Compared)
-}
-
 // documentRepeat classifies a document update. The $inc and $push operators are not
 // idempotent.
 func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
@@ -291,30 +255,13 @@ func documentRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	default:
 		return saveRepeat(e, a)
 	}
-	if field := GuardedField(e); field != "" {
+	if field := changedFilterField(e); field != "" {
 		return nil, verdict.PossibleGuard.With("the condition on " + field)
 	}
 	if m := heuristic.CounterColumn.Find(ops...); m.OK() && !a.Sources(e.Data.Whole.Field("$inc")).Has(ir.FromMessage) {
 		return nil, m.Reason(verdict.AuxiliaryName)
 	}
 	return &Repeat{Kind: kind}, verdict.Reason{}
-}
-
-// GuardedField returns a field that the filter of a document update tests and the update
-// changes, or "". A lower bound, as on a stock, does not count, nor does a key.
-func GuardedField(e *ir.Effect) string {
-	keys, ops := conditionKeys(e), e.Data.Operators
-	negated := slices.ContainsFunc(keys, func(k string) bool { return k == "$ne" || k == "$nin" || k == "$not" })
-	for _, key := range keys {
-		list, _, _ := strings.Cut(key, ".")
-		switch {
-		case strings.HasPrefix(key, "$"):
-		case slices.Contains(e.Data.Assigned, key) && (negated || !heuristic.IdentifierColumn.Matches(key)),
-			negated && slices.Contains(ops, list) && (slices.Contains(ops, "$push") || slices.Contains(ops, "$addToSet")):
-			return key
-		}
-	}
-	return ""
 }
 
 // saveRepeat returns a Repeat if a saved entity has a field computed from its old

@@ -98,8 +98,7 @@ func cannotOverwrite(e *ir.Effect, a Resolver) bool {
 	}
 	assigns := func(c sqltext.Column) bool {
 		sum := e.Statement != nil && c.From == sqltext.FromParam && slices.ContainsFunc(a.Sums(e.LineageOf(c)), func(d ir.Delta) bool { return addsToColumn(d, e, c.Name) })
-		commutes := c.SelectsOperand() && c.Ref != "coalesce"
-		return !sum && !commutes && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
+		return !sum && !c.Commutes() && c.From != sqltext.FromDelta && c.From != sqltext.FromNow
 	}
 	switch {
 	case s.Partial:
@@ -272,7 +271,7 @@ func columnAssignment(c sqltext.Column, lineage func(sqltext.Column) *ir.Lineage
 	case sqltext.FromNow:
 		set.From = ir.FromNondeterministic
 	case sqltext.FromExpr:
-		if c.Param == 0 || slices.Contains([]string{"greatest", "least", "max", "min", "case", sqltext.FillsNull}, c.Ref) {
+		if c.Param == 0 || c.LetsRowDecide() {
 			return nil // the order makes no difference, or the row decides
 		}
 		fallthrough

@@ -161,7 +161,7 @@ func TableAccess(f *ir.Func, n *ir.Node, e *ir.Effect) (Access, bool) {
 			return t, false
 		default:
 			t.Op = ir.KeySet
-			if IsStateTransition(e) || IsClaimingInsert(e) {
+			if store.IsStateTransition(e) || IsClaimingInsert(e) {
 				t.Op = ir.KeySetIfAbsent
 			}
 		}
@@ -212,7 +212,7 @@ func InsertsOnlyKeys(e *ir.Effect) bool {
 		}
 		columns = slices.Compact(columns) // a tagged field is listed twice
 	}
-	return len(columns) == 1 || len(columns) > 0 && len(columns) <= 5 && !slices.ContainsFunc(columns, func(c string) bool { return !heuristic.InboxColumn.Matches(c) })
+	return heuristic.IsInboxRecord(columns)
 }
 
 // Inserts reports whether t may add a row to a table.
@@ -261,23 +261,4 @@ func ConditionColumns(e *ir.Effect) []string {
 // that at their default isolation level; the other stores detect the conflict.
 func (t *Access) IsIsolated() bool {
 	return isLockingRead(t.Effect) || t.Node.Entry == nil || t.Node.Entry.DetectsWriteConflicts()
-}
-
-// IsStateTransition reports whether e is an update conditional on the state that it
-// replaces, so that only the first of several attempts takes effect.
-func IsStateTransition(e *ir.Effect) bool {
-	s := store.StatementOf(e)
-	if s == nil && e.Op == catalog.Update { // the assignments are a map or struct
-		compared, _ := store.Conditions(e)
-		return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
-			return (c.Op == "=" || c.Op == "in") && heuristic.StateColumn.Matches(c.Name) &&
-				slices.ContainsFunc(e.Data.Whole.FieldNames(), func(field string) bool { return store.SameColumn(field, c.Name) })
-		})
-	}
-	return s != nil && s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
-		return (c.Op == "=" || c.Op == "in" || c.Op == "is") && slices.ContainsFunc(s.Set, func(x sqltext.Column) bool {
-			other := c.From == sqltext.FromLiteral && c.Literal != x.Literal || c.From == sqltext.FromNull && x.From != sqltext.FromNull
-			return x.Name == c.Name && x.From != sqltext.FromDelta && (other || heuristic.StateColumn.Matches(c.Name))
-		})
-	})
 }

@@ -24,7 +24,7 @@ func AtomicClaim(calls []paths.Frame) verdict.Reason {
 
 // AlwaysClaimed reports whether handlers reach a call only through an [AtomicClaim].
 func (fd *Finder) AlwaysClaimed(call paths.Frame) bool {
-	chains := fd.confirmer().To(call.Func, call.Node)
+	chains := fd.To(call.Func, call.Node)
 	return len(chains) > 0 && !slices.ContainsFunc(chains, func(c paths.Chain) bool { return !AtomicClaim(c.Path).IsValid() })
 }
 

@@ -29,7 +29,7 @@ type Finder struct {
 	// Memoized answers, by function.
 	graphs                        map[*ir.Func]*cfg.Graph
 	rejecting, locking, consuming memo.Search[*ir.Func, bool]
-	claims                        memo.Search[claimQuery, verdict.Reason]
+	claims                        memo.Search[claimQuery, Evidence]
 	transactional                 memo.Map[*ir.Func, bool]
 	footprints                    map[string]*footprint
 	rejections                    map[string][][]valueflow.Read
@@ -42,11 +42,6 @@ type Finder struct {
 	storeUsers     func() []callgraph.BinarySet
 	brokerCalls    func() []ir.Call
 	kafkaPublishes func() []kafkaPublish
-
-	// safeOnly makes DuplicateGuard skip guards that are only suspected.
-	// confirming is such a Finder, created on demand.
-	safeOnly   bool
-	confirming *Finder
 }
 
 // NewFinder returns a Finder for p.
@@ -118,17 +113,6 @@ func (fd *Finder) transitiveCallers(f *ir.Func, callers func(*ir.Func) []paths.F
 			}
 		}
 	}
-}
-
-// searchCallers applies search to each call above the chain's first function and
-// returns the first valid reason.
-func (fd *Finder) searchCallers(chain *paths.Chain, search func(*paths.Chain) verdict.Reason) verdict.Reason {
-	for call := range fd.transitiveCallers(chain.Path[0].Func, fd.HandlerCallers) {
-		if why := search(&paths.Chain{Handler: chain.Handler, Path: []paths.Frame{call}, Tracer: chain.Tracer}); why.IsValid() {
-			return why
-		}
-	}
-	return verdict.Reason{}
 }
 
 // atCall returns a reason whose evidence is the call n.

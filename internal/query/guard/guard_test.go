@@ -3,6 +3,7 @@ package guard_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -23,7 +24,13 @@ type consumer struct {
 // newConsumer analyzes a consumer that runs prelude and then the SQL statement.
 func newConsumer(t *testing.T, prelude, statement, decls string) consumer {
 	t.Helper()
-	p := enginetest.Build(t, fmt.Sprintf(`
+	return newConsumerWith(t, "", prelude, statement, decls)
+}
+
+// newConsumerWith is like newConsumer, with the given contents of a settings file.
+func newConsumerWith(t *testing.T, settings, prelude, statement, decls string) consumer {
+	t.Helper()
+	p := enginetest.BuildWith(t, strings.TrimSpace(settings), fmt.Sprintf(`
 func Run() {
 	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
 	for m := range msgs {
@@ -32,9 +39,9 @@ func Run() {
 }
 func apply(id, value string) error {
 	%s
-	return write(id, value)
+	return write(db, id, value)
 }
-func write(id, value string) error { _, err := db.Exec(%q, id, value); return err }
+func write(db interface{ Exec(string, ...any) (sql.Result, error) }, id, value string) error { _, err := db.Exec(%q, id, value); return err }
 %s`, prelude, statement, decls))
 	finder, call := guard.NewFinder(p.Program), p.Call("p.write", "Exec")
 	chains := finder.To(call.Func, call.Node)

@@ -20,20 +20,118 @@ import (
 // This file finds the writes that a redelivery runs with other inputs, or not at all,
 // although no branch tests for a duplicate. Whether that makes them idempotent is unknown.
 
-// indirectGuard returns a reason if a redelivery may skip or alter the write at the end of
-// the chain.
-func (fd *Finder) indirectGuard(chain *paths.Chain) verdict.Reason {
-	t := fd.footprintOf(chain.Path[0].Func)
+// IndirectGuard returns a reason if a redelivery may skip or alter the write at the end of
+// the chain. The reason is never safe.
+func (fd *Finder) IndirectGuard(chain *paths.Chain) verdict.Reason {
+	changes := fd.footprintOf(chain.Path[0].Func)
 	for _, e := range chain.Path[len(chain.Path)-1].Node.Effects {
-		atomic := fd.mayRollBack(chain, &e)
-		revealsDuplicate := func(x Access) bool {
-			if x.Op == ir.KeyGet {
-				return atomic && t.consumes(tableOf(x.Effect))
-			}
-			return hasOtherOutcome(x) || x.Effect.Op == catalog.Update && e.Op == catalog.Insert && sameEntity(x.Effect.Table, e.Table)
-		}
-		if why := cmp.Or(fd.precondition(chain, atomic, revealsDuplicate), fd.conditionalSum(chain, &e), fd.changedInput(chain, &e)); why.IsValid() {
+		if why := verdict.FirstCase(&repeatedWrite{fd, chain, &e, changes, fd.mayRollBack(chain, &e)},
+			(*repeatedWrite).checkedPrecondition,
+			(*repeatedWrite).conditionalSum,
+			(*repeatedWrite).changedJoinedTable,
+			(*repeatedWrite).changedOperand,
+		); why.IsValid() {
 			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// A repeatedWrite is an effect e at the end of a chain that a redelivery reaches again.
+type repeatedWrite struct {
+	fd      *Finder
+	chain   *paths.Chain
+	e       *ir.Effect
+	changes *footprint
+	// atomic reports whether e may run in a transaction.
+	atomic bool
+}
+
+// checkedPrecondition recognizes another statement whose outcome is used and may differ
+// in a second run:
+//
+//	UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'open' RETURNING id
+//
+// The handler is likely to stop if that finds no row.
+func (w *repeatedWrite) checkedPrecondition() verdict.Reason {
+	return w.fd.precondition(w.chain, w.atomic, func(x Access) bool {
+		switch {
+		case x.Op == ir.KeyGet: // a second run finds no rows
+			return w.atomic && w.changes.consumes(tableOf(x.Effect))
+		case hasOtherOutcome(x):
+			return true
+		}
+		// Update, or else insert: a second run finds the row.
+		return x.Effect.Op == catalog.Update && w.e.Op == catalog.Insert && sameEntity(x.Effect.Table, w.e.Table)
+	})
+}
+
+// conditionalSum recognizes an entity that is always saved, but whose stored state can
+// skip the addition:
+//
+//	if !account.Credited { account.Balance += n; account.Credited = true }
+//	save(account)
+//
+// It is only likely, because nothing shows that the row is locked.
+func (w *repeatedWrite) conditionalSum() verdict.Reason {
+	for _, operand := range operandsOf(w.e) {
+		sums := w.chain.Sums(operand)
+		if len(sums) == 0 {
+			continue
+		}
+		fields, _ := w.chain.Parts(operand)
+		for _, set := range fields {
+			if set.At == nil || !slices.ContainsFunc(sums, func(d ir.Delta) bool { return d.Field == set.At.Field }) {
+				continue
+			}
+			upper := w.chain.UpTo(set.Func)
+			upper.Tracer = w.fd.conditions
+			if branch := w.fd.storedStateBranch(upper, w.fd.graph(set.Func), set.At.Block, w.changes); branch != nil {
+				return verdict.PossibleGuard.With("in " + set.Func.Name).At(branch.Pos.Start())
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// changedJoinedTable recognizes a statement that reads another table which the handler
+// writes:
+//
+//	UPDATE stock SET n = n + 1 WHERE id IN (SELECT item FROM holds)
+//	DELETE FROM holds
+//
+// A second run is likely to select other rows, or none.
+func (w *repeatedWrite) changedJoinedTable() verdict.Reason {
+	s := w.e.Statement
+	if s == nil {
+		return verdict.Reason{}
+	}
+	for _, table := range s.Tables {
+		changed := table != w.e.Table && w.changes.written[normalizeTable(table)]
+		if changed && (w.atomic || slices.Contains(s.Consulted, table)) {
+			return verdict.PossibleGuard.With("the rows of " + table)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// changedOperand recognizes a value from rows that the handler changes together with the
+// write:
+//
+//	holds := SELECT ... FROM holds WHERE state = 'open'
+//	UPDATE stock SET n = n + hold.n
+//	UPDATE holds SET state = 'closed'
+//
+// A second run is likely to add nothing.
+func (w *repeatedWrite) changedOperand() verdict.Reason {
+	for _, operand := range operandsOf(w.e) {
+		for _, r := range w.chain.Reads(operand) {
+			table := cmp.Or(r.Table, r.Entity)
+			own := sameEntity(table, w.e.Table)
+			replaced := !own && w.e.Op == catalog.Update && w.changes.replaces(r)
+			if (w.atomic || own) && (replaced || w.changes.consumes(table)) {
+				return verdict.PossibleGuard.With("the rows of " + table)
+			}
 		}
 	}
 	return verdict.Reason{}
@@ -47,40 +145,12 @@ func hasOtherOutcome(x Access) bool {
 	case e.Op == catalog.Upsert: // by a row count, or by returning whether it inserted
 		return e.Statement == nil || !e.Statement.Returning || isTested(x.Func, x.Node, ir.TestsBool)
 	default:
-		return e.Op == catalog.Delete || e.Op == catalog.Update && changesOwnCondition(e)
+		return e.Op == catalog.Delete || (e.Op == catalog.Update && store.MayChangeOwnCondition(e))
 	}
 }
 
 // tableOf returns the table of e, or else the type of its rows.
 func tableOf(e *ir.Effect) string { return cmp.Or(e.Table, classify.EntityName(e.Hints)) }
-
-// changedInput returns a reason if the write at the end of the chain depends on rows that
-// the handler changes together with it:
-//
-//	holds := SELECT ... FROM holds WHERE state = 'open'
-//	UPDATE stock SET n = n + hold.n
-//	UPDATE holds SET state = 'closed'
-func (fd *Finder) changedInput(chain *paths.Chain, e *ir.Effect) verdict.Reason {
-	t, atomic := fd.footprintOf(chain.Path[0].Func), fd.mayRollBack(chain, e)
-	if e.Statement != nil {
-		for _, table := range e.Statement.Tables {
-			if table != e.Table && t.written[normalizeTable(table)] && (atomic || slices.Contains(e.Statement.Consulted, table)) {
-				return verdict.PossibleGuard.With("the rows of " + table)
-			}
-		}
-	}
-	for _, operand := range operandsOf(e) {
-		for _, r := range chain.Reads(operand) {
-			table := cmp.Or(r.Table, r.Entity)
-			own := sameEntity(table, e.Table)
-			replaced := !own && e.Op == catalog.Update && t.replaces(r)
-			if (atomic || own) && (replaced || t.consumes(table)) {
-				return verdict.PossibleGuard.With("the rows of " + table)
-			}
-		}
-	}
-	return verdict.Reason{}
-}
 
 func operandsOf(e *ir.Effect) []*ir.Lineage {
 	operands := append([]*ir.Lineage{e.Data.Whole}, e.Data.Params...)
@@ -88,29 +158,6 @@ func operandsOf(e *ir.Effect) []*ir.Lineage {
 		operands = append(operands, c.Params...)
 	}
 	return operands
-}
-
-// conditionalSum returns a reason if e stores an entity unconditionally, but a branch on
-// its stored state can skip the addition to its field.
-func (fd *Finder) conditionalSum(chain *paths.Chain, e *ir.Effect) verdict.Reason {
-	for _, operand := range operandsOf(e) {
-		sums := chain.Sums(operand)
-		if len(sums) == 0 {
-			continue
-		}
-		fields, _ := chain.Parts(operand)
-		for _, set := range fields {
-			if set.At == nil || !slices.ContainsFunc(sums, func(d ir.Delta) bool { return d.Field == set.At.Field }) {
-				continue
-			}
-			upper := chain.UpTo(set.Func)
-			upper.Tracer = fd.conditions
-			if branch := fd.storedStateBranch(upper, fd.graph(set.Func), set.At.Block, fd.footprintOf(chain.Path[0].Func)); branch != nil {
-				return verdict.PossibleGuard.With("in " + set.Func.Name).At(branch.Pos.Start())
-			}
-		}
-	}
-	return verdict.Reason{}
 }
 
 // precondition returns a reason if the chain makes another call that accesses a table as
@@ -125,8 +172,8 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 			if n == at.Node || AtomicClaim([]paths.Frame{{Func: at.Func, Node: n}}).IsValid() { // it guards only its callback
 				continue
 			}
-			if (g.Before(n, at.Node) || rollsBack && g.Before(at.Node, n)) &&
-				slices.ContainsFunc(fd.checks.Accesses(at.Func, n), isChecked) && affectsCaller(at.Func, n) {
+			inTime := g.Before(n, at.Node) || (rollsBack && g.Before(at.Node, n))
+			if inTime && slices.ContainsFunc(fd.checks.Accesses(at.Func, n), isChecked) && affectsCaller(at.Func, n) {
 				return atCall(verdict.PossibleGuard, n)
 			}
 		}
@@ -137,7 +184,10 @@ func (fd *Finder) precondition(chain *paths.Chain, rollsBack bool, match func(Ac
 // affectsCaller reports whether the outcome of n may change what f does next.
 func affectsCaller(f *ir.Func, n *ir.Node) bool {
 	if n.Entry == nil {
-		return !n.ResultsIgnored && (n.DataResult || n.BoolResult) || n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
+		if !n.ResultsIgnored && (n.DataResult || n.BoolResult) {
+			return true
+		}
+		return n.ErrResult && !n.ErrIgnored && !cfg.ContinuesAfterError(f, n)
 	}
 	if !n.ErrResult || !n.DataResult {
 		return true
@@ -153,18 +203,6 @@ func affectsCaller(f *ir.Func, n *ir.Node) bool {
 func isTested(f *ir.Func, n *ir.Node, kinds ...ir.TestKind) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID && slices.Contains(kinds, t.Kind) })
-	})
-}
-
-// changesOwnCondition reports whether the update e assigns a column that selects its rows.
-// A running total, a key and the version of an optimistic lock do not count.
-func changesOwnCondition(e *ir.Effect) bool {
-	assigned, _ := e.Columns()
-	compared, _ := store.Conditions(e)
-	return store.GuardedField(e) != "" || slices.ContainsFunc(compared, func(c sqltext.Column) bool {
-		isColumn := func(name string) bool { return catalog.SameName(name, c.Name) }
-		selects := c.Op == "=" && (heuristic.IdentifierColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name))
-		return !selects && slices.ContainsFunc(assigned, isColumn) && !slices.ContainsFunc(store.IncrementedColumns(e), isColumn)
 	})
 }
 

@@ -34,7 +34,7 @@ func (fd *Finder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 			case locks && i == 0 && (n.BoolResult || n.Entry != nil) && !n.HasEffect(isPooled):
 				return atCall(verdict.RelayLocked, n)
 			case locks && c.Func.Symbol != c.Func.Package+".main", heuristic.LeaderName.Matches(n.Text),
-				heuristic.LockFunc.Matches(n.Text) && !strings.HasPrefix(n.Static, "(*sync."):
+				heuristic.LockFunc.Matches(n.Text) && !catalog.IsProcessLock(n.Static):
 				possible = cmp.Or(possible, atCall(verdict.PossibleLock, n))
 			}
 		}

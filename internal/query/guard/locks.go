@@ -78,7 +78,7 @@ func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
 				continue
 			}
-			if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n) || fd.findClaim(l.Func, n, normalizeTable(e.Table)).IsValid() {
+			if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n) || fd.findClaim(claimQuery{l.Func, normalizeTable(e.Table), Suspected}, n).IsValid() {
 				return paths.Frame{}, paths.Frame{}, false
 			}
 			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
@@ -136,12 +136,12 @@ func (fd *Finder) takesLock(f *ir.Func, n *ir.Node) bool {
 		return true
 	}
 	if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
-		return isLockingRead(&e) || e.Kind == catalog.Dedupe || e.Statement != nil && e.Statement.Lock != sqltext.LockNone
+		return isLockingRead(&e) || e.Kind == catalog.Dedupe || (e.Statement != nil && e.Statement.Lock != sqltext.LockNone)
 	}) {
 		return true
 	}
 	if slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-		return v != nil && (v.Kind == ir.ValueConst || v.Kind == ir.ValueSQL) && strings.Contains(strings.ToLower(v.Name), "serializable")
+		return v != nil && (v.Kind == ir.ValueConst || v.Kind == ir.ValueSQL) && sqltext.MentionsSerializable(v.Name)
 	}) {
 		return true
 	}
@@ -157,30 +157,47 @@ func (fd *Finder) takesLockIn(g *ir.Func) bool {
 	})
 }
 
-// Serialization returns a reason why two deliveries may be unable to run the call at
-// the same time: a lock, a claim or an isolated transaction around it. If
-// distinct is set, the deliveries are of different messages, so that ordered delivery
-// also separates them.
-func (fd *Finder) Serialization(at paths.Frame, distinct bool) verdict.Reason {
+// Serialization returns the first reason that the cases give why two deliveries may be
+// unable to run a call at the same time. It tries each chain from a handler to the call.
+// The cases are [Finder.PartitionOrder] and [Finder.EnclosingLock].
+func (fd *Finder) Serialization(at paths.Frame, cases ...verdict.Case[*paths.Chain]) verdict.Reason {
 	chains := fd.To(at.Func, at.Node)
 	if len(chains) == 0 {
 		chains = append(chains, *fd.FromFrames([]paths.Frame{at}))
 	}
-	for _, chain := range chains {
-		if distinct && fd.usesPartitionedLog(&chain) {
-			return verdict.PossibleGuard.With("the order of a partition")
+	for i := range chains {
+		if why := verdict.FirstCase(&chains[i], cases...); why.IsValid() {
+			return why
 		}
-		for i, l := range chain.Path {
-			// A call on the chain counts if it wraps a closure, as WithLock does.
-			wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == l.Func.Symbol
-			for _, n := range l.Func.Nodes {
-				if n == nil || n.Kind > ir.NodeDefer || !fd.graph(l.Func).Before(n, l.Node) && (n != l.Node || !wraps) {
-					continue
-				}
-				if heuristic.LockFunc.Matches(n.Text) || fd.takesLock(l.Func, n) ||
-					n != l.Node && fd.findClaim(l.Func, n, "").IsSafe() {
-					return atCall(verdict.PossibleGuard, n)
-				}
+	}
+	return verdict.Reason{}
+}
+
+// PartitionOrder recognizes a consumer of a log such as Kafka, which is likely to handle
+// two messages about one entity in turn. It does not separate two copies of one message,
+// which a rebalance gives to different consumers.
+func (fd *Finder) PartitionOrder(chain *paths.Chain) verdict.Reason {
+	if !fd.usesPartitionedLog(chain) {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With("the order of a partition")
+}
+
+// EnclosingLock recognizes a lock, a claim or an isolated transaction before the end of
+// the chain, such as SELECT pg_advisory_xact_lock($1). It is only likely, because neither
+// the key of the lock nor its release is examined.
+func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
+	for i, at := range chain.Path {
+		// A call on the chain counts if it wraps a closure, as WithLock does.
+		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == at.Func.Symbol
+		for n := range at.Func.Calls() {
+			encloses := fd.graph(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
+			switch {
+			case !encloses:
+			case heuristic.LockFunc.Matches(n.Text), fd.takesLock(at.Func, n):
+				return atCall(verdict.PossibleGuard, n)
+			case n != at.Node && fd.findClaim(claimQuery{at.Func, "", Suspected}, n).IsSafe():
+				return atCall(verdict.PossibleGuard, n)
 			}
 		}
 	}
@@ -208,17 +225,27 @@ func (fd *Finder) MayRunInTransaction(f *ir.Func) bool {
 // isReleasedLock reports whether n only claims a key that f always deletes on return.
 // That excludes a concurrent delivery, but not a later one.
 func (fd *Finder) isReleasedLock(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(f.Nodes, func(release *ir.Node) bool {
-		if n == nil || release == nil || release.Kind != ir.NodeDefer || !release.SharesOrigin(n) ||
-			slices.ContainsFunc(fd.Callees(f, release), func(g *ir.Func) bool {
-				return g.Parent != "" || slices.ContainsFunc(g.Params, func(q ir.Param) bool { return q.Type == "error" })
-			}) {
-			return false // a closure, or a helper that gets the error, may release only on failure
+	if n == nil {
+		return false
+	}
+	// A closure, or a helper that gets the error, may release only on failure.
+	mayKeepKey := func(g *ir.Func) bool {
+		return g.Parent != "" || slices.ContainsFunc(g.Params, func(q ir.Param) bool { return q.Type == "error" })
+	}
+	for release := range f.Calls() {
+		if release.Kind != ir.NodeDefer || !release.SharesOrigin(n) || slices.ContainsFunc(fd.Callees(f, release), mayKeepKey) {
+			continue
 		}
 		claims, deletes := fd.checks.Accesses(f, n), fd.checks.Accesses(f, release)
-		return len(claims) == 1 && len(deletes) == 1 && claims[0].External && claims[0].SameStore(&deletes[0]) &&
-			claims[0].Op == ir.KeySetIfAbsent && (deletes[0].Op == ir.KeyDelete || deletes[0].Op == ir.KeyScript)
-	})
+		if len(claims) != 1 || len(deletes) != 1 || !claims[0].SameStore(&deletes[0]) {
+			continue
+		}
+		acquires := claims[0].External && claims[0].Op == ir.KeySetIfAbsent
+		if acquires && (deletes[0].Op == ir.KeyDelete || deletes[0].Op == ir.KeyScript) {
+			return true
+		}
+	}
+	return false
 }
 
 // testsReleasedLock reports whether branch tests a call that satisfies isReleasedLock.

@@ -128,11 +128,7 @@ func (cs *Checks) HasEffectfulCallee(f *ir.Func, n *ir.Node) bool {
 // CallsNext reports whether n calls the next HTTP handler or a supplied function
 // that returns an error.
 func CallsNext(n *ir.Node) bool {
-	switch {
-	case n.Static == "(*github.com/gin-gonic/gin.Context).Next", n.Iface == "net/http.Handler" && n.Method == "ServeHTTP":
-		return true
-	}
-	return n.CallsFuncValue() && n.ErrResult
+	return catalog.RunsNextHTTPHandler(n.Static, n.Iface, n.Method) || (n.CallsFuncValue() && n.ErrResult)
 }
 
 // CallsWrappedHandler reports whether n passes control to a wrapped handler, as

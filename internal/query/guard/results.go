@@ -7,13 +7,14 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/store"
 )
 
 // This file examines what a function does with the row count of a write that succeeds only once.
 
 // AppliesOnce reports whether a second run of e changes no row.
 func AppliesOnce(e *ir.Effect) bool {
-	return e.Kind == catalog.Write && (e.Op == catalog.Delete || classify.IgnoresDuplicates(e) || IsStateTransition(e))
+	return e.Kind == catalog.Write && (e.Op == catalog.Delete || classify.IgnoresDuplicates(e) || store.IsStateTransition(e))
 }
 
 // TestsResult reports whether the branch of b examines more of the results of n than

@@ -2,11 +2,11 @@ package guard
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -41,7 +41,7 @@ func (fd *Finder) Retries(f *ir.Func) []Retry {
 		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
-		if isRetriedOnAnyError(f, n) || isRetryLibraryCall(n) {
+		if isRetriedOnAnyError(f, n) || catalog.RetriesCallback(n.Static) {
 			fd.writesBelow([]paths.Frame{{Func: f, Node: n}}, map[*ir.Func]bool{f: true}, func(path []paths.Frame, e *ir.Effect) {
 				out = append(out, Retry{path, e, fd})
 			})
@@ -90,22 +90,6 @@ func distinguishesErrors(f *ir.Func, block, head int) bool {
 			return false
 		}
 		block = b.Succs[0]
-	}
-	return false
-}
-
-// isRetryLibraryCall reports whether n calls a library that repeats a callback
-// until it succeeds.
-func isRetryLibraryCall(n *ir.Node) bool {
-	pkg, name := n.Static, n.Static
-	if i := strings.LastIndexByte(n.Static, '.'); i >= 0 {
-		pkg, name = n.Static[:i], n.Static[i+1:]
-	}
-	switch {
-	case strings.Contains(pkg, "/backoff"):
-		return strings.HasPrefix(name, "Retry")
-	case strings.HasSuffix(strings.TrimRight(pkg, "/v0123456789"), "/retry-go"):
-		return strings.HasPrefix(name, "Do")
 	}
 	return false
 }

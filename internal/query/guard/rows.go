@@ -10,6 +10,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -130,4 +132,41 @@ func (fd *Finder) precedes(a, b *paths.Chain) int {
 		}
 	}
 	return -1
+}
+
+// isUnset reports whether o is a field of a local value that no code assigns.
+func isUnset(o *ir.Lineage) bool {
+	return o != nil && o.Sources&^ir.FromConst == 0 && len(o.Refs)+len(o.Fields)+len(o.Consts) == 0
+}
+
+// followsInsert reports whether an insert, which may generate the key, precedes the
+// last call of the chain.
+func (fd *Finder) followsInsert(chain *paths.Chain) bool {
+	l := chain.Path[len(chain.Path)-1]
+	g := fd.graph(l.Func)
+	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
+		return n != nil && n != l.Node && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert }) && g.Before(n, l.Node)
+	})
+}
+
+// publishesBefore reports whether a publish may precede the call l in its function.
+func (fd *Finder) publishesBefore(l paths.Frame) bool {
+	g := fd.graph(l.Func)
+	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
+		return n != nil && n != l.Node && n.Kind <= ir.NodeDefer && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)
+	})
+}
+
+// generatesKey reports whether key is generated on the chain or returned by an
+// insert on it.
+func generatesKey(w *paths.Chain, key *ir.Lineage) bool {
+	from := w.Tracer.SourcesWithin(w.Calls(), key) &^ ir.FromConst
+	if from == ir.FromNondeterministic {
+		return true
+	}
+	reads := w.Reads(key)
+	return from&(ir.FromUnknown|ir.FromMessage) == 0 && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
+		s := r.Statement
+		return s == nil || s.Verb != sqltext.VerbInsert || s.Conflict != sqltext.ConflictNone && s.Conflict != sqltext.ConflictNothing
+	})
 }

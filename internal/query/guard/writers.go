@@ -73,12 +73,9 @@ type indexedWrite struct {
 // A columnKey identifies a column of a table or type in the store of a package.
 type columnKey struct{ home, table, owner, column string }
 
-// wideStatement is the number of columns above which they are traced one at a time.
-const wideStatement = 8
-
 // assignments returns the assignments of w, or at least those to a normalized column.
 func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assignment {
-	if s := w.effect.Statement; s == nil || s.Verb != sqltext.VerbUpdate || len(s.Set) <= wideStatement {
+	if s := w.effect.Statement; s == nil || s.Verb != sqltext.VerbUpdate || len(s.Set) <= limit.WideStatement.Max() {
 		column = ""
 	}
 	return w.overwrites.Get(column, func(string) []valueflow.Assignment {

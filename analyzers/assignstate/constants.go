@@ -1,0 +1,104 @@
+package assignstate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+)
+
+// This file compares a constant with the values that other code stores in its column.
+
+// plainConstantExemption assesses a constant in a column that is not named like a state.
+// The column acts as one if another message stores a different constant.
+func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
+	why := verdict.StableValueName.With(fmt.Sprintf("%q is not named like a state", set.Name))
+	if len(set.Consts) != 1 || s.table == "" {
+		return why
+	}
+	writes := r.guards.CompetingWrites(s.home(), s.table, set)
+	if !slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool { return !w.Set.Unchanged && !slices.Equal(w.Set.Consts, set.Consts) }) {
+		return cmp.Or(r.constantExemption(s, set), why)
+	}
+	if !heuristic.IsProse(set.Consts[0]) && slices.ContainsFunc(writes, func(w guard.ColumnWrite) bool {
+		return w.Chain != nil && w.Differs(set) && !guard.SameDelivery(w.Chain, &s.chain)
+	}) {
+		return verdict.Reason{}
+	}
+	return why
+}
+
+// constantExemption returns a reason unless a state is set to a constant that the
+// message selects, or that competes with constants stored by other code.
+func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
+	switch {
+	case set.From != ir.FromConst || len(set.Consts) == 0:
+		return unresolved(set)
+	case slices.ContainsFunc(set.Consts, heuristic.IsProse):
+		return verdict.StableValueName.With(set.Name + " is set to a phrase rather than a state")
+	case len(set.Consts) > 1 && r.selectedByMessage(s, set):
+		return verdict.Reason{}
+	case len(set.Consts) > 1:
+		return verdict.PossibleGuard.With("stored data selects the value of " + set.Name)
+	}
+	owner := s.table
+	if set.At != nil && set.At.Owner != "" {
+		owner = set.At.Owner
+	}
+	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home())) {
+		return verdict.Reason{}
+	}
+	value := set.Consts[0]
+	var others []string
+	if value != "true" { // an aggregate's flag may be cleared although that of its copy is not
+		others = r.values().Others(owner, unqualified(set.Name), set.Consts, r.sharesStore(s.home()))
+	}
+	variable := false // whether other code stores a value that is not a constant
+	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {
+		others = append(others, slices.DeleteFunc(slices.Clone(w.Set.Consts), func(c string) bool { return c == value })...)
+		variable = variable || len(w.Set.Consts) == 0 && !w.Set.Unchanged
+	}
+	others = slices.DeleteFunc(others, func(c string) bool { return isFalse(c) && isFalse(value) })
+	switch {
+	case value == "true" && (variable || len(others) > 0):
+		return verdict.Reason{}
+	case len(others) > 0:
+		return supersedingName(value, others).Reason(verdict.StableValueName)
+	case variable && !heuristic.FinalState.Matches(value):
+		return verdict.Reason{}
+	case variable:
+		return verdict.ValueUnresolved.With("other writes of " + set.Name)
+	}
+	return verdict.OnlyValue.With(set.Name)
+}
+
+// supersedingName finds a word that suggests that value is never older than any of
+// the other states. A failure does not supersede a success: the event of a failed
+// attempt may arrive after that of the successful one.
+func supersedingName(value string, others []string) heuristic.Match {
+	if m := heuristic.ReversedState.Find(value); m.OK() {
+		return m
+	}
+	if heuristic.FinalState.Find(others...).OK() || heuristic.FailureState.Matches(value) && heuristic.SuccessState.Find(others...).OK() {
+		return heuristic.Match{}
+	}
+	return heuristic.FinalState.Find(value)
+}
+
+// isFalse accepts both of PostgreSQL's spellings.
+func isFalse(value string) bool { return value == "false" || value == "f" }
+
+// selectedByMessage reports whether the choice among several constants may depend
+// on the message, rather than only on stored data or a running total.
+func (r *rule) selectedByMessage(s *candidate, set *valueflow.Assignment) bool {
+	f := set.Func
+	if f == nil || !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.DataTest() != nil }) {
+		f = s.call().Func
+	}
+	return !r.guards.BranchesOnTotal(&s.chain, f) && (r.guards.BranchesOn(&s.chain, f, ir.FromMessage) || !r.guards.BranchesOn(&s.chain, f, ir.FromStored))
+}

@@ -1,0 +1,64 @@
+package assignstate
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file infers from names how often a message occurs for one entity.
+
+// A frequency is how often an event occurs in the life of an entity.
+type frequency uint8
+
+const (
+	unknownFrequency frequency = iota
+	creation
+	milestone // a state that is usually reached once; its other data arrives once
+	recurring
+)
+
+// An event is the frequency of a handler's messages and the name that suggests it.
+type event struct {
+	frequency frequency
+	name      heuristic.Match
+}
+
+// eventOf classifies the messages of s by the event types that branches on the chain
+// select, or else by the names of its functions, innermost first. A store method such
+// as Update describes the row rather than the event, so its callers take precedence.
+func (r *rule) eventOf(s *candidate) event {
+	var best event
+	for i := range slices.Backward(s.chain.Path) {
+		for _, name := range r.guards.EventTypes(&s.chain, i) {
+			if ev := eventNamed(name); ev.frequency > best.frequency {
+				best = ev
+			}
+		}
+		if best.frequency != unknownFrequency {
+			return best
+		}
+	}
+	for _, at := range slices.Backward(s.chain.Path) {
+		switch ev := eventNamed(at.Func.Name); {
+		case ev.frequency == recurring && at.Func.IsStoreMethod():
+			best = ev
+		case ev.frequency != unknownFrequency:
+			return ev
+		}
+	}
+	return best
+}
+
+func eventNamed(name string) event {
+	for _, ev := range []event{
+		{recurring, heuristic.RecurringEvent.Find(name)},
+		{creation, heuristic.CreationEvent.Find(name)},
+		{milestone, heuristic.MilestoneEvent.Find(name)},
+	} {
+		if ev.name.OK() {
+			return ev
+		}
+	}
+	return event{}
+}

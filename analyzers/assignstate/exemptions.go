@@ -1,0 +1,136 @@
+package assignstate
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+)
+
+// This file holds the reasons not to report a whole statement. Those for a single column
+// are in columns.go.
+
+// A statement is one effect of a write on one chain.
+type statement struct {
+	*candidate
+	e *ir.Effect
+	// o is the state that e overwrites. If it is nil, noState says why.
+	o       *store.Overwrite
+	noState verdict.Reason
+}
+
+// deleteOfRecreatedRow recognizes a delete from a table that another message fills. A late
+// delete may remove a newer row, but keys are rarely used again.
+func (r *rule) deleteOfRecreatedRow(w *statement) verdict.Reason {
+	if w.e.Op != catalog.Delete || !r.guards.OtherMessageWrites(&w.chain, w.e.Table, catalog.Insert, catalog.Upsert, catalog.Save) {
+		return verdict.Reason{}
+	}
+	return cmp.Or(store.AuxiliaryReason(w.e), verdict.RecreatedRow.With(w.e.Table))
+}
+
+// noStateOverwritten recognizes an insert, delete or increment, for which it is sound, and
+// a write to a log or cache or one that was not understood, for which it is not.
+func noStateOverwritten(w *statement) verdict.Reason { return w.noState }
+
+// triggeredWrite recognizes a handler that does not use its message, such as one that
+// recomputes a total. The order of such messages is irrelevant, unless the choice of
+// handler carries information in the form of a constant.
+func (r *rule) triggeredWrite(w *statement) verdict.Reason {
+	mayInform := func(set valueflow.Assignment) bool { return set.From == ir.FromConst || set.From.Has(ir.FromUnknown) }
+	switch {
+	case !r.guards.IgnoresPayload(&w.chain):
+		return verdict.Reason{}
+	case slices.ContainsFunc(w.o.Sets, mayInform):
+		return verdict.TriggerOnly.With(w.chain.Path[0].Func.Name)
+	}
+	return verdict.NoOverwrite.Reason()
+}
+
+// keyedByMessage recognizes a row that is selected by a column such as message_id. It is
+// likely that no other message competes for that row.
+func keyedByMessage(w *statement) verdict.Reason {
+	for _, c := range w.o.Compared {
+		if m := heuristic.MessageIDColumn.Find(c.Name); m.OK() && c.Op == "=" {
+			return m.Reason(verdict.StableValueName)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// ownProgress applies the cases for a constant state that records how the handling of
+// this message went, rather than what the message says.
+func (r *rule) ownProgress(w *statement) verdict.Reason {
+	for i := range w.o.Sets {
+		set := &w.o.Sets[i]
+		if set.From != ir.FromConst || len(set.Consts) == 0 || !isState(set) {
+			continue
+		}
+		c := &column{candidate: w.candidate, o: w.o, set: set, state: true}
+		if why := verdict.FirstCase(c, r.recordedFailure, r.recordedRemoteState, r.stepOfOneDelivery); why.IsValid() {
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// recordedFailure recognizes a state that is set because the handler's own work failed:
+//
+//	if err := charge(order); err != nil { setStatus(order, "failed") }
+//
+// That is likely to be the latest news about the row.
+func (r *rule) recordedFailure(c *column) verdict.Reason {
+	if !r.guards.RecordsFailure(&c.chain) {
+		return verdict.Reason{}
+	}
+	return verdict.OwnProgress.With("it follows a failure")
+}
+
+// recordedRemoteState recognizes a state that another service's answer selects:
+//
+//	if fetch(id).Status == "captured" { setStatus(id, "paid") }
+//
+// The answer is likely to be current however late the message is.
+func (r *rule) recordedRemoteState(c *column) verdict.Reason {
+	if !r.guards.BranchesOnRemoteState(&c.chain) {
+		return verdict.Reason{}
+	}
+	return verdict.OwnProgress.With("it depends on a remote call")
+}
+
+// stepOfOneDelivery recognizes a column that one delivery sets to several states, such as
+// "running" and then "done". The row is likely to belong to that delivery.
+func (r *rule) stepOfOneDelivery(c *column) verdict.Reason {
+	for _, other := range r.guards.CompetingWrites(c.home(), c.table, c.set) {
+		if other.Chain != nil && other.Differs(c.set) && guard.SameDelivery(other.Chain, &c.chain) {
+			return verdict.OwnProgress.With("one delivery sets " + c.set.Name + " several times")
+		}
+	}
+	return verdict.Reason{}
+}
+
+// partlyGuarded recognizes an unguarded chain that joins a guarded one at a call with
+// several possible callees. The guard is likely to be a decorator that is always installed.
+func (g *group) partlyGuarded(s *candidate) verdict.Reason {
+	if len(g.guarded) == 0 || s.entry != nil {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With("only some call chains are guarded")
+}
+
+// preferSafeGuard returns a safe guard of o, which may be nil, if why leaves a doubt, and
+// otherwise why.
+func (r *rule) preferSafeGuard(s *candidate, o *store.Overwrite, why verdict.Reason) verdict.Reason {
+	if why.IsSafe() || o == nil {
+		return why
+	}
+	if found := r.guards.OrderingGuard(&s.chain, o, s.table); found.IsSafe() {
+		return found
+	}
+	return why
+}

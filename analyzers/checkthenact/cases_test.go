@@ -1,0 +1,62 @@
+package checkthenact_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+// In the programs of TestCases, $name stands for one of the steps, and "---" precedes
+// further declarations.
+func TestCases(t *testing.T) {
+	const (
+		memory   = `--- var seen = map[string]bool{}`
+		external = `--- func call(id string) error { return nil }; func sendEmail(id string) error { return call(id) }`
+		settings = `functions: {p.call: {kind: side-effect}}`
+	)
+	step := regexp.MustCompile(`\$[a-zA-Z]+`)
+	answered := func(t *testing.T, src string) (names []string) {
+		body, decls, _ := strings.Cut(src, "---")
+		body = step.ReplaceAllStringFunc(body, func(name string) string { return steps[name[1:]] + ";" })
+		src = consumer + "func apply(id, value string) error { c := db; _ = c; {" + body + "}; return nil }\n" + decls
+		settings := settings
+		if !strings.Contains(decls, "func call") {
+			settings = ""
+		}
+		pass := check.NewPass(checkthenact.Name, enginetest.BuildWith(t, settings, src).Result)
+		checkthenact.Run(pass)
+		for _, r := range pass.Results() {
+			for _, why := range r.Reasons {
+				names = append(names, why.Case)
+			}
+		}
+		return names
+	}
+	for name, src := range map[string]string{
+		"untracedKey":        `if isProcessed(<<"k"~id>>) { return nil }; $add $put --- func isProcessed(id string) bool { return store.has(id) }`,
+		"severalStores":      `if isProcessed(id) { return nil }; $add --- func isProcessed(id string) bool { return store.has(id) <<|| load(id).c3 == "k"~>> }`,
+		"rateLimiter":        `if <<cooldown~known>>(id) { return nil }; $put $add --- func <<cooldown~known>>(id string) bool { return store.has(id) }`,
+		"disregardedWrite":   `$begin $claim c.Exec("UPDATE <<audit_log~t2>> SET c2 = $1", id); $commit`,
+		"recordOfOtherKey":   `if seen[id] { return nil }; $add seen[<<"k"~id>>] = true` + memory,
+		"inFlightMap":        `if seen[id] { return nil }; seen[id] = true; <<defer delete(seen, id)~>>; $add` + memory,
+		"cacheLookup":        `once(id)` + memory + `; func once(id string) <<(n int)~(err error)>> { if seen[id] { return }; add(db, id); seen[id] = true; return }`,
+		"businessRow":        `r, _ := c.Exec("INSERT INTO t1 (c1<<, c2~>>) VALUES ($1<<, 1~>>) ON CONFLICT DO NOTHING", id); if n, _ := r.RowsAffected(); n == 0 { return nil }; call(id)` + external,
+		"releasedMark":       `$claim <<$release~>> $add`,
+		"expiringMark":       `r, _ := c.Exec("INSERT INTO t1 (c1) VALUES ($1) ON CONFLICT (c1) DO <<UPDATE SET c2 = now() WHERE t1.c2 < now()~NOTHING>>", id); if n, _ := r.RowsAffected(); n == 0 { return nil }; if err := call(id); err != nil { return err }` + external,
+		"resumableRecord":    `$claim c.Exec("UPDATE t2 SET c2 = 1"); c.Exec("UPDATE t1 SET c2 = 'k' WHERE c1 = $1", id) --- func Scan() { db.Query("SELECT c1 FROM t1 WHERE <<c2~c3>> = 'j'") }`,
+		"resumableState":     `$begin $testLocked $set $commit db.Exec("UPDATE t2 SET c2 = 1") --- func Scan() { db.Query("SELECT id FROM t3 WHERE <<c3~c4>> = 'k2'") }`,
+		"intendedAtMostOnce": `$begin $testLocked $set $commit <<call(id)~add(db, id)>>` + external,
+		"repeatedMail":       `$has if err := <<sendEmail~call>>(id); err != nil { return err }; $put` + external,
+		"mixedStore":         `<<$testOther~$test>> $add $set`,
+		"checkedEffect":      `$has <<$test $set~>> $add $put`,
+		"harmlessRace":       `$test <<$set~$setAndAdd>>`,
+	} {
+		enginetest.NearMiss(t, "checkthenact."+name, src, answered)
+	}
+	enginetest.NearMiss(t, "guard.EnclosingLock", `<<$advisory~>> $test $setAndAdd`, answered)
+}

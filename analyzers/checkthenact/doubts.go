@@ -1,0 +1,261 @@
+package checkthenact
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the reasons not to report a check. None of them is sound: each leaves
+// the site unknown.
+
+// purposeIf returns a doubt about the purpose of a check if applies is true.
+func purposeIf(applies bool, detail string) verdict.Reason {
+	if !applies {
+		return verdict.Reason{}
+	}
+	return verdict.CheckPurpose.With(detail)
+}
+
+// untracedKey recognizes a check whose key is not known to come from the message, such as
+// isProcessed(current). It may test something other than this delivery.
+func untracedKey(g *guard.Check) verdict.Reason {
+	if g.Keyed {
+		return verdict.Reason{}
+	}
+	return verdict.ValueUnresolved.With("the key of the check")
+}
+
+// severalStores recognizes a check that consults two tables, or a table and a cache. It is
+// not known which of them records the message.
+func severalStores(g *guard.Check) verdict.Reason {
+	return purposeIf(!isSingleStore(slices.Concat(g.Lookups, g.Claims)), "it reads several stores")
+}
+
+// rateLimiter recognizes a check with a name such as cooldown or nonce. Those are meant to
+// be set before the work, and to stay set if it fails.
+func rateLimiter(g *guard.Check) verdict.Reason {
+	return heuristic.RateLimitName.Find(namesOf(g)...).Reason(verdict.RateLimitName)
+}
+
+// disregardedWrite returns a reason if a name keeps the walk from treating an update
+// as an effect. An insert into such a table is usually the record of the message.
+func disregardedWrite(at paths.Frame) verdict.Reason {
+	for _, e := range at.Node.Effects {
+		if e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == classify.OutboxMark) {
+			return cmp.Or(e.Auxiliary.Match, heuristic.OutboxTable.Find(e.Table)).Reason(verdict.AuxiliaryName)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// hiddenTransaction recognizes a store with an injected handle, as in repo{tx}.has(id).
+// A caller may run the check, the effect and the record in one transaction.
+func (a *assessment) hiddenTransaction(*paths.Candidate) verdict.Reason {
+	if !a.hiddenTx {
+		return verdict.Reason{}
+	}
+	return verdict.CallerTransaction.With(a.check.Node.Text)
+}
+
+// recordOfOtherKey recognizes a write to the store of the check that does not use its key,
+// as in seen[id] and then seen["last"] = true. It may record something else.
+func (a *assessment) recordOfOtherKey(s *paths.Candidate) verdict.Reason {
+	record := s.First
+	if s.Category == recordOutside {
+		record = s.Second
+	}
+	return purposeIf(!a.recordsKey(record), "the record may have another key")
+}
+
+// cacheLookup recognizes a function that returns data:
+//
+//	if v, ok := cache[id]; ok { return v, nil }
+//
+// The lookup is likely to save work rather than to prevent a duplicate.
+func (a *assessment) cacheLookup(s *paths.Candidate) verdict.Reason {
+	mayBeCache := returnsData(a.check.Func) && !a.isDedupe(a.check)
+	return purposeIf(mayBeCache && (a.store.External || !isDatabaseEffect(effectOf(s).Effect)), "the store may be a cache")
+}
+
+// idempotentEffect recognizes a PUT or a request with an idempotency key, and an external
+// call in a function that continues for a duplicate. Repeating it is likely harmless.
+func (a *assessment) idempotentEffect(s *paths.Candidate) verdict.Reason {
+	effect := effectOf(s)
+	mayBeOptional := a.check.Continues && !isDatabaseEffect(effect.Effect)
+	return purposeIf(isIdempotentRequest(effect) || mayBeOptional, "the effect may be idempotent")
+}
+
+// inFlightMap recognizes a map whose keys are deleted again, as by defer delete(busy, id).
+// It is likely to exclude only concurrent deliveries.
+func (a *assessment) inFlightMap(*paths.Candidate) verdict.Reason {
+	return purposeIf(a.store.Memory && a.hasAccess(a.check, ir.KeyDelete), "the map appears to track messages in flight")
+}
+
+// laterRecord recognizes a key that is set both before and after the effect, as to
+// "running" and then "done". Only the second is likely to stop a redelivery.
+func (a *assessment) laterRecord(*paths.Candidate) verdict.Reason {
+	setTwice := a.store.External && len(a.check.Claims) == 0 && a.has(recordOutside, anyCandidate)
+	return purposeIf(setTwice, "the later write appears to be the record")
+}
+
+// businessRow recognizes the insert of a row such as an order, followed by a step that
+// the handler can do without, such as a write whose error it ignores. The row is likely
+// the effect itself rather than a mark.
+func (a *assessment) businessRow(s *paths.Candidate) verdict.Reason {
+	const detail = "the row is business data, and the later effect may be optional"
+	switch g := a.check; {
+	case a.isInbox():
+		return verdict.Reason{}
+	case g.Continues, g.Form == ir.TestsSuccess && len(g.Claims) > 0: // nothing is written as a duplicate check
+		return verdict.CheckPurpose.With(detail)
+	case !isDatabaseEffect(s.Second.Effect) && !a.awaitsResult(s): // such as a notification
+		return verdict.CheckPurpose.With(detail)
+	}
+	return purposeIf(!s.Second.PropagatesError(), detail)
+}
+
+// releasedMark recognizes a mark that is deleted after success too, or that a script
+// manages. It is likely a lock, which a redelivery can take again.
+func (a *assessment) releasedMark(*paths.Candidate) verdict.Reason {
+	return purposeIf(a.has(released, anyCandidate) || a.hasAccess(a.check, ir.KeyScript), "the mark appears to be a lock")
+}
+
+// expiringMark recognizes a claim with a short expiry, or one that can take over a row:
+//
+//	INSERT ... ON CONFLICT (id) DO UPDATE SET until = $2 WHERE until < now()
+//
+// A redelivery after a crash is likely to get through in the end.
+func (a *assessment) expiringMark(*paths.Candidate) verdict.Reason {
+	takesOver := func(x guard.Access) bool {
+		if x.Effect == nil {
+			return false
+		}
+		return !x.Inserts() || (x.Effect.Statement != nil && len(x.Effect.Statement.ConflictCompared) > 0)
+	}
+	return purposeIf(a.isLease() || slices.ContainsFunc(a.check.Claims, takesOver), "the mark may expire")
+}
+
+// resumableRecord recognizes a row that is inserted as unfinished and updated later, if
+// some code can tell the two apart. That code is likely to finish the work.
+func (a *assessment) resumableRecord(*paths.Candidate) verdict.Reason {
+	return purposeIf(!a.store.External && a.mayResume(), "an unfinished record may be resumed")
+}
+
+// resumableInsert is resumableRecord for a mark that may also be an update.
+func (a *assessment) resumableInsert(s *paths.Candidate) verdict.Reason {
+	if mark := s.First.Effect; mark != nil && mark.Op != catalog.Insert {
+		return verdict.Reason{}
+	}
+	return a.resumableRecord(s)
+}
+
+// markMayBeLock is a wider releasedMark, for a mark whose purpose nothing else shows. It
+// also recognizes a mark outside handlers, one in memory, and a key that is set again.
+func (a *assessment) markMayBeLock(*paths.Candidate) verdict.Reason {
+	transient := a.store.Memory || a.has(released, anyCandidate)
+	replaced := a.store.External && a.hasAccess(a.check, ir.KeyScript, ir.KeySet)
+	return purposeIf(!a.p.Handlers.Reaches(a.check.Func.Symbol) || transient || replaced, "the mark appears to be a lock")
+}
+
+// passableState recognizes an update after which the check may still pass, such as
+// status = 'running' if only 'done' is skipped. A redelivery then does the work.
+func (a *assessment) passableState(s *paths.Candidate) verdict.Reason {
+	mark := s.First.Effect
+	isUpdate := mark != nil && mark.Op != catalog.Insert
+	return purposeIf(isUpdate && !a.mayBlockRedelivery(s.First), "the state that is set may not block a redelivery")
+}
+
+// resumableState is a wider passableState, for an effect that may be idempotent. The state
+// must be known to block a redelivery, and no job may scan for it. A lost publish is left
+// to publishoutsidetx.
+func (a *assessment) resumableState(s *paths.Candidate) verdict.Reason {
+	publishes := s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Publish
+	loses := !publishes && a.p.Handlers.Reaches(a.check.Func.Symbol) && a.blocksRedelivery(s.First)
+	return purposeIf(!loses, "the state that is set may not block a redelivery")
+}
+
+// intendedAtMostOnce recognizes a state that is set before an external call, such as
+// 'notified' before a request. The author is likely to prefer a loss to a duplicate.
+func intendedAtMostOnce(s *paths.Candidate) verdict.Reason {
+	optional := s.First.Effect == nil && !s.Second.PropagatesError()
+	return purposeIf(!isDatabaseEffect(s.Second.Effect) || optional, "at-most-once processing may be intended")
+}
+
+// auditLog recognizes an effect below a function such as writeAuditLog, whose loss is
+// likely to be tolerated.
+func auditLog(s *paths.Candidate) verdict.Reason {
+	return guard.AuditLogName(s.Second.Path).Reason(verdict.AuxiliaryName)
+}
+
+// repeatedMail recognizes an effect such as sendEmail before the record. No transaction
+// can cover it, and a rare second mail is likely to be accepted.
+func repeatedMail(s *paths.Candidate) verdict.Reason {
+	return guard.MailName(s.First).Reason(verdict.CheckPurpose)
+}
+
+// mixedStore recognizes a later write to a table of business data that does not serve as
+// the record of the message, such as one that stores the result of the effect.
+func (a *assessment) mixedStore(s *paths.Candidate) verdict.Reason {
+	return purposeIf(!a.isInbox() && !a.entityIsRecord(s), "the store may hold more than processed messages")
+}
+
+// checkedEffect recognizes an effect with a duplicate check of its own, in another table.
+// The outer check is then likely to be a shortcut.
+func (a *assessment) checkedEffect(s *paths.Candidate) verdict.Reason {
+	effect := s.Second
+	if s.Category == recordOutside {
+		effect = s.First
+	}
+	isOwnCheck := func(g *guard.Check) bool {
+		if !g.Keyed || g.Uses(&a.store) {
+			return false
+		}
+		isRecorded := len(g.Claims)+len(a.otherAccesses(g)) > 0
+		return isRecorded && !slices.Concat(g.Lookups, g.Claims)[0].External
+	}
+	for _, at := range effect.Path {
+		if other := a.guards.CheckBefore(at, isOwnCheck); other != nil {
+			return verdict.PossibleGuard.With(other.Node.Text)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// harmlessRace recognizes a check and an update that two deliveries can both make:
+//
+//	if order.Status != "open" { return nil }
+//	UPDATE orders SET status = 'paid' WHERE id = $1
+//
+// Both are likely to store the same result.
+func (a *assessment) harmlessRace(s *paths.Candidate) verdict.Reason {
+	harmful := func(record *paths.Candidate) bool {
+		switch {
+		case s.Category == racyUpdate:
+			// A plain check and update is the usual ordering guard. Only one that
+			// opens a transaction shows that atomicity is intended.
+			return !paths.IsWrite(s.Second.Effect) && a.setsOutcome(record.Second)
+		case a.mayBlockRedelivery(record.Second):
+			return true
+		}
+		return guard.IsClaimingInsert(record.Second.Effect) && !a.pass.Covers(record.Second.Leaf())
+	}
+	return purposeIf(!a.has(racyRecord, harmful), "concurrent deliveries may store the same result")
+}
+
+// serializedDeliveries recognizes what may keep two deliveries from running the check at
+// the same time. The order of a partition only separates different messages.
+func (a *assessment) serializedDeliveries(s *paths.Candidate) verdict.Reason {
+	at := paths.Frame{Func: a.check.Func, Node: a.check.Node}
+	if s.Category == racyUpdate {
+		return a.guards.Serialization(at, a.guards.PartitionOrder, a.guards.EnclosingLock)
+	}
+	return a.guards.Serialization(at, a.guards.EnclosingLock)
+}

@@ -1,0 +1,88 @@
+package missinginbox
+
+import (
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// candidate is a write on one call chain that a redelivery may repeat.
+type candidate struct {
+	chain paths.Chain
+	// repeat is what a second run does. If it is nil, harmless says why.
+	repeat   *store.Repeat
+	harmless verdict.Reason
+	// level is the index in the chain of the function that provides the statement.
+	level int
+	// retried reports whether a retry loop, rather than a redelivery, repeats the
+	// write.
+	retried bool
+}
+
+// category returns the category of the finding.
+func (s *candidate) category() string {
+	if s.repeat.Kind == store.RepeatKey {
+		return unstableKey
+	}
+	return noDedupe
+}
+
+// site returns the call that the finding points at.
+func (s *candidate) site() paths.Frame {
+	if s.retried {
+		return s.effect()
+	}
+	return s.chain.Site(s.level)
+}
+
+func (s *candidate) effect() paths.Frame { return s.chain.Path[len(s.chain.Path)-1] }
+
+// checkedSite returns the site that receives the verdict on s.
+func (s *candidate) checkedSite() check.Site {
+	return check.Site{Kind: verdict.Write, At: s.site(), Calls: s.chain.Path}
+}
+
+// A group holds the outcome of the call chains to a write that share a site and a handler.
+//
+// A guarded chain may be the only feasible one, so it overrides an unguarded chain unless
+// every call of that chain has a single callee.
+type group struct {
+	site check.Site
+	// violation is the chain to report, if any.
+	violation *candidate
+	// guarded and unguarded report whether there is such a chain to a non-idempotent write.
+	guarded, unguarded bool
+}
+
+type groups []*group
+
+// of returns the group of s, adding it if necessary.
+func (gs *groups) of(s *candidate) *group {
+	site := s.checkedSite()
+	for _, g := range *gs {
+		if g.site.At.Node == site.At.Node && g.site.Calls[0].Func == site.Calls[0].Func {
+			return g
+		}
+	}
+	g := &group{site: site}
+	*gs = append(*gs, g)
+	return g
+}
+
+// isSettled reports whether g has a violation that no guarded chain can override.
+func (g *group) isSettled() bool { return g.violation != nil && g.guarded }
+
+func (c *checker) addGuarded(g *group) {
+	g.guarded = true
+	if g.violation != nil && !c.guards.IsCertain(&g.violation.chain) {
+		g.violation = nil
+	}
+}
+
+func (c *checker) addUnguarded(g *group, s *candidate) {
+	g.unguarded = true
+	if g.violation == nil && (!g.guarded || c.guards.IsCertain(&s.chain)) {
+		g.violation = s
+	}
+}

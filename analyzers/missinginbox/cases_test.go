@@ -1,0 +1,49 @@
+package missinginbox_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestCases(t *testing.T) {
+	const add = `db.Exec("UPDATE u SET n = n + 1 WHERE id = $1", id)`
+	apply := func(body string) string {
+		return "func apply(id string, n int) error { " + body + "; return nil }" + receiver + "\n"
+	}
+	answered := func(t *testing.T, src string) (names []string) {
+
+		pass := check.NewPass(missinginbox.Name, enginetest.BuildWith(t, "", src).Result)
+		missinginbox.Run(pass)
+		for _, r := range pass.Results() {
+			for _, why := range r.Reasons {
+				names = append(names, why.Case)
+			}
+		}
+		return names
+	}
+	for name, src := range map[string]string{
+		"neverRedelivered": `func Run() {
+			msgs, _ := ch.Consume("q", "", <<true~false>>, false, false, false, nil)
+			for m := range msgs { id := m.MessageId; ` + add + `; <<~m.Ack(false)>> } }`,
+		"uncertainRedelivery": "\n//deliverylint:handler ack=<<auto~return>> on-error=redeliver\nfunc Apply(id string) error { " + add + "; return nil }",
+		"noRepeatedChange":    apply(`db.Exec("UPDATE u SET n = <<~n + >>$2 WHERE id = $1", id, n)`),
+		"outboxEvent":         apply(`db.Exec("INSERT INTO <<outbox~orders>> (payload) VALUES ($1)", id)`),
+		"readModifyWrite":     apply(`db.QueryRow("SELECT n FROM <<u~v>> WHERE id = $1", id).Scan(&n); db.Exec("UPDATE u SET n = $2 WHERE id = $1", id, n^len(id))`),
+		"auditLog":            apply(`<<writeAuditLog~write>>(id)`) + `func <<writeAuditLog~write>>(id string) { ` + add + ` }`,
+		"partlyGuarded": apply(`steps[n].do(id)`) + `
+			type step interface{ do(string) }
+			type inner struct{}
+			type outer struct{ next step }
+			var steps = []step{outer{inner{}}, inner{}}
+			func (inner) do(id string) { put(id) }
+			func (o outer) do(id string) { <<dedupe(id)~>>; o.next.do(id) }
+			func dedupe(string) {}
+			func put(id string) { ` + add + ` }`,
+	} {
+		enginetest.NearMiss(t, "missinginbox."+name, src, answered)
+	}
+}

@@ -1,0 +1,169 @@
+package missinginbox
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the reasons not to report a write.
+
+// neverRedelivered recognizes a consumer that acknowledges on receipt, such as AMQP's
+// with autoAck. It is sound, because the broker has forgotten the message.
+func neverRedelivered(s *candidate) verdict.Reason {
+	h := &s.chain.Handler
+	if paths.Redelivered(h) || h.OnError != ir.Drop || h.Cumulative {
+		return verdict.Reason{}
+	}
+	return verdict.NotRedelivered.With(h.Broker)
+}
+
+// noRepeatedChange recognizes a write that is not known to change the data twice:
+//
+//	UPDATE orders SET note = $2 WHERE id = $1
+//
+// The store model says whether that is sound, or the write was not understood.
+func noRepeatedChange(s *candidate) verdict.Reason { return s.harmless }
+
+// uncertainRedelivery recognizes a handler that is not known to see duplicates, such as
+// one whose acknowledgement mode comes from a configuration file. The write may be unsafe.
+func uncertainRedelivery(s *candidate) verdict.Reason {
+	switch h := &s.chain.Handler; {
+	case paths.Redelivered(h):
+		return verdict.Reason{}
+	case h.Ack == "":
+		return verdict.AckModeUnresolved.With(s.chain.Path[0].Func.Name)
+	default:
+		return verdict.AutoAckReplay.With(h.Broker)
+	}
+}
+
+// strongestGuard recognizes any duplicate guard; package guard has the cases. Each is
+// enough to withhold a finding, but only a proven one makes the write safe.
+func (c *checker) strongestGuard(s *candidate) verdict.Reason {
+	var first verdict.Reason
+	for found := range c.guards.DuplicateGuards(&s.chain) {
+		if found.Strength == guard.Proven {
+			return found.Reason
+		}
+		first = cmp.Or(first, found.Reason)
+	}
+	if first.IsSafe() {
+		first.Code = verdict.UnlockedGuard
+	}
+	return first
+}
+
+// preferProvenGuard returns a proven guard of s if why leaves a doubt, and otherwise why.
+func (c *checker) preferProvenGuard(s *candidate, why verdict.Reason) verdict.Reason {
+	if why.IsSafe() {
+		return why
+	}
+	for found := range c.guards.DuplicateGuards(&s.chain) {
+		if found.Strength == guard.Proven {
+			return found.Reason
+		}
+	}
+	return why
+}
+
+// indirectGuard recognizes a write whose inputs the first delivery has changed; package
+// guard has the cases. None of them is sound.
+func (c *checker) indirectGuard(s *candidate) verdict.Reason { return c.guards.IndirectGuard(&s.chain) }
+
+// partlyGuarded recognizes a write that one implementation of an interface guards and
+// another does not. The first is likely to be a decorator that is always installed.
+func partlyGuarded(g *group) verdict.Reason {
+	if !g.unguarded || g.violation != nil {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With("only some call chains are guarded")
+}
+
+// auditLog recognizes a write below a function such as writeAuditLog, which is likely
+// meant to record every attempt. A key that defeats a unique index is still reported.
+func auditLog(s *candidate) verdict.Reason {
+	if s.repeat.Kind == store.RepeatKey {
+		return verdict.Reason{}
+	}
+	return guard.AuditLogName(s.chain.Path).Reason(verdict.AuxiliaryName)
+}
+
+// A statement is one effect of the write at the end of a chain.
+type statement struct {
+	chain *paths.Chain
+	e     *ir.Effect
+}
+
+// firstRepeat returns the first of the effects that a redelivery applies again. If
+// there is none, it returns the weakest of the reasons.
+func (c *checker) firstRepeat(chain *paths.Chain, effects []ir.Effect) (*store.Repeat, verdict.Reason) {
+	if len(effects) == 0 {
+		return nil, verdict.SQLUnresolved.Reason()
+	}
+	var all verdict.Result
+	for i := range effects {
+		s := statement{chain, &effects[i]}
+		if why := verdict.FirstCase(s, outboxEvent); why.IsValid() {
+			all.Add(why)
+			continue
+		}
+		repeat, why := c.pass.Prog.Store.RepeatOf(s.e, chain)
+		if repeat != nil {
+			return repeat, verdict.Reason{}
+		}
+		all.Add(why)
+		if why.Code == verdict.Idempotent {
+			all.Add(verdict.FirstCase(s, readModifyWrite))
+		}
+	}
+	return nil, all.Reasons[0]
+}
+
+// outboxEvent recognizes an insert into an outbox. Its consumers must tolerate duplicates
+// anyway, so a second event is likely harmless. That does not hold for a webhook, where
+// the outbox is the effect.
+func outboxEvent(s statement) verdict.Reason {
+	if s.e.Kind != catalog.OutboxWrite || s.chain.Handler.Discovery == handlers.ByWebhook {
+		return verdict.Reason{}
+	}
+	return verdict.DuplicateEvent.With(s.e.Table)
+}
+
+// readModifyWrite recognizes a column that is computed from one that the write changes:
+//
+//	UPDATE accounts SET balance = $2 -- where $2 is convert(balance)
+//
+// The statement looks idempotent, but the function need not be.
+func readModifyWrite(s statement) verdict.Reason {
+	e, chain := s.e, s.chain
+	if e.Statement == nil {
+		return verdict.Reason{}
+	}
+	isChanged := func(r valueflow.Read) bool {
+		isRead := func(c sqltext.Column) bool { return store.SameColumn(r.Field, c.Name) }
+		return r.Table == e.Table && (r.Field == "" || slices.ContainsFunc(e.Statement.Set, isRead))
+	}
+	isStored := func(field valueflow.Assignment) bool { return field.From.Has(ir.FromStored) }
+	for _, column := range e.Statement.Set {
+		value := e.LineageOf(column)
+		if column.From != sqltext.FromParam || !slices.ContainsFunc(chain.Reads(value), isChanged) {
+			continue
+		}
+		// A loaded entity is harmless if none of its fields is assigned a stored value.
+		fields, _ := chain.Parts(value)
+		if slices.ContainsFunc(fields, isStored) || (len(fields) == 0 && !store.IsUnchanged(column.Name, value, chain)) {
+			return verdict.ReadModifyWrite.With(column.Name)
+		}
+	}
+	return verdict.Reason{}
+}

@@ -1,0 +1,125 @@
+package store
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file answers one question: does an update change what its own condition tests, so
+// that a second run does nothing? Its callers need different degrees of certainty.
+//
+//	                                          IsStateTransition  RejectsRepeat  MayChangeOwnCondition
+//	SET c = 'b'     WHERE c = 'a'             yes                yes            yes
+//	SET seq = $2    WHERE seq < $2            no                 yes            yes
+//	SET c = $2      WHERE version < $3        no                 yes            no
+//	SET c = 'b'     WHERE c = 'b'             no                 no             yes
+//	SET n = n - $2  WHERE n >= $2             no                 no             no
+
+// IsStateTransition reports whether e is an update that requires a state and replaces it,
+// so that only the first of several attempts takes effect. Such an update serves as a claim.
+func IsStateTransition(e *ir.Effect) bool {
+	s := StatementOf(e)
+	if s == nil {
+		return e.Op == catalog.Update && replacesStateField(e)
+	}
+	return s.Verb == sqltext.VerbUpdate && slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
+		return slices.ContainsFunc(s.Set, func(set sqltext.Column) bool { return leavesState(c, set) })
+	})
+}
+
+// leavesState reports whether the assignment set replaces the value that c requires.
+func leavesState(c, set sqltext.Column) bool {
+	switch {
+	case c.Op != "=" && c.Op != "in" && c.Op != "is":
+		return false
+	case set.Name != c.Name, set.From == sqltext.FromDelta:
+		return false
+	case c.From == sqltext.FromLiteral && c.Literal != set.Literal:
+		return true
+	case c.From == sqltext.FromNull && set.From != sqltext.FromNull:
+		return true
+	}
+	return heuristic.StateColumn.Matches(c.Name) // the values are not known to differ
+}
+
+// replacesStateField is IsStateTransition for an update whose assignments are a map or struct.
+func replacesStateField(e *ir.Effect) bool {
+	compared, _ := Conditions(e)
+	return slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+		requiresState := (c.Op == "=" || c.Op == "in") && heuristic.StateColumn.Matches(c.Name)
+		return requiresState && slices.ContainsFunc(e.Data.Whole.FieldNames(), func(field string) bool { return SameColumn(field, c.Name) })
+	})
+}
+
+// RejectsRepeat reports whether the condition of e, which must have SQL text, excludes the
+// rows that it has already changed. Unlike IsStateTransition, it accepts any comparison.
+func RejectsRepeat(e *ir.Effect) bool {
+	return heuristic.ConditionPreventsRepeat(e.Statement.Set, e.Statement.Compared)
+}
+
+// MayChangeOwnCondition reports whether the update e assigns a column that selects its
+// rows, whatever the values. It is enough for a doubt, but proves nothing. A running
+// total, a key and the version of an optimistic lock do not count.
+func MayChangeOwnCondition(e *ir.Effect) bool {
+	assigned, _ := e.Columns()
+	compared, _ := Conditions(e)
+	return changedFilterField(e) != "" || slices.ContainsFunc(compared, func(c sqltext.Column) bool {
+		isColumn := func(name string) bool { return catalog.SameName(name, c.Name) }
+		selects := c.Op == "=" && (heuristic.IdentifierColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name))
+		return !selects && slices.ContainsFunc(assigned, isColumn) && !slices.ContainsFunc(IncrementedColumns(e), isColumn)
+	})
+}
+
+// changedFilterField returns a field that the filter of a document update tests and the
+// update changes, or "". A lower bound, as on a stock, does not count, nor does a key.
+func changedFilterField(e *ir.Effect) string {
+	keys, ops := conditionKeys(e), e.Data.Operators
+	negated := slices.ContainsFunc(keys, catalog.IsNegatingOperator)
+	appends := slices.Contains(ops, "$push") || slices.Contains(ops, "$addToSet")
+	for _, key := range keys {
+		list, _, _ := strings.Cut(key, ".")
+		switch {
+		case strings.HasPrefix(key, "$"): // an operator
+		case slices.Contains(e.Data.Assigned, key) && (negated || !heuristic.IdentifierColumn.Matches(key)):
+			return key
+		case negated && appends && slices.Contains(ops, list): // a list of the messages that were applied
+			return key
+		}
+	}
+	return ""
+}
+
+// changedIncrementInput covers the increments that the functions above leave out. It returns
+// a column that an increment of s may depend on and that s changes, so that a second run
+// may add nothing, or "".
+func changedIncrementInput(e *ir.Effect, s *sqltext.Statement, a Resolver) string {
+	increments := slices.DeleteFunc(slices.Clone(s.Set), func(c sqltext.Column) bool { return c.From != sqltext.FromDelta })
+	if len(increments) == 0 {
+		return ""
+	}
+	for _, c := range s.Compared {
+		switch {
+		case e.Statement == nil && !e.SetsExpression(c.Name) && slices.Contains(e.Data.Whole.FieldNames(), c.Name):
+			return c.Name // a plain value in a map of assignments
+		case !slices.ContainsFunc(increments, func(x sqltext.Column) bool { return x.Name == c.Name }):
+		case c.Op == "not in":
+			return c.Name // a list of the messages that were applied
+		case c.Op == "=" && e.Statement != nil && !a.Sources(e.LineageOf(c)).Has(ir.FromStored):
+			return c.Name // the message names the version that it applies to
+		}
+	}
+	if slices.ContainsFunc(increments, func(c sqltext.Column) bool { return c.Param > 0 || c.ParamName != "" || c.Literal != "" }) {
+		return "" // the amount does not come from the row
+	}
+	for _, c := range s.Set {
+		if c.From == sqltext.FromLiteral && c.Literal == "0" {
+			return c.Name // total = total + held, held = 0
+		}
+	}
+	return ""
+}

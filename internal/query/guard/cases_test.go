@@ -1,0 +1,150 @@
+package guard_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+)
+
+// parse analyzes a consumer that is described as "prelude --- statement --- declarations
+// --- settings". All but the first part are optional.
+func parse(t *testing.T, src, statement string) consumer {
+	parts := append(strings.Split(src, "---"), "", "", "")
+	return newConsumerWith(t, parts[3], parts[0], cmp.Or(strings.TrimSpace(parts[1]), statement), parts[2])
+}
+
+const (
+	begin   = `db, _ := db.Begin(); defer db.Commit(); `
+	counted = `; if n, _ := res.RowsAffected(); n == 0 { return nil };`
+	schema  = `const schema = "CREATE TABLE receipts (id text PRIMARY KEY, note text)"`
+	dedupe  = "\n<<//deliverylint:dedupe~>>\n"
+)
+
+func TestDuplicateCases(t *testing.T) {
+	answered := func(t *testing.T, src string) (names []string) {
+		c := parse(t, src, credit)
+		for found := range c.finder.DuplicateGuards(c.chain) {
+			names = append(names, found.Case)
+		}
+		return append(names, c.finder.IndirectGuard(c.chain).Case)
+	}
+	for name, src := range map[string]string{
+		"conditionChangedElsewhere": `db.Exec("UPDATE orders SET <<region~note>> = 'us' WHERE id = $1", id) --- ` + credit + ` AND region = 'eu'`,
+		"claimInStatement":          `--- WITH c AS (INSERT INTO v (id) VALUES ($1) <<ON CONFLICT DO NOTHING~>> RETURNING id) ` + credit,
+		"declaredWrapper":           `return step(id, value) }` + dedupe + `func step(id, value string) error {`,
+		"functionNamedDedupe":       `return <<processOnce~process>>(id, value) }; func <<processOnce~process>>(id, value string) error {`,
+		"branchOnStoredState":       skipIf("status", `v == "<<paid~cancelled>>"`),
+		"checkForOwnRow":            strings.Replace(lookup, "orders", "<<orders~users>>", 1),
+		"checkThatSetsKey":          `if known(id) { return nil } --- --- var done = map[string]bool{}; func known(id string) bool { ok := done[id]; <<done[id] = true;~>> return ok }`,
+		"deleteOfToken":             `res, _ := db.Exec("DELETE FROM holds WHERE id = $1", id); if n, _ := res.RowsAffected(); n == 0 { <<return nil~println()>> }`,
+		"rejectingCall": `if err := open(id); err != nil { return err } --- ---
+			type paid struct{}; func (paid) Error() string { return "" }
+			func open(id string) error { var v string; db.QueryRow("SELECT <<status~region>> FROM orders WHERE id = $1", id).Scan(&v); if v == "paid" { return paid{} }; return nil }`,
+
+		"declaredClaim":       `note(id) --- ---` + dedupe + `func note(string) {}`,
+		"callNamedDedupe":     `dedupe(id) --- --- func dedupe(id string) { <<~db.QueryRow("SELECT 1 FROM v WHERE id = $1", id)>> }`,
+		"dedupeFunction":      `note(id) --- --- func note(string) bool { return true } --- functions: {p.note: {kind: <<dedupe~ignore>>}}`,
+		"declaredInbox":       `db.Exec("INSERT INTO receipts (n) VALUES (1)") --- --- --- inbox: {tables: [<<receipts~other>>]}`,
+		"tableNamedInbox":     `db.Exec("<<INSERT INTO inbox (n) VALUES (1)~DELETE FROM inbox>>")`,
+		"ignoredClaim":        `db.Exec("INSERT INTO receipts (id<<~, note>>) VALUES ($1<<~, 'a'>>) ON CONFLICT DO NOTHING", id)`,
+		"claimingInsert":      `res, _ := db.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT (id) DO <<NOTHING~UPDATE SET id = $1>>", id)` + counted,
+		"deleteOfOwnRows":     `db.Exec("DELETE FROM <<orders~carts>> WHERE id = $1", id)`,
+		"conditionalWrite":    `swap(id) --- --- func swap(string) error { return nil } --- functions: {p.swap: {kind: write, op: <<conditional~update>>}}`,
+		"uniqueInsert":        `<<if _, err := ~>>db.Exec("INSERT INTO receipts (id) VALUES ($1)", id)<<; err != nil { return err }~>> --- --- ` + schema,
+		"claimPassedToHelper": `exec("<<INSERT INTO receipts (id) VALUES ($1)~DELETE FROM receipts WHERE id = $1>>", id); exec("DELETE FROM carts") --- --- func exec(q string, args ...any) { db.Exec(q, args...) };` + schema,
+
+		"checkedPrecondition": `if db.QueryRow("UPDATE carts SET c = 'b' WHERE id = $1 <<AND c = 'a'~>> RETURNING c", id).Scan(new(string)) != nil { return nil }`,
+		"changedJoinedTable":  `db.Exec("DELETE FROM <<holds~carts>>") --- UPDATE orders SET total = total + $2 WHERE id IN (SELECT id FROM holds)`,
+		"changedOperand": begin + `var n string; db.QueryRow("SELECT n FROM holds WHERE id = $1", id).Scan(&n)
+			db.Exec("UPDATE holds SET <<n~d>> = 0"); value = n`,
+	} {
+		enginetest.NearMiss(t, "guard."+name, src, answered)
+	}
+}
+
+func TestStrength(t *testing.T) {
+	const load = `var v string; db.QueryRow("SELECT status FROM orders WHERE id = $1 %s", id).Scan(&v); if v == "paid" { return nil }`
+	for _, test := range []struct {
+		name, src string
+		want      guard.Strength
+	}{
+		{"claim in the transaction", begin + claim, guard.Proven},
+		{"claim before the transaction", claim + ";" + begin, guard.Unlocked},
+		{"claim on one path", begin + `if value != "" {` + claim + `}`, guard.Unlocked},
+		{"claim of a new key", begin + strings.Replace(claim, `", id)`, `", time.Now())`, 1), guard.Unlocked},
+		{"claim behind a name", begin + strings.Replace(claim, "receipts", "inbox", 1), guard.Proven},
+		{"name", `dedupe(id) --- --- func dedupe(string) {}`, guard.Suspected},
+		{"locked check", begin + fmt.Sprintf(load, "FOR UPDATE"), guard.Proven},
+		{"check without a lock", begin + fmt.Sprintf(load, ""), guard.Unlocked},
+	} {
+		c := parse(t, test.src, credit)
+		var got guard.Strength
+		for found := range c.finder.DuplicateGuards(c.chain) {
+			got = max(got, found.Strength)
+			if !found.Pos.IsValid() {
+				t.Errorf("%s: %s has no position", test.name, found.Case)
+			}
+		}
+		if got != test.want {
+			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
+		}
+	}
+}
+
+func TestOrderingCases(t *testing.T) {
+	const ship = `UPDATE orders SET status = $2 WHERE id = $1`
+	const load = `var v string; db.QueryRow("SELECT status FROM orders WHERE id = $1", id).Scan(&v);`
+	answered := func(t *testing.T, src string) []string {
+		c := parse(t, src, ship)
+		overwrite, _ := store.StateOverwrite(c.write, c.chain)
+		return []string{c.finder.OrderingGuard(c.chain, overwrite, "orders").Case}
+	}
+	for name, src := range map[string]string{
+		"ownRow":              `if _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); err <<!=~==>> nil { return err }`,
+		"conditionOnAge":      `--- ` + ship + ` AND status <<= 'paid'~<> $2>>`,
+		"orderingSubquery":    `--- ` + ship + ` AND NOT EXISTS (SELECT 1 FROM changes WHERE n <<>~=>> $2)`,
+		"branchOnAge":         load + `if v <<!= "paid"~== value>> { return nil }`,
+		"readFilteredByState": `db.QueryRow("SELECT id FROM orders WHERE id = $1 AND <<status~region>> = 'a'", id)`,
+		"validatedTransition": `if err := allow(id); err != nil { return err } --- ---
+			type refused struct{}; func (refused) Error() string { return "" }
+			func allow(id string) error { ` + load + ` if <<v~id>> != "paid" { return refused{} }; return nil }`,
+		"mergeWithOldValue": load + `<<value = max(v, value)~if value == "" { value = v }>>`,
+		"checkedWatermark":  `res, _ := db.Exec("UPDATE marks SET n = $2 WHERE id = $1 AND n <<< ~<> >>$2", id, value)` + counted,
+	} {
+		enginetest.NearMiss(t, "guard."+name, src, answered)
+	}
+}
+
+// TestEntityCases covers the guards within the assignments to an entity that is saved anyway.
+func TestEntityCases(t *testing.T) {
+	const program = `
+type order struct{ id, status string; total int }
+func load(id string) *order { var o order; db.QueryRow("SELECT id, status, total FROM orders WHERE id = $1", id).Scan(&o.id, &o.status, &o.total); return &o }
+func save(o *order) { db.Exec("UPDATE orders SET status = $2, total = $3 WHERE id = $1", o.id, o.status, o.total) }
+func Run() {
+	msgs, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for m := range msgs { apply(m.MessageId, string(m.Body)); m.Ack(false) }
+}
+func apply(id, value string) { o := load(id); change(o, value) }
+`
+	answered := func(t *testing.T, src string) []string {
+		p := enginetest.Build(t, program+src)
+		finder, call := guard.NewFinder(p.Program), p.Call("p.save", "Exec")
+		chain := &finder.To(call.Func, call.Node)[0]
+		overwrite, _ := store.StateOverwrite(&call.Node.Effects[0], chain)
+		return []string{finder.OrderingGuard(chain, overwrite, "orders").Case, finder.IndirectGuard(chain).Case}
+	}
+	for name, src := range map[string]string{
+		"branchInSetter": `func change(o *order, v string) { o.move(v); save(o) }
+			func (o *order) move(v string) { if o.status != <<"closed"~v>> { o.status = v } }`,
+		"branchAroundAssignments": `func change(o *order, v string) { if <<o.status~v>> == "open" { o.status = v }; save(o) }`,
+		"conditionalSum":          `func change(o *order, v string) { if <<o.status~v>> != "paid" { o.total += len(v); o.status = "paid" }; save(o) }`,
+	} {
+		enginetest.NearMiss(t, "guard."+name, src, answered)
+	}
+}

@@ -1,0 +1,276 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// testsNewValueIn reports whether a branch of f compares a field with the value
+// about to be stored in it.
+func (q *orderingQuery) testsNewValueIn(f *ir.Func, branch *ir.Predicate) bool {
+	at := q.chain.UpTo(f)
+	return slices.ContainsFunc(at.Reads(branch.From), func(r valueflow.Read) bool {
+		set := q.assignmentTo(r.Field)
+		return set != nil && q.testsNewValue(at, branch, set)
+	})
+}
+
+// This file decides whether a comparison tells an older message from a newer one.
+
+// rejectsStale reports whether comparing column c distinguishes an older message
+// from a newer one.
+func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
+	chain, o := q.chain, q.o
+	from := chain.Sources(o.ComparedWith(c))
+	at := columnIndex(o.Set, c.Name)
+	exceedsConstant := c.From == sqltext.FromLiteral && strings.HasPrefix(c.Op, ">")
+	switch {
+	case c.Name == "", o.IsKey(c, chain), c.Op == "is not" && c.From == sqltext.FromNull: // it only selects the row
+		return false
+	case q.isVersion(c.Name) && (c.Op == "<>" || exceedsConstant): // an older message passes too
+		return false
+	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
+		return heuristic.StateColumn.Matches(c.Name) || q.isVersion(c.Name) || at >= 0
+	case q.isVersion(c.Name): // not an optimistic lock, for which a late message loads the current version
+		return c.From != sqltext.FromParam || from&ir.FromMessage != 0 || from&ir.FromStored == 0
+	case at >= 0: // status <> 'shipped' before status = 'shipped' only filters duplicates
+		return !sameValue(chain, o, c, o.Set[at])
+	case q.isState(c.Name):
+		return true
+	}
+	return c.Op == "<" || c.Op == ">" || c.Op == "<=" || c.Op == ">="
+}
+
+// sameValue reports whether c only requires the column to differ from the value
+// that set assigns.
+func sameValue(chain *paths.Chain, o *store.Overwrite, c, set sqltext.Column) bool {
+	switch {
+	case c.From != set.From, c.Op != "<>" && c.Op != "is not":
+		return false
+	case c.From == sqltext.FromLiteral:
+		return c.Literal == set.Literal
+	case c.Param > 0 && c.Param == set.Param:
+		return true
+	}
+	// Two variables are assumed to be the same.
+	x, y := chain.Consts(o.ComparedWith(c)), chain.Consts(o.ComparedWith(set))
+	return len(x) <= 1 && slices.Equal(x, y)
+}
+
+func (q *orderingQuery) isVersion(column string) bool {
+	return catalog.SameName(q.declared.Version, column) || heuristic.VersionColumn.Matches(column)
+}
+
+func (q *orderingQuery) isState(column string) bool {
+	return q.declared.Column(column).HasStates() || heuristic.StateColumn.Matches(column)
+}
+
+// skipsOnlyEqualVersion reports whether branch skips block at if the stored version equals
+// that of the message. It filters duplicates, but an older version differs too.
+func (q *orderingQuery) skipsOnlyEqualVersion(chain *paths.Chain, g *cfg.Graph, at int, branch *ir.Predicate) bool {
+	if (branch.Op != "==" && branch.Op != "!=") || len(branch.Consts) > 0 || !chain.Sources(branch.From).Has(ir.FromMessage) {
+		return false
+	}
+	reads := chain.Reads(branch.From)
+	return g.SkipsIfEqual(branch, at) && len(reads) == 1 && q.isVersion(reads[0].Field) && q.assignmentTo(reads[0].Field) != nil
+}
+
+// isSerialized reports whether no other message can change the row between a check and
+// the write, because of a lock, an optimistic lock or the order of a partition.
+func (q *orderingQuery) isSerialized() bool {
+	return q.finder.holdsLock(q.chain) || q.finder.DeliveryOrder(q.chain).IsSafe() || slices.ContainsFunc(q.o.Compared, func(c sqltext.Column) bool {
+		return columnIndex(q.o.Set, c.Name) >= 0
+	})
+}
+
+// isUnrelated reports whether r reads another table whose state cannot order the writes:
+// the handler never changes it, or it only records deliveries.
+func (q *orderingQuery) isUnrelated(r valueflow.Read) bool {
+	return !maySameTable(r.Table, q.table) && (r.Statement == nil || len(r.Statement.Tables) < 2) &&
+		(heuristic.DeliveryTable.Matches(r.Table) || !q.finder.footprintOf(q.chain.Path[0].Func).mayChange(r))
+}
+
+// testsKey reports whether branch only tests that a key exists in a key-value store,
+// which filters duplicates but not late messages.
+func (q *orderingQuery) testsKey(f *ir.Func, branch *ir.Predicate) bool {
+	return slices.ContainsFunc(q.finder.checks.WithTentative(f), func(g Check) bool {
+		if f.Blocks[g.Block].DataTest() != branch || g.Form == ir.TestsState || branch.ComparesTimes {
+			return false
+		}
+		mayCompareVersions := func(x Access) bool {
+			switch {
+			case !x.External, x.Op == ir.KeyScript:
+				return true
+			case x.Op == ir.KeySetIfAbsent, x.Func == f:
+				return false
+			}
+			// A helper fetches the value, and answers for this message.
+			return g.Form == ir.TestsBool && q.finder.conditions.Of(f, branch.From).Has(ir.FromMessage)
+		}
+		return !slices.ContainsFunc(slices.Concat(g.Lookups, g.Claims), mayCompareVersions)
+	})
+}
+
+func (q *orderingQuery) mayReadTable(r valueflow.Read) bool {
+	return normalizeTable(r.Table) == q.table || r.Table == "" || q.table == ""
+}
+
+// testsState reports whether branch f tests the stored state or version. A
+// comparison with the value about to be stored does not count.
+func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
+	chain = &paths.Chain{Handler: chain.Handler, Path: chain.Path, Tracer: q.finder.conditions}
+	from := chain.Sources(f.From)
+	if !from.Has(ir.FromStored) {
+		return f.ComparesTimes && from.Has(ir.FromMessage|ir.FromUnknown)
+	}
+	for _, r := range chain.Reads(f.From) {
+		set := q.assignmentTo(r.Field)
+		boundsMessage := f.Op != "" && isBound(f) && from.Has(ir.FromMessage)
+		switch {
+		case r.Field == "" && boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)]:
+			return true // an aggregate, such as the greatest sequence number that was applied
+		case set != nil && q.testsNewValue(chain, f, set): // it only filters duplicates
+		case !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r):
+		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
+			return true
+		case set != nil, r.Field == "" && q.mayReadTable(r) && !testsExistence(f, &r):
+			return true
+		}
+	}
+	return len(chain.Reads(f.From)) == 0
+}
+
+// testsExistence reports whether branch f only tests that a row exists, which
+// implies nothing about its age.
+func testsExistence(f *ir.Predicate, r *valueflow.Read) bool {
+	if f.Op == "" && f.Found != ir.SideEither {
+		return true
+	}
+	s := r.Statement
+	return s != nil && s.Verb == sqltext.VerbSelect && !slices.ContainsFunc(s.Selected, func(c string) bool { return c != "" }) &&
+		!slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
+			return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || c.Op == "<" || c.Op == ">"
+		})
+}
+
+func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {
+	for i := range q.o.Sets {
+		if field != "" && !q.o.Sets[i].Unchanged && sameField(q.o.Sets[i].Name, field) {
+			return &q.o.Sets[i]
+		}
+	}
+	return nil
+}
+
+// sameField reports whether x and y name the same field, or one is nested in the
+// other.
+func sameField(x, y string) bool {
+	x, y = normalizeTable(x), normalizeTable(y)
+	return strings.HasSuffix("."+x, "."+y) || strings.HasSuffix("."+y, "."+x) || strings.HasPrefix(x, y+".") || strings.HasPrefix(y, x+".")
+}
+
+// testsNewValue reports whether branch f compares a field with the value that set
+// stores in it.
+func (q *orderingQuery) testsNewValue(chain *paths.Chain, f *ir.Predicate, set *valueflow.Assignment) bool {
+	if slices.Equal(set.Consts, []string{"true"}) && heuristic.FinalState.Matches(set.Name) {
+		return false // testing a final flag also rejects every other outcome
+	}
+	consts := f.Consts
+	if f.Op == "" { // the comparison is inside a predicate function
+		consts = chain.Consts(f.From)
+	}
+	if len(consts) > 0 {
+		return len(set.Consts) == 1 && slices.Equal(set.Consts, consts)
+	}
+	if f.Op != "==" && f.Op != "!=" {
+		return false
+	}
+	return set.From.Has(ir.FromMessage) && chain.Sources(f.From).Has(ir.FromMessage) && !heuristic.VersionColumn.Matches(set.Name)
+}
+
+// readsByState reports whether n or its callees read rows filtered by their state.
+func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
+	filters := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Read && q.mayReadTable(valueflow.Read{Table: e.Table}) && filtersByState(e)
+	}
+	if n.HasEffect(filters) {
+		return true
+	}
+	if n.Entry != nil || callsParameter(n) {
+		return false
+	}
+	return slices.ContainsFunc(q.finder.Callees(f, n), func(g *ir.Func) bool {
+		return q.filtering.Visit(g, func() bool {
+			return slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool { return m != nil && m.Kind <= ir.NodeDefer && q.readsByState(g, m) })
+		})
+	})
+}
+
+// filtersByState reports whether the condition of e names a state column.
+func filtersByState(e *ir.Effect) bool {
+	if e.Statement != nil {
+		return slices.ContainsFunc(e.Statement.Compared, func(c sqltext.Column) bool {
+			return heuristic.StateColumn.Matches(c.Name)
+		})
+	}
+	for _, c := range e.Data.Clauses {
+		if c.Kind == "where" && (slices.ContainsFunc(strings.FieldsFunc(c.Text, isSeparator), heuristic.StateColumn.Matches) || slices.ContainsFunc(c.Keys, heuristic.StateColumn.Matches)) {
+			return true
+		}
+	}
+	return false
+}
+
+func isSeparator(r rune) bool { return r != '_' && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') }
+
+// rejectsTransition reports whether a callee of n creates an error depending on the
+// stored state.
+func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
+	if catalog.IsStateMachine(n.Static) {
+		return true
+	}
+	if n.Entry != nil || callsParameter(n) {
+		return false
+	}
+	return slices.ContainsFunc(q.finder.Callees(f, n), func(g *ir.Func) bool {
+		return q.rejecting.Visit(g, func() bool { return q.rejectsTransitionIn(g) })
+	})
+}
+
+func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
+	if failsOnBranch(g, func(f *ir.Predicate) bool { return q.testsStateIn(g, f) }) {
+		return true
+	}
+	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.Kind == ir.NodeCall && (n.ErrResult || catalog.IsStateMachine(n.Static)) && q.rejectsTransition(g, n)
+	})
+}
+
+// callsParameter reports whether n calls a function parameter. The argument is
+// inspected at the call that passes it instead.
+func callsParameter(n *ir.Node) bool {
+	return n.Dynamic != nil && n.Dynamic.Kind == ir.ValueParam && n.Static == ""
+}
+
+// testsStateIn reports whether branch f of g tests stored state for any caller.
+func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
+	from := q.finder.conditions.Of(g, f.From)
+	if !from.Has(ir.FromStored) {
+		return f.ComparesTimes && from.Has(ir.FromMessage)
+	}
+	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
+		if q.isState(r.Field) || q.isVersion(r.Field) || q.assignmentTo(r.Field) != nil {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,152 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file finds the branches and errors that depend on stored state.
+
+// storedStateBranch returns a branch on stored state that skips block at when a
+// record is found, or nil.
+func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Predicate {
+	return g.SkippingBranch(at, func(branch *ir.Predicate) bool {
+		from := chain.Sources(branch.From)
+		switch {
+		case !fd.consultsStore(g.Func, branch, from):
+			return false
+		case fd.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
+			return false
+		case changes.stillPasses(g, at, branch, chain.Reads(branch.From)):
+			return false
+		case changes == nil, !from.Has(ir.FromStored): // what the branch reads may have changed
+			return true
+		}
+		return changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(branch.From), isBound(branch))
+	})
+}
+
+// consultsStore reports whether branch, whose operands have the given sources, depends
+// on stored state or on a lookup of the message in a map or call.
+func (fd *Finder) consultsStore(f *ir.Func, branch *ir.Predicate, from ir.Sources) bool {
+	if from.Has(ir.FromStored) {
+		return true
+	}
+	looksUpMessage := branch.Opaque && from.Has(ir.FromMessage|ir.FromUnknown)
+	return looksUpMessage && !fd.isPureCall(f, branch.Call-1) && !fd.computesOnMessage(f, branch)
+}
+
+// computesOnMessage reports whether branch tests the result of a library function that has
+// no store to consult: a signature check, or a function of a value from the message.
+// A duplicate gets the same result.
+func (fd *Finder) computesOnMessage(f *ir.Func, branch *ir.Predicate) bool {
+	testsStore := func(t ir.CallTest) bool { return len(fd.checks.Accesses(f, f.Nodes[t.Node])) > 0 }
+	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		if b.DataTest() != branch || len(b.Nodes) == 0 || slices.ContainsFunc(b.CallTests(), testsStore) {
+			return false
+		}
+		switch n := f.Nodes[b.Nodes[len(b.Nodes)-1]]; {
+		case n == nil || n.Static == "":
+			return false
+		case n.Entry != nil || fd.prog.IR.Funcs[n.Static] != nil: // its effects are known
+			return false
+		case catalog.IsCrypto(n.Static):
+			return true
+		case len(n.ArgLineage) == 0 || n.Args[0] == nil || n.Args[0].Type == "Context": // a context suggests I/O
+			return false
+		default:
+			return fd.tracer.Of(f, n.ArgLineage[0]).Has(ir.FromMessage)
+		}
+	})
+}
+
+// isBound reports whether b may compare amounts, rather than test equality or existence.
+func isBound(b *ir.Predicate) bool { return b.Found == ir.SideEither && b.Op != "==" && b.Op != "!=" }
+
+// isPureCall reports whether the call at node is resolved and neither reads nor
+// changes a store.
+func (fd *Finder) isPureCall(f *ir.Func, node int) bool {
+	if node < 0 || f.Nodes[node] == nil {
+		return false
+	}
+	callees := fd.tracer.Callees(f, f.Nodes[node])
+	return len(callees) > 0 && !slices.ContainsFunc(callees, func(s string) bool { return !fd.checks.IsEffectFreeFunc(s) || fd.prog.Summary.Reach(s).Has(ir.Reads) })
+}
+
+// mayReject reports whether a callee of n creates an error depending on stored
+// state that the handler changes.
+func (fd *Finder) mayReject(f *ir.Func, n *ir.Node, changes *footprint) bool {
+	if n.Entry != nil {
+		return false
+	}
+	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return fd.mayRejectIn(g, changes) })
+}
+
+func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
+	search := &fd.rejecting
+	if changes != nil {
+		search = &changes.rejecting
+	}
+	return search.Visit(g, func() bool {
+		if fd.checks.IsEffectFreeFunc(g.Symbol) { // it may only decode or validate its input
+			return slices.ContainsFunc(slices.Concat(fd.rejectionReads(g)...), changes.setsConstant)
+		}
+		return slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
+			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
+				return n != nil && n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes)
+			})
+	})
+}
+
+// rejectionReads returns the store reads behind each branch on which g creates an
+// error.
+func (fd *Finder) rejectionReads(g *ir.Func) [][]valueflow.Read {
+	got, ok := fd.rejections[g.Symbol]
+	if !ok {
+		failsOnBranch(g, func(f *ir.Predicate) bool {
+			if s := fd.tracer.Of(g, f.From); fd.consultsStore(g, f, s) && !isExpiryCheck(f, s) {
+				got = append(got, fd.tracer.ReadsOf(g, f.From))
+			}
+			return false
+		})
+		fd.rejections[g.Symbol] = got
+	}
+	return got
+}
+
+// isExpiryCheck reports whether a compares a value with the clock, which does not
+// distinguish a redelivery.
+func isExpiryCheck(a *ir.Predicate, s ir.Sources) bool {
+	return a.ComparesTimes && s.Has(ir.FromNondeterministic)
+}
+
+// failsOnBranch reports whether g creates an error on the found side of a branch
+// that satisfies match.
+func failsOnBranch(g *ir.Func, match func(*ir.Predicate) bool) bool {
+	hasEffects := func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }
+	isValidator := len(g.Results) == 1 && g.ErrResult == 0 && !slices.ContainsFunc(g.Nodes, hasEffects)
+	fails := func(to, other int) bool {
+		if cfg.ReturnsNewError(g, to) {
+			return true
+		}
+		// In a function that only validates, further tests may lie before the error.
+		return isValidator && cfg.MayReturnNewError(g, to) && !cfg.MayReturnNewError(g, other)
+	}
+	for i := range g.Blocks {
+		b := &g.Blocks[i]
+		if b.DataTest() == nil || len(b.Succs) != 2 {
+			continue
+		}
+		for side, to := range b.Succs {
+			if cfg.MayBeFoundSide(b.DataTest(), side) && fails(to, b.Succs[1-side]) && match(b.DataTest()) {
+				return true
+			}
+		}
+	}
+	return false
+}
