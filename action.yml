@@ -29,7 +29,7 @@ inputs:
     description: Whether to keep deliverylint's cache between workflow runs, true or false
     default: "true"
   summary:
-    description: Whether to add the delivery map to the job summary, true or false
+    description: Whether to add the delivery map and, with new-from, the review checklist to the job summary, true or false
     default: "true"
 runs:
   using: composite
@@ -85,16 +85,20 @@ runs:
         "$RUNNER_TEMP/deliverylint" "${flags[@]}" "${packages[@]}" || code=$?
         if [ "$code" -eq 1 ] && [ "$fail" = false ]; then code=0; fi
         if [ -n "$GITHUB_STEP_SUMMARY" ] && [[ $SUMMARY != [Ff][Aa][Ll][Ss][Ee] ]]; then
-          # The map takes only the flags that select code and rules. It never fails the step.
+          # The checklist and the map take only the flags that select code and rules. They never fail the step.
           shared='^--?(C|tags|config|enable|disable|cache|timeout)(=.*)?$'
-          map=(map -f markdown -timeout 5m)
+          summary=(-f markdown -timeout 5m)
           for i in "${!flags[@]}"; do
             if [[ ${flags[i]} =~ $shared ]]; then
-              map+=("${flags[i]}")
-              if [ -z "${BASH_REMATCH[2]}" ]; then map+=("${flags[i + 1]}"); fi
+              summary+=("${flags[i]}")
+              if [ -z "${BASH_REMATCH[2]}" ]; then summary+=("${flags[i + 1]}"); fi
             fi
           done
-          "$RUNNER_TEMP/deliverylint" "${map[@]}" "${packages[@]}" 2> /dev/null >> "$GITHUB_STEP_SUMMARY" ||
+          if [ -n "$NEW_FROM" ]; then
+            "$RUNNER_TEMP/deliverylint" review -new-from "$NEW_FROM" "${summary[@]}" "${packages[@]}" 2> /dev/null >> "$GITHUB_STEP_SUMMARY" ||
+              echo "The review checklist is incomplete; run deliverylint review for the cause."
+          fi
+          "$RUNNER_TEMP/deliverylint" map "${summary[@]}" "${packages[@]}" 2> /dev/null >> "$GITHUB_STEP_SUMMARY" ||
             echo "The delivery map is incomplete; run deliverylint map for the cause."
         fi
         exit "$code"

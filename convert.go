@@ -60,7 +60,7 @@ func newSite(s verdict.Result) Site {
 	return Site{
 		Rule: s.Rule, Category: s.Category, Kind: SiteKind(s.Kind.String()), Pos: s.Site, End: s.End,
 		Package: s.Package, Function: s.Function, Callee: s.Callee, Calls: s.Calls,
-		Verdict: Verdict(s.Verdict.String()), Suppressed: s.Suppressed,
+		Verdict: Verdict(s.Verdict.String()), Triage: Triage(s.Triage.String()), Suppressed: s.Suppressed,
 		Reasons: convert(s.Reasons, func(r verdict.Reason) Reason {
 			return Reason{
 				Code: ReasonCode(r.ID()), Basis: Basis(r.Code.Basis().String()), Pos: r.Pos,

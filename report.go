@@ -200,6 +200,8 @@ type Site struct {
 	Verdict Verdict
 	// Reasons is never empty.
 	Reasons []Reason
+	// Triage is set only for unknown sites.
+	Triage Triage
 	// Suppressed reports whether an unsafe or unknown site is hidden, for example
 	// by a comment or a setting. It does not change the verdict.
 	Suppressed bool
@@ -225,6 +227,15 @@ const (
 	VerdictSafe    Verdict = "safe"    // every path has evidence of safety
 	VerdictUnsafe  Verdict = "unsafe"  // some path is unsafe
 	VerdictUnknown Verdict = "unknown" // neither could be shown
+)
+
+// A Triage says what an unknown site needs.
+type Triage string
+
+const (
+	TriageQuestion Triage = "question" // the review command asks about it
+	TriageUnread   Triage = "unread"   // the analysis failed to read the code
+	TriageAssumed  Triage = "assumed"  // it is assumed to be harmless, which does not make it safe
 )
 
 // A Reason is one piece of evidence for a verdict.

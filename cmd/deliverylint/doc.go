@@ -4,6 +4,7 @@
 // Usage:
 //
 //	deliverylint [lint] [flags] [packages|files]
+//	deliverylint review [-f text|json|markdown] [packages]
 //	deliverylint map [-f text|json|markdown|html] [packages]
 //	deliverylint effects PKG|FILE:LINE
 //	deliverylint handlers [packages]
@@ -190,6 +191,13 @@
 // skips findings that other flags hide. The report and exit code describe the fixed
 // code. With -diff, a patch replaces the report, and the exit code describes the
 // unchanged code. See docs/fixes.md.
+//
+// # Review
+//
+// The review command asks what the code cannot show, in a dialog or as a list, and
+// stores the answers in the repository. A site answered "bug" becomes a finding, and
+// one answered "fine" is safe until its effects change. See docs/review.md and
+// deliverylint review -h.
 //
 // # The delivery map
 //

@@ -7,9 +7,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// chains returns the call chains of s. A site may list several chains in a row, each of
+// Chains returns the call chains of s. A site may list several chains in a row, each of
 // which starts in the same function.
-func (p *Pass) chains(s Site) [][]finding.Call {
+func (p *Pass) Chains(s Site) [][]finding.Call {
 	var out [][]finding.Call
 	for _, frames := range [][]paths.Frame{s.Calls, s.Related} {
 		for _, at := range frames {

@@ -23,7 +23,7 @@ func (p *Pass) Findings() []finding.Finding {
 	var out []finding.Finding
 	for _, r := range p.reports {
 		f, s := r.finding, r.site
-		f.Chains = p.chains(s)
+		f.Chains = p.Chains(s)
 		calls := slices.Concat(s.Calls, s.Related, []paths.Frame{s.At})
 		switch {
 		case f.Evidence == finding.ByName:

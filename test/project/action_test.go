@@ -137,7 +137,7 @@ func TestActionLints(t *testing.T) {
 // TestActionFlags: what a workflow sets arrives as it is.
 func TestActionFlags(t *testing.T) {
 	a, temp := readAction(t), t.TempDir()
-	script := "#!/bin/sh\nprintf '%s|' \"$@\"\n[ $1 = map ] || exit 2\n"
+	script := "#!/bin/sh\nprintf '%s|' \"$@\"\n[ $1 = map ] || [ $1 = review ] || exit 2\n"
 	if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -163,16 +163,17 @@ func TestActionFlags(t *testing.T) {
 func TestActionSummaryKeepsExitCode(t *testing.T) {
 	const args = "-tier error\n-config a b.yml\n-strict\n-tags=x"
 	const mapped = "map|-f|markdown|-timeout|5m|-C|.|-config|a b.yml|-tags=x|./...|"
+	reviewed := strings.Replace(mapped, "map|", "review|-new-from|main|", 1)
 	for _, test := range []struct {
-		lintCode, mapCode int
-		input, want       string
-	}{{0, 2, "true", mapped}, {1, 0, "true", mapped}, {0, 0, "False", ""}} {
+		lintCode, mapCode    int
+		input, newFrom, want string
+	}{{0, 2, "true", "", mapped}, {1, 0, "true", "", mapped}, {0, 0, "False", "main", ""}, {0, 2, "true", "main", reviewed + mapped}} {
 		temp := t.TempDir()
-		script := fmt.Sprintf("#!/bin/sh\n[ $1 = map ] || exit %d\nprintf '%%s|' \"$@\"\nexit %d\n", test.lintCode, test.mapCode)
+		script := fmt.Sprintf("#!/bin/sh\n[ $1 = map ] || [ $1 = review ] || exit %d\nprintf '%%s|' \"$@\"\nexit %d\n", test.lintCode, test.mapCode)
 		if err := os.WriteFile(filepath.Join(temp, "deliverylint"), []byte(script), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		_, code := readAction(t).step(t, lintStep, temp, map[string]string{"args": args, "summary": test.input})
+		_, code := readAction(t).step(t, lintStep, temp, map[string]string{"args": args, "summary": test.input, "new-from": test.newFrom})
 		if got, _ := os.ReadFile(filepath.Join(temp, "summary")); code != test.lintCode || string(got) != test.want {
 			t.Errorf("%+v: exit code %d, summary %q", test, code, got)
 		}

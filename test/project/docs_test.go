@@ -170,7 +170,7 @@ func TestDocumentedFlags(t *testing.T) {
 	}
 	listed, mentioned := regexp.MustCompile(`(?m)^  (-\w[\w-]*).*`), regexp.MustCompile("\\s`(-[A-Za-z][\\w-]*)")
 	known := map[string]bool{}
-	for _, command := range []string{"lint", "baseline", "declare", "scaffold"} {
+	for _, command := range []string{"lint", "review", "baseline", "declare", "scaffold"} {
 		help, _ := commandHelp(t, command)
 		for _, m := range listed.FindAllStringSubmatch(help, -1) {
 			known[m[1]] = true

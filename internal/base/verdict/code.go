@@ -13,6 +13,8 @@ const (
 	// All rules.
 	Finding
 	FindingByName
+	AnsweredBug
+	AnsweredFine
 	LimitReached
 	CategoryOff
 	Unreachable
@@ -164,6 +166,8 @@ var codes = [numCodes]struct {
 }{
 	Finding:           {"finding", Unsafe, Source, "a path violates the rule", ""},
 	FindingByName:     {"finding-by-name", Unsafe, Name, "a path violates the rule if a call does what its name suggests", ""},
+	AnsweredBug:       {"answered-bug", Unsafe, Annotation, "an answer of the review says that the site is a bug", ""},
+	AnsweredFine:      {"answered-fine", Safe, Annotation, "an answer of the review says that the site is fine", ""},
 	LimitReached:      {"limit", Unknown, Limit, "the analysis stopped at a limit", "simplify the function, or summarize the call with `//deliverylint:publish` or `//deliverylint:write` on its callee"},
 	CategoryOff:       {"category-off", Unknown, Annotation, "an optional category that is turned off would report the site", "add `rules: {SYMBOL: warning}` to the settings"},
 	Unreachable:       {"unreachable", Unknown, Source, "the site would be reported, but no main package reaches the function", "call the function from a program of the module, or delete it"},

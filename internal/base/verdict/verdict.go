@@ -136,6 +136,8 @@ type Result struct {
 	Verdict  Verdict
 	// Reasons all imply Verdict. There is at least one.
 	Reasons []Reason
+	// Triage is set for an unknown site once the answers have been applied.
+	Triage Triage
 	// Suppressed reports whether a comment, a setting or a generated-file
 	// marker hides an unsafe or unknown site. It does not change the verdict.
 	Suppressed bool

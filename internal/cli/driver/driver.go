@@ -32,6 +32,9 @@ type Env struct {
 	// Dir is the directory that -C and the patterns are relative to.
 	Dir            string
 	Stdout, Stderr io.Writer
+	// Stdin may be nil. Terminal is the same file if it is a terminal, and otherwise nil.
+	Stdin    io.Reader
+	Terminal *os.File
 	// Environ is the environment, for the go command and for NO_COLOR and TERM.
 	Environ []string
 	// StdoutTerminal and StderrTerminal say whether a person reads along.
@@ -53,8 +56,12 @@ func Process() (Env, error) {
 		return Env{}, fmt.Errorf("finding the working directory: %w", err)
 	}
 	userCache, _ := os.UserCacheDir() // without one, nothing is cached
+	var terminal *os.File
+	if isTerminal(os.Stdin) {
+		terminal = os.Stdin
+	}
 	return Env{
-		Dir: dir, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(),
+		Dir: dir, Stdin: os.Stdin, Terminal: terminal, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(),
 		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr),
 		Program: os.Args[0], Now: time.Now, UserCacheDir: userCache,
 	}, nil
@@ -88,6 +95,7 @@ type command struct {
 func commands() []command {
 	return []command{
 		{"lint", "[packages]", "report findings; the default command", runLint},
+		{"review", "[packages]", "answer what the code cannot show", runReview},
 		{"map", "[packages]", "show each flow of messages and what can go wrong", runMap},
 		{"effects", "PKG|FILE:LINE", "show the effects and verdicts of code", runEffects},
 		{"handlers", "[packages]", "list message handlers and their ack modes", runHandlers},
@@ -126,7 +134,7 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	flags := args[:len(args)-set.NArg()]
 	c, ok := findCommand(set.Arg(0))
 	// A module may be named like a command; its path is a package pattern here.
-	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map") && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
+	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map" || c.name == "review") && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
 		return runLint(ctx, env, args)
 	}
 	if c.name == "help" || c.name == "explain" {

@@ -73,10 +73,8 @@ func printVerdicts(w io.Writer, opts options, v *deliverylint.Report) {
 	if open > 0 && opts.strict {
 		fmt.Fprintf(w, "; -strict fails on %s", count(open, "unknown site"))
 	}
-	if open > 0 && !opts.unknown {
-		fmt.Fprint(w, " (-unknown shows why)")
-	}
 	fmt.Fprintln(w)
+	printTriage(w, opts, v)
 }
 
 // unresolved counts the unknown sites that are not suppressed.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"golang.org/x/tools/go/analysis/unitchecker"
@@ -45,13 +46,16 @@ func vet(env Env, args []string) (int, error) {
 				return exitFailed, err
 			}
 		}
+		if err := s.ReadAnswers(dir, filepath.ToSlash); err != nil {
+			return exitFailed, err
+		}
 	}
 	unitchecker.Main(s.Analyzers()...)
 	return exitClean, nil
 }
 
 // vetVersion prints what the go command takes for the tool's version: it keeps
-// results as long as that stays the same, so the settings files are part of it.
+// results as long as that stays the same, so the settings and answers are part of it.
 func vetVersion(env Env) error {
 	tool, err := cache.ToolID()
 	if err != nil {
@@ -59,7 +63,8 @@ func vetVersion(env Env) error {
 	}
 	h := sha256.New()
 	h.Write(tool)
-	for _, name := range (runner.Config{Dir: env.Dir, Env: env.Environ}).SettingsFiles() {
+	cfg := runner.Config{Dir: env.Dir, Env: env.Environ}
+	for _, name := range append(cfg.SettingsFiles(), cfg.AnswersFiles()...) {
 		if err := addFile(h, name); err != nil {
 			return fmt.Errorf("telling the version: %w", err)
 		}

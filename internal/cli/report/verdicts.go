@@ -101,6 +101,7 @@ type jsonSite struct {
 	Category   string                `json:"category,omitempty"`
 	Kind       deliverylint.SiteKind `json:"kind"`
 	Verdict    deliverylint.Verdict  `json:"verdict"`
+	Triage     deliverylint.Triage   `json:"triage,omitempty"`
 	Suppressed bool                  `json:"suppressed"`
 	File       string                `json:"file"`
 	Line       int                   `json:"line"`
@@ -148,7 +149,7 @@ func (j jsonWriter) sites(sites []deliverylint.Site) []jsonSite {
 	out := []jsonSite{}
 	for _, s := range sites {
 		site := jsonSite{
-			Rule: s.Rule, Category: s.Category, Kind: s.Kind, Verdict: s.Verdict, Suppressed: s.Suppressed,
+			Rule: s.Rule, Category: s.Category, Kind: s.Kind, Verdict: s.Verdict, Triage: s.Triage, Suppressed: s.Suppressed,
 			File: show(s.Pos.Filename), Line: s.Pos.Line, Column: s.Pos.Column, EndLine: max(s.Pos.Line, s.End.Line),
 			Function: s.Function, Callee: s.Callee, Calls: []jsonLine{},
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/cli/review"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -29,6 +30,10 @@ type Analysis struct {
 	Traces map[string]*paths.Trace
 	// Errors describe the rules that crashed. The other rules are unaffected.
 	Errors []load.Error
+
+	// optional holds the findings of the categories that are off by default.
+	optional []finding.Finding
+	review   *review.Run
 }
 
 // maxParallelRules bounds memory: each running rule holds its own path summaries.

@@ -81,6 +81,9 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	if err := readFile(s, cfg, dir); err != nil {
 		return nil, err
 	}
+	if err := s.ReadAnswers(dir, cfg.show); err != nil {
+		return nil, err
+	}
 	if err := s.Enable(cfg.Enable); err != nil {
 		return nil, fmt.Errorf("-enable: %w", err)
 	}

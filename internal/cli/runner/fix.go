@@ -103,6 +103,8 @@ func suggestFixes(res *load.Result, pkgs []*fix.Package, list []finding.Finding)
 		case f.Rule == finding.DirectiveRule:
 			f.NoFix = &finding.NoFix{Reason: "-fix does not edit comments", Next: "correct or remove the comment"}
 			continue
+		case f.PlanOnly:
+			f.NoFix = &finding.NoFix{Reason: "the finding rests on an answer, so the path to edit is not known", Next: fix.FollowPlan}
 		case fixer == nil:
 			f.NoFix = &finding.NoFix{Reason: "the rule has no fixes", Next: fix.FollowPlan}
 		case p == nil:

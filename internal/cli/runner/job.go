@@ -113,6 +113,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	}
 	failed = append(failed, a.Errors...)
 	a.suppress(set, j, res, failed)
+	a.applyAnswers(set, program)
 
 	affected := j.affected(res)
 	o := &outcome{

@@ -158,6 +158,7 @@ func (m *Module) addTo(builder *flowmap.Builder, cfg Config) []load.Error {
 	a := runRules(m.Program, analyzers.All(), nil)
 	all := slices.Clone(a.Findings)
 	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
+	a.applyAnswers(m.Settings, m.Program)
 	excluded := map[string]bool{}
 	in := flowmap.Input{Dir: ModuleRoot(m.job.dir), Program: m.Program, Sites: a.Sites, Findings: a.Findings, Excludes: func(file string) bool {
 		if _, ok := excluded[file]; !ok {

@@ -127,6 +127,7 @@ type Module struct {
 func (m *Module) Analyze(traceAt func(ir.Position) bool) *Analysis {
 	a := runRules(m.Program, m.Settings.Rules(), traceAt)
 	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
+	a.applyAnswers(m.Settings, m.Program)
 	return a
 }
 

@@ -45,9 +45,13 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	})...)
 	var kept []finding.Finding
 	for _, f := range found {
-		if s.Runs(f.Name()) && !excluded(f.Pos.Filename) && (f.InHelper == nil || !excluded(f.InHelper.Pos.Filename)) {
+		switch {
+		case excluded(f.Pos.Filename), f.InHelper != nil && excluded(f.InHelper.Pos.Filename):
+		case s.Runs(f.Name()):
 			s.Retier(&f)
 			kept = append(kept, f)
+		case s.Selects(f.Name()):
+			a.optional = append(a.optional, f)
 		}
 	}
 	a.Findings = kept

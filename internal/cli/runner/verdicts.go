@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/changes"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 )
 
@@ -95,16 +94,7 @@ func suppressUnchanged(changed *changes.Changes, sites []verdict.Result) []verdi
 		if r.Verdict != verdict.Unknown {
 			continue
 		}
-		f := finding.Finding{Pos: r.Site, End: r.End}
-		for _, pos := range r.Calls {
-			f.Flow = append(f.Flow, finding.Step{Pos: pos})
-		}
-		for _, why := range r.Reasons {
-			if why.Pos.IsValid() {
-				f.Flow = append(f.Flow, finding.Step{Pos: why.Pos})
-			}
-		}
-		sites[i].Suppressed = r.Suppressed || !isNew(changed, &f)
+		sites[i].Suppressed = r.Suppressed || !isNew(changed, asFinding(&r))
 	}
 	return sites
 }

@@ -58,6 +58,17 @@ func (cfg Config) SettingsFiles() []string {
 	return files
 }
 
+// AnswersFiles returns the answers files of cfg.Dir and of the modules in its workspace.
+func (cfg Config) AnswersFiles() []string {
+	var files []string
+	for _, dir := range append(workspaceModules(cfg), cfg.Dir) {
+		if file := settings.FindAnswers(dir); file != "" && !slices.Contains(files, file) {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
 // workspaceModules returns the module roots of the workspace, or nil if there is no valid one.
 func workspaceModules(cfg Config) []string {
 	used, _ := usedModules(workFile(cfg.Dir, cfg.Env))

@@ -20,7 +20,14 @@ func (s *Settings) Analyzers() []*analysis.Analyzer {
 			list = append(list, s.narrow(r.New(effects)))
 		}
 	}
-	return list
+	if len(s.Answers.Entries) == 0 {
+		return list
+	}
+	answered := s.answered(effects)
+	for i := range list {
+		list[i] = withoutAccepted(list[i], answered)
+	}
+	return append(list, answered)
 }
 
 // narrow is the analyzer without the findings that the settings leave out.

@@ -28,8 +28,7 @@ func Ignored(dir string) []string {
 
 // search returns the files with the given names in the first directory that has any.
 func search(dir string, names []string) []string {
-	from := cmp.Or(Nearest(dir, "go.mod"), dir)
-	top := cmp.Or(Nearest(from, ".git"), Nearest(from, "go.work"), from)
+	from, top := searchRange(dir)
 	for at := from; ; at = filepath.Dir(at) {
 		var files []string
 		for _, name := range names {
@@ -42,6 +41,12 @@ func search(dir string, names []string) []string {
 			return files
 		}
 	}
+}
+
+// searchRange returns the first and last directory in which the files for dir may be.
+func searchRange(dir string) (from, top string) {
+	from = cmp.Or(Nearest(dir, "go.mod"), dir)
+	return from, cmp.Or(Nearest(from, ".git"), Nearest(from, "go.work"), from)
 }
 
 // Nearest is the folder at or above dir that holds a name, "" if none does.

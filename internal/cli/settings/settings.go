@@ -4,6 +4,7 @@
 package settings
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -25,6 +27,8 @@ type Settings struct {
 	Catalog *catalog.Catalog
 	// Config is the user's file, nil if there is none.
 	Config *catalog.Config
+	// Answers are those of the review command. The file is empty if there are none.
+	Answers *answers.File
 
 	all     []analyzers.Rule
 	off     map[string]bool
@@ -42,7 +46,7 @@ type Settings struct {
 // it is, without their optional categories.
 func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 	s := &Settings{
-		Catalog: cat, all: rules,
+		Catalog: cat, all: rules, Answers: &answers.File{Name: answers.FileName},
 		off: map[string]bool{}, only: map[string]bool{}, optIn: map[string]bool{}, tier: map[string]finding.Tier{},
 	}
 	for _, r := range rules {
@@ -77,25 +81,26 @@ func (s *Settings) ReadText(text []byte, shown string) error {
 // Digest tells settings that come from different texts apart.
 func (s *Settings) Digest() [sha256.Size]byte { return sha256.Sum256(s.read) }
 
-// ReadModule takes over a user's file, or, if none is named, the file of the
-// module that the process runs in, where it has one.
+// ReadModule reads the answers and settings of the module that the process runs in. If
+// file is not empty, it replaces the module's settings.
 func (s *Settings) ReadModule(file string) error {
-	if file != "" {
-		return s.ReadFile(file, file)
-	}
 	dir, err := os.Getwd()
 	if err != nil {
 		return err
 	}
-	file = Find(dir)
-	if file == "" {
+	show := func(file string) string {
+		if rel, err := filepath.Rel(dir, file); err == nil {
+			return filepath.ToSlash(rel)
+		}
+		return file
+	}
+	if err := s.ReadAnswers(dir, show); err != nil {
+		return err
+	}
+	if file = cmp.Or(file, Find(dir)); file == "" {
 		return nil
 	}
-	shown, err := filepath.Rel(dir, file)
-	if err != nil {
-		shown = file
-	}
-	return s.ReadFile(file, filepath.ToSlash(shown))
+	return s.ReadFile(file, show(file))
 }
 
 func (s *Settings) apply(cfg *catalog.Config) error {

@@ -117,6 +117,8 @@ type Finding struct {
 	Check *DuplicateCheck
 	// Retried reports whether a retry loop, rather than a redelivery, repeats the write.
 	Retried bool
+	// PlanOnly reports whether the finding rests on an answer, and lacks the steps that a fix needs.
+	PlanOnly bool
 	// Undecodable reports whether the message is retried because it cannot be decoded.
 	Undecodable bool
 	// Option is the setting that the finding is about, if a fix can change it.

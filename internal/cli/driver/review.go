@@ -1,0 +1,215 @@
+package driver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/review"
+	"github.com/deliverylint/deliverylint/internal/cli/review/dialog"
+	"github.com/deliverylint/deliverylint/internal/cli/review/reviewreport"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+)
+
+const reviewUsage = `Usage: deliverylint review [flags] [packages]
+
+Review asks what the code cannot show: whether a check stops a duplicate, whether
+a message may be lost. A site answered "bug" is a finding until it is repaired. One
+answered "fine" is not asked about again until its effects change. The answers go
+to .deliverylint-answers.yml and the settings; commit both.
+
+On a terminal, review is a dialog. Otherwise, or with -f, it lists the questions.
+
+Listing:
+  -f format       text, json, or markdown for a checklist
+  -new-from rev   ask only about code that changed since a git revision
+  -answered       include the answered questions, to read or change the answers
+
+Answering without the dialog (repeat the flags that listed the question):
+  -bug ID         the failure can happen; ID/1,3 selects sites of the question
+  -fine ID        it cannot happen, or does no harm; needs -reason
+  -reason text    why
+  -scope scope    with -fine: sites (default), topic, publisher or table
+  -answers file   store many answers, all or none; - is standard input:
+                  {"answers": [{"id": "...", "answer": "fine", "reason": "..."}]}
+                  An answer may also have "sites": [1, 3] and "scope".
+  -prune          delete the answers whose sites are gone or safe
+
+  -C, -tags, -enable, -disable, -config, -timeout: see deliverylint -h
+
+Exit codes: 0 whatever the questions, 2 invalid input or incomplete analysis.
+`
+
+// reviewRun is one run of the command.
+type reviewRun struct {
+	options
+	answered, prune bool
+	// given holds the answers from the flags.
+	given []review.Given
+}
+
+func runReview(ctx context.Context, env Env, args []string) (int, error) {
+	r, err := parseReview(env, args)
+	if err != nil {
+		return exitFailed, err
+	}
+	out, err := runner.Ask(ctx, r.Config, r.answered)
+	if err != nil {
+		return exitFailed, err
+	}
+	printer := reviewreport.Printer{Paths: r.Paths(), Color: env.color()}
+	switch {
+	case r.prune:
+		err = r.store(env, out.Prune, count(out.Obsolete, "obsolete answer")+" deleted")
+	case r.given != nil:
+		var replies []review.Reply
+		if replies, err = review.Resolve(out.Questions, r.given); err == nil {
+			err = r.record(env, replies)
+		}
+	case r.format == "" && env.Terminal != nil && env.StdoutTerminal && len(out.Questions) > 0:
+		var replies []review.Reply
+		replies, err = converse(env, printer, out.Questions)
+		err = errors.Join(err, r.record(env, replies))
+	default:
+		err = r.list(env, printer, out)
+	}
+	if err != nil {
+		return exitFailed, err
+	}
+	return complain(env, r.options, out.Problems), nil
+}
+
+func parseReview(env Env, args []string) (*reviewRun, error) {
+	r := new(reviewRun)
+	var reason, scope, file string
+	set := flag.NewFlagSet("deliverylint review", flag.ContinueOnError)
+	r.registerReading(set)
+	set.StringVar(&r.format, "f", "", "")
+	set.StringVar(&r.NewFrom, "new-from", "", "")
+	set.BoolVar(&r.answered, "answered", false, "")
+	set.BoolVar(&r.prune, "prune", false, "")
+	set.Func("bug", "", func(id string) error { r.given = append(r.given, review.Given{ID: id, Answer: "bug"}); return nil })
+	set.Func("fine", "", func(id string) error { r.given = append(r.given, review.Given{ID: id, Answer: "fine"}); return nil })
+	set.StringVar(&reason, "reason", "", "")
+	set.StringVar(&scope, "scope", "", "")
+	set.StringVar(&file, "answers", "", "")
+	if err := r.parse(env, set, args, func(w io.Writer) { fmt.Fprint(w, reviewUsage) }); err != nil {
+		return nil, err
+	}
+	switch answering := r.given != nil || file != ""; {
+	case r.format != "" && r.format != "text" && r.format != "json" && r.format != "markdown":
+		return nil, fmt.Errorf("unknown format %q (known: text, json, markdown)", r.format)
+	case r.given == nil && reason+scope != "":
+		return nil, errors.New("-reason and -scope need -bug or -fine")
+	case r.given != nil && file != "":
+		return nil, errors.New("-answers cannot be combined with -bug or -fine")
+	case answering && r.prune:
+		return nil, errors.New("-prune cannot be combined with answers")
+	case (answering || r.prune) && r.format != "":
+		return nil, errors.New("-f lists questions, so it cannot be combined with answers or -prune")
+	case file != "":
+		return r, r.readAnswers(env, file)
+	}
+	for i := range r.given {
+		r.given[i].Reason, r.given[i].Scope = reason, review.Scope(scope)
+	}
+	return r, nil
+}
+
+func (r *reviewRun) readAnswers(env Env, name string) error {
+	in := cmp.Or[io.Reader](env.Stdin, strings.NewReader(""))
+	if name != standard {
+		f, err := os.Open(r.Abs(name))
+		if err != nil {
+			return fmt.Errorf("-answers: %w", err)
+		}
+		defer f.Close()
+		in = f
+	}
+	var err error
+	r.given, err = review.ReadGiven(name, in)
+	return err
+}
+
+func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Review) error {
+	switch r.format {
+	case "json":
+		return printer.JSON(env.Stdout, out.Questions)
+	case "markdown":
+		return printer.Markdown(env.Stdout, out.Questions)
+	}
+	if err := printer.Text(env.Stdout, out.Questions); err != nil {
+		return err
+	}
+	text := "no questions"
+	if len(out.Questions) > 0 {
+		text = count(len(out.Questions), "question")
+	}
+	if out.Unread+out.Assumed > 0 {
+		text += fmt.Sprintf("; not asked: %s in code that was not understood, %d assumed harmless", count(out.Unread, "site"), out.Assumed)
+	}
+	fmt.Fprintln(env.Stderr, text)
+	if out.Obsolete > 0 {
+		fmt.Fprintf(env.Stderr, "%s: deliverylint review -prune deletes those whose sites are gone or safe\n", count(out.Obsolete, "obsolete answer"))
+	}
+	if len(out.Questions) > 0 {
+		fmt.Fprintln(env.Stderr, "next: deliverylint review -bug ID, or -fine ID -reason TEXT")
+	}
+	return nil
+}
+
+// converse runs the dialog with the terminal in raw mode.
+func converse(env Env, printer reviewreport.Printer, list []review.Question) ([]review.Reply, error) {
+	fd := int(env.Terminal.Fd())
+	state, err := term.MakeRaw(fd)
+	if err != nil {
+		return nil, fmt.Errorf("preparing the terminal: %w", err)
+	}
+	defer term.Restore(fd, state)
+	t := term.NewTerminal(struct {
+		io.Reader
+		io.Writer
+	}{env.Terminal, env.Stdout}, "")
+	if width, height, err := term.GetSize(fd); err == nil && width > 0 {
+		t.SetSize(width, height)
+	}
+	return dialog.Ask(t, printer, list)
+}
+
+func (r *reviewRun) record(env Env, replies []review.Reply) error {
+	edits, err := review.Record(replies)
+	if err != nil {
+		return err
+	}
+	if err := r.store(env, edits, count(len(replies), "answer")+" stored"); err != nil || len(replies) == 0 {
+		return err
+	}
+	fmt.Fprintln(env.Stderr, "next: deliverylint")
+	return nil
+}
+
+// store writes the edits and says what was done in which files.
+func (r *reviewRun) store(env Env, edits *review.Edits, done string) error {
+	files, err := edits.Write()
+	if err != nil {
+		return fmt.Errorf("no file was changed: %w", err)
+	}
+	paths := r.RepoPaths()
+	paths.Dir = r.Dir
+	for i, file := range files {
+		files[i] = paths.Show(file)
+	}
+	if len(files) > 0 {
+		done += " in " + strings.Join(files, " and ")
+	}
+	fmt.Fprintln(env.Stderr, report.Printable(done))
+	return nil
+}

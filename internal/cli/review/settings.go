@@ -1,0 +1,84 @@
+package review
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file stores wide answers in the settings. It inserts text, so that the rest of
+// the file keeps its comments and layout.
+
+// A setting is an entry of a section such as topics.
+type setting struct{ section, key, value string }
+
+func (s setting) sameEntry(other setting) bool {
+	return s.section == other.section && s.key == other.key
+}
+
+// settingsFor returns the entries that declare a site of q harmless at the scope.
+func settingsFor(q *Question, site *Site, scope Scope, reason string) []setting {
+	value := func(property string) string { return fmt.Sprintf("{%s, reason: %q}", property, reason) }
+	bestEffort := value("delivery: " + string(catalog.BestEffort))
+	var out []setting
+	switch scope {
+	case ScopeTopic:
+		for _, topic := range site.topics {
+			out = append(out, setting{"topics", topic, bestEffort})
+		}
+	case ScopePublisher:
+		out = append(out, setting{"publishers", q.Subject, bestEffort})
+	case ScopeTable:
+		out = append(out, setting{"tables", q.Subject, value("role: " + string(catalog.RoleLog))})
+	}
+	return out
+}
+
+// addSettings returns the settings file with the entries added.
+func addSettings(cat *catalog.Catalog, name string, data []byte, list []setting) ([]byte, error) {
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return nil, err
+	}
+	if text != "" && !strings.HasSuffix(text, "\n") {
+		text += "\n"
+	}
+	for _, s := range list {
+		text = insert(text, s)
+		if _, _, err := cat.With(filepath.Base(name), []byte(text)); err != nil {
+			return nil, fmt.Errorf("cannot edit %s: add %q: %s under %s yourself (%w)", filepath.Base(name), s.key, s.value, s.section, err)
+		}
+	}
+	if bytes.Contains(data, []byte("\r\n")) {
+		text = strings.ReplaceAll(text, "\n", "\r\n")
+	}
+	return []byte(text), nil
+}
+
+// firstChild matches the indentation of the first line that is neither blank nor a comment.
+var firstChild = regexp.MustCompile(`(?m)^( *)[^\s#]`)
+
+func insert(text string, s setting) string {
+	entry := strconv.Quote(s.key) + ": " + s.value
+	key := `(?m)^["']?` + s.section + `["']? *:`
+	if at := regexp.MustCompile(key + ` *(#.*)?\n`).FindStringIndex(text); at != nil {
+		indent := "  "
+		if m := firstChild.FindStringSubmatch(text[at[1]:]); m != nil && m[1] != "" {
+			indent = m[1]
+		}
+		return text[:at[1]] + indent + entry + "\n" + text[at[1]:]
+	}
+	if at := regexp.MustCompile(key + ` *\{`).FindStringIndex(text); at != nil {
+		if !strings.HasPrefix(strings.TrimSpace(text[at[1]:]), "}") {
+			entry += ", "
+		}
+		return text[:at[1]] + entry + text[at[1]:]
+	}
+	return text + s.section + ":\n  " + entry + "\n"
+}

@@ -1,0 +1,64 @@
+package review
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// unread lists the reasons that describe a gap in the analysis. A setting or an
+// annotation closes it; an opinion does not.
+var unread = []verdict.Code{
+	verdict.LimitReached, verdict.NotVisited, verdict.EffectByName, verdict.UnreadPublish, verdict.UnreadWrite,
+	verdict.UnreadSubscribe, verdict.CalleeUnresolved, verdict.SQLUnresolved, verdict.NoHandler, verdict.NoCallChain,
+	verdict.CallerTransaction, verdict.CallerUnresolved, verdict.ProducerUnresolved, verdict.ErrorUnfollowed,
+	verdict.FaultElsewhere, verdict.OrderingKeyUnresolved, verdict.RelayUnresolved, verdict.NeedsModule,
+	verdict.ActionUnresolved,
+}
+
+// assumed lists the reasons whose sites seldom held a bug that no finding pointed at,
+// in model-labelled services.
+var assumed = []verdict.Code{
+	// The code does not run in production.
+	verdict.Unreachable, verdict.SeedName,
+	// Names suggest that the data is a by-product.
+	verdict.AuxiliaryName, verdict.TelemetryName, verdict.QueryName, verdict.RateLimitName, verdict.StableValueName,
+	// The shape of the code suggests that the failure does not apply.
+	verdict.ErrorPath, verdict.TriggerOnly, verdict.CheckPurpose, verdict.DuplicateEvent, verdict.OrderAssumed,
+	verdict.RecreatedRow, verdict.OwnProgress,
+}
+
+// triage classifies an unknown site by the reason that most needs attention.
+func (r *Run) triage(s *verdict.Result) verdict.Triage {
+	if r.isTestDoubleOrDead(s) {
+		return verdict.Assumed
+	}
+	result := verdict.Assumed
+	for _, why := range s.Reasons {
+		switch {
+		case why.Code == verdict.CategoryOff:
+			return verdict.Question
+		case slices.Contains(unread, why.Code):
+			result = verdict.Unread
+		case slices.Contains(assumed, why.Code):
+		case !isCoreRule(s.Rule):
+			// Even the violations of such a rule are optional, so its doubts are not worth a question.
+		default:
+			return verdict.Question
+		}
+	}
+	return result
+}
+
+func (r *Run) isTestDoubleOrDead(s *verdict.Result) bool {
+	if heuristic.TestDoublePackage.Matches(s.Package) {
+		return true
+	}
+	f := r.code().functionOf(s)
+	if f == nil {
+		return false
+	}
+	receiver := r.Program.IR.Outermost(f).Receiver()
+	return heuristic.TestDoubleType.Matches(receiver) || r.Program.Handlers.IsDeadCode(f)
+}
