@@ -71,6 +71,10 @@ const (
 
 	// Value flow.
 	TraceSteps
+	// These trade precision for time and skip no code, so they are not recorded.
+	CopiedRefs
+	FlowInputs
+	FieldSteps
 
 	// Handler discovery.
 	Endpoints
@@ -91,6 +95,8 @@ const (
 	RecursiveWalks
 	FunctionSteps
 	FunctionContexts
+	FunctionWork
+	WalkWork
 	FunctionBlocks
 	DeferredCalls
 	OpenTransactions
@@ -158,6 +164,9 @@ var table = [count]struct {
 	IndirectCallees: {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
 
 	TraceSteps: {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
+	CopiedRefs: {"copied-refs", 8, NarrowsSearch, "parameters and calls that a struct may be a copy of"},
+	FlowInputs: {"flow-inputs", 64, NarrowsSearch, "fields of parameters that one value depends on"},
+	FieldSteps: {"field-steps", 2000, NarrowsSearch, "references followed to the assignments of a struct"},
 
 	Endpoints: {"endpoints", 8, NarrowsSearch, "endpoints that share a signature check"},
 
@@ -174,6 +183,8 @@ var table = [count]struct {
 	RecursiveWalks:      {"recursive-walks", 100000, SkipsCode, "visits of mutually recursive functions"},
 	FunctionSteps:       {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
 	FunctionContexts:    {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
+	FunctionWork:        {"function-work", 40000, SkipsCode, "steps in all calling contexts of a function"},
+	WalkWork:            {"walk-work", 40, SkipsCode, "steps of a walk for each call in the functions that it has entered"},
 	FunctionBlocks:      {"function-blocks", 3000, SkipsCode, "basic blocks in a function"},
 	DeferredCalls:       {"deferred-calls", 64, SkipsCode, "defer statements in a function"}, // the width of a bit set
 	OpenTransactions:    {"open-transactions", 4, SkipsCode, "open transactions on a path"},

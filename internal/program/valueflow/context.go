@@ -133,7 +133,7 @@ func (a *Tracer) argument(c *frame, r ir.LineageRef) (framedLineage, bool) {
 	if c.node == nil || c.caller == nil || c.node.Static != c.f.Symbol && c.caller.funcOf(c.node.Dynamic) != c.f.Symbol && !a.graph.calls.MayCall(c.caller.f, c.node, c.f.Symbol) {
 		return framedLineage{}, false
 	}
-	return framedLineage{c.caller, c.node.ArgumentLineage(r)}, true
+	return framedLineage{c.caller, argumentOf(c.node, r)}, true
 }
 
 // resolveInput returns the value of in on the call chain of c, or else for all callers.
@@ -146,7 +146,7 @@ func (a *Tracer) resolveInput(c *frame, in input) []framedLineage {
 		out = append(out, captured(&frame{f: parent}, in))
 	} else if in.ref.Kind == ir.RefParam && !a.graph.handlers.IsMessageParam(in.f, in.ref.Index) {
 		for _, call := range a.Callers(in.f) {
-			out = append(out, framedLineage{&frame{f: call.Func}, call.Node.ArgumentLineage(in.ref)})
+			out = append(out, framedLineage{&frame{f: call.Func}, argumentOf(call.Node, in.ref)})
 		}
 	}
 	return out

@@ -18,7 +18,8 @@
 // that makes it, and the summary is applied in every calling context, as in the
 // slicing algorithm of Horwitz, Reps and Binkley (1990). Only a call that passes a
 // known function gets summaries of its own. Recursive summaries are iterated to a
-// fixpoint, so there is no limit and no answer depends on the order of queries.
+// fixpoint, so no answer depends on the order of queries. A value that depends on very
+// many fields of its inputs is taken to depend on those inputs whole.
 //
 // A [Resolver] answers the stronger question of which values an [ir.Value] is a copy
 // of. It crosses the same edges, and summarizes each result within one query.

@@ -1,11 +1,11 @@
 package valueflow
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -24,9 +24,24 @@ type Read struct {
 // FieldsAt returns the individually assigned fields of the struct o at the end of
 // path, and the sources of the rest of it.
 func (a *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
-	p := &fieldWalk{a: a, seen: map[activeRef]bool{}}
-	p.visit(framesOf(path), o, "")
-	return p.fields, p.whole
+	a.graph.mu.Lock()
+	key := framedLineage{a.graph.intern(framesOf(path)), o}
+	a.graph.mu.Unlock()
+	found := a.fieldLists.Get(key, func(framedLineage) fieldList {
+		p := &fieldWalk{a: a, seen: map[activeRef]bool{}, steps: new(int)}
+		p.visit(framesOf(path), o, "")
+		for i := range p.fields {
+			p.fields[i].Consts = slices.Clip(p.fields[i].Consts)
+		}
+		return p.fieldList
+	})
+	return slices.Clone(found.fields), found.whole
+}
+
+// A fieldList is the result of [Tracer.FieldsAt].
+type fieldList struct {
+	fields []Assignment
+	whole  ir.Sources
 }
 
 // ConstsAt returns the constants that o may be at the end of path.
@@ -99,11 +114,21 @@ func readOf(n *ir.Node, field string) Read {
 
 // fieldWalk follows a struct to the assignments of its fields.
 type fieldWalk struct {
-	a      *Tracer
-	fields []Assignment
-	whole  ir.Sources
-	seen   map[activeRef]bool
+	a *Tracer
+	fieldList
+	seen map[activeRef]bool
+	// outer is the walk whose addCopied started this one, or nil.
+	outer *fieldWalk
+	// steps counts the references that the outermost walk and its inner ones have followed.
+	steps *int
 }
+
+func (p *fieldWalk) hasSeen(key activeRef) bool {
+	return p != nil && (p.seen[key] || p.outer.hasSeen(key))
+}
+
+// isDecided reports whether an inner walk has failed: addCopied needs exactly one field.
+func (p *fieldWalk) isDecided() bool { return p.outer != nil && len(p.fields) > 1 }
 
 // visit collects the assignments to the field want, or to all fields if want is
 // empty.
@@ -113,6 +138,9 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 	}
 	p.whole |= o.Sources
 	for _, f := range o.Fields {
+		if p.isDecided() {
+			return
+		}
 		if (want == "" || f.Name == want) && p.addCopied(c, f) {
 			continue
 		}
@@ -122,10 +150,14 @@ func (p *fieldWalk) visit(c *frame, o *ir.Lineage, want string) {
 	}
 	for _, r := range o.Refs {
 		key := activeRef{c.f, c.node, r}
-		if p.seen[key] {
+		if p.hasSeen(key) || p.isDecided() {
 			continue
 		}
 		p.seen[key] = true
+		if *p.steps++; *p.steps > limit.FieldSteps.Max() { // the rest counts as a whole
+			p.whole |= p.a.queryRef(c, r)
+			continue
+		}
 		field := r.Field
 		base := r
 		if _, err := strconv.Atoi(field); err == nil && r.Kind == ir.RefParam {
@@ -150,7 +182,7 @@ func (p *fieldWalk) addCopied(c *frame, f ir.FieldLineage) bool {
 	if f.At == 0 || f.At > len(c.f.Assigns) || !c.f.Assigns[f.At-1].Initializes || !p.a.query(c, f.Of).Has(ir.FromStored) {
 		return false
 	}
-	entity := &fieldWalk{a: p.a, seen: maps.Clone(p.seen)}
+	entity := &fieldWalk{a: p.a, seen: map[activeRef]bool{}, outer: p, steps: p.steps}
 	entity.visit(c, f.Of, "")
 	if !entity.whole.Has(ir.FromStored) || len(entity.fields) != 1 {
 		return false

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 )
@@ -14,6 +15,8 @@ import (
 type flow struct {
 	sources  ir.Sources
 	hasDelta bool
+	// isCoarse reports whether inputs are whole parameters and variables, without fields.
+	isCoarse bool
 	reach    reach
 	// inputs holds the dependences that only a caller can resolve, sorted.
 	inputs []input
@@ -154,9 +157,11 @@ func (a *Tracer) update(v *flow) {
 	v.isStale = false
 	e := &evaluation{Tracer: a, target: v, flow: flow{equation: v.equation}}
 	v.evaluate(e)
-	slices.SortFunc(e.inputs, compareInputs)
-	e.inputs = slices.Compact(e.inputs)
-	if e.sources != v.sources || e.hasDelta != v.hasDelta || len(e.inputs) != len(v.inputs) {
+	e.sources |= v.sources
+	e.isCoarse = e.isCoarse || v.isCoarse
+	e.inputs = append(e.inputs, v.inputs...)
+	e.normalizeInputs()
+	if e.sources != v.sources || e.hasDelta != v.hasDelta || e.isCoarse != v.isCoarse || len(e.inputs) != len(v.inputs) {
 		for _, user := range v.users {
 			if user.equation != nil && !user.isStale {
 				user.isStale = true
@@ -169,6 +174,20 @@ func (a *Tracer) update(v *flow) {
 		e.equation = nil
 	}
 	*v = e.flow
+}
+
+// normalizeInputs sorts the inputs and removes duplicates. If there are too many, it
+// merges the fields of each into the whole value. A flow that includes the inputs of a
+// coarse one is coarse too, so the solution does not depend on the order of updates.
+func (v *flow) normalizeInputs() {
+	slices.SortFunc(v.inputs, compareInputs)
+	v.inputs = slices.Compact(v.inputs)
+	if v.isCoarse = v.isCoarse || len(v.inputs) > limit.FlowInputs.Max(); v.isCoarse {
+		for i := range v.inputs {
+			v.inputs[i].ref.Field = ""
+		}
+		v.inputs = slices.Compact(v.inputs)
+	}
 }
 
 // An evaluation computes the next value of the flow target.
@@ -241,6 +260,7 @@ func (e *evaluation) include(p part) {
 	}
 	e.sources |= p.sources
 	e.hasDelta = e.hasDelta || p.hasDelta
+	e.isCoarse = e.isCoarse || p.isCoarse
 	for _, in := range p.inputs {
 		if e.seen == nil {
 			e.seen = map[framedInput]bool{}

@@ -1,6 +1,7 @@
 package valueflow
 
 import (
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -24,6 +25,7 @@ type answers struct {
 	queries    map[query]*flow
 	readLists  memo.Map[*flow, []Read]
 	deltaLists memo.Map[*flow, []ir.Delta]
+	fieldLists memo.Map[framedLineage, fieldList]
 	sums       memo.Map[*flow, sums]
 }
 
@@ -102,11 +104,32 @@ func selectRef(list []*ir.Lineage, r ir.LineageRef) *ir.Lineage {
 	if r.Result >= len(list) {
 		return nil
 	}
-	o := list[r.Result]
-	if r.Field != "" {
-		return o.Field(r.Field)
+	return selectField(list[r.Result], r.Field)
+}
+
+// selectField returns the lineage of a field of o, or o if the name is empty.
+//
+// A value with many references was computed from them, and is no copy of them: its
+// field x is not their field x. Such paths name no real field, and their number grows
+// with the product of the names at each level. The field depends on those references whole.
+func selectField(o *ir.Lineage, name string) *ir.Lineage {
+	switch {
+	case name == "":
+		return o
+	case o == nil || len(o.Refs) <= limit.CopiedRefs.Max():
+		return o.Field(name)
 	}
-	return o
+	assigned := (&ir.Lineage{Sources: o.Sources, Fields: o.Fields, Consts: o.Consts, Refs: o.Refs[:1]}).Field(name)
+	assigned.Refs = append(assigned.Refs[1:], o.Refs...)
+	return assigned
+}
+
+// argumentOf returns the lineage of the argument, or the field of it, that n passes for r.
+func argumentOf(n *ir.Node, r ir.LineageRef) *ir.Lineage {
+	if r.Index >= len(n.ArgLineage) || len(n.SQLArgs()) > 0 {
+		return n.ArgumentLineage(r)
+	}
+	return selectField(n.ArgLineage[r.Index], r.Field)
 }
 
 // Callers returns the non-test calls of f, restricted to those reachable from a

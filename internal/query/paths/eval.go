@@ -29,6 +29,10 @@ type activation struct {
 	// used holds the inherited bits of the path that the walk has read or cleared.
 	used Bits
 
+	// steps counts the work of this walk, and spent that of its specialization.
+	steps int
+	spent *int
+
 	observations localObservations
 	// iterations holds the joined states of each loop; see widen.
 	iterations map[digest]*State

@@ -23,8 +23,11 @@ type Walker struct {
 	opts Options
 
 	summaries summaryTable
-	cache     *codeCache
-	tracer    *valueflow.Tracer // created on first use
+	budget    budget
+	// watching reports whether a walk of Options.Watch is in progress.
+	watching bool
+	cache    *codeCache
+	tracer   *valueflow.Tracer // created on first use
 
 	candidates  candidateSet
 	reported    map[eachKey]*big.Int // the sites that reportEach has paired
@@ -32,7 +35,6 @@ type Walker struct {
 	roots       map[string][]ending // of each function walked as a root
 	observed    observationSet
 	trace       *Trace // nil unless recording
-
 }
 
 // NewWalker returns a walker that runs r over p.
@@ -43,6 +45,7 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 		rule:        r,
 		opts:        opts,
 		summaries:   summaryTable{memo: map[summaryKey]*summaryList{}, contexts: map[summaryKey]int{}, visited: map[*ir.Func]bool{}, outsideTx: map[*ir.Func]bool{}, buildsTrees: map[*ir.Func]bool{}},
+		budget:      budget{spent: map[summaryKey]*int{}},
 		cache:       model.Shared[codeCache](p),
 		candidates:  candidateSet{rank: opts.Rank, index: map[candidateKey]int{}},
 		reported:    map[eachKey]*big.Int{},
@@ -124,10 +127,15 @@ func (w *Walker) walkRoot(f *ir.Func, free []value) {
 // walk runs a function for one entry state; bits in the state are inherited.
 func (w *Walker) walk(callee target, s *State, params, free []value, root, async bool, tree string) *funcSummary {
 	t, f, variant := &w.summaries, callee.f, digest(0)
+	if f == w.opts.Watch && w.watching {
+		// The rule follows one call of f. A nested call would multiply the states of that
+		// call by themselves, and shows nothing that the outer one does not.
+		return skipped(s)
+	}
 	for _, e := range callee.excluded {
 		variant = variant.int(e.Block).int(e.Side + 1)
 	}
-	key := summaryKey{f, variant.values(params).values(free).flags(async).string(tree)}
+	key := summaryKey{f, variant.values(params).values(free).flags(async, w.watching).string(tree)}
 	if t.memo[key] == nil {
 		t.memo[key] = new(summaryList)
 	}
@@ -140,16 +148,30 @@ func (w *Walker) walk(callee target, s *State, params, free []value, root, async
 	}
 	if t.abandoned[f] && !root && (e == nil || !e.solved) {
 		w.Limits.Record(limit.RecursiveWalks, f.Symbol)
-		return &funcSummary{input: s, returns: []exit{{state: s}}}
+		return skipped(s)
+	}
+	if e != nil && e.solved {
+		return e.value
+	}
+	specialized := summaryKey{f, specialization(specialization(variant, params), free)}
+	switch exhausted := w.budget.exhausted(specialized); {
+	case !t.visited[f]:
+		w.budget.enter(f)
+	case root, exhausted == 0:
+	case e == nil:
+		w.Limits.Record(exhausted, f.Symbol)
+		return skipped(s)
+	case e.index < 0: // a recursive function keeps the value that it has reached
+		w.Limits.Record(exhausted, f.Symbol)
+		return e.value
 	}
 	if e == nil {
 		t.visited[f] = true
 		t.outsideTx[f] = t.outsideTx[f] || len(s.Txs) == 0
-		specialized := summaryKey{f, specialization(specialization(variant, params), free)}
 		if w.Limits.Exceeds(limit.CallDepth, t.depth, f.Symbol) ||
 			w.Limits.Exceeds(limit.FunctionContexts, t.contexts[specialized], f.Symbol) ||
 			w.Limits.Exceeds(limit.FunctionBlocks, len(f.Blocks), f.Symbol) {
-			return &funcSummary{input: s, returns: []exit{{state: s}}}
+			return skipped(s)
 		}
 		t.contexts[specialized]++
 		e = &summaryEntry{f: f, input: s, value: &funcSummary{}, index: -1}
@@ -157,8 +179,13 @@ func (w *Walker) walk(callee target, s *State, params, free []value, root, async
 	}
 	return t.solve(e, func() *funcSummary {
 		act := &activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, entryTxs: len(s.Txs), tree: tree}
+		act.spent = w.budget.account(specialized)
 		if w.trace != nil {
 			act.used = allBits // a step shows them all
+		}
+		if f == w.opts.Watch {
+			w.watching = true
+			defer func() { w.watching = false }()
 		}
 		r := w.blocks(act, s)
 		resolveHandleGetter(f, r)
@@ -168,6 +195,9 @@ func (w *Walker) walk(callee target, s *State, params, free []value, root, async
 		return r
 	})
 }
+
+// skipped returns the summary of a call that is not walked: it returns with no effect.
+func skipped(s *State) *funcSummary { return &funcSummary{input: s, returns: []exit{{state: s}}} }
 
 // A blockQueue holds the states that wait at a block.
 type blockQueue struct {
@@ -269,6 +299,10 @@ func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r
 		var next []*State
 		for _, s := range states {
 			next = append(next, w.node(act, s, n)...)
+		}
+		if !w.spend(act, len(next)) {
+			// Following one state to the exits keeps the rest of the callers in the walk.
+			next = next[:min(len(next), 1)]
 		}
 		for _, s := range next {
 			s.dropDead(act.live)
