@@ -12,12 +12,14 @@ type Ignores struct {
 	rules []string
 	list  []*directive
 	files map[string]bool
+	// byFile indexes list by the file of each comment.
+	byFile map[string][]*directive
 }
 
 // NewIgnores makes an empty set; rules are the names that a comment may write,
 // nil for any.
 func NewIgnores(rules []string) *Ignores {
-	return &Ignores{rules: rules, files: map[string]bool{}}
+	return &Ignores{rules: rules, files: map[string]bool{}, byFile: map[string][]*directive{}}
 }
 
 // Read takes in the comments of a package's files. A file that was read before,
@@ -29,21 +31,20 @@ func (ig *Ignores) Read(fset *token.FileSet, pkg string, files []*ast.File) {
 			continue
 		}
 		ig.files[name] = true
-		ig.list = append(ig.list, directivesOf(fset, file, pkg, ig.rules)...)
+		for _, d := range directivesOf(fset, file, pkg, ig.rules) {
+			ig.list = append(ig.list, d)
+			ig.byFile[d.pos.Filename] = append(ig.byFile[d.pos.Filename], d)
+		}
 	}
 }
 
 // Filter takes the findings away that a comment silences.
 func (ig *Ignores) Filter(list []Finding) []Finding {
-	byFile := map[string][]*directive{}
-	for _, d := range ig.list {
-		byFile[d.pos.Filename] = append(byFile[d.pos.Filename], d)
-	}
 	var kept []Finding
 	for _, f := range list {
 		silent := false
 		for at := &f; at != nil; at = at.InHelper {
-			for _, d := range byFile[at.Pos.Filename] {
+			for _, d := range ig.byFile[at.Pos.Filename] {
 				if name := d.silences(at); name != "" {
 					silent = true
 					d.use(name)
