@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"golang.org/x/tools/go/analysis"
 
@@ -56,6 +57,10 @@ type Config struct {
 
 	// Fix selects the fixes to combine into [Report.Patch].
 	Fix FixMode
+	// Timeout, if positive, limits the time of the analysis. The report then has the
+	// findings of the rules that finished, errors that name the others, and no patch.
+	// If none finished, Run fails with an error that wraps [context.DeadlineExceeded].
+	Timeout time.Duration
 	// Progress, if not nil, receives a description of the current work, and ""
 	// after each module. Calls are not concurrent.
 	Progress func(status string)
@@ -89,7 +94,16 @@ func run(ctx context.Context, cfg Config) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	all, err := runner.Analyze(ctx, rc)
+	limited := ctx
+	if cfg.Timeout > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = runner.WithTimeout(ctx, cfg.Timeout)
+		defer cancel()
+	}
+	all, err := runner.Analyze(limited, rc)
+	if err != nil && runner.TimedOut(limited) {
+		return Report{}, fmt.Errorf("%w: no rule finished for any package", context.Cause(limited))
+	}
 	if err != nil {
 		return Report{}, err
 	}
@@ -101,7 +115,11 @@ func run(ctx context.Context, cfg Config) (Report, error) {
 	if cfg.Fix == FixNone {
 		return out, nil
 	}
-	plan, after, err := all.PlanFixes(ctx, rc, shown.Findings, cfg.Fix == FixUnsafe)
+	plan, after, err := all.PlanFixes(limited, rc, shown.Findings, cfg.Fix == FixUnsafe)
+	if runner.TimedOut(limited) { // the fixes have not been verified
+		out.Errors = append(out.Errors, Error{Message: context.Cause(limited).Error() + ": no fix was made"})
+		return out, nil
+	}
 	if err != nil {
 		return Report{}, err
 	}

@@ -303,8 +303,12 @@ type Limit struct {
 	Functions []string
 }
 
-// A Phase is a part of a run and its wall-clock time.
+// A Phase is a part of a run.
 type Phase struct {
 	Name string
+	// Took is its wall-clock time.
 	Took time.Duration
+	// CPU is the time that the whole process and its subprocesses used meanwhile.
+	// It is measured only on Unix.
+	CPU time.Duration
 }

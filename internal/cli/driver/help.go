@@ -94,7 +94,7 @@ Fixes:
 
 Running:
   -cache on|off     reuse the results of earlier runs (default on)
-  -timeout d        stop with exit code 2 after a duration such as 90s or 5m
+  -timeout d        after a time such as 5m, print what was decided and exit with 2
 
 Output:
   -f format         report format (default text):

@@ -13,6 +13,7 @@ import (
 )
 
 func runLint(ctx context.Context, env Env, args []string) (int, error) {
+	env.cancel = nil // Run applies -timeout itself, so that it can report what was decided
 	opts, err := parseOptions(env, "deliverylint", args, usage)
 	if err != nil {
 		return exitFailed, err
@@ -33,7 +34,7 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if _, err := os.Stat(opts.Abs(baseline.FileName)); err == nil && opts.Baseline == "" && len(out.Findings) > 0 {
 		fmt.Fprintf(env.Stderr, "note: add -baseline %s to hide the findings listed there\n", baseline.FileName)
 	}
-	if opts.fix {
+	if out.Patch != nil {
 		return runFix(ctx, env, opts, &out)
 	}
 	return printResult(env, opts, &out)
@@ -45,7 +46,7 @@ func (o *options) lintConfig() deliverylint.Config {
 		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
 		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
 		Baseline: o.Baseline, NewFrom: o.NewFrom, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
-		CacheDir: o.CacheDir,
+		CacheDir: o.CacheDir, Timeout: o.timeout,
 	}
 	switch {
 	case o.fix && o.unsafeFixes:

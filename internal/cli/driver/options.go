@@ -86,7 +86,7 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 	if o.timeout < 0 {
 		return errors.New("-timeout must not be negative")
 	}
-	if o.timeout > 0 {
+	if o.timeout > 0 && env.cancel != nil {
 		time.AfterFunc(o.timeout, func() { env.cancel(fmt.Errorf("timed out after %s", o.timeout)) })
 	}
 	var err error

@@ -39,7 +39,11 @@ func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {
 		fmt.Fprintf(w, "limit reached:      %s (%d) in %s\n", l.Name, l.Max, runner.Abbreviate(l.Functions))
 	}
 	for _, p := range s.Phases {
-		fmt.Fprintf(w, "%-19s %s\n", p.Name+":", p.Took.Round(time.Millisecond))
+		fmt.Fprintf(w, "%-19s %s", p.Name+":", p.Took.Round(time.Millisecond))
+		if p.CPU > 0 {
+			fmt.Fprintf(w, " (%s CPU)", p.CPU.Round(time.Millisecond))
+		}
+		fmt.Fprintln(w)
 	}
 	var mem runtime.MemStats
 	runtime.ReadMemStats(&mem)

@@ -66,6 +66,7 @@ func (v *view) place(pos ir.Position) string {
 
 // analyze runs the rules, tracing the selected positions if traceAt is not nil.
 func (v *view) analyze(traceAt func(ir.Position) bool) *runner.Analysis {
+	v.module.Settings.IncludeOptionalRules()
 	a := v.module.Analyze(traceAt)
 	for _, e := range a.Errors {
 		v.crashes = append(v.crashes, runner.Problem{Message: e.Message})

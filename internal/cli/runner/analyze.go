@@ -2,10 +2,10 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"runtime"
 	"runtime/debug"
-	"sync"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
@@ -30,6 +30,8 @@ type Analysis struct {
 	Traces map[string]*paths.Trace
 	// Errors describe the rules that crashed. The other rules are unaffected.
 	Errors []load.Error
+	// Unfinished names the rules that were still running or waiting when the run was stopped.
+	Unfinished []string
 
 	// optional holds the findings of the categories that are off by default.
 	optional []finding.Finding
@@ -39,30 +41,63 @@ type Analysis struct {
 // maxParallelRules bounds memory: each running rule holds its own path summaries.
 const maxParallelRules = 4
 
-// runRules runs each rule once, a few at a time.
-// If traceAt is not nil, it selects positions to trace.
-func runRules(p *engine.Result, rules []analyzers.Rule, traceAt func(ir.Position) bool) *Analysis {
+// A ruleRun is the outcome of the rule with the given index.
+type ruleRun struct {
+	index int
+	pass  *check.Pass
+	err   error
+}
+
+// startRules runs the rules in the background, a few at a time, and starts no more
+// once ctx is done.
+func startRules(ctx context.Context, p *engine.Result, rules []analyzers.Rule, traceAt func(ir.Position) bool) <-chan ruleRun {
+	waiting, finished := make(chan int, len(rules)), make(chan ruleRun, len(rules))
+	for i := range rules {
+		waiting <- i
+	}
+	close(waiting)
+	for range min(runtime.GOMAXPROCS(0), maxParallelRules) {
+		go func() {
+			for i := range waiting {
+				if ctx.Err() != nil {
+					return
+				}
+				pass := check.NewPass(rules[i].Name, p)
+				if traceAt != nil {
+					pass.Trace = &paths.Trace{At: traceAt}
+				}
+				finished <- ruleRun{i, pass, runRule(rules[i], pass)}
+			}
+		}()
+	}
+	return finished
+}
+
+// runRules runs each rule once, and returns the results of those that finish before
+// ctx is done. If traceAt is not nil, it selects positions to trace.
+func runRules(ctx context.Context, p *engine.Result, rules []analyzers.Rule, traceAt func(ir.Position) bool) *Analysis {
+	runs := make([]ruleRun, len(rules))
+	finished := startRules(ctx, p, rules, traceAt)
+	for range rules {
+		select {
+		case r := <-finished:
+			runs[r.index] = r
+		case <-ctx.Done():
+		}
+	}
 	a := &Analysis{Traces: map[string]*paths.Trace{}}
 	var hits []limit.Hit
-	var running sync.WaitGroup
-	slots := make(chan struct{}, min(runtime.GOMAXPROCS(0), maxParallelRules))
-	passes, errs := make([]*check.Pass, len(rules)), make([]error, len(rules))
-	for i, r := range rules {
-		pass := check.NewPass(r.Name, p)
-		if traceAt != nil {
-			pass.Trace = &paths.Trace{At: traceAt}
-			a.Traces[r.Name] = pass.Trace
+	for i, r := range runs {
+		pass := r.pass
+		if pass == nil {
+			a.Unfinished = append(a.Unfinished, rules[i].Name)
+			continue
 		}
-		slots <- struct{}{}
-		running.Go(func() {
-			passes[i], errs[i] = pass, runRule(r, pass)
-			<-slots
-		})
-	}
-	running.Wait()
-	for i, pass := range passes {
-		if err := errs[i]; err != nil {
-			a.Errors = append(a.Errors, load.Error{Message: err.Error()})
+		if traceAt != nil {
+			a.Traces[rules[i].Name] = pass.Trace
+		}
+		if r.err != nil {
+			a.Errors = append(a.Errors, load.Error{Message: r.err.Error()})
 			continue
 		}
 		a.Findings = append(a.Findings, pass.Findings()...)

@@ -32,6 +32,8 @@ type Config struct {
 	// SettingsFile replaces each module's own file. Enable and Disable override both.
 	SettingsFile    string
 	Enable, Disable []string
+	// OptionalRules also runs the rules that are wholly off by default, for their verdicts.
+	OptionalRules bool
 
 	// Baseline, NewFrom and ErrorsOnly are applied by [Result.Filter].
 	Baseline, NewFrom string
@@ -89,6 +91,9 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	}
 	if err := s.Disable(cfg.Disable); err != nil {
 		return nil, fmt.Errorf("-disable: %w", err)
+	}
+	if cfg.OptionalRules {
+		s.IncludeOptionalRules()
 	}
 	return s, nil
 }

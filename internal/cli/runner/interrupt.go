@@ -2,8 +2,43 @@ package runner
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
 	"sync"
+	"time"
 )
+
+// A timeoutError is the cause of a context from [WithTimeout] that has expired.
+type timeoutError time.Duration
+
+func (d timeoutError) Error() string { return "timed out after " + time.Duration(d).String() }
+
+func (timeoutError) Unwrap() error { return context.DeadlineExceeded }
+
+// WithTimeout returns a context whose expiry makes [Analyze] return a partial result.
+func WithTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, d, timeoutError(d))
+}
+
+// TimedOut reports whether ctx comes from [WithTimeout] and has expired.
+func TimedOut(ctx context.Context) bool {
+	_, ok := errors.AsType[timeoutError](context.Cause(ctx))
+	return ok
+}
+
+// undecided returns the problem that ctx was done before some work on the packages of j.
+func (j job) undecided(ctx context.Context, cfg Config, what string) Problem {
+	packages := strings.Join(j.patterns, " ")
+	if j.whole || packages == "" {
+		packages = "./..."
+	}
+	return Problem{
+		File: filepath.Join(j.dir, "go.mod"), Line: 1,
+		Message: fmt.Sprintf("%v: %s for %s in %s", context.Cause(ctx), what, packages, cfg.show(j.dir)),
+	}
+}
 
 // interruptible returns the result of work, or an error as soon as ctx is done.
 // Type checking and SSA construction cannot be canceled, so work may then go on

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -51,14 +53,14 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 
 // outcomeOf returns the cached outcome of j, or computes it.
 func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settings.Settings) (*outcome, error) {
-	start := time.Now()
+	timer := startTimer()
 	// File arguments may be loaded outside the import graph that the key describes.
 	if cfg.cache == nil || cfg.KeepSources || j.files != nil {
-		res, err := loadPackages(ctx, cfg, j, set)
+		res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return loadPackages(ctx, cfg, j, set) })
 		if err != nil {
 			return nil, err
 		}
-		return out.analyzeJob(ctx, cfg, j, set, res, start)
+		return out.analyzeJob(ctx, cfg, j, set, res, timer)
 	}
 	graph, err := listPackages(ctx, cfg, j, set)
 	if err != nil {
@@ -66,16 +68,17 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 	}
 	key := cacheKey(cfg, j, set, graph)
 	if o := cache.Get[outcome](cfg.cache, key); o != nil && !slices.ContainsFunc(o.Accesses, textfile.Access.IsStale) {
-		o.Stats.Phases = []Phase{{"cached result", time.Since(start)}}
+		timer.end("cached result")
+		o.Stats.Phases = timer.phases
 		return o, nil
 	}
-	res, err := j.load(ctx, cfg, graph)
+	res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return j.load(ctx, cfg, graph) })
 	if err != nil {
 		return nil, err
 	}
-	o, err := out.analyzeJob(ctx, cfg, j, set, res, start)
-	// The key differs if a file was edited during the run.
-	if err == nil && key == cacheKey(cfg, j, set, graph) {
+	o, err := out.analyzeJob(ctx, cfg, j, set, res, timer)
+	// A stopped run may be incomplete, and the key differs if a file was edited during the run.
+	if err == nil && ctx.Err() == nil && key == cacheKey(cfg, j, set, graph) {
 		cache.Put(cfg.cache, key, o)
 	}
 	return o, err
@@ -91,26 +94,33 @@ func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) strin
 	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), cfg.SettingsPath(j.configDir()), set.Digest(), graph.Digest())
 }
 
-// analyzeJob analyzes the packages of j, whose loading began at start.
-func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *settings.Settings, res *load.Result, start time.Time) (*outcome, error) {
+// analyzeJob analyzes the packages of j. If ctx is done while the rules run, the outcome
+// holds what the finished ones have decided, and a problem that names the others.
+func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *settings.Settings, res *load.Result, timer *phaseTimer) (*outcome, error) {
 	if err := set.Resolve(res.Types); err != nil {
 		return nil, err
 	}
-	loaded := time.Now()
+	timer.end("load")
 	cfg.progress("building the call graph")
-	program, failed := buildProgram(res, set.Catalog)
-	program.Lowerer.Release()
-	if err := ctx.Err(); err != nil {
+	var failed []load.Error
+	program, err := interruptible(ctx, cfg, func(Config) (program *engine.Result, _ error) {
+		program, failed = buildProgram(res, set.Catalog)
+		program.Lowerer.Release()
+		return program, nil
+	})
+	if err != nil {
 		return nil, err
 	}
+	timer.end("lower")
 	if cfg.All {
 		program.Summary = program.Summary.WithAllRoots()
 	}
 	cfg.progress("running the rules")
-	a := runRules(program, set.Rules(), nil)
-	if err := ctx.Err(); err != nil {
-		return nil, err
+	a := runRules(ctx, program, set.Rules(), nil)
+	if len(a.Unfinished) > 0 && len(a.Unfinished) == len(set.Rules()) {
+		return nil, ctx.Err()
 	}
+	timer.end("rules")
 	failed = append(failed, a.Errors...)
 	a.suppress(set, j, res, failed)
 	a.applyAnswers(set, program)
@@ -127,22 +137,46 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		o.Packages = len(affected)
 	}
 	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
-	if len(o.Findings) > 0 {
+	switch {
+	case len(a.Unfinished) > 0:
+		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))
+	case len(o.Findings) > 0:
 		cfg.progress("looking for fixes")
-		sources := fixable(res, program, set, cfg.Overlay)
-		for _, crash := range suggestFixes(res, sources, o.Findings) {
-			o.Warnings = append(o.Warnings, OneLine(crash))
+		sources, err := o.addFixes(ctx, cfg, res, func() []*fix.Package { return fixable(res, program, set, cfg.Overlay) })
+		if err != nil {
+			o.Problems = append(o.Problems, j.undecided(ctx, cfg, "the search for fixes did not finish"))
 		}
 		if cfg.KeepSources {
 			out.sources = append(out.sources, sources...)
 		}
 	}
+	timer.end("fixes")
 	for _, e := range slices.Concat(res.Errors, failed) {
 		if !set.Excludes(e.Pos.Filename, j.moduleOf(res, e.Package)) && (affected == nil || e.Package == "" || affected[e.Package]) {
 			o.Problems = append(o.Problems, problem(e))
 		}
 	}
-	o.Stats.Limits, o.Stats.Phases = a.Limits, []Phase{{"load", loaded.Sub(start)}, {"analyse", time.Since(loaded)}}
+	o.Stats.Limits, o.Stats.Phases = a.Limits, timer.phases
 	o.Accesses = program.IR.Files.Accesses()
-	return o, ctx.Err()
+	return o, nil
+}
+
+// addFixes suggests fixes for the findings of o and returns the packages that they may
+// edit. It leaves o unchanged if ctx is done first.
+func (o *outcome) addFixes(ctx context.Context, cfg Config, res *load.Result, packages func() []*fix.Package) ([]*fix.Package, error) {
+	findings := slices.Clone(o.Findings)
+	var crashes []error
+	sources, err := interruptible(ctx, cfg, func(Config) ([]*fix.Package, error) {
+		sources := packages()
+		crashes = suggestFixes(res, sources, findings)
+		return sources, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	o.Findings = findings
+	for _, crash := range crashes {
+		o.Warnings = append(o.Warnings, OneLine(crash))
+	}
+	return sources, nil
 }

@@ -155,7 +155,8 @@ func (m *Module) excludes(file string) bool {
 func (m *Module) addTo(builder *flowmap.Builder, cfg Config) []load.Error {
 	defer cfg.progress("")
 	cfg.progress("running the rules")
-	a := runRules(m.Program, analyzers.All(), nil)
+	m.Settings.IncludeOptionalRules()
+	a := runRules(context.Background(), m.Program, analyzers.All(), nil)
 	all := slices.Clone(a.Findings)
 	a.suppress(m.Settings, m.job, m.Loaded, a.Errors)
 	a.applyAnswers(m.Settings, m.Program)

@@ -60,12 +60,9 @@ type Problem struct {
 }
 
 // Analyze analyzes every module that the patterns reach. The result is not yet
-// filtered.
+// filtered. If ctx comes from [WithTimeout] and expires after a rule has finished,
+// the result holds what was decided, and its problems name the rest.
 func Analyze(ctx context.Context, cfg Config) (*Result, error) {
-	return interruptible(ctx, cfg, func(cfg Config) (*Result, error) { return analyze(ctx, cfg) })
-}
-
-func analyze(ctx context.Context, cfg Config) (*Result, error) {
 	cfg.cache = cache.Open(cfg.CacheDir)
 	defer cfg.cache.Close()
 	out := new(Result)
@@ -96,16 +93,18 @@ func analyze(ctx context.Context, cfg Config) (*Result, error) {
 func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog.Catalog) error {
 	var failures, empty []error
 	for _, j := range list {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
 		set, err := configure(cat, cfg, j.configDir())
 		if err != nil {
 			return err
 		}
-		err = out.runJob(ctx, cfg, j, set)
+		if err = ctx.Err(); err == nil {
+			err = out.runJob(ctx, cfg, j, set)
+		}
 		switch {
 		case err == nil:
+		case ctx.Err() != nil: // err may only say that a subprocess was killed
+			failures = append(failures, ctx.Err())
+			out.Problems = append(out.Problems, j.undecided(ctx, cfg, "no rule finished"))
 		case errors.Is(err, load.ErrNoPackages):
 			empty = append(empty, err)
 		default:
@@ -121,6 +120,9 @@ func (out *Result) run(ctx context.Context, cfg Config, list []job, cat *catalog
 	}
 	if len(failures)+len(empty) == len(list) && len(list) > 0 {
 		return append(failures, empty...)[0]
+	}
+	if TimedOut(ctx) {
+		return nil
 	}
 	return ctx.Err()
 }

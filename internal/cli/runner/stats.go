@@ -50,8 +50,24 @@ func Abbreviate(names []string) string {
 
 // Phase is one part of the work and how long it took.
 type Phase struct {
-	Name string
-	Took time.Duration
+	Name      string
+	Took, CPU time.Duration
+}
+
+// A phaseTimer measures consecutive phases.
+type phaseTimer struct {
+	phases []Phase
+	start  time.Time
+	cpu    time.Duration
+}
+
+func startTimer() *phaseTimer { return &phaseTimer{start: time.Now(), cpu: processCPU()} }
+
+// end records the current phase under the given name and starts the next.
+func (t *phaseTimer) end(name string) {
+	now, cpu := time.Now(), processCPU()
+	t.phases = append(t.phases, Phase{name, now.Sub(t.start), cpu - t.cpu})
+	t.start, t.cpu = now, cpu
 }
 
 // add sums up the runs of several modules.
@@ -74,6 +90,7 @@ func (s *Stats) addPhase(p Phase) {
 	for i := range s.Phases {
 		if s.Phases[i].Name == p.Name {
 			s.Phases[i].Took += p.Took
+			s.Phases[i].CPU += p.CPU
 			return
 		}
 	}

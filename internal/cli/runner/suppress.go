@@ -39,9 +39,10 @@ func (a *Analysis) suppress(s *settings.Settings, j job, res *load.Result, faile
 	}
 	found := ignores.Filter(a.Findings)
 	broken := brokenPackages(slices.Concat(res.Errors, failed))
+	complete := j.whole && len(a.Errors) == 0 && len(a.Unfinished) == 0
 	found = append(found, ignores.Complaints(func(name, file string) bool {
 		p := files[file]
-		return j.whole && s.Whole(name) && p != nil && !broken[p.Path] && len(p.Broken) == 0
+		return complete && s.Whole(name) && p != nil && !broken[p.Path] && len(p.Broken) == 0
 	})...)
 	var kept []finding.Finding
 	for _, f := range found {

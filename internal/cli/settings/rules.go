@@ -91,12 +91,15 @@ func (s *Settings) selected(name string) bool {
 	return len(s.only) == 0 || s.only[ruleOf(name)]
 }
 
-// Rules returns the rules that give verdicts: those with a category that runs, and
-// those with only optional categories unless they were turned off.
+// IncludeOptionalRules makes [Settings.Rules] include the rules that are wholly off by
+// default, unless they were turned off. They then give verdicts but no findings.
+func (s *Settings) IncludeOptionalRules() { s.optionalRules = true }
+
+// Rules returns the rules that give verdicts: those with a category that runs.
 func (s *Settings) Rules() []analyzers.Rule {
 	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool {
 		for category := range r.Tier {
-			if name := r.Name + "/" + category; s.Runs(name) || isOptional(r) && s.selected(name) {
+			if name := r.Name + "/" + category; s.Runs(name) || (s.optionalRules && isOptional(r) && s.selected(name)) {
 				return false
 			}
 		}
@@ -104,13 +107,18 @@ func (s *Settings) Rules() []analyzers.Rule {
 	})
 }
 
-// Whole reports whether all that a name stands for runs, but for what is optional; the
-// linter's own name stands for every rule.
+// Whole reports whether every category that a name stands for runs, apart from the
+// optional ones of a rule that gives verdicts. The linter's own name stands for every rule.
 func (s *Settings) Whole(name string) bool {
 	for _, r := range s.all {
 		for category := range r.Tier {
 			full := r.Name + "/" + category
-			if name != full && slices.Contains(r.Optional, category) && (!isOptional(r) || s.selected(full)) {
+			switch {
+			case name == full, !slices.Contains(r.Optional, category):
+			case !isOptional(r): // the rule runs for its other categories
+				continue
+			case name == r.Name && !s.givesVerdicts(r.Name): // a comment may accept a site that was not analyzed
+			case s.selected(full):
 				continue
 			}
 			if (name == finding.DirectiveRule || name == r.Name || name == full) && !s.Runs(full) {
@@ -119,6 +127,10 @@ func (s *Settings) Whole(name string) bool {
 		}
 	}
 	return true
+}
+
+func (s *Settings) givesVerdicts(rule string) bool {
+	return slices.ContainsFunc(s.Rules(), func(r analyzers.Rule) bool { return r.Name == rule })
 }
 
 // Retier gives a finding the tier that the user's file wants.

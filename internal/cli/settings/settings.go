@@ -40,6 +40,8 @@ type Settings struct {
 	root string
 	// read is the text of all that was taken over.
 	read []byte
+	// optionalRules is set by IncludeOptionalRules.
+	optionalRules bool
 }
 
 // New are the settings without a file or flags: all rules run on the catalog as

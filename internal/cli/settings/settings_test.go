@@ -82,9 +82,12 @@ func TestOptionalRule(t *testing.T) {
 	for _, test := range []struct {
 		file               string
 		enable             []string
+		include            bool
 		findings, verdicts bool
 	}{
-		{verdicts: true},
+		{},
+		{include: true, verdicts: true},
+		{include: true, file: "rules: {t: off}"},
 		{enable: []string{"t"}, findings: true, verdicts: true},
 		{file: "rules: {t: warning}", findings: true, verdicts: true},
 		{enable: []string{"r"}},
@@ -94,6 +97,9 @@ func TestOptionalRule(t *testing.T) {
 		readFile(t, s, test.file)
 		if err := s.Enable(test.enable); err != nil {
 			t.Fatal(err)
+		}
+		if test.include {
+			s.IncludeOptionalRules()
 		}
 		verdicts := slices.ContainsFunc(s.Rules(), func(r analyzers.Rule) bool { return r.Name == "t" })
 		if s.Runs("t/o") != test.findings || verdicts != test.verdicts || s.Whole("t") != test.verdicts {
