@@ -20,8 +20,10 @@ type ackInfo struct {
 // AcksIndividually reports whether f or its callees acknowledge or reject single
 // deliveries, so that returning without doing so causes a redelivery.
 func (p *Set) AcksIndividually(f *ir.Func) bool {
-	acks := p.findAcks(f)
-	return acks.found && acks.broker != "kafka"
+	return p.individual.Get(f, func(f *ir.Func) bool {
+		acks := p.findAcks(f)
+		return acks.found && acks.broker != "kafka"
+	})
 }
 
 // findAcks searches f and its callees for acknowledgements.

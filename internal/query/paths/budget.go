@@ -32,21 +32,27 @@ func (b *budget) enter(f *ir.Func) { b.earned += limit.WalkWork.Max() * (len(f.N
 // exhausted returns the limit that forbids another walk of a specialization, or 0.
 func (b *budget) exhausted(specialized summaryKey) limit.Limit {
 	switch {
-	case *b.account(specialized) > limit.FunctionWork.Max():
+	case *b.account(specialized) > 2*limit.FunctionWork.Max():
 		return limit.FunctionWork
-	case b.steps > b.earned+2*limit.FunctionWork.Max(): // a small walk may have a costly function
+	case b.steps > b.earned+4*limit.FunctionWork.Max(): // a small walk may have a costly function
 		return limit.WalkWork
 	}
 	return 0
 }
 
-// spend counts steps of act, and reports whether it may go on.
-func (w *Walker) spend(act *activation, steps int) bool {
-	w.budget.steps += steps
-	*act.spent += steps
-	act.steps += steps
-	return !w.Limits.Exceeds(limit.FunctionWork, act.steps, act.f.Symbol)
+// spend counts the steps of act that led to states, and merges the states. A function that
+// has used its own budget keeps only a few, which still take its callers to their exits.
+func (w *Walker) spend(act *activation, states []*State) []*State {
+	w.budget.steps += len(states)
+	*act.spent += len(states)
+	states = w.mergeStates(states)
+	if len(states) > fewStates && w.Limits.Exceeds(limit.FunctionWork, *act.spent, act.f.Symbol) {
+		return states[:fewStates]
+	}
+	return states
 }
+
+const fewStates = 2 * exactStates
 
 // Steps returns the work that w has done.
 func (w *Walker) Steps() int { return w.budget.steps }

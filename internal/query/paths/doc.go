@@ -19,6 +19,9 @@
 // states, each with the error it returns, so the caller's error check selects the
 // matching effects. Summaries of recursive functions are iterated to a fixpoint.
 //
+// The work is bounded in steps, and so is linear in the code that a walk enters; see
+// budget.go. A function that reaches a bound is recorded in the walker's limits.
+//
 // Every bit has a [Witness], the call path to the event that set it. A rule
 // reports by pairing a bit with the current event:
 //

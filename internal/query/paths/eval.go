@@ -29,8 +29,7 @@ type activation struct {
 	// used holds the inherited bits of the path that the walk has read or cleared.
 	used Bits
 
-	// steps counts the work of this walk, and spent that of its specialization.
-	steps int
+	// spent counts the steps of all walks of this specialization.
 	spent *int
 
 	observations localObservations

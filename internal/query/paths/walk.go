@@ -300,14 +300,10 @@ func (w *Walker) block(act *activation, states []*State, nodes []cfg.LiveNode, r
 		for _, s := range states {
 			next = append(next, w.node(act, s, n)...)
 		}
-		if !w.spend(act, len(next)) {
-			// Following one state to the exits keeps the rest of the callers in the walk.
-			next = next[:min(len(next), 1)]
-		}
 		for _, s := range next {
 			s.dropDead(act.live)
 		}
-		states = w.truncate(act, w.mergeStates(next))
+		states = w.truncate(act, w.spend(act, next))
 	}
 	return states
 }
