@@ -17,7 +17,7 @@ export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 # Where make services puts the servers that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-slow services lint snapshot score demo bench bench-scale relay recipes proof docs site release clean
+.PHONY: all build test test-all test-slow services lint snapshot survey score demo bench bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -79,6 +79,11 @@ OLD ?= HEAD
 NEW ?= .
 snapshot:
 	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
+
+# Time, memory, limits and unknown sites of each checkout in REPOS. ARGS='-old main'
+# adds the same for another build.
+survey:
+	$(GO) run ./test/snapshot -survey -new $(NEW) -repos $(REPOS) $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
 LABELS ?= test/corpus/heldout

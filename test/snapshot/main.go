@@ -8,8 +8,15 @@
 // Results are saved and reused until the binary or the checkout changes. The go
 // command may update go.mod and go.sum in the checkouts.
 //
+// With -survey it needs no second build and no labels. It prints a row for the root module
+// of each checkout, with the exit code, the CPU time of each phase, the memory and the
+// limits reached, and then the unknown sites by cause. If -old is given, that build gets
+// rows too.
+//
+//	go run ./test/snapshot -survey -repos ~/checkouts
+//
 // The exit code is 0 if the builds agree, 1 if they differ, and 2 if a module
-// could not be compared.
+// could not be compared or, in a survey, gave no complete report.
 package main
 
 import (
@@ -45,6 +52,7 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 		newSpec  = flags.String("new", ".", "the new `build`, in the same forms")
 		names    = flags.String("parts", "findings,fingerprints,messages,fixes,verdicts,handlers,effects", "comma-separated `list` of parts to compare; add vet to run go vet too")
 		repos    = flags.String("repos", "", "compare every module of the checkouts in `folder`")
+		isSurvey = flags.Bool("survey", false, "print the cost, limits and unknown sites of each checkout instead of differences")
 		testdata = flags.Bool("testdata", true, "compare the test data and the example")
 		save     = flags.String("save", "", "save the results of the new build in `folder` (default below bin/builds)")
 	)
@@ -63,6 +71,15 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 		if modules, err = findModules(*repos); err != nil {
 			return false, err
 		}
+	}
+	if *isSurvey {
+		specs := []string{*newSpec}
+		flags.Visit(func(f *flag.Flag) {
+			if f.Name == "old" {
+				specs = []string{*oldSpec, *newSpec}
+			}
+		})
+		return false, survey(w, specs, outermost(modules))
 	}
 	if *testdata {
 		modules = append(modules, build.Module{Checkout: "analysistest/testdata"}, build.Module{Checkout: "examples/shop"})
@@ -89,6 +106,9 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 	return c.summarize(w), errors.Join(errs...)
 }
 
+// skippedFolders hold no code of a checkout's own.
+var skippedFolders = []string{".git", "node_modules", "testdata", "vendor"}
+
 // findModules returns the modules below dir. Each subfolder of dir is a
 // checkout, unless dir is itself a module or a workspace.
 func findModules(dir string) ([]build.Module, error) {
@@ -102,7 +122,7 @@ func findModules(dir string) ([]build.Module, error) {
 		switch {
 		case err != nil:
 			return fmt.Errorf("%s: %w", dir, err)
-		case d.IsDir() && slices.Contains([]string{".git", "node_modules", "testdata", "vendor"}, path.Base(name)):
+		case d.IsDir() && slices.Contains(skippedFolders, path.Base(name)):
 			return fs.SkipDir
 		case d.Name() == "go.mod":
 			folders = append(folders, path.Dir(name))

@@ -23,13 +23,13 @@ type Module struct {
 // Name returns the folder of m relative to the parent of its checkout.
 func (m Module) Name() string { return filepath.Join(filepath.Base(m.Checkout), m.Path) }
 
-// command returns a command that runs in m. Outside a workspace it may update
-// go.mod and go.sum, which many public repositories need in order to load.
+// command returns a command that runs in m. Without a workspace or vendor folder it may
+// update go.mod and go.sum, which many public repositories need in order to load.
 func (m Module) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = filepath.Join(m.Checkout, m.Path)
 	cmd.Env = append(cmd.Environ(), "DELIVERYLINT_CACHE=off")
-	if !exists(filepath.Join(m.Checkout, "go.work")) {
+	if !exists(filepath.Join(m.Checkout, "go.work")) && !exists(filepath.Join(cmd.Dir, "vendor", "modules.txt")) {
 		cmd.Env = append(cmd.Env, "GOWORK=off", "GOFLAGS="+os.Getenv("GOFLAGS")+" -mod=mod")
 	}
 	return cmd
@@ -44,9 +44,10 @@ const (
 	Handlers
 	Effects
 	Vet
+	Survey // is like Lint, with the statistics on standard error and a time limit
 )
 
-func (c Command) String() string { return [...]string{"lint", "handlers", "effects", "vet"}[c] }
+func (c Command) String() string { return [...]string{"lint", "handlers", "effects", "vet", "survey"}[c] }
 
 func (b *Build) args(c Command) []string {
 	switch c {
@@ -54,6 +55,8 @@ func (b *Build) args(c Command) []string {
 		return []string{b.binary, "handlers", "-f", "json", "./..."}
 	case Effects:
 		return []string{b.binary, "effects", "./..."}
+	case Survey:
+		return []string{b.binary, "-stats", "-sites", "-timeout", "5m", "-f", "json", "./..."}
 	case Vet:
 		return []string{"go", "vet", "-vettool=" + b.binary, "./..."}
 	}
@@ -68,6 +71,8 @@ type Result struct {
 	Inputs string        // digest of the binary and the checkout
 	CPU    time.Duration // user and system time, including child processes
 	Output string        // standard error for Vet, otherwise standard output
+	Stderr string        // for Survey
+	Exit   int
 }
 
 // ErrNotSaved means that a folder of saved results lacks the requested one.
@@ -111,10 +116,18 @@ func (b *Build) execute(m Module, c Command) (Result, error) {
 	if c == Vet && vetDiagnostic.MatchString(stderr.String()) {
 		output = stderr.String()
 	}
-	if err != nil && (output == "" || !cmd.ProcessState.Exited()) {
+	state := cmd.ProcessState
+	switch {
+	case err == nil:
+	case c == Survey && state != nil: // a crash or timeout is what a survey looks for
+	case output == "" || !state.Exited():
 		return Result{}, fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
 	}
-	return Result{CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), Output: output}, nil
+	result := Result{CPU: state.UserTime() + state.SystemTime(), Output: output, Exit: state.ExitCode()}
+	if c == Survey {
+		result.Stderr = stderr.String()
+	}
+	return result, nil
 }
 
 // inputs returns a digest of the binary and of the name, size and modification

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/deliverylint/deliverylint/test/internal/build"
+)
+
+// A measurement describes one run of a survey.
+type measurement struct {
+	// phases holds the CPU time of each phase. Builds that do not print it have none.
+	phases   map[string]time.Duration
+	memory   string   // in MB
+	limits   []string // that were reached
+	findings int
+	unknown  map[string]int // sites by their first reason
+	// failure says why there is no complete report, or is empty.
+	failure string
+}
+
+var (
+	phaseLine  = regexp.MustCompile(`(?m)^(\w+): +\S+ \((\S+) CPU\)$`)
+	memoryLine = regexp.MustCompile(`(?m)^memory from system: (\d+) MB$`)
+	limitLine  = regexp.MustCompile(`(?m)^limit reached: +(\S+)`)
+	// crash matches the errors of the analysis itself, as opposed to those of loading.
+	crash = regexp.MustCompile(`^timed out|^\w+ failed: |analysis failed: `)
+)
+
+func measure(r build.Result) measurement {
+	m := measurement{phases: map[string]time.Duration{}, unknown: map[string]int{}}
+	for _, match := range phaseLine.FindAllStringSubmatch(r.Stderr, -1) {
+		m.phases[match[1]], _ = time.ParseDuration(match[2]) // an unreadable time shows as zero
+	}
+	if match := memoryLine.FindStringSubmatch(r.Stderr); match != nil {
+		m.memory = match[1]
+	}
+	for _, match := range limitLine.FindAllStringSubmatch(r.Stderr, -1) {
+		m.limits = append(m.limits, match[1])
+	}
+	report, err := build.ParseReport(r.Output)
+	if err != nil {
+		line, _, _ := strings.Cut(r.Stderr, "\n")
+		m.failure = "no report: " + line
+		return m
+	}
+	m.findings = len(report.Findings)
+	for _, e := range report.Errors {
+		if crash.MatchString(e.Message) {
+			m.failure, _, _ = strings.Cut(e.Message, "\n")
+		}
+	}
+	for _, site := range report.Sites {
+		if site.Verdict == build.Unknown && len(site.Reasons) > 0 {
+			m.unknown[site.Reasons[0].Code]++
+		}
+	}
+	return m
+}
+
+// survey runs each build on each module and prints the measurements.
+func survey(w io.Writer, specs []string, modules []build.Module) error {
+	if len(modules) == 0 {
+		return errors.New("-survey needs -repos")
+	}
+	var builds []*build.Build
+	var unknown []map[string]int
+	for _, spec := range specs {
+		b, err := build.Open(spec, "")
+		if err != nil {
+			return err
+		}
+		builds, unknown = append(builds, b), append(unknown, map[string]int{})
+	}
+	var errs []error
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "module\tbuild\tlines\texit\tCPU s\tload\tlower\trules\tfixes\tMB\tfindings\tunknown\tlimits")
+	for _, module := range modules {
+		lines, err := countLines(module)
+		errs = append(errs, err)
+		for i, b := range builds {
+			r, err := b.Run(module, build.Survey)
+			if err != nil {
+				errs = append(errs, fmt.Errorf("%s: %w", module.Name(), err))
+				continue
+			}
+			m, sites := measure(r), 0
+			if m.failure != "" {
+				errs = append(errs, fmt.Errorf("%s with %s: %s", module.Name(), specs[i], m.failure))
+			}
+			for code, n := range m.unknown {
+				unknown[i][code] += n
+				sites += n
+			}
+			fmt.Fprintf(table, "%s\t%s\t%d\t%d\t%.1f\t", module.Name(), filepath.Base(specs[i]), lines, r.Exit, r.CPU.Seconds())
+			for _, phase := range []string{"load", "lower", "rules", "fixes"} {
+				fmt.Fprintf(table, "%.1f\t", m.phases[phase].Seconds())
+			}
+			fmt.Fprintf(table, "%s\t%d\t%d\t%s\n", m.memory, m.findings, sites, strings.Join(m.limits, ","))
+		}
+	}
+	errs = append(errs, table.Flush())
+	for i, counts := range unknown {
+		fmt.Fprintf(w, "\nunknown sites of %s:\n", specs[i])
+		for _, code := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+			fmt.Fprintf(w, "%6d %s\n", counts[code], code)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// outermost drops the modules that lie within another one, such as tools and examples.
+func outermost(modules []build.Module) []build.Module {
+	return slices.DeleteFunc(slices.Clone(modules), func(m build.Module) bool {
+		return slices.ContainsFunc(modules, func(outer build.Module) bool {
+			return strings.HasPrefix(m.Name(), outer.Name()+string(filepath.Separator))
+		})
+	})
+}
+
+// countLines counts the lines of Go in m outside tests and vendored code.
+func countLines(m build.Module) (lines int, err error) {
+	files := os.DirFS(filepath.Join(m.Checkout, m.Path))
+	err = fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && slices.Contains(skippedFolders, path.Base(name)):
+			return fs.SkipDir
+		case !d.Type().IsRegular(), path.Ext(name) != ".go", strings.HasSuffix(name, "_test.go"):
+			return nil
+		}
+		text, err := fs.ReadFile(files, name)
+		lines += bytes.Count(text, []byte("\n"))
+		return err
+	})
+	return lines, err
+}
