@@ -85,6 +85,10 @@ func runRules(ctx context.Context, p *engine.Result, rules []analyzers.Rule, tra
 		case <-ctx.Done():
 		}
 	}
+	for len(finished) > 0 { // select may have preferred ctx to a finished rule
+		r := <-finished
+		runs[r.index] = r
+	}
 	a := &Analysis{Traces: map[string]*paths.Trace{}}
 	var hits []limit.Hit
 	for i, r := range runs {

@@ -213,8 +213,9 @@ func (p *Graph) Resolve(n *ir.Node) Callees {
 		return Callees{}
 	}
 	if n.Iface != "" {
-		key := n.Iface + "." + n.Method
-		return Callees{Symbols: p.narrowByReceiver(n, p.impls[key]), Entry: p.implEntries[key]}
+		// Every search calls Resolve, so the key is built on the stack.
+		key := append(append(append(make([]byte, 0, 200), n.Iface...), '.'), n.Method...)
+		return Callees{Symbols: p.narrowByReceiver(n, p.impls[string(key)]), Entry: p.implEntries[string(key)]}
 	}
 	return Callees{Symbols: p.DirectFuncs(n.Dynamic, "")}
 }

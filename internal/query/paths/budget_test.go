@@ -1,0 +1,79 @@
+package paths_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// toggles flips a bit of its own for each of the functions write0, write1 and so on, so
+// that a function with n optional writes has 2^n states that cannot be joined.
+type toggles struct{ dualWrite }
+
+func (r toggles) Handle(p *paths.Path, ev paths.Event) {
+	var i int
+	if _, err := fmt.Sscanf(ev.Func.Name, "write%d", &i); err != nil || ev.Kind != paths.Applied {
+		r.dualWrite.Handle(p, ev)
+	} else if bit := paths.Bits(2 << i); p.Has(bit) {
+		p.Clear(bit)
+	} else {
+		p.Set(bit)
+	}
+}
+
+// layered returns a chain of functions with many optional writes, each of which calls
+// the next. The last calls the first if recursive is set.
+func layered(layers int, recursive bool) string {
+	var src, body strings.Builder
+	for i := range 7 {
+		fmt.Fprintf(&src, "func write%d() { db.Exec(`DELETE FROM orders`) }\n", i)
+		fmt.Fprintf(&body, "if n&%d != 0 { write%d() }; ", 1<<i, i)
+	}
+	for i := range layers {
+		fmt.Fprintf(&src, "func layer%d(n int) { %s layer%d(n/2); %[2]s }\n", i, &body, i+1)
+	}
+	if recursive {
+		fmt.Fprintf(&src, "func layer%d(n int) { if n > 0 { layer0(n/2) } }\n", layers)
+	} else {
+		fmt.Fprintf(&src, "func layer%d(int) {}\n", layers)
+	}
+	return src.String() + "func zlast() { save(); send() }\n" + helpers
+}
+
+func TestStepsGrowLinearly(t *testing.T) {
+	for _, recursive := range []bool{false, true} {
+		steps := map[int]int{}
+		for _, layers := range []int{2, 8} {
+			w := paths.NewWalker(enginetest.Build(t, layered(layers, recursive)).Program, toggles{})
+			w.Limits = new(limit.Log)
+			found := w.WalkAll()
+			if len(found) != 1 || found[0].Func.Name != "zlast" {
+				t.Errorf("%d layers: %d candidates, want the one in zlast", layers, len(found))
+			}
+			if len(w.Limits.Hits()) == 0 {
+				t.Errorf("%d layers: no limit was recorded", layers)
+			}
+			steps[layers] = w.Steps()
+		}
+		if most := 8 * 4 * limit.FunctionWork.Max(); steps[8] > most {
+			t.Errorf("recursive = %t: steps by layers = %v, want at most %d", recursive, steps, most)
+		}
+	}
+}
+
+func TestWatchedFunctionIsNotReentered(t *testing.T) {
+	steps := map[bool]int{}
+	for _, recursive := range []bool{false, true} {
+		p := enginetest.Build(t, layered(1, recursive))
+		w := paths.NewWalker(p.Program, toggles{dualWrite{Watch: p.IR.Funcs["p.layer0"]}})
+		w.WalkFunc("p.layer0")
+		steps[recursive] = w.Steps()
+	}
+	if steps[false] == 0 || steps[true] > 2*steps[false] {
+		t.Errorf("%d steps with recursion, %d without", steps[true], steps[false])
+	}
+}
