@@ -15,6 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint"
 )
 
+const module = "github.com/deliverylint/deliverylint"
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -15,10 +15,9 @@ import (
 type toggles struct{ dualWrite }
 
 func (r toggles) Handle(p *paths.Path, ev paths.Event) {
-	var i int
-	if _, err := fmt.Sscanf(ev.Func.Name, "write%d", &i); err != nil || ev.Kind != paths.Applied {
+	if digit, ok := strings.CutPrefix(ev.Func.Name, "write"); !ok || ev.Kind != paths.Applied {
 		r.dualWrite.Handle(p, ev)
-	} else if bit := paths.Bits(2 << i); p.Has(bit) {
+	} else if bit := paths.Bits(2) << (digit[0] - '0'); p.Has(bit) {
 		p.Clear(bit)
 	} else {
 		p.Set(bit)
@@ -59,7 +58,8 @@ func TestStepsGrowLinearly(t *testing.T) {
 			}
 			steps[layers] = w.Steps()
 		}
-		if most := 8 * 4 * limit.FunctionWork.Max(); steps[8] > most {
+		// Two layers may stay within their budgets, and so cost less than their share.
+		if most := max(4*steps[2], 8*4*limit.FunctionWork.Max()); steps[8] > most {
 			t.Errorf("recursive = %t: steps by layers = %v, want at most %d", recursive, steps, most)
 		}
 	}
