@@ -47,6 +47,7 @@ type Review struct {
 // Ask returns the open questions, and with answered, the answered ones as well. With
 // cfg.NewFrom, it asks only about the sites that touch changed lines.
 func Ask(ctx context.Context, cfg Config, answered bool) (*Review, error) {
+	cfg.OptionalRules = true
 	var changed *changes.Changes
 	if cfg.NewFrom != "" {
 		var err error

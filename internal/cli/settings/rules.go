@@ -95,11 +95,12 @@ func (s *Settings) selected(name string) bool {
 // default, unless they were turned off. They then give verdicts but no findings.
 func (s *Settings) IncludeOptionalRules() { s.optionalRules = true }
 
-// Rules returns the rules that give verdicts: those with a category that runs.
+// Rules returns the rules that give verdicts: those with a category that runs, and those
+// that are off by default but have answers, which may make a site a finding.
 func (s *Settings) Rules() []analyzers.Rule {
 	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool {
 		for category := range r.Tier {
-			if name := r.Name + "/" + category; s.Runs(name) || (s.optionalRules && isOptional(r) && s.selected(name)) {
+			if name := r.Name + "/" + category; s.Runs(name) || (isOptional(r) && s.selected(name) && (s.optionalRules || s.hasAnswers(r.Name))) {
 				return false
 			}
 		}
@@ -127,6 +128,15 @@ func (s *Settings) Whole(name string) bool {
 		}
 	}
 	return true
+}
+
+func (s *Settings) hasAnswers(rule string) bool {
+	for _, e := range s.Answers.Entries {
+		if ruleOf(e.Rule) == rule {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Settings) givesVerdicts(rule string) bool {
