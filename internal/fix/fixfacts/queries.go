@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -22,6 +23,7 @@ type fixQueries struct {
 	from *valueflow.Tracer
 	// byFile indexes the calls outside test code. It is built on first use.
 	byFile map[string][]ir.Call
+	bodies memo.Map[*ir.Func, directEffects]
 }
 
 func newFixQueries(p *engine.Result) *fixQueries {
@@ -71,15 +73,35 @@ func (q *fixQueries) Effects(from, to token.Position) fix.Effects {
 }
 
 // reachable returns the effects of the calls and of everything that they call.
-func (q *fixQueries) reachable(work []ir.Call) fix.Effects {
-	var out fix.Effects
-	seen, delta, operations := map[*ir.Node]bool{}, false, 0
-	for ; len(work) > 0; work = work[1:] {
-		f, n := work[0].Func, work[0].Node
-		if seen[n] {
-			continue
+func (q *fixQueries) reachable(calls []ir.Call) fix.Effects {
+	all := q.directEffects(calls)
+	seen := map[*ir.Func]bool{nil: true}
+	for work := all.callees; len(work) > 0; work = work[1:] {
+		if f := work[0]; !seen[f] {
+			seen[f] = true
+			body := q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(q.callsOf(f)) })
+			all.effects, all.delta, all.operations = all.effects|body.effects, all.delta || body.delta, all.operations+body.operations
+			work = append(work, body.callees...)
 		}
-		seen[n] = true
+	}
+	if all.delta && all.operations > 1 {
+		all.effects |= fix.PartialDelta
+	}
+	return all.effects
+}
+
+// directEffects describes what some calls do themselves, without their callees.
+type directEffects struct {
+	effects    fix.Effects
+	delta      bool // a statement outside a transaction adds to a column
+	operations int  // writes, publishes and external calls
+	callees    []*ir.Func
+}
+
+func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
+	var out directEffects
+	for _, call := range calls {
+		f, n := call.Func, call.Node
 		effects := n.Effects
 		if entry := q.prog.Calls.Resolve(n).Entry; entry != nil && len(effects) == 0 {
 			effects = []ir.Effect{{Kind: entry.Kind}}
@@ -87,15 +109,15 @@ func (q *fixQueries) reachable(work []ir.Call) fix.Effects {
 		for i := range effects {
 			e := &effects[i]
 			kind := q.classify(n, e)
-			out |= kind
+			out.effects |= kind
 			if kind.Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
-				operations++
+				out.operations++
 			}
-			delta = delta || e.Class == catalog.Pool && e.Statement != nil &&
+			out.delta = out.delta || e.Class == catalog.Pool && e.Statement != nil &&
 				slices.ContainsFunc(slices.Concat(e.Statement.Set, e.Statement.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta })
 		}
 		if n.KeyAccess != nil && !n.KeyAccess.Memory {
-			out |= fix.WritesStore
+			out.effects |= fix.WritesStore
 		}
 		var callees []string
 		// A callback is reached from the call that passes it, not from the helper that
@@ -107,11 +129,8 @@ func (q *fixQueries) reachable(work []ir.Call) fix.Effects {
 			callees = append(callees, q.prog.Calls.DirectFuncs(arg, f.Symbol)...)
 		}
 		for _, symbol := range callees {
-			work = append(work, q.callsOf(q.prog.IR.Funcs[symbol])...)
+			out.callees = append(out.callees, q.prog.IR.Funcs[symbol])
 		}
-	}
-	if delta && operations > 1 {
-		out |= fix.PartialDelta
 	}
 	return out
 }

@@ -291,22 +291,28 @@ func (fd *Finder) onlyQueries(f *ir.Func, n *ir.Node) bool {
 // the call next, which may be nil, runs either way. A redelivery skips such an insert
 // instead of failing on it.
 func (fd *Finder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
+	lookups := fd.rowLookups.Get(n, func(n *ir.Node) []*ir.Node { return fd.lookupsThatSkip(g, n) })
+	return slices.ContainsFunc(lookups, func(lookup *ir.Node) bool { return next == nil || !skipsIfFound(g, lookup, next) })
+}
+
+// lookupsThatSkip returns the lookups of the row that n inserts which skip n if they find it.
+func (fd *Finder) lookupsThatSkip(g *cfg.Graph, n *ir.Node) (lookups []*ir.Node) {
 	if !summary.CallReaches(fd.prog.Summary, n, ir.Writes) {
-		return false
+		return nil
 	}
 	for lookup := range g.Func.Calls() {
 		if lookup == n || lookup.Kind != ir.NodeCall || !summary.CallReaches(fd.prog.Summary, lookup, ir.Reads) {
 			continue
 		}
-		if !skipsIfFound(g, lookup, n) || (next != nil && skipsIfFound(g, lookup, next)) {
+		if !skipsIfFound(g, lookup, n) {
 			continue
 		}
 		doesMore := func(a Access) bool { return !a.Inserts() || !fd.looksUpRow(g.Func, lookup, a.Effect) }
 		if !slices.ContainsFunc(fd.checks.Accesses(g.Func, n), doesMore) {
-			return true
+			lookups = append(lookups, lookup)
 		}
 	}
-	return false
+	return lookups
 }
 
 // anyCaller traces values of a function across all of its callers.

@@ -35,7 +35,8 @@ type Finder struct {
 	rejections                    map[string][][]valueflow.Read
 	ignoresPayload                map[string]bool
 
-	orderings memo.Map[string, *orderingSearches] // by table and columns
+	rowLookups memo.Map[*ir.Node, []*ir.Node]      // by insert; see createsMissingRow
+	orderings  memo.Map[string, *orderingSearches] // by table and columns
 
 	// Indexes of the whole module, built on first use.
 	writes         func() *writeIndex
