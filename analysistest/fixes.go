@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
 	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
 	"github.com/deliverylint/deliverylint/internal/fix/repair"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -87,9 +88,10 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
 	for _, p := range pkgs {
 		p.Beside, p.Module = beside, module
 	}
+	var dry dryrun.Runner
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
-			if err := p.Suggest(c.rule.Fix, &list[i]); err != nil {
+			if err := p.Suggest(dry.Wrap(c.rule.Fix), &list[i]); err != nil {
 				t.Errorf("%s:%d: %v", c.rel(list[i].Pos.Filename), list[i].Pos.Line, err)
 			}
 			c.checkPlan(t, module, &list[i])

@@ -56,7 +56,7 @@
 // # Fixes
 //
 // A fix needs to know what orders the changes of a row. Declare it in .deliverylint.yml; a
-// finding without a declaration prints the entry to fill in.
+// finding without a declaration prints the entry to fill in, if that leads to a fix.
 //
 //	tables:
 //	  products: {version: revision}
@@ -103,8 +103,9 @@
 //	SET last_paid_at = CASE WHEN last_paid_at > $2 THEN last_paid_at ELSE $2 END
 //
 // These fixes of an UPDATE or upsert are safe unless they state an assumption, for example
-// because the guard also holds back other columns. Final states in a gorm Where or a MongoDB
-// filter need -unsafe-fixes. So does the early return before a loaded entity is changed:
+// because the guard also holds back other columns. Final states in a MongoDB filter need
+// -unsafe-fixes, as does any guard of a gorm update that has a Where and names its columns.
+// So does the early return before a loaded entity is changed:
 //
 //	if event.Revision < product.Revision {
 //		return nil

@@ -90,6 +90,10 @@
 // After scaffold outbox -wire, a publish that needs the result of the writes moves into Do with
 // them. The outbox stores it in the same transaction, so a duplicate sends nothing.
 //
+// In a module without an inbox, a plain PostgreSQL INSERT that stores the declared ID gets
+// ON CONFLICT DO NOTHING instead, and a migration adds the unique key. It must be the only
+// insert into its table and run once for each message.
+//
 // There is no fix if:
 //
 //   - an ack, or a publish without an outbox, cannot be separated from the writes or uses a

@@ -143,7 +143,7 @@ func (w *skipWalker) call(call *ast.CallExpr) bool {
 	case effects.Any(WritesStore | Publishes | CallsOut):
 		if w.committed || effects.Any(Transacts) && effects.Any(Publishes|CallsOut) {
 			w.declined = Decline(name+" runs after the commit and relies on redelivery when it fails, but the redelivery would return early",
-				"move it into the transaction; for a publish, see `deliverylint scaffold outbox`")
+				"move it into the transaction; store a publish in an outbox")
 		}
 		w.out.Nacks = w.out.Nacks || effects.Any(Settles)
 		w.out.Skipped = append(w.out.Skipped, call)

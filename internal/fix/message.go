@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // An Operand is the source text of an expression and its type.
@@ -62,11 +63,66 @@ func (s *Site) MessageCandidate() string {
 	return ""
 }
 
-// MessageHint returns the step that declares a field of a message type, which may be "".
-func MessageHint(typeName, key, meaning string) string {
-	prefix := ""
-	if typeName == "" {
-		prefix, typeName = "pass the message to this function, and ", "<import/path.Type>"
+// A MessageField is a field of a message that the settings can declare.
+type MessageField struct {
+	key, meaning string
+	fits         func(types.Type) bool
+}
+
+// The fields.
+var (
+	MessageID      = MessageField{"id", "is unique to each message", func(t types.Type) bool { return isBasic(t, types.IsString|types.IsInteger) || isArray(t) }}
+	MessageVersion = MessageField{"version", "orders the changes of a row", func(t types.Type) bool { return isBasic(t, types.IsInteger) || isNamed(t, "time", "Time") }}
+	MessageTime    = MessageField{"time", "holds the time of the event", func(t types.Type) bool { return isNamed(t, "time", "Time") }}
+)
+
+func isBasic(t types.Type, kinds types.BasicInfo) bool {
+	b, ok := t.Underlying().(*types.Basic)
+	return ok && b.Info()&kinds != 0
+}
+
+func isArray(t types.Type) bool {
+	_, ok := t.Underlying().(*types.Array)
+	return ok
+}
+
+// RequireField declines because a field of a message is not declared. typeName is the
+// qualified name of the type that may be the message, or "". The next step names the
+// setting only if that type has a field that could be declared.
+func (p *Package) RequireField(reason, typeName string, field MessageField) []finding.Fix {
+	var results []finding.Fix
+	next := fmt.Sprintf("name the field that %s in .deliverylint.yml: `messages: {%s: {%s: <field>}}`", field.meaning, typeName, field.key)
+	tried := map[string]bool{}
+	for _, v := range p.fieldsOf(typeName) {
+		// Fields of one type behave alike, so the first stands for all.
+		if field.fits(v.Type()) && !tried[v.Type().String()] {
+			tried[v.Type().String()] = true
+			example := fmt.Sprintf("messages: {%q: {%s: %q}}", typeName, field.key, v.Name())
+			results = append(results, Require(reason, next, finding.Prerequisite{Settings: example})...)
+		}
 	}
-	return fmt.Sprintf("%sname the field that %s in .deliverylint.yml: `messages: {%s: {%s: <field>}}`", prefix, meaning, typeName, key)
+	if results == nil {
+		return Decline(reason, "pass a message to this function, with a field that "+field.meaning)
+	}
+	return results
+}
+
+// fieldsOf returns the fields of the struct type with a qualified name.
+func (p *Package) fieldsOf(typeName string) []*types.Var {
+	dot := strings.LastIndexByte(typeName, '.')
+	if dot < 0 {
+		return nil
+	}
+	pkg := p.Types
+	if typeName[:dot] != pkg.Path() {
+		pkg = p.known(typeName[:dot])
+	}
+	if pkg == nil || pkg.Scope().Lookup(typeName[dot+1:]) == nil {
+		return nil
+	}
+	fields, ok := pkg.Scope().Lookup(typeName[dot+1:]).Type().Underlying().(*types.Struct)
+	if !ok {
+		return nil
+	}
+	return slices.Collect(fields.Fields())
 }

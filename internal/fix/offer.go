@@ -48,6 +48,17 @@ func Decline(reason, next string) []finding.Fix {
 	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason, Next: next}}}
 }
 
+// Require is like [Decline] if the next step is to provide a prerequisite. A fixer may
+// concatenate several results as alternatives; package dryrun selects one that works.
+func Require(reason, next string, need finding.Prerequisite) []finding.Fix {
+	results := Decline(reason, next)
+	results[0].Requires = &need
+	return results
+}
+
+// NoForm is the reason for a finding whose fixer returns nothing.
+const NoForm = "the code has no form that can be rewritten automatically"
+
 // Offered returns the results of a Fixer without those made by [Decline].
 func Offered(results []finding.Fix) []finding.Fix {
 	var out []finding.Fix
@@ -77,7 +88,7 @@ func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 	if f.Fixes = Offered(results); len(f.Fixes) > 0 {
 		return nil
 	}
-	f.NoFix = &finding.NoFix{Reason: "the code has no form that can be rewritten automatically"}
+	f.NoFix = &finding.NoFix{Reason: NoForm}
 	if _, err := p.open(f.Pos.Filename); err != nil {
 		f.NoFix.Reason = err.Error()
 	} else if len(results) > 0 {

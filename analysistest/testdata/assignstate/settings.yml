@@ -12,6 +12,8 @@ tables:
   trips: {columns: {state: {final: [completed, cancelled]}}}
   badges: {version: revision}
   passes: {columns: {status: {transitions: {open: [paid, void], paid: [used]}}}}
+  permits: {columns: {status: {transitions: {open: [paid, void], paid: [used]}}}}
+  signs: {version: revision}
   doors: {columns: {status: {transitions: {open: [shut], shut: [open]}}}}
 messages:
   example.org/testdata/assignstate/declared.Changed: {version: GetRevision, time: At}

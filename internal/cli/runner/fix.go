@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
 	"github.com/deliverylint/deliverylint/internal/fix/fixfacts"
 	"github.com/deliverylint/deliverylint/internal/fix/repair"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -92,6 +93,7 @@ func suggestFixes(res *load.Result, pkgs []*fix.Package, list []finding.Finding)
 	if len(pkgs) > 0 {
 		module = pkgs[0].Module
 	}
+	var dry dryrun.Runner
 	rules := map[string]analyzers.Rule{}
 	for _, r := range analyzers.All() {
 		rules[r.Name] = r
@@ -110,7 +112,7 @@ func suggestFixes(res *load.Result, pkgs []*fix.Package, list []finding.Finding)
 		case p == nil:
 			f.NoFix = whyNotEditable(res, f)
 		default:
-			err = p.Suggest(fixer, f)
+			err = p.Suggest(dry.Wrap(fixer), f)
 		}
 		if len(f.Fixes) == 0 {
 			err = errors.Join(err, repair.AddPlan(module, f, slices.Contains(rules[f.Rule].Optional, f.Category)))

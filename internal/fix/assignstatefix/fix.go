@@ -2,8 +2,6 @@
 package assignstatefix
 
 import (
-	"cmp"
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -31,9 +29,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	}
 	table := p.Program.Catalog().Table(o.Table)
 	if column := table.Column(o.Column); f.Category == category.Unguarded && table.Version == "" && !column.HasStates() && !column.Increasing {
-		name := cmp.Or(o.Table, strconv.Quote(catalog.AnyTable))
-		return fix.Decline("neither a version column nor state transitions are declared for "+cmp.Or(o.Table, "the table"),
-			fmt.Sprintf("add `tables: {%s: {version: <column>}}` or `tables: {%[1]s: {columns: {%s: {transitions: {<state>: [<next state>]}}}}}` to .deliverylint.yml", name, unqualified(o.Column)))
+		return requireOrder(o)
 	}
 	if len(o.Calls) > 0 {
 		return fixStatement(p, f, table)

@@ -53,41 +53,46 @@ func guardStates(site *fix.Site, o *finding.Overwrite, c catalog.Column, counted
 		}
 		return fixes
 	}
-	sql, restricted := literalSetting(site, o.Column), restrictedStates(c)
+	sql, update := literalSetting(site, o.Column), gormUpdateOf(site)
 	switch {
-	case len(restricted) == 0:
+	case len(restrictedStates(c)) == 0:
 		return declineNothingProtected(o)
-	case sql == nil:
+	case sql == nil && update == nil:
 		return declineStatement()
 	case counted:
 		return declineCounted()
 	case slices.ContainsFunc(append(c.States(), c.Final...), func(s string) bool { return !plainState.MatchString(s) }):
 		return fix.Decline("a declared state of "+o.Column+" would need escaping", nextGuard)
 	}
-	declined := sql.compare(o.Column, func(stored, value string) string {
-		text := "(" + stored + " IS NULL OR "
-		if value != "?" { // gives the parameter the column's type in PostgreSQL
-			text += stored + " = " + value + " OR "
-		}
-		text += "CASE " + value
-		for _, s := range restricted {
-			text += " WHEN " + sqlValue(s) + " THEN " + stored + quoted(literalStates(c.Protected(s)...)).not
-		}
-		if len(c.Final) > 0 {
-			return text + " ELSE " + stored + quoted(literalStates(c.Final...)).not + " END)"
-		}
-		return text + " ELSE TRUE END)"
-	})
-	if declined != nil {
-		return declined
+	var fixes []finding.Fix
+	if sql == nil {
+		fixes = update.followTransitions(o.Column, c)
+	} else if fixes = sql.compare(o.Column, func(stored, value string) string { return transitionCondition(c, stored, value) }); fixes == nil {
+		fixes = sql.offer(transitionMessage)
 	}
-	fixes := sql.offer(transitionMessage)
 	for _, value := range o.Values {
 		if !slices.Contains(c.States(), value) && !slices.Contains(c.Final, value) {
 			fixes = fix.Assuming(fixes, sqlValue(value)+", which the code writes but the settings do not list, may replace any state that is not final")
 		}
 	}
 	return fix.Assuming(fixes, "the declared states are valid values of "+o.Column+", and a late message needs no other column of the write")
+}
+
+// transitionCondition returns the SQL condition that the stored state may become value. It
+// uses value once if that is "?".
+func transitionCondition(c catalog.Column, stored, value string) string {
+	text := "(" + stored + " IS NULL OR "
+	if value != "?" { // gives the parameter the column's type in PostgreSQL
+		text += stored + " = " + value + " OR "
+	}
+	text += "CASE " + value
+	for _, s := range restrictedStates(c) {
+		text += " WHEN " + sqlValue(s) + " THEN " + stored + quoted(literalStates(c.Protected(s)...)).not
+	}
+	if len(c.Final) > 0 {
+		return text + " ELSE " + stored + quoted(literalStates(c.Final...)).not + " END)"
+	}
+	return text + " ELSE TRUE END)"
 }
 
 // stateCheck returns the opening of a branch that is taken if the declared states rule

@@ -26,12 +26,14 @@ func guardVersion(site *fix.Site, o *finding.Overwrite, declared string, counted
 	if declined != nil {
 		return declined
 	}
-	sql := literalSetting(site, version)
+	sql, update := literalSetting(site, version), gormUpdateOf(site)
 	switch {
-	case sql == nil:
+	case sql == nil && update == nil:
 		return declineStatement()
 	case counted:
 		return declineCounted()
+	case sql == nil:
+		return fix.Assuming(update.skipNewer(version), supersedes(o))
 	}
 	own := sql.parsed()
 	if declined := sql.skipNewer(version); declined != nil {
@@ -119,8 +121,8 @@ func messageVersion(s *fix.Site) (fix.Operand, []finding.Fix) {
 		value, ok = messageField(s, func(m catalog.MessageType) string { return m.Time })
 	}
 	if !ok || !isInteger(value.Type) && !isTime(value.Type) {
-		return value, fix.Decline("the write stores no version, and no single message with a declared integer version or time is in scope",
-			fix.MessageHint(s.MessageCandidate(), "version", "orders the changes of a row"))
+		return value, s.RequireField("the write stores no version, and no single message with a declared integer version or time is in scope",
+			s.MessageCandidate(), fix.MessageVersion)
 	}
 	return value, nil
 }
@@ -143,7 +145,7 @@ func fixArrival(site *fix.Site, o *finding.Overwrite) []finding.Fix {
 	const next = "store the event's own time from the message"
 	at, ok := messageField(site, func(m catalog.MessageType) string { return m.Time })
 	if !ok || !isTime(at.Type) {
-		return fix.Decline("no single message with a declared time.Time of its event is in scope", fix.MessageHint(site.MessageCandidate(), "time", "holds the time of the event"))
+		return site.RequireField("no single message with a declared time.Time of its event is in scope", site.MessageCandidate(), fix.MessageTime)
 	}
 	sql := literalSetting(site, o.Column)
 	switch {

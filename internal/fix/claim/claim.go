@@ -46,14 +46,14 @@ func Fix(r Request) []finding.Fix {
 	case !r.Write.EffectsOf(r.Write.Call).Any(fix.WritesStore | fix.Transacts):
 		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
 	case len(inboxes) == 0:
-		return fix.Decline("the module has no inbox", "run `deliverylint scaffold inbox`")
+		return fix.Require("the module has no inbox", "run `deliverylint scaffold inbox`", finding.Prerequisite{Inbox: true})
 	case len(inboxes) > 1:
 		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+inboxes[0].FullName()+"]}`")
 	}
 	p := &planner{once: inboxes[0], visited: map[*ast.CallExpr]bool{}}
 	if !p.place(r) {
 		if p.declined == nil {
-			return fix.Decline("no message with a known ID is in scope", fix.MessageHint(p.candidate, "id", "is unique to each message"))
+			return r.Write.RequireField("no message with a known ID is in scope", p.candidate, fix.MessageID)
 		}
 		return p.declined
 	}

@@ -8,7 +8,8 @@ import (
 )
 
 // Fix claims the message in the module's inbox, in one transaction with the write. If
-// the write only appends an ID to a list, Fix skips an ID that is already there.
+// the write only appends an ID to a list, Fix skips an ID that is already there. In a module
+// without an inbox, an insert that stores the message's ID gets a unique key.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	write := p.CallAt(f.Pos)
 	switch {
@@ -20,8 +21,14 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if fixes := fixAppend(write); fixes != nil {
 		return fixes
 	}
+	statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos)
+	if statement != nil && len(p.Inbox) == 0 {
+		if fixes := fixInsert(statement); fixes != nil {
+			return fixes
+		}
+	}
 	// The finding may be at the call of a function that itself decodes or handles the message.
-	if statement := p.CallAt(f.Flow[len(f.Flow)-1].Pos); statement != nil && claim.HasDeclaredID(statement) && !claim.HasDeclaredID(write) {
+	if statement != nil && claim.HasDeclaredID(statement) && !claim.HasDeclaredID(write) {
 		write = statement
 	}
 	return claim.Fix(claim.Request{Write: write})

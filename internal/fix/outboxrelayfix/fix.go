@@ -21,7 +21,7 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if len(f.Flow) == 0 || !strings.HasSuffix(f.Flow[0].Message, finding.UnlockedInTx) {
-		return fix.Decline("the rows are not selected, published and marked in one transaction", "do all three in one transaction, or run `deliverylint scaffold outbox`")
+		return fix.Decline("the rows are not selected, published and marked in one transaction", "do all three in one transaction")
 	}
 	const clause = " FOR UPDATE SKIP LOCKED"
 	if s := p.Site(f.Flow[0].Pos); s != nil {

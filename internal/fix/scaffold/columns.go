@@ -16,9 +16,9 @@ type Alteration struct {
 	Table, Up, Down string
 }
 
-// VersionMigrations returns the migrations that add version columns, one for each
+// AlterMigrations returns the migrations that make the alterations, one for each
 // directory of migrations. It skips a table unless exactly one directory defines it.
-func VersionMigrations(list []Alteration, now time.Time) ([]File, error) {
+func AlterMigrations(title string, list []Alteration, now time.Time) ([]File, error) {
 	ups, downs := map[string]string{}, map[string]string{}
 	for _, a := range list {
 		root, err := moduleRoot(a.Dir)
@@ -36,7 +36,6 @@ func VersionMigrations(list []Alteration, now time.Time) ([]File, error) {
 			downs[dirs[0]] += a.Down + ";\n"
 		}
 	}
-	const title = "add_version_columns"
 	var files []File
 	for _, dir := range slices.Sorted(maps.Keys(ups)) {
 		if h := readHistory(dir); h.tool != "" {

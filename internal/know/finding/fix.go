@@ -39,6 +39,8 @@ type Fix struct {
 	Assumptions []string
 	// Column is a column that the edits use and the schema lacks, or nil.
 	Column *NewColumn
+	// Key is a unique key that the edits need and the schema lacks, or nil.
+	Key *NewKey
 	// NewContexts lists the interface calls that get a derived context, which mocks in
 	// tests may compare with the original.
 	NewContexts []MethodCall
@@ -47,6 +49,16 @@ type Fix struct {
 	// Declined is set, and nothing else, in the result of a generator that offers
 	// no fix. It is nil in the fixes of a Finding.
 	Declined *NoFix
+	// Requires accompanies Declined if its next step is a scaffold or a setting.
+	Requires *Prerequisite
+}
+
+// A Prerequisite is something outside the code of a finding that its fix needs.
+type Prerequisite struct {
+	// Inbox is the package that `scaffold inbox` generates.
+	Inbox bool
+	// Settings is an example of the missing entry, in YAML, if Inbox is not set.
+	Settings string
 }
 
 // A Scope selects the findings of a rule in a source range.
@@ -73,6 +85,19 @@ func (c NewColumn) Add() string {
 
 // Drop returns the statement that removes the column.
 func (c NewColumn) Drop() string { return "ALTER TABLE " + c.Table + " DROP COLUMN " + c.Name }
+
+// A NewKey is a unique key of one column to add to a table in PostgreSQL.
+type NewKey struct{ Table, Column string }
+
+// Add returns the statement that adds the key.
+func (k NewKey) Add() string {
+	return "CREATE UNIQUE INDEX " + k.name() + " ON " + k.Table + " (" + k.Column + ")"
+}
+
+// Drop returns the statement that removes the key.
+func (k NewKey) Drop() string { return "DROP INDEX " + k.name() }
+
+func (k NewKey) name() string { return k.Table + "_" + k.Column + "_unique" }
 
 // NoFix explains why a finding has no fix. Both fields are lower-case clauses
 // without a final period.

@@ -1,0 +1,93 @@
+package assignstatefix
+
+import (
+	"go/ast"
+	"go/constant"
+	"slices"
+	"strconv"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// A gormUpdate is a chain such as db.Model(&Order{}).Where("id = ?", id).UpdateColumn("status", s).
+type gormUpdate struct {
+	site *fix.Site
+	last link
+	// columns and values are the assignments, which name their columns by constants.
+	columns []string
+	values  []ast.Expr
+}
+
+// gormUpdateOf returns the update of named columns that a site makes, or nil. The chain
+// must have a Where: without one gorm refuses to update a model whose key is zero, and a
+// guard would turn that error into an update of all rows. Or and Clauses could change what
+// an added condition means.
+func gormUpdateOf(site *fix.Site) *gormUpdate {
+	chain := chainOf(site.Call)
+	if !site.Is(site.Call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") ||
+		!linked(chain, "Where") || linked(chain, "Or") || linked(chain, "Clauses") {
+		return nil
+	}
+	u, args := &gormUpdate{site: site, last: chain[0]}, site.Call.Args
+	var names []ast.Expr
+	if len(args) == 2 {
+		names, u.values = args[:1], args[1:]
+	} else if lit, ok := args[0].(*ast.CompositeLit); ok {
+		for _, element := range lit.Elts {
+			pair, ok := element.(*ast.KeyValueExpr)
+			if !ok {
+				return nil
+			}
+			names, u.values = append(names, pair.Key), append(u.values, pair.Value)
+		}
+	}
+	for _, name := range names {
+		value := site.Info.Types[name].Value
+		if value == nil || value.Kind() != constant.String {
+			return nil
+		}
+		u.columns = append(u.columns, constant.StringVal(value))
+	}
+	return u
+}
+
+// plainValue returns the value of a column if it is a variable or field, which a condition
+// can evaluate again, or else nil.
+func (u *gormUpdate) plainValue(column string) ast.Expr {
+	if i := slices.Index(u.columns, column); i >= 0 && fix.Plain(u.values[i]) {
+		return u.values[i]
+	}
+	return nil
+}
+
+// where returns the fix that adds a condition, whose placeholder stands for value.
+func (u *gormUpdate) where(message, column, condition string, value ast.Expr) []finding.Fix {
+	for _, v := range u.values {
+		if fix.Mentions(v, "Expr") {
+			return fix.Decline("the update also stores an SQL expression, which a late message may still have to apply", "split it into two updates")
+		}
+	}
+	e := u.site.Edits()
+	put(e, u.site, u.last, "Where("+strconv.Quote(condition)+", "+u.site.Source(value)+")")
+	return e.Unsafe(message, "the column is named "+column+", and the model's hooks may run for a row that is skipped")
+}
+
+// followTransitions guards an update whose new state comes from the message.
+func (u *gormUpdate) followTransitions(column string, c catalog.Column) []finding.Fix {
+	value := u.plainValue(column)
+	if value == nil || !isText(u.site.Info.TypeOf(value)) {
+		return fix.Decline("the new value of "+column+" is not a string in a variable or field", nextGuard)
+	}
+	return u.where(transitionMessage, column, transitionCondition(c, column, "?"), value)
+}
+
+// skipNewer guards an update that stores the version of the message.
+func (u *gormUpdate) skipNewer(version string) []finding.Fix {
+	value := u.plainValue(version)
+	if value == nil || !isInteger(u.site.Info.TypeOf(value)) && !isTime(u.site.Info.TypeOf(value)) {
+		return fix.Decline("the new value of "+version+" is not an integer or a time in a variable or field", nextGuard)
+	}
+	return u.where(versionMessage, version, orNull(version, " <= ?"), value)
+}

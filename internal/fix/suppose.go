@@ -1,0 +1,84 @@
+package fix
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file lets fixers run on a module that has other settings or more packages than the
+// analyzed one. The results of the analysis stay the same.
+
+// UseCatalog makes the fixers of m see another catalog, until restore is called.
+func (m *Module) UseCatalog(cat *catalog.Catalog) (restore func()) {
+	programs := map[*Package]Program{}
+	for _, p := range m.Packages {
+		programs[p], p.Program = p.Program, withCatalog{p.Program, cat}
+	}
+	return func() {
+		for p, program := range programs {
+			p.Program = program
+		}
+	}
+}
+
+type withCatalog struct {
+	Program
+	catalog *catalog.Catalog
+}
+
+func (w withCatalog) Catalog() *catalog.Catalog { return w.catalog }
+
+// A Source is a package that is not on disk.
+type Source struct {
+	Path  string
+	Files [][]byte
+}
+
+// Extended returns a copy of the module of p that also has the declarations of the added
+// packages, and uses the inbox among them. Each may import those before it.
+func (p *Package) Extended(added []Source) *Module {
+	m := &Module{Complete: p.Module.Complete}
+	declared := map[string]*types.Package{}
+	known := func(path string) *types.Package {
+		if declared[path] != nil || p.Known == nil {
+			return declared[path]
+		}
+		return p.Known(path)
+	}
+	var list []*types.Package
+	for _, source := range added {
+		pkg := &Package{Fset: p.Fset, Types: p.Types, Info: new(types.Info), Known: known, Facts: p.Facts, Module: m}
+		pkg.Types = pkg.declare(source)
+		declared[source.Path], list = pkg.Types, append(list, pkg.Types)
+		m.Packages = append(m.Packages, pkg)
+	}
+	for _, original := range p.Module.Packages {
+		pkg := *original
+		pkg.editable, pkg.Module, pkg.Known, pkg.Inbox = nil, m, known, Inboxes(list)
+		pkg.Beside = func(file string) *Package {
+			if p.Holding(file) == nil {
+				return nil
+			}
+			return m.PackageOf(file)
+		}
+		m.Packages = append(m.Packages, &pkg)
+	}
+	return m
+}
+
+// declare type-checks the declarations of a source with the imports that p knows. It ignores
+// errors, since the source may import packages that the module does not use yet.
+func (p *Package) declare(source Source) *types.Package {
+	var files []*ast.File
+	for _, text := range source.Files {
+		if file, err := parser.ParseFile(p.Fset, source.Path, text, parser.SkipObjectResolution); err == nil {
+			files = append(files, file)
+		}
+	}
+	conf := types.Config{Importer: importer{p}, IgnoreFuncBodies: true, Error: func(error) {}}
+	pkg, _ := conf.Check(source.Path, p.Fset, files, nil)
+	return pkg
+}
