@@ -9,7 +9,7 @@ func Apart(list []finding.Finding) {
 	for i := range list {
 		kept := list[i].Fixes[:0:0]
 		for _, fix := range list[i].FixesOf(finding.Safe) {
-			if !meetsAny(taken, fix.Edits) {
+			if !anyConflict(taken, fix.Edits) {
 				kept = append(kept, fix)
 				taken = append(taken, fix.Edits...)
 			}
@@ -18,10 +18,10 @@ func Apart(list []finding.Finding) {
 	}
 }
 
-func meetsAny(taken, edits []finding.Edit) bool {
+func anyConflict(taken, edits []finding.Edit) bool {
 	for _, a := range taken {
 		for _, b := range edits {
-			if a.File == b.File && (meet(a, b) && a.Start <= b.Start || meet(b, a) && b.Start <= a.Start) {
+			if a.File == b.File && (conflict(a, b) && a.Start <= b.Start || conflict(b, a) && b.Start <= a.Start) {
 				return true
 			}
 		}

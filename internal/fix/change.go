@@ -52,14 +52,14 @@ func (c *Change) validate() ([]finding.Edit, error) {
 	texts := map[string][]byte{}
 	for _, e := range c.files {
 		var list []finding.Edit
-		for _, edit := range slices.Concat(e.file.importLines(e.imports), e.file.closed(e.list)) {
+		for _, edit := range slices.Concat(e.file.importLines(e.imports), e.file.trimBlankLines(e.list)) {
 			if !slices.Contains(list, edit) {
 				list = append(list, edit)
 			}
 		}
 		sortEdits(list)
 		text, ok := apply(e.file.Text, list)
-		if !ok || e.wrong {
+		if !ok || e.invalid {
 			return nil, fmt.Errorf("an edit or import does not fit package %s", e.file.Types.Name())
 		}
 		texts[e.file.Name], pkgs = text, append(pkgs, e.file.Package)

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// Check type-checks the package with files that have other bytes. They
-// may import what is known.
+// Check type-checks the package with new contents for some of its files, which may import
+// any known package.
 func (p *Package) Check(changed map[string][]byte) error {
 	_, err := p.check(changed, &types.Config{Importer: importer{p}})
 	return err
@@ -83,7 +83,7 @@ func (r rechecker) recheck(p *Package) (pkg *types.Package, err error) {
 	return pkg, err
 }
 
-// importer gives what a package may import.
+// An importer resolves the imports of an edited package.
 type importer struct{ pkg *Package }
 
 // Import implements types.Importer.

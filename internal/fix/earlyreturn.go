@@ -35,7 +35,7 @@ func (s *Site) ReturnEarly(rest []ast.Stmt, entity *ast.Ident) (*EarlyReturn, []
 	if loop := s.Innermost(); loop != s.Function() && (len(rest) == 0 || loop.Pos() < rest[0].Pos()) {
 		return nil, Decline("the write is in a loop, and an early return would skip the remaining iterations", extract)
 	}
-	text, ok := s.Leaves(entity)
+	text, ok := s.SuccessReturn(entity)
 	if !ok || len(rest) == 0 {
 		return nil, Decline("the function's results for a skipped message are unknown", extract)
 	}
@@ -114,7 +114,7 @@ func (w *skipWalker) visit(n ast.Node) bool {
 			}
 		}
 	case *ast.ExprStmt:
-		if Ends(n) && w.isAcquiredEarlier(n) {
+		if IsCleanup(n) && w.isAcquiredEarlier(n) {
 			w.declined = Decline("an early return would skip "+w.Source(n), "defer that call")
 		}
 		return !w.Tells(n)

@@ -10,13 +10,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// Edits collects the edits of one fix. One that can't be made spoils the fix.
+// Edits collects the edits of one fix. If one of them is impossible, no fix is offered.
 type Edits struct {
 	file *File
 	list []finding.Edit
 	// imports are the paths of packages that the file has to import.
 	imports []string
-	wrong   bool
+	invalid bool
 }
 
 // Edits begins a fix of the file.
@@ -24,10 +24,10 @@ func (f *File) Edits() *Edits { return &Edits{file: f} }
 
 // offer adds the imports and returns the fix, or nil if it is not valid.
 func (e *Edits) offer(message string) []finding.Fix {
-	if e.wrong {
+	if e.invalid {
 		return nil
 	}
-	list := e.file.closed(e.list)
+	list := e.file.trimBlankLines(e.list)
 	if len(e.imports) > 0 {
 		edits, ok := e.file.importEdits(e.imports)
 		if !ok {
@@ -38,9 +38,9 @@ func (e *Edits) offer(message string) []finding.Fix {
 	return e.file.validated(message, list)
 }
 
-// closed takes out with lines the empty one that would be left beside another, or above the
-// end of a block.
-func (f *File) closed(edits []finding.Edit) []finding.Edit {
+// trimBlankLines merges adjacent deletions, and extends them so that they leave no blank line
+// after another or before a closing brace.
+func (f *File) trimBlankLines(edits []finding.Edit) []finding.Edit {
 	list := slices.Clone(edits)
 	sortEdits(list)
 	var out []finding.Edit
@@ -69,33 +69,33 @@ func (e *Edits) add(start, end int, text string) {
 	e.list = append(e.list, finding.Edit{File: e.file.Name, Start: start, End: end, NewText: text})
 }
 
-// Replace puts text in the place of a node.
+// Replace replaces a node by text.
 func (e *Edits) Replace(n ast.Node, text string) {
 	e.add(e.file.offset(n.Pos()), e.file.offset(n.End()), text)
 }
 
-// Span is a piece of a file, as a node is.
+// A Span is a source range that implements [ast.Node].
 type Span struct{ From, To token.Pos }
 
-// Pos is where it begins.
+// Pos returns the start of the range.
 func (s Span) Pos() token.Pos { return s.From }
 
-// End is where it ends.
+// End returns the end of the range.
 func (s Span) End() token.Pos { return s.To }
 
-// Before puts text before a node.
+// Before inserts text before a node.
 func (e *Edits) Before(n ast.Node, text string) {
 	at := e.file.offset(n.Pos())
 	e.add(at, at, text)
 }
 
-// Behind puts text behind a node.
+// Behind inserts text after a node.
 func (e *Edits) Behind(n ast.Node, text string) {
 	at := e.file.offset(n.End())
 	e.add(at, at, text)
 }
 
-// Rewritten is the text of a node with edits inside it.
+// Rewritten returns the source of a node with the given edits applied.
 func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {
 	e := f.Edits()
 	edit(e)
@@ -105,29 +105,29 @@ func (f *File) Rewritten(n ast.Node, edit func(*Edits)) string {
 		e.list[i].End -= start
 	}
 	text, ok := apply(f.Text[start:end], e.list)
-	if !ok || e.wrong {
+	if !ok || e.invalid {
 		return ""
 	}
 	return string(text)
 }
 
-// Above puts lines above a statement and its comment. They are indented already, but
-// for the first.
+// Above inserts lines above a statement and its comment. All lines but the first must be
+// indented already.
 func (e *Edits) Above(s ast.Stmt, lines string) {
 	at, _, ok := e.lines(s)
 	if !ok || lines == "" {
-		e.wrong = true
+		e.invalid = true
 		return
 	}
 	e.add(at, at, e.file.Line(s.Pos())+lines+"\n")
 }
 
-// Remove takes a statement's lines out with its comments, which are returned: the one
-// above as it stands before the statement, the one beside it with a space before it.
+// Remove deletes the lines of a statement and returns its comments: the one above it, and the
+// trailing one with a leading space.
 func (e *Edits) Remove(s ast.Stmt) (above, beside string) {
 	start, end, ok := e.lines(s)
 	if !ok {
-		e.wrong = true
+		e.invalid = true
 		return "", ""
 	}
 	e.add(start, end, "")
@@ -136,26 +136,26 @@ func (e *Edits) Remove(s ast.Stmt) (above, beside string) {
 	return above, strings.TrimRight(string(e.file.Text[e.file.offset(s.End()):end]), "\r\n")
 }
 
-// Move puts a statement with its lines and comments below another of the same block.
+// Move moves a statement and its comments below another statement of the same block.
 func (e *Edits) Move(s, below ast.Stmt) {
 	start, end, ok := e.lines(s)
 	if !ok {
-		e.wrong = true
+		e.invalid = true
 		return
 	}
 	e.add(start, end, "")
 	e.insertBelow(below, string(e.file.Text[start:end-1]))
 }
 
-// InsertBefore puts a statement on lines of its own above one and its comment. Lines of
-// the text are indented as the statement is.
+// InsertBefore inserts text on new lines above a statement and its comment, at the same
+// indentation.
 func (e *Edits) InsertBefore(s ast.Stmt, text string) {
 	space := e.file.Line(s.Pos())
 	e.Above(s, strings.TrimPrefix(indent(text, space), space))
 }
 
-// InsertAfter puts a statement below one; what is beside that stays there. Lines
-// of the text are indented as that statement is.
+// InsertAfter inserts text on new lines below a statement and its trailing comment, at the
+// same indentation.
 func (e *Edits) InsertAfter(s ast.Stmt, text string) {
 	e.insertBelow(s, indent(text, e.file.Line(s.Pos())))
 }
@@ -164,22 +164,22 @@ func (e *Edits) insertBelow(s ast.Stmt, lines string) {
 	end := e.file.offset(s.End())
 	rest, ok := e.beside(end)
 	if !ok || strings.TrimSpace(e.file.Line(s.Pos())) != "" {
-		e.wrong = true
+		e.invalid = true
 		return
 	}
 	e.add(end+rest, end+rest, "\n"+lines)
 }
 
-// beside counts the bytes from an offset to the end of the line; false if there is
-// anything but a comment.
+// beside returns the number of bytes from an offset to the end of the line, and reports
+// whether they hold at most a comment.
 func (e *Edits) beside(at int) (int, bool) {
 	rest, _, found := strings.Cut(string(e.file.Text[at:]), "\n")
 	text := strings.TrimSpace(rest)
 	return len(rest), found && (text == "" || strings.HasPrefix(text, "//"))
 }
 
-// lines are the bytes of a statement's lines, with the comment right above it and the
-// newline; false where other code is on them.
+// lines returns the offsets of the lines of a statement, with the comment above it and the
+// final newline. It reports false if other code shares those lines.
 func (e *Edits) lines(s ast.Stmt) (start, end int, ok bool) {
 	space := e.file.Line(s.Pos())
 	start = e.file.offset(s.Pos()) - len(space)
@@ -201,7 +201,7 @@ func (e *Edits) lines(s ast.Stmt) (start, end int, ok bool) {
 	return start, end + rest + 1, true
 }
 
-// indent puts space before each line that has anything on it.
+// indent prefixes each non-empty line with space.
 func indent(text, space string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
@@ -212,7 +212,7 @@ func indent(text, space string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Apart is an empty line if there is one between two statements, else nothing.
+// Apart returns a blank line if one separates the two statements, and otherwise "".
 func (f *File) Apart(a, b ast.Stmt) string {
 	if strings.Count(string(f.Text[f.offset(a.End()):f.offset(b.Pos())]), "\n") > 1 {
 		return "\n"

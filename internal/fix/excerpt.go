@@ -18,7 +18,7 @@ import (
 // function bodies; false means that the whole package must be checked.
 func (f *File) validInExcerpt(edits []finding.Edit) bool {
 	before, after, funcs := f.excerpt(edits)
-	if len(funcs) == 0 || bytes.Equal(before, after) || !asTidy(before, after) {
+	if len(funcs) == 0 || bytes.Equal(before, after) || !staysFormatted(before, after) {
 		return false
 	}
 	syntax, err := parser.ParseFile(f.Fset, f.Name, after, parser.ParseComments|parser.SkipObjectResolution)

@@ -8,34 +8,32 @@ import (
 	"strings"
 )
 
-// Failure is the check of a call's error with the statement that made the call.
+// A Failure is the error check of a call, with the assignment of that error.
 type Failure struct {
 	Check
-	// Err is the error's name, Made the assignment that gives it: the check's own, or
-	// the statement above.
+	// Err is the error variable. Made is its assignment, in the if statement or just above it.
 	Err  *ast.Ident
 	Made *ast.AssignStmt
-	// List is the block that the check stands in, At its place there.
+	// List is the statement list that holds the check, and At its index.
 	List []ast.Stmt
 	At   int
-	// Ends are the statements of the check that end something which ends below it too,
-	// word for word: of a span, or a timer.
-	Ends []ast.Stmt
+	// Cleanup holds the cleanup calls in the check that also follow it, such as span.End().
+	Cleanup []ast.Stmt
 }
 
-// Failure is how the code looks at the error of the call; nil if it doesn't do so in
-// the call's own statement or the next, or does anything there but tell of it. An
-// else may tell of the success.
+// Failure returns the error check of the call, or nil unless it is in the same or the next
+// statement and only logs or exits. An else branch may log the success.
 func (s *Site) Failure() *Failure {
-	c := s.FailureThatEnds()
-	if c == nil || len(c.Ends) > 0 {
+	c := s.FailureWithCleanup()
+	if c == nil || len(c.Cleanup) > 0 {
 		return nil
 	}
 	return c
 }
 
-// FailureThatEnds is like Failure, but the check may also end what ends below it.
-func (s *Site) FailureThatEnds() *Failure {
+// FailureWithCleanup is like [Site.Failure], but the check may also repeat cleanup calls that
+// follow it.
+func (s *Site) FailureWithCleanup() *Failure {
 	list, i := s.Block()
 	for _, at := range []int{i, i + 1} {
 		if at >= len(list) {
@@ -47,7 +45,7 @@ func (s *Site) FailureThatEnds() *Failure {
 		}
 		if check.If.Else != nil {
 			otherwise, block := check.If.Else.(*ast.BlockStmt)
-			if !block || check.If.Init == nil || !s.tells(otherwise.List) || slices.ContainsFunc(otherwise.List, isExit) {
+			if !block || check.If.Init == nil || !s.logsOrExits(otherwise.List) || slices.ContainsFunc(otherwise.List, isExit) {
 				return nil
 			}
 		}
@@ -57,7 +55,7 @@ func (s *Site) FailureThatEnds() *Failure {
 		if out.Made, _ = check.If.Init.(*ast.AssignStmt); out.Made == nil {
 			out.Made, _ = list[i].(*ast.AssignStmt)
 		}
-		if out.Err == nil || out.Made == nil || !s.tells(s.withoutEnds(out)) {
+		if out.Err == nil || out.Made == nil || !s.logsOrExits(s.withoutCleanup(out)) {
 			return nil
 		}
 		return out
@@ -65,21 +63,22 @@ func (s *Site) FailureThatEnds() *Failure {
 	return nil
 }
 
-// withoutEnds are the statements of a check without those that end something, which it
-// notes.
-func (s *Site) withoutEnds(c *Failure) []ast.Stmt {
+// withoutCleanup returns the statements of the check other than repeated cleanup calls, which
+// it adds to c.
+func (s *Site) withoutCleanup(c *Failure) []ast.Stmt {
 	return slices.DeleteFunc(slices.Clone(c.If.Body.List), func(stmt ast.Stmt) bool {
 		below := slices.ContainsFunc(c.List[c.At+1:], func(other ast.Stmt) bool { return s.Source(other) == s.Source(stmt) })
-		if !below || !Ends(stmt) {
+		if !below || !IsCleanup(stmt) {
 			return false
 		}
-		c.Ends = append(c.Ends, stmt)
+		c.Cleanup = append(c.Cleanup, stmt)
 		return true
 	})
 }
 
-// Ends: a call that is given nothing and ends something, by its name.
-func Ends(s ast.Stmt) bool {
+// IsCleanup reports whether s is a call without arguments that releases something, such as
+// cancel() or span.End(). It judges by name.
+func IsCleanup(s ast.Stmt) bool {
 	x, ok := s.(*ast.ExprStmt)
 	if !ok {
 		return false
@@ -97,11 +96,12 @@ func Ends(s ast.Stmt) bool {
 	return false
 }
 
-// TellsOnly reports whether a check goes on when it has told of the failure.
-func (f *File) TellsOnly(c *Check) bool { return c.End == nil && f.tells(c.If.Body.List) }
+// LogsAndContinues reports whether an error check only logs the error and falls through.
+func (f *File) LogsAndContinues(c *Check) bool { return c.End == nil && f.logsOrExits(c.If.Body.List) }
 
-// tells reports whether statements only write to a log, count, or leave.
-func (f *File) tells(list []ast.Stmt) bool {
+// logsOrExits reports whether each statement writes to a log or a metric, or is a return or
+// branch.
+func (f *File) logsOrExits(list []ast.Stmt) bool {
 	for _, s := range list {
 		if !isExit(s) && !f.Tells(s) {
 			return false
@@ -110,16 +110,16 @@ func (f *File) tells(list []ast.Stmt) bool {
 	return true
 }
 
-// Tells reports whether a statement only writes to a log or to a metric: it may be done
-// once more, or not at all. That is told by names. A count in a variable is more: the
-// code may decide by it.
+// Tells reports whether s only writes to a log or a metric, so that it may be repeated or
+// skipped. It judges by name. Incrementing a variable does not count, since the code may
+// branch on it.
 func (f *File) Tells(s ast.Stmt) bool {
 	x, ok := s.(*ast.ExprStmt)
 	if !ok {
 		return false
 	}
 	call, ok := ast.Unparen(x.X).(*ast.CallExpr)
-	if !ok || f.fails(call) {
+	if !ok || f.mayFail(call) {
 		return false
 	}
 	for {
@@ -127,10 +127,10 @@ func (f *File) Tells(s ast.Stmt) bool {
 		if name == "" {
 			return false
 		}
-		if logs(name, on) || counts(name) {
+		if isLogCall(name, on) || isMetricCall(name) {
 			return true
 		}
-		// zerolog: the last call of a chain says little, the first all.
+		// In a zerolog chain, the first call identifies the logger.
 		sel, ok := call.Fun.(*ast.SelectorExpr)
 		if !ok {
 			return false
@@ -141,7 +141,7 @@ func (f *File) Tells(s ast.Stmt) bool {
 	}
 }
 
-// callee is the name of what is called, and of what that is of.
+// callee returns the name of the called function and that of its receiver or package.
 func (f *File) callee(call *ast.CallExpr) (name, on string) {
 	switch fun := ast.Unparen(call.Fun).(type) {
 	case *ast.Ident:
@@ -163,7 +163,7 @@ func (f *File) callee(call *ast.CallExpr) (name, on string) {
 	return "", ""
 }
 
-func logs(name, on string) bool {
+func isLogCall(name, on string) bool {
 	name, on = strings.ToLower(name), strings.ToLower(on)
 	if strings.Contains(on, "log") || on == "l" || on == "fmt" {
 		for _, verb := range []string{"print", "error", "warn", "info", "debug", "log", "trace", "notice", "err", "with"} {
@@ -175,7 +175,7 @@ func logs(name, on string) bool {
 	return strings.HasPrefix(name, "log") || strings.HasSuffix(name, "recorderror") || strings.HasSuffix(name, "spanerror") || name == "captureexception"
 }
 
-func counts(name string) bool {
+func isMetricCall(name string) bool {
 	switch name {
 	case "Inc", "Observe", "Incr", "Increment", "SetStatus", "AddEvent":
 		return true
@@ -183,7 +183,7 @@ func counts(name string) bool {
 	return false
 }
 
-// Object is what a name means at a place; nil if nothing does.
+// Object returns the object that name denotes at a position, or nil.
 func (f *File) Object(name string, at token.Pos) types.Object {
 	scope := f.Types.Scope().Innermost(at)
 	if scope == nil {
@@ -193,14 +193,14 @@ func (f *File) Object(name string, at token.Pos) types.Object {
 	return obj
 }
 
-// Sees reports whether a plain expression means at a place what it means where it
-// stands.
+// Sees reports whether x is a name or selector that denotes the same variable at another
+// position.
 func (f *File) Sees(x ast.Expr, at token.Pos) bool {
 	id := Root(x)
 	return id != nil && Plain(x) && f.Object(id.Name, at) == f.Info.ObjectOf(id)
 }
 
-// UsedBehind reports whether something is used in a node behind a place.
+// UsedBehind reports whether n uses obj at or after a position.
 func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
 	used := false
 	ast.Inspect(n, func(n ast.Node) bool {
@@ -211,10 +211,9 @@ func (f *File) UsedBehind(n ast.Node, obj types.Object, at token.Pos) bool {
 	return used
 }
 
-// Round is the loop that goes into its next round where the code leaves the end of
-// the list that the call stands in; nil if it doesn't. A select or switch that ends
-// the loop's body may stand between.
-func (s *Site) Round() (loop ast.Stmt, body *ast.BlockStmt) {
+// ContinuedLoop returns the loop whose next iteration starts when the statement list of the
+// call ends, or nil. The list may be in a select or switch at the end of the loop body.
+func (s *Site) ContinuedLoop() (loop ast.Stmt, body *ast.BlockStmt) {
 	for up := 1; up+1 < len(s.Around); up++ {
 		list := Statements(s.Around[up])
 		if list == nil {
@@ -228,16 +227,16 @@ func (s *Site) Round() (loop ast.Stmt, body *ast.BlockStmt) {
 		case *ast.FuncDecl, *ast.FuncLit:
 			return nil, nil
 		}
-		if !s.endsAround(up) {
+		if !s.isLastInParent(up) {
 			return nil, nil
 		}
 	}
 	return nil, nil
 }
 
-// endsAround reports whether the statement around a list is the last of the list that
-// it stands in itself.
-func (s *Site) endsAround(up int) bool {
+// isLastInParent reports whether the statement that holds the list s.Around[up] is the last of
+// its own list.
+func (s *Site) isLastInParent(up int) bool {
 	for above := up + 1; above < len(s.Around); above++ {
 		outer := Statements(s.Around[above])
 		if outer == nil {
@@ -252,8 +251,8 @@ func (s *Site) endsAround(up int) bool {
 	return false
 }
 
-// Innermost is the loop, or the function, that a node is directly in: what a continue
-// there goes on with, or a return leaves.
+// Innermost returns the innermost loop or function around the call, which is the target of a
+// continue or return there.
 func (s *Site) Innermost() (loop ast.Node) {
 	for _, n := range s.Around[1:] {
 		switch n.(type) {
@@ -264,7 +263,7 @@ func (s *Site) Innermost() (loop ast.Node) {
 	return nil
 }
 
-// Function is the innermost function or literal around the call.
+// Function returns the innermost function declaration or literal around the call.
 func (s *Site) Function() ast.Node {
 	for _, n := range s.Around {
 		switch n.(type) {
@@ -275,7 +274,7 @@ func (s *Site) Function() ast.Node {
 	return nil
 }
 
-// Signature is that of the function or literal around the call; nil if there is none.
+// Signature returns the signature of the enclosing function, or nil.
 func (s *Site) Signature() *types.Signature {
 	switch n := s.Function().(type) {
 	case *ast.FuncLit:
@@ -289,8 +288,8 @@ func (s *Site) Signature() *types.Signature {
 	return nil
 }
 
-// Behind are the statements that run when the code leaves the end of the list that a
-// place of it is asked about, up to the end of the function or the loop's round.
+// Behind returns the statements that follow the call in each enclosing list, up to the end
+// of the function or loop iteration.
 func (s *Site) Behind() []ast.Stmt {
 	var out []ast.Stmt
 	for up := 1; up < len(s.Around); up++ {

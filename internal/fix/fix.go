@@ -28,11 +28,11 @@ type Package struct {
 	Info  *types.Info
 	// Read reads a file.
 	Read func(name string) ([]byte, error)
-	// Known finds a package by its path that was loaded whole, whether this one
-	// needs it or not; nil where only what this one needs is known.
+	// Known returns a fully loaded package by its path, even if this one does not import it. It
+	// is nil in drivers that know only the imports.
 	Known func(path string) *types.Package
-	// Beside finds the package of the program that a file is in; nil where only this one is
-	// known.
+	// Beside returns the editable package that contains a file. It is nil in drivers that see
+	// one package.
 	Beside func(file string) *Package
 	// Inbox are the functions that record that a message was handled.
 	Inbox []*types.Func
@@ -43,13 +43,12 @@ type Package struct {
 	editable map[string]*File // results of File
 }
 
-// Facts are what the analysis of a program tells of it; none of them is known where the
-// program is not.
+// Facts are the results of the analysis that fixers use.
 type Facts struct {
 	Program Program
 	Calls   Calls
-	// Outbox describes the outboxes of the program; Quiet reports whether a
-	// function of the program does nothing that anybody else could see.
+	// Outbox describes the outboxes of the program. Quiet reports whether a function has no
+	// observable effect.
 	Outbox func() outboxes.Outbox
 	Quiet  func(fn *types.Func) bool
 	// Locks reports whether a function, or what it calls, reads rows that it locks.
@@ -116,7 +115,7 @@ func (f *File) validated(message string, edits []finding.Edit) []finding.Fix {
 	sortEdits(edits)
 	if !f.validInExcerpt(edits) {
 		changed, ok := apply(f.Text, edits)
-		if !ok || bytes.Equal(changed, f.Text) || !asTidy(f.Text, changed) || f.Check(map[string][]byte{f.Name: changed}) != nil {
+		if !ok || bytes.Equal(changed, f.Text) || !staysFormatted(f.Text, changed) || f.Check(map[string][]byte{f.Name: changed}) != nil {
 			return nil
 		}
 	}
@@ -130,7 +129,7 @@ func sortEdits(edits []finding.Edit) {
 	slices.SortStableFunc(edits, func(a, b finding.Edit) int { return a.Start - b.Start })
 }
 
-// Holding is the package that a file is in, this one or one beside it; nil if there is none.
+// Holding returns the editable package that contains a file, or nil.
 func (p *Package) Holding(file string) *Package {
 	for _, f := range p.Files {
 		if p.Fset.File(f.FileStart).Name() == file {
@@ -143,7 +142,7 @@ func (p *Package) Holding(file string) *Package {
 	return p.Beside(file)
 }
 
-// ByFile finds the package of a list that a file is in.
+// ByFile returns a function that maps a file name to its package among pkgs.
 func ByFile(pkgs []*Package) func(file string) *Package {
 	files := map[string]*Package{}
 	for _, p := range pkgs {
@@ -154,10 +153,10 @@ func ByFile(pkgs []*Package) func(file string) *Package {
 	return func(file string) *Package { return files[file] }
 }
 
-// asTidy reports whether a change leaves gofmt nothing to do that it didn't have before.
-func asTidy(before, after []byte) bool {
-	old, ok := untidy(before)
-	left, parses := untidy(after)
+// staysFormatted reports whether gofmt would change no more lines in after than in before.
+func staysFormatted(before, after []byte) bool {
+	old, ok := unformattedLines(before)
+	left, parses := unformattedLines(after)
 	if !ok || !parses {
 		return false
 	}
@@ -169,8 +168,9 @@ func asTidy(before, after []byte) bool {
 	return true
 }
 
-// untidy counts the lines that gofmt would change; false where it can't read the file.
-func untidy(text []byte) (map[string]int, bool) {
+// unformattedLines counts the lines that gofmt would change. It reports false if text does not
+// parse.
+func unformattedLines(text []byte) (map[string]int, bool) {
 	clean, err := format.Source(text)
 	if err != nil {
 		return nil, false
@@ -188,8 +188,8 @@ func untidy(text []byte) (map[string]int, bool) {
 	return lines, true
 }
 
-// apply applies edits in order of their starts; false if two overlap. What is
-// inserted at one place stands in the order of the edits.
+// apply applies sorted edits, and reports false if two overlap. Insertions at one offset keep
+// their order.
 func apply(text []byte, edits []finding.Edit) ([]byte, bool) {
 	var out []byte
 	at := 0

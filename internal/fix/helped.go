@@ -8,12 +8,12 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// A story identifies a finding across the fixes of others. Those may change its callee and
+// A findingKey identifies a finding across the fixes of others. Those may change its callee and
 // category, as when a new transaction turns a dual write into a publish after the commit.
-type story struct{ rule, pkg, function string }
+type findingKey struct{ rule, pkg, function string }
 
-func storyOf(f *finding.Finding) story {
-	return story{f.Rule, f.Package, declaredFunc(f.Function)}
+func keyOf(f *finding.Finding) findingKey {
+	return findingKey{f.Rule, f.Package, declaredFunc(f.Function)}
 }
 
 // declaredFunc returns function without the number of a literal or the suffix
@@ -27,20 +27,20 @@ func declaredFunc(function string) string {
 // It blames the fixes in or of the function of that finding, or else those in a package from
 // which the finding may have moved, or else all.
 func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
-	expected := map[story]int{}
+	expected := map[findingKey]int{}
 	for i := range before {
-		expected[storyOf(&before[i])]++
+		expected[keyOf(&before[i])]++
 	}
 	for i := range fixed {
-		expected[storyOf(&fixed[i])]--
+		expected[keyOf(&fixed[i])]--
 	}
 	for i := range after {
-		expected[storyOf(&after[i])]--
+		expected[keyOf(&after[i])]--
 	}
-	vanished := map[story]bool{} // by rule and package
+	vanished := map[findingKey]bool{} // by rule and package
 	for s, n := range expected {
 		if n > 0 {
-			vanished[story{rule: s.rule, pkg: s.pkg}] = true
+			vanished[findingKey{rule: s.rule, pkg: s.pkg}] = true
 		}
 	}
 	bad := map[string]bool{}
@@ -55,7 +55,7 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	for s, n := range expected {
 		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f.Function) == s.function }) &&
 			!blame(func(f *finding.Finding) bool { return addsVariant(f, s.function) }) &&
-			!blame(func(f *finding.Finding) bool { return vanished[story{rule: s.rule, pkg: f.Package}] }) {
+			!blame(func(f *finding.Finding) bool { return vanished[findingKey{rule: s.rule, pkg: f.Package}] }) {
 			blame(func(*finding.Finding) bool { return true })
 		}
 	}
@@ -91,7 +91,7 @@ func Hidden(fixed []finding.Finding, before, after Analysis) []finding.Finding {
 	left := slices.Clone(after.Findings)
 	for _, sameCall := range []bool{true, false} {
 		left = slices.DeleteFunc(left, func(f finding.Finding) bool {
-			i := slices.IndexFunc(gone, func(g finding.Finding) bool { return storyOf(&g) == storyOf(&f) && (!sameCall || g.Callee == f.Callee) })
+			i := slices.IndexFunc(gone, func(g finding.Finding) bool { return keyOf(&g) == keyOf(&f) && (!sameCall || g.Callee == f.Callee) })
 			if i >= 0 {
 				gone = slices.Delete(gone, i, i+1)
 			}
@@ -113,7 +113,7 @@ func becameSafe(f *finding.Finding, before, after []verdict.Result) bool {
 	}
 	alike := func(sites []verdict.Result) []verdict.Result {
 		return slices.DeleteFunc(slices.Clone(sites), func(r verdict.Result) bool {
-			return r.Callee != before[i].Callee || story{r.Rule, r.Package, declaredFunc(r.Function)} != story{f.Rule, before[i].Package, declaredFunc(before[i].Function)}
+			return r.Callee != before[i].Callee || findingKey{r.Rule, r.Package, declaredFunc(r.Function)} != findingKey{f.Rule, before[i].Package, declaredFunc(before[i].Function)}
 		})
 	}
 	now := alike(after)

@@ -17,12 +17,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// Import is the name by which the file may use a package: the one that it has, or
-// one that an import gets which the fix adds. A package that is not known, or may
-// not be imported here, spoils the fix.
+// Import returns the name of a package in the file, and adds an import if necessary. If the
+// package is unknown or may not be imported, no fix is offered.
 func (e *Edits) Import(importPath string) (name string) {
 	if importPath == e.file.Types.Path() {
-		return "" // spoils nothing: what is in the package needs no name
+		return "" // names of the same package need no qualifier
 	}
 	for _, spec := range e.file.Syntax.Imports {
 		pkg := e.file.Info.PkgNameOf(spec)
@@ -32,7 +31,7 @@ func (e *Edits) Import(importPath string) (name string) {
 	}
 	pkg := e.file.known(importPath)
 	if pkg == nil || pkg.Name() == "main" || !e.file.mayImport(pkg) {
-		e.wrong = true
+		e.invalid = true
 		return ""
 	}
 	if !slices.Contains(e.imports, importPath) {
@@ -41,7 +40,7 @@ func (e *Edits) Import(importPath string) (name string) {
 	return pkg.Name()
 }
 
-// Qualified is the name of something of a package as the file writes it.
+// Qualified returns the name of a package-level object as the file must write it.
 func (e *Edits) Qualified(obj types.Object) string {
 	if obj.Pkg() == nil {
 		return obj.Name()
@@ -52,8 +51,7 @@ func (e *Edits) Qualified(obj types.Object) string {
 	return obj.Name()
 }
 
-// known is a package by its path: one that this one imports, through others too, or
-// one that was loaded beside it.
+// known returns a direct or indirect import, or another loaded package, or nil.
 func (p *Package) known(importPath string) *types.Package {
 	if p.Known != nil {
 		if pkg := p.Known(importPath); pkg != nil {
@@ -79,7 +77,7 @@ func (p *Package) known(importPath string) *types.Package {
 		}
 		return nil
 	}
-	found, stub := find(p.Types), p.standard(importPath)
+	found, stub := find(p.Types), p.stdlibStub(importPath)
 	// An indirect import holds only the declarations that other packages refer to.
 	if found == nil || stub != nil && slices.ContainsFunc(stub.Scope().Names(), func(name string) bool { return found.Scope().Lookup(name) == nil }) {
 		return stub
@@ -87,8 +85,8 @@ func (p *Package) known(importPath string) *types.Package {
 	return found
 }
 
-// mayImport reports whether the package may import another: it is not internal to
-// others, and doesn't need this one itself.
+// mayImport reports whether p may import pkg without breaking the rule for internal packages
+// or creating a cycle.
 func (p *Package) mayImport(pkg *types.Package) bool {
 	if p.IsHidden(pkg.Path()) {
 		return false
@@ -143,9 +141,8 @@ func (f *File) importEdits(paths []string) ([]finding.Edit, bool) {
 	return edits, ok
 }
 
-// withImports adds the edit that imports what a fix needs: gofmt's form of the file
-// with the imports, as far as it differs from its form without them. A file that is not
-// formatted has to be so down to there.
+// withImports returns the edit that adds imports as gofmt would place them. The file must be
+// formatted down to its imports.
 func (f *File) withImports(paths []string) (finding.Edit, bool) {
 	clean, err := format.Source(f.header())
 	if err != nil {
@@ -167,7 +164,8 @@ func (f *File) withImports(paths []string) (finding.Edit, bool) {
 	return edit, bytes.HasPrefix(f.Text, clean[:edit.End])
 }
 
-// alias is the name that an import needs whose path doesn't tell its name.
+// alias returns the explicit name that an import needs if its path does not end in its package
+// name, or "".
 func (f *File) alias(importPath string) string {
 	name := f.known(importPath).Name()
 	base := path.Base(importPath)
@@ -180,7 +178,7 @@ func (f *File) alias(importPath string) string {
 	return name
 }
 
-// difference is one edit, of whole lines, that makes of one text of the file another.
+// difference returns a single edit of whole lines that turns from into to.
 func (f *File) difference(from, to []byte) finding.Edit {
 	old, now := bytes.SplitAfter(from, []byte("\n")), bytes.SplitAfter(to, []byte("\n"))
 	start, end := 0, len(from)
@@ -217,8 +215,8 @@ func (f *File) addsImports(e finding.Edit) bool {
 	return false
 }
 
-// mergeImports takes the edits of one more fix in, which are in order: lines that
-// import the same are added once, and two at one place in the order of their text.
+// mergeImports adds the sorted edits of another fix. It adds each import once, and sorts
+// imports that are inserted at the same offset.
 func (f *File) mergeImports(edits, more []finding.Edit) []finding.Edit {
 	for _, e := range more {
 		if !f.addsImports(e) {

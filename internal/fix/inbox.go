@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// IsInbox reports whether a function has the form of an inbox's: given a context, a
-// transaction, the name of a consumer and a message's ID it records that the message
-// was handled, and tells whether that is the first time.
+// IsInbox reports whether fn has the signature of an inbox's Once, which records a message
+// in a transaction and reports whether it is new.
 //
 //	func Once(ctx context.Context, tx *sql.Tx, consumer, messageID string) (first bool, err error)
 func IsInbox(fn *types.Func) bool {
@@ -23,8 +22,7 @@ func IsInbox(fn *types.Func) bool {
 		types.Identical(results.At(0).Type(), types.Typ[types.Bool]) && IsError(results.At(1).Type())
 }
 
-// Inboxes are the inboxes that packages declare, by the name that scaffold gives them,
-// in order.
+// Inboxes returns the functions named Once that satisfy [IsInbox], sorted by name.
 func Inboxes(pkgs []*types.Package) []*types.Func {
 	var out []*types.Func
 	for _, p := range pkgs {
@@ -36,8 +34,8 @@ func Inboxes(pkgs []*types.Package) []*types.Func {
 	return out
 }
 
-// Vars are the variables that are seen at a place and belong to a function, innermost
-// first; those of one scope in the order of their declarations.
+// Vars returns the local variables and parameters in scope at a position, innermost scope
+// first, and in declaration order within a scope.
 func (f *File) Vars(at token.Pos) []*types.Var {
 	var out []*types.Var
 	for scope := f.Types.Scope().Innermost(at); scope != nil && scope.Parent() != nil && scope.Parent().Parent() != types.Universe; scope = scope.Parent() {

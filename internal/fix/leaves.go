@@ -5,9 +5,10 @@ import (
 	"go/types"
 )
 
-// Leaves is the return of a handler that has nothing to do: without an error, and with
-// what it returns in the end, if that needs no variable but the entity, nil for none.
-func (s *Site) Leaves(entity *ast.Ident) (string, bool) {
+// SuccessReturn returns a statement that leaves the function without an error, with the
+// results of its final return. It reports false if those use a variable other than entity,
+// which may be nil.
+func (s *Site) SuccessReturn(entity *ast.Ident) (string, bool) {
 	r := s.Results()
 	body := s.Body().List
 	last, ok := body[len(body)-1].(*ast.ReturnStmt)

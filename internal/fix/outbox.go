@@ -8,7 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
-// Func is the declared function or method; nil if the package doesn't know it.
+// Func returns the function or method of an outbox writer, or nil if p cannot see it.
 func (p *Package) Func(w outboxes.Writer) *types.Func {
 	pkg := p.known(w.Package)
 	if w.Package == p.Types.Path() {
@@ -31,10 +31,10 @@ func (p *Package) Func(w outboxes.Writer) *types.Func {
 	return fn
 }
 
-// Between puts text in the place of what is from one position to another.
+// Between replaces the text between two positions.
 func (e *Edits) Between(from, to token.Pos, text string) {
 	e.add(e.file.offset(from), e.file.offset(to), text)
 }
 
-// Spoil says that the fix can't be made.
-func (e *Edits) Spoil() { e.wrong = true }
+// Spoil marks the edits as impossible, so that no fix is offered.
+func (e *Edits) Spoil() { e.invalid = true }

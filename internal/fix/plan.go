@@ -12,9 +12,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// Plan is what the fixes of some findings make of the files together.
+// A Plan is the combined result of the fixes of several findings.
 type Plan struct {
-	// Fixed are the findings whose fix is in, Dropped those whose fix is not.
+	// Fixed are the findings whose fix is included, and Dropped the others.
 	Fixed   []finding.Finding
 	Dropped []Dropped
 	// Hidden is the result of [Hidden], once the edited code has been analyzed.
@@ -142,7 +142,7 @@ func (p *Plan) merge(edits map[*File][]finding.Edit, fix finding.Fix) error {
 		n := len(edits[file])
 		fresh := slices.DeleteFunc(byFile[name], func(e finding.Edit) bool { return slices.Contains(edits[file], e) })
 		edits[file] = file.mergeImports(edits[file], fresh)
-		if meetsAny(edits[file][:n], slices.DeleteFunc(slices.Clone(edits[file][n:]), file.isOrderless)) {
+		if anyConflict(edits[file][:n], slices.DeleteFunc(slices.Clone(edits[file][n:]), file.isOrderless)) {
 			return errOverlap
 		}
 	}
@@ -170,9 +170,9 @@ func (f *File) reformat(changed []byte) []byte {
 
 func editsKey(fix finding.Fix) string { return fmt.Sprintf("%#v", fix.Edits) }
 
-// meet reports whether two edits touch each other, the first of which doesn't
-// begin later.
-func meet(a, b finding.Edit) bool { return b.Start < a.End || b.Start == a.Start }
+// conflict reports whether two edits overlap or start at the same offset. a must not start
+// after b.
+func conflict(a, b finding.Edit) bool { return b.Start < a.End || b.Start == a.Start }
 
 // Write writes all files of the plan or, if it fails, none.
 func (p *Plan) Write() error {

@@ -7,15 +7,14 @@ import (
 	"slices"
 )
 
-// Check is a look at an error that leaves what is being done.
+// A Check is an if statement that tests the error of a call.
 type Check struct {
 	If *ast.IfStmt
-	// Call is what failed.
+	// Call is the call that returns the error.
 	Call *ast.CallExpr
-	// End is the return, continue or break at the end of its block; nil if the code
-	// below it goes on.
+	// End is the return, continue or break that ends the body, or nil if it falls through.
 	End ast.Stmt
-	// Last says that nothing follows it in the block that was asked about.
+	// Last reports whether the check is the last statement of its list.
 	Last bool
 }
 
@@ -25,16 +24,15 @@ func (c Check) Returns() bool {
 	return ok
 }
 
-// Continues reports whether it ends with the next round of the loop.
+// Continues reports whether the check ends with an unlabeled continue.
 func (c Check) Continues() bool {
 	b, ok := c.End.(*ast.BranchStmt)
 	return ok && b.Tok == token.CONTINUE && b.Label == nil
 }
 
-// Straight reports whether statements run to their end, one after the other, unless
-// a call fails: every error is looked at in the statement of its call or the next,
-// by a check that allow agrees to, and nothing else leaves them, runs later or
-// goes to others.
+// Straight reports whether the statements run in sequence unless a call fails. Each error must
+// be tested, in the statement of its call or the next, by a check that allow accepts, and
+// there may be no other exit, defer or go statement.
 func (f *File) Straight(list []ast.Stmt, allow func(Check) bool) bool {
 	for i, s := range list {
 		if check := f.CheckAt(list, i); check != nil {
@@ -60,9 +58,9 @@ func (f *File) straight(list []ast.Stmt, i int, s ast.Stmt, allow func(Check) bo
 	case *ast.DeclStmt, *ast.IncDecStmt, *ast.EmptyStmt:
 		return true
 	case *ast.ExprStmt:
-		return !f.fails(s.X)
+		return !f.mayFail(s.X)
 	case *ast.AssignStmt:
-		return f.assigns(list, i, s)
+		return f.isCheckedAssign(list, i, s)
 	case *ast.BlockStmt:
 		return f.Straight(s.List, inner)
 	case *ast.IfStmt:
@@ -76,7 +74,7 @@ func (f *File) straight(list []ast.Stmt, i int, s ast.Stmt, allow func(Check) bo
 	return false
 }
 
-// CheckAt is the check that a statement is; nil if it is none.
+// CheckAt returns list[i] as an error check without an else branch, or nil.
 func (f *File) CheckAt(list []ast.Stmt, i int) *Check {
 	if s, ok := list[i].(*ast.IfStmt); !ok || s.Else != nil {
 		return nil
@@ -84,13 +82,13 @@ func (f *File) CheckAt(list []ast.Stmt, i int) *Check {
 	return f.checkAt(list, i)
 }
 
-// CheckOrTell is like CheckAt, but the check may have an else that tells of the success.
+// CheckOrTell is like CheckAt, but allows an else branch that logs the success.
 func (f *File) CheckOrTell(list []ast.Stmt, i int) *Check {
 	check := f.checkAt(list, i)
 	if check == nil || check.If.Else == nil {
 		return check
 	}
-	if otherwise, ok := check.If.Else.(*ast.BlockStmt); !ok || check.End != nil || !f.tells(otherwise.List) || slices.ContainsFunc(otherwise.List, isExit) {
+	if otherwise, ok := check.If.Else.(*ast.BlockStmt); !ok || check.End != nil || !f.logsOrExits(otherwise.List) || slices.ContainsFunc(otherwise.List, isExit) {
 		return nil
 	}
 	return check
@@ -117,7 +115,7 @@ func (f *File) checkAt(list []ast.Stmt, i int) *Check {
 	if !ok || len(from.Rhs) != 1 || f.Info.ObjectOf(err) != f.lastOf(from) {
 		return nil
 	}
-	call := f.failing(from.Rhs[0])
+	call := f.errorSource(from.Rhs[0])
 	if call == nil {
 		return nil
 	}
@@ -127,16 +125,16 @@ func (f *File) checkAt(list []ast.Stmt, i int) *Check {
 		switch {
 		case j == last && isExit(inside):
 			check.End = inside
-		case !calm(inside):
+		case !isSimpleStmt(inside):
 			return nil
 		}
 	}
 	return check
 }
 
-// failing is the call whose error an expression is: its result, or the Error field of that,
-// as gorm has it.
-func (f *File) failing(x ast.Expr) *ast.CallExpr {
+// errorSource returns the call that yields the error x, either as a result or in the Error
+// field of a gorm result.
+func (f *File) errorSource(x ast.Expr) *ast.CallExpr {
 	x = ast.Unparen(x)
 	if sel, ok := x.(*ast.SelectorExpr); ok && sel.Sel.Name == "Error" && IsError(f.Info.TypeOf(sel)) {
 		x = ast.Unparen(sel.X)
@@ -145,9 +143,9 @@ func (f *File) failing(x ast.Expr) *ast.CallExpr {
 	return call
 }
 
-// Checked is the statement of the call with the look at its error: its own, or the next
-// statement of the list, at last. The check is nil if there is none, or it is one of
-// another call.
+// Checked returns the statement list of the call and the indices of its statement and of its
+// error check, which is the same statement or the next. check is nil if the error is not
+// tested there.
 func (s *Site) Checked() (list []ast.Stmt, first, last int, check *Check) {
 	list, first = s.Block()
 	if list == nil {
@@ -180,8 +178,9 @@ func isExit(s ast.Stmt) bool {
 	return false
 }
 
-// calm reports whether a statement leaves nothing and starts nothing.
-func calm(s ast.Stmt) bool {
+// isSimpleStmt reports whether s is an expression, assignment or declaration, which has no
+// control flow.
+func isSimpleStmt(s ast.Stmt) bool {
 	switch s.(type) {
 	case *ast.ExprStmt, *ast.AssignStmt, *ast.IncDecStmt, *ast.DeclStmt:
 		return true
@@ -189,11 +188,11 @@ func calm(s ast.Stmt) bool {
 	return false
 }
 
-// assigns reports whether an assignment gives no error that the next statement
-// doesn't look at.
-func (f *File) assigns(list []ast.Stmt, i int, s *ast.AssignStmt) bool {
+// isCheckedAssign reports whether an assignment yields no error, or one that the next
+// statement tests.
+func (f *File) isCheckedAssign(list []ast.Stmt, i int, s *ast.AssignStmt) bool {
 	for _, rhs := range s.Rhs {
-		if !f.fails(rhs) {
+		if !f.mayFail(rhs) {
 			continue
 		}
 		if len(s.Rhs) > 1 || i+1 >= len(list) {
@@ -207,9 +206,9 @@ func (f *File) assigns(list []ast.Stmt, i int, s *ast.AssignStmt) bool {
 	return true
 }
 
-// fails reports whether an expression is a call that gives an error. Printing is
-// no work.
-func (f *File) fails(x ast.Expr) bool {
+// mayFail reports whether x is a call that returns an error. Calls of package fmt do not
+// count.
+func (f *File) mayFail(x ast.Expr) bool {
 	call, ok := ast.Unparen(x).(*ast.CallExpr)
 	if !ok {
 		return false
@@ -227,7 +226,7 @@ func (f *File) fails(x ast.Expr) bool {
 	}
 }
 
-// MentionsError reports whether an error is looked at in an expression.
+// MentionsError reports whether x contains an expression of type error.
 func (f *File) MentionsError(x ast.Expr) bool {
 	found := false
 	ast.Inspect(x, func(n ast.Node) bool {
@@ -250,8 +249,8 @@ func (f *File) isChannel(x ast.Expr) bool {
 
 func isNil(info *types.Info, x ast.Expr) bool { return info.Types[x].IsNil() }
 
-// Plain reports whether an expression is a name, or fields of one: it means the
-// same wherever its first name does.
+// Plain reports whether x is an identifier or a chain of field selections on one, such as
+// a.b.c.
 func Plain(x ast.Expr) bool {
 	switch x := x.(type) {
 	case *ast.Ident:
@@ -262,7 +261,7 @@ func Plain(x ast.Expr) bool {
 	return false
 }
 
-// Root is the first name of a plain expression.
+// Root returns the leftmost identifier of a selector chain, or nil.
 func Root(x ast.Expr) *ast.Ident {
 	for {
 		switch e := x.(type) {
@@ -276,7 +275,7 @@ func Root(x ast.Expr) *ast.Ident {
 	}
 }
 
-// Mentions reports whether a name stands anywhere in a node.
+// Mentions reports whether n contains an identifier with the given name.
 func Mentions(n ast.Node, name string) bool {
 	found := false
 	ast.Inspect(n, func(n ast.Node) bool {
@@ -287,9 +286,8 @@ func Mentions(n ast.Node, name string) bool {
 	return found
 }
 
-// Keeps reports whether a name means the same at the end of a list of statements
-// as before it, and holds the same value: none of them declares or assigns it, or
-// takes its place.
+// Keeps reports whether the statements leave id unchanged: none redeclares it, assigns to it
+// or takes its address.
 func (f *File) Keeps(list []ast.Stmt, id *ast.Ident) bool {
 	if id == nil {
 		return false

@@ -11,16 +11,16 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 )
 
-// Site is a call that a finding, or a step of it, points at.
+// A Site is the call that a finding or one of its steps points at.
 type Site struct {
 	*File
 	Call *ast.CallExpr
-	// Around are the nodes around the call, itself first.
+	// Around lists the call and its enclosing nodes, innermost first.
 	Around []ast.Node
 }
 
-// Site finds the outermost call that begins at a position; nil if there is none
-// in a file that may be changed.
+// Site returns the outermost call that starts at pos, or nil if there is none in an editable
+// file.
 func (p *Package) Site(pos token.Position) *Site {
 	s := p.At(pos)
 	if s == nil || s.Call == nil {
@@ -29,7 +29,7 @@ func (p *Package) Site(pos token.Position) *Site {
 	return s
 }
 
-// At is like Site, but where no call begins it is the outermost node that does.
+// At is like Site, but returns the outermost node at pos if no call starts there.
 func (p *Package) At(pos token.Position) *Site {
 	f := p.File(pos.Filename)
 	if f == nil || pos.Line < 1 || pos.Line > f.tokens.LineCount() {
@@ -67,8 +67,8 @@ func (f *File) pathTo(pos token.Pos) []ast.Node {
 	return path
 }
 
-// Block is the innermost list of statements around the call, with the place in it.
-// The statement may hold the call anywhere but in a block or literal of its own.
+// Block returns the innermost statement list around the call, and the index of the statement
+// that contains it.
 func (s *Site) Block() (list []ast.Stmt, i int) {
 	for up := 1; up < len(s.Around); up++ {
 		list := Statements(s.Around[up])
@@ -97,7 +97,7 @@ func Statements(n ast.Node) []ast.Stmt {
 	return nil
 }
 
-// Loop is the endless or ranging loop whose body is the block of the call.
+// Loop returns the for statement whose body is the block of the call, or nil.
 func (s *Site) Loop() *ast.ForStmt {
 	for up := 1; up+1 < len(s.Around); up++ {
 		if _, ok := s.Around[up].(*ast.BlockStmt); ok {
@@ -123,7 +123,7 @@ func (s *Site) InLoop() bool {
 	return false
 }
 
-// Results are the results of the function or literal around the call.
+// Results returns the results of the enclosing function.
 func (s *Site) Results() *types.Tuple {
 	for _, n := range s.Around {
 		switch n := n.(type) {
@@ -140,7 +140,7 @@ func (s *Site) Results() *types.Tuple {
 	return nil
 }
 
-// Body is the body of the function or literal around the call.
+// Body returns the body of the enclosing function.
 func (s *Site) Body() *ast.BlockStmt {
 	for _, n := range s.Around {
 		switch n := n.(type) {
@@ -153,21 +153,19 @@ func (s *Site) Body() *ast.BlockStmt {
 	return nil
 }
 
-// ReturnsError reports whether the function around the call returns an error and
-// nothing else, without a name.
+// ReturnsError reports whether the only result of the enclosing function is an unnamed error.
 func (s *Site) ReturnsError() bool {
 	r := s.Results()
 	return r != nil && r.Len() == 1 && IsError(r.At(0).Type()) && r.At(0).Name() == ""
 }
 
-// ReturnsBool reports whether the function around the call returns a bool and nothing
-// else, without a name.
+// ReturnsBool reports whether the only result of the enclosing function is an unnamed bool.
 func (s *Site) ReturnsBool() bool {
 	r := s.Results()
 	return r != nil && r.Len() == 1 && types.Identical(r.At(0).Type(), types.Typ[types.Bool]) && r.At(0).Name() == ""
 }
 
-// Method is the called method and what it is called on; nil for other calls.
+// Method returns the method that a call invokes and its selector, or nil for other calls.
 func (f *File) Method(call *ast.CallExpr) (*types.Func, *ast.SelectorExpr) {
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 	if !ok {
@@ -180,8 +178,7 @@ func (f *File) Method(call *ast.CallExpr) (*types.Func, *ast.SelectorExpr) {
 	return nil, nil
 }
 
-// Decl is the declaration of the function that a call names, if it is one of the
-// package that has a body.
+// Decl returns the declaration of the static callee, if it is in the package and has a body.
 func (p *Package) Decl(call *ast.CallExpr) *ast.FuncDecl {
 	fn := typeutil.StaticCallee(p.Info, call)
 	if fn == nil {
@@ -198,8 +195,7 @@ func (p *Package) Decl(call *ast.CallExpr) *ast.FuncDecl {
 	return nil
 }
 
-// Is reports whether a call is one of a method of a type of a package, which is
-// told by the symbol (pkg.Type).Method, pointer or not.
+// Is reports whether call invokes one of the named methods of pkg.typ or *pkg.typ.
 func (f *File) Is(call *ast.CallExpr, pkg, typ string, names ...string) bool {
 	fn, _ := f.Method(call)
 	if fn == nil || fn.Pkg() == nil || fn.Pkg().Path() != pkg {
@@ -221,12 +217,12 @@ func (f *File) Is(call *ast.CallExpr, pkg, typ string, names ...string) bool {
 	return false
 }
 
-// Source is the text of a node.
+// Source returns the text of a node.
 func (f *File) Source(n ast.Node) string {
 	return string(f.Text[f.offset(n.Pos()):f.offset(n.End())])
 }
 
-// Line is the text of the line that a position is on, up to it.
+// Line returns the text of the line of pos, up to pos.
 func (f *File) Line(pos token.Pos) string {
 	at := f.offset(pos)
 	return string(f.Text[bytes.LastIndexByte(f.Text[:at], '\n')+1 : at])

@@ -8,9 +8,10 @@ import (
 	"go/version"
 )
 
-// standard is what fixes use of a package of the standard library that nothing of the program
-// imports; nil for others, and where the module's Go is older.
-func (p *Package) standard(importPath string) *types.Package {
+// stdlibStub returns the declarations that fixes use from a standard package, for programs
+// that do not import it. It returns nil for other packages, and for those newer than the
+// module's Go version.
+func (p *Package) stdlibStub(importPath string) *types.Package {
 	var text string
 	switch {
 	case importPath == "context":

@@ -15,7 +15,7 @@ func isNamed(t types.Type, pkg, name string) bool {
 	return ok && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == pkg && named.Obj().Name() == name
 }
 
-// NameOf is the name of a type, or of the type that it points to; nil if neither has one.
+// NameOf returns the name of t or of the type that it points to, or nil.
 func NameOf(t types.Type) *types.TypeName {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()

@@ -9,24 +9,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// inChain puts the condition into what a library builds a statement, or a filter, from.
-func inChain(site *fix.Site, name string, keep []state) []finding.Fix {
-	for _, put := range []func(*fix.Site, string, []state) []finding.Fix{inGorm, inFilter} {
-		if fixes := put(site, name, keep); fixes != nil {
+// guardBuilder adds the condition on final states to a gorm chain or a MongoDB filter.
+func guardBuilder(site *fix.Site, name string, keep []state) []finding.Fix {
+	for _, guard := range []func(*fix.Site, string, []state) []finding.Fix{guardGorm, guardMongo} {
+		if fixes := guard(site, name, keep); fixes != nil {
 			return fixes
 		}
 	}
 	return declineStatement()
 }
 
-// link is a method's call in a chain.
+// A link is one call in a method chain.
 type link struct {
 	name string
 	call *ast.CallExpr
 	sel  *ast.SelectorExpr
 }
 
-// chainOf are the links of a chain of calls, the last first.
+// chainOf returns the calls of a method chain, last first.
 func chainOf(x ast.Expr) []link {
 	var out []link
 	for {
@@ -43,25 +43,24 @@ func chainOf(x ast.Expr) []link {
 	}
 }
 
-// inGorm asks for the state before the update of a chain that finds its rows by what it
-// is given.
-func inGorm(site *fix.Site, name string, keep []state) []finding.Fix {
+// guardGorm adds a Where on the state to a gorm update that has one already.
+func guardGorm(site *fix.Site, name string, keep []state) []finding.Fix {
 	chain := chainOf(site.Call)
 	for i, l := range chain {
 		if !site.Is(l.call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") {
 			continue
 		}
-		if i != 0 || !linked(chain, "Where") || linked(chain, "Or") || linked(chain, "Clauses") || !names(l.call, name) {
+		if i != 0 || !hasCall(chain, "Where") || hasCall(chain, "Or") || hasCall(chain, "Clauses") || !containsString(l.call, name) {
 			return nil
 		}
 		e := site.Edits()
-		put(e, site, l, "Where("+strconv.Quote(orNull(name, " NOT IN ?"))+", "+values(e, keep)+")")
+		insertCall(e, site, l, "Where("+strconv.Quote(orNull(name, " NOT IN ?"))+", "+sliceLiteral(e, keep)+")")
 		return e.Unsafe(keptMessage, "the column is named "+name+", and the model's hooks may run for a row that is skipped")
 	}
 	return nil
 }
 
-func linked(chain []link, name string) bool {
+func hasCall(chain []link, name string) bool {
 	for _, l := range chain {
 		if l.name == name {
 			return true
@@ -70,8 +69,8 @@ func linked(chain []link, name string) bool {
 	return false
 }
 
-// names: a string that stands in an expression is a name.
-func names(x ast.Expr, name string) bool {
+// containsString reports whether x contains a string literal with the given value.
+func containsString(x ast.Expr, name string) bool {
 	found := false
 	ast.Inspect(x, func(n ast.Node) bool {
 		if lit, ok := n.(*ast.BasicLit); ok {
@@ -83,8 +82,8 @@ func names(x ast.Expr, name string) bool {
 	return found
 }
 
-// put puts a call before a link: on a line of its own where the link has one.
-func put(e *fix.Edits, site *fix.Site, before link, text string) {
+// insertCall inserts a method call before another in a chain, on its own line if that one is.
+func insertCall(e *fix.Edits, site *fix.Site, before link, text string) {
 	dot := "."
 	if at := site.Fset.Position(before.sel.X.End()).Line; site.Fset.Position(before.sel.Sel.Pos()).Line > at {
 		line := site.Line(before.sel.Sel.Pos())
@@ -93,8 +92,9 @@ func put(e *fix.Edits, site *fix.Site, before link, text string) {
 	e.Behind(before.sel.X, dot+text)
 }
 
-// values is a list of states: of their constants, or of what they are.
-func values(e *fix.Edits, keep []state) string {
+// sliceLiteral returns a Go slice literal of the states, using their constants if they have
+// any.
+func sliceLiteral(e *fix.Edits, keep []state) string {
 	var list []string
 	typ := "string"
 	for _, s := range keep {
@@ -113,14 +113,14 @@ func values(e *fix.Edits, keep []state) string {
 	return "[]" + typ + "{" + strings.Join(list, ", ") + "}"
 }
 
-// inFilter asks for the state in the filter of an update of MongoDB's: one that makes no
-// document where it finds none.
-func inFilter(site *fix.Site, name string, keep []state) []finding.Fix {
+// guardMongo adds the condition to the filter of a MongoDB update. An update with options may
+// be an upsert, and is left alone.
+func guardMongo(site *fix.Site, name string, keep []state) []finding.Fix {
 	if !isMongo(site) || len(site.Call.Args) != 3 {
 		return nil
 	}
 	lit, ok := ast.Unparen(site.Call.Args[1]).(*ast.CompositeLit)
-	if !ok || len(lit.Elts) == 0 || names(lit, name) {
+	if !ok || len(lit.Elts) == 0 || containsString(lit, name) {
 		return nil
 	}
 	typ, ok := lit.Type.(*ast.SelectorExpr)
@@ -128,7 +128,7 @@ func inFilter(site *fix.Site, name string, keep []state) []finding.Fix {
 		return nil
 	}
 	e := site.Edits()
-	list := values(e, keep)
+	list := sliceLiteral(e, keep)
 	last := lit.Elts[len(lit.Elts)-1]
 	glue := ", "
 	if site.Fset.Position(lit.Rbrace).Line > site.Fset.Position(last.End()).Line {
@@ -156,7 +156,7 @@ func keyed(lit *ast.CompositeLit) bool {
 	return ok
 }
 
-// isMongo: the call updates documents of a collection and looks at none.
+// isMongo reports whether the call is UpdateOne or UpdateMany of a MongoDB collection.
 func isMongo(site *fix.Site) bool {
 	for _, pkg := range []string{"go.mongodb.org/mongo-driver/mongo", "go.mongodb.org/mongo-driver/v2/mongo"} {
 		if site.Is(site.Call, pkg, "Collection", "UpdateOne", "UpdateMany") {

@@ -87,7 +87,7 @@ func fixField(set *fix.Site, f *finding.Finding, table catalog.Table) []finding.
 		return declineShared()
 	}
 	e := set.Edits()
-	if !o.Optimistic && !locks(set) && !locked(e, set, fix.Root(entity)) && !serialized(set.Package, f) {
+	if !o.Optimistic && !readsWithLock(set) && !addGormLock(e, set, fix.Root(entity)) && !isSerializable(set.Package, f) {
 		return fix.Decline("the row is read without a lock, so a check could use a stale value", "read it with FOR UPDATE in the transaction of the write")
 	}
 	first := slices.Index(list, firstSet(set, list, entity))
@@ -127,7 +127,7 @@ func finalCheck(e *fix.Edits, set *fix.Site, field ast.Expr, o *finding.Overwrit
 	if types.Identical(t.Underlying(), types.Typ[types.Bool]) && slices.Equal(final, []string{"true"}) {
 		return "if " + set.Source(field) + " {", nil
 	}
-	names, declined := goValues(e, set, field, finalStates(o, final, listOf(set.Fset, t)))
+	names, declined := goValues(e, set, field, finalStates(o, final, enumConstants(set.Fset, t)))
 	if declined != nil {
 		return "", declined
 	}
@@ -212,7 +212,7 @@ func isAutoUpdated(s *fix.Site, field *ast.SelectorExpr, table string) bool {
 	})
 }
 
-// firstSet is the first statement of a list that sets a field of an entity.
+// firstSet returns the first statement that assigns to a field of the entity.
 func firstSet(s *fix.Site, list []ast.Stmt, entity ast.Expr) ast.Stmt {
 	for _, stmt := range list {
 		if assign, ok := stmt.(*ast.AssignStmt); ok && sets(s, assign, fix.Root(entity)) {
@@ -222,8 +222,9 @@ func firstSet(s *fix.Site, list []ast.Stmt, entity ast.Expr) ast.Stmt {
 	return nil
 }
 
-// locks: the function that the place is in reads with a lock.
-func locks(s *fix.Site) bool {
+// readsWithLock reports whether the enclosing function declaration locks the rows that it
+// reads.
+func readsWithLock(s *fix.Site) bool {
 	for _, n := range s.Around {
 		if decl, ok := n.(*ast.FuncDecl); ok {
 			fn, ok := s.Info.Defs[decl.Name].(*types.Func)
@@ -233,9 +234,9 @@ func locks(s *fix.Site) bool {
 	return false
 }
 
-// locked makes the read of a variable one that locks, if it is none: by gorm, through the transaction that a
-// literal is given which runs in it.
-func locked(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
+// addGormLock makes the gorm query that loads the entity in a transaction callback lock its
+// row, and reports whether the row is then locked.
+func addGormLock(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
 	lit, ok := s.Function().(*ast.FuncLit)
 	if !ok {
 		return false
@@ -243,15 +244,15 @@ func locked(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
 	found := false
 	ast.Inspect(lit.Body, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
-		if !ok || found || call.Pos() > s.Around[0].Pos() || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || !loads(s, call, entity) {
+		if !ok || found || call.Pos() > s.Around[0].Pos() || !s.Is(call, "gorm.io/gorm", "DB", "First", "Take", "Last") || !takesAddress(s, call, entity) {
 			return !found
 		}
 		chain := chainOf(call)
 		if found = fix.Mentions(call, "Locking"); found {
-			return false // it does so already
+			return false // already locked
 		}
 		root, ok := chain[len(chain)-1].sel.X.(*ast.Ident)
-		if ok && !linked(chain, "Clauses") && isGiven(s, lit, root) {
+		if ok && !hasCall(chain, "Clauses") && isGormTxParam(s, lit, root) {
 			e.Behind(root, ".Clauses("+e.Import("gorm.io/gorm/clause")+`.Locking{Strength: "UPDATE"})`)
 			found = true
 		}
@@ -260,8 +261,8 @@ func locked(e *fix.Edits, s *fix.Site, entity *ast.Ident) bool {
 	return found
 }
 
-// loads: a call is given the address of a variable.
-func loads(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
+// takesAddress reports whether the address of entity is an argument of the call.
+func takesAddress(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
 	for _, a := range call.Args {
 		if at, ok := a.(*ast.UnaryExpr); ok && at.Op == token.AND {
 			if id, ok := at.X.(*ast.Ident); ok && s.Info.ObjectOf(id) == s.Info.ObjectOf(entity) {
@@ -272,8 +273,8 @@ func loads(s *fix.Site, call *ast.CallExpr, entity *ast.Ident) bool {
 	return false
 }
 
-// isGiven: a name is that of the parameter of a literal that gorm runs in a transaction.
-func isGiven(s *fix.Site, lit *ast.FuncLit, root *ast.Ident) bool {
+// isGormTxParam reports whether root is the parameter of a callback of gorm's Transaction.
+func isGormTxParam(s *fix.Site, lit *ast.FuncLit, root *ast.Ident) bool {
 	obj := s.Info.ObjectOf(root)
 	if obj == nil || obj.Pos() < lit.Type.Pos() || obj.Pos() > lit.Type.End() {
 		return false
@@ -286,7 +287,7 @@ func isGiven(s *fix.Site, lit *ast.FuncLit, root *ast.Ident) bool {
 	return false
 }
 
-// entityOf is what an assignment of one value sets a field of.
+// entityOf returns x if s has the form x.f = v, and otherwise nil.
 func entityOf(s ast.Stmt) ast.Expr {
 	assign, ok := s.(*ast.AssignStmt)
 	if !ok || assign.Tok != token.ASSIGN || len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
@@ -299,8 +300,8 @@ func entityOf(s ast.Stmt) ast.Expr {
 	return to.X
 }
 
-// isLoaded: a variable gets its value from a call that may fail, which returns it or
-// is given its address, and from no other; or it is what a literal is given to change.
+// isLoaded reports whether entity is a parameter of a callback, or gets its only value from a
+// call that returns it with an error or takes its address.
 func isLoaded(s *fix.Site, entity *ast.Ident) bool {
 	obj, loads, others, at := s.Info.ObjectOf(entity), 0, 0, s.Around[0].Pos()
 	if lit, ok := s.Function().(*ast.FuncLit); ok && obj != nil && lit.Type.Pos() <= obj.Pos() && obj.Pos() < lit.Type.End() {

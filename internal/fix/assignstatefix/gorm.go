@@ -27,7 +27,7 @@ type gormUpdate struct {
 func gormUpdateOf(site *fix.Site) *gormUpdate {
 	chain := chainOf(site.Call)
 	if !site.Is(site.Call, "gorm.io/gorm", "DB", "Update", "UpdateColumn", "Updates", "UpdateColumns") ||
-		!linked(chain, "Where") || linked(chain, "Or") || linked(chain, "Clauses") {
+		!hasCall(chain, "Where") || hasCall(chain, "Or") || hasCall(chain, "Clauses") {
 		return nil
 	}
 	u, args := &gormUpdate{site: site, last: chain[0]}, site.Call.Args
@@ -70,7 +70,7 @@ func (u *gormUpdate) where(message, column, condition string, value ast.Expr) []
 		}
 	}
 	e := u.site.Edits()
-	put(e, u.site, u.last, "Where("+strconv.Quote(condition)+", "+u.site.Source(value)+")")
+	insertCall(e, u.site, u.last, "Where("+strconv.Quote(condition)+", "+u.site.Source(value)+")")
 	return e.Unsafe(message, "the column is named "+column+", and the model's hooks may run for a row that is skipped")
 }
 

@@ -32,7 +32,7 @@ type argument struct {
 
 // literalSetting returns the statement of a call if it sets the column, or nil.
 func literalSetting(site *fix.Site, column string) *sqlLiteral {
-	lit := textOf(site)
+	lit := sqlLiteralOf(site)
 	if lit == nil {
 		return nil
 	}
@@ -40,7 +40,7 @@ func literalSetting(site *fix.Site, column string) *sqlLiteral {
 	text, err := strconv.Unquote(source)
 	// A quoted column may be case-sensitive or a keyword, and guards do not quote it.
 	quoted := strings.ReplaceAll(strings.ToLower(text), "`", `"`)
-	if err != nil || len(source) != len(text)+2 || !updates(text, column) || strings.Contains(quoted, `"`+column+`"`) {
+	if err != nil || len(source) != len(text)+2 || !setsColumn(text, column) || strings.Contains(quoted, `"`+column+`"`) {
 		return nil
 	}
 	s := &sqlLiteral{site: site, lit: lit, text: text}

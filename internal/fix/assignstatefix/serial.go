@@ -8,10 +8,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// serialized reports whether what stores the entity runs in a literal that is given a
-// transaction of the strictest isolation, and reads through that: of two at a time one
-// fails then, as with a lock one waits.
-func serialized(p *fix.Package, f *finding.Finding) bool {
+// isSerializable reports whether the entity is read and stored in a callback of a serializable
+// transaction, which protects it as a lock would.
+func isSerializable(p *fix.Package, f *finding.Finding) bool {
 	pos := f.Flow[len(f.Flow)-1].Pos
 	home := p.Holding(pos.Filename)
 	if home == nil {
@@ -28,14 +27,15 @@ func serialized(p *fix.Package, f *finding.Finding) bool {
 	for _, n := range write.Around {
 		call, ok := n.(*ast.CallExpr)
 		if ok && call.Pos() < lit.Pos() && lit.End() < call.End() {
-			return isolates(call) && readsWithin(write, lit)
+			return requestsSerializable(call) && readsWithin(write, lit)
 		}
 	}
 	return false
 }
 
-// isolates: a call is given the level.
-func isolates(call *ast.CallExpr) bool {
+// requestsSerializable reports whether an argument of the call names the serializable
+// isolation level.
+func requestsSerializable(call *ast.CallExpr) bool {
 	for _, a := range call.Args {
 		if _, lit := a.(*ast.FuncLit); !lit && (fix.Mentions(a, "LevelSerializable") || fix.Mentions(a, "Serializable")) {
 			return true
@@ -44,8 +44,8 @@ func isolates(call *ast.CallExpr) bool {
 	return false
 }
 
-// readsWithin: every function of the package that a literal hands its transaction to makes
-// use of it, and there is one besides what stores the entity.
+// readsWithin reports whether the callback passes its transaction on, and each function that
+// receives it uses it.
 func readsWithin(s *fix.Site, lit *ast.FuncLit) bool {
 	reads, all := false, true
 	ast.Inspect(lit.Body, func(n ast.Node) bool {

@@ -50,7 +50,7 @@ func guardStatement(site *fix.Site, o *finding.Overwrite, table catalog.Table) [
 	if o.Shared {
 		return declineShared()
 	}
-	counted := counts(site.Package, o.Calls) || usesResult(site)
+	counted := usesRowCount(site.Package, o.Calls) || usesResult(site)
 	var fixes []finding.Fix
 	if table.Version != "" {
 		fixes = guardVersion(site, o, table.Version, counted)
@@ -93,7 +93,7 @@ var plainState = regexp.MustCompile(`^[\pL\pN_ ./-]+$`)
 
 // guardFinal makes a write skip rows in a final state.
 func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bool) []finding.Fix {
-	keep := finalStates(o, final, listed(site, o))
+	keep := finalStates(o, final, argumentEnum(site, o))
 	if len(keep) == 0 {
 		return declineNothingProtected(o)
 	}
@@ -115,7 +115,7 @@ func guardFinal(site *fix.Site, o *finding.Overwrite, final []string, counted bo
 	case counted && (sql == nil || !strings.Contains(sql.text, "$1")):
 		return declineCounted()
 	case sql == nil:
-		return fix.Assuming(inChain(site, o.Column, keep), assumptions...)
+		return fix.Assuming(guardBuilder(site, o.Column, keep), assumptions...)
 	}
 	in, ok := sqltext.AndWhere(sql.text, func(table string) string { return orNull(column(table, o.Column), list.not) })
 	if counted {
@@ -169,8 +169,9 @@ func keepGreater(site *fix.Site, column string) []finding.Fix {
 	return fix.Decline("the write is not an UPDATE that sets only "+column+", from a numbered or named placeholder", nextGuard)
 }
 
-// listed are the states of the one type that a value which the call is given has.
-func listed(site *fix.Site, o *finding.Overwrite) []*types.Const {
+// argumentEnum returns the constants of the one enumeration type that the call uses for the
+// written values, or nil.
+func argumentEnum(site *fix.Site, o *finding.Overwrite) []*types.Const {
 	var found []*types.Const
 	var of types.Type
 	several := false
@@ -183,7 +184,7 @@ func listed(site *fix.Site, o *finding.Overwrite) []*types.Const {
 		if t == nil || of != nil && types.Identical(t, of) {
 			return true
 		}
-		if list := listOf(site.Fset, t); list != nil && holds(list, o.Values) {
+		if list := enumConstants(site.Fset, t); list != nil && includesAll(list, o.Values) {
 			several = several || of != nil
 			found, of = list, t
 		}
@@ -195,16 +196,16 @@ func listed(site *fix.Site, o *finding.Overwrite) []*types.Const {
 	return found
 }
 
-// holds: all values are among those of constants.
-func holds(list []*types.Const, values []string) bool {
+// includesAll reports whether each value is that of one of the constants.
+func includesAll(list []*types.Const, values []string) bool {
 	all := statesOf(list)
 	return !slices.ContainsFunc(values, func(v string) bool {
 		return !slices.ContainsFunc(all, func(s state) bool { return s.value == v })
 	})
 }
 
-// updates: the text is one statement that sets the column.
-func updates(text, column string) bool {
+// setsColumn reports whether text is a single statement that sets the column.
+func setsColumn(text, column string) bool {
 	all := sqltext.ParseText(text)
 	if len(all) != 1 {
 		return false
@@ -224,21 +225,21 @@ func column(table, name string) string {
 	return table + "." + name
 }
 
-// among are the conditions that a column is, or is not, one of several values.
-type among struct{ is, not string }
+// A membership holds the SQL conditions that a column is, or is not, one of several values.
+type membership struct{ is, not string }
 
 // quoted returns the SQL conditions for a list of states. Databases convert a quoted
 // number to the type of the column.
-func quoted(keep []state) among {
+func quoted(keep []state) membership {
 	var list []string
 	for _, s := range keep {
 		list = append(list, sqlValue(s.value))
 	}
 	if len(list) == 1 {
-		return among{" = " + list[0], " <> " + list[0]}
+		return membership{" = " + list[0], " <> " + list[0]}
 	}
 	text := " IN (" + strings.Join(list, ", ") + ")"
-	return among{text, " NOT" + text}
+	return membership{text, " NOT" + text}
 }
 
 func sqlValue(state string) string {
@@ -248,7 +249,8 @@ func sqlValue(state string) string {
 	return "'" + state + "'"
 }
 
-// callAt is the call at a position: one of a chain over several lines is where its name is.
+// callAt returns the call at a position. In a chain over several lines, the position is that
+// of the method name.
 func callAt(p *fix.Package, pos token.Position) *fix.Site {
 	s := p.At(pos)
 	if s == nil || s.Call != nil || len(s.Around) < 3 {
@@ -262,9 +264,9 @@ func callAt(p *fix.Package, pos token.Position) *fix.Site {
 	return &fix.Site{File: s.File, Call: call, Around: s.Around[2:]}
 }
 
-// textOf is the literal of the statement that a call is given: an argument, or what one is
-// made of, or the constant or variable that is one; nil where there are several or none.
-func textOf(s *fix.Site) *ast.BasicLit {
+// sqlLiteralOf returns the only SQL literal that a call is given, directly, through another
+// call or by name, or nil.
+func sqlLiteralOf(s *fix.Site) *ast.BasicLit {
 	var found *ast.BasicLit
 	several := false
 	add := func(lit *ast.BasicLit) {
@@ -296,24 +298,24 @@ func isText(t types.Type) bool {
 	return ok && b.Info()&types.IsString != 0
 }
 
-// literalOf is the literal that an expression is, or that a name stands for which nothing
-// else uses.
+// literalOf returns the literal that x is, or that initializes an unexported name which only x
+// uses.
 func literalOf(s *fix.Site, x ast.Expr) *ast.BasicLit {
 	switch x := ast.Unparen(x).(type) {
 	case *ast.BasicLit:
 		return x
 	case *ast.Ident:
 		obj := s.Info.Uses[x]
-		if obj == nil || obj.Exported() || usedTwice(s, obj) {
+		if obj == nil || obj.Exported() || hasOtherUses(s, obj) {
 			return nil
 		}
-		return declared(s, obj)
+		return initialLiteral(s, obj)
 	}
 	return nil
 }
 
-// usedTwice: something is named in more than one place but its declaration.
-func usedTwice(s *fix.Site, obj types.Object) bool {
+// hasOtherUses reports whether obj is used other than exactly once.
+func hasOtherUses(s *fix.Site, obj types.Object) bool {
 	n := 0
 	for _, other := range s.Info.Uses {
 		if other == obj {
@@ -323,8 +325,8 @@ func usedTwice(s *fix.Site, obj types.Object) bool {
 	return n != 1
 }
 
-// declared is the literal that something in the same file is declared with.
-func declared(s *fix.Site, obj types.Object) *ast.BasicLit {
+// initialLiteral returns the literal that initializes obj in the file of s, or nil.
+func initialLiteral(s *fix.Site, obj types.Object) *ast.BasicLit {
 	var found *ast.BasicLit
 	ast.Inspect(s.Syntax, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -346,9 +348,9 @@ func declared(s *fix.Site, obj types.Object) *ast.BasicLit {
 	return found
 }
 
-// counts reports whether a function on the way to the library asks how many rows were
-// changed, or whether there was one.
-func counts(p *fix.Package, calls []token.Position) bool {
+// usesRowCount reports whether a function on the way to the library may test how many rows
+// were changed.
+func usesRowCount(p *fix.Package, calls []token.Position) bool {
 	for _, pos := range calls {
 		home := p.Holding(pos.Filename)
 		if home == nil {

@@ -13,7 +13,7 @@ import (
 // A state is a value of a column.
 type state struct {
 	value string
-	// constant is that, where the value is one of a type that lists its states.
+	// constant is the Go constant with that value, or nil.
 	constant *types.Const
 }
 
@@ -21,7 +21,7 @@ type state struct {
 // their constants if all are among listed. A write of a single constant may repeat it.
 func finalStates(o *finding.Overwrite, final []string, listed []*types.Const) []state {
 	var known, out []state
-	if holds(listed, final) {
+	if includesAll(listed, final) {
 		known = statesOf(listed)
 	}
 	for _, value := range final {
@@ -37,7 +37,7 @@ func finalStates(o *finding.Overwrite, final []string, listed []*types.Const) []
 	return out
 }
 
-// statesOf are those of constants.
+// statesOf returns the distinct states that the constants denote.
 func statesOf(listed []*types.Const) []state {
 	var out []state
 	for _, c := range listed {
@@ -52,9 +52,9 @@ func statesOf(listed []*types.Const) []state {
 	return out
 }
 
-// listOf are the constants of a named type, in their order, file by file; none where it has
-// less than three: then it lists no states.
-func listOf(fset *token.FileSet, t types.Type) []*types.Const {
+// enumConstants returns the constants of a named string or integer type in source order. A
+// type with fewer than three is not taken to be an enumeration.
+func enumConstants(fset *token.FileSet, t types.Type) []*types.Const {
 	named, ok := types.Unalias(t).(*types.Named)
 	if !ok || named.Obj().Pkg() == nil {
 		return nil

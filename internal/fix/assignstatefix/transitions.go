@@ -107,7 +107,7 @@ func stateCheck(e *fix.Edits, set *fix.Site, first ast.Stmt, assign *ast.AssignS
 	}
 	var cases []string
 	for _, s := range restrictedStates(c) {
-		names, declined := goValues(e, set, field, finalStates(o, append([]string{s}, c.Protected(s)...), listOf(set.Fset, set.Info.TypeOf(field))))
+		names, declined := goValues(e, set, field, finalStates(o, append([]string{s}, c.Protected(s)...), enumConstants(set.Fset, set.Info.TypeOf(field))))
 		if declined != nil {
 			return "", declined
 		}

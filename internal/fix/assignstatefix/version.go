@@ -153,7 +153,7 @@ func fixArrival(site *fix.Site, o *finding.Overwrite) []finding.Fix {
 		return declineShared()
 	case sql == nil:
 		return declineStatement()
-	case counts(site.Package, o.Calls) || usesResult(site):
+	case usesRowCount(site.Package, o.Calls) || usesResult(site):
 		return declineCounted()
 	case !sql.replaceClock(o.Column, at.Text):
 		return fix.Decline(o.Column+" is not set from a time.Now() or now() of its own in this call", next)

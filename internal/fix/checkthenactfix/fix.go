@@ -163,14 +163,13 @@ func duplicateCheck(claim *fix.Site, failure *fix.Failure, hasID, onDuplicate st
 	return "res", "if n, " + err + " := res.RowsAffected(); " + err + " != nil " + fix.Braced(onError) + " else if n == 0" + hasID + " " + fix.Braced(onDuplicate)
 }
 
-// isTx tells a transaction by the name of its type.
+// isTx reports whether the name of t suggests a transaction.
 func isTx(t types.Type) bool {
 	n := fix.NameOf(t)
 	return n != nil && strings.HasSuffix(n.Name(), "Tx")
 }
 
-// usedBefore reports whether something is done with a transaction before a claim, other
-// than to make sure that it ends.
+// usedBefore reports whether tx is used before the claim, other than by a deferred rollback.
 func usedBefore(claim *fix.Site, tx *ast.Ident) bool {
 	obj, used := claim.Info.ObjectOf(tx), false
 	for _, s := range claim.Body().List {
@@ -189,7 +188,7 @@ func usedBefore(claim *fix.Site, tx *ast.Ident) bool {
 	return used
 }
 
-// fixMark makes the claim the first thing that the transaction does.
+// fixMark moves the claim to the start of the transaction.
 func fixMark(claim, act *fix.Site) []finding.Fix {
 	notAdjacent := fix.Decline("the claim and its checks are not directly followed by the return of a transaction callback", nextClaim)
 	_, sel := claim.Method(claim.Call)
@@ -320,7 +319,7 @@ func onlyTxCalls(s *fix.Site, run *ast.FuncLit) bool {
 	return only
 }
 
-// trimOneLine mends the space that a body on one line has inside its braces.
+// trimOneLine adjusts the white space inside the braces of a one-line body.
 func trimOneLine(body string) string {
 	body = strings.Replace(body, "{ \n", "{\n", 1)
 	if rest, ok := strings.CutSuffix(body, " }"); ok {
@@ -329,7 +328,8 @@ func trimOneLine(body string) string {
 	return body
 }
 
-// transaction is the function that a call runs in a transaction, with the name of that.
+// transaction returns the callback that x runs in a transaction, and the name of its
+// transaction parameter.
 func transaction(f *fix.Site, x ast.Expr) (*ast.FuncLit, string) {
 	call, ok := ast.Unparen(x).(*ast.CallExpr)
 	if !ok {

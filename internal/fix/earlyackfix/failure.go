@@ -17,18 +17,18 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if effect == nil {
 		return nil
 	}
-	c, name := effect.FailureThatEnds(), effect.CalleeName(effect.Call)
+	c, name := effect.FailureWithCleanup(), effect.CalleeName(effect.Call)
 	ack := p.Site(f.Flow[1].Pos)
 	switch {
 	case c == nil:
 		return declineCheck(effect)
 	case ack != nil && slices.ContainsFunc(catalog.RejectMethods(), func(method string) bool { return fix.Mentions(ack.Call.Fun, method) }):
 		return fix.Decline("the message is being rejected already, so the retry policy is the caller's", "reject it only if "+name+" succeeds")
-	case marks(effect):
+	case recordsHandled(effect):
 		return fix.Decline(name+" appears to record finished work, which a redelivery would repeat", "record it in the transaction of that work")
-	case tellsMore(effect, c):
+	case alsoReturnsBool(effect, c):
 		return fix.Decline(name+" also returns a bool, which may say whether to retry", "")
-	case seenTo(effect, c):
+	case ignoredOnPurpose(effect, c):
 		return fix.Decline("a comment says that the error is ignored on purpose", "if so, add `//deliverylint:ignore earlyack <reason>`")
 	case maySettle(effect):
 		return fix.Decline(name+" takes the delivery and may settle it", "settle each delivery in one place")
@@ -39,7 +39,7 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if effect.Callers().BackOff() {
 		return fixResult(effect, c)
 	}
-	if ack != nil && ack.Function() != effect.Function() && givesError(effect) {
+	if ack != nil && ack.Function() != effect.Function() && hasErrorResult(effect) {
 		return fix.Decline("a caller settles the message, and may not delay or limit its retries", "return the error, and check that the caller then has the message redelivered or dead-lettered")
 	}
 	r, d := newRewrite(effect), delivery{}
@@ -66,15 +66,15 @@ func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
 	const next = "return the error from the handler"
 	r := newRewrite(s)
 	switch ret, _ := c.End.(*ast.ReturnStmt); {
-	case !givesError(s) || hidden(s):
+	case !hasErrorResult(s) || callerDropsError(s):
 		return fix.Decline("an error returned here would not reach the library", next)
 	case slices.ContainsFunc(s.Syntax.Comments, func(g *ast.CommentGroup) bool {
 		return fix.Encloses(fix.Span{From: c.If.Body.List[0].Pos(), To: c.If.Body.Rbrace}, g)
 	}):
 		return fix.Decline("a comment explains how the error is handled", next+", or add `//deliverylint:ignore earlyack <reason>`")
-	case ret != nil && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !replies(ret):
+	case ret != nil && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !buildsResult(ret):
 		r.Replace(ret.Results[len(ret.Results)-1], c.Err.Name)
-	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !goesOn(s, c.If):
+	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !hasWorkAfter(s, c.If):
 		r.InsertAfter(c.If.Body.List[len(c.If.Body.List)-1], "return "+c.Err.Name)
 	default:
 		return declineRest(s)
@@ -88,7 +88,7 @@ func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
 // only such calls, logging and the ack, so that the check can leave early.
 func skippedCleanup(effect, ack *fix.Site, c *fix.Failure) (text string, ok bool) {
 	list, i := ack.Block()
-	if c.End != nil || len(c.Ends) > 0 || list == nil || list[0] != c.List[0] || i <= c.At || effect.EffectsOf(fix.Span{From: c.If.End(), To: effect.Innermost().End()}) != fix.Settles {
+	if c.End != nil || len(c.Cleanup) > 0 || list == nil || list[0] != c.List[0] || i <= c.At || effect.EffectsOf(fix.Span{From: c.If.End(), To: effect.Innermost().End()}) != fix.Settles {
 		return "", false
 	}
 	for j := c.At + 1; j < len(list); j++ {
@@ -97,7 +97,7 @@ func skippedCleanup(effect, ack *fix.Site, c *fix.Failure) (text string, ok bool
 		check := ack.CheckAt(list, j)
 		switch {
 		case j == i || ret || effect.Tells(s) || check != nil && check.Call == ack.Call:
-		case fix.Ends(s):
+		case fix.IsCleanup(s):
 			text += effect.Source(s) + "\n"
 		default:
 			return "", false
@@ -129,16 +129,16 @@ func defersAck(s *fix.Site) bool {
 	return false
 }
 
-// marks: the effect notes that the message was handled. What it is noted of is done by then,
-// and would be done again.
-func marks(s *fix.Site) bool {
+// recordsHandled reports whether the name of the effect suggests that it records finished
+// work, which a redelivery would repeat.
+func recordsHandled(s *fix.Site) bool {
 	sel, ok := ast.Unparen(s.Call.Fun).(*ast.SelectorExpr)
 	return ok && (strings.HasPrefix(sel.Sel.Name, "Mark") || strings.HasPrefix(sel.Sel.Name, "mark"))
 }
 
-// hidden reports whether a function of the package calls that of the effect and only tells of
-// its error: nobody would hear of one that it returned.
-func hidden(s *fix.Site) bool {
+// callerDropsError reports whether a caller in the package only logs the error of the
+// enclosing function.
+func callerDropsError(s *fix.Site) bool {
 	decl, ok := s.Function().(*ast.FuncDecl)
 	if !ok {
 		return false
@@ -164,10 +164,9 @@ func hidden(s *fix.Site) bool {
 	return false
 }
 
-// maySettle reports whether the effect is given something that acks, a delivery or who
-// reads them: a failure that it returns may be settled then. A function of the package
-// that reads only fields doesn't ack; a record of franz-go is acked on its own in share
-// groups alone, which commit no offsets.
+// maySettle reports whether an argument of the effect has an ack method, unless the callee
+// only reads its fields. A franz-go record is exempt: it is acked on its own only in share
+// groups, which commit no offsets.
 func maySettle(s *fix.Site) bool {
 	for i, arg := range s.Call.Args {
 		t := s.Info.TypeOf(arg)
@@ -185,19 +184,20 @@ func maySettle(s *fix.Site) bool {
 	return false
 }
 
-// isNamed: the type, or what it points to, is one of a package.
+// isNamed reports whether t is pkg.name or a pointer to it.
 func isNamed(t types.Type, pkg, name string) bool {
 	n := fix.NameOf(t)
 	return n != nil && n.Pkg() != nil && n.Pkg().Path() == pkg && n.Name() == name
 }
 
-func givesError(s *fix.Site) bool {
+func hasErrorResult(s *fix.Site) bool {
 	r := s.Results()
 	return r != nil && r.Len() > 0 && fix.IsError(r.At(r.Len()-1).Type()) && r.At(0).Name() == ""
 }
 
-// goesOn reports whether there is more behind the check than a log and the end.
-func goesOn(s *fix.Site, check *ast.IfStmt) bool {
+// hasWorkAfter reports whether the check is followed by more than logging and a successful
+// return.
+func hasWorkAfter(s *fix.Site, check *ast.IfStmt) bool {
 	return slices.ContainsFunc(s.Behind(), func(stmt ast.Stmt) bool {
 		if ret, ok := stmt.(*ast.ReturnStmt); ok {
 			return !returnsNil(s, ret)

@@ -51,9 +51,9 @@ func amqpPackages() []string {
 	return []string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"}
 }
 
-// within is the place of the statement that holds the effect in a list, from some
-// place on; -1 if none does.
-func within(list []ast.Stmt, from int, effect *fix.Site) int {
+// indexOfEffect returns the index of the statement of list[from:] that contains the effect, or
+// -1.
+func indexOfEffect(list []ast.Stmt, from int, effect *fix.Site) int {
 	for i := from; i < len(list); i++ {
 		if list[i].Pos() <= effect.Call.Pos() && effect.Call.End() <= list[i].End() {
 			return i
@@ -62,7 +62,7 @@ func within(list []ast.Stmt, from int, effect *fix.Site) int {
 	return -1
 }
 
-// messageOf is the name that a statement "msg, err := call" gives to the message.
+// messageOf returns msg if stmt has the form msg, err := call, and otherwise nil.
 func messageOf(s *fix.Site, stmt ast.Stmt) *ast.Ident {
 	assign, ok := stmt.(*ast.AssignStmt)
 	if !ok || len(assign.Lhs) != 2 || len(assign.Rhs) != 1 || ast.Unparen(assign.Rhs[0]) != ast.Expr(s.Call) {
@@ -85,7 +85,7 @@ func fixConsume(consume, effect *fix.Site) []finding.Fix {
 	if len(consume.Call.Args) != at+5 || consume.Source(consume.Call.Args[at]) != "true" || list == nil {
 		return fix.Decline("the autoAck argument is not the literal true", nextManualAck)
 	}
-	loop, d := deliveries(consume, list, i, messageOf(consume, list[i]))
+	loop, d := receiveLoop(consume, list, i, messageOf(consume, list[i]))
 	if loop == nil {
 		return fix.Decline("the deliveries are not read by a single range loop in the same block", nextManualAck)
 	}
@@ -109,9 +109,9 @@ func acks(s *fix.Site, d string) string {
 	return fmt.Sprintf("_ = %s.Ack(false)", d)
 }
 
-// deliveries finds the one loop over a channel below the statement that made it,
-// and the name of the delivery in it.
-func deliveries(s *fix.Site, list []ast.Stmt, i int, msgs *ast.Ident) (*ast.RangeStmt, *ast.Ident) {
+// receiveLoop returns the range loop that is the only use of the channel msgs after list[i],
+// and its loop variable.
+func receiveLoop(s *fix.Site, list []ast.Stmt, i int, msgs *ast.Ident) (*ast.RangeStmt, *ast.Ident) {
 	if msgs == nil {
 		return nil, nil
 	}
@@ -135,11 +135,11 @@ func deliveries(s *fix.Site, list []ast.Stmt, i int, msgs *ast.Ident) (*ast.Rang
 	return nil, nil
 }
 
-// depth bounds how far a delivery is followed that is handed on.
+// depth limits the number of calls through which a delivery is followed.
 const depth = 4
 
-// onlyFields reports whether of a delivery only fields are read, here and in the
-// package's functions that are called with it, so that nobody else can ack it.
+// onlyFields reports whether body and the package functions that it passes obj to only read
+// its fields, and so cannot ack it.
 func onlyFields(p *fix.Package, body *ast.BlockStmt, obj types.Object, depth int) bool {
 	known := map[*ast.Ident]bool{}
 	only := true
@@ -188,7 +188,7 @@ func fixBefore(ack, effect *fix.Site) []finding.Fix {
 	if fn == nil || !slices.Contains(ackMethods(), fn.Name()) {
 		return fix.Decline("moving "+ack.CalleeName(ack.Call)+" is not supported", next)
 	}
-	if list == nil || !alone(ack, list[i]) {
+	if list == nil || !isBareAck(ack, list[i]) {
 		return fix.Decline("the ack is not a separate statement that can be moved", next)
 	}
 	if !movable(ack, sel, list[i:]) {
@@ -211,9 +211,8 @@ func ackMethods() []string {
 	return []string{"Ack", "AckSync", "DoubleAck", "CommitMessages", "CommitMessage", "CommitRecords", "MarkMessage"}
 }
 
-// alone reports whether a statement is an ack and nothing else: what it says below
-// means the same.
-func alone(ack *fix.Site, s ast.Stmt) bool {
+// isBareAck reports whether s consists of the ack and at most a check of its error.
+func isBareAck(ack *fix.Site, s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
 		return s.X == ast.Expr(ack.Call)

@@ -9,9 +9,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// tellsMore: the effect answers beside its error whether the message is done with, as one is
-// that can never be handled.
-func tellsMore(s *fix.Site, c *fix.Failure) bool {
+// alsoReturnsBool reports whether the effect returns a bool beside its error, which may say
+// whether to retry.
+func alsoReturnsBool(s *fix.Site, c *fix.Failure) bool {
 	return slices.ContainsFunc(c.Made.Lhs, func(x ast.Expr) bool {
 		id, ok := x.(*ast.Ident)
 		if !ok || id.Name == "_" || s.Info.ObjectOf(id) == nil {
@@ -22,8 +22,9 @@ func tellsMore(s *fix.Site, c *fix.Failure) bool {
 	})
 }
 
-// seenTo: a comment in the check says that the failure has been seen to, or doesn't count.
-func seenTo(s *fix.Site, c *fix.Failure) bool {
+// ignoredOnPurpose reports whether a comment in the check says that the error is handled or
+// does not matter.
+func ignoredOnPurpose(s *fix.Site, c *fix.Failure) bool {
 	for _, group := range s.Syntax.Comments {
 		if group.Pos() < c.If.Body.Lbrace || c.If.Body.Rbrace < group.Pos() {
 			continue
@@ -38,9 +39,9 @@ func seenTo(s *fix.Site, c *fix.Failure) bool {
 	return false
 }
 
-// replies: beside the error a return gives a value that is made there, which may tell of the
-// failure in its own way.
-func replies(ret *ast.ReturnStmt) bool {
+// buildsResult reports whether a return builds a value beside its error, which may report the
+// failure.
+func buildsResult(ret *ast.ReturnStmt) bool {
 	return slices.ContainsFunc(ret.Results[:len(ret.Results)-1], func(x ast.Expr) bool {
 		if at, ok := x.(*ast.UnaryExpr); ok {
 			x = at.X

@@ -17,13 +17,13 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 	const next = "call FetchMessage instead, and CommitMessages after the message is handled"
 	_, sel := read.Method(read.Call)
 	list, i := read.Block()
-	if loop, _ := read.Round(); loop == nil || len(read.Call.Args) != 1 || i+2 >= len(list) {
+	if loop, _ := read.ContinuedLoop(); loop == nil || len(read.Call.Args) != 1 || i+2 >= len(list) {
 		return fix.Decline("the message is not handled in the loop that reads it", next)
 	}
 	msg, ctx := messageOf(read, list[i]), read.Call.Args[0]
 	guard := leavesOnError(read, list[i], list[i+1])
 	rest := list[i+2:]
-	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || within(rest, 0, effect) < 0 {
+	if msg == nil || guard == nil || !fix.Plain(sel.X) || !fix.Plain(ctx) || indexOfEffect(rest, 0, effect) < 0 {
 		return fix.Decline("the read is not a plain assignment followed by an error check and the handling", next)
 	}
 	for _, id := range []*ast.Ident{msg, fix.Root(ctx), fix.Root(sel.X)} {
@@ -37,11 +37,12 @@ func fixRead(read, effect *fix.Site) []finding.Fix {
 	if declined := r.settleFailures(effect, rest, delivery{skip: "_ = " + commit, drop: "_ = " + commit}); declined != nil {
 		return declined
 	}
-	r.InsertAfter(list[len(list)-1], committed(read, guard, commit))
+	r.InsertAfter(list[len(list)-1], checkedCommit(read, guard, commit))
 	return r.offer("fetch the message, and commit it when it is handled")
 }
 
-// leavesOnError is the check of a read's error, if it ends the round or the loop.
+// leavesOnError returns the error check of a read if it leaves the iteration or the loop, or
+// nil.
 func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
 	s, ok := check.(*ast.IfStmt)
 	assign, isAssign := made.(*ast.AssignStmt)
@@ -59,24 +60,24 @@ func leavesOnError(read *fix.Site, made, check ast.Stmt) *ast.IfStmt {
 	return nil
 }
 
-// committed is the commit with what is done about its error: the same as for that of
-// the read, as far as that is a return or a log.
-func committed(read *fix.Site, guard *ast.IfStmt, commit string) string {
+// checkedCommit returns the commit statement. It handles its error as the read does, if that
+// only logs or returns.
+func checkedCommit(read *fix.Site, guard *ast.IfStmt, commit string) string {
 	if read.ReturnsError() {
 		return "if err := " + commit + "; err != nil {\n\treturn err\n}"
 	}
 	cond, _ := guard.Cond.(*ast.BinaryExpr)
 	for _, stmt := range guard.Body.List {
-		if text, ok := relogged(read, stmt, read.Source(cond.X)); ok {
+		if text, ok := rewordLog(read, stmt, read.Source(cond.X)); ok {
 			return "if " + read.Source(cond.X) + " := " + commit + "; " + read.Source(cond.X) + " != nil {\n\t" + text + "\n}"
 		}
 	}
 	return "_ = " + commit
 }
 
-// relogged is a log of an error with other words: the one text in it, which is printed
-// with nothing but the error.
-func relogged(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
+// rewordLog returns a statement that logs one string and the error, with that string reworded
+// for the commit.
+func rewordLog(s *fix.Site, stmt ast.Stmt, err string) (string, bool) {
 	x, ok := stmt.(*ast.ExprStmt)
 	if !ok || !s.Tells(stmt) {
 		return "", false

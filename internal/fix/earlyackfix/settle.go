@@ -146,7 +146,7 @@ func (r *rewrite) leave(s *fix.Site, c fix.Check, stmts string) {
 // that leaves them early settles the message: a failed read, write or publish is
 // redelivered, and any other message is dropped as it was before.
 func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) []finding.Fix {
-	if within(list, 0, effect) < 0 {
+	if indexOfEffect(list, 0, effect) < 0 {
 		return fix.Decline("the message is handled outside the block that receives or acks it", "")
 	}
 	all := effect.EffectsOf(fix.Span{From: list[0].Pos(), To: list[len(list)-1].End()})
@@ -173,7 +173,7 @@ func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) 
 			continue
 		}
 		s := effect.Package.Site(effect.Fset.Position(c.Call.Pos()))
-		canLeave := c.End != nil || slices.Contains(list, ast.Stmt(c.If)) && !goesOn(s, c.If)
+		canLeave := c.End != nil || slices.Contains(list, ast.Stmt(c.If)) && !hasWorkAfter(s, c.If)
 		if declined := checkRepeatable(all); declined != nil {
 			return declined
 		}
@@ -193,7 +193,7 @@ func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) 
 // no later ack passes the message.
 func stopsConsumer(s *fix.Site, c fix.Check) bool {
 	ret, ok := c.End.(*ast.ReturnStmt)
-	return ok && s.Innermost() != s.Function() && givesError(s) && !returnsNil(s, ret)
+	return ok && s.Innermost() != s.Function() && hasErrorResult(s) && !returnsNil(s, ret)
 }
 
 // checkRepeatable declines if code with the given effects must not run twice.

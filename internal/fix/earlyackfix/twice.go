@@ -10,15 +10,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// fixTwice leaves out an ack that runs beside the work, where the same one follows when that
-// has answered.
+// fixTwice removes an ack that runs concurrently with the work, if the same ack follows the
+// wait for that work.
 func fixTwice(ack *fix.Site) []finding.Fix {
 	if ack == nil {
 		return nil
 	}
 	fn, _ := ack.Method(ack.Call)
 	list, first, last, check := ack.Checked()
-	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) || check != nil && !ack.TellsOnly(check) {
+	if fn == nil || list == nil || !slices.Contains(ackMethods(), fn.Name()) || check != nil && !ack.LogsAndContinues(check) {
 		return nil
 	}
 	if check == nil {
@@ -72,7 +72,7 @@ func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
 	return true
 }
 
-// onlyIn is the branch that holds statements and nothing else.
+// onlyIn returns the if statement whose body consists of exactly the given statements, or nil.
 func onlyIn(ack *fix.Site, list, out []ast.Stmt) *ast.IfStmt {
 	if len(list) != len(out) {
 		return nil

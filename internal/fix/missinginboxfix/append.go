@@ -10,13 +10,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// fixAppend adds an ID to a list only if it isn't in there, where that is all that a literal
-// adds which changes what was loaded.
+// fixAppend appends an ID to a list only if it is absent. The append must be the only relative
+// update in the callback of the effect.
 func fixAppend(effect *fix.Site) []finding.Fix {
 	var sums []*ast.AssignStmt
 	for _, arg := range effect.Call.Args {
 		if lit, ok := arg.(*ast.FuncLit); ok {
-			sums = append(sums, sumsIn(effect, lit)...)
+			sums = append(sums, relativeUpdates(effect, lit)...)
 		}
 	}
 	if len(sums) != 1 {
@@ -33,8 +33,8 @@ func fixAppend(effect *fix.Site) []finding.Fix {
 	return e.Unsafe("add the ID only if it is not in the list", effect.Source(list)+" is a set: two different messages never append the same "+effect.Source(id))
 }
 
-// sumsIn are the assignments of a literal that add something to what is there, or may.
-func sumsIn(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
+// relativeUpdates returns the assignments in lit that may compute a field from its old value.
+func relativeUpdates(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
 	ast.Inspect(lit.Body, func(n ast.Node) bool {
 		assign, ok := n.(*ast.AssignStmt)
 		if !ok || len(assign.Lhs) != 1 || len(assign.Rhs) != 1 {
@@ -49,7 +49,7 @@ func sumsIn(s *fix.Site, lit *ast.FuncLit) (sums []*ast.AssignStmt) {
 	return sums
 }
 
-// appended is the list that an assignment appends one value to, and that value.
+// appended returns the operands of an assignment of the form list = append(list, value).
 func appended(s *fix.Site, assign *ast.AssignStmt) (list, value ast.Expr) {
 	call, ok := assign.Rhs[0].(*ast.CallExpr)
 	if !ok || !s.Info.Types[call.Fun].IsBuiltin() || s.Source(call.Fun) != "append" || len(call.Args) != 2 || call.Ellipsis.IsValid() {
@@ -61,7 +61,7 @@ func appended(s *fix.Site, assign *ast.AssignStmt) (list, value ast.Expr) {
 	return call.Args[0], call.Args[1]
 }
 
-// isID: a value that says which one something is, by its name or its type.
+// isID reports whether the name or type of x suggests an identifier.
 func isID(s *fix.Site, x ast.Expr) bool {
 	t := s.Info.TypeOf(x)
 	if t == nil || !types.Comparable(t) {
