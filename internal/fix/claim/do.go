@@ -26,7 +26,7 @@ type doClaim struct {
 func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding.Fix) {
 	s := r.Write
 	if _, ok := inbox.Scope().Lookup("Do").(*types.Func); !ok {
-		return nil, fix.Decline("the writes need a transaction, and package "+inbox.Name()+" has no Do to begin one", "run `deliverylint scaffold inbox -force`")
+		return nil, fix.Decline("the writes need a transaction, and package "+inbox.Name()+" has no Do to begin one", "begin a transaction, and call "+inbox.Name()+".Once at its start")
 	}
 	if !declares(s.Function(), id.message) {
 		return nil, fix.Decline("the write is in a callback that may run more than once for a message", nextExtract)

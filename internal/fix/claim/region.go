@@ -281,7 +281,7 @@ func (r Request) checkEffects(n ast.Node) []finding.Fix {
 	case effects.Any(fix.Settles):
 		return fix.Decline("the message would be settled before the commit", nextExtract)
 	case effects.Any(fix.Publishes) && !r.storesMessages:
-		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox; see `deliverylint scaffold outbox -wire`")
+		return fix.Decline("a publish depends on the writes, and would run before the commit", "store the event in an outbox, in one transaction with the inbox")
 	}
 	return nil
 }
