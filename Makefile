@@ -86,7 +86,7 @@ survey:
 	$(GO) run ./test/snapshot -survey -new $(NEW) -repos $(REPOS) $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
-LABELS ?= test/corpus/heldout
+LABELS ?= test/corpus/labels
 score:
 	$(GO) run ./test/score -labels $(LABELS) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 

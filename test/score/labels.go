@@ -86,7 +86,7 @@ func (r labelRule) analyzer() string {
 // A scope is a line of sites.scopes.jsonl: the part of a module that was read.
 type scope struct {
 	moduleID
-	Commit             string
+	Commit, Sample     string
 	Dirs, Files        []string
 	Exhaustive, Builds bool
 }

@@ -2,7 +2,7 @@
 // repositories, and attributes each missed bug to a reason code. The method is
 // described in docs/accuracy.md. Run it from the root of the repository:
 //
-//	go run ./test/score -labels test/corpus/unseen -repos ~/checkouts -list
+//	go run ./test/score -sample first-run -repos ~/checkouts -list
 //
 // A rule for which the folder has no label at all is not scored.
 //
@@ -38,10 +38,11 @@ func run(args []string, w io.Writer) error {
 	flags := flag.NewFlagSet("score", flag.ExitOnError)
 	var (
 		spec   = flags.String("build", ".", "the `build` to score: "+build.Forms)
-		labels = flags.String("labels", "test/corpus/fresh", "`folder` of sites.jsonl and sites.scopes.jsonl")
+		labels = flags.String("labels", "test/corpus/labels", "`folder` of sites.jsonl and sites.scopes.jsonl")
 		extra  = flags.String("extra", "", "`file` of additional sites")
 		repos  = flags.String("repos", "", "`folder` of checkouts named owner+name; not needed for saved results")
 		only   = flags.String("only", "", "score only the repositories whose name contains `text`")
+		sample = flags.String("sample", "", "score only the scopes of the sample with this `name`")
 		list   = flags.Bool("list", false, "print each wrong or unlabelled finding and each missed bug")
 		save   = flags.String("save", "", "save the results in `folder` (default below bin/builds)")
 	)
@@ -70,7 +71,7 @@ func run(args []string, w io.Writer) error {
 	s := newScore(details)
 	var errs []error
 	for _, m := range modules {
-		if !strings.Contains(m.Repo, *only) {
+		if !strings.Contains(m.Repo, *only) || (*sample != "" && m.Sample != *sample) {
 			continue
 		}
 		target := build.Module{Checkout: filepath.Join(*repos, strings.ReplaceAll(m.Repo, "/", "+")), Path: m.Module}

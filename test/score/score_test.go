@@ -76,16 +76,14 @@ func TestProportion(t *testing.T) {
 
 // TestCorpus checks that the labels of the repository are all scorable.
 func TestCorpus(t *testing.T) {
-	for _, name := range []string{"development", "fresh", "heldout", "unseen"} {
-		modules, err := readCorpus(filepath.Join("../../corpus", name), "")
-		if err != nil || len(modules) == 0 {
-			t.Fatalf("%s: %d modules, error %v", name, len(modules), err)
-		}
-		for _, m := range modules {
-			for _, l := range m.labels {
-				if l.Rule.analyzer() == "" {
-					t.Errorf("%s %s: no analyzer for %s", m.Repo, l.Position, l.Rule)
-				}
+	modules, err := readCorpus(filepath.Join("..", "corpus", "labels"), "")
+	if err != nil || len(modules) == 0 {
+		t.Fatalf("%d modules, error %v", len(modules), err)
+	}
+	for _, m := range modules {
+		for _, l := range m.labels {
+			if l.Rule.analyzer() == "" {
+				t.Errorf("%s %s: no analyzer for %s", m.Repo, l.Position, l.Rule)
 			}
 		}
 	}
