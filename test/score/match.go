@@ -2,7 +2,9 @@ package main
 
 import (
 	"cmp"
+	"go/token"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -57,13 +59,30 @@ func (l label) distance(positions []build.Position) int {
 }
 
 func (l label) sharesFunction(p build.Position, function string) bool {
-	return l.Func != "" && l.rooted(p).File == l.File && bareName(function) == bareName(l.Func)
+	return l.Func != "" && l.rooted(p).File == l.File && sameFunction(l.Func, function)
 }
 
-// bareName reduces (*T[K]).M, T.M and pkg.T.M$1 to M.
-func bareName(function string) string {
-	function, _, _ = strings.Cut(function, "$")
-	return strings.Trim(function[strings.LastIndex(function, ".")+1:], "()*")
+// sameFunction reports whether the function of a label is the reported one.
+func sameFunction(labelled, reported string) bool {
+	qualifier, name := splitName(labelled)
+	receiver, reportedName := splitName(reported)
+	switch {
+	case name != reportedName:
+		return false
+	case qualifier == "": // the label leaves out any receiver
+		return true
+	case receiver == "": // the qualifier must be a package, since this is no method
+		return !token.IsExported(qualifier)
+	}
+	return qualifier == receiver
+}
+
+var decoration = regexp.MustCompile(`\[.*\]|[()*]|\$.*`)
+
+// splitName reduces (*T[K]).M, T.M and pkg.T.M$1 to T and M.
+func splitName(function string) (qualifier, name string) {
+	parts := append([]string{""}, strings.Split(decoration.ReplaceAllString(function, ""), ".")...)
+	return parts[len(parts)-2], parts[len(parts)-1]
 }
 
 // cause explains a missed bug with the verdict and first reason code of the
