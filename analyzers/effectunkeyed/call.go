@@ -282,7 +282,7 @@ func (x *call) writesAround() (before, after *ir.Node) {
 			}
 			if g.Before(n, l.Node) {
 				before = n
-			} else if (g.Before(l.Node, n) || l.Node.InLoop && n.Pos.Line > l.Node.Pos.Line) && !cfg.OnErrorPath([]ir.Call{{Func: l.Func, Node: n}}) {
+			} else if g.Precedes(l.Node, n) && !cfg.OnErrorPath([]ir.Call{{Func: l.Func, Node: n}}) {
 				after = cmp.Or(after, n)
 			}
 		}

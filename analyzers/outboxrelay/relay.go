@@ -271,9 +271,12 @@ func isDetached(path []ir.Call) bool {
 
 // waitsAfter reports whether the function of c goes on to wait for a goroutine.
 func waitsAfter(c ir.Call) bool {
+	graph := cfg.NewGraph(c.Func)
+	waits := func(n *ir.Node) bool {
+		return n.Kind == ir.NodeReceive || len(n.Received()) > 0 || heuristic.WaitCall.Matches(n.Text)
+	}
 	return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && (n.Pos.Line >= c.Node.Pos.Line || n.Kind == ir.NodeDefer || n.Pos.Line == 0) &&
-			(n.Kind == ir.NodeReceive || len(n.Received()) > 0 || heuristic.WaitCall.Matches(n.Text))
+		return n != nil && waits(n) && (n == c.Node || n.Kind == ir.NodeDefer || graph.Precedes(c.Node, n))
 	})
 }
 

@@ -124,3 +124,18 @@ func TestSolverMatchesSearch(t *testing.T) {
 		}
 	}
 }
+
+func TestPrecedes(t *testing.T) {
+	for body, want := range map[string]bool{
+		`a(); return b()`: true,
+		`for i := 0; i < n; i++ { a() }; return b()`:                true,
+		`for x { for i := 0; i < n; i++ { a() }; b() }; return nil`: true,
+		`b(); for x { a() }; return nil`:                            false,
+		`for x { b(); a() }; return nil`:                            false,
+		`if x { for n > 0 { a() }; return nil }; return b()`:        false,
+	} {
+		if f, a, b := build(t, body); cfg.NewGraph(f).Precedes(a, b) != want {
+			t.Errorf("%s: Precedes is not %t", body, want)
+		}
+	}
+}

@@ -1,7 +1,6 @@
 package handlers
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -167,8 +166,13 @@ func takesTx(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Params, func(q ir.Param) bool { return q.Class == catalog.Tx })
 }
 
+// commitsAfter reports whether f may commit a transaction after the call n.
 func commitsAfter(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-		return m != nil && cmp.Or(m.Pos.Line-n.Pos.Line, m.Pos.Col-n.Pos.Col) > 0 && (hasEffectKind(m, catalog.Commit) || m.Method == "Commit")
-	})
+	graph := cfg.NewGraph(f)
+	for m := range f.Calls() {
+		if (hasEffectKind(m, catalog.Commit) || m.Method == "Commit") && graph.Precedes(n, m) {
+			return true
+		}
+	}
+	return false
 }

@@ -129,8 +129,7 @@ func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
 	graph, first, second := cfg.NewGraph(s.Func), s.First.Node(), s.Second.Node()
 	var calls []*ir.Node
 	for _, n := range s.Func.Nodes {
-		// The graph has no back edges, so it does not lead out of an earlier loop.
-		if n != nil && (n == first || graph.Before(n, first) || graph.Before(n, second) || n.InLoop && n.Pos.Line < second.Pos.Line) {
+		if n != nil && (n == first || graph.Before(n, first) || graph.Precedes(n, second)) {
 			calls = append(calls, n)
 		}
 	}

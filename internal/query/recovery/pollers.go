@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -67,20 +68,20 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	for t, found := range reads {
 		list := index.resent
 		if p.marks(r, inside[first:], t, found, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
-			p.marks(r, nodesAfter(outside, inside), t, found, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
+			p.marks(r, callsAfterLoop(r.Func, inside[first], outside), t, found, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
 			list = index.polled
 		}
 		list[t] = append(list[t], Poller{r.Func, found})
 	}
 }
 
-// nodesAfter returns the nodes that follow all of others in the source.
-func nodesAfter(nodes, others []*ir.Node) []*ir.Node {
-	last := 0
-	for _, n := range others {
-		last = max(last, n.Pos.Line)
-	}
-	return slices.DeleteFunc(slices.Clone(nodes), func(n *ir.Node) bool { return n.Pos.Line <= last })
+// callsAfterLoop returns those of the calls outside a loop of f that follow its publish,
+// other than to handle an error.
+func callsAfterLoop(f *ir.Func, publish *ir.Node, outside []*ir.Node) []*ir.Node {
+	graph := cfg.NewGraph(f)
+	return slices.DeleteFunc(slices.Clone(outside), func(n *ir.Node) bool {
+		return !graph.Precedes(publish, n) || cfg.OnErrorPath([]ir.Call{{Func: f, Node: n}})
+	})
 }
 
 // loopHeads returns the head blocks of the loops of f.
@@ -172,9 +173,10 @@ func (p *Index) Polling(w *paths.Walker, write paths.Witness, topics ...ir.Text)
 // reads and changes state. Such an operation announces its own change, not a lost one.
 func (p *Index) recoversMessages(x Poller) bool {
 	isOperation := func(c ir.Call) bool {
+		graph := cfg.NewGraph(c.Func)
 		before := func(kind ir.Kinds) bool {
 			return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-				return n != nil && n.Pos.Line < c.Node.Pos.Line && (p.reaches(kind)(n) ||
+				return n != nil && graph.Precedes(n, c.Node) && (p.reaches(kind)(n) ||
 					slices.ContainsFunc(p.callees(n), func(f *ir.Func) bool { return p.prog.Summary.Reach(f.Symbol).Has(kind) }))
 			})
 		}

@@ -294,7 +294,7 @@ func Precedes(a, b Query) bool {
 	if x.Kind == ir.NodeDefer || y.Kind == ir.NodeDefer {
 		return x.Kind != ir.NodeDefer
 	}
-	return x.Pos.Line <= y.Pos.Line && !cfg.NewGraph(a.Path[i].Func).Before(y, x)
+	return cfg.NewGraph(a.Path[i].Func).Precedes(x, y)
 }
 
 // SendsRows reports whether some function publishes what the statement has read.
