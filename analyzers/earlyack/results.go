@@ -9,11 +9,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// signalsFailure reports whether a function answers the failure of s with a value that
-// it does not return on success, and a caller acts on that value. The walk tracks only
-// errors and bools, so it cannot tell whether the message is then acknowledged:
-//
-//	switch handle(m) { case Done: m.Ack(); case Retry: m.Nack() }
+// signalsFailure reports whether the failure of s changes a data result, on which the ack
+// or an error return of a caller depends.
 func signalsFailure(s *paths.Candidate) bool {
 	depth := slices.Index(s.First.Path, s.ReportedFrame())
 	if depth <= 0 || !changesResult(s.First.Path[depth]) {

@@ -98,7 +98,7 @@ func newRule(pass *check.Pass) rule {
 	p := pass.Prog
 	early := map[*ir.Node]ir.Call{}
 	for _, h := range p.Handlers.AllRoots() {
-		if h.AcksEarly && h.Ack == ir.AckAuto && h.Receive != nil {
+		if acksOnReceipt(h) && h.Receive != nil {
 			early[h.Receive] = h.ModeCall
 		}
 	}
@@ -110,6 +110,9 @@ func newRule(pass *check.Pass) rule {
 		work: pass.NewSearch(nil, requestedEffect),
 	}
 }
+
+// acksOnReceipt reports whether the library acknowledges a message before h has handled it.
+func acksOnReceipt(h handlers.Handler) bool { return h.AcksEarly && h.Ack == ir.AckAuto }
 
 // isSite reports whether a call that acknowledges is a site, rather than part of a
 // wrapper around the library.
@@ -197,8 +200,12 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 		r.onDequeued(p, ev.Func)
 	case paths.Waited:
 		r.onWaited(p)
-	case paths.CallbackReturned, paths.CallbackFailed:
-		r.onCallback(p, ev.Func, ev.Node, ev.Kind == paths.CallbackFailed)
+	case paths.CallbackReturned:
+		r.onCallbackReturned(p, ev.Func, ev.Node)
+	case paths.CallbackFailed:
+		if r.isWorkCallback(ev.Func, ev.Node) {
+			fail(p)
+		}
 	}
 }
 
@@ -211,7 +218,7 @@ func (r rule) onApplied(p *paths.Path, ev paths.Event) {
 		p.Set(received)
 		if modeCall, ok := r.autoAckReceives[ev.Node]; ok {
 			setAutoAcked(p, modeCall)
-		} else if h, _ := r.p.Handlers.Root(ev.Func.Symbol); h.AcksEarly && h.Ack == ir.AckAuto {
+		} else if h, _ := r.p.Handlers.Root(ev.Func.Symbol); acksOnReceipt(h) {
 			setAutoAcked(p, h.ModeCall)
 		}
 	case catalog.Flush:
@@ -257,7 +264,7 @@ func ack(p *paths.Path, ev paths.Event) {
 		return
 	}
 	p.Mark(fmt.Sprintf("%s at %s:%d", effectBeforeAck, ev.Node.Pos.File, ev.Node.Pos.Line), applied)
-	if covers == catalog.CoversEarlier || covers == "" && ev.Effect.Broker == "kafka" {
+	if covers == catalog.CoversEarlier || (covers == "" && ev.Effect.Broker == "kafka") {
 		p.Pair(outOfOrder, -1, pooled, false)
 		if ev.Async {
 			p.Pair(outOfOrder, -1, spawned, false)
@@ -288,8 +295,7 @@ func ack(p *paths.Path, ev paths.Event) {
 }
 
 func (r rule) effect(p *paths.Path, ev paths.Event) {
-	insert := ev.Effect.Kind == catalog.OutboxWrite || ev.Effect.Kind == catalog.Write && (ev.Effect.Op == catalog.Insert || ev.Effect.Op == catalog.Upsert)
-	if insert && ev.Tx < 0 && !p.Has(acked|autoAcked) {
+	if addsRow(ev.Effect) && ev.Tx < 0 && !p.Has(acked|autoAcked) {
 		p.Set(stored)
 	}
 	if r.isExpendable(ev) && !(ev.Effect.Republishes && p.Has(failed|swallowed)) {
@@ -322,10 +328,23 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 	markApplied(p)
 }
 
+// addsRow reports whether e stores a new row, which may hold the message.
+func addsRow(e *ir.Effect) bool {
+	if e.Kind == catalog.Write {
+		return e.Op == catalog.Insert || e.Op == catalog.Upsert
+	}
+	return e.Kind == catalog.OutboxWrite
+}
+
 // onUnchecked handles an effect whose error is discarded, and which may therefore have failed.
 func (r rule) onUnchecked(p *paths.Path, ev paths.Event) {
 	p.Note(verdict.ErrorIgnored.Reason())
-	if ev.Effect.Kind != catalog.Write || ev.Tx >= 0 || p.Has(applied|failed) || p.OnErrorPath() || r.hasCheckedWork(paths.Frame{Func: ev.Func, Node: ev.Node}, (*cfg.Graph).OnSamePath) {
+	switch {
+	case ev.Effect.Kind != catalog.Write, ev.Tx >= 0: // only a write outside a transaction counts
+		return
+	case p.Has(applied | failed), p.OnErrorPath(): // the delivery already has an outcome
+		return
+	case r.hasCheckedWork(paths.Frame{Func: ev.Func, Node: ev.Node}, (*cfg.Graph).OnSamePath):
 		return
 	}
 	r.pairWithAck(p)
@@ -388,7 +407,10 @@ func fail(p *paths.Path) {
 // onSent handles a message put in a channel or list, where a crash loses it.
 func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 	reads := r.p.Summary.HasDurableReader(n)
-	if n.Kind == ir.NodeBuffer && (!reads || r.tracer.Of(f, n.BufferOwner()).Has(ir.FromMessage)) || !r.passesMessage(f, n) {
+	if n.Kind == ir.NodeBuffer && (!reads || r.tracer.Of(f, n.BufferOwner()).Has(ir.FromMessage)) {
+		return // the list feeds no effect, or does not outlive the message
+	}
+	if !r.passesMessage(f, n) {
 		return
 	}
 	p.Pair(beforeEffect, -1, acked, true)
@@ -417,7 +439,7 @@ func (r rule) onDequeued(p *paths.Path, f *ir.Func) {
 	if r.poolWorkers[f] {
 		p.Set(pooled)
 	}
-	if h, _ := r.p.Handlers.Root(f.Symbol); h.AcksEarly && h.Ack == ir.AckAuto && h.ModeCall.Node != nil && !p.Has(autoAcked) {
+	if h, _ := r.p.Handlers.Root(f.Symbol); acksOnReceipt(h) && h.ModeCall.Node != nil && !p.Has(autoAcked) {
 		p.SetAt(autoAcked, paths.Frame(h.ModeCall))
 	}
 }
@@ -425,8 +447,10 @@ func (r rule) onDequeued(p *paths.Path, f *ir.Func) {
 // onSpawned handles a goroutine that takes the message.
 func (r rule) onSpawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
 	takesWork := func(c ir.Call) bool { return r.passesWork(paths.Frame(c)) }
-	if !r.passesMessage(f, n) && !slices.ContainsFunc(r.tracer.Callers(f), takesWork) ||
-		kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal) == 0 && guard.UpdatesCache(r.p.Program, f, n) {
+	if !r.passesMessage(f, n) && !slices.ContainsFunc(r.tracer.Callers(f), takesWork) {
+		return
+	}
+	if kinds&durableKinds == 0 && guard.UpdatesCache(r.p.Program, f, n) {
 		return
 	}
 	if kinds&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 {
@@ -437,7 +461,7 @@ func (r rule) onSpawned(p *paths.Path, f *ir.Func, n *ir.Node, kinds ir.Kinds) {
 
 // onEntered handles a library that acknowledges before it calls the handler.
 func (r rule) onEntered(p *paths.Path, f *ir.Func) {
-	if h, ok := r.p.Handlers.Root(f.Symbol); ok && h.AcksEarly && h.Ack == ir.AckAuto && h.Receive == nil && h.Discovery != handlers.ByLoop {
+	if h, _ := r.p.Handlers.Root(f.Symbol); acksOnReceipt(h) && h.Receive == nil && h.Discovery != handlers.ByLoop {
 		setAutoAcked(p, h.ModeCall)
 	}
 }
@@ -445,23 +469,26 @@ func (r rule) onEntered(p *paths.Path, f *ir.Func) {
 // onWaited assumes that the work that was handed off has finished.
 func (rule) onWaited(p *paths.Path) { p.Clear(handedOff) }
 
-// onCallback treats an unresolved callback that can fail as an effect.
-func (r rule) onCallback(p *paths.Path, f *ir.Func, n *ir.Node, failed bool) {
-	switch {
-	case !n.ErrResult || !r.passesMessage(f, n):
-	case failed:
-		fail(p)
-	default:
-		if p.Has(acked) {
-			r.skipped[n] = verdict.CalleeUnresolved.With(n.Text)
-			// If nothing was done before the ack, a registered handler that writes does the work.
-			if !p.Has(applied) && r.pass.CallbackMayWrite(f, n) {
-				p.Pair(beforeEffect, -1, acked, true)
-			}
-		}
-		p.Pair(autoAck, -1, autoAcked, true)
-		markApplied(p)
+// isWorkCallback reports whether an unresolved callback takes the message and can fail.
+// The walk treats it as an effect.
+func (r rule) isWorkCallback(f *ir.Func, n *ir.Node) bool {
+	return n.ErrResult && r.passesMessage(f, n)
+}
+
+// onCallbackReturned handles an unresolved callback that succeeded.
+func (r rule) onCallbackReturned(p *paths.Path, f *ir.Func, n *ir.Node) {
+	if !r.isWorkCallback(f, n) {
+		return
 	}
+	if p.Has(acked) {
+		r.skipped[n] = verdict.CalleeUnresolved.With(n.Text)
+		// If nothing was done before the ack, a registered handler that writes does the work.
+		if !p.Has(applied) && r.pass.CallbackMayWrite(f, n) {
+			p.Pair(beforeEffect, -1, acked, true)
+		}
+	}
+	p.Pair(autoAck, -1, autoAcked, true)
+	markApplied(p)
 }
 
 // passesMessage reports whether an argument of n depends on the message.
@@ -473,8 +500,11 @@ func (r rule) passesMessage(f *ir.Func, n *ir.Node) bool {
 // helper that does none itself, such as one that starts a goroutine and recovers its panic.
 func (r rule) passesWork(at paths.Frame) bool {
 	callees := r.pass.Callees(at.Node)
-	return len(callees) == 2 && callees[1].Parent == at.Func.Symbol && !at.Node.ErrResult &&
-		!r.work.Within(callees[0]).IsValid() && r.work.Within(callees[1]).IsValid() && r.passesMessage(at.Func, at.Node)
+	if len(callees) != 2 || callees[1].Parent != at.Func.Symbol || at.Node.ErrResult {
+		return false
+	}
+	helper, closure := callees[0], callees[1]
+	return !r.work.Within(helper).IsValid() && r.work.Within(closure).IsValid() && r.passesMessage(at.Func, at.Node)
 }
 
 // onCommit makes the writes and the ack of a transaction durable.
@@ -519,10 +549,10 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if p.Local&received != 0 && !r.p.Handlers.WrapsReceive(f) { // the delivery ends with the function that received it
 		p.Clear(received | acked | nacked | autoAcked | handedOff | stored)
 	}
-	if err == ir.Yes || err == ir.Unknown && f.ErrResult >= 0 {
+	if err == ir.Yes || (err == ir.Unknown && f.ErrResult >= 0) {
 		return
 	}
-	if f.ErrResult < 0 && (r.reportsErrorIndirectly(f) || !p.OnErrorPath() && capturesError(f)) {
+	if f.ErrResult < 0 && (r.reportsErrorIndirectly(f) || (!p.OnErrorPath() && capturesError(f))) {
 		return
 	}
 	if p.Local&failed != 0 && p.OnErrorPath() {
@@ -531,11 +561,7 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if err == ir.No || f.ErrResult < 0 {
 		p.ClearLocal(failed)
 	}
-	h, handles := r.p.Handlers.Root(f.Symbol)
-	plain := f.ErrResult == 0 && len(f.Results) == 1
-	// A JetStream callback can ask for a redelivery; an MQTT callback, for one, cannot.
-	alwaysAcks := len(f.Results) == 0 && h.Broker == "nats"
-	handles = handles && h.Ack == ir.AckReturn && (plain || alwaysAcks) || r.p.Handlers.RespondsToWebhook(f) && (plain || len(f.Results) == 0)
+	handles := r.returnAcks(f)
 	if handles && !p.Has(nacked|acked) {
 		for _, handoff := range []paths.Bits{sentToChannel, buffered, spawned} {
 			if p.Local&handoff != 0 { // that of a caller concerns another message
@@ -552,6 +578,19 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if r.p.Handlers.AcksIndividually(f) {
 		p.Clear(swallowed) // it has not acked
 	}
+}
+
+// returnAcks reports whether a normal return of f acknowledges its message.
+func (r rule) returnAcks(f *ir.Func) bool {
+	h, _ := r.p.Handlers.Root(f.Symbol)
+	switch {
+	case len(f.Results) == 1 && f.ErrResult == 0:
+		return h.Ack == ir.AckReturn || r.p.Handlers.RespondsToWebhook(f)
+	case len(f.Results) == 0:
+		// A JetStream callback can ask for a redelivery; an MQTT callback, for one, cannot.
+		return (h.Ack == ir.AckReturn && h.Broker == "nats") || r.p.Handlers.RespondsToWebhook(f)
+	}
+	return false // a data result may report the failure
 }
 
 // reportsErrorIndirectly reports whether f can signal failure without an error
@@ -584,7 +623,7 @@ func (r rule) isSignificant(w paths.Witness) bool { return !r.loggingName(w).OK(
 // drops the message, unless it was saved in a list.
 func (r rule) onNextDelivery(p *paths.Path, f *ir.Func, broker string) {
 	root, _ := r.p.Handlers.Root(f.Symbol)
-	cumulative := broker == "kafka" && root.Ack != ir.AckNone || root.Cumulative && root.Ack == ir.AckExplicit
+	cumulative := (broker == "kafka" && root.Ack != ir.AckNone) || (root.Cumulative && root.Ack == ir.AckExplicit)
 	if cumulative && !p.Has(nacked|applied|acked|autoAcked) && !p.ErrorExpected() && !p.Appended() {
 		if p.Local&failed != 0 && p.OnErrorPath() {
 			p.Adopt(failed, swallowed, r.isSignificant)

@@ -3,7 +3,6 @@ package publishoutsidetx
 import (
 	"cmp"
 	"go/token"
-	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -15,11 +14,30 @@ import (
 )
 
 // Run gives a verdict to every publish and outbox write.
+//
+// The state machine in rule.go yields candidates: a write and a publish that are not atomic.
+// A candidate is a finding unless an exemption applies. Every other publish is safe unless
+// sites.go finds a doubt.
 func Run(pass *check.Pass) {
 	c := newChecker(pass)
 	c.reportCandidates()
 	c.addObservedSites()
 	c.addUnanalyzedSites()
+}
+
+// exemption returns the reason why s is not reported, if there is one.
+func exemption(s candidate) verdict.Reason {
+	return verdict.FirstCase(s,
+		// The settings, or the shape of a relay, settle it.
+		declaredLoss, forwarderPair, capturedChange,
+		// The message does not describe this write.
+		unrelatedLaterWrite, logWrite, nonEvent,
+		// The event is durable in another way.
+		outboxInLoop, storedWithOtherWrite, jobTableWrite, periodicResend,
+		// The code appears to accept the loss.
+		optionalMessage,
+		// Other code makes up for it.
+		recovered)
 }
 
 type checker struct {
@@ -53,7 +71,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, forwarders: c.forwarders})
 	c.restoreTransactions()
 	for i := range c.candidates {
-		c.exemptions = append(c.exemptions, c.exemption(&c.candidates[i]))
+		c.exemptions = append(c.exemptions, exemption(candidate{&c.candidates[i], c}))
 	}
 	return c
 }
@@ -78,13 +96,17 @@ func (c *checker) reportCandidates() {
 			}
 		}
 	}
-	innermost := paths.Innermost(violations, c.candidates)
+	c.report(paths.Innermost(violations, c.candidates))
+}
+
+// report turns violations into findings.
+func (c *checker) report(violations []paths.Candidate) {
 	inHelper := map[*ir.Node]*finding.Finding{}
 	// A call has one finding: that of the first category in this order.
 	for _, category := range []string{insideTx, outsideTx, afterCommit, dualWrite, beforeWrite} {
 		var found []finding.Finding
 		sites := map[token.Position]check.Site{}
-		for _, s := range innermost {
+		for _, s := range violations {
 			if s.Category == category {
 				f := newFinding(&s)
 				f.Publisher, f.Topic = c.destination(&s)
@@ -109,51 +131,4 @@ func (c *checker) reportCandidates() {
 
 func publishSite(s *paths.Candidate) check.Site {
 	return check.Site{Kind: verdict.Publish, At: s.ReportedFrame(), Calls: s.Site().Path, Related: s.Other().Path}
-}
-
-// Apart holds the results that per-package drivers cannot compute themselves.
-type Apart struct {
-	// Mended maps each function whose lost messages are recovered to the tables that
-	// pollers in other packages read. The list is empty for other kinds of recovery.
-	Mended map[string][]string
-	// Told holds the positions of the write and the publish of every violation.
-	Told map[ir.Position]bool
-}
-
-// Judged summarizes the assessment that [Run] makes of a whole program.
-func Judged(p *engine.Result) Apart {
-	c := newChecker(check.NewPass(Name, p))
-	out := Apart{map[string][]string{}, map[ir.Position]bool{}}
-	violates := map[string]bool{}
-	for i, s := range c.candidates {
-		owner := p.IR.Outermost(s.Func)
-		switch why := c.exemptions[i]; {
-		case why.Code == verdict.Polled, why.Code == verdict.PollerUnresolved, why.Code == verdict.DeclaredPolled:
-			out.Mended[owner.Symbol] = append(out.Mended[owner.Symbol], tablesPolledElsewhere(p, &s, owner.Package)...)
-		case why.Code == verdict.Swept && out.Mended[owner.Symbol] == nil:
-			out.Mended[owner.Symbol] = []string{}
-		case !why.IsValid():
-			violates[owner.Symbol] = true
-			out.Told[s.First.ReportedFrame().Node.Pos] = true
-			out.Told[s.Second.ReportedFrame().Node.Pos] = true
-		}
-	}
-	for symbol, tables := range out.Mended {
-		slices.Sort(tables)
-		if out.Mended[symbol] = slices.Compact(tables); len(tables) == 0 && violates[symbol] {
-			delete(out.Mended, symbol) // an annotation without tables would hide the violation
-		}
-	}
-	return out
-}
-
-// tablesPolledElsewhere returns the written tables whose pollers are all outside pkg.
-func tablesPolledElsewhere(p *engine.Result, s *paths.Candidate, pkg string) []string {
-	var out []string
-	for _, t := range s.Other().Effect.TableNames() {
-		if in := p.Recovery.Pollers(t); len(in) > 0 && !slices.ContainsFunc(in, func(x recovery.Poller) bool { return x.Func.Package == pkg }) {
-			out = append(out, t)
-		}
-	}
-	return out
 }

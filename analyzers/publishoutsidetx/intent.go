@@ -56,26 +56,6 @@ func (c *checker) allDeclared(path []paths.Frame, budget *int) bool {
 	return true
 }
 
-// captured returns a reason if change data capture publishes every write that
-// precedes the publish of s.
-func (c *checker) captured(s *paths.Candidate) verdict.Reason {
-	var why verdict.Reason
-	if !mayLoseMessage(s) {
-		return why
-	}
-	for q := range c.prog.Recovery.EffectsBefore(s) {
-		if q.Effect.Kind != catalog.Write || q.Effect.IsAuxiliary() {
-			continue
-		}
-		table := c.prog.Summary.DeclaredTable(q.Effect)
-		if table.Role != catalog.RoleCDC {
-			return verdict.Reason{}
-		}
-		why = verdict.DeclaredCDC.With(table.Reason)
-	}
-	return why
-}
-
 // destination returns the publisher and topic of s as the settings name them. With a
 // topic, the publisher is the innermost wrapper or else the library function. Without
 // one it is the outermost wrapper, which is the most specific.

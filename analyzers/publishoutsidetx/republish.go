@@ -32,11 +32,16 @@ func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 		return false
 	}
 	for _, n := range f.Nodes {
-		if c.publishes(n) && (!sendsSame(n, site) || n.Kind != ir.NodeCall || n.ErrIgnored || f.ErrResult >= 0 && !cfg.PropagatesError(f, n)) {
+		if c.publishes(n) && !(sendsSame(n, site) && checksError(f, n)) {
 			return false
 		}
 	}
 	return c.detectsDuplicates(s)
+}
+
+// checksError reports whether f waits for the call n and returns its error, if f can.
+func checksError(f *ir.Func, n *ir.Node) bool {
+	return n.Kind == ir.NodeCall && !n.ErrIgnored && (f.ErrResult < 0 || cfg.PropagatesError(f, n))
 }
 
 // skipsRepeat reports whether the publish of s runs only if an earlier write has changed a

@@ -181,7 +181,7 @@ func receive(p *paths.Path, ev paths.Event) {
 
 func load(p *paths.Path, ev paths.Event) {
 	p.Set(read)
-	if ev.Effect.SkipLocked || ev.Effect.Statement != nil && classify.TargetsOutbox(ev.Effect) {
+	if ev.Effect.SkipLocked || (ev.Effect.Statement != nil && classify.TargetsOutbox(ev.Effect)) {
 		p.Set(relaying)
 	}
 	if ev.Tx >= 0 && ev.Effect.Lock && !p.Txs[ev.Tx].Has(txWrote) {
@@ -263,7 +263,7 @@ func followsDelete(ev paths.Event) bool {
 // marksPublished reports whether a write records that a message was published: it
 // sets constants after a read, or its function is named for it.
 func marksPublished(p *paths.Path, ev paths.Event) bool {
-	return ev.Effect.SetsConstants && p.Has(read) || heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !setsData(ev.Effect)
+	return (ev.Effect.SetsConstants && p.Has(read)) || (heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !setsData(ev.Effect))
 }
 
 // setsData reports whether an update assigns a parameter to a column other than a
@@ -402,7 +402,7 @@ func (rule) onCommit(p *paths.Path, tx int) {
 	}
 	// A relay publishes before it commits its marks. Without such a publish, a change
 	// of locked rows is an ordinary write.
-	if t.Has(txWrote) || t.Has(txMarked) && (p.Local|p.EarlierIterations())&sent == 0 {
+	if t.Has(txWrote) || (t.Has(txMarked) && (p.Local|p.EarlierIterations())&sent == 0) {
 		p.Set(committed)
 	}
 }
@@ -410,20 +410,23 @@ func (rule) onCommit(p *paths.Path, tx int) {
 // changes are the bits that record a change of state.
 const changes = wrote | committed | inserted | wroteViaPool | txWrote
 
-// privateBits hides the writes of f from its callers if f has published its own event
-// for them, or if they are incidental.
+// privateBits hides the writes of f from its callers, whose events do not describe them.
+// always reports whether f writes on every successful path.
 func (rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits {
-	if local&announced != 0 && local&(wrote|committed) != 0 || incidentalWriter(f, always).OK() || isDispatcher(f) {
+	switch {
+	case local&announced != 0 && local&(wrote|committed) != 0: // f has published its own event
+		return changes
+	case !always && queryName(f).OK(): // a getter that sometimes creates a default row
+		return changes
+	case isDispatcher(f):
 		return changes
 	}
 	return 0
 }
 
-// incidentalWriter finds a name that suggests that a caller's event does not describe
-// the writes of f, as with a getter that sometimes creates a default row. always reports
-// whether f writes on every successful path.
-func incidentalWriter(f *ir.Func, always bool) heuristic.Match {
-	if always || f.Parent != "" {
+// queryName finds a name that suggests that f is a query, whose writes are incidental.
+func queryName(f *ir.Func) heuristic.Match {
+	if f.Parent != "" {
 		return heuristic.Match{}
 	}
 	return heuristic.QueryFunc.Find(f.Name)
@@ -432,20 +435,29 @@ func incidentalWriter(f *ir.Func, always bool) heuristic.Match {
 // isDispatcher reports whether f passes a parameter to each element of a list of
 // listeners and has no effect of its own. Their writes react to an event.
 func isDispatcher(f *ir.Func) bool {
-	isParam := func(o ir.Origin) bool { return o.Kind == ir.OriginParam && (!f.Method || o.Index > 0) }
-	return f.Method && !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }) &&
-		slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			if n == nil || n.Kind > ir.NodeDefer || !n.InLoop || n.Static != "" || n.DataResult || !slices.ContainsFunc(n.DirectOrigins, isParam) {
-				return false
-			}
-			listener := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg))
-			for ; listener != nil && listener.Kind == ir.ValueField; listener = listener.Of[0] {
-				if listener.Name == "[]" {
-					return listener.Of[0].Kind == ir.ValueField
-				}
-			}
-			return false
-		})
+	if !f.Method || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }) {
+		return false
+	}
+	isEvent := func(o ir.Origin) bool { return o.Kind == ir.OriginParam && o.Index > 0 } // not the receiver
+	for n := range f.Calls() {
+		if n.InLoop && !n.DataResult && callsListener(n) && slices.ContainsFunc(n.DirectOrigins, isEvent) {
+			return true
+		}
+	}
+	return false
+}
+
+// callsListener reports whether n calls an element of a list that is stored in a field.
+func callsListener(n *ir.Node) bool {
+	if n.Static != "" {
+		return false
+	}
+	for v := cmp.Or(n.Dynamic, n.Arg(catalog.ReceiverArg)); v != nil && v.Kind == ir.ValueField; v = v.Of[0] {
+		if v.Name == "[]" {
+			return v.Of[0].Kind == ir.ValueField
+		}
+	}
+	return false
 }
 
 // errorReported records that a message on an error path reports a failed write.

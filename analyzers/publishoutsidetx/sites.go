@@ -26,8 +26,11 @@ func (c *checker) isSite(at paths.Frame) bool {
 }
 
 func (c *checker) isWrapper(f *ir.Func) bool {
+	if f.Synthetic || !c.prog.IR.Own[f.Package] || c.prog.IR.Generated[f.Pos.File] {
+		return true // the user cannot edit it
+	}
 	usesDatabase := c.prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Transacts) != 0
-	return f.Synthetic || !c.prog.IR.Own[f.Package] || c.prog.IR.Generated[f.Pos.File] || !usesDatabase && !c.pass.IsEntry(f)
+	return !usesDatabase && !c.pass.IsEntry(f)
 }
 
 func (c *checker) addObservedSites() {
@@ -49,33 +52,20 @@ func (c *checker) addObservedSites() {
 	}
 }
 
+// An observation is a publish at which the walk found no loss, with its reason. The cases
+// on it are the reasons to doubt the walk.
+type observation struct {
+	paths.Observation
+	*checker
+}
+
 // confirm returns the reason of o, unless the walk may have missed something that
 // contradicts it.
 func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
-	var doubt verdict.Reason
-	switch o.Reason.Code {
-	case verdict.OutboxInTx:
-		doubt = c.unconfirmedOutbox(o.Path[len(o.Path)-1])
-	case verdict.OutboxWakeUp:
-		doubt = cmp.Or(c.withoutOutbox[o.Node()], c.unconfirmedOutboxes.Before(o.Path))
-	case verdict.Relay:
-		if !c.reads.Before(o.Path).IsValid() {
-			doubt = c.writes.Before(o.Path)
-		}
-		doubt = cmp.Or(doubt, c.inserts.Earlier(o.Path))
-	case verdict.NoPriorWrite:
-		doubt = cmp.Or(c.callerTxs.Before(o.Path), c.writes.Before(o.Path), c.unresolvedCaller(o.Path[0].Func))
-		if o.InTx && !doubt.IsValid() { // a later write can still be rolled back
-			doubt = c.writes.Within(o.Path[0].Func)
-		}
-		if doubt.Code == verdict.UnrelatedWrite && o.OnErrorPath {
-			doubt = verdict.ErrorPath.Reason()
-		}
-	}
-	if doubt.IsValid() {
+	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, wakeUpWithoutOutbox, relayThatWrites, missedWrite); doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
 	// The searches have no limits, so one in a caller cannot hide an earlier write.
@@ -83,6 +73,52 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 		return cmp.Or(c.pass.LimitWithin(f), o.Reason)
 	}
 	return o.Reason
+}
+
+// outboxOnlyByName applies to an insert into a table named outbox that no relay reads.
+func outboxOnlyByName(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxInTx {
+		return verdict.Reason{}
+	}
+	return o.unconfirmedOutbox(o.Path[len(o.Path)-1])
+}
+
+// wakeUpWithoutOutbox applies to a publish after an outbox row if another caller stores no
+// row, or the table is an outbox only by its name.
+func wakeUpWithoutOutbox(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.OutboxWakeUp {
+		return verdict.Reason{}
+	}
+	return cmp.Or(o.withoutOutbox[o.Node()], o.unconfirmedOutboxes.Before(o.Path))
+}
+
+// relayThatWrites applies to an apparent relay that writes without having read any rows, or
+// inserts one before it publishes.
+func relayThatWrites(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.Relay {
+		return verdict.Reason{}
+	}
+	var doubt verdict.Reason
+	if !o.reads.Before(o.Path).IsValid() {
+		doubt = o.writes.Before(o.Path)
+	}
+	return cmp.Or(doubt, o.inserts.Earlier(o.Path))
+}
+
+// missedWrite applies if the walk saw no earlier write, but one may hide in an unknown
+// caller, an unresolved call or a step that the walk disregards.
+func missedWrite(o observation) verdict.Reason {
+	if o.Reason.Code != verdict.NoPriorWrite {
+		return verdict.Reason{}
+	}
+	doubt := cmp.Or(o.callerTxs.Before(o.Path), o.writes.Before(o.Path), o.unresolvedCaller(o.Path[0].Func))
+	if o.InTx && !doubt.IsValid() { // a later write can still be rolled back
+		doubt = o.writes.Within(o.Path[0].Func)
+	}
+	if doubt.Code == verdict.UnrelatedWrite && o.OnErrorPath {
+		return verdict.ErrorPath.Reason()
+	}
+	return doubt
 }
 
 // readsRows returns a reason if a call yields rows that a relay could publish.
@@ -116,7 +152,7 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 	}
 	for _, f := range c.pass.Callees(n) {
 		if c.prog.Summary.Reach(f.Symbol).Has(ir.Writes) {
-			if m := incidentalWriter(f, false); m.OK() && c.writes.Within(f).Code == verdict.UnrelatedWrite {
+			if m := queryName(f); m.OK() && c.writes.Within(f).Code == verdict.UnrelatedWrite {
 				return m.Reason(verdict.QueryName)
 			}
 		}
@@ -146,7 +182,8 @@ func (c *checker) callerTransaction(f *ir.Func) verdict.Reason {
 // call, and no such call was found.
 func (c *checker) unresolvedCaller(f *ir.Func) verdict.Reason {
 	name := f.Name[strings.LastIndexByte(f.Name, '.')+1:]
-	if !c.isWrapper(f) || c.pass.HasCaller(f) || f.Parent == "" && (token.IsExported(name) || name == "main" || name == "init") {
+	calledFromOutside := f.Parent == "" && (token.IsExported(name) || name == "main" || name == "init")
+	if !c.isWrapper(f) || c.pass.HasCaller(f) || calledFromOutside {
 		return verdict.Reason{}
 	}
 	return verdict.CallerUnresolved.With(f.Name)
@@ -158,7 +195,9 @@ func (c *checker) unconfirmedOutbox(at paths.Frame) verdict.Reason {
 	n := at.Node
 	for i := range n.Effects {
 		e := &n.Effects[i]
-		if e.Kind != catalog.OutboxWrite || e.Outbox || e.Annotated || e.Broker != "" || n.Entry != nil && n.Entry.Kind == catalog.OutboxWrite {
+		declared := e.Outbox || e.Annotated
+		ofLibrary := e.Broker != "" || (n.Entry != nil && n.Entry.Kind == catalog.OutboxWrite)
+		if e.Kind != catalog.OutboxWrite || declared || ofLibrary {
 			continue
 		}
 		if m := heuristic.OutboxTable.Find(append(e.TableNames(), at.Func.Symbol)...); m.OK() && !c.hasRelay(e) {

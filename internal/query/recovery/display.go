@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
@@ -111,45 +112,44 @@ func (p *Index) usesJetStream() bool {
 	return false
 }
 
-// classifySubscriber reports whether f forwards messages or updates in-memory
-// state, and whether it may persist them.
+// classifySubscriber reports whether f may persist its messages and, if not, whether it
+// forwards them or updates in-memory state.
 func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
 	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.AccessesDurableKeys
 	if p.prog.Summary.Reach(f.Symbol)&durable != 0 || p.prog.Summary.AnyReaches(p.prog.Handlers.DynamicCallees(f), durable) {
 		return false, true
 	}
-	sends := p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
-	keeps = !p.neverPersists(f, map[string]bool{}, &sends)
-	return sends, keeps
-}
-
-// neverPersists reports whether f and its callees avoid all code that may persist
-// the message. It sets *sends if they write to a channel.
-func (p *Index) neverPersists(f *ir.Func, seen map[string]bool, sends *bool) bool {
-	if f == nil || seen[f.Symbol] {
-		return true
-	}
-	seen[f.Symbol] = true
-	for _, n := range f.Nodes {
-		if n == nil {
-			continue
-		}
-		if (n.Kind == ir.NodeSend || len(n.Sent()) > 0) && p.prog.Summary.HasDurableReader(n) {
-			return false
-		}
-		*sends = *sends || n.Kind == ir.NodeSend || len(n.Sent()) > 0
-		if n.Kind > ir.NodeDefer || n.Entry != nil {
-			continue
-		}
-		below := p.prog.Calls.PossibleCallees(f, n)
-		if len(below) == 0 && heuristic.MayPersist(n.Static) {
-			return false
-		}
-		for _, s := range below {
-			if !p.neverPersists(p.prog.IR.Funcs[s], seen, sends) {
-				return false
+	shows = p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
+	for g := range cfg.Reachable(p.calleesOutsideCatalog, f) {
+		for _, n := range g.Nodes {
+			switch {
+			case n == nil:
+			case n.Kind == ir.NodeSend || len(n.Sent()) > 0:
+				if p.prog.Summary.HasDurableReader(n) {
+					return false, true
+				}
+				shows = true
+			case isCallOutsideCatalog(n) && len(p.prog.Calls.PossibleCallees(g, n)) == 0 && heuristic.MayPersist(n.Static):
+				return false, true
 			}
 		}
 	}
-	return true
+	return shows, false
+}
+
+func isCallOutsideCatalog(n *ir.Node) bool { return n.Kind <= ir.NodeDefer && n.Entry == nil }
+
+func (p *Index) calleesOutsideCatalog(f *ir.Func) []*ir.Func {
+	var out []*ir.Func
+	for n := range f.Calls() {
+		if !isCallOutsideCatalog(n) {
+			continue
+		}
+		for _, symbol := range p.prog.Calls.PossibleCallees(f, n) {
+			if g := p.prog.IR.Funcs[symbol]; g != nil {
+				out = append(out, g)
+			}
+		}
+	}
+	return out
 }

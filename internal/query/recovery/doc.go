@@ -15,11 +15,11 @@
 //   - A sweeper runs on a timer and passes rows to code that a handler also runs.
 //   - A refiller reads rows and sends them on an in-process channel.
 //
-// A rule then asks whether one of them would find the row that a given write
-// leaves. The constants that the write assigns are
-// compared with those in the query's condition. The package also recognizes
-// non-persistent messages whose subscribers only display them, which need no
-// recovery.
+// A rule then asks whether one of them would find the row that a given write leaves:
+// see [Index.Polling], [Index.Sweeping] and [Index.Refilling]. The constants that the
+// write assigns are compared with those in the query's condition. The answer is a reason,
+// whose code says how certain it is. The package also recognizes non-persistent messages
+// whose subscribers only display them, which need no recovery.
 //
 // [Index.Mailboxes] lists the outbox and inbox tables, and [Index.RetryPolicy] matches the
 // options that limit redelivery with a handler's subscription. Before either concludes

@@ -1,8 +1,6 @@
 package recovery
 
 import (
-	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -78,98 +76,10 @@ func wrapsHandler(c ir.Call) bool {
 	return !servesRequest([]ir.Call{c}) && slices.ContainsFunc(callsOf(c.Func), func(next ir.Call) bool { return next != c && guard.CallsWrappedHandler(next.Node) })
 }
 
-// Pruning explains why the table of m does not grow without bound, or why that is
-// unknown. It returns no reason if nothing in the repository deletes its rows.
-func (p *Index) Pruning(m Mailbox) verdict.Reason {
-	var unused verdict.Reason
-	for _, s := range p.StatementsOn(m.Table, Statement.Deletes) {
-		at := s.Leaf()
-		if !p.prog.Handlers.IsDeadCode(at.Func) && (m.Table.IsOutbox || !ComparesKey(s) || ComparesAge(s)) {
-			return verdict.Pruned.With(m.Table.Name).At(at.Node.Pos.Start())
-		}
-		unused = verdict.PruneUncertain.With(at.Func.Name).At(at.Node.Pos.Start())
-	}
-	switch declared := p.prog.IR.Catalog.Table(m.Table.Name); {
-	case declared.Role == catalog.RoleLog || declared.Role == catalog.RoleState:
-		return verdict.DeclaredKept.With(declared.Reason)
-	case unused.IsValid():
-		return unused
-	case !p.prog.IR.Whole:
-		return verdict.NeedsModule.Reason()
-	}
-	pruners := p.pruners()
-	if pruners.unnamed != "" {
-		return verdict.PruneUncertain.With(pruners.unnamed)
-	}
-	if len(p.StatementsOn(m.Table, Statement.usesDocuments)) > 0 {
-		return verdict.PruneUncertain.With("the store can expire documents")
-	}
-	return outsideProgram(cmp.Or(pruners.mentions.find(m.Table), p.prog.Store.Repository().Unread()))
-}
-
 // usesDocuments reports whether s accesses a document store.
 func (s Statement) usesDocuments() bool {
 	e := s.Effect.Entity
 	return e != nil && (e.Document || e.Put)
-}
-
-// possiblePruners holds the code that may delete rows of any table.
-type possiblePruners struct {
-	// unnamed is a function whose name suggests pruning and whose table is unknown, or "".
-	unnamed string
-	// mentions holds what the files of the repository delete or let expire.
-	mentions *mentionIndex
-}
-
-func (p *Index) findPruners() possiblePruners {
-	out := possiblePruners{mentions: newMentionIndex(p.prog.Store.Repository().Files(), heuristic.PruningTargets)}
-	for _, s := range p.Statements() {
-		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
-			out.unnamed = name
-			break
-		}
-	}
-	return out
-}
-
-// Draining explains how the rows of the outbox m are delivered, or why that is unknown.
-// It returns no reason if nothing in the repository reads them.
-func (p *Index) Draining(m Mailbox) verdict.Reason {
-	for _, r := range m.Relays {
-		if !p.prog.Handlers.IsDeadCode(r.Func) {
-			return verdict.Relayed.With(r.Func.Name).At(r.Func.Pos.Start())
-		}
-	}
-	switch declared := p.prog.IR.Catalog.Table(m.Table.Name); {
-	case declared.Role == catalog.RoleCDC:
-		return verdict.DeclaredCDC.With(declared.Reason)
-	case declared.Role != "":
-		return verdict.DeclaredKept.With(declared.Reason)
-	case !p.prog.IR.Whole:
-		return verdict.NeedsModule.Reason()
-	}
-	for _, s := range p.StatementsOn(m.Table, func(s Statement) bool { return !s.Inserts() }) {
-		if f := s.Leaf().Func; len(m.Relays) == 0 {
-			return verdict.RelayUnresolved.With(f.Name + " uses the table").At(f.Pos.Start())
-		}
-	}
-	if !slices.ContainsFunc(m.Inserts, func(s Statement) bool {
-		return p.IsLinked(s.Leaf().Func) && !s.usesDocuments() // document stores have change streams
-	}) {
-		return verdict.RelayUnresolved.With("another program may read the table")
-	}
-	name, mayOccur := regexp.MustCompile(m.Table.pattern()), m.Table.mayOccur()
-	return mentionedIn(p.prog.Store.Repository(), func(f store.File) bool {
-		switch {
-		case heuristic.CaptureText.Matches(f.Text):
-			return true
-		case !mayOccur(f):
-			return false
-		case f.Analyzed || strings.HasSuffix(f.Path, ".sql"):
-			return len(m.Relays) == 0 && slices.ContainsFunc(heuristic.ReadTargets(f.Text), name.MatchString)
-		}
-		return name.MatchString(f.Text)
-	})
 }
 
 func mentionedIn(files store.Repository, match func(store.File) bool) verdict.Reason {

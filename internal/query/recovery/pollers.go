@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -59,7 +60,9 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	reads := map[string][]Query{}
 	for _, s := range r.Reads {
-		if s.Many && under(s, outside) && p.suppliesRows(s.Path[1:]) || s.Effect.SkipLocked && under(s, inside) && runsOnce(s.Path[1:]) {
+		readsBatch := s.Many && under(s, outside) && p.suppliesRows(s.Path[1:])
+		claimsNext := s.Effect.SkipLocked && under(s, inside) && runsOnce(s.Path[1:])
+		if readsBatch || claimsNext {
 			for _, t := range s.Effect.TableNames() {
 				reads[t] = append(reads[t], s.Query)
 			}
@@ -67,8 +70,10 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	}
 	for t, found := range reads {
 		list := index.resent
-		if p.marks(r, inside[first:], t, found, marksRows) || p.IsPeriodic(r.Func.Symbol) &&
-			p.marks(r, callsAfterLoop(r.Func, inside[first], outside), t, found, func(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }) {
+		switch {
+		case p.marks(r, inside[first:], t, found, marksRows): // each row, after its publish
+			list = index.polled
+		case p.IsPeriodic(r.Func.Symbol) && p.marks(r, callsAfterLoop(r.Func, inside[first], outside), t, found, completesRows): // the whole batch
 			list = index.polled
 		}
 		list[t] = append(list[t], Poller{r.Func, found})
@@ -138,35 +143,111 @@ func marksRows(e *ir.Effect) bool {
 	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == classify.OutboxMark || e.Op == catalog.Conditional)
 }
 
+// completesRows is like marksRows, but excludes an update that only counts attempts.
+func completesRows(e *ir.Effect) bool { return marksRows(e) && !store.OnlyIncrements(e) }
+
+// A poll is the question of whether a poller recovers the message for one write.
+type poll struct {
+	*Index
+	Poller
+	walker *paths.Walker
+	write  *ir.Effect
+	// sets returns what the write assigns.
+	sets func() []valueflow.Assignment
+	// topics are those of the lost message, if they are known.
+	topics []ir.Text
+}
+
 // Polling returns a reason if a poller may find the row that write leaves. The reason is
-// safe only if its filter is known to select the row. A poller that marks nothing must
-// select exactly the pending state that was written. The topics are those of the lost message.
-// If they are known, the reason is safe only if the poller may publish to one of them.
+// safe only if the poller is known to select the row, and may publish to one of the topics.
 func (p *Index) Polling(w *paths.Walker, write paths.Witness, topics ...ir.Text) verdict.Reason {
-	var why verdict.Reason
 	e := write.Effect
 	sets := sync.OnceValue(func() []valueflow.Assignment { return store.AssignedColumns(e, w.ChainFor(write.Path)) })
-	selects := func(r Query) bool {
-		found, in := matchRow(w, r, sets())
-		if found && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) { // a lookup by ID finds no forgotten row
-			why = verdict.PollerUnresolved.With(e.Table).At(r.Leaf().Node.Pos.Start())
-		}
-		return found && (len(in) > 0 || selectsUnmarked(r, e, sets()))
+	ask := func(x Poller, cases ...verdict.Case[poll]) verdict.Reason {
+		return verdict.FirstCase(poll{p, x, w, e, sets, topics}, cases...)
 	}
-	resends := func(r Query) bool {
-		_, in := matchRow(w, r, sets())
-		return slices.ContainsFunc(in, heuristic.WaitingState.Matches)
-	}
+	var evidence []verdict.Reason // the last doubt is the most specific
 	for _, t := range e.TableNames() {
-		pollers := slices.DeleteFunc(slices.Clone(p.pollers().polled[t]), func(x Poller) bool { return !p.recoversMessages(x) })
-		for _, x := range append(filterPollers(pollers, selects), filterPollers(p.pollers().resent[t], resends)...) {
-			if p.mayPublishTo(x.Func, topics) {
-				return verdict.Polled.With(e.Table)
-			}
-			why = verdict.PollerUnresolved.With(e.Table).At(x.Func.Pos.Start())
+		marking := slices.DeleteFunc(slices.Clone(p.pollers().polled[t]), func(x Poller) bool { return !p.recoversMessages(x) })
+		for _, x := range marking {
+			evidence = append(evidence, ask(x, unresolvedFilter))
+		}
+		for _, x := range marking {
+			evidence = append(evidence, ask(x, selectsWrittenState, selectsUnmarkedRow))
+		}
+		for _, x := range p.pollers().resent[t] {
+			evidence = append(evidence, ask(x, resendsWaitingRow))
+		}
+		if i := slices.IndexFunc(evidence, verdict.Reason.IsSafe); i >= 0 {
+			return evidence[i]
 		}
 	}
-	return why
+	slices.Reverse(evidence)
+	return cmp.Or(evidence...)
+}
+
+// selectsWrittenState applies if the filter requires a constant that the write assigns:
+//
+//	UPDATE orders SET state = 'paid'; SELECT ... FROM orders WHERE state = 'paid'
+//
+// It is sound, because the row matches until the poller has published and marked it.
+func selectsWrittenState(x poll) verdict.Reason {
+	return x.recoversIf(func(r Query) bool {
+		_, selected := matchRow(x.walker, r, x.sets())
+		return len(selected) > 0
+	})
+}
+
+// selectsUnmarkedRow applies if the filter requires only what a new or reset row has:
+//
+//	INSERT INTO orders (id) ...; SELECT ... FROM orders WHERE sent_at IS NULL
+//
+// It is sound if the defaults of the table mean "not yet published".
+func selectsUnmarkedRow(x poll) verdict.Reason {
+	return x.recoversIf(func(r Query) bool {
+		return mayReturnRow(x.walker, r, x.sets()) && selectsUnmarked(r, x.write, x.sets())
+	})
+}
+
+// resendsWaitingRow applies to a poller that marks nothing, if it selects the state that the
+// write assigns, and that state is named like "pending". It is sound while the row stays in
+// that state; the name shows that only the consumer changes it.
+func resendsWaitingRow(x poll) verdict.Reason {
+	return x.recoversIf(func(r Query) bool {
+		_, selected := matchRow(x.walker, r, x.sets())
+		return slices.ContainsFunc(selected, heuristic.WaitingState.Matches)
+	})
+}
+
+// recoversIf returns the reason for a poller if one of its queries selects the row.
+func (x poll) recoversIf(selects func(Query) bool) verdict.Reason {
+	if !slices.ContainsFunc(x.Reads, selects) {
+		return verdict.Reason{}
+	}
+	return cmp.Or(verdict.FirstCase(x, publishesOtherTopics), verdict.Polled.With(x.write.Table))
+}
+
+// publishesOtherTopics applies if the poller finds the row but sends a different message.
+// That only may make up for the lost one.
+func publishesOtherTopics(x poll) verdict.Reason {
+	if x.mayPublishTo(x.Func, x.topics) {
+		return verdict.Reason{}
+	}
+	return verdict.PollerUnresolved.With(x.write.Table).At(x.Func.Pos.Start())
+}
+
+// unresolvedFilter applies if a filter does not rule out the row:
+//
+//	SELECT ... FROM orders WHERE state = $1
+//
+// Recovery is then only possible. A lookup by ID finds no forgotten row.
+func unresolvedFilter(x poll) verdict.Reason {
+	for _, r := range slices.Backward(x.Reads) {
+		if mayReturnRow(x.walker, r, x.sets()) && (r.Effect.SkipLocked || !ComparesKey(Statement{Query: r})) {
+			return verdict.PollerUnresolved.With(x.write.Table).At(r.Leaf().Node.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
 }
 
 // recoversMessages reports whether x drains a queue, or publishes outside any operation that
@@ -191,7 +272,7 @@ func (p *Index) recoversMessages(x Poller) bool {
 // than the defaults of a row that write inserts, or a NULL that it assigns.
 func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) bool {
 	conditions, _ := store.Conditions(r.Effect)
-	if s := r.Effect.Statement; s == nil && len(conditions) == 0 || s != nil && s.Partial {
+	if s := r.Effect.Statement; (s == nil && len(conditions) == 0) || (s != nil && s.Partial) {
 		return false
 	}
 	_, complete := write.Columns()
@@ -204,11 +285,6 @@ func selectsUnmarked(r Query, write *ir.Effect, sets []valueflow.Assignment) boo
 		}
 		return write.Op != catalog.Insert || !complete
 	})
-}
-
-// filterPollers returns the pollers that have a matching query.
-func filterPollers(pollers []Poller, match func(Query) bool) []Poller {
-	return slices.DeleteFunc(slices.Clone(pollers), func(p Poller) bool { return !slices.ContainsFunc(p.Reads, match) })
 }
 
 // mayPublishTo reports whether f may publish to one of topics, or the topics are unknown.
@@ -227,7 +303,7 @@ func (p *Index) mayPublishTo(f *ir.Func, topics []ir.Text) bool {
 
 // IsPollerWrite reports whether write is made by a called poller on the table that
 // it polls.
-func (p *Index) IsPollerWrite(w *paths.Walker, write paths.Witness) bool {
+func (p *Index) IsPollerWrite(write paths.Witness) bool {
 	return slices.ContainsFunc(write.Effect.TableNames(), func(t string) bool {
 		return slices.ContainsFunc(p.pollers().polled[t], func(p Poller) bool {
 			return slices.ContainsFunc(write.Path[1:], func(l paths.Frame) bool { return l.Func == p.Func })

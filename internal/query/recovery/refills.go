@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
@@ -10,9 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-// ChannelRefillers returns the functions that read many rows and send on channel in
+// channelRefillers returns the functions that read many rows and send on channel in
 // a loop.
-func (p *Index) ChannelRefillers(channel string) []Poller {
+func (p *Index) channelRefillers(channel string) []Poller {
 	var out []Poller
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
@@ -27,12 +28,12 @@ func (p *Index) ChannelRefillers(channel string) []Poller {
 }
 
 func sendsOn(n *ir.Node, channel string) bool {
-	return n.Kind == ir.NodeSend && slices.ContainsFunc(SendChannels(n), func(k string) bool { return k == channel })
+	return n.Kind == ir.NodeSend && slices.Contains(sendChannels(n), channel)
 }
 
-// SendChannels returns the keys of the fields and variables holding the channels
+// sendChannels returns the keys of the fields and variables holding the channels
 // that n sends on.
-func SendChannels(n *ir.Node) []string {
+func sendChannels(n *ir.Node) []string {
 	var out []string
 	for i := range n.Sent() {
 		if k := summary.ChannelKey(n.Args[i]); k != "" {
@@ -42,29 +43,29 @@ func SendChannels(n *ir.Node) []string {
 	return out
 }
 
-// SameReceiver reports whether n and o are called on the same field or variable.
-func SameReceiver(n *ir.Node, o *ir.Node) bool {
+// sameReceiver reports whether n and o are called on the same field or variable.
+func sameReceiver(n *ir.Node, o *ir.Node) bool {
 	return len(n.Args) > 0 && len(o.Args) > 0 && summary.ChannelKey(n.Args[0]) != "" && summary.ChannelKey(n.Args[0]) == summary.ChannelKey(o.Args[0])
 }
 
-// IsRequeuedFromStore reports whether some function reads the rows of write and
+// Refilling returns a reason if some function reads the rows of write and
 // sends on the same in-process channel as send, which recovers a lost send.
-func (p *Index) IsRequeuedFromStore(w *paths.Walker, write, send paths.Witness) bool {
+func (p *Index) Refilling(w *paths.Walker, write, send paths.Witness) verdict.Reason {
 	if write.Effect == nil || send.Leaf().Kind != ir.NodeSend {
-		return false
+		return verdict.Reason{}
 	}
 	var sets []valueflow.Assignment
-	for _, channel := range SendChannels(send.Leaf()) {
-		for _, p := range p.ChannelRefillers(channel) {
+	for _, channel := range sendChannels(send.Leaf()) {
+		for _, refiller := range p.channelRefillers(channel) {
 			if sets == nil {
 				sets = store.AssignedColumns(write.Effect, w.ChainFor(write.Path))
 			}
-			if slices.ContainsFunc(p.Reads, func(r Query) bool { return readsBack(r, write) && mayReturnRow(w, r, sets) }) {
-				return true
+			if slices.ContainsFunc(refiller.Reads, func(r Query) bool { return readsBack(r, write) && mayReturnRow(w, r, sets) }) {
+				return verdict.Resent.Reason()
 			}
 		}
 	}
-	return false
+	return verdict.Reason{}
 }
 
 func mayReturnRow(w *paths.Walker, r Query, sets []valueflow.Assignment) bool {
@@ -80,6 +81,6 @@ func readsBack(r Query, write paths.Witness) bool {
 		return slices.ContainsFunc(r.Effect.TableNames(), func(t string) bool { return slices.Contains(tables, t) })
 	}
 	return slices.ContainsFunc(r.Path, func(c ir.Call) bool {
-		return slices.ContainsFunc(write.Path, func(l paths.Frame) bool { return SameReceiver(l.Node, c.Node) })
+		return slices.ContainsFunc(write.Path, func(l paths.Frame) bool { return sameReceiver(l.Node, c.Node) })
 	})
 }

@@ -60,14 +60,17 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 		}
 		m, seen := marks[id], map[*ir.Func]bool{}
 		complete := func(f *ir.Func) bool { return m.in(f) && g.publishes.in(f) }
-		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || read.Effect.SkipLocked && runsOnce(path) }
+		feeds := func(path []ir.Call) bool { return p.suppliesRows(path) || (read.Effect.SkipLocked && runsOnce(path)) }
 		for queue := [][]ir.Call{read.Path}; len(queue) > 0; queue = queue[1:] {
 			path := queue[0]
 			f := path[0].Func
 			// Above a complete relay, only the loop that drives it is of interest.
 			drives := len(path) > len(read.Path) && complete(path[1].Func)
 			sends, marking := !drives && g.sends.beside(path[0]), !drives && m.in(f)
-			if sends || marking && (m.beside(path[0]) || len(path) == len(read.Path)) || g.publishes.in(f) && len(loopHeads(f)) > 0 && feeds(path[1:]) {
+			// A mark counts if f adds it, by another call or in the statement that reads.
+			addsMark := marking && (m.beside(path[0]) || len(path) == len(read.Path))
+			loopsOverRows := func() bool { return g.publishes.in(f) && len(loopHeads(f)) > 0 && feeds(path[1:]) }
+			if sends || addsMark || loopsOverRows() {
 				r := found[key{f, read.Table.Name}]
 				if r == nil {
 					r = p.newRelay(f, read.Table, m)
@@ -77,7 +80,7 @@ func (p *Index) findRelays() *tableIndex[*Relay] {
 				r.sends, r.marks = r.sends || sends, r.marks || marking
 				r.Reads = append(r.Reads, Statement{Query{path, read.Effect, read.Library}, read.Table, read.Many})
 			}
-			if seen[f] || complete(f) && !feeds(path) {
+			if seen[f] || (complete(f) && !feeds(path)) {
 				continue
 			}
 			seen[f] = true
@@ -111,29 +114,23 @@ func (p *Index) newRelay(f *ir.Func, t Table, m targets) *Relay {
 	}
 }
 
-// drainers returns the innermost functions that read t, mark its rows and publish. If
-// there are none, those that only read and mark are taken to use an unknown library.
-// Functions that name t take precedence over those that may use another outbox.
+// drainers returns the innermost functions that read t and mark its rows. It is the
+// selection for a table that is already taken to be an outbox, so it does not check
+// that the rows reach the publish, as [Index.Relays] does.
 func (p *Index) drainers(t Table) []*Relay {
-	for _, byName := range []bool{true, false} {
-		var publishing, others []*Relay
-		for _, r := range p.candidates().find(t) {
-			switch {
-			case !r.marks || byName && r.Table.Name != t.Name:
-			case r.publishes && !isMain(r.Func): // main reaches every publish of its program
-				publishing = append(publishing, r)
-			default:
-				others = append(others, r)
-			}
-		}
-		if len(publishing) > 0 {
-			return p.innermost(publishing)
-		}
-		if len(others) > 0 {
-			return p.innermost(others)
-		}
+	marking := slices.DeleteFunc(p.candidates().find(t), func(r *Relay) bool { return !r.marks })
+	// The others may use another outbox.
+	named := preferred(marking, func(r *Relay) bool { return r.Table.Name == t.Name })
+	// The others may use an unknown library. main reaches every publish of its program.
+	return p.innermost(preferred(named, func(r *Relay) bool { return r.publishes && !isMain(r.Func) }))
+}
+
+// preferred returns the relays that satisfy prefer, or all of them if none does.
+func preferred(relays []*Relay, prefer func(*Relay) bool) []*Relay {
+	if !slices.ContainsFunc(relays, prefer) {
+		return relays
 	}
-	return nil
+	return slices.DeleteFunc(relays, func(r *Relay) bool { return !prefer(r) })
 }
 
 // innermost returns the relays that call no other relay of the same table.
@@ -185,8 +182,13 @@ func (p *Index) selectRelays() []*Relay {
 		}
 		read := r.Reads[0].Path[0]
 		sends := slices.DeleteFunc(slices.Clone(r.Sends()), func(q Query) bool {
-			return r.publishes && q.Effect.Kind == catalog.SideEffect || !Precedes(r.Reads[0].Query, q) ||
-				q.Path[0] != read && !usesRows(tracer, q.Path[0], r.Reads[0])
+			switch {
+			case r.publishes && q.Effect.Kind == catalog.SideEffect: // the publish delivers the row
+				return true
+			case !Precedes(r.Reads[0].Query, q):
+				return true
+			}
+			return q.Path[0] != read && !usesRows(tracer, q.Path[0], r.Reads[0])
 		})
 		r.Sends = func() []Query { return sends }
 		if len(sends) > 0 {
@@ -232,7 +234,9 @@ func startsService(path []ir.Call) bool {
 // outbox instead of claiming them for its caller. It sets r.Work.
 func (p *Index) processesRows(tracer *valueflow.Tracer, r *Relay) bool {
 	read := r.Reads[0]
-	if !r.Table.IsOutbox && !heuristic.EventLogTable.Matches(r.Table.Name) || !p.IsPeriodic(r.Func.Symbol) && !read.Effect.Lock {
+	holdsEvents := r.Table.IsOutbox || heuristic.EventLogTable.Matches(r.Table.Name)
+	isWorker := p.IsPeriodic(r.Func.Symbol) || read.Effect.Lock
+	if !holdsEvents || !isWorker {
 		return false
 	}
 	returnsData := slices.ContainsFunc(p.prog.IR.Outermost(r.Func).Results, func(name string) bool { return name != "" && types.Universe.Lookup(name) == nil })

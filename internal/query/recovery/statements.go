@@ -72,26 +72,47 @@ type tableIndex[V Statement | *Relay] struct {
 	byKey  map[string][]int
 }
 
-// keys returns the keys under which t is stored, or under which its matches are found.
-func (t Table) keys(lookup bool) []string {
-	keys := slices.Clone(t.stems)
-	if len(keys) == 0 {
-		keys = append(keys, t.owner)
+// Outboxes may match whatever their names, unless SQL text names both. These keys find them.
+const (
+	namedOutboxKey   = "named outbox"
+	unnamedOutboxKey = "other outbox"
+)
+
+// nameKeys returns the keys that t shares with tables of the same name or store.
+func (t Table) nameKeys() []string {
+	if len(t.stems) == 0 {
+		return []string{t.owner}
 	}
-	if t.IsOutbox && t.exact != lookup {
-		keys = append(keys, "named outbox")
+	return slices.Clone(t.stems)
+}
+
+// indexKeys returns the keys under which t is stored.
+func (t Table) indexKeys() []string {
+	switch {
+	case !t.IsOutbox:
+		return t.nameKeys()
+	case t.exact:
+		return append(t.nameKeys(), namedOutboxKey)
 	}
-	if t.IsOutbox && (lookup || !t.exact) {
-		keys = append(keys, "other outbox")
+	return append(t.nameKeys(), unnamedOutboxKey)
+}
+
+// lookupKeys returns the keys under which the matches of t are stored.
+func (t Table) lookupKeys() []string {
+	switch {
+	case !t.IsOutbox:
+		return t.nameKeys()
+	case t.exact:
+		return append(t.nameKeys(), unnamedOutboxKey)
 	}
-	return keys
+	return append(t.nameKeys(), namedOutboxKey, unnamedOutboxKey)
 }
 
 func (x *tableIndex[V]) add(t Table, v V) {
 	if x.byKey == nil {
 		x.byKey = map[string][]int{}
 	}
-	for _, key := range t.keys(false) {
+	for _, key := range t.indexKeys() {
 		x.byKey[key] = append(x.byKey[key], len(x.values))
 	}
 	x.values, x.tables = append(x.values, v), append(x.tables, t)
@@ -100,7 +121,7 @@ func (x *tableIndex[V]) add(t Table, v V) {
 // find returns the values whose table may be t, in the order in which they were added.
 func (x *tableIndex[V]) find(t Table) []V {
 	var indices []int
-	for _, key := range t.keys(true) {
+	for _, key := range t.lookupKeys() {
 		indices = append(indices, x.byKey[key]...)
 	}
 	slices.Sort(indices)

@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -111,15 +112,15 @@ func (p *Index) findPeriodic() map[string]bool {
 	return periodic
 }
 
-// IsSwept reports whether the write of s leaves a row that a sweeper selects and
+// Sweeping returns a reason if the write of s leaves a row that a sweeper selects and
 // processes as one of the given types.
-func (p *Index) IsSwept(w *paths.Walker, s *paths.Candidate, types []string) bool {
+func (p *Index) Sweeping(w *paths.Walker, s *paths.Candidate, types []string) verdict.Reason {
 	var reads []Query
 	for _, t := range types {
 		reads = append(reads, p.swept[t]...)
 	}
 	if len(reads) == 0 {
-		return false
+		return verdict.Reason{}
 	}
 	writes := p.effectsOf(s.Func, s.Other().Node())
 	if e := s.Other().Effect; e == nil || e.Kind != catalog.Write { // a commit
@@ -129,8 +130,8 @@ func (p *Index) IsSwept(w *paths.Walker, s *paths.Candidate, types []string) boo
 		if q.Effect.Kind == catalog.Write && q.Effect.Op != catalog.Delete && slices.ContainsFunc(reads, func(r Query) bool {
 			return len(commonTables(r, q)) > 0 && mayReturnRow(w, r, store.AssignedColumns(q.Effect, w.ChainFor(q.Frames())))
 		}) {
-			return true
+			return verdict.Swept.Reason()
 		}
 	}
-	return false
+	return verdict.Reason{}
 }

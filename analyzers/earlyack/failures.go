@@ -1,0 +1,278 @@
+package earlyack
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the exemptions for a failure, s.First, that no redelivery follows.
+
+// compensatedFailure applies if another effect succeeds after the failure on some path:
+//
+//	if err := save(order); err != nil { return park(order) }
+//
+// The other effect is likely a fallback, or the real work. Nothing shows that it keeps the message.
+func compensatedFailure(s candidate) verdict.Reason {
+	if isFailureLoss(s.Candidate) && s.facts.compensated[s.ReportedFrame().Node] {
+		return verdict.OptionalStep.With("another effect follows the failure")
+	}
+	return verdict.Reason{}
+}
+
+// discardedError applies if the code drops this error but checks that of other work:
+//
+//	_ = touch(order); return save(order)
+//
+// The contrast makes the step likely to be optional. A retry or dead letter never is.
+func discardedError(s candidate) verdict.Reason {
+	failure := s.First
+	if !failure.Dropped || isDeadLetter(failure) || republishes(failure) {
+		return verdict.Reason{}
+	}
+	if s.isOnlyWork(failure) {
+		return verdict.Reason{} // there is no contrast
+	}
+	return verdict.ErrorIgnored.Reason()
+}
+
+// acceptedRequest applies if an ordinary endpoint answers 201 or 202 after a failure
+// other than that of a known publish:
+//
+//	if err := save(upload); err != nil { log.Print(err) }; w.WriteHeader(202)
+//
+// That may be a bug, but it is likely not about a message.
+func acceptedRequest(s candidate) verdict.Reason {
+	e, response := s.First.Effect, s.Second
+	if response.Node().Response != ir.ResponseAccepted || s.answersWebhook(response.Path[0].Func) {
+		return verdict.Reason{}
+	}
+	if e != nil && e.Kind == catalog.Publish && !e.ByName {
+		return verdict.Reason{} // the request was to become this message
+	}
+	return verdict.OptionalStep.With("the request is not a message")
+}
+
+// failedLog applies if the call that failed is named like a log or telemetry:
+//
+//	if err := LogEvent(m); err != nil { m.Ack() }
+//
+// A name makes the loss only likely to be acceptable.
+func failedLog(s candidate) verdict.Reason {
+	return s.loggingName(s.First).Reason(verdict.TelemetryName)
+}
+
+// failedRecord applies if only the record of a processed message failed:
+//
+//	if seen(id) { ... }; process(m); if err := markSeen(id); err != nil { log.Print(err) }
+//
+// The work is likely done, and a redelivery would repeat it.
+func failedRecord(s candidate) verdict.Reason {
+	if s.onlyMarksProcessed(s.First) {
+		return verdict.RecordFailure.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// unusedRead applies if no effect depends on the read that failed:
+//
+//	if name, err := lookup(id); err == nil { log.Print(name) }; m.Ack()
+//
+// Nothing is likely to be lost, unless an effect outside the catalog needs the result.
+func unusedRead(s candidate) verdict.Reason {
+	read := s.First
+	if read.Effect == nil || read.Effect.Kind != catalog.Read {
+		return verdict.Reason{}
+	}
+	leadsToEffect := func(at paths.Frame) bool { return s.checks.HasEffectAfter(at.Func, at.Node) }
+	if s.handlesMissingRow(read.ReportedFrame()) || !slices.ContainsFunc(read.Path[read.Depth():], leadsToEffect) {
+		return verdict.OptionalStep.With("no effect depends on the read")
+	}
+	return verdict.Reason{}
+}
+
+// handlesMissingRow reports whether the function tests for a kind of error of the read, and
+// does work on its error path. A missing row may then be what the walk took for a failure.
+func (r rule) handlesMissingRow(read paths.Frame) bool {
+	f := read.Func
+	requiresFailure := func(d cfg.Decision) bool {
+		return d.RequiresError() && slices.Contains(cfg.Sources(f, d.If.Key), read.Node)
+	}
+	return r.checks.TestsErrorKind(f, read.Node) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && r.doesWork(paths.Frame{Func: f, Node: n}) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(n), requiresFailure)
+	})
+}
+
+// optionalHelper applies if a helper swallows the error, and its callers have other work
+// whose errors they check:
+//
+//	func place(o Order) error { remind(o); return save(o) } // remind only logs its error
+//
+// The helper is only likely to be optional. A dead letter never is.
+func optionalHelper(s candidate) verdict.Reason {
+	if !isDeadLetter(s.First) && !s.isResponsible(s.First, s.First.Depth()) {
+		return verdict.OptionalStep.With("a helper does not return the error")
+	}
+	return verdict.Reason{}
+}
+
+// droppedByCaller applies if the function of the call returns its error, and the handler
+// still returns normally:
+//
+//	func remind(o Order) error { return insert(o) } // a function above drops the error
+//
+// The error was dropped where the walk did not see it, likely on purpose. This does not
+// hold if it was turned into an error that stops the redelivery.
+func droppedByCaller(s candidate) verdict.Reason {
+	end, at := s.Second.Node(), s.ReportedFrame()
+	if end.Kind != ir.NodeReturn || end.FinalError() != "" {
+		return verdict.Reason{}
+	}
+	if cfg.PropagatesError(at.Func, at.Node) && !s.First.StopsRedelivery() {
+		return verdict.OptionalStep.With("a helper does not return the error")
+	}
+	return verdict.Reason{}
+}
+
+// terminalErrorRecord applies if the update that failed was to record a classified error:
+//
+//	if errors.Is(err, ErrDeclined) { if err := setFailed(id); err != nil { log.Print(err) } }
+//
+// A redelivery would likely meet the same error, but the status is still lost.
+func terminalErrorRecord(s candidate) verdict.Reason {
+	e, at := s.First.Effect, s.ReportedFrame()
+	if e != nil && e.Op == catalog.Update && s.checks.HandlesTerminalError(at.Func, at.Node) {
+		return verdict.OptionalStep.With("the write records a terminal error")
+	}
+	return verdict.Reason{}
+}
+
+// returnedUnlessCanceled applies if the error is returned when a test of the context is negative:
+//
+//	if err != nil && !canceled(ctx) { return err }
+//
+// The other path is likely a shutdown, on which the ack fails too.
+func returnedUnlessCanceled(s candidate) verdict.Reason {
+	f, call := s.ReportedFrame().Func, s.ReportedFrame().Node
+	testsContext := func(n *ir.Node) bool {
+		takesOnlyContext := len(n.Args) == 1 && n.Args[0] != nil && n.Args[0].Type == "Context"
+		return takesOnlyContext && n.ID > call.ID
+	}
+	notCanceled := func(d cfg.Decision) bool {
+		return d.Outcome() == ir.No && slices.ContainsFunc(cfg.Sources(f, d.If.Key), testsContext)
+	}
+	if cfg.MayFollowError(f, call, func(n *ir.Node) bool {
+		return n.Kind == ir.NodeReturn && slices.Contains(cfg.Sources(f, n.Err.Key), call) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(n), notCanceled)
+	}) {
+		return verdict.OptionalStep.With("the error is returned unless the context is done")
+	}
+	return verdict.Reason{}
+}
+
+// failureAsResult applies if a function answers the failure with a value that it does not
+// return on success, and a caller acts on that value:
+//
+//	switch handle(m) { case Done: m.Ack(); case Retry: m.Nack() }
+//
+// It is only likely: the walk tracks errors and bools, so it cannot tell which branch runs.
+func failureAsResult(s candidate) verdict.Reason {
+	if signalsFailure(s.Candidate) {
+		return verdict.OptionalStep.With("the acknowledgement depends on a result that reports the failure")
+	}
+	return verdict.Reason{}
+}
+
+// requeuedElsewhere applies if another path after the failure returns the message to the broker:
+//
+//	if err != nil && attempts < 3 { m.Nack(); return }; m.Ack()
+//
+// Giving up is then likely deliberate. The condition is not verified.
+func requeuedElsewhere(s candidate) verdict.Reason {
+	requeues := func(e *ir.Effect) bool {
+		isReportedReject := e.Drops && isNack(s.Second)
+		return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !isReportedReject)
+	}
+	inFuncValue := func(at paths.Frame) bool { return at.Node.Dynamic != nil && mayRun(s.p, at, requeues) }
+	inHelper := func(at paths.Frame) bool { return settles(s.p, at.Func, requeues) }
+	switch failure, ack := s.First.ReportedFrame(), s.Second.Path; {
+	case failure.Func == ack[0].Func && failure.MayFollowError(s.p.Program, requeues):
+	case slices.ContainsFunc(ack, inFuncValue): // a callback settles the message
+	case slices.ContainsFunc(ack[1:], inHelper): // the helper that acks can also requeue
+	default:
+		return verdict.Reason{}
+	}
+	return verdict.OptionalStep.With("another path requeues the message")
+}
+
+// rejectedToDeadLetter applies if an AMQP delivery is rejected, and the module does not
+// show that its queue lacks a dead-letter exchange:
+//
+//	if err != nil { d.Reject(false) }
+//
+// The broker is only likely to keep the message.
+func rejectedToDeadLetter(s candidate) verdict.Reason {
+	if isNack(s.Second) && s.Second.Effect.Broker == "amqp" && !s.p.Store.LosesRejected() {
+		return rejected(s.Second)
+	}
+	return verdict.Reason{}
+}
+
+// explicitReject applies if the code tells the broker to give up the message:
+//
+//	if err != nil { m.Term() }
+//
+// That is likely intended, unless it was a dead letter that failed. An AMQP reject
+// directly after the failure is the category given-up instead.
+func explicitReject(s candidate) verdict.Reason {
+	if !isNack(s.Second) || isDeadLetter(s.First) {
+		return verdict.Reason{}
+	}
+	if s.Second.Effect.Broker == "amqp" && s.Category == givenUp {
+		return verdict.Reason{}
+	}
+	return rejected(s.Second)
+}
+
+func rejected(nack paths.Witness) verdict.Reason {
+	return verdict.Rejected.With(nack.Node().Text).At(nack.Node().Pos.Start())
+}
+
+func isDeadLetter(w paths.Witness) bool { return guard.DeadLetterName(w).OK() }
+
+// isFailureLoss reports whether s is a failure that is not followed by a
+// redelivery.
+func isFailureLoss(s *paths.Candidate) bool { return s.Category == onFailure || s.Category == givenUp }
+
+// isNack reports whether w rejects the message.
+func isNack(w paths.Witness) bool { return w.Effect != nil && w.Effect.Kind == catalog.Nack }
+
+// settles reports whether f has a matching effect, directly or through wrappers of the
+// library that do nothing durable.
+func settles(p *engine.Result, f *ir.Func, which func(*ir.Effect) bool) bool {
+	return cfg.Reaches(func(g *ir.Func) bool { return hasEffect(g, which) }, func(g *ir.Func) (wrappers []*ir.Func) {
+		for n := range g.Calls() {
+			for _, s := range p.Calls.Resolve(n).Symbols {
+				if p.Summary.Reach(s)&(durableKinds|ir.Receives) == ir.Receives {
+					wrappers = append(wrappers, p.IR.Funcs[s])
+				}
+			}
+		}
+		return wrappers
+	}, f)
+}
+
+// mayRun reports whether a callee of the function value has a matching effect.
+func mayRun(p *engine.Result, l paths.Frame, which func(*ir.Effect) bool) bool {
+	return slices.ContainsFunc(explain.Callees(p.Program, l.Func, l.Node), func(c explain.Callee) bool { return c.Func != nil && hasEffect(c.Func, which) })
+}
+
+func hasEffect(f *ir.Func, which func(*ir.Effect) bool) bool {
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(which) })
+}

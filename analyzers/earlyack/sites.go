@@ -1,0 +1,178 @@
+package earlyack
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file gives verdicts to the acknowledgements that are not part of a candidate. The
+// walk found no loss at them, so the cases here are the reasons to doubt the walk.
+
+// addExplicitAcks records the acknowledging calls.
+func (c *checker) addExplicitAcks() {
+	observed := slices.DeleteFunc(c.walker.Observations(), func(o paths.Observation) bool {
+		return c.pass.Covers(o.Node()) || c.p.Handlers.IsDeadCode(o.Path[0].Func)
+	})
+	for _, o := range observed {
+		why := verdict.NoHandler.Reason()
+		if f := o.Path[0].Func; c.p.Handlers.Reaches(f.Symbol) {
+			why = cmp.Or(
+				verdict.FirstCase(f, c.declaredLoss),
+				c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path),
+				c.unchecked.Within(f), c.unchecked.Before(o.Path),
+				verdict.FirstCase(o.Path[0], c.untracedHandoff, c.unresolvedOption),
+				o.Reason)
+		}
+		c.pass.Add(check.Site{Kind: verdict.Ack, At: o.ReportedFrame(), Calls: o.Path}, why)
+	}
+	c.pass.AddUnvisited(verdict.Ack, catalog.Ack)
+}
+
+// untracedHandoff applies if the ack follows a send of the message on a channel whose
+// readers are unknown:
+//
+//	func consume(out chan<- []byte) { ...; out <- m.Body; m.Ack() }
+func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
+	for _, n := range ack.Func.Nodes {
+		if n == nil || len(n.Sent()) == 0 || summary.ChannelKey(n.Args[0]) != "" {
+			continue
+		}
+		if c.passesMessage(ack.Func, n) && cfg.NewGraph(ack.Func).Before(n, ack.Node) {
+			return verdict.OptionalStep.With("the handler passes work to another goroutine")
+		}
+	}
+	return verdict.Reason{}
+}
+
+// unresolvedOption applies if the library may acknowledge first, depending on an option
+// whose value is unknown:
+//
+//	ch.Consume(queue, "", cfg.Fast, ...)
+func (c *checker) unresolvedOption(ack paths.Frame) verdict.Reason {
+	if h, _ := c.p.Handlers.HandlerFor(ack.Func.Symbol); h.MayAckEarly {
+		return verdict.AckModeUnresolved.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// An implicitAck is a handler whose messages the library or a dispatcher acknowledges.
+type implicitAck struct {
+	*checker
+	f       *ir.Func
+	handler handlers.Handler
+}
+
+// addImplicitAcks records such handlers. The site is the declaration of the handler.
+func (c *checker) addImplicitAcks() {
+	for _, symbol := range c.p.IR.Order {
+		f := c.p.IR.Funcs[symbol]
+		h, ok := c.p.Handlers.HandlerFor(symbol)
+		if !ok || f.Synthetic || c.hasCandidate[f] {
+			continue
+		}
+		_, isRoot := c.p.Handlers.Root(symbol)
+		if isRoot && (h.Ack == ir.AckExplicit || h.Ack == ir.AckOffset) {
+			continue // its calls are the sites
+		}
+		why := cmp.Or(
+			verdict.FirstCase(f, c.declaredLoss),
+			verdict.FirstCase(implicitAck{c, f, h}, withoutEffects, unknownMode, neverRedelivered, implicitAck.doubt),
+			verdict.AckAfterEffects.Reason())
+		decl := paths.Frame{Func: f, Node: &ir.Node{Pos: f.Pos, Text: explain.Title(c.p.Program, f)}}
+		c.pass.Add(check.Site{Kind: verdict.Ack, At: decl}, why)
+	}
+}
+
+// withoutEffects applies if the handler does nothing durable, as when it only prints its
+// message. It is sound unless the walk may have missed an effect.
+func withoutEffects(a implicitAck) verdict.Reason {
+	if !a.doubt().IsValid() && a.p.Summary.Reach(a.f.Symbol)&(durableKinds|ir.CallsParam) == 0 {
+		return verdict.NoEffects.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// unknownMode applies if nothing shows how the handler's messages are acknowledged.
+func unknownMode(a implicitAck) verdict.Reason {
+	if a.handler.Ack == "" {
+		return verdict.AckModeUnresolved.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// neverRedelivered applies if a failure cannot cause a redelivery, as with core NATS. The
+// user is likely to have chosen that.
+func neverRedelivered(a implicitAck) verdict.Reason {
+	if h := a.handler; h.Ack == ir.AckAuto || h.Ack == ir.AckNone || h.OnError == ir.Drop {
+		return verdict.AtMostOnce.With(h.Broker)
+	}
+	return verdict.Reason{}
+}
+
+// doubt returns a reason if the walk may have missed a loss in the handler.
+func (a implicitAck) doubt() verdict.Reason {
+	why := cmp.Or(a.pass.LimitWithin(a.f), a.unchecked.Within(a.f))
+	handsOff := func(n *ir.Node) bool { return n != nil && n.Kind == ir.NodeSend && a.p.Summary.HasDurableReader(n) }
+	if !why.IsValid() && slices.ContainsFunc(a.f.Nodes, handsOff) {
+		return verdict.OptionalStep.With("the handler passes work to another goroutine")
+	}
+	return why
+}
+
+// addReceives records the calls that receive messages for which no handler was found.
+func (c *checker) addReceives() {
+	var all []handlers.Handler
+	for _, seq := range []iter.Seq2[string, handlers.Handler]{c.p.Handlers.AllRoots(), c.p.Handlers.AllDelegates(), c.p.Handlers.AllViewers()} {
+		for symbol, h := range seq {
+			h.Symbol = symbol
+			all = append(all, h)
+		}
+	}
+	for at := range c.pass.Nodes() {
+		why := c.pass.Unread(at.Node, heuristic.LibrarySubscribe, verdict.UnreadSubscribe)
+		if c.needsHandler(at) && !slices.ContainsFunc(all, func(h handlers.Handler) bool { return c.mayHandle(h, at) }) {
+			why = verdict.NoHandler.With(at.Node.Entry.Broker)
+		}
+		if why.IsValid() && !c.p.Handlers.IsDeadCode(at.Func) {
+			c.pass.Add(check.Site{Kind: verdict.Receive, At: at}, why)
+		}
+	}
+}
+
+// needsHandler reports whether a call receives or subscribes, and is part of no other site.
+func (c *checker) needsHandler(at paths.Frame) bool {
+	e := at.Node.Entry
+	if e == nil || (e.Kind != catalog.Receive && e.Kind != catalog.Handler) {
+		return false
+	}
+	return !c.pass.Covers(at.Node) && !c.p.Handlers.RegistersEndpoint(at.Func, at.Node)
+}
+
+// mayHandle reports whether h may process the messages of a receive or subscription.
+// Channels and handler objects are not traced, so they are matched by broker.
+func (c *checker) mayHandle(h handlers.Handler, at paths.Frame) bool {
+	n, sameBroker := at.Node, h.Broker == at.Node.Entry.Broker
+	f := c.p.IR.Funcs[h.Symbol]
+	switch {
+	case h.Discovery == handlers.ByDirective:
+		return sameBroker || (f != nil && f.Package == at.Func.Package)
+	case n.Entry.Kind == catalog.Handler:
+		return sameBroker && (h.From == at.Func.Package || h.From == "")
+	case h.Receive == n, f == at.Func:
+		return true
+	}
+	untraced := n.ReturnsChan || h.Receive == nil || h.Receive.Entry == nil
+	return sameBroker && untraced
+}

@@ -1,0 +1,121 @@
+package publishoutsidetx
+
+import (
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the exemptions for a publish, s.First, that precedes a write, s.Second.
+// That order is common in correct code, such as queueing a job and then recording its run.
+// Each case makes it only likely that the message does not describe the write.
+
+func unrelatedLaterWrite(s candidate) verdict.Reason {
+	if s.Category != beforeWrite {
+		return verdict.Reason{}
+	}
+	return verdict.FirstCase(s,
+		concurrentWrite, writeOfNextIteration, storesReceipt, calleeWroteFirst, cleanup, noSharedData,
+		recordOfPublish, uncheckedWrite, insertOfOtherValue, failureAnnounced)
+}
+
+// unrelatedIf returns the reason of this file if cond holds.
+func (s candidate) unrelatedIf(cond bool) verdict.Reason {
+	if cond {
+		return verdict.UnrelatedWrite.With(s.Second.Node().Text)
+	}
+	return verdict.Reason{}
+}
+
+// concurrentWrite applies if either call runs in a goroutine, so that they have no order:
+//
+//	go publish(o); save(o)
+func concurrentWrite(s candidate) verdict.Reason {
+	return s.unrelatedIf(s.First.Async() || s.Second.Async())
+}
+
+// writeOfNextIteration applies if one call makes both, so that they belong to different runs.
+// That happens in a cycle that is not a natural loop:
+//
+//	if x { goto test }; again: publishOrSave(o); test: if y { goto again }
+func writeOfNextIteration(s candidate) verdict.Reason {
+	return s.unrelatedIf(s.First.Node() == s.Second.Node())
+}
+
+// storesReceipt applies if the write stores what the client library returned:
+//
+//	info, err := client.Enqueue(task); save(info.ID)
+func storesReceipt(s candidate) verdict.Reason {
+	return s.unrelatedIf(len(s.First.Path) == 1 && s.Second.Node().UsesResultOf(s.First.Node()))
+}
+
+// calleeWroteFirst applies if the callee that publishes may have a change of its own to announce:
+//
+//	reserve(o); save(o) // reserve may write before it publishes
+func calleeWroteFirst(s candidate) verdict.Reason {
+	for at, write := range s.siblingWrites(calleesOf(s.First)) {
+		if write.ID < at.Node.ID {
+			return s.unrelatedIf(true)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// cleanup applies if the write removes rows, and the message is not named like a removal:
+//
+//	publish(o); deleteDraft(o)
+func cleanup(s candidate) verdict.Reason {
+	return s.unrelatedIf(removesRows(s.Second) && !heuristic.RemovalName.Find(callNames(s.First)...).OK())
+}
+
+func removesRows(write paths.Witness) bool {
+	return write.Effect.Op == catalog.Delete || heuristic.RemovalName.Find(callNames(write)...).OK()
+}
+
+// noSharedData applies if the arguments of the two calls have no common origin:
+//
+//	publish(order); save(customer)
+//
+// A removal that is announced as one is related whatever its arguments.
+func noSharedData(s candidate) verdict.Reason {
+	publish, write := s.First.Node(), s.Second.Node()
+	known := len(publish.Origins) > 0 && len(write.Origins) > 0
+	return s.unrelatedIf(known && !publish.SharesOrigin(write) && !removesRows(s.Second))
+}
+
+// recordOfPublish applies if the write ignores duplicates, as a list of sent messages does:
+//
+//	publish(o); db.Exec("INSERT INTO sent ... ON CONFLICT DO NOTHING", o.ID)
+func recordOfPublish(s candidate) verdict.Reason {
+	return s.unrelatedIf(classify.IgnoresDuplicates(s.Second.Effect))
+}
+
+// uncheckedWrite applies if the function succeeds whether or not the write does:
+//
+//	publish(o); _ = touch(o)
+func uncheckedWrite(s candidate) verdict.Reason {
+	write, n := s.Second, s.Second.Node()
+	switch {
+	case len(write.Path) > 1 && !n.ErrResult && !n.BoolResult: // the callee cannot report a failure
+		return s.unrelatedIf(true)
+	case write.Dropped:
+		return s.unrelatedIf(!removesRows(write))
+	}
+	return s.unrelatedIf(n.ErrResult && s.walker.IgnoresError(s.Func, n))
+}
+
+// insertOfOtherValue applies if the message is not made from a value that is inserted:
+//
+//	publish(o); insert(newRun(o))
+func insertOfOtherValue(s candidate) verdict.Reason {
+	return s.unrelatedIf(s.Second.Effect.Op == catalog.Insert && !s.First.Node().UsesArgOf(s.Second.Node()))
+}
+
+// failureAnnounced applies if a failure of the write has a message of its own:
+//
+//	publish(started); if err := save(o); err != nil { publish(failed); return err }
+func failureAnnounced(s candidate) verdict.Reason {
+	return s.unrelatedIf(s.walker.MayFailWith(s.Func.Symbol, writeFailed|failureReported))
+}

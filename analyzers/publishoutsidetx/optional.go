@@ -1,0 +1,97 @@
+package publishoutsidetx
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
+)
+
+// This file holds the exemptions for messages whose loss the code appears to accept. Each
+// is only likely, and the setting "delivery: required" overrides it.
+
+const onlyDisplayed = "its subscribers only display it"
+
+func optionalMessage(s candidate) verdict.Reason {
+	if s.Category == outsideTx {
+		return s.unlessRequired(verdict.FirstCase(s, outboxForDisplay))
+	}
+	why := verdict.FirstCase(s, displayOnly, fireAndForget)
+	if !why.IsValid() && mayLoseMessage(s.Candidate) {
+		why = verdict.FirstCase(s, uncheckedNotification, resendableMail, requestedMail)
+	}
+	return s.unlessRequired(why)
+}
+
+// outboxForDisplay applies to an outbox row in a module all of whose messages are
+// non-persistent and only displayed, such as live updates over Redis PUBLISH.
+func outboxForDisplay(s candidate) verdict.Reason {
+	if s.prog.Recovery.PublishesOnlyForDisplay() {
+		return verdict.BestEffort.With(onlyDisplayed)
+	}
+	return verdict.Reason{}
+}
+
+// displayOnly applies if the message is non-persistent, and its subscribers in the module
+// only pass it to clients:
+//
+//	nc.Subscribe("scores", func(m *nats.Msg) { socket <- m.Data })
+func displayOnly(s candidate) verdict.Reason {
+	site := s.Site()
+	if e := site.Effect; e != nil && recovery.IsNonPersistent(e) && s.prog.Recovery.IsDisplayOnly(e.Broker, s.topics(site.Path)...) {
+		return verdict.BestEffort.With(onlyDisplayed)
+	}
+	return verdict.Reason{}
+}
+
+// fireAndForget applies if the broker keeps no messages, and the function cannot report
+// that a publish failed:
+//
+//	func touch(id string) { save(id); nc.Publish("changed", id) }
+func fireAndForget(s candidate) verdict.Reason {
+	if site := s.Site(); site.Effect != nil && guard.CannotReportError(site) && s.prog.Recovery.BrokerDiscards(site.Effect) {
+		return verdict.BestEffort.With("a failure to publish is not returned")
+	}
+	return verdict.Reason{}
+}
+
+// uncheckedNotification applies if the message is named like a notification to a person,
+// and the function succeeds without it:
+//
+//	save(o); _ = SendSlackNotification(o)
+func uncheckedNotification(s candidate) verdict.Reason {
+	site := s.Site()
+	m := guard.NotificationName(site)
+	if m.OK() && (site.Dropped || guard.CannotReportError(site) || s.walker.MaySucceedWith(s.Func.Symbol, publishFailed, 0, false)) {
+		return m.Reason(verdict.NotificationName)
+	}
+	return verdict.Reason{}
+}
+
+// resendableMail applies if the message is named like a verification or invitation, and a
+// function named for resending shares its publisher:
+//
+//	save(user); sendVerificationEmail(user) // also called by ResendEmail
+func resendableMail(s candidate) verdict.Reason {
+	resends := func(symbol string) bool {
+		return heuristic.RequestedMail.Find(s.prog.IR.Funcs[symbol].Name).Word == "resend"
+	}
+	isShared := func(at paths.Frame) bool { return slices.ContainsFunc(s.prog.Calls.Callers(at.Func.Symbol), resends) }
+	if m := heuristic.AccountMail.Find(s.publishNames()...); m.OK() && slices.ContainsFunc(s.Site().Path[1:], isShared) {
+		return m.Reason(verdict.NotificationName)
+	}
+	return verdict.Reason{}
+}
+
+// requestedMail applies if the message is named like a link or code that the recipient has
+// asked for, and can ask for again:
+//
+//	save(user); SendResetLink(user)
+func requestedMail(s candidate) verdict.Reason {
+	return heuristic.RequestedMail.Find(s.publishNames()...).Reason(verdict.NotificationName)
+}
+
+func (s candidate) publishNames() []string { return append(callNames(s.Site()), s.Func.Name) }

@@ -1,0 +1,206 @@
+package publishoutsidetx
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the exemptions for code that makes up for a failure between the two effects.
+
+// recovered prefers any other recovery to a poller that only may find the row.
+func recovered(s candidate) verdict.Reason {
+	var polled verdict.Reason
+	if s.Other().Effect != nil && mayLoseMessage(s.Candidate) {
+		polled = verdict.FirstCase(s, writtenByPoller, declaredPoller, foundByPoller)
+	}
+	if polled.IsSafe() {
+		return polled
+	}
+	return cmp.Or(verdict.FirstCase(s, sweptRow, refilledChannel, redelivered, deadLettered), polled)
+}
+
+// writtenByPoller applies if the write is a poller's mark on its own table:
+//
+//	drainPending(); publish(done)
+//
+// It is sound, because the poller has already published what it marks.
+func writtenByPoller(s candidate) verdict.Reason {
+	if s.prog.Recovery.IsPollerWrite(s.Other()) {
+		return verdict.Polled.With(s.Other().Effect.Table)
+	}
+	return verdict.Reason{}
+}
+
+// declaredPoller applies if a comment on the function says that the table is polled:
+//
+//	//deliverylint:polled table=orders a cron job resends them
+//
+// The user vouches for it. No poller finds a deleted row.
+func declaredPoller(s candidate) verdict.Reason {
+	if e := s.Other().Effect; e.Op != catalog.Delete && s.prog.Summary.IsAnnotatedPolled(s.Func, e.TableNames()) {
+		return verdict.DeclaredPolled.With(e.Table)
+	}
+	return verdict.Reason{}
+}
+
+// foundByPoller applies if a loop publishes the rows that such a write leaves. The cases of
+// [recovery.Index.Polling] say how certain that is.
+func foundByPoller(s candidate) verdict.Reason {
+	if s.Other().Effect.Op == catalog.Delete {
+		return verdict.Reason{}
+	}
+	return s.prog.Recovery.Polling(s.walker, s.Other(), s.topics(s.Site().Path)...)
+}
+
+// sweptRow applies if a timer passes the written row to code that its handler also runs:
+//
+//	for range ticker.C { for _, o := range unshipped() { ship(o) } }
+//
+// The publisher must take that row as a parameter. It is sound if the sweeper's filter is
+// resolved; otherwise the filter is assumed to select the row.
+func sweptRow(s candidate) verdict.Reason {
+	if !s.prog.Recovery.HasSweepers() || !mayLoseMessage(s.Candidate) {
+		return verdict.Reason{}
+	}
+	path := s.Site().Path
+	var types []string
+	for _, q := range path[len(path)-1].Func.Params {
+		if q.Record {
+			types = append(types, q.Type)
+		}
+	}
+	return s.prog.Recovery.Sweeping(s.walker, s.Candidate, types)
+}
+
+// refilledChannel applies if the message goes to a channel that other code fills from the table:
+//
+//	for _, o := range pending() { s.queue <- o }
+//
+// It is sound under the same assumption as sweptRow.
+func refilledChannel(s candidate) verdict.Reason {
+	if !mayLoseMessage(s.Candidate) {
+		return verdict.Reason{}
+	}
+	return s.prog.Recovery.Refilling(s.walker, s.Other(), s.Site())
+}
+
+// redelivered applies if a failure causes a redelivery, which repeats the write and the publish:
+//
+//	if err := upsert(o); err != nil { return err }; return publish(o) // in a handler
+//
+// It is sound, given the conditions of redeliveryRepeats.
+func redelivered(s candidate) verdict.Reason {
+	if !s.rejectsOnFailure(s.Candidate) && s.redeliveryRepeats() {
+		return verdict.Redelivered.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// deadLettered applies if a failed publish rejects an AMQP delivery, and the module does not
+// show that its queue lacks a dead-letter exchange:
+//
+//	if err := publish(o); err != nil { d.Reject(false) }
+//
+// It is only likely that the message is kept and replayed.
+func deadLettered(s candidate) verdict.Reason {
+	rejectsAMQP := func(e *ir.Effect) bool { return e.Drops && e.Broker == "amqp" }
+	if !s.rejectsOnFailure(s.Candidate) || !s.Site().Path[0].MayFollowError(s.prog.Program, rejectsAMQP) {
+		return verdict.Reason{}
+	}
+	if s.redeliveryRepeats() && !s.prog.Store.LosesRejected() {
+		return verdict.Rejected.With(s.Site().Node().Text)
+	}
+	return verdict.Reason{}
+}
+
+// redeliveryRepeats reports whether a failure leads to a second delivery that reaches the
+// publish again.
+func (s candidate) redeliveryRepeats() bool {
+	site := s.Site()
+	switch {
+	case s.prog.Handlers.Context(s.Func.Symbol) != handlers.RedeliveredOnError:
+		return false // the function also runs where nothing redelivers
+	case s.Category == outsideTx:
+		return false
+	case s.Category == insideTx: // only the branch for a duplicate has nothing to roll back
+		return isDuplicateBranch(s.Candidate) && s.republishesDuplicates(s.Candidate)
+	case s.Category == beforeWrite:
+		return !s.Other().Dropped && !s.hidesFailure(s.Func, published|writeFailed)
+	case s.Bits&acked != 0:
+		return false // the broker has already forgotten the message
+	case s.Bits&inserted != 0 && !s.republishesDuplicates(s.Candidate):
+		return false // the repeated insert fails before the publish
+	case site.Dropped, site.Async(), site.StopsRedelivery():
+		return false // the broker does not learn of the failure
+	case s.skipsRepeat(s.Candidate):
+		return false
+	}
+	for f := s.Func; f != nil; f = s.prog.IR.Funcs[f.Parent] {
+		if s.mayReturnEarly(f) || s.hidesFailedPublish(f) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayReturnEarly reports whether f, which is or encloses the function of s, may skip the
+// publish because it finds what the first delivery wrote.
+func (s candidate) mayReturnEarly(f *ir.Func) bool {
+	stopsAfter := func(check paths.Bits) bool {
+		return s.walker.MaySucceedWith(f.Symbol, check, wrote|committed|sent|outboxed, true)
+	}
+	stopsAfterRead := func() bool { return stopsAfter(read) && !guard.ReadsDisjointTables(s.prog.Program, f) }
+	switch {
+	case f != s.Func:
+		return stopsAfterRead()
+	case s.alwaysPublishes(s.Candidate):
+		return false
+	}
+	return stopsAfter(triedInsert) || (!cfg.MustSucceed(f, s.Other().Node()) && stopsAfterRead())
+}
+
+// hidesFailedPublish reports whether f, which is or encloses the function of s, may
+// acknowledge the message after this publish fails.
+func (s candidate) hidesFailedPublish(f *ir.Func) bool {
+	if f == s.Func && s.Site().PropagatesError() {
+		return s.walker.MayReturnWith(f.Symbol, ackedAfterFailure) // any hidden error is that of another publish
+	}
+	return s.hidesFailure(f, publishFailed)
+}
+
+// rejectsOnFailure reports whether the function of s answers a failed publish by rejecting
+// the delivery, and never by requeueing it.
+func (c *checker) rejectsOnFailure(s *paths.Candidate) bool {
+	requeues := func(e *ir.Effect) bool { return e.Kind == catalog.Requeue || (e.Kind == catalog.Nack && !e.Drops) }
+	at := s.Site().Path[0]
+	return mayLoseMessage(s) && !at.MayFollowError(c.prog.Program, requeues) &&
+		at.MayFollowError(c.prog.Program, func(e *ir.Effect) bool { return e.Drops })
+}
+
+// alwaysPublishes reports whether every successful path of the function calls the
+// publisher, and the publisher reads nothing that could make it skip the message.
+func (c *checker) alwaysPublishes(s *paths.Candidate) bool {
+	site := s.Site()
+	return cfg.MustCall(s.Func, site.Node()) && !slices.ContainsFunc(site.Path[1:], func(l paths.Frame) bool { return c.prog.Summary.Reach(l.Func.Symbol).Has(ir.Reads) })
+}
+
+// hidesFailure reports whether f may return nil or acknowledge the message after
+// the given failure.
+func (c *checker) hidesFailure(f *ir.Func, failure paths.Bits) bool {
+	if c.walker.MayReturnWith(f.Symbol, ackedAfterFailure) {
+		return true
+	}
+	h, handler := c.prog.Handlers.Root(f.Symbol)
+	if (handler && h.Ack == ir.AckExplicit) || f.ErrResult < 0 {
+		return false // an unacknowledged message is redelivered
+	}
+	return c.walker.MaySucceedWith(f.Symbol, failure, republished, false)
+}

@@ -1,0 +1,177 @@
+package recovery
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+)
+
+// This file answers whether the rows of an outbox or inbox are delivered and removed. Only
+// what the program does or the settings say is sound. The other cases show that something
+// outside the analyzed code may do it, which makes the site unknown.
+
+// A mailbox is the subject of these cases.
+type mailbox struct {
+	*Index
+	box Mailbox
+}
+
+// Pruning explains why the table of m does not grow without bound, or why that is
+// unknown. It returns no reason if nothing in the repository deletes its rows.
+func (p *Index) Pruning(m Mailbox) verdict.Reason {
+	return verdict.FirstCase(mailbox{p, m},
+		deletedByProgram, declaredKept, doubtfulDelete, partialProgram, unnamedPruner, expiringDocuments, prunedInOtherFile)
+}
+
+// Draining explains how the rows of the outbox m are delivered, or why that is unknown.
+// It returns no reason if nothing in the repository reads them.
+func (p *Index) Draining(m Mailbox) verdict.Reason {
+	return verdict.FirstCase(mailbox{p, m},
+		liveRelay, declaredRole, partialProgram, unrecognizedUse, otherProgram, readInOtherFile)
+}
+
+// deletedByProgram applies if reachable code deletes old rows:
+//
+//	DELETE FROM inbox WHERE seen_at < $1
+//
+// Deleting one row by its key prunes an outbox, but in an inbox it only releases a claim.
+func deletedByProgram(m mailbox) verdict.Reason {
+	t := m.box.Table
+	for _, s := range m.StatementsOn(t, Statement.Deletes) {
+		releasesClaim := !t.IsOutbox && ComparesKey(s) && !ComparesAge(s)
+		if at := s.Leaf(); !releasesClaim && !m.prog.Handlers.IsDeadCode(at.Func) {
+			return verdict.Pruned.With(t.Name).At(at.Node.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
+}
+
+// declaredKept applies if the settings give the table the role log or state.
+func declaredKept(m mailbox) verdict.Reason {
+	if declared := m.prog.IR.Catalog.Table(m.box.Table.Name); declared.Role == catalog.RoleLog || declared.Role == catalog.RoleState {
+		return verdict.DeclaredKept.With(declared.Reason)
+	}
+	return verdict.Reason{}
+}
+
+// doubtfulDelete applies to any other delete: one that is unreachable or releases a claim.
+func doubtfulDelete(m mailbox) verdict.Reason {
+	deletes := m.StatementsOn(m.box.Table, Statement.Deletes)
+	if len(deletes) == 0 {
+		return verdict.Reason{}
+	}
+	at := deletes[len(deletes)-1].Leaf()
+	return verdict.PruneUncertain.With(at.Func.Name).At(at.Node.Pos.Start())
+}
+
+// partialProgram applies if only a part of the module was analyzed, as under go vet.
+func partialProgram(m mailbox) verdict.Reason {
+	if !m.prog.IR.Whole {
+		return verdict.NeedsModule.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// unnamedPruner applies if a function such as PruneTable changes a table whose name is unknown.
+func unnamedPruner(m mailbox) verdict.Reason {
+	if name := m.pruners().unnamed; name != "" {
+		return verdict.PruneUncertain.With(name)
+	}
+	return verdict.Reason{}
+}
+
+// expiringDocuments applies to a document store, whose TTL index the code need not show.
+func expiringDocuments(m mailbox) verdict.Reason {
+	if len(m.StatementsOn(m.box.Table, Statement.usesDocuments)) > 0 {
+		return verdict.PruneUncertain.With("the store can expire documents")
+	}
+	return verdict.Reason{}
+}
+
+// prunedInOtherFile applies if a file, such as a cron job or a migration, deletes from or
+// partitions the table, or could not be read.
+func prunedInOtherFile(m mailbox) verdict.Reason {
+	return outsideProgram(cmp.Or(m.pruners().mentions.find(m.box.Table), m.prog.Store.Repository().Unread()))
+}
+
+// possiblePruners holds the code that may delete rows of any table.
+type possiblePruners struct {
+	// unnamed is a function whose name suggests pruning and whose table is unknown, or "".
+	unnamed string
+	// mentions holds what the files of the repository delete or let expire.
+	mentions *mentionIndex
+}
+
+func (p *Index) findPruners() possiblePruners {
+	out := possiblePruners{mentions: newMentionIndex(p.prog.Store.Repository().Files(), heuristic.PruningTargets)}
+	for _, s := range p.Statements() {
+		if name := s.Path[0].Func.Name; len(s.Table.stems) == 0 && s.Changes() && heuristic.PruneFunc.Matches(name) {
+			out.unnamed = name
+			break
+		}
+	}
+	return out
+}
+
+// liveRelay applies if reachable code reads, sends and marks the rows.
+func liveRelay(m mailbox) verdict.Reason {
+	for _, r := range m.box.Relays {
+		if !m.prog.Handlers.IsDeadCode(r.Func) {
+			return verdict.Relayed.With(r.Func.Name).At(r.Func.Pos.Start())
+		}
+	}
+	return verdict.Reason{}
+}
+
+// declaredRole applies if the settings give the table a role, such as cdc.
+func declaredRole(m mailbox) verdict.Reason {
+	switch declared := m.prog.IR.Catalog.Table(m.box.Table.Name); declared.Role {
+	case "":
+		return verdict.Reason{}
+	case catalog.RoleCDC:
+		return verdict.DeclaredCDC.With(declared.Reason)
+	default:
+		return verdict.DeclaredKept.With(declared.Reason)
+	}
+}
+
+// unrecognizedUse applies if no relay was found, but some code does more than insert.
+func unrecognizedUse(m mailbox) verdict.Reason {
+	uses := m.StatementsOn(m.box.Table, func(s Statement) bool { return !s.Inserts() })
+	if len(m.box.Relays) > 0 || len(uses) == 0 {
+		return verdict.Reason{}
+	}
+	f := uses[0].Leaf().Func
+	return verdict.RelayUnresolved.With(f.Name + " uses the table").At(f.Pos.Start())
+}
+
+// otherProgram applies if only a library fills the table, or if it is in a document store,
+// which has change streams.
+func otherProgram(m mailbox) verdict.Reason {
+	if slices.ContainsFunc(m.box.Inserts, func(s Statement) bool { return m.IsLinked(s.Leaf().Func) && !s.usesDocuments() }) {
+		return verdict.Reason{}
+	}
+	return verdict.RelayUnresolved.With("another program may read the table")
+}
+
+// readInOtherFile applies if a file sets up change data capture or may read the table.
+func readInOtherFile(m mailbox) verdict.Reason {
+	name, mayOccur := regexp.MustCompile(m.box.Table.pattern()), m.box.Table.mayOccur()
+	return mentionedIn(m.prog.Store.Repository(), func(f store.File) bool {
+		switch {
+		case heuristic.CaptureText.Matches(f.Text):
+			return true
+		case !mayOccur(f):
+			return false
+		case f.Analyzed || strings.HasSuffix(f.Path, ".sql"): // these also define and fill the table
+			return len(m.box.Relays) == 0 && slices.ContainsFunc(heuristic.ReadTargets(f.Text), name.MatchString)
+		}
+		return name.MatchString(f.Text)
+	})
+}
