@@ -13,6 +13,9 @@ import (
 // can jump there, then the steps with their source lines.
 type textWriter struct{ opts Options }
 
+// maxErrors bounds the errors that follow the findings, which they would otherwise bury.
+const maxErrors = 10
+
 func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	buf := bufio.NewWriter(w)
 	src := newSource(t.opts.ReadFile)
@@ -25,7 +28,7 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 			fmt.Fprintf(buf, "    %s\n", Printable(line))
 		}
 	}
-	groups := groupByDestination(r.Findings)
+	groups := groupByPublisher(r.Findings)
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		if t.opts.Context < 0 {
@@ -33,7 +36,7 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 			notes(t.planLines(f))
 			continue
 		}
-		group := groups[destinationOf(f)]
+		group := groups[f.Publisher]
 		if group != nil && group[0] != f {
 			continue
 		}
@@ -45,18 +48,26 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		notes(t.planLines(f))
 		if group != nil {
 			for _, other := range group[1:] {
+				if len(group) > maxFullGroup && !t.opts.Plans {
+					heading(abridged(other))
+					continue
+				}
 				heading(other)
 				if len(other.Fixes) > 0 || !slices.Equal(FixNotes(other), FixNotes(f)) {
 					notes(FixNotes(other))
 				}
 				notes(t.planLines(other))
 			}
-			notes(destinationOf(f).advice(len(group)))
+			notes(group.advice())
 		}
 		fmt.Fprintln(buf)
 	}
 	t.writeVerdicts(buf, r.Sites)
-	for _, p := range r.Errors {
+	for i, p := range r.Errors {
+		if i == maxErrors && len(r.Errors) > maxErrors+1 && t.opts.Context >= 0 {
+			fmt.Fprintf(buf, "and %d more errors (-c -1 lists them all)\n", len(r.Errors)-i)
+			break
+		}
 		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
 	}
 	return buf.Flush()
