@@ -180,7 +180,7 @@ var codes = [numCodes]struct {
 	CalleeUnresolved:  {"callee-unresolved", Unknown, Source, "the target of a call was not found", "add `//deliverylint:publish`, `//deliverylint:write` or `//deliverylint:notify` to the interface method or function field"},
 	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", "pass constant SQL text, or " + review},
 	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
-	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "set `ack` and `on-error` in the `functions` entry of the subscribing call, or in the `//deliverylint:handler` comment"},
+	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "add `//deliverylint:handler ack=return on-error=redeliver`, with your client's mode, to the function that the client calls; the handlers that it dispatches to inherit the mode"},
 	AuxiliaryName:     {"auxiliary-name", Unknown, Name, "a name suggests that the write is to a log, cache, counter or other auxiliary data", rename},
 	DeclaredCache:     {"declared-cache", Safe, Annotation, "a comment or setting declares that the write is to a cache or log", ""},
 	SearchIndex:       {"search-index", Safe, Catalog, "the write is to a search index, which holds derived data", ""},

@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -21,7 +22,9 @@ func (p *Set) addAnnotatedHandlers() {
 	if len(declared) == 0 {
 		return
 	}
-	read := p.funcPositions(p.transitiveCallees(slices.Collect(maps.Keys(p.roots))))
+	// A comment gives way only to a handler whose mode the source shows.
+	resolved := slices.DeleteFunc(slices.Collect(maps.Keys(p.roots)), func(s string) bool { return p.roots[s].Ack == "" })
+	read := p.funcPositions(p.transitiveCallees(resolved))
 	for _, s := range declared {
 		f := p.prog.Funcs[s]
 		d := summary.Annotation(f, directive.Handler)
@@ -41,6 +44,20 @@ func (p *Set) addAnnotatedHandlers() {
 		}
 		h.Messages = shiftForReceiver(d.Message, f.Method)
 		p.addHandler(s, h)
+		if d.Ack != "" {
+			p.declareMode(s, h)
+		}
+	}
+}
+
+// declareMode gives the declared mode to a discovered handler whose own is unknown, and
+// to its method values.
+func (p *Set) declareMode(symbol string, declared Handler) {
+	for s, h := range p.roots {
+		if h.Ack == "" && (s == symbol || slices.Contains(p.UnwrapMethodValue(s), symbol)) {
+			h.Ack, h.OnError, h.Broker, h.MayAckEarly = declared.Ack, declared.OnError, cmp.Or(h.Broker, declared.Broker), false
+			p.roots[s] = h
+		}
 	}
 }
 

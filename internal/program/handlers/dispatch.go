@@ -249,10 +249,16 @@ func (d *dispatchSearch) mark(symbol string) {
 		if h.Discovery != ByDirective || d.root.Discovery == ByDirective {
 			return
 		}
+		if d.root.Ack == "" && h.Ack != "" {
+			return // the annotation says more than the source
+		}
 		delete(d.p.roots, symbol) // the source takes precedence over the annotation
 	}
 	_, dispatched := d.p.dispatched[symbol]
-	if _, ok := d.into[symbol]; !ok && !dispatched {
+	if earlier, ok := d.into[symbol]; ok && earlier.Ack == "" && d.root.Discovery == ByDirective {
+		earlier.Ack, earlier.OnError = d.root.Ack, d.root.OnError
+		d.into[symbol] = earlier
+	} else if !ok && !dispatched {
 		h := d.root
 		h.Symbol, h.Receive, h.Loop = symbol, nil, nil
 		d.into[symbol] = h
