@@ -11,10 +11,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
 )
@@ -119,6 +121,15 @@ func findCommand(name string) (command, bool) {
 	return command{}, false
 }
 
+// nearestCommand returns the command that name may be a misspelling of, or "".
+func nearestCommand(name string) string {
+	var names []string
+	for _, c := range commands() {
+		names = append(names, c.name)
+	}
+	return spell.Nearest(name, names)
+}
+
 // dispatch runs the command named by the first argument that is not a flag.
 func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	if isVet(args) {
@@ -133,6 +144,13 @@ func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	}
 	flags := args[:len(args)-set.NArg()]
 	c, ok := findCommand(set.Arg(0))
+	if meant := nearestCommand(set.Arg(0)); !ok && meant != "" {
+		code, err := runLint(ctx, env, args)
+		if err != nil && strings.HasPrefix(err.Error(), "no command or package "+set.Arg(0)) {
+			err = fmt.Errorf("no command or package %s (did you mean deliverylint %s?)", set.Arg(0), meant)
+		}
+		return code, err
+	}
 	// A module may be named like a command; its path is a package pattern here.
 	if !ok || (len(flags) > 0 || c.name == "lint" || (c.name == "cache" || c.name == "map" || c.name == "review") && set.NArg() == 1) && c.name == modulePath(runner.Config{Dir: env.Dir}.Abs(o.Dir)) {
 		return runLint(ctx, env, args)

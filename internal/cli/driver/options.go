@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -73,7 +75,7 @@ func (o *options) parse(env Env, set *flag.FlagSet, args []string, usage func(io
 			usage(env.Stdout)
 		}
 		if err != nil {
-			return flagError(err)
+			return flagError(set, err)
 		}
 		args = set.Args()
 		for len(args) > 0 && (args[0] == "-" || !strings.HasPrefix(args[0], "-")) {
@@ -158,12 +160,24 @@ func (o *options) check() error {
 	return o.outputs.check(o.Dir)
 }
 
-// flagError adds where to look to what the flag package says.
-func flagError(err error) error {
+// flagError adds the flag that was probably meant, and where to look, to an error of set.
+func flagError(set *flag.FlagSet, err error) error {
 	if err == flag.ErrHelp {
 		return err
 	}
-	return fmt.Errorf("%w (deliverylint -h lists the flags)", err)
+	if name, ok := strings.CutPrefix(err.Error(), "flag provided but not defined: -"); ok {
+		var known []string
+		set.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
+		longForms := map[string]string{"format": "f", "output": "o", "context": "c"}
+		if meant := cmp.Or(longForms[name], spell.Nearest(name, known)); set.Lookup(meant) != nil {
+			return fmt.Errorf("%w (did you mean -%s?)", err, meant)
+		}
+	}
+	help := set.Name()
+	if strings.HasSuffix(help, " effects") || strings.HasSuffix(help, " handlers") {
+		help = "deliverylint" // they have no help of their own
+	}
+	return fmt.Errorf("%w (%s -h lists the flags)", err, help)
 }
 
 // split reads a comma-separated list.

@@ -66,7 +66,9 @@ func (out *Result) finishVerdicts() {
 		}
 	}
 	if !out.usesBroker && out.Packages > 0 {
-		out.warn(noBrokerWarning(out.Sites))
+		if len(out.Problems) == 0 { // otherwise the client may be an import that failed
+			out.warn(noBrokerWarning(out.Sites))
+		}
 		return // the unchecked paths cannot involve a message either
 	}
 	for _, l := range limit.All() {

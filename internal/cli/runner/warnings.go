@@ -41,6 +41,9 @@ func inputWarnings(cfg Config, j job, s *settings.Settings, res *load.Result, pr
 	for _, table := range program.Store.UnknownTables() {
 		warnings = append(warnings, fmt.Sprintf("%s: no query, entity or migration has the table %q", table.Source, table.Name))
 	}
+	for _, topic := range s.Catalog.UnmatchedTopics(topicNames(res, program)) {
+		warnings = append(warnings, fmt.Sprintf("%s: no publish or handler has the topic %q", topic.Source, topic.Name))
+	}
 	for _, file := range program.Store.Schema().Skipped() {
 		warnings = append(warnings, fmt.Sprintf("%s: not read, so the unique keys of all tables are unknown: %s", cfg.show(file.Path), file.Reason))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/spell"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -26,7 +27,7 @@ func hint(pkg *types.Package, sym catalog.Symbol) string {
 	if len(names) == 0 {
 		return where + " has nothing that can be named"
 	}
-	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(distance(name, a), distance(name, b)) })
+	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(spell.Distance(name, a), spell.Distance(name, b)) })
 	more := ""
 	if len(names) > hinted {
 		names, more = names[:hinted], ", ..."
@@ -46,25 +47,4 @@ func members(t types.Type) []string {
 	}
 	slices.Sort(names)
 	return names
-}
-
-// distance counts the letters that have to change to make one word of another.
-func distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		above := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			change := above
-			if a[i] != b[j] {
-				change++
-			}
-			above = row[j+1]
-			row[j+1] = min(change, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

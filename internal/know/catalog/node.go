@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"bytes"
 	"strconv"
 	"strings"
 
@@ -29,6 +30,12 @@ func (p *problems) parseDocument(data []byte) ast.Node {
 	}
 	if len(bodies) > 1 {
 		p.add(lineOf(bodies[1]), "a second document in one file")
+	}
+	if bytes.ContainsRune(data, '&') {
+		if anchors := ast.Filter(ast.AnchorType, bodies[0]); len(anchors) > 0 {
+			p.add(lineOf(anchors[0]), "YAML anchors and aliases are not supported: write out the value in each place")
+			return nil
+		}
 	}
 	return bodies[0]
 }

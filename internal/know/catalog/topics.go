@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,6 +39,7 @@ type Publisher struct {
 }
 
 type topic struct {
+	Named
 	pattern *regexp.Regexp
 	// literals is the length of the pattern without its wildcards.
 	literals int
@@ -54,6 +56,25 @@ func (c *Catalog) Topic(name string) Intent {
 		}
 	}
 	return best.Intent
+}
+
+// UnmatchedTopics returns the entries of the topics section that match none of the
+// names. It reads no more names than necessary.
+func (c *Catalog) UnmatchedTopics(names iter.Seq[string]) []Named {
+	if len(c.own.topics) == 0 {
+		return nil
+	}
+	left := slices.Clone(c.own.topics)
+	for name := range names {
+		if left = slices.DeleteFunc(left, func(t topic) bool { return t.pattern.MatchString(name) }); len(left) == 0 {
+			break
+		}
+	}
+	var out []Named
+	for _, t := range left {
+		out = append(out, t.Named)
+	}
+	return out
 }
 
 // Publishers returns the entries of the publishers section.
@@ -98,7 +119,7 @@ func (p *problems) readTopics(lib *library, section pair) {
 			p.add(key.line, "topics: %q is not a valid name", key.key)
 			continue
 		}
-		t := topic{pattern, len(strings.ReplaceAll(key.key, "*", "")), p.readIntent(key)}
+		t := topic{Named{Name: key.key, Source: p.source(key.line)}, pattern, len(strings.ReplaceAll(key.key, "*", "")), p.readIntent(key)}
 		if strings.Contains(key.key, "*") {
 			lib.topics = append(lib.topics, t)
 		} else { // "orders" wins over "orders*"
