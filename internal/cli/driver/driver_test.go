@@ -172,7 +172,7 @@ func TestProgress(t *testing.T) {
 
 func TestStats(t *testing.T) {
 	_, _, errs := run(t, Env{Dir: shop(t, 2)}, "-stats", "-f", "json")
-	for _, want := range []string{"packages analysed:", "functions analysed:", "load:", "memory from system:"} {
+	for _, want := range []string{"packages analyzed:", "functions analyzed:", "load:", "memory from system:"} {
 		if !strings.Contains(errs, want) {
 			t.Errorf("-stats doesn't tell %q:\n%s", want, errs)
 		}

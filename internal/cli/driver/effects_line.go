@@ -160,7 +160,7 @@ func (v *view) callees(f *ir.Func, n *ir.Node) []string {
 	var head string
 	switch {
 	case n.Static != "" && len(list) == 0:
-		return []string{"not analysed and not in the catalog: " + n.Static}
+		return []string{"not analyzed and not in the catalog: " + n.Static}
 	case n.Static != "":
 		return []string{"calls " + list[0]}
 	case len(list) == 0 && len(v.program.Calls.Omitted(f, n)) > 0:

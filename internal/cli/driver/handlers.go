@@ -128,7 +128,7 @@ func complain(env Env, opts options, problems []runner.Problem) int {
 			}
 			text = place + ": " + text
 		}
-		fmt.Fprintf(env.Stderr, "%s (not analysed)\n", text)
+		fmt.Fprintf(env.Stderr, "%s (not analyzed)\n", text)
 	}
 	if len(problems) > 0 {
 		return exitFailed

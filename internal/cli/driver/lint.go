@@ -107,7 +107,7 @@ func summary(out *deliverylint.Report) string {
 		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
 	}
 	if n := len(out.Errors); n > 0 {
-		text += fmt.Sprintf("; %s that kept code from being analysed", count(n, "problem"))
+		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))
 	}
 	return text
 }

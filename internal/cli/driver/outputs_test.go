@@ -94,7 +94,7 @@ func TestSummaryWithoutText(t *testing.T) {
 	}
 }
 
-// TestBadOutputs: each mistake is told in one line, before anything is analysed.
+// TestBadOutputs: each mistake is told in one line, before anything is analyzed.
 func TestBadOutputs(t *testing.T) {
 	dir := shop(t, 0)
 	if err := os.WriteFile(filepath.Join(dir, "locked"), []byte("as it was"), 0o444); err != nil {

@@ -13,8 +13,8 @@ import (
 )
 
 func printStats(w io.Writer, s deliverylint.Stats, sites []deliverylint.Site) {
-	fmt.Fprintf(w, "packages analysed:  %d (%d skipped)\n", s.Packages, s.SkippedPackages)
-	fmt.Fprintf(w, "functions analysed: %d of %d\n", s.Functions, s.Functions+s.SkippedFunctions)
+	fmt.Fprintf(w, "packages analyzed:  %d (%d skipped)\n", s.Packages, s.SkippedPackages)
+	fmt.Fprintf(w, "functions analyzed: %d of %d\n", s.Functions, s.Functions+s.SkippedFunctions)
 	byRule := map[string][]deliverylint.Site{}
 	for _, r := range sites {
 		byRule[r.Rule] = append(byRule[r.Rule], r)

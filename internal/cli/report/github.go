@@ -80,7 +80,7 @@ type annotation struct {
 	title, message                   string
 }
 
-// annotations are the findings, then what could not be analysed.
+// annotations are the findings, then what could not be analyzed.
 func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 	var list []annotation
 	for i := range r.Findings {
@@ -94,7 +94,7 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 	for _, p := range r.Errors {
 		list = append(list, annotation{
 			level: deliverylint.TierError, file: g.opts.Repo.Show(p.File), line: p.Line, column: p.Column,
-			title: "not analysed", message: p.Message,
+			title: "not analyzed", message: p.Message,
 		})
 	}
 	return list

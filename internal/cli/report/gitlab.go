@@ -31,7 +31,7 @@ type gitlabLines struct {
 	End   int `json:"end,omitempty"`
 }
 
-// notAnalysed is the name of what keeps code from being analysed, in formats
+// notAnalysed is the name of what keeps code from being analyzed, in formats
 // that know of nothing but findings.
 const notAnalysed = "deliverylint/not-analysed"
 

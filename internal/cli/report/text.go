@@ -83,9 +83,9 @@ func steps(f *deliverylint.Finding) []deliverylint.Step {
 
 func (t textWriter) problem(p deliverylint.Error) string {
 	if p.File == "" {
-		return p.Message + " (not analysed)"
+		return p.Message + " (not analyzed)"
 	}
-	return fmt.Sprintf("%s: %s (not analysed)", t.place(p.File, p.Line, p.Column), p.Message)
+	return fmt.Sprintf("%s: %s (not analyzed)", t.place(p.File, p.Line, p.Column), p.Message)
 }
 
 func (t textWriter) place(file string, line, column int) string {

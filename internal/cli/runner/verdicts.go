@@ -79,7 +79,7 @@ func (out *Result) finishVerdicts() {
 }
 
 func noBrokerWarning(sites []verdict.Result) string {
-	const text = "no message broker was recognised; "
+	const text = "no message broker was recognized; "
 	for _, r := range sites {
 		if why := r.Reasons[0]; why.Code == verdict.UnreadPublish && !r.Suppressed {
 			return text + r.Callee + " looks like a publish: " + why.Advice(r.Rule)

@@ -61,7 +61,7 @@ func moduleRoot(dir string) (string, error) {
 			return at, nil
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("%s lies in no module: there is no go.mod in it or above (go mod init makes one)", dir)
+			return "", fmt.Errorf("%s lies in no module: there is no go.mod in it or above (name a module with -C, or make one with go mod init)", dir)
 		}
 	}
 }
