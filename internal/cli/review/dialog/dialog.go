@@ -22,7 +22,8 @@ func Ask(t *term.Terminal, printer reviewreport.Printer, list []review.Question)
 	d := &dialog{t: t, printer: printer, list: list}
 	err := d.run()
 	if errors.Is(err, io.EOF) {
-		err = nil
+		t.SetPrompt("")
+		_, err = fmt.Fprintln(t) // leave the line of the prompt
 	}
 	return d.replies(), err
 }
