@@ -63,13 +63,6 @@ func (s *Settings) ReadAnswers(dir string, show func(file string) string) error 
 // Selects reports whether a rule or rule/category runs, or is only off by default.
 func (s *Settings) Selects(name string) bool { return s.selected(name) }
 
-// hasBug reports whether a site of the rule was answered "bug", and is not turned off.
-func (s *Settings) hasBug(rule string) bool {
-	return slices.ContainsFunc(s.Answers.Entries, func(e answers.Entry) bool {
-		return e.Answer == answers.Bug && e.Key().Rule == rule && s.Selects(e.Rule)
-	})
-}
-
 // accepted holds the rule and position of the findings that were answered "fine".
 type accepted []verdict.Result
 
