@@ -66,7 +66,8 @@ func (c *checker) isIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 // readsAfter reports whether f reads the table again after the claim.
 func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
 	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.ID > claim.ID && n.HasEffect(reads) })
+	g := cfg.NewGraph(f)
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(reads) && g.Before(claim, n) })
 }
 
 // isInboxInsert reports whether e only records that a message was processed.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -61,7 +62,10 @@ func (a *assessment) mayBlockRedelivery(w paths.Witness) bool {
 		})
 	}
 	return slices.ContainsFunc(a.assignments(w), func(set valueflow.Assignment) bool {
-		return set.From != 0 && set.From&^(ir.FromConst|ir.FromMessage) == 0 || set.From == ir.FromNondeterministic && a.check.Form != ir.TestsState
+		if set.From == ir.FromNondeterministic { // as in processed_at = now()
+			return a.check.Form != ir.TestsState
+		}
+		return set.From != 0 && set.From&^(ir.FromConst|ir.FromMessage) == 0
 	})
 }
 
@@ -89,13 +93,16 @@ func (a *assessment) states(w paths.Witness) []valueflow.Assignment {
 }
 
 // lastAssigned returns the constant last assigned to the column's field before the
-// write, or nil.
+// write, or nil. Of the assignments on alternative paths, the lowest in the file counts.
 func lastAssigned(w paths.Witness, column string) []string {
 	for _, l := range slices.Backward(w.Path) {
 		var last *ir.Assign
 		for i := range l.Func.Assigns {
 			a := &l.Func.Assigns[i]
-			if heuristic.NormalizeColumn(a.Field) == heuristic.NormalizeColumn(column) && !a.Initializes && a.Pos.Line < l.Node.Pos.Line && (last == nil || a.Pos.Line > last.Pos.Line) {
+			if a.Initializes || heuristic.NormalizeColumn(a.Field) != heuristic.NormalizeColumn(column) || !runsBefore(a, l) {
+				continue
+			}
+			if last == nil || a.Pos.Line > last.Pos.Line {
 				last = a
 			}
 		}
@@ -104,4 +111,20 @@ func lastAssigned(w paths.Witness, column string) []string {
 		}
 	}
 	return nil
+}
+
+// runsBefore reports whether some path runs the assignment a and then the call at, within
+// one iteration of their loops.
+func runsBefore(a *ir.Assign, at paths.Frame) bool {
+	g := cfg.NewGraph(at.Func)
+	block := g.BlockOf(at.Node)
+	if a.Block == block { // an assignment is not a node, so only its position orders it
+		return a.Pos.Line < at.Node.Pos.Line
+	}
+	for side := range at.Func.Blocks[a.Block].Succs {
+		if g.LeadsTo(a.Block, side, block) {
+			return true
+		}
+	}
+	return false
 }
