@@ -140,8 +140,13 @@ func (r *rule) mayHideTx(p *paths.Path, ev paths.Event) bool {
 	}
 	g := r.check
 	isMiddleware := g.Node.Iface != "" && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != g.Node && guard.CallsWrappedHandler(n) })
-	return isMiddleware && ev.Effect.Class == catalog.Either ||
-		ev.Effect.Statement != nil && ev.Node.Iface != "" && (isMiddleware || len(p.Txs) > 0 || r.guards.MayRunInTransaction(g.Func))
+	switch {
+	case isMiddleware && ev.Effect.Class == catalog.Either: // other middleware may begin a transaction
+		return true
+	case ev.Effect.Statement == nil || ev.Node.Iface == "": // the handle is not an interface for SQL
+		return false
+	}
+	return isMiddleware || len(p.Txs) > 0 || r.guards.MayRunInTransaction(g.Func)
 }
 
 // onAccess handles an access to the store of the check.
@@ -340,7 +345,15 @@ func (r *rule) repeats(ev paths.Event) bool {
 	if !why.IsSafe() {
 		r.unclassified = cmp.Or(r.unclassified, why)
 	}
-	return repeat != nil || !r.check.Continues && !why.IsSafe() && isNonIdempotent(ev.Effect) && (ev.Effect.Op == catalog.Insert || why.Code != verdict.AuxiliaryName)
+	switch {
+	case repeat != nil:
+		return true
+	case why.IsSafe(), r.check.Continues: // a doubt counts only behind a plain duplicate check
+		return false
+	case why.Code == verdict.AuxiliaryName && ev.Effect.Op != catalog.Insert: // such as a retry counter
+		return false
+	}
+	return isNonIdempotent(ev.Effect)
 }
 
 // alwaysRepeats is like repeats but requires that the keys and operands are known.

@@ -148,3 +148,40 @@ func apply(id, value string) { o := load(id); change(o, value) }
 		enginetest.NearMiss(t, "guard."+name, src, answered)
 	}
 }
+
+// TestHandlerCases covers the guards that depend on how the handler is declared or called.
+func TestHandlerCases(t *testing.T) {
+	const write = `func write(id string) error { _, err := db.Exec("UPDATE orders SET status = $1, n = n + 1", id); return err }`
+	handler := func(properties, body string) string {
+		return "\n//deliverylint:handling ack=return on-error=redeliver " + properties + " called by another module\nfunc Apply(id string) error { " + body + " }\n"
+	}
+	answered := func(t *testing.T, src string) []string {
+		p := enginetest.Build(t, write+src)
+		finder, call := guard.NewFinder(p.Program), p.Call("p.write", "Exec")
+		chain := &finder.To(call.Func, call.Node)[0]
+		overwrite := store.AnyOverwrite(&call.Node.Effects[0], chain)
+		return []string{
+			finder.DuplicateGuard(chain).Case,
+			finder.OrderingGuard(chain, overwrite, "orders").Case,
+			finder.Serialization(chain.Path[0], finder.PartitionOrder).Case,
+		}
+	}
+	for name, src := range map[string]string{
+		"declaredHandler":  handler("<<guarded=true~>>", "return write(id)"),
+		"declaredOrdering": handler("<<guarded=true~>>", "return write(id)"),
+		"PartitionOrder":   handler("broker=<<kafka~amqp>>", "return write(id)"),
+		"inboxTransaction": handler("", "<<return do(func() error { return write(id) })~do(nil); return write(id)>>") +
+			"//deliverylint:dedupe atomic=true\nfunc do(f func() error) error { return f() }",
+	} {
+		enginetest.NearMiss(t, "guard."+name, src, answered)
+	}
+}
+
+func TestDocumentFilter(t *testing.T) {
+	enginetest.NearMiss(t, "guard.documentFilter", "rank <<$lt~$in>>", func(t *testing.T, keys string) []string {
+		c := parse(t, "", `UPDATE orders SET note = $2`)
+		overwrite := store.AnyOverwrite(c.write, c.chain)
+		overwrite.Keys = strings.Fields(keys)
+		return []string{c.finder.OrderingGuard(c.chain, overwrite, "orders").Case}
+	})
+}

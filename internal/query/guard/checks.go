@@ -200,14 +200,19 @@ func preferDurable(n *ir.Node, ts []Access) []Access {
 func (cs *Checks) skipsWhenFound(g *Check, onYes bool) bool {
 	switch b := &g.Func.Blocks[g.Block]; g.Form {
 	case ir.TestsSuccess:
-		return onYes || !cs.TestsErrorKind(g.Func, g.Node) && cs.failsIfFound(g)
+		return onYes || (!cs.TestsErrorKind(g.Func, g.Node) && cs.failsIfFound(g))
 	case ir.TestsErrorKind:
 		if onYes {
 			return cs.failsIfFound(g)
 		}
 		// In "if err != ErrNoRows { return err }", the error is nil for a duplicate.
-		return b.If.Key.Kind != 0 && cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] == ir.Unknown &&
-			(b.DataTest() == nil && g.Node.Entry != nil || b.DataTest() != nil && cfg.MayBeFoundSide(b.DataTest(), g.Skip))
+		if b.If.Key.Kind == 0 || cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] != ir.Unknown {
+			return false
+		}
+		if b.DataTest() == nil {
+			return g.Node.Entry != nil
+		}
+		return cfg.MayBeFoundSide(b.DataTest(), g.Skip)
 	case ir.TestsBool: // a helper may report that the message is new
 		return onYes || !g.Tentative && g.Node.Entry == nil && slices.ContainsFunc(cs.funcAccesses(g.Func.Symbol), func(x Access) bool {
 			return x.Inserts() && g.Uses(&x) && InsertsOnlyKeys(x.Effect)

@@ -128,7 +128,7 @@ func (q *duplicateQuery) describeWrite() {
 	q.locked = sync.OnceValue(func() bool { return q.atomic() && q.fd.holdsLock(q.chain) })
 }
 
-// declaredHandler recognizes a handler whose //deliverylint:handler comment says that it
+// declaredHandler recognizes a handler whose //deliverylint:handling comment says that it
 // is guarded. It is as sound as the declaration.
 func (q *duplicateQuery) declaredHandler() Evidence {
 	if !q.chain.Handler.Guarded {

@@ -39,11 +39,25 @@ func (fd *Finder) footprintOf(f *ir.Func) *footprint {
 func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool {
 	return t != nil && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
 		if r.Field == "" {
-			return r.Statement == nil || r.Table == "" || t.written[""] ||
-				t.writes(Access{Names: append([]string{r.Table}, r.Statement.Tables...)}) && !(bound && r.Statement.Verb == sqltext.VerbSelect && len(r.Statement.Tables) == 1 && t.onlyAccumulates(r.Table))
+			return t.mayChangeResult(r, bound)
 		}
 		return t.mayChange(r) && !(bound && t.accumulates(r.Field))
 	})
+}
+
+// mayChangeResult is the part of cannotDetectRepeat for a read of no particular column,
+// such as a count or a test for a row.
+func (t *footprint) mayChangeResult(r valueflow.Read, bound bool) bool {
+	s := r.Statement
+	switch {
+	case s == nil, r.Table == "", t.written[""]: // a table is unknown
+		return true
+	case !t.writes(Access{Names: append([]string{r.Table}, s.Tables...)}):
+		return false
+	case bound && s.Verb == sqltext.VerbSelect && len(s.Tables) == 1:
+		return !t.onlyAccumulates(r.Table)
+	}
+	return true
 }
 
 // onlyAccumulates reports whether the handler changes table only by increments.

@@ -22,8 +22,10 @@ func (fd *Finder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 		if _, scheduled := fd.prog.Handlers.HandlerFor(c.Func.Symbol); scheduled {
 			possible = cmp.Or(possible, verdict.PossibleLock.With(c.Func.Name+" runs as a job"))
 		}
-		for _, n := range c.Func.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || n.Pos.Line > c.Node.Pos.Line || n == c.Node && onPath {
+		for n := range c.Func.Calls() {
+			// Source order is used because a lock need not lie on a path to the call: one
+			// case of a select may take it, and another may run the relay while it is held.
+			if n.Pos.Line > c.Node.Pos.Line || (n == c.Node && onPath) {
 				continue
 			}
 			locks := n != c.Node && n.Kind == ir.NodeCall && (fd.takesLock(c.Func, n) || fd.renewsLease(c.Func, n))

@@ -136,7 +136,7 @@ func (q *orderingQuery) orderingSubquery() verdict.Reason {
 	return verdict.PossibleGuard.With("a subquery")
 }
 
-// declaredOrdering recognizes a handler whose //deliverylint:handler comment says that it
+// declaredOrdering recognizes a handler whose //deliverylint:handling comment says that it
 // is guarded. It is as sound as the declaration.
 func (q *orderingQuery) declaredOrdering() verdict.Reason {
 	if !q.chain.Handler.Guarded {
