@@ -53,7 +53,7 @@ func (w *world) start(program, name string, at int) (*process, error) {
 	if name != idle {
 		// The relay of a wired service polls, which would make the numbers of requests differ
 		// between runs. It is held up for good, and the relay of a later process takes over.
-		p.gate.Swallow = "begin isolation level read committed"
+		p.gate.Swallow = "FROM outbox"
 	}
 	p.held = p.gate.Arm(at)
 	env, err := w.environment(p)

@@ -57,14 +57,14 @@ func TestCallSiteFixes(t *testing.T) {
 			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
 			runShop(t, dir, db, dsn, normal)
 
-			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox")
+			run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-db", c.db, "-driver", c.driver, "-dir", "outbox", "-tests")
 			run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
 			run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
 			if c.driver == "sql" {
 				run(t, dir, nil, "go", "test", "-vet=off", "./shop")
 			}
 			if c.name == "pgx4" { // TestWritten covers the other drivers
-				run(t, dir, nil, tool, "scaffold", "inbox")
+				run(t, dir, nil, tool, "scaffold", "inbox", "-tests")
 				run(t, dir, []string{"TEST_DATABASE_URL=" + postgres}, "go", "test", "-vet=off", "./outbox", "./inbox")
 			}
 			runShop(t, dir, db, dsn, withoutTable)

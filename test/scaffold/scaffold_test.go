@@ -42,7 +42,7 @@ func combinations() []written {
 func scaffold(t *testing.T, tool, module string, list ...written) {
 	t.Helper()
 	for _, w := range list {
-		args := []string{"scaffold", w.kind, "-db", w.db, "-driver", w.driver, "-dir", w.dir()}
+		args := []string{"scaffold", w.kind, "-db", w.db, "-driver", w.driver, "-dir", w.dir(), "-tests"}
 		if w.broker != "" {
 			args = append(args, "-broker", w.broker)
 		}
@@ -54,9 +54,6 @@ func scaffold(t *testing.T, tool, module string, list ...written) {
 func TestWritten(t *testing.T) {
 	tool, dir := build(t), module(t)
 	scaffold(t, tool, dir, combinations()...)
-	for _, w := range combinations() {
-		addWiring(t, dir, w)
-	}
 	t.Run("gofmt", func(t *testing.T) {
 		if out := run(t, dir, nil, "gofmt", "-l", "."); out != "" {
 			t.Error(out)

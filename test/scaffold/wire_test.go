@@ -12,7 +12,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -23,9 +22,7 @@ var sdks = flag.Bool("sdks", false, "also run the wrapped Confluent, asynq, AWS 
 func TestWiredClients(t *testing.T) {
 	tool, dir := build(t), t.TempDir()
 	must(t, os.CopyFS(dir, os.DirFS("testdata/wired")))
-	for _, name := range []string{"go.mod", "go.sum"} { // that module requires all the clients
-		write(t, filepath.Join(dir, name), read(t, "../../analysistest/testdata/"+name))
-	}
+	requireAllClients(t, dir)
 	out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	lines := regexp.MustCompile(`outbox\.\w+\(.*`).FindAllString(out, -1)
 	if len(lines) != 1 || strings.Contains(out, "not wired") {
@@ -42,13 +39,14 @@ func TestWiredClients(t *testing.T) {
 	}
 	dsn = emptyDatabase(t, dsn)
 	run(t, dir, nil, "psql", dsn, "-f", "outbox/outbox.up.sql")
-	names, large := []string{"sarama", "kafkago", "franz", "amqp", "jetstream", "nats", "watermill"}, []string{"confluent", "asynq", "sqs", "sns", "pubsub"}
+	names, large := []string{"sarama", "kafkago", "franz", "amqp", "jetstream", "nats", "corenats", "redis", "watermill"}, []string{"confluent", "asynq", "sqs", "sns", "pubsub"}
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(7, slices.Concat(names, large)...))
 	must(t, err)
 	defer cluster.Close()
 	env := []string{"DATABASE_URL=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0], "NATS_URL=" + jetStream(t), "AMQP_URL=" + servers.RabbitMQ(t)}
+	env = append(env, "REDIS_SOCKET="+redis(t))
 	if *sdks {
-		names, env = append(names, large...), append(env, "REDIS_SOCKET="+redis(t))
+		names = append(names, large...)
 	} else {
 		must(t, os.Remove(filepath.Join(dir, "sdks.go")))
 		for _, name := range large {
@@ -62,28 +60,26 @@ func TestWiredClients(t *testing.T) {
 			if name == "amqp" && slices.Contains(env, "AMQP_URL=") {
 				t.Skip("RabbitMQ is not installed")
 			}
+			if (name == "redis" || name == "asynq") && slices.Contains(env, "REDIS_SOCKET=") {
+				t.Skip("Redis is not installed")
+			}
 			t.Log(run(t, dir, env, "./wired", name))
 		})
 	}
 }
 
-// addWiring adds the files of -wire to a generated outbox.
-func addWiring(t *testing.T, module string, w written) {
-	client, ok := map[string]generator.Client{
-		"nats": {Name: generator.NATS}, "kafka": {Name: generator.Franz}, "watermill": {Name: generator.Watermill},
-		"amqp": {Name: generator.AMQP, Path: "github.com/rabbitmq/amqp091-go"},
-	}[w.broker]
-	if !ok {
-		return
+// requireAllClients makes dir a module that requires every client.
+func requireAllClients(t *testing.T, dir string) {
+	for _, name := range []string{"go.mod", "go.sum"} {
+		write(t, filepath.Join(dir, name), read(t, "../../analysistest/testdata/"+name))
 	}
-	plan, err := generator.NewPlan(generator.Options{Spec: generator.Spec{Kind: w.kind}, Dir: filepath.Join(module, w.dir()), Clients: []generator.Client{client}})
-	must(t, err)
-	plan.KeepExisting()
-	must(t, generator.Write(plan.Files, false))
 }
 
-// redis starts a server and returns its socket.
+// redis starts a server and returns its socket, or "" if Redis is not installed.
 func redis(t *testing.T) string {
+	if _, err := exec.LookPath("redis-server"); err != nil {
+		return ""
+	}
 	socket := filepath.Join(t.TempDir(), "redis")
 	cmd := exec.Command("redis-server", "--port", "0", "--unixsocket", socket, "--save", "")
 	must(t, cmd.Start())
@@ -95,7 +91,7 @@ func redis(t *testing.T) string {
 // occur in the command's output or in the wired source; one after "!" must not be in the source.
 func TestWiring(t *testing.T) {
 	tool := build(t)
-	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "settings": "\n", "injected": "\r\n", "refused": "\n", "manual": "\n"} {
+	for name, newline := range map[string]string{"pools": "\n", "shards": "\n", "settings": "\n", "injected": "\r\n", "exits": "\n", "manual": "\n"} {
 		t.Run(name, func(t *testing.T) {
 			dir := module(t)
 			file := filepath.Join(dir, name, "main.go")
@@ -114,6 +110,36 @@ func TestWiring(t *testing.T) {
 			}
 			if out := run(t, dir, nil, tool, "scaffold", "outbox", "-wire"); !strings.HasSuffix(out, "Nothing to change.\n") {
 				t.Errorf("second run:\n%s", out)
+			}
+		})
+	}
+}
+
+// TestWiringDeclined checks the programs in testdata/wiring that must not be wired. The command
+// must fail, print each line of the file "want" and write nothing.
+func TestWiringDeclined(t *testing.T) {
+	tool := build(t)
+	for _, name := range []string{"refused", "topics", "guards", "lambda", "second"} {
+		t.Run(name, func(t *testing.T) {
+			dir, source := t.TempDir(), read(t, "testdata/wiring/"+name+"/main.go")
+			requireAllClients(t, dir)
+			write(t, filepath.Join(dir, "main.go"), source)
+			cmd := exec.Command(tool, "scaffold", "outbox", "-wire", "-C", dir)
+			out, _ := cmd.CombinedOutput()
+			for line := range strings.Lines(read(t, "testdata/wiring/"+name+"/want")) {
+				if !strings.Contains(string(out), strings.TrimSpace(line)) {
+					t.Errorf("want %s%s", line, out)
+				}
+			}
+			files, _ := filepath.Glob(filepath.Join(dir, "*"))
+			if code := cmd.ProcessState.ExitCode(); code != 2 || len(files) != 3 || read(t, filepath.Join(dir, "main.go")) != source {
+				t.Errorf("exit code %d, files %v; want 2 and no change", code, files)
+			}
+			if name == "guards" { // the findings must not advise the command
+				out, _ := exec.Command(tool, "-C", dir, "./...").CombinedOutput()
+				if strings.Contains(string(out), "-wire") || !strings.Contains(string(out), "tasks.Enqueue cannot be wired") {
+					t.Errorf("want the obstacle in place of -wire:\n%s", out)
+				}
 			}
 		})
 	}

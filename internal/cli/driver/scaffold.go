@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,7 +33,8 @@ Flags that are detected from the module if omitted:
 Other flags:
   -wire                put the outbox behind your publisher and start its relay
   -tags list           build tags for -wire
-  -dir dir             package directory (default ./outbox or ./inbox)
+  -dir dir             package directory (default ./outbox or ./inbox), such as internal/outbox
+  -tests               also generate the package's tests
   -dry-run             list the files, print the edits and write nothing
   -force               replace existing files, as when upgrading
   -C dir               change to dir first
@@ -46,6 +48,10 @@ tested on MariaDB.
   franz-go   ProduceSync, Produce          Pub/Sub    Publish
   Confluent  Produce                       Watermill  Publisher.Publish
   AMQP       Publish, PublishWithContext   asynq      Enqueue, EnqueueContext
+  core NATS  Publish, PublishMsg           go-redis   XAdd
+
+It writes nothing and exits with 2 if it can wire no call, or if the module
+already has another outbox.
 `, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))
 }
 
@@ -54,6 +60,8 @@ type scaffoldOptions struct {
 	scaffold.Options
 	base, tags          string
 	force, dryRun, wire bool
+	// defaultDir is set if -dir was not given.
+	defaultDir bool
 }
 
 func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
@@ -67,18 +75,21 @@ func runScaffold(ctx context.Context, env Env, args []string) (int, error) {
 	return exitClean, nil
 }
 
-func (o *scaffoldOptions) plan(ctx context.Context) (*scaffold.Plan, error) {
+func (o *scaffoldOptions) plan(ctx context.Context, env Env) (*scaffold.Plan, error) {
 	o.Now = time.Now()
-	if o.wire {
-		return o.planWired(ctx)
+	if target, err := scaffold.Locate(o.Dir); o.wire || err == nil && o.Kind == "outbox" && target.IsWired() {
+		return o.planWired(ctx, env)
 	}
 	return scaffold.NewPlan(o.Options)
 }
 
 func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
-	plan, err := o.plan(ctx)
+	plan, err := o.plan(ctx, env)
 	if err != nil {
 		return err
+	}
+	if o.suggestsInternal() {
+		plan.Notes = append(plan.Notes, "Other modules can import this package. To keep it with your internal ones, pass -dir internal/"+o.Kind+".")
 	}
 	for _, note := range plan.Notes {
 		fmt.Fprintln(env.Stderr, o.shorten(note))
@@ -89,6 +100,7 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 			return err
 		}
 		o.print(env.Stdout, plan.Files, existing)
+		o.printObsolete(env.Stdout, plan)
 		return o.printEdits(env, plan.Edits)
 	}
 	if len(plan.Files)+len(plan.Edits) == 0 {
@@ -98,12 +110,31 @@ func (o *scaffoldOptions) run(ctx context.Context, env Env) error {
 	if err := scaffold.Write(plan.Files, o.force, plan.Edits...); err != nil {
 		return err
 	}
+	for _, name := range plan.Obsolete {
+		if err := os.Remove(name); err != nil {
+			return err
+		}
+	}
 	o.print(env.Stdout, plan.Files, nil)
+	o.printObsolete(env.Stdout, plan)
 	for _, f := range plan.Edits {
 		fmt.Fprintln(env.Stdout, filepath.ToSlash(o.rel(f.Name)), "(edited)")
 	}
 	fmt.Fprint(env.Stderr, o.shorten(plan.NextSteps()))
 	return nil
+}
+
+// suggestsInternal reports whether a new package is about to be placed beside a directory named internal.
+func (o *scaffoldOptions) suggestsInternal() bool {
+	_, err := os.Stat(o.Dir)
+	internal, _ := os.Stat(filepath.Join(o.base, "internal"))
+	return o.defaultDir && err != nil && internal != nil && internal.IsDir()
+}
+
+func (o *scaffoldOptions) printObsolete(w io.Writer, plan *scaffold.Plan) {
+	for _, name := range plan.Obsolete {
+		fmt.Fprintln(w, filepath.ToSlash(o.rel(name)), "(deleted)")
+	}
 }
 
 func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
@@ -118,6 +149,7 @@ func parseScaffold(env Env, args []string) (scaffoldOptions, error) {
 	set.StringVar(&o.MigrationsDir, "migrations-dir", "", "")
 	set.BoolVar(&o.wire, "wire", false, "")
 	set.StringVar(&o.tags, "tags", "", "")
+	set.BoolVar(&o.Tests, "tests", false, "")
 	set.BoolVar(&o.force, "force", false, "")
 	set.BoolVar(&o.dryRun, "dry-run", false, "")
 	set.StringVar(&o.base, "C", ".", "")
@@ -150,7 +182,7 @@ func (o *scaffoldOptions) place(env Env) {
 		o.base = filepath.Join(env.Dir, o.base)
 	}
 	if o.Dir == "" {
-		o.Dir = o.Kind
+		o.Dir, o.defaultDir = o.Kind, true
 	}
 	if !filepath.IsAbs(o.Dir) {
 		o.Dir = filepath.Join(o.base, o.Dir)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"go/token"
+	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint"
@@ -17,7 +18,7 @@ import (
 
 // planWired returns the package and the edits of scaffold outbox -wire. The module
 // type-checks with them.
-func (o *scaffoldOptions) planWired(ctx context.Context) (*scaffold.Plan, error) {
+func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Plan, error) {
 	if o.Kind != "outbox" {
 		return nil, errors.New("-wire applies only to scaffold outbox")
 	}
@@ -29,6 +30,9 @@ func (o *scaffoldOptions) planWired(ctx context.Context) (*scaffold.Plan, error)
 	cfg := runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
 	before, err := runner.Inspect(ctx, cfg, target.Root, func(m *runner.Module) {
 		in.Loaded, in.Program = m.Loaded, m.Program.Program
+		for _, relay := range m.Program.Recovery.Relays() {
+			in.Relays = append(in.Relays, relay.Func.Pos.Start())
+		}
 		for _, f := range m.Analyze(nil).Findings {
 			if f.Rule == "publishoutsidetx" {
 				in.Findings = append(in.Findings, f.Pos)
@@ -38,34 +42,46 @@ func (o *scaffoldOptions) planWired(ctx context.Context) (*scaffold.Plan, error)
 	if err != nil {
 		return nil, err
 	}
+	var warnings []string
+	if len(before) > 0 {
+		warnings = []string{"Warning: code with errors is not wired: " + problemText(before[0])}
+	}
 	wiring, err := wire.NewPlan(in)
+	var declined *wire.NothingWiredError
+	if errors.As(err, &declined) {
+		for _, line := range slices.Concat(warnings, declined.Obstacles) {
+			fmt.Fprintln(env.Stderr, o.shorten(line))
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	o.Driver, o.Clients = wiring.Driver, wiring.Clients
+	o.Driver, o.Clients, o.Parts = wiring.Driver, wiring.Clients, wiring.Parts
 	if target.ExistingDriver() == "" {
-		o.DB, o.Broker = cmp.Or(o.DB, wiring.DB), cmp.Or(o.Broker, "custom")
+		o.DB = cmp.Or(o.DB, wiring.DB)
 	}
 	plan, err := scaffold.NewPlan(o.Options)
 	if err != nil {
 		return nil, err
 	}
+	plan.Edits, plan.Notes = append(plan.Edits, wiring.Files...), slices.Concat(plan.Notes, warnings, wiring.Notes)
 	if !o.force {
-		plan.KeepExisting()
+		if err := plan.KeepExisting(); err != nil {
+			return nil, err
+		}
 	}
-	if len(before) > 0 {
-		plan.Notes = append(plan.Notes, "Warning: code with errors is not wired: "+problemText(before[0]))
-	}
-	plan.Edits, plan.Notes = append(plan.Edits, wiring.Files...), append(plan.Notes, wiring.Notes...)
 	return plan, checkWired(ctx, cfg, plan, before)
 }
 
 // checkWired fails if plan adds to the errors of the module.
 func checkWired(ctx context.Context, cfg runner.Config, plan *scaffold.Plan, before []runner.Problem) error {
-	if len(plan.Edits) == 0 {
+	if len(plan.Edits)+len(plan.Obsolete) == 0 {
 		return nil
 	}
 	cfg.Overlay = map[string][]byte{}
+	for _, name := range plan.Obsolete {
+		cfg.Overlay[name] = []byte("package " + filepath.Base(filepath.Dir(name)) + "\n")
+	}
 	for _, f := range plan.Files {
 		cfg.Overlay[f.Name] = f.Data
 	}

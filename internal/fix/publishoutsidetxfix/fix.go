@@ -2,14 +2,17 @@
 package publishoutsidetxfix
 
 import (
+	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
+	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/outboxes"
 )
 
 const (
@@ -59,10 +62,34 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return byEvidence(f, results)
 	case len(rows) > 0 || f.Category == category.OutboxOutsideTx:
 		return fix.Decline("no transaction that can store the event is available here", passTx)
-	case len(p.Outbox().Writers) == 0:
-		return fix.Decline("no function that writes to an outbox was found", "add one with `deliverylint scaffold outbox -wire`, or name yours under outbox.functions in .deliverylint.yml")
 	}
-	return fix.Decline("no outbox function takes the same arguments as this publish", storeByHand+", or run `deliverylint scaffold outbox -wire`")
+	return declineUnstored(p, job)
+}
+
+// declineUnstored declines a publish that no outbox function can replace. It advises wiring
+// only if that can succeed.
+func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
+	const (
+		noOutbox  = "no function that writes to an outbox was found"
+		noMatch   = "no outbox function takes the same arguments as this publish"
+		nameYours = ", or name yours under outbox.functions in .deliverylint.yml"
+	)
+	if slices.ContainsFunc(p.Outbox().Writers, func(w outboxes.Writer) bool { return len(w.Relays) > 0 }) {
+		return fix.Decline(noMatch, storeByHand) // wiring would add a second outbox
+	}
+	obstacle := errors.New("the publish is in code that cannot be edited")
+	if publish != nil {
+		obstacle = wire.Obstacle(publish)
+	}
+	switch hasWriters := len(p.Outbox().Writers) > 0; {
+	case hasWriters && obstacle != nil:
+		return fix.Decline(noMatch, storeByHand)
+	case hasWriters:
+		return fix.Decline(noMatch, storeByHand+", or run `deliverylint scaffold outbox -wire`")
+	case obstacle != nil:
+		return fix.Decline(noOutbox+", and "+obstacle.Error(), "generate one with `deliverylint scaffold outbox -broker custom` and "+storeByHand+nameYours)
+	}
+	return fix.Decline(noOutbox, "add one with `deliverylint scaffold outbox -wire`"+nameYours)
 }
 
 // byEvidence adds an assumption to the fixes of a finding that rests on names.

@@ -110,7 +110,11 @@ func (p *Plan) detect() error {
 	p.choose(&s.Driver, "-driver", drivers, "sql")
 	s.pgx4 = s.Driver == "pgx" && p.usesPgx4()
 	s.testDriver = m.sqlDriver(*s)
-	if s.Kind == "inbox" {
+	switch {
+	case s.Kind == "inbox":
+		return nil
+	case p.wired:
+		s.Broker = "custom" // it has no publisher of its own
 		return nil
 	}
 	return p.detectBroker()
@@ -123,13 +127,15 @@ func (p *Plan) keepPrevious() {
 		return
 	}
 	db, driver := "sqlite", "sql"
-	switch queries := p.previous + readText(filepath.Join(p.target.Dir, "store.go")); {
+	switch queries := p.previous + readText(filepath.Join(p.target.Dir, "store.go")) + readText(filepath.Join(p.target.Dir, "rows.go")); {
 	case strings.Contains(queries, "UTC_TIMESTAMP"):
 		db = "mysql"
 	case strings.Contains(queries, "now() - $1"):
 		db = "postgres"
 	}
-	imported := driverSignature.match(importsOf(strings.ReplaceAll(p.previous, pgx4, pgx5)))
+	// The main file of a wired package may import no driver.
+	source := cmp.Or(readText(filepath.Join(p.target.Dir, "start.go")), p.previous)
+	imported := driverSignature.match(importsOf(strings.ReplaceAll(source, pgx4, pgx5)))
 	for _, d := range Drivers() {
 		if d != "sql" && imported[d] != "" {
 			driver = d

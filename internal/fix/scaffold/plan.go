@@ -6,6 +6,7 @@ import (
 	"go/version"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,6 +22,8 @@ type Options struct {
 	MigrationsDir string
 	// Clients are the broker clients that an outbox wraps.
 	Clients []Client
+	// Tests adds the tests of the package. Those that exist are always regenerated.
+	Tests bool
 	// Now is the version of a migration whose predecessors have timestamps.
 	Now time.Time
 }
@@ -31,6 +34,8 @@ type Plan struct {
 	Files []File
 	// Edits are the changes to the module's own files.
 	Edits []atomicfile.File
+	// Obsolete names the generated files to delete.
+	Obsolete []string
 	// Notes explain the choices that were made.
 	Notes []string
 
@@ -43,6 +48,8 @@ type Plan struct {
 	guessedDB bool
 	// wired is set if the package wraps the module's clients.
 	wired bool
+	// tests is set if the package has tests.
+	tests bool
 	// migration names the SQL to apply. It is empty if only the package contains it.
 	migration string
 }
@@ -53,7 +60,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{spec: o.Spec}
+	p := &Plan{spec: o.Spec, wired: len(o.Clients) > 0}
 	if p.target, err = Locate(o.Dir); err != nil {
 		return nil, err
 	}
@@ -61,20 +68,21 @@ func NewPlan(o Options) (*Plan, error) {
 		return nil, err
 	}
 	p.spec.Package, p.previous = p.target.Package, generatedSource(o.Dir, o.Kind)
-	if len(o.Clients) > 0 {
+	if p.wired {
+		p.spec.Async = p.spec.Async || readText(filepath.Join(o.Dir, "async.go")) != ""
 		p.spec.DBTX = path.Dir(p.target.ImportPath) + "/dbtx"
 	}
 	if err := p.detect(); err != nil {
 		return nil, err
 	}
-	if p.Files, err = Render(p.spec); err != nil {
-		return nil, err
+	if p.wired {
+		p.Files, err = renderWired(p.spec, o.Clients)
+	} else {
+		p.Files, err = Render(p.spec)
 	}
-	wired, err := renderWired(p.spec, o.Clients)
 	if err != nil {
 		return nil, err
 	}
-	p.Files, p.wired = append(p.Files, wired...), len(wired) > 0
 	for i, f := range p.Files {
 		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
 	}
@@ -88,10 +96,28 @@ func NewPlan(o Options) (*Plan, error) {
 		if err := p.addDBTx(); err != nil {
 			return nil, err
 		}
+		p.findObsolete()
 	}
+	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
+	p.Files = slices.DeleteFunc(p.Files, p.isUnneeded)
 	p.noteUpgrade()
 	p.constrainVersion()
 	return p, nil
+}
+
+// isUnneeded reports whether the module has no use for f.
+func (p *Plan) isUnneeded(f File) bool {
+	switch name := filepath.Base(f.Name); {
+	case readText(f.Name) != "": // it would go stale
+		return false
+	case strings.HasSuffix(name, "_test.go"):
+		return !p.tests
+	case name == p.spec.Kind+".upgrade.sql":
+		return !p.isUpgrade()
+	case name == "outbox.up.sql" || name == "outbox.down.sql": // the migration has the same text
+		return p.wired && p.migration != "" && !p.tests
+	}
+	return false
 }
 
 // constrainVersion lets the files use a newer language version than the module's go line.
@@ -128,7 +154,9 @@ func (p *Plan) NextSteps() string {
 	if env := map[string]string{"nats": "NATS_URL", "kafka": "KAFKA_BROKERS", "amqp": "AMQP_URL"}[s.Broker]; env != "" && s.Kind == "outbox" {
 		test = env + "=... " + test
 	}
-	steps = append(steps, "Run its tests: "+test)
+	if p.tests {
+		steps = append(steps, "Run its tests: "+test)
+	}
 	return fmt.Sprintf("\nWrote package %s. Next steps:\n  - %s\n", p.target.ImportPath, strings.Join(steps, "\n  - "))
 }
 
@@ -137,11 +165,7 @@ func (p *Plan) migrationStep() string {
 	if p.migration != "" {
 		return "Apply " + p.migration + "."
 	}
-	step := "Add " + filepath.Join(p.target.Dir, p.spec.Kind+".up.sql") + " to your migrations before you deploy, or the repaired writes will fail."
-	if p.spec.hasUpgrade() {
-		step += "\n    A new table does not need " + p.spec.Kind + ".upgrade.sql."
-	}
-	return step
+	return "Add " + filepath.Join(p.target.Dir, p.spec.Kind+".up.sql") + " to your migrations before you deploy, or the repaired writes will fail."
 }
 
 // usage returns the steps that put a new package to use.

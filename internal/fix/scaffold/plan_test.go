@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -114,7 +115,7 @@ func TestNoNewRequirements(t *testing.T) {
 		{"github.com/mattn/go-sqlite3 v1.14.0"}, {"gorm.io/gorm v1.25.0", "gorm.io/driver/sqlite v1.5.0"},
 		{"github.com/go-sql-driver/mysql v1.8.0"},
 	} {
-		p, err := NewPlan(tree{"go.mod": "require (\ngithub.com/hibiken/asynq v0.24.0\n" + strings.Join(modules, "\n") + "\n)\n"}.options(t, Options{}))
+		p, err := NewPlan(tree{"go.mod": "require (\ngithub.com/hibiken/asynq v0.24.0\n" + strings.Join(modules, "\n") + "\n)\n"}.options(t, Options{Tests: true}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -157,7 +158,7 @@ func TestMigration(t *testing.T) {
 		p, err := NewPlan(c.files.options(t, c.flags))
 		got, added := fmt.Sprint(err), []File(nil)
 		if err == nil {
-			added = p.Files[len(fileNames(p.spec)):]
+			added = slices.DeleteFunc(p.Files, func(f File) bool { return filepath.Dir(f.Name) == p.target.Dir })
 			got = filepath.ToSlash(fmt.Sprintf("%s %s", p.Notes, added))
 		}
 		if len(added) != c.added || !strings.Contains(got, c.want) {

@@ -19,6 +19,7 @@ type Spec struct {
 	Package string
 	// DBTX is the import path of package dbtx, if the code uses it.
 	DBTX string
+	Parts
 
 	// testDriver is the driver of the generated tests, or zero for the default.
 	testDriver sqlDriver
@@ -26,6 +27,14 @@ type Spec struct {
 	pgx4 bool
 	// client is set while the file of a wrapped client is rendered.
 	client Client
+}
+
+// Parts are the optional parts of a wired outbox.
+type Parts struct {
+	// Enqueue stores a message without a client call.
+	Enqueue bool
+	// Async holds the functions with which a fix changes when code runs.
+	Async bool
 }
 
 // Kinds are the things that can be written.

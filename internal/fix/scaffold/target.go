@@ -60,6 +60,9 @@ func moduleRoot(dir string) (string, error) {
 		if info, err := os.Stat(filepath.Join(at, "go.mod")); err == nil && info.Mode().IsRegular() {
 			return at, nil
 		}
+		if readText(filepath.Join(at, "go.work")) != "" {
+			return "", fmt.Errorf("%s lies in a workspace, but in none of its modules: choose one with -C", dir)
+		}
 		if at == filepath.Dir(at) {
 			return "", fmt.Errorf("%s lies in no module: there is no go.mod in it or above (name a module with -C, or make one with go mod init)", dir)
 		}

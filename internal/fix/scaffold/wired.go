@@ -1,6 +1,8 @@
 package scaffold
 
 import (
+	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,7 +19,10 @@ const (
 	Franz     ClientName = "franz"
 	Confluent ClientName = "confluent"
 	AMQP      ClientName = "amqp"
-	NATS      ClientName = "nats"
+	JetStream ClientName = "jetstream"
+	NATS      ClientName = "nats" // the older API of JetStream
+	CoreNATS  ClientName = "corenats"
+	Redis     ClientName = "redis"
 	SQS       ClientName = "sqs"
 	SNS       ClientName = "sns"
 	PubSub    ClientName = "pubsub"
@@ -53,15 +58,32 @@ func (t Target) ExistingDriver() string {
 	return p.spec.Driver
 }
 
-// renderWired returns the files that put an outbox behind the given clients.
+// IsWired reports whether t holds a generated outbox that wraps clients.
+func (t Target) IsWired() bool {
+	return generatedSource(t.Dir, "outbox") != "" && readText(filepath.Join(t.Dir, "routes.go")) != ""
+}
+
+// renderWired returns the files of an outbox behind the given clients. Its relay sends only
+// through them, so it needs neither the publishers nor the API of the other one.
 func renderWired(s Spec, clients []Client) ([]File, error) {
-	if len(clients) == 0 {
-		return nil, nil
+	if err := s.Check(); err != nil {
+		return nil, err
 	}
-	files, err := render(s, "context.go", "async.go", "routes.go", "start.go", "async_test.go", "routes_test.go")
+	names := []string{"message.go", "context.go", "routes.go", "start.go", "send.go", "rows.go", "outbox.up.sql", "outbox.down.sql", "outbox.upgrade.sql", "db_test.go", "routes_test.go"}
+	if s.Enqueue {
+		names[0] = "outbox.go"
+	}
+	if s.Async {
+		names = append(names, "async.go", "async_test.go")
+	}
+	if slices.ContainsFunc(clients, func(c Client) bool { return c.Name == JetStream || c.Name == NATS }) {
+		names = append(names, "nats_message.go")
+	}
+	files, err := render(s, names...)
 	if err != nil {
 		return nil, err
 	}
+	files[0].Name = "outbox.go" // by which a generated package is recognized
 	for _, s.client = range clients {
 		more, err := render(s, "client_"+string(s.client.Name)+".go")
 		if err != nil {
@@ -72,12 +94,39 @@ func renderWired(s Spec, clients []Client) ([]File, error) {
 	return files, nil
 }
 
-// KeepExisting removes the files that exist from p if they belong to a current generated
-// package, so that wiring can add to one that its owner has edited.
-func (p *Plan) KeepExisting() {
-	if p.previous != "" && !p.isUpgrade() {
-		p.Files = slices.DeleteFunc(p.Files, func(f File) bool { return readText(f.Name) != "" })
+// findObsolete lists the generated files of the package being replaced that a wired one does
+// not have and could not be compiled with.
+func (p *Plan) findObsolete() {
+	names := []string{"relay.go", "lanes.go", "store.go", "parked.go", "outbox_test.go", "relay_test.go", "failure_test.go", "client_nats.go"}
+	for _, broker := range Brokers() {
+		names = append(names, "publisher_"+broker+".go", "publisher_"+broker+"_test.go")
 	}
+	for _, name := range names {
+		name = filepath.Join(p.target.Dir, name)
+		if p.previous != "" && readText(name) != "" && !slices.ContainsFunc(p.Files, func(f File) bool { return f.Name == name }) {
+			p.Obsolete = append(p.Obsolete, name)
+		}
+	}
+}
+
+// KeepExisting removes the files that exist from p, so that wiring can add to a package that
+// its owner has edited. It fails if that package has another relay, and there is something to add.
+func (p *Plan) KeepExisting() error {
+	const regenerate = "regenerate it with -force, then restore your own edits"
+	switch {
+	case p.previous == "":
+	case readText(filepath.Join(p.target.Dir, "rows.go")) != "":
+		p.Files = slices.DeleteFunc(p.Files, func(f File) bool { return readText(f.Name) != "" })
+	case !p.target.IsWired():
+		return errors.New("nothing was written, because " + p.target.Dir + " already holds an outbox that is not wired: " + regenerate)
+	case len(p.Edits) > 0:
+		return errors.New("nothing was written, because " + p.target.Dir + " holds the relay of an earlier version: " + regenerate)
+	default:
+		p.Files = nil
+		p.note("Warning: " + p.target.Dir + " holds the relay of an earlier version, which one refused message can stop: " + regenerate + ".")
+	}
+	p.Obsolete = nil
+	return nil
 }
 
 // Client is the client whose file is being rendered.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 )
 
@@ -18,9 +20,10 @@ type client struct {
 	// oldest is the first version that the template supports.
 	oldest string
 	// wrappers maps each publishing method to its wrapper. The signature of such a method
-	// mentions the type marker.
-	wrappers map[string]string
-	marker   string
+	// mentions the type marker. If it mentions no type of the client, the method must be
+	// called on a value of the type receiver.
+	wrappers         map[string]string
+	marker, receiver string
 	// options lists the functions that may supply variadic options. Nil allows any.
 	options []string
 
@@ -30,8 +33,8 @@ type client struct {
 	// use is the function that gives the relay the client, in the given form.
 	use  string
 	form form
-	// global is set if topic names are global, so that any client may send a message.
-	global bool
+	// caveat tells the user how a relayed message differs from what they may expect.
+	caveat string
 }
 
 // A form is what the relay is given in order to send.
@@ -50,28 +53,34 @@ var saramaPaths = []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}
 
 func names(pattern string) *regexp.Regexp { return regexp.MustCompile("^(" + pattern + ")$") }
 
+const (
+	keyOrder = "the relay keeps the order of each topic and key. Records with different keys may change places, even within one partition."
+	coreNATS = "core NATS stores nothing. The relay waits until the server has received each message, but one that has no subscriber at that moment is still lost."
+	redisAck = "Redis confirms an entry before it is on disk or on a replica, so a crash or failover of Redis can still lose it."
+)
+
 var clients = []*client{{
 	template: scaffold.Sarama, paths: saramaPaths,
 	wrappers: map[string]string{"SendMessage": "WrapSarama", "SendMessages": "WrapSaramaBatch"}, marker: "ProducerMessage",
-	constructor: names("NewSyncProducer|NewClient"), derived: names("NewSyncProducerFromClient"), use: "UseSarama", form: constructorArgs,
+	constructor: names("NewSyncProducer|NewClient"), derived: names("NewSyncProducerFromClient"), use: "UseSarama", form: constructorArgs, caveat: keyOrder,
 }, {
 	template: scaffold.KafkaGo, paths: []string{"github.com/segmentio/kafka-go"}, oldest: "v0.4.17",
 	wrappers: map[string]string{"WriteMessages": "WrapKafkaGo"}, marker: "Message",
-	constructor: names("NewWriter"), use: "UseKafkaGo", form: clientSettings,
+	constructor: names("NewWriter"), use: "UseKafkaGo", form: clientSettings, caveat: keyOrder,
 }, {
 	template: scaffold.Franz, paths: []string{"github.com/twmb/franz-go/pkg/kgo"}, oldest: "v1.15.0",
 	wrappers: map[string]string{"ProduceSync": "WrapFranz", "Produce": "WrapFranzAsync"}, marker: "Record",
-	constructor: names("NewClient"), use: "UseFranz",
+	constructor: names("NewClient"), use: "UseFranz", caveat: keyOrder,
 }, {
 	template: scaffold.Confluent, paths: []string{"github.com/confluentinc/confluent-kafka-go/v2/kafka", "github.com/confluentinc/confluent-kafka-go/kafka"},
 	wrappers: map[string]string{"Produce": "WrapConfluent"}, marker: "Message",
-	constructor: names("NewProducer"), use: "UseConfluent",
+	constructor: names("NewProducer"), use: "UseConfluent", caveat: keyOrder,
 }, {
 	template: scaffold.AMQP, paths: []string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"},
 	wrappers: map[string]string{"Publish": "WrapAMQP", "PublishWithContext": "WrapAMQPContext"}, marker: "Publishing",
 	constructor: names("Dial.*"), derived: names("Channel"), use: "UseAMQP", form: constructorFunc,
 }, {
-	template: scaffold.NATS, paths: []string{"github.com/nats-io/nats.go/jetstream"}, oldest: "v1.28.0",
+	template: scaffold.JetStream, paths: []string{"github.com/nats-io/nats.go/jetstream"}, oldest: "v1.28.0",
 	wrappers: map[string]string{"Publish": "WrapJetStream", "PublishMsg": "WrapJetStreamMsg"}, marker: "PublishOpt",
 	options:     []string{"WithMsgID", "WithExpectStream", "WithRetryWait", "WithRetryAttempts"},
 	constructor: names("New|NewWith.*"), use: "UseJetStream",
@@ -81,17 +90,25 @@ var clients = []*client{{
 	options:     []string{"MsgId", "ExpectStream", "RetryWait", "RetryAttempts", "Context", "AckWait"},
 	constructor: names("JetStream"), use: "UseNATS",
 }, {
+	template: scaffold.CoreNATS, paths: []string{"github.com/nats-io/nats.go"}, oldest: "v1.11.0",
+	wrappers: map[string]string{"Publish": "WrapCoreNATS", "PublishMsg": "WrapCoreNATSMsg"}, receiver: "github.com/nats-io/nats.go.Conn",
+	constructor: names("Connect"), use: "UseCoreNATS", caveat: coreNATS,
+}, {
+	template: scaffold.Redis, paths: []string{"github.com/redis/go-redis/v9", "github.com/go-redis/redis/v8"},
+	wrappers: map[string]string{"XAdd": "WrapRedis"}, marker: "XAddArgs",
+	constructor: names("New(Failover|Cluster|FailoverCluster|Universal)?Client"), use: "UseRedis", caveat: redisAck,
+}, {
 	template: scaffold.SQS, paths: []string{"github.com/aws/aws-sdk-go-v2/service/sqs"},
 	wrappers: map[string]string{"SendMessage": "WrapSQS"}, marker: "SendMessageInput", options: []string{},
-	constructor: names("New|NewFromConfig"), use: "UseSQS", global: true,
+	constructor: names("New|NewFromConfig"), use: "UseSQS",
 }, {
 	template: scaffold.SNS, paths: []string{"github.com/aws/aws-sdk-go-v2/service/sns"},
 	wrappers: map[string]string{"Publish": "WrapSNS"}, marker: "PublishInput", options: []string{},
-	constructor: names("New|NewFromConfig"), use: "UseSNS", global: true,
+	constructor: names("New|NewFromConfig"), use: "UseSNS",
 }, {
 	template: scaffold.PubSub, paths: []string{"cloud.google.com/go/pubsub/v2", "cloud.google.com/go/pubsub"},
 	wrappers: map[string]string{"Publish": "WrapPubSub"}, marker: "Message",
-	constructor: names("NewClient.*"), derived: names("Publisher|Topic.*|CreateTopic.*"), use: "UsePubSub", global: true,
+	constructor: names("NewClient.*"), derived: names("Publisher|Topic.*|CreateTopic.*"), use: "UsePubSub",
 }, {
 	template: scaffold.Watermill, paths: []string{"github.com/ThreeDotsLabs/watermill/message"},
 	wrappers: map[string]string{"Publish": "WrapWatermill"}, marker: "Message",
@@ -102,8 +119,29 @@ var clients = []*client{{
 	constructor: names("NewClient.*"), use: "UseAsynq",
 }}
 
+// clientOf returns the client whose publishing method call calls and its import path, or nil.
+func clientOf(info *types.Info, call *ast.CallExpr) (*client, string) {
+	method, ok := call.Fun.(*ast.SelectorExpr)
+	fn, _ := typeutil.Callee(info, call).(*types.Func)
+	if !ok || fn == nil || fn.Signature().Recv() == nil {
+		return nil, ""
+	}
+	for _, c := range clients {
+		if c.wrappers[method.Sel.Name] == "" || c.receiver != "" && c.receiver != typeName(fn.Signature().Recv().Type()) {
+			continue
+		}
+		if path := c.pathIn(info.TypeOf(method)); path != "" {
+			return c, path
+		}
+	}
+	return nil, ""
+}
+
 // pathIn returns the import path of the version of c that t mentions, or "".
 func (c *client) pathIn(t types.Type) string {
+	if c.marker == "" {
+		return c.paths[0]
+	}
 	text := types.TypeString(t, nil)
 	for _, path := range c.paths {
 		if strings.Contains(text, path+"."+c.marker) {

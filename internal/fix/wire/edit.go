@@ -25,6 +25,8 @@ type editor struct {
 	files map[*ast.File]*editedFile
 	// followed holds the statement after which follow has added one, for each expression.
 	followed map[ast.Expr]ast.Stmt
+	// rewritten holds the new text of the calls whose arguments shareArgs has moved.
+	rewritten map[ast.Expr]string
 }
 
 type editedFile struct {
@@ -44,7 +46,7 @@ type edit struct {
 }
 
 func newEditor(m *module) *editor {
-	return &editor{m: m, files: map[*ast.File]*editedFile{}, followed: map[ast.Expr]ast.Stmt{}}
+	return &editor{m: m, files: map[*ast.File]*editedFile{}, followed: map[ast.Expr]ast.Stmt{}, rewritten: map[ast.Expr]string{}}
 }
 
 func (e *editor) edited(n ast.Node) *editedFile {
@@ -198,9 +200,8 @@ func (e *editor) canFollow(x ast.Expr) bool {
 // statement receives the variable that holds the result; a new one is named after base.
 func (e *editor) follow(x ast.Expr, base string, statement func(variable string) string) {
 	m, host := e.m, e.m.host(x)
-	assign, ok := host.(*ast.AssignStmt)
-	if !ok || len(assign.Rhs) != 1 || assign.Rhs[0] != x || !types.Identical(m.typeOf(assign.Lhs[0]), m.typeOf(x)) ||
-		slices.ContainsFunc(assign.Lhs, func(lhs ast.Expr) bool { return types.ExprString(lhs) == "_" }) {
+	assign := m.plainAssignment(x)
+	if assign == nil {
 		e.hoist(x, base, statement)
 		return
 	}
@@ -227,18 +228,55 @@ func (e *editor) follow(x ast.Expr, base string, statement func(variable string)
 	e.insertAfter(last.Node(), text)
 }
 
-// hoist moves x into new variables above its statement.
-func (e *editor) hoist(x ast.Expr, base string, statement func(variable string) string) {
-	f, host, function := e.edited(x), e.m.host(x), enclosing[ast.Decl](e.m.cursor(x))
+// plainAssignment returns the statement that assigns all results of x, unconverted, or nil.
+func (m *module) plainAssignment(x ast.Expr) *ast.AssignStmt {
+	assign, ok := m.host(x).(*ast.AssignStmt)
+	if !ok || len(assign.Rhs) != 1 || assign.Rhs[0] != x || !types.Identical(m.typeOf(assign.Lhs[0]), m.typeOf(x)) ||
+		slices.ContainsFunc(assign.Lhs, func(lhs ast.Expr) bool { return types.ExprString(lhs) == "_" }) {
+		return nil
+	}
+	return assign
+}
+
+// shareArgs returns expressions for the arguments of call that can be repeated after it.
+// A literal or a call is first moved into a variable, named after its element of bases,
+// so that there are no two copies to keep equal.
+func (e *editor) shareArgs(call *ast.CallExpr, bases ...string) []string {
+	var texts []string
+	for i, arg := range call.Args {
+		text, host := e.m.file(call).Source(arg), e.m.host(call)
+		if e.m.object(arg) == nil && i < len(bases) {
+			name := e.newLocal(call, bases[i])
+			e.insert(call, host.Pos(), name+" := "+text+e.newline(host))
+			if e.m.plainAssignment(call) != nil {
+				e.replace(arg, name)
+			}
+			text = name
+		}
+		texts = append(texts, text)
+	}
+	e.rewritten[call] = e.m.file(call).Source(call.Fun) + "(" + strings.Join(texts, ", ") + ")"
+	return texts
+}
+
+// newLocal returns an unused name for a variable in the function around x.
+func (e *editor) newLocal(x ast.Node, base string) string {
+	f, function := e.edited(x), enclosing[ast.Decl](e.m.cursor(x))
 	variable := unusedName(base, func(name string) bool {
 		return f.locals[name] || fix.Mentions(function, name) || fix.Mentions(function, name+"Err")
 	})
 	f.locals[variable] = true
+	return variable
+}
+
+// hoist moves x into new variables above its statement.
+func (e *editor) hoist(x ast.Expr, base string, statement func(variable string) string) {
+	host, variable := e.m.host(x), e.newLocal(x, base)
 	results, text := variable, statement(variable)
 	if _, fallible := e.m.pkg(x).Info.TypeOf(x).(*types.Tuple); fallible {
 		results, text = variable+", "+variable+"Err", ifNil(variable+"Err", text)
 	}
-	e.insert(x, host.Pos(), results+" := "+e.m.file(x).Source(x)+strings.ReplaceAll("\n"+text+"\n", "\n", e.newline(host)))
+	e.insert(x, host.Pos(), results+" := "+cmp.Or(e.rewritten[x], e.m.file(x).Source(x))+strings.ReplaceAll("\n"+text+"\n", "\n", e.newline(host)))
 	e.replace(x, results)
 }
 

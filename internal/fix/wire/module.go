@@ -37,18 +37,26 @@ type module struct {
 	providers []*types.Func
 }
 
-func newModule(res *load.Result, outbox scaffold.Target) *module {
+// userPackages returns the packages that were analyzed, without the outbox.
+func userPackages(res *load.Result, outbox scaffold.Target) []*fix.Package {
+	var packages []*fix.Package
+	for _, p := range res.Packages {
+		if p.Target && p.Info != nil && p.Path != outbox.ImportPath {
+			packages = append(packages, &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: cachedReader()})
+		}
+	}
+	return packages
+}
+
+func newModule(packages []*fix.Package, outbox scaffold.Target) *module {
 	m := &module{
-		fset: res.Fset, outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
+		outbox: outbox, packages: map[*token.File]*fix.Package{}, funcs: map[string][]*types.Func{},
 		callers: map[*types.Func][]*ast.CallExpr{}, byEnd: map[token.Position]*ast.CallExpr{}, assigned: map[*types.Var][]value{},
 	}
 	var files []*ast.File
-	for _, p := range res.Packages {
-		if !p.Target || p.Info == nil || p.Path == outbox.ImportPath {
-			continue
-		}
-		pkg := &fix.Package{Fset: res.Fset, Files: p.Files, Types: p.Types, Info: p.Info, Read: cachedReader()}
-		for _, f := range p.Files {
+	for _, pkg := range packages {
+		m.fset = pkg.Fset
+		for _, f := range pkg.Files {
 			m.packages[m.fset.File(f.FileStart)], files = pkg, append(files, f)
 		}
 	}
@@ -195,6 +203,11 @@ func (m *module) outboxCalls(name string) []*ast.CallExpr {
 		}
 	}
 	return calls
+}
+
+// usesOutbox reports whether the module refers to one of the names in the outbox.
+func (m *module) usesOutbox(names ...string) bool {
+	return m.mentions([]string{m.outbox.ImportPath}, names...)
 }
 
 // constant returns the value of x without quotes, or "" if x is not constant.

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -34,7 +36,15 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 	}
 	switch c.template {
 	case scaffold.Franz:
-		return nil // its results carry the errors
+		return m.checkRecordUse(c, call, function) // its results carry the errors
+	case scaffold.Asynq:
+		if m.mentions(c.paths, "TaskID", "Unique", "ErrTaskIDConflict", "ErrDuplicateTask") {
+			return errors.New("the module relies on asynq to reject duplicate tasks, which a caller that only stores its task would not learn of")
+		}
+	case scaffold.Redis:
+		if receiver := m.typeOf(call.Fun.(*ast.SelectorExpr).X); !hasMethod(receiver, "Pipeline") || hasMethod(receiver, "Discard") || hasMethod(receiver, "Unwatch") {
+			return errors.New("only a client can be wrapped, not a pipeline, a transaction or an interface without Pipeline")
+		}
 	case scaffold.KafkaGo:
 		if sig.Results().Len() != 1 {
 			return errors.New("only a kafka.Writer can be wrapped")
@@ -43,12 +53,63 @@ func (m *module) checkCall(c *client, call *ast.CallExpr) error {
 		if m.mentions(c.paths, "BeginTxn", "BeginTransaction", "TxCommit") {
 			return errors.New("the module uses the broker's transactions")
 		}
+		if m.mentions(c.paths, "NotifyReturn") {
+			return errors.New("the module handles returned messages, which would go to the relay instead")
+		}
 		if m.awaitsBroker(c, call, function) {
 			return errors.New("the function waits for a confirmation that a stored message would not get")
 		}
 	}
 	if use := m.resultUse(call, map[*ast.CallExpr]bool{}); use != nil {
-		return fmt.Errorf("its result is not known until the relay sends the message, but is used at %s", m.position(use))
+		return unknownResult(m.position(use))
+	}
+	return nil
+}
+
+func hasMethod(t types.Type, name string) bool {
+	method, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
+	return method != nil
+}
+
+// checkRecordUse fails if, after call, function or a caller that receives its records does
+// more than log a field that only the broker fills in.
+func (m *module) checkRecordUse(c *client, call *ast.CallExpr, function ast.Node) error {
+	readers := []ast.Node{function}
+	if fn := m.funcOf(call); fn != nil && strings.Contains(types.TypeString(fn.Signature().Results(), nil), c.paths[0]+".") {
+		for _, caller := range m.callers[fn] {
+			readers = append(readers, enclosing[ast.Decl](m.cursor(caller)))
+		}
+	}
+	for _, reader := range readers {
+		for field := range all[*ast.SelectorExpr](m.cursor(reader)) {
+			isPlace := (field.Sel.Name == "Offset" || field.Sel.Name == "Partition") && typeName(m.typeOf(field.X)) == c.paths[0]+".Record"
+			if isPlace && (reader != function || field.Pos() > call.Lparen) && !m.isLogged(field) {
+				return unknownResult(m.position(field))
+			}
+		}
+	}
+	return nil
+}
+
+func unknownResult(use token.Position) error {
+	return fmt.Errorf("its result is not known until the relay sends the message, but is used at %s:%d", filepath.Base(use.Filename), use.Line)
+}
+
+func (m *module) isLogged(x ast.Expr) bool {
+	file := m.file(x)
+	return file != nil && file.Tells(enclosing[ast.Stmt](m.cursor(x)))
+}
+
+// checkNotLambda fails if one of the calls is part of an AWS Lambda function.
+func (p *planner) checkNotLambda(calls []*ast.CallExpr) error {
+	for start := range all[*ast.CallExpr](p.root) {
+		fn := p.callee(start)
+		if fn == nil || fn.Pkg().Path() != "github.com/aws/aws-lambda-go/lambda" || !strings.HasPrefix(fn.Name(), "Start") {
+			continue
+		}
+		if slices.ContainsFunc(calls, func(call *ast.CallExpr) bool { return p.programs(call).Intersects(p.programs(start)) }) {
+			return fmt.Errorf("it runs in the Lambda function at %s, whose relay would be frozen between invocations", p.position(start))
+		}
 	}
 	return nil
 }
@@ -108,8 +169,11 @@ func (m *module) resultUse(call *ast.CallExpr, seen map[*ast.CallExpr]bool) ast.
 	return nil
 }
 
+// future matches the types whose methods return the result and the error of a publish.
+var future = names(`.*/pubsub(/v2)?\.PublishResult|.*redis/v\d\.StringCmd`)
+
 func (m *module) valueUse(x ast.Expr, seen map[*ast.CallExpr]bool) ast.Node {
-	isFuture := strings.HasSuffix(typeName(m.typeOf(x)), "/pubsub.PublishResult")
+	isFuture := future.MatchString(typeName(m.typeOf(x)))
 	switch parent := m.parent(x).(type) {
 	case *ast.ExprStmt, *ast.GoStmt, *ast.DeferStmt:
 		return nil
@@ -128,7 +192,7 @@ func (m *module) valueUse(x ast.Expr, seen map[*ast.CallExpr]bool) ast.Node {
 		}
 		return nil
 	}
-	if file := m.file(x); file != nil && file.Tells(enclosing[ast.Stmt](m.cursor(x))) {
+	if m.isLogged(x) {
 		return nil
 	}
 	return x
@@ -148,7 +212,7 @@ func (m *module) mentions(paths []string, names ...string) bool {
 
 // checkSettings fails if the relay would send through a client that confirms nothing.
 func (p *planner) checkSettings(c *client, n *ir.Node) error {
-	if publish := p.producers.At(n); publish != nil && c.form == sameClient {
+	if publish := p.producers.At(n); publish != nil && c.form == sameClient && c.template != scaffold.CoreNATS {
 		if faults, _ := publish.Settings(producer.LossTraits()...); len(faults) > 0 {
 			return fmt.Errorf("%s does not wait for the broker", faults[0])
 		}
@@ -161,8 +225,8 @@ func (p *planner) checkSettings(c *client, n *ir.Node) error {
 func (m *module) checkConfirms(c *client, constructor ast.Expr) error {
 	switch c.template {
 	case scaffold.Franz:
-		if m.mentions(c.paths, "NoAck", "LeaderAck", "TransactionalID", "ManualFlushing") {
-			return errors.New("the relay needs a client that waits for all in-sync replicas, without transactions or manual flushing")
+		if m.mentions(c.paths, "NoAck", "LeaderAck", "TransactionalID", "ManualFlushing", "DefaultProduceTopicAlways") {
+			return errors.New("the relay needs a client that waits for all in-sync replicas, without transactions, manual flushing or a forced topic")
 		}
 	case scaffold.Confluent:
 		for lit := range all[*ast.BasicLit](m.root) {
@@ -202,124 +266,6 @@ func (m *module) checkWatermill(pkg string) error {
 		return fmt.Errorf("%s is not known to wait for the broker", pkg)
 	}
 	return nil
-}
-
-// An address is the way in which some programs say where their broker is.
-type address struct {
-	// text lists the constants, fields and functions involved, but no variables.
-	text     string
-	programs callgraph.BinarySet
-}
-
-// checkOneBroker fails if one program may connect the constructors to different brokers.
-func (p *planner) checkOneBroker(constructors []ast.Expr) error {
-	var list []address
-	for _, x := range constructors {
-		list = append(list, p.addresses(x, "", map[*types.Var]bool{})...)
-	}
-	for i, a := range list {
-		if slices.ContainsFunc(list[:i], func(b address) bool { return a.text != b.text && a.programs.Intersects(b.programs) }) {
-			return fmt.Errorf("the client at %s is built with several addresses, so the relay could choose the wrong broker", p.position(constructors[0]))
-		}
-	}
-	return nil
-}
-
-var addressKey = names(`(?i)addrs?|address|brokers|url|"bootstrap.servers"`)
-
-// addresses returns the addresses that x may have, or its field if that is not "".
-func (p *planner) addresses(x ast.Expr, field string, active map[*types.Var]bool) []address {
-	here := p.programs(x)
-	text, operands := p.addressParts(x, field)
-	if sel, ok := x.(*ast.SelectorExpr); ok && field != "" && p.isInjected(sel) {
-		operands = nil // follow the field's value below
-	} else if ok && len(operands) > 0 {
-		return p.addresses(sel.X, strings.TrimSuffix(sel.Sel.Name+"."+field, "."), active)
-	}
-	if v := p.variable(x); v != nil && !active[v] && len(p.assigned[v]) > 0 && len(operands) == 0 {
-		active[v] = true
-		defer delete(active, v)
-		values := p.assigned[v]
-		if _, loop := p.parent(values[0].expr).(*ast.RangeStmt); loop {
-			return []address{{"first", here}, {"next", here}}
-		}
-		if v.Kind() != types.ParamVar { // later assignments supply defaults or retry
-			values = values[:1]
-		}
-		var list []address
-		for _, v := range values {
-			list = append(list, p.addresses(v.expr, field, active)...)
-		}
-		return list
-	}
-	list := []address{{text, here}}
-	for _, operand := range operands {
-		var longer []address
-		for _, b := range p.addresses(operand, "", active) {
-			for _, a := range list {
-				if both := (address{a.text + b.text, a.programs.And(b.programs)}); !both.programs.IsEmpty() && !slices.Contains(longer, both) {
-					longer = append(longer, both)
-				}
-			}
-		}
-		list = longer
-	}
-	return list
-}
-
-// isInjected reports whether sel is a field of a method's receiver that is set in one place.
-func (m *module) isInjected(sel *ast.SelectorExpr) bool {
-	owner := m.variable(sel.X)
-	return owner != nil && owner.Kind() == types.RecvVar && len(m.assigned[m.variable(sel)]) == 1
-}
-
-// addressParts splits x into a text of its own and the operands that may hold an address.
-func (p *planner) addressParts(x ast.Expr, field string) (text string, operands []ast.Expr) {
-	if value := p.constant(x); value != "" {
-		return value, nil
-	}
-	switch x := x.(type) {
-	case *ast.UnaryExpr:
-		if _, ok := x.X.(*ast.CompositeLit); ok {
-			return p.addressParts(x.X, field)
-		}
-		return field, []ast.Expr{x.X}
-	case *ast.KeyValueExpr:
-		return field, []ast.Expr{x.Value}
-	case *ast.BinaryExpr:
-		return field, []ast.Expr{x.X, x.Y}
-	case *ast.IndexExpr:
-		return field, []ast.Expr{x.X, x.Index}
-	case *ast.SelectorExpr:
-		return field, []ast.Expr{x.X}
-	case *ast.CompositeLit:
-		first, rest, _ := strings.Cut(field, ".")
-		for _, elt := range x.Elts {
-			if pair, ok := elt.(*ast.KeyValueExpr); ok {
-				if key := types.ExprString(pair.Key); key == first || field == "" && addressKey.MatchString(key) {
-					return rest, []ast.Expr{pair.Value}
-				}
-			}
-		}
-		if field == "" {
-			return "", x.Elts
-		}
-	case *ast.CallExpr:
-		fn := p.callee(x)
-		if fn != nil && fn.Signature().Recv() != nil {
-			operands = append(operands, x.Fun)
-		}
-		for _, arg := range x.Args {
-			if !fix.IsContext(p.typeOf(arg)) {
-				operands = append(operands, arg)
-			}
-		}
-		// A library function takes its address first, unless it takes only options.
-		if fn != nil && !p.declares(fn) && strings.Contains(fn.Pkg().Path(), ".") && fn.Signature().Params().Len() > 1 {
-			operands = operands[:min(len(operands), 1)]
-		}
-	}
-	return field, operands
 }
 
 // programs returns the main packages that contain n, or none if n is dead code.

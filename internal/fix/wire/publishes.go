@@ -67,6 +67,9 @@ func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
 			p.wrap(r.client, name, call)
 		}
 		p.register(r, name)
+		if r.client.caveat != "" {
+			p.note(p.position(r.calls[0]), r.client.caveat)
+		}
 		wrapped = append(wrapped, r.calls...)
 	}
 	return wrapped
@@ -82,40 +85,33 @@ func (m *module) hasTxVariant(call *ast.CallExpr) bool {
 	if fn == nil || fn.Signature().Recv() == nil {
 		return false
 	}
-	variant, _, _ := types.LookupFieldOrMethod(fn.Signature().Recv().Type(), true, nil, fn.Name()+"Tx")
-	return variant != nil
+	return hasMethod(fn.Signature().Recv().Type(), fn.Name()+"Tx")
 }
 
 // newRoute returns the route of one client call.
 func (p *planner) newRoute(n *ir.Node, call *ast.CallExpr) (*route, error) {
-	if n.Entry != nil && (n.Entry.Transient || strings.HasPrefix(n.Static, "(*github.com/nats-io/nats.go.Conn)")) {
-		return nil, errors.New("the broker does not confirm the message; publish to a stream instead")
+	if n.Entry != nil && n.Entry.Transient {
+		return nil, errors.New("the broker does not keep the message; publish to a stream instead")
 	}
 	if call == nil || p.file(call) == nil {
-		return nil, errors.New("the call is in another module, or in a file that cannot be edited")
+		return nil, errNotEditable
 	}
-	method, _ := call.Fun.(*ast.SelectorExpr)
-	for _, c := range clients {
-		if method == nil || p.callee(call) == nil || c.wrappers[method.Sel.Name] == "" {
-			continue
-		}
-		r := &route{client: c, path: c.pathIn(p.typeOf(method)), calls: []*ast.CallExpr{call}}
-		if r.path == "" {
-			continue
-		}
-		if !p.outbox.Client(c.template, r.path).AtLeast(c.oldest) {
-			return nil, fmt.Errorf("it needs %s %s or later", r.path, c.oldest)
-		}
-		t := p.traceClient(c, method)
-		maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x).IsEmpty() })
-		if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return !p.programs(x).IsEmpty() }); i >= 0 {
-			r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", p.position(t.unknown[i]))
-		} else if r.constructors = t.constructors; len(r.constructors) == 0 {
-			r.manual = errors.New("no program of the module is seen to build the client")
-		}
-		return r, cmp.Or(p.checkSettings(c, n), p.checkCall(c, call))
+	c, path := clientOf(p.pkg(call).Info, call)
+	if c == nil {
+		return nil, errUnsupported
 	}
-	return nil, errors.New("it is not one of the confirming client methods that `deliverylint scaffold -h` lists")
+	if !p.outbox.Client(c.template, path).AtLeast(c.oldest) {
+		return nil, fmt.Errorf("it needs %s %s or later", path, c.oldest)
+	}
+	r := &route{client: c, path: path, calls: []*ast.CallExpr{call}}
+	t := p.traceClient(c, call.Fun.(*ast.SelectorExpr))
+	maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x).IsEmpty() })
+	if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return !p.programs(x).IsEmpty() }); i >= 0 {
+		r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", p.position(t.unknown[i]))
+	} else if r.constructors = t.constructors; len(r.constructors) == 0 {
+		r.manual = errors.New("no program of the module is seen to build the client")
+	}
+	return r, cmp.Or(p.checkSettings(c, n), p.checkCall(c, call))
 }
 
 // merge adds r to routes, combined with those that share a constructor with it.
@@ -135,10 +131,8 @@ func merge(routes []*route, r *route) []*route {
 // checkRoute returns an error if r must not be wired, and may set r.manual.
 func (p *planner) checkRoute(r *route, publishing map[*ast.CallExpr]bool) error {
 	constructors := p.sorted(r.constructors)
-	if !r.client.global {
-		if err := p.checkOneBroker(constructors); err != nil {
-			return err
-		}
+	if err := cmp.Or(p.checkNotLambda(r.calls), p.checkOneBroker(constructors)); err != nil {
+		return err
 	}
 	for _, x := range constructors {
 		if err := p.checkConfirms(r.client, x); err != nil {
@@ -193,9 +187,27 @@ func (p *planner) routeName(r *route, taken map[string]bool) string {
 	if fn := p.funcOf(at[0]); fn != nil {
 		base += "." + fn.Name()
 	}
+	if role := p.roleOf(at[0]); taken[base] && role != "" {
+		base += "." + role
+	}
 	name := unusedName(base, func(name string) bool { return taken[name] })
 	taken[name] = true
 	return name
+}
+
+// roleOf returns the name of the variable or field that receives the value x, or "".
+func (m *module) roleOf(x ast.Expr) string {
+	var target *types.Var
+	switch parent := m.parent(x).(type) {
+	case *ast.AssignStmt:
+		target = m.variable(parent.Lhs[0])
+	case *ast.KeyValueExpr:
+		target = m.variable(parent.Key)
+	}
+	if target == nil {
+		return ""
+	}
+	return target.Name()
 }
 
 // registration returns the call that already registers the result of a constructor, or nil.
@@ -220,6 +232,9 @@ func (p *planner) wrap(c *client, route string, call *ast.CallExpr) {
 	method := call.Fun.(*ast.SelectorExpr)
 	receiver, fields := p.typeOf(method.X), ""
 	for _, field := range p.embeddedFields(method) {
+		if !field.Exported() && !p.declares(field) {
+			break // a detail of the client
+		}
 		receiver, fields = field.Type(), fields+"."+field.Name()
 	}
 	p.insert(method.X, method.X.Pos(), fmt.Sprintf("%s.%s(%s, %q, %s", p.outboxName(call), c.wrappers[method.Sel.Name], p.context(call), route, addressOf(receiver)))
@@ -259,13 +274,15 @@ func (p *planner) register(r *route, name string) {
 		if p.registration(c, x) != nil {
 			continue
 		}
+		var shared []string
+		if c.form == constructorArgs {
+			shared = p.shareArgs(x.(*ast.CallExpr), "brokers", "config")
+		}
 		p.follow(x, "client", func(variable string) string {
 			args := []string{fmt.Sprintf("%q", name)}
 			switch c.form {
 			case constructorArgs:
-				for _, arg := range x.(*ast.CallExpr).Args {
-					args = append(args, p.file(x).Source(arg))
-				}
+				args = append(args, shared...)
 			case constructorFunc:
 				args = append(args, fmt.Sprintf("func() (*%s.Connection, error) { return %s }", p.importName(x, r.path), p.file(x).Source(x)))
 			default:

@@ -80,12 +80,13 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 
 // stopRelays defers Stop in the owners of the pools that sites open.
 func (p *planner) stopRelays(sites []ast.Expr, programs callgraph.BinarySet) {
-	stopped := map[*ast.FuncDecl]bool{}
 	for _, site := range sites {
 		for _, owner := range p.owners(site, programs) {
-			if !stopped[owner] && owner.Body != nil && p.file(owner) != nil {
-				stopped[owner] = true
-				p.deferStop(owner, site)
+			if !p.stoppers[owner] && owner.Body != nil && p.file(owner) != nil {
+				p.stoppers[owner] = true
+				if !p.neverReturns(owner) {
+					p.deferStop(owner, site)
+				}
 			}
 		}
 	}
@@ -242,6 +243,9 @@ func (p *planner) closer(x ast.Expr, program callgraph.BinarySet) *ast.FuncDecl 
 			}
 		}
 		callers := slices.DeleteFunc(slices.Clone(p.callers[p.funcOf(x)]), func(call *ast.CallExpr) bool { return !p.programs(call).Intersects(program) })
+		if len(callers) == 1 && p.isExit(p.parent(callers[0])) {
+			return decl // it computes the exit status, so nothing runs after it
+		}
 		if len(callers) != 1 || !p.mayOutlive(x) {
 			break
 		}

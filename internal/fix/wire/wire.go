@@ -22,12 +22,14 @@ import (
 	"go/ast"
 	"go/token"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/producer"
 )
@@ -40,6 +42,8 @@ type Input struct {
 	// is wired yet, all publishes are wired.
 	Findings []token.Position
 	Outbox   scaffold.Target
+	// Relays are the positions of the module's functions that drain an outbox.
+	Relays []token.Position
 	// Driver is a value of [scaffold.Drivers], or "" to take it from the code.
 	Driver string
 }
@@ -50,7 +54,9 @@ type Plan struct {
 	DB, Driver string
 	// Clients are the clients that the generated package must support.
 	Clients []scaffold.Client
-	Files   []atomicfile.File
+	// Parts are the optional parts of that package that the module needs.
+	Parts scaffold.Parts
+	Files []atomicfile.File
 	// Notes describe what is left to the user.
 	Notes []string
 }
@@ -62,15 +68,20 @@ type planner struct {
 	prog      *model.Program
 	producers *producer.Index
 	plan      Plan
+	// wrapped holds the client calls that are wrapped once the plan is applied.
+	wrapped []*ast.CallExpr
+	// stoppers holds the functions that stop the relay when they end.
+	stoppers map[*ast.FuncDecl]bool
 }
 
-// NewPlan returns the changes for in. It writes nothing.
+// NewPlan returns the changes for in. It writes nothing. It fails if the module has another
+// outbox, or if no call is or can be wired.
 func NewPlan(in Input) (*Plan, error) {
-	m := newModule(in.Loaded, in.Outbox)
-	if own := m.outboxCalls("NewRelay"); len(own) > 0 {
-		return nil, fmt.Errorf("%s: this relay would send the wired messages through the wrong publisher: remove it, or wire by hand", m.position(own[0]))
+	m := newModule(userPackages(in.Loaded, in.Outbox), in.Outbox)
+	if err := m.checkNoOtherOutbox(in.Relays); err != nil {
+		return nil, err
 	}
-	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver}}
+	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver}, stoppers: m.deferringStop()}
 	for _, c := range clients {
 		if path := m.wiredPath(c); path != "" {
 			if err := p.addClient(c, path); err != nil {
@@ -79,20 +90,69 @@ func NewPlan(in Input) (*Plan, error) {
 		}
 	}
 	reported := p.withLaterPublishes(p.reportedCalls(in.Findings))
-	if publishes := p.wirePublishes(p.reachable(reported)); len(publishes) > 0 {
-		p.startRelays(p.surroundings(reported, publishes), publishes)
-	} else if len(m.outboxCalls("Start")) == 0 {
-		p.plan.Notes = append(p.plan.Notes, fmt.Sprintf(nothingWired, in.Outbox.Package))
+	p.wrapped = p.wirePublishes(p.reachable(reported))
+	if len(p.plan.Clients) == 0 {
+		return nil, &NothingWiredError{p.plan.Notes}
+	}
+	around := p.surroundings(reported)
+	if len(p.wrapped) > 0 {
+		p.startRelays(around, p.wrapped)
+	}
+	p.stopBeforeExits()
+	p.plan.Parts = scaffold.Parts{
+		Enqueue: m.usesOutbox("Enqueue") || p.insertsRows(),
+		Async:   m.usesOutbox("Go", "AfterCommit", "AfterSend") || slices.ContainsFunc(around, mayBeRescheduled),
 	}
 	p.plan.Files = p.changedFiles()
 	return &p.plan, nil
 }
 
-const nothingWired = `No client call was wired. To use the outbox with a publisher of your own, call
-%[1]s.Enqueue in each transaction and add this to main:
-    go %[1]s.NewRelay(db, %[1]s.PublisherFunc(func(ctx context.Context, m %[1]s.Message) error {
-        return publisher.Publish(ctx, m.Topic, m.Key, m.Payload) // must wait for the broker
-    })).Run(ctx)`
+// insertsRows reports whether the module has its own statement that inserts into the table.
+// Such rows are relayed like those from Enqueue.
+func (p *planner) insertsRows() bool {
+	for _, f := range p.prog.IR.Funcs {
+		for _, c := range callsOf(f) {
+			if p.syntaxOf(c.Node) != nil && c.Node.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite && e.Table == "outbox" }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// mayBeRescheduled reports whether c starts a goroutine or uses a cache. A fix changes when those run.
+func mayBeRescheduled(c ir.Call) bool { return c.Node.Kind == ir.NodeGo || c.Node.KeyAccess != nil }
+
+// checkNoOtherOutbox fails if wiring would add a second outbox or relay.
+func (m *module) checkNoOtherOutbox(relays []token.Position) error {
+	if own := m.outboxCalls("NewRelay"); len(own) > 0 {
+		return fmt.Errorf("%s: nothing was written, because the module already uses a relay of its own: store the events with Enqueue, or remove this call", m.position(own[0]))
+	}
+	if m.usesOutbox("Start") {
+		return nil // it is being extended or regenerated
+	}
+	for _, relay := range relays {
+		if filepath.Dir(filepath.FromSlash(relay.Filename)) != m.outbox.Dir {
+			return fmt.Errorf("%s: nothing was written, because the module already has an outbox, whose relay is here: "+
+				"store the events in it or, if -wire generated it, name its directory with -dir", relay)
+		}
+	}
+	return nil
+}
+
+// A NothingWiredError reports that no publish of a module can be wired.
+type NothingWiredError struct {
+	// Obstacles has a line for each publish.
+	Obstacles []string
+}
+
+func (e *NothingWiredError) Error() string {
+	reason := "no publish can be wired"
+	if len(e.Obstacles) == 0 {
+		reason = "no call of a broker client was found"
+	}
+	return "nothing was written, because " + reason + "; to relay through a publisher of your own, run `deliverylint scaffold outbox -broker custom` and call Enqueue"
+}
 
 func (p *planner) note(at token.Position, text string) {
 	if text = at.String() + ": " + text; !slices.Contains(p.plan.Notes, text) {
@@ -133,15 +193,20 @@ func (p *planner) withLaterPublishes(reported []ir.Call) []ir.Call {
 }
 
 // surroundings returns the calls that run in the same functions as those reported calls that
-// lead to one of the publishes.
-func (p *planner) surroundings(reported []ir.Call, publishes []*ast.CallExpr) []ir.Call {
+// lead to a wrapped publish.
+func (p *planner) surroundings(reported []ir.Call) []ir.Call {
 	var calls []ir.Call
 	for _, c := range reported {
-		if slices.ContainsFunc(p.reachable([]ir.Call{c}), func(c ir.Call) bool { return slices.Contains(publishes, p.syntaxOf(c.Node)) }) {
+		if p.leadsTo([]ir.Call{c}, p.wrapped) {
 			calls = append(calls, callsOf(p.prog.IR.Outermost(c.Func))...)
 		}
 	}
 	return p.reachable(calls)
+}
+
+// leadsTo reports whether one of the targets is reachable from calls.
+func (p *planner) leadsTo(calls []ir.Call, targets []*ast.CallExpr) bool {
+	return slices.ContainsFunc(p.reachable(calls), func(c ir.Call) bool { return slices.Contains(targets, p.syntaxOf(c.Node)) })
 }
 
 func callsOf(f *ir.Func) []ir.Call {

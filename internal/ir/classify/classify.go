@@ -86,10 +86,13 @@ func applyWrite(e *ir.Effect, s *sqltext.Statement) {
 	if s.Verb == sqltext.VerbUpdate {
 		LabelByName(e, heuristic.HeartbeatUpdate(s.Set))
 	}
-	if heuristic.OutboxTable.Matches(s.Table) {
+	if heuristic.OutboxTable.Matches(s.Table) && s.Table != RelayLocks {
 		OutboxWrite(e, "")
 	}
 }
+
+// RelayLocks is the table in which a generated outbox keeps its locks. It holds no messages.
+const RelayLocks = "outbox_relay"
 
 // IgnoresDuplicates reports whether an insert leaves an existing row unchanged, as
 // with ON CONFLICT DO NOTHING.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -42,7 +43,7 @@ func (p *Index) Mailboxes() []Mailbox {
 		}
 	}
 	for _, s := range p.Statements() {
-		if isOwnInsert(s) && (s.Table.IsOutbox || p.recordsMessage(s)) {
+		if isOwnInsert(s) && s.Table.Name != classify.RelayLocks && (s.Table.IsOutbox || p.recordsMessage(s)) {
 			add(s.Table)
 		}
 	}

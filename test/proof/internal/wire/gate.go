@@ -27,7 +27,7 @@ type Request struct {
 
 // Gate counts the requests of a process, on all of its connections.
 type Gate struct {
-	// Swallow, if not empty, is a SQL statement that is neither counted nor ever answered.
+	// Swallow, if not empty, is part of the SQL statements that are neither counted nor ever answered.
 	Swallow string
 
 	mu       sync.Mutex

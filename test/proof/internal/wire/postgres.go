@@ -24,7 +24,7 @@ func postgres(g *Gate, from *bufio.Reader, to io.Writer) error {
 		if !strings.ContainsRune("SQHXpdcf", rune(kind)) {
 			continue
 		}
-		if g.Swallow != "" && s.text == g.Swallow {
+		if g.Swallow != "" && strings.Contains(s.text, g.Swallow) {
 			_, err := io.Copy(io.Discard, from)
 			return err
 		}

@@ -11,10 +11,12 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	amqp "github.com/rabbitmq/amqp091-go"
+	"github.com/redis/go-redis/v9"
 )
 
 func init() {
 	buses["amqp"], buses["jetstream"], buses["nats"], buses["watermill"] = amqpBus, jetStreamBus, natsBus, watermillBus
+	buses["corenats"], buses["redis"] = coreNATSBus, redisBus
 }
 
 func amqpBus(string) bus {
@@ -75,6 +77,26 @@ func natsBus(subject string) bus {
 		_, err := js.Publish(subject, []byte(body), nats.ExpectStream(subject), nats.Context(ctx))
 		return err
 	}, receive}
+}
+
+func coreNATSBus(subject string) bus {
+	nc, receive := natsStream(subject)
+	return bus{func(ctx context.Context, body string) error {
+		return nc.PublishMsg(&nats.Msg{Subject: subject, Data: []byte(body), Header: nats.Header{"h": {"1", "2"}}})
+	}, receive}
+}
+
+func redisBus(stream string) bus {
+	client, last := redis.NewClient(&redis.Options{Network: "unix", Addr: os.Getenv("REDIS_SOCKET")}), "0"
+	return bus{func(ctx context.Context, body string) error {
+		values := []any{"body", &body, "bytes", binary, "float", float32(0.1), "time", stamp, "pointer", &stamp, "bool", true, "wait", time.Second, "nil", nil}
+		return client.XAdd(ctx, &redis.XAddArgs{Stream: stream, MaxLen: 9, Values: values}).Err()
+	}, func() string {
+		streams, err := client.XRead(context.Background(), &redis.XReadArgs{Streams: []string{stream, last}, Count: 1}).Result()
+		check(err)
+		last = streams[0].Messages[0].ID
+		return fmt.Sprintf("%q", streams[0].Messages[0].Values)
+	}}
 }
 
 func watermillBus(topic string) bus {

@@ -1,22 +1,18 @@
-package {{.Package}}
+package outbox
 
 import (
 	"context"
-{{- if .SQL}}
 	"database/sql"
-{{- end}}
 	"log/slog"
 	"sync"
 	"sync/atomic"
-
-	{{if .PGX}}"{{.PGXPath}}/pgxpool"{{else}}{{.TxImport}}{{end}}
 )
 
 // running holds a function that stops the relay of each pool.
 var running = struct {
 	sync.Mutex
-	stop map[{{.Handle}}]func()
-}{stop: map[{{.Handle}}]func(){}}
+	stop map[*sql.DB]func()
+}{stop: map[*sql.DB]func(){}}
 
 // started is set by the first call of Start.
 var started atomic.Bool
@@ -28,7 +24,7 @@ var started atomic.Bool
 // that leaves relaying to another process must call Start(nil).
 //
 //deliverylint:wired relay
-func Start(db {{.Handle}}) {
+func Start(db *sql.DB) {
 	started.Store(true)
 	running.Lock()
 	defer running.Unlock()
@@ -61,34 +57,17 @@ func Stop() {
 }
 
 // runRelay is the place to change the relay's settings.
-func runRelay(ctx context.Context, db {{.Handle}}) error {
+func runRelay(ctx context.Context, db *sql.DB) error {
 	if !routes.wait(ctx) {
 		return nil
 	}
-{{- $pool := "db"}}
-{{- if .Gorm}}{{$pool = "pool"}}
-	pool, err := db.DB()
-	if err != nil {
-		return err
-	}
-{{- else if or .Sqlx .Bun}}{{$pool = "db.DB"}}{{end}}
-{{- if .SQLite}}
-	relay, err := NewRelay({{$pool}}, routes)
-	if err != nil {
-		return err
-	}
-{{- else}}
-	relay := NewRelay({{$pool}}, routes)
-{{- end}}
+	relay := NewRelay(db, routes)
 	if err := relay.Run(ctx); err != nil {
 		return err
 	}
 	// A command that exits right after its commit must not wait for its next run.
 	ctx = context.WithoutCancel(ctx)
-{{- if .SQLite}}
-	defer func() { relay.logError(ctx, release(ctx, relay.db, relay.owner)) }()
-{{- end}}
-	_, err {{if or .Gorm .SQLite}}={{else}}:={{end}} relay.batch(ctx, firstAttempts)
+	_, err := relay.batch(ctx, firstAttempts)
 	return err
 }
 

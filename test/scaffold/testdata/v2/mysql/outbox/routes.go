@@ -1,4 +1,4 @@
-package {{.Package}}
+package outbox
 
 import (
 	"cmp"
@@ -47,7 +47,7 @@ func record[P any](r *recorder, m Message, properties P) error {
 		return r.fail(err)
 	}
 	m.Topic = cmp.Or(m.Topic, r.route)
-	m.Headers = append([]Header{ {envelopeHeader, data} }, m.Headers...)
+	m.Headers = append([]Header{{envelopeHeader, data}}, m.Headers...)
 	args, err := m.insertArgs()
 	if err == nil {
 		err = r.tx.exec(args)

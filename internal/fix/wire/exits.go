@@ -1,0 +1,97 @@
+package wire
+
+import (
+	"fmt"
+	"go/ast"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// This file stops the relay before os.Exit, which runs no deferred calls.
+
+// isExit reports whether n is a call of os.Exit.
+func (m *module) isExit(n ast.Node) bool {
+	call, ok := n.(*ast.CallExpr)
+	return ok && m.callee(call) != nil && m.callee(call).FullName() == "os.Exit"
+}
+
+// neverReturns reports whether decl ends in a call of os.Exit and has no return statement.
+func (m *module) neverReturns(decl *ast.FuncDecl) bool {
+	for range all[*ast.ReturnStmt](m.cursor(decl)) {
+		return false
+	}
+	if len(decl.Body.List) == 0 {
+		return false
+	}
+	last, ok := decl.Body.List[len(decl.Body.List)-1].(*ast.ExprStmt)
+	return ok && m.isExit(last.X)
+}
+
+// deferringStop returns the functions that already defer Stop.
+func (m *module) deferringStop() map[*ast.FuncDecl]bool {
+	funcs := map[*ast.FuncDecl]bool{}
+	for _, stop := range m.outboxCalls("Stop") {
+		if _, ok := m.parent(stop).(*ast.DeferStmt); ok {
+			funcs[enclosing[*ast.FuncDecl](m.cursor(stop))] = true
+		}
+	}
+	return funcs
+}
+
+// followsStop reports whether the statement before stmt calls Stop.
+func (m *module) followsStop(stmt ast.Stmt) bool {
+	previous, ok := m.cursor(stmt).PrevSibling()
+	if !ok {
+		return false
+	}
+	call, ok := previous.Node().(*ast.ExprStmt)
+	return ok && slices.ContainsFunc(m.outboxCalls("Stop"), func(stop *ast.CallExpr) bool { return call.X == stop })
+}
+
+// stopBeforeExits adds Stop to the calls of os.Exit that may leave messages unsent.
+func (p *planner) stopBeforeExits() {
+	if len(p.stoppers) == 0 {
+		return // the user has to start the relay
+	}
+	for stmt := range all[*ast.ExprStmt](p.root) {
+		if !p.isExit(stmt.X) || p.file(stmt) == nil || p.host(stmt.X) != stmt || p.followsStop(stmt) {
+			continue
+		}
+		decl, status := enclosing[*ast.FuncDecl](p.cursor(stmt)), stmt.X.(*ast.CallExpr).Args[0]
+		code := p.constant(status)
+		switch {
+		case decl == nil:
+		case p.stoppers[decl] && (code == "" || code == "0"): // the program has done its work
+			p.stopBefore(stmt, status)
+		case !p.stoppers[decl] && slices.Contains(p.mains, decl): // the relay has been stopped, or there is no relay
+		case p.publishesBefore(decl, stmt): // the program gives up after it may have stored messages
+			p.stopBefore(stmt, status)
+		}
+	}
+}
+
+// publishesBefore reports whether a call of decl that starts before the end of stmt leads
+// to a wrapped publish.
+func (p *planner) publishesBefore(decl *ast.FuncDecl, stmt ast.Stmt) bool {
+	fn := p.funcOf(decl)
+	if fn == nil {
+		return false
+	}
+	earlier := slices.DeleteFunc(callsOf(p.prog.IR.Funcs[fn.FullName()]), func(c ir.Call) bool {
+		call := p.syntaxOf(c.Node)
+		return call == nil || call.Pos() > stmt.End()
+	})
+	return p.leadsTo(earlier, p.wrapped)
+}
+
+// stopBefore calls Stop between the evaluation of status and the exit.
+func (p *planner) stopBefore(exit ast.Stmt, status ast.Expr) {
+	text := p.outboxName(exit) + ".Stop()" + p.newline(exit)
+	if p.constant(status) == "" && p.variable(status) == nil {
+		name := p.newLocal(exit, "status")
+		text = fmt.Sprintf("%s := %s%s%s", name, p.file(exit).Source(status), p.newline(exit), text)
+		p.replace(status, name)
+	}
+	p.insert(exit, exit.Pos(), text)
+}

@@ -1,0 +1,179 @@
+package scaffold_test
+
+import (
+	"database/sql"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// An eventStream is a JetStream server with one stream, for the subjects events.*.
+type eventStream struct {
+	url    string
+	stream jetstream.Stream
+}
+
+func newEventStream(t *testing.T) eventStream {
+	url := jetStream(t)
+	conn, err := nats.Connect(url, nats.Timeout(time.Minute))
+	must(t, err)
+	t.Cleanup(conn.Close)
+	js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(time.Minute))
+	must(t, err)
+	stream, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "events", Subjects: []string{"events.*"}})
+	must(t, err)
+	return eventStream{url, stream}
+}
+
+// expect compares the messages of the stream, as subject=payload, with want.
+func (s eventStream) expect(t *testing.T, want string) {
+	t.Helper()
+	info, err := s.stream.Info(t.Context())
+	must(t, err)
+	var got []string
+	for i := range info.State.Msgs {
+		m, err := s.stream.GetMsg(t.Context(), i+1)
+		must(t, err)
+		got = append(got, m.Subject+"="+string(m.Data))
+	}
+	if got := strings.Join(got, " "); got != want {
+		t.Errorf("the stream has %q, want %q", got, want)
+	}
+}
+
+func expectValue(t *testing.T, db *sql.DB, query, want string) {
+	t.Helper()
+	var got string
+	must(t, db.QueryRow(query).Scan(&got))
+	if got != want {
+		t.Errorf("%s: got %s, want %s", query, got, want)
+	}
+}
+
+// TestWiredRelay wires and fixes two commands that share a database and end in os.Exit.
+func TestWiredRelay(t *testing.T) {
+	tool, dir := build(t), module(t)
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	install(t, filepath.Join(dir, "orders"), "relayed/main.go")
+	install(t, filepath.Join(dir, "users"), "relayed/main.go")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
+	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "bin/", "./...")
+	_, err := db.Exec("ALTER TABLE orders DROP CONSTRAINT orders_pkey;" + read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	must(t, err)
+	command := func(t *testing.T, s eventStream, name string, args ...string) string {
+		return run(t, dir, []string{"DSN=" + dsn, "NATS_URL=" + s.url}, "bin/"+name, args...)
+	}
+
+	t.Run("refused messages are parked", func(t *testing.T) {
+		s := newEventStream(t)
+		log := command(t, s, "orders", "events.a=1", "events.a=huge", "nostream.a=2", "events.b=3", "events.a=4")
+		s.expect(t, "events.a=1 events.b=3 events.a=4")
+		expectValue(t, db, "SELECT count(parked_at) || ' ' || sum(refusals) || ' ' || count(published_at) FROM outbox", "2 2 3")
+		if strings.Count(log, "parking a message") != 2 {
+			t.Errorf("want two parked messages in the log:\n%s", log)
+		}
+	})
+	t.Run("rows of another program", func(t *testing.T) {
+		s := newEventStream(t)
+		_, err := db.Exec("DELETE FROM outbox WHERE parked_at IS NOT NULL; UPDATE outbox SET published_at = NULL")
+		must(t, err)
+		// Locking or updating a row changes these columns.
+		const versions = "SELECT string_agg(xmin || '/' || xmax, ' ') FROM (SELECT xmin, xmax FROM outbox UNION ALL SELECT xmin, xmax FROM outbox_relay) AS r"
+		var before string
+		must(t, db.QueryRow(versions).Scan(&before))
+		command(t, s, "users")
+		expectValue(t, db, versions, before)
+		s.expect(t, "")
+		command(t, s, "orders")
+		s.expect(t, "events.a=1 events.b=3 events.a=4")
+	})
+}
+
+// TestDefaultTopicIsStored checks that a record does not go to the topic of the client that relays it.
+func TestDefaultTopicIsStored(t *testing.T) {
+	dir := module(t)
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: "sql"}}, generator.Franz)
+	install(t, dir, "relayed/topics.go")
+	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	must(t, err)
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "charges", "refunds"))
+	must(t, err)
+	defer cluster.Close()
+	if got := run(t, dir, []string{"DSN=" + dsn, "KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}, "go", "run", "."); got != "charges" {
+		t.Errorf("the charge arrived in %s", got)
+	}
+}
+
+// generateWired writes the package that -wire would write for a client.
+func generateWired(t *testing.T, dir string, o generator.Options, client generator.ClientName) {
+	t.Helper()
+	paths := map[generator.ClientName]string{
+		generator.AMQP: "github.com/rabbitmq/amqp091-go", generator.Sarama: "github.com/IBM/sarama", generator.Redis: "github.com/redis/go-redis/v9",
+	}
+	o.Kind, o.Dir, o.Clients = "outbox", dir, []generator.Client{{Name: client, Path: paths[client]}}
+	plan, err := generator.NewPlan(o)
+	must(t, err)
+	must(t, generator.Write(plan.Files, false))
+}
+
+// TestWiredPackages checks the wired package of each database and driver, and runs its tests.
+func TestWiredPackages(t *testing.T) {
+	tool := build(t)
+	env := []string{"TEST_DATABASE_URL=" + servers.Postgres(t), "TEST_MYSQL_DSN=" + servers.MariaDB(t)}
+	for _, w := range combinations() {
+		if w.broker != "nats" {
+			continue
+		}
+		t.Run(w.db+"-"+w.driver, func(t *testing.T) {
+			dir := module(t)
+			o := generator.Options{Spec: generator.Spec{DB: w.db, Driver: w.driver}, Tests: true}
+			generateWired(t, filepath.Join(dir, "least", "outbox"), o, generator.JetStream)
+			if w.driver == "sql" {
+				o.Parts = generator.Parts{Enqueue: true, Async: true}
+				generateWired(t, filepath.Join(dir, "most", "outbox"), o, generator.AMQP)
+			}
+			run(t, dir, env, "go", "test", "./...")
+			if w.db == "sqlite" { // its lease is not recognized as a lock, and staticcheck is slow on its driver
+				run(t, dir, nil, tool, "./...")
+				return
+			}
+			run(t, dir, nil, tool, "-strict", "./...")
+			run(t, dir, nil, "go", "run", staticcheck, "./...")
+		})
+	}
+}
+
+// TestWiredSize keeps the package that -wire generates for one database and one client from growing.
+func TestWiredSize(t *testing.T) {
+	const limit = 860
+	for _, driver := range []string{"sql", "pgx", "gorm"} {
+		for _, client := range []generator.ClientName{generator.JetStream, generator.CoreNATS, generator.AMQP, generator.Sarama, generator.Franz, generator.Redis} {
+			dir, lines := module(t), map[string]int{}
+			generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: driver}}, client)
+			must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+				if pkg, _, below := strings.Cut(name, "/"); below && err == nil {
+					lines[pkg] += strings.Count(read(t, filepath.Join(dir, name)), "\n")
+				}
+				return err
+			}))
+			if text := fmt.Sprint(driver, " ", client, ": ", lines); lines["outbox"] > limit {
+				t.Errorf("%s, want at most %d lines in outbox", text, limit)
+			} else {
+				t.Log(text)
+			}
+		}
+	}
+}
