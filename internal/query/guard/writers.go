@@ -42,16 +42,21 @@ func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite,
 // A writeIndex holds the writes of a module.
 type writeIndex struct {
 	all       []*indexedWrite
-	byEntity  map[string][]int // indices into all; "" for writes without a statement
+	byService paths.ServiceIndex            // indices into all
+	byEntity  map[string]paths.ServiceIndex // likewise; "" for writes without a statement
 	competing memo.Map[columnKey, []ColumnWrite]
 	rows      map[string][]rowWrite // by entity name
 }
 
-// to returns the writes that may change one of the entities, in their original order.
-func (ix *writeIndex) to(entities []string) []*indexedWrite {
-	indices := slices.Clone(ix.byEntity[""])
+// to returns the writes in the service of home that may change one of the entities, or
+// all of them if there are no entities, in their original order.
+func (ix *writeIndex) to(home string, entities []string) []*indexedWrite {
+	indices := ix.byEntity[""].Near(home)
+	if len(entities) == 0 {
+		indices = ix.byService.Near(home)
+	}
 	for _, entity := range entities {
-		indices = append(indices, ix.byEntity[entity]...)
+		indices = append(indices, ix.byEntity[entity].Near(home)...)
 	}
 	slices.Sort(indices)
 	var out []*indexedWrite
@@ -94,7 +99,7 @@ func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assign
 }
 
 func (fd *Finder) indexWrites() *writeIndex {
-	out := &writeIndex{byEntity: map[string][]int{}, rows: map[string][]rowWrite{}}
+	out := &writeIndex{byEntity: map[string]paths.ServiceIndex{}, rows: map[string][]rowWrite{}}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
 		for _, chain := range fd.To(f, n) {
@@ -127,8 +132,11 @@ func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, de
 		if e.Statement == nil {
 			entity = ""
 		}
-		ix.byEntity[entity] = append(ix.byEntity[entity], len(ix.all))
-		ix.all = append(ix.all, &indexedWrite{effect: e, data: data, delivery: delivery, pkg: chain.Path[level].Func.Package})
+		pkg, ofEntity := chain.Path[level].Func.Package, ix.byEntity[entity]
+		ofEntity.Add(pkg, len(ix.all))
+		ix.byEntity[entity] = ofEntity
+		ix.byService.Add(pkg, len(ix.all))
+		ix.all = append(ix.all, &indexedWrite{effect: e, data: data, delivery: delivery, pkg: pkg})
 	}
 }
 
@@ -176,11 +184,11 @@ func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment)
 	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
 	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
 	return fd.writes().competing.Get(columnKey{home, table, owners[len(owners)-1], column}, func(columnKey) (out []ColumnWrite) {
-		writes := fd.writes().all
+		var entities []string
 		if table != "" {
-			writes = fd.writes().to(owners)
+			entities = owners
 		}
-		for _, w := range writes {
+		for _, w := range fd.writes().to(home, entities) {
 			if !fd.SharesStore(home, w.pkg) {
 				continue
 			}
