@@ -46,7 +46,7 @@ func (c *checker) checkWrite(f *ir.Func, n *ir.Node, e *ir.Effect) {
 			continue
 		}
 		s := &candidate{chain: chain, level: level}
-		if why := c.checkChain(sites.of(s), s, effects); why.IsValid() {
+		if why := c.guards.DoubtUnsetID(&s.chain, c.checkChain(sites.of(s), s, effects)); why.IsValid() {
 			c.pass.Add(s.checkedSite(), why)
 		}
 	}

@@ -61,7 +61,8 @@
 //		return h.accounts.Add(ctx, e.Account, e.Amount)
 //	})
 //
-// For a duplicate, the first statement of the callback fails, which your code may log, and Do
+// If the function can name the pool, it passes inbox.On(ctx, pool), and Do skips the callback for
+// a duplicate. Otherwise the callback's first statement fails, which your code may log, and Do
 // returns nil. The code after Do, such as a publish or the ack, runs as it did before.
 //
 // The callback has a new context. In the tests of its package, -fix makes the gomock and
@@ -78,7 +79,8 @@
 // unique: for example MessageId of AMQP and SQS, UUID of Watermill, ID of a Stripe event, or the
 // position in a Kafka partition or JetStream stream. An ID that the broker assigns stops
 // redeliveries, but not an event that is published twice. A message with an empty ID is not
-// deduplicated.
+// deduplicated, and Do logs it. If the module produces such messages and never sets their ID, there
+// is no fix, and a claim of that ID has the verdict unknown.
 //
 // The claim goes into the function nearest to the write that has the ID and runs once for each
 // message. Handlers that share a function each get a claim of their own. The consumer name is
@@ -101,6 +103,8 @@
 //   - an error path writes, publishes, calls another service or ends the process
 //   - a loop collects errors and goes on, since one item would roll back the others
 //   - a retry loop generates the key
+//   - a new transaction would cover an ignored error, a retry loop, open rows, two updates of one
+//     table, or a statement that is not an ordinary read or write
 //
 // An inbox of your own can take the place of Once. Name it if there are several:
 //

@@ -31,7 +31,32 @@ type Call struct {
 	// Relayed reports whether the programs that contain a package relay what the call stores.
 	Outbox  string
 	Relayed func(caller string) (some, all bool)
+	// Statements holds what the call itself runs on a database.
+	Statements []Statement
 }
+
+// A Statement is a SQL statement or an operation of an ORM.
+type Statement struct {
+	Form StatementForm
+	// Table is "" if it is not known.
+	Table string
+	// Locks reports whether the statement locks existing rows, and Deferred whether it
+	// writes to a table with a constraint that is checked at the commit.
+	Locks, Deferred bool
+}
+
+// A StatementForm says whether a statement can move from one transaction to another.
+type StatementForm uint8
+
+// The forms of statement.
+const (
+	// An OrdinaryStatement only reads or writes rows.
+	OrdinaryStatement StatementForm = iota
+	// A StatefulStatement controls the session, the transaction or the schema.
+	StatefulStatement
+	// An UnknownStatement has no constant text, or runs a procedure.
+	UnknownStatement
+)
 
 // Describe returns what is known about a call in the package.
 func (p *Package) Describe(call *ast.CallExpr) Call { return p.Calls.Call(p.Fset.Position(call.End())) }

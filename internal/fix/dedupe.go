@@ -16,6 +16,9 @@ import (
 type ConsumerQueries interface {
 	// Table returns a table of the migrations, or nil if it is not fully known.
 	Table(name string) *sqltext.Table
+	// ProducerWithoutID returns a place that builds a message of the given type, if the module
+	// never sets the ID of one.
+	ProducerWithoutID(catalog.MessageType) (token.Position, bool)
 	// HandlerCalls returns the calls through which handlers enter the function of the
 	// first call in a source range, and whether none of them can run another function.
 	HandlerCalls(from, to token.Position) (calls []token.Position, exclusive bool)

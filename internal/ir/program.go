@@ -39,6 +39,8 @@ type Program struct {
 	Clients []*Client
 	// DDL holds the string literals that create or alter tables.
 	DDL []string
+	// UnsetIDs lists the message IDs that no producer sets. It is empty unless Whole is set.
+	UnsetIDs []UnsetID
 	// OutboxFuncs holds the functions that the settings declare as outbox writers.
 	OutboxFuncs map[catalog.Symbol]*catalog.Entry
 	// Failures lists the packages that could not be analyzed.
@@ -49,6 +51,16 @@ type Program struct {
 	// Files reads migrations and other files that are not Go packages. A cached
 	// result would not notice a change to a file that was read in any other way.
 	Files *textfile.Reader
+}
+
+// An UnsetID is the ID field of a message type that the module produces, but never with an ID.
+type UnsetID struct {
+	// Package and Type name the type that consumers receive.
+	Package, Type, Field string
+	// Producer is the first place that builds such a message.
+	Producer Position
+	// Calls holds the calls that have the field as an argument.
+	Calls []Position
 }
 
 // NewProgram returns an empty program.

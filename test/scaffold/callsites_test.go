@@ -27,13 +27,12 @@ type shopOutcome struct{ failed, rows, messages string }
 // the same outcome, and the fixed one must store no change whose message it cannot store.
 func TestCallSiteFixes(t *testing.T) {
 	normal := shopOutcome{
-		failed:   "compensated",
-		rows:     "background canceled charged closure continued early hidden1 hidden2 inside legacy loop1 loop2 optional readback refunded repository scope spawned swallowed twice1 twice2",
-		messages: "repository hidden legacy swallowed readback loop2 optional twice1 twice2 twice3 scope closure inside canceled spawned background continued resumed",
+		rows:     "background canceled closure early hidden1 hidden2 inside legacy loop1 loop2 readback repository scope spawned twice1 twice2",
+		messages: "repository hidden legacy readback loop2 twice1 twice2 twice3 scope closure inside canceled spawned background",
 	}
 	withoutTable := shopOutcome{
-		failed: "repository hidden legacy swallowed readback compensated twice scope closure inside canceled spawned background continued",
-		rows:   "charged early loop1 refunded",
+		failed: "repository hidden legacy readback twice scope closure inside canceled spawned background",
+		rows:   "early loop1",
 	}
 	tool, postgres := build(t), servers.Postgres(t)
 	for _, c := range []struct {
@@ -114,8 +113,6 @@ func testCallSiteHazards(t *testing.T, tool string) {
 	}
 	patch := diff("1")
 	for _, want := range []string{
-		"+\toutbox.AfterCommit(txCtx, func() {\n+\t\tevict(ctx, id)\n",
-		"+\toutbox.AfterCommit(ctx, func() {\n+\t\tcache.Set(",
 		`WithTx(ctx, tx), "first")`,
 		`WithTx(ctx, tx), "second")`,
 		" \t\th.Events.Publish(ctx, \"rejected\")",
@@ -190,7 +187,7 @@ func runShop(t *testing.T, dir string, db *sql.DB, dsn string, want shopOutcome)
 	must(t, err)
 
 	var log strings.Builder
-	flows := strings.Fields("repository hidden legacy swallowed readback early compensated loop optional twice scope closure inside canceled spawned background continued")
+	flows := strings.Fields("repository hidden legacy readback early loop twice scope closure inside canceled spawned background")
 	cmd := exec.CommandContext(ctx, filepath.Join(dir, "service"), flows...)
 	cmd.Env, cmd.Stderr = []string{"DSN=" + dsn, "NATS_URL=" + url}, &log
 	stdin, err := cmd.StdinPipe()

@@ -101,6 +101,7 @@ const (
 	GuardName
 	PossibleGuard
 	UnlockedGuard
+	MessageIDUnset
 	CheckPurpose
 	RateLimitName
 
@@ -250,6 +251,7 @@ var codes = [numCodes]struct {
 	GuardName:        {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
 	PossibleGuard:    {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
 	UnlockedGuard:    {"unlocked-guard", Unknown, Source, "a check or claim precedes the write, but no transaction or lock was found that covers both", "make the write conditional, or lock or claim the row in its transaction"},
+	MessageIDUnset:   {"message-id-unset", Unknown, Source, "the handler claims a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
 	CheckPurpose:     {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
 	RateLimitName:    {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
 

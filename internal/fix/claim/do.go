@@ -21,6 +21,8 @@ type doClaim struct {
 	site  *fix.Site
 	inbox *types.Package
 	id    *messageID
+	// releases are those of the request.
+	releases []token.Position
 }
 
 func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding.Fix) {
@@ -36,11 +38,11 @@ func planDo(r Request, inbox *types.Package, id *messageID) (*doClaim, []finding
 	}
 	region, declined := chooseRegion(r, id)
 	if declined == nil {
-		return &doClaim{region, s, inbox, id}, nil
+		return &doClaim{region, s, inbox, id, r.Releases}, nil
 	}
 	r.storesMessages = true
 	if region, obstacle := chooseRegion(r, id); obstacle == nil {
-		c := &doClaim{region, s, inbox, id}
+		c := &doClaim{region, s, inbox, id, r.Releases}
 		if _, obstacle := c.edit(s.Change()); obstacle == nil {
 			return c, nil
 		}
@@ -88,7 +90,22 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	if list == nil {
 		return nil, fix.Decline("the write is in the header of a case", nextExtract)
 	}
+	// The walk runs twice, because its edits must follow the opening of Do, which names its pool.
+	region := txregion.Region{File: s.File, Nodes: c.nodes, Context: inner, IsRelease: (&errorCheck{releases: c.releases}).isRelease}
+	joined, err := txregion.Join(s.Change(), region)
+	if err != nil {
+		return nil, fix.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
+	}
 	scope, id := c.inbox.Scope(), c.id.load(e, s, list[i])
+	assumptions := append(joined.Assumptions,
+		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
+		"the message is retried if the commit fails, whose error is that of the driver")
+	if on := scope.Lookup("On"); on != nil && joined.Pool != "" {
+		outer = e.Qualified(on) + "(" + outer + ", " + joined.Pool + ")"
+		assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do")
+	} else {
+		assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do, and inside it up to the first statement, which fails with an error that Do discards")
+	}
 	open := fmt.Sprintf("%s(%s, %q, %s, func(%s %s.Context) error {\n\t",
 		e.Qualified(scope.Lookup("Do")), outer, consumerName(s, c.label()), id.expr(e, scope.Lookup("ID")), inner, e.Import("context"))
 	if c.blanks != nil {
@@ -97,19 +114,8 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	line := s.Line(c.Pos())
 	indented := strings.NewReplacer("\n", "\n"+line[:len(line)-len(strings.TrimLeft(line, " \t"))]).Replace
 	e.Before(c, indented(c.before+open+c.first))
-	join := txregion.Join
-	if s.EffectsOf(c).Any(fix.Publishes) {
-		join = txregion.JoinWithMessages
-	}
-	assumptions, err := join(change, s.File, c.nodes, inner)
-	if err != nil {
-		return nil, fix.Decline(err.Error(), "run the writes in one transaction that starts with "+c.inbox.Name()+".Once")
-	}
+	_, _ = txregion.Join(change, region)
 	e.Behind(c, indented(c.last+"\n})"+c.after))
-	assumptions = append(assumptions,
-		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
-		"the message is retried if the commit fails, whose error is that of the driver",
-		"a duplicate may repeat everything but the SQL statements in "+c.inbox.Name()+".Do, which fail with an error that Do discards")
 	if s.EffectsOf(c).Any(fix.CallsOut) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}

@@ -63,6 +63,11 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 		return nil, fix.Decline("both "+found[0].Name()+" and "+found[1].Name()+" have a message ID", "")
 	}
 	entry, _ := s.MessageType(found[0].Type())
+	if producer, ok := s.Program.ProducerWithoutID(entry); ok {
+		at := fmt.Sprintf("%s:%d", filepath.Base(producer.Filename), producer.Line)
+		return nil, fix.Decline("the producer ("+at+") never sets "+entry.ID[0]+", so an inbox would recognize no duplicate",
+			"set "+entry.ID[0]+" at "+at+" to a value that is unique to each message")
+	}
 	id := &messageID{message: found[0], source: library}
 	if entry.Library == "" {
 		id.source = settings
@@ -209,7 +214,7 @@ func (id *messageID) assumptions() []string {
 	}
 	list := []string{"no two messages have the same " + id.String()}
 	if id.source == library {
-		list = append(list, "an event that is published again keeps that ID; if not, declare an ID in its payload under `messages`")
+		list = append(list, "every message has that ID, and an event that is published again keeps it; if not, declare an ID in its payload under `messages`")
 	}
 	return list
 }

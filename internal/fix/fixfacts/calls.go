@@ -60,6 +60,7 @@ func (q fixCalls) Call(end token.Position) fix.Call {
 				out.Effects |= fix.WritesStore
 			}
 		}
+		out.Statements = append(out.Statements, q.statementsOf(n, entry)...)
 		out.Responds = n.Response != ir.NoResponse
 		if n.Intercept != nil {
 			out.Outbox = n.Intercept.Package

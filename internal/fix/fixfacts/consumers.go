@@ -5,12 +5,22 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
 // This file implements fix.ConsumerQueries.
 
 func (q *fixQueries) Table(name string) *sqltext.Table { return q.prog.Store.Schema().Table(name) }
+
+func (q *fixQueries) ProducerWithoutID(t catalog.MessageType) (token.Position, bool) {
+	for _, id := range q.prog.IR.UnsetIDs {
+		if entry, _ := q.Catalog().MessageType(id.Package, id.Type); entry.Package == t.Package && entry.Name == t.Name {
+			return id.Producer.Start(), true
+		}
+	}
+	return token.Position{}, false
+}
 
 func (q *fixQueries) HandlerCalls(from, to token.Position) (calls []token.Position, exclusive bool) {
 	inside := q.callsIn(from, to)

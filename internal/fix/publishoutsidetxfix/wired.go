@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
@@ -24,16 +25,22 @@ func declineAfter(reason, step string) []finding.Fix {
 
 // declineRegion declines because of an error from package txregion.
 func declineRegion(err error) []finding.Fix {
-	var o *txregion.Obstacle
-	switch {
-	case !errors.As(err, &o):
+	obstacles, ok := errors.AsType[txregion.Obstacles](err)
+	if !ok {
 		return fix.Decline(err.Error(), wireByHand)
-	case o.NeedsCommit && o.InUnit:
-		return declineAfter(o.Error(), "move "+o.Subject+" out of "+o.InRegion+" to below the publish")
-	case o.NeedsCommit:
-		return declineAfter(o.Error(), "move "+o.InRegion+" below the publish")
 	}
-	return declineAfter(o.Error(), "change "+o.InRegion+" to avoid this")
+	var steps []string
+	for _, o := range obstacles {
+		switch {
+		case !o.NeedsCommit: // no small change is known to lead to a fix
+			return fix.Decline(err.Error(), wireByHand)
+		case o.InUnit:
+			steps = append(steps, "move "+o.Subject+" out of "+o.InRegion+" to below the publish")
+		default:
+			steps = append(steps, "move "+o.InRegion+" below the publish")
+		}
+	}
+	return declineAfter(err.Error(), strings.Join(slices.Compact(steps), ", "))
 }
 
 // fixWired leaves the publish where it is and gives it a context that carries the

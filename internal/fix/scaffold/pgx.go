@@ -42,7 +42,7 @@ func (p *Plan) usesPgx4() bool {
 // the versions already in use. Before go 1.17, go.mod omits such indirect dependencies, and
 // the go command refuses to import them.
 func (p *Plan) requirePgx4Types() error {
-	missing := slices.DeleteFunc([]string{"github.com/jackc/pgconn", "github.com/jackc/pgproto3/v2"}, func(path string) bool {
+	missing := slices.DeleteFunc([]string{"github.com/jackc/pgconn"}, func(path string) bool {
 		return p.module.requirement(path) != nil
 	})
 	if len(missing) == 0 {

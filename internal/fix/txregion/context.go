@@ -3,7 +3,11 @@ package txregion
 import (
 	"fmt"
 	"go/ast"
+	"go/scanner"
+	"go/token"
 	"go/types"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -127,8 +131,14 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) 
 		f.fail(call, "is a function value without a context parameter")
 		return
 	}
+	variant := suffix
 	for _, callee := range callees {
-		if existingVariant(callee) == callee {
+		switch {
+		case existingVariant(callee) != callee:
+		case hasOneCaller(callee):
+			variant = ""
+			f.calleeFrame(callee).addContextParam()
+		default:
 			f.calleeFrame(callee).addVariant()
 		}
 	}
@@ -144,7 +154,7 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) 
 		e.Before(call, f.addDispatcher(e, call, fn)+"("+f.context(call)+", ")
 		e.Between(receiver(call).End(), call.Lparen+1, separator)
 	} else {
-		e.Between(call.Lparen, call.Lparen+1, suffix+"("+f.context(call)+separator)
+		e.Between(call.Lparen, call.Lparen+1, variant+"("+f.context(call)+separator)
 	}
 }
 
@@ -206,6 +216,39 @@ func forwardedName(input *ast.Ident, i int) string {
 	return input.Name
 }
 
+// hasOneCaller reports whether a forwarding function in place of fn would be unused: its name is
+// unexported, and occurs just twice in its directory. That counts tests, files for other
+// platforms and the methods of interfaces.
+func hasOneCaller(fn *fix.Func) bool {
+	decl := fn.Node.(*ast.FuncDecl)
+	if _, ok := forwarding(decl, "context"); !ok || decl.Name.IsExported() || fn.ReadOnly != nil || fn.Module.Uses(fn.Info.Defs[decl.Name]) != 1 {
+		return false
+	}
+	dir := filepath.Dir(fn.Name)
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return false
+	}
+	occurrences := 0
+	for _, entry := range entries {
+		if filepath.Ext(entry.Name()) != ".go" {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(dir, entry.Name()))
+		if err != nil {
+			return false
+		}
+		var s scanner.Scanner
+		s.Init(token.NewFileSet().AddFile("", -1, len(text)), text, nil, 0)
+		for _, tok, name := s.Scan(); tok != token.EOF; _, tok, name = s.Scan() {
+			if tok == token.IDENT && name == decl.Name.Name {
+				occurrences++
+			}
+		}
+	}
+	return occurrences == 2
+}
+
 // addVariant turns the frame's function F into FContext, and declares an F that calls it.
 func (f *frame) addVariant() {
 	decl := f.Node.(*ast.FuncDecl)
@@ -215,7 +258,7 @@ func (f *frame) addVariant() {
 	if !ok {
 		f.fail(decl.Name, "needs a context, but has a parameter without a name")
 	}
-	if f.err != nil {
+	if !ok || f.ReadOnly != nil {
 		return
 	}
 	header := f.Rewritten(fix.Span{From: decl.Pos(), To: decl.Body.Lbrace}, func(e *fix.Edits) {
@@ -229,7 +272,14 @@ func (f *frame) addVariant() {
 	})
 	e.Before(decl, fmt.Sprintf("%s{\n\t%s\n}\n\n// %s is like %s, but uses the transaction of %s, if any.\n", header, forward, name+suffix, name, f.ctx))
 	e.Behind(decl.Name, suffix)
-	param := f.ctx + " " + pkg + ".Context"
+	f.addContextParam()
+}
+
+// addContextParam gives the frame's function a context as its first parameter.
+func (f *frame) addContextParam() {
+	decl := f.Node.(*ast.FuncDecl)
+	e := f.edits(decl.Name)
+	param := f.ctx + " " + e.Import("context") + ".Context"
 	if params := decl.Type.Params; len(params.List) > 0 {
 		e.Before(params.List[0], param+", ")
 	} else {

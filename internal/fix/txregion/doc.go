@@ -8,17 +8,23 @@
 //
 //	r.db.Exec(q)   =>   dbtx.SQL(ctx, r.db).Exec(q)
 //
-// No signature changes. A function F without a context becomes FContext and leaves a
-// forwarding F behind. The edits in a callee do not depend on the region, and do nothing
+// A function F without a context becomes FContext and leaves a forwarding F behind, unless
+// nothing else can call F. The edits in a callee do not depend on the region, and do nothing
 // outside a unit, so that several fixes can share them.
 //
-// A unit delays commits. The walk tracks whether a write is pending that used to be
-// durable at that point, and fails on any operation that could tell the difference: a
-// statement that cannot join, a goroutine, a released mutex, a cache update, a request to
-// another service, or an unresolved call. Its errors are reasons for the user.
+// A unit is a plain transaction, and does not imitate separate commits. The walk therefore
+// accepts only:
 //
-// Two obstacles are rescheduled instead: a goroutine that publishes runs in the unit, and a
-// statement that only updates a cache runs after the commit.
+//   - ordinary reads and writes, through known methods of one pool (statements.go);
+//   - statements whose failure ends the region (errors.go);
+//   - results that are read before the next statement (cursors.go);
+//   - loops over the elements of a collection (loops.go).
+//
+// A unit also delays commits. The walk tracks whether a write is pending that used to be
+// durable at that point, and declines any operation that could tell the difference: a
+// goroutine, a released mutex, a cache update, a request to another service, or an unresolved
+// call. A goroutine that only publishes runs in the unit instead. The error of a walk is
+// [Obstacles], which lists all that it found.
 //
 // Library functions that the catalog does not list are assumed to have no effect, unless
 // they return an error and either take a context or belong to a client held in a field.

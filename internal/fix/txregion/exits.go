@@ -16,6 +16,8 @@ type exits struct {
 	site   *fix.Site
 	region []ast.Stmt
 	unit   string
+	// failed holds the statements that handle the error of a statement.
+	failed []ast.Node
 }
 
 func (x *exits) walkRegion() {
@@ -24,7 +26,7 @@ func (x *exits) walkRegion() {
 		return
 	}
 	for _, s := range x.region {
-		x.step(s)
+		x.walk(s)
 	}
 	if last := x.region[len(x.region)-1]; x.inTx {
 		x.fail(last, "may leave a transaction open")
@@ -75,7 +77,10 @@ func (x *exits) captures(s ast.Stmt, jump token.Token) bool {
 
 // leave walks a list that leaves the region, and ends the unit in it.
 func (x *exits) leave(list []ast.Stmt) {
-	if x.failing && !x.returnsNil(list) {
+	if x.followsFailedStatement(list) {
+		x.failing = true
+	}
+	if x.failing && (!x.returnsNil(list) || x.followsFailedStatement(list)) {
 		x.leaveFailing(list)
 		return
 	}
@@ -88,9 +93,12 @@ func (x *exits) leave(list []ast.Stmt) {
 		}
 	}
 	for _, s := range list[:end] {
-		x.step(s)
+		x.walk(s)
 	}
 	ret := finalReturn(list)
+	if ret != nil && end < len(list) {
+		x.checkAbandoned(ret)
+	}
 	switch {
 	case !x.pending && end == 0 && ret != nil && x.messages == 0 && (x.inTx || !x.begun):
 	case end == len(list), end > 0 && end == len(list)-1 && x.passesErrorOn(ret):
@@ -102,17 +110,22 @@ func (x *exits) leave(list []ast.Stmt) {
 	}
 }
 
-// leaveFailing handles an error branch. If the branch records the failure, compensates for
-// it or only logs it, the unit commits. A failed outbox write still rolls it back.
+// followsFailedStatement reports whether list handles the error of a statement, which has failed the unit.
+func (x *exits) followsFailedStatement(list []ast.Stmt) bool {
+	return slices.ContainsFunc(x.failed, func(branch ast.Node) bool { return fix.Encloses(branch, list[len(list)-1]) })
+}
+
+// leaveFailing handles an error branch. If the branch only logs an error other than that of
+// a statement, the unit commits. A failed outbox write still rolls it back.
 func (x *exits) leaveFailing(list []ast.Stmt) {
-	writes, messages := x.writes, x.messages
+	messages := x.messages
 	for _, s := range list {
 		x.walk(s)
 	}
 	first, last := list[0], list[len(list)-1]
-	keep := x.writes > writes || x.messages > messages || x.pending && !x.tellsCaller(list)
+	keep := x.pending && !x.tellsCaller(list) && !x.followsFailedStatement(list)
 	switch returns := finalReturn(list) != nil; {
-	case x.messages > messages && x.inTx:
+	case x.messages > messages:
 		x.fail(first, "announces a failure, and the message would be rolled back")
 	case keep && returns:
 		x.edits(first).InsertBefore(first, "defer "+x.unit+".CommitOrLog()")

@@ -102,10 +102,10 @@ func (f *frame) isEager(t types.Type) bool {
 // yieldsHandle reports whether a result of call can hold an open transaction.
 func (f *frame) yieldsHandle(call *ast.CallExpr) bool {
 	sig, ok := f.Info.TypeOf(call.Fun).Underlying().(*types.Signature)
-	return ok && slices.ContainsFunc(slices.Collect(sig.Results().Variables()), func(v *types.Var) bool {
-		return f.Calls.Class(v.Type()) != "" || fix.IsContext(v.Type())
-	})
+	return ok && slices.ContainsFunc(slices.Collect(sig.Results().Variables()), func(v *types.Var) bool { return f.isHandle(v.Type()) })
 }
+
+func (f *frame) isHandle(t types.Type) bool { return f.Calls.Class(t) != "" || fix.IsContext(t) }
 
 func (f *frame) define(values []ast.Expr) {
 	for _, x := range values {
@@ -166,8 +166,23 @@ func (f *frame) isGenerated(fn *types.Func) bool {
 	return decl != nil && ast.IsGenerated(decl.Syntax)
 }
 
+// generatedMethod returns the method that fn declares in a generated file, or nil.
+func generatedMethod(fn *fix.Func) *types.Func {
+	if decl, ok := fn.Node.(*ast.FuncDecl); ok && decl.Recv != nil && ast.IsGenerated(fn.Syntax) {
+		return fn.Info.Defs[decl.Name].(*types.Func)
+	}
+	return nil
+}
+
 // apply updates the state for an operation that runs in the unit.
 func (f *frame) apply(call *ast.CallExpr, info fix.Call) {
+	f.checkStatements(call, info.Statements)
+	if info.Effects.Any(fix.ReadsStore | fix.WritesStore) {
+		f.statementsRun++
+	}
+	if info.Effects.Any(fix.WritesStore) && f.failing && !f.releasing {
+		f.fail(call, "writes after an error, and that write would be rolled back")
+	}
 	switch {
 	case info.Kind == catalog.Begin, info.Kind == catalog.RunInTx:
 		f.checkOptions(call)
@@ -197,17 +212,6 @@ func (f *frame) checkOptions(begin *ast.CallExpr) {
 	}
 }
 
-// checkMethod fails on the methods of a pgx pool that dbtx does not redirect.
-func (f *frame) checkMethod(call *ast.CallExpr, sel *ast.SelectorExpr) {
-	pool := f.dbtx.Scope().Lookup("Pool")
-	if wrapper, _ := f.wrapperFor(f.Info.TypeOf(sel.X)); pool == nil || wrapper == nil {
-		return
-	}
-	if _, path, _ := types.LookupFieldOrMethod(pool.Type(), false, nil, sel.Sel.Name); len(path) > 1 {
-		f.fail(call, "would use a second connection")
-	}
-}
-
 // enterAdapters walks the module's own implementations of a method that mirrors a
 // driver's. dbtx.Join cannot see the pool inside them.
 func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Type) {
@@ -228,9 +232,10 @@ func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Ty
 		}
 	}
 	// The call itself shows whether it writes; an adapter runs any statement.
-	saved, writes := f.state, f.writes
+	saved, statements, writes, adapting := f.state, f.statementsRun, f.writes, f.adapting
+	f.adapting = true
 	f.enter(call, method, adapters)
-	f.state, f.writes = saved, writes
+	f.state, f.statementsRun, f.writes, f.adapting = saved, statements, writes, adapting
 }
 
 // enterArgumentAdapters is like enterAdapters for a handle of type t that a library takes as
@@ -273,6 +278,9 @@ func (f *frame) join(x ast.Expr) bool {
 		f.checkBesideTx(x)
 	}
 	f.notePool(x)
+	if wrapper.Name() == "Gorm" {
+		f.checkPlugins(t)
+	}
 	e := f.edits(x)
 	e.Before(x, e.Qualified(wrapper)+"("+f.context(x)+", ")
 	e.Behind(x, field+")")
@@ -320,6 +328,7 @@ func (f *frame) onlyReads(x ast.Expr) bool {
 
 // A poolUse is a pool that the region uses.
 type poolUse struct {
+	expr   ast.Expr
 	origin fix.Origin
 	// field is set if the pool is read from a field of owner.
 	field types.Object
@@ -328,7 +337,7 @@ type poolUse struct {
 
 // notePool fails if x is evidently not the pool of the earlier statements.
 func (f *frame) notePool(x ast.Expr) {
-	use := poolUse{origin: f.module.Origin(f.Package, x)}
+	use := poolUse{expr: x, origin: f.module.Origin(f.Package, x)}
 	source := x
 	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
 		source = f.module.Assignments(v)[0].Expr
@@ -339,7 +348,7 @@ func (f *frame) notePool(x ast.Expr) {
 	for _, other := range f.pools {
 		siblings := use.field != nil && other.field != nil && use.field != other.field && types.Identical(use.owner, other.owner)
 		switch {
-		case use == other || use.origin.Same(other.origin) || use.field != nil && use.field == other.field:
+		case use.origin == other.origin && use.field == other.field && use.owner == other.owner || use.origin.Same(other.origin) || use.field != nil && use.field == other.field:
 		case siblings || use.origin.Distinct(other.origin):
 			f.fail(x, "is a second pool, which cannot see the transaction")
 		default:
@@ -370,7 +379,8 @@ func (f *frame) generatedQuery(call *ast.CallExpr, fn *types.Func) bool {
 	if ctx == nil {
 		return true
 	}
-	if _, stored := receiver(call).(*ast.SelectorExpr); stored && f.inTx {
+	f.checkGenerated(call, fn, sig.Params().At(0).Type())
+	if f.inTx && !f.isMadeFromTx(receiver(call), recv.Type()) {
 		f.checkBesideTx(receiver(call))
 	} else if f.inTx {
 		ctx = nil // made from the transaction
@@ -381,6 +391,21 @@ func (f *frame) generatedQuery(call *ast.CallExpr, fn *types.Func) bool {
 	}
 	f.apply(call, fix.Call{Effects: f.EffectsOf(call)})
 	return true
+}
+
+// isMadeFromTx reports whether x, which has the methods of generated queries, runs them in the
+// open transaction. A field, a receiver or a store that embeds the queries holds the pool.
+func (f *frame) isMadeFromTx(x ast.Expr, queries types.Type) bool {
+	if _, isCall := x.(*ast.CallExpr); isCall {
+		return true
+	}
+	v := f.variable(x)
+	if v == nil || !f.covers(v) || v.Kind() == types.RecvVar {
+		return false
+	}
+	// A parameter was made by the caller only if the transaction was open by then.
+	isOwn := v.Kind() == types.LocalVar || f.enteredInTx || len(f.literals) > 0 && f.literals[0].Pos() < v.Pos()
+	return isOwn && (types.Identical(v.Type(), queries) || types.IsInterface(v.Type()))
 }
 
 // route wraps the pool in every call of constructor.

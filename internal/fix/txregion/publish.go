@@ -42,13 +42,8 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pack
 	f.exits = &exits{frame: f, site: site, region: stmts, unit: unusedName(site, "unit"+id)}
 	f.checkSurroundings(site)
 	f.exits.walkRegion()
-	switch {
-	case w.err != nil:
-		return nil, w.err
-	case w.writes == 0:
-		return nil, errNoWrite
-	case w.messages == 0:
-		return nil, errNoMessage
+	if err := w.result(); err != nil {
+		return nil, err
 	}
 	e := c.In(file)
 	e.InsertBefore(stmts[0], f.ctx+", "+f.exits.unit+" := "+e.Import(outbox.Path())+".Begin("+f.base+")\ndefer "+f.exits.unit+".Rollback()")
@@ -65,15 +60,13 @@ func StoreIn(c *fix.Change, call *fix.Site, withTx *types.Func, tx string) (assu
 	f := w.regionFrame(call.File, call.Call, "")
 	f.base = f.baseContext([]ast.Stmt{&ast.ExprStmt{X: call.Call}})
 	f.ctx = c.In(call.File).Qualified(withTx) + "(" + f.base + ", " + tx + ")"
+	f.checkSettings(call)
 	if spawn, ok := call.Around[1].(*ast.GoStmt); ok {
 		f.walk(spawn)
 	} else {
 		f.walk(call.Call)
 	}
-	if w.err == nil && w.messages == 0 {
-		return nil, errNoMessage
-	}
-	return w.assumptions, w.err
+	return w.assumptions, w.result()
 }
 
 func unusedName(site *fix.Site, name string) string {

@@ -134,3 +134,19 @@ func zeroValue(e *fix.Edits, t types.Type) string {
 	}
 	return "nil"
 }
+
+// firstType returns t, or its first element if it is a tuple.
+func firstType(t types.Type) types.Type {
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		return tuple.At(0).Type()
+	}
+	return t
+}
+
+// lastType returns t, or its last element if it is a tuple.
+func lastType(t types.Type) types.Type {
+	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
+		return tuple.At(tuple.Len() - 1).Type()
+	}
+	return t
+}

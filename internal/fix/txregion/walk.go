@@ -2,11 +2,9 @@ package txregion
 
 import (
 	"errors"
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -20,42 +18,6 @@ const (
 	storeEffects = fix.ReadsStore | fix.WritesStore | fix.Transacts
 	unitEffects  = storeEffects | fix.Publishes
 )
-
-// Join makes the SQL statements in nodes and their callees run in the unit that the
-// variable ctx carries. The caller declares that variable around the nodes, and judges
-// their publishes and requests to other services.
-func Join(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
-	return newWalker(c, file, joinStatements, nil).joinRegion(file, nodes, ctx)
-}
-
-// JoinWithMessages is like [Join], but a wired outbox also stores the nodes' messages in the unit.
-func JoinWithMessages(c *fix.Change, file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
-	withTx := WiredOutbox(file)
-	if withTx == nil {
-		return nil, errNoMessage
-	}
-	w := newWalker(c, file, joinStatements|storeMessages, withTx.Pkg())
-	if assumptions, err = w.joinRegion(file, nodes, ctx); err == nil && w.messages == 0 {
-		return nil, errNoMessage
-	}
-	return assumptions, err
-}
-
-func (w *walker) joinRegion(file *fix.File, nodes []ast.Node, ctx string) (assumptions []string, err error) {
-	if w.dbtx == nil {
-		return nil, errNoRuntime
-	}
-	w.begun = true // by the caller's own first statement
-	f := w.regionFrame(file, fix.Span{From: nodes[0].Pos(), To: nodes[len(nodes)-1].End()}, ctx)
-	f.carrier = file.Object(ctx, nodes[0].Pos())
-	for _, n := range nodes {
-		f.walk(n)
-	}
-	if w.err == nil && w.writes == 0 {
-		return nil, errNoWrite
-	}
-	return w.assumptions, w.err
-}
 
 var (
 	errNoRuntime = errors.New("the module has no generated package dbtx")
@@ -81,10 +43,13 @@ type state struct {
 	inTx, txWrote bool
 	// failing is set in a branch that handles an error.
 	failing bool
+	// locked holds the tables with locked rows that the original code had released by now, and
+	// txLocked those that its open transaction has locked.
+	locked, txLocked tableSet
 }
 
 func (s state) union(t state) state {
-	return state{s.begun || t.begun, s.pending || t.pending, s.inTx || t.inTx, s.txWrote || t.txWrote, s.failing}
+	return state{s.begun || t.begun, s.pending || t.pending, s.inTx || t.inTx, s.txWrote || t.txWrote, s.failing, s.locked | t.locked, s.txLocked | t.txLocked}
 }
 
 type walker struct {
@@ -98,29 +63,45 @@ type walker struct {
 	pools  []poolUse
 	// derived holds the calls whose results are made from joined handles.
 	derived map[ast.Expr]bool
-	// writes and messages count the operations moved into the transaction so far.
-	writes, messages int
+	// statementsRun, writes and messages count the operations moved into the transaction so far.
+	statementsRun, writes, messages int
+	tables                          []string
+	// adapting is set in a method that mirrors a driver's, and releasing in a statement that
+	// satisfies release, which may be nil.
+	adapting, releasing bool
+	release             func(*fix.File, ast.Stmt) bool
 	// outbox stores the messages. It is nil unless that is a goal.
 	outbox *types.Package
 	// spawner is the package of the go statement whose goroutine is being inlined, or nil.
 	spawner     *types.Package
-	cache       cacheState
 	assumptions []string
-	err         error
+	obstacles   Obstacles
+}
+
+// result returns the error of a finished walk.
+func (w *walker) result() error {
+	switch {
+	case len(w.obstacles) > 0:
+		return w.obstacles
+	case w.goal&joinStatements != 0 && w.writes == 0:
+		return errNoWrite
+	case w.goal&storeMessages != 0 && w.messages == 0:
+		return errNoMessage
+	}
+	return nil
 }
 
 type visit struct {
 	fn      ast.Node
 	entry   state
 	spawner *types.Package
-	cache   cacheState
 }
 
 // A summary is the result of walking a callee.
 type summary struct {
-	done, needsCtx   bool
-	writes, messages int
-	exit             state
+	done, needsCtx                  bool
+	statementsRun, writes, messages int
+	exit                            state
 }
 
 func newWalker(c *fix.Change, file *fix.File, g goal, outbox *types.Package) *walker {
@@ -151,63 +132,15 @@ type frame struct {
 	lastWrite *ast.CallExpr
 	unlock    *ast.CallExpr
 	literals  []*ast.FuncLit
+	// enteredInTx is set if a caller's transaction is open, and commitsOnReturn after a
+	// deferred commit.
+	enteredInTx, commitsOnReturn bool
 	// exits ends the unit where control leaves the region. It may be nil.
 	exits *exits
 }
 
 func (w *walker) regionFrame(file *fix.File, extent ast.Node, ctx string) *frame {
 	return &frame{walker: w, Func: &fix.Func{File: file}, extent: extent, isRegion: true, ctx: ctx}
-}
-
-// An Obstacle is the error for code that prevents the rewrite.
-type Obstacle struct {
-	// Subject names the code, and Problem completes the sentence.
-	Subject, Problem string
-	// InRegion names the call in the region that leads to Subject, or else Subject itself.
-	InRegion string
-	// NeedsCommit reports whether the code would be no obstacle after the commit.
-	NeedsCommit bool
-	// InUnit reports whether the call InRegion also writes or publishes, so that it cannot be moved.
-	InUnit bool
-}
-
-func (o *Obstacle) Error() string { return o.Subject + " " + o.Problem }
-
-const (
-	early    = "would run before the change is committed"
-	notifies = "would notify another goroutine before the commit"
-)
-
-// fail records that the node prevents the rewrite. The problem completes a sentence.
-func (f *frame) fail(n ast.Node, problem string) {
-	if f.err == nil {
-		f.err = &Obstacle{Subject: f.label(n), Problem: problem, InRegion: f.label(n), NeedsCommit: strings.HasSuffix(problem, early) || problem == notifies}
-	}
-}
-
-// label returns the name and position of n.
-func (f *frame) label(n ast.Node) string {
-	subject := "the statement"
-	switch n := n.(type) {
-	case *ast.CallExpr:
-		subject = shortName(n.Fun)
-	case ast.Expr:
-		subject = shortName(n)
-	}
-	return subject + " (" + f.place(n) + ")"
-}
-
-// place returns the file name and line of n.
-func (f *frame) place(n ast.Node) string {
-	pos := f.Fset.Position(n.Pos())
-	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
-}
-
-func shortName(x ast.Expr) string {
-	if sel, ok := x.(*ast.SelectorExpr); ok && !fix.Plain(x) {
-		return sel.Sel.Name
-	}
-	return types.ExprString(x)
 }
 
 // edits returns the edits of the frame's file, for a change at n.
@@ -223,7 +156,7 @@ func (f *frame) walk(root ast.Node) {
 	if root == nil {
 		return
 	}
-	ast.Inspect(root, func(n ast.Node) bool { return f.err == nil && f.visit(n) })
+	ast.Inspect(root, f.visit)
 }
 
 func (f *frame) visit(n ast.Node) (descend bool) {
@@ -261,6 +194,10 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 			f.fail(n, awaitsReply)
 		}
 		return true
+	case *ast.BranchStmt:
+		if n.Tok == token.GOTO && f.goal&joinStatements != 0 && f.EffectsOf(f.extent).Any(storeEffects) {
+			f.fail(n, "is a goto, which may repeat a statement")
+		}
 	case *ast.SendStmt:
 		if f.pending {
 			f.fail(n, notifies)
@@ -274,6 +211,9 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		for _, x := range n.Results {
 			f.walk(x)
 		}
+		if f.goal&joinStatements != 0 {
+			f.checkAbandoned(n)
+		}
 		if !f.failing {
 			f.returned = f.returned.union(f.state)
 		}
@@ -281,17 +221,6 @@ func (f *frame) visit(n ast.Node) (descend bool) {
 		return true
 	}
 	return false
-}
-
-// loop walks the parts of a loop twice, since they also follow their own writes.
-func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
-	writes, messages, inTx := f.writes, f.messages, f.inTx
-	for _, n := range slices.Concat(parts, parts) {
-		f.walk(n)
-	}
-	if f.writes > writes && f.messages > messages && !inTx {
-		f.fail(loop, "is a loop whose iterations write and publish, and would all commit together")
-	}
 }
 
 const awaitsReply = "may wait for a reply, but the message is sent only after the commit"
@@ -341,9 +270,14 @@ func (f *frame) statements(list []ast.Stmt) {
 		return
 	}
 	for _, s := range list {
+		releasing := f.releasing
+		f.releasing = releasing || f.failing && f.isRelease(s)
 		f.walk(s)
+		f.releasing = releasing
 	}
 }
+
+func (f *frame) isRelease(s ast.Stmt) bool { return f.release != nil && f.release(f.File, s) }
 
 // branch walks list from a state, and returns the state in which control continues after it.
 func (f *frame) branch(entry state, list []ast.Stmt, handlesError bool) state {
@@ -417,6 +351,11 @@ func (f *frame) deferStmt(s *ast.DeferStmt) {
 	if f.exits != nil && len(f.literals) == 0 && (f.pending || f.writes > writes || f.messages > messages) {
 		f.fail(s, "defers a write or commit beyond the end of the transaction")
 	}
+	for n := range ast.Preorder(s) {
+		if call, ok := n.(*ast.CallExpr); ok && f.Describe(call).Kind == catalog.Commit || saved.inTx && !f.inTx {
+			f.commitsOnReturn = true
+		}
+	}
 	f.state = saved
 }
 
@@ -432,7 +371,8 @@ func (f *frame) call(call *ast.CallExpr) {
 		return
 	}
 	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
-	info, entry, writes := f.Describe(call), f.state, f.writes
+	info, entry := f.Describe(call), f.state
+	statements, writes, messages := f.statementsRun, f.writes, f.messages
 	switch {
 	case fn != nil && isPlumbing(fn, f.dbtx):
 		f.plumbing(call, fn)
@@ -441,11 +381,11 @@ func (f *frame) call(call *ast.CallExpr) {
 	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
 	case len(info.Callees) > 0:
 		f.checkInProcess(call)
-		failed := f.err != nil
+		known := len(f.obstacles)
 		f.enter(call, fn, info.Callees)
-		if o, ok := f.err.(*Obstacle); ok && !failed && f.isRegion {
-			o.InRegion = f.label(call)
-			o.InUnit = f.writes > writes || f.EffectsOf(call).Any(fix.Publishes)
+		for i := known; f.isRegion && i < len(f.obstacles); i++ {
+			f.obstacles[i].InRegion = f.label(call)
+			f.obstacles[i].InUnit = f.writes > writes || f.EffectsOf(call).Any(fix.Publishes)
 		}
 	default:
 		f.external(call, fn, info)
@@ -453,6 +393,18 @@ func (f *frame) call(call *ast.CallExpr) {
 	f.callbacks(call, fn, entry, info)
 	if f.writes > writes && f.pending {
 		f.lastWrite = call
+	}
+	if f.goal&joinStatements != 0 && f.isCallback(call.Fun) && f.mayFail(call) && f.EffectsOf(f.extent).Any(fix.Transacts) {
+		f.statementsRun++ // those of the callback, which is walked where it is passed
+	}
+	ranStatements := f.statementsRun > statements
+	if ranStatements || f.messages > messages {
+		f.checkCursor(call)
+	}
+	// Reading a single row reports the error of its query.
+	readsRow := f.goal&joinStatements != 0 && f.readsRow(call)
+	if ranStatements || readsRow {
+		f.checkFailure(call, entry, f.writes == writes && !f.isCallback(call.Fun))
 	}
 }
 
@@ -536,12 +488,6 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		f.fail(call, awaitsReply)
 	case f.goal&storeMessages != 0 && (f.spawner != nil || f.pending && !f.failing) && f.delays(call, fn):
 		f.fail(call, "would keep the transaction open while it sleeps")
-	case info.KeyValue && f.cache == cacheStale:
-		f.fail(call, "may depend on a cache update that "+early)
-	case info.KeyValue && f.cache >= cacheProbing:
-		if info.Effects.Any(fix.WritesStore) {
-			f.cache = cacheUpdated
-		}
 	case f.spawner != nil && !f.failing && info.Effects.Any(fix.CallsOut):
 		f.fail(call, early)
 	case f.goal&joinStatements == 0:
@@ -634,6 +580,8 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			}
 		case fn != nil && !f.module.Declares(fn) && info.Kind == "" && !f.mayFail(call) && f.EffectsOf(lit).Any(unitEffects):
 			f.fail(call, "may run its argument in a goroutine, which cannot share the transaction")
+		case f.goal&joinStatements != 0 && f.EffectsOf(lit).Any(storeEffects) && !f.runsOnce(fn, info, transacts):
+			f.fail(call, "may repeat its argument or ignore its error, but the transaction cannot go on after a failed statement")
 		case transacts && !entry.inTx && f.exits == nil && f.ignoresTx(lit):
 			f.assume("the statements in the callback of " + f.label(call) + " are meant to roll back with its transaction, which they do not use")
 			f.literal(lit)
@@ -645,6 +593,16 @@ func (f *frame) callbacks(call *ast.CallExpr, fn *types.Func, entry state, info 
 			f.literal(lit)
 		}
 	}
+}
+
+// runsOnce reports whether a callee is known to run its callback once and return its error.
+// The walk of a transaction helper of the module has checked that.
+func (f *frame) runsOnce(fn *types.Func, info fix.Call, transacts bool) bool {
+	if info.Kind == catalog.RunInTx && fn != nil && !f.module.Declares(fn) {
+		// The helpers of other libraries, such as crdb, retry.
+		return strings.HasPrefix(fn.Pkg().Path(), "github.com/jackc/pgx") || fn.Pkg().Path() == "gorm.io/gorm"
+	}
+	return transacts
 }
 
 // ignoresTx reports whether the only parameter of a callback is a transaction that it never uses.
@@ -665,7 +623,10 @@ func (f *frame) literal(lit *ast.FuncLit) {
 }
 
 // commit ends a transaction that the code began itself.
-func (s *state) commit() { s.pending, s.inTx, s.txWrote = s.pending || s.txWrote, false, false }
+func (s *state) commit() {
+	s.pending, s.inTx, s.txWrote = s.pending || s.txWrote, false, false
+	s.locked, s.txLocked = s.locked|s.txLocked, 0
+}
 
 // enter walks the callees of a call, and passes them the context if they need it.
 func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Position) {
@@ -684,12 +645,14 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 			}
 		} else if lit, ok := callee.Node.(*ast.FuncLit); ok && fix.Encloses(f.extent, lit) {
 			f.literal(lit)
+		} else if query := generatedMethod(callee); query != nil && f.goal&joinStatements != 0 && f.generatedQuery(call, query) {
+			// The call reaches it through an interface.
 		} else if f.function(call, existingVariant(callee)) {
 			needy = append(needy, callee)
 		}
 		exit = exit.union(f.state)
 	}
-	if len(needy) > 0 && f.err == nil {
+	if len(needy) > 0 {
 		f.thread(call, fn, needy)
 	}
 	f.state = exit
@@ -697,31 +660,29 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 
 // function walks a callee and reports whether it needs the context.
 func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
-	key := visit{callee.Node, f.state, f.spawner, f.cache}
+	key := visit{callee.Node, f.state, f.spawner}
 	sum := f.visits[key]
 	if sum != nil {
 		if !sum.done && callee.EffectsOf(callee.Node).Any(unitEffects) {
 			f.fail(call, "is recursive")
 		}
 		f.state, f.writes, f.messages = sum.exit, f.writes+sum.writes, f.messages+sum.messages
+		f.statementsRun += sum.statementsRun
 		return sum.needsCtx
 	}
 	sum = &summary{exit: f.state}
 	f.visits[key] = sum
-	writes, messages := f.writes, f.messages
+	statements, writes, messages := f.statementsRun, f.writes, f.messages
 	g := f.calleeFrame(callee)
-	if _, body := signatureAndBody(callee.Node); body != nil && f.pending {
+	g.enteredInTx = f.inTx
+	if _, body := signatureAndBody(callee.Node); body != nil {
 		g.walk(body)
-	} else if body != nil {
-		for _, s := range body.List {
-			g.step(s)
-		}
 	}
 	f.state = f.union(g.returned)
 	if f.inTx && !key.entry.inTx && !f.yieldsHandle(call) {
 		f.commit() // by a deferred call
 	}
-	*sum = summary{true, g.needsCtx, f.writes - writes, f.messages - messages, f.state}
+	*sum = summary{true, g.needsCtx, f.statementsRun - statements, f.writes - writes, f.messages - messages, f.state}
 	switch {
 	case sum.writes > 0 && g.unlock != nil:
 		g.fail(g.unlock, "would release the mutex before the change is committed")

@@ -125,6 +125,9 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		}
 		maps.Copy(p.out.Generated, u.Generated)
 	}
+	if p.out.Whole { // another package may set the ID
+		p.findUnsetIDs()
+	}
 	return p
 }
 

@@ -13,6 +13,7 @@ package migration
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -37,6 +38,8 @@ type Schema struct {
 	mu      sync.Mutex
 	tables  map[string]*sqltext.Table // nil before the first lookup
 	skipped []textfile.Skipped
+	// deferring holds the stems of the words in the statements that defer a constraint.
+	deferring map[string]bool
 }
 
 // New returns the schema defined by the SQL files below roots and by the inline scripts.
@@ -58,7 +61,29 @@ func (s *Schema) load() {
 	for _, script := range s.inline {
 		all = append(all, []string{upSections(script)})
 	}
-	s.tables = sqltext.Schema(all...)
+	s.tables, s.deferring = sqltext.Schema(all...), map[string]bool{}
+	for _, script := range slices.Concat(all...) {
+		for statement := range strings.SplitSeq(script, ";") {
+			if !strings.Contains(strings.ToLower(statement), "deferred") || !initiallyDeferred.MatchString(statement) {
+				continue
+			}
+			for _, word := range sqlWord.FindAllString(statement, -1) {
+				s.deferring[heuristic.TableStem(word)] = true
+			}
+		}
+	}
+}
+
+var (
+	initiallyDeferred = regexp.MustCompile(`(?i)\bINITIALLY\s+DEFERRED\b`)
+	sqlWord           = regexp.MustCompile(`\w+`)
+)
+
+// Defers reports whether a write to a table or entity may break a constraint that is checked
+// only at the commit. The name "" stands for any table.
+func (s *Schema) Defers(name string) bool {
+	s.load()
+	return s.deferring[heuristic.TableStem(name)] || name == "" && len(s.deferring) > 0
 }
 
 // Skipped returns the files that could not be read. It is empty before the first

@@ -17,8 +17,15 @@ func Parse(parts ...Part) []Statement {
 	if len(out) == 0 {
 		out = []Statement{{Verb: VerbUnknown}}
 	}
+	stateful := slices.ContainsFunc(out, func(s Statement) bool { return s.Stateful || !slices.Contains(rowVerbs, s.Verb) })
+	for i := range out {
+		out[i].Stateful = stateful
+	}
 	return out
 }
+
+// rowVerbs are the verbs that are not known to do more than read and write rows.
+var rowVerbs = []Verb{VerbSelect, VerbInsert, VerbUpdate, VerbDelete, VerbMerge, VerbUnknown}
 
 // parse reads one statement and those inside it.
 func parse(toks []token) []Statement {

@@ -146,6 +146,8 @@ func (r *reader) clauses() {
 			r.st.LogicalMessage = true
 		case tok.up == "PG_NOTIFY" && call:
 			r.st.NotifyCall = true
+		case tok.up == "SET_CONFIG" && call:
+			r.st.Stateful = true
 		case isAdvisoryLock(tok.up) && (call || tok.up == "SP_GETAPPLOCK"):
 			r.lock(LockAdvisory)
 		case r.st.Verb != VerbDDL:

@@ -150,6 +150,9 @@ type Statement struct {
 	// Routine reports whether the statement only runs a stored procedure or a user-defined
 	// function, whose effects are not visible.
 	Routine bool
+	// Stateful reports whether the text of the statement does more than read and write rows:
+	// it calls set_config, or holds a statement such as SET, SAVEPOINT or TRUNCATE.
+	Stateful bool
 	// Partial reports whether a gap may hide a clause, so that its absence proves
 	// nothing. A gap in place of a name, a number or a list element hides none.
 	Partial bool

@@ -41,6 +41,8 @@ func (fd *Finder) findClaim(q claimQuery, n *ir.Node) Evidence {
 	switch {
 	case AtomicClaim([]paths.Frame{{Func: q.f, Node: n}}).IsValid(): // it guards only its callback
 		return Evidence{}
+	case fd.isInboxOn(n): // it only names the pool of such a claim
+		return Evidence{}
 	case slices.ContainsFunc(q.f.RetryOptions, isKeyedRequest): // the key protects only its own request
 		return Evidence{}
 	}

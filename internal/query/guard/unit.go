@@ -2,6 +2,7 @@ package guard
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -17,6 +18,13 @@ func IsUnitCall(n *ir.Node) bool {
 // dbtx unit begins.
 func IsInboxDo(f *ir.Func) bool {
 	return f != nil && f.Name == "Do" && slices.ContainsFunc(f.Nodes, IsUnitCall)
+}
+
+// isInboxOn reports whether n calls On of a generated inbox, which is generic.
+func (fd *Finder) isInboxOn(n *ir.Node) bool {
+	name, _, _ := strings.Cut(n.Static, "[")
+	pkg, ok := strings.CutSuffix(name, ".On")
+	return ok && IsInboxDo(fd.prog.IR.Funcs[pkg+".Do"])
 }
 
 // bypassesUnit reports whether the calls lead through Do of a generated inbox to a write

@@ -5,20 +5,14 @@ import (
 	"go/token"
 	"go/types"
 	"go/version"
-	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// This file changes when code runs, with these functions of the generated outbox. Outside a
-// transaction they keep the original schedule.
-const (
-	goFunc          = "Go"
-	afterSendFunc   = "AfterSend"
-	afterCommitFunc = "AfterCommit"
-)
+// goFunc is the function of the generated outbox that runs a goroutine at once in a transaction.
+const goFunc = "Go"
 
 const startsGoroutine = "starts a goroutine, which cannot share the transaction"
 
@@ -36,15 +30,11 @@ func (w *walker) canReschedule() bool {
 	return w.outbox != nil && w.outbox.Scope().Lookup(goFunc) != nil
 }
 
-// opening returns the start of a call of the named function of the outbox at n.
-func (f *frame) opening(name string, n ast.Node) string {
-	return f.edits(n).Qualified(f.outbox.Scope().Lookup(name)) + "(" + f.context(n) + ", "
-}
-
 // inline runs a goroutine that publishes in the transaction. Running it at once is one of
 // the schedules that the original allowed, provided that it does not block.
 func (f *frame) inline(s *ast.GoStmt) {
-	e, opening := f.edits(s), f.opening(goFunc, s)
+	e := f.edits(s)
+	opening := e.Qualified(f.outbox.Scope().Lookup(goFunc)) + "(" + f.context(s) + ", "
 	lit, ok := s.Call.Fun.(*ast.FuncLit)
 	if !ok || lit.Type.Params.NumFields()+lit.Type.Results.NumFields() > 0 {
 		f.checkOperands(s)
@@ -53,15 +43,11 @@ func (f *frame) inline(s *ast.GoStmt) {
 		e.Behind(s, " })")
 		return
 	}
-	head, rest := f.splitAfterPublish(lit.Body.List)
-	body := &ast.BlockStmt{Lbrace: lit.Body.Lbrace, List: head}
-	f.synchronously(s, body, func() { f.literal(&ast.FuncLit{Type: lit.Type, Body: body}) })
+	f.synchronously(s, lit.Body, func() { f.literal(lit) })
 	e.Between(s.Pos(), lit.Pos(), opening)
 	e.Between(lit.End(), s.End(), ")")
-	if len(rest) > 0 {
-		f.checkSkippable(s, rest)
-		f.postpone(afterSendFunc, rest)
-		f.assume("the rest of the goroutine at " + f.place(s) + " can wait for the relay, and is not needed after a rollback")
+	if rest := f.workAfterPublish(lit.Body.List); rest != nil {
+		f.fail(rest, "follows a publish in a goroutine, and would run before the message is sent")
 	}
 }
 
@@ -168,9 +154,9 @@ func (f *frame) assigns(root ast.Node, from token.Pos, v *types.Var) bool {
 	return false
 }
 
-// splitAfterPublish splits the body of a goroutine below its last publish. The rest is empty
-// if it would only log, or if a deferred call must run after it.
-func (f *frame) splitAfterPublish(list []ast.Stmt) (head, rest []ast.Stmt) {
+// workAfterPublish returns the first statement below the last publish of a goroutine that does
+// more than log, or nil.
+func (f *frame) workAfterPublish(list []ast.Stmt) ast.Stmt {
 	end := 0
 	for i, s := range list {
 		check, _ := s.(*ast.IfStmt)
@@ -178,98 +164,20 @@ func (f *frame) splitAfterPublish(list []ast.Stmt) (head, rest []ast.Stmt) {
 			end = i + 1
 		}
 	}
-	if contains[*ast.DeferStmt](&ast.BlockStmt{List: list[:end]}) {
-		return list, nil
+	if end == len(list) {
+		return nil
 	}
-	return list[:end], list[end:]
+	return list[end]
 }
 
-// checkSkippable fails if other code may wait for the rest of the goroutine s, which a
-// rollback skips. A local mutex is abandoned when the function returns the error.
-func (f *frame) checkSkippable(s *ast.GoStmt, rest []ast.Stmt) {
-	site := f.Enclosing(s)
-	returns := f.isRegion && endsInError(site.Results()) && loopBody(site.Innermost()) == nil
-	for n := range ast.Preorder(&ast.BlockStmt{List: rest}) {
-		signals := false
-		if v := f.variable(n); v != nil {
-			_, signals = v.Type().Underlying().(*types.Chan)
-		} else if call, ok := n.(*ast.CallExpr); ok && f.syncMethod(call) != "" {
-			v := f.variable(receiver(call))
-			signals = !returns || v == nil || v.Kind() != types.LocalVar || v.Type().String() != "sync.Mutex"
-		}
-		if signals {
-			f.fail(n, "synchronizes with another goroutine, and a rollback would skip it")
-		}
-	}
-}
-
-// postpone passes consecutive statements to the named function of the outbox.
-func (f *frame) postpone(name string, list []ast.Stmt) {
-	f.requireUnit(list[0])
-	e := f.edits(list[0])
-	e.InsertBefore(list[0], f.opening(name, list[0])+"func() {")
-	e.InsertAfter(list[len(list)-1], "})")
-}
-
-func (f *frame) requireUnit(postponed ast.Node) {
-	if f.goal&joinStatements == 0 {
-		f.fail(postponed, early)
-	}
-}
-
-// step walks a top-level statement of the region or of a callee that writes, or postpones it if
-// it only updates a cache.
-func (f *frame) step(s ast.Stmt) {
-	if !f.pending || f.inTx || f.failing || f.cache >= cacheProbing || !f.canReschedule() || !f.onlyUpdatesCache(s) {
-		f.walk(s)
-		return
-	}
-	f.postpone(afterCommitFunc, []ast.Stmt{s})
-	f.cache = cacheStale
-	f.assume("neither the message nor its consumers depend on the cache update at " + f.place(s) + ", which now follows the commit")
-}
-
-// A cacheState tells how a walk treats key-value stores.
-type cacheState uint8
-
-const (
-	cacheCurrent cacheState = iota
-	cacheStale              // an update has been postponed
-	cacheProbing            // the walk looks for an update to postpone
-	cacheUpdated            // and has found one
-)
-
-// onlyUpdatesCache reports whether s writes to a key-value store, and has no other effect
-// on the code that follows it.
-func (f *frame) onlyUpdatesCache(s ast.Stmt) bool {
-	switch s.(type) {
-	case *ast.ExprStmt, *ast.IfStmt, *ast.RangeStmt:
-	default:
-		return false
-	}
-	if contains[*ast.ReturnStmt](s) || contains[*ast.BranchStmt](s) || contains[*ast.DeferStmt](s) || f.EffectsOf(s).Any(fix.Publishes) || !f.isStable(s) {
-		return false
-	}
-	if !f.isRegion && f.mentionsContext(s) { // it may be canceled when the callee returns
-		return false
-	}
-	probe := newWalker(f.Change(), f.File, f.goal, f.outbox).regionFrame(f.File, s, f.ctx)
-	probe.state, probe.cache = f.state, cacheProbing
-	probe.walk(s)
-	return probe.err == nil && probe.cache == cacheUpdated && !probe.needsCtx
-}
-
-// rescheduled handles a call that inline or postpone has written, and reports whether call is one.
+// rescheduled handles a call that inline has written, and reports whether call is one.
 func (f *frame) rescheduled(call *ast.CallExpr) bool {
 	fn := typeutil.StaticCallee(f.Info, call)
-	if fn == nil || !isPlumbing(fn, f.dbtx) || !slices.Contains([]string{goFunc, afterSendFunc, afterCommitFunc}, fn.Name()) {
+	if fn == nil || !isPlumbing(fn, f.dbtx) || fn.Name() != goFunc {
 		return false
 	}
 	f.pass(call.Args[0])
-	if fn.Name() != goFunc {
-		f.requireUnit(call)
-		f.cache = max(f.cache, cacheStale)
-	} else if lit, ok := call.Args[1].(*ast.FuncLit); ok {
+	if lit, ok := call.Args[1].(*ast.FuncLit); ok {
 		f.synchronously(call, lit, func() { f.literal(lit) })
 	} else {
 		f.fail(call, startsGoroutine)

@@ -1,0 +1,111 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A transaction has one connection, which is busy while a result is being read.
+
+const whileReading = "may run while the rows of an earlier query are open, which keep the connection busy"
+
+// isCursor reports whether t is a result that is read from the connection on demand.
+func isCursor(t types.Type) bool {
+	if t == nil {
+		return false
+	}
+	name := fix.NameOf(t)
+	if name == nil || !slices.Contains([]string{"Rows", "Row", "BatchResults"}, name.Name()) {
+		return false
+	}
+	return slices.ContainsFunc([]string{"Scan", "Close"}, func(method string) bool {
+		obj, _, _ := types.LookupFieldOrMethod(t, true, nil, method)
+		return obj != nil
+	})
+}
+
+// hasOpenCursor reports whether a variable in scope at n may hold unread rows.
+func (f *frame) hasOpenCursor(n ast.Node) bool {
+	return slices.ContainsFunc(f.Vars(n.Pos()), func(v *types.Var) bool {
+		return isCursor(v.Type()) && f.sharesConnection(v, n) && !f.isFinished(v, n)
+	})
+}
+
+// sharesConnection reports whether the cursor v may use the transaction's connection at n.
+func (f *frame) sharesConnection(v *types.Var, n ast.Node) bool {
+	values := f.module.Assignments(v)
+	return len(values) == 0 || slices.ContainsFunc(values, func(o fix.Origin) bool {
+		call, _ := o.Call()
+		switch {
+		case call == nil || receiver(call) == nil:
+			return true
+		case call.End() > n.Pos(): // it is assigned here or later
+			return false
+		case f.goal&joinStatements != 0:
+			return fix.Encloses(f.extent, call)
+		}
+		return f.Calls.Class(f.Info.TypeOf(receiver(call))) != catalog.Pool
+	})
+}
+
+// isFinished reports whether the code between the last query of v and at reads or closes v.
+func (f *frame) isFinished(v *types.Var, at ast.Node) (finished bool) {
+	around := f.Enclosing(at).Around
+	dominates := func(n ast.Node) bool {
+		block := slices.IndexFunc(f.Enclosing(n).Around[1:], func(outer ast.Node) bool { return fix.Statements(outer) != nil })
+		return n.End() <= at.Pos() && fix.Encloses(f.Enclosing(n).Around[block+1], at)
+	}
+	isV := func(x ast.Expr) bool { return f.variable(x) == v }
+	ast.Inspect(around[len(around)-2], func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.DeferStmt:
+			return false
+		case *ast.AssignStmt:
+			if n.End() <= at.Pos() && slices.ContainsFunc(n.Lhs, isV) {
+				finished = false
+			}
+		case *ast.ForStmt:
+			if next, ok := n.Cond.(*ast.CallExpr); ok && isV(receiver(next)) && !breaks(n.Body) && dominates(n) {
+				finished = true
+			}
+		case *ast.CallExpr:
+			method, _ := f.Method(n)
+			isSingle := fix.NameOf(v.Type()).Name() == "Row"
+			closes := method != nil && isV(receiver(n)) && (method.Name() == "Close" || isSingle && method.Name() != "Err")
+			// A function that is given the cursor, such as pgx.CollectRows, reads it.
+			if (closes || slices.ContainsFunc(n.Args, isV)) && dominates(n) {
+				finished = true
+			}
+		}
+		return true
+	})
+	return finished
+}
+
+// checkCursor fails if call, which uses the transaction, may find its connection busy.
+func (f *frame) checkCursor(call *ast.CallExpr) {
+	if !isCursor(f.Info.TypeOf(receiver(call))) && f.hasOpenCursor(call) {
+		f.fail(call, whileReading)
+	}
+}
+
+// readsRow reports whether call scans the single row that a variable of the frame holds.
+func (f *frame) readsRow(call *ast.CallExpr) bool {
+	v := f.variable(receiver(call))
+	return v != nil && f.covers(v) && isCursor(v.Type()) && fix.NameOf(v.Type()).Name() == "Row" && f.mayFail(call)
+}
+
+// breaks reports whether root has a break or goto statement.
+func breaks(root ast.Node) bool {
+	for n := range ast.Preorder(root) {
+		if jump, ok := n.(*ast.BranchStmt); ok && (jump.Tok == token.BREAK || jump.Tok == token.GOTO) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,365 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// A failed statement fails its unit, so this file accepts a statement only if its error ends
+// the region. The absence of a row is no failure, and may be handled in any way.
+
+const goesOn = "may fail without ending the transaction, which cannot go on after a failed statement"
+
+// A failure is the error of a call that runs statements.
+type failure struct {
+	*frame
+	// name spells the error where it is tested.
+	name string
+	// onlyReads is set if the call changes nothing, so that it may report a missing row.
+	onlyReads bool
+	// alone is set if the unit holds no earlier write that a rollback would undo.
+	alone bool
+}
+
+// checkFailure accepts call if its error ends the region.
+func (f *frame) checkFailure(call *ast.CallExpr, entry state, onlyReads bool) {
+	e := failure{frame: f, onlyReads: onlyReads, alone: !entry.pending}
+	if !f.releasing && !e.ends(call) {
+		f.fail(call, goesOn)
+	}
+}
+
+// ends reports whether the error of call ends the region.
+func (e failure) ends(call *ast.CallExpr) bool {
+	around := e.Enclosing(call).Around
+	i := 0
+	for e.exits != nil || !e.isRegion || !fix.Encloses(around[i], e.extent) || !isExpr(around[i]) {
+		if !e.forwards(around[i+1]) {
+			return e.endsIn(around[i].(ast.Expr), around[i+1:])
+		}
+		i++
+	}
+	return true // the whole region is the call, and the caller returns its error
+}
+
+func isExpr(n ast.Node) bool { _, ok := n.(ast.Expr); return ok }
+
+// forwards reports whether n passes the outcome of its operand on, as in
+// wrap(db.QueryRow(q).Scan(&x)).
+func (e failure) forwards(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.ParenExpr:
+		return true
+	case *ast.SelectorExpr:
+		_, isMethod := e.Info.TypeOf(n).(*types.Signature)
+		return isMethod || fix.IsError(e.Info.TypeOf(n))
+	case *ast.CallExpr:
+		return errorPath(lastType(e.Info.TypeOf(n))) != noError || isCursor(e.Info.TypeOf(n))
+	}
+	return false
+}
+
+// endsIn reports whether the statement around[0] makes the error of x end the region.
+func (e failure) endsIn(x ast.Expr, around []ast.Node) bool {
+	t := e.Info.TypeOf(x)
+	path := errorPath(lastType(t))
+	switch s := around[0].(type) {
+	case *ast.ReturnStmt:
+		return path != noError || isCursor(t)
+	case *ast.AssignStmt:
+		if len(s.Rhs) != 1 {
+			return false
+		}
+		target := types.ExprString(s.Lhs[len(s.Lhs)-1])
+		switch {
+		case isCursor(firstType(t)) && (path == noError || target == "_"):
+			return true // reading the cursor reports the error
+		case path == noError || target == "_":
+			return false
+		case path == errorField:
+			target += ".Error"
+		}
+		e.name = target
+		return e.isHandledAfter(around)
+	}
+	return false
+}
+
+// An errorAccess says how a value yields an error.
+type errorAccess uint8
+
+const (
+	noError errorAccess = iota
+	errorValue
+	errorField // as in gorm
+)
+
+func errorPath(t types.Type) errorAccess {
+	switch {
+	case t == nil:
+		return noError
+	case fix.IsError(t):
+		return errorValue
+	case slices.ContainsFunc(fieldsOf(t), func(v *types.Var) bool { return v.Name() == "Error" && fix.IsError(v.Type()) }):
+		return errorField
+	}
+	return noError
+}
+
+// An outcome is what a statement does about a failure.
+type outcome uint8
+
+const (
+	undecided outcome = iota
+	stops
+	continues
+)
+
+// isHandledAfter reports whether the code after the statement around[0] stops on the failure.
+func (e failure) isHandledAfter(around []ast.Node) bool {
+	for i, inner := range around[:len(around)-1] {
+		result := undecided
+		switch outer := around[i+1].(type) {
+		case *ast.FuncDecl, *ast.FuncLit, *ast.ForStmt, *ast.RangeStmt:
+			return false
+		case *ast.IfStmt:
+			if inner == outer.Init {
+				result = e.test(outer)
+			}
+		case *ast.SwitchStmt:
+			if inner == outer.Init {
+				result = e.cases(outer)
+			}
+		default:
+			if _, isClause := inner.(*ast.CaseClause); !isClause {
+				list := fix.Statements(outer)
+				result = e.list(list[slices.Index(list, inner.(ast.Stmt))+1:])
+			}
+		}
+		if result != undecided {
+			return result == stops
+		}
+	}
+	return false
+}
+
+func (e failure) list(list []ast.Stmt) outcome {
+	for _, s := range list {
+		if result := e.statement(s); result != undecided {
+			return result
+		}
+	}
+	return undecided
+}
+
+func (e failure) statement(s ast.Stmt) outcome {
+	switch s := s.(type) {
+	case *ast.ReturnStmt:
+		isBare := len(s.Results) == 0 && e.isNamedResult(s)
+		if isBare || len(s.Results) > 0 && e.isPassedOn(s.Results[len(s.Results)-1]) {
+			return stops
+		}
+		return continues
+	case *ast.IfStmt:
+		if s.Init == nil && e.mentions(s.Cond) {
+			return e.test(s)
+		}
+	case *ast.SwitchStmt:
+		if s.Init == nil && e.mentions(s) {
+			return e.cases(s)
+		}
+	case *ast.DeferStmt:
+		return undecided
+	case *ast.AssignStmt:
+		if last := len(s.Lhs) - 1; types.ExprString(s.Lhs[last]) == e.name && !e.mentions(s.Rhs[len(s.Rhs)-1]) {
+			return continues
+		}
+	}
+	if e.EffectsOf(s).Any(unitEffects) || e.mayReturnNil(s) || contains[*ast.BranchStmt](s) {
+		return continues
+	}
+	return undecided
+}
+
+// test returns the outcome of an if statement, without its initialization.
+func (e failure) test(s *ast.IfStmt) outcome {
+	var otherwise []ast.Stmt
+	if s.Else != nil {
+		otherwise = []ast.Stmt{s.Else}
+		if block, ok := s.Else.(*ast.BlockStmt); ok {
+			otherwise = block.List
+		}
+	}
+	if result := e.branch(s.Cond, s.Body, s.Body.List); result != undecided {
+		return result
+	}
+	return e.list(otherwise)
+}
+
+func (e failure) cases(s *ast.SwitchStmt) outcome {
+	var otherwise *ast.CaseClause
+	for _, clause := range s.Body.List {
+		clause := clause.(*ast.CaseClause)
+		if clause.List == nil {
+			otherwise = clause
+		}
+		for _, cond := range clause.List {
+			if s.Tag != nil {
+				cond = &ast.BinaryExpr{X: s.Tag, Op: token.EQL, Y: cond}
+			}
+			if result := e.branch(cond, clause, clause.Body); result != undecided {
+				return result
+			}
+		}
+	}
+	if otherwise != nil && e.fails(otherwise, otherwise.Body) {
+		return stops
+	}
+	return undecided
+}
+
+// branch returns the outcome of the statements that run if cond holds.
+func (e failure) branch(cond ast.Expr, block ast.Node, body []ast.Stmt) outcome {
+	switch {
+	case e.excludes(cond) && (e.exits == nil || e.onlyReads || finalReturn(body) != nil):
+		return undecided
+	case e.includes(cond) && e.fails(block, body):
+		return stops
+	case e.includes(cond) && !e.EffectsOf(block).Any(unitEffects) && !e.mayReturnNil(block) && !contains[*ast.BranchStmt](block):
+		return undecided // it logs or wraps the error
+	case !e.includes(cond) && e.fails(block, body):
+		return undecided // it maps some errors
+	}
+	return continues
+}
+
+// includes reports whether cond holds for every failure.
+func (e failure) includes(cond ast.Expr) bool {
+	switch x := ast.Unparen(cond).(type) {
+	case *ast.UnaryExpr:
+		return x.Op == token.NOT && e.excludes(x.X)
+	case *ast.BinaryExpr:
+		switch x.Op {
+		case token.LAND:
+			return e.includes(x.X) && e.includes(x.Y)
+		case token.LOR:
+			return e.includes(x.X) || e.includes(x.Y)
+		case token.NEQ:
+			return e.isNoFailure(x.X, x.Y)
+		}
+	}
+	return false
+}
+
+// excludes reports whether cond holds for no failure.
+func (e failure) excludes(cond ast.Expr) bool {
+	switch x := ast.Unparen(cond).(type) {
+	case *ast.CallExpr:
+		return len(x.Args) == 2 && e.CalleeName(x) == "errors.Is" && e.isNoFailure(x.Args[0], x.Args[1])
+	case *ast.BinaryExpr:
+		switch x.Op {
+		case token.LAND:
+			return e.excludes(x.X) || e.excludes(x.Y)
+		case token.LOR:
+			return e.excludes(x.X) && e.excludes(x.Y)
+		case token.EQL:
+			return e.isNoFailure(x.X, x.Y)
+		}
+	}
+	return false
+}
+
+// isNoFailure reports whether x is the error, and its being value shows that no statement failed.
+func (e failure) isNoFailure(x, value ast.Expr) bool {
+	if types.ExprString(x) != e.name {
+		return false
+	}
+	id, _ := value.(*ast.Ident)
+	if sel, ok := value.(*ast.SelectorExpr); ok {
+		id = sel.Sel
+	}
+	switch v := e.variable(id); {
+	case v == nil:
+		return e.Info.Types[value].IsNil()
+	case e.module.Declares(v): // the repository's own error for a missing row
+		return e.onlyReads && v.Kind() == types.PackageVar
+	default:
+		return v.Name() == "ErrNoRows" || v.Name() == "ErrRecordNotFound"
+	}
+}
+
+// fails reports whether the statements of block end the region without using the unit.
+func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
+	// A region that began its own unit rolls it back wherever it is left.
+	rollsBack := e.exits != nil && len(e.literals) == 0 && e.exits.leaves(list)
+	if !rollsBack && finalReturn(list) == nil {
+		return false
+	}
+	var failed []ast.Node
+	swallows := !endsInError(e.Enclosing(block).Results()) || finalReturn(list) == nil
+	for _, s := range list {
+		if check, ok := s.(*ast.IfStmt); ok && check.Init == nil && check.Else == nil && e.excludes(check.Cond) {
+			continue
+		}
+		if e.EffectsOf(s).Any(fix.ReadsStore|fix.WritesStore|fix.Publishes) && !e.isRelease(s) {
+			return false
+		}
+		swallows, failed = swallows || e.mayReturnNil(s), append(failed, s)
+	}
+	switch {
+	case !rollsBack:
+		return !swallows
+	case swallows && !e.alone && (e.mayReturnNil(block) || !e.exits.tellsCaller(list)):
+		return false // the earlier writes would vanish without an error
+	}
+	e.exits.failed = append(e.exits.failed, failed...)
+	return true
+}
+
+func (e failure) mentions(root ast.Node) bool {
+	for n := range ast.Preorder(root) {
+		if x, ok := n.(ast.Expr); ok && fix.Plain(x) && types.ExprString(x) == e.name {
+			return true
+		}
+	}
+	return false
+}
+
+// isPassedOn reports whether the result x is made from the error, or is the value that holds it.
+func (e failure) isPassedOn(x ast.Expr) bool {
+	return types.ExprString(x)+".Error" == e.name || fix.IsError(e.Info.TypeOf(x)) && e.mentions(x) && !e.EffectsOf(x).Any(unitEffects)
+}
+
+// isNamedResult reports whether the error is the last result of the function of ret.
+func (e failure) isNamedResult(ret *ast.ReturnStmt) bool {
+	results := e.Enclosing(ret).Results()
+	return endsInError(results) && results.At(results.Len()-1).Name() == e.name
+}
+
+// mayReturnNil reports whether root has a return statement with nil as its error.
+func (f *frame) mayReturnNil(root ast.Node) (found bool) {
+	ast.Inspect(root, func(n ast.Node) bool {
+		if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) > 0 && endsInError(f.Enclosing(ret).Results()) {
+			found = found || f.Info.Types[ret.Results[len(ret.Results)-1]].IsNil()
+		}
+		_, isLiteral := n.(*ast.FuncLit)
+		return !isLiteral
+	})
+	return found
+}
+
+// checkAbandoned fails if ret reports success while the function's own transaction is open.
+// Its rollback would now undo the whole unit.
+func (f *frame) checkAbandoned(ret *ast.ReturnStmt) {
+	rollsUnitBack := f.exits != nil && !f.pending // as before, nothing is stored
+	if !f.inTx || f.enteredInTx || f.commitsOnReturn || len(f.literals) > 0 || rollsUnitBack || !f.mayReturnNil(ret) {
+		return
+	}
+	if !slices.ContainsFunc(ret.Results, func(x ast.Expr) bool { return f.isHandle(f.Info.TypeOf(x)) }) {
+		f.fail(ret, "leaves its transaction without a commit or an error, which would roll back all statements")
+	}
+}

@@ -1,0 +1,45 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// loop walks the parts of a loop twice, since they also follow their own writes.
+func (f *frame) loop(loop ast.Stmt, parts ...ast.Node) {
+	statements, writes, messages, inTx, known := f.statementsRun, f.writes, f.messages, f.inTx, len(f.obstacles)
+	for _, n := range slices.Concat(parts, parts) {
+		f.walk(n)
+	}
+	switch {
+	case f.statementsRun > statements && !f.visitsEachElement(loop):
+		// The other obstacles of a retry follow from this one.
+		f.obstacles = f.obstacles[:known]
+		f.fail(loop, "may retry or poll, but in one transaction a statement would keep its error or its snapshot")
+	case f.writes > writes && f.messages > messages && !inTx:
+		f.fail(loop, "writes and publishes in each iteration, and they would all commit together")
+	}
+}
+
+// visitsEachElement reports whether loop runs once for each element of a collection, unless it fails.
+func (f *frame) visitsEachElement(loop ast.Stmt) bool {
+	if body := loopBody(loop); breaks(body) || f.mayReturnNil(body) {
+		return false
+	}
+	switch loop := loop.(type) {
+	case *ast.RangeStmt:
+		switch f.Info.TypeOf(loop.X).Underlying().(type) {
+		case *types.Slice, *types.Array, *types.Map:
+			return true
+		}
+	case *ast.ForStmt:
+		if next, ok := loop.Cond.(*ast.CallExpr); ok {
+			return isCursor(f.Info.TypeOf(receiver(next)))
+		}
+		return loop.Cond != nil && loop.Post != nil && fix.Mentions(loop.Cond, "len")
+	}
+	return false
+}

@@ -1,0 +1,76 @@
+package txregion
+
+import (
+	"fmt"
+	"go/ast"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// An Obstacle is code that prevents the rewrite.
+type Obstacle struct {
+	// Subject names the code, and Problem completes the sentence.
+	Subject, Problem string
+	// InRegion names the call in the region that leads to Subject, or else Subject itself.
+	InRegion string
+	// NeedsCommit reports whether the code would be no obstacle after the commit.
+	NeedsCommit bool
+	// InUnit reports whether the call InRegion also writes or publishes, so that it cannot be moved.
+	InUnit bool
+}
+
+// Obstacles is the error for a region that cannot be rewritten. It lists them in execution order.
+type Obstacles []Obstacle
+
+func (list Obstacles) Error() string {
+	var texts []string
+	for _, o := range list {
+		texts = append(texts, o.Subject+" "+o.Problem)
+	}
+	return strings.Join(texts, "; ")
+}
+
+const (
+	early    = "would run before the change is committed"
+	notifies = "would notify another goroutine before the commit"
+)
+
+// fail records that the node prevents the rewrite. The problem completes a sentence. Only the
+// first problem of a node is kept, since the others tend to follow from it.
+func (f *frame) fail(n ast.Node, problem string) {
+	subject := f.label(n)
+	if !slices.ContainsFunc(f.obstacles, func(o Obstacle) bool { return o.Subject == subject }) {
+		f.obstacles = append(f.obstacles, Obstacle{Subject: subject, Problem: problem, InRegion: subject, NeedsCommit: strings.HasSuffix(problem, early) || problem == notifies})
+	}
+}
+
+// label returns the name and position of n.
+func (f *frame) label(n ast.Node) string {
+	subject := "the statement"
+	switch n := n.(type) {
+	case *ast.CallExpr:
+		subject = shortName(n.Fun)
+	case *ast.ForStmt, *ast.RangeStmt:
+		subject = "the loop"
+	case ast.Expr:
+		subject = shortName(n)
+	}
+	return subject + " (" + f.place(n) + ")"
+}
+
+// place returns the file name and line of n.
+func (f *frame) place(n ast.Node) string {
+	pos := f.Fset.Position(n.Pos())
+	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
+}
+
+func shortName(x ast.Expr) string {
+	if sel, ok := x.(*ast.SelectorExpr); ok && !fix.Plain(x) {
+		return sel.Sel.Name
+	}
+	return types.ExprString(x)
+}

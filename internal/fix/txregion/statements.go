@@ -1,0 +1,166 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// This file lists the statements and the methods that behave in a unit as they do on a pool.
+
+// A tableSet has one bit for each element of walker.tables.
+type tableSet uint64
+
+// tableSetOf returns the set of one table. An unknown table may be any.
+func (w *walker) tableSetOf(name string) tableSet {
+	if !slices.Contains(w.tables, name) {
+		w.tables = append(w.tables, name)
+	}
+	if i := slices.Index(w.tables, name); name != "" && i < 64 {
+		return 1 << i
+	}
+	return ^tableSet(0)
+}
+
+const (
+	notOrdinary = "is not an ordinary read or write, and may depend on its session or transaction"
+	locksTwice  = "locks rows of a table that an earlier statement has locked; in one transaction, two requests could deadlock"
+)
+
+// checkStatements accepts the ordinary reads and writes that call runs.
+func (f *frame) checkStatements(call *ast.CallExpr, list []fix.Statement) {
+	for _, s := range list {
+		switch {
+		case s.Form == fix.UnknownStatement && f.adapting: // checked at the call of the adapter
+			continue
+		case s.Form == fix.UnknownStatement:
+			f.fail(call, "runs a procedure, or SQL whose text is not known there")
+		case s.Form == fix.StatefulStatement:
+			f.fail(call, notOrdinary)
+		case s.Deferred:
+			f.fail(call, "writes to "+s.Table+", whose deferred constraint would now fail at a later commit")
+		}
+		if s.Locks && !f.releasing {
+			f.lock(call, f.tableSetOf(s.Table))
+		}
+	}
+}
+
+// lock notes that call locks existing rows. The code's own transaction has always held its
+// locks together, but those of earlier commits were released by now.
+func (f *frame) lock(call *ast.CallExpr, table tableSet) {
+	switch {
+	case f.locked&table != 0:
+		f.fail(call, locksTwice)
+	case f.pending:
+		f.assume("no other transaction locks the rows of these writes in the opposite order, now that they commit together")
+	}
+	if f.inTx {
+		f.txLocked |= table
+	} else {
+		f.locked |= table
+	}
+}
+
+// statementsIn calls yield for the statements that n runs, also in its callees.
+func statementsIn(file *fix.File, n ast.Node, seen map[token.Position]bool, yield func(*fix.File, *ast.CallExpr, fix.Statement)) {
+	for n := range ast.Preorder(n) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		info := file.Describe(call)
+		for _, s := range info.Statements {
+			yield(file, call, s)
+		}
+		for _, pos := range info.Callees {
+			if callee := file.Module.FuncAt(pos); callee != nil && !seen[pos] && !callsParameter(file, call) && callee.EffectsOf(callee.Node).Any(storeEffects) {
+				seen[pos] = true
+				statementsIn(callee.File, callee.Node, seen, yield)
+			}
+		}
+	}
+}
+
+// callsParameter reports whether call runs a parameter, whose callees include those of other callers.
+func callsParameter(file *fix.File, call *ast.CallExpr) bool {
+	id, _ := call.Fun.(*ast.Ident)
+	v, ok := file.Info.Uses[id].(*types.Var)
+	return ok && v.Kind() == types.ParamVar
+}
+
+// checkSettings fails if the function of a publish may have changed a setting of its
+// transaction, such as the role or the search path, which the outbox's insert would inherit.
+func (f *frame) checkSettings(publish *fix.Site) {
+	before := publish.Call.Pos()
+	statementsIn(f.File, publish.Around[len(publish.Around)-2], map[token.Position]bool{}, func(file *fix.File, call *ast.CallExpr, s fix.Statement) {
+		if s.Form == fix.StatefulStatement && (file != f.File || call.Pos() < before || !fix.Encloses(publish.Body(), call)) {
+			f.regionFrame(file, call, "").fail(call, notOrdinary)
+		}
+	})
+}
+
+// routedMethods are the methods of the DBTX of sqlc that dbtx.Route redirects.
+var routedMethods = strings.Fields("Exec Query QueryRow CopyFrom ExecContext QueryContext QueryRowContext")
+
+// checkGenerated accepts a generated query whose statements dbtx.Route redirects.
+func (f *frame) checkGenerated(call *ast.CallExpr, query *types.Func, handle types.Type) {
+	decl := f.module.FuncAt(f.Fset.Position(query.Pos()))
+	for n := range ast.Preorder(decl.Node) {
+		if sel, ok := n.(*ast.SelectorExpr); ok && decl.Info.Selections[sel] != nil && types.Identical(decl.Info.TypeOf(sel.X), handle) && !slices.Contains(routedMethods, sel.Sel.Name) {
+			f.fail(call, "uses "+sel.Sel.Name+", which would bypass the transaction")
+		}
+	}
+	var list []fix.Statement
+	statementsIn(decl.File, decl.Node, map[token.Position]bool{}, func(_ *fix.File, _ *ast.CallExpr, s fix.Statement) { list = append(list, s) })
+	f.checkStatements(call, list)
+}
+
+var (
+	// poolMethods holds the prefixes of the methods of database/sql, sqlx and pgx that run a
+	// statement or a transaction, or only format a query.
+	poolMethods = strings.Fields("Exec Query Begin Prepare CopyFrom Get Select Named PrepareNamed Rebind BindNamed")
+	// gormMethods holds the methods of gorm that build or run a statement, or control a whole transaction.
+	gormMethods = strings.Fields(`Assign Attrs Begin Clauses Commit Count Create CreateInBatches Debug Delete Distinct Exec Find First
+		FirstOrCreate FirstOrInit Group Having InnerJoins Joins Last Limit Model Not Offset Omit Or Order Pluck Preload Raw Rollback
+		Row Rows Save Scan ScanRows Scopes Select Session Table Take Transaction Unscoped Update UpdateColumn UpdateColumns Updates
+		Where WithContext`)
+)
+
+// checkMethod accepts the methods of a pool that dbtx redirects.
+func (f *frame) checkMethod(call *ast.CallExpr, sel *ast.SelectorExpr) {
+	wrapper, _ := f.wrapperFor(f.Info.TypeOf(sel.X))
+	name, known := sel.Sel.Name, true
+	switch {
+	case wrapper == nil: // a transaction or a statement
+	case wrapper.Name() == "Gorm":
+		known = slices.Contains(gormMethods, name)
+	case f.dbtx.Scope().Lookup("Pool") != nil:
+		_, path, _ := types.LookupFieldOrMethod(f.dbtx.Scope().Lookup("Pool").Type(), false, nil, name)
+		known = len(path) <= 1 // not inherited from the pgx pool
+	case wrapper.Name() != "Join":
+		known = slices.ContainsFunc(poolMethods, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	}
+	if !known {
+		f.fail(call, "is not a method that the transaction can take over")
+	}
+}
+
+// checkPlugins fails if the module extends gorm, since a plugin may replace the connection
+// of a statement, as dbresolver does.
+func (f *frame) checkPlugins(handle types.Type) {
+	for _, name := range []string{"Use", "Callback"} {
+		obj, _, _ := types.LookupFieldOrMethod(handle, true, nil, name)
+		method, _ := obj.(*types.Func)
+		if method == nil {
+			continue
+		}
+		for _, site := range f.module.CallsOf(method) {
+			f.regionFrame(&fix.File{Package: site.Pkg}, site.Expr, "").fail(site.Expr, "installs a gorm plugin, which may move statements out of the transaction")
+		}
+	}
+}
