@@ -14,7 +14,7 @@ import (
 const module = "github.com/deliverylint/deliverylint"
 
 // TestDeclarations checks that the public packages still have each declaration
-// of testdata/v2/api.txt, with the same type.
+// of testdata/v2/api.list, with the same type.
 func TestDeclarations(t *testing.T) {
 	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
 		module, module+"/analyzers/...", module+"/analysistest", module+"/plugin")
@@ -25,7 +25,7 @@ func TestDeclarations(t *testing.T) {
 	for _, pkg := range pkgs {
 		got = append(got, declarations(pkg.Types)...)
 	}
-	want, err := os.ReadFile("testdata/v2/api.txt")
+	want, err := os.ReadFile("testdata/v2/api.list")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@
 //	map.json    deliverylint map -f json
 //
 // testdata/v2/wired is that service after scaffold outbox -wire, scaffold inbox
-// and -fix -unsafe-fixes, without the generated tests. api.txt lists the
+// and -fix -unsafe-fixes, without the generated tests. api.list lists the
 // declarations of the public packages.
 //
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
