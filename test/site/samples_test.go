@@ -33,7 +33,7 @@ var sampleParsers = map[string]sampleParser{
 
 // otherLanguages are not configuration, or are tested by test/project, test/tools/editors or
 // test/scaffold.
-var otherLanguages = []string{"console", "diff", "go", "json", "lua", "text", "vim", "yaml", "yml"}
+var otherLanguages = []string{"console", "diff", "go", "json", "lua", "markdown", "sql", "text", "vim", "yaml", "yml"}
 
 var (
 	fencedSample    = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```")

@@ -47,7 +47,9 @@ const (
 	Survey // is like Lint, with the statistics on standard error and a time limit
 )
 
-func (c Command) String() string { return [...]string{"lint", "handlers", "effects", "vet", "survey"}[c] }
+func (c Command) String() string {
+	return [...]string{"lint", "handlers", "effects", "vet", "survey"}[c]
+}
 
 func (b *Build) args(c Command) []string {
 	switch c {
