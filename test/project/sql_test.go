@@ -10,9 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-// TestDocumentedSQL checks that the SQL samples read or update columns of the generated outbox.
+// TestDocumentedSQL checks that the SQL samples read or update columns of the outbox, version 2.
 func TestDocumentedSQL(t *testing.T) {
-	schema, err := os.ReadFile("internal/fix/scaffold/templates/outbox/outbox.up.sql.tmpl")
+	schema, err := os.ReadFile("test/compat/testdata/v2/wired/outbox/outbox.up.sql")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +23,7 @@ func TestDocumentedSQL(t *testing.T) {
 				if s.Table != "outbox" || (s.Verb != sqltext.VerbSelect && s.Verb != sqltext.VerbUpdate) {
 					t.Errorf("%s: unexpected statement in\n%s", name, m[1])
 				}
-				for _, c := range slices.Concat(s.Set, s.Where) {
+				for _, c := range slices.Concat(s.Set, s.Compared) {
 					if checked++; !slices.Contains(strings.Fields(string(schema)), c.Name) {
 						t.Errorf("%s: the outbox has no column %s", name, c.Name)
 					}

@@ -43,7 +43,7 @@ var wrongFile = regexp.MustCompile(`(?m)^-- schema (.*) --$`)
 // TestSchemaFindsWhatIsWrong: of the wrong settings that the command is tested
 // with, the schema finds those that don't need the code.
 func TestSchemaFindsWhatIsWrong(t *testing.T) {
-	data, err := os.ReadFile(filepath.Join(root, "internal", "driver", "testdata", "wrong.txtar"))
+	data, err := os.ReadFile(filepath.Join(root, "internal", "cli", "driver", "testdata", "wrong.txtar"))
 	if err != nil {
 		t.Fatal(err)
 	}
