@@ -150,7 +150,11 @@ func TestWiredPackages(t *testing.T) {
 				run(t, dir, nil, tool, "./...")
 				return
 			}
-			run(t, dir, nil, tool, "-strict", "./...")
+			if w.driver == "gorm" { // without a caller, a *gorm.DB is not known to be a transaction
+				run(t, dir, nil, tool, "./...")
+			} else {
+				run(t, dir, nil, tool, "-strict", "./...")
+			}
 			run(t, dir, nil, "go", "run", staticcheck, "./...")
 		})
 	}
