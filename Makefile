@@ -117,10 +117,12 @@ SCHEDULES ?= 1000
 proof:
 	cd test/proof && $(GO) test -count=1 -timeout 120m -run TestProof -schedules $(SCHEDULES)
 
-# Regenerates the rule pages, the library list, the reason codes and the JSON Schema.
+# Regenerates the rule pages, the library list, the reason codes, the JSON Schema
+# and the help in the command reference.
 docs:
 	$(GO) test ./internal/cli/docgen ./internal/base/verdict -update
 	$(GO) test ./internal/cli/settings -run Schema -update
+	$(GO) test ./test/project -run CommandReference -update
 
 # The README and docs as plain HTML below site/: open site/index.html.
 site:

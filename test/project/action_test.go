@@ -211,7 +211,7 @@ func TestCIRecipes(t *testing.T) {
 		t.Fatal(err)
 	}
 	discouraged := regexp.MustCompile(`upload-sarif@v[1-3]\b|//nolint:publishoutsidetx //`)
-	for _, name := range append(pages, "README.md", "plugin/plugin.go", "cmd/deliverylint/doc.go") {
+	for _, name := range append(pages, "README.md", "plugin/plugin.go") {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

@@ -161,14 +161,10 @@ func TestDocumentedMakeTargets(t *testing.T) {
 	}
 }
 
-// TestDocumentedFlags checks that each command accepts the flags in its help, that the
-// manual lists those of lint, and that the pages mention no others.
+// TestDocumentedFlags checks that each command accepts the flags in its help, and that
+// the pages mention no others.
 func TestDocumentedFlags(t *testing.T) {
-	manual, err := os.ReadFile("cmd/deliverylint/doc.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	listed, mentioned := regexp.MustCompile(`(?m)^  (-\w[\w-]*).*`), regexp.MustCompile("\\s`(-[A-Za-z][\\w-]*)")
+	listed, mentioned := regexp.MustCompile(`(?m)^  (-\w[\w-]*)`), regexp.MustCompile("\\s`(-[A-Za-z][\\w-]*)")
 	known := map[string]bool{}
 	for _, command := range []string{"lint", "review", "baseline", "declare", "scaffold"} {
 		help, _ := commandHelp(t, command)
@@ -177,9 +173,6 @@ func TestDocumentedFlags(t *testing.T) {
 			// The extra -h is the value of a flag that takes one.
 			if out, _ := commandHelp(t, command, m[1], "-h"); strings.Contains(out, "not defined") {
 				t.Errorf("%s: %s", command, out)
-			}
-			if command == "lint" && !strings.Contains(string(manual), strings.TrimSpace(m[0])) {
-				t.Errorf("the manual lacks this line of the help:\n%s", m[0])
 			}
 		}
 	}
@@ -211,12 +204,23 @@ func TestDocumentedRules(t *testing.T) {
 	}
 }
 
-// TestDocumentedFinding checks the README's sample output against the tutorial,
-// whose commands test/scaffold runs.
-func TestDocumentedFinding(t *testing.T) {
+// TestDocumentedFindings checks that each sample output of the README comes from the
+// tutorial, whose commands test/scaffold runs, or from the example service.
+func TestDocumentedFindings(t *testing.T) {
+	var example strings.Builder
+	env := driver.Env{Dir: ".", Stdout: &example, Stderr: &example, Now: time.Now}
+	if code := driver.Main(t.Context(), env, []string{"-C", "examples/shop", "-cache=off", "./..."}); code != 1 {
+		t.Fatalf("exit code %d:\n%s", code, &example)
+	}
 	texts := pages(t)
-	if m := codeBlock.FindStringSubmatch(texts["README.md"]); m == nil || !strings.Contains(texts["docs/tutorial.md"], m[2]) {
-		t.Error("the first code block of README.md is not in docs/tutorial.md")
+	samples := codeBlock.FindAllStringSubmatch(texts["README.md"], -1)
+	if len(samples) == 0 {
+		t.Error("README.md shows no finding")
+	}
+	for _, m := range samples {
+		if !strings.Contains(texts["docs/tutorial.md"], m[2]) && !strings.Contains(example.String(), m[2]) {
+			t.Errorf("neither the tutorial nor examples/shop prints this sample of README.md:\n%s", m[2])
+		}
 	}
 }
 

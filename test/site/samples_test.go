@@ -37,7 +37,7 @@ var otherLanguages = []string{"console", "diff", "go", "json", "lua", "markdown"
 
 var (
 	fencedSample    = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```")
-	indentedCommand = regexp.MustCompile(`(?m)^ {4}(?:\w+=\S+ )*(?:cp|deliverylint|export|go|make|npm) .*`)
+	indentedCommand = regexp.MustCompile(`(?m)^ {4}(?:\w+=\S+ )*(?:cp|deliverylint|export|git|go|make|npm) .*`)
 )
 
 func TestSamples(t *testing.T) {

@@ -62,13 +62,13 @@ func TestAdd(t *testing.T) {
 func TestDocs(t *testing.T) {
 	const page, heading = "../../../docs/verdicts.md", "\n## Reason codes\n\n"
 	var want strings.Builder
-	want.WriteString("| code | verdict | basis | meaning | to resolve |\n|---|---|---|---|---|\n")
+	want.WriteString("| Code | Verdict | Basis | Meaning |\n|---|---|---|---|\n")
 	for _, c := range Codes() {
 		name := c.String()
 		if c == LimitReached {
 			name += "/NAME"
 		}
-		fmt.Fprintf(&want, "| `%s` | %s | %s | %s | %s |\n", name, c.Verdict(), c.Basis(), c.Description(), codes[c].advice)
+		fmt.Fprintf(&want, "| `%s` | %s | %s | %s |\n", name, c.Verdict(), c.Basis(), c.Description())
 	}
 	data, err := os.ReadFile(page)
 	if err != nil {
