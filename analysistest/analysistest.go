@@ -39,7 +39,7 @@ import (
 )
 
 // Cases are the packages in a rule's folder of testdata. They are loaded once
-// and may be analysed often.
+// and may be analyzed often.
 type Cases struct {
 	rule analyzers.Rule
 	dir  string // testdata

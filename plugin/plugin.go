@@ -33,7 +33,7 @@
 // messages and tables are lists, in which name has the place of the key. The .deliverylint.yml
 // that is found from the root of the module that golangci-lint runs in upward to
 // the repository's holds too. golangci-lint keeps results; a change of either is a
-// reason for it to analyse anew.
+// reason for it to analyze anew.
 package plugin
 
 import (

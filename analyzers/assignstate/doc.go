@@ -62,7 +62,7 @@
 //	  products: {version: revision}
 //	  orders:
 //	    columns:
-//	      status: {final: [cancelled, refunded]}
+//	      status: {final: [canceled, refunded]}
 //	      last_paid_at: {increasing: true}
 //	  tickets:
 //	    columns:
@@ -94,7 +94,7 @@
 // final lists the stored values that no message may replace. Of two other states, the later
 // message still wins.
 //
-//	UPDATE orders SET status = $2 WHERE id = $1 AND (status IS NULL OR status NOT IN ('cancelled', 'refunded'))
+//	UPDATE orders SET status = $2 WHERE id = $1 AND (status IS NULL OR status NOT IN ('canceled', 'refunded'))
 //
 // If the code reads the row count, a late message must still find its row. A PostgreSQL UPDATE
 // that sets only the state and a modification time then keeps the state with CASE; other

@@ -13,7 +13,7 @@
 // no-idempotency-key: a handler whose messages can be redelivered makes the call with no
 // key and no duplicate check.
 //
-//	func (h *Handler) Refund(ctx context.Context, e Cancelled) error {
+//	func (h *Handler) Refund(ctx context.Context, e Canceled) error {
 //		_, err := refund.New(&stripe.RefundParams{Charge: &e.Charge, Amount: &e.Cents})
 //		return err
 //	}

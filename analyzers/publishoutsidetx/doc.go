@@ -74,8 +74,8 @@
 //	deliverylint -fix -unsafe-fixes ./...
 //
 // The write and the publish then share a transaction, which a context carries through
-// repositories and publishers. docs/fixes.md describes the edits, and docs/recipes.md has
-// outboxes for MongoDB and DynamoDB.
+// repositories and publishers. For MongoDB and DynamoDB, the finding links to an outbox
+// that you can copy.
 //
 // Otherwise the fix replaces the publish, and the module must have one of these:
 //
@@ -102,16 +102,15 @@
 //
 // The fix is safe only if the outbox or queue is proved to share the transaction's pool,
 // and the relay to send the same message. Otherwise it states its assumptions and needs
-// -unsafe-fixes. docs/fixes.md lists the preconditions.
+// -unsafe-fixes.
 //
-// There is no fix if the code can return between the commit and the publish, the event
-// uses data read after the commit, a new return would not roll back, the outbox needs
-// a value that the publish lacks, or several outbox functions fit.
+// There is no fix if the outbox needs a value that the publish lacks, or if several
+// outbox functions fit. A finding names any other obstacle.
 //
 // # Settings
 //
 // Declare messages that may be lost, tables that need no event, and an outbox whose
-// relay runs elsewhere (see docs/intent.md):
+// relay runs elsewhere:
 //
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}

@@ -28,7 +28,7 @@ var Analyzer = New(sync.OnceValues(catalog.Builtin))
 func New(cat func() (*catalog.Catalog, error)) *analysis.Analyzer {
 	return &analysis.Analyzer{
 		Name:       "deliveryeffects",
-		Doc:        "summarise what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
+		Doc:        "summarize what functions do to transactions, tables and brokers\n\nThe rules of deliverylint stand on it; it reports nothing itself.",
 		Run:        func(pass *analysis.Pass) (any, error) { return run(pass, cat) },
 		FactTypes:  []analysis.Fact{(*facts.Fact)(nil)},
 		ResultType: reflect.TypeFor[*Result](),

@@ -37,7 +37,7 @@ const Template = `## Settings of deliverylint. "deliverylint config check" valid
 #   products: {version: revision}
 #   orders:
 #     columns:
-#       status: {final: [cancelled, refunded]}
+#       status: {final: [canceled, refunded]}
 #   page_views: {role: log, reason: only used for statistics}
 
 ## Messages that may be lost, are repaired elsewhere, or arrive in order.
