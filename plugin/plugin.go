@@ -28,23 +28,28 @@
 //	  max-issues-per-linter: 0
 //	  uniq-by-line: false
 //
-// The settings are those of .deliverylint.yml, but for one thing: golangci-lint
-// lowers the case of keys and cuts them at dots, so the entries of functions, types,
-// messages and tables are lists, in which name has the place of the key. The .deliverylint.yml
-// that is found from the root of the module that golangci-lint runs in upward to
-// the repository's holds too. golangci-lint keeps results; a change of either is a
-// reason for it to analyze anew.
+// The settings are those of .deliverylint.yml, which also applies. golangci-lint
+// lowercases keys and cuts them at dots, so the entries of functions, types, messages
+// and tables are lists, in which name takes the place of the key.
+//
+// Under golangci-lint run, the plugin analyzes the whole module of the working
+// directory, as the command does, and reports each package's share of the findings.
+// In any other program, its analyzers see one package at a time.
 package plugin
 
 import (
 	"errors"
 	"fmt"
+	"io"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/golangci/plugin-module-register/register"
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/deliverylint/deliverylint/analyzers"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -54,7 +59,10 @@ func init() {
 	register.Plugin("deliverylint", New)
 }
 
-type plugin struct{ settings *settings.Settings }
+type plugin struct {
+	settings *settings.Settings
+	text     []byte // of the settings in .golangci.yml
+}
 
 // New makes the plugin from its part of .golangci.yml.
 func New(conf any) (register.LinterPlugin, error) {
@@ -73,7 +81,7 @@ func New(conf any) (register.LinterPlugin, error) {
 	if err != nil {
 		return nil, oneLine(err)
 	}
-	return plugin{s}, nil
+	return plugin{s, text}, nil
 }
 
 // oneLine is an error in the one line that golangci-lint has for it. Lines of the
@@ -86,7 +94,20 @@ func oneLine(err error) error {
 // GetLoadMode asks for types: what a call means depends on them.
 func (plugin) GetLoadMode() string { return register.LoadModeTypesInfo }
 
-// BuildAnalyzers are the rules that run.
+// BuildAnalyzers returns the rules.
 func (p plugin) BuildAnalyzers() ([]*analysis.Analyzer, error) {
-	return stamped(p.settings.Analyzers(), stamp(p.settings.Digest())), nil
+	return p.analyzers(os.Args[1:], os.Stderr), nil
+}
+
+// analyzers returns the rules for a process with the given arguments. Commands other than
+// run, such as linters, only list them and should not wait for an analysis.
+func (p plugin) analyzers(args []string, stderr io.Writer) []*analysis.Analyzer {
+	if slices.Contains(args, "run") {
+		list, err := moduleAnalyzers(args, p.text, stderr)
+		if err == nil {
+			return list
+		}
+		fmt.Fprintf(stderr, "%s; analyzing one package at a time, which finds less\n", report.Printable(oneLine(err).Error()))
+	}
+	return stamped(p.settings.Analyzers(), stamp(p.settings.Digest()))
 }

@@ -55,9 +55,14 @@ func stamped(list []*analysis.Analyzer, stamp string) []*analysis.Analyzer {
 			}
 		}
 	}
-	return append(list, &analysis.Analyzer{
-		Name: "deliverysettings_" + stamp,
-		Doc:  "hold results for as long as the settings stay the same; it reports nothing",
+	return append(list, stampAnalyzer(stamp))
+}
+
+// stampAnalyzer returns an analyzer that does nothing but put stamp into golangci-lint's cache key.
+func stampAnalyzer(stamp string) *analysis.Analyzer {
+	return &analysis.Analyzer{
+		Name: "deliverystamp_" + stamp,
+		Doc:  "invalidate the cached results that no longer hold; it reports nothing",
 		Run:  func(*analysis.Pass) (any, error) { return nil, nil },
-	})
+	}
 }

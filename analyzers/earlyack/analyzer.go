@@ -22,7 +22,7 @@ const Name = "earlyack"
 //go:embed doc.go
 var Doc string
 
-// Analyzer runs the rule in per-package drivers such as go vet.
+// Analyzer runs the rule in per-package drivers such as nogo.
 var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.

@@ -84,6 +84,6 @@
 // Deployments and other repositories are not read. If only one instance ever runs, or an
 // external job prunes the table, say so in an ignore comment.
 //
-// Under go vet and golangci-lint, which see one package at a time, the rule does not report
+// Under drivers that see one package at a time, such as nogo, the rule does not report
 // no-relay, no-prune or a claim that is never released.
 package outboxrelay

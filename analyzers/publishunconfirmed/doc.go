@@ -103,6 +103,6 @@
 // constant, make the verdict unknown. An AMQP request with a ReplyTo address is unknown too.
 // The rule does not check the broker's own durability, such as replica counts or persistent queues.
 //
-// Under go vet and golangci-lint, no-confirms, unread-results and no-flush are reported at a
+// Under per-package drivers, no-confirms, unread-results and no-flush are reported at a
 // publish only if the same package creates the client.
 package publishunconfirmed

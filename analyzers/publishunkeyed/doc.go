@@ -70,6 +70,6 @@
 // not know the number of partitions or whether handlers tolerate late messages, and does not
 // check order across topics.
 //
-// Under go vet and golangci-lint, the key and the producer must come from the package that
+// Under per-package drivers, the key and the producer must come from the package that
 // calls the library.
 package publishunkeyed

@@ -22,7 +22,7 @@ type Program struct {
 	// Catalog holds the library models and settings used for lowering.
 	Catalog *catalog.Catalog
 	// Whole reports whether every package of the module was read. It is false
-	// under go vet and golangci-lint, which analyze one package at a time.
+	// under drivers such as nogo, which analyze one package at a time.
 	Whole bool
 	// Targets is the set of packages for which findings are reported.
 	Targets map[string]bool

@@ -5,6 +5,7 @@ go 1.26.0
 require (
 	github.com/deliverylint/deliverylint v0.0.0
 	github.com/golangci/golangci-lint/v2 v2.15.0
+	golang.org/x/tools v0.52.0
 )
 
 require (
@@ -212,7 +213,6 @@ require (
 	golang.org/x/sync v0.25.0 // indirect
 	golang.org/x/sys v0.50.0 // indirect
 	golang.org/x/text v0.41.0 // indirect
-	golang.org/x/tools v0.52.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 	gopkg.in/ini.v1 v1.67.0 // indirect
 	gopkg.in/yaml.v2 v2.4.0 // indirect

@@ -30,6 +30,9 @@ func TestPlugin(t *testing.T) {
 	t.Run("nolint", r.nolint)
 	t.Run("declare", r.declared)
 	t.Run("fix", r.fixes)
+	t.Run("edits between cached runs", r.edits)
+	t.Run("answers", r.answers)
+	t.Run("scope", r.scope)
 }
 
 // runner is a copy of the example and the programs that run on it.
@@ -149,12 +152,12 @@ func (r *runner) without(t *testing.T) {
 	}
 }
 
-// findings: the plugin finds nothing that deliverylint doesn't, in the same words.
+// findings: the plugin finds what deliverylint does, in the same words.
 func (r *runner) findings(t *testing.T) {
 	r.configure(t, "")
 	r.found, _ = r.issues(t)
 	own := r.check(t)
-	if len(r.found) < own*6/10 {
+	if len(r.found) != own {
 		t.Errorf("%d findings of %d", len(r.found), own)
 	}
 }
@@ -319,8 +322,7 @@ func (r *runner) silenced(t *testing.T, name, line, comment string) []issue {
 	return list
 }
 
-// declared: with comments that tell what the module tells, all but one are found, in
-// packages too that have not changed themselves.
+// declared: generated annotations keep the findings the same as the command's.
 func (r *runner) declared(t *testing.T) {
 	cmd := exec.Command(r.own, "declare", "-w", "./...")
 	cmd.Dir, cmd.Env = r.dir, r.env
@@ -328,7 +330,7 @@ func (r *runner) declared(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	r.found, _ = r.issues(t)
-	if own := r.check(t); len(r.found) < own-1 {
+	if own := r.check(t); len(r.found) != own {
 		t.Errorf("%d findings of %d:\n%s", len(r.found), own, places(r.found))
 	}
 }

@@ -4,7 +4,9 @@ package perpackage
 import (
 	"fmt"
 	"go/types"
+	"os"
 	"slices"
+	"sync"
 
 	"golang.org/x/tools/go/analysis"
 
@@ -17,6 +19,13 @@ import (
 // Checker finds a rule's stories in a program, and tells of the functions that it
 // gave up on.
 type Checker = func(p *engine.Result, capped func(symbol string)) []finding.Finding
+
+// printNotice tells the user that findings may be missing. It is called only for main
+// packages, because drivers such as nogo start a process for every package. It is not a
+// diagnostic, which would fail their build.
+var printNotice = sync.OnceFunc(func() {
+	fmt.Fprintln(os.Stderr, "deliverylint: this driver analyzes one package at a time and may miss findings; the deliverylint command reads the whole module")
+})
 
 // NewRule makes the analyzer of a rule for the drivers that go package by package:
 // it checks what the summary analyzer effects has made of the package.
@@ -32,6 +41,9 @@ func NewRule(name, doc string, effects *analysis.Analyzer, check Checker, fixes 
 			}
 			if err := p.Err(); err != nil {
 				return nil, err
+			}
+			if pass.Pkg.Name() == "main" && len(p.IR.Funcs) > 0 {
+				printNotice()
 			}
 			found := check(p, nil)
 			if fixes != nil && len(found) > 0 {

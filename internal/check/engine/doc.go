@@ -6,7 +6,7 @@
 // See docs/architecture.md for an overview.
 //
 // [Build] analyzes a whole module. [Analyzer] runs the same stages on a single
-// package and the facts of its imports, for go vet and golangci-lint; it sees
+// package and the facts of its imports, for drivers such as nogo; it sees
 // fewer callers and implementations, and so decides fewer sites.
 //
 // A package that cannot be translated to SSA is recorded as a failure. Its

@@ -1,5 +1,5 @@
 // Package facts carries the IR from one package to its importers under drivers
-// that analyze one package at a time, such as go vet and golangci-lint.
+// that analyze one package at a time, such as nogo and go vet -perpackage.
 //
 // # Algorithm
 //

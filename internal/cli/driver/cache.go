@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
@@ -12,28 +11,22 @@ import (
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
 )
 
-const cacheVariable = "DELIVERYLINT_CACHE"
-
 // cacheDir returns the cache directory for a value of -cache, or "" for no cache.
 func (e Env) cacheDir(flag string) (string, error) {
-	switch dir := runner.Getenv(e.Environ, cacheVariable); {
-	case flag != "on" && flag != "off" && flag != "":
-		return "", fmt.Errorf("-cache must be on or off; %s sets the directory", cacheVariable)
-	case flag == "off", dir == "off", dir == "" && e.UserCacheDir == "":
+	switch flag {
+	case "on", "":
+		return cache.Dir(runner.Getenv(e.Environ, cache.Variable), e.UserCacheDir)
+	case "off":
 		return "", nil
-	case dir == "":
-		return filepath.Join(e.UserCacheDir, "deliverylint"), nil
-	case filepath.IsAbs(dir):
-		return dir, nil
 	}
-	return "", fmt.Errorf("%s must be an absolute path or off", cacheVariable)
+	return "", fmt.Errorf("-cache must be on or off; %s sets the directory", cache.Variable)
 }
 
 const cacheUsage = `Usage:
   deliverylint cache info     print the directory and size of the cache
   deliverylint cache clean    remove all entries
 
-The cache is in the user's cache directory. Set ` + cacheVariable + ` to an
+The cache is in the user's cache directory. Set ` + cache.Variable + ` to an
 absolute path to move it, or to off to disable it.
 `
 

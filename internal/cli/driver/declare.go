@@ -21,8 +21,8 @@ import (
 const declareHelp = `Usage: deliverylint declare [flags] [packages]
 
 Prints annotations that describe interface methods, function fields and handlers.
-They give go vet and golangci-lint, which see one package at a time, the results
-of analyzing the whole module:
+They give drivers that see one package at a time, such as Bazel's nogo, the
+results of analyzing the whole module. go vet and golangci-lint do not need them.
 
     //deliverylint:publish
     Publish(ctx context.Context, e Event) error

@@ -101,7 +101,7 @@ func commands() []command {
 		{"map", "[packages]", "show each flow of messages and what can go wrong", runMap},
 		{"effects", "PKG|FILE:LINE", "show the effects and verdicts of code", runEffects},
 		{"handlers", "[packages]", "list message handlers and their ack modes", runHandlers},
-		{"declare", "[packages]", "generate annotations for go vet and golangci-lint", runDeclare},
+		{"declare", "[packages]", "generate annotations for per-package drivers", runDeclare},
 		{"scaffold", "outbox|inbox", "generate an outbox or inbox package", runScaffold},
 		{"baseline", "[packages]", "record the current findings for -baseline", runBaseline},
 		{"config", "init|check|print|schema", "create, validate or print the settings", runConfig},
@@ -133,7 +133,7 @@ func nearestCommand(name string) string {
 // dispatch runs the command named by the first argument that is not a flag.
 func dispatch(ctx context.Context, env Env, args []string) (int, error) {
 	if isVet(args) {
-		return vet(env, args)
+		return vet(ctx, env, args)
 	}
 	var o options
 	set := flag.NewFlagSet("deliverylint", flag.ContinueOnError)

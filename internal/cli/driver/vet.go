@@ -1,25 +1,28 @@
 package driver
 
 import (
-	"crypto/sha256"
+	"context"
 	"encoding/json"
+	"errors"
+	"flag"
 	"fmt"
-	"io"
+	"go/token"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/analysis/unitchecker"
 
-	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
-	"github.com/deliverylint/deliverylint/internal/cli/settings"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/cli/shares"
 )
 
-// isVet reports whether the go command calls: it asks for the version and the
-// flags, then hands over one configuration file a package.
+// isVet reports whether the caller is the go command. It asks for the version and
+// the flags, and then runs the tool with a configuration file for each package, or unit.
 func isVet(args []string) bool {
 	if len(args) == 0 {
 		return false
@@ -28,71 +31,123 @@ func isVet(args []string) bool {
 	return strings.HasSuffix(last, ".cfg") || len(args) == 1 && (last == "-V=full" || last == "-flags")
 }
 
-// vet runs as the tool of go vet -vettool, with the file of the package's
-// module. It ends the process itself unless something is wrong with that.
-func vet(env Env, args []string) (int, error) {
+// vet runs as the tool of go vet -vettool. It may end the process.
+func vet(ctx context.Context, env Env, args []string) (int, error) {
+	flag.Bool("perpackage", false, "analyze one package at a time, which needs less memory but finds less")
 	last := args[len(args)-1]
-	if last == "-V=full" {
+	switch last {
+	case "-V=full":
 		return exitClean, vetVersion(env)
+	case "-flags":
+		unitchecker.Main(shares.Analyzers(func(*analysis.Pass) error { return nil })...)
 	}
-	cat, err := catalog.Builtin()
+	data, err := os.ReadFile(last)
 	if err != nil {
-		return exitFailed, fmt.Errorf("reading what libraries mean: %w", err)
+		return exitFailed, err
 	}
-	s := settings.New(cat, analyzers.All())
-	if dir := unitDir(last); dir != "" {
-		if file := settings.Find(dir); file != "" {
-			if err := s.ReadFile(file, file); err != nil {
-				return exitFailed, err
-			}
-		}
-		if err := s.ReadAnswers(dir, filepath.ToSlash); err != nil {
-			return exitFailed, err
-		}
+	unit := new(unitchecker.Config)
+	if err := json.Unmarshal(data, unit); err != nil {
+		return exitFailed, fmt.Errorf("%s: %w", last, err)
 	}
-	unitchecker.Main(s.Analyzers()...)
-	return exitClean, nil
+	switch {
+	case slices.ContainsFunc(args, isPerPackageFlag):
+		return exitClean, vetPackage(unit)
+	case !unit.VetxOnly:
+		return vetShare(ctx, env, args, unit)
+	case isDependency(env, unit):
+		// Empty facts let the go command cache the step.
+		return exitClean, os.WriteFile(unit.VetxOutput, nil, 0o666)
+	}
+	return exitClean, nil // only an import this time; see printShare
 }
 
-// vetVersion prints what the go command takes for the tool's version: it keeps
-// results as long as that stays the same, so the settings and answers are part of it.
-func vetVersion(env Env) error {
-	tool, err := cache.ToolID()
-	if err != nil {
-		return fmt.Errorf("reading the program: %w", err)
-	}
-	h := sha256.New()
-	h.Write(tool)
-	cfg := runner.Config{Dir: env.Dir, Env: env.Environ}
-	for _, name := range append(cfg.SettingsFiles(), cfg.AnswersFiles()...) {
-		if err := addFile(h, name); err != nil {
-			return fmt.Errorf("telling the version: %w", err)
-		}
-	}
-	_, err = fmt.Fprintf(env.Stdout, "deliverylint version devel buildID=%02x\n", h.Sum(nil))
-	return err
+func isPerPackageFlag(arg string) bool {
+	return strings.TrimSuffix(strings.TrimLeft(arg, "-"), "=true") == "perpackage"
 }
 
-func addFile(h io.Writer, name string) error {
-	f, err := os.Open(name)
+// isDependency reports whether a unit is in the standard library or a required module.
+func isDependency(env Env, unit *unitchecker.Config) bool {
+	goroot := runner.Getenv(env.Environ, "GOROOT")
+	return unit.ModuleVersion != "" || goroot != "" && relpath.Within(goroot, unit.Dir)
+}
+
+// vetShare prints the findings of the whole module that are in the files of a unit.
+func vetShare(ctx context.Context, env Env, args []string, unit *unitchecker.Config) (int, error) {
+	files := sourceFiles(unit)
+	module, err := moduleOf(ctx, env, args, unit.Dir, files)
+	if err != nil {
+		return exitFailed, err
+	}
+	// The go command leaves it to the tool to report a package that does not compile.
+	problems := slices.DeleteFunc(module.Problems, func(p runner.Problem) bool { return !slices.Contains(files, p.File) })
+	for _, p := range problems {
+		fmt.Fprintf(env.Stderr, "%s: %s\n", token.Position{Filename: p.File, Line: p.Line, Column: p.Column}, report.Printable(p.Message))
+	}
+	if len(problems) > 0 {
+		return exitFailed, nil
+	}
+	return exitClean, printShare(args[len(args)-1], unit, module, files)
+}
+
+// moduleOf returns the results of an analysis that includes files, which are in dir.
+func moduleOf(ctx context.Context, env Env, args []string, dir string, files []string) (*shares.Module, error) {
+	if len(files) == 0 { // an external test package
+		return new(shares.Module), nil
+	}
+	cacheDir, err := env.cacheDir("on")
+	if err != nil {
+		return nil, err
+	}
+	cfg := runner.Config{Dir: runner.MainRoot(dir, env.Environ), Env: env.Environ, CacheDir: cacheDir}
+	if tags := shares.FlagValues(args, "tags"); len(tags) > 0 {
+		cfg.Tags = tags[len(tags)-1]
+	}
+	switch module, err := analyzeOncePerVet(ctx, env, cfg, args[len(args)-1]); {
+	case errors.Is(err, errReported):
+		return new(shares.Module), nil
+	case err != nil:
+		return nil, err
+	case len(module.Unread(files)) == 0:
+		return module, nil
+	}
+	cfg.Patterns = files // ./... does not match them, as in testdata
+	return analyzeShares(ctx, env, cfg)
+}
+
+// sourceFiles returns the files that the user wrote for a unit, without tests.
+func sourceFiles(unit *unitchecker.Config) []string {
+	var files []string
+	for _, file := range unit.GoFiles {
+		if name, ok := strings.CutSuffix(filepath.Base(file), ".cgo1.go"); ok {
+			file = filepath.Join(unit.Dir, name+".go")
+		}
+		if filepath.Dir(file) == unit.Dir && !strings.HasSuffix(file, "_test.go") {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// printShare lets unitchecker print or fix the findings in files, and end the process.
+//
+// unitchecker gets an empty package in place of the unit, since no types are needed.
+// It writes no facts, because the go command would then cache the findings under a key
+// that covers neither importers nor migrations.
+func printShare(configFile string, unit *unitchecker.Config, module *shares.Module, files []string) error {
+	emptyFile, emptyConfig := configFile+".empty.go", configFile+".empty.cfg"
+	data, err := json.Marshal(unitchecker.Config{
+		ID: unit.ID, ImportPath: unit.ImportPath, GoFiles: []string{emptyFile}, Stdout: unit.Stdout, FixArchive: unit.FixArchive,
+	})
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	_, err = io.Copy(h, f)
-	return err
-}
-
-// unitDir is the folder of the user's package that a configuration file is
-// about, "" if it is about another one or isn't such a file.
-func unitDir(file string) string {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return ""
+	if err := os.WriteFile(emptyFile, []byte("package empty\n"), 0o666); err != nil {
+		return err
 	}
-	var cfg unitchecker.Config
-	if err := json.Unmarshal(data, &cfg); err != nil || cfg.ModuleVersion != "" {
-		return ""
+	if err := os.WriteFile(emptyConfig, data, 0o666); err != nil {
+		return err
 	}
-	return cfg.Dir
+	os.Args[len(os.Args)-1] = emptyConfig
+	unitchecker.Main(shares.Analyzers(func(pass *analysis.Pass) error { return module.Report(pass, files) })...)
+	return nil
 }

@@ -32,6 +32,8 @@ type Config struct {
 	// SettingsFile replaces each module's own file. Enable and Disable override both.
 	SettingsFile    string
 	Enable, Disable []string
+	// MoreSettings is read after the settings file.
+	MoreSettings SettingsText
 	// OptionalRules also runs the rules that are wholly off by default, for their verdicts.
 	OptionalRules bool
 
@@ -53,6 +55,9 @@ type Config struct {
 	siblings []string
 	cache    *cache.Cache
 }
+
+// A SettingsText holds settings that are not in a file, and the name that errors give them.
+type SettingsText struct{ Name, Text string }
 
 func (cfg Config) progress(status string) {
 	if cfg.Progress != nil {
@@ -82,6 +87,11 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	s := settings.New(cat, analyzers.All())
 	if err := readFile(s, cfg, dir); err != nil {
 		return nil, err
+	}
+	if more := cfg.MoreSettings; more.Text != "" {
+		if err := s.ReadText([]byte(more.Text), more.Name); err != nil {
+			return nil, err
+		}
 	}
 	if err := s.ReadAnswers(dir, cfg.show); err != nil {
 		return nil, err

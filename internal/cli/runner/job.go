@@ -24,6 +24,7 @@ type outcome struct {
 	Warnings           []string
 	Packages, Handlers int
 	UsesBroker         bool
+	Analyzed           []Source
 	Scope              scope
 	Stats              Stats
 	// Accesses are the inputs that were discovered during the analysis, and so
@@ -44,6 +45,7 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	out.warn(settingsWarnings(cfg, j, set)...)
 	out.warn(o.Warnings...)
 	out.Packages += o.Packages
+	out.Analyzed = append(out.Analyzed, o.Analyzed...)
 	out.Handlers += o.Handlers
 	out.usesBroker = out.usesBroker || o.UsesBroker
 	out.covered = append(out.covered, coverage{set, o.Scope})
@@ -130,6 +132,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		Findings: slices.DeleteFunc(onlyIn(affected, a.Findings), func(f finding.Finding) bool { return !j.reportsOn(f.Pos.Filename) }),
 		Warnings: inputWarnings(cfg, j, set, res, program),
 		Packages: targets(res),
+		Analyzed: sourcesOf(res),
 		Scope:    newScope(j, res, affected),
 		Stats:    size(res, program),
 	}

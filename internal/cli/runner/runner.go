@@ -40,6 +40,8 @@ type Result struct {
 	Warnings []string
 	// Packages is the number of packages reported on.
 	Packages int
+	// Analyzed lists the packages that the patterns name.
+	Analyzed []Source
 	Stats    Stats
 	// Baselined and Unchanged count the findings that Filter removed because of
 	// Config.Baseline and Config.NewFrom.

@@ -70,7 +70,7 @@ func doubtfulDelete(m mailbox) verdict.Reason {
 	return verdict.PruneUncertain.With(at.Func.Name).At(at.Node.Pos.Start())
 }
 
-// partialProgram applies if only a part of the module was analyzed, as under go vet.
+// partialProgram applies if only a part of the module was analyzed, as under nogo.
 func partialProgram(m mailbox) verdict.Reason {
 	if !m.prog.IR.Whole {
 		return verdict.NeedsModule.Reason()

@@ -1,0 +1,38 @@
+package runner
+
+import (
+	"path/filepath"
+
+	"github.com/deliverylint/deliverylint/internal/front/load"
+)
+
+// A Source describes a package that a run reported on.
+type Source struct {
+	Path, Dir string
+	// Files are absolute names, and Imports are package paths.
+	Files, Imports []string
+}
+
+// sourcesOf returns the target packages of res, without their test variants.
+func sourcesOf(res *load.Result) []Source {
+	var list []Source
+	for _, p := range res.Packages {
+		if !p.Target || p.ForTest != "" {
+			continue
+		}
+		s := Source{Path: p.Path, Dir: p.Dir, Imports: p.Imports}
+		for _, f := range p.Files {
+			s.Files = append(s.Files, res.Fset.PositionFor(f.FileStart, false).Filename)
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+// MainRoot returns the root of the workspace that is in force in dir, or else [ModuleRoot].
+func MainRoot(dir string, environ []string) string {
+	if work := workFile(dir, environ); work != "" {
+		return filepath.Dir(work)
+	}
+	return ModuleRoot(dir)
+}

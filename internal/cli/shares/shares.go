@@ -1,0 +1,92 @@
+// Package shares gives whole-module results to drivers that ask about one package at
+// a time, such as go vet and golangci-lint.
+//
+// [Analyze] runs the command's analysis once. [Module.Report] then hands each package
+// its share: the findings in its files. A share depends on importers, migrations and
+// settings, which the drivers' own cache keys omit, so each driver must keep its cache
+// from serving an old one.
+package shares
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// A Module holds the findings of a module or workspace. It can be encoded with gob.
+type Module struct {
+	// Findings are grouped by file. Each has at most one fix, which is safe and edits only that file.
+	Findings map[string][]finding.Finding
+	// Packages are those that were reported on, by directory.
+	Packages map[string]runner.Source
+	// Sources describes the files as they were before the analysis.
+	Sources Snapshot
+	// Problems kept code from being analyzed. Notice sums them up, or is "".
+	Problems []runner.Problem
+	Notice   string
+}
+
+// Analyze analyzes the packages that cfg names, which must be below cfg.Dir.
+func Analyze(ctx context.Context, cfg runner.Config) (*Module, error) {
+	m := &Module{Findings: map[string][]finding.Finding{}, Packages: map[string]runner.Source{}, Sources: TakeSnapshot(cfg.Dir)}
+	res, err := runner.Analyze(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range res.Analyzed {
+		m.Packages[p.Dir] = p
+	}
+	for _, f := range res.Findings {
+		file := filepath.FromSlash(f.Pos.Filename)
+		m.Findings[file] = append(m.Findings[file], finding.Finding{
+			Rule: f.Rule, Category: f.Category, Message: f.Message, Pos: f.Pos, End: f.End, Fixes: localFix(&f),
+		})
+	}
+	for list := range maps.Values(m.Findings) {
+		fix.Apart(list)
+	}
+	m.Problems, m.Notice = res.Problems, notice(cfg, res.Problems)
+	return m, nil
+}
+
+// localFix returns the first safe fix of f that a driver can apply in full, if any.
+func localFix(f *finding.Finding) []finding.Fix {
+	for _, fix := range f.FixesOf(finding.Safe) {
+		needsMigration := fix.Column != nil || fix.Key != nil
+		editsOtherFile := slices.ContainsFunc(fix.Edits, func(e finding.Edit) bool {
+			return filepath.ToSlash(e.File) != filepath.ToSlash(f.Pos.Filename)
+		})
+		if !needsMigration && !editsOtherFile {
+			return []finding.Fix{{Message: fix.Message, Edits: fix.Edits, Applicability: finding.Safe}}
+		}
+	}
+	return nil
+}
+
+func notice(cfg runner.Config, problems []runner.Problem) string {
+	if len(problems) == 0 {
+		return ""
+	}
+	first := problems[0].Message
+	if p := problems[0]; p.File != "" {
+		first = fmt.Sprintf("%s:%d: %s", cfg.Paths().Show(p.File), max(p.Line, 1), first)
+	}
+	if len(problems) > 1 {
+		first += fmt.Sprintf(" (and %d more)", len(problems)-1)
+	}
+	return "some code was not analyzed, so findings may be missing: " + report.Printable(first)
+}
+
+// Unread returns the files that m did not analyze, other than tests.
+func (m *Module) Unread(files []string) []string {
+	return slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		return isTest(file) || slices.Contains(m.Packages[filepath.Dir(file)].Files, file)
+	})
+}

@@ -1,0 +1,83 @@
+package plugin
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/analysis"
+)
+
+func TestLedgerStamp(t *testing.T) {
+	type run = map[digest]digest
+	l := ledger{filepath.Join(t.TempDir(), "new", "ledger")}
+	last := l.stamp(run{"a1": "x", "b1": ""})
+	for _, step := range []struct {
+		name    string
+		before  func()
+		run     run
+		changes bool
+	}{
+		{"same run", nil, run{"a1": "x", "b1": ""}, false},
+		{"edited package has other findings", nil, run{"a2": "y", "b1": ""}, false},
+		{"edit undone", nil, run{"a1": "x", "b1": ""}, false},
+		{"earlier sources have other findings", nil, run{"a2": "z", "b1": ""}, true},
+		{"clean package gets a finding", nil, run{"a2": "z", "b1": "w"}, true},
+		{"discarded", l.discard, run{"a2": "z", "b1": "w"}, true},
+		{"damaged", func() { _ = os.WriteFile(l.file, []byte(`{"Stamp": "s`), 0o600) }, run{"a2": "z", "b1": "w"}, true},
+	} {
+		if step.before != nil {
+			step.before()
+		}
+		stamp := l.stamp(step.run)
+		if changed := stamp != last; changed != step.changes {
+			t.Errorf("%s: stamp changed: %t, want %t", step.name, changed, step.changes)
+		}
+		last = stamp
+	}
+
+	var none ledger
+	if none.stamp(run{"a1": "x"}) != none.stamp(run{"a2": "x", "b1": ""}) || none.stamp(run{"a1": "x"}) == none.stamp(run{"a1": "y"}) {
+		t.Error("without a ledger, the stamp must depend on the findings alone")
+	}
+}
+
+func TestBuildTags(t *testing.T) {
+	dir := t.TempDir()
+	other := filepath.Join(dir, "other.json")
+	for file, text := range map[string]string{
+		filepath.Join(dir, ".golangci.yml"): "version: \"2\"\nrun:\n  tests: false\n  build-tags: [a, b]\n",
+		other:                               `{"run": {"build-tags": ["j"]}}`,
+	} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for want, args := range map[string][]string{
+		"a,b":     {"run"},
+		"a,b,c,d": {"run", "--build-tags", "c", "--build-tags=d", "./..."},
+		"j":       {"run", "-c", other},
+	} {
+		if got := strings.Join(buildTags(filepath.Join(dir, "below"), args), ","); got != want {
+			t.Errorf("buildTags(%q) = %q, want %q", args, got, want)
+		}
+	}
+}
+
+func TestFallsBackToPackages(t *testing.T) {
+	t.Chdir(t.TempDir()) // no module
+	p, err := New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var stderr strings.Builder
+	list := p.(plugin).analyzers([]string{"run"}, &stderr)
+	if text := stderr.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, "no go.mod") || !strings.Contains(text, "one package at a time") {
+		t.Errorf("the notice is %q", text)
+	}
+	if !slices.ContainsFunc(list, func(a *analysis.Analyzer) bool { return len(a.Requires) > 0 }) {
+		t.Error("no analyzer uses facts")
+	}
+}

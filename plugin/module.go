@@ -1,0 +1,102 @@
+package plugin
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/tools/go/analysis"
+
+	"github.com/deliverylint/deliverylint/internal/base/cache"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
+	"github.com/deliverylint/deliverylint/internal/cli/shares"
+)
+
+// A moduleRun hands the findings of a whole module to the passes of one golangci-lint run.
+type moduleRun struct {
+	root   string
+	module *shares.Module
+	ledger ledger
+	// stderr is saved because golangci-lint redirects os.Stderr while analyzers run.
+	stderr io.Writer
+
+	checkSources, warnUnread sync.Once
+}
+
+// moduleAnalyzers analyzes the module of the working directory, and returns analyzers that
+// report its findings. The analysis cannot wait for the first pass: golangci-lint
+// consults its cache before that, and the stamp depends on the findings.
+func moduleAnalyzers(args []string, settings []byte, stderr io.Writer) ([]*analysis.Analyzer, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, err
+	}
+	userCache, _ := os.UserCacheDir() // without one, nothing is cached
+	cacheDir, err := cache.Dir(os.Getenv(cache.Variable), userCache)
+	if err != nil {
+		return nil, err
+	}
+	run := &moduleRun{root: runner.ModuleRoot(dir), stderr: stderr}
+	run.module, err = shares.Analyze(context.Background(), runner.Config{
+		Dir: run.root, Tags: strings.Join(buildTags(dir, args), ","), Env: os.Environ(), CacheDir: cacheDir,
+		MoreSettings: runner.SettingsText{Name: part, Text: string(settings)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if run.module.Notice != "" {
+		fmt.Fprintln(stderr, "deliverylint:", run.module.Notice)
+	}
+	run.ledger = findLedger(run.root, userCache, args)
+	return append(shares.Analyzers(run.report), stampAnalyzer(run.ledger.stamp(shareDigests(run.module)))), nil
+}
+
+func (r *moduleRun) report(pass *analysis.Pass) error {
+	// golangci-lint has computed its keys by now. After an edit, they are not the ledger's.
+	r.checkSources.Do(func() {
+		if !maps.Equal(shares.TakeSnapshot(r.root), r.module.Sources) {
+			r.ledger.discard()
+		}
+	})
+	files := sourceFiles(pass)
+	if unread := r.module.Unread(files); len(unread) > 0 {
+		r.warnUnread.Do(func() {
+			fmt.Fprintf(r.stderr, "deliverylint: %s was not analyzed: run golangci-lint in its module, and pass any build tags with --build-tags\n",
+				report.Printable(unread[0]))
+		})
+	}
+	if r.analyzedMore(files) {
+		r.ledger.discard()
+	}
+	return r.module.Report(pass, files)
+}
+
+// analyzedMore reports whether the package of files was analyzed with a file that
+// golangci-lint excludes. Its imports are then in the ledger's key, but not in golangci-lint's.
+func (r *moduleRun) analyzedMore(files []string) bool {
+	return len(files) > 0 && slices.ContainsFunc(r.module.Packages[filepath.Dir(files[0])].Files, func(file string) bool {
+		return !slices.Contains(files, file)
+	})
+}
+
+// sourceFiles returns the files that the user wrote for the package of pass, without tests.
+func sourceFiles(pass *analysis.Pass) []string {
+	var files []string
+	for _, f := range pass.Files {
+		name := pass.Fset.PositionFor(f.Package, false).Filename
+		if filepath.Ext(name) != ".go" { // cgo's output in the build cache
+			name = pass.Fset.Position(f.Package).Filename
+		}
+		if filepath.Ext(name) == ".go" && filepath.IsAbs(name) && !strings.HasSuffix(name, "_test.go") {
+			files = append(files, name)
+		}
+	}
+	return files
+}
