@@ -15,3 +15,13 @@
   files: '(\.go|go\.mod|go\.sum|go\.work|\.deliverylint\.yml)$'
   exclude: '(^|/)(vendor|testdata)/'
   require_serial: true
+
+# pre-commit does not count a deleted file as a change, so this hook always starts. It
+# analyzes only the modules whose code, migrations, settings or answers have changed.
+- id: deliverylint-new
+  name: deliverylint (new findings)
+  description: Reports only the findings that the commit adds, by comparing its results with those of HEAD.
+  entry: deliverylint -compare HEAD
+  language: golang
+  always_run: true
+  pass_filenames: false

@@ -48,6 +48,9 @@ type Config struct {
 	Baseline string
 	// NewFrom omits findings that touch no line changed since this git revision.
 	NewFrom string
+	// Compare omits the findings that the code has at this git revision too. Modules
+	// without a relevant change since then are not analyzed.
+	Compare string
 	// ErrorsOnly omits findings of tier [TierWarning].
 	ErrorsOnly bool
 
@@ -142,7 +145,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 		Dir: dir, Patterns: cfg.Patterns, Changed: cfg.Changed,
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Disable: cfg.Disable,
-		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, ErrorsOnly: cfg.ErrorsOnly,
+		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, ErrorsOnly: cfg.ErrorsOnly,
 		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir,
 	}, err
 }

@@ -27,7 +27,7 @@ type Report struct {
 	// the numbers recognized in them.
 	Packages, Publishes, Handlers int
 	// Baselined and Unchanged count the findings omitted because of
-	// Config.Baseline and Config.NewFrom.
+	// Config.Baseline, and of Config.NewFrom or Config.Compare.
 	Baselined, Unchanged int
 	// Patch is nil if Config.Fix is [FixNone].
 	Patch *Patch

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
+	"path/filepath"
 	"slices"
 	"sync"
 )
@@ -14,6 +16,9 @@ import (
 // tell later whether a result still holds. It is safe for concurrent use. A nil
 // Reader records nothing.
 type Reader struct {
+	// Overlay must not change after the first call.
+	Overlay Overlay
+
 	mu  sync.Mutex
 	log []Access
 }
@@ -36,6 +41,13 @@ const (
 	opWalk
 )
 
+func (r *Reader) overlay() Overlay {
+	if r == nil {
+		return nil
+	}
+	return r.Overlay
+}
+
 func (r *Reader) record(a Access, outcome []byte) {
 	if r == nil {
 		return
@@ -53,9 +65,9 @@ func (r *Reader) Accesses() []Access {
 	return slices.Clone(r.log)
 }
 
-// IsStale repeats the call and reports whether its outcome has changed.
-func (a Access) IsStale() bool {
-	var r Reader
+// IsStale repeats the call under o and reports whether its outcome has changed.
+func (o Overlay) IsStale(a Access) bool {
+	r := Reader{Overlay: o}
 	switch a.Op {
 	case opExists:
 		r.Exists(a.Path)
@@ -72,13 +84,23 @@ func (a Access) IsStale() bool {
 // Exists reports whether there is a file or directory at path.
 func (r *Reader) Exists(path string) bool {
 	_, err := os.Stat(path)
-	r.record(Access{Op: opExists, Path: path}, fmt.Append(nil, err == nil))
-	return err == nil
+	exists := err == nil
+	if data, ok := r.overlay()[path]; ok {
+		exists = data != nil
+	}
+	r.record(Access{Op: opExists, Path: path}, fmt.Append(nil, exists))
+	return exists
 }
 
 // Glob returns the slash-separated names, relative to dir, that match pattern.
 func (r *Reader) Glob(dir, pattern string) []string {
 	names, _ := fs.Glob(os.DirFS(dir), pattern) // a malformed pattern matches nothing
+	names = slices.DeleteFunc(names, func(name string) bool { return r.overlay().Hides(filepath.Join(dir, name)) })
+	for _, name := range r.overlay().added(dir) {
+		if ok, _ := path.Match(pattern, name); ok {
+			names = append(names, name)
+		}
+	}
 	r.record(Access{Op: opGlob, Path: dir, Pattern: pattern}, fmt.Appendf(nil, "%q", names))
 	return names
 }
@@ -88,7 +110,7 @@ func (r *Reader) ReadFile(path string, limit int64) (data []byte, err error) {
 	if info, statErr := os.Lstat(path); statErr == nil && !info.Mode().IsRegular() {
 		err = &fs.PathError{Op: "read", Path: path, Err: errNotRegular}
 	} else {
-		data, err = Read(path, limit)
+		data, err = r.overlay().Read(path, limit)
 	}
 	r.record(Access{Op: opRead, Path: path, Search: Search{FileSize: limit}}, fmt.Appendf(nil, "%v\x00%s", err, data))
 	return data, err
@@ -99,9 +121,10 @@ var errNotRegular = errors.New("not a regular file")
 // Walk calls visit, in lexical order, with the decoded text of each file below
 // root that search selects. It does not enter hidden, unreadable, vendor,
 // node_modules and testdata directories. It returns what else it had to skip.
+// Files that exist only in the overlay come last.
 func (r *Reader) Walk(root string, search Search, visit func(path, text string)) []Skipped {
 	h := sha256.New()
-	skipped := walk(root, search, func(path, text string) {
+	skipped := walk(root, search, r.overlay(), func(path, text string) {
 		fmt.Fprintf(h, "%s\x00%s\x00", path, text)
 		visit(path, text)
 	})

@@ -35,7 +35,7 @@ func TestAccessIsStale(t *testing.T) {
 		}
 		var stale []operation
 		for _, a := range r.Accesses() {
-			if a.IsStale() {
+			if Overlay(nil).IsStale(a) {
 				stale = append(stale, a.Op)
 			}
 		}

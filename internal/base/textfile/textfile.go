@@ -25,15 +25,18 @@ func Read(path string, limit int64) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	tooLarge := &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("file is larger than the limit of %d MiB", limit/MiB)}
 	if info, err := f.Stat(); err == nil && info.Size() > limit {
-		return nil, tooLarge
+		return nil, tooLarge(path, limit)
 	}
 	data, err := io.ReadAll(io.LimitReader(f, limit+1)) // a pipe has no size
 	if int64(len(data)) > limit {
-		return nil, tooLarge
+		return nil, tooLarge(path, limit)
 	}
 	return data, err
+}
+
+func tooLarge(path string, limit int64) error {
+	return &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("file is larger than the limit of %d MiB", limit/MiB)}
 }
 
 var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")

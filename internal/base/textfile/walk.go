@@ -20,7 +20,8 @@ type Search struct {
 	Files, Dirs         int
 }
 
-func (s Search) matches(name string) bool {
+// Matches reports whether s selects files with this base name.
+func (s Search) Matches(name string) bool {
 	name = strings.ToLower(name)
 	matches := func(pattern string) bool {
 		ok, _ := filepath.Match(pattern, name)
@@ -34,7 +35,7 @@ type Skipped struct {
 	Path, Reason string
 }
 
-func walk(root string, search Search, visit func(path, text string)) []Skipped {
+func walk(root string, search Search, overlay Overlay, visit func(path, text string)) []Skipped {
 	var (
 		skipped     []Skipped
 		files, dirs int
@@ -43,6 +44,19 @@ func walk(root string, search Search, visit func(path, text string)) []Skipped {
 	stop := func(path string, limit int, unit string) error {
 		skipped = append(skipped, Skipped{path, fmt.Sprintf("the search stopped here at the limit of %d %s", limit, unit)})
 		return fs.SkipAll
+	}
+	read := func(path string) {
+		files++
+		text, err := readRegular(overlay, path, search.FileSize)
+		if err != nil {
+			if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+				err = pathErr.Err
+			}
+			skipped = append(skipped, Skipped{path, err.Error()})
+			return
+		}
+		size += int64(len(text))
+		visit(path, text)
 	}
 	root += string(filepath.Separator) // follow root if it is a symbolic link
 	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -56,26 +70,22 @@ func walk(root string, search Search, visit func(path, text string)) []Skipped {
 				return stop(path, search.Dirs, "directories")
 			}
 			return nil
-		case !search.matches(d.Name()):
+		case !search.Matches(d.Name()), overlay.Hides(path):
 			return nil
 		case files >= search.Files:
 			return stop(path, search.Files, "files")
 		case size > search.TotalSize:
 			return stop(path, int(search.TotalSize/MiB), "MiB")
 		}
-		files++
-		text, err := readRegular(path, search.FileSize)
-		if err != nil {
-			if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
-				err = pathErr.Err
-			}
-			skipped = append(skipped, Skipped{path, err.Error()})
-			return nil
-		}
-		size += int64(len(text))
-		visit(path, text)
+		read(path)
 		return nil
 	})
+	for _, name := range overlay.added(root) {
+		parts := strings.Split(name, "/")
+		if dirs, base := parts[:len(parts)-1], parts[len(parts)-1]; search.Matches(base) && !slices.ContainsFunc(dirs, ignoredDir) {
+			read(filepath.Join(root, name))
+		}
+	}
 	return skipped
 }
 
@@ -84,11 +94,11 @@ func ignoredDir(name string) bool {
 }
 
 // readRegular reads and decodes a file. It refuses pipes and devices, which could block.
-func readRegular(path string, limit int64) (string, error) {
+func readRegular(overlay Overlay, path string, limit int64) (string, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "", errNotRegular
 	}
-	data, err := Read(path, limit)
+	data, err := overlay.Read(path, limit)
 	if err != nil {
 		return "", err
 	}

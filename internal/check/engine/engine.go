@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/facts"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
@@ -37,7 +38,13 @@ type Result struct {
 // without function bodies. Packages that could not be analyzed are left out and
 // returned as failures.
 func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, cat *catalog.Catalog) (*Result, []ir.Failure) {
+	return BuildIn(nil, fset, units, all, cat)
+}
+
+// BuildIn is like [Build], but reads migrations and embedded files under an overlay.
+func BuildIn(overlay textfile.Overlay, fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, cat *catalog.Catalog) (*Result, []ir.Failure) {
 	lowerer := lower.New(fset, units, all, cat)
+	lowerer.Program().Files.Overlay = overlay
 	linker := callgraph.NewLinker(lowerer)
 	lowerer.Run(linker)
 	linker.LinkModule(all)

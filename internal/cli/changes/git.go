@@ -15,11 +15,19 @@ import (
 // to.
 const MergeBase = "merge-base"
 
-// git runs git's plumbing in a folder: rev-parse, symbolic-ref, merge-base,
-// diff-index and ls-files. None of them changes anything.
+// git runs git's plumbing in a directory. None of the commands changes anything.
 type git struct {
 	dir     string
 	environ []string
+	input   string
+}
+
+// atTop returns a git that runs at the top of the work tree around dir.
+func atTop(ctx context.Context, dir string, environ []string) (git, error) {
+	g := git{dir: dir, environ: environ}
+	up, err := g.word(ctx, "rev-parse", "--show-cdup")
+	g.dir = filepath.Join(dir, filepath.FromSlash(up))
+	return g, err
 }
 
 func (g git) run(ctx context.Context, args ...string) ([]byte, error) {
@@ -28,7 +36,7 @@ func (g git) run(ctx context.Context, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "git", args...)
 	cmd.Dir, cmd.Env = g.dir, append(outsideHook(g.environ), "GIT_OPTIONAL_LOCKS=0", "LC_ALL=C")
 	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(g.input), &out, &errs
 	err := cmd.Run()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
 		text, _, _ := strings.Cut(strings.TrimSpace(errs.String()), "\n")
@@ -56,12 +64,10 @@ func (g git) word(ctx context.Context, args ...string) (string, error) {
 // REV... for the commit at which HEAD left REV; or merge-base, for that of the
 // branch that a change goes to.
 func Since(ctx context.Context, dir string, environ []string, rev string) (*Changes, error) {
-	g := git{dir, environ}
-	up, err := g.word(ctx, "rev-parse", "--show-cdup")
+	g, err := atTop(ctx, dir, environ)
 	if err != nil {
 		return nil, err
 	}
-	g.dir = filepath.Join(dir, filepath.FromSlash(up))
 	commit, err := g.commit(ctx, rev)
 	if err != nil {
 		return nil, err

@@ -79,6 +79,8 @@ Rules:
 New findings only:
   -new-from rev     report only findings that touch lines changed since a git
                     revision; merge-base compares with the target branch
+  -compare rev      analyze a git revision too, and report only the findings that
+                    it lacks; skips modules without a relevant change
   -baseline file    hide the findings listed in file
 
 Verdicts:
@@ -101,6 +103,7 @@ Output:
                     %s
   -o format=file    write a report to file, or - for standard output; repeatable
   -c n              lines of source context; -1 prints one line per finding
+  -q                print no summary or warnings on standard error
   -stats            print counts, timings and the limits reached
   -version          print the version
   -h                print help

@@ -18,6 +18,9 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
+	if opts.quiet {
+		env.Stderr = io.Discard
+	}
 	if opts.version {
 		return runVersion(ctx, env, nil)
 	}
@@ -45,7 +48,7 @@ func (o *options) lintConfig() deliverylint.Config {
 	cfg := deliverylint.Config{
 		Dir: o.Dir, Patterns: o.Patterns, Changed: o.Changed, Tags: split(o.Tags), Tests: o.Tests, Env: o.Env, AllFunctions: o.All,
 		SettingsFile: o.SettingsFile, Enable: o.Enable, Disable: o.Disable,
-		Baseline: o.Baseline, NewFrom: o.NewFrom, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
+		Baseline: o.Baseline, NewFrom: o.NewFrom, Compare: o.Compare, ErrorsOnly: o.tier == string(deliverylint.TierError), Progress: o.Progress,
 		CacheDir: o.CacheDir, Timeout: o.timeout,
 	}
 	switch {

@@ -24,6 +24,7 @@ type options struct {
 	outputs     outputs
 	tier        string
 	context     int
+	quiet       bool
 	stats       bool
 	unknown     bool
 	sites       bool
@@ -103,8 +104,10 @@ func (o *options) register(set *flag.FlagSet) {
 	set.Var(&o.outputs, "o", "")
 	set.StringVar(&o.tier, "tier", string(finding.Warning), "")
 	set.StringVar(&o.NewFrom, "new-from", "", "")
+	set.StringVar(&o.Compare, "compare", "", "")
 	set.StringVar(&o.Baseline, "baseline", "", "")
 	set.IntVar(&o.context, "c", 0, "")
+	set.BoolVar(&o.quiet, "q", false, "")
 	set.BoolVar(&o.unknown, "unknown", false, "")
 	set.BoolVar(&o.sites, "sites", false, "")
 	set.BoolVar(&o.strict, "strict", false, "")

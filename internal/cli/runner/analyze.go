@@ -142,8 +142,8 @@ func size(res *load.Result, p *engine.Result) Stats {
 	return stats
 }
 
-func buildProgram(res *load.Result, cat *catalog.Catalog) (*engine.Result, []load.Error) {
-	program, failures := engine.Build(res.Fset, units(res), res.Types, cat)
+func buildProgram(cfg Config, res *load.Result, cat *catalog.Catalog) (*engine.Result, []load.Error) {
+	program, failures := engine.BuildIn(cfg.reverted, res.Fset, units(res), res.Types, cat)
 	var errs []load.Error
 	for _, f := range failures {
 		errs = append(errs, load.Error{Package: f.Package, Message: "analysis failed: " + f.Message})

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
@@ -40,6 +41,9 @@ type Config struct {
 	// Baseline, NewFrom and ErrorsOnly are applied by [Result.Filter].
 	Baseline, NewFrom string
 	ErrorsOnly        bool
+	// Compare is a git revision. Only the modules that changed since then are analyzed,
+	// and Filter removes the findings that the revision has too.
+	Compare string
 
 	// CacheDir is the cache directory, or "" for none.
 	CacheDir string
@@ -54,6 +58,8 @@ type Config struct {
 	// siblings holds the paths of the modules whose function bodies are always read.
 	siblings []string
 	cache    *cache.Cache
+	// reverted holds the files of the Compare revision while that is analyzed.
+	reverted textfile.Overlay
 }
 
 // A SettingsText holds settings that are not in a file, and the name that errors give them.
@@ -85,6 +91,7 @@ func builtinCatalog() (*catalog.Catalog, error) {
 // configure returns the settings of the module at dir with the overrides of cfg.
 func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings, error) {
 	s := settings.New(cat, analyzers.All())
+	s.Overlay = cfg.reverted
 	if err := readFile(s, cfg, dir); err != nil {
 		return nil, err
 	}
@@ -124,7 +131,7 @@ func readFile(s *settings.Settings, cfg Config, dir string) error {
 // SettingsPath returns the settings file that applies in dir, or "".
 func (cfg Config) SettingsPath(dir string) string {
 	if cfg.SettingsFile == "" {
-		return settings.Find(dir)
+		return settings.FindIn(cfg.reverted, dir)
 	}
 	return cfg.Abs(cfg.SettingsFile)
 }

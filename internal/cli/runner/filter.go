@@ -60,12 +60,18 @@ func (cfg Config) changes(ctx context.Context) (*changes.Changes, error) {
 func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	filtered := *out
 	filtered.Findings = slices.Clone(out.Findings)
+	if out.revision != nil {
+		if err := filtered.subtract(ctx, cfg, out.revision); err != nil {
+			return nil, err
+		}
+	}
 	var stale []finding.Finding
 	if out.baseline != nil {
-		left, met := out.baseline.Split(filtered.Findings)
+		left, _ := out.baseline.Split(filtered.Findings)
 		filtered.Baselined = len(filtered.Findings) - len(left)
 		filtered.Findings = left
 		if out.reportsStale() {
+			_, met := out.baseline.Split(slices.Clone(out.Findings))
 			stale = out.stale(cfg, met)
 		}
 	}
@@ -77,7 +83,7 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		before := len(filtered.Findings)
 		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
 		filtered.Sites = suppressUnchanged(changed, out.Sites)
-		filtered.Unchanged = before - len(filtered.Findings)
+		filtered.Unchanged += before - len(filtered.Findings)
 	}
 	filtered.Findings = append(filtered.Findings, stale...)
 	finding.Sort(filtered.Findings)

@@ -69,16 +69,20 @@ func (out *Result) outcomeOf(ctx context.Context, cfg Config, j job, set *settin
 		return nil, err
 	}
 	key := cacheKey(cfg, j, set, graph)
-	if o := cache.Get[outcome](cfg.cache, key); o != nil && !slices.ContainsFunc(o.Accesses, textfile.Access.IsStale) {
+	cached := cache.Get[outcome](cfg.cache, key)
+	if cached != nil && !slices.ContainsFunc(cached.Accesses, cfg.reverted.IsStale) {
 		timer.end("cached result")
-		o.Stats.Phases = timer.phases
-		return o, nil
+		cached.Stats.Phases = timer.phases
+		return cached, nil
 	}
 	res, err := interruptible(ctx, cfg, func(cfg Config) (*load.Result, error) { return j.load(ctx, cfg, graph) })
 	if err != nil {
 		return nil, err
 	}
 	o, err := out.analyzeJob(ctx, cfg, j, set, res, timer)
+	if cached != nil && cfg.reverted != nil { // only migrations differ; keep the work tree's outcome
+		return o, err
+	}
 	// A stopped run may be incomplete, and the key differs if a file was edited during the run.
 	if err == nil && ctx.Err() == nil && key == cacheKey(cfg, j, set, graph) {
 		cache.Put(cfg.cache, key, o)
@@ -93,7 +97,9 @@ func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) strin
 	cfg.Env, cfg.Overlay, cfg.Patterns = nil, nil, nil
 	cfg.Baseline, cfg.NewFrom, cfg.ErrorsOnly = "", "", false
 	cfg.Progress, cfg.CacheDir, cfg.cache = nil, "", nil
-	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), cfg.SettingsPath(j.configDir()), set.Digest(), graph.Digest())
+	settingsFile := cfg.SettingsPath(j.configDir())
+	cfg.Compare, cfg.reverted = "", nil
+	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), graph.Digest())
 }
 
 // analyzeJob analyzes the packages of j. If ctx is done while the rules run, the outcome
@@ -106,7 +112,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	cfg.progress("building the call graph")
 	var failed []load.Error
 	program, err := interruptible(ctx, cfg, func(Config) (program *engine.Result, _ error) {
-		program, failed = buildProgram(res, set.Catalog)
+		program, failed = buildProgram(cfg, res, set.Catalog)
 		program.Lowerer.Release()
 		return program, nil
 	})

@@ -145,7 +145,7 @@ func buildModule(ctx context.Context, cfg Config, j job, cat *catalog.Catalog) (
 		return nil, nil, err
 	}
 	cfg.progress("building the call graph")
-	program, errs := buildProgram(res, set.Catalog)
+	program, errs := buildProgram(cfg, res, set.Catalog)
 	return &Module{set, res, program, j}, slices.Concat(res.Errors, errs), nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -44,10 +45,11 @@ type Result struct {
 	Analyzed []Source
 	Stats    Stats
 	// Baselined and Unchanged count the findings that Filter removed because of
-	// Config.Baseline and Config.NewFrom.
+	// Config.Baseline, and of Config.NewFrom or Config.Compare.
 	Baselined, Unchanged int
 
 	baseline   *baseline.File
+	revision   *Result        // of Config.Compare, if there is anything to compare
 	sources    []*fix.Package // packages that fixes may edit
 	covered    []coverage     // one for each job
 	usesBroker bool           // whether any job publishes or handles messages
@@ -72,7 +74,17 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 		return nil, err
 	}
 	cfg.filesAsPackage = hasFilePackage(out.baseline)
-	list, unread, err := jobs(ctx, cfg)
+	reverted, err := cfg.revert(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var list []job
+	var unread []load.Error
+	if reverted == nil {
+		list, unread, err = jobs(ctx, cfg)
+	} else {
+		list, unread, err = affectedJobs(ctx, cfg, slices.Collect(maps.Keys(reverted)))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -87,6 +99,9 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 		return nil, err
 	}
 	out.finish()
+	if reverted != nil && len(out.Findings)+len(out.Problems) > 0 {
+		out.revision = analyzeRevision(ctx, cfg, reverted, list, cat)
+	}
 	return out, nil
 }
 

@@ -104,7 +104,7 @@ func lackingModule(res *load.Result, files *textfile.Reader, pkg string) string 
 // nestedModules describes the modules below a pattern such as ./... that no job
 // has read, since the go command stops at module boundaries. It returns "" if there are none.
 func (out *Result) nestedModules(cfg Config, list []job) string {
-	if cfg.Changed {
+	if cfg.Changed || cfg.Compare != "" {
 		return ""
 	}
 	var trees, unread []string

@@ -21,11 +21,10 @@ import (
 )
 
 // FindAnswers returns the answers file that applies in dir, or "". It searches as [Find] does.
-func FindAnswers(dir string) string {
-	if files := search(dir, []string{answers.FileName}); len(files) > 0 {
-		return files[0]
-	}
-	return ""
+func FindAnswers(dir string) string { return findAnswers(nil, dir) }
+
+func findAnswers(overlay textfile.Overlay, dir string) string {
+	return cmp.Or(search(overlay, dir, []string{answers.FileName})...)
 }
 
 // AnswersPath returns the file that stores the answers for dir. A new one goes beside the
@@ -40,11 +39,11 @@ func AnswersPath(dir string) string {
 
 // ReadAnswers reads the answers that apply in dir, if any. show formats a file name for errors.
 func (s *Settings) ReadAnswers(dir string, show func(file string) string) error {
-	file := FindAnswers(dir)
+	file := findAnswers(s.Overlay, dir)
 	if file == "" {
 		return nil
 	}
-	data, err := textfile.Read(file, yamlfile.MaxSize)
+	data, err := s.Overlay.Read(file, yamlfile.MaxSize)
 	if err != nil {
 		return err
 	}

@@ -29,6 +29,8 @@ type Settings struct {
 	Config *catalog.Config
 	// Answers are those of the review command. The file is empty if there are none.
 	Answers *answers.File
+	// Overlay replaces the files that are read after it is set.
+	Overlay textfile.Overlay
 
 	all     []analyzers.Rule
 	off     map[string]bool
@@ -61,7 +63,7 @@ func New(cat *catalog.Catalog, rules []analyzers.Rule) *Settings {
 
 // ReadFile takes over a user's file; shown is how errors name it.
 func (s *Settings) ReadFile(file, shown string) error {
-	data, err := textfile.Read(file, yamlfile.MaxSize)
+	data, err := s.Overlay.Read(file, yamlfile.MaxSize)
 	if err != nil {
 		return err
 	}

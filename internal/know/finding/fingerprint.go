@@ -10,10 +10,15 @@ import (
 	"strconv"
 )
 
-// identity is what makes two findings the same one after edits elsewhere in the
-// file: no line numbers, no words of the message.
-type identity struct {
+// An Identity is what stays the same in a finding after edits elsewhere: it has no
+// line numbers and no wording. Several findings in one function may share it.
+type Identity struct {
 	rule, category, pkg, function, callee string
+}
+
+// Identity returns the identity of f.
+func (f *Finding) Identity() Identity {
+	return Identity{f.Rule, f.Category, f.Package, f.Function, f.Callee}
 }
 
 // Fingerprint fills in the Fingerprint of each finding. Findings that are equal
@@ -32,9 +37,9 @@ func Fingerprint(list []Finding) {
 		}
 	}
 	slices.SortStableFunc(places, func(a, b *Finding) int { return comparePos(a.Pos, b.Pos) })
-	seen := make(map[identity][]token.Position, len(list))
+	seen := make(map[Identity][]token.Position, len(list))
 	for _, f := range append(places, callers...) {
-		id := identity{f.Rule, f.Category, f.Package, f.Function, f.Callee}
+		id := f.Identity()
 		if !slices.Contains(seen[id], f.Pos) {
 			seen[id] = append(seen[id], f.Pos)
 		}
@@ -42,7 +47,7 @@ func Fingerprint(list []Finding) {
 	}
 }
 
-func (id identity) hash(ordinal int) string {
+func (id Identity) hash(ordinal int) string {
 	h := sha256.New()
 	for _, part := range []string{id.rule, id.category, id.pkg, id.function, id.callee, strconv.Itoa(ordinal)} {
 		// The length in front keeps ("ab", "c") and ("a", "bc") apart.

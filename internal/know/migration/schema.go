@@ -29,6 +29,9 @@ var sqlFiles = textfile.Search{
 	FileSize: 32 * textfile.MiB, TotalSize: 128 * textfile.MiB, Files: 20000, Dirs: 100000,
 }
 
+// IsFileName reports whether files with this base name are read.
+func IsFileName(name string) bool { return sqlFiles.Matches(name) }
+
 // A Schema holds the tables of a repository. It reads the files on the first
 // lookup, and is safe for concurrent use.
 type Schema struct {

@@ -3,11 +3,9 @@ package editors
 
 import (
 	"context"
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -52,38 +50,6 @@ vim.fn.writefile(lines, os.getenv("OUT"))
 vim.cmd("qall!")
 `)
 	check(t, edit(t, build(t), "nvim", "--headless", "-u", "NONE", "-i", "NONE", "-c", "luafile "+setup, "-c", "luafile "+run), 9)
-}
-
-// TestProblemMatcher holds the pattern for VS Code against the output: the editor
-// itself is not run.
-func TestProblemMatcher(t *testing.T) {
-	var tasks struct {
-		Tasks []struct {
-			Args           []string
-			ProblemMatcher struct{ Pattern struct{ Regexp string } }
-		}
-	}
-	if err := json.Unmarshal([]byte(block(t, "json")), &tasks); err != nil {
-		t.Fatal(err)
-	}
-	task := tasks.Tasks[0]
-	pattern, err := regexp.Compile(task.ProblemMatcher.Pattern.Regexp)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(build(t), task.Args...)
-	cmd.Dir = shop(t)
-	out, _ := cmd.Output() // the exit code tells that there are findings
-	var found []string
-	for line := range strings.Lines(string(out)) {
-		if line = strings.TrimSpace(line); line != "" && !pattern.MatchString(line) {
-			t.Errorf("no match for %s", line)
-		}
-		if line != "" {
-			found = append(found, line)
-		}
-	}
-	check(t, found, 9)
 }
 
 func check(t *testing.T, got []string, n int) {

@@ -1,0 +1,105 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/cli/changes"
+	"github.com/deliverylint/deliverylint/internal/front/load"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// This file implements Config.Compare: it analyzes a revision and subtracts its results.
+
+// revert returns the overlay that takes the work tree back to cfg.Compare, or nil if that is not set.
+func (cfg Config) revert(ctx context.Context) (textfile.Overlay, error) {
+	if cfg.Compare == "" {
+		return nil, nil
+	}
+	overlay, err := changes.Revert(ctx, cfg.Dir, cfg.Env, cfg.Compare)
+	if err != nil {
+		return nil, fmt.Errorf("-compare %s: %w", cfg.Compare, err)
+	}
+	return overlay, nil
+}
+
+// analyzeRevision runs the jobs on the files of a revision. It reads them through an overlay
+// rather than a checkout, which would lack generated files and miss the cache: after a commit
+// that the hook checked, the revision's results are already there.
+func analyzeRevision(ctx context.Context, cfg Config, reverted textfile.Overlay, list []job, cat *catalog.Catalog) *Result {
+	cfg.reverted, cfg.Overlay, cfg.KeepSources = reverted, map[string][]byte{}, false
+	for name, data := range reverted {
+		switch {
+		case data != nil:
+			cfg.Overlay[name] = data
+		case filepath.Ext(name) == ".go": // go/packages cannot hide a file
+			cfg.Overlay[name] = []byte("//go:build ignore\n\npackage absent\n")
+		}
+	}
+	old := new(Result)
+	for _, j := range list {
+		if reverted.Hides(filepath.Join(ModuleRoot(j.dir), "go.mod")) {
+			continue // a new module
+		}
+		set, err := configure(cat, cfg, j.configDir())
+		if err == nil {
+			err = old.runJob(ctx, cfg, j, set)
+		}
+		if err != nil && !errors.Is(err, load.ErrNoPackages) {
+			old.Problems = append(old.Problems, Problem{File: filepath.Join(j.dir, "go.mod"), Line: 1, Message: OneLine(err)})
+		}
+	}
+	old.Findings = finding.Dedup(old.Findings)
+	return old
+}
+
+// subtract removes the findings and problems that the revision has too.
+func (out *Result) subtract(ctx context.Context, cfg Config, old *Result) error {
+	changed, err := changes.Since(ctx, cfg.Dir, cfg.Env, cfg.Compare)
+	if err != nil { // before the first commit, when nothing is old
+		return ctx.Err()
+	}
+	before := len(out.Findings)
+	out.Findings = addedFindings(out.Findings, old.Findings, changed)
+	out.Warnings = slices.Clone(out.Warnings)
+	if len(problemsNotIn(old.Problems, out.Problems)) > 0 && len(out.Findings) > 0 {
+		// The revision's findings are incomplete, so an old one may look new.
+		out.Findings = slices.DeleteFunc(out.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
+		out.warn(cfg.Compare + " could not be analyzed in full, so only findings that touch changed lines count as new")
+	}
+	out.Unchanged += before - len(out.Findings)
+	if added := problemsNotIn(out.Problems, old.Problems); len(added) < len(out.Problems) && !TimedOut(ctx) {
+		out.Problems = added
+		out.warn("some code could not be analyzed, as in " + cfg.Compare + "; a run without -compare lists it")
+	}
+	return nil
+}
+
+// addedFindings returns the findings that old lacks. Of those that differ only in their
+// position, the ones on unchanged lines are matched first.
+func addedFindings(list, old []finding.Finding, changed *changes.Changes) []finding.Finding {
+	unmatched := map[finding.Identity]int{}
+	for _, f := range old {
+		unmatched[f.Identity()]++
+	}
+	match := func(f finding.Finding) bool {
+		unmatched[f.Identity()]--
+		return unmatched[f.Identity()] >= 0
+	}
+	list = slices.DeleteFunc(list, func(f finding.Finding) bool {
+		return !changed.Added(f.Pos.Filename, changes.Place{From: f.Pos.Line, To: f.Pos.Line}) && match(f)
+	})
+	return slices.DeleteFunc(list, match)
+}
+
+// problemsNotIn returns the problems of list that others does not have on any line.
+func problemsNotIn(list, others []Problem) []Problem {
+	return slices.DeleteFunc(slices.Clone(list), func(p Problem) bool {
+		return slices.ContainsFunc(others, func(q Problem) bool { return p.File == q.File && p.Message == q.Message })
+	})
+}
