@@ -113,6 +113,7 @@ const (
 
 	// Rules.
 	CheckRoots
+	MiddlewareCalls
 	WideStatement
 	SmallCallTree
 	LargeCallees
@@ -198,10 +199,11 @@ var table = [count]struct {
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 
-	SmallCallTree: {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
-	LargeCallees:  {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
-	WideStatement: {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
-	CheckRoots:    {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
+	SmallCallTree:   {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
+	LargeCallees:    {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
+	WideStatement:   {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
+	MiddlewareCalls: {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
+	CheckRoots:      {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
 }
 
 // All returns every limit, in the order of declaration.

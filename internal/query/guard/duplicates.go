@@ -37,8 +37,8 @@ func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
 				return
 			}
 		}
-		for call := range fd.transitiveCallers(chain.Path[0].Func, fd.HandlerCallers) {
-			if !q.searchFrame([]paths.Frame{call}, yield) {
+		for _, found := range q.guardsInMiddleware() {
+			if !yield(found) {
 				return
 			}
 		}
@@ -86,12 +86,13 @@ func (fd *Finder) GuardedByCallers(f *ir.Func) bool {
 	unknown := func() bool { return false }
 	q := &duplicateQuery{fd: fd, chain: &paths.Chain{}, atomic: unknown, locked: unknown}
 	stop := func(Evidence) bool { return false }
-	for call := range fd.transitiveCallers(f, fd.HandlerCallers) {
+	above := fd.middlewareOf(f)
+	for _, call := range above.calls {
 		if !heuristic.DedupeName.Matches(call.Node.Text) && !q.searchFrame([]paths.Frame{call}, stop) {
 			return true
 		}
 	}
-	return false
+	return above.truncated.IsValid()
 }
 
 // A duplicateQuery is the search for the duplicate guards of the write that ends a chain.

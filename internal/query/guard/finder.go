@@ -38,6 +38,9 @@ type Finder struct {
 	rowLookups memo.Map[*ir.Node, []*ir.Node]      // by insert; see createsMissingRow
 	orderings  memo.Map[string, *orderingSearches] // by table and columns
 
+	middleware       memo.Map[*ir.Func, middleware]
+	middlewareGuards memo.Map[middlewareQuery, []Evidence]
+
 	// Indexes of the whole module, built on first use.
 	writes         func() *writeIndex
 	storeUsers     func() []callgraph.BinarySet

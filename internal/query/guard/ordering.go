@@ -157,12 +157,13 @@ func (q *orderingQuery) guardOnChain() verdict.Reason {
 
 // guardInMiddleware applies the cases of searchFrame to the callers of the handler.
 func (q *orderingQuery) guardInMiddleware() verdict.Reason {
-	for call := range q.finder.transitiveCallers(q.chain.Path[0].Func, q.finder.HandlerCallers) {
+	above := q.finder.middlewareOf(q.chain.Path[0].Func)
+	for _, call := range above.calls {
 		if why := q.searchFrame([]paths.Frame{call}); why.IsValid() {
 			return why
 		}
 	}
-	return verdict.Reason{}
+	return above.truncated
 }
 
 // An orderedCall is a call that leads to the write, in a function that may guard it.
