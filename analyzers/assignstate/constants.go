@@ -37,6 +37,8 @@ func (r *rule) plainConstantExemption(s *candidate, set *valueflow.Assignment) v
 // message selects, or that competes with constants stored by other code.
 func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdict.Reason {
 	switch {
+	case r.isContestedState(s, set):
+		return verdict.Reason{}
 	case set.From != ir.FromConst || len(set.Consts) == 0:
 		return unresolved(set)
 	case slices.ContainsFunc(set.Consts, heuristic.IsProse):
@@ -75,6 +77,19 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 		return verdict.ValueUnresolved.With("other writes of " + set.Name)
 	}
 	return verdict.OnlyValue.With(set.Name)
+}
+
+// isContestedState reports whether set stores a state that was not traced fully, in a
+// column that other code changes. The state may come from the message or be a constant
+// that is assigned to a loaded entity; one that another service reports is current.
+func (r *rule) isContestedState(s *candidate, set *valueflow.Assignment) bool {
+	mixed := set.From.Has(ir.FromStored) && (set.From.Has(ir.FromMessage) || set.From.Has(ir.FromConst))
+	if !mixed || set.From.Has(ir.FromRemote) || !isState(set) {
+		return false
+	}
+	return slices.ContainsFunc(r.guards.CompetingWrites(s.home(), s.table, set), func(w guard.ColumnWrite) bool {
+		return !w.Set.Unchanged && (w.Chain == nil || !guard.SameDelivery(w.Chain, &s.chain))
+	})
 }
 
 // supersedingName finds a word that suggests that value is never older than any of

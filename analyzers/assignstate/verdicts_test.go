@@ -46,6 +46,10 @@ func TestVerdicts(t *testing.T) {
 		"replacement":       {bodies: remove + "\n" + insert + " // want finding"},
 		"other key deleted": {bodies: `db.Exec("DELETE FROM t WHERE id = $1", v)` + "\n" + insert + " // want no-overwrite"},
 
+		"comparison with the clock": {bodies: `db.Exec("UPDATE t SET status = $2 WHERE id = $1 AND updated_at < now()", id, x) // want finding`},
+		"constant in a loaded row": {decls: `func Cancel(id string) { db.Exec("UPDATE t SET status = 'cancelled' WHERE id = $1", id) }`,
+			bodies: load + `if v == "a" { s = "paid" }; x = s` + "\n" + setStatus + " // want finding"},
+
 		"single time": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want finding`},
 		"latest time": {bodies: `db.Exec("UPDATE t SET last_dive_at = $2 WHERE id = $1", id, x) // want finding`},
 		"increasing elsewhere": {bodies: `db.Exec("UPDATE t SET dive_at = $2 WHERE id = $1", id, x) // want finding

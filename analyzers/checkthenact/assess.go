@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -164,6 +165,36 @@ func (a *assessment) mayResume() bool {
 		}
 	}
 	return false
+}
+
+// isReleased reports whether the mark is deleted after a success too. A mark that only some
+// paths delete, such as those that answer with an error status, outlives a crash.
+func (a *assessment) isReleased() bool {
+	if !a.has(released, anyCandidate) {
+		return false
+	}
+	g, f := a.check, a.check.Func
+	deletes := func(n *ir.Node) bool {
+		return slices.ContainsFunc(a.checks.Accesses(f, n), func(x guard.Access) bool { return x.Op == ir.KeyDelete && g.Uses(&x) })
+	}
+	releases := func(block int) bool { return cfg.HasNode(f, block, deletes) }
+	if a.store.External || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && deletes(n) }) {
+		return true // the key may expire, or a caller deletes it
+	}
+	keepsMark := func(block int) bool {
+		return !releases(block) && cfg.HasNode(f, block, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn })
+	}
+	onSuccess := func(block int) []int {
+		succs := f.Blocks[block].Succs
+		switch side := cfg.ErrorSide(f, block); {
+		case releases(block):
+			return nil
+		case side >= 0:
+			return succs[1-side : 2-side]
+		}
+		return succs
+	}
+	return !cfg.Reaches(keepsMark, onSuccess, f.Blocks[g.Block].Succs[1-g.Skip])
 }
 
 // isLease reports whether a claim in a key-value store expires soon. An unknown

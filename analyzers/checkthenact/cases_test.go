@@ -1,6 +1,7 @@
 package checkthenact_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -60,5 +61,7 @@ func TestCases(t *testing.T) {
 	} {
 		enginetest.NearMiss(t, "checkthenact."+name, src, answered)
 	}
+	const helper = `if err := open(id); err != nil { return err }; $begin %s $add $commit`
+	enginetest.NearMiss(t, "guard.OptimisticLock", fmt.Sprintf(helper, `c.Exec("UPDATE t3 SET c3 = 'k2' WHERE id = $1 <<AND version = $2~>>", id, load(id).c3);`), answered)
 	enginetest.NearMiss(t, "guard.EnclosingLock", `<<$advisory~>> $test $setAndAdd`, answered)
 }

@@ -17,7 +17,7 @@ import (
 // message. It also reports claims that do not stop a duplicate.
 func Run(pass *check.Pass) {
 	p := pass.Prog
-	c := &checker{pass: pass, p: p, checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program)}
+	c := &checker{pass: pass, p: p, checks: guard.NewChecks(p.Program), guards: guard.NewFinder(p.Program), reported: map[*ir.Func]bool{}, excused: map[*ir.Node]bool{}}
 	for _, symbol := range p.IR.Order {
 		f := p.IR.Funcs[symbol]
 		if f.Test || f.Synthetic || !p.IR.Own[f.Package] {
@@ -30,7 +30,7 @@ func Run(pass *check.Pass) {
 			}
 		}
 	}
-	c.checkRacyInserts()
+	c.checkRacyWrites()
 	c.addRemainingSites()
 }
 
@@ -41,6 +41,10 @@ type checker struct {
 	guards *guard.Finder
 	// atomic holds the checks for which the walk found no candidate.
 	atomic []paths.Frame
+	// reported holds the functions with a check that has a finding.
+	reported map[*ir.Func]bool
+	// excused holds the checks that are not for duplicates, or may be atomic, according to the walk.
+	excused map[*ir.Node]bool
 }
 
 // isDuplicateCheck reports whether g may filter duplicate messages. It narrows g to the
@@ -72,9 +76,11 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 			for _, v := range c.walk(g, roots).violations(&outcome) {
 				outcome.Add(verdict.Finding.Reason())
 				c.report(g, v)
+				c.reported[g.Func] = true
 			}
 		}
 	}
+	c.excused[g.Node] = slices.ContainsFunc(outcome.Reasons, excusesRace)
 	switch at := (paths.Frame{Func: g.Func, Node: g.Node}); {
 	case g.Tentative: // without a violation, it may be mere validation
 	case outcome.Verdict == verdict.Safe:
@@ -84,6 +90,16 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 			c.pass.Add(check.Site{Kind: verdict.DuplicateCheck, At: at}, why)
 		}
 	}
+}
+
+// excusesRace reports whether the walk's reason not to report a check holds whatever the
+// effect behind it is. The other reasons assume that the effect is harmless.
+func excusesRace(why verdict.Reason) bool {
+	switch why.Code {
+	case verdict.AtomicCheck, verdict.CallerTransaction, verdict.RateLimitName, verdict.ValueUnresolved:
+		return true
+	}
+	return false
 }
 
 // doubt returns a reason not to report s, if there is one. ok is false if s only serves

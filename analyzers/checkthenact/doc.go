@@ -14,7 +14,9 @@
 // check-outside-tx: two concurrent deliveries both pass the check. It runs outside the
 // transaction of the effect, or inside it without a row lock, and no unique key,
 // conditional update or isolation level stops the second. If the transaction only
-// replaces the checked state with a value from the message, the finding is a warning.
+// replaces the checked state with a value from the message, the finding is a warning. So it
+// is for any other unlocked test of state that the handler changes, such as one in a
+// validation helper, if that is all that protects an increment or insert.
 //
 //	if done, err := repo.Done(ctx, evt.ID); err != nil || done {
 //		return err

@@ -125,7 +125,7 @@ func (a *assessment) businessRow(s *paths.Candidate) verdict.Reason {
 // releasedMark recognizes a mark that is deleted after success too, or that a script
 // manages. It is likely a lock, which a redelivery can take again.
 func (a *assessment) releasedMark(*paths.Candidate) verdict.Reason {
-	return purposeIf(a.has(released, anyCandidate) || a.hasAccess(a.check, ir.KeyScript), "the mark appears to be a lock")
+	return purposeIf(a.isReleased() || a.hasAccess(a.check, ir.KeyScript), "the mark appears to be a lock")
 }
 
 // expiringMark recognizes a claim with a short expiry, or one that can take over a row:
@@ -160,7 +160,7 @@ func (a *assessment) resumableInsert(s *paths.Candidate) verdict.Reason {
 // markMayBeLock is a wider releasedMark, for a mark whose purpose nothing else shows. It
 // also recognizes a mark outside handlers, one in memory, and a key that is set again.
 func (a *assessment) markMayBeLock(*paths.Candidate) verdict.Reason {
-	transient := a.store.Memory || a.has(released, anyCandidate)
+	transient := a.store.Memory || a.isReleased()
 	replaced := a.store.External && a.hasAccess(a.check, ir.KeyScript, ir.KeySet)
 	return purposeIf(!a.p.Handlers.Reaches(a.check.Func.Symbol) || transient || replaced, "the mark appears to be a lock")
 }

@@ -13,6 +13,8 @@ type candidate struct {
 	// repeat is what a second run does. If it is nil, harmless says why.
 	repeat   *store.Repeat
 	harmless verdict.Reason
+	// incidental is a test that can skip the write but does not appear to detect a duplicate.
+	incidental verdict.Reason
 	// level is the index in the chain of the function that provides the statement.
 	level int
 	// retried reports whether a retry loop, rather than a redelivery, repeats the

@@ -33,7 +33,7 @@ func TestCases(t *testing.T) {
 		"noRepeatedChange":    apply(`db.Exec("UPDATE u SET n = <<~n + >>$2 WHERE id = $1", id, n)`),
 		"outboxEvent":         apply(`db.Exec("INSERT INTO <<outbox~orders>> (payload) VALUES ($1)", id)`),
 		"readModifyWrite":     apply(`db.QueryRow("SELECT n FROM <<u~v>> WHERE id = $1", id).Scan(&n); db.Exec("UPDATE u SET n = $2 WHERE id = $1", id, n^len(id))`),
-		"auditLog":            apply(`<<writeAuditLog~write>>(id)`) + `func <<writeAuditLog~write>>(id string) { ` + add + ` }`,
+		"auditLog":            apply(`<<writeAuditLog~write>>(id)`) + `func <<writeAuditLog~write>>(id string) { db.Exec("INSERT INTO notes (body) VALUES ($1)", id) }; const schema = "CREATE TABLE notes (body text)"`,
 		"partlyGuarded": apply(`steps[n].do(id)`) + `
 			type step interface{ do(string) }
 			type inner struct{}

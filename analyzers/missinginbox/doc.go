@@ -20,6 +20,10 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
+// The finding is a warning if a test may skip the write although the handler is not known to
+// change its outcome, or if the primary key of an insert is only likely to be new. A test of
+// state that the handler does change needs a lock; checkthenact reports it if there is none.
+//
 // unstable-key: a unique key is generated again for each attempt, so a duplicate never
 // conflicts with it.
 //
@@ -153,7 +157,7 @@
 //     that the handler writes, or a branch around the addition to a field. The verdict is
 //     unknown.
 //   - Inserts into logs and metrics tables, and counters of attempts or views, judging
-//     by their names.
+//     by their names. Any other increment is reported, whatever its table is called.
 //   - Outbox rows, unless a webhook stores them.
 //   - Consumers without redelivery: core NATS, Redis channels and AMQP with autoAck.
 //     Kafka with auto-commit is reported, because a crash replays the messages since

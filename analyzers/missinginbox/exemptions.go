@@ -1,7 +1,6 @@
 package missinginbox
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -47,20 +46,20 @@ func uncertainRedelivery(s *candidate) verdict.Reason {
 	}
 }
 
-// strongestGuard recognizes any duplicate guard; package guard has the cases. Each is
-// enough to withhold a finding, but only a proven one makes the write safe.
+// strongestGuard recognizes a duplicate guard; package guard has the cases. Only a proven
+// one makes the write safe. checkthenact reports a test that two deliveries can both pass
+// and a claim that a crash separates from the write, and the review asks about the rest.
+// An incidental test says nothing about duplicates, so it only weakens the finding.
 func (c *checker) strongestGuard(s *candidate) verdict.Reason {
-	var first verdict.Reason
-	for found := range c.guards.DuplicateGuards(&s.chain) {
-		if found.Strength == guard.Proven {
-			return found.Reason
-		}
-		first = cmp.Or(first, found.Reason)
+	found := c.guards.StrongestGuard(&s.chain)
+	switch {
+	case found.Strength == guard.Incidental:
+		s.incidental = found.Reason
+		return verdict.Reason{}
+	case found.Strength < guard.Proven && found.IsSafe():
+		found.Code = verdict.UnlockedGuard
 	}
-	if first.IsSafe() {
-		first.Code = verdict.UnlockedGuard
-	}
-	return first
+	return found.Reason
 }
 
 // preferProvenGuard returns a proven guard of s if why leaves a doubt, and otherwise why.
@@ -68,10 +67,8 @@ func (c *checker) preferProvenGuard(s *candidate, why verdict.Reason) verdict.Re
 	if why.IsSafe() {
 		return why
 	}
-	for found := range c.guards.DuplicateGuards(&s.chain) {
-		if found.Strength == guard.Proven {
-			return found.Reason
-		}
+	if found := c.guards.StrongestGuard(&s.chain); found.Strength == guard.Proven {
+		return found.Reason
 	}
 	return why
 }
@@ -89,10 +86,11 @@ func partlyGuarded(g *group) verdict.Reason {
 	return verdict.PossibleGuard.With("only some call chains are guarded")
 }
 
-// auditLog recognizes a write below a function such as writeAuditLog, which is likely
-// meant to record every attempt. A key that defeats a unique index is still reported.
+// auditLog recognizes a row or entry that is added below a function such as writeAuditLog,
+// which is likely meant to record every attempt. A total stays wrong whoever adds to it,
+// and a key that defeats a unique index is a mistake anywhere.
 func auditLog(s *candidate) verdict.Reason {
-	if s.repeat.Kind == store.RepeatKey {
+	if s.repeat.Kind == store.RepeatAdd || s.repeat.Kind == store.RepeatKey {
 		return verdict.Reason{}
 	}
 	return guard.AuditLogName(s.chain.Path).Reason(verdict.AuxiliaryName)

@@ -2,6 +2,7 @@ package missinginbox
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -51,6 +52,13 @@ func describeRepeat(r *store.Repeat) string {
 func newFinding(s *candidate) finding.Finding {
 	f := s.site().Finding(Name, s.category())
 	f.Message, f.Flow, f.Retried = message(s), steps(s), s.retried
+	if pos := s.incidental.Pos; s.incidental.IsValid() {
+		f.Tier = finding.Warning
+		f.Message += fmt.Sprintf(", unless the test at %s:%d stops it", filepath.Base(pos.Filename), pos.Line)
+	}
+	if s.repeat.Presumed {
+		f.Tier = finding.Warning
+	}
 	return f
 }
 

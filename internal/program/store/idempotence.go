@@ -38,6 +38,8 @@ type Repeat struct {
 	Kind RepeatKind
 	// Table is the table or entity. Column is the incremented column or the key.
 	Table, Column string
+	// Presumed reports whether the primary key of an insert is only likely to be new.
+	Presumed bool
 }
 
 // RepeatOf returns the result of applying e twice. If that is nil, the reason says
@@ -95,11 +97,16 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 	if r := conflictIncrement(e); r != nil {
 		return r, verdict.Reason{}
 	}
+	if key := generatedFilter(e, a); key != "" {
+		return &Repeat{Kind: RepeatKey, Column: key}, verdict.Reason{}
+	}
 	switch {
 	case len(e.Data.Operators) > 0:
 		return documentRepeat(e, a)
 	case (insertsEntity(e) || savesWithoutKey(e, a)) && !e.Data.OnConflict:
 		return p.entityInsertRepeat(e, a)
+	case insertsEntity(e) || e.Op == catalog.Upsert && e.Entity != nil && e.Data.Whole != nil:
+		return p.entityUpsertRepeat(e, a)
 	case e.Op == catalog.Save || e.Op == catalog.Update:
 		return saveRepeat(e, a)
 	case e.Op == catalog.Delete || e.Op == catalog.Upsert || e.Op == catalog.Index || e.Data.OnConflict:

@@ -75,8 +75,11 @@ func (fd *Finder) begins(f *ir.Func, n *ir.Node) bool {
 }
 
 // holdsLock reports whether a lock or an isolated transaction precedes the end of the chain.
-func (fd *Finder) holdsLock(chain *paths.Chain) bool {
-	for i, l := range chain.Path {
+func (fd *Finder) holdsLock(chain *paths.Chain) bool { return fd.isLockedAbove(chain, len(chain.Path)) }
+
+// isLockedAbove is like holdsLock for the frames of the chain before the given level.
+func (fd *Finder) isLockedAbove(chain *paths.Chain, level int) bool {
+	for i, l := range chain.Path[:level] {
 		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == l.Func.Symbol
 		if wraps && fd.takesLock(l.Func, l.Node) || fd.follows(l, fd.takesLock) {
 			return true

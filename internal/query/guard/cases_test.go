@@ -38,7 +38,7 @@ func TestDuplicateCases(t *testing.T) {
 		"claimInStatement":          `--- WITH c AS (INSERT INTO v (id) VALUES ($1) <<ON CONFLICT DO NOTHING~>> RETURNING id) ` + credit,
 		"declaredWrapper":           `return step(id, value) }` + dedupe + `func step(id, value string) error {`,
 		"functionNamedDedupe":       `return <<processOnce~process>>(id, value) }; func <<processOnce~process>>(id, value string) error {`,
-		"branchOnStoredState":       skipIf("status", `v == "<<paid~cancelled>>"`),
+		"branchOnOwnChange":         skipIf("status", `v == "<<paid~cancelled>>"`),
 		"checkForOwnRow":            strings.Replace(lookup, "orders", "<<orders~users>>", 1),
 		"checkThatSetsKey":          `if known(id) { return nil } --- --- var done = map[string]bool{}; func known(id string) bool { ok := done[id]; <<done[id] = true;~>> return ok }`,
 		"deleteOfToken":             `res, _ := db.Exec("DELETE FROM holds WHERE id = $1", id); if n, _ := res.RowsAffected(); n == 0 { <<return nil~println()>> }`,
@@ -80,7 +80,10 @@ func TestStrength(t *testing.T) {
 		{"claim behind a name", begin + strings.Replace(claim, "receipts", "inbox", 1), guard.Proven},
 		{"name", `dedupe(id) --- --- func dedupe(string) {}`, guard.Suspected},
 		{"locked check", begin + fmt.Sprintf(load, "FOR UPDATE"), guard.Proven},
-		{"check without a lock", begin + fmt.Sprintf(load, ""), guard.Unlocked},
+		{"check without a lock", begin + fmt.Sprintf(load, ""), guard.Racy},
+		{"lock after the check", begin + fmt.Sprintf(load, "") + `; db.QueryRow("SELECT 1 FROM orders WHERE id = $1 FOR UPDATE", id).Scan(new(int))`, guard.Racy},
+		{"inverted claim", begin + strings.Replace(claim, "n == 0", "n != 0", 1), guard.Unlocked},
+		{"test of an error", `if isDuplicate(sql.ErrNoRows) { return nil } --- --- func isDuplicate(err error) bool { return err != nil }`, 0},
 	} {
 		c := parse(t, test.src, credit)
 		var got guard.Strength

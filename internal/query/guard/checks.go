@@ -250,6 +250,26 @@ func skipsWhenClaimed(g *Check, onYes bool) bool {
 	return false
 }
 
+// skipsWinner reports whether f tests the claim n the wrong way round: it has further
+// effects only if n changed no row, and is not a helper that returns the outcome.
+func (cs *Checks) skipsWinner(f *ir.Func, n *ir.Node) bool {
+	if len(f.Results) > 1 || f.BoolResult >= 0 {
+		return false
+	}
+	for i := range f.Blocks {
+		for _, test := range f.Blocks[i].CallTests() {
+			if test.Node != n.ID || test.Kind != ir.TestsPresence || len(f.Blocks[i].Succs) != 2 {
+				continue
+			}
+			won, lost := cs.outcomeOf(f, i, ir.Btoi(!test.OnTrue)), cs.outcomeOf(f, i, ir.Btoi(test.OnTrue))
+			if lost.hasEffect && !won.hasEffect {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // CallUsesMessage reports whether a key or argument of n satisfies
 // DependsOnMessage.
 func (cs *Checks) CallUsesMessage(f *ir.Func, n *ir.Node) bool {

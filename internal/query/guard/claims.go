@@ -66,13 +66,18 @@ func (c claimCall) declaredClaim() Evidence {
 
 // callNamedDedupe recognizes a call such as markProcessed(id), which is only likely to
 // be a claim. A call that merely queries tables is none, whatever its name: it guards
-// only what a branch on its result skips.
+// only what a branch on its result skips. Nor is a predicate on an error, such as
+// isDuplicateKey(err).
 func (c claimCall) callNamedDedupe() Evidence {
 	why := heuristic.DedupeName.Find(c.n.Text, c.n.Static).Reason(verdict.DedupeName)
-	if !why.IsValid() || c.fd.onlyQueries(c.f, c.n) {
+	if !why.IsValid() || c.fd.onlyQueries(c.f, c.n) || classifiesError(c.n) {
 		return Evidence{}
 	}
 	return suspected(why.At(c.n.Pos.Start()))
+}
+
+func classifiesError(n *ir.Node) bool {
+	return n.BoolResult && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "error" })
 }
 
 // claimingEffect applies the cases of Finder.claim to the effects of the call.
@@ -125,6 +130,9 @@ func (fd *Finder) findClaimIn(q claimQuery) Evidence {
 	return fd.claims.Visit(q, func() Evidence {
 		returnsRow := len(q.f.Results) > 1 && q.f.BoolResult < 0
 		for n := range q.f.Calls() {
+			if callsParameter(n) {
+				continue
+			}
 			if returnsRow && fd.createsMissingRow(fd.graph(q.f), n, nil) {
 				continue // get or create
 			}
@@ -217,13 +225,13 @@ func (c claimEffect) ignoredClaim() Evidence {
 //	res, _ := tx.Exec("INSERT INTO receipts (id) VALUES ($1) ON CONFLICT DO NOTHING", id)
 //	if n, _ := res.RowsAffected(); n == 0 { return nil }
 //
-// Only one delivery inserts the row. That proves nothing if the count is merely logged,
-// or if each attempt has a new key.
+// Only one delivery inserts the row. That proves nothing if the count is merely logged or
+// tested the wrong way round, or if each attempt has a new key.
 func (c claimEffect) claimingInsert() Evidence {
 	if !IsClaimingInsert(c.e) || c.n.ResultsIgnored || c.isOnGuardedTable() {
 		return Evidence{}
 	}
-	stopsDuplicate := !c.fd.onlyLogsResult(c.f, c.n) && !c.fd.hasNoStableOperand(c.f, c.e)
+	stopsDuplicate := !c.fd.onlyLogsResult(c.f, c.n) && !c.fd.checks.skipsWinner(c.f, c.n) && !c.fd.hasNoStableOperand(c.f, c.e)
 	return provenIf(stopsDuplicate, verdict.Claimed.With(c.e.Table))
 }
 

@@ -36,6 +36,8 @@ func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
 	switch {
 	case c.Name == "", o.IsKey(c, chain), c.Op == "is not" && c.From == sqltext.FromNull: // it only selects the row
 		return false
+	case from&^ir.FromConst == ir.FromNondeterministic: // a late message passes a comparison with the clock
+		return false
 	case q.isVersion(c.Name) && (c.Op == "<>" || exceedsConstant): // an older message passes too
 		return false
 	case c.From == sqltext.FromDelta, c.From == sqltext.FromExpr && c.Param == 0: // the operand is not understood
@@ -138,6 +140,7 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
 		switch {
 		case r.Field == "" && boundsMessage && q.finder.footprintOf(q.chain.Path[0].Func).written[normalizeTable(r.Table)]:
 			return true // an aggregate, such as the greatest sequence number that was applied
+		case set != nil && isOmitted(r): // the field is always zero
 		case set != nil && q.testsNewValue(chain, f, set): // it only filters duplicates
 		case !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r):
 		case q.isState(r.Field), q.isVersion(r.Field), f.ComparesTimes:
@@ -147,6 +150,15 @@ func (q *orderingQuery) testsState(chain *paths.Chain, f *ir.Predicate) bool {
 		}
 	}
 	return len(chain.Reads(f.From)) == 0
+}
+
+// isOmitted reports whether the query of r names all the columns that it returns, and the
+// field of r is not among them.
+func isOmitted(r valueflow.Read) bool {
+	if r.Statement == nil || r.Statement.Partial || len(r.Statement.Selected) == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(r.Statement.Selected, func(c string) bool { return c == "" || c == "*" || store.SameColumn(r.Field, c) })
 }
 
 // testsExistence reports whether branch f only tests that a row exists, which
@@ -268,7 +280,10 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 		return f.ComparesTimes && from.Has(ir.FromMessage)
 	}
 	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
-		if q.isState(r.Field) || q.isVersion(r.Field) || q.assignmentTo(r.Field) != nil {
+		// A comparison of the old and new value of another column, such as an owner, shows no age.
+		set := q.assignmentTo(r.Field)
+		ordersValues := set != nil && (isBound(f) || len(f.Consts) > 0 || !set.From.Has(ir.FromMessage))
+		if q.isState(r.Field) || q.isVersion(r.Field) || ordersValues {
 			return true
 		}
 	}

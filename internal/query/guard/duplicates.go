@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -52,6 +53,7 @@ func (q *duplicateQuery) searchFrame(path []paths.Frame, yield func(Evidence) bo
 	if !offer(yield, at,
 		(*guardedCall).declaredWrapper,
 		(*guardedCall).functionNamedDedupe,
+		(*guardedCall).branchOnOwnChange,
 		(*guardedCall).branchOnStoredState,
 		(*guardedCall).checkForOwnRow,
 		(*guardedCall).checkThatSetsKey,
@@ -78,6 +80,19 @@ func (fd *Finder) DuplicateGuard(chain *paths.Chain) verdict.Reason {
 		return found.Reason
 	}
 	return verdict.Reason{}
+}
+
+// StrongestGuard returns the first of the strongest [Finder.DuplicateGuards], or none.
+func (fd *Finder) StrongestGuard(chain *paths.Chain) (best Evidence) {
+	for found := range fd.DuplicateGuards(chain) {
+		if found.Strength > best.Strength {
+			best = found
+		}
+		if best.Strength == Proven {
+			break
+		}
+	}
+	return best
 }
 
 // GuardedByCallers reports whether any function between a handler and f may contain
@@ -219,25 +234,114 @@ func (c *guardedCall) functionNamedDedupe() Evidence {
 	return suspected(heuristic.DedupeName.Find(c.Func.Name).Reason(verdict.DedupeName).At(c.Func.Pos.Start()))
 }
 
-// branchOnStoredState recognizes a branch on state that the handler changes:
+// branchOnOwnChange recognizes a branch on state that the handler is known to change:
 //
 //	if order.Status == "paid" { return nil }
 //
-// It is sound under a lock; without one, two deliveries can both pass. It is only likely
-// if the condition is opaque, or the handler is not known to assign what it reads.
+// It is sound if a lock precedes it; without one, two deliveries can both pass.
+func (c *guardedCall) branchOnOwnChange() Evidence {
+	detects := func(branch *ir.Predicate) bool {
+		return c.fd.mayDetectRepeat(c.upper, c.graph, c.block, c.changes, branch) && c.testsOwnChange(branch)
+	}
+	if branch := c.graph.SkippingBranch(c.block, func(b *ir.Predicate) bool { return c.isLockedAt(c.blockOf(b)) && detects(b) }); branch != nil {
+		return proven(c.atBranch(verdict.StoredStateCheck, branch))
+	}
+	if branch := c.graph.SkippingBranch(c.block, detects); branch != nil {
+		return c.tested(c.testedCall(branch), Racy, c.atBranch(verdict.StoredStateCheck, branch))
+	}
+	return Evidence{}
+}
+
+// testsOwnChange reports whether the handler is known to change the outcome of branch. A
+// test for a row must skip the work if there is one, not if there is none.
+func (c *guardedCall) testsOwnChange(branch *ir.Predicate) bool {
+	reads := c.upper.Reads(branch.From)
+	isCheck := func(g Check) bool { return c.Func.Blocks[g.Block].If == branch }
+	if branch.Found == ir.SideEither && branch.Op == "" && !slices.ContainsFunc(c.fd.checks.WithTentative(c.Func), isCheck) {
+		reads = slices.DeleteFunc(slices.Clone(reads), func(r valueflow.Read) bool { return r.Field == "" })
+	}
+	return c.changes.detectsRepeat(reads)
+}
+
+// testsKeyStore reports whether branch tests a key in a store such as Redis, or in a map
+// that the same function fills. A map that it only reads is a table of handlers or settings.
+func (c *guardedCall) testsKeyStore(branch *ir.Predicate) bool {
+	isRecord := func(x Access) bool {
+		fills := func(y Access) bool { return y.Op != ir.KeyGet && y.SameStore(&x) }
+		return x.External && (!x.Memory || slices.ContainsFunc(c.fd.checks.funcAccesses(c.Func.Symbol), fills))
+	}
+	return slices.ContainsFunc(branch.Calls, func(t ir.CallTest) bool {
+		accesses := c.fd.checks.Accesses(c.Func, c.Func.Nodes[t.Node])
+		cachesTable := slices.ContainsFunc(accesses, func(x Access) bool { return !x.External })
+		return !cachesTable && slices.ContainsFunc(accesses, isRecord)
+	})
+}
+
+// branchOnStoredState recognizes any other branch on a lookup, unless the handler is known
+// not to change its outcome:
+//
+//	if job.Stopped { return nil }
+//
+// A key in a cache or map is likely to record the message, and a lock suggests that the
+// author thought of duplicates. Otherwise the branch is no evidence.
 func (c *guardedCall) branchOnStoredState() Evidence {
 	branch := c.fd.storedStateBranch(c.upper, c.graph, c.block, c.changes)
 	if branch == nil {
 		return Evidence{}
 	}
-	at := func(code verdict.Code) verdict.Reason { return code.With("in " + c.Func.Name).At(branch.Pos.Start()) }
-	switch reads := c.upper.Reads(branch.From); {
+	why, reads := c.atBranch(verdict.PossibleGuard, branch), c.upper.Reads(branch.From)
+	switch {
+	case c.testsKeyStore(branch):
+		return suspected(why)
+	case c.testsOwnChange(branch): // see branchOnOwnChange
+		return Evidence{}
+	case !c.isLockedAt(c.blockOf(branch)):
+		return c.tested(c.testedCall(branch), Incidental, why)
 	case !c.upper.Sources(branch.From).Has(ir.FromStored):
-		return suspected(at(verdict.PossibleGuard))
-	case c.changes != nil && len(reads) > 0 && !slices.ContainsFunc(reads, c.changes.assigns):
-		return suspected(at(verdict.PossibleGuard))
+		return suspected(why)
+	case len(reads) == 0 || slices.ContainsFunc(reads, c.changes.assigns):
+		return proven(c.atBranch(verdict.StoredStateCheck, branch))
 	}
-	return provenIf(c.locked(), at(verdict.StoredStateCheck))
+	return suspected(why)
+}
+
+func (c *guardedCall) atBranch(code verdict.Code, branch *ir.Predicate) verdict.Reason {
+	return code.With("in " + c.Func.Name).At(branch.Pos.Start())
+}
+
+func (c *guardedCall) blockOf(branch *ir.Predicate) int {
+	return slices.IndexFunc(c.Func.Blocks, func(b ir.Block) bool { return b.If == branch })
+}
+
+// testedCall returns a call whose result branch tests. If the value comes from elsewhere,
+// such as a parameter, it returns the guarded call.
+func (c *guardedCall) testedCall(branch *ir.Predicate) *ir.Node {
+	for _, test := range branch.Calls {
+		if n := c.Func.Nodes[test.Node]; n != nil && n.Pos.Line > 0 {
+			return n
+		}
+	}
+	return c.Node
+}
+
+// tested returns evidence for a test of the result of n.
+func (c *guardedCall) tested(n *ir.Node, s Strength, why verdict.Reason) Evidence {
+	return Evidence{why, s, paths.Frame{Func: c.Func, Node: n}, c.Frame}
+}
+
+// isLockedAt reports whether the write runs in a transaction, and a lock is taken before
+// the end of the given block. A later lock does not refresh what a test has read.
+func (c *guardedCall) isLockedAt(block int) bool {
+	if !c.locked() {
+		return false
+	}
+	locksInTime := func(n *ir.Node) bool {
+		if n == nil || n.Kind != ir.NodeCall || n == c.Node {
+			return false
+		}
+		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.takesLock(c.Func, n)
+	}
+	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || slices.ContainsFunc(c.Func.Nodes, locksInTime)
 }
 
 // checkForOwnRow recognizes a lookup or claim of a row that the handler writes:
@@ -247,13 +351,17 @@ func (c *guardedCall) branchOnStoredState() Evidence {
 // See isAtomicCheck for when it is sound.
 func (c *guardedCall) checkForOwnRow() Evidence {
 	check := c.fd.CheckBefore(c.Frame, func(check *Check) bool {
-		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnStoredState
+		testsValue := check.Form == ir.TestsState || check.Form == ir.TestsBool // see branchOnOwnChange
 		return !testsValue && slices.ContainsFunc(slices.Concat(check.Lookups, check.Claims), c.changes.writes)
 	})
 	if check == nil {
 		return Evidence{}
 	}
-	return provenIf(c.isAtomicCheck(check), atCall(verdict.StoredStateCheck, check.Node))
+	why := atCall(verdict.StoredStateCheck, check.Node)
+	if len(check.Claims) == 0 && !c.isLockedAt(check.Block) {
+		return c.tested(check.Node, Racy, why)
+	}
+	return provenIf(c.isAtomicCheck(check), why)
 }
 
 // isAtomicCheck reports whether only one delivery can pass check and commit the write.
@@ -346,10 +454,16 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 		return Evidence{}
 	case c.autocommit && claim.Code == verdict.UniqueKey && dropsOutcome(c.n): // nobody sees the conflict
 		return Evidence{}
+	case isUnknownKey(claim) && c.bypasses(c.n): // an optional insert is business data
+		return Evidence{}
 	case claim.Strength < Proven, claim.Code == verdict.DeclaredGuard:
 		return claim
 	}
 	return provenIf(c.atomic() && !c.bypasses(c.n) && c.fd.beginsBefore(c.upper, c.n), claim.Reason)
+}
+
+func isUnknownKey(claim Evidence) bool {
+	return claim.Code == verdict.SchemaUnresolved || claim.Code == verdict.ValueUnresolved
 }
 
 // dropsOutcome reports whether the caller uses neither the error nor another result of n.
@@ -363,7 +477,7 @@ func dropsOutcome(n *ir.Node) bool {
 //
 //	if err := order.Pay(); err != nil { return err } // fails if it is paid
 //
-// It is only likely, because the failure may have nothing to do with a duplicate.
+// It is never proven, because the failure may have nothing to do with a duplicate.
 func (c *otherCall) rejectingCall() Evidence {
 	if c.changes != nil && !c.changes.readsOwnWrites {
 		return Evidence{}
@@ -371,5 +485,14 @@ func (c *otherCall) rejectingCall() Evidence {
 	if !c.graph.Before(c.n, c.Node) || !c.fd.mayReject(c.Func, c.n, c.changes) {
 		return Evidence{}
 	}
-	return suspected(atCall(verdict.PossibleGuard, c.n))
+	why := atCall(verdict.PossibleGuard, c.n)
+	switch {
+	case !c.fd.rejectsDuplicate(c.Func, c.n, c.changes): // such as a failure for a missing row
+		return c.tested(c.n, Incidental, why)
+	case c.isLockedAt(c.graph.BlockOf(c.n)):
+		return suspected(why)
+	case summary.CallReaches(c.fd.prog.Summary, c.n, ir.Writes): // it does work of its own, and may restore the state
+		return c.tested(c.n, Incidental, why)
+	}
+	return c.tested(c.n, Racy, why)
 }

@@ -2,6 +2,7 @@ package guard
 
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // A Strength says how much the code shows about a guard.
@@ -9,24 +10,35 @@ type Strength uint8
 
 // The strengths, weakest first.
 const (
-	// Suspected means that a name or the shape of the code suggests a guard.
-	Suspected Strength = iota + 1
-	// Unlocked means that the code skips a duplicate, but a crash or a concurrent
-	// delivery may come between the guard and the write.
+	// Incidental means that a test can skip the write, but nothing shows that the first
+	// delivery changes its outcome. A test for a frozen account is an example.
+	Incidental Strength = iota + 1
+	// Racy means that a test skips a later duplicate, but takes no lock and makes no
+	// claim, so two deliveries at once both pass.
+	Racy
+	// Suspected means that a name, a write or a lock suggests a guard that may be sound.
+	Suspected
+	// Unlocked means that a claim stops a duplicate, but a crash may come between the
+	// claim and the write.
 	Unlocked
 	// Proven means that the guard is atomic with the write, or declared to be.
 	Proven
 )
 
-func (s Strength) String() string { return [...]string{"none", "suspected", "unlocked", "proven"}[s] }
+func (s Strength) String() string {
+	return [...]string{"none", "incidental", "racy", "suspected", "unlocked", "proven"}[s]
+}
 
 // Evidence is one duplicate guard that a search found. The zero value is none.
 //
 // The reason says what the guard is, where it is and which case recognized it. Its code
-// may be safe although the guard is only Unlocked; a rule decides whether that is enough.
+// may be safe although the guard is not Proven; a rule decides whether that is enough.
 type Evidence struct {
 	verdict.Reason
 	Strength Strength
+	// Test is the call whose result an Incidental or Racy guard tests, and Guarded the call
+	// of the same function that leads to the write.
+	Test, Guarded paths.Frame
 }
 
 // graded returns evidence of the given strength, or none if why is no reason.
@@ -34,7 +46,7 @@ func graded(why verdict.Reason, s Strength) Evidence {
 	if !why.IsValid() {
 		return Evidence{}
 	}
-	return Evidence{why, s}
+	return Evidence{Reason: why, Strength: s}
 }
 
 func suspected(why verdict.Reason) Evidence { return graded(why, Suspected) }

@@ -23,7 +23,7 @@ func (fd *Finder) footprintOf(f *ir.Func) *footprint {
 	if got, ok := fd.footprints[f.Symbol]; ok {
 		return got
 	}
-	t := &footprint{finder: fd, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}}
+	t := &footprint{finder: fd, root: f, seen: map[string]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}}
 	t.add(f)
 	t.readsOwnWrites = t.unknown
 	for name := range t.written {
@@ -42,6 +42,33 @@ func (t *footprint) cannotDetectRepeat(reads []valueflow.Read, bound bool) bool 
 			return t.mayChangeResult(r, bound)
 		}
 		return t.mayChange(r) && !(bound && t.accumulates(r.Field))
+	})
+}
+
+// detectsRepeat reports whether the handler is known to change one of the values, other
+// than by adding to a running total.
+func (t *footprint) detectsRepeat(reads []valueflow.Read) bool {
+	return t != nil && slices.ContainsFunc(reads, func(r valueflow.Read) bool {
+		if r.Field == "" {
+			return t.changesSelection(r)
+		}
+		return isInOneOf(r, t.columns[heuristic.NormalizeColumn(r.Field)]) && !t.accumulates(r.Field)
+	})
+}
+
+// changesSelection reports whether the handler changes which rows the read r finds: it
+// inserts or deletes some, or stores a constant in a column of the condition.
+func (t *footprint) changesSelection(r valueflow.Read) bool {
+	table := cmp.Or(r.Table, r.Entity)
+	addsOrRemoves := func(e *ir.Effect) bool {
+		inserts := e.Op == catalog.Insert || e.Op == catalog.Upsert || IsClaimingInsert(e)
+		return (inserts || e.Op == catalog.Delete) && sameEntity(table, tableOf(e))
+	}
+	if slices.ContainsFunc(t.statements, func(at paths.Frame) bool { return at.Node.HasEffect(addsOrRemoves) }) {
+		return true
+	}
+	return r.Statement != nil && slices.ContainsFunc(r.Statement.Compared, func(c sqltext.Column) bool {
+		return t.setsConstant(valueflow.Read{Table: table, Field: c.Name})
 	})
 }
 
@@ -159,12 +186,17 @@ func (t *footprint) writes(x Access) bool {
 // mayChange reports whether the handler sets the column of r or unknown columns of
 // its table.
 func (t *footprint) mayChange(r valueflow.Read) bool {
+	return isInOneOf(r, t.columns[heuristic.NormalizeColumn(r.Field)]) || isInOneOf(r, t.columns[""])
+}
+
+// isInOneOf reports whether the table of r may be one of the given normalized tables.
+func isInOneOf(r valueflow.Read, tables []string) bool {
 	table := cmp.Or(r.Table, r.Entity)
 	if i := strings.LastIndexByte(r.Field, '.'); i >= 0 { // a field of an associated row
 		table = r.Field[:i]
 	}
 	table = normalizeTable(table[strings.LastIndexByte(table, '.')+1:])
-	return slices.ContainsFunc(append(t.columns[heuristic.NormalizeColumn(r.Field)], t.columns[""]...), func(name string) bool {
+	return slices.ContainsFunc(tables, func(name string) bool {
 		return name == "" || table == "" || strings.Contains(name, table) || strings.Contains(table, name)
 	})
 }
@@ -172,6 +204,7 @@ func (t *footprint) mayChange(r valueflow.Read) bool {
 // footprint is the set of tables and columns that a handler reads and writes.
 type footprint struct {
 	finder        *Finder
+	root          *ir.Func
 	seen          map[string]bool
 	read, written map[string]bool
 	// unknown reports whether some accesses could not be attributed to a table.
@@ -191,8 +224,8 @@ type footprint struct {
 	// filtered lists the reads and deletes, and consumed caches the result of consumes.
 	filtered []*ir.Effect
 	consumed memo.Map[string, bool]
-	// rejecting caches which functions fail depending on state in this footprint.
-	rejecting memo.Search[*ir.Func, bool]
+	// rejecting and detecting cache the results of mayReject and rejectsDuplicate.
+	rejecting, detecting memo.Search[*ir.Func, bool]
 }
 
 func (t *footprint) add(f *ir.Func) {
@@ -215,6 +248,9 @@ func (t *footprint) add(f *ir.Func) {
 		}
 		if n.HasEffect(paths.IsWrite) {
 			t.statements = append(t.statements, paths.Frame{Func: f, Node: n})
+		}
+		if callsParameter(n) && f != t.root {
+			continue
 		}
 		for _, g := range t.finder.Callees(f, n) {
 			t.add(g)

@@ -204,6 +204,32 @@ func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// OptimisticLock recognizes a write that requires the version which was read:
+//
+//	UPDATE accounts SET balance = $2, version = version + 1 WHERE id = $1 AND version = $3
+//
+// Only one of two concurrent deliveries changes the row, and the other is likely to stop.
+// That also protects the other writes of the handler.
+func (fd *Finder) OptimisticLock(chain *paths.Chain) verdict.Reason {
+	requiresVersion := func(e *ir.Effect) bool {
+		return paths.IsWrite(e) && e.Op != catalog.Insert && slices.ContainsFunc(ConditionColumns(e), heuristic.VersionColumn.Matches)
+	}
+	for _, at := range fd.footprintOf(chain.Path[0].Func).statements {
+		if at.Node.HasEffect(requiresVersion) {
+			return atCall(verdict.PossibleGuard, at.Node)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// CheckedWrite recognizes another write whose outcome is used and differs for the second
+// of two concurrent deliveries, such as an update that requires the previous state. The
+// handler is likely to stop if it changes no row.
+func (fd *Finder) CheckedWrite(chain *paths.Chain) verdict.Reason {
+	rollsBack := chain.Path[len(chain.Path)-1].Node.HasEffect(func(e *ir.Effect) bool { return fd.mayRollBack(chain, e) })
+	return fd.precondition(chain, rollsBack, func(x Access) bool { return x.Op != ir.KeyGet && hasOtherOutcome(x) })
+}
+
 // MayRunInTransaction reports whether the callers of f are unknown, or one of them
 // begins or ends a transaction.
 func (fd *Finder) MayRunInTransaction(f *ir.Func) bool {

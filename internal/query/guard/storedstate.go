@@ -15,20 +15,24 @@ import (
 // storedStateBranch returns a branch on stored state that skips block at when a
 // record is found, or nil.
 func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Predicate {
-	return g.SkippingBranch(at, func(branch *ir.Predicate) bool {
-		from := chain.Sources(branch.From)
-		switch {
-		case !fd.consultsStore(g.Func, branch, from):
-			return false
-		case fd.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
-			return false
-		case changes.stillPasses(g, at, branch, chain.Reads(branch.From)):
-			return false
-		case changes == nil, !from.Has(ir.FromStored): // what the branch reads may have changed
-			return true
-		}
-		return changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(branch.From), isBound(branch))
-	})
+	return g.SkippingBranch(at, func(branch *ir.Predicate) bool { return fd.mayDetectRepeat(chain, g, at, changes, branch) })
+}
+
+// mayDetectRepeat reports whether branch consults a store, and may skip block at because
+// of an earlier delivery.
+func (fd *Finder) mayDetectRepeat(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint, branch *ir.Predicate) bool {
+	from := chain.Sources(branch.From)
+	switch {
+	case !fd.consultsStore(g.Func, branch, from):
+		return false
+	case fd.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
+		return false
+	case changes.stillPasses(g, at, branch, chain.Reads(branch.From)):
+		return false
+	case changes == nil, !from.Has(ir.FromStored): // what the branch reads may have changed
+		return true
+	}
+	return changes.readsOwnWrites && !changes.cannotDetectRepeat(chain.Reads(branch.From), isBound(branch))
 }
 
 // consultsStore reports whether branch, whose operands have the given sources, depends
@@ -100,6 +104,24 @@ func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
 				return n != nil && n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes)
 			})
+	})
+}
+
+// rejectsDuplicate is like mayReject, but the handler must be known to change the state.
+func (fd *Finder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footprint) bool {
+	if n == nil || n.Entry != nil || changes == nil {
+		return false
+	}
+	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
+		return changes.detecting.Visit(g, func() bool {
+			testsChange := func(b *ir.Predicate) bool {
+				isMissingRow := b.TestsError() || b.Kind == ir.TestsErrorKind
+				return !isMissingRow && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
+			}
+			return failsOnBranch(g, testsChange) || slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
+				return m != nil && m.Kind == ir.NodeCall && m.ErrResult && fd.rejectsDuplicate(g, m, changes)
+			})
+		})
 	})
 }
 

@@ -1,0 +1,65 @@
+package missinginbox_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/checkthenact"
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+// TestDoubtfulGuards checks that one of the two duplicate rules reports a repeated write
+// unless something claims the message or takes a lock.
+func TestDoubtfulGuards(t *testing.T) {
+	const (
+		decls = `
+const schema = "CREATE TABLE entries (id text PRIMARY KEY, n int)"
+type refused struct{}
+func (refused) Error() string { return "" }
+func open(id string) error {
+	var s string
+	db.QueryRow("SELECT c FROM orders WHERE id = $1", id).Scan(&s)
+	if s != "open" { return refused{} }
+	return nil
+}
+func isDuplicate(err error) bool { return err != nil }
+func logDeposit(id string, n int) { ` + credit + ` }
+func inTx(f func() error) error { return f() }
+func Elsewhere(id string) { inTx(func() error { _, err := db.Exec("DELETE FROM accounts WHERE id = $1", id); return err }) }
+func rework(id string) error {
+	if err := open(id); err != nil { return err }
+	db.Exec("UPDATE orders SET c = 'busy' WHERE id = $1", id)
+	db.Exec("UPDATE orders SET c = 'open' WHERE id = $1", id)
+	return nil
+}
+`
+		begin  = `db, _ := db.Begin(); defer db.Commit();`
+		insert = `db.Exec("INSERT INTO entries (id, n) VALUES ($1, $2)", id, n)`
+		opens  = `if err := open(id); err != nil { return err };`
+		closes = `db.Exec("UPDATE orders SET c = 'closed' WHERE id = $1", id);`
+	)
+	for name, test := range map[string]struct{ body, want string }{
+		"no guard":                 {credit, "no-dedupe error"},
+		"test of an error":         {`if isDuplicate(sql.ErrNoRows) { return nil };` + credit, "no-dedupe error"},
+		"total in a log function":  {`logDeposit(id, n)`, "no-dedupe error"},
+		"another caller's closure": {`inTx(func() error { return nil });` + credit, "no-dedupe error"},
+		"state that is restored":   {`if err := rework(id); err != nil { return err };` + credit, "no-dedupe warning"},
+		"validation without lock":  {opens + begin + credit + closes, "check-outside-tx warning"},
+		"validation under a lock":  {begin + `db.Exec("SELECT pg_advisory_xact_lock(1)");` + opens + credit + closes, ""},
+		"key from the message":     {insert, ""},
+		"key that may be new":      {`given := id; { var id any = given; if given == "" { id = time.Now() };` + insert + `}`, "no-dedupe warning"},
+	} {
+		p := enginetest.Build(t, fmt.Sprintf("%s\n%s\nfunc apply(id string, n int) error { %s; return nil }", receiver, decls, strings.TrimSuffix(test.body, ";")))
+		var got []string
+		for _, f := range append(missinginbox.Check(p.Result, nil), checkthenact.Check(p.Result, nil)...) {
+			got = append(got, fmt.Sprintf("%s %s", f.Category, f.Tier))
+		}
+		if strings.Join(got, ", ") != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+const credit = `db.Exec("UPDATE accounts SET n = n + $2 WHERE id = $1", id, n);`
