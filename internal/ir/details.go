@@ -39,6 +39,8 @@ type Details struct {
 	Broker string
 	// Envelope names the user-defined type that wraps the received message, if any.
 	Envelope string
+	// PushBroker names the broker whose push request the call decodes, or is "".
+	PushBroker string
 	// HTTPMethod is the method of the outgoing HTTP request, or "" if unknown.
 	HTTPMethod string
 	// Received are the channels that a select receives from.
@@ -88,6 +90,7 @@ func (n *Node) ArgTypes() []string                 { return n.details().ArgTypes
 func (n *Node) Settings() []Setting                { return n.details().Settings }
 func (n *Node) Broker() string                     { return n.details().Broker }
 func (n *Node) Envelope() string                   { return n.details().Envelope }
+func (n *Node) PushBroker() string                 { return n.details().PushBroker }
 func (n *Node) HTTPMethod() string                 { return n.details().HTTPMethod }
 func (n *Node) Received() []*Value                 { return n.details().Received }
 func (n *Node) Sent() []*Value                     { return n.details().Sent }

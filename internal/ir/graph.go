@@ -232,8 +232,6 @@ type Node struct {
 	// Passes holds the parts of a delivered message that the arguments contain unchanged.
 	// It is empty unless they contain the body.
 	Passes MessageParts
-	// PubSubPush reports whether an argument has the shape of a Pub/Sub push request.
-	PubSubPush bool
 	// ReturnsChan reports whether the call returns a channel.
 	ReturnsChan bool
 	// WaitsOnTimer reports whether the node sleeps or receives from a timer.

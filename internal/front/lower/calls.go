@@ -42,7 +42,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
 	n.Response = response(c)
 	n.Passes = b.passedParts(c.Args...)
-	n.Edit().HTTPMethod, n.PubSubPush = b.requestMethod(c), slices.ContainsFunc(c.Args, isPushEnvelope)
+	n.Edit().HTTPMethod, n.Edit().PushBroker = b.requestMethod(c), pushBroker(c)
 	n.Edit().Annotations, n.UnderAutoAck = b.p.Annotations.ofCallee(n, c), b.syntax.autoAckCalls[i.Pos()]
 	n.Intercept = b.values.intercept(c)
 	n.Periodic = ssax.IsPeriodic(i.Block())

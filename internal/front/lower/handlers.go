@@ -2,6 +2,7 @@ package lower
 
 import (
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -106,24 +107,29 @@ func wrappedErrors(c *ssa.CallCommon) (operands []ssa.Value) {
 	return operands
 }
 
-// isPushEnvelope reports whether v points to a struct with the Message and
-// Subscription fields of a Pub/Sub push request.
-func isPushEnvelope(v ssa.Value) bool {
-	v = ssax.Unbox(v)
-	ptr, ok := v.Type().Underlying().(*types.Pointer)
-	if !ok {
-		return false
+// pushBroker returns the broker whose push request c decodes, or "".
+func pushBroker(c *ssa.CallCommon) string {
+	name := ssax.CalleeName(c)
+	if !heuristic.DecodeFunc.Matches(name) && !heuristic.BodyReader.Matches(name) && !slices.ContainsFunc(c.Args, func(v ssa.Value) bool { return ssax.IsRequest(v.Type()) }) {
+		return ""
 	}
-	s, ok := ptr.Elem().Underlying().(*types.Struct)
-	if !ok || s.NumFields() > 4 {
-		return false
+	_, args := ssax.ReceiverAndArgs(c)
+	for _, arg := range args {
+		ptr, ok := ssax.Unbox(arg).Type().Underlying().(*types.Pointer)
+		if !ok {
+			continue
+		}
+		if s, ok := ptr.Elem().Underlying().(*types.Struct); ok {
+			var fields []string
+			for f := range s.Fields() {
+				fields = append(fields, f.Name())
+			}
+			if broker := catalog.BrokerOfEnvelope(ssax.QualifiedName(ptr), fields); broker != "" {
+				return broker
+			}
+		}
 	}
-	message, subscription := false, false
-	for f := range s.Fields() {
-		message = message || f.Name() == "Message"
-		subscription = subscription || f.Name() == "Subscription" && isString(f.Type())
-	}
-	return message && subscription
+	return ""
 }
 
 // A mediator passes a request to the handler registered for its type:

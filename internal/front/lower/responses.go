@@ -2,9 +2,7 @@ package lower
 
 import (
 	"go/constant"
-	"go/types"
 	"slices"
-	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -17,7 +15,7 @@ import (
 // along with a response writer.
 func response(c *ssa.CallCommon) ir.Response {
 	recv, args := ssax.ReceiverAndArgs(c)
-	through := recv != nil && isResponder(recv.Type())
+	through := recv != nil && ssax.IsResponder(recv.Type())
 	if !through && !slices.ContainsFunc(args, isResponderArg) {
 		return ir.NoResponse
 	}
@@ -52,16 +50,7 @@ func isResponderArg(v ssa.Value) bool {
 	case *ssa.ChangeInterface:
 		v = x.X
 	}
-	return isResponder(v.Type())
-}
-
-// isResponder reports whether a value of type t can send an HTTP response.
-func isResponder(t types.Type) bool {
-	n := ssax.NamedOf(t)
-	if n == nil || n.Obj().Pkg() == nil || n.Obj().Name() == "Request" || strings.HasSuffix(n.Obj().Name(), "ProxyRequest") {
-		return false
-	}
-	return n.Obj().Name() == "ResponseWriter" || ssax.IsRequest(t)
+	return ssax.IsResponder(v.Type())
 }
 
 // statusOf returns the HTTP status that v is, or is constructed from.

@@ -3,6 +3,7 @@ package ssax
 import (
 	"go/types"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -25,7 +26,8 @@ func IsReplyAddress(to ...ssa.Value) bool {
 	return false
 }
 
-// IsRequest reports whether values of a type are a request to a server, or embed one.
+// IsRequest reports whether values of a type are a request to a server, embed one, or are
+// a framework's wrapper of one.
 func IsRequest(t types.Type) bool { return embedsRequest(t, nil) }
 
 func embedsRequest(t types.Type, outer []*types.Named) bool {
@@ -38,9 +40,27 @@ func embedsRequest(t types.Type, outer []*types.Named) bool {
 			if f.Embedded() && embedsRequest(f.Type(), append(outer, n.Origin())) {
 				return true
 			}
+			if catalog.IsRequestWrapper(n.Obj().Name()) && canRespond(f.Type(), append(outer, n.Origin())) {
+				return true
+			}
 		}
 	}
 	return catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name())
+}
+
+// IsResponder reports whether a value of type t can send an HTTP response.
+func IsResponder(t types.Type) bool { return canRespond(t, nil) }
+
+func canRespond(t types.Type, outer []*types.Named) bool {
+	n := NamedOf(t)
+	if n == nil || n.Obj().Pkg() == nil {
+		return false
+	}
+	name := n.Obj().Name()
+	if strings.HasSuffix(name, "Request") && catalog.IsRequestType(n.Obj().Pkg().Path(), name) {
+		return false // the response is a separate value
+	}
+	return name == "ResponseWriter" || embedsRequest(t, outer)
 }
 
 // IsHTTPHandler reports whether t is the interface http.Handler.

@@ -31,7 +31,7 @@ var SignatureName = define(Rule{
 var SecretHeader = define(Rule{
 	ID: "secret-header", Subject: Text, Label: "a header with a shared secret",
 	fold:     strings.ToLower,
-	match:    patterns{suffix("-token -secret").and(prefix("x-"))},
+	match:    patterns{suffix("-token -secret").and(prefix("x-")), exact("verification-token verif-hash")},
 	except:   patterns{substring("csrf xsrf auth")},
 	examples: "X-Gitlab-Token", counterexamples: "X-CSRF-Token",
 })
@@ -75,6 +75,15 @@ var ManagementEndpoint = define(Rule{
 	examples: "HandleCreateWebhook", counterexamples: "HandleWebhook",
 })
 
+// ResourceOperation recognizes an endpoint that does what its client asks. A webhook
+// reports what has happened.
+var ResourceOperation = define(Rule{
+	ID: "resource-operation", Subject: Function, Label: "an operation that a client requests",
+	fold:     strings.ToLower,
+	match:    patterns{prefix("create list get put delete remove upload download serve query search").on(withoutHandle).unless(exact("servehttp"))},
+	examples: "handleUpload DeleteObject", counterexamples: "ServeHTTP Event",
+})
+
 // SenderParameter recognizes a route parameter that names the sender of a webhook.
 var SenderParameter = define(Rule{
 	ID: "sender-parameter", Subject: Text, Label: "the sender of a webhook",
@@ -86,7 +95,7 @@ var SenderParameter = define(Rule{
 var BodyReader = define(Rule{
 	ID: "body-reader", Subject: Function, Label: "a call that reads a request body",
 	fold:     strings.ToLower,
-	match:    patterns{substring("bind"), exact("bodyparser decode readall unmarshal getrawdata body parseform postform")},
+	match:    patterns{substring("bind"), exact("bodyparser decode readall unmarshal getrawdata body parseform postform postbody")},
 	examples: "ShouldBindJSON ReadAll", counterexamples: "Query",
 })
 

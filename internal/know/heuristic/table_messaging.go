@@ -165,6 +165,7 @@ var SignatureCheckFunc = define(Rule{
 	match: patterns{
 		exact("verify").on(unqualified),
 		substring("parsenotify parsewebhook").on(unqualified),
+		exact("verifysign checksign").on(unqualified),
 		substring("signature").and(substring("verify check valid")).on(unqualified),
 	},
 	examples: "h.Verify checkSignature", counterexamples: "VerifyEmail signature.Check",

@@ -1,6 +1,7 @@
 package handlers
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -18,55 +20,97 @@ func takesRequest(f *ir.Func) bool {
 }
 
 // findWebhooks adds the endpoints whose sender retries a request until it gets a 2xx
-// status: those that verify a signature, decode a Pub/Sub push, or are named as webhooks.
+// status: those that check their sender, and those that are named as webhooks.
 func (p *Set) findWebhooks() {
 	add := func(symbol, broker string, byName bool) {
 		p.addHandler(symbol, Handler{Discovery: ByWebhook, ByName: byName, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver})
 	}
+	routes := p.findRoutes()
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		n, broker := senderCheck(f)
-		if f.Test || n == nil {
+		check := findSenderCheck(f)
+		if f.Test || check.broker == "" {
 			continue
 		}
 		for _, g := range p.enclosingEndpoints(f) {
-			switch {
-			case isMiddleware(g):
-			case n.Entry != nil || n.PubSubPush:
-				add(g.Symbol, broker, false)
-			case isBrowserEndpoint(g):
-			case p.signsBody(g, f) || mentionsWebhook(g) || heuristic.CallbackName.Matches(f.Name),
-				mentionsWebhook(f) && slices.Contains(p.calls.Callers(f.Symbol), g.Symbol):
-				add(g.Symbol, broker, false)
-
+			if p.isWebhook(g, routes[g.Symbol], check) {
+				add(g.Symbol, check.broker, false)
 			}
 		}
 	}
-	for _, f := range p.namedWebhooks() {
+	for _, f := range p.namedWebhooks(routes) {
 		add(f.Symbol, "http", true)
 		p.webhookNames[f.Symbol] = true
 	}
 }
 
-// senderCheck returns the node of f that verifies a request signature or decodes a
-// push envelope, and the provider. The node is nil if there is none.
-func senderCheck(f *ir.Func) (n *ir.Node, broker string) {
-	for _, n := range f.Nodes {
-		switch {
-		case n == nil:
-		case n.PubSubPush:
-			return n, "pubsub"
+// A senderCheck is the code by which an endpoint recognizes or authenticates its sender.
+type senderCheck struct {
+	in     *ir.Func
+	broker string
+	// provider reports whether the check belongs to the protocol of a service that
+	// retries. Any client may sign a request or send a secret.
+	provider bool
+}
+
+// findSenderCheck returns the strongest check in f. Its broker is "" if there is none.
+func findSenderCheck(f *ir.Func) senderCheck {
+	var generic, byHeader senderCheck
+	for n := range f.Calls() {
+		switch header := headerReadBy(n); {
+		case n.PushBroker() != "":
+			return senderCheck{f, n.PushBroker(), true}
 		case n.Entry != nil && n.Entry.Kind == catalog.Verify:
-			return n, n.Entry.Broker
-		case catalog.ComparesSecrets(n.Static):
-			return n, "http"
-		case n.Kind == ir.NodeCall && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || heuristic.SignatureName.Matches(n.Text)):
-			return n, "http"
-		case readsSecretHeader(n):
-			return n, "http"
+			return senderCheck{f, cmp.Or(n.Entry.Broker, "http"), true}
+		case catalog.BrokerOfHeader(header) != "":
+			byHeader = senderCheck{f, catalog.BrokerOfHeader(header), true}
+		case catalog.ComparesSecrets(n.Static), checksSignature(n), heuristic.SecretHeader.Matches(header), heuristic.SignatureName.Matches(header):
+			generic = senderCheck{f, "http", false}
 		}
 	}
-	return nil, ""
+	return cmp.Or(byHeader, generic)
+}
+
+// checksSignature reports whether n is named like the verification of a signature. A
+// method that is only called Verify counts if an interface declares it.
+func checksSignature(n *ir.Node) bool {
+	return heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || calleeName(n) != "Verify" || heuristic.SignatureName.Matches(n.Text))
+}
+
+// isWebhook reports whether the endpoint g, which is served under routes and runs check,
+// receives requests that their sender repeats.
+func (p *Set) isWebhook(g *ir.Func, routes []string, check senderCheck) bool {
+	f := check.in
+	switch {
+	case isMiddleware(g):
+		return false
+	case check.provider:
+		return true
+	case isBrowserEndpoint(g):
+		return false
+	case heuristic.ManagementEndpoint.Matches(baseName(g)) && !p.readsBody(g):
+		return false // such as the handshake that verifies a subscription
+	case heuristic.CallbackName.Find(g.Name, path.Base(g.Package), f.Name).OK(), heuristic.WebhookName.Find(routes...).OK():
+		return true
+	case isSignedAPI(g):
+		return false
+	}
+	direct := slices.Contains(p.calls.Callers(f.Symbol), g.Symbol)
+	return p.signsBody(g, f) || mentionsSignature(g) || direct && (mentionsSignature(f) || heuristic.CallbackName.Matches(path.Base(f.Package)))
+}
+
+// isSignedAPI reports whether an endpoint that authenticates its sender serves a client
+// that waits for the result. The sender of a webhook reads only the status.
+func isSignedAPI(f *ir.Func) bool {
+	answersWithData := func(n *ir.Node) bool {
+		if n == nil || len(n.ArgLineage) == 0 || !catalog.EncodesJSON(n.Static) && !classify.IsSuccess(n.Response) {
+			return false
+		}
+		last, body := len(n.Args)-1, n.ArgLineage[len(n.ArgLineage)-1].Flatten()
+		isData := !body.IsEmpty() && !body.IsConstant()
+		return isData && n.Args[last].Type != "ResponseWriter" && !(n.Recv && last == 0)
+	}
+	return heuristic.ResourceOperation.Matches(baseName(f)) || slices.ContainsFunc(f.Nodes, answersWithData)
 }
 
 func computesHMAC(f *ir.Func) bool {
@@ -92,23 +136,18 @@ func (p *Set) signsBody(endpoint, verifier *ir.Func) bool {
 	})
 }
 
-// readsSecretHeader reports whether n reads a shared-secret header such as
-// X-Gitlab-Token, as opposed to a user's credentials.
-func readsSecretHeader(n *ir.Node) bool {
-	if n.Kind != ir.NodeCall || !strings.HasSuffix(n.Text, "Header.Get") && !strings.HasSuffix(n.Text, "GetHeader") {
-		return false
+// headerReadBy returns the constant name of the request header that n reads, or "".
+func headerReadBy(n *ir.Node) string {
+	name := n.Arg(0)
+	if name == nil || name.Kind != ir.ValueConst || !n.Recv || !catalog.ReadsHeader(n.Args[0].Type, calleeName(n)) {
+		return ""
 	}
-	return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
-		return v != nil && v.Kind == ir.ValueConst && heuristic.SecretHeader.Matches(strings.Trim(v.Name, `"`))
-	})
+	return name.Name
 }
 
-// mentionsWebhook reports whether f refers to a webhook or signature header. A
-// constant-time comparison alone is not enough evidence.
-func mentionsWebhook(f *ir.Func) bool {
-	if heuristic.CallbackName.Find(f.Name, path.Base(f.Package)).OK() {
-		return true
-	}
+// mentionsSignature reports whether f refers to a signature header. A constant-time
+// comparison alone is not enough evidence.
+func mentionsSignature(f *ir.Func) bool {
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
 			return v != nil && v.Kind == ir.ValueConst && len(v.Name) <= limit.NameLength.Max() && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
@@ -165,16 +204,15 @@ func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
 // namedWebhooks returns the endpoints that read a request body and whose name or route
 // suggests a webhook. A type or package of that name counts too, unless it has
 // endpoints that manage webhooks.
-func (p *Set) namedWebhooks() []*ir.Func {
+func (p *Set) namedWebhooks(routes map[string][]string) []*ir.Func {
 	var endpoints []*ir.Func
-	manages, routes := map[string]bool{}, map[string][]string{}
+	manages := map[string]bool{}
 	owner := func(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		if f.Test || f.Synthetic {
 			continue
 		}
-		p.addRoutes(routes, f)
 		switch {
 		case !takesRequest(f):
 		case heuristic.ManagementEndpoint.Matches(baseName(f)):
@@ -184,13 +222,24 @@ func (p *Set) namedWebhooks() []*ir.Func {
 		}
 	}
 	return slices.DeleteFunc(endpoints, func(f *ir.Func) bool {
-		names := append(routes[f.Symbol], baseName(f))
+		names := append(slices.Clip(routes[f.Symbol]), baseName(f))
 		if !manages[owner(f)] {
 			names = append(names, owner(f))
 		}
 		payment := heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, owner(f))...).OK()
 		return !payment && !heuristic.WebhookName.Find(names...).OK() || !slices.Contains(p.enclosingEndpoints(f), f)
 	})
+}
+
+// findRoutes returns the URL paths of each endpoint.
+func (p *Set) findRoutes() map[string][]string {
+	routes := map[string][]string{}
+	for _, s := range p.prog.Order {
+		if f := p.prog.Funcs[s]; !f.Test && !f.Synthetic {
+			p.addRoutes(routes, f)
+		}
+	}
+	return routes
 }
 
 // addRoutes records the URL paths under which f registers functions. It omits those
@@ -224,7 +273,11 @@ func addressesResource(route string) bool {
 // read or decode the body.
 func (p *Set) readsBody(f *ir.Func) bool {
 	reads := func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && heuristic.BodyReader.Matches(calleeName(n))
+		if n == nil || n.Kind != ir.NodeCall {
+			return false
+		}
+		takesRequest := slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Request" })
+		return heuristic.BodyReader.Matches(calleeName(n)) || takesRequest && heuristic.ParseCall.Matches(calleeName(n))
 	}
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		if n == nil {
