@@ -232,6 +232,8 @@ type Node struct {
 	// Passes holds the parts of a delivered message that the arguments contain unchanged.
 	// It is empty unless they contain the body.
 	Passes MessageParts
+	// Reflective reports whether the call is made by reflection. It then has no Args.
+	Reflective bool
 	// ReturnsChan reports whether the call returns a channel.
 	ReturnsChan bool
 	// WaitsOnTimer reports whether the node sleeps or receives from a timer.

@@ -24,13 +24,13 @@
 // suffices to find the code that handles a delivery. If a call has no direct callee,
 // package defs is asked whether it has exactly one; see [Graph.SoleFunc].
 //
-// For a whole module, the linker also computes which executables contain each
+// For a whole module, the linker connects gRPC clients to their servers. It also computes which executables contain each
 // package, and which functions no entry point refers to.
 //
 // # Soundness
 //
 // The graph is insensitive to flow and context, so it contains edges that no
-// execution takes. It lacks calls made by reflection and by libraries whose
+// execution takes. It lacks calls of methods by reflection, and those made by libraries whose
 // bodies were not loaded, unless the catalog describes them. An empty result
 // therefore means unknown, not "calls nothing". Test doubles are left out.
 package callgraph

@@ -33,6 +33,8 @@ type Graph struct {
 	// types are all known.
 	receiverMethods map[*ir.Node][]string
 
+	// servers holds the results of Servers.
+	servers map[*ir.Node][]string
 	// omitted holds the callees of the interface methods and locations that
 	// exceed limit.Implementations.
 	omitted map[string][]string
@@ -65,6 +67,7 @@ func newGraph(prog *ir.Program) *Graph {
 		indirectFuncs:   map[string][]string{},
 		soleFuncs:       map[*ir.Value]string{},
 		receiverMethods: map[*ir.Node][]string{},
+		servers:         map[*ir.Node][]string{},
 		handlerMethods:  map[string][]string{},
 		handlerLike:     map[string][]string{},
 		mediated:        map[string][]string{},
@@ -142,10 +145,13 @@ func (p *Graph) MayCall(f *ir.Func, n *ir.Node, symbol string) bool {
 }
 
 // PossibleCallees returns the functions that n may call, including those reached
-// through mediators and indirect function values.
+// through mediators, remote calls and indirect function values.
 func (p *Graph) PossibleCallees(f *ir.Func, n *ir.Node) []string {
 	if n.MediatorRequest() != "" {
 		return p.mediated[n.MediatorRequest()]
+	}
+	if servers := p.servers[n]; servers != nil {
+		return servers
 	}
 	if n.Dynamic != nil && n.Static == "" {
 		return p.PossibleFuncs(n.Dynamic, f.Symbol)

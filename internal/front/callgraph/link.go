@@ -155,6 +155,11 @@ func (p *Linker) linkMethod(key string, m ssax.IfaceMethod, c candidates) {
 	for _, t := range live {
 		p.linkTarget(key, m.Method, t, targets)
 	}
+	for _, library := range p.narrowed[types.TypeString(types.Unalias(m.Typ), nil)] {
+		if method, _, _ := types.LookupFieldOrMethod(library, false, m.Method.Pkg(), m.Method.Name()); method != nil {
+			p.linkLibraryMethod(key, method.(*types.Func), library)
+		}
+	}
 	if len(targets) > limit.Implementations.Max() {
 		p.out.omitted[key] = slices.Sorted(maps.Keys(targets))
 		p.out.open[key] = true
@@ -181,13 +186,18 @@ func (p *Linker) linkTarget(key string, m *types.Func, t types.Type, targets map
 		return
 	}
 	if obj, ok := sel.Obj().(*types.Func); ok {
-		if obj.Pkg() != nil && !p.lowerer.IsAnalyzed(obj.Pkg()) {
-			p.out.unread[key] = append(p.out.unread[key], obj.FullName())
-		}
-		for _, s := range ssax.CatalogSymbols(obj, t) {
-			if e, ok := p.lowerer.Catalog.Function(s); ok && p.out.implEntries[key] == nil {
-				p.out.implEntries[key] = &e
-			}
+		p.linkLibraryMethod(key, obj, t)
+	}
+}
+
+// linkLibraryMethod records a method of t that has no body as an implementation.
+func (p *Linker) linkLibraryMethod(key string, method *types.Func, t types.Type) {
+	if method.Pkg() != nil && !p.lowerer.IsAnalyzed(method.Pkg()) {
+		p.out.unread[key] = append(p.out.unread[key], method.FullName())
+	}
+	for _, s := range ssax.CatalogSymbols(method, t) {
+		if e, ok := p.lowerer.Catalog.Function(s); ok && p.out.implEntries[key] == nil {
+			p.out.implEntries[key] = &e
 		}
 	}
 }

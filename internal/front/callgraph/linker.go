@@ -23,6 +23,8 @@ type Linker struct {
 	convertedTypes typeutil.Map
 	concrete       candidates // cache of ConcreteTypes
 	flow           *flowGraph
+	// narrowed holds the library interfaces that are converted to another interface, by its name.
+	narrowed map[string][]*types.Named
 	// ifaceArgs holds the function arguments of interface calls, by interface method.
 	ifaceArgs map[string][]funcArgument
 	// calledValues holds the function values that are called.
@@ -50,6 +52,7 @@ func NewLinker(l *lower.Lowerer) *Linker {
 		lowerer:      l,
 		out:          graph,
 		flow:         newFlowGraph(),
+		narrowed:     map[string][]*types.Named{},
 		ifaceArgs:    map[string][]funcArgument{},
 	}
 }
@@ -72,6 +75,7 @@ func (p *Linker) Register(key string, values ...ssa.Value) {
 // holds no SSA values.
 func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.Link()
+	p.linkServers()
 	p.linkReceivers()
 	p.flow, p.ifaceArgs, p.calledValues, p.routes, p.concrete = nil, nil, nil, nil, candidates{}
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })

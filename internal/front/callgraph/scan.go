@@ -2,12 +2,14 @@ package callgraph
 
 import (
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // Scan collects the inputs of call resolution from fn: conversions to interfaces,
@@ -22,10 +24,10 @@ func (p *Linker) Scan(fn *ssa.Function) {
 			case *ssa.UnOp:
 				operands = nil
 			case *ssa.MakeInterface:
-				if p.convertedTypes.Set(i.X.Type(), true) == nil {
-					p.concrete = candidates{}
-				}
+				p.addConverted(i.X.Type())
 				p.scanAdapter(i.X)
+			case *ssa.ChangeInterface:
+				p.scanNarrowing(i)
 			case *ssa.Store:
 				operands = operands[1:]
 				if isCallable(i.Val.Type()) {
@@ -43,6 +45,43 @@ func (p *Linker) Scan(fn *ssa.Function) {
 			}
 			for _, v := range operands {
 				p.scanEscape(*v)
+			}
+		}
+	}
+}
+
+func (p *Linker) addConverted(t types.Type) {
+	if p.convertedTypes.Set(t, true) == nil {
+		p.concrete = candidates{}
+	}
+}
+
+// scanNarrowing records the conversion of a library's interface to one of the module.
+func (p *Linker) scanNarrowing(i *ssa.ChangeInterface) {
+	if from := ssax.NamedOf(i.X.Type()); from != nil && from.Obj().Pkg() != nil && p.lowerer.Catalog.HasPackage(from.Obj().Pkg().Path()) {
+		if to := types.TypeString(types.Unalias(i.Type()), nil); !slices.Contains(p.narrowed[to], from) {
+			p.narrowed[to] = append(p.narrowed[to], from)
+		}
+	}
+}
+
+// scanProvider records the results of a constructor that a container converts to an
+// interface by reflection:
+//
+//	container.Provide(NewClient, dig.As(new(Enqueuer)))
+func (p *Linker) scanProvider(c *ssa.CallCommon) {
+	if !c.Signature().Variadic() {
+		return
+	}
+	options, _ := ssax.VariadicArgs(c.Args[len(c.Args)-1])
+	converts := slices.ContainsFunc(options, func(option ssa.Value) bool {
+		call, ok := option.(*ssa.Call)
+		return ok && call.Call.StaticCallee() != nil && catalog.ProvidesAsInterface(call.Call.StaticCallee().String())
+	})
+	for _, arg := range c.Args {
+		if constructor, ok := ssax.Unbox(arg).Type().Underlying().(*types.Signature); ok && converts {
+			for result := range constructor.Results().Variables() {
+				p.addConverted(result.Type())
 			}
 		}
 	}
@@ -131,6 +170,7 @@ func (p *Linker) scanClosure(i *ssa.MakeClosure) {
 // parameters once the call is resolved.
 func (p *Linker) scanCall(c *ssa.CallCommon) {
 	fn := c.StaticCallee()
+	p.scanProvider(c)
 	if mayRegisterRoute(c) {
 		p.routes = append(p.routes, c)
 	}

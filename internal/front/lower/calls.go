@@ -62,10 +62,14 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordTextArgs(n, c)
 		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
+		b.recordQueueRegistration(b.ids[i], c)
 	}
 	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		asFuncCall(n)
+	}
+	if catalog.CallsByReflection(n.Static) {
+		b.asReflectiveCall(n, b.ids[i], c.Args[0])
 	}
 	return n
 }

@@ -49,6 +49,7 @@ type Lowerer struct {
 	programIndex
 	queue    []*ssa.Function
 	seen     map[*ssa.Function]bool
+	queues   memo.Map[*types.Package, bool] // cache of isUnknownQueue
 	observer Observer
 	out      *ir.Program
 }
@@ -145,6 +146,11 @@ func (p *Lowerer) Run(o Observer) {
 	p.enqueueAll()
 	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
 	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
+	if p.out.Whole { // otherwise an importer may assign another function
+		for _, fn := range production {
+			p.bindLibraryFuncs(fn)
+		}
+	}
 	p.Drain()
 }
 

@@ -99,6 +99,24 @@ var BodyReader = define(Rule{
 	examples: "ShouldBindJSON ReadAll", counterexamples: "Query",
 })
 
+// RegisterFunc recognizes a library function that takes a message handler.
+var RegisterFunc = define(Rule{
+	ID: "register-func", Subject: Function, Label: "the registration of a handler",
+	match: patterns{
+		camelPrefix("Register MustRegister Handle Subscribe QueueSubscribe Consume Process Listen On"),
+		anyWord("handler consumer subscriber worker listener").and(camelPrefix("Add Set New Start Run With")),
+	},
+	except:   patterns{anyWord("error failure middleware hook")},
+	examples: "Register HandleFunc NewConsumer", counterexamples: "Use OnError NewClient",
+})
+
+// JobType recognizes the type of a message or job.
+var JobType = define(Rule{
+	ID: "job-type", Subject: Type, Label: "a message or job",
+	match:    patterns{lastWord("job task message msg event delivery envelope payload")},
+	examples: "Job ConsumerMessage", counterexamples: "Context Tx JobConfig",
+})
+
 // SingleRowRead recognizes a read of one row or a scalar.
 var SingleRowRead = define(Rule{
 	ID: "single-row-read", Subject: Function, Label: "a read of one row or a scalar",

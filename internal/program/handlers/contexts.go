@@ -47,8 +47,13 @@ func (p *Set) propagateContexts() {
 	for len(work) > 0 {
 		s := work[0]
 		work = work[1:]
+		startup := p.startupCallees(s)
 		for _, c := range callees[s] {
-			if _, ok := p.roots[c]; !ok {
+			switch _, isRoot := p.roots[c]; {
+			case isRoot:
+			case slices.Contains(startup, c):
+				set(c, OtherContext, in[s][RedeliveredOnError].Or(in[s][OtherContext]))
+			default:
 				set(c, RedeliveredOnError, in[s][RedeliveredOnError])
 				set(c, OtherContext, in[s][OtherContext])
 			}

@@ -20,7 +20,7 @@ func (p *Set) findDispatchTargets() {
 	a := valueflow.NewTracer(p.values)
 	roots := slices.Sorted(maps.Keys(p.roots))
 	slices.SortStableFunc(roots, func(s, t string) int { // prefer a receive loop to its wrapper
-		return cmp.Or(ir.Btoi(p.roots[s].Discovery == ByDirective)-ir.Btoi(p.roots[t].Discovery == ByDirective),
+		return cmp.Or(ir.Btoi(p.roots[s].isAssumed())-ir.Btoi(p.roots[t].isAssumed()),
 			ir.Btoi(p.roots[t].Receive != nil)-ir.Btoi(p.roots[s].Receive != nil))
 	})
 	for _, s := range roots {
@@ -80,7 +80,11 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []ir.Argum
 			case d.dispatchesTo(f, n, t):
 				messages := d.messageArgs(to)
 				for _, own := range d.p.UnwrapMethodValue(t) {
-					if !d.p.isAdapter(own) {
+					switch {
+					case d.p.isAdapter(own):
+					case n.Reflective:
+						d.markWithParams(own, messageParams(d.p.prog.Funcs[own], ByRegistration))
+					default:
 						d.markWithParams(own, shiftForReceiver(messages, own != t))
 					}
 					if own == t {
@@ -155,8 +159,12 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 	switch {
 	case n.Static != "":
 		return false
-	case d.root.Discovery == ByWebhook && (!named || d.p.summary.Reach(target)&durable == 0):
+	case n.Reflective:
+		return returnsOnlyStatus(g) && d.p.summary.Reach(target)&durable != 0
+	case d.root.Discovery == ByWebhook && d.p.summary.Reach(target)&durable == 0:
 		return false
+	case d.root.Discovery == ByWebhook && !named && (n.Iface != "" || len(d.a.Callees(f, n)) < 2):
+		return false // a service or a callback, as opposed to an entry of a table
 	case n.Iface == "" && !named && !returnsOnlyStatus(g) && !takesDeliveries(g):
 		return false // a decoder or lookup
 	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(n.Method)):
@@ -246,7 +254,7 @@ func (d *dispatchSearch) markWithParams(symbol string, messages []int) {
 
 func (d *dispatchSearch) mark(symbol string) {
 	if h, ok := d.p.roots[symbol]; ok {
-		if h.Discovery != ByDirective || d.root.Discovery == ByDirective {
+		if !h.isAssumed() || d.root.isAssumed() {
 			return
 		}
 		if d.root.Ack == "" && h.Ack != "" {

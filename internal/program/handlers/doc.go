@@ -5,8 +5,8 @@
 //
 // Discovery runs in a fixed order, and the first method to find a function wins:
 // registration with a catalogued library, implementation of a library's handler
-// interface, a receive loop, a webhook endpoint, an annotation, and a worker that
-// takes jobs from a table (jobs.go).
+// interface, a receive loop, a webhook endpoint, an annotation, a worker that
+// takes jobs from a table (jobs.go), and registration with an unknown queue library.
 //
 // The ack mode starts as the catalog's default. The consumer is then traced to
 // its constructor, whose options may select another of the modes that the
@@ -20,7 +20,7 @@
 // # Soundness
 //
 // An empty broker, ack mode or failure behavior means unknown. Consumers of
-// libraries outside the catalog are missed unless they are annotated. Webhooks
-// and dispatch targets are partly recognized by name. A function has one ack
+// libraries outside the catalog, webhooks and dispatch targets are partly
+// recognized by name. A function has one ack
 // mode even if it is registered with several consumers.
 package handlers

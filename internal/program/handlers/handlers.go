@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -87,6 +88,7 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 	p.findWebhooks()
 	p.addAnnotatedHandlers()
 	p.findJobHandlers()
+	p.addUnknownQueueHandlers()
 	for s, h := range p.roots {
 		p.completeHandler(s, &h)
 		p.roots[s] = h
@@ -97,6 +99,7 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 			p.delegates[s] = h
 		}
 	}
+	p.findStartup()
 	p.markHandlerReachable()
 	p.findDispatchTargets()
 	p.findChannelWorkers()
@@ -131,6 +134,28 @@ func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
 			p.addHandler(t, h)
 		}
 	}
+}
+
+// addUnknownQueueHandlers adds the functions that appear to be registered with a queue library
+// outside the catalog. Such libraries retry a job that returns an error.
+func (p *Set) addUnknownQueueHandlers() {
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		for n := range f.Calls() {
+			if f.Test || n.Entry != nil || n.Reflective || !heuristic.RegisterFunc.Matches(calleeName(n)) {
+				continue
+			}
+			for _, t := range p.calls.RegisteredFuncs(f, n) {
+				p.addHandler(t, Handler{Discovery: ByRegistration, ByName: true, From: f.Package, Ack: ir.AckReturn, OnError: ir.Redeliver})
+			}
+		}
+	}
+}
+
+// isAssumed reports whether h rests on an annotation or on the names of a library. It gives
+// way if the source shows a handler that dispatches to the function.
+func (h Handler) isAssumed() bool {
+	return h.Discovery == ByDirective || h.Discovery == ByRegistration && h.ByName
 }
 
 // registeredFuncs returns the functions that the registered value v may run. A middleware
@@ -251,21 +276,27 @@ func (p *Set) markReachableFrom(work []string) {
 			continue
 		}
 		p.reached[s] = true
-		work = append(work, callees[s]...)
+		next, startup := slices.Clip(callees[s]), p.startupCallees(s)
 		if f := p.prog.Funcs[s]; f != nil {
-			work = append(work, p.DynamicCallees(f)...)
+			next = append(next, p.DynamicCallees(f)...)
+		}
+		for _, callee := range next {
+			if !slices.Contains(startup, callee) {
+				work = append(work, callee)
+			}
 		}
 	}
 }
 
-// DynamicCallees returns the functions that f may call through function values or a
-// mediator.
+// DynamicCallees returns the functions that f may call through function values, a
+// mediator or a remote call.
 func (p *Set) DynamicCallees(f *ir.Func) []string {
 	var out []string
 	for _, n := range f.Nodes {
 		if n != nil && n.Kind <= ir.NodeDefer && n.Dynamic != nil && n.Static == "" {
 			out = append(out, p.calls.PossibleFuncs(n.Dynamic, f.Symbol)...)
 		}
+		out = append(out, p.calls.Servers(n)...)
 		if n != nil && n.MediatorRequest() != "" {
 			out = append(out, p.calls.MediatorHandlers(n.MediatorRequest())...)
 		}

@@ -135,7 +135,7 @@ func (q *jobQueue) visit(f *ir.Func) {
 			}
 			switch {
 			case len(rows) == 0 || commitsAfter(f, n) || cfg.OnErrorPath([]ir.Call{{Func: f, Node: n}}):
-			case q.updates[symbol] && !registered:
+			case q.updates[symbol] && !registered && !q.writesOtherTable(g):
 				q.visit(g)
 			case n.ErrResult && !n.ErrIgnored && (registered || !q.isShared(symbol, f)):
 				for _, own := range q.UnwrapMethodValue(symbol) {
@@ -144,6 +144,15 @@ func (q *jobQueue) visit(f *ir.Func) {
 			}
 		}
 	}
+}
+
+// writesOtherTable reports whether f itself does the work of a job, apart from updating the
+// queue: it has a statement on a business table and no transaction that could cover both.
+func (q *jobQueue) writesOtherTable(f *ir.Func) bool {
+	isWork := func(e *ir.Effect) bool {
+		return e.Kind == catalog.Write && e.Table != "" && e.Table != q.table && !e.IsAuxiliary() && e.Class == catalog.Pool
+	}
+	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(isWork) })
 }
 
 // isShared reports whether fn is a general service, which other packages than that of the

@@ -181,8 +181,8 @@ func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) 
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil {
-				return m, p.prog.Funcs[s], n
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil {
+				return m.Node, m.Func, n
 			}
 		}
 	}
@@ -266,7 +266,7 @@ func (p *Set) processesDeliveries(f *ir.Func, acks ackInfo) bool {
 }
 
 func (p *Set) passesDeliveries(f *ir.Func) bool {
-	once := singlePoll(f) != nil && p.wrappedReceive(f) == nil
+	once := singlePoll(f) != nil && p.wrappedReceive(f).Node == nil
 	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
 		return n != nil && (n.InLoop || once) && n.Kind <= ir.NodeDefer && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0 &&
 			HasMessageArg(n)
@@ -282,21 +282,30 @@ func (p *Set) callsFuncValueWithData(f *ir.Func) bool {
 	})
 }
 
-// wrappedReceive returns the receive of a function that receives once and returns
-// the delivery, or nil.
-func (p *Set) wrappedReceive(f *ir.Func) *ir.Node {
-	if f == nil || len(f.ResultLineage) == 0 {
-		return nil
+// wrappedReceive returns the receive of a function that only fetches a delivery or a batch
+// for its caller. Its Node is nil for other functions. outer lists the wrappers around f.
+func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
+	if f == nil || len(f.ResultLineage) == 0 || slices.Contains(outer, f) {
+		return ir.Call{}
 	}
-	if !slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) }) {
-		return nil
-	}
+	isReturned := slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) })
+	onlyFetches := p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.CallsParam) == 0 && !ownAcks(f).found
 	for _, n := range f.Nodes {
-		if n != nil && !n.InLoop && (isLibraryReceive(n) && !n.ReturnsChan || n.Delivery) {
-			return n
+		switch {
+		case n == nil:
+		case isLibraryReceive(n) && !n.ReturnsChan || n.Delivery:
+			if isReturned && (!n.InLoop || onlyFetches) {
+				return ir.Call{Func: f, Node: n}
+			}
+		case onlyFetches && p.summary.Reach(f.Symbol).Has(ir.Receives) && n.Kind == ir.NodeCall && f.ResultLineage[0].DependsOnCall(n.ID):
+			for _, s := range p.calls.Resolve(n).Symbols {
+				if inner := p.wrappedReceive(p.prog.Funcs[s], append(outer, f)...); inner.Node != nil {
+					return inner
+				}
+			}
 		}
 	}
-	return nil
+	return ir.Call{}
 }
 
 // polledReceive returns the receive and the wrapper through which f fetches a
@@ -307,8 +316,8 @@ func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
-			if m := p.wrappedReceive(p.prog.Funcs[s]); m != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) {
-				return m, p.prog.Funcs[s]
+			if m := p.wrappedReceive(p.prog.Funcs[s]); m.Node != nil && !p.returnsDelivery(f) && p.isCalledInLoop(f.Symbol) {
+				return m.Node, m.Func
 			}
 		}
 	}

@@ -31,6 +31,8 @@ type Set struct {
 	// webhookNames holds the endpoints whose name or route suggests a webhook.
 	webhookNames map[string]bool
 
+	// startup holds the calls that run before the receive loop of their function.
+	startup  map[*ir.Node]bool
 	reached  map[string]bool
 	contexts map[string]Context
 	topics   func() map[string][]ir.Text
@@ -53,6 +55,7 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, type
 		delegates:    map[string]Handler{},
 		viewers:      map[string]Handler{},
 		webhookNames: map[string]bool{},
+		startup:      map[*ir.Node]bool{},
 		reached:      map[string]bool{},
 		contexts:     map[string]Context{},
 	}
@@ -128,8 +131,8 @@ func (p *Set) IsStoredParam(f *ir.Func, index int) bool {
 // Values returns the value-flow graph, in which deliveries enter at the handlers of p.
 func (p *Set) Values() *valueflow.Graph { return p.values }
 
-// WrapsReceive reports whether f receives one delivery and leaves it to its caller.
+// WrapsReceive reports whether f receives a delivery or a batch and leaves it to its caller.
 func (p *Set) WrapsReceive(f *ir.Func) bool {
 	_, handles := p.roots[f.Symbol]
-	return !handles && p.wrappedReceive(f) != nil
+	return !handles && p.wrappedReceive(f).Node != nil
 }

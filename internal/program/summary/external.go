@@ -39,3 +39,16 @@ func (p *Table) changesRemoteService(n *ir.Node) bool {
 	return err == nil && len(callees.Symbols) == 0 && callees.Entry == nil && p.prog.Whole &&
 		!p.prog.Own[symbol.Package] && !p.prog.Catalog.HasPackage(symbol.Package)
 }
+
+// markRemoteWrites marks as side effects the remote calls whose server, which is part of the
+// module, writes or publishes. It reports whether there are any.
+func (p *Table) markRemoteWrites() (found bool) {
+	for _, f := range p.prog.Funcs {
+		for n := range f.Calls() {
+			if len(n.Effects) == 0 && p.AnyReaches(p.calls.Servers(n), ir.Writes|ir.Publishes|ir.WritesOutbox) {
+				n.Effects, found = []ir.Effect{{Kind: catalog.SideEffect}}, true
+			}
+		}
+	}
+	return found
+}

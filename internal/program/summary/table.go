@@ -68,8 +68,8 @@ func Compute(prog *ir.Program, linker *callgraph.Linker, opts Options) *Table {
 	linker.IndexCallers()
 	p.computeReach()
 	// The following refinements need the first summaries, and invalidate them.
-	admitted := linker.Admit(p.anyHandwrittenEffect)
-	if unreached := p.applyUnconfirmedAnnotations(); p.dropNoOpImpls(linker) || unreached || admitted {
+	admitted, remote := linker.Admit(p.anyHandwrittenEffect), p.markRemoteWrites()
+	if unreached := p.applyUnconfirmedAnnotations(); p.dropNoOpImpls(linker) || unreached || admitted || remote {
 		linker.IndexCallers()
 		p.computeReach()
 	}

@@ -42,8 +42,8 @@ type Handlers interface {
 	// IsStoredParam reports whether an annotation declares that parameter index
 	// of f was read from a store.
 	IsStoredParam(f *ir.Func, index int) bool
-	// Reaches reports whether fn may run while a delivery is being handled.
-	Reaches(fn string) bool
+	// Handles reports whether the call n in f may run while a delivery is being handled.
+	Handles(f *ir.Func, n *ir.Node) bool
 }
 
 // NewGraph returns the value-flow graph of prog.

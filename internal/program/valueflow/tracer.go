@@ -147,7 +147,7 @@ func (a *Tracer) NonHandlerCallers(f *ir.Func) []ir.Call { return a.callers(f, f
 func (a *Tracer) callers(f *ir.Func, handled bool) []ir.Call {
 	var out []ir.Call
 	for _, call := range a.graph.sites()[f.Symbol] {
-		if !call.Func.Test && a.graph.handlers.Reaches(call.Func.Symbol) == handled {
+		if !call.Func.Test && a.graph.handlers.Handles(call.Func, call.Node) == handled {
 			out = append(out, call)
 		}
 	}

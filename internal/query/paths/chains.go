@@ -197,12 +197,12 @@ func (w *Chains) EachWrite(do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
 func (w *Chains) VisitWrites(handling bool, do func(f *ir.Func, n *ir.Node, e *ir.Effect)) {
 	for _, s := range w.Prog.IR.Order {
 		f := w.Prog.IR.Funcs[s]
-		if w.Prog.Handlers.Reaches(s) != handling || f.Test {
+		if f.Test {
 			continue
 		}
 		for n := range f.Calls() {
 			for i := range n.Effects {
-				if e := &n.Effects[i]; IsWrite(e) || e.SQLParam != nil {
+				if e := &n.Effects[i]; (IsWrite(e) || e.SQLParam != nil) && w.Prog.Handlers.Handles(f, n) == handling {
 					do(f, n, e)
 				}
 			}
@@ -272,14 +272,17 @@ func (w *Chains) search(to Frame) (set chainSet) {
 				continue
 			}
 			extended[0] = c
-			tree := internalTree(c.Func.Package)
-			if disjointTrees(tree, work[i].tree) || !acceptsArguments(extended) || !w.passesCallbacks(extended) {
+			tree, below := internalTree(c.Func.Package), work[i].tree
+			if len(w.Prog.Calls.Servers(c.Node)) > 0 {
+				below = "" // a remote call leaves its service
+			}
+			if disjointTrees(tree, below) || !acceptsArguments(extended) || !w.passesCallbacks(extended) {
 				continue
 			}
 			if seen != nil {
 				seen[c.Func] = true
 			}
-			work = append(work, partial{c, i, max(tree, work[i].tree), seen})
+			work = append(work, partial{c, i, max(tree, below), seen})
 		}
 	}
 	return set
@@ -348,7 +351,7 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 		}
 	}
 	for _, c := range w.From.Callers(f) {
-		if w.Prog.Handlers.Reaches(c.Func.Symbol) && !w.isCallbackRunner(c.Func, helpers) {
+		if w.Prog.Handlers.Handles(c.Func, c.Node) && !w.isCallbackRunner(c.Func, helpers) {
 			out = append(out, Frame(c))
 		}
 	}

@@ -1,0 +1,73 @@
+package lower
+
+import (
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file resolves the function values that the call graph cannot: library functions,
+// which have no body, and functions that are called by reflection.
+
+// bindLibraryFuncs rewrites each call in fn through a field or global that holds only one
+// library function, such as json.Marshal or time.Now, to a call of that function.
+func (p *Lowerer) bindLibraryFuncs(fn *ssa.Function) {
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			call, ok := instr.(ssa.CallInstruction)
+			if !ok || call.Common().IsInvoke() {
+				continue
+			}
+			if load, ok := call.Common().Value.(*ssa.UnOp); ok && ssax.LocationKey(load.X) != "" {
+				if callee := p.soleLibraryFunc(load); callee != nil {
+					call.Common().Value = callee
+				}
+			}
+		}
+	}
+}
+
+func (p *Lowerer) soleLibraryFunc(v ssa.Value) (sole *ssa.Function) {
+	traced := p.defs.NewTracer(func() {}).Trace(defs.InAnyCall(v))
+	if traced.Incomplete {
+		return nil
+	}
+	for _, def := range traced.Defs {
+		if ssax.IsNil(def.SSA) {
+			continue
+		}
+		fn, ok := def.SSA.(*ssa.Function)
+		if !ok || len(fn.Blocks) > 0 || sole != nil && sole != fn {
+			return nil
+		}
+		sole = fn
+	}
+	return sole
+}
+
+// asReflectiveCall turns n, a call of reflect.Value.Call, into a call of the functions that
+// its receiver may hold. The operands do not line up with their parameters, and are dropped.
+func (b *funcBuilder) asReflectiveCall(n *ir.Node, id int, receiver ssa.Value) {
+	var funcs []ssa.Value
+	for _, reflection := range b.tracer.Trace(defs.InAnyCall(receiver)).Defs {
+		call, ok := reflection.SSA.(*ssa.Call)
+		if !ok || call.Call.StaticCallee() == nil || !catalog.ReflectsOnValue(call.Call.StaticCallee().String()) {
+			continue
+		}
+		for _, def := range b.tracer.Trace(reflection.With(call.Call.Args[0])).Defs {
+			switch def.SSA.(type) {
+			case *ssa.Function, *ssa.MakeClosure:
+				funcs = append(funcs, def.SSA)
+			}
+		}
+	}
+	if len(funcs) > 0 {
+		key := ir.RegisteredKey(b.symbol, id)
+		b.p.observer.Register(key, funcs...)
+		n.Static, n.Dynamic, n.Reflective = "", &ir.Value{Kind: ir.ValueGlobal, Name: key}, true
+		n.Recv, n.Args, n.ArgLineage = false, nil, nil
+	}
+}

@@ -1,0 +1,94 @@
+package handlers
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+)
+
+// This file separates the work that a function does once, above its receive loop, from
+// the handling of deliveries:
+//
+//	seed(db)                    // startup
+//	go work(jobs)               // may get deliveries through the channel
+//	for d := range deliveries {
+
+// findStartup records the startup calls of the handlers that have a receive loop.
+func (p *Set) findStartup() {
+	for symbol, h := range p.roots {
+		f := p.prog.Funcs[symbol]
+		if f == nil || h.Loop == nil || !h.Loop.InLoop || len(h.Messages) > 0 {
+			continue
+		}
+		head := cfg.InnermostLoop(f, f.BlockOf(h.Loop))
+		next := func(block int) []int {
+			if block == head {
+				return nil
+			}
+			return f.Blocks[block].Succs
+		}
+		for block := range cfg.Reachable(next, 0) {
+			for _, id := range f.Blocks[block].Nodes {
+				if n := f.Nodes[id]; block != head && n != nil && n.Kind < ir.NodeDefer && !p.mayTakeOverWork(f, n) {
+					p.startup[n] = true
+				}
+			}
+		}
+	}
+}
+
+// mayTakeOverWork reports whether n starts code to which the loop can pass deliveries: a
+// closure, which may share the loop's variables, or the reader of a channel or buffer.
+func (p *Set) mayTakeOverWork(f *ir.Func, n *ir.Node) bool {
+	if n.Dynamic.IsFunc() || slices.ContainsFunc(n.Args, (*ir.Value).IsFunc) {
+		return true
+	}
+	callees := func(symbol string) (out []string) {
+		if g := p.prog.Funcs[symbol]; g != nil {
+			for call := range g.Calls() {
+				out = append(out, p.runBy(g, call)...)
+			}
+		}
+		return out
+	}
+	return cfg.Reaches(p.readsQueuedWork, callees, p.runBy(f, n)...)
+}
+
+// readsQueuedWork reports whether a function receives data from a channel in a loop, or
+// reads a buffer on a timer.
+func (p *Set) readsQueuedWork(symbol string) bool {
+	f := p.prog.Funcs[symbol]
+	return f != nil && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+		return n != nil && n.InLoop && (len(n.Consumed()) > 0 || n.WaitsOnTimer && len(f.BuffersRead) > 0)
+	})
+}
+
+// runBy returns the functions that n calls or passes on.
+func (p *Set) runBy(f *ir.Func, n *ir.Node) []string {
+	out := slices.Clip(p.calls.PossibleCallees(f, n))
+	for _, arg := range n.Args {
+		out = append(out, p.calls.DirectFuncs(arg, f.Symbol)...)
+	}
+	return out
+}
+
+// startupCallees returns the functions that f runs only at startup.
+func (p *Set) startupCallees(symbol string) (only []string) {
+	f := p.prog.Funcs[symbol]
+	if h, ok := p.roots[symbol]; !ok || f == nil || h.Loop == nil {
+		return nil
+	}
+	var later []string
+	for n := range f.Calls() {
+		if p.startup[n] {
+			only = append(only, p.runBy(f, n)...)
+		} else {
+			later = append(later, p.runBy(f, n)...)
+		}
+	}
+	return slices.DeleteFunc(only, func(callee string) bool { return slices.Contains(later, callee) })
+}
+
+// Handles reports whether the call n in f may run while a delivery is being handled.
+func (p *Set) Handles(f *ir.Func, n *ir.Node) bool { return p.reached[f.Symbol] && !p.startup[n] }
