@@ -54,7 +54,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	if n.Entry != nil {
 		b.setEffects(n, c)
 		if v := i.Value(); v != nil && n.DataResult && n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Writes }) {
-			n.ErrIgnored = n.ErrIgnored || len(*v.Referrers()) == 0 && n.Entry.Handle.Arg == catalog.ReceiverArg // the result holds the error
+			n.ErrIgnored = n.ErrIgnored || skipsErrorField(v) && n.Entry.Handle.Arg == catalog.ReceiverArg
 		}
 		n.Edit().Topics = b.topics(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
@@ -62,6 +62,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordTextArgs(n, c)
 		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
+		b.recordBuilderArg(n, c)
 		b.recordQueueRegistration(b.ids[i], c)
 	}
 	b.setClientCall(n, i)
@@ -122,6 +123,15 @@ func ignoresError(i ssa.CallInstruction) bool {
 		}
 	}
 	return true
+}
+
+// skipsErrorField reports whether the result of a call, which holds its error, is unused or
+// only has other fields read, as in db.Update(...).RowsAffected.
+func skipsErrorField(call *ssa.Call) bool {
+	return !slices.ContainsFunc(*call.Referrers(), func(use ssa.Instruction) bool {
+		field, ok := use.(*ssa.FieldAddr)
+		return !ok || !ssax.HasErrorField(call.Type()) || ssax.IsError(typeutil.Dereference(field.Type()))
+	})
 }
 
 // ignoresResults reports whether i is a go or defer, or has several results and

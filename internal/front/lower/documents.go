@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -103,6 +104,17 @@ func (q *queryReader) fixedKeys(v defs.Value) (fields []string) {
 	if v.SSA = ssax.Unbox(v.SSA); !q.isDocument(v.SSA, 0) {
 		return nil
 	}
+	for _, m := range q.entriesOf(v) {
+		_, isConst := ssax.Unbox(m.Value.SSA).(*ssa.Const)
+		if names, _ := q.operators(m.Value); isConst || slices.Contains(names, "$in") {
+			fields = append(fields, q.knownText(m.Key))
+		}
+	}
+	return fields
+}
+
+// entriesOf returns the keys and values of a document, which is a map or a list of pairs.
+func (q *queryReader) entriesOf(v defs.Value) (entries []defs.Member) {
 	var members []defs.Member
 	for _, m := range q.members(v) {
 		if m.Field == "" && m.Key.SSA == nil {
@@ -113,17 +125,38 @@ func (q *queryReader) fixedKeys(v defs.Value) (fields []string) {
 	}
 	var key defs.Value
 	for _, m := range members {
-		if m.Field == "Key" { // an element of bson.D, whose value follows
+		switch m.Field {
+		case "Key": // an element of bson.D, whose value follows
 			key = m.Value
 			continue
+		case "Value":
+			m.Key = key
 		}
-		if m.Field != "Value" {
-			key = m.Key
-		}
-		_, isConst := ssax.Unbox(m.Value.SSA).(*ssa.Const)
-		if names, _ := q.operators(m.Value); key.SSA != nil && (isConst || slices.Contains(names, "$in")) {
-			fields = append(fields, q.knownText(key))
+		if m.Key.SSA != nil {
+			entries = append(entries, m)
 		}
 	}
-	return fields
+	return entries
+}
+
+// withSetFields returns whole, the lineage of the update document doc, with a field for each
+// one that $set assigns. A lineage otherwise merges the values of a nested document.
+func (q *queryReader) withSetFields(whole *ir.Lineage, doc defs.Value) *ir.Lineage {
+	if whole == nil {
+		return nil
+	}
+	whole = whole.Clone()
+	for _, operator := range q.entriesOf(doc) {
+		if q.knownText(operator.Key) != "$set" {
+			continue
+		}
+		for _, field := range q.entriesOf(operator.Value) {
+			name, known := q.constant(field.Key)
+			if value := q.lineage(field.Value); known && value != nil {
+				whole.AddField("$set", &ir.Lineage{}, 0)
+				whole.AddField("$set."+name, value, 0)
+			}
+		}
+	}
+	return whole
 }

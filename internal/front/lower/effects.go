@@ -98,7 +98,8 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 			return squirrelEffects(base, query, n.Entry.Symbol.Name)
 		}
 		statements = sqltext.Parse(q.sqlText(defs.Local(v))...)
-		base.SQLParam = q.stringParam(v)
+		base.SQLParam = cmp.Or(q.stringParam(v), q.builderParam(v))
+		q.bindNamedParams(&base.Data, statements, c)
 	}
 	if len(statements) == 0 {
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}

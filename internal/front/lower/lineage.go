@@ -98,6 +98,9 @@ func (d *lineageBuilder) of(v ssa.Value) *ir.Lineage {
 		out = &ir.Lineage{}
 	}
 	var stored ir.Lineage
+	if _, isMap := v.Type().Underlying().(*types.Map); isMap && v.Referrers() != nil {
+		stored = *d.insertions(v)
+	}
 	if d.addMutations(v, &stored); !stored.IsEmpty() {
 		out = out.Clone()
 		out.Add(&stored)
@@ -162,8 +165,6 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		if r, ok := v.Iter.(*ssa.Range); ok {
 			return d.of(r.X)
 		}
-	case *ssa.MakeMap:
-		return d.mapLiteral(v)
 	case *ssa.Lookup:
 		if isGlobalMap(v.X) {
 			return d.union([]ssa.Value{v.X, v.Index}).Flatten()
@@ -171,7 +172,7 @@ func (d *lineageBuilder) derived(v ssa.Value) *ir.Lineage {
 		return d.of(v.X).Flatten() // the key selects the value but does not flow into it
 	case *ssa.Select:
 		return d.selectResult(v)
-	case *ssa.MakeClosure, *ssa.MakeChan, *ssa.MakeSlice, *ssa.Builtin, *ssa.Function:
+	case *ssa.MakeClosure, *ssa.MakeChan, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Builtin, *ssa.Function:
 		return nil
 	}
 	if i, ok := v.(ssa.Instruction); ok {
@@ -226,7 +227,8 @@ func (d *lineageBuilder) withComparedConsts(v *ssa.BinOp, o *ir.Lineage) *ir.Lin
 	return o
 }
 
-func (d *lineageBuilder) mapLiteral(v *ssa.MakeMap) *ir.Lineage {
+// insertions returns the lineage of the entries that the function adds to the map v.
+func (d *lineageBuilder) insertions(v ssa.Value) *ir.Lineage {
 	out := &ir.Lineage{}
 	for _, r := range *v.Referrers() {
 		if u, ok := r.(*ssa.MapUpdate); ok && u.Map == v {

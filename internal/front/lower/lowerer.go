@@ -67,6 +67,7 @@ type programIndex struct {
 	plainValues memo.Map[plainValue, *ir.Value]
 	defs        *defs.Index
 	wiring      *wiring
+	statements  *statementIndex
 }
 
 // An Observer collects facts from the SSA form while it is being lowered.
@@ -98,11 +99,12 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		Annotations: newAnnotations(syntax),
 		Ifaces:      map[string]ssax.IfaceMethod{},
 		programIndex: programIndex{
-			syntax:  syntax,
-			entries: newEntryResolver(cat),
-			types:   newTypeInfo(cat, units),
-			inits:   globalInits{},
-			nilness: ssax.NewNilness(),
+			syntax:     syntax,
+			entries:    newEntryResolver(cat),
+			types:      newTypeInfo(cat, units),
+			inits:      globalInits{},
+			nilness:    ssax.NewNilness(),
+			statements: newStatementIndex(),
 		},
 		seen: map[*ssa.Function]bool{},
 		out:  out,
@@ -146,8 +148,9 @@ func (p *Lowerer) Run(o Observer) {
 	p.enqueueAll()
 	production := slices.DeleteFunc(slices.Clone(p.queue), func(fn *ssa.Function) bool { return p.InTest(fn.Pos()) })
 	p.defs = defs.NewIndex(production, p.types.analyzed, func(c *ssa.CallCommon) bool { return p.entries.of(c) != nil || p.entries.mirroredPublish(c) != nil }, o.ShareBinary)
-	if p.out.Whole { // otherwise an importer may assign another function
-		for _, fn := range production {
+	for _, fn := range production {
+		p.indexStatements(fn)
+		if p.out.Whole { // otherwise an importer may assign another function
 			p.bindLibraryFuncs(fn)
 		}
 	}
@@ -183,6 +186,7 @@ func (p *Lowerer) Drain() {
 func (p *Lowerer) indexSyntax(u *Unit) {
 	p.Annotations.read(u)
 	for _, f := range u.Files {
+		p.recordEntTables(u.Info, f)
 		ast.Inspect(f, func(n ast.Node) bool {
 			if lit, ok := n.(*ast.BasicLit); ok {
 				p.recordDDL(lit)

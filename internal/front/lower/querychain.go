@@ -1,6 +1,8 @@
 package lower
 
 import (
+	"cmp"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -64,6 +66,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 		selectColumns(links, &v)
 		if x := argAt(c, e.Entity); e.Entity >= 0 && x != nil && e.TakesUpdateOperators() {
 			v.Operators, v.Assigned = q.operators(defs.Local(x))
+			v.Whole = q.withSetFields(v.Whole, defs.Local(x))
 		}
 	}
 	return v
@@ -170,6 +173,10 @@ type link struct {
 	at    defs.Value     // the context of the arguments
 	// optional reports whether the chain has other variants at this point.
 	optional bool
+	// others holds the values that the variants have instead.
+	others []defs.Value
+	// before is the position of the call, if call is not from the source.
+	before token.Pos
 }
 
 // arg returns the argument at a catalog index. Its SSA field is nil if there is none.
@@ -205,7 +212,7 @@ func (ix *funcIndex) chainFrom(last link) []link {
 			switch {
 			case !ok, def.Shared && (len(r.Defs) > 1 || r.Incomplete):
 			case slices.ContainsFunc(links, func(l link) bool { return l.at == def }):
-			case def == last.at.With(call) && call.Parent() == recv.Parent() && call.Pos() >= last.call.Pos(): // a later assignment
+			case def == last.at.With(call) && call.Parent() == recv.Parent() && call.Pos() >= cmp.Or(last.before, last.call.Pos()): // a later assignment
 			case prev == nil || call.Pos() > prev.Pos():
 				prev, at = call, def
 			}
@@ -213,7 +220,7 @@ func (ix *funcIndex) chainFrom(last link) []link {
 		if prev == nil || ix.limits.Exceeds(limit.QueryChain, len(links)+1, ix.symbol) {
 			return links
 		}
-		last = link{call: &prev.Call, entry: ix.entries.of(&prev.Call), at: at, optional: len(r.Defs) > 1}
+		last = link{call: &prev.Call, entry: ix.entries.of(&prev.Call), at: at, optional: len(r.Defs) > 1, others: r.Defs}
 		links = append(links, last)
 	}
 }
@@ -316,15 +323,20 @@ func nextInChain(c *ssa.Call) *ssa.Call {
 // call of the chain, as in session.Query(text).Exec(). It returns nil if there is
 // no such call or the text is unknown.
 func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
-	l, ok := statementLink(links)
-	if !ok {
-		return nil
-	}
 	e, c := links[0].entry, links[0].call
-	text := l.at.With(sqlArg(l.call, l.entry.SQL))
-	statements := sqltext.Parse(q.sqlText(text)...)
-	if text.In(q.fn) {
-		base.SQLParam = q.stringParam(text.SSA)
+	var statements []sqltext.Statement
+	l, ok := statementLink(links)
+	switch recv, _ := ssax.ReceiverAndArgs(c); {
+	case ok:
+		text := l.at.With(sqlArg(l.call, l.entry.SQL))
+		statements = sqltext.Parse(q.sqlText(text)...)
+		if text.In(q.fn) {
+			base.SQLParam = q.stringParam(text.SSA)
+		}
+	case recv != nil && catalog.IsPreparedStatement(e.Symbol.Type):
+		if text := q.preparedSQL(recv); text != nil {
+			l, statements = links[0], sqltext.Parse(text...)
+		}
 	}
 	if len(statements) == 0 {
 		if base.SQLParam == nil {
@@ -332,7 +344,7 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 		}
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
-	if from := l.entry.SQL + 1; !strings.HasSuffix(e.Symbol.Type, "Stmt") {
+	if from := l.entry.SQL + 1; !catalog.IsPreparedStatement(e.Symbol.Type) {
 		base.Data.Params, base.Data.Whole = q.params(l, from)
 	} else { // a prepared statement takes its arguments on execution
 		if from = 0; argAt(c, 0) != nil && IsContext(argAt(c, 0).Type()) {
@@ -340,6 +352,7 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 		}
 		base.Data.Params, base.Data.Whole = q.params(links[0], from)
 	}
+	q.bindNamedParams(&base.Data, statements, c)
 	base.Data.FromArgs = false
 	var out []ir.Effect
 	for i := range statements {

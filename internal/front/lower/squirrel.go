@@ -41,7 +41,7 @@ const squirrel = "github.com/Masterminds/squirrel"
 // squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
 func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
 	if r := q.tracer.Trace(defs.Local(v)); len(r.Defs) == 1 {
-		if c, ok := r.Defs[0].SSA.(*ssa.Call); ok && (squirrelFunc(c) == "ToSql" || squirrelFunc(c) == "MustSql") {
+		if c, ok := r.Defs[0].SSA.(*ssa.Call); ok && catalog.RendersSQL(squirrelFunc(c)) {
 			return q.squirrelChain(q.chainFrom(link{call: &c.Call, at: r.Defs[0]}))
 		}
 	}
@@ -50,16 +50,33 @@ func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
 
 // squirrelChain returns the query that a chain builds, or nil.
 func (q *queryReader) squirrelChain(links []link) *squirrelQuery {
-	s := &squirrelQuery{reader: q}
+	s := &squirrelQuery{reader: q, partial: mayLackClause(links)}
 	for _, l := range slices.Backward(links[1:]) {
 		_, args := ssax.ReceiverAndArgs(l.call)
-		s.at, s.partial = l.at, s.partial || l.optional
+		s.at = l.at
 		s.add(squirrelFunc(l.at.SSA.(*ssa.Call)), args)
 	}
 	if s.verb == "" {
 		return nil
 	}
 	return s
+}
+
+// mayLackClause reports whether a variant of a chain may have a clause that links lacks, or
+// lack a condition that it has. An assignment that is only sometimes added does neither.
+func mayLackClause(links []link) bool {
+	for i, l := range links {
+		if !l.optional {
+			continue
+		}
+		for _, other := range l.others {
+			resumes := slices.IndexFunc(links[i:], func(earlier link) bool { return earlier.at == other })
+			if resumes < 0 || slices.ContainsFunc(links[i:i+resumes], func(skipped link) bool { return skipped.entry == nil || skipped.entry.Clause != "set" }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // squirrelFunc returns the name of the squirrel function that c calls, or "".

@@ -1,0 +1,87 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// A repository may run all of its query builders through one helper:
+//
+//	func exec(ctx context.Context, b sq.Sqlizer) error { text, args, _ := b.ToSql(); ... }
+//
+// The builder then stands for its SQL text, as in sqlparams.go.
+
+// builderParam returns the parameter from whose ToSql method the text v comes, or nil.
+func (ix *funcIndex) builderParam(v ssa.Value) *ir.Value {
+	if result, ok := v.(*ssa.Extract); ok {
+		v = result.Tuple
+	}
+	call, ok := v.(*ssa.Call)
+	if !ok || !catalog.RendersSQL(ssax.CalleeName(&call.Call)) {
+		return nil
+	}
+	recv, _ := ssax.ReceiverAndArgs(&call.Call)
+	return ix.asTextParam(recv)
+}
+
+// asTextParam returns v as a parameter that holds SQL, or nil if it is no parameter.
+func (ix *funcIndex) asTextParam(v ssa.Value) *ir.Value {
+	if narrowed, ok := v.(*ssa.ChangeInterface); ok {
+		v = narrowed.X
+	}
+	if param, ok := ssax.Unbox(v).(*ssa.Parameter); ok {
+		return &ir.Value{Kind: ir.ValueParam, Index: ix.paramIndex(param), Type: classify.StringType}
+	}
+	return nil
+}
+
+// recordBuilderArg replaces the query builder that c passes to analyzed code with its text.
+// A callee that returns a builder only extends it.
+func (b *funcBuilder) recordBuilderArg(n *ir.Node, c *ssa.CallCommon) {
+	if fn := c.StaticCallee(); ssax.BuiltinName(c) != "" || fn != nil && len(fn.Blocks) == 0 && b.p.out.Whole {
+		return
+	}
+	i := slices.IndexFunc(c.Args, func(arg ssa.Value) bool { return isBuilder(arg.Type()) })
+	if results := c.Signature().Results(); i < 0 || results.Len() > 0 && isBuilder(results.At(0).Type()) {
+		return
+	}
+	at := len(n.Args) - len(c.Args) + i
+	if param := b.asTextParam(c.Args[i]); param != nil {
+		n.Args[at] = param
+		return
+	}
+	use := link{call: &ssa.CallCommon{Value: c.Args[i], Method: renderMethod(c.Args[i].Type())}, before: c.Pos()}
+	if query := b.queries.squirrelChain(b.chainFrom(use)); query != nil {
+		text, params := query.statement()
+		n.Args[at], n.Edit().SQLArgs = &ir.Value{Kind: ir.ValueSQL, Name: classify.JoinSQL(text)}, params
+	}
+}
+
+func isBuilder(t types.Type) bool { return renderMethod(t) != nil }
+
+// renderMethod returns the method by which a builder of type t yields its text, or nil.
+func renderMethod(t types.Type) *types.Func {
+	named, ok := types.Unalias(t).(*types.Named)
+	if !ok {
+		return nil
+	}
+	methods := named.Methods()
+	if iface, ok := named.Underlying().(*types.Interface); ok {
+		methods = iface.Methods()
+	} else if named.Obj().Pkg() == nil || named.Obj().Pkg().Path() != squirrel {
+		return nil
+	}
+	for m := range methods {
+		if catalog.RendersSQL(m.Name()) {
+			return m
+		}
+	}
+	return nil
+}

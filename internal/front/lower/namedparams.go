@@ -1,0 +1,65 @@
+package lower
+
+import (
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// bindNamedParams resolves the named placeholders of statements to the fields of the struct
+// or map that c passes last, as in NamedExec("UPDATE t SET a = :a", row).
+func (q *queryReader) bindNamedParams(v *ir.Operands, statements []sqltext.Statement, c *ssa.CallCommon) {
+	if len(v.Params) != 1 || v.Params[0] == nil || c.Signature().Variadic() || len(c.Args) == 0 {
+		return
+	}
+	row, bound := ssax.Unbox(c.Args[len(c.Args)-1]), &ir.Lineage{}
+	_, isMap := row.Type().Underlying().(*types.Map)
+	for _, s := range statements {
+		for _, column := range slices.Concat(s.Set, s.Compared, s.ConflictSet) {
+			if column.ParamName == "" {
+				continue
+			}
+			field := fieldForPlaceholder(ssax.ElementType(row.Type()), column.ParamName)
+			if isMap {
+				field = column.ParamName
+			}
+			if field == "" {
+				return
+			}
+			bound.AddField(column.ParamName, v.Params[0].Field(field), 0)
+		}
+	}
+	if len(bound.Fields) > 0 {
+		v.Params = []*ir.Lineage{bound}
+	}
+}
+
+// fieldForPlaceholder returns the field of the struct t that a placeholder names, or "". The
+// fields of an embedded struct count as its own.
+func fieldForPlaceholder(t types.Type, name string) string {
+	s, ok := t.Underlying().(*types.Struct)
+	if !ok {
+		return ""
+	}
+	for i := range s.NumFields() {
+		f := s.Field(i)
+		tag, _, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get(catalog.ColumnTag), ",")
+		if tag == name || tag == "" && catalog.SameName(f.Name(), name) {
+			return f.Name()
+		}
+		if f.Embedded() && tag == "" {
+			if inner := fieldForPlaceholder(f.Type(), name); inner != "" {
+				return inner
+			}
+		}
+	}
+	return ""
+}

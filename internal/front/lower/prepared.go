@@ -1,0 +1,144 @@
+package lower
+
+import (
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/migration"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file finds the text of prepared statements that are not assigned to their field directly:
+//
+//	{&s.insert, insertSQL}                      // a table that a loop prepares
+//	prepare(db, &s.insert, insertSQL)
+//	Insert *sqlx.Stmt `query:"insert-order"`    // "-- name: insert-order" in a SQL file
+
+// A statementIndex holds those texts by the location key of the field.
+type statementIndex struct {
+	paired map[string][]ssa.Value
+	named  map[string]string
+	// queries holds the named queries of each module directory.
+	queries map[string]map[string]string
+}
+
+func newStatementIndex() *statementIndex {
+	return &statementIndex{map[string][]ssa.Value{}, map[string]string{}, map[string]map[string]string{}}
+}
+
+// indexStatements records the texts of the statement fields that fn refers to.
+func (p *Lowerer) indexStatements(fn *ssa.Function) {
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			field, ok := instr.(*ssa.FieldAddr)
+			if !ok || !isStatement(typeutil.Dereference(field.Type())) {
+				continue
+			}
+			key := ssax.LocationKey(field)
+			for _, use := range *field.Referrers() {
+				if texts := stringsBeside(field, use); len(texts) == 1 {
+					p.statements.paired[key] = append(p.statements.paired[key], texts[0])
+				}
+			}
+			if owner, ok := typeutil.Dereference(field.X.Type()).Underlying().(*types.Struct); ok {
+				if name := reflect.StructTag(owner.Tag(field.Field)).Get(catalog.QueryTag); name != "" {
+					p.statements.named[key] = p.namedQueries(owner.Field(field.Field).Pos())[name]
+				}
+			}
+		}
+	}
+}
+
+// isStatement reports whether t is a pointer to a driver's prepared statement.
+func isStatement(t types.Type) bool {
+	ptr, ok := t.(*types.Pointer)
+	if !ok {
+		return false
+	}
+	named, ok := ptr.Elem().(*types.Named)
+	return ok && catalog.IsPreparedStatement(named.Obj().Name())
+}
+
+// stringsBeside returns the strings in the call or struct literal in which use puts addr.
+func stringsBeside(addr ssa.Value, use ssa.Instruction) []ssa.Value {
+	var siblings []ssa.Value
+	switch use := use.(type) {
+	case *ssa.Call:
+		siblings = slices.Clone(use.Call.Args)
+	case *ssa.Store:
+		slot, ok := use.Addr.(*ssa.FieldAddr)
+		if !ok || use.Val != addr || slot.X.Referrers() == nil {
+			return nil
+		}
+		for _, other := range *slot.X.Referrers() {
+			if other, ok := other.(*ssa.FieldAddr); ok {
+				siblings = append(siblings, ssax.StoredValues(other)...)
+			}
+		}
+	}
+	return slices.DeleteFunc(siblings, func(v ssa.Value) bool { return !isString(v.Type()) })
+}
+
+// namedQueries returns the named queries in the SQL files of the module that contains pos.
+func (p *Lowerer) namedQueries(pos token.Pos) map[string]string {
+	dir := filepath.Dir(p.syntax.fset.PositionFor(pos, false).Filename)
+	for !p.out.Files.Exists(filepath.Join(dir, "go.mod")) {
+		if dir == filepath.Dir(dir) {
+			return nil
+		}
+		dir = filepath.Dir(dir)
+	}
+	if p.statements.queries[dir] == nil {
+		p.statements.queries[dir] = migration.NamedQueries(p.out.Files, dir)
+	}
+	return p.statements.queries[dir]
+}
+
+// preparedSQL returns the only text that the statement v may have been prepared from, or nil.
+// It looks through the calls that bind a statement to a transaction.
+func (q *queryReader) preparedSQL(v ssa.Value) []sqltext.Part {
+	var texts [][]sqltext.Part
+	add := func(text []sqltext.Part) {
+		if !slices.ContainsFunc(texts, func(other []sqltext.Part) bool { return slices.Equal(text, other) }) {
+			texts = append(texts, text)
+		}
+	}
+	statements := []defs.Value{defs.Local(v)}
+	for i := 0; i < len(statements); i++ {
+		traced := q.tracer.Trace(statements[i])
+		for _, text := range q.statements.paired[traced.Location] {
+			add(q.sqlText(defs.InAnyCall(text)))
+		}
+		if text := q.statements.named[traced.Location]; text != "" {
+			add(ir.ConstText(text).SQL())
+		}
+		for _, def := range traced.Defs {
+			call, ok := def.SSA.(*ssa.Call)
+			if !ok || !q.entries.has(call) {
+				continue
+			}
+			if text := argAt(&call.Call, q.entries.of(&call.Call).SQL); text != nil {
+				add(q.sqlText(def.With(text)))
+			}
+			for _, arg := range call.Call.Args {
+				if bound := def.With(ssax.Unbox(arg)); isStatement(bound.SSA.Type()) && !slices.Contains(statements, bound) {
+					statements = append(statements, bound)
+				}
+			}
+		}
+	}
+	if len(texts) != 1 {
+		return nil
+	}
+	return texts[0]
+}
