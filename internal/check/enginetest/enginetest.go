@@ -6,12 +6,14 @@
 package enginetest
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -32,7 +34,8 @@ type Program struct {
 
 // Build analyzes the declarations in src as a module with the single package
 // "p". The packages context, time, sql and amqp are already imported, and the
-// variables db (*sql.DB) and ch (*amqp.Channel) are declared.
+// variables db (*sql.DB) and ch (*amqp.Channel) are declared. The packages in
+// ondemand.go are imported if src mentions them.
 func Build(t testing.TB, src string) *Program {
 	t.Helper()
 	return BuildWith(t, "", src)
@@ -53,6 +56,11 @@ func BuildWith(t testing.TB, settings, src string) *Program {
 	header := "package p; "
 	for _, path := range slices.Sorted(maps.Keys(libraries)) {
 		header += fmt.Sprintf("import %q; ", path)
+	}
+	for _, name := range slices.Sorted(maps.Keys(onDemand)) {
+		if strings.Contains(src, path.Base(name)+".") {
+			header += fmt.Sprintf("import %q; ", name)
+		}
 	}
 	header += "var (db *sql.DB; ch *amqp.Channel; _ context.Context; _ dialect.Driver; _ time.Time); "
 	unit, err := l.check("p", header+src)
@@ -96,7 +104,7 @@ type loader struct {
 // Import implements [types.Importer].
 func (l *loader) Import(path string) (*types.Package, error) {
 	if l.packages[path] == nil {
-		if _, err := l.check(path, libraries[path]); err != nil {
+		if _, err := l.check(path, cmp.Or(libraries[path], onDemand[path])); err != nil {
 			return nil, err
 		}
 	}

@@ -99,7 +99,7 @@ func (d *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 }
 
 // callDelta recognizes append(x.Items, item) and x.Balance.Add(amount) on a
-// library's number type.
+// library's number type or a value object.
 func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 	c := v.Common()
 	if f, ok := c.Value.(*ssa.Builtin); ok {
@@ -109,13 +109,19 @@ func (d *lineageBuilder) callDelta(v *ssa.Call) *ir.Lineage {
 		return nil
 	}
 	fn := c.StaticCallee()
-	if fn == nil || len(fn.Blocks) > 0 || fn.Signature.Recv() == nil || len(c.Args) != 2 {
+	if fn == nil || fn.Signature.Recv() == nil || len(c.Args) != 2 || len(fn.Blocks) > 0 && !combinesValues(fn.Signature) {
 		return nil
 	}
-	if name := fn.Name(); name != "Add" && name != "Sub" || ssax.TypeName(c.Args[0].Type()) == "Time" {
+	if name := fn.Name(); name != "Add" && name != "Sub" && name != "Subtract" || ssax.TypeName(c.Args[0].Type()) == "Time" {
 		return nil
 	}
 	return d.delta(v, v.Pos(), c.Args[0], c.Args[1])
+}
+
+// combinesValues reports whether a method takes and returns the type of its receiver.
+func combinesValues(method *types.Signature) bool {
+	t := method.Recv().Type()
+	return method.Results().Len() > 0 && types.Identical(method.Params().At(0).Type(), t) && types.Identical(method.Results().At(0).Type(), t)
 }
 
 // appendsIfAbsent reports whether the append v is guarded by a membership test such

@@ -113,6 +113,9 @@ func (q *queryReader) preparedSQL(v ssa.Value) []sqltext.Part {
 			texts = append(texts, text)
 		}
 	}
+	if _, wrapper := ssax.LoadedField(v); wrapper != nil && isStatement(wrapper.Type()) {
+		v = wrapper // sqlx embeds the statement of database/sql
+	}
 	statements := []defs.Value{defs.Local(v)}
 	for i := 0; i < len(statements); i++ {
 		traced := q.tracer.Trace(statements[i])

@@ -63,20 +63,24 @@ func (q *queryReader) squirrelChain(links []link) *squirrelQuery {
 }
 
 // mayLackClause reports whether a variant of a chain may have a clause that links lacks, or
-// lack a condition that it has. An assignment that is only sometimes added does neither.
+// lack a condition that it has. An assignment or row that is only sometimes added does neither.
 func mayLackClause(links []link) bool {
 	for i, l := range links {
 		if !l.optional {
 			continue
 		}
 		for _, other := range l.others {
-			resumes := slices.IndexFunc(links[i:], func(earlier link) bool { return earlier.at == other })
-			if resumes < 0 || slices.ContainsFunc(links[i:i+resumes], func(skipped link) bool { return skipped.entry == nil || skipped.entry.Clause != "set" }) {
+			resumes := slices.IndexFunc(links, func(earlier link) bool { return earlier.at == other })
+			if resumes < 0 || slices.ContainsFunc(links[i:max(i, resumes)], addsMoreThanData) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+func addsMoreThanData(l link) bool {
+	return !slices.Contains([]string{"Set", "SetMap", "Values"}, squirrelFunc(l.at.SSA.(*ssa.Call)))
 }
 
 // squirrelFunc returns the name of the squirrel function that c calls, or "".

@@ -50,6 +50,8 @@ func BrokerOfEnvelope(qualified string, fields []string) string {
 	switch {
 	case qualified == "github.com/cloudevents/sdk-go/v2/event.Event":
 		return "cloudevents"
+	case strings.HasPrefix(qualified, "github.com/stripe/stripe-go") && strings.HasSuffix(qualified, ".Event"):
+		return "stripe"
 	case has("Message") && has("Subscription") && len(fields) <= 4:
 		return "pubsub"
 	case has("Message") && has("TopicArn"):

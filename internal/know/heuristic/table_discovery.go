@@ -84,6 +84,13 @@ var ResourceOperation = define(Rule{
 	examples: "handleUpload DeleteObject", counterexamples: "ServeHTTP Event",
 })
 
+// RequestTypeName recognizes the argument of a remote procedure.
+var RequestTypeName = define(Rule{
+	ID: "request-type-name", Subject: Type, Label: "the argument of a remote procedure",
+	match:    patterns{lastWord("request req")},
+	examples: "CallbackRequest PayReq", counterexamples: "Requester Order",
+})
+
 // SenderParameter recognizes a route parameter that names the sender of a webhook.
 var SenderParameter = define(Rule{
 	ID: "sender-parameter", Subject: Text, Label: "the sender of a webhook",

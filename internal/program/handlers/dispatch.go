@@ -14,8 +14,7 @@ import (
 )
 
 // findDispatchTargets finds the functions to which handlers dispatch a delivery
-// through a table, field or interface. A target must take the delivery itself or be
-// named like a handler.
+// through a table, field or interface. See [dispatchSearch.dispatchesTo] for the conditions.
 func (p *Set) findDispatchTargets() {
 	a := valueflow.NewTracer(p.values)
 	roots := slices.Sorted(maps.Keys(p.roots))
@@ -169,8 +168,11 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 		return false // a decoder or lookup
 	case n.Iface != "" && !heuristic.HandlerMethod.Matches(n.Method) && !(takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(n.Method)):
 		return false
-	case g.Parent != "" && !takesDeliveries(g):
-		return false
+	case g.Parent == "" || takesDeliveries(g):
+	case d.p.reached[g.Parent]:
+		return false // a callback that is created during a delivery, such as that of a transaction
+	case d.p.summary.Reach(target)&durable == 0:
+		return false // a closure that only decodes the message and passes it on
 	}
 	return d.passesMessage(f, n)
 }
@@ -286,8 +288,11 @@ func (d *dispatchSearch) followDelegates(symbol string) {
 			continue
 		}
 		for _, t := range d.a.Callees(f, n) {
-			if d.delegatesTo(f, n, t) {
+			switch {
+			case d.delegatesTo(f, n, t):
 				d.mark(t)
+				d.followDelegates(t)
+			case d.routesThrough(f, n, t):
 				d.followDelegates(t)
 			}
 		}
@@ -313,6 +318,16 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
 	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&durable != 0
 	return (whole || heuristic.IsHandlerFuncName(name)) && d.passesMessage(f, n)
+}
+
+// routesThrough reports whether target, which n passes the message to, may select a handler
+// for it. Such a function is in the package of its caller, and calls one that is named like a handler.
+func (d *dispatchSearch) routesThrough(f *ir.Func, n *ir.Node, target string) bool {
+	g := d.p.prog.Funcs[target]
+	callsHandler := func(call *ir.Node) bool {
+		return call != nil && d.p.prog.Funcs[call.Static] != nil && heuristic.IsHandlerFuncName(calleeName(call))
+	}
+	return g != nil && g.Package == f.Package && returnsOnlyStatus(g) && slices.ContainsFunc(g.Nodes, callsHandler) && d.passesMessage(f, n)
 }
 
 // baseName returns the name of f without its receiver.

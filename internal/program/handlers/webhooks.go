@@ -32,16 +32,41 @@ func (p *Set) findWebhooks() {
 		if f.Test || check.broker == "" {
 			continue
 		}
-		for _, g := range p.enclosingEndpoints(f) {
+		endpoints := p.enclosingEndpoints(f)
+		for _, g := range endpoints {
 			if p.isWebhook(g, routes[g.Symbol], check) {
 				add(g.Symbol, check.broker, false)
 			}
+		}
+		if len(endpoints) == 0 {
+			p.addRPCWebhooks(check)
 		}
 	}
 	for _, f := range p.namedWebhooks(routes) {
 		add(f.Symbol, "http", true)
 		p.webhookNames[f.Symbol] = true
 	}
+}
+
+// addRPCWebhooks adds the service methods that run check and are named like webhooks. A
+// gateway passes them the HTTP request, and turns their error into a status.
+func (p *Set) addRPCWebhooks(check senderCheck) {
+	callers := func(s string) []string {
+		if isServiceMethod(p.prog.Funcs[s]) {
+			return nil
+		}
+		return p.calls.DirectCallers(s)
+	}
+	for s := range cfg.Reachable(callers, check.in.Symbol) {
+		if g := p.prog.Funcs[s]; !g.Test && isServiceMethod(g) && heuristic.CallbackName.Matches(baseName(g)) && !heuristic.ManagementEndpoint.Matches(baseName(g)) {
+			p.addHandler(s, Handler{Discovery: ByWebhook, ByName: !check.provider, Broker: check.broker, Ack: ir.AckReturn, OnError: ir.Redeliver, Messages: []int{2}})
+		}
+	}
+}
+
+// isServiceMethod reports whether f has the signature of a method of a generated RPC server.
+func isServiceMethod(f *ir.Func) bool {
+	return f.Method && !f.Synthetic && len(f.Params) == 3 && f.Params[1].Type == "Context" && heuristic.RequestTypeName.Matches(f.Params[2].Type) && f.ErrResult == 1
 }
 
 // A senderCheck is the code by which an endpoint recognizes or authenticates its sender.

@@ -1,0 +1,105 @@
+package handlers_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+const creditFunc = `
+func credit(id string) error { _, err := db.Exec("UPDATE accounts SET cents = cents + 1 WHERE id = $1", id); return err }`
+
+// TestDiscovery checks which functions are handlers. The name of a case is the function.
+func TestDiscovery(t *testing.T) {
+	handlers := func(t *testing.T, src string) (symbols []string) {
+		p := enginetest.Build(t, src+creditFunc)
+		for _, symbol := range p.IR.Order {
+			if _, ok := p.Handlers.HandlerFor(symbol); ok {
+				symbols = append(symbols, symbol)
+			}
+		}
+		return symbols
+	}
+	for name, src := range map[string]string{
+		"p.reflected": `
+type entry struct{ fn any }
+var table = map[string]entry{}
+func register(name string, fn any) { table[name] = entry{fn} }
+func reflected(id string) error { return credit(id) }
+func other() error { return nil }
+func start() { register("a", <<reflected~other>>) }
+func consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { reflect.ValueOf(table[d.MessageId].fn).Call(nil); d.Ack(false) }
+}`,
+		"p.job": `
+func job(j *<<sqljobs~memjobs>>.Job) error { return credit(j.ID) }
+func start() { <<sqljobs~memjobs>>.Register("credit", job) }`,
+		"p.subscribe$1": `
+func run(id string, handle func(string) error) error { return handle(id) }
+func subscribe(id string) error { return <<consume~run>>(id, func(id string) error { return credit(id) }) }
+func consume(queue string, handle func(string) error) error {
+	deliveries, _ := ch.Consume(queue, "", false, false, false, false, nil)
+	for d := range deliveries { if <<handle~subscribe>>(d.MessageId) == nil { d.Ack(false) } }
+	return nil
+}`,
+		"p.batches": `
+var deliveries <-chan amqp.Delivery
+func fetch() (ids []string) {
+	for len(ids) < 10 { d := <-deliveries; ids = append(ids, d.MessageId)<<~; credit(d.MessageId)>> }
+	return ids
+}
+func batches() {
+	for { for _, id := range fetch() { credit(id) } }
+}`,
+		"p.runJob": `
+type Job struct{ ID, Account string }
+func lease() *Job {
+	var j Job
+	db.QueryRow("UPDATE jobs SET attempts = attempts + 1 WHERE id = (SELECT id FROM jobs FOR UPDATE SKIP LOCKED) RETURNING id, account").Scan(&j.ID, &j.Account)
+	return &j
+}
+func runJob(j *Job) error {
+	db.Exec("INSERT INTO <<payouts~job_logs>> (account) VALUES ($1)", j.Account)
+	_, err := db.Exec("DELETE FROM jobs WHERE id = $1", j.ID)
+	return err
+}
+func work() {
+	for { if runJob(lease()) != nil { return } }
+}`,
+	} {
+		enginetest.NearMiss(t, name, src, handlers)
+	}
+}
+
+// TestReach checks which functions run during a delivery. The name of a case is the function.
+func TestReach(t *testing.T) {
+	reached := func(t *testing.T, src string) (symbols []string) {
+		p := enginetest.Build(t, src+creditFunc)
+		for _, symbol := range p.IR.Order {
+			if p.Handlers.Reaches(symbol) {
+				symbols = append(symbols, symbol)
+			}
+		}
+		return symbols
+	}
+	for name, src := range map[string]string{
+		"p.seed": `
+func seed() { credit("house") }
+func consume() {
+	<<~seed()>>
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { credit(d.MessageId); <<seed()~>>; d.Ack(false) }
+}`,
+		"p.work": `
+func work(ids chan string) { <<for id := range ids { credit(id) }~credit("house")>> }
+func consume() {
+	ids := make(chan string)
+	go work(ids)
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { ids <- d.MessageId; d.Ack(false) }
+}`,
+	} {
+		enginetest.NearMiss(t, name, src, reached)
+	}
+}
