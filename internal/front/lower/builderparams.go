@@ -57,7 +57,11 @@ func (b *funcBuilder) recordBuilderArg(n *ir.Node, c *ssa.CallCommon) {
 		n.Args[at] = param
 		return
 	}
-	use := link{call: &ssa.CallCommon{Value: c.Args[i], Method: renderMethod(c.Args[i].Type())}, before: c.Pos()}
+	syntax := b.syntax.calls[c.Pos()]
+	if syntax == nil {
+		return
+	}
+	use := link{call: &ssa.CallCommon{Value: c.Args[i], Method: renderMethod(c.Args[i].Type())}, before: syntax.End()}
 	if query := b.queries.squirrelChain(b.chainFrom(use)); query != nil {
 		text, params := query.statement()
 		n.Args[at], n.Edit().SQLArgs = &ir.Value{Kind: ir.ValueSQL, Name: classify.JoinSQL(text)}, params

@@ -175,7 +175,7 @@ type link struct {
 	optional bool
 	// others holds the values that the variants have instead.
 	others []defs.Value
-	// before is the position of the call, if call is not from the source.
+	// before is the position at which the chain is used, if call is not from the source.
 	before token.Pos
 }
 

@@ -3,6 +3,3 @@ UPDATE members SET points = points + 1 WHERE id = $1;
 
 -- name: reset-points
 UPDATE members SET points = 0 WHERE id = $1;
-
--- name: create-vouchers
-CREATE TABLE vouchers (id text PRIMARY KEY, member text);

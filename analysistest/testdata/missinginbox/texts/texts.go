@@ -41,6 +41,8 @@ func (m *Members) run(ctx context.Context, b sq.Sqlizer) error {
 	return err
 }
 
+const Schema = "CREATE TABLE vouchers (id text PRIMARY KEY, member text)"
+
 type voucher struct {
 	Code   string `db:"id"`
 	Member string
