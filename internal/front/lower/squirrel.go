@@ -224,11 +224,14 @@ func (c clausePart) and(x clausePart) clausePart {
 func stripConversions(v ssa.Value) ssa.Value {
 	v = ssax.Unbox(v)
 	for {
-		c, ok := v.(*ssa.ChangeType)
-		if !ok {
+		switch c := v.(type) {
+		case *ssa.ChangeType:
+			v = c.X
+		case *ssa.ChangeInterface:
+			v = ssax.Unbox(c.X)
+		default:
 			return v
 		}
-		v = c.X
 	}
 }
 
