@@ -65,7 +65,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			base.Kind = catalog.Read
 			break
 		}
-		base.Entity = b.queries.entityOf(e, c)
+		base.Entity = b.queries.entityOf(links)
 		base.Table = classify.EntityName(base.Hints)
 		switch {
 		case e.Library == modelLibrary:

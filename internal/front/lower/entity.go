@@ -16,10 +16,13 @@ import (
 
 // entityOf describes the struct passed to an ORM. It returns nil if its keys cannot be
 // derived from the type.
-func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
-	x := argAt(c, e.Entity)
-	tag := e.StructTag()
-	if e.Entity < 0 || x == nil {
+func (q *queryReader) entityOf(links []link) *ir.Entity {
+	e := links[0].entry
+	x, tag := entityArg(e, links[0].call), e.StructTag()
+	if m, ok := model(links); ok && x == nil && e.Op == catalog.Insert { // NewInsert().Model(&x).Exec(ctx)
+		x = m.SSA
+	}
+	if x == nil {
 		return nil
 	}
 	if tag == "" {
@@ -35,7 +38,7 @@ func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	}
 	r := entityReader{tag: tag, out: &ir.Entity{}, named: map[string][]string{}}
 	r.read(t)
-	if r.primary == nil && tag == "gorm" && r.hasID {
+	if r.primary == nil && (tag == "gorm" || tag == "pg") && r.hasID {
 		r.primary = []string{"ID"}
 	}
 	if r.primary != nil {
@@ -45,10 +48,20 @@ func (q *queryReader) entityOf(e *catalog.Entry, c *ssa.CallCommon) *ir.Entity {
 	for _, name := range r.order {
 		r.out.Keys = append(r.out.Keys, r.named[name])
 	}
-	if len(r.out.Keys) == 0 && !(generatesID && q.isPlainStruct(ssax.Unbox(x).Type())) {
+	if len(r.out.Keys) == 0 && !(e.Op == catalog.Insert && q.isPlainStruct(ssax.Unbox(x).Type())) {
 		return nil
 	}
 	return r.out
+}
+
+// entityArg returns the entity that c is given, or nil. The only element of a variadic
+// argument stands for the list.
+func entityArg(e *catalog.Entry, c *ssa.CallCommon) ssa.Value {
+	x := argAt(c, e.Entity)
+	if list, _ := ssax.VariadicArgs(x); len(list) == 1 && e.Kind == catalog.Write && e.StructTag() != "" {
+		return list[0]
+	}
+	return x
 }
 
 // omitsID reports whether doc is a local map whose keys are constants other than _id.

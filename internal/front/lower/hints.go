@@ -27,7 +27,9 @@ func (q *queryReader) hints(links []link) []string {
 			case j == l.entry.Entity && isString(a.Type()):
 				name, _ := q.constant(l.at.With(a))
 				add(name)
-			case local || j == l.entry.Entity:
+			case j == l.entry.Entity:
+				argHint(entityArg(l.entry, l.call), add)
+			case local:
 				argHint(a, add)
 			}
 		}

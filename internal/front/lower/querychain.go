@@ -42,7 +42,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 			q.indexOperands(links, &v)
 			return v
 		}
-		if x := argAt(c, e.Entity); x != nil && e.Entity >= 0 {
+		if x := entityArg(e, c); x != nil {
 			v.Whole = q.deps.lineage(x)
 			_, v.Many = typeutil.Dereference(ssax.Unbox(x).Type()).Underlying().(*types.Slice)
 			v.InRequest = e.TakesItemInRequest()
@@ -59,6 +59,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 	}
 	if x, ok := model(links); ok && v.FromArgs && !slices.ContainsFunc(v.Clauses, func(cl ir.Clause) bool { return cl.Kind == "set" }) {
 		v.Whole, v.FromArgs = q.lineage(x), false
+		_, v.Many = typeutil.Dereference(ssax.Unbox(x.SSA).Type()).Underlying().(*types.Slice)
 	}
 	if e.Kind == catalog.Write {
 		v.Clauses = append(q.expressions(e, c), v.Clauses...)

@@ -14,6 +14,8 @@ func (e *Entry) StructTag() string {
 		return "bson"
 	case "bun", "xorm":
 		return e.Library
+	case "go-pg":
+		return "pg"
 	}
 	return ""
 }

@@ -13,7 +13,6 @@ package migration
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -41,7 +40,7 @@ type Schema struct {
 	mu      sync.Mutex
 	tables  map[string]*sqltext.Table // nil before the first lookup
 	skipped []textfile.Skipped
-	// deferring holds the stems of the words in the statements that defer a constraint.
+	// deferring holds the stems of the names in the statements that defer a constraint.
 	deferring map[string]bool
 }
 
@@ -66,21 +65,11 @@ func (s *Schema) load() {
 	}
 	s.tables, s.deferring = sqltext.Schema(all...), map[string]bool{}
 	for _, script := range slices.Concat(all...) {
-		for statement := range strings.SplitSeq(script, ";") {
-			if !strings.Contains(strings.ToLower(statement), "deferred") || !initiallyDeferred.MatchString(statement) {
-				continue
-			}
-			for _, word := range sqlWord.FindAllString(statement, -1) {
-				s.deferring[heuristic.TableStem(word)] = true
-			}
+		for _, name := range sqltext.DeferringNames(script) {
+			s.deferring[heuristic.TableStem(name)] = true
 		}
 	}
 }
-
-var (
-	initiallyDeferred = regexp.MustCompile(`(?i)\bINITIALLY\s+DEFERRED\b`)
-	sqlWord           = regexp.MustCompile(`\w+`)
-)
 
 // Defers reports whether a write to a table or entity may break a constraint that is checked
 // only at the commit. The name "" stands for any table.

@@ -162,8 +162,35 @@ func (r *ddlReader) createIndex() {
 	}
 	if r.accept("ON") {
 		t := r.db.table(r.objectName())
+		before := len(t.keys)
 		t.addKey(uniqueIndex, name, r.keyColumns())
+		if len(t.keys) > before {
+			t.keys[before].where, t.keys[before].partial = r.predicate()
+		}
 	}
+}
+
+// predicate consumes the rest of an index definition, and returns the comparisons of its
+// WHERE clause if they all must hold.
+func (r *ddlReader) predicate() (where []Column, partial bool) {
+	for len(r.toks) > 0 && !r.at("WHERE", ";", "CREATE", "ALTER", "DROP") {
+		r.next()
+	}
+	text := "SELECT 1 FROM t"
+	for partial = r.at("WHERE"); partial && len(r.toks) > 0 && !r.at(";", "CREATE", "ALTER", "DROP"); {
+		switch t := r.next(); {
+		case t.up == "OR":
+			return nil, true
+		case t.kind == isString:
+			text += " '" + strings.ReplaceAll(t.text, "'", "''") + "'"
+		default:
+			text += " " + cmp.Or(t.up, t.text)
+		}
+	}
+	if statements := ParseText(text); partial && len(statements) == 1 {
+		where = statements[0].Compared
+	}
+	return where, partial
 }
 
 func (r *ddlReader) drop() {

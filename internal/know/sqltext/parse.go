@@ -80,10 +80,20 @@ func (t *text) statement(g int) Statement {
 	r.verb(i)
 	r.clauses()
 	r.st.Routine = r.callsRoutine(i)
+	r.st.Limited = r.st.Verb == VerbDelete && r.limitsToOneRow()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()
 	}
 	return r.st
+}
+
+func (r *reader) limitsToOneRow() bool {
+	for i := r.s.lo; i < r.s.hi; i++ {
+		if r.toks[i].up == "LIMIT" && r.at(i+1).text == "1" {
+			return true
+		}
+	}
+	return false
 }
 
 // verbAt returns the index of the verb. It skips WITH, parentheses and the IF NOT EXISTS

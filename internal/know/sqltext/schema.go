@@ -17,6 +17,10 @@ type Table struct {
 	// Keys are the primary key and the unique ones. The columns of an expression
 	// stand for it: lower(email) is email.
 	Keys [][]string
+	// Predicates holds the conditions of the partial indexes on each key, whose columns are
+	// joined by commas. A condition that was not understood has no comparisons. A key that
+	// covers all rows has no entry.
+	Predicates map[string][][]Column
 	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE).
 	Open bool
 	// Columns are the known columns.
@@ -60,6 +64,16 @@ func (t *Table) merge(def *tableDef) {
 	t.Columns, t.Fixed = addNames(t.Columns, def.columns...), addNames(t.Fixed, def.fixed...)
 	maps.Copy(t.Types, def.types)
 	for _, k := range def.keys {
+		name := strings.Join(k.columns, ",")
+		isNew := !slices.ContainsFunc(t.Keys, func(other []string) bool { return slices.Equal(other, k.columns) })
+		switch {
+		case !k.partial:
+			delete(t.Predicates, name)
+		case t.Predicates == nil && isNew:
+			t.Predicates = map[string][][]Column{name: {k.where}}
+		case isNew || t.Predicates[name] != nil:
+			t.Predicates[name] = append(t.Predicates[name], k.where)
+		}
 		t.addKey(k.columns)
 	}
 }
@@ -114,6 +128,9 @@ type uniqueKey struct {
 	// names holds the declared name, or else those that PostgreSQL and MySQL generate.
 	names   []string
 	columns []string
+	// where holds the comparisons of a partial index.
+	partial bool
+	where   []Column
 }
 
 // primaryName is the name that MySQL gives to every primary key.

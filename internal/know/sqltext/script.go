@@ -14,7 +14,6 @@ var (
 	// substitution matches template actions, Flyway placeholders and the verbs of format().
 	substitution = regexp.MustCompile(`\{\{[^{}\n]*\}\}|\$\{[\w:.-]+\}|%(?:\d\$)?[IL]`)
 	copyStdin    = regexp.MustCompile(`(?i)^COPY\s.*\sFROM\s+stdin\b`)
-	startsDDL    = regexp.MustCompile(`(?i)^\s*(?:CREATE|ALTER|DROP|RENAME)\s`)
 )
 
 func (db *database) runScript(script string, depth int) {
@@ -136,11 +135,39 @@ func (db *database) run(toks []token, depth int) {
 		case "CALL", "PERFORM", "SELECT":
 			db.call(r.objectName().name, depth+1)
 		case "":
-			if dynamic && startsDDL.MatchString(t.text) {
+			if dynamic && startsWithDDL(t.text) {
 				db.runScript(t.text, depth+1)
 			}
 		}
 	}
+}
+
+func startsWithDDL(text string) bool {
+	toks := lexScript(text)
+	return len(toks) > 0 && slices.Contains([]string{"CREATE", "ALTER", "DROP", "RENAME"}, toks[0].up)
+}
+
+// DeferringNames returns the names in the statements of a script that make a constraint
+// INITIALLY DEFERRED, including those in the bodies of blocks.
+func DeferringNames(script string) (names []string) {
+	if !strings.Contains(strings.ToUpper(script), "DEFERRED") {
+		return nil
+	}
+	for _, statement := range splitStatements(lexScript(script)) {
+		defers := false
+		for i, t := range statement {
+			defers = defers || i > 0 && statement[i-1].up == "INITIALLY" && t.up == "DEFERRED"
+			if t.kind == isString && len(t.text) < len(script) {
+				names = append(names, DeferringNames(t.text)...)
+			}
+		}
+		for _, t := range statement {
+			if defers && t.name() {
+				names = append(names, t.text)
+			}
+		}
+	}
+	return names
 }
 
 // call applies the body of a routine the first time it is called.

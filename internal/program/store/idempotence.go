@@ -90,6 +90,9 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		case sqltext.VerbInsert:
 			return p.insertRepeat(e, s, a)
 		case sqltext.VerbDelete, sqltext.VerbTruncate:
+			if s.Limited && !slices.ContainsFunc(s.Compared, selectsByID) {
+				return nil, verdict.ValueUnresolved.With("the row that LIMIT selects") // a second run may find another
+			}
 			return nil, verdict.Idempotent.Reason()
 		}
 		return nil, verdict.SQLUnresolved.Reason()
@@ -115,6 +118,10 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		return nil, verdict.ConditionalWrite.Reason()
 	}
 	return nil, verdict.SQLUnresolved.Reason()
+}
+
+func selectsByID(c sqltext.Column) bool {
+	return c.Op == "=" && c.From == sqltext.FromParam && heuristic.PrimaryKeyColumn.Matches(c.Name)
 }
 
 // insertsEntity reports whether e inserts a struct or puts an item under its own

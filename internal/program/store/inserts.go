@@ -43,6 +43,9 @@ func (k keyStability) conflict(key []string) verdict.Reason {
 func keyConflict(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, except []string, a Resolver) verdict.Reason {
 	for _, key := range t.Keys {
 		k, _ := stabilityOfKey(e, s, t, key, a)
+		if covered := coverage(e, s, t, key, a); k == keySame || covered == keyMissing {
+			k = covered
+		}
 		if why := k.conflict(key); why.IsValid() && (except == nil || !slices.Equal(key, except)) {
 			return why
 		}

@@ -79,7 +79,7 @@ functions:
   DB.NewRecord: {kind: ignore}
   DB.RecordNotFound: {kind: ignore}
 
-  Association.Append: {kind: write, op: upsert, entity: 0}
+  Association.Append: {kind: write, op: save, entity: 0}
   Association.Replace: {kind: write, op: save, entity: 0}
   Association.Delete: {kind: write, op: delete, entity: 0}
   Association.Clear: {kind: write, op: delete}

@@ -42,6 +42,8 @@ modes:
   Writer.WriteMessages:
     - {when: [Async=true, "!Completion"], buffers: true}
 clients:
+  # The broker's refusal comes in the response, with a nil error.
+  - {publishes: [Client.Produce], failures: [Error, RecordErrors]}
   - publishes: [Writer.WriteMessages]
     create: [Writer, NewWriter]
     flush: [Close]

@@ -21,3 +21,11 @@ functions:
   v1InvoiceService.Create: {kind: side-effect, action: payment, payload: 1}
   v1InvoiceService.Pay: {kind: side-effect, payload: 2}
   v1CheckoutSessionService.Create: {kind: side-effect, payload: 1}
+  v1TransferReversalService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1FeeRefundService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1TopupService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1CreditNoteService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1InvoiceItemService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1CustomerBalanceTransactionService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1TreasuryOutboundPaymentService.Create: {kind: side-effect, action: payment, payload: 1}
+  v1TreasuryOutboundTransferService.Create: {kind: side-effect, action: payment, payload: 1}

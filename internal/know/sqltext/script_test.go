@@ -1,0 +1,32 @@
+package sqltext
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestDeferringNames(t *testing.T) {
+	for script, want := range map[string]bool{
+		`CREATE TABLE "lines" (o int REFERENCES orders DEFERRABLE INITIALLY /* always */ DEFERRED)`: true,
+		`DO $$ BEGIN ALTER TABLE lines ADD UNIQUE (o) DEFERRABLE INITIALLY DEFERRED; END $$`:        true,
+		`CREATE TABLE lines (o int); CREATE TABLE b (o int UNIQUE DEFERRABLE INITIALLY DEFERRED)`:   false,
+		"CREATE TABLE lines (o int UNIQUE) -- not INITIALLY DEFERRED\n":                             false,
+	} {
+		if got := slices.Contains(DeferringNames(script), "lines"); got != want {
+			t.Errorf("%s: defers a constraint of lines: %v", script, got)
+		}
+	}
+}
+
+func TestLimited(t *testing.T) {
+	for text, want := range map[string]bool{
+		"DELETE FROM seats WHERE event = ? LIMIT 1":                   true,
+		"DELETE FROM seats WHERE id = (SELECT id FROM seats LIMIT 1)": true,
+		"DELETE FROM seats WHERE expired LIMIT 1000":                  false,
+		"SELECT id FROM seats LIMIT 1":                                false,
+	} {
+		if got := ParseText(text)[0].Limited; got != want {
+			t.Errorf("%s: Limited = %v", text, got)
+		}
+	}
+}

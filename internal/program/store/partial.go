@@ -1,0 +1,70 @@
+package store
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// coverage reports whether the indexes on key hold the row that s inserts, for as long as a
+// duplicate may come: keySame if one does, keyMissing if none does, and otherwise keyUnknown.
+func coverage(e *ir.Effect, s *sqltext.Statement, t *sqltext.Table, key []string, a Resolver) keyStability {
+	predicates := t.Predicates[strings.Join(key, ",")]
+	if predicates == nil {
+		return keySame
+	}
+	out := keyMissing
+	for _, where := range predicates {
+		switch satisfies(e, s, where, a) {
+		case keySame:
+			return keySame
+		case keyUnknown:
+			out = keyUnknown
+		}
+	}
+	return out
+}
+
+// satisfies is like coverage for the comparisons of one partial index.
+func satisfies(e *ir.Effect, s *sqltext.Statement, where []sqltext.Column, a Resolver) keyStability {
+	out := keySame
+	if len(where) == 0 {
+		out = keyUnknown
+	}
+	for _, c := range where {
+		value, known := insertedConstant(e, s, c.Name, a)
+		listed := slices.ContainsFunc(where, func(other sqltext.Column) bool {
+			return other.Name == c.Name && other.Op == c.Op && other.Literal == value
+		})
+		wanted := c.Op == "=" || c.Op == "in"
+		switch {
+		case c.From == sqltext.FromNull, c.From == sqltext.FromLiteral && c.Op == "<>" && c.Literal == "":
+			// The index leaves out deleted rows, or those without a key.
+		case !known || c.From != sqltext.FromLiteral || !wanted && c.Op != "<>" && c.Op != "not in":
+			out = keyUnknown
+		case listed != wanted:
+			return keyMissing
+		case heuristic.StateColumn.Matches(c.Name):
+			out = keyUnknown // the first row leaves the index when its state changes
+		}
+	}
+	return out
+}
+
+// insertedConstant returns the constant that s stores in a column, if there is one.
+func insertedConstant(e *ir.Effect, s *sqltext.Statement, column string, a Resolver) (string, bool) {
+	for _, c := range s.Set {
+		if c.Name == column && c.From == sqltext.FromLiteral {
+			return c.Literal, true
+		}
+		if tracer, ok := a.(FieldResolver); ok && c.Name == column && a.Sources(e.LineageOf(c)) == ir.FromConst {
+			if values := tracer.Consts(e.LineageOf(c)); len(values) == 1 {
+				return values[0], true
+			}
+		}
+	}
+	return "", false
+}
