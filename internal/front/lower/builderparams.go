@@ -79,7 +79,7 @@ func renderMethod(t types.Type) *types.Func {
 	methods := named.Methods()
 	if iface, ok := named.Underlying().(*types.Interface); ok {
 		methods = iface.Methods()
-	} else if named.Obj().Pkg() == nil || named.Obj().Pkg().Path() != squirrel {
+	} else if named.Obj().Pkg() == nil || named.Obj().Pkg().Path() != catalog.SquirrelPackage {
 		return nil
 	}
 	for m := range methods {

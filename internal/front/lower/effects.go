@@ -34,7 +34,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 	if requeue := n.Arg(e.Requeue); e.Kind == catalog.Nack {
 		base.Drops = requeue != nil && requeue.Kind == ir.ValueConst && requeue.Name == "false" || e.OnError == ir.Skip
 	}
-	if e.Library == entLibrary {
+	if e.Library == catalog.EntBuilders {
 		base.Auxiliary = b.auxiliaryLabel(e, nil)
 		return []ir.Effect{b.queries.entEffect(base, c)}
 	}
@@ -68,7 +68,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		base.Entity = b.queries.entityOf(links)
 		base.Table = classify.EntityName(base.Hints)
 		switch {
-		case e.Library == modelLibrary:
+		case e.Library == catalog.SQLBoilerModels:
 			base.Table = strings.TrimSuffix(e.Symbol.Type, "Query")
 		case e.Op == catalog.Index:
 			base.Table = ""

@@ -23,9 +23,6 @@ import (
 //
 //	client.Order.UpdateOneID(id).Where(order.VersionLT(v)).SetStatus(s).Exec(ctx)
 
-// entLibrary marks the entries of the methods that execute an ent builder.
-const entLibrary = "ent-builders"
-
 // entMethod returns the catalog entry for a method that ent generates, or nil if
 // the method does not access the database.
 func (r *entryResolver) entMethod(m *types.Func) *catalog.Entry {
@@ -38,16 +35,16 @@ func (r *entryResolver) entMethod(m *types.Func) *catalog.Entry {
 	case role < generated.EntClient:
 		return nil
 	case role == generated.EntTx && (name == "Commit" || name == "Rollback"):
-		return r.driverMethod("entgo.io/ent/dialect/sql.Tx", name)
+		return r.driverMethod(catalog.EntTx, name)
 	case name == "Tx" || name == "BeginTx":
-		return r.driverMethod("entgo.io/ent/dialect/sql.Driver", name)
+		return r.driverMethod(catalog.EntDriver, name)
 	case name == "ExecContext" || name == "QueryContext":
-		return r.driverMethod("entgo.io/ent/dialect/sql.ExecQuerier", name)
+		return r.driverMethod(catalog.EntQuerier, name)
 	case params.Len() == 0 || !IsContext(params.At(0).Type()), entity == "" && role != generated.EntQuery && name != "Mutate":
 		return nil
 	}
 	e := catalog.NewEntry(catalog.Symbol{Package: m.Pkg().Path(), Type: ssax.TypeName(recv.Type()), Name: m.Name()})
-	e.Kind, e.Library, e.Handle.Arg, e.Result = catalog.Write, entLibrary, catalog.ReceiverArg, catalog.NoArg
+	e.Kind, e.Library, e.Handle.Arg, e.Result = catalog.Write, catalog.EntBuilders, catalog.ReceiverArg, catalog.NoArg
 	if entVerbs[role] == sqltext.VerbSelect && m.Name() != "Mutate" {
 		e.Kind = catalog.Read
 	}
@@ -224,17 +221,16 @@ func (r *entReader) clause(method string, args []ssa.Value) bool {
 
 // assignment adds the column that a setter assigns to list.
 func (r *entReader) assignment(list *[]sqltext.Column, method string, args []ssa.Value) bool {
-	for _, prefix := range []string{"SetNillable", "SetOrClear", "Set", "Clear", "Add", "Append", "Remove"} {
-		if field, ok := strings.CutPrefix(method, prefix); ok {
-			c := r.column(field, "", args)
-			if len(args) > 0 && !strings.HasPrefix(prefix, "Set") {
-				c.From = sqltext.FromDelta
-			}
-			*list = append(*list, c)
-			return true
-		}
+	field, replaces, ok := catalog.EntSetter(method)
+	if !ok {
+		return false
 	}
-	return false
+	c := r.column(field, "", args)
+	if len(args) > 0 && !replaces {
+		c.From = sqltext.FromDelta
+	}
+	*list = append(*list, c)
+	return true
 }
 
 // conflictClause reads a method of an upsert builder or an option of OnConflict.
@@ -271,12 +267,6 @@ func (r *entReader) conflictClause(name string, args []ssa.Value) bool {
 	return true
 }
 
-// entOperators lists the suffixes of generated predicates. The first match applies.
-var entOperators = []struct{ suffix, op string }{
-	{"NEQ", "<>"}, {"EQ", "="}, {"LTE", "<="}, {"GTE", ">="}, {"LT", "<"}, {"GT", ">"},
-	{"NotIn", "not in"}, {"In", "in"}, {"IsNil", "is"}, {"NotNil", "is not"}, {"", "="},
-}
-
 // predicates reads the variadic argument of Where, And or Or.
 func (r *entReader) predicates(args []ssa.Value) bool {
 	if len(args) != 1 {
@@ -299,12 +289,8 @@ func (r *entReader) predicate(v ssa.Value) bool {
 	if fn.Name() == "And" || fn.Name() == "Or" {
 		return r.predicates(call.Call.Args)
 	}
-	for _, o := range entOperators {
-		if field, ok := strings.CutSuffix(fn.Name(), o.suffix); ok {
-			r.s.Compared = append(r.s.Compared, r.column(field, o.op, call.Call.Args))
-			break
-		}
-	}
+	field, op := catalog.EntPredicate(fn.Name())
+	r.s.Compared = append(r.s.Compared, r.column(field, op, call.Call.Args))
 	return true
 }
 

@@ -281,7 +281,7 @@ func (d *lineageBuilder) call(v *ssa.Call, result int) *ir.Lineage {
 	}
 	if e := d.entries.of(c); e != nil {
 		kind := e.Kind
-		if e.Library == entLibrary {
+		if e.Library == catalog.EntBuilders {
 			kind = catalog.Read // a write returns the stored row
 		}
 		switch kind {

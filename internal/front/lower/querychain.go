@@ -34,7 +34,7 @@ func (q *queryReader) operands(links []link) ir.Operands {
 	case catalog.SQL:
 		v.Params, v.Whole = q.params(links[0], e.SQL+1)
 	case catalog.Write, catalog.Read, catalog.OutboxWrite:
-		if e.Library == modelLibrary {
+		if e.Library == catalog.SQLBoilerModels {
 			q.modelOperands(c, &v)
 			return v
 		}

@@ -1,7 +1,6 @@
 package lower
 
 import (
-	"go/types"
 	"slices"
 	"strings"
 
@@ -35,8 +34,6 @@ type clausePart struct {
 	text   []sqltext.Part
 	params []*ir.Lineage
 }
-
-const squirrel = "github.com/Masterminds/squirrel"
 
 // squirrelToSQL returns the query whose ToSql or MustSql call produced v, or nil.
 func (q *queryReader) squirrelToSQL(v ssa.Value) *squirrelQuery {
@@ -80,13 +77,13 @@ func mayLackClause(links []link) bool {
 }
 
 func addsMoreThanData(l link) bool {
-	return !slices.Contains([]string{"Set", "SetMap", "Values"}, squirrelFunc(l.at.SSA.(*ssa.Call)))
+	return !catalog.SquirrelAddsData(squirrelFunc(l.at.SSA.(*ssa.Call)))
 }
 
 // squirrelFunc returns the name of the squirrel function that c calls, or "".
 func squirrelFunc(c *ssa.Call) string {
 	fn := c.Call.StaticCallee()
-	if fn == nil || fn.Object() == nil || fn.Object().Pkg() == nil || fn.Object().Pkg().Path() != squirrel {
+	if fn == nil || fn.Object() == nil || fn.Object().Pkg() == nil || fn.Object().Pkg().Path() != catalog.SquirrelPackage {
 		return ""
 	}
 	return fn.Name()
@@ -195,7 +192,7 @@ func (s *squirrelQuery) condition(v ssa.Value, args []ssa.Value, enclosing ...ss
 		return s.clause(v, args)
 	}
 	hole := clausePart{text: []sqltext.Part{sqltext.Hole()}}
-	op := squirrelOperator(inner.Type())
+	op := catalog.SquirrelOperator(ssax.TypeName(inner.Type()))
 	if list, ok := sliceLiteral(inner); ok && op == "" && !slices.Contains(enclosing, inner) {
 		out := clausePart{}
 		for _, x := range list {
@@ -233,27 +230,6 @@ func stripConversions(v ssa.Value) ssa.Value {
 			return v
 		}
 	}
-}
-
-// squirrelOperator returns the SQL operator of a squirrel condition type, or "".
-func squirrelOperator(t types.Type) string {
-	switch ssax.TypeName(t) {
-	case "Eq":
-		return "="
-	case "NotEq":
-		return "<>"
-	case "Lt":
-		return "<"
-	case "LtOrEq":
-		return "<="
-	case "Gt":
-		return ">"
-	case "GtOrEq":
-		return ">="
-	case "Like", "ILike":
-		return "LIKE"
-	}
-	return ""
 }
 
 // squirrelWriter renders a squirrelQuery as SQL.
@@ -342,7 +318,7 @@ func (s *squirrelQuery) value(v ssa.Value) clausePart {
 // squirrelInsert returns the query if a chain executes a squirrel insert builder
 // directly, or nil.
 func (q *queryReader) squirrelInsert(links []link) *squirrelQuery {
-	if e := links[0].entry; e.Symbol.Package != squirrel || e.Kind != catalog.Write || e.Op != catalog.Insert {
+	if e := links[0].entry; e.Symbol.Package != catalog.SquirrelPackage || e.Kind != catalog.Write || e.Op != catalog.Insert {
 		return nil
 	}
 	return q.squirrelChain(links)

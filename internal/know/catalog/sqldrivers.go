@@ -24,6 +24,3 @@ const ColumnTag = "db"
 
 // RendersSQL reports whether the method of a query builder returns its text and operands.
 func RendersSQL(method string) bool { return oneOf(method, "ToSql", "MustSql") }
-
-// EntSchemaPackage declares the types in which ent describes tables.
-const EntSchemaPackage = "entgo.io/ent/dialect/sql/schema"
