@@ -9,6 +9,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/generated"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -158,6 +159,8 @@ func (r *entReader) builder(v ssa.Value) {
 		case *ssa.FieldAddr:
 		case *ssa.Phi:
 			r.builder(use)
+		case *ssa.Store:
+			r.variable(use.Addr)
 		case *ssa.Call:
 			if types.Identical(use.Type(), v.Type()) {
 				r.builder(use)
@@ -170,8 +173,35 @@ func (r *entReader) builder(v ssa.Value) {
 	}
 }
 
+// variable reads the builders in a local variable, which closures may share.
+func (r *entReader) variable(addr ssa.Value) {
+	if r.seen[addr] {
+		return
+	}
+	r.seen[addr] = true
+	if _, captured := addr.(*ssa.FreeVar); allocOf(addr) == nil && (!captured || addr.Parent() == r.q.fn) {
+		r.s.Partial = true
+		return
+	}
+	for _, use := range *addr.Referrers() {
+		switch use := use.(type) {
+		case *ssa.UnOp:
+			r.builder(use)
+		case *ssa.Store:
+			r.builder(use.Val)
+		case *ssa.MakeClosure:
+			r.variable(use.Fn.(*ssa.Function).FreeVars[slices.Index(use.Bindings, addr)])
+		default:
+			r.s.Partial = true
+		}
+	}
+}
+
 func (r *entReader) definition(v ssa.Value) bool {
 	switch v := v.(type) {
+	case *ssa.UnOp:
+		r.variable(v.X)
+		return true
 	case *ssa.Phi:
 		for _, edge := range v.Edges {
 			r.builder(edge)
@@ -214,7 +244,7 @@ func (r *entReader) clause(method string, args []ssa.Value) bool {
 		if method == "ForShare" {
 			r.s.Lock = sqltext.LockShare
 		}
-		r.s.SkipLocked = len(args) == 1 && slices.Contains(r.q.deps.lineage(args[0]).Constants(), "SKIP LOCKED")
+		r.s.SkipLocked = len(args) == 1 && slices.Contains(r.q.lineage(defs.Local(args[0])).Constants(), "SKIP LOCKED")
 	}
 	return r.s.Verb == sqltext.VerbSelect || r.assignment(&r.s.Set, method, args)
 }
@@ -298,7 +328,7 @@ func (r *entReader) predicate(v ssa.Value) bool {
 func (r *entReader) column(field, op string, args []ssa.Value) sqltext.Column {
 	c := sqltext.Column{Name: snakeCase(field), Op: op, From: sqltext.FromNull}
 	if len(args) > 0 {
-		r.params = append(r.params, r.q.deps.lineage(args[0]))
+		r.params = append(r.params, r.q.lineage(defs.Local(args[0])))
 		c.From, c.Param = sqltext.FromParam, len(r.params)
 	}
 	return c

@@ -17,6 +17,8 @@ func TestEntStatements(t *testing.T) {
 		create + `.OnConflictColumns("id").UpdateNewValues().Exec(ctx)`: "insert set id set status conflict update status",
 		`row.Update().AddTotal(1).Where(VersionLT(s)).Exec(ctx)`:        "update set total where id where version",
 		`client.P.DeleteOneID(s).Exec(ctx)`:                             "delete where id",
+		`b := row.Update(); func() { b.SetStatus(s) }(); b.Exec(ctx)`:   "update set status where id",
+		`b := row.Update(); func() { f(s, row, b) }(); b.Exec(ctx)`:     "update where id partial",
 		`u.SetStatus(s).Exec(ctx)`:                                      "update partial",
 		`u = row.Update().SetStatus(s); f(s, row, u); u.Exec(ctx)`:      "update where id partial",
 	} {

@@ -30,3 +30,25 @@ func TestLimited(t *testing.T) {
 		}
 	}
 }
+
+func TestPredicates(t *testing.T) {
+	const index = "CREATE UNIQUE INDEX ON t (a)"
+	for script, want := range map[string][]string{
+		index:                                  nil,
+		index + " WHERE (kind = 'fee'::text)":  {"kind=fee"},
+		index + " WHERE kind = 'fee' OR x = 1": {""},
+		index + " WHERE x = 1; CREATE UNIQUE INDEX whole ON t (a)": nil,
+	} {
+		var got []string
+		for _, where := range Schema([]string{script})["t"].Predicates["a"] {
+			text := ""
+			for _, c := range where {
+				text += c.Name + c.Op + c.Literal
+			}
+			got = append(got, text)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: predicates %q, want %q", script, got, want)
+		}
+	}
+}

@@ -52,6 +52,16 @@ func fetch() (ids []string) {
 func batches() {
 	for { for _, id := range fetch() { credit(id) } }
 }`,
+		"(p.store).add": `
+type store struct{}
+func (store) add(id string) error { return credit(id) }
+type pool struct{ ids chan string; run func(string) error }
+func newPool() *pool { return &pool{make(chan string), store{}.add} }
+func (p *pool) work() { for id := range p.ids { p.run(id) } }
+func (p *pool) consume() {
+	deliveries, _ := ch.Consume("q", "", false, false, false, false, nil)
+	for d := range deliveries { p.ids <- <<d.MessageId~"tick">>; d.Ack(false) }
+}`,
 		"p.runJob": `
 type Job struct{ ID, Account string }
 func lease() *Job {

@@ -288,13 +288,12 @@ func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
 	if f == nil || len(f.ResultLineage) == 0 || slices.Contains(outer, f) {
 		return ir.Call{}
 	}
-	isReturned := slices.ContainsFunc(f.ResultLineage, func(o *ir.Lineage) bool { return flatBits(o).Has(ir.FromMessage) })
 	onlyFetches := p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.CallsParam) == 0 && !ownAcks(f).found
 	for _, n := range f.Nodes {
 		switch {
 		case n == nil:
 		case isLibraryReceive(n) && !n.ReturnsChan || n.Delivery:
-			if isReturned && (!n.InLoop || onlyFetches) {
+			if (!n.InLoop || onlyFetches) && p.returnsDelivery(f) {
 				return ir.Call{Func: f, Node: n}
 			}
 		case onlyFetches && p.summary.Reach(f.Symbol).Has(ir.Receives) && n.Kind == ir.NodeCall && f.ResultLineage[0].DependsOnCall(n.ID):

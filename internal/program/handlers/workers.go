@@ -74,9 +74,13 @@ func (p *Set) addWorkers(channel string, h Handler) (added []string) {
 					h.Messages = append(h.Messages, i)
 				}
 			}
-			for _, h.Symbol = range p.calls.PossibleCallees(f, n) {
-				if _, known := p.HandlerFor(h.Symbol); !known && len(h.Messages) > 0 && p.summary.Reach(h.Symbol).Has(ir.Writes) {
-					p.dispatched[h.Symbol], added = h, append(added, h.Symbol)
+			for _, callee := range p.calls.PossibleCallees(f, n) {
+				for _, own := range p.UnwrapMethodValue(callee) {
+					if _, known := p.HandlerFor(own); !known && len(h.Messages) > 0 && p.summary.Reach(own).Has(ir.Writes) {
+						worker := h
+						worker.Symbol, worker.Messages = own, shiftForReceiver(h.Messages, own != callee)
+						p.dispatched[own], added = worker, append(added, own)
+					}
 				}
 			}
 		}
