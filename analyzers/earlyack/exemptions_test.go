@@ -54,59 +54,57 @@ func TestExemptions(t *testing.T) {
 		requeue = ` != nil { m.Nack(false, true); continue }`
 	)
 	for name, src := range map[string]string{
-		"autoAckOption":  consume(`if opts.«AutoAck¦Fast» { m.Ack(false) }; if save(id) != nil { return }`),
-		"triggerOnly":    `func Setup() { Subscribe(func(id string) error { if err := save(«"all"¦id»); err != nil { println() }; return nil }) }`,
-		"recordAfterAck": consume(`handle(m)`) + `func handle(m amqp.Delivery) error { id := m.MessageId; if seen(id) { return nil }; if err := save(id); err != nil { return err }; m.Ack(false); return «mark¦ship»(id) }`,
-		"periodicWrite":  consume(`if save(id)` + requeue + ack + `; if «n%100 == 0¦id != ""» { if ship(id) != nil { return } }`),
-		"logAfterAck":    consume(`if save(id)`+requeue+ack+`; if «LogEvent¦Announce»(id) != nil { return }`) + `func «LogEvent¦Announce»(id string) error { return ship(id) }`,
-		"noOpImplementation": `type «InMemoryQueue¦Queue» struct{ ids chan string }
-			func (q *«InMemoryQueue¦Queue») Handle(id string) error { q.ids <- id; return nil }
-			func (q *«InMemoryQueue¦Queue») Work() { for id := range q.ids { save(id) } }
-			func Setup(q *«InMemoryQueue¦Queue») { Subscribe(q.Handle) }`,
+		"autoAckOption":  consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
+		"triggerOnly":    `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
+		"recordAfterAck": consume(`handle(m)`) + `func handle(m amqp.Delivery) error { id := m.MessageId; if seen(id) { return nil }; if err := save(id); err != nil { return err }; m.Ack(false); return <<mark~ship>>(id) }`,
+		"periodicWrite":  consume(`if save(id)` + requeue + ack + `; if <<n%100 == 0~id != "">> { if ship(id) != nil { return } }`),
+		"logAfterAck":    consume(`if save(id)`+requeue+ack+`; if <<LogEvent~Announce>>(id) != nil { return }`) + `func <<LogEvent~Announce>>(id string) error { return ship(id) }`,
+		"noOpImplementation": `type <<InMemoryQueue~Queue>> struct{ ids chan string }
+			func (q *<<InMemoryQueue~Queue>>) Handle(id string) error { q.ids <- id; return nil }
+			func (q *<<InMemoryQueue~Queue>>) Work() { for id := range q.ids { save(id) } }
+			func Setup(q *<<InMemoryQueue~Queue>>) { Subscribe(q.Handle) }`,
 		"ackedByFlush": consume(`b.add(m)`) + `type batch struct{ ids []string }
 			var b = new(batch)
 			func (b *batch) add(m amqp.Delivery) { b.ids = append(b.ids, m.MessageId); b.settle(m) }
-			func (b *batch) settle(m amqp.Delivery) { «for _, id := range b.ids { println(id) }¦»; m.Ack(false) }
+			func (b *batch) settle(m amqp.Delivery) { <<for _, id := range b.ids { println(id) }~>>; m.Ack(false) }
 			func (b *batch) Flush() { for _, id := range b.ids { save(id) } }`,
-		"readOnlyGoroutine": consume(`go «load¦save»(id)` + ack),
-		"backgroundHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { warm(id); return «check(id)¦nil» }
+		"readOnlyGoroutine": consume(`go <<load~save>>(id)` + ack),
+		"backgroundHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { warm(id); return <<check(id)~nil>> }
 			func check(id string) error { if id == "" { return save(id) }; return nil }
 			func warm(id string) { go ship(id) }`,
 
-		"compensatedFailure": consume(`if save(id) != nil && n < 3 { «if ship(id) != nil { continue }¦println()» }` + ack),
-		"discardedError":     consume(`«if id == "" { if save(id)` + requeue + ` }¦»; _ = ship(id)` + ack),
-		"failedLog":          consume(`if id == "" { ship(id); continue }; if «LogEvent¦Announce»(id) != nil { println() }`+ack) + `func «LogEvent¦Announce»(id string) error { return save(id) }`,
+		"compensatedFailure": consume(`if save(id) != nil && n < 3 { <<if ship(id) != nil { continue }~println()>> }` + ack),
+		"discardedError":     consume(`<<if id == "" { if save(id)` + requeue + ` }~>>; _ = ship(id)` + ack),
+		"failedLog":          consume(`if id == "" { ship(id); continue }; if <<LogEvent~Announce>>(id) != nil { println() }`+ack) + `func <<LogEvent~Announce>>(id string) error { return save(id) }`,
 		"failedRecord": `func Setup(next func(string) error) { Subscribe(func(id string) error {
 				if seen(id) { return nil }
 				if id != "" { if err := save(id); err != nil { return err } }
-				if «mark¦ship»(id) != nil { println() }
+				if <<mark~ship>>(id) != nil { println() }
 				return nil
 			}) }`,
-		"unusedRead": consume(`if load(id) != nil { m.Ack(false); continue }; «println()¦if save(id)` + requeue + `»` + ack),
-		"optionalHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { «if id == "" { if err := save(id); err != nil { return err } }¦»; remind(id); return nil }
+		"unusedRead": consume(`if load(id) != nil { m.Ack(false); continue }; <<println()~if save(id)` + requeue + `>>` + ack),
+		"optionalHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { <<if id == "" { if err := save(id); err != nil { return err } }~>>; remind(id); return nil }
 			func remind(id string) { if ship(id) != nil { println() } }`,
 		"terminalErrorRecord": consume(`handle(m)`) + `func handle(m amqp.Delivery) {
-				if err := load(m.MessageId); err «== sql.ErrNoRows¦== nil» { if ship(m.MessageId) != nil { println() }; m.Ack(false); return } else if err != nil { return }
+				if err := load(m.MessageId); err <<== sql.ErrNoRows~== nil>> { if ship(m.MessageId) != nil { println() }; m.Ack(false); return } else if err != nil { return }
 				if save(m.MessageId) == nil { m.Ack(false) }
 			}`,
 		"returnedUnlessCanceled": consume(`if handle(ctx, id)`+requeue+ack) + `func done(ctx context.Context) bool { return ctx.Err() != nil }
-			func handle(ctx context.Context, id string) error { if err := save(id); err != nil && «!¦»done(ctx) { return err }; return nil }`,
-		"failureAsResult":      consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return «1¦0» }; return 0 }`,
-		"requeuedElsewhere":    consume(`if save(id) != nil && n < 3 { «m.Nack(false, true); continue¦println()» }` + ack),
-		"rejectedToDeadLetter": consume(`if save(id) != nil { «m.Nack(false, false)¦m.Ack(false)»; continue }` + ack),
-		"explicitReject":       consume(`if save(id) != nil { «Term(m)¦m.Ack(false)»; continue }` + ack),
-		"effectOfNextMessage": `func step(m amqp.Delivery) { «if save(m.MessageId) == nil { m.Ack(false) }¦m.Ack(false); if save(m.MessageId) != nil { println() }» }
+			func handle(ctx context.Context, id string) error { if err := save(id); err != nil && <<!~>>done(ctx) { return err }; return nil }`,
+		"failureAsResult":      consume(`if handle(id) == 1 { continue }`+ack) + `func handle(id string) int { if save(id) != nil { return <<1~0>> }; return 0 }`,
+		"requeuedElsewhere":    consume(`if save(id) != nil && n < 3 { <<m.Nack(false, true); continue~println()>> }` + ack),
+		"rejectedToDeadLetter": consume(`if save(id) != nil { <<m.Nack(false, false)~m.Ack(false)>>; continue }` + ack),
+		"explicitReject":       consume(`if save(id) != nil { <<Term(m)~m.Ack(false)>>; continue }` + ack),
+		"effectOfNextMessage": `func step(m amqp.Delivery) { <<if save(m.MessageId) == nil { m.Ack(false) }~m.Ack(false); if save(m.MessageId) != nil { println() }>> }
 			func Consume() { in, _ := ch.Consume("in", "", false, false, false, false, nil); for m := range in { if m.Body == nil { goto test }; again: step(m); test: if m.MessageId == "" { goto again } } }`,
 	} {
-		t.Run(name, func(t *testing.T) {
-			hit, miss := enginetest.HitAndMiss(src)
-			want := "earlyack." + name
-			if got := answers(t, hit); !slices.Contains(got, want) {
-				t.Errorf("the answers are %q", got)
+		name = "earlyack." + name
+		enginetest.NearMiss(t, name, src, func(t *testing.T, src string) []string {
+			got := answers(t, src)
+			if !slices.Contains(got, name) && !slices.Contains(got, "") {
+				t.Errorf("no violation among %q", got)
 			}
-			if got := answers(t, miss); slices.Contains(got, want) || !slices.Contains(got, "") {
-				t.Errorf("the answers for the near miss are %q", got)
-			}
+			return got
 		})
 	}
 }

@@ -89,77 +89,75 @@ func TestExemptions(t *testing.T) {
 		return do("save(id)", name+"(id)") + "func " + name + "(id string) error { return send(id) }\n"
 	}
 	for _, test := range []struct{ name, settings, src string }{
-		{own + "declaredLoss", "topics: {«paid¦other»: {delivery: best-effort, reason: r}}", pay},
+		{own + "declaredLoss", "topics: {<<paid~other>>: {delivery: best-effort, reason: r}}", pay},
 		{own + "forwarderPair", "", `func Loop() { for range time.Tick(1) {
 			var id string
 			tx, _ := db.Begin()
 			tx.QueryRow("SELECT id FROM notes WHERE NOT gone").Scan(&id)
-			if send(id) == nil { tx.Exec("DELETE FROM «notes¦orders» WHERE id = $1", id) }
+			if send(id) == nil { tx.Exec("DELETE FROM <<notes~orders>> WHERE id = $1", id) }
 			tx.Commit()
 		} }`},
-		{own + "capturedChange", "tables: {«orders¦parcels»: {role: cdc, reason: r}}", pay},
-		{own + "logWrite", "«¦tables: {orders: {role: state, reason: r}}»", do("LogAccess(id)", "send(id)") + "func LogAccess(id string) error { return save(id) }"},
-		{own + "nonEvent", "«¦topics: {paid: {delivery: required, reason: r}}»", named("PublishMetrics")},
+		{own + "capturedChange", "tables: {<<orders~parcels>>: {role: cdc, reason: r}}", pay},
+		{own + "logWrite", "<<~tables: {orders: {role: state, reason: r}}>>", do("LogAccess(id)", "send(id)") + "func LogAccess(id string) error { return save(id) }"},
+		{own + "nonEvent", "<<~topics: {paid: {delivery: required, reason: r}}>>", named("PublishMetrics")},
 		{own + "outboxInLoop", outbox, do("place(id)", "send(id)") + `func place(id string) error {
-			tx, _ := db.Begin(); tx.Exec("DELETE FROM carts WHERE id = $1", id); «for range id¦if id != ""» { ` + store + ` }; return tx.Commit() }`},
+			tx, _ := db.Begin(); tx.Exec("DELETE FROM carts WHERE id = $1", id); <<for range id~if id != "">> { ` + store + ` }; return tx.Commit() }`},
 		{own + "storedWithOtherWrite", outbox, do("save(id)", "place(id)") + `func place(id string) error {
-			tx, _ := db.Begin(); «if id != "" { tx.Exec("DELETE FROM carts WHERE id = $1", id) }¦»; ` + store + `; return tx.Commit() }`},
-		{own + "jobTableWrite", "", do(exec("UPDATE «jobs¦orders» SET body = $1 WHERE id = $1"), "enqueue(id)") + addJob},
-		{own + "periodicResend", "", do(`db.QueryRow("SELECT id FROM parcels").Scan(&other)`, "send(id)", "ship(id)") + `func Loop(id string) { for range «time.Tick(1)¦id» { Do(id, id) } }`},
+			tx, _ := db.Begin(); <<if id != "" { tx.Exec("DELETE FROM carts WHERE id = $1", id) }~>>; ` + store + `; return tx.Commit() }`},
+		{own + "jobTableWrite", "", do(exec("UPDATE <<jobs~orders>> SET body = $1 WHERE id = $1"), "enqueue(id)") + addJob},
+		{own + "periodicResend", "", do(`db.QueryRow("SELECT id FROM parcels").Scan(&other)`, "send(id)", "ship(id)") + `func Loop(id string) { for range <<time.Tick(1)~id>> { Do(id, id) } }`},
 
-		{own + "writeOfNextIteration", "", `func step(id string) error { «if id == "" { return send(id) }¦send(id)»; return ship(id) }
-			func Do(id string) { «if id == "a" { goto test }; again: step(id); test: if id == "b" { goto again }¦step(id)» }`},
-		{own + "storesReceipt", "", `func Do(id string) error { job, _ := Enqueue(id); println(job); return ship(«job¦id») }`},
-		{own + "calleeWroteFirst", "", do("reserve(id)", "ship(id)") + `func reserve(id string) error { «if id == "" { save(id) }¦»; return send(id) }`},
-		{own + "cleanup", "", do("«send¦sendDeleted»(id)", exec("DELETE FROM carts WHERE id = $1")) + `func sendDeleted(id string) error { return send(id) }`},
-		{own + "noSharedData", "", do("send(id)", "ship(«other¦id»)")},
-		{own + "recordOfPublish", "", do("send(id)", exec("INSERT INTO parcels (id) VALUES ($1)« ON CONFLICT DO NOTHING¦»"))},
-		{own + "uncheckedWrite", "", `func Do(id string) error { send(id); «_ = ship(id); return nil¦return ship(id)» }`},
+		{own + "writeOfNextIteration", "", `func step(id string) error { <<if id == "" { return send(id) }~send(id)>>; return ship(id) }
+			func Do(id string) { <<if id == "a" { goto test }; again: step(id); test: if id == "b" { goto again }~step(id)>> }`},
+		{own + "storesReceipt", "", `func Do(id string) error { job, _ := Enqueue(id); println(job); return ship(<<job~id>>) }`},
+		{own + "calleeWroteFirst", "", do("reserve(id)", "ship(id)") + `func reserve(id string) error { <<if id == "" { save(id) }~>>; return send(id) }`},
+		{own + "cleanup", "", do("<<send~sendDeleted>>(id)", exec("DELETE FROM carts WHERE id = $1")) + `func sendDeleted(id string) error { return send(id) }`},
+		{own + "noSharedData", "", do("send(id)", "ship(<<other~id>>)")},
+		{own + "recordOfPublish", "", do("send(id)", exec("INSERT INTO parcels (id) VALUES ($1)<< ON CONFLICT DO NOTHING~>>"))},
+		{own + "uncheckedWrite", "", `func Do(id string) error { send(id); <<_ = ship(id); return nil~return ship(id)>> }`},
 		{own + "insertOfOtherValue", "", `func run(id string) string { return id + "!" }
-			func add(id string) error { _, err := db.Exec("INSERT INTO runs (id) VALUES ($1)", id); return err }` + do("send(id)", "add(«run(id)¦id»)")},
-		{own + "failureAnnounced", "", `func Do(id string) error { send(id); if err := ship(id); err != nil { «send("failed")¦»; return err }; return nil }`},
+			func add(id string) error { _, err := db.Exec("INSERT INTO runs (id) VALUES ($1)", id); return err }` + do("send(id)", "add(<<run(id)~id>>)")},
+		{own + "failureAnnounced", "", `func Do(id string) error { send(id); if err := ship(id); err != nil { <<send("failed")~>>; return err }; return nil }`},
 
 		{own + "outboxForDisplay", outbox, do("save(id)", exec("INSERT INTO events_out (body) VALUES ($1)")) + `
 			func Show(out chan string) { Watch("scores", func(body string) { out <- body }) }
-			func Tell(id string) error { return «Live("scores", id)¦send(id)» }`},
-		{own + "displayOnly", "", do("save(id)", `Live("scores", id)`) + `func Show(out chan string) { Watch("scores", func(body string) { out <- body; «¦ship(body)» }) }`},
+			func Tell(id string) error { return <<Live("scores", id)~send(id)>> }`},
+		{own + "displayOnly", "", do("save(id)", `Live("scores", id)`) + `func Show(out chan string) { Watch("scores", func(body string) { out <- body; <<~ship(body)>> }) }`},
 		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
-			func Do(id string) «¦error» { save(id); «¦return» tell(id) }`},
+			func Do(id string) <<~error>> { save(id); <<~return>> tell(id) }`},
 		{own + "uncheckedNotification", "", `func SendSlackNotification(id string) error { return send(id) }
-			func Do(id string) error { save(id); «_ = SendSlackNotification(id); return nil¦return SendSlackNotification(id)» }`},
-		{own + "resendableMail", "", named("sendVerificationEmail") + `func «Resend¦Preview»(id string) error { return sendVerificationEmail(id) }`},
-		{own + "requestedMail", "", named("«SendResetLink¦SendReceipt»")},
+			func Do(id string) error { save(id); <<_ = SendSlackNotification(id); return nil~return SendSlackNotification(id)>> }`},
+		{own + "resendableMail", "", named("sendVerificationEmail") + `func <<Resend~Preview>>(id string) error { return sendVerificationEmail(id) }`},
+		{own + "requestedMail", "", named("<<SendResetLink~SendReceipt>>")},
 
-		{own + "writtenByPoller", "", `func Do() error { Poll(""); return send("done") }` + poller("state = 'late'", `«send(id); ¦»db.Exec("UPDATE orders SET state = 'sent' WHERE id = $1", id)`)},
-		{own + "declaredPoller", "", "\n//deliverylint:polled table=«orders¦parcels» a cron job resends them" + pay},
-		{"recovery.selectsWrittenState", "", pay + poller("state = '«paid¦late»'", sendMark)},
-		{"recovery.selectsUnmarkedRow", "", do(exec("INSERT INTO orders (id, sent_at) VALUES ($1, «NULL¦now()»)"), "send(id)") + poller("sent_at IS NULL", sendMark)},
-		{"recovery.resendsWaitingRow", "", do(exec("UPDATE orders SET state = '«pending¦paid»' WHERE id = $1"), "send(id)") + poller("state = '«pending¦paid»'", "send(id)")},
-		{"recovery.publishesOtherTopics", "", pay + poller("state = '«paid¦late»'", `if ch.Publish("", "other", false, false, amqp.Publishing{}) == nil { db.Exec("DELETE FROM orders WHERE id = $1", id) }`)},
-		{"recovery.unresolvedFilter", "", pay + poller("«state¦id» = $1", sendMark)},
+		{own + "writtenByPoller", "", `func Do() error { Poll(""); return send("done") }` + poller("state = 'late'", `<<send(id); ~>>db.Exec("UPDATE orders SET state = 'sent' WHERE id = $1", id)`)},
+		{own + "declaredPoller", "", "\n//deliverylint:polled table=<<orders~parcels>> a cron job resends them" + pay},
+		{"recovery.selectsWrittenState", "", pay + poller("state = '<<paid~late>>'", sendMark)},
+		{"recovery.selectsUnmarkedRow", "", do(exec("INSERT INTO orders (id, sent_at) VALUES ($1, <<NULL~now()>>)"), "send(id)") + poller("sent_at IS NULL", sendMark)},
+		{"recovery.resendsWaitingRow", "", do(exec("UPDATE orders SET state = '<<pending~paid>>' WHERE id = $1"), "send(id)") + poller("state = '<<pending~paid>>'", "send(id)")},
+		{"recovery.publishesOtherTopics", "", pay + poller("state = '<<paid~late>>'", `if ch.Publish("", "other", false, false, amqp.Publishing{}) == nil { db.Exec("DELETE FROM orders WHERE id = $1", id) }`)},
+		{"recovery.unresolvedFilter", "", pay + poller("<<state~id>> = $1", sendMark)},
 		{own + "sweptRow", "", `type Order struct{ ID string }
 			func announce(o Order) error { return ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(o.ID)}) }
 			func process(o Order) error { return ship(o.ID) }
-			func paid() (list []Order) { rows, _ := db.Query("SELECT id FROM orders WHERE state = '«paid¦late»'"); for rows.Next() { var o Order; rows.Scan(&o.ID); list = append(list, o) }; return }
+			func paid() (list []Order) { rows, _ := db.Query("SELECT id FROM orders WHERE state = '<<paid~late>>'"); for rows.Next() { var o Order; rows.Scan(&o.ID); list = append(list, o) }; return }
 			func sweep() { for _, o := range paid() { process(o) } }
 			func Loop() { for range time.Tick(1) { sweep() } }
 			func Consume() { in, _ := ch.Consume("paid", "", true, false, false, false, nil); for m := range in { process(Order{m.MessageId}) } }` + do("save(id)", "announce(Order{id})")},
 		{own + "refilledChannel", "", `var queue = make(chan string)
 			func Forward() { for id := range queue { send(id) } }
-			func Do(id string) { if save(id) == nil { queue <- id } }` + poller("state = '«paid¦late»'", "queue <- id")},
-		{own + "redelivered", "", consume("save", "«m.Nack(false, true); continue¦println()»")},
-		{own + "deadLettered", "", consume("«save¦add»", "m.Nack(false, false); continue") +
+			func Do(id string) { if save(id) == nil { queue <- id } }` + poller("state = '<<paid~late>>'", "queue <- id")},
+		{own + "redelivered", "", consume("save", "<<m.Nack(false, true); continue~println()>>")},
+		{own + "deadLettered", "", consume("<<save~add>>", "m.Nack(false, false); continue") +
 			`func add(id string) error { _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); return err }`},
 	} {
-		t.Run(test.name, func(t *testing.T) {
-			settings, otherSettings := enginetest.HitAndMiss(test.settings)
-			hit, miss := enginetest.HitAndMiss(test.src)
-			if got := answers(t, settings, hit); !slices.Contains(got, test.name) {
-				t.Errorf("the answers are %q", got)
+		enginetest.NearMiss(t, test.name, test.settings+"\f"+test.src, func(t *testing.T, both string) []string {
+			settings, src, _ := strings.Cut(both, "\f")
+			got := answers(t, settings, src)
+			if !slices.Contains(got, test.name) && !slices.Contains(got, "") {
+				t.Errorf("no violation among %q", got)
 			}
-			if got := answers(t, otherSettings, miss); slices.Contains(got, test.name) || !slices.Contains(got, "") {
-				t.Errorf("the answers for the near miss are %q", got)
-			}
+			return got
 		})
 	}
 }

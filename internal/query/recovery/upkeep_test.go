@@ -1,6 +1,7 @@
 package recovery_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -23,38 +24,31 @@ func TestUpkeepCases(t *testing.T) {
 		ask           func(*recovery.Index, recovery.Mailbox) verdict.Reason
 		settings, src string
 	}{
-		{"deletedByProgram", pruning, "", inbox + `func Drop(x string) { db.Exec("DELETE FROM inbox WHERE «seen_at <¦message_id =» $1", x) }`},
-		{"doubtfulDelete", pruning, "", inbox + `func Drop(x string) { db.Exec("DELETE FROM «inbox¦carts» WHERE message_id = $1", x) }`},
-		{"declaredKept", pruning, "tables: {«inbox¦carts»: {role: log, reason: r}}", inbox},
-		{"unnamedPruner", pruning, "", inbox + `func «PruneTable¦RemoveProduct»(table string) { db.Exec("DELETE FROM " + table) }`},
+		{"deletedByProgram", pruning, "", inbox + `func Drop(x string) { db.Exec("DELETE FROM inbox WHERE <<seen_at <~message_id =>> $1", x) }`},
+		{"doubtfulDelete", pruning, "", inbox + `func Drop(x string) { db.Exec("DELETE FROM <<inbox~carts>> WHERE message_id = $1", x) }`},
+		{"declaredKept", pruning, "tables: {<<inbox~carts>>: {role: log, reason: r}}", inbox},
+		{"unnamedPruner", pruning, "", inbox + `func <<PruneTable~RemoveProduct>>(table string) { db.Exec("DELETE FROM " + table) }`},
 		{"liveRelay", draining, "", outbox + `func Relay() {
-			rows, _ := db.Query("SELECT id, body FROM «outbox¦orders»")
+			rows, _ := db.Query("SELECT id, body FROM <<outbox~orders>>")
 			for rows.Next() {
 				var id, body []byte
 				rows.Scan(&id, &body)
 				ch.Publish("", "q", false, false, amqp.Publishing{Body: body})
-				db.Exec("DELETE FROM «outbox¦orders» WHERE id = $1", id)
+				db.Exec("DELETE FROM <<outbox~orders>> WHERE id = $1", id)
 			}
 		}`},
-		{"declaredRole", draining, "tables: {«outbox¦carts»: {role: cdc, reason: r}}", outbox},
-		{"unrecognizedUse", draining, "", outbox + `func Count() { db.QueryRow("SELECT count(*) FROM «outbox¦orders»") }`},
-		{"otherProgram", draining, "«¦tables: {outbox: {role: cdc, reason: r}}»", outbox},
+		{"declaredRole", draining, "tables: {<<outbox~carts>>: {role: cdc, reason: r}}", outbox},
+		{"unrecognizedUse", draining, "", outbox + `func Count() { db.QueryRow("SELECT count(*) FROM <<outbox~orders>>") }`},
+		{"otherProgram", draining, "<<~tables: {outbox: {role: cdc, reason: r}}>>", outbox},
 	} {
-		t.Run(test.name, func(t *testing.T) {
-			answer := func(settings, src string) string {
-				index := enginetest.BuildWith(t, settings, src).Recovery
-				boxes := index.Mailboxes()
-				if len(boxes) != 1 {
-					t.Fatalf("got %d mailboxes, want 1", len(boxes))
-				}
-				return test.ask(index, boxes[0]).Case
+		enginetest.NearMiss(t, "recovery."+test.name, test.settings+"\f"+test.src, func(t *testing.T, both string) []string {
+			settings, src, _ := strings.Cut(both, "\f")
+			index := enginetest.BuildWith(t, settings, src).Recovery
+			boxes := index.Mailboxes()
+			if len(boxes) != 1 {
+				t.Fatalf("got %d mailboxes, want 1", len(boxes))
 			}
-			settings, otherSettings := enginetest.HitAndMiss(test.settings)
-			hit, miss := enginetest.HitAndMiss(test.src)
-			want := "recovery." + test.name
-			if got, near := answer(settings, hit), answer(otherSettings, miss); got != want || near == want {
-				t.Errorf("the answer is %q, and %q for the near miss", got, near)
-			}
+			return []string{test.ask(index, boxes[0]).Case}
 		})
 	}
 }
