@@ -105,6 +105,11 @@ const (
 	ResultShapes
 	TracedSteps
 	TracedCalleeSteps
+	// These refine PathStates, FunctionWork and WalkWork, which are recorded instead.
+	ExactStates
+	CostlyFunctionStates
+	FunctionWorkCeiling
+	WalkAllowance
 
 	// Call chains.
 	CallChains
@@ -194,6 +199,11 @@ var table = [count]struct {
 	ResultShapes:        {"result-shapes", 8, NarrowsSearch, "distinct nested structs without a handle that one call returns"},
 	TracedSteps:         {"traced-steps", 200, NarrowsSearch, "effects explained for one line"},
 	TracedCalleeSteps:   {"traced-callee-steps", 40, NarrowsSearch, "effects explained for one callee"},
+
+	ExactStates:          {"exact-states", 8, NarrowsSearch, "states that a program point keeps apart before it joins them"},
+	CostlyFunctionStates: {"costly-function-states", 16, NarrowsSearch, "states at each point of a function that has used its steps"},
+	FunctionWorkCeiling:  {"function-work-ceiling", 30000, NarrowsSearch, "steps after which a function is not walked in new contexts"},
+	WalkAllowance:        {"walk-allowance", 60000, NarrowsSearch, "steps of a walk beyond those that its functions earn"},
 
 	CallChains:       {"call-chains", 400, SkipsCode, "call chains from handlers to a write"},
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},

@@ -32,9 +32,9 @@ func (b *budget) enter(f *ir.Func) { b.earned += limit.WalkWork.Max() * (len(f.N
 // exhausted returns the limit that forbids another walk of a specialization, or 0.
 func (b *budget) exhausted(specialized summaryKey) limit.Limit {
 	switch {
-	case *b.account(specialized) > 2*limit.FunctionWork.Max():
+	case *b.account(specialized) > limit.FunctionWorkCeiling.Max():
 		return limit.FunctionWork
-	case b.steps > b.earned+4*limit.FunctionWork.Max(): // a small walk may have a costly function
+	case b.steps > b.earned+limit.WalkAllowance.Max(): // a small walk may have a costly function
 		return limit.WalkWork
 	}
 	return 0
@@ -46,13 +46,11 @@ func (w *Walker) spend(act *activation, states []*State) []*State {
 	w.budget.steps += len(states)
 	*act.spent += len(states)
 	states = w.mergeStates(states)
-	if len(states) > fewStates && w.Limits.Exceeds(limit.FunctionWork, *act.spent, act.f.Symbol) {
-		return states[:fewStates]
+	if few := limit.CostlyFunctionStates.Max(); len(states) > few && w.Limits.Exceeds(limit.FunctionWork, *act.spent, act.f.Symbol) {
+		return states[:few]
 	}
 	return states
 }
-
-const fewStates = 2 * exactStates
 
 // Steps returns the work that w has done.
 func (w *Walker) Steps() int { return w.budget.steps }

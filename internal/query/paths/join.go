@@ -3,12 +3,9 @@ package paths
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
-
-// exactStates is the number of states that a program point keeps apart before it
-// starts to join them; see Options.May.
-const exactStates = 8
 
 // A stateSet holds the states that have reached one program point.
 type stateSet struct {
@@ -31,7 +28,7 @@ func (set *stateSet) add(s *State, tag digest, opts *Options) (index int, grown 
 		}
 		index = i
 	}
-	if index < 0 || len(set.states) < exactStates {
+	if index < 0 || len(set.states) < limit.ExactStates.Max() {
 		set.states, set.keys = append(set.states, s), append(set.keys, key)
 		return len(set.states) - 1, true
 	}
@@ -81,7 +78,7 @@ func (w *Walker) mergeWith(states []*State, latest Bits) []*State {
 	if len(states) < 2 {
 		return states
 	}
-	if len(states) > exactStates {
+	if len(states) > limit.ExactStates.Max() {
 		shareResults(states)
 	}
 	set := stateSet{states[:0], make([]digest, 0, len(states))}
@@ -97,7 +94,7 @@ func (w *Walker) mergeWith(states []*State, latest Bits) []*State {
 // exitsForCallers returns the exits of f that its callers can distinguish.
 func (w *Walker) exitsForCallers(f *ir.Func, r *funcSummary) []exit {
 	var joinable Bits
-	if len(r.exits) > exactStates {
+	if len(r.exits) > limit.ExactStates.Max() {
 		joinable = w.opts.May | w.opts.Must
 	}
 	var out []exit
