@@ -177,6 +177,8 @@ const (
 	ResponseError
 	// ResponseUnknown is a response whose status is not constant.
 	ResponseUnknown
+	// ResponseConfirmed is a body with which a payment gateway is told to stop resending.
+	ResponseConfirmed
 )
 
 // A LabelKind is the kind of evidence behind a Label.

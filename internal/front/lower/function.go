@@ -204,6 +204,7 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 			n.Bool = b.outcomes.source(v)
 		}
 	}
+	b.setSettlement(n, i)
 	return n
 }
 

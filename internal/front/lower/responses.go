@@ -19,6 +19,9 @@ func response(c *ssa.CallCommon) ir.Response {
 	if !through && !slices.ContainsFunc(args, isResponderArg) {
 		return ir.NoResponse
 	}
+	if r := gatewayResponse(c, args); r != ir.NoResponse {
+		return r
+	}
 	for _, a := range args {
 		if status, ok := statusOf(a); ok && (status == 201 || status == 202) {
 			return ir.ResponseAccepted
@@ -39,6 +42,46 @@ func response(c *ssa.CallCommon) ir.Response {
 		return ir.ResponseUnknown // the helper may set any status
 	}
 	return ir.NoResponse
+}
+
+// gatewayResponse classifies a response by its body. Payment gateways such as Alipay and
+// WeChat Pay disregard the status, and resend a request until the body reports success.
+func gatewayResponse(c *ssa.CallCommon, args []ssa.Value) ir.Response {
+	if heuristic.GatewayAckFunc.Matches(ssax.CalleeName(c)) {
+		return ir.ResponseConfirmed
+	}
+	if !heuristic.PlainBodyWriter.Matches(ssax.CalleeName(c)) {
+		return ir.NoResponse
+	}
+	for _, a := range args {
+		if status, ok := statusOf(a); ok && status != 200 {
+			return ir.NoResponse
+		}
+	}
+	for _, a := range args {
+		switch body := constantText(a); {
+		case heuristic.GatewayRetryBody.Matches(body):
+			return ir.ResponseError
+		case heuristic.GatewayAckBody.Matches(body):
+			return ir.ResponseConfirmed
+		}
+	}
+	return ir.NoResponse
+}
+
+// constantText returns the string constant that v is, converts to bytes, or holds as its
+// only variadic element, or "".
+func constantText(v ssa.Value) string {
+	if elements, _ := ssax.VariadicArgs(v); len(elements) == 1 {
+		v = elements[0]
+	}
+	if bytes, ok := ssax.Unbox(v).(*ssa.Convert); ok {
+		v = bytes.X
+	}
+	if c, ok := ssax.Unbox(v).(*ssa.Const); ok && c.Value != nil && c.Value.Kind() == constant.String {
+		return constant.StringVal(c.Value)
+	}
+	return ""
 }
 
 // isResponderArg reports whether v is a response writer, possibly converted to

@@ -84,7 +84,7 @@ func (r settingReader) setKey(key, v defs.Value) {
 func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 	contents := r.tracer.Contents(v)
 	_, list := v.SSA.Type().Underlying().(*types.Slice)
-	complete := !contents.Incomplete && (list || len(contents.Defs) == 1)
+	complete := !contents.Incomplete && (list || len(contents.Defs) == 1 || areOptionCalls(contents.Defs))
 	for _, def := range contents.Defs {
 		switch x := def.SSA.(type) {
 		case *ssa.Alloc, *ssa.MakeMap, *ssa.MakeSlice, *ssa.Const:
@@ -139,6 +139,16 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 	return elements
 }
 
+// areOptionCalls reports whether each definition is a call that returns a functional option.
+// An option that none of them names is then absent, whichever of them is used.
+func areOptionCalls(definitions []defs.Value) bool {
+	return len(definitions) > 0 && !slices.ContainsFunc(definitions, func(def defs.Value) bool {
+		_, isCall := def.SSA.(*ssa.Call)
+		_, isFunc := def.SSA.Type().Underlying().(*types.Signature)
+		return !isCall || !isFunc && !types.IsInterface(def.SSA.Type())
+	})
+}
+
 // topics returns the topics that a call publishes or subscribes to: its topic
 // argument, or else a field of a message, a configuration or the client. An AMQP
 // publish has the topic exchange/key.
@@ -190,10 +200,12 @@ func (ix *funcIndex) topics(e *catalog.Entry, c *ssa.CallCommon) []ir.Text {
 }
 
 // recordStore records library values, and containers of them, that are stored in fields
-// and globals. They connect a consumer's configuration to its receive loop.
+// and globals. They connect a consumer's configuration to its receive loop, and show
+// whether a handle that may be a transaction is one.
 func (b *funcBuilder) recordStore(addr, value ssa.Value) {
 	key := ssax.LocationKey(addr)
-	if key == "" || !b.types.isLibraryType(value.Type()) && !b.types.isLibraryType(ssax.ElementType(value.Type())) {
+	isLibraryValue := b.types.isLibraryType(value.Type()) || b.types.isLibraryType(ssax.ElementType(value.Type()))
+	if key == "" || !isLibraryValue && b.types.Of(value.Type()) != catalog.Either {
 		return
 	}
 	if v := b.values.of(value); v.Kind != ir.ValueUnknown && v.Kind != ir.ValueNil {

@@ -206,7 +206,9 @@ func OutputSources(e *catalog.Entry) ir.Sources {
 }
 
 // IsSuccess reports whether r is a 2xx status.
-func IsSuccess(r ir.Response) bool { return r == ir.ResponseOK || r == ir.ResponseAccepted }
+func IsSuccess(r ir.Response) bool {
+	return r == ir.ResponseOK || r == ir.ResponseAccepted || r == ir.ResponseConfirmed
+}
 
 // CanRespond reports whether f takes a response writer or server request.
 func CanRespond(f *ir.Func) bool {

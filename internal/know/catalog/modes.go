@@ -131,18 +131,18 @@ func (p *problems) readModes(lib *library, section pair) {
 }
 
 // A FinalError is an error variable or constructor that stops redelivery when a
-// handler returns it.
+// handler returns it, or a constant with which a handler settles its message.
 type FinalError struct {
 	Symbol Symbol
 	// Kind is Ack if the library then forgets the message, and Nack if it keeps it
-	// as failed.
+	// as failed. It is Requeue for a constant that asks for a redelivery.
 	Kind   Kind
 	Source string
 }
 
 func (p *problems) readFinalErrors(lib *library, section pair) {
 	for _, v := range p.mapping(section.value, section.key) {
-		kind := Kind(p.oneOf(v, string(Ack), string(Nack)))
+		kind := Kind(p.oneOf(v, string(Ack), string(Nack), string(Requeue)))
 		for _, pkg := range lib.packages {
 			lib.finalErrors = append(lib.finalErrors, FinalError{Symbol{Package: pkg, Name: v.key}, kind, p.source(v.line)})
 		}

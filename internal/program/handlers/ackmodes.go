@@ -65,3 +65,15 @@ func (p *Set) settersOf(f *ir.Func, n *ir.Node, setters []ir.Call) []ir.Call {
 	}
 	return out
 }
+
+// messageModeSetters returns the calls with which the handler f changes the ack mode of
+// its own message, such as NSQ's DisableAutoResponse.
+func messageModeSetters(f *ir.Func) []ir.Call {
+	var out []ir.Call
+	for n := range f.Calls() {
+		if n.Entry != nil && n.Entry.Kind == catalog.Consumer && f.Message >= 0 && n.Entry.Symbol.Type == f.Params[f.Message].Type {
+			out = append(out, ir.Call{Func: f, Node: n})
+		}
+	}
+	return out
+}

@@ -241,6 +241,9 @@ func (p *Set) refineOnError(f *ir.Func, h *Handler) {
 			h.OnError, h.AcksFailures = ir.Drop, true
 		}
 		return
+	case h.Ack == ir.AckReturn && h.OnError == ir.Skip && p.mayNack(f): // a nack preempts the ack at the return
+		h.OnError = ir.Redeliver
+		return
 	case h.Broker != "kafka" || h.Ack != ir.AckOffset:
 		return
 	}

@@ -205,6 +205,7 @@ func (p *Set) completeHandler(symbol string, h *Handler) {
 	if h.Broker == "" {
 		h.Broker = f.MessageBroker
 	}
+	h.configureAckMode(messageModeSetters(f))
 	if h.Ack == "" && h.Discovery == ByRegistration {
 		if acks := p.findAcks(f); acks.found && acks.broker != "kafka" {
 			h.Ack, h.OnError = ir.AckExplicit, ir.Redeliver

@@ -108,7 +108,7 @@ func Core(nc *nats.Conn, s *Store) {
 
 // Streams acks by returning, unless it says that it acks itself.
 func Streams(js nats.JetStreamContext, s *Store) {
-	js.Subscribe("parcels", func(m *nats.Msg) { // handler nats return drop
+	js.Subscribe("parcels", func(m *nats.Msg) { // handler nats return skip
 		s.put(context.Background(), m.Data)
 	})
 	js.Subscribe("parcels", func(m *nats.Msg) { // handler nats explicit redeliver

@@ -14,6 +14,10 @@ functions:
   # The handler returns what becomes of the delivery: Ack, NackDiscard,
   # NackRequeue, or Manual.
   Consumer.Run: {kind: handler, func: 0, ack: return, on-error: redeliver}
+errors:
+  Ack: ack
+  NackDiscard: nack
+  NackRequeue: requeue
 clients:
   # NotifyPublish also puts the channel in confirm mode.
   - publishes: [Publish, PublishWithContext]

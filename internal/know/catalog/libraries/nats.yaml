@@ -61,7 +61,8 @@ functions:
   JetStream.PublishAsyncComplete: {kind: flush}
   PubAckFuture.Ok: {kind: flush}
   PubAckFuture.Err: {kind: flush}
-  # Without ManualAck() JetStream acks when the callback returns.
+  # Without ManualAck() JetStream acks when the callback returns. A crash or
+  # an expired AckWait still redelivers.
   JetStream.Subscribe: {kind: handler, topic: 0, func: 1, ack: explicit, on-error: redeliver}
   JetStream.QueueSubscribe: {kind: handler, topic: 0, func: 2, ack: explicit, on-error: redeliver}
   JetStream.ChanSubscribe: {kind: receive, topic: 0, payload: 1, ack: explicit, on-error: redeliver}
@@ -90,8 +91,8 @@ modes:
     - {when: [OrderedConsumer], ack: auto, on-error: drop}
     - {when: [ManualAck, AckAll], ack: explicit, on-error: redeliver, covers: earlier}
     - {when: [ManualAck], ack: explicit, on-error: redeliver}
-    - {when: ["!ManualAck", AckAll], ack: return, on-error: drop, covers: earlier}
-    - {when: ["!ManualAck"], ack: return, on-error: drop}
+    - {when: ["!ManualAck", AckAll], ack: return, on-error: skip, covers: earlier}
+    - {when: ["!ManualAck"], ack: return, on-error: skip}
     - {ack: unknown, on-error: unknown}
   PullSubscribe JetStream.SubscribeSync JetStream.QueueSubscribeSync JetStream.ChanSubscribe JetStream.ChanQueueSubscribe:
     - {when: [AckNone], ack: auto, on-error: drop, early: true}

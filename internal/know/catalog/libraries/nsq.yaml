@@ -18,6 +18,10 @@ functions:
   Message.Requeue: {kind: requeue, on-error: redeliver}
   Message.RequeueWithoutBackoff: {kind: requeue, on-error: redeliver}
   Message.Touch: {kind: ignore}
+  Message.DisableAutoResponse: {kind: consumer}
+modes:
+  DisableAutoResponse:
+    - {ack: explicit, on-error: redeliver}
 handlers:
   - {interface: Handler, method: HandleMessage, ack: return, on-error: redeliver}
 clients:

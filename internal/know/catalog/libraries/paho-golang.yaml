@@ -10,11 +10,11 @@ functions:
   Client.Publish: {kind: publish, confirm: sync, payload: 1, only: [github.com/eclipse/paho.golang/paho]}
   Client.PublishWithOptions: {kind: publish, confirm: sync, payload: 1, only: [github.com/eclipse/paho.golang/paho]}
   Client.Ack: {kind: ack, only: [github.com/eclipse/paho.golang/paho]}
-  # Acked when the function returns, whatever it returns.
-  Client.AddOnPublishReceived: {kind: handler, func: 0, ack: return, on-error: drop, only: [github.com/eclipse/paho.golang/paho]}
-  Router.RegisterHandler: {kind: handler, func: 1, topic: 0, ack: return, on-error: drop, only: [github.com/eclipse/paho.golang/paho]}
-  StandardRouter.RegisterHandler: {kind: handler, func: 1, topic: 0, ack: return, on-error: drop, only: [github.com/eclipse/paho.golang/paho]}
-  StandardRouter.DefaultHandler: {kind: handler, func: 0, ack: return, on-error: drop, only: [github.com/eclipse/paho.golang/paho]}
+  # Whether a message can come twice depends on the QoS of a separate subscription.
+  Client.AddOnPublishReceived: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/paho]}
+  Router.RegisterHandler: {kind: handler, func: 1, topic: 0, only: [github.com/eclipse/paho.golang/paho]}
+  StandardRouter.RegisterHandler: {kind: handler, func: 1, topic: 0, only: [github.com/eclipse/paho.golang/paho]}
+  StandardRouter.DefaultHandler: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/paho]}
   ConnectionManager.Publish: {kind: publish, confirm: sync, payload: 1, only: [github.com/eclipse/paho.golang/autopaho]}
   ConnectionManager.PublishViaQueue: {kind: publish, confirm: async, payload: 1, only: [github.com/eclipse/paho.golang/autopaho]}
-  ConnectionManager.AddOnPublishReceived: {kind: handler, func: 0, ack: return, on-error: drop, only: [github.com/eclipse/paho.golang/autopaho]}
+  ConnectionManager.AddOnPublishReceived: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/autopaho]}

@@ -18,5 +18,14 @@ functions:
   Client.AddRoute: {kind: handler, func: 1, topic: 0, ack: return, on-error: drop}
   ClientOptions.SetDefaultPublishHandler: {kind: handler, func: 0, ack: return, on-error: drop}
   Message.Ack: {kind: ack}
+modes:
+  # QoS 1 is at least once. With QoS 2, a crash replays a message only to a kept session.
+  Subscribe:
+    - {when: ["#1=0"], ack: return, on-error: drop}
+    - {when: ["#1=1"], ack: return, on-error: skip}
+    - {ack: unknown, on-error: unknown}
+  # These do not show the QoS.
+  SubscribeMultiple AddRoute SetDefaultPublishHandler:
+    - {ack: unknown, on-error: unknown}
 clients:
   - {publishes: [Publish], future: true, qos: 1}

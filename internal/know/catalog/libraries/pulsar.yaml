@@ -27,6 +27,9 @@ functions:
   # Pulsar's transactions hold publishes and acks, never database writes.
   Transaction.Commit: {kind: ignore}
   Transaction.Abort: {kind: ignore}
+modes:
+  AckCumulative AckIDCumulative:
+    - {covers: earlier}
 clients:
   - {publishes: [Send], key: [Key, OrderingKey]}
   - {publishes: [SendAsync], callback: 2, key: [Key, OrderingKey]}

@@ -1,6 +1,6 @@
 library: rocketmq
 modules: [github.com/apache/rocketmq-client-go/v2]
-packages: [github.com/apache/rocketmq-client-go/v2, github.com/apache/rocketmq-client-go/v2/primitive]
+packages: [github.com/apache/rocketmq-client-go/v2, github.com/apache/rocketmq-client-go/v2/primitive, github.com/apache/rocketmq-client-go/v2/consumer]
 broker: rocketmq
 types:
   Producer: {class: producer, only: [github.com/apache/rocketmq-client-go/v2]}
@@ -21,5 +21,10 @@ functions:
   PullConsumer.ACK: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.UpdateOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.PersistOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
+# Only the ConsumeResult decides; the error beside it is merely logged.
+errors:
+  ConsumeSuccess: ack
+  ConsumeRetryLater: requeue
+  SuspendCurrentQueueAMoment: requeue
 clients:
   - {publishes: [SendAsync], callback: 1}

@@ -15,7 +15,7 @@ functions:
 modes:
   Subscribe QueueSubscribe:
     - {when: [SetManualAckMode], ack: explicit, on-error: redeliver}
-    - {when: ["!SetManualAckMode"], ack: return, on-error: drop}
+    - {when: ["!SetManualAckMode"], ack: return, on-error: skip}
     - {ack: unknown, on-error: unknown}
 clients:
   - {publishes: [PublishAsync], callback: 2}

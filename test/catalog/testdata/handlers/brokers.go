@@ -142,18 +142,18 @@ func rmqs(q rmq.Queue, s *Store) {
 }
 
 func mqtts(c mqtt.Client, s *Store) {
-	c.Subscribe("crates", 1, func(_ mqtt.Client, m mqtt.Message) { // handler mqtt return drop
+	c.Subscribe("crates", 1, func(_ mqtt.Client, m mqtt.Message) { // handler mqtt return skip
 		s.put(context.Background(), m.Payload())
 	})
 	c.SubscribeMultiple(map[string]byte{"crates": 1}, s.mqtt)
 }
 
-func (s *Store) mqtt(_ mqtt.Client, m mqtt.Message) { // handler mqtt return drop
+func (s *Store) mqtt(_ mqtt.Client, m mqtt.Message) { // handler mqtt - -
 	s.put(context.Background(), m.Payload())
 }
 
 func mqttOptions(s *Store) *mqtt.ClientOptions {
-	return mqtt.NewClientOptions().SetDefaultPublishHandler(func(_ mqtt.Client, m mqtt.Message) { // handler mqtt return drop
+	return mqtt.NewClientOptions().SetDefaultPublishHandler(func(_ mqtt.Client, m mqtt.Message) { // handler mqtt - -
 		s.put(context.Background(), m.Payload())
 	})
 }

@@ -1,0 +1,44 @@
+package heuristic
+
+import "strings"
+
+// This file holds the rules about how a message is acknowledged or handed off.
+
+// PlainBodyWriter recognizes a call that sends its argument unchanged as a response body.
+var PlainBodyWriter = define(Rule{
+	ID: "plain-body-writer", Subject: Function, Label: "a call that writes a plain response body",
+	match:    patterns{exact("Write WriteString String SendString Data Fprint Fprintf")},
+	examples: "Write SendString", counterexamples: "JSON Query",
+})
+
+// GatewayAckBody recognizes the body without which a payment gateway resends its request.
+var GatewayAckBody = define(Rule{
+	ID: "gateway-ack-body", Subject: Text, Label: "the body that a payment gateway takes for success",
+	fold:     strings.ToLower,
+	match:    patterns{exact("success"), substring("<return_code>success< <return_code><![cdata[success]")},
+	examples: "success SUCCESS", counterexamples: "successful ok",
+})
+
+// GatewayRetryBody recognizes the body with which a payment gateway is asked to resend.
+var GatewayRetryBody = define(Rule{
+	ID: "gateway-retry-body", Subject: Text, Label: "the body that a payment gateway takes for failure",
+	fold:     strings.ToLower,
+	match:    patterns{exact("fail failure"), substring("<return_code>fail< <return_code><![cdata[fail]")},
+	examples: "fail FAIL", counterexamples: "error failover",
+})
+
+// GatewayAckFunc recognizes a function of a gateway's SDK that writes [GatewayAckBody].
+var GatewayAckFunc = define(Rule{
+	ID: "gateway-ack-func", Subject: Function, Label: "a call that confirms a gateway's notification",
+	fold:     strings.ToLower,
+	match:    patterns{exact("acknotification")},
+	examples: "ACKNotification", counterexamples: "DecodeNotification",
+})
+
+// PoolSubmitCall recognizes a library call that queues its function argument for another
+// goroutine and returns.
+var PoolSubmitCall = define(Rule{
+	ID: "pool-submit-call", Subject: Function, Label: "a call that queues a function for a worker pool",
+	match:    patterns{suffix(".Submit .SubmitErr .TrySubmit .TrySubmitErr .GoSafe .GoSafeCtx .CtxGo")},
+	examples: "pool.Submit threading.GoSafe", counterexamples: "pool.SubmitWait",
+})
