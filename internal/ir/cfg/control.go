@@ -49,8 +49,10 @@ func (d Decision) RequiresError() bool {
 // An expected error, such as sql.ErrNoRows, does not count.
 func OnErrorPath(calls []ir.Call) bool {
 	return slices.ContainsFunc(calls, func(c ir.Call) bool {
-		return slices.ContainsFunc(NewGraph(c.Func).Decisions(c.Node), func(d Decision) bool {
-			return d.RequiresError() && d.If.SideWith(ir.No) >= 0
+		required := slices.DeleteFunc(NewGraph(c.Func).Decisions(c.Node), func(d Decision) bool { return !d.RequiresError() })
+		testsKind := func(d Decision) bool { return d.If.SideWith(ir.No) < 0 }
+		return slices.ContainsFunc(required, func(d Decision) bool {
+			return !slices.ContainsFunc(required, func(other Decision) bool { return other.If.Key == d.If.Key && testsKind(other) })
 		})
 	})
 }

@@ -11,7 +11,19 @@ import (
 
 // PropagatesError reports whether f returns an error on every path on which call
 // n has failed. A path that repeats n does not.
-func PropagatesError(f *ir.Func, n *ir.Node) bool {
+func PropagatesError(f *ir.Func, n *ir.Node) bool { return propagates(f, n, errorSet.allowsEdge) }
+
+// PropagatesOtherErrors is like [PropagatesError], but disregards the paths on which f has
+// recognized a particular error, such as sql.ErrNoRows.
+func PropagatesOtherErrors(f *ir.Func, n *ir.Node) bool {
+	return propagates(f, n, func(s errorSet, b *ir.Block, to int) bool {
+		recognizes := b.If.Is(ir.TestsErrorKind, ir.TestsErrorCode, ir.TestsErrorText) && s[b.If.Key] && b.Succs[b.If.SideWith(ir.Yes)] == to
+		return !recognizes && s.allowsEdge(b, to)
+	})
+}
+
+// propagates considers the paths along the edges that follows accepts.
+func propagates(f *ir.Func, n *ir.Node, follows func(s errorSet, b *ir.Block, to int) bool) bool {
 	home := f.BlockOf(n)
 	if home < 0 || n.Kind != ir.NodeCall || !n.ErrResult || f.ErrResult < 0 {
 		return false
@@ -31,7 +43,7 @@ func PropagatesError(f *ir.Func, n *ir.Node) bool {
 			return nil
 		}
 		out := in.afterStores(f, &blocks[from])
-		if !out.allowsEdge(&blocks[from], to) {
+		if !follows(out, &blocks[from], to) {
 			return nil
 		}
 		if from == start {

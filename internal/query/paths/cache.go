@@ -14,6 +14,7 @@ import (
 // rule. All walkers and chain searches of a program share one.
 type codeCache struct {
 	slices       memo.Map[sliceKey, funcSlice]
+	poolFields   memo.Map[*ir.Value, bool]
 	workers      memo.Map[*ir.Func, bool]
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]

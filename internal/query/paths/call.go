@@ -148,7 +148,11 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	}
 	args := make([]value, len(n.Args))
 	for i, a := range n.Args {
-		if args[i] = w.eval(act, s, a); !args[i].known() {
+		switch args[i] = w.eval(act, s, a); {
+		case args[i].known():
+		case losesTxType(a, t.f, i):
+			args[i] = someTx(s)
+		default:
 			args[i] = typedArgument(n, t.f, i)
 		}
 	}
@@ -159,6 +163,21 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 		t.excluded = w.cache.excluded.Get(callEdge{n, t.f}, func(callEdge) []cfg.Edge { return cfg.ExcludedEdges(t.f, known) })
 	}
 	return w.invoke(act, s, n, t, args)
+}
+
+// losesTxType reports whether arg is a transaction that parameter i of callee declares as
+// an interface that a pool also satisfies.
+func losesTxType(arg *ir.Value, callee *ir.Func, i int) bool {
+	return arg != nil && arg.Class == catalog.Tx && i < len(callee.Params) && callee.Params[i].Class == catalog.Pool
+}
+
+// someTx returns the value of a transaction whose origin is unknown: the innermost open one,
+// or else one that only a caller knows.
+func someTx(s *State) value {
+	if len(s.Txs) == 0 {
+		return value{kind: param}
+	}
+	return value{kind: txHandle, tx: s.Txs[len(s.Txs)-1].id}
 }
 
 // typedArgument returns an empty struct of the concrete type that the static call n passes
@@ -243,11 +262,11 @@ func (w *Walker) params(f *ir.Func, args []value, ids map[int]int) []value {
 // return its error. Other callbacks, such as HTTP routes, run later and are walked
 // as roots.
 func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
-	if w.opts.Handoffs && !act.async && n.Kind == ir.NodeCall && heuristic.GoroutineCall.Matches(n.Text) && !w.passesWorker(act, s, n) {
+	if w.opts.Handoffs && !act.async && n.Kind == ir.NodeCall && w.startsGoroutine(act, s, n) && !w.passesWorker(act, s, n) {
 		w.goCall(act, s, n) // such as errgroup.Group.Go
 		return []*State{s}
 	}
-	if !heuristic.CallbackRunner.Matches(n.Text) && !(act.async && heuristic.GoroutineCall.Matches(n.Text)) {
+	if !heuristic.CallbackRunner.Matches(n.Text) && !(act.async && w.startsGoroutine(act, s, n)) {
 		return []*State{s}
 	}
 	for _, a := range n.Args {
@@ -257,7 +276,7 @@ func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 		}
 		out := []*State{}
 		for _, t := range ts {
-			if !w.relevant(t.f) {
+			if !w.relevant(t.f) || !act.async && schedules(n, t.f) {
 				continue
 			}
 			if a.Kind == ir.ValueClosure {
@@ -279,4 +298,10 @@ func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 		}
 	}
 	return []*State{s}
+}
+
+// schedules reports whether n returns a job for f instead of running it, as a scheduler's Do
+// does. A call that runs f has no data to return if f has none.
+func schedules(n *ir.Node, f *ir.Func) bool {
+	return n.DataResult && n.ErrResult && len(f.Results) == ir.Btoi(f.ErrResult >= 0)
 }

@@ -1,10 +1,13 @@
 package paths
 
 import (
+	"slices"
+
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // effects interprets es in order.
@@ -121,13 +124,22 @@ func (w *Walker) dataEffect(act *activation, s *State, n *ir.Node, e *ir.Effect)
 			tx = unit
 		}
 		h := w.eval(act, s, e.Handle).handle()
-		certain = certain || h.kind == pool && h.name != assumedPool
+		certain = certain || h.kind == pool && (h.name != assumedPool || w.alwaysHoldsPool(act.f, e.Handle))
 	case catalog.Ack: // a database queue may be acknowledged in a transaction
 		if h := w.eval(act, s, e.Handle).handle(); h.kind == txHandle || e.Class == catalog.Tx {
 			tx = w.txOf(act, s, e)
 		}
 	}
 	return w.applyOutcomes(act, s, n, e, tx, certain)
+}
+
+// alwaysHoldsPool reports whether v is a field to which the module assigns only pools, although
+// its type also admits a transaction.
+func (w *Walker) alwaysHoldsPool(f *ir.Func, v *ir.Value) bool {
+	return w.Prog.IR.Whole && v.FieldKey() != "" && w.cache.poolFields.Get(v, func(v *ir.Value) bool {
+		stored := w.Prog.Values.DefinitionsIn(f, v, valueflow.Search{Everywhere: true})
+		return len(stored) > 0 && !slices.ContainsFunc(stored, func(d valueflow.Definition) bool { return d.Class != catalog.Pool })
+	})
 }
 
 func outboxOf(e *ir.Effect) *ir.Effect {
@@ -202,7 +214,11 @@ func (w *Walker) endedTx(act *activation, s *State, e *ir.Effect) int {
 func (w *Walker) commit(act *activation, s *State, n *ir.Node, e *ir.Effect) []*State {
 	i := w.endedTx(act, s, e)
 	if i < 0 {
-		return w.splitOnError(act, s, n)
+		states := w.splitOnError(act, s, n)
+		if h := w.eval(act, s, e.Handle); h.kind == txHandle && h.name != ir.UnitLibrary {
+			return states[len(states)-1:] // the transaction has ended, so this fails
+		}
+		return states
 	}
 	states := w.splitOnError(act, s, n)
 	if len(states) > 1 {

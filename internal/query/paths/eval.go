@@ -229,6 +229,9 @@ func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
 	var fns []value
 	open := false
 	for _, x := range v.Of {
+		if w.bindsNil(act, s, x) {
+			continue
+		}
 		a := w.eval(act, s, x)
 		open = open || !a.known() && (x.Kind == ir.ValueCtxValue || x.Kind == ir.ValueCall || x.Class == catalog.Tx)
 		if a.kind == closure {
@@ -245,6 +248,18 @@ func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
 		return newValue(oneOf, "", nil, fns)
 	}
 	return best
+}
+
+// bindsNil reports whether v is the result of a call such as tx.Stmt(stmt) on a nil handle.
+// That call would panic, so the path has not made it.
+func (w *Walker) bindsNil(act *activation, s *State, v *ir.Value) bool {
+	if v.Kind != ir.ValueCall || v.Index < 0 || v.Index >= len(act.f.Nodes) || act.f.Nodes[v.Index] == nil {
+		return false
+	}
+	return act.f.Nodes[v.Index].HasEffect(func(e *ir.Effect) bool {
+		h := e.Handle.Unwrap()
+		return e.Kind == catalog.Bind && h != nil && h.Kind == ir.ValueParam && w.eval(act, s, h).kind == nilHandle
+	})
 }
 
 func (w *Walker) evalStruct(act *activation, s *State, v *ir.Value) value {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
 
@@ -23,6 +24,12 @@ func (w *Walker) goCall(act *activation, s *State, n *ir.Node) {
 	}
 	w.call(act, s, n)
 	act.async = was
+}
+
+// startsGoroutine reports whether the library call n runs its argument in another goroutine.
+func (w *Walker) startsGoroutine(act *activation, s *State, n *ir.Node) bool {
+	isFunc := func(a *ir.Value) bool { return len(w.funcTargets(w.eval(act, s, a))) > 0 }
+	return heuristic.GoroutineCall.Matches(n.Text) || heuristic.PoolSubmitCall.Matches(n.Text) && slices.ContainsFunc(n.Args, isFunc)
 }
 
 // spawnWorker walks a worker loop that is passed to a function such as

@@ -71,13 +71,21 @@ func (p *Index) addPoller(index pollerIndex, r *Relay, head int) {
 	for t, found := range reads {
 		list := index.resent
 		switch {
-		case p.marks(r, inside[first:], t, found, marksRows): // each row, after its publish
+		case p.marks(r, p.callsFromPublish(r.Func, inside), t, found, marksRows): // each row, after its publish
 			list = index.polled
 		case p.IsPeriodic(r.Func.Symbol) && p.marks(r, callsAfterLoop(r.Func, inside[first], outside), t, found, completesRows): // the whole batch
 			list = index.polled
 		}
 		list[t] = append(list[t], Poller{r.Func, found})
 	}
+}
+
+// callsFromPublish returns those of the calls of f that publish or may follow one that does.
+func (p *Index) callsFromPublish(f *ir.Func, calls []*ir.Node) []*ir.Node {
+	graph, publishes := cfg.NewGraph(f), p.reaches(ir.Publishes)
+	return slices.DeleteFunc(slices.Clone(calls), func(n *ir.Node) bool {
+		return !slices.ContainsFunc(calls, func(m *ir.Node) bool { return publishes(m) && (m == n || graph.Precedes(m, n)) })
+	})
 }
 
 // callsAfterLoop returns those of the calls outside a loop of f that follow its publish,
@@ -339,7 +347,9 @@ func matchRow(w *paths.Walker, r Query, sets []valueflow.Assignment) (found bool
 		if len(same) == 0 {
 			return false, nil
 		}
-		in = append(in, same...)
+		if len(s.Consts) == 1 { // otherwise both may come from one table of all states
+			in = append(in, same...)
+		}
 	}
 	return true, in
 }
