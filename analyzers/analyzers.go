@@ -108,7 +108,6 @@ func All() []Rule {
 				"before-effect": finding.Error, "auto-ack": finding.Error, "on-failure": finding.Warning,
 				"given-up": finding.Warning, "out-of-order": finding.Error,
 			},
-			Optional: []string{"given-up"},
 		},
 		{
 			Name: outboxrelay.Name, Doc: outboxrelay.Doc,

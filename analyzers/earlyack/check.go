@@ -13,10 +13,12 @@ import (
 //
 // The state machine in rule.go follows each delivery and yields candidates: an ack with
 // later work, or a failure with a later ack. A candidate is a finding unless an exemption
-// applies. Every other acknowledgement is safe unless sites.go finds a doubt.
+// applies. loststeps.go adds the failures beside other work.
+// Every other acknowledgement is safe unless sites.go finds a doubt.
 func Run(pass *check.Pass) {
 	c, candidates := newChecker(pass)
 	c.reportCandidates(candidates)
+	c.reportLostSteps()
 	c.addExplicitAcks()
 	c.addImplicitAcks()
 	c.addReceives()
@@ -24,7 +26,7 @@ func Run(pass *check.Pass) {
 
 // exemption returns the reason why s is not reported, if there is one.
 func exemption(s candidate) verdict.Reason {
-	return verdict.FirstCase(s, compensatedFailure, checkpointAfterAck, localExemption)
+	return verdict.FirstCase(s, removalFromList, compensatedFailure, checkpointAfterAck, localExemption)
 }
 
 // localExemption tries the exemptions that do not depend on other candidates.
@@ -36,13 +38,14 @@ func localExemption(s candidate) verdict.Reason {
 	case autoAck:
 		return verdict.FirstCase(s, logAfterAck)
 	case beforeEffect:
-		return verdict.FirstCase(s, logAfterAck, noOpImplementation, ackedByFlush, readOnlyGoroutine, backgroundHelper)
+		return verdict.FirstCase(s, logAfterAck, noOpImplementation, ackedByFlush, readOnlyGoroutine, backgroundHelper,
+			telemetryHandoff, handoffBesideWork, inProcessAlternative)
 	case onFailure, givenUp:
 		return verdict.FirstCase(s,
 			// The step that failed is not the work of the message.
-			discardedError, acceptedRequest, failedLog, failedRecord, unusedRead, optionalHelper, droppedByCaller, terminalErrorRecord,
+			discardedError, acceptedRequest, failedLog, failedRecord, publishAfterWork, unusedRead, optionalHelper, droppedByCaller, terminalErrorRecord,
 			// The code may still cause a redelivery, in a way that the walk does not follow.
-			returnedUnlessCanceled, failureAsResult, requeuedElsewhere,
+			classifiedError, returnedUnlessCanceled, failureAsResult, requeuedElsewhere, refusedElsewhere, unconfirmedResponse,
 			// The message is given up on purpose.
 			rejectedToDeadLetter, explicitReject)
 	}
@@ -57,6 +60,11 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 			continue // it only contributes to facts
 		}
 		why, declared := exemption(candidate{&s, c.rule, facts}), verdict.FirstCase(s.Func, c.declaredLoss)
+		if !verdict.FirstCase(candidate{&s, c.rule, facts}, compensatedFailure, optionalHelper, discardedError, droppedByCaller).IsValid() {
+			for _, at := range s.Site().Path {
+				c.judged[at.Node] = true
+			}
+		}
 		switch {
 		case declared.IsValid():
 			c.pass.Add(check.CandidateSite(verdict.Ack, &s), declared)
@@ -73,7 +81,7 @@ func (c *checker) reportCandidates(candidates []paths.Candidate) {
 		}
 	}
 	for _, s := range paths.Innermost(violations, violations) {
-		c.pass.Report(check.CandidateSite(verdict.Ack, &s), newFinding(&s))
+		c.pass.Report(check.CandidateSite(verdict.Ack, &s), c.newFinding(&s))
 	}
 }
 
@@ -81,7 +89,10 @@ type checker struct {
 	rule
 	walker *paths.Walker
 	// hasCandidate holds the functions in which a candidate has become a site.
-	hasCandidate                 map[*ir.Func]bool
+	hasCandidate map[*ir.Func]bool
+	// judged holds the calls of the candidates, except those that are excused only because the
+	// delivery has other work. loststeps.go takes a second look at these.
+	judged                       map[*ir.Node]bool
 	unchecked, hidden, keyWrites *check.Search
 }
 
@@ -92,7 +103,7 @@ func newChecker(pass *check.Pass) (*checker, []paths.Candidate) {
 	if t := pass.Trace; t != nil {
 		t.Steps = slices.DeleteFunc(t.Steps, func(s paths.Step) bool { return !r.p.Handlers.Reaches(s.Path[0].Func.Symbol) })
 	}
-	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}}
+	c := &checker{rule: r, walker: w, hasCandidate: map[*ir.Func]bool{}, judged: map[*ir.Node]bool{}}
 	c.unchecked = pass.NewSearch(nil, c.uncheckedEffect)
 	c.hidden = pass.NewSearch(nil, c.hiddenEffect)
 	c.keyWrites = pass.NewSearch(nil, writesKey)

@@ -38,8 +38,11 @@
 // Ack(true) are cumulative, so skipping one acknowledgement and reading on also loses
 // the message.
 //
+// A write is also reported if its error is only logged while the delivery's other effects
+// succeed, or if a failed lookup is taken for a missing row and skips it.
+//
 // given-up: a failed AMQP message is rejected without requeueing, and its queue has no
-// dead-letter exchange. This category is off by default, because the loss may be intended.
+// dead-letter exchange.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return d.Reject(false)
@@ -100,7 +103,8 @@
 // message that keeps failing or block those behind it. Retry a limited number of times, then
 // publish to a dead-letter topic before the commit.
 //
-// There is no fix if the error check does more than log, count and leave, if a comment in it
+// There is no fix for a write beside other effects, which a redelivery would repeat. Nor is
+// there one if the error check does more than log, count and leave, if a comment in it
 // says that the error is ignored on purpose, if the called code may settle the message
 // itself, or if a retry could repeat a relative update made outside a transaction.
 //
@@ -133,8 +137,12 @@
 //
 //   - An error that the code classifies, records in a variable or result, or may still
 //     answer with a redelivery. The conditions are not verified.
-//   - A failed step, if another effect of the same delivery succeeds. Recording the
-//     message ID does not count. A helper is checked at any depth if it does all the work.
+//   - A failed step beside another effect that succeeds, if it is a publish, a call to
+//     another service or the record of one, a status that a later write replaces, an update
+//     before the work, a delete after it, or a call whose error is discarded. Recording the
+//     message ID does not count as an effect.
+//   - A webhook that answers a failure with the body "fail", or withholds the body
+//     "success". Payment gateways resend such requests whatever the status.
 //   - Logs, telemetry and caches, judging by their names, unless storing a log is all
 //     that the handler does.
 //   - An explicit reject or term, except as given-up or after a failed dead letter.
@@ -142,8 +150,8 @@
 //     runs concurrently and its result is lost.
 //   - A failure in a job that does not use its message, such as an hourly task.
 //   - An acknowledgement by the code that flushes a buffer, or beside a goroutine that
-//     only reads.
-//   - Brokers without acknowledgements, such as core NATS.
+//     only reads or that a helper starts in addition to the work.
+//   - Brokers without acknowledgements, such as core NATS, unless the handler calls Ack.
 //
 // # Limits
 //
@@ -152,7 +160,8 @@
 // may select automatic acknowledgement. The command "deliverylint handlers" shows the mode
 // of each handler.
 //
-// An error that is sent on a channel is not followed, so the handler is unknown.
+// An error that is sent on a channel is not followed, so the handler is unknown. So is
+// one that recovers from a panic and returns no error.
 //
 // A failed read counts only if an effect depends on it. A call whose error is never
 // tested is not reported, unless it publishes a retry or dead letter, or the handler

@@ -1,12 +1,15 @@
 package earlyack
 
 import (
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -51,7 +54,7 @@ func isEffectBeforeAck(s *paths.Candidate) bool {
 }
 
 // rank prefers a candidate that would be reported, and an explicit ack or return
-// to a later offset commit.
+// to a later offset commit or a return to a dispatcher.
 func (r rule) rank(c *paths.Candidate) int {
 	s := candidate{Candidate: c, rule: r}
 	acks := s.Second.Effect != nil && s.Second.Effect.Kind == catalog.Ack
@@ -59,6 +62,8 @@ func (r rule) rank(c *paths.Candidate) int {
 	case verdict.FirstCase(s, recordsProgress, localExemption).IsValid():
 		return 0
 	case s.Category == onFailure && !acks && s.Second.Node().Kind != ir.NodeReturn:
+		return 1
+	case s.Second.Node().Kind == ir.NodeReturn && r.ackedByDispatcher(s.Second.Path[0].Func):
 		return 1
 	}
 	return 2
@@ -72,6 +77,21 @@ func (r rule) rank(c *paths.Candidate) int {
 func (c *checker) declaredLoss(f *ir.Func) verdict.Reason {
 	if intent := c.p.HandlerIntent(f.Symbol); intent.ToleratesLoss() {
 		return verdict.DeclaredDelivery.With(intent.Reason)
+	}
+	return verdict.Reason{}
+}
+
+// removalFromList applies to a Redis command that acknowledges only in a consumer, if no
+// handler of the module reaches it:
+//
+//	rdb.LRem(ctx, "rotation", 0, id); save(id)
+//
+// The list is likely not a queue.
+func removalFromList(s candidate) verdict.Reason {
+	e := s.First.Effect
+	removes := e != nil && acks(e) && e.Broker == "redis" && !s.p.Handlers.Reaches(s.Func.Symbol)
+	if removes && s.p.IR.Whole && s.Func.Message < 0 {
+		return verdict.NoHandler.Reason()
 	}
 	return verdict.Reason{}
 }
@@ -233,4 +253,66 @@ func backgroundHelper(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.OptionalStep.With("a helper runs it in the background")
+}
+
+// isHandoff reports whether w passes the message to a goroutine, channel or list.
+func isHandoff(w paths.Witness) bool { return w.Effect == nil }
+
+// telemetryHandoff applies if the package that takes the message is named like telemetry:
+//
+//	metrics.Track(m) // queues the event
+//
+// A name makes the loss only likely to be acceptable.
+func telemetryHandoff(s candidate) verdict.Reason {
+	if !isHandoff(s.First) {
+		return verdict.Reason{}
+	}
+	f := s.First.Path[len(s.First.Path)-1].Func
+	if takesMessage(s.p, f) {
+		return verdict.Reason{} // telemetry is then the work
+	}
+	return heuristic.TelemetryName.Find(path.Base(f.Package)).Reason(verdict.TelemetryName)
+}
+
+// handoffBesideWork applies if a helper starts a goroutine for a delivery that also has a
+// durable effect:
+//
+//	save(order); notify(order) // notify starts a goroutine
+//
+// The effect is likely the work of the message.
+func handoffBesideWork(s candidate) verdict.Reason {
+	spawn := s.First.Path[len(s.First.Path)-1]
+	if spawn.Node.Kind != ir.NodeGo || takesMessage(s.p, spawn.Func) || s.p.Handlers.IsDelegate(spawn.Func.Symbol) {
+		return verdict.Reason{}
+	}
+	besideWork := func(at paths.Frame) bool { return s.hasCheckedWork(at, (*cfg.Graph).OnSamePath) }
+	if slices.ContainsFunc(s.First.Path, besideWork) {
+		return verdict.OptionalStep.With("a helper runs it in the background")
+	}
+	return verdict.Reason{}
+}
+
+// inProcessAlternative applies if the handoff is in one implementation of an interface, and
+// another one publishes:
+//
+//	s.tasks.Enqueue(t) // a broker's client, or an executor that starts a goroutine
+//
+// The executor is likely for deployments without a broker, which have no acknowledgements.
+func inProcessAlternative(s candidate) verdict.Reason {
+	if !isHandoff(s.First) {
+		return verdict.Reason{}
+	}
+	for i, callee := range s.First.Path[1:] {
+		n := s.First.Path[i].Node
+		if n.Iface == "" || s.p.Handlers.IsDelegate(callee.Func.Symbol) || takesMessage(s.p, callee.Func) {
+			continue
+		}
+		publishes := func(symbol string) bool {
+			return symbol != callee.Func.Symbol && s.p.Summary.Reach(symbol).Has(ir.Publishes)
+		}
+		if r := s.p.Calls.Resolve(n); r.Entry != nil && r.Entry.Kind == catalog.Publish || slices.ContainsFunc(r.Symbols, publishes) {
+			return verdict.OptionalStep.With("another implementation of " + n.Text + " publishes")
+		}
+	}
+	return verdict.Reason{}
 }

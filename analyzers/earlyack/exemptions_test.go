@@ -16,10 +16,12 @@ func seen(id string) bool { return db.QueryRow("SELECT id FROM processed WHERE i
 func mark(id string) error { _, err := db.Exec("INSERT INTO processed (id) VALUES ($1)", id); return err }
 func Subscribe(handler func(id string) error)
 func Term(m amqp.Delivery) error
+func Remove(id string) error
 `
 
 const settings = `functions:
   p.Subscribe: {kind: handler, func: 0, broker: jobs, ack: return, on-error: redeliver}
+  p.Remove: {kind: ack, broker: redis}
   p.Term: {kind: nack, broker: nats, on-error: skip}
 `
 
@@ -54,6 +56,8 @@ func TestExemptions(t *testing.T) {
 		requeue = ` != nil { m.Nack(false, true); continue }`
 	)
 	for name, src := range map[string]string{
+		"removalFromList": `func Drop(id string) error { Remove(id); return save(id) }
+			func Setup() { <<~Subscribe(Drop)>> }`,
 		"autoAckOption":  consume(`if opts.<<AutoAck~Fast>> { m.Ack(false) }; if save(id) != nil { return }`),
 		"triggerOnly":    `func Setup() { Subscribe(func(id string) error { if err := save(<<"all"~id>>); err != nil { println() }; return nil }) }`,
 		"recordAfterAck": consume(`handle(m)`) + `func handle(m amqp.Delivery) error { id := m.MessageId; if seen(id) { return nil }; if err := save(id); err != nil { return err }; m.Ack(false); return <<mark~ship>>(id) }`,
@@ -72,7 +76,26 @@ func TestExemptions(t *testing.T) {
 		"backgroundHelper": consume(`if place(id)`+requeue+ack) + `func place(id string) error { warm(id); return <<check(id)~nil>> }
 			func check(id string) error { if id == "" { return save(id) }; return nil }
 			func warm(id string) { go ship(id) }`,
+		"handoffBesideWork": consume(`<<if id == "" { if save(id)`+requeue+` }~>>; notify(id)`+ack) + `func notify(id string) { go ship(id) }`,
+		"inProcessAlternative": consume(`if tasks.Add(id)`+requeue+ack) + `var tasks interface{ Add(id string) error }
+			type local struct{}
+			func (local) Add(id string) error { go run(id); return nil }
+			func run(id string) { if ship(id) == nil { ch.Publish("", "done", false, false, amqp.Publishing{}) } }
+			type remote struct{}
+			func (remote) Add(id string) error { return <<ch.Publish("", "q", false, false, amqp.Publishing{Body: []byte(id)})~save(id)>> }
+			func Setup(lite bool) { tasks = remote{}; if lite { tasks = local{} } }`,
 
+		"publishAfterWork": consume(`if place(id)`+requeue+ack) + `func maybe(id string) error { if id == "" { return nil }; return save(id) }
+			func place(id string) error {
+				<<if err := maybe(id); err != nil { return err }~>>
+				if ch.Publish("", "q", false, false, amqp.Publishing{Body: []byte(id)}) != nil { println() }
+				return nil
+			}`,
+		"classifiedError": consume(`if handle(id)`+requeue+ack) + `func handle(id string) error {
+				if err := save(id); err != nil && err <<!=~==>> sql.ErrNoRows { return err }
+				if load(id) != nil { println() }
+				return nil
+			}`,
 		"compensatedFailure": consume(`if save(id) != nil && n < 3 { <<if ship(id) != nil { continue }~println()>> }` + ack),
 		"discardedError":     consume(`<<if id == "" { if save(id)` + requeue + ` }~>>; _ = ship(id)` + ack),
 		"failedLog":          consume(`if id == "" { ship(id); continue }; if <<LogEvent~Announce>>(id) != nil { println() }`+ack) + `func <<LogEvent~Announce>>(id string) error { return save(id) }`,

@@ -81,6 +81,25 @@ func failedRecord(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
+// publishAfterWork applies if a publish fails that always follows other work of its function:
+//
+//	if err := save(o); err != nil { return err }; if err := announce(o); err != nil { log.Print(err) }
+//
+// The candidate is a path on which that work changed nothing. publishoutsidetx judges the others.
+func publishAfterWork(s candidate) verdict.Reason {
+	e := s.First.Effect
+	if e == nil || e.Kind != catalog.Publish || isDeadLetter(s.First) || republishes(s.First) || s.First.Depth() == 0 {
+		return verdict.Reason{}
+	}
+	alwaysBefore := func(g *cfg.Graph, work, publish *ir.Node) bool {
+		return g.Before(work, publish) && g.Dominates(g.BlockOf(work), g.BlockOf(publish))
+	}
+	if s.hasCheckedWork(s.ReportedFrame(), alwaysBefore) {
+		return verdict.OptionalStep.With("the publish follows the work")
+	}
+	return verdict.Reason{}
+}
+
 // unusedRead applies if no effect depends on the read that failed:
 //
 //	if name, err := lookup(id); err == nil { log.Print(name) }; m.Ack()
@@ -102,11 +121,8 @@ func unusedRead(s candidate) verdict.Reason {
 // does work on its error path. A missing row may then be what the walk took for a failure.
 func (r rule) handlesMissingRow(read paths.Frame) bool {
 	f := read.Func
-	requiresFailure := func(d cfg.Decision) bool {
-		return d.RequiresError() && slices.Contains(cfg.Sources(f, d.If.Key), read.Node)
-	}
 	return r.checks.TestsErrorKind(f, read.Node) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && r.doesWork(paths.Frame{Func: f, Node: n}) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(n), requiresFailure)
+		return n != nil && r.doesWork(paths.Frame{Func: f, Node: n}) && handlesErrorOf(read, n)
 	})
 }
 
@@ -150,6 +166,19 @@ func terminalErrorRecord(s candidate) verdict.Reason {
 	e, at := s.First.Effect, s.ReportedFrame()
 	if e != nil && e.Op == catalog.Update && s.checks.HandlesTerminalError(at.Func, at.Node) {
 		return verdict.OptionalStep.With("the write records a terminal error")
+	}
+	return verdict.Reason{}
+}
+
+// classifiedError applies if the function returns every error that it does not recognize:
+//
+//	if err := save(o); err != nil && !errors.Is(err, ErrDuplicate) { return err }
+//
+// The candidate is the path of the recognized error, on which another call failed later.
+func classifiedError(s candidate) verdict.Reason {
+	at := s.ReportedFrame()
+	if cfg.PropagatesOtherErrors(at.Func, at.Node) && !cfg.PropagatesError(at.Func, at.Node) {
+		return verdict.ExpectedError.Reason()
 	}
 	return verdict.Reason{}
 }
@@ -209,6 +238,43 @@ func requeuedElsewhere(s candidate) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return verdict.OptionalStep.With("another path requeues the message")
+}
+
+// refusedElsewhere applies if the branch that handles the failure can also answer with an
+// error status:
+//
+//	if err != nil { if classify(err).Retry { w.WriteHeader(500); return }; w.WriteHeader(200) }
+//
+// Accepting the request is then likely deliberate. The condition is not verified.
+func refusedElsewhere(s candidate) verdict.Reason {
+	call := s.First.Path[0]
+	refuses := func(n *ir.Node) bool { return n.Response == ir.ResponseError && handlesErrorOf(call, n) }
+	if call.Func == s.Second.Path[0].Func && cfg.MayFollowError(call.Func, call.Node, refuses) {
+		return verdict.OptionalStep.With("another path answers with an error status")
+	}
+	return verdict.Reason{}
+}
+
+// handlesErrorOf reports whether n runs only if the call has failed.
+func handlesErrorOf(call paths.Frame, n *ir.Node) bool {
+	return slices.ContainsFunc(cfg.NewGraph(call.Func).Decisions(n), func(d cfg.Decision) bool {
+		return d.RequiresError() && slices.Contains(cfg.Sources(call.Func, d.If.Key), call.Node)
+	})
+}
+
+// unconfirmedResponse applies if an endpoint that confirms requests by its body returns
+// without doing so:
+//
+//	if err := save(p); err != nil { return }; w.Write([]byte("success"))
+//
+// The sender is likely a gateway that resends until it gets that body.
+func unconfirmedResponse(s candidate) verdict.Reason {
+	end := s.Second.Path[0]
+	confirms := func(n *ir.Node) bool { return n != nil && n.Response == ir.ResponseConfirmed }
+	if end.Node.Kind == ir.NodeReturn && slices.ContainsFunc(end.Func.Nodes, confirms) {
+		return verdict.OptionalStep.With("the sender waits for a body that reports success")
+	}
+	return verdict.Reason{}
 }
 
 // rejectedToDeadLetter applies if an AMQP delivery is rejected, and the module does not

@@ -10,9 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
-func newFinding(s *paths.Candidate) finding.Finding {
+func (r rule) newFinding(s *paths.Candidate) finding.Finding {
 	f := s.ReportedFrame().Finding(Name, s.Category)
-	f.Message, f.Flow = message(s), steps(s)
+	f.Message, f.Flow = r.message(s), steps(s)
 	if isFailureLoss(s) { // some failures are ignored on purpose
 		f.Tier = finding.Warning
 	}
@@ -23,7 +23,7 @@ func newFinding(s *paths.Candidate) finding.Finding {
 }
 
 // message describes s in one sentence.
-func message(s *paths.Candidate) string {
+func (r rule) message(s *paths.Candidate) string {
 	name := s.ReportedFrame().Node.Text
 	then := s.Second
 	switch s.Category {
@@ -52,9 +52,13 @@ func message(s *paths.Candidate) string {
 		return fmt.Sprintf("%s handles messages concurrently: acking one also acks earlier, unfinished ones", name)
 	}
 	switch {
+	case r.expectsRedelivery(then.Path[0].Func):
+		return fmt.Sprintf("%s may fail, and core NATS does not redeliver, with or without an ack: the message is lost", name)
+	case returnsAck(then.Node()):
+		return fmt.Sprintf("%s may fail, and the handler's result still acks: the message is lost", name)
 	case then.Node().Response == ir.ResponseAccepted:
 		return fmt.Sprintf("%s may fail, and the request is still accepted: the message is lost", name)
-	case then.Node().Response == ir.ResponseOK || then.Node().Kind == ir.NodeReturn && classify.CanRespond(then.Path[0].Func):
+	case classify.IsSuccess(then.Node().Response) || then.Node().Kind == ir.NodeReturn && classify.CanRespond(then.Path[0].Func):
 		return fmt.Sprintf("%s may fail, and the webhook is still answered with a 2xx: the message is lost", name)
 	case s.Category == givenUp:
 		return fmt.Sprintf("%s may fail, and %s discards the message: no queue has a dead letter exchange", name, callAndLine(s, then))
@@ -105,7 +109,7 @@ func earlyAckSteps(s *paths.Candidate) (first, last string) {
 		return s.First.Node().Text + " acks", "a crash loses the queued message"
 	case !s.AtFirst:
 		return s.First.Node().Text + " hands the message off", name + " acks: a crash loses the message"
-	case kind == ir.NodeBuffer || kind == ir.NodeGo:
+	case kind == ir.NodeBuffer || kind == ir.NodeGo || s.Second.Node().Kind == ir.NodeReturn:
 		return name + " holds the message", "the message is acked: a crash loses it"
 	}
 	return name + " acks", "a crash before " + s.Second.Node().Text + " loses the message"

@@ -11,6 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
@@ -187,7 +188,7 @@ func (r rule) Handle(p *paths.Path, ev paths.Event) {
 		if ev.Node.FinalError() == catalog.Ack {
 			ev.Err = ir.No
 		}
-		r.onReturned(p, ev.Func, ev.Err)
+		r.onReturned(p, paths.Frame{Func: ev.Func, Node: ev.Node}, ev.Err)
 	case paths.Responded:
 		r.onResponded(p, ev.Func, ev.Node)
 	case paths.NextDelivery:
@@ -302,6 +303,9 @@ func (r rule) effect(p *paths.Path, ev paths.Event) {
 		r.skip(p, ev)
 		return
 	}
+	if ev.Effect.Republishes && !p.Has(stored|applied) { // the copy is all that keeps the message
+		p.ReportEach(beforeEffect, acked, false)
+	}
 	if ev.Node.ErrIgnored && ev.Node.Kind == ir.NodeCall && (ev.Node.ErrResult || ev.Tx < 0) {
 		r.onUnchecked(p, ev)
 		return
@@ -410,7 +414,7 @@ func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 	if n.Kind == ir.NodeBuffer && (!reads || r.tracer.Of(f, n.BufferOwner()).Has(ir.FromMessage)) {
 		return // the list feeds no effect, or does not outlive the message
 	}
-	if !r.passesMessage(f, n) {
+	if !r.passesMessage(f, n) || n.Kind == ir.NodeBuffer && isBuilderMethod(f) {
 		return
 	}
 	p.Pair(beforeEffect, -1, acked, true)
@@ -421,6 +425,12 @@ func (r rule) onSent(p *paths.Path, f *ir.Func, n *ir.Node) {
 	case reads && !r.helperAwaitsReply(f, n):
 		p.Set(sentToChannel)
 	}
+}
+
+// isBuilderMethod reports whether f returns the type of its receiver. Its caller completes
+// what f collects.
+func isBuilderMethod(f *ir.Func) bool {
+	return f.Method && len(f.Results) == 1 && f.Results[0] == f.Receiver()
 }
 
 // helperAwaitsReply reports whether f follows the send with a call of a function that
@@ -472,12 +482,18 @@ func (rule) onWaited(p *paths.Path) { p.Clear(handedOff) }
 // isWorkCallback reports whether an unresolved callback takes the message and can fail.
 // The walk treats it as an effect.
 func (r rule) isWorkCallback(f *ir.Func, n *ir.Node) bool {
-	return n.ErrResult && r.passesMessage(f, n)
+	return n.ErrResult && r.passesMessage(f, n) && !r.decodes(f, n)
+}
+
+// decodes reports whether n calls a stored library function that is named like a decoder,
+// such as json.Unmarshal in a field.
+func (r rule) decodes(f *ir.Func, n *ir.Node) bool {
+	return heuristic.ParseCall.Matches(n.Text) && len(r.p.Calls.PossibleCallees(f, n)) == 0
 }
 
 // onCallbackReturned handles an unresolved callback that succeeded.
 func (r rule) onCallbackReturned(p *paths.Path, f *ir.Func, n *ir.Node) {
-	if !r.isWorkCallback(f, n) {
+	if !r.isWorkCallback(f, n) && !r.isSilentCallback(f, n) {
 		return
 	}
 	if p.Has(acked) {
@@ -488,7 +504,14 @@ func (r rule) onCallbackReturned(p *paths.Path, f *ir.Func, n *ir.Node) {
 		}
 	}
 	p.Pair(autoAck, -1, autoAcked, true)
-	markApplied(p)
+	if n.ErrResult {
+		markApplied(p)
+	}
+}
+
+// isSilentCallback reports whether a callback without a result does work with the message.
+func (r rule) isSilentCallback(f *ir.Func, n *ir.Node) bool {
+	return !n.ErrResult && n.CallsParameter() && r.passesMessage(f, n) && r.p.Summary.AnyReaches(r.p.Calls.PossibleCallees(f, n), durableKinds)
 }
 
 // passesMessage reports whether an argument of n depends on the message.
@@ -542,7 +565,8 @@ func (rule) bitNames() map[paths.Bits]string {
 }
 
 // onReturned detects swallowed failures, and handles a return that acknowledges.
-func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
+func (r rule) onReturned(p *paths.Path, at paths.Frame, err ir.Outcome) {
+	f := at.Func
 	if p.ErrorExpected() {
 		p.ClearLocal(failed | swallowed)
 	}
@@ -561,7 +585,7 @@ func (r rule) onReturned(p *paths.Path, f *ir.Func, err ir.Outcome) {
 	if err == ir.No || f.ErrResult < 0 {
 		p.ClearLocal(failed)
 	}
-	handles := r.returnAcks(f)
+	handles := r.returnAcks(f) || returnsAck(at.Node)
 	if handles && !p.Has(nacked|acked) {
 		for _, handoff := range []paths.Bits{sentToChannel, buffered, spawned} {
 			if p.Local&handoff != 0 { // that of a caller concerns another message
@@ -585,12 +609,29 @@ func (r rule) returnAcks(f *ir.Func) bool {
 	h, _ := r.p.Handlers.Root(f.Symbol)
 	switch {
 	case len(f.Results) == 1 && f.ErrResult == 0:
-		return h.Ack == ir.AckReturn || r.p.Handlers.RespondsToWebhook(f)
+		return h.Ack == ir.AckReturn || r.p.Handlers.RespondsToWebhook(f) || r.ackedByDispatcher(f)
 	case len(f.Results) == 0:
 		// A JetStream callback can ask for a redelivery; an MQTT callback, for one, cannot.
-		return (h.Ack == ir.AckReturn && h.Broker == "nats") || r.p.Handlers.RespondsToWebhook(f)
+		return (h.Ack == ir.AckReturn && h.Broker == "nats") || r.p.Handlers.RespondsToWebhook(f) || r.expectsRedelivery(f)
 	}
 	return false // a data result may report the failure
+}
+
+// returnsAck reports whether n returns a constant that acknowledges, such as ConsumeSuccess.
+func returnsAck(n *ir.Node) bool { return n.FinalError() == catalog.Ack && n.Err.Const == ir.No }
+
+// ackedByDispatcher reports whether f is called by a handler that has failed messages
+// redelivered, and leaves the acknowledgement to it. Only the error of f tells it of a failure.
+func (r rule) ackedByDispatcher(f *ir.Func) bool {
+	h, ok := r.p.Handlers.Dispatched(f.Symbol)
+	return ok && h.OnError == ir.Redeliver && h.Ack != "" && !r.p.Summary.Reach(f.Symbol).Has(ir.Receives)
+}
+
+// expectsRedelivery reports whether f acknowledges the messages of a core NATS subscription.
+// That has no effect, so the messages that f does not acknowledge are lost too.
+func (r rule) expectsRedelivery(f *ir.Func) bool {
+	h, _ := r.p.Handlers.Root(f.Symbol)
+	return h.Broker == "nats" && h.Ack == ir.AckAuto && !h.AcksEarly && hasEffect(f, acks)
 }
 
 // reportsErrorIndirectly reports whether f can signal failure without an error

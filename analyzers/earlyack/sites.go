@@ -115,10 +115,13 @@ func unknownMode(a implicitAck) verdict.Reason {
 // neverRedelivered applies if a failure cannot cause a redelivery, as with core NATS. The
 // user is likely to have chosen that.
 func neverRedelivered(a implicitAck) verdict.Reason {
-	if h := a.handler; h.Ack == ir.AckAuto || h.Ack == ir.AckNone || h.OnError == ir.Drop {
-		return verdict.AtMostOnce.With(h.Broker)
+	switch h := a.handler; {
+	case h.Ack == ir.AckAuto, h.Ack == ir.AckNone, h.OnError == ir.Drop:
+	case h.Ack == ir.AckReturn && h.OnError == ir.Skip: // only a crash does
+	default:
+		return verdict.Reason{}
 	}
-	return verdict.Reason{}
+	return verdict.AtMostOnce.With(a.handler.Broker)
 }
 
 // doubt returns a reason if the walk may have missed a loss in the handler.

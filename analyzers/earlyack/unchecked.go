@@ -30,7 +30,7 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 	if guard.IsInboxDo(at.Func) { // it discards only the errors of a duplicate
 		return verdict.Reason{}
 	}
-	return verdict.FirstCase(call{c, at}, hiddenError, ungatedEffect)
+	return verdict.FirstCase(call{c, at}, hiddenError, recoveredPanic, ungatedEffect)
 }
 
 // hiddenError applies if the error of durable work takes a route that the walk does not follow:
@@ -39,6 +39,16 @@ func (c *checker) uncheckedEffect(at paths.Frame) verdict.Reason {
 func hiddenError(c call) verdict.Reason {
 	if (c.mayBeDurable() || c.collectsError()) && c.hidesError() {
 		return verdict.ErrorIgnored.With(c.Node.Text)
+	}
+	return verdict.Reason{}
+}
+
+// recoveredPanic applies if a function with durable work returns normally after a panic:
+//
+//	defer func() { if v := recover(); v != nil { log.Print(v) } }()
+func recoveredPanic(c call) verdict.Reason {
+	if c.hidesPanic(c.Frame) {
+		return verdict.ErrorIgnored.With("a recovered panic")
 	}
 	return verdict.Reason{}
 }
@@ -135,11 +145,11 @@ func (c call) hidesError() bool {
 // its error is returned or requeues the message. Its effects then need not be known.
 func (c call) gatesAck() bool {
 	f, n := c.Func, c.Node
-	acks := func(m *ir.Node) bool {
+	mayAck := func(m *ir.Node) bool {
 		if m == nil || m == n || m.Kind > ir.NodeDefer {
 			return false
 		}
-		return m.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack }) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives)
+		return m.HasEffect(acks) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives)
 	}
 	requeues := func(e *ir.Effect) bool { return rejects(e) && !e.Drops }
 	switch {
@@ -147,10 +157,10 @@ func (c call) gatesAck() bool {
 		return false
 	case !cfg.PropagatesError(f, n) && !c.MayFollowError(c.p.Program, requeues):
 		return false // a failure causes no redelivery
-	case cfg.MayFollowError(f, n, acks):
+	case cfg.MayFollowError(f, n, mayAck):
 		return false
 	}
-	return !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return acks(m) && cfg.NewGraph(f).Before(m, n) })
+	return !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return mayAck(m) && cfg.NewGraph(f).Before(m, n) })
 }
 
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.
@@ -206,3 +216,5 @@ func sendsError(f *ir.Func) bool {
 }
 
 func rejects(e *ir.Effect) bool { return e.Kind == catalog.Nack || e.Kind == catalog.Requeue }
+
+func acks(e *ir.Effect) bool { return e.Kind == catalog.Ack }

@@ -64,15 +64,19 @@ func handle(ctx context.Context, id string) error { `
 	const lookup = `err := db.QueryRow("SELECT id FROM refs WHERE ref = $1", id).Scan(&id); if err == sql.ErrNoRows { return nil }; `
 	const remove = `if _, err := tx.Exec("DELETE FROM carts WHERE id = $1", id); err != nil { return err }`
 	for body, want := range map[string]verdict.Verdict{
-		`tx, err := db.Begin(); if err != nil { return err }; ` + remove + `; return tx.Commit()`:                      verdict.Safe,
-		`tx, err := db.Begin(); if err != nil { return nil }; ` + remove + `; return tx.Commit()`:                      verdict.Unknown,
-		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Commit(); ` + remove:                            verdict.Unknown,
-		`tx, err := db.Begin(); if err != nil { return nil }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`: verdict.Unknown,
-		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`: verdict.Safe,
-		`var err error; for i := range id { err = save(id[i:]) }; return err`:                                          verdict.Unknown,
-		`var err error; for range 3 { if err = save(id); err == nil { break } }; return err`:                           verdict.Safe,
+		`tx, err := db.Begin(); if err != nil { return err }; ` + remove + `; return tx.Commit()`:                                                          verdict.Safe,
+		`tx, err := db.Begin(); if err != nil { return nil }; ` + remove + `; return tx.Commit()`:                                                          verdict.Unknown,
+		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Commit(); ` + remove:                                                                verdict.Unknown,
+		`tx, err := db.Begin(); if err != nil { return nil }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Unknown,
+		`tx, err := db.Begin(); if err != nil { return err }; defer tx.Rollback(); ` + remove + `; return tx.Commit()`:                                     verdict.Safe,
+		`var err error; for i := range id { err = save(id[i:]) }; return err`:                                                                              verdict.Unknown,
+		`var err error; for range 3 { if err = save(id); err == nil { break } }; return err`:                                                               verdict.Safe,
+		`tx, err := db.Begin(); if err != nil { return err }; if _, err := tx.Exec("DELETE FROM carts"); err != nil { tx.Rollback() }; return tx.Commit()`: verdict.Unknown,
 
 		`outer(id); _, err := db.Exec("INSERT INTO processed (id) VALUES ($1)", id); return err`: verdict.Unsafe,
+
+		`defer func() { println(recover()) }(); return save(id)`: verdict.Unknown,
+		`defer func() { panic(recover()) }(); return save(id)`:   verdict.Safe,
 
 		`println(save(id))`:                                           verdict.Unknown,
 		`if !try(id) { println(id) }`:                                 verdict.Unknown,
@@ -87,7 +91,7 @@ func handle(ctx context.Context, id string) error { `
 		`if save(id) != nil { return again(id) }`:                     verdict.Safe,
 		lookup + `if err != nil { return nil }; return save(id)`:      verdict.Unsafe,
 		lookup + `if err != nil { return err }; return save(id)`:      verdict.Safe,
-		`if err := ship(id); err != nil { return err }; outer(id)`:    verdict.Unknown,
+		`if err := ship(id); err != nil { return err }; outer(id)`:    verdict.Unsafe,
 		`if err := save(id); err != nil && !done(ctx) { return err }`: verdict.Unknown,
 		`if err := save(id); err != nil && done(ctx) { return err }`:  verdict.Unsafe,
 

@@ -31,7 +31,7 @@ func exemption(s candidate) verdict.Reason {
 		// The settings, or the shape of a relay, settle it.
 		declaredLoss, forwarderPair, capturedChange,
 		// The message does not describe this write.
-		unrelatedLaterWrite, logWrite, nonEvent,
+		unrelatedLaterWrite, logWrite, nonEvent, separateCommands,
 		// The event is durable in another way.
 		outboxInLoop, storedWithOtherWrite, jobTableWrite, periodicResend,
 		// The code appears to accept the loss.
@@ -109,6 +109,7 @@ func (c *checker) report(violations []paths.Candidate) {
 		for _, s := range violations {
 			if s.Category == category {
 				f := newFinding(&s)
+				f.Tier = c.tier(&s, f.Tier)
 				f.Publisher, f.Topic = c.destination(&s)
 				f.Store = c.storeLibrary(&s)
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)

@@ -18,7 +18,8 @@
 //	return producer.Publish(ctx, event) // a crash before this line loses it
 //
 // dual-write: a message is published after a write outside any transaction. The
-// event can be lost in the same way.
+// event can be lost in the same way. The finding is a warning if the caller gets the
+// error and can try again.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return err
@@ -26,7 +27,8 @@
 //	return events.Publish(ctx, OrderPlaced{order.ID})
 //
 // inside-tx: a message is published while the transaction is open. Consumers may act
-// on a change that is rolled back, or is not yet visible.
+// on a change that is rolled back, or is not yet visible. The finding is a warning if
+// only the commit can still fail.
 //
 //	if err := repo.With(tx).Save(ctx, order); err != nil {
 //		return err

@@ -113,6 +113,22 @@ func nonEvent(s candidate) verdict.Reason {
 	return s.unlessRequired(m.Reason(verdict.TelemetryName))
 }
 
+// separateCommands applies if main makes the two calls, and the one that publishes also writes:
+//
+//	if *serve { runServer() }; if *work { runWorker() }
+//
+// Each likely runs a part of the program with changes and events of its own.
+func separateCommands(s candidate) verdict.Reason {
+	write, publish := s.Other(), s.Site()
+	switch {
+	case s.Func.Name != "main", len(write.Path) < 2, len(publish.Path) < 2:
+	case publish.Node().UsesResultOf(write.Node()):
+	case s.prog.Summary.AnyReaches(s.prog.Calls.Resolve(publish.Node()).Symbols, ir.Writes):
+		return verdict.UnrelatedWrite.With("main runs separate parts of the program")
+	}
+	return verdict.Reason{}
+}
+
 // unlessRequired discards a guess that the message may be lost if the settings require it.
 func (s candidate) unlessRequired(guess verdict.Reason) verdict.Reason {
 	if guess.IsValid() && s.intent(s.Site().Path).Delivery == catalog.Required {

@@ -147,6 +147,9 @@ func TestExemptions(t *testing.T) {
 		{own + "refilledChannel", "", `var queue = make(chan string)
 			func Forward() { for id := range queue { send(id) } }
 			func Do(id string) { if save(id) == nil { queue <- id } }` + poller("state = '<<paid~late>>'", "queue <- id")},
+		{own + "separateCommands", "", `func serve(id string) error { return save(id) }
+			func work(id string) error { <<if id == "" { return ship(id) }~>>; return send(id) }
+			func main() { if serve("a") == nil { work("b") } }`},
 		{own + "redelivered", "", consume("save", "<<m.Nack(false, true); continue~println()>>")},
 		{own + "deadLettered", "", consume("<<save~add>>", "m.Nack(false, false); continue") +
 			`func add(id string) error { _, err := db.Exec("INSERT INTO orders (id) VALUES ($1)", id); return err }`},

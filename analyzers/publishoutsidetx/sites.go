@@ -14,6 +14,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -65,7 +66,7 @@ func (c *checker) confirm(o paths.Observation) verdict.Reason {
 	if o.Effect.ByName {
 		return verdict.EffectByName.With(o.Leaf().Text).At(o.Leaf().Pos.Start())
 	}
-	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, wakeUpWithoutOutbox, relayThatWrites, missedWrite); doubt.IsValid() {
+	if doubt := verdict.FirstCase(observation{o, c}, outboxOnlyByName, wakeUpWithoutOutbox, secondMessage, relayThatWrites, missedWrite); doubt.IsValid() {
 		return cmp.Or(c.pass.LimitBefore(o.Path), doubt)
 	}
 	// The searches have no limits, so one in a caller cannot hide an earlier write.
@@ -90,6 +91,32 @@ func wakeUpWithoutOutbox(o observation) verdict.Reason {
 		return verdict.Reason{}
 	}
 	return cmp.Or(o.withoutOutbox[o.Node()], o.unconfirmedOutboxes.Before(o.Path))
+}
+
+// secondMessage applies to a publish after an outbox row if it carries data of its own:
+//
+//	outbox.Add(tx, OrderPlaced{id}); tx.Commit(); publish(StockReserved{sku})
+//
+// A wake-up has no data, or that of the stored row.
+func secondMessage(o observation) verdict.Reason {
+	at := o.Path[0]
+	if o.Reason.Code != verdict.OutboxWakeUp || len(at.Node.Origins) == 0 {
+		return verdict.Reason{}
+	}
+	var stores *ir.Node
+	for n := range at.Func.Calls() {
+		if n == at.Node || !summary.CallReaches(o.prog.Summary, n, ir.WritesOutbox) {
+			continue
+		}
+		if at.Node.UsesResultOf(n) || at.Node.UsesArgOf(n) || len(n.Origins) == 0 {
+			return verdict.Reason{}
+		}
+		stores = n
+	}
+	if stores == nil {
+		return verdict.Reason{}
+	}
+	return verdict.UnrelatedWrite.With("the message may not be the one that " + stores.Text + " stores")
 }
 
 // relayThatWrites applies to an apparent relay that writes without having read any rows, or

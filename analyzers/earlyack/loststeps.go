@@ -1,0 +1,359 @@
+package earlyack
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
+	"github.com/deliverylint/deliverylint/internal/query/guard"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file finds the writes whose failure is only logged in a delivery that has other
+// effects. The walk takes any one effect for the work of the message, which keeps its states
+// few. Whether an error is only logged does not depend on the path, so no walk is needed.
+
+// A step is a call whose failure its function does not report, with the write that is then lost.
+type step struct {
+	*checker
+	// Frame is the call, and callers are the calls that lead to it from a handler.
+	paths.Frame
+	callers []paths.Frame
+	write   paths.Witness
+}
+
+// reportLostSteps reports the steps that no exemption covers. Their findings have no fix,
+// since a redelivery would repeat the other effects.
+func (c *checker) reportLostSteps() {
+	for _, s := range c.findSteps() {
+		if stepExemption(s).IsValid() {
+			continue // hiddenError leaves the handler unknown
+		}
+		c.pass.Report(check.Site{Kind: verdict.Ack, At: s.Frame, Calls: slices.Concat(s.callers, s.write.Path)}, s.finding())
+		c.hasCandidate[s.handler()] = true
+	}
+}
+
+// stepExemption returns the reason why s is not reported, if there is one.
+func stepExemption(s step) verdict.Reason {
+	return verdict.FirstCase(s, loggingStep, recordingStep, triggeredStep, preliminaryUpdate, supersededStep, recordOfCall, finalCleanup)
+}
+
+// findSteps searches the code that runs between a delivery and its acknowledgement.
+func (c *checker) findSteps() []step {
+	var steps []step
+	seen := map[*ir.Func]bool{}
+	var visit func(f *ir.Func, callers []paths.Frame)
+	visit = func(f *ir.Func, callers []paths.Frame) {
+		if seen[f] || f.Test || guard.IsTelemetryFunc(f) || guard.IsInboxDo(f) || !c.p.Summary.Reach(f.Symbol).Has(ir.Writes) {
+			return
+		}
+		seen[f] = true
+		for n := range f.Calls() {
+			at := paths.Frame{Func: f, Node: n}
+			if n.Kind != ir.NodeCall || !c.doesWork(at) && !c.looksUp(n) || c.followsFailedWork(at) || heuristic.GoroutineCall.Matches(n.Text) {
+				continue
+			}
+			if !c.judged[n] && c.p.IR.Own[f.Package] && c.tracer.OfArgs(f, n)&(ir.FromMessage|ir.FromStored) != 0 {
+				if write := c.lostWrite(at); write.Effect != nil {
+					steps = append(steps, step{c, at, callers, write})
+				}
+			}
+			for _, g := range c.pass.Callees(n) {
+				if _, isHandler := c.p.Handlers.HandlerFor(g.Symbol); !isHandler && paths.SameService(f.Package, g.Package) {
+					visit(g, append(slices.Clip(callers), at))
+				}
+			}
+		}
+	}
+	for _, symbol := range c.p.IR.Order {
+		f := c.p.IR.Funcs[symbol]
+		if h, ok := c.p.Handlers.HandlerFor(symbol); ok && c.canBeRedelivered(f, h) && !c.declaredLoss(f).IsValid() {
+			visit(f, nil)
+		}
+	}
+	return steps
+}
+
+// followsFailedWork reports whether a call runs only after other work has failed. The error
+// of a lookup may only mean that the message is new.
+func (c *checker) followsFailedWork(at paths.Frame) bool {
+	if !onErrorPath(at) {
+		return false
+	}
+	for n := range at.Func.Calls() {
+		failed := paths.Frame{Func: at.Func, Node: n}
+		isLookup := !c.doesWork(failed) && summary.CallReaches(c.p.Summary, n, ir.Reads)
+		if !isLookup && handlesErrorOf(failed, at.Node) {
+			return true
+		}
+	}
+	return false
+}
+
+// lostWrite returns the write that an unreported failure of the call loses, or a zero Witness.
+// The call either makes it, or looks up the data without which the function skips it.
+func (c *checker) lostWrite(at paths.Frame) paths.Witness {
+	f, n := at.Func, at.Node
+	var skips func(cfg.Decision) bool
+	switch {
+	case c.doesWork(at):
+		if c.onlyLogsError(at) {
+			return c.failingWrite(at, map[*ir.Func]bool{})
+		}
+		return paths.Witness{}
+	case n.ErrIgnored: // row, _ := load(id); if row == nil { return nil }
+		skips = func(d cfg.Decision) bool {
+			return d.DataTest() != nil && d.If.Is(ir.TestsPresence) && d.If.OnTrue == (d.Side == 0) && guard.TestsResult(d.Block, n) && c.leavesQuietly(f, d)
+		}
+	case c.onlyLogsError(at): // row, err := load(id); if err != nil { return nil }
+		skips = func(d cfg.Decision) bool {
+			return d.If.TestsErrorOf(n) && d.Outcome() == ir.No && c.leavesQuietly(f, d)
+		}
+	default:
+		return paths.Witness{}
+	}
+	for m := range f.Calls() {
+		if work := (paths.Frame{Func: f, Node: m}); c.doesWork(work) && slices.ContainsFunc(cfg.NewGraph(f).Decisions(m), skips) {
+			if write := c.failingWrite(work, map[*ir.Func]bool{}); write.Effect != nil {
+				return write
+			}
+		}
+	}
+	return paths.Witness{}
+}
+
+// looksUp reports whether n reads from a store, and can fail.
+func (c *checker) looksUp(n *ir.Node) bool {
+	reads := func(g *ir.Func) bool { return c.p.Summary.Reach(g.Symbol)&(ir.Reads|ir.AccessesDurableKeys) != 0 }
+	return n.ErrResult && n.DataResult && slices.ContainsFunc(c.pass.Callees(n), reads)
+}
+
+// leavesQuietly reports whether the other side of d returns from f with no error and no
+// further work.
+func (c *checker) leavesQuietly(f *ir.Func, d cfg.Decision) bool {
+	acts := func(block int) bool {
+		return cfg.HasNode(f, block, func(n *ir.Node) bool { return c.answersFailure(f, n) })
+	}
+	settlesItself := c.p.Summary.Reach(f.Symbol).Has(ir.Receives)
+	return !settlesItself && !cfg.Reaches(acts, func(b int) []int { return f.Blocks[b].Succs }, d.Succs[1-d.Side])
+}
+
+// canBeRedelivered reports whether the handler f could keep a message whose work fails.
+func (r rule) canBeRedelivered(f *ir.Func, h handlers.Handler) bool {
+	switch {
+	case h.Discovery == handlers.ByWebhook:
+		return r.p.Handlers.RespondsToWebhook(f)
+	case h.Ack == ir.AckAuto, h.Ack == ir.AckNone:
+		return false
+	}
+	return paths.Redelivered(&h)
+}
+
+// onlyLogsError reports whether the function of a call tests its error, and then neither
+// reports the failure nor makes up for it.
+func (c *checker) onlyLogsError(at paths.Frame) bool {
+	f, n := at.Func, at.Node
+	switch {
+	case !n.ErrResult, n.ErrIgnored, n.ErrEscapes, len(cfg.RetryBlocks(f, n)) > 0, c.reportsErrorIndirectly(f):
+		return false
+	case f.ErrResult < 0 && capturesError(f), cfg.PropagatesError(f, n):
+		return false
+	}
+	var onFailure []int // the blocks in which f continues
+	for _, b := range f.Blocks {
+		if b.If.TestsError() && slices.Contains(cfg.Sources(f, b.If.Key), n) {
+			if !b.If.Is(ir.TestsSuccess) || b.If.RecordsFailure {
+				return false
+			}
+			onFailure = append(onFailure, b.Succs[b.If.SideWith(ir.Yes)])
+		}
+	}
+	answers := func(m *ir.Node) bool {
+		if m == nil {
+			return false
+		}
+		passesError := !n.DataResult && m.UsesResultOf(n) && c.doesWork(paths.Frame{Func: f, Node: m})
+		return passesError || c.answersFailure(f, m) && handlesErrorOf(at, m)
+	}
+	return len(onFailure) > 0 && !slices.ContainsFunc(f.Nodes, answers) && c.mayAckFrom(at, onFailure)
+}
+
+// mayAckFrom reports whether the delivery of a call may be acknowledged once its function has
+// reached one of the blocks. One that settles messages itself must call the library for that.
+func (c *checker) mayAckFrom(at paths.Frame, blocks []int) bool {
+	f := at.Func
+	if !c.p.Summary.Reach(f.Symbol).Has(ir.Receives) {
+		return cfg.MayFollowError(f, at.Node, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn })
+	}
+	inIteration := func(blocks []int) []int {
+		return slices.DeleteFunc(slices.Clone(blocks), func(b int) bool { return cfg.InLoop(f, f.BlockOf(at.Node), b) })
+	}
+	return cfg.Reaches(func(b int) bool {
+		return cfg.HasNode(f, b, func(n *ir.Node) bool { return n.HasEffect(acks) })
+	}, func(b int) []int { return inIteration(f.Blocks[b].Succs) }, inIteration(blocks)...)
+}
+
+// answersFailure reports whether n, on the error path of another call, may report or repair
+// that failure.
+func (c *checker) answersFailure(f *ir.Func, n *ir.Node) bool {
+	switch n.Kind {
+	case ir.NodeReturn:
+		return cfg.MayReturnError(f, n) || len(f.Results) > ir.Btoi(f.ErrResult >= 0)
+	case ir.NodeSend, ir.NodeStore, ir.NodeGo:
+		return n.Kind != ir.NodeStore || n.Err.Const != ir.No
+	}
+	settles := func(g *ir.Func) bool { return c.p.Summary.Reach(g.Symbol).Has(ir.Receives) }
+	return n.HasEffect(rejects) || c.mayRefuse(n) || c.doesWork(paths.Frame{Func: f, Node: n}) || slices.ContainsFunc(c.pass.Callees(n), settles)
+}
+
+// failingWrite returns a database write whose error the call returns, or a zero Witness.
+func (c *checker) failingWrite(at paths.Frame, seen map[*ir.Func]bool) paths.Witness {
+	for i := range at.Node.Effects {
+		if e := &at.Node.Effects[i]; e.Kind == catalog.Write && !e.IsAuxiliary() && !e.ByName && !recordsMessageID(e) {
+			return paths.Witness{Path: []paths.Frame{at}, Effect: e}
+		}
+	}
+	for _, g := range c.pass.Callees(at.Node) {
+		if seen[g] || g.Test || !c.p.Summary.Reach(g.Symbol).Has(ir.Writes) {
+			continue
+		}
+		seen[g] = true
+		for n := range g.Calls() {
+			inner := paths.Frame{Func: g, Node: n}
+			if !c.doesWork(inner) || onErrorPath(inner) || n.ErrResult && !cfg.PropagatesOtherErrors(g, n) || !n.ErrResult && len(n.Effects) == 0 {
+				continue
+			}
+			if write := c.failingWrite(inner, seen); write.Effect != nil {
+				write.Path = slices.Concat([]paths.Frame{at}, write.Path)
+				return write
+			}
+		}
+	}
+	return paths.Witness{}
+}
+
+// loggingStep applies if the step or a caller is named like a log or telemetry.
+func loggingStep(s step) verdict.Reason {
+	return s.loggingName(paths.Witness{Path: slices.Concat(s.callers, s.write.Path)}).Reason(verdict.TelemetryName)
+}
+
+// recordingStep applies if the step only marks the message as processed.
+func recordingStep(s step) verdict.Reason {
+	if s.onlyMarksProcessed(s.write) || heuristic.InboxTable.Matches(s.write.Effect.Table) {
+		return verdict.RecordFailure.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// triggeredStep applies if the handler does not use its message, so that the next trigger
+// likely repeats the step.
+func triggeredStep(s step) verdict.Reason {
+	if s.guards.HandlerIgnoresPayload(s.handler()) {
+		return verdict.TriggerOnly.Reason()
+	}
+	return verdict.Reason{}
+}
+
+// preliminaryUpdate applies if the step sets a column before any work whose
+// error it checks:
+//
+//	if err := setLastOrder(o); err != nil { log.Print(err) }; return save(o)
+//
+// Returning that error would repeat nothing, so dropping it is likely deliberate.
+func preliminaryUpdate(s step) verdict.Reason {
+	if s.setsColumns() && !s.hasCheckedWork(s.Frame, (*cfg.Graph).Before) && s.hasCheckedWork(s.Frame, after) {
+		return verdict.OptionalStep.With("the update precedes the work")
+	}
+	return verdict.Reason{}
+}
+
+// after reports whether some path runs a after b.
+func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }
+
+// supersededStep applies if a later update of the same table has its error checked:
+//
+//	if err := setStatus(id, "running"); err != nil { log.Print(err) }; ...; return setStatus(id, "done")
+//
+// The step likely reports progress.
+func supersededStep(s step) verdict.Reason {
+	e := s.write.Effect
+	if !s.setsColumns() || e.Table == "" {
+		return verdict.Reason{}
+	}
+	overwrites := func(g *cfg.Graph, later, _ *ir.Node) bool {
+		other := s.failingWrite(paths.Frame{Func: s.Func, Node: later}, map[*ir.Func]bool{}).Effect
+		return g.Before(s.Node, later) && other != nil && other.Table == e.Table
+	}
+	if s.hasCheckedWork(s.Frame, overwrites) {
+		return verdict.OptionalStep.With("a later write updates the same table")
+	}
+	return verdict.Reason{}
+}
+
+// recordOfCall applies if the step follows a call to another service:
+//
+//	send(mail); if err := markSent(mail); err != nil { log.Print(err) }
+//
+// A redelivery would repeat that call, so dropping the error is likely deliberate.
+func recordOfCall(s step) verdict.Reason {
+	graph := cfg.NewGraph(s.Func)
+	for n := range s.Func.Calls() {
+		if !s.isLookup() && n != s.Node && graph.Before(n, s.Node) && n.HTTPMethod() != "GET" && summary.CallReaches(s.p.Summary, n, ir.CallsExternal) {
+			return verdict.OptionalStep.With("the write records a call to another service")
+		}
+	}
+	return verdict.Reason{}
+}
+
+// finalCleanup applies if the step deletes rows, and its function has nothing left to do:
+//
+//	if err := place(o); err != nil { return err }; if err := deleteCart(o); err != nil { log.Print(err) }
+//
+// The rows are likely obsolete.
+func finalCleanup(s step) verdict.Reason {
+	if s.write.Effect.Op == catalog.Delete && !s.isLookup() && !s.hasCheckedWork(s.Frame, after) {
+		return verdict.OptionalStep.With("the delete follows the work")
+	}
+	return verdict.Reason{}
+}
+
+// setsColumns reports whether the call is an update that a later one could make up for.
+func (s step) setsColumns() bool {
+	e := s.write.Effect
+	return !s.isLookup() && e.Op == catalog.Update && len(store.IncrementedColumns(e)) == 0
+}
+
+// isLookup reports whether the call only decides whether the write is made.
+func (s step) isLookup() bool { return s.write.Node() != s.Node }
+
+func (s step) handler() *ir.Func {
+	if len(s.callers) > 0 {
+		return s.callers[0].Func
+	}
+	return s.Func
+}
+
+func (s step) finding() finding.Finding {
+	f := s.Frame.Finding(Name, onFailure)
+	f.Tier = finding.Warning
+	f.Message = s.Node.Text + " may fail, and its error is only logged: the message is acked and this write is lost"
+	if skipped := s.write.Node(); s.isLookup() {
+		f.Message = fmt.Sprintf("%s may fail, which looks like a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)
+	}
+	f.Flow = []finding.Step{
+		{Pos: s.handler().Pos.Start(), Message: s.handler().Name + " handles a delivery"},
+		{Pos: s.Node.Pos.Start(), Message: s.Node.Text + " fails"},
+		{Pos: s.handler().Pos.Start(), Message: "the message is acked without this write", Crash: true},
+	}
+	return f
+}

@@ -1,0 +1,45 @@
+package earlyack
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file finds recovered panics that look like success. The walk does not model panics.
+
+// hidesPanic reports whether at defers a function that recovers from a panic in durable work,
+// and tells neither its caller nor the broker.
+func (r rule) hidesPanic(at paths.Frame) bool {
+	g := r.p.IR.Funcs[at.Node.Static]
+	if at.Node.Kind != ir.NodeDefer || g == nil || !slices.ContainsFunc(g.Nodes, callsRecover) {
+		return false
+	}
+	switch reach := r.p.Summary.Reach(at.Func.Symbol); {
+	case reach&(durableKinds|ir.CallsParam) == 0:
+		return false
+	case reach.Has(ir.Receives): // the panic skips the ack
+		return false
+	case r.p.Summary.Reach(g.Symbol)&durableKinds != 0: // it records the failure
+		return false
+	case capturesError(g), len(g.FreeWrites) > 0, len(g.ParamWrites) > 0, r.reportsErrorIndirectly(g) && g.Parent == "":
+		return false // it may set a result
+	}
+	return !panics(g) && !slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
+		return n != nil && (n.Response != ir.NoResponse || n.Kind == ir.NodeSend || n.Kind == ir.NodeStore && n.Key.Kind == 'f')
+	})
+}
+
+func callsRecover(n *ir.Node) bool { return n != nil && n.Text == "recover" && n.IsBuiltin() }
+
+// panics reports whether a path through f ends without returning.
+func panics(f *ir.Func) bool {
+	for i, b := range f.Blocks {
+		if len(b.Succs) == 0 && !cfg.HasNode(f, i, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn }) {
+			return true
+		}
+	}
+	return false
+}
