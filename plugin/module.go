@@ -67,6 +67,7 @@ func (r *moduleRun) report(pass *analysis.Pass) error {
 	})
 	files := sourceFiles(pass)
 	if unread := r.module.Unread(files); len(unread) > 0 {
+		r.ledger.discard() // it may have no entry for the package, whose empty result is now cached
 		r.warnUnread.Do(func() {
 			fmt.Fprintf(r.stderr, "deliverylint: %s was not analyzed: run golangci-lint in its module, and pass any build tags with --build-tags\n",
 				report.Printable(unread[0]))

@@ -167,11 +167,16 @@ func (r *runner) answers(t *testing.T) {
 	check("after "+errs, "(confirmed in review: checked) (missinginbox/", "publishoutsidetx")
 }
 
-// scope checks build tags, a run in a subdirectory, and new-from-merge-base.
+// scope checks build tags, a package that is not analyzed, a run in a subdirectory, and new-from-merge-base.
 func (r *runner) scope(t *testing.T) {
 	r = r.layered(t)
 	if got, _ := r.lintLines(t, "--build-tags", "extra"); !strings.Contains(got, "service/extra.go") {
 		t.Errorf("with --build-tags:\n%s", got)
+	}
+	for range 2 { // the cache must not hide the notice
+		if _, log := r.issues(t, "./testdata/sample"); strings.Count(log, "sample.go was not analyzed") != 1 {
+			t.Errorf("no notice for a package outside ./...:\n%s", log)
+		}
 	}
 	below := *r
 	below.dir = filepath.Join(r.dir, "service")

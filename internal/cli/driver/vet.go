@@ -52,23 +52,24 @@ func vet(ctx context.Context, env Env, args []string) (int, error) {
 	switch {
 	case slices.ContainsFunc(args, isPerPackageFlag):
 		return exitClean, vetPackage(unit)
-	case !unit.VetxOnly:
-		return vetShare(ctx, env, args, unit)
-	case isDependency(env, unit):
+	case unit.VetxOutput != "" && isIrrelevant(env, unit):
 		// Empty facts let the go command cache the step.
 		return exitClean, os.WriteFile(unit.VetxOutput, nil, 0o666)
+	case unit.VetxOnly: // only an import this time, so it must not be cached; see printShare
+		return exitClean, nil
 	}
-	return exitClean, nil // only an import this time; see printShare
+	return vetShare(ctx, env, args, unit)
 }
 
 func isPerPackageFlag(arg string) bool {
 	return strings.TrimSuffix(strings.TrimLeft(arg, "-"), "=true") == "perpackage"
 }
 
-// isDependency reports whether a unit is in the standard library or a required module.
-func isDependency(env Env, unit *unitchecker.Config) bool {
+// isIrrelevant reports whether a unit is in the standard library, or is an import from a required module.
+func isIrrelevant(env Env, unit *unitchecker.Config) bool {
 	goroot := runner.Getenv(env.Environ, "GOROOT")
-	return unit.ModuleVersion != "" || goroot != "" && relpath.Within(goroot, unit.Dir)
+	isStandard := goroot != "" && relpath.Within(filepath.Join(goroot, "src"), unit.Dir)
+	return isStandard || unit.VetxOnly && unit.ModuleVersion != ""
 }
 
 // vetShare prints the findings of the whole module that are in the files of a unit.
