@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -27,6 +28,10 @@ type consumer struct {
 	// holds the cases, and rest covers the other messages.
 	whole, rest *route
 	routes      []*route
+	// libraryTopics are the internal topics from which a library also calls the handler.
+	// isInternal reports whether the consumer has no others.
+	libraryTopics []topic
+	isInternal    bool
 }
 
 // A route is the code that runs for some messages of a consumer.
@@ -67,6 +72,7 @@ func (m *module) isHandler(f *ir.Func) bool {
 }
 
 func (m *module) addConsumers() {
+	var list []*consumer
 	for _, f := range m.funcs {
 		if !m.isHandler(f) {
 			continue
@@ -77,10 +83,17 @@ func (m *module) addConsumers() {
 			frames = m.wiring.Frames(f)
 		}
 		for _, frame := range frames {
-			if !m.isNested(frame) {
-				m.addConsumer(frame)
+			if m.isNested(frame) {
+				continue
+			}
+			if c := m.newConsumer(frame); c != nil {
+				list = append(list, c)
 			}
 		}
+	}
+	for _, c := range foldInternal(list) {
+		c.noteDeadLetters()
+		m.consumers = append(m.consumers, c)
 	}
 	for at := range m.pass.Nodes() {
 		for _, site := range m.sitesAt[at.Node.Pos.Start()] {
@@ -119,8 +132,16 @@ func (m *module) addUnhandled(f *ir.Func, n *ir.Node, site *verdict.Result) {
 	}
 }
 
-func (m *module) addConsumer(top *pointsto.Frame) {
-	c, subscriptions := new(consumer), m.subscriptions(top)
+// newConsumer returns the consumer that starts at top, or nil if none of its code is in scope.
+func (m *module) newConsumer(top *pointsto.Frame) *consumer {
+	c := new(consumer)
+	subscriptions, internal := m.splitInternal(m.subscriptions(top))
+	for _, s := range internal {
+		c.libraryTopics = append(c.libraryTopics, topicsOf(s, brokerOf(s), false)...)
+	}
+	if len(subscriptions) == 0 && len(internal) > 0 {
+		subscriptions, c.isInternal = internal, true
+	}
 	broker := m.handlers[top.Func.Symbol].Broker
 	for _, s := range subscriptions {
 		if routesByType(s) {
@@ -137,7 +158,7 @@ func (m *module) addConsumer(top *pointsto.Frame) {
 	}
 	c.narrow(top)
 	if c.whole = m.newRoute(top, subscriptions, dispatch{}, ""); c.whole == nil {
-		return
+		return nil
 	}
 	if d := m.findDispatch(c, top); len(d.labels) > 0 {
 		c.rest = m.newRoute(top, subscriptions, d, "")
@@ -147,7 +168,7 @@ func (m *module) addConsumer(top *pointsto.Frame) {
 			}
 		}
 	}
-	m.consumers = append(m.consumers, c)
+	return c
 }
 
 // narrow keeps the topics under which a table holds the handler, if a loop over that table
@@ -302,11 +323,22 @@ func (m *module) isCallback(f *pointsto.Frame) bool {
 	for c != nil && c.Frame.Func.Synthetic {
 		c = c.Frame.Caller
 	}
-	if c == nil || c.Node.DataResult || len(c.Args) == 0 || c.Frame.Func.Package == f.Func.Package || !m.inScope(f.Func) {
+	switch {
+	case c == nil, !m.inScope(f.Func):
+		return false
+	case c.Node.DataResult, len(c.Args) == 0: // a handler takes a message and returns no data
+		return false
+	case c.Frame.Func.Package == f.Func.Package, isRepositoryMethod(f.Func): // a helper of the handler
 		return false
 	}
 	forwards := c.Node.Iface != "" && strings.HasSuffix(c.Frame.Func.Name, "."+c.Node.Method)
 	return (forwards || c.Node.CallsFuncValue()) && m.isHandlerFrame(c.Frame)
+}
+
+// isRepositoryMethod reports whether f is named as a part of the storage layer. It may share
+// its name and signature with the handler that calls it, as the next handler of a middleware does.
+func isRepositoryMethod(f *ir.Func) bool {
+	return heuristic.RepositoryType.Matches(f.Receiver()) || heuristic.RepositoryType.Matches(path.Base(f.Package))
 }
 
 // caseOf returns the outermost test of a topic or message type on which block depends:

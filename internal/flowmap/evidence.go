@@ -141,6 +141,8 @@ var (
 	orderUnproven   = gap{"order-unproven", "the handler relies on ordered delivery, but the messages are not known to be published in order"}
 	recoveryAssumed = gap{"recovery-assumed", "the message can be lost; a job reads the written row, but may not do the work of the handler"}
 	discarded       = gap{"retries-exhausted", "deliveries are limited, and no dead-letter queue was found"}
+
+	libraryDeadLetters = gap{"library-dead-letters", "the client library also passes the handler the messages of a topic that is named like a dead-letter queue"}
 )
 
 func (g gap) at(place Place, detail string) Reason {

@@ -17,8 +17,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/flowmap"
 )
 
-// extract unpacks an archive and returns its comment. An empty go.mod gets the requirements
-// of the analyzers' test data, so that the code uses the real client libraries.
+// extract unpacks an archive and returns its comment. A go.mod without a module line gets the
+// requirements of the analyzers' test data, so that the code uses the real client libraries.
 func extract(t *testing.T, name string) (runner.Config, string) {
 	t.Helper()
 	check := func(err error) {
@@ -33,11 +33,14 @@ func extract(t *testing.T, name string) (runner.Config, string) {
 		file := filepath.Join(dir, f.Name)
 		check(os.MkdirAll(filepath.Dir(file), 0o777))
 		check(os.WriteFile(file, f.Data, 0o666))
-		if filepath.Base(file) == "go.mod" {
+		if filepath.Base(file) == "go.mod" && !strings.HasPrefix(string(f.Data), "module ") {
 			for _, name := range []string{"go.mod", "go.sum"} {
 				data, err := os.ReadFile("../../analysistest/testdata/" + name)
 				check(err)
 				text := strings.Replace(string(data), "example.org/testdata", "example.org/app", 1)
+				if name == "go.mod" {
+					text += string(f.Data)
+				}
 				check(os.WriteFile(filepath.Join(filepath.Dir(file), name), []byte(text), 0o666))
 			}
 		}
@@ -84,6 +87,23 @@ func TestFlows(t *testing.T) {
 func TestPassingAClientIsNoPublish(t *testing.T) {
 	cfg, want := extract(t, "client.txtar")
 	compare(t, build(t, cfg), want, route)
+}
+
+// The saga receives through a library that also subscribes for itself, reuses one variable for
+// its replies, and calls repository methods that are named like its handlers.
+func TestSaga(t *testing.T) {
+	cfg, want := extract(t, "saga.txtar")
+	cfg.Dir = filepath.Join(cfg.Dir, "app")
+	compare(t, build(t, cfg), want, func(f *flowmap.Flow) string {
+		return fmt.Sprintf("%s: twice %s, dead letters %s", route(f), f.Twice.Verdict, f.DeadLetters.Summary)
+	})
+}
+
+func TestReassignedTopics(t *testing.T) {
+	cfg, want := extract(t, "reassigned.txtar")
+	compare(t, build(t, cfg), want, func(f *flowmap.Flow) string {
+		return fmt.Sprintf("%s:%d > %s", f.Producer.Function, f.Producer.Line, strings.TrimSpace(f.Topic+" "+f.MessageType))
+	})
 }
 
 func TestAnswers(t *testing.T) {

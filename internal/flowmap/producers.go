@@ -162,6 +162,9 @@ func (m *module) addPath(path []*pointsto.Call) {
 		p.outbox, topics = m.outboxOn(path), storedTopics(path[start:], p.types)
 	}
 	for _, t := range topics {
+		if m.isInternal(leaf, t) {
+			continue
+		}
 		p := p
 		if p.topic = t; relayed != nil {
 			m.relays = append(m.relays, &p)

@@ -87,7 +87,7 @@ func (w *routeWalk) visitFrame(f *pointsto.Frame) []*pointsto.Frame {
 			if w.isHandler(callee.Func) && !w.isNested(callee) || w.Program.IR.Generated[callee.Func.Pos.File] && len(found) == 0 {
 				continue
 			}
-			if len(found) == 0 && w.calls[c] != nil && w.inScope(callee.Func) && w.Program.Summary.Reach(callee.Func.Symbol)&durable != 0 {
+			if len(found) == 0 && w.calls[c] != nil && w.mayHandleCase(callee.Func) {
 				found = append(found, callee)
 			}
 			inner = append(inner, found...)
@@ -104,6 +104,11 @@ func (w *routeWalk) visitFrame(f *pointsto.Frame) []*pointsto.Frame {
 		return []*pointsto.Frame{f}
 	}
 	return inner
+}
+
+// mayHandleCase reports whether f can stand for the case of a dispatch that calls it.
+func (m *module) mayHandleCase(f *ir.Func) bool {
+	return m.inScope(f) && !isRepositoryMethod(f) && m.Program.Summary.Reach(f.Symbol)&durable != 0
 }
 
 func (w *routeWalk) reach(f *ir.Func) {

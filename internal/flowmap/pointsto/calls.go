@@ -132,9 +132,12 @@ func (f *Frame) run() {
 func (f *Frame) call(instr ssa.CallInstruction) {
 	m, common := f.Program.module, instr.Common()
 	recv, args := ssax.ReceiverAndArgs(common)
-	c := &Call{Frame: f, Instr: instr, Node: m.callNode(f.Func, instr), Args: f.valuesOf(args), common: common}
+	c := &Call{Frame: f, Instr: instr, Node: m.callNode(f.Func, instr), common: common}
+	for _, arg := range args {
+		c.Args = append(c.Args, f.operand(instr, arg))
+	}
 	if recv != nil {
-		c.Receiver = f.Value(recv)
+		c.Receiver = f.operand(instr, recv)
 	}
 	f.Calls, f.calls[instr] = append(f.Calls, c), c
 	switch fn, isStatic := common.Value.(*ssa.Function); {

@@ -21,7 +21,8 @@
 // # Soundness
 //
 // The analysis is neither sound nor complete. Memory is flow-insensitive, except
-// that an unconditional setter replaces the string in a literal. Numbers, errors
+// that an unconditional setter replaces the string in a literal, and that a string
+// which one function assigns repeatedly has its latest values there. Numbers, errors
 // and contexts are not tracked. A call beyond [limit.ContextWork] is not entered
 // and is marked as incomplete, so that clients can fall back on the call graph.
 package pointsto

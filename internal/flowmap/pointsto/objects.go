@@ -37,6 +37,8 @@ type Object struct {
 	fn      *ssa.Function
 	free    []*Set
 	key     deployment.Key
+	// original is the struct of which this is a view. It has the fields that members lacks.
+	original *Object
 }
 
 type member struct {
@@ -224,6 +226,9 @@ func (p *Program) member(o *Object, sel selector) *Set {
 		if m.name == sel.name {
 			return m.set
 		}
+	}
+	if o.original != nil {
+		return p.member(o.original, sel)
 	}
 	m := &member{sel, p.newSet()}
 	o.members = append(o.members, m)

@@ -130,6 +130,17 @@ func (f *Frame) load(s *Set, v *ssa.UnOp) {
 		f.selectMember(s, v.X, selector{})
 		return
 	}
+	var current *Set
+	switch {
+	case isString(v.Type()):
+		current = f.stringAt(locationOf(v.X), v)
+	case isInline(v.Type()):
+		current = f.structAt(v.X, v)
+	}
+	if current != nil {
+		s.include(current)
+		return
+	}
 	f.Value(v.X).each(func(o *Object) {
 		if o.kind == pointer {
 			s.include(o.inner)

@@ -67,3 +67,9 @@ func SchedulesTask(symbol string) bool {
 func IsJetStreamFunc(symbol string) bool {
 	return strings.Contains(symbol, "nats-io/nats.go") && strings.Contains(strings.ToLower(symbol), "jetstream")
 }
+
+// IsReservedTopic reports whether the broker sets a topic aside for its server and clients,
+// as NATS does with $JS.API.INFO. A placeholder such as ${TOPIC} is not reserved.
+func IsReservedTopic(broker, name string) bool {
+	return broker == "nats" && strings.HasPrefix(name, "$") && !strings.HasPrefix(name, "${")
+}

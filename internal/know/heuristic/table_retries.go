@@ -86,6 +86,13 @@ var ParkingTopic = define(Rule{
 	examples: "orders.dead sendToDLX", counterexamples: "orders.retry deadline",
 })
 
+// LibraryDeadLetters recognizes the internal topic on which a client library receives dead letters.
+var LibraryDeadLetters = define(Rule{
+	ID: "library-dead-letters", Subject: Topic, Label: "the dead letters of a client library",
+	match:    patterns{word("dlq dls dlt dlx dead deadletter*")},
+	examples: "$broker_dls_orders $broker.dlq.orders", counterexamples: "$broker_schema_updates",
+})
+
 // LeaderName recognizes leader election or a distributed lock.
 var LeaderName = define(Rule{
 	ID: "leader-name", Subject: Function, Label: "leader election or a distributed lock",
