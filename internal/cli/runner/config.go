@@ -35,8 +35,6 @@ type Config struct {
 	Enable, Disable []string
 	// MoreSettings is read after the settings file.
 	MoreSettings SettingsText
-	// OptionalRules also runs the rules that are wholly off by default, for their verdicts.
-	OptionalRules bool
 
 	// Baseline, NewFrom and ErrorsOnly are applied by [Result.Filter].
 	Baseline, NewFrom string
@@ -108,9 +106,6 @@ func configure(cat *catalog.Catalog, cfg Config, dir string) (*settings.Settings
 	}
 	if err := s.Disable(cfg.Disable); err != nil {
 		return nil, fmt.Errorf("-disable: %w", err)
-	}
-	if cfg.OptionalRules {
-		s.IncludeOptionalRules()
 	}
 	return s, nil
 }

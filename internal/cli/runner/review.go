@@ -47,7 +47,6 @@ type Review struct {
 // Ask returns the open questions, and with answered, the answered ones as well. With
 // cfg.NewFrom, it asks only about the sites that touch changed lines.
 func Ask(ctx context.Context, cfg Config, answered bool) (*Review, error) {
-	cfg.OptionalRules = true
 	var changed *changes.Changes
 	if cfg.NewFrom != "" {
 		var err error
@@ -75,6 +74,7 @@ func (out *Review) add(cfg Config, m *Module, changed *changes.Changes, answered
 	}
 	cfg.progress("running the rules")
 	defer cfg.progress("")
+	m.Settings.IncludeOptionalRules()
 	a := m.Analyze(nil)
 	for _, e := range a.Errors {
 		out.Problems = append(out.Problems, problem(e))

@@ -95,39 +95,64 @@ func (s *Settings) selected(name string) bool {
 // default, unless they were turned off. They then give verdicts but no findings.
 func (s *Settings) IncludeOptionalRules() { s.optionalRules = true }
 
-// Rules returns the rules that give verdicts: those with a category that runs, and those
-// that are off by default but have answers, which may make a site a finding.
+// Rules returns the rules that give verdicts.
 func (s *Settings) Rules() []analyzers.Rule {
-	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool {
-		for category := range r.Tier {
-			if name := r.Name + "/" + category; s.Runs(name) || (isOptional(r) && s.selected(name) && (s.optionalRules || s.hasAnswers(r.Name))) {
-				return false
-			}
-		}
+	return slices.DeleteFunc(slices.Clone(s.all), func(r analyzers.Rule) bool { return !s.givesVerdicts(r) })
+}
+
+// givesVerdicts reports whether r must run.
+func (s *Settings) givesVerdicts(r analyzers.Rule) bool {
+	switch {
+	case hasCategory(r, s.Runs):
 		return true
-	})
+	case !isOptional(r), !hasCategory(r, s.selected): // the user turned it off
+		return false
+	case s.optionalRules: // the command shows verdicts
+		return true
+	}
+	return s.hasAnswers(r.Name) // an answer may make one of its sites a finding
+}
+
+// hasCategory reports whether the name of a category of r, as rule/category, satisfies match.
+func hasCategory(r analyzers.Rule, match func(name string) bool) bool {
+	for category := range r.Tier {
+		if match(r.Name + "/" + category) {
+			return true
+		}
+	}
+	return false
 }
 
 // Whole reports whether every category that a name stands for runs, apart from the
 // optional ones of a rule that gives verdicts. The linter's own name stands for every rule.
+// Only then is an ignore comment with that name known to be unused.
 func (s *Settings) Whole(name string) bool {
 	for _, r := range s.all {
 		for category := range r.Tier {
 			full := r.Name + "/" + category
-			switch {
-			case name == full, !slices.Contains(r.Optional, category):
-			case !isOptional(r): // the rule runs for its other categories
-				continue
-			case name == r.Name && !s.givesVerdicts(r.Name): // a comment may accept a site that was not analyzed
-			case s.selected(full):
-				continue
-			}
-			if (name == finding.DirectiveRule || name == r.Name || name == full) && !s.Runs(full) {
+			standsFor := name == finding.DirectiveRule || name == r.Name || name == full
+			if standsFor && !s.Runs(full) && !s.mayBeOff(name, r, category) {
 				return false
 			}
 		}
 	}
 	return true
+}
+
+// mayBeOff reports whether name counts as whole even if a category of r does not run.
+func (s *Settings) mayBeOff(name string, r analyzers.Rule, category string) bool {
+	full := r.Name + "/" + category
+	switch {
+	case name == full: // the name asks for this very category
+		return false
+	case !slices.Contains(r.Optional, category): // the user turned it off
+		return false
+	case !isOptional(r): // the rule runs for its other categories
+		return true
+	case name == r.Name && !s.givesVerdicts(r): // the comment may accept a site that was not analyzed
+		return false
+	}
+	return s.selected(full) // it is off by default, and not by the user's choice
 }
 
 func (s *Settings) hasAnswers(rule string) bool {
@@ -137,10 +162,6 @@ func (s *Settings) hasAnswers(rule string) bool {
 		}
 	}
 	return false
-}
-
-func (s *Settings) givesVerdicts(rule string) bool {
-	return slices.ContainsFunc(s.Rules(), func(r analyzers.Rule) bool { return r.Name == rule })
 }
 
 // Retier gives a finding the tier that the user's file wants.
