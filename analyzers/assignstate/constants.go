@@ -58,7 +58,7 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	value := set.Consts[0]
 	var others []string
 	if value != "true" { // an aggregate's flag may be cleared although that of its copy is not
-		others = r.values().Others(owner, unqualified(set.Name), set.Consts, r.sharesStore(s.home()))
+		others = r.values().Others(owner, heuristic.Unqualified(set.Name), set.Consts, r.sharesStore(s.home()))
 	}
 	variable := false // whether other code stores a value that is not a constant
 	for _, w := range r.guards.CompetingWrites(s.home(), s.table, set) {

@@ -3,10 +3,10 @@ package assignstate
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -60,13 +60,11 @@ func (r *rule) overwrite(s *candidate) *finding.Overwrite {
 	out.Copied = slices.DeleteFunc(slices.Clone(out.Sets), func(name string) bool { return slices.Contains(computed, name) })
 	slices.Sort(out.Values)
 	out.Values = slices.Compact(out.Values)
-	out.Known = slices.Concat(out.Values, r.values().In(owner, unqualified(out.Column), r.sharesStore(home)))
+	out.Known = slices.Concat(out.Values, r.values().In(owner, heuristic.Unqualified(out.Column), r.sharesStore(home)))
 	slices.Sort(out.Known)
 	out.Known = slices.Compact(out.Known)
 	return out
 }
-
-func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 
 // assignments returns what the statement of s assigns on the given chain.
 func (s *candidate) assignments(chain *paths.Chain) []valueflow.Assignment {

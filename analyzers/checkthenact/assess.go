@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -215,7 +216,7 @@ func (a *assessment) isLease() bool {
 		}
 		return len(ttls) == 0 && a.hasAccess(g, ir.KeyDelete, ir.KeySet) || slices.ContainsFunc(ttls, func(text string) bool {
 			ttl, err := strconv.ParseInt(text, 10, 64)
-			return err == nil && ttl > 0 && time.Duration(ttl) <= shortLease
+			return err == nil && ttl > 0 && time.Duration(ttl) <= time.Duration(limit.LeaseSeconds.Max())*time.Second
 		})
 	})
 }
@@ -273,7 +274,3 @@ func isIdempotentRequest(w paths.Witness) bool {
 func isDatabaseEffect(e *ir.Effect) bool {
 	return e != nil && (e.Kind == catalog.Write || e.Kind == catalog.OutboxWrite || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx)
 }
-
-// shortLease is the longest expiry for which a claim counts as a lock on work in
-// progress.
-const shortLease = 15 * time.Minute

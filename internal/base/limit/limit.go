@@ -88,11 +88,13 @@ const (
 	FixFieldDepth
 	SettingPath
 	PayloadDepth
+	ReviewCallees
 
 	// Path walk.
 	CallDepth
 	PathStates
 	RecursiveWalks
+	PlainCallDepth
 	FunctionSteps
 	FunctionContexts
 	FunctionWork
@@ -120,6 +122,7 @@ const (
 	CheckRoots
 	MiddlewareCalls
 	WideStatement
+	LeaseSeconds
 	SmallCallTree
 	LargeCallees
 
@@ -183,10 +186,12 @@ var table = [count]struct {
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
 	SettingPath:         {"setting-path", 4, NarrowsSearch, "nested fields in a setting that the map looks up"},
 	PayloadDepth:        {"payload-depth", 3, NarrowsSearch, "nested fields that the map searches for the type of an event"},
+	ReviewCallees:       {"review-callees", 40, NarrowsSearch, "functions that review searches for the effects of one site"},
 
 	CallDepth:           {"call-depth", 400, SkipsCode, "nested calls on a path"},
 	PathStates:          {"path-states", 256, SkipsCode, "distinct path states at a basic block"},
 	RecursiveWalks:      {"recursive-walks", 100000, SkipsCode, "visits of mutually recursive functions"},
+	PlainCallDepth:      {"plain-call-depth", 50, NarrowsSearch, "nested calls on a path that do not count as recursion"},
 	FunctionSteps:       {"function-steps", 3000, SkipsCode, "basic blocks visited in one call of a function"},
 	FunctionContexts:    {"function-contexts", 120, SkipsCode, "calling contexts of a function"},
 	FunctionWork:        {"function-work", 15000, SkipsCode, "steps in all calling contexts of a function"},
@@ -210,6 +215,7 @@ var table = [count]struct {
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 
 	SmallCallTree:   {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
+	LeaseSeconds:    {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
 	LargeCallees:    {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
 	WideStatement:   {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
 	MiddlewareCalls: {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},

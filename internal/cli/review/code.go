@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -120,10 +121,7 @@ func (c *code) callersAmong(earlier []ir.Call, call ir.Call) path {
 	return p
 }
 
-// maxFunctions bounds the functions that pathsFrom visits. It visits the nearest first.
-const maxFunctions = 40
-
-// pathsFrom returns the paths that start at one of the calls.
+// pathsFrom returns the paths that start at one of the calls. It visits the nearest functions first.
 func (c *code) pathsFrom(calls []ir.Call) []path {
 	var queue, out []path
 	for _, call := range calls {
@@ -138,7 +136,8 @@ func (c *code) pathsFrom(calls []ir.Call) []path {
 		}
 		for _, symbol := range c.Calls.PossibleCallees(at.Func, at.Node) {
 			f := c.IR.Funcs[symbol]
-			if f == nil || f.Test || seen[symbol] || c.Summary.Reach(symbol) == 0 || len(seen) == maxFunctions {
+			leadsToEffect := f != nil && !f.Test && c.Summary.Reach(symbol) != 0
+			if !leadsToEffect || seen[symbol] || len(seen) == limit.ReviewCallees.Max() {
 				continue
 			}
 			seen[symbol] = true

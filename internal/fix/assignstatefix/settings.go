@@ -23,14 +23,14 @@ func requireOrder(o *finding.Overwrite) []finding.Fix {
 	version := func(column string) []finding.Fix {
 		return require("{version: <column>}", fmt.Sprintf("{version: %q}", column))
 	}
-	column := unqualified(o.Column)
+	column := heuristic.Unqualified(o.Column)
 	states := func(shown, example string) []finding.Fix {
 		return require("{columns: {"+column+": {"+shown+"}}}", fmt.Sprintf("{columns: {%q: {%s}}}", column, example))
 	}
 
 	var results []finding.Fix
 	if i := slices.IndexFunc(o.Copied, func(name string) bool { return heuristic.VersionColumn.Matches(name) }); i >= 0 {
-		results = version(unqualified(o.Copied[i]))
+		results = version(heuristic.Unqualified(o.Copied[i]))
 	}
 	if len(o.Known) > 0 || heuristic.StateColumn.Matches(column) {
 		written, later := exampleStates(o)

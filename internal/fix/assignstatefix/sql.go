@@ -368,4 +368,3 @@ func usesRowCount(p *fix.Package, calls []token.Position) bool {
 	}
 	return false
 }
-func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }

@@ -14,8 +14,11 @@ func Normalize(name string) string { return strings.ToLower(strings.ReplaceAll(n
 // withoutAt turns a normalized timestamp name such as paidat into its state.
 func withoutAt(name string) string { return strings.TrimSuffix(name, "at") }
 
-// unqualified returns the part of name after the last dot.
-func unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
+// Unqualified returns the part of name after the last dot.
+func Unqualified(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
+
+// unqualified selects that part in the tables, as receiver and owner select theirs.
+var unqualified = Unqualified
 
 // receiver returns the part of a method name or call before the last dot.
 func receiver(name string) string {

@@ -24,7 +24,7 @@ func documentOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	}
 	parts, _ := a.Parts(value)
 	for _, x := range parts {
-		if x.Name != "Key" && x.Name != "Value" && !strings.HasPrefix(x.Name, "$") {
+		if !catalog.IsDocumentPairField(x.Name) && !strings.HasPrefix(x.Name, "$") {
 			out.Sets = append(out.Sets, x)
 		}
 	}
@@ -66,7 +66,7 @@ func entityOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	}
 	if e.Data.InRequest {
 		keys = requestConditions(a, value)
-		value = value.Field("Item")
+		value = value.Field(catalog.RequestItem)
 	}
 	parts, whole := a.Parts(value)
 	if slices.ContainsFunc(parts, func(x valueflow.Assignment) bool { return strings.HasPrefix(x.Name, "$") }) {
@@ -128,12 +128,12 @@ func savesNewRow(e *ir.Effect, parts []valueflow.Assignment, whole ir.Sources) b
 // updateExpressionOverwrite returns the overwrite performed by a constant DynamoDB
 // update expression such as "SET a = :a", or nil.
 func updateExpressionOverwrite(a FieldResolver, request *ir.Lineage) *Overwrite {
-	texts := a.Consts(request.Field("UpdateExpression"))
+	texts := a.Consts(request.Field(catalog.RequestUpdate))
 	if len(texts) != 1 || !strings.HasPrefix(strings.ToUpper(texts[0]), "SET ") {
 		return nil
 	}
 	out := &Overwrite{Keys: requestConditions(a, request)}
-	from := a.Sources(request.Field("ExpressionAttributeValues"))
+	from := a.Sources(request.Field(catalog.RequestValues))
 	for _, part := range strings.Split(texts[0][len("SET "):], ",") {
 		name, value, ok := strings.Cut(part, "=")
 		if !ok || strings.ContainsAny(value, "+-(") {
@@ -150,7 +150,7 @@ const RequestCondition = "condition"
 // requestConditions returns RequestCondition for each constant condition
 // expression of a DynamoDB request. An optimistic version check is skipped.
 func requestConditions(a FieldResolver, request *ir.Lineage) []string {
-	o := request.Field("ConditionExpression")
+	o := request.Field(catalog.RequestCondition)
 	if a.Sources(o)&^ir.FromConst == 0 && len(a.Consts(o)) == 0 {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/migration"
 )
 
@@ -27,7 +28,7 @@ func NewModel(prog *ir.Program) *Model {
 	p.schema = sync.OnceValue(p.readSchema)
 	p.repository = sync.OnceValue(p.readRepository)
 	p.queues = sync.OnceValue(p.readQueues)
-	p.indexesDocuments = sync.OnceValue(func() bool { return p.hasCallNamed("SetUnique") || p.scriptsIndex() })
-	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed("AutoMigrate") })
+	p.indexesDocuments = sync.OnceValue(func() bool { return p.hasCallNamed(catalog.UniqueIndexOption) || p.scriptsIndex() })
+	p.makesTables = sync.OnceValue(func() bool { return p.hasCallNamed(catalog.MigrateFromTags) })
 	return p
 }

@@ -363,12 +363,12 @@ func OnlyIncrements(e *ir.Effect) bool {
 func indexOverwrite(e *ir.Effect, a FieldResolver) *Overwrite {
 	doc, keys := e.Data.Whole, conditionKeys(e)
 	if e.Data.InRequest {
-		for _, name := range []string{"Version", "IfSeqNo"} {
+		for _, name := range catalog.IndexRequestVersions {
 			if a.Sources(doc.Field(name))&^ir.FromConst != 0 {
 				keys = append(keys, "version")
 			}
 		}
-		doc = doc.Field("Body")
+		doc = doc.Field(catalog.IndexRequestBody)
 	}
 	return &Overwrite{Sets: []valueflow.Assignment{{From: a.Sources(doc)}}, Keys: keys, lineage: e.LineageOf}
 }

@@ -79,7 +79,7 @@ func (p *Model) scriptsIndex() bool {
 	found := false
 	for _, root := range p.moduleRoots() {
 		p.readTree(root, []string{"*.js", "*.ts", "*.sh", "*.mongodb"}, func(text string) {
-			_, rest, ok := strings.Cut(text, "createIndex")
+			_, rest, ok := strings.Cut(text, catalog.ShellCreateIndex)
 			found = found || ok && strings.Contains(rest, "unique")
 		})
 	}

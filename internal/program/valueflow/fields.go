@@ -24,12 +24,13 @@ type Read struct {
 // FieldsAt returns the individually assigned fields of the struct o at the end of
 // path, and the sources of the rest of it.
 func (a *Tracer) FieldsAt(path []ir.Call, o *ir.Lineage) ([]Assignment, ir.Sources) {
+	frames := framesOf(path)
 	a.graph.mu.Lock()
-	key := framedLineage{a.graph.intern(framesOf(path)), o}
+	key := framedLineage{a.graph.intern(frames), o}
 	a.graph.mu.Unlock()
 	found := a.fieldLists.Get(key, func(framedLineage) fieldList {
 		p := &fieldWalk{a: a, seen: map[activeRef]bool{}, steps: new(int)}
-		p.visit(framesOf(path), o, "")
+		p.visit(frames, o, "")
 		for i := range p.fields {
 			p.fields[i].Consts = slices.Clip(p.fields[i].Consts)
 		}

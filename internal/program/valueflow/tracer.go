@@ -119,6 +119,8 @@ func selectField(o *ir.Lineage, name string) *ir.Lineage {
 	case o == nil || len(o.Refs) <= limit.CopiedRefs.Max():
 		return o.Field(name)
 	}
+	// Field takes a struct without references for a literal, whose other fields are constant.
+	// Pass it one to prevent that, and drop the result for it, which comes first.
 	assigned := (&ir.Lineage{Sources: o.Sources, Fields: o.Fields, Consts: o.Consts, Refs: o.Refs[:1]}).Field(name)
 	assigned.Refs = append(assigned.Refs[1:], o.Refs...)
 	return assigned

@@ -103,7 +103,7 @@ func (t *summaryTable) solve(e *summaryEntry, walk func() *funcSummary) *funcSum
 		r := walk()
 		t.depth--
 		// Recursion whose arguments keep changing forms no cycle, only a deep stack.
-		t.countWalk(t.low < index || e.reused || t.depth > limit.CallDepth.Max()/8)
+		t.countWalk(t.low < index || e.reused || t.depth > limit.PlainCallDepth.Max())
 		r.used |= e.value.used
 		e.outdated = e.reused && (e.recordExits(r) || r.used != e.value.used)
 		e.value = r
