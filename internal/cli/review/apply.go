@@ -73,7 +73,8 @@ func (r *Run) Apply() {
 	}
 	for _, s := range answered {
 		switch {
-		case s.stored == nil || s.Suppressed || s.Verdict == verdict.Safe:
+		case s.stored == nil: // only another site with this key has an answer
+		case s.Suppressed, s.Verdict == verdict.Safe: // a comment or the code has settled it since
 		case s.stored.Answer == answers.Bug:
 			r.confirm(s) // even if outdated: only a repair or a new answer ends a known bug
 		case !s.outdated:
@@ -115,7 +116,10 @@ func (r *Run) match(key answers.Key, list []*subject) {
 		}
 		if at := slices.IndexFunc(list, func(s *subject) bool { return s.entry.SameSite(e) }); at >= 0 {
 			s := list[at]
-			s.stored, s.outdated = e, s.hasNewViolation(e) || s.hasNewHandler(e) && !r.Partial
+			s.stored, s.outdated = e, s.hasNewViolation(e)
+			if s.hasNewHandler(e) && !r.Partial {
+				s.outdated = true
+			}
 		} else {
 			moved = append(moved, e)
 		}

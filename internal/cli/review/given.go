@@ -27,9 +27,12 @@ type Given struct {
 
 // ReadGiven reads a JSON document with a list of answers. name is for errors.
 func ReadGiven(name string, r io.Reader) ([]Given, error) {
-	data, err := io.ReadAll(io.LimitReader(r, yamlfile.MaxSize))
+	data, err := io.ReadAll(io.LimitReader(r, yamlfile.MaxSize+1))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if len(data) > yamlfile.MaxSize {
+		return nil, fmt.Errorf("%s: the answers are larger than %d bytes", name, yamlfile.MaxSize)
 	}
 	var doc struct {
 		Answers []Given `json:"answers"`
@@ -38,7 +41,7 @@ func ReadGiven(name string, r io.Reader) ([]Given, error) {
 	dec.DisallowUnknownFields()
 	switch err = dec.Decode(&doc); {
 	case err != nil:
-	case dec.More():
+	case len(bytes.TrimSpace(data[dec.InputOffset():])) > 0:
 		err = errors.New("text follows the document")
 	case doc.Answers == nil:
 		err = errors.New(`the list "answers" is missing`)

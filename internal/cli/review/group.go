@@ -43,7 +43,8 @@ func (r *Run) Questions(opts Options) []Question {
 		}
 		list := r.subjectsOf(keyOf(site))
 		s := list[slices.IndexFunc(list, func(s *subject) bool { return s.at == i })]
-		if !r.isOpen(s, opts.Answered) || !s.outdated && !opts.Changed(site) {
+		isRelevant := s.outdated || opts.Changed(site)
+		if !isRelevant || !r.isOpen(s, opts.Answered) {
 			continue
 		}
 		d := r.decisionFor(s)
@@ -93,14 +94,16 @@ func (r *Run) decisionFor(s *subject) decision {
 	switch o := s.mainOperation(); {
 	case d.concern == Optional:
 		d.category = s.entry.Rule
-	case o == nil:
+	case o == nil: // there is no table or topic to ask about
 	case d.concern == LostPublish:
 		if publisher := r.publisherOf(s, o); publisher != "" {
 			d.about, d.subject = ScopePublisher, publisher
 		} else if o.verb == verbPublish && o.object != "" {
 			d.about, d.subject = ScopeTopic, o.object
 		}
-	case d.concern == LostMessage || o.object == "" || s.Rule == checkThenAct:
+	case o.object == "": // the table is unknown
+	case d.concern == LostMessage, s.Rule == checkThenAct:
+		// The answer depends on the order of the handler's steps.
 	case s.suspectedGuard().IsValid():
 		// The answer depends on the code around the write.
 	case s.finding != nil, s.reason(verdict.SchemaUnresolved).IsValid():
@@ -115,7 +118,11 @@ func (r *Run) decisionFor(s *subject) decision {
 func (r *Run) publisherOf(s *subject, o *operation) string {
 	f := r.Program.IR.Outermost(o.path.last().Func)
 	symbol, err := catalog.ParseSymbol(ir.WithoutTypeArgs(f.Symbol))
-	if err != nil || o.verb != verbPublish || f.Package == s.Package && f.Name == s.entry.Function && s.Rule == publishOutsideTx {
+	isSiteFunc := f.Package == s.Package && f.Name == s.entry.Function
+	switch {
+	case err != nil, o.verb != verbPublish:
+		return ""
+	case isSiteFunc && s.Rule == publishOutsideTx: // it also writes, so it is no mere publisher
 		return ""
 	}
 	return symbol.String()

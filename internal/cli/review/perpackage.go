@@ -20,8 +20,9 @@ func (r *Run) AddAnsweredSites() {
 			bugs[e.Key()], rules = true, append(rules, e.Key().Rule)
 		}
 	}
+	rules = names(rules)
 	add := func(f *ir.Func, pos ir.Position, callee string, kind verdict.Kind) {
-		for _, rule := range names(rules) {
+		for _, rule := range rules {
 			s := verdict.Result{
 				Rule: rule, Kind: kind, Site: pos.Start(), End: pos.End(), Package: f.Package, Function: f.Name, Callee: callee,
 				Reasons: []verdict.Reason{verdict.NeedsModule.Reason()},

@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -173,13 +174,17 @@ func (s *Source) constantSQL(pos token.Position) string {
 	return ""
 }
 
-// oneLine joins the lines of a SQL text, without those that are only a comment.
+// quotedOrComment matches a SQL string, a quoted name, or a comment to the end of its line.
+var quotedOrComment = regexp.MustCompile("'[^']*'|\"[^\"]*\"|`[^`]*`|--.*")
+
+// oneLine joins the lines of a SQL text. It drops the line comments, which would
+// otherwise appear to cover the rest of the statement.
 func oneLine(sql string) string {
-	var words []string
-	for line := range strings.Lines(sql) {
-		if !strings.HasPrefix(strings.TrimSpace(line), "--") {
-			words = append(words, strings.Fields(line)...)
+	sql = quotedOrComment.ReplaceAllStringFunc(sql, func(text string) string {
+		if strings.HasPrefix(text, "--") {
+			return ""
 		}
-	}
-	return strings.Join(words, " ")
+		return text
+	})
+	return strings.Join(strings.Fields(sql), " ")
 }
