@@ -107,7 +107,7 @@ func withoutEffects(a implicitAck) verdict.Reason {
 // unknownMode applies if nothing shows how the handler's messages are acknowledged.
 func unknownMode(a implicitAck) verdict.Reason {
 	if a.handler.Ack == "" {
-		return verdict.AckModeUnresolved.Reason()
+		return a.handler.UnknownMode("")
 	}
 	return verdict.Reason{}
 }

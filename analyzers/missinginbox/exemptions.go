@@ -40,7 +40,7 @@ func uncertainRedelivery(s *candidate) verdict.Reason {
 	case paths.Redelivered(h):
 		return verdict.Reason{}
 	case h.Ack == "":
-		return verdict.AckModeUnresolved.With(s.chain.Path[0].Func.Name)
+		return h.UnknownMode(s.chain.Path[0].Func.Name)
 	default:
 		return verdict.AutoAckReplay.With(h.Broker)
 	}

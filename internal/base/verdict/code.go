@@ -325,5 +325,12 @@ func (c Code) With(detail string) Reason { return Reason{Code: c, Detail: detail
 // Advice returns the setting, annotation or change that settles a site of the
 // given rule that is unknown because of r. It is empty for other verdicts.
 func (r Reason) Advice(rule string) string {
-	return strings.NewReplacer("RULE", rule, "SYMBOL", r.Symbol).Replace(codes[r.Code].advice)
+	advice := codes[r.Code].advice
+	if r.Code == AckModeUnresolved && r.Symbol != "" { // one entry covers all handlers of the client
+		advice = subscriberAdvice
+	}
+	return strings.NewReplacer("RULE", rule, "SYMBOL", r.Symbol).Replace(advice)
 }
+
+const subscriberAdvice = "give the subscribing call your client's mode in the settings: " +
+	"`functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}`, where N is the index of the handler argument"

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -33,6 +34,8 @@ type Handler struct {
 	ByName bool
 	// From is the package that registers it.
 	From string
+	// Subscriber is the library function with which it is registered, as the settings name it, or "".
+	Subscriber string
 	// Broker, Ack and OnError are "" where they are not known.
 	Broker, Ack, OnError string
 	// AcksEarly reports whether the consumer is configured to acknowledge before the
@@ -67,6 +70,11 @@ type Handler struct {
 	// Loop is the node in the handler's loop that obtains the delivery: Receive or the
 	// call that leads to it.
 	Loop *ir.Node
+}
+
+// UnknownMode returns the reason for a site whose verdict depends on the mode of h, if Ack is "".
+func (h *Handler) UnknownMode(detail string) verdict.Reason {
+	return verdict.Reason{Code: verdict.AckModeUnresolved, Detail: detail, Symbol: h.Subscriber}
 }
 
 // markHandlers finds the functions that a library calls with deliveries, and
@@ -128,6 +136,7 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 // addRegisteredHandlers adds the functions that n registers with a library.
 func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
+	h.Subscriber = n.Entry.Symbol.String()
 	h.configureAckMode(append(p.consumerConfigCalls(f, n), p.settersOf(f, n, setters)...))
 	for _, t := range p.funcsRegisteredBy(f, n) {
 		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
