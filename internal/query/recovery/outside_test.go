@@ -1,0 +1,42 @@
+package recovery_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+// These tests cover the cases in which code outside the analyzed program may prune a table.
+
+const fillsOutbox = `func Add(id string) { db.Exec("INSERT INTO outbox (id, body) VALUES ($1, $1)", id) }`
+
+func pruningCases(p *enginetest.Program) (names []string) {
+	for _, box := range p.Recovery.Mailboxes() {
+		names = append(names, p.Recovery.Pruning(box).Case)
+	}
+	return names
+}
+
+func TestPartialProgram(t *testing.T) {
+	enginetest.NearMiss(t, "recovery.partialProgram", "<<package~module>>", func(t *testing.T, scope string) []string {
+		p := enginetest.Build(t, fillsOutbox)
+		p.IR.Whole = scope == "module"
+		return pruningCases(p)
+	})
+}
+
+func TestPrunedInOtherFile(t *testing.T) {
+	enginetest.NearMiss(t, "recovery.prunedInOtherFile", "DELETE FROM <<outbox~carts>> WHERE sent;", func(t *testing.T, script string) []string {
+		dir := t.TempDir()
+		for name, text := range map[string]string{"go.mod": "module p", "nightly.sql": script} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+				t.Fatal(err)
+			}
+		}
+		// The directive places the program in the module.
+		return pruningCases(enginetest.Build(t, strings.Join([]string{"", "//line " + filepath.Join(dir, "p.go") + ":1", fillsOutbox}, "\n")))
+	})
+}
