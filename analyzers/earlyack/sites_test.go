@@ -30,9 +30,8 @@ func TestSiteCases(t *testing.T) {
 		return names
 	}
 	for name, src := range map[string]string{
-		"declaredLoss": consume(`m.Ack(false); if save(id) != nil { return }`) + `---topics: {<<in~other>>: {delivery: best-effort, reason: r}}`,
-		"droppedByCaller": subscribe(`if err := remind(id); err != nil { <<println()~return err>> }; return nil`) +
-			`func remind(id string) error { if err := ship(id); err != nil { return err }; return nil }`,
+		"declaredLoss":    consume(`m.Ack(false); if save(id) != nil { return }`) + `---topics: {<<in~other>>: {delivery: best-effort, reason: r}}`,
+		"droppedByCaller": subscribe(`<<defer~return>> func() error { return ship(id) }()<<; return nil~>>`),
 
 		"untracedHandoff":  strings.Replace(consume(`<<out <- m.Body~println(m.Body)>>; `+saveAndAck), "ctx context.Context", "out chan []byte", 1),
 		"unresolvedOption": strings.Replace(consume(saveAndAck), `"", false`, `"", <<opts.Fast~false>>`, 1),
@@ -44,12 +43,13 @@ func TestSiteCases(t *testing.T) {
 
 		"hiddenError":   subscribe(`<<report(save(id)); return nil~return save(id)>>`) + `func report(...any)`,
 		"telemetryFunc": subscribe(`if err := save(id); err != nil { return err }; <<PublishMetrics~announce>>(id); return nil`) + `func <<PublishMetrics~announce>>(id string) { ship(id) }`,
-		"skippedEffect": consume(saveAndAck + `; db.Exec("INSERT INTO <<audit_log~parcels>> (id) VALUES ($1)", id)`),
-		"unknownWrite":  subscribe(`if err := save(id); err != nil { return err }; store.<<SaveOrder~Name>>(id); return nil`) + `var store interface{ SaveOrder(string); Name(string) }`,
-		"unfollowedCall": subscribe(`dispatch(id); return nil`) + `var routes = map[int]func(string) error{}
-			func Register(kind int, h func(string) error) { routes[kind] = h }
-			func Wire() { Register(1, <<save~load>>) }
-			func dispatch(id string) { routes[len(id)]("all") }`,
+		"skippedEffect": consume(saveAndAck + `; if _, err := db.Exec("INSERT INTO <<audit_log~parcels>> (id) VALUES ($1)", id); err != nil { return }`),
+		"unknownWrite":  subscribe(`if err := save(id); err != nil { return err }; if <<store~load>>(id) != nil { println() }; return nil`) + `var store func(string) error`,
+		"unfollowedCall": subscribe(`return bus.Dispatch(id)`) + `type Bus struct{ routes map[int]func(string) error }
+			var bus = new(Bus)
+			func (b *Bus) Register(kind int, h func(string) error) { b.routes[kind] = h }
+			func (b *Bus) Dispatch(id string) error { return b.routes[len(id)]("all") }
+			func Wire() { bus.Register(1, <<save~load>>) }`,
 	} {
 		enginetest.NearMiss(t, "earlyack."+name, src, answered)
 	}

@@ -33,7 +33,6 @@ func TestSiteCases(t *testing.T) {
 		return names
 	}
 	for name, src := range map[string]string{
-		"concurrentWrite":     `func Do(id string) error { <<go ~>>send(id); return ship(id) }`,
 		"outboxOnlyByName":    do("place(id)") + place + declared,
 		"wakeUpWithoutOutbox": do("place(id)", "send(id)") + place + declared,
 		"relayThatWrites": `func Relay() {

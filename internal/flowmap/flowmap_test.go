@@ -102,7 +102,7 @@ func TestSaga(t *testing.T) {
 func TestReassignedTopics(t *testing.T) {
 	cfg, want := extract(t, "reassigned.txtar")
 	compare(t, build(t, cfg), want, func(f *flowmap.Flow) string {
-		return fmt.Sprintf("%s:%d > %s", f.Producer.Function, f.Producer.Line, strings.TrimSpace(f.Topic+" "+f.MessageType))
+		return fmt.Sprintf("%s > %s", f.Producer.Trace[len(f.Producer.Trace)-1].Place, f.Topic)
 	})
 }
 

@@ -7,7 +7,8 @@ import (
 )
 
 func TestBranchOnStoredState(t *testing.T) {
-	enginetest.NearMiss(t, "guard.branchOnStoredState", skipIf("region", `<<v~value>> == "eu"`), func(t *testing.T, src string) (names []string) {
+	const src = `if <<jobs.Stopped(id)~id == "">> { return nil } --- --- var jobs interface{ Stopped(string) bool }`
+	enginetest.NearMiss(t, "guard.branchOnStoredState", src, func(t *testing.T, src string) (names []string) {
 		c := parse(t, src, credit)
 		for found := range c.finder.DuplicateGuards(c.chain) {
 			names = append(names, found.Case)
