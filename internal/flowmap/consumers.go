@@ -328,7 +328,7 @@ func (m *module) isCallback(f *pointsto.Frame) bool {
 		return false
 	case c.Node.DataResult, len(c.Args) == 0: // a handler takes a message and returns no data
 		return false
-	case c.Frame.Func.Package == f.Func.Package, isRepositoryMethod(f.Func): // a helper of the handler
+	case c.Frame.Func.Package == f.Func.Package: // a helper of the handler
 		return false
 	}
 	forwards := c.Node.Iface != "" && strings.HasSuffix(c.Frame.Func.Name, "."+c.Node.Method)

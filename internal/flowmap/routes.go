@@ -100,7 +100,8 @@ func (w *routeWalk) visitFrame(f *pointsto.Frame) []*pointsto.Frame {
 	}
 	inner = slices.CompactFunc(inner, func(a, b *pointsto.Frame) bool { return a.Func == b.Func })
 	fetches := f != w.top && slices.Contains(f.Func.Nodes, w.handlers[f.Func.Symbol].Receive)
-	if w.isHandlerFrame(f) && !fetches && len(inner) != 1 {
+	passesOn := len(inner) == 1 && (w.isHandler(inner[0].Func) || !isRepositoryMethod(inner[0].Func))
+	if w.isHandlerFrame(f) && !fetches && !passesOn {
 		return []*pointsto.Frame{f}
 	}
 	return inner
@@ -108,7 +109,7 @@ func (w *routeWalk) visitFrame(f *pointsto.Frame) []*pointsto.Frame {
 
 // mayHandleCase reports whether f can stand for the case of a dispatch that calls it.
 func (m *module) mayHandleCase(f *ir.Func) bool {
-	return m.inScope(f) && !isRepositoryMethod(f) && m.Program.Summary.Reach(f.Symbol)&durable != 0
+	return m.inScope(f) && m.Program.Summary.Reach(f.Symbol)&durable != 0
 }
 
 func (w *routeWalk) reach(f *ir.Func) {
