@@ -121,6 +121,8 @@ const (
 	// Rules.
 	CheckRoots
 	MiddlewareCalls
+	FootprintFunctions
+	EffectSearch
 	WideStatement
 	LeaseSeconds
 	SmallCallTree
@@ -214,12 +216,14 @@ var table = [count]struct {
 	CallChainContext: {"call-chain-context", 4, NarrowsSearch, "calls nearest a write that distinguish its call chains"},
 	PublishPaths:     {"publish-paths", 1000, NarrowsSearch, "call paths through the wrappers of one publish"},
 
-	SmallCallTree:   {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
-	LeaseSeconds:    {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
-	LargeCallees:    {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
-	WideStatement:   {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
-	MiddlewareCalls: {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
-	CheckRoots:      {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
+	SmallCallTree:      {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
+	LargeCallees:       {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
+	WideStatement:      {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
+	FootprintFunctions: {"footprint-functions", 600, NarrowsSearch, "functions with effects below a handler that is searched for guards"},
+	EffectSearch:       {"effect-search", 500, NarrowsSearch, "calls entered in the search for a relay, poller or sweeper"},
+	MiddlewareCalls:    {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
+	CheckRoots:         {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
+	LeaseSeconds:       {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
 }
 
 // All returns every limit, in the order of declaration.

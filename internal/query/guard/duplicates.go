@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -30,6 +31,10 @@ func (fd *Finder) DuplicateGuards(chain *paths.Chain) iter.Seq[Evidence] {
 			return
 		}
 		q.describeWrite()
+		if q.changes.isTruncated() { // every test would seem to be a guard
+			yield(suspected(verdict.Reached(limit.FootprintFunctions, chain.Path[0].Func.Name)))
+			return
+		}
 		if !offer(yield, q, (*duplicateQuery).conditionChangedElsewhere, (*duplicateQuery).claimInStatement) {
 			return
 		}

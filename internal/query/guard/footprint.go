@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -203,8 +204,10 @@ func isInOneOf(r valueflow.Read, tables []string) bool {
 
 // footprint is the set of tables and columns that a handler reads and writes.
 type footprint struct {
-	finder        *Finder
-	root          *ir.Func
+	finder *Finder
+	root   *ir.Func
+	// size counts the functions with effects that were seen.
+	size          int
 	seen          map[string]bool
 	read, written map[string]bool
 	// unknown reports whether some accesses could not be attributed to a table.
@@ -228,8 +231,19 @@ type footprint struct {
 	rejecting, detecting memo.Search[*ir.Func, bool]
 }
 
+// isTruncated reports whether the handler reaches too many functions to record them all.
+func (t *footprint) isTruncated() bool { return t.size > limit.FootprintFunctions.Max() }
+
 func (t *footprint) add(f *ir.Func) {
 	if t.seen[f.Symbol] {
+		return
+	}
+	if t.finder.prog.Summary.Reach(f.Symbol) != 0 {
+		t.size++
+	}
+	if t.isTruncated() { // anything may change
+		t.unknown, t.written[""] = true, true
+		t.set("", "")
 		return
 	}
 	t.seen[f.Symbol] = true

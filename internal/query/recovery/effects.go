@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
@@ -62,7 +63,8 @@ func (p *Index) queriesAt(path []ir.Call) []Query {
 }
 
 // effectsOf yields the effects of the given calls of f, and of their callees and
-// callbacks to any depth, nearest first. It enters each call once.
+// callbacks to any depth, nearest first. It enters each call once, and only so many that
+// a search from every function stays linear in the module.
 func (p *Index) effectsOf(f *ir.Func, nodes ...*ir.Node) iter.Seq[Query] {
 	return p.effectsAlong(f, nodes, func([]ir.Call) bool { return true })
 }
@@ -89,7 +91,7 @@ func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir
 					return
 				}
 			}
-			if n := path[len(path)-1].Node; !entered[n] {
+			if n := path[len(path)-1].Node; !entered[n] && len(entered) < limit.EffectSearch.Max() {
 				entered[n] = true
 				for _, g := range p.callees(n) {
 					push(path, g, g.Nodes)
