@@ -80,7 +80,7 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 			}
 		}
 	}
-	c.excused[g.Node] = slices.ContainsFunc(outcome.Reasons, excusesRace)
+	c.excused[g.Node] = slices.ContainsFunc(outcome.Reasons, func(why verdict.Reason) bool { return c.excusesRace(g, why) })
 	switch at := (paths.Frame{Func: g.Func, Node: g.Node}); {
 	case g.Tentative: // without a violation, it may be mere validation
 	case outcome.Verdict == verdict.Safe:
@@ -94,9 +94,11 @@ func (c *checker) analyzeCheck(g *guard.Check) {
 
 // excusesRace reports whether the walk's reason not to report a check holds whatever the
 // effect behind it is. The other reasons assume that the effect is harmless.
-func excusesRace(why verdict.Reason) bool {
+func (c *checker) excusesRace(g *guard.Check, why verdict.Reason) bool {
 	switch why.Code {
-	case verdict.AtomicCheck, verdict.CallerTransaction, verdict.RateLimitName, verdict.ValueUnresolved:
+	case verdict.AtomicCheck: // the walk assumes that a unique key rejects the second record
+		return !slices.ContainsFunc(g.Lookups, func(x guard.Access) bool { return x.Effect != nil && c.p.Store.Schema().Table(x.Effect.Table) != nil })
+	case verdict.CallerTransaction, verdict.RateLimitName, verdict.ValueUnresolved:
 		return true
 	}
 	return false

@@ -3,6 +3,7 @@ package missinginbox
 import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -10,8 +11,9 @@ import (
 // candidate is a write on one call chain that a redelivery may repeat.
 type candidate struct {
 	chain paths.Chain
-	// repeat is what a second run does. If it is nil, harmless says why.
+	// repeat is what a second run of the effect repeated does. If it is nil, harmless says why.
 	repeat   *store.Repeat
+	repeated *ir.Effect
 	harmless verdict.Reason
 	// incidental is a test that can skip the write but does not appear to detect a duplicate.
 	incidental verdict.Reason

@@ -68,11 +68,11 @@ func (c *checker) checkChain(g *group, s *candidate, effects []ir.Effect) verdic
 	if g.isSettled() && paths.Redelivered(&s.chain.Handler) {
 		return verdict.Reason{}
 	}
-	s.repeat, s.harmless = c.firstRepeat(&s.chain, effects)
+	s.harmless = c.findRepeat(s, effects)
 	if why := verdict.FirstCase(s, noRepeatedChange, uncertainRedelivery); why.IsValid() {
 		return c.preferProvenGuard(s, why)
 	}
-	if why := verdict.FirstCase(s, c.strongestGuard, c.indirectGuard); why.IsValid() {
+	if why := verdict.FirstCase(s, c.strongestGuard, c.unlockedLookup, c.indirectGuard); why.IsValid() {
 		c.addGuarded(g)
 		return why
 	}

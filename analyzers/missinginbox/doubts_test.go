@@ -15,7 +15,7 @@ import (
 func TestDoubtfulGuards(t *testing.T) {
 	const (
 		decls = `
-const schema = "CREATE TABLE entries (id text PRIMARY KEY, n int)"
+const schema = "CREATE TABLE entries (id text PRIMARY KEY, n int); CREATE TABLE charge_logs (ref text)"
 type refused struct{}
 func (refused) Error() string { return "" }
 func open(id string) error {
@@ -48,8 +48,10 @@ func rework(id string) error {
 		"state that is restored":   {`if err := rework(id); err != nil { return err };` + credit, "no-dedupe warning"},
 		"validation without lock":  {opens + begin + credit + closes, "check-outside-tx warning"},
 		"validation under a lock":  {begin + `db.Exec("SELECT pg_advisory_xact_lock(1)");` + opens + credit + closes, ""},
-		"key from the message":     {insert, ""},
-		"key that may be new":      {`given := id; { var id any = given; if given == "" { id = time.Now() };` + insert + `}`, "no-dedupe warning"},
+		"lookup without a unique key": {`var ok bool; db.QueryRow("SELECT EXISTS (SELECT 1 FROM charge_logs WHERE ref = $1)", id).Scan(&ok); if ok { return nil };` +
+			begin + credit + `db.Exec("INSERT INTO charge_logs (ref) VALUES ($1)", id)`, "check-outside-tx warning"},
+		"key from the message": {insert, ""},
+		"key that may be new":  {`given := id; { var id any = given; if given == "" { id = time.Now() };` + insert + `}`, "no-dedupe warning"},
 	} {
 		p := enginetest.Build(t, fmt.Sprintf("%s\n%s\nfunc apply(id string, n int) error { %s; return nil }", receiver, decls, strings.TrimSuffix(test.body, ";")))
 		var got []string

@@ -62,6 +62,19 @@ func (c *checker) strongestGuard(s *candidate) verdict.Reason {
 	return found.Reason
 }
 
+// unlockedLookup recognizes an insert that follows a lookup of its row. checkthenact reports
+// that two deliveries can both find none.
+func (c *checker) unlockedLookup(s *candidate) verdict.Reason {
+	if s.repeat.Kind != store.RepeatInsert && s.repeat.Kind != store.RepeatKey {
+		return verdict.Reason{}
+	}
+	look, _, ok := c.guards.UnlockedLookup(&s.chain, s.repeated)
+	if !ok {
+		return verdict.Reason{}
+	}
+	return verdict.UnlockedGuard.With(look.Node.Text).At(look.Node.Pos.Start())
+}
+
 // preferProvenGuard returns a proven guard of s if why leaves a doubt, and otherwise why.
 func (c *checker) preferProvenGuard(s *candidate, why verdict.Reason) verdict.Reason {
 	if why.IsSafe() {
@@ -102,29 +115,30 @@ type statement struct {
 	e     *ir.Effect
 }
 
-// firstRepeat returns the first of the effects that a redelivery applies again. If
+// findRepeat records in s the first of the effects that a redelivery applies again. If
 // there is none, it returns the weakest of the reasons.
-func (c *checker) firstRepeat(chain *paths.Chain, effects []ir.Effect) (*store.Repeat, verdict.Reason) {
+func (c *checker) findRepeat(s *candidate, effects []ir.Effect) verdict.Reason {
 	if len(effects) == 0 {
-		return nil, verdict.SQLUnresolved.Reason()
+		return verdict.SQLUnresolved.Reason()
 	}
 	var all verdict.Result
 	for i := range effects {
-		s := statement{chain, &effects[i]}
-		if why := verdict.FirstCase(s, outboxEvent); why.IsValid() {
+		w := statement{&s.chain, &effects[i]}
+		if why := verdict.FirstCase(w, outboxEvent); why.IsValid() {
 			all.Add(why)
 			continue
 		}
-		repeat, why := c.pass.Prog.Store.RepeatOf(s.e, chain)
+		repeat, why := c.pass.Prog.Store.RepeatOf(w.e, w.chain)
 		if repeat != nil {
-			return repeat, verdict.Reason{}
+			s.repeat, s.repeated = repeat, w.e
+			return verdict.Reason{}
 		}
 		all.Add(why)
 		if why.Code == verdict.Idempotent {
-			all.Add(verdict.FirstCase(s, readModifyWrite))
+			all.Add(verdict.FirstCase(w, readModifyWrite))
 		}
 	}
-	return nil, all.Reasons[0]
+	return all.Reasons[0]
 }
 
 // outboxEvent recognizes an insert into an outbox. Its consumers must tolerate duplicates

@@ -259,7 +259,7 @@ func (q *orderingQuery) rejectsTransition(f *ir.Func, n *ir.Node) bool {
 }
 
 func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
-	if failsOnBranch(g, func(f *ir.Predicate) bool { return q.testsStateIn(g, f) }) {
+	if failsOnBranch(g, func(f *ir.Predicate) bool { return !testsLookupError(f) && q.testsStateIn(g, f) }) {
 		return true
 	}
 	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
@@ -280,6 +280,9 @@ func (q *orderingQuery) testsStateIn(g *ir.Func, f *ir.Predicate) bool {
 		return f.ComparesTimes && from.Has(ir.FromMessage)
 	}
 	for _, r := range q.finder.conditions.ReadsOf(g, f.From) {
+		if !f.ComparesTimes && !q.isVersion(r.Field) && q.isUnrelated(r) {
+			continue
+		}
 		// A comparison of the old and new value of another column, such as an owner, shows no age.
 		set := q.assignmentTo(r.Field)
 		ordersValues := set != nil && (isBound(f) || len(f.Consts) > 0 || !set.From.Has(ir.FromMessage))

@@ -182,7 +182,7 @@ func (q *duplicateQuery) inboxTransaction() Evidence {
 func (q *duplicateQuery) conditionChangedElsewhere() Evidence {
 	for _, c := range q.condition {
 		isConstant := c.From == sqltext.FromLiteral || c.From == sqltext.FromNull
-		if isConstant && q.changes.mayChange(valueflow.Read{Table: q.table, Field: c.Name}) && !q.changes.accumulates(c.Name) {
+		if isConstant && q.changes.detectsRepeat([]valueflow.Read{{Table: q.table, Field: c.Name}}) {
 			return suspected(verdict.PossibleGuard.With("the condition on " + c.Name))
 		}
 	}

@@ -115,8 +115,7 @@ func (fd *Finder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footprint) b
 	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
 		return changes.detecting.Visit(g, func() bool {
 			testsChange := func(b *ir.Predicate) bool {
-				isMissingRow := b.TestsError() || b.Kind == ir.TestsErrorKind
-				return !isMissingRow && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
+				return !testsLookupError(b) && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
 			}
 			return failsOnBranch(g, testsChange) || slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
 				return m != nil && m.Kind == ir.NodeCall && m.ErrResult && fd.rejectsDuplicate(g, m, changes)
@@ -124,6 +123,10 @@ func (fd *Finder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footprint) b
 		})
 	})
 }
+
+// testsLookupError reports whether b tests an error, such as that for a missing row. The
+// error depends on the whole query, but says nothing about the values in the row.
+func testsLookupError(b *ir.Predicate) bool { return b.TestsError() || b.Kind == ir.TestsErrorKind }
 
 // rejectionReads returns the store reads behind each branch on which g creates an
 // error.
