@@ -10,12 +10,18 @@ type Map[K comparable, V any] struct {
 	values map[K]V
 }
 
+// Lookup returns the value for key, if it has been computed.
+func (m *Map[K, V]) Lookup(key K) (V, bool) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	value, ok := m.values[key]
+	return value, ok
+}
+
 // Get returns the value for key, calling compute if there is none. compute runs
 // without a lock, so it may use m; of concurrent results, the first is kept.
 func (m *Map[K, V]) Get(key K, compute func(K) V) V {
-	m.mu.RLock()
-	value, ok := m.values[key]
-	m.mu.RUnlock()
+	value, ok := m.Lookup(key)
 	if ok {
 		return value
 	}

@@ -24,6 +24,8 @@ type fixQueries struct {
 	// byFile indexes the calls outside test code. It is built on first use.
 	byFile map[string][]ir.Call
 	bodies memo.Map[*ir.Func, directEffects]
+	// closures holds the result of withCallees for single functions.
+	closures memo.Map[*ir.Func, directEffects]
 }
 
 func newFixQueries(p *engine.Result) *fixQueries {
@@ -74,20 +76,36 @@ func (q *fixQueries) Effects(from, to token.Position) fix.Effects {
 
 // reachable returns the effects of the calls and of everything that they call.
 func (q *fixQueries) reachable(calls []ir.Call) fix.Effects {
-	all := q.directEffects(calls)
-	seen := map[*ir.Func]bool{nil: true}
-	for work := all.callees; len(work) > 0; work = work[1:] {
-		if f := work[0]; !seen[f] {
-			seen[f] = true
-			body := q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(q.callsOf(f)) })
-			all.effects, all.delta, all.operations = all.effects|body.effects, all.delta || body.delta, all.operations+body.operations
-			work = append(work, body.callees...)
-		}
+	own := q.directEffects(calls)
+	for _, f := range own.callees {
+		q.closures.Get(f, func(f *ir.Func) directEffects { return q.withCallees(directEffects{callees: []*ir.Func{f}}) })
 	}
+	all := q.withCallees(own)
 	if all.delta && all.operations > 1 {
 		all.effects |= fix.PartialDelta
 	}
 	return all.effects
+}
+
+// withCallees adds the effects of the transitive callees of all. The number of operations
+// is exact only up to two, which lets it reuse the result for a large call tree.
+func (q *fixQueries) withCallees(all directEffects) directEffects {
+	seen := map[*ir.Func]bool{nil: true}
+	for work := slices.Clip(all.callees); len(work) > 0; work = work[1:] {
+		f := work[0]
+		if seen[f] {
+			continue
+		}
+		seen[f] = true
+		body, known := q.closures.Lookup(f)
+		if !known || body.operations < 2 {
+			body = q.bodies.Get(f, func(f *ir.Func) directEffects { return q.directEffects(q.callsOf(f)) })
+		}
+		all.effects, all.delta, all.operations = all.effects|body.effects, all.delta || body.delta, min(all.operations+body.operations, 2)
+		work = append(work, body.callees...)
+	}
+	all.callees = nil
+	return all
 }
 
 // directEffects describes what some calls do themselves, without their callees.
