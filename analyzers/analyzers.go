@@ -25,7 +25,8 @@ import (
 type Rule struct {
 	// Name is the analyzer's name; Doc the text of its page.
 	Name, Doc string
-	// Tier is the tier of each category.
+	// Tier is the highest tier of each category. A finding is an error only if maintainers
+	// would act on four in five of its kind; docs/accuracy.md has the counts.
 	Tier map[string]finding.Tier
 	// Optional lists the categories that are off by default. They still yield verdicts.
 	Optional []string
@@ -52,8 +53,8 @@ func All() []Rule {
 			Analyzer: publishoutsidetx.Analyzer, New: publishoutsidetx.New,
 			Run: publishoutsidetx.Run, Check: publishoutsidetx.Check, Trace: publishoutsidetx.Trace, Fix: publishoutsidetx.Fix,
 			Tier: map[string]finding.Tier{
-				"after-commit": finding.Error, "dual-write": finding.Error, "inside-tx": finding.Error,
-				"before-write": finding.Warning, "outbox-outside-tx": finding.Error,
+				"after-commit": finding.Warning, "dual-write": finding.Warning, "inside-tx": finding.Warning,
+				"before-write": finding.Warning, "outbox-outside-tx": finding.Warning,
 			},
 			Optional: []string{"before-write"},
 		},
@@ -84,15 +85,15 @@ func All() []Rule {
 			Analyzer: checkthenact.Analyzer, New: checkthenact.New,
 			Run: checkthenact.Run, Check: checkthenact.Check, Trace: checkthenact.Trace, Fix: checkthenact.Fix,
 			Tier: map[string]finding.Tier{
-				"check-outside-tx": finding.Error, "record-outside-tx": finding.Error, "mark-before-effect": finding.Error,
-				"volatile-store": finding.Error, "claim-ignored": finding.Warning,
+				"check-outside-tx": finding.Warning, "record-outside-tx": finding.Warning, "mark-before-effect": finding.Warning,
+				"volatile-store": finding.Warning, "claim-ignored": finding.Warning,
 			},
 		},
 		{
 			Name: missinginbox.Name, Doc: missinginbox.Doc,
 			Analyzer: missinginbox.Analyzer, New: missinginbox.New,
 			Run: missinginbox.Run, Check: missinginbox.Check, Trace: missinginbox.Trace, Fix: missinginbox.Fix,
-			Tier: map[string]finding.Tier{"no-dedupe": finding.Error, "unstable-key": finding.Error},
+			Tier: map[string]finding.Tier{"no-dedupe": finding.Error, "unstable-key": finding.Warning},
 		},
 		{
 			Name: assignstate.Name, Doc: assignstate.Doc,
@@ -105,8 +106,8 @@ func All() []Rule {
 			Analyzer: earlyack.Analyzer, New: earlyack.New,
 			Run: earlyack.Run, Check: earlyack.Check, Trace: earlyack.Trace, Fix: earlyack.Fix,
 			Tier: map[string]finding.Tier{
-				"before-effect": finding.Error, "auto-ack": finding.Error, "on-failure": finding.Warning,
-				"given-up": finding.Warning, "out-of-order": finding.Error,
+				"before-effect": finding.Warning, "auto-ack": finding.Warning, "on-failure": finding.Warning,
+				"given-up": finding.Warning, "out-of-order": finding.Warning,
 			},
 		},
 		{

@@ -74,7 +74,7 @@ func isNumber(s string) bool {
 
 func newFinding(s *candidate) finding.Finding {
 	f := s.site().At.Finding(Name, s.category())
-	f.Tier, f.Message, f.Flow = finding.Warning, message(s), steps(s)
+	f.Message, f.Flow = message(s), steps(s)
 	return f
 }
 

@@ -13,10 +13,9 @@
 //
 // check-outside-tx: two concurrent deliveries both pass the check. It runs outside the
 // transaction of the effect, or inside it without a row lock, and no unique key,
-// conditional update or isolation level stops the second. If the transaction only
-// replaces the checked state with a value from the message, the finding is a warning. So it
-// is for any other unlocked test of state that the handler changes, such as one in a
-// validation helper, if that is all that protects an increment or insert.
+// conditional update or isolation level stops the second. This covers a transaction that
+// only replaces the checked state with a value from the message, and any unlocked test of
+// state that the handler changes, if that is all that protects an increment or insert.
 //
 //	if done, err := repo.Done(ctx, evt.ID); err != nil || done {
 //		return err
@@ -47,7 +46,7 @@
 //	return accounts.Credit(ctx, evt) // if this fails, the redelivery is skipped
 //
 // Before an increment or an insert without a unique key, any write that may stop the
-// redelivery is reported as a warning: the effect is either lost or repeated.
+// redelivery is reported: the effect is either lost or repeated.
 //
 // A status that makes the handler skip the row is also a mark:
 //

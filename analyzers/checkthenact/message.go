@@ -30,7 +30,7 @@ func (c *checker) report(g *guard.Check, v violation) {
 	f.Check = c.describeCheck(g, v)
 	if v.Category == racyUpdate || v.Category == soleGuard || g.Continues {
 		// The row may be business data, whose key does not identify a message.
-		f.Tier, f.Check.Table = finding.Warning, ""
+		f.Check.Table = ""
 	}
 	if v.Category == soleGuard {
 		f.Check.MarksFirst = true
@@ -145,7 +145,7 @@ func claimFinding(s *paths.Candidate) finding.Finding {
 		last = then.Node.Text + " fails: the transaction is aborted"
 	}
 	f := at.Finding(Name, claimIgnored)
-	f.Tier, f.Message = finding.Warning, text
+	f.Message = text
 	f.Flow = []finding.Step{
 		{Pos: n.Pos.Start(), Message: n.Text + " claims the message"},
 		{Pos: then.Node.Pos.Start(), Message: last, Crash: true},

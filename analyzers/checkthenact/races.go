@@ -81,7 +81,6 @@ func (c *checker) reportRacyTest(chain *paths.Chain) bool {
 func racyTestFinding(found guard.Evidence, write paths.Frame) finding.Finding {
 	test := found.Test
 	f := test.Finding(Name, checkOutside)
-	f.Tier = finding.Warning
 	f.Message = fmt.Sprintf("the test at line %d takes no lock before %s: two deliveries both pass and are applied twice", found.Pos.Line, callAndLine(write, test))
 	f.Flow = []finding.Step{
 		{Pos: found.Pos, Message: "this test lets the message pass"},
@@ -93,7 +92,6 @@ func racyTestFinding(found guard.Evidence, write paths.Frame) finding.Finding {
 
 func racyInsertFinding(look, at paths.Frame) finding.Finding {
 	f := at.Finding(Name, claimIgnored)
-	f.Tier = finding.Warning
 	f.Message = fmt.Sprintf("%s follows %s with no unique key: two concurrent deliveries both insert", at.Node.Text, callAndLine(look, at))
 	f.Flow = []finding.Step{
 		{Pos: look.Node.Pos.Start(), Message: look.Node.Text + " finds nothing"},

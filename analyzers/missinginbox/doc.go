@@ -20,9 +20,10 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// The finding is a warning if a test may skip the write although the handler is not known to
-// change its outcome, or if the primary key of an insert is only likely to be new. A test of
-// state that the handler does change needs a lock; checkthenact reports it if there is none.
+// A repeated addition is an error, unless some test may skip it; the rest are warnings. A
+// test is no guard if the handler is not known to change its outcome. One that the handler
+// does change needs a lock, and checkthenact reports it if there is none. A primary key is
+// taken to be new if some path generates it.
 //
 // unstable-key: a unique key is generated again for each attempt, so a duplicate never
 // conflicts with it.

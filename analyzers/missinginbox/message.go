@@ -53,11 +53,11 @@ func newFinding(s *candidate) finding.Finding {
 	f := s.site().Finding(Name, s.category())
 	f.Message, f.Flow, f.Retried = message(s), steps(s), s.retried
 	if pos := s.incidental.Pos; s.incidental.IsValid() {
-		f.Tier = finding.Warning
 		f.Message += fmt.Sprintf(", unless the test at %s:%d stops it", filepath.Base(pos.Filename), pos.Line)
 	}
-	if s.repeat.Presumed {
-		f.Tier = finding.Warning
+	// A repeated insert is often a spare row of a log, but a repeated addition is a wrong total.
+	if s.repeat.Kind == store.RepeatAdd && !s.incidental.IsValid() {
+		f.Tier = finding.Error
 	}
 	return f
 }

@@ -46,7 +46,7 @@ var callFaults = map[producer.Confirmation]fault{
 // finding describes the fault at the first call of a path to the library.
 func (ft fault) finding(path []paths.Frame) finding.Finding {
 	f, leaf := path[0].Finding(Name, ft.category), path[len(path)-1].Node
-	f.Tier, f.Message = finding.Warning, f.Callee+" "+ft.text
+	f.Message = f.Callee + " " + ft.text
 	f.Flow = []finding.Step{{Pos: leaf.Pos.Start(), Message: leaf.Text + " fails to deliver the message", Crash: true}}
 	if len(path) > 1 {
 		f.Flow = append(f.Flow, finding.Step{Pos: f.Pos, Message: "the error goes no further than " + f.Function})

@@ -186,7 +186,7 @@ func (c *checker) reportIfOrdered(s *site, r route, category, problem string) {
 
 func (c *checker) report(s *site, r route, category, problem string, e evidence) {
 	f := s.At.Finding(Name, category)
-	f.Tier, f.Evidence, f.Message = finding.Warning, e.basis, f.Callee+" "+problem+consequence
+	f.Evidence, f.Message = e.basis, f.Callee+" "+problem+consequence
 	f.Flow = []finding.Step{e.Step, {Pos: f.Pos, Message: f.Callee + " " + problem}}
 	c.pass.ReportShared(s.Site, f, [][]paths.Frame{r.path})
 }

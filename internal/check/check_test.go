@@ -24,7 +24,7 @@ func run(t *testing.T, rule, src string) *check.Pass {
 	return pass
 }
 
-func TestTierFollowsEvidence(t *testing.T) {
+func TestEvidence(t *testing.T) {
 	const common = `
 type Publisher interface{ Publish() error }
 func send() error { return ch.Publish("", "paid", false, false, amqp.Publishing{}) }
@@ -37,7 +37,7 @@ func Pay(p Publisher) error {
 	const nothing, first = "func between() {}\n", "type A struct{}; func (*A) Publish() error { return send() }\n"
 	deferred := "func between() {" + strings.Repeat(`defer db.Exec("DELETE FROM t");`, limit.DeferredCalls.Max()+1) + "}\n"
 	for want, src := range map[string]string{
-		"error proven":            nothing + first + "type B struct{}; func (*B) Publish() error { return send() }",
+		"warning proven":          nothing + first + "type B struct{}; func (*B) Publish() error { return send() }",
 		"warning possible callee": nothing + first + `type B struct{}; func (*B) Publish() error { return db.QueryRow("SELECT 1 FROM t").Scan() }`,
 		"warning by name":         nothing,
 		"warning incomplete":      deferred + first,

@@ -94,7 +94,7 @@ func (p *Pass) SettingSite(s producer.Setting) Site {
 func (p *Pass) ReportSetting(s producer.Setting, category, message string, affected [][]paths.Frame) {
 	site := p.SettingSite(s)
 	f := site.At.Finding(p.rule, category)
-	f.Tier, f.Message = finding.Warning, message
+	f.Message = message
 	f.Flow = []finding.Step{{Pos: f.Pos, Message: "the producer is configured here"}}
 	for _, path := range affected {
 		at := path[len(path)-1]

@@ -18,7 +18,7 @@ func Step(n *ir.Node, predicate string) finding.Step {
 // consecutive steps at one position, only the last is kept.
 func (p *Pass) Warn(s Site, category, message string, steps ...finding.Step) *finding.Finding {
 	f := s.At.Finding(p.rule, category)
-	f.Tier, f.Message = finding.Warning, message
+	f.Message = message
 	for i, step := range steps {
 		if step.Crash = i == len(steps)-1; step.Pos.IsValid() && (step.Crash || steps[i+1].Pos != step.Pos) {
 			f.Flow = append(f.Flow, step)

@@ -130,7 +130,7 @@ func TestAnalysistest(t *testing.T) {
 	f := found[0]
 	got := []string{f.Name(), f.Rule, f.Category, string(f.Tier), string(f.Evidence), f.Package, f.Function, f.Callee, f.Fingerprint}
 	want := []string{
-		"publishoutsidetx/after-commit", "publishoutsidetx", "after-commit", "error", "proven",
+		"publishoutsidetx/after-commit", "publishoutsidetx", "after-commit", "warning", "proven",
 		"example.org/service/publishoutsidetx", "(*Service).Place",
 		"Ch.Publish", "2bb9723f389fa380c107fc2eab4b29a6",
 	}

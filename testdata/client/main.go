@@ -18,7 +18,7 @@ func main() {
 		log.Fatal(err)
 	}
 	for _, f := range report.Findings {
-		fmt.Println(f.Name(), f.Tier == deliverylint.TierError, f.NoFix != nil)
+		fmt.Println(f.Name(), f.Tier == deliverylint.TierWarning, f.NoFix != nil)
 	}
 	for _, s := range report.Sites {
 		fmt.Println(s.Callee, s.Kind == deliverylint.SitePublish, s.Verdict == deliverylint.VerdictUnsafe)

@@ -36,7 +36,7 @@ func TestBaseline(t *testing.T) {
 	// Code that moves stays known; what is new is not.
 	edit(t, dir, "p0/p.go", "type Payer", "// A comment.\n\n\ntype Payer")
 	edit(t, dir, "p0/p.go", "func All(", "func (s *Service) Again(id string) error {\n\tif _, err := s.db.Exec(\"UPDATE payments SET n = 1\"); err != nil {\n\t\treturn err\n\t}\n\treturn s.bus.Publish(id)\n}\n\nfunc All(")
-	out = expectRun(t, dir, exitFindings, "1 finding (1 error, 0 warnings)", "-baseline", baselineFile, "-c", "-1")
+	out = expectRun(t, dir, exitFindings, "1 finding (0 errors, 1 warning)", "-baseline", baselineFile, "-c", "-1")
 	if !strings.Contains(out, "(publishoutsidetx/dual-write)") {
 		t.Errorf("reported: %s", out)
 	}

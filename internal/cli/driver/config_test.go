@@ -95,7 +95,7 @@ func TestConfigCheck(t *testing.T) {
 func TestConfigPrint(t *testing.T) {
 	dir := tiny(t)
 	_, defaults, _ := run(t, Env{Dir: dir}, "config", "print")
-	if !strings.HasPrefix(defaults, "# no .deliverylint.yml: what holds without one\nrules:\n  publishoutsidetx/after-commit: error\n") ||
+	if !strings.HasPrefix(defaults, "# no .deliverylint.yml: what holds without one\nrules:\n  publishoutsidetx/after-commit: warning\n") ||
 		!strings.HasSuffix(defaults, "  deliverylint/directive: warning\n  deliverylint/baseline: warning\n") {
 		t.Errorf("printed without a file:\n%s", defaults)
 	}

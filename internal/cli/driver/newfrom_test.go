@@ -63,7 +63,7 @@ func TestNewFromFindsWhatWasUncovered(t *testing.T) {
 	committed(t, dir)
 	expectRun(t, dir, exitClean, "no findings in", "-new-from", "HEAD")
 	edit(t, dir, "p0/p.go", "\t//nolint:publishoutsidetx // readers poll\n\treturn", "\treturn")
-	expectRun(t, dir, exitFindings, "1 finding (1 error, 0 warnings)", "-new-from", "HEAD")
+	expectRun(t, dir, exitFindings, "1 finding (0 errors, 1 warning)", "-new-from", "HEAD")
 
 	second := shop(t, 2)
 	text := readAll(t, second, "p1/p.go")
@@ -73,5 +73,5 @@ func TestNewFromFindsWhatWasUncovered(t *testing.T) {
 	if err := os.WriteFile(dir+"/p1/p.go", []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	expectRun(t, dir, exitFindings, "3 findings (3 errors, 0 warnings)", "-new-from", "HEAD")
+	expectRun(t, dir, exitFindings, "3 findings (0 errors, 3 warnings)", "-new-from", "HEAD")
 }

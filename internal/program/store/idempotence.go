@@ -38,8 +38,6 @@ type Repeat struct {
 	Kind RepeatKind
 	// Table is the table or entity. Column is the incremented column or the key.
 	Table, Column string
-	// Presumed reports whether the primary key of an insert is only likely to be new.
-	Presumed bool
 }
 
 // RepeatOf returns the result of applying e twice. If that is nil, the reason says

@@ -84,7 +84,7 @@ func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 	}
 	if why := keyConflict(e, s, t, nil, a); why.IsValid() {
 		if id := presumedSurrogate(e, s, a); id != nil && !keyConflict(e, s, t, id, a).IsValid() {
-			return &Repeat{Kind: RepeatInsert, Presumed: true}, verdict.Reason{}
+			return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 		}
 		return nil, why
 	}
@@ -259,7 +259,7 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	why := entityKeyConflict(e, t, nil, a)
 	if id := slices.Compact(slices.Clone(e.Entity.Primary)); why.IsValid() && len(id) == 1 {
 		if mayBeGenerated(a.Sources(e.Data.Whole.Field(id[0]))) && !e.Data.Many && !entityKeyConflict(e, t, id, a).IsValid() {
-			return &Repeat{Kind: RepeatInsert, Presumed: true}, verdict.Reason{}
+			return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 		}
 	}
 	if why.IsValid() {
@@ -280,7 +280,7 @@ func (p *Model) entityUpsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	}
 	r, why := p.entityInsertRepeat(e, a)
 	if r != nil {
-		r = &Repeat{Kind: RepeatKey, Column: id[0], Presumed: true} // the database may have keys that the code does not show
+		r = &Repeat{Kind: RepeatKey, Column: id[0]}
 	}
 	return r, why
 }

@@ -17,7 +17,7 @@ type Frame struct {
 // either attribute.
 func (l Frame) Finding(rule, category string) finding.Finding {
 	return finding.Finding{
-		Rule: rule, Category: category, Tier: finding.Error, Evidence: finding.Proven,
+		Rule: rule, Category: category, Tier: finding.Warning, Evidence: finding.Proven,
 		Pos: l.Node.Pos.Start(), End: l.Node.Pos.End(),
 		Package: l.Func.Package, Function: l.Func.Name, Callee: l.Node.Text,
 	}
