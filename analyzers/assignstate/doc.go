@@ -156,7 +156,7 @@
 //
 // # Limits
 //
-// Findings are warnings, because the code rarely shows whether messages can be reordered.
+// The code rarely shows whether messages can be reordered.
 //
 // State, version and time columns are recognized by name unless they are declared. Any
 // condition on a state counts as a guard; the states that it allows are not verified.

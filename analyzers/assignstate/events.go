@@ -43,6 +43,7 @@ func (r *rule) eventOf(s *candidate) event {
 		switch ev := eventNamed(at.Func.Name); {
 		case ev.frequency == recurring && at.Func.IsStoreMethod():
 			best = ev
+		case ev.frequency == creation && at.Func.IsStoreMethod() && s.replaces: // it inserts what was just deleted
 		case ev.frequency != unknownFrequency:
 			return ev
 		}

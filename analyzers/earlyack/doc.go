@@ -181,5 +181,5 @@
 //
 // Webhooks are recognized by a provider's library, a signature check, or their name or route.
 // A client outside the catalog has an effect only if its method is named like a command,
-// such as Send or Upload. The finding is then a warning.
+// such as Send or Upload.
 package earlyack

@@ -345,7 +345,6 @@ func (s step) handler() *ir.Func {
 
 func (s step) finding() finding.Finding {
 	f := s.Frame.Finding(Name, onFailure)
-	f.Tier = finding.Warning
 	f.Message = s.Node.Text + " may fail, and its error is only logged: the message is acked and this write is lost"
 	if skipped := s.write.Node(); s.isLookup() {
 		f.Message = fmt.Sprintf("%s may fail, which looks like a missing row: %s (line %d) is skipped, and the message is acked", s.Node.Text, skipped.Text, skipped.Pos.Line)

@@ -13,11 +13,8 @@ import (
 func (r rule) newFinding(s *paths.Candidate) finding.Finding {
 	f := s.ReportedFrame().Finding(Name, s.Category)
 	f.Message, f.Flow = r.message(s), steps(s)
-	if isFailureLoss(s) { // some failures are ignored on purpose
-		f.Tier = finding.Warning
-	}
 	if e := s.First.Effect; e != nil && e.ByName {
-		f.Tier, f.Evidence = finding.Warning, finding.ByName
+		f.Evidence = finding.ByName
 	}
 	return f
 }

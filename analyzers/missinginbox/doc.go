@@ -20,7 +20,7 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// A repeated addition is an error, unless some test may skip it; the rest are warnings. A
+// A repeated amount is an error, unless some test may skip it; the rest are warnings. A
 // test is no guard if the handler is not known to change its outcome. One that the handler
 // does change needs a lock, and checkthenact reports it if there is none. A primary key is
 // taken to be new if some path generates it.

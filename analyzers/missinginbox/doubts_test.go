@@ -42,6 +42,7 @@ func rework(id string) error {
 	)
 	for name, test := range map[string]struct{ body, want string }{
 		"no guard":                 {credit, "no-dedupe error"},
+		"counter":                  {`db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", id)`, "no-dedupe warning"},
 		"test of an error":         {`if isDuplicate(sql.ErrNoRows) { return nil };` + credit, "no-dedupe error"},
 		"total in a log function":  {`logDeposit(id, n)`, "no-dedupe error"},
 		"another caller's closure": {`inTx(func() error { return nil });` + credit, "no-dedupe error"},

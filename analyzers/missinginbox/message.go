@@ -55,8 +55,8 @@ func newFinding(s *candidate) finding.Finding {
 	if pos := s.incidental.Pos; s.incidental.IsValid() {
 		f.Message += fmt.Sprintf(", unless the test at %s:%d stops it", filepath.Base(pos.Filename), pos.Line)
 	}
-	// A repeated insert is often a spare row of a log, but a repeated addition is a wrong total.
-	if s.repeat.Kind == store.RepeatAdd && !s.incidental.IsValid() {
+	// A repeated insert or count is often a harmless statistic, but a repeated amount is a wrong total.
+	if s.repeat.Kind == store.RepeatAdd && !s.repeat.Counts && !s.incidental.IsValid() {
 		f.Tier = finding.Error
 	}
 	return f

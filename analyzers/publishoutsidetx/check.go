@@ -109,7 +109,6 @@ func (c *checker) report(violations []paths.Candidate) {
 		for _, s := range violations {
 			if s.Category == category {
 				f := newFinding(&s)
-				f.Tier = c.tier(&s, f.Tier)
 				f.Publisher, f.Topic = c.destination(&s)
 				f.Store = c.storeLibrary(&s)
 				f.Flow = append(f.Flow, c.otherSteps(&s)...)

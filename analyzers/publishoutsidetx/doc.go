@@ -18,8 +18,7 @@
 //	return producer.Publish(ctx, event) // a crash before this line loses it
 //
 // dual-write: a message is published after a write outside any transaction. The
-// event can be lost in the same way. The finding is a warning if the caller gets the
-// error and can try again.
+// event can be lost in the same way.
 //
 //	if err := repo.Save(ctx, order); err != nil {
 //		return err
@@ -27,8 +26,7 @@
 //	return events.Publish(ctx, OrderPlaced{order.ID})
 //
 // inside-tx: a message is published while the transaction is open. Consumers may act
-// on a change that is rolled back, or is not yet visible. The finding is a warning if
-// only the commit can still fail.
+// on a change that is rolled back, or is not yet visible.
 //
 //	if err := repo.With(tx).Save(ctx, order); err != nil {
 //		return err
@@ -175,7 +173,7 @@
 // # Limits
 //
 // If an interface has no implementation in the module, its effect is inferred from
-// its name. The finding then says "looks like" and is a warning.
+// its name. The finding then says "looks like".
 //
 // Pollers and relays are found only in the same module. A table counts as an outbox if
 // it is declared or named as one, or if a timer loop sends and marks its rows while other

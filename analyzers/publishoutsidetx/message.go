@@ -86,11 +86,8 @@ func viaAtMost(most int, w paths.Witness, depth int) string {
 func newFinding(s *paths.Candidate) finding.Finding {
 	f := s.ReportedFrame().Finding(Name, s.Category)
 	f.Message, f.Flow = message(s), steps(s)
-	if s.Category == beforeWrite {
-		f.Tier = finding.Warning // the message may not describe that write
-	}
 	if byName(s) {
-		f.Tier, f.Evidence = finding.Warning, finding.ByName
+		f.Evidence = finding.ByName
 	}
 	return f
 }

@@ -17,7 +17,7 @@ func outcomes(t *testing.T, src string) []string {
 	Run(pass)
 	var out []string
 	for _, f := range pass.Findings() {
-		out = append(out, f.Category, f.Category+" "+string(f.Tier))
+		out = append(out, f.Category)
 	}
 	for _, r := range pass.Results() {
 		out = append(out, r.Reasons[0].Case)

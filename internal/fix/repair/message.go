@@ -98,6 +98,9 @@ func (m *message) construct(s *fix.Site, id *ast.Ident) bool {
 	if !ok || origin.Out || origin.Index != 0 || s.EffectsOf(c) != 0 {
 		return false
 	}
+	if id.Pos() < c.End() { // the variable is an operand of its own definition
+		return false
+	}
 	switch results, _ := s.Info.TypeOf(c).(*types.Tuple); {
 	case results == nil:
 		m.rebuild = append(m.rebuild, id.Name+" := "+m.repeat(s, c))

@@ -38,6 +38,13 @@ type Repeat struct {
 	Kind RepeatKind
 	// Table is the table or entity. Column is the incremented column or the key.
 	Table, Column string
+	// Counts reports whether the statement adds a literal, as in n = n + 1, rather than an amount.
+	Counts bool
+}
+
+// addition returns the Repeat for the increment c.
+func addition(c sqltext.Column) *Repeat {
+	return &Repeat{Kind: RepeatAdd, Column: c.Name, Counts: c.Literal != ""}
 }
 
 // RepeatOf returns the result of applying e twice. If that is nil, the reason says
@@ -227,7 +234,7 @@ func updateRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*Repeat, verd
 				why = counter.Reason(verdict.AuxiliaryName)
 			}
 		case c.From == sqltext.FromDelta:
-			return &Repeat{Kind: RepeatAdd, Column: c.Name}, verdict.Reason{}
+			return addition(c), verdict.Reason{}
 		case c.From == sqltext.FromParam:
 			if sum := sumRepeat(e, c, a); sum != nil {
 				return sum, verdict.Reason{}

@@ -138,7 +138,7 @@ func (p *Model) upsertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 		case counter.OK():
 			increment = counter.Reason(verdict.AuxiliaryName)
 		default:
-			return &Repeat{Kind: RepeatAdd, Column: c.Name}, verdict.Reason{}
+			return addition(c), verdict.Reason{}
 		}
 	}
 	for _, c := range upsertColumns(s) {

@@ -13,7 +13,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
-	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
@@ -491,12 +490,13 @@ func (c *otherCall) rejectingCall() Evidence {
 		return Evidence{}
 	}
 	why := atCall(verdict.PossibleGuard, c.n)
+	changesWhatItTests := func(g *ir.Func) bool { return c.fd.rejectsDuplicate(c.Func, c.n, c.fd.footprintOf(g)) }
 	switch {
 	case !c.fd.rejectsDuplicate(c.Func, c.n, c.changes): // such as a failure for a missing row
 		return c.tested(c.n, Incidental, why)
 	case c.isLockedAt(c.graph.BlockOf(c.n)):
 		return suspected(why)
-	case summary.CallReaches(c.fd.prog.Summary, c.n, ir.Writes): // it does work of its own, and may restore the state
+	case slices.ContainsFunc(c.fd.Callees(c.Func, c.n), changesWhatItTests): // it may restore the state
 		return c.tested(c.n, Incidental, why)
 	}
 	return c.tested(c.n, Racy, why)
