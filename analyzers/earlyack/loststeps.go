@@ -233,7 +233,10 @@ func (c *checker) failingWrite(at paths.Frame, seen map[*ir.Func]bool) paths.Wit
 			if !c.doesWork(inner) || onErrorPath(inner) || n.ErrResult && !cfg.PropagatesOtherErrors(g, n) || !n.ErrResult && len(n.Effects) == 0 {
 				continue
 			}
-			if write := c.failingWrite(inner, seen); write.Effect != nil {
+			write := c.failingWrite(inner, seen)
+			// A query may run a statement of unknown text first, such as one that sets up its session.
+			isQuery := write.Effect != nil && write.Effect.Op == "" && at.Node.DataResult
+			if write.Effect != nil && !isQuery {
 				write.Path = slices.Concat([]paths.Frame{at}, write.Path)
 				return write
 			}

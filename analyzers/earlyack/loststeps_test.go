@@ -49,6 +49,9 @@ func TestLostSteps(t *testing.T) {
 			func grant(id string) { if credit(id) != nil { println() } }`,
 		afterWork(`u, err := find(id); if err != nil { return <<nil~err>> }; if err := credit(u.name); err != nil { return err }`),
 		afterWork(`u, _ := find(id); if u <<==~!=>> nil { return nil }; if err := credit(id); err != nil { return err }`),
+		afterWork(`if <<~_, >>err := run(id); err != nil { println() }`) + `
+			var text func() string
+			func run(id string) (<<~*user, >>error) { _, err := db.Exec(text(), id); return <<~nil, >>err }`,
 		consume(`if save(id) != nil { continue }; if credit(id) != nil { <<println()~continue>> }; m.Ack(false)`),
 	} {
 		enginetest.NearMiss(t, "lost", src, stepAnswers)
