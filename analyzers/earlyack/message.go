@@ -95,6 +95,9 @@ func steps(s *paths.Candidate) []finding.Step {
 		first = finding.Step{Pos: s.First.Node().Pos.Start(), Message: "a goroutine handles each message"}
 		last = finding.Step{Pos: s.ReportedFrame().Node.Pos.Start(), Message: "a crash loses earlier messages that are not done", Crash: true}
 	}
+	if last.Pos.Line == 0 { // the return of the wrapper behind a method value
+		last.Pos = first.Pos
+	}
 	return []finding.Step{first, last}
 }
 
