@@ -66,6 +66,8 @@ func TestConsumers(t *testing.T) {
 		{name: "procedure", rule: "missinginbox", body: `_, err = db.Exec("CALL credit($1, $2)", id, n)`},
 		{name: "failed procedure", rule: "earlyack", want: "on-failure", body: `if _, err := db.Exec("CALL credit($1, $2)", id, n); err != nil { return nil }`},
 		{name: "failed function", rule: "earlyack", want: "on-failure", body: `if _, err := db.Exec("SELECT credit($1, $2)", id, n); err != nil { return nil }`},
+		{name: "failed procedure run as a query", rule: "earlyack", want: "on-failure", body: `if _, err := db.Query("CALL shop.addItem($1, $2)", id, n); err != nil { return nil }`},
+		{name: "failed function that reads", rule: "earlyack", body: `if _, err := db.Query("SELECT address_of($1, $2)", id, n); err != nil { return nil }`},
 		{name: "total in a statistics table", rule: "missinginbox", want: "no-dedupe",
 			body: `_, err = db.Exec("UPDATE daily_stats SET revenue = revenue + $1", n)`},
 		{name: "undeclared inbox", rule: "missinginbox", want: "no-dedupe", body: note + `err = take(id, n)`},

@@ -23,6 +23,7 @@ const OutboxMark catalog.Op = "outbox-mark"
 
 // Statement fills in e from s and reports whether the statement is relevant.
 func Statement(e *ir.Effect, s *sqltext.Statement, method string) bool {
+	namedAsWrite := s.Routine && heuristic.WritingRoutine.Matches(s.RoutineName)
 	if s.Routine {
 		s = &sqltext.Statement{Verb: sqltext.VerbUnknown}
 	}
@@ -48,7 +49,10 @@ func Statement(e *ir.Effect, s *sqltext.Statement, method string) bool {
 	case sqltext.VerbNotify:
 		e.Kind = catalog.Notify
 	case sqltext.VerbUnknown, sqltext.VerbOther:
-		return ByMethod(e, method, s.Verb)
+		if !namedAsWrite {
+			return ByMethod(e, method, s.Verb)
+		}
+		e.Kind = catalog.Write
 	default:
 		return false
 	}

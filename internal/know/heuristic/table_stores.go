@@ -181,6 +181,13 @@ var TxHelperFunc = define(Rule{
 	examples: "WithinTransaction Transact", counterexamples: "GetTransaction",
 })
 
+// WritingRoutine recognizes a stored procedure or SQL function that writes.
+var WritingRoutine = define(Rule{
+	ID: "writing-routine", Subject: Function, Label: "a stored procedure that writes",
+	match:    patterns{firstWord("add create decrement del delete increment insert remove save update upsert")},
+	examples: "addFollower delete_order", counterexamples: "get_updates address_of",
+})
+
 // ExecMethod recognizes a driver call that writes.
 var ExecMethod = define(Rule{
 	ID: "exec-method", Subject: Function, Label: "a driver call that writes",

@@ -79,7 +79,9 @@ func (t *text) statement(g int) Statement {
 	i := r.verbAt()
 	r.verb(i)
 	r.clauses()
-	r.st.Routine = r.callsRoutine(i)
+	if name, ok := r.callsRoutine(i); ok {
+		r.st.Routine, r.st.RoutineName = true, name
+	}
 	r.st.Limited = r.st.Verb == VerbDelete && r.limitsToOneRow()
 	if r.st.Verb != VerbDDL && r.st.Verb != VerbOther && r.st.Verb != VerbUnknown {
 		r.where()

@@ -6,20 +6,21 @@ import (
 )
 
 // callsRoutine reports whether the statement whose verb is at i only runs a stored procedure,
-// or a function that is not built in.
-func (r *reader) callsRoutine(i int) bool {
+// or a function that is not built in. It also returns the unqualified name as it is spelled.
+func (r *reader) callsRoutine(i int) (string, bool) {
 	if r.st.Verb == VerbCall {
-		return r.st.Lock == LockNone
+		_, _, end := r.qualified(i + 1)
+		return r.at(end - 1).text, r.st.Lock == LockNone
 	}
 	if r.st.Verb != VerbSelect || r.at(i).up != "SELECT" || len(r.st.Tables) > 0 {
-		return false
+		return "", false
 	}
 	start := r.selectList(i).lo
 	if from, ok := r.from[r.parent[i]]; ok {
 		start = from + 1
 	}
 	_, name, end := r.qualified(start)
-	return r.at(start).name() && !isReserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
+	return r.at(end - 1).text, r.at(start).name() && !isReserved(r.at(start).up) && r.at(end).up == "(" && !r.group(end).empty() && !isBuiltin(name)
 }
 
 // builtins lists the functions with arguments that programs commonly select without a table.

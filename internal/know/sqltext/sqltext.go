@@ -151,7 +151,8 @@ type Statement struct {
 	Limited bool
 	// Routine reports whether the statement only runs a stored procedure or a user-defined
 	// function, whose effects are not visible.
-	Routine bool
+	Routine     bool
+	RoutineName string
 	// Stateful reports whether the text of the statement does more than read and write rows:
 	// it calls set_config, or holds a statement such as SET, SAVEPOINT or TRUNCATE.
 	Stateful bool
