@@ -172,7 +172,7 @@ func (c *checker) hiddenEffect(at paths.Frame) verdict.Reason {
 // because of its name, such as PublishMetrics.
 func telemetryFunc(c call) verdict.Reason {
 	for _, f := range c.pass.Callees(c.Node) {
-		if m := heuristic.TelemetryName.Find(f.Name); m.OK() && c.p.Summary.Reach(f.Symbol)&durableKinds != 0 {
+		if m := heuristic.TelemetryName.Find(f.Name); guard.IsTelemetryFunc(f) && c.p.Summary.Reach(f.Symbol)&durableKinds != 0 {
 			return m.Reason(verdict.TelemetryName)
 		}
 	}

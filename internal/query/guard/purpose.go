@@ -34,9 +34,15 @@ func TelemetryName(w paths.Witness) heuristic.Match {
 }
 
 // IsTelemetryFunc reports whether the name of f suggests metrics or cache
-// invalidation.
+// invalidation. A decorator such as (metricsMiddleware).Save does the work of the
+// method that it wraps, so only the method's name counts.
 func IsTelemetryFunc(f *ir.Func) bool {
-	return heuristic.TelemetryName.Matches(f.Name)
+	if !heuristic.TelemetryName.Matches(f.Name) {
+		return false
+	}
+	method := lastElement(f.Name)
+	decorates := slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Iface != "" && n.Method == method })
+	return !decorates || heuristic.TelemetryName.Matches(method)
 }
 
 // CannotReportError reports whether the reported function or one below it has no
