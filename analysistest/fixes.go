@@ -88,7 +88,7 @@ func (c *Cases) offer(t *testing.T, list []finding.Finding) []*fix.Package {
 	for _, p := range pkgs {
 		p.Beside, p.Module = beside, module
 	}
-	var dry dryrun.Runner
+	dry := dryrun.New(c.program, list)
 	for i := range list {
 		if p := byPath[list[i].Package]; p != nil && c.rule.Fix != nil {
 			if err := p.Suggest(dry.Wrap(c.rule.Fix), &list[i]); err != nil {

@@ -35,6 +35,9 @@ func (c *Change) In(f *File) *Edits {
 // Unsafe returns the change as a fix that is correct under the assumptions. It declines
 // if the result does not type-check.
 func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
+	if len(c.files) > 0 && c.files[0].file.Module != nil && c.files[0].file.Module.Wiring != nil {
+		return []finding.Fix{{Message: message}} // the edits are incomplete without those of wiring
+	}
 	edits, err := c.validate()
 	if typeErr, ok := errors.AsType[types.Error](err); ok {
 		reason, _, _ := strings.Cut(typeErr.Msg, "\n")

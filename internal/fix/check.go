@@ -6,6 +6,8 @@ import (
 	"go/parser"
 	"go/types"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // Check type-checks the package with new contents for some of its files, which may import
@@ -76,7 +78,11 @@ func (r rechecker) recheck(p *Package) (pkg *types.Package, err error) {
 		}
 		stale = stale || now != old
 	}
-	if pkg = p.Types; stale {
+	switch pkg = p.Types; {
+	case isEdited && ssax.IsUnitPackage(p.Types):
+		// A fix adds only generated declarations to it, which may import packages that are not loaded.
+		pkg, _ = p.check(r.texts, &types.Config{Importer: r, IgnoreFuncBodies: true, Error: func(error) {}})
+	case stale:
 		pkg, err = p.check(r.texts, &types.Config{Importer: r, IgnoreFuncBodies: !isEdited})
 	}
 	r.checked[p] = pkg

@@ -25,7 +25,7 @@ func declaredFunc(function string) string {
 
 // Unhelpful returns the fingerprints of the fixed findings that leave or cause a finding.
 // It blames the fixes in or of the function of that finding, or else those in a package from
-// which the finding may have moved, or else all.
+// which the finding may have moved, or else those of its rule, or else all.
 func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	expected := map[findingKey]int{}
 	for i := range before {
@@ -55,7 +55,8 @@ func Unhelpful(fixed, before, after []finding.Finding) map[string]bool {
 	for s, n := range expected {
 		if n < 0 && !blame(func(f *finding.Finding) bool { return f.Package == s.pkg && declaredFunc(f.Function) == s.function }) &&
 			!blame(func(f *finding.Finding) bool { return addsVariant(f, s.function) }) &&
-			!blame(func(f *finding.Finding) bool { return vanished[findingKey{rule: s.rule, pkg: f.Package}] }) {
+			!blame(func(f *finding.Finding) bool { return vanished[findingKey{rule: s.rule, pkg: f.Package}] }) &&
+			!blame(func(f *finding.Finding) bool { return f.Rule == s.rule }) {
 			blame(func(*finding.Finding) bool { return true })
 		}
 	}

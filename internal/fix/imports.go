@@ -167,7 +167,11 @@ func (f *File) withImports(paths []string) (finding.Edit, bool) {
 // alias returns the explicit name that an import needs if its path does not end in its package
 // name, or "".
 func (f *File) alias(importPath string) string {
-	name := f.known(importPath).Name()
+	pkg := f.known(importPath)
+	if pkg == nil { // an import of generated code, which needs no alias
+		return ""
+	}
+	name := pkg.Name()
 	base := path.Base(importPath)
 	if majorVersion.MatchString(base) {
 		base = path.Base(path.Dir(importPath))

@@ -20,6 +20,9 @@ type Module struct {
 	Packages []*Package
 	// Complete reports whether Packages holds all code that uses their exported names.
 	Complete bool
+	// Wiring is set in a dry run that supposes a wired outbox. It maps the end of each call
+	// that wiring has examined to the reason why it cannot be wrapped, or to nil.
+	Wiring map[token.Position]error
 
 	assigned map[*types.Var][]Origin // the expressions assigned to each variable
 	params   map[*types.Var]parameter
@@ -31,6 +34,7 @@ type Module struct {
 	paths     map[string]*Package
 	byMethod  map[string][]*types.TypeName
 	named     map[string][]types.Object
+	runtimes  map[*types.Package]*Runtime
 }
 
 // An Origin is where a value comes from: an expression that is not traced further, or a
@@ -127,6 +131,12 @@ func (m *Module) OriginOf(obj types.Object) Origin {
 	}
 	m.origins[v] = o
 	return o
+}
+
+// Arguments returns the expressions that are passed for the parameter v, or nil unless all are known.
+func (m *Module) Arguments(v *types.Var) []Origin {
+	m.index()
+	return m.arguments(m.params[v.Origin()])
 }
 
 // PassedTo returns the call that receives the function literal whose parameter o is.

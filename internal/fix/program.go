@@ -20,6 +20,8 @@ type Program interface {
 	Effects(from, to token.Position) Effects
 	// Callers returns how handlers reach the first call in a source range.
 	Callers(from, to token.Position) Callers
+	// RunsInHandler reports whether a handler reaches the function in a source range.
+	RunsInHandler(from, to token.Position) bool
 	// Writes returns the SQL statements that change a table.
 	Writes(table string) []Write
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/test/servers"
 )
 
 // regionModule copies a program of testdata/regions, and generates its outbox and inbox.
@@ -38,13 +40,56 @@ func TestSqlcStore(t *testing.T) {
 	tool := build(t)
 	dir := regionModule(t, tool, "sqlc", "pgx")
 	out := lint(tool, dir, "-fix", "-unsafe-fixes", "./...")
-	if strings.Count(out, "no fix: ") != 3 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
-		t.Errorf("want only the two batches and the callback declined:\n%s", out)
+	if strings.Count(out, "no fix: ") != 2 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
+		t.Errorf("want only the two batches declined:\n%s", out)
 	}
-	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))")
-	wantAll(t, read(t, filepath.Join(dir, "main.go")), `inbox.Do(ctx, "example.com/written.ship/AddShipment"`,
-		"store.AddShipment(txCtx, id)")
-	wantAll(t, out, "is a function value without a context parameter")
+	wantAll(t, read(t, filepath.Join(dir, "db", "store.go")), "New(dbtx.Route[DBTX](pool))", "AfterCreate func(ctx context.Context, id string) error")
+	wantAll(t, read(t, filepath.Join(dir, "main.go")), `inbox.Do(inbox.OnDefault(ctx), "example.com/written.ship/AddShipment"`,
+		"inbox.SetDefault(pool)", "store.AddShipment(txCtx, id)", "announce(dbtx.Carry(callerCtx, ctx), id)")
+	run(t, dir, nil, "go", "vet", "./...")
+}
+
+// TestCallbackInTests checks that a callback keeps its type if a test uses it, and that the
+// finding says so before anything is generated.
+func TestCallbackInTests(t *testing.T) {
+	dir := module(t)
+	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/sqlc")))
+	write(t, filepath.Join(dir, "db", "store_test.go"), "package db\n\nvar _ = CreateOrderTxParams{}.AfterCreate\n")
+	out := lint(build(t), dir, "-enable", "publishoutsidetx", "./...")
+	if wantAll(t, out, "would break the tests that use it", "uses SendBatch"); strings.Count(out, "-wire") != 1 {
+		t.Errorf("want -wire advised only for the finding that it repairs:\n%s", out)
+	}
+}
+
+// TestHiddenPool checks that a duplicate skips the work of a handler that cannot name its pool.
+func TestHiddenPool(t *testing.T) {
+	tool := build(t)
+	prepare := func(old, new string) string {
+		dir := module(t)
+		must(t, os.CopyFS(dir, os.DirFS("testdata/regions/hidden")))
+		write(t, filepath.Join(dir, "ledger", "ledger.go"), strings.Replace(read(t, filepath.Join(dir, "ledger", "ledger.go")), old, new, 1))
+		write(t, filepath.Join(dir, ".deliverylint.yml"), "messages: {example.com/written.Event: {id: ID}}\n")
+		run(t, dir, nil, tool, "scaffold", "inbox")
+		return dir
+	}
+	wantAll(t, lint(tool, prepare("&Ledger{db}", "new(Ledger)"), "./..."), "their pool is not known")
+
+	dir := prepare("", "")
+	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec("CREATE TABLE totals (id text, n int);" + read(t, filepath.Join(dir, "inbox", "inbox.up.sql")))
+	must(t, err)
+	if out := run(t, dir, []string{"DSN=" + dsn}, "go", "run", ".", "1", "1", "2"); out != "work work " {
+		t.Errorf("got %q, want the work done twice", out)
+	}
+}
+
+// TestKafkaFixes checks that the producer's fix states which order the relay keeps, and that
+// the consumer's ID survives a topic that is created again.
+func TestKafkaFixes(t *testing.T) {
+	tool := build(t)
+	wantAll(t, lint(tool, regionModule(t, tool, "kafka", "sql"), "-fix", "-unsafe-fixes", "-diff", "./..."),
+		"others may change places, even within a partition or a transaction", "r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()")
 }
 
 func TestGormPlugin(t *testing.T) {
@@ -91,4 +136,15 @@ func TestReplacedDBTx(t *testing.T) {
 	must(t, os.RemoveAll(filepath.Join(dir, "dbtx")))
 	run(t, dir, nil, tool, "scaffold", "inbox", "-force", "-db", "postgres", "-driver", "sql", "-dir", "inbox")
 	run(t, dir, nil, "go", "build", "./orders", "./credits", "./outbox")
+}
+
+// TestDeclinedUnits covers producers that a unit would break, or leave dependent on the broker.
+func TestDeclinedUnits(t *testing.T) {
+	dir := module(t)
+	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
+	out := lint(build(t), dir, "-enable", "publishoutsidetx", "./...")
+	wantAll(t, out, "commits on an error path", "amqp.Dial", "connects inside the transaction")
+	if strings.Count(out, "no fix: ") != 3 || strings.Contains(out, "-wire") {
+		t.Errorf("want three findings that wiring would not repair:\n%s", out)
+	}
 }

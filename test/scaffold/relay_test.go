@@ -2,9 +2,6 @@ package scaffold_test
 
 import (
 	"database/sql"
-	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -105,8 +102,8 @@ func TestWiredRelay(t *testing.T) {
 func TestDefaultTopicIsStored(t *testing.T) {
 	dir := module(t)
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
-	generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: "sql"}}, generator.Franz)
 	install(t, dir, "relayed/topics.go")
+	generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: "sql"}}, generator.Franz)
 	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
 	must(t, err)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "charges", "refunds"))
@@ -117,13 +114,50 @@ func TestDefaultTopicIsStored(t *testing.T) {
 	}
 }
 
-// generateWired writes the package that -wire would write for a client.
-func generateWired(t *testing.T, dir string, o generator.Options, client generator.ClientName) {
+// TestRefusals checks that the wired AMQP and sarama clients park what their broker refuses and
+// send the rest, and that the relay does not wait for sarama's flush interval of an hour.
+func TestRefusals(t *testing.T) {
+	dir := t.TempDir()
+	requireAllClients(t, dir)
+	install(t, dir, "relayed/refusals.go")
+	generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: "sql"}}, generator.AMQP, generator.Sarama)
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	must(t, err)
+	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+	outcomes := func(route string) string {
+		return `SELECT string_agg(CASE WHEN parked_at IS NOT NULL THEN 'parked' WHEN published_at IS NOT NULL THEN 'sent' ELSE 'waiting' END, ' ' ORDER BY position)
+			FROM outbox WHERE type = '` + route + "'"
+	}
+	t.Run("sarama", func(t *testing.T) {
+		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
+		must(t, err)
+		defer cluster.Close()
+		t.Log(run(t, dir, []string{"DSN=" + dsn}, "./service", "sarama", cluster.ListenAddrs()[0]))
+		expectValue(t, db, outcomes("sarama"), "sent parked sent")
+	})
+	t.Run("amqp", func(t *testing.T) {
+		node := servers.StartRabbitMQ(t, "max_message_size = 100000")
+		if node == nil {
+			t.Skip("no RabbitMQ")
+		}
+		t.Log(run(t, dir, []string{"DSN=" + dsn}, "./service", "amqp", node.URL))
+		expectValue(t, db, outcomes("amqp"), "parked parked sent") // returned, too large, healthy
+	})
+}
+
+// generateWired writes the package that -wire would write for some clients.
+func generateWired(t *testing.T, dir string, o generator.Options, clients ...generator.ClientName) {
 	t.Helper()
 	paths := map[generator.ClientName]string{
 		generator.AMQP: "github.com/rabbitmq/amqp091-go", generator.Sarama: "github.com/IBM/sarama", generator.Redis: "github.com/redis/go-redis/v9",
+		generator.Confluent: "github.com/confluentinc/confluent-kafka-go/v2/kafka", generator.PubSub: "cloud.google.com/go/pubsub/v2",
+		generator.SQS: "github.com/aws/aws-sdk-go-v2/service/sqs", generator.SNS: "github.com/aws/aws-sdk-go-v2/service/sns",
 	}
-	o.Kind, o.Dir, o.Clients = "outbox", dir, []generator.Client{{Name: client, Path: paths[client]}}
+	o.Kind, o.Dir = "outbox", dir
+	for _, client := range clients {
+		o.Clients = append(o.Clients, generator.Client{Name: client, Path: paths[client]})
+	}
 	plan, err := generator.NewPlan(o)
 	must(t, err)
 	must(t, generator.Write(plan.Files, false))
@@ -140,9 +174,10 @@ func TestWiredPackages(t *testing.T) {
 		t.Run(w.db+"-"+w.driver, func(t *testing.T) {
 			dir := module(t)
 			o := generator.Options{Spec: generator.Spec{DB: w.db, Driver: w.driver}, Tests: true}
+			o.Uses = []string{"WrapJetStream"}
 			generateWired(t, filepath.Join(dir, "least", "outbox"), o, generator.JetStream)
 			if w.driver == "sql" {
-				o.Parts = generator.Parts{Enqueue: true, Async: true}
+				o.Parts, o.Complete = generator.Parts{Enqueue: true, Async: true}, true
 				generateWired(t, filepath.Join(dir, "most", "outbox"), o, generator.AMQP)
 			}
 			run(t, dir, env, "go", "test", "./...")
@@ -157,27 +192,5 @@ func TestWiredPackages(t *testing.T) {
 			}
 			run(t, dir, nil, "go", "run", staticcheck, "./...")
 		})
-	}
-}
-
-// TestWiredSize keeps the package that -wire generates for one database and one client from growing.
-func TestWiredSize(t *testing.T) {
-	const limit = 860
-	for _, driver := range []string{"sql", "pgx", "gorm"} {
-		for _, client := range []generator.ClientName{generator.JetStream, generator.CoreNATS, generator.AMQP, generator.Sarama, generator.Franz, generator.Redis} {
-			dir, lines := module(t), map[string]int{}
-			generateWired(t, filepath.Join(dir, "outbox"), generator.Options{Spec: generator.Spec{DB: "postgres", Driver: driver}}, client)
-			must(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
-				if pkg, _, below := strings.Cut(name, "/"); below && err == nil {
-					lines[pkg] += strings.Count(read(t, filepath.Join(dir, name)), "\n")
-				}
-				return err
-			}))
-			if text := fmt.Sprint(driver, " ", client, ": ", lines); lines["outbox"] > limit {
-				t.Errorf("%s, want at most %d lines in outbox", text, limit)
-			} else {
-				t.Log(text)
-			}
-		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -93,9 +94,24 @@ func build(t *testing.T) string {
 	if *prebuilt != "" {
 		return *prebuilt
 	}
-	tool := filepath.Join(t.TempDir(), "deliverylint")
-	run(t, "../..", nil, "go", "build", "-o", tool, "./cmd/deliverylint")
+	tool := filepath.Join(binDir, "deliverylint")
+	buildOnce.Do(func() { run(t, "../..", nil, "go", "build", "-o", tool, "./cmd/deliverylint") })
 	return tool
+}
+
+var (
+	binDir    string
+	buildOnce sync.Once
+)
+
+// TestMain provides the directory of the command, which all tests share.
+func TestMain(m *testing.M) {
+	var err error
+	if binDir, err = os.MkdirTemp("", "scaffold"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(binDir)
+	m.Run()
 }
 
 // run runs a program that has to succeed and returns what it prints.

@@ -135,11 +135,9 @@ func TestWiringDeclined(t *testing.T) {
 			if code := cmd.ProcessState.ExitCode(); code != 2 || len(files) != 3 || read(t, filepath.Join(dir, "main.go")) != source {
 				t.Errorf("exit code %d, files %v; want 2 and no change", code, files)
 			}
-			if name == "guards" { // the findings must not advise the command
-				out, _ := exec.Command(tool, "-C", dir, "./...").CombinedOutput()
-				if strings.Contains(string(out), "-wire") || !strings.Contains(string(out), "tasks.Enqueue cannot be wired") {
-					t.Errorf("want the obstacle in place of -wire:\n%s", out)
-				}
+			obstacle := map[string]string{"guards": "relies on asynq", "lambda": "frozen between invocations", "topics": "several addresses or options"}[name]
+			if out := lint(tool, dir, "./..."); strings.Contains(out, "-wire") || !strings.Contains(out, obstacle) {
+				t.Errorf("want the findings to give the obstacle in place of -wire:\n%s", out)
 			}
 		})
 	}

@@ -50,6 +50,9 @@ tested on MariaDB.
   AMQP       Publish, PublishWithContext   asynq      Enqueue, EnqueueContext
   core NATS  Publish, PublishMsg           go-redis   XAdd
 
+For any other client it wraps the nearest method, such as your own publisher's,
+that takes only strings, bytes and numbers and returns only an error.
+
 It writes nothing and exits with 2 if it can wire no call, or if the module
 already has another outbox.
 `, words(scaffold.DBs()), words(scaffold.Drivers()), words(scaffold.Brokers()), words(scaffold.MigrationTools()))

@@ -29,7 +29,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	in := wire.Input{Outbox: target, Driver: cmp.Or(o.Driver, target.ExistingDriver())}
 	cfg := runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
 	before, err := runner.Inspect(ctx, cfg, target.Root, func(m *runner.Module) {
-		in.Loaded, in.Program = m.Loaded, m.Program.Program
+		in.Packages, in.Program = wire.Packages(m.Loaded, target), m.Program.Program
 		for _, relay := range m.Program.Recovery.Relays() {
 			in.Relays = append(in.Relays, relay.Func.Pos.Start())
 		}
@@ -56,7 +56,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	if err != nil {
 		return nil, err
 	}
-	o.Driver, o.Clients, o.Parts = wiring.Driver, wiring.Clients, wiring.Parts
+	o.Driver, o.Clients, o.Parts, o.Uses = wiring.Driver, wiring.Clients, wiring.Parts, wiring.Uses
 	if target.ExistingDriver() == "" {
 		o.DB = cmp.Or(o.DB, wiring.DB)
 	}

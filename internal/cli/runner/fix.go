@@ -88,12 +88,12 @@ func inboxes(res *load.Result, set *settings.Settings) []*types.Func {
 
 // suggestFixes gives each finding its fixes, or else the reason why it has none and a plan.
 // A crash in doing so does not fail the run: the findings are still complete.
-func suggestFixes(res *load.Result, pkgs []*fix.Package, list []finding.Finding) (crashes []error) {
+func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package, list []finding.Finding) (crashes []error) {
 	byFile, module := fix.ByFile(pkgs), new(fix.Module)
 	if len(pkgs) > 0 {
 		module = pkgs[0].Module
 	}
-	var dry dryrun.Runner
+	dry := dryrun.New(program, list)
 	rules := map[string]analyzers.Rule{}
 	for _, r := range analyzers.All() {
 		rules[r.Name] = r

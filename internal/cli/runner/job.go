@@ -151,7 +151,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))
 	case len(o.Findings) > 0:
 		cfg.progress("looking for fixes")
-		sources, err := o.addFixes(ctx, cfg, res, func() []*fix.Package { return fixable(res, program, set, cfg.Overlay) })
+		sources, err := o.addFixes(ctx, cfg, res, program, func() []*fix.Package { return fixable(res, program, set, cfg.Overlay) })
 		if err != nil {
 			o.Problems = append(o.Problems, j.undecided(ctx, cfg, "the search for fixes did not finish"))
 		}
@@ -172,12 +172,12 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 
 // addFixes suggests fixes for the findings of o and returns the packages that they may
 // edit. It leaves o unchanged if ctx is done first.
-func (o *outcome) addFixes(ctx context.Context, cfg Config, res *load.Result, packages func() []*fix.Package) ([]*fix.Package, error) {
+func (o *outcome) addFixes(ctx context.Context, cfg Config, res *load.Result, program *engine.Result, packages func() []*fix.Package) ([]*fix.Package, error) {
 	findings := slices.Clone(o.Findings)
 	var crashes []error
 	sources, err := interruptible(ctx, cfg, func(Config) ([]*fix.Package, error) {
 		sources := packages()
-		crashes = suggestFixes(res, sources, findings)
+		crashes = suggestFixes(res, program, sources, findings)
 		return sources, nil
 	})
 	if err != nil {

@@ -46,7 +46,7 @@ func Fix(r Request) []finding.Fix {
 	case !r.Write.EffectsOf(r.Write.Call).Any(fix.WritesStore | fix.Transacts):
 		return fix.Decline("the effect is not a write to a database", "give it an idempotency key that comes from the message")
 	case len(inboxes) == 0:
-		return fix.Require("the module has no inbox", "run `deliverylint scaffold inbox`", finding.Prerequisite{Inbox: true})
+		return fix.Require("the module has no inbox", "run `deliverylint scaffold inbox`", finding.Prerequisite{Scaffold: finding.Inbox})
 	case len(inboxes) > 1:
 		return fix.Decline("the module has several inboxes", "choose one in .deliverylint.yml: `inbox: {functions: ["+inboxes[0].FullName()+"]}`")
 	}

@@ -100,11 +100,10 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 	assumptions := append(joined.Assumptions,
 		"no write in "+c.inbox.Name()+".Do has to stay when that code returns an error",
 		"the message is retried if the commit fails, whose error is that of the driver")
-	if on := scope.Lookup("On"); on != nil && joined.Pool != "" {
-		outer = e.Qualified(on) + "(" + outer + ", " + joined.Pool + ")"
-		assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do")
-	} else {
-		assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do, and inside it up to the first statement, which fails with an error that Do discards")
+	assumptions = append(assumptions, "a duplicate may repeat the code outside "+c.inbox.Name()+".Do")
+	outer, declined := c.onPool(change, outer, joined)
+	if declined != nil {
+		return nil, declined
 	}
 	open := fmt.Sprintf("%s(%s, %q, %s, func(%s %s.Context) error {\n\t",
 		e.Qualified(scope.Lookup("Do")), outer, consumerName(s, c.label()), id.expr(e, scope.Lookup("ID")), inner, e.Import("context"))
@@ -120,6 +119,32 @@ func (c *doClaim) edit(change *fix.Change) ([]string, []finding.Fix) {
 		assumptions = append(assumptions, "its calls to other services may repeat, and do not need its writes to be committed")
 	}
 	return append(assumptions, c.id.assumptions()...), nil
+}
+
+// onPool returns the context ctx with the pool of the writes, so that Do can claim the message
+// before it runs them. If the handler cannot name that pool, the program's startup code does.
+func (c *doClaim) onPool(change *fix.Change, ctx string, joined txregion.Joined) (string, []finding.Fix) {
+	e, scope := change.In(c.site.File), c.inbox.Scope()
+	on, onDefault, setDefault := scope.Lookup("On"), scope.Lookup("OnDefault"), scope.Lookup("SetDefault")
+	switch {
+	case joined.Pool == "" && len(joined.Handovers) == 0:
+		return "", fix.Decline("the message must be claimed before the writes run, but their pool is not known here or where the program starts", "")
+	case on == nil || joined.Pool == "" && (onDefault == nil || setDefault == nil):
+		return "", fix.Decline("package "+c.inbox.Name()+" is too old to claim a message before the writes run", "regenerate it with `deliverylint scaffold inbox -force`")
+	case joined.Pool != "":
+		return e.Qualified(on) + "(" + ctx + ", " + joined.Pool + ")", nil
+	}
+	for _, h := range joined.Handovers {
+		at := change.In(h.File)
+		switch text := at.Qualified(setDefault) + "(" + h.Pool + ")"; {
+		case strings.Contains(h.File.Source(h.File.Enclosing(h.Stmt).Body()), text): // from an earlier fix
+		case h.After:
+			at.InsertAfter(h.Stmt, text)
+		default:
+			insertBefore(at, h.File.Enclosing(h.Stmt), h.Stmt, text)
+		}
+	}
+	return e.Qualified(onDefault) + "(" + ctx + ")", nil
 }
 
 // interfaceCalls returns the calls of interface methods that get the callback's context,

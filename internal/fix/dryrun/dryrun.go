@@ -1,6 +1,6 @@
 // Package dryrun checks that the advice of a declined fix leads somewhere.
 //
-// A fixer that lacks an inbox or a setting declines with a [finding.Prerequisite]. This
+// A fixer that lacks an inbox, an outbox or a setting declines with a [finding.Prerequisite]. This
 // package runs the fixer again as if that were met, until it offers a fix or meets an
 // obstacle in the code. The user thus learns all obstacles at once, and is asked for a
 // scaffold or a setting only if a fix follows.
@@ -9,22 +9,32 @@ package dryrun
 import (
 	"cmp"
 	"errors"
-	"maps"
-	"path"
-	"path/filepath"
+	"go/token"
 	"slices"
-	"strings"
 
+	"github.com/deliverylint/deliverylint/internal/check/engine"
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// A Runner makes the dry runs for one module. Its zero value is ready to use.
+// A Runner makes the dry runs for one program.
 type Runner struct {
-	// withInbox maps the root of a module to its packages with a generated inbox, or to
-	// nil if none can be generated.
-	withInbox map[string]*fix.Module
+	program *engine.Result
+	// publishes are the positions of the findings that wiring starts from.
+	publishes []token.Position
+	// supposed holds the results of the scaffold commands by their directory.
+	supposed map[string]supposition
+}
+
+// New returns a runner for the findings of a program.
+func New(program *engine.Result, findings []finding.Finding) *Runner {
+	r := &Runner{program: program, supposed: map[string]supposition{}}
+	for _, f := range findings {
+		if f.Rule == "publishoutsidetx" {
+			r.publishes = append(r.publishes, f.Pos)
+		}
+	}
+	return r
 }
 
 // Wrap returns a fixer like by whose reasons for declining are complete.
@@ -71,11 +81,14 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (no f
 		} else {
 			rest, ok = s.follow(results, met)
 		}
-		if ok {
-			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(r.Declined.Next, ", and ", rest.Next)}, true
+		next := r.Declined.Next
+		if kind := r.Requires.Scaffold; kind != "" && ok {
+			next = s.withDir(next, kind)
+		} else if kind != "" {
+			rest.Next = "" // it presumes the scaffold, which the plan does not need
 		}
-		if r.Requires.Inbox {
-			rest.Next = "" // it presumes the inbox, which the plan does not need
+		if ok {
+			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(next, ", and ", rest.Next)}, true
 		}
 		deadEnd = cmp.Or(deadEnd, rest)
 	}
@@ -93,10 +106,10 @@ func join(a, separator, b string) string {
 func (s *search) run(met []finding.Prerequisite) ([]finding.Fix, error) {
 	pkg, cat := s.pkg, s.pkg.Program.Catalog()
 	for _, need := range met {
-		if need.Inbox {
-			module := s.moduleWithInbox()
-			if module == nil {
-				return nil, errors.New("none can be generated for its database")
+		if need.Scaffold != "" {
+			module, err := s.suppose(need.Scaffold)
+			if err != nil {
+				return nil, err
 			}
 			pkg = module.PackageOf(s.finding.Pos.Filename)
 			continue
@@ -108,39 +121,4 @@ func (s *search) run(met []finding.Prerequisite) ([]finding.Fix, error) {
 	}
 	defer pkg.Module.UseCatalog(cat)()
 	return s.fixer(pkg, s.finding), nil
-}
-
-// moduleWithInbox returns the module as `scaffold inbox` would leave it, or nil.
-func (s *search) moduleWithInbox() *fix.Module {
-	target, _ := scaffold.Locate(filepath.Join(filepath.Dir(s.finding.Pos.Filename), "inbox"))
-	root := target.Root // set even if that directory is taken
-	if module, ok := s.withInbox[root]; ok || root == "" {
-		return module
-	}
-	if s.withInbox == nil {
-		s.withInbox = map[string]*fix.Module{}
-	}
-	s.withInbox[root] = nil
-	dir := filepath.Join(root, "inbox")
-	target, err := scaffold.Locate(dir)
-	if err != nil {
-		return nil
-	}
-	plan, err := scaffold.NewPlan(scaffold.Options{Spec: scaffold.Spec{Kind: "inbox"}, Dir: dir})
-	if err != nil {
-		return nil
-	}
-	sources := map[string][][]byte{}
-	for _, file := range plan.Files {
-		if strings.HasSuffix(file.Name, ".go") && !strings.HasSuffix(file.Name, "_test.go") {
-			importPath := path.Join(path.Dir(target.ImportPath), filepath.Base(filepath.Dir(file.Name)))
-			sources[importPath] = append(sources[importPath], file.Data)
-		}
-	}
-	var added []fix.Source
-	for _, importPath := range slices.Sorted(maps.Keys(sources)) { // dbtx before inbox, which imports it
-		added = append(added, fix.Source{Path: importPath, Files: sources[importPath]})
-	}
-	s.withInbox[root] = s.pkg.Extended(added)
-	return s.withInbox[root]
 }

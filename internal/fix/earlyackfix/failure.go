@@ -58,7 +58,7 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 }
 
 func declineCheck(s *fix.Site) []finding.Fix {
-	return fix.Decline("the error of "+s.CalleeName(s.Call)+" is not handled by a simple check that only logs it", nextDeadLetter)
+	return fix.Decline("the error of "+s.CalleeName(s.Call)+" is not handled by a simple check that only logs it", "")
 }
 
 // fixResult returns the error to a library that redelivers with backoff.

@@ -3,6 +3,7 @@ package earlyackfix
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -153,6 +154,9 @@ func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) 
 	if declined := checkRepeatable(all & fix.Settles); declined != nil {
 		return declined
 	}
+	if hidesErrors(effect) {
+		return fix.Decline(effect.CalleeName(effect.Call)+" returns no error, so the message would also be acknowledged when its write fails", "")
+	}
 	var checks []fix.Check
 	work := slices.DeleteFunc(slices.Clone(list), func(stmt ast.Stmt) bool {
 		exit := filterExit(effect, stmt)
@@ -187,6 +191,29 @@ func (r *rewrite) settleFailures(effect *fix.Site, list []ast.Stmt, d delivery) 
 		r.leave(s, c, r.redeliver(d))
 	}
 	return nil
+}
+
+// hidesErrors reports whether a call without results runs code that tests an error and returns.
+func hidesErrors(s *fix.Site) bool {
+	if results, ok := s.Info.TypeOf(s.Call).(*types.Tuple); !ok || results.Len() > 0 || s.Module == nil {
+		return false
+	}
+	for _, pos := range s.Describe(s.Call).Callees {
+		callee := s.Module.FuncAt(pos)
+		if callee == nil {
+			continue
+		}
+		for n := range ast.Preorder(callee.Node) {
+			check, ok := n.(*ast.IfStmt)
+			if !ok || !callee.MentionsError(check.Cond) || len(check.Body.List) == 0 {
+				continue
+			}
+			if _, returns := check.Body.List[len(check.Body.List)-1].(*ast.ReturnStmt); returns {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // stopsConsumer reports whether a check returns an error from the receive loop, so that

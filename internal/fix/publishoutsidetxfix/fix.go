@@ -2,14 +2,12 @@
 package publishoutsidetxfix
 
 import (
-	"errors"
 	"go/ast"
 	"go/token"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/txregion"
-	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/outboxes"
@@ -66,30 +64,24 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	return declineUnstored(p, job)
 }
 
-// declineUnstored declines a publish that no outbox function can replace. It advises wiring
-// only if that can succeed.
+// declineUnstored declines a publish that no outbox function can replace. Package dryrun keeps
+// the advice to wire only if a fix follows.
 func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
 	const (
-		noOutbox  = "no function that writes to an outbox was found"
-		noMatch   = "no outbox function takes the same arguments as this publish"
-		nameYours = ", or name yours under outbox.functions in .deliverylint.yml"
+		noOutbox = "no function that writes to an outbox was found"
+		noMatch  = "no outbox function takes the same arguments as this publish"
+		wire     = "`deliverylint scaffold outbox -wire`"
 	)
-	if slices.ContainsFunc(p.Outbox().Writers, func(w outboxes.Writer) bool { return len(w.Relays) > 0 }) {
+	writers, wired := p.Outbox().Writers, finding.Prerequisite{Scaffold: finding.Outbox}
+	switch {
+	case slices.ContainsFunc(writers, func(w outboxes.Writer) bool { return len(w.Relays) > 0 }):
 		return fix.Decline(noMatch, storeByHand) // wiring would add a second outbox
+	case publish == nil:
+		return fix.Decline("the publish is in code that cannot be edited", "")
+	case len(writers) > 0:
+		return fix.Require(noMatch, storeByHand+", or run "+wire, wired)
 	}
-	obstacle := errors.New("the publish is in code that cannot be edited")
-	if publish != nil {
-		obstacle = wire.Obstacle(publish)
-	}
-	switch hasWriters := len(p.Outbox().Writers) > 0; {
-	case hasWriters && obstacle != nil:
-		return fix.Decline(noMatch, storeByHand)
-	case hasWriters:
-		return fix.Decline(noMatch, storeByHand+", or run `deliverylint scaffold outbox -wire`")
-	case obstacle != nil:
-		return fix.Decline(noOutbox+", and "+obstacle.Error(), "generate one with `deliverylint scaffold outbox -broker custom` and "+storeByHand+nameYours)
-	}
-	return fix.Decline(noOutbox, "add one with `deliverylint scaffold outbox -wire`"+nameYours)
+	return fix.Require(noOutbox, "add one with "+wire+", or name yours under outbox.functions in .deliverylint.yml", wired)
 }
 
 // byEvidence adds an assumption to the fixes of a finding that rests on names.

@@ -160,6 +160,9 @@ func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []findi
 	if mayHaveEnded(publish, tx) {
 		return fix.Decline("the transaction may have ended before the publish", wireByHand)
 	}
+	if mayBeNil(publish, tx) {
+		return fix.Decline(tx.Name()+" is nil if the transaction could not begin, and the code goes on without one", "")
+	}
 	change := publish.Change()
 	assumptions, err := txregion.StoreIn(change, publish, withTx, tx.Name())
 	if err != nil {
@@ -173,6 +176,27 @@ func storeInOpenTx(publish *fix.Site, withTx *types.Func, tx *types.Var) []findi
 		}
 	}
 	return change.Unsafe("store the message in the outbox, in "+tx.Name(), append(assumptions, "the message is not wanted if the transaction rolls back")...)
+}
+
+// mayBeNil reports whether tx is the only result of a function of the module that may return nil.
+func mayBeNil(publish *fix.Site, tx *types.Var) bool {
+	origin := publish.Module.OriginOf(tx)
+	call, _ := origin.Call()
+	if call == nil {
+		return false
+	}
+	for _, pos := range origin.Pkg.Describe(call).Callees {
+		callee := publish.Module.FuncAt(pos)
+		if callee == nil {
+			continue
+		}
+		for n := range ast.Preorder(callee.Node) {
+			if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) == 1 && isNilLit(ret.Results[0]) && callee.Enclosing(ret).Function() == callee.Node {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // alternatives returns the publishes in the other cases of the switch around publish. If the

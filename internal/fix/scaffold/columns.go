@@ -1,8 +1,8 @@
 package scaffold
 
 import (
+	"cmp"
 	"maps"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,11 +38,9 @@ func AlterMigrations(title string, list []Alteration, now time.Time) ([]File, er
 	}
 	var files []File
 	for _, dir := range slices.Sorted(maps.Keys(ups)) {
-		if h := readHistory(dir); h.tool != "" {
-			files = append(files, h.files(title, ups[dir], downs[dir], now)...)
-		} else { // Every file of the directory may be run, so there is no down migration.
-			files = append(files, File{Name: filepath.Join(dir, nextVersion(h.latest, now)+"_"+title+".sql"), Data: []byte(ups[dir])})
-		}
+		h := readHistory(dir)
+		h.tool = cmp.Or(h.tool, plainFiles)
+		files = append(files, h.files(title, ups[dir], downs[dir], now)...)
 	}
 	return files, nil
 }

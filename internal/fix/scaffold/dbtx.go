@@ -4,29 +4,39 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 )
 
-// RenderDBTx returns the files of package dbtx, which carries a transaction in a context.
-func RenderDBTx(s Spec) ([]File, error) {
+// renderDBTx returns the files of package dbtx, which carries a transaction in a context.
+func renderDBTx(s Spec) ([]File, error) {
 	if s.Driver == "pgx" {
 		return render(s, "dbtx.go", "dbtx_pgx.go")
 	}
 	return render(s, "dbtx.go", "dbtx_sql.go")
 }
 
-// addDBTx adds package dbtx beside the generated package. The outbox and the inbox share
-// it, so an existing copy is kept.
-func (p *Plan) addDBTx() error {
+// addDBTx adds package dbtx beside the generated package, with the declarations that the
+// names need. The outbox and the inbox share it, so an existing copy is only extended.
+func (p *Plan) addDBTx(names []string) error {
 	dir := filepath.Join(filepath.Dir(p.target.Dir), "dbtx")
-	files, err := RenderDBTx(p.spec)
+	files, err := renderDBTx(p.spec)
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(dir, files[1].Name)); err == nil {
-		return nil
+		if !generatedFor.MatchString(readText(filepath.Join(dir, files[0].Name))) {
+			return nil // an earlier release wrote the whole package, with other internals
+		}
+		return p.extend(dir, files, names)
 	}
 	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
 		return fmt.Errorf("%s holds another package, or one for another driver: choose another parent directory with -dir", dir)
+	}
+	if !p.complete {
+		if files, err = trim(files, names); err != nil {
+			return err
+		}
 	}
 	for _, f := range files {
 		p.Files = append(p.Files, File{Name: filepath.Join(dir, f.Name), Data: f.Data})
@@ -35,4 +45,41 @@ func (p *Plan) addDBTx() error {
 		return p.requirePgx4Types()
 	}
 	return nil
+}
+
+// generatedFor matches the sentence in which package dbtx names its database and driver.
+var generatedFor = regexp.MustCompile(`Generated for -db (postgres|mysql|sqlite) -driver (sql|pgx|sqlx|gorm|bun)\b`)
+
+// A DBTx is the whole of a package dbtx, of which a module may have a part.
+type DBTx struct {
+	Files        []File
+	declarations []Declaration
+}
+
+// CompleteDBTx returns the whole of the package dbtx with the given doc comment and imports.
+// It returns nil if the comment does not say what the package was generated for.
+func CompleteDBTx(doc string, imports []string) (*DBTx, error) {
+	match := generatedFor.FindStringSubmatch(doc)
+	if match == nil {
+		return nil, nil
+	}
+	files, err := renderDBTx(Spec{DB: match[1], Driver: match[2], pgx4: slices.Contains(imports, pgx4)})
+	if err != nil {
+		return nil, err
+	}
+	whole := &DBTx{Files: files}
+	for _, f := range files {
+		list, _, err := declarationsOf(f)
+		if err != nil {
+			return nil, err
+		}
+		whole.declarations = append(whole.declarations, list...)
+	}
+	return whole, nil
+}
+
+// Missing returns the declarations that the names need, other than those that exist.
+// exists is given a method as T.m.
+func (d *DBTx) Missing(names []string, exists func(name string) bool) []Declaration {
+	return missing(d.declarations, names, exists)
 }

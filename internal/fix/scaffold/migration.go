@@ -22,6 +22,8 @@ const (
 	dbmate        MigrationTool = "dbmate"
 	flyway        MigrationTool = "flyway"
 	noTool        MigrationTool = "none"
+	// plainFiles are numbered files that a script or the database's image runs.
+	plainFiles MigrationTool = "plain SQL"
 )
 
 // MigrationTools returns the values of the -migrations flag.
@@ -33,6 +35,7 @@ var (
 	versionPrefix = regexp.MustCompile(`^(?:V(\d+(?:[._]\d+)*)__|(\d+)[_.-])`)
 	digits        = regexp.MustCompile(`\d+`)
 	gooseMarker   = regexp.MustCompile(`(?i)--\s*\+goose up`)
+	downMarker    = regexp.MustCompile(`(?im)^--.*\b(down|drop below|rollback|changeset)\b`)
 	dbmateMarker  = regexp.MustCompile(`--\s*migrate:up`)
 )
 
@@ -42,6 +45,8 @@ type history struct {
 	tool MigrationTool // empty if unknown
 	// latest is the highest version, as it is spelled in the file name.
 	latest string
+	// names lists the names of the migrations.
+	names []string
 	// sql is the text of all migrations.
 	sql string
 }
@@ -61,6 +66,7 @@ func readHistory(dir string) history {
 		}
 		text := readText(filepath.Join(dir, e.Name()))
 		sql.WriteString(text + "\n")
+		h.names = append(h.names, e.Name())
 		h.tool = cmp.Or(h.tool, toolOf(e.Name(), text))
 	}
 	h.sql = sql.String()
@@ -114,6 +120,8 @@ func (h history) files(title, up, down string, now time.Time) []File {
 		return []File{{base + ".sql", []byte("-- +goose Up\n" + up + "\n-- +goose Down\n" + down)}}
 	case dbmate:
 		return []File{{base + ".sql", []byte("-- migrate:up\n" + up + "\n-- migrate:down\n" + down)}}
+	case plainFiles: // every file of the directory may be run, so there is no down migration
+		return []File{{base + ".sql", []byte(up)}}
 	case flyway:
 		return []File{{filepath.Join(h.dir, "V"+version+"__"+title+".sql"), []byte(up)}}
 	}
@@ -125,6 +133,9 @@ func (h history) defines(table, pattern string) bool {
 	const statement = `(?i)(create|alter)\s+table\s+(if\s+(not\s+)?exists\s+)?(\S+\.)?["\x60]?`
 	return regexp.MustCompile(statement + table + `["\x60]?[\s(][^;]*` + pattern).MatchString(h.sql)
 }
+
+// hasDownMigrations reports whether h has the marks of a tool that is not known, which plain SQL would not satisfy.
+func (h history) hasDownMigrations() bool { return downMarker.MatchString(h.sql) }
 
 // findHistory returns the directory to add a migration to. Its tool is empty if there is none.
 func (p *Plan) findHistory(o Options) (history, error) {
@@ -140,6 +151,14 @@ func (p *Plan) findHistory(o Options) (history, error) {
 	for _, dir := range p.module.sqlDirs {
 		if h := readHistory(dir); h.tool != "" && (o.Migrations == "" || o.Migrations == h.tool) {
 			found, dirs = h, append(dirs, dir)
+		}
+	}
+	if len(dirs) == 0 && o.Migrations == "" {
+		for _, dir := range p.module.sqlDirs {
+			if h := readHistory(dir); h.defines(`\w+`, "") && !h.hasDownMigrations() {
+				h.tool = plainFiles
+				found, dirs = h, append(dirs, dir)
+			}
 		}
 	}
 	switch {
@@ -196,5 +215,9 @@ func (p *Plan) renderMigration(h history, verb, up, down string, now time.Time) 
 	}
 	files := h.files(verb+"_"+kind, string(sql[0].Data), string(sql[1].Data), now)
 	p.Files, p.migration = append(p.Files, files...), fmt.Sprintf("%s (%s)", files[0].Name, h.tool)
+	p.listers = slices.DeleteFunc(slices.Clone(p.module.scripts), func(script string) bool {
+		text := readText(script)
+		return !slices.ContainsFunc(h.names, func(name string) bool { return strings.Contains(text, name) })
+	})
 	return nil
 }

@@ -22,6 +22,11 @@ type module struct {
 	imports map[string]bool
 	// sqlDirs lists the directories that contain SQL files.
 	sqlDirs []string
+	// scripts lists the files that may run migrations, such as a Makefile or a Compose file.
+	scripts []string
+	// selected holds the generated names that the module uses, also in tests and in its other
+	// generated packages.
+	selected []string
 }
 
 // transactionUse has a pattern for each package that is often imported only for its
@@ -30,6 +35,8 @@ var transactionUse = map[string]*regexp.Regexp{
 	"database/sql":            regexp.MustCompile(`(?s)\bsql\.Tx\b|\bsql\.DB\b.*\.Begin(Tx)?\(`),
 	"github.com/jackc/pgx/v5": regexp.MustCompile(`\bpgx\.(Tx|Begin|Conn\b|Connect)`),
 }
+
+var scriptName = regexp.MustCompile(`^(Makefile|Dockerfile|[Jj]ustfile)|\.(ya?ml|sh|ps1|bat|mk)$`)
 
 // inspect reads the module that contains t. It skips files that it cannot read or parse.
 func inspect(t Target) (*module, error) {
@@ -43,12 +50,21 @@ func inspect(t Target) (*module, error) {
 			return fs.SkipDir
 		case d.IsDir() && isScaffolded(path):
 			// Generated code uses database/sql beside gorm and sqlx, which would make the driver ambiguous.
+			for _, name := range []string{"do.go", "async.go"} {
+				m.addSelected(readText(filepath.Join(path, name)), t)
+			}
 			return fs.SkipDir
 		case !d.Type().IsRegular():
 		case strings.HasSuffix(rel, ".sql") && !slices.Contains(m.sqlDirs, filepath.Dir(path)):
 			m.sqlDirs = append(m.sqlDirs, filepath.Dir(path))
-		case strings.HasSuffix(rel, ".go") && !strings.HasSuffix(rel, "_test.go"):
-			m.addImports(readText(path))
+		case scriptName.MatchString(d.Name()):
+			m.scripts = append(m.scripts, path)
+		case strings.HasSuffix(rel, "_test.go"):
+			m.addSelected(readText(path), t)
+		case strings.HasSuffix(rel, ".go"):
+			source := readText(path)
+			m.addImports(source)
+			m.addSelected(source, t)
 		}
 		return nil
 	})
@@ -76,6 +92,24 @@ func (m *module) addImports(source string) {
 			m.imports[path] = true
 		}
 	}
+}
+
+func (m *module) addSelected(source string, t Target) {
+	// A file that only ends a unit imports the outbox, which may not be t.
+	if strings.Contains(source, `/dbtx"`) || strings.Contains(source, strconv.Quote(t.ImportPath)) || strings.Contains(source, ".CommitOrLog(") {
+		m.selected = append(m.selected, selections(source)...)
+	}
+}
+
+// selection matches a use of package dbtx, or of a function that is generated on demand.
+var selection = regexp.MustCompile(`\bdbtx\.([A-Z]\w*)|\.(Wrap[A-Z]\w*|AfterCommit|AfterSend|CommitOrLog|OnBegin)\b`)
+
+// selections returns the generated names that source uses.
+func selections(source string) (names []string) {
+	for _, match := range selection.FindAllStringSubmatch(source, -1) {
+		names = append(names, match[1]+match[2])
+	}
+	return names
 }
 
 func importsOf(source string) []string {

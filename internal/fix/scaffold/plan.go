@@ -22,6 +22,10 @@ type Options struct {
 	MigrationsDir string
 	// Clients are the broker clients that an outbox wraps.
 	Clients []Client
+	// Uses names the generated functions that the module is about to call.
+	Uses []string
+	// Complete keeps the declarations that the module does not use.
+	Complete bool
 	// Tests adds the tests of the package. Those that exist are always regenerated.
 	Tests bool
 	// Now is the version of a migration whose predecessors have timestamps.
@@ -48,8 +52,12 @@ type Plan struct {
 	guessedDB bool
 	// wired is set if the package wraps the module's clients.
 	wired bool
-	// tests is set if the package has tests.
-	tests bool
+	// tests is set if the package has tests, and complete if no declaration is left out.
+	tests, complete bool
+	// uses holds the names that the module may take from the generated packages.
+	uses []string
+	// listers holds the scripts that name the existing migrations one by one.
+	listers []string
 	// migration names the SQL to apply. It is empty if only the package contains it.
 	migration string
 }
@@ -60,7 +68,7 @@ func NewPlan(o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{spec: o.Spec, wired: len(o.Clients) > 0}
+	p := &Plan{spec: o.Spec, wired: len(o.Clients) > 0, complete: o.Complete}
 	if p.target, err = Locate(o.Dir); err != nil {
 		return nil, err
 	}
@@ -86,6 +94,8 @@ func NewPlan(o Options) (*Plan, error) {
 	for i, f := range p.Files {
 		p.Files[i].Name = filepath.Join(o.Dir, f.Name)
 	}
+	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
+	p.uses = slices.Concat(o.Uses, p.module.selected)
 	if err := p.addDo(); err != nil {
 		return nil, err
 	}
@@ -93,12 +103,14 @@ func NewPlan(o Options) (*Plan, error) {
 		return nil, err
 	}
 	if p.wired {
-		if err := p.addDBTx(); err != nil {
+		if err := p.trimWired(); err != nil {
+			return nil, err
+		}
+		if err := p.addDBTx(p.usesOfDBTx()); err != nil {
 			return nil, err
 		}
 		p.findObsolete()
 	}
-	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
 	p.Files = slices.DeleteFunc(p.Files, p.isUnneeded)
 	p.noteUpgrade()
 	p.constrainVersion()
@@ -162,10 +174,18 @@ func (p *Plan) NextSteps() string {
 
 // migrationStep returns the step that creates the table.
 func (p *Plan) migrationStep() string {
-	if p.migration != "" {
-		return "Apply " + p.migration + "."
+	const deadline = " before you deploy, or the repaired writes will fail."
+	switch {
+	case len(p.listers) > 0:
+		return "Apply " + p.migration + deadline + "\n      Nothing runs it yet. Add it where your migrations are listed by name: " + strings.Join(p.listers, ", ")
+	case p.migration != "":
+		return "Apply " + p.migration + deadline
 	}
-	return "Add " + filepath.Join(p.target.Dir, p.spec.Kind+".up.sql") + " to your migrations before you deploy, or the repaired writes will fail."
+	step := "Add " + filepath.Join(p.target.Dir, p.spec.Kind+".up.sql") + " to your migrations" + deadline + "\n      Nothing runs it yet"
+	if p.spec.Driver == "gorm" {
+		step += ", not even AutoMigrate"
+	}
+	return step + ". It can be repeated, so you may also run it at each start."
 }
 
 // usage returns the steps that put a new package to use.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -163,6 +164,25 @@ func TestMigration(t *testing.T) {
 		}
 		if len(added) != c.added || !strings.Contains(got, c.want) {
 			t.Errorf("got %d files, want %d and %q:\n%s", len(added), c.added, c.want, got)
+		}
+	}
+}
+
+func TestMigrationStep(t *testing.T) {
+	const create = "CREATE TABLE orders (id int);"
+	for want, files := range map[string]tree{
+		"listed by name: .*Makefile\n":           {"db/001_init.sql": create, "Makefile": "psql -f db/001_init.sql", "run.sh": "psql -f db/*"},
+		`\(plain SQL\) before you deploy.*\n  -`: {"db/001_init.sql": create},
+		"Nothing runs it yet. It can be":         {},
+	} {
+		var flags Options
+		flags.DB, flags.Broker = "postgres", "custom"
+		p, err := NewPlan(files.options(t, flags))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if steps := p.NextSteps(); !regexp.MustCompile(want).MatchString(steps) {
+			t.Errorf("want %q in:\n%s", want, steps)
 		}
 	}
 }

@@ -10,11 +10,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"text/template"
 )
 
 //go:embed templates
 var templates embed.FS
+
+var parsedTemplates = sync.OnceValues(func() (*template.Template, error) { return template.ParseFS(templates, "templates/*/*.tmpl") })
 
 // File is a file to write.
 type File struct {
@@ -32,7 +35,7 @@ func Render(s Spec) ([]File, error) {
 
 // render executes the templates of the named files.
 func render(s Spec, names ...string) ([]File, error) {
-	set, err := template.ParseFS(templates, "templates/*/*.tmpl")
+	set, err := parsedTemplates()
 	if err != nil {
 		return nil, err
 	}

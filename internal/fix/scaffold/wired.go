@@ -3,6 +3,7 @@ package scaffold
 import (
 	"errors"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -28,6 +29,7 @@ const (
 	PubSub    ClientName = "pubsub"
 	Watermill ClientName = "watermill"
 	Asynq     ClientName = "asynq"
+	Own       ClientName = "own" // any [Method]
 )
 
 // A Client is a broker client of the module.
@@ -35,6 +37,8 @@ type Client struct {
 	Name ClientName
 	// Path is its import path. Version is "" if go.mod does not list it.
 	Path, Version string
+	// Method is set for [Own].
+	Method Method
 }
 
 // Client returns the client with the given import path, at the module's version.
@@ -89,9 +93,41 @@ func renderWired(s Spec, clients []Client) ([]File, error) {
 		if err != nil {
 			return nil, err
 		}
+		if s.client.Name == Own {
+			more[0].Name = "client_" + strings.ToLower(s.client.Method.Title) + ".go"
+		}
 		files = append(files, more...)
 	}
 	return files, nil
+}
+
+// trimWired removes the wrappers that the module does not call, and what only they need.
+func (p *Plan) trimWired() (err error) {
+	if p.complete {
+		return nil
+	}
+	// The tests cover all parts but the wrappers. Without a wrapper nothing would use the recorder.
+	names := append(slices.Clone(p.uses), "recorderOf", "record")
+	for _, f := range p.Files {
+		if p.tests && strings.HasSuffix(f.Name, "_test.go") {
+			names = append(names, identifier.FindAllString(string(f.Data), -1)...)
+		}
+	}
+	p.Files, err = trim(p.Files, names)
+	return err
+}
+
+var identifier = regexp.MustCompile(`\w+`)
+
+// usesOfDBTx returns the names that the module and the files of p may take from package dbtx.
+func (p *Plan) usesOfDBTx() []string {
+	names := slices.Clone(p.uses)
+	for _, f := range p.Files {
+		if isSource(f.Name) || p.tests {
+			names = append(names, selections(string(f.Data))...)
+		}
+	}
+	return names
 }
 
 // findObsolete lists the generated files of the package being replaced that a wired one does
@@ -116,6 +152,10 @@ func (p *Plan) KeepExisting() error {
 	switch {
 	case p.previous == "":
 	case readText(filepath.Join(p.target.Dir, "rows.go")) != "":
+		own := slices.DeleteFunc(slices.Clone(p.Files), func(f File) bool { return filepath.Dir(f.Name) != p.target.Dir })
+		if err := p.extend(p.target.Dir, own, slices.DeleteFunc(slices.Clone(p.uses), func(name string) bool { return !onDemand.MatchString(name) })); err != nil {
+			return err
+		}
 		p.Files = slices.DeleteFunc(p.Files, func(f File) bool { return readText(f.Name) != "" })
 	case !p.target.IsWired():
 		return errors.New("nothing was written, because " + p.target.Dir + " already holds an outbox that is not wired: " + regenerate)

@@ -116,7 +116,7 @@ func (f *frame) pass(x ast.Expr) {
 		f.edits(x).Replace(x, f.context(x))
 	default:
 		e := f.edits(x)
-		e.Before(x, e.Qualified(f.dbtx.Scope().Lookup("Carry"))+"("+f.context(x)+", ")
+		e.Before(x, f.use(e, "Carry")+"("+f.context(x)+", ")
 		e.Behind(x, ")")
 	}
 }
@@ -128,7 +128,7 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) 
 		return
 	}
 	if fn == nil || slices.ContainsFunc(callees, func(c *fix.Func) bool { _, ok := c.Node.(*ast.FuncLit); return ok }) {
-		f.fail(call, "is a function value without a context parameter")
+		f.threadField(call, callees)
 		return
 	}
 	variant := suffix
@@ -142,13 +142,7 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) 
 			f.calleeFrame(callee).addVariant()
 		}
 	}
-	separator := ""
-	if len(call.Args) > 0 {
-		if separator = ","; f.Fset.Position(call.Args[0].Pos()).Line == f.Fset.Position(call.Lparen).Line {
-			separator += " "
-		}
-	}
-	e := f.edits(call)
+	e, separator := f.edits(call), f.argumentSeparator(call)
 	if recv := fn.Signature().Recv(); recv != nil && types.IsInterface(recv.Type()) {
 		f.addPromoted(call, fn, callees)
 		e.Before(call, f.addDispatcher(e, call, fn)+"("+f.context(call)+", ")
@@ -156,6 +150,17 @@ func (f *frame) thread(call *ast.CallExpr, fn *types.Func, callees []*fix.Func) 
 	} else {
 		e.Between(call.Lparen, call.Lparen+1, variant+"("+f.context(call)+separator)
 	}
+}
+
+// argumentSeparator returns the text that follows a new first argument of call.
+func (f *frame) argumentSeparator(call *ast.CallExpr) string {
+	switch {
+	case len(call.Args) == 0:
+		return ""
+	case f.Fset.Position(call.Args[0].Pos()).Line == f.Fset.Position(call.Lparen).Line:
+		return ", "
+	}
+	return ","
 }
 
 // existingVariant returns the variant to which fn only forwards, or else fn.
@@ -278,13 +283,7 @@ func (f *frame) addVariant() {
 // addContextParam gives the frame's function a context as its first parameter.
 func (f *frame) addContextParam() {
 	decl := f.Node.(*ast.FuncDecl)
-	e := f.edits(decl.Name)
-	param := f.ctx + " " + e.Import("context") + ".Context"
-	if params := decl.Type.Params; len(params.List) > 0 {
-		e.Before(params.List[0], param+", ")
-	} else {
-		e.Between(params.Closing, params.Closing, param)
-	}
+	addFirstParam(f.edits(decl.Name), decl.Type.Params, f.ctx)
 }
 
 // addDispatcher declares, beside the interface of method, a function that prefers the

@@ -6,7 +6,10 @@ import (
 	"go/types"
 	"slices"
 
+	"golang.org/x/tools/go/types/typeutil"
+
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
 // A failed statement fails its unit, so this file accepts a statement only if its error ends
@@ -308,7 +311,7 @@ func (e failure) fails(block ast.Node, list []ast.Stmt) bool {
 		if e.EffectsOf(s).Any(fix.ReadsStore|fix.WritesStore|fix.Publishes) && !e.isRelease(s) {
 			return false
 		}
-		swallows, failed = swallows || e.mayReturnNil(s), append(failed, s)
+		swallows, failed = swallows || e.mayReturnNil(s) || e.commits(s), append(failed, s)
 	}
 	switch {
 	case !rollsBack:
@@ -344,12 +347,59 @@ func (e failure) isNamedResult(ret *ast.ReturnStmt) bool {
 func (f *frame) mayReturnNil(root ast.Node) (found bool) {
 	ast.Inspect(root, func(n ast.Node) bool {
 		if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) > 0 && endsInError(f.Enclosing(ret).Results()) {
-			found = found || f.Info.Types[ret.Results[len(ret.Results)-1]].IsNil()
+			result := ret.Results[len(ret.Results)-1]
+			found = found || f.Info.Types[result].IsNil() || f.mayYieldNil(result)
 		}
 		_, isLiteral := n.(*ast.FuncLit)
 		return !isLiteral
 	})
 	return found
+}
+
+// mayYieldNil reports whether x calls a helper that gets no error and has a "return nil".
+func (f *frame) mayYieldNil(x ast.Expr) bool {
+	call, ok := x.(*ast.CallExpr)
+	if !ok || !isNewError(f.File, x) {
+		return false
+	}
+	fn := typeutil.StaticCallee(f.Info, call)
+	if fn == nil {
+		return false
+	}
+	if callee := f.module.FuncAt(f.Fset.Position(fn.Pos())); callee != nil {
+		for n := range ast.Preorder(callee.Node) {
+			if ret, ok := n.(*ast.ReturnStmt); ok && len(ret.Results) == 1 && callee.Info.Types[ret.Results[0]].IsNil() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// commits reports whether root commits a transaction, also in a function that it hands one to.
+func (f *frame) commits(root ast.Node) bool {
+	for n := range ast.Preorder(root) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		info := f.Describe(call)
+		if info.Kind == catalog.Commit || slices.ContainsFunc(info.Callees, f.callsCommit) {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *frame) callsCommit(pos token.Position) bool {
+	if callee := f.module.FuncAt(pos); callee != nil && callee.EffectsOf(callee.Node)&unitEffects == fix.Transacts {
+		for n := range ast.Preorder(callee.Node) {
+			if call, ok := n.(*ast.CallExpr); ok && callee.Describe(call).Kind == catalog.Commit {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // checkAbandoned fails if ret reports success while the function's own transaction is open.

@@ -124,7 +124,12 @@ func (x *exits) leaveFailing(list []ast.Stmt) {
 	}
 	first, last := list[0], list[len(list)-1]
 	keep := x.pending && !x.tellsCaller(list) && !x.followsFailedStatement(list)
+	if keep {
+		x.needs = append(x.needs, "CommitOrLog")
+	}
 	switch returns := finalReturn(list) != nil; {
+	case x.commits(&ast.BlockStmt{List: list}):
+		x.fail(first, "commits on an error path, where the new transaction would roll back")
 	case x.messages > messages:
 		x.fail(first, "announces a failure, and the message would be rolled back")
 	case keep && returns:

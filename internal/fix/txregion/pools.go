@@ -15,33 +15,43 @@ import (
 )
 
 // runtimeFor returns a generated package dbtx that file may import, or nil.
-func runtimeFor(file *fix.File) *types.Package {
+func runtimeFor(file *fix.File) *fix.Runtime {
 	if file.Module == nil {
 		return nil
 	}
 	for _, unit := range file.Module.Lookup("Unit") {
 		if ssax.IsUnitPackage(unit.Pkg()) && file.Edits().Import(unit.Pkg().Path()) != "" {
-			return unit.Pkg()
+			return file.Module.Runtime(unit.Pkg())
 		}
 	}
 	return nil
 }
 
 // isPlumbing reports whether fn belongs to dbtx or to the generated outbox.
-func isPlumbing(fn *types.Func, dbtx *types.Package) bool {
+func isPlumbing(fn *types.Func, dbtx *fix.Runtime) bool {
 	if fn.Pkg() == nil || fn.Signature().Recv() != nil {
 		return false
 	}
 	begin, _ := fn.Pkg().Scope().Lookup("Begin").(*types.Func)
-	return fn.Pkg() == dbtx || ssax.BeginsUnit(begin) && fn.Name() != "Enqueue"
+	return fn.Pkg() == dbtx.Types || ssax.BeginsUnit(begin) && fn.Name() != "Enqueue"
 }
 
 // plumbing handles a call that an earlier fix has written.
 func (f *frame) plumbing(call *ast.CallExpr, fn *types.Func) {
-	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx || ssax.BeginsUnit(fn)) {
+	if ctx := f.contextArg(call); ctx != nil && (fn.Pkg() == f.dbtx.Types || ssax.BeginsUnit(fn)) {
 		f.pass(ctx)
 		f.derived[call] = !fix.IsContext(f.Info.TypeOf(call))
+		pool := call.Args[len(call.Args)-1]
+		if wrapper, _ := f.wrapperFor(f.Info.TypeOf(pool)); wrapper != nil && wrapper.Name() == fn.Name() { // joined by an earlier fix
+			f.notePool(pool)
+		}
 	}
+}
+
+// use returns the name of a function of dbtx in the file of e, and has it added if necessary.
+func (w *walker) use(e *fix.Edits, name string) string {
+	w.needs = append(w.needs, name)
+	return e.Import(w.dbtx.Types.Path()) + "." + name
 }
 
 // wrapperFor returns the function of dbtx that wraps a value of type t, or nil. If t only
@@ -51,7 +61,7 @@ func (f *frame) wrapperFor(t types.Type) (wrapper types.Object, field string) {
 		return nil, ""
 	}
 	for _, name := range []string{"Sqlx", "Gorm", "Pgx", "SQL"} {
-		fn, ok := f.dbtx.Scope().Lookup(name).(*types.Func)
+		fn, ok := f.dbtx.Whole.Scope().Lookup(name).(*types.Func)
 		if !ok || fn.Signature().Params().Len() != 2 {
 			continue
 		}
@@ -60,7 +70,7 @@ func (f *frame) wrapperFor(t types.Type) (wrapper types.Object, field string) {
 			return fn, ""
 		}
 		if types.IsInterface(t) && f.Calls.Class(t) != catalog.Tx && sharesStatement(t, pool) {
-			return f.dbtx.Scope().Lookup("Join"), ""
+			return f.dbtx.Whole.Scope().Lookup("Join"), ""
 		}
 		for _, v := range fieldsOf(t) {
 			if v.Embedded() && types.Identical(v.Type(), pool) {
@@ -221,7 +231,7 @@ func (f *frame) enterAdapters(call *ast.CallExpr, method *types.Func, t types.Ty
 	}
 	var adapters []token.Position
 	for _, obj := range f.module.Implementations(iface) {
-		if obj.Pkg() == f.dbtx || !f.holdsPool(obj.Type()) {
+		if obj.Pkg() == f.dbtx.Types || !f.holdsPool(obj.Type()) {
 			continue
 		}
 		impl, path, _ := types.LookupFieldOrMethod(obj.Type(), true, method.Pkg(), method.Name())
@@ -282,7 +292,7 @@ func (f *frame) join(x ast.Expr) bool {
 		f.checkPlugins(t)
 	}
 	e := f.edits(x)
-	e.Before(x, e.Qualified(wrapper)+"("+f.context(x)+", ")
+	e.Before(x, f.use(e, wrapper.Name())+"("+f.context(x)+", ")
 	e.Behind(x, field+")")
 	return true
 }
@@ -328,6 +338,7 @@ func (f *frame) onlyReads(x ast.Expr) bool {
 
 // A poolUse is a pool that the region uses.
 type poolUse struct {
+	pkg    *fix.Package
 	expr   ast.Expr
 	origin fix.Origin
 	// field is set if the pool is read from a field of owner.
@@ -337,7 +348,7 @@ type poolUse struct {
 
 // notePool fails if x is evidently not the pool of the earlier statements.
 func (f *frame) notePool(x ast.Expr) {
-	use := poolUse{expr: x, origin: f.module.Origin(f.Package, x)}
+	use := poolUse{pkg: f.Package, expr: x, origin: f.module.Origin(f.Package, x)}
 	source := x
 	if v := f.variable(x); v != nil && v.Kind() == types.LocalVar && len(f.module.Assignments(v)) == 1 {
 		source = f.module.Assignments(v)[0].Expr
@@ -418,9 +429,14 @@ func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
 		call, _ := site.Call()
 		pool := call.Args[0]
 		t := site.Pkg.Info.TypeOf(pool)
-		if inner, ok := pool.(*ast.CallExpr); f.Calls.Class(t) == catalog.Tx || ok && typeutil.Callee(site.Pkg.Info, inner) == f.dbtx.Scope().Lookup("Route") {
+		if inner, ok := pool.(*ast.CallExpr); ok && f.isRoute(site.Pkg, inner) {
+			f.routed = append(f.routed, fix.Origin{Pkg: site.Pkg, Expr: inner.Args[0]})
 			continue
 		}
+		if f.Calls.Class(t) == catalog.Tx {
+			continue
+		}
+		f.routed = append(f.routed, fix.Origin{Pkg: site.Pkg, Expr: pool})
 		file := site.Pkg.File(f.Fset.Position(call.Pos()).Filename)
 		wrapper, field := f.wrapperFor(t)
 		if file == nil || wrapper == nil {
@@ -428,7 +444,13 @@ func (f *frame) route(query *ast.CallExpr, constructor *types.Func) {
 			return
 		}
 		e := f.change.In(file)
-		e.Before(pool, e.Qualified(f.dbtx.Scope().Lookup("Route"))+"["+typeName(e, constructor.Signature().Params().At(0).Type())+"](")
+		e.Before(pool, f.use(e, "Route")+"["+typeName(e, constructor.Signature().Params().At(0).Type())+"](")
 		e.Behind(pool, field+")")
 	}
+}
+
+// isRoute reports whether call, which is in p, calls dbtx.Route.
+func (f *frame) isRoute(p *fix.Package, call *ast.CallExpr) bool {
+	fn := typeutil.StaticCallee(p.Info, call)
+	return fn != nil && fn.Pkg() == f.dbtx.Types && fn.Name() == "Route"
 }

@@ -139,8 +139,8 @@ func (f *frame) checkMethod(call *ast.CallExpr, sel *ast.SelectorExpr) {
 	case wrapper == nil: // a transaction or a statement
 	case wrapper.Name() == "Gorm":
 		known = slices.Contains(gormMethods, name)
-	case f.dbtx.Scope().Lookup("Pool") != nil:
-		_, path, _ := types.LookupFieldOrMethod(f.dbtx.Scope().Lookup("Pool").Type(), false, nil, name)
+	case f.dbtx.Whole.Scope().Lookup("Pool") != nil:
+		_, path, _ := types.LookupFieldOrMethod(f.dbtx.Whole.Scope().Lookup("Pool").Type(), false, nil, name)
 		known = len(path) <= 1 // not inherited from the pgx pool
 	case wrapper.Name() != "Join":
 		known = slices.ContainsFunc(poolMethods, func(prefix string) bool { return strings.HasPrefix(name, prefix) })

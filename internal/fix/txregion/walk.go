@@ -5,12 +5,14 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/wire"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -58,7 +60,11 @@ type walker struct {
 	change *fix.Change
 	module *fix.Module
 	home   string // the import path of the region
-	dbtx   *types.Package
+	dbtx   *fix.Runtime
+	// needs holds the names in dbtx that the edits use.
+	needs []string
+	// routed holds the pools that generated queries are built from.
+	routed []fix.Origin
 	visits map[visit]*summary
 	pools  []poolUse
 	// derived holds the calls whose results are made from joined handles.
@@ -88,7 +94,7 @@ func (w *walker) result() error {
 	case w.goal&storeMessages != 0 && w.messages == 0:
 		return errNoMessage
 	}
-	return nil
+	return w.dbtx.Provide(w.change, w.needs)
 }
 
 type visit struct {
@@ -373,10 +379,13 @@ func (f *frame) call(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(f.Info, call).(*types.Func)
 	info, entry := f.Describe(call), f.state
 	statements, writes, messages := f.statementsRun, f.writes, f.messages
+	refusal, supposed := f.module.Wiring[f.endOf(call)]
 	switch {
 	case fn != nil && isPlumbing(fn, f.dbtx):
 		f.plumbing(call, fn)
-	case info.Effects.Any(fix.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
+	case supposed:
+		f.supposePublish(call, refusal)
+	case info.Outbox != "", info.Effects.Any(fix.Publishes) && (info.Kind != "" || len(info.Callees) == 0):
 		f.publish(call, info)
 	case f.goal&joinStatements != 0 && f.statement(call, fn, info):
 	case len(info.Callees) > 0:
@@ -408,6 +417,27 @@ func (f *frame) call(call *ast.CallExpr) {
 	}
 }
 
+// endOf returns the key of call in [fix.Module.Wiring].
+func (f *frame) endOf(call *ast.CallExpr) token.Position {
+	if f.module.Wiring == nil {
+		return token.Position{}
+	}
+	return f.Fset.Position(call.End())
+}
+
+// supposePublish is like publish for a call that wiring would wrap, or else refuse.
+func (f *frame) supposePublish(call *ast.CallExpr, refusal error) {
+	if f.goal&storeMessages == 0 {
+		return
+	}
+	if f.messages++; refusal != nil {
+		f.fail(call, "cannot be wired: "+refusal.Error())
+		return
+	}
+	f.context(call)
+	f.edits(call)
+}
+
 func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 	if f.goal&storeMessages == 0 {
 		return
@@ -424,8 +454,11 @@ func (f *frame) publish(call *ast.CallExpr, info fix.Call) {
 		} else if !all {
 			f.assume("every program that runs this code starts the outbox; others keep publishing directly")
 		}
-		f.assume("the outbox table is in the database of the change")
+		f.assume("the outbox migration is applied to the database of the change before this code is deployed")
 		f.assume("messages that are still published directly may overtake this one")
+		if fn := typeutil.StaticCallee(f.Info, wrapper); fn != nil && wire.Caveat(fn.Name()) != "" {
+			f.assume(wire.Caveat(fn.Name()))
+		}
 		f.messages++
 		if ctx := wrapper.Args[0]; types.ExprString(ctx) == "context.TODO()" { // a placeholder from wiring
 			f.edits(ctx).Replace(ctx, f.context(ctx))
@@ -510,12 +543,21 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		if f.begun && !f.inTx && info.Effects.Any(fix.CallsOut) {
 			f.assume("the transaction may hold its connection during " + f.label(call))
 		}
+	case f.connects(fn):
+		f.fail(call, "connects inside the transaction, so an outage of the broker would still fail the change")
 	case info.Responds || info.Effects.Any(fix.WritesStore|fix.CallsOut|fix.Settles):
 		f.fail(call, early)
 	case info.Kind != "" || info.KeyValue || f.isCallback(call.Fun):
 	case f.mayFail(call) && (fn == nil || f.module.Declares(fn) || f.contextArg(call) != nil || f.isClientMethod(call, fn)):
 		f.fail(call, "has unknown effects and "+early)
 	}
+}
+
+var connectors = regexp.MustCompile(`^(Dial.*|Connect|New(Sync|Async)Producer)$`)
+
+// connects reports whether fn opens a connection with a known library.
+func (f *frame) connects(fn *types.Func) bool {
+	return fn != nil && fn.Pkg() != nil && connectors.MatchString(fn.Name()) && (fn.Pkg().Path() == "net" || f.Program.Catalog().HasPackage(fn.Pkg().Path()))
 }
 
 // delays reports whether call sleeps, other than between the attempts of a loop that ends
@@ -639,10 +681,10 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 		f.state = entry
 		callee := f.module.FuncAt(pos)
 		if callee == nil {
-			f.external(call, fn, fix.Call{Effects: f.EffectsOf(call)})
 			if f.goal&storeMessages != 0 && f.EffectsOf(call).Any(fix.Publishes) {
 				f.fail(call, "publishes in code that cannot be edited")
 			}
+			f.external(call, fn, fix.Call{Effects: f.EffectsOf(call)})
 		} else if lit, ok := callee.Node.(*ast.FuncLit); ok && fix.Encloses(f.extent, lit) {
 			f.literal(lit)
 		} else if query := generatedMethod(callee); query != nil && f.goal&joinStatements != 0 && f.generatedQuery(call, query) {

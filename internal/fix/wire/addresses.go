@@ -28,7 +28,7 @@ func (p *planner) checkOneBroker(constructors []ast.Expr) error {
 		list = append(list, p.addresses(x, "", map[*types.Var]bool{})...)
 	}
 	if differ(list) {
-		return fmt.Errorf("the client at %s is built with several addresses or options, so the relay could choose the wrong one", p.position(constructors[0]))
+		return fmt.Errorf("the client at %s is built with several addresses or options, so the relay could choose the wrong one", place(p.position(constructors[0])))
 	}
 	for _, x := range constructors {
 		call, ok := x.(*ast.CallExpr)
@@ -37,7 +37,7 @@ func (p *planner) checkOneBroker(constructors []ast.Expr) error {
 		}
 		for _, arg := range call.Args {
 			if !fix.IsContext(p.typeOf(arg)) && differ(p.addresses(arg, "", map[*types.Var]bool{})) {
-				return fmt.Errorf("the client at %s is built with several values of %s, so the relay could choose the wrong one", p.position(x), types.ExprString(arg))
+				return fmt.Errorf("the client at %s is built with several values of %s, so the relay could choose the wrong one", place(p.position(x)), types.ExprString(arg))
 			}
 		}
 	}

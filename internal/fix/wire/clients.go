@@ -3,6 +3,7 @@ package wire
 import (
 	"go/ast"
 	"go/types"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,8 +34,10 @@ type client struct {
 	// use is the function that gives the relay the client, in the given form.
 	use  string
 	form form
-	// caveat tells the user how a relayed message differs from what they may expect.
+	// caveat is what must hold for a relayed message to be as good as a direct one.
 	caveat string
+	// method is set for a client without a template.
+	method scaffold.Method
 }
 
 // A form is what the relay is given in order to send.
@@ -54,10 +57,23 @@ var saramaPaths = []string{"github.com/IBM/sarama", "github.com/Shopify/sarama"}
 func names(pattern string) *regexp.Regexp { return regexp.MustCompile("^(" + pattern + ")$") }
 
 const (
-	keyOrder = "the relay keeps the order of each topic and key. Records with different keys may change places, even within one partition."
-	coreNATS = "core NATS stores nothing. The relay waits until the server has received each message, but one that has no subscriber at that moment is still lost."
-	redisAck = "Redis confirms an entry before it is on disk or on a replica, so a crash or failover of Redis can still lose it."
+	keyOrder = "consumers rely only on the order of records with one topic and key: others may change places, even within a partition or a transaction"
+	coreNATS = "a subscriber is connected when the relay sends: core NATS stores nothing, and confirms only that the server has received a message"
+	redisAck = "a crash or failover of Redis may lose an entry, which it confirms before it is on disk or on a replica"
 )
+
+// Caveat returns what the relay assumes about the messages of a generated wrapper, or "".
+func Caveat(wrapper string) string {
+	for _, c := range clients {
+		if slices.Contains(slices.Collect(maps.Values(c.wrappers)), wrapper) {
+			return c.caveat
+		}
+	}
+	if strings.HasPrefix(wrapper, "Wrap") {
+		return ownCaveat
+	}
+	return ""
+}
 
 var clients = []*client{{
 	template: scaffold.Sarama, paths: saramaPaths,
@@ -164,6 +180,9 @@ func (m *module) wiredPath(c *client) string {
 const watermillPrefix = "github.com/ThreeDotsLabs/watermill-"
 
 func (m *module) constructs(c *client, x ast.Expr) bool {
+	if c.template == scaffold.Own {
+		return m.buildsOwn(c, x)
+	}
 	if fn := m.callee(x); fn != nil {
 		path := fn.Pkg().Path()
 		return c.constructor.MatchString(fn.Name()) && (slices.Contains(c.paths, path) || c.template == scaffold.Watermill && strings.HasPrefix(path, watermillPrefix))

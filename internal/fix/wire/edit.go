@@ -152,11 +152,26 @@ func (e *editor) addImport(file *ast.File, spec string, standard bool) {
 		e.insertAfter(decl.Specs[0], spec)
 	default:
 		last := decl.Specs[len(decl.Specs)-1].(*ast.ImportSpec)
+		if next := e.nextOwnImport(file, decl, spec); next != nil {
+			e.insert(file, next.Pos(), spec+e.newline(next))
+			return
+		}
 		if name := e.m.pkg(file).Info.PkgNameOf(last); name == nil || !e.m.owns(name.Imported()) {
 			spec = "\n" + spec
 		}
 		e.insertAfter(last, spec)
 	}
+}
+
+// nextOwnImport returns the first import of a package of the module that sorts after spec, or nil.
+func (e *editor) nextOwnImport(file *ast.File, decl *ast.GenDecl, spec string) *ast.ImportSpec {
+	for _, other := range decl.Specs {
+		other := other.(*ast.ImportSpec)
+		if name := e.m.pkg(file).Info.PkgNameOf(other); name != nil && e.m.owns(name.Imported()) && other.Doc == nil && other.Path.Value > spec[strings.IndexByte(spec, '"'):] {
+			return other
+		}
+	}
+	return nil
 }
 
 func (m *module) owns(pkg *types.Package) bool {

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
@@ -80,9 +81,27 @@ func (p *planner) publishesBefore(decl *ast.FuncDecl, stmt ast.Stmt) bool {
 	}
 	earlier := slices.DeleteFunc(callsOf(p.prog.IR.Funcs[fn.FullName()]), func(c ir.Call) bool {
 		call := p.syntaxOf(c.Node)
-		return call == nil || call.Pos() > stmt.End()
+		return call == nil || call.Pos() > stmt.End() || p.excludes(call, stmt)
 	})
 	return p.leadsTo(earlier, p.wrapped)
+}
+
+// excludes reports whether a and b are in different branches of an if or switch statement.
+func (m *module) excludes(a, b ast.Node) bool {
+	for at := range m.cursor(a).Enclosing() {
+		if !fix.Encloses(at.Node(), b) {
+			continue
+		}
+		switch common := at.Node().(type) {
+		case *ast.IfStmt:
+			return fix.Encloses(common.Body, a) && common.Else != nil && fix.Encloses(common.Else, b)
+		case *ast.BlockStmt:
+			_, isSwitch := common.List[0].(*ast.CaseClause)
+			return isSwitch
+		}
+		return false
+	}
+	return false
 }
 
 // stopBefore calls Stop between the evaluation of status and the exit.

@@ -37,8 +37,8 @@ type module struct {
 	providers []*types.Func
 }
 
-// userPackages returns the packages that were analyzed, without the outbox.
-func userPackages(res *load.Result, outbox scaffold.Target) []*fix.Package {
+// Packages returns the packages that were analyzed, without the outbox.
+func Packages(res *load.Result, outbox scaffold.Target) []*fix.Package {
 	var packages []*fix.Package
 	for _, p := range res.Packages {
 		if p.Target && p.Info != nil && p.Path != outbox.ImportPath {

@@ -35,31 +35,45 @@ func (p *planner) isPublish(c ir.Call) bool {
 	return c.Node.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Publishes })
 }
 
-// wirePublishes wraps the client calls among calls and registers their clients. It returns
+var errNotEditable = errors.New("the client call is in another module, or in a file that cannot be edited")
+
+// wirePublishes wraps the client calls in p.below and registers their clients. It returns
 // the calls that are wrapped afterwards.
-func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
-	var routes []*route
+func (p *planner) wirePublishes() (wrapped []*ast.CallExpr) {
 	// publishing holds the calls that run as part of a publish.
 	publishing := map[*ast.CallExpr]bool{}
-	for _, c := range calls {
+	for _, c := range p.below {
+		publishing[p.syntaxOf(c.Node)] = true
+	}
+	var routes []*route
+	examined := map[*ast.CallExpr]bool{} // a call has a node in each instance of a generic function
+	for _, c := range p.below {
 		call := p.syntaxOf(c.Node)
-		repeated := call != nil && publishing[call] // in another instance of a generic function
-		publishing[call] = true
-		if repeated || !p.isPublish(c) || p.hasTxVariant(call) {
+		if call != nil && examined[call] || !p.isPublish(c) && c.Node.Intercept == nil || p.hasTxVariant(call) {
 			continue
 		}
+		examined[call] = true
 		if c.Node.Intercept != nil && call != nil {
 			wrapped = append(wrapped, call)
-		} else if r, err := p.newRoute(c.Node, call); err != nil {
-			p.note(c.Node.Pos.Start(), fmt.Sprintf("%s is not wired: %v.", c.Node.Text, err))
-		} else {
-			routes = merge(routes, r)
+			continue
+		}
+		list, err := p.newRoutes(c.Node, call, publishing)
+		if err != nil {
+			p.refuse(c.Node.Pos.Start(), c.Node.Text, call, err)
+		}
+		for _, r := range list {
+			// A publisher with several client calls is found from each.
+			if !slices.ContainsFunc(routes, func(other *route) bool { return slices.Contains(other.calls, r.calls[0]) }) {
+				routes = merge(routes, r)
+			}
 		}
 	}
 	taken := map[string]bool{}
 	for _, r := range routes {
 		if err := p.checkRoute(r, publishing); err != nil {
-			p.note(p.position(r.calls[0]), fmt.Sprintf("%s is not wired: %v.", p.callee(r.calls[0]).Name(), err))
+			for _, call := range r.calls {
+				p.refuse(p.position(call), p.callee(call).Name(), call, err)
+			}
 			continue
 		}
 		name := p.routeName(r, taken)
@@ -68,7 +82,7 @@ func (p *planner) wirePublishes(calls []ir.Call) (wrapped []*ast.CallExpr) {
 		}
 		p.register(r, name)
 		if r.client.caveat != "" {
-			p.note(p.position(r.calls[0]), r.client.caveat)
+			p.note(p.position(r.calls[0]), "the outbox assumes that "+r.client.caveat+".")
 		}
 		wrapped = append(wrapped, r.calls...)
 	}
@@ -88,37 +102,65 @@ func (m *module) hasTxVariant(call *ast.CallExpr) bool {
 	return hasMethod(fn.Signature().Recv().Type(), fn.Name()+"Tx")
 }
 
-// newRoute returns the route of one client call.
-func (p *planner) newRoute(n *ir.Node, call *ast.CallExpr) (*route, error) {
+// newRoutes returns the route of one client call or, for a client without a template, those
+// of the calls of the publisher around it.
+func (p *planner) newRoutes(n *ir.Node, call *ast.CallExpr, publishing map[*ast.CallExpr]bool) ([]*route, error) {
 	if n.Entry != nil && n.Entry.Transient {
 		return nil, errors.New("the broker does not keep the message; publish to a stream instead")
 	}
 	if call == nil || p.file(call) == nil {
 		return nil, errNotEditable
 	}
-	c, path := clientOf(p.pkg(call).Info, call)
-	if c == nil {
-		return nil, errUnsupported
+	if c, path := clientOf(p.pkg(call).Info, call); c != nil {
+		if !p.outbox.Client(c.template, path).AtLeast(c.oldest) {
+			return nil, fmt.Errorf("it needs %s %s or later", path, c.oldest)
+		}
+		if err := joinReasons(p.checkSettings(c, n), p.checkCall(c, call)); err != nil {
+			return nil, err
+		}
+		return []*route{p.newRoute(c, path, call)}, nil
 	}
-	if !p.outbox.Client(c.template, path).AtLeast(c.oldest) {
-		return nil, fmt.Errorf("it needs %s %s or later", path, c.oldest)
+	calls, err := p.ownCalls(call, publishing, map[*ast.CallExpr]bool{})
+	if err != nil {
+		return nil, err
 	}
+	var routes []*route
+	for _, own := range calls {
+		c := p.ownClient(own)
+		if err := p.checkSettings(c, n); err != nil {
+			return nil, err
+		}
+		routes = append(routes, p.newRoute(c, "", own))
+	}
+	return routes, nil
+}
+
+// joinReasons returns an error that lists those that are not nil on one line, or nil.
+func joinReasons(list ...error) error {
+	if err := errors.Join(list...); err != nil {
+		return errors.New(strings.ReplaceAll(err.Error(), "\n", ", and "))
+	}
+	return nil
+}
+
+// newRoute returns the route of one call of c.
+func (p *planner) newRoute(c *client, path string, call *ast.CallExpr) *route {
 	r := &route{client: c, path: path, calls: []*ast.CallExpr{call}}
 	t := p.traceClient(c, call.Fun.(*ast.SelectorExpr))
 	maps.DeleteFunc(t.constructors, func(x ast.Expr, _ bool) bool { return p.programs(x).IsEmpty() })
 	if i := slices.IndexFunc(t.unknown, func(x ast.Expr) bool { return !p.programs(x).IsEmpty() }); i >= 0 {
-		r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", p.position(t.unknown[i]))
+		r.manual = fmt.Errorf("the client comes from %s, which is not a known constructor", place(p.position(t.unknown[i])))
 	} else if r.constructors = t.constructors; len(r.constructors) == 0 {
 		r.manual = errors.New("no program of the module is seen to build the client")
 	}
-	return r, cmp.Or(p.checkSettings(c, n), p.checkCall(c, call))
+	return r
 }
 
 // merge adds r to routes, combined with those that share a constructor with it.
 func merge(routes []*route, r *route) []*route {
 	return append(slices.DeleteFunc(routes, func(other *route) bool {
 		for x := range other.constructors {
-			if r.constructors[x] {
+			if r.constructors[x] && other.client.use == r.client.use {
 				maps.Copy(r.constructors, other.constructors)
 				r.calls = append(other.calls, r.calls...)
 				return true
@@ -131,7 +173,7 @@ func merge(routes []*route, r *route) []*route {
 // checkRoute returns an error if r must not be wired, and may set r.manual.
 func (p *planner) checkRoute(r *route, publishing map[*ast.CallExpr]bool) error {
 	constructors := p.sorted(r.constructors)
-	if err := cmp.Or(p.checkNotLambda(r.calls), p.checkOneBroker(constructors)); err != nil {
+	if err := joinReasons(p.checkNotLambda(r.calls), p.checkOneBroker(constructors)); err != nil {
 		return err
 	}
 	for _, x := range constructors {
@@ -161,11 +203,18 @@ func (m *module) runsApart(fn *types.Func, calls map[*ast.CallExpr]bool, seen ma
 }
 
 func (p *planner) addClient(c *client, importPath string) error {
-	i := slices.IndexFunc(p.plan.Clients, func(have scaffold.Client) bool { return have.Name == c.template })
+	i := slices.IndexFunc(p.plan.Clients, func(have scaffold.Client) bool { return have.Name == c.template && have.Method.Title == c.method.Title })
 	if i < 0 {
-		p.plan.Clients = append(p.plan.Clients, p.outbox.Client(c.template, importPath))
-	} else if have := p.plan.Clients[i].Path; have != importPath && slices.Contains(c.paths, have) {
-		return fmt.Errorf("the outbox already wraps %s", have)
+		added := p.outbox.Client(c.template, importPath)
+		added.Method = c.method
+		p.plan.Clients = append(p.plan.Clients, added)
+		return nil
+	}
+	switch have := p.plan.Clients[i]; {
+	case have.Path != importPath && slices.Contains(c.paths, have.Path):
+		return fmt.Errorf("the outbox already wraps %s", have.Path)
+	case !slices.Equal(have.Method.Params, c.method.Params):
+		return fmt.Errorf("the outbox already wraps another %s", have.Method.Declaration())
 	}
 	return nil
 }
@@ -178,7 +227,7 @@ func (p *planner) routeName(r *route, taken map[string]bool) string {
 			return p.constant(use.Args[0])
 		}
 	}
-	for _, c := range clients {
+	for _, c := range slices.Concat(clients, p.wiredOwnClients()) {
 		for _, use := range p.outboxCalls(c.use) {
 			taken[p.constant(use.Args[0])] = true
 		}
@@ -239,6 +288,8 @@ func (p *planner) wrap(c *client, route string, call *ast.CallExpr) {
 	}
 	p.insert(method.X, method.X.Pos(), fmt.Sprintf("%s.%s(%s, %q, %s", p.outboxName(call), c.wrappers[method.Sel.Name], p.context(call), route, addressOf(receiver)))
 	p.insert(method.X, method.X.End(), fields+")")
+	p.plan.Uses = append(p.plan.Uses, c.wrappers[method.Sel.Name])
+	p.plan.Calls[p.fset.Position(call.End())] = nil
 }
 
 // addressOf returns the operator that makes a client of type t a pointer, if it needs one.

@@ -42,7 +42,7 @@ func (m *module) opensPool(x ast.Expr) bool {
 func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 	var programs, started callgraph.BinarySet
 	for _, call := range publishes {
-		programs = programs.Or(p.programs(call))
+		programs = programs.Or(p.programsThatPublish(call))
 	}
 	starts := p.outboxCalls("Start")
 	for _, start := range starts {
@@ -76,6 +76,44 @@ func (p *planner) startRelays(calls []ir.Call, publishes []*ast.CallExpr) {
 		}
 	}
 	p.stopRelays(p.sorted(sites), programs)
+}
+
+// programsThatPublish returns the programs of a client call, without those that contain it
+// only because they import its package for something else, and build no client for it.
+func (p *planner) programsThatPublish(call *ast.CallExpr) callgraph.BinarySet {
+	method := call.Fun.(*ast.SelectorExpr)
+	c, _ := clientOf(p.pkg(call).Info, call)
+	if wrapper, ok := method.X.(*ast.CallExpr); ok && p.callee(wrapper) != nil && p.callee(wrapper).Pkg().Path() == p.outbox.ImportPath {
+		return p.programs(call).And(p.programsThatRegister(p.constant(wrapper.Args[1])))
+	}
+	if c == nil {
+		return p.programs(call)
+	}
+	t := p.traceClient(c, method)
+	var building callgraph.BinarySet
+	for _, x := range slices.Concat(p.sorted(t.constructors), t.unknown) {
+		building = building.Or(p.programs(x))
+	}
+	if building.IsEmpty() {
+		return p.programs(call)
+	}
+	return p.programs(call).And(building)
+}
+
+// programsThatRegister returns the programs that give the relay a client for a route, or all if none does.
+func (p *planner) programsThatRegister(route string) callgraph.BinarySet {
+	var programs callgraph.BinarySet
+	for _, c := range slices.Concat(clients, p.wiredOwnClients()) {
+		for _, use := range p.outboxCalls(c.use) {
+			if p.constant(use.Args[0]) == route {
+				programs = programs.Or(p.programs(use))
+			}
+		}
+	}
+	if programs.IsEmpty() {
+		return callgraph.AllBinaries
+	}
+	return programs
 }
 
 // stopRelays defers Stop in the owners of the pools that sites open.

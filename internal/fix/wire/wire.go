@@ -26,8 +26,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/atomicfile"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
-	"github.com/deliverylint/deliverylint/internal/front/load"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/model"
@@ -36,8 +36,8 @@ import (
 
 // Input is an analyzed module.
 type Input struct {
-	Loaded  *load.Result
-	Program *model.Program
+	Packages []*fix.Package
+	Program  *model.Program
 	// Findings are the positions of the reported publishes. If there are none and nothing
 	// is wired yet, all publishes are wired.
 	Findings []token.Position
@@ -56,7 +56,11 @@ type Plan struct {
 	Clients []scaffold.Client
 	// Parts are the optional parts of that package that the module needs.
 	Parts scaffold.Parts
+	// Uses names the wrappers that the edits call.
+	Uses  []string
 	Files []atomicfile.File
+	// Calls maps the end of each examined call to the reason why it is not wired, or to nil.
+	Calls map[token.Position]error
 	// Notes describe what is left to the user.
 	Notes []string
 }
@@ -68,6 +72,8 @@ type planner struct {
 	prog      *model.Program
 	producers *producer.Index
 	plan      Plan
+	// below holds the reported calls and those that they lead to.
+	below []ir.Call
 	// wrapped holds the client calls that are wrapped once the plan is applied.
 	wrapped []*ast.CallExpr
 	// stoppers holds the functions that stop the relay when they end.
@@ -77,11 +83,20 @@ type planner struct {
 // NewPlan returns the changes for in. It writes nothing. It fails if the module has another
 // outbox, or if no call is or can be wired.
 func NewPlan(in Input) (*Plan, error) {
-	m := newModule(userPackages(in.Loaded, in.Outbox), in.Outbox)
+	plan, err := Survey(in)
+	if err == nil && len(plan.Clients) == 0 {
+		return nil, &NothingWiredError{plan.Notes}
+	}
+	return plan, err
+}
+
+// Survey is like NewPlan, but also returns a plan that wires nothing.
+func Survey(in Input) (*Plan, error) {
+	m := newModule(in.Packages, in.Outbox)
 	if err := m.checkNoOtherOutbox(in.Relays); err != nil {
 		return nil, err
 	}
-	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver}, stoppers: m.deferringStop()}
+	p := &planner{module: m, editor: newEditor(m), prog: in.Program, producers: producer.Find(in.Program), plan: Plan{Driver: in.Driver, Calls: map[token.Position]error{}}, stoppers: m.deferringStop()}
 	for _, c := range clients {
 		if path := m.wiredPath(c); path != "" {
 			if err := p.addClient(c, path); err != nil {
@@ -89,11 +104,14 @@ func NewPlan(in Input) (*Plan, error) {
 			}
 		}
 	}
-	reported := p.withLaterPublishes(p.reportedCalls(in.Findings))
-	p.wrapped = p.wirePublishes(p.reachable(reported))
-	if len(p.plan.Clients) == 0 {
-		return nil, &NothingWiredError{p.plan.Notes}
+	for _, c := range m.wiredOwnClients() {
+		if err := p.addClient(c, ""); err != nil {
+			return nil, err
+		}
 	}
+	reported := p.withLaterPublishes(p.reportedCalls(in.Findings))
+	p.below = p.reachable(reported)
+	p.wrapped = p.wirePublishes()
 	around := p.surroundings(reported)
 	if len(p.wrapped) > 0 {
 		p.startRelays(around, p.wrapped)
@@ -101,7 +119,7 @@ func NewPlan(in Input) (*Plan, error) {
 	p.stopBeforeExits()
 	p.plan.Parts = scaffold.Parts{
 		Enqueue: m.usesOutbox("Enqueue") || p.insertsRows(),
-		Async:   m.usesOutbox("Go", "AfterCommit", "AfterSend") || slices.ContainsFunc(around, mayBeRescheduled),
+		Async:   m.usesOutbox("Go", "AfterCommit", "AfterSend") || slices.ContainsFunc(around, p.publishesInGoroutine),
 	}
 	p.plan.Files = p.changedFiles()
 	return &p.plan, nil
@@ -120,8 +138,10 @@ func (p *planner) insertsRows() bool {
 	return false
 }
 
-// mayBeRescheduled reports whether c starts a goroutine or uses a cache. A fix changes when those run.
-func mayBeRescheduled(c ir.Call) bool { return c.Node.Kind == ir.NodeGo || c.Node.KeyAccess != nil }
+// publishesInGoroutine reports whether c starts a goroutine that a fix may run in the transaction.
+func (p *planner) publishesInGoroutine(c ir.Call) bool {
+	return c.Node.Kind == ir.NodeGo && p.leadsTo([]ir.Call{c}, p.wrapped)
+}
 
 // checkNoOtherOutbox fails if wiring would add a second outbox or relay.
 func (m *module) checkNoOtherOutbox(relays []token.Position) error {
@@ -152,6 +172,19 @@ func (e *NothingWiredError) Error() string {
 		reason = "no call of a broker client was found"
 	}
 	return "nothing was written, because " + reason + "; to relay through a publisher of your own, run `deliverylint scaffold outbox -broker custom` and call Enqueue"
+}
+
+// refuse records why a call is not wired. call is nil if it is outside the module.
+func (p *planner) refuse(at token.Position, name string, call *ast.CallExpr, reason error) {
+	p.note(at, fmt.Sprintf("%s is not wired: %v.", name, reason))
+	if call != nil {
+		p.plan.Calls[p.fset.Position(call.End())] = reason
+	}
+}
+
+// place describes a position within a sentence.
+func place(pos token.Position) string {
+	return fmt.Sprintf("%s:%d", filepath.Base(pos.Filename), pos.Line)
 }
 
 func (p *planner) note(at token.Position, text string) {
@@ -232,6 +265,9 @@ func (p *planner) reachable(work []ir.Call) []ir.Call {
 			continue
 		}
 		seen[c.Node], calls = true, append(calls, c)
+		if c.Node.Intercept != nil {
+			continue // the relay runs its callees
+		}
 		var callees []string
 		// A callback is reached from the call that passes it, not from the helper that runs it.
 		if c.Node.Dynamic == nil || c.Node.Dynamic.Kind != ir.ValueParam {

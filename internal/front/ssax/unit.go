@@ -5,7 +5,7 @@ import "go/types"
 // IsUnitPackage reports whether pkg is a copy of dbtx, the generated package that carries
 // a transaction in a context.
 func IsUnitPackage(pkg *types.Package) bool {
-	return pkg != nil && pkg.Name() == "dbtx" && pkg.Scope().Lookup("Unit") != nil && pkg.Scope().Lookup("Carry") != nil
+	return pkg != nil && pkg.Name() == "dbtx" && pkg.Scope().Lookup("Unit") != nil && pkg.Scope().Lookup("Active") != nil
 }
 
 // BeginsUnit reports whether fn has the results of dbtx.Begin. fn may be nil.

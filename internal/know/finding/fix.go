@@ -55,11 +55,19 @@ type Fix struct {
 
 // A Prerequisite is something outside the code of a finding that its fix needs.
 type Prerequisite struct {
-	// Inbox is the package that `scaffold inbox` generates.
-	Inbox bool
-	// Settings is an example of the missing entry, in YAML, if Inbox is not set.
+	Scaffold Scaffold
+	// Settings is an example of the missing entry, in YAML, if Scaffold is not set.
 	Settings string
 }
+
+// A Scaffold is a package that the scaffold command generates.
+type Scaffold string
+
+// The scaffolds. The outbox is a wired one.
+const (
+	Inbox  Scaffold = "inbox"
+	Outbox Scaffold = "outbox"
+)
 
 // A Scope selects the findings of a rule in a source range.
 type Scope struct {

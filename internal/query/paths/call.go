@@ -146,6 +146,9 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	if t.effect != nil {
 		return w.effect(act, s.clone(), n, t.effect)
 	}
+	if tx := w.interceptedTx(act, s, n); tx >= 0 { // the outbox stands in for the module's own publisher
+		return w.applyOutcomes(act, s.clone(), n, storedCall, tx, true)
+	}
 	args := make([]value, len(n.Args))
 	for i, a := range n.Args {
 		switch args[i] = w.eval(act, s, a); {

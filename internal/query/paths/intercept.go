@@ -58,6 +58,9 @@ func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value) value {
 	return value{}
 }
 
+// storedCall is the effect of an intercepted call that has none of its own.
+var storedCall = &ir.Effect{Kind: catalog.OutboxWrite}
+
 // interceptedTx returns the index of the open transaction in which the client call n
 // stores its message, or -1 if n publishes it.
 func (w *Walker) interceptedTx(act *activation, s *State, n *ir.Node) int {

@@ -7,7 +7,7 @@ types:
   AsyncProducer: {class: producer}
   ConsumerMessage: {class: message}
 messages:
-  ConsumerMessage: {id: [Topic, Partition, Offset]}
+  ConsumerMessage: {id: [Topic, Partition, Offset, Timestamp.UnixNano]}
 functions:
   NewConsumerGroup: {kind: consumer}
   NewConsumerGroupFromClient: {kind: consumer}

@@ -11,7 +11,7 @@ func main() {
 	db, _ := sql.Open("pgx", "")
 	nc, _ := nats.Connect("")
 	lambda.Start(func() error {
-		db.Exec("UPDATE orders SET paid = true")
+		db.Exec("INSERT INTO payments DEFAULT VALUES")
 		return nc.Publish("paid", nil)
 	})
 }

@@ -1,0 +1,179 @@
+package txregion
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// This file finds the pool of a region, on which its caller must begin the transaction.
+
+// poolName spells the pool of the walk in terms of the operands of nodes, or returns "".
+// It prefers the shortest path of fields, and needs that to be unique.
+func (f *frame) poolName(nodes []ast.Node) string {
+	type candidate struct {
+		fix.Operand
+		// variable is the variable or the last field of the operand.
+		variable types.Object
+	}
+	var level []candidate
+	for _, root := range nodes {
+		for n := range ast.Preorder(root) {
+			if x, ok := n.(ast.Expr); ok && fix.Plain(x) && f.Info.Types[x].IsValue() && f.isSetBefore(x, nodes) {
+				level = append(level, candidate{fix.Operand{Text: types.ExprString(x), Type: f.Info.TypeOf(x)}, objectOf(f.Package, x)})
+			}
+		}
+	}
+	for range limit.FixFieldDepth.Max() + 1 {
+		var names []string
+		var next []candidate
+		for _, c := range level {
+			if f.isConcretePool(c.Type) && f.isJoined(c.variable) && !slices.Contains(names, c.Text) {
+				names = append(names, c.Text)
+			}
+			for _, field := range fieldsOf(c.Type) {
+				if f.module.Declares(field) && (field.Exported() || field.Pkg() == f.Types) {
+					next = append(next, candidate{fix.Operand{Text: c.Text + "." + field.Name(), Type: field.Type()}, field})
+				}
+			}
+		}
+		if len(names) == 1 {
+			return names[0]
+		} else if len(names) > 1 {
+			break
+		}
+		level = next
+	}
+	return ""
+}
+
+// objectOf returns the variable or field that x names, or nil.
+func objectOf(p *fix.Package, x ast.Expr) *types.Var {
+	id, _ := ast.Unparen(x).(*ast.Ident)
+	if sel, ok := ast.Unparen(x).(*ast.SelectorExpr); ok {
+		id = sel.Sel
+	}
+	v, _ := p.Info.Uses[id].(*types.Var)
+	return v
+}
+
+// isSetBefore reports whether the operand x has its value before nodes run.
+func (f *frame) isSetBefore(x ast.Expr, nodes []ast.Node) bool {
+	root := f.variable(fix.Root(x))
+	return root != nil && !root.IsField() && !f.covers(root) && !slices.ContainsFunc(nodes, func(n ast.Node) bool { return f.assigns(n, n.Pos(), root) })
+}
+
+// isJoined reports whether v holds a pool that the walk has joined.
+func (f *frame) isJoined(v types.Object) bool {
+	return slices.ContainsFunc(f.pools, func(use poolUse) bool {
+		return v == use.field || v == objectOf(use.pkg, use.expr) || use.origin.Same(f.module.OriginOf(v))
+	})
+}
+
+// isConcretePool reports whether t is a pool of the driver. An interface may hold a mock.
+func (f *frame) isConcretePool(t types.Type) bool {
+	wrapper, field := f.wrapperFor(t)
+	return wrapper != nil && field == "" && !types.IsInterface(t)
+}
+
+// A Handover is a statement at which a program holds the pool while it starts.
+type Handover struct {
+	File *fix.File
+	Stmt ast.Stmt
+	// Pool spells the pool before Stmt or, if After is set, after it.
+	Pool  string
+	After bool
+}
+
+// handovers follows the first pool of the walk back to the code that sets the program up.
+func (f *frame) handovers() (list []Handover) {
+	sources := f.routed
+	if len(f.pools) > 0 {
+		sources = []fix.Origin{{Pkg: f.pools[0].pkg, Expr: f.pools[0].expr}}
+	}
+	seen := map[*types.Var]bool{}
+	for _, source := range sources {
+		list = append(list, f.handoversOf(source, seen)...)
+	}
+	return list
+}
+
+// handoversOf returns the outermost places at which the value of an expression is passed on.
+func (f *frame) handoversOf(value fix.Origin, seen map[*types.Var]bool) (list []Handover) {
+	v := objectOf(value.Pkg, value.Expr)
+	if v == nil || seen[v] {
+		return nil
+	}
+	seen[v] = true
+	here, atStartup := f.handoverAt(value, value.Expr)
+	if atStartup && v.Kind() == types.LocalVar {
+		return []Handover{here}
+	}
+	for _, source := range slices.Concat(f.module.Assignments(v), f.module.Arguments(v)) {
+		switch {
+		case source.Expr == nil:
+		case fix.Plain(source.Expr):
+			list = append(list, f.handoversOf(source, seen)...)
+		case v.Kind() != types.ParamVar:
+			list = append(list, f.afterAssignment(source, v)...)
+		}
+	}
+	if len(list) == 0 && atStartup {
+		return []Handover{here}
+	}
+	return list
+}
+
+// afterAssignment returns the place after a statement such as s.db, err = open(), which
+// gives v the result of a call.
+func (f *frame) afterAssignment(call fix.Origin, v *types.Var) []Handover {
+	file := call.Pkg.File(f.Fset.Position(call.Expr.Pos()).Filename)
+	if file == nil {
+		return nil
+	}
+	assign, ok := file.Enclosing(call.Expr).Around[1].(*ast.AssignStmt)
+	if !ok || objectOf(call.Pkg, assign.Lhs[0]) != v {
+		return nil
+	}
+	h, ok := f.handoverAt(call, assign.Lhs[0])
+	if !ok || h.Stmt != assign {
+		return nil
+	}
+	// The pool is valid only once its error has been checked.
+	if list, i := file.Enclosing(assign).Block(); i+1 < len(list) && errorCheck(file, list[i+1]) != nil {
+		h.Stmt = list[i+1]
+	}
+	h.After = true
+	return []Handover{h}
+}
+
+// handoverAt returns the place before the statement of at, if pool is a pool there and the
+// statement may run at startup: outside handlers, callbacks, loops and transactions.
+func (f *frame) handoverAt(at fix.Origin, pool ast.Expr) (Handover, bool) {
+	file := at.Pkg.File(f.Fset.Position(at.Expr.Pos()).Filename)
+	if file == nil {
+		return Handover{}, false
+	}
+	site := file.Enclosing(at.Expr)
+	decl, ok := site.Function().(*ast.FuncDecl)
+	if !ok || site.Innermost() != site.Function() || !fix.Plain(pool) {
+		return Handover{}, false
+	}
+	wrapper, embedded := f.wrapperFor(file.Info.TypeOf(pool))
+	list, i := site.Block()
+	if wrapper == nil || wrapper.Name() == "Join" || list == nil || !isVisible(file, pool, list[i].Pos(), "") {
+		return Handover{}, false
+	}
+	for _, source := range f.module.Assignments(objectOf(at.Pkg, pool)) {
+		if source.Expr != nil && source.Pkg.EffectsOf(source.Expr) == fix.Transacts {
+			return Handover{}, false
+		}
+	}
+	if file.Program.RunsInHandler(f.Fset.Position(decl.Pos()), f.Fset.Position(decl.End())) {
+		return Handover{}, false
+	}
+	return Handover{File: file, Stmt: list[i], Pool: types.ExprString(pool) + embedded}, true
+}

@@ -1,0 +1,154 @@
+package wire
+
+import (
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/internal/ir"
+)
+
+// This file wires a client that has no template. The outbox stores the arguments of the nearest
+// method call that takes only plain data, which is usually the service's own publisher:
+//
+//	outbox.WrapBusPublish(ctx, route, s.bus).Publish(ctx, topic, payload)
+
+const ownCaveat = "the publisher is safe for concurrent use, returns nil only once the broker has the message, and sends the same message for the same arguments; " +
+	"the relay retries each of its errors without limit, which holds back the topic"
+
+var errUnsupported = errors.New("it is not one of the client methods that `deliverylint scaffold -h` lists, " +
+	"and no method that leads to it takes only strings, bytes and numbers and returns only an error")
+
+// ownClient returns the client that wraps the method of call, or nil if its arguments cannot be stored.
+func (m *module) ownClient(call *ast.CallExpr) *client {
+	sel, ok := call.Fun.(*ast.SelectorExpr)
+	fn := m.callee(call)
+	if !ok || fn == nil || fn.Signature().Recv() == nil || !fn.Exported() || fix.NameOf(m.typeOf(sel.X)) == nil {
+		return nil
+	}
+	holder := fix.NameOf(m.typeOf(sel.X)).Name()
+	return clientFor(strings.ToUpper(holder[:1])+holder[1:]+fn.Name(), fn.Name(), fn.Signature())
+}
+
+// clientFor returns the client for a method, or nil if its arguments cannot be stored.
+func clientFor(title, name string, sig *types.Signature) *client {
+	if sig.Variadic() || sig.Results().Len() != 1 || !fix.IsError(sig.Results().At(0).Type()) || !token.IsExported(title) {
+		return nil
+	}
+	method := scaffold.Method{Title: title, Name: name}
+	for param := range sig.Params().Variables() {
+		typ := types.TypeString(param.Type(), nil)
+		if !scaffold.IsStorable(typ) {
+			return nil
+		}
+		method.Params = append(method.Params, typ)
+	}
+	return &client{template: scaffold.Own, method: method, wrappers: map[string]string{name: "Wrap" + title}, use: "Use" + title, caveat: ownCaveat}
+}
+
+// wiredOwnClients returns the clients of the methods that an earlier run has wrapped.
+func (m *module) wiredOwnClients() (list []*client) {
+	for sel := range all[*ast.SelectorExpr](m.root) {
+		wrapper := m.callee(sel.X)
+		if wrapper == nil || wrapper.Pkg().Path() != m.outbox.ImportPath || Caveat(wrapper.Name()) != ownCaveat {
+			continue
+		}
+		if sig, ok := m.typeOf(sel).(*types.Signature); ok {
+			list = append(list, clientFor(strings.TrimPrefix(wrapper.Name(), "Wrap"), sel.Sel.Name, sig))
+		}
+	}
+	return slices.DeleteFunc(list, func(c *client) bool { return c == nil })
+}
+
+// ownCalls returns the nearest calls at or above the publish whose arguments can be stored.
+// It follows only the callers in publishing, and needs such a call on each path.
+func (p *planner) ownCalls(publish *ast.CallExpr, publishing map[*ast.CallExpr]bool, seen map[*ast.CallExpr]bool) ([]*ast.CallExpr, error) {
+	if seen[publish] {
+		return nil, nil
+	}
+	seen[publish] = true
+	if p.ownClient(publish) != nil && p.file(publish) != nil {
+		return []*ast.CallExpr{publish}, p.checkOnlySends(publish)
+	}
+	var list []*ast.CallExpr
+	for _, caller := range p.callers[p.funcOf(publish)] {
+		if !publishing[caller] {
+			continue
+		}
+		more, err := p.ownCalls(caller, publishing, seen)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, more...)
+	}
+	if len(list) == 0 {
+		return nil, errUnsupported
+	}
+	return list, nil
+}
+
+// checkOnlySends fails unless the code that call runs would do the same later, in the relay.
+func (p *planner) checkOnlySends(call *ast.CallExpr) error {
+	name := types.ExprString(call.Fun)
+	for _, c := range p.reachable(p.nodesOf(call)) {
+		inner := p.syntaxOf(c.Node)
+		switch at := c.Node.Pos.Start(); {
+		case c.Node.Kind == ir.NodeGo:
+			return fmt.Errorf("%s starts a goroutine (%s), so the relay would not learn of a failure", name, place(at))
+		case inner == nil || inner == call:
+		case !p.isPublish(c) && (len(c.Node.Effects) > 0 || c.Node.KeyAccess != nil) && !p.isLogged(inner):
+			return fmt.Errorf("%s does more than publish (%s), which the relay would do later", name, place(at))
+		case p.readsContext(inner):
+			return fmt.Errorf("%s may read a value of its context (%s), which the relay would not have", name, place(at))
+		}
+	}
+	return nil
+}
+
+// nodesOf returns the nodes of a call.
+func (p *planner) nodesOf(call *ast.CallExpr) (list []ir.Call) {
+	for _, c := range p.below {
+		if p.syntaxOf(c.Node) == call {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// readsContext reports whether call asks a context for a value, or gives one to a library
+// that can only be after its values, since it cannot fail, as a trace propagator does.
+func (m *module) readsContext(call *ast.CallExpr) bool {
+	fn := m.callee(call)
+	switch {
+	case fn == nil || m.declares(fn):
+		return false
+	case fn.Pkg().Path() == "context":
+		return fn.Name() == "Value"
+	}
+	results := fn.Signature().Results()
+	canFail := results.Len() > 0 && fix.IsError(results.At(results.Len()-1).Type())
+	return !canFail && !m.isLogged(call) && slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return fix.IsContext(m.typeOf(arg)) })
+}
+
+// buildsOwn reports whether x builds a value that has the method of c. A method of the module
+// is taken for a getter, and a function of the module that returns an interface is looked into.
+func (m *module) buildsOwn(c *client, x ast.Expr) bool {
+	t := m.typeOf(x)
+	if !hasMethod(t, c.method.Name) {
+		return false
+	}
+	if fn := m.callee(x); fn != nil {
+		return !m.declares(fn) || fn.Signature().Recv() == nil && !types.IsInterface(t)
+	}
+	if address, ok := x.(*ast.UnaryExpr); ok {
+		x = address.X
+	}
+	_, isLiteral := x.(*ast.CompositeLit)
+	return isLiteral
+}

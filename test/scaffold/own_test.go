@@ -1,0 +1,55 @@
+package scaffold_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/test/servers"
+)
+
+// ownModule returns a module whose publisher uses a client without a template.
+func ownModule(t *testing.T, hazard string) string {
+	dir := module(t)
+	write(t, filepath.Join(dir, ".deliverylint.yml"), "functions:\n  (example.com/platform.Client).Send: {kind: publish}\n")
+	install(t, dir, "own/main.go", "// A hazard goes here.", hazard)
+	install(t, filepath.Join(dir, "platform"), "own/vendor.go")
+	write(t, filepath.Join(dir, "platform", "go.mod"), "module example.com/platform\n\ngo 1.22\n")
+	run(t, dir, nil, "go", "mod", "edit", "-require=example.com/platform@v0.0.0", "-replace=example.com/platform=./platform")
+	return dir
+}
+
+// TestOwnPublisher wires the service's own publisher, and runs the fixed program.
+func TestOwnPublisher(t *testing.T) {
+	tool, dir := build(t), ownModule(t, "")
+	wantAll(t, lint(tool, dir, "./..."), "next: add one with `deliverylint scaffold outbox -wire`")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
+	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "returns nil only once the broker has the message")
+	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire"), "Nothing to change.")
+	run(t, dir, nil, tool, "scaffold", "outbox", "-wire", "-force")
+	run(t, dir, nil, "go", "build", "-ldflags=-s -w", "-o", "service", ".")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	s := newEventStream(t)
+	env := []string{"DSN=" + dsn, "NATS_URL=" + s.url}
+	run(t, dir, env, "./service", "without a table")
+	_, err := db.Exec(read(t, filepath.Join(dir, "outbox", "outbox.up.sql")))
+	must(t, err)
+	run(t, dir, env, "./service", "1", "1", "2")
+	s.expect(t, "events.placed=t\xff:1 events.placed=t\xff:2")
+	expectValue(t, db, "SELECT string_agg(id, ' ' ORDER BY id) FROM orders", "1 2")
+}
+
+// TestOwnPublisherDeclined covers publishers that would behave differently in the relay.
+func TestOwnPublisherDeclined(t *testing.T) {
+	tool := build(t)
+	for hazard, reason := range map[string]string{
+		`tenant, _ = ctx.Value("tenant").(string)`: "may read a value of its context",
+		`go b.client.Send(ctx, &platform.Event{})`: "starts a goroutine",
+	} {
+		out := lint(tool, ownModule(t, hazard), "./...")
+		if !strings.Contains(out, reason) || strings.Contains(out, "-wire") {
+			t.Errorf("want %q in place of -wire:\n%s", reason, out)
+		}
+	}
+}
