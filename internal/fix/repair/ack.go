@@ -31,13 +31,29 @@ func (p *planner) ackLast() {
 		p.redeliverOnFailure(append(firstCallers, first[0]), second[0])
 	case category.AutoAck:
 		p.stepf(first[0].Pos, "%s", manualAck(first.last()))
-		work := append(secondCallers, second[0])
+		work := append(secondCallers, untilError(second)...)
 		p.stepf(work[0].Pos, "Acknowledge each message once, after %s has succeeded. Acknowledge a message that cannot be decoded too.", work[0].Callee)
 		p.redeliverOnFailure(work, work[0])
 	default:
-		p.ackAfterWork(first, append(secondCallers, second[0]))
+		p.ackAfterWork(first, append(secondCallers, untilError(second)...))
+	}
+	if p.f.Category != category.OnFailure {
+		p.listIgnoredErrors(second[len(untilError(second)):], true)
 	}
 	p.step(nowhere, "A redelivery repeats the work that succeeded before the failure. Repair what this command reports for the handler.", "deliverylint -enable missinginbox ./...")
+}
+
+// untilError returns a chain up to its first call that has an error result.
+func untilError(c chain) chain {
+	for i, at := range c {
+		if !at.isCall() {
+			return c[:i+1]
+		}
+		if results, ok := at.site.Info.TypeOf(at.site.Call).(*types.Tuple); !ok || results.Len() > 0 {
+			return c[:i+1]
+		}
+	}
+	return c
 }
 
 // ackAfterWork plans the repair of a message that is acknowledged, or handed off, by the
@@ -96,18 +112,22 @@ func (p *planner) redeliverOnFailure(c chain, ack call) {
 		how, code := p.redelivery(at, ack)
 		p.step(at.Pos, fmt.Sprintf("Check the error of %s. If it fails, %s", at.Callee, how)+keepExpected, "if err != nil "+block(code))
 	}
-	p.listIgnoredErrors(c[top:])
+	p.listIgnoredErrors(c[top:], false)
 }
 
 const keepExpected = " An error that a retry cannot cure, such as a missing row, may keep its current handling: test for it with errors.Is."
 
 // listIgnoredErrors adds a step for each function of a chain in which other effects can fail
-// without a redelivery. The handler is not safe while they remain.
-func (p *planner) listIgnoredErrors(c chain) {
+// without a redelivery. The handler is not safe while they remain. withOwn includes the calls of the chain.
+func (p *planner) listIgnoredErrors(c chain, withOwn bool) {
 	for _, at := range c {
 		var places []string
-		for _, other := range p.callsBeside(at, fix.WritesStore|fix.Publishes|fix.CallsOut) {
-			if ignoresError(other) {
+		calls := p.callsBeside(at, fix.ReadsStore|fix.WritesStore|fix.Publishes|fix.CallsOut)
+		if withOwn && at.isCall() {
+			calls = append(calls, at)
+		}
+		for _, other := range calls {
+			if ignoresError(other) && other.site.Describe(other.site.Call).Kind != catalog.Rollback {
 				places = append(places, fmt.Sprintf("%s (line %d)", other.Callee, other.Pos.Line))
 			}
 		}
@@ -127,14 +147,40 @@ func ignoresError(c call) bool {
 			return true
 		}
 	}
-	_, _, _, check := c.site.Checked()
-	if check == nil {
-		return false
+	check := errorCheckOf(c)
+	if check == nil || len(check.Body.List) == 0 {
+		return check != nil
 	}
-	if ret, ok := check.End.(*ast.ReturnStmt); ok && c.returnsError() && len(ret.Results) > 0 {
+	ret, returns := check.Body.List[len(check.Body.List)-1].(*ast.ReturnStmt)
+	switch {
+	case c.site.EffectsOf(check.Body).Any(fix.Settles) || responds(c.site, check.Body):
+		return false
+	case returns && c.returnsError() && len(ret.Results) > 0:
 		return c.site.Info.Types[ret.Results[len(ret.Results)-1]].IsNil()
 	}
-	return check.End == nil
+	return !returns || !c.returnsError()
+}
+
+// errorCheckOf returns the if statement that holds or follows a call and tests an error, or nil.
+func errorCheckOf(c call) *ast.IfStmt {
+	list, i := c.site.Block()
+	for _, stmt := range list[i:min(i+2, len(list))] {
+		check, ok := stmt.(*ast.IfStmt)
+		if ok && c.site.MentionsError(check.Cond) && (stmt == list[i] || check.Init == nil) {
+			return check
+		}
+	}
+	return nil
+}
+
+// responds reports whether root sends an HTTP response.
+func responds(s *fix.Site, root ast.Node) bool {
+	for n := range ast.Preorder(root) {
+		if c, ok := n.(*ast.CallExpr); ok && s.Describe(c).Responds {
+			return true
+		}
+	}
+	return false
 }
 
 // passesErrorOn reports whether a call is returned, or checked by a branch that returns an error.

@@ -188,7 +188,11 @@ func (p *planner) passDown(c chain, param string) {
 	copied := false // the original of a copied function still calls the rest of the chain
 	for i, callee := range c[1:] {
 		caller := c[i]
-		if callee.isInside(caller) || callee.isGenerated() {
+		if callee.isGenerated() || c.isBypassed(i+1) {
+			continue
+		}
+		if callee.inLiteral() {
+			p.stepf(callee.declaration(), "Add the parameter `%s` to this function literal, to the function type that %s calls and to its other values, and pass %s there.", param, caller.place(), name)
 			continue
 		}
 		text := fmt.Sprintf("Add the parameter `%s` to %s, and pass %s at %s.", param, callee.in(), name, caller.place())
@@ -204,6 +208,20 @@ func (p *planner) passDown(c chain, param string) {
 		}
 		p.step(callee.declaration(), text, "")
 	}
+}
+
+// isBypassed reports whether the call at index i, or a later one, is in a function literal that
+// sees the variables of an earlier call.
+func (c chain) isBypassed(i int) bool {
+	return slices.ContainsFunc(c[i:], func(later call) bool { return slices.ContainsFunc(c[:i], later.isInside) })
+}
+
+func (c call) inLiteral() bool {
+	if c.site == nil {
+		return false
+	}
+	_, ok := c.site.Function().(*ast.FuncLit)
+	return ok
 }
 
 func isAbstract(fn *types.Func) bool {

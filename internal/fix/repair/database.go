@@ -19,50 +19,53 @@ type driver struct {
 	begin    string
 	// commit is an expression of type error, or "" if begin takes a callback.
 	commit string
-	// exec sets err, and count then sets n to the number of changed rows.
-	exec, count string
+	// exec runs a statement. claim runs one too, and then tests whether it changed no row.
+	exec, claim string
 	// rebinds reports whether the library accepts ? as the placeholder for any database.
 	rebinds bool
 }
 
 const (
 	checkBegin = "\nif err != nil FAIL\ndefer tx.Rollback()"
-	sqlExec    = "res, err := tx.ExecContext(CTX, ARGS)"
-	sqlCount   = "n, err := res.RowsAffected()\nif err != nil FAIL"
-	gormExec   = "res := tx.Exec(ARGS)\nerr := res.Error"
-	gormCount  = "n := res.RowsAffected"
+	sqlExec    = "if _, err := tx.ExecContext(CTX, ARGS); err != nil FAIL"
+	sqlCount   = "\nif err != nil FAIL\nif n, err := claim.RowsAffected(); err != nil FAIL else if n == 0"
+	sqlClaim   = "claim, err := tx.ExecContext(CTX, ARGS)" + sqlCount
+	gormExec   = "if err := tx.Exec(ARGS).Error; err != nil FAIL"
+	gormClaim  = "claim := tx.Exec(ARGS)\nif err := claim.Error; err != nil FAIL\nif claim.RowsAffected == 0"
+	entFeature = "// Generate the client with the feature sql/execquery.\n"
 )
 
 // drivers lists wrappers before the libraries that they wrap.
 var drivers = []*driver{{
 	marker: "gorm.io/", scaffold: "gorm", pool: "*gorm.DB", tx: "*gorm.DB", rebinds: true,
 	begin:  "tx := POOL.WithContext(CTX).Begin()\nif err := tx.Error; err != nil FAIL\ndefer tx.Rollback()",
-	commit: "tx.Commit().Error", exec: gormExec, count: gormCount,
+	commit: "tx.Commit().Error", exec: gormExec, claim: gormClaim,
 }, {
 	marker: "github.com/jinzhu/gorm", pool: "*gorm.DB", tx: "*gorm.DB", rebinds: true,
 	begin:  "tx := POOL.Begin()\nif err := tx.Error; err != nil FAIL\ndefer tx.Rollback()",
-	commit: "tx.Commit().Error", exec: gormExec, count: gormCount,
+	commit: "tx.Commit().Error", exec: gormExec, claim: gormClaim,
 }, {
 	marker: "github.com/uptrace/bun", scaffold: "bun", pool: "*bun.DB", tx: "bun.Tx", rebinds: true,
-	begin: "tx, err := POOL.BeginTx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, count: sqlCount,
+	begin: "tx, err := POOL.BeginTx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, claim: sqlClaim,
 }, {
 	marker: "github.com/jmoiron/sqlx", scaffold: "sqlx", pool: "*sqlx.DB", tx: "*sqlx.Tx",
-	begin: "tx, err := POOL.BeginTxx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, count: sqlCount,
+	begin: "tx, err := POOL.BeginTxx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, claim: sqlClaim,
 }, {
 	marker: "go-zero/core/stores", pool: "sqlx.SqlConn", tx: "sqlx.Session",
 	begin: "if err := POOL.TransactCtx(CTX, func(ctx context.Context, tx sqlx.Session) error {\n\t// the statements, which now return their errors\n\treturn nil\n}); err != nil FAIL",
-	exec:  "res, err := tx.ExecCtx(CTX, ARGS)", count: sqlCount,
+	exec:  "if _, err := tx.ExecCtx(CTX, ARGS); err != nil FAIL", claim: "claim, err := tx.ExecCtx(CTX, ARGS)" + sqlCount,
 }, {
 	marker: "entgo.io/", library: "ent", pool: "*ent.Client", tx: "*ent.Tx",
 	begin: "tx, err := POOL.Tx(CTX)" + checkBegin, commit: "tx.Commit()",
-	exec: "// Generate the client with the feature sql/execquery.\n" + sqlExec, count: sqlCount,
+	exec: entFeature + sqlExec, claim: entFeature + sqlClaim,
 }, {
 	marker: "github.com/jackc/pg", library: "pgx", scaffold: "pgx", pool: "*pgxpool.Pool", tx: "pgx.Tx",
 	begin:  "tx, err := POOL.Begin(CTX)\nif err != nil FAIL\ndefer tx.Rollback(CTX)",
-	commit: "tx.Commit(CTX)", exec: "res, err := tx.Exec(CTX, ARGS)", count: "n := res.RowsAffected()",
+	commit: "tx.Commit(CTX)", exec: "if _, err := tx.Exec(CTX, ARGS); err != nil FAIL",
+	claim: "claim, err := tx.Exec(CTX, ARGS)\nif err != nil FAIL\nif claim.RowsAffected() == 0",
 }, {
 	marker: "database/sql", library: "database/sql", scaffold: "sql", pool: "*sql.DB", tx: "*sql.Tx",
-	begin: "tx, err := POOL.BeginTx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, count: sqlCount,
+	begin: "tx, err := POOL.BeginTx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, claim: sqlClaim,
 }}
 
 // driverOf returns the driver of a library call, or nil for other stores.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"go/ast"
 	"go/constant"
+	"go/token"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -52,8 +54,20 @@ func (p *planner) guardState(c chain, o *finding.Overwrite) {
 		text += " The code also stores " + strings.Join(others, ", ") + "."
 	}
 	p.step(p.f.Pos, text+" List only those that come before it, such as the initial state.", "")
-	p.addCondition(c, o, o.Column+" IN (<earlier states>)", "")
+	column := o.Column
+	if isModel(c, column) {
+		column = strings.ToLower(wordStart.ReplaceAllString(column, "${1}_$2"))
+	}
+	p.addCondition(c, o, column+" IN (<earlier states>)", "")
 }
+
+// isModel reports whether the name of a table or column is that of a gorm model or its field.
+func isModel(c chain, name string) bool {
+	d := driverOf(c.last())
+	return d != nil && d.pool == "*gorm.DB" && token.IsExported(name)
+}
+
+var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])`)
 
 func sqlString(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
@@ -68,13 +82,22 @@ func (p *planner) guardVersion(c chain, o *finding.Overwrite) {
 		exists = t != nil && slices.Contains(t.Columns, column)
 	}
 	if !exists && driverOf(c.last()) != nil {
-		add := finding.NewColumn{Table: table, Name: column, Type: "bigint"}
+		if isModel(c, table) {
+			table = "<table of " + table + ">"
+		}
+		add := finding.NewColumn{Table: withSchema(c, table), Name: column, Type: "bigint"}
 		if isTime(version.Type) {
 			add.Type = p.dialect().time
 		}
 		p.step(nowhere, "Add a migration for the version, unless another plan has done so. A query that reads all columns gets this one too.", add.Add()+";")
 	}
 	p.addCondition(c, o, "("+column+" IS NULL OR "+column+" <= <version>)", column)
+}
+
+// withSchema returns the name of a table as the statement of a chain qualifies it.
+func withSchema(c chain, table string) string {
+	qualified := regexp.MustCompile(`\w+\.` + regexp.QuoteMeta(table) + `\b`)
+	return cmp.Or(qualified.FindString(statementOf(c.last())), table)
 }
 
 // chooseVersion adds the steps that make the variable version available at the last call of a chain.
@@ -93,7 +116,7 @@ func (p *planner) chooseVersion(c chain) messageField {
 	if ok {
 		typ = typeName(c[version.level].site, version.Type)
 	}
-	p.passDown(c[version.level:], "version "+typ)
+	p.passFromMessage(c[version.level:], "version "+typ)
 	return version
 }
 

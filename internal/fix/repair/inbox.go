@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"go/ast"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -54,39 +56,49 @@ func claimLevel(c chain, site int) int {
 func (p *planner) claimAround(c chain, level int, also []chain) {
 	at, leaf := c[level], c.last()
 	d := driverOf(leaf)
-	p.chooseID(c[:level+1])
 	if d == nil {
+		p.chooseID(c[:level+1])
 		p.claimInOtherStore(c[level:])
 		return
 	}
-	claim := p.chooseInbox(d, at)
 	first := at
-	if earlier := p.callsBefore(at, fix.WritesStore); len(earlier) > 0 && len(also) == 0 && at.Handler == nil {
+	if earlier := slices.DeleteFunc(p.callsBefore(at, fix.WritesStore), onlyCaches); len(earlier) > 0 && len(also) == 0 && at.Handler == nil {
 		first = earlier[0]
 	}
 	if len(also) > 0 {
 		first = also[0][0]
 	}
+	p.chooseID(slices.Concat(c[:level], chain{first}))
 	tx := openTx(at)
+	claim := p.chooseInbox(d, at, tx)
 	if tx == "" {
-		p.begin(d, first, leaf, level > 0 || !receivesInLoop(at))
+		p.begin(d, first, at, leaf, level > 0 || !receivesInLoop(at))
 	} else {
-		p.stepf(at.Pos, "Use the transaction %s, called tx below.", tx)
+		p.stepf(at.Pos, "Use the open transaction %s.", tx)
+		claim = txName.ReplaceAllString(claim, tx)
 	}
-	p.step(first.Pos, "Claim the message as the first statement of the transaction. A duplicate must skip the work and be acknowledged.", claim)
+	text := "Claim the message as the first statement of the transaction. A duplicate must skip the work and be acknowledged."
+	if at.site != nil && at.site.Results().Len() > 1 {
+		text += " The callers of " + at.in() + " then get zero values: make them skip their remaining work too."
+	}
+	p.step(first.Pos, text, claim)
 	for _, other := range also {
-		p.runInTx(d, other)
+		if tx == "" || !other[0].isCall() || !fix.Mentions(other[0].site.Call, tx) {
+			p.runInTx(d, other)
+		}
 	}
 	if tx == "" {
 		p.runInTx(d, c[level:])
 		for _, other := range p.callsBeside(at, fix.WritesStore) {
-			if precedes(first, other) || samePlace(first.Pos, other.Pos) {
+			if (precedes(first, other) || samePlace(first.Pos, other.Pos)) && !onlyCaches(other) {
 				p.stepf(other.Pos, "If %s writes for the same message, run it on tx too and return its error.", other.Callee)
 			}
 		}
 		p.commit(d, first, at, "the last write for the message")
 	}
 }
+
+var txName = regexp.MustCompile(`\btx\b`)
 
 // receivesInLoop reports whether the loop around a call of a handler gets a new message in
 // each iteration. Otherwise it ranges over the parts of one message.
@@ -104,17 +116,20 @@ func receivesInLoop(at call) bool {
 }
 
 // chooseInbox returns the code that claims messageID in tx. If the module has no inbox, it
-// adds the step that creates one.
-func (p *planner) chooseInbox(d *driver, at call) string {
+// adds the step that creates one. open names the transaction if the code has one already.
+func (p *planner) chooseInbox(d *driver, at call, open string) string {
 	consumer := strings.NewReplacer("(", "", ")", "", "*", "").Replace(at.in())
 	if at.site != nil {
 		consumer = at.site.Types.Name() + "." + consumer
 	}
-	skip := block("// A duplicate: acknowledge it.", at.returning("nil"))
+	skip, fail := block("// A duplicate: acknowledge it.", at.returning("nil")), at.failing()
+	if rollback := explicitRollback(at, open); rollback != "" {
+		skip, fail = "{\n\t"+rollback+skip[1:], "{\n\t"+rollback+fail[1:]
+	}
 	if at.site != nil {
 		for _, once := range at.site.Inbox {
 			if typeName(at.site, once.Signature().Params().At(1).Type()) == d.tx {
-				return fmt.Sprintf("first, err := %s.%s(%s, tx, %q, messageID)\nif err != nil %s\nif !first %s", once.Pkg().Name(), once.Name(), at.context(), consumer, at.failing(), skip)
+				return fmt.Sprintf("if first, err := %s.%s(%s, tx, %q, messageID); err != nil %s else if !first %s", once.Pkg().Name(), once.Name(), at.context(), consumer, fail, skip)
 			}
 		}
 	}
@@ -125,7 +140,24 @@ func (p *planner) chooseInbox(d *driver, at call) string {
 	}
 	p.step(nowhere, "Add a migration for the inbox, unless another plan has done so. Delete a row only when the broker can no longer redeliver its message.",
 		fmt.Sprintf("CREATE TABLE inbox (\n\tconsumer %s NOT NULL,\n\tmessage_id %[1]s NOT NULL,\n\tprocessed_at timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP,\n\tPRIMARY KEY (consumer, message_id)\n);", text))
-	return expand(lines(d.exec, "if err != nil FAIL", d.count), at, "", fmt.Sprintf("%q, %q, messageID", insert, consumer)) + "\nif n == 0 " + skip
+	return expand(strings.ReplaceAll(d.claim, "FAIL", fail), at, "", fmt.Sprintf("%q, %q, messageID", insert, consumer)) + " " + skip
+}
+
+// explicitRollback returns the call by which the function of at rolls back the transaction
+// tx before it returns, or "" if it defers that or leaves it to a caller.
+func explicitRollback(at call, tx string) (text string) {
+	if tx == "" {
+		return ""
+	}
+	for n := range ast.Preorder(at.site.Body()) {
+		if deferred, ok := n.(*ast.DeferStmt); ok && fix.Mentions(deferred, tx) {
+			return ""
+		}
+		if c, ok := n.(*ast.CallExpr); ok && at.site.Describe(c).Kind == catalog.Rollback {
+			text = source(at.site, c)
+		}
+	}
+	return text
 }
 
 // claimInOtherStore plans a claim in a store for which there is no driver.

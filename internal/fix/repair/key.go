@@ -3,6 +3,7 @@ package repair
 import (
 	"cmp"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -46,6 +47,9 @@ func findField(c chain, path func(catalog.MessageType) string, likely ...fieldTe
 				if !mayBeMessage(at.site, v) {
 					continue
 				}
+				if v.Name() != "id" && accepts(v, false) {
+					return messageField{fix.Operand{Text: v.Name(), Type: v.Type()}, level, false}, true
+				}
 				for _, f := range fields(at.site, v.Type()) {
 					if accepts(f, f.Pkg() != nil && at.site.Program.Catalog().HasPackage(f.Pkg().Path())) {
 						return messageField{fix.Operand{Text: v.Name() + "." + f.Name(), Type: f.Type()}, level, false}, true
@@ -67,7 +71,11 @@ func mayBeMessage(s *fix.Site, v *types.Var) bool {
 		return v.Kind() == types.ParamVar
 	}
 	return !slices.ContainsFunc(s.Module.Assignments(v), func(o fix.Origin) bool {
-		lit, _ := o.Expr.(*ast.CompositeLit)
+		value := o.Expr
+		if address, ok := value.(*ast.UnaryExpr); ok {
+			value = address.X
+		}
+		lit, _ := value.(*ast.CompositeLit)
 		return lit != nil && len(lit.Elts) > 0 || o.Expr != nil && o.Pkg.EffectsOf(o.Expr).Any(fix.ReadsStore|fix.WritesStore)
 	})
 }
@@ -115,7 +123,10 @@ func (p *planner) chooseID(c chain) {
 	if ok && id.Type.String() != "string" {
 		value = "fmt.Sprint(" + value + ")"
 	}
-	switch {
+	switch producer, unset := p.producerWithoutID(c[id.level], id); {
+	case unset:
+		p.stepf(producer, "Give each message an ID here, which the handler reads as %s. It is never set now. %s", id.Text, rule)
+		p.step(c[id.level].Pos, "Identify the message by that ID.", "messageID := "+value)
 	case id.declared:
 		p.step(c[id.level].Pos, "Identify the message by its declared ID.", "messageID := "+value)
 	case ok:
@@ -123,5 +134,37 @@ func (p *planner) chooseID(c chain) {
 	default:
 		p.step(c[0].Pos, "No field looks like the ID of the message. Have the producer send one, or combine fields of the payload. "+rule, "messageID := <ID from the message>")
 	}
-	p.passDown(c[id.level:], "messageID string")
+	p.passFromMessage(c[id.level:], "messageID string")
+}
+
+// producerWithoutID returns a producer that leaves the library's field id empty.
+func (p *planner) producerWithoutID(at call, id messageField) (token.Position, bool) {
+	for _, v := range at.variables() {
+		entry, _ := at.site.MessageType(v.Type())
+		if len(entry.ID) == 1 && id.Text == v.Name()+"."+entry.ID[0] {
+			return at.site.Program.ProducerWithoutID(entry)
+		}
+	}
+	return nowhere, false
+}
+
+// passFromMessage is like passDown for a value that each handler of the reported call must supply.
+func (p *planner) passFromMessage(c chain, param string) {
+	p.passDown(c, param)
+	name, _, _ := strings.Cut(param, " ")
+	for i := 1; i < len(c) && !samePlace(c[i-1].Pos, p.f.Pos); i++ {
+		if !c[i].isCall() || !c[i-1].isCall() || c[i].isInside(c[i-1]) {
+			continue
+		}
+		callers, _ := c[i].site.HandlerCalls()
+		var places []string
+		for _, caller := range callers {
+			if caller.Call != c[i-1].site.Call {
+				places = append(places, place(caller.Fset.Position(caller.Call.Pos())))
+			}
+		}
+		if len(places) > 0 {
+			p.stepf(c[i].declaration(), "Handlers also call %s at %s. Call the changed function there too, with the %s of their messages.", c[i].in(), strings.Join(places, ", "), name)
+		}
+	}
 }

@@ -3,10 +3,12 @@ package repair
 import (
 	"fmt"
 	"go/ast"
+	"go/types"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/fix/txregion"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 )
@@ -31,12 +33,45 @@ func (p *planner) storeInOutbox() {
 		})
 		return
 	}
+	if withTx := wiredOutbox(site); withTx != nil {
+		p.publishInTx(d, write, publish, withTx)
+		return
+	}
 	o, m := p.chooseOutbox(d), p.messageOf(site)
 	p.shareTransaction(d, write, site, func(tx string) {
 		text := fmt.Sprintf("Store the message in that transaction instead of calling %s. Remove the code that handles its error or uses its result.", site.Callee)
 		p.step(site.Pos, text+m.caveat(), lines(m.encode(site), o.insert(site, tx, m.topic)))
 	})
 	o.relay(site, m)
+}
+
+func wiredOutbox(at call) *types.Func {
+	if !at.isCall() {
+		return nil
+	}
+	return txregion.WiredOutbox(at.site.File)
+}
+
+// publishInTx plans the repair in a module with a wired outbox, where the publish only needs
+// a context that carries the transaction.
+func (p *planner) publishInTx(d *driver, write, publish chain, withTx *types.Func) {
+	site := publish[0]
+	wrapped := slices.IndexFunc(publish, func(c call) bool { return c.isCall() && c.site.Describe(c.site.Call).Outbox != "" })
+	if wrapped < 0 {
+		p.stepf(publish.last().Pos, "%s does not go through the outbox. Run `deliverylint scaffold outbox -wire` again with the same -dir, and remove the obstacle that it names, if any.",
+			publish.last().Callee)
+		wrapped = len(publish) - 1
+	}
+	p.shareTransaction(d, write, site, func(tx string) {
+		p.step(site.Pos, fmt.Sprintf("Give %s the context txCtx, under which the outbox stores the message in that transaction. Return its error, and call it without a goroutine.", site.Callee),
+			fmt.Sprintf("txCtx := %s.WithTx(%s, %s)", withTx.Pkg().Name(), site.context(), tx))
+		for i, c := range publish[1 : wrapped+1] {
+			if caller := publish[i]; !c.isInside(caller) && !caller.takesContext() {
+				p.passDown(publish[i:i+2], "txCtx context.Context")
+			}
+		}
+		p.stepf(publish[wrapped].Pos, "Make sure that this context, or one derived from it, is the first argument of the outbox's wrapper here.")
+	})
 }
 
 // shareTransaction adds the steps that put a write and a site into one transaction. It calls
@@ -87,7 +122,7 @@ func (p *planner) newTransaction(d *driver, write chain, site call, store func(t
 		first, last, ending = site, write[0], write[0].Callee
 	}
 	// Earlier writes belong to the same change, unless a call to another service separates them.
-	others := slices.DeleteFunc(p.callsBefore(last, fix.WritesStore), func(c call) bool { return overlaps(c, first) })
+	others := slices.DeleteFunc(p.callsBefore(last, fix.WritesStore), func(c call) bool { return overlaps(c, first) || onlyCaches(c) })
 	outside := p.callsBefore(last, fix.CallsOut)
 	others = slices.DeleteFunc(others, func(c call) bool {
 		return slices.ContainsFunc(outside, func(o call) bool { return precedes(c, o) && precedes(o, first) })
@@ -95,10 +130,15 @@ func (p *planner) newTransaction(d *driver, write chain, site call, store func(t
 	if len(others) > 0 && precedes(others[0], first) {
 		first = others[0]
 	}
-	p.begin(d, first, write.last(), false)
+	p.begin(d, first, last, write.last(), false)
 	p.runInTx(d, write)
 	for _, c := range others {
-		p.stepf(c.Pos, "%s writes too. Pass tx to it in the same way.", c.Callee)
+		p.stepf(c.Pos, "%s writes too. Run it on tx in the same way, and end the transaction if it fails.", c.Callee)
+	}
+	for _, c := range p.callsBefore(last, fix.WritesStore) {
+		if precedes(first, c) && onlyCaches(c) {
+			p.stepf(c.Pos, "%s writes to a key-value store, which a rollback does not undo. Move it below the commit.", c.Callee)
+		}
 	}
 	for _, c := range outside {
 		if precedes(first, c) && !overlaps(c, write[0]) {
@@ -141,7 +181,7 @@ type outbox struct {
 
 // chooseOutbox returns the module's outbox, or adds the steps that create one.
 func (p *planner) chooseOutbox(d *driver) outbox {
-	if o, ok := p.existingOutbox(); ok {
+	if o, ok := p.existingOutbox(d); ok {
 		return o
 	}
 	if d.scaffold != "" {
@@ -150,7 +190,7 @@ func (p *planner) chooseOutbox(d *driver) outbox {
 	return p.plainOutbox(d)
 }
 
-func (p *planner) existingOutbox() (outbox, bool) {
+func (p *planner) existingOutbox(d *driver) (outbox, bool) {
 	pkg := p.anyPackage()
 	if pkg == nil {
 		return outbox{}, false
@@ -170,6 +210,9 @@ func (p *planner) existingOutbox() (outbox, bool) {
 				signature := ""
 				if at.site != nil {
 					signature = strings.TrimPrefix(typeName(at.site, fn.Signature()), "func")
+					if !takesTx(at.site, fn, d) {
+						return fmt.Sprintf("// %s cannot use %s. Add a copy of it that inserts its row on a %s,\n// call that with the topic %q and outboxPayload, and return its error.", name, tx, d.tx, topic)
+					}
 				}
 				return fmt.Sprintf("// Call %s%s\n// with %s, the topic %q and outboxPayload, and return its error.", name, signature, tx, topic)
 			},
@@ -183,6 +226,13 @@ func (p *planner) existingOutbox() (outbox, bool) {
 		}, true
 	}
 	return outbox{}, false
+}
+
+// takesTx reports whether a parameter of fn may accept a transaction of the driver.
+func takesTx(s *fix.Site, fn *types.Func, d *driver) bool {
+	return slices.ContainsFunc(slices.Collect(fn.Signature().Params().Variables()), func(v *types.Var) bool {
+		return typeName(s, v.Type()) == d.tx || types.IsInterface(v.Type()) && isHandle(s, v.Type())
+	})
 }
 
 func enqueue(pkg string, at call, tx, topic string) string {
@@ -214,8 +264,7 @@ func (p *planner) plainOutbox(d *driver) outbox {
 	return outbox{
 		insert: func(at call, tx, topic string) string {
 			args := fmt.Sprintf("%q, %q, outboxPayload", "INSERT INTO outbox (topic, payload) "+sql.twoValues(d), topic)
-			exec := strings.NewReplacer("res, err := tx.", "_, err = "+tx+".", gormExec, "err = "+tx+".Exec(ARGS).Error").Replace(d.exec)
-			return expand(exec+"\nif err != nil FAIL", at, "", args)
+			return expand(strings.Replace(d.exec, " tx.", " "+tx+".", 1), at, "", args)
 		},
 		relay: func(at call, m message) {
 			lock := " FOR UPDATE SKIP LOCKED"

@@ -44,9 +44,14 @@ func (c call) variables() []*types.Var {
 	return c.site.Vars(c.site.Around[0].Pos())
 }
 
+// takesContext reports whether the first argument of the call is a context.
+func (c call) takesContext() bool {
+	return c.isCall() && len(c.site.Call.Args) > 0 && fix.IsContext(c.site.Info.TypeOf(c.site.Call.Args[0]))
+}
+
 // context returns an expression for the context at the call.
 func (c call) context() string {
-	if c.isCall() && len(c.site.Call.Args) > 0 && fix.IsContext(c.site.Info.TypeOf(c.site.Call.Args[0])) {
+	if c.takesContext() {
 		return source(c.site, c.site.Call.Args[0])
 	}
 	for _, v := range c.variables() {

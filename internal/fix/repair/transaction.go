@@ -3,6 +3,7 @@ package repair
 import (
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -12,10 +13,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// begin adds the steps that begin the transaction tx before a call. write is a library
-// call that must run in it. If the call is in a loop, aroundLoop asks for one transaction
-// for all iterations.
-func (p *planner) begin(d *driver, at, write call, aroundLoop bool) {
+// begin adds the steps that begin the transaction tx before a call, where it is still in
+// scope at the call last. write is a library call that must run in it. If the call is in a
+// loop, aroundLoop asks for one transaction for all iterations.
+func (p *planner) begin(d *driver, at, last, write call, aroundLoop bool) {
 	pool := ""
 	if h := write.handle(); h != nil && write.isInside(at) && typeName(write.site, write.site.Info.TypeOf(h)) == d.pool {
 		pool = source(write.site, h)
@@ -28,7 +29,11 @@ func (p *planner) begin(d *driver, at, write call, aroundLoop bool) {
 		p.stepf(at.declaration(), "Give %s the %s on which %s (%s) runs, as a parameter or a field that is set at startup. It is called pool below.",
 			at.in(), d.pool, write.Callee, write.place())
 	}
-	text := "Begin a transaction before " + at.Callee + "."
+	pos, text := at.Pos, "Begin a transaction before "+at.Callee+"."
+	start := commonStatement(at, last)
+	if start != nil && !sameBlock(at.site, at.site.Enclosing(start)) {
+		pos, text = at.site.Fset.Position(start.Pos()), "Begin a transaction before this statement, which contains "+at.Callee+"."
+	}
 	if d.commit == "" {
 		text = "Move " + at.Callee + " and the code of the next steps into a transaction."
 	}
@@ -38,7 +43,52 @@ func (p *planner) begin(d *driver, at, write call, aroundLoop bool) {
 	case at.inLoop():
 		text += " Each iteration needs its own, so first move the body of the loop into a function that returns an error, and handle that error in the loop as before."
 	}
-	p.step(at.Pos, text, expand(d.begin, at, pool, ""))
+	if start != nil && d.commit != "" {
+		text += nameClashes(at.site, start, strings.Contains(d.begin, "tx, err :="))
+	}
+	p.step(pos, text, expand(d.begin, at, pool, ""))
+}
+
+// commonStatement returns the statement around first in the innermost block that also holds
+// last, or nil.
+func commonStatement(first, last call) ast.Stmt {
+	if first.site == nil || last.site == nil {
+		return nil
+	}
+	around := first.site.Around
+	for i := 1; i < len(around) && around[i] != first.site.Function(); i++ {
+		_, isClause := around[i-1].(*ast.CaseClause)
+		if fix.Statements(around[i]) != nil && !isClause && fix.Encloses(around[i], last.site.Around[0]) {
+			stmt, _ := around[i-1].(ast.Stmt)
+			return stmt
+		}
+	}
+	return nil
+}
+
+// nameClashes returns the sentences about code that would not compile once tx, and perhaps
+// err, are declared before the statement start.
+func nameClashes(s *fix.Site, start ast.Stmt, declaresErr bool) (text string) {
+	list, i := s.Enclosing(start).Block()
+	for j, stmt := range list {
+		assign, ok := stmt.(*ast.AssignStmt)
+		if !ok || assign.Tok != token.DEFINE {
+			continue
+		}
+		var declared []string
+		for _, x := range assign.Lhs {
+			if id := x.(*ast.Ident); id.Name != "_" && s.Info.Defs[id] != nil {
+				declared = append(declared, id.Name)
+			}
+		}
+		switch line := s.Fset.Position(stmt.Pos()).Line; {
+		case slices.Contains(declared, "tx"):
+			text += fmt.Sprintf(" First rename the variable tx of line %d.", line)
+		case declaresErr && j >= i && slices.Equal(declared, []string{"err"}):
+			text += fmt.Sprintf(" Change := to = on line %d.", line)
+		}
+	}
+	return text
 }
 
 // commit adds the step that commits the transaction of begin after a call.
@@ -71,6 +121,11 @@ func (p *planner) runInTx(d *driver, c chain) {
 	}
 	p.passDown(c, "tx "+d.tx)
 	leaf := c.last()
+	for i, at := range c[1:] {
+		if leaf.Kind != catalog.Commit && leaf.Kind != catalog.RunInTx && !at.isInside(c[i]) && beginsTx(at) {
+			p.stepf(at.declaration(), "%s has a transaction of its own. Remove its begin, commit and rollback, and run its statements on tx.", at.in())
+		}
+	}
 	switch h := leaf.handle(); {
 	case leaf.Kind == catalog.Commit:
 		p.stepf(leaf.Pos, "Remove the transaction that %s commits, with its begin and rollback, and run its statements on tx.", leaf.Callee)
@@ -119,19 +174,69 @@ func openTx(at call) string {
 		if at.site.Calls.Class(v.Type()) == catalog.Tx {
 			return v.Name()
 		}
-		// A value such as a *gorm.DB is a transaction if a callback receives it or Begin returns it.
-		if at.site.Calls.Class(v.Type()) != catalog.Either {
-			continue
-		}
-		lit, inLiteral := at.site.Function().(*ast.FuncLit)
-		begun := slices.ContainsFunc(at.site.Module.Assignments(v), func(o fix.Origin) bool {
-			return o.Expr != nil && o.Pkg.EffectsOf(o.Expr) == fix.Transacts
-		})
-		if begun || inLiteral && lit.Type.Pos() <= v.Pos() && v.Pos() < lit.Type.End() {
+		if at.site.Calls.Class(v.Type()) == catalog.Either && holdsTx(at.site, v, map[*types.Var]bool{}) {
 			return v.Name()
 		}
 	}
 	return ""
+}
+
+// beginsTx reports whether the function of a call has begun a transaction that is in scope there.
+func beginsTx(at call) bool {
+	return slices.ContainsFunc(at.variables(), func(v *types.Var) bool { return v.Kind() == types.LocalVar && v.Name() == openTx(at) })
+}
+
+// holdsTx reports whether v, whose type may also be a pool as *gorm.DB is, holds a transaction:
+// Begin returns it, a callback receives it, or a caller passes one.
+func holdsTx(s *fix.Site, v *types.Var, seen map[*types.Var]bool) bool {
+	if seen[v] {
+		return false
+	}
+	seen[v] = true
+	if slices.ContainsFunc(s.Module.Assignments(v), func(o fix.Origin) bool { return o.Expr != nil && o.Pkg.EffectsOf(o.Expr) == fix.Transacts }) {
+		return true
+	}
+	index := slices.Index(slices.Collect(s.Signature().Params().Variables()), v)
+	decl, isDeclared := s.Function().(*ast.FuncDecl)
+	if index < 0 || !isDeclared {
+		return index >= 0
+	}
+	return slices.ContainsFunc(s.Module.CallsOf(s.Info.Defs[decl.Name].(*types.Func)), func(o fix.Origin) bool {
+		c, _ := o.Call()
+		file := o.Pkg.File(s.Fset.Position(c.Pos()).Filename)
+		if file == nil || index >= len(c.Args) {
+			return false
+		}
+		id, _ := c.Args[index].(*ast.Ident)
+		passed, ok := file.Info.Uses[id].(*types.Var)
+		return ok && file.Enclosing(c).Signature() != nil && holdsTx(file.Enclosing(c), passed, seen)
+	})
+}
+
+// onlyCaches reports whether all writes of a call go to a key-value store.
+func onlyCaches(c call) bool {
+	seen := map[ast.Node]bool{}
+	var writesRows func(f *fix.File, root ast.Node) bool
+	writesRows = func(f *fix.File, root ast.Node) bool {
+		seen[root] = true
+		for n := range ast.Preorder(root) {
+			inner, ok := n.(*ast.CallExpr)
+			if !ok {
+				continue
+			}
+			info := f.Describe(inner)
+			if info.Effects.Any(fix.WritesStore) && !info.KeyValue {
+				return true
+			}
+			for _, pos := range info.Callees {
+				if callee := f.Module.FuncAt(pos); callee == nil || !seen[callee.Node] && writesRows(callee.File, callee.Node) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	return !writesRows(c.site.File, c.site.Call)
 }
 
 // callsBefore returns the calls with one of the effects that may precede at in its function.
