@@ -107,12 +107,20 @@ func hasPath(t types.Type, path string) bool {
 	return true
 }
 
-// checkFinalErrors checks that each error variable or constructor exists.
+// checkFinalErrors checks that each error variable or constructor exists in some package of its library.
 func (s *suite) checkFinalErrors(c *catalog.Catalog) {
+	declared := map[[2]string]bool{} // by source and name
 	for _, path := range c.Packages() {
 		for _, e := range c.FinalErrors(path) {
-			s.check(path, e.Source, func(pkg *types.Package) error {
-				if pkg.Scope().Lookup(e.Symbol.Name) == nil {
+			if pkg := s.pkgs[path]; pkg != nil && pkg.Scope().Lookup(e.Symbol.Name) != nil {
+				declared[[2]string{e.Source, e.Symbol.Name}] = true
+			}
+		}
+	}
+	for _, path := range c.Packages() {
+		for _, e := range c.FinalErrors(path) {
+			s.check(path, e.Source, func(*types.Package) error {
+				if !declared[[2]string{e.Source, e.Symbol.Name}] {
 					return errors.New("not declared")
 				}
 				return nil

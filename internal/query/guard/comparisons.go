@@ -33,10 +33,13 @@ func (q *orderingQuery) rejectsStale(c sqltext.Column) bool {
 	from := chain.Sources(o.ComparedWith(c))
 	at := columnIndex(o.Set, c.Name)
 	exceedsConstant := c.From == sqltext.FromLiteral && strings.HasPrefix(c.Op, ">")
+	// assignstate reports such a column itself, as a time of arrival.
+	column := heuristic.NormalizeColumn(c.Name)
+	storesArrival := at >= 0 && heuristic.DomainTimeColumn.Matches(column) && !heuristic.WriteTimeColumn.Matches(column)
 	switch {
 	case c.Name == "", o.IsKey(c, chain), c.Op == "is not" && c.From == sqltext.FromNull: // it only selects the row
 		return false
-	case from&^ir.FromConst == ir.FromNondeterministic: // a late message passes a comparison with the clock
+	case from&^ir.FromConst == ir.FromNondeterministic && !storesArrival: // a late message passes a comparison with the clock
 		return false
 	case q.isVersion(c.Name) && (c.Op == "<>" || exceedsConstant): // an older message passes too
 		return false

@@ -14,18 +14,16 @@ functions:
   WaitTokenTimeout: {kind: flush, handle: 0}
   # Acked when the callback returns; it has no way to say that it failed.
   Client.Subscribe: {kind: handler, func: 2, topic: 0, ack: return, on-error: drop}
-  Client.SubscribeMultiple: {kind: handler, func: 1, ack: return, on-error: drop}
-  Client.AddRoute: {kind: handler, func: 1, topic: 0, ack: return, on-error: drop}
-  ClientOptions.SetDefaultPublishHandler: {kind: handler, func: 0, ack: return, on-error: drop}
+  # These do not show the QoS, which decides whether a message can come twice.
+  Client.SubscribeMultiple: {kind: handler, func: 1}
+  Client.AddRoute: {kind: handler, func: 1, topic: 0}
+  ClientOptions.SetDefaultPublishHandler: {kind: handler, func: 0}
   Message.Ack: {kind: ack}
 modes:
   # QoS 1 is at least once. With QoS 2, a crash replays a message only to a kept session.
   Subscribe:
     - {when: ["#1=0"], ack: return, on-error: drop}
     - {when: ["#1=1"], ack: return, on-error: skip}
-    - {ack: unknown, on-error: unknown}
-  # These do not show the QoS.
-  SubscribeMultiple AddRoute SetDefaultPublishHandler:
     - {ack: unknown, on-error: unknown}
 clients:
   - {publishes: [Publish], future: true, qos: 1}
