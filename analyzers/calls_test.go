@@ -61,7 +61,7 @@ const impl = `type doer interface{ do(string, int) error }; type impl struct{}; 
 var undecidedCalls = map[string][]string{
 	"write":           {"shared middleware", "awaited goroutine"},
 	"publish":         {"shared middleware"},
-	"swallowed error": {"retry", "iterator", "awaited goroutine"},
+	"swallowed error": {"iterator", "awaited goroutine"},
 }
 
 // TestCallRoutes checks that a bug is found, and its correct twin accepted, however the

@@ -165,7 +165,7 @@ var cargoes = []cargo{
 // that is assigned later may still be false, and a pool in a field may have been replaced.
 var undecided = map[string][]string{
 	"ack option": {"setter", "option", "output parameter"},
-	"handle":     {"generic type", "struct argument", "nested struct", "embedding", "getter", "setter", "option", "method value", "interface result"},
+	"handle":     {"generic type", "getter", "interface result"},
 }
 
 // TestRoutes checks that a bug is found, and its correct twin accepted, however the
