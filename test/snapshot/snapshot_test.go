@@ -71,8 +71,8 @@ func TestSnapshot(t *testing.T) {
 	}
 	out := snapshot(true, "-old", "saved")
 	for _, want := range []string{
-		"- shop.go:7:12 missinginbox/no-dedupe error (proven) in Credit",
-		"+ shop.go:7:12 missinginbox/no-dedupe error (proven) in Deposit",
+		"- shop.go:7:12 missinginbox/no-dedupe warning (proven) in Credit",
+		"+ shop.go:7:12 missinginbox/no-dedupe warning (proven) in Deposit",
 		"+ shop.go:6 Deposit",
 		"modules compared: 1\n",
 		"fingerprints: 0 same, 1 removed, 1 added\n",
