@@ -18,7 +18,8 @@ func TestCases(t *testing.T) {
 	const (
 		memory   = `--- var seen = map[string]bool{}`
 		external = `--- func call(id string) error { return nil }; func sendEmail(id string) error { return call(id) }`
-		settings = `functions: {p.call: {kind: side-effect}}`
+		keys     = external + `; func get(key string) bool; func set(key, value string) error`
+		settings = `functions: {p.call: {kind: side-effect}, p.get: {kind: recall, key: 0}, p.set: {kind: remember, key: 0}}`
 	)
 	step := regexp.MustCompile(`\$[a-zA-Z]+`)
 	answered := func(t *testing.T, src string) (names []string) {
@@ -57,6 +58,10 @@ func TestCases(t *testing.T) {
 		"checkedEffect":      `$has <<$test $set~>> $add $put`,
 		"hiddenTransaction":  `$has <<$begin~>> $add $put <<$commit~>> --- func with(tx *sql.Tx) *repo { return &repo{tx} }`,
 		"passableState":      `$begin var s string; c.QueryRow("SELECT c3 FROM t3 WHERE id = $1 FOR UPDATE", id).Scan(&s); if s == "<<k3~k2>>" { return nil }; $set $commit add(db, id)`,
+		"idempotentEffect":   `$has if err := call(&request{<<IdempotencyKey~Note>>: id}); err != nil { return err }; $put --- type request struct{ IdempotencyKey, Note string }; func call(r *request) error { return nil }`,
+		"laterRecord":        `if get(id) { return nil }; set(id, "k1"); if err := sendEmail(id); err != nil { return err }; <<set(id, "k2")~>>` + keys,
+		"markMayBeLock":      `<<~Dedupe(id)>> --- func Dedupe(id string) error { ` + strings.Join([]string{steps["begin"], steps["testLocked"], steps["set"], steps["commit"]}, "; ") + `; return add(db, id) }`,
+		"resumableInsert":    `$begin $testLocked <<if value == "" { $set return c.Commit() };~>> c.Exec("INSERT INTO t3 (id, c3) VALUES ($1, 'k2')", id); $commit add(db, id) --- func Scan() { db.Query("SELECT id FROM t3 WHERE c3 = 'k2'") }`,
 		"harmlessRace":       `$test <<$set~$setAndAdd>>`,
 	} {
 		enginetest.NearMiss(t, "checkthenact."+name, src, answered)

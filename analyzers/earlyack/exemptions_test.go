@@ -99,6 +99,11 @@ func TestExemptions(t *testing.T) {
 		"compensatedFailure": consume(`if save(id) != nil && n < 3 { <<if ship(id) != nil { continue }~println()>> }` + ack),
 		"discardedError":     consume(`<<if id == "" { if save(id)` + requeue + ` }~>>; _ = ship(id)` + ack),
 		"failedLog":          consume(`if id == "" { ship(id); continue }; if <<LogEvent~Announce>>(id) != nil { println() }`+ack) + `func <<LogEvent~Announce>>(id string) error { return save(id) }`,
+		"acceptedRequest": `type ResponseWriter interface{ WriteHeader(status int) }
+			func Upload(w ResponseWriter, id string) {
+				if <<save(id)~ch.Publish("", "q", false, false, amqp.Publishing{Body: []byte(id)})>> != nil { println() }
+				w.WriteHeader(202)
+			}`,
 		"failedRecord": `func Setup(next func(string) error) { Subscribe(func(id string) error {
 				if seen(id) { return nil }
 				if id != "" { if err := save(id); err != nil { return err } }

@@ -107,6 +107,7 @@ func TestExemptions(t *testing.T) {
 		{own + "jobTableWrite", "", do(exec("UPDATE <<jobs~orders>> SET body = $1 WHERE id = $1"), "enqueue(id)") + addJob},
 		{own + "periodicResend", "", do(`db.QueryRow("SELECT id FROM parcels").Scan(&other)`, "send(id)", "ship(id)") + `func Loop(id string) { for range <<time.Tick(1)~id>> { Do(id, id) } }`},
 
+		{own + "concurrentWrite", "", `func Do(id string) error { send(id); <<go~_, err :=>> db.Exec("UPDATE parcels SET owner = $1 WHERE id = $1", id); return <<nil~err>> }`},
 		{own + "writeOfNextIteration", "", `func step(id string) error { <<if id == "" { return send(id) }~send(id)>>; return ship(id) }
 			func Do(id string) { <<if id == "a" { goto test }; again: step(id); test: if id == "b" { goto again }~step(id)>> }`},
 		{own + "storesReceipt", "", `func Do(id string) error { job, _ := Enqueue(id); println(job); return ship(<<job~id>>) }`},

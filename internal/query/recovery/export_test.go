@@ -1,0 +1,9 @@
+package recovery
+
+import "github.com/deliverylint/deliverylint/internal/base/verdict"
+
+// ReadInOtherFile asks that case alone. A program of enginetest has no main package, so
+// in [Index.Draining] otherProgram answers first.
+func ReadInOtherFile(p *Index, m Mailbox) verdict.Reason {
+	return verdict.FirstCase(mailbox{p, m}, readInOtherFile)
+}
