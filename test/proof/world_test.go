@@ -98,7 +98,7 @@ func (w *world) connect(t *testing.T, server, name, source string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range append([]string{"services/schema.sql", "outbox/outbox.up.sql", "inbox/inbox.up.sql"}, migrations...) {
+	for _, file := range append([]string{"services/schema.sql", "inbox/inbox.up.sql"}, migrations...) {
 		text, err := os.ReadFile(filepath.Join(source, file))
 		if err != nil {
 			t.Fatal(err)
