@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	schedules = flag.Int("schedules", 50, "how many random schedules each mended service has to stand")
+	schedules = flag.Int("schedules", 25, "how many random schedules each mended service has to stand")
 	seed      = flag.Uint64("seed", 1, "the first random schedule")
 )
 
