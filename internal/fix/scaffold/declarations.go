@@ -87,7 +87,7 @@ func importName(spec *ast.ImportSpec) string {
 	if spec.Name != nil {
 		return spec.Name.Name
 	}
-	return path.Base(importSuffix.ReplaceAllString(importPath(spec), ""))
+	return strings.TrimPrefix(path.Base(importSuffix.ReplaceAllString(importPath(spec), "")), "go-")
 }
 
 func importPath(spec *ast.ImportSpec) string {
