@@ -12,33 +12,34 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
 )
 
-// In the programs of TestCases, $name stands for one of the steps, and "---" precedes
-// further declarations.
+var stepName = regexp.MustCompile(`\$[a-zA-Z]+`)
+
+// answered returns the names of the cases that answer for a handler. In src, $name stands
+// for one of the steps, and "---" precedes further declarations.
+func answered(t *testing.T, src string) (names []string) {
+	body, decls, _ := strings.Cut(src, "---")
+	body = stepName.ReplaceAllStringFunc(body, func(name string) string { return steps[name[1:]] + ";" })
+	src = consumer + "func apply(id, value string) error { c := db; _ = c; {" + body + "}; return nil }\n" + decls
+	settings := ""
+	if strings.Contains(decls, "func call") {
+		settings = `functions: {p.call: {kind: side-effect}, p.get: {kind: recall, key: 0}, p.set: {kind: remember, key: 0}}`
+	}
+	pass := check.NewPass(checkthenact.Name, enginetest.BuildWith(t, settings, src).Result)
+	checkthenact.Run(pass)
+	for _, r := range pass.Results() {
+		for _, why := range r.Reasons {
+			names = append(names, why.Case)
+		}
+	}
+	return names
+}
+
 func TestCases(t *testing.T) {
 	const (
 		memory   = `--- var seen = map[string]bool{}`
 		external = `--- func call(id string) error { return nil }; func sendEmail(id string) error { return call(id) }`
 		keys     = external + `; func get(key string) bool; func set(key, value string) error`
-		settings = `functions: {p.call: {kind: side-effect}, p.get: {kind: recall, key: 0}, p.set: {kind: remember, key: 0}}`
 	)
-	step := regexp.MustCompile(`\$[a-zA-Z]+`)
-	answered := func(t *testing.T, src string) (names []string) {
-		body, decls, _ := strings.Cut(src, "---")
-		body = step.ReplaceAllStringFunc(body, func(name string) string { return steps[name[1:]] + ";" })
-		src = consumer + "func apply(id, value string) error { c := db; _ = c; {" + body + "}; return nil }\n" + decls
-		settings := settings
-		if !strings.Contains(decls, "func call") {
-			settings = ""
-		}
-		pass := check.NewPass(checkthenact.Name, enginetest.BuildWith(t, settings, src).Result)
-		checkthenact.Run(pass)
-		for _, r := range pass.Results() {
-			for _, why := range r.Reasons {
-				names = append(names, why.Case)
-			}
-		}
-		return names
-	}
 	for name, src := range map[string]string{
 		"untracedKey":        `if isProcessed(<<"k"~id>>) { return nil }; $add $put --- func isProcessed(id string) bool { return store.has(id) }`,
 		"severalStores":      `if isProcessed(id) { return nil }; $add --- func isProcessed(id string) bool { return store.has(id) <<|| load(id).c3 == "k"~>> }`,

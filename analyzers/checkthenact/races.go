@@ -37,11 +37,18 @@ func (c *checker) checkRacyWrite(chain *paths.Chain, e *ir.Effect) {
 	es, _ := chain.Effects(e)
 	for i := range es {
 		r, _ := c.p.Store.RepeatOf(&es[i], chain)
-		if r == nil || es[i].Kind != catalog.Write || r.Kind != store.RepeatAdd && guard.AuditLogName(chain.Path).OK() {
+		switch {
+		case r == nil: // a second run changes nothing, or the write was not understood
+			continue
+		case es[i].Kind != catalog.Write: // the consumers of an outbox tolerate duplicates
+			continue
+		case r.Kind != store.RepeatAdd && guard.AuditLogName(chain.Path).OK(): // a log records every attempt
 			continue
 		}
-		inserts := r.Kind == store.RepeatInsert || r.Kind == store.RepeatKey
-		if inserts && c.reportRacyInsert(chain, &es[i]) || c.reportRacyTest(chain) {
+		if r.AddsRow() && c.reportRacyInsert(chain, &es[i]) {
+			return
+		}
+		if c.reportRacyTest(chain) {
 			return
 		}
 	}

@@ -11,7 +11,8 @@ import (
 // candidate is a write on one call chain that a redelivery may repeat.
 type candidate struct {
 	chain paths.Chain
-	// repeat is what a second run of the effect repeated does. If it is nil, harmless says why.
+	// repeat says how a second run changes the data, and repeated is the effect that does
+	// so. If they are nil, harmless says why.
 	repeat   *store.Repeat
 	repeated *ir.Effect
 	harmless verdict.Reason

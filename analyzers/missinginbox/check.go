@@ -21,7 +21,8 @@ const (
 
 // Run gives a verdict to every write that a handler reaches. It reports a write if its
 // message can be delivered again, a second run changes the data again, and nothing
-// records the message or tests what the first delivery changed. It also reports inserts whose key changes in a retry loop.
+// records the message or tests what the first delivery changed. It also reports inserts
+// whose key changes in a retry loop.
 func Run(pass *check.Pass) {
 	c := &checker{pass: pass, guards: guard.NewFinder(pass.Prog.Program)}
 	c.guards.EachWrite(c.checkWrite)

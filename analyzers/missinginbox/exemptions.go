@@ -65,7 +65,7 @@ func (c *checker) strongestGuard(s *candidate) verdict.Reason {
 // unlockedLookup recognizes an insert that follows a lookup of its row. checkthenact reports
 // that two deliveries can both find none.
 func (c *checker) unlockedLookup(s *candidate) verdict.Reason {
-	if s.repeat.Kind != store.RepeatInsert && s.repeat.Kind != store.RepeatKey {
+	if !s.repeat.AddsRow() {
 		return verdict.Reason{}
 	}
 	look, _, ok := c.guards.UnlockedLookup(&s.chain, s.repeated)

@@ -42,6 +42,9 @@ type Repeat struct {
 	Counts bool
 }
 
+// AddsRow reports whether the second run inserts another row.
+func (r *Repeat) AddsRow() bool { return r.Kind == RepeatInsert || r.Kind == RepeatKey }
+
 // addition returns the Repeat for the increment c.
 func addition(c sqltext.Column) *Repeat {
 	return &Repeat{Kind: RepeatAdd, Column: c.Name, Counts: c.Literal != ""}

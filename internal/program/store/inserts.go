@@ -94,8 +94,8 @@ func (p *Model) insertRepeat(e *ir.Effect, s *sqltext.Statement, a Resolver) (*R
 	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
 }
 
-// presumedSurrogate returns the column of an insert that is named like a primary key, as a
-// key, if its value satisfies mayBeGenerated.
+// presumedSurrogate returns a key of one column, or nil. The column is named like a primary
+// key, and the insert is likely to give it a new value in each attempt.
 func presumedSurrogate(e *ir.Effect, s *sqltext.Statement, a Resolver) []string {
 	for _, c := range s.Set {
 		if c.From == sqltext.FromParam && heuristic.PrimaryKeyColumn.Matches(c.Name) && mayBeGenerated(a.Sources(e.LineageOf(c))) {
@@ -109,7 +109,8 @@ func presumedSurrogate(e *ir.Effect, s *sqltext.Statement, a Resolver) []string 
 // new for each attempt: some path generates it, or it is not computed from the message or
 // a stored row, as with the ID generator of an unread library.
 func mayBeGenerated(s ir.Sources) bool {
-	return s.Has(ir.FromNondeterministic) || s.Has(ir.FromUnknown) && !s.Has(ir.FromMessage) && !s.Has(ir.FromStored)
+	fromUnreadCode := s.Has(ir.FromUnknown) && !s.Has(ir.FromMessage) && !s.Has(ir.FromStored)
+	return s.Has(ir.FromNondeterministic) || fromUnreadCode
 }
 
 // unstableKeyColumn returns a column that is generated per attempt and defeats an

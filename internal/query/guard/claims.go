@@ -76,6 +76,7 @@ func (c claimCall) callNamedDedupe() Evidence {
 	return suspected(why.At(c.n.Pos.Start()))
 }
 
+// classifiesError reports whether n calls a predicate on an error.
 func classifiesError(n *ir.Node) bool {
 	return n.BoolResult && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "error" })
 }
@@ -131,7 +132,7 @@ func (fd *Finder) findClaimIn(q claimQuery) Evidence {
 		returnsRow := len(q.f.Results) > 1 && q.f.BoolResult < 0
 		for n := range q.f.Calls() {
 			if callsParameter(n) {
-				continue
+				continue // it would include the closures of other callers
 			}
 			if returnsRow && fd.createsMissingRow(fd.graph(q.f), n, nil) {
 				continue // get or create

@@ -466,6 +466,7 @@ func (c *otherCall) regrade(claim Evidence) Evidence {
 	return provenIf(c.atomic() && !c.bypasses(c.n) && c.fd.beginsBefore(c.upper, c.n), claim.Reason)
 }
 
+// isUnknownKey reports whether claim is an insert that may or may not have a unique key.
 func isUnknownKey(claim Evidence) bool {
 	return claim.Code == verdict.SchemaUnresolved || claim.Code == verdict.ValueUnresolved
 }

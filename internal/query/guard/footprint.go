@@ -264,7 +264,7 @@ func (t *footprint) add(f *ir.Func) {
 			t.statements = append(t.statements, paths.Frame{Func: f, Node: n})
 		}
 		if callsParameter(n) && f != t.root {
-			continue
+			continue // it would include the closures of other callers
 		}
 		for _, g := range t.finder.Callees(f, n) {
 			t.add(g)
