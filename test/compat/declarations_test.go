@@ -14,7 +14,7 @@ import (
 const module = "github.com/deliverylint/deliverylint"
 
 // TestDeclarations checks that the public packages still have each declaration
-// of testdata/v2/api.list, with the same type.
+// in the api.list of a release, with the same type.
 func TestDeclarations(t *testing.T) {
 	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
 		module, module+"/analyzers/...", module+"/analysistest", module+"/plugin")
@@ -25,13 +25,15 @@ func TestDeclarations(t *testing.T) {
 	for _, pkg := range pkgs {
 		got = append(got, declarations(pkg.Types)...)
 	}
-	want, err := os.ReadFile("testdata/v2/api.list")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(want)) {
-		if line = strings.TrimSuffix(line, "\n"); !slices.Contains(got, line) {
-			t.Errorf("missing or changed: %s", line)
+	for _, list := range []string{"testdata/v2/api.list", "testdata/v3/api.list"} {
+		want, err := os.ReadFile(list)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(want)) {
+			if line = strings.TrimSuffix(line, "\n"); !slices.Contains(got, line) {
+				t.Errorf("%s: missing or changed: %s", list, line)
+			}
 		}
 	}
 }

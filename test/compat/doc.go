@@ -24,6 +24,11 @@
 // and -fix -unsafe-fixes, without the generated tests. api.list lists the
 // declarations of the public packages.
 //
+// The fixtures in testdata/v3 belong to commit a57e810a. Its service adds:
+//
+//	questions.json  deliverylint review -f json
+//	answers.yml     deliverylint review -answers, with an answer to each question
+//
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
 // tested in test/scaffold.
