@@ -179,7 +179,7 @@ func (a *assessment) isReleased() bool {
 		return slices.ContainsFunc(a.checks.Accesses(f, n), func(x guard.Access) bool { return x.Op == ir.KeyDelete && g.Uses(&x) })
 	}
 	releases := func(block int) bool { return cfg.HasNode(f, block, deletes) }
-	if a.store.External || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && deletes(n) }) {
+	if a.store.External || !f.Any(deletes) {
 		return true // the key may expire, or a caller deletes it
 	}
 	keepsMark := func(block int) bool {
@@ -228,7 +228,7 @@ func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
 	if e := s.First.Effect; isDatabaseEffect(e) && e.Kind != catalog.OutboxWrite && a.mayBlockRedelivery(s.Second) {
 		return true
 	}
-	storesResult := slices.Contains(s.Second.Node().Origins, ir.Origin{Kind: 'c', Index: s.First.Node().ID})
+	storesResult := slices.Contains(s.Second.Node().Origins, ir.Origin{Kind: ir.OriginCall, Index: s.First.Node().ID})
 	if e := s.Second.Effect; e != nil && (e.Op == catalog.Insert || guard.IsClaimingInsert(e) || e.Op == catalog.Upsert && e.Statement != nil) {
 		return a.check.Form != ir.TestsState && !storesResult
 	}

@@ -1,8 +1,6 @@
 package checkthenact
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -35,8 +33,8 @@ type claimRule struct {
 // checkClaims reports the claims in f that do not stop a duplicate.
 func (c *checker) checkClaims(f *ir.Func) {
 	r := claimRule{f: f, checks: c.checks, claims: map[*ir.Node]bool{}, inserts: map[*ir.Node]bool{}}
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind != ir.NodeCall || len(n.Effects) != 1 {
+	for n := range f.All() {
+		if n.Kind != ir.NodeCall || len(n.Effects) != 1 {
 			continue
 		}
 		switch e := &n.Effects[0]; {
@@ -67,7 +65,7 @@ func (c *checker) isIgnoredClaim(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 func readsAfter(f *ir.Func, claim *ir.Node, table string) bool {
 	reads := func(e *ir.Effect) bool { return e.Kind == catalog.Read && e.Table == table }
 	g := cfg.NewGraph(f)
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(reads) && g.Before(claim, n) })
+	return f.Any(func(n *ir.Node) bool { return n.HasEffect(reads) && g.Before(claim, n) })
 }
 
 // isInboxInsert reports whether e only records that a message was processed.

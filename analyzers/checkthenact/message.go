@@ -60,10 +60,7 @@ func site(p *engine.Result, g *guard.Check, s *paths.Candidate, category string)
 	if owner == nil {
 		return at
 	}
-	for _, n := range owner.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer {
-			continue
-		}
+	for n := range owner.Calls() {
 		for _, a := range n.Args {
 			if a != nil && a.Kind == ir.ValueClosure && a.Name == act.Path[1].Func.Symbol {
 				return paths.Frame{Func: owner, Node: n}

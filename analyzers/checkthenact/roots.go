@@ -15,7 +15,7 @@ import (
 // as a parameter has a finding for each caller, which one walk would merge.
 func (c *checker) rootGroups(g *guard.Check) iter.Seq[[]string] {
 	roots := c.roots(g)
-	if g.Func.Parent == "" && !returnsData(g.Func) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.ErrResult && n.CallsParameter() }) {
+	if g.Func.Parent == "" && !returnsData(g.Func) && g.Func.Any(func(n *ir.Node) bool { return n.ErrResult && n.CallsParameter() }) {
 		return slices.Chunk(roots, 1)
 	}
 	return slices.Chunk(roots, max(len(roots), 1))
@@ -34,7 +34,7 @@ func (c *checker) roots(g *guard.Check) []string {
 	default:
 		return nil
 	}
-	if c.handlesMessages(g) && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.CallsFuncValue() }) {
+	if c.handlesMessages(g) && g.Func.Any(func(n *ir.Node) bool { return n.CallsFuncValue() }) {
 		for _, up := range c.p.Calls.Callers(own) {
 			if !c.p.Handlers.Reaches(up) && !c.p.IR.Funcs[up].Test && !c.pass.Limits.Exceeds(limit.CheckRoots, len(out)+1, own) {
 				out = append(out, up)
@@ -82,8 +82,8 @@ func (c *checker) handlesMessages(g *guard.Check) bool {
 // runner returns the function that runs the closure f in a transaction, or else f.
 func (c *checker) runner(f *ir.Func) *ir.Func {
 	parent := c.p.IR.Funcs[f.Parent]
-	if parent != nil && slices.ContainsFunc(parent.Nodes, func(n *ir.Node) bool {
-		return n != nil && paths.UsesClosure(n, f.Symbol) && summary.CallReaches(c.p.Summary, n, ir.Transacts)
+	if parent != nil && parent.Any(func(n *ir.Node) bool {
+		return paths.UsesClosure(n, f.Symbol) && summary.CallReaches(c.p.Summary, n, ir.Transacts)
 	}) {
 		return parent
 	}

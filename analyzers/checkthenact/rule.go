@@ -139,7 +139,7 @@ func (r *rule) mayHideTx(p *paths.Path, ev paths.Event) bool {
 		return false
 	}
 	g := r.check
-	isMiddleware := g.Node.Iface != "" && slices.ContainsFunc(g.Func.Nodes, func(n *ir.Node) bool { return n != nil && n != g.Node && guard.CallsWrappedHandler(n) })
+	isMiddleware := g.Node.Iface != "" && g.Func.Any(func(n *ir.Node) bool { return n != g.Node && guard.CallsWrappedHandler(n) })
 	switch {
 	case isMiddleware && ev.Effect.Class == catalog.Either: // other middleware may begin a transaction
 		return true

@@ -58,7 +58,7 @@ func namesOf(g *guard.Check) []string {
 func (c *checker) otherAccesses(g *guard.Check) []guard.Access {
 	var out []guard.Access
 	for f := g.Func; f != nil; f = c.p.IR.Funcs[f.Parent] {
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			if n != g.Node {
 				out = append(out, c.checks.Accesses(f, n)...)
 			}

@@ -124,8 +124,8 @@ func unusedRead(s candidate) verdict.Reason {
 // does work on its error path. A missing row may then be what the walk took for a failure.
 func (r rule) handlesMissingRow(read paths.Frame) bool {
 	f := read.Func
-	return r.checks.TestsErrorKind(f, read.Node) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && r.doesWork(paths.Frame{Func: f, Node: n}) && handlesErrorOf(read, n)
+	return r.checks.TestsErrorKind(f, read.Node) && f.Any(func(n *ir.Node) bool {
+		return r.doesWork(paths.Frame{Func: f, Node: n}) && handlesErrorOf(read, n)
 	})
 }
 
@@ -234,13 +234,13 @@ func retriedInPlace(s candidate) verdict.Reason {
 	}
 	head := cfg.InnermostLoop(f, f.BlockOf(call.Node))
 	endsLoop := func(b ir.Block) bool {
-		testsResult := slices.Contains(b.Loops, head) && b.If != nil && b.If.Key == ir.Key{Kind: 'c', Index: call.Node.ID, Bool: true}
+		testsResult := slices.Contains(b.Loops, head) && b.If != nil && b.If.Key == call.Node.BoolKey()
 		return testsResult && slices.ContainsFunc(b.Succs, func(to int) bool { return !cfg.InLoop(f, to, head) })
 	}
 	receivesInLoop := func(n *ir.Node) bool {
-		return n != nil && (n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })) && cfg.InLoop(f, f.BlockOf(n), head)
+		return (n.Delivery || n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Receive })) && cfg.InLoop(f, f.BlockOf(n), head)
 	}
-	if slices.ContainsFunc(f.Blocks, endsLoop) && !slices.ContainsFunc(f.Nodes, receivesInLoop) {
+	if slices.ContainsFunc(f.Blocks, endsLoop) && !f.Any(receivesInLoop) {
 		return verdict.OptionalStep.With("a loop repeats the call until its result allows the acknowledgement")
 	}
 	return verdict.Reason{}
@@ -298,8 +298,8 @@ func handlesErrorOf(call paths.Frame, n *ir.Node) bool {
 // The sender is likely a gateway that resends until it gets that body.
 func unconfirmedResponse(s candidate) verdict.Reason {
 	end := s.Second.Path[0]
-	confirms := func(n *ir.Node) bool { return n != nil && n.Response == ir.ResponseConfirmed }
-	if end.Node.Kind == ir.NodeReturn && slices.ContainsFunc(end.Func.Nodes, confirms) {
+	confirms := func(n *ir.Node) bool { return n.Response == ir.ResponseConfirmed }
+	if end.Node.Kind == ir.NodeReturn && end.Func.Any(confirms) {
 		return verdict.OptionalStep.With("the sender waits for a body that reports success")
 	}
 	return verdict.Reason{}
@@ -314,8 +314,8 @@ func unconfirmedResponse(s candidate) verdict.Reason {
 func failureInBody(s candidate) verdict.Reason {
 	f := s.Second.Path[0].Func
 	h, _ := s.p.Handlers.Root(f.Symbol)
-	refuses := func(n *ir.Node) bool { return n != nil && s.mayRefuse(n) }
-	if s.Second.Leaf().FailureBody() && h.Broker == "http" && !slices.ContainsFunc(f.Nodes, refuses) {
+	refuses := func(n *ir.Node) bool { return s.mayRefuse(n) }
+	if s.Second.Leaf().FailureBody() && h.Broker == "http" && !f.Any(refuses) {
 		return verdict.OptionalStep.With("the body reports the failure")
 	}
 	return verdict.Reason{}
@@ -384,5 +384,5 @@ func mayRun(p *engine.Result, l paths.Frame, which func(*ir.Effect) bool) bool {
 }
 
 func hasEffect(f *ir.Func, which func(*ir.Effect) bool) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(which) })
+	return f.Any(func(n *ir.Node) bool { return n.HasEffect(which) })
 }

@@ -31,7 +31,7 @@ func (c *checker) reportFanOuts() {
 		case !c.passesMessage(f, n), !c.doesWork(at): // the goroutine does no work for the message
 		case c.loggingName(paths.Witness{Path: []paths.Frame{at}}).OK(): // it is named like a log
 		case c.hasCheckedWork(at, (*cfg.Graph).OnSamePath): // another call is likely the main work
-		case slices.ContainsFunc(f.Nodes, waits): // the handler may wait for it
+		case f.Any(waits): // the handler may wait for it
 		default:
 			c.hasCandidate[f] = true
 			message := n.Text + " may still handle the message when the handler returns, which acks it: a crash loses it"
@@ -112,8 +112,8 @@ func (c *checker) ackedFuncs() map[*ir.Func]bool {
 // after a send does not count: a select may take it for the messages that it drops.
 func acksAfter(at paths.Frame) bool {
 	graph := cfg.NewGraph(at.Func)
-	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
-		if n == nil || !n.HasEffect(acks) || !graph.Before(at.Node, n) {
+	return at.Func.Any(func(n *ir.Node) bool {
+		if !n.HasEffect(acks) || !graph.Before(at.Node, n) {
 			return false
 		}
 		return at.Node.Kind != ir.NodeSend || graph.BlockOf(n) == graph.BlockOf(at.Node)
@@ -122,7 +122,7 @@ func acksAfter(at paths.Frame) bool {
 
 // waitsAfter reports whether the function of a node may go on to wait for another goroutine.
 func waitsAfter(at paths.Frame) bool {
-	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
+	return at.Func.Any(func(n *ir.Node) bool {
 		return n != at.Node && waits(n) && cfg.NewGraph(at.Func).Precedes(at.Node, n)
 	})
 }

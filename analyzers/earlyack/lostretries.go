@@ -95,7 +95,7 @@ func (c *checker) leavesPending(call paths.Frame) bool {
 		return isAck(n) || n != call.Node && c.doesWork(other) && onErrorPath(other)
 	}
 	follows := func(n *ir.Node) bool { return isAck(n) && cfg.NewGraph(f).Before(call.Node, n) }
-	return slices.ContainsFunc(f.Nodes, follows) && failureAvoids(call, keeps)
+	return f.Any(follows) && failureAvoids(call, keeps)
 }
 
 // failureAvoids reports whether the error of a call is tested, and a failure reaches no matching

@@ -110,8 +110,8 @@ func (c *checker) concernsMessage(at paths.Frame) bool {
 
 // runsDetached reports whether a call starts a goroutine that its function does not wait for.
 func (c *checker) runsDetached(at paths.Frame) bool {
-	return heuristic.GoroutineCall.Matches(at.Node.Text) && !slices.ContainsFunc(at.Func.Nodes, waits) &&
-		!slices.ContainsFunc(c.p.IR.Outermost(at.Func).Nodes, waits) // the body of a loop over a function is a closure
+	return heuristic.GoroutineCall.Matches(at.Node.Text) && !at.Func.Any(waits) &&
+		!c.p.IR.Outermost(at.Func).Any(waits) // the body of a loop over a function is a closure
 }
 
 // followsFailedWork reports whether a call runs only after other work has failed. The error
@@ -225,14 +225,11 @@ func (c *checker) onlyLogsError(at paths.Frame) bool {
 		}
 	}
 	answers := func(m *ir.Node) bool {
-		if m == nil {
-			return false
-		}
 		passesError := (!n.DataResult || n.ErrField) && m.UsesResultOf(n) && c.doesWork(paths.Frame{Func: f, Node: m})
 		computesStatus := m.Response == ir.ResponseUnknown && c.mayRefuse(m) && !onErrorPath(paths.Frame{Func: f, Node: m}) && cfg.NewGraph(f).Before(n, m)
 		return passesError || computesStatus || c.answersFailure(f, m) && handlesErrorOf(at, m)
 	}
-	return len(onFailure) > 0 && !slices.ContainsFunc(f.Nodes, answers) && c.mayAckFrom(at, onFailure)
+	return len(onFailure) > 0 && !f.Any(answers) && c.mayAckFrom(at, onFailure)
 }
 
 // retriesUntested reports whether a loop retries the call, and no branch after it tests the last error.
@@ -250,15 +247,15 @@ func (c *checker) discardsError(at paths.Frame) bool {
 	f, n := at.Func, at.Node
 	isTx := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Tx }
 	transacts := func(m *ir.Node) bool {
-		return m != nil && (slices.ContainsFunc(m.Args, isTx) || m.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Transacts && e.Kind != catalog.Bind }))
+		return slices.ContainsFunc(m.Args, isTx) || m.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e) == ir.Transacts && e.Kind != catalog.Bind })
 	}
 	runsInTx := f.Parent != "" && c.p.IR.Funcs[f.Parent] != nil && c.p.Summary.Reach(f.Parent).Has(ir.Transacts)
 	switch {
 	case !n.ErrIgnored, onErrorPath(at), cfg.HasNode(f, f.BlockOf(n), (*ir.Node).CreatesError):
 		return false
-	case runsInTx, slices.ContainsFunc(f.Nodes, transacts):
+	case runsInTx, f.Any(transacts):
 		return false
-	case slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m.HasEffect(acks) && cfg.NewGraph(f).Before(m, n) }):
+	case f.Any(func(m *ir.Node) bool { return m.HasEffect(acks) && cfg.NewGraph(f).Before(m, n) }):
 		return false // the early ack is the finding
 	}
 	return c.mayAckFrom(at, []int{f.BlockOf(n)})

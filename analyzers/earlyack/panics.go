@@ -1,8 +1,6 @@
 package earlyack
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -14,7 +12,7 @@ import (
 // and tells neither its caller nor the broker.
 func (r rule) hidesPanic(at paths.Frame) bool {
 	g := r.p.IR.Funcs[at.Node.Static]
-	if at.Node.Kind != ir.NodeDefer || g == nil || !slices.ContainsFunc(g.Nodes, callsRecover) {
+	if at.Node.Kind != ir.NodeDefer || g == nil || !g.Any(callsRecover) {
 		return false
 	}
 	switch reach := r.p.Summary.Reach(at.Func.Symbol); {
@@ -27,12 +25,12 @@ func (r rule) hidesPanic(at paths.Frame) bool {
 	case capturesError(g), len(g.FreeWrites) > 0, len(g.ParamWrites) > 0, r.reportsErrorIndirectly(g) && g.Parent == "":
 		return false // it may set a result
 	}
-	return !panics(g) && !slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-		return n != nil && (n.Response != ir.NoResponse || n.Kind == ir.NodeSend || n.Kind == ir.NodeStore && n.Key.Kind == 'f')
+	return !panics(g) && !g.Any(func(n *ir.Node) bool {
+		return n.Response != ir.NoResponse || n.Kind == ir.NodeSend || n.Kind == ir.NodeStore && n.Key.Kind == ir.KeyFree
 	})
 }
 
-func callsRecover(n *ir.Node) bool { return n != nil && n.Text == "recover" && n.IsBuiltin() }
+func callsRecover(n *ir.Node) bool { return n.Text == "recover" && n.IsBuiltin() }
 
 // panics reports whether a path through f ends without returning.
 func panics(f *ir.Func) bool {

@@ -88,5 +88,5 @@ func isCalledOnResponse(f *ir.Func, n *ir.Node) bool {
 	case recv.Kind == ir.ValueParam:
 		return f.Params[recv.Index].Request
 	}
-	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && classify.IsSuccess(m.Response) && n.IsCalledOnResult(m.ID) })
+	return f.Any(func(m *ir.Node) bool { return classify.IsSuccess(m.Response) && n.IsCalledOnResult(m.ID) })
 }

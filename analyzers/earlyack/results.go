@@ -21,8 +21,8 @@ func signalsFailure(s *paths.Candidate) bool {
 		if !at.Node.DataResult {
 			break
 		}
-		if slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
-			fails := n != nil && n.Kind == ir.NodeReturn && at.Func.ErrResult >= 0 && n.Err.Const != ir.No && n.Err.Key.Kind != 'c'
+		if at.Func.Any(func(n *ir.Node) bool {
+			fails := n.Kind == ir.NodeReturn && at.Func.ErrResult >= 0 && n.Err.Const != ir.No && n.Err.Key.Kind != ir.KeyCall
 			return (n == ack || fails) && dependsOnResult(at, n)
 		}) {
 			return true
@@ -35,8 +35,8 @@ func signalsFailure(s *paths.Candidate) bool {
 // those of the last return statement, which is taken to report success.
 func changesResult(at paths.Frame) bool {
 	var success *ir.Node
-	for _, n := range at.Func.Nodes {
-		if n != nil && n.Kind == ir.NodeReturn && (success == nil || cmp.Or(n.Pos.Line-success.Pos.Line, n.Pos.Col-success.Pos.Col) > 0) {
+	for n := range at.Func.All() {
+		if n.Kind == ir.NodeReturn && (success == nil || cmp.Or(n.Pos.Line-success.Pos.Line, n.Pos.Col-success.Pos.Col) > 0) {
 			success = n
 		}
 	}

@@ -84,8 +84,8 @@ func (r rule) refusesFrom(call paths.Frame, blocks []int) bool {
 // respondsWith reports whether the result of a call may select the status of a response.
 func (r rule) respondsWith(call paths.Frame) bool {
 	isResult := func(arg *ir.Lineage) bool { return arg != nil && arg.DependsOnCall(call.Node.ID) }
-	return slices.ContainsFunc(call.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && slices.ContainsFunc(n.ArgLineage, isResult) && r.mayRefuse(n)
+	return call.Func.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.ArgLineage, isResult) && r.mayRefuse(n)
 	})
 }
 

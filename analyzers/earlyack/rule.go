@@ -131,7 +131,7 @@ func (r rule) isSite(at paths.Frame) bool {
 // receive one, or accept a request for later processing.
 func (r rule) mayAcknowledge() func(*ir.Func) bool {
 	accepts := r.pass.NewSearch(func(f *ir.Func) verdict.Reason {
-		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && (n.Delivery || n.Response == ir.ResponseAccepted) }) {
+		if f.Any(func(n *ir.Node) bool { return n.Delivery || n.Response == ir.ResponseAccepted }) {
 			return verdict.AckAfterEffects.Reason()
 		}
 		return verdict.Reason{}
@@ -441,9 +441,9 @@ func isBuilderMethod(f *ir.Func) bool {
 // helperAwaitsReply reports whether f follows the send with a call of a function that
 // receives from a channel. The walk does not enter such a function, which has no effect.
 func (r rule) helperAwaitsReply(f *ir.Func, send *ir.Node) bool {
-	receives := func(n *ir.Node) bool { return n != nil && !n.Delivery && len(n.Consumed()) > 0 }
+	receives := func(n *ir.Node) bool { return !n.Delivery && len(n.Consumed()) > 0 }
 	return slices.ContainsFunc(f.Nodes[send.ID+1:], func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(r.pass.Callees(n), func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, receives) })
+		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(r.pass.Callees(n), func(g *ir.Func) bool { return g.Any(receives) })
 	})
 }
 
@@ -649,8 +649,8 @@ func (r rule) reportsErrorIndirectly(f *ir.Func) bool {
 	if f.HasErrorField {
 		return true
 	}
-	if parent := r.p.IR.Funcs[f.Parent]; parent != nil && slices.ContainsFunc(parent.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeDefer && n.Static == f.Symbol
+	if parent := r.p.IR.Funcs[f.Parent]; parent != nil && parent.Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeDefer && n.Static == f.Symbol
 	}) {
 		return true
 	}

@@ -45,8 +45,8 @@ func (c *checker) addExplicitAcks() {
 //
 //	func consume(out chan<- []byte) { ...; out <- m.Body; m.Ack() }
 func (c *checker) untracedHandoff(ack paths.Frame) verdict.Reason {
-	for _, n := range ack.Func.Nodes {
-		if n == nil || len(n.Sent()) == 0 || summary.ChannelKey(n.Args[0]) != "" {
+	for n := range ack.Func.All() {
+		if len(n.Sent()) == 0 || summary.ChannelKey(n.Args[0]) != "" {
 			continue
 		}
 		if c.passesMessage(ack.Func, n) && cfg.NewGraph(ack.Func).Before(n, ack.Node) {
@@ -157,8 +157,8 @@ func neverRedelivered(a implicitAck) verdict.Reason {
 // doubt returns a reason if the walk may have missed a loss in the handler.
 func (a implicitAck) doubt() verdict.Reason {
 	why := cmp.Or(a.pass.LimitWithin(a.f), a.unchecked.Within(a.f))
-	handsOff := func(n *ir.Node) bool { return n != nil && n.Kind == ir.NodeSend && a.p.Summary.HasDurableReader(n) }
-	if !why.IsValid() && slices.ContainsFunc(a.f.Nodes, handsOff) {
+	handsOff := func(n *ir.Node) bool { return n.Kind == ir.NodeSend && a.p.Summary.HasDurableReader(n) }
+	if !why.IsValid() && a.f.Any(handsOff) {
 		return verdict.OptionalStep.With("the handler passes work to another goroutine")
 	}
 	return why

@@ -110,7 +110,7 @@ func (c call) collectsError() bool {
 		return true // group.Wait()
 	}
 	// client.SetNX(...).Result()
-	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && claimsKey(m) && n.IsCalledOnResult(m.ID) })
+	return f.Any(func(m *ir.Node) bool { return claimsKey(m) && n.IsCalledOnResult(m.ID) })
 }
 
 // hidesError reports whether the function continues or returns normally after the call
@@ -146,7 +146,7 @@ func (c call) hidesError() bool {
 func (c call) gatesAck() bool {
 	f, n := c.Func, c.Node
 	mayAck := func(m *ir.Node) bool {
-		if m == nil || m == n || m.Kind > ir.NodeDefer {
+		if m == nil || m == n || !m.IsCall() {
 			return false
 		}
 		return m.HasEffect(acks) || c.p.Summary.AnyReaches(c.p.Calls.PossibleCallees(f, m), ir.Receives)
@@ -160,7 +160,7 @@ func (c call) gatesAck() bool {
 	case cfg.MayFollowError(f, n, mayAck):
 		return false
 	}
-	return !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return mayAck(m) && cfg.NewGraph(f).Before(m, n) })
+	return !f.Any(func(m *ir.Node) bool { return mayAck(m) && cfg.NewGraph(f).Before(m, n) })
 }
 
 // hiddenEffect returns a reason if a call may have an effect that the walk disregards.
@@ -210,8 +210,8 @@ func claimsKey(n *ir.Node) bool {
 
 // sendsError reports whether f sends an error on a channel instead of returning one.
 func sendsError(f *ir.Func) bool {
-	return f.ErrResult < 0 && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && slices.ContainsFunc(n.Sent(), func(v *ir.Value) bool { return v.Type == "error" })
+	return f.ErrResult < 0 && f.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.Sent(), func(v *ir.Value) bool { return v.Type == "error" })
 	})
 }
 

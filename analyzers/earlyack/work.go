@@ -155,7 +155,7 @@ func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
 		}
 	}
 	callees := func(f *ir.Func) (out []*ir.Func) {
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			out = append(out, pass.Callees(n)...)
 		}
 		return out
@@ -163,8 +163,8 @@ func findSoleWork(pass *check.Pass) map[*ir.Node]bool {
 	sole := map[*ir.Node]bool{}
 	for _, onlyLogs := range []bool{true, false} {
 		for f := range cfg.Reachable(callees, roots[onlyLogs]...) {
-			for _, n := range f.Nodes {
-				if n != nil && n.HasEffect(isLog) {
+			for n := range f.All() {
+				if n.HasEffect(isLog) {
 					sole[n] = onlyLogs
 				}
 			}

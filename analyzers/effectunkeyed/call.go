@@ -38,7 +38,7 @@ func (c *checker) newCall(chain *paths.Chain, level int) *call {
 	for level+1 < len(chain.Path) {
 		at, callee := chain.Path[level], chain.Path[level+1].Func
 		external := 0
-		for _, n := range callee.Nodes {
+		for n := range callee.All() {
 			external += ir.Btoi(c.callsOut(n))
 		}
 		wraps := c.prog.Summary.Reach(callee.Symbol)&(ir.Reads|ir.Writes|ir.Receives) == 0 && (external < 2 || callee.Package != at.Func.Package)
@@ -187,8 +187,8 @@ func (x *call) usesResponse() bool {
 	if at.Node != x.leaf() {
 		return at.Node.BoolResult || at.Node.DataResult && !at.Node.ResultsIgnored
 	}
-	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.UsesResultOf(at.Node) && heuristic.ParseCall.Matches(n.Text)
+	return at.Func.Any(func(n *ir.Node) bool {
+		return n.UsesResultOf(at.Node) && heuristic.ParseCall.Matches(n.Text)
 	})
 }
 
@@ -198,8 +198,8 @@ func (x *call) reference(calls []string) verdict.Reason {
 	var fields []string
 	for i, l := range x.Path[x.level:] {
 		g, inClient := cfg.NewGraph(l.Func), i > 0 || l.Node == x.leaf()
-		for _, n := range l.Func.Nodes {
-			if n != nil && (n == l.Node || inClient && n.DataResult && n.ErrResult && g.Before(n, l.Node)) {
+		for n := range l.Func.All() {
+			if n == l.Node || inClient && n.DataResult && n.ErrResult && g.Before(n, l.Node) {
 				for _, arg := range n.ArgLineage {
 					fields = append(fields, arg.FieldNames()...)
 				}
@@ -276,8 +276,8 @@ func (x *call) opaqueGuard() verdict.Reason {
 func (x *call) writesAround() (before, after *ir.Node) {
 	for _, l := range slices.Backward(x.Path) {
 		g := cfg.NewGraph(l.Func)
-		for _, n := range l.Func.Nodes {
-			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || x.callsOut(n) || !x.writes(l.Func, n) {
+		for n := range l.Func.Calls() {
+			if n == l.Node || x.callsOut(n) || !x.writes(l.Func, n) {
 				continue
 			}
 			if g.Before(n, l.Node) {

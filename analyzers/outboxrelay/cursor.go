@@ -69,8 +69,8 @@ func (c *checker) isCursor(s recovery.Statement, bound *ir.Lineage) bool {
 // polls reports whether the innermost loop around c waits on a timer.
 func polls(c ir.Call) bool {
 	head := cfg.InnermostLoop(c.Func, c.Func.BlockOf(c.Node))
-	return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.WaitsOnTimer && cfg.InLoop(c.Func, c.Func.BlockOf(n), head)
+	return c.Func.Any(func(n *ir.Node) bool {
+		return n.WaitsOnTimer && cfg.InLoop(c.Func, c.Func.BlockOf(n), head)
 	})
 }
 

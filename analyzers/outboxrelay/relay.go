@@ -192,8 +192,8 @@ func mayElectLeader(f store.File) bool {
 // beginsTransaction reports whether c may run in a transaction of its function, or passes
 // a callback to a helper that may begin one.
 func beginsTransaction(c ir.Call) bool {
-	return heuristic.TxHelperFunc.Matches(c.Node.Text[strings.LastIndexByte(c.Node.Text, '.')+1:]) || slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
+	return heuristic.TxHelperFunc.Matches(c.Node.Text[strings.LastIndexByte(c.Node.Text, '.')+1:]) || c.Func.Any(func(n *ir.Node) bool {
+		return n.HasEffect(func(e *ir.Effect) bool {
 			return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
 		})
 	})
@@ -275,8 +275,8 @@ func waitsAfter(c ir.Call) bool {
 	waits := func(n *ir.Node) bool {
 		return n.Kind == ir.NodeReceive || len(n.Received()) > 0 || heuristic.WaitCall.Matches(n.Text)
 	}
-	return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && waits(n) && (n == c.Node || n.Kind == ir.NodeDefer || graph.Precedes(c.Node, n))
+	return c.Func.Any(func(n *ir.Node) bool {
+		return waits(n) && (n == c.Node || n.Kind == ir.NodeDefer || graph.Precedes(c.Node, n))
 	})
 }
 

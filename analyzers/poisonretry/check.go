@@ -35,12 +35,11 @@ func Run(pass *check.Pass) {
 		if f.Test || !c.prog.Handlers.Reaches(symbol) && f.Message < 0 {
 			continue
 		}
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			switch at := (paths.Frame{Func: f, Node: n}); {
-			case n == nil:
 			case requeues(at):
 				c.eachChain(at, c.checkRequeue)
-			case n.Kind > ir.NodeDefer:
+			case !n.IsCall():
 			case slices.ContainsFunc(c.prog.Recovery.EffectsOf(ir.Call(at)), func(e ir.Effect) bool { return e.Kind == catalog.Publish }):
 				c.eachChain(at, c.checkRepublish)
 			case len(cfg.RetryBlocks(f, n)) > 0 && !summary.CallReaches(c.prog.Summary, n, ir.Receives) && c.guards.From.OfArgs(f, n).Has(ir.FromMessage):

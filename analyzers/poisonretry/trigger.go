@@ -92,8 +92,8 @@ func testsShutdown(f *ir.Func, b *ir.Block) bool {
 func (c *checker) permanentFailure(t trigger) (failed *ir.Node, undecodable bool) {
 	propagated := func(at paths.Frame) (next []paths.Frame) {
 		for _, g := range c.guards.Callees(at.Func, at.Node) {
-			for _, n := range g.Nodes {
-				if n != nil && cfg.PropagatesError(g, n) && !cfg.MayFollowError(g, n, c.terminates) {
+			for n := range g.All() {
+				if cfg.PropagatesError(g, n) && !cfg.MayFollowError(g, n, c.terminates) {
 					next = append(next, paths.Frame{Func: g, Node: n})
 				}
 			}

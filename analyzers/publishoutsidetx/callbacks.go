@@ -22,7 +22,7 @@ func (c *checker) restoreTransactions() {
 		if s.Category != dualWrite || s.Bits&wroteViaPool != 0 || parent == nil || !c.walker.EnteredOutsideTx(s.Func) {
 			continue
 		}
-		for _, n := range parent.Nodes {
+		for n := range parent.All() {
 			// The only callees are the helper and this callback.
 			if callees := c.pass.Callees(n); len(callees) == 2 && callees[1] == s.Func && commits.Within(callees[0]).IsValid() {
 				s.Category = insideTx

@@ -179,8 +179,8 @@ func startupWrite(s candidate) verdict.Reason {
 // waitsInLoop reports whether a loop around n receives from a channel.
 func waitsInLoop(f *ir.Func, n *ir.Node) bool {
 	outermost := f.Blocks[f.BlockOf(n)].Loops[0]
-	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-		return m != nil && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && cfg.InLoop(f, f.BlockOf(m), outermost)
+	return f.Any(func(m *ir.Node) bool {
+		return (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && cfg.InLoop(f, f.BlockOf(m), outermost)
 	})
 }
 
@@ -255,9 +255,9 @@ func (s candidate) unlessRequired(guess verdict.Reason) verdict.Reason {
 // the table is known to be an outbox.
 func outboxInLoop(s candidate) verdict.Reason {
 	storesEvents := func(n *ir.Node) bool {
-		return n != nil && n.InLoop && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite })
+		return n.InLoop && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.OutboxWrite })
 	}
-	if mayLoseMessage(s.Candidate) && slices.ContainsFunc(calleesOf(s.Other()), func(at paths.Frame) bool { return slices.ContainsFunc(at.Func.Nodes, storesEvents) }) {
+	if mayLoseMessage(s.Candidate) && slices.ContainsFunc(calleesOf(s.Other()), func(at paths.Frame) bool { return at.Func.Any(storesEvents) }) {
 		return cmp.Or(s.unconfirmedOutboxes.Before(s.Site().Path), verdict.OutboxWakeUp.Reason())
 	}
 	return verdict.Reason{}

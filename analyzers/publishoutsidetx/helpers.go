@@ -28,12 +28,12 @@ func (c *checker) otherPublishes(s *paths.Candidate, depth int) []paths.Frame {
 		graph := cfg.NewGraph(at.Func)
 		// Unlike graph, this leaves a loop through its back edge.
 		ahead := slices.Collect(cfg.Reachable(func(b int) []int { return at.Func.Blocks[b].Succs }, max(at.Func.BlockOf(at.Node), 0)))
-		for _, n := range at.Func.Nodes {
+		for n := range at.Func.All() {
 			if n == at.Node || !c.publishes(n) || !graph.Before(n, at.Node) && !slices.Contains(ahead, graph.BlockOf(n)) {
 				continue
 			}
-			outboxed := slices.ContainsFunc(at.Func.Nodes, func(w *ir.Node) bool {
-				return w != nil && w.Kind == ir.NodeCall && summary.CallReaches(c.prog.Summary, w, ir.WritesOutbox) && (w == n || graph.Before(w, n))
+			outboxed := at.Func.Any(func(w *ir.Node) bool {
+				return w.Kind == ir.NodeCall && summary.CallReaches(c.prog.Summary, w, ir.WritesOutbox) && (w == n || graph.Before(w, n))
 			})
 			other, budget := append(slices.Clip(path[:i]), paths.Frame{Func: at.Func, Node: n}), limit.TraceSteps.Max()
 			if !outboxed && !c.allDeclared(other, &budget) {

@@ -50,8 +50,8 @@ func (c *checker) allDeclared(path []paths.Frame, budget *int) bool {
 		if paths.OnPath(path, f) || !c.prog.Summary.Reach(f.Symbol).Has(ir.Publishes) {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n != nil && (*budget < 0 || !c.allDeclared(append(slices.Clip(path), paths.Frame{Func: f, Node: n}), budget)) {
+		for n := range f.All() {
+			if *budget < 0 || !c.allDeclared(append(slices.Clip(path), paths.Frame{Func: f, Node: n}), budget) {
 				return false
 			}
 		}

@@ -31,7 +31,7 @@ func (c *checker) republishesDuplicates(s *paths.Candidate) bool {
 		c.walker.MaySucceedWith(f.Symbol, read, sent, true) || c.walker.MaySucceedWith(f.Symbol, triedInsert, sent, true) {
 		return false
 	}
-	for _, n := range f.Nodes {
+	for n := range f.All() {
 		if c.publishes(n) && !(sendsSame(n, site) && checksError(f, n)) {
 			return false
 		}
@@ -49,7 +49,7 @@ func checksError(f *ir.Func, n *ir.Node) bool {
 func (c *checker) skipsRepeat(s *paths.Candidate) bool {
 	graph := cfg.NewGraph(s.Func)
 	publishesOtherwise := func(d cfg.Decision) bool {
-		return slices.ContainsFunc(s.Func.Nodes, func(n *ir.Node) bool { return c.publishes(n) && graph.LeadsTo(d.Index, 1-d.Side, graph.BlockOf(n)) })
+		return s.Func.Any(func(n *ir.Node) bool { return c.publishes(n) && graph.LeadsTo(d.Index, 1-d.Side, graph.BlockOf(n)) })
 	}
 	for q := range c.prog.Recovery.EffectsBefore(s) {
 		if !guard.AppliesOnce(q.Effect) || q.Effect.IsAuxiliary() || q.Leaf().Node.ResultsIgnored {
@@ -81,7 +81,7 @@ func failsWithoutRow(q recovery.Query) bool {
 }
 
 func (c *checker) publishes(n *ir.Node) bool {
-	return n != nil && n.Kind <= ir.NodeDefer && summary.CallReaches(c.prog.Summary, n, ir.Publishes)
+	return n != nil && n.IsCall() && summary.CallReaches(c.prog.Summary, n, ir.Publishes)
 }
 
 // sendsSame reports whether two calls agree in callee, topic, argument types and strings.
@@ -129,8 +129,8 @@ func isDuplicateBranch(s *paths.Candidate) bool {
 		return false
 	}
 	graph, commits := cfg.NewGraph(s.Func), false
-	for _, n := range s.Func.Nodes {
-		if n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Commit }) {
+	for n := range s.Func.All() {
+		if n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Commit }) {
 			if graph.OnSamePath(s.Site().Node(), n) {
 				return false
 			}

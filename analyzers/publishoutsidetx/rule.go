@@ -435,7 +435,7 @@ func queryName(f *ir.Func) heuristic.Match {
 // isDispatcher reports whether f passes a parameter to each element of a list of
 // listeners and has no effect of its own. Their writes react to an event.
 func isDispatcher(f *ir.Func) bool {
-	if !f.Method || slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }) {
+	if !f.Method || f.Any(func(n *ir.Node) bool { return len(n.Effects) > 0 }) {
 		return false
 	}
 	isEvent := func(o ir.Origin) bool { return o.Kind == ir.OriginParam && o.Index > 0 } // not the receiver

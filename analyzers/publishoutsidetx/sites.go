@@ -264,7 +264,7 @@ func (c *checker) unconfirmedOutbox(at paths.Frame) verdict.Reason {
 // or did not understand.
 func (c *checker) addUnanalyzedSites() {
 	for at := range c.pass.Nodes() {
-		if at.Node.Kind > ir.NodeDefer || c.pass.Covers(at.Node) {
+		if !at.Node.IsCall() || c.pass.Covers(at.Node) {
 			continue
 		}
 		var why verdict.Reason

@@ -54,7 +54,7 @@ func (c *checker) checkError(r route) verdict.Reason {
 // from a future, or nil.
 func errorMethod(f *ir.Func, n *ir.Node) *ir.Node {
 	var found *ir.Node
-	for _, m := range f.Nodes {
+	for m := range f.All() {
 		if m.IsCalledOnResult(n.ID) && m.ErrResult && (found == nil || m.ErrEscapes) {
 			found = m
 		}
@@ -93,7 +93,7 @@ func (c *checker) acceptsLoss(r route, i int, f fault) verdict.Reason {
 // repeatsOnTimer reports whether at is in a loop that a timer drives, rather than messages.
 func (c *checker) repeatsOnTimer(at paths.Frame) bool {
 	return at.Node.InLoop && !c.prog.Summary.Reach(at.Func.Symbol).Has(ir.Receives) &&
-		slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && n.WaitsOnTimer })
+		at.Func.Any(func(n *ir.Node) bool { return n.InLoop && n.WaitsOnTimer })
 }
 
 // storedCopy returns a reason if a call writes a row that a relay or poller publishes.
@@ -116,7 +116,7 @@ func (c *checker) isPolled(at paths.Frame, write *ir.Effect) bool {
 
 // writesAround reports whether a call in the given relation to at may write.
 func (c *checker) writesAround(at paths.Frame, related func(paths.Frame, *ir.Node) bool) bool {
-	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool { return n != nil && c.effects(n).Has(ir.Writes) && related(at, n) })
+	return at.Func.Any(func(n *ir.Node) bool { return c.effects(n).Has(ir.Writes) && related(at, n) })
 }
 
 func follows(at paths.Frame, n *ir.Node) bool {
@@ -186,7 +186,7 @@ func (c *checker) reactionIn(f *ir.Func, block int, failed bool) reaction {
 		case !failed && (len(c.pass.Callees(n)) == 0 || c.effects(n) != 0): // any other call may note the success
 		case n.Kind == ir.NodeReturn && (len(n.Results) > ir.Btoi(f.ErrResult >= 0) || f.ErrResult >= 0 && n.Err.Const != ir.No):
 			result = differs
-		case n.Kind <= ir.NodeDefer && !isOutput(n):
+		case n.IsCall() && !isOutput(n):
 			result = differs
 		}
 	}
@@ -200,7 +200,7 @@ func (c *checker) reactionIn(f *ir.Func, block int, failed bool) reaction {
 // the message, or the news of its loss, to other code.
 func (c *checker) dropsWhenFull(send ir.Call) bool {
 	f := send.Func
-	return f.BoolResult < 0 && !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+	return f.BoolResult < 0 && !f.Any(func(n *ir.Node) bool {
 		return follows(paths.Frame(send), n) &&
 			(isReturn(n) && n.Err.Const == ir.Yes || n.Kind == ir.NodeBuffer || n.WaitsOnTimer || c.effects(n) != 0)
 	})

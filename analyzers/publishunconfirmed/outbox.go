@@ -80,7 +80,7 @@ func (c *checker) isRelayed(r route) bool {
 
 // leavesRowPending reports whether the relay f collects a row for marking only if n succeeds.
 func leavesRowPending(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
+	return f.Any(func(m *ir.Node) bool {
 		return follows(paths.Frame{Func: f, Node: n}, m) && m.InLoop && m.IsBuiltin() && f.Blocks[f.BlockOf(m)].Appends &&
 			!cfg.MayFollowError(f, n, func(next *ir.Node) bool { return next == m })
 	})

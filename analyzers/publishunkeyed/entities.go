@@ -46,15 +46,15 @@ func (r route) inserts() bool {
 // data with it. There are none if a wrapper collects that data in a buffer, because one
 // message may then cover many rows.
 func (c *checker) announcedWrites(path []paths.Frame) []write {
-	buffers := func(n *ir.Node) bool { return n != nil && n.Kind == ir.NodeBuffer }
-	if slices.ContainsFunc(path[1:], func(at paths.Frame) bool { return slices.ContainsFunc(at.Func.Nodes, buffers) }) {
+	buffers := func(n *ir.Node) bool { return n.Kind == ir.NodeBuffer }
+	if slices.ContainsFunc(path[1:], func(at paths.Frame) bool { return at.Func.Any(buffers) }) {
 		return nil
 	}
 	var out []write
 	at := path[0]
 	g := cfg.NewGraph(at.Func)
-	for _, n := range at.Func.Nodes {
-		if n == nil || n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || mayBypass(g, n, at.Node) {
+	for n := range at.Func.All() {
+		if n.Kind != ir.NodeCall || !at.Node.UsesResultOf(n) && !at.Node.SharesOrigin(n) || !g.Before(n, at.Node) || mayBypass(g, n, at.Node) {
 			continue
 		}
 		for m := range cfg.Reachable(c.callsInWriters, n) {

@@ -62,7 +62,7 @@ func (p *Pass) restsOnPossibleCallee(calls []paths.Frame) bool {
 			effect = ir.KindOf(&n.Effects[0])
 			continue
 		}
-		if effect == 0 || i+1 == len(calls) || n.Kind > ir.NodeDefer || n.CallsParameter() || p.IsEntry(calls[i+1].Func) {
+		if effect == 0 || i+1 == len(calls) || !n.IsCall() || n.CallsParameter() || p.IsEntry(calls[i+1].Func) {
 			continue
 		}
 		callees := p.Prog.Calls.PossibleCallees(at.Func, n)

@@ -61,7 +61,7 @@ func (p *Pass) isLarge(f *ir.Func) bool {
 
 func (p *Pass) relevantCallees(f *ir.Func) []*ir.Func {
 	return model.Shared[callTrees](p.Prog.Program).relevant.Get(f, func(f *ir.Func) (callees []*ir.Func) {
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			callees = append(callees, p.Callees(n)...)
 		}
 		return slices.DeleteFunc(callees, func(g *ir.Func) bool { return p.Prog.Summary.Reach(g.Symbol) == 0 })

@@ -72,7 +72,7 @@ func (p *Pass) OmittedCallees(at paths.Frame) verdict.Reason {
 // module's interfaces, or through a function value, and has no known target.
 func (p *Pass) Unresolved(at paths.Frame) verdict.Reason {
 	n, graph := at.Node, p.Prog.Calls
-	if n.Kind > ir.NodeDefer || !n.ErrResult || n.Static != "" || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
+	if !n.IsCall() || !n.ErrResult || n.Static != "" || hasMeaning(n) || !p.Prog.IR.Own[at.Func.Package] || len(graph.PossibleCallees(at.Func, n)) > 0 {
 		return verdict.Reason{}
 	}
 	method := n.Iface + "." + n.Method
@@ -108,7 +108,7 @@ func hasMeaning(n *ir.Node) bool {
 // Unread returns a reason with the given code if n calls a library that is neither
 // in the catalog nor analyzed, and rule matches the symbol of the callee.
 func (p *Pass) Unread(n *ir.Node, rule *heuristic.Rule, code verdict.Code) verdict.Reason {
-	if n.Kind > ir.NodeDefer || hasMeaning(n) || n.MediatorRequest() != "" || !n.Recv && n.DataResult && !n.ErrResult { // the last is a constructor
+	if !n.IsCall() || hasMeaning(n) || n.MediatorRequest() != "" || !n.Recv && n.DataResult && !n.ErrResult { // the last is a constructor
 		return verdict.Reason{}
 	}
 	name := n.Static

@@ -102,8 +102,8 @@ func (p *Pass) Nodes() iter.Seq[paths.Frame] {
 			if f.Synthetic || !p.InScope(f) {
 				continue
 			}
-			for _, n := range f.Nodes {
-				if n != nil && !yield(paths.Frame{Func: f, Node: n}) {
+			for n := range f.All() {
+				if !yield(paths.Frame{Func: f, Node: n}) {
 					return
 				}
 			}

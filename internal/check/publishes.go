@@ -64,7 +64,7 @@ func (p *Pass) wrapsPublish(at paths.Frame) bool {
 	if f.Synthetic || !p.Prog.IR.Own[f.Package] {
 		return true
 	}
-	isWorker := at.Node.InLoop && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && len(n.Consumed()) > 0 && n.ID < at.Node.ID })
+	isWorker := at.Node.InLoop && f.Any(func(n *ir.Node) bool { return n.InLoop && len(n.Consumed()) > 0 && n.ID < at.Node.ID })
 	return p.Prog.Summary.Reach(f.Symbol)&(ir.Writes|ir.Reads|ir.Receives) == 0 && !isWorker && !p.IsEntry(f)
 }
 

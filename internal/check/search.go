@@ -115,7 +115,7 @@ func (s *Search) nodes(f *ir.Func, nodes []*ir.Node) verdict.Reason {
 		return r
 	}
 	return first(nodes, func(n *ir.Node) verdict.Reason {
-		if n == nil || n.Kind > ir.NodeDefer {
+		if n == nil || !n.IsCall() {
 			return verdict.Reason{}
 		}
 		if r := s.atCall(paths.Frame{Func: f, Node: n}); r.IsValid() {

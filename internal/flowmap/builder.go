@@ -152,10 +152,6 @@ func (m *module) callsWhere(match func(*pointsto.Call) bool) []*pointsto.Call {
 	return out
 }
 
-func hasNode(f *ir.Func, match func(*ir.Node) bool) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && match(n) })
-}
-
 // endpoint describes a position in f, which runs in the main package at dir, if known.
 func (m *module) endpoint(f *ir.Func, pos ir.Position, dir string) Endpoint {
 	return Endpoint{Place: m.place(pos.Start()), Function: m.title(f), Service: m.dirName(cmp.Or(dir, m.Dir)), Trace: []Step{}}

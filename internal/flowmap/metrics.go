@@ -27,8 +27,8 @@ func (m *module) createsGauge(n *ir.Node) bool {
 func (m *module) addMetrics() {
 	gauges := map[*ir.Node]bool{}
 	for _, f := range m.funcs {
-		for _, n := range f.Nodes {
-			if n != nil && m.createsGauge(n) && m.pass.InScope(f) && !m.Excludes(n.Pos.File) && !m.Program.Handlers.IsDeadCode(f) {
+		for n := range f.All() {
+			if m.createsGauge(n) && m.pass.InScope(f) && !m.Excludes(n.Pos.File) && !m.Program.Handlers.IsDeadCode(f) {
 				gauges[n] = true
 				m.wiring.Reach(f)
 			}

@@ -29,7 +29,7 @@ type producer struct {
 }
 
 func (m *module) produces(f *ir.Func) bool {
-	return m.relayOf[f] != nil || hasNode(f, func(n *ir.Node) bool {
+	return m.relayOf[f] != nil || f.Any(func(n *ir.Node) bool {
 		return m.publishSite(n) != nil || m.writesOutbox(n) || catalog.SchedulesTask(n.Static)
 	})
 }

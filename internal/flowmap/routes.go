@@ -93,8 +93,8 @@ func (w *routeWalk) visitFrame(f *pointsto.Frame) []*pointsto.Frame {
 			inner = append(inner, found...)
 		}
 	}
-	for _, n := range f.Func.Nodes {
-		if n != nil && !traced[n] {
+	for n := range f.Func.All() {
+		if !traced[n] {
 			w.visitNode(f.Func, n, !f.Func.Synthetic)
 		}
 	}
@@ -123,7 +123,7 @@ func (w *routeWalk) visitNode(f *ir.Func, n *ir.Node, incomplete bool) {
 	if !w.seen[n] {
 		w.seen[n], w.nodes = true, append(w.nodes, paths.Frame{Func: f, Node: n})
 	}
-	if n.Kind > ir.NodeDefer || !incomplete && n.MediatorRequest() == "" {
+	if !n.IsCall() || !incomplete && n.MediatorRequest() == "" {
 		return
 	}
 	callees := slices.Clone(w.pass.Callees(n))
@@ -136,10 +136,8 @@ func (w *routeWalk) visitNode(f *ir.Func, n *ir.Node, incomplete bool) {
 		}
 		w.whole[g] = true
 		w.reach(g)
-		for _, next := range g.Nodes {
-			if next != nil {
-				w.visitNode(g, next, true)
-			}
+		for next := range g.All() {
+			w.visitNode(g, next, true)
 		}
 	}
 }

@@ -52,16 +52,16 @@ type Predicate struct {
 func (p *Predicate) Is(kinds ...TestKind) bool { return p != nil && slices.Contains(kinds, p.Kind) }
 
 // TestsError reports whether the subject is a tracked error.
-func (p *Predicate) TestsError() bool { return p != nil && p.Key.Kind != 0 && !p.Key.Bool }
+func (p *Predicate) TestsError() bool { return p != nil && p.Key.IsTracked() && !p.Key.Bool }
 
 // TestsErrorOf reports whether the subject is the error that n returns.
 func (p *Predicate) TestsErrorOf(n *Node) bool {
-	return p != nil && p.Key == Key{Kind: 'c', Index: n.ID}
+	return p != nil && p.Key == n.ErrKey()
 }
 
 // Outcome returns the state of p.Key or p.Handle on a side. A handle is Yes if it is present.
 func (p *Predicate) Outcome(side int) Outcome {
-	if p == nil || p.Key.Kind == 0 && p.Handle == nil {
+	if p == nil || !p.Key.IsTracked() && p.Handle == nil {
 		return Unknown
 	}
 	switch holds := p.OnTrue == (side == 0); {

@@ -56,7 +56,7 @@ type Func struct {
 	BuffersRead []string
 	Blocks      []Block
 	// Nodes holds the nodes of all blocks, indexed by ID. In a function imported from a
-	// fact, irrelevant nodes are nil.
+	// fact, irrelevant nodes are nil; All, Calls and Any skip them.
 	Nodes []*Node
 	// Returns holds the possible values of each result, joined over all paths.
 	Returns []*Value
@@ -114,7 +114,7 @@ type Param struct {
 // BlockOf returns the index of the block that contains n, or -1 if n does not
 // belong to f.
 func (f *Func) BlockOf(n *Node) int {
-	if n == nil || n.ID >= len(f.Nodes) || f.Nodes[n.ID] != n {
+	if n == nil || f.Node(n.ID) != n {
 		return -1
 	}
 	return slices.IndexFunc(f.Blocks, func(b Block) bool { return slices.Contains(b.Nodes, n.ID) })
@@ -138,17 +138,32 @@ type Block struct {
 	Loops []int
 }
 
+// KeyKind is the kind of value that a Key identifies.
+type KeyKind byte
+
+// The kinds of keys. The comments say what Key.Index numbers.
+const (
+	KeyUntracked KeyKind = iota
+	KeyParam             // a parameter
+	KeyCall              // the call node that returns the error or bool
+	KeyCase              // a comparison with a constant
+	KeyFree              // a captured variable
+	KeyLocal             // a local variable
+	KeyPhi               // a phi
+	KeyResults           // the call node whose other results are meant; used only for liveness
+)
+
 // Key identifies an error or bool value whose Outcome is tracked along a path.
 type Key struct {
-	// Kind is 'c' (call result), 'p' (phi), 'm' (local variable), 'f' (captured
-	// variable), 'a' (parameter) or 'e' (comparison with a constant). It is 0 for an
-	// untracked value.
-	Kind byte
+	Kind KeyKind
 	// Bool distinguishes the bool result of a call from its error.
 	Bool bool
 	// Index numbers the value among those of its kind.
 	Index int
 }
+
+// IsTracked reports whether k identifies a value.
+func (k Key) IsTracked() bool { return k.Kind != KeyUntracked }
 
 // Outcome is the known state of an error or bool value.
 type Outcome byte
@@ -288,13 +303,59 @@ func (n *Node) HasEffect(which func(*Effect) bool) bool {
 	return false
 }
 
-// Calls yields the calls of f, including go and defer statements.
-func (f *Func) Calls() iter.Seq[*Node] {
+// IsCall reports whether n is a call, a go statement or a defer statement.
+func (n *Node) IsCall() bool { return n.Kind == NodeCall || n.Kind == NodeGo || n.Kind == NodeDefer }
+
+// ErrKey returns the key of the error that the call n returns.
+func (n *Node) ErrKey() Key { return Key{Kind: KeyCall, Index: n.ID} }
+
+// BoolKey returns the key of the bool that the call n returns.
+func (n *Node) BoolKey() Key { return Key{Kind: KeyCall, Index: n.ID, Bool: true} }
+
+// All yields the nodes of f in the order of their IDs.
+func (f *Func) All() iter.Seq[*Node] {
 	return func(yield func(*Node) bool) {
 		for _, n := range f.Nodes {
-			if n != nil && n.Kind <= NodeDefer && !yield(n) {
+			if n != nil && !yield(n) {
 				return
 			}
 		}
 	}
+}
+
+// Calls yields the calls of f, including go and defer statements.
+func (f *Func) Calls() iter.Seq[*Node] {
+	return func(yield func(*Node) bool) {
+		for _, n := range f.Nodes {
+			if n != nil && n.IsCall() && !yield(n) {
+				return
+			}
+		}
+	}
+}
+
+// Any reports whether a node of f satisfies match.
+func (f *Func) Any(match func(*Node) bool) bool {
+	for _, n := range f.Nodes {
+		if n != nil && match(n) {
+			return true
+		}
+	}
+	return false
+}
+
+// Node returns the node with the given ID, or nil if f has none.
+func (f *Func) Node(id int) *Node {
+	if id < 0 || id >= len(f.Nodes) {
+		return nil
+	}
+	return f.Nodes[id]
+}
+
+// CallOf returns the call whose result k identifies, or nil.
+func (f *Func) CallOf(k Key) *Node {
+	if k.Kind != KeyCall {
+		return nil
+	}
+	return f.Node(k.Index)
 }

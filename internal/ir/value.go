@@ -117,9 +117,9 @@ func (v *Value) FieldKey() string {
 func (v *Value) VariableKey(isBool bool) Key {
 	switch v.Kind {
 	case ValueCell:
-		return Key{'m', isBool, v.Index}
+		return Key{Kind: KeyLocal, Bool: isBool, Index: v.Index}
 	case ValueFree:
-		return Key{'f', isBool, v.Index}
+		return Key{Kind: KeyFree, Bool: isBool, Index: v.Index}
 	}
 	return Key{}
 }

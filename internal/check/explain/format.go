@@ -108,10 +108,10 @@ func paramText(f *ir.Func, i int) string {
 }
 
 func resultText(f *ir.Func, i int) string {
-	if i < 0 || i >= len(f.Nodes) || f.Nodes[i] == nil {
+	n := f.Node(i)
+	if n == nil {
 		return ""
 	}
-	n := f.Nodes[i]
 	return fmt.Sprintf("result of %s (line %d)", n.Text, n.Pos.Line)
 }
 
@@ -265,10 +265,7 @@ func funcEffects(p *model.Program, symbol string, seen map[string]bool) ir.Kinds
 	}
 	seen[symbol] = true
 	k := ir.Kinds(0)
-	for _, n := range f.Nodes {
-		if n == nil {
-			continue
-		}
+	for n := range f.All() {
 		for i := range n.Effects {
 			k |= ir.KindOf(&n.Effects[i])
 		}
@@ -280,7 +277,7 @@ func funcEffects(p *model.Program, symbol string, seen map[string]bool) ir.Kinds
 				k |= funcEffects(p, a.Name, seen)
 			}
 		}
-		if n.Kind <= ir.NodeDefer {
+		if n.IsCall() {
 			k |= callEffects(p, f, n, seen)
 		}
 	}

@@ -127,8 +127,8 @@ func onlyDelegates(p *model.Program, c ir.Call) bool {
 	if !ok || h.Ack != ir.AckReturn {
 		return false
 	}
-	return !slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-		if n == nil || n == c.Node || n.Kind > ir.NodeDefer {
+	return !c.Func.Any(func(n *ir.Node) bool {
+		if n == c.Node || !n.IsCall() {
 			return false
 		}
 		return p.Summary.AnyReaches(p.Calls.Resolve(n).Symbols, durableKinds) || slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return ir.KindOf(&e)&durableKinds != 0 })

@@ -130,8 +130,8 @@ func (p *siteFinder) importClosures() func(path string) map[string]bool {
 func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered map[string]bool) {
 	calls, delivered = map[string][]ir.Position{}, map[string]bool{}
 	for _, symbol := range p.prog.IR.Order {
-		for _, n := range p.prog.IR.Funcs[symbol].Nodes {
-			if n == nil || n.Iface == "" {
+		for n := range p.prog.IR.Funcs[symbol].All() {
+			if n.Iface == "" {
 				continue
 			}
 			if m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]; ok {
@@ -149,8 +149,8 @@ func (p *siteFinder) methodCalls() (calls map[string][]ir.Position, delivered ma
 func (p *siteFinder) fieldPublishMethods(calls map[string][]ir.Position) map[string][]string {
 	out := map[string][]string{}
 	for _, symbol := range p.prog.IR.Order {
-		for _, n := range p.prog.IR.Funcs[symbol].Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil {
+		for n := range p.prog.IR.Funcs[symbol].All() {
+			if n.Iface == "" || n.Entry != nil {
 				continue
 			}
 			m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]
@@ -181,8 +181,8 @@ func (p *siteFinder) siteTargets() (targets map[string][]string, entries map[str
 		}
 	}
 	for _, s := range p.prog.IR.Order {
-		for _, n := range p.prog.IR.Funcs[s].Nodes {
-			if n == nil || n.Iface == "" {
+		for n := range p.prog.IR.Funcs[s].All() {
+			if n.Iface == "" {
 				continue
 			}
 			if m, ok := p.decls.Ifaces[n.Iface+"."+n.Method]; ok && nodes[ssax.FuncKey(m.Method)] == nil {

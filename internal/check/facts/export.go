@@ -62,7 +62,7 @@ func (x *exporter) selectFuncs() {
 	for s, f := range x.prog.Funcs {
 		switch {
 		case f.Test:
-		case x.summary.Reach(s)&x.kinds != 0, x.kinds.Has(ir.CallsExternal) && (len(f.RetryOptions) > 0 || slices.ContainsFunc(f.Nodes, buildsRequest)):
+		case x.summary.Reach(s)&x.kinds != 0, x.kinds.Has(ir.CallsExternal) && (len(f.RetryOptions) > 0 || f.Any(buildsRequest)):
 			x.kept[s], x.withBody[s] = true, true
 			matters = matters || x.built[s]
 		case slices.ContainsFunc(f.Returns, carriesHandle):
@@ -75,7 +75,7 @@ func (x *exporter) selectFuncs() {
 	}
 }
 
-func buildsRequest(n *ir.Node) bool { return n != nil && n.HTTPMethod() != "" && n.ErrResult }
+func buildsRequest(n *ir.Node) bool { return n.HTTPMethod() != "" && n.ErrResult }
 
 // hasClass reports whether a value or a part of it is known to be a handle.
 func hasClass(v *ir.Value) bool {
@@ -106,7 +106,7 @@ func (x *exporter) trimmed(symbol string) *ir.Func {
 		return &f
 	}
 	nodes := make([]*ir.Node, len(f.Nodes))
-	client := slices.ContainsFunc(f.Nodes, buildsRequest) // its other calls may encode the body
+	client := f.Any(buildsRequest) // its other calls may encode the body
 	for i, n := range f.Nodes {
 		if n != nil && (x.isRelevant(n) || client && n.DataResult && n.ErrResult || x.summary.Reach(symbol).Has(ir.Publishes) && derivesContext(&f, n)) {
 			nodes[i] = x.trimmedNode(n)
@@ -132,8 +132,8 @@ func derivesContext(f *ir.Func, n *ir.Node) bool {
 	isResult := func(v *ir.Value) bool {
 		return v != nil && v.Type == "Context" && v.HoldsCall(n.ID)
 	}
-	return n.DataResult && slices.ContainsFunc(f.Nodes, func(use *ir.Node) bool {
-		return use != nil && (slices.ContainsFunc(use.Args, isResult) || use.Intercept != nil && isResult(use.Intercept.Context))
+	return n.DataResult && f.Any(func(use *ir.Node) bool {
+		return slices.ContainsFunc(use.Args, isResult) || use.Intercept != nil && isResult(use.Intercept.Context)
 	})
 }
 
@@ -161,7 +161,7 @@ func (x *exporter) trimmedNode(n *ir.Node) *ir.Node {
 // isRelevant reports whether n can affect a caller. An unresolved call is relevant
 // only if it takes a function.
 func (x *exporter) isRelevant(n *ir.Node) bool {
-	if n.Kind > ir.NodeDefer || n.Entry != nil || len(n.Effects) > 0 {
+	if !n.IsCall() || n.Entry != nil || len(n.Effects) > 0 {
 		return true
 	}
 	if n.Dynamic != nil || x.kept[n.Static] || len(n.Annotations()) > 0 {

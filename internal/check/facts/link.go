@@ -196,10 +196,8 @@ func (l *Package) scanGraph(symbol string) {
 		return
 	}
 	l.scanned[symbol] = true
-	for _, n := range f.Nodes {
-		if n != nil {
-			l.scanNode(f, n)
-		}
+	for n := range f.All() {
+		l.scanNode(f, n)
 	}
 	for _, v := range f.Returns {
 		l.scanValue(f, v)

@@ -51,7 +51,7 @@ func (q *lineQuery) print(w io.Writer, v *view) {
 
 // covers reports whether f has a node on the line.
 func (q *lineQuery) covers(f *ir.Func) bool {
-	return f.Pos.File == q.file && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && q.at(n.Pos) })
+	return f.Pos.File == q.file && f.Any(func(n *ir.Node) bool { return q.at(n.Pos) })
 }
 
 func (q *lineQuery) at(pos ir.Position) bool { return pos.File == q.file && pos.Line == q.line }
@@ -90,7 +90,7 @@ func slashed(name string) string { return filepath.ToSlash(name) }
 // calls returns the calls and sends of f that start on the line.
 func (q *lineQuery) calls(f *ir.Func) []*ir.Node {
 	return slices.DeleteFunc(nodes(f), func(n *ir.Node) bool {
-		return !q.at(n.Pos) || n.IsBuiltin() || n.Kind > ir.NodeDefer && n.Kind != ir.NodeSend
+		return !q.at(n.Pos) || n.IsBuiltin() || !n.IsCall() && n.Kind != ir.NodeSend
 	})
 }
 

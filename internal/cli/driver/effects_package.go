@@ -83,8 +83,8 @@ func printRows(w io.Writer, rows []effectRow) {
 // nodes are the nodes of a function in source order.
 func nodes(f *ir.Func) []*ir.Node {
 	var list []*ir.Node
-	for _, n := range f.Nodes {
-		if n != nil && n.Pos.Line > 0 {
+	for n := range f.All() {
+		if n.Pos.Line > 0 {
 			list = append(list, n)
 		}
 	}
@@ -111,7 +111,7 @@ func (v *view) rows(f *ir.Func) []effectRow {
 					break
 				}
 			}
-		case n.Kind <= ir.NodeDefer && n.Entry == nil && !n.IsBuiltin():
+		case n.IsCall() && n.Entry == nil && !n.IsBuiltin():
 			if r, ok := v.callRow(f, n); ok {
 				rows = append(rows, r)
 			}

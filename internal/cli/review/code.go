@@ -41,10 +41,8 @@ func (c *code) callsAt(pos token.Position) []ir.Call {
 	if !ok {
 		index = map[token.Position][]ir.Call{}
 		for _, f := range c.byFile[pos.Filename] {
-			for _, n := range f.Nodes {
-				if n != nil {
-					index[n.Pos.Start()] = append(index[n.Pos.Start()], ir.Call{Func: f, Node: n})
-				}
+			for n := range f.All() {
+				index[n.Pos.Start()] = append(index[n.Pos.Start()], ir.Call{Func: f, Node: n})
 			}
 		}
 		c.calls[pos.Filename] = index

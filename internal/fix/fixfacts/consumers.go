@@ -30,10 +30,10 @@ func (q *fixQueries) RunsInHandler(from, to token.Position) bool {
 	// A function that ends in its receive loop, such as main, is a handler but starts up first.
 	symbol := q.prog.IR.Outermost(inside[0].Func).Symbol
 	_, isHandler := q.prog.Handlers.Root(symbol)
-	return q.prog.Handlers.Reaches(symbol) && !(isHandler && slices.ContainsFunc(q.prog.IR.Funcs[symbol].Nodes, receives))
+	return q.prog.Handlers.Reaches(symbol) && !(isHandler && q.prog.IR.Funcs[symbol].Any(receives))
 }
 
-func receives(n *ir.Node) bool { return n != nil && n.Entry != nil && n.Entry.Kind == catalog.Receive }
+func receives(n *ir.Node) bool { return n.Entry != nil && n.Entry.Kind == catalog.Receive }
 
 func (q *fixQueries) HandlerCalls(from, to token.Position) (calls []token.Position, exclusive bool) {
 	inside := q.callsIn(from, to)

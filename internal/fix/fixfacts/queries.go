@@ -43,10 +43,8 @@ func (*fixQueries) callsOf(f *ir.Func) []ir.Call {
 		return nil
 	}
 	var out []ir.Call
-	for _, n := range f.Nodes {
-		if n != nil && n.Kind <= ir.NodeDefer {
-			out = append(out, ir.Call{Func: f, Node: n})
-		}
+	for n := range f.Calls() {
+		out = append(out, ir.Call{Func: f, Node: n})
 	}
 	return out
 }

@@ -247,10 +247,8 @@ func callsOf(f *ir.Func) []ir.Call {
 		return nil
 	}
 	var calls []ir.Call
-	for _, n := range f.Nodes {
-		if n != nil {
-			calls = append(calls, ir.Call{Func: f, Node: n})
-		}
+	for n := range f.All() {
+		calls = append(calls, ir.Call{Func: f, Node: n})
 	}
 	return calls
 }
@@ -287,8 +285,8 @@ func (p *planner) reaches(work []ir.Call, match func(ir.Call) bool) bool {
 		given[c.Node] = true
 	}
 	for i := 0; i < len(queue); i++ {
-		for _, n := range queue[i].Nodes {
-			if n != nil && visit(ir.Call{Func: queue[i], Node: n}) {
+		for n := range queue[i].All() {
+			if visit(ir.Call{Func: queue[i], Node: n}) {
 				return true
 			}
 		}

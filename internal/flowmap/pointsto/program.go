@@ -117,7 +117,7 @@ func (m *Module) findUnrelated() {
 	}
 	related := map[string]bool{}
 	for _, f := range m.prog.IR.Funcs {
-		if m.prog.IR.Own[f.Package] || !strings.Contains(f.Package, ".") || slices.ContainsFunc(f.Nodes, usesBroker) {
+		if m.prog.IR.Own[f.Package] || !strings.Contains(f.Package, ".") || f.Any(usesBroker) {
 			related[organization(f.Package)] = true
 		}
 	}
@@ -130,7 +130,7 @@ func (m *Module) findUnrelated() {
 const messaging = ir.Publishes | ir.WritesOutbox | ir.Receives
 
 func usesBroker(n *ir.Node) bool {
-	return n != nil && (n.Entry != nil && n.Entry.Kind == catalog.Handler || n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&messaging != 0 && !e.ByName }))
+	return n.Entry != nil && n.Entry.Kind == catalog.Handler || n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&messaging != 0 && !e.ByName })
 }
 
 func (m *Module) newProgram() *Program {
@@ -237,8 +237,8 @@ func (m *Module) callNode(f *ir.Func, instr ssa.CallInstruction) *ir.Node {
 	if m.nodes[instr] == nil {
 		pos := m.lowerer.Position(instr.Pos())
 		m.nodes[instr] = &ir.Node{Pos: pos}
-		for _, n := range f.Nodes {
-			if n != nil && n.Kind <= ir.NodeDefer && n.Pos == pos {
+		for n := range f.Calls() {
+			if n.Pos == pos {
 				m.nodes[instr] = n
 			}
 		}
@@ -248,8 +248,8 @@ func (m *Module) callNode(f *ir.Func, instr ssa.CallInstruction) *ir.Node {
 
 func (m *Module) sendNode(f *ir.Func, pos token.Pos) *ir.Node {
 	line := m.lowerer.Position(pos).Line
-	for _, n := range f.Nodes {
-		if n != nil && n.Kind == ir.NodeSend && n.Pos.Line == line {
+	for n := range f.All() {
+		if n.Kind == ir.NodeSend && n.Pos.Line == line {
 			return n
 		}
 	}

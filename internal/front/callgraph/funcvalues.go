@@ -103,7 +103,7 @@ func (p *Graph) PossibleFuncs(v *ir.Value, owner string) []string {
 // returnedFuncs returns the functions that the call result v may refer to.
 func (p *Graph) returnedFuncs(v *ir.Value, owner string) []string {
 	f := p.prog.Funcs[owner]
-	if f == nil || v.Index >= len(f.Nodes) || f.Nodes[v.Index] == nil {
+	if f == nil || f.Node(v.Index) == nil {
 		return nil
 	}
 	var out []string

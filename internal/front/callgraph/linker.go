@@ -9,7 +9,6 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/front/lower"
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -120,17 +119,14 @@ func (p *Linker) IndexCallers() {
 	clear(g.directCallers)
 	for _, caller := range g.prog.Order {
 		f := g.prog.Funcs[caller]
-		for _, n := range f.Nodes {
-			if n == nil {
-				continue
-			}
+		for n := range f.All() {
 			// A function passed as an argument counts as called.
 			for _, a := range n.Args {
 				for _, fn := range g.DirectFuncs(a, caller) {
 					g.callers[fn] = append(g.callers[fn], caller)
 				}
 			}
-			if n.Kind > ir.NodeDefer {
+			if !n.IsCall() {
 				continue
 			}
 			for _, fn := range g.ResolveIn(f, n).Symbols {

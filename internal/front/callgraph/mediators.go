@@ -13,8 +13,8 @@ import (
 func (p *Linker) linkMediators() {
 	asked := map[string]bool{}
 	for _, f := range p.out.prog.Funcs {
-		for _, n := range f.Nodes {
-			if n != nil && n.MediatorRequest() != "" {
+		for n := range f.All() {
+			if n.MediatorRequest() != "" {
 				asked[n.MediatorRequest()] = true
 			}
 		}

@@ -14,8 +14,8 @@ import (
 func (p *Linker) linkReceivers() {
 	memo := map[receiver][]string{}
 	for _, f := range p.out.prog.Funcs {
-		for _, n := range f.Nodes {
-			if n == nil || n.Iface == "" {
+		for n := range f.All() {
+			if n.Iface == "" {
 				continue
 			}
 			method, key := n.Iface+"."+n.Method, receiverOf(n)

@@ -160,7 +160,7 @@ func (item failedItem) failureSide(block *ssa.BasicBlock) int {
 }
 
 func (item failedItem) isError(v ssa.Value) bool {
-	return item.outcomes.key(v) == ir.Key{Kind: 'c', Index: item.nodeID(item.call)}
+	return item.outcomes.key(v) == ir.Key{Kind: ir.KeyCall, Index: item.nodeID(item.call)}
 }
 
 // handsOver reports whether block may take the item out of the batch, or record its failure

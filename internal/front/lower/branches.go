@@ -187,7 +187,7 @@ func (b *branchBuilder) setCase(out *ir.Predicate, p predicate) {
 	if !slices.Contains(b.cases, name) {
 		b.cases = append(b.cases, name)
 	}
-	out.Case = ir.Key{Kind: 'e', Index: slices.Index(b.cases, name)}
+	out.Case = ir.Key{Kind: ir.KeyCase, Index: slices.Index(b.cases, name)}
 	for _, other := range b.bySubject[name.subject] {
 		if other.Case != out.Case {
 			other.Excludes, out.Excludes = append(other.Excludes, out.Case), append(out.Excludes, other.Case)

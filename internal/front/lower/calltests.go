@@ -87,7 +87,7 @@ func (a *callTestFinder) testedNode(instr ssa.Instruction) (int, defs.Edges) {
 	case !isCall:
 		return id, 0
 	}
-	if k := a.outcomes.resultMethodKey(c); k.Kind == 'c' { // row.Scan(&x), res.RowsAffected()
+	if k := a.outcomes.resultMethodKey(c); k.Kind == ir.KeyCall { // row.Scan(&x), res.RowsAffected()
 		return k.Index, 0
 	}
 	isDynamic := c.Call.StaticCallee() == nil && !(c.Call.IsInvoke() && ssax.IsStdInterface(c.Call.Value.Type()))

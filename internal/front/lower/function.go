@@ -216,8 +216,8 @@ func (b *funcBuilder) returnNode(i *ssa.Return) *ir.Node {
 // statements.
 func (b *funcBuilder) joinReturns() {
 	var all [][]*ir.Value
-	for _, n := range b.out.Nodes {
-		if n != nil && n.Kind == ir.NodeReturn {
+	for n := range b.out.All() {
+		if n.Kind == ir.NodeReturn {
 			all = append(all, n.Results)
 		}
 	}

@@ -34,9 +34,9 @@ func (b *outcomeBuilder) key(v ssa.Value) ir.Key {
 	case *ssa.Call:
 		return b.callKey(v, isBool)
 	case *ssa.Phi:
-		return ir.Key{Kind: 'p', Index: b.phis[v], Bool: isBool}
+		return ir.Key{Kind: ir.KeyPhi, Index: b.phis[v], Bool: isBool}
 	case *ssa.Parameter:
-		return ir.Key{Kind: 'a', Index: b.paramIndex(v), Bool: isBool}
+		return ir.Key{Kind: ir.KeyParam, Index: b.paramIndex(v), Bool: isBool}
 	case *ssa.MakeInterface, *ssa.ChangeInterface:
 		return b.key(firstOperand(v.(ssa.Instruction)))
 	case *ssa.UnOp:
@@ -65,9 +65,9 @@ func (b *outcomeBuilder) addressKey(x ssa.Value, isBool bool) ir.Key {
 		if isBool && len(defs.Assigned(a)) > 0 && addressPassed(a) {
 			return ir.Key{} // a callee may change a bool; an error is usually only inspected
 		}
-		return ir.Key{Kind: 'm', Index: b.cellIndex(a), Bool: isBool}
+		return ir.Key{Kind: ir.KeyLocal, Index: b.cellIndex(a), Bool: isBool}
 	case *ssa.FreeVar:
-		return ir.Key{Kind: 'f', Index: b.freeIndex(a), Bool: isBool}
+		return ir.Key{Kind: ir.KeyFree, Index: b.freeIndex(a), Bool: isBool}
 	}
 	return ir.Key{}
 }
@@ -86,18 +86,18 @@ func addressPassed(a *ssa.Alloc) bool {
 // that of rows.Next has its own.
 func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool) ir.Key {
 	if isBool {
-		return ir.Key{Kind: 'c', Index: b.nodeID(c), Bool: true}
+		return ir.Key{Kind: ir.KeyCall, Index: b.nodeID(c), Bool: true}
 	}
-	if k := b.resultMethodKey(c); k.Kind != 0 {
+	if k := b.resultMethodKey(c); k.IsTracked() {
 		k.Bool = isBool // cmd.Result() yields both a bool and an error
 		return k
 	}
 	if !c.Call.IsInvoke() {
-		if k := b.wrappedKey(c); k.Kind != 0 {
+		if k := b.wrappedKey(c); k.IsTracked() {
 			return k
 		}
 	}
-	return ir.Key{Kind: 'c', Index: b.nodeID(c)}
+	return ir.Key{Kind: ir.KeyCall, Index: b.nodeID(c)}
 }
 
 // wrappedKey returns the key of err for a call such as errors.Wrap(err, "..."),
@@ -144,7 +144,7 @@ func (b *outcomeBuilder) resultKey(v ssa.Value) (key ir.Key) {
 			if !b.entries.has(v) {
 				return defs.Receivers
 			}
-			key = ir.Key{Kind: 'c', Index: b.nodeID(v)}
+			key = ir.Key{Kind: ir.KeyCall, Index: b.nodeID(v)}
 		case *ssa.FieldAddr: // a method of an embedded type: cmd.baseCmd.Err()
 			if isEmbeddedField(v) {
 				return defs.Fields
@@ -220,7 +220,7 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 		b.setBoolSubject(out, p.x)
 	case !p.isEquality() || p.k == nil:
 	case p.k.Value != nil: // status.Code(err) == codes.NotFound
-		if out.Key = b.kindKey(p.x); out.Key.Kind != 0 {
+		if out.Key = b.kindKey(p.x); out.Key.IsTracked() {
 			out.Kind, out.OnTrue = ir.TestsErrorCode, p.op == token.EQL
 		}
 	case b.types.MayHoldHandle(p.x.Type()):
@@ -232,7 +232,7 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 func (b *outcomeBuilder) setBoolSubject(out *ir.Predicate, v ssa.Value) {
 	out.Key = b.key(v)
 	if c, ok := v.(*ssa.Call); ok && len(c.Call.Args) > 0 && ssax.PackageOf(c.Call.StaticCallee()) == "strings" {
-		if k := b.kindKey(c.Call.Args[0]); k.Kind != 0 {
+		if k := b.kindKey(c.Call.Args[0]); k.IsTracked() {
 			out.Kind, out.Key = ir.TestsErrorText, k
 		}
 	}
@@ -263,7 +263,7 @@ func (b *outcomeBuilder) kindKey(v ssa.Value) ir.Key {
 }
 
 func (b *outcomeBuilder) phi(i *ssa.Phi) ir.Phi {
-	out := ir.Phi{Key: ir.Key{Kind: 'p', Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
+	out := ir.Phi{Key: ir.Key{Kind: ir.KeyPhi, Index: b.phis[i], Bool: ssax.IsBool(i.Type())}}
 	for _, e := range i.Edges {
 		out.From = append(out.From, b.source(e))
 	}

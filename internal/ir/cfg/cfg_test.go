@@ -104,7 +104,7 @@ func TestSolverMatchesSearch(t *testing.T) {
 		f := &ir.Func{Blocks: make([]ir.Block, 1+random.IntN(150))}
 		for i := range f.Blocks {
 			f.Nodes = append(f.Nodes, &ir.Node{ID: i})
-			f.Blocks[i] = ir.Block{Nodes: []int{i}, If: &ir.Predicate{Key: ir.Key{Kind: 'a', Index: i}}}
+			f.Blocks[i] = ir.Block{Nodes: []int{i}, If: &ir.Predicate{Key: ir.Key{Kind: ir.KeyParam, Index: i}}}
 			for range random.IntN(4) {
 				f.Blocks[i].Succs = append(f.Blocks[i].Succs, random.IntN(len(f.Blocks)))
 			}

@@ -82,15 +82,15 @@ func Sources(f *ir.Func, k ir.Key) []*ir.Node {
 				}
 			}
 		}
-		for _, n := range f.Nodes {
-			if n != nil && n.Kind == ir.NodeStore && n.Key == k && k.Kind != 0 {
+		for n := range f.All() {
+			if n.Kind == ir.NodeStore && n.Key == k && k.IsTracked() {
 				next = append(next, n.Err.Key)
 			}
 		}
 		return next
 	}, k) {
-		if k.Kind == 'c' && k.Index < len(f.Nodes) && f.Nodes[k.Index] != nil {
-			out = append(out, f.Nodes[k.Index])
+		if n := f.CallOf(k); n != nil {
+			out = append(out, n)
 		}
 	}
 	return out

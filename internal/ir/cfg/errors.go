@@ -64,7 +64,7 @@ func MayReturnError(f *ir.Func, n *ir.Node) bool {
 	}
 	err := n.Err
 	for _, id := range f.Blocks[f.BlockOf(n)].Nodes {
-		if m := f.Nodes[id]; m != nil && m.Kind == ir.NodeStore && m.Key.Kind != 0 && m.Key == n.Err.Key {
+		if m := f.Nodes[id]; m != nil && m.Kind == ir.NodeStore && m.Key.IsTracked() && m.Key == n.Err.Key {
 			err = m.Err
 		}
 	}
@@ -101,7 +101,7 @@ func OverwritesError(f *ir.Func, n *ir.Node) bool {
 	head := InnermostLoop(f, f.BlockOf(n))
 	return head >= 0 && slices.ContainsFunc(f.Blocks[head].Phis, func(phi ir.Phi) bool {
 		for i, pred := range f.Blocks[head].Preds {
-			if InLoop(f, pred, head) && phi.From[i].Key != (ir.Key{Kind: 'c', Index: n.ID}) {
+			if InLoop(f, pred, head) && phi.From[i].Key != n.ErrKey() {
 				return false
 			}
 		}
@@ -133,7 +133,7 @@ func MayFollowError(f *ir.Func, n *ir.Node, match func(*ir.Node) bool) bool {
 // that tells the library not to retry.
 func StopsRedelivery(f *ir.Func, n *ir.Node) bool {
 	final := func(m *ir.Node) bool { return m != nil && m.FinalError() != "" }
-	return n.ErrResult && slices.ContainsFunc(f.Nodes, final) && MayFollowError(f, n, final) &&
+	return n.ErrResult && f.Any(final) && MayFollowError(f, n, final) &&
 		!MayFollowError(f, n, func(m *ir.Node) bool { return m.Kind == ir.NodeReturn && !final(m) })
 }
 
@@ -189,7 +189,7 @@ func OutcomesOnEdge(f *ir.Func, from, succ int) map[ir.Key]ir.Outcome {
 	known := map[ir.Key]ir.Outcome{}
 	for at, i := from, succ; ; {
 		b := &f.Blocks[at]
-		if c := b.If; c != nil && c.Key.Kind != 0 {
+		if c := b.If; c != nil && c.Key.IsTracked() {
 			if o := c.Outcome(i); o != ir.Unknown && known[c.Key] == ir.Unknown {
 				known[c.Key] = o
 			}

@@ -17,7 +17,7 @@ func (s KeySet) Has(k ir.Key) bool { return slices.Contains(s, k) }
 func (s KeySet) with(keys ...ir.Key) KeySet {
 	s = slices.Clip(s)
 	for _, k := range keys {
-		if k.Kind != 0 && !s.Has(k) {
+		if k.IsTracked() && !s.Has(k) {
 			s = append(s, k)
 		}
 	}
@@ -38,7 +38,7 @@ func (keyLattice) Merge(a, b KeySet) KeySet { return a.with(b...) }
 func (keyLattice) Equals(a, b KeySet) bool  { return len(a) == len(b) && len(a.with(b...)) == len(a) }
 
 // ResultsKey returns the key that stands for the values that a call node returns.
-func ResultsKey(node int) ir.Key { return ir.Key{Kind: 'v', Index: node} }
+func ResultsKey(node int) ir.Key { return ir.Key{Kind: ir.KeyResults, Index: node} }
 
 // A LiveBlock lists the keys that are live on entry to a block, after its phis,
 // and the nodes that are needed.
@@ -95,7 +95,7 @@ func (l *liveness) index(b *ir.Block) {
 		tested = tested.with(b.If.Case)
 	}
 	l.tested = append(l.tested, tested)
-	isLocal := func(k ir.Key) bool { return k.Kind != 'f' }
+	isLocal := func(k ir.Key) bool { return k.Kind != ir.KeyFree }
 	l.captured = l.captured.with(tested.without(isLocal)...)
 	for _, id := range b.Nodes {
 		n := l.f.Nodes[id]
@@ -118,7 +118,7 @@ func (l *liveness) block(index int, live KeySet) LiveBlock {
 	for _, id := range slices.Backward(l.f.Blocks[index].Nodes) {
 		n := LiveNode{l.f.Nodes[id], live}
 		live = live.without(func(k ir.Key) bool {
-			return k == n.Key && k.Kind == 'm' || k.Index == id && (k.Kind == 'c' || k.Kind == 'v')
+			return k == n.Key && k.Kind == ir.KeyLocal || k.Index == id && (k.Kind == ir.KeyCall || k.Kind == ir.KeyResults)
 		})
 		if n.Kind == ir.NodeRunDefers {
 			live = live.with(l.deferred...)
@@ -135,7 +135,7 @@ func (l *liveness) block(index int, live KeySet) LiveBlock {
 func (l *liveness) acrossEdge(pred, block int, live KeySet) KeySet {
 	b := &l.f.Blocks[block]
 	live = live.without(func(k ir.Key) bool {
-		return k.Kind == 'e' && InLoop(l.f, pred, block) || slices.ContainsFunc(b.Phis, func(phi ir.Phi) bool { return phi.Key == k })
+		return k.Kind == ir.KeyCase && InLoop(l.f, pred, block) || slices.ContainsFunc(b.Phis, func(phi ir.Phi) bool { return phi.Key == k })
 	})
 	if edge := slices.Index(b.Preds, pred); edge >= 0 {
 		for _, phi := range b.Phis {
@@ -168,7 +168,7 @@ func (l *liveness) keysIn(values ...*ir.Value) KeySet {
 
 // parts returns the values that v contains. A context contains those it is derived from.
 func (l *liveness) parts(v *ir.Value) []*ir.Value {
-	if v.Kind == ir.ValueCall && v.Type == "Context" && v.Index < len(l.f.Nodes) && l.f.Nodes[v.Index] != nil {
+	if v.Kind == ir.ValueCall && v.Type == "Context" && l.f.Node(v.Index) != nil {
 		return slices.DeleteFunc(slices.Clone(l.f.Nodes[v.Index].Args), func(arg *ir.Value) bool { return arg.Type != "Context" })
 	}
 	if v.Unit != nil {

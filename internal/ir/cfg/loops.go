@@ -49,13 +49,13 @@ func InLoop(f *ir.Func, block, head int) bool { return slices.Contains(f.Blocks[
 // condition variable to false.
 func EndsLoop(f *ir.Func, head, from int) bool {
 	b := &f.Blocks[head]
-	if b.If == nil || b.If.Key.Kind != 'p' || b.If.Outcome(0) != ir.Yes {
+	if b.If == nil || b.If.Key.Kind != ir.KeyPhi || b.If.Outcome(0) != ir.Yes {
 		return false
 	}
 	i := slices.Index(b.Preds, from)
 	for _, phi := range b.Phis {
 		if phi.Key == b.If.Key && i >= 0 && i < len(phi.From) {
-			return phi.From[i].Key.Kind == 0 && phi.From[i].Const == ir.No
+			return !phi.From[i].Key.IsTracked() && phi.From[i].Const == ir.No
 		}
 	}
 	return false

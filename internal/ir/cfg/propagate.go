@@ -37,7 +37,7 @@ func propagates(f *ir.Func, n *ir.Node, follows func(s errorSet, b *ir.Block, to
 	for i := range blocks {
 		g[i] = blocks[i].Succs
 	}
-	entry := map[int]errorSet{start: {{Kind: 'c', Index: n.ID}: true}}
+	entry := map[int]errorSet{start: {n.ErrKey(): true}}
 	result := dense.Forward[errorLattice](g, entry, func(from, to int, in errorSet) errorSet {
 		if in == nil {
 			return nil
@@ -72,7 +72,7 @@ type errorSet map[ir.Key]bool
 func (s errorSet) has(source ir.OutcomeSource) bool { return source.Const == ir.Yes || s[source.Key] }
 
 func (s errorSet) assign(key ir.Key, isError bool) {
-	if isError && key.Kind != 0 {
+	if isError && key.IsTracked() {
 		s[key] = true
 	} else {
 		delete(s, key)

@@ -39,8 +39,8 @@ func (p *Set) findModeSetters() []ir.Call {
 	var out []ir.Call
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		for _, n := range f.Nodes {
-			if !f.Test && n != nil && n.Entry != nil && n.Entry.Kind == catalog.Consumer && n.Recv && !n.DataResult && n.Mode().Ack != "" {
+		for n := range f.All() {
+			if !f.Test && n.Entry != nil && n.Entry.Kind == catalog.Consumer && n.Recv && !n.DataResult && n.Mode().Ack != "" {
 				out = append(out, ir.Call{Func: f, Node: n})
 			}
 		}

@@ -39,10 +39,7 @@ func (p *Set) findAcks(f *ir.Func) ackInfo {
 // ownAcks is like findAcks but does not search callees.
 func ownAcks(f *ir.Func) ackInfo {
 	var out ackInfo
-	for _, n := range f.Nodes {
-		if n == nil {
-			continue
-		}
+	for n := range f.All() {
 		for i := range n.Effects {
 			switch e := &n.Effects[i]; e.Kind {
 			case catalog.Ack, catalog.Nack, catalog.Requeue:
@@ -75,7 +72,7 @@ func (p *Set) ackingCallees(f *ir.Func) []*ir.Func {
 // drainsDeliveryChannel reports whether f receives deliveries from a channel in a
 // loop.
 func drainsDeliveryChannel(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && n.Delivery })
+	return f.Any(func(n *ir.Node) bool { return n.InLoop && n.Delivery })
 }
 
 // inferAckMode sets the ack mode from the acknowledgements in f. With individual

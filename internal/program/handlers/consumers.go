@@ -62,7 +62,7 @@ func (p *Set) findProviders(lib string) []ir.Call {
 	var out []ir.Call
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			isResult := func(v *ir.Value) bool { v = v.Unwrap(); return v != nil && v.Kind == ir.ValueCall && v.Index == n.ID }
 			if !f.Test && isConstructor(n) && n.Entry.Symbol.Package == lib && slices.ContainsFunc(f.Returns, isResult) {
 				out = append(out, ir.Call{Func: f, Node: n})

@@ -107,8 +107,8 @@ func (p *Set) hasRedeliveringSibling(s string) bool {
 // that their failure causes no redelivery.
 func (p *Set) calleesWithDroppedError(s string) []string {
 	var out []string
-	for _, n := range p.prog.Funcs[s].Nodes {
-		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil || !n.ErrIgnored && !cfg.StopsRedelivery(p.prog.Funcs[s], n) {
+	for n := range p.prog.Funcs[s].All() {
+		if n.Kind != ir.NodeCall || n.Entry != nil || !n.ErrIgnored && !cfg.StopsRedelivery(p.prog.Funcs[s], n) {
 			continue
 		}
 		for _, c := range p.calls.Resolve(n).Symbols {

@@ -118,7 +118,7 @@ func (p *Set) rejects(symbol string, params []ir.Argument) bool {
 			return false
 		}
 	}
-	return excluded && !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Sent()) > 0 })
+	return excluded && !f.Any(func(n *ir.Node) bool { return len(n.Sent()) > 0 })
 }
 
 // mayForward reports whether the last call of path may bring the delivery closer to its
@@ -207,10 +207,8 @@ func (p *Set) UnwrapMethodValue(symbol string) []string {
 		return []string{symbol}
 	}
 	var out []string
-	for _, n := range p.prog.Funcs[symbol].Nodes {
-		if n != nil && n.Kind <= ir.NodeDefer {
-			out = append(out, p.calls.Resolve(n).Symbols...)
-		}
+	for n := range p.prog.Funcs[symbol].Calls() {
+		out = append(out, p.calls.Resolve(n).Symbols...)
 	}
 	return out
 }
@@ -283,8 +281,8 @@ func (d *dispatchSearch) followDelegates(symbol string) {
 		return
 	}
 	d.seen[symbol] = true
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil {
+	for n := range f.Calls() {
+		if n.Entry != nil {
 			continue
 		}
 		for _, t := range d.a.Callees(f, n) {
@@ -325,9 +323,9 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 func (d *dispatchSearch) routesThrough(f *ir.Func, n *ir.Node, target string) bool {
 	g := d.p.prog.Funcs[target]
 	callsHandler := func(call *ir.Node) bool {
-		return call != nil && d.p.prog.Funcs[call.Static] != nil && heuristic.IsHandlerFuncName(calleeName(call))
+		return d.p.prog.Funcs[call.Static] != nil && heuristic.IsHandlerFuncName(calleeName(call))
 	}
-	return g != nil && g.Package == f.Package && returnsOnlyStatus(g) && slices.ContainsFunc(g.Nodes, callsHandler) && d.passesMessage(f, n)
+	return g != nil && g.Package == f.Package && returnsOnlyStatus(g) && g.Any(callsHandler) && d.passesMessage(f, n)
 }
 
 // baseName returns the name of f without its receiver.

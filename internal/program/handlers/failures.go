@@ -43,8 +43,8 @@ func (p *Set) acksOnFailure(f *ir.Func) bool {
 // acksInDeferredClosure reports whether f defers a closure that acknowledges
 // unconditionally.
 func (p *Set) acksInDeferredClosure(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil || n.Kind != ir.NodeDefer {
+	return f.Any(func(n *ir.Node) bool {
+		if n.Kind != ir.NodeDefer {
 			return false
 		}
 		g := p.prog.Funcs[n.Static]
@@ -55,9 +55,9 @@ func (p *Set) acksInDeferredClosure(f *ir.Func) bool {
 // mayNack reports whether f or its callees reject or requeue a delivery.
 func (p *Set) mayNack(f *ir.Func) bool {
 	nacks := func(n *ir.Node) bool {
-		return n != nil && (hasEffectKind(n, catalog.Nack) || hasEffectKind(n, catalog.Requeue))
+		return hasEffectKind(n, catalog.Nack) || hasEffectKind(n, catalog.Requeue)
 	}
-	return cfg.Reaches(func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, nacks) }, func(g *ir.Func) (callees []*ir.Func) {
+	return cfg.Reaches(func(g *ir.Func) bool { return g.Any(nacks) }, func(g *ir.Func) (callees []*ir.Func) {
 		for n := range g.Calls() {
 			for _, s := range p.calls.Resolve(n).Symbols {
 				if p.summary.Reach(s).Has(ir.Receives) {
@@ -72,7 +72,7 @@ func (p *Set) mayNack(f *ir.Func) bool {
 // hasNodeWithEffect reports whether f has a node of kind how with an effect of the
 // given kind.
 func hasNodeWithEffect(f *ir.Func, how ir.NodeKind, kind catalog.Kind) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind == how && hasEffectKind(n, kind) })
+	return f.Any(func(n *ir.Node) bool { return n.Kind == how && hasEffectKind(n, kind) })
 }
 
 func hasEffectKind(n *ir.Node, kind catalog.Kind) bool {
@@ -131,7 +131,7 @@ func (p *Set) loopFailureBehavior(f *ir.Func, from *ir.Node) (on, stops bool) {
 		}
 		for _, id := range f.Blocks[i].Nodes {
 			n := f.Nodes[id]
-			if n == nil || n.Kind > ir.NodeDefer || !p.argsDependOnMessage(f, n) || !p.doesWork(f, n) {
+			if n == nil || !n.IsCall() || !p.argsDependOnMessage(f, n) || !p.doesWork(f, n) {
 				continue
 			}
 			goes, ends := callFailureBehavior(f, n, head)
@@ -225,11 +225,10 @@ func isGracefulReturn(f *ir.Func, n *ir.Node) bool {
 	if f.ErrResult < 0 {
 		return false
 	}
-	if k := n.Err.Key; k.Kind == 'c' && k.Index < len(f.Nodes) && f.Nodes[k.Index] != nil {
-		m := f.Nodes[k.Index]
+	if m := f.CallOf(n.Err.Key); m != nil {
 		return m.Method == "Err" && strings.HasSuffix(m.Iface, "context.Context")
 	}
-	return n.Err.Key.Kind == 0 && n.Err.Const == ir.No
+	return !n.Err.Key.IsTracked() && n.Err.Const == ir.No
 }
 
 // refineOnError updates h.OnError from the code of f. A Kafka loop that continues
@@ -264,8 +263,8 @@ func (p *Set) refineOnError(f *ir.Func, h *Handler) {
 // drainingReceive returns the receive in a loop over the channel that call returns,
 // or nil.
 func drainingReceive(f *ir.Func, call *ir.Node) *ir.Node {
-	for _, n := range f.Nodes {
-		if n != nil && n.InLoop && (n.Kind == ir.NodeReceive || len(n.Received()) > 0) && drains(n, call.ID) {
+	for n := range f.All() {
+		if n.InLoop && (n.Kind == ir.NodeReceive || len(n.Received()) > 0) && drains(n, call.ID) {
 			return n
 		}
 	}

@@ -83,8 +83,8 @@ func (p *Set) markHandlers(types []catalog.HandlerType) {
 	setters := p.findModeSetters()
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		for _, n := range f.Nodes {
-			if n != nil && n.Entry != nil && n.Entry.Kind == catalog.Handler {
+		for n := range f.All() {
+			if n.Entry != nil && n.Entry.Kind == catalog.Handler {
 				p.addRegisteredHandlers(f, n, setters)
 			}
 		}
@@ -302,12 +302,12 @@ func (p *Set) markReachableFrom(work []string) {
 // mediator or a remote call.
 func (p *Set) DynamicCallees(f *ir.Func) []string {
 	var out []string
-	for _, n := range f.Nodes {
-		if n != nil && n.Kind <= ir.NodeDefer && n.Dynamic != nil && n.Static == "" {
+	for n := range f.All() {
+		if n.IsCall() && n.Dynamic != nil && n.Static == "" {
 			out = append(out, p.calls.PossibleFuncs(n.Dynamic, f.Symbol)...)
 		}
 		out = append(out, p.calls.Servers(n)...)
-		if n != nil && n.MediatorRequest() != "" {
+		if n.MediatorRequest() != "" {
 			out = append(out, p.calls.MediatorHandlers(n.MediatorRequest())...)
 		}
 	}

@@ -152,7 +152,7 @@ func (q *jobQueue) writesOtherTable(f *ir.Func) bool {
 	isWork := func(e *ir.Effect) bool {
 		return e.Kind == catalog.Write && e.Table != "" && e.Table != q.table && !e.IsAuxiliary() && e.Class == catalog.Pool
 	}
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.HasEffect(isWork) })
+	return f.Any(func(n *ir.Node) bool { return n.HasEffect(isWork) })
 }
 
 // isShared reports whether fn is a general service, which other packages than that of the
@@ -166,8 +166,8 @@ func (p *Set) isShared(fn string, worker *ir.Func) bool {
 
 // isTxCallback reports whether f passes the closure to a function that runs a transaction.
 func (p *Set) isTxCallback(f *ir.Func, closure string) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Name == closure }) && summary.CallReaches(p.summary, n, ir.Transacts)
+	return f.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Name == closure }) && summary.CallReaches(p.summary, n, ir.Transacts)
 	})
 }
 

@@ -123,8 +123,8 @@ func HasMessageArg(n *ir.Node) bool {
 // f calls in a loop. It returns the last of them, or nil.
 func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 	var found *Handler
-	for _, n := range f.Nodes {
-		if n == nil || !n.InLoop || n.Kind > ir.NodeDefer || n.Entry != nil {
+	for n := range f.Calls() {
+		if !n.InLoop || n.Entry != nil {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
@@ -168,16 +168,16 @@ func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, ac
 // in that contains it, and the node at in the loop of f that leads to it. from is
 // nil if f receives nothing, and at is nil if the receive is outside the loop.
 func (p *Set) findReceive(f *ir.Func) (from *ir.Node, in *ir.Func, at *ir.Node) {
-	for _, n := range f.Nodes {
-		if n == nil || !n.InLoop {
+	for n := range f.All() {
+		if !n.InLoop {
 			continue
 		}
 		if n.Delivery || isLibraryReceive(n) && !n.ReturnsChan {
 			return n, f, n
 		}
 	}
-	for _, n := range f.Nodes {
-		if n == nil || !n.InLoop || n.Kind != ir.NodeCall || n.Entry != nil {
+	for n := range f.All() {
+		if !n.InLoop || n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {
@@ -214,11 +214,11 @@ func (p *Set) IsBatchLoop(f *ir.Func, head int) bool {
 // singlePoll returns a library receive in f if f also passes a delivery to another
 // call, or nil.
 func singlePoll(f *ir.Func) *ir.Node {
-	uses := slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind <= ir.NodeDefer && HasMessageArg(n)
+	uses := f.Any(func(n *ir.Node) bool {
+		return n.IsCall() && HasMessageArg(n)
 	})
-	for _, n := range f.Nodes {
-		if uses && n != nil && isLibraryReceive(n) && !n.ReturnsChan {
+	for n := range f.All() {
+		if uses && isLibraryReceive(n) && !n.ReturnsChan {
 			return n
 		}
 	}
@@ -228,9 +228,9 @@ func singlePoll(f *ir.Func) *ir.Node {
 // streamReceive returns a library call in f whose result channel f drains in a
 // loop, or nil.
 func (p *Set) streamReceive(f *ir.Func) (*ir.Node, *ir.Func) {
-	for _, n := range f.Nodes {
-		if n != nil && isLibraryReceive(n) && n.ReturnsChan && slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-			return m != nil && m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && drains(m, n.ID)
+	for n := range f.All() {
+		if isLibraryReceive(n) && n.ReturnsChan && f.Any(func(m *ir.Node) bool {
+			return m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && drains(m, n.ID)
 		}) {
 			return n, f
 		}
@@ -267,8 +267,8 @@ func (p *Set) processesDeliveries(f *ir.Func, acks ackInfo) bool {
 
 func (p *Set) passesDeliveries(f *ir.Func) bool {
 	once := singlePoll(f) != nil && p.wrappedReceive(f).Node == nil
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && (n.InLoop || once) && n.Kind <= ir.NodeDefer && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0 &&
+	return f.Any(func(n *ir.Node) bool {
+		return (n.InLoop || once) && n.IsCall() && n.Entry == nil && len(p.calls.PossibleCallees(f, n)) > 0 &&
 			HasMessageArg(n)
 	})
 }
@@ -276,8 +276,8 @@ func (p *Set) passesDeliveries(f *ir.Func) bool {
 // callsFuncValueWithData reports whether f passes data to a function value, which
 // may be a caller's handler.
 func (p *Set) callsFuncValueWithData(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind <= ir.NodeDefer && n.Entry == nil && n.Dynamic != nil && n.Static == "" && !n.IsBuiltin() &&
+	return f.Any(func(n *ir.Node) bool {
+		return n.IsCall() && n.Entry == nil && n.Dynamic != nil && n.Static == "" && !n.IsBuiltin() &&
 			slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return !o.IsEmpty() })
 	})
 }
@@ -289,9 +289,8 @@ func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
 		return ir.Call{}
 	}
 	onlyFetches := p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal|ir.CallsParam) == 0 && !ownAcks(f).found
-	for _, n := range f.Nodes {
+	for n := range f.All() {
 		switch {
-		case n == nil:
 		case isLibraryReceive(n) && !n.ReturnsChan || n.Delivery:
 			if (!n.InLoop || onlyFetches) && p.returnsDelivery(f) {
 				return ir.Call{Func: f, Node: n}
@@ -310,8 +309,8 @@ func (p *Set) wrappedReceive(f *ir.Func, outer ...*ir.Func) ir.Call {
 // polledReceive returns the receive and the wrapper through which f fetches a
 // delivery, if f is called in a loop and does not return the delivery.
 func (p *Set) polledReceive(f *ir.Func) (*ir.Node, *ir.Func) {
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
+	for n := range f.All() {
+		if n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
 		for _, s := range p.calls.Resolve(n).Symbols {

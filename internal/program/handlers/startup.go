@@ -59,8 +59,8 @@ func (p *Set) mayTakeOverWork(f *ir.Func, n *ir.Node) bool {
 // reads a buffer on a timer.
 func (p *Set) readsQueuedWork(symbol string) bool {
 	f := p.prog.Funcs[symbol]
-	return f != nil && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.InLoop && (len(n.Consumed()) > 0 || n.WaitsOnTimer && len(f.BuffersRead) > 0)
+	return f != nil && f.Any(func(n *ir.Node) bool {
+		return n.InLoop && (len(n.Consumed()) > 0 || n.WaitsOnTimer && len(f.BuffersRead) > 0)
 	})
 }
 

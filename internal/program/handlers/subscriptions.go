@@ -15,8 +15,8 @@ func (p *Set) Subscriptions() map[string][]ir.Call {
 	}
 	for _, symbol := range p.prog.Order {
 		f := p.prog.Funcs[symbol]
-		for _, n := range f.Nodes {
-			if n == nil || f.Test {
+		for n := range f.All() {
+			if f.Test {
 				continue
 			}
 			funcs := loops[n]

@@ -25,10 +25,8 @@ func (p *Set) findTopics() map[string][]ir.Text {
 	tracer := valueflow.NewTracer(p.values)
 	callees := func(symbol string) (list []string) {
 		if f := p.prog.Funcs[symbol]; f != nil {
-			for _, n := range f.Nodes {
-				if n != nil && n.Kind <= ir.NodeDefer {
-					list = append(list, p.calls.PossibleCallees(f, n)...)
-				}
+			for n := range f.Calls() {
+				list = append(list, p.calls.PossibleCallees(f, n)...)
 			}
 		}
 		return list
@@ -55,9 +53,9 @@ func (p *Set) findTopics() map[string][]ir.Text {
 	}
 	for _, symbol := range p.prog.Order {
 		f := p.prog.Funcs[symbol]
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			switch {
-			case n == nil || f.Test:
+			case f.Test:
 			case n.Entry != nil && n.Entry.Kind == catalog.Handler:
 				add(p.consumerConfigCalls(f, n), p.funcsRegisteredBy(f, n)...)
 			case len(loops[n]) > 0:

@@ -130,18 +130,18 @@ func (p *Set) isWebhook(g *ir.Func, routes []string, check senderCheck) bool {
 // that waits for the result. The sender of a webhook reads only the status.
 func isSignedAPI(f *ir.Func) bool {
 	answersWithData := func(n *ir.Node) bool {
-		if n == nil || len(n.ArgLineage) == 0 || !catalog.EncodesJSON(n.Static) && !classify.IsSuccess(n.Response) {
+		if len(n.ArgLineage) == 0 || !catalog.EncodesJSON(n.Static) && !classify.IsSuccess(n.Response) {
 			return false
 		}
 		last, body := len(n.Args)-1, n.ArgLineage[len(n.ArgLineage)-1].Flatten()
 		isData := !body.IsEmpty() && !body.IsConstant()
 		return isData && n.Args[last].Type != "ResponseWriter" && !(n.Recv && last == 0)
 	}
-	return heuristic.ResourceOperation.Matches(baseName(f)) || slices.ContainsFunc(f.Nodes, answersWithData)
+	return heuristic.ResourceOperation.Matches(baseName(f)) || f.Any(answersWithData)
 }
 
 func computesHMAC(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && catalog.ComputesHMAC(n.Static) })
+	return f.Any(func(n *ir.Node) bool { return catalog.ComputesHMAC(n.Static) })
 }
 
 // signsBody reports whether verifier computes an HMAC and endpoint, which may be
@@ -157,8 +157,8 @@ func (p *Set) signsBody(endpoint, verifier *ir.Func) bool {
 		read := endpoint.Nodes[o.Index].Static
 		return read == "io.ReadAll" || read == "io/ioutil.ReadAll"
 	}
-	return slices.ContainsFunc(endpoint.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && slices.ContainsFunc(n.DirectOrigins, isBody) &&
+	return endpoint.Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && slices.ContainsFunc(n.DirectOrigins, isBody) &&
 			(n.Iface == "hash.Hash" || p.calls.MayCall(endpoint, n, verifier.Symbol))
 	})
 }
@@ -175,8 +175,8 @@ func headerReadBy(n *ir.Node) string {
 // mentionsSignature reports whether f refers to a signature header. A constant-time
 // comparison alone is not enough evidence.
 func mentionsSignature(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
+	return f.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.Args, func(v *ir.Value) bool {
 			return v != nil && v.Kind == ir.ValueConst && len(v.Name) <= limit.NameLength.Max() && heuristic.SignatureName.Matches(v.Name) && !strings.Contains(v.Name, " ")
 		})
 	})
@@ -185,8 +185,8 @@ func mentionsSignature(f *ir.Func) bool {
 // isBrowserEndpoint reports whether f redirects or starts a session, as a login
 // callback does. Browsers do not retry such requests.
 func isBrowserEndpoint(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil || n.Kind > ir.NodeDefer {
+	return f.Any(func(n *ir.Node) bool {
+		if !n.IsCall() {
 			return false
 		}
 		name := calleeName(n)
@@ -196,8 +196,8 @@ func isBrowserEndpoint(f *ir.Func) bool {
 
 // isMiddleware reports whether f passes the request to a next handler.
 func isMiddleware(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && heuristic.NextHandler.Matches(calleeName(n))
+	return f.Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && heuristic.NextHandler.Matches(calleeName(n))
 	})
 }
 
@@ -272,8 +272,8 @@ func (p *Set) findRoutes() map[string][]string {
 // addRoutes records the URL paths under which f registers functions. It omits those
 // of stored resources.
 func (p *Set) addRoutes(routes map[string][]string, f *ir.Func) {
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind != ir.NodeCall {
+	for n := range f.All() {
+		if n.Kind != ir.NodeCall {
 			continue
 		}
 		route := n.Arg(0)
@@ -306,12 +306,9 @@ func (p *Set) readsBody(f *ir.Func) bool {
 		takesRequest := slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Request" })
 		return heuristic.BodyReader.Matches(calleeName(n)) || takesRequest && heuristic.ParseCall.Matches(calleeName(n))
 	}
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil {
-			return false
-		}
+	return f.Any(func(n *ir.Node) bool {
 		g := p.prog.Funcs[n.Static]
-		return reads(n) || g != nil && takesRequest(g) && !p.summary.Reach(g.Symbol).Has(ir.Writes) && slices.ContainsFunc(g.Nodes, reads)
+		return reads(n) || g != nil && takesRequest(g) && !p.summary.Reach(g.Symbol).Has(ir.Writes) && g.Any(reads)
 	})
 }
 

@@ -23,8 +23,8 @@ func (p *Set) findChannelWorkers() {
 		if !p.reached[symbol] {
 			continue
 		}
-		for _, send := range f.Nodes {
-			if send == nil || send.Kind != ir.NodeSend || !tracer.OfArgs(f, send).Has(ir.FromMessage) {
+		for send := range f.All() {
+			if send.Kind != ir.NodeSend || !tracer.OfArgs(f, send).Has(ir.FromMessage) {
 				continue
 			}
 			h, ok := p.handlerAbove(symbol)
@@ -64,8 +64,8 @@ func (p *Set) addWorkers(channel string, h Handler) (added []string) {
 			continue
 		}
 		f := p.prog.Funcs[symbol]
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || !n.InLoop {
+		for n := range f.Calls() {
+			if !n.InLoop {
 				continue
 			}
 			h.Messages = nil

@@ -105,7 +105,7 @@ func (p *Publish) resultConfirmation() Confirmation {
 		}
 		return Deferred
 	case result == ir.ResultDetached:
-		if p.Func.ErrResult < 0 || slices.ContainsFunc(p.Func.Nodes, Waits) || p.precedes(p.settlesInBackground) {
+		if p.Func.ErrResult < 0 || p.Func.Any(Waits) || p.precedes(p.settlesInBackground) {
 			return Deferred
 		}
 		return Detached
@@ -132,7 +132,7 @@ func (p *Publish) ifVisible(fault Confirmation) Confirmation {
 // precedes reports whether a matching node may run after p in its function.
 func (p *Publish) precedes(match func(*ir.Node) bool) bool {
 	g := cfg.NewGraph(p.Func)
-	return slices.ContainsFunc(p.Func.Nodes, func(n *ir.Node) bool { return n != nil && match(n) && g.Before(p.Node, n) })
+	return p.Func.Any(func(n *ir.Node) bool { return match(n) && g.Before(p.Node, n) })
 }
 
 // settlesInBackground reports whether n starts a goroutine that may record the outcome.
@@ -141,7 +141,7 @@ func (p *Publish) settlesInBackground(n *ir.Node) bool {
 	return n.Kind == ir.NodeGo && slices.ContainsFunc(prog.Calls.PossibleCallees(p.Func, n), func(symbol string) bool {
 		g := prog.IR.Funcs[symbol]
 		return g == nil || prog.Summary.Reach(symbol)&(ir.Writes|ir.WritesOutbox|ir.Receives|ir.CallsParam) != 0 ||
-			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && len(n.Sent()) > 0 })
+			g.Any(func(n *ir.Node) bool { return len(n.Sent()) > 0 })
 	})
 }
 

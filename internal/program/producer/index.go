@@ -69,8 +69,8 @@ func newIndex(prog *model.Program) *Index {
 	routes := map[string]bool{}
 	for _, symbol := range prog.IR.Order {
 		f := prog.IR.Funcs[symbol]
-		for _, n := range f.Nodes {
-			if n != nil && n.Kind <= ir.NodeDefer && !f.Test {
+		for n := range f.Calls() {
+			if !f.Test {
 				ix.add(ir.Call{Func: f, Node: n})
 				if directive.RoleOf(n.Annotations()) == directive.RoleRoute {
 					routes[n.Static] = true

@@ -53,7 +53,7 @@ func (p *Publish) pathVia(via []ir.CallSite) []ir.Call {
 			return symbol == callee || g != nil && g.Synthetic && slices.Contains(prog.Calls.Callers(callee), symbol)
 		}
 		i := slices.IndexFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && n.Kind <= ir.NodeDefer && n.Pos.Line == site.Line && slices.ContainsFunc(prog.Calls.PossibleCallees(f, n), isCallee)
+			return n != nil && n.IsCall() && n.Pos.Line == site.Line && slices.ContainsFunc(prog.Calls.PossibleCallees(f, n), isCallee)
 		})
 		if i < 0 {
 			return nil

@@ -371,8 +371,8 @@ func entityFields(t *ir.Entity, columns []string) []string {
 // hasCallNamed reports whether non-test code has a call whose callee ends in name.
 func (p *Model) hasCallNamed(name string) bool {
 	for _, s := range p.prog.Order {
-		for _, n := range p.prog.Funcs[s].Nodes {
-			if n != nil && !p.prog.Funcs[s].Test && strings.HasSuffix(n.Text, name) {
+		for n := range p.prog.Funcs[s].All() {
+			if !p.prog.Funcs[s].Test && strings.HasSuffix(n.Text, name) {
 				return true
 			}
 		}

@@ -102,10 +102,7 @@ func (p *Model) UnknownTables() []catalog.Named {
 		for _, a := range f.Assigns {
 			drop(a.Owner)
 		}
-		for _, n := range f.Nodes {
-			if n == nil {
-				continue
-			}
+		for n := range f.All() {
 			effects := slices.Clone(n.Effects)
 			for _, v := range n.Variants() {
 				effects = append(effects, v.Effects...)

@@ -72,8 +72,8 @@ func (p *Table) applyUnconfirmedAnnotations() (any bool) {
 // eachAnnotatedCall visits the annotated calls that have no effects yet.
 func (p *Table) eachAnnotatedCall(visit func(*ir.Node)) {
 	for _, s := range p.prog.Order {
-		for _, n := range p.prog.Funcs[s].Nodes {
-			if n != nil && len(n.Annotations()) > 0 && n.Entry == nil && len(n.Effects) == 0 {
+		for n := range p.prog.Funcs[s].All() {
+			if len(n.Annotations()) > 0 && n.Entry == nil && len(n.Effects) == 0 {
 				visit(n)
 			}
 		}

@@ -59,10 +59,7 @@ func (p *Table) markChannels() {
 		if !p.reach[s].Has(ir.Publishes) {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n == nil {
-				continue
-			}
+		for n := range f.All() {
 			for _, c := range n.Consumed() {
 				if k := ChannelKey(c); k != "" {
 					p.channels[k] = true
@@ -87,8 +84,8 @@ func (p *Table) dropTokenChannels() {
 	}
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		for _, n := range f.Nodes {
-			if n == nil || f.Test {
+		for n := range f.All() {
+			if f.Test {
 				continue
 			}
 			for _, c := range n.Consumed() {
@@ -119,10 +116,7 @@ func (p *Table) recordReaders(f *ir.Func) {
 	for _, k := range f.BuffersRead {
 		p.listReaders[k] = append(p.listReaders[k], f.Symbol)
 	}
-	for _, n := range f.Nodes {
-		if n == nil {
-			continue
-		}
+	for n := range f.All() {
 		for _, c := range n.Consumed() {
 			if k := ChannelKey(c); k != "" && !slices.Contains(p.receivers[k], f.Symbol) {
 				p.receivers[k] = append(p.receivers[k], f.Symbol)

@@ -15,8 +15,8 @@ func (p *Table) inferExternalCalls() {
 		if !p.prog.Own[f.Package] {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n != nil && p.changesRemoteService(n) {
+		for n := range f.All() {
+			if p.changesRemoteService(n) {
 				n.Effects = []ir.Effect{{Kind: catalog.SideEffect, ByName: true}}
 			}
 		}

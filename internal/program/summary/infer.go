@@ -13,8 +13,8 @@ import (
 // that depend on a name are warnings.
 func (p *Table) inferUnresolved() {
 	for _, s := range p.prog.Order {
-		for _, n := range p.prog.Funcs[s].Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil || len(n.Effects) > 0 || isAnnotatedMixed(n) {
+		for n := range p.prog.Funcs[s].All() {
+			if n.Iface == "" || n.Entry != nil || len(n.Effects) > 0 || isAnnotatedMixed(n) {
 				continue
 			}
 			key := n.Iface + "." + n.Method
@@ -110,8 +110,8 @@ func funcArg(n *ir.Node) *ir.Value {
 func (p *Table) inheritClientEffects() {
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		for _, n := range f.Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil || n.Kind > ir.NodeDefer {
+		for n := range f.Calls() {
+			if n.Iface == "" || n.Entry != nil {
 				continue
 			}
 			t := p.calls.Resolve(n)

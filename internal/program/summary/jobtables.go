@@ -24,8 +24,8 @@ func (p *Table) markJobTables() {
 	}
 	p.EachEffect(note)
 	for _, f := range p.prog.Funcs { // and what is given to functions that run statements
-		for _, n := range f.Nodes {
-			if n == nil || n.Entry != nil || f.Test {
+		for n := range f.All() {
+			if n.Entry != nil || f.Test {
 				continue
 			}
 			for _, a := range n.Args {

@@ -20,7 +20,7 @@ func (p *Table) computeReach() {
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		k := ir.Kinds(0)
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			k |= p.nodeKinds(f, n)
 		}
 		p.reach[s] = k
@@ -30,8 +30,8 @@ func (p *Table) computeReach() {
 	p.markChannels()
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		for _, n := range f.Nodes {
-			if n == nil || n.Kind != ir.NodeSend {
+		for n := range f.All() {
+			if n.Kind != ir.NodeSend {
 				continue
 			}
 			for _, c := range n.Args {
@@ -78,10 +78,10 @@ func (p *Table) markDispatchers() {
 	var work []string
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
-		if (!p.relevant[s] || p.reach[s] == ir.CallsParam) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && (n.Kind == ir.NodeSend && p.HasDurableReader(n) ||
+		if (!p.relevant[s] || p.reach[s] == ir.CallsParam) && f.Any(func(n *ir.Node) bool {
+			return n.Kind == ir.NodeSend && p.HasDurableReader(n) ||
 				n.Kind == ir.NodeGo && p.runsDurableCallback(n.Static) ||
-				n.Kind == ir.NodeCall && n.Static == "" && n.Dynamic != nil && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes))
+				n.Kind == ir.NodeCall && n.Static == "" && n.Dynamic != nil && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes)
 		}) {
 			p.relevant[s], work = true, append(work, p.calls.Callers(s)...)
 		}
@@ -96,8 +96,8 @@ func (p *Table) markDispatchers() {
 // runsDurableCallback reports whether fn calls a supplied function that may write or publish.
 func (p *Table) runsDurableCallback(fn string) bool {
 	f := p.prog.Funcs[fn]
-	return p.reach[fn].Has(ir.CallsParam) && slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.CallsFuncValue() && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes)
+	return p.reach[fn].Has(ir.CallsParam) && f.Any(func(n *ir.Node) bool {
+		return n.CallsFuncValue() && p.AnyReaches(p.calls.PossibleCallees(f, n), ir.Writes|ir.WritesOutbox|ir.Publishes)
 	})
 }
 
@@ -115,7 +115,7 @@ func (p *Table) nodeKinds(f *ir.Func, n *ir.Node) ir.Kinds {
 			k |= ir.AccessesDurableKeys
 		}
 	}
-	if n.Kind > ir.NodeDefer {
+	if !n.IsCall() {
 		return k
 	}
 	t := p.calls.ResolveIn(f, n)

@@ -27,8 +27,8 @@ func (p *Table) findSQLParams() {
 		changed = false
 		for _, s := range p.prog.Order {
 			f := p.prog.Funcs[s]
-			for _, n := range f.Nodes {
-				if n != nil && n.Kind <= ir.NodeDefer && p.propagateSQLParams(f, n) {
+			for n := range f.Calls() {
+				if p.propagateSQLParams(f, n) {
 					changed = true
 				}
 			}

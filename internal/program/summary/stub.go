@@ -20,8 +20,8 @@ import (
 func (p *Table) addStubs(linker *callgraph.Linker) {
 	stubs := map[string]*ir.Func{}
 	for _, f := range p.prog.Funcs {
-		for _, n := range f.Nodes {
-			if n == nil || n.Iface == "" || n.Entry != nil || !slices.ContainsFunc(n.Annotations(), directive.Directive.Detailed) {
+		for n := range f.All() {
+			if n.Iface == "" || n.Entry != nil || !slices.ContainsFunc(n.Annotations(), directive.Directive.Detailed) {
 				continue
 			}
 			key := n.Iface + "." + n.Method
@@ -70,7 +70,7 @@ func newStub(n *ir.Node) *ir.Func {
 			continue
 		}
 		m := add(&ir.Node{Text: n.Method, ErrResult: n.ErrResult, Effects: []ir.Effect{stubEffect(d)}})
-		ret.Err = ir.OutcomeSource{Key: ir.Key{Kind: 'c', Index: m.ID}}
+		ret.Err = ir.OutcomeSource{Key: m.ErrKey()}
 		if d.Verb == directive.Read {
 			row := &ir.Lineage{Sources: ir.FromStored, Refs: []ir.LineageRef{{Kind: ir.RefRead, Index: m.ID}}}
 			f.ResultLineage = []*ir.Lineage{row, row}

@@ -20,10 +20,7 @@ func (c *frame) find(symbol string) *frame {
 
 // nodeOf returns the call that r refers to, or nil if package facts omit it.
 func (c *frame) nodeOf(r ir.LineageRef) *ir.Node {
-	if r.Index >= len(c.f.Nodes) {
-		return nil
-	}
-	return c.f.Nodes[r.Index]
+	return c.f.Node(r.Index)
 }
 
 // Inputs describes a value in terms of the parameters of the first function of a

@@ -234,8 +234,8 @@ func capturedValue(parent, closure *ir.Func, index int) (bound *ir.Value) {
 		return bound != nil
 	}
 	contains := func(v *ir.Value) bool { return v.Contains(binds) }
-	for _, n := range parent.Nodes {
-		if n != nil && (contains(n.Dynamic) || slices.ContainsFunc(n.Args, contains) || slices.ContainsFunc(n.Results, contains)) {
+	for n := range parent.All() {
+		if contains(n.Dynamic) || slices.ContainsFunc(n.Args, contains) || slices.ContainsFunc(n.Results, contains) {
 			break
 		}
 	}

@@ -190,7 +190,7 @@ func (cs *Checks) funcAccesses(symbol string) accessList {
 	}
 	cs.inProgress[symbol] = true
 	out := gatherAccesses(cs, f.Nodes, func(n *ir.Node) accessList {
-		if n == nil || n.Kind > ir.NodeDefer && n.Kind != ir.NodeMap {
+		if n == nil || !n.IsCall() && n.Kind != ir.NodeMap {
 			return nil
 		}
 		return cs.callAccesses(f, n)

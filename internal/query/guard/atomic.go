@@ -70,7 +70,7 @@ func (fd *Finder) begins(f *ir.Func, n *ir.Node) bool {
 		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin })
 	}
 	return isBegin(n) || n.DataResult && slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool {
-		return fd.prog.Summary.Reach(g.Symbol)&(ir.Writes|ir.CallsParam) == 0 && slices.ContainsFunc(g.Nodes, isBegin)
+		return fd.prog.Summary.Reach(g.Symbol)&(ir.Writes|ir.CallsParam) == 0 && g.Any(isBegin)
 	})
 }
 
@@ -90,7 +90,7 @@ func (fd *Finder) isLockedAbove(chain *paths.Chain, level int) bool {
 
 // follows reports whether a call that satisfies match may precede the call at.
 func (fd *Finder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) bool) bool {
-	return slices.ContainsFunc(at.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n != at.Node && n.Kind == ir.NodeCall && fd.graph(at.Func).Before(n, at.Node) && match(at.Func, n)
+	return at.Func.Any(func(n *ir.Node) bool {
+		return n != at.Node && n.Kind == ir.NodeCall && fd.graph(at.Func).Before(n, at.Node) && match(at.Func, n)
 	})
 }

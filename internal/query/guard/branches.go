@@ -165,10 +165,10 @@ func (fd *Finder) BranchesOnRemoteState(chain *paths.Chain) bool {
 // read. A document upsert that only inserts reports a missing document as a read does.
 func (fd *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
 	const work = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
-	if k.Kind != 'c' || k.Index >= len(f.Nodes) || f.Nodes[k.Index] == nil {
+	n := f.CallOf(k)
+	if n == nil {
 		return true
 	}
-	n := f.Nodes[k.Index]
 	if len(n.Effects) > 0 {
 		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind != catalog.Read && !setsOnlyOnInsert(&e) })
 	}

@@ -120,7 +120,7 @@ func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
 			out = append(out, test)
 		} else if len(b.CallTests()) == 1 && n != nil && cs.prog.Handlers.Reaches(f.Symbol) && (test.Kind == ir.TestsBool || test.Kind == ir.TestsSuccess && cs.rejectsState(f, n)) {
 			for _, o := range n.DirectOrigins {
-				if o.Kind == 'c' && o.Index >= 0 && len(cs.callAccesses(f, f.Nodes[o.Index])) > 0 {
+				if o.Kind == ir.OriginCall && o.Index >= 0 && len(cs.callAccesses(f, f.Nodes[o.Index])) > 0 {
 					out = append(out, ir.CallTest{Node: o.Index, Kind: ir.TestsState})
 				}
 			}
@@ -150,8 +150,8 @@ func (cs *Checks) findSkip(g *Check, test ir.CallTest, on [2]branchOutcome) bool
 	if g.Continues && cs.prog.Handlers.Reaches(g.Func.Symbol) {
 		works = [2]bool{}
 		graph := cfg.NewGraph(g.Func)
-		for _, n := range g.Func.Nodes {
-			if n != nil && n.Kind == ir.NodeCall && (summary.CallReaches(cs.prog.Summary, n, ir.Writes) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure)) {
+		for n := range g.Func.All() {
+			if n.Kind == ir.NodeCall && (summary.CallReaches(cs.prog.Summary, n, ir.Writes) || slices.ContainsFunc(n.Args, cs.isEffectfulClosure)) {
 				if side := graph.RequiredSide(g.Block, graph.BlockOf(n)); side >= 0 {
 					works[side] = true
 				}
@@ -241,7 +241,7 @@ func (cs *Checks) skipsWhenFound(g *Check, onYes bool) bool {
 			return cs.failsIfFound(g)
 		}
 		// In "if err != ErrNoRows { return err }", the error is nil for a duplicate.
-		if b.If.Key.Kind == 0 || cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] != ir.Unknown {
+		if !b.If.Key.IsTracked() || cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] != ir.Unknown {
 			return false
 		}
 		if b.DataTest() == nil {
@@ -407,18 +407,19 @@ func (cs *Checks) outcomeOf(f *ir.Func, from, succ int) branchOutcome {
 // or the result of a function that always fails.
 func (cs *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Outcome) bool {
 	k := ret.Err.Key
-	if ret.Err.Const == ir.Yes || k.Kind != 0 && known[k] == ir.Yes {
+	if ret.Err.Const == ir.Yes || k.IsTracked() && known[k] == ir.Yes {
 		return true
 	}
-	if k.Kind != 'c' || k.Bool || f.Nodes[k.Index] == nil {
+	call := f.CallOf(k)
+	if call == nil || k.Bool {
 		return false
 	}
-	g := cs.prog.IR.Funcs[f.Nodes[k.Index].Static]
+	g := cs.prog.IR.Funcs[call.Static]
 	if g == nil || g.ErrResult < 0 {
 		return false
 	}
-	for _, n := range g.Nodes {
-		if n != nil && n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes {
+	for n := range g.All() {
+		if n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes {
 			return false
 		}
 	}
@@ -430,7 +431,7 @@ func (cs *Checks) returnsError(f *ir.Func, ret *ir.Node, known map[ir.Key]ir.Out
 func (cs *Checks) effectFollows(f *ir.Func, node int) bool {
 	for i := range f.Blocks {
 		c := f.Blocks[i].If
-		if side := c.SideWith(ir.No); side >= 0 && c.Key.Kind == 'c' && c.Key.Index == node && cs.outcomeOf(f, i, side).hasEffect {
+		if side := c.SideWith(ir.No); side >= 0 && c.Key.Kind == ir.KeyCall && c.Key.Index == node && cs.outcomeOf(f, i, side).hasEffect {
 			return true
 		}
 	}

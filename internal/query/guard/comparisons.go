@@ -225,7 +225,7 @@ func (q *orderingQuery) readsByState(f *ir.Func, n *ir.Node) bool {
 	}
 	return slices.ContainsFunc(q.finder.Callees(f, n), func(g *ir.Func) bool {
 		return q.filtering.Visit(g, func() bool {
-			return slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool { return m != nil && m.Kind <= ir.NodeDefer && q.readsByState(g, m) })
+			return g.Any(func(m *ir.Node) bool { return m.IsCall() && q.readsByState(g, m) })
 		})
 	})
 }
@@ -265,8 +265,8 @@ func (q *orderingQuery) rejectsTransitionIn(g *ir.Func) bool {
 	if failsOnBranch(g, func(f *ir.Predicate) bool { return !testsLookupError(f) && q.testsStateIn(g, f) }) {
 		return true
 	}
-	return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && (n.ErrResult || catalog.IsStateMachine(n.Static)) && q.rejectsTransition(g, n)
+	return g.Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && (n.ErrResult || catalog.IsStateMachine(n.Static)) && q.rejectsTransition(g, n)
 	})
 }
 

@@ -348,12 +348,12 @@ func (c *guardedCall) isLockedAt(block int) bool {
 		return false
 	}
 	locksInTime := func(n *ir.Node) bool {
-		if n == nil || n.Kind != ir.NodeCall || n == c.Node {
+		if n.Kind != ir.NodeCall || n == c.Node {
 			return false
 		}
 		return c.graph.Dominates(c.graph.BlockOf(n), block) && c.fd.takesLock(c.Func, n)
 	}
-	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || slices.ContainsFunc(c.Func.Nodes, locksInTime)
+	return c.fd.isLockedAbove(c.upper, len(c.upper.Path)-1) || c.Func.Any(locksInTime)
 }
 
 // checkForOwnRow recognizes a lookup or claim of a row that the handler writes:

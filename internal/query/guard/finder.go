@@ -96,8 +96,8 @@ func (fd *Finder) HandlerIgnoresPayload(f *ir.Func) bool {
 	if got, ok := fd.ignoresPayload[f.Symbol]; ok {
 		return got
 	}
-	fd.ignoresPayload[f.Symbol] = !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && fd.tracer.OfArgs(f, n).Has(ir.FromMessage)
+	fd.ignoresPayload[f.Symbol] = !f.Any(func(n *ir.Node) bool {
+		return fd.tracer.OfArgs(f, n).Has(ir.FromMessage)
 	}) && !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return b.DataTest() != nil && fd.tracer.Of(f, b.If.From).Has(ir.FromMessage)
 	})

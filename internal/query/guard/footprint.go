@@ -468,10 +468,7 @@ func (t *tableUse) visit(f *ir.Func) {
 
 func (t *tableUse) add(f *ir.Func) {
 	owner := summary.ReceiverOfSymbol(f.Symbol)
-	for _, n := range f.Nodes {
-		if n == nil {
-			continue
-		}
+	for n := range f.All() {
 		for i := range n.Effects {
 			e := &n.Effects[i]
 			names := e.TableNames()

@@ -198,9 +198,9 @@ func affectsCaller(f *ir.Func, n *ir.Node) bool {
 	}
 	// A row count of zero is no error, so f or a helper must examine it.
 	examines := func(m *ir.Node) bool {
-		return m != nil && m.ErrResult && m.Method == "" && m.UsesResultOf(n) && !m.IsCalledOnResult(n.ID)
+		return m.ErrResult && m.Method == "" && m.UsesResultOf(n) && !m.IsCalledOnResult(n.ID)
 	}
-	return isTested(f, n, ir.TestsPresence, ir.TestsState, ir.TestsBool) || slices.ContainsFunc(f.Nodes, examines)
+	return isTested(f, n, ir.TestsPresence, ir.TestsState, ir.TestsBool) || f.Any(examines)
 }
 
 // isTested reports whether a branch of f makes one of the given tests on a result of n.

@@ -74,8 +74,8 @@ func (fd *Finder) renewsLease(f *ir.Func, n *ir.Node) bool {
 func (fd *Finder) ElectionLibrary() verdict.Reason {
 	for _, symbol := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[symbol]
-		for _, n := range f.Nodes {
-			if n != nil && !f.Test && n.Pos.Line > 0 && n.Entry == nil && fd.prog.IR.Funcs[n.Static] == nil && heuristic.LeaderName.Matches(n.Static) {
+		for n := range f.All() {
+			if !f.Test && n.Pos.Line > 0 && n.Entry == nil && fd.prog.IR.Funcs[n.Static] == nil && heuristic.LeaderName.Matches(n.Static) {
 				return atCall(verdict.PossibleLock, n)
 			}
 		}

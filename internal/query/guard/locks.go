@@ -50,8 +50,8 @@ func reachesLockingRead(p *model.Program, f *ir.Func, seen map[string]bool) bool
 		return false
 	}
 	seen[f.Symbol] = true
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		if n == nil || n.Kind > ir.NodeDefer {
+	return f.Any(func(n *ir.Node) bool {
+		if !n.IsCall() {
 			return false
 		}
 		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Read && isLockingRead(&e) }) ||
@@ -74,8 +74,8 @@ func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert
 			return paths.Frame{}, paths.Frame{}, false
 		}
 		g := fd.graph(l.Func)
-		for _, n := range l.Func.Nodes {
-			if n == nil || n == l.Node || n.Kind > ir.NodeDefer || !g.OnSamePath(n, l.Node) {
+		for n := range l.Func.Calls() {
+			if n == l.Node || !g.OnSamePath(n, l.Node) {
 				continue
 			}
 			if fd.mayLock(l.Func, n) || fd.findClaim(claimQuery{l.Func, normalizeTable(e.Table), Suspected}, n).IsValid() {
@@ -177,7 +177,7 @@ func (fd *Finder) takesLock(f *ir.Func, n *ir.Node) bool {
 
 func (fd *Finder) takesLockIn(g *ir.Func) bool {
 	return fd.locking.Visit(g, func() bool {
-		return slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool { return n != nil && n.Kind <= ir.NodeDefer && fd.takesLock(g, n) })
+		return g.Any(func(n *ir.Node) bool { return n.IsCall() && fd.takesLock(g, n) })
 	})
 }
 
@@ -263,8 +263,8 @@ func (fd *Finder) MayRunInTransaction(f *ir.Func) bool {
 		})
 	}
 	for call := range fd.transitiveCallers(f, fd.allCallers) {
-		for _, n := range call.Func.Nodes {
-			if transacts(n) || n != nil && n.Kind == ir.NodeDefer && summary.CallReaches(fd.prog.Summary, n, ir.Transacts) {
+		for n := range call.Func.All() {
+			if transacts(n) || n.Kind == ir.NodeDefer && summary.CallReaches(fd.prog.Summary, n, ir.Transacts) {
 				return true
 			}
 		}

@@ -54,8 +54,8 @@ func (fd *Finder) findBrokerCalls() []ir.Call {
 	var out []ir.Call
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
-		for _, n := range f.Nodes {
-			if n != nil && !f.Test && (isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "") {
+		for n := range f.All() {
+			if !f.Test && (isKafkaPublish(n) || catalog.WatermillTransport(n.Static) != "") {
 				out = append(out, ir.Call{Func: f, Node: n})
 			}
 		}
@@ -95,8 +95,8 @@ func (fd *Finder) PoolWorkers() map[*ir.Func]bool {
 	feeds, selects := map[string]bool{}, map[string]bool{} // by package
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
-		for _, n := range f.Nodes {
-			if n != nil && n.Kind == ir.NodeSend && len(n.Sent()) > 0 && (handlers.HasMessageArg(n) || n.Sent()[0] != nil && n.Sent()[0].Class == catalog.Message) {
+		for n := range f.All() {
+			if n.Kind == ir.NodeSend && len(n.Sent()) > 0 && (handlers.HasMessageArg(n) || n.Sent()[0] != nil && n.Sent()[0].Class == catalog.Message) {
 				feeds[f.Package] = true
 				selects[f.Package] = selects[f.Package] || slices.ContainsFunc(n.Args, isSelected)
 			}
@@ -127,8 +127,8 @@ func isSelected(v *ir.Value) bool {
 func (fd *Finder) allCallers(f *ir.Func) []paths.Frame {
 	var out []paths.Frame
 	if parent := fd.prog.IR.Funcs[f.Parent]; parent != nil {
-		for _, n := range parent.Nodes {
-			if n != nil && n.Kind <= ir.NodeDefer && paths.UsesClosure(n, f.Symbol) {
+		for n := range parent.Calls() {
+			if paths.UsesClosure(n, f.Symbol) {
 				out = append(out, paths.Frame{Func: parent, Node: n})
 			}
 		}
@@ -144,7 +144,7 @@ func (fd *Finder) allCallers(f *ir.Func) []paths.Frame {
 func (fd *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 	createdInLoop := func(v *ir.Value) bool {
 		return v != nil && v.Kind == ir.ValueCall && v.Class != catalog.Message && v.Type != "Context" &&
-			v.Index < len(c.Func.Nodes) && c.Func.Nodes[v.Index] != nil && c.Func.Nodes[v.Index].InLoop
+			c.Func.Node(v.Index) != nil && c.Func.Nodes[v.Index].InLoop
 	}
 	for _, a := range c.Node.Args {
 		if createdInLoop(a) || a != nil && a.Kind == ir.ValueClosure && slices.ContainsFunc(a.Of, createdInLoop) {
@@ -156,9 +156,9 @@ func (fd *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 
 // createsConsumer reports whether f or its callees create a consumer.
 func (fd *Finder) createsConsumer(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
+	return f.Any(func(n *ir.Node) bool {
 		switch {
-		case n == nil || n.Kind > ir.NodeDefer:
+		case !n.IsCall():
 			return false
 		case n.Entry != nil:
 			return n.Entry.Kind == catalog.Consumer

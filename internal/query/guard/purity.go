@@ -30,7 +30,7 @@ func (cs *Checks) IsEffectFreeFunc(symbol string) bool {
 		return false
 	}
 	return !cs.effectful.Visit(f, func() bool {
-		return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && !cs.effectFreeNode(f, n) })
+		return f.Any(func(n *ir.Node) bool { return !cs.effectFreeNode(f, n) })
 	})
 }
 
@@ -38,7 +38,7 @@ func (cs *Checks) effectFreeNode(f *ir.Func, n *ir.Node) bool {
 	switch {
 	case n.Kind == ir.NodeSend, n.Kind == ir.NodeMap, n.Kind == ir.NodeBuffer, n.KeyAccess != nil:
 		return false
-	case n.Kind > ir.NodeDefer, n.IsBuiltin():
+	case !n.IsCall(), n.IsBuiltin():
 		return true
 	case len(n.Effects) > 0 || n.Entry != nil:
 		return cs.isReadOnly(f, n)
@@ -61,7 +61,7 @@ func isInertStdlib(symbol string) bool {
 // no other work, since the record is then the work itself.
 func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 	accesses := slices.DeleteFunc(cs.Accesses(f, n), func(t Access) bool { return t.Op == ir.KeyGet })
-	if len(accesses) == 0 || cs.effectFollows(f, n.ID) || !slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool { return m != nil && m != n && cs.MayDoWork(f, m) }) {
+	if len(accesses) == 0 || cs.effectFollows(f, n.ID) || !f.Any(func(m *ir.Node) bool { return m != n && cs.MayDoWork(f, m) }) {
 		return false
 	}
 	return slices.ContainsFunc(cs.In(f), func(g Check) bool {
@@ -74,7 +74,7 @@ func (cs *Checks) OnlyMarksProcessed(f *ir.Func, n *ir.Node) bool {
 // MayDoWork reports whether n has a durable effect, or is an unanalyzed call that
 // takes the message and may fail.
 func (cs *Checks) MayDoWork(f *ir.Func, n *ir.Node) bool {
-	if n.Kind > ir.NodeDefer {
+	if !n.IsCall() {
 		return false
 	}
 	unread := n.Entry == nil && len(n.Effects) == 0 && n.Static != "" && cs.prog.IR.Funcs[n.Static] == nil && !isInertStdlib(n.Static)
@@ -85,8 +85,8 @@ func (cs *Checks) MayDoWork(f *ir.Func, n *ir.Node) bool {
 // cache-like name. Losing such an update is harmless.
 func UpdatesCache(p *model.Program, f *ir.Func, n *ir.Node) bool {
 	return slices.ContainsFunc(p.Calls.PossibleCallees(f, n), func(s string) bool {
-		for _, m := range p.IR.Funcs[s].Nodes {
-			if m != nil && m.Kind == ir.NodeCall && len(p.Calls.PossibleCallees(p.IR.Funcs[s], m)) > 0 {
+		for m := range p.IR.Funcs[s].All() {
+			if m.Kind == ir.NodeCall && len(p.Calls.PossibleCallees(p.IR.Funcs[s], m)) > 0 {
 				return slices.ContainsFunc(p.Calls.PossibleCallees(p.IR.Funcs[s], m), func(t string) bool {
 					return heuristic.CacheType.Matches(p.IR.Funcs[t].Name)
 				})
@@ -99,7 +99,7 @@ func UpdatesCache(p *model.Program, f *ir.Func, n *ir.Node) bool {
 // isReadOnly reports whether n has no durable effect. It may still read, log,
 // acknowledge or respond.
 func (cs *Checks) isReadOnly(f *ir.Func, n *ir.Node) bool {
-	if n.Kind > ir.NodeDefer || n.KeyAccess != nil {
+	if !n.IsCall() || n.KeyAccess != nil {
 		return n.Kind != ir.NodeSend
 	}
 	for i := range n.Effects {

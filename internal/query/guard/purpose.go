@@ -41,7 +41,7 @@ func IsTelemetryFunc(f *ir.Func) bool {
 		return false
 	}
 	method := lastElement(f.Name)
-	decorates := slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.Iface != "" && n.Method == method })
+	decorates := f.Any(func(n *ir.Node) bool { return n.Iface != "" && n.Method == method })
 	return !decorates || heuristic.TelemetryName.Matches(method)
 }
 

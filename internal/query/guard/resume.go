@@ -61,8 +61,8 @@ func (fd *Finder) decidingReads(f *ir.Func, b *ir.Block) []valueflow.Read {
 // testedCallee returns the function whose error or bool result b tests, or nil if there
 // is not exactly one.
 func (fd *Finder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
-	if c := b.If; c != nil && c.Key.Kind == 'c' && f.Nodes[c.Key.Index] != nil {
-		if callees := fd.Callees(f, f.Nodes[c.Key.Index]); len(callees) == 1 {
+	if c := b.If; c != nil && f.CallOf(c.Key) != nil {
+		if callees := fd.Callees(f, f.CallOf(c.Key)); len(callees) == 1 {
 			return callees[0]
 		}
 	}
@@ -152,8 +152,8 @@ func (fd *Finder) IsStateScanned(table, column, value string) bool {
 		if f.Test {
 			continue
 		}
-		for _, n := range f.Nodes {
-			if n != nil && n.Kind <= ir.NodeDefer && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
+		for n := range f.Calls() {
+			if slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
 				return (table == "" || e.Table == "" || normalizeTable(e.Table) == normalizeTable(table)) && fd.scansState(f, n, &e, column, value)
 			}) {
 				return true

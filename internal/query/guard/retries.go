@@ -37,8 +37,8 @@ func (r *Retry) DuplicateGuard() verdict.Reason {
 // Retries returns the writes below the calls that f retries.
 func (fd *Finder) Retries(f *ir.Func) []Retry {
 	var out []Retry
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind != ir.NodeCall || n.Entry != nil {
+	for n := range f.All() {
+		if n.Kind != ir.NodeCall || n.Entry != nil {
 			continue
 		}
 		if isRetriedOnAnyError(f, n) || catalog.RetriesCallback(n.Static) {

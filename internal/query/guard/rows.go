@@ -198,16 +198,16 @@ func isUnset(o *ir.Lineage) bool {
 func (fd *Finder) followsInsert(chain *paths.Chain) bool {
 	l := chain.Path[len(chain.Path)-1]
 	g := fd.graph(l.Func)
-	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n != l.Node && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert }) && g.Before(n, l.Node)
+	return l.Func.Any(func(n *ir.Node) bool {
+		return n != l.Node && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write && e.Op == catalog.Insert }) && g.Before(n, l.Node)
 	})
 }
 
 // publishesBefore reports whether a publish may precede the call l in its function.
 func (fd *Finder) publishesBefore(l paths.Frame) bool {
 	g := fd.graph(l.Func)
-	return slices.ContainsFunc(l.Func.Nodes, func(n *ir.Node) bool {
-		return n != nil && n != l.Node && n.Kind <= ir.NodeDefer && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)
+	return l.Func.Any(func(n *ir.Node) bool {
+		return n != l.Node && n.IsCall() && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)
 	})
 }
 

@@ -101,8 +101,8 @@ func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 			return slices.ContainsFunc(slices.Concat(fd.rejectionReads(g)...), changes.setsConstant)
 		}
 		return slices.ContainsFunc(fd.rejectionReads(g), func(reads []valueflow.Read) bool { return !changes.cannotDetectRepeat(reads, true) }) ||
-			slices.ContainsFunc(g.Nodes, func(n *ir.Node) bool {
-				return n != nil && n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes)
+			g.Any(func(n *ir.Node) bool {
+				return n.Kind == ir.NodeCall && n.ErrResult && fd.mayReject(g, n, changes)
 			})
 	})
 }
@@ -117,8 +117,8 @@ func (fd *Finder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footprint) b
 			testsChange := func(b *ir.Predicate) bool {
 				return !testsLookupError(b) && changes.detectsRepeat(fd.tracer.ReadsOf(g, b.From))
 			}
-			return failsOnBranch(g, testsChange) || slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
-				return m != nil && m.Kind == ir.NodeCall && m.ErrResult && fd.rejectsDuplicate(g, m, changes)
+			return failsOnBranch(g, testsChange) || g.Any(func(m *ir.Node) bool {
+				return m.Kind == ir.NodeCall && m.ErrResult && fd.rejectsDuplicate(g, m, changes)
 			})
 		})
 	})
@@ -162,14 +162,14 @@ func returnsConstructedError(g *ir.Func, block int) bool {
 		return false
 	}
 	isError := func(v *ir.Value) bool { return v != nil && v.Type == "error" }
-	return ret.Err.Key == ir.Key{Kind: 'c', Index: call.ID} && !slices.ContainsFunc(call.Args, isError)
+	return ret.Err.Key == call.ErrKey() && !slices.ContainsFunc(call.Args, isError)
 }
 
 // failsOnBranch reports whether g creates an error on the found side of a branch
 // that satisfies match.
 func failsOnBranch(g *ir.Func, match func(*ir.Predicate) bool) bool {
-	hasEffects := func(n *ir.Node) bool { return n != nil && len(n.Effects) > 0 }
-	isValidator := len(g.Results) == 1 && g.ErrResult == 0 && !slices.ContainsFunc(g.Nodes, hasEffects)
+	hasEffects := func(n *ir.Node) bool { return len(n.Effects) > 0 }
+	isValidator := len(g.Results) == 1 && g.ErrResult == 0 && !g.Any(hasEffects)
 	fails := func(to, other int) bool {
 		if cfg.ReturnsNewError(g, to) {
 			return true

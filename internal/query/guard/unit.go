@@ -17,7 +17,7 @@ func IsUnitCall(n *ir.Node) bool {
 // IsInboxDo reports whether f is Do of a generated inbox, which makes its claim when a
 // dbtx unit begins.
 func IsInboxDo(f *ir.Func) bool {
-	return f != nil && f.Name == "Do" && slices.ContainsFunc(f.Nodes, IsUnitCall)
+	return f != nil && f.Name == "Do" && f.Any(IsUnitCall)
 }
 
 // isInboxOn reports whether n calls On of a generated inbox, which is generic.

@@ -169,8 +169,8 @@ func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
 		if f.Test || !fd.prog.IR.Own[f.Package] || users == callgraph.AllBinaries || slices.Contains(out, users) {
 			continue
 		}
-		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && (n.HasEffect(paths.IsWrite) || slices.ContainsFunc(n.Args, isPool) || slices.ContainsFunc(n.Results, isPool))
+		if f.Any(func(n *ir.Node) bool {
+			return n.HasEffect(paths.IsWrite) || slices.ContainsFunc(n.Args, isPool) || slices.ContainsFunc(n.Results, isPool)
 		}) {
 			out = append(out, users)
 		}

@@ -45,7 +45,7 @@ func (w *Walker) slice(f *ir.Func) funcSlice {
 			observable[i] = n != nil && (key.watched || w.isObservable(n))
 		}
 		blocks := cfg.Liveness(f, func(n cfg.LiveNode) bool {
-			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(ir.Key{Kind: 'c', Index: n.ID})
+			isUsed := n.Out.Has(cfg.ResultsKey(n.ID)) || !n.DataResult && n.Out.Has(n.ErrKey())
 			return observable[n.ID] || isUsed && len(w.Prog.Calls.Resolve(n.Node).Symbols) > 0
 		})
 		return funcSlice{blocks, cfg.Order(f)}

@@ -220,7 +220,7 @@ func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []
 
 func bindCell(s, entry *State, c *ir.Value, i int) {
 	for _, isBool := range []bool{false, true} {
-		entry.setOutcome(ir.Key{Kind: 'f', Index: i, Bool: isBool}, s.outcomeOf(c.VariableKey(isBool)))
+		entry.setOutcome(ir.Key{Kind: ir.KeyFree, Index: i, Bool: isBool}, s.outcomeOf(c.VariableKey(isBool)))
 	}
 }
 
@@ -290,7 +290,7 @@ func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
 			}
 			for _, x := range w.invoke(act, s, n, t, make([]value, len(t.f.Params))) {
 				// Drop failures that n cannot return; errgroup reports them from Wait.
-				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(ir.Key{Kind: 'c', Index: n.ID}) != ir.Yes {
+				if n.ErrResult || t.f.ErrResult < 0 || x.outcomeOf(n.ErrKey()) != ir.Yes {
 					out = append(out, x)
 				}
 			}

@@ -185,7 +185,7 @@ func NewChains(p *model.Program) *Chains {
 // callee.
 func (w *Chains) IsCertain(chain *Chain) bool {
 	return !slices.ContainsFunc(chain.Path[:len(chain.Path)-1], func(l Frame) bool {
-		return l.Node.Kind > ir.NodeDefer || l.Node.Static == "" && len(w.Prog.Calls.Resolve(l.Node).Symbols) != 1
+		return !l.Node.IsCall() || l.Node.Static == "" && len(w.Prog.Calls.Resolve(l.Node).Symbols) != 1
 	})
 }
 
@@ -338,8 +338,8 @@ func (w *Chains) handlerCallers(f *ir.Func) []Frame {
 	var out []Frame
 	helpers := map[string]bool{}
 	if parent := w.Prog.IR.Funcs[f.Parent]; parent != nil {
-		for _, n := range parent.Nodes {
-			if n == nil || n.Kind > ir.NodeDefer || !UsesClosure(n, f.Symbol) {
+		for n := range parent.Calls() {
+			if !UsesClosure(n, f.Symbol) {
 				continue
 			}
 			if w.Prog.Handlers.Reaches(f.Parent) {

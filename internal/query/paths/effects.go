@@ -43,7 +43,7 @@ func (w *Walker) effect(act *activation, s *State, n *ir.Node, e *ir.Effect) []*
 			w.emit(act, s, n, Event{Kind: RolledBack, Effect: e, Tx: i})
 			s.close(i)
 		}
-		if key := (ir.Key{Kind: 'c', Index: n.ID}); w.opts.ClassifyErrors && act.live.Has(key) {
+		if key := n.ErrKey(); w.opts.ClassifyErrors && act.live.Has(key) {
 			s.setOutcome(key, ir.No) // "return tx.Rollback()" hides the original error
 		}
 		return []*State{s}
@@ -97,12 +97,12 @@ type statementKey struct {
 // splitOnError returns s marked as the success of n, followed by a copy marked as
 // its failure if the code tests the error.
 func (w *Walker) splitOnError(act *activation, s *State, n *ir.Node) []*State {
-	if !act.live.Has(ir.Key{Kind: 'c', Index: n.ID}) {
+	if !act.live.Has(n.ErrKey()) {
 		return []*State{s}
 	}
 	failed := w.pool.clone(s)
-	failed.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, ir.Yes)
-	s.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, ir.No)
+	failed.setOutcome(n.ErrKey(), ir.Yes)
+	s.setOutcome(n.ErrKey(), ir.No)
 	return []*State{s, failed}
 }
 

@@ -263,10 +263,11 @@ func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
 // bindsNil reports whether v is the result of a call such as tx.Stmt(stmt) on a nil handle.
 // That call would panic, so the path has not made it.
 func (w *Walker) bindsNil(act *activation, s *State, v *ir.Value) bool {
-	if v.Kind != ir.ValueCall || v.Index < 0 || v.Index >= len(act.f.Nodes) || act.f.Nodes[v.Index] == nil {
+	call := act.f.Node(v.Index)
+	if v.Kind != ir.ValueCall || call == nil {
 		return false
 	}
-	return act.f.Nodes[v.Index].HasEffect(func(e *ir.Effect) bool {
+	return call.HasEffect(func(e *ir.Effect) bool {
 		h := e.Handle.Unwrap()
 		return e.Kind == catalog.Bind && h != nil && h.Kind == ir.ValueParam && w.eval(act, s, h).kind == nilHandle
 	})

@@ -21,14 +21,14 @@ func nodeHasEffect(p *model.Program, f *ir.Func, n *ir.Node, which func(*ir.Effe
 	if n.Kind != ir.NodeRunDefers {
 		return n.HasEffect(which)
 	}
-	return slices.ContainsFunc(f.Nodes, func(d *ir.Node) bool {
-		if d == nil || d.Kind != ir.NodeDefer {
+	return f.Any(func(d *ir.Node) bool {
+		if d.Kind != ir.NodeDefer {
 			return false
 		}
 		return slices.ContainsFunc(p.Calls.Resolve(d).Symbols, func(s string) bool {
 			g := p.IR.Funcs[s]
-			return g != nil && slices.ContainsFunc(g.Nodes, func(m *ir.Node) bool {
-				return m != nil && m.Kind != ir.NodeRunDefers && nodeHasEffect(p, g, m, which)
+			return g != nil && g.Any(func(m *ir.Node) bool {
+				return m.Kind != ir.NodeRunDefers && nodeHasEffect(p, g, m, which)
 			})
 		})
 	})

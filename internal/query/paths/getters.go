@@ -101,8 +101,8 @@ func (w *Walker) walkGetter(act *activation, s *State, n *ir.Node, t target, arg
 	for _, e := range r.returns {
 		o := w.pool.clone(s)
 		o.setVals(n.ID, renameAll(e.vals, back))
-		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
-		o.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
+		o.setOutcome(n.ErrKey(), e.err)
+		o.setOutcome(n.BoolKey(), e.bool)
 		out = append(out, o)
 	}
 	if len(out) == 0 { // it never returns, or calls itself

@@ -113,8 +113,8 @@ func hasWorkerLoop(f *ir.Func) bool {
 // isRetryDelay reports whether block belongs to a retry loop, in which a timer is
 // only a backoff.
 func isRetryDelay(f *ir.Func, block int) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.Kind == ir.NodeCall && len(cfg.RetryBlocks(f, n)) > 0 && cfg.InnermostLoop(f, f.BlockOf(n)) == cfg.InnermostLoop(f, block)
+	return f.Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && len(cfg.RetryBlocks(f, n)) > 0 && cfg.InnermostLoop(f, f.BlockOf(n)) == cfg.InnermostLoop(f, block)
 	})
 }
 
@@ -151,8 +151,8 @@ func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
 
 // receivesAfter reports whether f receives from a channel after n.
 func receivesAfter(f *ir.Func, n *ir.Node) bool {
-	return slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-		return m != nil && m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received()) > 0)
+	return f.Any(func(m *ir.Node) bool {
+		return m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received()) > 0)
 	})
 }
 

@@ -38,10 +38,10 @@ func (w *Walker) evalWithValue(act *activation, s *State, v *ir.Value) value {
 // library function that takes and returns a context, such as a tracer's Start, is assumed
 // to keep its values.
 func (w *Walker) derivedContext(act *activation, s *State, v *ir.Value) value {
-	if len(s.Txs) == 0 || v.Type != "Context" || v.Index < 0 || v.Index >= len(act.f.Nodes) {
+	if len(s.Txs) == 0 || v.Type != "Context" {
 		return value{}
 	}
-	n := act.f.Nodes[v.Index]
+	n := act.f.Node(v.Index)
 	if n == nil || len(w.Prog.Calls.Resolve(n).Symbols) > 0 || slices.Contains(act.deriving, n) {
 		return value{}
 	}

@@ -262,7 +262,7 @@ func (s *State) outcomeOf(k ir.Key) ir.Outcome {
 }
 
 func (s *State) setOutcome(k ir.Key, o ir.Outcome) {
-	if k.Kind == 0 || s.outcomeOf(k) == o {
+	if !k.IsTracked() || s.outcomeOf(k) == o {
 		return
 	}
 	s.outcomes = without(s.outcomes, func(x outcome) bool { return x.key == k })
@@ -325,7 +325,7 @@ func (s *State) key(ignored Bits) digest {
 // Comparisons are forgotten on back edges.
 func (s *State) assumeMatch(b *ir.Block, succ int) bool {
 	if slices.Contains(b.Loops, b.Succs[succ]) {
-		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind == 'e' })
+		s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind == ir.KeyCase })
 	}
 	if b.If == nil || len(b.If.Excludes) == 0 || succ != b.If.CaseSide {
 		return true
@@ -344,7 +344,7 @@ func (s *State) exclude(keys []ir.Key) {
 	for _, k := range keys {
 		if i, found := s.findOutcome(k); found {
 			s.outcomes[i].out = ir.No
-		} else if k.Kind != 0 {
+		} else if k.IsTracked() {
 			s.outcomes = slices.Insert(s.outcomes, i, outcome{k, ir.No})
 		}
 	}

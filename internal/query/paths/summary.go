@@ -229,7 +229,7 @@ func (w *Walker) exit(act *activation, s *State, n *ir.Node, r *funcSummary, see
 	e.state.vals, e.state.defers, e.state.loops = nil, 0, nil
 	w.closeLeaks(act, &e)
 	// The function that created a closure reads its captured variables.
-	s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind != 'f' })
+	s.outcomes = without(s.outcomes, func(o outcome) bool { return o.key.Kind != ir.KeyFree })
 	switch i, grown := seen.add(s, e.results().flags(e.failed, e.expected), &w.opts); {
 	case !grown:
 		r.exits[i].state.witness.merge(s.witness, w.opts.AllWitnesses)
@@ -364,8 +364,8 @@ func (w *Walker) applyExit(act *activation, s *State, n *ir.Node, t target, r *f
 	if act.live.Has(cfg.ResultsKey(n.ID)) {
 		out.setVals(n.ID, renameAll(e.vals, back))
 	}
-	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, e.err)
-	out.setOutcome(ir.Key{Kind: 'c', Index: n.ID, Bool: true}, e.bool)
+	out.setOutcome(n.ErrKey(), e.err)
+	out.setOutcome(n.BoolKey(), e.bool)
 	returnCells(out, t.cells, e.state)
 	return out
 }
@@ -409,7 +409,7 @@ func (w *Walker) importWitnesses(out *State, act *activation, n *ir.Node, id, in
 func returnCells(out *State, cells []*ir.Value, in *State) {
 	for i, c := range cells {
 		for _, isBool := range []bool{false, true} {
-			o := in.outcomeOf(ir.Key{Kind: 'f', Index: i, Bool: isBool})
+			o := in.outcomeOf(ir.Key{Kind: ir.KeyFree, Index: i, Bool: isBool})
 			out.setOutcome(c.VariableKey(isBool), o)
 		}
 	}

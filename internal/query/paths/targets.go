@@ -125,8 +125,8 @@ func usesPool(f *ir.Func) bool { return usesFieldHandle(f, catalog.Pool) }
 // usesFieldHandle reports whether f has an effect on a handle of class c that is
 // stored in a field.
 func usesFieldHandle(f *ir.Func, c catalog.Class) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
+	return f.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.Effects, func(e ir.Effect) bool {
 			return e.Class == c && e.Handle != nil && e.Handle.Kind == ir.ValueField
 		})
 	})

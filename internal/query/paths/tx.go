@@ -1,8 +1,6 @@
 package paths
 
 import (
-	"slices"
-
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -21,7 +19,7 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 		return w.callWithHandle(act, s, n, e) // joins the open transaction
 	}
 	failed := w.pool.clone(s)
-	failed.setOutcome(ir.Key{Kind: 'c', Index: n.ID}, ir.Yes)
+	failed.setOutcome(n.ErrKey(), ir.Yes)
 	out := []*State{failed}
 	for _, t := range ts {
 		if e.Func.Kind == ir.ValueClosure {
@@ -80,7 +78,7 @@ func (w *Walker) inTx(act *activation, s *State, n *ir.Node, e *ir.Effect, t tar
 // endTx commits the transaction if the callback may have returned nil. It always
 // adds a rolled-back state, since the commit itself may fail.
 func (w *Walker) endTx(act *activation, s *State, n *ir.Node, e *ir.Effect, id int) []*State {
-	key := ir.Key{Kind: 'c', Index: n.ID}
+	key := n.ErrKey()
 	s.setVals(n.ID, nil)
 	i := s.txIndex(id)
 	if i < 0 { // the function ended it itself
@@ -123,8 +121,8 @@ func (w *Walker) openTx(act *activation, s *State, outer bool) int {
 }
 
 func beginsTx(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx })
+	return f.Any(func(n *ir.Node) bool {
+		return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin || e.Kind == catalog.RunInTx })
 	})
 }
 

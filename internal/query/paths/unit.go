@@ -43,8 +43,8 @@ func (w *Walker) routedTx(act *activation, s *State, n *ir.Node) int {
 	}
 	if i, constructor := unitOf(s, w.eval(act, s, n.Arg(0))), act.f.Package+".New"; i >= 0 {
 		for _, f := range w.Prog.IR.Funcs {
-			if slices.ContainsFunc(f.Nodes, func(m *ir.Node) bool {
-				return m != nil && m.Static == constructor && m.Arg(0) != nil && m.Arg(0).Unit != nil
+			if f.Any(func(m *ir.Node) bool {
+				return m.Static == constructor && m.Arg(0) != nil && m.Arg(0).Unit != nil
 			}) {
 				return i
 			}
@@ -62,7 +62,7 @@ func (w *Walker) isFallback(act *activation, n *ir.Node, t target) bool {
 	if n.Iface == "" || t.f == nil || len(act.params) == 0 || !act.params[0].isOutboxContext() {
 		return false
 	}
-	return slices.ContainsFunc(act.f.Nodes, func(m *ir.Node) bool {
-		return m != nil && m.Iface != n.Iface && slices.Contains(w.Prog.Calls.Resolve(m).Symbols, t.f.Symbol+"Context")
+	return act.f.Any(func(m *ir.Node) bool {
+		return m.Iface != n.Iface && slices.Contains(w.Prog.Calls.Resolve(m).Symbols, t.f.Symbol+"Context")
 	})
 }

@@ -385,7 +385,7 @@ func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bo
 			// An error matched by its text is used as a result, not as a failure.
 			s.failed, s.expected = !c.Is(ir.TestsErrorText), c.Is(ir.TestsErrorKind)
 		}
-	case c.Key.Kind == 'c': // a call succeeded
+	case c.Key.Kind == ir.KeyCall: // a call succeeded
 		if have == ir.Unknown {
 			s.clearOnSuccess(c.Key.Index, w.opts.ClearOnSuccess)
 		}

@@ -103,8 +103,8 @@ func (p *Index) BrokerDiscards(e *ir.Effect) bool {
 
 func (p *Index) usesJetStream() bool {
 	for _, f := range p.prog.IR.Funcs {
-		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool {
-			return n != nil && catalog.IsJetStreamFunc(n.Static)
+		if f.Any(func(n *ir.Node) bool {
+			return catalog.IsJetStreamFunc(n.Static)
 		}) {
 			return true
 		}
@@ -121,9 +121,8 @@ func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
 	}
 	shows = p.prog.Handlers.ServesRequest(f) || p.prog.Summary.Reach(f.Symbol).Has(ir.AccessesKeys)
 	for g := range cfg.Reachable(p.calleesOutsideCatalog, f) {
-		for _, n := range g.Nodes {
+		for n := range g.All() {
 			switch {
-			case n == nil:
 			case n.Kind == ir.NodeSend || len(n.Sent()) > 0:
 				if p.prog.Summary.HasDurableReader(n) {
 					return false, true
@@ -137,7 +136,7 @@ func (p *Index) classifySubscriber(f *ir.Func) (shows, keeps bool) {
 	return shows, false
 }
 
-func isCallOutsideCatalog(n *ir.Node) bool { return n.Kind <= ir.NodeDefer && n.Entry == nil }
+func isCallOutsideCatalog(n *ir.Node) bool { return n.IsCall() && n.Entry == nil }
 
 func (p *Index) calleesOutsideCatalog(f *ir.Func) []*ir.Func {
 	var out []*ir.Func

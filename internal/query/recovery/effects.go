@@ -76,7 +76,7 @@ func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir
 		entered, callees := map[*ir.Node]bool{}, 0
 		push := func(above []ir.Call, f *ir.Func, nodes []*ir.Node) {
 			for _, n := range nodes {
-				if n == nil || n.Kind > ir.NodeDefer || len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
+				if n == nil || !n.IsCall() || len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
 					continue
 				}
 				if path := append(slices.Clip(above), ir.Call{Func: f, Node: n}); follow(path) {
@@ -105,7 +105,7 @@ func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir
 func (p *Index) callees(n *ir.Node) []*ir.Func { return p.calleeLists.Get(n, p.findCallees) }
 
 func (p *Index) findCallees(n *ir.Node) []*ir.Func {
-	if n == nil || n.Kind > ir.NodeDefer || n.Entry != nil && n.Entry.Kind == catalog.Handler {
+	if n == nil || !n.IsCall() || n.Entry != nil && n.Entry.Kind == catalog.Handler {
 		return nil
 	}
 	var out []*ir.Func
@@ -132,8 +132,8 @@ func (p *Index) findCallees(n *ir.Node) []*ir.Func {
 func (p *Index) EffectsBefore(s *paths.Candidate) iter.Seq[Query] {
 	graph, first, second := cfg.NewGraph(s.Func), s.First.Node(), s.Second.Node()
 	var calls []*ir.Node
-	for _, n := range s.Func.Nodes {
-		if n != nil && (n == first || graph.Before(n, first) || graph.Precedes(n, second)) {
+	for n := range s.Func.All() {
+		if n == first || graph.Before(n, first) || graph.Precedes(n, second) {
 			calls = append(calls, n)
 		}
 	}

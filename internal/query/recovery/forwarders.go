@@ -188,11 +188,11 @@ func (ff *forwarderFilter) storesData(mark Query) bool {
 // updates. Their rows are business state.
 func (ff *forwarderFilter) dropSharedTables() {
 	for _, f := range ff.prog.IR.Funcs {
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			if len(ff.outboxes) == 0 {
 				return
 			}
-			if n == nil || f.Test || ff.own[n] {
+			if f.Test || ff.own[n] {
 				continue
 			}
 			effects := slices.Clone(n.Effects)

@@ -22,8 +22,8 @@ type wiringKey struct {
 func FindWiring(prog *ir.Program, calls *callgraph.Graph) Wiring {
 	w := Wiring{calls, map[wiringKey]callgraph.BinarySet{}}
 	for _, f := range prog.Funcs {
-		for _, n := range f.Nodes {
-			if n == nil || directive.RoleOf(n.Annotations()) == "" || f.Test {
+		for n := range f.All() {
+			if directive.RoleOf(n.Annotations()) == "" || f.Test {
 				continue
 			}
 			callee, binaries := prog.Funcs[n.Static], calls.BinariesOf(f.Package)

@@ -94,5 +94,5 @@ func changesFilter(write *ir.Effect, reads []Query) bool {
 // isWrapper reports whether c is the only call of its function that has an effect.
 func (p *Index) isWrapper(c ir.Call) bool {
 	hasEffects := p.reaches(ir.Reads | ir.Writes | ir.WritesOutbox | ir.Publishes | ir.CallsExternal)
-	return !slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool { return n != c.Node && hasEffects(n) })
+	return !c.Func.Any(func(n *ir.Node) bool { return n != c.Node && hasEffects(n) })
 }

@@ -47,10 +47,10 @@ func (p *Index) hasOtherEffects(f *ir.Func) bool {
 		return out
 	}
 	isOther := func(n *ir.Node) bool {
-		return n != nil && (n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&more != 0 }) ||
-			len(n.Effects) == 0 && n.Iface != "" && p.prog.Summary.AnyReaches(p.prog.Calls.Implementations(n.Iface+"."+n.Method), more))
+		return n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&more != 0 }) ||
+			len(n.Effects) == 0 && n.Iface != "" && p.prog.Summary.AnyReaches(p.prog.Calls.Implementations(n.Iface+"."+n.Method), more)
 	}
-	return cfg.Reaches(func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, isOther) }, callees, f)
+	return cfg.Reaches(func(g *ir.Func) bool { return g.Any(isOther) }, callees, f)
 }
 
 // handleParam identifies the parameter that is or carries a database handle.
@@ -65,8 +65,8 @@ func (p *Index) outboxHandle(f *ir.Func, callers ...*ir.Func) (at handleParam, o
 	if slices.Contains(callers, f) {
 		return handleParam{}, false
 	}
-	for _, n := range f.Nodes {
-		if n == nil || n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer {
+	for n := range f.All() {
+		if n.Kind != ir.NodeCall && n.Kind != ir.NodeDefer {
 			continue
 		}
 		one, stores, known := p.outboxHandleOfCall(f, n, callers)

@@ -115,7 +115,7 @@ func splitCallsByLoop(f *ir.Func, head int) (inside, before []*ir.Node) {
 		for _, id := range f.Blocks[i].Nodes {
 			n := f.Nodes[id]
 			switch {
-			case n == nil || n.Kind > ir.NodeDefer:
+			case n == nil || !n.IsCall():
 			case slices.Contains(f.Blocks[i].Loops, head):
 				inside = append(inside, n)
 			default:
@@ -129,7 +129,7 @@ func splitCallsByLoop(f *ir.Func, head int) (inside, before []*ir.Node) {
 // reaches returns a test for calls that have an effect of one of the kinds.
 func (p *Index) reaches(kinds ir.Kinds) func(*ir.Node) bool {
 	return func(n *ir.Node) bool {
-		return n != nil && n.Kind <= ir.NodeDefer &&
+		return n != nil && n.IsCall() &&
 			(n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&kinds != 0 }) || p.prog.Summary.AnyReaches(p.prog.Calls.Resolve(n).Symbols, kinds))
 	}
 }
@@ -273,8 +273,8 @@ func (p *Index) recoversMessages(x Poller) bool {
 	isOperation := func(c ir.Call) bool {
 		graph := cfg.NewGraph(c.Func)
 		before := func(kind ir.Kinds) bool {
-			return slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool {
-				return n != nil && graph.Precedes(n, c.Node) && (p.reaches(kind)(n) ||
+			return c.Func.Any(func(n *ir.Node) bool {
+				return graph.Precedes(n, c.Node) && (p.reaches(kind)(n) ||
 					slices.ContainsFunc(p.callees(n), func(f *ir.Func) bool { return p.prog.Summary.Reach(f.Symbol).Has(kind) }))
 			})
 		}

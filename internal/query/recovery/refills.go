@@ -17,7 +17,7 @@ func (p *Index) channelRefillers(channel string) []Poller {
 	var out []Poller
 	for _, s := range p.prog.IR.Order {
 		f := p.prog.IR.Funcs[s]
-		if f.Test || !p.prog.Summary.Reach(s).Has(ir.Reads) || !slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.InLoop && sendsOn(n, channel) }) {
+		if f.Test || !p.prog.Summary.Reach(s).Has(ir.Reads) || !f.Any(func(n *ir.Node) bool { return n.InLoop && sendsOn(n, channel) }) {
 			continue
 		}
 		if reads := p.rowSources(f, f.Nodes); len(reads) > 0 {

@@ -227,8 +227,8 @@ func (p *Index) buildGraph() *graph {
 
 func callsOf(f *ir.Func) []ir.Call {
 	var out []ir.Call
-	for _, n := range f.Nodes {
-		if n != nil && n.Kind <= ir.NodeDefer && !f.Test {
+	for n := range f.Calls() {
+		if !f.Test {
 			out = append(out, ir.Call{Func: f, Node: n})
 		}
 	}
@@ -312,7 +312,7 @@ func (g *graph) above(calls ...ir.Call) iter.Seq[ir.Call] {
 func (g *graph) below(funcs ...*ir.Func) []ir.Call {
 	var out []ir.Call
 	for f := range cfg.Reachable(func(f *ir.Func) (next []*ir.Func) {
-		for _, n := range f.Nodes {
+		for n := range f.All() {
 			next = append(next, g.Callees[n]...)
 		}
 		return next
@@ -358,7 +358,7 @@ func (g *graph) pathsFrom(f *ir.Func, to targets) []Query {
 		visit   func(above []ir.Call, in *ir.Func)
 	)
 	visit = func(above []ir.Call, in *ir.Func) {
-		for _, n := range in.Nodes {
+		for n := range in.All() {
 			if !to.leading[n] {
 				continue
 			}

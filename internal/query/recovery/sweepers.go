@@ -78,7 +78,7 @@ func (p *Index) reachesHandlerCode(n *ir.Node, rowType string) bool {
 	}
 	return cfg.Reaches(shared, func(f *ir.Func) (next []*ir.Func) {
 		if !p.prog.Handlers.Reaches(f.Symbol) {
-			for _, call := range f.Nodes {
+			for call := range f.All() {
 				next = append(next, p.callees(call)...)
 			}
 		}
@@ -105,7 +105,7 @@ func (p *Index) findPeriodic() map[string]bool {
 	var timers []string
 	callees := map[string][]string{}
 	for symbol, f := range p.prog.IR.Funcs {
-		if slices.ContainsFunc(f.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop }) {
+		if f.Any(func(n *ir.Node) bool { return n.WaitsOnTimer && n.InLoop }) {
 			timers = append(timers, symbol)
 		}
 		for _, caller := range p.prog.Calls.Callers(symbol) {
