@@ -23,7 +23,7 @@ func AtomicClaim(calls []paths.Frame) verdict.Reason {
 }
 
 // AlwaysClaimed reports whether handlers reach a call only through an [AtomicClaim].
-func (fd *Finder) AlwaysClaimed(call paths.Frame) bool {
+func (fd *lockFinder) AlwaysClaimed(call paths.Frame) bool {
 	chains := fd.To(call.Func, call.Node)
 	return len(chains) > 0 && !slices.ContainsFunc(chains, func(c paths.Chain) bool { return !AtomicClaim(c.Path).IsValid() })
 }
@@ -35,19 +35,19 @@ func IsDeclaredDedupe(n *ir.Node) bool {
 }
 
 // inTransaction reports whether the last call of the chain appears to run in a transaction.
-func (fd *Finder) inTransaction(chain *paths.Chain) bool {
+func (fd *lockFinder) inTransaction(chain *paths.Chain) bool {
 	return fd.beginsBefore(chain, chain.Path[len(chain.Path)-1].Node)
 }
 
 // hasNoTransaction reports whether neither the chain nor any caller begins a transaction.
-func (fd *Finder) hasNoTransaction(chain *paths.Chain) bool {
+func (fd *lockFinder) hasNoTransaction(chain *paths.Chain) bool {
 	_, declared := fd.prog.Handlers.Declared(chain.Path[0].Func.Symbol) // its callers are out of sight
 	return !declared && !fd.inTransaction(chain) && !fd.transactional.Get(chain.Path[len(chain.Path)-1].Func, fd.MayRunInTransaction)
 }
 
 // beginsBefore reports whether a transaction is open at n, a call in the last function
 // of the chain: n uses one, or a function on the chain has begun one or runs in one.
-func (fd *Finder) beginsBefore(chain *paths.Chain, n *ir.Node) bool {
+func (fd *lockFinder) beginsBefore(chain *paths.Chain, n *ir.Node) bool {
 	if n.HasEffect(isPooled) {
 		return false
 	}
@@ -65,7 +65,7 @@ func (fd *Finder) beginsBefore(chain *paths.Chain, n *ir.Node) bool {
 }
 
 // begins reports whether n begins a transaction, itself or as a helper that returns one.
-func (fd *Finder) begins(f *ir.Func, n *ir.Node) bool {
+func (fd *lockFinder) begins(f *ir.Func, n *ir.Node) bool {
 	isBegin := func(n *ir.Node) bool {
 		return n != nil && n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Begin })
 	}
@@ -75,10 +75,12 @@ func (fd *Finder) begins(f *ir.Func, n *ir.Node) bool {
 }
 
 // holdsLock reports whether a lock or an isolated transaction precedes the end of the chain.
-func (fd *Finder) holdsLock(chain *paths.Chain) bool { return fd.isLockedAbove(chain, len(chain.Path)) }
+func (fd *lockFinder) holdsLock(chain *paths.Chain) bool {
+	return fd.isLockedAbove(chain, len(chain.Path))
+}
 
 // isLockedAbove is like holdsLock for the frames of the chain before the given level.
-func (fd *Finder) isLockedAbove(chain *paths.Chain, level int) bool {
+func (fd *lockFinder) isLockedAbove(chain *paths.Chain, level int) bool {
 	for i, l := range chain.Path[:level] {
 		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == l.Func.Symbol
 		if wraps && fd.takesLock(l.Func, l.Node) || fd.follows(l, fd.takesLock) {
@@ -89,8 +91,31 @@ func (fd *Finder) isLockedAbove(chain *paths.Chain, level int) bool {
 }
 
 // follows reports whether a call that satisfies match may precede the call at.
-func (fd *Finder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) bool) bool {
+func (fd *lockFinder) follows(at paths.Frame, match func(*ir.Func, *ir.Node) bool) bool {
 	return at.Func.Any(func(n *ir.Node) bool {
 		return n != at.Node && n.Kind == ir.NodeCall && fd.graph(at.Func).Before(n, at.Node) && match(at.Func, n)
 	})
+}
+
+// MayRunInTransaction reports whether the callers of f are unknown, or one of them
+// begins or ends a transaction.
+func (fd *lockFinder) MayRunInTransaction(f *ir.Func) bool {
+	transacts := func(n *ir.Node) bool {
+		return n != nil && n.HasEffect(func(e *ir.Effect) bool {
+			return e.Kind == catalog.Begin || e.Kind == catalog.Commit || e.Kind == catalog.RunInTx
+		})
+	}
+	for call := range fd.transitiveCallers(f, fd.allCallers) {
+		for n := range call.Func.All() {
+			if transacts(n) || n.Kind == ir.NodeDefer && summary.CallReaches(fd.prog.Summary, n, ir.Transacts) {
+				return true
+			}
+		}
+	}
+	return !fd.prog.Handlers.Reaches(f.Symbol)
+}
+
+// mayRollBack reports whether e, at the end of the chain, may run in a transaction.
+func (fd *lockFinder) mayRollBack(chain *paths.Chain, e *ir.Effect) bool {
+	return !isPooled(e) && !fd.hasNoTransaction(chain)
 }

@@ -9,9 +9,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// A branchFinder answers which branches select a call chain, and on what they depend.
+type branchFinder struct {
+	*code
+	ignoresPayload map[string]bool
+}
+
 // EventTypes returns the constants that the message must equal for the call at
 // level to run, such as the cases of a switch on the event type.
-func (fd *Finder) EventTypes(chain *paths.Chain, level int) []string {
+func (fd *branchFinder) EventTypes(chain *paths.Chain, level int) []string {
 	l := chain.Path[level]
 	g, at := fd.graph(l.Func), chain.UpTo(l.Func)
 	n := g.BlockOf(l.Node)
@@ -72,7 +78,7 @@ func SameTopic(a, b *paths.Chain) bool {
 // RecordsFailure reports whether the chain passes through the error branch of a
 // call that does more than read. A write there records the outcome of the handler's
 // own attempt.
-func (fd *Finder) RecordsFailure(chain *paths.Chain) bool {
+func (fd *branchFinder) RecordsFailure(chain *paths.Chain) bool {
 	for _, l := range chain.Path {
 		g := fd.graph(l.Func)
 		at := g.BlockOf(l.Node)
@@ -87,7 +93,7 @@ func (fd *Finder) RecordsFailure(chain *paths.Chain) bool {
 
 // RecordsOutcome reports whether the success or failure of a call on the chain that does more
 // than read chooses between all of the given constants.
-func (fd *Finder) RecordsOutcome(chain *paths.Chain, consts []string) bool {
+func (fd *branchFinder) RecordsOutcome(chain *paths.Chain, consts []string) bool {
 	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
 		return slices.ContainsFunc(l.Func.Blocks, func(b ir.Block) bool {
 			isOther := func(c string) bool { return !slices.Contains(b.If.Selects, c) }
@@ -98,7 +104,7 @@ func (fd *Finder) RecordsOutcome(chain *paths.Chain, consts []string) bool {
 
 // StoredDataSeparates reports whether a comparison of stored data, in which the message has no
 // part, decides which of the two chains one delivery follows.
-func (fd *Finder) StoredDataSeparates(a, b *paths.Chain) bool {
+func (fd *branchFinder) StoredDataSeparates(a, b *paths.Chain) bool {
 	for i := range min(len(a.Path), len(b.Path)) {
 		x, y := a.Path[i], b.Path[i]
 		if x.Func != y.Func {
@@ -116,7 +122,7 @@ func (fd *Finder) StoredDataSeparates(a, b *paths.Chain) bool {
 
 // FollowsDeadline reports whether the chain takes the way out of a comparison of stored data with
 // the clock: the side that returns an error without another decision.
-func (fd *Finder) FollowsDeadline(chain *paths.Chain) bool {
+func (fd *branchFinder) FollowsDeadline(chain *paths.Chain) bool {
 	return slices.ContainsFunc(chain.Path, func(l paths.Frame) bool {
 		g := fd.graph(l.Func)
 		at := g.BlockOf(l.Node)
@@ -144,7 +150,7 @@ func comparedSources(chain *paths.Chain, d cfg.Decision) ir.Sources {
 // BranchesOnRemoteState reports whether the chain depends on a branch on another
 // service's response. The state written there is current however late the message
 // is.
-func (fd *Finder) BranchesOnRemoteState(chain *paths.Chain) bool {
+func (fd *branchFinder) BranchesOnRemoteState(chain *paths.Chain) bool {
 	for _, l := range chain.Path {
 		g, at := fd.graph(l.Func), chain.UpTo(l.Func)
 		n := g.BlockOf(l.Node)
@@ -163,7 +169,7 @@ func (fd *Finder) BranchesOnRemoteState(chain *paths.Chain) bool {
 
 // isWorkOutcome reports whether k may be the outcome of a call that does more than
 // read. A document upsert that only inserts reports a missing document as a read does.
-func (fd *Finder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
+func (fd *branchFinder) isWorkOutcome(f *ir.Func, k ir.Key) bool {
 	const work = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
 	n := f.CallOf(k)
 	if n == nil {
@@ -199,7 +205,7 @@ func separatedBy(r *cfg.Graph, x, y int, match func(block int) bool) bool {
 
 // BranchesOnTotal reports whether f branches on a running total, which is
 // independent of message order.
-func (fd *Finder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
+func (fd *branchFinder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
 	at := chain.UpTo(f)
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return b.DataTest() != nil && at.HasSum(b.If.From)
@@ -207,7 +213,31 @@ func (fd *Finder) BranchesOnTotal(chain *paths.Chain, f *ir.Func) bool {
 }
 
 // BranchesOn reports whether f branches on a value from any of the given sources.
-func (fd *Finder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources) bool {
+func (fd *branchFinder) BranchesOn(chain *paths.Chain, f *ir.Func, of ir.Sources) bool {
 	at := chain.UpTo(f)
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool { return b.DataTest() != nil && at.Sources(b.If.From)&of != 0 })
+}
+
+// IgnoresPayload reports whether no argument or branch in the chain's handler
+// depends on the message. Such a handler is only a trigger, so delivery order is
+// irrelevant.
+func (fd *branchFinder) IgnoresPayload(chain *paths.Chain) bool {
+	return fd.HandlerIgnoresPayload(chain.Path[0].Func)
+}
+
+// HandlerIgnoresPayload reports whether no argument or branch in handler f depends
+// on the message.
+func (fd *branchFinder) HandlerIgnoresPayload(f *ir.Func) bool {
+	if _, ok := fd.prog.Handlers.Declared(f.Symbol); ok {
+		return false // the annotation states that the message is used
+	}
+	if got, ok := fd.ignoresPayload[f.Symbol]; ok {
+		return got
+	}
+	fd.ignoresPayload[f.Symbol] = !f.Any(func(n *ir.Node) bool {
+		return fd.tracer.OfArgs(f, n).Has(ir.FromMessage)
+	}) && !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
+		return b.DataTest() != nil && fd.tracer.Of(f, b.If.From).Has(ir.FromMessage)
+	})
+	return fd.ignoresPayload[f.Symbol]
 }

@@ -475,14 +475,3 @@ func (cs *Checks) TestsErrorKind(f *ir.Func, n *ir.Node) bool {
 		return slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool { return a.Node == n.ID && a.Kind == ir.TestsErrorKind })
 	})
 }
-
-// CheckBefore returns a duplicate check that satisfies match and skips the call l,
-// or nil.
-func (fd *Finder) CheckBefore(l paths.Frame, match func(*Check) bool) *Check {
-	for _, check := range fd.checks.In(l.Func) {
-		if check.Node != l.Node && fd.Guards(&check, l.Node) && match(&check) {
-			return &check
-		}
-	}
-	return nil
-}

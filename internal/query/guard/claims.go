@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -20,6 +21,13 @@ import (
 // nothing for a duplicate. The strength of a claim is that of the call alone. Whether it
 // is atomic with a write depends on where it is made; see otherCall.regrade.
 
+// A claimFinder finds the claims in and below a call.
+type claimFinder struct {
+	*code
+	claims     memo.Search[claimQuery, Evidence]
+	rowLookups memo.Map[*ir.Node, []*ir.Node] // by insert; see createsMissingRow
+}
+
 // A claimQuery is a search for a claim in and below f.
 type claimQuery struct {
 	f *ir.Func
@@ -32,12 +40,12 @@ type claimQuery struct {
 // A claimCall is a call in the function of a query.
 type claimCall struct {
 	claimQuery
-	fd *Finder
+	fd *claimFinder
 	n  *ir.Node
 }
 
 // findClaim returns the first claim that n or its callees make, or no evidence.
-func (fd *Finder) findClaim(q claimQuery, n *ir.Node) Evidence {
+func (fd *claimFinder) findClaim(q claimQuery, n *ir.Node) Evidence {
 	isKeyedRequest := func(o ir.RetryOption) bool { return o.Pos == n.Pos && !o.ByName }
 	switch {
 	case AtomicClaim([]paths.Frame{{Func: q.f, Node: n}}).IsValid(): // it guards only its callback
@@ -82,7 +90,7 @@ func classifiesError(n *ir.Node) bool {
 	return n.BoolResult && slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "error" })
 }
 
-// claimingEffect applies the cases of Finder.claim to the effects of the call.
+// claimingEffect applies the cases of claimFinder.claim to the effects of the call.
 func (c claimCall) claimingEffect() Evidence {
 	for _, e := range EffectsOf(c.n) {
 		if found := c.fd.claim(c.claimQuery, c.n, &e); found.IsValid() {
@@ -128,7 +136,7 @@ func (c claimCall) claimInCallee() Evidence {
 }
 
 // findClaimIn returns the first claim among the calls of q.f.
-func (fd *Finder) findClaimIn(q claimQuery) Evidence {
+func (fd *claimFinder) findClaimIn(q claimQuery) Evidence {
 	return fd.claims.Visit(q, func() Evidence {
 		returnsRow := len(q.f.Results) > 1 && q.f.BoolResult < 0
 		for n := range q.f.Calls() {
@@ -157,7 +165,7 @@ type claimEffect struct {
 
 // claim returns evidence if e, an effect of n, fails or changes nothing on a redelivery,
 // or undoes the first delivery.
-func (fd *Finder) claim(q claimQuery, n *ir.Node, e *ir.Effect) Evidence {
+func (fd *claimFinder) claim(q claimQuery, n *ir.Node, e *ir.Effect) Evidence {
 	c := claimEffect{claimCall{q, fd, n}, e}
 	if e.Kind != catalog.Write {
 		return firstAtLeast(q.least, c, claimEffect.dedupeFunction, claimEffect.jobCompletion)
@@ -305,7 +313,7 @@ func (c claimEffect) isOnGuardedTable() bool {
 
 // StopsDuplicate reports whether the write e of call n fails for a duplicate, or
 // reports that it changed nothing.
-func (fd *Finder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+func (fd *claimFinder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 	if fd.claim(claimQuery{f, "", Suspected}, n, e).IsSafe() {
 		return true
 	}
@@ -313,7 +321,7 @@ func (fd *Finder) StopsDuplicate(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 }
 
 // onlyQueries reports whether n reads tables and accesses no other store.
-func (fd *Finder) onlyQueries(f *ir.Func, n *ir.Node) bool {
+func (fd *claimFinder) onlyQueries(f *ir.Func, n *ir.Node) bool {
 	accesses := fd.checks.Accesses(f, n)
 	return len(accesses) > 0 && !slices.ContainsFunc(accesses, func(x Access) bool { return x.External || x.Op != ir.KeyGet })
 }
@@ -321,13 +329,13 @@ func (fd *Finder) onlyQueries(f *ir.Func, n *ir.Node) bool {
 // createsMissingRow reports whether n inserts a row only if a lookup finds none, while
 // the call next, which may be nil, runs either way. A redelivery skips such an insert
 // instead of failing on it.
-func (fd *Finder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
+func (fd *claimFinder) createsMissingRow(g *cfg.Graph, n, next *ir.Node) bool {
 	lookups := fd.rowLookups.Get(n, func(n *ir.Node) []*ir.Node { return fd.lookupsThatSkip(g, n) })
 	return slices.ContainsFunc(lookups, func(lookup *ir.Node) bool { return next == nil || !skipsIfFound(g, lookup, next) })
 }
 
 // lookupsThatSkip returns the lookups of the row that n inserts which skip n if they find it.
-func (fd *Finder) lookupsThatSkip(g *cfg.Graph, n *ir.Node) (lookups []*ir.Node) {
+func (fd *claimFinder) lookupsThatSkip(g *cfg.Graph, n *ir.Node) (lookups []*ir.Node) {
 	if !summary.CallReaches(fd.prog.Summary, n, ir.Writes) {
 		return nil
 	}

@@ -19,8 +19,17 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// A footprintFinder answers what a handler, or a part of one delivery, reads and writes.
+type footprintFinder struct {
+	*code
+	footprints        map[string]*footprint
+	callFootprints    memo.Map[*ir.Node, *footprint]
+	partialFootprints memo.Map[[3]paths.Frame, *footprint] // see footprintAlong
+	statementSets     memo.Map[statement, []valueflow.Assignment]
+}
+
 // footprintOf returns the tables and columns that f and its callees read and write.
-func (fd *Finder) footprintOf(f *ir.Func) *footprint {
+func (fd *footprintFinder) footprintOf(f *ir.Func) *footprint {
 	if got, ok := fd.footprints[f.Symbol]; ok {
 		return got
 	}
@@ -39,7 +48,7 @@ func (t *footprint) finish() {
 	}
 }
 
-func (fd *Finder) newFootprint(root *ir.Func) *footprint {
+func (fd *footprintFinder) newFootprint(root *ir.Func) *footprint {
 	return &footprint{finder: fd, root: root, seen: map[*ir.Func]bool{}, read: map[string]bool{}, written: map[string]bool{}, columns: map[string][]string{}}
 }
 
@@ -184,7 +193,7 @@ func (t *footprint) collectValues(r valueflow.Read, assignments func(statement) 
 }
 
 // assignmentsOf returns what w sets in an existing row, for any caller.
-func (fd *Finder) assignmentsOf(w statement) []valueflow.Assignment {
+func (fd *footprintFinder) assignmentsOf(w statement) []valueflow.Assignment {
 	return fd.statementSets.Get(w, func(w statement) []valueflow.Assignment {
 		return setsOf(w.effect, fd.FromFrames([]paths.Frame{w.Frame}))
 	})
@@ -283,7 +292,7 @@ func isInOneOf(r valueflow.Read, tables []string) bool {
 
 // footprint is the set of tables and columns that a handler reads and writes.
 type footprint struct {
-	finder *Finder
+	finder *footprintFinder
 	root   *ir.Func
 	// size counts the functions with effects that were seen.
 	size          int

@@ -210,11 +210,6 @@ func isTested(f *ir.Func, n *ir.Node, kinds ...ir.TestKind) bool {
 	})
 }
 
-// mayRollBack reports whether e, at the end of the chain, may run in a transaction.
-func (fd *Finder) mayRollBack(chain *paths.Chain, e *ir.Effect) bool {
-	return !isPooled(e) && !fd.hasNoTransaction(chain)
-}
-
 // consumes reports whether the handler deletes rows of a table, or selects them by a
 // column to which it then assigns a constant.
 func (t *footprint) consumes(table string) bool {

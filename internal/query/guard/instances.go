@@ -15,7 +15,7 @@ import (
 // InstanceLock returns a reason if a lock, a lease or leader election may keep other
 // processes from running the last call of path at the same time. The callers are those
 // of the path's first function. A mutex within the process does not count.
-func (fd *Finder) InstanceLock(path, callers []ir.Call) verdict.Reason {
+func (fd *lockFinder) InstanceLock(path, callers []ir.Call) verdict.Reason {
 	var possible verdict.Reason
 	for i, c := range slices.Concat(path, callers) {
 		onPath := i < len(path)
@@ -49,7 +49,7 @@ func isPooled(e *ir.Effect) bool { return e.Class == catalog.Pool && e.Statement
 
 // renewsLease reports whether n or its callee moves an expiry forward if it has passed,
 // and f branches on the result.
-func (fd *Finder) renewsLease(f *ir.Func, n *ir.Node) bool {
+func (fd *lockFinder) renewsLease(f *ir.Func, n *ir.Node) bool {
 	if !slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool { return t.Node == n.ID && t.Kind != ir.TestsSuccess })
 	}) {
@@ -71,7 +71,7 @@ func (fd *Finder) renewsLease(f *ir.Func, n *ir.Node) bool {
 
 // ElectionLibrary returns a reason if the program calls a library that appears to elect a
 // leader. Such a library runs its callbacks out of sight.
-func (fd *Finder) ElectionLibrary() verdict.Reason {
+func (fd *lockFinder) ElectionLibrary() verdict.Reason {
 	for _, symbol := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[symbol]
 		for n := range f.All() {

@@ -18,7 +18,7 @@ type middleware struct {
 
 // middlewareOf returns the calls above f. In a module whose handlers all reach each other
 // these would be most of its calls, so only the nearest are taken.
-func (fd *Finder) middlewareOf(f *ir.Func) middleware {
+func (fd *code) middlewareOf(f *ir.Func) middleware {
 	return fd.middleware.Get(f, func(f *ir.Func) (m middleware) {
 		for call := range fd.transitiveCallers(f, fd.HandlerCallers) {
 			if len(m.calls) == limit.MiddlewareCalls.Max() {

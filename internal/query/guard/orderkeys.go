@@ -39,7 +39,7 @@ func (o OrderColumns) add(table, column string) {
 // depends on more columns than it has operands, as on a whole row, the field that it
 // selects identifies the column, provided that the other operand is neither a second
 // column nor the clock.
-func (fd *Finder) comparedReads(f *ir.Func, p *ir.Predicate) []valueflow.Read {
+func (fd *writeFinder) comparedReads(f *ir.Func, p *ir.Predicate) []valueflow.Read {
 	const operands = 2
 	reads := fd.tracer.ReadsOf(f, p.From)
 	if countColumns(reads) <= operands {
@@ -68,7 +68,7 @@ func countColumns(reads []valueflow.Read) int {
 // ComparedColumns returns the columns that a statement or branch compares by order,
 // such as with < or time.Time.Before, in the store of package home. A comparison with the
 // clock does not count: it takes the age of a cache entry or lease, which starts at the write.
-func (fd *Finder) ComparedColumns(home string) OrderColumns {
+func (fd *writeFinder) ComparedColumns(home string) OrderColumns {
 	out := OrderColumns{}
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
@@ -91,7 +91,7 @@ func (fd *Finder) ComparedColumns(home string) OrderColumns {
 	return out
 }
 
-func (fd *Finder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderColumns) {
+func (fd *writeFinder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderColumns) {
 	if e.Statement == nil {
 		return
 	}
@@ -115,7 +115,7 @@ func (fd *Finder) addOrderComparisons(f *ir.Func, e *ir.Effect, out OrderColumns
 
 // measuresAge reports whether the comparison c of e is with the current time, or with an
 // expression such as now() - $1.
-func (fd *Finder) measuresAge(f *ir.Func, e *ir.Effect, c sqltext.Column) bool {
+func (fd *writeFinder) measuresAge(f *ir.Func, e *ir.Effect, c sqltext.Column) bool {
 	switch c.From {
 	case sqltext.FromNow, sqltext.FromExpr:
 		return true

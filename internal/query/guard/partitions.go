@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -13,10 +14,19 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// A partitionFinder answers whether a broker delivers messages in order.
+type partitionFinder struct {
+	*code
+	consuming memo.Search[*ir.Func, bool]
+	// Indexes of the whole module, built on first use.
+	brokerCalls    func() []ir.Call
+	kafkaPublishes func() []kafkaPublish
+}
+
 // DeliveryOrder explains why messages about one entity reach the end of the chain in
 // publication order, or returns no reason if they may not. A partitioned log keeps
 // the order of a key, even on replay, unless goroutines share a partition.
-func (fd *Finder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
+func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	handler := chain.Path[0].Func
 	intent := fd.prog.HandlerIntent(handler.Symbol)
 	switch {
@@ -30,7 +40,7 @@ func (fd *Finder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 
 // usesPartitionedLog reports whether the chain's broker is a partitioned log. For
 // Watermill, that must hold for every subscriber of the program.
-func (fd *Finder) usesPartitionedLog(chain *paths.Chain) bool {
+func (fd *partitionFinder) usesPartitionedLog(chain *paths.Chain) bool {
 	if chain.Handler.Broker != "watermill" {
 		return catalog.IsPartitionedLog(chain.Handler.Broker)
 	}
@@ -50,7 +60,7 @@ func isKafkaPublish(n *ir.Node) bool {
 }
 
 // findBrokerCalls returns the calls that publish to Kafka or create a Watermill subscriber.
-func (fd *Finder) findBrokerCalls() []ir.Call {
+func (fd *partitionFinder) findBrokerCalls() []ir.Call {
 	var out []ir.Call
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
@@ -63,7 +73,7 @@ func (fd *Finder) findBrokerCalls() []ir.Call {
 	return out
 }
 
-func (fd *Finder) sameProgram(f, g *ir.Func) bool {
+func (fd *partitionFinder) sameProgram(f, g *ir.Func) bool {
 	return fd.prog.Calls.BinariesOf(f.Package).Intersects(fd.prog.Calls.BinariesOf(g.Package))
 }
 
@@ -79,7 +89,7 @@ func isSpawn(n *ir.Node) bool {
 
 // runsConcurrently reports whether f runs in several goroutines that are started in
 // a loop and share a consumer.
-func (fd *Finder) runsConcurrently(f *ir.Func) bool {
+func (fd *partitionFinder) runsConcurrently(f *ir.Func) bool {
 	for call, callee := range fd.transitiveCallers(f, fd.allCallers) {
 		if call.Node.InLoop && isSpawn(call.Node) && !fd.hasOwnConsumer(call, callee) {
 			return true
@@ -91,7 +101,7 @@ func (fd *Finder) runsConcurrently(f *ir.Func) bool {
 // PoolWorkers returns the handlers that run in several goroutines and take deliveries
 // from one channel. It omits packages that select a channel for each delivery, since
 // they may give each partition its own worker.
-func (fd *Finder) PoolWorkers() map[*ir.Func]bool {
+func (fd *partitionFinder) PoolWorkers() map[*ir.Func]bool {
 	feeds, selects := map[string]bool{}, map[string]bool{} // by package
 	for _, s := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[s]
@@ -122,26 +132,9 @@ func isSelected(v *ir.Value) bool {
 	return v != nil && (v.Name == "[]" || v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice || slices.ContainsFunc(v.Of, isSelected))
 }
 
-// allCallers returns the calls of f and, for a closure, the calls that it is passed
-// to.
-func (fd *Finder) allCallers(f *ir.Func) []paths.Frame {
-	var out []paths.Frame
-	if parent := fd.prog.IR.Funcs[f.Parent]; parent != nil {
-		for n := range parent.Calls() {
-			if paths.UsesClosure(n, f.Symbol) {
-				out = append(out, paths.Frame{Func: parent, Node: n})
-			}
-		}
-	}
-	for _, c := range append(fd.tracer.Callers(f), fd.tracer.NonHandlerCallers(f)...) {
-		out = append(out, paths.Frame(c))
-	}
-	return out
-}
-
 // hasOwnConsumer reports whether each goroutine started by c receives or creates
 // its own consumer.
-func (fd *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
+func (fd *partitionFinder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 	createdInLoop := func(v *ir.Value) bool {
 		return v != nil && v.Kind == ir.ValueCall && v.Class != catalog.Message && v.Type != "Context" &&
 			c.Func.Node(v.Index) != nil && c.Func.Nodes[v.Index].InLoop
@@ -155,7 +148,7 @@ func (fd *Finder) hasOwnConsumer(c paths.Frame, f *ir.Func) bool {
 }
 
 // createsConsumer reports whether f or its callees create a consumer.
-func (fd *Finder) createsConsumer(f *ir.Func) bool {
+func (fd *partitionFinder) createsConsumer(f *ir.Func) bool {
 	return f.Any(func(n *ir.Node) bool {
 		switch {
 		case !n.IsCall():
@@ -172,7 +165,7 @@ func (fd *Finder) createsConsumer(f *ir.Func) bool {
 // publicationOrder returns no reason if the handler's messages are published without
 // a key that identifies an entity. The publishers of its topics decide. If there
 // are none, those of its program with an unresolved topic can only refute the order.
-func (fd *Finder) publicationOrder(handler *ir.Func) verdict.Reason {
+func (fd *partitionFinder) publicationOrder(handler *ir.Func) verdict.Reason {
 	var certain, possible []bool // whether each publisher sets a key
 	consumed := fd.prog.Handlers.Topics(handler.Symbol)
 	unresolved := func(t ir.Text) bool { _, ok := t.Const(); return !ok }
@@ -208,7 +201,7 @@ type kafkaPublish struct {
 	resolved, keyed bool
 }
 
-func (fd *Finder) findKafkaPublishes() (out []kafkaPublish) {
+func (fd *partitionFinder) findKafkaPublishes() (out []kafkaPublish) {
 	for _, c := range fd.brokerCalls() {
 		if !isKafkaPublish(c.Node) {
 			continue
@@ -222,7 +215,7 @@ func (fd *Finder) findKafkaPublishes() (out []kafkaPublish) {
 }
 
 // setsKey reports whether the publish c has a key that is neither fixed nor random.
-func (fd *Finder) setsKey(c ir.Call) bool {
+func (fd *partitionFinder) setsKey(c ir.Call) bool {
 	return slices.ContainsFunc(c.Node.ArgLineage[min(ir.Btoi(c.Node.Recv), len(c.Node.ArgLineage)):], func(o *ir.Lineage) bool {
 		return fd.tracer.Of(c.Func, o.Field("Key"))&^(ir.FromConst|ir.FromNondeterministic) != 0
 	})

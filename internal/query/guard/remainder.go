@@ -14,7 +14,7 @@ import (
 
 // footprintAlong returns the footprint of the first function of path. If that is truncated, as
 // for a switch over hundreds of events, it omits the calls that cannot run together with path.
-func (fd *Finder) footprintAlong(path []paths.Frame) *footprint {
+func (fd *footprintFinder) footprintAlong(path []paths.Frame) *footprint {
 	whole := fd.footprintOf(path[0].Func)
 	end := slices.IndexFunc(path, func(at paths.Frame) bool { return !fd.footprintOf(at.Func).isTruncated() })
 	if end <= 0 || slices.ContainsFunc(path[:end], fd.hasLargeNeighbor) {
@@ -39,7 +39,7 @@ func (fd *Finder) footprintAlong(path []paths.Frame) *footprint {
 }
 
 // hasLargeNeighbor reports whether another call on the path of at has a truncated footprint.
-func (fd *Finder) hasLargeNeighbor(at paths.Frame) bool {
+func (fd *footprintFinder) hasLargeNeighbor(at paths.Frame) bool {
 	isLarge := func(g *ir.Func) bool { return fd.footprintOf(g).isTruncated() }
 	for n := range at.Func.Calls() {
 		if n != at.Node && fd.graph(at.Func).OnSamePath(n, at.Node) && slices.ContainsFunc(fd.Callees(at.Func, n), isLarge) {
@@ -52,7 +52,7 @@ func (fd *Finder) hasLargeNeighbor(at paths.Frame) bool {
 // changesAfter reports whether a part of the delivery that follows a test satisfies changes.
 // The test ends the given block of the last function of path. A call counts only if it may run
 // together with the last call of path, and without a failure in between.
-func (fd *Finder) changesAfter(path []paths.Frame, block int, changes func(*footprint) bool) bool {
+func (fd *footprintFinder) changesAfter(path []paths.Frame, block int, changes func(*footprint) bool) bool {
 	for i, at := range slices.Backward(path) {
 		g := fd.graph(at.Func)
 		from := block
@@ -81,7 +81,7 @@ func (fd *Finder) changesAfter(path []paths.Frame, block int, changes func(*foot
 
 // changesOnPath reports whether a call that may run in the same delivery as the last call of
 // path satisfies changes.
-func (fd *Finder) changesOnPath(path []paths.Frame, changes func(*footprint) bool) bool {
+func (fd *footprintFinder) changesOnPath(path []paths.Frame, changes func(*footprint) bool) bool {
 	return slices.ContainsFunc(path, func(at paths.Frame) bool {
 		g := fd.graph(at.Func)
 		here := g.BlockOf(at.Node)
@@ -93,7 +93,7 @@ func (fd *Finder) changesOnPath(path []paths.Frame, changes func(*footprint) boo
 
 // partChanges reports whether one of the selected calls of f, or the assignments in its
 // selected blocks, satisfy changes.
-func (fd *Finder) partChanges(f *ir.Func, hasCall func(*ir.Node) bool, hasBlock func(int) bool, changes func(*footprint) bool) bool {
+func (fd *footprintFinder) partChanges(f *ir.Func, hasCall func(*ir.Node) bool, hasBlock func(int) bool, changes func(*footprint) bool) bool {
 	assigned := fd.newFootprint(f)
 	for _, a := range f.Assigns {
 		if hasBlock(a.Block) {
@@ -112,7 +112,7 @@ func (fd *Finder) partChanges(f *ir.Func, hasCall func(*ir.Node) bool, hasBlock 
 }
 
 // footprintOfCall returns what the call n of f reads and writes.
-func (fd *Finder) footprintOfCall(f *ir.Func, n *ir.Node) *footprint {
+func (fd *footprintFinder) footprintOfCall(f *ir.Func, n *ir.Node) *footprint {
 	return fd.callFootprints.Get(n, func(n *ir.Node) *footprint {
 		t := fd.newFootprint(f)
 		t.seen[f] = true

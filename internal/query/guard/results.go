@@ -32,7 +32,7 @@ func FailsOnResult(f *ir.Func, n *ir.Node) bool {
 
 // onlyLogsResult reports whether f branches on the results of n, but no such branch decides
 // a return, an outcome or a call with effects.
-func (fd *Finder) onlyLogsResult(f *ir.Func, n *ir.Node) bool {
+func (fd *code) onlyLogsResult(f *ir.Func, n *ir.Node) bool {
 	g, tested := fd.graph(f), false
 	for i := range f.Blocks {
 		if !TestsResult(&f.Blocks[i], n) {
@@ -53,7 +53,7 @@ func (fd *Finder) onlyLogsResult(f *ir.Func, n *ir.Node) bool {
 
 // hasNoStableOperand reports whether all values of the write e in f are constant or differ
 // between attempts, and at least one differs.
-func (fd *Finder) hasNoStableOperand(f *ir.Func, e *ir.Effect) bool {
+func (fd *code) hasNoStableOperand(f *ir.Func, e *ir.Effect) bool {
 	var from ir.Sources
 	for _, operand := range OperandsOf(e) {
 		from |= fd.tracer.Of(f, operand)

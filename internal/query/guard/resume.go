@@ -9,18 +9,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/program/store"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
-
-// FromFrames returns the chain for path without a handler, so that any caller of
-// its first function is considered.
-func (fd *Finder) FromFrames(path []paths.Frame) *paths.Chain {
-	return &paths.Chain{Path: path, Tracer: fd.tracer}
-}
 
 // TestedColumns returns the columns whose values decide g: those that its branch
 // reads, and those that its statements compare with a constant.
-func (fd *Finder) TestedColumns(g *Check) []string {
+func (fd *stateFinder) TestedColumns(g *Check) []string {
 	if !slices.ContainsFunc(slices.Concat(g.Lookups, g.Claims), func(a Access) bool { return !a.Memory }) {
 		return nil // a map has no columns, and tracing its contents is expensive
 	}
@@ -48,7 +41,7 @@ func (fd *Finder) TestedColumns(g *Check) []string {
 
 // decidingReads returns the reads that decide the branch of b. For the error of a
 // validator, these are the reads on which it fails.
-func (fd *Finder) decidingReads(f *ir.Func, b *ir.Block) []valueflow.Read {
+func (fd *stateFinder) decidingReads(f *ir.Func, b *ir.Block) []valueflow.Read {
 	if g := fd.testedCallee(f, b); g != nil && !b.If.Key.Bool {
 		return slices.Concat(fd.rejectionReads(g)...)
 	}
@@ -60,7 +53,7 @@ func (fd *Finder) decidingReads(f *ir.Func, b *ir.Block) []valueflow.Read {
 
 // testedCallee returns the function whose error or bool result b tests, or nil if there
 // is not exactly one.
-func (fd *Finder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
+func (fd *stateFinder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
 	if c := b.If; c != nil && f.CallOf(c.Key) != nil {
 		if callees := fd.Callees(f, f.CallOf(c.Key)); len(callees) == 1 {
 			return callees[0]
@@ -70,7 +63,7 @@ func (fd *Finder) testedCallee(f *ir.Func, b *ir.Block) *ir.Func {
 }
 
 // BranchesOnColumn reports whether a branch of f depends on a stored column that satisfies match.
-func (fd *Finder) BranchesOnColumn(f *ir.Func, match func(string) bool) bool {
+func (fd *stateFinder) BranchesOnColumn(f *ir.Func, match func(string) bool) bool {
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		return slices.ContainsFunc(fd.decidingReads(f, &b), func(r valueflow.Read) bool { return match(r.Field) })
 	})
@@ -79,7 +72,7 @@ func (fd *Finder) BranchesOnColumn(f *ir.Func, match func(string) bool) bool {
 // SkipsInState reports whether the work behind g is unreachable when column has the
 // given value in the row that it reads. The outcome is unknown if the state
 // does not decide that.
-func (fd *Finder) SkipsInState(g *Check, column, value string) ir.Outcome {
+func (fd *stateFinder) SkipsInState(g *Check, column, value string) ir.Outcome {
 	state := rowState{finder: fd, column: column, value: value}
 	switch b := &g.Func.Blocks[g.Block]; {
 	case !state.reaches(g.Func, func(i int) bool { return i == b.Succs[1-g.Skip] }):
@@ -92,7 +85,7 @@ func (fd *Finder) SkipsInState(g *Check, column, value string) ir.Outcome {
 
 // A rowState evaluates branches on the assumption that a stored column has a value.
 type rowState struct {
-	finder        *Finder
+	finder        *stateFinder
 	column, value string
 	active        []*ir.Func // the callees that are being evaluated
 }
@@ -138,15 +131,9 @@ func (s rowState) successor(f *ir.Func, b *ir.Block) int {
 	return -1
 }
 
-// Guards reports whether the call n runs only if the check g passes.
-func (fd *Finder) Guards(g *Check, n *ir.Node) bool {
-	graph := fd.graph(g.Func)
-	return graph.RequiredSide(g.Block, graph.BlockOf(n)) == 1-g.Skip
-}
-
 // IsStateScanned reports whether some statement selects all rows of table whose
 // column has the given value, and so may resume unfinished work.
-func (fd *Finder) IsStateScanned(table, column, value string) bool {
+func (fd *stateFinder) IsStateScanned(table, column, value string) bool {
 	for _, symbol := range fd.prog.IR.Order {
 		f := fd.prog.IR.Funcs[symbol]
 		if f.Test {
@@ -164,7 +151,7 @@ func (fd *Finder) IsStateScanned(table, column, value string) bool {
 }
 
 // scansState reports whether the condition of e matches the state and has no ID.
-func (fd *Finder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
+func (fd *stateFinder) scansState(f *ir.Func, n *ir.Node, e *ir.Effect, column, value string) bool {
 	compared, lineage := store.Conditions(e)
 	found := false
 	for _, c := range compared {

@@ -25,7 +25,7 @@ type rowWrite struct {
 
 // rowWrites returns the writes with one of the given operations that handlers make
 // in the table that chain writes.
-func (fd *Finder) rowWrites(chain *paths.Chain, table string, ops ...catalog.Op) []rowWrite {
+func (fd *writeFinder) rowWrites(chain *paths.Chain, table string, ops ...catalog.Op) []rowWrite {
 	var out []rowWrite
 	for _, w := range fd.writes().rows[heuristic.EntityName(table)] {
 		if table != "" && slices.Contains(ops, w.effect.Op) && fd.SharesStore(chain.Path[0].Func.Package, w.chain.Path[0].Func.Package) {
@@ -37,13 +37,13 @@ func (fd *Finder) rowWrites(chain *paths.Chain, table string, ops ...catalog.Op)
 
 // OtherMessageWrites reports whether a different delivery than that of chain applies
 // one of the operations to table.
-func (fd *Finder) OtherMessageWrites(chain *paths.Chain, table string, ops ...catalog.Op) bool {
+func (fd *writeFinder) OtherMessageWrites(chain *paths.Chain, table string, ops ...catalog.Op) bool {
 	return slices.ContainsFunc(fd.rowWrites(chain, table, ops...), func(w rowWrite) bool { return !SameDelivery(w.chain, chain) })
 }
 
 // AsReplacement returns the equivalent upsert if e inserts rows under a key that the
 // delivery has just deleted. Otherwise it returns e.
-func (fd *Finder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effect {
+func (fd *writeFinder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effect {
 	if e.Statement == nil || e.Statement.Verb != sqltext.VerbInsert || len(e.Statement.ConflictSet) > 0 {
 		return e
 	}
@@ -62,7 +62,7 @@ func (fd *Finder) AsReplacement(chain *paths.Chain, e *ir.Effect) *ir.Effect {
 
 // PrecedesOwnDelete reports whether the function of o goes on to delete from table, with a
 // condition on the same columns.
-func (fd *Finder) PrecedesOwnDelete(chain *paths.Chain, o *store.Overwrite, table string) bool {
+func (fd *writeFinder) PrecedesOwnDelete(chain *paths.Chain, o *store.Overwrite, table string) bool {
 	return len(o.Compared) > 0 && slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Delete), func(w rowWrite) bool {
 		key, operand := store.Conditions(w.effect)
 		sameRows := slices.EqualFunc(key, o.Compared, func(x, y sqltext.Column) bool {
@@ -81,7 +81,7 @@ func (fd *Finder) PrecedesOwnDelete(chain *paths.Chain, o *store.Overwrite, tabl
 
 // followsOwnInsert reports whether o runs only after the delivery has inserted the
 // row that it updates.
-func (fd *Finder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
+func (fd *writeFinder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table string) bool {
 	return slices.ContainsFunc(fd.rowWrites(chain, table, catalog.Insert, catalog.Upsert, catalog.Conditional), func(w rowWrite) bool {
 		level := fd.precedes(w.chain, chain)
 		if level < 0 || !w.insertsKey(chain, o.Compared, o.ComparedWith) {
@@ -100,7 +100,7 @@ func (fd *Finder) followsOwnInsert(chain *paths.Chain, o *store.Overwrite, table
 
 // updatesCreatedEntity reports whether o has no condition but the entity that its function has
 // inserted successfully, as in db.Create(&run) and then db.Model(&run).Update("status", s).
-func (fd *Finder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwrite) bool {
+func (fd *writeFinder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwrite) bool {
 	update := chain.Path[len(chain.Path)-1]
 	if len(o.Compared)+len(o.Keys) > 0 {
 		return false
@@ -141,7 +141,7 @@ func mayTolerateConflict(at paths.Frame) bool {
 
 // requiresResult reports whether every path to the call at passes a test of one of
 // the given kinds on the result of n.
-func (fd *Finder) requiresResult(at paths.Frame, n *ir.Node, kinds ...ir.TestKind) bool {
+func (fd *writeFinder) requiresResult(at paths.Frame, n *ir.Node, kinds ...ir.TestKind) bool {
 	goal := fd.graph(at.Func).BlockOf(at.Node)
 	return !cfg.Reaches(func(i int) bool { return i == goal }, func(i int) []int {
 		b := &at.Func.Blocks[i]
@@ -175,7 +175,7 @@ func columnIndex(columns []sqltext.Column, name string) int {
 
 // precedes returns the index of the frame in which chain a makes an earlier call
 // than chain b, or -1 if one delivery cannot run them in that order.
-func (fd *Finder) precedes(a, b *paths.Chain) int {
+func (fd *writeFinder) precedes(a, b *paths.Chain) int {
 	for i := range min(len(a.Path), len(b.Path)) {
 		switch x, y := a.Path[i], b.Path[i]; {
 		case x == y:
@@ -195,7 +195,7 @@ func isUnset(o *ir.Lineage) bool {
 
 // followsInsert reports whether an insert, which may generate the key, precedes the
 // last call of the chain.
-func (fd *Finder) followsInsert(chain *paths.Chain) bool {
+func (fd *writeFinder) followsInsert(chain *paths.Chain) bool {
 	l := chain.Path[len(chain.Path)-1]
 	g := fd.graph(l.Func)
 	return l.Func.Any(func(n *ir.Node) bool {
@@ -204,7 +204,7 @@ func (fd *Finder) followsInsert(chain *paths.Chain) bool {
 }
 
 // publishesBefore reports whether a publish may precede the call l in its function.
-func (fd *Finder) publishesBefore(l paths.Frame) bool {
+func (fd *writeFinder) publishesBefore(l paths.Frame) bool {
 	g := fd.graph(l.Func)
 	return l.Func.Any(func(n *ir.Node) bool {
 		return n != l.Node && n.IsCall() && g.Before(n, l.Node) && summary.CallReaches(fd.prog.Summary, n, ir.Publishes)

@@ -3,6 +3,7 @@ package guard
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -12,20 +13,28 @@ import (
 
 // This file finds the branches and errors that depend on stored state.
 
+// A stateFinder answers how stored state decides a branch or an error.
+type stateFinder struct {
+	*code
+	locks      *lockFinder
+	rejecting  memo.Search[*ir.Func, bool]
+	rejections map[string][][]valueflow.Read
+}
+
 // storedStateBranch returns a branch on stored state that skips block at when a
 // record is found, or nil.
-func (fd *Finder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Predicate {
+func (fd *stateFinder) storedStateBranch(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint) *ir.Predicate {
 	return g.SkippingBranch(at, func(branch *ir.Predicate) bool { return fd.mayDetectRepeat(chain, g, at, changes, branch) })
 }
 
 // mayDetectRepeat reports whether branch consults a store, and may skip block at because
 // of an earlier delivery.
-func (fd *Finder) mayDetectRepeat(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint, branch *ir.Predicate) bool {
+func (fd *stateFinder) mayDetectRepeat(chain *paths.Chain, g *cfg.Graph, at int, changes *footprint, branch *ir.Predicate) bool {
 	from := chain.Sources(branch.From)
 	switch {
 	case !fd.consultsStore(g.Func, branch, from):
 		return false
-	case fd.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
+	case fd.locks.testsReleasedLock(g.Func, branch): // a later delivery gets the lock too
 		return false
 	case changes.stillPasses(g, at, branch, chain.Reads(branch.From)):
 		return false
@@ -37,7 +46,7 @@ func (fd *Finder) mayDetectRepeat(chain *paths.Chain, g *cfg.Graph, at int, chan
 
 // consultsStore reports whether branch, whose operands have the given sources, depends
 // on stored state or on a lookup of the message in a map or call.
-func (fd *Finder) consultsStore(f *ir.Func, branch *ir.Predicate, from ir.Sources) bool {
+func (fd *stateFinder) consultsStore(f *ir.Func, branch *ir.Predicate, from ir.Sources) bool {
 	if from.Has(ir.FromStored) {
 		return true
 	}
@@ -48,7 +57,7 @@ func (fd *Finder) consultsStore(f *ir.Func, branch *ir.Predicate, from ir.Source
 // computesOnMessage reports whether branch tests the result of a library function that has
 // no store to consult: a signature check, or a function of a value from the message.
 // A duplicate gets the same result.
-func (fd *Finder) computesOnMessage(f *ir.Func, branch *ir.Predicate) bool {
+func (fd *stateFinder) computesOnMessage(f *ir.Func, branch *ir.Predicate) bool {
 	testsStore := func(t ir.CallTest) bool { return len(fd.checks.callAccesses(f, f.Nodes[t.Node])) > 0 }
 	return slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
 		if b.DataTest() != branch || len(b.Nodes) == 0 || slices.ContainsFunc(b.CallTests(), testsStore) {
@@ -74,7 +83,7 @@ func isBound(b *ir.Predicate) bool { return b.Found == ir.SideEither && b.Op != 
 
 // isPureCall reports whether the call at node is resolved and neither reads nor
 // changes a store.
-func (fd *Finder) isPureCall(f *ir.Func, node int) bool {
+func (fd *stateFinder) isPureCall(f *ir.Func, node int) bool {
 	if node < 0 || f.Nodes[node] == nil {
 		return false
 	}
@@ -84,14 +93,14 @@ func (fd *Finder) isPureCall(f *ir.Func, node int) bool {
 
 // mayReject reports whether a callee of n creates an error depending on stored
 // state that the handler changes.
-func (fd *Finder) mayReject(f *ir.Func, n *ir.Node, changes *footprint) bool {
+func (fd *stateFinder) mayReject(f *ir.Func, n *ir.Node, changes *footprint) bool {
 	if n.Entry != nil {
 		return false
 	}
 	return slices.ContainsFunc(fd.Callees(f, n), func(g *ir.Func) bool { return fd.mayRejectIn(g, changes) })
 }
 
-func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
+func (fd *stateFinder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 	search := &fd.rejecting
 	if changes != nil {
 		search = &changes.rejecting
@@ -108,7 +117,7 @@ func (fd *Finder) mayRejectIn(g *ir.Func, changes *footprint) bool {
 }
 
 // rejectsDuplicate is like mayReject, but the handler must be known to change the state.
-func (fd *Finder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footprint) bool {
+func (fd *stateFinder) rejectsDuplicate(f *ir.Func, n *ir.Node, changes *footprint) bool {
 	if n == nil || n.Entry != nil || changes == nil {
 		return false
 	}
@@ -130,7 +139,7 @@ func testsLookupError(b *ir.Predicate) bool { return b.TestsError() || b.Kind ==
 
 // rejectionReads returns the store reads behind each branch on which g creates an
 // error.
-func (fd *Finder) rejectionReads(g *ir.Func) [][]valueflow.Read {
+func (fd *stateFinder) rejectionReads(g *ir.Func) [][]valueflow.Read {
 	got, ok := fd.rejections[g.Symbol]
 	if !ok {
 		failsOnBranch(g, func(f *ir.Predicate) bool {

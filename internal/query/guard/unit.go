@@ -21,7 +21,7 @@ func IsInboxDo(f *ir.Func) bool {
 }
 
 // isInboxOn reports whether n calls On of a generated inbox, which is generic.
-func (fd *Finder) isInboxOn(n *ir.Node) bool {
+func (fd *code) isInboxOn(n *ir.Node) bool {
 	name, _, _ := strings.Cut(n.Static, "[")
 	pkg, ok := strings.CutSuffix(name, ".On")
 	return ok && IsInboxDo(fd.prog.IR.Funcs[pkg+".Do"])
@@ -29,7 +29,7 @@ func (fd *Finder) isInboxOn(n *ir.Node) bool {
 
 // bypassesUnit reports whether the calls lead through Do of a generated inbox to a write
 // on a pool that dbtx does not wrap. The claim does not cover such a write.
-func (fd *Finder) bypassesUnit(calls []paths.Frame) bool {
+func (fd *code) bypassesUnit(calls []paths.Frame) bool {
 	return slices.ContainsFunc(calls, func(at paths.Frame) bool { return IsInboxDo(fd.prog.IR.Funcs[at.Node.Static]) }) &&
 		calls[len(calls)-1].Node.HasEffect(func(e *ir.Effect) bool {
 			h := outerHandle(e)

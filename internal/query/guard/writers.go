@@ -16,6 +16,15 @@ import (
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
+// A writeFinder answers which other statements write a column or a row.
+type writeFinder struct {
+	*code
+	partitions *partitionFinder
+	// Indexes of the whole module, built on first use.
+	writes     func() *writeIndex
+	storeUsers func() []callgraph.BinarySet
+}
+
 // ColumnWrite is an assignment to a column of an existing row.
 type ColumnWrite struct {
 	Set valueflow.Assignment
@@ -30,7 +39,7 @@ func (x *ColumnWrite) Differs(set *valueflow.Assignment) bool {
 
 // Overwrite is like [store.StateOverwrite], but a declared role overrides the name
 // of the table.
-func (fd *Finder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite, verdict.Reason) {
+func (fd *writeFinder) Overwrite(e *ir.Effect, chain *paths.Chain) (*store.Overwrite, verdict.Reason) {
 	if role := fd.prog.Summary.DeclaredTable(e).Role; role == catalog.RoleState || role == catalog.RoleCDC {
 		if o := store.AnyOverwrite(e, chain); o != nil {
 			return o, verdict.Reason{}
@@ -79,7 +88,7 @@ type indexedWrite struct {
 type columnKey struct{ home, table, owner, column string }
 
 // assignments returns the assignments of w, or at least those to a normalized column.
-func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assignment {
+func (fd *writeFinder) assignments(w *indexedWrite, column string) []valueflow.Assignment {
 	if s := w.effect.Statement; s == nil || s.Verb != sqltext.VerbUpdate || len(s.Set) <= limit.WideStatement.Max() {
 		column = ""
 	}
@@ -98,7 +107,7 @@ func (fd *Finder) assignments(w *indexedWrite, column string) []valueflow.Assign
 	})
 }
 
-func (fd *Finder) indexWrites() *writeIndex {
+func (fd *writeFinder) indexWrites() *writeIndex {
 	out := &writeIndex{byEntity: map[string]paths.ServiceIndex{}, rows: map[string][]rowWrite{}}
 	fd.VisitWrites(true, func(f *ir.Func, n *ir.Node, e *ir.Effect) {
 		var others [][]paths.Frame // as with handlers, the nearest calls distinguish chains
@@ -122,7 +131,7 @@ func (fd *Finder) indexWrites() *writeIndex {
 	return out
 }
 
-func (fd *Finder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, delivery *paths.Chain) {
+func (fd *writeFinder) indexWrite(ix *writeIndex, chain paths.Chain, e *ir.Effect, delivery *paths.Chain) {
 	es, level, data := chain.Statements(e)
 	for i := range es {
 		e, entity := &es[i], heuristic.EntityName(es[i].Table)
@@ -152,7 +161,7 @@ func ownersOf(table string, set *valueflow.Assignment) []string {
 // SharesStore reports whether a table name may denote the same table in packages a
 // and b: they are linked into one program, or their programs share a package that
 // opens or accesses a database.
-func (fd *Finder) SharesStore(a, b string) bool {
+func (fd *writeFinder) SharesStore(a, b string) bool {
 	x, y := fd.prog.Calls.BinariesOf(a), fd.prog.Calls.BinariesOf(b)
 	return paths.SameService(a, b) && (x.Intersects(y) || slices.ContainsFunc(fd.storeUsers(), func(users callgraph.BinarySet) bool {
 		return users.Intersects(x) && users.Intersects(y)
@@ -160,7 +169,7 @@ func (fd *Finder) SharesStore(a, b string) bool {
 }
 
 // findStoreUsers returns the sets of programs that link a database package of the module.
-func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
+func (fd *writeFinder) findStoreUsers() []callgraph.BinarySet {
 	var out []callgraph.BinarySet
 	isPool := func(v *ir.Value) bool { return v != nil && v.Class == catalog.Pool }
 	for _, s := range fd.prog.IR.Order {
@@ -180,7 +189,7 @@ func (fd *Finder) findStoreUsers() []callgraph.BinarySet {
 
 // CompetingWrites returns all writes to the same column and entity as set,
 // including set itself, in the store of package home.
-func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
+func (fd *writeFinder) CompetingWrites(home, table string, set *valueflow.Assignment) []ColumnWrite {
 	owners, column := ownersOf(table, set), heuristic.NormalizeColumn(set.Name)
 	isOwner := func(entity string) bool { return slices.Contains(owners, entity) }
 	return fd.writes().competing.Get(columnKey{home, table, owners[len(owners)-1], column}, func(columnKey) (out []ColumnWrite) {
@@ -204,7 +213,7 @@ func (fd *Finder) CompetingWrites(home, table string, set *valueflow.Assignment)
 
 // OrderedByBroker explains why no older message can overwrite set: messages arrive
 // in order and no other code writes the column. It returns no reason otherwise.
-func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
+func (fd *writeFinder) OrderedByBroker(chain *paths.Chain, home, table string, set *valueflow.Assignment) verdict.Reason {
 	if _, ok := fd.prog.Handlers.Declared(chain.Handler.Symbol); ok { // per-package analysis cannot see other writers
 		if chain.Handler.Ordered {
 			return verdict.DeclaredGuard.Reason()
@@ -212,7 +221,7 @@ func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *v
 		return verdict.Reason{}
 	}
 	constant := set.From == ir.FromConst && len(set.Consts) > 0
-	order := fd.DeliveryOrder(chain)
+	order := fd.partitions.DeliveryOrder(chain)
 	if !order.IsValid() || slices.ContainsFunc(fd.CompetingWrites(home, table, set), func(x ColumnWrite) bool {
 		return (x.Chain == nil || !SameTopic(x.Chain, chain)) && (!constant || x.Differs(set))
 	}) {
@@ -223,7 +232,7 @@ func (fd *Finder) OrderedByBroker(chain *paths.Chain, home, table string, set *v
 
 // AllWritesOrdered reports whether f overwrites state for a delivery and every such
 // write satisfies OrderedByBroker.
-func (fd *Finder) AllWritesOrdered(f *ir.Func) bool {
+func (fd *writeFinder) AllWritesOrdered(f *ir.Func) bool {
 	some, all := false, true
 	fd.VisitWrites(true, func(g *ir.Func, n *ir.Node, e *ir.Effect) {
 		for _, chain := range fd.To(g, n) {

@@ -1,0 +1,100 @@
+package guard
+
+import (
+	"iter"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// code gives the parts of a [Finder] their common view of the program.
+type code struct {
+	*paths.Chains
+	prog *model.Program
+	// tracer traces data dependence; conditions also traces the branches that decide
+	// a boolean result.
+	tracer, conditions *valueflow.Tracer
+	checks             *Checks
+	graphs             map[*ir.Func]*cfg.Graph
+	middleware         memo.Map[*ir.Func, middleware]
+}
+
+func (fd *code) graph(f *ir.Func) *cfg.Graph {
+	if fd.graphs[f] == nil {
+		fd.graphs[f] = cfg.NewGraph(f)
+	}
+	return fd.graphs[f]
+}
+
+// transitiveCallers yields the calls that lead to f, nearest first, each with its
+// callee.
+func (fd *code) transitiveCallers(f *ir.Func, callers func(*ir.Func) []paths.Frame) iter.Seq2[paths.Frame, *ir.Func] {
+	return func(yield func(paths.Frame, *ir.Func) bool) {
+		queue, seen := []*ir.Func{f}, map[*ir.Func]bool{f: true}
+		for i := 0; i < len(queue); i++ {
+			for _, call := range callers(queue[i]) {
+				if !yield(call, queue[i]) {
+					return
+				}
+				if !seen[call.Func] {
+					seen[call.Func] = true
+					queue = append(queue, call.Func)
+				}
+			}
+		}
+	}
+}
+
+// atCall returns a reason whose evidence is the call n.
+func atCall(code verdict.Code, n *ir.Node) verdict.Reason { return code.With(n.Text).At(n.Pos.Start()) }
+
+// normalizeTable lowercases a table name and removes underscores and a plural s.
+func normalizeTable(s string) string {
+	return strings.TrimSuffix(strings.ToLower(strings.ReplaceAll(s, "_", "")), "s")
+}
+
+// allCallers returns the calls of f and, for a closure, the calls that it is passed
+// to.
+func (fd *code) allCallers(f *ir.Func) []paths.Frame {
+	var out []paths.Frame
+	if parent := fd.prog.IR.Funcs[f.Parent]; parent != nil {
+		for n := range parent.Calls() {
+			if paths.UsesClosure(n, f.Symbol) {
+				out = append(out, paths.Frame{Func: parent, Node: n})
+			}
+		}
+	}
+	for _, c := range append(fd.tracer.Callers(f), fd.tracer.NonHandlerCallers(f)...) {
+		out = append(out, paths.Frame(c))
+	}
+	return out
+}
+
+// FromFrames returns the chain for path without a handler, so that any caller of
+// its first function is considered.
+func (fd *code) FromFrames(path []paths.Frame) *paths.Chain {
+	return &paths.Chain{Path: path, Tracer: fd.tracer}
+}
+
+// Guards reports whether the call n runs only if the check g passes.
+func (fd *code) Guards(g *Check, n *ir.Node) bool {
+	graph := fd.graph(g.Func)
+	return graph.RequiredSide(g.Block, graph.BlockOf(n)) == 1-g.Skip
+}
+
+// CheckBefore returns a duplicate check that satisfies match and skips the call l,
+// or nil.
+func (fd *code) CheckBefore(l paths.Frame, match func(*Check) bool) *Check {
+	for _, check := range fd.checks.In(l.Func) {
+		if check.Node != l.Node && fd.Guards(&check, l.Node) && match(&check) {
+			return &check
+		}
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package guard
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file relates an insert to an earlier lookup of its row.
+
+// UnlockedLookup finds a lookup of the row that e inserts and the call in the same
+// function that leads to the insert. It fails if a lock, claim or unique insert on
+// the chain would separate concurrent deliveries.
+func (fd *Finder) UnlockedLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
+	for _, l := range chain.Path {
+		if heuristic.DedupeName.Matches(l.Func.Name) {
+			return paths.Frame{}, paths.Frame{}, false
+		}
+		g := fd.graph(l.Func)
+		for n := range l.Func.Calls() {
+			if n == l.Node || !g.OnSamePath(n, l.Node) {
+				continue
+			}
+			if fd.mayLock(l.Func, n) || fd.findClaim(claimQuery{l.Func, normalizeTable(e.Table), Suspected}, n).IsValid() {
+				return paths.Frame{}, paths.Frame{}, false
+			}
+			if g.Before(n, l.Node) && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
+				look, insert = paths.Frame{Func: l.Func, Node: n}, l
+			}
+		}
+	}
+	return look, insert, look.Node != nil
+}
+
+// LockedLookup returns a lookup of the row that e inserts, if the insert is skipped when it finds
+// one and a lock is taken before the insert. Otherwise it returns nil.
+func (fd *Finder) LockedLookup(chain *paths.Chain, e *ir.Effect) (look *ir.Node) {
+	locked := false
+	for _, l := range chain.Path {
+		g := fd.graph(l.Func)
+		for n := range l.Func.Calls() {
+			if n == l.Node || !g.Before(n, l.Node) {
+				continue
+			}
+			locked = locked || fd.mayLock(l.Func, n)
+			if locked && fd.looksUpRow(l.Func, n, e) && skipsIfFound(g, n, l.Node) {
+				look = n
+			}
+		}
+	}
+	return look
+}
+
+// looksUpRow reports whether n reads the table of e by a key from the message and
+// changes nothing.
+func (fd *code) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
+	reads := false
+	for _, t := range fd.checks.Accesses(f, n) {
+		if t.Op != ir.KeyGet {
+			return false
+		}
+		reads = reads || t.Effect != nil && (t.Effect.Table == "" && t.SameStore(&Access{Names: e.TableNames()}) ||
+			normalizeTable(t.Effect.Table) == normalizeTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
+	}
+	return reads && fd.checks.CallUsesMessage(f, n)
+}
+
+// skipsIfFound reports whether the call to is skipped when the lookup on finds a
+// record.
+func skipsIfFound(r *cfg.Graph, on, to *ir.Node) bool {
+	at := r.BlockOf(to)
+	for i := range r.Func.Blocks {
+		b := &r.Func.Blocks[i]
+		side := r.RequiredSide(i, at)
+		if side < 0 {
+			continue
+		}
+		onTrue := side == 0
+		if slices.ContainsFunc(b.CallTests(), func(a ir.CallTest) bool {
+			switch a.Kind {
+			case ir.TestsSuccess, ir.TestsPresence, ir.TestsBool:
+				return a.Node == on.ID && a.OnTrue != onTrue
+			case ir.TestsErrorKind: // errors.Is(err, ErrNotFound)
+				return a.Node == on.ID && a.OnTrue == onTrue
+			}
+			return false
+		}) {
+			return true
+		}
+	}
+	return false
+}
+
+// FlaggingLookup finds a test for an earlier row whose answer the insert e stores, in place of
+// skipping the insert:
+//
+//	n.Duplicate, err = repo.KeyUsed(ctx, n.Key)
+//	err = repo.Create(ctx, n)
+//
+// Two deliveries can both get the answer no. It fails if a lock or a unique key on the columns
+// of the test would separate them, or if the keys of the table are unknown.
+func (fd *Finder) FlaggingLookup(chain *paths.Chain, e *ir.Effect) (look, insert paths.Frame, ok bool) {
+	for _, at := range chain.Path {
+		for n := range at.Func.Calls() {
+			if !n.BoolResult || n == at.Node || !fd.graph(at.Func).Before(n, at.Node) {
+				continue
+			}
+			isStored := slices.ContainsFunc(at.Node.ArgLineage, func(arg *ir.Lineage) bool { return arg.DependsOnCall(n.ID) })
+			if isStored && fd.looksUpRow(at.Func, n, e) && fd.lacksKeyFor(at.Func, n, e.Table) {
+				look, insert = paths.Frame{Func: at.Func, Node: n}, at
+			}
+		}
+	}
+	return look, insert, look.Node != nil && !fd.holdsLock(chain)
+}
+
+// lacksKeyFor reports whether the lookups of n select rows of a known table by columns that
+// include none of its unique keys.
+func (fd *Finder) lacksKeyFor(f *ir.Func, n *ir.Node, table string) bool {
+	t := fd.prog.Store.Schema().Table(table)
+	return t != nil && !fd.checks.callAccesses(f, n).has(func(x Access) bool {
+		if x.Effect == nil {
+			return true
+		}
+		tested := ConditionColumns(x.Effect)
+		isUntested := func(column string) bool {
+			return !slices.ContainsFunc(tested, func(name string) bool { return catalog.SameName(heuristic.Unqualified(name), column) })
+		}
+		return len(tested) == 0 || slices.ContainsFunc(t.Keys, func(key []string) bool { return !slices.ContainsFunc(key, isUntested) })
+	})
+}

@@ -1,0 +1,86 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file finds what may keep two deliveries from running a call at the same time.
+
+// Serialization returns the first reason that the cases give why two deliveries may be
+// unable to run a call at the same time. It tries each chain from a handler to the call.
+// The cases are [Finder.PartitionOrder] and [Finder.EnclosingLock].
+func (fd *Finder) Serialization(at paths.Frame, cases ...verdict.Case[*paths.Chain]) verdict.Reason {
+	chains := fd.To(at.Func, at.Node)
+	if len(chains) == 0 {
+		chains = append(chains, *fd.FromFrames([]paths.Frame{at}))
+	}
+	for i := range chains {
+		if why := verdict.FirstCase(&chains[i], cases...); why.IsValid() {
+			return why
+		}
+	}
+	return verdict.Reason{}
+}
+
+// PartitionOrder recognizes a consumer of a log such as Kafka, which is likely to handle
+// two messages about one entity in turn. It does not separate two copies of one message,
+// which a rebalance gives to different consumers.
+func (fd *Finder) PartitionOrder(chain *paths.Chain) verdict.Reason {
+	if !fd.usesPartitionedLog(chain) {
+		return verdict.Reason{}
+	}
+	return verdict.PossibleGuard.With("the order of a partition")
+}
+
+// EnclosingLock recognizes a lock, a claim or an isolated transaction before the end of
+// the chain, such as SELECT pg_advisory_xact_lock($1). It is only likely, because neither
+// the key of the lock nor its release is examined.
+func (fd *Finder) EnclosingLock(chain *paths.Chain) verdict.Reason {
+	for i, at := range chain.Path {
+		// A call on the chain counts if it wraps a closure, as WithLock does.
+		wraps := i+1 < len(chain.Path) && chain.Path[i+1].Func.Parent == at.Func.Symbol
+		for n := range at.Func.Calls() {
+			encloses := fd.graph(at.Func).Before(n, at.Node) || (n == at.Node && wraps)
+			switch {
+			case !encloses:
+			case heuristic.LockFunc.Matches(n.Text), fd.takesLock(at.Func, n):
+				return atCall(verdict.PossibleGuard, n)
+			case n != at.Node && fd.findClaim(claimQuery{at.Func, "", Suspected}, n).IsSafe():
+				return atCall(verdict.PossibleGuard, n)
+			}
+		}
+	}
+	return verdict.Reason{}
+}
+
+// OptimisticLock recognizes a write that requires the version which was read:
+//
+//	UPDATE accounts SET balance = $2, version = version + 1 WHERE id = $1 AND version = $3
+//
+// Only one of two concurrent deliveries changes the row, and the other is likely to stop.
+// That also protects the other writes of the handler.
+func (fd *Finder) OptimisticLock(chain *paths.Chain) verdict.Reason {
+	requiresVersion := func(e *ir.Effect) bool {
+		return paths.IsWrite(e) && e.Op != catalog.Insert && e.Op != catalog.Delete && slices.ContainsFunc(ConditionColumns(e), heuristic.VersionColumn.Matches)
+	}
+	for _, at := range fd.footprintOf(chain.Path[0].Func).statements {
+		if at.Node.HasEffect(requiresVersion) {
+			return atCall(verdict.PossibleGuard, at.Node)
+		}
+	}
+	return verdict.Reason{}
+}
+
+// CheckedWrite recognizes another write whose outcome is used and differs for the second
+// of two concurrent deliveries, such as an update that requires the previous state. The
+// handler is likely to stop if it changes no row.
+func (fd *Finder) CheckedWrite(chain *paths.Chain) verdict.Reason {
+	rollsBack := chain.Path[len(chain.Path)-1].Node.HasEffect(func(e *ir.Effect) bool { return fd.mayRollBack(chain, e) })
+	return fd.precondition(chain, rollsBack, func(x Access) bool { return x.Op != ir.KeyGet && hasOtherOutcome(x) })
+}
