@@ -16,7 +16,9 @@ func (r *rule) arrivals(seen []columnWrite) []*candidate {
 	var out []*candidate
 	for _, x := range seen {
 		name := heuristic.NormalizeColumn(x.set.Name)
-		if !heuristic.DomainTimeColumn.Matches(name) || heuristic.WriteTimeColumn.Matches(name) || x.set.From&^ir.FromConst != ir.FromNondeterministic || x.final {
+		isEventTime := heuristic.DomainTimeColumn.Matches(name) && !heuristic.WriteTimeColumn.Matches(name)
+		fromClock := x.set.From&^ir.FromConst == ir.FromNondeterministic
+		if !isEventTime || !fromClock || x.final {
 			continue
 		}
 		ordered := x.candidate.table != "" && r.ordered(x.candidate.home()).Has(x.candidate.table, name)

@@ -61,7 +61,8 @@ func (r *rule) constantExemption(s *candidate, set *valueflow.Assignment) verdic
 	if set.At != nil && set.At.Owner != "" {
 		owner = set.At.Owner
 	}
-	if set.At != nil && set.At.Const == "true" && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home())) {
+	raisesFlag := set.At != nil && set.At.Const == "true"
+	if raisesFlag && r.values().Contradicted(owner, set.Func, heuristic.StateColumn.Matches, r.sharesStore(s.home())) {
 		return verdict.Reason{}
 	}
 	value := set.Consts[0]

@@ -229,10 +229,18 @@ func (a *assessment) entityIsRecord(s *paths.Candidate) bool {
 		return true
 	}
 	storesResult := slices.Contains(s.Second.Node().Origins, ir.Origin{Kind: ir.OriginCall, Index: s.First.Node().ID})
-	if e := s.Second.Effect; e != nil && (e.Op == catalog.Insert || guard.IsClaimingInsert(e) || e.Op == catalog.Upsert && e.Statement != nil) {
+	if insertsRow(s.Second.Effect) {
 		return a.check.Form != ir.TestsState && !storesResult
 	}
 	return a.check.Form == ir.TestsPresence && storesResult
+}
+
+// insertsRow reports whether e, which may be nil, is an insert with or without a conflict clause.
+func insertsRow(e *ir.Effect) bool {
+	if e == nil {
+		return false
+	}
+	return e.Op == catalog.Insert || guard.IsClaimingInsert(e) || e.Op == catalog.Upsert && e.Statement != nil
 }
 
 // callInCheckFunc returns the call of w in the function of g or an enclosing one,

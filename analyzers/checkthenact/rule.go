@@ -119,7 +119,9 @@ func (r *rule) onEffect(p *paths.Path, ev paths.Event) {
 			p.SetTx(ev.Tx, exclusive)
 		}
 		// A guarded increment matters whatever its table is called.
-		if repeats := r.repeats(ev); !e.IsAuxiliary() || e.Kind == catalog.OutboxWrite || repeats && e.Op != catalog.Insert {
+		repeats := r.repeats(ev)
+		increments := repeats && e.Op != catalog.Insert
+		if increments || !e.IsAuxiliary() || e.Kind == catalog.OutboxWrite {
 			if repeats && e.Kind == catalog.Write && r.alwaysRepeats(ev) {
 				accumulate(p, ev.Tx)
 			}

@@ -260,7 +260,8 @@ func IsClaimingInsert(e *ir.Effect) bool {
 	if slices.Contains(e.Data.Operators, "$setOnInsert") {
 		return setsOnlyOnInsert(e)
 	}
-	return classify.IgnoresDuplicates(e) || e.Data.OnConflict && !e.Data.Overwrites && !slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind != "where" })
+	assigns := e.Data.Overwrites || slices.ContainsFunc(e.Data.Clauses, func(c ir.Clause) bool { return c.Kind != "where" })
+	return classify.IgnoresDuplicates(e) || e.Data.OnConflict && !assigns
 }
 
 // setsOnlyOnInsert reports whether e is a document upsert that leaves an existing document as it is.
@@ -301,7 +302,10 @@ func (t *Access) IsExclusive(columns []string) bool {
 	if IsClaimingInsert(e) {
 		return !t.Node.ResultsIgnored
 	}
-	if e.Op == catalog.Insert || e.Op == catalog.Conditional || e.Data.InRequest || e.Statement != nil && e.Statement.Partial {
+	switch {
+	case e.Op == catalog.Insert, e.Op == catalog.Conditional:
+		return true
+	case e.Data.InRequest, e.Statement != nil && e.Statement.Partial: // it may have an unread condition
 		return true
 	}
 	names := ConditionColumns(e)

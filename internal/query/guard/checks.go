@@ -7,12 +7,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
-	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/model"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // Checks finds duplicate checks by their behavior: a function queries a store and,
@@ -90,7 +87,10 @@ func (cs *Checks) WithTentative(f *ir.Func) []Check {
 		on := [2]branchOutcome{cs.outcomeOf(f, i, 0), cs.outcomeOf(f, i, 1)}
 		for _, test := range cs.storeTests(f, b) {
 			g := Check{Func: f, Node: f.Nodes[test.Node], Form: test.Kind, Block: i}
-			if cs.findSkip(&g, test, on) && cs.classify(&g, test.OnTrue == (g.Skip == 0)) {
+			if !cs.findSkip(&g, test, on) {
+				continue
+			}
+			if g, ok := cs.classify(g, test.OnTrue == (g.Skip == 0)); ok {
 				g.Keyed = cs.CallUsesMessage(f, g.Node) || cs.claimsLoadedRow(&g)
 				out = append(out, g)
 			}
@@ -118,7 +118,7 @@ func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
 		n := f.Nodes[test.Node]
 		if len(cs.callAccesses(f, n)) > 0 {
 			out = append(out, test)
-		} else if len(b.CallTests()) == 1 && n != nil && cs.prog.Handlers.Reaches(f.Symbol) && (test.Kind == ir.TestsBool || test.Kind == ir.TestsSuccess && cs.rejectsState(f, n)) {
+		} else if len(b.CallTests()) == 1 && cs.judgesArguments(f, n, test.Kind) {
 			for _, o := range n.DirectOrigins {
 				if o.Kind == ir.OriginCall && o.Index >= 0 && len(cs.callAccesses(f, f.Nodes[o.Index])) > 0 {
 					out = append(out, ir.CallTest{Node: o.Index, Kind: ir.TestsState})
@@ -127,6 +127,15 @@ func (cs *Checks) storeTests(f *ir.Func, b *ir.Block) []ir.CallTest {
 		}
 	}
 	return out
+}
+
+// judgesArguments reports whether n, a call in a handler that is tested for the given property,
+// is a predicate or a validator of stored state.
+func (cs *Checks) judgesArguments(f *ir.Func, n *ir.Node, kind ir.TestKind) bool {
+	if n == nil || !cs.prog.Handlers.Reaches(f.Symbol) {
+		return false
+	}
+	return kind == ir.TestsBool || kind == ir.TestsSuccess && cs.rejectsState(f, n)
 }
 
 // rejectsState reports whether the static callee of n fails if a stored value does or
@@ -160,129 +169,6 @@ func (cs *Checks) findSkip(g *Check, test ir.CallTest, on [2]branchOutcome) bool
 	}
 	g.Skip = ir.Btoi(works[0])
 	return works[0] != works[1]
-}
-
-// classify records the accesses of g and reports whether it skips the work for a
-// duplicate. skipsOnYes states whether the tested property holds on the skipping side.
-func (cs *Checks) classify(g *Check, skipsOnYes bool) bool {
-	f := g.Func
-	writes := false
-	accesses := preferDurable(g.Node, cs.Accesses(f, g.Node))
-	if len(accesses) == 1 && cs.testsDeletedRows(g, &accesses[0]) {
-		g.Claims = accesses
-		return skipsWhenClaimed(g, skipsOnYes)
-	}
-	// A predicate that looks a key up and then sets it acts as a claim.
-	testsAndSets := g.Form == ir.TestsBool && !g.Node.DataResult && len(accesses) > 1 && accesses[0].External && accesses[0].Op == ir.KeyGet &&
-		!slices.ContainsFunc(accesses, func(t Access) bool { return !t.SameStore(&accesses[0]) }) && !cs.HasEffectfulCallee(f, g.Node)
-	for _, t := range accesses {
-		switch t.Op {
-		case ir.KeyGet:
-			g.Lookups = append(g.Lookups, t)
-		case ir.KeySetIfAbsent, ir.KeyScript:
-			g.Claims = append(g.Claims, t)
-		case ir.KeyDelete:
-			writes = writes || !t.External // a cache lookup may evict expired entries
-		default:
-			if writes = true; testsAndSets {
-				g.Claims = append(g.Claims, t)
-			}
-		}
-	}
-	switch {
-	case len(g.Claims) == 0:
-		return !writes && len(g.Lookups) > 0 && cs.skipsWhenFound(g, skipsOnYes)
-	case g.Form == ir.TestsSuccess && skipsOnYes && g.ClaimsByMiss():
-		return true
-	case g.Form == ir.TestsSuccess:
-		g.Tentative = true
-		return !skipsOnYes && len(accesses) == 1 && cs.prog.Handlers.Reaches(f.Symbol) && !cs.TestsErrorKind(f, g.Node) && cs.failsForDuplicate(g, &g.Claims[0])
-	}
-	return skipsWhenClaimed(g, skipsOnYes)
-}
-
-// testsDeletedRows reports whether a handler stops at g unless the access x has deleted a row.
-func (cs *Checks) testsDeletedRows(g *Check, x *Access) bool {
-	testsCount := g.Form == ir.TestsBool || g.Form == ir.TestsPresence
-	return x.Op == ir.KeyDelete && !x.External && testsCount && !g.Tentative && cs.prog.Handlers.Reaches(g.Func.Symbol)
-}
-
-// failsForDuplicate reports whether the access x of g is an insert that violates a
-// unique key when it is repeated.
-func (cs *Checks) failsForDuplicate(g *Check, x *Access) bool {
-	e := x.Effect
-	if e == nil || e.Op != catalog.Insert || IsClaimingInsert(e) || e.Data.OnConflict {
-		return false
-	}
-	if x.Node != g.Node && (!slices.Contains(cs.tracer.Callees(g.Func, g.Node), x.Func.Symbol) || mayTolerateConflict(paths.Frame{Func: x.Func, Node: x.Node})) {
-		return false
-	}
-	// After a lookup, a duplicate does not reach the insert.
-	return !cs.funcAccesses(g.Func.Symbol).has(func(y Access) bool { return y.Op == ir.KeyGet && y.SameStore(x) }) &&
-		cs.prog.Store.UniqueViolation(e, anyCaller{cs.tracer, x.Func}).IsSafe()
-}
-
-// preferDurable drops in-memory accesses if the interface call n also has a durable
-// implementation, which is assumed to be the one used in production.
-func preferDurable(n *ir.Node, ts []Access) []Access {
-	if n.Iface == "" || !slices.ContainsFunc(ts, func(t Access) bool { return !t.Memory }) {
-		return ts
-	}
-	return slices.DeleteFunc(slices.Clone(ts), func(t Access) bool { return t.Memory })
-}
-
-// skipsWhenFound reports whether g skips the work when its lookup finds a record.
-func (cs *Checks) skipsWhenFound(g *Check, onYes bool) bool {
-	switch b := &g.Func.Blocks[g.Block]; g.Form {
-	case ir.TestsSuccess:
-		return onYes || (!cs.TestsErrorKind(g.Func, g.Node) && cs.failsIfFound(g))
-	case ir.TestsErrorKind:
-		if onYes {
-			return cs.failsIfFound(g)
-		}
-		// In "if err != ErrNoRows { return err }", the error is nil for a duplicate.
-		if !b.If.Key.IsTracked() || cfg.OutcomesOnEdge(g.Func, g.Block, g.Skip)[b.If.Key] != ir.Unknown {
-			return false
-		}
-		if b.DataTest() == nil {
-			return g.Node.Entry != nil
-		}
-		return cfg.MayBeFoundSide(b.DataTest(), g.Skip)
-	case ir.TestsBool: // a helper may report that the message is new
-		return onYes || !g.Tentative && g.Node.Entry == nil && cs.funcAccesses(g.Func.Symbol).has(func(x Access) bool {
-			return x.Inserts() && g.Uses(&x) && InsertsOnlyKeys(x.Effect)
-		})
-	case ir.TestsPresence:
-		return onYes
-	}
-	return true
-}
-
-// failsIfFound reports whether g calls a helper that turns an existing record into an error.
-func (cs *Checks) failsIfFound(g *Check) bool {
-	return !g.Node.DataResult && slices.ContainsFunc(cs.tracer.Callees(g.Func, g.Node), func(symbol string) bool {
-		f := cs.prog.IR.Funcs[symbol]
-		return f != nil && slices.ContainsFunc(f.Blocks, func(b ir.Block) bool {
-			return len(b.Succs) == 2 && slices.ContainsFunc(b.CallTests(), func(t ir.CallTest) bool {
-				return t.Kind != ir.TestsErrorKind && t.Kind != ir.TestsState && cfg.ReturnsNewError(f, b.Succs[ir.Btoi(!t.OnTrue)]) && len(cs.callAccesses(f, f.Nodes[t.Node])) > 0
-			})
-		})
-	})
-}
-
-// skipsWhenClaimed reports whether g skips the work when another delivery holds the
-// claim. The meaning of a helper's boolean result is unknown, so either branch
-// qualifies.
-func skipsWhenClaimed(g *Check, onYes bool) bool {
-	switch g.Form {
-	case ir.TestsErrorKind:
-		return onYes || g.Claims[0].Op == ir.KeyScript
-	case ir.TestsPresence: // a helper may return the first delivery's result
-		return !onYes || g.Node.Entry == nil && heuristic.DedupeName.Matches(g.Node.Text)
-	case ir.TestsBool:
-		return !onYes || g.Node.KeyAccess == nil || g.Node.KeyAccess.Memory
-	}
-	return false
 }
 
 // skipsWinner reports whether f tests the claim n the wrong way round: it has further

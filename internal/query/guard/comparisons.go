@@ -171,10 +171,14 @@ func testsExistence(f *ir.Predicate, r *valueflow.Read) bool {
 		return true
 	}
 	s := r.Statement
-	return s != nil && s.Verb == sqltext.VerbSelect && !slices.ContainsFunc(s.Selected, func(c string) bool { return c != "" }) &&
-		!slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
-			return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || c.Op == "<" || c.Op == ">"
-		})
+	if s == nil || s.Verb != sqltext.VerbSelect {
+		return false
+	}
+	returnsColumn := slices.ContainsFunc(s.Selected, func(c string) bool { return c != "" })
+	filtersByAge := slices.ContainsFunc(s.Compared, func(c sqltext.Column) bool {
+		return heuristic.StateColumn.Matches(c.Name) || heuristic.VersionColumn.Matches(c.Name) || c.Op == "<" || c.Op == ">"
+	})
+	return !returnsColumn && !filtersByAge
 }
 
 func (q *orderingQuery) assignmentTo(field string) *valueflow.Assignment {

@@ -64,10 +64,21 @@ func (fd *code) looksUpRow(f *ir.Func, n *ir.Node, e *ir.Effect) bool {
 		if t.Op != ir.KeyGet {
 			return false
 		}
-		reads = reads || t.Effect != nil && (t.Effect.Table == "" && t.SameStore(&Access{Names: e.TableNames()}) ||
-			normalizeTable(t.Effect.Table) == normalizeTable(e.Table) || slices.Contains(t.Names, strings.ToLower(e.Table)))
+		reads = reads || t.hasTableOf(e)
 	}
 	return reads && fd.checks.CallUsesMessage(f, n)
+}
+
+// hasTableOf reports whether t accesses the table of e.
+func (t *Access) hasTableOf(e *ir.Effect) bool {
+	switch {
+	case t.Effect == nil:
+		return false
+	case t.Effect.Table == "" && t.SameStore(&Access{Names: e.TableNames()}): // the entity or store type stands for it
+		return true
+	}
+	isJoined := slices.Contains(t.Names, strings.ToLower(e.Table))
+	return isJoined || normalizeTable(t.Effect.Table) == normalizeTable(e.Table)
 }
 
 // skipsIfFound reports whether the call to is skipped when the lookup on finds a

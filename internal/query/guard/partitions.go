@@ -30,7 +30,9 @@ func (fd *partitionFinder) DeliveryOrder(chain *paths.Chain) verdict.Reason {
 	handler := chain.Path[0].Func
 	intent := fd.prog.HandlerIntent(handler.Symbol)
 	switch {
-	case !intent.Ordered && !fd.usesPartitionedLog(chain), crossesGoroutine(chain), !chain.Handler.Awaited && fd.runsConcurrently(handler):
+	case !intent.Ordered && !fd.usesPartitionedLog(chain): // the broker keeps no order
+		return verdict.Reason{}
+	case crossesGoroutine(chain), !chain.Handler.Awaited && fd.runsConcurrently(handler): // the consumer loses it
 		return verdict.Reason{}
 	case intent.Ordered:
 		return verdict.DeclaredOrder.With(intent.Reason)

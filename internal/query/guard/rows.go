@@ -107,8 +107,8 @@ func (fd *writeFinder) updatesCreatedEntity(chain *paths.Chain, o *store.Overwri
 	}
 	for insert := range update.Func.Calls() {
 		inserts := insert.HasEffect(func(e *ir.Effect) bool {
-			return e.Op == catalog.Insert && e.Entity != nil && !e.Data.OnConflict && !e.Data.Many &&
-				update.Node.HasEffect(func(u *ir.Effect) bool { return u.Table == e.Table })
+			createsOne := e.Op == catalog.Insert && e.Entity != nil && !e.Data.OnConflict && !e.Data.Many
+			return createsOne && update.Node.HasEffect(func(u *ir.Effect) bool { return u.Table == e.Table })
 		})
 		if inserts && len(insert.DirectOrigins) > 0 && namesEntity(update, insert.DirectOrigins[0]) && fd.requiresResult(update, insert, ir.TestsSuccess) {
 			return true
@@ -219,8 +219,12 @@ func generatesKey(w *paths.Chain, key *ir.Lineage) bool {
 		return true
 	}
 	reads := w.Reads(key)
-	return from&(ir.FromUnknown|ir.FromMessage) == 0 && len(reads) > 0 && !slices.ContainsFunc(reads, func(r valueflow.Read) bool {
+	mayReturnOldRow := func(r valueflow.Read) bool {
 		s := r.Statement
-		return s == nil || s.Verb != sqltext.VerbInsert || s.Conflict != sqltext.ConflictNone && s.Conflict != sqltext.ConflictNothing
-	})
+		if s == nil || s.Verb != sqltext.VerbInsert {
+			return true
+		}
+		return s.Conflict != sqltext.ConflictNone && s.Conflict != sqltext.ConflictNothing
+	}
+	return from&(ir.FromUnknown|ir.FromMessage) == 0 && len(reads) > 0 && !slices.ContainsFunc(reads, mayReturnOldRow)
 }
