@@ -15,7 +15,7 @@ import (
 
 // Run gives a verdict to every publish and outbox write.
 //
-// The state machine in rule.go yields candidates: a write and a publish that are not atomic.
+// The state machine of rule.go yields candidates: a write and a publish that are not atomic.
 // A candidate is a finding unless an exemption applies. Every other publish is safe unless
 // sites.go finds a doubt.
 func Run(pass *check.Pass) {

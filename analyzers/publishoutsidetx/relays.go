@@ -1,0 +1,104 @@
+package publishoutsidetx
+
+import (
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file holds the part of the state machine that recognizes a relay. A relay publishes
+// and then writes, but its write only marks the row that it has sent.
+
+// The bits of a relay. Those with the prefix tx belong to an open transaction.
+const (
+	// relaying means that outbox rows were read or claimed.
+	relaying = endOfPairing << iota
+	// read means that the database was read.
+	read
+	// claimed means that a due row was claimed, so a write after the publish only marks
+	// it.
+	claimed
+
+	// txLocked means that rows were locked before the first write.
+	txLocked
+	// txMarked means that locked rows were set to constants.
+	txMarked
+
+	endOfRelays
+)
+
+var relays = concern{
+	inherited: relaying | read | claimed,
+	may:       read,
+	must:      txLocked,
+	names: map[paths.Bits]string{
+		relaying: "outbox rows read or claimed",
+		read:     "a read",
+		claimed:  "a claimed row",
+		txLocked: "locked rows",
+		txMarked: "a change of locked rows",
+	},
+}
+
+// trackRelay makes the transitions of a relay.
+func trackRelay(p *paths.Path, ev paths.Event, role role) {
+	switch role {
+	case dataRead:
+		recordRead(p, ev)
+	case rowClaim:
+		p.Note(verdict.Relay.Reason())
+		p.Set(claimed)
+	case relayedPublish:
+		p.Observe(verdict.Relay.Reason())
+	case outboxMark:
+		p.Note(verdict.Relay.Reason())
+		p.Set(relaying)
+		p.Clear(published)
+	case lockedRowMark:
+		p.SetTx(ev.Tx, txMarked)
+		p.Note(verdict.Relay.Reason())
+	case possibleMark:
+		if p.Has(published) {
+			p.Note(verdict.Relay.Reason())
+		}
+	}
+}
+
+func recordRead(p *paths.Path, ev paths.Event) {
+	p.Set(read)
+	if ev.Effect.SkipLocked || (ev.Effect.Statement != nil && classify.TargetsOutbox(ev.Effect)) {
+		p.Set(relaying)
+	}
+	if ev.Tx >= 0 && ev.Effect.Lock && !p.Txs[ev.Tx].Has(txWrote) {
+		p.SetTx(ev.Tx, txLocked)
+	}
+}
+
+// marksWithoutPublish reports whether tx has changed locked rows although nothing was
+// published. A relay publishes before it commits its marks, so that is an ordinary write.
+func marksWithoutPublish(p *paths.Path, tx *paths.Tx) bool {
+	return tx.Has(txMarked) && (p.Local|p.EarlierIterations())&sent == 0
+}
+
+// marksPublished reports whether a write records that a message was published: it
+// sets constants after a read, or its function is named for it.
+func marksPublished(p *paths.Path, ev paths.Event) bool {
+	return (ev.Effect.SetsConstants && p.Has(read)) || (heuristic.MarkPublishedFunc.Matches(ev.Func.Name) && !setsData(ev.Effect))
+}
+
+// setsData reports whether an update assigns a parameter to a column other than a
+// delivery status.
+func setsData(e *ir.Effect) bool {
+	if e.Statement == nil {
+		return false
+	}
+	for _, c := range e.Statement.Set {
+		if c.From == sqltext.FromParam && !heuristic.MarkPublishedColumn.Matches(c.Name) {
+			return true
+		}
+	}
+	return false
+}
