@@ -17,7 +17,7 @@ export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 # Where make services puts the servers that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-slow test-modules services lint snapshot survey score demo bench bench-scale relay recipes proof docs site release clean
+.PHONY: all build test test-all test-slow test-modules services lint snapshot survey witnesses score demo bench bench-scale relay recipes proof docs site release clean
 
 all: build
 
@@ -95,6 +95,11 @@ snapshot:
 # adds the same for another build.
 survey:
 	$(GO) run ./test/snapshot -survey -new $(NEW) -repos $(REPOS) $(ARGS)
+
+# Rewrites test/corpus/witnesses.tsv: what each named case and name heuristic does in
+# the checkouts in REPOS. ARGS=-h lists the flags.
+witnesses:
+	$(GO) run ./test/witnesses -repos "$(REPOS)" $(ARGS)
 
 # Precision and recall on labelled repositories: make score REPOS=path/to/checkouts
 LABELS ?= test/corpus/labels

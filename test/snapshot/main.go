@@ -24,12 +24,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path"
-	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/test/internal/build"
 )
@@ -68,7 +63,7 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 	}
 	var modules []build.Module
 	if *repos != "" {
-		if modules, err = findModules(*repos); err != nil {
+		if modules, err = build.FindModules(*repos); err != nil {
 			return false, err
 		}
 	}
@@ -104,42 +99,4 @@ func run(args []string, w io.Writer) (differ bool, err error) {
 		errs = append(errs, errors.New("no module was compared"))
 	}
 	return c.summarize(w), errors.Join(errs...)
-}
-
-// skippedFolders hold no code of a checkout's own.
-var skippedFolders = []string{".git", "node_modules", "testdata", "vendor"}
-
-// findModules returns the modules below dir. Each subfolder of dir is a
-// checkout, unless dir is itself a module or a workspace.
-func findModules(dir string) ([]build.Module, error) {
-	dir, err := filepath.Abs(dir)
-	if err != nil {
-		return nil, err
-	}
-	var folders []string
-	single := false
-	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return fmt.Errorf("%s: %w", dir, err)
-		case d.IsDir() && slices.Contains(skippedFolders, path.Base(name)):
-			return fs.SkipDir
-		case d.Name() == "go.mod":
-			folders = append(folders, path.Dir(name))
-		}
-		single = single || name == "go.mod" || name == "go.work"
-		return nil
-	})
-	if err == nil && len(folders) == 0 {
-		return nil, fmt.Errorf("%s contains no module", dir)
-	}
-	var modules []build.Module
-	for _, folder := range folders {
-		checkout := ""
-		if !single {
-			checkout, folder, _ = strings.Cut(folder, "/")
-		}
-		modules = append(modules, build.Module{Checkout: filepath.Join(dir, checkout), Path: folder})
-	}
-	return modules, err
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
+	"github.com/deliverylint/deliverylint/internal/base/witness"
 )
 
 // A Subject is the kind of name that a rule applies to.
@@ -80,12 +81,19 @@ func (m Match) String() string {
 // zero Match. Use [cmp.Or] to combine the results of several rules.
 func (r *Rule) Find(names ...string) Match {
 	for _, name := range names {
-		if word := r.words.Get(name, r.word); word != "" {
+		if word := r.words.Get(name, r.word); word != "" && r.isAdmitted() {
 			return Match{Rule: r.ID, Name: name, Word: word}
 		}
 	}
 	return Match{}
 }
+
+// NamePrefix precedes the ID of a rule in the table of witnesses.
+const NamePrefix = "heuristic."
+
+// isAdmitted reports whether a match of r stands. It does unless the measurement of
+// witnesses has switched r off.
+func (r *Rule) isAdmitted() bool { return !witness.Active() || witness.Admit(NamePrefix+r.ID) }
 
 // word returns the word by which r applies to name, or "".
 func (r *Rule) word(name string) string {

@@ -66,7 +66,7 @@ func provenIf(atomic bool, why verdict.Reason) Evidence {
 func offer[T any](yield func(Evidence) bool, subject T, cases ...func(T) Evidence) bool {
 	for _, c := range cases {
 		found := c(subject)
-		if !found.IsValid() {
+		if !found.IsValid() || !verdict.Admit(c) {
 			continue
 		}
 		if found.Case == "" {

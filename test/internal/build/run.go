@@ -23,9 +23,9 @@ type Module struct {
 // Name returns the folder of m relative to the parent of its checkout.
 func (m Module) Name() string { return filepath.Join(filepath.Base(m.Checkout), m.Path) }
 
-// command returns a command that runs in m. Without a workspace or vendor folder it may
+// Command returns a command that runs in m. Without a workspace or vendor folder it may
 // update go.mod and go.sum, which many public repositories need in order to load.
-func (m Module) command(args ...string) *exec.Cmd {
+func (m Module) Command(args ...string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = filepath.Join(m.Checkout, m.Path)
 	cmd.Env = append(cmd.Environ(), "DELIVERYLINT_CACHE=off")
@@ -108,10 +108,10 @@ var vetDiagnostic = regexp.MustCompile(`\.go:\d+:\d+: `)
 
 func (b *Build) execute(m Module, c Command) (Result, error) {
 	// Keep downloads out of the CPU time. The run itself reports their failure.
-	_ = m.command("go", "list", "-e", "./...").Run()
+	_ = m.Command("go", "list", "-e", "./...").Run()
 
 	var out, stderr strings.Builder
-	cmd := m.command(b.args(c)...)
+	cmd := m.Command(b.args(c)...)
 	cmd.Stdout, cmd.Stderr = &out, &stderr
 	err := cmd.Run()
 	output := out.String()

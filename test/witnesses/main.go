@@ -1,0 +1,153 @@
+// Witnesses measures what each named case and name heuristic does in real services.
+// Run it from the root of the repository:
+//
+//	go run ./test/witnesses -repos ~/checkouts [owner+name/module ...]
+//
+// It analyzes the named modules, or else all, and writes a table with these columns:
+//
+//	case        the name of a case, or "heuristic." and the ID of a name heuristic
+//	answers-in  the number of checkouts in which it answers
+//	hides       the findings that appear if it is switched off, in any category
+//	causes      the findings that disappear
+//	services    the checkouts, those in which it changes a finding first and with a "*"
+//
+// Each module is lowered once, and only the rules run again. So the last columns omit what
+// a heuristic changes in the earlier stages. Two cases that answer at one site mask each other.
+//
+// The result of each module is saved, so an interrupted run resumes. A module that fails
+// is named and left out. The go command may update go.mod and go.sum in the checkouts.
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/test/internal/build"
+)
+
+var (
+	repos   = flag.String("repos", "", "the `folder` of the checkouts")
+	output  = flag.String("o", "test/corpus/witnesses.tsv", "write the table to `file`")
+	save    = flag.String("save", "", "reuse and save the results in `folder`, whichever build made them (default below bin/builds, for this build)")
+	timeout = flag.Duration("timeout", 20*time.Minute, "give up on a module after this `time`")
+	child   = flag.Bool("child", false, "print the result for the module in the current folder")
+)
+
+func main() {
+	flag.Parse()
+	run := writeTable
+	if *child {
+		run = printResult
+	}
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "witnesses:", err)
+		os.Exit(2)
+	}
+}
+
+func printResult() error {
+	dir, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), *timeout)
+	defer cancel()
+	r, err := measureModule(ctx, dir)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(r)
+}
+
+func writeTable() error {
+	modules, err := selectModules(*repos, flag.Args())
+	if err != nil {
+		return err
+	}
+	names, err := declaredNames("./internal/query/...", "./analyzers/...")
+	if err != nil {
+		return err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	if *save == "" {
+		binary, err := os.ReadFile(self)
+		if err != nil {
+			return err
+		}
+		*save = fmt.Sprintf("bin/builds/witnesses-%.8x", sha256.Sum256(binary))
+	}
+	services := map[string]result{}
+	for _, m := range modules {
+		r, err := resultOf(self, m)
+		if err != nil {
+			fmt.Fprintf(os.Stderr, "witnesses: %s is left out: %v\n", m.Name(), err)
+			continue
+		}
+		service := filepath.Base(m.Checkout)
+		if services[service] == nil {
+			services[service] = result{}
+		}
+		services[service].add(r)
+	}
+	if len(services) == 0 {
+		return errors.New("no module was analyzed")
+	}
+	return os.WriteFile(*output, []byte(table(names, services)), 0o666)
+}
+
+// selectModules returns the modules below dir with the given names, or all if there are none.
+func selectModules(dir string, names []string) ([]build.Module, error) {
+	if dir == "" {
+		return nil, errors.New("-repos is required")
+	}
+	all, err := build.FindModules(dir)
+	if err != nil || len(names) == 0 {
+		return all, err
+	}
+	var modules []build.Module
+	for _, name := range names {
+		i := slices.IndexFunc(all, func(m build.Module) bool { return m.Name() == filepath.Clean(name) })
+		if i < 0 {
+			return nil, fmt.Errorf("%s has no module %s", dir, name)
+		}
+		modules = append(modules, all[i])
+	}
+	return modules, nil
+}
+
+// resultOf returns the saved result of m, or measures it in a process of its own, whose
+// crash then loses no other.
+func resultOf(self string, m build.Module) (result, error) {
+	var r result
+	file := filepath.Join(*save, m.Name(), "witnesses.json")
+	if data, err := os.ReadFile(file); err == nil && json.Unmarshal(data, &r) == nil {
+		return r, nil
+	}
+	var stderr bytes.Buffer
+	cmd := m.Command(self, "-child", "-timeout", timeout.String())
+	cmd.Stderr = &stderr
+	data, err := cmd.Output()
+	if err != nil {
+		line, _, _ := bytes.Cut(stderr.Bytes(), []byte("\n"))
+		return nil, fmt.Errorf("%w: %s", err, line)
+	}
+	if err := json.Unmarshal(data, &r); err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+		return nil, err
+	}
+	return r, os.WriteFile(file, data, 0o666)
+}
