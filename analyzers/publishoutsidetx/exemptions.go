@@ -180,7 +180,7 @@ func startupWrite(s candidate) verdict.Reason {
 func waitsInLoop(f *ir.Func, n *ir.Node) bool {
 	outermost := f.Blocks[f.BlockOf(n)].Loops[0]
 	return f.Any(func(m *ir.Node) bool {
-		return (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && cfg.InLoop(f, f.BlockOf(m), outermost)
+		return m.ReceivesFromChannel() && cfg.InLoop(f, f.BlockOf(m), outermost)
 	})
 }
 

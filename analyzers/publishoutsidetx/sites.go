@@ -197,7 +197,10 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 		switch e := &n.Effects[i]; {
 		case e.Kind == catalog.Read && e.SQLParam == nil && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown:
 			return verdict.SQLUnresolved.With(n.Text)
-		case e.Kind == catalog.Write && (e.Op != classify.OutboxMark || !e.Outbox && !c.hasRelay(e)) && !store.AuxiliaryReason(e).IsSafe():
+		case e.Kind != catalog.Write:
+		case e.Op == classify.OutboxMark && (e.Outbox || c.hasRelay(e)): // the work of a relay
+		case store.AuxiliaryReason(e).IsSafe(): // the settings say that it holds no state
+		default:
 			return cmp.Or(store.AuxiliaryReason(e), verdict.UnrelatedWrite.With(n.Text))
 		}
 	}
@@ -221,8 +224,9 @@ func (c *checker) possibleWrite(at paths.Frame) verdict.Reason {
 // may be a transaction.
 func (c *checker) callerTransaction(f *ir.Func) verdict.Reason {
 	for i, p := range f.Params {
-		receiver := f.Method && i == 0
-		if (p.Class == catalog.Tx || p.Class == catalog.Either && !receiver) && !f.Synthetic && !c.pass.HasCaller(f) {
+		isReceiver := f.Method && i == 0
+		mayBeTx := p.Class == catalog.Tx || p.Class == catalog.Either && !isReceiver
+		if mayBeTx && !f.Synthetic && !c.pass.HasCaller(f) {
 			return verdict.CallerTransaction.With("parameter " + p.Name + " of " + f.Name).At(f.Pos.Start())
 		}
 	}

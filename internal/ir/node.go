@@ -50,6 +50,9 @@ func (n *Node) IsCalledOnResult(id int) bool {
 	return n != nil && n.Recv && len(n.Args) > 0 && n.Args[0].HoldsCall(id)
 }
 
+// ReceivesFromChannel reports whether n is a receive, or a select with one.
+func (n *Node) ReceivesFromChannel() bool { return n.Kind == NodeReceive || len(n.Received()) > 0 }
+
 // CallsFuncValue reports whether n calls a function held in a parameter, captured
 // variable or field.
 func (n *Node) CallsFuncValue() bool {

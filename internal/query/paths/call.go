@@ -163,11 +163,21 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 			args[i] = typedArgument(n, t.f, i)
 		}
 	}
-	if n.Iface != "" && len(args) > 0 && args[0].kind != record && args[0].kind != outboxPub && args[0].kind != txHandle {
-		args[0] = value{} // the receiver behind an interface is not known
+	if n.Iface != "" && len(args) > 0 {
+		args[0] = receiverBehindInterface(args[0])
 	}
 	t.excluded = w.cache.excluded.Get(callEdge{n, t.f}, callEdge.excludedEdges)
 	return w.invoke(act, s, n, t, args)
+}
+
+// receiverBehindInterface returns the receiver of a method called on the interface value a.
+// Other kinds of value may come from the interface's type alone, which says nothing about it.
+func receiverBehindInterface(a value) value {
+	switch a.kind {
+	case record, outboxPub, txHandle:
+		return a
+	}
+	return value{}
 }
 
 // losesTxType reports whether arg is a transaction that parameter i of callee declares as
@@ -192,7 +202,7 @@ func typedArgument(n *ir.Node, callee *ir.Func, i int) value {
 // invoke walks a callee with given arguments.
 func (w *Walker) invoke(act *activation, s *State, n *ir.Node, t target, args []value) []*State {
 	if !w.relevant(t.f) {
-		if w.isGetter(t.f) || wrapsTx(t.f, args) {
+		if w.isGetter(t.f, args) {
 			return w.walkGetter(act, s, n, t, args)
 		}
 		return w.evalReturns(act, s, n, t, args)
@@ -264,13 +274,27 @@ func (w *Walker) bindParams(out []value, f *ir.Func, args []value, ids map[int]i
 // return its error. Other callbacks, such as HTTP routes, run later and are walked
 // as roots.
 func (w *Walker) unknownCall(act *activation, s *State, n *ir.Node) []*State {
-	if w.opts.Handoffs && !act.async && n.Kind == ir.NodeCall && w.startsGoroutine(act, s, n) && !w.passesWorker(act, s, n) {
-		w.goCall(act, s, n) // such as errgroup.Group.Go
-		return []*State{s}
+	switch {
+	case w.handsOff(act, s, n):
+		w.goCall(act, s, n)
+	case heuristic.CallbackRunner.Matches(n.Text):
+		return w.runCallback(act, s, n)
+	case act.async && w.startsGoroutine(act, s, n): // the path has already left its caller
+		return w.runCallback(act, s, n)
 	}
-	if !heuristic.CallbackRunner.Matches(n.Text) && !(act.async && w.startsGoroutine(act, s, n)) {
-		return []*State{s}
+	return []*State{s}
+}
+
+// handsOff reports whether the rule treats n, such as errgroup.Group.Go, as a go statement.
+func (w *Walker) handsOff(act *activation, s *State, n *ir.Node) bool {
+	if !w.opts.Handoffs || act.async || n.Kind != ir.NodeCall {
+		return false
 	}
+	return w.startsGoroutine(act, s, n) && !w.passesWorker(act, s, n)
+}
+
+// runCallback interprets n as a call of its first function argument that has effects.
+func (w *Walker) runCallback(act *activation, s *State, n *ir.Node) []*State {
 	for _, a := range n.Args {
 		ts := w.funcTargets(w.eval(act, s, a))
 		if len(ts) == 0 {

@@ -152,7 +152,11 @@ func (w *Walker) report(act *activation, category string, first, second Witness,
 // through an error branch are ignored.
 func (w *Walker) MaySucceedWith(symbol string, all, none Bits, plain bool) bool {
 	for _, e := range w.roots[symbol] {
-		if e.err != ir.Yes && !(plain && e.failed) && !e.expected && e.local&all == all && e.local&none == 0 {
+		switch {
+		case e.err == ir.Yes:
+		case e.expected: // it answers an error that the code tests for, such as a duplicate
+		case plain && e.failed:
+		case e.local&all == all && e.local&none == 0:
 			return true
 		}
 	}

@@ -243,7 +243,8 @@ func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
 			continue
 		}
 		a := w.eval(act, s, x)
-		open = open || !a.known() && (x.Kind == ir.ValueCtxValue || x.Kind == ir.ValueCall || x.Class == catalog.Tx)
+		mayBeTx := x.Kind == ir.ValueCtxValue || x.Kind == ir.ValueCall || x.Class == catalog.Tx
+		open = open || !a.known() && mayBeTx
 		if a.kind == closure {
 			fns = append(fns, a)
 		}

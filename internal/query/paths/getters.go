@@ -66,11 +66,24 @@ func (w *Walker) evalReturns(act *activation, s *State, n *ir.Node, t target, ar
 	return []*State{s}
 }
 
-// isGetter reports whether f returns the result of another call, such
-// as q.WithTx(tx). It must then be walked for its results even if it has no
-// effects.
-func (w *Walker) isGetter(f *ir.Func) bool {
-	return slices.ContainsFunc(f.Returns, returnsCall) && (w.opts.Ignore == nil || !w.opts.Ignore(f))
+// isGetter reports whether f, which has no effects, must be walked because its results come
+// from other calls. Evaluating its return statements would not show them.
+func (w *Walker) isGetter(f *ir.Func, args []value) bool {
+	isTx := func(a value) bool { return a.kind == txHandle || a.holdsTx }
+	switch {
+	case slices.ContainsFunc(args, isTx) && slices.ContainsFunc(f.Returns, wrapsCall):
+		// As in &Store{Queries: New(tx)}. Without a transaction it is an ordinary constructor,
+		// and walking all of those would only multiply the states.
+		return true
+	case w.opts.Ignore != nil && w.opts.Ignore(f):
+		return false
+	}
+	return slices.ContainsFunc(f.Returns, returnsCall) // as in q.WithTx(tx)
+}
+
+// wrapsCall reports whether v contains a struct that holds the result of a call.
+func wrapsCall(v *ir.Value) bool {
+	return v.Contains(func(x *ir.Value) bool { return x.Kind == ir.ValueStruct && slices.ContainsFunc(x.Of, returnsCall) })
 }
 
 func returnsCall(v *ir.Value) bool {
@@ -78,14 +91,6 @@ func returnsCall(v *ir.Value) bool {
 		return false
 	}
 	return v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice && slices.ContainsFunc(v.Of, returnsCall)
-}
-
-// wrapsTx reports whether f is given a transaction and returns a struct with the results of
-// other calls, as in &Store{Queries: New(tx), tx: tx}. It must then be walked like a getter.
-func wrapsTx(f *ir.Func, args []value) bool {
-	isTx := func(a value) bool { return a.kind == txHandle || a.holdsTx }
-	holdsCall := func(v *ir.Value) bool { return v.Kind == ir.ValueStruct && slices.ContainsFunc(v.Of, returnsCall) }
-	return slices.ContainsFunc(args, isTx) && slices.ContainsFunc(f.Returns, func(v *ir.Value) bool { return v.Contains(holdsCall) })
 }
 
 // walkGetter walks a function without effects for the values that it returns.

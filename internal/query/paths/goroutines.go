@@ -100,8 +100,10 @@ func hasWorkerLoop(f *ir.Func) bool {
 			m := f.Nodes[id]
 			switch {
 			case m == nil:
-			case m.InLoop && (m.Kind == ir.NodeReceive || len(m.Received()) > 0) && !(m.WaitsOnTimer && isRetryDelay(f, b)):
-				return true
+			case m.InLoop && m.ReceivesFromChannel():
+				if !m.WaitsOnTimer || !isRetryDelay(f, b) {
+					return true
+				}
 			case m.Static == "time.Sleep" && cfg.InInfiniteLoop(f, b):
 				return true
 			}
@@ -152,7 +154,7 @@ func (w *Walker) delegate(act *activation, s *State, n *ir.Node) []*State {
 // receivesAfter reports whether f receives from a channel after n.
 func receivesAfter(f *ir.Func, n *ir.Node) bool {
 	return f.Any(func(m *ir.Node) bool {
-		return m.ID > n.ID && (m.Kind == ir.NodeReceive || len(m.Received()) > 0)
+		return m.ID > n.ID && m.ReceivesFromChannel()
 	})
 }
 

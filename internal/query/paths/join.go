@@ -137,12 +137,17 @@ func shareResults(states []*State) {
 		return // too few to account for the states
 	}
 	for node, values := range results {
+		if values == nil { // the states disagree
+			continue
+		}
 		txs := map[int]bool{}
 		for _, a := range values {
 			a.collectTxs(txs)
 		}
 		for _, s := range states {
-			if values != nil && (len(txs) == 0 || len(s.Txs) == 1 && txs[s.Txs[0].id]) && !slices.ContainsFunc(s.vals, func(v nodeVals) bool { return v.node == node }) {
+			hasSameTx := len(txs) == 0 || len(s.Txs) == 1 && txs[s.Txs[0].id]
+			madeCall := slices.ContainsFunc(s.vals, func(v nodeVals) bool { return v.node == node })
+			if hasSameTx && !madeCall {
 				s.setVals(node, values)
 			}
 		}

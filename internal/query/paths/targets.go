@@ -251,8 +251,13 @@ func SameService(a, b string) bool { return !disjointTrees(internalTree(a), inte
 // that returns only an error or bool, if anything, and is unresolved or may have a
 // durable effect.
 func IsHandlerCallback(p *model.Program, f *ir.Func, n *ir.Node) bool {
-	given := n.Dynamic != nil || p.IR.Whole && n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method)
-	if n.Kind != ir.NodeCall || n.Static != "" || n.DataResult || n.Entry != nil || n.IsBuiltin() || !given {
+	isHandlerMethod := func() bool { return p.IR.Whole && n.Iface != "" && heuristic.HandlerMethod.Matches(n.Method) }
+	switch {
+	case n.Kind != ir.NodeCall, n.DataResult: // a handler is awaited, and returns no data
+		return false
+	case n.Static != "", n.Entry != nil, n.IsBuiltin(): // the callee is known
+		return false
+	case n.Dynamic == nil && !isHandlerMethod():
 		return false
 	}
 	runs := p.Calls.PossibleCallees(f, n)

@@ -24,7 +24,9 @@ func (w *Walker) runInTx(act *activation, s *State, n *ir.Node, e *ir.Effect) []
 	for _, t := range ts {
 		if e.Func.Kind == ir.ValueClosure {
 			t.cells = e.Func.Of
-			if e.CtxParam >= 0 && e.TxParam < 0 && n.Entry != nil && act.f.Parent == "" && len(s.Txs) == 0 {
+			passesTxInContext := n.Entry != nil && e.CtxParam >= 0 && e.TxParam < 0
+			mayBeInTx := act.f.Parent != "" || len(s.Txs) > 0 // a closure may be another transaction's callback
+			if passesTxInContext && !mayBeInTx {
 				t.free = withOuterContexts(act, t)
 			}
 		}

@@ -64,20 +64,27 @@ func NewWalker(p *model.Program, r Rule) *Walker {
 }
 
 // WalkAll walks every function that may have an effect and returns the candidates
-// in source order.
+// in source order. Closures come last, and are roots only if no walk has entered them.
 func (w *Walker) WalkAll() []Candidate {
-	for _, closures := range []bool{false, true} {
-		for _, s := range w.Prog.IR.Order {
-			f := w.Prog.IR.Funcs[s]
-			if !w.Prog.Summary.IsRoot(s) || f.Test || (f.Parent != "") != closures || w.summaries.visited[f] && closures {
-				continue
-			}
-			if w.opts.IsRoot == nil || w.opts.IsRoot(f) {
-				w.walkRoot(f, nil)
-			}
+	var closures []*ir.Func
+	for _, symbol := range w.Prog.IR.Order {
+		switch f := w.Prog.IR.Funcs[symbol]; {
+		case f.Parent != "":
+			closures = append(closures, f)
+		case w.isRoot(f):
+			w.walkRoot(f, nil)
+		}
+	}
+	for _, f := range closures {
+		if !w.summaries.visited[f] && w.isRoot(f) {
+			w.walkRoot(f, nil)
 		}
 	}
 	return w.candidates.sorted()
+}
+
+func (w *Walker) isRoot(f *ir.Func) bool {
+	return w.Prog.Summary.IsRoot(f.Symbol) && !f.Test && (w.opts.IsRoot == nil || w.opts.IsRoot(f))
 }
 
 // WalkFunc walks the given functions as roots and returns the candidates found so far.
@@ -394,19 +401,43 @@ func (w *Walker) assumeCond(act *activation, s *State, b *ir.Block, side int) bo
 	return true
 }
 
-// excludes reports whether the abstract value of handle v contradicts a nil test.
-// An open transaction or a pool passed by the caller is not nil. A function that falls
-// back to a pool or a new transaction finds none in its context if none is open, and
-// one that would begin a transaction joins the open one.
+// excludes reports whether the abstract value of the handle v contradicts a nil test. The
+// outcome want is Yes on the side where v is present.
 func (w *Walker) excludes(act *activation, s *State, v *ir.Value, want ir.Outcome) bool {
-	h := w.eval(act, s, v)
-	isLookup := !h.known() && (v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx)
-	switch want {
+	switch h := w.eval(act, s, v); want {
 	case ir.Yes:
-		return h.kind == nilHandle || isLookup && len(s.Txs) == 0 && (usesPool(act.f) || beginsTx(act.f))
+		return isAbsent(act, s, v, h)
 	case ir.No:
-		return h.handle().kind == txHandle || isLookup && v.Class == catalog.Tx && len(s.Txs) > 0 && beginsTx(act.f) ||
-			h.kind == pool && h.name != assumedPool && v.Kind == ir.ValueParam && !act.root
+		return isPresent(act, s, v, h)
 	}
 	return false
+}
+
+// isAbsent reports whether the handle v, whose value is h, is nil on this path.
+func isAbsent(act *activation, s *State, v *ir.Value, h value) bool {
+	if isTxLookup(v, h) && len(s.Txs) == 0 {
+		// It finds no transaction if the function is prepared for that, and falls back to
+		// a pool or begins one. Otherwise a caller that the walk did not see has one.
+		return usesPool(act.f) || beginsTx(act.f)
+	}
+	return h.kind == nilHandle
+}
+
+// isPresent reports whether the handle v, whose value is h, is not nil on this path.
+func isPresent(act *activation, s *State, v *ir.Value, h value) bool {
+	switch {
+	case h.handle().kind == txHandle:
+		return true
+	case isTxLookup(v, h): // a function that would begin a transaction joins the open one
+		return v.Class == catalog.Tx && len(s.Txs) > 0 && beginsTx(act.f)
+	case v.Kind == ir.ValueParam && !act.root: // the caller has passed a pool
+		return h.kind == pool && h.name != assumedPool
+	}
+	return false
+}
+
+// isTxLookup reports whether v looks for a transaction, in a context or through a helper,
+// and its value h is unknown.
+func isTxLookup(v *ir.Value, h value) bool {
+	return !h.known() && (v.Kind == ir.ValueCtxValue || v.Kind == ir.ValueCall && v.Class == catalog.Tx)
 }

@@ -41,10 +41,17 @@ func patternOf(t ir.Text) topicPattern {
 
 // overlaps reports whether some topic may match both a and b.
 func (a topicPattern) overlaps(b topicPattern) bool {
-	return a == b ||
-		(!b.exact && strings.HasPrefix(a.prefix, b.prefix) || !a.exact && strings.HasPrefix(b.prefix, a.prefix)) &&
-			(!b.exact && strings.HasSuffix(a.suffix, b.suffix) || !a.exact && strings.HasSuffix(b.suffix, a.suffix))
+	if a == b {
+		return true
+	}
+	startsAlike := b.admitsStart(a.prefix) || a.admitsStart(b.prefix)
+	endsAlike := b.admitsEnd(a.suffix) || a.admitsEnd(b.suffix)
+	return startsAlike && endsAlike
 }
+
+// admitsStart and admitsEnd report whether the wildcards of a let a topic start or end with s.
+func (a topicPattern) admitsStart(s string) bool { return !a.exact && strings.HasPrefix(s, a.prefix) }
+func (a topicPattern) admitsEnd(s string) bool   { return !a.exact && strings.HasSuffix(s, a.suffix) }
 
 // isDisplayed implements IsDisplayOnly for one topic. A subscriber to an unknown topic
 // counts only if no subscriber of the broker persists messages.
@@ -53,7 +60,8 @@ func (p *Index) isDisplayed(broker string, topic topicPattern) bool {
 	for _, known := range []iter.Seq2[string, handlers.Handler]{p.prog.Handlers.AllRoots(), p.prog.Handlers.AllDispatched(), p.prog.Handlers.AllDelegates(), p.prog.Handlers.AllViewers()} {
 		for s, h := range known {
 			f := p.prog.IR.Funcs[s]
-			if h.Broker != broker || h.Ack != "" && h.Ack != ir.AckAuto || f == nil || f.Test {
+			acknowledges := h.Ack != "" && h.Ack != ir.AckAuto // then it reads from a durable stream
+			if f == nil || f.Test || h.Broker != broker || acknowledges {
 				continue
 			}
 			shows, keeps := p.classifySubscriber(f)

@@ -76,8 +76,11 @@ func (p *Index) effectsAlong(f *ir.Func, nodes []*ir.Node, follow func(path []ir
 		entered, callees := map[*ir.Node]bool{}, 0
 		push := func(above []ir.Call, f *ir.Func, nodes []*ir.Node) {
 			for _, n := range nodes {
-				if n == nil || !n.IsCall() || len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
+				if n == nil || !n.IsCall() {
 					continue
+				}
+				if len(n.Effects) == 0 && (entered[n] || len(p.callees(n)) == 0) {
+					continue // it leads to nothing new
 				}
 				if path := append(slices.Clip(above), ir.Call{Func: f, Node: n}); follow(path) {
 					queue = append(queue, path)

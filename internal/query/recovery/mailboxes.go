@@ -57,9 +57,15 @@ func (p *Index) isPrivateTo(r *Relay) bool {
 	})) == 0
 }
 
+// isOwnInsert reports whether s is a visible insert of the module into a known table.
 func isOwnInsert(s Statement) bool {
-	entry := s.Library.Entry
-	return s.Inserts() && s.Table.Name != "" && !s.Effect.ByName && !s.Effect.Annotated && (entry == nil || entry.Kind != catalog.OutboxWrite)
+	switch entry := s.Library.Entry; {
+	case s.Effect.ByName, s.Effect.Annotated: // no statement was seen
+		return false
+	case entry != nil && entry.Kind == catalog.OutboxWrite: // the library maintains its table
+		return false
+	}
+	return s.Inserts() && s.Table.Name != ""
 }
 
 // recordsMessage reports whether the insert s records that a message was handled.
@@ -69,7 +75,10 @@ func (p *Index) recordsMessage(s Statement) bool {
 	if heuristic.InboxTable.Matches(s.Table.Name) {
 		return byID || p.prog.Handlers.Reaches(s.Leaf().Func.Symbol) || slices.ContainsFunc(p.Callers(s.Leaf().Func), wrapsHandler)
 	}
-	return byID && claims && guard.InsertsOnlyKeys(s.Effect) && !s.Library.ResultsIgnored && p.prog.Handlers.Reaches(s.Leaf().Func.Symbol)
+	// Without the name, a handler must test whether it has inserted the message's ID.
+	storesOnlyID := byID && guard.InsertsOnlyKeys(s.Effect)
+	isTested := claims && !s.Library.ResultsIgnored
+	return storesOnlyID && isTested && p.prog.Handlers.Reaches(s.Leaf().Func.Symbol)
 }
 
 // wrapsHandler reports whether c is made by middleware.
@@ -132,7 +141,8 @@ func ComparesAge(s Statement) bool {
 
 // IsUpperBound reports whether c requires a column to be below a value that may be a time.
 func IsUpperBound(c sqltext.Column) bool {
-	return (c.Op == "<" || c.Op == "<=") && c.From != sqltext.FromLiteral && c.From != sqltext.FromColumnRef && !heuristic.AttemptCounter.Matches(c.Name)
+	mayBeTime := c.From != sqltext.FromLiteral && c.From != sqltext.FromColumnRef
+	return (c.Op == "<" || c.Op == "<=") && mayBeTime && !heuristic.AttemptCounter.Matches(c.Name)
 }
 
 // Retention returns the age at which the delete s removes rows, or 0 if it is not constant.

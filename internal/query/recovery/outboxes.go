@@ -41,7 +41,7 @@ func catalogSymbol(f *ir.Func) catalog.Symbol {
 // writerAt is a function that the user's file says stores events, and what it is given
 // them through.
 func writerAt(f *ir.Func, e *catalog.Entry) (outboxes.Writer, bool) {
-	if e == nil || f.Test || f.Parent != "" || f.Synthetic {
+	if e == nil || !isCallableByName(f) {
 		return outboxes.Writer{}, false
 	}
 	first := 0

@@ -14,7 +14,7 @@ import (
 // outboxWriter reads a function that stores rows of an outbox through one handle
 // that it is given, and does nothing else that lasts.
 func (p *Index) outboxWriter(f *ir.Func) (outboxes.Writer, bool) {
-	if f.Test || f.Parent != "" || f.Synthetic || p.prog.Summary.Reach(f.Symbol)&ir.WritesOutbox == 0 || p.hasOtherEffects(f) {
+	if !isCallableByName(f) || !p.prog.Summary.Reach(f.Symbol).Has(ir.WritesOutbox) || p.hasOtherEffects(f) {
 		return outboxes.Writer{}, false
 	}
 	typ, name := typeAndName(f)
@@ -34,6 +34,9 @@ func (p *Index) outboxWriter(f *ir.Func) (outboxes.Writer, bool) {
 	}
 	return w, true
 }
+
+// isCallableByName reports whether a fix can write a call of f.
+func isCallableByName(f *ir.Func) bool { return !f.Test && f.Parent == "" && !f.Synthetic }
 
 // hasOtherEffects reports whether f has a durable effect other than outbox writes.
 func (p *Index) hasOtherEffects(f *ir.Func) bool {

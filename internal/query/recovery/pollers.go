@@ -148,7 +148,11 @@ func readsManyRows(n *ir.Node, e *ir.Effect) bool {
 
 // marksRows reports whether e updates or deletes existing rows.
 func marksRows(e *ir.Effect) bool {
-	return e.Kind == catalog.Write && (e.Op == catalog.Update || e.Op == catalog.Delete || e.Op == classify.OutboxMark || e.Op == catalog.Conditional)
+	switch e.Op {
+	case catalog.Update, catalog.Delete, catalog.Conditional, classify.OutboxMark:
+		return e.Kind == catalog.Write
+	}
+	return false
 }
 
 // completesRows is like marksRows, but excludes an update that only counts attempts.

@@ -110,8 +110,15 @@ func (p *Index) publisherAt(pos token.Position) outboxes.Publisher {
 // library code other than the broker client.
 func (p *Index) mayReadContext(c ir.Call) bool {
 	n := c.Node
-	if n.Iface == "context.Context" {
+	switch {
+	case n.Iface == "context.Context":
 		return n.Method == "Value"
+	case strings.HasPrefix(n.Static, "context."): // only derives another context
+		return false
+	case len(n.Effects) > 0, p.graph().publishes.leading[n]: // a client, or the way to one
+		return false
+	case p.prog.IR.Funcs[n.Static] != nil: // its own calls are examined
+		return false
 	}
-	return len(n.Effects) == 0 && p.prog.IR.Funcs[n.Static] == nil && !strings.HasPrefix(n.Static, "context.") && !p.graph().publishes.leading[n] && takesContext(n)
+	return takesContext(n)
 }

@@ -165,11 +165,13 @@ func (s Statement) Inserts() bool {
 	return e.Op == catalog.Insert || e.Op == catalog.Upsert || e.Kind == catalog.OutboxWrite && e.Op == ""
 }
 
-// Deletes reports whether s removes rows.
+// Deletes reports whether s removes rows. In an outbox, the operation of the effect is a
+// mark, so the SQL text or the catalog tells.
 func (s Statement) Deletes() bool {
-	sql := s.Effect.Statement
-	return s.Effect.Op == catalog.Delete || sql != nil && (sql.Verb == sqltext.VerbDelete || sql.Verb == sqltext.VerbTruncate) ||
-		s.Library.Entry != nil && s.Library.Entry.Op == catalog.Delete
+	sql, entry := s.Effect.Statement, s.Library.Entry
+	inText := sql != nil && (sql.Verb == sqltext.VerbDelete || sql.Verb == sqltext.VerbTruncate)
+	inCatalog := entry != nil && entry.Op == catalog.Delete
+	return s.Effect.Op == catalog.Delete || inText || inCatalog
 }
 
 // Changes reports whether s may update or delete existing rows.
@@ -178,7 +180,10 @@ func (s Statement) Changes() bool { return s.Effect.Kind != catalog.Read && !s.I
 // returnsRows reports whether s is a read, or a claim that returns the claimed rows.
 func (s Statement) returnsRows() bool {
 	e := s.Effect
-	return e.Kind == catalog.Read || e.SkipLocked || s.Changes() && e.Statement != nil && e.Statement.Returning
+	if e.Kind == catalog.Read || e.SkipLocked {
+		return true
+	}
+	return s.Changes() && e.Statement != nil && e.Statement.Returning
 }
 
 // A graph holds the calls, statements and sends of a program, excluding test code.

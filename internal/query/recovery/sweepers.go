@@ -62,12 +62,8 @@ func (p *Index) calleeResultTypes(n *ir.Node) []string {
 
 // hasArgOfType reports whether n has a non-receiver argument of type rowType.
 func hasArgOfType(n *ir.Node, rowType string) bool {
-	for i, a := range n.Args {
-		if (i > 0 || !n.Recv) && a != nil && a.Class == "" && a.Type == rowType {
-			return true
-		}
-	}
-	return false
+	isRow := func(a *ir.Value) bool { return a != nil && a.Class == "" && a.Type == rowType }
+	return slices.ContainsFunc(n.Args[min(ir.Btoi(n.Recv), len(n.Args)):], isRow)
 }
 
 // reachesHandlerCode reports whether n reaches a function that takes a rowType,
@@ -89,12 +85,8 @@ func (p *Index) reachesHandlerCode(n *ir.Node, rowType string) bool {
 // hasRecordParam reports whether f has a struct parameter of type rowType. Scalar
 // IDs are too common to identify a row.
 func hasRecordParam(f *ir.Func, rowType string) bool {
-	for i, q := range f.Params {
-		if q.Type == rowType && q.Record && q.Class == "" && (i > 0 || !f.Method) {
-			return true
-		}
-	}
-	return false
+	isRow := func(q ir.Param) bool { return q.Type == rowType && q.Record && q.Class == "" }
+	return slices.ContainsFunc(f.Params[min(ir.Btoi(f.Method), len(f.Params)):], isRow)
 }
 
 // IsPeriodic reports whether a loop in the function or in its callers waits on a
