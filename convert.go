@@ -3,6 +3,7 @@ package deliverylint
 import (
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
@@ -30,7 +31,21 @@ func newFinding(f finding.Finding) Finding {
 		Flow:  convert(f.Flow, func(s finding.Step) Step { return Step{Pos: s.Pos, Message: s.Message, Crash: s.Crash} }),
 		Fixes: convert(f.Fixes, newFix), NoFix: (*NoFix)(f.NoFix), Fingerprint: f.Fingerprint,
 		Publisher: f.Publisher, Topic: f.Topic, Plan: newPlan(f.Plan),
+		Group:     Group{ID: f.Group.ID(), Kind: GroupKind(f.Group.Kind), Subject: f.Group.Subject},
+		Rank:      Rank{Priority: Priority(f.Rank.Priority()), Score: f.Rank.Score, Reasons: f.Rank.Reasons},
+		Consumers: newConsumers(&f), Redelivery: f.Redelivery, Advice: impact.Advice(&f),
 	}
+}
+
+func newConsumers(f *finding.Finding) []Consumer {
+	if f.Route == nil {
+		return nil
+	}
+	list := []Consumer{}
+	for _, c := range f.Consumers {
+		list = append(list, Consumer{Function: c.Function, Pos: c.Pos, Effects: c.Effects, Possible: c.Possible})
+	}
+	return list
 }
 
 func newPlan(p *finding.Plan) *Plan {

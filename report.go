@@ -71,6 +71,16 @@ type Finding struct {
 	// Publisher is the function that sends the message and Topic its destination, as
 	// the settings name them. Each is empty if it is unknown or does not apply.
 	Publisher, Topic string
+	// Group and Rank say which findings share a cause, and which to read first. See [Report.Groups].
+	Group Group
+	Rank  Rank
+	// Consumers are the handlers in the analyzed modules that receive the message of a producer's
+	// finding. The list is empty if none was found, and nil for other findings.
+	Consumers []Consumer
+	// Redelivery says when the message of a consumer's finding is delivered again, or is "".
+	Redelivery string
+	// Advice says in a few words how to repair the finding.
+	Advice string
 	// Fingerprint identifies the finding across unrelated edits.
 	Fingerprint string
 }

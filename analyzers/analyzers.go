@@ -63,7 +63,7 @@ func All() []Rule {
 			Analyzer: publishunconfirmed.Analyzer, New: publishunconfirmed.New,
 			Run: publishunconfirmed.Run, Check: publishunconfirmed.Check, Trace: publishunconfirmed.Trace, Fix: publishunconfirmed.Fix,
 			Tier: map[string]finding.Tier{
-				"dropped-error": finding.Warning, "logged-error": finding.Warning, "no-acks": finding.Warning,
+				"dropped-error": finding.Warning, "logged-error": finding.Warning, "no-acks": finding.Error,
 				"no-confirms": finding.Warning, "unread-results": finding.Warning, "unawaited": finding.Warning,
 				"no-flush": finding.Warning, "partial-batch": finding.Warning, "buffer-full": finding.Warning,
 			},
@@ -106,7 +106,7 @@ func All() []Rule {
 			Analyzer: earlyack.Analyzer, New: earlyack.New,
 			Run: earlyack.Run, Check: earlyack.Check, Trace: earlyack.Trace, Fix: earlyack.Fix,
 			Tier: map[string]finding.Tier{
-				"before-effect": finding.Warning, "auto-ack": finding.Warning, "on-failure": finding.Warning,
+				"before-effect": finding.Warning, "auto-ack": finding.Error, "on-failure": finding.Error,
 				"given-up": finding.Warning, "out-of-order": finding.Warning,
 			},
 		},

@@ -21,7 +21,7 @@
 //	account.Balance += e.Cents
 //	return h.accounts.Save(ctx, account)
 //
-// A repeated amount is an error, unless some test may skip it; the rest are warnings. A
+// Repeated money or stock is an error, unless a test may skip it; the rest are warnings. A
 // test is no guard unless the work behind it is known to change its outcome. Such a test needs
 // a lock, and checkthenact reports it if there is none. A primary key is taken to be new if
 // some path generates it, and a unique pointer field that is never set conflicts with nothing.

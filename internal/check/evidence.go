@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -24,6 +25,7 @@ func (p *Pass) Findings() []finding.Finding {
 	for _, r := range p.reports {
 		f, s := r.finding, r.site
 		f.Chains = p.Chains(s)
+		impact.Assess(p.Prog, &f, impact.Site{At: s.At, Calls: s.Calls, Related: s.Related})
 		calls := slices.Concat(s.Calls, s.Related, []paths.Frame{s.At})
 		switch {
 		case f.Evidence == finding.ByName:

@@ -22,7 +22,7 @@ func ownModule(t *testing.T, hazard string) string {
 // TestOwnPublisher wires the service's own publisher, and runs the fixed program.
 func TestOwnPublisher(t *testing.T) {
 	tool, dir := build(t), ownModule(t, "")
-	wantAll(t, lint(tool, dir, "./..."), "next: add one with `deliverylint scaffold outbox -wire`")
+	wantAll(t, lint(tool, dir, "-plan", "./..."), "next: add one with `deliverylint scaffold outbox -wire`")
 	run(t, dir, nil, tool, "scaffold", "outbox", "-wire")
 	wantAll(t, run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./..."), "returns nil only once the broker has the message")
 	wantAll(t, run(t, dir, nil, tool, "scaffold", "outbox", "-wire"), "Nothing to change.")
@@ -47,7 +47,7 @@ func TestOwnPublisherDeclined(t *testing.T) {
 		`tenant, _ = ctx.Value("tenant").(string)`: "may read a value of its context",
 		`go b.client.Send(ctx, &platform.Event{})`: "starts a goroutine",
 	} {
-		out := lint(tool, ownModule(t, hazard), "./...")
+		out := lint(tool, ownModule(t, hazard), "-plan", "./...")
 		if !strings.Contains(out, reason) || strings.Contains(out, "-wire") {
 			t.Errorf("want %q in place of -wire:\n%s", reason, out)
 		}

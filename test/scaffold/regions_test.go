@@ -39,7 +39,7 @@ func wantAll(t *testing.T, text string, parts ...string) {
 func TestSqlcStore(t *testing.T) {
 	tool := build(t)
 	dir := regionModule(t, tool, "sqlc", "pgx")
-	out := lint(tool, dir, "-fix", "-unsafe-fixes", "./...")
+	out := lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./...")
 	if strings.Count(out, "no fix: ") != 2 || strings.Count(out, "uses SendBatch, which would bypass the transaction") != 2 {
 		t.Errorf("want only the two batches declined:\n%s", out)
 	}
@@ -55,7 +55,7 @@ func TestCallbackInTests(t *testing.T) {
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/sqlc")))
 	write(t, filepath.Join(dir, "db", "store_test.go"), "package db\n\nvar _ = CreateOrderTxParams{}.AfterCreate\n")
-	out := lint(build(t), dir, "-enable", "publishoutsidetx", "./...")
+	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
 	if wantAll(t, out, "would break the tests that use it", "uses SendBatch"); strings.Count(out, "-wire") != 1 {
 		t.Errorf("want -wire advised only for the finding that it repairs:\n%s", out)
 	}
@@ -72,7 +72,7 @@ func TestHiddenPool(t *testing.T) {
 		run(t, dir, nil, tool, "scaffold", "inbox")
 		return dir
 	}
-	wantAll(t, lint(tool, prepare("&Ledger{db}", "new(Ledger)"), "./..."), "their pool is not known")
+	wantAll(t, lint(tool, prepare("&Ledger{db}", "new(Ledger)"), "-plan", "./..."), "their pool is not known")
 
 	dir := prepare("", "")
 	run(t, dir, nil, tool, "-fix", "-unsafe-fixes", "./...")
@@ -106,7 +106,7 @@ func TestUnsetMessageID(t *testing.T) {
 	dir := regionModule(t, tool, "unsetid", "sql")
 	name := filepath.Join(dir, "main.go")
 	replace := func(old, new string) { write(t, name, strings.Replace(read(t, name), old, new, 1)) }
-	wantAll(t, lint(tool, dir, "-fix", "-unsafe-fixes", "./..."), "never sets MessageId")
+	wantAll(t, lint(tool, dir, "-plan", "-fix", "-unsafe-fixes", "./..."), "never sets MessageId")
 	if strings.Contains(read(t, name), "inbox.") {
 		t.Fatalf("an empty ID is claimed:\n%s", read(t, name))
 	}
@@ -142,7 +142,7 @@ func TestReplacedDBTx(t *testing.T) {
 func TestDeclinedUnits(t *testing.T) {
 	dir := module(t)
 	must(t, os.CopyFS(dir, os.DirFS("testdata/regions/declined")))
-	out := lint(build(t), dir, "-enable", "publishoutsidetx", "./...")
+	out := lint(build(t), dir, "-plan", "-enable", "publishoutsidetx", "./...")
 	wantAll(t, out, "commits on an error path", "amqp.Dial", "connects inside the transaction")
 	if strings.Count(out, "no fix: ") != 3 || strings.Contains(out, "-wire") {
 		t.Errorf("want three findings that wiring would not repair:\n%s", out)

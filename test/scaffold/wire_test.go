@@ -136,7 +136,7 @@ func TestWiringDeclined(t *testing.T) {
 				t.Errorf("exit code %d, files %v; want 2 and no change", code, files)
 			}
 			obstacle := map[string]string{"guards": "relies on asynq", "lambda": "frozen between invocations", "topics": "several addresses or options"}[name]
-			if out := lint(tool, dir, "./..."); strings.Contains(out, "-wire") || !strings.Contains(out, obstacle) {
+			if out := lint(tool, dir, "-plan", "./..."); strings.Contains(out, "-wire") || !strings.Contains(out, obstacle) {
 				t.Errorf("want the findings to give the obstacle in place of -wire:\n%s", out)
 			}
 		})

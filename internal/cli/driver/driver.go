@@ -41,6 +41,8 @@ type Env struct {
 	Environ []string
 	// StdoutTerminal and StderrTerminal say whether a person reads along.
 	StdoutTerminal, StderrTerminal bool
+	// Columns is the width of the terminal on standard output, or 0.
+	Columns int
 	// Program is how the command was called; -vettool needs no more.
 	Program string
 	// Now tells the time, for -stats and the progress line.
@@ -64,7 +66,7 @@ func Process() (Env, error) {
 	}
 	return Env{
 		Dir: dir, Stdin: os.Stdin, Terminal: terminal, Stdout: os.Stdout, Stderr: os.Stderr, Environ: os.Environ(),
-		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr),
+		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr), Columns: columnsOf(os.Stdout),
 		Program: os.Args[0], Now: time.Now, UserCacheDir: userCache,
 	}, nil
 }

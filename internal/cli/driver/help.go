@@ -92,7 +92,7 @@ Fixes:
   -fix              apply the safe fixes and report the remaining findings
   -unsafe-fixes     with -fix: also apply unsafe fixes and print their assumptions
   -diff             with -fix: print a patch instead of changing files
-  -plan             print a repair plan for each finding that has no fix
+  -plan             print each fix's assumptions, or why there is none and a plan
 
 Running:
   -cache on|off     reuse the results of earlier runs (default on)
@@ -102,6 +102,7 @@ Output:
   -f format         report format (default text):
                     %s
   -o format=file    write a report to file, or - for standard output; repeatable
+  -full             print every finding in full, not one entry for each cause
   -c n              lines of source context; -1 prints one line per finding
   -q                print no summary or warnings on standard error
   -stats            print counts, timings and the limits reached

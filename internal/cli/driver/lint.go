@@ -103,6 +103,9 @@ func summary(out *deliverylint.Report) string {
 		text = fmt.Sprintf("%s (%s, %s)", count(n, "finding"), count(failures, "error"), count(n-failures, "warning"))
 	}
 	text += " in " + count(out.Packages, "package")
+	if n := len(out.Groups()); n < len(out.Findings) {
+		text += ", from " + count(n, "cause")
+	}
 	if out.Baselined > 0 {
 		text += fmt.Sprintf("; %d in the baseline", out.Baselined)
 	}

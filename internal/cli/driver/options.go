@@ -31,7 +31,7 @@ type options struct {
 	strict      bool
 	fix, diff   bool
 	unsafeFixes bool
-	plan        bool
+	plan, full  bool
 	version     bool
 	timeout     time.Duration
 	cache       string
@@ -115,6 +115,7 @@ func (o *options) register(set *flag.FlagSet) {
 	set.BoolVar(&o.fix, "fix", false, "")
 	set.BoolVar(&o.unsafeFixes, "unsafe-fixes", false, "")
 	set.BoolVar(&o.plan, "plan", false, "")
+	set.BoolVar(&o.full, "full", false, "")
 	set.BoolVar(&o.diff, "diff", false, "")
 	set.BoolVar(&o.version, "version", false, "")
 }

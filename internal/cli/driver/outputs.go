@@ -117,7 +117,10 @@ func reportOptions(env Env, opts options, o output) report.Options {
 	options := report.Options{
 		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(info),
 		Color:   o.file == standard && env.color(),
-		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan,
+		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
+	}
+	if o.file == standard {
+		options.Width = env.width()
 	}
 	if o.format == "sarif" {
 		options.Rules = ruleTable()

@@ -1,17 +1,34 @@
 package driver
 
 import (
+	"cmp"
 	"fmt"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 
 	"golang.org/x/term"
 
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/runner"
 )
 
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
+
+func columnsOf(f *os.File) int {
+	width, _, _ := term.GetSize(int(f.Fd())) // 0 unless f is a terminal
+	return width
+}
+
+// minWidth is the least width for which text is laid out.
+const minWidth = 60
+
+// width returns the number of columns for text on standard output.
+func (e Env) width() int {
+	set, _ := strconv.Atoi(runner.Getenv(e.Environ, "COLUMNS"))
+	return max(cmp.Or(e.Columns, set, report.DefaultWidth), minWidth)
+}
 
 // color reports whether the report is coloured: on a terminal, unless NO_COLOR
 // is set or the terminal is a dumb one.

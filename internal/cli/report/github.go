@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
@@ -43,7 +44,7 @@ func (g githubWriter) Write(w io.Writer, r *deliverylint.Report) error {
 // log writes the stories of each file as a group that the log folds.
 func (g githubWriter) log(buf *bufio.Writer, r *deliverylint.Report) error {
 	opts := g.opts
-	opts.Paths, opts.Color = g.opts.Repo, false
+	opts.Paths, opts.Color, opts.Full = g.opts.Repo, false, true
 	for from := 0; from < len(r.Findings); {
 		file, to := r.Findings[from].Pos.Filename, from
 		for to < len(r.Findings) && r.Findings[to].Pos.Filename == file {
@@ -80,16 +81,19 @@ type annotation struct {
 	title, message                   string
 }
 
-// annotations are the findings, then what could not be analyzed.
+// annotations returns the first finding of each group, then what could not be analyzed, and
+// then the other findings, so that one cause does not use up what GitHub shows.
 func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
-	var list []annotation
-	for i := range r.Findings {
-		f := &r.Findings[i]
-		list = append(list, annotation{
-			level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
-			line: f.Pos.Line, column: f.Pos.Column, endLine: f.End.Line, endColumn: f.End.Column,
-			title: f.Name(), message: strings.Join(append([]string{f.Message}, g.steps(f)...), "\n"),
-		})
+	var list, others []annotation
+	for _, group := range r.Groups() {
+		first := g.annotate(&group[0])
+		if len(group) > 1 {
+			first.message += fmt.Sprintf("\n%d more %s", len(group)-1, shared(group[0].Group))
+		}
+		list = append(list, first)
+		for _, f := range group[1:] {
+			others = append(others, g.annotate(&f))
+		}
 	}
 	for _, p := range r.Errors {
 		list = append(list, annotation{
@@ -97,7 +101,16 @@ func (g githubWriter) annotations(r *deliverylint.Report) []annotation {
 			title: "not analyzed", message: p.Message,
 		})
 	}
-	return list
+	return append(list, others...)
+}
+
+func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
+	stakes := textWriter{Options{Paths: g.opts.Repo}}.stakes(f)
+	return annotation{
+		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
+		line: f.Pos.Line, column: f.Pos.Column, endLine: f.End.Line, endColumn: f.End.Column,
+		title: f.Name(), message: strings.Join(slices.Concat([]string{f.Message}, g.steps(f), stakes), "\n"),
+	}
 }
 
 // steps are the lines of the story below the message.

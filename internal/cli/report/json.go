@@ -15,6 +15,7 @@ type jsonWriter struct{ opts Options }
 type jsonDocument struct {
 	Version  int           `json:"version"`
 	Findings []jsonFinding `json:"findings"`
+	Groups   []jsonGroup   `json:"groups"`
 	Errors   []jsonProblem `json:"errors"`
 	jsonVerdicts
 }
@@ -38,6 +39,28 @@ type jsonFinding struct {
 	Fingerprint string     `json:"fingerprint"`
 	Publisher   string     `json:"publisher,omitempty"`
 	Topic       string     `json:"topic,omitempty"`
+
+	Group           string                `json:"group"`
+	Priority        deliverylint.Priority `json:"priority"`
+	PriorityReasons []string              `json:"priorityReasons,omitempty"`
+	Consumers       []jsonConsumer        `json:"consumers,omitzero"`
+	Redelivery      string                `json:"redelivery,omitempty"`
+	Advice          string                `json:"advice,omitempty"`
+}
+
+type jsonGroup struct {
+	ID           string                 `json:"id"`
+	Kind         deliverylint.GroupKind `json:"kind"`
+	Subject      string                 `json:"subject"`
+	Priority     deliverylint.Priority  `json:"priority"`
+	Fingerprints []string               `json:"fingerprints"`
+}
+
+type jsonConsumer struct {
+	Function string `json:"function"`
+	jsonLine
+	Effects  []string `json:"effects"`
+	Possible bool     `json:"possible"`
 }
 
 type jsonStep struct {
@@ -73,9 +96,17 @@ type jsonProblem struct {
 // Write writes one document. Lists are never null, so that readers need no
 // special case for nothing.
 func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
-	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
+	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Groups: []jsonGroup{}, Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
 	for i := range r.Findings {
 		doc.Findings = append(doc.Findings, j.finding(&r.Findings[i]))
+	}
+	for _, list := range r.Groups() {
+		first := &list[0]
+		g := jsonGroup{ID: first.Group.ID, Kind: first.Group.Kind, Subject: first.Group.Subject, Priority: first.Rank.Priority}
+		for _, f := range list {
+			g.Fingerprints = append(g.Fingerprints, f.Fingerprint)
+		}
+		doc.Groups = append(doc.Groups, g)
 	}
 	for _, p := range r.Errors {
 		doc.Errors = append(doc.Errors, jsonProblem{File: j.opts.Paths.Show(p.File), Line: p.Line, Message: p.Message})
@@ -90,6 +121,14 @@ func (j jsonWriter) finding(f *deliverylint.Finding) jsonFinding {
 		EndLine: f.End.Line, EndColumn: f.End.Column,
 		Function: f.Function, Message: f.Message, Fingerprint: f.Fingerprint, Publisher: f.Publisher, Topic: f.Topic,
 		Flow: []jsonStep{}, Fixes: []jsonFix{}, UnsafeFixes: []jsonFix{}, Plan: j.plan(f.Plan),
+		Group: f.Group.ID, Priority: f.Rank.Priority, PriorityReasons: f.Rank.Reasons, Redelivery: f.Redelivery, Advice: f.Advice,
+	}
+	if f.Consumers != nil {
+		out.Consumers = []jsonConsumer{}
+	}
+	for _, c := range f.Consumers {
+		at := jsonLine{j.opts.Paths.Show(c.Pos.Filename), c.Pos.Line}
+		out.Consumers = append(out.Consumers, jsonConsumer{c.Function, at, append([]string{}, c.Effects...), c.Possible})
 	}
 	if !f.End.IsValid() {
 		out.EndLine, out.EndColumn = f.Pos.Line, f.Pos.Column

@@ -36,6 +36,10 @@ type Options struct {
 	Unknown, Sites bool
 	// Plans adds the repair plans to the text format.
 	Plans bool
+	// Full prints every finding of the text format in full, instead of one entry for each group.
+	Full bool
+	// Width is the number of columns of the text format, or 0 for [DefaultWidth].
+	Width int
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
 }

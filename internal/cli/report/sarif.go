@@ -107,7 +107,8 @@ func (s sarifWriter) result(f *deliverylint.Finding) sarifResult {
 	}
 	out := sarifResult{
 		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: f.Message},
-		Locations: []sarifLocation{site}, Props: sarifProps{Evidence: string(f.Evidence)},
+		Locations: []sarifLocation{site},
+		Props:     sarifProps{Evidence: string(f.Evidence), Group: f.Group.ID, Priority: string(f.Rank.Priority)},
 	}
 	if i, ok := s.index[f.Name()]; ok {
 		out.RuleIndex = &i

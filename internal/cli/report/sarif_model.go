@@ -44,6 +44,8 @@ type sarifConfig struct {
 type sarifProps struct {
 	Tags     []string `json:"tags,omitempty"`
 	Evidence string   `json:"evidence,omitempty"`
+	Group    string   `json:"group,omitempty"`
+	Priority string   `json:"priority,omitempty"`
 }
 
 type sarifMessage struct {

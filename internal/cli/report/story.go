@@ -122,7 +122,7 @@ func (s *story) markCrash(line int) {
 // print prints the rows, without the white space that all source lines share.
 func (s *story) print(w io.Writer, paint painter) {
 	shared, digits := s.shared(), s.digits()
-	bar := paint.dim("|")
+	bar, room := paint.dim("|"), s.opts.width()-digits-len("   | ")
 	for _, r := range s.rows {
 		switch r.kind {
 		case sourceRow:
@@ -130,16 +130,29 @@ func (s *story) print(w io.Writer, paint painter) {
 			if r.crash {
 				mark = paint.red(">")
 			}
-			line := fmt.Sprintf("%s %*d %s %s", mark, digits, r.line, bar, r.text[min(shared, len(r.text)):])
+			line := fmt.Sprintf("%s %*d %s %s", mark, digits, r.line, bar, Cut(r.text[min(shared, len(r.text)):], room))
 			fmt.Fprintln(w, strings.TrimRight(line, " "))
 		case stepRow:
-			fmt.Fprintf(w, "  %*s %s %s%s\n", digits, "", bar, strings.Repeat(" ", max(r.indent-shared, 0)), paint.step(r))
+			for _, line := range placeStep(Printable(r.text), max(r.indent-shared, 0), room) {
+				text := strings.TrimLeft(line, " ")
+				fmt.Fprintf(w, "  %*s %s %s%s\n", digits, "", bar, line[:len(line)-len(text)], paint.step(r, text))
+			}
 		case fileRow:
 			fmt.Fprintf(w, "  %*s %s\n", digits, "", paint.dim("--> "+Printable(s.opts.Paths.Show(r.file))))
 		case gapRow:
 			fmt.Fprintf(w, "  %*s %s\n", digits, "", paint.dim("..."))
 		}
 	}
+}
+
+// placeStep returns the lines of a step's text, which starts with a caret for the given column.
+// A column too far to the right is not marked.
+func placeStep(text string, column, room int) []string {
+	if column > room/2 && column+columns(text) > room {
+		column, text = 0, strings.TrimPrefix(text, "^ ")
+	}
+	indent := strings.Repeat(" ", column)
+	return Wrap(text, indent, indent+"  ", room)
 }
 
 // shared is the width of the white space that all source lines begin with.

@@ -4,12 +4,11 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/deliverylint/deliverylint"
 )
 
-// textWriter writes for people: the place and message first, so that editors
+// textWriter writes for people: the place first, so that editors
 // can jump there, then the steps with their source lines.
 type textWriter struct{ opts Options }
 
@@ -18,49 +17,10 @@ const maxErrors = 10
 
 func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 	buf := bufio.NewWriter(w)
-	src := newSource(t.opts.ReadFile)
-	paint := painter(t.opts.Color)
-	heading := func(f *deliverylint.Finding) {
-		fmt.Fprintf(buf, "%s: %s (%s)\n", paint.bold(t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)), Printable(f.Message), paint.name(f))
-	}
-	notes := func(lines []string) {
-		for _, line := range lines {
-			fmt.Fprintf(buf, "    %s\n", Printable(line))
-		}
-	}
-	groups := groupByPublisher(r.Findings)
-	for i := range r.Findings {
-		f := &r.Findings[i]
-		if t.opts.Context < 0 {
-			heading(f)
-			notes(t.planLines(f))
-			continue
-		}
-		group := groups[f.Publisher]
-		if group != nil && group[0] != f {
-			continue
-		}
-		heading(f)
-		s := story{opts: t.opts, src: src}
-		s.layOut(f.Pos.Filename, steps(f))
-		s.print(buf, paint)
-		notes(FixNotes(f))
-		notes(t.planLines(f))
-		if group != nil {
-			for _, other := range group[1:] {
-				if len(group) > maxFullGroup && !t.opts.Plans {
-					heading(abridged(other))
-					continue
-				}
-				heading(other)
-				if len(other.Fixes) > 0 || !slices.Equal(FixNotes(other), FixNotes(f)) {
-					notes(FixNotes(other))
-				}
-				notes(t.planLines(other))
-			}
-			notes(group.advice())
-		}
-		fmt.Fprintln(buf)
+	if t.opts.Context < 0 {
+		t.writeLines(buf, r.Findings)
+	} else {
+		t.writeEntries(buf, r.Groups())
 	}
 	t.writeVerdicts(buf, r.Sites)
 	for i, p := range r.Errors {
@@ -71,6 +31,21 @@ func (t textWriter) Write(w io.Writer, r *deliverylint.Report) error {
 		fmt.Fprintf(buf, "%s\n", printableLines(t.problem(p)))
 	}
 	return buf.Flush()
+}
+
+// writeLines prints one line for each finding, in source order.
+func (t textWriter) writeLines(w io.Writer, list []deliverylint.Finding) {
+	for _, f := range list {
+		place := t.place(f.Pos.Filename, f.Pos.Line, f.Pos.Column)
+		fmt.Fprintf(w, "%s: %s (%s)\n", t.paint().bold(place), Printable(f.Message), t.paint().tier(f.Tier, f.Name()))
+		writeNotes(w, t.planLines(&f))
+	}
+}
+
+func writeNotes(w io.Writer, lines []string) {
+	for _, line := range lines {
+		fmt.Fprintf(w, "    %s\n", Printable(line))
+	}
 }
 
 // steps are the flow, or the site alone where a finding has no flow.
@@ -100,6 +75,8 @@ func (t textWriter) place(file string, line, column int) string {
 	}
 }
 
+func (t textWriter) paint() painter { return painter(t.opts.Color) }
+
 // painter adds terminal colours, or nothing when it is false.
 type painter bool
 
@@ -114,16 +91,17 @@ func (p painter) bold(s string) string { return p.wrap("1", s) }
 func (p painter) dim(s string) string  { return p.wrap("2", s) }
 func (p painter) red(s string) string  { return p.wrap("31;1", s) }
 
-func (p painter) step(r row) string {
+func (p painter) step(r row, text string) string {
 	if r.crash {
-		return p.red(Printable(r.text))
+		return p.red(text)
 	}
-	return p.wrap("36", Printable(r.text))
+	return p.wrap("36", text)
 }
 
-func (p painter) name(f *deliverylint.Finding) string {
-	if f.Tier == deliverylint.TierError {
-		return p.wrap("31", f.Name())
+// tier paints text in the color of a tier.
+func (p painter) tier(tier deliverylint.Tier, text string) string {
+	if tier == deliverylint.TierError {
+		return p.wrap("31", text)
 	}
-	return p.wrap("33", f.Name())
+	return p.wrap("33", text)
 }

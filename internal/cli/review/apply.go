@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -178,7 +179,8 @@ func (r *Run) accept(s *subject) {
 // confirm makes a site a finding, unless it already is one.
 func (r *Run) confirm(s *subject) {
 	site := &r.Sites[s.at]
-	if slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) }) {
+	if i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) }); i >= 0 {
+		impact.Confirm(&r.Findings[i])
 		return
 	}
 	f := s.finding
@@ -190,6 +192,7 @@ func (r *Run) confirm(s *subject) {
 	}
 	confirmed := *f
 	confirmed.Message += " (confirmed in review" + prefixed(": ", s.stored.Reason) + ")"
+	impact.Confirm(&confirmed)
 	r.Findings = append(r.Findings, confirmed)
 	site.Verdict, site.Category, site.Triage = verdict.Unsafe, f.Category, verdict.Decided
 	site.Reasons = []verdict.Reason{verdict.AnsweredBug.With(confirmed.Message)}

@@ -124,6 +124,7 @@ func (out *Result) stale(cfg Config, met map[string]bool) []finding.Finding {
 			Rule: finding.DirectiveRule, Category: finding.BaselineCategory, Tier: finding.Warning, Evidence: finding.Proven,
 			Pos:     token.Position{Filename: cfg.Abs(cfg.Baseline), Line: e.Line, Column: 1},
 			NoFix:   &finding.NoFix{Reason: "-fix does not edit the baseline", Next: "run `deliverylint baseline -prune`"},
+			Group:   finding.Group{Kind: finding.ByRepair, Subject: "prune the baseline", Problem: finding.BaselineName},
 			Package: e.Package, Function: e.Function, Callee: e.Fingerprint,
 			Message: fmt.Sprintf("%s has no %s any more: deliverylint baseline -prune takes this entry out", where, e.Rule),
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -21,6 +22,7 @@ type outcome struct {
 	Findings           []finding.Finding
 	Problems           []Problem
 	Sites              []verdict.Result
+	Consumers          []finding.Consumer
 	Warnings           []string
 	Packages, Handlers int
 	UsesBroker         bool
@@ -44,6 +46,7 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	out.Findings = append(out.Findings, o.Findings...)
 	out.Problems = append(out.Problems, o.Problems...)
 	out.Sites = append(out.Sites, o.Sites...)
+	out.consumers = append(out.consumers, o.Consumers...)
 	out.warn(settingsWarnings(cfg, j, set)...)
 	out.warn(o.Warnings...)
 	out.Packages += o.Packages
@@ -149,6 +152,8 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	if affected != nil {
 		o.Packages = len(affected)
 	}
+	completeGroups(res, o.Findings)
+	o.Consumers = impact.Consumers(program)
 	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
 	switch {
 	case len(a.Unfinished) > 0:

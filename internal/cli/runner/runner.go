@@ -22,6 +22,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/baseline"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/front/load"
@@ -49,10 +50,11 @@ type Result struct {
 	Baselined, Unchanged int
 
 	baseline   *baseline.File
-	revision   *Result        // of Config.Compare, if there is anything to compare
-	sources    []*fix.Package // packages that fixes may edit
-	covered    []coverage     // one for each job
-	usesBroker bool           // whether any job publishes or handles messages
+	revision   *Result            // of Config.Compare, if there is anything to compare
+	sources    []*fix.Package     // packages that fixes may edit
+	covered    []coverage         // one for each job
+	consumers  []finding.Consumer // of all jobs, since a message may go to another module
+	usesBroker bool               // whether any job publishes or handles messages
 }
 
 // A Problem describes code that could not be analyzed. File, Line and Column are
@@ -162,6 +164,9 @@ func problem(e load.Error) Problem {
 func (out *Result) finish() {
 	out.Findings = finding.Dedup(out.Findings)
 	finding.Fingerprint(out.Findings)
+	for i := range out.Findings {
+		impact.Link(&out.Findings[i], out.consumers)
+	}
 	out.finishVerdicts()
 	slices.SortFunc(out.Problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),

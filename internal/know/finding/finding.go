@@ -133,6 +133,15 @@ type Finding struct {
 	// InHelper locates the same violation in the goroutine that the called helper
 	// starts, or is nil. A comment or baseline entry for it covers every caller.
 	InHelper *Finding
+	// Repeats is the table.column that a second delivery changes again, or "".
+	Repeats string
+	Group   Group
+	Rank    Rank
+	// Route is where the message of a producer's finding goes, or nil. Consumers receive it there.
+	Route     *Route
+	Consumers []Consumer
+	// Redelivery says when the message of a consumer's finding is delivered again, or is "".
+	Redelivery string
 	// Fingerprint identifies the finding across edits elsewhere in the file.
 	Fingerprint string
 }

@@ -1,0 +1,78 @@
+package impact
+
+import (
+	"cmp"
+
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+const (
+	useOutbox   = "store the event in an outbox, in the transaction of the write"
+	claimInTx   = "record the message under a unique key, in the transaction of its effect"
+	checkResult = "wait for the broker's result, and fail or retry if it is an error"
+	keyByEntity = "give all messages of one entity the same key, and partition by it"
+	stableKey   = "pass an idempotency key that comes from the message"
+)
+
+// repairs holds the usual repair for each category.
+var repairs = map[string]string{
+	category.AfterCommit:     useOutbox,
+	category.DualWrite:       useOutbox,
+	category.InsideTx:        useOutbox,
+	category.BeforeWrite:     useOutbox,
+	category.OutboxOutsideTx: "write the outbox row in the transaction of the change",
+
+	category.BeforeEffect: "acknowledge the message only after its work has succeeded",
+	category.AutoAck:      "turn automatic acknowledgement off, and acknowledge after the work has succeeded",
+	category.OnFailure:    "after a failure, have the message redelivered or keep it in a dead-letter queue",
+	category.GivenUp:      "requeue the failed message, or give its queue a dead-letter exchange",
+	category.OutOfOrder:   "commit an offset only when all earlier messages are done",
+
+	category.NoDedupe:         claimInTx,
+	category.UnstableKey:      "derive the key from the message, so that it is the same in every attempt",
+	category.CheckOutsideTx:   claimInTx,
+	category.RecordOutsideTx:  claimInTx,
+	category.MarkBeforeEffect: claimInTx,
+	category.VolatileStore:    claimInTx,
+	category.ClaimIgnored:     "claim with ON CONFLICT DO NOTHING, and stop if no row was inserted",
+
+	category.Unguarded:   "write only if the message is newer than the row, or the row's state allows it",
+	category.ArrivalTime: "store the time that the message carries",
+
+	category.DroppedError:  checkResult,
+	category.LoggedError:   checkResult,
+	category.UnreadResults: checkResult,
+	category.Unawaited:     checkResult,
+	category.PartialBatch:  "check the result of each message in the batch",
+	category.BufferFull:    "block or fail when the buffer is full",
+	category.NoAcks:        "make the producer wait for the broker's acknowledgement",
+	category.NoConfirms:    "turn publisher confirms on, and wait for them",
+	category.NoFlush:       "flush the producer before the program exits",
+
+	category.NoKey:         keyByEntity,
+	category.PerMessageKey: keyByEntity,
+	category.KeyIgnored:    keyByEntity,
+
+	category.NoIdempotencyKey: stableKey,
+	category.KeyPerAttempt:    stableKey,
+	category.BeforeRecord:     stableKey,
+	category.BeforeCommit:     "make the call after the commit, through an outbox",
+
+	category.NotLocked:         "lock the rows with FOR UPDATE SKIP LOCKED until they are marked",
+	category.MarkBeforeConfirm: "mark a row only after the broker has confirmed its message",
+	category.CursorGap:         "mark each row that was sent, instead of keeping a cursor",
+	category.NoRelay:           "start a relay that publishes the rows",
+	category.NoPrune:           "delete old rows in a periodic job",
+	category.ShortRetention:    "keep the rows for longer than the broker keeps messages",
+
+	category.Unbounded:          "limit the attempts, and then move the message to a dead-letter queue",
+	category.LosesPlace:         "retry the message in place, or hold back the later ones of its key",
+	category.RepublishNotAtomic: "acknowledge the original only after the broker has confirmed the copy",
+
+	finding.DirectiveCategory: "correct or remove the comment",
+	finding.BaselineCategory:  "run `deliverylint baseline -prune`",
+}
+
+// Advice says in a few words how to repair f.
+func Advice(f *finding.Finding) string { return cmp.Or(f.Remedy, repairs[f.Category]) }

@@ -1,0 +1,162 @@
+package impact
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+)
+
+// This file describes the handlers of a program as the receivers of its messages.
+
+// Consumers returns the handlers of the main modules that take messages from a broker. A
+// dispatcher is represented by the handlers that it calls.
+func Consumers(p *engine.Result) []finding.Consumer {
+	var out []finding.Consumer
+	var registered map[string][]string
+	for _, seq := range []iter.Seq2[string, handlers.Handler]{p.Handlers.AllRoots(), p.Handlers.AllDispatched(), p.Handlers.AllViewers()} {
+		for symbol, h := range seq {
+			f := p.IR.Funcs[symbol]
+			if f == nil || f.Synthetic || f.Test || !p.IR.Own[f.Package] || h.Discovery == handlers.ByWebhook {
+				continue
+			}
+			effects, dispatches := effectsOf(p, f)
+			if dispatches || slices.ContainsFunc(out, func(c finding.Consumer) bool { return c.Pos == f.Pos.Start() }) {
+				continue
+			}
+			c := finding.Consumer{Function: explain.Title(p.Program, f), Pos: f.Pos.Start(), Effects: effects}
+			c.Broker, c.Topics = h.Broker, texts(p.Handlers.Topics(symbol))
+			if _, dispatched := p.Handlers.Dispatched(symbol); dispatched && len(c.Topics) > 1 {
+				if registered == nil {
+					registered = constantsBesideFuncs(p)
+				}
+				narrow(&c, registered[symbol])
+			}
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// narrow reduces the topics of c, which are those of its dispatcher, to the ones that it is registered with.
+func narrow(c *finding.Consumer, constants []string) {
+	own := slices.DeleteFunc(slices.Clone(c.Topics), func(topic string) bool {
+		return !slices.ContainsFunc(constants, func(name string) bool { return topic == name || strings.HasSuffix(topic, "."+name) })
+	})
+	if c.Possible = len(own) == 0; !c.Possible {
+		c.Topics = own
+	}
+}
+
+// constantsBesideFuncs maps each function that is passed to a call to the call's constant arguments.
+func constantsBesideFuncs(p *engine.Result) map[string][]string {
+	out := map[string][]string{}
+	for _, symbol := range p.IR.Order {
+		for n := range p.IR.Funcs[symbol].Calls() {
+			for _, fn := range n.Args {
+				if !fn.IsFunc() {
+					continue
+				}
+				name := strings.TrimSuffix(fn.Name, "$bound")
+				for _, arg := range n.Args {
+					if arg != nil && arg.Kind == ir.ValueConst {
+						out[name] = append(out[name], strings.Trim(arg.Name, `"`))
+					}
+				}
+			}
+		}
+	}
+	return out
+}
+
+// effectsOf returns phrases for what the handler f does, and whether it passes its messages to other handlers.
+func effectsOf(p *engine.Result, f *ir.Func) (phrases []string, dispatches bool) {
+	callees := func(g *ir.Func) (list []*ir.Func) {
+		add := func(symbol string) {
+			if callee := p.IR.Funcs[symbol]; callee != nil && !callee.Test && p.Summary.Reach(symbol)&(work|ir.CallsParam) != 0 {
+				list = append(list, callee)
+			}
+		}
+		for n := range g.Calls() {
+			for _, symbol := range p.Calls.PossibleCallees(g, n) {
+				switch _, isHandler := p.Handlers.Dispatched(symbol); {
+				case isHandler && n.Static == "" && symbol != f.Symbol:
+					dispatches = true
+				case n.CallsParameter() && g != f: // a shared helper runs only the function that this handler passes
+				default:
+					add(symbol)
+				}
+			}
+			for _, arg := range n.Args {
+				if arg.IsFunc() {
+					add(arg.Name)
+				}
+			}
+		}
+		return list
+	}
+	var tables []string
+	for g := range cfg.Reachable(callees, f) {
+		for n := range g.Calls() {
+			for _, e := range n.Effects {
+				if e.Kind == catalog.Write {
+					tables = append(tables, e.Table)
+				} else if phrase := describe(g, n, &e); phrase != "" && !slices.Contains(phrases, phrase) {
+					phrases = append(phrases, phrase)
+				}
+			}
+		}
+	}
+	slices.Sort(phrases)
+	if len(tables) > 0 {
+		phrases = slices.Insert(phrases, 0, writes+tableList(tables))
+	}
+	return phrases, dispatches
+}
+
+const writes = "writes "
+
+// describe returns a phrase for an effect other than a write, or "" if it does not outlast the handler.
+func describe(f *ir.Func, n *ir.Node, e *ir.Effect) string {
+	var action catalog.Action
+	if n.Entry != nil {
+		action = n.Entry.Action
+	}
+	switch kinds := ir.KindOf(e); {
+	case kinds&(ir.Publishes|ir.WritesOutbox) != 0:
+		return "publishes"
+	case kinds != ir.CallsExternal:
+		return ""
+	case action == catalog.ActionPayment:
+		return "moves money"
+	case heuristic.MailName.Find(n.Text, f.Name).OK():
+		return "sends mail"
+	case action == catalog.ActionMessage:
+		return "sends a notification"
+	}
+	return "calls another service"
+}
+
+// tableList names the first two of the tables. An unknown one is "".
+func tableList(tables []string) string {
+	var names []string
+	for _, name := range tables {
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if len(names) > 2 {
+		return fmt.Sprintf("%s and %d more tables", names[0], len(names)-1)
+	}
+	return cmp.Or(strings.Join(names, " and "), "to a store")
+}

@@ -1,0 +1,157 @@
+// Package impact tells what a finding means for its service: which findings share its
+// cause, how likely it is to do harm, what is lost, and what to do.
+//
+// It reads the IR of a finding's call paths and changes no verdict. Code alone cannot tell
+// which findings are harmless, so the rank orders a report and hides nothing.
+package impact
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// The rules whose findings have a group or a rank of their own kind.
+const (
+	publishOutsideTx = "publishoutsidetx"
+	earlyAck         = "earlyack"
+	missingInbox     = "missinginbox"
+	checkThenAct     = "checkthenact"
+	assignState      = "assignstate"
+)
+
+// A Site is the code of a finding.
+type Site struct {
+	At paths.Frame
+	// Calls lead to At and from there to the library. Related lead to the other effect.
+	Calls, Related []paths.Frame
+}
+
+// A subject is a finding with its code.
+type subject struct {
+	*finding.Finding
+	Site
+	prog *engine.Result
+}
+
+// Assess sets the group, rank, route and redelivery of f, and makes it an error if it is
+// likely to do harm.
+func Assess(prog *engine.Result, f *finding.Finding, site Site) {
+	s := subject{f, site, prog}
+	if f.Route = s.route(); f.Route == nil || f.Rule == missingInbox {
+		f.Route, f.Redelivery = nil, s.redelivery()
+	}
+	f.Group, f.Rank = s.group(), s.rank()
+	switch {
+	case f.Rank.Likely:
+		f.Tier = finding.Error
+	case f.Rule == missingInbox: // the rule proposes every repeated sum
+		f.Tier = finding.Warning
+	}
+}
+
+// route returns the destination of a producer's finding, or nil.
+func (s subject) route() *finding.Route {
+	if s.Rule == earlyAck || s.Rule == checkThenAct || len(s.Calls) == 0 {
+		return nil
+	}
+	leaf := s.Calls[len(s.Calls)-1].Node
+	i := slices.IndexFunc(leaf.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Publish })
+	if i < 0 {
+		return nil
+	}
+	route := &finding.Route{Broker: leaf.Effects[i].Broker}
+	if s.Topic != "" {
+		route.Topics = []string{s.Topic}
+		return route
+	}
+	var path []ir.Call
+	for _, at := range s.Calls {
+		path = append(path, ir.Call(at))
+	}
+	route.Topics = texts(model.Topics(valueflow.NewTracer(s.prog.Values), path))
+	return route
+}
+
+func texts(list []ir.Text) []string {
+	var out []string
+	for _, t := range list {
+		out = append(out, t.String())
+	}
+	return slices.Compact(slices.Sorted(slices.Values(out)))
+}
+
+// redelivery says when the message of the first handler on the path is delivered again.
+func (s subject) redelivery() string {
+	for _, at := range append(slices.Clip(s.Calls), s.At) {
+		switch h, ok := s.prog.Handlers.HandlerFor(at.Func.Symbol); {
+		case !ok, s.Retried:
+		case s.Rule == earlyAck && paths.Redelivered(&h):
+			return "never once it is acked; until then, " + Redelivery(&h)
+		default:
+			return Redelivery(&h)
+		}
+	}
+	return ""
+}
+
+// Redelivery says when a message of h is delivered again, as in "after a crash, but not after a failure".
+func Redelivery(h *handlers.Handler) string {
+	switch {
+	case h.Ack == "":
+		return "at times that are not known for this client"
+	case !paths.Redelivered(h):
+		return "never"
+	case h.Ack == ir.AckResponse:
+		return "whenever the sender gets no 2xx response in time"
+	case h.Cumulative && h.OnError == ir.Redeliver:
+		return "after a failure, a crash or a rebalance"
+	case h.Cumulative:
+		return "after a crash or a rebalance, but not after a failure"
+	case h.OnError == ir.Redeliver:
+		return "after a failure, a crash or a timeout before the ack"
+	}
+	return "after a crash or a timeout before the ack, but not after a failure"
+}
+
+// group returns the cause that s shares with other findings.
+func (s subject) group() finding.Group {
+	by := func(kind finding.GroupKind, subject, problem string) finding.Group {
+		return finding.Group{Kind: kind, Subject: subject, Problem: problem}
+	}
+	// The paths of a consumer's finding start in the function that has the ack or the check.
+	owner := s.At.Func
+	if i := slices.IndexFunc(s.Calls, func(at paths.Frame) bool { return !at.Func.Synthetic }); i >= 0 {
+		owner = s.Calls[i].Func
+	}
+	switch {
+	case s.Publisher != "":
+		return by(finding.ByPublisher, s.Publisher, s.Rule)
+	case s.Topic != "":
+		return by(finding.ByTopic, s.Topic, s.Rule)
+	case s.Rule == earlyAck && s.Remedy != "": // the cause is in a library or a subscription
+		return by(finding.ByRepair, s.Remedy, s.Name())
+	case s.Rule == earlyAck:
+		return by(finding.ByHandler, s.declared(owner), s.Name())
+	case s.Rule == missingInbox, s.Rule == checkThenAct:
+		return by(finding.ByHandler, s.declared(owner), s.Rule)
+	case s.Overwrite != nil && s.Overwrite.Table != "":
+		return by(finding.ByColumn, strings.TrimSuffix(s.Overwrite.Table+"."+s.Overwrite.Column, "."), s.Rule)
+	}
+	return by(finding.ByFunction, s.declared(s.At.Func), s.Rule)
+}
+
+// declared returns the qualified name of the declared function that contains f.
+func (s subject) declared(f *ir.Func) string {
+	f = s.prog.IR.Outermost(f)
+	return cmp.Or(f.Package, s.Package) + "." + f.Name
+}

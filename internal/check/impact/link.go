@@ -1,0 +1,111 @@
+package impact
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// This file matches the topics of publishes and handlers by their text. The map does so more
+// exactly, with an analysis that is too costly for every run.
+
+// A match says whether a message reaches a handler.
+type match uint8
+
+const (
+	never match = iota
+	perhaps
+	surely
+)
+
+// Link gives a producer's finding the consumers that receive its messages or, if there are
+// none, those that may. It must be called at most once for f.
+func Link(f *finding.Finding, all []finding.Consumer) {
+	if f.Route == nil {
+		return
+	}
+	f.Consumers = Receivers(*f.Route, all)
+	switch {
+	case slices.ContainsFunc(f.Consumers, func(c finding.Consumer) bool { return !c.Possible && stores(c) }):
+		f.Rank.Add(storingConsumerScore, "a consumer stores the message")
+	case len(f.Consumers) == 0 && slices.ContainsFunc(all, func(c finding.Consumer) bool { return c.Broker == f.Route.Broker }):
+		f.Rank.Add(noConsumerScore, "the handlers of this broker take other topics")
+	}
+}
+
+func stores(c finding.Consumer) bool {
+	return len(c.Effects) > 0 && strings.HasPrefix(c.Effects[0], writes)
+}
+
+// Receivers returns the consumers that surely receive the messages of a route or, if there are
+// none, those that may. The ones that do most come first.
+func Receivers(route finding.Route, all []finding.Consumer) []finding.Consumer {
+	found := map[match][]finding.Consumer{}
+	for _, c := range all {
+		m := reaches(route, c)
+		c.Possible = m == perhaps
+		found[m] = append(found[m], c)
+	}
+	list := found[surely]
+	if len(list) == 0 {
+		list = found[perhaps]
+	}
+	slices.SortStableFunc(list, func(a, b finding.Consumer) int { return cmp.Compare(len(b.Effects), len(a.Effects)) })
+	return list
+}
+
+func reaches(route finding.Route, c finding.Consumer) match {
+	best := never
+	for _, sent := range route.Topics {
+		for _, taken := range c.Topics {
+			best = max(best, matchTopic(sent, taken))
+		}
+	}
+	switch isOtherBroker := route.Broker != "" && c.Broker != "" && route.Broker != c.Broker; {
+	case route.Broker == "sns" && c.Broker == "sqs":
+		return perhaps // the subscription is configured elsewhere
+	case isOtherBroker && best == surely:
+		return perhaps // a framework may wrap the same broker
+	case isOtherBroker:
+		return never
+	case best == never && routesByBinding(route):
+		return perhaps
+	case c.Possible:
+		return min(best, perhaps)
+	}
+	return best
+}
+
+// routesByBinding reports whether consumers name a queue or subscription that is bound to the topic elsewhere.
+func routesByBinding(route finding.Route) bool {
+	hasExchange := slices.ContainsFunc(route.Topics, func(topic string) bool { return strings.Contains(topic, "/") })
+	return route.Broker == "amqp" && hasExchange || route.Broker == "pubsub" || route.Broker == "servicebus"
+}
+
+var (
+	gap = regexp.MustCompile(`\{[^{}]*\}`)
+	// wildcards translates those of a subscription, after regexp.QuoteMeta.
+	wildcards = strings.NewReplacer(`\*`, `[^.]+`, `\+`, `[^/]+`, ">", ".+", "#", ".*")
+)
+
+// matchTopic compares the topic of a publish with that of a subscription.
+func matchTopic(sent, taken string) match {
+	pattern, err := regexp.Compile("^" + wildcards.Replace(regexp.QuoteMeta(taken)) + "$")
+	if err == nil && pattern.MatchString(sent) && !strings.Contains(taken, "{?}") {
+		return surely // any unknown parts come from the same variables
+	}
+	a, b := gap.Split(sent, -1), gap.Split(strings.NewReplacer("*", "{?}", ">", "{?}", "#", "{?}").Replace(taken), -1)
+	if !gap.MatchString(sent + taken) {
+		return never
+	}
+	// With unknown parts, only the texts before the first and after the last can tell topics apart.
+	starts := strings.HasPrefix(a[0], b[0]) || strings.HasPrefix(b[0], a[0])
+	ends := strings.HasSuffix(a[len(a)-1], b[len(b)-1]) || strings.HasSuffix(b[len(b)-1], a[len(a)-1])
+	if starts && ends {
+		return perhaps
+	}
+	return never
+}

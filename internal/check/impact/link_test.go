@@ -1,0 +1,36 @@
+package impact
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+func TestReaches(t *testing.T) {
+	for _, test := range []struct {
+		from, sent, to, taken string
+		want                  match
+	}{
+		{"kafka", "orders", "kafka", "orders", surely},
+		{"kafka", "orders", "kafka", "orders.dlq", never},
+		{"kafka", "{a/b.Config.Topic}", "kafka", "{a/b.Config.Topic}", surely},
+		{"kafka", "{a/b.Config.Out}", "kafka", "{a/b.Config.In}", perhaps},
+		{"kafka", "{?}", "kafka", "{?}", perhaps},
+		{"kafka", "orders", "kafka", "{?}", perhaps},
+		{"kafka", "{?}.placed", "kafka", "orders.paid", never},
+		{"kafka", "orders", "nats", "{?}", never},
+		{"watermill", "orders", "kafka", "orders", perhaps},
+		{"nats", "orders.placed", "nats", "orders.*", surely},
+		{"nats", "orders.placed.eu", "nats", "orders.*", never},
+		{"nats", "orders.placed.eu", "nats", "orders.>", surely},
+		{"nats", "{?}.placed", "nats", "orders.>", perhaps},
+		{"amqp", "shop/placed", "amqp", "mailer", perhaps},
+		{"amqp", "billing", "amqp", "mailer", never},
+		{"sns", "orders", "sqs", "mailer", perhaps},
+	} {
+		c := finding.Consumer{Route: finding.Route{Broker: test.to, Topics: []string{test.taken}}}
+		if got := reaches(finding.Route{Broker: test.from, Topics: []string{test.sent}}, c); got != test.want {
+			t.Errorf("%v: got %d", test, got)
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package impact
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// The weights of the evidence, in the unit of [finding.Rank.Score]. They follow a
+// logistic model of which model-labelled findings were worth acting on.
+const (
+	baseScore        = -3
+	harmfulKindScore = 13
+	overwriteScore   = -11
+	weakKindScore    = -8
+	markedEarlyScore = 5
+	valuableScore    = 5
+	stateScore       = 3
+	optionalScore    = -9
+	periodicScore    = -8
+	ignoredScore     = -4
+	// These two were not fitted, but follow the shares of such findings that were worth acting on.
+	storingConsumerScore = 2
+	noConsumerScore      = -5
+)
+
+// rank weighs the evidence that s does harm.
+func (s subject) rank() finding.Rank {
+	r := finding.Rank{Score: baseScore}
+	names := s.names()
+	valuable := heuristic.ValuableName.Find(slices.Concat(names, s.dataNames(), []string{path.Base(s.Package)})...)
+	if kind := s.harmfulKind(valuable.OK()); kind != "" {
+		r.Add(harmfulKindScore, kind)
+		r.Likely = true
+	}
+	s.weighCategory(&r)
+	if valuable.OK() {
+		r.Add(valuableScore, "money or stock: "+valuable.String())
+	}
+	if m := heuristic.OptionalWorkName.Find(names...); m.OK() {
+		r.Add(optionalScore, "optional work: "+m.String())
+		r.Likely = false
+	}
+	if why := s.periodic(); why != "" {
+		r.Add(periodicScore, "periodic work: "+why)
+		r.Likely = false
+	}
+	if n := s.At.Node; !r.Likely && (n.ErrResult && n.ErrIgnored || n.Kind == ir.NodeGo) {
+		r.Add(ignoredScore, "the code does not ask for the result")
+	}
+	return r
+}
+
+// Confirm gives f the rank of a finding that a user has called a bug.
+func Confirm(f *finding.Finding) {
+	f.Rank.Add(harmfulKindScore, "confirmed in review")
+	f.Rank.Likely = true
+}
+
+// harmfulKind describes s if it is of a kind that is nearly always worth acting on.
+func (s subject) harmfulKind(valuable bool) string {
+	switch {
+	case s.Category == category.AutoAck, s.Category == category.NoAcks:
+		return "any message of this client can be lost"
+	case s.Category == category.OnFailure && s.isWholeHandler():
+		return "the error of the whole handler is dropped"
+	case s.Rule == missingInbox && s.Tier == finding.Error && valuable:
+		return "an amount is added twice"
+	}
+	return ""
+}
+
+func (s subject) weighCategory(r *finding.Rank) {
+	switch s.Category {
+	case category.MarkBeforeEffect, category.ClaimIgnored:
+		r.Add(markedEarlyScore, "the duplicate check itself is at fault")
+	case category.ArrivalTime, category.BeforeEffect, category.GivenUp, category.OutOfOrder,
+		category.RecordOutsideTx, category.VolatileStore, category.UnstableKey:
+		r.Add(weakKindScore, "findings of this category are often accepted")
+	}
+	if s.Rule != assignState {
+		return
+	}
+	r.Add(overwriteScore, "the next message often repairs an overwrite")
+	if s.Overwrite != nil && s.Category == category.Unguarded {
+		if m := heuristic.StateColumn.Find(s.Overwrite.Column); m.OK() {
+			r.Add(stateScore, "a lifecycle state: "+m.String())
+		}
+	}
+}
+
+// isWholeHandler reports whether the failing call does all that a handler does with its message.
+func (s subject) isWholeHandler() bool {
+	f, n := s.At.Func, s.At.Node
+	if !s.isHandler(f.Symbol) || len(n.Effects) > 0 { // a step in a helper, or a single statement
+		return false
+	}
+	if slices.ContainsFunc(s.prog.Calls.PossibleCallees(f, n), s.isDispatched) {
+		return true
+	}
+	g := cfg.NewGraph(f)
+	for other := range f.Calls() {
+		isPart := other != n && other.InLoop == n.InLoop && s.doesWork(f, other) && g.OnSamePath(other, n)
+		if isPart && !cfg.OnErrorPath([]ir.Call{{Func: f, Node: other}}) {
+			return false
+		}
+	}
+	return true
+}
+
+func (s subject) isHandler(symbol string) bool {
+	_, ok := s.prog.Handlers.HandlerFor(symbol)
+	return ok || s.prog.Handlers.IsDelegate(symbol)
+}
+
+func (s subject) isDispatched(symbol string) bool {
+	_, ok := s.prog.Handlers.Dispatched(symbol)
+	return ok
+}
+
+// work holds the effects that outlast a handler.
+const work = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.CallsExternal
+
+func (s subject) doesWork(f *ir.Func, n *ir.Node) bool {
+	return n.HasEffect(func(e *ir.Effect) bool { return ir.KindOf(e)&work != 0 }) ||
+		slices.ContainsFunc(s.prog.Calls.PossibleCallees(f, n), func(symbol string) bool { return s.prog.Summary.Reach(symbol)&work != 0 })
+}
+
+// periodic says why the function of s appears to run again and again, or returns "".
+func (s subject) periodic() string {
+	f := s.At.Func
+	if m := heuristic.PeriodicWorkName.Find(f.Name, fileName(f)); m.OK() {
+		return m.String()
+	}
+	if s.prog.Handlers.Reaches(f.Symbol) { // a consumer's loop waits after an error, which repeats no message
+		return ""
+	}
+	callers := s.prog.Calls.Edges().Callers[f]
+	isTimed := func(c ir.Call) bool {
+		return c.Node.InLoop && slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop })
+	}
+	for _, c := range callers {
+		if !isTimed(ir.Call(c)) {
+			return ""
+		}
+	}
+	if len(callers) == 0 {
+		return ""
+	}
+	return "only timer loops call " + f.Name
+}
+
+// names returns the names that describe the work that is lost or repeated.
+func (s subject) names() []string {
+	names := []string{s.At.Node.Text, s.At.Func.Name, fileName(s.At.Func)}
+	if s.Route != nil {
+		for _, topic := range s.Route.Topics {
+			names = append(names, finding.ShortTopic(topic))
+		}
+	}
+	if s.Overwrite != nil {
+		names = append(names, s.Overwrite.Table, s.Overwrite.Column)
+	}
+	return append(names, s.Repeats)
+}
+
+// dataNames returns the tables that the calls of s use.
+func (s subject) dataNames() []string {
+	var names []string
+	for _, at := range slices.Concat(s.Calls, s.Related) {
+		for _, e := range at.Node.Effects {
+			names = append(names, e.Table)
+		}
+	}
+	return names
+}
+
+func fileName(f *ir.Func) string { return strings.TrimSuffix(path.Base(f.Pos.File), ".go") }

@@ -1,0 +1,112 @@
+package finding
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"go/token"
+	"regexp"
+	"slices"
+)
+
+// A Group identifies the findings that one decision or one repair settles.
+type Group struct {
+	Kind GroupKind
+	// Subject is the publisher, topic, column or function, as the settings name it.
+	Subject string
+	// Problem separates the groups of one subject. It is a rule or rule/category.
+	Problem string
+	// Module separates the tables, topics and library functions of different services.
+	Module string
+}
+
+// ID returns a short name for g that does not depend on line numbers.
+func (g Group) ID() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", g))
+	return fmt.Sprintf("%x", sum[:6])
+}
+
+// A GroupKind says what the findings of a group share.
+type GroupKind string
+
+// The kinds of group.
+const (
+	ByPublisher GroupKind = "publisher"
+	ByTopic     GroupKind = "topic"
+	ByHandler   GroupKind = "handler" // the function that acknowledges, or that needs a duplicate check
+	ByColumn    GroupKind = "column"
+	ByRepair    GroupKind = "repair" // the subject is the Remedy
+	ByFunction  GroupKind = "function"
+)
+
+// A Priority estimates whether a finding is worth acting on. It only orders a report.
+type Priority string
+
+// The priorities.
+const (
+	High   Priority = "high"
+	Medium Priority = "medium"
+	Low    Priority = "low"
+)
+
+// A Rank is the static evidence that a finding does harm.
+type Rank struct {
+	// Likely reports whether findings of this kind are nearly always worth acting on.
+	Likely bool
+	// Score is ten times the logarithm of the odds that the finding is worth acting on.
+	Score int
+	// Reasons describe the evidence, including each name that counted.
+	Reasons []string
+}
+
+// lowScore corresponds to odds of one to three.
+const lowScore = -11
+
+// Add records one piece of evidence.
+func (r *Rank) Add(score int, reason string) {
+	r.Score, r.Reasons = r.Score+score, append(slices.Clip(r.Reasons), reason)
+}
+
+// Priority returns the level of r.
+func (r *Rank) Priority() Priority {
+	switch {
+	case r.Likely:
+		return High
+	case r.Score < lowScore:
+		return Low
+	}
+	return Medium
+}
+
+// A Route is a broker with some of its topics. An unknown broker is "". A topic has its
+// unknown parts in braces, and is {?} if nothing is known.
+type Route struct {
+	Broker string
+	Topics []string
+}
+
+// A Consumer is a handler, with what it does on a message.
+type Consumer struct {
+	Route
+	Function string
+	Pos      token.Position
+	// Effects are phrases such as "writes orders".
+	Effects []string
+	// Possible reports whether the handler may not receive the messages in question.
+	Possible bool
+}
+
+// majorVersion and folders match the parts of an import path around the package's name, and
+// location an unknown part of a topic.
+var (
+	majorVersion = regexp.MustCompile(`/v\d+\.`)
+	folders      = regexp.MustCompile(`[\w.~-]+/`)
+	location     = regexp.MustCompile(`\{[^{}]*\}`)
+)
+
+// ShortSymbol returns a qualified name with the name of its package instead of the path.
+func ShortSymbol(name string) string {
+	return folders.ReplaceAllString(majorVersion.ReplaceAllString(name, "."), "")
+}
+
+// ShortTopic returns a topic without the package paths in its unknown parts.
+func ShortTopic(topic string) string { return location.ReplaceAllStringFunc(topic, ShortSymbol) }
