@@ -60,6 +60,29 @@ type Details struct {
 	// NewJob is the kind of job that the call enqueues under a new ID. It is "" if the kind is
 	// unknown or the queue may reject a duplicate.
 	NewJob string
+	// Route and Subscription are set if the call registers an HTTP endpoint, or passes handlers
+	// to a library outside the catalog. The functions are held under [RegisteredKey].
+	Route        *Route
+	Subscription *Subscription
+}
+
+// A Route holds the requests that an endpoint serves.
+type Route struct {
+	// Methods is empty if any method is accepted.
+	Methods []string
+	// Path holds the known parts of the URL path.
+	Path string
+}
+
+// A Subscription describes a call that passes handlers to a library outside the catalog.
+type Subscription struct {
+	// Func is the library function, as the settings name it.
+	Func string
+	// Methods lists the interface methods through which it calls handler objects.
+	Methods []string
+	// OfJobs reports whether the library has the form of a job queue: it uses a broker or
+	// database, and a handler takes a job and returns an error.
+	OfJobs bool
 }
 
 // An ItemRoute holds what is known of the path from a call that has failed for an item of a batch
@@ -137,3 +160,5 @@ func (n *Node) Consumed() []*Value                 { return n.details().Consumed
 func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
 func (n *Node) FailedItem() *ItemRoute             { return n.details().FailedItem }
 func (n *Node) NewJob() string                     { return n.details().NewJob }
+func (n *Node) Route() *Route                      { return n.details().Route }
+func (n *Node) Subscription() *Subscription        { return n.details().Subscription }

@@ -90,6 +90,8 @@ type Func struct {
 	MessageBroker string
 	// JobKind is the kind of job that the type of that parameter implies, or "".
 	JobKind string
+	// Route is the route that a struct tag of the function's input declares, or nil.
+	Route *Route
 }
 
 // Param is a parameter or a captured variable.

@@ -69,6 +69,7 @@ const (
 	// Call graph.
 	Implementations
 	IndirectCallees
+	FactoryDepth
 
 	// Value flow.
 	TraceSteps
@@ -182,6 +183,7 @@ var table = [count]struct {
 
 	Implementations: {"implementations", 24, SkipsCode, "callees of an interface method or function value"},
 	IndirectCallees: {"indirect-callees", 80, NarrowsSearch, "functions that reach a location indirectly"},
+	FactoryDepth:    {"factory-depth", 3, NarrowsSearch, "nested function values that return a handler"},
 
 	TraceSteps:  {"trace-steps", 5000, NarrowsSearch, "calls visited to resolve a string or a helper's publishes"},
 	StoredFlows: {"stored-flows", 10000, NarrowsSearch, "dependences followed from one value to its reads, sums or generators"},

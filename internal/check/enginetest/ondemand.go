@@ -8,7 +8,13 @@ var onDemand = map[string]string{
 	"reflect": `package reflect
 type Value struct{}
 func ValueOf(any) Value
+func New(typ any) Value
+func (Value) Elem() Value
+func (Value) Interface() any
 func (Value) Call([]Value) []Value`,
+
+	"example.com/acme/codec": `package codec
+func Unmarshal(data []byte, into any) error`,
 
 	wrapperPath: `package teamqueue
 import "github.com/streadway/amqp"
@@ -84,8 +90,57 @@ type PushConsumer interface {
 }`,
 
 	"net/http": `package http
-type Request struct{}
-type Header map[string][]string`,
+type Request struct{ Method string }
+type Header map[string][]string
+type ResponseWriter interface{ WriteHeader(status int) }
+func (*Request) FormValue(key string) string
+func HandleFunc(pattern string, handler func(ResponseWriter, *Request))`,
+
+	"example.com/acme/webkit": `package webkit
+import "net/http"
+type (
+	Context interface {
+		Request() *http.Request
+		Response() http.ResponseWriter
+		Body() string
+		JSON(status int, body any) error
+	}
+	Router    struct{}
+	Operation struct{ Method, Path string }
+)
+func (*Router) Group(prefix string) *Router
+func (*Router) Get(path string, handlers ...func(Context) error)
+func (*Router) Post(path string, handlers ...func(Context) error)
+func (*Router) Delete(path string, handlers ...func(Context) error)
+func Register(op Operation, handler any)`,
+
+	"example.com/acme/housebus": `package housebus
+import "context"
+type (
+	Letter   struct{ ID string }
+	Receipt  struct{ ID string }
+	Listener interface{ Handle(Letter) error }
+	Config   struct{ Handler, Filter func(Letter) error }
+)
+func (*Letter) Ack()
+func Subscribe(ctx context.Context, handlers ...func(Letter) error)
+func Watch(ctx context.Context, handlers ...func(Letter) error)
+func Consume(l Listener) error
+func NewConsumer(Config) error
+func Fetch() *Letter
+func FetchReceipt() *Receipt`,
+
+	"github.com/hibiken/asynq": `package asynq
+type (
+	Task     struct{}
+	ServeMux struct{}
+	Func     func(*Task) error
+)
+var SkipRetry error
+func NewServeMux() *ServeMux
+func (*ServeMux) HandleFunc(pattern string, handler func(*Task) error)
+func (*ServeMux) Use(middleware ...func(Func) Func)`,
+
 	"example.com/acme/workerpool": `package workerpool
 func Submit(task func())
 func SubmitWait(task func())`,

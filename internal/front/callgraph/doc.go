@@ -19,9 +19,10 @@
 // is narrowed to the types that reach it only if none may.
 //
 // Function values have two resolutions. [Graph.DirectFuncs] follows stores,
-// arguments and results. [Graph.PossibleFuncs] also follows captures and shared
-// registries; it merges too many callers to pair a write with a publish, but
-// suffices to find the code that handles a delivery. If a call has no direct callee,
+// arguments and results. [Graph.PossibleFuncs] also follows captures, shared
+// registries, and factories that are themselves function values or interface methods.
+// It merges too many callers to pair a write with a publish, but suffices to find the
+// code that handles a delivery. If a call has no direct callee,
 // package defs is asked whether it has exactly one; see [Graph.SoleFunc].
 //
 // For a whole module, the linker connects gRPC clients to their servers. It also computes which executables contain each

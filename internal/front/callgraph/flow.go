@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
@@ -28,15 +29,18 @@ type flowGraph struct {
 	addressTaken map[*ssa.Function]bool
 	// injected is the set of functions that a container may call by reflection.
 	injected map[*ssa.Function]bool
+	// implementations returns the methods that an interface call may run.
+	implementations func(*ssa.CallCommon) []*ssa.Function
 }
 
-func newFlowGraph() *flowGraph {
+func newFlowGraph(implementations func(*ssa.CallCommon) []*ssa.Function) *flowGraph {
 	return &flowGraph{
-		assigned:     map[string][]ssa.Value{},
-		merged:       map[string][]ssa.Value{},
-		escaped:      map[string]bool{},
-		addressTaken: map[*ssa.Function]bool{},
-		injected:     map[*ssa.Function]bool{},
+		implementations: implementations,
+		assigned:        map[string][]ssa.Value{},
+		merged:          map[string][]ssa.Value{},
+		escaped:         map[string]bool{},
+		addressTaken:    map[*ssa.Function]bool{},
+		injected:        map[*ssa.Function]bool{},
 	}
 }
 
@@ -82,6 +86,9 @@ type flowSearch struct {
 	mode          flowMode
 	seen          map[ssa.Value]bool
 	seenLocations map[string]bool
+
+	// resolving holds the calls whose callees this search and those around it are finding.
+	resolving []*ssa.CallCommon
 
 	funcs []*ssa.Function
 	// types holds the concrete types of interface values.
@@ -196,20 +203,44 @@ func (s *flowSearch) contents(v ssa.Value) {
 	}
 }
 
-// result visits the operands of append, or a result of a static callee.
+// result visits the operands of append, or a result of the callees.
 func (s *flowSearch) result(call *ssa.Call, index int) {
 	if ssax.BuiltinName(&call.Call) == "append" {
 		s.values(call.Call.Args...)
 		return
 	}
-	fn := call.Call.StaticCallee()
-	if fn == nil || len(fn.Blocks) == 0 {
-		s.open = true
-		return
+	callees := []*ssa.Function{call.Call.StaticCallee()}
+	if callees[0] == nil || len(callees[0].Blocks) == 0 {
+		s.open, callees = true, nil
 	}
-	for _, block := range fn.Blocks {
-		if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok {
-			s.values(ret.Results[index])
+	if call.Call.StaticCallee() == nil && s.mode == allEdges && holdsMessageFunc(call.Call.Signature().Results().At(index).Type()) {
+		callees = s.callees(&call.Call) // a factory or middleware
+	}
+	for _, fn := range callees {
+		for _, block := range fn.Blocks {
+			if ret, ok := block.Instrs[len(block.Instrs)-1].(*ssa.Return); ok && index < len(ret.Results) {
+				s.values(ret.Results[index])
+			}
 		}
 	}
+}
+
+// callees returns the functions that a call of a function value or interface method may run.
+func (s *flowSearch) callees(c *ssa.CallCommon) []*ssa.Function {
+	if c.IsInvoke() {
+		return s.graph.implementations(c)
+	}
+	if slices.Contains(s.resolving, c) || len(s.resolving) == limit.FactoryDepth.Max() {
+		return nil
+	}
+	inner := s.graph.search(allEdges)
+	inner.resolving = append(slices.Clip(s.resolving), c)
+	return inner.values(c.Value).funcs
+}
+
+// holdsMessageFunc reports whether t holds functions other than HTTP endpoints. Following those
+// through every factory would give each middleware all the routes of its router.
+func holdsMessageFunc(t types.Type) bool {
+	sig, ok := ssax.ElementType(t).Underlying().(*types.Signature)
+	return ok && !takesRequest(sig)
 }

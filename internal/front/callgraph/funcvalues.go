@@ -20,6 +20,7 @@ func (p *Linker) linkFuncs() {
 			}
 		}
 	}
+	p.bindWrapperArgs()
 	for _, key := range p.flow.locations() {
 		if p.flow.holdsReceiver(key) {
 			continue
@@ -41,6 +42,31 @@ func (p *Linker) linkFuncs() {
 	p.lowerer.Drain()
 }
 
+// bindWrapperArgs records the functions that are passed to function values:
+//
+//	for _, wrap := range middleware { handle = wrap(handle) }
+func (p *Linker) bindWrapperArgs() {
+	for _, c := range p.wrapperCalls {
+		for _, fn := range p.flow.search(allEdges).callees(c) {
+			for i, arg := range c.Args {
+				if holdsMessageFunc(arg.Type()) && len(fn.Params) == len(c.Args) {
+					p.flow.merge(ir.ParamKey(ssax.FuncSymbol(fn), i), arg)
+				}
+			}
+		}
+	}
+}
+
+// implementations returns the methods that the interface call c may run, if they return a function.
+func (p *Linker) implementations(c *ssa.CallCommon) (methods []*ssa.Function) {
+	for _, symbol := range p.out.impls[p.lowerer.RecordInterfaceCall(c.Value.Type(), c.Method)+"."+c.Method.Name()] {
+		if fn := p.factories[symbol]; fn != nil {
+			methods = append(methods, fn)
+		}
+	}
+	return methods
+}
+
 type calledValue struct {
 	v       ssa.Value
 	lowered *ir.Value
@@ -54,7 +80,8 @@ func (p *Linker) CallValue(v ssa.Value, lowered *ir.Value) {
 }
 
 // linkSoleFuncs resolves the remaining calls whose value has one definition, however it
-// gets there. Such an edge cannot join unrelated callers.
+// gets there. Such an edge cannot join unrelated callers. It also resolves the calls of
+// what a factory or middleware returns.
 func (p *Linker) linkSoleFuncs() {
 	for _, c := range p.calledValues {
 		if c.v.Parent() == nil || len(p.out.DirectFuncs(c.lowered, ssax.FuncSymbol(c.v.Parent()))) > 0 {
@@ -63,9 +90,20 @@ func (p *Linker) linkSoleFuncs() {
 		if fn := p.lowerer.SoleFunc(c.v); fn != nil {
 			p.lowerer.Enqueue(fn)
 			p.out.soleFuncs[c.lowered] = ssax.FuncSymbol(fn)
+		} else if isProduct(c.lowered) && holdsMessageFunc(c.v.Type()) {
+			made := p.lowerAll(p.flow.search(allEdges).values(c.v).funcs)
+			if len(made) > 0 && !p.out.prog.Limits.Exceeds(limit.IndirectCallees, len(made), "") {
+				p.out.products[c.lowered] = made
+			}
 		}
 	}
 	p.lowerer.Drain()
+}
+
+// isProduct reports whether v may be the result of a call.
+func isProduct(v *ir.Value) bool {
+	v = v.Unwrap()
+	return v != nil && (v.Kind == ir.ValueCall || v.Kind == ir.ValueChoice)
 }
 
 // SoleFunc returns the only function that the called value v can be, if
@@ -91,7 +129,12 @@ func (p *Graph) PossibleFuncs(v *ir.Value, owner string) []string {
 	}
 	inner := v.Unwrap()
 	if inner != nil && inner.Kind == ir.ValueCall {
-		return p.returnedFuncs(inner, owner)
+		if returned := p.returnedFuncs(inner, owner); len(returned) > 0 {
+			return returned
+		}
+	}
+	if made := p.products[v]; made != nil {
+		return made
 	}
 	direct := p.DirectFuncs(v, owner)
 	if all := p.indirectFuncs[inner.LocationKey(owner)]; len(all) > len(direct) {

@@ -28,6 +28,8 @@ type Graph struct {
 	// soleFuncs holds the callee of each called value that has one definition and no
 	// entry in funcsIn.
 	soleFuncs map[*ir.Value]string
+	// products holds the callees of each other called value that a call returns.
+	products map[*ir.Value][]string
 
 	// receiverMethods holds the callees of the interface calls whose receiver
 	// types are all known.
@@ -69,6 +71,7 @@ func newGraph(prog *ir.Program) *Graph {
 		funcsIn:         map[string][]string{},
 		indirectFuncs:   map[string][]string{},
 		soleFuncs:       map[*ir.Value]string{},
+		products:        map[*ir.Value][]string{},
 		receiverMethods: map[*ir.Node][]string{},
 		servers:         map[*ir.Node][]string{},
 		handlerMethods:  map[string][]string{},

@@ -26,6 +26,10 @@ type Linker struct {
 	narrowed map[string][]*types.Named
 	// ifaceArgs holds the function arguments of interface calls, by interface method.
 	ifaceArgs map[string][]funcArgument
+	// wrapperCalls holds the calls of function values that are passed a function.
+	wrapperCalls []*ssa.CallCommon
+	// factories holds the scanned functions that return a function, by symbol.
+	factories map[string]*ssa.Function
 	// calledValues holds the function values that are called.
 	calledValues []calledValue
 	// routes holds the calls that may register a request handler with a router.
@@ -46,14 +50,16 @@ func NewLinker(l *lower.Lowerer) *Linker {
 	if l.Program().Whole {
 		graph.markBinaries(l.Units)
 	}
-	return &Linker{
+	p := &Linker{
 		handlerTypes: l.Catalog.HandlersOf(paths),
 		lowerer:      l,
 		out:          graph,
-		flow:         newFlowGraph(),
+		factories:    map[string]*ssa.Function{},
 		narrowed:     map[string][]*types.Named{},
 		ifaceArgs:    map[string][]funcArgument{},
 	}
+	p.flow = newFlowGraph(p.implementations)
+	return p
 }
 
 // Graph returns the graph that p builds.
@@ -77,6 +83,7 @@ func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.linkServers()
 	p.linkReceivers()
 	p.flow, p.ifaceArgs, p.calledValues, p.routes, p.concrete = nil, nil, nil, nil, candidates{}
+	p.wrapperCalls, p.factories = nil, nil
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
 }
 

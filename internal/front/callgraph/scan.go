@@ -15,6 +15,11 @@ import (
 // Scan collects the inputs of call resolution from fn: conversions to interfaces,
 // and function and interface values that are stored, captured or passed.
 func (p *Linker) Scan(fn *ssa.Function) {
+	for result := range fn.Signature.Results().Variables() {
+		if holdsFunc(result.Type()) {
+			p.factories[ssax.FuncSymbol(fn)] = fn
+		}
+	}
 	var buf [8]*ssa.Value
 	for _, block := range fn.Blocks {
 		for _, instr := range block.Instrs {
@@ -205,6 +210,9 @@ func (p *Linker) scanCall(c *ssa.CallCommon) {
 	p.scanProvider(c)
 	if mayRegisterRoute(c) {
 		p.routes = append(p.routes, c)
+	}
+	if fn == nil && !c.IsInvoke() && ssax.BuiltinName(c) == "" && slices.ContainsFunc(c.Args, func(a ssa.Value) bool { return holdsMessageFunc(a.Type()) }) {
+		p.wrapperCalls = append(p.wrapperCalls, c)
 	}
 	for i, a := range c.Args {
 		switch {

@@ -69,7 +69,8 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
 		b.recordBuilderArg(n, c)
-		b.recordQueueRegistration(b.ids[i], c)
+		b.recordSubscription(n, b.ids[i], c)
+		b.recordRoute(n, i)
 	}
 	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {

@@ -20,6 +20,8 @@ type entryResolver struct {
 	clients map[*types.Package][]*catalog.Client
 	// static caches the entries of static callees.
 	static map[staticCallee]*catalog.Entry
+	// unknownReceive is [Lowerer.unknownReceive].
+	unknownReceive func(*ssa.CallCommon) *catalog.Entry
 }
 
 // A staticCallee is a function with the type through which it is selected, if any.
@@ -53,7 +55,7 @@ func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
 		if scansIntoDest(c.Signature()) && strings.HasSuffix(c.Method.Name(), "Context") {
 			return r.driverMethod("github.com/jmoiron/sqlx.DB", c.Method.Name())
 		}
-		return r.clientMethod(c.Method)
+		return cmp.Or(r.clientMethod(c.Method), r.unknownReceive(c))
 	}
 	fn := c.StaticCallee()
 	if fn == nil {
@@ -110,7 +112,7 @@ func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Ent
 	key := staticCallee{obj, ssax.NamedOf(static)}
 	e, ok := r.static[key]
 	if !ok {
-		e = cmp.Or(r.lookup(ssax.CatalogSymbols(obj, static)), r.entMethod(obj), modelMethod(obj))
+		e = cmp.Or(r.lookup(ssax.CatalogSymbols(obj, static)), r.entMethod(obj), modelMethod(obj), r.unknownReceive(c))
 		r.static[key] = e
 	}
 	return e

@@ -87,7 +87,7 @@ func (b *funcBuilder) header() *ir.Func {
 	if fn.Parent() != nil {
 		out.Parent = ssax.FuncSymbol(fn.Parent())
 	}
-	out.ORMHook = isGormHook(fn)
+	out.ORMHook, out.Route = isGormHook(fn), taggedRoute(fn)
 	out.Annotations = b.p.Annotations.byFunc[fn.Pos()]
 	out.Test = strings.HasSuffix(out.Pos.File, "_test.go")
 	for i, v := range fn.Params {

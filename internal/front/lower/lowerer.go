@@ -110,6 +110,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		out:  out,
 	}
 	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
+	p.entries.unknownReceive = p.unknownReceive
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
 	p.out.OutboxFuncs = configuredOutboxWriters(cat)

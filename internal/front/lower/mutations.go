@@ -25,6 +25,9 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 	if refs != nil && isAny(v.Type()) && !isMutable(v) {
 		d.addDecoded(*refs, v, out)
 	}
+	if refs != nil && isReflected(v.Type()) {
+		d.addReflectedMutations(v, out)
+	}
 	if refs == nil || !isMutable(v) || d.types.hasNoLineage(v.Type()) || ssax.IsRequest(v.Type()) { // writing a response does not change the request's data
 		return
 	}
@@ -75,6 +78,22 @@ func (d *lineageBuilder) addDecoded(refs []ssa.Instruction, v ssa.Value, out *ir
 			d.addCallMutations(c, v, out)
 		}
 	}
+}
+
+// addReflectedMutations adds the data stored in the variable behind the reflect.Value v:
+//
+//	json.Unmarshal(body, v.Interface())
+func (d *lineageBuilder) addReflectedMutations(v ssa.Value, out *ir.Lineage) {
+	for _, r := range *v.Referrers() {
+		if view, ok := r.(*ssa.Call); ok && len(view.Call.Args) == 1 && view.Call.Signature().Recv() != nil {
+			d.addMutations(view, out)
+		}
+	}
+}
+
+func isReflected(t types.Type) bool {
+	n, ok := t.(*types.Named)
+	return ok && n.Obj().Name() == "Value" && n.Obj().Pkg() != nil && n.Obj().Pkg().Path() == "reflect"
 }
 
 // isDecodeCall reports whether the name of the callee suggests that it decodes into

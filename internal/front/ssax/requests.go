@@ -45,7 +45,39 @@ func embedsRequest(t types.Type, outer []*types.Named) bool {
 			}
 		}
 	}
-	return catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name())
+	return catalog.IsRequestType(n.Obj().Pkg().Path(), n.Obj().Name()) ||
+		catalog.IsRequestWrapper(n.Obj().Name()) && exposes(n, "Request", true) && exposes(n, "ResponseWriter", true)
+}
+
+// exposes reports whether a field or accessor of n has the named type of net/http. A web
+// framework's context does so for both the request and the response, and a client's does not.
+// If wrapped is set, the type may be inside the framework's own request or response.
+func exposes(n *types.Named, name string, wrapped bool) bool {
+	var members []types.Type
+	methods := n.Methods()
+	switch t := n.Underlying().(type) {
+	case *types.Interface:
+		methods = t.Methods()
+	case *types.Struct:
+		for f := range t.Fields() {
+			members = append(members, f.Type())
+		}
+	}
+	for m := range methods {
+		if sig := m.Signature(); sig.Params().Len() == 0 && sig.Results().Len() == 1 {
+			members = append(members, sig.Results().At(0).Type())
+		}
+	}
+	return slices.ContainsFunc(members, func(t types.Type) bool {
+		member := NamedOf(t)
+		if member == nil || member.Obj().Pkg() == nil {
+			return false
+		}
+		if member.Obj().Pkg().Path() == "net/http" {
+			return member.Obj().Name() == name
+		}
+		return wrapped && heuristic.ExchangePart.Matches(member.Obj().Name()) && exposes(member, name, false)
+	})
 }
 
 // IsResponder reports whether a value of type t can send an HTTP response.

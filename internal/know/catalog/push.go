@@ -63,7 +63,7 @@ func BrokerOfEnvelope(qualified string, fields []string) string {
 // IsRequestWrapper reports whether frameworks give the name to the type that holds a
 // request and its response.
 func IsRequestWrapper(name string) bool {
-	return oneOf(name, "Context", "Ctx", "Request", "RequestContext", "Controller")
+	return oneOf(name, "Context", "Ctx", "Request", "RequestContext", "RequestEvent", "Controller")
 }
 
 // EncodesJSON reports whether the function writes its last operand to a stream as JSON.

@@ -136,7 +136,7 @@ func (p *Set) hasNonTestCaller(s string) bool {
 // does not count as a call if its real callers are known. Passing a closure does,
 // since it may have unknown callers.
 func (p *Set) calleeMap() map[string][]string {
-	callees, wide := map[string][]string{}, p.indirectCallers()
+	callees, wide := map[string][]string{}, p.valueCallers()
 	for c, callers := range p.calls.AllCallers() {
 		if called := p.calls.DirectCallers(c); len(called) > 0 && strings.HasSuffix(c, "$bound") {
 			callers = called

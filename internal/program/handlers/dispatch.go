@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -75,6 +76,7 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []ir.Argum
 		}
 		for _, t := range d.a.Callees(f, n) {
 			switch {
+			case !d.p.reached[t] && n.Static == "" && n.Iface == "": // the callback of another caller
 			case d.p.rejects(t, args):
 			case d.dispatchesTo(f, n, t):
 				messages := d.messageArgs(to)
@@ -82,9 +84,9 @@ func (d *dispatchSearch) follow(symbol string, path []ir.Call, params []ir.Argum
 					switch {
 					case d.p.isAdapter(own):
 					case n.Reflective:
-						d.markWithParams(own, messageParams(d.p.prog.Funcs[own], ByRegistration))
+						d.markWithParams(own, to, messageParams(d.p.prog.Funcs[own], ByRegistration))
 					default:
-						d.markWithParams(own, shiftForReceiver(messages, own != t))
+						d.markWithParams(own, to, shiftForReceiver(messages, own != t))
 					}
 					if own == t {
 						d.follow(own, to, args)
@@ -153,11 +155,14 @@ func (d *dispatchSearch) libraryCallbacks(f *ir.Func, n *ir.Node) []string {
 // for handling.
 func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) bool {
 	g := d.p.prog.Funcs[target]
-	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
 	named := heuristic.IsHandlerFuncName(baseName(g))
 	switch {
 	case n.Static != "":
 		return false
+	case handlesFailure(g):
+		return false
+	case !named && len(g.Results) == 1 && g.BoolResult == 0 && d.p.summary.Reach(target)&(durable|ir.Receives|ir.CallsParam) == 0:
+		return false // a filter
 	case n.Reflective:
 		return returnsOnlyStatus(g) && d.p.summary.Reach(target)&durable != 0
 	case d.root.Discovery == ByWebhook && d.p.summary.Reach(target)&durable == 0:
@@ -175,6 +180,14 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 		return false // a closure that only decodes the message and passes it on
 	}
 	return d.passesMessage(f, n)
+}
+
+// handlesFailure reports whether f is given an error or the response to an outgoing request,
+// as a callback that logs, classifies or parses a failure is.
+func handlesFailure(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Params[ir.Btoi(f.Method):], func(q ir.Param) bool {
+		return q.Type == "error" || q.Type == "Response" && !q.Record && !q.Interface
+	})
 }
 
 // returnsOnlyStatus reports whether f returns only errors or a bool, unlike a
@@ -242,13 +255,13 @@ func shiftForReceiver(list []int, bound bool) []int {
 	return out
 }
 
-// markWithParams records a target and the parameters that carry its delivery.
-func (d *dispatchSearch) markWithParams(symbol string, messages []int) {
+// markWithParams records the target of path and the parameters that carry its delivery.
+func (d *dispatchSearch) markWithParams(symbol string, path []ir.Call, messages []int) {
 	_, before := d.into[symbol]
 	d.mark(symbol)
 	if h, ok := d.into[symbol]; ok && !before {
 		h.Messages = messages
-		d.into[symbol] = h
+		d.into[symbol] = h.behind(path)
 	}
 }
 
@@ -281,13 +294,14 @@ func (d *dispatchSearch) followDelegates(symbol string) {
 		return
 	}
 	d.seen[symbol] = true
+	cases := d.switchCases(f)
 	for n := range f.Calls() {
 		if n.Entry != nil {
 			continue
 		}
 		for _, t := range d.a.Callees(f, n) {
 			switch {
-			case d.delegatesTo(f, n, t):
+			case d.delegatesTo(f, n, t), cases[n] == t:
 				d.mark(t)
 				d.followDelegates(t)
 			case d.routesThrough(f, n, t):
@@ -313,19 +327,75 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 	if heuristic.FailureHandlerFunc.Matches(name) {
 		return false
 	}
-	const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal | ir.CallsParam
-	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&durable != 0
-	return (whole || heuristic.IsHandlerFuncName(name)) && d.passesMessage(f, n)
+	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&(durable|ir.CallsParam) != 0
+	return (whole || heuristic.IsHandlerFuncName(name) || d.isRegistered(f, n, g)) && d.passesMessage(f, n)
+}
+
+// isRegistered reports whether g is one of several methods among which the message selects,
+// through a registry or by its own type:
+//
+//	d.appliers[e.Type].Apply(ctx, e)
+//	decode(m).Run(ctx)
+func (d *dispatchSearch) isRegistered(f *ir.Func, n *ir.Node, g *ir.Func) bool {
+	if n.Iface == "" || len(d.a.Callees(f, n)) < 2 || heuristic.MessageUtilityMethod.Matches(n.Method) || !d.p.mayHandleCase(g) {
+		return false
+	}
+	return n.Args[0].IsElement() || len(n.ArgLineage) > 0 && d.a.Of(f, n.ArgLineage[0]).Has(ir.FromMessage)
 }
 
 // routesThrough reports whether target, which n passes the message to, may select a handler
-// for it. Such a function is in the package of its caller, and calls one that is named like a handler.
+// for it. Such a function switches on the message, or is in the package of its caller and calls
+// one that is named like a handler.
 func (d *dispatchSearch) routesThrough(f *ir.Func, n *ir.Node, target string) bool {
 	g := d.p.prog.Funcs[target]
 	callsHandler := func(call *ir.Node) bool {
 		return d.p.prog.Funcs[call.Static] != nil && heuristic.IsHandlerFuncName(calleeName(call))
 	}
-	return g != nil && g.Package == f.Package && returnsOnlyStatus(g) && g.Any(callsHandler) && d.passesMessage(f, n)
+	if g == nil || !returnsOnlyStatus(g) {
+		return false
+	}
+	return (g.Package == f.Package && g.Any(callsHandler) || len(d.switchCases(g)) > 0) && d.passesMessage(f, n)
+}
+
+// switchCases returns the calls to which a switch on the message hands it, with their callees.
+// A case with several steps does the work itself.
+//
+//	switch e.Type {
+//	case "paid":     return s.credit(e)
+//	case "refunded": return s.debit(e)
+//	}
+func (d *dispatchSearch) switchCases(f *ir.Func) map[*ir.Node]string {
+	cases, callees := map[*ir.Node]string{}, map[string]bool{}
+	graph := sync.OnceValue(func() *cfg.Graph { return cfg.NewGraph(f) })
+	for i := range f.Blocks {
+		test := f.Blocks[i].If
+		if test == nil || len(test.Excludes) == 0 || test.TestsError() || test.From != nil && !d.a.Of(f, test.From).Has(ir.FromMessage) {
+			continue
+		}
+		var steps []*ir.Node
+		for n := range f.Calls() {
+			if d.p.doesWork(f, n) && graph().Dominates(f.Blocks[i].Succs[test.CaseSide], graph().BlockOf(n)) {
+				steps = append(steps, n)
+			}
+		}
+		if len(steps) != 1 || !d.passesMessage(f, steps[0]) {
+			continue
+		}
+		if targets := d.a.Callees(f, steps[0]); len(targets) == 1 && d.p.mayHandleCase(d.p.prog.Funcs[targets[0]]) {
+			cases[steps[0]], callees[targets[0]] = targets[0], true
+		}
+	}
+	if len(callees) < 2 {
+		return nil
+	}
+	return cases
+}
+
+// mayHandleCase reports whether f is business logic that writes, and not a store or a helper
+// for failures.
+func (p *Set) mayHandleCase(f *ir.Func) bool {
+	return !f.Synthetic && f.Parent == "" && !f.IsStoreMethod() && !takesTx(f) && returnsOnlyStatus(f) && !handlesFailure(f) &&
+		p.summary.Reach(f.Symbol).Has(ir.Writes) && !heuristic.FailureHandlerFunc.Matches(baseName(f))
 }
 
 // baseName returns the name of f without its receiver.

@@ -6,16 +6,17 @@
 // Discovery runs in a fixed order, and the first method to find a function wins:
 // registration with a catalogued library, implementation of a library's handler
 // interface, a receive loop, a webhook endpoint, an annotation, a worker that
-// takes jobs from a table (jobs.go), and registration with an unknown queue library.
+// takes jobs from a table (jobs.go), and registration with an unknown library.
 //
 // The ack mode starts as the catalog's default. The consumer is then traced to
 // its constructor, whose options may select another of the modes that the
 // catalog lists for it. Finally the handler's error paths decide whether a
 // failed delivery is redelivered, skipped or dropped (failures.go).
 //
-// From the handlers, the package follows the message through dispatch tables, channels
-// and interfaces, marks every function reachable during a delivery, and propagates
-// each function's [Context] through the call graph to a fixpoint.
+// From the handlers, the package marks every function reachable during a delivery
+// (reach.go), and follows the message through dispatch tables, channels and interfaces.
+// The code on the way may change the mode (middleware.go). It then propagates each
+// function's [Context] through the call graph to a fixpoint.
 //
 // # Soundness
 //

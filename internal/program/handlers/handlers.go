@@ -1,14 +1,12 @@
 package handlers
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
-	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
@@ -36,6 +34,8 @@ type Handler struct {
 	From string
 	// Subscriber is the library function with which it is registered, as the settings name it, or "".
 	Subscriber string
+	// Queue identifies the table from which a [ByJobTable] handler gets its jobs.
+	Queue string
 	// Broker, Ack and OnError are "" where they are not known.
 	Broker, Ack, OnError string
 	// AcksEarly reports whether the consumer is configured to acknowledge before the
@@ -44,8 +44,8 @@ type Handler struct {
 	// MayAckEarly reports whether an option that can select early acknowledgement has
 	// an unknown value.
 	MayAckEarly bool
-	// AcksFailures reports whether OnError is [ir.Drop] only because the handler also
-	// acknowledges after an error. A crash before the acknowledgement still redelivers.
+	// AcksFailures reports whether OnError is [ir.Drop] only because the handler or its
+	// middleware acknowledges after an error. A crash before the acknowledgement still redelivers.
 	AcksFailures bool
 	// ModeCall is the call that configures early acknowledgement, if known.
 	ModeCall ir.Call
@@ -77,15 +77,24 @@ func (h *Handler) UnknownMode(detail string) verdict.Reason {
 	return verdict.Reason{Code: verdict.AckModeUnresolved, Detail: detail, Symbol: h.Subscriber}
 }
 
+// Settles reports whether n only marks or removes the job that h is handling. That is the
+// acknowledgement, and no part of the work.
+func (h *Handler) Settles(n *ir.Node) bool {
+	return h.Queue != "" && len(n.Effects) > 0 && !n.HasEffect(func(e *ir.Effect) bool { return tableOf(e) != h.Queue || e.Op == catalog.Insert })
+}
+
+// durable holds the effects that outlast a delivery.
+const durable = ir.Writes | ir.Publishes | ir.WritesOutbox | ir.Transacts | ir.CallsExternal
+
 // markHandlers finds the functions that a library calls with deliveries, and
 // those that read deliveries in a loop.
 func (p *Set) markHandlers(types []catalog.HandlerType) {
-	setters := p.findModeSetters()
+	setters, dropping := p.findModeSetters(), p.findDroppingMiddleware()
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		for n := range f.All() {
 			if n.Entry != nil && n.Entry.Kind == catalog.Handler {
-				p.addRegisteredHandlers(f, n, setters)
+				p.addRegisteredHandlers(f, n, setters, dropping)
 			}
 		}
 	}
@@ -134,10 +143,13 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 }
 
 // addRegisteredHandlers adds the functions that n registers with a library.
-func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
+func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters, dropping []ir.Call) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
 	h.Subscriber = n.Entry.Symbol.String()
 	h.configureAckMode(append(p.consumerConfigCalls(f, n), p.settersOf(f, n, setters)...))
+	if p.isBehind(f, n, dropping) {
+		h.dropFailures()
+	}
 	for _, t := range p.funcsRegisteredBy(f, n) {
 		if g := p.prog.Funcs[t]; g == nil || !takesRequest(g) { // a synchronous request is not redelivered
 			p.addHandler(t, h)
@@ -145,18 +157,32 @@ func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters []ir.Call) {
 	}
 }
 
-// addUnknownQueueHandlers adds the functions that appear to be registered with a queue library
-// outside the catalog. Such libraries retry a job that returns an error.
+// addUnknownQueueHandlers adds the functions that appear to be registered with a library
+// outside the catalog. A job queue retries a job that returns an error. The mode of any other
+// library is unknown, and only its callbacks that have an effect count.
 func (p *Set) addUnknownQueueHandlers() {
 	for _, s := range p.prog.Order {
 		f := p.prog.Funcs[s]
 		for n := range f.Calls() {
-			if f.Test || n.Entry != nil || n.Reflective || !heuristic.RegisterFunc.Matches(calleeName(n)) {
-				continue
+			if sub := n.Subscription(); sub != nil && !f.Test && p.prog.Own[f.Package] {
+				p.addSubscribed(f, n, sub)
 			}
-			for _, t := range p.calls.RegisteredFuncs(f, n) {
-				p.addHandler(t, Handler{Discovery: ByRegistration, ByName: true, From: f.Package, Ack: ir.AckReturn, OnError: ir.Redeliver})
-			}
+		}
+	}
+}
+
+func (p *Set) addSubscribed(f *ir.Func, n *ir.Node, sub *ir.Subscription) {
+	h := Handler{Discovery: ByRegistration, ByName: true, From: f.Package, Subscriber: sub.Func}
+	if sub.OfJobs {
+		h.Ack, h.OnError = ir.AckReturn, ir.Redeliver
+	}
+	funcs := slices.Clip(p.calls.RegisteredFuncs(f, n))
+	for _, method := range sub.Methods {
+		funcs = append(funcs, p.calls.Implementations(method)...)
+	}
+	for _, s := range funcs {
+		if g := p.prog.Funcs[s]; g != nil && !g.Test && (sub.OfJobs || p.summary.Reach(s)&durable != 0 || p.callsFuncValueWithData(g)) {
+			p.addHandler(s, h)
 		}
 	}
 }
@@ -270,48 +296,6 @@ func (p *Set) HandlerFor(symbol string) (Handler, bool) {
 func (p *Set) IsMessageParam(f *ir.Func, index int) bool {
 	h, ok := p.HandlerFor(f.Symbol)
 	return ok && slices.Contains(h.Messages, index)
-}
-
-// markHandlerReachable marks every function reachable from a handler.
-func (p *Set) markHandlerReachable() { p.markReachableFrom(slices.Collect(maps.Keys(p.roots))) }
-
-// markReachableFrom marks the functions reachable from work as running during a
-// delivery.
-func (p *Set) markReachableFrom(work []string) {
-	callees := p.calleeMap()
-	for len(work) > 0 {
-		s := work[len(work)-1]
-		work = work[:len(work)-1]
-		if p.reached[s] {
-			continue
-		}
-		p.reached[s] = true
-		next, startup := slices.Clip(callees[s]), p.startupCallees(s)
-		if f := p.prog.Funcs[s]; f != nil {
-			next = append(next, p.DynamicCallees(f)...)
-		}
-		for _, callee := range next {
-			if !slices.Contains(startup, callee) {
-				work = append(work, callee)
-			}
-		}
-	}
-}
-
-// DynamicCallees returns the functions that f may call through function values, a
-// mediator or a remote call.
-func (p *Set) DynamicCallees(f *ir.Func) []string {
-	var out []string
-	for n := range f.All() {
-		if n.IsCall() && n.Dynamic != nil && n.Static == "" {
-			out = append(out, p.calls.PossibleFuncs(n.Dynamic, f.Symbol)...)
-		}
-		out = append(out, p.calls.Servers(n)...)
-		if n.MediatorRequest() != "" {
-			out = append(out, p.calls.MediatorHandlers(n.MediatorRequest())...)
-		}
-	}
-	return out
 }
 
 // IsDeadCode reports whether f is unreachable from main, from package

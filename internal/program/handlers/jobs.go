@@ -1,12 +1,14 @@
 package handlers
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -25,15 +27,26 @@ import (
 // A jobQueue holds the statements on a table that may be a queue.
 type jobQueue struct {
 	*Set
-	table    string
-	claims   []*ir.Func
-	updaters []string
+	table string // see tableOf
+	// isNamed reports whether the table is named like a queue.
+	isNamed bool
+	// claims holds the functions with a statement that only a queue has, polls those that
+	// select rows by their state or time, and readers all that read the table.
+	claims, polls, readers []*ir.Func
+	updaters               []string
 	// retries reports whether a statement counts attempts or looks for expired claims.
 	retries bool
+	// hasAttempts reports whether the table has a column for the attempts of a job.
+	hasAttempts bool
 
 	tracer *valueflow.Tracer
 	// updates holds the updaters and their transitive callers.
-	updates, visited map[string]bool
+	updates map[string]bool
+	// visited records whether a handler was found below each visited function.
+	visited map[*ir.Func]bool
+	// received and rowParams hold the rows that arrive through a channel, which tracer does not follow.
+	received  map[*ir.Func][]channelEnd
+	rowParams map[*ir.Func][]int
 }
 
 func (p *Set) findJobHandlers() {
@@ -42,115 +55,318 @@ func (p *Set) findJobHandlers() {
 		f := p.prog.Funcs[symbol]
 		for n := range f.Calls() {
 			for i := range n.Effects {
-				if e := &n.Effects[i]; e.Table != "" && !f.Test {
-					if queues[e.Table] == nil {
-						queues[e.Table] = &jobQueue{Set: p, table: e.Table}
+				if e := &n.Effects[i]; tableOf(e) != "" && !f.Test {
+					table := tableOf(e)
+					if queues[table] == nil {
+						queues[table] = &jobQueue{Set: p, table: table}
 					}
-					queues[e.Table].addStatement(f, e)
+					queues[table].addStatement(f, e)
 				}
 			}
 		}
 	}
 	for _, table := range slices.Sorted(maps.Keys(queues)) {
-		if q := queues[table]; len(q.claims) > 0 && len(q.updaters) > 0 {
+		if q := queues[table]; len(q.updaters) > 0 && (len(q.claims) > 0 || q.isPolledForJobs()) {
 			q.findWorkers()
 		}
 	}
 }
 
+// tableOf returns a name for the table of e that its SQL statements and its model share, or "".
+func tableOf(e *ir.Effect) string {
+	if ir.KindOf(e)&(ir.Reads|ir.Writes|ir.WritesOutbox) == 0 {
+		return ""
+	}
+	return heuristic.TableStem(cmp.Or(e.Table, classify.EntityName(e.Hints)))
+}
+
 func (q *jobQueue) addStatement(f *ir.Func, e *ir.Effect) {
+	q.isNamed = q.isNamed || heuristic.JobTable.Matches(strings.Join(heuristic.Words(e.Table), "_"))
 	var conditions []sqltext.Column
 	if e.Statement != nil {
 		conditions = e.Statement.Compared
 	}
 	waiting := func(c sqltext.Column) bool { return heuristic.WaitingState.Matches(c.Literal) }
-	if e.SkipLocked || e.Kind == catalog.Read && heuristic.JobTable.Matches(e.Table) && slices.ContainsFunc(conditions, waiting) {
+	switch isRead := e.Kind == catalog.Read; {
+	case e.SkipLocked, isRead && heuristic.JobTable.Matches(e.Table) && slices.ContainsFunc(conditions, waiting):
 		q.claims = append(q.claims, f)
+	case (isRead || e.Op == catalog.Update && e.Statement != nil && e.Statement.Returning) && selectsDueRows(e):
+		q.polls = append(q.polls, f)
+	}
+	if e.Kind == catalog.Read && !slices.Contains(q.readers, f) {
+		q.readers = append(q.readers, f)
 	}
 	if e.Kind == catalog.Write && e.Op != catalog.Insert {
 		columns, _ := e.Columns()
 		q.updaters = append(q.updaters, f.Symbol)
 		q.retries = q.retries || slices.ContainsFunc(columns, heuristic.AttemptCounter.Matches) ||
 			!e.SkipLocked && e.Op != catalog.Delete && slices.ContainsFunc(conditions, func(c sqltext.Column) bool { return c.Op == "<" })
+		if e.Entity != nil {
+			for _, c := range e.Entity.Columns {
+				columns = append(columns, c.Column)
+			}
+		}
+		q.hasAttempts = q.hasAttempts || slices.ContainsFunc(columns, heuristic.JobAttempts.Matches)
 	}
 }
 
-// findWorkers visits the functions that claim rows, and those to which they return them.
+// selectsDueRows reports whether e selects rows by their state or a time that has passed, and
+// not by their key.
+func selectsDueRows(e *ir.Effect) bool {
+	statement := e.Statement
+	if statement == nil {
+		statement, _ = e.BuilderStatement()
+	}
+	var conditions []sqltext.Column
+	if statement != nil {
+		conditions = slices.Clip(statement.Compared)
+	}
+	for _, clause := range e.Data.Clauses {
+		for _, key := range clause.Keys {
+			conditions = append(conditions, sqltext.Column{Name: key})
+		}
+	}
+	isKey := func(c sqltext.Column) bool { return c.Name == "id" && c.Op == "=" && c.From == sqltext.FromParam }
+	isDue := func(c sqltext.Column) bool {
+		return c.Op == "<" || c.Op == "<=" || heuristic.ProgressColumn.Matches(c.Name)
+	}
+	mayBeDue := slices.ContainsFunc(conditions, isDue) || e.Statement != nil && e.Statement.Partial
+	return mayBeDue && !slices.ContainsFunc(conditions, isKey)
+}
+
+// isPolledForJobs reports whether a polled table is a queue. Otherwise its poller is a sweeper
+// of business data, such as one that expires orders.
+func (q *jobQueue) isPolledForJobs() bool {
+	switch {
+	case len(q.polls) == 0:
+		return false
+	case q.hasAttempts, q.isNamed:
+		return true
+	}
+	return len(q.readers) == 1 && q.readers[0] == q.polls[0] // the rows exist only to be processed
+}
+
+// findWorkers visits the functions that take rows from the table, and those to which they
+// return or send them.
 func (q *jobQueue) findWorkers() {
-	q.tracer, q.updates, q.visited = valueflow.NewTracer(q.values), map[string]bool{}, map[string]bool{}
+	q.tracer, q.updates, q.visited = valueflow.NewTracer(q.values), map[string]bool{}, map[*ir.Func]bool{}
+	q.received, q.rowParams = map[*ir.Func][]channelEnd{}, map[*ir.Func][]int{}
 	for s := range cfg.Reachable(q.calls.Callers, q.updaters...) {
 		q.updates[s] = true
 	}
-	receivers := func(f *ir.Func) (out []*ir.Func) {
-		if q.returnsRow(f) {
-			for _, s := range q.calls.DirectCallers(f.Symbol) {
-				out = append(out, q.prog.Funcs[s])
-			}
-		}
-		return append(out, q.prog.Outermost(f))
+	sources := q.claims
+	if len(sources) == 0 {
+		sources = q.polls
 	}
-	workers := slices.Collect(cfg.Reachable(receivers, q.claims...))
-	if !q.retries && slices.ContainsFunc(workers, func(f *ir.Func) bool { return q.updates[f.Symbol] && q.returnsRow(f) }) {
-		return // the claim is permanent, so a job runs at most once
-	}
+	workers := slices.Collect(cfg.Reachable(q.rowTakers, sources...))
+	claimsForGood := func(f *ir.Func) bool { return q.updates[f.Symbol] && q.returnsRow(f) }
+	claimed := slices.ContainsFunc(workers, claimsForGood)
 	for _, f := range workers {
-		if q.updates[f.Symbol] && !q.returnsRow(f) && !q.ServesRequest(f) {
-			q.visit(f)
+		if q.updates[f.Symbol] && !q.returnsRow(f) && !q.ServesRequest(f) && (len(q.claims) > 0 || q.pollsInBackground(f)) {
+			q.visit(f, claimed)
+		}
+	}
+	if slices.Contains(slices.Collect(maps.Values(q.visited)), true) {
+		return
+	}
+	for _, f := range workers { // it may do the work itself
+		if _, isWorker := q.visited[f]; isWorker && q.doesJobs(f) && q.pollsInBackground(f) && q.passesRows(f) {
+			q.addJobHandler(f.Symbol, nil, false)
 		}
 	}
 }
 
+// rowTakers returns the functions that get the rows of f, or enclose it.
+func (q *jobQueue) rowTakers(f *ir.Func) (out []*ir.Func) {
+	if q.returnsRow(f) {
+		for _, s := range q.calls.DirectCallers(f.Symbol) {
+			out = append(out, q.prog.Funcs[s])
+		}
+	}
+	for send := range f.All() {
+		if send.Kind != ir.NodeSend || !slices.ContainsFunc(send.ArgLineage, func(o *ir.Lineage) bool { return q.isRow(f, o) }) {
+			continue
+		}
+		for _, end := range q.receiversOf(send) {
+			q.received[end.in], out = append(q.received[end.in], end), append(out, end.in)
+		}
+	}
+	return append(out, q.prog.Outermost(f))
+}
+
 func (q *jobQueue) isRow(f *ir.Func, value *ir.Lineage) bool {
-	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return r.Table == q.table })
+	isRowParam := func(r ir.LineageRef) bool { return r.Kind == ir.RefParam && slices.Contains(q.rowParams[f], r.Index) }
+	switch {
+	case value == nil:
+		return false
+	case slices.ContainsFunc(q.received[f], func(end channelEnd) bool { return end.yields(value) }), slices.ContainsFunc(value.Flatten().Refs, isRowParam):
+		return true
+	}
+	return slices.ContainsFunc(q.tracer.ReadsOf(f, value), func(r valueflow.Read) bool { return heuristic.TableStem(cmp.Or(r.Table, r.Entity)) == q.table })
 }
 
 func (q *jobQueue) returnsRow(f *ir.Func) bool {
 	return !returnsOnlyStatus(f) && len(f.ResultLineage) > 0 && !strings.HasPrefix(f.Results[0], "int") && q.isRow(f, f.ResultLineage[0])
 }
 
-// visit adds the handlers that the worker f passes rows to. Code that updates the queue is
-// part of the worker. Work that may commit together with that update runs exactly once.
-func (q *jobQueue) visit(f *ir.Func) {
-	if f == nil || f.Test || q.visited[f.Symbol] || takesTx(f) {
-		return
+// passesRows reports whether f itself passes a row to a call, or captures it.
+func (q *jobQueue) passesRows(f *ir.Func) bool {
+	return f.Any(func(n *ir.Node) bool {
+		return slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return q.isRow(f, o) })
+	})
+}
+
+// pollsInBackground reports whether f runs again and again outside requests and handlers: below a
+// loop that waits or never ends, or as the callback of a scheduler.
+func (q *jobQueue) pollsInBackground(f *ir.Func) bool {
+	inBackground := func(g *ir.Func) bool {
+		_, isHandler := q.roots[g.Symbol]
+		return !g.Test && !isHandler && !takesRequest(g)
 	}
-	q.visited[f.Symbol] = true
+	callers := func(g *ir.Func) (out []*ir.Func) {
+		for _, s := range append(slices.Clip(q.calls.Callers(g.Symbol)), g.Parent) {
+			if caller := q.prog.Funcs[s]; caller != nil && inBackground(caller) {
+				out = append(out, caller)
+			}
+		}
+		return out
+	}
+	return inBackground(f) && cfg.Reaches(repeats, callers, f)
+}
+
+// repeats reports whether f has a loop that waits or never ends, or schedules a function.
+func repeats(f *ir.Func) bool {
+	return f.Any(func(n *ir.Node) bool {
+		if n.InLoop {
+			return n.WaitsOnTimer || n.Kind == ir.NodeReceive || len(n.Received()) > 0 || cfg.InInfiniteLoop(f, f.BlockOf(n))
+		}
+		return heuristic.SchedulerCall.Matches(n.Static) && slices.ContainsFunc(n.Args, (*ir.Value).IsFunc)
+	})
+}
+
+// visit adds the handlers that the worker f passes rows to, and reports whether there are any.
+// claimed reports whether the rows are already marked as taken. Work that may commit together
+// with the update of the queue runs exactly once.
+func (q *jobQueue) visit(f *ir.Func, claimed bool) (found bool) {
+	if known, ok := q.visited[f]; ok || f == nil || f.Test || takesTx(f) {
+		return known
+	}
+	q.visited[f] = false
 	for _, closure := range f.Closures {
 		if !q.isTxCallback(f, closure.Symbol) {
-			q.visit(q.prog.Funcs[closure.Symbol])
+			found = q.visit(q.prog.Funcs[closure.Symbol], claimed) || found
 		}
 	}
 	for n := range f.Calls() {
 		for _, symbol := range q.calls.PossibleCallees(f, n) {
-			g := q.prog.Funcs[symbol]
-			if g == nil || n.Entry != nil || !q.summary.Reach(symbol).Has(ir.Writes) || g.IsStoreMethod() || takesTx(g) {
-				continue
-			}
-			registered := n.Static == "" && n.Iface == ""
-			var rows []int
-			for i, arg := range n.ArgLineage {
-				if i >= ir.Btoi(n.Recv) && i < len(g.Params) && (g.Params[i].Record || registered && g.Params[i].Type != "Context") && q.isRow(f, arg) {
-					rows = append(rows, i)
-				}
-			}
-			switch {
-			case len(rows) == 0 || commitsAfter(f, n) || cfg.OnErrorPath([]ir.Call{{Func: f, Node: n}}):
-			case q.updates[symbol] && !registered && !q.writesOtherTable(g):
-				q.visit(g)
-			case n.ErrResult && !n.ErrIgnored && (registered || !q.isShared(symbol, f)):
-				for _, own := range q.UnwrapMethodValue(symbol) {
-					q.addHandler(own, Handler{Discovery: ByJobTable, Broker: summary.JobTableBroker, Ack: ir.AckReturn, Messages: shiftForReceiver(rows, own != symbol)})
-				}
+			if g := q.prog.Funcs[symbol]; g != nil && n.Entry == nil && q.summary.Reach(symbol).Has(ir.Writes) && !g.IsStoreMethod() && !takesTx(g) {
+				found = q.visitCall(ir.Call{Func: f, Node: n}, g, claimed) || found
 			}
 		}
 	}
+	q.visited[f] = found
+	return found
+}
+
+// visitCall is like visit for one call of g.
+func (q *jobQueue) visitCall(at ir.Call, g *ir.Func, claimed bool) (found bool) {
+	f, n := at.Func, at.Node
+	registered := n.Static == "" && n.Iface == ""
+	var rows []int
+	for i, arg := range n.ArgLineage {
+		if i >= ir.Btoi(n.Recv) && i < len(g.Params) && (g.Params[i].Record || registered && g.Params[i].Type != "Context") && q.isRow(f, arg) {
+			rows = append(rows, i)
+		}
+	}
+	if len(rows) == 0 || commitsAfter(f, n) || cfg.OnErrorPath([]ir.Call{at}) {
+		return false
+	}
+	polled := len(q.claims) == 0
+	claimed = claimed || polled && q.marksBefore(f, n)
+	repeated := q.retries || q.hasAttempts || !claimed // otherwise a job may run at most once
+	switch {
+	case q.updates[g.Symbol] && !registered && !q.writesOtherTable(g): // a part of the worker, which may also do the work
+		q.rowParams[g] = rows
+		if q.visit(g, claimed) {
+			return true
+		}
+		if !q.doesJobs(g) {
+			return false
+		}
+		q.addJobHandler(g.Symbol, rows, repeated && !q.mayMarkInTx(g) && (q.retries || q.hasAttempts || !q.marksBeforeWork(g)))
+	case !n.ErrResult || n.ErrIgnored, !registered && q.isShared(g.Symbol, f):
+		return false
+	case polled && !registered && !q.doesJobs(g):
+		return false
+	default:
+		for _, own := range q.UnwrapMethodValue(g.Symbol) {
+			q.addJobHandler(own, shiftForReceiver(rows, own != g.Symbol), repeated)
+		}
+	}
+	return true
+}
+
+// addJobHandler adds fn. Its mode is unknown unless a job is known to be repeated.
+func (q *jobQueue) addJobHandler(fn string, rows []int, repeated bool) {
+	h := Handler{Discovery: ByJobTable, Broker: summary.JobTableBroker, Queue: q.table, Messages: rows}
+	if repeated {
+		h.Ack = ir.AckReturn
+	}
+	q.addHandler(fn, h)
+}
+
+// doesJobs reports whether f calls another service or writes business data. One that
+// publishes is the relay of an outbox.
+func (q *jobQueue) doesJobs(f *ir.Func) bool {
+	if q.summary.Reach(f.Symbol).Has(ir.Publishes) {
+		return false
+	}
+	for e := range q.effectsBelow(f) {
+		if e.Kind == catalog.SideEffect || e.Kind == catalog.Write && e.Table != "" && tableOf(e) != q.table && !e.IsAuxiliary() {
+			return true
+		}
+	}
+	return false
+}
+
+// marksBefore reports whether f may update the queue before the call n.
+func (q *jobQueue) marksBefore(f *ir.Func, n *ir.Node) bool {
+	graph := cfg.NewGraph(f)
+	for m := range f.Calls() {
+		marks := m.HasEffect(q.isMark) || slices.ContainsFunc(q.calls.PossibleCallees(f, m), func(s string) bool { return q.updates[s] })
+		if marks && m != n && graph.Before(m, n) {
+			return true
+		}
+	}
+	return false
+}
+
+// marksBeforeWork reports whether f may update the queue before another step.
+func (q *jobQueue) marksBeforeWork(f *ir.Func) bool {
+	return f.Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeCall && q.doesWork(f, n) && q.marksBefore(f, n)
+	})
+}
+
+// mayMarkInTx reports whether f may update the queue in the transaction of its work.
+func (q *jobQueue) mayMarkInTx(f *ir.Func) bool {
+	for e := range q.effectsBelow(f) {
+		if q.isMark(e) && e.Class != catalog.Pool {
+			return q.summary.Reach(f.Symbol).Has(ir.Transacts)
+		}
+	}
+	return false
+}
+
+func (q *jobQueue) isMark(e *ir.Effect) bool {
+	return e.Kind == catalog.Write && tableOf(e) == q.table && e.Op != catalog.Insert
 }
 
 // writesOtherTable reports whether f itself does the work of a job, apart from updating the
 // queue: it has a statement on a business table and no transaction that could cover both.
 func (q *jobQueue) writesOtherTable(f *ir.Func) bool {
 	isWork := func(e *ir.Effect) bool {
-		return e.Kind == catalog.Write && e.Table != "" && e.Table != q.table && !e.IsAuxiliary() && e.Class == catalog.Pool
+		return e.Kind == catalog.Write && e.Table != "" && tableOf(e) != q.table && !e.IsAuxiliary() && e.Class == catalog.Pool
 	}
 	return f.Any(func(n *ir.Node) bool { return n.HasEffect(isWork) })
 }

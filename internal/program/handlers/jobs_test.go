@@ -1,6 +1,7 @@
 package handlers_test
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/check/enginetest"
@@ -12,18 +13,69 @@ func TestJobTable(t *testing.T) {
 		expire = `db.Exec("UPDATE chores SET state = 'new' WHERE started < $1", time.Now()); `
 		work   = `if run(j) == nil { db.Exec("DELETE FROM chores WHERE id = $1", j.ID) }`
 	)
-	for body, want := range map[string]bool{
-		expire + work: true,
-		work:          false,
-		expire + `tx, _ := db.Begin(); ` + work + `; tx.Commit()`: false,
+	for body, want := range map[string]string{
+		expire + work: "return",
+		work:          "unknown", // nothing repeats a job that was claimed
+		expire + `tx, _ := db.Begin(); ` + work + `; tx.Commit()`: "none",
 	} {
 		p := enginetest.Build(t, `
 type Job struct{ ID string }
 func next() (j Job) { db.QueryRow("`+claim+`").Scan(&j.ID); return j }
 func run(j Job) error { _, err := db.Exec("UPDATE accounts SET n = n + 1 WHERE id = $1", j.ID); return err }
 func Work() { for { j := next(); `+body+` } }`)
-		if _, got := p.Handlers.Root("p.run"); got != want {
-			t.Errorf("%s\nrun is a handler: %v, want %v", body, got, want)
+		got := "none"
+		if h, ok := p.Handlers.Root("p.run"); ok {
+			got = cmp.Or(h.Ack, "unknown")
 		}
+		if got != want {
+			t.Errorf("%s\nthe ack mode of run is %s, want %s", body, got, want)
+		}
+	}
+}
+
+// TestPolledTable checks which workers of a table are handlers. The name of a case is the function.
+func TestPolledTable(t *testing.T) {
+	const due = `
+type Row struct{ ID, Account string }
+func due() (rows []Row) {
+	found, _ := db.Query("SELECT id, account FROM payouts WHERE run_at <= now()")
+	for found.Next() { var r Row; found.Scan(&r.ID, &r.Account); rows = append(rows, r) }
+	return rows
+}
+func finish(r Row) { db.Exec("DELETE FROM payouts WHERE id = $1", r.ID) }
+`
+	for name, src := range map[string]string{
+		"p.onlyReader": `
+func onlyReader(r Row) error { return credit(r.Account) }
+func poll() { for range time.Tick(1) { for _, r := range due() { if onlyReader(r) == nil { finish(r) } } } }
+func show(id string) { <<~db.QueryRow("SELECT account FROM payouts WHERE id = $1", id)>> }`,
+		"p.counted": `
+func counted(r Row) error { return credit(r.Account) }
+func poll() {
+	for range time.Tick(1) {
+		for _, r := range due() {
+			if counted(r) != nil { db.Exec("UPDATE payouts SET <<attempts~total>> = 1 WHERE id = $1", r.ID); continue }
+			finish(r)
+		}
+	}
+}
+func show(id string) { db.QueryRow("SELECT account FROM payouts WHERE id = $1", id) }`,
+		"p.periodic": `
+func periodic(r Row) error { return credit(r.Account) }
+func poll() { for _, r := range due() { if periodic(r) == nil { finish(r) } } }
+func start() { <<for { time.Sleep(1); poll() }~poll()>> }`,
+		"p.marksItself": `
+func marksItself(r Row) { <<credit(r.Account)~ch.Publish("", "q", false, false, amqp.Publishing{})>>; finish(r) }
+func poll() { for range time.Tick(1) { for _, r := range due() { marksItself(r) } } }`,
+		"p.pooled": `
+func pooled(r Row) error { return credit(r.Account) }
+func work(rows <-chan Row) { for r := range rows { if pooled(r) == nil { finish(r) } } }
+func poll() {
+	rows := make(chan Row)
+	go work(<<rows~make(chan Row)>>)
+	for range time.Tick(1) { for _, r := range due() { rows <- r } }
+}`,
+	} {
+		enginetest.NearMiss(t, name, due+src, listed)
 	}
 }

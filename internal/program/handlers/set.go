@@ -28,14 +28,18 @@ type Set struct {
 	delegates  map[string]Handler
 	viewers    map[string]Handler
 
+	routes routeTable
 	// webhookNames holds the endpoints whose name or route suggests a webhook.
 	webhookNames map[string]bool
 
 	// startup holds the calls that run before the receive loop of their function.
-	startup  map[*ir.Node]bool
-	reached  map[string]bool
-	contexts map[string]Context
-	topics   func() map[string][]ir.Text
+	startup      map[*ir.Node]bool
+	reached      map[string]bool
+	reach        *reachSearch
+	contexts     map[string]Context
+	valueCallers func() map[string][]string // see indirectCallers
+	channelEnds  func() []channelEnd
+	topics       func() map[string][]ir.Text
 	// providers holds the consumer constructors whose results are returned, by library.
 	providers memo.Map[string, []ir.Call]
 	// individual caches AcksIndividually, which is called only once discovery has ended.
@@ -61,7 +65,9 @@ func Find(prog *ir.Program, calls *callgraph.Graph, effects *summary.Table, type
 	}
 	p.values = valueflow.NewGraph(prog, calls, effects, p)
 	p.topics = sync.OnceValue(p.findTopics)
+	p.valueCallers, p.channelEnds = sync.OnceValue(p.indirectCallers), sync.OnceValue(p.findChannelEnds)
 	p.markHandlers(types)
+	p.reach = nil
 	p.propagateContexts()
 	return p
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 )
 
 // takesRequest reports whether f has a server request parameter.
@@ -22,29 +23,78 @@ func takesRequest(f *ir.Func) bool {
 // findWebhooks adds the endpoints whose sender retries a request until it gets a 2xx
 // status: those that check their sender, and those that are named as webhooks.
 func (p *Set) findWebhooks() {
-	add := func(symbol, broker string, byName bool) {
-		p.addHandler(symbol, Handler{Discovery: ByWebhook, ByName: byName, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver})
-	}
-	routes := p.findRoutes()
+	p.routes = p.findRoutes()
 	for _, s := range p.prog.Order {
-		f := p.prog.Funcs[s]
-		check := findSenderCheck(f)
-		if f.Test || check.broker == "" {
-			continue
-		}
-		endpoints := p.enclosingEndpoints(f)
-		for _, g := range endpoints {
-			if p.isWebhook(g, routes[g.Symbol], check) {
-				add(g.Symbol, check.broker, false)
+		if f := p.prog.Funcs[s]; !f.Test {
+			if check := p.findSenderCheck(f); check.broker != "" {
+				p.addCheckedWebhooks(check)
 			}
 		}
-		if len(endpoints) == 0 {
-			p.addRPCWebhooks(check)
+	}
+	for _, f := range p.namedWebhooks() {
+		p.addWebhook(f, "http", true)
+		p.webhookNames[f.Symbol] = true
+	}
+}
+
+// addWebhook adds f, which responds either itself or through its error result.
+func (p *Set) addWebhook(f *ir.Func, broker string, byName bool) {
+	h := Handler{Discovery: ByWebhook, ByName: byName, Broker: broker, Ack: ir.AckResponse, OnError: ir.Redeliver}
+	if !takesRequest(f) {
+		h.Ack, h.Messages = ir.AckReturn, messageParams(f, ByRegistration)
+	}
+	p.addHandler(f.Symbol, h)
+}
+
+// addCheckedWebhooks adds the endpoints whose requests pass check.
+func (p *Set) addCheckedWebhooks(check senderCheck) {
+	endpoints := p.enclosingEndpoints(check.in)
+	for _, g := range endpoints {
+		switch {
+		case isMiddleware(g):
+			p.addProtectedEndpoints(g, check)
+		case p.isWebhook(g, check):
+			p.addWebhook(g, check.broker, false)
 		}
 	}
-	for _, f := range p.namedWebhooks(routes) {
-		add(f.Symbol, "http", true)
-		p.webhookNames[f.Symbol] = true
+	if len(endpoints) == 0 {
+		p.addRPCWebhooks(check)
+		p.addVerifyingWebhooks(check)
+	}
+}
+
+// addProtectedEndpoints adds the endpoints behind a middleware that runs a provider's check.
+func (p *Set) addProtectedEndpoints(middleware *ir.Func, check senderCheck) {
+	for n := range middleware.Calls() {
+		if !check.provider || !n.CallsParameter() {
+			continue
+		}
+		for _, next := range p.calls.DirectFuncs(n.Dynamic, middleware.Symbol) {
+			for _, s := range p.UnwrapMethodValue(next) {
+				if g := p.prog.Funcs[s]; !g.Test && takesRequest(g) && !isMiddleware(g) && p.isWebhook(g, check) {
+					p.addWebhook(g, check.broker, false)
+				}
+			}
+		}
+	}
+}
+
+// addVerifyingWebhooks adds the nearest functions that run a provider's verifier and have an
+// effect. It finds the endpoints of a framework whose requests and routes are not recognized.
+func (p *Set) addVerifyingWebhooks(check senderCheck) {
+	if _, handled := p.handlerAbove(check.in.Symbol); handled || check.call.Entry == nil || check.call.Entry.Kind != catalog.Verify {
+		return
+	}
+	callers := func(s string) []string {
+		if p.summary.Reach(s)&durable != 0 {
+			return nil
+		}
+		return p.calls.DirectCallers(s)
+	}
+	for s := range cfg.Reachable(callers, check.in.Symbol) {
+		if g := p.prog.Funcs[s]; !g.Test && p.summary.Reach(s)&durable != 0 && p.prog.Own[g.Package] {
+			p.addWebhook(g, check.broker, false)
+		}
 	}
 }
 
@@ -72,6 +122,7 @@ func isServiceMethod(f *ir.Func) bool {
 // A senderCheck is the code by which an endpoint recognizes or authenticates its sender.
 type senderCheck struct {
 	in     *ir.Func
+	call   *ir.Node
 	broker string
 	// provider reports whether the check belongs to the protocol of a service that
 	// retries. Any client may sign a request or send a secret.
@@ -79,18 +130,18 @@ type senderCheck struct {
 }
 
 // findSenderCheck returns the strongest check in f. Its broker is "" if there is none.
-func findSenderCheck(f *ir.Func) senderCheck {
+func (p *Set) findSenderCheck(f *ir.Func) senderCheck {
 	var generic, byHeader senderCheck
 	for n := range f.Calls() {
 		switch header := headerReadBy(n); {
-		case n.PushBroker() != "":
-			return senderCheck{f, n.PushBroker(), true}
+		case n.PushBroker() != "" && (takesRequest(f) || !valueflow.NewTracer(p.values).OfArgs(f, n).Has(ir.FromStored)): // a store may hold such envelopes too
+			return senderCheck{f, n, n.PushBroker(), true}
 		case n.Entry != nil && n.Entry.Kind == catalog.Verify:
-			return senderCheck{f, cmp.Or(n.Entry.Broker, "http"), true}
+			return senderCheck{f, n, cmp.Or(n.Entry.Broker, "http"), true}
 		case catalog.BrokerOfHeader(header) != "":
-			byHeader = senderCheck{f, catalog.BrokerOfHeader(header), true}
+			byHeader = senderCheck{f, n, catalog.BrokerOfHeader(header), true}
 		case catalog.ComparesSecrets(n.Static), checksSignature(n), heuristic.SecretHeader.Matches(header), heuristic.SignatureName.Matches(header):
-			generic = senderCheck{f, "http", false}
+			generic = senderCheck{f, n, "http", false}
 		}
 	}
 	return cmp.Or(byHeader, generic)
@@ -104,20 +155,20 @@ func checksSignature(n *ir.Node) bool {
 	return mayFail && heuristic.SignatureCheckFunc.Matches(n.Text) && (n.Static == "" || calleeName(n) != "Verify" || heuristic.SignatureName.Matches(n.Text))
 }
 
-// isWebhook reports whether the endpoint g, which is served under routes and runs check,
-// receives requests that their sender repeats.
-func (p *Set) isWebhook(g *ir.Func, routes []string, check senderCheck) bool {
+// isWebhook reports whether the endpoint g, which runs check, receives requests that their
+// sender repeats.
+func (p *Set) isWebhook(g *ir.Func, check senderCheck) bool {
 	f := check.in
 	switch {
-	case isMiddleware(g):
+	case p.routes.refusesPost(g.Symbol) && !p.isPaymentCallback(g):
 		return false
 	case check.provider:
 		return true
-	case isBrowserEndpoint(g):
+	case isBrowserEndpoint(g), p.managesWebhooks(g):
 		return false
 	case heuristic.ManagementEndpoint.Matches(baseName(g)) && !p.readsBody(g):
 		return false // such as the handshake that verifies a subscription
-	case heuristic.CallbackName.Find(g.Name, path.Base(g.Package), f.Name).OK(), heuristic.WebhookName.Find(routes...).OK():
+	case heuristic.CallbackName.Find(g.Name, path.Base(g.Package), f.Name, calleeName(check.call)).OK(), heuristic.WebhookName.Find(p.routes.names(g.Symbol)...).OK():
 		return true
 	case isSignedAPI(g):
 		return false
@@ -129,15 +180,18 @@ func (p *Set) isWebhook(g *ir.Func, routes []string, check senderCheck) bool {
 // isSignedAPI reports whether an endpoint that authenticates its sender serves a client
 // that waits for the result. The sender of a webhook reads only the status.
 func isSignedAPI(f *ir.Func) bool {
-	answersWithData := func(n *ir.Node) bool {
+	return heuristic.ResourceOperation.Matches(baseName(f)) || answersWithData(f)
+}
+
+func answersWithData(f *ir.Func) bool {
+	return f.Any(func(n *ir.Node) bool {
 		if len(n.ArgLineage) == 0 || !catalog.EncodesJSON(n.Static) && !classify.IsSuccess(n.Response) {
 			return false
 		}
 		last, body := len(n.Args)-1, n.ArgLineage[len(n.ArgLineage)-1].Flatten()
 		isData := !body.IsEmpty() && !body.IsConstant()
 		return isData && n.Args[last].Type != "ResponseWriter" && !(n.Recv && last == 0)
-	}
-	return heuristic.ResourceOperation.Matches(baseName(f)) || f.Any(answersWithData)
+	})
 }
 
 func computesHMAC(f *ir.Func) bool {
@@ -201,21 +255,38 @@ func isMiddleware(f *ir.Func) bool {
 	})
 }
 
-// enclosingEndpoints returns the nearest functions among f and its callers that serve
-// a request. A helper without durable effects that returns a result only inspects it.
-func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
-	serves := func(s string) bool {
-		g := p.prog.Funcs[s]
-		inspects := len(g.Results) > 0 && p.summary.Reach(s)&(ir.Writes|ir.Publishes|ir.WritesOutbox) == 0 && !isMiddleware(g) &&
-			slices.ContainsFunc(p.calls.DirectCallers(s), func(c string) bool { return !p.prog.Funcs[c].Synthetic && takesRequest(p.prog.Funcs[c]) })
-		return takesRequest(g) && !inspects
+// isEndpoint reports whether f takes a request, or has a route and takes its decoded input.
+func (p *Set) isEndpoint(f *ir.Func) bool {
+	return takesRequest(f) || len(p.routes[f.Symbol]) > 0 && f.ErrResult >= 0 && takesRecord(f)
+}
+
+func takesRecord(f *ir.Func) bool {
+	return slices.ContainsFunc(f.Params[ir.Btoi(f.Method):], func(q ir.Param) bool { return q.Record })
+}
+
+// inspectsRequest reports whether f is a helper that only parses or checks a request for an endpoint.
+func (p *Set) inspectsRequest(f *ir.Func) bool {
+	if len(f.Results) == 0 || p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 || isMiddleware(f) {
+		return false
 	}
+	callers := p.calls.DirectCallers(f.Symbol)
+	if len(callers) == 0 && len(p.routes[f.Symbol]) == 0 && !returnsOnlyStatus(f) { // one of several parsers in a table
+		callers = p.valueCallers()[f.Symbol]
+	}
+	return slices.ContainsFunc(callers, func(c string) bool { return !p.prog.Funcs[c].Synthetic && takesRequest(p.prog.Funcs[c]) })
+}
+
+// enclosingEndpoints returns the nearest functions among f and its callers that serve a request.
+func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
+	serves := func(s string) bool { return p.isEndpoint(p.prog.Funcs[s]) && !p.inspectsRequest(p.prog.Funcs[s]) }
 	callers := func(s string) []string {
-		if serves(s) {
+		switch g := p.prog.Funcs[s]; {
+		case serves(s):
 			return nil
-		}
-		if parent := p.prog.Funcs[s].Parent; p.prog.Funcs[parent] != nil {
-			return []string{parent} // not every caller of the helper that runs the closure
+		case p.prog.Funcs[g.Parent] != nil:
+			return []string{g.Parent} // not every caller of the helper that runs the closure
+		case takesRequest(g) && len(p.calls.DirectCallers(s)) == 0:
+			return p.valueCallers()[s]
 		}
 		return p.calls.Callers(s)
 	}
@@ -228,79 +299,14 @@ func (p *Set) enclosingEndpoints(f *ir.Func) []*ir.Func {
 	return out
 }
 
-// namedWebhooks returns the endpoints that read a request body and whose name or route
-// suggests a webhook. A type or package of that name counts too, unless it has
-// endpoints that manage webhooks.
-func (p *Set) namedWebhooks(routes map[string][]string) []*ir.Func {
-	var endpoints []*ir.Func
-	manages := map[string]bool{}
-	owner := func(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
-	for _, s := range p.prog.Order {
-		f := p.prog.Funcs[s]
-		if f.Test || f.Synthetic {
-			continue
-		}
-		switch {
-		case !takesRequest(f):
-		case heuristic.ManagementEndpoint.Matches(baseName(f)):
-			manages[owner(f)] = true
-		case p.readsBody(f) && !isBrowserEndpoint(f) && !isMiddleware(f):
-			endpoints = append(endpoints, f)
-		}
-	}
-	return slices.DeleteFunc(endpoints, func(f *ir.Func) bool {
-		names := append(slices.Clip(routes[f.Symbol]), baseName(f))
-		if !manages[owner(f)] {
-			names = append(names, owner(f))
-		}
-		payment := heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, owner(f))...).OK()
-		return !payment && !heuristic.WebhookName.Find(names...).OK() || !slices.Contains(p.enclosingEndpoints(f), f)
-	})
-}
-
-// findRoutes returns the URL paths of each endpoint.
-func (p *Set) findRoutes() map[string][]string {
-	routes := map[string][]string{}
-	for _, s := range p.prog.Order {
-		if f := p.prog.Funcs[s]; !f.Test && !f.Synthetic {
-			p.addRoutes(routes, f)
-		}
-	}
-	return routes
-}
-
-// addRoutes records the URL paths under which f registers functions. It omits those
-// of stored resources.
-func (p *Set) addRoutes(routes map[string][]string, f *ir.Func) {
-	for n := range f.All() {
-		if n.Kind != ir.NodeCall {
-			continue
-		}
-		route := n.Arg(0)
-		if route == nil || route.Kind != ir.ValueConst || !strings.Contains(route.Name, "/") || addressesResource(route.Name) {
-			continue
-		}
-		for _, fn := range p.calls.PossibleFuncs(n.Args[len(n.Args)-1], f.Symbol) {
-			for _, s := range p.UnwrapMethodValue(fn) {
-				routes[s] = append(routes[s], route.Name)
-			}
-		}
-	}
-}
-
-// addressesResource reports whether a URL path has a parameter other than the sender of
-// the request, as /webhooks/{id} has and /webhooks/{provider} has not.
-func addressesResource(route string) bool {
-	return slices.ContainsFunc(strings.Split(route, "/"), func(segment string) bool {
-		return strings.ContainsAny(segment, ":{") && !heuristic.SenderParameter.Matches(strings.Trim(segment, `:{}"`))
-	})
-}
-
 // readsBody reports whether f, or a helper that it passes the request to, appears to
 // read or decode the body.
 func (p *Set) readsBody(f *ir.Func) bool {
+	if !takesRequest(f) {
+		return true // the framework decodes it
+	}
 	reads := func(n *ir.Node) bool {
-		if n == nil || n.Kind != ir.NodeCall {
+		if n.Kind != ir.NodeCall {
 			return false
 		}
 		takesRequest := slices.ContainsFunc(n.Args, func(v *ir.Value) bool { return v != nil && v.Type == "Request" })

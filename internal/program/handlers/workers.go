@@ -11,13 +11,28 @@ import (
 )
 
 // findChannelWorkers finds the functions that process message data which a handler
-// has sent to a worker goroutine:
+// has sent to a worker goroutine, through any number of stages:
 //
 //	p.tasks <- task{body}                       // during a delivery
 //	for t := range p.tasks { process(t.body) }  // process is a handler
 func (p *Set) findChannelWorkers() {
+	for {
+		found := p.findNextWorkers()
+		if len(found) == 0 {
+			return
+		}
+		p.markReachableFrom(found)
+		tracer := valueflow.NewTracer(p.values)
+		for _, s := range found {
+			d := dispatchSearch{p: p, a: tracer, root: p.dispatched[s], into: p.delegates, seen: map[string]bool{}}
+			d.followDelegates(s)
+		}
+	}
+}
+
+// findNextWorkers adds the workers of the channels on which known handlers send, and returns them.
+func (p *Set) findNextWorkers() (found []string) {
 	tracer := valueflow.NewTracer(p.values)
-	var found []string
 	for _, symbol := range p.prog.Order {
 		f := p.prog.Funcs[symbol]
 		if !p.reached[symbol] {
@@ -36,12 +51,15 @@ func (p *Set) findChannelWorkers() {
 			if !h.Awaited {
 				h.Ack = ir.AckAuto
 			}
-			for _, channel := range send.Args {
-				found = append(found, p.addWorkers(summary.ChannelKey(channel), h)...)
+			for _, end := range p.receiversOf(send) {
+				// A local channel whose receiver runs during the delivery is a part of its work.
+				if summary.ChannelKey(end.channel) != "" || !p.reached[end.in.Symbol] {
+					found = append(found, p.addWorkers(end, h)...)
+				}
 			}
 		}
 	}
-	p.markReachableFrom(found)
+	return found
 }
 
 // handlerAbove returns a handler among fn and its transitive callers.
@@ -54,36 +72,90 @@ func (p *Set) handlerAbove(fn string) (Handler, bool) {
 	return Handler{}, false
 }
 
-// addWorkers records, as copies of h, the functions that write and are called with a
-// value from the channel. It returns their symbols.
-func (p *Set) addWorkers(channel string, h Handler) (added []string) {
-	field := channel[strings.LastIndexByte(channel, '.')+1:]
-	isReceived := func(r ir.LineageRef) bool { return slices.Contains(strings.Split(r.Field, "."), field) }
-	for _, symbol := range p.summary.Receivers(channel) {
-		if _, known := p.HandlerFor(symbol); known || p.IsDelegate(symbol) {
-			continue
-		}
+// A channelEnd is a channel from which a function receives data in a loop.
+type channelEnd struct {
+	in      *ir.Func
+	at      *ir.Node
+	channel *ir.Value
+}
+
+func (p *Set) findChannelEnds() (ends []channelEnd) {
+	for _, symbol := range p.prog.Order {
 		f := p.prog.Funcs[symbol]
-		for n := range f.Calls() {
-			if !n.InLoop {
-				continue
-			}
-			h.Messages = nil
-			for i, arg := range n.ArgLineage {
-				if arg != nil && slices.ContainsFunc(arg.Flatten().Refs, isReceived) {
-					h.Messages = append(h.Messages, i)
+		for n := range f.All() {
+			if !f.Test {
+				for _, channel := range n.Consumed() {
+					ends = append(ends, channelEnd{f, n, channel})
 				}
 			}
-			for _, callee := range p.calls.PossibleCallees(f, n) {
-				for _, own := range p.UnwrapMethodValue(callee) {
-					if _, known := p.HandlerFor(own); !known && len(h.Messages) > 0 && p.summary.Reach(own).Has(ir.Writes) {
-						worker := h
-						worker.Symbol, worker.Messages = own, shiftForReceiver(h.Messages, own != callee)
-						p.dispatched[own], added = worker, append(added, own)
-					}
+		}
+	}
+	return ends
+}
+
+// receiversOf returns the ends of the channels that send may use: those in the same field or
+// global, and those that are made at the same place.
+func (p *Set) receiversOf(send *ir.Node) (ends []channelEnd) {
+	for _, end := range p.channelEnds() {
+		key := summary.ChannelKey(end.channel)
+		sameLocation := key != "" && slices.ContainsFunc(send.Args, func(v *ir.Value) bool { return summary.ChannelKey(v) == key })
+		sameOrigin := len(end.at.Consumed()) == 1 && slices.ContainsFunc(end.at.Channels(), func(use ir.ChannelUse) bool {
+			return !use.Sends && slices.Contains(send.Channels(), ir.ChannelUse{Made: use.Made, Sends: true})
+		})
+		if sameLocation || sameOrigin {
+			ends = append(ends, end)
+		}
+	}
+	return ends
+}
+
+// yields reports whether o, a lineage in e.in, derives from a received value.
+func (e channelEnd) yields(o *ir.Lineage) bool {
+	channel := e.channel.Unwrap()
+	return o != nil && channel != nil && slices.ContainsFunc(o.Flatten().Refs, func(r ir.LineageRef) bool {
+		switch channel.Kind {
+		case ir.ValueField:
+			return slices.Contains(strings.Split(r.Field, "."), channel.Name)
+		case ir.ValueParam:
+			return r.Kind == ir.RefParam && r.Index == channel.Index
+		case ir.ValueFree:
+			return r.Kind == ir.RefFree && r.Index == channel.Index
+		}
+		return false
+	})
+}
+
+// addWorkers records, as copies of h, the functions that are called with a value from the channel
+// and write or pass it on. It returns their symbols.
+func (p *Set) addWorkers(end channelEnd, h Handler) (added []string) {
+	f := end.in
+	if _, known := p.HandlerFor(f.Symbol); known || p.IsDelegate(f.Symbol) {
+		return nil
+	}
+	for n := range f.Calls() {
+		h.Messages = nil
+		for i, arg := range n.ArgLineage {
+			if n.InLoop && end.yields(arg) {
+				h.Messages = append(h.Messages, i)
+			}
+		}
+		for _, callee := range p.calls.PossibleCallees(f, n) {
+			for _, own := range p.UnwrapMethodValue(callee) {
+				if _, known := p.HandlerFor(own); !known && len(h.Messages) > 0 && (p.summary.Reach(own).Has(ir.Writes) || p.feedsWriter(own)) {
+					worker := h
+					worker.Symbol, worker.Messages = own, shiftForReceiver(h.Messages, own != callee)
+					p.dispatched[own], added = worker, append(added, own)
 				}
 			}
 		}
 	}
 	return added
+}
+
+// feedsWriter reports whether fn is a stage of a pipeline: it sends to a function that writes.
+func (p *Set) feedsWriter(fn string) bool {
+	writes := func(end channelEnd) bool { return p.summary.Reach(end.in.Symbol).Has(ir.Writes) }
+	return p.prog.Funcs[fn].Any(func(n *ir.Node) bool {
+		return n.Kind == ir.NodeSend && slices.ContainsFunc(p.receiversOf(n), writes)
+	})
 }

@@ -64,6 +64,8 @@ type Search struct {
 	// Everywhere continues at all callers above the path, and at all stores to a field
 	// or global. Otherwise parameters, fields and globals are definitions.
 	Everywhere bool
+	// Admits restricts Everywhere to some of the calls of a function. It may be nil.
+	Admits func(call ir.Call, callee *ir.Func) bool
 }
 
 // Definitions returns the values that v, a value in the last function of path, may be a
@@ -185,7 +187,9 @@ func (w *definitionWalk) parameter(x framedValue) (known bool) {
 	}
 	if w.Everywhere {
 		for _, call := range w.sites()[act.f.Symbol] {
-			known = !call.Func.Test && call.Node.Entry == nil && w.argument(x, w.offPath(call.Func), call.Node) || known
+			if !call.Func.Test && call.Node.Entry == nil && (w.Admits == nil || w.Admits(call, act.f)) {
+				known = w.argument(x, w.offPath(call.Func), call.Node) || known
+			}
 		}
 	}
 	return known

@@ -231,8 +231,9 @@ func (w *Chains) Search(f *ir.Func, n *ir.Node) ([]Chain, limit.Limit) {
 	set := w.cache.chains.Get(Frame{f, n}, w.search)
 	var out []Chain
 	for _, path := range set.paths {
-		h, _ := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol)
-		out = append(out, Chain{h, path, w.From})
+		if h, _ := w.Prog.Handlers.HandlerFor(path[0].Func.Symbol); !h.Settles(n) {
+			out = append(out, Chain{h, path, w.From})
+		}
 	}
 	return out, set.exceeded
 }

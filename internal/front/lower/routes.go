@@ -1,0 +1,182 @@
+package lower
+
+import (
+	"go/types"
+	"reflect"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+	"honnef.co/go/tools/go/types/typeutil"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file reads HTTP routes by their form, so that it needs no list of routers:
+//
+//	r.Group("/hooks").POST("/pay", auth, pay)
+//	r.HandleFunc("/hooks/pay", logged(pay)).Methods("POST")
+//	api.Register(api.Operation{Method: "POST", Path: "/hooks/pay"}, pay)
+//	type PayReq struct { Meta `path:"/hooks/pay" method:"post"` }
+
+// recordRoute sets Details.Route and registers the endpoint, if the call is given a function
+// and a URL path.
+func (b *funcBuilder) recordRoute(n *ir.Node, call ssa.CallInstruction) {
+	endpoint := servingArg(call.Common())
+	if endpoint == nil {
+		return
+	}
+	route := new(ir.Route)
+	b.readRoute(route, call.Common())
+	if !strings.Contains(route.Path, "/") || strings.Contains(route.Path, " ") {
+		return
+	}
+	for link := call.Value(); link != nil; link = nextInChain(link) {
+		if link != call && ssax.CalleeName(&link.Call) == "Methods" {
+			b.readRouteArgs(route, &link.Call)
+		}
+	}
+	for { // a wrapper stands for what it wraps
+		wrapper, ok := stripConversions(endpoint).(*ssa.Call)
+		if !ok || servingArg(&wrapper.Call) == nil {
+			break
+		}
+		endpoint = servingArg(&wrapper.Call)
+	}
+	n.Edit().Route = route
+	b.p.observer.Register(ir.RegisteredKey(b.symbol, b.ids[call]), stripConversions(endpoint))
+}
+
+// servingArg returns the first function among the arguments of c, or else the last one
+// among its variadic arguments. The others are middleware. It returns nil if there is none.
+func servingArg(c *ssa.CallCommon) ssa.Value {
+	serves := func(v ssa.Value) bool {
+		_, isFunc := ssax.Unbox(v).Type().Underlying().(*types.Signature)
+		return isFunc || ssax.IsHTTPHandler(v.Type())
+	}
+	_, args := ssax.ReceiverAndArgs(c)
+	if i := slices.IndexFunc(args, serves); i >= 0 {
+		return args[i]
+	}
+	if c.Signature().Variadic() {
+		if list, _ := ssax.VariadicArgs(args[len(args)-1]); len(list) > 0 && serves(list[len(list)-1]) {
+			return list[len(list)-1]
+		}
+	}
+	return nil
+}
+
+// readRoute adds to route the parts that c and the calls that create its receiver supply.
+func (b *funcBuilder) readRoute(route *ir.Route, c *ssa.CallCommon) {
+	recv, _ := ssax.ReceiverAndArgs(c)
+	if group := groupCall(recv); group != nil {
+		b.readRoute(route, group)
+	}
+	addMethod(route, ssax.CalleeName(c))
+	b.readRouteArgs(route, c)
+}
+
+// groupCall returns the call that returns a router, or that passes it to a function literal.
+func groupCall(router ssa.Value) *ssa.CallCommon {
+	switch r := router.(type) {
+	case *ssa.Call:
+		return &r.Call
+	case *ssa.FieldAddr: // an embedded router
+		return groupCall(r.X)
+	case *ssa.Parameter:
+		if literal := r.Parent(); literal.Parent() != nil {
+			return callPassing(literal)
+		}
+	}
+	return nil
+}
+
+// callPassing returns the call that has the function literal as an argument, or nil.
+func callPassing(literal *ssa.Function) *ssa.CallCommon {
+	isLiteral := func(v ssa.Value) bool {
+		closure, ok := v.(*ssa.MakeClosure)
+		return v == literal || ok && closure.Fn == literal
+	}
+	for _, block := range literal.Parent().Blocks {
+		for _, instr := range block.Instrs {
+			if call, ok := instr.(*ssa.Call); ok && slices.ContainsFunc(call.Call.Args, isLiteral) {
+				return &call.Call
+			}
+		}
+	}
+	return nil
+}
+
+func (b *funcBuilder) readRouteArgs(route *ir.Route, c *ssa.CallCommon) {
+	_, args := ssax.ReceiverAndArgs(c)
+	for _, arg := range args {
+		switch listed, _ := ssax.VariadicArgs(arg); {
+		case constantText(arg) != "":
+			addRouteText(route, constantText(arg))
+		case isString(arg.Type()) && heuristic.RouteFunc.Matches(ssax.CalleeName(c)):
+			addRouteText(route, b.knownText(defs.Local(arg)))
+		case len(listed) > 0:
+			for _, element := range listed {
+				addMethod(route, constantText(element))
+			}
+		default:
+			b.readOperation(route, arg)
+		}
+	}
+}
+
+// readOperation adds the method and path in the struct literal v.
+func (b *funcBuilder) readOperation(route *ir.Route, v ssa.Value) {
+	if load, ok := v.(*ssa.UnOp); ok {
+		v = load.X
+	}
+	if literal, ok := v.(*ssa.Alloc); ok {
+		for _, f := range b.fieldStores[literal] {
+			if heuristic.RouteField.Matches(f.name) {
+				addRouteText(route, constantText(f.value))
+			}
+		}
+	}
+}
+
+// addRouteText adds a method, a part of the path, or both as in "POST /pay".
+func addRouteText(route *ir.Route, text string) {
+	if method, path, _ := strings.Cut(text, " "); addMethod(route, method) {
+		text = path
+	}
+	if strings.Contains(text, "/") {
+		route.Path += text
+	}
+}
+
+// addMethod adds name to the methods of route, and reports whether it is an HTTP method.
+func addMethod(route *ir.Route, name string) bool {
+	i := slices.IndexFunc(httpMethods, func(method string) bool { return strings.EqualFold(method, name) })
+	if i >= 0 {
+		route.Methods = append(route.Methods, httpMethods[i])
+	}
+	return i >= 0
+}
+
+// taggedRoute returns the route in a struct tag of the input of fn, if fn has the form
+// func(context.Context, *Input) (..., error). Otherwise it returns nil.
+func taggedRoute(fn *ssa.Function) *ir.Route {
+	params := fn.Signature.Params()
+	if params.Len() != 2 || !IsContext(params.At(0).Type()) {
+		return nil
+	}
+	input, ok := typeutil.Dereference(params.At(1).Type()).Underlying().(*types.Struct)
+	for i := 0; ok && i < input.NumFields(); i++ {
+		if tag := reflect.StructTag(input.Tag(i)); strings.HasPrefix(tag.Get("path"), "/") {
+			route := &ir.Route{Path: tag.Get("path")}
+			for method := range strings.SplitSeq(tag.Get("method"), ",") {
+				addMethod(route, method)
+			}
+			return route
+		}
+	}
+	return nil
+}

@@ -1,0 +1,216 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file finds the handlers of libraries that are not in the catalog:
+//
+//	registry.Register("resize", func(ctx context.Context, j *queue.Job) error { ... })
+//	client.Subscribe(ctx, "orders", &orderHandler{})
+//	bus.NewConsumer(bus.Config{Handler: handle})
+//
+// An event bus in memory has the same shape, but redelivers nothing. The library must
+// therefore depend on a broker or a database, or its subscription must look like a remote call.
+
+// recordSubscription sets Details.Subscription and registers the handlers, if c passes
+// any to such a library.
+func (b *funcBuilder) recordSubscription(n *ir.Node, id int, c *ssa.CallCommon) {
+	callee := calledFunc(c)
+	if callee == nil || !heuristic.RegisterFunc.Matches(callee.Name()) && !heuristic.SubscribeFunc.Matches(callee.Name()) {
+		return
+	}
+	onQueue := b.p.isUnknownQueue(callee.Pkg())
+	if !onQueue && !b.p.subscribesRemotely(callee) {
+		return
+	}
+	_, args := ssax.ReceiverAndArgs(c)
+	var handlers []ssa.Value
+	var methods []string
+	for _, arg := range withOptionFields(args) {
+		if takesData(ssax.ElementType(stripConversions(arg).Type())) {
+			handlers = append(handlers, stripConversions(arg))
+		} else if m := handlerMethod(arg.Type()); m != nil {
+			methods = append(methods, b.p.RecordInterfaceCall(arg.Type(), m)+"."+m.Name())
+		}
+	}
+	if len(handlers)+len(methods) == 0 {
+		return
+	}
+	n.Edit().Subscription = &ir.Subscription{
+		Func:    librarySymbol(callee).String(),
+		Methods: methods,
+		OfJobs:  onQueue && slices.ContainsFunc(handlers, func(v ssa.Value) bool { return isJobHandler(v.Type()) }),
+	}
+	b.p.observer.Register(ir.RegisteredKey(b.symbol, id), handlers...)
+}
+
+// calledFunc returns the declared function or interface method that c calls, or nil.
+func calledFunc(c *ssa.CallCommon) *types.Func {
+	if fn := c.StaticCallee(); fn != nil {
+		declared, _ := fn.Object().(*types.Func)
+		return declared
+	}
+	return c.Method
+}
+
+func librarySymbol(fn *types.Func) catalog.Symbol {
+	symbol := objectSymbol(fn)
+	if recv := fn.Signature().Recv(); recv != nil {
+		symbol.Type = ssax.TypeName(recv.Type())
+	}
+	return symbol
+}
+
+// withOptionFields returns args with each struct literal replaced by its handler options.
+func withOptionFields(args []ssa.Value) (out []ssa.Value) {
+	for _, arg := range args {
+		v := arg
+		if load, ok := v.(*ssa.UnOp); ok {
+			v = load.X
+		}
+		if literal, ok := v.(*ssa.Alloc); ok && defs.IsStruct(literal) {
+			out = append(out, handlerOptions(literal)...)
+		} else {
+			out = append(out, arg)
+		}
+	}
+	return out
+}
+
+// takesData reports whether t is a function that may handle a message: it takes data, and
+// neither a request nor an error, and returns at most a status.
+func takesData(t types.Type) (ok bool) {
+	sig, isFunc := t.Underlying().(*types.Signature)
+	if !isFunc || sig.Results().Len() > 2 {
+		return false
+	}
+	for result := range sig.Results().Variables() {
+		if _, isBasic := result.Type().Underlying().(*types.Basic); !isBasic && !ssax.IsError(result.Type()) {
+			return false
+		}
+	}
+	for param := range sig.Params().Variables() {
+		if ssax.IsRequest(param.Type()) || ssax.IsError(param.Type()) {
+			return false
+		}
+		ok = ok || !IsContext(param.Type())
+	}
+	return ok
+}
+
+// handlerMethod returns the method by which the interface t handles a message, or nil.
+func handlerMethod(t types.Type) *types.Func {
+	if iface, ok := t.Underlying().(*types.Interface); ok {
+		for m := range iface.Methods() {
+			if heuristic.HandlerMethod.Matches(m.Name()) && takesData(m.Type()) {
+				return m
+			}
+		}
+	}
+	return nil
+}
+
+// isJobHandler reports whether t is a function that takes a message and returns an error.
+func isJobHandler(t types.Type) bool {
+	sig, ok := t.Underlying().(*types.Signature)
+	if !ok || sig.Results().Len() != 1 || !ssax.IsError(sig.Results().At(0).Type()) {
+		return false
+	}
+	for param := range sig.Params().Variables() {
+		if isBytes(param.Type()) || heuristic.JobType.Matches(ssax.TypeName(param.Type())) {
+			return true
+		}
+	}
+	return false
+}
+
+// isUnknownLibrary reports whether pkg belongs to a dependency outside the catalog and the
+// standard library.
+func (p *Lowerer) isUnknownLibrary(pkg *types.Package) bool {
+	if pkg == nil || !p.out.Whole {
+		return false
+	}
+	host, _, _ := strings.Cut(pkg.Path(), "/")
+	return strings.Contains(host, ".") && !p.out.Own[pkg.Path()] && !p.Catalog.HasPackage(pkg.Path())
+}
+
+// subscribesRemotely reports whether fn is named like a subscription and may reach the
+// network, since it takes a context or can fail.
+func (p *Lowerer) subscribesRemotely(fn *types.Func) bool {
+	return heuristic.SubscribeFunc.Matches(fn.Name()) && p.isUnknownLibrary(fn.Pkg()) && mayBlockOrFail(fn.Signature())
+}
+
+func mayBlockOrFail(sig *types.Signature) bool {
+	params, results := sig.Params(), sig.Results()
+	return params.Len() > 0 && IsContext(params.At(0).Type()) || results.Len() > 0 && ssax.IsError(results.At(results.Len()-1).Type())
+}
+
+// isUnknownQueue reports whether pkg is an unknown library that imports the client of a
+// broker or database, directly or through its own module.
+func (p *Lowerer) isUnknownQueue(pkg *types.Package) bool {
+	return p.isUnknownLibrary(pkg) && p.queues.Get(pkg, func(*types.Package) bool {
+		imports := func(of *types.Package) []*types.Package {
+			if repository(of.Path()) != repository(pkg.Path()) {
+				return nil
+			}
+			return of.Imports()
+		}
+		return cfg.Reaches(func(imported *types.Package) bool { return p.Catalog.MayCarryMessages(imported.Path()) }, imports, pkg)
+	})
+}
+
+// unknownReceive returns an entry for c if it takes messages from an unknown library whose
+// source was not read. Otherwise it returns nil. The entry has no broker and no ack mode.
+//
+//	msg, err := consumer.Fetch(ctx)
+//	messages := client.Subscribe(ctx, "orders")
+func (p *Lowerer) unknownReceive(c *ssa.CallCommon) *catalog.Entry {
+	callee := calledFunc(c)
+	if callee == nil || callee.Signature().Results().Len() == 0 || !heuristic.ReceiveFunc.Matches(callee.Name()) || !p.isUnknownLibrary(callee.Pkg()) {
+		return nil
+	}
+	message := ssax.NamedOf(ssax.ElementType(callee.Signature().Results().At(0).Type()))
+	isRead := func(u *Unit) bool { return repository(u.Path) == repository(callee.Pkg().Path()) }
+	if message == nil || !p.isUnknownLibrary(message.Obj().Pkg()) || slices.ContainsFunc(p.Units, isRead) {
+		return nil
+	}
+	fromQueue := heuristic.JobType.Matches(message.Obj().Name()) && heuristic.SubscribeFunc.Matches(callee.Name()) && p.isUnknownQueue(callee.Pkg())
+	if !fromQueue && !isSettled(message) {
+		return nil
+	}
+	e := catalog.NewEntry(librarySymbol(callee))
+	e.Kind = catalog.Receive
+	return &e
+}
+
+// isSettled reports whether values of t have a method that acknowledges them.
+func isSettled(t *types.Named) bool {
+	methods := t.Methods()
+	if iface, ok := t.Underlying().(*types.Interface); ok {
+		methods = iface.Methods()
+	}
+	for m := range methods {
+		if heuristic.AckMethod.Matches(m.Name()) {
+			return true
+		}
+	}
+	return false
+}
+
+// repository returns the host, owner and name in an import path.
+func repository(path string) string {
+	elements := strings.Split(path, "/")
+	return strings.Join(elements[:min(3, len(elements))], "/")
+}

@@ -1,0 +1,91 @@
+package handlers
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// A routeTable holds the routes of each endpoint, by symbol.
+type routeTable map[string][]*ir.Route
+
+func (p *Set) findRoutes() routeTable {
+	routes := routeTable{}
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		if f.Test || f.Synthetic {
+			continue
+		}
+		if f.Route != nil && !p.hasNonTestCaller(s) { // a function that the endpoint passes its input to is not served
+			routes[s] = append(routes[s], f.Route)
+		}
+		for n := range f.Calls() {
+			if n.Route() == nil {
+				continue
+			}
+			for _, fn := range p.calls.RegisteredFuncs(f, n) {
+				for _, own := range p.UnwrapMethodValue(fn) {
+					routes[own] = append(routes[own], n.Route())
+				}
+			}
+		}
+	}
+	return routes
+}
+
+// posts returns the paths under which fn may be sent a POST request.
+func (t routeTable) posts(fn string) (paths []string) {
+	for _, r := range t[fn] {
+		if len(r.Methods) == 0 || slices.Contains(r.Methods, "POST") {
+			paths = append(paths, r.Path)
+		}
+	}
+	return paths
+}
+
+// refusesPost reports whether fn has routes, and none of them for POST.
+func (t routeTable) refusesPost(fn string) bool { return len(t[fn]) > 0 && len(t.posts(fn)) == 0 }
+
+// names returns the paths in [routeTable.posts] that may name what fn does. That of a stored
+// resource, such as /webhooks/{id}/test, names the resource.
+func (t routeTable) names(fn string) []string {
+	return slices.DeleteFunc(t.posts(fn), addressesResource)
+}
+
+// addressesResource reports whether a URL path has a parameter other than the sender of
+// the request, as /webhooks/{id} has and /webhooks/{provider} has not.
+func addressesResource(path string) bool {
+	return slices.ContainsFunc(strings.Split(path, "/"), func(segment string) bool {
+		return strings.ContainsAny(segment, ":{") && !heuristic.SenderParameter.Matches(strings.Trim(segment, `:{}"`))
+	})
+}
+
+// isCollection reports whether clients can also change or remove what is posted to path:
+// it or its elements have a route for PUT, PATCH or DELETE.
+func (t routeTable) isCollection(path string) bool {
+	return t.any(func(r *ir.Route) bool {
+		rest, below := strings.CutPrefix(r.Path, strings.TrimSuffix(path, "/"))
+		isElement := strings.Count(rest, "/") == 1 && addressesResource(rest)
+		return below && (rest == "" || isElement) && slices.ContainsFunc(r.Methods, changesResource)
+	})
+}
+
+// isListed reports whether path also has a route for GET alone.
+func (t routeTable) isListed(path string) bool {
+	return t.any(func(r *ir.Route) bool { return r.Path == path && slices.Equal(r.Methods, []string{"GET"}) })
+}
+
+func (t routeTable) any(match func(*ir.Route) bool) bool {
+	for _, routes := range t {
+		if slices.ContainsFunc(routes, match) {
+			return true
+		}
+	}
+	return false
+}
+
+func changesResource(method string) bool {
+	return method == "PUT" || method == "PATCH" || method == "DELETE"
+}

@@ -1,0 +1,144 @@
+package handlers
+
+import (
+	"iter"
+	"path"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file finds the webhooks that check no signature, and tells them from the API with which
+// users configure the webhooks that a service sends.
+
+// namedWebhooks returns the endpoints whose name or route suggests a webhook.
+func (p *Set) namedWebhooks() []*ir.Func {
+	var endpoints []*ir.Func
+	manages := map[string]bool{} // by owner
+	for _, s := range p.prog.Order {
+		switch f := p.prog.Funcs[s]; {
+		case f.Test, f.Synthetic, !p.isEndpoint(f) && !p.isServedMethod(f):
+		case heuristic.ManagementEndpoint.Matches(baseName(f)):
+			manages[ownerName(f)] = true
+		case !isBrowserEndpoint(f) && !isMiddleware(f):
+			endpoints = append(endpoints, f)
+		}
+	}
+	return slices.DeleteFunc(endpoints, func(f *ir.Func) bool {
+		return !p.isNamedWebhook(f, manages[ownerName(f)]) || takesRequest(f) && !slices.Contains(p.enclosingEndpoints(f), f)
+	})
+}
+
+func ownerName(f *ir.Func) string { return path.Base(f.Package) + "." + f.Receiver() }
+
+// isServedMethod reports whether f has the signature of a generated server's method, and only
+// generated code calls it.
+func (p *Set) isServedMethod(f *ir.Func) bool {
+	isWritten := func(s string) bool {
+		g := p.prog.Funcs[s]
+		return !g.Test && !g.Synthetic && !p.prog.Generated[g.Pos.File]
+	}
+	return isServiceMethod(f) && isWritten(f.Symbol) && p.prog.Own[f.Package] && p.summary.Reach(f.Symbol).Has(ir.Writes) &&
+		!slices.ContainsFunc(p.calls.Callers(f.Symbol), isWritten)
+}
+
+// isNamedWebhook reports whether names suggest that the endpoint f is a webhook. Those of its
+// type and package count unless they also have endpoints that manage webhooks.
+func (p *Set) isNamedWebhook(f *ir.Func, ownerManages bool) bool {
+	names := append(p.routes.names(f.Symbol), baseName(f))
+	if !ownerManages && p.isEndpoint(f) {
+		names = append(names, ownerName(f))
+	}
+	switch {
+	case p.isPaymentCallback(f) && p.summary.Reach(f.Symbol).Has(ir.Writes):
+		return true // some gateways send the result in the URL
+	case p.routes.refusesPost(f.Symbol), !p.readsBody(f):
+		return false
+	case heuristic.WebhookName.Find(names...).OK():
+		return !p.managesWebhooks(f)
+	case heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, ownerName(f))...).OK():
+		return true
+	}
+	return p.takesReports(f)
+}
+
+// isPaymentCallback reports whether the name or a route of f suggests that a payment gateway calls it.
+func (p *Set) isPaymentCallback(f *ir.Func) bool {
+	names := []string{baseName(f)}
+	for _, r := range p.routes[f.Symbol] {
+		if slices.ContainsFunc(r.Methods, changesResource) {
+			return false
+		}
+		names = append(names, path.Base(r.Path))
+	}
+	return heuristic.GatewayCallback.Find(names...).OK() && heuristic.PaymentName.Find(append(p.routes.names(f.Symbol), baseName(f), ownerName(f))...).OK()
+}
+
+// takesReports reports whether f stores what is posted to a path such as /events, and answers
+// with a status alone. Clients that can also list or change the events are using a resource.
+func (p *Set) takesReports(f *ir.Func) bool {
+	isReported := func(path string) bool {
+		return heuristic.ReportPath.Matches(path) && !p.routes.isListed(path) && !p.routes.isCollection(path)
+	}
+	return slices.ContainsFunc(p.routes.posts(f.Symbol), isReported) && p.summary.Reach(f.Symbol).Has(ir.Writes) && takesRequest(f) && !mayAnswerWithData(f)
+}
+
+// mayAnswerWithData is like answersWithData, but also suspects any response that is given what
+// the module's own code has returned or filled in.
+func mayAnswerWithData(f *ir.Func) bool {
+	isComputed := func(o *ir.Lineage) bool {
+		return o != nil && slices.ContainsFunc(o.Flatten().Refs, func(r ir.LineageRef) bool { return r.Kind != ir.RefParam && r.Kind != ir.RefFree })
+	}
+	return answersWithData(f) || f.Any(func(n *ir.Node) bool {
+		if n.Response == ir.NoResponse || n.Response == ir.ResponseError {
+			return false
+		}
+		for i, o := range n.ArgLineage {
+			if i > 0 && n.Args[i].Type != "ResponseWriter" && isComputed(o) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// managesWebhooks reports whether the endpoint f treats webhooks as a resource.
+func (p *Set) managesWebhooks(f *ir.Func) bool {
+	servesChanges := func(b ir.Block) bool { return b.If != nil && slices.ContainsFunc(b.If.Consts, changesResource) }
+	if slices.ContainsFunc(f.Blocks, servesChanges) || slices.ContainsFunc(p.routes.posts(f.Symbol), p.routes.isCollection) {
+		return true
+	}
+	var writesWebhook, writesOther bool
+	for e := range p.effectsBelow(f) {
+		if e.Kind == catalog.Write && heuristic.WebhookTable.Find(append([]string{e.Table}, e.Hints...)...).OK() {
+			writesWebhook = true
+		} else if ir.KindOf(e)&(ir.Writes|ir.Publishes|ir.WritesOutbox) != 0 && !e.IsAuxiliary() {
+			writesOther = true
+		}
+	}
+	return writesWebhook && !writesOther && mayAnswerWithData(f)
+}
+
+// effectsBelow yields the effects of f and of the functions that it runs.
+func (p *Set) effectsBelow(f *ir.Func) iter.Seq[*ir.Effect] {
+	callees := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.Calls() {
+			out = append(out, p.calls.Edges().Callees[n]...)
+		}
+		return out
+	}
+	return func(yield func(*ir.Effect) bool) {
+		for g := range cfg.Reachable(callees, f) {
+			for n := range g.Calls() {
+				for i := range n.Effects {
+					if !yield(&n.Effects[i]) {
+						return
+					}
+				}
+			}
+		}
+	}
+}

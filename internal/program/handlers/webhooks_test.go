@@ -1,0 +1,48 @@
+package handlers_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+// TestWebhooks checks which endpoints are webhooks. The name of a case is the function.
+func TestWebhooks(t *testing.T) {
+	for name, src := range map[string]string{
+		"p.grouped": `
+func auth(c webkit.Context) error { return nil }
+func grouped(c webkit.Context) error { return credit(c.Body()) }
+func start(r *webkit.Router) { r.Group("/webhooks").<<Post~Get>>("/bank", auth, grouped) }`,
+		"p.wrapped": `
+type endpoint func(http.ResponseWriter, *http.Request)
+func logged(e endpoint) endpoint { return e }
+func wrapped(w http.ResponseWriter, r *http.Request) { credit(r.FormValue("id")) }
+func other(w http.ResponseWriter, r *http.Request) {}
+func start() {
+	http.HandleFunc("/webhook", logged(<<wrapped~other>>))
+	http.HandleFunc("/users", logged(<<other~wrapped>>))
+}`,
+		"p.element": `
+func element(c webkit.Context) error { return credit(c.Body()) }
+func drop(c webkit.Context) error { return nil }
+func start(r *webkit.Router) { r.Post("/webhooks", element); r.Delete("/<<users~webhooks>>/:id", drop) }`,
+		"p.webhooks": `
+func insert(url string) (id string) { db.Exec("INSERT INTO <<payments~webhooks>> (url) VALUES ($1)", url); return url }
+func webhooks(c webkit.Context) error { return c.JSON(200, insert(c.Body())) }`,
+		"p.webhook": `
+func webhook(w http.ResponseWriter, r *http.Request) { if r.Method == "<<POST~DELETE>>" { credit(r.FormValue("id")) } }`,
+		"p.typed": `
+type input struct{ ID string }
+func typed(ctx context.Context, in *input) error { return credit(in.ID) }
+func start() { webkit.Register(webkit.Operation{Method: "<<POST~PUT>>", Path: "/hooks/bank"}, typed) }`,
+		"p.tagged": `
+type input struct{ Meta struct{} "path:\"/<<pay/notify~pay/start>>\" method:\"post\""; ID string }
+func tagged(ctx context.Context, in *input) error { return credit(in.ID) }`,
+		"p.reported": `
+func reported(c webkit.Context) error { return credit(c.Body()) }
+func list(c webkit.Context) error { return nil }
+func start(r *webkit.Router) { r.Post("/cluster-events", reported); r.Get("/<<users~cluster-events>>", list) }`,
+	} {
+		enginetest.NearMiss(t, name, src, listed)
+	}
+}
