@@ -166,7 +166,7 @@ func testdata() (string, error) {
 
 // Findings analyses the cases once, from the types on.
 func (c *Cases) Findings() ([]finding.Finding, error) {
-	program, failures := engine.Build(c.res.Fset, units(c.res), c.res.Types, c.cat)
+	program, failures := engine.BuildIn(nil, c.res.Fset, units(c.res), c.res.Types, c.res.Imports, c.cat)
 	var errs []error
 	for _, f := range failures {
 		errs = append(errs, fmt.Errorf("%s: %s", f.Package, f.Message))

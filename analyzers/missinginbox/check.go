@@ -33,6 +33,7 @@ func Run(pass *check.Pass) {
 	for _, symbol := range pass.Prog.IR.Order {
 		if f := pass.Prog.IR.Funcs[symbol]; !f.Test {
 			c.checkRetries(f)
+			c.checkUnread(f)
 		}
 	}
 }

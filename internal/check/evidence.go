@@ -48,7 +48,7 @@ func (p *Pass) Findings() []finding.Finding {
 func (p *Pass) restsOnName(s Site) bool {
 	return slices.ContainsFunc(slices.Concat(s.Calls, s.Related), func(at paths.Frame) bool {
 		h, _ := p.Prog.Handlers.HandlerFor(at.Func.Symbol)
-		return h.ByName && s.Kind != verdict.Publish || at.Node.HasEffect(func(e *ir.Effect) bool { return e.ByName })
+		return h.ByName && s.Kind != verdict.Publish || at.Node.HasEffect(func(e *ir.Effect) bool { return e.ByName || e.Inferred })
 	})
 }
 

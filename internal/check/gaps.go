@@ -142,10 +142,13 @@ func isStandard(path string) bool {
 // UnknownWrite returns a reason if a call may write without the analysis seeing it.
 func (p *Pass) UnknownWrite(at paths.Frame) verdict.Reason {
 	n := at.Node
+	if n.HasEffect(func(e *ir.Effect) bool { return e.IsUnreadQuery() && e.SQLParam == nil }) {
+		return verdict.SQLUnresolved.With(n.Text)
+	}
 	if !n.ErrResult {
 		return verdict.Reason{}
 	}
-	return cmp.Or(p.Unresolved(at), p.Unread(n, heuristic.LibraryWrite, verdict.UnreadWrite))
+	return cmp.Or(p.Unresolved(at), p.Unread(n, heuristic.LibraryWrite, verdict.UnreadWrite), p.UnreadLibrary(n))
 }
 
 // CallbackMayWrite reports whether the callback n writes, itself or through the function

@@ -130,6 +130,9 @@ func (p *Pass) Add(s Site, reason verdict.Reason) {
 		}
 		s.At = s.Calls[i]
 	}
+	if !reason.IsSafe() {
+		p.addLibraryWrite(s)
+	}
 	if p.restsOnAbsence(s, reason) {
 		reason = cmp.Or(p.lostValues(s.Calls), reason)
 	}
@@ -155,6 +158,7 @@ func (p *Pass) restsOnAbsence(s Site, reason verdict.Reason) bool {
 // valid until the next call, or nil if the code is excluded from reports or the
 // site already has a finding.
 func (p *Pass) Report(s Site, f finding.Finding) *finding.Finding {
+	p.addLibraryWrite(s)
 	r := p.result(s)
 	if r == nil || r.Verdict == verdict.Unsafe {
 		return nil

@@ -114,6 +114,9 @@ type Entity struct {
 	Keys [][]string
 	// Primary is the primary key among them.
 	Primary []string
+	// Declared reports whether a tag declares the primary key, so that the tags are likely to describe
+	// the table.
+	Declared bool
 	// Nullable lists the fields of a SQL entity that are stored as null unless they are set.
 	Nullable []string
 	// Columns maps column names to fields.

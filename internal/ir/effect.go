@@ -59,6 +59,8 @@ type Effect struct {
 	Drops bool
 	// ByName reports whether the effect was inferred from names alone.
 	ByName bool
+	// Inferred reports whether the operation was inferred from the API of an unlisted library.
+	Inferred bool
 	// Annotated reports whether the effect comes from a //deliverylint: comment.
 	Annotated bool
 	Statement *sqltext.Statement
@@ -206,6 +208,11 @@ func NameLabel(m heuristic.Match) Label {
 		return Label{}
 	}
 	return Label{Kind: LabelByName, Match: m}
+}
+
+// IsUnreadQuery reports whether e is taken for a read only because its call returns rows.
+func (e *Effect) IsUnreadQuery() bool {
+	return e.Kind == catalog.Read && e.Statement != nil && e.Statement.Verb == sqltext.VerbUnknown
 }
 
 // IsAuxiliary reports whether e has an Auxiliary label.

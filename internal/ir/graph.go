@@ -84,6 +84,9 @@ type Func struct {
 	// ORMHook reports whether an ORM calls the method inside the transaction of a
 	// write.
 	ORMHook bool
+	// Sibling reports whether the function is in another module of the project, for which no
+	// findings are reported.
+	Sibling bool
 	// Message is the index of the first parameter that is a delivered message, or -1.
 	// MessageBroker names the broker if the type identifies one.
 	Message       int

@@ -26,6 +26,8 @@ const (
 	UnreadSubscribe
 	CalleeUnresolved
 	SQLUnresolved
+	LibraryUnresolved
+	EffectInferred
 	NoHandler
 	AckModeUnresolved
 	AuxiliaryName
@@ -180,6 +182,8 @@ var codes = [numCodes]struct {
 	UnreadSubscribe:   {"unread-subscribe", Unknown, Name, "a call into a library that was not read looks like a subscription", "add `functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}` to the settings, where N is the index of the handler argument, or `kind: ignore`"},
 	CalleeUnresolved:  {"callee-unresolved", Unknown, Source, "the target of a call was not found", "add `//deliverylint:publish`, `//deliverylint:write` or `//deliverylint:notify` to the interface method or function field"},
 	SQLUnresolved:     {"sql-unresolved", Unknown, Source, "the statement could not be determined", "pass constant SQL text, or " + review},
+	LibraryUnresolved: {"library-unresolved", Unknown, Source, "a call into a library that reaches a database or the network was not understood", "add `functions: {\"SYMBOL\": {kind: write, op: save}}` to the settings, or `kind: side-effect`, or `kind: ignore` if it changes nothing"},
+	EffectInferred:    {"effect-inferred", Unknown, Name, "the write appears harmless, but its operation was inferred from the API of a library", "describe the library's function under `functions` in the settings, or " + review},
 	NoHandler:         {"no-handler", Unknown, Source, "no handler was found for the messages", "add `//deliverylint:handler` to the function that processes them"},
 	AckModeUnresolved: {"ack-mode-unresolved", Unknown, Source, "the handler's acknowledgement mode could not be determined", "add `//deliverylint:handler ack=return on-error=redeliver`, with your client's mode, to the function that the client calls; the handlers that it dispatches to inherit the mode"},
 	AuxiliaryName:     {"auxiliary-name", Unknown, Name, "a name suggests that the write is to a log, cache, counter or other auxiliary data", rename},

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"golang.org/x/tools/go/analysis"
@@ -15,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/facts"
 	"github.com/deliverylint/deliverylint/internal/front/callgraph"
+	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -38,12 +40,16 @@ type Result struct {
 // without function bodies. Packages and functions that could not be analyzed are left
 // out and returned as failures.
 func Build(fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, cat *catalog.Catalog) (*Result, []ir.Failure) {
-	return BuildIn(nil, fset, units, all, cat)
+	return BuildIn(nil, fset, units, all, nil, cat)
 }
 
-// BuildIn is like [Build], but reads migrations and embedded files under an overlay.
-func BuildIn(overlay textfile.Overlay, fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, cat *catalog.Catalog) (*Result, []ir.Failure) {
-	lowerer := lower.New(fset, units, all, cat)
+// BuildIn is like [Build], but reads migrations and embedded files under an overlay, and
+// takes the direct imports of each package.
+func BuildIn(overlay textfile.Overlay, fset *token.FileSet, units []*lower.Unit, all map[string]*types.Package, imports map[string][]string, cat *catalog.Catalog) (*Result, []ir.Failure) {
+	unlisted := libraries.NewIndex(dependenciesOf(units, all, imports), cat)
+	units = slices.DeleteFunc(slices.Clone(units), func(u *lower.Unit) bool { return unlisted.Describes(u.Path) })
+	lowerer := lower.New(fset, units, all, unlisted.Catalog)
+	lowerer.Libraries = unlisted
 	lowerer.Program().Files.Overlay = overlay
 	linker := callgraph.NewLinker(lowerer)
 	lowerer.Run(linker)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/check/explain"
 	"github.com/deliverylint/deliverylint/internal/check/facts"
+	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/lower"
 )
 
@@ -16,6 +17,15 @@ var (
 	MayNeedBodies = lower.MayNeedBodies
 	NeedsBodies   = lower.NeedsBodies
 )
+
+// dependenciesOf returns what [libraries.NewIndex] needs of a module.
+func dependenciesOf(units []*Unit, all map[string]*types.Package, imports map[string][]string) libraries.Program {
+	prog := libraries.Program{Types: all, Imports: imports, Own: map[string]bool{}, Bodies: map[string]bool{}}
+	for _, u := range units {
+		prog.Own[u.Path], prog.Bodies[u.Path] = prog.Own[u.Path] || u.Own || u.Target, true
+	}
+	return prog
+}
 
 // declarationsOf returns what [explain.Sites] needs of a lowered module.
 func declarationsOf(l *lower.Lowerer) explain.Declarations {

@@ -161,6 +161,57 @@ type Job struct{ ID string }
 var DB *sql.DB
 func Register(kind string, run func(*Job) error)`,
 
+	// A fork of GORM, an ORM and a document store that no catalog file lists, and two other clients.
+	"example.com/fork/gorm": `package gorm
+type DB struct{ Error error }
+func (*DB) Model(value any) *DB
+func (*DB) Where(query any, args ...any) *DB
+func (*DB) Create(value any) *DB
+func (*DB) Save(value any) *DB
+func (*DB) Delete(value any, conds ...any) *DB
+func (*DB) First(dest any, conds ...any) *DB
+func (*DB) Find(dest any, conds ...any) *DB
+func (*DB) Exec(sql string, values ...any) *DB
+func (*DB) Raw(sql string, values ...any) *DB
+func (*DB) Table(name string, args ...any) *DB
+func (*DB) Update(column string, value any) *DB
+func (*DB) Updates(values any) *DB
+func (*DB) UpdateColumn(column string, value any) *DB
+func (*DB) UpdateColumns(values any) *DB
+func (*DB) Take(dest any, conds ...any) *DB
+func (*DB) Last(dest any, conds ...any) *DB
+func (*DB) Scan(dest any) *DB
+func (*DB) Count(count *int64) *DB
+func (*DB) Debug() *DB
+func (*DB) Limit(n int) *DB
+func (*DB) Offset(n int) *DB
+func (*DB) Unscoped() *DB
+func (*DB) Begin() *DB
+func (*DB) Commit() *DB
+func (*DB) Rollback() *DB
+func (*DB) Transaction(run func(*DB) error) error`,
+	"example.com/acme/rowmap": `package rowmap
+import "database/sql"
+type Model struct{ db *sql.DB }
+func Table(name string) *Model
+func (*Model) Where(condition any, args ...any) *Model
+func (*Model) Data(data ...any) *Model
+func (*Model) Insert(data ...any) (sql.Result, error)
+func (*Model) Update(data ...any) (sql.Result, error)
+func (*Model) Increment(column string, amount any) (sql.Result, error)
+func (*Model) Scan(into any) error
+func (*Model) Compact() error
+func (*Model) Must(text string, values ...any) error`,
+	"example.com/acme/shipper": `package shipper
+import ("context"; "database/sql")
+type Fleet struct{ db *sql.DB }
+func (*Fleet) Dispatch(ctx context.Context, id string) error
+func (*Fleet) GetRoute(ctx context.Context, id string) error`,
+	"example.com/acme/tracing": `package tracing
+import ("context"; "database/sql")
+type Exporter struct{ db *sql.DB }
+func (*Exporter) Dispatch(ctx context.Context, id string) error`,
+
 	"example.com/acme/memjobs": `package memjobs
 type Job struct{ ID string }
 func Register(kind string, run func(*Job) error)`,

@@ -19,7 +19,8 @@ const librariesIntro = "<!-- Generated from internal/know/catalog/libraries by `
 # Supported libraries
 
 deliverylint recognizes calls into these libraries, directly or through wrappers and generated code such as sqlc's.
-A major version newer than those listed is assumed to behave like its predecessor. For any other library, see
+A major version newer than those listed is assumed to behave like its predecessor, and a fork like its original. Other libraries are
+[judged by their API](limits.md#libraries-outside-the-catalog); to describe one, see
 [Adding a library](adding-a-library.md). The [generated outbox](scaffold.md#flags) supports a shorter list.
 `
 

@@ -14,7 +14,7 @@ var unread = []verdict.Code{
 	verdict.UnreadSubscribe, verdict.CalleeUnresolved, verdict.SQLUnresolved, verdict.NoHandler, verdict.NoCallChain,
 	verdict.CallerTransaction, verdict.CallerUnresolved, verdict.ProducerUnresolved, verdict.ErrorUnfollowed,
 	verdict.FaultElsewhere, verdict.OrderingKeyUnresolved, verdict.RelayUnresolved, verdict.NeedsModule,
-	verdict.ActionUnresolved,
+	verdict.ActionUnresolved, verdict.LibraryUnresolved,
 }
 
 // assumed lists the reasons whose sites seldom held a bug that no finding pointed at,
@@ -26,7 +26,7 @@ var assumed = []verdict.Code{
 	verdict.AuxiliaryName, verdict.TelemetryName, verdict.QueryName, verdict.RateLimitName, verdict.StableValueName,
 	// The shape of the code suggests that the failure does not apply.
 	verdict.ErrorPath, verdict.TriggerOnly, verdict.CheckPurpose, verdict.DuplicateEvent, verdict.OrderAssumed,
-	verdict.RecreatedRow, verdict.OwnProgress,
+	verdict.RecreatedRow, verdict.OwnProgress, verdict.EffectInferred,
 }
 
 // triage classifies an unknown site by the reason that most needs attention.

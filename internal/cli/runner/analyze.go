@@ -150,7 +150,7 @@ func buildProgram(cfg Config, res *load.Result, cat *catalog.Catalog) (_ *engine
 			err = fmt.Errorf("analysis failed: %v\n%s", x, debug.Stack())
 		}
 	}()
-	program, failures := engine.BuildIn(cfg.reverted, res.Fset, units(res), res.Types, cat)
+	program, failures := engine.BuildIn(cfg.reverted, res.Fset, units(res), res.Types, res.Imports, cat)
 	var errs []load.Error
 	for _, f := range failures {
 		errs = append(errs, load.Error{Pos: f.Pos, Package: f.Package, Message: "analysis failed: " + f.Message})
@@ -165,7 +165,7 @@ func units(res *load.Result) []*engine.Unit {
 			continue
 		}
 		out = append(out, &engine.Unit{
-			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Generated: p.Generated, Dropped: p.Dropped,
+			Path: p.Path, Files: p.Files, Types: p.Types, Info: p.Info, Target: p.Target, Own: p.Main, Sibling: p.Sibling, Generated: p.Generated, Dropped: p.Dropped,
 		})
 	}
 	return out

@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
@@ -56,6 +57,8 @@ type Result struct {
 	Methods []Value
 	// Location is the key of the last field or global that the value was traced to.
 	Location string
+	// Keys are the constant strings by which the value was looked up in a map.
+	Keys []string
 	// Zero reports whether the value may never have been assigned.
 	Zero bool
 	// Incomplete reports whether there may be further definitions.
@@ -291,7 +294,11 @@ func (w *walk) selectField(v Value, index int, p *path) {
 }
 
 func (w *walk) selectElement(v Value, key ssa.Value, p *path) {
-	w.visit(v, intern(w.paths, path{key: w.constantKey(v.With(key)), rest: p}))
+	constant := w.constantKey(v.With(key))
+	if name, err := strconv.Unquote(constant); err == nil {
+		w.Keys = append(w.Keys, name)
+	}
+	w.visit(v, intern(w.paths, path{key: constant, rest: p}))
 }
 
 // constantKey returns the constant that key is or is bound to, or "".

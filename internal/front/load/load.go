@@ -74,6 +74,9 @@ type Package struct {
 	Target bool
 	// Main reports whether the package is part of the main module or workspace.
 	Main bool
+	// Sibling reports whether the package is in a module without targets that belongs to the same
+	// project: one of the workspace, a local replacement, or one with the same owner.
+	Sibling bool
 	// Broken holds the functions that have type errors, refer to ill-typed code, or
 	// use C. Their bodies are nil, so that the rest is well-typed.
 	Broken map[*ast.FuncDecl]bool
@@ -105,6 +108,8 @@ type Result struct {
 	// test of another package is listed by its ID. Test variants of the targets are
 	// in Packages only.
 	Types map[string]*types.Package
+	// Imports holds the direct imports of every package in the import graph.
+	Imports map[string][]string
 	// Partial holds those of Types that declare only what other packages need: those
 	// that no package with bodies imports.
 	Partial map[string]bool

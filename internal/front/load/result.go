@@ -22,11 +22,13 @@ func (l *loader) result() *Result {
 	res.GoVersion = l.env.GOVERSION
 	res.Types = map[string]*types.Package{}
 	res.Partial = map[string]bool{}
+	targeted := l.targetedModules()
 	for _, n := range l.needed {
 		if n.types == nil {
 			continue
 		}
 		if n.pkg != nil {
+			n.pkg.Sibling = l.isSibling(n, targeted)
 			res.Packages = append(res.Packages, n.pkg)
 		}
 		switch {
@@ -38,6 +40,12 @@ func (l *loader) result() *Result {
 		case n.pkg == nil:
 			res.Types[n.meta.ID] = n.types
 			res.Partial[n.meta.ID] = !n.whole
+		}
+	}
+	res.Imports = map[string][]string{}
+	for _, n := range l.nodes {
+		if n.meta.ForTest == "" {
+			res.Imports[n.meta.PkgPath] = n.metaImports()
 		}
 	}
 	concerned := l.reportedPackages()

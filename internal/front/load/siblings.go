@@ -49,3 +49,24 @@ func owner(path string) string {
 	}
 	return parts[0] + "/" + parts[1]
 }
+
+// targetedModules returns the set of the modules that contain a target.
+func (l *loader) targetedModules() map[string]bool {
+	modules := map[string]bool{}
+	for _, n := range l.nodes {
+		if n.target && n.meta.Module != nil {
+			modules[n.meta.Module.Path] = true
+		}
+	}
+	return modules
+}
+
+// isSibling computes Package.Sibling.
+func (l *loader) isSibling(n *node, targeted map[string]bool) bool {
+	m := n.meta.Module
+	if m == nil || targeted[m.Path] {
+		return false
+	}
+	isLocal := m.Replace != nil && m.Replace.Version == ""
+	return n.main || isLocal || l.hasMainOwner(n)
+}

@@ -65,6 +65,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		n.Edit().Topics, n.Edit().NewJob = b.topics(n.Entry, c), b.newJobKind(n.Entry, c)
 		b.recordRegistration(n.Entry, b.ids[i], argAt(c, n.Entry.Func))
 	} else {
+		n.Edit().Unread = b.unreadCallee(c)
 		b.recordTextArgs(n, c)
 		n.Edit().ArgTypes = argTypes(n, c)
 		n.Edit().SQLArgs = b.sqlArgLineage(n, c)
@@ -72,6 +73,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		b.recordSubscription(n, b.ids[i], c)
 		b.recordRoute(n, i)
 	}
+	n.Effects = append(n.Effects, b.recordWrites(n, i)...)
 	b.setClientCall(n, i)
 	if c.IsInvoke() && ssax.IsHTTPHandler(c.Value.Type()) {
 		asFuncCall(n)

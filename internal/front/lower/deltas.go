@@ -3,6 +3,7 @@ package lower
 import (
 	"go/token"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -95,10 +96,32 @@ func isResetBefore(v ssa.Value) bool {
 // arithmeticDelta recognizes x.Count + n and x.Count - n.
 func (d *lineageBuilder) arithmeticDelta(v *ssa.BinOp) *ir.Lineage {
 	basic, ok := v.Type().Underlying().(*types.Basic)
-	if !ok || basic.Info()&types.IsNumeric == 0 || v.Op != token.ADD && v.Op != token.SUB {
+	if !ok || basic.Info()&types.IsNumeric == 0 || v.Op != token.ADD && v.Op != token.SUB || startsCounter(v) {
 		return nil
 	}
 	return d.delta(v, v.Pos(), v.X, v.Y)
+}
+
+// startsCounter reports whether v only starts the counter of a loop, as in for i := n - 5; i <= n; i++.
+// Such a sum is a position to search from, not a new total.
+func startsCounter(v *ssa.BinOp) bool {
+	uses := *v.Referrers()
+	if len(uses) != 1 {
+		return false
+	}
+	counter, ok := uses[0].(*ssa.Phi)
+	if !ok {
+		return false
+	}
+	branch, ok := counter.Block().Instrs[len(counter.Block().Instrs)-1].(*ssa.If)
+	if !ok {
+		return false
+	}
+	test, ok := branch.Cond.(*ssa.BinOp)
+	return ok && test.X == counter && slices.ContainsFunc(counter.Edges, func(next ssa.Value) bool {
+		step, ok := next.(*ssa.BinOp)
+		return ok && step.X == counter && isConstant(step.Y)
+	})
 }
 
 // callDelta recognizes append(x.Items, item), x.Balance.Add(amount) on a library's
@@ -149,6 +172,9 @@ func appendsIfAbsent(v *ssa.Call) bool {
 	if base == nil {
 		return false
 	}
+	if searchesBefore(v, list, base) {
+		return true
+	}
 	for b := v.Block(); b != nil && b.Idom() != nil; b = b.Idom() {
 		branch, ok := b.Idom().Instrs[len(b.Idom().Instrs)-1].(*ssa.If)
 		if !ok || len(b.Preds) != 1 {
@@ -164,6 +190,30 @@ func appendsIfAbsent(v *ssa.Call) bool {
 		}
 		fn := test.Common().StaticCallee()
 		if name, _ := ssax.LoadedField(test.Common().Args[0]); name == list && fn != nil && heuristic.MembershipFunc.Matches(fn.Name()) {
+			return true
+		}
+	}
+	return false
+}
+
+// searchesBefore reports whether a loop over a list field of base precedes v, and can be left early:
+//
+//	for _, id := range order.Items { if id == item { return nil } }
+func searchesBefore(v *ssa.Call, list string, base ssa.Value) bool {
+	for _, block := range v.Parent().Blocks {
+		head := block.Idom()
+		if head == nil || !head.Dominates(v.Block()) || block.Dominates(v.Block()) {
+			continue
+		}
+		readsElement := slices.ContainsFunc(block.Instrs, func(instr ssa.Instruction) bool {
+			element, ok := instr.(*ssa.IndexAddr)
+			if !ok {
+				return false
+			}
+			name, owner := ssax.LoadedField(element.X)
+			return name == list && owner == base
+		})
+		if readsElement && slices.ContainsFunc(block.Succs, func(next *ssa.BasicBlock) bool { return next != head && len(next.Succs) == 0 }) {
 			return true
 		}
 	}

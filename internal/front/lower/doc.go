@@ -46,7 +46,7 @@
 //     order. There is no alias analysis, so a store through an unrelated pointer,
 //     reflection or package unsafe is missed.
 //   - A function with no body and no catalog entry has no effect, and its results
-//     derive from all of its arguments.
+//     derive from all of its arguments. Its call may be marked as unread.
 //   - A global that is initialized to a constant keeps that value.
 //   - If a SQL text or query chain depends on a branch, one variant stands for all.
 //   - Some decisions rest on names; see package heuristic.

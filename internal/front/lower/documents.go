@@ -126,7 +126,7 @@ func (q *queryReader) entriesOf(v defs.Value) (entries []defs.Member) {
 	var key defs.Value
 	for _, m := range members {
 		switch m.Field {
-		case "Key": // an element of bson.D, whose value follows
+		case "Key", "Path": // an element of bson.D or a Firestore update, whose value follows
 			key = m.Value
 			continue
 		case "Value":

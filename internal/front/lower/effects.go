@@ -65,7 +65,11 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 			base.Kind = catalog.Read
 			break
 		}
-		base.Entity = b.queries.entityOf(links)
+		if base.Inferred = e.Inferred; e.Inferred {
+			b.queries.completeInferred(&base, links)
+		}
+		b.queries.addIncrements(&base, links[0])
+		base.Entity = b.queries.entityOf(links, base.Op)
 		base.Table = classify.EntityName(base.Hints)
 		switch {
 		case e.Library == catalog.SQLBoilerModels:
@@ -73,7 +77,7 @@ func (b *funcBuilder) effects(n *ir.Node, c *ssa.CallCommon) []ir.Effect {
 		case e.Op == catalog.Index:
 			base.Table = ""
 		}
-		if heuristic.OutboxTable.Find(base.Hints...).OK() {
+		if base.Kind == catalog.Write && heuristic.OutboxTable.Find(base.Hints...).OK() {
 			base.Kind = catalog.OutboxWrite
 		}
 		labelHeartbeat(&base)
@@ -100,6 +104,12 @@ func (q *queryReader) sqlEffects(base ir.Effect, n *ir.Node, c *ssa.CallCommon) 
 		statements = sqltext.Parse(q.sqlText(defs.Local(v))...)
 		base.SQLParam = cmp.Or(q.stringParam(v), q.builderParam(v))
 		q.bindNamedParams(&base.Data, statements, c)
+		if n.Entry.Inferred && len(statements) > 0 && !statements[0].AccessesRows() {
+			statements = foreignQuery(q.knownText(defs.Local(v)))
+		}
+		if len(statements) == 1 && statements[0].Verb == sqltext.VerbUnknown && q.buildsSelect(v) {
+			statements[0] = sqltext.Statement{Verb: sqltext.VerbSelect, Partial: true}
+		}
 	}
 	if len(statements) == 0 {
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}

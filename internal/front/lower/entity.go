@@ -16,19 +16,22 @@ import (
 
 // entityOf describes the struct passed to an ORM. It returns nil if its keys cannot be
 // derived from the type.
-func (q *queryReader) entityOf(links []link) *ir.Entity {
+func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	e := links[0].entry
 	x, tag := entityArg(e, links[0].call), e.StructTag()
-	if m, ok := model(links); ok && x == nil && e.Op == catalog.Insert { // NewInsert().Model(&x).Exec(ctx)
+	if m, ok := model(links); ok && x == nil && op == catalog.Insert { // NewInsert().Model(&x).Exec(ctx)
 		x = m.SSA
 	}
 	if x == nil {
 		return nil
 	}
-	if tag == "" {
+	if tag == "" && !e.Inferred {
 		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
+	if _, isMap := ssax.Unbox(x).Type().Underlying().(*types.Map); isMap && e.Inferred {
+		return &ir.Entity{Primary: []string{"id"}, Document: e.Documents} // its keys are the columns
+	}
 	generatesID := tag == "bson" && e.Op == catalog.Insert // unless the document has one
 	if generatesID && omitsID(ssax.Unbox(x)) {
 		return &ir.Entity{Document: true}
@@ -36,19 +39,20 @@ func (q *queryReader) entityOf(links []link) *ir.Entity {
 	if t == nil {
 		return nil
 	}
-	r := entityReader{tag: tag, out: &ir.Entity{}, named: map[string][]string{}}
+	r := entityReader{tag: tagIn(t, e), out: &ir.Entity{}, named: map[string][]string{}}
 	r.read(t)
-	if r.primary == nil && (tag == "gorm" || tag == "pg") && r.hasID {
-		r.primary = []string{"ID"}
+	r.out.Declared = r.primary != nil
+	if r.primary == nil && r.id != "" && (e.Inferred || e.TakesIDAsKey(r.id)) {
+		r.primary = []string{r.id}
 	}
 	if r.primary != nil {
 		r.out.Keys, r.out.Primary = append(r.out.Keys, r.primary), r.primary
 	}
-	r.out.Document = tag == "bson"
+	r.out.Document = tag == "bson" || e.Documents
 	for _, name := range r.order {
 		r.out.Keys = append(r.out.Keys, r.named[name])
 	}
-	if len(r.out.Keys) == 0 && !(e.Op == catalog.Insert && q.isPlainStruct(ssax.Unbox(x).Type())) {
+	if len(r.out.Keys) == 0 && !(op == catalog.Insert && q.isPlainStruct(ssax.Unbox(x).Type())) {
 		return nil
 	}
 	return r.out
@@ -58,10 +62,30 @@ func (q *queryReader) entityOf(links []link) *ir.Entity {
 // argument stands for the list.
 func entityArg(e *catalog.Entry, c *ssa.CallCommon) ssa.Value {
 	x := argAt(c, e.Entity)
-	if list, _ := ssax.VariadicArgs(x); len(list) == 1 && e.Kind == catalog.Write && e.StructTag() != "" {
+	switch list, listed := ssax.VariadicArgs(x); {
+	case len(list) == 1 && (e.Inferred || e.StructTag() != ""):
 		return list[0]
+	case len(list) == 0 && listed && e.Inferred: // an earlier call of the chain has it
+		return nil
 	}
 	return x
+}
+
+// tagIn returns the key that most tags of t have, among those that the library of e may read.
+func tagIn(t *types.Struct, e *catalog.Entry) string {
+	best, most := e.StructTag(), 0
+	for _, key := range e.StructTags() {
+		tagged := 0
+		for i := range t.NumFields() {
+			if _, ok := reflect.StructTag(t.Tag(i)).Lookup(key); ok {
+				tagged++
+			}
+		}
+		if tagged > most {
+			best, most = key, tagged
+		}
+	}
+	return best
 }
 
 // omitsID reports whether doc is a local map whose keys are constants other than _id.
@@ -96,7 +120,7 @@ type entityReader struct {
 	tag     string
 	out     *ir.Entity
 	primary []string
-	hasID   bool
+	id      string // the field that is the primary key by convention, if any
 	named   map[string][]string
 	order   []string
 }
@@ -112,7 +136,9 @@ func (r *entityReader) read(t *types.Struct) {
 			r.read(s)
 			continue
 		}
-		r.hasID = r.hasID || f.Name() == "ID"
+		if column, _, _ := strings.Cut(tag, ","); strings.EqualFold(f.Name(), "ID") && r.id == "" || catalog.IsDocumentKey(column) {
+			r.id = f.Name()
+		}
 		r.out.Columns = append(r.out.Columns, ir.EntityColumn{Column: f.Name(), Field: f.Name()})
 		if _, isPointer := f.Type().(*types.Pointer); isPointer && r.tag != "bson" && !strings.Contains(tag, "default") {
 			r.out.Nullable = append(r.out.Nullable, f.Name())
@@ -152,9 +178,9 @@ func (r *entityReader) parseGormTag(field, tag string) {
 // parseWordTag handles tags such as bun's "id,pk,unique" and xorm's "pk autoincr
 // unique(name)".
 func (r *entityReader) parseWordTag(field, tag string) {
-	for _, w := range strings.FieldsFunc(tag, func(c rune) bool { return c == ',' || c == ' ' }) {
+	for _, w := range strings.FieldsFunc(tag, func(c rune) bool { return c == ',' || c == ' ' || c == ';' }) {
 		switch w := strings.ToLower(w); {
-		case w == "pk":
+		case w == "pk" || w == "primary" || w == "primarykey":
 			r.primary = append(r.primary, field)
 		case w == "unique":
 			r.out.Keys = append(r.out.Keys, []string{field})

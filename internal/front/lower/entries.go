@@ -14,6 +14,10 @@ import (
 // An entryResolver finds the catalog entry that describes a call.
 type entryResolver struct {
 	cat *catalog.Catalog
+	// analyzed is the set of packages that have function bodies.
+	analyzed map[*types.Package]bool
+	// byText holds the entries of the calls that an unlisted library is given SQL in.
+	byText map[*ssa.CallCommon]*catalog.Entry
 	// clientMethods caches the entries of interface methods that mirror a client method.
 	clientMethods map[*types.Func]*catalog.Entry
 	// clients caches the producers of each package.
@@ -33,6 +37,7 @@ type staticCallee struct {
 func newEntryResolver(cat *catalog.Catalog) *entryResolver {
 	return &entryResolver{
 		cat:           cat,
+		byText:        map[*ssa.CallCommon]*catalog.Entry{},
 		clientMethods: map[*types.Func]*catalog.Entry{},
 		clients:       map[*types.Package][]*catalog.Client{},
 		static:        map[staticCallee]*catalog.Entry{},
@@ -42,6 +47,14 @@ func newEntryResolver(cat *catalog.Catalog) *entryResolver {
 // of returns the catalog entry of the callee, or nil. A user-defined interface
 // that mirrors a driver, such as DBTX, resolves to that driver.
 func (r *entryResolver) of(c *ssa.CallCommon) *catalog.Entry {
+	e := r.ofCallee(c)
+	if e == nil || e.Kind == catalog.Ignore || e.Inferred {
+		return cmp.Or(r.byText[c], r.commandEntry(c), e)
+	}
+	return e
+}
+
+func (r *entryResolver) ofCallee(c *ssa.CallCommon) *catalog.Entry {
 	if c.IsInvoke() {
 		if e := r.lookup(ssax.CatalogSymbols(c.Method, c.Value.Type())); e != nil {
 			return e

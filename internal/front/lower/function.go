@@ -42,6 +42,7 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	b.queries = &queryReader{ix, b.deps}
 	b.branches = &branchBuilder{ix, b.deps, b.outcomes, b.keys, nil, map[string][]*ir.Predicate{}}
 
+	b.findStatementCalls()
 	for _, block := range fn.Blocks {
 		b.block(block)
 	}
@@ -88,6 +89,7 @@ func (b *funcBuilder) header() *ir.Func {
 		out.Parent = ssax.FuncSymbol(fn.Parent())
 	}
 	out.ORMHook, out.Route = isGormHook(fn), taggedRoute(fn)
+	out.Sibling = b.p.siblings[out.Package]
 	out.Annotations = b.p.Annotations.byFunc[fn.Pos()]
 	out.Test = strings.HasSuffix(out.Pos.File, "_test.go")
 	for i, v := range fn.Params {

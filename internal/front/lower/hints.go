@@ -23,6 +23,7 @@ func (q *queryReader) hints(links []link) []string {
 		local := i == 0 || l.at.In(q.fn)
 		for j, a := range args {
 			switch {
+			case l.entry.Inferred && j != l.entry.Entity: // a session or option
 			case l.entry.Clause == "set": // a column and its value do not name the table
 			case j == l.entry.Entity && isString(a.Type()):
 				name, _ := q.constant(l.at.With(a))
@@ -43,6 +44,8 @@ func (q *queryReader) hints(links []link) []string {
 func argHint(a ssa.Value, add func(string)) {
 	for {
 		switch x := a.(type) {
+		case nil:
+			return
 		case *ssa.MakeInterface:
 			a = x.X
 			continue

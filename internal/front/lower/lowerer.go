@@ -9,12 +9,14 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/tools/go/ssa"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/libraries"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -30,6 +32,8 @@ type Unit struct {
 	// Target reports whether findings are reported for the package. Own reports whether
 	// it belongs to the module being analyzed.
 	Target, Own bool
+	// Sibling reports whether it is in a module of the same project that has no target.
+	Sibling bool
 	// Generated is the set of generated files.
 	Generated map[string]bool
 	// Dropped is the set of identifiers used by code that the loader had to discard.
@@ -43,15 +47,20 @@ type Lowerer struct {
 	SSA         *ssa.Program
 	Units       []*Unit
 	Annotations *Annotations
+	// Libraries describes the dependencies that no catalog file lists. It may be nil.
+	Libraries *libraries.Index
 	// Ifaces holds the interface methods called so far, keyed by "interface.method".
 	Ifaces map[string]ssax.IfaceMethod
 
 	programIndex
 	queue    []*ssa.Function
+	siblings map[string]bool // see Unit.Sibling
 	seen     map[*ssa.Function]bool
 	queues   memo.Map[*types.Package, bool] // cache of isUnknownQueue
 	observer Observer
-	out      *ir.Program
+	// hasOtherStore caches findOtherStore.
+	hasOtherStore func() bool
+	out           *ir.Program
 }
 
 // A programIndex answers the questions that do not depend on the function being
@@ -99,16 +108,18 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		Annotations: newAnnotations(syntax),
 		Ifaces:      map[string]ssax.IfaceMethod{},
 		programIndex: programIndex{
-			syntax:     syntax,
-			entries:    newEntryResolver(cat),
-			types:      newTypeInfo(cat, units),
-			inits:      globalInits{},
-			nilness:    ssax.NewNilness(),
-			statements: newStatementIndex(),
+			syntax:  syntax,
+			entries: newEntryResolver(cat),
+			types:   newTypeInfo(cat, units),
+			inits:   globalInits{},
+			nilness: ssax.NewNilness(),
 		},
-		seen: map[*ssa.Function]bool{},
-		out:  out,
+		seen:     map[*ssa.Function]bool{},
+		siblings: map[string]bool{},
+		out:      out,
 	}
+	p.statements, p.entries.analyzed = p.newStatementIndex(), p.types.analyzed
+	p.hasOtherStore = sync.OnceValue(p.findOtherStore)
 	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
 	p.entries.unknownReceive = p.unknownReceive
 	p.out.Catalog = cat
@@ -127,6 +138,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 		if u.Target || u.Own {
 			p.out.Own[u.Path] = true
 		}
+		p.siblings[u.Path] = u.Sibling
 		maps.Copy(p.out.Generated, u.Generated)
 	}
 	if p.out.Whole { // another package may set the ID
@@ -294,7 +306,7 @@ func (p *Lowerer) InTest(pos token.Pos) bool { return p.syntax.inTest(pos) }
 
 // Release frees the SSA form and its indexes. Nothing can be lowered afterwards.
 func (p *Lowerer) Release() {
-	p.SSA, p.queue, p.seen, p.observer = nil, nil, nil, nil
+	p.SSA, p.queue, p.seen, p.observer, p.Libraries = nil, nil, nil, nil, nil
 	*p.syntax = syntaxIndex{fset: p.syntax.fset}
 	p.programIndex = programIndex{syntax: p.syntax}
 }

@@ -41,8 +41,14 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 			for _, x := range ssax.StoredValues(r) {
 				out.Add(d.of(x).Flatten())
 			}
+		case *ssa.Slice:
+			if slices.ContainsFunc(*r.Referrers(), fillsRandomly) {
+				out.Sources |= ir.FromNondeterministic
+			}
 		case ssa.CallInstruction:
-			if _, list := v.Type().Underlying().(*types.Slice); !list || hasBody(r) {
+			if fillsRandomly(r) {
+				out.Sources |= ir.FromNondeterministic
+			} else if _, list := v.Type().Underlying().(*types.Slice); !list || hasBody(r) {
 				d.addCallMutations(r, v, out)
 			}
 		case *ssa.MakeInterface:
@@ -61,6 +67,19 @@ func (d *lineageBuilder) addMutations(v ssa.Value, out *ir.Lineage) {
 			d.addClosureMutations(r, v, out)
 		}
 	}
+}
+
+// fillsRandomly reports whether use fills a buffer with random bytes, as rand.Read(b) and
+// io.ReadFull(rand.Reader, b) do.
+func fillsRandomly(use ssa.Instruction) bool {
+	call, ok := use.(*ssa.Call)
+	if !ok || !strings.HasPrefix(ssax.CalleeName(&call.Call), "Read") {
+		return false
+	}
+	return ssax.IsNondeterministic(calleeOf(&call.Call)) || slices.ContainsFunc(ssax.OperandsOf(&call.Call), func(v ssa.Value) bool {
+		source := ssax.LoadedGlobal(v)
+		return source != nil && catalog.IsRandomReader(source.String())
+	})
 }
 
 // addDecoded adds the data that a decoding call, or one that takes bytes, may store

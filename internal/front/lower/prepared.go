@@ -10,6 +10,7 @@ import (
 	"golang.org/x/tools/go/ssa"
 	"honnef.co/go/tools/go/types/typeutil"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
@@ -30,10 +31,20 @@ type statementIndex struct {
 	named  map[string]string
 	// queries holds the named queries of each module directory.
 	queries map[string]map[string]string
+	// visibleIn returns the named queries of the module that declares fn, if that is the user's.
+	visibleIn func(fn *ssa.Function) map[string]string
 }
 
-func newStatementIndex() *statementIndex {
-	return &statementIndex{map[string][]ssa.Value{}, map[string]string{}, map[string]map[string]string{}}
+func (p *Lowerer) newStatementIndex() *statementIndex {
+	ix := &statementIndex{paired: map[string][]ssa.Value{}, named: map[string]string{}, queries: map[string]map[string]string{}}
+	var byPackage memo.Map[string, map[string]string]
+	ix.visibleIn = func(fn *ssa.Function) map[string]string {
+		if !p.out.Own[ssax.PackageOf(fn)] || !fn.Pos().IsValid() {
+			return nil
+		}
+		return byPackage.Get(ssax.PackageOf(fn), func(string) map[string]string { return p.namedQueries(fn.Pos()) })
+	}
+	return ix
 }
 
 // indexStatements records the texts of the statement fields that fn refers to.
@@ -41,7 +52,14 @@ func (p *Lowerer) indexStatements(fn *ssa.Function) {
 	for _, block := range fn.Blocks {
 		for _, instr := range block.Instrs {
 			field, ok := instr.(*ssa.FieldAddr)
-			if !ok || !isStatement(typeutil.Dereference(field.Type())) {
+			if !ok {
+				continue
+			}
+			t := typeutil.Dereference(field.Type())
+			if isStatement(t) || isString(t) {
+				p.indexTaggedField(field)
+			}
+			if !isStatement(t) {
 				continue
 			}
 			key := ssax.LocationKey(field)
@@ -50,11 +68,15 @@ func (p *Lowerer) indexStatements(fn *ssa.Function) {
 					p.statements.paired[key] = append(p.statements.paired[key], texts[0])
 				}
 			}
-			if owner, ok := typeutil.Dereference(field.X.Type()).Underlying().(*types.Struct); ok {
-				if name := reflect.StructTag(owner.Tag(field.Field)).Get(catalog.QueryTag); name != "" {
-					p.statements.named[key] = p.namedQueries(owner.Field(field.Field).Pos())[name]
-				}
-			}
+		}
+	}
+}
+
+// indexTaggedField records the query that the tag of a field names, if any.
+func (p *Lowerer) indexTaggedField(field *ssa.FieldAddr) {
+	if owner, ok := typeutil.Dereference(field.X.Type()).Underlying().(*types.Struct); ok {
+		if name := reflect.StructTag(owner.Tag(field.Field)).Get(catalog.QueryTag); name != "" {
+			p.statements.named[ssax.LocationKey(field)] = p.namedQueries(owner.Field(field.Field).Pos())[name]
 		}
 	}
 }

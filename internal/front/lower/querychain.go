@@ -142,10 +142,12 @@ func (q *queryReader) clause(l link, text defs.Value) []ir.Clause {
 // model returns the entity passed to an earlier call of the chain, as in Model(p).WherePK().
 func model(links []link) (defs.Value, bool) {
 	for _, l := range inCatalog(links[1:]) {
-		if m, ok := l.arg(l.entry.Entity).SSA.(*ssa.MakeInterface); ok {
+		if m, ok := entityArg(l.entry, l.call).(*ssa.MakeInterface); ok {
 			if _, none := m.X.(*ssa.Const); !none { // (*Order)(nil) only names the table
 				return l.at.With(m), true
 			}
+		} else if x := entityArg(l.entry, l.call); x != nil && l.entry.Inferred && types.IsInterface(x.Type()) {
+			return l.at.With(x), true
 		}
 	}
 	return defs.Value{}, false
@@ -341,7 +343,7 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	}
 	if len(statements) == 0 {
 		if base.SQLParam == nil {
-			return nil
+			return unreadPrepared(base, e)
 		}
 		statements = []sqltext.Statement{{Verb: sqltext.VerbUnknown}}
 	}
@@ -350,6 +352,9 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 	} else { // a prepared statement takes its arguments on execution
 		if from = 0; argAt(c, 0) != nil && IsContext(argAt(c, 0).Type()) {
 			from = 1
+		}
+		if params := c.Signature().Params(); e.Kind == catalog.Read && from+1 < params.Len() {
+			from++ // the destination of Get or Select
 		}
 		base.Data.Params, base.Data.Whole = q.params(links[0], from)
 	}
@@ -370,6 +375,16 @@ func (q *queryReader) rawEffects(base ir.Effect, links []link) []ir.Effect {
 		}
 	}
 	return out
+}
+
+// unreadPrepared returns the effect of a query on a prepared statement whose text was not found,
+// or nil if e is another kind of call.
+func unreadPrepared(base ir.Effect, e *catalog.Entry) []ir.Effect {
+	if e.Kind != catalog.Read || !catalog.IsPreparedStatement(e.Symbol.Type) {
+		return nil
+	}
+	base.Statement = &sqltext.Statement{Verb: sqltext.VerbUnknown}
+	return []ir.Effect{base}
 }
 
 // statementLink returns the call of a chain that takes the SQL text.

@@ -96,6 +96,11 @@ func (ev *textEvaluator) text(v defs.Value) ir.Text {
 	if _, known := texts[0].Const(); r.Unbound && (!known || len(texts) > 1) {
 		ev.needsCaller = true
 	}
+	if ev.sql && len(texts) == 1 && len(texts[0]) == 1 && texts[0][0].Unknown {
+		if named := ev.namedQuery(r); named != "" {
+			return ir.ConstText(named)
+		}
+	}
 	switch {
 	case len(texts) == 1:
 		return texts[0]
@@ -174,6 +179,8 @@ func (ev *textEvaluator) call(at defs.Value, c *ssa.CallCommon) ir.Text {
 		return ev.format(at, c.Args[0], c.Args[1])
 	case name == "(*strings.Builder).String" || name == "(*bytes.Buffer).String":
 		return ev.written(at, c.Args[0])
+	case name == "strings.Join" && ev.sql:
+		return ev.joined(at, c.Args[0], c.Args[1])
 	case name == "(embed.FS).ReadFile" || name == "io/fs.ReadFile":
 		file, known := ev.text(at.With(c.Args[1])).Const()
 		if fs := ev.tracer.Trace(at.With(c.Args[0])).Defs; known && len(fs) == 1 {
@@ -219,37 +226,6 @@ func (ev *textEvaluator) format(at defs.Value, format, list ssa.Value) ir.Text {
 func hasStringMethod(t types.Type) bool {
 	method, _, _ := types.LookupFieldOrMethod(t, false, nil, "String")
 	return method != nil && !isString(t)
-}
-
-// written returns the contents of a local string builder at the call of String.
-// Any use other than an unconditional write is a gap.
-func (ev *textEvaluator) written(at defs.Value, builder ssa.Value) ir.Text {
-	if allocOf(builder) == nil {
-		return ir.UnknownText()
-	}
-	var out ir.Text
-	for _, use := range *builder.Referrers() {
-		if m, ok := use.(*ssa.MakeInterface); ok && len(*m.Referrers()) == 1 {
-			use = (*m.Referrers())[0]
-		}
-		part := ir.UnknownText()
-		if c, ok := use.(*ssa.Call); ok && c.Block().Dominates(at.SSA.(*ssa.Call).Block()) {
-			switch name, args := ssax.CalleeName(&c.Call), c.Call.Args; {
-			case c == at.SSA:
-				return out
-			case name == "WriteString" && len(args) == 2:
-				part = ev.text(at.With(args[1]))
-			case name == "Fprintf" && len(args) == 3:
-				part = ev.format(at, args[1], args[2])
-			case name == "Reset":
-				out, part = nil, nil
-			case name == "Grow" || name == "Len" || name == "String":
-				part = nil
-			}
-		}
-		out = out.Concat(part)
-	}
-	return out
 }
 
 // recordEmbeds records the variables in decl that have a //go:embed directive.

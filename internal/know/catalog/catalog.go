@@ -13,6 +13,8 @@ type Catalog struct {
 	// shelf are the libraries, own the user's entries, which win.
 	shelf *shelf
 	own   *book
+	// found holds the entries that were derived from a program's dependencies, or is nil.
+	found *book
 	// outbox names the user's.
 	outbox Names
 	// inboxes lists the tables under inbox.tables.
@@ -116,6 +118,11 @@ func (c *Catalog) lookup(s Symbol) (Entry, bool) {
 	if e, ok := c.own.functions[s]; ok {
 		return e, true
 	}
+	if c.found != nil {
+		if e, ok := c.found.functions[s]; ok || c.shelf.forks[s.Package] != "" {
+			return e, ok
+		}
+	}
 	listed, volumes := c.shelf.of(s.Package)
 	for _, v := range volumes {
 		if e, ok := v.book().functions[Symbol{listed, s.Type, s.Name}]; ok {
@@ -131,6 +138,11 @@ func (c *Catalog) Type(pkg, name string) (TypeEntry, bool) {
 	key := typeName{pkg, name}
 	if t, ok := c.own.types[key]; ok {
 		return t, true
+	}
+	if c.found != nil {
+		if t, ok := c.found.types[key]; ok {
+			return t, true
+		}
 	}
 	listed, volumes := c.shelf.of(pkg)
 	for _, v := range volumes {

@@ -120,6 +120,8 @@ const (
 	Conditional Op = "conditional"
 	// Index puts a document where others search for it, over an older one with its id.
 	Index Op = "index"
+	// Increment adds to a stored number. No file has it, and lowering turns it into an update.
+	Increment Op = "increment"
 )
 
 // Symbol names a function or method: import path, receiver type ("" for a
@@ -205,7 +207,17 @@ type Entry struct {
 	Library string
 	// Source is the file and line of the entry.
 	Source string
+	// Inferred reports whether the entry was inferred from the name and signature of the function.
+	Inferred bool
+	// Documents reports whether an inferred entry belongs to a store that migrations do not describe.
+	Documents bool
 }
+
+// InferredSource is the Source of an inferred entry.
+const InferredSource = "inferred from the library's API"
+
+// IsWildcard reports whether e stands for all methods of a type that have no entry.
+func (e *Entry) IsWildcard() bool { return e.Symbol.Name == anyMethod }
 
 // TypeEntry is what the catalog says of a type.
 type TypeEntry struct {

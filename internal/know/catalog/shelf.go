@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -22,7 +23,9 @@ type shelf struct {
 	packages map[string][]*volume
 	modules  map[string]bool
 	// versions indexes both.
-	versions versionIndex
+	versions *versionIndex
+	// forks maps the import path of a fork to the listed package that it copies.
+	forks map[string]string
 }
 
 // volume is the file of one library.
@@ -38,7 +41,7 @@ type volume struct {
 }
 
 func newShelf() *shelf {
-	return &shelf{packages: map[string][]*volume{}, modules: map[string]bool{}}
+	return &shelf{packages: map[string][]*volume{}, modules: map[string]bool{}, versions: new(versionIndex)}
 }
 
 // openShelf finds libraries/*.yaml in a file system and reads their heads.
@@ -87,7 +90,7 @@ func (s *shelf) put(v *volume, modules, packages []string) {
 
 // of returns the listed version of pkg that describes it, and the files that list it.
 func (s *shelf) of(pkg string) (listed string, volumes []*volume) {
-	listed = s.versions.closest(pkg)
+	listed = cmp.Or(s.forks[pkg], s.versions.closest(pkg))
 	return listed, s.packages[listed]
 }
 

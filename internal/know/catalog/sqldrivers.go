@@ -24,3 +24,8 @@ const ColumnTag = "db"
 
 // RendersSQL reports whether the method of a query builder returns its text and operands.
 func RendersSQL(method string) bool { return oneOf(method, "ToSql", "MustSql") }
+
+// IsSQLDriver reports whether a package runs SQL text without building any.
+func IsSQLDriver(importPath string) bool {
+	return importPath == "database/sql" || oneOf(Stem(importPath), "pgx", "pgxpool", "pgconn", "sqlx")
+}

@@ -29,3 +29,17 @@ func ComputesHMAC(symbol string) bool { return symbol == "crypto/hmac.New" }
 func AppliesDuration(symbol string) bool {
 	return oneOf(symbol, "(time.Time).Add", "(time.Duration).Seconds")
 }
+
+// OpensConnections reports whether a package is one through which Go code reaches the network
+// or a SQL database.
+func OpensConnections(importPath string) bool {
+	return oneOf(importPath, "net", "net/http", "database/sql", "google.golang.org/grpc")
+}
+
+// IsConnection reports whether a type of such a package is a connection or makes them.
+func IsConnection(importPath, name string) bool {
+	return OpensConnections(importPath) && oneOf(name, "Conn", "Dialer", "Client", "RoundTripper", "Transport", "ClientConn", "ClientConnInterface")
+}
+
+// IsRandomReader reports whether the variable with the qualified name yields random bytes.
+func IsRandomReader(variable string) bool { return variable == "crypto/rand.Reader" }

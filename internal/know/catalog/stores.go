@@ -20,6 +20,25 @@ func (e *Entry) StructTag() string {
 	return ""
 }
 
+// StructTags returns the keys of the tags that the library of e may read, in order of preference.
+func (e *Entry) StructTags() []string {
+	switch {
+	case e.Inferred:
+		return []string{"orm", "db", "sql", Stem(e.Symbol.Package), "bson", "json"}
+	case e.Library == "go-pg":
+		return []string{"pg", "sql"} // the latter until version 9
+	}
+	return nil
+}
+
+// TakesIDAsKey reports whether the library of e makes a field the primary key by its name.
+func (e *Entry) TakesIDAsKey(field string) bool {
+	return e.StructTag() == "gorm" && field == "ID" || e.Library == "go-pg" && strings.EqualFold(field, "ID")
+}
+
+// IsDocumentKey reports whether a document store keeps the key of a document under this name.
+func IsDocumentKey(name string) bool { return oneOf(name, "_key", "_id") }
+
 // GroupsConditions reports whether e takes another query as a condition, as in
 // Where(db.Where(a).Or(b)).
 func (e *Entry) GroupsConditions() bool { return e.Clause == "where" && e.StructTag() == "gorm" }
@@ -48,9 +67,9 @@ func IsDocumentType(qualified string) bool {
 // named type, or "".
 func DriverReturning(importPath, typeName string) string {
 	switch importPath + "." + typeName {
-	case "database/sql.Result", "database/sql.Rows", "database/sql.Row":
+	case "database/sql.Result", "database/sql.Rows", "database/sql.Row", "database/sql.Stmt":
 		return "database/sql.DB"
-	case "github.com/jmoiron/sqlx.Rows", "github.com/jmoiron/sqlx.Row":
+	case "github.com/jmoiron/sqlx.Rows", "github.com/jmoiron/sqlx.Row", "github.com/jmoiron/sqlx.Stmt", "github.com/jmoiron/sqlx.NamedStmt":
 		return "github.com/jmoiron/sqlx.DB"
 	case "github.com/jackc/pgconn.CommandTag":
 		return "github.com/jackc/pgx/v4/pgxpool.Pool"

@@ -63,7 +63,7 @@ func (x *versionIndex) closest(path string) string {
 func (c *Catalog) HandlersOf(importPaths []string) []HandlerType {
 	imported := map[string][]string{} // by listed package
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(importPaths))) {
-		listed := c.shelf.versions.closest(path)
+		listed, _ := c.shelf.of(path)
 		imported[listed] = append(imported[listed], path)
 	}
 	out := slices.Clone(c.own.handlers)

@@ -78,6 +78,12 @@ func (s *Schema) Defers(name string) bool {
 	return s.deferring[heuristic.TableStem(name)] || name == "" && len(s.deferring) > 0
 }
 
+// IsEmpty reports whether the repository is known to define no table.
+func (s *Schema) IsEmpty() bool {
+	s.load()
+	return len(s.tables) == 0 && len(s.skipped) == 0
+}
+
 // Skipped returns the files that could not be read. It is empty before the first
 // lookup, when no result depends on them.
 func (s *Schema) Skipped() []textfile.Skipped {

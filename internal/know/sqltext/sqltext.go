@@ -165,3 +165,12 @@ type Statement struct {
 
 // ParseText is like [Parse] for a text without gaps.
 func ParseText(s string) []Statement { return Parse(Text(s)) }
+
+// AccessesRows reports whether s reads or changes the rows of a table.
+func (s *Statement) AccessesRows() bool {
+	switch s.Verb {
+	case VerbSelect, VerbInsert, VerbUpdate, VerbDelete, VerbMerge:
+		return s.Table != ""
+	}
+	return false
+}

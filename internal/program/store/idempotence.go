@@ -85,7 +85,7 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	}
 	out, why := p.classifyRepeat(e, a)
 	if out == nil {
-		return nil, why
+		return nil, doubtInferred(e, why)
 	}
 	if e.Auxiliary.Kind == ir.LabelAnnotated && out.Kind == RepeatInsert {
 		return nil, AuxiliaryReason(e)
@@ -96,6 +96,15 @@ func (p *Model) RepeatOf(e *ir.Effect, a Resolver) (*Repeat, verdict.Reason) {
 	}
 	out.Table = e.Table
 	return out, verdict.Reason{}
+}
+
+// doubtInferred returns why, unless that calls an inferred write safe. The name of a method
+// tells an update from an insert, but not whether the update adds to the old value.
+func doubtInferred(e *ir.Effect, why verdict.Reason) verdict.Reason {
+	if e.Inferred && why.IsSafe() && why.Code != verdict.DeclaredCache {
+		return verdict.EffectInferred.With(strings.TrimSpace(string(e.Op) + " " + e.Table))
+	}
+	return why
 }
 
 // opaqueWrite returns a reason if e is known only from a name or from an
@@ -151,6 +160,8 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		return nil, verdict.Idempotent.Reason()
 	case e.Op == catalog.Conditional:
 		return nil, verdict.ConditionalWrite.Reason()
+	case e.Op == catalog.Insert && e.Inferred:
+		return nil, verdict.SchemaUnresolved.With(e.Table)
 	}
 	return nil, verdict.SQLUnresolved.Reason()
 }

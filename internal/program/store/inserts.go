@@ -245,13 +245,17 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 	}
 	t, found := p.Schema().Of(e.Table)
 	switch {
+	case e.Entity.Document && e.Inferred: // it may have indexes that no code shows
+		return nil, unlistedKeys(e, a)
 	case e.Entity.Document:
 		if !e.Entity.Put && p.indexesDocuments() {
 			return nil, verdict.SchemaUnresolved.With(e.Table)
 		}
 		t = nil // a table of another store that has the same name
-	case found && t == nil, !found && !p.makesTables():
+	case found && t == nil:
 		return nil, verdict.SchemaUnresolved.With(e.Table)
+	case !found && !p.tagsDescribeTable(e):
+		return nil, unlistedKeys(e, a)
 	}
 	attempts := heuristic.AttemptColumn.Find(entityColumnNames(e.Entity)...)
 	if t != nil {
@@ -270,6 +274,22 @@ func (p *Model) entityInsertRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.R
 		return nil, why
 	}
 	return &Repeat{Kind: RepeatInsert}, verdict.Reason{}
+}
+
+// unlistedKeys returns the reason for an insert of an entity whose table may have more keys
+// than its type shows. Those would not prevent a conflict on a key that it does show.
+func unlistedKeys(e *ir.Effect, a Resolver) verdict.Reason {
+	if why := entityKeyConflict(e, nil, nil, a); why.IsSafe() {
+		return why
+	}
+	return verdict.SchemaUnresolved.With(e.Table)
+}
+
+// tagsDescribeTable reports whether the type of an entity that no migration mentions is taken to
+// list all unique keys: the ORM creates the table from it, or it is the repository's only schema
+// and declares keys. The tags of an unlisted ORM may have a syntax that is not understood.
+func (p *Model) tagsDescribeTable(e *ir.Effect) bool {
+	return !e.Inferred && (p.makesTables() || e.Entity.Declared && p.Schema().IsEmpty())
 }
 
 // entityUpsertRepeat classifies an ORM upsert of a struct. It never finds an existing row

@@ -54,7 +54,7 @@ func StateOverwrite(e *ir.Effect, a FieldResolver) (*Overwrite, verdict.Reason) 
 		}
 	}
 	if cannotOverwrite(e, a) {
-		return nil, verdict.NoOverwrite.Reason()
+		return nil, doubtInferred(e, verdict.NoOverwrite.Reason())
 	}
 	if s := e.Statement; s != nil && (s.Partial || s.Verb == sqltext.VerbUnknown) {
 		return nil, verdict.SQLUnresolved.Reason()

@@ -437,8 +437,18 @@ func IsWrite(e *ir.Effect) bool {
 
 // Site returns the call to report for a statement issued at the given level. That
 // is the call of the store method, or the statement itself if it is in the
-// handler's own code.
+// handler's own code. One in a sibling module gives way to the call that enters that module.
 func (w *Chain) Site(level int) Frame {
+	site := w.storeCall(level)
+	for _, at := range slices.Backward(w.Path[:slices.Index(w.Path, site)]) {
+		if site.Func.Sibling && !at.Func.Sibling && at.Node.Pos.Line > 0 {
+			return at
+		}
+	}
+	return site
+}
+
+func (w *Chain) storeCall(level int) Frame {
 	at := level - 1
 	for at > 0 && (w.Path[at].Node.Pos.Line == 0 || w.wrapsStore(at, level)) { // skip synthetic and store wrappers
 		at--

@@ -1,0 +1,1 @@
+UPDATE purses SET coins = coins + $1 WHERE id = $2

@@ -1,0 +1,55 @@
+package missinginbox_test
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+func TestUnlistedCode(t *testing.T) {
+	const (
+		schema = "const schema = `CREATE TABLE orders (id serial PRIMARY KEY, ref text); CREATE TABLE refunds (id serial PRIMARY KEY, ref text UNIQUE)`\n"
+		models = "type Order struct{ ID int; Ref string }; type Refund struct{ ID int; Ref string }; var text func() string\n"
+		none   = verdict.Code(0)
+	)
+	for name, test := range map[string]struct {
+		body string
+		want verdict.Code
+	}{
+		"fork inserts":                  {`return new(gorm.DB).Create(&Order{Ref: id}).Error`, verdict.Finding},
+		"fork inserts a unique row":     {`return new(gorm.DB).Create(&Refund{Ref: id}).Error`, verdict.UniqueKey},
+		"inferred insert":               {`_, err := rowmap.Table("orders").Data(&Order{Ref: id}).Insert(); return err`, verdict.FindingByName},
+		"inferred unique insert":        {`_, err := rowmap.Table("refunds").Insert(&Refund{Ref: id}); return err`, verdict.EffectInferred},
+		"inferred increment":            {`_, err := rowmap.Table("orders").Where("ref", id).Increment("total", n); return err`, verdict.FindingByName},
+		"inferred update is not proved": {`_, err := rowmap.Table("orders").Update(&Order{Ref: id}); return err`, verdict.EffectInferred},
+		"inferred read":                 {`return rowmap.Table("orders").Where("ref", id).Scan(new(Order))`, none},
+		"unknown method of a store":     {`return rowmap.Table("orders").Compact()`, verdict.LibraryUnresolved},
+		"SQL for an unknown method":     {`return rowmap.Table("").Must("UPDATE orders SET total = total + ? WHERE ref = ?", n, id)`, verdict.Finding},
+		"unread command":                {`return new(shipper.Fleet).Dispatch(context.Background(), id)`, verdict.LibraryUnresolved},
+		"unread lookup":                 {`return new(shipper.Fleet).GetRoute(context.Background(), id)`, none},
+		"tracing":                       {`return new(tracing.Exporter).Dispatch(context.Background(), id)`, none},
+		"unread query":                  {`return db.QueryRow(text(), id).Scan(&n)`, verdict.SQLUnresolved},
+		"query that starts as a SELECT": {`return db.QueryRow("SELECT n FROM orders WHERE "+text(), id).Scan(&n)`, none},
+		"counter that starts from a column": {`db.QueryRow("SELECT n FROM orders").Scan(&n)
+			for i := n - 5; i < 9; i++ { db.Exec("UPDATE orders SET n = $1 WHERE ref = $2", i, id) }; return nil`, verdict.ReadModifyWrite},
+	} {
+		t.Run(name, func(t *testing.T) {
+			src := schema + models + "func apply(id string, n int) error { " + test.body + " }" + receiver
+			pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
+			missinginbox.Run(pass)
+			var got verdict.Reason
+			if results := pass.Results(); len(results) > 0 {
+				got = results[0].Reasons[0]
+			}
+			if got.Code != test.want {
+				t.Errorf("got %q (%v), want %q", got.Code, got, test.want)
+			}
+			if got.Code == verdict.LibraryUnresolved && (got.Symbol == "" || !got.Pos.IsValid()) {
+				t.Errorf("the reason lacks the callee or its position: %+v", got)
+			}
+		})
+	}
+}

@@ -1,0 +1,30 @@
+package missinginbox
+
+import (
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// checkUnread records the calls in f that a handler reaches, and that may write although no
+// write was found: those of an unread library, and queries whose text is unknown.
+func (c *checker) checkUnread(f *ir.Func) {
+	for n := range f.Calls() {
+		at := paths.Frame{Func: f, Node: n}
+		library := c.pass.UnreadLibrary(n)
+		if !library.IsValid() && !n.HasEffect((*ir.Effect).IsUnreadQuery) || !c.pass.Prog.Handlers.Handles(f, n) {
+			continue
+		}
+		for _, chain := range c.pass.ChainsTo(c.guards.Chains, at, &ir.Effect{}) {
+			s := &candidate{chain: chain, level: len(chain.Path) - 1}
+			why := library
+			if !why.IsValid() {
+				why = check.UnreadQuery(&chain)
+			}
+			if why.IsValid() && !verdict.FirstCase(s, neverRedelivered).IsValid() {
+				c.pass.Add(s.checkedSite(), why)
+			}
+		}
+	}
+}

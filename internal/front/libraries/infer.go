@@ -1,0 +1,178 @@
+package libraries
+
+import (
+	"go/types"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file infers catalog entries from the API of a store client.
+
+// inferEntries returns the entries of the functions and handle types of a store client.
+func inferEntries(pkg *types.Package, relational bool) (entries []catalog.Entry, handles []catalog.TypeEntry) {
+	apis, classes := apisOf(pkg), map[string]catalog.Class{}
+	for _, a := range apis {
+		if class := a.class(); class != "" {
+			classes[pkg.Path()+"."+a.name] = class
+			handles = append(handles, catalog.TypeEntry{Package: pkg.Path(), Name: a.name, Class: class, Library: pkg.Path(), Source: catalog.InferredSource})
+		}
+	}
+	functions := api{}
+	for _, name := range pkg.Scope().Names() {
+		if fn, ok := pkg.Scope().Lookup(name).(*types.Func); ok && fn.Exported() {
+			functions.methods = append(functions.methods, fn)
+		}
+	}
+	for _, a := range append(apis, functions) {
+		for _, fn := range a.methods {
+			m := method{Entry: catalog.NewEntry(catalog.Symbol{Package: pkg.Path(), Type: a.name, Name: fn.Name()}), owner: a, sig: fn.Signature(), classes: classes}
+			m.Library, m.Source, m.Inferred, m.Documents = pkg.Path(), catalog.InferredSource, true, !relational
+			if m.infer(); m.Kind != "" {
+				entries = append(entries, m.Entry)
+			}
+		}
+	}
+	return entries, handles
+}
+
+// class returns the class of a type through which a program writes, or "".
+func (a api) class() catalog.Class {
+	mayWrite := func(m *types.Func) bool {
+		name := m.Name()
+		return canFail(m.Signature()) && (writeOp(name) != "" || heuristic.ExecuteVerb.Matches(name) || heuristic.BeginMethod.Matches(name))
+	}
+	switch {
+	case a.hasMethod("Commit") && heuristic.TransactionType.Matches(a.name):
+		return catalog.Tx
+	case a.has(mayWrite):
+		return catalog.Either
+	}
+	return ""
+}
+
+// writeOp returns the operation that the name of a method suggests, or "".
+func writeOp(name string) catalog.Op {
+	switch {
+	case heuristic.SchemaMethod.Matches(name):
+		return ""
+	case heuristic.UpsertVerb.Matches(name):
+		return catalog.Upsert
+	case heuristic.InsertVerb.Matches(name):
+		return catalog.Insert
+	case heuristic.SaveVerb.Matches(name):
+		return catalog.Save
+	case heuristic.UpdateVerb.Matches(name):
+		return catalog.Update
+	case heuristic.IncrementVerb.Matches(name):
+		return catalog.Increment
+	case heuristic.DeleteVerb.Matches(name):
+		return catalog.Delete
+	}
+	return ""
+}
+
+// A method is a method or function whose entry is being inferred.
+type method struct {
+	catalog.Entry
+	owner api
+	sig   *types.Signature
+	// classes holds the handle types of the package by qualified name.
+	classes map[string]catalog.Class
+}
+
+func (m *method) classOf(t types.Type) catalog.Class { return m.classes[ssax.QualifiedName(t)] }
+
+// infer fills in the entry, or leaves its kind empty.
+func (m *method) infer() {
+	m.Handle.Arg = catalog.ReceiverArg
+	if m.owner.name == "" {
+		m.Handle.Arg = param(m.sig, func(t types.Type) bool { return m.classOf(t) != "" })
+	}
+	returnsHandle := m.sig.Results().Len() > 0 && m.classOf(m.sig.Results().At(0).Type()) != ""
+	switch {
+	case m.inferTransaction():
+	case returnsHandle && !canFail(m.sig):
+		m.inferLink()
+	case canFail(m.sig) && m.Handle.Arg != catalog.NoArg:
+		m.inferAccess()
+	}
+}
+
+// inferTransaction reports whether m begins, ends or runs a transaction.
+func (m *method) inferTransaction() bool {
+	name, callback := m.Symbol.Name, param(m.sig, isFunc)
+	switch {
+	case m.owner.name == "" || !canFail(m.sig):
+	case name == "Commit":
+		m.Kind = catalog.Commit
+	case name == "Rollback":
+		m.Kind = catalog.Rollback
+	case callback >= 0 && (heuristic.TxHelperFunc.Matches(name) || heuristic.TransactionType.Matches(name)):
+		run := m.sig.Params().At(callback).Type().Underlying().(*types.Signature)
+		m.Kind, m.Func = catalog.RunInTx, callback
+		m.TxParam, m.CtxParam = param(run, func(t types.Type) bool { return m.classOf(t) != "" }), param(run, isContext)
+	case heuristic.BeginMethod.Matches(name) && m.sig.Results().Len() == 1: // the session becomes the transaction
+		m.Kind, m.Result = catalog.Begin, catalog.NoArg
+	case heuristic.BeginMethod.Matches(name) && m.classOf(m.sig.Results().At(0).Type()) != "":
+		m.Kind = catalog.Begin
+	}
+	return m.Kind != ""
+}
+
+// inferLink describes a step of a query builder, such as Where or the Insert in
+// Table("t").Insert(row).Run(session).
+func (m *method) inferLink() {
+	m.Kind = catalog.Bind
+	name, first := m.Symbol.Name, param(m.sig, func(t types.Type) bool { return isString(t) || isAny(t) })
+	switch op := writeOp(name); {
+	case heuristic.ConditionMethod.Matches(name) && first >= 0:
+		m.Clause, m.Text = "where", first
+	case name == "Set" && first >= 0:
+		m.Clause, m.Text = "set", first
+	case statementParam(m.sig) >= 0 && heuristic.RawMethod.Matches(name):
+		m.SQL = statementParam(m.sig)
+	case heuristic.ModelMethod.Matches(name):
+		m.Entity = first
+	case op != "" && !heuristic.ExpressionMethod.Matches(name):
+		m.Op, m.Entity = op, first
+	}
+}
+
+// inferAccess describes a method that reads or writes.
+func (m *method) inferAccess() {
+	name, op := m.Symbol.Name, writeOp(m.Symbol.Name)
+	switch {
+	case statementParam(m.sig) >= 0 && (op != "" || heuristic.ExecuteVerb.Matches(name) || heuristic.ReadVerb.Matches(name)):
+		m.Kind, m.SQL = catalog.SQL, statementParam(m.sig)
+	case op == catalog.Increment:
+		m.Kind, m.Op, m.Key = catalog.Write, op, param(m.sig, isString)
+	case op != "":
+		m.Kind, m.Op, m.Entity = catalog.Write, op, m.recordParam()
+		if op != catalog.Delete && heuristic.SearchLibrary.Matches(m.Symbol.Package) {
+			m.Op = catalog.Index
+		}
+	case heuristic.ReadVerb.Matches(name):
+		m.Kind = catalog.Read
+	case heuristic.ExecuteVerb.Matches(name) && m.owner.has(buildsQuery):
+		m.Kind = catalog.Write // lowering takes the operation from the chain
+	}
+}
+
+// buildsQuery reports whether m adds a write, data or a condition to a query without running it.
+func buildsQuery(m *types.Func) bool {
+	name := m.Name()
+	return !canFail(m.Signature()) && (writeOp(name) != "" || heuristic.ModelMethod.Matches(name) || heuristic.ConditionMethod.Matches(name))
+}
+
+// recordParam returns the index of the parameter that holds the written data, or [catalog.NoArg].
+func (m *method) recordParam() int {
+	if i := param(m.sig, isAny); i >= 0 {
+		return i
+	}
+	return param(m.sig, func(t types.Type) bool {
+		_, isStruct := ssax.ElementType(t).Underlying().(*types.Struct)
+		return isStruct && m.classOf(t) == ""
+	})
+}

@@ -1,0 +1,124 @@
+package libraries
+
+import (
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file decides which packages are store clients.
+
+// An api is a named type with its exported methods.
+type api struct {
+	name    string
+	methods []*types.Func
+}
+
+// apisOf returns the types of pkg that have exported methods.
+func apisOf(pkg *types.Package) []api {
+	var out []api
+	for _, name := range pkg.Scope().Names() {
+		obj, isType := pkg.Scope().Lookup(name).(*types.TypeName)
+		if !isType || obj.IsAlias() {
+			continue
+		}
+		named, ok := obj.Type().(*types.Named)
+		if !ok {
+			continue
+		}
+		methods := named.Methods()
+		if iface, ok := named.Underlying().(*types.Interface); ok {
+			methods = iface.Methods()
+		}
+		if exported := slices.DeleteFunc(slices.Collect(methods), func(m *types.Func) bool { return !m.Exported() }); len(exported) > 0 {
+			out = append(out, api{name, exported})
+		}
+	}
+	return out
+}
+
+func (a api) has(is func(*types.Func) bool) bool { return slices.ContainsFunc(a.methods, is) }
+
+func (a api) hasMethod(name string) bool {
+	return a.has(func(m *types.Func) bool { return m.Name() == name })
+}
+
+// isStore reports whether pkg is the client of a database that is better described by its API
+// than by its source.
+func (ix *Index) isStore(pkg *types.Package) bool {
+	importPath := pkg.Path()
+	if ix.inFork(importPath) || !ix.reachesOut(importPath) {
+		return false
+	}
+	apis := apisOf(pkg)
+	if ix.prog.Bodies[importPath] && (ix.wrapsListedClient(importPath) || !slices.ContainsFunc(apis, api.mapsObjects)) {
+		return false
+	}
+	if heuristic.StoreLibrary.Matches(importPath) {
+		return true
+	}
+	if ix.usesSQL(importPath) {
+		return slices.ContainsFunc(apis, api.readsAndWrites) || slices.ContainsFunc(apis, api.mapsObjects)
+	}
+	return slices.ContainsFunc(apis, func(a api) bool { return heuristic.StoreHandle.Matches(a.name) && a.readsAndWrites() })
+}
+
+func (ix *Index) usesSQL(importPath string) bool {
+	return slices.ContainsFunc(ix.importsOf(importPath), catalog.IsSQLDriver)
+}
+
+// wrapsListedClient reports whether a package imports a listed ORM, store client or broker. Its
+// source then says more than its API.
+func (ix *Index) wrapsListedClient(importPath string) bool {
+	return slices.ContainsFunc(ix.importsOf(importPath), func(imported string) bool {
+		return !catalog.IsSQLDriver(imported) && slices.ContainsFunc(ix.Catalog.EntriesOf(imported), func(e catalog.Entry) bool {
+			return e.Kind == catalog.Write || e.Kind == catalog.Publish
+		})
+	})
+}
+
+// mapsObjects reports whether a inserts values of any type. It then builds its statements by
+// reflection, so its source does not show them.
+func (a api) mapsObjects() bool {
+	takesAny := func(m *types.Func) bool { return statementParam(m.Signature()) < 0 && param(m.Signature(), isAny) >= 0 }
+	inserts := func(m *types.Func) bool { return writeOp(m.Name()) == catalog.Insert && takesAny(m) }
+	takesRecord := func(m *types.Func) bool { return heuristic.ModelMethod.Matches(m.Name()) && takesAny(m) }
+	return a.readsAndWrites() && a.has(inserts) || a.has(executes) && a.has(takesRecord)
+}
+
+// executes reports whether m runs a query that was built before.
+func executes(m *types.Func) bool {
+	return canFail(m.Signature()) && heuristic.ExecuteVerb.Matches(m.Name())
+}
+
+func (a api) readsAndWrites() bool {
+	return a.has(func(m *types.Func) bool { return canFail(m.Signature()) && writeOp(m.Name()) != "" }) &&
+		a.has(func(m *types.Func) bool { return canFail(m.Signature()) && heuristic.ReadVerb.Matches(m.Name()) })
+}
+
+// canFail reports whether the last result of sig is an error.
+func canFail(sig *types.Signature) bool {
+	n := sig.Results().Len()
+	return n > 0 && ssax.IsError(sig.Results().At(n-1).Type())
+}
+
+// param returns the index of the first parameter whose type satisfies is, or [catalog.NoArg].
+func param(sig *types.Signature, is func(types.Type) bool) int {
+	for i := range sig.Params().Len() {
+		if is(sig.Params().At(i).Type()) {
+			return i
+		}
+	}
+	return catalog.NoArg
+}
+
+// statementParam returns the index of the string that is named like a statement, or [catalog.NoArg].
+func statementParam(sig *types.Signature) int {
+	if i := param(sig, isString); i >= 0 && heuristic.StatementParam.Matches(sig.Params().At(i).Name()) {
+		return i
+	}
+	return catalog.NoArg
+}

@@ -1,0 +1,60 @@
+package libraries
+
+import (
+	"go/types"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// MayConnect reports whether fn belongs to an unlisted library that reaches a database or the
+// network, and may use it.
+func (ix *Index) MayConnect(fn *types.Func) bool {
+	return fn.Pkg() != nil && ix.isUnlisted(fn.Pkg().Path()) && ix.reachesOut(fn.Pkg().Path()) &&
+		canFail(fn.Signature()) && !heuristic.HousekeepingVerb.Matches(fn.Name())
+}
+
+// MayChangeState reports whether fn, for which [Index.MayConnect] holds, may change something
+// outside the process.
+func (ix *Index) MayChangeState(fn *types.Func) bool {
+	sig := fn.Signature()
+	switch {
+	case heuristic.ReadVerb.Matches(fn.Name()), heuristic.SchemaMethod.Matches(fn.Name()) && ix.stores[fn.Pkg().Path()]:
+		return false
+	case param(sig, isFunc) >= 0 && !ix.Describes(fn.Pkg().Path()): // a retry loop or worker pool, whose callback is analyzed
+		return false
+	case param(sig, ssax.IsRequest) >= 0, sig.Recv() != nil && ssax.IsRequest(sig.Recv().Type()): // it serves a request
+		return false
+	}
+	return param(sig, isContext) >= 0 || param(sig, ix.holdsConnection) >= 0 || sig.Recv() != nil && ix.isClient(sig.Recv().Type())
+}
+
+// isClient reports whether the methods of t may use a connection. An interface hides its
+// fields, so its name or package decides.
+func (ix *Index) isClient(t types.Type) bool {
+	if named := ssax.NamedOf(t); named != nil && types.IsInterface(named) {
+		return heuristic.ClientType.Matches(named.Obj().Name()) || ix.Describes(named.Obj().Pkg().Path())
+	}
+	return ix.holdsConnection(t)
+}
+
+// holdsConnection reports whether t is, or has a field that leads to, a network connection,
+// an HTTP client or a database handle.
+func (ix *Index) holdsConnection(t types.Type) bool {
+	t = ssax.ElementType(t)
+	return ix.connected.Visit(t, func() bool {
+		if named := ssax.NamedOf(t); named != nil && named.Obj().Pkg() != nil {
+			importPath, name := named.Obj().Pkg().Path(), named.Obj().Name()
+			if entry, ok := ix.Catalog.Type(importPath, name); ok || catalog.IsConnection(importPath, name) {
+				return entry.Class != catalog.Message
+			}
+			if !ix.reachesOut(importPath) || catalog.OpensConnections(importPath) {
+				return false
+			}
+		}
+		fields, ok := t.Underlying().(*types.Struct)
+		return ok && slices.ContainsFunc(slices.Collect(fields.Fields()), func(f *types.Var) bool { return ix.holdsConnection(f.Type()) })
+	})
+}

@@ -1,0 +1,134 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file reads the Redis commands that a client takes as a value:
+//
+//	conn.Do("INCRBY", key, n)
+//	client.Do(ctx, radix.Cmd(nil, "INCRBY", key, n))
+//	client.Do(ctx, client.B().Incrby().Key(key).Increment(n).Build())
+
+// A command is a Redis command in a call.
+type command struct {
+	name string
+	// operands holds the key and the other arguments, and options the names of builder methods.
+	operands []ssa.Value
+	options  []string
+}
+
+// words returns the options of c and its constant operands.
+func (c command) words() []string {
+	words := slices.Clone(c.options)
+	for _, operand := range c.operands {
+		if s, ok := constString(operand); ok {
+			words = append(words, s)
+		}
+	}
+	return words
+}
+
+func constString(v ssa.Value) (string, bool) {
+	if k, ok := ssax.Unbox(v).(*ssa.Const); ok && isString(k.Type()) {
+		return ssax.ConstValue(k).Name, true
+	}
+	return "", false
+}
+
+// calleeOf returns the function or interface method that c names, or nil.
+func calleeOf(c *ssa.CallCommon) *types.Func {
+	if fn := c.StaticCallee(); fn != nil {
+		obj, _ := fn.Object().(*types.Func)
+		return obj
+	}
+	return c.Method
+}
+
+// flatArgs returns the arguments of c with the variadic ones listed, and without a context.
+func flatArgs(c *ssa.CallCommon) (flat []ssa.Value) {
+	_, args := ssax.ReceiverAndArgs(c)
+	for _, arg := range args {
+		if list, ok := ssax.VariadicArgs(arg); ok {
+			flat = append(flat, list...)
+		} else if !IsContext(arg.Type()) {
+			flat = append(flat, arg)
+		}
+	}
+	return flat
+}
+
+// callsRedis reports whether c calls a client library of Redis.
+func (r *entryResolver) callsRedis(c *ssa.CallCommon) bool {
+	fn := calleeOf(c)
+	return fn != nil && fn.Pkg() != nil && !r.analyzed[fn.Pkg()] && heuristic.RedisLibrary.Matches(fn.Pkg().Path())
+}
+
+// sentCommand returns the command that c is given, if its name is constant.
+func (r *entryResolver) sentCommand(c *ssa.CallCommon) (command, bool) {
+	if !catalog.SendsCommand(ssax.CalleeName(c)) || !r.callsRedis(c) {
+		return command{}, false
+	}
+	args := flatArgs(c)
+	if len(args) == 1 {
+		if built, ok := ssax.Unbox(args[0]).(*ssa.Call); ok {
+			return builtCommand(&built.Call)
+		}
+	}
+	return namedCommand(args)
+}
+
+// namedCommand returns the command whose name is the first string among args.
+func namedCommand(args []ssa.Value) (command, bool) {
+	i := slices.IndexFunc(args, func(arg ssa.Value) bool { return isString(ssax.Unbox(arg).Type()) })
+	if i < 0 {
+		return command{}, false
+	}
+	name, ok := constString(args[i])
+	return command{name: name, operands: args[i+1:]}, ok
+}
+
+// builtCommand returns the command that a constructor or a chain of builder methods returns.
+func builtCommand(c *ssa.CallCommon) (command, bool) {
+	recv, _ := ssax.ReceiverAndArgs(c)
+	if recv == nil {
+		return namedCommand(flatArgs(c))
+	}
+	if ssax.TypeName(recv.Type()) == "Builder" {
+		return command{name: ssax.CalleeName(c)}, true
+	}
+	previous, ok := recv.(*ssa.Call)
+	if !ok {
+		return command{}, false
+	}
+	built, ok := builtCommand(&previous.Call)
+	built.operands, built.options = append(built.operands, flatArgs(c)...), append(built.options, ssax.CalleeName(c))
+	return built, ok
+}
+
+// commandEntry returns the entry of a call that sends a command with a kind, or nil.
+func (r *entryResolver) commandEntry(c *ssa.CallCommon) *catalog.Entry {
+	sent, ok := r.sentCommand(c)
+	kind := catalog.CommandNamed(sent.name).Kind
+	if !ok || kind == "" {
+		return nil
+	}
+	e := catalog.NewEntry(ssax.CatalogSymbols(calleeOf(c), nil)[0])
+	e.Kind, e.Broker, e.Library, e.Source = kind, catalog.RedisBroker, e.Symbol.Package, "the command "+sent.name
+	switch last := c.Signature().Params().Len() - 1; {
+	case kind == catalog.Publish:
+		e.Handle.Arg, e.Payload, e.Confirm = catalog.ReceiverArg, last, "sync"
+	case kind == catalog.Remember && slices.ContainsFunc(sent.words(), catalog.IsIfAbsentOption):
+		e.Kind, e.Key = catalog.Dedupe, last
+	default:
+		e.Key = last
+	}
+	return &e
+}

@@ -1,0 +1,162 @@
+package lower
+
+import (
+	"go/types"
+	"slices"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/know/sqltext"
+)
+
+// This file lowers the calls of libraries that no catalog file describes; see package libraries.
+
+// unreadCallee computes Details.Unread for a call without an entry.
+func (b *funcBuilder) unreadCallee(c *ssa.CallCommon) string {
+	callee := b.unlistedCallee(c)
+	if sent, ok := b.entries.sentCommand(c); ok && sent.name != "" || callee == nil || !b.p.Libraries.MayChangeState(callee) {
+		return ""
+	}
+	return callee.Origin().FullName()
+}
+
+// unlistedCallee returns the callee of c if the user's code calls it, and it has no body and may
+// access a database or the network. Otherwise it returns nil.
+func (b *funcBuilder) unlistedCallee(c *ssa.CallCommon) *types.Func {
+	if fn := c.StaticCallee(); fn != nil && len(fn.Blocks) > 0 || b.p.Libraries == nil || !b.p.out.Own[b.out.Package] {
+		return nil
+	}
+	if callee := calleeOf(c); callee != nil && b.p.Libraries.MayConnect(callee) {
+		return callee
+	}
+	return nil
+}
+
+// findStatementCalls gives an entry to each call that passes a SQL statement to an unlisted library.
+func (b *funcBuilder) findStatementCalls() {
+	for _, block := range b.fn.Blocks {
+		for _, instr := range block.Instrs {
+			call, ok := instr.(ssa.CallInstruction)
+			if !ok {
+				continue
+			}
+			c := call.Common()
+			callee := b.unlistedCallee(c)
+			if e := b.entries.of(c); callee == nil || e != nil && (!e.Inferred || e.Kind == catalog.SQL) {
+				continue
+			}
+			_, args := ssax.ReceiverAndArgs(c)
+			if i := slices.IndexFunc(args, b.isStatementText); i >= 0 {
+				e := catalog.NewEntry(ssax.CatalogSymbols(callee, nil)[0])
+				e.Kind, e.SQL, e.Handle.Arg = catalog.SQL, i, catalog.ReceiverArg
+				if handle := slices.IndexFunc(args[:i], b.isHandle); handle >= 0 {
+					e.Handle.Arg = handle
+				}
+				e.Library, e.Source, e.Inferred = e.Symbol.Package, catalog.InferredSource, true
+				b.entries.byText[c] = &e
+			}
+		}
+	}
+}
+
+func (b *funcBuilder) isHandle(v ssa.Value) bool {
+	class := b.types.Of(ssax.Unbox(v).Type())
+	return class == catalog.Pool || class == catalog.Tx || class == catalog.Either
+}
+
+// isStatementText reports whether v is a string that parses as a query or a write.
+func (b *funcBuilder) isStatementText(v ssa.Value) bool {
+	if !isString(v.Type()) {
+		return false
+	}
+	text := b.sqlText(defs.Local(v))
+	return looksLikeSQL(text) && slices.ContainsFunc(sqltext.Parse(text...), func(s sqltext.Statement) bool { return s.AccessesRows() })
+}
+
+// addIncrements makes the write e add to each field whose value is built by a function of its
+// library that is named like an increment, as in Update{Path: "n", Value: firestore.Increment(1)}.
+func (q *queryReader) addIncrements(e *ir.Effect, last link) {
+	data := last.arg(last.entry.Entity)
+	if data.SSA == nil || e.Op != catalog.Update && e.Op != catalog.Save {
+		return
+	}
+	if q.types.isRecord(ssax.Unbox(data.SSA).Type()) {
+		return
+	}
+	whole := e.Data.Whole
+	for _, field := range q.entriesOf(data) {
+		call, ok := ssax.Unbox(field.Value.SSA).(*ssa.Call)
+		if !ok || len(call.Call.Args) != 1 || !heuristic.IncrementVerb.Matches(ssax.CalleeName(&call.Call)) {
+			continue
+		}
+		if fn := calleeOf(&call.Call); fn != nil && fn.Pkg() != nil && fn.Pkg().Path() == last.entry.Symbol.Package {
+			setIncrement(e, q.knownText(field.Key), q.lineage(field.Value.With(call.Call.Args[0])))
+			e.Data.Whole = whole
+		}
+	}
+}
+
+// completeInferred completes the write e of an inferred entry from the chain that ends in it.
+func (q *queryReader) completeInferred(e *ir.Effect, links []link) {
+	last := links[0]
+	if i := slices.IndexFunc(inCatalog(links), func(l link) bool { return l.entry.Op != "" }); i >= 0 {
+		e.Op = links[i].entry.Op
+	}
+	switch {
+	case e.Op == catalog.Increment:
+		column := ""
+		if key := last.arg(last.entry.Key); key.SSA != nil {
+			column, _ = q.constant(key)
+		}
+		setIncrement(e, column, e.Data.Whole)
+	case e.Op == "" && len(links) > 1 && !heuristic.WritingExecutor.Matches(last.entry.Symbol.Name):
+		e.Kind = catalog.Read // the chain has no step that writes
+	case e.Op == "":
+		e.Statement = &sqltext.Statement{Verb: sqltext.VerbUnknown}
+		if !heuristic.WritingExecutor.Matches(last.entry.Symbol.Name) {
+			e.Kind = catalog.Read
+		}
+	}
+}
+
+// setIncrement makes e an update that adds amount to a column, whose name may be unknown.
+func setIncrement(e *ir.Effect, column string, amount *ir.Lineage) {
+	if !isColumnName(column) {
+		column = "value"
+	}
+	e.Op, e.Data.Whole = catalog.Update, nil
+	e.Data.Clauses = append(e.Data.Clauses, ir.Clause{Kind: "set", Text: column + " = " + column + " + ?", Params: []*ir.Lineage{amount}})
+}
+
+// isColumnName reports whether s can stand unquoted in an assignment.
+func isColumnName(s string) bool {
+	set := sqltext.ParseText("UPDATE t SET " + s + " = " + s + " + ?")[0].Set
+	return len(set) == 1 && set[0].From == sqltext.FromDelta
+}
+
+// buildsSelect reports whether the text v is rendered by a query builder for SELECT statements.
+func (q *queryReader) buildsSelect(v ssa.Value) bool {
+	rendered := q.tracer.Trace(defs.Local(v)).Defs
+	return len(rendered) > 0 && !slices.ContainsFunc(rendered, func(def defs.Value) bool {
+		call, ok := def.SSA.(*ssa.Call)
+		if !ok {
+			return true
+		}
+		builder, _ := ssax.ReceiverAndArgs(&call.Call)
+		return builder == nil || !heuristic.SelectBuilder.Matches(ssax.TypeName(builder.Type()))
+	})
+}
+
+// foreignQuery returns the statement for a text that is not SQL, since a store may have a language
+// of its own. It is a read if it has no word for a change, and otherwise unknown.
+func foreignQuery(text string) []sqltext.Statement {
+	if heuristic.QueryWord.Matches(text) && !heuristic.ChangeWord.Matches(text) {
+		return []sqltext.Statement{{Verb: sqltext.VerbSelect, Partial: true}}
+	}
+	return nil
+}

@@ -1,0 +1,197 @@
+package lower
+
+import (
+	"cmp"
+	"go/types"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/deliverylint/deliverylint/internal/front/defs"
+	"github.com/deliverylint/deliverylint/internal/front/ssax"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// Redis mostly holds caches, locks and marks, so its commands have no effect by default. This
+// file finds those that change a record instead.
+
+// recordWrites returns the writes of a call to a Redis that is the store of record.
+func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Effect {
+	c := call.Common()
+	if len(n.Effects) > 0 || !b.entries.callsRedis(c) || !b.keepsRecordsInRedis() {
+		return nil
+	}
+	if script := b.scriptOf(c); script != "" {
+		return b.scriptWrites(script, flatArgs(c))
+	}
+	sent := b.commandOf(c)
+	switch op := catalog.CommandNamed(sent.name).Op; {
+	case op == "" || len(sent.operands) == 0:
+	case slices.ContainsFunc(sent.operands, isLifetime), b.expiresKeys():
+	case strings.EqualFold(sent.name, "SET") && len(sent.operands) > 1 && isConstant(sent.operands[1]): // a mark
+	case op == catalog.Increment && len(sent.operands) == 1 && usesNumber(call.Value()): // a sequence number
+	default:
+		return b.redisWrite(op, sent.operands)
+	}
+	return nil
+}
+
+// keepsRecordsInRedis reports whether the program has no other database, or the function
+// belongs to a repository.
+func (b *funcBuilder) keepsRecordsInRedis() bool {
+	if heuristic.TransientData.Find(b.recvName(), b.declaredName(), PathBase(b.out.Package)).OK() {
+		return false
+	}
+	return b.p.out.Own[b.out.Package] && (heuristic.RepositoryType.Matches(b.recvName()) || !b.p.hasOtherStore())
+}
+
+// findOtherStore reports whether the analyzed code may import a database other than Redis.
+func (p *Lowerer) findOtherStore() bool {
+	isStore := func(pkg *types.Package) bool {
+		return p.Libraries.IsStore(pkg.Path()) || slices.ContainsFunc(p.Catalog.EntriesOf(pkg.Path()), func(e catalog.Entry) bool {
+			return e.Broker != catalog.RedisBroker && (e.Kind == catalog.SQL || e.Kind == catalog.Write && e.Op != catalog.Index)
+		})
+	}
+	return p.Libraries == nil || slices.ContainsFunc(p.Units, func(u *Unit) bool {
+		return p.out.Own[u.Path] && slices.ContainsFunc(u.Types.Imports(), isStore)
+	})
+}
+
+// commandOf returns the command that a call of a Redis client sends or is named after.
+func (b *funcBuilder) commandOf(c *ssa.CallCommon) command {
+	if sent, ok := b.entries.sentCommand(c); ok {
+		return sent
+	}
+	if c.Signature().Recv() == nil || strings.Contains(calleeOf(c).Pkg().Path(), "/internal/") { // a step of a builder
+		return command{}
+	}
+	return command{name: ssax.CalleeName(c), operands: flatArgs(c)}
+}
+
+// expiresKeys reports whether the function lets a key expire, as a cache or rate limiter does.
+func (b *funcBuilder) expiresKeys() bool {
+	for instr := range b.ids {
+		if call, ok := instr.(ssa.CallInstruction); ok && b.entries.callsRedis(call.Common()) {
+			if sent := b.commandOf(call.Common()); slices.ContainsFunc(append(sent.words(), sent.name), isExpiry) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func isExpiry(word string) bool { return catalog.CommandNamed(word).Expires }
+
+// isLifetime reports whether v is a duration that may be other than zero.
+func isLifetime(v ssa.Value) bool {
+	k, isConst := v.(*ssa.Const)
+	return ssax.TypeName(v.Type()) == "Duration" && !(isConst && ssax.IsZero(k))
+}
+
+func isConstant(v ssa.Value) bool {
+	_, ok := ssax.Unbox(v).(*ssa.Const)
+	return ok
+}
+
+// usesNumber reports whether the function uses the reply to a command, rather than its error alone.
+func usesNumber(call *ssa.Call) bool {
+	if call == nil {
+		return false
+	}
+	if next := nextInChain(call); next != nil {
+		call = next
+	}
+	if _, several := call.Type().(*types.Tuple); several {
+		return !ignoresResults(call)
+	}
+	_, isNumber := call.Type().Underlying().(*types.Basic)
+	return isNumber && len(*call.Referrers()) > 0
+}
+
+// redisWrite returns the effect of a command whose first operand is the key, unless the name
+// of the key suggests transient data.
+func (b *funcBuilder) redisWrite(op catalog.Op, operands []ssa.Value) []ir.Effect {
+	key := b.knownText(defs.Local(operands[0]))
+	if heuristic.TransientData.Matches(key) {
+		return nil
+	}
+	e := ir.Effect{Kind: catalog.Write, Op: op, Autocommit: true}
+	if words := heuristic.Words(key); len(words) > 0 {
+		e.Table, e.Hints = words[0], words
+	}
+	e.Auxiliary = ir.NameLabel(heuristic.AuxiliaryTable.Find(e.Hints...))
+	e.Data.Whole, e.Data.FromArgs = &ir.Lineage{}, true
+	for _, operand := range operands {
+		e.Data.Whole.Add(b.deps.lineage(operand).Flatten())
+	}
+	if op == catalog.Increment {
+		field, amount := "", &ir.Lineage{Sources: ir.FromConst}
+		for _, operand := range operands[1:] {
+			if isString(ssax.Unbox(operand).Type()) {
+				field, _ = constString(operand)
+			} else {
+				amount = cmp.Or(b.deps.lineage(operand), amount)
+			}
+		}
+		setIncrement(&e, field, amount)
+	}
+	return []ir.Effect{e}
+}
+
+// scriptOf returns the Lua script that c runs, or "". It is an argument of c or of the call
+// that created its receiver.
+func (b *funcBuilder) scriptOf(c *ssa.CallCommon) string {
+	recv, args := ssax.ReceiverAndArgs(c)
+	if recv == nil || !heuristic.RunScriptMethod.Matches(ssax.CalleeName(c)) {
+		return ""
+	}
+	var texts []defs.Value
+	for _, arg := range args {
+		texts = append(texts, defs.Local(arg))
+	}
+	for _, def := range b.tracer.Trace(defs.Local(recv)).Defs {
+		if created, ok := def.SSA.(*ssa.Call); ok {
+			for _, arg := range created.Call.Args {
+				texts = append(texts, def.With(arg))
+			}
+		}
+	}
+	for _, v := range texts {
+		if text := b.knownText(v); len(catalog.ScriptCommands(text)) > 0 {
+			return text
+		}
+	}
+	return ""
+}
+
+// scriptWrites returns the write of a script. Its control flow is not read, so the write is
+// inferred, and one that follows a test may be guarded.
+func (b *funcBuilder) scriptWrites(script string, args []ssa.Value) []ir.Effect {
+	names, words := catalog.ScriptCommands(script), heuristic.Words(script)
+	args = slices.DeleteFunc(args, func(arg ssa.Value) bool { // all but the keys and operands
+		return b.types.isLibraryType(ssax.Unbox(arg).Type()) || b.knownText(defs.Local(arg)) == script
+	})
+	var op catalog.Op
+	for _, name := range names {
+		if op != catalog.Increment {
+			op = cmp.Or(catalog.CommandNamed(name).Op, op)
+		}
+	}
+	if op == "" || len(args) == 0 || slices.ContainsFunc(words, isExpiry) {
+		return nil
+	}
+	if slices.Contains(words, "if") {
+		op = catalog.Conditional
+	}
+	if keys, ok := sliceLiteral(args[0]); ok && len(keys) > 0 {
+		args[0] = keys[0]
+	}
+	effects := b.redisWrite(op, args)
+	for i := range effects {
+		effects[i].Inferred = true
+	}
+	return effects
+}

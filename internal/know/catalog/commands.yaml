@@ -1,0 +1,18 @@
+# Redis commands by what they do. They describe the clients that take a command as a value,
+# Lua scripts, and the writes to a Redis that is the store of record.
+
+# How a command changes a record. DEL and SETEX are absent: they mostly release a lock or fill a cache.
+upsert: [SET, MSET, HSET, HMSET, SADD, ZADD, LSET, GEOADD, SETBIT, PFADD, JSON.SET]
+increment: [INCR, INCRBY, INCRBYFLOAT, DECR, DECRBY, HINCRBY, HINCRBYFLOAT, ZINCRBY, JSON.NUMINCRBY]
+delete: [HDEL, SREM, ZREM]
+
+# The kind of a call that sends a command.
+publish: [LPUSH, RPUSH, LPUSHX, RPUSHX, XADD]
+dedupe: [SETNX, HSETNX]
+recall: [GET, MGET, GETEX, EXISTS, HGET, HMGET, HGETALL, HEXISTS, SISMEMBER, SMEMBERS, ZSCORE]
+remember: [SET, SETEX, PSETEX, HSET, HMSET, SADD, ZADD]
+forget: [DEL, UNLINK, HDEL, SREM, ZREM]
+script: [EVAL, EVALSHA, FCALL]
+
+# The commands and options that let a key expire.
+expiry: [EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, EXPIRENX, HEXPIRE, SETEX, PSETEX, EX, PX, EXAT, PXAT, EXSECONDS, PXMILLISECONDS]

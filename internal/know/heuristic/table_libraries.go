@@ -1,0 +1,202 @@
+package heuristic
+
+// This file holds the rules about the APIs of libraries that the catalog does not list.
+
+// SupportLibrary recognizes a library that may use the network, but keeps no business state.
+var SupportLibrary = define(Rule{
+	ID: "support-library", Subject: Package, Label: "a library for logs, metrics, tracing, encoding, settings or serving",
+	match: patterns{
+		word(`log logger logging logr logrus klog glog slog zap zerolog otel* opentelemetry opentracing opencensus trace tracer
+			tracing prometheus metric statsd datadog newrelic apm sentry bugsnag rollbar pprof json* yaml toml xml protobuf
+			msgpack bson avro codec encoding uuid error validator validation jwt jose oidc template cache* gocache memcache*
+			gomemcache viper koanf cobra websocket gin echo fiber chi mux graphql gqlgen i18n`),
+		prefix("golang.org/x/ google.golang.org/grpc"),
+	},
+	examples: "go.uber.org/zap github.com/getsentry/sentry-go", counterexamples: "example.com/catalog example.com/technology/client",
+})
+
+// StoreLibrary recognizes the client of a database.
+var StoreLibrary = define(Rule{
+	ID: "store-library", Subject: Package, Label: "the client of a database",
+	match: patterns{
+		word(`orm dbx arangodb rethinkdb couchdb influxdb surrealdb mgo mongo* aerospike bigtable etcd`),
+		word(searchEngines),
+	},
+	examples: "github.com/arangodb/go-driver example.com/client/orm", counterexamples: "example.com/platform",
+})
+
+const searchEngines = "elastic elasticsearch opensearch* meilisearch typesense algolia*"
+
+// SearchLibrary recognizes the client of a search index.
+var SearchLibrary = define(Rule{
+	ID: "search-library", Subject: Package, Label: "the client of a search index",
+	match:    patterns{word(searchEngines)},
+	examples: "example.com/opensearch-go/opensearchutil", counterexamples: "example.com/research",
+})
+
+// StoreHandle recognizes a type through which a library accesses a database.
+var StoreHandle = define(Rule{
+	ID: "store-handle", Subject: Type, Label: "a handle of a database",
+	match:    patterns{exact("DB Database Collection Table Tx Txn KV")},
+	examples: "Collection", counterexamples: "CollectionService",
+})
+
+// TransactionType recognizes a transaction.
+var TransactionType = define(Rule{
+	ID: "transaction-type", Subject: Type, Label: "a transaction",
+	match:    patterns{word("tx txn transaction*")},
+	examples: "TX TxOrmer Transactional", counterexamples: "Session",
+})
+
+// ClientType recognizes an interface to another service.
+var ClientType = define(Rule{
+	ID: "client-type", Subject: Type, Label: "the client of another service",
+	match:    patterns{lastWord("client conn connection session api service")},
+	examples: "MultiClient", counterexamples: "ClientOption",
+})
+
+// StatementParam recognizes a parameter that holds a statement.
+var StatementParam = define(Rule{
+	ID: "statement-param", Subject: Variable, Label: "the text of a statement",
+	match:    patterns{word("sql query stmt statement cql")},
+	examples: "rawSql query", counterexamples: "table",
+})
+
+// The verbs of a store client.
+var (
+	InsertVerb = define(Rule{
+		ID: "insert-verb", Subject: Function, Label: "an insert",
+		match:    patterns{firstWord("insert create"), exact("Add")},
+		examples: "CreateDocument", counterexamples: "AddHook",
+	})
+	UpsertVerb = define(Rule{
+		ID: "upsert-verb", Subject: Function, Label: "an insert that tolerates an existing row",
+		match:    patterns{firstWord("upsert"), anyWord("insert create").and(anyWord("or ignore if"))},
+		examples: "InsertOrUpdate ReadOrCreate InsertIgnore", counterexamples: "InsertOrder",
+	})
+	SaveVerb = define(Rule{
+		ID: "save-verb", Subject: Function, Label: "a write that replaces a record",
+		match:    patterns{firstWord("save put replace"), exact("Set Store")},
+		examples: "ReplaceDocument", counterexamples: "SetLogger",
+	})
+	UpdateVerb = define(Rule{
+		ID: "update-verb", Subject: Function, Label: "an update",
+		match:    patterns{firstWord("update patch")},
+		examples: "UpdateAll", counterexamples: "Updated",
+	})
+	IncrementVerb = define(Rule{
+		ID: "increment-verb", Subject: Function, Label: "an addition to a stored number",
+		match:    patterns{firstWord("increment decrement incr decr")},
+		examples: "IncrBy", counterexamples: "Decrypt",
+	})
+	DeleteVerb = define(Rule{
+		ID: "delete-verb", Subject: Function, Label: "a delete",
+		match:    patterns{firstWord("delete remove del")},
+		examples: "RemoveDocument", counterexamples: "Delay",
+	})
+	ExecuteVerb = define(Rule{
+		ID: "execute-verb", Subject: Function, Label: "a call that runs a query",
+		match:    patterns{firstWord("run exec execute do")},
+		examples: "RunWrite ExecContext", counterexamples: "Document",
+	})
+	ReadVerb = define(Rule{
+		ID: "read-verb", Subject: Function, Label: "a call that only reads",
+		match: patterns{
+			firstWord(`get find read select query scan load fetch list count one all first last search value has is lookup
+				describe head stat info retrieve download watch sum avg min max`).unless(mutatingWord),
+			lastWord("exist exists"),
+		},
+		examples: "ReadDocument DocumentExists", counterexamples: "FindAndModify Getaway",
+	})
+)
+
+// HousekeepingVerb recognizes a library call that manages a connection or computes a value.
+var HousekeepingVerb = define(Rule{
+	ID: "housekeeping-verb", Subject: Function, Label: "a call that manages a connection or computes a value",
+	match: patterns{firstWord(`new open close connect dial ping init start stop shutdown wait next err error with prepare
+		acquire release lock unlock try obtain marshal unmarshal encode decode encrypt decrypt parse bind render validate verify
+		check eval evaluate enforce sign presign token auth authenticate login resolve health version`), word("authentication")},
+	examples: "Close TryLock", counterexamples: "Apply Signal",
+})
+
+// SchemaMethod recognizes a method of a store client that concerns the schema rather than data.
+var SchemaMethod = define(Rule{
+	ID: "schema-method", Subject: Function, Label: "a call that concerns the schema",
+	match:    patterns{word("index indexes table database collection view graph schema bucket").unless(word("from into in"))},
+	examples: "CreateGraphV2 EnsureHashIndex", counterexamples: "CreateDocument InsertIntoTable",
+})
+
+// The steps of a query builder.
+var (
+	ConditionMethod = define(Rule{
+		ID: "condition-method", Subject: Function, Label: "the condition of a query",
+		match:    patterns{firstWord("where filter"), exact("And AndWhere")},
+		examples: "WhereIn", counterexamples: "Order",
+	})
+	ModelMethod = define(Rule{
+		ID: "model-method", Subject: Function, Label: "the table or data of a query",
+		match:    patterns{exact("Model Table From Into Collection C Data Record Values QueryTable")},
+		examples: "Data", counterexamples: "Limit",
+	})
+	RawMethod = define(Rule{
+		ID: "raw-method", Subject: Function, Label: "a query that is given as text",
+		match:    patterns{anyWord("raw sql query")},
+		examples: "NewQuery InsertBySql", counterexamples: "Having",
+	})
+	ExpressionMethod = define(Rule{
+		ID: "expression-method", Subject: Function, Label: "an operation on a value within a query",
+		match:    patterns{exact("Add"), lastWord("at")},
+		examples: "Add InsertAt", counterexamples: "Insert",
+	})
+)
+
+// WritingExecutor recognizes a call that runs a query for its changes rather than its rows.
+var WritingExecutor = define(Rule{
+	ID: "writing-executor", Subject: Function, Label: "a call that runs a query for its changes",
+	match:    patterns{anyWord("exec write")},
+	examples: "RunWrite ExecContext", counterexamples: "Run",
+})
+
+// SelectBuilder recognizes a query builder that renders only SELECT statements.
+var SelectBuilder = define(Rule{
+	ID: "select-builder", Subject: Type, Label: "a builder of SELECT statements",
+	match:    patterns{firstWord("select selector union")},
+	examples: "SelectDataset", counterexamples: "UpdateBuilder",
+})
+
+// RedisLibrary recognizes a client of Redis.
+var RedisLibrary = define(Rule{
+	ID: "redis-library", Subject: Package, Label: "a client of Redis",
+	match:    patterns{word("redis redigo rueidis valkey radix gredis")},
+	except:   patterns{word("tree iradix immutable armon rate lock redislock redsync cache")},
+	examples: "github.com/mediocregopher/radix/v4", counterexamples: "github.com/armon/go-radix example.com/redistribute",
+})
+
+// RunScriptMethod recognizes a method of a Redis client that runs a script.
+var RunScriptMethod = define(Rule{
+	ID: "run-script-method", Subject: Function, Label: "a call that runs a script",
+	match:    patterns{firstWord("run eval exec do")},
+	examples: "EvalSha", counterexamples: "Load",
+})
+
+// TransientData recognizes a key, or the code around it, whose data is no business record.
+var TransientData = define(Rule{
+	ID: "transient-data", Subject: Text, Label: "a cache, lock, mark or measurement rather than a record",
+	match: patterns{word(`cache* lock* unlock mutex lease session token limit* ratelimit* throttl* processed processing handled seen dedup*
+		idempot* inbox metric* stat attempt retry retries heartbeat presence online offset cursor checkpoint tmp temp`)},
+	examples: "processed: UserCache", counterexamples: "balance: state",
+})
+
+// The words of a query language.
+var (
+	QueryWord = define(Rule{
+		ID: "query-word", Subject: Text, Label: "a query that returns data",
+		match:    patterns{anyWord("select return")},
+		examples: "RETURN", counterexamples: "returned",
+	})
+	ChangeWord = define(Rule{
+		ID: "change-word", Subject: Text, Label: "a query that changes data",
+		match:    patterns{anyWord("insert create update upsert replace merge set delete remove relate call")},
+		examples: "UPSERT", counterexamples: "updated_at",
+	})
+)
