@@ -65,11 +65,15 @@ func isPerPackageFlag(arg string) bool {
 	return strings.TrimSuffix(strings.TrimLeft(arg, "-"), "=true") == "perpackage"
 }
 
-// isIrrelevant reports whether a unit is in the standard library, or is an import from a required module.
+// isIrrelevant reports whether a unit is in the standard library, or is an import from a copy of
+// another module. A version does not show the latter: a module that is replaced by a directory
+// has one too, and the go command would reuse the empty result when that directory is vetted.
 func isIrrelevant(env Env, unit *unitchecker.Config) bool {
 	goroot := runner.Getenv(env.Environ, "GOROOT")
 	isStandard := goroot != "" && relpath.Within(filepath.Join(goroot, "src"), unit.Dir)
-	return isStandard || unit.VetxOnly && unit.ModuleVersion != ""
+	isDownloaded := relpath.Within(runner.Getenv(env.Environ, "GOMODCACHE"), unit.Dir)
+	isVendored := strings.HasSuffix(filepath.ToSlash(unit.Dir), "/vendor/"+unit.ImportPath)
+	return isStandard || unit.VetxOnly && (isDownloaded || isVendored)
 }
 
 // vetShare prints the findings of the whole module that are in the files of a unit.
