@@ -26,34 +26,71 @@ type lostRetry struct {
 func (c *checker) reportLostRetries() {
 	abandonsPending := c.abandonsPending()
 	reported := map[*ir.Func]bool{}
-	for _, symbol := range c.p.IR.Order {
-		f := c.p.IR.Funcs[symbol]
-		if !c.pass.InScope(f) || !c.p.Handlers.Reaches(symbol) || !c.p.Summary.Reach(symbol).Has(ir.Receives) || c.declaredLoss(f).IsValid() {
-			continue
-		}
-		var retry lostRetry
-		switch {
-		case c.subscribesToCoreNATS(f):
-			retry = lostRetry{asksForRequeue, "core NATS does not redeliver, even after a Nak", "subscribe through JetStream, with a stream that holds the subject"}
-		case abandonsPending:
-			retry = lostRetry{c.leavesPending, "nothing reads the stream's pending entries again", `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`}
-		default:
-			continue
-		}
+	report := func(handler, f *ir.Func, retry lostRetry) {
 		for n := range f.Calls() {
 			at, owner := paths.Frame{Func: f, Node: n}, c.p.IR.Outermost(f)
 			if !reported[owner] && n.ErrResult && !n.ErrIgnored && c.doesWork(at) && !onErrorPath(at) && retry.asks(at) {
-				reported[owner], c.hasCandidate[f] = true, true
+				reported[owner], c.hasCandidate[handler] = true, true
 				c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, retry.finding(at))
 			}
 		}
 	}
+	for _, symbol := range c.p.IR.Order {
+		f := c.p.IR.Funcs[symbol]
+		if !c.pass.InScope(f) || !c.p.Handlers.Reaches(symbol) || c.declaredLoss(f).IsValid() {
+			continue
+		}
+		h, _ := c.p.Handlers.Root(symbol)
+		switch consumer := c.withoutAcks(f); {
+		case h.NoRetry != nil && len(h.NoRetry.Ignores) > 0:
+			asks := func(call paths.Frame) bool { return cfg.MayFollowError(call.Func, call.Node, isIgnoredBy(h.NoRetry)) }
+			for _, g := range c.resultFuncs(f) {
+				report(f, g, lostRetry{asks, h.NoRetry.Cause, h.NoRetry.Remedy})
+			}
+		case !c.p.Summary.Reach(symbol).Has(ir.Receives):
+		case consumer != nil:
+			report(f, f, lostRetry{asksForRequeue, consumer.Cause + ", even after a Nak", consumer.Remedy})
+		case abandonsPending:
+			report(f, f, lostRetry{c.leavesPending, "nothing reads the stream's pending entries again", `claim idle entries with XAutoClaim, or read with the ID "0" before ">"`})
+		}
+	}
 }
 
-// subscribesToCoreNATS reports whether f is the callback of a subscription without acknowledgements.
-func (r rule) subscribesToCoreNATS(f *ir.Func) bool {
+// withoutAcks describes the NATS subscription of the handler f if it has no acknowledgements.
+// Otherwise it returns nil.
+func (r rule) withoutAcks(f *ir.Func) *catalog.NoRetry {
+	switch h, _ := r.p.Handlers.Root(f.Symbol); {
+	case h.Broker != "nats", h.Ack != ir.AckAuto, h.AcksEarly:
+		return nil
+	case h.NoRetry != nil:
+		return h.NoRetry
+	}
+	return &catalog.NoRetry{Cause: "core NATS does not redeliver", Remedy: "subscribe through JetStream, with a stream that holds the subject"}
+}
+
+// resultFuncs returns the handler f and the callees that may choose its first result.
+func (r rule) resultFuncs(f *ir.Func) []*ir.Func {
+	choosers := func(g *ir.Func) (out []*ir.Func) {
+		for n := range g.Calls() {
+			for _, callee := range r.pass.Callees(n) {
+				if len(f.Results) > 0 && len(callee.Results) > 0 && callee.Results[0] == f.Results[0] {
+					out = append(out, callee)
+				}
+			}
+		}
+		return out
+	}
+	return slices.Collect(cfg.Reachable(choosers, f))
+}
+
+// returnsIgnoredResult reports whether the handler f may return a constant that its consumer disregards.
+func (r rule) returnsIgnoredResult(f *ir.Func) bool {
 	h, _ := r.p.Handlers.Root(f.Symbol)
-	return h.Broker == "nats" && h.Ack == ir.AckAuto && !h.AcksEarly
+	return h.NoRetry != nil && slices.ContainsFunc(r.resultFuncs(f), func(g *ir.Func) bool { return slices.ContainsFunc(g.Nodes, isIgnoredBy(h.NoRetry)) })
+}
+
+func isIgnoredBy(consumer *catalog.NoRetry) func(*ir.Node) bool {
+	return func(n *ir.Node) bool { return n != nil && slices.Contains(consumer.Ignores, n.RetryResult()) }
 }
 
 func asksForRequeue(call paths.Frame) bool {

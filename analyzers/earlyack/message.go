@@ -50,7 +50,7 @@ func (r rule) message(s *paths.Candidate) string {
 	}
 	switch {
 	case r.expectsRedelivery(then.Path[0].Func):
-		return fmt.Sprintf("%s may fail, and core NATS does not redeliver, with or without an ack: the message is lost", name)
+		return fmt.Sprintf("%s may fail, and %s, with or without an ack: the message is lost", name, r.withoutAcks(then.Path[0].Func).Cause)
 	case returnsAck(then.Node()):
 		return fmt.Sprintf("%s may fail, and the handler's result still acks: the message is lost", name)
 	case then.Node().Response == ir.ResponseAccepted:

@@ -633,10 +633,10 @@ func (r rule) ackedByDispatcher(f *ir.Func) bool {
 	return ok && h.OnError == ir.Redeliver && h.Ack != "" && !r.p.Summary.Reach(f.Symbol).Has(ir.Receives)
 }
 
-// expectsRedelivery reports whether f acknowledges the messages of a core NATS subscription.
+// expectsRedelivery reports whether f acknowledges the messages of a NATS subscription without acks.
 // That has no effect, so the messages that f does not acknowledge are lost too.
 func (r rule) expectsRedelivery(f *ir.Func) bool {
-	return r.subscribesToCoreNATS(f) && hasEffect(f, acks)
+	return r.withoutAcks(f) != nil && hasEffect(f, acks)
 }
 
 // reportsErrorIndirectly reports whether f can signal failure without an error

@@ -91,8 +91,20 @@ func staysInLoop(f *ir.Func, n *ir.Node, head int) bool {
 //
 //	ch.Consume(queue, "", cfg.Fast, ...)
 func (c *checker) unresolvedOption(ack paths.Frame) verdict.Reason {
-	if h, _ := c.p.Handlers.HandlerFor(ack.Func.Symbol); h.MayAckEarly {
+	h, _ := c.p.Handlers.HandlerFor(ack.Func.Symbol)
+	if h.MayAckEarly {
 		return verdict.AckModeUnresolved.Reason()
+	}
+	return modeDoubt(h)
+}
+
+// modeDoubt returns a reason if the options of the consumer may lose messages that h handles correctly.
+func modeDoubt(h handlers.Handler) verdict.Reason {
+	switch h.Doubt {
+	case catalog.DoubtUnresolved:
+		return verdict.AckModeUnresolved.Reason()
+	case catalog.DoubtVolatile:
+		return verdict.AtMostOnce.With("the subscription is not durable")
 	}
 	return verdict.Reason{}
 }
@@ -139,7 +151,7 @@ func unknownMode(a implicitAck) verdict.Reason {
 	if a.handler.Ack == "" {
 		return a.handler.UnknownMode("")
 	}
-	return verdict.Reason{}
+	return modeDoubt(a.handler)
 }
 
 // neverRedelivered applies if a failure cannot cause a redelivery, as with core NATS. The
@@ -148,6 +160,8 @@ func neverRedelivered(a implicitAck) verdict.Reason {
 	switch h := a.handler; {
 	case h.Ack == ir.AckAuto, h.Ack == ir.AckNone, h.OnError == ir.Drop:
 	case h.Ack == ir.AckReturn && h.OnError == ir.Skip: // only a crash does
+	case catalog.RedeliveryOf(h.Broker).OnRequest:
+	case a.returnsIgnoredResult(a.f):
 	default:
 		return verdict.Reason{}
 	}

@@ -134,7 +134,7 @@ func (c call) hidesError() bool {
 		return false // other code, or the absence of an ack, may answer the failure
 	}
 	return !cfg.MayFollowError(f, n, func(m *ir.Node) bool {
-		if cfg.MayReturnError(f, m) || c.mayRefuse(m) {
+		if cfg.MayReturnError(f, m) || m.RetryResult() != "" || c.mayRefuse(m) {
 			return true
 		}
 		return m != n && m.Kind == ir.NodeCall && c.doesWork(paths.Frame{Func: f, Node: m}) // a fallback

@@ -93,7 +93,17 @@ func (c *checker) checkRequeue(chain *paths.Chain) {
 			return
 		}
 	}
-	c.checkBound(chain, t, c.prog.Recovery.RetryPolicy(chain.Path[0].Func).Limit, "requeues")
+	policy := c.prog.Recovery.RetryPolicy(chain.Path[0].Func)
+	if policy.Limit.IsSafe() && !isCounted(leaf, policy.Broker) {
+		policy.Limit = verdict.BrokerSettings.With("in recent versions, this requeue does not count toward the delivery limit")
+	}
+	c.checkBound(chain, t, policy.Limit, "requeues")
+}
+
+// isCounted reports whether the broker counts a requeue toward its delivery limit.
+func isCounted(requeue *ir.Node, broker string) bool {
+	methods := catalog.RedeliveryOf(broker).Counted
+	return len(methods) == 0 || requeue.Entry != nil && slices.Contains(methods, requeue.Entry.Symbol.Name)
 }
 
 // checkBound reports a retry that neither the code nor the broker limits. The broker's part

@@ -39,6 +39,7 @@
 //		"x-queue-type": "quorum", "x-delivery-limit": 10, "x-dead-letter-exchange": "dead",
 //	})
 //
+// Requeue with d.Reject(true): since RabbitMQ 4.3, a Nack does not count toward the limit.
 // A dead-letter exchange alone is no limit, because a requeued message never goes there.
 // Where order matters, retry in place a fixed number of times. If you publish a copy, wait
 // for its confirmation and then acknowledge the original.

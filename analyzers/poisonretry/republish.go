@@ -47,7 +47,7 @@ func (c *checker) checkRepublish(chain *paths.Chain) {
 		report(notAtomic, fmt.Sprintf("after %s (%s): a crash in between loses it", s.before.Text, check.Place(at.Func, s.before.Pos)))
 	case s.after == nil:
 		c.pass.Add(site, verdict.AckModeUnresolved.With(chain.Path[0].Func.Name))
-	case !s.confirmed && confirmation != producer.Confirmed && confirmation != producer.Deferred:
+	case !s.confirmed && confirmation != producer.Confirmed && confirmation != producer.Deferred && confirmation != producer.StatusUnread:
 		report(notAtomic, fmt.Sprintf("with no confirmation before %s (%s): a broker failure loses or duplicates it", s.after.Text, check.Place(at.Func, s.after.Pos)))
 	case !s.confirmed || confirmation != producer.Confirmed:
 		c.pass.Add(site, verdict.BrokerSettings.With(confirmation.String()))

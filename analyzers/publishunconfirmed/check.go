@@ -139,6 +139,8 @@ func doubt(confirmation producer.Confirmation) verdict.Reason {
 		return verdict.ConfirmedLater.Reason()
 	case producer.Unsupported:
 		return verdict.NoConfirmation.Reason()
+	case producer.StatusUnread:
+		return verdict.BrokerSettings.With(confirmation.String())
 	}
 	return verdict.Reason{}
 }

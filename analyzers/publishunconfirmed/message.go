@@ -39,6 +39,7 @@ var callFaults = map[producer.Confirmation]fault{
 	producer.ConfirmsUnread: {noConfirms, "uses a channel whose confirms are never read" + unnoticed},
 	producer.ResultsUnread:  {unreadResults, "is asynchronous and its results are never read" + unnoticed},
 	producer.Unawaited:      {unawaited, "returns a result that is never checked" + unnoticed},
+	producer.ReadEarly:      {unawaited, "may still be in flight when its error is read" + unnoticed},
 	producer.Detached:       {unawaited, "is awaited only in a background goroutine: the caller sees success even if the message is lost"},
 	producer.FailuresUnread: {partialBatch, "lists rejected entries in a result that is not checked: those messages are lost without an error"},
 }

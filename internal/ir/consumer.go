@@ -76,14 +76,14 @@ func (n *Node) satisfies(c catalog.Condition) bool {
 		return n.SettingsComplete() && !n.HasSetting(c.Option)
 	}
 	value, known := n.SettingOf(c.Option)
-	return known && strings.EqualFold(value, c.Value)
+	return known && slices.ContainsFunc(strings.Split(c.Value, "|"), func(v string) bool { return strings.EqualFold(value, v) })
 }
 
-// SpecializeEntry replaces n.Entry if the mode of the call changes its kind.
+// SpecializeEntry replaces n.Entry if the mode of the call changes its kind or confirmation.
 func (n *Node) SpecializeEntry() {
-	if m := n.Mode(); m.Kind != "" {
+	if m := n.Mode(); m.Kind != "" || m.Confirm != "" {
 		e := *n.Entry
-		e.Kind, e.OnError = m.Kind, cmp.Or(m.OnError, e.OnError)
+		e.Kind, e.Confirm, e.OnError = cmp.Or(m.Kind, e.Kind), cmp.Or(m.Confirm, e.Confirm), cmp.Or(m.OnError, e.OnError)
 		n.Entry = &e
 	}
 }

@@ -55,6 +55,8 @@ type Details struct {
 	Channels []ChannelUse
 	// FinalError is the kind of the [catalog.FinalError] that a NodeReturn returns, or "".
 	FinalError catalog.Kind
+	// RetryResult names the library constant with which a NodeReturn asks for a redelivery, or is "".
+	RetryResult string
 	// FailedItem is set if the call can fail for an item of a batch that a later loop visits again.
 	FailedItem *ItemRoute
 	// NewJob is the kind of job that the call enqueues under a new ID. It is "" if the kind is
@@ -160,6 +162,7 @@ func (n *Node) HTTPMethod() string                 { return n.details().HTTPMeth
 func (n *Node) Received() []*Value                 { return n.details().Received }
 func (n *Node) Sent() []*Value                     { return n.details().Sent }
 func (n *Node) Consumed() []*Value                 { return n.details().Consumed }
+func (n *Node) RetryResult() string                { return n.details().RetryResult }
 func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
 func (n *Node) FailedItem() *ItemRoute             { return n.details().FailedItem }
 func (n *Node) NewJob() string                     { return n.details().NewJob }

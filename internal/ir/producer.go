@@ -55,6 +55,7 @@ type ResultUse uint8
 // The uses, from weakest to strongest.
 const (
 	ResultUnused   ResultUse = iota
+	ResultEarly              // it is read although the broker may not have answered
 	ResultDetached           // only a new goroutine gets it
 	ResultPassed             // it is stored, returned or passed on
 	ResultRead               // the function itself reads it

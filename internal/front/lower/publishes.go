@@ -79,6 +79,11 @@ func (b *funcBuilder) describePublish(n *ir.Node, e catalog.Entry, i ssa.CallIns
 		n.Client.Result = b.callbackUse(callback)
 	} else if call := i.Value(); call != nil && (spec.Future || len(spec.Failures) > 0) {
 		n.Client.Result = resultUse(call, spec.Failures, map[ssa.Value]bool{})
+		if spec.TimedWait != "" && n.Client.Result == ir.ResultRead {
+			n.Client.Result = b.awaitedUse(call, spec.TimedWait)
+		}
+	} else if call != nil && spec.Status != "" {
+		n.Client.Result = resultUse(call, []string{spec.Status}, map[ssa.Value]bool{})
 	}
 	if qos := argAt(&c, spec.QoS); qos != nil {
 		level, _ := b.constant(defs.InAnyCall(qos))

@@ -18,21 +18,21 @@ import (
 )
 
 // settings returns the options of a call of e, sorted by name. The options of a
-// publish are those of its receiver.
+// publish are those of its receiver, if the catalog knows how that is created.
 func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.Setting {
 	if !classify.TakesConsumerSettings(e) && !slices.ContainsFunc(e.Modes, func(m catalog.Mode) bool { return len(m.When) > 0 }) {
 		return nil
 	}
 	r := settingReader{ix, call.Block(), map[string]string{}}
 	recv, args := ssax.ReceiverAndArgs(call.Common())
-	if e.Kind == catalog.Publish && recv != nil {
+	if e.Kind == catalog.Publish && recv != nil && e.Client != nil && len(e.Client.Create) > 0 {
 		args = []ssa.Value{recv}
 	}
 	for i, a := range args {
 		t := ssax.Unbox(a).Type()
 		if _, basic := t.Underlying().(*types.Basic); basic || ssax.IsNil(a) {
 			r.set("#"+strconv.Itoa(i), defs.InAnyCall(a))
-		} else if _, function := t.Underlying().(*types.Signature); !function && !types.IsInterface(t) && !ix.types.isRecord(t) {
+		} else if ix.mayHoldOptions(e, t) {
 			for _, option := range r.read(defs.InAnyCall(a)) {
 				r.read(option)
 			}
@@ -43,6 +43,19 @@ func (ix *funcIndex) settings(e *catalog.Entry, call ssa.CallInstruction) []ir.S
 		out = append(out, ir.Setting{Name: name, Value: r.values[name]})
 	}
 	return out
+}
+
+// mayHoldOptions reports whether an argument of type t can configure a call of e.
+func (ix *funcIndex) mayHoldOptions(e *catalog.Entry, t types.Type) bool {
+	switch u := typeutil.Dereference(t).Underlying().(type) {
+	case *types.Signature, *types.Interface:
+		return false
+	case *types.Struct:
+		isOpaque := !slices.ContainsFunc(slices.Collect(u.Fields()), (*types.Var).Exported)
+		isConnection := isOpaque && e.Kind == catalog.Consumer && ix.types.Of(t) != catalog.Producer
+		return !isConnection && !ix.types.isRecord(t)
+	}
+	return true
 }
 
 type settingReader struct {
@@ -114,6 +127,8 @@ func (r settingReader) read(v defs.Value) (elements []defs.Value) {
 				if r.types.Of(x.Type()) == catalog.Producer {
 					elements = append(elements, def.With(x.Call.Args[0])) // its configuration
 				}
+			} else if last := len(x.Call.Args) - 1; last > 0 && isString(x.Call.Args[last].Type()) {
+				r.set(fn.Name(), def.With(x.Call.Args[last]))
 			} else {
 				r.values[fn.Name()] = ""
 			}

@@ -18,28 +18,28 @@ func (ix *funcIndex) setSettlement(n *ir.Node, i *ssa.Return) {
 	if len(i.Results) == 0 {
 		return
 	}
-	switch kind := ix.settlement(returnedValue(i.Block(), i.Results[0])); kind {
+	switch listed := ix.settlement(returnedValue(i.Block(), i.Results[0])); listed.Kind {
 	case catalog.Ack:
-		n.Err, n.Edit().FinalError = ir.OutcomeSource{Const: ir.No}, kind
+		n.Err, n.Edit().FinalError = ir.OutcomeSource{Const: ir.No}, listed.Kind
 	case catalog.Nack:
-		n.Err, n.Edit().FinalError = ir.OutcomeSource{Const: ir.Yes}, kind
+		n.Err, n.Edit().FinalError = ir.OutcomeSource{Const: ir.Yes}, listed.Kind
 	case catalog.Requeue:
-		n.Err = ir.OutcomeSource{Const: ir.Yes}
+		n.Err, n.Edit().RetryResult = ir.OutcomeSource{Const: ir.Yes}, listed.Symbol.Name
 	}
 }
 
-// settlement returns the kind that the catalog gives to the constant v, or "".
-func (ix *funcIndex) settlement(v ssa.Value) catalog.Kind {
+// settlement returns the catalog's entry for the constant v, or the zero value.
+func (ix *funcIndex) settlement(v ssa.Value) catalog.FinalError {
 	c, ok := v.(*ssa.Const)
 	if !ok || c.Value == nil || !ix.types.isLibraryType(c.Type()) {
-		return ""
+		return catalog.FinalError{}
 	}
 	pkg := ssax.NamedOf(c.Type()).Obj().Pkg()
 	for _, e := range ix.types.cat.FinalErrors(pkg.Path()) {
 		listed, ok := pkg.Scope().Lookup(e.Symbol.Name).(*types.Const)
 		if ok && types.Identical(listed.Type(), c.Type()) && constant.Compare(listed.Val(), token.EQL, c.Value) {
-			return e.Kind
+			return e
 		}
 	}
-	return ""
+	return catalog.FinalError{}
 }

@@ -31,6 +31,11 @@ type Client struct {
 	// Failures lists the fields of the first result that show which messages of a
 	// batch were rejected.
 	Failures []string
+	// Status is the field of the first result that shows whether the broker has stored the
+	// message durably. A message is lost only if the broker then fails too.
+	Status string
+	// TimedWait is the method of a future that returns false, and sets no error, on a timeout.
+	TimedWait string
 
 	// Key lists the fields of a message that order it. KeyArg is the argument that
 	// does, or NoArg.
@@ -95,6 +100,8 @@ func clientFields() []field[Client] {
 		indexField("callback", "", func(c *Client) *int { return &c.Callback }),
 		indexField("qos", "", func(c *Client) *int { return &c.QoS }),
 		clientList("failures", func(c *Client) *[]string { return &c.Failures }),
+		textField("status", "", func(c *Client) *string { return &c.Status }),
+		textField("timed-wait", "", func(c *Client) *string { return &c.TimedWait }),
 		clientList("key", func(c *Client) *[]string { return &c.Key }),
 		indexField("key-arg", "", func(c *Client) *int { return &c.KeyArg }),
 		truthField("generates-key", "", func(c *Client) *bool { return &c.GeneratesKey }),

@@ -45,6 +45,8 @@ func readLibrary(file string, data []byte) (*library, error) {
 			p.readMessages(lib, v, parseLocalType)
 		case "modes":
 			p.readModes(lib, v)
+		case "names":
+			p.readNames(lib, v)
 		case "clients":
 			p.readClients(lib, v)
 		case "errors":

@@ -197,6 +197,8 @@ type Entry struct {
 	// OnError is what the library does with a delivery whose handler failed:
 	// "redeliver", "drop", "skip" (reads on; the next offset passes it).
 	OnError string
+	// NamedBy lists the options that may name the consumer at the broker, by precedence.
+	NamedBy []string
 	// Methods reports whether Func may be a struct, each of whose exported methods
 	// is then a handler.
 	Methods bool

@@ -9,8 +9,9 @@ import (
 // The first mode whose conditions hold applies. Zero fields change nothing.
 type Mode struct {
 	When []Condition
-	// Kind replaces the kind of the entry.
-	Kind Kind
+	// Kind and Confirm replace those of the entry. Confirm may be Undetermined.
+	Kind    Kind
+	Confirm string
 	// Ack and OnError take the values of the Entry fields, or Undetermined.
 	Ack, OnError string
 	// Fallback restricts Ack, OnError and Early to consumers whose receiving call
@@ -32,6 +33,31 @@ type Mode struct {
 	SkipsPending bool
 	// Buffers reports whether a publish returns while the message is only in memory.
 	Buffers bool
+	// JobTx reports whether the call returns a transaction that the library commits when the
+	// job ends, with or without an error.
+	JobTx bool
+	// Doubt is the reason why even a correct handler may lose messages, if any.
+	Doubt Doubt
+	// NoRetry describes the requests for a redelivery that have no effect.
+	NoRetry NoRetry
+}
+
+// A Doubt keeps the acknowledgements of a consumer from being safe.
+type Doubt string
+
+// The doubts.
+const (
+	DoubtUnresolved Doubt = "unresolved" // the options may select a mode that loses messages
+	DoubtUntraced   Doubt = "untraced"   // the same, unless the consumer's constructor is found
+	DoubtVolatile   Doubt = "volatile"   // the subscription ends with the process
+)
+
+// A NoRetry describes a consumer that disregards requests for a redelivery.
+type NoRetry struct {
+	// Ignores lists the result constants without an effect.
+	Ignores []string
+	// Cause and Remedy are clauses for a finding. Cause is "" in the zero value.
+	Cause, Remedy string
 }
 
 // Undetermined in Mode.Ack or Mode.OnError discards the default of the entry.
@@ -61,7 +87,7 @@ type OptionTest uint8
 const (
 	OptionSet    OptionTest = iota // Name: set to any value
 	OptionAbsent                   // !Name: certainly not set
-	OptionEquals                   // Name=value, ignoring case; an absent option is empty
+	OptionEquals                   // Name=value, with "|" between alternatives; an absent option is empty
 )
 
 func parseCondition(s string) Condition {
@@ -90,6 +116,7 @@ func modeFields() []field[Mode] {
 	return []field[Mode]{
 		{"when", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) { m.When = p.conditions(v) }},
 		wordField("kind", "", kinds(), func(m *Mode) *Kind { return &m.Kind }),
+		wordField("confirm", "", append(confirms(), Undetermined), func(m *Mode) *string { return &m.Confirm }),
 		wordField("ack", "", append(acks(), Undetermined), func(m *Mode) *string { return &m.Ack }),
 		wordField("on-error", "", append(onErrors(), Undetermined), func(m *Mode) *string { return &m.OnError }),
 		truthField("fallback", "", func(m *Mode) *bool { return &m.Fallback }),
@@ -100,11 +127,15 @@ func modeFields() []field[Mode] {
 		truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),
 		truthField("skips-pending", "", func(m *Mode) *bool { return &m.SkipsPending }),
 		truthField("buffers", "", func(m *Mode) *bool { return &m.Buffers }),
+		truthField("job-tx", "", func(m *Mode) *bool { return &m.JobTx }),
+		wordField("doubt", "", []string{string(DoubtUnresolved), string(DoubtUntraced), string(DoubtVolatile)}, func(m *Mode) *Doubt { return &m.Doubt }),
+		{"ignores", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) { m.NoRetry.Ignores = p.texts(v) }},
+		textField("cause", "", func(m *Mode) *string { return &m.NoRetry.Cause }),
+		textField("remedy", "", func(m *Mode) *string { return &m.NoRetry.Remedy }),
 	}
 }
 
-// readModes attaches modes to the functions of lib. Each key is a space-separated
-// list of names; a name without a type selects that method of every type.
+// readModes attaches modes to the functions of lib.
 func (p *problems) readModes(lib *library, section pair) {
 	fields := modeFields()
 	for _, group := range p.mapping(section.value, section.key) {
@@ -120,18 +151,37 @@ func (p *problems) readModes(lib *library, section pair) {
 			}
 			modes = append(modes, m)
 		}
-		for name := range strings.FieldsSeq(group.key) {
-			found := false
-			for i := range lib.functions {
-				if e := &lib.functions[i]; name == e.Symbol.Name || name == e.Symbol.Type+"."+e.Symbol.Name {
-					e.Modes, found = slices.Concat(e.Modes, modes), true
-				}
-			}
-			if !found {
-				p.add(group.line, "modes: %s is not among the functions above", name)
-			}
+		for _, e := range p.selected(lib, section, group) {
+			e.Modes = slices.Concat(e.Modes, modes)
 		}
 	}
+}
+
+// readNames records which options of a function name a consumer at the broker.
+func (p *problems) readNames(lib *library, section pair) {
+	for _, group := range p.mapping(section.value, section.key) {
+		for _, e := range p.selected(lib, section, group) {
+			e.NamedBy = p.texts(group)
+		}
+	}
+}
+
+// selected returns the functions in the key of group, a space-separated list of names.
+// A name without a type selects that method of every type.
+func (p *problems) selected(lib *library, section, group pair) []*Entry {
+	var out []*Entry
+	for name := range strings.FieldsSeq(group.key) {
+		before := len(out)
+		for i := range lib.functions {
+			if e := &lib.functions[i]; name == e.Symbol.Name || name == e.Symbol.Type+"."+e.Symbol.Name {
+				out = append(out, e)
+			}
+		}
+		if len(out) == before {
+			p.add(group.line, "%s: %s is not among the functions above", section.key, name)
+		}
+	}
+	return out
 }
 
 // A FinalError is an error variable or constructor that stops redelivery when a

@@ -10,6 +10,7 @@ amqp:
   # A quorum queue has a limit by default since RabbitMQ 4. A dead-letter exchange
   # alone sets none, because a requeued message does not go there.
   limit: [x-delivery-limit, x-queue-type=quorum, github.com/wagslane/go-rabbitmq.WithConsumerOptionsQueueQuorum]
+  counted: [Reject] # since RabbitMQ 4.3, a Nack is not a failed delivery
   dead-letter: [x-dead-letter-exchange]
   expiry: [x-message-ttl*1ms]
   attempts:
@@ -93,6 +94,8 @@ redis:
   after-error: backoff
 taskq:
   after-error: backoff
+github:
+  on-request: true
 http:
   idempotency-key: [Idempotency-Key, X-Idempotency-Key, PayPal-Request-Id, Repeatability-Request-ID]
 stripe:

@@ -8,6 +8,24 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
+// configureConsumer applies the modes of the calls that configure the consumer of h, and
+// of the call that declares that consumer at the broker.
+func (p *Set) configureConsumer(h *Handler, calls []ir.Call) {
+	h.configureAckMode(calls)
+	isConstructor := func(c ir.Call) bool { return c.Node.Entry.Kind == catalog.Consumer }
+	for _, c := range calls {
+		if c.Node.Mode().Doubt == catalog.DoubtUntraced && !slices.ContainsFunc(calls, isConstructor) {
+			h.Doubt = catalog.DoubtUnresolved
+		}
+		declaration, ambiguous := p.declarationOf(c)
+		if ambiguous {
+			h.Doubt = catalog.DoubtUnresolved
+		} else if declaration.Node != nil {
+			h.configureAckMode([]ir.Call{declaration})
+		}
+	}
+}
+
 // configureAckMode applies the catalog modes of the calls that configure the
 // consumer of h, in order.
 func (h *Handler) configureAckMode(calls []ir.Call) {
@@ -20,6 +38,12 @@ func (h *Handler) configureAckMode(calls []ir.Call) {
 	for _, c := range calls {
 		m := c.Node.Mode()
 		h.Cumulative = h.Cumulative || m.Covers == catalog.CoversEarlier
+		if m.Doubt != "" && m.Doubt != catalog.DoubtUntraced {
+			h.Doubt = m.Doubt
+		}
+		if m.NoRetry.Cause != "" {
+			h.NoRetry = &m.NoRetry
+		}
 		if m.Fallback && h.Ack != "" {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/directive"
 	"github.com/deliverylint/deliverylint/internal/program/summary"
 )
@@ -54,8 +55,10 @@ func (p *Set) addAnnotatedHandlers() {
 // to its method values.
 func (p *Set) declareMode(symbol string, declared Handler) {
 	for s, h := range p.roots {
-		if h.Ack == "" && (s == symbol || slices.Contains(p.UnwrapMethodValue(s), symbol)) {
-			h.Ack, h.OnError, h.Broker, h.MayAckEarly = declared.Ack, declared.OnError, cmp.Or(h.Broker, declared.Broker), false
+		isUnknown := h.Ack == "" || h.Doubt == catalog.DoubtUnresolved
+		if isUnknown && (s == symbol || slices.Contains(p.UnwrapMethodValue(s), symbol)) {
+			h.Ack, h.OnError, h.Broker = declared.Ack, declared.OnError, cmp.Or(h.Broker, declared.Broker)
+			h.MayAckEarly, h.Doubt = false, ""
 			p.roots[s] = h
 		}
 	}

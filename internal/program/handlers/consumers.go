@@ -22,6 +22,20 @@ func (p *Set) constructorCalls(f *ir.Func, v *ir.Value, lib string) []ir.Call {
 			out = append(out, c)
 		case lib != "" && (d.Kind == ir.ValueParam || d.Kind == ir.ValueField && p.prog.Whole):
 			out = append(out, p.injected(d.Func, lib)...)
+		case d.Kind == ir.ValueField:
+			out = append(out, p.ownerConstructors(d)...)
+		}
+	}
+	return out
+}
+
+// ownerConstructors returns the library calls that may have created the struct of a field,
+// such as the subscription of the channel sub.C.
+func (p *Set) ownerConstructors(field valueflow.Definition) []ir.Call {
+	var out []ir.Call
+	for _, d := range p.values.DefinitionsIn(field.Func, field.Of[0], valueflow.Search{Everywhere: true}) {
+		if c := d.Call(); isConstructor(c.Node) {
+			out = append(out, c)
 		}
 	}
 	return out

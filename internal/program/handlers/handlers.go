@@ -44,6 +44,10 @@ type Handler struct {
 	// MayAckEarly reports whether an option that can select early acknowledgement has
 	// an unknown value.
 	MayAckEarly bool
+	// Doubt is the reason why the consumer may lose messages whatever the handler does, or "".
+	Doubt catalog.Doubt
+	// NoRetry describes the requests for a redelivery that the consumer disregards, or is nil.
+	NoRetry *catalog.NoRetry
 	// AcksFailures reports whether OnError is [ir.Drop] only because the handler or its
 	// middleware acknowledges after an error. A crash before the acknowledgement still redelivers.
 	AcksFailures bool
@@ -146,7 +150,7 @@ func (p *Set) addInterfaceHandlers(t catalog.HandlerType) {
 func (p *Set) addRegisteredHandlers(f *ir.Func, n *ir.Node, setters, dropping []ir.Call) {
 	h := Handler{Discovery: ByRegistration, From: f.Package, Broker: n.Entry.Broker, Ack: n.Entry.Ack, OnError: n.Entry.OnError}
 	h.Subscriber = n.Entry.Symbol.String()
-	h.configureAckMode(append(p.consumerConfigCalls(f, n), p.settersOf(f, n, setters)...))
+	p.configureConsumer(&h, append(p.consumerConfigCalls(f, n), p.settersOf(f, n, setters)...))
 	if p.isBehind(f, n, dropping) {
 		h.dropFailures()
 	}

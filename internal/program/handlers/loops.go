@@ -138,7 +138,7 @@ func (p *Set) propagateToLoopCallees(f *ir.Func, from Handler) *Handler {
 			if from.Ack == ir.AckAuto {
 				h.Ack, h.OnError = from.Ack, from.OnError
 			}
-			h.Receive = from.Receive
+			h.Receive, h.Doubt, h.NoRetry = from.Receive, from.Doubt, from.NoRetry
 			p.roots[s], found = h, &h
 		}
 	}
@@ -158,7 +158,7 @@ func (p *Set) configureFromReceive(h *Handler, from *ir.Node, owner *ir.Func, ac
 			break
 		}
 	}
-	h.configureAckMode(makers)
+	p.configureConsumer(h, makers)
 	if h.Ack == "" && from.Envelope() != "" {
 		p.inheritFromFeeder(h, from.Envelope(), acks)
 	}

@@ -42,6 +42,8 @@ type Set struct {
 	topics       func() map[string][]ir.Text
 	// providers holds the consumer constructors whose results are returned, by library.
 	providers memo.Map[string, []ir.Call]
+	// declarations holds the calls that configure a named consumer, by library.
+	declarations memo.Map[string, []ir.Call]
 	// individual caches AcksIndividually, which is called only once discovery has ended.
 	individual memo.Map[*ir.Func, bool]
 }

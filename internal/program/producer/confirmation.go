@@ -18,11 +18,13 @@ const (
 	Confirmed
 	Deferred
 	Unsupported
+	StatusUnread
 	Misconfigured
 	ConfirmsOff
 	ConfirmsUnread
 	ResultsUnread
 	Unawaited
+	ReadEarly
 	Detached
 	FailuresUnread
 )
@@ -34,11 +36,13 @@ func (c Confirmation) String() string {
 		Confirmed:      "the function waits for the broker's confirmation",
 		Deferred:       "the outcome is passed to other code",
 		Unsupported:    "the broker does not confirm that it has stored the message",
+		StatusUnread:   "the status in the result is not read",
 		Misconfigured:  "an option of the client turns confirmations off",
 		ConfirmsOff:    "publisher confirms are not enabled",
 		ConfirmsUnread: "publisher confirms are never read",
 		ResultsUnread:  "delivery results are never read",
 		Unawaited:      "the result is discarded",
+		ReadEarly:      "the result is read although the broker may not have answered",
 		Detached:       "only a background goroutine reads the result",
 		FailuresUnread: "the failed entries of the batch are not read",
 	}[c]
@@ -84,6 +88,8 @@ func (p *Publish) callConfirmation() Confirmation {
 		return Deferred
 	case len(spec.Enable) > 0 && !p.uses(spec.Enable):
 		return p.ifVisible(ConfirmsOff)
+	case spec.Status != "" && use.Result != ir.ResultRead:
+		return StatusUnread
 	case spec.Future || spec.Callback != catalog.NoArg || len(spec.Failures) > 0 || len(spec.Results) > 0:
 		return p.resultConfirmation()
 	case len(p.index.rules(p.library, spec.Name, []catalog.Trait{catalog.NoConfirms})) > 0:
@@ -99,6 +105,8 @@ func (p *Publish) resultConfirmation() Confirmation {
 		return Confirmed
 	case result == ir.ResultPassed:
 		return Deferred
+	case result == ir.ResultEarly:
+		return ReadEarly
 	case p.uses(spec.Results):
 		if len(spec.Enable) > 0 && p.precedes(func(n *ir.Node) bool { return len(n.Consumed()) > 0 }) {
 			return Confirmed

@@ -129,7 +129,11 @@ func RightLimit(ch *amqp.Channel, db *sql.DB) error {
 	}
 	for d := range deliveries {
 		if err := apply(db, d.Body); err != nil {
-			d.Nack(false, true) // verdict delivery-limit
+			d.Reject(true) // verdict delivery-limit
+			continue
+		}
+		if err := apply(db, d.Body[1:]); err != nil {
+			d.Nack(false, true) // verdict broker-settings
 			continue
 		}
 		d.Ack(false)

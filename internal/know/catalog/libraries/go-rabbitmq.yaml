@@ -11,9 +11,18 @@ functions:
   Publisher.Publish: {kind: publish, confirm: none, payload: 0, key: 1}
   Publisher.PublishWithContext: {kind: publish, confirm: none, payload: 1, key: 2}
   Publisher.PublishWithDeferredConfirmWithContext: {kind: publish, confirm: async, payload: 1, key: 2}
+  NewConsumer: {kind: consumer, topic: 1}
   # The handler returns what becomes of the delivery: Ack, NackDiscard,
   # NackRequeue, or Manual.
   Consumer.Run: {kind: handler, func: 0, ack: return, on-error: redeliver}
+modes:
+  Run:
+    - {doubt: untraced}
+  # With automatic acks, the handler's result is ignored.
+  NewConsumer:
+    - {when: [WithConsumerOptionsConsumerAutoAck=true], ack: auto, on-error: drop, early: true, report-here: true}
+    - {when: ["WithConsumerOptionsConsumerAutoAck=|false"]}
+    - {doubt: unresolved}
 errors:
   Ack: ack
   NackDiscard: nack

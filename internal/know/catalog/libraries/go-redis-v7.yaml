@@ -44,6 +44,8 @@ functions:
   Cmdable.XRead: {kind: receive, ack: none, on-error: skip}
   cmdable.XAck: {kind: ack}
   Cmdable.XAck: {kind: ack}
+  cmdable.XDel: {kind: ack}
+  Cmdable.XDel: {kind: ack}
   # A pop takes the element off: a crash after it loses it.
   cmdable.BLPop: {kind: receive, ack: auto, on-error: drop}
   Cmdable.BLPop: {kind: receive, ack: auto, on-error: drop}
@@ -163,8 +165,6 @@ functions:
   Cmdable.Eval: {kind: script, key: 1}
   cmdable.EvalSha: {kind: script, key: 1}
   Cmdable.EvalSha: {kind: script, key: 1}
-  cmdable.XDel: {kind: ignore}
-  Cmdable.XDel: {kind: ignore}
   cmdable.XTrim: {kind: ignore}
   Cmdable.XTrim: {kind: ignore}
   cmdable.XLen: {kind: ignore}

@@ -66,6 +66,13 @@ functions:
   cmdable.XAck: {kind: ack}
   Cmdable.XAck: {kind: ack}
   StreamCmdable.XAck: {kind: ack, only: [github.com/redis/go-redis/v9]}
+  # A pending entry that was deleted is read again without its fields.
+  cmdable.XDel: {kind: ack}
+  Cmdable.XDel: {kind: ack}
+  StreamCmdable.XDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
+  cmdable.XDelEx: {kind: ack, only: [github.com/redis/go-redis/v9]}
+  Cmdable.XDelEx: {kind: ack, only: [github.com/redis/go-redis/v9]}
+  StreamCmdable.XDelEx: {kind: ack, only: [github.com/redis/go-redis/v9]}
   cmdable.XAckDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
   Cmdable.XAckDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
   StreamCmdable.XAckDel: {kind: ack, only: [github.com/redis/go-redis/v9]}
@@ -269,9 +276,6 @@ functions:
   cmdable.EvalSha: {kind: script, key: 2}
   Cmdable.EvalSha: {kind: script, key: 2}
   ScriptingFunctionsCmdable.EvalSha: {kind: script, key: 2, only: [github.com/redis/go-redis/v9]}
-  cmdable.XDel: {kind: ignore}
-  Cmdable.XDel: {kind: ignore}
-  StreamCmdable.XDel: {kind: ignore, only: [github.com/redis/go-redis/v9]}
   cmdable.XTrim: {kind: ignore, only: [github.com/go-redis/redis/v8]}
   Cmdable.XTrim: {kind: ignore, only: [github.com/go-redis/redis/v8]}
   cmdable.XTrimMaxLen: {kind: ignore}

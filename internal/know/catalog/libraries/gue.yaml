@@ -28,8 +28,13 @@ functions:
   Client.LockJob: {kind: receive, ack: explicit, on-error: redeliver}
   Client.LockJobByID: {kind: receive, ack: explicit, on-error: redeliver}
   # The transaction that locks the job: what is written in it commits with the
-  # job's end.
+  # job's end, even if the handler returns an error.
   Job.Tx: {kind: bind}
   Job.Delete: {kind: ack}
   Job.Done: {kind: ack}
   Job.Error: {kind: nack, on-error: redeliver}
+modes:
+  Job.Tx:
+    - {job-tx: true}
+errors:
+  ErrDiscardJob: ack

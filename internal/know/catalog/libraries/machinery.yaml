@@ -13,7 +13,7 @@ functions:
   Server.SendGroupWithContext: {kind: publish, confirm: sync, payload: 1}
   Server.SendChord: {kind: publish, confirm: sync, payload: 0}
   Server.SendChordWithContext: {kind: publish, confirm: sync, payload: 1}
-  # A task that returns a plain error is marked failed; only a retry count or
-  # ErrRetryTaskLater runs it again.
-  Server.RegisterTask: {kind: handler, func: 1, topic: 0, ack: return, on-error: drop}
-  Server.RegisterTasks: {kind: handler, func: 0, ack: return, on-error: drop}
+  # A task that returns a plain error is marked failed. It runs again after ErrRetryTaskLater,
+  # with a retry count, or after a crash if the broker is AMQP, SQS or Pub/Sub.
+  Server.RegisterTask: {kind: handler, func: 1, topic: 0, ack: return, on-error: skip}
+  Server.RegisterTasks: {kind: handler, func: 0, ack: return, on-error: skip}

@@ -14,10 +14,20 @@ functions:
   StreamConsumerManager.CreateOrUpdateConsumer: {kind: consumer}
   StreamConsumerManager.CreateConsumer: {kind: consumer}
   StreamConsumerManager.UpdateConsumer: {kind: consumer}
+  StreamConsumerManager.CreateOrUpdatePushConsumer: {kind: consumer}
+  StreamConsumerManager.CreatePushConsumer: {kind: consumer}
+  StreamConsumerManager.UpdatePushConsumer: {kind: consumer}
+  StreamConsumerManager.Consumer: {kind: consumer}
+  StreamConsumerManager.PushConsumer: {kind: consumer}
   StreamConsumerManager.OrderedConsumer: {kind: consumer}
   ConsumerManager.CreateOrUpdateConsumer: {kind: consumer}
   ConsumerManager.CreateConsumer: {kind: consumer}
   ConsumerManager.UpdateConsumer: {kind: consumer}
+  ConsumerManager.CreateOrUpdatePushConsumer: {kind: consumer}
+  ConsumerManager.CreatePushConsumer: {kind: consumer}
+  ConsumerManager.UpdatePushConsumer: {kind: consumer}
+  ConsumerManager.Consumer: {kind: consumer}
+  ConsumerManager.PushConsumer: {kind: consumer}
   ConsumerManager.OrderedConsumer: {kind: consumer}
   Publisher.Publish: {kind: publish, confirm: sync, topic: 1, payload: 2}
   Publisher.PublishMsg: {kind: publish, confirm: sync, payload: 1}
@@ -46,11 +56,20 @@ functions:
   KeyValue.Create: {kind: dedupe, key: 1}
 modes:
   # AckAllPolicy is 1 and AckNonePolicy is 2.
-  CreateOrUpdateConsumer CreateConsumer UpdateConsumer:
+  CreateOrUpdateConsumer CreateConsumer UpdateConsumer CreateOrUpdatePushConsumer CreatePushConsumer UpdatePushConsumer:
+    - {when: ["AckPolicy=|0"]}
     - {when: [AckPolicy=1], covers: earlier}
     - {when: [AckPolicy=2], ack: auto, on-error: drop, early: true}
+    - {doubt: unresolved}
   OrderedConsumer:
-    - {ack: auto, on-error: drop}
+    - ack: auto
+      on-error: drop
+      cause: an ordered consumer does not redeliver
+      remedy: use a durable consumer with explicit acks
+names:
+  CreateOrUpdateConsumer CreateConsumer UpdateConsumer CreateOrUpdatePushConsumer CreatePushConsumer UpdatePushConsumer: [Durable, Name]
+  StreamConsumerManager.Consumer StreamConsumerManager.PushConsumer: ["#2"]
+  ConsumerManager.Consumer ConsumerManager.PushConsumer: ["#1"]
 clients:
   # PublishAsyncComplete waits for the answers but does not report failures.
   - publishes: [PublishAsync, PublishMsgAsync]

@@ -12,6 +12,8 @@ messages:
   # The time tells apart the messages of a stream that was deleted and created again.
   Msg: {id: [Metadata.Stream, Metadata.Sequence.Stream, Metadata.Timestamp.UnixNano]}
 functions:
+  JetStreamManager.AddConsumer: {kind: consumer}
+  JetStreamManager.UpdateConsumer: {kind: consumer}
   JetStream.PullSubscribe: {kind: consumer, topic: 0}
   JetStream.SubscribeSync: {kind: consumer, topic: 0}
   JetStream.QueueSubscribeSync: {kind: consumer, topic: 0}
@@ -88,7 +90,11 @@ modes:
     - {ack: auto, on-error: drop}
   JetStream.Subscribe JetStream.QueueSubscribe:
     - {when: [AckNone], ack: auto, on-error: drop, early: true}
-    - {when: [OrderedConsumer], ack: auto, on-error: drop}
+    - when: [OrderedConsumer]
+      ack: auto
+      on-error: drop
+      cause: an ordered consumer does not redeliver
+      remedy: use a durable consumer with explicit acks
     - {when: [ManualAck, AckAll], ack: explicit, on-error: redeliver, covers: earlier}
     - {when: [ManualAck], ack: explicit, on-error: redeliver}
     - {when: ["!ManualAck", AckAll], ack: return, on-error: skip, covers: earlier}
@@ -96,7 +102,22 @@ modes:
     - {ack: unknown, on-error: unknown}
   PullSubscribe JetStream.SubscribeSync JetStream.QueueSubscribeSync JetStream.ChanSubscribe JetStream.ChanQueueSubscribe:
     - {when: [AckNone], ack: auto, on-error: drop, early: true}
+    - when: [OrderedConsumer]
+      ack: auto
+      on-error: drop
+      cause: an ordered consumer does not redeliver
+      remedy: use a durable consumer with explicit acks
     - {when: [AckAll], covers: earlier}
+  # Unlike in package jetstream, the zero AckPolicy is AckNonePolicy. AckAllPolicy is 1.
+  AddConsumer UpdateConsumer:
+    - {when: ["AckPolicy=|0"], ack: auto, on-error: drop, early: true, report-here: true}
+    - {when: [AckPolicy=1], covers: earlier}
+    - {when: [AckPolicy=2]}
+    - {doubt: unresolved}
+names:
+  AddConsumer UpdateConsumer: [Durable, Name]
+  JetStream.Subscribe JetStream.SubscribeSync JetStream.ChanSubscribe: [Bind, Durable, ConsumerName]
+  JetStream.QueueSubscribe JetStream.QueueSubscribeSync JetStream.ChanQueueSubscribe PullSubscribe: [Bind, Durable, ConsumerName, "#1"]
 clients:
   # Close writes the buffer to the socket, and so does a request.
   - publishes: [Conn.Publish, Conn.PublishMsg, Conn.PublishRequest]

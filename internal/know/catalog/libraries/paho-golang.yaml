@@ -18,3 +18,11 @@ functions:
   ConnectionManager.Publish: {kind: publish, confirm: sync, payload: 1, only: [github.com/eclipse/paho.golang/autopaho]}
   ConnectionManager.PublishViaQueue: {kind: publish, confirm: async, payload: 1, only: [github.com/eclipse/paho.golang/autopaho]}
   ConnectionManager.AddOnPublishReceived: {kind: handler, func: 0, only: [github.com/eclipse/paho.golang/autopaho]}
+modes:
+  # With QoS 0 a publish only writes to the socket. Method 1 is PublishMethod_AsyncSend,
+  # whose outcome cannot be read.
+  Publish PublishWithOptions:
+    - {when: ["QoS=|0"], confirm: none}
+    - {when: [Method=1], confirm: none}
+    - {when: ["QoS=1|2", "Method=|0"]}
+    - {confirm: unknown}

@@ -26,4 +26,4 @@ modes:
     - {when: ["#1=1"], ack: return, on-error: skip}
     - {ack: unknown, on-error: unknown}
 clients:
-  - {publishes: [Publish], future: true, qos: 1}
+  - {publishes: [Publish], future: true, qos: 1, timed-wait: WaitTimeout}

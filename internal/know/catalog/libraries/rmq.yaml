@@ -16,7 +16,8 @@ functions:
   Queue.AddBatchConsumer: {kind: handler, func: 3, ack: explicit, on-error: redeliver}
   Delivery.Ack: {kind: ack}
   Delivery.Reject: {kind: nack, on-error: drop}
-  Delivery.Push: {kind: requeue}
+  # The delivery moves to the push queue or, if none is set, to the rejected list.
+  Delivery.Push: {kind: nack, on-error: drop}
 handlers:
   - {interface: Consumer, method: Consume, ack: explicit, on-error: redeliver}
   - {interface: BatchConsumer, method: Consume, ack: explicit, on-error: redeliver}

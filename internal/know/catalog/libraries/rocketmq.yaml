@@ -14,6 +14,8 @@ functions:
   # A half message: consumers see it only once the listener says that the local
   # transaction committed, and the broker asks when nobody says.
   TransactionProducer.SendMessageInTransaction: {kind: ignore, only: [github.com/apache/rocketmq-client-go/v2]}
+  NewPushConsumer: {kind: consumer, only: [github.com/apache/rocketmq-client-go/v2]}
+  NewPullConsumer: {kind: consumer, only: [github.com/apache/rocketmq-client-go/v2]}
   PushConsumer.Subscribe: {kind: handler, func: 2, topic: 0, ack: return, on-error: redeliver, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.Pull: {kind: receive, ack: offset, on-error: skip, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.PullFrom: {kind: receive, ack: offset, on-error: skip, only: [github.com/apache/rocketmq-client-go/v2]}
@@ -22,6 +24,24 @@ functions:
   PullConsumer.UpdateOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
   PullConsumer.PersistOffset: {kind: ack, only: [github.com/apache/rocketmq-client-go/v2]}
 modes:
+  PushConsumer.Subscribe PullConsumer.Poll:
+    - {doubt: untraced}
+  # BroadCasting is 0 and Clustering is 1. Without AutoCommit, an orderly consumer has other results.
+  NewPushConsumer:
+    - when: [WithConsumerOrder=true, "WithAutoCommit=|true"]
+      ignores: [ConsumeRetryLater, Rollback]
+      cause: an orderly consumer retries only after SuspendCurrentQueueAMoment
+      remedy: return consumer.SuspendCurrentQueueAMoment
+    - when: ["WithConsumerOrder=|false", WithConsumerModel=0]
+      on-error: skip
+      ignores: [ConsumeRetryLater, Rollback, SuspendCurrentQueueAMoment]
+      cause: a broadcasting consumer does not retry
+      remedy: retry in the handler, or consume with the model Clustering
+    - {when: ["WithConsumerOrder=|false", "WithConsumerModel=|1"]}
+    - {doubt: unresolved}
+  NewPullConsumer:
+    - {when: ["WithConsumerModel=|1"]}
+    - {doubt: unresolved}
   # ConsumeSuccess is 0. Any other result sends the messages back to the broker.
   PullConsumer.ACK:
     - {when: ["#2=0"], kind: ack}
@@ -29,6 +49,9 @@ modes:
 errors:
   ConsumeSuccess: ack
   ConsumeRetryLater: requeue
+  Rollback: requeue
   SuspendCurrentQueueAMoment: requeue
 clients:
+  # A flush or replica timeout is not an error.
+  - {publishes: [SendSync], status: Status}
   - {publishes: [SendAsync], callback: 1}

@@ -13,8 +13,11 @@ functions:
   Conn.QueueSubscribe: {kind: handler, topic: 0, func: 2, ack: explicit, on-error: redeliver}
   Msg.Ack: {kind: ack}
 modes:
+  # The server forgets a subscription without a durable name when its client goes away.
   Subscribe QueueSubscribe:
-    - {when: [SetManualAckMode], ack: explicit, on-error: redeliver}
+    - {when: [SetManualAckMode, DurableName], ack: explicit, on-error: redeliver}
+    - {when: [SetManualAckMode, "!DurableName"], ack: explicit, on-error: redeliver, doubt: volatile}
+    - {when: [SetManualAckMode], ack: explicit, on-error: redeliver, doubt: unresolved}
     - {when: ["!SetManualAckMode"], ack: return, on-error: skip}
     - {ack: unknown, on-error: unknown}
 clients:

@@ -10,7 +10,7 @@ functions:
   # Waits for the broker only with the option SendOpt.Receipt.
   Conn.Send: {kind: publish, confirm: none, topic: 0, payload: 2}
   Transaction.Send: {kind: publish, confirm: none, topic: 0, payload: 2}
-  # Explicit unless the subscription's mode is AckAuto.
+  Conn.Subscribe: {kind: consumer, topic: 0}
   Subscription.Read: {kind: receive, ack: explicit, on-error: redeliver}
   Conn.Ack: {kind: ack}
   Conn.Nack: {kind: nack}
@@ -23,3 +23,12 @@ functions:
   Transaction.CommitWithReceipt: {kind: ignore}
   Transaction.Abort: {kind: ignore}
   Transaction.AbortWithReceipt: {kind: ignore}
+modes:
+  Read:
+    - {doubt: untraced}
+  # AckAuto is 0, AckClient is 1 and AckClientIndividual is 2.
+  Subscribe:
+    - {when: ["#1=0"], ack: auto, on-error: drop, early: true, report-here: true}
+    - {when: ["#1=1"], ack: explicit, on-error: redeliver, covers: earlier}
+    - {when: ["#1=2"], ack: explicit, on-error: redeliver}
+    - {doubt: unresolved}

@@ -1,0 +1,69 @@
+package handlers
+
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
+
+// This file connects a subscription to the call that declares its consumer at the broker.
+// Only the consumer's name relates them:
+//
+//	js.AddConsumer("ORDERS", &nats.ConsumerConfig{Durable: "billing"})
+//	js.Subscribe("orders", handle, nats.Bind("ORDERS", "billing"))
+
+// declarationOf returns the call that configures the consumer that use names, if there is one.
+// It is ambiguous if several calls may, or one by an unknown name, and the choice matters.
+func (p *Set) declarationOf(use ir.Call) (declaration ir.Call, ambiguous bool) {
+	name, ok := consumerName(use.Node)
+	if !ok || isDeclaration(use.Node) {
+		return ir.Call{}, false
+	}
+	var certain, possible []ir.Call
+	for _, c := range p.declarations.Get(use.Node.Entry.Symbol.Package, p.findDeclarations) {
+		switch declared, _ := consumerName(c.Node); {
+		case declared == name && (name != unknownName || c.Func == use.Func):
+			certain = append(certain, c)
+		case declared == unknownName, name == unknownName:
+			possible = append(possible, c)
+		}
+	}
+	if len(certain) == 0 {
+		return ir.Call{}, slices.ContainsFunc(possible, func(c ir.Call) bool { return c.Node.Mode().Early })
+	}
+	first := certain[0].Node.Mode()
+	return certain[0], slices.ContainsFunc(certain, func(c ir.Call) bool { return c.Node.Mode().Ack != first.Ack })
+}
+
+const unknownName = "?"
+
+// consumerName returns the name that n gives to a consumer, which is unknownName if it is not constant.
+func consumerName(n *ir.Node) (name string, ok bool) {
+	for _, option := range n.Entry.NamedBy {
+		if name, _ := n.SettingOf(option); name != "" {
+			return name, true
+		}
+	}
+	return "", false
+}
+
+// isDeclaration reports whether n configures a named consumer without subscribing to a topic.
+func isDeclaration(n *ir.Node) bool {
+	e := n.Entry
+	return e != nil && e.Kind == catalog.Consumer && e.Topic == catalog.NoArg && len(e.NamedBy) > 0 && len(e.Modes) > 0
+}
+
+// findDeclarations returns the declarations that use the package lib.
+func (p *Set) findDeclarations(lib string) []ir.Call {
+	var out []ir.Call
+	for _, s := range p.prog.Order {
+		f := p.prog.Funcs[s]
+		for n := range f.Calls() {
+			if !f.Test && isDeclaration(n) && n.Entry.Symbol.Package == lib {
+				out = append(out, ir.Call{Func: f, Node: n})
+			}
+		}
+	}
+	return out
+}
