@@ -16,7 +16,7 @@ import (
 // later work, or a failure with a later ack. A candidate is a finding unless an exemption
 // applies. foreign.go moves those in dependencies to the module's handlers, loststeps.go adds
 // the failures beside other work, lostretries.go those that the broker does not redeliver, and
-// handoffs.go the handoffs that the walk does not see.
+// handoffs.go and sockets.go the handoffs and writes that the walk does not see.
 // Every other acknowledgement is safe unless sites.go finds a doubt.
 func Run(pass *check.Pass) {
 	c, candidates := newChecker(pass)
@@ -25,6 +25,7 @@ func Run(pass *check.Pass) {
 	c.reportLostRetries()
 	c.reportForwarders()
 	c.reportFanOuts()
+	c.reportSocketForwarders()
 	c.addExplicitAcks()
 	c.addImplicitAcks()
 	c.addReceives()

@@ -283,11 +283,29 @@ func refusedElsewhere(s candidate) verdict.Reason {
 	return verdict.Reason{}
 }
 
-// handlesErrorOf reports whether n runs only if the call has failed.
+// handlesErrorOf reports whether n runs only if the call has failed, or in a branch that this
+// failure shares with others.
 func handlesErrorOf(call paths.Frame, n *ir.Node) bool {
-	return slices.ContainsFunc(cfg.NewGraph(call.Func).Decisions(n), func(d cfg.Decision) bool {
-		return d.RequiresError() && slices.Contains(cfg.Sources(call.Func, d.If.Key), call.Node)
-	})
+	f, g := call.Func, cfg.NewGraph(call.Func)
+	requiresError := func(d cfg.Decision) bool { return d.RequiresError() && mayTestErrorOf(d.If, call) }
+	sharesBranch := func(b ir.Block) bool {
+		side := b.If.SideWith(ir.Yes)
+		return mayTestErrorOf(b.If, call) && side >= 0 && isSharedFailureBranch(f, b.Succs[side]) && g.Dominates(b.Succs[side], g.BlockOf(n))
+	}
+	return slices.ContainsFunc(g.Decisions(n), requiresError) || slices.ContainsFunc(f.Blocks, sharesBranch)
+}
+
+// isSharedFailureBranch reports whether several tests lead to a block, and none because a call
+// has succeeded. The code after an if statement is not such a block, but this body is:
+//
+//	if decode(r) != nil || save(o) != nil { w.WriteHeader(500) }
+func isSharedFailureBranch(f *ir.Func, block int) bool {
+	isOtherEntry := func(pred int) bool {
+		b, side := f.Blocks[pred], cfg.ErrorSide(f, pred)
+		return len(b.Succs) != 2 || side >= 0 && b.Succs[side] != block
+	}
+	preds := f.Blocks[block].Preds
+	return len(preds) > 1 && !cfg.InLoop(f, block, block) && !slices.ContainsFunc(preds, isOtherEntry)
 }
 
 // unconfirmedResponse applies if an endpoint that confirms requests by its body returns

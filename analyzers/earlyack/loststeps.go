@@ -269,7 +269,7 @@ func (c *checker) mayAckFrom(at paths.Frame, blocks []int) bool {
 		return cfg.MayFollowError(f, at.Node, func(n *ir.Node) bool { return n.Kind == ir.NodeReturn && n.Err.Const != ir.Yes })
 	}
 	return cfg.Reaches(func(b int) bool {
-		return cfg.HasNode(f, b, func(n *ir.Node) bool { return n.HasEffect(acks) })
+		return cfg.HasNode(f, b, func(n *ir.Node) bool { return n.HasEffect(acks) && !n.AcksPrefix() })
 	}, func(b int) []int { return inIteration(at, f.Blocks[b].Succs) }, inIteration(at, blocks)...)
 }
 

@@ -260,6 +260,9 @@ func setAutoAcked(p *paths.Path, modeCall ir.Call) {
 // is outstanding.
 func ack(p *paths.Path, ev paths.Event) {
 	p.Observe(verdict.AckAfterEffects.Reason()) // unless a candidate covers the site
+	if ev.Node.AcksPrefix() && p.Has(failed) && !p.Has(swallowed) {
+		return // the message that has just failed is not among them
+	}
 	covers := ev.Node.Mode().Covers
 	if covers == catalog.CoversMarked {
 		// Only a message that the code has moved past can be behind a later mark.

@@ -32,7 +32,7 @@ func (c *checker) addExplicitAcks() {
 				verdict.FirstCase(f, c.declaredLoss),
 				c.pass.LimitWithin(f), c.pass.LimitBefore(o.Path),
 				c.unchecked.Within(f), c.unchecked.Before(o.Path),
-				verdict.FirstCase(o.Path[0], c.untracedHandoff, c.unresolvedOption, c.failureInEarlierLoop),
+				verdict.FirstCase(o.Path[0], c.untracedHandoff, c.unresolvedOption, c.failureInEarlierLoop, c.ackedForCaller),
 				o.Reason)
 		}
 		c.pass.Add(check.Site{Kind: verdict.Ack, At: o.ReportedFrame(), Calls: o.Path}, why)

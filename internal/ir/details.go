@@ -57,6 +57,8 @@ type Details struct {
 	FinalError catalog.Kind
 	// RetryResult names the library constant with which a NodeReturn asks for a redelivery, or is "".
 	RetryResult string
+	// AcksPrefix reports whether an ack covers only the messages of a batch before the current one.
+	AcksPrefix bool
 	// FailedItem is set if the call can fail for an item of a batch that a later loop visits again.
 	FailedItem *ItemRoute
 	// NewJob is the kind of job that the call enqueues under a new ID. It is "" if the kind is
@@ -163,6 +165,7 @@ func (n *Node) Received() []*Value                 { return n.details().Received
 func (n *Node) Sent() []*Value                     { return n.details().Sent }
 func (n *Node) Consumed() []*Value                 { return n.details().Consumed }
 func (n *Node) RetryResult() string                { return n.details().RetryResult }
+func (n *Node) AcksPrefix() bool                   { return n.details().AcksPrefix }
 func (n *Node) FinalError() catalog.Kind           { return n.details().FinalError }
 func (n *Node) FailedItem() *ItemRoute             { return n.details().FailedItem }
 func (n *Node) NewJob() string                     { return n.details().NewJob }

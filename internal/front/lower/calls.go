@@ -38,7 +38,7 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 		_, channel := v.Type().Underlying().(*types.Chan)
 		n.ReturnsChan = n.ReturnsChan || channel
 	}
-	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i), ignoresResults(i)
+	n.ErrIgnored, n.ResultsIgnored = n.ErrResult && ignoresError(i) && !b.readsErrorFromRows(i.Value()), ignoresResults(i)
 	n.ErrEscapes = n.ErrResult && errorEscapes(i.Value())
 	if call := i.Value(); call != nil && n.ErrResult {
 		n.Edit().FailedItem = b.branches.failedItemRoute(call)
@@ -53,6 +53,9 @@ func (b *funcBuilder) call(i ssa.CallInstruction) *ir.Node {
 	if n.Entry = b.entries.of(c); n.Entry != nil {
 		n.Edit().Settings = b.settings(n.Entry, i)
 		n.SpecializeEntry()
+		if n.Entry.Kind == catalog.Ack && slices.ContainsFunc(c.Args, precedesCurrentItem) {
+			n.Edit().AcksPrefix = true
+		}
 	}
 	n.KeyAccess = b.keys.keyAccess(n, c)
 	if n.Entry != nil {

@@ -92,6 +92,9 @@ func (b *outcomeBuilder) callKey(c *ssa.Call, isBool bool) ir.Key {
 		k.Bool = isBool // cmd.Result() yields both a bool and an error
 		return k
 	}
+	if query := b.collectedQuery(c); query != nil {
+		return b.callKey(query, false)
+	}
 	if !c.Call.IsInvoke() {
 		if k := b.wrappedKey(c); k.IsTracked() {
 			return k

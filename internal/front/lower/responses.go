@@ -16,7 +16,8 @@ import (
 // along with a response writer.
 func response(c *ssa.CallCommon) ir.Response {
 	recv, args := ssax.ReceiverAndArgs(c)
-	through := recv != nil && ssax.IsResponder(recv.Type())
+	wrapped := wrapsResponder(recv)
+	through := wrapped || recv != nil && ssax.IsResponder(recv.Type())
 	if !through && !slices.ContainsFunc(args, isResponderArg) {
 		return ir.NoResponse
 	}
@@ -33,6 +34,9 @@ func response(c *ssa.CallCommon) ir.Response {
 		}
 	}
 	name := ssax.CalleeName(c)
+	if wrapped && heuristic.ErrorResponseFunc.Matches(name) {
+		return ir.ResponseUnknown
+	}
 	if through {
 		if heuristic.StatusMethod.Matches(name) || len(args) > 0 && decidesStatus(args[0].Type()) {
 			return ir.ResponseUnknown
@@ -43,6 +47,12 @@ func response(c *ssa.CallCommon) ir.Response {
 		return ir.ResponseUnknown // the helper may set any status
 	}
 	return ir.NoResponse
+}
+
+// wrapsResponder reports whether v is made from nothing but a response writer, as in render.New(w).
+func wrapsResponder(v ssa.Value) bool {
+	made, ok := v.(*ssa.Call)
+	return ok && !made.Call.IsInvoke() && made.Call.Signature().Recv() == nil && len(made.Call.Args) == 1 && isResponderArg(made.Call.Args[0])
 }
 
 // decidesStatus reports whether a first argument of type t may select the status of a response:

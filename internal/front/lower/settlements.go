@@ -4,6 +4,7 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/ssa"
 
@@ -42,4 +43,35 @@ func (ix *funcIndex) settlement(v ssa.Value) catalog.FinalError {
 		}
 	}
 	return catalog.FinalError{}
+}
+
+// precedesCurrentItem reports whether v holds only elements before the one at which a loop over
+// a batch stands: batch[:i] or batch[i-1], where the function also reads batch[i].
+func precedesCurrentItem(v ssa.Value) bool {
+	if elements, _ := ssax.VariadicArgs(v); len(elements) == 1 {
+		v = elements[0]
+	}
+	var batch, index ssa.Value
+	switch v := v.(type) {
+	case *ssa.Slice:
+		batch, index = v.X, v.High
+	case *ssa.UnOp:
+		if element, ok := v.X.(*ssa.IndexAddr); ok {
+			batch, index = element.X, successorOf(element.Index)
+		}
+	}
+	return index != nil && index.Referrers() != nil && slices.ContainsFunc(*index.Referrers(), func(use ssa.Instruction) bool {
+		current, ok := use.(*ssa.IndexAddr)
+		return ok && current.X == batch
+	})
+}
+
+// successorOf returns i if v is i - 1, and otherwise nil.
+func successorOf(v ssa.Value) ssa.Value {
+	if diff, ok := v.(*ssa.BinOp); ok && diff.Op == token.SUB {
+		if one, ok := diff.Y.(*ssa.Const); ok && one.Int64() == 1 {
+			return diff.X
+		}
+	}
+	return nil
 }

@@ -33,6 +33,8 @@ type Mode struct {
 	SkipsPending bool
 	// Buffers reports whether a publish returns while the message is only in memory.
 	Buffers bool
+	// ErrorInRows reports whether the rows that a query returns report its error too.
+	ErrorInRows bool
 	// JobTx reports whether the call returns a transaction that the library commits when the
 	// job ends, with or without an error.
 	JobTx bool
@@ -127,6 +129,7 @@ func modeFields() []field[Mode] {
 		truthField("lease", "", func(m *Mode) *bool { return &m.Lease }),
 		truthField("skips-pending", "", func(m *Mode) *bool { return &m.SkipsPending }),
 		truthField("buffers", "", func(m *Mode) *bool { return &m.Buffers }),
+		truthField("error-in-rows", "", func(m *Mode) *bool { return &m.ErrorInRows }),
 		truthField("job-tx", "", func(m *Mode) *bool { return &m.JobTx }),
 		wordField("doubt", "", []string{string(DoubtUnresolved), string(DoubtUntraced), string(DoubtVolatile)}, func(m *Mode) *Doubt { return &m.Doubt }),
 		{"ignores", "", shape{form: formTexts}, func(p *problems, m *Mode, v pair) { m.NoRetry.Ignores = p.texts(v) }},

@@ -16,6 +16,9 @@ func IsInertStdlib(importPath string) bool {
 // WaitsForGoroutines reports whether the function blocks until a group of goroutines is done.
 func WaitsForGoroutines(symbol string) bool { return symbol == "(*sync.WaitGroup).Wait" }
 
+// WritesToSocket reports whether the function or interface method sends data on a network connection.
+func WritesToSocket(symbol string) bool { return oneOf(symbol, "net.Conn.Write", "(*net.conn).Write") }
+
 // ComparesSecrets reports whether the function compares two values in constant time.
 func ComparesSecrets(symbol string) bool {
 	return oneOf(symbol, "crypto/hmac.Equal", "crypto/subtle.ConstantTimeCompare")

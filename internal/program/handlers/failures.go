@@ -112,7 +112,9 @@ func mayExitUnacked(f *ir.Func, from int, heads []int) bool {
 }
 
 func blockAcks(f *ir.Func, block int) bool {
-	return cfg.HasNode(f, block, func(n *ir.Node) bool { return hasEffectKind(n, catalog.Ack) && n.Mode().Covers != catalog.CoversMarked })
+	return cfg.HasNode(f, block, func(n *ir.Node) bool {
+		return hasEffectKind(n, catalog.Ack) && n.Mode().Covers != catalog.CoversMarked && !n.AcksPrefix()
+	})
 }
 
 // loopFailureBehavior reports whether the loop around receive from may continue,

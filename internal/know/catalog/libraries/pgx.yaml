@@ -38,3 +38,6 @@ functions:
   Tx.Prepare: {kind: ignore}
   # A batch does nothing until it is sent; who sends it is another value.
   Batch.Queue: {kind: sql, handle: none, sql: 0}
+modes:
+  Query:
+    - {error-in-rows: true}

@@ -46,3 +46,6 @@ functions:
   Tx.CopyFrom: {kind: write, op: insert, entity: 1}
   Tx.SendBatch: {kind: write}
   Tx.Prepare: {kind: ignore}
+modes:
+  Query:
+    - {error-in-rows: true}

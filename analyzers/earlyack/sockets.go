@@ -1,0 +1,76 @@
+package earlyack
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
+)
+
+// This file checks the consumers without an effect that the walk follows. A write to a socket
+// is not one, since beside other work it only notifies a client.
+
+// reportSocketForwarders reports the acks that precede the only work of a consumer:
+//
+//	m.Ack(); conn.Write(m.Body)
+func (c *checker) reportSocketForwarders() {
+	for _, o := range c.walker.Observations() {
+		ack := o.ReportedFrame()
+		if o.Effect == nil || !acks(o.Effect) || c.pass.Covers(o.Node()) || c.declaredLoss(ack.Func).IsValid() {
+			continue
+		}
+		for _, at := range append(c.takersOf(o.Path[0].Func), ir.Call(o.Path[0])) {
+			if write := c.soleSocketWrite(at); write != nil {
+				f := ack.Finding(Name, beforeEffect)
+				f.Message = fmt.Sprintf("%s runs before %s (%s): a crash in between loses the message", ack.Node.Text, write.Text, check.Place(ack.Func, write.Pos))
+				f.Remedy = "ack each message after it is written"
+				f.Flow = []finding.Step{
+					{Pos: f.Pos, Message: ack.Node.Text + " acks"},
+					{Pos: write.Pos.Start(), Message: "a crash before " + write.Text + " loses the message", Crash: true},
+				}
+				c.pass.Report(check.Site{Kind: verdict.Ack, At: ack, Calls: o.Path}, f)
+				break
+			}
+		}
+	}
+}
+
+// soleSocketWrite returns a write of the message to a socket that follows a call, if their
+// function has no durable effect.
+func (c *checker) soleSocketWrite(at ir.Call) *ir.Node {
+	f := at.Func
+	if c.p.Summary.Reach(f.Symbol)&(durableKinds|ir.CallsParam) != 0 || !c.p.IR.Own[f.Package] {
+		return nil
+	}
+	for n := range f.Calls() {
+		if catalog.WritesToSocket(cmp.Or(n.Static, n.Iface+"."+n.Method)) && c.passesMessage(f, n) && cfg.NewGraph(f).Precedes(at.Node, n) {
+			return n
+		}
+	}
+	return nil
+}
+
+// takersOf returns the calls of f if it receives messages for its callers.
+func (c *checker) takersOf(f *ir.Func) []ir.Call {
+	if !c.p.Handlers.WrapsReceive(f) {
+		return nil
+	}
+	return append([]ir.Call(nil), c.tracer.Callers(f)...)
+}
+
+// ackedForCaller applies if the function that acknowledges returns the message, so that
+// whatever its caller does comes too late:
+//
+//	func take() Message { m := receive(); m.Ack(); return m }
+func (c *checker) ackedForCaller(ack paths.Frame) verdict.Reason {
+	if len(c.takersOf(ack.Func)) > 0 && !onErrorPath(ack) {
+		return verdict.AtMostOnce.With("the message is acknowledged before its function returns it")
+	}
+	return verdict.Reason{}
+}
