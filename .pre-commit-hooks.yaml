@@ -18,10 +18,12 @@
 
 # pre-commit does not count a deleted file as a change, so this hook always starts. It
 # analyzes only the modules whose code, migrations, settings or answers have changed.
+# Once a commit is made, nothing differs from HEAD, so a later stage would always pass.
 - id: deliverylint-new
   name: deliverylint (new findings)
   description: Reports only the findings that the commit adds, by comparing its results with those of HEAD.
   entry: deliverylint -compare HEAD
   language: golang
+  stages: [pre-commit, manual]
   always_run: true
   pass_filenames: false

@@ -44,8 +44,9 @@ runs:
         GOTOOLCHAIN: auto
       run: go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/deliverylint" ./cmd/deliverylint
     - name: Restore the cache
+      id: cache
       if: ${{ inputs.cache != 'false' }}
-      uses: actions/cache@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ runner.temp }}/deliverylint-cache
         key: deliverylint-${{ runner.os }}-${{ runner.arch }}-${{ inputs.working-directory }}-${{ github.sha }}
@@ -102,3 +103,10 @@ runs:
             echo "The delivery map is incomplete; run deliverylint map for the cause."
         fi
         exit "$code"
+    # A separate step, because actions/cache saves nothing once findings have failed the job.
+    - name: Save the cache
+      if: ${{ !cancelled() && steps.cache.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ runner.temp }}/deliverylint-cache
+        key: ${{ steps.cache.outputs.cache-primary-key }}

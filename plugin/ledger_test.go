@@ -60,7 +60,7 @@ func TestBuildTags(t *testing.T) {
 		"a,b,c,d": {"run", "--build-tags", "c", "--build-tags=d", "./..."},
 		"j":       {"run", "-c", other},
 	} {
-		if got := strings.Join(buildTags(filepath.Join(dir, "below"), args), ","); got != want {
+		if got := strings.Join(readRun(filepath.Join(dir, "below"), args).buildTags(), ","); got != want {
 			t.Errorf("buildTags(%q) = %q, want %q", args, got, want)
 		}
 	}
@@ -73,11 +73,59 @@ func TestFallsBackToPackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	var stderr strings.Builder
-	list := p.(plugin).analyzers([]string{"run"}, &stderr)
+	list, err := p.(plugin).analyzers([]string{"run"}, &stderr)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if text := stderr.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, "no go.mod") || !strings.Contains(text, "one package at a time") {
 		t.Errorf("the notice is %q", text)
 	}
 	if !slices.ContainsFunc(list, func(a *analysis.Analyzer) bool { return len(a.Requires) > 0 }) {
 		t.Error("no analyzer uses facts")
+	}
+}
+
+func TestSelectsPlugin(t *testing.T) {
+	const enabled = "linters: {default: none, enable: [deliverylint]}"
+	for _, test := range []struct {
+		config, args string
+		want         bool
+	}{
+		{enabled, "", true},
+		{enabled, "--fast-only", false},
+		{enabled, "--fast-only=false", true},
+		{enabled, "--enable-only govet,unused", false},
+		{enabled, "-D govet,deliverylint", false},
+		{"version: '2'", "", true},
+		{"version: '2'", "--default none", false},
+		{"linters: {default: none}", "", false},
+		{"linters: {default: none}", "-Edeliverylint", true},
+		{"linters: {default: all, disable: [deliverylint]}", "", false},
+		{"linters: {disable: [deliverylint]}", "--enable-only=deliverylint", true},
+		{"[linters]\nenable = ['deliverylint']", "--default none", true},
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, ".golangci.yml"), []byte(test.config), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if got := readRun(dir, strings.Fields(test.args)).selectsPlugin(); got != test.want {
+			t.Errorf("%q with %q: got %v", test.config, test.args, got)
+		}
+	}
+}
+
+// Outside a module, an attempt to analyze prints a notice.
+func TestAnalyzesOnlyWhenSelected(t *testing.T) {
+	t.Chdir(t.TempDir())
+	p, err := New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var stderr strings.Builder
+	if list, err := p.(plugin).analyzers([]string{"run", "--fast-only"}, &stderr); err != nil || len(list) == 0 || stderr.Len() > 0 {
+		t.Errorf("with --fast-only: %d analyzers, %v, %q", len(list), err, stderr.String())
+	}
+	if _, err := p.(plugin).analyzers([]string{"run", "--timeout=1ns"}, &stderr); err == nil || !strings.Contains(err.Error(), "timeout of 1ns") {
+		t.Errorf("with --timeout: %v", err)
 	}
 }

@@ -33,19 +33,15 @@ type moduleRun struct {
 // moduleAnalyzers analyzes the module of the working directory, and returns analyzers that
 // report its findings. The analysis cannot wait for the first pass: golangci-lint
 // consults its cache before that, and the stamp depends on the findings.
-func moduleAnalyzers(args []string, settings []byte, stderr io.Writer) ([]*analysis.Analyzer, error) {
-	dir, err := os.Getwd()
-	if err != nil {
-		return nil, err
-	}
+func moduleAnalyzers(ctx context.Context, dir string, lint lintRun, settings []byte, stderr io.Writer) ([]*analysis.Analyzer, error) {
 	userCache, _ := os.UserCacheDir() // without one, nothing is cached
 	cacheDir, err := cache.Dir(os.Getenv(cache.Variable), userCache)
 	if err != nil {
 		return nil, err
 	}
 	run := &moduleRun{root: runner.ModuleRoot(dir), stderr: stderr}
-	run.module, err = shares.Analyze(context.Background(), runner.Config{
-		Dir: run.root, Tags: strings.Join(buildTags(dir, args), ","), Env: os.Environ(), CacheDir: cacheDir,
+	run.module, err = shares.Analyze(ctx, runner.Config{
+		Dir: run.root, Tags: strings.Join(lint.buildTags(), ","), Env: os.Environ(), CacheDir: cacheDir,
 		MoreSettings: runner.SettingsText{Name: part, Text: string(settings)},
 	})
 	if err != nil {
@@ -54,7 +50,7 @@ func moduleAnalyzers(args []string, settings []byte, stderr io.Writer) ([]*analy
 	if run.module.Notice != "" {
 		fmt.Fprintln(stderr, "deliverylint:", run.module.Notice)
 	}
-	run.ledger = findLedger(run.root, userCache, args)
+	run.ledger = findLedger(run.root, userCache, lint.args)
 	return append(shares.Analyzers(run.report), stampAnalyzer(run.ledger.stamp(shareDigests(run.module)))), nil
 }
 

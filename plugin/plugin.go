@@ -38,9 +38,12 @@
 package plugin
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -54,9 +57,11 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
+const linterName = "deliverylint"
+
 // golangci-lint finds module plugins by what their init functions register.
 func init() {
-	register.Plugin("deliverylint", New)
+	register.Plugin(linterName, New)
 }
 
 type plugin struct {
@@ -96,18 +101,28 @@ func (plugin) GetLoadMode() string { return register.LoadModeTypesInfo }
 
 // BuildAnalyzers returns the rules.
 func (p plugin) BuildAnalyzers() ([]*analysis.Analyzer, error) {
-	return p.analyzers(os.Args[1:], os.Stderr), nil
+	return p.analyzers(os.Args[1:], os.Stderr)
 }
 
 // analyzers returns the rules for a process with the given arguments. Commands other than
-// run, such as linters, only list them and should not wait for an analysis.
-func (p plugin) analyzers(args []string, stderr io.Writer) []*analysis.Analyzer {
-	if slices.Contains(args, "run") {
-		list, err := moduleAnalyzers(args, p.text, stderr)
-		if err == nil {
-			return list
+// run, and runs of other linters, only list them and should not wait for an analysis.
+func (p plugin) analyzers(args []string, stderr io.Writer) ([]*analysis.Analyzer, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, oneLine(err)
+	}
+	if lint := readRun(dir, args); slices.Contains(args, "run") && lint.selectsPlugin() {
+		// golangci-lint starts its own timer only after it has built its plugins.
+		ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(max(lint.timeout(), 0), math.MaxInt64))
+		defer cancel()
+		list, err := moduleAnalyzers(ctx, dir, lint, p.text, stderr)
+		switch {
+		case ctx.Err() != nil:
+			return nil, fmt.Errorf("deliverylint: the analysis exceeded golangci-lint's timeout of %v", lint.timeout())
+		case err == nil:
+			return list, nil
 		}
 		fmt.Fprintf(stderr, "%s; analyzing one package at a time, which finds less\n", report.Printable(oneLine(err).Error()))
 	}
-	return stamped(p.settings.Analyzers(), stamp(p.settings.Digest()))
+	return stamped(p.settings.Analyzers(), stamp(p.settings.Digest())), nil
 }

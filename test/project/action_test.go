@@ -30,6 +30,7 @@ const (
 	buildStep = iota
 	cacheStep
 	lintStep
+	saveStep
 )
 
 func readAction(t *testing.T) action {
@@ -73,6 +74,15 @@ func TestActionInputs(t *testing.T) {
 	}
 	if len(used) > 0 {
 		t.Errorf("used, but no inputs: %v", used)
+	}
+}
+
+// TestActionSavesCache: what was restored is saved also after findings have failed the step.
+func TestActionSavesCache(t *testing.T) {
+	steps := readAction(t).Runs.Steps
+	restore, save := steps[cacheStep], steps[saveStep]
+	if !strings.Contains(save.Uses, "/save@") || save.With["path"] != restore.With["path"] || !strings.Contains(save.If, "!cancelled()") {
+		t.Errorf("restores with %+v, saves with %+v", restore, save)
 	}
 }
 

@@ -55,6 +55,15 @@ func Revert(ctx context.Context, dir string, environ []string, rev string) (text
 	return overlay, nil
 }
 
+// MergeHead is the revision that an unfinished merge adds to HEAD.
+const MergeHead = "MERGE_HEAD"
+
+// IsMerging reports whether the work tree around dir has an unfinished merge.
+func IsMerging(ctx context.Context, dir string, environ []string) bool {
+	_, err := git{dir: dir, environ: environ}.commit(ctx, MergeHead)
+	return err == nil
+}
+
 // blobs returns the contents of the objects, none of which is nil.
 func (g git) blobs(ctx context.Context, objects []string) ([][]byte, error) {
 	if len(objects) == 0 {

@@ -37,7 +37,7 @@ func (e Env) color() bool {
 }
 
 // patience is how long a run stays silent before it says what it is doing.
-const patience = 2 * time.Second
+const patience = time.Second
 
 // progress is one line on the terminal that says what a long run is doing. It
 // is gone when the work ends.

@@ -28,6 +28,27 @@ func (cfg Config) revert(ctx context.Context) (textfile.Overlay, error) {
 	return overlay, nil
 }
 
+// A revision holds the results of a commit that the work tree is compared with.
+type revision struct {
+	name string
+	*Result
+}
+
+// analyzeRevisions analyzes cfg.Compare, whose files are in reverted. A merge commit has a
+// second parent, whose findings are not new either.
+func analyzeRevisions(ctx context.Context, cfg Config, reverted textfile.Overlay, list []job, cat *catalog.Catalog) ([]revision, error) {
+	revisions := []revision{{cfg.Compare, analyzeRevision(ctx, cfg, reverted, list, cat)}}
+	if cfg.Compare != "HEAD" || !changes.IsMerging(ctx, cfg.Dir, cfg.Env) {
+		return revisions, nil
+	}
+	cfg.Compare = changes.MergeHead
+	merged, err := cfg.revert(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return append(revisions, revision{cfg.Compare, analyzeRevision(ctx, cfg, merged, list, cat)}), nil
+}
+
 // analyzeRevision runs the jobs on the files of a revision. It reads them through an overlay
 // rather than a checkout, which would lack generated files and miss the cache: after a commit
 // that the hook checked, the revision's results are already there.
@@ -59,8 +80,8 @@ func analyzeRevision(ctx context.Context, cfg Config, reverted textfile.Overlay,
 }
 
 // subtract removes the findings and problems that the revision has too.
-func (out *Result) subtract(ctx context.Context, cfg Config, old *Result) error {
-	changed, err := changes.Since(ctx, cfg.Dir, cfg.Env, cfg.Compare)
+func (out *Result) subtract(ctx context.Context, cfg Config, old revision) error {
+	changed, err := changes.Since(ctx, cfg.Dir, cfg.Env, old.name)
 	if err != nil { // before the first commit, when nothing is old
 		return ctx.Err()
 	}
@@ -70,12 +91,12 @@ func (out *Result) subtract(ctx context.Context, cfg Config, old *Result) error 
 	if len(problemsNotIn(old.Problems, out.Problems)) > 0 && len(out.Findings) > 0 {
 		// The revision's findings are incomplete, so an old one may look new.
 		out.Findings = slices.DeleteFunc(out.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
-		out.warn(cfg.Compare + " could not be analyzed in full, so only findings that touch changed lines count as new")
+		out.warn(old.name + " could not be analyzed in full, so only findings that touch changed lines count as new")
 	}
 	out.Unchanged += before - len(out.Findings)
 	if added := problemsNotIn(out.Problems, old.Problems); len(added) < len(out.Problems) && !TimedOut(ctx) {
 		out.Problems = added
-		out.warn("some code could not be analyzed, as in " + cfg.Compare + "; a run without -compare lists it")
+		out.warn("some code could not be analyzed, as in " + old.name + "; a run without -compare lists it")
 	}
 	return nil
 }

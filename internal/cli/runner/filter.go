@@ -60,8 +60,8 @@ func (cfg Config) changes(ctx context.Context) (*changes.Changes, error) {
 func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 	filtered := *out
 	filtered.Findings = slices.Clone(out.Findings)
-	if out.revision != nil {
-		if err := filtered.subtract(ctx, cfg, out.revision); err != nil {
+	for _, old := range out.revisions {
+		if err := filtered.subtract(ctx, cfg, old); err != nil {
 			return nil, err
 		}
 	}

@@ -42,6 +42,8 @@ const everything = "./..."
 // or workspace, else one for each module below dir. The errors are folders that
 // could not be searched for modules.
 func jobs(ctx context.Context, cfg Config) ([]job, []load.Error, error) {
+	cfg.progress("finding modules")
+	defer cfg.progress("")
 	if cfg.Changed {
 		list, err := changedJobs(cfg)
 		return list, nil, err

@@ -50,7 +50,7 @@ type Result struct {
 	Baselined, Unchanged int
 
 	baseline   *baseline.File
-	revision   *Result            // of Config.Compare, if there is anything to compare
+	revisions  []revision         // of Config.Compare, if there is anything to compare
 	sources    []*fix.Package     // packages that fixes may edit
 	covered    []coverage         // one for each job
 	consumers  []finding.Consumer // of all jobs, since a message may go to another module
@@ -102,7 +102,9 @@ func Analyze(ctx context.Context, cfg Config) (*Result, error) {
 	}
 	out.finish()
 	if reverted != nil && len(out.Findings)+len(out.Problems) > 0 {
-		out.revision = analyzeRevision(ctx, cfg, reverted, list, cat)
+		if out.revisions, err = analyzeRevisions(ctx, cfg, reverted, list, cat); err != nil {
+			return nil, err
+		}
 	}
 	return out, nil
 }

@@ -1,0 +1,106 @@
+package plugin
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/deliverylint/deliverylint/internal/base/textfile"
+	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
+	"github.com/deliverylint/deliverylint/internal/cli/shares"
+)
+
+// A lintRun describes a golangci-lint run, of which it tells its plugins nothing.
+type lintRun struct {
+	args []string
+	// config holds the part of a YAML or JSON configuration that matters here.
+	config struct {
+		Run struct {
+			BuildTags []string `yaml:"build-tags"`
+			Timeout   string
+		}
+		Linters struct {
+			Default         string
+			Enable, Disable []string
+			FastOnly        bool `yaml:"fast-only"`
+		}
+	}
+}
+
+// readRun reads the configuration of a run in dir.
+func readRun(dir string, args []string) lintRun {
+	r := lintRun{args: args}
+	// golangci-lint has accepted the file. If it is TOML, the files that its tags select
+	// are named in a notice.
+	if data := readConfig(dir, args); data == nil || yaml.Unmarshal(data, &r.config) != nil {
+		r.config.Linters.Enable = []string{linterName}
+	}
+	return r
+}
+
+func (r lintRun) buildTags() []string {
+	return slices.Concat(r.config.Run.BuildTags, shares.FlagValues(r.args, "build-tags"))
+}
+
+// timeout returns the limit of the run, or 0.
+func (r lintRun) timeout() time.Duration {
+	limit, _ := time.ParseDuration(r.lastValue("timeout", r.config.Run.Timeout))
+	return limit
+}
+
+// selectsPlugin reports whether golangci-lint will run the plugin. It builds one that it will not, too.
+func (r lintRun) selectsPlugin() bool {
+	linters := r.config.Linters
+	if only := r.names("enable-only"); len(only) > 0 {
+		return slices.Contains(only, linterName)
+	}
+	switch {
+	case slices.Contains(r.args, "--fast-only"), r.lastValue("fast-only", fmt.Sprint(linters.FastOnly)) == "true":
+		return false // a linter that needs types counts as slow
+	case slices.Contains(slices.Concat(linters.Disable, r.names("disable"), r.names("D")), linterName):
+		return false
+	case slices.Contains(slices.Concat(linters.Enable, r.names("enable"), r.names("E")), linterName):
+		return true
+	}
+	group := r.lastValue("default", linters.Default)
+	return group != "none" && group != "fast"
+}
+
+// lastValue returns the value of a flag, or the configured one if it is absent.
+func (r lintRun) lastValue(flag, configured string) string {
+	values := append([]string{configured}, shares.FlagValues(r.args, flag)...)
+	return values[len(values)-1]
+}
+
+// names returns the comma-separated values of a flag. Those of a short flag may adjoin it.
+func (r lintRun) names(flag string) []string {
+	values := shares.FlagValues(r.args, flag)
+	for _, arg := range r.args {
+		if value, ok := strings.CutPrefix(arg, "-"+flag); ok && len(flag) == 1 {
+			values = append(values, value)
+		}
+	}
+	return strings.FieldsFunc(strings.Join(values, ","), func(c rune) bool { return c == ',' })
+}
+
+// readConfig returns the text of golangci-lint's configuration, or nil.
+func readConfig(dir string, args []string) []byte {
+	if named := slices.Concat(shares.FlagValues(args, "c"), shares.FlagValues(args, "config")); len(named) > 0 {
+		data, _ := textfile.Read(named[len(named)-1], yamlfile.MaxSize)
+		return data
+	}
+	for ; ; dir = filepath.Dir(dir) {
+		for _, name := range []string{".golangci.json", ".golangci.toml", ".golangci.yaml", ".golangci.yml"} {
+			if data, err := textfile.Read(filepath.Join(dir, name), yamlfile.MaxSize); err == nil {
+				return data
+			}
+		}
+		if dir == filepath.Dir(dir) {
+			return nil
+		}
+	}
+}
