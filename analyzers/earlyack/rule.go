@@ -579,7 +579,7 @@ func (r rule) onReturned(p *paths.Path, at paths.Frame, err ir.Outcome) {
 	if p.ErrorExpected() {
 		p.ClearLocal(failed | swallowed)
 	}
-	if p.Local&received != 0 && !r.p.Handlers.WrapsReceive(f) { // the delivery ends with the function that received it
+	if p.Local&received != 0 && !r.fetchesForCaller(f) { // the delivery ends with the function that received it
 		p.Clear(received | acked | nacked | autoAcked | handedOff | stored)
 	}
 	if err == ir.Yes || (err == ir.Unknown && f.ErrResult >= 0) {

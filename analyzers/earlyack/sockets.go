@@ -3,6 +3,7 @@ package earlyack
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
@@ -58,10 +59,10 @@ func (c *checker) soleSocketWrite(at ir.Call) *ir.Node {
 
 // takersOf returns the calls of f if it receives messages for its callers.
 func (c *checker) takersOf(f *ir.Func) []ir.Call {
-	if !c.p.Handlers.WrapsReceive(f) {
+	if !c.fetchesForCaller(f) {
 		return nil
 	}
-	return append([]ir.Call(nil), c.tracer.Callers(f)...)
+	return slices.Clone(c.tracer.Callers(f))
 }
 
 // ackedForCaller applies if the function that acknowledges returns the message, so that

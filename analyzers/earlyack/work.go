@@ -103,6 +103,20 @@ func takesMessage(p *engine.Result, f *ir.Func) bool {
 	return false
 }
 
+// fetchesForCaller reports whether f receives a message and returns it, with or without
+// acknowledging it, rather than handling it.
+func (r rule) fetchesForCaller(f *ir.Func) bool {
+	if r.p.Handlers.WrapsReceive(f) {
+		return true
+	}
+	h, _ := r.p.Handlers.Root(f.Symbol)
+	if h.Receive == nil || h.Receive.InLoop || r.p.Summary.Reach(f.Symbol)&(durableKinds|ir.CallsParam) != 0 {
+		return false
+	}
+	hasData := len(f.Results) > 0 && f.ErrResult != 0 && f.BoolResult != 0
+	return hasData && len(f.ResultLineage) > 0 && r.tracer.Local(f, f.ResultLineage[0]).Has(ir.FromMessage)
+}
+
 // isOnlyWork reports whether the handler of w checks no other work. Discarding the error of
 // w then cannot mean that the step is optional.
 func (r rule) isOnlyWork(w paths.Witness) bool {

@@ -183,7 +183,7 @@ func (ix *funcIndex) countsFailure(i ssa.Instruction) bool {
 		}
 		return at.Succs
 	}
-	return !cfg.Reaches(succeeds, next, sum.Block().Succs...)
+	return !ix.entries.acksIn(sum.Block()) && !cfg.Reaches(succeeds, next, sum.Block().Succs...)
 }
 
 // counterValues returns the values that hold a counter after the given increment.

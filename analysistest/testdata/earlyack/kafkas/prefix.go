@@ -79,6 +79,27 @@ func ForwardsTaken(ctx context.Context, r *kafka.Reader, conn net.Conn) {
 	}
 }
 
+func takeCommitted(ctx context.Context, r *kafka.Reader) (kafka.Message, error) {
+	m, err := r.FetchMessage(ctx)
+	if err != nil {
+		return m, err
+	}
+	return m, r.CommitMessages(ctx, m)
+}
+
+// StoresTaken stores what its helper has already committed.
+func StoresTaken(ctx context.Context, r *kafka.Reader, db *sql.DB) error {
+	for {
+		m, err := takeCommitted(ctx, r) // want before-effect
+		if err != nil {
+			return err
+		}
+		if err := keepOffset(db, m); err != nil {
+			return err
+		}
+	}
+}
+
 // ForwardsThenCommits is correct.
 func ForwardsThenCommits(ctx context.Context, r *kafka.Reader, conn net.Conn) error {
 	for {
