@@ -46,7 +46,10 @@ func analyzeRevisions(ctx context.Context, cfg Config, reverted textfile.Overlay
 	if err != nil {
 		return nil, err
 	}
-	return append(revisions, revision{cfg.Compare, analyzeRevision(ctx, cfg, merged, list, cat)}), nil
+	// A finding that both parents have excuses only one in the merge.
+	other := analyzeRevision(ctx, cfg, merged, list, cat)
+	other.Findings = slices.DeleteFunc(other.Findings, matcher(revisions[0].Findings))
+	return append(revisions, revision{cfg.Compare, other}), nil
 }
 
 // analyzeRevision runs the jobs on the files of a revision. It reads them through an overlay
@@ -104,18 +107,23 @@ func (out *Result) subtract(ctx context.Context, cfg Config, old revision) error
 // addedFindings returns the findings that old lacks. Of those that differ only in their
 // position, the ones on unchanged lines are matched first.
 func addedFindings(list, old []finding.Finding, changed *changes.Changes) []finding.Finding {
-	unmatched := map[finding.Identity]int{}
-	for _, f := range old {
-		unmatched[f.Identity()]++
-	}
-	match := func(f finding.Finding) bool {
-		unmatched[f.Identity()]--
-		return unmatched[f.Identity()] >= 0
-	}
+	match := matcher(old)
 	list = slices.DeleteFunc(list, func(f finding.Finding) bool {
 		return !changed.Added(f.Pos.Filename, changes.Place{From: f.Pos.Line, To: f.Pos.Line}) && match(f)
 	})
 	return slices.DeleteFunc(list, match)
+}
+
+// matcher returns a function that reports whether old has a finding like f, and uses that up.
+func matcher(old []finding.Finding) func(f finding.Finding) bool {
+	unmatched := map[finding.Identity]int{}
+	for _, f := range old {
+		unmatched[f.Identity()]++
+	}
+	return func(f finding.Finding) bool {
+		unmatched[f.Identity()]--
+		return unmatched[f.Identity()] >= 0
+	}
 }
 
 // problemsNotIn returns the problems of list that others does not have on any line.
