@@ -147,7 +147,7 @@
 //     answer with a redelivery. The conditions are not verified.
 //   - An ignored error, if a row count of zero is treated as a failure.
 //   - A failed step beside another effect that succeeds, if it is a publish, a call to
-//     another service or the record of one, a status that a later write replaces, an update
+//     another service or the record of one (but not an amount that is added), a status that a later write replaces, an update
 //     before the work, or a delete after it. Recording the message ID does not count as an effect.
 //   - A webhook that answers a failure with the body "fail", or withholds the body
 //     "success". Payment gateways resend such requests whatever the status. The same holds for

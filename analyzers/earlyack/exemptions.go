@@ -39,7 +39,7 @@ func collectFacts(candidates []paths.Candidate) pathFacts {
 	for _, s := range candidates {
 		switch {
 		case s.Category == compensated:
-			if !s.First.Dropped || !s.Second.Dropped || republishes(s.First) {
+			if mayCompensate(&s) {
 				facts.compensated[s.ReportedFrame().Node] = true
 			}
 		case isEffectBeforeAck(&s):
@@ -47,6 +47,20 @@ func collectFacts(candidates []paths.Candidate) pathFacts {
 		}
 	}
 	return facts
+}
+
+// mayCompensate reports whether the effect s.Second may make up for the failure s.First.
+func mayCompensate(s *paths.Candidate) bool {
+	failure, effect := s.First.Effect, s.Second.Effect
+	switch {
+	case republishes(s.First): // a retry or dead letter has a further fallback
+		return true
+	case s.First.Dropped && s.Second.Dropped: // neither is checked, so neither answers the other
+		return false
+	case failure != nil && failure.Kind == catalog.Commit && effect != nil && effect.Kind == catalog.Publish:
+		return republishes(s.Second) // any other publish announces what was not stored
+	}
+	return true
 }
 
 func isEffectBeforeAck(s *paths.Candidate) bool {

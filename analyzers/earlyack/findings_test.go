@@ -67,6 +67,13 @@ func TestFindings(t *testing.T) {
 			tx, err := db.Begin(); if err != nil { return err }
 			if _, err := tx.Exec("UPDATE orders SET paid = true WHERE id = $1", id); err != nil { return err }
 			<<tx.Commit(); return nil~return tx.Commit()>> }) }`},
+		{"publish after a failed commit", "tx.Commit may fail", `func announce(id string) error { return ch.Publish("", "q", false, false, amqp.Publishing{Body: []byte(id)}) }
+			func Setup() { Subscribe(func(id string) error {
+			tx, err := db.Begin(); if err != nil { return err }
+			if _, err := tx.Exec("UPDATE orders SET paid = true WHERE id = $1", id); err != nil { return err }
+			if err := tx.Commit(); err != nil { <<println()~return announce(id)>> }
+			if id != "" { return announce(id) }
+			return nil }) }`},
 		{"read of a callback", "still acks", `func run(handle func(string) error) { in, _ := ch.Consume("in", "", false, false, false, false, nil)
 			for m := range in { if handle(m.MessageId) != nil { <<println()~continue>> }; m.Ack(false) } }
 			func Run() { run(func(id string) error { if id == "" { return nil }; return load(id) }) }`},

@@ -417,9 +417,16 @@ func mayShareColumn(a, b *ir.Effect) bool {
 //
 //	send(mail); if err := markSent(mail); err != nil { log.Print(err) }
 //
-// A redelivery would repeat that call, so dropping the error is likely deliberate.
+// A redelivery would repeat that call, so dropping the error is likely deliberate. A write that
+// adds to an amount, such as the stock that a refund releases, is work of its own.
 func recordOfCall(s step) verdict.Reason {
-	if !s.isLookup() && (s.followsCall(s.Frame) || s.Node.ErrIgnored && len(s.callers) > 0 && s.followsCall(s.callers[len(s.callers)-1])) {
+	isAmount := func(column string) bool { return !heuristic.CounterColumn.Matches(column) }
+	if s.isLookup() || slices.ContainsFunc(store.IncrementedColumns(s.write.Effect), isAmount) {
+		return verdict.Reason{}
+	}
+	// A helper that ignores the error may be what its caller records the call with.
+	callerFollows := s.Node.ErrIgnored && len(s.callers) > 0 && s.followsCall(s.callers[len(s.callers)-1])
+	if callerFollows || s.followsCall(s.Frame) {
 		return verdict.OptionalStep.With("the write records a call to another service")
 	}
 	return verdict.Reason{}

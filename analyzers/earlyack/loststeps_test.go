@@ -57,7 +57,8 @@ func TestLostSteps(t *testing.T) {
 		afterWork(`for range id { u, err := find(id); if err != nil { <<continue~return err>> }; if err := credit(u.name); err != nil { return err } }`),
 		afterWork(`var err error; for range 3 { if err = credit(id); err == nil { break } }; if err != nil { <<println()~return err>> }`),
 		afterWork(`var g errgroup.Group; g.Go(func() error { if credit(id) != nil { println() }; return nil }); <<g.Wait()~>>`),
-		afterWork(`if err := Mail(id); err != nil { return err }; <<if err := ship(id); err != nil { return err }~>>; if credit(id) != nil { println() }`),
+		afterWork(`if err := Mail(id); err != nil { return err }; <<if err := credit(id); err != nil { return err }~>>; if ship(id) != nil { println() }`),
+		afterWork(`if err := Mail(id); err != nil { return err }; if <<credit~ship>>(id) != nil { println() }`),
 		`func Run() { in, _ := ch.Consume("in", "", true, false, false, false, nil); for m := range in { apply(m.MessageId) } }
 			func apply(id string) <<error~>> { if credit(id) != nil { println() }; return <<nil~>> }`,
 		consume(`if save(id) != nil { continue }; if credit(id) != nil { <<println()~continue>> }; m.Ack(false)`),
@@ -80,7 +81,7 @@ func TestStepExemptions(t *testing.T) {
 		"preliminaryUpdate": `func Setup() { Subscribe(func(id string) error { if <<ship~credit>>(id) != nil { println() }; return save(id) }) }`,
 		"triggeredStep":     `func Setup() { Subscribe(func(id string) error { u, err := find("all"); if err != nil { return err }; if credit(u.name<<~+id>>) != nil { println() }; return save("all") }) }`,
 		"supersededStep":    afterWork(`if ship(id) != nil { println() }; if err := <<ship~credit>>(id); err != nil { return err }`),
-		"recordOfCall":      afterWork(`if err := <<Mail~ship>>(id); err != nil { return err }; if credit(id) != nil { println() }`),
+		"recordOfCall":      afterWork(`if err := <<Mail~credit>>(id); err != nil { return err }; if ship(id) != nil { println() }`),
 		"refusedStep": afterWork(`if ok, _ := charge(id); !ok { return <<sql.ErrNoRows~nil>> }`) + `
 			func charge(id string) (bool, error) { _, err := db.Exec("UPDATE wallets SET cents = cents - 5 WHERE id = $1", id); return err == nil, err }`,
 		"finalCleanup": afterWork(`if <<drop~credit>>(id) != nil { println() }`),
