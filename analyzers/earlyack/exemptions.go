@@ -336,7 +336,8 @@ func telemetryHandoff(s candidate) verdict.Reason {
 // The effect is likely the work of the message.
 func handoffBesideWork(s candidate) verdict.Reason {
 	spawn := s.First.Path[len(s.First.Path)-1]
-	if spawn.Node.Kind != ir.NodeGo || takesMessage(s.p, spawn.Func) || s.p.Handlers.IsDelegate(spawn.Func.Symbol) || s.addsInBackground(s.First) {
+	isHelper := !takesMessage(s.p, spawn.Func) && !s.p.Handlers.IsDelegate(spawn.Func.Symbol)
+	if spawn.Node.Kind != ir.NodeGo || !isHelper || s.addsInBackground(s.First) {
 		return verdict.Reason{}
 	}
 	besideWork := func(at paths.Frame) bool { return s.hasCheckedWork(at, (*cfg.Graph).OnSamePath) }

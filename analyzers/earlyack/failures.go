@@ -87,12 +87,13 @@ func failedRecord(s candidate) verdict.Reason {
 //
 // The candidate is a path on which that work changed nothing. publishoutsidetx judges the others.
 func publishAfterWork(s candidate) verdict.Reason {
-	e := s.First.Effect
-	if e == nil || e.Kind != catalog.Publish || isDeadLetter(s.First) || republishes(s.First) || s.First.Depth() == 0 {
+	switch e := s.First.Effect; {
+	case e == nil, e.Kind != catalog.Publish:
 		return verdict.Reason{}
-	}
-	alwaysBefore := func(g *cfg.Graph, work, publish *ir.Node) bool {
-		return g.Before(work, publish) && g.Dominates(g.BlockOf(work), g.BlockOf(publish))
+	case isDeadLetter(s.First), republishes(s.First): // it is what keeps the message
+		return verdict.Reason{}
+	case s.First.Depth() == 0: // the function that acknowledges saw the failure
+		return verdict.Reason{}
 	}
 	if s.hasCheckedWork(s.ReportedFrame(), alwaysBefore) {
 		return verdict.OptionalStep.With("the publish follows the work")

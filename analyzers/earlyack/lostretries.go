@@ -29,7 +29,8 @@ func (c *checker) reportLostRetries() {
 	report := func(handler, f *ir.Func, retry lostRetry) {
 		for n := range f.Calls() {
 			at, owner := paths.Frame{Func: f, Node: n}, c.p.IR.Outermost(f)
-			if !reported[owner] && n.ErrResult && !n.ErrIgnored && c.doesWork(at) && !onErrorPath(at) && retry.asks(at) {
+			isCheckedWork := n.ErrResult && !n.ErrIgnored && c.doesWork(at)
+			if isCheckedWork && !reported[owner] && !onErrorPath(at) && retry.asks(at) {
 				reported[owner], c.hasCandidate[handler] = true, true
 				c.pass.Report(check.Site{Kind: verdict.Ack, At: at}, retry.finding(at))
 			}
@@ -123,10 +124,10 @@ func (c *checker) abandonsPending() bool {
 func (c *checker) leavesPending(call paths.Frame) bool {
 	f := call.Func
 	acksEntry := func(e *ir.Effect) bool { return acks(e) && e.Broker == "redis" }
-	isAck := func(n *ir.Node) bool {
-		return n != nil && n != call.Node && (n.HasEffect(acksEntry) || !c.doesWork(paths.Frame{Func: f, Node: n}) &&
-			slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) }))
+	wrapsAck := func(n *ir.Node) bool {
+		return !c.doesWork(paths.Frame{Func: f, Node: n}) && slices.ContainsFunc(c.pass.Callees(n), func(g *ir.Func) bool { return settles(c.p, g, acksEntry) })
 	}
+	isAck := func(n *ir.Node) bool { return n != call.Node && (n.HasEffect(acksEntry) || wrapsAck(n)) }
 	keeps := func(n *ir.Node) bool {
 		other := paths.Frame{Func: f, Node: n}
 		return isAck(n) || n != call.Node && c.doesWork(other) && onErrorPath(other)

@@ -50,48 +50,81 @@ func stepExemption(s step) verdict.Reason {
 
 // findSteps searches the code that runs between a delivery and its acknowledgement.
 func (c *checker) findSteps() []step {
-	var steps []step
-	seen := map[*ir.Func]bool{}
-	// If the message is acknowledged first, that is the finding, and its repair has to propagate
-	// errors. Only a function that has an error result and still hides one is a further fault.
-	ackedFirst := false
-	var visit func(f *ir.Func, callers []paths.Frame)
-	visit = func(f *ir.Func, callers []paths.Frame) {
-		if seen[f] || f.Test || guard.IsTelemetryFunc(f) || guard.IsInboxDo(f) || !c.p.Summary.Reach(f.Symbol).Has(ir.Writes) {
-			return
-		}
-		seen[f] = true
-		couldReturnError := f.ErrResult >= 0 && !c.p.Summary.Reach(f.Symbol).Has(ir.Receives)
-		for n := range f.Calls() {
-			at := paths.Frame{Func: f, Node: n}
-			if write := c.lostCommit(at); write.Effect != nil && !c.judged[n] && c.p.IR.Own[f.Package] {
-				steps = append(steps, step{c, at, callers, write})
-			}
-			if n.Kind != ir.NodeCall || !c.doesWork(at) && !c.looksUp(n) || c.followsFailedWork(at) || c.runsDetached(at) {
-				continue
-			}
-			if !c.judged[n] && c.p.IR.Own[f.Package] && (!ackedFirst || couldReturnError) && c.concernsMessage(at) {
-				if write := c.lostWrite(at); write.Effect != nil {
-					steps = append(steps, step{c, at, callers, write})
-				}
-			}
-			for _, g := range c.pass.Callees(n) {
-				if _, isHandler := c.p.Handlers.HandlerFor(g.Symbol); !isHandler && paths.SameService(f.Package, g.Package) {
-					visit(g, append(slices.Clip(callers), at))
-				}
-			}
-		}
-	}
-	for _, ackedFirst = range []bool{false, true} {
+	search := stepSearch{checker: c, seen: map[*ir.Func]bool{}}
+	for _, search.ackedFirst = range []bool{false, true} {
 		for _, symbol := range c.p.IR.Order {
 			f := c.p.IR.Funcs[symbol]
 			h, ok := c.p.Handlers.HandlerFor(symbol)
-			if ok && (c.canBeRedelivered(f, h) || ackedFirst && acksOnReceipt(h)) && !c.declaredLoss(f).IsValid() {
-				visit(f, nil)
+			if !ok || c.declaredLoss(f).IsValid() {
+				continue
+			}
+			if c.canBeRedelivered(f, h) || search.ackedFirst && acksOnReceipt(h) {
+				search.visit(f, nil)
 			}
 		}
 	}
-	return steps
+	return search.steps
+}
+
+type stepSearch struct {
+	*checker
+	steps []step
+	seen  map[*ir.Func]bool
+	// ackedFirst reports whether the message is acknowledged before its handler runs.
+	ackedFirst bool
+}
+
+// visit adds the steps of f and its callees.
+func (c *stepSearch) visit(f *ir.Func, callers []paths.Frame) {
+	switch {
+	case c.seen[f], f.Test:
+		return
+	case guard.IsTelemetryFunc(f), guard.IsInboxDo(f): // its writes are not the message's work
+		return
+	case !c.p.Summary.Reach(f.Symbol).Has(ir.Writes):
+		return
+	}
+	c.seen[f] = true
+	for n := range f.Calls() {
+		at := paths.Frame{Func: f, Node: n}
+		reportable := !c.judged[n] && c.p.IR.Own[f.Package]
+		if write := c.lostCommit(at); reportable && write.Effect != nil {
+			c.steps = append(c.steps, step{c.checker, at, callers, write})
+		}
+		if !c.precedesAck(at) {
+			continue
+		}
+		if reportable && c.isOwnFault(f) && c.concernsMessage(at) {
+			if write := c.lostWrite(at); write.Effect != nil {
+				c.steps = append(c.steps, step{c.checker, at, callers, write})
+			}
+		}
+		for _, g := range c.pass.Callees(n) {
+			if _, isHandler := c.p.Handlers.HandlerFor(g.Symbol); !isHandler && paths.SameService(f.Package, g.Package) {
+				c.visit(g, append(slices.Clip(callers), at))
+			}
+		}
+	}
+}
+
+// precedesAck reports whether a call does work or a lookup that the acknowledgement should wait for.
+func (c *checker) precedesAck(at paths.Frame) bool {
+	switch {
+	case at.Node.Kind != ir.NodeCall:
+		return false
+	case !c.doesWork(at) && !c.looksUp(at.Node):
+		return false
+	case c.followsFailedWork(at): // it answers a failure, which is assessed on its own
+		return false
+	}
+	return !c.runsDetached(at)
+}
+
+// isOwnFault reports whether an error that f hides needs a finding. If the message is
+// acknowledged first, that is the finding, and its repair has to propagate errors. Only a
+// function that has an error result and still hides one is then a further fault.
+func (c *stepSearch) isOwnFault(f *ir.Func) bool {
+	return !c.ackedFirst || f.ErrResult >= 0 && !c.p.Summary.Reach(f.Symbol).Has(ir.Receives)
 }
 
 // concernsMessage reports whether a call takes data from the message or a stored row. If the code
@@ -143,7 +176,8 @@ func (c *checker) lostWrite(at paths.Frame) paths.Witness {
 		return paths.Witness{}
 	case n.ErrIgnored: // row, _ := load(id); if row == nil { return nil }
 		skips = func(d cfg.Decision) bool {
-			return d.DataTest() != nil && d.If.Is(ir.TestsPresence) && d.If.OnTrue == (d.Side == 0) && guard.TestsResult(d.Block, n) && c.leavesQuietly(f, d)
+			requiresRow := d.DataTest() != nil && d.If.Is(ir.TestsPresence) && d.If.OnTrue == (d.Side == 0)
+			return requiresRow && guard.TestsResult(d.Block, n) && c.leavesQuietly(f, d)
 		}
 	case c.onlyLogsError(at): // row, err := load(id); if err != nil { return nil }
 		skips = func(d cfg.Decision) bool {
@@ -224,12 +258,22 @@ func (c *checker) onlyLogsError(at paths.Frame) bool {
 			onFailure = append(onFailure, b.Succs[b.If.SideWith(ir.Yes)])
 		}
 	}
-	answers := func(m *ir.Node) bool {
-		passesError := (!n.DataResult || n.ErrField) && m.UsesResultOf(n) && c.doesWork(paths.Frame{Func: f, Node: m})
-		computesStatus := m.Response == ir.ResponseUnknown && c.mayRefuse(m) && !onErrorPath(paths.Frame{Func: f, Node: m}) && cfg.NewGraph(f).Before(n, m)
-		return passesError || computesStatus || c.answersFailure(f, m) && handlesErrorOf(at, m)
-	}
+	answers := func(m *ir.Node) bool { return c.mayAnswer(at, m) }
 	return len(onFailure) > 0 && !f.Any(answers) && c.mayAckFrom(at, onFailure)
+}
+
+// mayAnswer reports whether n may report or repair the failure of a call in its function.
+func (c *checker) mayAnswer(call paths.Frame, n *ir.Node) bool {
+	f, at := call.Func, paths.Frame{Func: call.Func, Node: n}
+	resultIsError := !call.Node.DataResult || call.Node.ErrField
+	computesStatus := n.Response == ir.ResponseUnknown && c.mayRefuse(n)
+	switch {
+	case resultIsError && n.UsesResultOf(call.Node) && c.doesWork(at): // finish(id, err)
+		return true
+	case computesStatus && !onErrorPath(at) && cfg.NewGraph(f).Before(call.Node, n): // w.WriteHeader(status)
+		return true
+	}
+	return c.answersFailure(f, n) && handlesErrorOf(call, n)
 }
 
 // retriesUntested reports whether a loop retries the call, and no branch after it tests the last error.
@@ -311,7 +355,7 @@ func (c *checker) failingWrite(at paths.Frame, seen map[*ir.Func]bool) paths.Wit
 		seen[g] = true
 		for n := range g.Calls() {
 			inner := paths.Frame{Func: g, Node: n}
-			if !c.doesWork(inner) || onErrorPath(inner) || n.ErrResult && !cfg.PropagatesOtherErrors(g, n) || !n.ErrResult && len(n.Effects) == 0 {
+			if !c.doesWork(inner) || onErrorPath(inner) || !failsCaller(inner) {
 				continue
 			}
 			write := c.failingWrite(inner, seen)
@@ -324,6 +368,14 @@ func (c *checker) failingWrite(at paths.Frame, seen map[*ir.Func]bool) paths.Wit
 		}
 	}
 	return paths.Witness{}
+}
+
+// failsCaller reports whether the failure of a call may make its function fail.
+func failsCaller(at paths.Frame) bool {
+	if at.Node.ErrResult {
+		return cfg.PropagatesOtherErrors(at.Func, at.Node)
+	}
+	return len(at.Node.Effects) > 0 // a library call may hold its error in its result
 }
 
 // loggingStep applies if the step or a caller is named like a log or telemetry. If the handler
@@ -373,7 +425,10 @@ func preliminaryUpdate(s step) verdict.Reason {
 		return (work.ErrResult || len(work.Effects) > 0) && after(g, work, update)
 	}
 	gatesWork := s.Node.ErrIgnored && slices.ContainsFunc(s.Func.Blocks, func(b ir.Block) bool { return guard.TestsResult(&b, s.Node) })
-	if s.setsColumns() && !gatesWork && !s.hasCheckedWork(s.Frame, (*cfg.Graph).Before) && s.hasCheckedWork(s.Frame, canFailAfter) {
+	if !s.setsColumns() || gatesWork {
+		return verdict.Reason{}
+	}
+	if !s.hasCheckedWork(s.Frame, (*cfg.Graph).Before) && s.hasCheckedWork(s.Frame, canFailAfter) {
 		return verdict.OptionalStep.With("the update precedes the work")
 	}
 	return verdict.Reason{}
@@ -381,6 +436,11 @@ func preliminaryUpdate(s step) verdict.Reason {
 
 // after reports whether some path runs a after b.
 func after(g *cfg.Graph, a, b *ir.Node) bool { return g.Before(b, a) }
+
+// alwaysBefore reports whether every path to b runs a first.
+func alwaysBefore(g *cfg.Graph, a, b *ir.Node) bool {
+	return g.Before(a, b) && g.Dominates(g.BlockOf(a), g.BlockOf(b))
+}
 
 // supersededStep applies if a later update of the same column has its error checked:
 //
@@ -437,12 +497,14 @@ func recordOfCall(s step) verdict.Reason {
 func (c *checker) followsCall(at paths.Frame) bool {
 	graph := cfg.NewGraph(at.Func)
 	for n := range at.Func.Calls() {
-		if n == at.Node || !graph.Before(n, at.Node) || n.HTTPMethod() == "GET" || !summary.CallReaches(c.p.Summary, n, ir.CallsExternal) {
+		commandsService := n.HTTPMethod() != "GET" && summary.CallReaches(c.p.Summary, n, ir.CallsExternal)
+		if !commandsService || n == at.Node || !graph.Before(n, at.Node) {
 			continue
 		}
 		between := func(g *cfg.Graph, write, _ *ir.Node) bool {
 			isChecked := write.ErrResult && cfg.PropagatesError(at.Func, write)
-			return write != n && isChecked && g.Before(n, write) && g.Before(write, at.Node) && g.Dominates(g.BlockOf(write), g.BlockOf(at.Node))
+			followsCall := write != n && g.Before(n, write)
+			return isChecked && followsCall && alwaysBefore(g, write, at.Node)
 		}
 		if !c.hasCheckedWork(at, between) {
 			return true

@@ -22,7 +22,8 @@ func signalsFailure(s *paths.Candidate) bool {
 			break
 		}
 		if at.Func.Any(func(n *ir.Node) bool {
-			fails := n.Kind == ir.NodeReturn && at.Func.ErrResult >= 0 && n.Err.Const != ir.No && n.Err.Key.Kind != ir.KeyCall
+			returnsError := n.Kind == ir.NodeReturn && at.Func.ErrResult >= 0 && n.Err.Const != ir.No
+			fails := returnsError && n.Err.Key.Kind != ir.KeyCall // the error of another call says nothing about this one
 			return (n == ack || fails) && dependsOnResult(at, n)
 		}) {
 			return true

@@ -40,7 +40,10 @@ func (r rule) zeroCountRefusal(path []paths.Frame) verdict.Reason {
 		}
 		f, blocks := at.Func, blocksFor(at, result)
 		passesOn := len(f.Results) > ir.Btoi(f.ErrResult >= 0)
-		if r.refusesFrom(at, blocks) || r.respondsWith(at) || result == ir.No && r.fallsBack(at, blocks) || passesOn && i == 0 {
+		switch {
+		case r.refusesFrom(at, blocks), r.respondsWith(at), // it causes a redelivery
+			result == ir.No && r.fallsBack(at, blocks), // it tries another write
+			passesOn && i == 0:                         // the handler's caller decides
 			return verdict.ErrorIgnored.With("a count of zero is treated as a failure")
 		}
 		if !passesOn {

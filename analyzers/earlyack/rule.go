@@ -585,7 +585,7 @@ func (r rule) onReturned(p *paths.Path, at paths.Frame, err ir.Outcome) {
 	if err == ir.Yes || (err == ir.Unknown && f.ErrResult >= 0) {
 		return
 	}
-	if f.ErrResult < 0 && (r.reportsErrorIndirectly(f) || (!p.OnErrorPath() && capturesError(f))) {
+	if f.ErrResult < 0 && r.mayLeaveError(p, f) {
 		return
 	}
 	if p.Local&failed != 0 && p.OnErrorPath() {
@@ -611,6 +611,12 @@ func (r rule) onReturned(p *paths.Path, at paths.Frame, err ir.Outcome) {
 	if r.p.Handlers.AcksIndividually(f) {
 		p.Clear(swallowed) // it has not acked
 	}
+}
+
+// mayLeaveError reports whether f, which has no error result, may have left a failure for its caller to test.
+func (r rule) mayLeaveError(p *paths.Path, f *ir.Func) bool {
+	assignsUntested := !p.OnErrorPath() && capturesError(f) // func() { err = save(o) }
+	return assignsUntested || r.reportsErrorIndirectly(f)
 }
 
 // returnAcks reports whether a normal return of f acknowledges its message.
@@ -672,8 +678,13 @@ func (r rule) isSignificant(w paths.Witness) bool { return !r.loggingName(w).OK(
 // drops the message, unless it was saved in a list.
 func (r rule) onNextDelivery(p *paths.Path, f *ir.Func, broker string) {
 	root, _ := r.p.Handlers.Root(f.Symbol)
-	cumulative := (broker == "kafka" && root.Ack != ir.AckNone) || (root.Cumulative && root.Ack == ir.AckExplicit)
-	if cumulative && !p.Has(nacked|applied|acked|autoAcked) && !p.ErrorExpected() && !p.Appended() {
+	commitsOffsets := broker == "kafka" && root.Ack != ir.AckNone
+	acksEarlier := root.Cumulative && root.Ack == ir.AckExplicit
+	switch {
+	case !commitsOffsets && !acksEarlier: // the message stays unacknowledged
+	case p.Has(nacked | applied | acked | autoAcked): // its fate is already decided
+	case p.ErrorExpected(), p.Appended(): // the code has classified the error, or kept the message
+	default:
 		if p.Local&failed != 0 && p.OnErrorPath() {
 			p.Adopt(failed, swallowed, r.isSignificant)
 		}

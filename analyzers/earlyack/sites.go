@@ -71,7 +71,8 @@ func (c *checker) failureInEarlierLoop(ack paths.Frame) verdict.Reason {
 		}
 		head := cfg.InnermostLoop(f, g.BlockOf(n))
 		isEarlier := head >= 0 && !cfg.InLoop(f, g.BlockOf(ack.Node), head) && g.Precedes(n, ack.Node)
-		if isEarlier && (n.FailedItem() != nil && n.ErrEscapes || staysInLoop(f, n, head)) {
+		keepsError := n.FailedItem() != nil && n.ErrEscapes // errs[i] = save(m)
+		if isEarlier && (keepsError || staysInLoop(f, n, head)) {
 			return verdict.ErrorUnfollowed.With(n.Text).At(n.Pos.Start())
 		}
 	}
