@@ -4,9 +4,9 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // alsoReturnsBool reports whether the effect returns a bool beside its error, which may say
@@ -25,18 +25,9 @@ func alsoReturnsBool(s *fix.Site, c *fix.Failure) bool {
 // ignoredOnPurpose reports whether a comment in the check says that the error is handled or
 // does not matter.
 func ignoredOnPurpose(s *fix.Site, c *fix.Failure) bool {
-	for _, group := range s.Syntax.Comments {
-		if group.Pos() < c.If.Body.Lbrace || c.If.Body.Rbrace < group.Pos() {
-			continue
-		}
-		text := strings.ToLower(group.Text())
-		for _, word := range []string{"already", "ignor", "just log", "only log", "best effort", "best-effort", "non-fatal", "not fatal", "intentional", "on purpose", "deliberate"} {
-			if strings.Contains(text, word) {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.Syntax.Comments, func(group *ast.CommentGroup) bool {
+		return c.If.Body.Lbrace <= group.Pos() && group.Pos() <= c.If.Body.Rbrace && heuristic.IgnoredErrorComment.Matches(group.Text())
+	})
 }
 
 // buildsResult reports whether a return builds a value beside its error, which may report the

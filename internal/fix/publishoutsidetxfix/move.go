@@ -106,28 +106,45 @@ func (m *move) makes(s ast.Stmt, need map[types.Object]bool) bool {
 	return found
 }
 
-// apart: what moves does nothing that anybody could see, and what stays neither
-// changes what moves uses, nor ends the function before the publish.
+// apart reports whether the statements that move are independent of those that stay.
 func (m *move) apart(need map[types.Object]bool) bool {
-	for i, s := range m.stmts {
-		_, check := s.(*ast.IfStmt)
-		c := m.r.CheckAt(m.stmts, i)
-		// A break or continue would skip the commit.
-		if check && (i == 0 || c == nil || c.End != nil && !c.Returns()) || !m.r.quiet(s, nil) || !check && leaves(s) {
+	for i := range m.stmts {
+		if !m.mayMove(i) {
 			return false
 		}
 	}
 	for _, s := range m.stays {
-		if leaves(s) {
+		if !m.mayStay(s, need) {
 			return false
-		}
-		for _, obj := range m.r.modified(s) {
-			if need[obj] && !fix.IsError(obj.Type()) {
-				return false
-			}
 		}
 	}
 	return m.r.quiet(m.list[m.top], m.r.Call)
+}
+
+// mayMove reports whether m.stmts[i] can run in the transaction.
+func (m *move) mayMove(i int) bool {
+	s := m.stmts[i]
+	if !m.r.quiet(s, nil) {
+		return false // others would see its effect before the commit
+	}
+	if _, isIf := s.(*ast.IfStmt); !isIf {
+		return !leaves(s) // only the exit of an error check is rewritten
+	}
+	switch check := m.r.CheckAt(m.stmts, i); {
+	case check == nil, i == 0:
+		return false // it does not test the error of a call that moves with it
+	case check.End == nil:
+		return true
+	default:
+		return check.Returns() // a break or continue would skip the commit
+	}
+}
+
+// mayStay reports whether the publish can move above s. That needs an s that always
+// reaches the publish, and changes none of the variables that it needs.
+func (m *move) mayStay(s ast.Stmt, need map[types.Object]bool) bool {
+	isNeeded := func(obj types.Object) bool { return need[obj] && !fix.IsError(obj.Type()) }
+	return !leaves(s) && !slices.ContainsFunc(m.r.modified(s), isNeeded)
 }
 
 // alone reports whether the statement around the publish has no way out but that of

@@ -35,6 +35,14 @@ var SuccessFlag = define(Rule{
 	examples: "ok Success", counterexamples: "duplicate retry",
 })
 
+// IgnoredErrorComment recognizes a comment that says that an error is handled or does not matter.
+var IgnoredErrorComment = define(Rule{
+	ID: "ignored-error-comment", Subject: Text, Label: "a comment that excuses an ignored error",
+	fold:     func(text string) string { return strings.ReplaceAll(strings.ToLower(text), " ", "_") },
+	match:    patterns{substring("already ignor just_log only_log best_effort best-effort non-fatal not_fatal intentional on_purpose deliberate")},
+	examples: "Ignored best-effort", counterexamples: "TODO fatal",
+})
+
 // GatewayAckFunc recognizes a function of a gateway's SDK that writes [GatewayAckBody].
 var GatewayAckFunc = define(Rule{
 	ID: "gateway-ack-func", Subject: Function, Label: "a call that confirms a gateway's notification",
