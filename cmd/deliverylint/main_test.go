@@ -36,10 +36,11 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits":   exits,
-			"slashes": slashes,
-			"ids":     ids,
-			"replace": replace,
+			"exits":     exits,
+			"slashes":   slashes,
+			"ids":       ids,
+			"replace":   replace,
+			"libraries": libraries,
 		},
 	})
 }

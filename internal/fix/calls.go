@@ -61,6 +61,36 @@ const (
 // Describe returns what is known about a call in the package.
 func (p *Package) Describe(call *ast.CallExpr) Call { return p.Calls.Call(p.Fset.Position(call.End())) }
 
+// UsesDatabase reports whether the calls in root, or their callees, may have one of the
+// effects on a store other than a key-value store.
+func (f *File) UsesDatabase(root ast.Node, effects Effects) bool {
+	return f.usesDatabase(root, effects, map[ast.Node]bool{})
+}
+
+func (f *File) usesDatabase(root ast.Node, effects Effects, seen map[ast.Node]bool) bool {
+	if seen[root] || !f.EffectsOf(root).Any(effects) {
+		return false
+	}
+	seen[root] = true
+	for n := range ast.Preorder(root) {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			continue
+		}
+		info := f.Describe(call)
+		if info.Effects.Any(effects) && !info.KeyValue {
+			return true
+		}
+		for _, pos := range info.Callees {
+			callee := f.Module.FuncAt(pos)
+			if callee == nil && f.EffectsOf(call).Any(effects) || callee != nil && callee.usesDatabase(callee.Node, effects, seen) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // A Func is a function declaration or literal.
 type Func struct {
 	// File can be edited only if ReadOnly is nil.

@@ -79,6 +79,8 @@ func (r rechecker) recheck(p *Package) (pkg *types.Package, err error) {
 		stale = stale || now != old
 	}
 	switch pkg = p.Types; {
+	case len(p.Files) == 0:
+		// A dry run has only supposed the package, so there is no syntax to check again.
 	case isEdited && ssax.IsUnitPackage(p.Types):
 		// A fix adds only generated declarations to it, which may import packages that are not loaded.
 		pkg, _ = p.check(r.texts, &types.Config{Importer: r, IgnoreFuncBodies: true, Error: func(error) {}})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
 
 // An Operand is the source text of an expression and its type.
@@ -65,16 +66,52 @@ func (s *Site) MessageCandidate() string {
 
 // A MessageField is a field of a message that the settings can declare.
 type MessageField struct {
-	key, meaning string
-	fits         func(types.Type) bool
+	key, meaning, caveat string
+	fits                 func(types.Type) bool
+	// names suggest such a field.
+	names []*heuristic.Rule
 }
 
 // The fields.
 var (
-	MessageID      = MessageField{"id", "is unique to each message", func(t types.Type) bool { return isBasic(t, types.IsString|types.IsInteger) || isArray(t) }}
-	MessageVersion = MessageField{"version", "orders the changes of a row", func(t types.Type) bool { return isBasic(t, types.IsInteger) || isNamed(t, "time", "Time") }}
-	MessageTime    = MessageField{"time", "holds the time of the event", func(t types.Type) bool { return isNamed(t, "time", "Time") }}
+	MessageID = MessageField{
+		key: "id", meaning: "is unique to each message",
+		caveat: "The ID of an entity will do only if the entity has one such message. If no field is unique, have the producer add one.",
+		fits:   func(t types.Type) bool { return isBasic(t, types.IsString|types.IsInteger) || isArray(t) },
+		names:  []*heuristic.Rule{heuristic.UniqueMessageField, heuristic.IdempotencyKeyName},
+	}
+	MessageVersion = MessageField{
+		key: "version", meaning: "orders the changes of a row",
+		caveat: "The producer must set it, and it must grow with each change. If no field does, have the producer add one.",
+		fits:   func(t types.Type) bool { return isBasic(t, types.IsInteger) || isNamed(t, "time", "Time") },
+		names:  []*heuristic.Rule{heuristic.VersionColumn},
+	}
+	MessageTime = MessageField{
+		key: "time", meaning: "holds the time of the event",
+		caveat: "If the producer sets no such field, have it add one.",
+		fits:   func(t types.Type) bool { return isNamed(t, "time", "Time") },
+		names:  []*heuristic.Rule{heuristic.VersionColumn},
+	}
 )
+
+// IsLikely reports whether the type and the name of v suggest that it is the field.
+func (f MessageField) IsLikely(v *types.Var) bool {
+	return f.fits(v.Type()) && slices.ContainsFunc(f.names, func(r *heuristic.Rule) bool { return r.Matches(v.Name()) })
+}
+
+// candidates returns those of the fields that could be declared as f, the likely ones first.
+func (f MessageField) candidates(fields []*types.Var) []*types.Var {
+	var likely, others []*types.Var
+	for _, v := range fields {
+		switch {
+		case f.IsLikely(v):
+			likely = append(likely, v)
+		case f.fits(v.Type()) && v.Exported():
+			others = append(others, v)
+		}
+	}
+	return append(likely, others...)
+}
 
 func isBasic(t types.Type, kinds types.BasicInfo) bool {
 	b, ok := t.Underlying().(*types.Basic)
@@ -86,23 +123,33 @@ func isArray(t types.Type) bool {
 	return ok
 }
 
+// maxCandidates is the number of fields that advice lists.
+const maxCandidates = 6
+
 // RequireField declines because a field of a message is not declared. typeName is the
 // qualified name of the type that may be the message, or "". The next step names the
 // setting only if that type has a field that could be declared.
 func (p *Package) RequireField(reason, typeName string, field MessageField) []finding.Fix {
+	candidates := field.candidates(p.fieldsOf(typeName))
+	if len(candidates) == 0 {
+		return Decline(reason, "")
+	}
+	fact := &finding.Fact{
+		What:    "the field that " + field.meaning,
+		Section: "messages", Key: typeName, Value: "{" + field.key + ": <field>}", Caveat: field.caveat,
+	}
 	var results []finding.Fix
-	next := fmt.Sprintf("name the field that %s in .deliverylint.yml: `messages: {%s: {%s: <field>}}`", field.meaning, typeName, field.key)
 	tried := map[string]bool{}
-	for _, v := range p.fieldsOf(typeName) {
+	for _, v := range candidates {
+		if len(fact.Candidates) < maxCandidates {
+			fact.Candidates = append(fact.Candidates, v.Name())
+		}
 		// Fields of one type behave alike, so the first stands for all.
-		if field.fits(v.Type()) && !tried[v.Type().String()] {
+		if !tried[v.Type().String()] {
 			tried[v.Type().String()] = true
 			example := fmt.Sprintf("messages: {%q: {%s: %q}}", typeName, field.key, v.Name())
-			results = append(results, Require(reason, next, finding.Prerequisite{Settings: example})...)
+			results = append(results, Require(reason, fact.Next(), finding.Prerequisite{Fact: fact, Settings: example, Likely: field.IsLikely(v)})...)
 		}
-	}
-	if results == nil {
-		return Decline(reason, "pass a message to this function, with a field that "+field.meaning)
 	}
 	return results
 }

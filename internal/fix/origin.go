@@ -9,7 +9,6 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/memo"
-	"github.com/deliverylint/deliverylint/internal/front/ssax"
 )
 
 // A Module is the set of packages in which [Module.Origin] traces values.
@@ -33,13 +32,12 @@ type Module struct {
 	uses     map[types.Object]int
 	origins  map[*types.Var]Origin
 
-	packageOf    func(file string) *Package
-	paths        map[string]*Package
-	byMethod     map[string][]*types.TypeName
-	ifaceMethods map[ssax.MethodKey][]InterfaceMethod
-	named        map[string][]types.Object
-	runtimes     map[*types.Package]*Runtime
-	funcs        memo.Map[token.Position, *Func]
+	packageOf func(file string) *Package
+	paths     map[string]*Package
+	byMethod  map[string][]*types.TypeName
+	named     map[string][]types.Object
+	runtimes  map[*types.Package]*Runtime
+	funcs     memo.Map[token.Position, *Func]
 }
 
 // An Origin is where a value comes from: an expression that is not traced further, or a

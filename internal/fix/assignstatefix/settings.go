@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -16,29 +15,35 @@ import (
 // declarations that might allow a fix, best first, each with example values for a dry run.
 func requireOrder(o *finding.Overwrite) []finding.Fix {
 	reason := "neither a version column nor state transitions are declared for " + cmp.Or(o.Table, "the table")
-	require := func(shown, example string) []finding.Fix {
-		next := fmt.Sprintf("add `tables: {%s: %s}` to .deliverylint.yml", cmp.Or(o.Table, strconv.Quote(catalog.AnyTable)), shown)
-		return fix.Require(reason, next, finding.Prerequisite{Settings: fmt.Sprintf("tables: {%q: %s}", cmp.Or(o.Table, catalog.AnyTable), example)})
+	table := cmp.Or(o.Table, catalog.AnyTable)
+	require := func(fact finding.Fact, example string, likely bool) []finding.Fix {
+		fact.Section, fact.Key = "tables", table
+		return fix.Require(reason, fact.Next(), finding.Prerequisite{Fact: &fact, Settings: fmt.Sprintf("tables: {%q: %s}", table, example), Likely: likely})
 	}
-	version := func(column string) []finding.Fix {
-		return require("{version: <column>}", fmt.Sprintf("{version: %q}", column))
+	version := func(column, caveat string) []finding.Fix {
+		fact := finding.Fact{What: "the column that holds the version of the last message", Value: "{version: <column>}", Candidates: []string{column}, Caveat: caveat}
+		return require(fact, fmt.Sprintf("{version: %q}", column), true)
 	}
 	column := heuristic.Unqualified(o.Column)
-	states := func(shown, example string) []finding.Fix {
-		return require("{columns: {"+column+": {"+shown+"}}}", fmt.Sprintf("{columns: {%q: {%s}}}", column, example))
+	states := func(what, shown, example string) []finding.Fix {
+		fact := finding.Fact{
+			What: what, Value: "{columns: {" + column + ": {" + shown + "}}}", Candidates: o.Known,
+			Caveat: "Spell them as they are stored. If a state can recur, declare a version column instead.",
+		}
+		return require(fact, fmt.Sprintf("{columns: {%q: {%s}}}", column, example), false)
 	}
 
 	var results []finding.Fix
 	if i := slices.IndexFunc(o.Copied, func(name string) bool { return heuristic.VersionColumn.Matches(name) }); i >= 0 {
-		results = version(heuristic.Unqualified(o.Copied[i]))
+		results = version(heuristic.Unqualified(o.Copied[i]), "Its value must grow with each change of the row.")
 	}
-	if len(o.Known) > 0 || heuristic.StateColumn.Matches(column) {
+	if o.HoldsStates() {
 		written, later := exampleStates(o)
 		results = slices.Concat(results,
-			states("transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", written, later)),
-			states("final: [<state>]", fmt.Sprintf("final: [%q]", later)))
+			states("the states that may follow each state", "transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", written, later)),
+			states("the final states", "final: [<state>]", fmt.Sprintf("final: [%q]", later)))
 	}
-	return append(results, version("event_version")...)
+	return append(results, version("event_version", "It may be a new column, and nothing else may set it.")...)
 }
 
 // exampleStates returns a state that the write stores and a different one. Numbers fill in

@@ -15,8 +15,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 )
 
-const nextClaim = "start the effect's transaction with INSERT ... ON CONFLICT DO NOTHING, and return if it affects no row"
-
 // Fix repairs the code's own claim if it can, and otherwise adds a claim in the inbox.
 func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if f.Category == category.ClaimIgnored {
@@ -43,9 +41,9 @@ func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
 	insert, keys := insertOf(claim)
 	switch {
 	case insert == nil:
-		return fix.Decline("the claim is not a constant SQL INSERT in this function", nextClaim)
+		return fix.Decline("the claim is not a constant SQL INSERT in this function", "")
 	case insert.Conflict != sqltext.ConflictNothing:
-		return fix.Decline("the claim has no ON CONFLICT DO NOTHING, and a unique violation would abort the transaction", nextClaim)
+		return fix.Decline("the claim has no ON CONFLICT DO NOTHING, and a unique violation would abort the transaction", "")
 	case !claim.ReturnsError():
 		return fix.Decline("the function's results for a duplicate are unknown", "move the transaction into a function that returns only an error")
 	case f.Category == category.ClaimIgnored:
@@ -54,7 +52,7 @@ func fixOwnClaim(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if act := p.Site(f.Flow[len(f.Flow)-1].Pos); act != nil {
 		return fixMark(claim, act)
 	}
-	return fix.Decline("the effect is in another package", nextClaim)
+	return fix.Decline("the effect is in another package", "")
 }
 
 // insertOf returns the INSERT that a call runs, or nil, and its arguments.
@@ -98,11 +96,11 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 	_, sel := claim.Method(claim.Call)
 	failure := claim.Failure()
 	if sel == nil || failure == nil || failure.If.Else != nil || !failure.Returns() || len(failure.Made.Lhs) != 2 || claim.Source(failure.Made.Lhs[0]) != "_" {
-		return fix.Decline("the claim is not followed by a simple error check that returns", nextClaim)
+		return fix.Decline("the claim is not followed by a simple error check that returns", "")
 	}
 	tx := fix.Root(sel.X)
 	if tx == nil || !isTx(claim.Info.TypeOf(sel.X)) || usedBefore(claim, tx) {
-		return fix.Decline("the claim is not the first statement of a transaction", nextClaim)
+		return fix.Decline("the claim is not the first statement of a transaction", "")
 	}
 	if sharesKey(claim, insert, keys) {
 		return fix.Decline("another function claims the same key in "+insert.Table+", so one of the two would skip the message", "add a consumer name to the table's key")
@@ -126,7 +124,7 @@ func fixIgnored(claim *fix.Site, insert *sqltext.Statement, keys []ast.Expr) []f
 	}
 	name, answer := duplicateCheck(claim, failure, hasID, ret.Text)
 	if name == "" || claim.Object(name, failure.If.Pos()) != nil {
-		return fix.Decline("the claim's row count cannot be read into a new variable", nextClaim)
+		return fix.Decline("the claim's row count cannot be read into a new variable", "")
 	}
 	e := claim.Edits()
 	e.Replace(failure.Made.Lhs[0], name)
@@ -190,7 +188,7 @@ func usedBefore(claim *fix.Site, tx *ast.Ident) bool {
 
 // fixMark moves the claim to the start of the transaction.
 func fixMark(claim, act *fix.Site) []finding.Fix {
-	notAdjacent := fix.Decline("the claim and its checks are not directly followed by the return of a transaction callback", nextClaim)
+	notAdjacent := fix.Decline("the claim and its checks are not directly followed by the return of a transaction callback", "")
 	_, sel := claim.Method(claim.Call)
 	list, i := claim.Block()
 	if sel == nil || list == nil || len(list) < 2 {
@@ -257,7 +255,7 @@ func reuseVariables(e *fix.Edits, s *fix.Site, claim ast.Stmt, body *ast.BlockSt
 func checkMove(claim *fix.Site, pool ast.Expr, ret *ast.ReturnStmt, run *ast.FuncLit) (assumptions []string, declined []finding.Fix) {
 	runner := ast.Unparen(ret.Results[0]).(*ast.CallExpr)
 	if claim.EffectsOf(fix.Span{From: claim.Call.End(), To: ret.Pos()}) != 0 {
-		return nil, fix.Decline("the checks of the claim have effects that must stay outside the transaction", nextClaim)
+		return nil, fix.Decline("the checks of the claim have effects that must stay outside the transaction", "")
 	}
 	samePool := false
 	for n := range ast.Preorder(runner) {

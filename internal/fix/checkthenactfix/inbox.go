@@ -29,7 +29,7 @@ func fixWithInbox(p *fix.Package, f *finding.Finding) []finding.Fix {
 	r := claim.Request{Write: write}
 	switch {
 	case write == nil:
-		return fix.Decline("the function of the check does not reach the effect and the record through one call each", nextClaim)
+		return fix.Decline("the function of the check does not reach the effect and the record through one call each", "")
 	case d.Record == finding.Outcome && write.EffectsOf(fix.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(fix.CallsOut):
 		return fix.Decline("the status also keeps a call to another service from repeating, which a rollback would allow", "give that call an idempotency key, and let the status expire")
 	case d.Record == finding.CacheEntry:

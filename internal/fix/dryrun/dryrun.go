@@ -37,7 +37,8 @@ func New(program *engine.Result, findings []finding.Finding) *Runner {
 	return r
 }
 
-// Wrap returns a fixer like by whose reasons for declining are complete.
+// Wrap returns a fixer like by whose reasons for declining are complete. It records in the
+// finding what a plan needs to know of the dry runs.
 func (r *Runner) Wrap(by fix.Fixer) fix.Fixer {
 	return func(p *fix.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
@@ -45,7 +46,10 @@ func (r *Runner) Wrap(by fix.Fixer) fix.Fixer {
 			return results
 		}
 		s := &search{r, by, p, f}
-		no, _ := s.follow(results, nil)
+		no, route := s.follow(p, results, nil)
+		if f.FixRoute = route; route == nil && results[0].Requires.Scaffold == finding.Outbox && s.wouldIntercept() {
+			f.WireCommand = s.command(finding.Outbox)
+		}
 		return fix.Decline(no.Reason, no.Next)
 	}
 }
@@ -57,42 +61,51 @@ type search struct {
 	finding *finding.Finding
 }
 
-// follow explains the results that the fixer gives once the prerequisites in met hold, and
-// reports whether further ones lead to a fix. Several results are alternatives, in order of
-// preference. If all are dead ends, the first one is explained.
-func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (no finding.NoFix, fixable bool) {
-	switch {
-	case len(fix.Offered(results)) > 0:
-		return finding.NoFix{}, true
+// follow explains the results that the fixer gives in pkg once the prerequisites in met hold.
+// If further ones lead to a fix, it returns the route. Several results are alternatives, in
+// order of preference. If all are dead ends, the first one is explained.
+func (s *search) follow(pkg *fix.Package, results []finding.Fix, met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
+	switch offered := fix.Offered(results); {
+	case len(offered) > 0:
+		return finding.NoFix{}, newRoute(pkg, offered[0], met)
 	case len(results) == 0:
-		return finding.NoFix{Reason: fix.NoForm}, false
+		return finding.NoFix{Reason: fix.NoForm}, nil
 	case results[0].Requires == nil:
-		return *results[0].Declined, false
+		return *results[0].Declined, nil
 	}
 	var deadEnd finding.NoFix
 	for _, r := range results {
-		if r.Requires == nil || slices.Contains(met, *r.Requires) {
+		if r.Requires == nil || slices.ContainsFunc(met, func(m finding.Prerequisite) bool { return isSame(m, *r.Requires) }) {
 			continue
 		}
-		met := append(slices.Clip(met), *r.Requires)
-		rest, ok := finding.NoFix{}, false
-		if results, err := s.run(met); err != nil {
-			rest.Reason = err.Error()
-		} else {
-			rest, ok = s.follow(results, met)
+		need, next := *r.Requires, r.Declined.Next
+		if need.Scaffold != "" {
+			need.Command = s.command(need.Scaffold)
+			next = scaffoldCommand.ReplaceAllLiteralString(next, need.Command)
 		}
-		next := r.Declined.Next
-		if kind := r.Requires.Scaffold; kind != "" && ok {
-			next = s.withDir(next, kind)
-		} else if kind != "" {
-			rest.Next = "" // it presumes the scaffold, which the plan does not need
+		rest, route := s.try(append(slices.Clip(met), need))
+		if route != nil {
+			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(next, ", and ", rest.Next)}, route
 		}
-		if ok {
-			return finding.NoFix{Reason: join(r.Declined.Reason, "; ", rest.Reason), Next: join(next, ", and ", rest.Next)}, true
+		if need.Scaffold != "" {
+			rest.Next = "" // it presumes the scaffold, which the plan may not need
 		}
 		deadEnd = cmp.Or(deadEnd, rest)
 	}
-	return finding.NoFix{Reason: join(results[0].Declined.Reason, "; ", deadEnd.Reason), Next: deadEnd.Next}, false
+	return finding.NoFix{Reason: join(results[0].Declined.Reason, "; ", deadEnd.Reason), Next: deadEnd.Next}, nil
+}
+
+func isSame(a, b finding.Prerequisite) bool {
+	return a.Scaffold == b.Scaffold && a.Settings == b.Settings
+}
+
+// newRoute returns the route to a fix. It quotes the fix unless that rests on a made-up setting.
+func newRoute(pkg *fix.Package, offered finding.Fix, needs []finding.Prerequisite) *finding.FixRoute {
+	route := &finding.FixRoute{Needs: needs}
+	if !slices.ContainsFunc(needs, func(need finding.Prerequisite) bool { return need.Fact != nil && !need.Likely }) {
+		route.Diff = pkg.Diff(offered)
+	}
+	return route
 }
 
 func join(a, separator, b string) string {
@@ -102,25 +115,34 @@ func join(a, separator, b string) string {
 	return a + separator + b
 }
 
-// run runs the fixer as if the prerequisites were met.
-func (s *search) run(met []finding.Prerequisite) ([]finding.Fix, error) {
+// try runs the fixer as if the prerequisites were met, and follows its results.
+func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
+	pkg, results, err := s.run(met)
+	if err != nil {
+		return finding.NoFix{Reason: err.Error()}, nil
+	}
+	return s.follow(pkg, results, met)
+}
+
+// run returns the package as it would be with the prerequisites, and the fixer's results for it.
+func (s *search) run(met []finding.Prerequisite) (*fix.Package, []finding.Fix, error) {
 	pkg, cat := s.pkg, s.pkg.Program.Catalog()
 	for _, need := range met {
 		if need.Scaffold != "" {
 			module, err := s.suppose(need.Scaffold)
 			if err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 			pkg = module.PackageOf(s.finding.Pos.Filename)
 			continue
 		}
 		var err error
 		if cat, _, err = cat.With("settings", []byte(need.Settings)); err != nil {
-			return nil, errors.New("the settings cannot describe this code")
+			return nil, nil, errors.New("the settings cannot describe this code")
 		}
 	}
 	if cat != pkg.Program.Catalog() {
 		defer pkg.Module.UseCatalog(cat)()
 	}
-	return s.fixer(pkg, s.finding), nil
+	return pkg, s.fixer(pkg, s.finding), nil
 }

@@ -40,13 +40,34 @@ func (s *search) scaffoldDir(kind finding.Scaffold) (root, dir string) {
 	return root, filepath.Join(root, string(kind))
 }
 
-// withDir adds to the scaffold command in next the directory that the dry run has used.
-func (s *search) withDir(next string, kind finding.Scaffold) string {
-	root, dir := s.scaffoldDir(kind)
-	if filepath.Dir(dir) == root {
-		return next
+// command returns the scaffold command that the dry run supposes.
+func (s *search) command(kind finding.Scaffold) string {
+	command := "deliverylint scaffold " + string(kind)
+	if kind == finding.Outbox {
+		command += " -wire"
 	}
-	return scaffoldCommand.ReplaceAllString(next, "$0 -dir internal/"+string(kind))
+	if root, dir := s.scaffoldDir(kind); filepath.Dir(dir) != root {
+		command += " -dir internal/" + string(kind)
+	}
+	return command
+}
+
+// wouldIntercept reports whether wiring would wrap a call on the way to the finding's publish.
+func (s *search) wouldIntercept() bool {
+	module, err := s.suppose(finding.Outbox)
+	if err != nil {
+		return false
+	}
+	calls := slices.Concat(s.finding.Chains...)
+	for end, refusal := range module.Wiring {
+		endsThere := func(c finding.Call) bool {
+			return c.End.Line == end.Line && c.End.Column == end.Column && c.End.Filename == filepath.ToSlash(end.Filename)
+		}
+		if refusal == nil && slices.ContainsFunc(calls, endsThere) {
+			return true
+		}
+	}
+	return false
 }
 
 var scaffoldCommand = regexp.MustCompile("deliverylint scaffold [^`]*")

@@ -79,7 +79,7 @@ func declineUnstored(p *fix.Package, publish *fix.Site) []finding.Fix {
 	case publish == nil:
 		return fix.Decline("the publish is in code that cannot be edited", "")
 	case len(writers) > 0:
-		return fix.Require(noMatch, storeByHand+", or run "+wire, wired)
+		return fix.Require(noMatch, "run "+wire, wired)
 	}
 	return fix.Require(noOutbox, "add one with "+wire+", or name yours under outbox.functions in .deliverylint.yml", wired)
 }

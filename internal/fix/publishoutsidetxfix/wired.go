@@ -35,9 +35,9 @@ func declineRegion(err error) []finding.Fix {
 		case !o.NeedsCommit: // no small change is known to lead to a fix
 			return fix.Decline(err.Error(), wireByHand)
 		case o.InUnit:
-			steps = append(steps, "move "+o.Subject+" out of "+o.InRegion+" to below the publish")
+			steps = append(steps, "move "+o.Subject+" out of "+o.InRegion+" to below the last publish")
 		default:
-			steps = append(steps, "move "+o.InRegion+" below the publish")
+			steps = append(steps, "move "+o.InRegion+" below the last publish")
 		}
 	}
 	return declineAfter(err.Error(), strings.Join(slices.Compact(steps), ", "))

@@ -1,299 +1,174 @@
 package repair
 
 import (
-	"cmp"
-	"fmt"
 	"go/ast"
-	"go/types"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
-	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 )
 
 // ackLast plans the repair of earlyack.
 func (p *planner) ackLast() {
-	if remedy := p.f.Remedy; remedy != "" {
-		p.stepf(p.flow(0), "%s%s.", strings.ToUpper(remedy[:1]), remedy[1:])
-		p.checkRepeats()
-		return
-	}
 	firstCallers, first := p.split(p.flow(0))
 	secondCallers, second := p.split(p.flow(1))
-	switch p.f.Category {
-	case category.GivenUp:
-		p.step(second[0].Pos, "Declare the queue with a dead-letter exchange, and bind a queue to that exchange. RabbitMQ refuses new arguments for an existing queue, so recreate it or use a policy.",
-			`amqp.Table{"x-dead-letter-exchange": "<queue>.failed"}`)
+	switch {
+	case p.f.Remedy != "":
+		p.step(p.flow(0), sentence(p.f.Remedy), "")
+	case p.f.Category == category.GivenUp:
+		p.stepf(second[0].Pos, "Declare the queue with the argument x-dead-letter-exchange, and bind a queue to that exchange. RabbitMQ refuses new arguments for an existing queue, so use a policy, or drain and recreate it.")
 		return
-	case category.OutOfOrder:
+	case p.f.Category == category.OutOfOrder:
 		p.stepf(first[0].Pos, "Handle the messages of one partition in turn, without this goroutine. To keep the concurrency, wait for all goroutines of a batch, and go on only if all succeeded.")
 		p.stepf(second[0].Pos, "Call %s in the receiving loop, after that work.", second[0].Callee)
 		return
-	case category.OnFailure:
-		p.redeliverOnFailure(append(firstCallers, first[0]), second[0])
-	case category.AutoAck:
-		p.stepf(first[0].Pos, "%s", manualAck(first.last()))
-		work := append(secondCallers, untilError(second)...)
+	case p.f.Category == category.OnFailure:
+		failing, ack := append(firstCallers, first[0]), second[0]
+		if len(p.f.Flow) > 2 { // the steps are the handler, the failure and the end of the handler
+			failing = append(secondCallers, second[0])
+			ack = failing[0]
+		}
+		p.gist = p.redelivery(failing[0]).gist
+		p.redeliverOnFailure(failing, ack)
+	case p.f.Category == category.AutoAck:
+		p.gist = manualAck(first.last())
+		p.step(first[0].Pos, sentence(p.gist), "")
+		work := slices.Concat(secondCallers, untilError(second))
 		p.stepf(work[0].Pos, "Acknowledge each message once, after %s has succeeded. Acknowledge a message that cannot be decoded too.", work[0].Callee)
 		p.redeliverOnFailure(work, work[0])
 	default:
-		p.ackAfterWork(first, append(secondCallers, untilError(second)...))
+		p.gist = "acknowledge the message after its work has succeeded"
+		p.ackAfterWork(slices.Concat(firstCallers, first), len(firstCallers), slices.Concat(secondCallers, untilError(second)))
 	}
-	if p.f.Category != category.OnFailure {
-		p.listIgnoredErrors(second[len(untilError(second)):], true)
-	}
-	p.checkRepeats()
+	p.step(nowhere, "A redelivery repeats the work that succeeded before the failure. Before you deploy, repair what this command reports for the handler, and check its calls to other services.", "deliverylint -enable missinginbox ./...")
 }
 
-// checkRepeats adds the last step of a repair that causes redeliveries.
-func (p *planner) checkRepeats() {
-	p.step(nowhere, "A redelivery repeats the work that succeeded before the failure. Repair what this command reports for the handler.", "deliverylint -enable missinginbox ./...")
-}
-
-// untilError returns a chain up to its first call that has an error result.
+// untilError returns a chain up to its first call that has a result and is not in a goroutine.
+// The calls below that pass their errors on.
 func untilError(c chain) chain {
 	for i, at := range c {
-		if !at.isCall() {
-			return c[:i+1]
-		}
-		if results, ok := at.site.Info.TypeOf(at.site.Call).(*types.Tuple); !ok || results.Len() > 0 {
+		if !at.isCall() || at.results().Len() > 0 && !slices.ContainsFunc(c[i+1:], call.inGoroutine) {
 			return c[:i+1]
 		}
 	}
 	return c
 }
 
-// ackAfterWork plans the repair of a message that is acknowledged, or handed off, by the
-// first chain before the work is done.
-func (p *planner) ackAfterWork(first, work chain) {
+// ackAfterWork plans the repair of a message that is acknowledged, or handed off, before the
+// work is done. That happens in the calls of early from the index site on.
+func (p *planner) ackAfterWork(early chain, site int, work chain) {
+	first := early[site:]
 	at := first[0]
 	if i := slices.IndexFunc(first, func(c call) bool { return c.Kind == catalog.Ack }); i >= 0 {
 		move := "Move " + at.Callee
 		if i > 0 && at.yieldsData() { // the work needs its result, so the call must stay
-			move = fmt.Sprintf("Take %s (%s) out of %s, and acknowledge", first[i].Callee, first[i].place(), at.Callee)
+			move = "Take " + first[i].Callee + " (" + first[i].place() + ") out of " + at.Callee + ", and acknowledge"
 		}
 		p.stepf(at.Pos, "%s after %s (%s), so that each path acknowledges once, as its last step. If this path has finished with the message, leave the ack here and end the path after it.",
 			move, work.last().Callee, work.last().place())
 		p.redeliverOnFailure(work, at)
 		return
 	}
-	for _, c := range first {
-		if c.site != nil && slices.ContainsFunc(c.site.Around, func(n ast.Node) bool { _, ok := n.(*ast.GoStmt); return ok }) {
-			p.stepf(c.Pos, "Remove the go statement, so that the work is done before the acknowledgement, and make it return its error.")
-			p.redeliverOnFailure(first[:1], work.last())
-			return
-		}
+	const slow = " If the work takes too long for that, store the message in a table here, and let a worker poll it."
+	if i := slices.IndexFunc(first, call.inGoroutine); i >= 0 {
+		p.stepf(first[i].Pos, "Remove the go statement, so that the work is done before the acknowledgement, and make that code return its errors.%s", slow)
+	} else {
+		p.stepf(at.Pos, "Replace this hand-off by a direct call of the code that processes the message, and make that return its errors.%s", slow)
 	}
-	p.stepf(at.Pos, "Replace the hand-off (%s) by a direct call of the code that processes the message, and make that return its error. If it is too slow, store the message in a table here and let the worker poll that.", at.Callee)
-	p.redeliverOnFailure(first[:1], work.last())
+	p.stepf(early[0].Pos, "If that work fails, %s", p.redelivery(early[0]).words())
 }
 
-// manualAck returns the sentence that turns off the automatic acknowledgement of a call.
+// manualAck returns the clause that turns off the automatic acknowledgement of a call.
 func manualAck(c call) string {
 	switch {
+	case isPop(c):
+		return "replace " + c.Callee + " by LMOVE or BLMOVE to a processing list of this worker, acknowledge with LREM, and move what is left in that list back when the worker starts; or use a stream with a consumer group"
+	case c.Library == "pgmq":
+		return "replace " + c.Callee + " by Read, and acknowledge with Delete or Archive"
 	case c.Library == "amqp091":
-		return "Pass false as the autoAck argument of " + c.Callee + "."
+		return "pass false as the autoAck argument of " + c.Callee
 	case c.Library == "kafka-go":
-		return "Replace " + c.Callee + " by FetchMessage; CommitMessages then acknowledges."
+		return "replace " + c.Callee + " by FetchMessage, and acknowledge with CommitMessages"
 	case c.Library == "confluent-kafka-go":
-		return "Set enable.auto.commit to false for the consumer of " + c.Callee + "; CommitMessage then acknowledges."
+		return "set enable.auto.commit to false for the consumer of " + c.Callee + ", and acknowledge with CommitMessage"
+	case c.Library == "azservicebus":
+		return "receive in the peek-lock mode, and acknowledge with CompleteMessage"
 	case strings.HasPrefix(c.Library, "nats"):
-		return "Give the consumer of " + c.Callee + " the explicit ack policy."
+		return "receive through a JetStream consumer with the explicit ack policy"
 	}
-	return "Remove the option that makes " + c.Callee + " acknowledge automatically."
+	return "configure the consumer of " + c.Callee + " to acknowledge only what has been handled, or use one that can"
 }
+
+// isPop reports whether a call takes a message off a Redis list.
+func isPop(c call) bool {
+	isRedis := strings.Contains(c.Library, "redis") || strings.Contains(c.Library, "valkey")
+	return isRedis && strings.Contains(strings.ToLower(c.Callee), "pop")
+}
+
+const inForeground = "The work that starts here runs in the background, where its error cannot reach the handler. " +
+	"Run it directly instead. If it must run later, store the message in a table here, and let a worker poll that."
 
 // redeliverOnFailure adds the steps that carry the error of the last call of a chain up to
 // the function of ack, and have the message redelivered there.
 func (p *planner) redeliverOnFailure(c chain, ack call) {
 	top := max(slices.IndexFunc(c, func(at call) bool { return at.Function == ack.Function }), 0)
 	for i := len(c) - 1; i > top; i-- {
-		at := c[i]
-		if i < len(c)-1 && passesErrorOn(at) {
-			continue
+		switch at := c[i]; {
+		case at.startsBackground():
+			p.stepf(at.Pos, "%s Return its error from %s.", inForeground, at.in())
+		case c[i-1].startsBackground():
+			p.stepf(at.Pos, "Return the error of %s.", at.Callee)
+		case at.isInside(c[i-1]) && !at.returnsError():
+			p.stepf(at.Pos, "Keep the error of %s in a variable of the enclosing function, and return it from there.", at.Callee)
+		case !at.returnsError():
+			p.stepf(at.Pos, "Give %s an error result, and return the error of %s.", at.in(), at.Callee)
+		case !passesErrorOn(at):
+			p.stepf(at.Pos, "Return the error of %s.", at.Callee)
 		}
-		text, result := "Return the error of "+at.Callee+".", at.returning("err")
-		if !at.returnsError() {
-			text, result = fmt.Sprintf("Give %s an error result, and return the error of %s.", at.in(), at.Callee), "return err"
-		}
-		p.step(at.Pos, text+keepExpected, "if err != nil "+block(result))
 	}
-	at := c[top]
-	if top == len(c)-1 || p.handler().Ack != ir.AckReturn || !passesErrorOn(at) {
-		how, code := p.redelivery(at, ack)
-		if code != "" {
-			code = "if err != nil " + block(code)
-		}
-		p.step(at.Pos, fmt.Sprintf("Check the error of %s. If it fails, %s", at.Callee, how)+keepExpected, code)
+	switch at := c[top]; {
+	case at.startsBackground():
+		p.stepf(at.Pos, "%s If it fails, %s", inForeground, p.redelivery(at).words())
+	case top == len(c)-1 || !p.reportsFailure(at):
+		p.stepf(at.Pos, "If %s fails, %s", at.Callee, p.redelivery(at).words())
 	}
-	p.listIgnoredErrors(c[top:], false)
-}
-
-const keepExpected = " An error that a retry cannot cure, such as a missing row, may keep its current handling: test for it with errors.Is."
-
-// listIgnoredErrors adds a step for each function of a chain in which other effects can fail
-// without a redelivery. The handler is not safe while they remain. withOwn includes the calls of the chain.
-func (p *planner) listIgnoredErrors(c chain, withOwn bool) {
-	for _, at := range c {
-		var places []string
-		calls := p.callsBeside(at, fix.ReadsStore|fix.WritesStore|fix.Publishes|fix.CallsOut)
-		if withOwn && at.isCall() {
-			calls = append(calls, at)
-		}
-		for _, other := range calls {
-			if ignoresError(other) && other.site.Describe(other.site.Call).Kind != catalog.Rollback {
-				places = append(places, fmt.Sprintf("%s (line %d)", other.Callee, other.Pos.Line))
-			}
-		}
-		if len(places) > 0 {
-			p.stepf(at.declaration(), "%s also ignores the errors of %s. Handle them in the same way, unless the effect is optional.", at.in(), strings.Join(places, ", "))
+	p.stepf(c.last().Pos, "An error that a retry cannot cure, such as a missing row or an invalid payload, may keep its current handling.")
+	for _, at := range c[top:] {
+		if ignored := p.callsBeside(at, isIgnoredEffect); len(ignored) > 0 {
+			p.stepf(at.declaration(), "%s also ignores the errors of %s. Handle them in the same way, unless the effect is optional.", at.in(), list(ignored))
 		}
 	}
 }
 
-// ignoresError reports whether the error of a call is discarded, or only logged.
-func ignoresError(c call) bool {
-	switch parent := c.site.Around[1].(type) {
-	case *ast.ExprStmt:
-		return true
-	case *ast.AssignStmt:
-		if source(c.site, parent.Lhs[len(parent.Lhs)-1]) == "_" {
-			return true
-		}
+// startsBackground reports whether c starts a goroutine or a timer, whose work outlasts it.
+func (c call) startsBackground() bool {
+	if !c.isCall() {
+		return false
 	}
-	check := errorCheckOf(c)
-	if check == nil || len(check.Body.List) == 0 {
-		return check != nil
+	_, isGo := c.site.Around[1].(*ast.GoStmt)
+	return isGo || c.callee() != nil && c.callee().FullName() == "time.AfterFunc"
+}
+
+// reportsFailure reports whether the handler already has a failure of its call redelivered.
+func (p *planner) reportsFailure(at call) bool {
+	if !at.isCall() {
+		return false
 	}
-	ret, returns := check.Body.List[len(check.Body.List)-1].(*ast.ReturnStmt)
+	check := errorCheckOf(at)
 	switch {
-	case c.site.EffectsOf(check.Body).Any(fix.Settles) || responds(c.site, check.Body):
+	case p.acksOnReturn():
+		return passesErrorOn(at)
+	case check == nil:
 		return false
-	case returns && c.returnsError() && len(ret.Results) > 0:
-		return c.site.Info.Types[ret.Results[len(ret.Results)-1]].IsNil()
+	case p.answersRequest(at):
+		return responds(at.site, check.Body)
 	}
-	return !returns || !c.returnsError()
+	return requeues(at.site, check.Body)
 }
 
-// errorCheckOf returns the if statement that holds or follows a call and tests an error, or nil.
-func errorCheckOf(c call) *ast.IfStmt {
-	list, i := c.site.Block()
-	for _, stmt := range list[i:min(i+2, len(list))] {
-		check, ok := stmt.(*ast.IfStmt)
-		if ok && c.site.MentionsError(check.Cond) && (stmt == list[i] || check.Init == nil) {
-			return check
-		}
-	}
-	return nil
-}
-
-// responds reports whether root sends an HTTP response.
-func responds(s *fix.Site, root ast.Node) bool {
-	for n := range ast.Preorder(root) {
-		if c, ok := n.(*ast.CallExpr); ok && s.Describe(c).Responds {
-			return true
-		}
-	}
-	return false
-}
-
-// passesErrorOn reports whether a call is returned, or checked by a branch that returns an error.
-func passesErrorOn(c call) bool {
-	if !c.isCall() || !c.returnsError() {
-		return false
-	}
-	if _, ok := c.site.Around[1].(*ast.ReturnStmt); ok {
-		return true
-	}
-	_, _, _, check := c.site.Checked()
-	if check == nil || !check.Returns() {
-		return false
-	}
-	results := check.End.(*ast.ReturnStmt).Results
-	return len(results) > 0 && !c.site.Info.Types[results[len(results)-1]].IsNil()
-}
-
-// redelivery returns how the handler has a message redelivered after the call at fails, as
-// the end of a sentence and as code. The code is "" if the right one is not known.
-func (p *planner) redelivery(at, ack call) (how, code string) {
-	const limit = " Give the queue a delivery limit and a dead-letter queue, so that a message that always fails is set aside."
-	h := p.handler()
-	if response := failureResponse(at); response != "" && (h.Ack == ir.AckResponse || h.Broker == "") {
-		return "answer with status 500, so that the sender tries again.", response
-	}
-	if h.Cumulative || h.Ack == ir.AckOffset {
-		return "do not read on, since a later commit would cover this message too. Retry it here a limited number of times, with a delay, and then publish it to a dead-letter topic before the commit. " +
-			"If that fails too, stop the consumer so that it is restarted: a bare return could end it unnoticed.", ""
-	}
-	if h.Ack == ir.AckReturn && at.returnsError() {
-		return "return it, so that the library delivers the message again.", at.returning("err")
-	}
-	how = "return the message to the broker instead of acknowledging it."
-	nack, delivery := negativeAck(at, ack)
-	if nack == "" {
-		how = "do not acknowledge the message, and tell the library that it failed."
-	}
-	leave, note := leaveMessage(at, ack, delivery)
-	if leave == "" {
-		return how + " Skip the rest of the work on this message and its acknowledgement, but keep receiving." + limit, ""
-	}
-	return how + note + limit, lines(nack, leave)
-}
-
-// failureResponse returns the statements that answer an HTTP request with status 500, or "".
-func failureResponse(at call) string {
-	for _, v := range at.variables() {
-		switch t := v.Type().String(); {
-		case t == "net/http.ResponseWriter":
-			return lines(v.Name()+".WriteHeader(http.StatusInternalServerError)", at.returning("err"))
-		case strings.HasSuffix(t, "/gin.Context"):
-			return lines(v.Name()+".Status(http.StatusInternalServerError)", at.returning("err"))
-		case strings.Contains(t, "/gofiber/") && strings.HasSuffix(t, ".Ctx"):
-			return "return " + v.Name() + ".SendStatus(http.StatusInternalServerError)"
-		case strings.Contains(t, "/labstack/echo") && strings.HasSuffix(t, ".Context"):
-			return "return " + v.Name() + ".NoContent(http.StatusInternalServerError)"
-		}
-	}
-	return ""
-}
-
-// negativeAck returns the call that has a message redelivered, or "". Its receiver is that
-// of ack, or else a delivery that is in scope. delivery is the operand that names the message.
-func negativeAck(at, ack call) (code, delivery string) {
-	var receivers []fix.Operand
-	argument := ""
-	if ack.isCall() && ack.Function == at.Function {
-		if method, sel := ack.site.Method(ack.site.Call); method != nil {
-			receivers = append(receivers, fix.Operand{Text: source(ack.site, sel.X), Type: ack.site.Info.TypeOf(sel.X)})
-		}
-		if args := ack.site.Call.Args; len(args) == 1 {
-			argument = source(ack.site, args[0])
-		}
-	}
-	for _, v := range at.variables() {
-		receivers = append(receivers, fix.Operand{Text: v.Name(), Type: v.Type()})
-	}
-	for _, x := range receivers {
-		for _, name := range []string{"NakWithDelay", "Nack"} {
-			obj, _, _ := types.LookupFieldOrMethod(x.Type, true, nil, name)
-			method, ok := obj.(*types.Func)
-			if !ok {
-				continue
-			}
-			switch n := method.Signature().Params().Len(); {
-			case name == "NakWithDelay":
-				return x.Text + ".NakWithDelay(time.Second)", x.Text
-			case n == 0:
-				return x.Text + ".Nack()", x.Text
-			case n == 1:
-				return x.Text + ".Nack(" + cmp.Or(argument, "<message>") + ")", argument
-			case n == 2: // AMQP requeues without a delay
-				return "time.Sleep(time.Second)\n" + x.Text + ".Nack(false, true)", x.Text
-			}
-		}
-	}
-	return "", ""
+func isIgnoredEffect(c call) bool {
+	return c.has(fix.ReadsStore|fix.WritesStore|fix.Publishes|fix.CallsOut) && endsInError(c.results()) &&
+		c.site.Describe(c.site.Call).Kind != catalog.Rollback && ignoresError(c)
 }

@@ -49,7 +49,7 @@ func (p *planner) split(pos token.Position) (callers []call, rest chain) {
 	}
 	c := call{finding.Call{Pos: pos, Callee: "the call", Function: p.f.Function}, p.locate(pos, nowhere)}
 	if c.isCall() {
-		c.Callee = c.site.CalleeName(c.site.Call)
+		c.Callee = calleeName(c.site.Call)
 	}
 	return nil, chain{c}
 }
@@ -181,69 +181,31 @@ func isHandle(s *fix.Site, t types.Type) bool {
 	return t != nil && slices.Contains([]catalog.Class{catalog.Pool, catalog.Tx, catalog.Either}, s.Calls.Class(t))
 }
 
-// passDown adds the steps that give a parameter to the functions on the chain, from the
-// callee of its first call to the function of its last.
-func (p *planner) passDown(c chain, param string) {
-	name, _, _ := strings.Cut(param, " ")
-	copied := false // the original of a copied function still calls the rest of the chain
+// passDown adds the step that gives a value to the functions on the chain, from the callee of
+// its first call to the function of its last.
+func (p *planner) passDown(c chain, value string) {
+	var functions []string
+	shared := false
 	for i, callee := range c[1:] {
-		caller := c[i]
 		if callee.isGenerated() || c.isBypassed(i+1) {
 			continue
 		}
-		if callee.inLiteral() {
-			p.stepf(callee.declaration(), "Add the parameter `%s` to this function literal, to the function type that %s calls and to its other values, and pass %s there.", param, caller.place(), name)
-			continue
-		}
-		text := fmt.Sprintf("Add the parameter `%s` to %s, and pass %s at %s.", param, callee.in(), name, caller.place())
-		fn := caller.callee()
-		copied = copied || fn != nil && p.module.Uses(fn) > 1
-		switch methods := p.interfaceMethods(callee); {
-		case copied && fn != nil && isAbstract(fn):
-			text += fmt.Sprintf(" Other code calls it too, so change a copy, and add that to the interface at %s and to its other implementations.", place(caller.site.Fset.Position(fn.Pos())))
-		case copied:
-			text += " Other code calls it too, so change a copy."
-		case len(methods) > 0:
-			text += fmt.Sprintf(" Change the interface at %s and its other implementations too.", strings.Join(methods, " and "))
-		}
-		p.step(callee.declaration(), text, "")
+		functions = append(functions, callee.in()+" ("+place(callee.declaration())+")")
+		fn := c[i].callee()
+		shared = shared || fn != nil && p.module.Uses(fn) > 1
 	}
+	if len(functions) == 0 {
+		return
+	}
+	text := "Pass " + value + " down to " + strings.Join(functions, " and ") + ", and change any interface that declares such a function."
+	if shared {
+		text += " The other callers must keep working as they do."
+	}
+	p.step(c[0].Pos, text, "")
 }
 
 // isBypassed reports whether the call at index i, or a later one, is in a function literal that
 // sees the variables of an earlier call.
 func (c chain) isBypassed(i int) bool {
 	return slices.ContainsFunc(c[i:], func(later call) bool { return slices.ContainsFunc(c[:i], later.isInside) })
-}
-
-func (c call) inLiteral() bool {
-	if c.site == nil {
-		return false
-	}
-	_, ok := c.site.Function().(*ast.FuncLit)
-	return ok
-}
-
-func isAbstract(fn *types.Func) bool {
-	recv := fn.Signature().Recv()
-	return recv != nil && types.IsInterface(recv.Type())
-}
-
-// interfaceMethods returns the places of the module's interface methods that the function
-// of c implements.
-func (p *planner) interfaceMethods(c call) (places []string) {
-	if c.site == nil {
-		return nil
-	}
-	decl, ok := c.site.Function().(*ast.FuncDecl)
-	if !ok || decl.Recv == nil {
-		return nil
-	}
-	receiver := types.NewPointer(fix.NameOf(c.site.Signature().Recv().Type()).Type())
-	for _, m := range p.module.InterfaceMethods(decl.Name.Name, c.site.Signature()) {
-		if types.Implements(receiver, m.Interface) {
-			places = append(places, place(c.site.Fset.Position(m.Method.Pos())))
-		}
-	}
-	return places
 }

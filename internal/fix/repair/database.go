@@ -1,72 +1,33 @@
 package repair
 
 import (
-	"cmp"
 	"go/types"
 	"slices"
 	"strings"
 )
 
-// A driver says how a database library begins a transaction and runs a statement in it.
-// In the code, POOL, CTX, FAIL and ARGS stand for the pool, a context, a block that handles
-// err, and a statement with its arguments.
+// A driver describes a library for SQL databases.
 type driver struct {
 	// marker occurs in the import paths of its types. library is its name in the catalog.
 	marker, library string
 	// scaffold is the value of scaffold's -driver flag, or "" if there is none.
 	scaffold string
-	pool, tx string
-	begin    string
-	// commit is an expression of type error, or "" if begin takes a callback.
-	commit string
-	// exec runs a statement. claim runs one too, and then tests whether it changed no row.
-	exec, claim string
-	// rebinds reports whether the library accepts ? as the placeholder for any database.
-	rebinds bool
+	// begin names the method that begins a transaction.
+	begin string
+	gorm  bool
 }
 
-const (
-	checkBegin = "\nif err != nil FAIL\ndefer tx.Rollback()"
-	sqlExec    = "if _, err := tx.ExecContext(CTX, ARGS); err != nil FAIL"
-	sqlCount   = "\nif err != nil FAIL\nif n, err := claim.RowsAffected(); err != nil FAIL else if n == 0"
-	sqlClaim   = "claim, err := tx.ExecContext(CTX, ARGS)" + sqlCount
-	gormExec   = "if err := tx.Exec(ARGS).Error; err != nil FAIL"
-	gormClaim  = "claim := tx.Exec(ARGS)\nif err := claim.Error; err != nil FAIL\nif claim.RowsAffected == 0"
-	entFeature = "// Generate the client with the feature sql/execquery.\n"
-)
-
 // drivers lists wrappers before the libraries that they wrap.
-var drivers = []*driver{{
-	marker: "gorm.io/", scaffold: "gorm", pool: "*gorm.DB", tx: "*gorm.DB", rebinds: true,
-	begin:  "tx := POOL.WithContext(CTX).Begin()\nif err := tx.Error; err != nil FAIL\ndefer tx.Rollback()",
-	commit: "tx.Commit().Error", exec: gormExec, claim: gormClaim,
-}, {
-	marker: "github.com/jinzhu/gorm", pool: "*gorm.DB", tx: "*gorm.DB", rebinds: true,
-	begin:  "tx := POOL.Begin()\nif err := tx.Error; err != nil FAIL\ndefer tx.Rollback()",
-	commit: "tx.Commit().Error", exec: gormExec, claim: gormClaim,
-}, {
-	marker: "github.com/uptrace/bun", scaffold: "bun", pool: "*bun.DB", tx: "bun.Tx", rebinds: true,
-	begin: "tx, err := POOL.BeginTx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, claim: sqlClaim,
-}, {
-	marker: "github.com/jmoiron/sqlx", scaffold: "sqlx", pool: "*sqlx.DB", tx: "*sqlx.Tx",
-	begin: "tx, err := POOL.BeginTxx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, claim: sqlClaim,
-}, {
-	marker: "go-zero/core/stores", pool: "sqlx.SqlConn", tx: "sqlx.Session",
-	begin: "if err := POOL.TransactCtx(CTX, func(ctx context.Context, tx sqlx.Session) error {\n\t// the statements, which now return their errors\n\treturn nil\n}); err != nil FAIL",
-	exec:  "if _, err := tx.ExecCtx(CTX, ARGS); err != nil FAIL", claim: "claim, err := tx.ExecCtx(CTX, ARGS)" + sqlCount,
-}, {
-	marker: "entgo.io/", library: "ent", pool: "*ent.Client", tx: "*ent.Tx",
-	begin: "tx, err := POOL.Tx(CTX)" + checkBegin, commit: "tx.Commit()",
-	exec: entFeature + sqlExec, claim: entFeature + sqlClaim,
-}, {
-	marker: "github.com/jackc/pg", library: "pgx", scaffold: "pgx", pool: "*pgxpool.Pool", tx: "pgx.Tx",
-	begin:  "tx, err := POOL.Begin(CTX)\nif err != nil FAIL\ndefer tx.Rollback(CTX)",
-	commit: "tx.Commit(CTX)", exec: "if _, err := tx.Exec(CTX, ARGS); err != nil FAIL",
-	claim: "claim, err := tx.Exec(CTX, ARGS)\nif err != nil FAIL\nif claim.RowsAffected() == 0",
-}, {
-	marker: "database/sql", library: "database/sql", scaffold: "sql", pool: "*sql.DB", tx: "*sql.Tx",
-	begin: "tx, err := POOL.BeginTx(CTX, nil)" + checkBegin, commit: "tx.Commit()", exec: sqlExec, claim: sqlClaim,
-}}
+var drivers = []*driver{
+	{marker: "gorm.io/", scaffold: "gorm", begin: "gorm's Transaction or Begin", gorm: true},
+	{marker: "github.com/jinzhu/gorm", begin: "gorm's Transaction or Begin", gorm: true},
+	{marker: "github.com/uptrace/bun", scaffold: "bun", begin: "bun's RunInTx or BeginTx"},
+	{marker: "github.com/jmoiron/sqlx", scaffold: "sqlx", begin: "BeginTxx of the *sqlx.DB"},
+	{marker: "go-zero/core/stores", begin: "TransactCtx of the sqlx.SqlConn"},
+	{marker: "entgo.io/", library: "ent", begin: "Tx of the ent client"},
+	{marker: "github.com/jackc/pg", library: "pgx", scaffold: "pgx", begin: "Begin of the pgx pool"},
+	{marker: "database/sql", library: "database/sql", scaffold: "sql", begin: "BeginTx of the *sql.DB"},
+}
 
 // driverOf returns the driver of a library call, or nil for other stores.
 func driverOf(c call) *driver {
@@ -83,24 +44,29 @@ func driverOf(c call) *driver {
 	return nil
 }
 
-// expand fills in the code of a driver for the place of a call.
-func expand(code string, at call, pool, args string) string {
-	return strings.NewReplacer("POOL", pool, "CTX", at.context(), "FAIL", at.failing(), "ARGS", args).Replace(code)
-}
+func isMongo(c call) bool { return c.Library == "mongo-driver" }
 
-// A dialect holds the SQL that differs between databases.
+func isDynamo(c call) bool { return strings.Contains(c.Library, "dynamo") || c.Library == "ddb" }
+
+// A dialect holds the advice that differs between databases.
 type dialect struct {
 	name string
 	// marker occurs in the import paths of its drivers.
-	marker                  string
-	serial, bytes, time     string
-	numbered, hasOnConflict bool
+	marker string
+	// ignoreConflict names the clause with which an insert skips an existing key.
+	ignoreConflict string
+	// shareRows is the sentence that keeps two relays from sending the same rows.
+	shareRows string
 }
 
+const skipLocked = "Select the pending rows with FOR UPDATE SKIP LOCKED, and publish and mark them in that transaction."
+
 var dialects = []dialect{
-	{name: "postgres", serial: "bigserial PRIMARY KEY", bytes: "bytea", time: "timestamptz", numbered: true, hasOnConflict: true},
-	{name: "mysql", marker: "/mysql", serial: "bigint AUTO_INCREMENT PRIMARY KEY", bytes: "longblob", time: "datetime(6)"},
-	{name: "sqlite", marker: "sqlite", serial: "integer PRIMARY KEY", bytes: "blob", time: "timestamp", hasOnConflict: true},
+	{name: "postgres", ignoreConflict: "ON CONFLICT DO NOTHING", shareRows: skipLocked},
+	{name: "mysql", marker: "/mysql", ignoreConflict: "INSERT IGNORE", shareRows: skipLocked},
+	{name: "sqlite", marker: "sqlite", ignoreConflict: "ON CONFLICT DO NOTHING",
+		shareRows: "SQLite has no row locks, so run one relay, or lease the rows with a conditional UPDATE. " +
+			"Close the query before publishing, and mark each row in a statement of its own: a transaction that reads first may be unable to write."},
 }
 
 // dialect guesses the database from the module's imports. The default is PostgreSQL.
@@ -122,13 +88,7 @@ func (p *planner) dialect() dialect {
 	return dialects[i+1]
 }
 
-// twoValues returns the VALUES clause for two arguments.
-func (d dialect) twoValues(via *driver) string {
-	if d.numbered && !via.rebinds {
-		return "VALUES ($1, $2)"
-	}
-	return "VALUES (?, ?)"
+// scaffoldCommand returns the command that generates an inbox or an outbox for a driver.
+func (p *planner) scaffoldCommand(kind string, d *driver) string {
+	return "deliverylint scaffold " + kind + " -db " + p.dialect().name + " -driver " + d.scaffold
 }
-
-// tableOf returns the name of the table that a chain writes, for use in a sentence or in SQL.
-func tableOf(c chain) string { return cmp.Or(c.last().Table, "<table>") }

@@ -1,12 +1,7 @@
 package repair
 
 import (
-	"fmt"
-	"go/ast"
-	"go/types"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
@@ -20,161 +15,134 @@ func (p *planner) deduplicate() {
 	all := slices.Concat(callers, write)
 	switch {
 	case p.f.Remedy != "":
-		p.stepf(p.f.Pos, "%s%s.", strings.ToUpper(p.f.Remedy[:1]), p.f.Remedy[1:])
+		p.step(p.f.Pos, sentence(p.f.Remedy), "")
 	case p.f.Retried:
 		p.stepf(all[0].Pos, "Generate the key of the row once, before the loop that retries %s, and pass it to every attempt.", all[0].Callee)
-		p.passDown(all, "key string")
-		p.ignoreConflict(write)
+		p.passDown(all, "the key")
+		p.ignoreConflict(write.last())
 	case p.f.Category == category.UnstableKey:
+		p.gist = "derive the key from the ID of the message"
 		p.chooseID(all)
-		p.stepf(write.last().Pos, "Derive the key that %s stores from messageID instead of generating it, for example with uuid.NewSHA1(uuid.NameSpaceOID, []byte(messageID)).", write.last().Callee)
-		p.ignoreConflict(write)
+		p.stepf(write.last().Pos, "Derive the key that %s stores from that ID instead of generating it, for example as a name-based UUID. If a message stores several rows, include what tells them apart.", write.last().Callee)
+		p.ignoreConflict(write.last())
 	default:
-		p.claimAround(all, claimLevel(all, len(callers)), nil)
+		p.claimAround(all, claimLevel(all, len(callers)))
 	}
 }
 
-func (p *planner) ignoreConflict(write chain) {
-	clause := "ON CONFLICT DO NOTHING"
-	if !p.dialect().hasOnConflict {
-		clause = "ON DUPLICATE KEY UPDATE <key> = <key>"
+// ignoreConflict adds the step that makes an insert succeed for a key that it has stored before.
+func (p *planner) ignoreConflict(insert call) {
+	how := "treat the store's duplicate-key error as success"
+	if driverOf(insert) != nil {
+		how = "skip an existing key with " + p.dialect().ignoreConflict + ". If the code needs a value that the insert returns, read the existing row"
 	}
-	p.step(write.last().Pos, "Make a second insert of that key into "+tableOf(write)+" succeed without a change.", clause)
+	p.stepf(insert.Pos, "Make sure that the key is unique in the table, and let %s %s.", insert.Callee, how)
 }
 
-// claimLevel returns the index of the call that a claim must guard, at most site. A claim
-// must run once for each message, so it cannot be below a loop.
+// claimLevel returns the index of the call that a claim must guard, at most site. A claim must
+// run once for each message and handler, so it cannot be below a loop or in a shared function.
 func claimLevel(c chain, site int) int {
-	for i := 1; i < site; i++ {
-		if c[i].inLoop() {
+	for i := site; i > 0; i-- {
+		if c[i].isCall() && c[i].site.RunsOnce(nil) == nil {
 			return i
 		}
 	}
-	return site
+	return 0
 }
 
-// claimAround adds the steps that claim the message in one transaction with the effect of
-// a chain, in the function of the call at level. also lists other chains that start there.
-func (p *planner) claimAround(c chain, level int, also []chain) {
-	at, leaf := c[level], c.last()
-	d := driverOf(leaf)
+// claimAround adds the steps that claim the message in one transaction with the effect of a
+// chain, in the function of the call at level.
+func (p *planner) claimAround(c chain, level int) {
+	p.gist = "record the ID of the message in an inbox, in the transaction of its writes"
+	at := c[level]
+	d := driverOf(c.last())
 	if d == nil {
-		p.chooseID(c[:level+1])
-		p.claimInOtherStore(c[level:])
+		p.chooseID(c)
+		p.claimInOtherStore(c.last())
 		return
 	}
-	first := at
-	if earlier := slices.DeleteFunc(p.callsBefore(at, fix.WritesStore), onlyCaches); len(earlier) > 0 && len(also) == 0 && at.Handler == nil {
-		first = earlier[0]
+	p.chooseID(c[:level+1])
+	inbox := p.chooseInbox(d, at)
+	const duplicate = " For a duplicate, skip the writes and leave by the path of a success, so that the message is acknowledged. Claim nothing if the function is called without a message."
+	switch tx := openTx(at); {
+	case slices.ContainsFunc(c[level:], inUnit):
+		p.stepf(at.Pos, "The write runs in a transaction that a context carries. Call inbox.Do with the ID around %s, or around the Begin of that transaction if this function has it, and pass on the context of the callback. "+
+			"The transaction then joins that of the claim. Do returns nil for a duplicate, which must be acknowledged.", at.Callee)
+		return
+	case tx != nil:
+		p.stepf(at.Pos, "As the first statement of the transaction %s, claim the ID %s, under a consumer name that only this handler uses.%s", tx.Name(), inbox, duplicate)
+	default:
+		first := p.firstWrite(at)
+		p.begin(d, first, "If the loop is over the parts of one message, begin before it and commit after it. If it receives messages, move its body into a function first.")
+		p.stepf(first.Pos, "As its first statement, claim the ID %s, under a consumer name that only this handler uses.%s", inbox, duplicate)
+		p.runInTx(c[level:])
+		p.stepf(at.Pos, "Commit after the last of these writes, before any response or acknowledgement. Have the message redelivered if the commit fails.")
+		p.keepOutsideCallees(c[level:])
 	}
-	if len(also) > 0 {
-		first = also[0][0]
-	}
-	p.chooseID(slices.Concat(c[:level], chain{first}))
-	tx := openTx(at)
-	claim := p.chooseInbox(d, at, tx)
-	if tx == "" {
-		p.begin(d, first, at, leaf, level > 0 || !receivesInLoop(at))
-	} else {
-		p.stepf(at.Pos, "Use the open transaction %s.", tx)
-		claim = txName.ReplaceAllString(claim, tx)
-	}
-	text := "Claim the message as the first statement of the transaction. A duplicate must skip the work and be acknowledged."
-	if at.site != nil && at.site.Results().Len() > 1 {
-		text += " The callers of " + at.in() + " then get zero values: make them skip their remaining work too."
-	}
-	p.step(first.Pos, text, claim)
-	for _, other := range also {
-		if tx == "" || !other[0].isCall() || !fix.Mentions(other[0].site.Call, tx) {
-			p.runInTx(d, other)
+	p.repeatLaterEffects(c[level:])
+}
+
+func inUnit(at call) bool { return slices.ContainsFunc(at.variables(), isUnit) }
+
+// firstWrite returns the earliest write that can share a transaction with at: no call to
+// another service and no publish lies between them.
+func (p *planner) firstWrite(at call) call {
+	for _, c := range p.callsBeside(at, func(c call) bool { return runsBefore(c, at) && writesRows(c) && !leavesDatabase(c) }) {
+		if len(p.callsBetween(c, at, leavesDatabase)) == 0 {
+			return c
 		}
 	}
-	if tx == "" {
-		p.runInTx(d, c[level:])
-		for _, other := range p.callsBeside(at, fix.WritesStore) {
-			if (precedes(first, other) || samePlace(first.Pos, other.Pos)) && !onlyCaches(other) {
-				p.stepf(other.Pos, "If %s writes for the same message, run it on tx too and return its error.", other.Callee)
-			}
+	return at
+}
+
+func leavesDatabase(c call) bool { return c.has(fix.Publishes) || callsOut(c) }
+
+// repeatLaterEffects adds the steps for the effects beside a claimed write that its transaction
+// cannot cover. A claim that also skipped the later ones would lose those that failed.
+func (p *planner) repeatLaterEffects(write chain) {
+	for i, at := range write {
+		if i > 0 && at.isInside(write[i-1]) {
+			continue
 		}
-		p.commit(d, first, at, "the last write for the message")
+		if before := p.callsBeside(at, func(c call) bool { return runsBefore(c, at) && c.has(fix.CallsOut) }); len(before) > 0 {
+			p.stepf(before[0].Pos, "Keep %s before the transaction. A duplicate repeats such a call, so send the ID as its idempotency key.", list(before))
+		}
+		later := p.callsBeside(at, func(c call) bool { return runsBefore(at, c) && (c.has(fix.CallsOut|fix.Publishes) || updatesCache(c)) })
+		if len(later) > 0 {
+			p.stepf(later[0].Pos, "Keep %s after the commit, and run that code for a duplicate too, since the first delivery may have failed there. "+
+				"If it needs a value that the write returns, store the ID of the message in that row and read the value back. A write that must follow it needs a claim of its own, under another consumer name.", list(later))
+		}
 	}
 }
 
-var txName = regexp.MustCompile(`\btx\b`)
-
-// receivesInLoop reports whether the loop around a call of a handler gets a new message in
-// each iteration. Otherwise it ranges over the parts of one message.
-func receivesInLoop(at call) bool {
-	if !at.inLoop() {
-		return false
+// chooseInbox returns the words that say how to claim an ID. If the module has no inbox, it
+// adds the step that creates one.
+func (p *planner) chooseInbox(d *driver, at call) string {
+	switch {
+	case at.site != nil && len(at.site.Inbox) > 0:
+		once := at.site.Inbox[0]
+		return "with " + once.Pkg().Name() + "." + once.Name()
+	case d.scaffold != "":
+		p.scaffold(finding.Inbox, p.scaffoldCommand("inbox", d)+" -dir internal/inbox")
+		return "with inbox.Once"
 	}
-	loop, ok := at.site.Innermost().(*ast.RangeStmt)
-	if !ok {
-		return true
-	}
-	_, overChannel := at.site.Info.TypeOf(loop.X).Underlying().(*types.Chan)
-	_, overMessages := at.site.MessageType(at.site.Info.TypeOf(loop.Value))
-	return overChannel || overMessages
-}
-
-// chooseInbox returns the code that claims messageID in tx. If the module has no inbox, it
-// adds the step that creates one. open names the transaction if the code has one already.
-func (p *planner) chooseInbox(d *driver, at call, open string) string {
-	consumer := strings.NewReplacer("(", "", ")", "", "*", "").Replace(at.in())
-	if at.site != nil {
-		consumer = at.site.Types.Name() + "." + consumer
-	}
-	skip, fail := block("// A duplicate: acknowledge it.", at.returning("nil")), at.failing()
-	if rollback := explicitRollback(at, open); rollback != "" {
-		skip, fail = "{\n\t"+rollback+skip[1:], "{\n\t"+rollback+fail[1:]
-	}
-	if at.site != nil {
-		for _, once := range at.site.Inbox {
-			if typeName(at.site, once.Signature().Params().At(1).Type()) == d.tx {
-				return fmt.Sprintf("if first, err := %s.%s(%s, tx, %q, messageID); err != nil %s else if !first %s", once.Pkg().Name(), once.Name(), at.context(), consumer, fail, skip)
-			}
-		}
-	}
-	sql := p.dialect()
-	text, insert := "varchar(255)", "INSERT INTO inbox (consumer, message_id) "+sql.twoValues(d)+" ON CONFLICT DO NOTHING"
-	if !sql.hasOnConflict {
-		text, insert = "varbinary(255)", "INSERT IGNORE INTO inbox (consumer, message_id) "+sql.twoValues(d)
-	}
-	p.step(nowhere, "Add a migration for the inbox, unless another plan has done so. Delete a row only when the broker can no longer redeliver its message.",
-		fmt.Sprintf("CREATE TABLE inbox (\n\tconsumer %s NOT NULL,\n\tmessage_id %[1]s NOT NULL,\n\tprocessed_at timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP,\n\tPRIMARY KEY (consumer, message_id)\n);", text))
-	return expand(strings.ReplaceAll(d.claim, "FAIL", fail), at, "", fmt.Sprintf("%q, %q, messageID", insert, consumer)) + " " + skip
-}
-
-// explicitRollback returns the call by which the function of at rolls back the transaction
-// tx before it returns, or "" if it defers that or leaves it to a caller.
-func explicitRollback(at call, tx string) (text string) {
-	if tx == "" {
-		return ""
-	}
-	for n := range ast.Preorder(at.site.Body()) {
-		if deferred, ok := n.(*ast.DeferStmt); ok && fix.Mentions(deferred, tx) {
-			return ""
-		}
-		if c, ok := n.(*ast.CallExpr); ok && at.site.Describe(c).Kind == catalog.Rollback {
-			text = source(at.site, c)
-		}
-	}
-	return text
+	p.stepf(nowhere, "Add a table inbox whose primary key is the consumer and the message ID, unless another plan has done so. Delete a row only when its message can no longer be redelivered.")
+	return "by inserting it into the inbox with " + p.dialect().ignoreConflict + ", which changes no row for a duplicate"
 }
 
 // claimInOtherStore plans a claim in a store for which there is no driver.
-func (p *planner) claimInOtherStore(write chain) {
-	p.passDown(write, "messageID string")
-	leaf := write.last()
+func (p *planner) claimInOtherStore(leaf call) {
 	switch {
-	case leaf.Library == "mongo-driver":
-		p.step(leaf.Pos, "Record messageID in the document that "+leaf.Callee+" changes, and skip a document that has it. For an insert, use it as the _id and ignore a duplicate-key error.",
-			"filter: \"applied\": bson.M{\"$ne\": messageID}\nupdate: \"$addToSet\": bson.M{\"applied\": messageID}")
-	case strings.Contains(leaf.Library, "dynamo"):
-		p.step(leaf.Pos, "Send "+leaf.Callee+" in one TransactWriteItems request with a Put of messageID into an inbox table. Treat a failed condition as a duplicate.",
-			`ConditionExpression: aws.String("attribute_not_exists(message_id)")`)
+	case isMongo(leaf) && leaf.Op == catalog.Insert:
+		p.stepf(leaf.Pos, "Derive the _id of each document that %s inserts from that ID, and treat a duplicate-key error as success.", leaf.Callee)
+	case isMongo(leaf):
+		// A filter on recorded IDs would not do: an upsert that matches nothing inserts a second document.
+		p.stepf(leaf.Pos, "In one Session.WithTransaction, which needs a replica set, first insert a document into an inbox collection, with the consumer and that ID as its _id. "+
+			"Then run %s with the context of the callback, and leave its filter as it is. If the insert fails with a duplicate key, return that error from the callback and acknowledge the message.", leaf.Callee)
+	case isDynamo(leaf):
+		p.stepf(leaf.Pos, "Send %s in one TransactWriteItems request with a Put of that ID into an inbox table, on the condition that the item does not exist. If that condition fails, acknowledge the message as a duplicate.", leaf.Callee)
 	default:
-		p.stepf(leaf.Pos, "Record messageID atomically with %s, in one transaction or script of that store, and skip the write if it is recorded already. If the effect is in another service, send messageID as its idempotency key.", leaf.Callee)
+		p.stepf(leaf.Pos, "Record that ID atomically with %s, in one transaction or script of that store, and skip the write if it is recorded already. If the effect is in another service, send the ID as its idempotency key.", leaf.Callee)
 	}
 }
 
@@ -182,31 +150,44 @@ func (p *planner) claimInOtherStore(write chain) {
 func (p *planner) makeCheckAtomic() {
 	check := p.f.Check
 	if check == nil {
-		p.stepf(p.flow(0), "Make %s an insert that ignores a conflict, and read the number of rows that it changed.", p.chainAt(p.flow(0))[0].Callee)
+		p.gist = "claim the message with an insert on a unique key, and skip it if no row is inserted"
+		p.stepf(p.flow(0), "Give the key of %s a unique index, make it skip an existing key with %s, and read the number of rows that it changed. Run it in the transaction of the effect.", p.chainAt(p.flow(0))[0].Callee, p.dialect().ignoreConflict)
 		p.stepf(p.flow(-1), "If that number is 0, the message is a duplicate: acknowledge it without calling %s.", p.chainAt(p.flow(-1))[0].Callee)
 		return
 	}
 	callers, effect := p.split(check.Effect)
-	var records []chain
-	for _, step := range p.f.Flow {
-		if !samePlace(step.Pos, check.Effect) {
-			records = append(records, p.chainAt(step.Pos))
-		}
-	}
-	switch {
+	all := slices.Concat(callers, effect)
+	switch d := driverOf(effect.last()); {
 	case !check.StoredEffect:
-		p.chooseID(slices.Concat(callers, effect))
-		p.stepf(effect.last().Pos, "No transaction can cover %s. Send messageID as its idempotency key, so that the receiver ignores a repeat.", effect.last().Callee)
+		p.gist = "give the effect an idempotency key that comes from the message"
+		p.chooseID(all)
+		p.stepf(effect.last().Pos, "No transaction can cover %s. Send that ID as its idempotency key, so that the receiver ignores a repeat.", effect.last().Callee)
 		p.stepf(p.f.Pos, "Record the message only after %s has succeeded.", effect[0].Callee)
-	case check.Record == finding.CacheEntry:
-		p.claimAround(slices.Concat(callers, effect), len(callers), nil)
-		for _, r := range records {
-			p.stepf(r[0].Pos, "Remove %s once the messages that it has recorded can no longer be redelivered. Until then, record a message there only after the commit.", r[0].Callee)
-		}
+	case check.Record == finding.CacheEntry || d == nil:
+		p.claimAround(all, claimLevel(all, len(callers)))
+		p.stepf(p.f.Pos, "Keep the existing check until the messages that it has recorded can no longer be redelivered. Until then, record a message there only after the commit.")
 	default:
-		p.claimAround(slices.Concat(callers, effect), len(callers), records)
-		if check.Record != finding.Row && len(records) > 0 {
-			p.step(records[0].last().Pos, "Lock the row whose status is checked, so that another message cannot pass the check at the same time.", "SELECT … FOR UPDATE")
-		}
+		p.claimByRecord(d, effect)
 	}
+}
+
+// claimByRecord plans a repair in which the code's own record becomes the claim, so that the
+// message needs no ID.
+func (p *planner) claimByRecord(d *driver, effect chain) {
+	p.gist = "write the record first, in the transaction of the effect, and go on only if that changed a row"
+	at := effect[0]
+	if tx := openTx(at); tx != nil && !isUnit(tx) {
+		p.stepf(at.Pos, "Use the transaction %s, in which the effect runs.", tx.Name())
+	} else {
+		p.begin(d, at, "Begin it before the loop if that is over the parts of one message.")
+		p.runInTx(effect)
+	}
+	p.stepf(at.Pos, "Make the write that records the message the first statement of that transaction, and make it conditional. An UPDATE repeats in its WHERE clause what the check (%s) tests. An INSERT needs a unique key, and %s.",
+		place(p.f.Pos), p.dialect().ignoreConflict)
+	p.stepf(at.Pos, "If that statement changes no row, the message is a duplicate: roll back, skip the effect, and acknowledge the message. Otherwise commit both together. The existing check may stay as a shortcut.")
+	if p.f.Check.Record != finding.Row {
+		p.stepf(p.f.Pos, "If a call to another service lies between the check and the effect, keep it before the transaction and give it an idempotency key. "+
+			"If a status marks the row as in progress during that call, keep that update separate, make it conditional too, and let the status expire.")
+	}
+	p.repeatLaterEffects(effect)
 }

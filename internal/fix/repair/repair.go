@@ -1,23 +1,27 @@
 // Package repair writes the plan for a finding that has no fix.
 //
-// A plan is a list of steps for a developer. It is built from the call chains of the
-// finding and from the syntax and types at each call, so it can name the transaction, the
-// functions to pass it through, the key and the SQL. Unlike a fix it is not type-checked,
-// and it leaves decisions to its reader. The source of a call may be unavailable, as in a
-// package with errors; the steps then have less detail.
+// It generates no code. If a dry run has shown that a fix follows a scaffold or a setting,
+// the plan lists those and quotes the fix. Otherwise it describes the repair in words, from
+// the call chains of the finding and the syntax at each call. The source of a call may be
+// unavailable, as in a package with errors; the steps then have less detail.
 package repair
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-// AddPlan sets f.Plan. optional reports whether the category of f is off by default. A
-// panic leaves f without a plan and is returned as an error.
+const examples = "https://github.com/deliverylint/deliverylint/tree/main/analysistest/testdata/"
+
+// AddPlan sets f.Plan. If the fixer has named no next step, the gist of the plan becomes
+// that step. optional reports whether the category of f is off by default. A panic leaves f
+// without a plan and is returned as an error.
 func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -25,19 +29,13 @@ func AddPlan(m *fix.Module, f *finding.Finding, optional bool) (err error) {
 		}
 	}()
 	p := &planner{module: m, f: f}
-	switch f.Rule {
-	case "publishoutsidetx":
-		p.storeInOutbox()
-	case "missinginbox":
-		p.deduplicate()
-	case "checkthenact":
-		p.makeCheckAtomic()
-	case "assignstate":
-		p.guardWrite()
-	case "earlyack":
-		p.ackLast()
-	default:
-		p.followAdvice()
+	if f.FixRoute != nil {
+		p.followRoute()
+	} else {
+		p.repairByHand()
+	}
+	if f.NoFix != nil && f.NoFix.Next == fix.FollowPlan {
+		f.NoFix = &finding.NoFix{Reason: f.NoFix.Reason, Next: cmp.Or(p.gist, fix.FollowPlan)}
 	}
 	enable := f.Rule
 	if optional {
@@ -55,9 +53,31 @@ type planner struct {
 	module *fix.Module
 	f      *finding.Finding
 	steps  []finding.PlanStep
+	// gist is the repair in one imperative clause, or "".
+	gist string
 }
 
-// step adds a step unless the plan has it already, as when two chains share a function.
+// repairByHand plans the repair of a finding to which no fix applies.
+func (p *planner) repairByHand() {
+	switch p.f.Rule {
+	case "publishoutsidetx":
+		p.storeInOutbox()
+	case "missinginbox":
+		p.deduplicate()
+	case "checkthenact":
+		p.makeCheckAtomic()
+	case "assignstate":
+		p.guardWrite()
+	case "earlyack":
+		p.ackLast()
+	default:
+		p.followAdvice()
+	}
+	p.stepf(nowhere, "Compare your change with the correct code that `deliverylint explain %s` shows. The rule's tested examples are at %s%[1]s", p.f.Rule, examples)
+}
+
+// step adds a step unless the plan has it already, as when two chains share a function. The
+// code is a command, an entry of the settings, a fix or "".
 func (p *planner) step(pos token.Position, text, code string) {
 	pos.Offset = 0
 	if s := (finding.PlanStep{Pos: pos, Text: text, Code: code}); !slices.Contains(p.steps, s) {
@@ -69,6 +89,9 @@ func (p *planner) step(pos token.Position, text, code string) {
 func (p *planner) stepf(pos token.Position, format string, args ...any) {
 	p.step(pos, fmt.Sprintf(format, args...), "")
 }
+
+// sentence turns a lower-case clause into a sentence.
+func sentence(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] + "." }
 
 // nowhere is the position of a step that changes no existing code.
 var nowhere token.Position

@@ -2,7 +2,11 @@
 // story, the steps that lead to it, and the change that mends it.
 package finding
 
-import "go/token"
+import (
+	"go/token"
+
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
 
 // Tier says how sure a finding is meant to be.
 type Tier string
@@ -60,6 +64,11 @@ type Overwrite struct {
 	Optimistic bool
 }
 
+// HoldsStates reports whether the column appears to hold one of a few states.
+func (o *Overwrite) HoldsStates() bool {
+	return len(o.Known) > 0 || heuristic.StateColumn.Matches(heuristic.Unqualified(o.Column))
+}
+
 // A DuplicateCheck describes a check that is not atomic with the effect it guards.
 type DuplicateCheck struct {
 	Effect token.Position
@@ -108,6 +117,10 @@ type Finding struct {
 	NoFix *NoFix
 	// Plan is the manual repair of a finding without fixes.
 	Plan *Plan
+	// FixRoute is set if a dry run has shown how to get a fix.
+	FixRoute *FixRoute
+	// WireCommand generates an outbox that would intercept the publish of the finding, or is "".
+	WireCommand string
 	// Chains are the call chains that lead to the effects of the finding.
 	Chains [][]Call
 	// Overwrite is what a fix has to know of a write and no place of the code tells; nil

@@ -56,8 +56,13 @@ type Fix struct {
 // A Prerequisite is something outside the code of a finding that its fix needs.
 type Prerequisite struct {
 	Scaffold Scaffold
-	// Settings is an example of the missing entry, in YAML, if Scaffold is not set.
+	// Command generates the scaffold. A dry run sets it.
+	Command string
+	// Fact is the missing setting if Scaffold is not set, and Settings an example of it, in YAML.
+	Fact     *Fact
 	Settings string
+	// Likely reports whether the code suggests the values of that example.
+	Likely bool
 }
 
 // A Scaffold is a package that the scaffold command generates.

@@ -18,7 +18,7 @@ type Plan struct {
 type PlanStep struct {
 	Pos  token.Position
 	Text string
-	// Code is Go, SQL or a shell command, or "".
+	// Code is a shell command, an entry of the settings or the diff of a fix, or "".
 	Code string
 }
 

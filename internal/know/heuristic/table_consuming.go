@@ -83,6 +83,14 @@ var MessageIDColumn = define(Rule{
 	examples: "event_id", counterexamples: "order_id",
 })
 
+// UniqueMessageField recognizes a field that is worth suggesting as the ID of its message.
+var UniqueMessageField = define(Rule{
+	ID: "unique-message-field", Subject: Column, Label: "a value that differs between messages",
+	fold:     NormalizeColumn,
+	match:    patterns{exact("eventid messageid msgid deliveryid requestid")},
+	examples: "EventID message_id", counterexamples: "OrderID CorrelationID",
+})
+
 // DomainTimeColumn recognizes the time of a business event.
 var DomainTimeColumn = define(Rule{
 	ID: "domain-time-column", Subject: Column, Label: "the time of a business event",

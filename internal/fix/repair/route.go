@@ -1,0 +1,36 @@
+package repair
+
+import (
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/know/finding"
+)
+
+// followRoute plans the repair of a finding whose fix lacks only scaffolds and settings.
+func (p *planner) followRoute() {
+	route := p.f.FixRoute
+	var supposed []string
+	for _, need := range route.Needs {
+		if need.Scaffold != "" {
+			p.scaffold(need.Scaffold, need.Command)
+			continue
+		}
+		fact := need.Fact
+		p.step(nowhere, "Declare "+fact.What+" in .deliverylint.yml. "+fact.Hint(), fact.Section+":\n  "+fact.Entry())
+		supposed = append(supposed, "`"+need.Settings+"`")
+	}
+	p.step(nowhere, "Apply the fix, and check the assumptions that it prints.", "deliverylint -fix -unsafe-fixes ./...")
+	if route.Diff == "" {
+		return
+	}
+	text := "The fix makes this change."
+	if len(supposed) > 0 {
+		text = "With " + strings.Join(supposed, " and ") + ", which is only an example, the fix makes this change."
+	}
+	p.step(p.f.Pos, text, route.Diff)
+}
+
+// scaffold adds the step that generates a package.
+func (p *planner) scaffold(kind finding.Scaffold, command string) {
+	p.step(nowhere, "Generate the "+string(kind)+", unless another plan has done so, and apply the migration that the command names.", command+"\ngo mod tidy")
+}

@@ -1,0 +1,50 @@
+package finding
+
+import (
+	"strconv"
+	"strings"
+)
+
+// A FixRoute leads to the fix of a finding that lacks only scaffolds and settings.
+type FixRoute struct {
+	Needs []Prerequisite
+	// Diff is the fix that a dry run has produced and type-checked, or "".
+	Diff string
+}
+
+// A Fact is something that a fix needs to know and only the user can declare.
+type Fact struct {
+	// What is a noun phrase, such as "the field of Paid that is unique to each message".
+	What string
+	// Section and Key locate its entry in the settings. Value has placeholders such as <field>.
+	Section, Key, Value string
+	// Candidates are the names or values in the code that may fill them, best first.
+	Candidates []string
+	// Caveat is a sentence about how to choose.
+	Caveat string
+}
+
+// Entry returns the key and the value as they stand in the section.
+func (f *Fact) Entry() string {
+	if f.Key == "*" {
+		return strconv.Quote(f.Key) + ": " + f.Value
+	}
+	return f.Key + ": " + f.Value
+}
+
+// Next returns the clause that asks for the fact.
+func (f *Fact) Next() string {
+	text := "declare " + f.What + " in .deliverylint.yml: `" + f.Section + ": {" + f.Entry() + "}`"
+	if len(f.Candidates) > 0 {
+		text += " (candidates: " + strings.Join(f.Candidates, ", ") + ")"
+	}
+	return text
+}
+
+// Hint returns the sentences that help to choose the value.
+func (f *Fact) Hint() string {
+	if len(f.Candidates) == 0 {
+		return f.Caveat
+	}
+	return "Candidates: " + strings.Join(f.Candidates, ", ") + ". " + f.Caveat
+}
