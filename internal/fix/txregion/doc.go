@@ -23,8 +23,9 @@
 // A unit also delays commits. The walk tracks whether a write is pending that used to be
 // durable at that point, and declines any operation that could tell the difference: a
 // goroutine, a released mutex, a cache update, a request to another service, or an unresolved
-// call. A goroutine that only publishes runs in the unit instead. The error of a walk is
-// [Obstacles], which lists all that it found.
+// call. A goroutine that only publishes runs in the unit instead, and a statement whose outcome
+// the code ignores runs after the commit (postpone.go). The error of a walk is [Obstacles],
+// which lists all that it found.
 //
 // Library functions that the catalog does not list are assumed to have no effect, unless
 // they return an error and either take a context or belong to a client held in a field.

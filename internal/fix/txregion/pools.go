@@ -267,6 +267,17 @@ func (f *frame) holdsPool(t types.Type) bool {
 	})
 }
 
+// isOpenedPool reports whether every value of v is the result of one call that opens a pool:
+// a function that begins no transaction, and is given nothing that could hold one.
+func (f *frame) isOpenedPool(v *types.Var) bool {
+	origin := f.module.OriginOf(v)
+	call, fn := origin.Call()
+	if fn == nil || fn.Signature().Recv() != nil || origin.Pkg.EffectsOf(call).Any(fix.Transacts) {
+		return false
+	}
+	return !slices.ContainsFunc(call.Args, func(arg ast.Expr) bool { return f.isHandle(origin.Pkg.Info.TypeOf(arg)) })
+}
+
 // join makes the handle x use the unit. It reports false if x is no handle, or one that
 // cannot.
 func (f *frame) join(x ast.Expr) bool {
@@ -275,7 +286,7 @@ func (f *frame) join(x ast.Expr) bool {
 	wrapper, field := f.wrapperFor(t)
 	if v := f.variable(x); v != nil && f.isEager(t) && f.covers(v) && f.isSingleValued(v) || f.isDerived(x) {
 		return true
-	} else if v != nil && f.isEager(t) && v.Kind() == types.ParamVar {
+	} else if v != nil && f.isEager(t) && v.Kind() == types.ParamVar && !f.isOpenedPool(v) {
 		f.fail(x, "may be a transaction of the caller")
 	}
 	if wrapper == nil {

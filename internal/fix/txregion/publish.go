@@ -40,6 +40,7 @@ func Enclose(c *fix.Change, file *fix.File, stmts []ast.Stmt, outbox *types.Pack
 	f := w.regionFrame(file, fix.Span{From: stmts[0].Pos(), To: stmts[len(stmts)-1].End()}, unusedName(site, "txCtx"+id))
 	f.base = f.baseContext(stmts)
 	f.exits = &exits{frame: f, site: site, region: stmts, unit: unusedName(site, "unit"+id)}
+	f.ownsContext = cancelsContext(file, &ast.BlockStmt{List: stmts})
 	f.checkSurroundings(site)
 	f.exits.walkRegion()
 	if err := w.result(); err != nil {

@@ -82,9 +82,12 @@ type walker struct {
 	// outbox stores the messages. It is nil unless that is a goal.
 	outbox *types.Package
 	// spawner is the package of the go statement whose goroutine is being inlined, or nil.
-	spawner     *types.Package
-	assumptions []string
-	obstacles   Obstacles
+	spawner *types.Package
+	// ownsContext is set in and below code that may cancel a context before the commit, and cacheLags
+	// once the update of a cache has been postponed.
+	ownsContext, cacheLags bool
+	assumptions            []string
+	obstacles              Obstacles
 }
 
 // result returns the error of a finished walk.
@@ -104,6 +107,8 @@ type visit struct {
 	fn      ast.Node
 	entry   state
 	spawner *types.Package
+	// These are the fields of the walker.
+	ownsContext, cacheLags bool
 }
 
 // A summary is the result of walking a callee.
@@ -171,6 +176,9 @@ func (f *frame) walk(root ast.Node) {
 func (f *frame) visit(n ast.Node) (descend bool) {
 	if f.spawner != nil {
 		f.checkBlocking(n)
+	}
+	if s, ok := n.(ast.Stmt); ok && f.postpone(s) {
+		return false
 	}
 	switch n := n.(type) {
 	case *ast.CallExpr:
@@ -369,7 +377,7 @@ func (f *frame) deferStmt(s *ast.DeferStmt) {
 }
 
 func (f *frame) call(call *ast.CallExpr) {
-	if f.rescheduled(call) {
+	if f.rescheduled(call) || f.alreadyPostponed(call) {
 		return
 	}
 	f.walk(call.Fun)
@@ -526,6 +534,8 @@ func (f *frame) external(call *ast.CallExpr, fn *types.Func, info fix.Call) {
 		f.fail(call, "would keep the transaction open while it sleeps")
 	case f.spawner != nil && !f.failing && info.Effects.Any(fix.CallsOut):
 		f.fail(call, early)
+	case info.KeyValue && f.cacheLags && !f.failing:
+		f.fail(call, "would use the cache before its update, which waits for the commit")
 	case f.goal&joinStatements == 0:
 		if info.Kind == catalog.Commit {
 			f.fail(call, "may end the transaction before the message is stored")
@@ -705,11 +715,14 @@ func (f *frame) enter(call *ast.CallExpr, fn *types.Func, callees []token.Positi
 
 // function walks a callee and reports whether it needs the context.
 func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
-	key := visit{callee.Node, f.state, f.spawner}
+	key := visit{callee.Node, f.state, f.spawner, f.ownsContext, f.cacheLags}
 	sum := f.visits[key]
 	if sum != nil {
 		if !sum.done && callee.EffectsOf(callee.Node).Any(unitEffects) {
-			f.fail(call, "is recursive")
+			if !f.delegates(call, callee) {
+				f.fail(call, "is recursive")
+			}
+			return true // the walk in progress covers its body
 		}
 		f.state, f.writes, f.messages = sum.exit, f.writes+sum.writes, f.messages+sum.messages
 		f.statementsRun += sum.statementsRun
@@ -723,9 +736,11 @@ func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
 	statements, writes, messages := f.statementsRun, f.writes, f.messages
 	g := f.calleeFrame(callee)
 	g.enteredInTx = f.inTx
+	f.ownsContext = key.ownsContext || cancelsContext(callee.File, callee.Node)
 	if _, body := signatureAndBody(callee.Node); body != nil {
 		g.walk(body)
 	}
+	f.ownsContext = key.ownsContext
 	f.state = f.union(g.returned)
 	if f.inTx && !key.entry.inTx && !f.yieldsHandle(call) {
 		f.commit() // by a deferred call
@@ -740,6 +755,15 @@ func (f *frame) function(call *ast.CallExpr, callee *fix.Func) bool {
 		g.nameContext()
 	}
 	return g.needsCtx
+}
+
+// delegates reports whether call passes the work of the method callee on to another value
+// behind the same interface, as a decorator or a router does. The callee is among the targets
+// of that call only because it implements the interface too.
+func (f *frame) delegates(call *ast.CallExpr, callee *fix.Func) bool {
+	method, sel := f.Method(call)
+	decl, isDeclared := callee.Node.(*ast.FuncDecl)
+	return method != nil && isDeclared && decl.Name.Name == method.Name() && types.IsInterface(f.Info.TypeOf(sel.X))
 }
 
 // mayEnter counts the visit of a callee, and reports whether it is within the limit for one
