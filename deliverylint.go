@@ -126,6 +126,7 @@ func run(ctx context.Context, cfg Config) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
+	out = newReport(shown) // some fixes may have been withdrawn
 	out.Patch = newPatch(plan)
 	if cfg.NewFrom == "" || len(plan.New) == 0 {
 		if after, err = after.Filter(ctx, rc); err != nil {

@@ -99,20 +99,26 @@
 // A failed read, write or publish is tried again in the way that suits the library:
 //
 //   - Job queues that back off (asynq, River, NSQ and others) and webhooks: the handler
-//     returns the error.
+//     returns the error, or answers with status 500. So does a function below it, if its
+//     callers already report a failure or call NakWithDelay.
 //   - JetStream: NakWithDelay of one second, and Term at the 60th delivery.
 //   - Pub/Sub: Nack after one second. Pulsar: Nack. SQS: the message is not deleted. These
 //     assume a dead-letter policy, which is what ends the redeliveries.
 //   - AMQP: the delivery is requeued after one second, and rejected if the redelivery fails
 //     too. This assumes that the queue has a dead-letter exchange.
 //
+// There is no fix if the module declares the queue without the dead-letter queue that the
+// fix would assume, nor for GitHub, which sends no webhook again.
+//
 // Kafka, Watermill and other clients cannot delay one message. Their ack is moved only if a
 // failure ends the receive loop. No fix retries in place, because it would have to drop a
 // message that keeps failing or block those behind it. Retry a limited number of times, then
 // publish to a dead-letter topic before the commit.
 //
-// There is no fix for a write beside other effects, which a redelivery would repeat. Nor is
-// there one if the error check does more than log, count and leave, if a comment in it
+// A write beside other effects is fixed only if it comes last, and those before it are
+// deletes or absolute updates.
+//
+// There is no fix if the error check does more than log, count and leave, if a comment
 // says that the error is ignored on purpose, if the called code may settle the message
 // itself, or if a retry could repeat a relative update made outside a transaction.
 //

@@ -111,7 +111,7 @@
 //
 // In a module without an inbox, a plain PostgreSQL INSERT that stores the declared ID gets
 // ON CONFLICT DO NOTHING instead, and a migration adds the unique key. It must be the only
-// insert into its table and run once for each message.
+// insert into its table, which has no partitions, and run once for each message.
 //
 // There is no fix if:
 //

@@ -2,10 +2,8 @@ package fix
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"go/ast"
-	"go/types"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,12 +37,8 @@ func (c *Change) Unsafe(message string, assumptions ...string) []finding.Fix {
 		return []finding.Fix{{Message: message}} // the edits are incomplete without those of wiring
 	}
 	edits, err := c.validate()
-	if typeErr, ok := errors.AsType[types.Error](err); ok {
-		reason, _, _ := strings.Cut(typeErr.Msg, "\n")
-		err = errors.New(reason) // its position is in text that the user cannot see
-	}
-	if err != nil {
-		return Decline("the rewritten code would not compile: "+err.Error(), "")
+	if err != nil { // its text is about code that the user cannot see
+		return Decline("the rewritten code would not compile", "")
 	}
 	return Assuming([]finding.Fix{{Message: message, Edits: edits, Applicability: finding.Unsafe}}, assumptions...)
 }

@@ -19,6 +19,9 @@ type ConsumerQueries interface {
 	// ProducerWithoutID returns a place that builds a message of the given type, if the module
 	// never sets the ID of one.
 	ProducerWithoutID(catalog.MessageType) (token.Position, bool)
+	// LacksDeadLetters reports whether the module declares the queue of the messages that reach
+	// the first call in a source range, and gives it no place for those that fail.
+	LacksDeadLetters(from, to token.Position) bool
 	// HandlerCalls returns the calls through which handlers enter the function of the
 	// first call in a source range, and whether none of them can run another function.
 	HandlerCalls(from, to token.Position) (calls []token.Position, exclusive bool)

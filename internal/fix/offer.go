@@ -75,13 +75,13 @@ const FollowPlan = "follow the steps that -plan prints"
 
 // Suggest runs a fixer and sets either f.Fixes or f.NoFix. If the fixer declines
 // more than once, the first reason is kept. If it panics, the finding stays valid,
-// and the panic is both recorded in f.NoFix and returned.
+// and the panic is returned.
 func (p *Package) Suggest(by Fixer, f *finding.Finding) (err error) {
 	f.Fixes, f.NoFix = nil, nil
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("internal error in the fix for %s: %v", f.Name(), r)
-			f.NoFix = &finding.NoFix{Reason: err.Error(), Next: "report this bug and " + FollowPlan}
+			f.NoFix = &finding.NoFix{Reason: "the search for one failed", Next: FollowPlan}
 		}
 	}()
 	results := by(p, f)

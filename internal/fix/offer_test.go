@@ -51,7 +51,7 @@ func TestSuggest(t *testing.T) {
 func TestSuggestReportsPanic(t *testing.T) {
 	var f finding.Finding
 	err := new(Package).Suggest(func(*Package, *finding.Finding) []finding.Fix { panic("boom") }, &f)
-	if err == nil || f.NoFix == nil || !strings.Contains(f.NoFix.Reason, "boom") {
+	if err == nil || !strings.Contains(err.Error(), "boom") || f.NoFix == nil || strings.Contains(f.NoFix.Reason, "boom") {
 		t.Errorf("error %v, no fix because %+v", err, f.NoFix)
 	}
 }

@@ -44,6 +44,8 @@ const (
 	// PartialDelta is a relative update outside a transaction together with another
 	// operation that can fail. Repeating such code may apply the update again.
 	PartialDelta
+	// Accumulates is a write that may change the store again when it is repeated.
+	Accumulates
 )
 
 // Any reports whether e and other intersect.

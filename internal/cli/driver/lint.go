@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/cli/baseline"
@@ -30,7 +31,7 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if err := opts.outputs.writable(opts.Dir); err != nil {
 		return exitFailed, err
 	}
-	out, err := deliverylint.Run(ctx, opts.lintConfig())
+	out, err := opts.lint(ctx)
 	if err != nil {
 		return exitFailed, err
 	}
@@ -41,6 +42,22 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 		return runFix(ctx, env, opts, &out)
 	}
 	return printResult(env, opts, &out)
+}
+
+// lint runs the analysis. With -plan it also tries the fixes without applying them, so that
+// a finding whose fix does not help gets a plan.
+func (o *options) lint(ctx context.Context) (deliverylint.Report, error) {
+	cfg := o.lintConfig()
+	out, err := deliverylint.Run(ctx, cfg)
+	hasFix := func(f deliverylint.Finding) bool { return len(f.Fixes) > 0 }
+	if err != nil || !o.plan || o.fix || !slices.ContainsFunc(out.Findings, hasFix) {
+		return out, err
+	}
+	cfg.Fix = deliverylint.FixUnsafe
+	if tried, err := deliverylint.Run(ctx, cfg); err == nil && tried.Patch != nil {
+		out.Findings = tried.Findings
+	}
+	return out, ctx.Err()
 }
 
 // lintConfig translates the flags for the public API.

@@ -84,6 +84,9 @@ func runReview(ctx context.Context, env Env, args []string) (int, error) {
 	default:
 		err = r.list(env, printer, out)
 	}
+	if err == nil {
+		err = r.offerSettings(env, out.Offers)
+	}
 	if err != nil {
 		return exitFailed, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/cli/changes"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/dryrun"
@@ -124,6 +125,19 @@ func suggestFixes(res *load.Result, program *engine.Result, pkgs []*fix.Package,
 	return crashes
 }
 
+// withRoutes returns the findings of list whose fixes may need a setting, after a search for
+// those fixes. If changed is not nil, it leaves out the findings in other code.
+func (m *Module) withRoutes(cfg Config, list []finding.Finding, changed *changes.Changes) []finding.Finding {
+	list = slices.DeleteFunc(slices.Clone(list), func(f finding.Finding) bool {
+		needsFacts := f.Rule == "missinginbox" || f.Rule == "checkthenact" || f.Rule == "assignstate"
+		return !needsFacts || !m.job.reportsOn(f.Pos.Filename) || changed != nil && !isNew(changed, &f)
+	})
+	if len(list) > 0 {
+		suggestFixes(m.Loaded, m.Program, fixable(m.Loaded, m.Program, m.Settings, cfg.Overlay), list) // a generator that fails leaves no route
+	}
+	return list
+}
+
 // whyNotEditable explains why f is in none of the packages that [fixable] returns.
 func whyNotEditable(res *load.Result, f *finding.Finding) *finding.NoFix {
 	i := slices.IndexFunc(res.Packages, func(p *load.Package) bool { return p.Path == f.Package && p.ForTest == "" })
@@ -158,16 +172,15 @@ func selectFixes(list []finding.Finding, unsafe bool) []finding.Finding {
 const rounds = 3
 
 // PlanFixes combines the fixes of list and analyzes the edited code. It drops a fix
-// that leaves its finding or causes a new one. The returned result describes the
-// edited code.
+// that leaves its finding or causes a new one, and gives that finding of list a plan
+// instead. The returned result describes the edited code.
 func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Finding, unsafe bool) (*fix.Plan, *Result, error) {
-	list = selectFixes(list, unsafe)
 	var failed []fix.Dropped
 	for range rounds {
-		plan := fix.NewPlan(out.sources, list)
+		plan := fix.NewPlan(out.sources, selectFixes(list, unsafe))
 		plan.Dropped = append(plan.Dropped, failed...)
 		if len(plan.Fixed) == 0 {
-			return plan, out, nil
+			return plan, out.without(failed), nil
 		}
 		cfg.Overlay = plan.New
 		left, err := Analyze(ctx, cfg)
@@ -177,17 +190,44 @@ func (out *Result) PlanFixes(ctx context.Context, cfg Config, list []finding.Fin
 		bad := fix.Unhelpful(plan.Fixed, out.Findings, left.Findings)
 		if len(bad) == 0 {
 			plan.Hidden = fix.Hidden(plan.Fixed, fix.Analysis{Findings: out.Findings, Sites: out.Sites}, fix.Analysis{Findings: left.Findings, Sites: left.Sites})
-			return plan, left, errors.Join(addMigrations(plan), plan.UpdateMocks())
+			return plan, left.without(failed), errors.Join(addMigrations(plan), plan.UpdateMocks())
 		}
-		list = slices.Clone(list)
 		for i := range list {
 			if bad[list[i].Fingerprint] {
-				failed = append(failed, fix.Dropped{Finding: list[i], Why: "after it there would be a finding still"})
-				list[i].Fixes = nil
+				failed = append(failed, fix.Dropped{Finding: list[i], Why: unhelpful})
+				out.withdrawFixes(&list[i])
 			}
 		}
 	}
 	plan := fix.NewPlan(nil, nil)
 	plan.Dropped = failed
-	return plan, out, nil
+	return plan, out.without(failed), nil
+}
+
+const unhelpful = "the rewritten code would still have a finding"
+
+// without returns a copy of out in which the findings whose fixes have failed have plans instead.
+func (out *Result) without(failed []fix.Dropped) *Result {
+	result := *out
+	result.Findings = slices.Clone(out.Findings)
+	for i, f := range result.Findings {
+		if slices.ContainsFunc(failed, func(d fix.Dropped) bool { return d.Finding.Fingerprint == f.Fingerprint }) {
+			out.withdrawFixes(&result.Findings[i])
+		}
+	}
+	return &result
+}
+
+// withdrawFixes replaces the fixes of a finding of out by a plan.
+func (out *Result) withdrawFixes(f *finding.Finding) {
+	if len(f.Fixes) == 0 {
+		return
+	}
+	f.Fixes, f.NoFix = nil, &finding.NoFix{Reason: unhelpful, Next: fix.FollowPlan}
+	module := new(fix.Module)
+	if p := fix.ByFile(out.sources)(f.Pos.Filename); p != nil {
+		module = p.Module
+	}
+	optional := slices.ContainsFunc(analyzers.All(), func(r analyzers.Rule) bool { return r.Name == f.Rule && slices.Contains(r.Optional, f.Category) })
+	_ = repair.AddPlan(module, f, optional) // a plan that fails leaves the reason
 }

@@ -35,6 +35,8 @@ func (a *Analysis) applyAnswers(s *settings.Settings, program *engine.Result) {
 type Review struct {
 	// Questions are sorted, most consequential first.
 	Questions []review.Question
+	// Offers are the settings that would give findings a fix.
+	Offers []review.Offer
 	// Prune deletes the Obsolete answers, whose sites are gone or safe. Only packages and
 	// rules that were analyzed without a problem count.
 	Prune    *review.Edits
@@ -87,6 +89,7 @@ func (out *Review) add(cfg Config, m *Module, changed *changes.Changes, answered
 	out.Questions = append(out.Questions, a.review.Questions(review.Options{
 		Answered: answered, InScope: inScope, Changed: isChanged, Source: review.NewSource(m.Loaded), Files: files,
 	})...)
+	out.Offers = append(out.Offers, review.Offers(m.withRoutes(cfg, a.Findings, changed), files)...)
 	for i := range a.Sites {
 		switch r := &a.Sites[i]; {
 		case r.Suppressed || !inScope(r) || !isChanged(r):

@@ -14,12 +14,14 @@ import (
 // fixFailure has the broker redeliver a message whose effect failed.
 func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	effect := p.Site(f.Flow[0].Pos)
-	if effect == nil {
-		return nil
+	if effect == nil { // the position is that of the last method of a chain, as with gorm
+		return fixDropped(p.CallAt(f.Flow[0].Pos))
 	}
 	c, name := effect.FailureWithCleanup(), effect.CalleeName(effect.Call)
 	ack := p.Site(f.Flow[1].Pos)
 	switch {
+	case c == nil && discarding(effect) != nil:
+		return fixDropped(effect)
 	case c == nil:
 		return declineCheck(effect)
 	case ack != nil && slices.ContainsFunc(catalog.RejectMethods(), func(method string) bool { return fix.Mentions(ack.Call.Fun, method) }):
@@ -36,10 +38,16 @@ func fixFailure(p *fix.Package, f *finding.Finding) []finding.Fix {
 	if declined := checkRepeatable(effect.EffectsOf(effect.Call)); declined != nil {
 		return declined
 	}
-	if effect.Callers().BackOff() {
+	switch backsOff := effect.Callers().BackOff(); {
+	case backsOff && hasErrorResult(effect):
 		return fixResult(effect, c)
+	case backsOff:
+		return fixDropped(effect)
 	}
 	if ack != nil && ack.Function() != effect.Function() && hasErrorResult(effect) {
+		if fixes := fix.Offered(fixDropped(effect)); fixes != nil {
+			return fixes
+		}
 		return fix.Decline("a caller settles the message, and may not delay or limit its retries", "return the error, and check that the caller then has the message redelivered or dead-lettered")
 	}
 	r, d := newRewrite(effect), delivery{}
@@ -63,15 +71,14 @@ func declineCheck(s *fix.Site) []finding.Fix {
 
 // fixResult returns the error to a library that redelivers with backoff.
 func fixResult(s *fix.Site, c *fix.Failure) []finding.Fix {
-	const next = "return the error from the handler"
 	r := newRewrite(s)
 	switch ret, _ := c.End.(*ast.ReturnStmt); {
-	case !hasErrorResult(s) || callerDropsError(s):
-		return fix.Decline("an error returned here would not reach the library", next)
+	case callerDropsError(s):
+		return declineUnreached()
 	case slices.ContainsFunc(s.Syntax.Comments, func(g *ast.CommentGroup) bool {
 		return fix.Encloses(fix.Span{From: c.If.Body.List[0].Pos(), To: c.If.Body.Rbrace}, g)
 	}):
-		return fix.Decline("a comment explains how the error is handled", next+", or add `//deliverylint:ignore earlyack <reason>`")
+		return fix.Decline("a comment explains how the error is handled", "return the error, or add `//deliverylint:ignore earlyack <reason>`")
 	case ret != nil && s.Info.Types[ret.Results[len(ret.Results)-1]].IsNil() && !buildsResult(ret):
 		r.Replace(ret.Results[len(ret.Results)-1], c.Err.Name)
 	case c.End == nil && s.ReturnsError() && s.Innermost() == s.Function() && !hasWorkAfter(s, c.If):

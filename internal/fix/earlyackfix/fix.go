@@ -21,6 +21,8 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return fix.Decline("where rejected messages go is part of the queue's declaration", "give the queue an x-dead-letter-exchange")
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("committing in order needs a different concurrency design", "handle each partition sequentially, or wait for all goroutines before committing")
+	case f.Category == category.OnFailure && len(f.Flow) == 3: // a step fails beside other work
+		return fixDropped(p.CallAt(f.Flow[1].Pos))
 	case len(f.Flow) != 2:
 		return nil
 	case f.Category == category.OnFailure:
@@ -44,10 +46,8 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 			return fixConsume(ack, effect)
 		}
 	}
-	return fix.Decline("automatic acks are part of the consumer's configuration", nextManualAck)
+	return fix.Decline("automatic acks are part of the consumer's configuration", "")
 }
-
-const nextManualAck = "turn automatic acks off and ack each message after it is handled"
 
 func amqpPackages() []string {
 	return []string{"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp"}
@@ -85,15 +85,15 @@ func fixConsume(consume, effect *fix.Site) []finding.Fix {
 	}
 	list, i := consume.Block()
 	if len(consume.Call.Args) != at+5 || consume.Source(consume.Call.Args[at]) != "true" || list == nil {
-		return fix.Decline("the autoAck argument is not the literal true", nextManualAck)
+		return fix.Decline("the autoAck argument is not the literal true", "")
 	}
 	loop, d := receiveLoop(consume, list, i, messageOf(consume, list[i]))
 	if loop == nil {
-		return fix.Decline("the deliveries are not read by a single range loop in the same block", nextManualAck)
+		return fix.Decline("the deliveries are not read by a single range loop in the same block", "")
 	}
 	body := loop.Body.List
 	if !onlyFields(consume.Package, loop.Body, consume.Info.ObjectOf(d), depth) || !consume.Keeps(body, d) {
-		return fix.Decline("the delivery is passed to code that may settle it", nextManualAck)
+		return fix.Decline("the delivery is passed to code that may settle it", "")
 	}
 	r := newRewrite(consume)
 	r.Replace(consume.Call.Args[at], "false")

@@ -11,8 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
-const nextDeadLetter = "retry a limited number of times, then publish the message to a dead-letter queue before the ack"
-
 // maxDeliveries is how often a fix lets JetStream deliver a message that fails.
 const maxDeliveries = 60
 
@@ -88,15 +86,24 @@ func deliveryOf(ack *fix.Site) delivery {
 func (d delivery) checkRedelivery(s *fix.Site, canLeave bool) []finding.Fix {
 	switch {
 	case d.client == otherClient:
-		return fix.Decline("this code cannot ask the broker to redeliver one message later, and a retry in place needs a dead-letter queue", nextDeadLetter)
+		return fix.Decline("this code cannot ask the broker to redeliver one message later, and a retry in place needs a dead-letter queue", "")
 	case !canLeave:
 		return declineRest(s)
 	}
-	return nil
+	return d.checkDeadLetters(s)
+}
+
+// checkDeadLetters declines if a redelivery relies on a dead-letter queue that the code shows
+// to be absent. A message that fails again would be dropped, or would return forever.
+func (d delivery) checkDeadLetters(s *fix.Site) []finding.Fix {
+	if d.client == natsClient || !s.Program.LacksDeadLetters(s.Fset.Position(s.Call.Pos()), s.Fset.Position(s.Call.End())) {
+		return nil
+	}
+	return fix.Decline("the module declares the queue without a dead-letter queue, which a message that keeps failing needs", "")
 }
 
 func declineRest(s *fix.Site) []finding.Fix {
-	return fix.Decline("more work runs after "+s.CalleeName(s.Call)+" fails, and a redelivery would repeat or delay it", nextDeadLetter)
+	return fix.Decline("more work runs after "+s.CalleeName(s.Call)+" fails, and a redelivery would repeat or delay it", "")
 }
 
 // redeliver returns the statements that have the message delivered again after a delay.

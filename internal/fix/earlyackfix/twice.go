@@ -42,7 +42,7 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 		switch n.(type) {
 		case *ast.ReturnStmt, *ast.BranchStmt:
 			if fix.Encloses(between, n) && !r.settleExit(ack.At(ack.Fset.Position(n.Pos())), ack) {
-				return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", nextDeadLetter)
+				return fix.Decline("without the first ack, a failed message would stay unsettled or be requeued without delay", "")
 			}
 		}
 	}
@@ -55,7 +55,7 @@ func fixTwice(ack *fix.Site) []finding.Fix {
 func (r *rewrite) settleExit(exit, ack *fix.Site) bool {
 	d := deliveryOf(ack)
 	list, i := exit.Block()
-	if d.client == otherClient || list == nil || exit.Innermost() != ack.Innermost() {
+	if d.client == otherClient || list == nil || exit.Innermost() != ack.Innermost() || d.checkDeadLetters(ack) != nil {
 		return false
 	}
 	effects := exit.EffectsOf(fix.Span{From: list[0].Pos(), To: list[i].End()})

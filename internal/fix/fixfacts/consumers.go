@@ -4,6 +4,7 @@ import (
 	"go/token"
 	"slices"
 
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/sqltext"
@@ -20,6 +21,16 @@ func (q *fixQueries) ProducerWithoutID(t catalog.MessageType) (token.Position, b
 		}
 	}
 	return token.Position{}, false
+}
+
+func (q *fixQueries) LacksDeadLetters(from, to token.Position) bool {
+	inside := q.callsIn(from, to)
+	if len(inside) == 0 {
+		return false
+	}
+	policy := q.prog.Recovery.RetryPolicy(inside[0].Func)
+	// A publish to a dead-letter topic elsewhere in the handler does not get a rejected message.
+	return policy.Declared && (!policy.DeadLetter.IsValid() || policy.DeadLetter.Code == verdict.DeadLetterName)
 }
 
 func (q *fixQueries) RunsInHandler(from, to token.Position) bool {

@@ -132,6 +132,9 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 			e := &effects[i]
 			kind := q.classify(n, e)
 			out.effects |= kind
+			if kind.Any(fix.WritesStore) && !isRepeatable(e) {
+				out.effects |= fix.Accumulates
+			}
 			if kind.Any(fix.WritesStore | fix.Publishes | fix.CallsOut) {
 				out.operations++
 			}
@@ -155,6 +158,20 @@ func (q *fixQueries) directEffects(calls []ir.Call) directEffects {
 		}
 	}
 	return out
+}
+
+// isRepeatable reports whether the text of a write shows that a second run changes nothing more.
+func isRepeatable(e *ir.Effect) bool {
+	s := e.Statement
+	switch {
+	case e.Op == catalog.Delete:
+		return true
+	case s == nil:
+		return e.Op == catalog.Update && e.SetsConstants
+	case slices.ContainsFunc(slices.Concat(s.Set, s.ConflictSet), func(c sqltext.Column) bool { return c.From == sqltext.FromDelta }):
+		return false
+	}
+	return s.Verb == sqltext.VerbUpdate
 }
 
 func (*fixQueries) classify(n *ir.Node, e *ir.Effect) fix.Effects {
@@ -236,6 +253,7 @@ func (*fixQueries) loopDepth(f *ir.Func, n *ir.Node) int {
 func (q *fixQueries) redelivery(f *ir.Func, h *handlers.Handler) fix.Redelivery {
 	delay := catalog.RedeliveryOf(h.Broker).AfterError
 	switch {
+	case h.Broker == "github": // it does not send a failed delivery again
 	case h.Ack == ir.AckResponse, h.Ack == ir.AckReturn && delay == catalog.Backoff:
 		return fix.Backoff
 	case h.Ack == ir.AckReturn && delay == catalog.NoDelay, q.reachable(q.callsOf(f)).Any(fix.Requeues):

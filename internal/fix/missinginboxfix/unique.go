@@ -17,8 +17,11 @@ import (
 // all the table's rows need: one statement inserts them, once for each message.
 func fixInsert(s *fix.Site) []finding.Fix {
 	literal, insert, args := plainInsert(s)
-	if insert == nil || !ignoresResult(s) || s.Program.Table(insert.Table) == nil {
+	if insert == nil || !ignoresResult(s) {
 		return nil
+	}
+	if table := s.Program.Table(insert.Table); table == nil || table.Partitioned {
+		return nil // a unique key would have to include the partition key
 	}
 	inserts := slices.DeleteFunc(s.Program.Writes(insert.Table), func(w fix.Write) bool { return w.Verb != sqltext.VerbInsert })
 	if len(inserts) != 1 {

@@ -126,6 +126,7 @@ func (r *ddlReader) createTable() {
 	for _, option := range r.list() {
 		t.open = t.open || option.contains("INHERITS", "SELECT")
 		t.mysql = t.mysql || option.contains("ENGINE")
+		t.partitioned = t.partitioned || option.contains("PARTITION")
 		if option.at("PRIMARY") { // Spanner
 			option.definition(t)
 		}

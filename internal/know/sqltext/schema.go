@@ -23,6 +23,8 @@ type Table struct {
 	Predicates map[string][][]Column
 	// Open reports whether there may be more keys (LIKE, AS SELECT, EXCLUDE).
 	Open bool
+	// Partitioned reports whether the table has a partition key, which each unique key must include.
+	Partitioned bool
 	// Columns are the known columns.
 	Columns []string
 	// Fixed are the columns with a constant default.
@@ -61,6 +63,7 @@ func Schema(histories ...[]string) map[string]*Table {
 
 func (t *Table) merge(def *tableDef) {
 	t.Created, t.Open = t.Created || def.created, t.Open || def.open
+	t.Partitioned = t.Partitioned || def.partitioned
 	t.Columns, t.Fixed = addNames(t.Columns, def.columns...), addNames(t.Fixed, def.fixed...)
 	maps.Copy(t.Types, def.types)
 	for _, k := range def.keys {
@@ -118,6 +121,7 @@ type tableDef struct {
 	objectName
 	created, open  bool
 	mysql          bool
+	partitioned    bool
 	columns, fixed []string
 	types          map[string]string
 	keys           []uniqueKey

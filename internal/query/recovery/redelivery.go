@@ -29,6 +29,8 @@ type RetryPolicy struct {
 	Counter verdict.Reason
 	// DeadLetter is the evidence that failed messages are kept, if any.
 	DeadLetter verdict.Reason
+	// Declared reports whether the module appears to declare the queue of the messages.
+	Declared bool
 	// Window is how long the broker keeps a message, or 0 if it is not a known constant.
 	// WindowPos is the option that says so.
 	Window    time.Duration
@@ -101,9 +103,10 @@ func (o brokerOption) appliesTo(s subscription) ir.Outcome {
 func (p *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 	policy := RetryPolicy{Broker: f.MessageBroker, Counter: p.AttemptTest(f)}
 	var sub subscription
+	packages := map[string]bool{} // through which the messages pass
 	for _, c := range append([]ir.Call{{Func: f}}, p.Callers(f)...) {
 		h, _ := p.prog.Handlers.HandlerFor(c.Func.Symbol)
-		policy.Broker = cmp.Or(policy.Broker, h.Broker)
+		policy.Broker, packages[c.Func.Package] = cmp.Or(policy.Broker, h.Broker), true
 		sub.calls = append(sub.calls, p.subscriptions()[c.Func.Symbol]...)
 	}
 	for _, topic := range p.prog.Handlers.Topics(f.Symbol) {
@@ -134,6 +137,9 @@ func (p *Index) RetryPolicy(f *ir.Func) RetryPolicy {
 		switch n, err := strconv.Atoi(o.Const); o.Purpose {
 		case catalog.DeclaresQueue:
 			declared = true
+			// A package with other handlers declares their queues, and a library leaves that to its users.
+			isOurs := packages[o.f.Package] || !o.consumes && p.IsLinked(f)
+			policy.Declared = policy.Declared || applies == ir.Yes || isOurs
 		case catalog.AttachesQueue:
 			attached = true
 		case catalog.DeliveryLimit:
