@@ -91,7 +91,7 @@ NEW ?= .
 snapshot:
 	$(GO) run ./test/snapshot -old $(OLD) -new $(NEW) $(if $(REPOS),-repos $(REPOS)) $(ARGS)
 
-# Time, memory, limits and unknown sites of each checkout in REPOS. ARGS='-old main'
+# Time, memory, limits, unknown sites and gaps of each checkout in REPOS. ARGS='-old main'
 # adds the same for another build.
 survey:
 	$(GO) run ./test/snapshot -survey -new $(NEW) -repos $(REPOS) $(ARGS)

@@ -10,8 +10,9 @@
 //
 // With -survey it needs no second build and no labels. It prints a row for the root module
 // of each checkout, with the exit code, the CPU time of each phase, the memory and the
-// limits reached, and then the unknown sites by cause. If -old is given, that build gets
-// rows too.
+// limits reached, and then the unknown sites by cause. It also says whether the module is blind:
+// no write of a handler was found, or a third of them could not be read. The totals count the
+// blind modules by the gaps that their reports name. If -old is given, that build gets rows too.
 //
 //	go run ./test/snapshot -survey -repos ~/checkouts
 //

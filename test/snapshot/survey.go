@@ -28,6 +28,7 @@ type measurement struct {
 	limits   []string // that were reached
 	findings int
 	unknown  map[string]int // sites by their first reason
+	census   census
 	// failure says why there is no complete report, or is empty.
 	failure string
 }
@@ -57,7 +58,7 @@ func measure(r build.Result) measurement {
 		m.failure = "no report: " + line
 		return m
 	}
-	m.findings = len(report.Findings)
+	m.findings, m.census = len(report.Findings), takeCensus(report)
 	for _, e := range report.Errors {
 		if crash.MatchString(e.Message) {
 			m.failure, _, _ = strings.Cut(e.Message, "\n")
@@ -77,17 +78,17 @@ func survey(w io.Writer, specs []string, modules []build.Module) error {
 		return errors.New("-survey needs -repos")
 	}
 	var builds []*build.Build
-	var unknown []map[string]int
+	var unknown, causes []map[string]int
 	for _, spec := range specs {
 		b, err := build.Open(spec, "")
 		if err != nil {
 			return err
 		}
-		builds, unknown = append(builds, b), append(unknown, map[string]int{})
+		builds, unknown, causes = append(builds, b), append(unknown, map[string]int{}), append(causes, map[string]int{})
 	}
 	var errs []error
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "module\tbuild\tlines\texit\tCPU s\tload\tlower\trules\tfixes\tMB\tfindings\tunknown\tlimits")
+	fmt.Fprintln(table, "module\tbuild\tlines\texit\tCPU s\tload\tlower\trules\tfixes\tMB\tfindings\tunknown\twrites\tgaps\tlimits")
 	for _, module := range modules {
 		lines, err := countLines(module)
 		errs = append(errs, err)
@@ -101,6 +102,11 @@ func survey(w io.Writer, specs []string, modules []build.Module) error {
 			if m.failure != "" {
 				errs = append(errs, fmt.Errorf("%s with %s: %s", module.Name(), specs[i], m.failure))
 			}
+			if m.census.sight != "" {
+				for _, cause := range m.census.causes() {
+					causes[i][cause]++
+				}
+			}
 			for code, n := range m.unknown {
 				unknown[i][code] += n
 				sites += n
@@ -109,17 +115,23 @@ func survey(w io.Writer, specs []string, modules []build.Module) error {
 			for _, phase := range []string{"load", "lower", "rules", "fixes"} {
 				fmt.Fprintf(table, "%.1f\t", m.phases[phase].Seconds())
 			}
-			fmt.Fprintf(table, "%s\t%d\t%d\t%s\n", m.memory, m.findings, sites, strings.Join(m.limits, ","))
+			fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\t%s\n", m.memory, m.findings, sites, m.census, strings.Join(m.census.gaps, ","), strings.Join(m.limits, ","))
 		}
 	}
 	errs = append(errs, table.Flush())
-	for i, counts := range unknown {
-		fmt.Fprintf(w, "\nunknown sites of %s:\n", specs[i])
-		for _, code := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
-			fmt.Fprintf(w, "%6d %s\n", counts[code], code)
-		}
+	for i, spec := range specs {
+		printCounts(w, "unknown sites of "+spec, unknown[i])
+		printCounts(w, "modules by what "+spec+" read of their handlers' writes", causes[i])
 	}
 	return errors.Join(errs...)
+}
+
+// printCounts prints the counts under a title, largest first.
+func printCounts(w io.Writer, title string, counts map[string]int) {
+	fmt.Fprintf(w, "\n%s:\n", title)
+	for _, key := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+		fmt.Fprintf(w, "%6d %s\n", counts[key], key)
+	}
 }
 
 // outermost drops the modules that lie within another one, such as tools and examples.
@@ -138,7 +150,7 @@ func countLines(m build.Module) (lines int, err error) {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && slices.Contains(skippedFolders, path.Base(name)):
+		case d.IsDir() && slices.Contains(build.SkippedFolders, path.Base(name)):
 			return fs.SkipDir
 		case !d.Type().IsRegular(), path.Ext(name) != ".go", strings.HasSuffix(name, "_test.go"):
 			return nil

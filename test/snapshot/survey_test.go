@@ -17,7 +17,7 @@ func TestMeasure(t *testing.T) {
 	})
 	want := measurement{
 		phases: map[string]time.Duration{"rules": 1500 * time.Millisecond}, memory: "70", limits: []string{"path-states"},
-		findings: 1, unknown: map[string]int{"limit": 1},
+		findings: 1, unknown: map[string]int{"limit": 1}, census: census{sight: sightUnseen},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
@@ -29,6 +29,25 @@ func TestMeasure(t *testing.T) {
 	} {
 		if got := measure(r).failure; !strings.HasPrefix(got, want) {
 			t.Errorf("failure = %q, want %q", got, want)
+		}
+	}
+}
+
+func TestCensus(t *testing.T) {
+	site := func(verdict build.Verdict, code string) build.Site {
+		return build.Site{Rule: "missinginbox", Verdict: verdict, Reasons: []build.Reason{{Code: code}}}
+	}
+	safe, doubt := site(build.Safe, "idempotent"), site(build.Unknown, "possible-guard")
+	for want, report := range map[string]build.Report{
+		"unseen; blind, no gap named": {Sites: []build.Site{{Rule: "earlyack"}}},
+		"unread; blind, gap: statement": {
+			Sites: []build.Site{safe, doubt, site(build.Unknown, "sql-unresolved")},
+			Gaps:  []build.Gap{{Kind: "statement"}, {Kind: "statement"}},
+		},
+		"read": {Sites: []build.Site{safe, safe, doubt, site(build.Unknown, "limit/path-states")}},
+	} {
+		if got := strings.Join(takeCensus(&report).causes(), "; "); got != want {
+			t.Errorf("causes = %q, want %q", got, want)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// skippedFolders hold no code of a checkout's own.
-var skippedFolders = []string{".git", "node_modules", "testdata", "vendor"}
+// SkippedFolders hold no code of a checkout's own.
+var SkippedFolders = []string{".git", "node_modules", "testdata", "vendor"}
 
 // FindModules returns the modules below dir. Each subfolder of dir is a
 // checkout, unless dir is itself a module or a workspace.
@@ -26,7 +26,7 @@ func FindModules(dir string) ([]Module, error) {
 		switch {
 		case err != nil:
 			return fmt.Errorf("%s: %w", dir, err)
-		case d.IsDir() && slices.Contains(skippedFolders, path.Base(name)):
+		case d.IsDir() && slices.Contains(SkippedFolders, path.Base(name)):
 			return fs.SkipDir
 		case d.Name() == "go.mod":
 			folders = append(folders, path.Dir(name))

@@ -12,7 +12,11 @@ type Report struct {
 	Errors   []Note
 	Verdicts *Totals // nil if the build has no verdicts
 	Sites    []Site
+	Gaps     []Gap
 }
+
+// A Gap is a cause of code that was not read.
+type Gap struct{ Kind string }
 
 // A Position is a line of a file, relative to the module.
 type Position struct {
