@@ -16,6 +16,7 @@ func newReport(r *runner.Result) Report {
 	return Report{
 		Findings: convert(r.Findings, newFinding),
 		Sites:    convert(r.Sites, newSite),
+		Gaps:     convert(r.Gaps, newGap),
 		Errors:   convert(r.Problems, func(p runner.Problem) Error { return Error(p) }),
 		Warnings: r.Warnings,
 		Packages: r.Packages, Publishes: r.Publishes, Handlers: r.Handlers,

@@ -18,6 +18,8 @@ type Report struct {
 	Findings []Finding
 	// Sites holds the verdict of each rule on each site, sorted by position.
 	Sites []Site
+	// Gaps say what could not be read, once for each cause.
+	Gaps []Gap
 	// Errors lists the code that could not be analyzed.
 	Errors []Error
 	// Warnings describe skipped input and other reasons why findings or fixes

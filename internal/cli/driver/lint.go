@@ -87,6 +87,9 @@ func printResult(env Env, opts options, out *deliverylint.Report) (int, error) {
 	if err := writeOutputs(env, opts, out); err != nil {
 		return exitFailed, err
 	}
+	if opts.outputs.standard() != "json" {
+		report.WriteGaps(env.Stderr, out.Gaps, report.Options{Paths: opts.Paths(), Width: env.width(), Unknown: opts.unknown})
+	}
 	if format := opts.outputs.standard(); format == "text" || format == "" {
 		fmt.Fprintln(env.Stderr, summary(out))
 		printFixSummary(env.Stderr, out.Findings)
@@ -128,6 +131,9 @@ func summary(out *deliverylint.Report) string {
 	}
 	if out.Unchanged > 0 {
 		text += fmt.Sprintf("; %d where nothing changed", out.Unchanged)
+	}
+	if n := len(out.Gaps); n > 0 {
+		text += fmt.Sprintf("; %s in what was read", count(n, "gap"))
 	}
 	if n := len(out.Errors); n > 0 {
 		text += fmt.Sprintf("; %s that kept code from being analyzed", count(n, "problem"))

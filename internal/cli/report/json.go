@@ -16,6 +16,7 @@ type jsonDocument struct {
 	Version  int           `json:"version"`
 	Findings []jsonFinding `json:"findings"`
 	Groups   []jsonGroup   `json:"groups"`
+	Gaps     []jsonGap     `json:"gaps"`
 	Errors   []jsonProblem `json:"errors"`
 	jsonVerdicts
 }
@@ -96,7 +97,7 @@ type jsonProblem struct {
 // Write writes one document. Lists are never null, so that readers need no
 // special case for nothing.
 func (j jsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
-	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Groups: []jsonGroup{}, Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
+	doc := jsonDocument{Version: jsonVersion, Findings: []jsonFinding{}, Groups: []jsonGroup{}, Gaps: j.gaps(r.Gaps), Errors: []jsonProblem{}, jsonVerdicts: j.verdicts(r)}
 	for i := range r.Findings {
 		doc.Findings = append(doc.Findings, j.finding(&r.Findings[i]))
 	}

@@ -90,6 +90,7 @@ func (out *Result) subtract(ctx context.Context, cfg Config, old revision) error
 	}
 	before := len(out.Findings)
 	out.Findings = addedFindings(out.Findings, old.Findings, changed)
+	out.Gaps = addedGaps(out.Gaps, old.Gaps)
 	out.Warnings = slices.Clone(out.Warnings)
 	if len(problemsNotIn(old.Problems, out.Problems)) > 0 && len(out.Findings) > 0 {
 		// The revision's findings are incomplete, so an old one may look new.

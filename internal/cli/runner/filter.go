@@ -83,6 +83,7 @@ func (out *Result) Filter(ctx context.Context, cfg Config) (*Result, error) {
 		before := len(filtered.Findings)
 		filtered.Findings = slices.DeleteFunc(filtered.Findings, func(f finding.Finding) bool { return !isNew(changed, &f) })
 		filtered.Sites = suppressUnchanged(changed, out.Sites)
+		filtered.Gaps = changedGaps(changed, filtered.Gaps)
 		filtered.Unchanged += before - len(filtered.Findings)
 	}
 	filtered.Findings = append(filtered.Findings, stale...)

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -22,6 +23,7 @@ type outcome struct {
 	Findings           []finding.Finding
 	Problems           []Problem
 	Sites              []verdict.Result
+	Gaps               []gaps.Gap
 	Consumers          []finding.Consumer
 	Warnings           []string
 	Packages, Handlers int
@@ -46,6 +48,7 @@ func (out *Result) runJob(ctx context.Context, cfg Config, j job, set *settings.
 	out.Findings = append(out.Findings, o.Findings...)
 	out.Problems = append(out.Problems, o.Problems...)
 	out.Sites = append(out.Sites, o.Sites...)
+	out.Gaps = append(out.Gaps, o.Gaps...)
 	out.consumers = append(out.consumers, o.Consumers...)
 	out.warn(settingsWarnings(cfg, j, set)...)
 	out.warn(o.Warnings...)
@@ -155,6 +158,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 	completeGroups(res, o.Findings)
 	o.Consumers = impact.Consumers(program)
 	o.addVerdicts(program, a.Sites, func(pkg, file string) bool { return (affected == nil || affected[pkg]) && j.reportsOn(file) })
+	o.Gaps = a.findGaps(j, set, program, o.Sites)
 	switch {
 	case len(a.Unfinished) > 0:
 		o.Problems = append(o.Problems, j.undecided(ctx, cfg, strings.Join(a.Unfinished, ", ")+" did not finish"))

@@ -22,6 +22,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/cache"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/baseline"
 	"github.com/deliverylint/deliverylint/internal/fix"
@@ -36,6 +37,8 @@ type Result struct {
 	Problems []Problem
 	// Sites holds the result of every rule at every site, sorted by position.
 	Sites []verdict.Result
+	// Gaps say what could not be read.
+	Gaps []gaps.Gap
 	// Publishes and Handlers are the numbers recognized in the target packages.
 	Publishes, Handlers int
 	// Warnings say why findings or fixes may be missing. They do not fail the run.
@@ -170,6 +173,7 @@ func (out *Result) finish() {
 		impact.Link(&out.Findings[i], out.consumers)
 	}
 	out.finishVerdicts()
+	gaps.Sort(out.Gaps)
 	slices.SortFunc(out.Problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line),
 			cmp.Compare(a.Column, b.Column), cmp.Compare(a.Message, b.Message))

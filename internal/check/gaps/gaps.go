@@ -1,0 +1,144 @@
+// Package gaps says what the analysis could not read, once for each cause.
+//
+// Most gaps collect the unknown sites that have one cause, such as a library or a function
+// that assembles SQL. Code without a handler has no sites, so the others are found in the program.
+// A gap has the settings that would close it, as far as the code suggests them. They are
+// guesses for the user to check, and never influence a verdict.
+package gaps
+
+import (
+	"cmp"
+	"fmt"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+)
+
+// A Kind is the general cause of a gap. Its value is stable across releases.
+type Kind string
+
+// The kinds, in the order in which gaps are listed.
+const (
+	NoHandlers Kind = "no-handlers" // no handler with a write was found
+	Client     Kind = "client"      // messages are received, but their handler was not found
+	AckMode    Kind = "ack-mode"    // it is not known whether a handler's messages are redelivered
+	Library    Kind = "library"     // calls of a library were not understood
+	Callee     Kind = "callee"      // an interface or function value has no known implementation
+	Statement  Kind = "statement"   // the statement of a call could not be determined
+	Schema     Kind = "schema"      // the unique keys of tables are not known
+	Value      Kind = "value"       // keys or values could not be traced to the message
+)
+
+var order = []Kind{NoHandlers, Client, AckMode, Library, Callee, Statement, Schema, Value}
+
+// A Gap is one cause of missing verdicts.
+type Gap struct {
+	Kind Kind
+	// Subject is the package, function or broker at fault, or "" for the whole module.
+	Subject string
+	// Message says what was not read, and Advice how to close the gap.
+	Message, Advice string
+	// Pos is the first place that was not read.
+	Pos token.Position
+	// Sites holds the positions of the unknown sites, without duplicates.
+	Sites []token.Position
+	// Settings are sorted by the number of calls that they describe.
+	Settings []Setting
+}
+
+// A Setting is a suggested entry of the functions section.
+type Setting struct {
+	Symbol string
+	// Pos is a call or the declaration of the function.
+	Pos token.Position
+	// Likely is the entry that the code suggests. Harmless is the one that holds if the function
+	// cannot lose or repeat anything.
+	Likely, Harmless string
+}
+
+// YAML returns the likely settings of g as a settings file, or "" if there are none.
+func (g *Gap) YAML() string {
+	if len(g.Settings) == 0 {
+		return ""
+	}
+	text := "functions:\n"
+	for _, s := range g.Settings {
+		text += fmt.Sprintf("  %q: %s\n", s.Symbol, s.Likely)
+	}
+	return text
+}
+
+// Find returns the gaps of a program in which the rules have found the given sites. The gaps
+// that have no site are looked for only if whole is set, which says that every rule has
+// reported on the whole module.
+func Find(p *model.Program, sites []verdict.Result, whole bool) []Gap {
+	f := newFinder(p, sites)
+	for i := range sites {
+		if s := &sites[i]; s.Triage != verdict.Assumed && !s.Suppressed {
+			for _, why := range s.Reasons {
+				f.addSite(s, why)
+			}
+		}
+	}
+	if whole {
+		f.addWrappedClients()
+		f.addMissingHandlers(sites)
+	}
+	var list []Gap
+	for _, c := range f.causes {
+		list = append(list, c.gap())
+	}
+	Sort(list)
+	return list
+}
+
+// Sort puts gaps in the order of their kinds, and the largest of a kind first.
+func Sort(list []Gap) {
+	slices.SortStableFunc(list, func(a, b Gap) int {
+		return cmp.Or(slices.Index(order, a.Kind)-slices.Index(order, b.Kind), len(b.Sites)-len(a.Sites), cmp.Compare(a.Subject, b.Subject))
+	})
+}
+
+// A cause is a gap whose sites are being collected.
+type cause struct {
+	Gap
+	// names are the functions or tables that the message cites.
+	names []string
+	uses  map[string]int // by name and by symbol
+}
+
+// cite counts one more use of a name.
+func (c *cause) cite(name string) {
+	if name != "" && !slices.Contains(c.names, name) {
+		c.names = append(c.names, name)
+	}
+	c.uses[name]++
+}
+
+// suggest adds s unless it has no symbol or the gap has it already.
+func (c *cause) suggest(s Setting, pos token.Position) {
+	s.Pos = pos
+	if s.Symbol != "" && !slices.ContainsFunc(c.Settings, func(t Setting) bool { return t.Symbol == s.Symbol }) {
+		c.Settings = append(c.Settings, s)
+	}
+	c.uses[s.Symbol]++
+}
+
+// gap completes the gap.
+func (c *cause) gap() Gap {
+	slices.SortStableFunc(c.Settings, func(a, b Setting) int { return c.uses[b.Symbol] - c.uses[a.Symbol] })
+	slices.SortStableFunc(c.names, func(a, b string) int { return c.uses[b] - c.uses[a] })
+	names := strings.Join(c.names, ", ")
+	if len(c.names) > 3 {
+		names = fmt.Sprintf("%s and %d more", strings.Join(c.names[:2], ", "), len(c.names)-2)
+	}
+	sites := fmt.Sprintf("%d sites", len(c.Sites))
+	if len(c.Sites) == 1 {
+		sites = "1 site"
+	}
+	c.Message = strings.NewReplacer("NAMES", names, "SITES", sites, "SUBJECT", c.Subject).Replace(c.Message)
+	return c.Gap
+}

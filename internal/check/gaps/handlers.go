@@ -1,0 +1,148 @@
+package gaps
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/handlers"
+)
+
+// This file finds the gaps that have no site, because a handler is missing.
+
+func (f *finder) isHandler(fn *ir.Func) bool {
+	_, ok := f.prog.Handlers.HandlerFor(fn.Symbol)
+	return ok
+}
+
+// ownFuncs yields the functions that are reported on and that may run in production.
+func (f *finder) ownFuncs() iter.Seq[*ir.Func] {
+	return func(yield func(*ir.Func) bool) {
+		for _, symbol := range f.prog.IR.Order {
+			fn := f.prog.IR.Funcs[symbol]
+			switch {
+			case !f.prog.IR.Targets[fn.Package], fn.Test, fn.Synthetic, f.prog.IR.Generated[fn.Pos.File]:
+			case heuristic.TestDoublePackage.Matches(fn.Package), f.prog.Handlers.IsDeadCode(fn):
+			case !yield(fn):
+				return
+			}
+		}
+	}
+}
+
+// ownBrokers returns the brokers whose messages reach a handler in the module.
+func (f *finder) ownBrokers() map[string]bool {
+	brokers := map[string]bool{}
+	set := f.prog.Handlers
+	for _, seq := range []iter.Seq2[string, handlers.Handler]{set.AllRoots(), set.AllDispatched(), set.AllDelegates(), set.AllViewers()} {
+		for symbol, h := range seq {
+			if fn := f.prog.IR.Funcs[symbol]; fn != nil && f.prog.IR.Own[fn.Package] {
+				brokers[h.Broker] = true
+			}
+		}
+	}
+	return brokers
+}
+
+// addWrappedClients adds the libraries through which the module subscribes to a broker for
+// which it has no handler. Their receiving call is in another module, so it is not a site.
+func (f *finder) addWrappedClients() {
+	handled := f.ownBrokers()
+	receives := func(symbol string) bool {
+		fn := f.prog.IR.Funcs[symbol]
+		return fn != nil && fn.Any(func(n *ir.Node) bool {
+			return n.Entry != nil && (n.Entry.Kind == catalog.Receive || n.Entry.Kind == catalog.Handler) && !handled[n.Entry.Broker]
+		})
+	}
+	libraryCallees := func(fn *ir.Func, n *ir.Node) []string {
+		return slices.DeleteFunc(slices.Clone(f.prog.Calls.PossibleCallees(fn, n)), func(symbol string) bool {
+			callee := f.prog.IR.Funcs[symbol]
+			return callee == nil || f.prog.IR.Own[callee.Package]
+		})
+	}
+	next := func(symbol string) (callees []string) {
+		fn := f.prog.IR.Funcs[symbol]
+		for n := range fn.Calls() {
+			callees = append(callees, libraryCallees(fn, n)...)
+		}
+		return callees
+	}
+	for fn := range f.ownFuncs() {
+		for n := range fn.Calls() {
+			callee := calleeOf(n)
+			if !heuristic.LibrarySubscribe.Matches(spell(callee)) || !cfg.Reaches(receives, next, libraryCallees(fn, n)...) {
+				continue
+			}
+			c := f.cause(Gap{
+				Kind: Client, Subject: callee.Package, Pos: n.Pos.Start(), Advice: modeAdvice,
+				Message: "NAMES of SUBJECT receives messages, but no handler was found",
+			})
+			c.cite(shortName(callee))
+			c.suggest(receiveSetting(callee, n), n.Pos.Start())
+		}
+	}
+}
+
+// addMissingHandlers adds a gap if no write of a handler was checked, although the module
+// appears to have such writes.
+func (f *finder) addMissingHandlers(sites []verdict.Result) {
+	if slices.ContainsFunc(sites, func(s verdict.Result) bool { return s.Rule == DuplicatesRule && s.Kind == verdict.Write }) {
+		return
+	}
+	var candidates, requesters []*ir.Func
+	storesData := false
+	for fn := range f.ownFuncs() {
+		writes := f.prog.Summary.Reach(fn.Symbol).Has(ir.Writes)
+		storesData = storesData || writes
+		switch {
+		case f.prog.Handlers.Reaches(fn.Symbol):
+			if fn.Any(sendsRequest) {
+				requesters = append(requesters, f.prog.IR.Outermost(fn))
+			}
+		case writes && fn.Parent == "" && isNamedLikeHandler(fn):
+			candidates = append(candidates, fn)
+		}
+	}
+	for _, fn := range candidates {
+		if slices.ContainsFunc(candidates, func(g *ir.Func) bool {
+			return g != fn && slices.Contains(f.prog.Calls.DirectCallers(fn.Symbol), g.Symbol)
+		}) {
+			continue // its caller is the better guess
+		}
+		f.cause(Gap{
+			Kind: NoHandlers, Pos: fn.Pos.Start(),
+			Message: "no handler that writes was found, so no write was checked for duplicates or order; these look like handlers: NAMES",
+			Advice:  "put `" + handlerComment + "` above each function that processes a message, job or webhook",
+		}).cite(explain.QualifiedTitle(f.prog, new(ir.Func), fn))
+	}
+	if storesData {
+		return // its requests go to other services, which effectunkeyed checks
+	}
+	for _, fn := range requesters { // the store may be behind an HTTP API
+		c := f.cause(Gap{
+			Kind: Library, Subject: "net/http", Pos: fn.Pos.Start(),
+			Message: "no database was found, and the HTTP requests of the handlers are not checked as writes: NAMES",
+			Advice:  "if a request stores data, describe the function that sends it",
+		})
+		c.cite(explain.Title(f.prog, fn))
+		if !f.isHandler(fn) {
+			c.suggest(writeSetting(symbolOf(fn.Symbol), parameters(fn)), fn.Pos.Start())
+		}
+	}
+}
+
+func sendsRequest(n *ir.Node) bool {
+	return n.Entry != nil && n.Entry.Kind == catalog.SideEffect && n.Entry.Action == catalog.ActionRequest
+}
+
+// isNamedLikeHandler reports whether fn processes something, and its name, type or package says
+// that this is a message.
+func isNamedLikeHandler(fn *ir.Func) bool {
+	symbol := symbolOf(fn.Symbol)
+	return heuristic.ProcessingVerb.Matches(symbol.Name) && heuristic.MessageSource.Find(symbol.Name, symbol.Type, catalog.Stem(fn.Package)).OK()
+}

@@ -1,0 +1,142 @@
+package gaps
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+)
+
+// This file guesses the settings of a function from its name and arguments.
+
+const (
+	handlerComment = "//deliverylint:handler ack=return on-error=redeliver"
+	modeAdvice     = "check the mode against the client's documentation; it is `ack: auto, on-error: drop` if nothing is redelivered"
+	guessAdvice    = "these are guesses; use `kind: ignore` if nothing changes"
+	ignored        = "{kind: ignore}"
+)
+
+// symbolOf parses the symbol of a function. The result is zero for a closure.
+func symbolOf(symbol string) catalog.Symbol {
+	parsed, _ := catalog.ParseSymbol(ir.WithoutTypeArgs(symbol))
+	return parsed
+}
+
+// calleeOf returns the function or interface method that n calls. It is zero for a function value.
+func calleeOf(n *ir.Node) catalog.Symbol {
+	if n.Iface != "" {
+		return symbolOf("(" + n.Iface + ")." + n.Method)
+	}
+	return symbolOf(n.Static)
+}
+
+// spell returns s as the settings name it, or "" if s is zero.
+func spell(s catalog.Symbol) string {
+	switch {
+	case s.Name == "":
+		return ""
+	case s.Type == "":
+		return s.Package + "." + s.Name
+	}
+	return "(" + s.Package + "." + s.Type + ")." + s.Name
+}
+
+func shortName(s catalog.Symbol) string {
+	return cmp.Or(s.Type, catalog.Stem(s.Package)) + "." + s.Name
+}
+
+// An operand says what an argument or parameter may be to a function.
+type operand byte
+
+const (
+	other    operand = iota
+	record           // a row or document
+	callback         // a handler
+)
+
+// arguments describes the arguments of n, which may be nil, without the receiver.
+func arguments(n *ir.Node) []operand {
+	if n == nil {
+		return nil
+	}
+	var list []operand
+	for i, v := range n.Args {
+		switch {
+		case i == 0 && n.Recv:
+		case v != nil && v.IsFunc():
+			list = append(list, callback)
+		case v != nil && v.Kind == ir.ValueStruct:
+			list = append(list, record)
+		default:
+			list = append(list, other)
+		}
+	}
+	return list
+}
+
+// parameters describes the parameters of f, without the receiver.
+func parameters(f *ir.Func) []operand {
+	var list []operand
+	for i, p := range f.Params {
+		switch {
+		case i == 0 && f.Method:
+		case p.Record:
+			list = append(list, record)
+		default:
+			list = append(list, other)
+		}
+	}
+	return list
+}
+
+// operation returns the kind of write that the name of a function states, or "".
+func operation(name string) catalog.Op {
+	switch {
+	case heuristic.UpsertVerb.Matches(name):
+		return catalog.Upsert
+	case heuristic.InsertVerb.Matches(name):
+		return catalog.Insert
+	case heuristic.UpdateVerb.Matches(name):
+		return catalog.Update
+	case heuristic.SaveVerb.Matches(name):
+		return catalog.Save
+	case heuristic.DeleteVerb.Matches(name):
+		return catalog.Delete
+	}
+	return ""
+}
+
+func writeSetting(s catalog.Symbol, operands []operand) Setting {
+	if heuristic.ReadVerb.Matches(s.Name) && operation(s.Name) == "" {
+		return Setting{Symbol: spell(s), Likely: "{kind: read}", Harmless: "{kind: read}"}
+	}
+	keys := []string{"kind: write", fmt.Sprint("op: ", cmp.Or(operation(s.Name), catalog.Save))}
+	if i := slices.Index(operands, record); i >= 0 {
+		keys = append(keys, fmt.Sprint("entity: ", i))
+	}
+	return Setting{Symbol: spell(s), Likely: "{" + strings.Join(keys, ", ") + "}", Harmless: ignored}
+}
+
+// changeSetting describes a function that may change something outside the process.
+func changeSetting(s catalog.Symbol, operands []operand) Setting {
+	switch {
+	case operation(s.Name) != "":
+		return writeSetting(s, operands)
+	case heuristic.LibraryPublish.Matches(spell(s)):
+		return Setting{Symbol: spell(s), Likely: "{kind: publish}", Harmless: ignored}
+	}
+	return Setting{Symbol: spell(s), Likely: "{kind: side-effect, action: create}", Harmless: ignored}
+}
+
+// receiveSetting describes a function that subscribes or receives. Its call n may be nil.
+func receiveSetting(s catalog.Symbol, n *ir.Node) Setting {
+	entry, ack := "{kind: receive, ", "ack: explicit"
+	if i := slices.Index(arguments(n), callback); i >= 0 {
+		entry, ack = fmt.Sprintf("{kind: handler, func: %d, ", i), "ack: return"
+	}
+	return Setting{Symbol: spell(s), Likely: entry + ack + ", on-error: redeliver}", Harmless: entry + "ack: auto, on-error: drop}"}
+}

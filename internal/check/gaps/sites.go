@@ -1,0 +1,254 @@
+package gaps
+
+import (
+	"cmp"
+	"go/token"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/explain"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/model"
+)
+
+// This file groups unknown sites by their cause.
+
+type finder struct {
+	prog *model.Program
+	// calls holds the calls of the unknown sites. Those of a method chain share a position.
+	calls  map[token.Position][]ir.Call
+	causes []*cause
+}
+
+func newFinder(p *model.Program, sites []verdict.Result) *finder {
+	f := &finder{prog: p, calls: map[token.Position][]ir.Call{}}
+	for _, s := range sites {
+		if s.Verdict != verdict.Unknown {
+			continue
+		}
+		f.calls[s.Site] = nil
+		for _, pos := range s.Calls {
+			f.calls[pos] = nil
+		}
+		for _, why := range s.Reasons {
+			f.calls[why.Pos] = nil
+		}
+	}
+	for _, symbol := range p.IR.Order {
+		fn := p.IR.Funcs[symbol]
+		for n := range fn.Calls() {
+			if list, wanted := f.calls[n.Pos.Start()]; wanted {
+				f.calls[n.Pos.Start()] = append(list, ir.Call{Func: fn, Node: n})
+			}
+		}
+	}
+	return f
+}
+
+// callsOf returns the calls at the evidence of why, at s, and on the call chains of s.
+func (f *finder) callsOf(s *verdict.Result, why verdict.Reason) []ir.Call {
+	var list []ir.Call
+	for _, pos := range slices.Concat([]token.Position{why.Pos, s.Site}, s.Calls) {
+		if pos.IsValid() {
+			list = append(list, f.calls[pos]...)
+		}
+	}
+	return list
+}
+
+// findCall returns the first of the calls of s that satisfies the predicate.
+func (f *finder) findCall(s *verdict.Result, why verdict.Reason, which func(*ir.Node) bool) (ir.Call, bool) {
+	for _, c := range f.callsOf(s, why) {
+		if which(c.Node) {
+			return c, true
+		}
+	}
+	return ir.Call{}, false
+}
+
+// cause returns the cause with the kind and subject of g, which is g if there is none yet.
+// The message may refer to the SUBJECT, the cited NAMES and the number of SITES.
+func (f *finder) cause(g Gap) *cause {
+	for _, c := range f.causes {
+		if c.Kind == g.Kind && c.Subject == g.Subject {
+			return c
+		}
+	}
+	f.causes = append(f.causes, &cause{Gap: g, uses: map[string]int{}})
+	return f.causes[len(f.causes)-1]
+}
+
+// addSite adds s to the gap that why describes, if it describes one.
+func (f *finder) addSite(s *verdict.Result, why verdict.Reason) {
+	var c *cause
+	switch why.Code {
+	case verdict.LibraryUnresolved, verdict.UnreadWrite, verdict.UnreadPublish, verdict.UnreadSubscribe:
+		c = f.unreadLibrary(s, why)
+	case verdict.NoHandler:
+		c = f.clientWithoutHandler(s, why)
+	case verdict.AckModeUnresolved:
+		c = f.unknownMode(s, why)
+	case verdict.CalleeUnresolved, verdict.EffectByName:
+		c = f.unknownCallee(s, why)
+	case verdict.SQLUnresolved:
+		c = f.unreadStatement(s, why)
+	case verdict.SchemaUnresolved:
+		c = f.cause(Gap{
+			Kind: Schema, Pos: s.Site, Message: "the unique keys of NAMES are not known, so a repeated insert is undecided at SITES",
+			Advice: "put the CREATE TABLE statements in a .sql file of the repository, such as migrations/schema.sql",
+		})
+		c.cite(cmp.Or(why.Detail, "the table of "+s.Callee))
+	case verdict.ValueUnresolved:
+		if s.Rule != DuplicatesRule {
+			return // the other rules examine the same values
+		}
+		c = f.cause(Gap{
+			Kind: Value, Pos: s.Site, Message: "the keys or values of NAMES could not be traced to the message at SITES",
+			Advice: "no setting describes a value; decide these sites with `deliverylint review`",
+		})
+		c.cite(s.Callee)
+	}
+	if c != nil && !slices.Contains(c.Sites, s.Site) {
+		c.Sites = append(c.Sites, s.Site)
+	}
+}
+
+// DuplicatesRule is the rule that has a site for each write of a handler.
+const DuplicatesRule = "missinginbox"
+
+func (f *finder) unreadLibrary(s *verdict.Result, why verdict.Reason) *cause {
+	symbol := symbolOf(why.Symbol)
+	if symbol.Name == "" {
+		return nil
+	}
+	call, found := f.findCall(s, why, func(n *ir.Node) bool { return calleeOf(n) == symbol })
+	g := Gap{
+		Kind: Library, Subject: symbol.Package, Pos: s.Site, Message: "calls of SUBJECT were not understood at SITES: NAMES",
+		Advice: guessAdvice,
+	}
+	if found {
+		g.Pos = call.Node.Pos.Start()
+	}
+	setting := changeSetting(symbol, arguments(call.Node))
+	switch why.Code {
+	case verdict.UnreadSubscribe:
+		g.Kind, g.Message, g.Advice = Client, "NAMES of SUBJECT appears to receive messages, but no handler was found", modeAdvice
+		setting = receiveSetting(symbol, call.Node)
+	case verdict.UnreadPublish:
+		setting.Likely = "{kind: publish}"
+	}
+	c := f.cause(g)
+	c.cite(shortName(symbol))
+	c.suggest(setting, g.Pos)
+	return c
+}
+
+func (f *finder) clientWithoutHandler(s *verdict.Result, why verdict.Reason) *cause {
+	c := f.cause(Gap{
+		Kind: Client, Subject: why.Detail, Pos: s.Site, Message: "no handler was found for the messages of NAMES",
+		Advice: "put `//deliverylint:handler` above each function that processes them",
+	})
+	c.cite(s.Callee + " in " + declared(s.Function))
+	return c
+}
+
+// declared returns the name of the function that contains a closure, or else name itself.
+func declared(name string) string {
+	name, _, _ = strings.Cut(name, "$")
+	return name
+}
+
+func (f *finder) unknownMode(s *verdict.Result, why verdict.Reason) *cause {
+	symbol, err := catalog.ParseSymbol(why.Symbol)
+	if err != nil { // the program calls the handler itself
+		c := f.cause(Gap{
+			Kind: AckMode, Pos: s.Site, Message: "it is not known whether the messages of NAMES are redelivered, which leaves SITES undecided",
+			Advice: "put `" + handlerComment + "` above the handler, or `ack=auto on-error=drop` if nothing is redelivered",
+		})
+		c.cite(declared(cmp.Or(why.Detail, s.Function)))
+		return c
+	}
+	c := f.cause(Gap{
+		Kind: AckMode, Subject: why.Symbol, Pos: s.Site, Advice: modeAdvice,
+		Message: "it is not known whether NAMES redelivers a message, which leaves SITES undecided",
+	})
+	if len(c.Settings) == 0 {
+		c.cite(shortName(symbol))
+		c.suggest(receiveSetting(symbol, f.firstCallOf(symbol)), s.Site)
+	}
+	return c
+}
+
+// firstCallOf returns a call of a function, or nil.
+func (f *finder) firstCallOf(callee catalog.Symbol) *ir.Node {
+	for _, symbol := range f.prog.IR.Order {
+		for n := range f.prog.IR.Funcs[symbol].Calls() {
+			if calleeOf(n) == callee {
+				return n
+			}
+		}
+	}
+	return nil
+}
+
+func (f *finder) unknownCallee(s *verdict.Result, why verdict.Reason) *cause {
+	call, found := f.findCall(s, why, func(n *ir.Node) bool {
+		return n.Static == "" && (n.Text == why.Detail || n.HasEffect(func(e *ir.Effect) bool { return e.ByName }))
+	})
+	if !found || call.Node.Iface == "" {
+		c := f.cause(Gap{
+			Kind: Callee, Pos: s.Site, Message: "the target of NAMES was not found at SITES",
+			Advice: "put `//deliverylint:write`, `//deliverylint:publish` or `//deliverylint:notify` above the field or function",
+		})
+		c.cite(cmp.Or(why.Detail, s.Callee))
+		return c
+	}
+	c := f.cause(Gap{
+		Kind: Callee, Subject: ir.WithoutTypeArgs(call.Node.Iface), Pos: call.Node.Pos.Start(),
+		Message: "no implementation of SUBJECT was found, which leaves SITES undecided: NAMES",
+		Advice:  guessAdvice,
+	})
+	c.cite(call.Node.Method)
+	c.suggest(changeSetting(calleeOf(call.Node), arguments(call.Node)), call.Node.Pos.Start())
+	return c
+}
+
+// unreadStatement groups the sites by the package that runs the statements, which usually
+// builds them all in one way.
+func (f *finder) unreadStatement(s *verdict.Result, why verdict.Reason) *cause {
+	runner, found := f.findCall(s, why, func(n *ir.Node) bool {
+		return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Write || e.IsUnreadQuery() })
+	})
+	if !found {
+		return nil
+	}
+	c := f.cause(Gap{
+		Kind: Statement, Subject: runner.Func.Package, Pos: runner.Node.Pos.Start(),
+		Message: "the statements that run through NAMES could not be read at SITES",
+		Advice:  "`op` is insert, upsert, update, save or delete, and `entity` the argument with the row",
+	})
+	c.cite(explain.Title(f.prog, f.prog.IR.Outermost(runner.Func)))
+	if op := f.operationOf(runner.Func, f.callsOf(s, why)); !f.isHandler(op) {
+		c.suggest(writeSetting(symbolOf(op.Symbol), parameters(op)), op.Pos.Start())
+	}
+	return c
+}
+
+// operationOf returns the function nearest to runner, among it and its callers in calls, whose
+// name states a kind of write. It returns runner if there is none.
+func (f *finder) operationOf(runner *ir.Func, calls []ir.Call) *ir.Func {
+	queue := []*ir.Func{runner}
+	for i := 0; i < len(queue); i++ {
+		if named := f.prog.IR.Outermost(queue[i]); operation(symbolOf(named.Symbol).Name) != "" {
+			return named
+		}
+		for _, c := range calls {
+			if !slices.Contains(queue, c.Func) && f.prog.Calls.MayCall(c.Func, c.Node, queue[i].Symbol) {
+				queue = append(queue, c.Func)
+			}
+		}
+	}
+	return f.prog.IR.Outermost(runner)
+}
