@@ -25,7 +25,7 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	if x == nil {
 		return nil
 	}
-	if tag == "" && !e.Inferred {
+	if tag == "" && !e.MapsByConvention() {
 		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
@@ -42,7 +42,7 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	r := entityReader{tag: tagIn(t, e), out: &ir.Entity{}, named: map[string][]string{}}
 	r.read(t)
 	r.out.Declared = r.primary != nil
-	if r.primary == nil && r.id != "" && (e.Inferred || e.TakesIDAsKey(r.id)) {
+	if r.primary == nil && r.id != "" && (e.MapsByConvention() || e.TakesIDAsKey(r.id)) {
 		r.primary = []string{r.id}
 	}
 	if r.primary != nil {

@@ -20,10 +20,14 @@ func (e *Entry) StructTag() string {
 	return ""
 }
 
+// MapsByConvention reports whether e belongs to no listed library, because it was inferred or
+// comes from the settings. The common tags and a field named ID then describe its entity.
+func (e *Entry) MapsByConvention() bool { return e.Inferred || e.Library == "" }
+
 // StructTags returns the keys of the tags that the library of e may read, in order of preference.
 func (e *Entry) StructTags() []string {
 	switch {
-	case e.Inferred:
+	case e.MapsByConvention():
 		return []string{"orm", "db", "sql", Stem(e.Symbol.Package), "bson", "json"}
 	case e.Library == "go-pg":
 		return []string{"pg", "sql"} // the latter until version 9
