@@ -77,6 +77,9 @@ func Parse(data []byte, options ...parser.Option) (bodies []ast.Node, err error)
 	if err != nil {
 		return nil, err
 	}
+	if before, _, ok := strings.Cut("\n"+text, "\n<<<<<<< "); ok {
+		return nil, &Error{Line: strings.Count(before, "\n") + 1, Message: "unresolved merge conflict"}
+	}
 	indicators := 0
 	for _, c := range "[]{},:-?!&*#|>'\"" {
 		indicators += strings.Count(text, string(c))

@@ -108,7 +108,7 @@ func effectsOf(p *engine.Result, f *ir.Func) (phrases []string, dispatches bool)
 	var tables []string
 	for g := range cfg.Reachable(callees, f) {
 		for n := range g.Calls() {
-			for _, e := range n.Effects {
+			for _, e := range p.Recovery.EffectsOf(ir.Call{Func: g, Node: n}) {
 				if e.Kind == catalog.Write {
 					tables = append(tables, e.Table)
 				} else if phrase := describe(g, n, &e); phrase != "" && !slices.Contains(phrases, phrase) {

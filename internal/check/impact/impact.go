@@ -47,8 +47,8 @@ type subject struct {
 // likely to do harm.
 func Assess(prog *engine.Result, f *finding.Finding, site Site) {
 	s := subject{f, site, prog}
-	if f.Route = s.route(); f.Route == nil || f.Rule == missingInbox {
-		f.Route, f.Redelivery = nil, s.redelivery()
+	if f.Route = s.route(); f.Route == nil {
+		f.Redelivery = s.redelivery()
 	}
 	f.Group, f.Rank = s.group(), s.rank()
 	switch {
@@ -61,15 +61,15 @@ func Assess(prog *engine.Result, f *finding.Finding, site Site) {
 
 // route returns the destination of a producer's finding, or nil.
 func (s subject) route() *finding.Route {
-	if s.Rule == earlyAck || s.Rule == checkThenAct || len(s.Calls) == 0 {
+	if s.Rule == earlyAck || s.Rule == checkThenAct || s.Rule == missingInbox || len(s.Calls) == 0 {
 		return nil
 	}
-	leaf := s.Calls[len(s.Calls)-1].Node
-	i := slices.IndexFunc(leaf.Effects, func(e ir.Effect) bool { return e.Kind == catalog.Publish })
+	effects := s.prog.Recovery.EffectsOf(ir.Call(s.Calls[len(s.Calls)-1]))
+	i := slices.IndexFunc(effects, func(e ir.Effect) bool { return e.Kind == catalog.Publish })
 	if i < 0 {
 		return nil
 	}
-	route := &finding.Route{Broker: leaf.Effects[i].Broker}
+	route := &finding.Route{Broker: effects[i].Broker}
 	if s.Topic != "" {
 		route.Topics = []string{s.Topic}
 		return route
@@ -145,7 +145,7 @@ func (s subject) group() finding.Group {
 	case s.Rule == missingInbox, s.Rule == checkThenAct:
 		return by(finding.ByHandler, s.declared(owner), s.Rule)
 	case s.Overwrite != nil && s.Overwrite.Table != "":
-		return by(finding.ByColumn, strings.TrimSuffix(s.Overwrite.Table+"."+s.Overwrite.Column, "."), s.Rule)
+		return by(finding.ByColumn, strings.TrimSuffix(s.Overwrite.Table+"."+strings.ToLower(s.Overwrite.Column), "."), s.Rule)
 	}
 	return by(finding.ByFunction, s.declared(s.At.Func), s.Rule)
 }

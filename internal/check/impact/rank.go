@@ -57,9 +57,12 @@ func (s subject) rank() finding.Rank {
 	return r
 }
 
+// Confirmed is the reason that [Confirm] adds to a rank.
+const Confirmed = "confirmed in review"
+
 // Confirm gives f the rank of a finding that a user has called a bug.
 func Confirm(f *finding.Finding) {
-	f.Rank.Add(harmfulKindScore, "confirmed in review")
+	f.Rank.Add(harmfulKindScore, Confirmed)
 	f.Rank.Likely = true
 }
 
@@ -142,15 +145,10 @@ func (s subject) periodic() string {
 		return ""
 	}
 	callers := s.prog.Calls.Edges().Callers[f]
-	isTimed := func(c ir.Call) bool {
-		return c.Node.InLoop && slices.ContainsFunc(c.Func.Nodes, func(n *ir.Node) bool { return n != nil && n.WaitsOnTimer && n.InLoop })
+	isUntimed := func(c ir.Call) bool {
+		return !c.Node.InLoop || !c.Func.Any(func(n *ir.Node) bool { return n.WaitsOnTimer && n.InLoop })
 	}
-	for _, c := range callers {
-		if !isTimed(ir.Call(c)) {
-			return ""
-		}
-	}
-	if len(callers) == 0 {
+	if len(callers) == 0 || slices.ContainsFunc(callers, isUntimed) {
 		return ""
 	}
 	return "only timer loops call " + f.Name

@@ -7,6 +7,7 @@ package answers
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -22,8 +23,29 @@ type Answer string
 
 // The answers.
 const (
-	Bug  Answer = "bug"
-	Fine Answer = "fine"
+	Bug    Answer = "bug"    // the failure can happen, and is to be repaired
+	Fine   Answer = "fine"   // it cannot happen, or does no harm
+	Accept Answer = "accept" // it can happen, and the team lives with it
+)
+
+// Check returns an error if a is no answer, or lacks the reason that it needs.
+func (a Answer) Check(reason string) error {
+	switch {
+	case a != Bug && a != Fine && a != Accept:
+		return fmt.Errorf("answer must be bug, fine or accept, not %q", a)
+	case a != Bug && !IsReason(reason):
+		return fmt.Errorf("the answer %s needs a reason", a)
+	}
+	return nil
+}
+
+// An Override is the result of a rule that an answer contradicts. It is "" for the answer to a question.
+type Override string
+
+// The overrides.
+const (
+	NoSite   Override = "no-site"
+	SafeSite Override = "safe"
 )
 
 // An Entry is the answer for one site.
@@ -39,9 +61,10 @@ type Entry struct {
 	// Handlers are the handlers that reach the site, sorted.
 	Handlers []string `yaml:"handlers"`
 	// Index counts the earlier sites that have the same key and effects.
-	Index  int    `yaml:"index"`
-	Answer Answer `yaml:"answer"`
-	Reason string `yaml:"reason"`
+	Index     int      `yaml:"index"`
+	Overrides Override `yaml:"overrides"`
+	Answer    Answer   `yaml:"answer"`
+	Reason    string   `yaml:"reason"`
 }
 
 // A Key identifies the sites of one rule at equally spelled calls in a function.

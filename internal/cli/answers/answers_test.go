@@ -110,9 +110,10 @@ func TestMistakes(t *testing.T) {
 		start + "- {answer: bug}":      "a.yml:3: rule is missing",
 		start + "-":                    "a.yml:3: ",
 		start + site + "answer: fine}": "a.yml:3: the answer fine needs a reason",
-		start + site + "answer: ok}":   "a.yml:3: answer must be bug or fine",
+		start + site + "answer: ok}":   "a.yml:3: answer must be bug, fine or accept",
 		start + site + "anser: bug}":   "a.yml:3: unknown field",
-		start + site + "answer: bug}\n" + site + "answer: bug}": "a.yml:4: the site is already answered in line 3",
+		start + site + "answer: bug}\n" + site + "answer: fine, reason: r}":        "a.yml:4: the site has another answer in line 3",
+		start + "<<<<<<< HEAD\n" + site + "answer: bug}\n=======\n>>>>>>> other\n": "a.yml:3: unresolved merge conflict",
 	} {
 		if _, err := Read("a.yml", []byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)

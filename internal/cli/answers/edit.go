@@ -146,6 +146,7 @@ func format(e *Entry, indent string) string {
 	if e.Index > 0 {
 		fmt.Fprintf(&b, "%s  index: %d\n", indent, e.Index)
 	}
+	field("overrides", string(e.Overrides))
 	field("answer", string(e.Answer))
 	field("reason", e.Reason)
 	return b.String()

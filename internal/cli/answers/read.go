@@ -98,8 +98,9 @@ func (f *File) parseList(n ast.Node) error {
 			return &yamlfile.Error{Line: line, Message: message}
 		}
 		for _, earlier := range byKey[e.Key()] {
-			if f.Entries[earlier].SameSite(&e) {
-				return &yamlfile.Error{Line: line, Message: fmt.Sprintf("the site is already answered in line %d", f.starts[earlier])}
+			// Two branches may have given the same answer.
+			if other := &f.Entries[earlier]; other.SameSite(&e) && (other.Answer != e.Answer || other.Rule != e.Rule) {
+				return &yamlfile.Error{Line: line, Message: fmt.Sprintf("the site has another answer in line %d", f.starts[earlier])}
 			}
 		}
 		byKey[e.Key()] = append(byKey[e.Key()], i)
@@ -121,12 +122,10 @@ func parseEntry(n ast.Node) (Entry, error) {
 		}
 	}
 	switch {
-	case e.Answer != Bug && e.Answer != Fine:
-		return e, fmt.Errorf("answer must be bug or fine, not %q", e.Answer)
-	case e.Answer == Fine && !IsReason(e.Reason):
-		return e, errors.New("the answer fine needs a reason")
+	case e.Overrides != "" && e.Overrides != NoSite && e.Overrides != SafeSite:
+		return e, fmt.Errorf("overrides must be %s or %s, not %q", NoSite, SafeSite, e.Overrides)
 	case e.Index < 0:
 		return e, errors.New("index must not be negative")
 	}
-	return e, nil
+	return e, e.Answer.Check(e.Reason)
 }

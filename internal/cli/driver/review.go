@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/term"
 
+	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/cli/review"
 	"github.com/deliverylint/deliverylint/internal/cli/review/dialog"
@@ -21,29 +23,34 @@ import (
 
 const reviewUsage = `Usage: deliverylint review [flags] [packages]
 
-Review asks what the code cannot show: whether a check stops a duplicate, whether
-a message may be lost. A site answered "bug" is a finding until it is repaired. One
-answered "fine" is not asked about again until its effects change. The answers go
-to .deliverylint-answers.yml and the settings; commit both.
+Review asks one yes-or-no question for each entry of the report, and then about
+the sites that the code leaves undecided. The answers go to
+.deliverylint-answers.yml and the settings; commit both.
 
-To every question, "yes" is -fine and "no" is -bug. After an answer for some of its
-sites, a question has a new ID and new site numbers: list it again.
+  yes, fine   the failure cannot happen, or does no harm: the site is safe
+  no, bug     the site is a finding until it is repaired
+  accept      it can happen and you live with it: the finding is hidden
 
 On a terminal, review is a dialog. Otherwise, or with -f, it lists the questions.
 
 Listing:
   -f format       text, json, or markdown for a checklist
+  -full           with -f json: include the source around the marked lines
   -new-from rev   ask only about code that changed since a git revision
   -answered       include the answered questions, to read or change the answers
 
 Answering without the dialog (repeat the flags that listed the question):
-  -bug ID         the failure can happen; ID/1,3 selects sites of the question
-  -fine ID        it cannot happen, or does no harm; needs -reason
+  -fine ID        needs -reason; ID/1,3 selects sites, and the rest get a new ID
+  -accept ID      needs -reason
+  -bug ID         or FILE:LINE with -rule and -reason, for a bug that you found
   -reason text    why
+  -rule rule      missinginbox, checkthenact, earlyack, assignstate or
+                  publishoutsidetx
   -scope scope    with -fine: sites (default), topic, publisher or table
   -answers file   store many answers, all or none; - is standard input:
                   {"answers": [{"id": "...", "answer": "fine", "reason": "..."}]}
-                  An answer may also have "sites": [1, 3] and "scope".
+                  An answer may also have "sites": [1, 3] and "scope", or
+                  "at": "FILE:LINE" and "rule" in the place of "id".
   -prune          delete the answers whose sites are gone or safe
 
   -C, -tags, -enable, -disable, -config, -timeout: see deliverylint -h
@@ -64,17 +71,22 @@ func runReview(ctx context.Context, env Env, args []string) (int, error) {
 	if err != nil {
 		return exitFailed, err
 	}
-	out, err := runner.Ask(ctx, r.Config, r.answered)
+	positions, err := r.positions()
 	if err != nil {
 		return exitFailed, err
 	}
-	printer := reviewreport.Printer{Paths: r.Paths(), Color: env.color()}
+	out, err := runner.Ask(ctx, r.Config, r.answered, positions...)
+	if err != nil {
+		return exitFailed, err
+	}
+	printWarnings(env.Stderr, slices.Compact(out.Warnings))
+	printer := reviewreport.Printer{Paths: r.Paths(), Color: env.color(), Width: env.width(), Full: r.full}
 	switch {
 	case r.prune:
 		err = r.store(env, out.Prune, count(out.Obsolete, "obsolete answer")+" deleted")
 	case r.given != nil:
 		var replies []review.Reply
-		if replies, err = review.Resolve(out.Questions, r.given); err == nil {
+		if replies, err = review.Resolve(out.Questions, out.Placed, r.given); err == nil {
 			err = r.record(env, out.Questions, replies)
 		}
 	case r.format == "" && env.Terminal != nil && env.StdoutTerminal && len(out.Questions) > 0:
@@ -93,18 +105,37 @@ func runReview(ctx context.Context, env Env, args []string) (int, error) {
 	return complain(env, r.options, out.Problems), nil
 }
 
+// positions returns the places of the bugs that are given without a question.
+func (r *reviewRun) positions() ([]review.Position, error) {
+	var list []review.Position
+	for _, g := range r.given {
+		if g.At == "" {
+			continue
+		}
+		p, err := g.Position(r.Abs)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", g.At, err)
+		}
+		list = append(list, p)
+	}
+	return list, nil
+}
+
 func parseReview(env Env, args []string) (*reviewRun, error) {
 	r := new(reviewRun)
-	var reason, scope, file string
+	var reason, rule, scope, file string
 	set := flag.NewFlagSet("deliverylint review", flag.ContinueOnError)
 	r.registerReading(set)
 	set.StringVar(&r.format, "f", "", "")
 	set.StringVar(&r.NewFrom, "new-from", "", "")
 	set.BoolVar(&r.answered, "answered", false, "")
 	set.BoolVar(&r.prune, "prune", false, "")
-	set.Func("bug", "", func(id string) error { r.given = append(r.given, review.Given{ID: id, Answer: "bug"}); return nil })
-	set.Func("fine", "", func(id string) error { r.given = append(r.given, review.Given{ID: id, Answer: "fine"}); return nil })
+	for _, answer := range []answers.Answer{answers.Bug, answers.Fine, answers.Accept} {
+		set.Func(string(answer), "", func(id string) error { r.given = append(r.given, review.Given{ID: id, Answer: answer}); return nil })
+	}
 	set.StringVar(&reason, "reason", "", "")
+	set.StringVar(&rule, "rule", "", "")
+	set.BoolVar(&r.full, "full", false, "")
 	set.StringVar(&scope, "scope", "", "")
 	set.StringVar(&file, "answers", "", "")
 	if err := r.parse(env, set, args, func(w io.Writer) { fmt.Fprint(w, reviewUsage) }); err != nil {
@@ -113,10 +144,10 @@ func parseReview(env Env, args []string) (*reviewRun, error) {
 	switch answering := r.given != nil || file != ""; {
 	case r.format != "" && r.format != "text" && r.format != "json" && r.format != "markdown":
 		return nil, fmt.Errorf("unknown format %q (known: text, json, markdown)", r.format)
-	case r.given == nil && reason+scope != "":
-		return nil, errors.New("-reason and -scope need -bug or -fine")
+	case r.given == nil && reason+rule+scope != "":
+		return nil, errors.New("-reason, -rule and -scope need -bug, -fine or -accept")
 	case r.given != nil && file != "":
-		return nil, errors.New("-answers cannot be combined with -bug or -fine")
+		return nil, errors.New("-answers cannot be combined with -bug, -fine or -accept")
 	case answering && r.prune:
 		return nil, errors.New("-prune cannot be combined with answers")
 	case (answering || r.prune) && r.format != "":
@@ -125,7 +156,11 @@ func parseReview(env Env, args []string) (*reviewRun, error) {
 		return r, r.readAnswers(env, file)
 	}
 	for i := range r.given {
-		r.given[i].Reason, r.given[i].Scope = reason, review.Scope(scope)
+		g := &r.given[i]
+		g.Reason, g.Rule, g.Scope = reason, rule, review.Scope(scope)
+		if strings.Contains(g.ID, ":") {
+			g.At, g.ID = g.ID, ""
+		}
 	}
 	return r, nil
 }
@@ -167,7 +202,7 @@ func (r *reviewRun) list(env Env, printer reviewreport.Printer, out *runner.Revi
 		fmt.Fprintf(env.Stderr, "%s: deliverylint review -prune deletes those whose sites are gone or safe\n", count(out.Obsolete, "obsolete answer"))
 	}
 	if len(out.Questions) > 0 {
-		fmt.Fprintln(env.Stderr, "next: deliverylint review -fine ID -reason TEXT for yes, or -bug ID for no")
+		fmt.Fprintln(env.Stderr, "next: deliverylint review -fine ID -reason TEXT for yes, -bug ID for no, or -accept ID -reason TEXT")
 	}
 	return nil
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // printTriage prints what the unknown sites need, and the command to run next.
@@ -36,14 +38,16 @@ func printTriage(w io.Writer, opts options, out *deliverylint.Report) {
 	if len(parts) > 0 {
 		fmt.Fprintln(w, "unknown sites:", strings.Join(parts, ", "))
 	}
-	mayBeLost := slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return f.Publisher != "" })
+	mayAccept := slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool {
+		return f.Rule != finding.DirectiveRule && !slices.Contains(f.Rank.Reasons, impact.Confirmed)
+	})
 	switch {
 	case len(out.Errors) > 0: // they come first
 	case n[deliverylint.TriageQuestion]+optional > 0:
 		fmt.Fprintln(w, "next:", opts.command("review"))
 	case n[deliverylint.TriageUnread] > 0 && !opts.unknown:
 		fmt.Fprintln(w, "next:", opts.command("-unknown"))
-	case mayBeLost:
+	case mayAccept:
 		fmt.Fprintf(w, "next: repair the findings, or accept those that do no harm with %s\n", opts.command("review"))
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 const (
 	// lineBudget is the length up to which entries are printed in full. The rest get one line each.
-	lineBudget = 180
+	lineBudget = 160
 	// minFull is the number of entries that are printed in full whatever the length.
 	minFull = 3
 	// maxPlaceLines and maxConsumers bound the lists in an entry.

@@ -66,6 +66,14 @@ func (r *Run) Apply() {
 			r.original[i].Triage = s.Triage
 		}
 	}
+	r.Answers = withoutRepeats(r.Answers)
+	for _, e := range r.Answers {
+		// In a partial program, a bug may lack its site because the handler is in an importing package.
+		if e.Overrides == answers.NoSite || r.Partial && e.Answer == answers.Bug {
+			r.addSites(e.Key())
+		}
+	}
+	r.Sites = slices.Clone(r.original)
 	var answered []*subject
 	for i := range r.Answers {
 		if key := r.Answers[i].Key(); r.subjects[key] == nil {
@@ -75,13 +83,31 @@ func (r *Run) Apply() {
 	for _, s := range answered {
 		switch {
 		case s.stored == nil: // only another site with this key has an answer
-		case s.Suppressed, s.Verdict == verdict.Safe: // a comment or the code has settled it since
+		case s.Suppressed, s.isSettled(): // a comment or the code has settled it since
 		case s.stored.Answer == answers.Bug:
 			r.confirm(s) // even if outdated: only a repair or a new answer ends a known bug
 		case !s.outdated:
-			r.accept(s)
+			r.dismiss(s)
 		}
 	}
+	r.Sites = slices.DeleteFunc(r.Sites, func(s verdict.Result) bool { return isAdded(&s) })
+}
+
+// withoutRepeats returns one entry for each site. A merge may have left several that agree.
+func withoutRepeats(list []answers.Entry) []answers.Entry {
+	var out []answers.Entry
+	seen := map[answers.Key][]int{}
+	for _, e := range list {
+		if !slices.ContainsFunc(seen[e.Key()], func(i int) bool { return out[i].SameSite(&e) }) {
+			seen[e.Key()], out = append(seen[e.Key()], len(out)), append(out, e)
+		}
+	}
+	return out
+}
+
+// isSettled reports whether s is safe, and no answer says otherwise.
+func (s *subject) isSettled() bool {
+	return s.Verdict == verdict.Safe && (s.stored == nil || s.stored.Overrides != answers.SafeSite)
 }
 
 // subjectsOf describes the sites with the given key and finds their answers.
@@ -137,6 +163,9 @@ func (r *Run) match(key answers.Key, list []*subject) {
 		if s.stored != nil && s.isRepaired() && !r.Partial {
 			s.stored, s.outdated = nil, false
 		}
+		if s.stored != nil {
+			s.entry.Overrides = s.stored.Overrides
+		}
 	}
 }
 
@@ -148,7 +177,7 @@ func (s *subject) isRepaired() bool {
 // hasNewViolation reports whether the rule now shows a violation that the user did not
 // accept in e, as after the removal of a guard.
 func (s *subject) hasNewViolation(e *answers.Entry) bool {
-	return e.Answer == answers.Fine && violation(&s.Result) != "" && s.entry.Rule != e.Rule
+	return e.Answer != answers.Bug && violation(&s.Result) != "" && s.entry.Rule != e.Rule
 }
 
 func (s *subject) hasNewHandler(e *answers.Entry) bool {
@@ -168,11 +197,20 @@ func (r *Run) findingAt(s *verdict.Result) *finding.Finding {
 	return nil
 }
 
-// accept makes a site safe and removes its finding.
-func (r *Run) accept(s *subject) {
+// dismiss removes the finding of a site. One that is fine becomes safe; one that is accepted
+// keeps its verdict, and is suppressed.
+func (r *Run) dismiss(s *subject) {
 	site := &r.Sites[s.at]
-	site.Verdict, site.Category, site.Triage = verdict.Safe, "", verdict.Decided
-	site.Reasons = []verdict.Reason{verdict.AnsweredFine.With(s.stored.Reason)}
+	switch {
+	case s.stored.Answer == answers.Fine:
+		site.Verdict, site.Category, site.Triage = verdict.Safe, "", verdict.Decided
+		site.Reasons = []verdict.Reason{verdict.AnsweredFine.With(s.stored.Reason)}
+	case s.stored.Overrides != "": // the user has shown that it is not safe
+		site.Verdict, site.Category, site.Triage, site.Suppressed = verdict.Unsafe, defaultCategory[s.Rule], verdict.Decided, true
+		site.Reasons = []verdict.Reason{verdict.AnsweredBug.With(s.stored.Reason)}
+	default:
+		site.Suppressed = true
+	}
 	r.Findings = slices.DeleteFunc(r.Findings, func(f finding.Finding) bool { return isAt(&f, site) })
 }
 
@@ -239,7 +277,7 @@ func (r *Run) Obsolete() []*answers.Entry {
 	var out []*answers.Entry
 	for i := range r.Answers {
 		e := &r.Answers[i]
-		if !slices.ContainsFunc(r.subjectsOf(e.Key()), func(s *subject) bool { return s.stored == e && s.Verdict != verdict.Safe }) {
+		if !slices.ContainsFunc(r.subjectsOf(e.Key()), func(s *subject) bool { return s.stored == e && !s.isSettled() }) {
 			out = append(out, e)
 		}
 	}

@@ -17,10 +17,10 @@ import (
 
 // Bounds on the length of a question. Its list of sites is always complete.
 const (
-	maxShownSites = 4 // sites with source
+	maxShownSites = 2 // sites with source
 	maxShownCalls = 5 // calls on the way to and from one site, and statements of its guard
-	maxHandlers   = 4
-	maxWriters    = 6
+	maxHandlers   = 3
+	maxWriters    = 4
 )
 
 func (r *Run) addEvidence(q *Question, list []*subject, src *Source) {

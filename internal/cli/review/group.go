@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // Options select the questions of a run.
@@ -23,29 +24,20 @@ type Options struct {
 	Files            *Files
 }
 
-// A decision identifies the sites that one answer settles.
-type decision struct {
-	concern Concern
-	about   Scope
-	subject string
-	// category separates the unrelated categories of the concern Optional, and the
-	// questions about one package.
-	category string
-}
-
 // Questions returns the open questions in no particular order.
 func (r *Run) Questions(opts Options) []Question {
 	groups := map[decision]*group{}
 	var order []*group
 	for i := range r.original {
 		site := &r.original[i]
-		if site.Verdict == verdict.Safe || site.Suppressed || !opts.InScope(site) {
+		isPlainlySafe := site.Verdict == verdict.Safe && r.subjects[keyOf(site)] == nil // no answer has its key
+		if isPlainlySafe || site.Suppressed || !opts.InScope(site) {
 			continue
 		}
 		list := r.subjectsOf(keyOf(site))
 		s := list[slices.IndexFunc(list, func(s *subject) bool { return s.at == i })]
 		isRelevant := s.outdated || opts.Changed(site)
-		if !isRelevant || !r.isOpen(s, opts.Answered) {
+		if !isRelevant || !s.isOpen(opts.Answered) {
 			continue
 		}
 		d := r.decisionFor(s)
@@ -56,96 +48,48 @@ func (r *Run) Questions(opts Options) []Question {
 		groups[d].sites = append(groups[d].sites, s)
 	}
 	var out []Question
-	for _, g := range joinRepeats(order) {
+	for _, g := range r.joinRepeats(order) {
 		out = append(out, r.newQuestion(g.decision, g.sites, opts))
 	}
 	return out
 }
 
-func (r *Run) isOpen(s *subject, answered bool) bool {
+func (s *subject) isReported() bool { return s.Verdict == verdict.Unsafe && s.finding != nil }
+
+func (s *subject) isOpen(answered bool) bool {
 	switch {
-	case s.stored != nil && !s.outdated:
-		return answered
+	case s.isSettled():
+		return false
 	case s.stored != nil:
-		return true
+		return answered || s.outdated
 	case s.Verdict == verdict.Unknown:
 		return s.Triage == verdict.Question
 	}
-	return s.finding != nil && r.dependsOnIntent(s)
-}
-
-// dependsOnIntent reports whether the finding at s may be true and yet harmless.
-func (r *Run) dependsOnIntent(s *subject) bool {
-	cat := r.Program.IR.Catalog
-	switch s.Rule {
-	case publishOutsideTx: // the message may be a hint, unless the settings say otherwise
-		return !slices.ContainsFunc(s.ops, func(o operation) bool {
-			return o.verb == verbPublish && r.Program.PublishIntent(r.code().tracer, o.path).Delivery == catalog.Required
-		})
-	case assignState: // the messages may be ordered in a way that the code does not show
-		return true
-	case missingInbox: // a second row may do no harm, unlike a second increment
-		o := s.mainOperation()
-		return o != nil && o.verb == verbInsert && cat.Table(o.object).Role == ""
-	}
-	return false
-}
-
-func (r *Run) decisionFor(s *subject) decision {
-	d := decision{concern: concernOf(s.Rule), about: ScopeFunction, subject: s.entry.Package + "." + s.entry.Function}
-	switch o := s.mainOperation(); {
-	case d.concern == Optional:
-		d.category = s.entry.Rule
-	case o == nil: // there is no table or topic to ask about
-	case d.concern == LostPublish:
-		if publisher := r.publisherOf(s, o); publisher != "" {
-			d.about, d.subject = ScopePublisher, publisher
-		} else if o.verb == verbPublish && o.object != "" {
-			d.about, d.subject = ScopeTopic, o.object
-		}
-	case o.object == "": // the table is unknown
-	case d.concern == LostMessage, s.Rule == checkThenAct:
-		// The answer depends on the order of the handler's steps.
-	case s.suspectedGuard().IsValid():
-		// The answer depends on the code around the write.
-	case s.finding != nil, s.reason(verdict.SchemaUnresolved).IsValid(), s.Rule == missingInbox && s.reason(verdict.ValueUnresolved).IsValid():
-		// The answer depends on the purpose or the keys of the table.
-		d.about, d.subject = ScopeTable, o.object
-	}
-	return d
-}
-
-// publisherOf returns the innermost function below s that sends the message of o, as
-// the settings name it, or "" if s calls the library itself.
-func (r *Run) publisherOf(s *subject, o *operation) string {
-	f := r.Program.IR.Outermost(o.path.last().Func)
-	symbol, err := catalog.ParseSymbol(ir.WithoutTypeArgs(f.Symbol))
-	isSiteFunc := f.Package == s.Package && f.Name == s.entry.Function
-	switch {
-	case err != nil, o.verb != verbPublish:
-		return ""
-	case isSiteFunc && s.Rule == publishOutsideTx: // it also writes, so it is no mere publisher
-		return ""
-	}
-	return symbol.String()
+	return s.finding != nil
 }
 
 func (r *Run) newQuestion(d decision, list []*subject, opts Options) Question {
-	slices.SortStableFunc(list, func(a, b *subject) int { return cmp.Compare(r.weight(b), r.weight(a)) })
+	slices.SortStableFunc(list, func(a, b *subject) int {
+		if a.isReported() && b.isReported() {
+			return compareHarm(a.finding, b.finding)
+		}
+		return cmp.Compare(r.weight(b), r.weight(a))
+	})
 	first := list[0]
 	q := Question{
-		Concern: d.concern, About: d.about, Subject: d.subject, Failure: first.failure(), Text: first.doubt(),
+		Concern: d.concern, About: d.about, Subject: d.subject, Failure: first.failure(), Text: r.doubt(first),
 		Files: opts.Files, weight: r.weight(first),
 	}
 	var contents []string
 	for _, s := range list {
-		q.Sites = append(q.Sites, newSite(s))
+		q.Sites = append(q.Sites, r.listed(s))
 		contents = append(contents, fmt.Sprintf("%q %q %q %q %d", s.entry.Rule, s.entry.Key(), s.entry.Effects, s.entry.Handlers, s.entry.Index))
 	}
 	// The order of the sites counts, since answers refer to them by number.
 	q.ID = digest(fmt.Sprintf("%q %q", d, opts.Files.Module), 3) + "-" + digest(strings.Join(contents, "\n"), 2)
 	q.Scopes = r.scopes(&q)
 	r.addEvidence(&q, list, opts.Source)
+	r.addContext(&q, list)
 	return q
 }
 
@@ -154,19 +98,27 @@ func digest(text string, bytes int) string {
 	return fmt.Sprintf("%x", sum[:bytes])
 }
 
-func newSite(s *subject) Site {
+// listed returns s as a question lists it.
+func (r *Run) listed(s *subject) Site {
 	site := Site{
 		Entry: s.entry, Pos: s.Site, End: s.End, Failure: s.failure(),
 		Reported: s.Verdict == verdict.Unsafe, Stored: s.stored, Outdated: s.outdated,
+		finding: s.finding,
 	}
-	if s.finding == nil {
+	switch o := s.mainOperation(); {
+	case concernOf(s.Rule) == LostPublish:
+		site.publisher, site.route = r.publisherOf(s), routeOf(s)
+	case o != nil && (s.Rule == missingInbox || s.Rule == assignState):
+		site.table = o.object
+	}
+	if s.finding == nil && !isAdded(&s.Result) {
 		for _, why := range s.Reasons {
 			site.Doubts = append(site.Doubts, Doubt{why.ID(), why.String(), why.Pos})
 		}
 	}
-	for _, o := range s.ops {
-		if o.verb == verbPublish {
-			site.topics = append(site.topics, o.object)
+	if site.route != nil {
+		for _, topic := range site.route.Topics {
+			site.Topics = append(site.Topics, topicName(ir.ConstText(topic)))
 		}
 	}
 	return site
@@ -177,38 +129,45 @@ func newSite(s *subject) Site {
 func (r *Run) scopes(q *Question) []Scope {
 	cat, scopes := r.Program.IR.Catalog, []Scope{ScopeSites}
 	lacksNewTopics := func(s Site) bool {
-		return len(s.topics) == 0 || slices.ContainsFunc(s.topics, func(t string) bool { return t == "" || cat.Topic(t) != catalog.Intent{} })
+		return len(s.Topics) == 0 || slices.ContainsFunc(s.Topics, func(t string) bool { return t == "" || cat.Topic(t) != catalog.Intent{} })
 	}
 	if q.Concern == LostPublish && !slices.ContainsFunc(q.Sites, lacksNewTopics) {
 		scopes = append(scopes, ScopeTopic)
 	}
-	isSubject := func(p catalog.Publisher) bool { return p.Symbol.String() == q.Subject }
-	if q.About == ScopePublisher && !slices.ContainsFunc(cat.Publishers(), isSubject) {
+	first := &q.Sites[0]
+	isDeclared := func(p catalog.Publisher) bool { return p.Symbol.String() == first.publisher }
+	onePublisher := first.publisher != "" && !slices.ContainsFunc(q.Sites, func(s Site) bool { return s.publisher != first.publisher })
+	if onePublisher && !slices.ContainsFunc(cat.Publishers(), isDeclared) {
 		scopes = append(scopes, ScopePublisher)
 	}
-	if q.About == ScopeTable && cat.Table(q.Subject).Name == "" {
+	oneTable := first.table != "" && !slices.ContainsFunc(q.Sites, func(s Site) bool { return s.table != first.table })
+	// A table with a sum, or with a check before its writes, is no log.
+	mayBeLog := q.About == ScopeTable || first.Reported && slices.ContainsFunc(first.Entry.Effects, isInsert)
+	if oneTable && mayBeLog && cat.Table(first.table).Name == "" {
 		scopes = append(scopes, ScopeTable)
 	}
 	return scopes
 }
 
+func isInsert(effect string) bool { return strings.HasPrefix(effect, string(verbInsert)) }
+
 // The weights of a site. Increments, webhooks and unproved guards were the best
 // predictors of a bug in model-labelled services.
 const (
 	weightOptional = iota
-	weightReported // a plain run already shows it
 	weightDoubt
 	weightLikely
 	weightIncrement
+	weightReported // it fails the run
 )
 
 func (r *Run) weight(s *subject) int {
 	concern, o := concernOf(s.Rule), s.mainOperation()
 	switch {
-	case concern == Optional || s.Rule == publishUnconfirmed:
-		return weightOptional
 	case s.Verdict == verdict.Unsafe:
 		return weightReported
+	case concern == Optional || s.Rule == publishUnconfirmed:
+		return weightOptional
 	case concern == Duplicate && o != nil && len(o.adds) > 0:
 		return weightIncrement
 	case concern == Duplicate && s.suspectedGuard().IsValid(),
@@ -219,9 +178,19 @@ func (r *Run) weight(s *subject) int {
 	return weightDoubt
 }
 
-// Sort puts the most consequential questions first.
+// compareHarm orders findings as the report does.
+func compareHarm(a, b *finding.Finding) int {
+	return cmp.Or(ir.Btoi(b.Tier == finding.Error)-ir.Btoi(a.Tier == finding.Error), ir.Btoi(b.Rank.Likely)-ir.Btoi(a.Rank.Likely), b.Rank.Score-a.Rank.Score)
+}
+
+// Sort puts the questions about findings first, in the order of the report, and then those most
+// likely to reveal a bug.
 func Sort(list []Question) {
 	slices.SortFunc(list, func(a, b Question) int {
+		if a.worst != nil && b.worst != nil {
+			return cmp.Or(compareHarm(a.worst, b.worst), cmp.Compare(a.worst.Pos.Filename, b.worst.Pos.Filename),
+				cmp.Compare(a.worst.Pos.Line, b.worst.Pos.Line), cmp.Compare(a.ID, b.ID))
+		}
 		return cmp.Or(cmp.Compare(b.weight, a.weight), cmp.Compare(slices.Index(concerns, a.Concern), slices.Index(concerns, b.Concern)),
 			cmp.Compare(len(b.Sites), len(a.Sites)), cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.ID, b.ID))
 	})

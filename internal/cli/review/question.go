@@ -4,6 +4,7 @@ import (
 	"go/token"
 
 	"github.com/deliverylint/deliverylint/internal/cli/answers"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
 
 // A Question asks for one decision, which covers one or more sites.
@@ -25,20 +26,28 @@ type Question struct {
 	Source     []Excerpt
 	Statements []Statement
 	Tables     []Table
+	Context    []Fact
 
 	// Files are the files that store the answer.
 	Files *Files
-	// weight orders the questions, heaviest first.
+	// weight orders the questions, heaviest first. worst is the most harmful finding, or nil.
 	weight int
+	worst  *finding.Finding
 }
+
+// HasFindings reports whether a site of q is a finding without any answer.
+func (q *Question) HasFindings() bool { return q.weight == weightReported }
 
 // A Scope is the code that a question is about, or that an answer covers.
 type Scope string
 
-// The scopes. An answer for a function or package is stored for its sites.
+// The scopes. Only sites, topics, publishers and tables can store an answer.
 const (
 	ScopeSites     Scope = "sites"
 	ScopeFunction  Scope = "function"
+	ScopeHandler   Scope = "handler"
+	ScopeClient    Scope = "client"
+	ScopeRepair    Scope = "repair"
 	ScopePackage   Scope = "package"
 	ScopeTopic     Scope = "topic"
 	ScopePublisher Scope = "publisher"
@@ -72,7 +81,11 @@ type Site struct {
 	Stored   *answers.Entry
 	Outdated bool
 
-	topics []string
+	// Topics, publisher and table are as the settings name them. An unknown one is "".
+	Topics           []string
+	publisher, table string
+	finding          *finding.Finding
+	route            *finding.Route
 }
 
 // A Doubt is a reason for an unknown verdict.

@@ -81,14 +81,13 @@ func Remaining(asked []Question, replies []Reply) (open bool, split []string) {
 
 // Check reports why r cannot be stored.
 func (r *Reply) Check() error {
+	if err := r.Answer.Check(r.Reason); err != nil {
+		return err
+	}
 	switch {
-	case r.Answer != answers.Bug && r.Answer != answers.Fine:
-		return fmt.Errorf("the answer must be bug or fine, not %q", r.Answer)
-	case r.Answer == answers.Fine && !answers.IsReason(r.Reason):
-		return errors.New("the answer fine needs a reason")
 	case !slices.Contains(r.Question.Scopes, r.Scope):
 		return fmt.Errorf("the scope must be one of %v, not %q", r.Question.Scopes, r.Scope)
-	case r.Answer == answers.Bug && r.Scope != ScopeSites:
+	case r.Answer != answers.Fine && r.Scope != ScopeSites:
 		return errors.New("only the answer fine takes a scope")
 	}
 	return nil
@@ -143,15 +142,18 @@ func (e *Edits) add(r Reply) error {
 			change.New = new(site.Entry)
 			change.New.Answer, change.New.Reason = r.Answer, reason
 		}
+		if r.Answer == answers.Fine && site.Entry.Overrides != "" {
+			change.New = nil // the rule reports nothing there by itself
+		}
 		if change != (answers.Change{}) {
 			e.answers[q.Files.AnswersPath] = append(e.answers[q.Files.AnswersPath], change)
 		}
 		if r.Answer == answers.Bug {
 			for _, scope := range q.Scopes {
-				e.bugs = append(e.bugs, settingsFor(q, site, scope, "")...)
+				e.bugs = append(e.bugs, settingsFor(site, scope, "")...)
 			}
 		}
-		for _, s := range settingsFor(q, site, r.Scope, reason) {
+		for _, s := range settingsFor(site, r.Scope, reason) {
 			if !slices.ContainsFunc(e.settings[q.Files.SettingsPath], s.sameEntry) {
 				e.settings[q.Files.SettingsPath], e.waived = append(e.settings[q.Files.SettingsPath], s), append(e.waived, s)
 			}

@@ -18,11 +18,11 @@ type group struct {
 }
 
 // joinRepeats replaces the groups that repeat a question with one about their package.
-func joinRepeats(groups []*group) []*group {
+func (r *Run) joinRepeats(groups []*group) []*group {
 	alike := map[decision][]*group{}
 	keys := make([]decision, len(groups))
 	for i, g := range groups {
-		keys[i] = g.forPackage()
+		keys[i] = r.forPackage(g)
 		alike[keys[i]] = append(alike[keys[i]], g)
 	}
 	var out []*group
@@ -42,10 +42,11 @@ func joinRepeats(groups []*group) []*group {
 }
 
 // forPackage returns the decision that g shares with the functions of its package whose sites
-// have the same effects and doubts. A table, topic or shared publisher keeps its own.
-func (g *group) forPackage() decision {
+// have the same effects and doubts. A group of the report, a table, a topic or a shared
+// publisher keeps its own.
+func (r *Run) forPackage(g *group) decision {
 	first := g.sites[0]
-	if g.about != ScopeFunction && !g.isOwnPublisher() {
+	if first.isReported() || g.about != ScopeFunction && g.about != ScopeHandler && !g.isOwnPublisher() {
 		return g.decision
 	}
 	var traits []string
@@ -54,9 +55,9 @@ func (g *group) forPackage() decision {
 		for _, why := range s.Reasons {
 			codes = append(codes, why.ID())
 		}
-		traits = append(traits, fmt.Sprintf("%q %q %q %q", s.entry.Rule, s.entry.Effects, names(codes), s.doubt()))
+		traits = append(traits, fmt.Sprintf("%q %q %q %q", s.entry.Rule, s.entry.Effects, names(codes), r.doubt(s)))
 	}
-	return decision{concern: g.concern, about: ScopePackage, subject: first.entry.Package, category: strings.Join(names(traits), "\n")}
+	return decision{concern: g.concern, about: ScopePackage, subject: first.entry.Package, detail: strings.Join(names(traits), "\n")}
 }
 
 // isOwnPublisher reports whether g is about one function that calls the client library itself.

@@ -22,20 +22,20 @@ func (s setting) sameEntry(other setting) bool {
 	return s.section == other.section && s.key == other.key
 }
 
-// settingsFor returns the entries that declare a site of q harmless at the scope.
-func settingsFor(q *Question, site *Site, scope Scope, reason string) []setting {
+// settingsFor returns the entries that declare a site harmless at the scope.
+func settingsFor(site *Site, scope Scope, reason string) []setting {
 	value := func(property string) string { return fmt.Sprintf("{%s, reason: %q}", property, reason) }
 	bestEffort := value("delivery: " + string(catalog.BestEffort))
 	var out []setting
 	switch scope {
 	case ScopeTopic:
-		for _, topic := range site.topics {
+		for _, topic := range site.Topics {
 			out = append(out, setting{"topics", topic, bestEffort})
 		}
 	case ScopePublisher:
-		out = append(out, setting{"publishers", q.Subject, bestEffort})
+		out = append(out, setting{"publishers", site.publisher, bestEffort})
 	case ScopeTable:
-		out = append(out, setting{"tables", q.Subject, value("role: " + string(catalog.RoleLog))})
+		out = append(out, setting{"tables", site.table, value("role: " + string(catalog.RoleLog))})
 	}
 	return out
 }

@@ -52,10 +52,10 @@ type mark struct {
 // The context of a mark, in lines. More follows than precedes a call, since its error
 // is handled there.
 const (
-	wideAbove, wideBelow = 25, 14
-	above, below         = 6, 7
-	maxFilledGap         = 8
-	maxCallLines         = 20
+	wideAbove, wideBelow = 12, 8
+	above, below         = 2, 3
+	maxFilledGap         = 4
+	maxCallLines         = 8
 	maxLineBytes         = 200
 )
 

@@ -3,14 +3,15 @@ package review
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/know/category"
+	"github.com/deliverylint/deliverylint/internal/know/finding"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
-	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // mainOperation returns the operation that the failure of s is about, or nil.
@@ -113,37 +114,51 @@ func (s *subject) lostMessage() string {
 	return "a step at " + s.Callee + " can fail without a redelivery: the message is acknowledged without that effect"
 }
 
-// doubt returns the closed question about s to which "yes" means that it is fine.
-func (s *subject) doubt() string {
-	guard := s.suspectedGuard()
-	switch concern := concernOf(s.Rule); {
+// doubt returns the one yes-or-no question about s. "Yes" means that it is fine.
+func (r *Run) doubt(s *subject) string {
+	guard, o, concern := s.suspectedGuard(), s.mainOperation(), concernOf(s.Rule)
+	unknownMode := s.reason(verdict.AckModeUnresolved).IsValid()
+	switch {
+	case concern == LostPublish && s.finding != nil && isPremature(s.finding):
+		return "Is it harmless if such an event is sent for a change that is never stored?"
 	case concern == LostPublish:
-		return "Is that acceptable, or does other code make up for it?"
-	case s.finding != nil && concern == Order:
-		return "Do the messages arrive in order, or is an old value harmless?"
-	case s.finding != nil:
-		return "Is that harmless?"
-	case s.reason(verdict.AckModeUnresolved).IsValid() && concern == LostMessage:
-		return "Does the client redeliver after all, or is the loss acceptable?"
+		return "Is it harmless if such an event is lost?"
+	case concern == LostMessage && unknownMode:
+		return "Does this client deliver a message again after a failure or a crash?"
 	case concern == LostMessage:
-		return "Is that acceptable, or does other code make up for it?"
-	case guard.Code == verdict.UnlockedGuard:
-		return "Does the check" + at(guard) + " prevent that, even if two deliveries run at once?"
-	case guard.IsValid():
-		return "Does the check" + at(guard) + " prevent that?"
+		return "Is it harmless if a message is lost in this way?"
+	case guard.Code == verdict.UnlockedGuard && concern == Duplicate:
+		return "Does " + r.describeCheck(guard) + " stop a second delivery, even if both run at once?"
+	case guard.IsValid() && concern == Duplicate:
+		return "Does " + r.describeCheck(guard) + " stop a second delivery?"
+	case guard.IsValid() && concern == Order:
+		return "Does " + r.describeCheck(guard) + " stop a late message?"
 	case concern == Order:
-		return "Does every message carry the same value, or do they arrive in order?"
-	case s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid() && s.Rule == missingInbox:
-		return "Does a unique key that is the same in each delivery prevent that?"
+		return "Does " + target(s, o) + " always end up with the right value?"
+	case s.Rule == checkThenAct:
+		return "Is it harmless if the duplicate check fails in this way?"
+	case s.Rule == missingInbox && s.reason(verdict.SchemaUnresolved, verdict.ValueUnresolved).IsValid():
+		return "Does a unique key of " + target(s, o) + " reject the second write?"
+	case s.Rule == missingInbox:
+		return "Is it harmless if the handler runs twice for one message?"
 	}
-	return "Is that prevented, or harmless?"
+	return "Is that harmless here?"
 }
 
-func at(why verdict.Reason) string {
-	if !why.Pos.IsValid() {
-		return ""
+// isPremature reports whether f is about an event that precedes its change.
+func isPremature(f *finding.Finding) bool {
+	return f.Category == category.InsideTx || f.Category == category.BeforeWrite
+}
+
+// target names the column or table that s writes.
+func target(s *subject, o *operation) string {
+	switch {
+	case s.finding != nil && s.finding.Group.Kind == finding.ByColumn:
+		return s.finding.Group.Subject
+	case o != nil && o.object != "":
+		return "the table " + o.object
 	}
-	return fmt.Sprintf(" at %s:%d", filepath.Base(why.Pos.Filename), why.Pos.Line)
+	return "the table"
 }
 
 // delivery describes how the messages of h are acknowledged and redelivered.
@@ -156,13 +171,8 @@ func delivery(h *handlers.Handler) string {
 		ir.AckResponse: "a 2xx response acknowledges the message",
 		ir.AckNone:     "the broker keeps no position",
 	}[h.Ack]
-	switch {
-	case ack == "":
+	if ack == "" {
 		return "how its messages are acknowledged and redelivered is not known"
-	case !paths.Redelivered(h):
-		return ack + "; a failed message is not redelivered"
-	case h.OnError == ir.Redeliver:
-		return ack + "; a failure or a crash causes a redelivery"
 	}
-	return ack + "; a crash causes a redelivery, but a failed message is skipped"
+	return ack + "; redelivered " + impact.Redelivery(h)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/base/yamlfile"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/check/impact"
 	"github.com/deliverylint/deliverylint/internal/cli/changes"
 	"github.com/deliverylint/deliverylint/internal/cli/review"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
@@ -37,6 +39,9 @@ type Review struct {
 	Questions []review.Question
 	// Offers are the settings that would give findings a fix.
 	Offers []review.Offer
+	// Placed holds a question for each of the positions that Ask was given.
+	Placed   []review.Question
+	Warnings []string
 	// Prune deletes the Obsolete answers, whose sites are gone or safe. Only packages and
 	// rules that were analyzed without a problem count.
 	Prune    *review.Edits
@@ -44,11 +49,14 @@ type Review struct {
 	// Unread and Assumed count the unknown sites that are not asked about.
 	Unread, Assumed int
 	Problems        []Problem
+
+	positions []review.Position
+	consumers []finding.Consumer
 }
 
 // Ask returns the open questions, and with answered, the answered ones as well. With
 // cfg.NewFrom, it asks only about the sites that touch changed lines.
-func Ask(ctx context.Context, cfg Config, answered bool) (*Review, error) {
+func Ask(ctx context.Context, cfg Config, answered bool, positions ...review.Position) (*Review, error) {
 	var changed *changes.Changes
 	if cfg.NewFrom != "" {
 		var err error
@@ -56,7 +64,7 @@ func Ask(ctx context.Context, cfg Config, answered bool) (*Review, error) {
 			return nil, err
 		}
 	}
-	out := &Review{Prune: review.NewEdits()}
+	out := &Review{Prune: review.NewEdits(), Placed: make([]review.Question, len(positions)), positions: positions}
 	var errs []error
 	problems, err := Inspect(ctx, cfg, cfg.Dir, func(m *Module) { errs = append(errs, out.add(cfg, m, changed, answered)) })
 	if err != nil {
@@ -65,7 +73,15 @@ func Ask(ctx context.Context, cfg Config, answered bool) (*Review, error) {
 	if out.Problems = append(problems, out.Problems...); len(out.Problems) > 0 {
 		out.Prune, out.Obsolete = review.NewEdits(), 0
 	}
+	for i := range out.Questions {
+		out.Questions[i].Link(out.consumers)
+	}
 	review.Sort(out.Questions)
+	for i, p := range positions {
+		if out.Placed[i].Sites == nil && errors.Join(errs...) == nil {
+			return nil, fmt.Errorf("%s:%d: the packages to review have no function in this file", cfg.show(p.File), p.Line)
+		}
+	}
 	return out, errors.Join(errs...)
 }
 
@@ -86,10 +102,19 @@ func (out *Review) add(cfg Config, m *Module, changed *changes.Changes, answered
 		return (affected == nil || affected[r.Package]) && m.job.reportsOn(r.Site.Filename)
 	}
 	isChanged := func(r *verdict.Result) bool { return changed == nil || isNew(changed, asFinding(r)) }
-	out.Questions = append(out.Questions, a.review.Questions(review.Options{
-		Answered: answered, InScope: inScope, Changed: isChanged, Source: review.NewSource(m.Loaded), Files: files,
-	})...)
 	out.Offers = append(out.Offers, review.Offers(m.withRoutes(cfg, a.Findings, changed), files)...)
+	opts := review.Options{Answered: answered, InScope: inScope, Changed: isChanged, Source: review.NewSource(m.Loaded), Files: files}
+	out.Questions = append(out.Questions, a.review.Questions(opts)...)
+	out.consumers = append(out.consumers, impact.Consumers(m.Program)...)
+	out.Warnings = append(out.Warnings, settingsWarnings(cfg, m.job, m.Settings)...)
+	for i, p := range out.positions {
+		switch q, err := a.review.QuestionAt(p, opts); {
+		case err != nil:
+			return fmt.Errorf("%s:%d: %w", cfg.show(p.File), p.Line, err)
+		case q != nil:
+			out.Placed[i] = *q
+		}
+	}
 	for i := range a.Sites {
 		switch r := &a.Sites[i]; {
 		case r.Suppressed || !inScope(r) || !isChanged(r):

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/textfile"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
+	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/cli/settings"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
@@ -57,6 +58,9 @@ func settingsWarnings(cfg Config, j job, s *settings.Settings) []string {
 		for _, file := range settings.Ignored(j.configDir()) {
 			warnings = append(warnings, fmt.Sprintf("%s: not read: settings belong in %s", cfg.show(file), settings.FileName))
 		}
+	}
+	for _, file := range settings.IgnoredAnswers(j.configDir()) {
+		warnings = append(warnings, fmt.Sprintf("%s: not read: answers belong in %s", cfg.show(file), answers.FileName))
 	}
 	for _, pattern := range s.UnusedExcludes(ModuleRoot(j.configDir())) {
 		warnings = append(warnings, fmt.Sprintf("%s: the pattern %q matches no file", pattern.Source, pattern.Name))

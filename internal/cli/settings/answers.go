@@ -27,6 +27,11 @@ func findAnswers(overlay textfile.Overlay, dir string) string {
 	return cmp.Or(search(overlay, dir, []string{answers.FileName})...)
 }
 
+// IgnoredAnswers returns the files near dir that are named like the answers file, but are not read.
+func IgnoredAnswers(dir string) []string {
+	return search(nil, dir, []string{".deliverylint-answers.yaml", "deliverylint-answers.yml", "deliverylint-answers.yaml", ".deliverylint.answers.yml"})
+}
+
 // AnswersPath returns the file that stores the answers for dir. A new one goes beside the
 // settings or, without any, to the top of the search, where all modules find it.
 func AnswersPath(dir string) string {
@@ -62,11 +67,11 @@ func (s *Settings) ReadAnswers(dir string, show func(file string) string) error 
 // Selects reports whether a rule or rule/category runs, or is only off by default.
 func (s *Settings) Selects(name string) bool { return s.selected(name) }
 
-// accepted holds the rule and position of the findings that were answered "fine".
+// accepted holds the rule and position of the findings that were answered "fine" or "accept".
 type accepted []verdict.Result
 
 // answered returns the analyzer that reports the sites which were answered "bug". Its
-// result lists those that were answered "fine".
+// result lists those that were answered "fine" or "accept".
 func (s *Settings) answered(effects *analysis.Analyzer) *analysis.Analyzer {
 	return &analysis.Analyzer{
 		Name:       "deliveryanswers",
@@ -77,13 +82,12 @@ func (s *Settings) answered(effects *analysis.Analyzer) *analysis.Analyzer {
 			program := pass.ResultOf[effects].(*engine.Result)
 			run := s.packageRun(program, pass.Pkg.Path())
 			reported := slices.Clone(run.Findings)
-			run.AddAnsweredSites()
 			run.Apply()
 			finding.Report(pass, slices.DeleteFunc(run.Findings, func(f finding.Finding) bool {
 				byRule := slices.ContainsFunc(reported, func(g finding.Finding) bool { return g.Rule == f.Rule && g.Pos == f.Pos })
 				return byRule || !s.Selects(f.Name()) || s.Excludes(f.Pos.Filename, Nearest(filepath.Dir(f.Pos.Filename), "go.mod"))
 			}))
-			return accepted(slices.DeleteFunc(run.Sites, func(r verdict.Result) bool { return r.Reasons[0].Code != verdict.AnsweredFine })), nil
+			return accepted(slices.DeleteFunc(run.Sites, func(r verdict.Result) bool { return r.Reasons[0].Code != verdict.AnsweredFine && !r.Suppressed })), nil
 		},
 	}
 }
@@ -113,7 +117,7 @@ func hasAnswer(list []answers.Entry, rule analyzers.Rule) bool {
 	return slices.ContainsFunc(list, func(e answers.Entry) bool { return e.Key().Rule == rule.Name })
 }
 
-// withoutAccepted returns a without the findings that were answered "fine".
+// withoutAccepted returns a without the findings that were answered "fine" or "accept".
 func withoutAccepted(a, answered *analysis.Analyzer) *analysis.Analyzer {
 	some := *a
 	some.Requires = append(slices.Clip(a.Requires), answered)

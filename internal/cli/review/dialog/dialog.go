@@ -75,9 +75,13 @@ func (d *dialog) run() error {
 		prompt := "Done. [enter] save, [u]ndo: "
 		if i < len(d.list) {
 			if i != shown {
+				if i > 0 && d.list[i-1].HasFindings() && !d.list[i].HasFindings() {
+					d.say("")
+					d.say("That was the last finding. The other questions may reveal more bugs; q saves and quits.")
+				}
 				fmt.Fprint(d.t, "\n"+d.printer.Question(&d.list[i], i+1, len(d.list)))
 			}
-			prompt = fmt.Sprintf("%d/%d [f]ine, [b]ug, [s]kip, [u]ndo, [q]uit: ", i+1, len(d.list))
+			prompt = fmt.Sprintf("%d/%d [y]es, [n]o (a bug), [a]ccept, [s]kip, [u]ndo, [q]uit: ", i+1, len(d.list))
 			if len(open) < len(d.list[i].Sites) {
 				d.say(fmt.Sprintf("Still open: sites %v", open))
 			}
@@ -94,12 +98,11 @@ func (d *dialog) run() error {
 		case i == len(d.list):
 		case word == "s" || word == "skip":
 			d.history = append(d.history, step{i, review.Reply{Sites: open}})
-		case word == "f" || word == "fine":
-			err = d.answer(i, open, answers.Fine)
-		case word == "b" || word == "bug":
-			err = d.answer(i, open, answers.Bug)
+		case reasonPrompts[review.ParseAnswer(word)] != "":
+			err = d.answer(i, open, review.ParseAnswer(word))
 		default:
-			d.say("Type f if the answer is yes, or b if it is no. Quitting keeps the answers so far.")
+			d.say("y: the code is fine. n: it is a bug to repair. a: it is a bug that you live with.")
+			d.say("Quitting keeps the answers so far.")
 		}
 		if err != nil {
 			return err
@@ -115,8 +118,11 @@ func (d *dialog) undo() {
 	d.history = d.history[:len(d.history)-1]
 }
 
-// answer asks for the details of an answer and adds it. A mistake in them returns to the
-// question.
+var reasonPrompts = map[answers.Answer]string{
+	answers.Fine: "Why is it fine? ", answers.Accept: "Why do you accept it? ", answers.Bug: "Note (optional): ",
+}
+
+// answer asks for the details of an answer and adds it, unless it contradicts an earlier one.
 func (d *dialog) answer(question int, open []int, answer answers.Answer) (err error) {
 	r := review.Reply{Question: &d.list[question], Sites: open, Answer: answer, Scope: review.ScopeSites}
 	if len(open) > 1 {
@@ -124,14 +130,13 @@ func (d *dialog) answer(question int, open []int, answer answers.Answer) (err er
 			return err
 		}
 	}
-	prompt := "Note (optional): "
-	if answer == answers.Fine {
-		prompt = "Why is it fine? "
+	for r.Reason, err = d.read(reasonPrompts[answer]); err == nil && answer.Check(r.Reason) != nil; {
+		r.Reason, err = d.read("A reason is needed: ")
 	}
-	if r.Reason, err = d.read(prompt); err != nil {
+	if err != nil {
 		return err
 	}
-	if answer == answers.Fine && r.Check() == nil && len(r.Question.Scopes) > 1 {
+	if answer == answers.Fine && len(r.Question.Scopes) > 1 {
 		if r.Scope, err = d.chooseScope(r.Question); err != nil {
 			return err
 		}

@@ -1,18 +1,15 @@
 package reviewreport
 
 import (
+	"bytes"
 	"encoding/json"
 	"go/token"
 	"io"
+	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/cli/review"
 )
-
-type jsonDocument struct {
-	Version   int            `json:"version"`
-	Questions []jsonQuestion `json:"questions"`
-}
 
 type jsonQuestion struct {
 	ID         string          `json:"id"`
@@ -27,6 +24,13 @@ type jsonQuestion struct {
 	Source     []jsonExcerpt   `json:"source"`
 	Statements []jsonStatement `json:"statements"`
 	Tables     []jsonTable     `json:"tables"`
+	Context    []jsonFact      `json:"context"`
+}
+
+type jsonFact struct {
+	Kind review.FactKind `json:"kind"`
+	Text string          `json:"text"`
+	jsonPlace
 }
 
 type jsonPlace struct {
@@ -103,12 +107,22 @@ type jsonWriter struct {
 	Effect   string `json:"effect"`
 }
 
-// JSON writes the questions as one document. Its lists are never null.
+// JSON writes the questions as one document, with one line for each. Its lists are never null.
 func (p Printer) JSON(w io.Writer, list []review.Question) error {
-	enc := json.NewEncoder(w)
+	b := bytes.NewBufferString(`{"version":1,"questions":[` + "\n")
+	enc := json.NewEncoder(b)
 	enc.SetEscapeHTML(false)
-	enc.SetIndent("", " ")
-	return enc.Encode(jsonDocument{1, each(list, p.jsonQuestion)})
+	for i, q := range list {
+		if i > 0 {
+			b.WriteByte(',')
+		}
+		if err := enc.Encode(p.jsonQuestion(q)); err != nil {
+			return err
+		}
+	}
+	b.WriteString("]}\n")
+	_, err := b.WriteTo(w)
+	return err
 }
 
 func each[From, To any](list []From, f func(From) To) []To {
@@ -131,8 +145,9 @@ func (p Printer) jsonQuestion(q review.Question) jsonQuestion {
 		Handlers: each(q.Handlers, func(h review.Handler) jsonHandler {
 			return jsonHandler{h.Name, p.at(h.Pos), h.Broker, append([]string{}, h.Topics...), h.Delivery}
 		}),
-		Source: each(q.Source, func(e review.Excerpt) jsonExcerpt {
-			return jsonExcerpt{p.Paths.Show(e.File), e.Function, each(e.Lines, func(l review.Line) jsonLine { return jsonLine(l) })}
+		Context: each(q.Context, func(f review.Fact) jsonFact { return jsonFact{f.Kind, f.Text, p.at(f.Pos)} }),
+		Source: each(slices.DeleteFunc(slices.Clone(q.Source), func(e review.Excerpt) bool { return len(p.shown(e.Lines)) == 0 }), func(e review.Excerpt) jsonExcerpt {
+			return jsonExcerpt{p.Paths.Show(e.File), e.Function, each(p.shown(e.Lines), func(l review.Line) jsonLine { return jsonLine(l) })}
 		}),
 		Statements: each(q.Statements, func(s review.Statement) jsonStatement { return jsonStatement{p.at(s.Pos), s.SQL} }),
 		Tables: each(q.Tables, func(t review.Table) jsonTable {
@@ -143,6 +158,11 @@ func (p Printer) jsonQuestion(q review.Question) jsonQuestion {
 		out.Sites[i].Number = i + 1
 	}
 	return out
+}
+
+// shown returns the lines of an excerpt that JSON includes. Its reader can open the file for the rest.
+func (p Printer) shown(lines []review.Line) []review.Line {
+	return slices.DeleteFunc(slices.Clone(lines), func(l review.Line) bool { return l.Note == "" && !p.Full })
 }
 
 func (p Printer) jsonSite(s review.Site) jsonSite {

@@ -19,7 +19,7 @@ func (p Printer) Markdown(w io.Writer, list []review.Question) error {
 	if len(list) == 0 {
 		return nil
 	}
-	p.Color = false
+	p.Color, p.Width = false, 0
 	var b strings.Builder
 	b.WriteString("## Delivery review\n\nThe code does not settle these questions. Answer them with `deliverylint review`, and commit the answers.\n\n")
 	for i := range list {
