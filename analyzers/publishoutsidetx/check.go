@@ -32,6 +32,8 @@ func exemption(s candidate) verdict.Reason {
 		declaredLoss, forwarderPair, capturedChange,
 		// The publish does not run.
 		unwiredPublisher,
+		// The row is not a message.
+		undrainedTable,
 		// The message does not describe this write.
 		unrelatedLaterWrite, logWrite, nonEvent, separateCommands, startupWrite, parallelTasks,
 		// The transaction has ended before the publish.

@@ -119,6 +119,23 @@ func (c *checker) requiredNilField(at paths.Frame) *ir.Value {
 	return nil
 }
 
+// undrainedTable applies if a table is named like an outbox, but nothing passes its rows on:
+//
+//	save(photo); db.Exec("INSERT INTO outbox_posts ...") // a user's public posts
+//
+// A relay in another repository is not seen, so the user is asked.
+func undrainedTable(s candidate) verdict.Reason {
+	if s.Category != outsideTx {
+		return verdict.Reason{}
+	}
+	insert := s.Second // the site may be a write that bypasses the transaction
+	why := s.unconfirmedOutbox(insert.Path[len(insert.Path)-1])
+	if !why.IsValid() || s.prog.Recovery.MayBeDrained(insert) {
+		return verdict.Reason{}
+	}
+	return why
+}
+
 // logWrite applies if the write is made by a function that is named like a log or a progress report:
 //
 //	LogAccess(user); publish(event)

@@ -190,3 +190,21 @@ func main() { s := new(service); <<~s.with(ch)>>; s.pay("") }`
 		return cases
 	})
 }
+
+// mainAnswers is like answers for a program with a main function.
+func mainAnswers(t *testing.T, src string) (cases []string) {
+	for _, why := range newChecker(check.NewPass(Name, enginetest.Build(t, "package main;"+src).Result)).exemptions {
+		cases = append(cases, why.Case)
+	}
+	return cases
+}
+
+func TestUndrainedTable(t *testing.T) {
+	enginetest.NearMiss(t, "publishoutsidetx.undrainedTable", declarations+`
+func post(id string) error { _, err := db.Exec("INSERT INTO outbox_posts (body) VALUES ($1)", id); return err }
+func list() {
+	rows, _ := db.Query("SELECT body FROM outbox_posts")
+	for rows.Next() { var body string; rows.Scan(&body); <<println(body)~ch.Publish("", "posts", false, false, amqp.Publishing{Body: []byte(body)})>> }
+}
+func main() { if save("a") == nil { post("a") }; list() }`, mainAnswers)
+}

@@ -30,7 +30,7 @@ func (o *scaffoldOptions) planWired(ctx context.Context, env Env) (*scaffold.Pla
 	cfg := runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags}
 	before, err := runner.Inspect(ctx, cfg, target.Root, func(m *runner.Module) {
 		in.Packages, in.Program = wire.Packages(m.Loaded, target), m.Program.Program
-		for _, relay := range m.Program.Recovery.Relays() {
+		for _, relay := range m.Program.Recovery.OutboxRelays() {
 			in.Relays = append(in.Relays, relay.Func.Pos.Start())
 		}
 		for _, f := range m.Analyze(nil).Findings {

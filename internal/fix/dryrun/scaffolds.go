@@ -104,7 +104,7 @@ func (s *search) withOutbox(dir string) (*fix.Module, error) {
 			in.Packages = append(in.Packages, p)
 		}
 	}
-	for _, relay := range s.program.Recovery.Relays() {
+	for _, relay := range s.program.Recovery.OutboxRelays() {
 		in.Relays = append(in.Relays, relay.Func.Pos.Start())
 	}
 	in.Findings = s.publishes

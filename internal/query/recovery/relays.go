@@ -166,6 +166,15 @@ func outboxNamed(name string) Table {
 // that is used like one, and mark them. Their Reads are only those that select the rows.
 func (p *Index) Relays() []*Relay { return p.relays() }
 
+// OutboxRelays returns those of [Index.Relays] whose table holds messages. The others scan
+// business rows, as a job does that retries unfinished work.
+func (p *Index) OutboxRelays() []*Relay {
+	return slices.DeleteFunc(slices.Clone(p.Relays()), func(r *Relay) bool {
+		isOwnQueue := r.Reads[0].Effect.SkipLocked && p.isPrivateTo(r)
+		return !r.Table.IsOutbox && !heuristic.EventLogTable.Matches(r.Table.Name) && !isOwnQueue
+	})
+}
+
 func (p *Index) selectRelays() []*Relay {
 	tracer, forwarders := valueflow.NewTracer(p.prog.Values), p.Forwarders()
 	var sending, others []*Relay

@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/program/store"
+	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
 // This file answers whether the rows of an outbox or inbox are delivered and removed. Only
@@ -161,7 +163,11 @@ func otherProgram(m mailbox) verdict.Reason {
 }
 
 // readInOtherFile applies if a file sets up change data capture or may read the table.
-func readInOtherFile(m mailbox) verdict.Reason {
+func readInOtherFile(m mailbox) verdict.Reason { return m.mentionAsSource(len(m.box.Relays) == 0) }
+
+// mentionAsSource returns a reason if a file suggests that something reads the table. Queries
+// in Go and SQL files count only if anyQuery is set.
+func (m mailbox) mentionAsSource(anyQuery bool) verdict.Reason {
 	name, mayOccur := regexp.MustCompile(m.box.Table.pattern()), m.box.Table.mayOccur()
 	return mentionedIn(m.prog.Store.Repository(), func(f store.File) bool {
 		switch {
@@ -170,8 +176,22 @@ func readInOtherFile(m mailbox) verdict.Reason {
 		case !mayOccur(f):
 			return false
 		case f.Analyzed || strings.HasSuffix(f.Path, ".sql"): // these also define and fill the table
-			return len(m.box.Relays) == 0 && slices.ContainsFunc(heuristic.ReadTargets(f.Text), name.MatchString)
+			return anyQuery && slices.ContainsFunc(heuristic.ReadTargets(f.Text), name.MatchString)
 		}
 		return name.MatchString(f.Text)
 	})
+}
+
+// MayBeDrained reports whether anything suggests that the rows which insert adds are passed
+// on. If not, its table is no outbox, whatever its name. Merely reading the rows is not enough.
+func (p *Index) MayBeDrained(insert paths.Witness) bool {
+	t := tableOf(Query{Path: []ir.Call{ir.Call(insert.Path[len(insert.Path)-1])}, Effect: insert.Effect})
+	switch {
+	case slices.ContainsFunc(p.candidates().find(t), func(r *Relay) bool { return r.sends }):
+		return true
+	case len(p.StatementsOn(t, Statement.Changes)) > 0: // the mark of a relay whose read was not understood
+		return true
+	}
+	m := mailbox{p, Mailbox{Table: t, Inserts: p.StatementsOn(t, isOwnInsert)}}
+	return cmp.Or(declaredRole(m), partialProgram(m), otherProgram(m), m.mentionAsSource(false)).IsValid()
 }
