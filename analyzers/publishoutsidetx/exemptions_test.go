@@ -126,6 +126,9 @@ func TestExemptions(t *testing.T) {
 		{own + "displayOnly", "", do("save(id)", `Live("scores", id)`) + `func Show(out chan string) { Watch("scores", func(body string) { out <- body; <<~ship(body)>> }) }`},
 		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
 			func Do(id string) <<~error>> { save(id); <<~return>> tell(id) }`},
+		{own + "fireAndForget", "", `func Do(id string) <<~error>> { save(id); go func() { Live("scores", id) }(); return <<~nil>> }`},
+		{own + "fireAndForget", "", `func tell(id string) { Live("scores", id) }
+			func Do(id string) <<~error>> { save(id); go tell(id); return <<~nil>> }`},
 		{own + "uncheckedNotification", "", `func SendSlackNotification(id string) error { return send(id) }
 			func Do(id string) error { save(id); <<_ = SendSlackNotification(id); return nil~return SendSlackNotification(id)>> }`},
 		{own + "resendableMail", "", named("sendVerificationEmail") + `func <<Resend~Preview>>(id string) error { return sendVerificationEmail(id) }`},

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/query/guard"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -52,10 +54,24 @@ func displayOnly(s candidate) verdict.Reason {
 //
 //	func touch(id string) { save(id); nc.Publish("changed", id) }
 func fireAndForget(s candidate) verdict.Reason {
-	if site := s.Site(); site.Effect != nil && guard.CannotReportError(site) && s.prog.Recovery.BrokerDiscards(site.Effect) {
+	if site := s.Site(); site.Effect != nil && withholdsFailure(site) && s.prog.Recovery.BrokerDiscards(site.Effect) {
 		return verdict.BestEffort.With("a failure to publish is not returned")
 	}
 	return verdict.Reason{}
+}
+
+// withholdsFailure reports whether a function on the way to the publish is declared without
+// a way to report failure. A goroutine or a function literal says nothing about that: it is
+// judged by the function that contains it.
+func withholdsFailure(site paths.Witness) bool {
+	for i, at := range site.Path {
+		isPartOfCaller := i > 0 && (at.Func.Parent != "" || site.Path[i-1].Node.Kind == ir.NodeGo)
+		onlyRunsCallback := i > 0 && i < site.Depth()
+		if !isPartOfCaller && !onlyRunsCallback && !classify.CanReportFailure(at.Func) {
+			return true
+		}
+	}
+	return false
 }
 
 // uncheckedNotification applies if the message is named like a notification to a person,
