@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/token"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 	"github.com/deliverylint/deliverylint/internal/check"
 	"github.com/deliverylint/deliverylint/internal/check/engine"
@@ -58,6 +59,8 @@ type checker struct {
 	// withoutOutbox holds the publishes in helpers that a violation reaches after
 	// a write with no outbox row.
 	withoutOutbox map[*ir.Node]verdict.Reason
+	// cacheFills holds the results of fillsCache.
+	cacheFills memo.Map[*ir.Func, bool]
 
 	// Searches that confirm a safe verdict.
 	reads, writes, inserts, callerTxs, unconfirmedOutboxes, begins *check.Search
@@ -75,7 +78,7 @@ func newChecker(pass *check.Pass) *checker {
 	c.unconfirmedOutboxes = pass.NewSearch(nil, c.unconfirmedOutbox)
 	c.begins = pass.NewSearch(nil, beginsTransaction)
 	c.forwarders = c.prog.Recovery.Forwarders()
-	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, forwarders: c.forwarders})
+	c.walker, c.candidates = pass.WalkAll(rule{isSite: c.isSite, fillsCache: c.fillsCache, forwarders: c.forwarders})
 	c.restoreTransactions()
 	for i := range c.candidates {
 		c.exemptions = append(c.exemptions, exemption(candidate{&c.candidates[i], c}))

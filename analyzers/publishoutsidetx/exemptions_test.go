@@ -211,3 +211,25 @@ func list() {
 }
 func main() { if save("a") == nil { post("a") }; list() }`, mainAnswers)
 }
+
+func TestCacheFill(t *testing.T) {
+	const helpers = `
+var remote func(string) string
+func hash(s string) string { return s + "#" }
+func put(key, value string) error { _, err := db.Exec("INSERT INTO phrases (k, v) VALUES ($1, $2)", key, value); return err }
+func Do(id string) error { text, err := lookUp(id); if err != nil { return err }; return send(text) }
+`
+	for body, isChange := range map[string]bool{
+		`_ = put(key, out); return out, nil`:                           false,
+		`if put(hash(key), out) != nil { println() }; return out, nil`: false,
+		`return out, put(key, out)`:                                    true,
+		`_ = save(out); return out, nil`:                               true,
+		`_ = put(key, out); return key, nil`:                           true,
+		`_ = put(key, out); return out, save(key)`:                     true,
+	} {
+		got := answers(t, "", helpers+`func lookUp(key string) (string, error) { out := remote(key); `+body+` }`)
+		if slices.Contains(got, "") != isChange {
+			t.Errorf("%s: got the cases %q, want a violation: %t", body, got, isChange)
+		}
+	}
+}

@@ -5,8 +5,10 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
+	"github.com/deliverylint/deliverylint/internal/program/summary"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 )
 
@@ -17,13 +19,13 @@ const changes = wrote | committed | inserted | wroteViaPool | txWrote
 
 // privateBits hides the writes of f from its callers, whose events do not describe them.
 // always reports whether f writes on every successful path.
-func privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits {
+func (r rule) privateBits(f *ir.Func, local paths.Bits, always bool) paths.Bits {
 	switch {
 	case local&announced != 0 && local&(wrote|committed) != 0: // f has published its own event
 		return changes
 	case !always && queryName(f).OK(): // a getter that sometimes creates a default row
 		return changes
-	case isDispatcher(f):
+	case isDispatcher(f), r.fillsCache(f):
 		return changes
 	}
 	return 0
@@ -63,4 +65,52 @@ func callsListener(n *ir.Node) bool {
 		}
 	}
 	return false
+}
+
+// fillsCache reports whether f writes only to remember a result that it returns anyway:
+//
+//	text := translate(key); _ = cache.Set(key, text); return text
+func (c *checker) fillsCache(f *ir.Func) bool {
+	return c.cacheFills.Get(f, func(f *ir.Func) bool {
+		writes := func(n *ir.Node) bool { return n.IsCall() && summary.CallReaches(c.prog.Summary, n, ir.Writes) }
+		isFill := func(n *ir.Node) bool { return succeedsWithout(f, n) && storesResultByKey(f, n) }
+		return f.Any(writes) && !f.Any(func(n *ir.Node) bool { return writes(n) && !isFill(n) })
+	})
+}
+
+// succeedsWithout reports whether f discards the error of n, or only logs it.
+func succeedsWithout(f *ir.Func, n *ir.Node) bool {
+	succeeds := func(m *ir.Node) bool { return m.Kind == ir.NodeReturn && !cfg.MayReturnError(f, m) }
+	return n.ErrIgnored || !n.ErrEscapes && cfg.MayFollowError(f, n, succeeds)
+}
+
+// storesResultByKey reports whether write is passed a result of f, and separately an input of
+// the call that computes it. A constructor that saves a new entity passes only the entity.
+func storesResultByKey(f *ir.Func, write *ir.Node) bool {
+	for compute := range f.Calls() {
+		if compute != write && returnsResultOf(f, compute) && write.UsesResultOf(compute) && passesInputOf(f, write, compute) {
+			return true
+		}
+	}
+	return false
+}
+
+// returnsResultOf reports whether a result of f, other than its error, comes from n.
+func returnsResultOf(f *ir.Func, n *ir.Node) bool {
+	isResult := func(r ir.LineageRef) bool { return r.Kind == ir.RefCall && r.Index == n.ID }
+	for i, result := range f.ResultLineage {
+		if i != f.ErrResult && result != nil && slices.ContainsFunc(result.Refs, isResult) {
+			return true
+		}
+	}
+	return false
+}
+
+// passesInputOf reports whether an argument of write is an input of compute, or a key that is
+// made from one without the result.
+func passesInputOf(f *ir.Func, write, compute *ir.Node) bool {
+	return compute.UsesArgOf(write) || slices.ContainsFunc(write.DirectOrigins, func(o ir.Origin) bool {
+		key := f.Node(o.Index)
+		return o.Kind == ir.OriginCall && key != nil && key != compute && key.SharesOrigin(compute) && !key.UsesResultOf(compute)
+	})
 }

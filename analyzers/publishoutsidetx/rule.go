@@ -3,6 +3,7 @@ package publishoutsidetx
 import (
 	"maps"
 
+	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/category"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -25,6 +26,7 @@ const (
 // concerns, each with its own file, bits and transitions: pairing, relays and redelivery.
 type rule struct {
 	isSite     func(paths.Frame) bool
+	fillsCache func(*ir.Func) bool
 	forwarders *recovery.Forwarders
 }
 
@@ -45,7 +47,7 @@ func (r rule) Options() paths.Options {
 		LatestWitness: changes, // an event describes the write just before it
 		ClearOnRetry:  failed,
 		HookTx:        txWrote,
-		Private:       privateBits,
+		Private:       r.privateBits,
 		ErrorReport:   published | txPublished | announced, // a failure message announces no write
 		ErrorReported: errorReported,
 		Absorb:        followsExternalCall,
