@@ -31,8 +31,6 @@ func exemption(s candidate) verdict.Reason {
 	return verdict.FirstCase(s,
 		// The settings, or the shape of a relay, settle it.
 		declaredLoss, forwarderPair, capturedChange,
-		// The publish does not run.
-		unwiredPublisher,
 		// The row is not a message.
 		undrainedTable,
 		// The message does not describe this write.

@@ -88,37 +88,6 @@ func capturedChange(s candidate) verdict.Reason {
 	return why
 }
 
-// unwiredPublisher applies if the publish requires an optional field that no program of the
-// module sets:
-//
-//	if s.queue != nil { s.queue.Enqueue(task) } // nothing calls WithQueue
-//
-// The pair becomes a violation as soon as one does.
-func unwiredPublisher(s candidate) verdict.Reason {
-	path := s.Site().Path
-	for i, at := range path {
-		field := s.requiredNilField(at)
-		if field != nil && len(s.otherPublishes(s.Candidate, i)) == 0 {
-			return verdict.Unreachable.With("the assignment to " + field.Name)
-		}
-	}
-	return verdict.Reason{}
-}
-
-// requiredNilField returns a field that stays nil although the call at runs only if it is set, or nil.
-func (c *checker) requiredNilField(at paths.Frame) *ir.Value {
-	testsNilField := func(b ir.Block) bool { return b.If != nil && c.prog.Calls.StaysNil(b.If.Handle.FieldKey()) }
-	if !c.prog.IR.Own[at.Func.Package] || !slices.ContainsFunc(at.Func.Blocks, testsNilField) {
-		return nil
-	}
-	for _, d := range cfg.NewGraph(at.Func).Decisions(at.Node) {
-		if d.Dominates && testsNilField(*d.Block) && d.If.Outcome(d.Side) == ir.Yes {
-			return d.If.Handle
-		}
-	}
-	return nil
-}
-
 // undrainedTable applies if a table is named like an outbox, but nothing passes its rows on:
 //
 //	save(photo); db.Exec("INSERT INTO outbox_posts ...") // a user's public posts

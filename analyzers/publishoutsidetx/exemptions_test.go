@@ -180,20 +180,6 @@ func TestExemptions(t *testing.T) {
 	}
 }
 
-func TestUnwiredPublisher(t *testing.T) {
-	const src = `package main;` + declarations + `
-type service struct{ out *amqp.Channel }
-func (s *service) with(out *amqp.Channel) { s.out = out }
-func (s *service) pay(id string) { if save(id) == nil && s.out != nil { s.out.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) } }
-func main() { s := new(service); <<~s.with(ch)>>; s.pay("") }`
-	enginetest.NearMiss(t, "publishoutsidetx.unwiredPublisher", src, func(t *testing.T, src string) (cases []string) {
-		for _, why := range newChecker(check.NewPass(Name, enginetest.Build(t, src).Result)).exemptions {
-			cases = append(cases, why.Case)
-		}
-		return cases
-	})
-}
-
 // mainAnswers is like answers for a program with a main function.
 func mainAnswers(t *testing.T, src string) (cases []string) {
 	for _, why := range newChecker(check.NewPass(Name, enginetest.Build(t, "package main;"+src).Result)).exemptions {

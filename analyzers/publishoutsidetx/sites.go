@@ -271,6 +271,10 @@ func (c *checker) addUnanalyzedSites() {
 		if !at.Node.IsCall() || c.pass.Covers(at.Node) {
 			continue
 		}
+		if why := c.pass.Unwired(at); why.IsValid() && c.publishes(at.Node) {
+			c.pass.Add(check.Site{Kind: verdict.Publish, At: at}, why)
+			continue
+		}
 		var why verdict.Reason
 		if c.prog.Summary.AnyReaches(c.prog.Calls.Omitted(at.Func, at.Node), ir.Publishes|ir.WritesOutbox) {
 			why = c.pass.OmittedCallees(at)

@@ -137,7 +137,20 @@ func (p *Pass) Add(s Site, reason verdict.Reason) {
 		reason = cmp.Or(p.lostValues(s.Calls), reason)
 	}
 	if r := p.result(s); r != nil {
-		r.Add(reason)
+		r.Add(cmp.Or(p.Unwired(s.At), reason))
+	}
+}
+
+// Unwired returns a reason if no program of the module makes the call, because of a field that
+// they never or always set.
+func (p *Pass) Unwired(at paths.Frame) verdict.Reason {
+	switch field, isSet := p.Prog.Calls.UnwiredBy(at.Func, at.Node); {
+	case field == nil:
+		return verdict.Reason{}
+	case isSet:
+		return verdict.Unreachable.With("the fallback for a nil " + field.Name)
+	default:
+		return verdict.Unreachable.With("the assignment to " + field.Name)
 	}
 }
 
@@ -169,6 +182,10 @@ func (p *Pass) Report(s Site, f finding.Finding) *finding.Finding {
 	}
 	if p.Prog.Handlers.IsDeadCode(s.At.Func) {
 		r.Add(verdict.Unreachable.With(f.Category))
+		return nil
+	}
+	if why := p.Unwired(s.At); why.IsValid() {
+		r.Add(why)
 		return nil
 	}
 	code := verdict.Finding

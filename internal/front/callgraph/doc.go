@@ -26,7 +26,8 @@
 // package defs is asked whether it has exactly one; see [Graph.SoleFunc].
 //
 // For a whole module, the linker connects gRPC clients to their servers. It also computes which executables contain each
-// package, and which functions no entry point refers to.
+// package, which functions no entry point refers to, and which nil tests of fields always
+// have the same outcome; see [Graph.UnwiredEdges].
 //
 // # Soundness
 //

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -52,6 +54,9 @@ type Graph struct {
 
 	// setters holds the functions that may assign each unexported pointer or interface field.
 	setters map[string][]string
+	// alwaysSet holds the interface fields that are never nil.
+	alwaysSet map[string]bool
+	unwired   memo.Map[*ir.Func, []cfg.Edge]
 
 	edges     Edges
 	edgesOnce sync.Once
@@ -81,6 +86,7 @@ func newGraph(prog *ir.Program) *Graph {
 		directCallers:   map[string][]string{},
 		binaries:        map[string]BinarySet{},
 		setters:         map[string][]string{},
+		alwaysSet:       map[string]bool{},
 	}
 }
 

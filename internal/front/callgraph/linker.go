@@ -32,6 +32,8 @@ type Linker struct {
 	factories map[string]*ssa.Function
 	// calledValues holds the function values that are called.
 	calledValues []calledValue
+	// fields records which interface fields may be nil.
+	fields *fieldScan
 	// routes holds the calls that may register a request handler with a router.
 	routes []*ssa.CallCommon
 	// registered lists the handler methods that a library finds by reflection.
@@ -51,6 +53,7 @@ func NewLinker(l *lower.Lowerer) *Linker {
 		graph.markBinaries(l.Units)
 	}
 	p := &Linker{
+		fields:       newFieldScan(),
 		handlerTypes: l.Catalog.HandlersOf(paths),
 		lowerer:      l,
 		out:          graph,
@@ -82,8 +85,9 @@ func (p *Linker) LinkModule(all map[string]*types.Package) {
 	p.Link()
 	p.linkServers()
 	p.linkReceivers()
+	p.linkFields()
 	p.flow, p.ifaceArgs, p.calledValues, p.routes, p.concrete = nil, nil, nil, nil, candidates{}
-	p.wrapperCalls, p.factories = nil, nil
+	p.wrapperCalls, p.factories, p.fields = nil, nil, nil
 	p.out.live = sync.OnceValue(func() map[string]bool { return p.findLive(all) })
 }
 

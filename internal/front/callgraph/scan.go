@@ -25,6 +25,7 @@ func (p *Linker) Scan(fn *ssa.Function) {
 		for _, instr := range block.Instrs {
 			// The cases remove the operands that do not escape.
 			operands := instr.Operands(buf[:0])
+			p.fields.instruction(instr, operands)
 			switch i := instr.(type) {
 			case *ssa.UnOp:
 				operands = nil

@@ -27,9 +27,9 @@ func (p *Linker) scanSetter(addr ssa.Value) {
 	}
 }
 
-// StaysNil reports whether the field with the given location key is assigned only by
+// staysNil reports whether the field with the given location key is assigned only by
 // functions that no binary of the module can run.
-func (p *Graph) StaysNil(field string) bool {
+func (p *Graph) staysNil(field string) bool {
 	mayRun := func(symbol string) bool {
 		f := p.prog.Funcs[symbol]
 		return f == nil || !p.IsUnreachable(f, false)

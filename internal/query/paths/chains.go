@@ -253,6 +253,9 @@ func (w *Chains) search(to Frame) (set chainSet) {
 		tree   string // the innermost internalTree on the path
 		seen   map[*ir.Func]bool
 	}
+	if !w.isWired(to) {
+		return set
+	}
 	work := []partial{{call: to, callee: -1, tree: internalTree(to.Func.Package)}}
 	extended := []Frame{{}} // a caller, followed by the current path
 	for i := 0; i < len(work); i++ {
@@ -272,7 +275,7 @@ func (w *Chains) search(to Frame) (set chainSet) {
 			seen = map[*ir.Func]bool{}
 		}
 		for _, c := range w.HandlerCallers(path[0].Func) {
-			if seen[c.Func] || OnPath(path, c.Func) {
+			if seen[c.Func] || OnPath(path, c.Func) || !w.isWired(c) {
 				continue
 			}
 			extended[0] = c
@@ -290,6 +293,12 @@ func (w *Chains) search(to Frame) (set chainSet) {
 		}
 	}
 	return set
+}
+
+// isWired reports whether the wiring of the module's programs lets the call run.
+func (w *Chains) isWired(at Frame) bool {
+	field, _ := w.Prog.Calls.UnwiredBy(at.Func, at.Node)
+	return field == nil
 }
 
 // acceptsArguments reports whether the constants and concrete types that the first call

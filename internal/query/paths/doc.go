@@ -37,8 +37,8 @@
 //
 // [Chains] searches backwards from an effect to the handlers that reach it. Each
 // [Chain] is a calling context in which values can be traced. Chains do not
-// consider branch conditions, other than those that a constant argument or a concrete
-// type decides. The walk prunes those branches too.
+// consider branch conditions, other than those that a constant argument, a concrete
+// type or the wiring of the module's programs decides. The walk prunes those branches too.
 //
 // # Soundness
 //

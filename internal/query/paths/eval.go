@@ -14,7 +14,7 @@ type activation struct {
 	free   []value
 	root   bool
 	async  bool
-	// excluded lists the edges that the arguments rule out.
+	// excluded lists the edges that the arguments or the wiring rule out.
 	excluded []cfg.Edge
 	// entryTxs counts the transactions that were open at entry.
 	entryTxs int

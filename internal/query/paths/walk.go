@@ -241,6 +241,7 @@ func (w *Walker) blocks(act *activation, s *State) *funcSummary {
 		return r
 	}
 	code := w.slice(f)
+	act.excluded = slices.Concat(act.excluded, w.Prog.Calls.UnwiredEdges(f))
 	queues, exits := make([]blockQueue, len(f.Blocks)), new(stateSet)
 	queues[0].bySide[0] = []*State{w.pool.clone(s)}
 	isWaiting := func(block int) bool { return !queues[block].isEmpty() }

@@ -1,0 +1,52 @@
+package publishoutsidetx
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/internal/base/verdict"
+	"github.com/deliverylint/deliverylint/internal/check"
+	"github.com/deliverylint/deliverylint/internal/check/enginetest"
+)
+
+const wiredService = `package main;` + declarations + `
+type sender interface{ send(id string) }
+type quiet struct{}
+func (quiet) send(string) {}
+func tell(id string) { ch.Publish("", "paid", false, false, amqp.Publishing{Body: []byte(id)}) }
+
+type service struct{ out sender }
+func newService(out sender) *service { return &service{out: out} }
+func (s *service) pay(id string) { if save(id) == nil && s.out == nil { tell(id) } }
+
+type optional struct{ out *amqp.Channel }
+func (o *optional) with(out *amqp.Channel) { o.out = out }
+func (o *optional) pay(id string) { if save(id) == nil && o.out != nil { tell(id) } }
+`
+
+// A publish is not reported if the way that main builds its service keeps it from running.
+func TestWiring(t *testing.T) {
+	for main, runs := range map[string]bool{
+		`new(optional).pay("")`:                     false,
+		`o := new(optional); o.with(ch); o.pay("")`: true,
+
+		`newService(quiet{}).pay("")`:                                             false,
+		`newService(quiet{}).pay(""); newService(nil).pay("")`:                    true,
+		`newService(quiet{}).pay(""); new(service).pay("")`:                       true,
+		`s := newService(quiet{}); s.out = nil; s.pay("")`:                        true,
+		`s := newService(quiet{}); *s = service{}; s.pay("")`:                     true,
+		`var out sender; if db != nil { out = quiet{} }; newService(out).pay("")`: true,
+		`var app struct{ s service }; app.s.pay(""); newService(quiet{})`:         true,
+		`make([]service, 1)[0].pay(""); newService(quiet{})`:                      true,
+	} {
+		pass := check.NewPass(Name, enginetest.Build(t, wiredService+"func main() { "+main+" }").Result)
+		Run(pass)
+		if got := len(pass.Findings()); (got > 0) != runs {
+			t.Errorf("%s: got %d findings, want some: %t", main, got, runs)
+		}
+		for _, r := range pass.Results() {
+			if r.Callee == "tell" && r.Verdict == verdict.Safe {
+				t.Errorf("%s: the call in %s is safe", main, r.Function)
+			}
+		}
+	}
+}
