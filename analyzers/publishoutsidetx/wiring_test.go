@@ -1,6 +1,7 @@
 package publishoutsidetx
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -47,6 +48,23 @@ func TestWiring(t *testing.T) {
 			if r.Callee == "tell" && r.Verdict == verdict.Safe {
 				t.Errorf("%s: the call in %s is safe", main, r.Function)
 			}
+		}
+	}
+}
+
+func TestImplementationChosenByName(t *testing.T) {
+	const src = wiredService + `
+type loud struct{}
+func (loud) send(id string) { tell(id) }
+var serve func(func(id string))
+func main() {
+	all := map[string]sender{"quiet": quiet{}, "loud": loud{}}
+	out := all["NAME"]
+	serve(func(id string) { if save(id) == nil { out.send(id) } })
+}`
+	for name, want := range map[string]int{"quiet": 0, "loud": 1} {
+		if got := Check(enginetest.Build(t, strings.Replace(src, "NAME", name, 1)).Result, nil); len(got) != want {
+			t.Errorf("%s: got %d findings, want %d", name, len(got), want)
 		}
 	}
 }

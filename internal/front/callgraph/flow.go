@@ -174,13 +174,41 @@ func (s *flowSearch) visit(v ssa.Value) {
 		} else {
 			s.values(v.Tuple)
 		}
-	case *ssa.Slice, *ssa.IndexAddr, *ssa.Index, *ssa.Lookup, *ssa.Next, *ssa.Range:
+	case *ssa.Lookup:
+		entries, known := namedEntries(v)
+		if !known {
+			s.open, entries = true, []ssa.Value{v.X}
+		}
+		s.values(entries...)
+	case *ssa.Slice, *ssa.IndexAddr, *ssa.Index, *ssa.Next, *ssa.Range:
 		// The first operand is the container, which may be modified through an alias.
 		s.open = true
 		s.values(*v.(ssa.Instruction).Operands(nil)[0])
 	default:
 		s.open = true
 	}
+}
+
+// namedEntries returns the values that a lookup of a constant may find in a local map. known is
+// false if the map has other uses than lookups and updates.
+func namedEntries(lookup *ssa.Lookup) (entries []ssa.Value, known bool) {
+	m, isLocal := lookup.X.(*ssa.MakeMap)
+	name, isConst := lookup.Index.(*ssa.Const)
+	if !isLocal || !isConst {
+		return nil, false
+	}
+	for _, use := range *m.Referrers() {
+		switch use := use.(type) {
+		case *ssa.Lookup, *ssa.DebugRef:
+		case *ssa.MapUpdate:
+			if key, ok := use.Key.(*ssa.Const); !ok || key.String() == name.String() {
+				entries = append(entries, use.Value)
+			}
+		default:
+			return nil, false
+		}
+	}
+	return entries, true
 }
 
 // contents visits the values stored in a local variable or container.

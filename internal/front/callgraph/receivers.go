@@ -8,8 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 )
 
-// linkReceivers finds the methods that a call through a field or global of
-// interface type may run. It skips locations that may hold a value from unseen
+// linkReceivers finds the methods that a call through a field, global or captured
+// variable may run. It skips locations that may hold a value from unseen
 // code, such as a dependency injection container.
 func (p *Linker) linkReceivers() {
 	memo := map[receiver][]string{}
@@ -18,7 +18,7 @@ func (p *Linker) linkReceivers() {
 			if n.Iface == "" {
 				continue
 			}
-			method, key := n.Iface+"."+n.Method, receiverOf(n)
+			method, key := n.Iface+"."+n.Method, receiverOf(f, n)
 			all := slices.Concat(p.out.impls[method], p.out.omitted[method])
 			if len(all) < 2 || key.location == "" {
 				continue
@@ -54,16 +54,20 @@ func (p *Linker) methodsAt(location string, m *types.Func) []string {
 	return symbols
 }
 
-// A receiver identifies the calls of one method through one field or global.
+// A receiver identifies the calls of one method through one location.
 type receiver struct{ location, method string }
 
-// receiverOf returns the receiver of the interface call n, or the zero value if
-// it is not a field or global.
-func receiverOf(n *ir.Node) receiver {
-	if len(n.Args) == 0 || n.Args[0] == nil || n.Args[0].Kind != ir.ValueField && n.Args[0].Kind != ir.ValueGlobal {
+// receiverOf returns the receiver of the interface call n in f, or the zero value if
+// it is not a field, global or captured variable.
+func receiverOf(f *ir.Func, n *ir.Node) receiver {
+	if len(n.Args) == 0 || n.Args[0] == nil {
 		return receiver{}
 	}
-	return receiver{n.Args[0].LocationKey(""), n.Method}
+	switch v := n.Args[0]; v.Kind {
+	case ir.ValueField, ir.ValueGlobal, ir.ValueFree:
+		return receiver{v.LocationKey(f.Symbol), n.Method}
+	}
+	return receiver{}
 }
 
 // narrowByReceiver restricts the callees of n to the types that its receiver may
