@@ -68,3 +68,15 @@ func main() {
 		}
 	}
 }
+
+func TestForwardedFlag(t *testing.T) {
+	const src = `
+func finish(id string, announce bool) error { if announce { return send(id) }; return nil }
+func complete(id string, announce bool) error { return finish(id, announce) }
+`
+	for flag, want := range map[string]int{"false": 0, "true": 1, `other != ""`: 1} {
+		if got := answers(t, "", src+do("save(id)", "complete(id, "+flag+")")); len(got) != want {
+			t.Errorf("%s: got %d candidates, want %d", flag, len(got), want)
+		}
+	}
+}

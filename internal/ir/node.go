@@ -94,6 +94,9 @@ type Argument struct {
 	IsConst bool
 }
 
+// IsFlag reports whether a is the constant true or false.
+func (a Argument) IsFlag() bool { return a.IsConst && (a.Const == "true" || a.Const == "false") }
+
 // Arguments returns what is known about Args, or nil if nothing is. params describes the
 // parameters of the function that contains n.
 func (n *Node) Arguments(params []Argument) []Argument {
@@ -105,7 +108,10 @@ func (n *Node) Arguments(params []Argument) []Argument {
 			arg.Type = n.ArgTypes()[i]
 		case v != nil && v.Kind == ValueConst:
 			arg.Const, arg.IsConst = v.Name, true
-		case v != nil && v.Kind == ValueParam && v.Index < len(params):
+		case v == nil || v.Kind != ValueParam || v.Index >= len(params):
+		case params[v.Index].IsFlag():
+			arg = params[v.Index]
+		default:
 			arg.Type = params[v.Index].Type // not the constant, since ValueParam also stands for a trimmed string
 		}
 		if arg != (Argument{}) {

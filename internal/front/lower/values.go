@@ -120,6 +120,10 @@ func (b *valueBuilder) plain(v ssa.Value) *ir.Value {
 		key = plainValue{kind: c.Kind, name: c.Name}
 	case *ssa.FreeVar:
 		return &ir.Value{Kind: ir.ValueFree, Index: b.freeIndex(v), Type: key.typ}
+	case *ssa.Parameter:
+		if ssax.IsBool(v.Type()) { // a flag, which a caller may fix
+			return &ir.Value{Kind: ir.ValueParam, Index: b.paramIndex(v), Type: key.typ}
+		}
 	case *ssa.Alloc:
 		if !defs.IsStruct(v) { // a captured outcome or statement
 			return &ir.Value{Kind: ir.ValueCell, Index: b.cellIndex(v), Of: []*ir.Value{cmp.Or(b.stringParam(v), &ir.Value{})}, Type: key.typ}

@@ -19,7 +19,6 @@ type codeCache struct {
 	ignoresError memo.Map[*ir.Node, bool]
 	callees      memo.Map[callInTree, []target]
 	runs         memo.Map[Frame, []*ir.Func] // see Chains.Callees
-	excluded     memo.Map[callEdge, []cfg.Edge]
 	statements   memo.Map[statementKey, []ir.Effect]
 	callers      memo.Map[*ir.Func, []Frame]
 	otherCallers memo.Map[*ir.Func, []ir.Call] // those that no handler reaches
@@ -76,18 +75,4 @@ func (w *Walker) ChainFor(path []Frame) *Chain {
 		w.tracer = valueflow.NewTracer(w.Prog.Values)
 	}
 	return &Chain{Path: path, Tracer: w.tracer}
-}
-
-// A callEdge is a call and one of its callees.
-type callEdge struct {
-	call   *ir.Node
-	callee *ir.Func
-}
-
-// excludedEdges returns the edges of the callee that the arguments of the call rule out.
-func (e callEdge) excludedEdges() []cfg.Edge {
-	if known := e.call.Arguments(nil); known != nil {
-		return cfg.ExcludedEdges(e.callee, known)
-	}
-	return nil
 }

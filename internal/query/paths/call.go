@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 )
@@ -166,8 +167,26 @@ func (w *Walker) enter(act *activation, s *State, n *ir.Node, t target) []*State
 	if n.Iface != "" && len(args) > 0 {
 		args[0] = receiverBehindInterface(args[0])
 	}
-	t.excluded = w.cache.excluded.Get(callEdge{n, t.f}, callEdge.excludedEdges)
+	if known := n.Arguments(act.flags); known != nil {
+		t.excluded, t.flags = cfg.ExcludedEdges(t.f, known), forwardedFlags(t.f, known)
+	}
 	return w.invoke(act, s, n, t, args)
+}
+
+// forwardedFlags returns the constant bools among args that f passes on to its own callees, or
+// nil. Other constants are left out, since each would need a summary of its own.
+func forwardedFlags(f *ir.Func, args []ir.Argument) (flags []ir.Argument) {
+	for i, arg := range args {
+		isParam := func(v *ir.Value) bool { return v != nil && v.Kind == ir.ValueParam && v.Index == i }
+		if !arg.IsFlag() || !f.Any(func(n *ir.Node) bool { return slices.ContainsFunc(n.Args, isParam) }) {
+			continue
+		}
+		if flags == nil {
+			flags = make([]ir.Argument, len(args))
+		}
+		flags[i] = arg
+	}
+	return flags
 }
 
 // receiverBehindInterface returns the receiver of a method called on the interface value a.

@@ -23,6 +23,8 @@ type target struct {
 	effect *ir.Effect
 	// excluded lists the edges of f that the arguments of the call rule out.
 	excluded []cfg.Edge
+	// flags holds the constant bools that f receives and passes on, by parameter.
+	flags []ir.Argument
 }
 
 func (w *Walker) targets(act *activation, s *State, n *ir.Node) []target {

@@ -151,6 +151,9 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 	for _, e := range callee.excluded {
 		variant = variant.int(e.Block).int(e.Side + 1)
 	}
+	for _, flag := range callee.flags {
+		variant = variant.string(flag.Const)
+	}
 	key := summaryKey{f, variant.values(params).values(free).flags(async, w.watching).string(tree)}
 	list := t.memo[key]
 	if list == nil {
@@ -199,7 +202,7 @@ func (w *Walker) walk(callee target, entry *State, params, free []value, root, a
 		list.entries = append(list.entries, e)
 	}
 	return t.solve(e, func() *funcSummary {
-		act := &activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, entryTxs: len(s.Txs), tree: tree}
+		act := &activation{f: f, params: params, free: free, root: root, async: async, excluded: callee.excluded, flags: callee.flags, entryTxs: len(s.Txs), tree: tree}
 		act.spent = w.budget.account(specialized)
 		if w.trace != nil {
 			act.used = allBits // a step shows them all
