@@ -1,4 +1,4 @@
-package runner
+package runner_test
 
 import (
 	"go/ast"
@@ -8,7 +8,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/deliverylint/deliverylint/internal/cli/driver"
+	"github.com/deliverylint/deliverylint/internal/cli/runner"
 	"github.com/deliverylint/deliverylint/internal/front/load"
 )
 
@@ -48,32 +51,27 @@ func TestPanicInLoweringSkipsOneFunction(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "purge.go"), []byte(crashingSource), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	cfg := Config{Dir: dir, Patterns: []string{"./..."}, Env: os.Environ()}
-	cat, err := builtinCatalog()
-	if err != nil {
-		t.Fatal(err)
+	environ := append(os.Environ(), "DELIVERYLINT_CACHE="+t.TempDir())
+	lint := func() (code int, output string) {
+		var out strings.Builder
+		env := driver.Env{Dir: dir, Stdout: &out, Stderr: &out, Environ: environ, Now: time.Now}
+		return driver.Main(t.Context(), env, []string{"./..."}), out.String()
 	}
-	list, _, err := jobs(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
+
+	runner.OnLoad(t, spoilLiteral)
+	code, output := lint()
+	for _, want := range []string{"purge.go:5", "analysis failed: function Purge: ", "publishoutsidetx/"} {
+		if code != 2 || !strings.Contains(output, want) {
+			t.Errorf("want exit code 2 and %q, got %d and:\n%s", want, code, output)
+		}
 	}
-	set, err := configure(cat, cfg, dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	res, err := loadPackages(t.Context(), cfg, list[0], set)
-	if err != nil {
-		t.Fatal(err)
-	}
-	spoilLiteral(res)
-	o, err := new(Result).analyzeJob(t.Context(), cfg, list[0], set, res, startTimer())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(o.Problems) != 1 || !o.Crashed || len(o.Findings) == 0 {
-		t.Fatalf("problems %v, crashed %t, %d findings", o.Problems, o.Crashed, len(o.Findings))
-	}
-	if p := o.Problems[0]; filepath.Base(p.File) != "purge.go" || p.Line != 5 || !strings.HasPrefix(p.Message, "analysis failed: function Purge: ") {
-		t.Errorf("got %+v", p)
+
+	// The incomplete result is not cached, but the next one is.
+	loads := 0
+	runner.OnLoad(t, func(*load.Result) { loads++ })
+	for range 2 {
+		if _, output := lint(); loads != 1 || strings.Contains(output, "analysis failed") {
+			t.Errorf("after %d loads:\n%s", loads, output)
+		}
 	}
 }

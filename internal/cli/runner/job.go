@@ -110,6 +110,9 @@ func cacheKey(cfg Config, j job, set *settings.Settings, graph load.Graph) strin
 	return fmt.Sprintf("%#v %#v %#v %q %x %x", cfg, j, cfg.RepoPaths(), settingsFile, set.Digest(), graph.Digest())
 }
 
+// testHookLoaded lets a test change the packages before they are lowered.
+var testHookLoaded = func(*load.Result) {}
+
 // analyzeJob analyzes the packages of j. If ctx is done while the rules run, the outcome
 // holds what the finished ones have decided, and a problem that names the others.
 func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *settings.Settings, res *load.Result, timer *phaseTimer) (*outcome, error) {
@@ -117,6 +120,7 @@ func (out *Result) analyzeJob(ctx context.Context, cfg Config, j job, set *setti
 		return nil, err
 	}
 	timer.end("load")
+	testHookLoaded(res)
 	cfg.progress("building the call graph")
 	var failed []load.Error
 	program, err := interruptible(ctx, cfg, func(Config) (program *engine.Result, err error) {
