@@ -126,9 +126,11 @@ func TestExemptions(t *testing.T) {
 		{own + "displayOnly", "", do("save(id)", `Live("scores", id)`) + `func Show(out chan string) { Watch("scores", func(body string) { out <- body; <<~ship(body)>> }) }`},
 		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
 			func Do(id string) <<~error>> { save(id); <<~return>> tell(id) }`},
-		{own + "fireAndForget", "", `func Do(id string) <<~error>> { save(id); go func() { Live("scores", id) }(); return <<~nil>> }`},
-		{own + "fireAndForget", "", `func tell(id string) { Live("scores", id) }
-			func Do(id string) <<~error>> { save(id); go tell(id); return <<~nil>> }`},
+		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
+			func Do(id string) <<~error>> { save(id); go func() { tell(id) }(); return <<~nil>> }`},
+		{own + "fireAndForget", "", `func tell(id string) error { return Live("scores", id) }
+			func detached(id string) { tell(id) }
+			func Do(id string) <<~error>> { save(id); go detached(id); return <<~nil>> }`},
 		{own + "uncheckedNotification", "", `func SendSlackNotification(id string) error { return send(id) }
 			func Do(id string) error { save(id); <<_ = SendSlackNotification(id); return nil~return SendSlackNotification(id)>> }`},
 		{own + "resendableMail", "", named("sendVerificationEmail") + `func <<Resend~Preview>>(id string) error { return sendVerificationEmail(id) }`},
@@ -216,6 +218,21 @@ func Do(id string) error { text, err := lookUp(id); if err != nil { return err }
 		got := answers(t, "", helpers+`func lookUp(key string) (string, error) { out := remote(key); `+body+` }`)
 		if slices.Contains(got, "") != isChange {
 			t.Errorf("%s: got the cases %q, want a violation: %t", body, got, isChange)
+		}
+	}
+}
+
+// A non-persistent publish in a closure is judged like one in the enclosing function.
+func TestPublishInClosure(t *testing.T) {
+	for src, isLost := range map[string]bool{
+		`func Do(id string) error { save(id); go func() { Live("paid", id) }(); return nil }`:            true,
+		`func Do(id string) error { save(id); go func(id string) { Live("paid", id) }(id); return nil }`: true,
+		`func Do(id string) error { save(id); defer func() { Live("paid", id) }(); return nil }`:         true,
+		`func Do(id string) { save(id); go func() { Live("paid", id) }() }`:                              false,
+		`func Do() error { Watch("in", func(id string) { save(id); Live("paid", id) }); return nil }`:    false,
+	} {
+		if got := answers(t, "", src); slices.Contains(got, "") != isLost {
+			t.Errorf("%s: got the cases %q, want a violation: %t", src, got, isLost)
 		}
 	}
 }

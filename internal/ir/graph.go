@@ -81,6 +81,9 @@ type Func struct {
 	// StoresTx reports whether the function stores a transaction outside its local
 	// variables.
 	StoresTx bool
+	// ParentCanFail reports whether the function is a closure that carries on the work of a
+	// function that can report failure, as its goroutine does.
+	ParentCanFail bool
 	// ORMHook reports whether an ORM calls the method inside the transaction of a
 	// write.
 	ORMHook bool

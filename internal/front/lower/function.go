@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
+	"github.com/deliverylint/deliverylint/internal/ir/classify"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
@@ -35,6 +36,7 @@ func (p *Lowerer) function(fn *ssa.Function) *ir.Func {
 	ix := newFuncIndex(&p.programIndex, fn, p.out.Limits)
 	b := &funcBuilder{funcIndex: ix, periodic: ssax.PeriodicBlocks(fn), p: p}
 	b.out = b.header()
+	b.out.ParentCanFail = classify.ParentCanFail(b.out, p.out.Funcs[b.out.Parent])
 	b.values = newValueBuilder(ix, p.Enqueue)
 	b.deps = newLineageBuilder(ix, b.out)
 	b.outcomes = &outcomeBuilder{ix, b.values}

@@ -144,7 +144,7 @@ func PublishKind(n *ir.Node, e *catalog.Entry, f *ir.Func) catalog.Kind {
 	case e.Kind != catalog.Publish:
 	case e.Recipient != "" && setsField(n.Arg(e.Payload), e.Recipient):
 		return catalog.SideEffect
-	case e.Transient && !CanReportFailure(f):
+	case e.Transient && !CanReportFailure(f) && !f.ParentCanFail:
 		return catalog.Notify
 	}
 	return e.Kind
@@ -162,6 +162,16 @@ func setsField(v *ir.Value, field string) bool {
 // CanReportFailure reports whether f returns an error or serves a request.
 func CanReportFailure(f *ir.Func) bool {
 	return f.ErrResult >= 0 || slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Request })
+}
+
+// ParentCanFail computes [ir.Func.ParentCanFail] for the closure f. A callback that is given
+// data, such as a message, has work of its own.
+func ParentCanFail(f, parent *ir.Func) bool {
+	if parent == nil || !CanReportFailure(parent) && !parent.ParentCanFail {
+		return false
+	}
+	runs := func(n *ir.Node) bool { return n.Static == f.Symbol || n.Dynamic.IsFunc() && n.Dynamic.Name == f.Symbol }
+	return parent.Any(runs) || !slices.ContainsFunc(f.Params, func(p ir.Param) bool { return p.Type != "Context" })
 }
 
 // EntityName returns the first hint that is not a SQL fragment, or "".
