@@ -23,6 +23,8 @@ type Command struct {
 	Op Op
 	// Expires reports whether it lets a key expire.
 	Expires bool
+	// Contents reports whether it returns what a key holds.
+	Contents bool
 }
 
 var commands = sync.OnceValue(func() map[string]Command {
@@ -33,6 +35,8 @@ var commands = sync.OnceValue(func() map[string]Command {
 			switch {
 			case group.key == "expiry":
 				c.Expires = true
+			case group.key == "contents":
+				c.Contents = true
 			case slices.Contains(kinds(), group.key):
 				c.Kind = Kind(group.key)
 			default:
@@ -47,6 +51,12 @@ var commands = sync.OnceValue(func() map[string]Command {
 // CommandNamed returns the description of a command, or of the client method that is named after it.
 func CommandNamed(name string) Command {
 	return commands()[strings.ToUpper(strings.TrimSuffix(name, "Ctx"))]
+}
+
+// ReturnsStoredData reports whether a call that the rules otherwise ignore returns what a
+// store holds under a key, rather than a value that is computed from its arguments.
+func (e *Entry) ReturnsStoredData() bool {
+	return e.Kind == Ignore && e.Broker == RedisBroker && CommandNamed(e.Symbol.Name).Contents
 }
 
 // SendsCommand reports whether a method of a Redis client takes the command as an argument.

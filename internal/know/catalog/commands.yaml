@@ -14,5 +14,8 @@ remember: [SET, SETEX, PSETEX, HSET, HMSET, SADD, ZADD]
 forget: [DEL, UNLINK, HDEL, SREM, ZREM]
 script: [EVAL, EVALSHA, FCALL]
 
+# The commands that return what a key holds, although the rules take them for no lookup.
+contents: [TTL, HGETALL, HMGET, SMEMBERS, LLEN, LRANGE, LINDEX]
+
 # The commands and options that let a key expire.
 expiry: [EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, EXPIRENX, HEXPIRE, SETEX, PSETEX, EX, PX, EXAT, PXAT, EXSECONDS, PXMILLISECONDS]
