@@ -24,6 +24,7 @@
 // [Slice] is the cheaper form for questions about one function. It has no access
 // paths or contexts, and its client chooses the kinds of edge to follow.
 // [CopyChains] follows only copies, and also returns the conversions on the way.
+// [Selection] follows only fields and getters, and returns their names.
 //
 // # Soundness
 //

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/tools/go/ssa"
 
+	"github.com/deliverylint/deliverylint/internal/front/defs"
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
@@ -106,40 +107,22 @@ func (b *branchBuilder) isSameValue(x, y ssa.Value) bool {
 // itemPath describes how v is selected from the current item of l, as in "item.ID" or "key".
 // It returns "" if v is anything else.
 func (b *branchBuilder) itemPath(l batchLoop, v ssa.Value) string {
-	path := ""
-	for seen := map[ssa.Value]bool{}; !seen[v]; {
-		seen[v] = true
-		if v == l.cursor {
-			return "key" + path
+	return defs.Selection(v, func(root ssa.Value) string {
+		if root == l.cursor {
+			return "key"
 		}
-		switch x := v.(type) {
+		switch x := root.(type) {
 		case *ssa.Extract:
 			if ok, isMap := l.cursor.(*ssa.Extract); isMap && ok.Tuple == x.Tuple {
-				return [...]string{1: "key", 2: "item"}[x.Index] + path
+				return [...]string{1: "key", 2: "item"}[x.Index]
 			}
 		case *ssa.IndexAddr:
 			if x.Index == l.cursor && b.isSameValue(x.X, l.batch) {
-				return "item" + path
-			}
-		case *ssa.FieldAddr:
-			v, path = x.X, "."+ssax.FieldName(x.X.Type(), x.Field)+path
-		case *ssa.Field:
-			v, path = x.X, "."+ssax.FieldName(x.X.Type(), x.Field)+path
-		case *ssa.Call: // a getter
-			if operands := ssax.OperandsOf(&x.Call); len(operands) == 1 {
-				v, path = operands[0], "."+ssax.CalleeName(&x.Call)+"()"+path
-			}
-		case *ssa.Alloc:
-			if stored := ssax.StoredValues(x); len(stored) == 1 {
-				v = stored[0]
-			}
-		case *ssa.UnOp:
-			if x.Op == token.MUL {
-				v = x.X
+				return "item"
 			}
 		}
-	}
-	return ""
+		return ""
+	})
 }
 
 // next returns the blocks of the first loop's iteration that may follow block after the failure.
