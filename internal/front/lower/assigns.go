@@ -160,7 +160,7 @@ func sourceText(v ssa.Value) string {
 		case *ssa.FreeVar:
 			return x.Name() + name
 		case *ssa.Alloc:
-			if !token.IsIdentifier(x.Comment) || x.Comment == "complit" || x.Comment == "varargs" || x.Comment == "slicelit" || x.Comment == "new" {
+			if !isNamedVariable(x) {
 				return ""
 			}
 			return x.Comment + name
@@ -169,6 +169,11 @@ func sourceText(v ssa.Value) string {
 		}
 	}
 	return ""
+}
+
+// isNamedVariable reports whether a is declared in the source, rather than made for an expression.
+func isNamedVariable(a *ssa.Alloc) bool {
+	return token.IsIdentifier(a.Comment) && !slices.Contains([]string{"complit", "varargs", "slicelit", "new"}, a.Comment)
 }
 
 // globalLineage returns the lineage of g. A global that is initialized to a

@@ -80,7 +80,7 @@ func isResetBefore(v ssa.Value) bool {
 		}
 		for _, r := range *same.Referrers() {
 			store, ok := r.(*ssa.Store)
-			if !ok || store.Addr != same || store.Block() != load.Block() && !store.Block().Dominates(load.Block()) || store.Block() == load.Block() && store.Pos() >= load.Pos() {
+			if !ok || store.Addr != same || !alwaysPrecedes(store, load) {
 				continue
 			}
 			switch store.Val.(type) {
@@ -91,6 +91,14 @@ func isResetBefore(v ssa.Value) bool {
 		}
 	}
 	return false
+}
+
+// alwaysPrecedes reports whether a runs before b on every path to b.
+func alwaysPrecedes(a, b ssa.Instruction) bool {
+	if a.Block() == b.Block() {
+		return a.Pos() < b.Pos()
+	}
+	return a.Block().Dominates(b.Block())
 }
 
 // arithmeticDelta recognizes x.Count + n and x.Count - n.

@@ -213,8 +213,9 @@ func (ix *funcIndex) chainFrom(last link) []link {
 		for _, def := range r.Defs {
 			call, ok := def.SSA.(*ssa.Call)
 			switch {
-			case !ok, def.Shared && (len(r.Defs) > 1 || r.Incomplete):
-			case slices.ContainsFunc(links, func(l link) bool { return l.at == def }):
+			case !ok:
+			case def.Shared && (len(r.Defs) > 1 || r.Incomplete): // a field that may hold another query
+			case slices.ContainsFunc(links, func(l link) bool { return l.at == def }): // a loop
 			case def == last.at.With(call) && call.Parent() == recv.Parent() && call.Pos() >= cmp.Or(last.before, last.call.Pos()): // a later assignment
 			case prev == nil || call.Pos() > prev.Pos():
 				prev, at = call, def

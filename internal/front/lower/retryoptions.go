@@ -96,10 +96,17 @@ func (b *funcBuilder) callOptions(call *ssa.Call) {
 	}
 }
 
+// isNamedLikeKey reports whether an unlisted option appears to carry an idempotency key. A header,
+// which has no package, may also be the ID by which its receiver recognizes a repeated delivery.
+func isNamedLikeKey(option catalog.Symbol) bool {
+	isHeader := option.Package == ""
+	return heuristic.IdempotencyKeyName.Matches(option.Name) || isHeader && heuristic.DeliveryIDHeader.Matches(option.Name)
+}
+
 // setOption records that instr sets the named option, if it is one. The value may be nil.
 func (b *funcBuilder) setOption(name catalog.Symbol, value ssa.Value, instr ssa.Instruction) {
 	o, known := catalog.FindRetryOption(name.Package, name.Name)
-	if !known && value != nil && (heuristic.IdempotencyKeyName.Matches(name.Name) || name.Package == "" && heuristic.DeliveryIDHeader.Matches(name.Name)) {
+	if !known && value != nil && isNamedLikeKey(name) {
 		o.Purpose = catalog.IdempotencyKey
 	}
 	if o.Purpose == "" || o.Purpose == catalog.AttemptCount {
