@@ -1,6 +1,7 @@
 package missinginbox_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers/missinginbox"
@@ -21,6 +22,8 @@ func TestUnlistedCode(t *testing.T) {
 	}{
 		"fork inserts":                  {`return new(gorm.DB).Create(&Order{Ref: id}).Error`, verdict.Finding},
 		"fork inserts a unique row":     {`return new(gorm.DB).Create(&Refund{Ref: id}).Error`, verdict.UniqueKey},
+		"insert of a map":               {`return new(gorm.DB).Table("orders").Create(map[string]any{"ref": id}).Error`, verdict.Finding},
+		"unique insert of a map":        {`return new(gorm.DB).Table("refunds").Create(map[string]any{"ref": id}).Error`, verdict.UniqueKey},
 		"inferred insert":               {`_, err := rowmap.Table("orders").Data(&Order{Ref: id}).Insert(); return err`, verdict.FindingByName},
 		"inferred unique insert":        {`_, err := rowmap.Table("refunds").Insert(&Refund{Ref: id}); return err`, verdict.EffectInferred},
 		"inferred increment":            {`_, err := rowmap.Table("orders").Where("ref", id).Increment("total", n); return err`, verdict.FindingByName},
@@ -51,5 +54,21 @@ func TestUnlistedCode(t *testing.T) {
 				t.Errorf("the reason lacks the callee or its position: %+v", got)
 			}
 		})
+	}
+}
+
+func TestModelWithoutMigrations(t *testing.T) {
+	for tags, want := range map[[2]string]verdict.Code{
+		{"primaryKey", ""}:       verdict.Finding,
+		{"primaryKey", "unique"}: verdict.UniqueKey,
+		{"", ""}:                 verdict.SchemaUnresolved,
+	} {
+		src := fmt.Sprintf("type Order struct{ ID int `gorm:%q`; Ref string `gorm:%q` }\n", tags[0], tags[1]) +
+			"func apply(id string, n int) error { return new(gorm.DB).Create(&Order{Ref: id}).Error }" + receiver
+		pass := check.NewPass(missinginbox.Name, enginetest.Build(t, src).Result)
+		missinginbox.Run(pass)
+		if got := pass.Results()[0].Reasons[0]; got.Code != want {
+			t.Errorf("tags %q: got %q, want %q", tags, got.Code, want)
+		}
 	}
 }

@@ -25,11 +25,14 @@ func (q *queryReader) entityOf(links []link, op catalog.Op) *ir.Entity {
 	if x == nil {
 		return nil
 	}
+	if e.GeneratesKey() {
+		return &ir.Entity{Document: true}
+	}
 	if tag == "" && !e.MapsByConvention() {
 		return q.entityFromKeyMethod(e.Library, x)
 	}
 	t := entityType(x)
-	if _, isMap := ssax.Unbox(x).Type().Underlying().(*types.Map); isMap && e.Inferred {
+	if _, isMap := ssax.Unbox(x).Type().Underlying().(*types.Map); isMap && (e.Inferred || tag != "bson" && op == catalog.Insert) {
 		return &ir.Entity{Primary: []string{"id"}, Document: e.Documents} // its keys are the columns
 	}
 	generatesID := tag == "bson" && e.Op == catalog.Insert // unless the document has one

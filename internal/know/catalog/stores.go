@@ -40,6 +40,9 @@ func (e *Entry) TakesIDAsKey(field string) bool {
 	return e.StructTag() == "gorm" && field == "ID" || e.Library == "go-pg" && strings.EqualFold(field, "ID")
 }
 
+// GeneratesKey reports whether e stores each document under a new key.
+func (e *Entry) GeneratesKey() bool { return e.Library == "firestore" && e.Symbol.Name == "Add" }
+
 // IsDocumentKey reports whether a document store keeps the key of a document under this name.
 func IsDocumentKey(name string) bool { return oneOf(name, "_key", "_id") }
 

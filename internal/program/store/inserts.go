@@ -289,7 +289,10 @@ func unlistedKeys(e *ir.Effect, a Resolver) verdict.Reason {
 // list all unique keys: the ORM creates the table from it, or it is the repository's only schema
 // and declares keys. The tags of an unlisted ORM may have a syntax that is not understood.
 func (p *Model) tagsDescribeTable(e *ir.Effect) bool {
-	return !e.Inferred && (p.makesTables() || e.Entity.Declared && p.Schema().IsEmpty())
+	if isMap := len(e.Entity.Columns) == 0; isMap || e.Inferred {
+		return false
+	}
+	return p.makesTables() || e.Entity.Declared && p.Schema().IsEmpty()
 }
 
 // entityUpsertRepeat classifies an ORM upsert of a struct. It never finds an existing row
