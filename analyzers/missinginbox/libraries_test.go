@@ -24,6 +24,9 @@ func TestUnlistedCode(t *testing.T) {
 		"fork inserts a unique row":     {`return new(gorm.DB).Create(&Refund{Ref: id}).Error`, verdict.UniqueKey},
 		"insert of a map":               {`return new(gorm.DB).Table("orders").Create(map[string]any{"ref": id}).Error`, verdict.Finding},
 		"unique insert of a map":        {`return new(gorm.DB).Table("refunds").Create(map[string]any{"ref": id}).Error`, verdict.UniqueKey},
+		"save of a new list":            {`return new(gorm.DB).Save([]Order{{Ref: id}}).Error`, verdict.ValueUnresolved},
+		"document with a new key":       {`_, _, err := new(firestore.CollectionRef).Add(nil, map[string]any{"ref": id}); return err`, verdict.Finding},
+		"increment of a document":       {`_, err := new(firestore.DocumentRef).Update(nil, []firestore.Update{{Path: "total", Value: firestore.Increment(n)}}); return err`, verdict.Finding},
 		"inferred insert":               {`_, err := rowmap.Table("orders").Data(&Order{Ref: id}).Insert(); return err`, verdict.FindingByName},
 		"inferred unique insert":        {`_, err := rowmap.Table("refunds").Insert(&Refund{Ref: id}); return err`, verdict.EffectInferred},
 		"inferred increment":            {`_, err := rowmap.Table("orders").Where("ref", id).Increment("total", n); return err`, verdict.FindingByName},
@@ -70,5 +73,19 @@ func TestModelWithoutMigrations(t *testing.T) {
 		if got := pass.Results()[0].Reasons[0]; got.Code != want {
 			t.Errorf("tags %q: got %q, want %q", tags, got.Code, want)
 		}
+	}
+}
+
+func TestWriteInSiblingModule(t *testing.T) {
+	prog := enginetest.Build(t, `
+type rows struct{}
+func (rows) add(id string) error { _, err := db.Exec("UPDATE u SET n = n + 1 WHERE id = $1", id); return err }
+func count(id string) error { return rows{}.add(id) }
+func apply(id string, n int) error { return count(id) }`+receiver)
+	prog.Func("(p.rows).add").Sibling, prog.Func("p.count").Sibling = true, true
+	pass := check.NewPass(missinginbox.Name, prog.Result)
+	missinginbox.Run(pass)
+	if got := pass.Results(); len(got) != 1 || got[0].Function != "apply" || got[0].Verdict != verdict.Unsafe {
+		t.Errorf("got %+v, want one finding in apply", got)
 	}
 }

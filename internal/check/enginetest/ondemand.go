@@ -190,6 +190,17 @@ func (*DB) Begin() *DB
 func (*DB) Commit() *DB
 func (*DB) Rollback() *DB
 func (*DB) Transaction(run func(*DB) error) error`,
+	"cloud.google.com/go/firestore": `package firestore
+import "context"
+type (
+	CollectionRef struct{}
+	DocumentRef   struct{}
+	transform     struct{}
+	Update        struct{ Path string; Value any }
+)
+func Increment(n any) transform
+func (*CollectionRef) Add(ctx context.Context, data any) (*DocumentRef, any, error)
+func (*DocumentRef) Update(ctx context.Context, updates []Update) (any, error)`,
 	"example.com/acme/rowmap": `package rowmap
 import "database/sql"
 type Model struct{ db *sql.DB }

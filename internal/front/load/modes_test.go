@@ -191,7 +191,7 @@ func TestWorkspace(t *testing.T) {
 	res := mustLoad(t, workspace, Config{Dir: "one"})
 	wantClean(t, res)
 	wantStrings(t, "packages", ids(res), "example.com/two", "example.com/one")
-	if two := res.Packages[0]; !two.Main || two.Target {
+	if two := res.Packages[0]; !two.Main || two.Target || !two.Sibling {
 		t.Errorf("two: %+v", two)
 	}
 	res = mustLoad(t, workspace, Config{Patterns: []string{"./one/...", "./two/..."}})

@@ -30,7 +30,7 @@ func (b *funcBuilder) recordWrites(n *ir.Node, call ssa.CallInstruction) []ir.Ef
 	sent := b.commandOf(c)
 	switch op := catalog.CommandNamed(sent.name).Op; {
 	case op == "" || len(sent.operands) == 0:
-	case slices.ContainsFunc(sent.operands, isLifetime), b.expiresKeys():
+	case slices.ContainsFunc(sent.operands, isLifetime), b.expiresKey(sent.operands[0]):
 	case strings.EqualFold(sent.name, "SET") && len(sent.operands) > 1 && isConstant(sent.operands[1]): // a mark
 	case op == catalog.Increment && len(sent.operands) == 1 && usesNumber(call.Value()): // a sequence number
 	default:
@@ -71,11 +71,14 @@ func (b *funcBuilder) commandOf(c *ssa.CallCommon) command {
 	return command{name: ssax.CalleeName(c), operands: flatArgs(c)}
 }
 
-// expiresKeys reports whether the function lets a key expire, as a cache or rate limiter does.
-func (b *funcBuilder) expiresKeys() bool {
+// expiresKey reports whether the function may let a key expire, as a cache or rate limiter does.
+// Keys differ if their constant parts do.
+func (b *funcBuilder) expiresKey(key ssa.Value) bool {
 	for instr := range b.ids {
 		if call, ok := instr.(ssa.CallInstruction); ok && b.entries.callsRedis(call.Common()) {
-			if sent := b.commandOf(call.Common()); slices.ContainsFunc(append(sent.words(), sent.name), isExpiry) {
+			sent := b.commandOf(call.Common())
+			expires := len(sent.operands) > 0 && slices.ContainsFunc(append(sent.words(), sent.name), isExpiry)
+			if expires && b.knownText(defs.Local(sent.operands[0])) == b.knownText(defs.Local(key)) {
 				return true
 			}
 		}

@@ -154,6 +154,8 @@ func (p *Model) classifyRepeat(e *ir.Effect, a Resolver) (*Repeat, verdict.Reaso
 		return p.entityInsertRepeat(e, a)
 	case insertsEntity(e) || e.Op == catalog.Upsert && e.Entity != nil && e.Data.Whole != nil:
 		return p.entityUpsertRepeat(e, a)
+	case savesNewList(e, a):
+		return nil, verdict.ValueUnresolved.With(strings.Join(e.Entity.Primary, ", "))
 	case e.Op == catalog.Save || e.Op == catalog.Update:
 		return saveRepeat(e, a)
 	case e.Op == catalog.Delete || e.Op == catalog.Upsert || e.Op == catalog.Index || e.Data.OnConflict:
@@ -184,6 +186,13 @@ func savesWithoutKey(e *ir.Effect, a Resolver) bool {
 	}
 	k := stabilityOfEntityKey(e, e.Entity.Primary, a)
 	return k == keyMissing || k == keyFresh
+}
+
+// savesNewList reports whether e saves a slice of structs that were not loaded. It inserts those
+// without a primary key, and the fields of elements are not traced separately.
+func savesNewList(e *ir.Effect, a Resolver) bool {
+	isRowList := e.Op == catalog.Save && e.Data.Many && e.Entity != nil && !e.Entity.Document
+	return isRowList && len(e.Entity.Primary) == 1 && !a.Sources(e.Data.Whole).Has(ir.FromStored)
 }
 
 // parsedStatement returns the SQL statement of e or the update formed by its
