@@ -21,7 +21,11 @@ func (ix *Index) MayConnect(fn *types.Func) bool {
 func (ix *Index) MayChangeState(fn *types.Func) bool {
 	sig := fn.Signature()
 	switch {
-	case heuristic.ReadVerb.Matches(fn.Name()), heuristic.SchemaMethod.Matches(fn.Name()) && ix.stores[fn.Pkg().Path()]:
+	case heuristic.ReadVerb.Matches(fn.Name()):
+		return false
+	case heuristic.SchemaMethod.Matches(fn.Name()) && ix.stores[fn.Pkg().Path()]:
+		return false
+	case sig.Recv() != nil && heuristic.ReadRequest.Matches(ssax.TypeName(sig.Recv().Type())):
 		return false
 	case param(sig, isFunc) >= 0 && !ix.Describes(fn.Pkg().Path()): // a retry loop or worker pool, whose callback is analyzed
 		return false

@@ -110,6 +110,13 @@ var (
 	})
 )
 
+// ReadRequest recognizes a request that only reads, whichever method sends it.
+var ReadRequest = define(Rule{
+	ID: "read-request", Subject: Type, Label: "a request that only reads",
+	match:    patterns{anyWord("get list search").and(lastWord("call request req"))},
+	examples: "SpacesListCall GetUserRequest", counterexamples: "MessagesCreateCall ListService",
+})
+
 // HousekeepingVerb recognizes a library call that manages a connection or computes a value.
 var HousekeepingVerb = define(Rule{
 	ID: "housekeeping-verb", Subject: Function, Label: "a call that manages a connection or computes a value",
