@@ -13,10 +13,11 @@ const (
 	LostMessage Concern = "lost-message" // a message is acknowledged without its effect
 	Order       Concern = "order"        // a late message overwrites newer state
 	LostPublish Concern = "lost-publish" // a change is stored without its message, or the reverse
+	Unread      Concern = "unread"       // code that was not read may lose or repeat a message
 	Optional    Concern = "optional"     // a violation of another optional category
 )
 
-var concerns = []Concern{Duplicate, LostMessage, Order, LostPublish, Optional}
+var concerns = []Concern{Duplicate, LostMessage, Order, LostPublish, Unread, Optional}
 
 // The rules that review treats specially.
 const (

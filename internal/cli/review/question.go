@@ -3,6 +3,7 @@ package review
 import (
 	"go/token"
 
+	"github.com/deliverylint/deliverylint/internal/check/gaps"
 	"github.com/deliverylint/deliverylint/internal/cli/answers"
 	"github.com/deliverylint/deliverylint/internal/know/finding"
 )
@@ -84,8 +85,10 @@ type Site struct {
 	// Topics, publisher and table are as the settings name them. An unknown one is "".
 	Topics           []string
 	publisher, table string
-	finding          *finding.Finding
-	route            *finding.Route
+	// setting is set if the site is a function that was not read.
+	setting *gaps.Setting
+	finding *finding.Finding
+	route   *finding.Route
 }
 
 // A Doubt is a reason for an unknown verdict.

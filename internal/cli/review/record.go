@@ -137,6 +137,12 @@ func (e *Edits) add(r Reply) error {
 			return fmt.Errorf("site %d is answered twice", n)
 		}
 		e.answered[site] = true
+		if site.setting != nil {
+			if err := e.describe(q.Files, site.setting, r.Answer); err != nil {
+				return err
+			}
+			continue
+		}
 		change := answers.Change{Old: site.Stored}
 		if r.Scope == ScopeSites {
 			change.New = new(site.Entry)
@@ -154,12 +160,18 @@ func (e *Edits) add(r Reply) error {
 			}
 		}
 		for _, s := range settingsFor(site, r.Scope, reason) {
-			if !slices.ContainsFunc(e.settings[q.Files.SettingsPath], s.sameEntry) {
-				e.settings[q.Files.SettingsPath], e.waived = append(e.settings[q.Files.SettingsPath], s), append(e.waived, s)
-			}
+			e.addSetting(q.Files, s)
+			e.waived = append(e.waived, s)
 		}
 	}
 	return nil
+}
+
+// addSetting adds s to the settings file, unless an earlier answer has done so.
+func (e *Edits) addSetting(files *Files, s setting) {
+	if !slices.ContainsFunc(e.settings[files.SettingsPath], s.sameEntry) {
+		e.settings[files.SettingsPath] = append(e.settings[files.SettingsPath], s)
+	}
 }
 
 // Delete removes a stored answer.

@@ -93,7 +93,7 @@ func (p Printer) Question(q *review.Question, n, total int) string {
 func title(q *review.Question) string {
 	return map[review.Concern]string{
 		review.Duplicate: "applied twice", review.LostMessage: "lost message", review.Order: "out of order",
-		review.LostPublish: "lost publish", review.Optional: q.Sites[0].Entry.Rule,
+		review.LostPublish: "lost publish", review.Unread: "not read", review.Optional: q.Sites[0].Entry.Rule,
 	}[q.Concern] + "? " + string(q.About) + " " + subject(q)
 }
 
