@@ -12,7 +12,7 @@ func TestAddSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	const entry, other = `"a.*": {delivery: best-effort, reason: "x: \"y\""}`, "b: {ordered: true, reason: z}"
-	added := settingsFor(&Question{}, &Site{topics: []string{"a.*"}}, ScopeTopic, `x: "y"`)
+	added := settingsFor(&Site{Topics: []string{"a.*"}}, ScopeTopic, `x: "y"`)
 	for before, want := range map[string]string{
 		"":                               "topics:\n  " + entry + "\n",
 		"# c":                            "# c\ntopics:\n  " + entry + "\n",
