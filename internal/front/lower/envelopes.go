@@ -67,13 +67,15 @@ func (p *Lowerer) findEnvelopesIn(fn *ssa.Function) {
 }
 
 // recordEnvelope records the type of the sent value v if it is a user-defined
-// struct built from a message.
+// struct built from a message, or an interface around a struct that holds one.
 func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 	n, ok := types.Unalias(typeutil.Dereference(v.Type())).(*types.Named)
 	if !ok || n.Obj().Pkg() == nil || p.Catalog.HasPackage(n.Obj().Pkg().Path()) || p.types.Of(n) != "" {
 		return
 	}
-	if _, ok := n.Underlying().(*types.Struct); !ok {
+	_, isStruct := n.Underlying().(*types.Struct)
+	_, holdsMessage := p.types.holdsMessages(ssax.Unbox(v).Type())
+	if !isStruct && !(types.IsInterface(n) && holdsMessage) {
 		return
 	}
 	known := p.types.envelopes[n.Origin()]

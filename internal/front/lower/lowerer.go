@@ -121,7 +121,7 @@ func New(fset *token.FileSet, units []*Unit, all map[string]*types.Package, cat 
 	p.statements, p.entries.analyzed = p.newStatementIndex(), p.types.analyzed
 	p.hasOtherStore = sync.OnceValue(p.findOtherStore)
 	p.wiring = &wiring{p.Annotations, map[*ssa.CallCommon]*ssa.CallCommon{}}
-	p.entries.unknownReceive = p.unknownReceive
+	p.entries.unknownReceive, p.types.isUnknownMessage = p.unknownReceive, p.isUnknownMessage
 	p.out.Catalog = cat
 	p.out.Whole = all != nil
 	p.out.OutboxFuncs = configuredOutboxWriters(cat)

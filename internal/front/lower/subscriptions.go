@@ -195,6 +195,12 @@ func (p *Lowerer) unknownReceive(c *ssa.CallCommon) *catalog.Entry {
 	return &e
 }
 
+// isUnknownMessage reports whether t is the message of an unknown library whose source was not read.
+func (p *Lowerer) isUnknownMessage(t types.Type) bool {
+	message := ssax.NamedOf(t)
+	return message != nil && p.isUnknownLibrary(message.Obj().Pkg()) && !p.IsAnalyzed(message.Obj().Pkg()) && isSettled(message)
+}
+
 // isSettled reports whether values of t have a method that acknowledges them.
 func isSettled(t *types.Named) bool {
 	methods := t.Methods()

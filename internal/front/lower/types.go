@@ -18,6 +18,8 @@ type typeInfo struct {
 	analyzed  map[*types.Package]bool
 	envelopes map[*types.Named]*envelope
 	data      map[typeKey]bool // cache of isData
+	// isUnknownMessage is [Lowerer.isUnknownMessage].
+	isUnknownMessage func(types.Type) bool
 }
 
 // A typeKey stands for a type or for all pointers to it, of which SSA creates one for
@@ -121,10 +123,11 @@ func (ti *typeInfo) holdsMessages(t types.Type) (broker string, ok bool) {
 // isMessageChan reports whether t is a channel of messages or envelopes.
 func (ti *typeInfo) isMessageChan(t types.Type) bool {
 	c, ok := t.Underlying().(*types.Chan)
-	if ok {
-		_, ok = ti.deliveryOf(c.Elem())
+	if !ok {
+		return false
 	}
-	return ok
+	_, known := ti.deliveryOf(c.Elem())
+	return known || ti.isUnknownMessage(c.Elem())
 }
 
 // isData reports whether t can be part of a message or row. Handles, contexts,

@@ -163,6 +163,8 @@ func (d *dispatchSearch) dispatchesTo(f *ir.Func, n *ir.Node, target string) boo
 		return false
 	case !named && len(g.Results) == 1 && g.BoolResult == 0 && d.p.summary.Reach(target)&(durable|ir.Receives|ir.CallsParam) == 0:
 		return false // a filter
+	case n.Reflective && d.root.Discovery == ByWebhook && len(d.a.NonHandlerCallers(f)) > 0:
+		return false // a bus that other endpoints use too
 	case n.Reflective:
 		return returnsOnlyStatus(g) && d.p.summary.Reach(target)&durable != 0
 	case d.root.Discovery == ByWebhook && d.p.summary.Reach(target)&durable == 0:
@@ -320,7 +322,7 @@ func (d *dispatchSearch) followDelegates(symbol string) {
 // delivery itself and has a durable effect, or is named like a handler.
 func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool {
 	g := d.p.prog.Funcs[target]
-	if g == nil || g.Synthetic || g.Parent != "" || g.Test || d.p.isAdapter(target) {
+	if g == nil || g.Synthetic || g.Parent != "" || g.Test || n.Kind == ir.NodeDefer || d.p.isAdapter(target) {
 		return false
 	}
 	name := baseName(g)

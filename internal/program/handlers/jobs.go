@@ -159,10 +159,10 @@ func (q *jobQueue) findWorkers() {
 		sources = q.polls
 	}
 	workers := slices.Collect(cfg.Reachable(q.rowTakers, sources...))
-	claimsForGood := func(f *ir.Func) bool { return q.updates[f.Symbol] && q.returnsRow(f) }
-	claimed := slices.ContainsFunc(workers, claimsForGood)
+	claimed := slices.ContainsFunc(workers, q.handsOnClaimed)
 	for _, f := range workers {
-		if q.updates[f.Symbol] && !q.returnsRow(f) && !q.ServesRequest(f) && (len(q.claims) > 0 || q.pollsInBackground(f)) {
+		marks := q.updates[f.Symbol] || len(q.received[f]) > 0 // a later stage may
+		if marks && !q.returnsRow(f) && !q.ServesRequest(f) && (len(q.claims) > 0 || q.pollsInBackground(f)) {
 			q.visit(f, claimed)
 		}
 	}
@@ -170,7 +170,8 @@ func (q *jobQueue) findWorkers() {
 		return
 	}
 	for _, f := range workers { // it may do the work itself
-		if _, isWorker := q.visited[f]; isWorker && q.doesJobs(f) && q.pollsInBackground(f) && q.passesRows(f) {
+		usesRow := func(n *ir.Node) bool { return q.passesRow(f, n) }
+		if _, isWorker := q.visited[f]; isWorker && f.Any(usesRow) && q.doesJobs(f) && q.pollsInBackground(f) {
 			q.addJobHandler(f.Symbol, nil, false)
 		}
 	}
@@ -184,7 +185,7 @@ func (q *jobQueue) rowTakers(f *ir.Func) (out []*ir.Func) {
 		}
 	}
 	for send := range f.All() {
-		if send.Kind != ir.NodeSend || !slices.ContainsFunc(send.ArgLineage, func(o *ir.Lineage) bool { return q.isRow(f, o) }) {
+		if send.Kind != ir.NodeSend || !q.passesRow(f, send) {
 			continue
 		}
 		for _, end := range q.receiversOf(send) {
@@ -209,11 +210,14 @@ func (q *jobQueue) returnsRow(f *ir.Func) bool {
 	return !returnsOnlyStatus(f) && len(f.ResultLineage) > 0 && !strings.HasPrefix(f.Results[0], "int") && q.isRow(f, f.ResultLineage[0])
 }
 
-// passesRows reports whether f itself passes a row to a call, or captures it.
-func (q *jobQueue) passesRows(f *ir.Func) bool {
-	return f.Any(func(n *ir.Node) bool {
-		return slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return q.isRow(f, o) })
-	})
+func (q *jobQueue) passesRow(f *ir.Func, n *ir.Node) bool {
+	return slices.ContainsFunc(n.ArgLineage, func(o *ir.Lineage) bool { return q.isRow(f, o) })
+}
+
+// handsOnClaimed reports whether f marks rows as taken, and then returns or sends them.
+func (q *jobQueue) handsOnClaimed(f *ir.Func) bool {
+	sends := func(n *ir.Node) bool { return n.Kind == ir.NodeSend && q.passesRow(f, n) }
+	return q.updates[f.Symbol] && (q.returnsRow(f) || f.Any(sends))
 }
 
 // pollsInBackground reports whether f runs again and again outside requests and handlers: below a

@@ -95,6 +95,9 @@ func (p *Set) addLoopHandler(f *ir.Func) {
 	acks := p.findAcks(f)
 	h := Handler{Discovery: ByLoop, Receive: from, Loop: at, Broker: f.MessageBroker}
 	p.configureFromReceive(&h, from, in, acks.found)
+	if !acks.found && h.Ack == "" && p.sendsForOthers(f, from) {
+		return
+	}
 	if to := p.propagateToLoopCallees(f, h); !acks.found && to != nil {
 		if h.Ack == "" {
 			h.Broker, h.Ack, h.OnError = to.Broker, to.Ack, to.OnError
@@ -111,6 +114,30 @@ func (p *Set) addLoopHandler(f *ir.Func) {
 	}
 	h.inferAckMode(f, acks)
 	p.addHandler(f.Symbol, h)
+}
+
+// sendsForOthers reports whether the loop of f publishes the messages that the program builds. Some
+// libraries have one type for the messages that are sent and those that are received.
+//
+//	for m := range outgoing { producer.Produce(m, nil) }
+func (p *Set) sendsForOthers(f *ir.Func, receive *ir.Node) bool {
+	if receive.Envelope() != "" || p.summary.Reach(f.Symbol)&(ir.Writes|ir.Publishes) != ir.Publishes {
+		return false
+	}
+	var fed bool
+	for _, symbol := range p.prog.Order {
+		sender := p.prog.Funcs[symbol]
+		for send := range sender.All() {
+			if send.Kind != ir.NodeSend || sender.Test || !slices.ContainsFunc(p.receiversOf(send), func(end channelEnd) bool { return end.at == receive }) {
+				continue
+			}
+			if takesDeliveries(sender) || valueflow.NewTracer(p.values).OfArgs(sender, send).Has(ir.FromMessage) {
+				return false
+			}
+			fed = true
+		}
+	}
+	return fed
 }
 
 // HasMessageArg reports whether an argument of n depends on a message received in

@@ -77,6 +77,18 @@ func (object) Handle(l housebus.Letter) error { return credit(l.ID) }
 func start() { <<housebus.Consume(object{})~>> }`,
 		"p.fetching": `
 func fetching() { for { credit(housebus.<<Fetch~FetchReceipt>>().ID) } }`,
+		"p.draining": `
+func draining(letters chan *housebus.<<Letter~Receipt>>) { for l := range letters { credit(l.ID) } }`,
+		"p.boxed": `
+type letter interface{ ID() string }
+type box struct{ d <<amqp.Delivery~string>> }
+func (b box) ID() string { return "" }
+var letters = make(chan letter)
+func boxed() { for l := range letters { credit(l.ID()) } }` + consuming("", "letters <- box{d<<~.MessageId>>}"),
+		"p.forwarding": `
+var outgoing = make(chan amqp.Delivery)
+func forwarding() { for m := range outgoing { ch.Publish("", "q", false, false, amqp.Publishing{Body: m.Body}) } }
+func send(<<m amqp.Delivery~>>) { outgoing <- <<m~amqp.Delivery{}>> }`,
 		"p.second": `
 var parsed, checked = make(chan string), make(chan string)
 func first(id string, out chan string) { out <- id }
