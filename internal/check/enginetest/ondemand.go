@@ -94,6 +94,8 @@ type Request struct{ Method string }
 type Header map[string][]string
 type ResponseWriter interface{ WriteHeader(status int) }
 func (*Request) FormValue(key string) string
+type Handler interface{ ServeHTTP(ResponseWriter, *Request) }
+func Handle(pattern string, handler Handler)
 func HandleFunc(pattern string, handler func(ResponseWriter, *Request))`,
 
 	"example.com/acme/webkit": `package webkit

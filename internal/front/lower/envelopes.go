@@ -74,7 +74,7 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 		return
 	}
 	_, isStruct := n.Underlying().(*types.Struct)
-	_, holdsMessage := p.types.holdsMessages(ssax.Unbox(v).Type())
+	broker, holdsMessage := p.types.holdsMessages(ssax.Unbox(v).Type())
 	if !isStruct && !(types.IsInterface(n) && holdsMessage) {
 		return
 	}
@@ -82,9 +82,10 @@ func (p *Lowerer) recordEnvelope(fn *ssa.Function, v ssa.Value) {
 	if known != nil && slices.Contains(known.senders, ssax.FuncSymbol(fn)) {
 		return
 	}
-	broker, found := p.messageIn(v)
-	if !found {
-		return
+	if isStruct {
+		if broker, holdsMessage = p.messageIn(v); !holdsMessage {
+			return
+		}
 	}
 	if known == nil {
 		known = &envelope{broker: broker}

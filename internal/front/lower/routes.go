@@ -47,7 +47,19 @@ func (b *funcBuilder) recordRoute(n *ir.Node, call ssa.CallInstruction) {
 		endpoint = servingArg(&wrapper.Call)
 	}
 	n.Edit().Route = route
-	b.p.observer.Register(ir.RegisteredKey(b.symbol, b.ids[call]), stripConversions(endpoint))
+	b.p.observer.Register(ir.RegisteredKey(b.symbol, b.ids[call]), b.servingFunc(stripConversions(endpoint)))
+}
+
+// servingFunc returns the ServeHTTP method of the endpoint v if the module declares one, or else v.
+func (b *funcBuilder) servingFunc(v ssa.Value) ssa.Value {
+	if _, isStruct := typeutil.Dereference(v.Type()).Underlying().(*types.Struct); isStruct {
+		if method := b.fn.Prog.MethodSets.MethodSet(v.Type()).Lookup(nil, "ServeHTTP"); method != nil {
+			if fn := b.fn.Prog.FuncValue(method.Obj().(*types.Func)); fn != nil {
+				return fn
+			}
+		}
+	}
+	return v
 }
 
 // servingArg returns the first function among the arguments of c, or else the last one

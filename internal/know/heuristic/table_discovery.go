@@ -67,11 +67,11 @@ var CallbackName = define(Rule{
 })
 
 // GatewayCallback recognizes the names that payment gateways give to their requests. Unlike
-// [CallbackName], it does not match the notifications that users read.
+// [CallbackName], it matches neither a login callback nor the notifications that users read.
 var GatewayCallback = define(Rule{
 	ID: "gateway-callback", Subject: Function, Label: "a request of a payment gateway",
-	match:    patterns{word("notify ipn callback webhook")},
-	examples: "AlipayNotify vnpay_ipn", counterexamples: "PaymentNotifications",
+	match:    patterns{word("notify ipn")},
+	examples: "AlipayNotify vnpay_ipn", counterexamples: "PaymentNotifications StripeCallback",
 })
 
 // ReportPath recognizes a URL path to which another system reports events. Like

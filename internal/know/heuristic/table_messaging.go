@@ -171,7 +171,7 @@ var SignatureCheckFunc = define(Rule{
 	fold: strings.ToLower,
 	match: patterns{
 		exact("verify").on(unqualified),
-		substring("parsenotify parsewebhook verifywebhook verifynotif decodenotif verifyipn constructevent").on(unqualified),
+		substring("parsenotify parsewebhook verifywebhook decodenotif verifyipn constructevent").on(unqualified),
 		exact("verifysign checksign").on(unqualified),
 		substring("signature").and(substring("verify check valid")).on(unqualified),
 	},

@@ -326,11 +326,16 @@ func (d *dispatchSearch) delegatesTo(f *ir.Func, n *ir.Node, target string) bool
 		return false
 	}
 	name := baseName(g)
-	if heuristic.FailureHandlerFunc.Matches(name) {
+	if heuristic.FailureHandlerFunc.Matches(name) || d.parses(g) {
 		return false
 	}
 	whole := takesDeliveries(g) && returnsOnlyStatus(g) && !heuristic.MessageUtilityMethod.Matches(name) && d.p.summary.Reach(target)&(durable|ir.CallsParam) != 0
 	return (whole || heuristic.IsHandlerFuncName(name) || d.isRegistered(f, n, g)) && d.passesMessage(f, n)
+}
+
+// parses reports whether g only turns a part of a webhook's request into data.
+func (d *dispatchSearch) parses(g *ir.Func) bool {
+	return d.root.Discovery == ByWebhook && !returnsOnlyStatus(g) && d.p.summary.Reach(g.Symbol)&(durable|ir.CallsParam) == 0
 }
 
 // isRegistered reports whether g is one of several methods among which the message selects,

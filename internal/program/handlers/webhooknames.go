@@ -49,14 +49,17 @@ func (p *Set) isServedMethod(f *ir.Func) bool {
 // type and package count unless they also have endpoints that manage webhooks.
 func (p *Set) isNamedWebhook(f *ir.Func, ownerManages bool) bool {
 	names := append(p.routes.names(f.Symbol), baseName(f))
-	if !ownerManages && p.isEndpoint(f) {
+	onlyReads := p.summary.Reach(f.Symbol)&(ir.Reads|ir.Writes|ir.Publishes|ir.WritesOutbox|ir.CallsExternal) == ir.Reads
+	if !ownerManages && !onlyReads && p.isEndpoint(f) {
 		names = append(names, ownerName(f))
 	}
 	switch {
-	case p.isPaymentCallback(f) && p.summary.Reach(f.Symbol).Has(ir.Writes):
+	case p.isPaymentCallback(f, heuristic.GatewayCallback) && p.summary.Reach(f.Symbol).Has(ir.Writes):
 		return true // some gateways send the result in the URL
-	case p.routes.refusesPost(f.Symbol), !p.readsBody(f):
+	case !p.readsBody(f):
 		return false
+	case p.routes.refusesPost(f.Symbol):
+		return p.isPaymentCallback(f, heuristic.CallbackName) && p.summary.Reach(f.Symbol).Has(ir.Writes)
 	case heuristic.WebhookName.Find(names...).OK():
 		return !p.managesWebhooks(f)
 	case heuristic.CallbackName.Find(names...).OK() && heuristic.PaymentName.Find(append(names, ownerName(f))...).OK():
@@ -65,8 +68,8 @@ func (p *Set) isNamedWebhook(f *ir.Func, ownerManages bool) bool {
 	return p.takesReports(f)
 }
 
-// isPaymentCallback reports whether the name or a route of f suggests that a payment gateway calls it.
-func (p *Set) isPaymentCallback(f *ir.Func) bool {
+// isPaymentCallback reports whether the name or a route of f suggests a payment, and matches callback.
+func (p *Set) isPaymentCallback(f *ir.Func, callback *heuristic.Rule) bool {
 	names := []string{baseName(f)}
 	for _, r := range p.routes[f.Symbol] {
 		if slices.ContainsFunc(r.Methods, changesResource) {
@@ -74,7 +77,7 @@ func (p *Set) isPaymentCallback(f *ir.Func) bool {
 		}
 		names = append(names, path.Base(r.Path))
 	}
-	return heuristic.GatewayCallback.Find(names...).OK() && heuristic.PaymentName.Find(append(p.routes.names(f.Symbol), baseName(f), ownerName(f))...).OK()
+	return callback.Find(names...).OK() && heuristic.PaymentName.Find(append(p.routes.names(f.Symbol), baseName(f), ownerName(f))...).OK()
 }
 
 // takesReports reports whether f stores what is posted to a path such as /events, and answers

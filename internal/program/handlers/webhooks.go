@@ -25,7 +25,7 @@ func takesRequest(f *ir.Func) bool {
 func (p *Set) findWebhooks() {
 	p.routes = p.findRoutes()
 	for _, s := range p.prog.Order {
-		if f := p.prog.Funcs[s]; !f.Test {
+		if f := p.prog.Funcs[s]; !f.Test && !f.Synthetic {
 			if check := p.findSenderCheck(f); check.broker != "" {
 				p.addCheckedWebhooks(check)
 			}
@@ -160,7 +160,7 @@ func checksSignature(n *ir.Node) bool {
 func (p *Set) isWebhook(g *ir.Func, check senderCheck) bool {
 	f := check.in
 	switch {
-	case p.routes.refusesPost(g.Symbol) && !p.isPaymentCallback(g):
+	case p.routes.refusesPost(g.Symbol) && !p.isPaymentCallback(g, heuristic.CallbackName):
 		return false
 	case check.provider:
 		return true

@@ -38,6 +38,13 @@ func start() { webkit.Register(webkit.Operation{Method: "<<POST~PUT>>", Path: "/
 		"p.tagged": `
 type input struct{ Meta struct{} "path:\"/<<pay/notify~pay/start>>\" method:\"post\""; ID string }
 func tagged(ctx context.Context, in *input) error { return credit(in.ID) }`,
+		"(p.receiver).ServeHTTP": `
+type receiver struct{}
+func (receiver) ServeHTTP(w http.ResponseWriter, r *http.Request) { credit(r.FormValue("id")) }
+func start() { http.Handle("<<POST~GET>> /webhook", receiver{}) }`,
+		"p.inURL": `
+func inURL(c webkit.Context) error { return credit("") }
+func start(r *webkit.Router) { r.Get("/stripe/<<notify~callback>>", inURL) }`,
 		"p.reported": `
 func reported(c webkit.Context) error { return credit(c.Body()) }
 func list(c webkit.Context) error { return nil }
