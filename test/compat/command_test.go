@@ -23,6 +23,11 @@ func TestCommand(t *testing.T) {
 	bin := t.TempDir()
 	goCommand(t, "build", "-buildvcs=false", "-o", bin, "github.com/deliverylint/deliverylint/cmd/deliverylint")
 	goCommand(t, "list", "-C", copyService(t, "service"), "./...") // downloads the requirements
+	wired := t.TempDir()
+	if err := os.CopyFS(wired, os.DirFS("testdata/v3/wired")); err != nil {
+		t.Fatal(err)
+	}
+	goCommand(t, "list", "-C", wired, "-deps", "./...")
 	vars := []string{"GOPROXY=off", "BIN=" + bin, "PATH=" + bin + string(filepath.ListSeparator) + os.Getenv("PATH")}
 	for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOTOOLCHAIN", "CGO_ENABLED"} {
 		vars = append(vars, name+"="+goCommand(t, "env", name))

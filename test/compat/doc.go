@@ -29,6 +29,9 @@
 //	questions.json  deliverylint review -f json
 //	answers.yml     deliverylint review -answers, with an answer to each question
 //
+// testdata/v3/wired is another service after scaffold outbox -wire and -fix
+// -unsafe-fixes. rows.sql holds rows that it stored, which test/scaffold delivers.
+//
 // action.yml and hooks.yml are the interfaces of a commit's GitHub action and
 // pre-commit hooks. The outbox and inbox tables need database servers and are
 // tested in test/scaffold.

@@ -1,0 +1,2 @@
+functions:
+  (example.org/platform.Client).Send: {kind: publish}
