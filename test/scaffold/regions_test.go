@@ -85,11 +85,11 @@ func TestHiddenPool(t *testing.T) {
 }
 
 // TestKafkaFixes checks that the producer's fix states which order the relay keeps, and that
-// the consumer's ID survives a topic that is created again.
+// the consumer's ID survives a second publish, and a topic that is created again.
 func TestKafkaFixes(t *testing.T) {
 	tool := build(t)
 	wantAll(t, lint(tool, regionModule(t, tool, "kafka", "sql"), "-fix", "-unsafe-fixes", "-diff", "./..."),
-		"others may change places, even within a partition or a transaction", "r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()")
+		"others may change places, even within a partition or a transaction", "r.Topic, r.Partition, r.Offset, r.Timestamp.UnixNano()", `string(h.Key) == "outbox-id"`)
 }
 
 func TestGormPlugin(t *testing.T) {

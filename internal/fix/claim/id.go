@@ -24,6 +24,8 @@ type messageID struct {
 	getter string
 	// pointers must not be nil when the parts are read.
 	pointers []string
+	// header takes the place of the parts if the message has it. It may be nil.
+	header *idHeader
 }
 
 const metadataVar = "meta"
@@ -38,7 +40,8 @@ const (
 )
 
 // findID returns the ID that is in scope at s, or nil. It prefers the key of the code's own
-// duplicate check, then an ID from the settings, then one from a library's metadata.
+// duplicate check, then an ID from the settings, then the producer's in a header, and only
+// then the one that the broker assigns.
 func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 	if id := keyID(s, key); id != nil {
 		return id, nil
@@ -68,7 +71,7 @@ func findID(s *fix.Site, key []ast.Expr) (*messageID, []finding.Fix) {
 		return nil, fix.Decline("the producer ("+at+") never sets "+entry.ID[0]+", so an inbox would recognize no duplicate",
 			"set "+entry.ID[0]+" at "+at+" to a value that is unique to each message")
 	}
-	id := &messageID{message: found[0], source: library}
+	id := &messageID{message: found[0], source: library, header: findIDHeader(s, found[0], entry.IDHeader)}
 	if entry.Library == "" {
 		id.source = settings
 	}
@@ -213,14 +216,18 @@ func (id *messageID) assumptions() []string {
 		return nil
 	}
 	list := []string{"no two messages have the same " + id.String()}
-	if id.source == library {
+	switch {
+	case id.header != nil:
+		list = []string{"no two messages have the same " + id.header.name + " header, which the generated outbox sets",
+			"an event without that header is never published again; if it is, declare an ID in its payload under `messages`"}
+	case id.source == library:
 		list = append(list, "every message has that ID, and an event that is published again keeps it; if not, declare an ID in its payload under `messages`")
 	}
 	return list
 }
 
-// load returns the ID in a form that can be used in stmt. An ID that a message may lack is
-// first read into a variable, which is then empty.
+// load returns the ID in a form that can be used in stmt. An ID that a message may lack, or have
+// in a header, is first read into a variable.
 func (id *messageID) load(e *fix.Edits, s *fix.Site, stmt ast.Stmt) *messageID {
 	var conditions []string
 	if id.getter != "" {
@@ -229,7 +236,7 @@ func (id *messageID) load(e *fix.Edits, s *fix.Site, stmt ast.Stmt) *messageID {
 	for _, pointer := range id.pointers {
 		conditions = append(conditions, pointer+" != nil")
 	}
-	if len(conditions) == 0 {
+	if len(conditions) == 0 && id.header == nil {
 		return id
 	}
 	// Each earlier write in the block may get such a variable from another fix.
@@ -243,7 +250,14 @@ func (id *messageID) load(e *fix.Edits, s *fix.Site, stmt ast.Stmt) *messageID {
 	for fix.Mentions(s.Function(), name) {
 		name = "inbox" + strings.ToUpper(name[:1]) + name[1:]
 	}
-	insertBefore(e, s, stmt, "var "+name+" string\nif "+strings.Join(conditions, " && ")+" "+fix.Braced(name+" = "+id.expr(e, nil)))
+	text := name + " := " + id.expr(e, nil)
+	if len(conditions) > 0 {
+		text = "var " + name + " string\nif " + strings.Join(conditions, " && ") + " " + fix.Braced(name+" = "+id.expr(e, nil))
+	}
+	if id.header != nil {
+		text += "\n" + fmt.Sprintf(id.header.assign, name)
+	}
+	insertBefore(e, s, stmt, text)
 	return &messageID{parts: []fix.Operand{{Text: name, Type: types.Typ[types.String]}}}
 }
 

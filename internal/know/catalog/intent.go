@@ -17,6 +17,9 @@ type MessageType struct {
 	Package, Name string
 	// ID lists the field paths, such as "Meta.EventID", that together form the ID.
 	ID []string
+	// IDHeader is the path of the headers and the name of the one that takes the place of ID if a
+	// message has it, such as "Headers.outbox-id", or "".
+	IDHeader string
 	// Version and Time are the paths of the entity's version and of the time of the
 	// event, or "".
 	Version, Time string
@@ -113,6 +116,8 @@ func messageFields() []field[MessageType] {
 	return []field[MessageType]{
 		{"id", "The field, or list of fields, that is unique to a message and the same in each of its deliveries.",
 			shape{form: formTextOrTexts}, (*problems).readMessageID},
+		textField("id-header", "The field that holds the headers and, after a dot, the header in which a producer may send its own ID. It takes the place of id.",
+			func(m *MessageType) *string { return &m.IDHeader }),
 		{"version", "The field that increases with each change of the entity.",
 			shape{form: formText}, func(p *problems, m *MessageType, v pair) { m.Version = p.fieldPath(v, p.text(v)) }},
 		{"time", "The field that holds the time of the event.",

@@ -7,7 +7,7 @@ types:
   GroupTransactSession: {class: producer}
   Record: {class: message}
 messages:
-  Record: {id: [Topic, Partition, Offset, Timestamp.UnixNano]}
+  Record: {id: [Topic, Partition, Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
 functions:
   NewClient: {kind: consumer}
   Client.ProduceSync: {kind: publish, confirm: sync, payload: 1}

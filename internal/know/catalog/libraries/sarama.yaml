@@ -7,7 +7,7 @@ types:
   AsyncProducer: {class: producer}
   ConsumerMessage: {class: message}
 messages:
-  ConsumerMessage: {id: [Topic, Partition, Offset, Timestamp.UnixNano]}
+  ConsumerMessage: {id: [Topic, Partition, Offset, Timestamp.UnixNano], id-header: Headers.outbox-id}
 functions:
   NewConsumerGroup: {kind: consumer}
   NewConsumerGroupFromClient: {kind: consumer}

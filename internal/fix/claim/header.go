@@ -1,0 +1,58 @@
+package claim
+
+import (
+	"fmt"
+	"go/types"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/internal/fix"
+)
+
+// An idHeader is a header in which a producer may send its own ID. A message that is published
+// again keeps that ID, whereas the broker gives it a new position.
+type idHeader struct {
+	name string
+	// assign is a format for the statement that assigns the header, if the message has it, to the
+	// variable named by its operand.
+	assign string
+}
+
+// findIDHeader returns the header at a path such as Headers.outbox-id in message, or nil if the
+// headers have no known form.
+func findIDHeader(s *fix.Site, message *types.Var, path string) *idHeader {
+	dot := strings.LastIndexByte(path, '.')
+	if dot < 0 {
+		return nil
+	}
+	headers, ok := s.Select(message, path[:dot])
+	if !ok {
+		return nil
+	}
+	name := path[dot+1:]
+	has := func(t types.Type, member string) bool {
+		obj, _, _ := types.LookupFieldOrMethod(t, true, s.Types, member)
+		return obj != nil
+	}
+	ifSet := func(value, zero, deref string) *idHeader {
+		return &idHeader{name, "if own := " + value + "; own != " + zero + " " + fix.Braced("%s = "+deref+"own")}
+	}
+	entry := fmt.Sprintf("%s[%q]", headers.Text, name)
+	switch t := headers.Type.Underlying().(type) {
+	case *types.Slice: // as in Kafka
+		if has(t.Elem(), "Key") && has(t.Elem(), "Value") {
+			match := fmt.Sprintf("if string(h.Key) == %q %s", name, fix.Braced("%s = string(h.Value)"))
+			return &idHeader{name, "for _, h := range " + headers.Text + " " + fix.Braced(match)}
+		}
+	case *types.Map:
+		_, isStruct := t.Elem().Underlying().(*types.Struct)
+		switch {
+		case has(headers.Type, "Get"): // as in NATS
+			return ifSet(fmt.Sprintf("%s.Get(%q)", headers.Text, name), `""`, "")
+		case types.Identical(t.Elem(), types.Typ[types.String]): // as in Pub/Sub
+			return ifSet(entry, `""`, "")
+		case isStruct && has(t.Elem(), "StringValue"): // as in SQS
+			return ifSet(entry+".StringValue", "nil", "*")
+		}
+	}
+	return nil
+}
